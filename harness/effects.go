@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/fault"
 	"github.com/idemstorm/idemstorm/harness/history"
@@ -87,7 +88,7 @@ func (r *run) acknowledgedKeys() (map[string]bool, error) {
 		if err != nil {
 			return nil, err
 		}
-		if a := e.Attempt; a != nil && a.Status/100 == 2 && keys[a.Op] != "" {
+		if a := e.Attempt; a != nil && contract.Success(a.Status) && keys[a.Op] != "" {
 			out[keys[a.Op]] = true
 		}
 	}

@@ -448,7 +448,7 @@ func (x *Exploration) checkFresh(ctx context.Context, client *explore.Client, c 
 	if a.Status == 0 {
 		return fmt.Errorf("request: %s %s was not answered within %v; see the server's log", a.Method, a.Path, answeredWithin)
 	}
-	if a.Status/100 != 2 {
+	if !contract.Success(a.Status) {
 		err := fmt.Errorf("request: %s %s was answered %d %.200s, but with a new key it must succeed; check path, headers, body and auth", a.Method, a.Path, a.Status, bytes.Join(bytes.Fields(a.Answer), []byte(" ")))
 		if a.Status/100 == 4 {
 			return refusedError{err}

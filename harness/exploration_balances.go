@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/explore"
 	"github.com/idemstorm/idemstorm/harness/schedule"
@@ -116,7 +117,7 @@ func (x *Exploration) openBalances(ctx context.Context) *balances {
 // succeedsFresh sends a request under a fresh key.
 func (x *Exploration) succeedsFresh(ctx context.Context) bool {
 	c, err := x.newCase(ctx)
-	return err == nil && x.ask(ctx, x.retryClient(), c).Status/100 == 2
+	return err == nil && contract.Success(x.ask(ctx, x.retryClient(), c).Status)
 }
 
 // begin reads the totals before a crash point.
@@ -131,7 +132,7 @@ func (b *balances) begin(ctx context.Context, stores evidence.Stores) {
 func (b *balances) warmed(c explore.Case, play explore.Play) {
 	switch {
 	case b == nil:
-	case play.Answer.Status/100 == 2:
+	case contract.Success(play.Answer.Status):
 		b.done++
 	default:
 		b.left = append(b.left, unfinished{c, []explore.Play{play}})
@@ -148,7 +149,7 @@ func (x *Exploration) checkBalances(ctx context.Context) *schedule.Violation {
 	for _, u := range b.left {
 		sent := x.askUntilFinal(ctx, u.c, u.plays, longEnough)[0].Sent
 		switch last := sent[len(sent)-1]; {
-		case last.Status/100 == 2:
+		case contract.Success(last.Status):
 			done++
 		case !x.retryClient().Final(last): // it may go on at any time
 			return nil

@@ -313,7 +313,7 @@ func (x *Exploration) askUntilFinal(ctx context.Context, c explore.Case, plays [
 	enough := func(sent []explore.Attempt) bool {
 		last := sent[len(sent)-1]
 		succeeded := slices.ContainsFunc(plays, func(p explore.Play) bool {
-			return slices.ContainsFunc(p.Sent, func(a explore.Attempt) bool { return a.Status/100 == 2 })
+			return slices.ContainsFunc(p.Sent, func(a explore.Attempt) bool { return contract.Success(a.Status) })
 		})
 		if succeeded && (x.contract.Refuses(contract.Repeated, last.Status) || x.contract.Refuses(contract.OtherRequest, last.Status)) {
 			return true

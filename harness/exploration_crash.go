@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/explore"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/statement"
@@ -119,7 +120,7 @@ func (x *Exploration) Crash(ctx context.Context, o CrashOptions) (schedule.Crash
 				stuck.Store(true)
 			}
 			sent := plays[0].Sent
-			if err != nil || len(outcome.Violated) > 0 || sent[len(sent)-1].Status/100 != 2 {
+			if err != nil || len(outcome.Violated) > 0 || !contract.Success(sent[len(sent)-1].Status) {
 				return outcome, err
 			}
 			// The key may have been lost, although its request succeeded. That is asked last: a second execution would hide that the first one is gone.
@@ -281,7 +282,7 @@ func (x *Exploration) warmAgain(ctx context.Context) (err error) {
 			sent++
 			a := x.ask(ctx, client, c)
 			x.balances.warmed(c, client.Play(a))
-			if err == nil && a.Status/100 == 2 {
+			if err == nil && contract.Success(a.Status) {
 				if well++; well == warmUps {
 					break
 				}

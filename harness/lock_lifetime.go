@@ -113,11 +113,11 @@ func MeasureLockLifetime(ctx context.Context, postgres *testbed.Postgres, t targ
 			mu.Unlock()
 			for busy := false; asking.Err() == nil; {
 				a, err := r.ask(asking, urls[len(urls)-1], endpoint, target.Usual, user, key)
-				if err != nil || a.status/100 == 2 && !busy {
+				if err != nil || contract.Success(a.status) && !busy {
 					return // it waits for the held request, or the key was free or done from the beginning
 				}
 				mu.Lock()
-				if a.status/100 == 2 {
+				if contract.Success(a.status) {
 					if lifetime == 0 {
 						lifetime = time.Since(since)
 					}

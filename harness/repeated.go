@@ -289,7 +289,7 @@ func (r *run) checkKeyless(ctx context.Context, endpoint *target.Endpoint, user 
 			if n == 1 {
 				sent = key
 			}
-			if last, err = r.askAs(ctx, r.bed.URLs()[0], endpoint, target.Usual, user, key, sent); err != nil || last.status/100 != 2 {
+			if last, err = r.askAs(ctx, r.bed.URLs()[0], endpoint, target.Usual, user, key, sent); err != nil || !contract.Success(last.status) {
 				return "", err
 			}
 		}

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/history"
 	"github.com/idemstorm/idemstorm/harness/target"
@@ -311,7 +312,7 @@ func (r *run) succeeds(ctx context.Context, o history.Operation) bool {
 	saved := r.bed.Saved(target.Sender{Key: o.Key, User: o.User})
 	_, headers := r.Target.Sent(endpoint, target.Usual, o.Key, target.Values{Key: o.Key, Saved: saved}, r.bed.Accounts.Users[o.User-1].Headers)
 	a, err := r.send(ctx, o.Method, strings.TrimSuffix(r.bed.URLs()[0], "/")+o.Path, o.Body, headers)
-	return err == nil && a.status/100 == 2
+	return err == nil && contract.Success(a.status)
 }
 
 // settledTotals reads the totals when they no longer change: some services write a moment after they answer.

@@ -136,13 +136,16 @@ func (r *run) send(ctx context.Context, method, url string, body []byte, headers
 	}
 	req.GetBody, req.Close = nil, true
 	req.Header = headers
-	resp, err := http.DefaultClient.Do(req)
+	resp, err := (&http.Client{CheckRedirect: contract.NoRedirects}).Do(req)
 	if err != nil {
 		return answer{}, err
 	}
 	defer resp.Body.Close()
 	got, err := io.ReadAll(io.LimitReader(resp.Body, answerLimit))
-	return answer{contract.StatusOf(resp.StatusCode, got), r.contract.Marked(resp.Header.Get), got}, err
+	if resp.StatusCode/100 == 3 { // the page says more than the body does
+		got = []byte("redirect to " + resp.Header.Get("Location"))
+	}
+	return answer{contract.StatusOf(resp.StatusCode, resp.Header, got), r.contract.Marked(resp.Header.Get), got}, err
 }
 
 // String is the answer, shortened for messages.
@@ -154,12 +157,14 @@ func (a answer) String() string {
 // refusal says which field of the target file to correct if a request under a fresh key failed; "" if it succeeded.
 func (a answer) refusal() string {
 	switch {
-	case a.status/100 == 2:
+	case contract.Success(a.status):
 		return ""
 	case a.status == http.StatusUnauthorized || a.status == http.StatusForbidden:
 		return fmt.Sprintf("auth: the service refused the user: %s; check auth, or users[0].headers", a)
 	case a.status == http.StatusNotFound || a.status == http.StatusMethodNotAllowed:
 		return fmt.Sprintf("request.path: the service knows no such endpoint: %s; check request.method and request.path", a)
+	case a.status/100 == 3:
+		return fmt.Sprintf("request.path: the service answered %s; write that path instead", a)
 	case a.status >= http.StatusInternalServerError:
 		return fmt.Sprintf("request: the service failed: %s; see its log, and request.body", a)
 	}
@@ -436,7 +441,7 @@ func (c *targetCheck) takesBareKeys(ctx context.Context, base string) bool {
 		return false
 	}
 	a, err := c.ask(ctx, base, c.endpoint, target.Usual, c.bed.Accounts.Users[0], key)
-	return err == nil && a.status/100 == 2
+	return err == nil && contract.Success(a.status)
 }
 
 // measureLateness sends more requests at once, and returns how late the latest execution was.
@@ -491,9 +496,9 @@ func (c *targetCheck) sendAgain(ctx context.Context) error {
 	case row.Does == contract.Unstated:
 	case row.Does == contract.Refuses && !row.Allows(a.status):
 		c.addFailure("contract.replay: it %s, and the answer was %d; correct the row, or leave it out if the service replays", row, a.status)
-	case row.Does == contract.Replays && a.status/100 != 2 && c.contract.Refuses(contract.OtherRequest, a.status):
+	case row.Does == contract.Replays && !contract.Success(a.status) && c.contract.Refuses(contract.OtherRequest, a.status):
 		c.say(Remark{Broken, fmt.Sprintf("contract.replay: the retry was refused with %s, as a different request. The service probably compares a value that changes with each request. A run will report this as a violation", a)})
-	case row.Does == contract.Replays && a.status/100 != 2:
+	case row.Does == contract.Replays && !contract.Success(a.status):
 		c.addFailure("contract.replay: the same request again was refused with %d; write contract.replay: {does: refuses, status: [%d]}", a.status, a.status)
 	case row.Does == contract.Replays && len(row.Status) == 0 && !same:
 		c.addFailure("contract.replay: the first answer was %d and this is %d; write contract.replay: {does: replays, status: [%d]}", c.answer.status, a.status, a.status)
@@ -552,7 +557,7 @@ func (c *targetCheck) sendForEachUser(ctx context.Context) error {
 		if n < len(c.Target.Users) {
 			name = cmp.Or(c.Target.Users[n].Name, name)
 		}
-		if a.status/100 != 2 {
+		if !contract.Success(a.status) {
 			c.addFailure("users[%d].headers: the service refused %s: %s", n, name, a)
 			return nil
 		}
@@ -593,7 +598,7 @@ func (c *targetCheck) sendWithoutKey(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("%w: a request without a key: %w", testbed.ErrUnreachable, err)
 	}
-	if executed := a.status/100 == 2; executed == (row.Does == contract.Executes) && (executed || row.Allows(a.status)) {
+	if executed := contract.Success(a.status); executed == (row.Does == contract.Executes) && (executed || row.Allows(a.status)) {
 		c.addWorking("key: without a key the request was answered %s", a)
 		return nil
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/history"
 	"github.com/idemstorm/idemstorm/harness/verdict"
@@ -91,7 +92,7 @@ func (e example) executedAgain(scenario string) string {
 	}
 	// Two successes with different answers are those of two executions.
 	slices.SortStableFunc(told, func(a, b attempt) int { return cmp.Compare(a.DoneNS, b.DoneNS) })
-	succeeded := func(a attempt) bool { return a.Outcome == history.Returned && a.Status/100 == 2 }
+	succeeded := func(a attempt) bool { return a.Outcome == history.Returned && contract.Success(a.Status) }
 	if i := slices.IndexFunc(told, succeeded); i >= 0 {
 		if n := slices.IndexFunc(told, func(a attempt) bool { return succeeded(a) && !bytes.Equal(a.Body, told[i].Body) }); n > i {
 			met := slices.ContainsFunc(e.Attempts, func(a attempt) bool {

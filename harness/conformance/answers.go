@@ -12,6 +12,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness"
 	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/history"
@@ -35,7 +36,7 @@ func countByAnswers(dir string) func(context.Context, harness.Names) ([]evidence
 		for _, withID := range []bool{true, false} {
 			for _, e := range events {
 				a := e.Attempt
-				if a == nil || a.Status/100 != 2 || ops[a.Op-1].Key == "" {
+				if a == nil || !contract.Success(a.Status) || ops[a.Op-1].Key == "" {
 					continue
 				}
 				o, id := ops[a.Op-1], members(a)[member]
@@ -78,7 +79,7 @@ func idMember(ops []history.Operation, events []history.Event) string {
 	found, keys := map[string]facts{}, map[string]bool{}
 	for _, e := range events {
 		a := e.Attempt
-		if a == nil || a.Status/100 != 2 || ops[a.Op-1].Key == "" || keys[ops[a.Op-1].Key] {
+		if a == nil || !contract.Success(a.Status) || ops[a.Op-1].Key == "" || keys[ops[a.Op-1].Key] {
 			continue
 		}
 		o := ops[a.Op-1]

@@ -129,7 +129,7 @@ func checkString(s *service) outcome {
 			continue
 		}
 		o = outcome{verdict.Failed, fmt.Sprintf("it was answered %d", list[0].Status), s.alone, []int64{op.ID}}
-		if list[0].Status/100 == 2 {
+		if contract.Success(list[0].Status) {
 			o.result, o.why = verdict.Passed, ""
 			break
 		}
@@ -149,13 +149,13 @@ func checkUnquoted(s *service) outcome {
 	first, again := s.alone.pair(o.shown)
 	id := idMember(s.alone.ops, s.alone.events)
 	switch {
-	case unavailable(first.Status) || first.Status/100 == 2 && unavailable(again.Status):
+	case unavailable(first.Status) || contract.Success(first.Status) && unavailable(again.Status):
 		o.result, o.why = verdict.NotTested, "the service was not available"
 	case first.Status/100 == 4:
 		o.why = fmt.Sprintf("it was refused with %d", first.Status)
-	case first.Status/100 != 2:
+	case !contract.Success(first.Status):
 		o.result, o.why = verdict.Failed, fmt.Sprintf("it was answered %d", first.Status)
-	case again.Status/100 != 2:
+	case !contract.Success(again.Status):
 		o.result, o.why = verdict.Failed, fmt.Sprintf("it was taken as a key: the same request again was answered %d", again.Status)
 	case id == "" || members(&first)[id] == "":
 		o.result, o.why = verdict.NotTested, noID
@@ -173,7 +173,7 @@ func (s *service) otherRefused() string {
 	switch {
 	case len(list) == 0:
 		return "no other payload is known: give --other-body, or write other_body into the target file"
-	case list[0].Status/100 != 2:
+	case !contract.Success(list[0].Status):
 		return fmt.Sprintf("the other payload was answered %d under a key of its own: give --other-body, or correct other_body in the target file", list[0].Status)
 	}
 	return ""
@@ -195,7 +195,7 @@ func checkOtherKey(s *service) outcome {
 		o.why = "each payload has a value of its own, and the service may refuse to take it twice"
 	case s.blind(s.alone):
 		o.why = noID
-	case first.Status/100 != 2 || again.Status/100 != 2:
+	case !contract.Success(first.Status) || !contract.Success(again.Status):
 		o.why = fmt.Sprintf("the second request was answered %d, which may have other reasons than the key", again.Status)
 	default:
 		o.result = verdict.Passed
@@ -255,13 +255,13 @@ func checkInProgress(s *service) outcome {
 		p = s.held
 	}
 	o := p.finding("answer-in_flight", "", contract.SameInFlight)
-	waits := o.last()/100 == 2 && (o.result == verdict.Failed && p.longestWait() >= noticeable || o.result == verdict.NotTested && p.waited())
+	waits := contract.Success(o.last()) && (o.result == verdict.Failed && p.longestWait() >= noticeable || o.result == verdict.NotTested && p.waited())
 	switch {
 	case o.result == verdict.Passed:
 		return o
 	case waits:
 		o.result, o.why = verdict.Failed, "the retry waited until the first request had ended"
-	case o.result == verdict.Failed && o.last()/100 == 2:
+	case o.result == verdict.Failed && contract.Success(o.last()):
 		o.result, o.why = verdict.NotTested, "the first request ended before its duplicates arrived"
 	case o.result == verdict.Failed:
 		o.why = fmt.Sprintf("it was answered %d", o.last())
@@ -288,7 +288,7 @@ func (p *played) longestWait() int64 {
 	firsts := map[int64]int64{}
 	for _, o := range p.ops {
 		for _, a := range p.attempts[o.ID] {
-			if took := a.DoneNS - a.SentNS; o.Spelling == contract.SameInFlight.Probe() && a.Status/100 == 2 && (firsts[o.Group] == 0 || took < firsts[o.Group]) {
+			if took := a.DoneNS - a.SentNS; o.Spelling == contract.SameInFlight.Probe() && contract.Success(a.Status) && (firsts[o.Group] == 0 || took < firsts[o.Group]) {
 				firsts[o.Group] = took
 			}
 		}
@@ -317,7 +317,7 @@ func (p *played) waited() bool {
 				continue
 			}
 			if slices.ContainsFunc(p.attempts[o.ID], func(a history.Attempt) bool {
-				return a.SentNS >= e.Held.FromNS && a.DoneNS > e.Held.UntilNS && a.Status/100 == 2 && (e.Held.Waiting > 0 || e.Held.UntilNS-a.SentNS >= noticeable)
+				return a.SentNS >= e.Held.FromNS && a.DoneNS > e.Held.UntilNS && contract.Success(a.Status) && (e.Held.Waiting > 0 || e.Held.UntilNS-a.SentNS >= noticeable)
 			}) {
 				return true
 			}
@@ -330,7 +330,7 @@ func checkMissing(s *service) outcome {
 	o := s.alone.finding("answer-missing_key", "", contract.KeyMissing)
 	if o.result == verdict.Failed {
 		o.why = fmt.Sprintf("it was answered %d", o.last())
-		if o.last()/100 == 2 {
+		if contract.Success(o.last()) {
 			o.result, o.why = verdict.NotTested, "this endpoint does not require a key"
 		}
 	}
@@ -344,7 +344,7 @@ func checkReuseAnswer(s *service) outcome {
 	o := s.alone.finding("answer-mismatch", "", contract.OtherRequest)
 	if o.result == verdict.Failed {
 		o.why = fmt.Sprintf("it was answered %d", o.last())
-		if o.last()/100 == 2 && checkReuseOnce(s).result != verdict.Failed {
+		if contract.Success(o.last()) && checkReuseOnce(s).result != verdict.Failed {
 			o.result, o.why = verdict.NotTested, "the service does not compare payloads. Section 2.4 allows this, but a client that reuses a key by mistake gets no error"
 		}
 	}

@@ -177,7 +177,7 @@ func readFacts(dir string) (ops []history.Operation, events []history.Event, err
 
 // accepts says whether a request under a fresh key succeeded.
 func (p *played) accepts() bool {
-	return slices.ContainsFunc(p.answers(contract.FirstUse), func(a history.Attempt) bool { return a.Status/100 == 2 })
+	return slices.ContainsFunc(p.answers(contract.FirstUse), func(a history.Attempt) bool { return contract.Success(a.Status) })
 }
 
 // answers are those of the requests that probe a situation.

@@ -41,7 +41,7 @@ func (a Answer) Final() bool {
 type Rule struct {
 	Answer Answer `json:"answer"`
 	Status int    `json:"status,omitempty"` // exact code; 0 with Class set matches the class
-	Class  int    `json:"class,omitempty"`  // 2 for 2xx, and so on
+	Class  int    `json:"class,omitempty"`  // see Class
 	Error  string `json:"error,omitempty"`  // value of the JSON body's "error"
 	Reason string `json:"reason,omitempty"` // value of the JSON body's "reason"
 	Replay *bool  `json:"replay,omitempty"` // whether the replay marker header was set
@@ -56,7 +56,7 @@ func (c Contract) Classify(status int, marked bool, body []byte) Answer {
 	for i := range c.Answers {
 		r := &c.Answers[i]
 		if (r.Status == 0 || r.Status == status) &&
-			(r.Class == 0 || r.Class == status/100) &&
+			(r.Class == 0 || r.Class == Class(status)) &&
 			(r.Error == "" || strings.EqualFold(r.Error, refusal.Error)) &&
 			(r.Reason == "" || r.Reason == refusal.Reason) &&
 			(r.Replay == nil || *r.Replay == marked) {

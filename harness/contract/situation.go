@@ -104,7 +104,7 @@ func (p Promise) Allows(status int) bool {
 	if len(p.Status) > 0 {
 		return slices.Contains(p.Status, status)
 	}
-	return p.Does == Refuses || status/100 == 2
+	return p.Does == Refuses || Success(status)
 }
 
 // choices are the treatments that a situation can have.

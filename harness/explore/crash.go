@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/history"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/wire"
@@ -242,7 +243,7 @@ func (c *crash) point(ctx context.Context, n int, fault Fault, group *errgroup.G
 		events := []history.Event{began, healing, event(history.FaultHealed)}
 		plays := r.plays()
 		if fault.Action.Verb == wire.Fail {
-			c.refused[n] = c.refused[n] || plays[0].Answer.Status/100 != 2
+			c.refused[n] = c.refused[n] || !contract.Success(plays[0].Answer.Status)
 			plays[0] = c.plan.Retry(ctx, r.c, plays[0])
 		}
 		point := schedule.CrashPoint{Step: n + 1, Kind: step.Kind, SQL: step.SQL, Fault: fault.Name, Story: fault.Story}

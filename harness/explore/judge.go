@@ -70,7 +70,7 @@ type Beside struct {
 // Case judges what the actors did.
 func (j *Judge) Case(ctx context.Context, c Case, plays []Play, beside Beside) (schedule.Outcome, error) {
 	succeeded := slices.ContainsFunc(plays, func(p Play) bool {
-		return slices.ContainsFunc(p.Sent, func(a Attempt) bool { return a.Status/100 == 2 })
+		return slices.ContainsFunc(p.Sent, func(a Attempt) bool { return contract.Success(a.Status) })
 	})
 	rows, err := j.read(ctx, c.Key)
 	for until := time.Now().Add(j.Late); err == nil && succeeded && len(rows.set.Orders) == 0 && time.Now().Before(until); {

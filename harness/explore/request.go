@@ -38,7 +38,7 @@ type Client struct {
 
 // NewClient makes a client without a timeout of its own: the context bounds each request.
 func NewClient(url func() string, replica int, c contract.Contract) *Client {
-	return &Client{URL: url, Replica: replica, Contract: c, HTTP: &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 4}}}
+	return &Client{URL: url, Replica: replica, Contract: c, HTTP: &http.Client{CheckRedirect: contract.NoRedirects, Transport: &http.Transport{MaxIdleConnsPerHost: 4}}}
 }
 
 // Close closes the client's idle connections.
@@ -84,7 +84,7 @@ func (c *Client) Send(ctx context.Context, cs Case, r Request) (a Attempt) {
 	if err != nil {
 		return a
 	}
-	a.Status, a.Answer, a.Marked = contract.StatusOf(resp.StatusCode, body), body, c.Contract.Marked(resp.Header.Get)
+	a.Status, a.Answer, a.Marked = contract.StatusOf(resp.StatusCode, resp.Header, body), body, c.Contract.Marked(resp.Header.Get)
 	return a
 }
 

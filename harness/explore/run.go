@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/wire"
 	pgwire "github.com/idemstorm/idemstorm/harness/wire/postgres"
@@ -90,7 +91,7 @@ func (r *scheduleRun) start(ctx context.Context, i int) {
 	r.acting.Go(func() {
 		play := r.scenario.Actors[i].Act(ctx, r.c)
 		play.Answer.Actor, play.DoneNS = i, int64(time.Since(r.c.Began))
-		if play.Answer.Status/100 == 2 {
+		if contract.Success(play.Answer.Status) {
 			play.Answer.Unsaved = r.writes(i) && !r.scenario.Saved(ctx, r.c) || i == 0 && r.unsaved(ctx)
 		}
 		r.mu.Lock()

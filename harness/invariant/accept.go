@@ -34,7 +34,7 @@ func accept(row contract.Promise) string {
 // cannot say it.
 func meant(p contract.Promise, first, a *attempt) (row contract.Promise, ok bool) {
 	can := func(t contract.Treatment) bool { return slices.Contains(p.Situation.Choices(), t) }
-	success := a.status/100 == 2
+	success := contract.Success(a.status)
 	same := first != nil && first != a && a.status == first.status && a.body == first.body
 	repeated := a.marked || same && success
 	row = contract.Promise{Situation: p.Situation, Does: contract.Refuses}

@@ -71,7 +71,7 @@ func (ix *index) judgeProbes(p contract.Promise, res *result) {
 			continue
 		}
 		first := ix.firstRequest(op)
-		if class != 0 && (first == nil || !first.returned() || int(first.status)/100 != class) {
+		if class != 0 && (first == nil || !first.returned() || contract.Class(int(first.status)) != class) {
 			if p.Situation == contract.SimilarKey && first != nil && first.returned() {
 				continue // the server need not accept every length
 			}
@@ -287,7 +287,7 @@ func (ix *index) judgeUnreachable(p contract.Promise, res *result) {
 			if out < 0 {
 				continue
 			}
-			wrong := p.Does == contract.Refuses && !p.Allows(int(a.status)) || p.Does == contract.Executes && a.status/100 != 2
+			wrong := p.Does == contract.Refuses && !p.Allows(int(a.status)) || p.Does == contract.Executes && !contract.Success(a.status)
 			if wrong && sc.knownElsewhere(a, ix.windows[out].began) {
 				continue
 			}
@@ -303,7 +303,7 @@ func (ix *index) judgeUnreachable(p contract.Promise, res *result) {
 // before the outage began, or a refusal because of another request under the key.
 func (s *scope) knownElsewhere(a *attempt, began int64) bool {
 	return s.find(func(b *attempt) bool {
-		if a.status/100 == 2 {
+		if contract.Success(a.status) {
 			return b.sent < began && b.mayClaim()
 		}
 		return b != a && b.sent <= a.done

@@ -39,7 +39,7 @@ func (ix *index) judgeInFlight(p contract.Promise, res *result) {
 		for _, a := range race {
 			res.look()
 			switch {
-			case a.status/100 == 2:
+			case contract.Success(a.status):
 			case unavailable(a) && !slices.Contains(p.Status, int(a.status)):
 				res.doubt = fmt.Sprintf("operation %d was answered %d, which does not show how the server treats keys", a.op.id, a.status)
 			case p.Does == contract.Refuses && notRefused(p, a) == "":
@@ -65,7 +65,7 @@ func (ix *index) judgeInFlight(p contract.Promise, res *result) {
 // firstSuccess is the successful answer that came first; nil if there is none.
 func firstSuccess(race []*attempt) (first *attempt) {
 	for _, a := range race {
-		if a.status/100 == 2 && (first == nil || a.done < first.done) {
+		if contract.Success(a.status) && (first == nil || a.done < first.done) {
 			first = a
 		}
 	}
@@ -80,7 +80,7 @@ func (ix *index) judgeOtherInFlight(p contract.Promise, res *result) {
 		case contract.Refuses:
 			return notRefused(p, a) == ""
 		case contract.Replays:
-			return a.status/100 == 2
+			return contract.Success(a.status)
 		}
 		return p.Does == contract.Unstated
 	}

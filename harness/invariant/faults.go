@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/stats"
 	"github.com/idemstorm/idemstorm/harness/verdict"
 )
@@ -70,7 +71,7 @@ func (t *totals) countInFault(row *verdict.Window, w *window, all windows) {
 		switch n := &row.Answers; {
 		case m.status == 0:
 			n.None++
-		case m.status/100 == 2:
+		case contract.Success(m.status):
 			n.OK++
 		case m.status == http.StatusConflict, m.status == http.StatusTooEarly:
 			n.Conflict++

@@ -51,12 +51,12 @@ func (ix *index) judgeHeld(p contract.Promise, res *result) {
 				if a.op == h.op || a.op.spelled() != p.Situation.Probe() || a.sent < h.FromNS || a.sent > h.UntilNS || !a.returned() {
 					continue
 				}
-				if p.Situation == contract.SameInFlight && p.Does == contract.Refuses && (a.done > h.UntilNS || a.status/100 == 2) { // it shows nothing of a refusal
+				if p.Situation == contract.SameInFlight && p.Does == contract.Refuses && (a.done > h.UntilNS || contract.Success(a.status)) { // it shows nothing of a refusal
 					waited = true
 					continue
 				}
 				res.look()
-				if a.done > h.UntilNS || a.status/100 == 2 || unavailable(a) && !slices.Contains(p.Status, int(a.status)) {
+				if a.done > h.UntilNS || contract.Success(a.status) || unavailable(a) && !slices.Contains(p.Status, int(a.status)) {
 					continue
 				}
 				later := ix.contract.Promise(contract.OtherRequest)

@@ -68,7 +68,7 @@ func (a *answerReader) read(method string, marked func(header func(string) strin
 			continue
 		}
 		got := answer{status: resp.StatusCode, marked: marked(resp.Header.Get), retryAfter: resp.Header.Get("Retry-After")}
-		if got.status/100 == 2 {
+		if contract.Success(got.status) {
 			got.headers = a.repeatedHeaders(resp.Header)
 		} else if links := resp.Header["Link"]; len(links) > 0 {
 			a.headers = append(a.headers[:0], "Link: "+strings.Join(links, ", "))
@@ -79,7 +79,7 @@ func (a *answerReader) read(method string, marked func(header func(string) strin
 			return answer{}, err
 		}
 		got.body = a.body.Bytes()
-		got.status = contract.StatusOf(got.status, got.body)
+		got.status = contract.StatusOf(got.status, resp.Header, got.body)
 		got.closes = resp.Close || a.buf.Buffered() > 0 // unexpected bytes would be read as the next answer
 		return got, nil
 	}

@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/idemstorm/idemstorm/harness/contract"
 )
 
 // End is how a run of requests ended.
@@ -36,7 +38,7 @@ func (a Answer) Refused() bool {
 }
 
 // Succeeded says whether the request did what it was asked for.
-func (a Answer) Succeeded() bool { return a.Status/100 == 2 }
+func (a Answer) Succeeded() bool { return contract.Success(a.Status) }
 
 // Orders are the ends of serial runs.
 type Orders struct {

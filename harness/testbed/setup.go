@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sync/errgroup"
 	"golang.org/x/time/rate"
 
+	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 
@@ -49,7 +50,7 @@ func (b *Testbed) SetUp(ctx context.Context, senders []target.Sender, limit *rat
 	defer s.mu.Unlock()
 	client := &http.Client{
 		Transport:     &http.Transport{MaxIdleConnsPerHost: setupClients},
-		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
+		CheckRedirect: contract.NoRedirects,
 	}
 	defer client.CloseIdleConnections()
 	users := map[int64]target.Account{}

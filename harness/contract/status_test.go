@@ -1,6 +1,9 @@
 package contract
 
-import "testing"
+import (
+	"net/http"
+	"testing"
+)
 
 func TestAnErrorInASuccessIsNoSuccess(t *testing.T) {
 	for body, want := range map[string]int{
@@ -20,11 +23,26 @@ func TestAnErrorInASuccessIsNoSuccess(t *testing.T) {
 		`{"id":5,"error":null}`:                                                                                        200,
 		`{"errors":["a warning of a kind that nobody has defined"],"id":4}`:                                            200,
 	} {
-		if got := StatusOf(200, []byte(body)); got != want {
+		if got := StatusOf(200, nil, []byte(body)); got != want {
 			t.Errorf("%s: %d, want %d", body, got, want)
 		}
 	}
-	if got := StatusOf(409, []byte(`{"ok":false}`)); got != 409 {
+	if got := StatusOf(409, nil, []byte(`{"ok":false}`)); got != 409 {
 		t.Errorf("another status became %d", got)
+	}
+}
+
+func TestARedirectIsASuccessUnlessItLeadsToAnErrorPage(t *testing.T) {
+	for page, want := range map[string]int{
+		"/orders/7": 303, "https://login.shop.test/receipts/7?error=": 303, "/books/terror": 303, "https://pay.test/checkout/7?cancel=/failed": 303,
+		"/cart?error=no_funds": 422, "/users/sign_in": 422, "/payment-failed.php": 422, "/cart?error=in_progress": 409, "/unavailable": 500,
+	} {
+		got := StatusOf(http.StatusSeeOther, http.Header{"Location": {page}}, nil)
+		if got != want || Success(got) != (want == 303) {
+			t.Errorf("%s: %d, want %d", page, got, want)
+		}
+	}
+	if Success(http.StatusTemporaryRedirect) || Success(http.StatusMovedPermanently) {
+		t.Error("an endpoint that has moved has done nothing")
 	}
 }

@@ -12,9 +12,29 @@ import (
 // failures are codes and texts of errors that are not the client's.
 var failures = regexp.MustCompile(`(?i)internal|unavailable|time.?out|server.?error|downstream|unexpected|database`)
 
+// failurePages are the pages to which a form leads if its action was not carried out.
+var failurePages = regexp.MustCompile(`(?i)^[^?]*[/_-](errors?|failed|failure|declined|unavailable|log_?in|sign[_-]?in)(\.\w+|/)?($|\?)|[?&]errors?=[^&]`)
+
+// Class is the first digit of a status. 302 and 303 are in class 2: a form answers so when it has done its work.
+func Class(status int) int {
+	if status == http.StatusFound || status == http.StatusSeeOther {
+		return 2
+	}
+	return status / 100
+}
+
+// Success reports whether a status says that the request was carried out.
+func Success[S int | int16](status S) bool { return Class(int(status)) == 2 }
+
+// NoRedirects is the CheckRedirect of clients that talk to a target. The redirect is the answer that is judged, and it may lead to another machine.
+func NoRedirects(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
+
 // StatusOf is the status that an answer would have if it used HTTP to say how the request ended. GraphQL and JSON-RPC answer 200 to a request that has failed, and
-// the body says so. Some other services answer {"success": false}.
-func StatusOf(status int, body []byte) int {
+// the body says so. Some other services answer {"success": false}, or redirect to an error page.
+func StatusOf(status int, header http.Header, body []byte) int {
+	if status/100 == 3 && Success(status) && failurePages.MatchString(header.Get("Location")) {
+		return statusOfError([]byte(header.Get("Location")), header.Get("Location"), false)
+	}
 	if status/100 != 2 || !bytes.Contains(body, []byte("err")) && !bytes.Contains(body, []byte("false")) {
 		return status
 	}

@@ -76,17 +76,13 @@ With --list it explores your own services instead, and prints their verdicts, co
 	return cmd
 }
 
-// searchesPerStart is how often a service of a list is explored before its servers are started anew, which takes longer than most searches.
-const searchesPerStart = 10
-
 // recordList explores the named services of a list, or all, and prints the record.
 func (f zooFlags) recordList(ctx context.Context, stdout io.Writer, names []string, attempts int) error {
 	list, err := trials.LoadList(f.list)
 	if err != nil {
 		return exitWith(verdict.ExitUsage, err)
 	}
-	starts := (f.runs + searchesPerStart - 1) / searchesPerStart
-	chosen, err := list.Trials(names, starts, f.seed)
+	chosen, err := list.Trials(names, f.runs, f.seed)
 	if err != nil {
 		return exitWith(verdict.ExitUsage, err)
 	}
@@ -94,10 +90,15 @@ func (f zooFlags) recordList(ctx context.Context, stdout io.Writer, names []stri
 	if len(chosen) == 0 {
 		return exitWith(verdict.ExitUsage, fmt.Errorf("%s: no service is explored; write explore: true", f.list))
 	}
+	for i, t := range chosen {
+		if t.Seed == f.seed && t.Invariant != "" { // the first run of a broken service
+			chosen[i].Attempts = attempts
+		}
+	}
 	var results []trials.Result
 	wrong := 0
 	err = withRunner(ctx, "", f.parallel, testbed.PostgresOptions{}, func(runner *trials.Runner) error {
-		runner.KeepGoing, runner.Searches, runner.Attempts = true, (f.runs+starts-1)/starts, (attempts+starts-1)/starts
+		runner.KeepGoing = true
 		return runner.Run(ctx, chosen, func(r trials.Result) error {
 			results = append(results, r)
 			note := strings.Join(append(r.Sentences, r.Doubts...), "; ")

@@ -15,10 +15,10 @@ import (
 	"github.com/idemstorm/idemstorm/harness/verdict"
 )
 
-// explore starts the servers of a trial that explores, and searches as often as the runner says.
-func (r *Runner) explore(ctx context.Context, postgres *testbed.Postgres, t Trial, dir string) (results []Result, err error) {
+// explore runs a trial that explores. The luck rate is measured on servers of its own, because a search leaves them in another state.
+func (r *Runner) explore(ctx context.Context, postgres *testbed.Postgres, t Trial, dir string) (done Result, err error) {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return nil, fmt.Errorf("make the directory for the servers' logs: %w", err)
+		return done, fmt.Errorf("make the directory for the servers' logs: %w", err)
 	}
 	o := harness.ExploreOptions{Target: t.Target, Program: r.Program, Variant: t.Variant, Dir: dir, BinDir: r.binDir, Postgres: postgres}
 	if t.How == CrashPoints {
@@ -28,20 +28,17 @@ func (r *Runner) explore(ctx context.Context, postgres *testbed.Postgres, t Tria
 	}
 	x, err := harness.OpenExploration(ctx, o)
 	if err != nil {
-		return nil, err
+		return done, err
 	}
-	defer func() { err = errors.Join(err, x.Close(ctx)) }()
-	for range max(1, r.Searches) {
-		done, err := search(ctx, x, t)
-		if err != nil {
-			return nil, err
-		}
-		results = append(results, done)
+	done, err = search(ctx, x, t)
+	if err = errors.Join(err, x.Close(ctx)); err != nil || t.Attempts == 0 {
+		return done, err
 	}
-	if r.Attempts > 0 && t.How == Orders && t.Invariant != "" {
-		results[0].Luck, err = x.Luck(ctx, t.Invariant, r.Attempts)
+	if x, err = harness.OpenExploration(ctx, o); err != nil {
+		return done, err
 	}
-	return results, err
+	done.Luck, err = x.Luck(ctx, t.Invariant, t.Attempts)
+	return done, errors.Join(err, x.Close(ctx))
 }
 
 // search explores once. If the first violation is another one than the trial expects, it goes on and looks for all.
@@ -64,7 +61,11 @@ func search(ctx context.Context, x *harness.Exploration, t Trial) (done Result, 
 				doubts = []string{crashes.Sentence()}
 			}
 		} else {
-			if orders, err = x.ExploreAmounts(ctx, explore.Options{Preemptions: explore.Rising, KeepGoing: all, Reduce: true, Symmetry: true}); err != nil {
+			run := x.Explore
+			if all || t.Invariant == "" { // no other search can follow this one
+				run = x.ExploreAmounts
+			}
+			if orders, err = run(ctx, explore.Options{Preemptions: explore.Rising, KeepGoing: all, Reduce: true, Symmetry: true}); err != nil {
 				return Result{}, err
 			}
 			for _, o := range orders.Outcomes {
@@ -83,7 +84,7 @@ func search(ctx context.Context, x *harness.Exploration, t Trial) (done Result, 
 			}
 			done.Right = done.Right || v.Invariant == t.Invariant
 		}
-		if done.Right || t.Invariant == "" || len(found) == 0 {
+		if done.Right || t.Invariant == "" || len(found) == 0 && t.How == CrashPoints {
 			break
 		}
 	}

@@ -34,6 +34,7 @@ type Trial struct {
 	Invariant string   // that must be violated; "" means that the server is right, and no violation may be found
 	Because   string   // what is wrong with the server
 	Seed      uint64   // of a scenario
+	Attempts  int      // of plain concurrent requests after an exploration, to measure the luck rate
 	Again     string   // command that repeats the trial; "" is that of the run
 }
 
@@ -73,7 +74,7 @@ type Result struct {
 	Trial
 	Run       verdict.Run     // of a scenario
 	Orders    schedule.Result // of an exploration of orders
-	Luck      harness.Luck    // how often the requests of an exploration break Invariant if nothing controls them; see Runner.Attempts
+	Luck      harness.Luck    // how often the requests of an exploration break Invariant if nothing controls them; see Trial.Attempts
 	Right     bool            // the violation was found; or, of a right server, the run held
 	Violated  []string        // all invariants that were violated
 	Sentences []string        // the first violation of each
@@ -102,8 +103,6 @@ type Runner struct {
 	Parallel int               // trials at one time; at least 1
 
 	KeepGoing bool // an error of one trial is in its result, and the others run
-	Searches  int  // of each exploration; default 1. Each has a result of its own, and all use the same servers
-	Attempts  int  // of each exploration of a broken service, to measure the luck rate
 
 	binDir    string          // directory of the PostgreSQL binaries
 	temporary *tempdir.Folder // nil if the caller has given a directory
@@ -151,25 +150,22 @@ func (r *Runner) Run(ctx context.Context, trials []Trial, each func(Result) erro
 			break
 		}
 		group.Go(func() error {
-			results := make([]Result, 1)
+			var done Result
 			var err error
 			if trial.How == Storm {
-				results[0], err = r.run(running, trial)
+				done, err = r.run(running, trial)
 			} else {
-				results, err = r.exploreAgain(running, explored, trial)
+				done, err = r.exploreAgain(running, explored, trial)
 			}
 			if err != nil && r.KeepGoing && running.Err() == nil {
-				results, err = []Result{{Trial: trial, Err: err}}, nil
+				done, err = Result{Trial: trial, Err: err}, nil
 			}
 			if err != nil {
 				return fmt.Errorf("%s against %s: %w", trial.Method(), trial.name(), err)
 			}
 			mu.Lock()
 			defer mu.Unlock()
-			for _, done := range results {
-				err = errors.Join(err, each(done))
-			}
-			return err
+			return each(done)
 		})
 	}
 	if err := group.Wait(); err != nil {
@@ -179,21 +175,19 @@ func (r *Runner) Run(ctx context.Context, trials []Trial, each func(Result) erro
 }
 
 // exploreAgain explores, and does so again if there is no result, for example because a server did not start in time.
-func (r *Runner) exploreAgain(ctx context.Context, postgres *testbed.Postgres, trial Trial) (results []Result, err error) {
+func (r *Runner) exploreAgain(ctx context.Context, postgres *testbed.Postgres, trial Trial) (done Result, err error) {
 	dir := r.dirOf(trial)
 	for tries := 1; tries <= maxTries; tries++ {
-		results, err = r.explore(ctx, postgres, trial, dir)
-		for i := range results {
-			results[i].Tries = tries
-		}
+		done, err = r.explore(ctx, postgres, trial, dir)
+		done.Tries = tries
 		if err == nil || ctx.Err() != nil || errors.Is(err, harness.ErrTargetFile) {
 			break
 		}
 	}
-	if err == nil && !r.Keep && !slices.ContainsFunc(results, func(done Result) bool { return !done.Right }) {
+	if err == nil && !r.Keep && done.Right {
 		err = os.RemoveAll(dir)
 	}
-	return results, err
+	return done, err
 }
 
 // maxTries is how often a trial is run if its runs are doubtful or fail, for example because this machine was too slow.

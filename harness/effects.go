@@ -32,7 +32,7 @@ func (r *run) awaitEffects(ctx context.Context) error {
 	if r.late {
 		within = max(within, promptly)
 	}
-	again := slices.ContainsFunc(r.Scenario.Faults, func(f fault.Spec) bool { return f.Target() == fault.Workers }) // jobs come again that may have had their effect
+	again := r.killsWorkers() // jobs come again that may have had their effect
 	if within == 0 && !again {
 		return nil
 	}
@@ -73,6 +73,21 @@ func (r *run) awaitEffects(ctx context.Context) error {
 			r.facts.Doubts = append(r.facts.Doubts, fmt.Sprintf("new executions still appeared %v after the last request, so they could not be counted", effectsAtMost))
 			return nil
 		}
+	}
+}
+
+// killsWorkers reports whether a fault of the scenario kills companions.
+func (r *run) killsWorkers() bool {
+	return slices.ContainsFunc(r.Scenario.Faults, func(f fault.Spec) bool { return f.Target() == fault.Workers })
+}
+
+// pause waits for a time, or until ctx ends.
+func pause(ctx context.Context, d time.Duration) error {
+	select {
+	case <-time.After(d):
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
 	}
 }
 

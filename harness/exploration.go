@@ -486,12 +486,7 @@ func (x *Exploration) checkFresh(ctx context.Context, client *explore.Client, c 
 
 // awaitEffects waits until a worker that acts after the answers has done so, and would have done it twice.
 func (x *Exploration) awaitEffects(ctx context.Context, atLeast time.Duration) error {
-	select {
-	case <-time.After(max(atLeast, x.bed.Target.Effects())):
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
+	return pause(ctx, max(atLeast, x.bed.Target.Effects()))
 }
 
 // actsLater says what is not explored of a service whose effects come after the answers.

@@ -4,13 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
-	"math"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/explore"
 	"github.com/idemstorm/idemstorm/harness/schedule"
@@ -22,7 +19,7 @@ import (
 func (x *Exploration) findRepeated(ctx context.Context) error {
 	var c explore.Case
 	began := time.Now()
-	found, err := findRepeated(ctx, x.bed.Stores(), x.bed.Target, func(first bool) (err error) {
+	probe, err := sendProbe(ctx, x.bed.Stores(), x.bed.Target, func(first bool) (err error) {
 		if first {
 			if c, err = x.newCase(ctx); err != nil {
 				return err
@@ -31,13 +28,13 @@ func (x *Exploration) findRepeated(ctx context.Context) error {
 		x.ask(ctx, x.clients[0], c)
 		return nil
 	})
-	x.repeated = found
-	for _, r := range found {
+	x.repeated, x.bed.Embedded = probe.repeated, probe.embedded
+	for _, r := range x.repeated {
 		if !r.Counts() {
 			x.before = append(x.before, schedule.Violation{Invariant: "at-most-once", Sentence: fmt.Sprintf("A single request was sent again twice, and executed again each time: %s.", r)})
 		}
 	}
-	if x.unclear = append(x.unclear, unclearRepeats(found)...); err != nil && ctx.Err() == nil {
+	if x.unclear = append(x.unclear, unclearRepeats(x.repeated)...); err != nil && ctx.Err() == nil {
 		x.unclear, err = append(x.unclear, unreadTotals(err)), nil
 	}
 	if x.bed.Target.Effects() > 0 || len(x.bed.Companions) > 0 { // a late call may belong to an earlier request
@@ -59,168 +56,6 @@ func (x *Exploration) findUnordered(ctx context.Context) error {
 		x.unclear = append(x.unclear, "a trigger runs at COMMIT: "+strings.Join(deferred, ", ")+". The explorer does not order what it reads with other requests")
 	}
 	return ctx.Err()
-}
-
-// balances knows what a request changes in rows that were there before, such as accounts. All requests of an exploration ask for the same. So whatever fails, the
-// totals change by what one request changes, for each that succeeded: otherwise something is half done, or done twice.
-type balances struct {
-	usual evidence.Totals // what one request changes
-	rows  evidence.Totals // how many rows one request adds to each table
-	last  evidence.Totals // before the present crash point
-	done  int             // requests that succeeded since then
-	left  []unfinished    // while the servers recovered
-}
-
-// unfinished is a request that was not repeated until its final answer.
-type unfinished struct {
-	c     explore.Case
-	plays []explore.Play
-}
-
-// openBalances sends two requests, and finds out what both change in the same way. It returns nil if they change nothing but new rows.
-func (x *Exploration) openBalances(ctx context.Context) *balances {
-	t := x.bed.Target
-	if x.bed.EvidenceDSN() == "" || t.Running() || t.Effects() > 0 || len(x.bed.Companions) > 0 {
-		return nil
-	}
-	var all [3]evidence.Totals
-	for n := range all {
-		if n > 0 && !x.succeedsFresh(ctx) {
-			return nil
-		}
-		var err error
-		if all[n], err = x.bed.Stores().ReadTotals(ctx); err != nil {
-			return nil // findRepeated has said so
-		}
-	}
-	b, changed := balances{usual: evidence.Totals{}, rows: evidence.Totals{}}, map[string]bool{}
-	for p := range all[0] {
-		rows := evidence.Sum{Table: p.Table}
-		one, other := all[1][p]-all[0][p], all[2][p]-all[1][p]
-		if p.InRedis() && (p == rows || math.Abs(one) == 1) { // counters are usual there
-			continue
-		}
-		if p == rows && one > 0 && one == other && t.Compares(p.Table, "") {
-			b.rows[p] = one
-		}
-		if mayBeAmount(p, t, x.repeated) && all[0][rows] == all[2][rows] && all[0].Equal(p, one, other, 1) {
-			b.usual[p], changed[p.Table] = one, changed[p.Table] || !all[0].Equal(p, one, 0, 1)
-		}
-	}
-	maps.DeleteFunc(b.usual, func(p evidence.Sum, _ float64) bool { return !changed[p.Table] })
-	if len(b.usual)+len(b.rows) == 0 {
-		return nil
-	}
-	return &b
-}
-
-// succeedsFresh sends a request under a fresh key.
-func (x *Exploration) succeedsFresh(ctx context.Context) bool {
-	c, err := x.newCase(ctx)
-	return err == nil && contract.Success(x.ask(ctx, x.retryClient(), c).Status)
-}
-
-// begin reads the totals before a crash point.
-func (b *balances) begin(ctx context.Context, stores evidence.Stores) {
-	if b != nil {
-		b.done, b.left = 0, nil
-		b.last, _ = stores.ReadTotals(ctx) // without them nothing is compared
-	}
-}
-
-// warmed notes a request that was sent while the servers recovered.
-func (b *balances) warmed(c explore.Case, play explore.Play) {
-	switch {
-	case b == nil:
-	case contract.Success(play.Answer.Status):
-		b.done++
-	default:
-		b.left = append(b.left, unfinished{c, []explore.Play{play}})
-	}
-}
-
-// checkBalances looks whether something is half done after a crash point, or done twice. Its key has succeeded.
-func (x *Exploration) checkBalances(ctx context.Context) *schedule.Violation {
-	b := x.balances
-	if b == nil || b.last == nil {
-		return nil
-	}
-	done := float64(1 + b.done)
-	for _, u := range b.left {
-		sent := x.askUntilFinal(ctx, u.c, u.plays, longEnough)[0].Sent
-		switch last := sent[len(sent)-1]; {
-		case contract.Success(last.Status):
-			done++
-		case !x.retryClient().Final(last): // it may go on at any time
-			return nil
-		}
-	}
-	now, err := x.bed.Stores().ReadTotals(ctx)
-	if err != nil {
-		return nil
-	}
-	differs := func(before, after evidence.Totals, times float64) (found []evidence.Sum) {
-		for p, usual := range b.usual {
-			if !after.Equal(p, after[p]-before[p], times*usual, times) {
-				found = append(found, p)
-			}
-		}
-		slices.SortFunc(found, func(a, b evidence.Sum) int {
-			return strings.Compare(fmt.Sprint(a.Moved, a.Table, a.Column), fmt.Sprint(b.Moved, b.Table, b.Column))
-		})
-		return found
-	}
-	lost := func(before, after evidence.Totals, times float64) (tables []string) {
-		for p, usual := range b.rows {
-			if after[p]-before[p] < times*usual {
-				tables = append(tables, p.Table)
-			}
-		}
-		slices.Sort(tables)
-		return tables
-	}
-	wrong, missing := differs(b.last, now, done), lost(b.last, now, done)
-	if len(wrong)+len(missing) == 0 {
-		return nil
-	}
-	// Another request without a fault must still change what such requests have changed so far.
-	if !x.succeedsFresh(ctx) {
-		return nil
-	}
-	if later, err := x.bed.Stores().ReadTotals(ctx); err != nil || len(differs(now, later, 1))+len(lost(now, later, 1)) > 0 {
-		return nil
-	}
-	if len(wrong) == 0 {
-		if missing = x.withoutQueues(ctx, missing); len(missing) == 0 {
-			return nil
-		}
-		// The rows may have come a little later. Meanwhile one more request has succeeded.
-		now, err := x.bed.Stores().ReadTotals(ctx)
-		if err != nil || !slices.Contains(lost(b.last, now, done+1), missing[0]) {
-			return nil
-		}
-		return &schedule.Violation{Invariant: "acked-durable", Sentence: fmt.Sprintf("After the retry, %s lacks rows that every other request leaves: a part of the work was lost. If they may be missing, write not_compared: [%[1]s]", missing[0])}
-	}
-	p := wrong[0]
-	sentence := fmt.Sprintf("After the retry, the sum of %s.%s is off by %+v", p.Table, p.Column, now[p]-b.last[p]-done*b.usual[p])
-	if p.Moved {
-		sentence = fmt.Sprintf("After the retry, %s.%s is not in the rows where it belongs", p.Table, p.Column)
-	}
-	return &schedule.Violation{Invariant: "acked-durable", Sentence: sentence + ": a part of the work was lost, or done twice."}
-}
-
-// statisticsWithin is how long PostgreSQL may take to count what a session has deleted.
-const statisticsWithin = 1500 * time.Millisecond
-
-// withoutQueues leaves out tables from which the service deletes rows, such as a queue: how many are there depends on the time.
-func (x *Exploration) withoutQueues(ctx context.Context, tables []string) []string {
-	select {
-	case <-time.After(statisticsWithin):
-	case <-ctx.Done():
-		return nil
-	}
-	kept := readTables(ctx, x.bed, tables)
-	return slices.DeleteFunc(tables, func(table string) bool { return kept[table].Deleted })
 }
 
 // errNotPrepared means that the requests whose rows are to be compared are not answered.
@@ -262,6 +97,10 @@ func (x *Exploration) compareAmounts(ctx context.Context, o explore.Options, res
 	switch {
 	case minor && (compared.Schedule == nil || compared.Schedule.Outcome.Minor()):
 		return result, nil
+	case compared.Schedule != nil && compared.Schedule.Outcome.Violates(Serializable) && !x.reproduces(ctx, compared.Schedule):
+		result.Open = append(result.Open, "one schedule ended like no serial order, but not when it was repeated: "+compared.Schedule.Outcome.Violated[0].Sentence)
+		result.Complete = false
+		return result, nil
 	case compared.Exit() == verdict.ExitViolated:
 		return compared, err
 	case errors.Is(err, errNotPrepared):
@@ -282,6 +121,16 @@ func (x *Exploration) compareAmounts(ctx context.Context, o explore.Options, res
 		}
 	}
 	return result, err
+}
+
+// reproduces reports whether a schedule changes amounts wrongly again. If not, a background job may have changed them.
+func (x *Exploration) reproduces(ctx context.Context, s *schedule.Schedule) bool {
+	for range secondLooks {
+		if again, err := explore.Replay(ctx, x.System(x.combination.scenario()), s); err == nil && again.Outcome.Violates(Serializable) {
+			return true
+		}
+	}
+	return false
 }
 
 // leftOpen is the last statement of a transaction that the service has not ended; "" for none.
@@ -308,5 +157,31 @@ func (x *Exploration) exploreAmounts(ctx context.Context, endpoint string, o exp
 		return schedule.Result{}, err
 	}
 	x.combination.amounts = true
+	if x.stage.HasBackground() {
+		if err := x.leaveOutBackground(ctx); err != nil {
+			return schedule.Result{}, err
+		}
+	}
 	return x.Explore(ctx, o)
+}
+
+// leaveOutBackground sends no request for a while, and leaves the columns that still change out of the comparison.
+func (x *Exploration) leaveOutBackground(ctx context.Context) error {
+	if err := pause(ctx, listening); err != nil {
+		return err
+	}
+	idle, err := x.combination.end(ctx, nil)
+	type cell struct{ place, row, value string }
+	times := map[cell]int{} // a value that has stayed is in the old row and in the new one
+	for _, row := range idle.Rows {
+		for column, value := range row.Values {
+			times[cell{row.Table + "." + column, row.ID, value}]++
+		}
+	}
+	for c, n := range times {
+		if n != 2 {
+			x.bed.Target.NotCompared = schedule.AddNew(slices.Clip(x.bed.Target.NotCompared), c.place)
+		}
+	}
+	return err
 }

@@ -65,6 +65,7 @@ func (x *Exploration) Crash(ctx context.Context, o CrashOptions) (schedule.Crash
 		return schedule.CrashResult{}, err
 	}
 	x.crashing = true
+	x.bed.ShortenTransactions(ctx)
 	statement.StartParser() // the server gives up a request soon
 	if stale := x.bed.Target.StaleAfter(); stale > 0 {
 		x.judge.Recovery = stale + recoveryBeyond
@@ -134,10 +135,8 @@ func (x *Exploration) Crash(ctx context.Context, o CrashOptions) (schedule.Crash
 			if outcome, err = x.judge.Case(ctx, c, plays, beside); err != nil || len(outcome.Violated) > 0 {
 				return outcome, err
 			}
-			if half := x.checkBalances(ctx); half != nil {
-				outcome.Violated = append(outcome.Violated, *half)
-			}
-			return outcome, nil
+			outcome.Violated, err = x.checkBalances(ctx)
+			return outcome, err
 		},
 		Saved: saved,
 		Retry: func(ctx context.Context, c explore.Case, play explore.Play) explore.Play {
@@ -164,6 +163,9 @@ func (x *Exploration) Crash(ctx context.Context, o CrashOptions) (schedule.Crash
 		result.Notes = append(result.Notes, fmt.Sprintf("a key had no final answer within %s; the keys after it were asked for only %s", x.judge.Recovery, longEnough))
 	} else {
 		result.Open = append(result.Open, x.judge.Unsettled()...)
+	}
+	if b := x.balances; b != nil && len(b.varying) > 0 {
+		result.Notes = append(result.Notes, "not compared, because requests without a failure also change it by different amounts: "+strings.Join(b.varying, ", "))
 	}
 	if x.restarts > 0 {
 		result.Notes = append(result.Notes, fmt.Sprintf("the server ended by itself %d times, and was started again as a supervisor does", x.restarts))

@@ -4,23 +4,16 @@ package harness_test
 
 import (
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
 	"github.com/idemstorm/idemstorm/harness"
 	"github.com/idemstorm/idemstorm/harness/explore"
 	"github.com/idemstorm/idemstorm/harness/verdict"
-	"github.com/idemstorm/idemstorm/scenarios"
 )
 
 func TestAServiceOnMongoDBIsJudged(t *testing.T) {
-	race, err := scenarios.Find("race")
-	if err != nil {
-		t.Fatal(err)
-	}
-	race.Workload.Phases = slices.Clone(race.Workload.Phases[:1])
-	race.Workload.Phases[0].Keys = 24
+	race := shortRace(t)
 	for mode, want := range map[string]struct {
 		run, explored int
 		says          string
@@ -50,5 +43,17 @@ func TestAServiceOnMongoDBIsJudged(t *testing.T) {
 				t.Errorf("the exploration ends with %d and %q, want %d and %q", got.Exit(), says, want.explored, want.says)
 			}
 		})
+	}
+}
+
+// MongoDB keeps the transaction of a process that was killed, and its retry has to wait for that.
+func TestAnAbandonedTransactionInMongoDBIsNoViolation(t *testing.T) {
+	t.Parallel()
+	program := built(t, "documents")
+	service := targetOf(t, "testdata/documents/documents.yaml", "./documents", program, "MODE: right", "MODE: transaction",
+		"mongod,", "mongod, --replSet, one,", `/shop"`, `/shop?directConnection=true"`, "request:", "schema: {command: ["+program+", initiate]}\nrequest:")
+	got, err := open(t, harness.ExploreOptions{Target: service}).Crash(t.Context(), harness.CrashOptions{Faults: []string{"kill-server"}})
+	if err != nil || got.Exit() != verdict.ExitHeld {
+		t.Errorf("%v: %+v", err, got)
 	}
 }

@@ -81,3 +81,13 @@ func TestAServiceOnMariaDBIsStormed(t *testing.T) {
 		})
 	}
 }
+
+func TestARaceInsideAStoredRoutineIsNotCalledHeld(t *testing.T) {
+	t.Parallel()
+	const function = `KEY (name)); CREATE FUNCTION book(k varchar(80)) RETURNS bigint BEGIN DECLARE n bigint; SELECT max(id) INTO n FROM bookings WHERE name = k; ` +
+		`IF n IS NULL THEN INSERT INTO bookings (name) VALUES (k); SET n = LAST_INSERT_ID(); END IF; RETURN n; END`
+	got, err := open(t, harness.ExploreOptions{Target: bookings(t, "routine", "KEY (name))", function)}).Explore(t.Context(), explore.Options{Preemptions: schedule.Unbounded})
+	if err != nil || got.Exit() != verdict.ExitInconclusive || !strings.Contains(strings.Join(got.Open, "\n"), "a race inside this step") {
+		t.Errorf("%v: %s %q", err, got.Sentence(), got.Open)
+	}
+}

@@ -25,66 +25,81 @@ var (
 
 // mayBeAmount tells whether a sum can be of money or stock. What each repeated request changes again is judged by itself.
 func mayBeAmount(p evidence.Sum, t target.Target, repeated []evidence.Repeated) bool {
-	name := p.Column
+	name := strings.ReplaceAll(p.Column, ".", "_")
 	if p.InRedis() {
 		name = strings.NewReplacer(":", "_", ".", "_", " ", "_").Replace(p.Table)
 	}
 	if strings.HasSuffix(p.Table, evidence.Items) { // mostly a queue
 		return false
 	}
-	return p.Column != "" && !notAmounts.MatchString(name) && !counters.MatchString(name) && t.Compares(p.Table, p.Column) &&
+	return p.Column != "" && (p.Days != 0 || !notAmounts.MatchString(name) && !counters.MatchString(name)) && t.Compares(p.Table, p.Column) &&
 		!slices.ContainsFunc(repeated, func(r evidence.Repeated) bool { return r.Table == p.Table && r.Column == p.Column })
 }
 
-// findRepeated sends a request, and repeats it twice. It finds what each of them changes in the same way, such as a balance: rows of executions do not show
-// it. send sends the request, and begins with a fresh key if first is true.
-func findRepeated(ctx context.Context, stores evidence.Stores, t target.Target, send func(first bool) error) (found []evidence.Repeated, err error) {
+// probe is what a request and its two repetitions have changed.
+type probe struct {
+	first    evidence.Totals     // what the first one has changed
+	embedded []evidence.Sum      // see embeddedAmounts
+	repeated []evidence.Repeated // what each of them has changed in the same way, such as a balance: rows of executions do not show it
+}
+
+// probeRequests is how often a probe sends its request.
+const probeRequests = 3
+
+// sendProbe sends a request, and repeats it twice. send sends the request, and begins with a fresh key if first is true.
+func sendProbe(ctx context.Context, stores evidence.Stores, t target.Target, send func(first bool) error) (p probe, err error) {
 	if stores.SQL == "" || t.Evidence.By == target.ByOperation {
-		return nil, nil
+		return p, nil
 	}
 	reader, err := stores.OpenTotals(ctx)
 	if err != nil {
-		return nil, err
+		return p, err
 	}
 	defer reader.Close(ctx)
 	var totals []evidence.Totals
 	var tables []map[string]evidence.Table
-	look := func() error {
-		select { // a worker may execute it later
-		case <-time.After(t.Effects()):
-		case <-ctx.Done():
-			return ctx.Err()
+	look := func(after time.Duration) error {
+		if err := pause(ctx, after); err != nil {
+			return err
 		}
 		now, rows, err := readBoth(ctx, reader, t)
 		totals, tables = append(totals, now), append(tables, rows)
 		return err
 	}
-	change := func(p evidence.Sum, n int) float64 { return totals[n][p] - totals[n-1][p] }
-	const requests = 3
-	for n := range 1 + requests {
+	began := time.Now()
+	for n := range 1 + probeRequests {
 		if n > 0 {
 			if err := send(n == 1); err != nil {
-				return nil, err
+				return p, err
 			}
 		}
-		if err := look(); err != nil {
-			return nil, err
+		if err := look(t.Effects()); err != nil { // a worker may execute it later
+			return p, err
 		}
 	}
-	idle := requests // what also changes without a request does not count
-	if t.Effects() > 0 {
-		idle++
-		if err := look(); err != nil {
-			return nil, err
-		}
+	p = probe{first: totals[1].Since(totals[0]), embedded: embeddedAmounts(tables[0], tables[1], totals[1], t)}
+	if len(findRepeated(totals, tables, t)) == 0 {
+		return p, nil
 	}
+	if err := look(time.Since(began) / 2); err != nil { // what also changes without a request does not count
+		return p, err
+	}
+	p.repeated = findRepeated(totals, tables, t)
+	return p, nil
+}
+
+// findRepeated finds what each request of a probe has changed in the same way. totals and tables were read before the first request and after each, and
+// perhaps once more after a while.
+func findRepeated(totals []evidence.Totals, tables []map[string]evidence.Table, t target.Target) (found []evidence.Repeated) {
+	change := func(p evidence.Sum, n int) float64 { return totals[n][p] - totals[n-1][p] }
+	idle := totals[len(totals)-1].Since(totals[probeRequests])
 	repeats := func(p evidence.Sum) (again, same bool) {
 		first, by, equal := change(p, 1), change(p, 2), func(a, b float64) bool { return totals[0].Equal(p, a, b, 1) }
-		again = !equal(first, 0) && !equal(by, 0) && equal(by, change(p, 3)) && (idle == requests || equal(change(p, idle), 0))
+		again = !equal(first, 0) && !equal(by, 0) && equal(by, change(p, 3)) && equal(idle[p], 0)
 		return again, again && equal(first, by)
 	}
 	round := func(n float64) float64 { return math.Round(n*1e6) / 1e6 }
-	for p := range totals[requests] { // the first request may create a table
+	for p := range totals[probeRequests] { // the first request may create a table
 		by := change(p, 1)
 		counts := counters.MatchString(p.Column) && !notAmounts.MatchString(p.Column) && math.Abs(by) > 1 && t.Compares(p.Table, p.Column)
 		taken := takenFromSet(p, by)
@@ -107,10 +122,10 @@ func findRepeated(ctx context.Context, stores evidence.Stores, t target.Target, 
 			found = append(found, evidence.Repeated{Table: p.Table, Column: p.Column, By: round(change(p, 2)), First: round(by)})
 		}
 	}
-	for table := range totals[requests] {
+	for table := range totals[probeRequests] {
 		rows := evidence.Sum{Table: table.Table}
 		n := change(rows, 1)
-		added := n > 0 && n == change(rows, 2) && n == change(rows, 3) && (idle == requests || change(rows, idle) == 0)
+		added := n > 0 && n == change(rows, 2) && n == change(rows, 3) && idle[rows] == 0
 		if table == rows && added && !table.InRedis() && !logsRequests(table.Table) && t.Compares(table.Table, "") && !named(found, table.Table) {
 			found = append(found, evidence.Repeated{Table: table.Table, By: n, Added: true})
 		}
@@ -119,7 +134,7 @@ func findRepeated(ctx context.Context, stores evidence.Stores, t target.Target, 
 	slices.SortFunc(found, func(a, b evidence.Repeated) int {
 		return cmp.Or(strings.Compare(a.Table, b.Table), strings.Compare(a.Column, b.Column))
 	})
-	return found, nil
+	return found
 }
 
 // readBoth reads the totals, and the rows of small tables. It leaves the rows out if the service runs already: that one may have many, and other users.
@@ -160,7 +175,7 @@ const totalsWithin = time.Second
 
 // checkRepeated looks for what a repeated request changes again, before the traffic.
 func (r *run) checkRepeated(ctx context.Context) (err error) {
-	if r.Target.Effects() > 0 && len(r.Scenario.Faults) > 0 { // other scenarios look too, and it takes a while
+	if r.Target.Effects() > 0 && len(r.Scenario.Faults) > 0 && !r.killsWorkers() { // other scenarios look too, and it takes a while
 		return nil
 	}
 	if dsn := r.bed.EvidenceDSN(); dsn != "" && r.Target.Running() { // it may have many rows, and other users
@@ -172,7 +187,7 @@ func (r *run) checkRepeated(ctx context.Context) (err error) {
 	}
 	endpoint, _ := r.Target.Endpoint(contract.ServiceRoute)
 	user, key := r.bed.Accounts.Users[0], ""
-	r.live.Repeated, err = findRepeated(ctx, r.bed.Stores(), r.Target, func(first bool) (err error) {
+	r.probe, err = sendProbe(ctx, r.bed.Stores(), r.Target, func(first bool) (err error) {
 		if first {
 			if key, err = r.newKey(ctx, user); err != nil {
 				return err
@@ -181,6 +196,7 @@ func (r *run) checkRepeated(ctx context.Context) (err error) {
 		_, err = r.ask(ctx, r.bed.URLs()[0], endpoint, target.Usual, user, key)
 		return err
 	})
+	r.live.Repeated, r.bed.Embedded = r.probe.repeated, r.probe.embedded
 	if err == nil {
 		r.live.Refused, err = r.findRefused(ctx, endpoint, user)
 	}
@@ -227,7 +243,7 @@ func (r *run) findRefused(ctx context.Context, endpoint *target.Endpoint, user t
 	found = takenRows(tables, r.Target)
 	for p := range totals[0] {
 		first, second, rows := totals[1][p]-totals[0][p], totals[2][p]-totals[1][p], evidence.Sum{Table: p.Table}
-		if !p.Moved && mayBeAmount(p, r.Target, r.live.Repeated) && !totals[0].Equal(p, first, 0, 1) && totals[0].Equal(p, first, second, 1) && totals[0][rows] == totals[2][rows] {
+		if !p.Moved && p.Days == 0 && mayBeAmount(p, r.Target, r.live.Repeated) && !totals[0].Equal(p, first, 0, 1) && totals[0].Equal(p, first, second, 1) && totals[0][rows] == totals[2][rows] {
 			found = append(found, evidence.Repeated{Table: p.Table, Column: p.Column, By: first})
 		}
 	}

@@ -1,13 +1,9 @@
 package harness
 
 import (
-	"encoding/json"
-	"fmt"
 	"math"
 	"regexp"
-	"strconv"
 	"strings"
-	"time"
 
 	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/target"
@@ -39,12 +35,29 @@ func repeatedInRows(looks []map[string]evidence.Table, totals evidence.Totals, t
 		case !again.alike(changes[2][p]) || idle || !t.Compares(p.Table, p.Column):
 			continue
 		case again.days:
-		case summed || once.by == 0 || !mayBeAmount(p, t, nil) || namesRow.MatchString(p.Column) || math.Abs(again.by) == 1 && !strings.HasSuffix(p.Column, lengthOf): // counters are usual in JSON
+		case summed || once.by == 0 || !mayBeAmount(p, t, nil) || namesRow.MatchString(p.Column) || math.Abs(again.by) == 1 && !strings.HasSuffix(p.Column, evidence.Length): // counters are usual in JSON
 			continue
 		case !again.alike(once):
 			r.First = once.by
 		}
 		found = append(found, r)
+	}
+	return found
+}
+
+// embeddedAmounts finds the dates, and the numbers in texts and JSON, that a request has changed in rows that were there before.
+func embeddedAmounts(before, after map[string]evidence.Table, totals evidence.Totals, t target.Target) (found []evidence.Sum) {
+	for p, change := range changedRows(before, after, false) {
+		_, summed := totals[p]
+		by := math.Abs(change.by)
+		switch {
+		case logsRequests(p.Table):
+		case change.days && by > 0.9:
+			p.Days = by
+			found = append(found, p)
+		case !change.days && !summed && by != 1 && mayBeAmount(p, t, nil) && !namesRow.MatchString(p.Column): // counters are usual in JSON
+			found = append(found, p)
+		}
 	}
 	return found
 }
@@ -91,8 +104,8 @@ func taken(before, after map[string]evidence.Table) map[evidence.Sum]map[string]
 				add(name, "", row.Key)
 			case kept:
 				for column := range is {
-					_, _, wasAmount := amountOrTime(row.Values[column])
-					_, _, isAmount := amountOrTime(is[column])
+					_, _, wasAmount := evidence.AmountOrTime(row.Values[column])
+					_, _, isAmount := evidence.AmountOrTime(is[column])
 					if is[column] != row.Values[column] && !(wasAmount && isAmount) {
 						add(name, column, row.Key)
 					}
@@ -129,8 +142,8 @@ func changedRows(before, after map[string]evidence.Table, created bool) map[evid
 				if value == was[column] {
 					continue
 				}
-				then := leaves(was[column])
-				for path, now := range leaves(value) {
+				then := evidence.Leaves(was[column])
+				for path, now := range evidence.Leaves(value) {
 					if was == nil {
 						then[path] = "0"
 					}
@@ -144,83 +157,13 @@ func changedRows(before, after map[string]evidence.Table, created bool) map[evid
 	return changed
 }
 
-// lengthOf ends the path of the length of a list.
-const lengthOf = ".length"
-
-var (
-	ranges    = regexp.MustCompile(`^[\[(]"?([^",]*)"?,"?([^",]*)"?[\])]$`) // as PostgreSQL writes them
-	intervals = regexp.MustCompile(`^(?:(-?\d+) years? ?)?(?:(-?\d+) mons? ?)?(?:(-?\d+) days? ?)?(?:(-?\d+):\d\d:\d\d(?:\.\d+)?)?$`)
-)
-
-// leaves returns the values in JSON by their paths, such as ".wallet.balance", the ends of a range, and any other text under "".
-func leaves(text string) map[string]string {
-	found := map[string]string{}
-	var value any
-	decoder := json.NewDecoder(strings.NewReader(text))
-	decoder.UseNumber()
-	if !strings.HasPrefix(text, "{") && !strings.HasPrefix(text, "[") || decoder.Decode(&value) != nil {
-		if ends := ranges.FindStringSubmatch(text); ends != nil {
-			return map[string]string{".lower": ends[1], ".upper": ends[2]}
-		}
-		return map[string]string{"": text}
-	}
-	var walk func(path string, value any)
-	walk = func(path string, value any) {
-		switch v := value.(type) {
-		case map[string]any:
-			for name, member := range v {
-				walk(path+"."+name, member)
-			}
-		case []any:
-			found[path+lengthOf] = strconv.Itoa(len(v))
-			for i, member := range v {
-				walk(fmt.Sprintf("%s.%d", path, i), member)
-			}
-		default:
-			found[path] = fmt.Sprint(v)
-		}
-	}
-	walk("", value)
-	return found
-}
-
-// times are how databases, and programs that save JSON, write a time.
-var times = []string{time.RFC3339Nano, "2006-01-02T15:04:05.999999999", "2006-01-02 15:04:05.999999999Z07:00", "2006-01-02 15:04:05.999999999", time.DateOnly}
-
 // difference is by how much a value changed. A time that moved by less than an hour only says when something happened.
 func difference(was, is string) (change rowChange, ok bool) {
 	const hour = 1.0 / 24
-	old, oldDays, known := amountOrTime(was)
-	now, days, too := amountOrTime(is)
+	old, oldDays, known := evidence.AmountOrTime(was)
+	now, days, too := evidence.AmountOrTime(is)
 	change = rowChange{by: now - old, days: days}
 	return change, known && too && days == oldDays && change.by != 0 && (!days || math.Abs(change.by) >= hour)
-}
-
-// amountOrTime reads a number, or a time as days. Numbers of a certain size are seconds or milliseconds since 1970.
-func amountOrTime(text string) (value float64, days, ok bool) {
-	const day = 24 * 60 * 60
-	if n, err := strconv.ParseFloat(text, 64); err == nil && len(text) <= 18 {
-		switch {
-		case n > 1e9 && n < 4e9:
-			return n / day, true, true
-		case n > 1e12 && n < 4e12:
-			return n / 1000 / day, true, true
-		}
-		return n, false, true
-	}
-	for _, layout := range times {
-		if t, err := time.Parse(layout, text); err == nil {
-			return float64(t.UnixMilli()) / 1000 / day, true, true
-		}
-	}
-	if parts := intervals.FindStringSubmatch(text); text != "" && parts != nil {
-		for i, days := range []float64{365, 30, 1, 1.0 / 24} {
-			n, _ := strconv.ParseFloat(parts[i+1], 64) // a part that is missing is 0
-			value += n * days
-		}
-		return value, true, true
-	}
-	return 0, false, false
 }
 
 // alike tells whether two repetitions changed something in the same way. A month has 28 days or 31.

@@ -12,7 +12,7 @@ func TestWhatARepeatedOrRefusedRequestChangesIsFound(t *testing.T) {
 	t.Parallel()
 	const tables = `
     CREATE TABLE plans (name text PRIMARY KEY, ends_at timestamptz, seen_at timestamptz, wallet jsonb, points text, last_payment_id text);
-    INSERT INTO plans VALUES ('ann', now(), now(), '{"coins": {"gold": 500}, "visits": 3, "updated": "2026-01-01T00:00:00Z"}', '70.50', '5');
+    INSERT INTO plans VALUES ('ann', '2030-03-01', now(), '{"coins": {"gold": 500}, "visits": 3, "updated": "2026-01-01T00:00:00Z"}', '70.50', '5');
     CREATE TABLE parcels (id serial PRIMARY KEY, label text);
     CREATE TABLE "RequestLog" (id serial PRIMARY KEY, path text);
     ALTER TABLE seats ADD buyer text;

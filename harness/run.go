@@ -154,13 +154,16 @@ type run struct {
 		Operations() iter.Seq[history.Operation]
 		Sending() workload.Sending
 	}
-	owners   owners // see rowOwners
-	facts    verdict.Run
-	late     bool            // an effect was not there at the answer
-	opening  evidence.Totals // before the traffic; nil if they are not compared
-	live     evidence.Set    // what is read before the servers have stopped: Opening, Always, LeftOpen, Before, After and Counters
-	asked    int             // keys of requests before the traffic
-	patience time.Duration   // bound on one request before the traffic; default askWithin
+	owners     owners // see rowOwners
+	facts      verdict.Run
+	late       bool            // an effect was not there at the answer
+	opening    evidence.Totals // before the traffic; nil if they are not compared
+	opened     time.Time       // when opening was read
+	probe      probe           // a request before the traffic
+	background []evidence.Sum  // totals that change without a request; nil until that is known
+	live       evidence.Set    // what is read before the servers have stopped: Opening, Always, LeftOpen, Before, After and Counters
+	asked      int             // keys of requests before the traffic
+	patience   time.Duration   // bound on one request before the traffic; default askWithin
 }
 
 // prepare applies the overrides, so that the saved scenario is the one that is run, and makes an empty run directory.

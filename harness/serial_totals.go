@@ -21,9 +21,10 @@ import (
 )
 
 const (
-	serialMost   = 400             // keys up to which their requests are sent again, one after the other
-	serialWithin = 2 * time.Minute // bound on that
-	mostRows     = 20_000          // of a table whose rows are compared
+	serialMost    = 400              // keys up to which their requests are sent again, one after the other
+	serialWithin  = 2 * time.Minute  // bound on that
+	longestSpread = 20 * time.Second // bound on the time over which they are spread
+	mostRows      = 20_000           // of a table whose rows are compared
 )
 
 // compareSerially starts the service once more from the beginning, sends each request of the run once, one after the other, and compares what both have changed.
@@ -57,10 +58,15 @@ func (r *run) compareSerially(stopped context.Context) (found []evidence.Drift, 
 	// What depends on the order, such as a discount, has no right value, unless another total always changes with it. Whether something has moved
 	// between two rows takes a third time, since the first one only shows in which tables to look.
 	var alike []evidence.Drift
-	var first *serialRun
+	var first, alone *serialRun
+	// The second time takes as long as the run did. So what depends on the time, such as an exchange rate or a heartbeat, differs from the first time, too.
+	spread := []time.Duration{0, min(time.Since(r.opened), longestSpread), 0}
 	for n := 0; n < 2 || n == 2 && len(moved(found)) > 0; n++ {
-		alone := r.sendSerially(ctx, requests, c.changed, moved(found))
+		alone = r.sendSerially(ctx, requests, c.changed, moved(found), spread[n])
 		if alone == nil {
+			if len(found) > 0 && !found[0].Moved {
+				r.facts.Doubts = append(r.facts.Doubts, found[0].String()+" This could not be confirmed, because the requests failed or took too long when they were sent again")
+			}
 			return alike, nil
 		}
 		again := c.find(ctx, alone)
@@ -73,7 +79,7 @@ func (r *run) compareSerially(stopped context.Context) (found []evidence.Drift, 
 		if n > 0 {
 			again = slices.DeleteFunc(again, func(d evidence.Drift) bool {
 				return !slices.ContainsFunc(found, func(before evidence.Drift) bool {
-					return d == before || n == 1 && d.Moved && before.Moved && d.Table == before.Table && d.Column == before.Column
+					return d.Sum() == before.Sum() && (n == 1 && d.Moved || after.Equal(d.Sum(), d.Want, before.Want, c.requests))
 				})
 			})
 		}
@@ -82,23 +88,37 @@ func (r *run) compareSerially(stopped context.Context) (found []evidence.Drift, 
 		}
 		slices.Reverse(requests)
 	}
-	// Without an amount, nobody knows what a row means: it may be a note that is left out if it cannot be written.
 	return append(alike, slices.DeleteFunc(found, func(d evidence.Drift) bool {
-		if d.Column != "" || c.hasAmounts(d.Table) {
-			return false
+		doubt := c.doubt(d, alone)
+		if doubt != "" {
+			r.facts.Doubts = append(r.facts.Doubts, fmt.Sprintf("%s %s", d, doubt))
 		}
-		r.facts.Doubts = append(r.facts.Doubts, fmt.Sprintf("%s If this table may have more or fewer rows, write not_compared: [%s]", d, d.Table))
-		return true
+		return doubt != ""
 	})...), nil
+}
+
+// doubt says why a difference may be harmless, and how to say so in the target file; "" if it is a violation.
+func (c comparison) doubt(d evidence.Drift, alone *serialRun) string {
+	p := d.Sum()
+	switch {
+	case d.Column == "" && !c.hasAmounts(d.Table): // it may be a note that is left out if it cannot be written
+		return fmt.Sprintf("If this table may have more or fewer rows, write not_compared: [%s]", d.Table)
+	case d.Column == "":
+	case c.Seed != 0 && !c.after.Equal(p, c.probe.first[p], alone.probe[p], 1):
+		return fmt.Sprintf("But even a single request changed it by different amounts. If it depends on the time, write not_compared: [%s.%s]", d.Table, d.Column)
+	case c.killsWorkers() && d.Want == c.requests:
+		return fmt.Sprintf("If it only counts jobs, write not_compared: [%s.%s]", d.Table, d.Column)
+	}
+	return ""
 }
 
 // unlike finds, among totals that depend on the order of the requests, those that change by as much as another one in both orders, but not in the run:
 // the balance of an account falls by what its orders cost, whichever of them got a discount.
 func (c comparison) unlike(found []evidence.Drift, one, two *serialRun) (drifts []evidence.Drift) {
 	for _, d := range found {
-		p := evidence.Sum{Table: d.Table, Column: d.Column}
+		p := d.Sum()
 		equal := func(a, b float64) bool { return c.after.Equal(p, a, b, c.requests) }
-		if d.Column == "" || d.Moved || equal(one.changed[p], two.changed[p]) {
+		if d.Column == "" || d.Moved || d.Days != 0 || equal(one.changed[p], two.changed[p]) {
 			continue
 		}
 		right := false
@@ -135,6 +155,7 @@ func moved(found []evidence.Drift) (tables []string) {
 // serialRun is what the requests have changed one after the other.
 type serialRun struct {
 	changed evidence.Totals
+	probe   evidence.Totals           // what the request before them has changed
 	last    evidence.Totals           // what the last request has changed
 	after   evidence.Totals           // at the end
 	ids     map[string]float64        // the greatest of each table
@@ -172,7 +193,7 @@ func (c comparison) find(ctx context.Context, alone *serialRun) (found []evidenc
 		if sum := (evidence.Sum{Table: p.Table, Column: p.Column}); p.Moved && !equal(c.changed[sum], alone.changed[sum]) {
 			continue // the sum itself shows it
 		}
-		d := evidence.Drift{Table: p.Table, Column: p.Column, Requests: int(c.requests), By: by, Want: want, Moved: p.Moved, Again: (by-want)*alone.last[p] > 0}
+		d := evidence.Drift{Table: p.Table, Column: p.Column, Requests: int(c.requests), By: by, Want: want, Moved: p.Moved, Days: p.Days, Again: (by-want)*alone.last[p] > 0}
 		here, read := tables[p.Table]
 		there := alone.tables[p.Table]
 		wrong := false
@@ -242,8 +263,8 @@ func (r *run) eachKeyOnce() (requests []history.Operation, err error) {
 }
 
 // sendSerially starts the service from the beginning, brings it to where it was before the traffic, and sends the requests. It returns what they have changed, and
-// nil if that cannot be compared. run is what the run has changed, and moved are tables whose rows are compared.
-func (r *run) sendSerially(ctx context.Context, requests []history.Operation, run evidence.Totals, moved []string) (result *serialRun) {
+// nil if that cannot be compared. run is what the run has changed, and moved are tables whose rows are compared. The requests take at least the time of spread.
+func (r *run) sendSerially(ctx context.Context, requests []history.Operation, run evidence.Totals, moved []string, spread time.Duration) (result *serialRun) {
 	o := r.Options
 	o.Dir, o.Progress, o.Scenario.Faults = filepath.Join(r.Dir, "alone"), silent{}, nil
 	defer os.RemoveAll(o.Dir)
@@ -264,6 +285,7 @@ func (r *run) sendSerially(ctx context.Context, requests []history.Operation, ru
 			return nil
 		}
 	}
+	alone.bed.Embedded = r.bed.Embedded
 	plan, err := workload.Build(alone.input) // setup requests may have saved other values this time
 	if err != nil {
 		return nil
@@ -276,7 +298,7 @@ func (r *run) sendSerially(ctx context.Context, requests []history.Operation, ru
 	last, rows := requests[len(requests)-1:], readTables(ctx, alone.bed, moved)
 	for n, sent := range [][]history.Operation{nil, requests[:len(requests)-1], last, last} {
 		for _, o := range sent {
-			if !alone.succeeds(ctx, same[o.ID]) {
+			if pause(ctx, spread/time.Duration(len(requests))) != nil || !alone.succeeds(ctx, same[o.ID]) {
 				return nil
 			}
 		}
@@ -285,11 +307,13 @@ func (r *run) sendSerially(ctx context.Context, requests []history.Operation, ru
 		}
 	}
 	after, counted := all[2], all[3].Since(all[2]) // what a repeated request changes too is a log or a counter
-	result = &serialRun{changed: after.Since(all[0]), last: after.Since(all[1]), after: after, before: rows}
+	result = &serialRun{changed: after.Since(all[0]), last: after.Since(all[1]), after: after, before: rows, probe: alone.probe.first}
 	if result.ids, err = alone.bed.Stores().ReadMaxIDs(ctx); err != nil {
 		return nil
 	}
-	maps.DeleteFunc(result.changed, func(p evidence.Sum, _ float64) bool { return counted[p] != 0 })
+	maps.DeleteFunc(result.changed, func(p evidence.Sum, _ float64) bool {
+		return !after.Equal(p, counted[p], 0, 1) || slices.Contains(alone.background, p)
+	})
 	others := moved
 	for p, rows := range result.changed {
 		if p.Column == "" && !p.InRedis() && rows > 0 && rows != run[p] && after[p] <= mostRows {
@@ -315,30 +339,54 @@ func (r *run) succeeds(ctx context.Context, o history.Operation) bool {
 	return err == nil && contract.Success(a.status)
 }
 
-// settledTotals reads the totals when they no longer change: some services write a moment after they answer.
+// settledTotals reads the totals when they no longer change: some services write a moment after they answer, and a queue takes longer. The first call finds
+// those that never rest, such as a heartbeat.
 func (r *run) settledTotals(ctx context.Context) (last evidence.Totals, err error) {
-	tick := time.NewTicker(sampleEvery)
-	defer tick.Stop()
-	for {
-		now, err := r.bed.Stores().ReadTotals(ctx)
-		if err != nil || last != nil && maps.Equal(now, last) {
-			return now, err
+	reader, err := r.bed.Stores().OpenTotals(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer reader.Close(ctx)
+	quiet := max(sampleEvery, r.Target.Effects())
+	if len(r.Target.Companions) > 0 {
+		quiet = max(quiet, promptly)
+	}
+	const idleLooks = 4 // after which no earlier request is at work any more
+	for n := 0; ; n++ {
+		now, err := reader.Read(ctx)
+		if err != nil {
+			return nil, err
+		}
+		changing := []evidence.Sum{}
+		for p, by := range now.Since(last) {
+			if !now.Equal(p, by, 0, 1) && !slices.Contains(r.background, p) {
+				changing = append(changing, p)
+			}
+		}
+		if n > 0 && len(changing) == 0 || n == idleLooks && r.background == nil {
+			r.background = append(changing, r.background...)
+			return now, nil
 		}
 		last = now
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			return nil, ctx.Err()
+		if err := pause(ctx, quiet); err != nil {
+			return nil, err
 		}
 	}
 }
 
-// readOpening reads the totals before the traffic, if the run can be compared with its requests one after the other.
+// readOpening reads the totals before the traffic, if the run can be compared with its requests one after the other. With a queue, only a run that kills
+// workers waits until every job has ended.
 func (r *run) readOpening(ctx context.Context) error {
 	t := r.Target
-	if t.Running() || t.HasRunningStore() || t.Evidence.Accounts != "" || r.Share != nil || t.Evidence.By == target.ByOperation || t.Effects() > 0 || len(t.Companions) > 0 || len(t.CountedCalls()) > 0 {
+	queue := t.Effects() > 0 || len(t.Companions) > 0
+	if t.Running() || t.HasRunningStore() || t.Evidence.Accounts != "" || r.Share != nil || t.Evidence.By == target.ByOperation || queue && !r.killsWorkers() || len(t.CountedCalls()) > 0 {
 		return nil
 	}
-	r.opening, _ = r.bed.Stores().ReadTotals(ctx) // checkRepeated has said so if they cannot be read
+	read := r.bed.Stores().ReadTotals
+	if queue {
+		read = r.settledTotals
+	}
+	r.opening, _ = read(ctx) // checkRepeated has said so if they cannot be read
+	r.opened = time.Now()
 	return ctx.Err()
 }

@@ -1,6 +1,7 @@
 package harness_test
 
 import (
+	"fmt"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -9,13 +10,14 @@ import (
 	"github.com/idemstorm/idemstorm/harness"
 	"github.com/idemstorm/idemstorm/harness/explore"
 	"github.com/idemstorm/idemstorm/harness/schedule"
+	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/verdict"
 	"github.com/idemstorm/idemstorm/scenarios"
 )
 
 // transferModes are what the service transfers does, and the rule that it breaks so; "" for a right service.
 var transferModes = map[string]struct{ run, explored string }{
-	"none":             {},
+	"redirects":        {}, // it answers as a form does
 	"counts":           {}, // duplicates leave gaps in the numbers of payments
 	"welcomes":         {}, // a bonus for the first payment: the same requests, sent again, would not get it
 	"any-till":         {}, // it takes any that is free
@@ -32,14 +34,22 @@ var transferModes = map[string]struct{ run, explored string }{
 	"answers-early":    {"", "acked-durable"}, // a run sees it when a commit fails
 }
 
-// What a request changes beside its own row is compared with the same requests one after the other.
-func TestWhatNoPaymentShowsIsCompared(t *testing.T) {
+// shortRace is the scenario race with a few keys.
+func shortRace(t *testing.T) scenarios.Scenario {
+	t.Helper()
 	race, err := scenarios.Find("race")
 	if err != nil {
 		t.Fatal(err)
 	}
 	race.Workload.Phases = slices.Clone(race.Workload.Phases[:1])
 	race.Workload.Phases[0].Keys = 24
+	return race
+}
+
+// What a request changes beside its own row is compared with the same requests one after the other.
+func TestWhatNoPaymentShowsIsCompared(t *testing.T) {
+	t.Parallel()
+	race := shortRace(t)
 	for mode, want := range transferModes {
 		t.Run(mode, func(t *testing.T) {
 			t.Parallel()
@@ -120,6 +130,83 @@ func TestWhatOnlyTheProcessKnowsIsLostAtACrashPoint(t *testing.T) {
 				return v.Invariant == "acked-durable" && strings.Contains(v.Sentence, c.says)
 			}) {
 				t.Errorf("%s: %+v", got.Sentence(), last)
+			}
+		})
+	}
+}
+
+// plans is the service transfers with more tables, and with more SQL in one of its variables.
+func plans(t *testing.T, variable, sql string) target.Target {
+	t.Helper()
+	const tables = `
+    CREATE TABLE plans (name text PRIMARY KEY, ends_at timestamptz, wallet jsonb, points text, bought int, bonus bigint, stamps int);
+    INSERT INTO plans VALUES ('ann', now(), '{"coins": 5000}', '70.50', 0, 0, 0), ('ben', now(), '{"coins": 0}', '0', 0, 0, 0);
+    CREATE TABLE invoices (key text PRIMARY KEY, total int);
+request:`
+	return targetOf(t, "testdata/transfers/transfers.yaml", "./transfers", built(t, "transfers"), "env: {", "env: {"+variable+`: "`+sql+`", `, "\nrequest:", tables)
+}
+
+const (
+	extendSQL = `UPDATE plans SET ends_at = ends_at + interval '1 month' WHERE name = 'ann';`
+	pointsSQL = `UPDATE plans SET points = (points::numeric + 2.5)::text WHERE name = 'ann';`
+	coinsSQL  = `UPDATE plans SET wallet = jsonb_build_object('coins', (wallet->>'coins')::int + CASE name WHEN 'ann' THEN -20 ELSE 20 END);`
+)
+
+func TestAmountsInAnyFormAreComparedInRunsAndAtCrashPoints(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct{ sql, run, crash string }{
+		"a date":    {extendSQL, "moved plans.ends_at by", "plans.ends_at is off by"},
+		"a text":    {pointsSQL, "changed plans.points by", "plans.points is off by 2.5"},
+		"JSON":      {coinsSQL, "rows of plans.wallet.coins", "plans.wallet.coins is not in the rows"},
+		"a new row": {"INSERT INTO invoices VALUES (@key, 40) ON CONFLICT (key) DO UPDATE SET total = invoices.total + 40", "", "invoices.total is off by 40"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			service := plans(t, "BEFORE", c.sql)
+			got, err := open(t, harness.ExploreOptions{Target: service, Quiet: quietFor}).Crash(t.Context(), harness.CrashOptions{Faults: []string{"57014"}, First: true})
+			if err != nil {
+				t.Fatal(err)
+			}
+			if last := got.Points[len(got.Points)-1].Outcome; !strings.Contains(fmt.Sprint(last.Violated), c.crash) {
+				t.Errorf("%s: %+v %q %q", got.Sentence(), last.Violated, got.Open, got.Notes)
+			}
+			if c.run == "" {
+				return
+			}
+			run, err := harness.Run(t.Context(), explored, harness.Options{Scenario: shortRace(t), Target: service, Seed: 1, Dir: t.TempDir()})
+			if err != nil || run.Verdict.Exit() != verdict.ExitViolated || !strings.Contains(fmt.Sprint(run.Verdict.Findings), c.run) {
+				t.Errorf("%v: %q %q", err, complaints(run), run.Verdict.Doubts)
+			}
+		})
+	}
+}
+
+func TestAmountsThatVaryWithoutAFailureAreNoViolation(t *testing.T) {
+	t.Parallel()
+	const bonus = `UPDATE plans SET bought = bought + 1, stamps = (stamps + 1) % 20, bonus = bonus + CASE bought % 30 WHEN 29 THEN 500 ELSE 0 END;`
+	for name, c := range map[string]struct {
+		service target.Target
+		held    bool // otherwise a result may be inconclusive
+	}{
+		"months, stamps and a bonus": {plans(t, "ONCE", extendSQL+pointsSQL+coinsSQL+bonus), true},
+		"an exchange rate":           {plans(t, "ONCE", "UPDATE plans SET bonus = bonus + extract(epoch FROM now())::bigint / 2 % 1000"), false},
+		"a heartbeat":                {plans(t, "HEARTBEAT", "UPDATE plans SET bought = bought + 5 WHERE name = 'ann'"), false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			wrong := func(exit int) bool { return exit == verdict.ExitViolated || c.held && exit != verdict.ExitHeld }
+			run, err := harness.Run(t.Context(), explored, harness.Options{Scenario: shortRace(t), Target: c.service, Seed: 1, Dir: t.TempDir()})
+			if err != nil || wrong(run.Verdict.Exit()) {
+				t.Errorf("run: %v: %q %q", err, complaints(run), run.Verdict.Doubts)
+			}
+			x := open(t, harness.ExploreOptions{Target: c.service, Quiet: quietFor})
+			crashes, err := x.Crash(t.Context(), harness.CrashOptions{Faults: []string{"57014"}})
+			if err != nil || wrong(crashes.Exit()) {
+				t.Errorf("crash points: %v: %+v", err, crashes)
+			}
+			orders, err := x.ExploreAmounts(t.Context(), explore.Options{Preemptions: 1, Symmetry: true, Reduce: true})
+			if err != nil || wrong(orders.Exit()) {
+				t.Errorf("orders: %v: %s %q %+v", err, orders.Sentence(), orders.Open, orders.Outcomes)
 			}
 		})
 	}

@@ -9,16 +9,17 @@ import (
 	"github.com/idemstorm/idemstorm/scenarios"
 )
 
-// A worker that dies between the payout and the end of its job pays again, unless the table prevents it.
+// A worker that dies between the payout and the end of its job must neither pay again nor take the money again.
 func TestAJobThatComesAgainIsFound(t *testing.T) {
 	t.Parallel()
 	s, err := scenarios.Find("worker-dies")
 	if err != nil {
 		t.Fatal(err)
 	}
-	for once, exit := range map[string]int{"true": verdict.ExitHeld, "false": verdict.ExitViolated} {
+	for once, exit := range map[string]int{"all": verdict.ExitHeld, "payout": verdict.ExitViolated, "nothing": verdict.ExitViolated} {
 		t.Run("once "+once, func(t *testing.T) {
-			service := targetOf(t, "testdata/jobs/jobs.yaml", "./jobs", built(t, "jobs"), `ONCE: "true"`, `ONCE: "`+once+`"`)
+			t.Parallel()
+			service := targetOf(t, "testdata/jobs/jobs.yaml", "./jobs", built(t, "jobs"), "ONCE: all", "ONCE: "+once)
 			run, err := harness.Run(t.Context(), explored, harness.Options{Scenario: s, Target: service, Seed: 1, Dir: filepath.Join(t.TempDir(), "run")})
 			if err != nil {
 				t.Fatal(err)

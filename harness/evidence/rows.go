@@ -119,7 +119,7 @@ func mysqlTable(ctx context.Context, tx *sql.Tx, name string) (t Table, err erro
 func (t Table) Moved(before Table, column string) (by float64, ok bool) {
 	old := map[string]string{}
 	for _, row := range before.Rows {
-		old[row.Key] = row.Values[column]
+		old[row.Key] = row.At(column)
 	}
 	for _, row := range t.Rows {
 		value, known := old[row.Key]
@@ -127,7 +127,7 @@ func (t Table) Moved(before Table, column string) (by float64, ok bool) {
 			return 0, false
 		}
 		was, _ := strconv.ParseFloat(value, 64) // NULL counts as 0
-		is, _ := strconv.ParseFloat(row.Values[column], 64)
+		is, _ := strconv.ParseFloat(row.At(column), 64)
 		by += math.Abs(is - was)
 	}
 	return by, len(old) == len(t.Rows)

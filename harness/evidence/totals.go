@@ -18,14 +18,19 @@ type Totals map[Sum]float64
 // Sum is what a total is of: a column, or the rows of a table if it names none.
 type Sum struct {
 	Table, Column string
-	Flag          bool // the column is true or false, and the sum is how often it is true
-	Moved         bool // the sum has weights that follow from the primary key, so that it also changes when something moves from one row to another
+	Flag          bool    // the column is true or false, and the sum is how often it is true
+	Moved         bool    // the sum has weights that follow from the primary key, so that it also changes when something moves from one row to another
+	Days          float64 // the sum is of dates, in days, and one request moves a date by about as many; 0 for numbers
 }
 
+// Place is what not_compared names to leave the total out.
+func (s Sum) Place() string { return strings.TrimSuffix(s.Table+"."+s.Column, ".") }
+
 // Equal tells whether two changes of a sum are the same, as far as the precision of the sum tells. times is how many changes they are made of.
+// Dates are equal within half of what a request adds: months differ in length, and the clock goes on.
 func (t Totals) Equal(of Sum, a, b, times float64) bool {
 	const precision = 1e-15 // of a float64, several times over
-	return math.Abs(a-b) <= 1e-6+(1+times)*precision*math.Abs(t[of])
+	return math.Abs(a-b) <= of.Days/2+1e-6+(1+times)*precision*math.Abs(t[of])
 }
 
 // tablesSQL begins a query about the tables that the harness may read, and their primary keys. The views of information_schema would take a hundred times longer.
@@ -71,6 +76,8 @@ type Stores struct {
 	Server bool     // the other databases on that server belong to the service, too
 	Redis  string   // host:port; "" for none
 	Mongo  []string // URLs
+
+	Embedded []Sum // dates, and numbers in texts and JSON, that get totals too
 }
 
 // TotalsReader reads the totals several times. PostgreSQL is asked on one connection, because a new one takes longer than the question.
@@ -131,6 +138,9 @@ func (r *TotalsReader) Read(ctx context.Context) (totals Totals, err error) {
 	totals = Totals{}
 	if err = r.addSQL(ctx, totals); err == nil && r.stores.Server {
 		err = r.addOthers(ctx, totals)
+	}
+	if err == nil && len(r.stores.Embedded) > 0 {
+		err = r.addEmbedded(ctx, totals)
 	}
 	if err == nil && r.stores.Redis != "" {
 		err = totals.addRedis(ctx, r.stores.Redis)
@@ -336,7 +346,11 @@ type Drift struct {
 	Again    bool    `json:"again"`           // the run did more than was asked for, and not less
 	Moved    bool    `json:"moved,omitempty"` // the sum is right, but not the rows: their changes are added up without signs
 	With     string  `json:"with,omitempty"`  // another total that requests always change by as much; want is its change
+	Days     float64 `json:"days,omitempty"`  // the total is of dates, which one request moves by about as many days
 }
+
+// Sum is what the total is of.
+func (d Drift) Sum() Sum { return Sum{Table: d.Table, Column: d.Column, Moved: d.Moved, Days: d.Days} }
 
 // DriftTable is the table that counterexamples name for a total.
 const DriftTable = "total of"
@@ -345,6 +359,8 @@ const DriftTable = "total of"
 func (d Drift) String() string {
 	by, want := Amount(d.By), Amount(d.Want)
 	switch {
+	case d.Days != 0:
+		return fmt.Sprintf("%d requests moved %s.%s by %.0f days in all. Sent one after the other, the same requests move it by %.0f days.", d.Requests, d.Table, d.Column, d.By, d.Want)
 	case d.Moved:
 		return fmt.Sprintf("%d requests changed the rows of %s.%s, up and down, by %s in all. Sent one after the other, the same requests change them by %s.", d.Requests, d.Table, d.Column, by, want)
 	case d.With != "":

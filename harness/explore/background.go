@@ -52,11 +52,14 @@ func (b *background) addForm(form string) {
 	}
 }
 
-func (b *background) contains(sql string) bool {
+func (b *background) empty() bool {
 	b.mu.Lock()
-	none := len(b.list) == 0
-	b.mu.Unlock()
-	return !none && b.containsForm(statement.Form(sql))
+	defer b.mu.Unlock()
+	return len(b.list) == 0
+}
+
+func (b *background) contains(sql string) bool {
+	return !b.empty() && b.containsForm(statement.Form(sql))
 }
 
 func (b *background) containsForm(form string) bool {
@@ -76,3 +79,6 @@ func (s *Stage) RecordBackground(ctx context.Context, during time.Duration) erro
 		return ctx.Err()
 	}
 }
+
+// HasBackground reports whether RecordBackground has seen a statement.
+func (s *Stage) HasBackground() bool { return !s.background.empty() }

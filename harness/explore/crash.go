@@ -75,6 +75,9 @@ func WireFaults() []Fault {
 	return append(faults, Fault{Name: "503", Store: schedule.HTTP, Story: "the service that is called answers 503 and does nothing", Action: wire.Action{Verb: wire.Fail, Code: "503"}})
 }
 
+// ErrRepeat is how the Judge of a plan with OneByOne asks for the same crash point once more.
+var ErrRepeat = errors.New("the crash point must be repeated")
+
 // CrashPlan says what is to fail.
 type CrashPlan struct {
 	Faults   []Fault
@@ -253,7 +256,10 @@ func (c *crash) point(ctx context.Context, n int, fault Fault, group *errgroup.G
 		}
 		judge := func() error { return c.judge(ctx, r.c, plays, events, point) }
 		if fault.Strike != nil || c.plan.OneByOne {
-			return judge()
+			if err := judge(); !errors.Is(err, ErrRepeat) {
+				return err
+			}
+			continue
 		}
 		group.Go(judge)
 		return nil

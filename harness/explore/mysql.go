@@ -103,7 +103,22 @@ func (g *mysqlGate) Decide(ctx context.Context, s *mysqlwire.Step) wire.Action {
 	if !counts {
 		return wire.Action{}
 	}
+	if r := g.stage.current.Load(); r != nil && runsSeveral(step.Form, g.stage.routines) {
+		r.mu.Lock()
+		r.note("a race inside this step was not explored, because MySQL runs several statements for it; `idemstorm run race` tests it: " + schedule.OneLine(step.SQL))
+		r.mu.Unlock()
+	}
 	return g.decideOther(ctx, &heldStep{step: step, raw: s, conn: connection{g.number, s.Conn}, pid: -int32(s.Thread), asks: s.SQL})
+}
+
+// routinesSQL lists the stored functions that write.
+const routinesSQL = `SELECT lower(routine_name) FROM information_schema.routines
+WHERE routine_schema = database() AND routine_type = 'FUNCTION' AND lower(routine_definition) REGEXP 'insert|update|delete|replace +into|call'`
+
+// runsSeveral reports whether a message calls a procedure or one of the routines, or has several statements of which one keeps a result for another.
+func runsSeveral(form string, routines []string) bool {
+	return strings.HasPrefix(form, "call ") || strings.Contains(form, ";") && (strings.Contains(form, "@") || strings.Contains(form, "call ")) ||
+		slices.ContainsFunc(sqlCall.FindAllStringSubmatch(form, -1), func(m []string) bool { return slices.Contains(routines, m[1]) })
 }
 
 // Ended tells the schedule how a statement ended.

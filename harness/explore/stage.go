@@ -54,6 +54,7 @@ type Stage struct {
 	catalog    atomic.Pointer[statement.Catalog]
 	redis      *redisStore // nil if the actors use none
 	mysql      *sql.DB     // the same
+	routines   []string    // stored functions of MySQL that write
 	locks      atomic.Bool // a request took an advisory lock that outlives its transaction
 	timeouts   atomic.Bool // the service limits how long a statement waits for a lock
 	snapshot   atomic.Bool // a session asked for a level above READ COMMITTED for all its transactions
@@ -101,7 +102,10 @@ func NewStage(ctx context.Context, o StageOptions) (*Stage, error) {
 		}
 	}
 	if o.MySQL != "" {
-		if s.mysql, err = sql.Open("mysql", o.MySQL); err != nil {
+		if s.mysql, err = sql.Open("mysql", o.MySQL); err == nil {
+			s.routines, err = firstColumn(ctx, s.mysql, routinesSQL, func(map[string]string) bool { return true })
+		}
+		if err != nil {
 			return nil, errors.Join(fmt.Errorf("watch MySQL: %w", err), s.Close(ctx))
 		}
 	}

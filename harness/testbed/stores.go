@@ -10,6 +10,9 @@ import (
 	"slices"
 	"strings"
 
+	"go.mongodb.org/mongo-driver/v2/bson"
+
+	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/target"
 	turnwire "github.com/idemstorm/idemstorm/harness/wire/turn"
 )
@@ -52,7 +55,25 @@ func (b *Testbed) startStores(ctx context.Context) (err error) {
 		b.stores = append(b.stores, s)
 		b.addresses.Stores[name] = b.Target.Stores[name].At(s.addr)
 	}
+	if len(b.options.Faults) > 0 {
+		b.ShortenTransactions(ctx)
+	}
 	return nil
+}
+
+// ShortenTransactions makes the MongoDB servers that the testbed has started end a transaction after three seconds. Unlike an SQL database, MongoDB keeps the
+// transaction of a client that has died, by default for a minute. Until then the key of a correct service would get no final answer.
+func (b *Testbed) ShortenTransactions(ctx context.Context) {
+	for _, s := range b.stores {
+		if s.process == nil || !strings.HasPrefix(b.addresses.Stores[s.name], "mongodb://") {
+			continue
+		}
+		if client, err := evidence.OpenMongo("mongodb://" + s.addr); err == nil {
+			// Other servers that speak this protocol lack the parameter.
+			_ = client.Database("admin").RunCommand(ctx, bson.D{{Key: "setParameter", Value: 1}, {Key: "transactionLifetimeLimitSeconds", Value: 3}})
+			_ = client.Disconnect(ctx)
+		}
+	}
 }
 
 // openStores opens the ways of a replica to these stores.

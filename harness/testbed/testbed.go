@@ -77,6 +77,7 @@ type Testbed struct {
 	Ledger     httpwire.Ledger   // calls that one key may make only once
 	Replicas   []*target.Replica
 	Companions []*target.Replica // processes that the target has beside its servers
+	Embedded   []evidence.Sum    // see evidence.Stores; known after the first requests
 
 	options        Options
 	stores         []runningStore
@@ -447,7 +448,7 @@ func (b *Testbed) EvidenceDSN() string {
 
 // Stores are where the target keeps its data. No fault of a path affects these addresses.
 func (b *Testbed) Stores() evidence.Stores {
-	s := evidence.Stores{SQL: b.EvidenceDSN(), Server: b.Database.Exclusive && b.Target.NeedsServer()}
+	s := evidence.Stores{SQL: b.EvidenceDSN(), Server: b.Database.Exclusive && b.Target.NeedsServer(), Embedded: b.Embedded}
 	if b.Redis != nil {
 		s.Redis = b.Redis.Addr()
 	}

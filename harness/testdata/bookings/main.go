@@ -24,7 +24,7 @@ func main() {
 		log.Fatal(err)
 	}
 	book := map[string]func(ctx context.Context, db *sql.DB, key string) (int64, error){
-		"look-then-insert": lookThenInsert, "in-transaction": inTransaction, "unique": unique, "locked": locked,
+		"look-then-insert": lookThenInsert, "in-transaction": inTransaction, "unique": unique, "locked": locked, "routine": routine,
 	}[os.Getenv("HOW")]
 	http.HandleFunc("POST /bookings", func(w http.ResponseWriter, r *http.Request) {
 		_, _ = io.Copy(io.Discard, r.Body)
@@ -104,4 +104,10 @@ func locked(ctx context.Context, db *sql.DB, key string) (int64, error) {
 	}
 	defer func() { _, _ = c.ExecContext(ctx, "DO RELEASE_LOCK(?)", key) }()
 	return findOrInsert(ctx, c, find, key)
+}
+
+// routine leaves the work to a stored function.
+func routine(ctx context.Context, db *sql.DB, key string) (id int64, err error) {
+	err = db.QueryRowContext(ctx, "SELECT book(?)", key).Scan(&id)
+	return id, err
 }

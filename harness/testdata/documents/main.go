@@ -9,6 +9,7 @@ import (
 	"net"
 	"net/http"
 	"os"
+	"time"
 
 	"go.mongodb.org/mongo-driver/v2/bson"
 	"go.mongodb.org/mongo-driver/v2/mongo"
@@ -21,6 +22,21 @@ type service struct {
 }
 
 func main() {
+	if len(os.Args) > 1 && os.Args[1] == "initiate" { // transactions need a replica set
+		admin := open().payments.Database().Client().Database("admin")
+		err := admin.RunCommand(context.Background(), bson.M{"replSetInitiate": bson.M{}}).Err()
+		var state struct {
+			Primary bool `bson:"isWritablePrimary"`
+		}
+		for n := 0; n < 3000 && err == nil && !state.Primary; n++ {
+			time.Sleep(10 * time.Millisecond)
+			err = admin.RunCommand(context.Background(), bson.M{"hello": 1}).Decode(&state)
+		}
+		if err != nil {
+			log.Fatal(err)
+		}
+		return
+	}
 	if len(os.Args) > 1 { // lists the payments
 		s := open()
 		found, err := s.payments.Find(context.Background(), bson.D{})
@@ -75,6 +91,12 @@ func open() *service {
 }
 
 func (s *service) pay(ctx context.Context, key string, cents int) error {
+	if s.mode == "transaction" && mongo.SessionFromContext(ctx) == nil {
+		return s.payments.Database().Client().UseSession(ctx, func(ctx context.Context) error {
+			_, err := mongo.SessionFromContext(ctx).WithTransaction(ctx, func(ctx context.Context) (any, error) { return nil, s.pay(ctx, key, cents) })
+			return err
+		})
+	}
 	filter := bson.D{{Key: "key", Value: key}}
 	if s.mode == "upsert" { // two requests may both create the document
 		_, err := s.payments.UpdateOne(ctx, filter, bson.D{{Key: "$setOnInsert", Value: bson.D{{Key: "cents", Value: cents}}}}, options.UpdateOne().SetUpsert(true))

@@ -1,4 +1,4 @@
-// Command jobs accepts payouts as jobs, and pays them in a process of its own (jobs worker). ONCE says that the payouts have a unique key.
+// Command jobs accepts payouts as jobs, and pays them in a process of its own (jobs worker). ONCE says what a repeated job does not do again.
 package main
 
 import (
@@ -24,10 +24,8 @@ func main() {
 		log.Fatal(err)
 	}
 	if len(os.Args) > 1 {
-		pay := "INSERT INTO payouts (key) VALUES ($1)"
-		if os.Getenv("ONCE") == "true" {
-			pay = "INSERT INTO payouts (key, once) VALUES ($1, $1) ON CONFLICT DO NOTHING"
-		}
+		const once = "WITH paid AS (INSERT INTO payouts (key, once) VALUES ($1, $1) ON CONFLICT DO NOTHING RETURNING 1) UPDATE accounts SET cents = cents - 10"
+		pay := map[string]string{"nothing": "INSERT INTO payouts (key) VALUES ($1)", "payout": once, "all": once + " FROM paid"}[os.Getenv("ONCE")]
 		for {
 			var id int64
 			var key string

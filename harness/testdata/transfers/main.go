@@ -41,6 +41,8 @@ type service struct {
 	mode  string
 
 	each   string // SQL that every request executes, also a duplicate
+	before string // SQL before the transaction, so that a duplicate or a retry executes it again
+	once   string // SQL in the transaction
 	refuse string // SQL that is executed although the request is refused
 
 	answered sync.Map // ids by key, in the mode "remembers"
@@ -51,7 +53,7 @@ func main() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	s := &service{pool: pool, mode: os.Getenv("MODE"), each: os.Getenv("EACH"), refuse: os.Getenv("REFUSE")}
+	s := &service{pool: pool, mode: os.Getenv("MODE"), each: os.Getenv("EACH"), before: os.Getenv("BEFORE"), once: os.Getenv("ONCE"), refuse: os.Getenv("REFUSE")}
 	if url := os.Getenv("REDIS_URL"); url != "" {
 		options, err := redis.ParseURL(url)
 		if err != nil {
@@ -61,6 +63,13 @@ func main() {
 		for n := range 1000 {
 			s.coins.SAdd(context.Background(), "codes", n)
 		}
+	}
+	if heartbeat := os.Getenv("HEARTBEAT"); heartbeat != "" {
+		go func() {
+			for range time.Tick(20 * time.Millisecond) {
+				_, _ = pool.Exec(context.Background(), heartbeat)
+			}
+		}()
 	}
 	http.HandleFunc("POST /payments", s.handle)
 	log.Fatal(http.ListenAndServe("127.0.0.1:"+os.Getenv("PORT"), nil))
@@ -89,6 +98,10 @@ func (s *service) handle(w http.ResponseWriter, r *http.Request) {
 		}
 	}
 	answer := func(id int) {
+		if s.mode == "redirects" {
+			http.Redirect(w, r, fmt.Sprint("/receipts/", id), http.StatusSeeOther)
+			return
+		}
 		body := fmt.Sprintf(`{"id": %d}`, id)
 		w.Header().Set("Content-Length", strconv.Itoa(len(body))) // the client need not wait for the end of the handler
 		w.WriteHeader(http.StatusCreated)
@@ -144,6 +157,10 @@ func (s *service) pay(ctx context.Context, key string, cents int, answer func(id
 		if _, err := s.pool.Exec(ctx, before, cents); err != nil {
 			return 0, err
 		}
+	case s.before != "":
+		if _, err := s.pool.Exec(ctx, s.before, pgx.NamedArgs{"key": key}); err != nil {
+			return 0, err
+		}
 	case s.mode == "coins-twice":
 		if err := s.coins.DecrBy(ctx, "coins:ann", int64(cents)).Err(); err != nil {
 			return 0, err
@@ -179,6 +196,11 @@ func (s *service) pay(ctx context.Context, key string, cents int, answer func(id
 				continue
 			}
 			if _, err := tx.Exec(ctx, work.sql, cents); err != nil {
+				return err
+			}
+		}
+		if s.once != "" {
+			if _, err := tx.Exec(ctx, s.once); err != nil {
 				return err
 			}
 		}

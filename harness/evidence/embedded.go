@@ -1,0 +1,121 @@
+package evidence
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"hash/crc32"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// addEmbedded adds the totals that the database cannot compute: those of dates, and of numbers in texts and JSON.
+func (r *TotalsReader) addEmbedded(ctx context.Context, totals Totals) error {
+	var names []string
+	for _, p := range r.stores.Embedded {
+		if !slices.Contains(names, p.Table) {
+			names = append(names, p.Table)
+		}
+	}
+	tables, err := r.ReadTables(ctx, names)
+	if err != nil {
+		return err
+	}
+	for _, p := range r.stores.Embedded {
+		for _, row := range tables[p.Table].Rows {
+			text := row.At(p.Column)
+			if p.Days != 0 {
+				if days, isTime, _ := AmountOrTime(text); isTime {
+					totals[p] += days
+				}
+				continue
+			}
+			n, _ := strconv.ParseFloat(text, 64) // NULL counts as 0
+			totals[p] += n
+			totals[Sum{Table: p.Table, Column: p.Column, Moved: true}] += n * float64(crc32.ChecksumIEEE([]byte(row.Key))%997+1)
+		}
+	}
+	return nil
+}
+
+// At returns the value of a column, or of a path into it such as wallet.coins.
+func (r Row) At(path string) string {
+	if value, found := r.Values[path]; found {
+		return value
+	}
+	column, _, _ := strings.Cut(path, ".")
+	return Leaves(r.Values[column])[path[len(column):]]
+}
+
+// Length ends the path of the length of a list.
+const Length = ".length"
+
+var (
+	ranges    = regexp.MustCompile(`^[\[(]"?([^",]*)"?,"?([^",]*)"?[\])]$`) // as PostgreSQL writes them
+	intervals = regexp.MustCompile(`^(?:(-?\d+) years? ?)?(?:(-?\d+) mons? ?)?(?:(-?\d+) days? ?)?(?:(-?\d+):\d\d:\d\d(?:\.\d+)?)?$`)
+)
+
+// Leaves returns the values in JSON by their paths, such as ".wallet.balance", the ends of a range, and any other text under "".
+func Leaves(text string) map[string]string {
+	found := map[string]string{}
+	var value any
+	decoder := json.NewDecoder(strings.NewReader(text))
+	decoder.UseNumber()
+	if !strings.HasPrefix(text, "{") && !strings.HasPrefix(text, "[") || decoder.Decode(&value) != nil {
+		if ends := ranges.FindStringSubmatch(text); ends != nil {
+			return map[string]string{".lower": ends[1], ".upper": ends[2]}
+		}
+		return map[string]string{"": text}
+	}
+	var walk func(path string, value any)
+	walk = func(path string, value any) {
+		switch v := value.(type) {
+		case map[string]any:
+			for name, member := range v {
+				walk(path+"."+name, member)
+			}
+		case []any:
+			found[path+Length] = strconv.Itoa(len(v))
+			for i, member := range v {
+				walk(fmt.Sprintf("%s.%d", path, i), member)
+			}
+		default:
+			found[path] = fmt.Sprint(v)
+		}
+	}
+	walk("", value)
+	return found
+}
+
+// times are how databases, and programs that save JSON, write a time.
+var times = []string{time.RFC3339Nano, "2006-01-02T15:04:05.999999999", "2006-01-02 15:04:05.999999999Z07:00", "2006-01-02 15:04:05.999999999", time.DateOnly}
+
+// AmountOrTime reads a number, or a time as days. Numbers of a certain size are seconds or milliseconds since 1970.
+func AmountOrTime(text string) (value float64, days, ok bool) {
+	const day = 24 * 60 * 60
+	if n, err := strconv.ParseFloat(text, 64); err == nil && len(text) <= 18 {
+		switch {
+		case n > 1e9 && n < 4e9:
+			return n / day, true, true
+		case n > 1e12 && n < 4e12:
+			return n / 1000 / day, true, true
+		}
+		return n, false, true
+	}
+	for _, layout := range times {
+		if t, err := time.Parse(layout, text); err == nil {
+			return float64(t.UnixMilli()) / 1000 / day, true, true
+		}
+	}
+	if parts := intervals.FindStringSubmatch(text); text != "" && parts != nil {
+		for i, days := range []float64{365, 30, 1, 1.0 / 24} {
+			n, _ := strconv.ParseFloat(parts[i+1], 64) // a part that is missing is 0
+			value += n * days
+		}
+		return value, true, true
+	}
+	return 0, false, false
+}

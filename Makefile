@@ -36,14 +36,10 @@ test check: export GOGC ?= 400
 test: export TMPDIR ?= $(shell bash docs/scripts/temporary)
 
 .PHONY: test
-test: vet ## lint and every test (installs PostgreSQL, Redis, MariaDB, PgBouncer, web frameworks, chromium and axe-core where they are missing and it may)
+test: vet ## lint and every test (installs PostgreSQL, Redis, MariaDB, memcached, PgBouncer, web frameworks, chromium and axe-core where they are missing and it may)
 	@bash docs/scripts/need-postgres
-	@bash docs/scripts/need-redis
-	@bash docs/scripts/need-mariadb
-	@bash docs/scripts/need-pgbouncer
-	@bash docs/scripts/need-node
+	@bash docs/scripts/need redis mariadb memcached pgbouncer node chromium
 	@bash docs/scripts/need-frameworks
-	@bash docs/scripts/need-chromium
 	@bash docs/scripts/need-axe
 	@$(MAKE) --no-print-directory -j2 every-test alongside
 
@@ -91,16 +87,13 @@ examples: ## test the published libraries of docs/third-party.md, also those tha
 FOR ?= 10m
 soak: $(BIN) ## run right servers for a stated time, none may be accused: make soak FOR=1h
 	@bash docs/scripts/need-postgres
-	@bash docs/scripts/need-redis
-	@bash docs/scripts/need-pgbouncer
+	@bash docs/scripts/need redis pgbouncer
 	$(BIN) soak --for $(FOR)
 
 .PHONY: zoo
 zoo: $(BIN) ## run every broken variant, and every mistake of target/services, against the scenario that must catch it
 	@bash docs/scripts/need-postgres
-	@bash docs/scripts/need-node
-	@bash docs/scripts/need-redis
-	@bash docs/scripts/need-pgbouncer
+	@bash docs/scripts/need node redis pgbouncer
 	$(BIN) zoo run
 	$(BIN) zoo explore
 	cd target/services/wallet && $(GO) build
@@ -112,7 +105,7 @@ zoo: $(BIN) ## run every broken variant, and every mistake of target/services, a
 RUNS ?= 1
 races: $(BIN) ## explore published races of real libraries, broken and fixed versions, and write docs/races.md: make races RUNS=20
 	@bash docs/scripts/need-postgres
-	@bash docs/scripts/need-redis
+	@bash docs/scripts/need redis
 	@bash docs/scripts/need-races
 	$(BIN) zoo record --list target/races/races.yaml --runs $(RUNS) --parallel 1 > bin/races.md
 	mv bin/races.md docs/races.md

@@ -40,18 +40,18 @@ func (b *belongings) environment() []string {
 	return append(os.Environ(), "TMPDIR="+b.temp, "PATH="+b.mark+":"+os.Getenv("PATH"))
 }
 
-// survey records the resources of a running run.
+// survey records the resources of a running run. It waits for a complete set, because listeners come and go while servers start.
 func (b *belongings) survey(t *testing.T, cmd *exec.Cmd) {
 	t.Helper()
-	b.family = append(b.marked(t), descendants(t, cmd.Process.Pid)...)
-	b.listeners, b.segments = listenersOf(t, b.family), b.sharedMemory(t)
-	running, err := filepath.Glob(filepath.Join(b.temp, "*", "data", "postmaster.pid")) // none while a fault keeps PostgreSQL down
-	if err != nil {
-		t.Fatal(err)
-	}
-	if len(b.family) < 5 || len(b.listeners) < 3 || len(b.segments) == 0 && len(running) > 0 {
-		t.Fatalf("%d processes, %d listeners and %d segments of shared memory were found: fewer than a run has", len(b.family), len(b.listeners), len(b.segments))
-	}
+	awaitEvery(t, 100*time.Millisecond, "the processes, listeners and shared memory of a run", time.Minute, func() bool {
+		b.family = append(b.marked(t), descendants(t, cmd.Process.Pid)...)
+		b.listeners, b.segments = listenersOf(t, b.family), b.sharedMemory(t)
+		running, err := filepath.Glob(filepath.Join(b.temp, "*", "data", "postmaster.pid")) // none while a fault keeps PostgreSQL down
+		if err != nil {
+			t.Fatal(err)
+		}
+		return len(b.family) >= 5 && len(b.listeners) >= 3 && (len(b.segments) > 0 || len(running) == 0)
+	})
 }
 
 // marked are the living processes that have the mark in their environment or work in the run's folder. Those of PostgreSQL's that serve a

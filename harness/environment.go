@@ -12,6 +12,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"golang.org/x/sys/unix"
 
+	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/verdict"
 )
 
@@ -53,11 +54,11 @@ func Environment(ctx context.Context, dsn string, ours bool) ([]verdict.Fact, er
 	if dsn == "" { // the service runs already, and so does its database
 		return facts, nil
 	}
-	conn, err := pgx.Connect(ctx, dsn)
+	conn, err := evidence.Connect(ctx, dsn)
 	if err != nil {
 		return facts, fmt.Errorf("read the server's settings: %w", err)
 	}
-	defer conn.Close(ctx)
+	defer evidence.Release(ctx, conn)
 	rows, err := conn.Query(ctx, serverSettings)
 	if err != nil {
 		return facts, fmt.Errorf("read the server's settings: %w", err)

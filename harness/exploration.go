@@ -354,11 +354,11 @@ func (x *Exploration) openJudge(ctx context.Context) (err error) {
 		}
 		return nil
 	}
-	conn, err := pgx.Connect(ctx, x.bed.Database.DSN)
+	conn, err := evidence.Connect(ctx, x.bed.Database.DSN)
 	if err != nil {
 		return fmt.Errorf("connect past the proxies: %w", err)
 	}
-	defer func() { err = errors.Join(err, conn.Close(ctx)) }()
+	defer evidence.Release(ctx, conn)
 	query, err := evidence.Describe(ctx, conn, e.Executions, string(e.By))
 	if err != nil {
 		return fmt.Errorf("%s: evidence.executions: %w", x.opts.Target.File(), err)

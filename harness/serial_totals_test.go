@@ -175,7 +175,7 @@ func TestAmountsInAnyFormAreComparedInRunsAndAtCrashPoints(t *testing.T) {
 			}
 			run, err := harness.Run(t.Context(), explored, harness.Options{Scenario: shortRace(t), Target: service, Seed: 1, Dir: t.TempDir()})
 			if err != nil || run.Verdict.Exit() != verdict.ExitViolated || !strings.Contains(fmt.Sprint(run.Verdict.Findings), c.run) {
-				t.Errorf("%v: %q %q", err, complaints(run), run.Verdict.Doubts)
+				t.Errorf("%v: %+v %q", err, complaints(run), run.Verdict.Doubts)
 			}
 		})
 	}
@@ -197,7 +197,7 @@ func TestAmountsThatVaryWithoutAFailureAreNoViolation(t *testing.T) {
 			wrong := func(exit int) bool { return exit == verdict.ExitViolated || c.held && exit != verdict.ExitHeld }
 			run, err := harness.Run(t.Context(), explored, harness.Options{Scenario: shortRace(t), Target: c.service, Seed: 1, Dir: t.TempDir()})
 			if err != nil || wrong(run.Verdict.Exit()) {
-				t.Errorf("run: %v: %q %q", err, complaints(run), run.Verdict.Doubts)
+				t.Errorf("run: %v: %+v %q", err, complaints(run), run.Verdict.Doubts)
 			}
 			x := open(t, harness.ExploreOptions{Target: c.service, Quiet: quietFor})
 			crashes, err := x.Crash(t.Context(), harness.CrashOptions{Faults: []string{"57014"}})

@@ -3,7 +3,6 @@ package evidence
 import (
 	"context"
 	"fmt"
-	"time"
 
 	"github.com/jackc/pgx/v5"
 )
@@ -65,28 +64,16 @@ func readAccounts(ctx context.Context, tx pgx.Tx, q Queries) ([]Account, error) 
 	return accounts, nil
 }
 
-// snapshot runs read in one read-only snapshot, on a new connection.
+// snapshot runs read in one read-only snapshot.
 func snapshot(ctx context.Context, dsn string, read func(pgx.Tx) error) error {
-	config, err := pgx.ParseConfig(dsn)
+	conn, err := Connect(ctx, dsn)
 	if err != nil {
 		return fmt.Errorf("read evidence: %w", err)
 	}
-	config.RuntimeParams["timezone"] = "UTC" // so that every timestamp reads as +00
-	conn, err := pgx.ConnectConfig(ctx, config)
-	if err != nil {
-		return fmt.Errorf("read evidence: %w", err)
-	}
-	defer closeConnection(ctx, conn)
+	defer Release(ctx, conn)
 	options := pgx.TxOptions{IsoLevel: pgx.RepeatableRead, AccessMode: pgx.ReadOnly}
 	if err := pgx.BeginTxFunc(ctx, conn, options, read); err != nil {
 		return fmt.Errorf("read evidence: %w", err)
 	}
 	return nil
-}
-
-// closeConnection closes the connection in order even if ctx has ended.
-func closeConnection(ctx context.Context, conn *pgx.Conn) {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)
-	defer cancel()
-	_ = conn.Close(ctx) // everything was read, so an error does not matter
 }

@@ -159,11 +159,11 @@ ORDER BY state_change LIMIT 1`, idle.Seconds())
 }
 
 func readSessions(ctx context.Context, dsn string) (map[string]int64, error) {
-	conn, err := pgx.Connect(ctx, dsn)
+	conn, err := Connect(ctx, dsn)
 	if err != nil {
 		return nil, fmt.Errorf("count sessions: %w", err)
 	}
-	defer closeConnection(ctx, conn)
+	defer Release(ctx, conn)
 	rows, err := conn.Query(ctx, sessionCounts)
 	if err != nil {
 		return nil, fmt.Errorf("count sessions: %w", err)

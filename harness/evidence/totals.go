@@ -102,15 +102,15 @@ func (r *TotalsReader) ReadSmallTables(ctx context.Context) (map[string]Table, e
 func (s Stores) OpenTotals(ctx context.Context) (r *TotalsReader, err error) {
 	r = &TotalsReader{stores: s}
 	if !strings.HasPrefix(s.SQL, MySQL) {
-		r.conn, err = pgx.Connect(ctx, s.SQL)
+		r.conn, err = Connect(ctx, s.SQL)
 	}
 	return r, err
 }
 
-// Close ends the connection.
+// Close releases the connection.
 func (r *TotalsReader) Close(ctx context.Context) {
 	if r.conn != nil {
-		_ = r.conn.Close(ctx) // it has only read
+		Release(ctx, r.conn)
 	}
 }
 

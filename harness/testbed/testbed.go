@@ -85,7 +85,8 @@ type Testbed struct {
 	served         []string         // base URLs of servers in the caller's process
 	bouncerLog     *os.File
 	setup          setup
-	companionPaths []fault.Path // the proxies between the companions and the database
+	disconnect     func(context.Context) // closes the connections for evidence; nil if none are kept
+	companionPaths []fault.Path          // the proxies between the companions and the database
 }
 
 // RedisPath is the way of one replica to Redis.
@@ -120,6 +121,10 @@ func Open(ctx context.Context, o Options) (*Testbed, error) {
 	}
 	if err != nil {
 		return nil, errors.Join(unreachable(err), b.Close(ctx))
+	}
+	// Not earlier: migrations may drop the database or change its settings. After a failover, the same URL leads to another server.
+	if b.Database.DSN != "" && b.Database.Standby == nil {
+		b.disconnect = evidence.KeepConnections(b.Database.DSN)
 	}
 	return b, nil
 }
@@ -545,6 +550,9 @@ func (b *Testbed) StopReplicas(ctx context.Context) error {
 func (b *Testbed) Close(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), closeWithin)
 	defer cancel()
+	if b.disconnect != nil {
+		b.disconnect(ctx)
+	}
 	errs := []error{b.StopReplicas(ctx)}
 	for _, p := range slices.Concat(b.Paths, b.companionPaths) {
 		errs = append(errs, p.Close())

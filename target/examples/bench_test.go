@@ -50,7 +50,7 @@ func build(t *testing.T) bench {
 		b := bench{root: folder, idemstorm: program}
 		b.copies(t)
 		services := filepath.Join(b.root, "target/examples")
-		b.command(t, filepath.Join(services, "fiber-idempotency"), "go", "build", "-o", "orders", ".")
+		b.command(t, filepath.Join(services, "fiber-idempotency"), "go", "build", "-ldflags=-s -w", "-o", "orders", ".")
 		for _, name := range []string{"express-idempotency", "node-idempotency"} {
 			b.command(t, filepath.Join(services, name), "npm", "ci", "--no-audit", "--no-fund", "--ignore-scripts")
 		}

@@ -114,7 +114,7 @@ func install(t *testing.T) (dir, idemstorm string) {
 		}
 	}
 	for _, service := range []string{"wallet", "tickets"} {
-		command(t, ".", "", "go", "build", "-o", filepath.Join(dir, service, service), "./"+service)
+		command(t, ".", "", "go", "build", "-ldflags=-s -w", "-o", filepath.Join(dir, service, service), "./"+service)
 	}
 	command(t, filepath.Join(dir, "shop"), "", "npm", "ci", "--no-audit", "--no-fund", "--ignore-scripts")
 	return dir, idemstorm

@@ -102,18 +102,20 @@ zoo: $(BIN) ## run every broken variant, and every mistake of target/services, a
 	$(BIN) zoo run --list target/services/services.yaml
 
 .PHONY: races
-RUNS ?= 1
-races: $(BIN) ## explore published races of real libraries, broken and fixed versions, and write docs/races.md: make races RUNS=20
+RUNS ?= 20
+PARALLEL ?= 4
+races: $(BIN) ## explore published races of real libraries, broken and fixed versions, and write docs/races.md: make races RUNS=1
 	@bash docs/scripts/need-postgres
 	@bash docs/scripts/need redis
 	@bash docs/scripts/need-races
-	$(BIN) zoo record --list target/races/races.yaml --runs $(RUNS) --parallel 1 > bin/races.md
+	$(BIN) zoo record --list target/races/races.yaml --runs $(RUNS) --parallel $(PARALLEL) > bin/races.md
 	mv bin/races.md docs/races.md
 
 .PHONY: analyses
-analyses: $(BIN) ## run what the pages in docs/analyses describe, or one of them: make analyses PAGE=knex
+analyses: $(BIN) ## for a nightly job: run what the pages in docs/analyses describe, and write docs/races.md. One page only: make analyses PAGE=knex
 	@bash docs/scripts/need-postgres
 	@bash docs/scripts/analyses $(BIN) $(PAGE)
+	@$(if $(PAGE),:,$(MAKE) --no-print-directory races)
 
 .PHONY: lint
 lint: vet staticcheck ## gofumpt, vet, staticcheck

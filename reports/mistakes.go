@@ -34,8 +34,14 @@ func (m mistake) Cure() string {
 	if list := m.Finding.Violations; len(list) > 0 && slices.ContainsFunc(list[0].Rows, func(r history.Row) bool { return r.Table == "calls" || r.Table == "charges" }) {
 		return calledAgain
 	}
-	if list := m.Finding.Violations; m.Finding.Invariant == "acked-durable" && len(list) > 0 && slices.ContainsFunc(list[0].Rows, func(r history.Row) bool { return r.Table == evidence.DriftTable }) {
-		if len(m.Run.Faults) > 0 {
+	if slices.ContainsFunc(m.Example().Rows, func(r history.Row) bool { return r.Table == evidence.DriftTable }) {
+		again := m.Finding.Invariant == "at-most-once"
+		switch {
+		case again && m.Run.Scenario == "worker-dies":
+			return jobPaysAgain
+		case again:
+			return outsideClaim
+		case len(m.Run.Faults) > 0:
 			return halfDone
 		}
 		return cures["money-conserved"]
@@ -304,6 +310,11 @@ const (
 const takenForAnother = "The service compares more than the request, such as a time, or it compares with a record that the first request has not filled in yet. Save method, path and body together with the claim, and compare only these."
 
 const beside = "A part of the work is done before the key is checked, or without that check, so that each repetition does it again. Check the key first, and do all of the work after that, in the same transaction."
+
+const (
+	outsideClaim = "The amount changes before the key is claimed, or in another transaction. So a duplicate or a retry changes it again. Claim the key first, and change the amount in the same transaction."
+	jobPaysAgain = "The queue delivered a job again. Its row was saved only once, but the amount changed each time. Change the amount in the transaction that inserts the row, and only if the row is new."
+)
 
 const calledAgain = "The service does not know how its first call ended, and makes another one. Save what is to be done before the call, give each attempt of a key the same idempotency key " +
 	"for the other service, and save the result afterwards."

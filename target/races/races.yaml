@@ -8,6 +8,7 @@ about: |
   of their statements. Idemstorm must find this race in the broken version, and no violation in the fixed one. [Analyses](analyses/README.md) explain some of them.
 
   - *Schedules* and *time* end at the first violation, or with the whole search if there is none. The time to start the servers is not included.
+  - Each run starts its own servers. `make races` does four runs at a time, so a single run is faster than the table says.
   - *Luck* is how often two plain concurrent requests show the same fault, without the explorer.
   - The race of knex is not fixed. It does not occur if one process creates the tables beforehand: `knex-3.3.0-prepared` does so.
 

@@ -212,6 +212,10 @@ func (x *Exploration) leaveOutVarying(ctx context.Context, took time.Duration) b
 	}
 	for n := range requests {
 		for _, p := range b.wrong(all[n], all[n+1], 1) {
+			if math.Abs(b.usual[p]) > 1 && p.Column != "" && !p.Moved { // it is no counter, and no rare bonus
+				x.unclear = schedule.AddNew(x.unclear, fmt.Sprintf(
+					"identical requests change %s by different amounts, so a lost or doubled amount cannot be seen there. Check it with a query under always, and write not_compared: [%[1]s]", p.Place()))
+			}
 			b.leaveOut(p)
 			b.varying = schedule.AddNew(b.varying, p.Place())
 		}

@@ -100,20 +100,23 @@ func (r *run) compareSerially(stopped context.Context) (found []evidence.Drift, 
 // doubt says why a difference may be harmless, and how to say so in the target file; "" if it is a violation.
 func (c comparison) doubt(d evidence.Drift, alone *serialRun) string {
 	p := d.Sum()
+	single, summed := c.probe.first[p]
 	switch {
 	case d.Column == "" && !c.hasAmounts(d.Table): // it may be a note that is left out if it cannot be written
 		return fmt.Sprintf("If this table may have more or fewer rows, write not_compared: [%s]", d.Table)
 	case d.Column == "":
-	case c.Seed != 0 && !c.after.Equal(p, c.probe.first[p], alone.probe[p], 1):
-		return fmt.Sprintf("But even a single request changed it by different amounts. If it depends on the time, write not_compared: [%s.%s]", d.Table, d.Column)
+	case c.Seed != 0 && !c.after.Equal(p, single, alone.probe[p], 1):
+		return fmt.Sprintf("But even a single request changed it by different amounts. If it depends on the time, write not_compared: [%s]", p.Place())
+	case summed && single == 0 && !maps.Equal(c.ids, alone.ids): // failures and duplicates leave gaps in the ids
+		return fmt.Sprintf("But only some requests change it. If their ids decide which, write not_compared: [%s]", p.Place())
 	case c.killsWorkers() && d.Want == c.requests:
-		return fmt.Sprintf("If it only counts jobs, write not_compared: [%s.%s]", d.Table, d.Column)
+		return fmt.Sprintf("If it only counts jobs, write not_compared: [%s]", p.Place())
 	}
 	return ""
 }
 
 // unlike finds, among totals that depend on the order of the requests, those that change by as much as another one in both orders, but not in the run:
-// the balance of an account falls by what its orders cost, whichever of them got a discount.
+// the balance of an account falls by what its orders cost, whichever of them got a discount. A total without such a partner raises a doubt if it is far off.
 func (c comparison) unlike(found []evidence.Drift, one, two *serialRun) (drifts []evidence.Drift) {
 	for _, d := range found {
 		p := d.Sum()
@@ -137,6 +140,12 @@ func (c comparison) unlike(found []evidence.Drift, one, two *serialRun) (drifts 
 		if d.With != "" && !right {
 			d.Again = (d.By-d.Want)*two.last[p] > 0
 			drifts = append(drifts, d)
+		}
+		const margin = 0.2 // of the whole change: more than an order or a rate usually explains
+		near := func(by float64) bool { return math.Abs(by-d.Want) < margin*math.Abs(d.Want) }
+		accumulates := one.last[p]*d.Want > 0 && two.last[p]*d.Want > 0 && math.Abs(d.Want) > c.requests/8*math.Abs(one.last[p]+two.last[p])
+		if d.With == "" && accumulates && near(one.changed[p]) && !near(d.By) {
+			c.facts.Doubts = append(c.facts.Doubts, fmt.Sprintf("%s That varies with the order or the time, but by much less. If this is harmless, write not_compared: [%s]", d, p.Place()))
 		}
 	}
 	return drifts

@@ -189,6 +189,7 @@ func TestAmountsThatVaryWithoutAFailureAreNoViolation(t *testing.T) {
 		held    bool // otherwise a result may be inconclusive
 	}{
 		"months, stamps and a bonus": {plans(t, "ONCE", extendSQL+pointsSQL+coinsSQL+bonus), true},
+		"a bonus for some ids":       {plans(t, "ONCE", "UPDATE plans SET bonus = bonus + 100 WHERE (SELECT max(id) FROM payments) % 10 = 0"), false},
 		"an exchange rate":           {plans(t, "ONCE", "UPDATE plans SET bonus = bonus + extract(epoch FROM now())::bigint / 2 % 1000"), false},
 		"a heartbeat":                {plans(t, "HEARTBEAT", "UPDATE plans SET bought = bought + 5 WHERE name = 'ann'"), false},
 	} {

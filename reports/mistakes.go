@@ -34,7 +34,7 @@ func (m mistake) Cure() string {
 	if list := m.Finding.Violations; len(list) > 0 && slices.ContainsFunc(list[0].Rows, func(r history.Row) bool { return r.Table == "calls" || r.Table == "charges" }) {
 		return calledAgain
 	}
-	if slices.ContainsFunc(m.Example().Rows, func(r history.Row) bool { return r.Table == evidence.DriftTable }) {
+	if m.inTotals() {
 		again := m.Finding.Invariant == "at-most-once"
 		switch {
 		case again && m.Run.Scenario == "worker-dies":
@@ -59,6 +59,11 @@ func (m mistake) Cure() string {
 		return m.Example().executedAgain(m.Run.Scenario)
 	}
 	return cures[m.Finding.Invariant]
+}
+
+// inTotals tells whether only a total shows the mistake, such as a balance.
+func (m mistake) inTotals() bool {
+	return slices.ContainsFunc(m.Example().Rows, func(r history.Row) bool { return r.Table == evidence.DriftTable })
 }
 
 // refusesItself tells whether a request was refused because its key belongs to another one, although all were the same.
@@ -136,6 +141,9 @@ func (m mistake) Example() example {
 func (m mistake) Title() string {
 	if m.refusesItself() {
 		return "A repeated request was taken for a different one"
+	}
+	if m.Finding.Invariant == "acked-durable" && m.inTotals() {
+		return "Requests succeeded, but a part of their work was lost"
 	}
 	if title := titles[m.Finding.Invariant]; title != "" {
 		return title

@@ -106,7 +106,7 @@ func TestAStatusWithSeveralMeaningsHasNone(t *testing.T) {
 		{402, true, AnswerRejected},
 		{500, true, AnswerRejected},
 		{500, false, AnswerFailed},
-		{302, false, AnswerUnknown},
+		{307, false, AnswerUnknown},
 	} {
 		if got := c.Classify(want.status, want.marked, nil); got != want.answer {
 			t.Errorf("%d marked %t is %q, want %q", want.status, want.marked, got, want.answer)

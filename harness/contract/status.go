@@ -13,7 +13,11 @@ import (
 var failures = regexp.MustCompile(`(?i)internal|unavailable|time.?out|server.?error|downstream|unexpected|database`)
 
 // failurePages are the pages to which a form leads if its action was not carried out.
-var failurePages = regexp.MustCompile(`(?i)^[^?]*[/_-](errors?|failed|failure|declined|unavailable|log_?in|sign[_-]?in)(\.\w+|/)?($|\?)|[?&]errors?=[^&]`)
+var failurePages = regexp.MustCompile(`^[^?]*([/_-](?i:errors?|fail(ed|ure)?|declined|unavailable|log_?in|sign[_-]?in)|[a-z](Error|Failed|Failure|Declined))(\.\w+|/)?($|\?)` +
+	`|(?i:[?&]((err|errors?|failed)=[^&0]|(success|ok|paid)=(false|0|no)\b|(status|result|payment)=(error|fail|declined)))`)
+
+// refusals are the words by which such a page blames the request. Without them, the outcome is unknown, as with a 500.
+var refusals = regexp.MustCompile(`(?i)declined|denied|funds|balance|insufficient|stock|sold|limit|invalid|bad|missing|required|mismatch|conflict|reuse|log_?in|sign[_-]?in`)
 
 // Class is the first digit of a status. 302 and 303 are in class 2: a form answers so when it has done its work.
 func Class(status int) int {
@@ -32,8 +36,10 @@ func NoRedirects(*http.Request, []*http.Request) error { return http.ErrUseLastR
 // StatusOf is the status that an answer would have if it used HTTP to say how the request ended. GraphQL and JSON-RPC answer 200 to a request that has failed, and
 // the body says so. Some other services answer {"success": false}, or redirect to an error page.
 func StatusOf(status int, header http.Header, body []byte) int {
-	if status/100 == 3 && Success(status) && failurePages.MatchString(header.Get("Location")) {
-		return statusOfError([]byte(header.Get("Location")), header.Get("Location"), false)
+	if status/100 == 3 && Success(status) {
+		if page := header.Get("Location"); failurePages.MatchString(page) {
+			return statusOfError([]byte(page), page, !refusals.MatchString(page))
+		}
 	}
 	if status/100 != 2 || !bytes.Contains(body, []byte("err")) && !bytes.Contains(body, []byte("false")) {
 		return status

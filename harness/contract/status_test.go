@@ -35,7 +35,8 @@ func TestAnErrorInASuccessIsNoSuccess(t *testing.T) {
 func TestARedirectIsASuccessUnlessItLeadsToAnErrorPage(t *testing.T) {
 	for page, want := range map[string]int{
 		"/orders/7": 303, "https://login.shop.test/receipts/7?error=": 303, "/books/terror": 303, "https://pay.test/checkout/7?cancel=/failed": 303,
-		"/cart?error=no_funds": 422, "/users/sign_in": 422, "/payment-failed.php": 422, "/cart?error=in_progress": 409, "/unavailable": 500,
+		"/cart?error=no_funds": 422, "/users/sign_in": 422, "/payment-failed.php": 500, "/cart?error=in_progress": 409, "/unavailable": 500,
+		"/Checkout/PaymentFailed": 500, "/checkout?success=false": 500, "/checkout?success=true&error=0": 303,
 	} {
 		got := StatusOf(http.StatusSeeOther, http.Header{"Location": {page}}, nil)
 		if got != want || Success(got) != (want == 303) {

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"hash/crc32"
+	"math"
 	"regexp"
 	"slices"
 	"strconv"
@@ -33,7 +34,7 @@ func (r *TotalsReader) addEmbedded(ctx context.Context, totals Totals) error {
 				}
 				continue
 			}
-			n, _ := strconv.ParseFloat(text, 64) // NULL counts as 0
+			n, _ := ParseAmount(text) // NULL counts as 0
 			totals[p] += n
 			totals[Sum{Table: p.Table, Column: p.Column, Moved: true}] += n * float64(crc32.ChecksumIEEE([]byte(row.Key))%997+1)
 		}
@@ -91,12 +92,40 @@ func Leaves(text string) map[string]string {
 }
 
 // times are how databases, and programs that save JSON, write a time.
-var times = []string{time.RFC3339Nano, "2006-01-02T15:04:05.999999999", "2006-01-02 15:04:05.999999999Z07:00", "2006-01-02 15:04:05.999999999", time.DateOnly}
+var times = []string{
+	time.RFC3339Nano, "2006-01-02T15:04:05.999999999", "2006-01-02 15:04:05.999999999Z07:00", "2006-01-02 15:04:05.999999999", time.DateOnly,
+	time.RFC1123, time.RFC1123Z, time.ANSIC, time.UnixDate, "2006-01-02 15:04:05 MST", "2006-01-02 15:04:05.999999999Z07", "2006/01/02", "02.01.2006", "Jan 2, 2006", "Mon Jan 02 2006",
+}
+
+var (
+	currencies = regexp.MustCompile(`\p{Sc} ?|^(USD|EUR|GBP|CHF|JPY|CNY|INR|CAD|AUD|BRL) ?| [A-Z]{3}$`)
+	grouped    = regexp.MustCompile(`^-?\d{1,3}(,\d{3})+(\.\d+)?$`)
+	commaCents = regexp.MustCompile(`^-?[\d.]+,\d\d$`)
+)
+
+// ParseAmount reads a number, which may be written as money: $1,200.50, or 1.200,50 EUR.
+func ParseAmount(text string) (n float64, ok bool) {
+	const longest = 40
+	n, err := strconv.ParseFloat(text, 64)
+	if err != nil && len(text) <= longest {
+		switch text = strings.TrimSpace(currencies.ReplaceAllString(text, "")); {
+		case grouped.MatchString(text):
+			text = strings.ReplaceAll(text, ",", "")
+		case commaCents.MatchString(text):
+			text = strings.Replace(strings.ReplaceAll(text, ".", ""), ",", ".", 1)
+		}
+		n, err = strconv.ParseFloat(text, 64)
+	}
+	if err != nil || math.IsNaN(n) || math.IsInf(n, 0) {
+		return 0, false
+	}
+	return n, true
+}
 
 // AmountOrTime reads a number, or a time as days. Numbers of a certain size are seconds or milliseconds since 1970.
 func AmountOrTime(text string) (value float64, days, ok bool) {
 	const day = 24 * 60 * 60
-	if n, err := strconv.ParseFloat(text, 64); err == nil && len(text) <= 18 {
+	if n, ok := ParseAmount(text); ok && len(text) <= 18 {
 		switch {
 		case n > 1e9 && n < 4e9:
 			return n / day, true, true

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/jackc/pgx/v5"
@@ -126,8 +125,8 @@ func (t Table) Moved(before Table, column string) (by float64, ok bool) {
 		if !known {
 			return 0, false
 		}
-		was, _ := strconv.ParseFloat(value, 64) // NULL counts as 0
-		is, _ := strconv.ParseFloat(row.At(column), 64)
+		was, _ := ParseAmount(value) // NULL counts as 0
+		is, _ := ParseAmount(row.At(column))
 		by += math.Abs(is - was)
 	}
 	return by, len(old) == len(t.Rows)

@@ -117,7 +117,7 @@ WHERE routine_schema = database() AND routine_type = 'FUNCTION' AND lower(routin
 
 // runsSeveral reports whether a message calls a procedure or one of the routines, or has several statements of which one keeps a result for another.
 func runsSeveral(form string, routines []string) bool {
-	return strings.HasPrefix(form, "call ") || strings.Contains(form, ";") && (strings.Contains(form, "@") || strings.Contains(form, "call ")) ||
+	return strings.HasPrefix(form, "call ") || strings.Contains(form, ";") && (strings.Contains(form, "@") && strings.Contains(form, "select") || strings.Contains(form, "call ")) ||
 		slices.ContainsFunc(sqlCall.FindAllStringSubmatch(form, -1), func(m []string) bool { return slices.Contains(routines, m[1]) })
 }
 

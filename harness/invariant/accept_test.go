@@ -56,7 +56,7 @@ func TestAQuestionOfTheContractSaysHowToAcceptTheAnswer(t *testing.T) {
 		situation contract.Situation
 		heard     []heard
 	}{
-		{"ietf", contract.FirstUse, []heard{probed(contract.FirstUse, 303, "")}},
+		{"ietf", contract.FirstUse, []heard{probed(contract.FirstUse, 307, "")}},
 		{"stripe", contract.Repeated, second(contract.Repeated, 201, created)},
 		{"ietf", contract.Repeated, second(contract.Repeated, 200, created)},
 		{"ietf", contract.Repeated, second(contract.Repeated, 201, `{"id":2}`)},

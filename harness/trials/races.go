@@ -128,6 +128,8 @@ func (l RaceLine) Verdict() string {
 			text = "violated: " + strings.Join(r.Violated, ", ")
 		case !r.Right:
 			text = "inconclusive"
+		case r.Orders.Next != nil: // there was no time for all schedules
+			text = fmt.Sprintf("held with at most %d preemptions", r.Orders.Preemptions)
 		}
 		if count[text]++; count[text] > count[best] {
 			best = text

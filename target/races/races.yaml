@@ -30,6 +30,9 @@ services:
   - {name: node-pg-migrate-5.10.0, target: node-pg-migrate/node-pg-migrate.yaml, env: {VERSION: 5.10.0}, explore: true, expect: someone-succeeds, because: "salsita/node-pg-migrate#821: the table of migrations is created before the lock is taken, so the second process fails"}
   - {name: node-pg-migrate-6.0.0, target: node-pg-migrate/node-pg-migrate.yaml, env: {VERSION: 6.0.0}, explore: true}
 
+  - {name: postgres-migrations-3.0.2, target: postgres-migrations/postgres-migrations.yaml, env: {VERSION: 3.0.2}, explore: true, expect: someone-succeeds, because: "ThomWright/postgres-migrations#23: there is no lock, so two processes start the same migration, and the second one fails"}
+  - {name: postgres-migrations-4.0.0, target: postgres-migrations/postgres-migrations.yaml, env: {VERSION: 4.0.0}, explore: true}
+
   - {name: sequelize-6.7.0, target: sequelize/sequelize.yaml, env: {VERSION: 6.7.0}, explore: true, expect: someone-succeeds, because: "sequelize/sequelize#13482: in a transaction, findCreateFind cannot look again after a unique violation, because PostgreSQL refuses every further statement"}
   - {name: sequelize-6.8.0, target: sequelize/sequelize.yaml, env: {VERSION: 6.8.0}, explore: true}
 

@@ -1,0 +1,1 @@
+INSERT INTO executions (key) VALUES (current_setting('application_name'))

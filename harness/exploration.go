@@ -163,6 +163,7 @@ type Exploration struct {
 	stores     []store              // other services that the servers were connected to
 	keys       atomic.Int64         // how many were made
 	inTurn     bool                 // each key gets other numbers, because the service accepts the same only once
+	alike      bool                 // all keys get the same amounts, also beside {{unique}}, so that balances can be compared
 	crashing   bool                 // faults strike at the steps; then no key expires by itself
 
 	snapshot     savedRows // with which each schedule begins, and
@@ -526,9 +527,9 @@ func (x *Exploration) request(c explore.Case, kind target.Kind) explore.Request 
 	if x.inTurn {
 		turn = c.Turn
 	} else if !x.endpoint.UsesUnique(kind) {
-		seed = "the same for all"
+		seed = target.SameForAll
 	}
-	r, headers := x.bed.Target.Sent(x.endpoint, kind, c.Key, target.Values{Key: seed, Turn: turn, Saved: x.bed.Saved(target.Sender{Key: c.Key, User: c.User})}, x.headers(c.User))
+	r, headers := x.bed.Target.Sent(x.endpoint, kind, c.Key, target.Values{Key: seed, Turn: turn, Alike: x.alike, Saved: x.bed.Saved(target.Sender{Key: c.Key, User: c.User})}, x.headers(c.User))
 	return explore.Request{Method: x.endpoint.Method, Path: r.Path, Body: string(r.Body), Meaning: string(kind), Sign: func(h http.Header, _ explore.Case) {
 		maps.Copy(h, headers)
 	}}

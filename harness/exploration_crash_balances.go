@@ -41,18 +41,27 @@ func (x *Exploration) openBalances(ctx context.Context) *balances {
 	if x.bed.EvidenceDSN() == "" || t.Running() || t.Effects() > 0 || len(x.bed.Companions) > 0 {
 		return nil
 	}
+	x.alike = true
 	all := x.sendFresh(ctx, 2, 0)
+	if all == nil { // the service accepts a seat or a coupon only once
+		x.alike = false
+		all = x.sendFresh(ctx, 2, 0)
+	}
 	if all == nil {
 		return nil
 	}
-	const largest = 1e9 // greater numbers in new rows are times
+	const largest = 1e9 // greater numbers may be times
 	one, other := all[1].Since(all[0]), all[2].Since(all[1])
 	b, changed := balances{usual: evidence.Totals{}}, map[string]bool{}
 	for p := range all[0] {
 		rows, by, compared := evidence.Sum{Table: p.Table}, math.Abs(one[p]), false
 		switch {
 		case p.InRedis() && (p == rows || by == 1): // counters are usual there
-		case !all[0].Equal(p, one[p], other[p], 1) || one[rows] != other[rows]:
+		case one[rows] != other[rows]:
+		case !all[0].Equal(p, one[p], other[p], 1):
+			if one[rows] == 0 && one[p]*other[p] > 0 && (one[p] < 0 || all[0][p] < largest) && mayBeAmount(p, t, x.repeated) && !logsRequests(p.Table) {
+				x.doubtVarying(p, max(by, math.Abs(other[p])))
+			}
 		case p == rows:
 			compared = one[p] > 0 && t.Compares(p.Table, "")
 		case mayBeAmount(p, t, x.repeated):
@@ -212,10 +221,7 @@ func (x *Exploration) leaveOutVarying(ctx context.Context, took time.Duration) b
 	}
 	for n := range requests {
 		for _, p := range b.wrong(all[n], all[n+1], 1) {
-			if math.Abs(b.usual[p]) > 1 && p.Column != "" && !p.Moved { // it is no counter, and no rare bonus
-				x.unclear = schedule.AddNew(x.unclear, fmt.Sprintf(
-					"identical requests change %s by different amounts, so a lost or doubled amount cannot be seen there. Check it with a query under always, and write not_compared: [%[1]s]", p.Place()))
-			}
+			x.doubtVarying(p, b.usual[p])
 			b.leaveOut(p)
 			b.varying = schedule.AddNew(b.varying, p.Place())
 		}
@@ -226,6 +232,14 @@ func (x *Exploration) leaveOutVarying(ctx context.Context, took time.Duration) b
 		}
 	}
 	return true
+}
+
+// doubtVarying makes the result inconclusive if a total that cannot be compared looks like a balance. by is its usual change: 1 for a counter, 0 for a rare bonus.
+func (x *Exploration) doubtVarying(p evidence.Sum, by float64) {
+	if math.Abs(by) > 1 && p.Column != "" && !p.Moved {
+		x.unclear = schedule.AddNew(x.unclear, fmt.Sprintf(
+			"requests change %s by different amounts, so a lost or doubled amount cannot be seen there. Check it with a query under always, and write not_compared: [%[1]s]", p.Place()))
+	}
 }
 
 // leaveOut ends the comparison of a total. Without the number of its rows, the amounts of a table mean nothing.

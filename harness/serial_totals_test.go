@@ -212,3 +212,13 @@ func TestAmountsThatVaryWithoutAFailureAreNoViolation(t *testing.T) {
 		})
 	}
 }
+
+// With {{unique}} in the body, each key would otherwise get another amount.
+func TestBalancesAreComparedAtCrashPointsIfEachBodyIsUnique(t *testing.T) {
+	t.Parallel()
+	service := targetOf(t, "testdata/transfers/transfers.yaml", "./transfers", built(t, "transfers"), "MODE: none", "MODE: moves-twice", `{"cents"`, `{"note": "{{unique}}", "cents"`)
+	got, err := open(t, harness.ExploreOptions{Target: service, Quiet: quietFor}).Crash(t.Context(), harness.CrashOptions{Faults: []string{"57014"}, First: true})
+	if err != nil || got.Exit() != verdict.ExitViolated {
+		t.Errorf("%v: %s %q", err, got.Sentence(), got.Open)
+	}
+}

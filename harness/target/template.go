@@ -34,11 +34,15 @@ type Values struct {
 	Key      string            // {{key}}, from which the other generated values follow
 	Seed     string            // they follow from this instead, if it is set
 	Turn     int               // numbers and choices are taken in turn, by this one, from 1; 0 draws them
+	Alike    bool              // choices, and numbers of small ranges, are the same under every key
 	Position string            // id of a resource that the request uses up; "" for none
 	Saved    map[string]string // by setup requests, for the key and its user
 
 	loaded time.Time
 }
+
+// SameForAll is a seed for requests that must not differ.
+const SameForAll = "the same for all"
 
 var numberRange = regexp.MustCompile(`^\s*(\d{1,9})\s*-\s*(\d{1,9})\s*$`)
 
@@ -153,6 +157,9 @@ func (t template) fill(b []byte, v Values) []byte {
 func (v Values) pick(seed, argument string, n int) int {
 	if turn := v.Turn - 1; turn >= 0 {
 		return (turn + turn/n) % n // two placeholders do not always have the same pairs of values
+	}
+	if v.Alike && n < manyNumbers {
+		seed = SameForAll
 	}
 	return draw(seed, argument, n)
 }

@@ -123,14 +123,21 @@ func (x *Exploration) compareAmounts(ctx context.Context, o explore.Options, res
 	return result, err
 }
 
-// reproduces reports whether a schedule changes amounts wrongly again. If not, a background job may have changed them.
+// reproduces reports whether a schedule changes amounts wrongly twice more in a row. If not, a background job may have changed them, or they depend on the id of a row.
 func (x *Exploration) reproduces(ctx context.Context, s *schedule.Schedule) bool {
-	for range secondLooks {
-		if again, err := explore.Replay(ctx, x.System(x.combination.scenario()), s); err == nil && again.Outcome.Violates(Serializable) {
-			return true
+	const wanted, tries = 2, 4 // a replay may fail, because the server sends other statements
+	wrong := 0
+	for n := 0; n < tries && wrong < wanted; n++ {
+		again, err := explore.Replay(ctx, x.System(x.combination.scenario()), s)
+		if err != nil {
+			continue
 		}
+		if !again.Outcome.Violates(Serializable) {
+			return false
+		}
+		wrong++
 	}
-	return false
+	return wrong == wanted
 }
 
 // leftOpen is the last statement of a transaction that the service has not ended; "" for none.

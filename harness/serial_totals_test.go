@@ -183,7 +183,7 @@ func TestAmountsInAnyFormAreComparedInRunsAndAtCrashPoints(t *testing.T) {
 
 func TestAmountsThatVaryWithoutAFailureAreNoViolation(t *testing.T) {
 	t.Parallel()
-	const bonus = `UPDATE plans SET bought = bought + 1, stamps = (stamps + 1) % 20, bonus = bonus + CASE bought % 30 WHEN 29 THEN 500 ELSE 0 END;`
+	const bonus = `UPDATE plans SET bought = bought + 1, stamps = (stamps + 1) % 20, bonus = bonus + CASE bought % 30 WHEN 29 THEN 500 ELSE 0 END WHERE name = 'ann';`
 	for name, c := range map[string]struct {
 		service target.Target
 		held    bool // otherwise a result may be inconclusive

@@ -461,10 +461,7 @@ func (x *Exploration) checkFresh(ctx context.Context, client *explore.Client, c 
 	began, late := time.Now(), time.Duration(0)
 	outcome, err := x.judge.Case(ctx, c, nil, explore.Beside{})
 	for err == nil && outcome.Executions == 0 && waiting.Err() == nil {
-		select {
-		case <-time.After(sampleEvery):
-		case <-waiting.Done():
-		}
+		_ = pause(waiting, sampleEvery) // the loop ends with the context
 		outcome, err = x.judge.Case(ctx, c, nil, explore.Beside{})
 		late = time.Since(began)
 	}

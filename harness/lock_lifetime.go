@@ -125,10 +125,7 @@ func MeasureLockLifetime(ctx context.Context, postgres *testbed.Postgres, t targ
 				}
 				busy, refused = true, true
 				mu.Unlock()
-				select {
-				case <-time.After(asksEvery):
-				case <-asking.Done():
-				}
+				_ = pause(asking, asksEvery) // the loop ends with the context
 			}
 		})
 	}

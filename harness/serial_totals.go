@@ -108,7 +108,7 @@ func (c comparison) doubt(d evidence.Drift, alone *serialRun) string {
 	case c.Seed != 0 && !c.after.Equal(p, single, alone.probe[p], 1):
 		return fmt.Sprintf("But even a single request changed it by different amounts. If it depends on the time, write not_compared: [%s]", p.Place())
 	case summed && single == 0 && !maps.Equal(c.ids, alone.ids): // failures and duplicates leave gaps in the ids
-		return fmt.Sprintf("But only some requests change it. If their ids decide which, write not_compared: [%s]", p.Place())
+		return fmt.Sprintf("But only some requests change it. If that depends on the id of a row, write not_compared: [%s]", p.Place())
 	case c.killsWorkers() && d.Want == c.requests:
 		return fmt.Sprintf("If it only counts jobs, write not_compared: [%s]", p.Place())
 	}
@@ -145,7 +145,7 @@ func (c comparison) unlike(found []evidence.Drift, one, two *serialRun) (drifts 
 		near := func(by float64) bool { return math.Abs(by-d.Want) < margin*math.Abs(d.Want) }
 		accumulates := one.last[p]*d.Want > 0 && two.last[p]*d.Want > 0 && math.Abs(d.Want) > c.requests/8*math.Abs(one.last[p]+two.last[p])
 		if d.With == "" && accumulates && near(one.changed[p]) && !near(d.By) {
-			c.facts.Doubts = append(c.facts.Doubts, fmt.Sprintf("%s That varies with the order or the time, but by much less. If this is harmless, write not_compared: [%s]", d, p.Place()))
+			c.facts.Doubts = append(c.facts.Doubts, fmt.Sprintf("%s The order and the timing of the requests explain only a small part of this difference. If this is harmless, write not_compared: [%s]", d, p.Place()))
 		}
 	}
 	return drifts

@@ -473,10 +473,8 @@ func (c *targetCheck) sendAgain(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("%w: the same request again: %w", testbed.ErrUnreachable, err)
 	}
-	select { // a worker may execute it again later
-	case <-time.After(c.Target.Effects()):
-	case <-ctx.Done():
-		return ctx.Err()
+	if err := pause(ctx, c.Target.Effects()); err != nil { // a worker may execute it again later
+		return err
 	}
 	counts, _, err := c.countExecutions(ctx, c.endpoint, c.key, false)
 	if err != nil {

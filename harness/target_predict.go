@@ -82,19 +82,11 @@ func (c *targetCheck) predictExploration(ctx context.Context) error {
 		c.say(Remark{Unjudged, "explore will not run: " + err.Error()})
 		return nil
 	}
-	pause := func(d time.Duration) error {
-		select {
-		case <-time.After(d):
-			return nil
-		case <-ctx.Done():
-			return ctx.Err()
-		}
-	}
-	if err := pause(c.Target.Effects()); err != nil { // what earlier requests have left to do
+	if err := pause(ctx, c.Target.Effects()); err != nil { // what earlier requests have left to do
 		return err
 	}
 	quiet := time.Now()
-	if err := pause(observedFor); err != nil {
+	if err := pause(ctx, observedFor); err != nil {
 		return err
 	}
 	own := c.statements.Between(quiet, time.Now())

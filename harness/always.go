@@ -13,11 +13,11 @@ import (
 // checkAlways runs the queries that must never return a row before the first request. In a database of our own, a row means that the query is wrong.
 // The database of a running service may hold rows of earlier days: then the query is not judged.
 func (r *run) checkAlways(ctx context.Context) (err error) {
-	r.live.Always, err = readOpeningAlways(ctx, r.bed.EvidenceDSN(), r.Target)
+	r.live.Always, err = readAlwaysAtStart(ctx, r.bed.EvidenceDSN(), r.Target)
 	return err
 }
 
-func readOpeningAlways(ctx context.Context, dsn string, t target.Target) ([]evidence.AlwaysRows, error) {
+func readAlwaysAtStart(ctx context.Context, dsn string, t target.Target) ([]evidence.AlwaysRows, error) {
 	list, err := evidence.ReadAlways(ctx, dsn, t.AlwaysQueries())
 	if evidence.TableMissing(err) && !t.HasSchema() { // the first request may create it
 		return make([]evidence.AlwaysRows, len(t.AlwaysQueries())), nil

@@ -22,7 +22,7 @@ var word = regexp.MustCompile(`[0-9A-Za-z_-]{12,}`)
 // identify returns a function that finds the name of the request to which a text of a call belongs. The text contains the name as it is, hashed or without
 // hyphens.
 func (o owners) identify() func(text string) string {
-	lengths, other := o.lengths(), o.forms()
+	lengths, other := o.lengths(), o.newKeyMatcher()
 	return func(text string) string {
 		if name := o.find(text, lengths); o[name] != nil {
 			return name
@@ -46,7 +46,7 @@ func (r *run) readCalls(ctx context.Context) (calls []evidence.Call, err error) 
 	if err := r.bed.Ledger.Settle(ctx); err != nil {
 		r.facts.Doubts = append(r.facts.Doubts, err.Error())
 	}
-	made := r.bed.Ledger.MadeSince(r.facts.Started)
+	made := r.bed.Ledger.CallsSince(r.facts.Started)
 	r.facts.Doubts = append(r.facts.Doubts, unclearCalls(r.bed.Ledger.Unclear())...)
 	named := map[string][]evidence.Execution{} // by kind: a request may make one call of each
 	for _, m := range made {
@@ -58,7 +58,7 @@ func (r *run) readCalls(ctx context.Context) (calls []evidence.Call, err error) 
 		calls = append(calls, evidence.Call{ID: strconv.Itoa(len(calls) + 1), Kind: m.Kind, At: m.At.UTC().Format(time.RFC3339Nano)})
 	}
 	for _, list := range named {
-		for _, e := range r.rowOwners().attribute(list, r.scope, oneRow) {
+		for _, e := range r.rowOwners().findOwners(list, r.scope, oneRow) {
 			i, _ := strconv.Atoi(e.ID)
 			c := &calls[i]
 			c.User, c.Endpoint, c.Key, c.Operation = e.user, history.Scope(r.scope(e.route), e.variation), e.key, e.op
@@ -79,8 +79,8 @@ func unclearCalls(list []httpwire.Unclear) (lines []string) {
 // countsCalls reports whether the target file names calls to other services that one key may make only once.
 func (x *Exploration) countsCalls() bool { return len(x.bed.Target.CountedCalls()) > 0 }
 
-// calledOnce lists those calls since a moment, when none is at work any more.
-func (x *Exploration) calledOnce(ctx context.Context, since time.Time) ([]string, error) {
+// onceCallsSince lists those calls since a moment, when none is at work any more.
+func (x *Exploration) onceCallsSince(ctx context.Context, since time.Time) ([]string, error) {
 	ctx, cancel := context.WithTimeout(ctx, answeredWithin)
 	defer cancel()
 	if err := x.bed.Ledger.Settle(ctx); err != nil {

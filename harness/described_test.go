@@ -40,7 +40,7 @@ func TestRequestsThatNeedOthersBeforeThemAreJudged(t *testing.T) {
 	}
 
 	dir := t.TempDir()
-	err := harness.CheckTarget(t.Context(), postgres, carts(t, "header Location", "data.id"), dir, func(harness.Remark) {})
+	err := harness.CheckTarget(t.Context(), postgres, carts(t, "header Location", "data.id"), dir, func(harness.CheckNote) {})
 	if want := "setup[1].save.cart: POST /carts was answered 201 {}, where data.id has no value; write where it is"; err == nil || !strings.Contains(err.Error(), want) {
 		t.Errorf("%v, want %s", err, want)
 	}
@@ -56,7 +56,7 @@ func TestSetupRequestsCountTowardsTheLimitOfRequests(t *testing.T) {
 	}
 	keys := 132 // each needs a cart; the log-ins of its two users come on top
 	_, err = harness.Run(t.Context(), openPostgres(t), harness.Options{
-		Scenario: race, Target: carts(t), Seed: 1, Dir: filepath.Join(t.TempDir(), "run"), Caps: loadgen.Caps{Total: int64(keys) + 1},
+		Scenario: race, Target: carts(t), Seed: 1, Dir: filepath.Join(t.TempDir(), "run"), Limits: loadgen.Limits{Total: int64(keys) + 1},
 	})
 	if want := "it takes 134 requests for 132 keys, and --max-total allows 133 in all"; err == nil || !strings.Contains(err.Error(), want) {
 		t.Errorf("%v, want %s", err, want)

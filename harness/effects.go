@@ -32,7 +32,7 @@ func (r *run) awaitEffects(ctx context.Context) error {
 	if r.late {
 		within = max(within, promptly)
 	}
-	again := r.killsWorkers() // jobs come again that may have had their effect
+	again := r.hasWorkerKill() // jobs come again that may have had their effect
 	if within == 0 && !again {
 		return nil
 	}
@@ -41,7 +41,7 @@ func (r *run) awaitEffects(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), effectsAtMost)
 	defer cancel()
 	owners := r.rowOwners()
-	missing, err := r.acknowledgedKeys()
+	missing, err := r.ackedKeys()
 	if err != nil {
 		return err
 	}
@@ -76,8 +76,8 @@ func (r *run) awaitEffects(ctx context.Context) error {
 	}
 }
 
-// killsWorkers reports whether a fault of the scenario kills companions.
-func (r *run) killsWorkers() bool {
+// hasWorkerKill reports whether a fault of the scenario kills companions.
+func (r *run) hasWorkerKill() bool {
 	return slices.ContainsFunc(r.Scenario.Faults, func(f fault.Spec) bool { return f.Target() == fault.Workers })
 }
 
@@ -91,8 +91,8 @@ func pause(ctx context.Context, d time.Duration) error {
 	}
 }
 
-// acknowledgedKeys are the keys that were answered with success and must have an effect.
-func (r *run) acknowledgedKeys() (map[string]bool, error) {
+// ackedKeys are the keys that were answered with success and must have an effect.
+func (r *run) ackedKeys() (map[string]bool, error) {
 	keys, out := map[int64]string{}, map[string]bool{}
 	for o := range r.plan.Operations() {
 		if route, _ := r.contract.Route(o.Route); o.Key != "" && (route.Evidence.Orders > 0 || route.Evidence.Charge) {
@@ -124,7 +124,7 @@ func (r *run) readEffects(ctx context.Context, owners owners) (keys []string, er
 		if err != nil {
 			return nil, err
 		}
-		for _, e := range owners.attribute(list, r.scope, r.rowsIn(name)) {
+		for _, e := range owners.findOwners(list, r.scope, r.rowsIn(name)) {
 			keys = append(keys, e.key)
 		}
 	}

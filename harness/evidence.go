@@ -56,7 +56,7 @@ func (r *run) readBefore(ctx context.Context) error {
 		}
 		facts = append(facts, verdict.Fact{Name: "mysql", Value: version})
 	}
-	if r.Target.Given() != "" {
+	if r.Target.PathArgument() != "" {
 		facts = append(facts, verdict.Fact{Name: "target file", Value: r.Target.File()}, verdict.Fact{Name: "target file sha256", Value: r.Target.Digest()})
 	}
 	if r.bed.Bouncer != nil {
@@ -76,7 +76,7 @@ func (r *run) readBefore(ctx context.Context) error {
 		}
 	}
 	if r.Target.Evidence.Metrics != "" && len(r.Scenario.Faults) > 0 {
-		if r.live.Before, err = r.sampleResources(ctx, connectWithin, (*evidence.Resources).Connected); err != nil {
+		if r.live.Before, err = r.sampleResources(ctx, connectWithin, (*evidence.Resources).HasAllSessions); err != nil {
 			return err
 		}
 	}
@@ -88,7 +88,7 @@ func (r *run) readBefore(ctx context.Context) error {
 func (r *run) readAfter(ctx context.Context) (err error) {
 	if before := r.live.Before; before != nil {
 		// A server that does not answer is judged by other checks.
-		r.live.After, _ = r.sampleResources(ctx, returnWithin, func(now *evidence.Resources) bool { return len(invariant.Exceeded(before, now)) == 0 })
+		r.live.After, _ = r.sampleResources(ctx, returnWithin, func(now *evidence.Resources) bool { return len(invariant.OverLimit(before, now)) == 0 })
 	}
 	// The counters of a process are lost when it ends.
 	restarted := slices.ContainsFunc(r.bed.Replicas, func(replica *target.Replica) bool { return replica.Restarted() || !replica.Running() })
@@ -135,9 +135,9 @@ func (r *run) metricsURLs() (urls []string) {
 	return urls
 }
 
-// collect reads the evidence and saves it. Only the HTTP source needs running servers; the rest is read when they have stopped, so that nothing can
+// saveEvidence reads the evidence and saves it. Only the HTTP source needs running servers; the rest is read when they have stopped, so that nothing can
 // be written any more.
-func (r *run) collect(running context.Context) (err error) {
+func (r *run) saveEvidence(running context.Context) (err error) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(running), collectWithin+serialWithin)
 	defer cancel()
 	queries := r.Target.Evidence.Queries()
@@ -216,7 +216,7 @@ func (r *run) collect(running context.Context) (err error) {
 		return err
 	}
 	if !executedAgain(set.Orders) { // otherwise the comparison would only say the same
-		if set.Drift, err = r.compareSerially(running); err != nil { // last, because the service may write into the same files again
+		if set.Drift, err = r.compareWithSerialRun(running); err != nil { // last, because the service may write into the same files again
 			return err
 		}
 	}
@@ -282,17 +282,17 @@ func readListed(ctx context.Context, bed *testbed.Testbed, name, base string) ([
 		if strings.HasPrefix(path, "/") {
 			path = strings.TrimSuffix(base, "/") + path
 		}
-		return evidence.FromHTTP(ctx, path, e.HTTP.Headers, evidence.Naming{List: e.HTTP.List, Name: e.HTTP.Key + e.HTTP.Token, ID: e.HTTP.ID})
+		return evidence.FromHTTP(ctx, path, e.HTTP.Headers, evidence.FieldNames{List: e.HTTP.List, Name: e.HTTP.Key + e.HTTP.Token, ID: e.HTTP.ID})
 	case target.SourceFile:
 		paths := []string{bed.Target.LinesPath()}
 		if e.File.Stdout() {
-			paths = logPaths(bed)
+			paths = logFiles(bed)
 		}
 		var pattern *regexp.Regexp
 		if e.File.Pattern != "" {
 			pattern = regexp.MustCompile(e.File.Pattern) // the target file was validated
 		}
-		return evidence.FromLines(paths, evidence.Naming{Name: e.File.Key + e.File.Token, ID: e.File.ID}, pattern)
+		return evidence.FromLines(paths, evidence.FieldNames{Name: e.File.Key + e.File.Token, ID: e.File.ID}, pattern)
 	case target.SourceCommand:
 		output, err := bed.PrintExecutions(ctx)
 		if err != nil {
@@ -305,8 +305,8 @@ func readListed(ctx context.Context, bed *testbed.Testbed, name, base string) ([
 	}
 }
 
-// logPaths are the log files of the server processes.
-func logPaths(bed *testbed.Testbed) (paths []string) {
+// logFiles are the log files of the server processes.
+func logFiles(bed *testbed.Testbed) (paths []string) {
 	for _, replica := range slices.Concat(bed.Replicas, bed.Companions) {
 		paths = append(paths, replica.Log())
 	}
@@ -319,7 +319,7 @@ func (r *run) findSecrets(set *evidence.Set) (err error) {
 		return nil
 	}
 	var places []evidence.Place
-	for _, path := range logPaths(r.bed) {
+	for _, path := range logFiles(r.bed) {
 		f, err := os.Open(path)
 		if err != nil {
 			return fmt.Errorf("open the log of a server: %w", err)

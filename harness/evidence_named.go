@@ -18,7 +18,7 @@ func (r *run) addExecutions(set *evidence.Set, found map[string][]evidence.Execu
 		if !read {
 			continue
 		}
-		own := owners.attribute(list, r.scope, r.rowsIn(name))
+		own := owners.findOwners(list, r.scope, r.rowsIn(name))
 		if name == target.SourceProvider && set.Orders != nil {
 			set.Charges = []evidence.Charge{}
 			for _, a := range own {
@@ -63,12 +63,12 @@ func (r *run) addExecutions(set *evidence.Set, found map[string][]evidence.Execu
 // addNamedRows adds audit rows and stored keys whose rows name only a key.
 func (r *run) addNamedRows(ctx context.Context, set *evidence.Set, owners owners) (err error) {
 	e := r.Target.Evidence
-	rows := func(name, sql string) (own []ownedExecution, err error) {
+	rows := func(name, sql string) (own []executionWithOwner, err error) {
 		list, err := evidence.FromSQL(ctx, r.bed.EvidenceDSN(), sql, "key", owners.names())
 		if err != nil {
 			return nil, fmt.Errorf("evidence.%s: %w", name, err)
 		}
-		return owners.attribute(list, r.scope, oneRow), nil
+		return owners.findOwners(list, r.scope, oneRow), nil
 	}
 	for _, source := range []struct {
 		name, sql string

@@ -13,7 +13,7 @@ import (
 
 // A service may have columns of its own that are called execution and leg. They must not make two executions into one.
 func TestTwoRowsOfAKeyAreTwoExecutionsWhateverTheirColumnsSay(t *testing.T) {
-	described := contract.Described{Routes: []contract.Route{{
+	described := contract.Spec{Routes: []contract.Route{{
 		ID: contract.ServiceRoute, Method: "POST", Pattern: "/orders", Tier: contract.TierClosed, Replays: true, Evidence: contract.Evidence{Orders: 1},
 	}}}
 	r := &run{contract: described.Contract()}
@@ -54,7 +54,7 @@ func TestAuditRowsThatCannotNameTheirExecutionBelongToThatOfTheirKey(t *testing.
 
 // Rows and charges are two effects, and each has its own limit of one. That they differ in number is no contradiction.
 func TestOneOrderWithTwoChargesIsPaidTwice(t *testing.T) {
-	described := contract.Described{Routes: []contract.Route{{
+	described := contract.Spec{Routes: []contract.Route{{
 		ID: contract.ServiceRoute, Method: "POST", Pattern: "/orders", Tier: contract.TierClosed, Replays: true, Evidence: contract.Evidence{Orders: 1, Charge: true},
 	}}}
 	r := &run{contract: described.Contract()}

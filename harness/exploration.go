@@ -42,7 +42,7 @@ func OpenExploration(ctx context.Context, o ExploreOptions) (*Exploration, error
 			return nil, err
 		}
 	}
-	if !statement.Seen() {
+	if !statement.HasCache() {
 		x.parser.Go(statement.StartParser)
 	}
 	stages := []func(context.Context) error{
@@ -50,11 +50,11 @@ func OpenExploration(ctx context.Context, o ExploreOptions) (*Exploration, error
 		x.prepare,   // the tables exist, and the team's own queries return no row yet
 		x.openStage, // takes control of the proxies, so that every statement can be held
 		x.openJudge, // prepares the reading of the evidence
-		x.findUnordered,
+		x.findOutOfScope,
 		x.warm, // opens all connections, and checks the target file
 	}
 	if len(x.opts.Together) > 0 {
-		stages = []func(context.Context) error{x.start, x.openTogether, x.findUnordered}
+		stages = []func(context.Context) error{x.start, x.openTogether, x.findOutOfScope}
 	}
 	for _, stage := range stages {
 		if err := stage(ctx); err != nil {
@@ -96,16 +96,16 @@ func (x *Exploration) judged(ctx context.Context, search func(explore.Scenario) 
 	result.Opaque = x.stage.Opaque()
 	result.Name, result.Actors, result.Afterwards = scenario.Name, scenario.Names(), append(result.Afterwards, x.before...)
 	// A schedule that a crash has cut short is played again, and then no outcome shows the crash.
-	if len(x.crashes) > 0 && !slices.ContainsFunc(result.Outcomes, func(c schedule.OutcomeCount) bool { return c.Outcome.Violates("stays-up") }) {
+	if len(x.crashes) > 0 && !slices.ContainsFunc(result.Outcomes, func(c schedule.OutcomeCount) bool { return c.Outcome.Breaks("stays-up") }) {
 		result.Afterwards = append(slices.Clone(result.Afterwards), x.crashes[0])
 	}
 	if len(result.Unseen) > 0 || !x.opts.Target.Reduction { // notSeen names them
-		x.lookForStores()
+		x.findOtherStores()
 	}
-	if why := slices.Concat(x.judge.Unsettled(), x.notSeen(result), x.actsLater(), x.notCounted(), x.unclear); why != nil {
+	if why := slices.Concat(x.judge.Unsettled(), x.notSeen(result), x.describeLateEffects(), x.notCounted(), x.unclear); why != nil {
 		result.Open, result.Complete = append(result.Open, why...), false
 	}
-	if racing := x.racingUpserts(ctx); racing != nil {
+	if racing := x.findUpsertRaces(ctx); racing != nil {
 		result.Open, result.Complete = append(result.Open, racing...), false
 	}
 	if c := x.combination; c != nil && c.open() != nil {
@@ -168,7 +168,7 @@ type Exploration struct {
 
 	snapshot     savedRows // with which each schedule begins, and
 	restoreRedis func(context.Context) error
-	combination  *combination // the requests that run together; nil without ExploreOptions.Together
+	combination  *requestGroup // the requests that run together; nil without ExploreOptions.Together
 }
 
 // Close stops everything that was started, also when ctx has ended.
@@ -215,8 +215,8 @@ func (x *Exploration) start(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	x.contract = t.Promises()
-	population := target.Population{Users: 2, Positions: 1, Cash: "1000000000000.00", Seed: 1}
+	x.contract = t.StatedContract()
+	population := target.UserSpec{Users: 2, Positions: 1, Cash: "1000000000000.00", Seed: 1}
 	if c, _ := findCase(o.Case); c.command == "erase" {
 		population.Users = erasableUsers
 	}
@@ -241,7 +241,7 @@ func (x *Exploration) start(ctx context.Context) error {
 
 // prepare runs the queries that must never return a row, and lets a service create its tables that does so at the first request.
 func (x *Exploration) prepare(ctx context.Context) error {
-	if _, err := readOpeningAlways(ctx, x.bed.EvidenceDSN(), x.bed.Target); err != nil {
+	if _, err := readAlwaysAtStart(ctx, x.bed.EvidenceDSN(), x.bed.Target); err != nil {
 		return err
 	}
 	if x.bed.Target.HasSchema() || x.bed.Target.Evidence.Executions == "" {
@@ -293,7 +293,7 @@ func (x *Exploration) openStage(ctx context.Context) (err error) {
 	if x.stage, err = explore.NewStage(ctx, options); err != nil {
 		return err
 	}
-	if err := x.controlProxies(); err != nil {
+	if err := x.installGates(); err != nil {
 		return err
 	}
 	for n := range x.bed.URLs() {
@@ -333,7 +333,7 @@ func (x *Exploration) openJudge(ctx context.Context) (err error) {
 		x.judge.Provider = x.bed.Provider.URL()
 	}
 	if x.countsCalls() {
-		x.judge.Once = x.calledOnce
+		x.judge.Once = x.onceCallsSince
 	}
 	if e.By == target.ByOperation {
 		return nil
@@ -395,7 +395,7 @@ func (x *Exploration) warm(ctx context.Context) error {
 			if err != nil {
 				return fmt.Errorf("%s: %w", x.opts.Target.File(), err)
 			}
-			x.stage.CatchUp()
+			x.stage.ParseSent()
 			x.ask(ctx, client, c) // a duplicate; any answer will do
 		}
 	}
@@ -435,7 +435,7 @@ func (x *Exploration) listen(ctx context.Context, send func()) error {
 	if err := x.stage.FindLateSteps(ctx, send); err != nil {
 		return err
 	}
-	x.lookForStores()
+	x.findOtherStores()
 	return nil
 }
 
@@ -459,10 +459,10 @@ func (x *Exploration) checkFresh(ctx context.Context, client *explore.Client, c 
 	waiting, cancel := context.WithTimeout(ctx, max(shownWithin, 2*x.bed.Target.Effects()))
 	defer cancel()
 	began, late := time.Now(), time.Duration(0)
-	outcome, err := x.judge.Case(ctx, c, nil, explore.Beside{})
+	outcome, err := x.judge.Case(ctx, c, nil, explore.SideEffects{})
 	for err == nil && outcome.Executions == 0 && waiting.Err() == nil {
 		_ = pause(waiting, sampleEvery) // the loop ends with the context
-		outcome, err = x.judge.Case(ctx, c, nil, explore.Beside{})
+		outcome, err = x.judge.Case(ctx, c, nil, explore.SideEffects{})
 		late = time.Since(began)
 	}
 	source := x.bed.Target.Evidence.Sources()[0]
@@ -476,7 +476,7 @@ func (x *Exploration) checkFresh(ctx context.Context, client *explore.Client, c 
 	case outcome.Executions != 1:
 		return fmt.Errorf("evidence.%s: shows %d rows for a single request, under %s %q, that was answered %d; there must be one row for each execution",
 			source, outcome.Executions, x.opts.Target.Evidence.By, x.opts.Target.RowName(c.Key), a.Status)
-	case x.judge.Provider != "" && x.bed.Target.Shows(target.SourceProvider, x.endpoint) > 0 && x.opts.Target.Evidence.By != target.ByOperation && !slices.ContainsFunc(outcome.Rows, func(r schedule.Row) bool { return r.Table == "charge" }):
+	case x.judge.Provider != "" && x.bed.Target.ExecutionsPerRequest(target.SourceProvider, x.endpoint) > 0 && x.opts.Target.Evidence.By != target.ByOperation && !slices.ContainsFunc(outcome.Rows, func(r schedule.Row) bool { return r.Table == "charge" }):
 		return errors.New(noCharge(x.opts.Target, c.Key, ""))
 	}
 	return nil
@@ -487,8 +487,8 @@ func (x *Exploration) awaitEffects(ctx context.Context, atLeast time.Duration) e
 	return pause(ctx, max(atLeast, x.bed.Target.Effects()))
 }
 
-// actsLater says what is not explored of a service whose effects come after the answers.
-func (x *Exploration) actsLater() (out []string) {
+// describeLateEffects says what is not explored of a service whose effects come after the answers.
+func (x *Exploration) describeLateEffects() (out []string) {
 	for _, c := range x.bed.Target.Companions {
 		out = append(out, "the companion "+c.Name+" works beside the requests, and the order of its statements was not explored")
 	}
@@ -560,9 +560,9 @@ func (x *Exploration) Reducible() (ok bool, why string) {
 // Processes is the number of server processes.
 func (x *Exploration) Processes() int { return len(x.clients) }
 
-// lookForStores adds the services that the servers are connected to now.
-func (x *Exploration) lookForStores() {
-	for _, found := range connectedStores(x.bed) {
+// findOtherStores adds the services that the servers are connected to now.
+func (x *Exploration) findOtherStores() {
+	for _, found := range storesInUse(x.bed) {
 		if !slices.Contains(x.stores, found) {
 			x.stores = append(x.stores, found)
 		}

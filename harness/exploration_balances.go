@@ -35,7 +35,7 @@ func (x *Exploration) findRepeated(ctx context.Context) error {
 		}
 	}
 	if x.unclear = append(x.unclear, unclearRepeats(x.repeated)...); err != nil && ctx.Err() == nil {
-		x.unclear, err = append(x.unclear, unreadTotals(err)), nil
+		x.unclear, err = append(x.unclear, describeMissingTotals(err)), nil
 	}
 	if x.bed.Target.Effects() > 0 || len(x.bed.Companions) > 0 { // a late call may belong to an earlier request
 		return err
@@ -47,9 +47,9 @@ func (x *Exploration) findRepeated(ctx context.Context) error {
 	return err
 }
 
-// findUnordered names what the explorer neither orders nor compares.
-func (x *Exploration) findUnordered(ctx context.Context) error {
-	if others, _ := x.bed.Stores().OtherDatabases(ctx); len(others) > 0 { // if they cannot be read, findRepeated says so
+// findOutOfScope names what the explorer neither orders nor compares.
+func (x *Exploration) findOutOfScope(ctx context.Context) error {
+	if others, _ := x.bed.Stores().OtherDatabaseNames(ctx); len(others) > 0 { // if they cannot be read, findRepeated says so
 		x.unclear = append(x.unclear, "the service also uses the database "+strings.Join(others, " and ")+", whose balances the explorer does not compare; `idemstorm run race` does")
 	}
 	if deferred, _ := x.bed.Stores().DeferredTriggers(ctx); len(deferred) > 0 {
@@ -97,7 +97,7 @@ func (x *Exploration) compareAmounts(ctx context.Context, o explore.Options, res
 	switch {
 	case minor && (compared.Schedule == nil || compared.Schedule.Outcome.Minor()):
 		return result, nil
-	case compared.Schedule != nil && compared.Schedule.Outcome.Violates(Serializable) && !x.reproduces(ctx, compared.Schedule):
+	case compared.Schedule != nil && compared.Schedule.Outcome.Breaks(Serializable) && !x.reproduces(ctx, compared.Schedule):
 		result.Open = append(result.Open, "one schedule ended like no serial order, but not when it was repeated: "+compared.Schedule.Outcome.Violated[0].Sentence)
 		result.Complete = false
 		return result, nil
@@ -132,7 +132,7 @@ func (x *Exploration) reproduces(ctx context.Context, s *schedule.Schedule) bool
 		if err != nil {
 			continue
 		}
-		if !again.Outcome.Violates(Serializable) {
+		if !again.Outcome.Breaks(Serializable) {
 			return false
 		}
 		wrong++
@@ -157,7 +157,7 @@ func (x *Exploration) exploreAmounts(ctx context.Context, endpoint string, o exp
 	// A request may wait for ever here, if the service remembers the rows that are put back.
 	prepared, cancel := context.WithTimeout(ctx, askWithin)
 	defer cancel()
-	if err := x.Combine(prepared, []string{endpoint, endpoint}, SameKey); err != nil {
+	if err := x.SetEndpoints(prepared, []string{endpoint, endpoint}, SameKey); err != nil {
 		if prepared.Err() != nil && ctx.Err() == nil {
 			err = errNotPrepared
 		}

@@ -80,7 +80,7 @@ func TestCallsAreCountedAtEachCrashPoint(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		twice := slices.ContainsFunc(got.Points, func(p schedule.CrashPoint) bool { return p.Outcome.Violates("at-most-once") })
+		twice := slices.ContainsFunc(got.Points, func(p schedule.CrashPoint) bool { return p.Outcome.Breaks("at-most-once") })
 		if twice != violates || got.Violating == len(got.Points) {
 			t.Errorf("%s: %s: %+v", order, got.Sentence(), got.Points)
 		}
@@ -96,7 +96,7 @@ func TestCallsThatMustHappenOnceAreCounted(t *testing.T) {
 	clean(t, explored("intent-first", once))
 
 	twice := explored("charge-first", once)
-	if s := twice.Schedule; s == nil || !s.Outcome.Violates("at-most-once") || s.Steps[s.Violating()].Step.SQL != "POST /v1/charges at PROVIDER_URL" {
+	if s := twice.Schedule; s == nil || !s.Outcome.Breaks("at-most-once") || s.Steps[s.ViolationIndex()].Step.SQL != "POST /v1/charges at PROVIDER_URL" {
 		t.Errorf("%s: %+v", twice.Sentence(), s)
 	}
 

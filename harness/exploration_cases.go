@@ -114,7 +114,7 @@ func (x *Exploration) Scenario() (explore.Scenario, error) {
 			name += " " + part
 		}
 	}
-	var first firstPlays
+	var first setupRequests
 	return explore.Scenario{
 		Saved:  x.savedAtOnce(),
 		Name:   fmt.Sprintf("%s: %d × %s, %s", name, x.opts.Requests, x.endpoint.Scope, c.Name),
@@ -144,11 +144,11 @@ func (x *Exploration) Scenario() (explore.Scenario, error) {
 			return out, nil
 		},
 		Judge: func(ctx context.Context, cs explore.Case, plays []explore.Play) (schedule.Outcome, error) {
-			crashes, err := x.restartCrashed(ctx)
+			crashes, err := x.restartAfterCrash(ctx)
 			if err != nil {
 				return schedule.Outcome{}, err
 			}
-			beside := explore.Beside{Plays: first.get(cs.Key)}
+			beside := explore.SideEffects{Plays: first.get(cs.Key)}
 			if c.sent > 0 {
 				request := x.request(cs, target.Usual)
 				beside.Plays = append(beside.Plays, explore.Play{
@@ -177,12 +177,12 @@ func (x *Exploration) Scenario() (explore.Scenario, error) {
 	}, nil
 }
 
-// restartCrashed starts the processes again that have ended by themselves in a schedule, and says so.
-func (x *Exploration) restartCrashed(ctx context.Context) (crashes []schedule.Violation, err error) {
+// restartAfterCrash starts the processes again that have ended by themselves in a schedule, and says so.
+func (x *Exploration) restartAfterCrash(ctx context.Context) (crashes []schedule.Violation, err error) {
 	for _, replica := range x.bed.Replicas {
-		if ending, ended := replica.Process().Ending(); ended && ending.ByItself {
+		if ending, ended := replica.Process().ExitStatus(); ended && ending.ByItself {
 			crash := newCrash(replica, ending, 0)
-			sentence := fmt.Sprintf("The process %s crashed (%s)", crash.Process, crash.How())
+			sentence := fmt.Sprintf("The process %s crashed (%s)", crash.Process, crash.ExitStatus())
 			if len(crash.Lines) > 0 {
 				sentence += ": " + crash.Lines[0]
 			}
@@ -193,20 +193,20 @@ func (x *Exploration) restartCrashed(ctx context.Context) (crashes []schedule.Vi
 		return nil, nil
 	}
 	x.crashes = append(x.crashes, crashes...)
-	return crashes, errors.Join(x.revive(ctx), x.warmAgain(ctx))
+	return crashes, errors.Join(x.restartExited(ctx), x.warmAgain(ctx))
 }
 
-// firstPlays holds the requests that were sent before a schedule, by their key. Schedules may be judged concurrently.
-type firstPlays struct{ byKey sync.Map }
+// setupRequests holds the requests that were sent before a schedule, by their key. Schedules may be judged concurrently.
+type setupRequests struct{ byKey sync.Map }
 
-func (f *firstPlays) put(p explore.Play) {
+func (f *setupRequests) put(p explore.Play) {
 	a := p.Sent[0]
 	a.SentNS, a.DoneNS = a.SentNS-a.DoneNS-1, -1 // the schedule's zero comes later
 	p.Sent[0] = a
 	f.byKey.Store(a.Key, []explore.Play{p})
 }
 
-func (f *firstPlays) get(key string) []explore.Play {
+func (f *setupRequests) get(key string) []explore.Play {
 	plays, _ := f.byKey.Load(key)
 	list, _ := plays.([]explore.Play)
 	return list
@@ -281,7 +281,7 @@ func (x *Exploration) settle(ctx context.Context, c explore.Case, plays []explor
 	if within := x.judge.Recovery; within > 0 {
 		begun := make(chan struct{})
 		close(begun)
-		stop := (&commitTimer{
+		stop := (&commitProbe{
 			dsn: x.bed.Database.DSN, zero: c.Began, late: min(commitLate, within/10),
 			note: func(n history.Note) { late = append(late, history.Event{Note: &n}) },
 		}).run(ctx, begun)
@@ -322,8 +322,8 @@ func (x *Exploration) askUntilFinal(ctx context.Context, c explore.Case, plays [
 			return false
 		}
 		repeated := last.Status/100 == 5 && last.Status == sent[0].Status && bytes.Equal(last.Answer, sent[0].Answer)
-		return repeated && x.contract.RepeatsFailuresUnmarked() ||
-			client.Class(last) == string(contract.AnswerRefused) && x.bed.Target.StaleAfter() == 0 && !contract.SaysInProgress(last.Answer)
+		return repeated && x.contract.ReplaysErrorsWithoutMarker() ||
+			client.Class(last) == string(contract.AnswerRefused) && x.bed.Target.StaleAfter() == 0 && !contract.IsInProgress(last.Answer)
 	}
 	for i, play := range plays {
 		if last := len(play.Sent) - 1; last >= 0 && !client.Final(play.Sent[last]) {

@@ -35,8 +35,8 @@ func (o CrashOptions) Validate() error {
 	return err
 }
 
-// KillsPostgres reports whether the exploration needs a PostgreSQL server of its own.
-func (o CrashOptions) KillsPostgres() bool {
+// NeedsOwnPostgres reports whether the exploration needs a PostgreSQL server of its own.
+func (o CrashOptions) NeedsOwnPostgres() bool {
 	return len(o.Faults) == 0 || slices.Contains(o.Faults, killPostgres)
 }
 
@@ -46,7 +46,7 @@ const killPostgres = "kill-postgres"
 func CrashFaults() (names []string) {
 	x := new(Exploration)
 	faults, _ := x.faults(nil) // without names there is no error
-	for _, f := range append(faults, x.dropLater()) {
+	for _, f := range append(faults, x.delayThenDrop()) {
 		names = append(names, f.Name)
 	}
 	return names
@@ -57,7 +57,7 @@ func (x *Exploration) Crash(ctx context.Context, o CrashOptions) (schedule.Crash
 	if x.opts.Serve != nil {
 		return schedule.CrashResult{}, errors.New("crash points need servers that can be killed, and these are in the caller's own process")
 	}
-	if x.opts.Postgres != nil && o.KillsPostgres() {
+	if x.opts.Postgres != nil && o.NeedsOwnPostgres() {
 		return schedule.CrashResult{}, errors.New("crash points need a PostgreSQL server of their own, which can be killed")
 	}
 	faults, err := x.faults(o.Faults)
@@ -71,7 +71,7 @@ func (x *Exploration) Crash(ctx context.Context, o CrashOptions) (schedule.Crash
 		x.judge.Recovery = stale + recoveryBeyond
 	}
 	x.balances = x.openBalances(ctx)
-	var first firstPlays
+	var first setupRequests
 	request := func(name string, client *explore.Client) explore.Actor {
 		return explore.Actor{Name: name, Act: func(ctx context.Context, c explore.Case) explore.Play { return x.send(ctx, client, c, target.Usual) }}
 	}
@@ -82,7 +82,7 @@ func (x *Exploration) Crash(ctx context.Context, o CrashOptions) (schedule.Crash
 	scenario := explore.Scenario{
 		Name: x.bed.Target.Name + ", crash points", Actors: []explore.Actor{request("request 1", x.client(0))},
 		Fresh: func(ctx context.Context) (explore.Case, error) {
-			if err := x.revive(ctx); err != nil {
+			if err := x.restartExited(ctx); err != nil {
 				return explore.Case{}, err
 			}
 			x.balances.begin(ctx, x.bed.Stores())
@@ -107,7 +107,7 @@ func (x *Exploration) Crash(ctx context.Context, o CrashOptions) (schedule.Crash
 	result, err := x.stage.Crash(ctx, scenario, explore.CrashPlan{
 		Faults: faults, First: o.First, Class: x.retryClient().Class, Progress: o.Progress,
 		OneByOne: len(x.bed.Replicas) == 1 || len(x.judge.Always) > 0 || x.countsCalls() || x.balances != nil,
-		Judge: func(ctx context.Context, c explore.Case, plays []explore.Play, beside explore.Beside) (schedule.Outcome, error) {
+		Judge: func(ctx context.Context, c explore.Case, plays []explore.Play, beside explore.SideEffects) (schedule.Outcome, error) {
 			if err := x.awaitEffects(ctx, 0); err != nil {
 				return schedule.Outcome{}, err
 			}
@@ -117,7 +117,7 @@ func (x *Exploration) Crash(ctx context.Context, o CrashOptions) (schedule.Crash
 				outcome.Violated = append(outcome.Violated, schedule.Violation{Invariant: "acked-durable", Sentence: fmt.Sprintf(
 					"The request was answered %d before its work was saved. If the process dies then, the work is lost.", plays[0].Answer.Status)})
 			}
-			if outcome.Violates("recovers") {
+			if outcome.Breaks("recovers") {
 				stuck.Store(true)
 			}
 			sent := plays[0].Sent
@@ -170,8 +170,8 @@ func (x *Exploration) Crash(ctx context.Context, o CrashOptions) (schedule.Crash
 	if x.restarts > 0 {
 		result.Notes = append(result.Notes, fmt.Sprintf("the server ended by itself %d times, and was started again as a supervisor does", x.restarts))
 	}
-	result.Open = append(result.Open, slices.Concat(x.actsLater(), x.notCounted(), x.unclear)...)
-	x.lookForStores()
+	result.Open = append(result.Open, slices.Concat(x.describeLateEffects(), x.notCounted(), x.unclear)...)
+	x.findOtherStores()
 	if len(x.stores) > 0 {
 		result.Notes = append(result.Notes, "the server is also connected to "+listed(x.stores)+": nothing failed there")
 	}
@@ -199,11 +199,11 @@ func (x *Exploration) faults(names []string) (out []explore.Fault, err error) {
 			Name: killPostgres, Story: "PostgreSQL is killed before it has received the statement",
 			Strike: func(context.Context) error { return x.bed.Database.Cluster.Kill() },
 			Heal: func(ctx context.Context) error {
-				x.stage.Forget(ctx)
+				x.stage.DropConnection(ctx)
 				if err := errors.Join(x.judge.Close(ctx), x.bed.Database.Cluster.Restart(ctx)); err != nil {
 					return err
 				}
-				return errors.Join(x.revive(ctx), x.warmAgain(ctx))
+				return errors.Join(x.restartExited(ctx), x.warmAgain(ctx))
 			},
 		},
 	)
@@ -213,7 +213,7 @@ func (x *Exploration) faults(names []string) (out []explore.Fault, err error) {
 		}
 		return usual, nil
 	}
-	all := append(usual, x.dropLater())
+	all := append(usual, x.delayThenDrop())
 	for _, name := range names {
 		at := slices.IndexFunc(all, func(f explore.Fault) bool { return f.Name == name })
 		if at < 0 {
@@ -224,8 +224,8 @@ func (x *Exploration) faults(names []string) (out []explore.Fault, err error) {
 	return out, nil
 }
 
-// dropLater delays a statement for longer than a request may take, and then drops it. Until then the transaction holds its locks, so Heal waits for that.
-func (x *Exploration) dropLater() explore.Fault {
+// delayThenDrop delays a statement for longer than a request may take, and then drops it. Until then the transaction holds its locks, so Heal waits for that.
+func (x *Exploration) delayThenDrop() explore.Fault {
 	lasts := x.opts.Deadline + x.opts.Deadline/10
 	var lost *time.Timer
 	return explore.Fault{
@@ -246,10 +246,10 @@ func (x *Exploration) dropLater() explore.Fault {
 	}
 }
 
-// revive restarts servers that have exited by themselves, as a supervisor does.
-func (x *Exploration) revive(ctx context.Context) error {
+// restartExited restarts servers that have exited by themselves, as a supervisor does.
+func (x *Exploration) restartExited(ctx context.Context) error {
 	for _, replica := range x.bed.Replicas {
-		restarted, err := replica.Revive(ctx)
+		restarted, err := replica.RestartExited(ctx)
 		if err != nil {
 			return fmt.Errorf("start server %d again, which had ended by itself: %w", replica.Number, err)
 		}
@@ -273,8 +273,8 @@ func (x *Exploration) warmAgain(ctx context.Context) (err error) {
 	began, sent := time.Now(), 0
 	defer func() {
 		if err == nil && x.countsCalls() {
-			_, err = x.calledOnce(ctx, began) // waits for all calls
-			x.bed.Ledger.Excuse(began, sent)
+			_, err = x.onceCallsSince(ctx, began) // waits for all calls
+			x.bed.Ledger.Exempt(began, sent)
 		}
 	}()
 	for _, client := range x.clients {
@@ -283,7 +283,7 @@ func (x *Exploration) warmAgain(ctx context.Context) (err error) {
 			c, err := x.newCase(ctx)
 			sent++
 			a := x.ask(ctx, client, c)
-			x.balances.warmed(c, client.Play(a))
+			x.balances.noteWarmUp(c, client.Play(a))
 			if err == nil && contract.Success(a.Status) {
 				if well++; well == warmUps {
 					break
@@ -296,7 +296,7 @@ func (x *Exploration) warmAgain(ctx context.Context) (err error) {
 			case <-ctx.Done():
 				return ctx.Err()
 			}
-			if err := x.revive(ctx); err != nil {
+			if err := x.restartExited(ctx); err != nil {
 				return err
 			}
 		}

@@ -23,14 +23,14 @@ type balances struct {
 	confirmed []evidence.Sum  // were wrong again
 	varying   []string        // columns and tables that requests without a fault change by different amounts
 
-	last  evidence.Totals // before the present crash point
-	began time.Time       // when it was read
-	done  int             // requests that succeeded since then
-	left  []unfinished    // while the servers recovered
+	last  evidence.Totals    // before the present crash point
+	began time.Time          // when it was read
+	done  int                // requests that succeeded since then
+	left  []unsettledRequest // while the servers recovered
 }
 
-// unfinished is a request that was not repeated until its final answer.
-type unfinished struct {
+// unsettledRequest is a request that was not repeated until its final answer.
+type unsettledRequest struct {
 	c     explore.Case
 	plays []explore.Play
 }
@@ -59,13 +59,13 @@ func (x *Exploration) openBalances(ctx context.Context) *balances {
 		case p.InRedis() && (p == rows || by == 1): // counters are usual there
 		case one[rows] != other[rows]:
 		case !all[0].Equal(p, one[p], other[p], 1):
-			if one[rows] == 0 && one[p]*other[p] > 0 && (one[p] < 0 || all[0][p] < largest) && mayBeAmount(p, t, x.repeated) && !logsRequests(p.Table) {
+			if one[rows] == 0 && one[p]*other[p] > 0 && (one[p] < 0 || all[0][p] < largest) && isPossibleAmount(p, t, x.repeated) && !isRequestLog(p.Table) {
 				x.doubtVarying(p, max(by, math.Abs(other[p])))
 			}
 		case p == rows:
-			compared = one[p] > 0 && t.Compares(p.Table, "")
-		case mayBeAmount(p, t, x.repeated):
-			compared = one[rows] == 0 || one[rows] > 0 && by > one[rows] && by < largest && !p.InRedis() && !p.Moved && !logsRequests(p.Table)
+			compared = one[p] > 0 && t.InComparison(p.Table, "")
+		case isPossibleAmount(p, t, x.repeated):
+			compared = one[rows] == 0 || one[rows] > 0 && by > one[rows] && by < largest && !p.InRedis() && !p.Moved && !isRequestLog(p.Table)
 		}
 		if compared {
 			b.usual[p], changed[p.Table] = one[p], changed[p.Table] || !all[0].Equal(p, by, 0, 1)
@@ -109,14 +109,14 @@ func (b *balances) begin(ctx context.Context, stores evidence.Stores) {
 	}
 }
 
-// warmed notes a request that was sent while the servers recovered.
-func (b *balances) warmed(c explore.Case, play explore.Play) {
+// noteWarmUp notes a request that was sent while the servers recovered.
+func (b *balances) noteWarmUp(c explore.Case, play explore.Play) {
 	switch {
 	case b == nil:
 	case contract.Success(play.Answer.Status):
 		b.done++
 	default:
-		b.left = append(b.left, unfinished{c, []explore.Play{play}})
+		b.left = append(b.left, unsettledRequest{c, []explore.Play{play}})
 	}
 }
 
@@ -164,7 +164,7 @@ func (x *Exploration) checkBalances(ctx context.Context) ([]schedule.Violation, 
 	now, err := x.bed.Stores().ReadTotals(ctx)
 	took, wrong := time.Since(b.began), b.wrong(b.last, now, done)
 	if err == nil && len(wrong) > 0 && wrong[0].Column == "" { // the rows may come a little later
-		x.leaveOutQueues(ctx, wrong)
+		x.leaveOutQueueTables(ctx, wrong)
 		now, err = x.bed.Stores().ReadTotals(ctx)
 		wrong = b.wrong(b.last, now, done)
 	}
@@ -176,7 +176,7 @@ func (x *Exploration) checkBalances(ctx context.Context) ([]schedule.Violation, 
 			b.confirmed = append(b.confirmed, p)
 		}
 		if slices.Contains(b.confirmed, p) {
-			return []schedule.Violation{{Invariant: "acked-durable", Sentence: offBy(p, now[p]-b.last[p]-done*b.usual[p])}}, nil
+			return []schedule.Violation{{Invariant: "acked-durable", Sentence: describeDifference(p, now[p]-b.last[p]-done*b.usual[p])}}, nil
 		}
 	}
 	if len(suspects) > 0 {
@@ -196,8 +196,8 @@ func (x *Exploration) checkBalances(ctx context.Context) ([]schedule.Violation, 
 	return nil, nil
 }
 
-// offBy says what is wrong with a total.
-func offBy(p evidence.Sum, by float64) string {
+// describeDifference says what is wrong with a total.
+func describeDifference(p evidence.Sum, by float64) string {
 	const meaning = ": a part of the work was lost, or done twice."
 	switch {
 	case p.Column == "":
@@ -250,8 +250,8 @@ func (b *balances) leaveOut(p evidence.Sum) {
 // statisticsWithin is how long PostgreSQL may take to count what a session has deleted.
 const statisticsWithin = 1500 * time.Millisecond
 
-// leaveOutQueues leaves out tables from which the service deletes rows, such as a queue: how many are there depends on the time.
-func (x *Exploration) leaveOutQueues(ctx context.Context, rows []evidence.Sum) {
+// leaveOutQueueTables leaves out tables from which the service deletes rows, such as a queue: how many are there depends on the time.
+func (x *Exploration) leaveOutQueueTables(ctx context.Context, rows []evidence.Sum) {
 	if pause(ctx, statisticsWithin) != nil {
 		return
 	}

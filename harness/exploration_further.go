@@ -49,7 +49,7 @@ func exploreOneProcess(ctx context.Context, opts ExploreOptions, o explore.Optio
 	case err != nil:
 	case found.Exit() != verdict.ExitViolated:
 		result.OneProcess = found.Schedules
-	case broken == nil, broken.Outcome.Violates("at-most-once"), broken.Outcome.Violates("acked-durable"), broken.Outcome.Violates("stays-up"):
+	case broken == nil, broken.Outcome.Breaks("at-most-once"), broken.Outcome.Breaks("acked-durable"), broken.Outcome.Breaks("stays-up"):
 		return found
 	}
 	return result

@@ -93,7 +93,7 @@ func TestTheAnomaliesOfMariaDBAreFoundAtTheLevelsThatAllowThem(t *testing.T) {
 			half = 0
 		}
 		find := func(level int) schedule.Result {
-			if err := x.Combine(t.Context(), []string{endpointAt(i, 0, level), endpointAt(i, half, level)}, ""); err != nil {
+			if err := x.SetEndpoints(t.Context(), []string{endpointAt(i, 0, level), endpointAt(i, half, level)}, ""); err != nil {
 				t.Fatal(err)
 			}
 			return search(t, x, explore.Options{Preemptions: schedule.Unbounded, Symmetry: true})

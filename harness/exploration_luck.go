@@ -42,7 +42,7 @@ func (x *Exploration) Luck(ctx context.Context, invariant string, attempts int) 
 		outcome, judged := scenario.Judge(ctx, c, plays)
 		if err = judged; err == nil {
 			luck.Attempts++
-			if outcome.Violates(invariant) {
+			if outcome.Breaks(invariant) {
 				luck.Hits++
 			}
 		}

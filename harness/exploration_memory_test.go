@@ -44,7 +44,7 @@ func TestRequestsThatMeetInMemoryAreExplored(t *testing.T) {
 				return furtherSearch(t, harness.ExploreOptions{Target: described})
 			}
 			found := with("no")
-			if found.Schedule == nil || !found.Schedule.Outcome.Violates("at-most-once") {
+			if found.Schedule == nil || !found.Schedule.Outcome.Breaks("at-most-once") {
 				t.Fatalf("%s: %q", found.Sentence(), found.Open)
 			}
 			if steps := strings.Join(shape(found.Schedule), "\n"); strings.Count(steps, c.line) != 2 {

@@ -32,7 +32,7 @@ func TestEveryOrderOfStatementsInMariaDBIsPlayed(t *testing.T) {
 				clean(t, got)
 				return
 			}
-			if got.Exit() != verdict.ExitViolated || got.Schedule.Steps[got.Schedule.Violating()].Step.SQL != breaks {
+			if got.Exit() != verdict.ExitViolated || got.Schedule.Steps[got.Schedule.ViolationIndex()].Step.SQL != breaks {
 				t.Fatalf("%s: %q", got.Sentence(), got.Open)
 			}
 			replaysService(t, got.Schedule)

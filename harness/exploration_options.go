@@ -25,7 +25,7 @@ type ExploreOptions struct {
 	Dir     string // takes the logs of the servers
 	BinDir  string // directory of the PostgreSQL binaries; "" searches for them
 
-	// Postgres is a server of OpenExplorationPostgres, which explorations share. nil starts one for this exploration alone; see CrashOptions.KillsPostgres.
+	// Postgres is a server of OpenExplorationPostgres, which explorations share. nil starts one for this exploration alone; see CrashOptions.NeedsOwnPostgres.
 	Postgres *testbed.Postgres
 
 	Case       string   // one of Cases; default duplicates
@@ -148,8 +148,8 @@ func (o ExploreOptions) Preemptions() int {
 	return 2
 }
 
-// ForCrashPoints returns the options with the limits that an exploration of crash points needs.
-func (o ExploreOptions) ForCrashPoints() ExploreOptions {
+// WithCrashLimits returns the options with the limits that an exploration of crash points needs.
+func (o ExploreOptions) WithCrashLimits() ExploreOptions {
 	o.StaleAfter, o.Deadline = crashStaleAfter, crashDeadline
 	return o
 }
@@ -157,7 +157,7 @@ func (o ExploreOptions) ForCrashPoints() ExploreOptions {
 // Setup is the part of a schedule file from which a replay opens the same exploration. Workers get it as well.
 func (o ExploreOptions) Setup() map[string]string {
 	out := map[string]string{"case": o.Case, "route": o.Endpoint, "requests": strconv.Itoa(o.Requests), "shared": strconv.FormatBool(o.OneProcess)}
-	for name, value := range map[string]string{"together": strings.Join(o.Together, ","), "keys": string(o.Keys), "target": o.Target.Given(), "variant": o.Variant, "strategy": o.Strategy, "isolation": o.Isolation} {
+	for name, value := range map[string]string{"together": strings.Join(o.Together, ","), "keys": string(o.Keys), "target": o.Target.PathArgument(), "variant": o.Variant, "strategy": o.Strategy, "isolation": o.Isolation} {
 		if value != "" {
 			out[name] = value
 		}

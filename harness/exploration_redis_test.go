@@ -84,11 +84,11 @@ func TestAServiceWithoutASQLDatabaseIsExplored(t *testing.T) {
 	if got.Exit() != 1 || got.Schedule.Outcome.Violated[0].Invariant != "at-most-once" {
 		t.Errorf("get-then-set: %s: %q", got.Sentence(), got.Open)
 	}
-	crash, err := open(t, harness.ExploreOptions{Target: inRedis("lock-that-stays")}.ForCrashPoints()).Crash(t.Context(), harness.CrashOptions{Faults: []string{"kill-server"}})
+	crash, err := open(t, harness.ExploreOptions{Target: inRedis("lock-that-stays")}.WithCrashLimits()).Crash(t.Context(), harness.CrashOptions{Faults: []string{"kill-server"}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !slices.ContainsFunc(crash.Points, func(p schedule.CrashPoint) bool { return p.Outcome.Violates("recovers") }) {
+	if !slices.ContainsFunc(crash.Points, func(p schedule.CrashPoint) bool { return p.Outcome.Breaks("recovers") }) {
 		t.Errorf("nobody gets the key of a killed process again, and nothing was said: %+v", crash)
 	}
 }

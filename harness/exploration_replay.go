@@ -10,8 +10,8 @@ import (
 	"github.com/idemstorm/idemstorm/harness/schedule"
 )
 
-// Replayed is what a saved schedule shows now.
-type Replayed struct {
+// ReplayResult is what a saved schedule shows now.
+type ReplayResult struct {
 	Schedule *schedule.Schedule // as it was played now; nil if the server sends other statements
 	// Changed says how the statements differ. Instead of the schedule, all orders with as many preemptions at most were played: Around is their result.
 	Changed string
@@ -19,7 +19,7 @@ type Replayed struct {
 }
 
 // Exit is the command's exit code.
-func (r Replayed) Exit() int {
+func (r ReplayResult) Exit() int {
 	if r.Around != nil {
 		return r.Around.Exit()
 	}
@@ -28,7 +28,7 @@ func (r Replayed) Exit() int {
 
 // Replay plays a saved schedule again. A service that was mended sends other statements, as a rule. Then the schedule no longer fits, and Replay plays
 // the orders around it.
-func (x *Exploration) Replay(ctx context.Context, saved *schedule.Schedule) (r Replayed, err error) {
+func (x *Exploration) Replay(ctx context.Context, saved *schedule.Schedule) (r ReplayResult, err error) {
 	scenario, err := x.Scenario()
 	if err != nil {
 		return r, err
@@ -36,7 +36,7 @@ func (x *Exploration) Replay(ctx context.Context, saved *schedule.Schedule) (r R
 	if r.Schedule, err = explore.Replay(ctx, x.System(scenario), saved); !errors.Is(err, explore.ErrDiverged) {
 		return r, err
 	}
-	r = Replayed{Changed: err.Error()}
+	r = ReplayResult{Changed: err.Error()}
 	if changed := (*explore.Changed)(nil); errors.As(err, &changed) {
 		r.Changed = changed.Error()
 	}

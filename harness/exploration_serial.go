@@ -98,8 +98,8 @@ func (s savedTogether) Close(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// combination is a set of requests that run together. Each schedule begins with the same rows, and is judged by how the requests end one after the other.
-type combination struct {
+// requestGroup is a set of requests that run together. Each schedule begins with the same rows, and is judged by how the requests end one after the other.
+type requestGroup struct {
 	x         *Exploration
 	endpoints []*target.Endpoint // one for each request
 	names     []string
@@ -149,7 +149,7 @@ func (x *Exploration) openTogether(ctx context.Context) error {
 	if err := x.openStage(ctx); err != nil {
 		return err
 	}
-	if err := x.combine(ctx, x.opts.Together); err != nil {
+	if err := x.prepareGroup(ctx, x.opts.Together); err != nil {
 		return err
 	}
 	if _, err := x.combination.fresh(ctx); err != nil {
@@ -158,25 +158,25 @@ func (x *Exploration) openTogether(ctx context.Context) error {
 	return x.listen(ctx, func() { x.combination.send(ctx, 0) })
 }
 
-// Combine explores other endpoints from now on than those with which the exploration was opened. There must be as many.
-func (x *Exploration) Combine(ctx context.Context, endpoints []string, keys KeyUse) error {
+// SetEndpoints explores other endpoints from now on than those with which the exploration was opened. There must be as many.
+func (x *Exploration) SetEndpoints(ctx context.Context, endpoints []string, keys KeyUse) error {
 	o := x.opts
 	o.Together, o.Keys = endpoints, cmp.Or(keys, DifferentKeys)
 	if err := o.validateTogether(); err != nil {
 		return err
 	}
 	x.opts = o
-	return x.combine(ctx, endpoints)
+	return x.prepareGroup(ctx, endpoints)
 }
 
-// combine prepares requests to endpoints that run together: what they need exists, and the servers know their statements.
-func (x *Exploration) combine(ctx context.Context, names []string) (err error) {
+// prepareGroup prepares requests to endpoints that run together: what they need exists, and the servers know their statements.
+func (x *Exploration) prepareGroup(ctx context.Context, names []string) (err error) {
 	if before := x.combination; before != nil && before.changed {
 		if _, err := before.end(ctx, nil); err != nil {
 			return err
 		}
 	}
-	c := &combination{x: x, charges: map[string]bool{}, created: map[string]int{}}
+	c := &requestGroup{x: x, charges: map[string]bool{}, created: map[string]int{}}
 	user := x.bed.Accounts.Users[0].ID
 	sender := target.Sender{Key: x.bed.Target.Key.NewKey(), User: user}
 	if err := x.bed.SetUp(ctx, []target.Sender{sender}, nil, nil); err != nil {
@@ -251,7 +251,7 @@ func (x *Exploration) combine(ctx context.Context, names []string) (err error) {
 }
 
 // send sends a request of the current schedule.
-func (c *combination) send(ctx context.Context, request int) explore.Play {
+func (c *requestGroup) send(ctx context.Context, request int) explore.Play {
 	x, e, t := c.x, c.endpoints[request], c.x.bed.Target
 	user := x.bed.Accounts.Users[0]
 	key := c.keys[request]
@@ -266,7 +266,7 @@ func (c *combination) send(ctx context.Context, request int) explore.Play {
 }
 
 // values are what the placeholders of a request stand for. All requests use the same position.
-func (c *combination) values(request int) target.Values {
+func (c *requestGroup) values(request int) target.Values {
 	v := target.Values{Seed: c.seeds[request], Saved: c.saved}
 	if len(c.keys) > 0 {
 		v.Key = c.keys[request]
@@ -278,7 +278,7 @@ func (c *combination) values(request int) target.Values {
 }
 
 // fresh puts the rows back and makes new keys.
-func (c *combination) fresh(ctx context.Context) (explore.Case, error) {
+func (c *requestGroup) fresh(ctx context.Context) (explore.Case, error) {
 	if c.changed {
 		if _, err := c.end(ctx, nil); err != nil {
 			return explore.Case{}, err
@@ -296,7 +296,7 @@ func (c *combination) fresh(ctx context.Context) (explore.Case, error) {
 }
 
 // end is how the requests have ended. It puts the rows back.
-func (c *combination) end(ctx context.Context, plays []explore.Play) (e serial.End, err error) {
+func (c *requestGroup) end(ctx context.Context, plays []explore.Play) (e serial.End, err error) {
 	x := c.x
 	jobs := time.Duration(0) // of companions, which go on after the answers
 	if len(x.bed.Target.Companions) > 0 {
@@ -327,7 +327,7 @@ func (c *combination) end(ctx context.Context, plays []explore.Play) (e serial.E
 	}
 	names := strings.NewReplacer(pairs...)
 	compared := func(place string, values map[string]string) map[string]string {
-		maps.DeleteFunc(values, func(name, _ string) bool { return !x.bed.Target.Compares(place, name) })
+		maps.DeleteFunc(values, func(name, _ string) bool { return !x.bed.Target.InComparison(place, name) })
 		return values
 	}
 	for _, change := range changes {
@@ -340,7 +340,7 @@ func (c *combination) end(ctx context.Context, plays []explore.Play) (e serial.E
 			e.Rows = append(e.Rows, row)
 		}
 	}
-	withoutIDSources(e.Rows, c.amounts)
+	withoutCounterValues(e.Rows, c.amounts)
 	if x.bed.Provider != nil {
 		ledger, err := evidence.FromProvider(ctx, x.bed.Provider.URL())
 		if err != nil {
@@ -363,7 +363,7 @@ func (c *combination) end(ctx context.Context, plays []explore.Play) (e serial.E
 }
 
 // changedInRedis lists the numbers in Redis that were there at the beginning and are different now, as the rows of a table.
-func (c *combination) changedInRedis(ctx context.Context) (rows []serial.Row, err error) {
+func (c *requestGroup) changedInRedis(ctx context.Context) (rows []serial.Row, err error) {
 	now, err := evidence.RedisNumbers(ctx, c.x.bed.Stores().Redis)
 	if err != nil {
 		return nil, err
@@ -376,7 +376,7 @@ func (c *combination) changedInRedis(ctx context.Context) (rows []serial.Row, er
 	for _, name := range slices.Sorted(maps.Keys(c.redis)) {
 		before, after := c.redis[name], now[name]
 		sum := evidence.Sum{Table: evidence.RedisTable + "." + evidence.RedisPattern(name), Column: "value"}
-		if math.Abs(after-before) <= float64(len(c.names)) && !takenFromSet(sum, after-before) || !mayBeAmount(sum, c.x.bed.Target, nil) { // requests are counted there, and given numbers
+		if math.Abs(after-before) <= float64(len(c.names)) && !takenFromSet(sum, after-before) || !isPossibleAmount(sum, c.x.bed.Target, nil) { // requests are counted there, and given numbers
 			continue
 		}
 		for added, value := range map[bool]float64{false: before, true: after} {
@@ -386,9 +386,9 @@ func (c *combination) changedInRedis(ctx context.Context) (rows []serial.Row, er
 	return rows, nil
 }
 
-// withoutIDSources leaves out the values from which the service takes the ids of new rows, such as the next number in a table of counters. They may have gaps. If only
+// withoutCounterValues leaves out the values from which the service takes the ids of new rows, such as the next number in a table of counters. They may have gaps. If only
 // amounts are judged, it also leaves out what counts, or tells the state of a row that was there before.
-func withoutIDSources(rows []serial.Row, amounts bool) {
+func withoutCounterValues(rows []serial.Row, amounts bool) {
 	type place struct{ table, id string }
 	before := map[place]serial.Row{}
 	var ids []int64
@@ -412,7 +412,7 @@ func withoutIDSources(rows []serial.Row, amounts bool) {
 			was, err := strconv.ParseInt(old.Values[column], 10, 64)
 			now, failed := strconv.ParseInt(value, 10, 64)
 			taken := func(id int64) bool { return was <= id && id <= now }
-			if amounts && (notAmounts.MatchString(column) || counters.MatchString(column) || logsRequests(row.Table)) || errors.Join(err, failed) == nil && now-was <= idsEach && slices.ContainsFunc(ids, taken) {
+			if amounts && (notAmounts.MatchString(column) || counters.MatchString(column) || isRequestLog(row.Table)) || errors.Join(err, failed) == nil && now-was <= idsEach && slices.ContainsFunc(ids, taken) {
 				delete(old.Values, column)
 				delete(row.Values, column)
 			}
@@ -421,7 +421,7 @@ func withoutIDSources(rows []serial.Row, amounts bool) {
 }
 
 // scenario runs the requests together.
-func (c *combination) scenario() explore.Scenario {
+func (c *requestGroup) scenario() explore.Scenario {
 	s := explore.Scenario{Name: fmt.Sprintf("%s: %s", c.x.bed.Target.Name, strings.Join(c.names, " and ")), Fresh: c.fresh, Judge: c.judge}
 	for request, name := range c.names {
 		s.Actors = append(s.Actors, explore.Actor{Name: name, Class: c.class(request), Act: func(ctx context.Context, _ explore.Case) explore.Play {
@@ -432,7 +432,7 @@ func (c *combination) scenario() explore.Scenario {
 }
 
 // class is equal for requests that differ in their keys only.
-func (c *combination) class(request int) string {
+func (c *requestGroup) class(request int) string {
 	v := c.values(request)
 	v.Key = "any"
 	r := c.endpoints[request].Render(target.Usual, v)
@@ -440,7 +440,7 @@ func (c *combination) class(request int) string {
 }
 
 // play runs some of the requests, each to its end before the next begins.
-func (c *combination) play(ctx context.Context, order []int) error {
+func (c *requestGroup) play(ctx context.Context, order []int) error {
 	if _, err := c.fresh(ctx); err != nil {
 		return err
 	}
@@ -485,7 +485,7 @@ func (c *combination) play(ctx context.Context, order []int) error {
 }
 
 // learn runs each order until it has run often enough, or once more.
-func (c *combination) learn(ctx context.Context, orders [][]int, again bool) error {
+func (c *requestGroup) learn(ctx context.Context, orders [][]int, again bool) error {
 	for run := range serialRuns {
 		for _, order := range orders {
 			if c.orders.Runs(order) > run && (run > 0 || !again) {
@@ -506,8 +506,8 @@ const (
 )
 
 // judge compares the end of a schedule with the serial orders.
-func (c *combination) judge(ctx context.Context, _ explore.Case, plays []explore.Play) (out schedule.Outcome, err error) {
-	if out.Violated, err = c.x.restartCrashed(ctx); err != nil {
+func (c *requestGroup) judge(ctx context.Context, _ explore.Case, plays []explore.Play) (out schedule.Outcome, err error) {
+	if out.Violated, err = c.x.restartAfterCrash(ctx); err != nil {
 		return out, err
 	}
 	e, err := c.end(ctx, plays)
@@ -517,7 +517,7 @@ func (c *combination) judge(ctx context.Context, _ explore.Case, plays []explore
 	for _, play := range plays {
 		out.Answers = append(out.Answers, fmt.Sprint(play.Answer.Status))
 	}
-	orders, found := e.Wanted(), false
+	orders, found := e.OrdersToCompare(), false
 	var order []int
 	for look := range 1 + secondLooks {
 		if err := c.learn(ctx, orders, look > 0); err != nil {
@@ -528,7 +528,7 @@ func (c *combination) judge(ctx context.Context, _ explore.Case, plays []explore
 			return out, nil
 		}
 	}
-	if _, _, unsteady := c.orders.Unsteady(); unsteady { // open says so
+	if _, _, unsteady := c.orders.FindVaryingRuns(); unsteady { // open says so
 		out.Serial = &schedule.Comparison{}
 		return out, nil
 	}
@@ -538,7 +538,7 @@ func (c *combination) judge(ctx context.Context, _ explore.Case, plays []explore
 		}
 	}
 	sentence, comparison := c.orders.Explain(e, c.names)
-	if c.amounts && !comparison.AddsAgain() && (!comparison.ChangesWrongly() || c.orders.InOtherRows(e)) {
+	if c.amounts && !comparison.HasExtraRows() && (!comparison.HasWrongValue() || c.orders.InOtherRows(e)) {
 		out.Serial = &schedule.Comparison{As: "a serial order in its amounts"}
 		return out, nil
 	}
@@ -554,9 +554,9 @@ func (c *combination) judge(ctx context.Context, _ explore.Case, plays []explore
 }
 
 // open says why the result is no claim about every order.
-func (c *combination) open() (out []string) {
-	if one, other, unsteady := c.orders.Unsteady(); unsteady {
-		out = append(out, fmt.Sprintf("two identical runs of %s had different results: %s", serial.Name(one.Order, c.names), c.orders.Differ(one, other, c.names))+
+func (c *requestGroup) open() (out []string) {
+	if one, other, unsteady := c.orders.FindVaryingRuns(); unsteady {
+		out = append(out, fmt.Sprintf("two identical runs of %s had different results: %s", serial.Name(one.Order, c.names), c.orders.Difference(one, other, c.names))+
 			".\nThe service keeps data outside this database (in memory or Redis), or a background job changes rows. So Idemstorm cannot compare the schedules")
 	}
 	for request, name := range c.names {
@@ -581,7 +581,7 @@ func (x *Exploration) ExplorePairs(ctx context.Context, o explore.Options, begin
 		for _, second := range all[i:] {
 			pair := schedule.Pair{Endpoints: []string{first.Name(), second.Name()}}
 			begin(pair.Endpoints)
-			if err = x.Combine(ctx, pair.Endpoints, x.opts.Keys); err == nil {
+			if err = x.SetEndpoints(ctx, pair.Endpoints, x.opts.Keys); err == nil {
 				pair.Result, err = x.Explore(ctx, o)
 			}
 			if err != nil {

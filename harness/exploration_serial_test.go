@@ -62,7 +62,7 @@ func explorePairs(t *testing.T, pairs []pair) {
 	x := open(t, harness.ExploreOptions{Target: bank(t, "", paths...), Together: []string{first, first}, Quiet: quietFor})
 	for _, p := range pairs {
 		a, b, _ := strings.Cut(p.paths, " ")
-		if err := x.Combine(t.Context(), []string{endpointOf(a), endpointOf(b)}, p.keys); err != nil {
+		if err := x.SetEndpoints(t.Context(), []string{endpointOf(a), endpointOf(b)}, p.keys); err != nil {
 			t.Fatal(err)
 		}
 		got := search(t, x, explore.Options{Preemptions: schedule.Unbounded, Symmetry: true})
@@ -177,7 +177,7 @@ func TestALostUpdateReplaysFromItsFile(t *testing.T) {
 	t.Parallel()
 	o := harness.ExploreOptions{Target: bank(t, "", "wrong/withdraw", "right/deposit"), Together: []string{"withdraw", "right-deposit", "withdraw"}, Quiet: quietFor}
 	got := search(t, open(t, o), explore.Options{Preemptions: 1})
-	if got.Schedule == nil || !got.Schedule.Outcome.Violates(harness.Serializable) {
+	if got.Schedule == nil || !got.Schedule.Outcome.Breaks(harness.Serializable) {
 		t.Fatalf("%s, open %q", got.Sentence(), got.Open)
 	}
 	x := open(t, harness.ExploreOptions{Target: o.Target, Quiet: quietFor}.FromSetup(got.Schedule.Setup))

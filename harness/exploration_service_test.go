@@ -152,7 +152,7 @@ func TestAServiceThatAnswers5xxWithoutAFaultIsConvicted(t *testing.T) {
 	t.Parallel()
 	unavailable := strings.Replace(claimFirst, "]", ", -in-flight, '503']", 1)
 	got := searchService(t, harness.ExploreOptions{Target: orders(t, inTransaction, unavailable)}, false)
-	if got.Exit() != 1 || got.Schedule == nil || !got.Schedule.Outcome.Violates("someone-succeeds") {
+	if got.Exit() != 1 || got.Schedule == nil || !got.Schedule.Outcome.Breaks("someone-succeeds") {
 		t.Errorf("%s: %+v", got.Sentence(), got.Schedule)
 	}
 	stated := orders(t, inTransaction, unavailable, "auth:", "contract: {profile: stripe, replay: {status: [200], marker: none}, in_flight: {status: [503]}}\nauth:")
@@ -384,7 +384,7 @@ func TestARuleOfTheTeamIsBrokenByTheFirstScheduleThatDoesSo(t *testing.T) {
 	}
 	broken := 0
 	for _, c := range got.Outcomes {
-		if c.Outcome.Violates("always") {
+		if c.Outcome.Breaks("always") {
 			broken += c.Count
 		}
 	}
@@ -408,7 +408,7 @@ func TestAServiceMayActWithinTheStatedTimeAfterItsAnswer(t *testing.T) {
 		t.Errorf("%s, open %q", right.Sentence(), right.Open)
 	}
 	broken := searchService(t, harness.ExploreOptions{Target: orders(t, inTransaction, unclaimed, "evidence:", stated), Quiet: quietFor}, false)
-	if broken.Exit() != 1 || !broken.Schedule.Outcome.Violates("at-most-once") {
+	if broken.Exit() != 1 || !broken.Schedule.Outcome.Breaks("at-most-once") {
 		t.Errorf("%s, open %q", broken.Sentence(), broken.Open)
 	}
 
@@ -437,7 +437,7 @@ func TestACommitAfterTheAnswerIsACrashPoint(t *testing.T) {
 	tested := orders(t, inTransaction, "[./orders, -mode, commit-later]", "auth:", "answers: {in_flight: []}\nrecovers_within: 1s\nauth:")
 	got, err := open(t, harness.ExploreOptions{Target: tested, Quiet: quietFor}).Crash(t.Context(), harness.CrashOptions{Faults: []string{"cut-before"}})
 	lost := slices.ContainsFunc(got.Points, func(p schedule.CrashPoint) bool {
-		return strings.EqualFold(p.SQL, "commit") && p.Saw == "done" && p.Outcome.Violates("acked-durable")
+		return strings.EqualFold(p.SQL, "commit") && p.Saw == "done" && p.Outcome.Breaks("acked-durable")
 	})
 	if err != nil || got.Exit() != 1 || !lost {
 		t.Errorf("%s: %+v; %v", got.Sentence(), got.Points, err)

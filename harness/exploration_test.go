@@ -41,7 +41,7 @@ func clean(t testing.TB, r schedule.Result) {
 func outcomes(r schedule.Result) []string {
 	set := map[string]bool{}
 	for _, c := range r.Outcomes {
-		set[c.Outcome.Signature()] = true
+		set[c.Outcome.Fingerprint()] = true
 	}
 	return slices.Sorted(maps.Keys(set))
 }
@@ -127,7 +127,7 @@ func shape(s *schedule.Schedule) (out []string) {
 	for _, taken := range s.Steps {
 		out = append(out, s.Actors[taken.Step.Actor]+": "+taken.Step.SQL)
 	}
-	return append(out, s.Outcome.Signature())
+	return append(out, s.Outcome.Fingerprint())
 }
 
 func TestARaceIsFoundEveryTimeWithTheSameCounterexample(t *testing.T) {

@@ -170,7 +170,7 @@ func (h *holder) Decide(ctx context.Context, step *pgwire.Step) wire.Action {
 	if !own {
 		return wire.Action{}
 	}
-	return h.arrive(ctx, step, func() string { return describeStep(step) }, step.TxStatus != 'I' || step.Of != nil, wire.Action{SplitSync: split})
+	return h.onStep(ctx, step, func() string { return describeStep(step) }, step.TxStatus != 'I' || step.Of != nil, wire.Action{SplitSync: split})
 }
 
 // Ended implements pgwire.Controller.
@@ -190,7 +190,7 @@ func (h inRedis) Decide(ctx context.Context, command *rediswire.Command) wire.Ac
 	if !own {
 		return wire.Action{}
 	}
-	return h.arrive(ctx, command, func() string { return text }, h.inTx(), wire.Action{})
+	return h.onStep(ctx, command, func() string { return text }, h.inTx(), wire.Action{})
 }
 
 // Ended implements rediswire.Controller.
@@ -204,7 +204,7 @@ func (h inMySQL) Decide(ctx context.Context, step *mysqlwire.Step) wire.Action {
 	if !h.steps.IncludesMySQL(step) {
 		return wire.Action{}
 	}
-	return h.arrive(ctx, step, func() string { return strings.Join(strings.Fields(step.SQL), " ") }, step.InTx, wire.Action{})
+	return h.onStep(ctx, step, func() string { return strings.Join(strings.Fields(step.SQL), " ") }, step.InTx, wire.Action{})
 }
 
 // Ended implements mysqlwire.Controller.
@@ -222,15 +222,15 @@ func (h inStore) Decide(ctx context.Context, request *turnwire.Request) wire.Act
 	if !own {
 		return wire.Action{}
 	}
-	return h.arrive(ctx, request, func() string { return text }, h.inTx(), wire.Action{})
+	return h.onStep(ctx, request, func() string { return text }, h.inTx(), wire.Action{})
 }
 
 // Ended implements turnwire.Controller.
 func (h inStore) Ended(request *turnwire.Request, _ wire.End, _ []byte) { h.leave(request) }
 
-// arrive counts a step of a request, and holds it if it is the one. passes is what happens to the others. text describes the step; it is called only
+// onStep counts a step of a request, and holds it if it is the one. passes is what happens to the others. text describes the step; it is called only
 // while steps are counted.
-func (h *holder) arrive(ctx context.Context, step any, text func() string, inTx bool, passes wire.Action) wire.Action {
+func (h *holder) onStep(ctx context.Context, step any, text func() string, inTx bool, passes wire.Action) wire.Action {
 	h.mu.Lock()
 	r := h.next
 	if r == nil {
@@ -305,8 +305,8 @@ func describeStep(step *pgwire.Step) string {
 	return strings.Join(strings.Fields(step.SQL()), " ")
 }
 
-// Still implements loadgen.Hold.
-func (r *hold) Still() <-chan struct{} { return r.still }
+// Held implements loadgen.Hold.
+func (r *hold) Held() <-chan struct{} { return r.still }
 
 // Between implements loadgen.Hold.
 func (r *hold) Between() (after, before string) {
@@ -350,22 +350,22 @@ func (h *holder) Waiting(ctx context.Context) (n int) {
 // Stall implements loadgen.Holder. It is a fault of the run.
 func (h *holder) Stall(ctx context.Context, replica int, how history.Stall) (resume func(context.Context) error, err error) {
 	h.faults++
-	stall, err := fault.New(h.faults, fault.Spec{Kind: "replica-" + string(how), Replica: replica}, fault.World{Replicas: h.bed.Replicas})
+	stall, err := fault.New(h.faults, fault.Spec{Kind: "replica-" + string(how), Replica: replica}, fault.System{Replicas: h.bed.Replicas})
 	if err != nil {
 		return nil, err
 	}
-	h.setKilled(how == history.StallKill)
+	h.noteKill(how == history.StallKill)
 	if err := stall.Begin(ctx, h.zero, h.rec); err != nil {
-		h.setKilled(false)
+		h.noteKill(false)
 		return nil, err
 	}
 	return func(ctx context.Context) error {
-		defer h.setKilled(false)
+		defer h.noteKill(false)
 		return stall.End(ctx, h.zero, h.rec)
 	}, nil
 }
 
-func (h *holder) setKilled(killed bool) {
+func (h *holder) noteKill(killed bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.killed = killed

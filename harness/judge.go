@@ -69,8 +69,8 @@ func judge(dir string, run verdict.Run) (verdict.Run, error) {
 	planDigest := ""
 	invariant.JudgeRun(invariant.Input{
 		Scenario: scenario.Name, Contract: promised,
-		Operations: withDigest(watched(history.ScanOperations(filepath.Join(dir, FilePlan)), &damage.unread), &planDigest),
-		Events:     watched(history.Scan(filepath.Join(dir, FileHistory)), &damage.unread),
+		Operations: withDigest(withReadError(history.ScanOperations(filepath.Join(dir, FilePlan)), &damage.unread), &planDigest),
+		Events:     withReadError(history.Scan(filepath.Join(dir, FileHistory)), &damage.unread),
 		Rows: func() (evidence.Set, *evidence.Replays, string) {
 			if missing := damage.evidence(readEvidence(), run); missing != "" {
 				return evidence.Set{}, nil, missing
@@ -81,7 +81,7 @@ func judge(dir string, run verdict.Run) (verdict.Run, error) {
 		Claimed: scenario.Invariants, Limits: invariant.Limits{Recovery: cmp.Or(promised.Recovery, scenario.Settle.Within), Loss: scenario.Loss()},
 	}, &run)
 	run.Verdict.Gates = invariant.JudgeGates(scenario.Gates, run.Latency)
-	run.Verdict.Doubts = slices.Concat(run.Verdict.Doubts, run.Doubts, invariant.Unfelt(run))
+	run.Verdict.Doubts = slices.Concat(run.Verdict.Doubts, run.Doubts, invariant.FaultsWithoutEffect(run))
 
 	// A plan file that is complete may still be another plan than the one that was run.
 	reported := slices.ContainsFunc(damage.found, func(s string) bool { return strings.HasPrefix(s, FilePlan) })
@@ -146,8 +146,8 @@ func listFiles(dir string) ([]string, error) {
 	return slices.Sorted(slices.Values(names)), nil
 }
 
-// watched sets unread to the error that ended the reading; a corrupt file counts more than one that is cut off.
-func watched[T any](items iter.Seq2[T, error], unread *error) iter.Seq2[T, error] {
+// withReadError sets unread to the error that ended the reading; a corrupt file counts more than one that is cut off.
+func withReadError[T any](items iter.Seq2[T, error], unread *error) iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
 		for item, err := range items {
 			if err != nil && !errors.Is(*unread, history.ErrCorrupt) {
@@ -163,7 +163,7 @@ func watched[T any](items iter.Seq2[T, error], unread *error) iter.Seq2[T, error
 // withDigest passes the operations of a plan on, and sets digest when all of them were read.
 func withDigest(operations iter.Seq2[history.Operation, error], digest *string) iter.Seq2[history.Operation, error] {
 	return func(yield func(history.Operation, error) bool) {
-		sum := workload.NewDigester()
+		sum := workload.NewPlanHash()
 		for o, err := range operations {
 			if err == nil {
 				sum.Add(&o)

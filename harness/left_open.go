@@ -15,7 +15,7 @@ const (
 // watchTransactions looks for transactions that the service leaves open, until stop is called. A pool may end them when it closes the connection, so that none is
 // left after the traffic.
 func (r *run) watchTransactions(ctx context.Context) (stop func()) {
-	if len(r.Scenario.Faults) > 0 || r.Scenario.Holds() || r.Target.Running() || r.bed.MySQL != nil || len(r.bed.Companions) > 0 {
+	if len(r.Scenario.Faults) > 0 || r.Scenario.NeedsHold() || r.Target.Running() || r.bed.MySQL != nil || len(r.bed.Companions) > 0 {
 		return func() {}
 	}
 	ctx, cancel := context.WithCancel(ctx)

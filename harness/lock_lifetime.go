@@ -28,33 +28,33 @@ const (
 // held, since it shows how many statements there are.
 var lockPlaces = []history.Hold{{At: 1}, {At: 2, Free: true}, {At: 3, Free: true}, {At: -2}, {At: -1}}
 
-// unrecorded is for faults outside a run.
-type unrecorded struct{}
+// noRecorder is for faults outside a run.
+type noRecorder struct{}
 
-func (unrecorded) Fault(history.Fault) {}
+func (noRecorder) Fault(history.Fault) {}
 
 // MeasureLockLifetime finds out how long a claim is respected after its worker has stopped. It holds requests at some of their statements, and sends each
 // again until one is no longer refused. The remark is what to write into the target file.
-func MeasureLockLifetime(ctx context.Context, postgres *testbed.Postgres, t target.Target, dir string) (remark Remark, err error) {
+func MeasureLockLifetime(ctx context.Context, postgres *testbed.Postgres, t target.Target, dir string) (remark CheckNote, err error) {
 	if t.Running() && t.Database.Listen == "" {
-		return Remark{Unjudged, "lock_lifetime: it can only be measured if the service uses its database through database.listen, or is started by idemstorm"}, nil
+		return CheckNote{Unjudged, "lock_lifetime: it can only be measured if the service uses its database through database.listen, or is started by idemstorm"}, nil
 	}
 	if t, err = t.With(scenarios.Scenario{}.Subject, ""); err != nil {
 		return remark, err
 	}
-	bed, err := testbed.Open(ctx, testbed.Options{Target: t, Dir: dir, Postgres: postgres, Follow: true, Population: target.Population{Users: 2, Cash: "1000.00"}})
+	bed, err := testbed.Open(ctx, testbed.Options{Target: t, Dir: dir, Postgres: postgres, Follow: true, Population: target.UserSpec{Users: 2, Cash: "1000.00"}})
 	if err != nil {
 		return remark, err
 	}
 	defer func() { err = errors.Join(err, bed.Close(ctx)) }()
 	statement.StartParser()
-	holder, err := newHolder(ctx, bed, time.Now(), unrecorded{})
+	holder, err := newHolder(ctx, bed, time.Now(), noRecorder{})
 	if err != nil {
 		return remark, err
 	}
 	defer func() { err = errors.Join(err, holder.close(ctx)) }()
 
-	r := &run{Options: Options{Target: t, Dir: dir}, bed: bed, contract: t.Promises()}
+	r := &run{Options: Options{Target: t, Dir: dir}, bed: bed, contract: t.StatedContract()}
 	patient := &run{Options: r.Options, bed: bed, contract: r.contract, patience: locksWithin} // its client does not give up while it is held
 	endpoint, _ := t.Endpoint(contract.ServiceRoute)
 	urls, user := bed.URLs(), bed.Accounts.Users[0]
@@ -77,7 +77,7 @@ func MeasureLockLifetime(ctx context.Context, postgres *testbed.Postgres, t targ
 			_, _ = patient.ask(ctx, urls[0], endpoint, target.Usual, user, key) // only what others are told counts
 		})
 		select {
-		case <-hold.Still():
+		case <-hold.Held():
 			held[key] = time.Now()
 			defer hold.Release(false)
 		case <-answered:
@@ -87,7 +87,7 @@ func MeasureLockLifetime(ctx context.Context, postgres *testbed.Postgres, t targ
 		}
 	}
 	if len(held) == 0 {
-		return Remark{Unjudged, "lock_lifetime: it could not be measured, because no request sent a statement through idemstorm's proxy"}, nil
+		return CheckNote{Unjudged, "lock_lifetime: it could not be measured, because no request sent a statement through idemstorm's proxy"}, nil
 	}
 	if len(bed.Replicas) > 1 { // also stops what renews the lock
 		resume, err := holder.Stall(ctx, 1, history.StallPause)
@@ -141,13 +141,13 @@ func MeasureLockLifetime(ctx context.Context, postgres *testbed.Postgres, t targ
 	questions.Wait()
 	switch {
 	case lifetime > 0:
-		return Remark{Works, fmt.Sprintf("a retry took over after %v. Write into the target file:\nlock_lifetime: %v", lifetime.Round(time.Millisecond), roundUp(lifetime))}, nil
+		return CheckNote{Works, fmt.Sprintf("a retry took over after %v. Write into the target file:\nlock_lifetime: %v", lifetime.Round(time.Millisecond), roundUp(lifetime))}, nil
 	case !refused && late > soonEnough:
-		return Remark{Unjudged, fmt.Sprintf("lock_lifetime: it could not be measured, because the first duplicate was sent %v after the claim; try again when the machine is less busy", late.Round(time.Millisecond))}, nil
+		return CheckNote{Unjudged, fmt.Sprintf("lock_lifetime: it could not be measured, because the first duplicate was sent %v after the claim; try again when the machine is less busy", late.Round(time.Millisecond))}, nil
 	case !refused:
-		return Remark{Works, "duplicates wait for the first request, or are answered at once: no lock expires. Write into the target file:\nlock_lifetime: none"}, nil
+		return CheckNote{Works, "duplicates wait for the first request, or are answered at once: no lock expires. Write into the target file:\nlock_lifetime: none"}, nil
 	}
-	return Remark{Unjudged, fmt.Sprintf("lock_lifetime: duplicates were still refused after %v. Find the lifetime in the service's code or settings, and make it shorter for tests if you can", locksWithin)}, nil
+	return CheckNote{Unjudged, fmt.Sprintf("lock_lifetime: duplicates were still refused after %v. Find the lifetime in the service's code or settings, and make it shorter for tests if you can", locksWithin)}, nil
 }
 
 // roundUp makes a measured time one that people write: whole seconds, or tenths of short ones. It is never shorter, except for the delay of the questions.

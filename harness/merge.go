@@ -50,8 +50,8 @@ func (r *run) saveShare() (verdict.Run, error) {
 	return r.facts, errors.Join(evidence.Save(filepath.Join(r.Dir, fileBefore), r.live), verdict.Save(r.Dir, r.facts))
 }
 
-// shareSalt makes the keys of all shares from the seed alone, so that they have one plan.
-func shareSalt(seed uint64) (salt target.KeyBytes) {
+// shareKeySeed makes the keys of all shares from the seed alone, so that they have one plan.
+func shareKeySeed(seed uint64) (salt target.KeyBytes) {
 	sum := sha256.Sum256(fmt.Append(nil, "shares of seed ", seed))
 	copy(salt[:], sum[:])
 	return salt
@@ -101,14 +101,14 @@ func Merge(ctx context.Context, o Options, dirs []string) (out verdict.Run, err 
 	if o, err = o.prepare(); err != nil {
 		return out, err
 	}
-	accounts := o.Target.FixedAccounts()
+	accounts := o.Target.ListedAccounts()
 	bed, err := testbed.Prepare(ctx, testbed.Options{Target: o.Target, Dir: o.Dir, Accounts: &accounts})
 	if err != nil {
 		return out, err
 	}
-	r := &run{Options: o, bed: bed, contract: bed.Target.Promises(), facts: o.newFacts()}
+	r := &run{Options: o, bed: bed, contract: bed.Target.StatedContract(), facts: o.newFacts()}
 	err = r.join(shares, dirs)
-	for _, stage := range r.ending() {
+	for _, stage := range r.finalStages() {
 		if err == nil {
 			err = stage(ctx)
 		}
@@ -161,7 +161,7 @@ func (r *run) join(shares []verdict.Run, dirs []string) error {
 	}
 	slices.SortFunc(all.Ops[0], func(a, b history.Operation) int { return int(a.ID - b.ID) })
 	r.plan, facts.Latency = all, latency.Summaries()
-	sum := workload.NewDigester()
+	sum := workload.NewPlanHash()
 	for o := range all.Operations() {
 		sum.Add(&o)
 	}

@@ -24,8 +24,8 @@ type owner struct {
 // owners are the requests of a run, by what rows may call them: the key as it is stored, or the token.
 type owners map[string][]owner
 
-// ownedExecution is an execution with the request that it belongs to.
-type ownedExecution struct {
+// executionWithOwner is an execution with the request that it belongs to.
+type executionWithOwner struct {
 	evidence.Execution
 	owner
 }
@@ -91,17 +91,17 @@ func (o owners) find(text string, lengths []int) string {
 	return text
 }
 
-// attribute finds the owner of each execution, and leaves out executions of other runs. A key may have several owners: several users, or one user at
+// findOwners finds the owner of each execution, and leaves out executions of other runs. A key may have several owners: several users, or one user at
 // several endpoints. If the columns user and endpoint do not tell them apart, the rows are assigned to them in turn, each time as many as rows says that one
 // execution of an endpoint leaves.
-func (o owners) attribute(list []evidence.Execution, scope func(route string) string, rows func(route string) int) (out []ownedExecution) {
+func (o owners) findOwners(list []evidence.Execution, scope func(route string) string, rows func(route string) int) (out []executionWithOwner) {
 	assigned, lengths := map[string]int{}, o.lengths()
-	var other forms // made for the first text that does not hold a name
+	var other keyMatcher // made for the first text that does not hold a name
 	for _, e := range list {
 		e.Name = o.find(e.Name, lengths)
 		if o[e.Name] == nil {
 			if other.names == nil {
-				other = o.forms()
+				other = o.newKeyMatcher()
 			}
 			e.Name = other.find(e.Name)
 		}
@@ -126,7 +126,7 @@ func (o owners) attribute(list []evidence.Execution, scope func(route string) st
 		w := turns[assigned[e.Name]%len(turns)]
 		assigned[e.Name]++
 		e.Owner = evidence.Owner(w.key, w.user)
-		out = append(out, ownedExecution{e, w})
+		out = append(out, executionWithOwner{e, w})
 	}
 	return out
 }

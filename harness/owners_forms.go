@@ -9,14 +9,14 @@ import (
 	"strings"
 )
 
-// forms finds the request of a key that a service does not pass on as it is, but hashed, without hyphens, or cut.
-type forms struct {
+// keyMatcher finds the request of a key that a service does not pass on as it is, but hashed, without hyphens, or cut.
+type keyMatcher struct {
 	names  map[string]string // by another form
 	sorted []string
 }
 
-func (o owners) forms() forms {
-	f := forms{names: map[string]string{}, sorted: o.names()}
+func (o owners) newKeyMatcher() keyMatcher {
+	f := keyMatcher{names: map[string]string{}, sorted: o.names()}
 	slices.Sort(f.sorted)
 	for _, name := range f.sorted {
 		if len(name) < shortestName {
@@ -31,7 +31,7 @@ func (o owners) forms() forms {
 }
 
 // find returns the name that a text is another form of; "" for none.
-func (f forms) find(text string) string {
+func (f keyMatcher) find(text string) string {
 	if len(text) < shortestName {
 		return ""
 	}

@@ -13,7 +13,7 @@ func TestRowsOfAKeyAreSharedOutByWhatEachEndpointLeaves(t *testing.T) {
 	own := owners{"k": {{key: "k", route: "rename"}, {key: "k", route: "transfer"}, {key: "k", route: "order"}, {key: "k", route: "order", variation: "the query"}}}
 	rows := map[string]int{"transfer": 2, "order": 1}
 	got := map[owner]int{}
-	for _, e := range own.attribute([]evidence.Execution{{Name: "k"}, {Name: "k"}, {Name: "k"}, {Name: "k"}}, func(string) string { return "" }, func(route string) int { return rows[route] }) {
+	for _, e := range own.findOwners([]evidence.Execution{{Name: "k"}, {Name: "k"}, {Name: "k"}, {Name: "k"}}, func(string) string { return "" }, func(route string) int { return rows[route] }) {
 		got[e.owner]++
 	}
 	for _, w := range own["k"] {
@@ -26,7 +26,7 @@ func TestRowsOfAKeyAreSharedOutByWhatEachEndpointLeaves(t *testing.T) {
 func TestAnExecutionIsFoundByTheKeyInsideAnotherText(t *testing.T) {
 	const key, other = "6f1c2a9e-2d1b-4c55-9c0e-0242ac120002", "0f1c2a9e-2d1b-4c55-9c0e-0242ac120003"
 	own := owners{key: {{key: key, user: 1}}, key[24:]: {{key: key, user: 1}}, "short": {{key: "short"}}}
-	found := own.attribute([]evidence.Execution{
+	found := own.findOwners([]evidence.Execution{
 		{ID: "1", Name: key}, {ID: "2", Name: "ann:" + key}, {ID: "3", Name: "ann:" + other}, {ID: "4", Name: "pay-" + key + "-1"}, {ID: "5", Name: "too short"},
 	}, func(string) string { return "" }, oneRow)
 	ids := ""
@@ -50,7 +50,7 @@ func TestAnExecutionIsFoundByAHashOrAPartOfTheKey(t *testing.T) {
 		key[:8]:                                    false, // too short to be sure
 		sha256Of(key):                              true,
 	} {
-		if got := own.attribute([]evidence.Execution{{ID: "1", Name: name}}, func(string) string { return "" }, oneRow); len(got) == 1 != found {
+		if got := own.findOwners([]evidence.Execution{{ID: "1", Name: name}}, func(string) string { return "" }, oneRow); len(got) == 1 != found {
 			t.Errorf("%s: %+v", name, got)
 		}
 	}

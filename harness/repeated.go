@@ -23,8 +23,8 @@ var (
 	counters = regexp.MustCompile(`(?i:(^|_)(attempts?|hits|misses|requests|calls|replays?|retries|duplicates|conflicts|collisions|waits|errors|failures|visits|views|logins?|bytes)(_|$))|(?i:(file|body|response)_size)`)
 )
 
-// mayBeAmount tells whether a sum can be of money or stock. What each repeated request changes again is judged by itself.
-func mayBeAmount(p evidence.Sum, t target.Target, repeated []evidence.Repeated) bool {
+// isPossibleAmount tells whether a sum can be of money or stock. What each repeated request changes again is judged by itself.
+func isPossibleAmount(p evidence.Sum, t target.Target, repeated []evidence.Repeated) bool {
 	name := strings.ReplaceAll(p.Column, ".", "_")
 	if p.InRedis() {
 		name = strings.NewReplacer(":", "_", ".", "_", " ", "_").Replace(p.Table)
@@ -32,7 +32,7 @@ func mayBeAmount(p evidence.Sum, t target.Target, repeated []evidence.Repeated) 
 	if strings.HasSuffix(p.Table, evidence.Items) { // mostly a queue
 		return false
 	}
-	return p.Column != "" && (p.Days != 0 || !notAmounts.MatchString(name) && !counters.MatchString(name)) && t.Compares(p.Table, p.Column) &&
+	return p.Column != "" && (p.Days != 0 || !notAmounts.MatchString(name) && !counters.MatchString(name)) && t.InComparison(p.Table, p.Column) &&
 		!slices.ContainsFunc(repeated, func(r evidence.Repeated) bool { return r.Table == p.Table && r.Column == p.Column })
 }
 
@@ -62,7 +62,7 @@ func sendProbe(ctx context.Context, stores evidence.Stores, t target.Target, sen
 		if err := pause(ctx, after); err != nil {
 			return err
 		}
-		now, rows, err := readBoth(ctx, reader, t)
+		now, rows, err := readTotalsAndRows(ctx, reader, t)
 		totals, tables = append(totals, now), append(tables, rows)
 		return err
 	}
@@ -101,9 +101,9 @@ func findRepeated(totals []evidence.Totals, tables []map[string]evidence.Table, 
 	round := func(n float64) float64 { return math.Round(n*1e6) / 1e6 }
 	for p := range totals[probeRequests] { // the first request may create a table
 		by := change(p, 1)
-		counts := counters.MatchString(p.Column) && !notAmounts.MatchString(p.Column) && math.Abs(by) > 1 && t.Compares(p.Table, p.Column)
+		counts := counters.MatchString(p.Column) && !notAmounts.MatchString(p.Column) && math.Abs(by) > 1 && t.InComparison(p.Table, p.Column)
 		taken := takenFromSet(p, by)
-		if p.Moved || !taken && !counts && !mayBeAmount(p, t, nil) {
+		if p.Moved || !taken && !counts && !isPossibleAmount(p, t, nil) {
 			continue
 		}
 		if p.InRedis() && math.Abs(by) == 1 && !taken { // counters are usual there
@@ -126,7 +126,7 @@ func findRepeated(totals []evidence.Totals, tables []map[string]evidence.Table, 
 		rows := evidence.Sum{Table: table.Table}
 		n := change(rows, 1)
 		added := n > 0 && n == change(rows, 2) && n == change(rows, 3) && idle[rows] == 0
-		if table == rows && added && !table.InRedis() && !logsRequests(table.Table) && t.Compares(table.Table, "") && !named(found, table.Table) {
+		if table == rows && added && !table.InRedis() && !isRequestLog(table.Table) && t.InComparison(table.Table, "") && !named(found, table.Table) {
 			found = append(found, evidence.Repeated{Table: table.Table, By: n, Added: true})
 		}
 	}
@@ -137,8 +137,8 @@ func findRepeated(totals []evidence.Totals, tables []map[string]evidence.Table, 
 	return found
 }
 
-// readBoth reads the totals, and the rows of small tables. It leaves the rows out if the service runs already: that one may have many, and other users.
-func readBoth(ctx context.Context, reader *evidence.TotalsReader, t target.Target) (totals evidence.Totals, tables map[string]evidence.Table, err error) {
+// readTotalsAndRows reads the totals, and the rows of small tables. It leaves the rows out if the service runs already: that one may have many, and other users.
+func readTotalsAndRows(ctx context.Context, reader *evidence.TotalsReader, t target.Target) (totals evidence.Totals, tables map[string]evidence.Table, err error) {
 	if totals, err = reader.Read(ctx); err == nil && !t.Running() {
 		tables, err = reader.ReadSmallTables(ctx)
 	}
@@ -175,7 +175,7 @@ const totalsWithin = time.Second
 
 // checkRepeated looks for what a repeated request changes again, before the traffic.
 func (r *run) checkRepeated(ctx context.Context) (err error) {
-	if r.Target.Effects() > 0 && len(r.Scenario.Faults) > 0 && !r.killsWorkers() { // other scenarios look too, and it takes a while
+	if r.Target.Effects() > 0 && len(r.Scenario.Faults) > 0 && !r.hasWorkerKill() { // other scenarios look too, and it takes a while
 		return nil
 	}
 	if dsn := r.bed.EvidenceDSN(); dsn != "" && r.Target.Running() { // it may have many rows, and other users
@@ -207,10 +207,10 @@ func (r *run) checkRepeated(ctx context.Context) (err error) {
 	case ctx.Err() != nil:
 		return ctx.Err()
 	case err != nil && !r.Target.Running(): // the user of a running service may not be allowed to read every table
-		r.facts.Doubts = append(r.facts.Doubts, unreadTotals(err))
+		r.facts.Doubts = append(r.facts.Doubts, describeMissingTotals(err))
 	}
 	r.facts.Doubts = append(r.facts.Doubts, unclearRepeats(r.live.Repeated)...)
-	r.facts.Doubts = append(r.facts.Doubts, unclearRefusals(r.live.Refused)...)
+	r.facts.Doubts = append(r.facts.Doubts, unclearRefusedChanges(r.live.Refused)...)
 	return nil
 }
 
@@ -236,14 +236,14 @@ func (r *run) findRefused(ctx context.Context, endpoint *target.Endpoint, user t
 				return nil, err
 			}
 		}
-		if totals[n], tables[n], err = readBoth(ctx, reader, r.Target); err != nil {
+		if totals[n], tables[n], err = readTotalsAndRows(ctx, reader, r.Target); err != nil {
 			return nil, err
 		}
 	}
 	found = takenRows(tables, r.Target)
 	for p := range totals[0] {
 		first, second, rows := totals[1][p]-totals[0][p], totals[2][p]-totals[1][p], evidence.Sum{Table: p.Table}
-		if !p.Moved && p.Days == 0 && mayBeAmount(p, r.Target, r.live.Repeated) && !totals[0].Equal(p, first, 0, 1) && totals[0].Equal(p, first, second, 1) && totals[0][rows] == totals[2][rows] {
+		if !p.Moved && p.Days == 0 && isPossibleAmount(p, r.Target, r.live.Repeated) && !totals[0].Equal(p, first, 0, 1) && totals[0].Equal(p, first, second, 1) && totals[0][rows] == totals[2][rows] {
 			found = append(found, evidence.Repeated{Table: p.Table, Column: p.Column, By: first})
 		}
 	}
@@ -251,8 +251,8 @@ func (r *run) findRefused(ctx context.Context, endpoint *target.Endpoint, user t
 	return found, nil
 }
 
-// unclearRefusals is unclearRepeats for requests that were refused.
-func unclearRefusals(found []evidence.Repeated) (lines []string) {
+// unclearRefusedChanges is unclearRepeats for requests that were refused.
+func unclearRefusedChanges(found []evidence.Repeated) (lines []string) {
 	for i, r := range found {
 		if !r.Counts() || named(found[:i], r.Table) {
 			continue
@@ -266,7 +266,7 @@ func unclearRefusals(found []evidence.Repeated) (lines []string) {
 	return lines
 }
 
-func unreadTotals(err error) string {
+func describeMissingTotals(err error) string {
 	return fmt.Sprintf("could not check whether a repeated request moves money again: reading the totals in the database failed: %v", err)
 }
 

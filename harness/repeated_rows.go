@@ -14,8 +14,8 @@ var notEffects = regexp.MustCompile(`(?i)(^|_)(logs?|audits?|trails?|requests?|a
 
 var capital = regexp.MustCompile(`([a-z])([A-Z])`)
 
-// logsRequests tells by its name whether a table may get a row for each request.
-func logsRequests(table string) bool {
+// isRequestLog tells by its name whether a table may get a row for each request.
+func isRequestLog(table string) bool {
 	return notEffects.MatchString(capital.ReplaceAllString(table, "${1}_$2"))
 }
 
@@ -32,12 +32,12 @@ func repeatedInRows(looks []map[string]evidence.Table, totals evidence.Totals, t
 		_, summed := totals[p]
 		r := evidence.Repeated{Table: p.Table, Column: p.Column, By: again.by, Days: again.days}
 		switch {
-		case !again.alike(changes[2][p]) || idle || !t.Compares(p.Table, p.Column):
+		case !again.sameAs(changes[2][p]) || idle || !t.InComparison(p.Table, p.Column):
 			continue
 		case again.days:
-		case summed || once.by == 0 || !mayBeAmount(p, t, nil) || namesRow.MatchString(p.Column) || math.Abs(again.by) == 1 && !strings.HasSuffix(p.Column, evidence.Length): // counters are usual in JSON
+		case summed || once.by == 0 || !isPossibleAmount(p, t, nil) || namesRow.MatchString(p.Column) || math.Abs(again.by) == 1 && !strings.HasSuffix(p.Column, evidence.Length): // counters are usual in JSON
 			continue
-		case !again.alike(once):
+		case !again.sameAs(once):
 			r.First = once.by
 		}
 		found = append(found, r)
@@ -51,11 +51,11 @@ func embeddedAmounts(before, after map[string]evidence.Table, totals evidence.To
 		_, summed := totals[p]
 		by := math.Abs(change.by)
 		switch {
-		case logsRequests(p.Table):
+		case isRequestLog(p.Table):
 		case change.days && by > 0.9:
 			p.Days = by
 			found = append(found, p)
-		case !change.days && !summed && by != 1 && mayBeAmount(p, t, nil) && !namesRow.MatchString(p.Column): // counters are usual in JSON
+		case !change.days && !summed && by != 1 && isPossibleAmount(p, t, nil) && !namesRow.MatchString(p.Column): // counters are usual in JSON
 			found = append(found, p)
 		}
 	}
@@ -70,7 +70,7 @@ func takenRows(looks []map[string]evidence.Table, t target.Target) (found []evid
 		for row := range before {
 			delete(rows, row)
 		}
-		if len(before) > 0 && len(rows) > 0 && !logsRequests(p.Table) && t.Compares(p.Table, p.Column) {
+		if len(before) > 0 && len(rows) > 0 && !isRequestLog(p.Table) && t.InComparison(p.Table, p.Column) {
 			how := "changed"
 			if p.Column == "" {
 				how = "deleted"
@@ -142,8 +142,8 @@ func changedRows(before, after map[string]evidence.Table, created bool) map[evid
 				if value == was[column] {
 					continue
 				}
-				then := evidence.Leaves(was[column])
-				for path, now := range evidence.Leaves(value) {
+				then := evidence.ValuesByPath(was[column])
+				for path, now := range evidence.ValuesByPath(value) {
 					if was == nil {
 						then[path] = "0"
 					}
@@ -166,8 +166,8 @@ func difference(was, is string) (change rowChange, ok bool) {
 	return change, known && too && days == oldDays && change.by != 0 && (!days || math.Abs(change.by) >= hour)
 }
 
-// alike tells whether two repetitions changed something in the same way. A month has 28 days or 31.
-func (c rowChange) alike(other rowChange) bool {
+// sameAs tells whether two repetitions changed something in the same way. A month has 28 days or 31.
+func (c rowChange) sameAs(other rowChange) bool {
 	if c.days {
 		return other.days && c.by/other.by > 0.85 && c.by/other.by < 1.18
 	}

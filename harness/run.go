@@ -49,17 +49,17 @@ func Run(ctx context.Context, postgres *testbed.Postgres, o Options) (verdict.Ru
 		return verdict.Run{}, err
 	}
 	stages := []func(context.Context) error{
-		r.checkAlways,   // the team's own queries return no row yet
-		r.checkTarget,   // a request to each process succeeds and is found in the evidence
-		r.checkRepeated, // a repeated request changes nothing
-		r.setUp,         // sends the requests that log in, or create what the operations need
-		r.makePlan,      // fixes every operation before the first one is sent
-		r.readBefore,    // environment, balances, and what the servers hold
-		r.readOpening,   // totals, to be compared with those of the same requests one after the other
-		r.storm,         // sends the operations while the faults strike
+		r.checkAlways,       // the team's own queries return no row yet
+		r.checkTarget,       // a request to each process succeeds and is found in the evidence
+		r.checkRepeated,     // a repeated request changes nothing
+		r.setUp,             // sends the requests that log in, or create what the operations need
+		r.buildPlan,         // fixes every operation before the first one is sent
+		r.readBefore,        // environment, balances, and what the servers hold
+		r.readTotalsAtStart, // totals, to be compared with those of the same requests one after the other
+		r.storm,             // sends the operations while the faults strike
 	}
 	if r.Share == nil {
-		stages = append(stages, r.ending()...)
+		stages = append(stages, r.finalStages()...)
 	}
 	for _, stage := range stages {
 		if err = stage(ctx); err != nil {
@@ -77,12 +77,12 @@ func Run(ctx context.Context, postgres *testbed.Postgres, o Options) (verdict.Ru
 	return judge(o.Dir, r.facts)
 }
 
-// ending are the stages after the traffic. Merge does them once for all shares.
-func (r *run) ending() []func(context.Context) error {
+// finalStages are the stages after the traffic. Merge does them once for all shares.
+func (r *run) finalStages() []func(context.Context) error {
 	return []func(context.Context) error{
 		r.awaitEffects, // of queues, whose workers act after the answer
 		r.readAfter,    // what only running servers can tell
-		r.collect,      // stops the servers and reads the evidence
+		r.saveEvidence, // stops the servers and reads the evidence
 	}
 }
 
@@ -110,7 +110,7 @@ type Options struct {
 	Send     Send            // sends the load, from other machines; nil sends it from here
 	Share    *verdict.Share  // sends only this part of the plan, for Merge
 	Again    string          // command that runs the same plan again; "" is that of idemstorm run
-	Caps     loadgen.Caps    // limits on what is sent; zero has none
+	Limits   loadgen.Limits  // limits on what is sent; zero has none
 	Variant  string          // broken variant of the target; "" is the target itself
 	Strategy string          // claim strategy; overrides the scenario's; "" keeps it
 	Replicas int             // overrides the scenario's and the target's; 0 keeps them
@@ -135,12 +135,12 @@ type Progress interface {
 	Done()                          // the phase has ended
 }
 
-// silent shows nothing.
-type silent struct{}
+// noProgress shows nothing.
+type noProgress struct{}
 
-func (silent) Phase(string, int64) {}
-func (silent) Add(int64)           {}
-func (silent) Done()               {}
+func (noProgress) Phase(string, int64) {}
+func (noProgress) Add(int64)           {}
+func (noProgress) Done()               {}
 
 // run is one run under way.
 type run struct {
@@ -152,7 +152,7 @@ type run struct {
 	whole    *workload.Plan
 	plan     interface { // what this run sends of it
 		Operations() iter.Seq[history.Operation]
-		Sending() workload.Sending
+		Traffic() workload.Traffic
 	}
 	owners     owners // see rowOwners
 	facts      verdict.Run
@@ -169,7 +169,7 @@ type run struct {
 // prepare applies the overrides, so that the saved scenario is the one that is run, and makes an empty run directory.
 func (o Options) prepare() (Options, error) {
 	if o.Share != nil {
-		o.Salt = shareSalt(o.Seed)
+		o.Salt = shareKeySeed(o.Seed)
 	}
 	s := &o.Scenario
 	s.Subject.Strategy = cmp.Or(o.Strategy, s.Subject.Strategy)
@@ -178,7 +178,7 @@ func (o Options) prepare() (Options, error) {
 	}
 	s.Workload = s.Workload.WithLoad(o.Duration, o.Rate)
 	if o.Progress == nil {
-		o.Progress = silent{}
+		o.Progress = noProgress{}
 	}
 	var err error
 	if o.Target, err = o.Target.With(s.Subject, o.Variant); err != nil {
@@ -204,7 +204,7 @@ func (o Options) prepare() (Options, error) {
 	if err != nil {
 		return o, fmt.Errorf("encode the scenario: %w", err)
 	}
-	return o, errors.Join(os.WriteFile(filepath.Join(o.Dir, FileScenario), data, 0o644), atomicfile.WriteJSON(filepath.Join(o.Dir, FileContract), o.Target.Promises(), "  "))
+	return o, errors.Join(os.WriteFile(filepath.Join(o.Dir, FileScenario), data, 0o644), atomicfile.WriteJSON(filepath.Join(o.Dir, FileContract), o.Target.StatedContract(), "  "))
 }
 
 // start starts the testbed: the database, the server processes, and what the faults need.
@@ -213,13 +213,13 @@ func (o Options) start(ctx context.Context, postgres *testbed.Postgres) (*run, e
 	defer o.Progress.Done()
 	fixture := o.Scenario.Workload.Fixture
 	bed, err := testbed.Open(ctx, testbed.Options{
-		Target: o.Target, Program: o.Program, Dir: o.Dir, Postgres: postgres, Faults: o.Scenario.Faults, Follow: o.Scenario.Holds(),
-		Population: target.Population{Users: cmp.Or(fixture.Users, 20), Positions: fixture.Positions, Cash: cmp.Or(fixture.Cash, "1000000.00"), Seed: o.Seed},
+		Target: o.Target, Program: o.Program, Dir: o.Dir, Postgres: postgres, Faults: o.Scenario.Faults, Follow: o.Scenario.NeedsHold(),
+		Population: target.UserSpec{Users: cmp.Or(fixture.Users, 20), Positions: fixture.Positions, Cash: cmp.Or(fixture.Cash, "1000000.00"), Seed: o.Seed},
 	})
 	if err != nil {
 		return nil, err
 	}
-	r := &run{Options: o, postgres: postgres, bed: bed, contract: bed.Target.Promises(), facts: o.newFacts()}
+	r := &run{Options: o, postgres: postgres, bed: bed, contract: bed.Target.StatedContract(), facts: o.newFacts()}
 	salt := r.Salt
 	if (r.Target.Running() || r.Target.HasRunningStore()) && salt == (target.KeyBytes{}) {
 		_, _ = rand.Read(salt[:]) // the service may know every key that this seed has made before; never fails
@@ -259,7 +259,7 @@ func (o Options) newFacts() verdict.Run {
 
 	// The command that runs the same plan again.
 	command := []string{"idemstorm", "run", cmp.Or(o.Ref, o.Scenario.Name), "--seed", strconv.FormatUint(o.Seed, 10)}
-	for _, flag := range []struct{ name, value string }{{"target", o.Target.Given()}, {"variant", o.Variant}, {"strategy", o.Strategy}} {
+	for _, flag := range []struct{ name, value string }{{"target", o.Target.PathArgument()}, {"variant", o.Variant}, {"strategy", o.Strategy}} {
 		if flag.value != "" {
 			command = append(command, "--"+flag.name, Quote(flag.value))
 		}
@@ -275,12 +275,12 @@ func (o Options) newFacts() verdict.Run {
 	}
 	return verdict.Run{
 		Schema: verdict.RunSchema, Tool: Version(), Scenario: o.Scenario.Name, Summary: o.Scenario.Summary, Seed: o.Seed, Share: o.Share,
-		Reproduce: cmp.Or(o.Again, strings.Join(command, " ")), Variant: o.Variant, Subject: subject, Target: o.Target.Given(),
+		Reproduce: cmp.Or(o.Again, strings.Join(command, " ")), Variant: o.Variant, Subject: subject, Target: o.Target.PathArgument(),
 	}
 }
 
-// makePlan makes the plan and saves it. It refuses keys that a running service has executed before: their old executions would be counted again.
-func (r *run) makePlan(ctx context.Context) (err error) {
+// buildPlan makes the plan and saves it. It refuses keys that a running service has executed before: their old executions would be counted again.
+func (r *run) buildPlan(ctx context.Context) (err error) {
 	if r.whole, err = workload.Build(r.input); err != nil {
 		return err
 	}
@@ -309,7 +309,7 @@ func (r *run) makePlan(ctx context.Context) (err error) {
 		if err != nil {
 			return fmt.Errorf("%w: %s: evidence.%s: %w", testbed.ErrUnreachable, r.Target.File(), name, err)
 		}
-		if used := owners.attribute(list, r.scope, r.rowsIn(name)); len(used) > 0 {
+		if used := owners.findOwners(list, r.scope, r.rowsIn(name)); len(used) > 0 {
 			return fmt.Errorf("%w: %s: evidence.%s: there are already executions for the keys of seed %d, such as %s; use another seed, or an empty database",
 				ErrTargetFile, r.Target.File(), name, r.Seed, used[0].Name)
 		}
@@ -323,7 +323,7 @@ func (r *run) storm(ctx context.Context) (failed error) {
 	if err != nil {
 		return err
 	}
-	if r.Scenario.Holds() {
+	if r.Scenario.NeedsHold() {
 		statement.StartParser()
 	}
 	if len(r.Target.CountedCalls()) > 0 {
@@ -334,7 +334,7 @@ func (r *run) storm(ctx context.Context) (failed error) {
 	note := func(kind, text string) {
 		writer.Note(history.Note{AtNS: int64(time.Since(zero)), Kind: kind, Text: text})
 	}
-	world := r.bed.World()
+	world := r.bed.FaultSystem()
 	world.Note = func(n history.Note) {
 		n.AtNS = int64(time.Since(zero))
 		writer.Note(n)
@@ -344,7 +344,7 @@ func (r *run) storm(ctx context.Context) (failed error) {
 		return errors.Join(err, writer.Close())
 	}
 	var holding loadgen.Holder
-	if r.Scenario.Holds() {
+	if r.Scenario.NeedsHold() {
 		h, err := newHolder(ctx, r.bed, zero, writer)
 		if err != nil {
 			return errors.Join(err, writer.Close())
@@ -354,7 +354,7 @@ func (r *run) storm(ctx context.Context) (failed error) {
 		holding = h
 	}
 	watched := slices.Concat(r.bed.Replicas, r.bed.Companions)
-	stopSupervisor := supervise(ctx, watched, zero)
+	stopSupervisor := startSupervisor(ctx, watched, zero)
 	healed := make(chan struct{})
 	var faults error
 	go func() {
@@ -362,15 +362,15 @@ func (r *run) storm(ctx context.Context) (failed error) {
 		faults = timeline.Run(ctx, zero, writer)
 	}()
 	stopWatch := r.watchTransactions(ctx)
-	stopTimer := (&commitTimer{dsn: r.bed.Database.DSN, zero: zero, late: commitLate, note: writer.Note}).run(ctx, healed)
+	stopTimer := (&commitProbe{dsn: r.bed.Database.DSN, zero: zero, late: commitLate, note: writer.Note}).run(ctx, healed)
 	traces := r.facts.PlanDigest
-	if r.Target.TracesItself() {
+	if r.Target.HasTraceContext() {
 		traces = ""
 	}
 	settle := r.Scenario.Settle
 	config := loadgen.Config{
-		Plan: r.plan.Sending(), Targets: r.bed.URLs(), Headers: r.Target.HeaderLines(r.bed.Accounts), KeyHeader: r.Target.Key.Header, KeyPlaced: r.Target.Key.In != target.KeyInHeader, Contract: r.contract,
-		Traces: traces, Writer: writer, Zero: zero, Healed: healed, Progress: r.Progress, MaxLate: r.Scenario.MaxLate, Caps: r.Caps, Holder: holding,
+		Plan: r.plan.Traffic(), Targets: r.bed.URLs(), Headers: r.Target.HeaderLines(r.bed.Accounts), KeyHeader: r.Target.Key.Header, KeyPlaced: r.Target.Key.In != target.KeyInHeader, Contract: r.contract,
+		Traces: traces, Writer: writer, Zero: zero, Healed: healed, Progress: r.Progress, MaxLate: r.Scenario.MaxLate, Limits: r.Limits, Holder: holding,
 		Settle: loadgen.Settle{Within: max(settle.Within, r.contract.Recovery+time.Second), Every: settle.Every},
 	}
 	var sent loadgen.Result

@@ -27,9 +27,9 @@ const (
 	mostRows      = 20_000           // of a table whose rows are compared
 )
 
-// compareSerially starts the service once more from the beginning, sends each request of the run once, one after the other, and compares what both have changed.
+// compareWithSerialRun starts the service once more from the beginning, sends each request of the run once, one after the other, and compares what both have changed.
 // The rows of executions do not show that two requests at the same time have taken money twice from one balance, or that one of them has left half of its rows.
-func (r *run) compareSerially(stopped context.Context) (found []evidence.Drift, err error) {
+func (r *run) compareWithSerialRun(stopped context.Context) (found []evidence.Drift, err error) {
 	if r.opening == nil {
 		return nil, nil
 	}
@@ -61,8 +61,8 @@ func (r *run) compareSerially(stopped context.Context) (found []evidence.Drift, 
 	var first, alone *serialRun
 	// The second time takes as long as the run did. So what depends on the time, such as an exchange rate or a heartbeat, differs from the first time, too.
 	spread := []time.Duration{0, min(time.Since(r.opened), longestSpread), 0}
-	for n := 0; n < 2 || n == 2 && len(moved(found)) > 0; n++ {
-		alone = r.sendSerially(ctx, requests, c.changed, moved(found), spread[n])
+	for n := 0; n < 2 || n == 2 && len(transferTables(found)) > 0; n++ {
+		alone = r.runSerial(ctx, requests, c.changed, transferTables(found), spread[n])
 		if alone == nil {
 			if len(found) > 0 && !found[0].Moved {
 				r.facts.Doubts = append(r.facts.Doubts, found[0].String()+" This could not be confirmed, because the requests failed or took too long when they were sent again")
@@ -74,7 +74,7 @@ func (r *run) compareSerially(stopped context.Context) (found []evidence.Drift, 
 		case 0:
 			first = alone
 		case 1:
-			alike = c.unlike(again, first, alone)
+			alike = c.findPairMismatch(again, first, alone)
 		}
 		if n > 0 {
 			again = slices.DeleteFunc(again, func(d evidence.Drift) bool {
@@ -109,15 +109,15 @@ func (c comparison) doubt(d evidence.Drift, alone *serialRun) string {
 		return fmt.Sprintf("But even a single request changed it by different amounts. If it depends on the time, write not_compared: [%s]", p.Place())
 	case summed && single == 0 && !maps.Equal(c.ids, alone.ids): // failures and duplicates leave gaps in the ids
 		return fmt.Sprintf("But only some requests change it. If that depends on the id of a row, write not_compared: [%s]", p.Place())
-	case c.killsWorkers() && d.Want == c.requests:
+	case c.hasWorkerKill() && d.Want == c.requests:
 		return fmt.Sprintf("If it only counts jobs, write not_compared: [%s]", p.Place())
 	}
 	return ""
 }
 
-// unlike finds, among totals that depend on the order of the requests, those that change by as much as another one in both orders, but not in the run:
+// findPairMismatch finds, among totals that depend on the order of the requests, those that change by as much as another one in both orders, but not in the run:
 // the balance of an account falls by what its orders cost, whichever of them got a discount. A total without such a partner raises a doubt if it is far off.
-func (c comparison) unlike(found []evidence.Drift, one, two *serialRun) (drifts []evidence.Drift) {
+func (c comparison) findPairMismatch(found []evidence.Drift, one, two *serialRun) (drifts []evidence.Drift) {
 	for _, d := range found {
 		p := d.Sum()
 		equal := func(a, b float64) bool { return c.after.Equal(p, a, b, c.requests) }
@@ -127,7 +127,7 @@ func (c comparison) unlike(found []evidence.Drift, one, two *serialRun) (drifts 
 		right := false
 		for _, q := range slices.SortedFunc(maps.Keys(two.changed), func(a, b evidence.Sum) int { return strings.Compare(a.Table+"."+a.Column, b.Table+"."+b.Column) }) {
 			rows := evidence.Sum{Table: q.Table}
-			if q == p || q.Column == "" || q.Moved || q.InRedis() || !c.Target.Compares(q.Table, q.Column) || c.changed[rows] != two.changed[rows] {
+			if q == p || q.Column == "" || q.Moved || q.InRedis() || !c.Target.InComparison(q.Table, q.Column) || c.changed[rows] != two.changed[rows] {
 				continue
 			}
 			for _, sign := range []float64{1, -1} {
@@ -151,8 +151,8 @@ func (c comparison) unlike(found []evidence.Drift, one, two *serialRun) (drifts 
 	return drifts
 }
 
-// moved are the tables in which something may have moved between rows.
-func moved(found []evidence.Drift) (tables []string) {
+// transferTables are the tables in which something may have moved between rows.
+func transferTables(found []evidence.Drift) (tables []string) {
 	for _, d := range found {
 		if d.Moved {
 			tables = append(tables, d.Table)
@@ -183,7 +183,7 @@ type comparison struct {
 // hasAmounts tells whether a table has a column that may be of money or stock.
 func (c comparison) hasAmounts(table string) bool {
 	for p := range c.after {
-		if p.Table == table && mayBeAmount(p, c.Target, nil) {
+		if p.Table == table && isPossibleAmount(p, c.Target, nil) {
 			return true
 		}
 	}
@@ -196,7 +196,7 @@ func (c comparison) find(ctx context.Context, alone *serialRun) (found []evidenc
 	for p, want := range alone.changed {
 		by, rows := c.changed[p], evidence.Sum{Table: p.Table}
 		equal := func(a, b float64) bool { return c.after.Equal(p, a, b, c.requests) }
-		if equal(want, 0) || equal(by, want) || !c.Target.Compares(p.Table, p.Column) {
+		if equal(want, 0) || equal(by, want) || !c.Target.InComparison(p.Table, p.Column) {
 			continue
 		}
 		if sum := (evidence.Sum{Table: p.Table, Column: p.Column}); p.Moved && !equal(c.changed[sum], alone.changed[sum]) {
@@ -208,16 +208,16 @@ func (c comparison) find(ctx context.Context, alone *serialRun) (found []evidenc
 		wrong := false
 		switch {
 		case p == rows:
-			wrong = read && !here.Deleted && !there.Deleted && (by < want && there.MoreOfAKind(here) > 0 ||
-				by > want && here.MoreOfAKind(there) > 0 && len(c.Scenario.Faults) == 0) // a request that failed may have left a note
-		case !mayBeAmount(p, c.Target, c.live.Repeated), want > 0 && !p.Flag && alone.givesIDs(p, c.after[p], c.ids, c.requests):
+			wrong = read && !here.Deleted && !there.Deleted && (by < want && there.CountExtraRows(here) > 0 ||
+				by > want && here.CountExtraRows(there) > 0 && len(c.Scenario.Faults) == 0) // a request that failed may have left a note
+		case !isPossibleAmount(p, c.Target, c.live.Repeated), want > 0 && !p.Flag && alone.isSequence(p, c.after[p], c.ids, c.requests):
 		case p.InRedis(): // an account may begin with its first request; a new number for each request is an id
 			wrong = c.changed[rows] == alone.changed[rows] && c.changed[rows] < c.requests/2 && (math.Abs(want) != c.requests || takenFromSet(p, want))
 		case c.changed[rows] != 0 || alone.changed[rows] != 0:
 		case p.Moved && alone.before != nil:
 			before, ours, theirs := alone.before[p.Table], false, false
-			d.By, ours = here.Moved(before, p.Column)
-			d.Want, theirs = there.Moved(before, p.Column)
+			d.By, ours = here.TotalChange(before, p.Column)
+			d.Want, theirs = there.TotalChange(before, p.Column)
 			d.Again, wrong = d.By > d.Want, ours && theirs && !equal(d.By, d.Want)
 		default:
 			wrong = true
@@ -232,8 +232,8 @@ func (c comparison) find(ctx context.Context, alone *serialRun) (found []evidenc
 	return found
 }
 
-// givesIDs tells whether a total is the number from which a table gets its ids. In the run, requests that came to nothing have taken some too.
-func (s *serialRun) givesIDs(p evidence.Sum, total float64, ids map[string]float64, requests float64) bool {
+// isSequence tells whether a total is the number from which a table gets its ids. In the run, requests that came to nothing have taken some too.
+func (s *serialRun) isSequence(p evidence.Sum, total float64, ids map[string]float64, requests float64) bool {
 	const attempts = 16 // for each request, at most
 	for table, last := range s.ids {
 		next := s.after[p] - last
@@ -264,18 +264,18 @@ func (r *run) eachKeyOnce() (requests []history.Operation, err error) {
 			seen[o.Key], requests = o, append(requests, o)
 		}
 	}
-	acknowledged, err := r.acknowledgedKeys()
+	acknowledged, err := r.ackedKeys()
 	if err != nil || len(acknowledged) < len(seen) {
 		return nil, err
 	}
 	return requests, nil
 }
 
-// sendSerially starts the service from the beginning, brings it to where it was before the traffic, and sends the requests. It returns what they have changed, and
+// runSerial starts the service from the beginning, brings it to where it was before the traffic, and sends the requests. It returns what they have changed, and
 // nil if that cannot be compared. run is what the run has changed, and moved are tables whose rows are compared. The requests take at least the time of spread.
-func (r *run) sendSerially(ctx context.Context, requests []history.Operation, run evidence.Totals, moved []string, spread time.Duration) (result *serialRun) {
+func (r *run) runSerial(ctx context.Context, requests []history.Operation, run evidence.Totals, moved []string, spread time.Duration) (result *serialRun) {
 	o := r.Options
-	o.Dir, o.Progress, o.Scenario.Faults = filepath.Join(r.Dir, "alone"), silent{}, nil
+	o.Dir, o.Progress, o.Scenario.Faults = filepath.Join(r.Dir, "alone"), noProgress{}, nil
 	defer os.RemoveAll(o.Dir)
 	if os.MkdirAll(o.Dir, 0o755) != nil {
 		return nil
@@ -307,7 +307,7 @@ func (r *run) sendSerially(ctx context.Context, requests []history.Operation, ru
 	last, rows := requests[len(requests)-1:], readTables(ctx, alone.bed, moved)
 	for n, sent := range [][]history.Operation{nil, requests[:len(requests)-1], last, last} {
 		for _, o := range sent {
-			if pause(ctx, spread/time.Duration(len(requests))) != nil || !alone.succeeds(ctx, same[o.ID]) {
+			if pause(ctx, spread/time.Duration(len(requests))) != nil || !alone.sendOperation(ctx, same[o.ID]) {
 				return nil
 			}
 		}
@@ -336,8 +336,8 @@ func (r *run) sendSerially(ctx context.Context, requests []history.Operation, ru
 	return result
 }
 
-// succeeds sends a request of the plan.
-func (r *run) succeeds(ctx context.Context, o history.Operation) bool {
+// sendOperation sends a request of the plan.
+func (r *run) sendOperation(ctx context.Context, o history.Operation) bool {
 	endpoint, found := r.Target.Endpoint(o.Route)
 	if !found || o.User < 1 || int(o.User) > len(r.bed.Accounts.Users) {
 		return false
@@ -383,12 +383,12 @@ func (r *run) settledTotals(ctx context.Context) (last evidence.Totals, err erro
 	}
 }
 
-// readOpening reads the totals before the traffic, if the run can be compared with its requests one after the other. With a queue, only a run that kills
+// readTotalsAtStart reads the totals before the traffic, if the run can be compared with its requests one after the other. With a queue, only a run that kills
 // workers waits until every job has ended.
-func (r *run) readOpening(ctx context.Context) error {
+func (r *run) readTotalsAtStart(ctx context.Context) error {
 	t := r.Target
 	queue := t.Effects() > 0 || len(t.Companions) > 0
-	if t.Running() || t.HasRunningStore() || t.Evidence.Accounts != "" || r.Share != nil || t.Evidence.By == target.ByOperation || queue && !r.killsWorkers() || len(t.CountedCalls()) > 0 {
+	if t.Running() || t.HasRunningStore() || t.Evidence.Accounts != "" || r.Share != nil || t.Evidence.By == target.ByOperation || queue && !r.hasWorkerKill() || len(t.CountedCalls()) > 0 {
 		return nil
 	}
 	read := r.bed.Stores().ReadTotals

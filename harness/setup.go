@@ -18,25 +18,25 @@ func (r *run) setUp(ctx context.Context) error {
 	if len(r.Target.Setup) == 0 {
 		return nil
 	}
-	senders, err := workload.Senders(r.input)
+	senders, err := workload.KeysWithUser(r.input)
 	if err != nil {
 		return err
 	}
 	var limit *rate.Limiter
-	if r.Caps.Rate > 0 {
-		limit = rate.NewLimiter(rate.Limit(r.Caps.Rate), 1)
+	if r.Limits.Rate > 0 {
+		limit = rate.NewLimiter(rate.Limit(r.Limits.Rate), 1)
 	}
-	if r.Caps.Total > 0 {
+	if r.Limits.Total > 0 {
 		users := map[int64]bool{}
 		for _, sender := range senders {
 			users[sender.User] = true
 		}
 		wanted := int64(len(r.Target.Steps(target.SetupForRun)) + len(users)*len(r.Target.Steps(target.SetupForUser)) + len(senders)*len(r.Target.Steps(target.SetupForKey)))
-		if wanted >= r.Caps.Total {
+		if wanted >= r.Limits.Total {
 			return fmt.Errorf("%w: %s: setup: it takes %d requests for %d keys, and --max-total allows %d in all; raise --max-total, or save what you can for: user",
-				ErrTargetFile, r.Target.File(), wanted, len(senders), r.Caps.Total)
+				ErrTargetFile, r.Target.File(), wanted, len(senders), r.Limits.Total)
 		}
-		r.Caps.Total -= wanted
+		r.Limits.Total -= wanted
 	}
 	r.Progress.Phase("setup", int64(len(senders)))
 	defer r.Progress.Done()

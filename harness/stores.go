@@ -36,8 +36,8 @@ var storePrograms = map[string]string{
 	"postgres": "PostgreSQL", "mongod": "MongoDB", "etcd": "etcd",
 }
 
-// connectedStores lists the services that the server processes are connected to beside what the testbed has started for them.
-func connectedStores(bed *testbed.Testbed) (out []store) {
+// storesInUse lists the services that the server processes are connected to beside what the testbed has started for them.
+func storesInUse(bed *testbed.Testbed) (out []store) {
 	var known []string // ports
 	for _, path := range bed.Paths {
 		_, port, _ := net.SplitHostPort(path.Proxy.Addr()) // it listens there
@@ -98,7 +98,7 @@ func storesOf(servers []int, known []string) (out []store) {
 // store between two statements, unless the target file says that they meet only in the database.
 func (x *Exploration) notSeen(r schedule.Result) (out []string) {
 	storm := "idemstorm run race"
-	if given := x.opts.Target.Given(); given != "" {
+	if given := x.opts.Target.PathArgument(); given != "" {
 		storm += " --target " + given
 	}
 	if x.opts.Serve != nil {
@@ -130,8 +130,8 @@ func (x *Exploration) notSeen(r schedule.Result) (out []string) {
 		"If they do not, write reduction: true. If they do, use: " + storm}
 }
 
-// racingUpserts names commands of MongoDB that may create a document twice if two requests send them at the same time. No order of commands shows that.
-func (x *Exploration) racingUpserts(ctx context.Context) (out []string) {
+// findUpsertRaces names commands of MongoDB that may create a document twice if two requests send them at the same time. No order of commands shows that.
+func (x *Exploration) findUpsertRaces(ctx context.Context) (out []string) {
 	addresses := x.bed.Stores().Mongo
 	for _, upsert := range x.stage.Upserts() {
 		place, fields, _ := strings.Cut(strings.TrimSuffix(upsert, ")"), "(")
@@ -162,8 +162,8 @@ func listed(stores []store) string {
 	return strings.Join(names, " or ")
 }
 
-// controlProxies lets the stage decide on each step of the requests.
-func (x *Exploration) controlProxies() error {
+// installGates lets the stage decide on each step of the requests.
+func (x *Exploration) installGates() error {
 	// owner is the actor that uses the paths of a replica; false if nobody controls them.
 	owner := func(replica int) (actor int, controlled bool) {
 		switch {

@@ -26,8 +26,8 @@ type supervisor struct {
 	crashes []verdict.Crash
 }
 
-// supervise watches the processes until stop is called, which returns their crashes.
-func supervise(ctx context.Context, watched []*target.Replica, zero time.Time) (stop func() []verdict.Crash) {
+// startSupervisor watches the processes until stop is called, which returns their crashes.
+func startSupervisor(ctx context.Context, watched []*target.Replica, zero time.Time) (stop func() []verdict.Crash) {
 	s := supervisor{watched: watched, zero: zero}
 	starting := context.WithoutCancel(ctx) // a start is bounded, and a process that is killed later must run until the end
 	ctx, cancel := context.WithCancel(starting)
@@ -40,7 +40,7 @@ func supervise(ctx context.Context, watched []*target.Replica, zero time.Time) (
 			case <-ctx.Done():
 				return
 			case <-tick.C:
-				s.look(starting)
+				s.poll(starting)
 			}
 		}
 	})
@@ -48,15 +48,15 @@ func supervise(ctx context.Context, watched []*target.Replica, zero time.Time) (
 		cancel()
 		wg.Wait()
 		s.stopped = true
-		s.look(starting)
+		s.poll(starting)
 		return s.crashes
 	}
 }
 
-func (s *supervisor) look(ctx context.Context) {
+func (s *supervisor) poll(ctx context.Context) {
 	for _, replica := range s.watched {
 		proc := replica.Process()
-		ending, ended := proc.Ending()
+		ending, ended := proc.ExitStatus()
 		if !ended {
 			continue
 		}
@@ -70,13 +70,13 @@ func (s *supervisor) look(ctx context.Context) {
 			s.crashes[at].Times++
 		}
 		// A process that does not come up is started again at the next look.
-		if !s.stopped && !replica.KeptDown() && replica.Start(ctx) == nil && at >= 0 {
+		if !s.stopped && !replica.HeldDown() && replica.Start(ctx) == nil && at >= 0 {
 			s.crashes[at].Restarted++
 		}
 	}
 }
 
-func newCrash(replica *target.Replica, ending process.Ending, at time.Duration) verdict.Crash {
+func newCrash(replica *target.Replica, ending process.ExitStatus, at time.Duration) verdict.Crash {
 	lines, _ := process.LastLines(replica.Log(), crashLines) // a log that cannot be read has none
 	return verdict.Crash{
 		Process: replica.Name(), AtNS: int64(at), Code: ending.Code, Signal: ending.Signal, Log: filepath.Base(replica.Log()), Lines: lines,

@@ -35,42 +35,42 @@ const (
 	shownAnswer = 160              // bytes of an answer in a message
 )
 
-// Remark is one line of the result of CheckTarget.
-type Remark struct {
-	Kind RemarkKind
+// CheckNote is one line of the result of CheckTarget.
+type CheckNote struct {
+	Kind CheckNoteKind
 	Text string
 }
 
-// RemarkKind says what a remark means.
-type RemarkKind int
+// CheckNoteKind says what a remark means.
+type CheckNoteKind int
 
 // The kinds of remarks.
 const (
-	Works    RemarkKind = iota
-	Fails               // a run would have no result, or a wrong one
-	Unjudged            // a run works, but cannot judge something
-	Broken              // a run works, and will find that the service breaks a rule
+	Works    CheckNoteKind = iota
+	Fails                  // a run would have no result, or a wrong one
+	Unjudged               // a run works, but cannot judge something
+	Broken                 // a run works, and will find that the service breaks a rule
 )
 
 // CheckTarget starts the target or connects to it, sends a few requests, and reads the evidence. It calls say for everything that works or fails. dir
 // takes logs. An error means that the target could not be started or reached, or that the target file does not fit it.
-func CheckTarget(ctx context.Context, postgres *testbed.Postgres, t target.Target, dir string, say func(Remark)) (err error) {
+func CheckTarget(ctx context.Context, postgres *testbed.Postgres, t target.Target, dir string, say func(CheckNote)) (err error) {
 	if t, err = t.With(scenarios.Scenario{}.Subject, ""); err != nil {
 		return err
 	}
-	bed, err := testbed.Open(ctx, testbed.Options{Target: t, Dir: dir, Postgres: postgres, Population: target.Population{Users: 2, Cash: "1000.00"}, Follow: true})
+	bed, err := testbed.Open(ctx, testbed.Options{Target: t, Dir: dir, Postgres: postgres, Population: target.UserSpec{Users: 2, Cash: "1000.00"}, Follow: true})
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, bed.Close(ctx)) }()
-	c := targetCheck{run: &run{Options: Options{Target: t, Dir: dir}, bed: bed, contract: t.Promises()}, say: say}
+	c := targetCheck{run: &run{Options: Options{Target: t, Dir: dir}, bed: bed, contract: t.StatedContract()}, say: say}
 	c.endpoint, _ = c.Target.Endpoint(contract.ServiceRoute)
 	for _, path := range bed.Paths {
 		if err := path.Proxy.SetController(&c.statements); err != nil {
 			return err
 		}
 	}
-	for _, step := range []func(context.Context) error{c.reach, c.readAlways, c.readEvidence, c.sendFirst, c.sendAgain, c.findRepeated, c.sendForEachUser, c.sendOther, c.sendWithoutKey} {
+	for _, step := range []func(context.Context) error{c.checkAddress, c.readAlways, c.readEvidence, c.sendFirst, c.sendAgain, c.findRepeated, c.sendForEachUser, c.sendOther, c.sendWithoutKey} {
 		if err := step(ctx); err != nil {
 			return err
 		}
@@ -86,7 +86,7 @@ func CheckTarget(ctx context.Context, postgres *testbed.Postgres, t target.Targe
 type targetCheck struct {
 	*run
 	endpoint *target.Endpoint
-	say      func(Remark)
+	say      func(CheckNote)
 	failed   bool
 	key      string // of the first request
 
@@ -95,13 +95,13 @@ type targetCheck struct {
 	tableless  bool // a table of the evidence is missing before the first request
 }
 
-func (c *targetCheck) addWorking(format string, args ...any) {
-	c.say(Remark{Works, fmt.Sprintf(format, args...)})
+func (c *targetCheck) addSuccess(format string, args ...any) {
+	c.say(CheckNote{Works, fmt.Sprintf(format, args...)})
 }
 
 func (c *targetCheck) addFailure(format string, args ...any) {
 	c.failed = true
-	c.say(Remark{Fails, fmt.Sprintf(format, args...)})
+	c.say(CheckNote{Fails, fmt.Sprintf(format, args...)})
 }
 
 // answer is one answer of the target.
@@ -145,7 +145,7 @@ func (r *run) send(ctx context.Context, method, url string, body []byte, headers
 	if resp.StatusCode/100 == 3 { // the page says more than the body does
 		got = []byte("redirect to " + resp.Header.Get("Location"))
 	}
-	return answer{contract.StatusOf(resp.StatusCode, resp.Header, got), r.contract.Marked(resp.Header.Get), got}, err
+	return answer{contract.StatusOf(resp.StatusCode, resp.Header, got), r.contract.HasReplayMarker(resp.Header.Get), got}, err
 }
 
 // String is the answer, shortened for messages.
@@ -184,14 +184,14 @@ func (r *run) countExecutions(ctx context.Context, e *target.Endpoint, key strin
 	for looks := 0; ; looks++ {
 		missing := false
 		for _, name := range r.Target.Evidence.Sources() {
-			if r.Target.Shows(name, e) == 0 || all && counts[name] > 0 {
+			if r.Target.ExecutionsPerRequest(name, e) == 0 || all && counts[name] > 0 {
 				continue
 			}
 			list, err := r.readSource(ctx, name, own)
 			if err != nil {
 				return counts, late, sourceError(r.Target, "evidence."+name+": ", err)
 			}
-			counts[name] = len(own.attribute(list, r.scope, r.rowsIn(name)))
+			counts[name] = len(own.findOwners(list, r.scope, r.rowsIn(name)))
 			missing = missing || counts[name] == 0
 			if counts[name] > 0 && looks > 0 && name != target.SourceFile {
 				late = time.Since(began)
@@ -223,7 +223,7 @@ func (r *run) checkCounts(ctx context.Context, e *target.Endpoint, counts map[st
 			}
 			return fmt.Sprintf("evidence.%s: shows no execution of a successful request (key %s, token %s)%s; check that it reads the right place, and that it returns the key or the token",
 				name, key, target.Token(key), shown)
-		case n > r.Target.Shows(name, e):
+		case n > r.Target.ExecutionsPerRequest(name, e):
 			return fmt.Sprintf("evidence.%s: shows %d executions for one request (key %s). If the query returns a row too many, correct it. Otherwise the service executes each request several times", name, n, key)
 		}
 	}
@@ -303,16 +303,16 @@ func (r *run) checkRequest(ctx context.Context, base string) (why string, again 
 	}
 	counts, late, err := r.countExecutions(ctx, endpoint, key, true)
 	for name, n := range counts {
-		again = again || n > r.Target.Shows(name, endpoint)
+		again = again || n > r.Target.ExecutionsPerRequest(name, endpoint)
 	}
 	r.late = r.late || late > 0
 	return cmp.Or(r.checkCounts(ctx, endpoint, counts, key), checkLateness(r.Target, late)), again, err
 }
 
-// reach checks that a running service listens.
-func (c *targetCheck) reach(ctx context.Context) error {
+// checkAddress checks that a running service listens.
+func (c *targetCheck) checkAddress(ctx context.Context) error {
 	if !c.Target.Running() {
-		c.addWorking("start: %s of %s ready on %s", processes(len(c.bed.Replicas)), strings.Join(c.Target.Start.Command, " "), strings.Join(c.bed.URLs(), ", "))
+		c.addSuccess("start: %s of %s ready on %s", processes(len(c.bed.Replicas)), strings.Join(c.Target.Start.Command, " "), strings.Join(c.bed.URLs(), ", "))
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, askWithin)
@@ -327,7 +327,7 @@ func (c *targetCheck) reach(ctx context.Context) error {
 		if err != nil {
 			return fmt.Errorf("%w: %s: url[%d]: %w; start the service, or correct url", testbed.ErrUnreachable, c.Target.File(), n, err)
 		}
-		c.addWorking("url[%d]: something listens at %s", n, base)
+		c.addSuccess("url[%d]: something listens at %s", n, base)
 		_ = conn.Close() // nothing was sent on it
 	}
 	return nil
@@ -340,9 +340,9 @@ func (c *targetCheck) readAlways(ctx context.Context) error {
 	}
 	for _, q := range c.live.Always {
 		if q.Count > 0 {
-			c.say(Remark{Unjudged, fmt.Sprintf("always.%s will not be judged: it returns a row already: %s; correct the query, or the data", q.Name, q.First())})
+			c.say(CheckNote{Unjudged, fmt.Sprintf("always.%s will not be judged: it returns a row already: %s; correct the query, or the data", q.Name, q.First())})
 		} else {
-			c.addWorking("always.%s: returns no row", q.Name)
+			c.addSuccess("always.%s: returns no row", q.Name)
 		}
 	}
 	return nil
@@ -366,7 +366,7 @@ func (c *targetCheck) readEvidence(ctx context.Context) error {
 			c.addFailure("evidence.%s: shows %d executions for a key that was never sent", name, counts[name])
 			return nil
 		}
-		c.addWorking("evidence.%s: answers, and shows nothing for a key that was never sent", name)
+		c.addSuccess("evidence.%s: answers, and shows nothing for a key that was never sent", name)
 	}
 	return nil
 }
@@ -391,7 +391,7 @@ func (c *targetCheck) sendFirst(ctx context.Context) error {
 					why = fmt.Sprintf("calls: the service failed: %s; its call to %s failed too: %s", a, path.Service, refused)
 				}
 			}
-			if c.takesBareKeys(ctx, base) {
+			if c.acceptsUnquotedKeys(ctx, base) {
 				why = "key.format: the service refuses a key in quotation marks, and takes one without them; write key: {format: uuid4}"
 			}
 			c.addFailure("%s", why)
@@ -400,10 +400,10 @@ func (c *targetCheck) sendFirst(ctx context.Context) error {
 		if n == 0 {
 			c.key, c.answer = key, a
 			if steps := len(c.Target.Setup); steps > 0 {
-				c.addWorking("setup: %d request(s) were answered, and have every value that is saved", steps)
+				c.addSuccess("setup: %d request(s) were answered, and have every value that is saved", steps)
 			}
 		}
-		c.addWorking("request: %s %s at %s was answered %s", c.endpoint.Method, c.endpoint.Path, base, a)
+		c.addSuccess("request: %s %s at %s was answered %s", c.endpoint.Method, c.endpoint.Path, base, a)
 	}
 	counts, late, err := c.countExecutions(ctx, c.endpoint, c.key, true)
 	if err != nil {
@@ -421,16 +421,16 @@ func (c *targetCheck) sendFirst(ctx context.Context) error {
 			c.addFailure("%s", why)
 			return nil
 		}
-		c.addWorking("effects_within: the executions of several requests appeared up to %v after their answers", late.Round(time.Millisecond))
+		c.addSuccess("effects_within: the executions of several requests appeared up to %v after their answers", late.Round(time.Millisecond))
 	}
 	for _, name := range c.Target.Evidence.Sources() {
-		c.addWorking("evidence.%s: shows the one execution", name)
+		c.addSuccess("evidence.%s: shows the one execution", name)
 	}
 	return nil
 }
 
-// takesBareKeys tells whether a request succeeds as soon as its key has no quotation marks.
-func (c *targetCheck) takesBareKeys(ctx context.Context, base string) bool {
+// acceptsUnquotedKeys tells whether a request succeeds as soon as its key has no quotation marks.
+func (c *targetCheck) acceptsUnquotedKeys(ctx context.Context, base string) bool {
 	if c.Target.Key.Format != target.KeyQuoted {
 		return false
 	}
@@ -481,21 +481,21 @@ func (c *targetCheck) sendAgain(ctx context.Context) error {
 		return err
 	}
 	for name, n := range counts {
-		if n > c.Target.Shows(name, c.endpoint) {
+		if n > c.Target.ExecutionsPerRequest(name, c.endpoint) {
 			c.addFailure("key.header: the same request under the same key was executed again (evidence.%s shows %d): the service ignores the key in the %s; check key.in, key.header and key.format", name, n, c.Target.Key.In)
 			return nil
 		}
 	}
-	c.addWorking("key: the same request again was answered %s, and left no second execution", a)
+	c.addSuccess("key: the same request again was answered %s, and left no second execution", a)
 	row, marker := c.contract.Promise(contract.Repeated), c.contract.Marker
 	switch same := a.status == c.answer.status; {
 	case row.Does == contract.Unstated && a.status/100 == 4:
-		c.say(Remark{Unjudged, fmt.Sprintf("contract.replay: the retry of a successful request was refused with %d. If this is intended, write contract: {replay: {does: refuses, status: [%d]}}. Otherwise a run may report that the key never got a final answer", a.status, a.status)})
+		c.say(CheckNote{Unjudged, fmt.Sprintf("contract.replay: the retry of a successful request was refused with %d. If this is intended, write contract: {replay: {does: refuses, status: [%d]}}. Otherwise a run may report that the key never got a final answer", a.status, a.status)})
 	case row.Does == contract.Unstated:
 	case row.Does == contract.Refuses && !row.Allows(a.status):
 		c.addFailure("contract.replay: it %s, and the answer was %d; correct the row, or leave it out if the service replays", row, a.status)
 	case row.Does == contract.Replays && !contract.Success(a.status) && c.contract.Refuses(contract.OtherRequest, a.status):
-		c.say(Remark{Broken, fmt.Sprintf("contract.replay: the retry was refused with %s, as a different request. The service probably compares a value that changes with each request. A run will report this as a violation", a)})
+		c.say(CheckNote{Broken, fmt.Sprintf("contract.replay: the retry was refused with %s, as a different request. The service probably compares a value that changes with each request. A run will report this as a violation", a)})
 	case row.Does == contract.Replays && !contract.Success(a.status):
 		c.addFailure("contract.replay: the same request again was refused with %d; write contract.replay: {does: refuses, status: [%d]}", a.status, a.status)
 	case row.Does == contract.Replays && len(row.Status) == 0 && !same:
@@ -505,7 +505,7 @@ func (c *targetCheck) sendAgain(ctx context.Context) error {
 	case marker.Stated() && c.answer.marked:
 		c.addFailure("contract.replay.marker: the first answer has the header %s: %s too, so it does not mark replays; write another header, or none", marker.Header, marker.Value)
 	case row.Does == contract.Replays && !marker.Stated() && !bytes.Equal(a.body, c.answer.body):
-		c.say(Remark{Unjudged, "replay-fidelity: the retry got another body than the first request. If more differs than white space and order, a run will report a violation"})
+		c.say(CheckNote{Unjudged, "replay-fidelity: the retry got another body than the first request. If more differs than white space and order, a run will report a violation"})
 	}
 	return nil
 }
@@ -517,22 +517,22 @@ func (c *targetCheck) findRepeated(ctx context.Context) error {
 	}
 	for _, r := range c.live.Repeated {
 		if !r.Counts() {
-			c.say(Remark{Broken, fmt.Sprintf("at-most-once: a repeated request was executed again: %s. A run will report this as a violation", r)})
+			c.say(CheckNote{Broken, fmt.Sprintf("at-most-once: a repeated request was executed again: %s. A run will report this as a violation", r)})
 		}
 	}
 	if c.live.Keyless != "" {
-		c.say(Remark{Unjudged, fmt.Sprintf("key: a request without a key was answered %s, but saved nothing. All requests without a key seem to get the same stored answer. The scenario \"answers\" tests this", c.live.Keyless)})
+		c.say(CheckNote{Unjudged, fmt.Sprintf("key: a request without a key was answered %s, but saved nothing. All requests without a key seem to get the same stored answer. The scenario \"answers\" tests this", c.live.Keyless)})
 	}
 	for _, r := range c.live.Refused {
 		if !r.Counts() {
-			c.say(Remark{Broken, fmt.Sprintf("executed-not-refused: requests were refused, and each of them still changed %s by %+v. A run will report this as a violation", r.Place(), r.By)})
+			c.say(CheckNote{Broken, fmt.Sprintf("executed-not-refused: requests were refused, and each of them still changed %s by %+v. A run will report this as a violation", r.Place(), r.By)})
 		}
 	}
 	for _, line := range unclearRepeats(c.live.Repeated) {
-		c.say(Remark{Unjudged, "at-most-once: " + line})
+		c.say(CheckNote{Unjudged, "at-most-once: " + line})
 	}
-	for _, line := range unclearRefusals(c.live.Refused) {
-		c.say(Remark{Unjudged, "executed-not-refused: " + line})
+	for _, line := range unclearRefusedChanges(c.live.Refused) {
+		c.say(CheckNote{Unjudged, "executed-not-refused: " + line})
 	}
 	return nil
 }
@@ -559,7 +559,7 @@ func (c *targetCheck) sendForEachUser(ctx context.Context) error {
 			c.addFailure("users[%d].headers: the service refused %s: %s", n, name, a)
 			return nil
 		}
-		c.addWorking("users[%d]: %s is let in", n, name)
+		c.addSuccess("users[%d]: %s is let in", n, name)
 	}
 	return nil
 }
@@ -575,9 +575,9 @@ func (c *targetCheck) sendOther(ctx context.Context) error {
 	case err != nil:
 		return fmt.Errorf("%w: other_body: %w", testbed.ErrUnreachable, err)
 	case !row.Allows(a.status):
-		c.say(Remark{Unjudged, fmt.Sprintf("contract.mismatch: another body under the used key was answered %s, and the contract %s: a run will call this a violation; if it is meant, correct contract.mismatch", a, row)})
+		c.say(CheckNote{Unjudged, fmt.Sprintf("contract.mismatch: another body under the used key was answered %s, and the contract %s: a run will call this a violation; if it is meant, correct contract.mismatch", a, row)})
 	default:
-		c.addWorking("other_body: under the used key it was answered %s", a)
+		c.addSuccess("other_body: under the used key it was answered %s", a)
 	}
 	return nil
 }
@@ -597,9 +597,9 @@ func (c *targetCheck) sendWithoutKey(ctx context.Context) error {
 		return fmt.Errorf("%w: a request without a key: %w", testbed.ErrUnreachable, err)
 	}
 	if executed := contract.Success(a.status); executed == (row.Does == contract.Executes) && (executed || row.Allows(a.status)) {
-		c.addWorking("key: without a key the request was answered %s", a)
+		c.addSuccess("key: without a key the request was answered %s", a)
 		return nil
 	}
-	c.say(Remark{Unjudged, fmt.Sprintf("contract.missing_key: a request without a key was answered %s, and the contract %s: a run will call this a violation; if it is meant, correct contract.missing_key", a, row)})
+	c.say(CheckNote{Unjudged, fmt.Sprintf("contract.missing_key: a request without a key was answered %s, and the contract %s: a run will call this a violation; if it is meant, correct contract.missing_key", a, row)})
 	return nil
 }

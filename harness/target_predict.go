@@ -27,13 +27,13 @@ func (c *targetCheck) predict(ctx context.Context) error {
 	}
 	var runs []string
 	for _, s := range all {
-		if why := s.Suits(c.Target); why != nil {
-			c.say(Remark{Unjudged, fmt.Sprintf("run: the scenario %s will be left out: %s", s.Name, why)})
+		if why := s.CheckTarget(c.Target); why != nil {
+			c.say(CheckNote{Unjudged, fmt.Sprintf("run: the scenario %s will be left out: %s", s.Name, why)})
 		} else {
 			runs = append(runs, s.Name)
 		}
 	}
-	c.addWorking("run: these scenarios will run: %s", strings.Join(runs, ", "))
+	c.addSuccess("run: these scenarios will run: %s", strings.Join(runs, ", "))
 
 	var judged []string
 	for _, id := range invariant.AllIDs() {
@@ -42,12 +42,12 @@ func (c *targetCheck) predict(ctx context.Context) error {
 			judged = append(judged, id)
 		}
 	}
-	c.addWorking("run: these checks will run: %s", strings.Join(judged, ", "))
+	c.addSuccess("run: these checks will run: %s", strings.Join(judged, ", "))
 	for _, line := range notJudged(c.contract) {
-		c.say(Remark{Unjudged, "not checked: " + line})
+		c.say(CheckNote{Unjudged, "not checked: " + line})
 	}
 	if len(c.live.Always) == 0 {
-		c.say(Remark{Unjudged, "not checked: always: write SQL queries of your own that must never return a row, such as always: {no-negative-balance: SELECT * FROM accounts WHERE balance < 0}"})
+		c.say(CheckNote{Unjudged, "not checked: always: write SQL queries of your own that must never return a row, such as always: {no-negative-balance: SELECT * FROM accounts WHERE balance < 0}"})
 	}
 	return c.predictExploration(ctx)
 }
@@ -79,7 +79,7 @@ func notJudged(c contract.Contract) (out []string) {
 // predictExploration sends a request and its duplicate, and looks at the statements that the explorer would hold.
 func (c *targetCheck) predictExploration(ctx context.Context) error {
 	if err := (ExploreOptions{Target: c.Target}).Validate(); err != nil {
-		c.say(Remark{Unjudged, "explore will not run: " + err.Error()})
+		c.say(CheckNote{Unjudged, "explore will not run: " + err.Error()})
 		return nil
 	}
 	if err := pause(ctx, c.Target.Effects()); err != nil { // what earlier requests have left to do
@@ -122,7 +122,7 @@ func (c *targetCheck) predictExploration(ctx context.Context) error {
 	if i := slices.IndexFunc(sent[0], func(s explore.Observed) bool { return s.HidesRace(catalog) }); i >= 0 {
 		open = append(open, "the proxy cannot stop inside one message that reads, writes and commits: "+shortStatement(sent[0][i].SQL))
 	}
-	known := slices.DeleteFunc(connectedStores(c.bed), func(s store) bool { return s.kind == "" })
+	known := slices.DeleteFunc(storesInUse(c.bed), func(s store) bool { return s.kind == "" })
 	if len(known) > 0 && !c.Target.Reduction {
 		open = append(open, "the service is connected to "+listed(known)+", where requests may share data that Idemstorm cannot see; if they do not, write reduction: true")
 	}
@@ -138,13 +138,13 @@ func (c *targetCheck) predictExploration(ctx context.Context) error {
 	switch {
 	case len(open) > 0:
 	case len(sent[0]) == 0 || c.Target.UsesMySQL() || c.Target.UsesRedis():
-		c.addWorking("explore: it will put the steps of the requests in every order")
+		c.addSuccess("explore: it will put the steps of the requests in every order")
 		return nil
 	default:
-		c.addWorking("explore: it will put the statements of the requests (%d each) in every order", len(sent[0]))
+		c.addSuccess("explore: it will put the statements of the requests (%d each) in every order", len(sent[0]))
 		return nil
 	}
-	c.say(Remark{Unjudged, "explore can find violations, but cannot show that there are none: " + strings.Join(open, "; ")})
+	c.say(CheckNote{Unjudged, "explore can find violations, but cannot show that there are none: " + strings.Join(open, "; ")})
 	return nil
 }
 

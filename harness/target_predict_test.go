@@ -29,7 +29,7 @@ func TestTheCheckOfATargetFilePredictsWhatWillBeJudged(t *testing.T) {
 	} {
 		var said []string
 		failed := false
-		err := harness.CheckTarget(t.Context(), postgres, orders(t, c.changes...), t.TempDir(), func(r harness.Remark) {
+		err := harness.CheckTarget(t.Context(), postgres, orders(t, c.changes...), t.TempDir(), func(r harness.CheckNote) {
 			failed = failed || r.Kind == harness.Fails
 			said = append(said, r.Text)
 		})

@@ -55,7 +55,7 @@ func storm(t *testing.T, postgres *testbed.Postgres, tested target.Target, scena
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := s.Suits(tested); err != nil {
+	if err := s.CheckTarget(tested); err != nil {
 		t.Fatal(err)
 	}
 	run, err := harness.Run(t.Context(), postgres, harness.Options{Scenario: s, Target: tested, Seed: 1, Dir: filepath.Join(t.TempDir(), "run")})
@@ -204,11 +204,11 @@ func startProfiled(t *testing.T, proxied bool, more ...string) (server, database
 	listen, database = loopback.Addr(ports[1]), cluster.DSN("postgres")
 	told := database
 	if proxied {
-		if told, err = postgres.Via(database, listen); err != nil {
+		if told, err = postgres.ProxyDSN(database, listen); err != nil {
 			t.Fatal(err)
 		}
 	}
-	proc, err := process.Launch(process.Program{
+	proc, err := process.Start(process.Spec{
 		Path: program, Args: append([]string{"-profile", "stripe"}, more...), Log: filepath.Join(t.TempDir(), "log"),
 		Env: []string{"DATABASE_URL=" + told, "PORT=" + strconv.Itoa(ports[0])},
 	})

@@ -22,8 +22,8 @@ func RunAlerts(runs ...verdict.Run) (alerts []Alert) {
 			alerts = append(alerts, newAlert("stays-up", crash.Sentence()+".", run.Target, run.Reproduce))
 		}
 	}
-	for _, m := range findMistakes(runs...) {
-		alerts = append(alerts, newAlert(m.Finding.Invariant, sentence("\n", m.Sentence(), m.Cure()), m.Run.Target, m.Run.Reproduce))
+	for _, m := range groupByMistake(runs...) {
+		alerts = append(alerts, newAlert(m.Finding.Invariant, sentence("\n", m.Sentence(), m.Advice()), m.Run.Target, m.Run.Reproduce))
 	}
 	return alerts
 }

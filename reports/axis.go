@@ -30,10 +30,10 @@ type interval struct{ from, until int64 }
 // timeAxis maps time to pixels, linear but for breaks: a stretch in which nothing begins or ends, and that would leave no room
 // for the others, is drawn short and says how long it is.
 type timeAxis struct {
-	pieces []axisPiece
+	pieces []axisSpan
 }
 
-type axisPiece struct {
+type axisSpan struct {
 	interval
 	x0, x1 float64
 	broken bool
@@ -88,7 +88,7 @@ func newTimeAxis(points []int64, busy []interval, x0, x1 float64) timeAxis {
 	}
 	var a timeAxis
 	for i := 1; i < len(points); i++ {
-		a.pieces = append(a.pieces, axisPiece{interval: interval{points[i-1], points[i]}})
+		a.pieces = append(a.pieces, axisSpan{interval: interval{points[i-1], points[i]}})
 	}
 	a.place(busy, x0, x1)
 	return a
@@ -97,7 +97,7 @@ func newTimeAxis(points []int64, busy []interval, x0, x1 float64) timeAxis {
 func bounded(ns int64) int64 { return min(farthest, max(-farthest, ns)) }
 
 // width is that of a broken piece.
-func (p axisPiece) width() float64 {
+func (p axisSpan) width() float64 {
 	switch {
 	case !p.broken:
 		return 0
@@ -109,11 +109,11 @@ func (p axisPiece) width() float64 {
 
 // place decides which pieces are drawn short, from the shortest piece upwards, and lays all out. Breaks take half of the room at most.
 func (a timeAxis) place(busy []interval, x0, x1 float64) {
-	order := make([]*axisPiece, len(a.pieces))
+	order := make([]*axisSpan, len(a.pieces))
 	for i := range a.pieces {
 		order[i] = &a.pieces[i]
 	}
-	slices.SortStableFunc(order, func(p, q *axisPiece) int { return int(min(1, max(-1, p.length()-q.length()))) })
+	slices.SortStableFunc(order, func(p, q *axisSpan) int { return int(min(1, max(-1, p.length()-q.length()))) })
 	var whole int64 // length of all pieces that are not broken
 	var breaks float64
 	for _, p := range order {

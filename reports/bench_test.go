@@ -34,7 +34,7 @@ func sampleBench() bench.Result {
 		}
 		for _, role := range bench.Roles {
 			if s := set.Summary(stats.Series{Group: string(role)}); s.Count > 0 {
-				r.Pooled = append(r.Pooled, bench.Pooled{Cell: c, Role: role, Summary: s})
+				r.Pooled = append(r.Pooled, bench.RoleTimes{Cell: c, Role: role, Summary: s})
 			}
 		}
 	}

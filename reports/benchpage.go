@@ -56,7 +56,7 @@ type roleCurve struct {
 func WriteBenchHTML(w io.Writer, r bench.Result) error {
 	page := benchPage{
 		pageHead: newPageHead("Claim strategies, measured – Idemstorm", benchStyle),
-		Result:   r, Head: benchHead(r), Legend: benchLegend, Notes: benchNotes(r), Speeds: speedPlots(r),
+		Result:   r, Head: benchHead(r), Legend: benchLegend, Notes: benchNotes(r), Speeds: plotSpeed(r),
 	}
 	for _, name := range r.Grid.Series() {
 		page.Series = append(page.Series, benchKey{name, seriesClass(r.Grid, name)})
@@ -82,7 +82,7 @@ func roleCurves(r bench.Result, s benchSetting) (out []roleCurve) {
 		var lines []stats.Summary
 		var classes []string
 		for _, row := range s.Rows {
-			i := slices.IndexFunc(r.Pooled, func(p bench.Pooled) bool { return p.Cell == row.Cell && p.Role == role })
+			i := slices.IndexFunc(r.Pooled, func(p bench.RoleTimes) bool { return p.Cell == row.Cell && p.Role == role })
 			if i >= 0 && len(r.Pooled[i].Summary.Curve) > 1 {
 				lines = append(lines, r.Pooled[i].Summary)
 				classes = append(classes, seriesClass(r.Grid, row.Series))
@@ -141,8 +141,8 @@ type speedPoint struct {
 	Class, Tip string
 }
 
-// speedPlots makes one drawing for each setting. Settings that differ only in their number of clients share one.
-func speedPlots(r bench.Result) (out []speedPlot) {
+// plotSpeed makes one drawing for each setting. Settings that differ only in their number of clients share one.
+func plotSpeed(r bench.Result) (out []speedPlot) {
 	seen := map[bench.Setting]bool{}
 	for _, s := range r.Grid.Settings() {
 		s.Clients = 0
@@ -153,8 +153,8 @@ func speedPlots(r bench.Result) (out []speedPlot) {
 		title := fmt.Sprintf("%s, handler %v, synchronous_commit %s", plural(int64(s.Duplicates), "request a key", "requests a key"), s.Handler, s.SyncCommit)
 		for _, name := range []string{"p99", "p90", "p50"} { // the farthest that every cell has the samples for
 			m, _ := bench.FindMetric("winner-" + name + "-ns")
-			if found, whole := speedsOf(r, s, m); whole {
-				out = append(out, speedPlot{title, name, drawSpeeds(wideWidth, found), drawSpeeds(narrowWidth, found)})
+			if found, whole := speedCells(r, s, m); whole {
+				out = append(out, speedPlot{title, name, newSpeedDrawing(wideWidth, found), newSpeedDrawing(narrowWidth, found)})
 				break
 			}
 		}
@@ -169,8 +169,8 @@ type speed struct {
 	slow       time.Duration
 }
 
-// speedsOf returns the cells of a setting with any number of clients. whole is false if there are none, or if one lacks the metric.
-func speedsOf(r bench.Result, s bench.Setting, m bench.Metric) (out []speed, whole bool) {
+// speedCells returns the cells of a setting with any number of clients. whole is false if there are none, or if one lacks the metric.
+func speedCells(r bench.Result, s bench.Setting, m bench.Metric) (out []speed, whole bool) {
 	for _, series := range r.Grid.Series() {
 		for _, clients := range r.Grid.Clients {
 			c := bench.Cell{Series: series, Setting: s}
@@ -191,7 +191,7 @@ func speedsOf(r bench.Result, s bench.Setting, m bench.Metric) (out []speed, who
 	return out, len(out) > 0
 }
 
-func drawSpeeds(width float64, all []speed) (d speedDrawing) {
+func newSpeedDrawing(width float64, all []speed) (d speedDrawing) {
 	d.curvePlot = curvePlot{Width: pixels(width), Height: curveHeight + 40, Left: curveLeft, Right: pixels(width - 12), Top: 10, Bottom: curveHeight}
 	var most float64
 	var values []time.Duration

@@ -143,7 +143,7 @@ func WriteBenchComparison(w io.Writer, t Terminal, c bench.Comparison) error {
 	for _, m := range c.Missing {
 		p.paragraph(yellow, "· ", "only in one of the two: "+m)
 	}
-	judged, worst := c.Gated()
+	judged, worst := c.GateStatus()
 	if !judged {
 		p.paragraph(faint, "", "No gate was asked for: --max-p99-regression, --max-throughput-regression.")
 	} else {

@@ -99,8 +99,8 @@ func newBenchRow(r bench.Result, s bench.Setting, c bench.Cell, lead bench.Metri
 		}
 	}
 	if c.Series != r.Grid.Reference() {
-		row.KeysBy = effectText(r.Against(c, s, bench.Throughput))
-		row.LeadBy = effectText(r.Against(c, s, lead))
+		row.KeysBy = effectText(r.CompareWithReference(c, s, bench.Throughput))
+		row.LeadBy = effectText(r.CompareWithReference(c, s, lead))
 	}
 	if over := r.RatioToPgbench(c, bench.Throughput); c.Series != bench.Floor && over.Runs > 0 {
 		row.Floor = formatNumber(over.Value)

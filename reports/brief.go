@@ -31,7 +31,7 @@ func WriteSummary(w io.Writer, t Terminal, runs ...verdict.Run) error {
 	p := t.printer()
 	runs = escapeRuns(runs)
 	p.crashes(runs)
-	mistakes := findMistakes(runs...)
+	mistakes := groupByMistake(runs...)
 	for i, m := range mistakes {
 		checks := strings.Join(append([]string{m.Finding.Invariant}, m.Also...), ", ") +
 			" (" + plural(m.Count, "time", "times") + " in " + strings.Join(m.Scenarios, ", ") + ")"
@@ -40,7 +40,7 @@ func WriteSummary(w io.Writer, t Terminal, runs ...verdict.Run) error {
 		p.paragraph(plain, "  ", m.Sentence())
 		if i == 0 {
 			p.counterexample(m.Example())
-			if cure := m.Cure(); cure != "" {
+			if cure := m.Advice(); cure != "" {
 				p.paragraph(plain, "  Usual cause  ", cure)
 			}
 		}
@@ -79,7 +79,7 @@ func WriteSummary(w io.Writer, t Terminal, runs ...verdict.Run) error {
 	if list := notJudged(runs...); len(list) <= explained {
 		p.notJudged(runs)
 	} else {
-		p.paragraph(faint, "Not checked: ", needed(list))
+		p.paragraph(faint, "Not checked: ", missingFields(list))
 	}
 	return p.write(w)
 }

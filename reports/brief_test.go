@@ -47,7 +47,7 @@ func TestOneMistakeIsReportedOnce(t *testing.T) {
 	}
 	other := run
 	other.Scenario = "storm"
-	list := findMistakes(run, other)
+	list := groupByMistake(run, other)
 	if len(list) != 1 || len(list[0].Scenarios) != 2 || strings.Join(list[0].Also, " ") != "money-conserved" {
 		t.Errorf("%d mistakes: %+v", len(list), list)
 	}

@@ -39,14 +39,14 @@ func scattered(seed uint64, medians ...float64) *stats.Set {
 }
 
 // sampleFound are runs of some days, one without a report and one that cannot be read.
-func sampleFound() []Found {
-	var out []Found
+func sampleFound() []RunEntry {
+	var out []RunEntry
 	for i, run := range []verdict.Run{cleanRun(), violatedRun(), cleanRun(), gateRun(), cleanRun()} {
 		run.Latency = append(run.Latency, sampleSeries(stats.All, stats.Response, 6400, 3+float64(i*i%4)))
 		run.Started = time.Date(2026, 3, 10+i, 8, 0, 0, 0, time.UTC)
-		out = append(out, Found{Dir: run.Started.Format(time.DateOnly) + "/race", Run: run, Report: i != 2})
+		out = append(out, RunEntry{Dir: run.Started.Format(time.DateOnly) + "/race", Run: run, Report: i != 2})
 	}
-	return append(out, Found{Dir: "broken <b>", Err: errors.New("read run.json: not a whole run.json")})
+	return append(out, RunEntry{Dir: "broken <b>", Err: errors.New("read run.json: not a whole run.json")})
 }
 
 func TestComparisonAndOverviewAreShownAsBefore(t *testing.T) {

@@ -14,13 +14,13 @@ func WriteComparisonText(w io.Writer, t Terminal, list []verdict.Comparison) err
 		c := newComparePart(c)
 		p.paragraph(exitStyle(c.Exit()), exitGlyphs[c.Exit()]+" ", c.Sentence()+fmt.Sprintf(" (exit %d)", c.Exit()))
 		for _, s := range c.Sides {
-			p.paragraph(plain, "  "+s.Letter+"  ", sentence("; ", s.Name, s.Lead.Word, s.Run.Subject, "seed "+fmt.Sprint(s.Run.Seed), started(s.Run)))
+			p.paragraph(plain, "  "+s.Letter+"  ", sentence("; ", s.Name, s.Lead.Word, s.Run.Subject, "seed "+fmt.Sprint(s.Run.Seed), formatStartTime(s.Run)))
 		}
 		p.line("")
 		var rows [][]string
 		var styles []style
 		for _, i := range c.Changed {
-			rows = append(rows, []string{trendGlyphs[i.Trend] + " " + i.Trend.String(), i.Invariant, i.A.Status.String(), i.B.Status.String(), remark(i.B)})
+			rows = append(rows, []string{trendGlyphs[i.Trend] + " " + i.Trend.String(), i.Invariant, i.A.Status.String(), i.B.Status.String(), findingNote(i.B)})
 			styles = append(styles, trendStyle(i.Trend))
 		}
 		if len(rows) == 0 {

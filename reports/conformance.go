@@ -36,16 +36,16 @@ func rowStatus(r verdict.Requirement) verdict.Status {
 	switch {
 	case r.Result == verdict.Passed:
 		return verdict.Held
-	case r.Result == verdict.Failed && r.Level.Binds():
+	case r.Result == verdict.Failed && r.Level.IsRequired():
 		return verdict.Violated
-	case r.Result == verdict.Failed, r.Level.Binds():
+	case r.Result == verdict.Failed, r.Level.IsRequired():
 		return verdict.Inconclusive
 	}
 	return verdict.NotJudged
 }
 
-// rowGlyph tells results apart without colours.
-func rowGlyph(r verdict.Requirement) string {
+// rowSymbol tells results apart without colours.
+func rowSymbol(r verdict.Requirement) string {
 	return map[verdict.Result]string{verdict.Passed: "✓", verdict.Failed: "✗", verdict.NotTested: "–"}[r.Result]
 }
 
@@ -56,7 +56,7 @@ func WriteConformanceText(w io.Writer, t Terminal, c verdict.Conformance) error 
 	var rows [][]string
 	var styles []style
 	for _, r := range c.Requirements {
-		rows = append(rows, []string{rowGlyph(r) + " " + string(r.Result), string(r.Level), r.Section, r.Text})
+		rows = append(rows, []string{rowSymbol(r) + " " + string(r.Result), string(r.Level), r.Section, r.Text})
 		styles = append(styles, statusStyle(rowStatus(r)))
 	}
 	p.table(0, []column{{Head: "result"}, {Head: "level"}, {Head: "section"}, {Head: "requirement", Flexible: true}}, rows, styles)
@@ -65,7 +65,7 @@ func WriteConformanceText(w io.Writer, t Terminal, c verdict.Conformance) error 
 			continue
 		}
 		p.line("")
-		p.paragraph(statusStyle(rowStatus(r)), rowGlyph(r)+" ", r.Text+": "+r.Why)
+		p.paragraph(statusStyle(rowStatus(r)), rowSymbol(r)+" ", r.Text+": "+r.Why)
 		if r.Result == verdict.NotTested {
 			continue
 		}
@@ -106,7 +106,7 @@ func WriteConformance(w io.Writer, c verdict.Conformance) error {
 		switch {
 		case r.Result != verdict.Failed:
 			return 3
-		case !r.Level.Binds():
+		case !r.Level.IsRequired():
 			return 2
 		case r.Level != verdict.Core: // a second execution costs more than a syntax error
 			return 1

@@ -8,9 +8,9 @@ import (
 	"github.com/idemstorm/idemstorm/harness/verdict"
 )
 
-// WriteCounterexamples writes the message of a failed test: the verdict, the command that reproduces it, and the smallest counterexample of each
+// WriteTestFailure writes the message of a failed test: the verdict, the command that reproduces it, and the smallest counterexample of each
 // violated invariant with its operations and rows. It does not end in an empty line.
-func WriteCounterexamples(w io.Writer, t Terminal, run verdict.Run) error {
+func WriteTestFailure(w io.Writer, t Terminal, run verdict.Run) error {
 	p := t.printer()
 	run = escapeRuns([]verdict.Run{run})[0]
 	p.lead(run)

@@ -9,7 +9,7 @@ import (
 func TestAFailureMessageHasEveryCounterexampleAndNoTables(t *testing.T) {
 	run := violatedRun()
 	var b strings.Builder
-	if err := WriteCounterexamples(&b, Terminal{}, run); err != nil {
+	if err := WriteTestFailure(&b, Terminal{}, run); err != nil {
 		t.Fatal(err)
 	}
 	text := b.String()

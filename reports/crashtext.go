@@ -30,7 +30,9 @@ func WriteCrashes(w io.Writer, r schedule.CrashResult) error {
 			}
 		}
 		// Faults that ended alike at a step stand in one line.
-		alike := func(other schedule.CrashPoint) bool { return other.Step == p.Step && ending(other) == ending(p) }
+		alike := func(other schedule.CrashPoint) bool {
+			return other.Step == p.Step && describeOutcome(other) == describeOutcome(p)
+		}
 		clean := len(p.Outcome.Violated) == 0
 		if clean && slices.ContainsFunc(r.Points[:i], alike) {
 			continue
@@ -41,7 +43,7 @@ func WriteCrashes(w io.Writer, r schedule.CrashResult) error {
 				names = append(names, other.Fault)
 			}
 		}
-		for _, line := range wrapLines(strings.Join(names, ", ")+": "+ending(p), columns-5, 4) {
+		for _, line := range wrapLines(strings.Join(names, ", ")+": "+describeOutcome(p), columns-5, 4) {
 			fmt.Fprintf(&b, "     %s\n", line)
 		}
 		if p.Late != "" && !clean {
@@ -65,7 +67,7 @@ func WriteCrashes(w io.Writer, r schedule.CrashResult) error {
 			fmt.Fprintf(&b, "  %s\n", line)
 		}
 	}
-	writeAfterwards(&b, r.Afterwards)
+	writeFinalState(&b, r.Afterwards)
 	fmt.Fprintf(&b, "%s\n", r.Sentence())
 	_, err := w.Write(b.Bytes())
 	return err
@@ -76,8 +78,8 @@ func lateText(p schedule.CrashPoint) string {
 	return "The service answered without waiting for this, and it arrived after the retry: " + p.Late
 }
 
-// ending says how a crash point ended for the client and in the rows. Points that violate something are equal to no other.
-func ending(p schedule.CrashPoint) string {
+// describeOutcome says how a crash point ended for the client and in the rows. Points that violate something are equal to no other.
+func describeOutcome(p schedule.CrashPoint) string {
 	text := fmt.Sprintf("the client saw %s, then %s; %s", p.Saw, p.Final, p.Outcome.Left())
 	if len(p.Outcome.Violated) > 0 {
 		text += " ✗"

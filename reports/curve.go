@@ -194,7 +194,7 @@ func (c curve) Alternative() string {
 		for _, q := range shownQuantiles {
 			part += ", " + percentile(q) + " " + quantileText(s, q)
 		}
-		parts = append(parts, part+", maximum "+most(s))
+		parts = append(parts, part+", maximum "+formatMax(s))
 	}
 	for _, l := range c.limits {
 		parts = append(parts, percentile(l.q)+" has the "+l.text)

@@ -218,8 +218,8 @@ func (a attempt) Done() string {
 	return millis(a.DoneNS) + "+"
 }
 
-// Asked says what was asked: method, path, what its body means, and how it is spelled.
-func (a attempt) Asked() string {
+// RequestText says what was asked: method, path, what its body means, and how it is spelled.
+func (a attempt) RequestText() string {
 	o := a.Operation
 	return sentence(" ", o.Method, o.Path, o.Request, inBrackets(o.Spelling))
 }

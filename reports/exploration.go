@@ -68,7 +68,7 @@ func explorationLead(r schedule.Result) lead {
 	violated := r.Afterwards
 	if r.Schedule != nil {
 		violated = append(r.Schedule.Outcome.Violated, violated...)
-		l.Cure = scheduleCure(r.Schedule)
+		l.Advice = scheduleAdvice(r.Schedule)
 	}
 	var also []string // the same requests break these too
 	for i, v := range violated {

@@ -110,7 +110,7 @@ func lostResult() schedule.Result {
 	lost := schedule.Outcome{
 		Answers:  []string{"200", "503"},
 		Violated: []schedule.Violation{{Invariant: "serializable", Sentence: "Refund and capture saw a balance of 100: accounts 1 ends at 50, but every serial order ends at 0."}},
-		Serial: &schedule.Comparison{Damage: schedule.WrongAmounts, Amount: 50, Orders: []string{"refund, then capture", "capture, then refund", "capture", "no request"}, Lines: []schedule.ComparedLine{
+		Serial: &schedule.Comparison{Damage: schedule.WrongAmounts, Amount: 50, Orders: []string{"refund, then capture", "capture, then refund", "capture", "no request"}, Lines: []schedule.ComparisonLine{
 			{What: "answer to refund", Here: "200 left 50", Then: []string{"200 left 50", "200 left 0", "not sent", "not sent"}},
 			{What: "accounts 1: balance (was 100)", Here: "50", Then: []string{"0", "0", "0", "100"}, Differs: true},
 		}},

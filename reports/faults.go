@@ -101,7 +101,7 @@ type faultCheck struct {
 	Examples  []string // one violation for each fault that has some
 }
 
-func faultChecks(r verdict.Run) (list []faultCheck) {
+func faultInvariants(r verdict.Run) (list []faultCheck) {
 	for _, f := range r.Verdict.Findings {
 		if len(f.Faults) == 0 || len(r.Windows) == 0 {
 			continue
@@ -120,8 +120,8 @@ func faultChecks(r verdict.Run) (list []faultCheck) {
 	return list
 }
 
-// overlapNote explains keys that are counted more than once; "" if there are none.
-func overlapNote(r verdict.Run) string {
+// sharedKeysNote explains keys that are counted more than once; "" if there are none.
+func sharedKeysNote(r verdict.Run) string {
 	shared := false
 	for _, w := range r.Windows {
 		shared = shared || w.Shared > 0

@@ -28,10 +28,10 @@ func (p *printer) faults(r verdict.Run) {
 	p.table(0, requestColumns, struck, styles)
 	p.line("")
 	p.table(0, resultColumns, results, styles)
-	if note := overlapNote(r); note != "" {
+	if note := sharedKeysNote(r); note != "" {
 		p.paragraph(faint, "", note)
 	}
-	for _, c := range faultChecks(r) {
+	for _, c := range faultInvariants(r) {
 		for _, example := range c.Examples {
 			p.paragraph(red, "  ", c.Invariant+" in fault "+example)
 		}

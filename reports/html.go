@@ -26,9 +26,9 @@ var pageFuncs = template.FuncMap{
 	"statusclass": func(s verdict.Status) string { return strings.ReplaceAll(s.String(), " ", "") },
 	"gatevalue":   gateValue, "gateinterval": gateInterval,
 	"duration": duration, "millis": millis, "count": count, "count64": func(n int) string { return count(int64(n)) },
-	"crashtext": crashText, "capital": capitalize, "times": countOf, "started": started, "most": most,
-	"looked": countText, "lastlines": lastLines, "remark": remark,
-	"username": userName, "kindclass": kindClass, "rowstatus": rowStatus, "rowglyph": rowGlyph,
+	"crashtext": crashText, "capital": capitalize, "times": countOf, "started": formatStartTime, "most": formatMax,
+	"looked": countText, "lastlines": lastLines, "remark": findingNote,
+	"username": userName, "kindclass": kindClass, "rowstatus": rowStatus, "rowglyph": rowSymbol,
 	"plural":     func(n int64) string { return plural(n-1, "more counterexample", "more counterexamples") },
 	"minus":      func(a, b pixels) pixels { return a - b },
 	"long":       func(s string) bool { return len(s) > 48 }, // a cell that must wrap
@@ -104,9 +104,9 @@ func newPageHead(title string, style template.CSS) pageHead {
 type reportPage struct {
 	pageHead
 	Run      verdict.Run
-	First    firstScreen
+	First    pageHeader
 	Findings []findingView // all that were judged
-	Unjudged []unjudged
+	Unjudged []leftOutGroup
 	Curves   []curve
 	Timeline *timeline
 	Losses   *lossTable
@@ -127,11 +127,11 @@ type findingView struct {
 // WriteHTML writes the report of one run as one self-contained page.
 func WriteHTML(w io.Writer, run verdict.Run) error {
 	r := escapeRun(run)
-	first := newFirstScreen(r)
+	first := newPageHeader(r)
 	p := reportPage{
 		pageHead: newPageHead(strings.ToUpper(first.Word)+": "+r.Scenario+", seed "+fmt.Sprint(r.Seed)+" – Idemstorm", stylesheet),
 		Run:      r, First: first, Curves: curves(r), Timeline: newTimeline(r), Losses: newLossTable(r.Verdict.Losses, mostLostHTML),
-		Unjudged: notJudged(r), Faults: faultRows(r), Checks: faultChecks(r),
+		Unjudged: notJudged(r), Faults: faultRows(r), Checks: faultInvariants(r),
 	}
 	for _, s := range r.Latency {
 		p.Clipped += s.Clipped

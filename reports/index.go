@@ -19,7 +19,7 @@ type Entry struct {
 // indexPage is the model of index.html.
 type indexPage struct {
 	pageHead
-	First firstScreen
+	First pageHeader
 	Items []indexItem
 }
 
@@ -38,7 +38,7 @@ func WriteIndex(w io.Writer, entries []Entry) error {
 		item := newIndexItem(e)
 		items, runs = append(items, item), append(runs, item.Run)
 	}
-	p := indexPage{First: newFirstScreen(runs...), Items: items}
+	p := indexPage{First: newPageHeader(runs...), Items: items}
 	p.pageHead = newPageHead(fmt.Sprintf("%s: %s – Idemstorm", strings.ToUpper(p.First.Word), p.First.About), stylesheet)
 	if err := pages().ExecuteTemplate(w, "index", p); err != nil {
 		return fmt.Errorf("write HTML index: %w", err)

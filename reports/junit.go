@@ -77,7 +77,7 @@ func WriteJUnit(w io.Writer, runs ...verdict.Run) error {
 		}
 		// The validity comes first: if it is in doubt, the cases below it are too. A doubt is an error, not a failure: it says nothing about the server.
 		valid := result{status: verdict.Held}
-		if doubts := validity(r.Verdict); len(doubts) > 0 {
+		if doubts := doubtNotes(r.Verdict); len(doubts) > 0 {
 			valid = result{verdict.Inconclusive, doubts[0], strings.Join(doubts, "\n")}
 		}
 		s.add(r, "validity of the run", valid, r.Took)

@@ -28,12 +28,12 @@ type lanes struct {
 	Width, Height pixels
 	Top, Bottom   pixels // of the time axis's area
 	Ticks, Breaks []tick
-	Bands         []band
+	Bands         []faultSpan
 	Lanes         []lane
 	Undrawn       int // operations beyond mostLanes
 }
 
-type band struct {
+type faultSpan struct {
 	X, W, TitleX, TitleY pixels
 	Anchor, Title        string
 }
@@ -74,7 +74,7 @@ func newLanes(e example, width float64) lanes {
 		busy = append(busy, interval{a.SentNS, a.DoneNS})
 	}
 	axis := newTimeAxis(points, busy, edge, width-edge)
-	l.Bands = newBands(e.Faults, axis, width)
+	l.Bands = newFaultSpans(e.Faults, axis, width)
 	top := float64(4 + len(l.Bands)*bandLine)
 	l.Top = pixels(top)
 	for i, g := range groups {
@@ -102,13 +102,13 @@ func (e example) operations() [][]attempt {
 	return out
 }
 
-// newBands gives each fault a line of its own for its title, so that titles do not cover each other. A title stays inside the drawing: it starts at the
+// newFaultSpans gives each fault a line of its own for its title, so that titles do not cover each other. A title stays inside the drawing: it starts at the
 // band's left edge, or ends at the right edge of the drawing.
-func newBands(faults []span, axis timeAxis, width float64) (bands []band) {
+func newFaultSpans(faults []span, axis timeAxis, width float64) (bands []faultSpan) {
 	for i, f := range faults[:min(len(faults), mostBands)] {
 		x0, x1 := axis.at(f.FromNS), axis.at(f.UntilNS)
 		title := cutMiddle("fault "+f.Title(), int((width-8)/glyphWidth))
-		b := band{X: pixels(x0), W: pixels(max(x1-x0, 2)), TitleX: pixels(x0 + 2), TitleY: pixels(12 + i*bandLine), Anchor: "start", Title: title}
+		b := faultSpan{X: pixels(x0), W: pixels(max(x1-x0, 2)), TitleX: pixels(x0 + 2), TitleY: pixels(12 + i*bandLine), Anchor: "start", Title: title}
 		if x0+textWidth(title) > width-4 {
 			b.TitleX, b.Anchor = pixels(width-4), "end"
 		}
@@ -128,7 +128,7 @@ func newLane(attempts []attempt, axis timeAxis, y, width float64) lane {
 			X: pixels(x0), Y: pixels(y + boxTop), W: pixels(max(x1-x0, 4)), H: boxHeight, End: pixels(width - edge),
 			Due: pixels(due), DueY: pixels(y + boxTop), Waited: x0-due > 3,
 			Class: a.Class, Cited: a.Cited, Lost: a.Outcome == history.Lost,
-			TextY: pixels(y + boxTop + boxHeight - 7), Tip: a.words(), right: max(x1, x0+4),
+			TextY: pixels(y + boxTop + boxHeight - 7), Tip: a.sentence(), right: max(x1, x0+4),
 		})
 	}
 	for i := range l.Boxes {
@@ -177,8 +177,8 @@ func (b *box) label(a attempt, several bool, free [2]float64) {
 	b.Text = ""
 }
 
-// words is one attempt in a sentence, for the text alternative.
-func (a attempt) words() string {
+// sentence is one attempt in a sentence, for the text alternative.
+func (a attempt) sentence() string {
 	s := "op " + strconv.FormatInt(a.Op, 10) + " attempt " + strconv.Itoa(a.N) + " sent at " + millis(a.SentNS) + " ms"
 	if a.Outcome == history.Returned {
 		return s + ", done at " + millis(a.DoneNS) + " ms: " + a.Label
@@ -190,7 +190,7 @@ func (a attempt) words() string {
 func (e example) Alternative() string {
 	var parts []string
 	for _, a := range e.Attempts {
-		parts = append(parts, a.words())
+		parts = append(parts, a.sentence())
 	}
 	for _, f := range e.Faults {
 		parts = append(parts, "fault "+f.Title()+" "+f.interval())

@@ -20,7 +20,7 @@ type lead struct {
 	Crashes   []verdict.Crash // of the service's processes
 	Broken    []violation
 	Reasons   []string // why it is inconclusive, or which gate failed
-	Cure      string   // how the mistake is usually made, and how to avoid it; "" if that is not known
+	Advice    string   // how the mistake is usually made, and how to avoid it; "" if that is not known
 	Reproduce string
 }
 
@@ -36,7 +36,7 @@ func newLead(run verdict.Run) lead {
 	exit := v.Exit()
 	l := lead{
 		Exit: exit, Word: exitWords[exit], Glyph: exitGlyphs[exit], Meaning: exitMeanings[exit],
-		Sentence: v.Sentence(), Crashes: run.Crashes, Reproduce: run.Reproduce, Reasons: validity(v),
+		Sentence: v.Sentence(), Crashes: run.Crashes, Reproduce: run.Reproduce, Reasons: doubtNotes(v),
 	}
 	for _, f := range v.Findings {
 		switch f.Status {
@@ -69,8 +69,8 @@ func newViolation(f verdict.Finding) violation {
 	return b
 }
 
-// validity lists the reasons to doubt the run as a whole.
-func validity(v verdict.Verdict) []string {
+// doubtNotes lists the reasons to doubt the run as a whole.
+func doubtNotes(v verdict.Verdict) []string {
 	var out []string
 	if v.Interrupted {
 		out = append(out, "the run was interrupted: only the requests recorded until then were judged")
@@ -119,8 +119,8 @@ func countText(f verdict.Finding) string {
 	return sentence(" ", count(f.Looked), f.Unit)
 }
 
-// remark is the reason of a finding, and the number of its counterexamples.
-func remark(f verdict.Finding) string {
+// findingNote is the reason of a finding, and the number of its counterexamples.
+func findingNote(f verdict.Finding) string {
 	if f.Status == verdict.Violated {
 		n := max(f.Count, int64(len(f.Violations)))
 		return sentence("; ", plural(n, "counterexample", "counterexamples"), f.Why)
@@ -149,16 +149,16 @@ func quantileText(s stats.Summary, q float64) string {
 	return dash
 }
 
-// most is the exact maximum, or a dash for an empty series.
-func most(s stats.Summary) string {
+// formatMax is the exact maximum, or a dash for an empty series.
+func formatMax(s stats.Summary) string {
 	if s.Count == 0 {
 		return dash
 	}
 	return duration(s.Max)
 }
 
-// started is the time at which the run started, in UTC, or a dash.
-func started(run verdict.Run) string {
+// formatStartTime is the time at which the run started, in UTC, or a dash.
+func formatStartTime(run verdict.Run) string {
 	if run.Started.IsZero() {
 		return dash
 	}

@@ -15,8 +15,8 @@ type Listed struct {
 // leastText is the least width of a text beside its cells. With less room it goes below them.
 const leastText = 40
 
-// WriteListing aligns the cells and wraps the texts. If the width is not known, each entry is one line, for other programs.
-func WriteListing(w io.Writer, t Terminal, entries []Listed) error {
+// WriteList aligns the cells and wraps the texts. If the width is not known, each entry is one line, for other programs.
+func WriteList(w io.Writer, t Terminal, entries []Listed) error {
 	if len(entries) == 0 {
 		return nil
 	}

@@ -14,7 +14,7 @@ func TestAListingKeepsToItsWidthAndLosesNoWord(t *testing.T) {
 	}
 	for _, width := range []int{40, 60, 100, 160} {
 		var b strings.Builder
-		if err := WriteListing(&b, Terminal{Width: width}, entries); err != nil {
+		if err := WriteList(&b, Terminal{Width: width}, entries); err != nil {
 			t.Fatal(err)
 		}
 		for line := range strings.Lines(b.String()) {
@@ -27,7 +27,7 @@ func TestAListingKeepsToItsWidthAndLosesNoWord(t *testing.T) {
 		}
 	}
 	var b strings.Builder
-	if err := WriteListing(&b, Terminal{}, entries); err != nil || strings.Count(b.String(), "\n") != 3 {
+	if err := WriteList(&b, Terminal{}, entries); err != nil || strings.Count(b.String(), "\n") != 3 {
 		t.Errorf("without a width there are other than 3 lines (%v):\n%s", err, b.String())
 	}
 }

@@ -48,8 +48,8 @@ func newLossTable(l *verdict.Losses, most int) *lossTable {
 	return t
 }
 
-// losses prints the list as a table, without the users where the width is short.
-func (p *printer) losses(l *verdict.Losses) {
+// lossTable prints the list as a table, without the users where the width is short.
+func (p *printer) lossTable(l *verdict.Losses) {
 	t := newLossTable(l, mostLostTerminal)
 	if t == nil {
 		return

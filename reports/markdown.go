@@ -19,7 +19,7 @@ const mostMarkdown = 64<<10 - 400
 var templates embed.FS
 
 var summary = template.Must(template.New("summary").Funcs(template.FuncMap{
-	"duration": duration, "count": count, "looked": countText, "remark": remark, "q": quantileText, "gatevalue": gateValue, "gateinterval": gateInterval, "most": most,
+	"duration": duration, "count": count, "looked": countText, "remark": findingNote, "q": quantileText, "gatevalue": gateValue, "gateinterval": gateInterval, "most": formatMax,
 	"lastlines": lastLines, "join": func(lines []string) string { return strings.Join(lines, "\n") },
 	"glyph": func(s verdict.Status) string { return glyphs[s] },
 	"cell":  func(s string) string { return escapeMarkdown(cutCounted(s, 400)) }, "prose": escapeMarkdown, "code": codeSpan, "fence": codeBlock,
@@ -30,7 +30,7 @@ type markdownSection struct {
 	Run      verdict.Run
 	Lead     lead
 	Findings []verdict.Finding
-	Unjudged []unjudged
+	Unjudged []leftOutGroup
 	Losses   *lossTable
 	Examples []markdownExample
 	Faults   []faultRow
@@ -47,7 +47,7 @@ func WriteMarkdown(w io.Writer, runs ...verdict.Run) error {
 	for i, r := range escapeRuns(runs) {
 		s := markdownSection{
 			Run: r, Lead: newLead(r), Findings: sortFindings(judged(r.Verdict.Findings)), Losses: newLossTable(r.Verdict.Losses, mostLostMarkdown),
-			Faults: faultRows(r), Checks: faultChecks(r), Overlap: overlapNote(r),
+			Faults: faultRows(r), Checks: faultInvariants(r), Overlap: sharedKeysNote(r),
 		}
 		for _, f := range r.Verdict.Findings {
 			if len(f.Violations) > 0 { // the first is the smallest; larger formats have the others
@@ -123,18 +123,18 @@ func escapeMarkdown(s string) string { return markdownEscapes.Replace(s) }
 
 // codeSpan quotes text with more backticks than it holds.
 func codeSpan(s string) string {
-	fence := strings.Repeat("`", longestRun(s)+1)
+	fence := strings.Repeat("`", maxFenceLength(s)+1)
 	return fence + " " + strings.ReplaceAll(s, "\n", " ") + " " + fence
 }
 
 // codeBlock fences text with more backticks than it holds.
 func codeBlock(s string) string {
-	fence := strings.Repeat("`", max(3, longestRun(s)+1))
+	fence := strings.Repeat("`", max(3, maxFenceLength(s)+1))
 	return fence + "text\n" + strings.TrimRight(s, "\n") + "\n" + fence
 }
 
-// longestRun is the length of the longest run of backticks.
-func longestRun(s string) int {
+// maxFenceLength is the length of the longest run of backticks.
+func maxFenceLength(s string) int {
 	most, run := 0, 0
 	for _, r := range s {
 		if r != '`' {

@@ -24,8 +24,8 @@ type mistake struct {
 	severity  int
 }
 
-// Cure says how the mistake is usually made and how to avoid it; "" if the invariant has no usual cause.
-func (m mistake) Cure() string {
+// Advice says how the mistake is usually made and how to avoid it; "" if the invariant has no usual cause.
+func (m mistake) Advice() string {
 	for _, id := range []string{"answer-similar_key", "answer-other_user", "answer-other_request", "answer-corrected"} { // they say more than a success without an effect does
 		if slices.Contains(m.Also, id) {
 			return cures[id]
@@ -50,9 +50,9 @@ func (m mistake) Cure() string {
 		return halfDone // a retry took half of the work for all of it
 	}
 	if m.Finding.Invariant == "recovers" {
-		return m.Example().stuck()
+		return m.Example().unsettledCause()
 	}
-	if m.refusesItself() {
+	if m.refusesSameRequest() {
 		return takenForAnother
 	}
 	if m.Finding.Invariant == "at-most-once" {
@@ -66,16 +66,16 @@ func (m mistake) inTotals() bool {
 	return slices.ContainsFunc(m.Example().Rows, func(r history.Row) bool { return r.Table == evidence.DriftTable })
 }
 
-// refusesItself tells whether a request was refused because its key belongs to another one, although all were the same.
-func (m mistake) refusesItself() bool {
-	told := m.Example().Told()
+// refusesSameRequest tells whether a request was refused because its key belongs to another one, although all were the same.
+func (m mistake) refusesSameRequest() bool {
+	told := m.Example().AttemptsToShow()
 	return m.Finding.Invariant == "mismatch-rejected" && len(told) > 0 &&
 		!slices.ContainsFunc(told, func(a attempt) bool { return a.Operation.Request != told[0].Operation.Request })
 }
 
-// stuck says why a key had no final answer, by the last one that clients got.
-func (e example) stuck() string {
-	told := e.Told()
+// unsettledCause says why a key had no final answer, by the last one that clients got.
+func (e example) unsettledCause() string {
+	told := e.AttemptsToShow()
 	switch {
 	case len(told) == 0 || told[len(told)-1].Outcome != history.Returned:
 		return hangs
@@ -87,7 +87,7 @@ func (e example) stuck() string {
 
 // executedAgain says how a key was executed more than once, by when its requests were sent.
 func (e example) executedAgain(scenario string) string {
-	told := e.Told()
+	told := e.AttemptsToShow()
 	if len(told) == 1 { // the others were retries of the same client
 		told = slices.Clone(e.Attempts)
 	}
@@ -139,7 +139,7 @@ func (m mistake) Example() example {
 
 // Title is the mistake in a few words, for readers who do not know what an invariant is.
 func (m mistake) Title() string {
-	if m.refusesItself() {
+	if m.refusesSameRequest() {
 		return "A repeated request was taken for a different one"
 	}
 	if m.Finding.Invariant == "acked-durable" && m.inTotals() {
@@ -175,8 +175,8 @@ func (m mistake) Explore() string {
 // toldMost is the number of answers and of rows that are shown side by side.
 const toldMost = 6
 
-// Told are the attempts that show the mistake, with their answers.
-func (e example) Told() (told []attempt) {
+// AttemptsToShow are the attempts that show the mistake, with their answers.
+func (e example) AttemptsToShow() (told []attempt) {
 	for _, a := range e.Attempts {
 		if a.Cited && len(told) < toldMost {
 			told = append(told, a)
@@ -185,8 +185,8 @@ func (e example) Told() (told []attempt) {
 	return told
 }
 
-// When says when an attempt was sent and how long its answer took.
-func (a attempt) When() string {
+// TimeText says when an attempt was sent and how long its answer took.
+func (a attempt) TimeText() string {
 	sent := "sent at " + millis(a.SentNS) + " ms"
 	if a.Outcome != history.Returned {
 		return sent
@@ -211,14 +211,14 @@ func (e example) Saved() (list []savedRow) {
 	return list
 }
 
-// Traced says whether the attempts carried trace ids.
-func (e example) Traced() bool {
+// HasTrace says whether the attempts carried trace ids.
+func (e example) HasTrace() bool {
 	return slices.ContainsFunc(e.Attempts, func(a attempt) bool { return a.Trace != "" })
 }
 
-// findMistakes joins findings that show the same mistake: a worse one of the same keys, and the same one in other scenarios. The worst comes first: the
+// groupByMistake joins findings that show the same mistake: a worse one of the same keys, and the same one in other scenarios. The worst comes first: the
 // order of findings is that of the damage.
-func findMistakes(runs ...verdict.Run) (list []mistake) {
+func groupByMistake(runs ...verdict.Run) (list []mistake) {
 	for _, run := range runs {
 		for severity, f := range run.Verdict.Findings {
 			crashed := f.Invariant == "stays-up" && len(run.Crashes) > 0 // the crashes stand above the mistakes

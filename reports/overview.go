@@ -16,8 +16,8 @@ import (
 	"github.com/idemstorm/idemstorm/harness/verdict"
 )
 
-// Found is one run directory below a folder, as a slash-separated path from it. Either the run could be read, or Err says why not.
-type Found struct {
+// RunEntry is one run directory below a folder, as a slash-separated path from it. Either the run could be read, or Err says why not.
+type RunEntry struct {
 	Dir    string
 	Run    verdict.Run
 	Err    error
@@ -29,10 +29,10 @@ type overviewPage struct {
 	pageHead
 	Sentence   string
 	Scenarios  []scenarioHistory
-	Unreadable []foundError
+	Unreadable []runEntryError
 }
 
-type foundError struct{ Dir, Why string }
+type runEntryError struct{ Dir, Why string }
 
 // scenarioHistory is every run of one scenario and subject, newest first.
 type scenarioHistory struct {
@@ -42,18 +42,18 @@ type scenarioHistory struct {
 }
 
 // SaveOverview writes index.html into dir.
-func SaveOverview(dir string, found []Found) error {
+func SaveOverview(dir string, found []RunEntry) error {
 	return atomicfile.Write(filepath.Join(dir, IndexFile), func(w io.Writer) error { return WriteOverview(w, found) })
 }
 
 // WriteOverview writes a page over runs that were made at different times: the verdicts and p99 of each scenario, newest first, and the directories
 // that could not be read.
-func WriteOverview(w io.Writer, found []Found) error {
+func WriteOverview(w io.Writer, found []RunEntry) error {
 	p := overviewPage{}
 	runs := 0
 	for _, f := range found {
 		if f.Err != nil {
-			p.Unreadable = append(p.Unreadable, foundError{escapeLine(f.Dir), escapeLine(f.Err.Error())})
+			p.Unreadable = append(p.Unreadable, runEntryError{escapeLine(f.Dir), escapeLine(f.Err.Error())})
 			continue
 		}
 		runs++
@@ -175,10 +175,10 @@ func (s scenarioHistory) plot(width float64) trendPlot {
 		}
 		p.Marks = append(p.Marks, m)
 	}
-	p.First, p.Last = started(items[0].Run), started(items[len(items)-1].Run)
+	p.First, p.Last = formatStartTime(items[0].Run), formatStartTime(items[len(items)-1].Run)
 	if width < wideWidth {
 		p.First, _, _ = strings.Cut(p.First, " ")
-		p.Last, _, _ = strings.Cut(started(items[len(items)-1].Run), " ")
+		p.Last, _, _ = strings.Cut(formatStartTime(items[len(items)-1].Run), " ")
 	}
 	return p
 }

@@ -210,8 +210,8 @@ func outageRun() verdict.Run {
 	}
 	r.Recovery = []verdict.Recovery{{Fault: 1, Name: "path-hang", Unsettled: 37, Longest: dms(2310)}}
 	r.Windows = sampleWindows()
-	r.Verdict.Findings[0].Faults = []verdict.FaultTally{{Fault: 1, Looked: 402}, {Fault: 2, Looked: 77}}
-	r.Verdict.Findings[2].Faults = []verdict.FaultTally{{Fault: 1, Looked: 380}, {Fault: 2, Looked: 61, Count: 1, Missing: 1, Example: "Key " + sampleKey + " was answered 201, but the evidence shows no order."}}
+	r.Verdict.Findings[0].Faults = []verdict.FaultCounts{{Fault: 1, Looked: 402}, {Fault: 2, Looked: 77}}
+	r.Verdict.Findings[2].Faults = []verdict.FaultCounts{{Fault: 1, Looked: 380}, {Fault: 2, Looked: 61, Count: 1, Missing: 1, Example: "Key " + sampleKey + " was answered 201, but the evidence shows no order."}}
 	o := order(310, 4)
 	r.Cases = []verdict.Case{{Operation: o, Attempts: []history.Attempt{
 		lost(310, 1, 1, 5990, 7990, "timeout"),
@@ -328,7 +328,7 @@ func nastyRun() verdict.Run {
 	r.Faults = []history.Fault{{ID: 9, Name: evil, On: evil, Phase: "healed"}, {ID: 1, Name: evil, On: evil, Phase: history.FaultBegan, AtNS: ms(1205)}}
 	r.Recovery = []verdict.Recovery{{Fault: 1, Name: evil}}
 	r.Windows = []verdict.Window{{Fault: 1, Kind: evil, On: evil, BackWhy: evil}, {Fault: -9, FromNS: -1}}
-	r.Verdict.Findings[0].Faults = []verdict.FaultTally{{Fault: 1, Count: 1, Example: evil}}
+	r.Verdict.Findings[0].Faults = []verdict.FaultCounts{{Fault: 1, Count: 1, Example: evil}}
 	return r
 }
 

@@ -29,11 +29,11 @@ func Save(dir string, run verdict.Run) error {
 	if err := verdict.Save(dir, run); err != nil {
 		return err
 	}
-	return SaveReports(dir, run)
+	return SaveAll(dir, run)
 }
 
-// SaveReports writes all reports except run.json.
-func SaveReports(dir string, run verdict.Run) error {
+// SaveAll writes all reports except run.json.
+func SaveAll(dir string, run verdict.Run) error {
 	return errors.Join(
 		atomicfile.Write(filepath.Join(dir, HTMLFile), func(w io.Writer) error { return WriteHTML(w, run) }),
 		SaveJUnit(filepath.Join(dir, JUnitFile), run),

@@ -15,8 +15,8 @@ const gaveUpWaiting = "A duplicate waits for the first request, gives up, and do
 
 var keepsSnapshot = regexp.MustCompile(`(?i)\b(repeatable\s+read|serializable)\b`)
 
-// scheduleCure says how the mistake that a schedule shows is usually made, and how to avoid it; "" if the order of the steps does not tell.
-func scheduleCure(s *schedule.Schedule) string {
+// scheduleAdvice says how the mistake that a schedule shows is usually made, and how to avoid it; "" if the order of the steps does not tell.
+func scheduleAdvice(s *schedule.Schedule) string {
 	if len(s.Outcome.Violated) == 0 || s.Outcome.Violated[0].Invariant != "at-most-once" {
 		return ""
 	}

@@ -24,11 +24,11 @@ func TestTheCauseFollowsFromTheOrderOfTheSteps(t *testing.T) {
 		"the other one has a snapshot":  {[]schedule.Taken{step(0, "begin isolation level repeatable read"), waits}, ""},
 		"a lock expires while it works": {[]schedule.Taken{step(0, "SELECT 1"), expired}, cures["zombie-fenced"]},
 	} {
-		if got := scheduleCure(&schedule.Schedule{Preemptions: 1, Steps: c.steps, Outcome: twice}); got != c.want {
+		if got := scheduleAdvice(&schedule.Schedule{Preemptions: 1, Steps: c.steps, Outcome: twice}); got != c.want {
 			t.Errorf("%s: %q, want %q", name, got, c.want)
 		}
 	}
-	if got := scheduleCure(&schedule.Schedule{GaveUp: true, Outcome: twice}); got != gaveUpWaiting {
+	if got := scheduleAdvice(&schedule.Schedule{GaveUp: true, Outcome: twice}); got != gaveUpWaiting {
 		t.Errorf("a request gave up waiting: %q", got)
 	}
 }

@@ -85,7 +85,7 @@ func newScheduleDrawing(t *scheduleView, width float64) scheduleDrawing {
 			p.LaneLines = append(p.LaneLines, laneLine{X: pixels(p.textX(0) - 4), FromX: pixels(x + narrowBox/2), Y1: pixels(p.y - 4), Y2: pixels(p.y - 4)})
 			x, end = p.textX(0), p.y-4
 		}
-		p.Labels = append(p.Labels, textLine{X: pixels(x), Y: pixels(p.y), Head: cut(name, p.room())})
+		p.Labels = append(p.Labels, textLine{X: pixels(x), Y: pixels(p.y), Head: cut(name, p.textWidth())})
 		starts = append(starts, end)
 	}
 	p.y += 14
@@ -137,11 +137,11 @@ func (p *scheduleLayout) numberAt() float64 {
 
 // wrap breaks text into lines that fit from textX on; what is too long is cut.
 func (p *scheduleLayout) wrap(text string, lines int) []string {
-	return wrapLines(text, p.room(), lines)
+	return wrapLines(text, p.textWidth(), lines)
 }
 
-// room is how many characters fit from textX on.
-func (p *scheduleLayout) room() int {
+// textWidth is how many characters fit from textX on.
+func (p *scheduleLayout) textWidth() int {
 	if p.wide {
 		return int((p.boxWidth() - numberColumn - 6) / glyphWidth)
 	}
@@ -155,7 +155,7 @@ func (p *scheduleLayout) step(v stepView) {
 		p.cursors[lane] = bottom + 4
 	}
 	for _, e := range v.Others() {
-		p.resumed(e)
+		p.addWaitEnd(e)
 	}
 	for actor := range p.view.Actors {
 		if !slices.Contains(v.Waiting, actor) {
@@ -190,7 +190,7 @@ func (p *scheduleLayout) box(v stepView) (bottom float64) {
 		at := pixels(y + float64(lineHeight*(i+1)))
 		p.Labels = append(p.Labels, textLine{X: pixels(p.textX(v.Actor)), Y: at, Class: l.Class, Head: l.Head, Text: l.Text})
 		if l.Right != "" {
-			p.Labels = append(p.Labels, textLine{X: pixels(p.textX(v.Actor) + float64(p.room())*glyphWidth), Y: at, Anchor: "end", Class: "soft", Text: l.Right})
+			p.Labels = append(p.Labels, textLine{X: pixels(p.textX(v.Actor) + float64(p.textWidth())*glyphWidth), Y: at, Anchor: "end", Class: "soft", Text: l.Right})
 		}
 	}
 	return y + height
@@ -199,12 +199,12 @@ func (p *scheduleLayout) box(v stepView) (bottom float64) {
 // lines are the text of a step: the actor's name if it does not stand above the lane, the statements and their results.
 func (p *scheduleLayout) lines(v stepView) (out []boxLine) {
 	if !p.wide {
-		out = append(out, boxLine{Class: "soft", Text: cut(v.Name, p.room())})
+		out = append(out, boxLine{Class: "soft", Text: cut(v.Name, p.textWidth())})
 	}
 	statements, inline := p.statements(v)
 	out = append(out, statements...)
 	for _, param := range v.Params {
-		out = append(out, boxLine{Class: "soft", Text: cut(param, p.room())})
+		out = append(out, boxLine{Class: "soft", Text: cut(param, p.textWidth())})
 	}
 	if own := v.Own(); own != nil && (!inline || own.Bad) {
 		for i, text := range p.wrap("→ "+v.Result(), 2) {
@@ -213,16 +213,16 @@ func (p *scheduleLayout) lines(v stepView) (out []boxLine) {
 				l = boxLine{Class: "bad", Head: text}
 			}
 			if i > 0 {
-				l.Text = "  " + cut(l.Text, p.room()-2)
+				l.Text = "  " + cut(l.Text, p.textWidth()-2)
 			}
 			out = append(out, l)
 		}
 	}
 	if v.Again != "" {
-		out = append(out, boxLine{Class: "soft", Text: cut(v.Again, p.room())})
+		out = append(out, boxLine{Class: "soft", Text: cut(v.Again, p.textWidth())})
 	}
 	if v.Marked {
-		out = append(out, boxLine{Class: "bad", Head: cut("✗ breaks the rule", p.room())})
+		out = append(out, boxLine{Class: "bad", Head: cut("✗ breaks the rule", p.textWidth())})
 	}
 	return out
 }
@@ -232,9 +232,9 @@ func (p *scheduleLayout) statements(v stepView) (out []boxLine, inline bool) {
 	short := shortSQL(v.SQL)
 	switch {
 	case v.Kind == schedule.Commit:
-		out = []boxLine{{Head: cut(v.commitText(), p.room())}}
+		out = []boxLine{{Head: cut(v.commitText(), p.textWidth())}}
 		if len(short) > 0 {
-			out = append(out, boxLine{Class: "soft", Text: cut(strings.Join(short, "; "), p.room())})
+			out = append(out, boxLine{Class: "soft", Text: cut(strings.Join(short, "; "), p.textWidth())})
 		}
 		return out, false
 	case len(short) == 1:
@@ -252,9 +252,9 @@ func (p *scheduleLayout) statements(v stepView) (out []boxLine, inline bool) {
 	for i, s := range short[:min(len(short), mostSQL)] {
 		l := boxLine{}
 		if inline {
-			l.Right = cut(own.Tags[i], p.room()/2)
+			l.Right = cut(own.Tags[i], p.textWidth()/2)
 		}
-		text := cut(s, p.room()-len([]rune(l.Right))-1)
+		text := cut(s, p.textWidth()-len([]rune(l.Right))-1)
 		l.Head = headOf(text)
 		l.Text = text[len(l.Head):]
 		out = append(out, l)
@@ -262,8 +262,8 @@ func (p *scheduleLayout) statements(v stepView) (out []boxLine, inline bool) {
 	return out, inline
 }
 
-// below takes room in an actor's lane under the box of the released step.
-func (p *scheduleLayout) below(actor int, height float64) (y float64) {
+// reserveSpace takes room in an actor's lane under the box of the released step.
+func (p *scheduleLayout) reserveSpace(actor int, height float64) (y float64) {
 	if !p.wide {
 		actor = 0
 	}
@@ -272,15 +272,15 @@ func (p *scheduleLayout) below(actor int, height float64) (y float64) {
 	return y
 }
 
-// resumed draws the end of an earlier step that had waited for a lock.
-func (p *scheduleLayout) resumed(e stepEnd) {
+// addWaitEnd draws the end of an earlier step that had waited for a lock.
+func (p *scheduleLayout) addWaitEnd(e stepEnd) {
 	text := "step " + strconv.Itoa(e.Number) + " goes on → " + e.Text
 	if !p.wide {
 		text = p.view.Actors[e.Actor] + ": " + text
 	}
 	lines := p.wrap(text, 2)
 	height := float64(lineHeight*len(lines) + 8)
-	y := p.below(e.Actor, height+4)
+	y := p.reserveSpace(e.Actor, height+4)
 	p.stopWaiting(e.Actor, y)
 	p.Boxes = append(p.Boxes, stepBox{rect: rect{X: pixels(p.boxX(e.Actor)), Y: pixels(y), W: pixels(p.boxWidth()), H: pixels(height), Class: "step resumed"}, Tip: text})
 	class := "soft"
@@ -306,7 +306,7 @@ func (p *scheduleLayout) waiting(w stepWait) {
 		text = w.Name + " " + w.For
 	}
 	lines := p.wrap(text, 2)
-	y := p.below(w.Actor, float64(lineHeight*len(lines)+gap))
+	y := p.reserveSpace(w.Actor, float64(lineHeight*len(lines)+gap))
 	longest := 0.0
 	for i, line := range lines {
 		p.Labels = append(p.Labels, textLine{X: pixels(p.textX(w.Actor)), Y: pixels(y + float64(lineHeight*(i+1))), Head: line})
@@ -320,12 +320,12 @@ func (p *scheduleLayout) waiting(w stepWait) {
 // answer draws the answer to an actor, with which its lane ends.
 func (p *scheduleLayout) answer(a stepAnswer) {
 	x, text := p.boxX(a.Actor)+gap, a.Text
-	y := p.below(a.Actor, lineHeight+12)
+	y := p.reserveSpace(a.Actor, lineHeight+12)
 	if !p.wide {
 		p.Chips = append(p.Chips, rect{X: pixels(p.boxX(a.Actor)), Y: pixels(y + 4), W: narrowBox, H: lineHeight + 4, Class: "box " + a.Class})
 		x, text = p.textX(a.Actor), a.Name+": "+text
 	}
-	text = cut(text, p.room())
+	text = cut(text, p.textWidth())
 	p.ends[a.Actor] = y + 4
 	p.Chips = append(p.Chips, rect{X: pixels(x - gap), Y: pixels(y + 4), W: pixels(textWidth(text) + 2*gap), H: lineHeight + 4, Class: "box " + a.Class})
 	p.Labels = append(p.Labels, textLine{X: pixels(x), Y: pixels(y + 2 + lineHeight), Class: "inbox " + a.Class, Head: text})

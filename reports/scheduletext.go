@@ -27,7 +27,7 @@ func WriteSchedule(w io.Writer, s *schedule.Schedule) error {
 		heads[i] = []string{strings.ToUpper(name)}
 	}
 	l.rows("", heads, nil)
-	marked := s.Violating()
+	marked := s.ViolationIndex()
 	for i := 0; i < len(s.Steps); i++ {
 		l.step(i+1, s.Steps[i], i == marked)
 		if skipped, text := again(s.Steps[:i+1], s.Steps[i+1:]); skipped > 0 {
@@ -45,7 +45,7 @@ func WriteSchedule(w io.Writer, s *schedule.Schedule) error {
 		fmt.Fprintf(&b, "✗ Step %d breaks the rule:\n", marked+1)
 	}
 	writeViolations(&b, s.Outcome.Violated)
-	if cure := scheduleCure(s); cure != "" {
+	if cure := scheduleAdvice(s); cure != "" {
 		for _, line := range wrap("Usual cause: "+cure, columns) {
 			fmt.Fprintln(&b, line)
 		}
@@ -196,7 +196,7 @@ func WriteExploration(w io.Writer, r schedule.Result) error {
 			fmt.Fprintf(&b, "  %s\n", line)
 		}
 		for _, c := range r.Outcomes {
-			for i, line := range wrapLines(fmt.Sprintf("%6d × %s", c.Count, c.Outcome.Signature()), columns-4, 4) {
+			for i, line := range wrapLines(fmt.Sprintf("%6d × %s", c.Count, c.Outcome.Fingerprint()), columns-4, 4) {
 				fmt.Fprintf(&b, "  %s%s\n", strings.Repeat(" ", 9*min(i, 1)), line)
 			}
 		}
@@ -214,13 +214,13 @@ func WriteExploration(w io.Writer, r schedule.Result) error {
 			}
 		}
 	}
-	writeAfterwards(&b, r.Afterwards)
+	writeFinalState(&b, r.Afterwards)
 	fmt.Fprintf(&b, "%s\n", r.Sentence())
 	_, err := w.Write(b.Bytes())
 	return err
 }
 
-func writeAfterwards(b *bytes.Buffer, violated []schedule.Violation) {
+func writeFinalState(b *bytes.Buffer, violated []schedule.Violation) {
 	for _, v := range violated {
 		for _, line := range wrapLines("VIOLATED "+v.Invariant+" by all requests together: "+v.Sentence, columns-2, 4) {
 			fmt.Fprintf(b, "  %s\n", line)

@@ -56,7 +56,7 @@ func newScheduleView(s *schedule.Schedule) *scheduleView {
 	var before []schedule.Blocked
 	for i := 0; i < len(s.Steps); i++ {
 		taken := s.Steps[i]
-		v := stepView{Step: taken.Step, Number: i + 1, Name: s.Actors[taken.Step.Actor], Switched: taken.Switch, Marked: i == s.Violating()}
+		v := stepView{Step: taken.Step, Number: i + 1, Name: s.Actors[taken.Step.Actor], Switched: taken.Switch, Marked: i == s.ViolationIndex()}
 		if taken.Step.Kind == schedule.Commit {
 			v.Commits = findStep(s.Steps[:i], func(e schedule.Step) bool {
 				return e.Kind == schedule.Execute && e.Actor == taken.Step.Actor && e.Conn == taken.Step.Conn

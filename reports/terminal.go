@@ -50,14 +50,14 @@ func WriteTerminal(w io.Writer, t Terminal, runs ...verdict.Run) error {
 	for _, r := range runs {
 		p.run(r, len(runs) > 1)
 	}
-	p.verdicts(runs)
+	p.verdictLines(runs)
 	return p.write(w)
 }
 
-// WriteVerdicts writes the verdict of each run in one line.
-func WriteVerdicts(w io.Writer, t Terminal, runs ...verdict.Run) error {
+// WriteVerdictLines writes the verdict of each run in one line.
+func WriteVerdictLines(w io.Writer, t Terminal, runs ...verdict.Run) error {
 	p := t.printer()
-	p.verdicts(escapeRuns(runs))
+	p.verdictLines(escapeRuns(runs))
 	return p.write(w)
 }
 
@@ -100,8 +100,8 @@ func (p *printer) lead(r verdict.Run) {
 	p.line("")
 }
 
-// verdicts prints one line a run, at the end, since a long output scrolls the first lines away.
-func (p *printer) verdicts(runs []verdict.Run) {
+// verdictLines prints one line a run, at the end, since a long output scrolls the first lines away.
+func (p *printer) verdictLines(runs []verdict.Run) {
 	for _, r := range runs {
 		p.verdict(newLead(r))
 	}
@@ -121,10 +121,10 @@ func (p *printer) run(r verdict.Run, several bool) {
 		p.violations(r, f)
 	}
 	p.invariants(judged(r.Verdict.Findings))
-	p.losses(r.Verdict.Losses)
+	p.lossTable(r.Verdict.Losses)
 	p.faults(r)
 	p.gates(r.Verdict.Gates)
-	p.latencies(r.Latency)
+	p.latencyTable(r.Latency)
 	c, cut := r.Counts, ""
 	if c.Cut > 0 {
 		cut = count(c.Cut) + " cut short"
@@ -200,7 +200,7 @@ func (p *printer) attempts(e example) {
 		}
 		rows = append(rows, []string{
 			cited, strconv.FormatInt(a.Op, 10), strconv.Itoa(a.N), strconv.Itoa(a.Operation.Client), strconv.Itoa(a.Replica),
-			millis(a.SentNS), a.Done(), a.Label, a.Asked(),
+			millis(a.SentNS), a.Done(), a.Label, a.RequestText(),
 		})
 	}
 	p.table(2, columns, rows, nil)
@@ -243,7 +243,7 @@ func (p *printer) invariants(fs []verdict.Finding) {
 	var rows [][]string
 	var styles []style
 	for _, f := range sortFindings(fs) {
-		rows = append(rows, []string{glyphs[f.Status] + " " + f.Status.String(), f.Invariant, countText(f), remark(f)})
+		rows = append(rows, []string{glyphs[f.Status] + " " + f.Status.String(), f.Invariant, countText(f), findingNote(f)})
 		styles = append(styles, statusStyle(f.Status))
 	}
 	if len(rows) > 0 {
@@ -275,7 +275,7 @@ func (p *printer) gates(gs []verdict.Gate) {
 	}
 }
 
-func (p *printer) latencies(ls []stats.Summary) {
+func (p *printer) latencyTable(ls []stats.Summary) {
 	columns := []column{{Head: "latency", Flexible: true}, {Head: ""}, {Head: "samples", Right: true, Optional: true}}
 	for _, q := range shownQuantiles {
 		columns = append(columns, column{Head: percentile(q), Right: true, Optional: q != 0.99})
@@ -287,7 +287,7 @@ func (p *printer) latencies(ls []stats.Summary) {
 		for _, q := range shownQuantiles {
 			row = append(row, quantileText(s, q))
 		}
-		rows = append(rows, append(row, most(s)))
+		rows = append(rows, append(row, formatMax(s)))
 	}
 	if len(rows) > 0 {
 		p.table(0, columns, rows, nil)

@@ -113,7 +113,7 @@ type timelinePlot struct {
 	Ticks, Counts, Slow            []tick
 	Bars                           []plotBar
 	Median, Spread                 string // points of the median's line, and of the area from it to the slowest
-	Bands                          []band
+	Bands                          []faultSpan
 	BandTop                        pixels
 }
 
@@ -127,7 +127,7 @@ func (t *timeline) plot(width float64, columns int) timelinePlot {
 	slots := merge(t.slots, columns)
 	p := timelinePlot{Width: pixels(width), Left: timelineLeft, Right: pixels(width - 26)}
 	axis := newTimeAxis([]int64{0, t.end}, nil, float64(p.Left), float64(p.Right))
-	p.Bands = newBands(t.faults, axis, width)
+	p.Bands = newFaultSpans(t.faults, axis, width)
 	p.BandTop = pixels(4 + bandLine*len(p.Bands))
 	p.BarsBottom = p.BandTop + barsHeight
 	p.SlowTop = p.BarsBottom + 26

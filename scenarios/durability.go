@@ -21,9 +21,9 @@ func (s Scenario) Loss() invariant.Loss {
 	return invariant.Loss{}
 }
 
-// validateLosses refuses a failover without a standby, a fault on a server that a failover has replaced, and two faults that may lose commits, since
+// validateLoss refuses a failover without a standby, a fault on a server that a failover has replaced, and two faults that may lose commits, since
 // their losses could not be told apart.
-func (s Scenario) validateLosses() error {
+func (s Scenario) validateLoss() error {
 	losing := -1
 	for i, f := range s.Faults {
 		if f.Kind == kindFailover && s.Subject.Standby == "" {

@@ -75,7 +75,7 @@ func (s Scenario) Validate() error {
 	if err := fault.ValidateAll(s.Faults); err != nil {
 		return err
 	}
-	if err := s.validateLosses(); err != nil {
+	if err := s.validateLoss(); err != nil {
 		return err
 	}
 	for i, f := range s.Faults {
@@ -96,7 +96,7 @@ func (s Scenario) Validate() error {
 	return nil
 }
 
-// Holds says whether requests are held at their statements.
-func (s Scenario) Holds() bool {
+// NeedsHold says whether requests are held at their statements.
+func (s Scenario) NeedsHold() bool {
 	return slices.ContainsFunc(s.Workload.Phases, func(ph workload.Phase) bool { return ph.Shape == "held" || ph.Shape == "stalled" })
 }

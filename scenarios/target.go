@@ -27,7 +27,7 @@ func General(t target.Target) (out []Scenario, err error) {
 	if t.CallsServices() {
 		names = slices.Insert(names, slices.Index(names, "crash"), "provider-times-out")
 	}
-	if t.LosesTables() {
+	if t.MayLoseTables() {
 		names = append(names, "postgres-crash")
 	}
 	for _, name := range names {
@@ -94,8 +94,8 @@ func (s Scenario) For(t target.Target) Scenario {
 
 var errNoSQL = errors.New("the service seems to keep everything in Redis, in other stores or in files: the target file names no table of a SQL database (schema, evidence.executions)")
 
-// Suits is nil if a scenario can be run on a target. Otherwise the error names the field that the target file lacks.
-func (s Scenario) Suits(t target.Target) error {
+// CheckTarget is nil if a scenario can be run on a target. Otherwise the error names the field that the target file lacks.
+func (s Scenario) CheckTarget(t target.Target) error {
 	s = s.For(t)
 	hasOther := slices.ContainsFunc(t.AllEndpoints(), func(e target.Endpoint) bool { return e.Has(target.Other) })
 	for i, ph := range s.Workload.Phases {
@@ -107,16 +107,16 @@ func (s Scenario) Suits(t target.Target) error {
 		switch {
 		case ph.Shape == "rivals" && !hasOther:
 			return errors.New("the target file lacks other_body, the body of a request that asks for something else")
-		case s.Holds() && t.Running() && t.Database.Listen == "":
+		case s.NeedsHold() && t.Running() && t.Database.Listen == "":
 			return errors.New("the target file lacks database.listen; without it, idemstorm cannot hold the SQL statements of a service that runs already")
-		case ph.Shape == "stalled" && ph.Stall != "" && !t.StatesLocks():
+		case ph.Shape == "stalled" && ph.Stall != "" && !t.HasLockLifetime():
 			return errors.New("the target file lacks lock_lifetime, how long the service waits for a worker that has stopped; idemstorm target check FILE --lock-lifetime measures it")
 		case ph.Service && len(t.Seed.Command) == 0:
 			return errors.New("the target file lacks seed, whose service_token is needed for calls without a user")
 		}
 	}
 	for _, f := range s.Faults {
-		if err := suitsFault(f, t); err != nil {
+		if err := checkFaultNeeds(f, t); err != nil {
 			return err
 		}
 	}
@@ -132,8 +132,8 @@ func (s Scenario) Suits(t target.Target) error {
 	return nil
 }
 
-// suitsFault names the field that a fault needs and the target file lacks.
-func suitsFault(f fault.Spec, t target.Target) error {
+// checkFaultNeeds names the field that a fault needs and the target file lacks.
+func checkFaultNeeds(f fault.Spec, t target.Target) error {
 	needs := map[fault.Target]struct {
 		given bool
 		field string

@@ -21,7 +21,7 @@ func TestAServiceWithoutASQLDatabaseGetsNoFaultsOfOne(t *testing.T) {
 		}
 		suits := map[string]bool{}
 		for _, s := range all {
-			suits[s.Name] = s.Suits(described) == nil
+			suits[s.Name] = s.CheckTarget(described) == nil
 			for _, f := range s.For(described).Faults {
 				if suits[s.Name] && !usesSQL && f.Target() == fault.Database {
 					t.Errorf("%s strikes with %s", s.Name, f.Kind)

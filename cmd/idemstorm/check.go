@@ -93,7 +93,7 @@ With --index it writes only an index.html of all runs below a directory, with ve
 }
 
 func judgeAll(dirs []string) ([]verdict.Run, error) {
-	defer collectLess()()
+	defer delayGC()()
 	var runs []verdict.Run
 	for _, dir := range dirs {
 		run, err := harness.Judge(dir)
@@ -114,8 +114,8 @@ const (
 	largeGrowth = 40        // the same for a larger heap
 )
 
-// collectLess reduces garbage collection until undo is called.
-func collectLess() (undo func()) {
+// delayGC reduces garbage collection until undo is called.
+func delayGC() (undo func()) {
 	var mu sync.Mutex
 	over := false
 	percent, limit := debug.SetGCPercent(-1), debug.SetMemoryLimit(-1) // a negative limit only returns the current one

@@ -41,7 +41,7 @@ func compareBench(stdout io.Writer, f compareFlags, before, after string) error 
 	if err != nil {
 		return err
 	}
-	switch gated, worst := c.Gated(); {
+	switch gated, worst := c.GateStatus(); {
 	case gated && worst == verdict.Violated:
 		return exitWith(verdict.ExitGate, errShown)
 	case gated && worst == verdict.Inconclusive:

@@ -65,7 +65,7 @@ func (f runFlags) conformance(cmd *cobra.Command, request conformance.Request) (
 		f.takeDefault()
 		err = f.load()
 	} else if f.target, err = request.Target(); err == nil {
-		err = f.target.CheckOwned(f.owned)
+		err = f.target.CheckOwnHosts(f.owned)
 	}
 	if err != nil {
 		return exitWith(verdict.ExitUsage, err)
@@ -82,8 +82,8 @@ func (f runFlags) conformance(cmd *cobra.Command, request conformance.Request) (
 	options := conformance.Options{
 		Target: f.target, Seed: newSeed(), Dir: dir, Progress: func(scenario string) harness.Progress { return named{show, scenario} },
 	}
-	if len(f.target.LoadedHosts()) > 0 {
-		options.Caps = loadgen.Caps{Rate: f.rate, Total: f.total}
+	if len(f.target.LoadHosts()) > 0 {
+		options.Limits = loadgen.Limits{Rate: f.rate, Total: f.total}
 	}
 	result, err := conformance.Run(ctx, postgres, options)
 	if request.URL != "" && errors.Is(err, harness.ErrTargetFile) {

@@ -152,7 +152,7 @@ func (f *exploreFlags) complete(cmd *cobra.Command) error {
 	f.command = commandAgain(cmd)
 	f.search.Reduce, f.search.Symmetry = !f.noReduction, !f.noReduction
 	if f.crashPoints {
-		f.opts = f.opts.ForCrashPoints()
+		f.opts = f.opts.WithCrashLimits()
 	}
 	return errors.Join(f.opts.Validate(), f.crash.Validate())
 }
@@ -284,7 +284,7 @@ func exploreOrders(ctx context.Context, w io.Writer, search func(context.Context
 	if f.export != "" && result.Schedule != nil {
 		saved = errors.Join(saved, exportSchedule(f.export, result.Schedule))
 	}
-	saved = errors.Join(saved, f.publish(reports.ExplorationAlerts(f.target, result)))
+	saved = errors.Join(saved, f.writeAlerts(reports.ExplorationAlerts(f.target, result)))
 	code = result.Exit()
 
 	switch {
@@ -345,7 +345,7 @@ func exploreCrashes(ctx context.Context, w io.Writer, x *harness.Exploration, f 
 			err = reports.SaveCrashHTML(f.out, result)
 		}
 	}
-	err = errors.Join(err, f.publish(reports.CrashAlerts(f.target, result)))
+	err = errors.Join(err, f.writeAlerts(reports.CrashAlerts(f.target, result)))
 	switch {
 	case f.json:
 		return result.Exit(), errors.Join(err, printJSON(w, result))
@@ -356,12 +356,12 @@ func exploreCrashes(ctx context.Context, w io.Writer, x *harness.Exploration, f 
 	return result.Exit(), errors.Join(err, reports.WriteCrashes(w, result), printReportPath(w, f.out))
 }
 
-// publish saves alerts for code scanning beside the report, and shows them on GitHub's pages.
-func (f exploreFlags) publish(alerts []reports.Alert) error {
+// writeAlerts saves alerts for code scanning beside the report, and shows them on GitHub's pages.
+func (f exploreFlags) writeAlerts(alerts []reports.Alert) error {
 	if f.out == "" {
-		return annotate(alerts)
+		return showAlerts(alerts)
 	}
-	return errors.Join(reports.SaveSARIF(f.out, "explore", alerts), annotate(alerts))
+	return errors.Join(reports.SaveSARIF(f.out, "explore", alerts), showAlerts(alerts))
 }
 
 func printReportPath(w io.Writer, dir string) error {

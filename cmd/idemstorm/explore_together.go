@@ -78,7 +78,7 @@ func explorePairs(ctx context.Context, w io.Writer, x *harness.Exploration, f ex
 	if f.out != "" {
 		err = errors.Join(err, saveResult(f.out, pairs), reports.SavePairsHTML(f.out, pairs))
 	}
-	err = errors.Join(err, f.publish(alerts))
+	err = errors.Join(err, f.writeAlerts(alerts))
 	switch {
 	case f.json:
 		return pairs.Exit(), errors.Join(err, printJSON(w, pairs))

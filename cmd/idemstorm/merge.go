@@ -101,7 +101,7 @@ Exit codes: the same as for run.`,
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&f.file, "target", "", "target file of the running service (default: idemstorm.yaml)")
-	f.addOwned(cmd)
+	f.addOwnHostsFlag(cmd)
 	flags.StringVar(&f.out, "out", "", "directory for the results (default runs/TIME)")
 	flags.StringVar(&f.junit, "junit", "", "also write JUnit results to this file (default: only to the directory of the results)")
 	flags.BoolVar(&f.quiet, "quiet", false, "print only the final verdict")

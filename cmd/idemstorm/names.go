@@ -45,7 +45,7 @@ var argChoices = map[string]func() []choice{
 	"idemstorm zoo explore": func() (out []choice) {
 		for _, v := range zoo.All {
 			if v.Explore != nil {
-				out = append(out, choice{v.Name, "breaks " + v.ExploredInvariant()})
+				out = append(out, choice{v.Name, "breaks " + v.ExplorationInvariant()})
 			}
 		}
 		return out

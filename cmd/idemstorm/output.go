@@ -49,9 +49,9 @@ func newProgress(quiet bool) *progress.Progress {
 	return progress.New(os.Stderr, progress.Options{Terminal: redraws, Quiet: quiet})
 }
 
-// besideProgress returns a writer to stdout that keeps the progress bars below its lines.
-func besideProgress(show *progress.Progress, stdout io.Writer) io.Writer {
-	return show.Above(stdout, stdout == os.Stdout && term.IsTerminal(int(os.Stdout.Fd())))
+// progressWriter returns a writer to stdout that keeps the progress bars below its lines.
+func progressWriter(show *progress.Progress, stdout io.Writer) io.Writer {
+	return show.LineWriter(stdout, stdout == os.Stdout && term.IsTerminal(int(os.Stdout.Fd())))
 }
 
 // progress returns what receives the progress of a run.
@@ -112,7 +112,7 @@ func (o *output) finish(runs []verdict.Run) error {
 	if o.flags.metrics != "" {
 		err = errors.Join(err, reports.SaveMetrics(o.flags.metrics, runs...))
 	}
-	err = errors.Join(err, annotate(reports.RunAlerts(runs...)))
+	err = errors.Join(err, showAlerts(reports.RunAlerts(runs...)))
 	if o.flags.json || o.flags.quiet {
 		return err
 	}
@@ -124,7 +124,7 @@ func (o *output) finish(runs []verdict.Run) error {
 	err = errors.Join(err, reports.WriteNotRun(o.stdout, o.terminal, o.flags.skipped))
 	if o.flags.verbose && len(runs) > 1 {
 		fmt.Fprintln(o.stdout)
-		err = errors.Join(err, reports.WriteVerdicts(o.stdout, o.terminal, runs...))
+		err = errors.Join(err, reports.WriteVerdictLines(o.stdout, o.terminal, runs...))
 	}
 	report := filepath.Join(o.dir, reports.IndexFile)
 	if len(runs) == 1 {
@@ -134,8 +134,8 @@ func (o *output) finish(runs []verdict.Run) error {
 	return err
 }
 
-// annotate shows alerts on GitHub's pages if GitHub runs this command. It reads them from stderr too, where they are no part of the results.
-func annotate(alerts []reports.Alert) error {
+// showAlerts shows alerts on GitHub's pages if GitHub runs this command. It reads them from stderr too, where they are no part of the results.
+func showAlerts(alerts []reports.Alert) error {
 	if os.Getenv("GITHUB_ACTIONS") != "true" {
 		return nil
 	}

@@ -22,7 +22,7 @@ const (
 // writeIndex writes an index.html of every run below dir, including unreadable ones. It uses the verdicts in the run.json files; `check`
 // determines them again.
 func writeIndex(stdout io.Writer, dir string) error {
-	var found []reports.Found
+	var found []reports.RunEntry
 	unreadable := 0
 	err := filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
 		if err != nil {
@@ -41,7 +41,7 @@ func writeIndex(stdout io.Writer, dir string) error {
 		}
 		if isRun {
 			_, noReport := os.Stat(filepath.Join(path, reports.HTMLFile))
-			found = append(found, reports.Found{Dir: relative, Run: run, Err: err, Report: noReport == nil})
+			found = append(found, reports.RunEntry{Dir: relative, Run: run, Err: err, Report: noReport == nil})
 			if err != nil {
 				unreadable++
 			}

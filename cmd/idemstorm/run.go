@@ -114,25 +114,25 @@ func runScenarios(ctx context.Context, stdout io.Writer, f runFlags, args []stri
 		if f.file == "" && f.suite+f.variant+f.strategy == "" {
 			fmt.Fprintln(stdout, "Testing the bundled order server, since no target file is named. Your own service: idemstorm run my-service.yaml")
 		}
-		if hosts := f.target.LoadedHosts(); len(hosts) > 0 {
+		if hosts := f.target.LoadHosts(); len(hosts) > 0 {
 			fmt.Fprintf(stdout, "Sending load to %s: at most %v requests per second, and %d in total for each scenario.\n", strings.Join(hosts, ", "), f.rate, f.total)
 		}
 	}
 	if out.events == nil {
-		return f.runChosen(ctx, out, chosen)
+		return f.runScenarios(ctx, out, chosen)
 	}
 	var names []string
 	for _, c := range chosen {
 		names = append(names, c.Name)
 	}
 	out.events.write(reports.RunEvent{Event: reports.EventStart, Tool: harness.Version(), Scenarios: names, Seed: f.seed})
-	err = f.runChosen(ctx, out, chosen)
+	err = f.runScenarios(ctx, out, chosen)
 	out.events.end(out.dir, err)
 	return errors.Join(err, out.events.err)
 }
 
-// runChosen opens the database, runs the scenarios, and returns an error with the exit code of their verdicts.
-func (f runFlags) runChosen(ctx context.Context, out *output, chosen []chosenScenario) error {
+// runScenarios opens the database, runs the scenarios, and returns an error with the exit code of their verdicts.
+func (f runFlags) runScenarios(ctx context.Context, out *output, chosen []namedScenario) error {
 	postgres, err := f.openPostgres(ctx)
 	if err != nil {
 		return stoppedOr(ctx, unreachable(err))
@@ -150,14 +150,14 @@ func (f runFlags) runChosen(ctx context.Context, out *output, chosen []chosenSce
 	return exitWith(verdict.ExitInconclusive, fmt.Errorf("interrupted: %d of %d scenarios were not run", len(chosen)-len(runs), len(chosen)))
 }
 
-func (f runFlags) runAll(ctx context.Context, postgres *testbed.Postgres, out *output, chosen []chosenScenario) ([]verdict.Run, error) {
+func (f runFlags) runAll(ctx context.Context, postgres *testbed.Postgres, out *output, chosen []namedScenario) ([]verdict.Run, error) {
 	canary, err := f.canary(ctx, postgres, out)
 	if err != nil {
 		return nil, err
 	}
-	var caps loadgen.Caps
-	if len(f.target.LoadedHosts()) > 0 {
-		caps = loadgen.Caps{Rate: f.rate, Total: f.total}
+	var caps loadgen.Limits
+	if len(f.target.LoadHosts()) > 0 {
+		caps = loadgen.Limits{Rate: f.rate, Total: f.total}
 		if f.part != nil {
 			caps = caps.Share(f.part.Of)
 		}
@@ -172,8 +172,8 @@ func (f runFlags) runAll(ctx context.Context, postgres *testbed.Postgres, out *o
 	for _, c := range chosen {
 		run, err := harness.Run(ctx, postgres, harness.Options{
 			Scenario: c.Scenario, Ref: c.ref, Target: f.target, Variant: f.variant, Strategy: f.strategy, Replicas: f.replicas, Seed: f.seed,
-			Duration: f.duration, Rate: f.arrivals, Plan: f.plan, Among: len(chosen) > 1, Caps: caps, Send: send, Share: f.part,
-			Dir: filepath.Join(out.dir, c.Name), Progress: out.progress(c.Name), Facts: canary.Facts(), Doubts: canary.Doubts(),
+			Duration: f.duration, Rate: f.arrivals, Plan: f.plan, Among: len(chosen) > 1, Limits: caps, Send: send, Share: f.part,
+			Dir: filepath.Join(out.dir, c.Name), Progress: out.progress(c.Name), Facts: canary.Facts(), Doubts: canary.DoubtNotes(),
 		})
 		if err != nil {
 			return runs, fmt.Errorf("%s: %w", c.Name, err)
@@ -213,14 +213,14 @@ func (f runFlags) canary(ctx context.Context, postgres *testbed.Postgres, out *o
 	})
 }
 
-// chosenScenario is a scenario with the name or file from the command line.
-type chosenScenario struct {
+// namedScenario is a scenario with the name or file from the command line.
+type namedScenario struct {
 	scenarios.Scenario
 	ref string
 }
 
 // choose returns the named scenarios and those of the suite. A target file without either runs every general scenario that it supports.
-func (f *runFlags) choose(args []string) (chosen []chosenScenario, err error) {
+func (f *runFlags) choose(args []string) (chosen []namedScenario, err error) {
 	var suite []scenarios.Scenario
 	general := f.file != "" && f.suite == "" && len(args) == 0
 	if general {
@@ -232,21 +232,21 @@ func (f *runFlags) choose(args []string) (chosen []chosenScenario, err error) {
 		return nil, err
 	}
 	for _, s := range suite {
-		if why := s.Suits(f.target); why != nil {
+		if why := s.CheckTarget(f.target); why != nil {
 			f.skipped = append(f.skipped, reports.NotRun{Scenario: s.Name, Why: why.Error()})
 			continue
 		}
-		chosen = append(chosen, chosenScenario{s, s.Name})
+		chosen = append(chosen, namedScenario{s, s.Name})
 	}
 	for _, arg := range args {
 		s, err := scenarios.Find(arg)
 		if err != nil {
 			return nil, err
 		}
-		if err := s.Suits(f.target); err != nil {
+		if err := s.CheckTarget(f.target); err != nil {
 			return nil, fmt.Errorf("scenario %s: %w", s.Name, err)
 		}
-		chosen = append(chosen, chosenScenario{s, arg})
+		chosen = append(chosen, namedScenario{s, arg})
 	}
 	if len(chosen) == 0 && !general {
 		return nil, errors.New("nothing to run: name a scenario (idemstorm scenarios list) or a suite (--suite quick)")
@@ -255,7 +255,7 @@ func (f *runFlags) choose(args []string) (chosen []chosenScenario, err error) {
 }
 
 // check rejects invalid flags and combinations of flags.
-func (f runFlags) check(chosen []chosenScenario) error {
+func (f runFlags) check(chosen []namedScenario) error {
 	switch {
 	case f.replicas < 0 || f.replicas > 16:
 		return fmt.Errorf("--replicas: %d is not between 1 and 16", f.replicas)

@@ -35,12 +35,12 @@ const (
 func (t *targetFlags) add(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.StringVar(&t.file, "target", "", "target file of the server under test, see docs/target-file.md (default: the bundled order server)")
-	t.addOwned(cmd)
+	t.addOwnHostsFlag(cmd)
 	flags.Float64Var(&t.rate, "max-rate", remoteRate, "maximum requests per second to a target on another host")
 	flags.Int64Var(&t.total, "max-total", remoteTotal, "maximum requests in each scenario to a target on another host")
 }
 
-func (t *targetFlags) addOwned(cmd *cobra.Command) {
+func (t *targetFlags) addOwnHostsFlag(cmd *cobra.Command) {
 	cmd.Flags().StringArrayVar(&t.owned, "i-own-this-target", nil, "confirm that you own this host of the target file and allow load on it (default: only this machine is allowed)")
 }
 
@@ -102,7 +102,7 @@ func (t *targetFlags) load() (err error) {
 	if err != nil {
 		return err
 	}
-	return t.target.CheckOwned(t.owned)
+	return t.target.CheckOwnHosts(t.owned)
 }
 
 // openPostgres connects to the PostgreSQL server for the runs, or starts one. A service that is already running has its own.

@@ -36,7 +36,7 @@ its name, or copy it as a start for your own.`,
 			for _, s := range all {
 				entries = append(entries, reports.Listed{Cells: []string{s.Name, strings.Join(s.Suites, ",")}, Text: s.Summary})
 			}
-			return reports.WriteListing(cmd.OutOrStdout(), terminal(), entries)
+			return reports.WriteList(cmd.OutOrStdout(), terminal(), entries)
 		},
 	}
 
@@ -71,7 +71,7 @@ invariants that it checks. With --yaml it prints the complete file.`,
 				add("fault", "%s on %s at %v for %v", f.Kind, f.On, f.At, f.For)
 			}
 			add("judges", "%s", strings.Join(s.Invariants, ", "))
-			return reports.WriteListing(cmd.OutOrStdout(), terminal(), entries)
+			return reports.WriteList(cmd.OutOrStdout(), terminal(), entries)
 		},
 	}
 	show.Flags().BoolVar(&asYAML, "yaml", false, "print the complete scenario as YAML")

@@ -61,7 +61,7 @@ start; 5 interrupted without a false alarm.`,
 			return exitWith(verdict.ExitUsage, err)
 		}
 		bar := newProgress(f.quiet || f.json)
-		summary := &soakSummary{w: besideProgress(bar, stdout), flags: f, bar: bar}
+		summary := &soakSummary{w: progressWriter(bar, stdout), flags: f, bar: bar}
 		server, err := orderServer()
 		if err != nil {
 			return err

@@ -39,7 +39,7 @@ func finish(cmd *cobra.Command) {
 	}
 
 	if run := cmd.RunE; run != nil {
-		cmd.RunE = func(cmd *cobra.Command, args []string) error { return suggestNames(cmd, args, run(cmd, args)) }
+		cmd.RunE = func(cmd *cobra.Command, args []string) error { return addSimilarNames(cmd, args, run(cmd, args)) }
 	} else if cmd.HasSubCommands() {
 		cmd.Args = cobra.ArbitraryArgs
 		cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -78,8 +78,8 @@ func flagError(cmd *cobra.Command, err error) error {
 	return fmt.Errorf("%w%s; see %s --help", err, similarNames("--"+unknown.GetSpecifiedName(), known), cmd.CommandPath())
 }
 
-// suggestNames adds similar names to a usage error, for each argument and flag value that is not a known name.
-func suggestNames(cmd *cobra.Command, args []string, err error) error {
+// addSimilarNames adds similar names to a usage error, for each argument and flag value that is not a known name.
+func addSimilarNames(cmd *cobra.Command, args []string, err error) error {
 	var coded *exitError
 	if err == nil || shown(err) || errors.As(err, &coded) && coded.code != exitUsage {
 		return err

@@ -42,7 +42,7 @@ reached; 5 something fails, so a test run would be inconclusive.`,
   idemstorm target check my-service.yaml --lock-lifetime`,
 		Args: cobra.ExactArgs(1),
 	}
-	f.addOwned(cmd)
+	f.addOwnHostsFlag(cmd)
 	cmd.Flags().StringVar(&f.pgBin, "pg-bin", "", "PostgreSQL bin directory (default: auto-detected)")
 	cmd.Flags().BoolVar(&locks, "lock-lifetime", false, "also measure lock_lifetime: how long a key stays locked after its request has stopped (takes up to 70 s)")
 	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {
@@ -62,13 +62,13 @@ reached; 5 something fails, so a test run would be inconclusive.`,
 			return fmt.Errorf("create a directory for the server's log: %w", err)
 		}
 		failed, broken := false, false
-		say := func(r harness.Remark) {
+		say := func(r harness.CheckNote) {
 			failed, broken = failed || r.Kind == harness.Fails, broken || r.Kind == harness.Broken
-			fmt.Fprintln(w, map[harness.RemarkKind]string{harness.Works: "✓", harness.Fails: "✗", harness.Unjudged: "–", harness.Broken: "!"}[r.Kind], r.Text)
+			fmt.Fprintln(w, map[harness.CheckNoteKind]string{harness.Works: "✓", harness.Fails: "✗", harness.Unjudged: "–", harness.Broken: "!"}[r.Kind], r.Text)
 		}
 		err = harness.CheckTarget(ctx, postgres, f.target, dir, say)
 		if err == nil && locks && !failed {
-			var remark harness.Remark
+			var remark harness.CheckNote
 			if remark, err = harness.MeasureLockLifetime(ctx, postgres, f.target, dir); err == nil {
 				say(remark)
 			}
@@ -88,9 +88,9 @@ reached; 5 something fails, so a test run would be inconclusive.`,
 			fmt.Fprintf(w, "The target file does not fit the service yet. See the service's log in %s.\n", dir)
 			return exitWith(verdict.ExitInconclusive, errShown)
 		}
-		next := "idemstorm run " + harness.Quote(f.target.Given())
+		next := "idemstorm run " + harness.Quote(f.target.PathArgument())
 		if !f.target.Running() {
-			next += ", and idemstorm explore " + harness.Quote(f.target.Given())
+			next += ", and idemstorm explore " + harness.Quote(f.target.PathArgument())
 		}
 		works := "The target file works."
 		if broken {

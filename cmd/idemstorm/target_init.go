@@ -132,7 +132,7 @@ func askUser(in io.Reader, out io.Writer) (d target.Draft, err error) {
 		}
 		return byDefault
 	}
-	d = target.Recognise(".")
+	d = target.DetectFramework(".")
 	d.Name = reportName(ask("Short name for reports", "my-service"))
 	known := cmp.Or(strings.Join(d.Command, " "), "node server.js")
 	if start := ask("Command that starts the service, or URL of the running service", known); strings.Contains(start, "://") {

@@ -34,7 +34,7 @@ func variantOf(v zoo.Variant, server target.Target) trials.Variant {
 			ExploreOptions: harness.ExploreOptions{
 				Target: server, Variant: v.Name, Case: e.Case, Endpoint: e.Route, Requests: e.Requests, OneProcess: e.Shared,
 			},
-			Invariant: v.ExploredInvariant(), Preemptions: e.Preemptions, Faults: e.Faults, Replayed: e.Replayed,
+			Invariant: v.ExplorationInvariant(), Preemptions: e.Preemptions, Faults: e.Faults, Replayed: e.Replayed,
 		}
 	}
 	return out

@@ -36,7 +36,7 @@ func TestKilledWorkersChangeNoResult(t *testing.T) {
 		}
 		found := map[string]int{"schedules": result.Schedules, fmt.Sprint("complete ", result.Complete): 1}
 		for _, c := range result.Outcomes {
-			found[c.Outcome.Signature()] = c.Count
+			found[c.Outcome.Fingerprint()] = c.Count
 		}
 		return found
 	}

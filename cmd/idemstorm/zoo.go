@@ -62,7 +62,7 @@ the class, a public example, and the command with which the explorer finds the b
 			for _, v := range zoo.All {
 				entries = append(entries, reports.Listed{Cells: []string{v.Name, v.Invariant, v.Scenario}, Text: v.Story})
 			}
-			return reports.WriteListing(cmd.OutOrStdout(), terminal(), entries)
+			return reports.WriteList(cmd.OutOrStdout(), terminal(), entries)
 		},
 	}
 	list.Flags().BoolVar(&asJSON, "json", false, "print one JSON object per variant")
@@ -121,7 +121,7 @@ file; 3 a server or its database did not start; 5 interrupted, or a correct serv
 			return exitWith(verdict.ExitUsage, err)
 		}
 		bar := newProgress(f.quiet || f.json)
-		show := &zooTable{w: besideProgress(bar, stdout), flags: f, started: time.Now()}
+		show := &zooTable{w: progressWriter(bar, stdout), flags: f, started: time.Now()}
 		err = withRunner(ctx, f.out, f.parallel, testbed.PostgresOptions{DSN: f.dsn, BinDir: f.pgBin}, func(runner *trials.Runner) error {
 			bar.Phase("zoo", int64(len(chosen)))
 			defer bar.Done()

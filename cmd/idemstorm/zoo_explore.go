@@ -61,7 +61,7 @@ func runZooExplore(ctx context.Context, w io.Writer, f zooExploreFlags, names []
 	if err != nil {
 		return err
 	}
-	searches, err := searchesOf(names, server)
+	searches, err := searchPerVariant(names, server)
 	if err != nil {
 		return exitWith(verdict.ExitUsage, err)
 	}
@@ -76,7 +76,7 @@ func runZooExplore(ctx context.Context, w io.Writer, f zooExploreFlags, names []
 	}
 	bar := newProgress(f.quiet || f.json)
 	bar.Phase("zoo", int64(len(searches)))
-	w = besideProgress(bar, w)
+	w = progressWriter(bar, w)
 
 	wrong := 0
 	show := func(right bool, line string, result any) error {
@@ -95,12 +95,12 @@ func runZooExplore(ctx context.Context, w io.Writer, f zooExploreFlags, names []
 	}
 	if f.checkReduction {
 		err = trials.SearchEach(ctx, searches, f.parallel, trials.Search.CompareReduction, func(r trials.ReductionResult) error {
-			return show(r.Right(), reductionLine(r), r)
+			return show(r.Passed(), reductionLine(r), r)
 		})
 	} else {
 		run := func(s trials.Search, ctx context.Context) (trials.SearchResult, error) { return s.Run(ctx, f.runs) }
 		err = trials.SearchEach(ctx, searches, f.parallel, run, func(r trials.SearchResult) error {
-			return show(r.Right(), searchLine(r), r)
+			return show(r.Passed(), searchLine(r), r)
 		})
 	}
 	bar.Done()
@@ -113,8 +113,8 @@ func runZooExplore(ctx context.Context, w io.Writer, f zooExploreFlags, names []
 	return nil
 }
 
-// searchesOf returns the searches of the variants whose bug exploration can find: of all variants, or of those with the given names.
-func searchesOf(names []string, server target.Target) (out []trials.Search, err error) {
+// searchPerVariant returns the searches of the variants whose bug exploration can find: of all variants, or of those with the given names.
+func searchPerVariant(names []string, server target.Target) (out []trials.Search, err error) {
 	chosen, err := chooseVariants(names)
 	if err != nil {
 		return nil, err
@@ -146,7 +146,7 @@ func searchLine(r trials.SearchResult) string {
 	if r.How != "" {
 		text += "\n          " + r.How
 	}
-	return text + notExplored(r.Open)
+	return text + listLeftOut(r.Open)
 }
 
 func reductionLine(r trials.ReductionResult) string {
@@ -165,11 +165,11 @@ func reductionLine(r trials.ReductionResult) string {
 	for _, added := range r.Added {
 		text += "\n          only in the reduced search: " + added
 	}
-	return text + notExplored(r.Open)
+	return text + listLeftOut(r.Open)
 }
 
-// notExplored lists what a search has left out, each in one line.
-func notExplored(open []string) (text string) {
+// listLeftOut lists what a search has left out, each in one line.
+func listLeftOut(open []string) (text string) {
 	for _, why := range open {
 		line, _, _ := strings.Cut(why, "\n")
 		text += "\n          not explored: " + line

@@ -34,7 +34,7 @@ func TestExplorationConvictsVariantsOfEachKind(t *testing.T) {
 		if v.Explore == nil {
 			continue
 		}
-		kind := fmt.Sprint(v.Explore.Case, v.Explore.Faults, v.ExploredInvariant())
+		kind := fmt.Sprint(v.Explore.Case, v.Explore.Faults, v.ExplorationInvariant())
 		if !seen[kind] {
 			names = append(names, v.Name)
 		}
@@ -73,11 +73,11 @@ func TestExplorationsAreWhatTheCommandTakes(t *testing.T) {
 }
 
 func TestAVariantThatNoOrderShowsIsSentToItsScenario(t *testing.T) {
-	_, err := searchesOf([]string{"replay-past-gate"}, target.Target{})
+	_, err := searchPerVariant([]string{"replay-past-gate"}, target.Target{})
 	if err == nil || !strings.Contains(err.Error(), "idemstorm zoo run replay-past-gate") {
 		t.Errorf("searchesOf: %v", err)
 	}
-	all, err := searchesOf(nil, target.Target{})
+	all, err := searchPerVariant(nil, target.Target{})
 	if err != nil || len(all) < 30 {
 		t.Errorf("%d variants, %v", len(all), err)
 	}

@@ -127,8 +127,8 @@ func (l Limits) gate(c Change, floor []Change) Gate {
 	return g
 }
 
-// Gated says whether any gate was judged, and the worst status. A violated gate counts even if others have too little data.
-func (c Comparison) Gated() (judged bool, worst verdict.Status) {
+// GateStatus says whether any gate was judged, and the worst status. A violated gate counts even if others have too little data.
+func (c Comparison) GateStatus() (judged bool, worst verdict.Status) {
 	worst = verdict.Held
 	for _, x := range c.Changes {
 		switch x.Gate.Status {

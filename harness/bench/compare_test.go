@@ -51,7 +51,7 @@ func TestNoVerdictIsGivenInsideTheNoise(t *testing.T) {
 	} {
 		r := made(0.05, x.factors)
 		for _, m := range []Metric{Throughput, WinnerP99} {
-			if got := r.Against(Cell{"redis", setting}, setting, m); got.Verdict != x.want {
+			if got := r.CompareWithReference(Cell{"redis", setting}, setting, m); got.Verdict != x.want {
 				t.Errorf("%s, %s: %+v, want %q", name, m.Name, got, x.want)
 			}
 		}
@@ -67,7 +67,7 @@ func TestTooFewRunsGiveNoVerdict(t *testing.T) {
 		}
 	}
 	r.Measurements = kept
-	if got := r.Against(Cell{"redis", setting}, setting, WinnerP99); got.Verdict != NoVerdict || got.Ratio.Runs != LeastRuns-1 {
+	if got := r.CompareWithReference(Cell{"redis", setting}, setting, WinnerP99); got.Verdict != NoVerdict || got.Ratio.Runs != LeastRuns-1 {
 		t.Errorf("%+v", got)
 	}
 }
@@ -80,14 +80,14 @@ func TestAPercentileThatARunLacksIsNotCompared(t *testing.T) {
 		}
 	}
 	redis := Cell{"redis", setting}
-	if got := r.Against(redis, setting, WinnerP99); got.Ratio.Runs != 0 {
+	if got := r.CompareWithReference(redis, setting, WinnerP99); got.Ratio.Runs != 0 {
 		t.Errorf("compared: %+v", got)
 	}
 	if got := r.Figure(redis, WinnerP99); got.Runs != 0 {
 		t.Errorf("shown: %+v", got)
 	}
 	q := stats.Quantile{Q: 0.99, Known: true, Value: 7, Low: 6, High: 9}
-	r.Pooled = []Pooled{{redis, Winner, stats.Summary{Quantiles: []stats.Quantile{q}}}}
+	r.Pooled = []RoleTimes{{redis, Winner, stats.Summary{Quantiles: []stats.Quantile{q}}}}
 	if got := r.Figure(redis, WinnerP99); !got.Pooled || got.Value != 7 || got.Low != 6 {
 		t.Errorf("all runs together: %+v", got)
 	}
@@ -133,11 +133,11 @@ func TestAGateWithoutDataIsInconclusive(t *testing.T) {
 		b.Measurements[i].Winner = Times{}
 	}
 	tenth := 0.1
-	judged, worst := Compare(a, b, Limits{P99: &tenth}).Gated()
+	judged, worst := Compare(a, b, Limits{P99: &tenth}).GateStatus()
 	if !judged || worst != verdict.Inconclusive {
 		t.Errorf("judged %v, %v", judged, worst)
 	}
-	if judged, _ := Compare(a, b, Limits{}).Gated(); judged {
+	if judged, _ := Compare(a, b, Limits{}).GateStatus(); judged {
 		t.Error("a gate that nobody asked for was judged")
 	}
 }

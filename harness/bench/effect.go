@@ -116,8 +116,8 @@ func (r Result) Noise(s Setting, m Metric) Noise {
 	return Noise{true, max(same.High, 1/same.Low)}
 }
 
-// Against compares a cell with the reference in setting s. That differs from the cell's own setting if its series sends one request a key.
-func (r Result) Against(c Cell, s Setting, m Metric) Effect {
+// CompareWithReference compares a cell with the reference in setting s. That differs from the cell's own setting if its series sends one request a key.
+func (r Result) CompareWithReference(c Cell, s Setting, m Metric) Effect {
 	base := Cell{r.Grid.Reference(), s}
 	return judge(ratioOf(r.Find(base), r.Find(c), m), r.Noise(s, m), m.Higher)
 }

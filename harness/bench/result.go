@@ -39,7 +39,7 @@ type Result struct {
 
 	RoundTrips   []RoundTrips  `json:"round_trips"`
 	Measurements []Measurement `json:"measurements"`
-	Pooled       []Pooled      `json:"pooled"` // times of all runs of a cell together, for curves
+	Pooled       []RoleTimes   `json:"pooled"` // times of all runs of a cell together, for curves
 }
 
 // LeftOut is a series that was not measured, and why.
@@ -101,8 +101,8 @@ type PerRequest struct {
 	PoolWaits  *float64 `json:"pool_waits,omitempty"`   // how many acquisitions had to wait
 }
 
-// Pooled is the times of one role in one cell, over all runs.
-type Pooled struct {
+// RoleTimes is the times of one role in one cell, over all runs.
+type RoleTimes struct {
 	Cell
 	Role    Role          `json:"role"`
 	Summary stats.Summary `json:"summary"`

@@ -81,7 +81,7 @@ func TestEachRequirementFailsForItsMistakeAlone(t *testing.T) {
 			if shown := len(r.Exchanges) > 0 && len(r.ByHand) > 0; !shown && r.ID != "published" || r.Why == "" && r.Result != verdict.Passed {
 				t.Errorf("%s: %s: %s, and it does not say why: %+v", mistake, r.ID, r.Result, r)
 			}
-			wrong = wrong || r.Result == verdict.Failed && r.Level.Binds()
+			wrong = wrong || r.Result == verdict.Failed && r.Level.IsRequired()
 			if row := fmt.Sprintf("| %s | %s | %s |", r.Section, r.Level, r.Text); !strings.Contains(string(page), row) {
 				t.Errorf("docs/conformance.md has no row %s", row)
 			}

@@ -27,16 +27,16 @@ const Draft = "draft-ietf-httpapi-idempotency-key-header-09"
 type service struct {
 	target      target.Target
 	answersOnly bool
-	alone       *played // one request after the other
-	race        *played // duplicates at one instant
-	held        *played // duplicates while the first request is held; nil if it cannot be
+	alone       *scenarioRun // one request after the other
+	race        *scenarioRun // duplicates at one instant
+	held        *scenarioRun // duplicates while the first request is held; nil if it cannot be
 }
 
 // outcome is the result of a requirement, with the operations that show it.
 type outcome struct {
 	result verdict.Result
 	why    string
-	from   *played
+	from   *scenarioRun
 	shown  []int64
 }
 
@@ -54,7 +54,7 @@ var requirements = []requirement{
 	{"exact-match", "2.2", verdict.Core, "Treat keys that differ in one character as different keys", func(s *service) outcome {
 		return s.counted("answer-similar_key", "another key was taken for one that had been used", contract.SimilarKey)
 	}},
-	{"reuse-once", "2.4", verdict.Core, "Do not execute another payload under a used key", checkReuseOnce},
+	{"reuse-once", "2.4", verdict.Core, "Do not execute another payload under a used key", checkMismatchOnce},
 	{"other-key", "2.4", verdict.Should, "Execute the same payload again under another key", checkOtherKey},
 	{"published", "2.5.2", verdict.Should, "Document how keys are treated, and how long they are kept", func(*service) outcome {
 		return outcome{result: verdict.NotTested, why: "requests do not show it; look into your documentation. Sections 2.3 and 2.4 ask for it, too"}
@@ -66,9 +66,9 @@ var requirements = []requirement{
 	{"race-once", "2.6", verdict.Core, "Execute simultaneous duplicates only once", checkRace},
 	{"in-progress", "2.7", verdict.Should, "Answer 409 to a retry while the first request is in progress", checkInProgress},
 	{"missing", "2.7", verdict.Should, "Answer 400 to a request without a key, where one is required", checkMissing},
-	{"reuse-answer", "2.7", verdict.Should, "Answer 422 to another payload under a used key", checkReuseAnswer},
+	{"reuse-answer", "2.7", verdict.Should, "Answer 422 to another payload under a used key", checkMismatchAnswer},
 	{"uncorrected", "2.7", verdict.Must, "If a refused request is sent again unchanged, refuse it again", checkUncorrected},
-	{"documentation", "2.7", verdict.Should, "Link these errors to documentation (409: describe the problem)", checkLinks},
+	{"documentation", "2.7", verdict.Should, "Link these errors to documentation (409: describe the problem)", checkErrorLink},
 	{"other-client", "5", verdict.May, "Keep the keys of different clients apart", func(s *service) outcome {
 		if len(s.alone.answers(contract.OtherUser)) == 0 {
 			return outcome{result: verdict.NotTested, why: "only one user is known; write two users into a target file"}
@@ -82,20 +82,20 @@ func (r requirement) judge(s *service) verdict.Requirement {
 	o := r.check(s)
 	out := verdict.Requirement{ID: r.id, Section: r.section, Level: r.level, Text: r.text, Result: o.result, Why: o.why, Exchanges: []verdict.Exchange{}, ByHand: []string{}}
 	if o.from != nil && len(o.shown) > 0 {
-		out.Exchanges, out.ByHand = o.from.exchanges(o.shown, s.target.Key.Header), s.commands(o.from, o.shown)
+		out.Exchanges, out.ByHand = o.from.describeOperations(o.shown, s.target.Key.Header), s.commands(o.from, o.shown)
 	}
 	return out
 }
 
 // finding turns the result of an invariant about some situations into that of a requirement.
-func (p *played) finding(id, wrong string, situations ...contract.Situation) outcome {
+func (p *scenarioRun) finding(id, wrong string, situations ...contract.Situation) outcome {
 	f := p.find(id, situations...)
-	o := outcome{from: p, shown: p.chain(situations[0])}
+	o := outcome{from: p, shown: p.exampleOf(situations[0])}
 	switch f.Status {
 	case verdict.Held:
 		o.result = verdict.Passed
 	case verdict.Violated:
-		o.result, o.why, o.shown = verdict.Failed, wrong, p.cited(f)
+		o.result, o.why, o.shown = verdict.Failed, wrong, p.counterexampleOperations(f)
 	default:
 		o.result, o.why = verdict.NotTested, cmp.Or(f.Why, p.contract.Unstated[id], "no request showed it")
 	}
@@ -105,7 +105,7 @@ func (p *played) finding(id, wrong string, situations ...contract.Situation) out
 // counted is a finding that rests on how often keys were executed.
 func (s *service) counted(id, wrong string, situations ...contract.Situation) outcome {
 	o := s.alone.finding(id, wrong, situations...)
-	if o.result == verdict.Passed && s.blind(s.alone) {
+	if o.result == verdict.Passed && s.hasNoEvidence(s.alone) {
 		o.result, o.why = verdict.NotTested, noID
 	}
 	return o
@@ -114,7 +114,9 @@ func (s *service) counted(id, wrong string, situations ...contract.Situation) ou
 // noID is why answers alone do not show how often a key was executed.
 const noID = "the answers have no id that would tell two executions apart; a target file can say where to count them"
 
-func (s *service) blind(p *played) bool { return s.answersOnly && idMember(p.ops, p.events) == "" }
+func (s *service) hasNoEvidence(p *scenarioRun) bool {
+	return s.answersOnly && idMember(p.ops, p.events) == ""
+}
 
 // unavailable says whether the answer may come from a proxy or a limiter, and so shows nothing of the service.
 func unavailable(status int) bool {
@@ -122,7 +124,7 @@ func unavailable(status int) bool {
 }
 
 func checkString(s *service) outcome {
-	o := outcome{result: verdict.NotTested, why: "no such request was answered", from: s.alone, shown: s.alone.chain(workload.Quoted)}
+	o := outcome{result: verdict.NotTested, why: "no such request was answered", from: s.alone, shown: s.alone.exampleOf(workload.Quoted)}
 	for _, op := range s.alone.ops {
 		list := s.alone.attempts[op.ID]
 		if op.Spelling != workload.Quoted.Probe() || len(list) == 0 || unavailable(list[0].Status) {
@@ -145,7 +147,7 @@ func checkString(s *service) outcome {
 
 // checkUnquoted looks at the same request sent twice. If the field is ignored, each is a request without a key.
 func checkUnquoted(s *service) outcome {
-	o := outcome{result: verdict.Passed, from: s.alone, shown: s.alone.chain(workload.Unquoted)}
+	o := outcome{result: verdict.Passed, from: s.alone, shown: s.alone.exampleOf(workload.Unquoted)}
 	first, again := s.alone.pair(o.shown)
 	id := idMember(s.alone.ops, s.alone.events)
 	switch {
@@ -179,21 +181,21 @@ func (s *service) otherRefused() string {
 	return ""
 }
 
-func checkReuseOnce(s *service) outcome {
+func checkMismatchOnce(s *service) outcome {
 	if why := s.otherRefused(); why != "" {
-		return outcome{result: verdict.NotTested, why: why, from: s.alone, shown: s.alone.chain(workload.OtherAlone)}
+		return outcome{result: verdict.NotTested, why: why, from: s.alone, shown: s.alone.exampleOf(workload.OtherAlone)}
 	}
 	return s.counted("at-most-once", "both payloads were executed under one key", contract.OtherRequest, workload.Uncorrected)
 }
 
 // checkOtherKey looks for the execution of each of two keys with one payload.
 func checkOtherKey(s *service) outcome {
-	o := outcome{result: verdict.NotTested, from: s.alone, shown: s.alone.chain(workload.SameBody)}
+	o := outcome{result: verdict.NotTested, from: s.alone, shown: s.alone.exampleOf(workload.SameBody)}
 	first, again := s.alone.pair(o.shown)
 	switch {
 	case len(o.shown) == 0:
 		o.why = "each payload has a value of its own, and the service may refuse to take it twice"
-	case s.blind(s.alone):
+	case s.hasNoEvidence(s.alone):
 		o.why = noID
 	case !contract.Success(first.Status) || !contract.Success(again.Status):
 		o.why = fmt.Sprintf("the second request was answered %d, which may have other reasons than the key", again.Status)
@@ -216,7 +218,7 @@ func checkRetry(s *service) outcome {
 	}
 	var after []string
 	for _, situation := range []contract.Situation{contract.Repeated, contract.AfterRefusal, contract.AfterFailure} {
-		if list := s.alone.attemptsOf(s.alone.chain(situation)); len(list) > 0 {
+		if list := s.alone.attemptsOf(s.alone.exampleOf(situation)); len(list) > 0 {
 			after = append(after, strconv.Itoa(list[0].Status))
 		}
 	}
@@ -228,17 +230,17 @@ func checkRetry(s *service) outcome {
 }
 
 func checkRace(s *service) outcome {
-	for _, p := range []*played{s.race, s.held} {
-		if p == nil || s.blind(p) {
+	for _, p := range []*scenarioRun{s.race, s.held} {
+		if p == nil || s.hasNoEvidence(p) {
 			continue
 		}
 		if f := p.find("at-most-once"); f.Status == verdict.Violated {
-			return outcome{verdict.Failed, fmt.Sprintf("%d of %d keys were executed more than once", f.Count, f.Looked), p, p.cited(f)}
+			return outcome{verdict.Failed, fmt.Sprintf("%d of %d keys were executed more than once", f.Count, f.Looked), p, p.counterexampleOperations(f)}
 		}
 	}
 	f := s.race.find("at-most-once")
 	o := outcome{verdict.Passed, fmt.Sprintf("%d keys, each sent 2 to 12 times at one instant", f.Looked), s.race, s.race.group(0)}
-	if s.blind(s.race) {
+	if s.hasNoEvidence(s.race) {
 		o.result, o.why = verdict.NotTested, noID
 	} else if f.Status != verdict.Held {
 		o.result, o.why = verdict.NotTested, f.Why
@@ -255,7 +257,7 @@ func checkInProgress(s *service) outcome {
 		p = s.held
 	}
 	o := p.finding("answer-in_flight", "", contract.SameInFlight)
-	waits := contract.Success(o.last()) && (o.result == verdict.Failed && p.longestWait() >= noticeable || o.result == verdict.NotTested && p.waited())
+	waits := contract.Success(o.last()) && (o.result == verdict.Failed && p.extraWait() >= noticeable || o.result == verdict.NotTested && p.answeredAfterHold())
 	switch {
 	case o.result == verdict.Passed:
 		return o
@@ -283,8 +285,8 @@ func checkInProgress(s *service) outcome {
 	return o
 }
 
-// longestWait is by how much the first success of each instant took longer than a retry usually does: the least of all instants.
-func (p *played) longestWait() int64 {
+// extraWait is by how much the first success of each instant took longer than a retry usually does: the least of all instants.
+func (p *scenarioRun) extraWait() int64 {
 	firsts := map[int64]int64{}
 	for _, o := range p.ops {
 		for _, a := range p.attempts[o.ID] {
@@ -304,9 +306,9 @@ func (p *played) longestWait() int64 {
 	return slices.Min(slices.Collect(maps.Values(firsts))) - retries[len(retries)/2]
 }
 
-// waited says whether a duplicate that was sent while its first request was held got its answer only afterwards: it waited for a lock, or for a
+// answeredAfterHold says whether a duplicate that was sent while its first request was held got its answer only afterwards: it waited for a lock, or for a
 // noticeable time. Others may have been executed instead, if the first request was held before it had taken the key.
-func (p *played) waited() bool {
+func (p *scenarioRun) answeredAfterHold() bool {
 	for _, e := range p.events {
 		if e.Held == nil {
 			continue
@@ -337,14 +339,14 @@ func checkMissing(s *service) outcome {
 	return o
 }
 
-func checkReuseAnswer(s *service) outcome {
+func checkMismatchAnswer(s *service) outcome {
 	if why := s.otherRefused(); why != "" {
-		return outcome{result: verdict.NotTested, why: why, from: s.alone, shown: s.alone.chain(workload.OtherAlone)}
+		return outcome{result: verdict.NotTested, why: why, from: s.alone, shown: s.alone.exampleOf(workload.OtherAlone)}
 	}
 	o := s.alone.finding("answer-mismatch", "", contract.OtherRequest)
 	if o.result == verdict.Failed {
 		o.why = fmt.Sprintf("it was answered %d", o.last())
-		if contract.Success(o.last()) && checkReuseOnce(s).result != verdict.Failed {
+		if contract.Success(o.last()) && checkMismatchOnce(s).result != verdict.Failed {
 			o.result, o.why = verdict.NotTested, "the service does not compare payloads. Section 2.4 allows this, but a client that reuses a key by mistake gets no error"
 		}
 	}
@@ -352,7 +354,7 @@ func checkReuseAnswer(s *service) outcome {
 }
 
 func checkUncorrected(s *service) outcome {
-	o := outcome{verdict.Passed, "the service refuses neither a missing key nor another payload", s.alone, s.alone.chain(workload.Uncorrected)}
+	o := outcome{verdict.Passed, "the service refuses neither a missing key nor another payload", s.alone, s.alone.exampleOf(workload.Uncorrected)}
 	if why := s.otherRefused(); why != "" {
 		o.result, o.why = verdict.NotTested, "the service does not refuse a missing key, and "+why
 	}
@@ -373,8 +375,8 @@ func checkUncorrected(s *service) outcome {
 	return o
 }
 
-// checkLinks looks at the refusals of the situations that the draft describes errors for.
-func checkLinks(s *service) outcome {
+// checkErrorLink looks at the refusals of the situations that the draft describes errors for.
+func checkErrorLink(s *service) outcome {
 	var without, with []int64
 	var names []string
 	look := func(situation contract.Situation, status int) {

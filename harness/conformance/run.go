@@ -31,7 +31,7 @@ type Options struct {
 	Program  string        // path of idemstorm, for targets that are part of it; "" is this program
 	Seed     uint64
 	Dir      string // takes the run directories
-	Caps     loadgen.Caps
+	Limits   loadgen.Limits
 	Progress func(scenario string) harness.Progress // nil shows nothing
 }
 
@@ -83,12 +83,12 @@ func Run(ctx context.Context, postgres *testbed.Postgres, o Options) (verdict.Co
 	}
 	if inFlight, err := scenarios.Find("in-flight"); err != nil {
 		return report, err
-	} else if inFlight.Suits(o.Target) == nil {
+	} else if inFlight.CheckTarget(o.Target) == nil {
 		if s.held, err = o.play(ctx, postgres, inFlight.Name); err != nil {
 			return report, err
 		}
 	}
-	for _, p := range []*played{s.alone, s.race, s.held} {
+	for _, p := range []*scenarioRun{s.alone, s.race, s.held} {
 		if p != nil {
 			report.Doubts = append(report.Doubts, p.run.Doubts...)
 			if p.run.Verdict.Interrupted {
@@ -102,8 +102,8 @@ func Run(ctx context.Context, postgres *testbed.Postgres, o Options) (verdict.Co
 	return report, nil
 }
 
-// played is a scenario that was run, with its facts.
-type played struct {
+// scenarioRun is a scenario that was run, with its facts.
+type scenarioRun struct {
 	run      verdict.Run
 	contract contract.Contract
 	claimed  []string
@@ -114,7 +114,7 @@ type played struct {
 }
 
 // play runs a scenario.
-func (o Options) play(ctx context.Context, postgres *testbed.Postgres, name string) (*played, error) {
+func (o Options) play(ctx context.Context, postgres *testbed.Postgres, name string) (*scenarioRun, error) {
 	s, err := scenarios.Find(name)
 	if err != nil {
 		return nil, err
@@ -128,14 +128,14 @@ func (o Options) play(ctx context.Context, postgres *testbed.Postgres, name stri
 		s.Workload.Phases[0].Keys = heldKeys
 	}
 	dir := filepath.Join(o.Dir, name)
-	options := harness.Options{Scenario: s, Target: o.Target, Program: o.Program, Seed: o.Seed, Dir: dir, Caps: o.Caps}
+	options := harness.Options{Scenario: s, Target: o.Target, Program: o.Program, Seed: o.Seed, Dir: dir, Limits: o.Limits}
 	if slices.Contains(o.Target.Evidence.Counted, byAnswers) {
 		options.Counters = []harness.Counter{{Name: byAnswers, Read: countByAnswers(dir)}}
 	}
 	if o.Progress != nil {
 		options.Progress = o.Progress(name)
 	}
-	p := &played{attempts: map[int64][]history.Attempt{}, claimed: s.Invariants}
+	p := &scenarioRun{attempts: map[int64][]history.Attempt{}, claimed: s.Invariants}
 	if p.run, err = harness.Run(ctx, postgres, options); err != nil {
 		return p, fmt.Errorf("%s: %w", name, err)
 	}
@@ -176,12 +176,12 @@ func readFacts(dir string) (ops []history.Operation, events []history.Event, err
 }
 
 // accepts says whether a request under a fresh key succeeded.
-func (p *played) accepts() bool {
+func (p *scenarioRun) accepts() bool {
 	return slices.ContainsFunc(p.answers(contract.FirstUse), func(a history.Attempt) bool { return contract.Success(a.Status) })
 }
 
 // answers are those of the requests that probe a situation.
-func (p *played) answers(s contract.Situation) (list []history.Attempt) {
+func (p *scenarioRun) answers(s contract.Situation) (list []history.Attempt) {
 	for _, o := range p.ops {
 		if o.Spelling == s.Probe() {
 			list = append(list, p.attempts[o.ID]...)
@@ -191,7 +191,7 @@ func (p *played) answers(s contract.Situation) (list []history.Attempt) {
 }
 
 // root is the operation that began the situation of o.
-func (p *played) root(o history.Operation) history.Operation {
+func (p *scenarioRun) root(o history.Operation) history.Operation {
 	for o.After != 0 {
 		o = p.ops[o.After-1]
 	}
@@ -199,7 +199,7 @@ func (p *played) root(o history.Operation) history.Operation {
 }
 
 // find asks the invariants about the requests of some situations, as if nothing else had been sent. Without a situation it asks about all requests.
-func (p *played) find(id string, situations ...contract.Situation) verdict.Finding {
+func (p *scenarioRun) find(id string, situations ...contract.Situation) verdict.Finding {
 	v := p.run.Verdict
 	if len(situations) > 0 {
 		v = p.judge(situations)
@@ -211,7 +211,7 @@ func (p *played) find(id string, situations ...contract.Situation) verdict.Findi
 	return v.Findings[i]
 }
 
-func (p *played) judge(situations []contract.Situation) verdict.Verdict {
+func (p *scenarioRun) judge(situations []contract.Situation) verdict.Verdict {
 	chosen, keys := map[int64]bool{}, map[string]bool{}
 	for _, o := range p.ops {
 		root := p.root(o)

@@ -19,15 +19,15 @@ const (
 )
 
 // before is an operation with those that must end before it is sent, in order.
-func (p *played) before(id int64) (ids []int64) {
+func (p *scenarioRun) before(id int64) (ids []int64) {
 	for ; id != 0; id = p.ops[id-1].After {
 		ids = append([]int64{id}, ids...)
 	}
 	return ids
 }
 
-// chain is an example of a situation: the first operation that probes it, with those that lead to it. Those of one instant belong together.
-func (p *played) chain(s contract.Situation) []int64 {
+// exampleOf is an example of a situation: the first operation that probes it, with those that lead to it. Those of one instant belong together.
+func (p *scenarioRun) exampleOf(s contract.Situation) []int64 {
 	i := slices.IndexFunc(p.ops, func(o history.Operation) bool { return o.Spelling == s.Probe() })
 	switch {
 	case i < 0:
@@ -39,7 +39,7 @@ func (p *played) chain(s contract.Situation) []int64 {
 }
 
 // group is the operations of one instant; those of the first instant for 0.
-func (p *played) group(group int64) (ids []int64) {
+func (p *scenarioRun) group(group int64) (ids []int64) {
 	for _, o := range p.ops {
 		if group == 0 {
 			group = o.Group
@@ -51,8 +51,8 @@ func (p *played) group(group int64) (ids []int64) {
 	return ids
 }
 
-// cited are the operations of the first counterexample of a finding, with those that lead to them.
-func (p *played) cited(f verdict.Finding) (ids []int64) {
+// counterexampleOperations are the operations of the first counterexample of a finding, with those that lead to them.
+func (p *scenarioRun) counterexampleOperations(f verdict.Finding) (ids []int64) {
 	if len(f.Violations) == 0 {
 		return nil
 	}
@@ -67,7 +67,7 @@ func (p *played) cited(f verdict.Finding) (ids []int64) {
 }
 
 // pair is the answers of two operations, the last ones of ids. An answer that is missing has the status 0.
-func (p *played) pair(ids []int64) (first, again history.Attempt) {
+func (p *scenarioRun) pair(ids []int64) (first, again history.Attempt) {
 	if len(ids) < 2 {
 		return first, again
 	}
@@ -80,7 +80,7 @@ func (p *played) pair(ids []int64) (first, again history.Attempt) {
 }
 
 // attemptsOf are the attempts of some operations.
-func (p *played) attemptsOf(ids []int64) (list []history.Attempt) {
+func (p *scenarioRun) attemptsOf(ids []int64) (list []history.Attempt) {
 	for _, id := range ids {
 		list = append(list, p.attempts[id]...)
 	}
@@ -96,8 +96,8 @@ func (o outcome) last() int {
 	return list[len(list)-1].Status
 }
 
-// exchanges are the operations with their answers, for people.
-func (p *played) exchanges(ids []int64, header string) (list []verdict.Exchange) {
+// describeOperations are the operations with their answers, for people.
+func (p *scenarioRun) describeOperations(ids []int64, header string) (list []verdict.Exchange) {
 	for n, id := range ids[:min(len(ids), mostShown)] {
 		o, sent := p.ops[id-1], ""
 		if n > 0 && same(o, p.ops[ids[n-1]-1]) {
@@ -140,7 +140,7 @@ func shorten(body []byte) string {
 }
 
 // commands are lines for a shell that send the same operations. Headers that identify the user are variables, since the page may be published.
-func (s *service) commands(p *played, ids []int64) (lines []string) {
+func (s *service) commands(p *scenarioRun, ids []int64) (lines []string) {
 	keys, last := map[string]string{}, "" // variables by key, and the key before
 	base := "$URL"
 	if s.target.Running() {
@@ -215,7 +215,7 @@ func onlyDifference(a, b string) int {
 
 // userHeaders are the headers that identify a user.
 func (s *service) userHeaders(user int64) map[string]string {
-	accounts := s.target.FixedAccounts()
+	accounts := s.target.ListedAccounts()
 	i := slices.IndexFunc(accounts.Users, func(a target.Account) bool { return a.ID == user })
 	if i < 0 {
 		return s.target.Auth

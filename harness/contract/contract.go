@@ -55,7 +55,7 @@ type Contract struct {
 	Marker             Marker        `json:"marker,omitzero"`
 	Recovery           time.Duration `json:"recovery_ns,omitempty"`          // from the end of faults and traffic to a key's final answer; 0 leaves it to the scenario
 	RecoveryStated     bool          `json:"recovery_stated,omitempty"`      // Recovery is in the target file, and no default
-	Failures           []string      `json:"failures,omitempty"`             // error codes by which an action may fail although nothing is out of order; see LetsFail
+	Failures           []string      `json:"failures,omitempty"`             // error codes by which an action may fail although nothing is out of order; see AllowsFailure
 	SharedKeys         bool          `json:"shared_keys,omitempty"`          // a key is the same for all users
 	EndpointsShareKeys bool          `json:"endpoints_share_keys,omitempty"` // a key that was used at one endpoint is used at all of them
 
@@ -93,13 +93,13 @@ func (c Contract) Refuses(s Situation, status int) bool {
 	return p.Does == Refuses && p.Code == "" && slices.Contains(p.Status, status)
 }
 
-// RepeatsFailuresUnmarked reports whether the server repeats a stored failure without a marker, so that it looks like a new failure.
-func (c Contract) RepeatsFailuresUnmarked() bool {
+// ReplaysErrorsWithoutMarker reports whether the server repeats a stored failure without a marker, so that it looks like a new failure.
+func (c Contract) ReplaysErrorsWithoutMarker() bool {
 	return c.Promise(AfterFailure).Does == Replays && !c.Marker.Stated()
 }
 
-// LetsFail reports whether the contract lets an action fail without a fault, with the error code that this body of a 5xx has.
-func (c Contract) LetsFail(body []byte) bool {
+// AllowsFailure reports whether the contract lets an action fail without a fault, with the error code that this body of a 5xx has.
+func (c Contract) AllowsFailure(body []byte) bool {
 	if len(c.Failures) == 0 {
 		return false
 	}
@@ -108,7 +108,7 @@ func (c Contract) LetsFail(body []byte) bool {
 	return slices.Contains(c.Failures, refusal.Error)
 }
 
-// Marked reports whether an answer is marked as a replay. header returns its headers.
-func (c Contract) Marked(header func(name string) string) bool {
+// HasReplayMarker reports whether an answer is marked as a replay. header returns its headers.
+func (c Contract) HasReplayMarker(header func(name string) string) bool {
 	return c.Marker.Stated() && strings.EqualFold(strings.TrimSpace(header(c.Marker.Header)), c.Marker.Value)
 }

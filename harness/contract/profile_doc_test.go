@@ -93,7 +93,7 @@ func TestEachProfileHasARowForEachSituationInOrder(t *testing.T) {
 // Otherwise a correct service could be accused.
 func TestAStatusWithSeveralMeaningsHasNone(t *testing.T) {
 	stripe, _ := FindProfile("stripe")
-	c := Described{Profile: &stripe}.Contract()
+	c := Spec{Profile: &stripe}.Contract()
 	for _, want := range []struct {
 		status int
 		marked bool
@@ -113,12 +113,12 @@ func TestAStatusWithSeveralMeaningsHasNone(t *testing.T) {
 		}
 	}
 	ietf, _ := FindProfile("ietf")
-	c = Described{Profile: &ietf}.Contract()
+	c = Spec{Profile: &ietf}.Contract()
 	if got := c.Classify(422, false, nil); got != AnswerMismatch {
 		t.Errorf("422 of the ietf profile is %q", got)
 	}
 	own := ietf.With(Promise{Situation: AfterRefusal, Does: Refuses, Status: []int{422}})
-	if got := (Described{Profile: &own}).Contract().Classify(422, false, nil); got == AnswerMismatch {
+	if got := (Spec{Profile: &own}).Contract().Classify(422, false, nil); got == AnswerMismatch {
 		t.Error("422 means two things, and is taken for a mismatch")
 	}
 }

@@ -79,7 +79,7 @@ func anyData(data gjson.Result) (found bool) {
 
 func statusOfError(body []byte, text string, failed bool) int {
 	switch {
-	case SaysInProgress(body):
+	case IsInProgress(body):
 		return http.StatusConflict
 	case failed || failures.MatchString(text):
 		return http.StatusInternalServerError

@@ -95,7 +95,7 @@ func decodeRows[T any](d *decoder, into *[]T, field func(row *T, name []byte) er
 		}
 		return err
 	})
-	*into = list.Flat()
+	*into = list.TakeAll()
 	return err
 }
 

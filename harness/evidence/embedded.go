@@ -48,7 +48,7 @@ func (r Row) At(path string) string {
 		return value
 	}
 	column, _, _ := strings.Cut(path, ".")
-	return Leaves(r.Values[column])[path[len(column):]]
+	return ValuesByPath(r.Values[column])[path[len(column):]]
 }
 
 // Length ends the path of the length of a list.
@@ -59,8 +59,8 @@ var (
 	intervals = regexp.MustCompile(`^(?:(-?\d+) years? ?)?(?:(-?\d+) mons? ?)?(?:(-?\d+) days? ?)?(?:(-?\d+):\d\d:\d\d(?:\.\d+)?)?$`)
 )
 
-// Leaves returns the values in JSON by their paths, such as ".wallet.balance", the ends of a range, and any other text under "".
-func Leaves(text string) map[string]string {
+// ValuesByPath returns the values in JSON by their paths, such as ".wallet.balance", the ends of a range, and any other text under "".
+func ValuesByPath(text string) map[string]string {
 	found := map[string]string{}
 	var value any
 	decoder := json.NewDecoder(strings.NewReader(text))

@@ -12,12 +12,12 @@ import (
 type Replays struct {
 	common  pile.Of[Audit]    // what rows have in common: all fields but ID, Operation and At
 	places  map[uint64]uint32 // index in common, by a hash; after a collision the same value is stored twice
-	blocks  []replayBlock
+	blocks  []replayChunk
 	strings *stringStore
 }
 
-// replayBlock holds some of the rows, with their ids and times as text. The common beginning of the times is stored once.
-type replayBlock struct {
+// replayChunk holds some of the rows, with their ids and times as text. The common beginning of the times is stored once.
+type replayChunk struct {
 	rows   []replayRow
 	text   []byte
 	begins string // the common beginning of times
@@ -112,9 +112,9 @@ func (r *Replays) add(a *rawAudit) {
 	// Begin a new block if there is none or the last one is full.
 	if n := len(r.blocks); n == 0 {
 		r.places, r.strings = map[uint64]uint32{}, newStringStore()
-		r.blocks = append(r.blocks, replayBlock{})
+		r.blocks = append(r.blocks, replayChunk{})
 	} else if last := &r.blocks[n-1]; len(last.rows) == replayBlockRows {
-		r.blocks = append(r.blocks, replayBlock{rows: make([]replayRow, 0, replayBlockRows), text: make([]byte, 0, len(last.text)+len(last.text)/32)})
+		r.blocks = append(r.blocks, replayChunk{rows: make([]replayRow, 0, replayBlockRows), text: make([]byte, 0, len(last.text)+len(last.text)/32)})
 	}
 	block := &r.blocks[len(r.blocks)-1]
 

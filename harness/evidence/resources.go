@@ -33,8 +33,8 @@ type Pool struct {
 	Limit    int64 `json:"limit,omitempty"` // the greatest size; 0 if it is not published
 }
 
-// Pooled is how many connections the pools have open for an application_name, which ends with the pool's name.
-func (r *Resources) Pooled(application string) (n int64) {
+// PoolSize is how many connections the pools have open for an application_name, which ends with the pool's name.
+func (r *Resources) PoolSize(application string) (n int64) {
 	for _, held := range r.Replicas {
 		for name, pool := range held.Pools {
 			if strings.HasSuffix(application, "-"+name) {
@@ -45,8 +45,8 @@ func (r *Resources) Pooled(application string) (n int64) {
 	return n
 }
 
-// Connected says whether the database has a session for every connection of the pools. It is false while one is being opened.
-func (r *Resources) Connected() bool {
+// HasAllSessions says whether the database has a session for every connection of the pools. It is false while one is being opened.
+func (r *Resources) HasAllSessions() bool {
 	open, sessions := int64(0), int64(0)
 	for _, held := range r.Replicas {
 		for _, pool := range held.Pools {

@@ -112,10 +112,10 @@ func mysqlTable(ctx context.Context, tx *sql.Tx, name string) (t Table, err erro
 	return t, err
 }
 
-// Moved is by how much the rows of a table differ from before in one column, all differences taken as positive. So it does not matter which seat a request got, but
+// TotalChange is by how much the rows of a table differ from before in one column, all differences taken as positive. So it does not matter which seat a request got, but
 // it does how often money went from one account to another.
 // ok is false if the tables have other keys, such as random ones.
-func (t Table) Moved(before Table, column string) (by float64, ok bool) {
+func (t Table) TotalChange(before Table, column string) (by float64, ok bool) {
 	old := map[string]string{}
 	for _, row := range before.Rows {
 		old[row.Key] = row.At(column)
@@ -132,9 +132,9 @@ func (t Table) Moved(before Table, column string) (by float64, ok bool) {
 	return by, len(old) == len(t.Rows)
 }
 
-// MoreOfAKind counts the rows that a table has more than another one, of the kinds that both have. A kind is given by the columns that have few values in the other
+// CountExtraRows counts the rows that a table has more than another one, of the kinds that both have. A kind is given by the columns that have few values in the other
 // one. So a payment that stands there twice counts, and the note that a duplicate was refused does not.
-func (t Table) MoreOfAKind(other Table) (more int) {
+func (t Table) CountExtraRows(other Table) (more int) {
 	values := map[string]map[string]bool{}
 	for _, row := range other.Rows {
 		for column, value := range row.Values {

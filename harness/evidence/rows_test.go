@@ -17,7 +17,7 @@ func TestWhatMovedIsAddedUpWithoutSigns(t *testing.T) {
 		"random keys":       {tableOf(balance("a7", "100"), balance("b9", "0")), 0, false}, // of the same accounts in another database
 		"an account is new": {tableOf(balance("1", "100"), balance("2", "0"), balance("3", "5")), 0, false},
 	} {
-		if by, ok := c.after.Moved(before, "cents"); by != c.by || ok != c.ok {
+		if by, ok := c.after.TotalChange(before, "cents"); by != c.by || ok != c.ok {
 			t.Errorf("%s: %v %v", name, by, ok)
 		}
 	}
@@ -32,10 +32,10 @@ func TestRowsOfTheSameKindAreCounted(t *testing.T) {
 		alone, twice = append(alone, row(id, "done")), append(twice, row(id, "done"), row(id+"2", "done"))
 		noted = append(noted, row(id, "done"), row(id+"2", "duplicate"))
 	}
-	if more := tableOf(twice...).MoreOfAKind(tableOf(alone...)); more != fewValues+1 {
+	if more := tableOf(twice...).CountExtraRows(tableOf(alone...)); more != fewValues+1 {
 		t.Errorf("%d more bookings", more)
 	}
-	if more := tableOf(noted...).MoreOfAKind(tableOf(alone...)); more != 0 {
+	if more := tableOf(noted...).CountExtraRows(tableOf(alone...)); more != 0 {
 		t.Errorf("%d more notes", more)
 	}
 }

@@ -43,8 +43,8 @@ func (e Execution) Record() (Record, error) {
 // Owner is the name of a user's key in Execution.Owner.
 func Owner(key string, user int64) string { return strconv.FormatInt(user, 10) + " " + key }
 
-// Naming says which members of a source's JSON hold the names and ids.
-type Naming struct {
+// FieldNames says which members of a source's JSON hold the names and ids.
+type FieldNames struct {
 	List string // path of the array, such as a.b; "" if the whole answer is the array
 	Name string // path of the key or token in an object, such as a.b
 	ID   string // path of the id in an object; "" numbers the executions

@@ -29,7 +29,7 @@ func FromOutput(output []byte, name string) ([]Execution, error) {
 		}
 		output, _ = json.Marshal(objects) // they are valid
 	}
-	list, err := Naming{Name: name, ID: "id"}.executions(output)
+	list, err := FieldNames{Name: name, ID: "id"}.executions(output)
 	named := len(list) == 0
 	for i := range list {
 		list[i].ID = cmp.Or(list[i].ID, strconv.Itoa(i+1))

@@ -12,7 +12,7 @@ import (
 )
 
 // FromHTTP reads a JSON array of executions, one object each.
-func FromHTTP(ctx context.Context, url string, headers map[string]string, n Naming) ([]Execution, error) {
+func FromHTTP(ctx context.Context, url string, headers map[string]string, n FieldNames) ([]Execution, error) {
 	body, err := fetch(ctx, url, func(h http.Header) {
 		for name, value := range headers {
 			h.Set(name, value)
@@ -33,7 +33,7 @@ func FromHTTP(ctx context.Context, url string, headers map[string]string, n Nami
 }
 
 // executions reads a JSON array.
-func (n Naming) executions(list []byte) ([]Execution, error) {
+func (n FieldNames) executions(list []byte) ([]Execution, error) {
 	var objects []json.RawMessage
 	if err := json.Unmarshal(list, &objects); err != nil {
 		return nil, fmt.Errorf("no JSON array: %w", err)
@@ -50,7 +50,7 @@ func (n Naming) executions(list []byte) ([]Execution, error) {
 }
 
 // execution reads one object. Its Name is "" if the object has no such member.
-func (n Naming) execution(object []byte, place int) (e Execution, err error) {
+func (n FieldNames) execution(object []byte, place int) (e Execution, err error) {
 	if e.Columns, err = parseColumns(object); err != nil {
 		return e, err
 	}

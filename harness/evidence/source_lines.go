@@ -13,7 +13,7 @@ import (
 
 // FromLines reads executions from files with one on each line: as JSON by n, or by a pattern with a group named key or token. It ignores other lines. If
 // there are several files, it ignores missing ones.
-func FromLines(paths []string, n Naming, pattern *regexp.Regexp) ([]Execution, error) {
+func FromLines(paths []string, n FieldNames, pattern *regexp.Regexp) ([]Execution, error) {
 	out := []Execution{}
 	for _, path := range paths {
 		file, err := os.Open(path)
@@ -37,7 +37,7 @@ func FromLines(paths []string, n Naming, pattern *regexp.Regexp) ([]Execution, e
 	return out, nil
 }
 
-func readLine(line []byte, place int, n Naming, pattern *regexp.Regexp) (e Execution, ok bool) {
+func readLine(line []byte, place int, n FieldNames, pattern *regexp.Regexp) (e Execution, ok bool) {
 	if pattern == nil {
 		e, err := n.execution(line, place)
 		return e, err == nil && e.Name != ""

@@ -216,10 +216,10 @@ func TestAPoolAccountsForTheSessionsThatBearItsName(t *testing.T) {
 		Replicas: []Held{{Pools: map[string]Pool{"store": {Open: 2}, "orders": {Open: 5}}}, {Pools: map[string]Pool{"store": {Open: 3}}}},
 		Sessions: map[string]int64{"idemstorm-store": 5, "idemstorm-orders": 4},
 	}
-	if n := r.Pooled("idemstorm-store"); n != 5 {
+	if n := r.PoolSize("idemstorm-store"); n != 5 {
 		t.Errorf("%d connections, want 5", n)
 	}
-	if r.Connected() {
+	if r.HasAllSessions() {
 		t.Error("9 sessions pass for 10 connections")
 	}
 }

@@ -153,8 +153,8 @@ func (r *TotalsReader) Read(ctx context.Context) (totals Totals, err error) {
 	return totals, err
 }
 
-// OtherDatabases are the names of the databases that the service has beside the one that it was given.
-func (s Stores) OtherDatabases(ctx context.Context) (names []string, err error) {
+// OtherDatabaseNames are the names of the databases that the service has beside the one that it was given.
+func (s Stores) OtherDatabaseNames(ctx context.Context) (names []string, err error) {
 	if !s.Server {
 		return nil, nil
 	}

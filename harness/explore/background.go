@@ -58,11 +58,11 @@ func (b *background) empty() bool {
 	return len(b.list) == 0
 }
 
-func (b *background) contains(sql string) bool {
-	return !b.empty() && b.containsForm(statement.Form(sql))
+func (b *background) has(sql string) bool {
+	return !b.empty() && b.hasForm(statement.Form(sql))
 }
 
-func (b *background) containsForm(form string) bool {
+func (b *background) hasForm(form string) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return slices.Contains(b.list, form)

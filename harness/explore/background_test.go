@@ -96,7 +96,7 @@ func TestBackgroundStatementsAreRecordedWithoutBeginAndCommit(t *testing.T) {
 		"UPDATE heartbeat SET at = 18": true, "UPDATE early SET at = 1": false, "UPDATE late SET at = 1": false, "BEGIN": false, "COMMIT": false,
 		"INSERT INTO orders (id) VALUES (1)": false,
 	} {
-		if got := b.contains(sql); got != want {
+		if got := b.has(sql); got != want {
 			t.Errorf("%q recorded: %v", sql, got)
 		}
 	}

@@ -35,7 +35,7 @@ func newBounded(o Options) *bounded { return &bounded{opts: o, limit: o.Preempti
 
 func (b *bounded) bound() int { return b.level }
 
-func (b *bounded) start() chooser {
+func (b *bounded) start() stepPolicy {
 	b.begun = true
 	return &boundedWalk{search: b, begun: make([]bool, len(b.opts.Classes)), last: -1}
 }
@@ -79,7 +79,7 @@ type boundedWalk struct {
 
 func (w *boundedWalk) choose(n int, m Moment, _ effect) (int, bool, error) {
 	moment, opts := m.id(), w.search.opts
-	taken, forced := opts.forced(m, w.begun)
+	taken, forced := opts.findLocalStep(m, w.begun)
 	switch {
 	case n < len(w.search.current):
 		want := w.search.current[n]

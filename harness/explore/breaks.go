@@ -40,7 +40,7 @@ func breaks(t Trace) int {
 			if !c.ended(ended) {
 				continue
 			}
-			last = released(t.Steps[:at+1], ended.Step)
+			last = lastEndedStep(t.Steps[:at+1], ended.Step)
 		}
 	}
 	if t.Outcome.Violated[0].Invariant == "executed-not-refused" {
@@ -53,8 +53,8 @@ func breaks(t Trace) int {
 	return last
 }
 
-// released is the number of the step that has ended last. It may have waited since it was released.
-func released(steps []schedule.Taken, ended schedule.Step) int {
+// lastEndedStep is the number of the step that has ended last. It may have waited since it was released.
+func lastEndedStep(steps []schedule.Taken, ended schedule.Step) int {
 	for i, earlier := range slices.Backward(steps) {
 		if earlier.Step.Same(ended) {
 			return i + 1
@@ -74,7 +74,7 @@ func refusal(steps []schedule.Taken) int {
 	for at, taken := range steps {
 		for _, ended := range taken.Ended {
 			if ended.Code != "" && failed[ended.Step.Actor] {
-				return released(steps[:at+1], ended.Step)
+				return lastEndedStep(steps[:at+1], ended.Step)
 			}
 		}
 	}

@@ -48,7 +48,7 @@ func (g *callGate) describe(c *httpwire.Call) schedule.Step {
 	}
 	return schedule.Step{
 		Kind: schedule.Statement, Store: store, SQL: shown,
-		Form: c.Method + " " + httpwire.Form(c.Path, func(int) string { return "?" }), Footprint: g.stage.among(f), Writes: as != schedule.Sees,
+		Form: c.Method + " " + httpwire.Form(c.Path, func(int) string { return "?" }), Footprint: g.stage.sharedPart(f), Writes: as != schedule.Sees,
 	}
 }
 
@@ -61,7 +61,7 @@ func (g *callGate) Decide(ctx context.Context, c *httpwire.Call) wire.Action {
 func (g *callGate) Ended(c *httpwire.Call, outcome httpwire.Outcome) {
 	r := g.stage.current.Load()
 	if r == nil {
-		if g.stage.slow.Load() && !g.stage.background.containsForm(g.describe(c).Form) {
+		if g.stage.slow.Load() && !g.stage.background.hasForm(g.describe(c).Form) {
 			g.stage.last.Store(time.Now().UnixNano())
 		}
 		return

@@ -32,8 +32,8 @@ func commands(step *pgwire.Step) (out []command) {
 	return out
 }
 
-// touches is what commands touch while their transaction works.
-func (s *Stage) touches(cs []command) (f schedule.Footprint) {
+// footprintOf is what commands touch while their transaction works.
+func (s *Stage) footprintOf(cs []command) (f schedule.Footprint) {
 	for _, c := range cs {
 		switch c.Kind {
 		case statement.Commit, statement.Abort, statement.Rollback:
@@ -41,18 +41,18 @@ func (s *Stage) touches(cs []command) (f schedule.Footprint) {
 			f = f.Union(s.catalog.Load().Footprint(c.text, c.at, c.params))
 		}
 	}
-	if s.asksForTables(cs) {
+	if s.readsCatalog(cs) {
 		f = f.Union(schedule.Reading(statement.AllTables))
 	}
 	if s.tables.Load() {
-		f = statement.Defined(f)
+		f = statement.WithSchemaAccess(f)
 	}
 	return f
 }
 
-// asksForTables tells whether commands ask which tables there are, while requests change that.
-func (s *Stage) asksForTables(cs []command) bool {
-	return s.tables.Load() && slices.ContainsFunc(cs, func(c command) bool { return c.AsksForTables() })
+// readsCatalog tells whether commands ask which tables there are, while requests change that.
+func (s *Stage) readsCatalog(cs []command) bool {
+	return s.tables.Load() && slices.ContainsFunc(cs, func(c command) bool { return c.ReadsCatalog() })
 }
 
 // read finds out what a step touches while its transaction works, and adds it to what requests are known to touch.
@@ -69,7 +69,7 @@ func (s *Stage) read(step *pgwire.Step) (cs []command, work schedule.Footprint) 
 	if locksSession(cs) {
 		s.locks.Store(true)
 	}
-	work = s.touches(cs)
+	work = s.footprintOf(cs)
 	s.learn(work, step.SQL())
 	return cs, work
 }
@@ -83,13 +83,13 @@ func (s *Stage) learn(f schedule.Footprint, text string) {
 	if f.All && text != "" && !slices.ContainsFunc(s.opaque, func(other string) bool { return statement.Form(other) == form }) {
 		s.opaque = append(s.opaque, schedule.OneLine(text))
 	}
-	if !s.seen.Covers(f) {
+	if !s.seen.Includes(f) {
 		s.seen, s.learned = s.seen.Union(f), true
 	}
 }
 
-// hasLearned tells once whether requests touched something that none had touched before.
-func (s *Stage) hasLearned() bool {
+// foundNewAccess tells once whether requests touched something that none had touched before.
+func (s *Stage) foundNewAccess() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	learned := s.learned
@@ -104,11 +104,11 @@ func (s *Stage) Opaque() []string {
 	return slices.Clone(s.opaque)
 }
 
-// among leaves out of a footprint what no request notices, as far as their statements are known.
-func (s *Stage) among(f schedule.Footprint) schedule.Footprint {
+// sharedPart leaves out of a footprint what no request notices, as far as their statements are known.
+func (s *Stage) sharedPart(f schedule.Footprint) schedule.Footprint {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return f.Among(s.seen)
+	return f.SharedWith(s.seen)
 }
 
 // idle tells whether a step is one that pools and drivers send outside of transactions, to test a connection or to set it up. It reads no table
@@ -144,13 +144,13 @@ func locksSession(cs []command) bool {
 	})
 }
 
-// releases tells whether commands release a lock that a request has taken.
-func (s *Stage) releases(cs []command) bool {
+// isLockRelease tells whether commands release a lock that a request has taken.
+func (s *Stage) isLockRelease(cs []command) bool {
 	return s.locks.Load() && slices.ContainsFunc(cs, func(c command) bool { return slices.Contains(c.Calls, statement.Call{Name: unlockAll}) })
 }
 
-// undoes tells whether a step only rolls a transaction back, as pools do when a connection returns to them.
-func undoes(step *pgwire.Step) bool {
+// isRollback tells whether a step only rolls a transaction back, as pools do when a connection returns to them.
+func isRollback(step *pgwire.Step) bool {
 	cs := commands(step)
 	return len(cs) == 1 && cs[0].Kind == statement.Abort
 }
@@ -163,6 +163,6 @@ func hidesRace(step *pgwire.Step, catalog statement.Catalog) bool {
 	}
 	cs := slices.DeleteFunc(commands(step), func(c command) bool { return c.Kind == statement.Setting && !c.Session && !c.Snapshot })
 	return len(cs) > 1 || slices.ContainsFunc(cs, func(c command) bool {
-		return c.Writes() && c.Reads() || slices.ContainsFunc(c.Calls, func(call statement.Call) bool { return !catalog.Indivisible(call) })
+		return c.Writes() && c.Reads() || slices.ContainsFunc(c.Calls, func(call statement.Call) bool { return !catalog.IsSingleStep(call) })
 	})
 }

@@ -85,7 +85,7 @@ type CrashPlan struct {
 	Retry    func(ctx context.Context, c Case, play Play) Play      // after an error of a store, retries once at the same server, which may remember more than the store
 	Saved    func(ctx context.Context, c Case) bool                 // whether the work of a key is there; nil if that cannot be told at once
 	Settle   func(ctx context.Context, c Case, plays []Play) []Play // after the heal, retries the requests without a final answer
-	Judge    func(ctx context.Context, c Case, plays []Play, beside Beside) (schedule.Outcome, error)
+	Judge    func(ctx context.Context, c Case, plays []Play, beside SideEffects) (schedule.Outcome, error)
 	Class    func(Attempt) string
 	OneByOne bool // each key settles before the next fault: no second server could settle it meanwhile
 	Progress func(done, of int)
@@ -251,7 +251,7 @@ func (c *crash) point(ctx context.Context, n int, fault Fault, group *errgroup.G
 		}
 		point := schedule.CrashPoint{Step: n + 1, Kind: step.Kind, SQL: step.SQL, Fault: fault.Name, Story: fault.Story}
 		if late != nil {
-			late.land(ctx)
+			late.release(ctx)
 			point.Late = schedule.OneLine(late.held.step.SQL)
 		}
 		judge := func() error { return c.judge(ctx, r.c, plays, events, point) }
@@ -348,11 +348,11 @@ func (r *scheduleRun) awaitEnd(ctx context.Context, step schedule.Step) error {
 // judge settles the key of a point, judges it, and adds the point to the result.
 func (c *crash) judge(ctx context.Context, cs Case, plays []Play, events []history.Event, point schedule.CrashPoint) error {
 	plays = c.plan.Settle(ctx, cs, plays)
-	outcome, err := c.plan.Judge(ctx, cs, plays, Beside{Events: events})
+	outcome, err := c.plan.Judge(ctx, cs, plays, SideEffects{Events: events})
 	if err != nil {
 		return fmt.Errorf("judge %s at step %d: %w", point.Fault, point.Step, err)
 	}
-	c.open(outcome.Lasting(fmt.Sprintf("%s at step %d", point.Fault, point.Step))...)
+	c.open(outcome.DescribeFirstViolations(fmt.Sprintf("%s at step %d", point.Fault, point.Step))...)
 	sent := plays[0].Sent
 	point.Outcome, point.Saw, point.Tries = outcome, plays[0].Answer.Class, len(sent)
 	point.Final = c.plan.Class(sent[len(sent)-1])

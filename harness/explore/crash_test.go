@@ -28,7 +28,7 @@ func TestAStatementHeldWhileItsServerIsKilledNeverArrives(t *testing.T) {
 	plan := explore.CrashPlan{
 		Class:  r.clients[0].Class,
 		Settle: func(_ context.Context, _ explore.Case, plays []explore.Play) []explore.Play { return plays },
-		Judge: func(ctx context.Context, c explore.Case, plays []explore.Play, _ explore.Beside) (schedule.Outcome, error) {
+		Judge: func(ctx context.Context, c explore.Case, plays []explore.Play, _ explore.SideEffects) (schedule.Outcome, error) {
 			return r.scenario("").Judge(ctx, c, plays)
 		},
 	}
@@ -87,7 +87,7 @@ func TestAReleaseThatComesAfterTheRetryTakesItsKeyAway(t *testing.T) {
 				Settle: func(ctx context.Context, cs explore.Case, plays []explore.Play) []explore.Play {
 					return []explore.Play{send(ctx, cs, plays[0])}
 				},
-				Judge: func(ctx context.Context, cs explore.Case, plays []explore.Play, _ explore.Beside) (schedule.Outcome, error) {
+				Judge: func(ctx context.Context, cs explore.Case, plays []explore.Play, _ explore.SideEffects) (schedule.Outcome, error) {
 					return r.scenario("").Judge(ctx, cs, plays)
 				},
 			})

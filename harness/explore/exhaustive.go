@@ -31,7 +31,7 @@ type node struct {
 	Settled bool               `json:"settled"` // Resumed is known
 }
 
-func (e *fullSearch) start() chooser { return e }
+func (e *fullSearch) start() stepPolicy { return e }
 
 func (n *node) choice() int { return n.Order[n.At] }
 
@@ -62,7 +62,7 @@ func (e *fullSearch) choose(n int, m Moment, before effect) (int, bool, error) {
 		}
 		return e.path[n].choice(), true, nil
 	}
-	next := &node{Moment: moment, Held: identified(m.Held), Begun: make([]bool, len(e.opts.Classes)), Sleep: map[string]schedule.Footprint{}}
+	next := &node{Moment: moment, Held: identityOnly(m.Held), Begun: make([]bool, len(e.opts.Classes)), Sleep: map[string]schedule.Footprint{}}
 	last := -1
 	if n > 0 {
 		parent := e.path[n-1]
@@ -76,7 +76,7 @@ func (e *fullSearch) choose(n int, m Moment, before effect) (int, bool, error) {
 			}
 		}
 	}
-	if choice, forced := e.opts.forced(m, next.Begun); forced {
+	if choice, forced := e.opts.findLocalStep(m, next.Begun); forced {
 		next.Order, next.Forced = []int{choice}, true
 	} else {
 		next.Order = e.order(next, last)
@@ -91,8 +91,8 @@ func (e *fullSearch) choose(n int, m Moment, before effect) (int, bool, error) {
 	return next.choice(), true, nil
 }
 
-// identified leaves out of steps what does not identify them.
-func identified(steps []schedule.Step) (out []schedule.Step) {
+// identityOnly leaves out of steps what does not identify them.
+func identityOnly(steps []schedule.Step) (out []schedule.Step) {
 	for _, s := range steps {
 		out = append(out, schedule.Step{Actor: s.Actor, Kind: s.Kind, Form: textOf(s)})
 	}

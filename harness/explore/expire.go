@@ -15,8 +15,8 @@ import (
 // stage acts for it.
 func Time() Actor { return Actor{Name: "time"} }
 
-// expiring is a key that may expire in a schedule.
-type expiring struct {
+// expiryKey is a key that may expire in a schedule.
+type expiryKey struct {
 	key     string
 	store   schedule.Store
 	lives   time.Duration
@@ -30,9 +30,9 @@ func (r *scheduleRun) time() int {
 }
 
 // mayExpire holds a step of the actor time for a key whose time to live has begun. The caller holds mu.
-func (r *scheduleRun) mayExpire(e expiring) {
+func (r *scheduleRun) mayExpire(e expiryKey) {
 	at := r.time()
-	if at < 0 || r.knowsExpiring(e.store, e.key) {
+	if at < 0 || r.hasExpiryKey(e.store, e.key) {
 		return
 	}
 	r.expiring = append(r.expiring, e)
@@ -45,20 +45,20 @@ func (r *scheduleRun) mayExpire(e expiring) {
 	f = f.Union(f.End())
 	for _, h := range r.actors[at].held {
 		if h.expires.lives > e.lives {
-			h.step.Footprint = h.step.Footprint.Union(r.stage.among(f))
+			h.step.Footprint = h.step.Footprint.Union(r.stage.sharedPart(f))
 		}
 	}
 	r.actors[at].held = append(r.actors[at].held, &heldStep{
 		step: schedule.Step{
 			Actor: at, Conn: 1, Kind: schedule.Expire, Store: e.store, SQL: fmt.Sprintf("%v pass, and %s expires", (e.lives + time.Second - 1).Truncate(time.Second), e.key),
-			Form: strconv.Itoa(len(r.expiring)), Footprint: r.stage.among(f), Writes: true,
+			Form: strconv.Itoa(len(r.expiring)), Footprint: r.stage.sharedPart(f), Writes: true,
 		},
 		expires: e, release: make(chan wire.Action, 1),
 	})
 }
 
-func (r *scheduleRun) knowsExpiring(store schedule.Store, key string) bool {
-	return slices.ContainsFunc(r.expiring, func(e expiring) bool { return e.key == key && e.store == store })
+func (r *scheduleRun) hasExpiryKey(store schedule.Store, key string) bool {
+	return slices.ContainsFunc(r.expiring, func(e expiryKey) bool { return e.key == key && e.store == store })
 }
 
 // expire lets a key expire, and with it all that live no longer. The caller holds mu.

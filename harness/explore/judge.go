@@ -61,14 +61,14 @@ func (j *Judge) Close(ctx context.Context) error {
 	return j.conn.Close(ctx)
 }
 
-// Beside is what happened to a schedule's key apart from its actors.
-type Beside struct {
+// SideEffects is what happened to a schedule's key apart from its actors.
+type SideEffects struct {
 	Plays  []Play          // by others, before
 	Events []history.Event // faults, notes
 }
 
 // Case judges what the actors did.
-func (j *Judge) Case(ctx context.Context, c Case, plays []Play, beside Beside) (schedule.Outcome, error) {
+func (j *Judge) Case(ctx context.Context, c Case, plays []Play, beside SideEffects) (schedule.Outcome, error) {
 	succeeded := slices.ContainsFunc(plays, func(p Play) bool {
 		return slices.ContainsFunc(p.Sent, func(a Attempt) bool { return contract.Success(a.Status) })
 	})
@@ -160,7 +160,7 @@ func (j *Judge) Case(ctx context.Context, c Case, plays []Play, beside Beside) (
 	for _, call := range calls {
 		out.Rows = append(out.Rows, schedule.Row{Table: "calls", Text: call})
 	}
-	if len(calls) > 1 && !out.Violates("at-most-once") {
+	if len(calls) > 1 && !out.Breaks("at-most-once") {
 		out.Violated = slices.Insert(out.Violated, 0, schedule.Violation{
 			Invariant: "at-most-once",
 			Call:      calls[len(calls)-1],

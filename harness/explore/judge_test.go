@@ -35,11 +35,11 @@ func TestABrokenRuleIsJudgedAgainWhenItHolds(t *testing.T) {
 		if _, err := conn.Exec(t.Context(), step.sql); err != nil {
 			t.Fatal(err)
 		}
-		outcome, err := judge.Case(t.Context(), explore.Case{Key: "k"}, nil, explore.Beside{})
+		outcome, err := judge.Case(t.Context(), explore.Case{Key: "k"}, nil, explore.SideEffects{})
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := outcome.Violates("always"); got != step.want {
+		if got := outcome.Breaks("always"); got != step.want {
 			t.Errorf("step %d, %s: accused %v, want %v", i, step.sql, got, step.want)
 		}
 		if err := judge.JudgeAgain(t.Context()); err != nil {

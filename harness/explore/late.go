@@ -73,8 +73,8 @@ func (r *scheduleRun) heldWithin(ctx context.Context, within time.Duration) (ste
 	return step
 }
 
-// land lets the step reach the store, waits for its end, and ends the schedule.
-func (l *lateStep) land(ctx context.Context) {
+// release lets the step reach the store, waits for its end, and ends the schedule.
+func (l *lateStep) release(ctx context.Context) {
 	l.run.mu.Lock()
 	l.run.actors[0].sent = append(l.run.actors[0].sent, l.held)
 	l.held.release <- wire.Action{}

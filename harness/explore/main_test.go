@@ -93,7 +93,7 @@ func (r *service) pool(owner int) *pgxpool.Pool {
 	r.t.Helper()
 	proxy := value(pgwire.Listen(pgwire.Options{Upstream: cluster.Addr(), Controller: r.stage.Gate(owner), Params: true}))(r.t)
 	r.t.Cleanup(func() { must(r.t, proxy.Close()) })
-	dsn := value(postgres.Via(r.dsn, proxy.Addr()))(r.t)
+	dsn := value(postgres.ProxyDSN(r.dsn, proxy.Addr()))(r.t)
 	if owner != explore.Shared { // the first timeout decides which session a deadlock ends, so that a schedule repeats
 		dsn += fmt.Sprintf("&options=-c%%20deadlock_timeout%%3D%ds", owner+1)
 	}

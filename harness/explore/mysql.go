@@ -69,13 +69,13 @@ func (g *mysqlGate) describe(s *mysqlwire.Step) (out schedule.Step, counts bool)
 	if !counts {
 		return out, false
 	}
-	f := schedule.Writing("mysql")
+	f := schedule.WriteFootprint("mysql")
 	if reads {
 		f = schedule.Reading("mysql")
 	}
 	out.Writes = !reads
 	g.stage.learn(f, "")
-	out.Footprint = g.stage.among(f)
+	out.Footprint = g.stage.sharedPart(f)
 	return out, true
 }
 
@@ -103,7 +103,7 @@ func (g *mysqlGate) Decide(ctx context.Context, s *mysqlwire.Step) wire.Action {
 	if !counts {
 		return wire.Action{}
 	}
-	if r := g.stage.current.Load(); r != nil && runsSeveral(step.Form, g.stage.routines) {
+	if r := g.stage.current.Load(); r != nil && isStatementBatch(step.Form, g.stage.routines) {
 		r.mu.Lock()
 		r.note("a race inside this step was not explored, because MySQL runs several statements for it; `idemstorm run race` tests it: " + schedule.OneLine(step.SQL))
 		r.mu.Unlock()
@@ -115,8 +115,8 @@ func (g *mysqlGate) Decide(ctx context.Context, s *mysqlwire.Step) wire.Action {
 const routinesSQL = `SELECT lower(routine_name) FROM information_schema.routines
 WHERE routine_schema = database() AND routine_type = 'FUNCTION' AND lower(routine_definition) REGEXP 'insert|update|delete|replace +into|call'`
 
-// runsSeveral reports whether a message calls a procedure or one of the routines, or has several statements of which one keeps a result for another.
-func runsSeveral(form string, routines []string) bool {
+// isStatementBatch reports whether a message calls a procedure or one of the routines, or has several statements of which one keeps a result for another.
+func isStatementBatch(form string, routines []string) bool {
 	return strings.HasPrefix(form, "call ") || strings.Contains(form, ";") && (strings.Contains(form, "@") && strings.Contains(form, "select") || strings.Contains(form, "call ")) ||
 		slices.ContainsFunc(sqlCall.FindAllStringSubmatch(form, -1), func(m []string) bool { return slices.Contains(routines, m[1]) })
 }
@@ -125,7 +125,7 @@ func runsSeveral(form string, routines []string) bool {
 func (g *mysqlGate) Ended(s *mysqlwire.Step, outcome mysqlwire.Outcome) {
 	r := g.stage.current.Load()
 	if r == nil {
-		if step, counts := g.describe(s); counts && g.stage.slow.Load() && !g.stage.background.containsForm(step.Form) {
+		if step, counts := g.describe(s); counts && g.stage.slow.Load() && !g.stage.background.hasForm(step.Form) {
 			g.stage.last.Store(time.Now().UnixNano())
 		}
 		return
@@ -153,7 +153,7 @@ func (r *scheduleRun) mysqlEnded(w connection, s *mysqlwire.Step, outcome mysqlw
 	case outcome.Affected > 0:
 		ended.Tags = []string{fmt.Sprintf("%d changed", outcome.Affected)}
 	}
-	r.replied(h, fmt.Sprint(ended.Tags, ended.Code))
+	r.noteReply(h, fmt.Sprint(ended.Tags, ended.Code))
 	return r.end(h, ended)
 }
 

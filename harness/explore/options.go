@@ -68,8 +68,8 @@ func (o Options) canonical(step schedule.Step, held []schedule.Step, begun []boo
 	return true
 }
 
-// forced finds a step that no other session can see. Releasing it at once loses no order, since it commutes with all steps of the others.
-func (o Options) forced(m Moment, begun []bool) (choice int, ok bool) {
+// findLocalStep finds a step that no other session can see. Releasing it at once loses no order, since it commutes with all steps of the others.
+func (o Options) findLocalStep(m Moment, begun []bool) (choice int, ok bool) {
 	if !o.Reduce {
 		return 0, false
 	}

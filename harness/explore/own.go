@@ -64,7 +64,7 @@ func (o *OwnSteps) Includes(step *pgwire.Step) (own, split bool) {
 		return false, false
 	}
 	o.background.add(step)
-	if o.background.contains(step.SQL()) {
+	if o.background.has(step.SQL()) {
 		return false, false
 	}
 	begins := slices.ContainsFunc(cs, func(c command) bool { return c.Kind == statement.Begin })
@@ -96,7 +96,7 @@ func (o *OwnSteps) IncludesOther(request *turnwire.Request) (text string, own bo
 // isOwn records a form while the background is recorded.
 func (o *OwnSteps) isOwn(form string) bool {
 	o.background.addForm(form)
-	return !o.background.containsForm(form)
+	return !o.background.hasForm(form)
 }
 
 // WaitingInMySQL is the number of sessions that wait for a lock there. Without an answer, nobody is known to wait.

@@ -6,26 +6,26 @@ import (
 	"github.com/idemstorm/idemstorm/harness/schedule"
 )
 
-// findPolling tells whether a held step only asks again what its actor has asked before, because it waits for another one. The caller holds mu.
-func (r *scheduleRun) findPolling(h *heldStep) {
+// isPoll tells whether a held step only asks again what its actor has asked before, because it waits for another one. The caller holds mu.
+func (r *scheduleRun) isPoll(h *heldStep) {
 	a := r.actors[h.step.Actor]
-	again := r.askedBefore(h.step.Actor, h.asks) >= pollsAfter
+	again := r.pollCount(h.step.Actor, h.asks) >= pollsAfter
 	if a.polled.asks != h.asks && !again {
-		r.wentAhead(h.step.Actor)
+		r.notePollEnd(h.step.Actor)
 	}
-	a.polled = polled{}
-	h.polls = again && !r.stage.wentOn(textOf(h.step))
+	a.polled = lastPoll{}
+	h.polls = again && !r.stage.isBoundedPoll(textOf(h.step))
 }
 
-// wentAhead notes that an actor did something else after it had asked the same several times, although nobody had changed anything. The caller holds mu.
-func (r *scheduleRun) wentAhead(actor int) {
-	if polled := r.actors[actor].polled; r.askedBefore(actor, polled.asks) > 0 {
-		r.stage.goesOn(polled.form)
+// notePollEnd notes that an actor did something else after it had asked the same several times, although nobody had changed anything. The caller holds mu.
+func (r *scheduleRun) notePollEnd(actor int) {
+	if polled := r.actors[actor].polled; r.pollCount(actor, polled.asks) > 0 {
+		r.stage.markBoundedPoll(polled.form)
 	}
 }
 
-// askedBefore is how often an actor has asked the same, and got the same reply, since others touched what the reply depends on. The caller holds mu.
-func (r *scheduleRun) askedBefore(actor int, asks string) int {
+// pollCount is how often an actor has asked the same, and got the same reply, since others touched what the reply depends on. The caller holds mu.
+func (r *scheduleRun) pollCount(actor int, asks string) int {
 	known, ok := r.actors[actor].asked[asks]
 	if !ok {
 		return 0
@@ -39,11 +39,11 @@ func (r *scheduleRun) askedBefore(actor int, asks string) int {
 	return known.times
 }
 
-// polled is the last step that an actor was let go on with although it seemed to wait for another one.
-type polled struct{ asks, form string }
+// lastPoll is the last step that an actor was let go on with although it seemed to wait for another one.
+type lastPoll struct{ asks, form string }
 
-// goesOn notes that requests go on after they have asked the same several times: they do not wait for others.
-func (s *Stage) goesOn(form string) {
+// markBoundedPoll notes that requests go on after they have asked the same several times: they do not wait for others.
+func (s *Stage) markBoundedPoll(form string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if !slices.Contains(s.noPolls, form) {
@@ -51,7 +51,7 @@ func (s *Stage) goesOn(form string) {
 	}
 }
 
-func (s *Stage) wentOn(form string) bool {
+func (s *Stage) isBoundedPoll(form string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return slices.Contains(s.noPolls, form)
@@ -60,32 +60,32 @@ func (s *Stage) wentOn(form string) bool {
 // pollsAfter is how often a request asks the same and gets the same reply before it counts as waiting for another request.
 const pollsAfter = 3
 
-// asked is the last reply to a step, and how often it came since another actor touched the same keys or rows.
-type asked struct {
+// pollState is the last reply to a step, and how often it came since another actor touched the same keys or rows.
+type pollState struct {
 	reply   string
 	times   int
 	touches schedule.Footprint
 	since   int // steps that had ended before the reply
 }
 
-// replied notes the reply to a step. The caller holds mu.
-func (r *scheduleRun) replied(h *heldStep, reply string) {
+// noteReply notes the reply to a step. The caller holds mu.
+func (r *scheduleRun) noteReply(h *heldStep, reply string) {
 	if h.asks == "" {
 		return
 	}
 	a := r.actors[h.step.Actor]
 	if a.asked == nil {
-		a.asked = map[string]asked{}
+		a.asked = map[string]pollState{}
 	}
-	times := r.askedBefore(h.step.Actor, h.asks)
+	times := r.pollCount(h.step.Actor, h.asks)
 	if a.asked[h.asks].reply != reply {
 		times = 0
 	}
-	a.asked[h.asks] = asked{reply, times + 1, h.step.Footprint, len(r.took)}
+	a.asked[h.asks] = pollState{reply, times + 1, h.step.Footprint, len(r.took)}
 }
 
-// touched lets actors ask again that wait for a change of what a step has touched. The caller holds mu.
-func (r *scheduleRun) touched(by *heldStep) {
+// noteChange lets actors ask again that wait for a change of what a step has touched. The caller holds mu.
+func (r *scheduleRun) noteChange(by *heldStep) {
 	r.took = append(r.took, by.step)
 	for i, a := range r.actors {
 		if i == by.step.Actor {

@@ -16,7 +16,7 @@ type randomSearch struct {
 	steps  int // of the longest schedule so far
 }
 
-func (s *randomSearch) start() chooser {
+func (s *randomSearch) start() stepPolicy {
 	w := &randomWalk{
 		search: s, random: rand.New(rand.NewPCG(s.opts.Seed, uint64(s.played))), begun: make([]bool, len(s.opts.Classes)), priorities: map[int]int{},
 		lowest: 0,
@@ -64,7 +64,7 @@ type randomWalk struct {
 }
 
 func (w *randomWalk) choose(_ int, m Moment, _ effect) (int, bool, error) {
-	if taken, forced := w.search.opts.forced(m, w.begun); forced {
+	if taken, forced := w.search.opts.findLocalStep(m, w.begun); forced {
 		return taken, true, nil
 	}
 	for _, step := range m.Held {

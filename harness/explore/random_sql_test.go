@@ -144,7 +144,7 @@ func TestReductionReachesTheSameOutcomesOfRandomSQL(t *testing.T) {
 		result, err := explore.Search(t.Context(), r.stage.System(scenario), explore.Options{Preemptions: schedule.Unbounded, Reduce: reduce, KeepGoing: true, Classes: []string{"", ""}})
 		must(t, err)
 		for _, c := range result.Outcomes {
-			list = append(list, c.Outcome.Signature())
+			list = append(list, c.Outcome.Fingerprint())
 		}
 		slices.Sort(list)
 		return list, result

@@ -208,8 +208,8 @@ func (c redisCommand) text(values bool) string {
 // redisOptions are words that are no values, in commands that locks and stored answers use.
 var redisOptions = []string{"NX", "XX", "GT", "LT", "CH", "INCR", "EX", "PX", "EXAT", "PXAT", "GET", "KEEPTTL", "PERSIST", "WITHSCORES", "LEFT", "RIGHT", "COUNT", "LIMIT", "FIELDS"}
 
-// lives returns how long a key has left; 0 if it does not expire soon enough to count.
-func (s *redisStore) lives(ctx context.Context, db *goredis.Client, key string) time.Duration {
+// timeToLive returns how long a key has left; 0 if it does not expire soon enough to count.
+func (s *redisStore) timeToLive(ctx context.Context, db *goredis.Client, key string) time.Duration {
 	left, err := db.PTTL(ctx, key).Result()
 	if err != nil || left <= brief || left > s.expires {
 		return 0
@@ -315,7 +315,7 @@ func (s *Stage) RedisGate(owner int) rediswire.Controller {
 type redisGate struct{ gate }
 
 // command is a command as a schedule shows it.
-type describedCommand struct {
+type commandView struct {
 	step schedule.Step
 	keys []string // that it writes
 	form string   // with its keys
@@ -326,7 +326,7 @@ type describedCommand struct {
 var changing = regexp.MustCompile(`\d{10,}(?:\.\d+)?|[0-9A-Za-z+/_-]{16,}=*`)
 
 // describe returns a command as schedules show it. counts is false for one that passes unheld.
-func (g *redisGate) describe(ctx context.Context, c *rediswire.Command, watched schedule.Footprint) (out describedCommand, touched schedule.Footprint, counts bool) {
+func (g *redisGate) describe(ctx context.Context, c *rediswire.Command, watched schedule.Footprint) (out commandView, touched schedule.Footprint, counts bool) {
 	all, form, counts := g.stage.redis.readAll(ctx, c)
 	out.form = form
 	var texts, forms []string
@@ -354,7 +354,7 @@ func (g *redisGate) describe(ctx context.Context, c *rediswire.Command, watched 
 	}
 	out.step.Kind, out.step.Store, out.step.SQL, out.step.Form = schedule.Statement, schedule.Redis, strings.Join(texts, "; "), strings.Join(forms, " ")
 	g.stage.learn(touched, "")
-	out.step.Footprint = g.stage.among(touched)
+	out.step.Footprint = g.stage.sharedPart(touched)
 	return out, touched, counts
 }
 
@@ -386,13 +386,13 @@ func (g *redisGate) Decide(ctx context.Context, c *rediswire.Command) wire.Actio
 	return r.await(ctx, r.holdCommand(g, c, w, described, touched))
 }
 
-func (r *scheduleRun) holdCommand(g *redisGate, c *rediswire.Command, w connection, described describedCommand, touched schedule.Footprint) *heldStep {
+func (r *scheduleRun) holdCommand(g *redisGate, c *rediswire.Command, w connection, described commandView, touched schedule.Footprint) *heldStep {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.open {
 		return nil
 	}
-	if r.stage.background.containsForm(described.form) {
+	if r.stage.background.hasForm(described.form) {
 		r.note("the server also sends this command without a request, so it was not ordered: " + described.step.SQL)
 		return nil
 	}
@@ -410,7 +410,7 @@ func (g *redisGate) Ended(c *rediswire.Command, outcome rediswire.Outcome) {
 	r := g.stage.current.Load()
 	if r == nil {
 		if g.stage.slow.Load() {
-			if described, _, counts := g.describe(context.Background(), c, schedule.Footprint{}); counts && !g.stage.background.containsForm(described.form) {
+			if described, _, counts := g.describe(context.Background(), c, schedule.Footprint{}); counts && !g.stage.background.hasForm(described.form) {
 				g.stage.last.Store(time.Now().UnixNano())
 			}
 		}
@@ -433,7 +433,7 @@ func (r *scheduleRun) commandEnded(c *rediswire.Command, outcome rediswire.Outco
 			r.mayExpireInRedis(h.conn, key)
 		}
 	}
-	r.replied(h, outcome.Reply)
+	r.noteReply(h, outcome.Reply)
 	var tags []string
 	if outcome.Reply != "" && outcome.Error == "" {
 		tags = []string{outcome.Reply}
@@ -443,15 +443,15 @@ func (r *scheduleRun) commandEnded(c *rediswire.Command, outcome rediswire.Outco
 
 // mayExpireInRedis lets a key that a request has written expire in a later step, if it has a time to live. The caller holds mu.
 func (r *scheduleRun) mayExpireInRedis(w connection, key string) {
-	if r.time() < 0 || r.knowsExpiring(schedule.Redis, key) {
+	if r.time() < 0 || r.hasExpiryKey(schedule.Redis, key) {
 		return
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), stuckAfter)
 	defer cancel()
 	redis := r.stage.redis
 	db := redis.in(w)
-	if lives := redis.lives(ctx, db, key); lives > 0 {
-		r.mayExpire(expiring{
+	if lives := redis.timeToLive(ctx, db, key); lives > 0 {
+		r.mayExpire(expiryKey{
 			key: key, store: schedule.Redis, lives: lives, touches: keyFootprint(key, schedule.Sees|schedule.Locks|schedule.Deletes),
 			drop: func(ctx context.Context) string { return redis.expire(ctx, db, key) },
 		})

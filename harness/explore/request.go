@@ -84,7 +84,7 @@ func (c *Client) Send(ctx context.Context, cs Case, r Request) (a Attempt) {
 	if err != nil {
 		return a
 	}
-	a.Status, a.Answer, a.Marked = contract.StatusOf(resp.StatusCode, resp.Header, body), body, c.Contract.Marked(resp.Header.Get)
+	a.Status, a.Answer, a.Marked = contract.StatusOf(resp.StatusCode, resp.Header, body), body, c.Contract.HasReplayMarker(resp.Header.Get)
 	return a
 }
 

@@ -33,7 +33,7 @@ type scheduleRun struct {
 	turn     int             // the actor whose step was released last
 	events   Moment          // what has happened since the last moment
 	changes  int             // counts changes
-	expiring []expiring      // keys that have expired in this schedule or may do so
+	expiring []expiryKey     // keys that have expired in this schedule or may do so
 	took     []schedule.Step // those that have ended
 	// saved tells whether the work of the first actor is there, once a fault has struck it that its server survives; nil if that cannot be told.
 	saved func(context.Context, Case) bool
@@ -49,13 +49,13 @@ type actorState struct {
 	resume  chan struct{} // close it to pass on the end of an answer that is kept back; nil if none is
 	conns   []connection  // connections used, in that order
 	started bool
-	steps   int              // how many steps were held so far
-	play    *Play            // set when the actor has its answer
-	polled  polled           // see there
-	last    string           // text of the last step
-	asks    bool             // the harness looks whether its work is saved
-	quiet   bool             // the others go on without waiting for this actor
-	asked   map[string]asked // the last replies, by what was asked
+	steps   int                  // how many steps were held so far
+	play    *Play                // set when the actor has its answer
+	polled  lastPoll             // see there
+	last    string               // text of the last step
+	asks    bool                 // the harness looks whether its work is saved
+	quiet   bool                 // the others go on without waiting for this actor
+	asked   map[string]pollState // the last replies, by what was asked
 }
 
 // runs tells whether a started actor may do anything at any time: it has no step that is held or with the database, and no answer is kept back.
@@ -69,14 +69,14 @@ type heldStep struct {
 	work    schedule.Footprint // what it touches while its transaction works
 	raw     any                // what the proxy has received
 	conn    connection
-	pid     int32    // of the backend; 0 in another store, where nothing waits for a lock
-	split   bool     // its Sync becomes a step of its own
-	flushed bool     // the client has sent it with Flush
-	keys    []string // of Redis that it writes
-	writes  expiring // a key of memcached with a time to live
-	expires expiring // what a step of the actor time lets expire
-	asks    string   // what stays the same when a request sends the step again, because it waits for another one; "" for a commit
-	polls   bool     // the request waits for another one, by asking again and again
+	pid     int32     // of the backend; 0 in another store, where nothing waits for a lock
+	split   bool      // its Sync becomes a step of its own
+	flushed bool      // the client has sent it with Flush
+	keys    []string  // of Redis that it writes
+	writes  expiryKey // a key of memcached with a time to live
+	expires expiryKey // what a step of the actor time lets expire
+	asks    string    // what stays the same when a request sends the step again, because it waits for another one; "" for a commit
+	polls   bool      // the request waits for another one, by asking again and again
 	release chan wire.Action
 	// unreleased happens to a step that the schedule never releases, because its client has gone or the schedule is over. The zero value
 	// forwards it, since the client had sent it.
@@ -92,13 +92,13 @@ func (r *scheduleRun) start(ctx context.Context, i int) {
 		play := r.scenario.Actors[i].Act(ctx, r.c)
 		play.Answer.Actor, play.DoneNS = i, int64(time.Since(r.c.Began))
 		if contract.Success(play.Answer.Status) {
-			play.Answer.Unsaved = r.writes(i) && !r.scenario.Saved(ctx, r.c) || i == 0 && r.unsaved(ctx)
+			play.Answer.Unsaved = r.writes(i) && !r.scenario.Saved(ctx, r.c) || i == 0 && r.ackedBeforeCommit(ctx)
 		}
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		a := r.actors[i]
 		if !r.open {
-			r.wentAhead(i)
+			r.notePollEnd(i)
 		}
 		a.asks, a.play = false, &play
 		r.events.Answers = append(r.events.Answers, play.Answer)
@@ -111,8 +111,8 @@ func (r *scheduleRun) start(ctx context.Context, i int) {
 	})
 }
 
-// unsaved tells whether the first actor was told of a success after a fault, and its work is not saved yet. What the server sends meanwhile waits.
-func (r *scheduleRun) unsaved(ctx context.Context) bool {
+// ackedBeforeCommit tells whether the first actor was told of a success after a fault, and its work is not saved yet. What the server sends meanwhile waits.
+func (r *scheduleRun) ackedBeforeCommit(ctx context.Context) bool {
 	r.looking.Lock()
 	defer r.looking.Unlock()
 	r.mu.Lock()
@@ -200,7 +200,7 @@ func (r *scheduleRun) holdStatement(g *gate, step *pgwire.Step) *heldStep {
 	if !counts || r.open {
 		return nil
 	}
-	if r.stage.background.contains(described.SQL) {
+	if r.stage.background.has(described.SQL) {
 		r.note("the server also sends this statement without a request, so it was not ordered: " + schedule.OneLine(described.SQL))
 		return nil
 	}
@@ -229,7 +229,7 @@ func (r *scheduleRun) holdOther(g *gate, h *heldStep) *heldStep {
 	if r.open {
 		return nil
 	}
-	if r.stage.background.containsForm(h.step.Form) {
+	if r.stage.background.hasForm(h.step.Form) {
 		r.note("the server also sends this without a request, so it was not ordered: " + schedule.OneLine(h.step.SQL))
 		return nil
 	}
@@ -263,7 +263,7 @@ func (r *scheduleRun) hold(g *gate, h *heldStep) *heldStep {
 		r.note(fmt.Sprintf("%s used two connections at once: the order of its own statements was not explored", r.scenario.Actors[actor].Name))
 	}
 	if h.asks != "" {
-		r.findPolling(h)
+		r.isPoll(h)
 	}
 	r.notify()
 	return h
@@ -338,13 +338,13 @@ func (r *scheduleRun) ended(w connection, step *pgwire.Step, outcome pgwire.Outc
 		return nil
 	}
 	if outcome.TxStatus == 'I' && (h.step.Kind == schedule.Commit || h.step.Writes || step.TxStatus != 'I') {
-		r.wakeListeners()
+		r.resumeListenerWaits()
 	}
 	// An open transaction keeps its locks, unless the statement released an advisory lock, or was not understood: that may have released a savepoint.
 	if outcome.End != wire.Answered || outcome.TxStatus != 'T' || h.step.Footprint.All || strings.Contains(step.SQL(), "pg_advisory_unlock") {
 		r.blocked = nil
 	}
-	r.replied(h, fmt.Sprint(outcome.Tags, outcome.Rows, outcome.Code))
+	r.noteReply(h, fmt.Sprint(outcome.Tags, outcome.Rows, outcome.Code))
 	return r.end(h, schedule.Ended{End: outcome.End.String(), Tags: outcome.Tags, Rows: outcome.Rows, Code: outcome.Code})
 }
 
@@ -357,7 +357,7 @@ func (r *scheduleRun) end(h *heldStep, ended schedule.Ended) (resume <-chan stru
 	delete(r.steps, h.raw)
 	a := r.actors[h.step.Actor]
 	a.sent = without(a.sent, h)
-	r.touched(h)
+	r.noteChange(h)
 	ended.Step = h.step
 	r.events.Ended = append(r.events.Ended, ended)
 	r.notify()
@@ -399,7 +399,7 @@ func (r *scheduleRun) releaseWith(step schedule.Step, action wire.Action) error 
 	a.held = without(a.held, h)
 	a.sent, r.turn = append(a.sent, h), step.Actor
 	if h.polls {
-		a.polled = polled{h.asks, textOf(h.step)}
+		a.polled = lastPoll{h.asks, textOf(h.step)}
 	}
 	if h.step.Kind == schedule.Expire {
 		r.expire(h)

@@ -13,7 +13,7 @@ import (
 
 // strategy decides which schedule comes next.
 type strategy interface {
-	start() chooser
+	start() stepPolicy
 	next(played Trace) bool // turns to the next schedule; false if none is left
 	skip() bool             // the same, after a schedule that did not repeat its prefix
 	restart()               // forgets all schedules, because steps touch more than was known
@@ -47,14 +47,14 @@ func (s *search) run(ctx context.Context) (schedule.Result, error) {
 		_, err = s.all(ctx, random, o.Time)
 		r.Random = &schedule.Random{Seed: o.Seed, Chances: random.chances(len(o.Classes))}
 	case o.Preemptions == Rising:
-		err = s.rise(ctx)
+		err = s.exploreByBound(ctx)
 	case o.Preemptions == schedule.Unbounded:
 		_, err = s.all(ctx, &fullSearch{opts: o}, o.Time)
 	default:
 		_, err = s.all(ctx, newBounded(o), o.Time)
 	}
 	if err == nil {
-		err = s.outwait(ctx)
+		err = s.exploreTimeout(ctx)
 	}
 	s.noteDiverged()
 	if ctx.Err() != nil { // perhaps in the middle of a schedule
@@ -89,7 +89,7 @@ func (s *search) show(ctx context.Context, shorten bool) {
 	} else {
 		s.result.Schedule = newSchedule(*s.found)
 	}
-	_, s.result.Schedule.GaveUp = s.strategy.(*outwaited)
+	_, s.result.Schedule.GaveUp = s.strategy.(*timeoutStrategy)
 }
 
 type search struct {
@@ -129,9 +129,9 @@ func (s *search) over() bool {
 	return !s.found.Outcome.Minor() || s.result.Schedules >= s.result.First+afterMinor
 }
 
-// rise explores the schedules with few preemptions, then all schedules for half of the time. If these are too many, it explores as many bounds as there is
+// exploreByBound explores the schedules with few preemptions, then all schedules for half of the time. If these are too many, it explores as many bounds as there is
 // time for.
-func (s *search) rise(ctx context.Context) error {
+func (s *search) exploreByBound(ctx context.Context) error {
 	s.result.Preemptions = 0
 	o := s.opts
 	o.Preemptions = schedule.Unbounded
@@ -185,13 +185,13 @@ func (s *search) each() time.Duration {
 func (s *search) all(ctx context.Context, with strategy, within time.Duration) (done bool, err error) {
 	s.strategy, s.stopped = with, ""
 	if s.workers != nil {
-		return s.handOut(ctx, with, within)
+		return s.runOnWorkers(ctx, with, within)
 	}
 	if b, resumes := with.(*bounded); resumes && b.begun && !b.next(Trace{}) {
 		return true, nil
 	}
 	for more := true; more; {
-		if ctx.Err() != nil || s.limited(within) {
+		if ctx.Err() != nil || s.atLimit(within) {
 			return false, ctx.Err()
 		}
 		played, err := s.one(ctx)
@@ -215,8 +215,8 @@ func (s *search) all(ctx context.Context, with strategy, within time.Duration) (
 	return true, nil
 }
 
-// limited tells whether the search has reached a limit, and notes which.
-func (s *search) limited(within time.Duration) bool {
+// atLimit tells whether the search has reached a limit, and notes which.
+func (s *search) atLimit(within time.Duration) bool {
 	switch {
 	case s.result.Schedules+s.result.Redundant >= s.opts.Schedules:
 		s.stopped = fmt.Sprintf("stopped at the limit of %d schedules", s.opts.Schedules)
@@ -264,7 +264,7 @@ func (s *search) one(ctx context.Context) (trace Trace, err error) {
 	r.Schedules++
 	r.Steps = max(r.Steps, len(trace.Steps))
 	s.open(trace.Notes...)
-	s.open(trace.Outcome.Lasting(fmt.Sprintf("schedule %d", r.Schedules))...)
+	s.open(trace.Outcome.DescribeFirstViolations(fmt.Sprintf("schedule %d", r.Schedules))...)
 	r.Outcomes = schedule.CountOutcome(r.Outcomes, trace.Outcome, 1)
 	if len(trace.Outcome.Violated) > 0 {
 		r.Violating++
@@ -298,7 +298,7 @@ func (s *search) shorten(ctx context.Context) {
 				b.restart()
 				continue
 			}
-			if err == nil && trace.Outcome.Violates(s.found.Outcome.Violated[again].Invariant) {
+			if err == nil && trace.Outcome.Breaks(s.found.Outcome.Violated[again].Invariant) {
 				best = trace
 				break
 			}

@@ -134,7 +134,7 @@ func TestASearchGoesOnAfterAViolationThatCostsNoMoney(t *testing.T) {
 func signatures(r schedule.Result) []string {
 	set := map[string]bool{}
 	for _, c := range r.Outcomes {
-		set[c.Outcome.Signature()] = true
+		set[c.Outcome.Fingerprint()] = true
 	}
 	return slices.Sorted(maps.Keys(set))
 }
@@ -266,8 +266,8 @@ func TestACounterexampleHasTheFewestPreemptionsAndRepeats(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if again.Outcome.Signature() != first.Outcome.Signature() {
-		t.Errorf("replayed to %s, want %s", again.Outcome.Signature(), first.Outcome.Signature())
+	if again.Outcome.Fingerprint() != first.Outcome.Fingerprint() {
+		t.Errorf("replayed to %s, want %s", again.Outcome.Fingerprint(), first.Outcome.Fingerprint())
 	}
 }
 

@@ -42,21 +42,21 @@ func (s *session) describe(step *pgwire.Step, stage *Stage) (out schedule.Step, 
 	case step.Failed: // the client may have closed the connection already
 		return out, work, false
 	case step.Of != nil:
-		work = stage.touches(commands(step.Of))
-		return schedule.Step{Kind: schedule.Commit, SQL: step.Of.SQL(), Footprint: stage.among(work.End())}, work, true
+		work = stage.footprintOf(commands(step.Of))
+		return schedule.Step{Kind: schedule.Commit, SQL: step.Of.SQL(), Footprint: stage.sharedPart(work.End())}, work, true
 	case step.Kind == pgwire.Sync:
-		return schedule.Step{Kind: schedule.Commit, Footprint: stage.among(s.flushed.End())}, s.flushed, s.pending
+		return schedule.Step{Kind: schedule.Commit, Footprint: stage.sharedPart(s.flushed.End())}, s.flushed, s.pending
 	}
-	if s.fixes(step) {
-		return schedule.Step{Kind: schedule.Statement, SQL: "PREPARE " + step.Prepares[0].SQL, Footprint: stage.among(everything)}, everything, true
+	if s.startsSnapshot(step) {
+		return schedule.Step{Kind: schedule.Statement, SQL: "PREPARE " + step.Prepares[0].SQL, Footprint: stage.sharedPart(everything)}, everything, true
 	}
 	cs, work := stage.read(step)
-	if len(cs) == 0 || idle(step) && !stage.asksForTables(cs) && !stage.releases(cs) {
+	if len(cs) == 0 || idle(step) && !stage.readsCatalog(cs) && !stage.isLockRelease(cs) {
 		return out, work, false
 	}
 	if slices.ContainsFunc(cs, func(c command) bool { return c.Listens }) { // it misses what was sent before
 		s.listens = true
-		return schedule.Step{Kind: schedule.Statement, SQL: step.SQL(), Footprint: stage.among(everything)}, work, true
+		return schedule.Step{Kind: schedule.Statement, SQL: step.SQL(), Footprint: stage.sharedPart(everything)}, work, true
 	}
 	s.snapshot = s.snapshot || stage.snapshot.Load() || slices.ContainsFunc(cs, func(c command) bool { return c.Snapshot })
 	if s.snapshot && len(work.Uses) > 0 { // it sees all tables as they were when the transaction began
@@ -72,7 +72,7 @@ func (s *session) describe(step *pgwire.Step, stage *Stage) (out schedule.Step, 
 	autocommitted := step.TxStatus == 'I' && !begins
 	out = schedule.Step{Kind: schedule.Statement, SQL: step.SQL(), Writes: !work.ReadOnly()}
 	switch {
-	case autocommitted && step.Kind == pgwire.Extended && out.Writes && (work.All || !work.Covers(work.End())): // others see it only when it commits
+	case autocommitted && step.Kind == pgwire.Extended && out.Writes && (work.All || !work.Includes(work.End())): // others see it only when it commits
 		out.Kind = schedule.Execute
 	case autocommitted && step.Kind != pgwire.Flushed:
 		touched = work.Union(work.End())
@@ -81,16 +81,16 @@ func (s *session) describe(step *pgwire.Step, stage *Stage) (out schedule.Step, 
 	case ends:
 		touched = work.Union(s.tx.Union(work).End())
 	}
-	out.Footprint = stage.among(touched)
+	out.Footprint = stage.sharedPart(touched)
 	if stage.opts.Params {
 		out.Params = formatParams(step.Executes)
 	}
 	return out, work, true
 }
 
-// fixes tells whether a step only prepares a statement, and thereby decides what its transaction sees. Some clients do so before each statement, such as
+// startsSnapshot tells whether a step only prepares a statement, and thereby decides what its transaction sees. Some clients do so before each statement, such as
 // lib/pq. A statement with a name is prepared once for each connection, so that it would be a step in some schedules only.
-func (s *session) fixes(step *pgwire.Step) bool {
+func (s *session) startsSnapshot(step *pgwire.Step) bool {
 	if !s.snapshot || s.fixed || step.TxStatus != 'T' || len(step.Executes) > 0 || len(step.Prepares) == 0 || step.Prepares[0].Name != "" {
 		return false
 	}

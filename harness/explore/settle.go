@@ -36,7 +36,7 @@ func (r *scheduleRun) snapshot() (s snapshot) {
 		s.over = false
 		if a.runs() && !a.quiet {
 			s.running = append(s.running, i)
-			s.listens = s.listens && r.listens(i)
+			s.listens = s.listens && r.hasListener(i)
 		}
 	}
 	return s
@@ -59,7 +59,7 @@ func (r *scheduleRun) Settle(ctx context.Context) (Moment, error) {
 	timer := time.NewTimer(late)
 	defer timer.Stop()
 	for {
-		m, settled, err := w.look(ctx)
+		m, settled, err := w.poll(ctx)
 		if err != nil || settled {
 			return m, err
 		}
@@ -97,8 +97,8 @@ type wait struct {
 	checks  int // how often the database reported every waiting statement as blocked since the last change
 }
 
-// look checks once whether the actors have settled: none runs, all waiting statements are blocked, and a step can be released.
-func (w *wait) look(ctx context.Context) (m Moment, settled bool, err error) {
+// poll checks once whether the actors have settled: none runs, all waiting statements are blocked, and a step can be released.
+func (w *wait) poll(ctx context.Context) (m Moment, settled bool, err error) {
 	r, s := w.run, w.run.snapshot()
 	if s.changes != w.changes || statement.Starting() { // a new statement waits for the parser
 		w.changes, w.checks, w.since = s.changes, 0, time.Now()
@@ -272,7 +272,7 @@ func (r *scheduleRun) moment(changes int, blocked []schedule.Blocked) (Moment, b
 		return Moment{}, false
 	}
 	m := r.events
-	m.Learned = r.stage.hasLearned()
+	m.Learned = r.stage.foundNewAccess()
 	r.events = Moment{}
 	m.Blocked = append([]schedule.Blocked(nil), blocked...)
 	for _, b := range blocked {
@@ -312,8 +312,8 @@ func (r *scheduleRun) markIdle(actors []int) {
 // listensFor is after what time without a statement a request that gets notifications waits for one.
 const listensFor = 30 * time.Millisecond
 
-// listens tells whether a connection of an actor gets notifications. The caller holds mu.
-func (r *scheduleRun) listens(actor int) bool {
+// hasListener tells whether a connection of an actor gets notifications. The caller holds mu.
+func (r *scheduleRun) hasListener(actor int) bool {
 	for _, s := range r.sessions {
 		if s.actor == actor && s.listens {
 			return true
@@ -322,9 +322,9 @@ func (r *scheduleRun) listens(actor int) bool {
 	return false
 }
 
-// wakeListeners lets the schedule wait again for those that wait for a notification: it may have been sent now. The caller holds mu.
-func (r *scheduleRun) wakeListeners() {
+// resumeListenerWaits lets the schedule wait again for those that wait for a notification: it may have been sent now. The caller holds mu.
+func (r *scheduleRun) resumeListenerWaits() {
 	for i, a := range r.actors {
-		a.quiet = a.quiet && !r.listens(i)
+		a.quiet = a.quiet && !r.hasListener(i)
 	}
 }

@@ -16,9 +16,9 @@ type Share struct {
 	From   int `json:"from"`   // schedules with fewer preemptions were counted before
 
 	// Without one of these, it is the whole search.
-	Path   []*node `json:"path,omitempty"`   // of a full search: the next schedule
-	Fixed  int     `json:"fixed,omitempty"`  // the first moments of the path, at which other shares try the other choices
-	Starts *starts `json:"starts,omitempty"` // of a bounded search
+	Path   []*node    `json:"path,omitempty"`   // of a full search: the next schedule
+	Fixed  int        `json:"fixed,omitempty"`  // the first moments of the path, at which other shares try the other choices
+	Starts *prefixSet `json:"starts,omitempty"` // of a bounded search
 
 	Known     Known         `json:"known"`
 	Reduce    bool          `json:"reduce"`
@@ -50,8 +50,8 @@ func (k Known) union(more Known) Known {
 	return Known{k.Touched.Union(more.Touched), schedule.AddNew(slices.Clone(k.NoPolls), more.NoPolls...)}
 }
 
-func (k Known) covers(other Known) bool {
-	return k.Touched.Covers(other.Touched) && len(schedule.AddNew(slices.Clone(k.NoPolls), other.NoPolls...)) == len(k.NoPolls)
+func (k Known) includes(other Known) bool {
+	return k.Touched.Includes(other.Touched) && len(schedule.AddNew(slices.Clone(k.NoPolls), other.NoPolls...)) == len(k.NoPolls)
 }
 
 // learner is a System that learns what requests do while it is explored.
@@ -74,7 +74,7 @@ func PlayShare(ctx context.Context, system System, share Share, classes []string
 	knows := func() {
 		if l, learns := system.(learner); learns {
 			part.Known = l.learn(share.Known)
-			part.Learned = !share.Known.covers(part.Known)
+			part.Learned = !share.Known.includes(part.Known)
 		}
 	}
 	if knows(); part.Learned {
@@ -115,20 +115,20 @@ func (s *search) restore(share Share) strategy {
 	return b
 }
 
-// starts are the prefixes of a bounded search as plain data. Most of them begin alike.
-type starts struct {
+// prefixSet are the prefixes of a bounded search as plain data. Most of them begin alike.
+type prefixSet struct {
 	Texts   []string `json:"texts"`   // of moments and steps
 	Choices [][3]int `json:"choices"` // the number of the choice before, or -1, and the texts of moment and step
 	Last    [][2]int `json:"last"`    // of each prefix: its last choice, and its preemptions
 }
 
-type startsWriter struct {
-	starts
+type prefixWriter struct {
+	prefixSet
 	texts   map[string]int
 	choices map[*prefix]int
 }
 
-func (w *startsWriter) text(of string) int {
+func (w *prefixWriter) text(of string) int {
 	n, known := w.texts[of]
 	if !known {
 		n = len(w.Texts)
@@ -137,7 +137,7 @@ func (w *startsWriter) text(of string) int {
 	return n
 }
 
-func (w *startsWriter) choice(p *prefix) int {
+func (w *prefixWriter) choice(p *prefix) int {
 	if p == nil {
 		return -1
 	}
@@ -150,7 +150,7 @@ func (w *startsWriter) choice(p *prefix) int {
 	return n
 }
 
-func (s *starts) read() (buckets [][]*prefix) {
+func (s *prefixSet) read() (buckets [][]*prefix) {
 	choices := make([]*prefix, len(s.Choices))
 	for i, c := range s.Choices {
 		choices[i] = &prefix{choice: choice{s.Texts[c[1]], s.Texts[c[2]]}}
@@ -180,7 +180,7 @@ func (b *bounded) rest(n int) (out []Share) {
 	if !b.begun {
 		return []Share{{Bound: b.limit, From: b.from}}
 	}
-	writers := make([]startsWriter, n)
+	writers := make([]prefixWriter, n)
 	next := 0
 	add := func(p *prefix, preemptions int) {
 		w := &writers[next%n]
@@ -197,7 +197,7 @@ func (b *bounded) rest(n int) (out []Share) {
 		b.buckets[level] = nil
 	}
 	for i := range min(n, next) {
-		out = append(out, Share{Bound: b.limit, From: b.from, Starts: &writers[i].starts})
+		out = append(out, Share{Bound: b.limit, From: b.from, Starts: &writers[i].prefixSet})
 	}
 	return out
 }

@@ -23,7 +23,7 @@ func (o op) footprint() schedule.Footprint {
 	case "read":
 		return schedule.Reading(o.on)
 	}
-	return schedule.Writing(o.on)
+	return schedule.WriteFootprint(o.on)
 }
 
 // sim simulates a system: actors run programs on variables and locks. The outcome is what each of them has read, and the order of the writes.

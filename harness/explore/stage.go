@@ -50,7 +50,7 @@ const (
 // being played. Only one schedule is played at a time.
 type Stage struct {
 	opts       StageOptions
-	watcher    *watcher
+	watcher    *lockReader
 	catalog    atomic.Pointer[statement.Catalog]
 	redis      *redisStore // nil if the actors use none
 	mysql      *sql.DB     // the same
@@ -74,7 +74,7 @@ type Stage struct {
 	seen    schedule.Footprint // what all requests together touch, as far as it is known
 	opaque  []string           // statements that may touch anything
 	upserts []string           // see Upserts
-	written []expiring         // the last keys with a time to live that were written in memcached
+	written []expiryKey        // the last keys with a time to live that were written in memcached
 	noPolls []string           // commands that requests repeat without waiting for others
 	learned bool               // seen has grown since the last moment
 	reread  bool               // see readTables
@@ -93,7 +93,7 @@ func NewStage(ctx context.Context, o StageOptions) (*Stage, error) {
 	if err != nil {
 		return nil, errors.Join(err, conn.Close(ctx))
 	}
-	s := &Stage{opts: o, watcher: &watcher{dsn: o.DSN, conn: conn}}
+	s := &Stage{opts: o, watcher: &lockReader{dsn: o.DSN, conn: conn}}
 	s.catalog.Store(&catalog)
 	s.snapshot.Store(catalog.Snapshot)
 	if o.Redis != "" {
@@ -124,8 +124,8 @@ func (s *Stage) Close(ctx context.Context) error {
 	return err
 }
 
-// Forget closes the connection to a database that has stopped. The next query opens a new one.
-func (s *Stage) Forget(ctx context.Context) { _ = s.watcher.close(ctx) }
+// DropConnection closes the connection to a database that has stopped. The next query opens a new one.
+func (s *Stage) DropConnection(ctx context.Context) { _ = s.watcher.close(ctx) }
 
 const (
 	slowBy     = 10 * time.Millisecond  // delay of each step while late ones are looked for
@@ -136,7 +136,7 @@ const (
 // after the answers. send sends one request and returns when it is answered. Meanwhile each step is delayed, so that an answer cannot come after a step
 // by chance.
 func (s *Stage) FindLateSteps(ctx context.Context, send func()) error {
-	s.CatchUp()
+	s.ParseSent()
 	s.slow.Store(true)
 	defer s.slow.Store(false)
 	send()
@@ -218,7 +218,7 @@ func (g *gate) Ended(step *pgwire.Step, outcome pgwire.Outcome) {
 		if resume := r.ended(g.connection(step), step, outcome); resume != nil {
 			<-resume
 		}
-	} else if g.stage.slow.Load() && !idle(step) && !undoes(step) && !g.stage.background.contains(step.SQL()) {
+	} else if g.stage.slow.Load() && !idle(step) && !isRollback(step) && !g.stage.background.has(step.SQL()) {
 		g.stage.last.Store(time.Now().UnixNano())
 	}
 }
@@ -234,9 +234,9 @@ func (s *Stage) readLater(step *pgwire.Step) {
 	s.unread = append(s.unread, step)
 }
 
-// CatchUp reads the statements that were sent so far. Nobody may send a request meanwhile: new statements take PostgreSQL's parser, which needs a second or
+// ParseSent reads the statements that were sent so far. Nobody may send a request meanwhile: new statements take PostgreSQL's parser, which needs a second or
 // more to start.
-func (s *Stage) CatchUp() {
+func (s *Stage) ParseSent() {
 	s.mu.Lock()
 	steps := s.unread
 	s.unread = nil
@@ -264,8 +264,8 @@ func (s *Stage) readTables(ctx context.Context) error {
 
 // System makes a scenario explorable on this stage.
 func (s *Stage) System(scenario Scenario) System {
-	s.CatchUp()
-	s.hasLearned() // what earlier requests have shown is no news to a search that begins
+	s.ParseSent()
+	s.foundNewAccess() // what earlier requests have shown is no news to a search that begins
 	return stageSystem{s, scenario}
 }
 

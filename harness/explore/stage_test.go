@@ -85,8 +85,8 @@ func TestARaceInsideOneAutocommittedStatementIsFound(t *testing.T) {
 	}
 	again, err := explore.Replay(t.Context(), r.stage.System(r.scenario("same")), got.Schedule)
 	must(t, err)
-	if again.Outcome.Signature() != got.Schedule.Outcome.Signature() {
-		t.Errorf("replayed to %q", again.Outcome.Signature())
+	if again.Outcome.Fingerprint() != got.Schedule.Outcome.Fingerprint() {
+		t.Errorf("replayed to %q", again.Outcome.Fingerprint())
 	}
 }
 
@@ -156,7 +156,7 @@ func outcomes(r schedule.Result) (out []string) {
 	for _, c := range r.Outcomes {
 		answers := slices.Sorted(slices.Values(c.Outcome.Answers))
 		c.Outcome.Answers = answers
-		if s := c.Outcome.Signature(); !slices.Contains(out, s) {
+		if s := c.Outcome.Fingerprint(); !slices.Contains(out, s) {
 			out = append(out, s)
 		}
 	}
@@ -458,7 +458,7 @@ func TestADuplicateThatIgnoresItsLockTimeoutIsConvicted(t *testing.T) {
 		return http.StatusCreated
 	}
 	got := open(t, ordersSchema, explore.StageOptions{}, false, place, place).search("", explore.Options{Preemptions: schedule.Unbounded, Reduce: true})
-	if got.Schedule == nil || !got.Schedule.Outcome.Violates("at-most-once") {
+	if got.Schedule == nil || !got.Schedule.Outcome.Breaks("at-most-once") {
 		t.Errorf("%s: %q", got.Sentence(), got.Open)
 	}
 }

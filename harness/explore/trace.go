@@ -88,8 +88,8 @@ func diverged(n int, before, now string) error {
 // nothing is the choice to release no step, and to look again a moment later.
 const nothing = -1
 
-// chooser picks the step to release at the n-th moment, from 0, or ends the schedule there. before is the effect of the step released before.
-type chooser interface {
+// stepPolicy picks the step to release at the n-th moment, from 0, or ends the schedule there. before is the effect of the step released before.
+type stepPolicy interface {
 	choose(n int, m Moment, before effect) (choice int, more bool, err error)
 }
 
@@ -101,7 +101,7 @@ var (
 )
 
 // play runs one schedule to its end.
-func play(ctx context.Context, system System, c chooser) (trace Trace, err error) {
+func play(ctx context.Context, system System, c stepPolicy) (trace Trace, err error) {
 	run, err := system.Begin(ctx)
 	if err != nil {
 		return trace, fmt.Errorf("begin a schedule: %w", err)
@@ -116,7 +116,7 @@ func play(ctx context.Context, system System, c chooser) (trace Trace, err error
 }
 
 // follow releases the steps that c chooses, until every actor has its answer.
-func (t *Trace) follow(ctx context.Context, run Run, c chooser) error {
+func (t *Trace) follow(ctx context.Context, run Run, c stepPolicy) error {
 	var blocked []schedule.Blocked
 	var held []schedule.Step
 	last := -1

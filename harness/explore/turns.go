@@ -48,7 +48,7 @@ func (g *storeGate) describe(meaning turnwire.Meaning) (step schedule.Step, coun
 		g.stage.mu.Unlock()
 	}
 	return schedule.Step{
-		Kind: schedule.Statement, Store: schedule.Other, SQL: cmp.Or(text, "a request") + " in " + g.store, Form: meaning.Form, Footprint: g.stage.among(f), Writes: !meaning.Reads,
+		Kind: schedule.Statement, Store: schedule.Other, SQL: cmp.Or(text, "a request") + " in " + g.store, Form: meaning.Form, Footprint: g.stage.sharedPart(f), Writes: !meaning.Reads,
 	}, true
 }
 
@@ -63,7 +63,7 @@ func (g *storeGate) Decide(ctx context.Context, request *turnwire.Request) wire.
 	}
 	h := &heldStep{step: step, raw: request, conn: connection{g.number, request.Conn}, asks: g.store + request.Text}
 	if lives := request.Lives; lives > brief && lives <= g.stage.opts.Expires {
-		h.writes = expiring{
+		h.writes = expiryKey{
 			key: request.Key, store: schedule.Other, lives: lives, touches: step.Footprint,
 			drop: func(ctx context.Context) string { return turnwire.Expire(ctx, g.addr, request.Key, lives) },
 		}
@@ -78,7 +78,7 @@ func (g *storeGate) Decide(ctx context.Context, request *turnwire.Request) wire.
 func (g *storeGate) Ended(request *turnwire.Request, end wire.End, reply []byte) {
 	r := g.stage.current.Load()
 	if r == nil {
-		if step, counts := g.describe(request.Meaning); counts && g.stage.slow.Load() && !g.stage.background.containsForm(step.Form) {
+		if step, counts := g.describe(request.Meaning); counts && g.stage.slow.Load() && !g.stage.background.hasForm(step.Form) {
 			g.stage.last.Store(time.Now().UnixNano())
 		}
 		return
@@ -113,6 +113,6 @@ func (r *scheduleRun) otherEnded(raw any, ended schedule.Ended) (resume <-chan s
 	if h.writes.lives > 0 && !r.open && slices.Contains(ended.Tags, "STORED") {
 		r.mayExpire(h.writes)
 	}
-	r.replied(h, strings.Join(ended.Tags, " "))
+	r.noteReply(h, strings.Join(ended.Tags, " "))
 	return r.end(h, ended)
 }

@@ -13,8 +13,8 @@ import (
 type Workers interface {
 	// Count is the number of workers that can play now.
 	Count() int
-	// Hand gives them shares.
-	Hand(ctx context.Context, shares []Share) error
+	// Send gives them shares.
+	Send(ctx context.Context, shares []Share) error
 	// Next waits for a part. Those of shares that were dropped may still come.
 	Next(ctx context.Context) (Part, error)
 	// Drop takes back the shares that no worker has begun.
@@ -33,8 +33,8 @@ const (
 	quickShare = 200 * time.Millisecond // while there are not enough shares for all workers
 )
 
-// handOut is all on several machines.
-func (s *search) handOut(ctx context.Context, with strategy, within time.Duration) (done bool, err error) {
+// runOnWorkers is all on several machines.
+func (s *search) runOnWorkers(ctx context.Context, with strategy, within time.Duration) (done bool, err error) {
 	before := s.result
 	before.Outcomes, before.Unseen = slices.Clone(before.Outcomes), slices.Clone(before.Unseen)
 	left, sizes, beyond := with.rest(1), map[int]int{}, 0 // what to hand out, the sizes of the shares that the workers have, and schedules beyond the bound
@@ -50,7 +50,7 @@ func (s *search) handOut(ctx context.Context, with strategy, within time.Duratio
 		}
 	}()
 	for len(left)+len(sizes) > 0 {
-		if err := s.hand(ctx, left, sizes); err != nil {
+		if err := s.sendShares(ctx, left, sizes); err != nil {
 			return false, err
 		}
 		part, err := s.workers.Next(ctx)
@@ -84,7 +84,7 @@ func (s *search) handOut(ctx context.Context, with strategy, within time.Duratio
 		if s.over() {
 			return true, nil
 		}
-		if len(left)+len(sizes) > 0 && s.limited(within) {
+		if len(left)+len(sizes) > 0 && s.atLimit(within) {
 			for _, share := range left {
 				beyond += share.size()
 			}
@@ -94,8 +94,8 @@ func (s *search) handOut(ctx context.Context, with strategy, within time.Duratio
 	return true, nil
 }
 
-// hand gives shares to the workers. If there are too few for all of them, each comes back soon, split.
-func (s *search) hand(ctx context.Context, shares []Share, sizes map[int]int) error {
+// sendShares gives shares to the workers. If there are too few for all of them, each comes back soon, split.
+func (s *search) sendShares(ctx context.Context, shares []Share, sizes map[int]int) error {
 	missing := 2*max(1, s.workers.Count()) - len(sizes) - len(shares)
 	for i := range shares {
 		s.handed++
@@ -111,5 +111,5 @@ func (s *search) hand(ctx context.Context, shares []Share, sizes map[int]int) er
 	if len(shares) == 0 {
 		return nil
 	}
-	return s.workers.Hand(ctx, shares)
+	return s.workers.Send(ctx, shares)
 }

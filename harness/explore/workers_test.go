@@ -24,7 +24,7 @@ type simWorkers struct {
 
 func (w *simWorkers) Count() int { return w.count }
 
-func (w *simWorkers) Hand(_ context.Context, shares []Share) error {
+func (w *simWorkers) Send(_ context.Context, shares []Share) error {
 	for _, share := range shares {
 		share.Within, share.Schedules = longShare, 1+w.random.IntN(4)
 		data, err := json.Marshal(share)

@@ -25,18 +25,18 @@ var command = Kind{
 	Sees:  "nothing; after an erasure, 401 and no records of that user",
 	Holds: "cleanup removes only expired keys; the key of an erased user never comes back",
 	On:    []Target{Jobs},
-	Strike: func(s Spec, w World) (Strike, error) {
+	Injector: func(s Spec, w System) (Injector, error) {
 		if !w.Target.HasCommand(s.Run) || w.Command == nil || w.Note == nil {
 			return nil, fmt.Errorf("run: the target file has no commands.%s", s.Run)
 		}
 		if s.Run == runCleanup {
-			return &jobStrike{every: s.Every, do: func(ctx context.Context) (int64, error) { return 1, w.Command(ctx, runCleanup, nil) }}, nil
+			return &jobInjector{every: s.Every, do: func(ctx context.Context) (int64, error) { return 1, w.Command(ctx, runCleanup, nil) }}, nil
 		}
 		e := &eraser{world: w, last: s.Users}
 		if s.Every > 0 {
-			return &jobStrike{every: s.Every, do: e.next}, nil
+			return &jobInjector{every: s.Every, do: e.next}, nil
 		}
-		return &jobStrike{do: func(ctx context.Context) (n int64, err error) {
+		return &jobInjector{do: func(ctx context.Context) (n int64, err error) {
 			for e.erased < e.last && err == nil {
 				var one int64
 				one, err = e.next(ctx)
@@ -58,7 +58,7 @@ var command = Kind{
 
 // eraser erases users 1 to last, in order.
 type eraser struct {
-	world        World
+	world        System
 	erased, last int
 }
 

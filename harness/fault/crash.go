@@ -37,19 +37,19 @@ func checkLag(s Spec) error {
 	return nil
 }
 
-// crashStrike weakens the durability of commits, waits for lag, and kills the database server, so that the latest commits are lost.
-type crashStrike struct {
+// crashInjector weakens the durability of commits, waits for lag, and kills the database server, so that the latest commits are lost.
+type crashInjector struct {
 	kind    string
 	lag     time.Duration
-	world   World
+	world   System
 	weaken  func(context.Context) error // from here on, commits may be lost
 	restart func(context.Context) error // provides a database server again after the kill
 	restore func(context.Context) error // undoes weaken when there was no kill
 	killed  bool
 }
 
-// Inject implements Strike. Every commit that the kill can lose was acknowledged between its two notes.
-func (c *crashStrike) Inject(ctx context.Context) error {
+// Inject implements Injector. Every commit that the kill can lose was acknowledged between its two notes.
+func (c *crashInjector) Inject(ctx context.Context) error {
 	c.world.Note(history.Note{Kind: noteSafe, Text: c.kind})
 	if err := c.weaken(ctx); err != nil {
 		return err
@@ -63,16 +63,16 @@ func (c *crashStrike) Inject(ctx context.Context) error {
 	return err
 }
 
-// Heal implements Strike.
-func (c *crashStrike) Heal(ctx context.Context) error {
+// Heal implements Injector.
+func (c *crashInjector) Heal(ctx context.Context) error {
 	if !c.killed {
 		return c.restore(ctx)
 	}
 	return c.restart(ctx)
 }
 
-// Affected implements Strike: 1 if the server was killed.
-func (c *crashStrike) Affected() int64 {
+// Affected implements Injector: 1 if the server was killed.
+func (c *crashInjector) Affected() int64 {
 	if c.killed {
 		return 1
 	}

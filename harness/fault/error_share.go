@@ -17,7 +17,7 @@ var errorShare = Kind{
 	Holds: "a failed statement undoes everything; the key is marked as failed, and nothing was executed",
 	On:    anyPath,
 	Wire:  true,
-	Strike: onStatements("", func(s Spec) wire.Action {
+	Injector: onStatements("", func(s Spec) wire.Action {
 		return wire.Action{Verb: wire.Fail, Code: s.Code}
 	}),
 	Check: func(s Spec) error {

@@ -21,14 +21,14 @@ var failover = Kind{
 	Total: true,
 	On:    onlyPostgres,
 	Check: checkLag,
-	Strike: func(s Spec, w World) (Strike, error) {
+	Injector: func(s Spec, w System) (Injector, error) {
 		if w.Postgres == nil || w.Standby == nil || w.Note == nil {
 			return nil, errors.New("failover: this run has no standby; set subject.standby")
 		}
-		return &crashStrike{
+		return &crashInjector{
 			kind: s.Kind, lag: s.Lag, world: w,
 			weaken: func(ctx context.Context) error {
-				if err := w.Postgres.AwaitReplicated(ctx); err != nil || s.Lag <= 0 {
+				if err := w.Postgres.AwaitReplication(ctx); err != nil || s.Lag <= 0 {
 					return err
 				}
 				return w.Postgres.Hold(ctx, postgres.WALSender)
@@ -41,7 +41,7 @@ var failover = Kind{
 
 // promoteStandby promotes the standby, points every proxy at it, and closes the connections to the old primary. It returns when writes succeed
 // through every proxy.
-func promoteStandby(ctx context.Context, w World) error {
+func promoteStandby(ctx context.Context, w System) error {
 	if err := w.Standby.Promote(ctx); err != nil {
 		return err
 	}
@@ -70,7 +70,7 @@ func promoteStandby(ctx context.Context, w World) error {
 const assignTransaction = `SELECT pg_current_xact_id()::text`
 
 func checkWrites(ctx context.Context, dsn string, proxy *pgwire.Proxy) error {
-	through, err := postgres.Via(dsn, proxy.Addr())
+	through, err := postgres.ProxyDSN(dsn, proxy.Addr())
 	if err != nil {
 		return err
 	}

@@ -20,7 +20,7 @@ const (
 )
 
 // pairWorld is a primary with its standby, a path of a replica and the harness's own way.
-func pairWorld(t *testing.T, mode postgres.Replication) (w World, noted *notes) {
+func pairWorld(t *testing.T, mode postgres.Replication) (w System, noted *notes) {
 	t.Helper()
 	primary, err := postgres.Start(t.Context(), postgres.Options{Fast: true})
 	must(t, err)
@@ -29,9 +29,9 @@ func pairWorld(t *testing.T, mode postgres.Replication) (w World, noted *notes) 
 	must(t, err)
 	t.Cleanup(func() { must(t, standby.Stop()) })
 	noted = &notes{}
-	w = World{Postgres: primary, Standby: standby, Note: noted.add, Front: wayTo(t, primary)}
+	w = System{Postgres: primary, Standby: standby, Note: noted.add, Front: wayTo(t, primary)}
 	w.Paths = []Path{{Target: Database, Replica: 1, Proxy: wayTo(t, primary)}}
-	w.Database, err = postgres.Via(primary.DSN("postgres"), w.Front.Addr())
+	w.Database, err = postgres.ProxyDSN(primary.DSN("postgres"), w.Front.Addr())
 	must(t, err)
 	return w, noted
 }
@@ -45,9 +45,9 @@ func wayTo(t *testing.T, c *postgres.Cluster) *pgwire.Proxy {
 }
 
 // through is the address of the database by the path of the replica.
-func (w World) through(t *testing.T) string {
+func (w System) through(t *testing.T) string {
 	t.Helper()
-	dsn, err := postgres.Via(w.Postgres.DSN("postgres"), w.Paths[0].Proxy.Addr())
+	dsn, err := postgres.ProxyDSN(w.Postgres.DSN("postgres"), w.Paths[0].Proxy.Addr())
 	must(t, err)
 	return dsn
 }
@@ -80,15 +80,15 @@ func kept(t *testing.T, dsn string) (rows string) {
 }
 
 // whileHeld makes f the fault of a spec with a lag, in the course of which during is called once what is acknowledged may be lost.
-func whileHeld(t *testing.T, s Spec, w World, noted *notes, during func()) *Fault {
+func whileHeld(t *testing.T, s Spec, w System, noted *notes, during func()) *Fault {
 	t.Helper()
 	s.For, s.Lag = time.Hour, 3*time.Second
 	timeline, err := NewTimeline([]Spec{s}, w)
 	must(t, err)
 	f := timeline.faults[0]
-	f.strike.(*crashStrike).lag = 0
-	weaken := f.strike.(*crashStrike).weaken
-	f.strike.(*crashStrike).weaken = func(ctx context.Context) error {
+	f.strike.(*crashInjector).lag = 0
+	weaken := f.strike.(*crashInjector).weaken
+	f.strike.(*crashInjector).weaken = func(ctx context.Context) error {
 		err := weaken(ctx)
 		if want := noteSafe + " " + s.Kind; !slices.Equal(noted.list, []string{want}) {
 			t.Errorf("before the loss begins the notes are %q, want %q", noted.list, want)
@@ -167,13 +167,13 @@ func TestAnUnsyncedCrashLosesWhatWasAcknowledgedAfterTheSafeMomentAndIsOverAfter
 }
 
 // ownWorld is a cluster of a run's own.
-func ownWorld(t *testing.T) (World, *notes) {
+func ownWorld(t *testing.T) (System, *notes) {
 	t.Helper()
 	own, err := postgres.Start(t.Context(), postgres.Options{Fast: true})
 	must(t, err)
 	t.Cleanup(func() { must(t, own.Stop()) })
 	noted := &notes{}
-	return World{Postgres: own, Database: own.DSN("postgres"), Note: noted.add}, noted
+	return System{Postgres: own, Database: own.DSN("postgres"), Note: noted.add}, noted
 }
 
 // awaitSynced returns when commits wait for the disk again.
@@ -195,15 +195,15 @@ func TestAnInterruptedCrashLeavesTheDatabaseAlone(t *testing.T) {
 	own, ownNotes := ownWorld(t)
 	for _, c := range []struct {
 		kind  string
-		world World
+		world System
 		noted *notes
 	}{{"failover", pair, pairNotes}, {"postgres-crash-unsynced", own, ownNotes}} {
 		ctx, cancel := context.WithCancel(t.Context())
 		timeline, err := NewTimeline([]Spec{{Kind: c.kind, For: 2 * time.Hour, Lag: time.Hour}}, c.world)
 		must(t, err)
 		f := timeline.faults[0]
-		weaken := f.strike.(*crashStrike).weaken
-		f.strike.(*crashStrike).weaken = func(ctx context.Context) error {
+		weaken := f.strike.(*crashInjector).weaken
+		f.strike.(*crashInjector).weaken = func(ctx context.Context) error {
 			defer cancel() // once commits may be lost
 			return weaken(ctx)
 		}
@@ -217,7 +217,7 @@ func TestAnInterruptedCrashLeavesTheDatabaseAlone(t *testing.T) {
 		run(t, c.world.Database, createKept)
 		awaitSynced(t, c.world.Database)
 	}
-	must(t, pair.Postgres.AwaitReplicated(t.Context())) // the sender is at work again
+	must(t, pair.Postgres.AwaitReplication(t.Context())) // the sender is at work again
 }
 
 func TestAFailoverWithoutAStandbyIsRefused(t *testing.T) {
@@ -226,7 +226,7 @@ func TestAFailoverWithoutAStandbyIsRefused(t *testing.T) {
 	if err == nil || !strings.Contains(err.Error(), "subject.standby") {
 		t.Errorf("got %v", err)
 	}
-	if _, err := NewTimeline([]Spec{{Kind: "postgres-crash-unsynced", For: time.Second, Lag: 1}}, World{}); err == nil {
+	if _, err := NewTimeline([]Spec{{Kind: "postgres-crash-unsynced", For: time.Second, Lag: 1}}, System{}); err == nil {
 		t.Error("a server that is not ours can be crashed")
 	}
 }

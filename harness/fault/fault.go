@@ -23,15 +23,15 @@ import (
 
 // Kind is one kind of fault.
 type Kind struct {
-	Name   string
-	Story  string           // one sentence for people: what is done to what
-	Sees   string           // what a client may see while it lasts and shortly after, for docs/faults.md
-	Holds  string           // what must hold all the same, for docs/faults.md
-	On     []Target         // what it can strike
-	Total  bool             // nothing passes the path while it lasts
-	Wire   bool             // it reads statements: its paths must follow the protocol from their first byte
-	Check  func(Spec) error // refuses numbers that the kind cannot use; nil accepts all
-	Strike func(Spec, World) (Strike, error)
+	Name     string
+	Story    string           // one sentence for people: what is done to what
+	Sees     string           // what a client may see while it lasts and shortly after, for docs/faults.md
+	Holds    string           // what must hold all the same, for docs/faults.md
+	On       []Target         // what it can strike
+	Total    bool             // nothing passes the path while it lasts
+	Wire     bool             // it reads statements: its paths must follow the protocol from their first byte
+	Check    func(Spec) error // refuses numbers that the kind cannot use; nil accepts all
+	Injector func(Spec, System) (Injector, error)
 }
 
 // Kinds lists every kind of fault.
@@ -51,9 +51,9 @@ var Kinds = []Kind{
 	postgresStopImmediate, postgresConnectionsExhausted, postgresReadOnly, postgresTableLock, postgresDiskFull, pgbouncerKill,
 }
 
-// Strike is one fault of a run, ready to be injected, and healed by the same value. Both are called once, Heal also when
+// Injector is one fault of a run, ready to be injected, and healed by the same value. Both are called once, Heal also when
 // Inject has failed.
-type Strike interface {
+type Injector interface {
 	Inject(ctx context.Context) error
 	Heal(ctx context.Context) error
 	// Affected counts what the fault did to others: connections refused, chunks held, processes killed. A fault that struck nothing
@@ -61,8 +61,8 @@ type Strike interface {
 	Affected() int64
 }
 
-// World is what can be struck. What a run does not have is left zero, and a fault that needs it is refused.
-type World struct {
+// System is what can be struck. What a run does not have is left zero, and a fault that needs it is refused.
+type System struct {
 	Paths    []Path
 	Replicas []*target.Replica
 	// Companions are the processes beside the servers, such as workers. What strikes the n-th server strikes the n-th process of each companion too.
@@ -119,17 +119,17 @@ type Fault struct {
 	Spec   Spec
 	shared bool // requests to every server may feel it, because workers are struck that do the work of all
 	kind   Kind
-	strike Strike
+	strike Injector
 }
 
 // New prepares a fault for one run. The spec must be valid, and the id tells the fault from the others of the run.
-func New(id int, s Spec, w World) (*Fault, error) {
+func New(id int, s Spec, w System) (*Fault, error) {
 	s = s.complete()
 	kind, known := kindOf(s.Kind)
 	if !known {
 		return nil, fmt.Errorf("kind: %q is none of %v", s.Kind, names())
 	}
-	strike, err := kind.Strike(s, w)
+	strike, err := kind.Injector(s, w)
 	return &Fault{ID: id, Spec: s, shared: len(w.Companions) > 0 || w.Target.Effects() > 0, kind: kind, strike: strike}, err
 }
 
@@ -146,7 +146,7 @@ func (f *Fault) on() string {
 	case on == Clocks && replica != 0:
 		return fmt.Sprintf("clock of replica %d", replica)
 	case on == Table:
-		return f.Spec.lockedOn()
+		return f.Spec.describeLock()
 	case !f.Spec.isPath():
 		return string(on)
 	case replica == 0:
@@ -155,8 +155,8 @@ func (f *Fault) on() string {
 	return fmt.Sprintf("%s of replica %d", on, replica)
 }
 
-// targets lists the parts of the system that the fault may affect. What stands behind all of them, such as PostgreSQL, affects both paths.
-func (s Spec) targets() []history.Part {
+// affectedParts lists the parts of the system that the fault may affect. What stands behind all of them, such as PostgreSQL, affects both paths.
+func (s Spec) affectedParts() []history.Part {
 	switch s.On {
 	case Store:
 		return []history.Part{history.PartStore}
@@ -182,7 +182,7 @@ func (f *Fault) event(phase string, at time.Duration) history.Fault {
 	e := history.Fault{
 		ID: f.ID, Name: f.Spec.Kind, On: f.on(), Phase: phase, AtNS: int64(at),
 		Total: f.kind.Total && f.Spec.Replica == 0 && f.Spec.table() == keyTable && f.Spec.On != Redis,
-		Info:  f.kind.Story, Affects: f.Spec.targets(),
+		Info:  f.kind.Story, Affects: f.Spec.affectedParts(),
 	}
 	if (f.Spec.isPath() || f.Spec.On == Replica) && !f.shared {
 		e.Replica = f.Spec.Replica

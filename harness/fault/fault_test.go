@@ -72,7 +72,7 @@ func TestEveryPathFaultBitesAndHealsWholly(t *testing.T) {
 		t.Run(kind.Name, func(t *testing.T) {
 			path, dsn := openPath(t, Store, 1)
 			spec := Spec{Kind: kind.Name, On: Store, Delay: 20 * time.Millisecond, Bandwidth: 2000, Bad: 30 * time.Millisecond, Good: 10 * time.Millisecond}
-			healed := struck(t, spec, World{Paths: []Path{path}}, func() {
+			healed := struck(t, spec, System{Paths: []Path{path}}, func() {
 				stop := query(t, dsn, true)
 				defer stop()
 				awaitFelt(t, func() bool {
@@ -152,7 +152,7 @@ func openPath(t *testing.T, target Target, replica int) (Path, string) {
 			t.Error(err)
 		}
 	})
-	dsn, err := postgres.Via(cluster.DSN("postgres"), proxy.Addr())
+	dsn, err := postgres.ProxyDSN(cluster.DSN("postgres"), proxy.Addr())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -162,7 +162,7 @@ func openPath(t *testing.T, target Target, replica int) (Path, string) {
 // A run that is stopped heals what is in force at once.
 func TestAnInterruptedTimelineHeals(t *testing.T) {
 	path, dsn := openPath(t, Store, 1)
-	timeline, err := NewTimeline([]Spec{{Kind: "path-refuse", For: time.Hour, On: Store}}, World{Paths: []Path{path}})
+	timeline, err := NewTimeline([]Spec{{Kind: "path-refuse", For: time.Hour, On: Store}}, System{Paths: []Path{path}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -198,7 +198,7 @@ func TestAFaultStrikesOnlyTheReplicaAndPathItNames(t *testing.T) {
 		{Spec{On: Store}, 2}, {Spec{On: Both}, 4}, {Spec{On: Both, Replica: 2}, 2}, {Spec{On: Database, Replica: 1}, 1}, {Spec{On: Store, Replica: 3}, 0},
 	}
 	for _, c := range cases {
-		found, err := findPaths(c.spec, World{Paths: paths})
+		found, err := findPaths(c.spec, System{Paths: paths})
 		if len(found) != c.want || (err != nil) != (c.want == 0) {
 			t.Errorf("%+v strikes %d paths, want %d (error %v)", c.spec, len(found), c.want, err)
 		}

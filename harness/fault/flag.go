@@ -19,11 +19,11 @@ var flagFlip = Kind{
 	Sees:  "idempotency_middleware off: no replays, every request is executed; new_orders_disabled on: 503 new_orders_disabled",
 	Holds: "while new orders are disabled, nothing is executed or replayed, and no key is used; keys from before are still there afterwards",
 	On:    []Target{Flags},
-	Strike: func(s Spec, w World) (Strike, error) {
+	Injector: func(s Spec, w System) (Injector, error) {
 		if !w.Target.CanSetFlags() || w.Note == nil {
 			return nil, errors.New("flag: the target file has no admin.flags")
 		}
-		return &flagStrike{spec: s, world: w}, nil
+		return &flagInjector{spec: s, world: w}, nil
 	},
 	Check: func(s Spec) error {
 		if !slices.Contains(knownFlags, s.Flag) {
@@ -33,25 +33,25 @@ var flagFlip = Kind{
 	},
 }
 
-type flagStrike struct {
+type flagInjector struct {
 	spec    Spec
-	world   World
+	world   System
 	changed int64
 }
 
-// Inject implements Strike.
-func (s *flagStrike) Inject(ctx context.Context) error { return s.set(ctx, s.spec.Value) }
+// Inject implements Injector.
+func (s *flagInjector) Inject(ctx context.Context) error { return s.set(ctx, s.spec.Value) }
 
-// Heal implements Strike.
-func (s *flagStrike) Heal(ctx context.Context) error { return s.set(ctx, !s.spec.Value) }
+// Heal implements Injector.
+func (s *flagInjector) Heal(ctx context.Context) error { return s.set(ctx, !s.spec.Value) }
 
-// Affected implements Strike: how often a server's flag was changed.
-func (s *flagStrike) Affected() int64 { return s.changed }
+// Affected implements Injector: how often a server's flag was changed.
+func (s *flagInjector) Affected() int64 { return s.changed }
 
 // noteFlag is the kind of the note that every server has the new value. The checks read it.
 const noteFlag = "flag"
 
-func (s *flagStrike) set(ctx context.Context, value bool) error {
+func (s *flagInjector) set(ctx context.Context, value bool) error {
 	for _, r := range s.world.Replicas {
 		if err := r.SetFlag(ctx, s.spec.Flag, value); err != nil {
 			return err

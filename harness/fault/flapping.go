@@ -13,7 +13,7 @@ var flapping = Kind{
 	Sees:  "503 and success in turns",
 	Holds: "a request fails only while the connection is refused; pools replace dead connections",
 	On:    anyLink,
-	Strike: onPath(func(s Spec) wire.Link {
+	Injector: onPath(func(s Spec) wire.Link {
 		return wire.Link{State: wire.Refuse, Flap: wire.Flap{Bad: s.Bad, Good: s.Good}}
 	}),
 	Check: func(s Spec) error {

@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// jobStrike runs a job once, or repeatedly while the fault lasts.
-type jobStrike struct {
+// jobInjector runs a job once, or repeatedly while the fault lasts.
+type jobInjector struct {
 	do    func(ctx context.Context) (felt int64, err error)
 	undo  func(ctx context.Context) (undone int64, err error) // called by Heal; nil if there is nothing to undo
 	every time.Duration                                       // 0 runs it once
@@ -18,8 +18,8 @@ type jobStrike struct {
 	done chan struct{}
 }
 
-// Inject implements Strike. It returns after the first run.
-func (j *jobStrike) Inject(ctx context.Context) error {
+// Inject implements Injector. It returns after the first run.
+func (j *jobInjector) Inject(ctx context.Context) error {
 	n, err := j.do(ctx)
 	j.felt = n
 	if err != nil || j.every == 0 {
@@ -50,8 +50,8 @@ func (j *jobStrike) Inject(ctx context.Context) error {
 	return nil
 }
 
-// Heal implements Strike.
-func (j *jobStrike) Heal(ctx context.Context) error {
+// Heal implements Injector.
+func (j *jobInjector) Heal(ctx context.Context) error {
 	if j.stop != nil {
 		j.stop()
 		<-j.done
@@ -63,5 +63,5 @@ func (j *jobStrike) Heal(ctx context.Context) error {
 	return errors.Join(j.err, err)
 }
 
-// Affected implements Strike: what the jobs changed. It is read after Heal.
-func (j *jobStrike) Affected() int64 { return j.felt }
+// Affected implements Injector: what the jobs changed. It is read after Heal.
+func (j *jobInjector) Affected() int64 { return j.felt }

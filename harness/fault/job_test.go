@@ -12,7 +12,7 @@ import (
 func TestEraseErasesUsersInOrderAndSaysSo(t *testing.T) {
 	var ran []string
 	var told notes
-	w := World{Target: served(t), Note: told.add, Command: func(_ context.Context, name string, values map[string]string) error {
+	w := System{Target: served(t), Note: told.add, Command: func(_ context.Context, name string, values map[string]string) error {
 		ran = append(ran, name+" "+values["user"])
 		return nil
 	}}
@@ -28,7 +28,7 @@ func TestEraseErasesUsersInOrderAndSaysSo(t *testing.T) {
 func TestARepeatedCommandEndsWithTheFault(t *testing.T) {
 	var runs, running atomic.Int64
 	third := make(chan struct{})
-	w := World{Target: served(t), Note: new(notes).add, Command: func(context.Context, string, map[string]string) error {
+	w := System{Target: served(t), Note: new(notes).add, Command: func(context.Context, string, map[string]string) error {
 		running.Add(1)
 		defer running.Add(-1)
 		if runs.Add(1) == 3 {
@@ -44,7 +44,7 @@ func TestARepeatedCommandEndsWithTheFault(t *testing.T) {
 
 func TestACommandThatFailsIsReported(t *testing.T) {
 	broken := errors.New("no such table")
-	w := World{Target: served(t), Note: new(notes).add, Command: func(context.Context, string, map[string]string) error { return broken }}
+	w := System{Target: served(t), Note: new(notes).add, Command: func(context.Context, string, map[string]string) error { return broken }}
 	timeline, err := NewTimeline([]Spec{{Kind: "command", For: time.Millisecond, Run: "cleanup"}}, w)
 	if err != nil {
 		t.Fatal(err)
@@ -74,7 +74,7 @@ func TestWhatARunDoesNotHaveCannotBeStruck(t *testing.T) {
 		{Kind: "replica-restart", Replica: 2},
 		{Kind: "commit-ack-lost", On: Store},
 	} {
-		if _, err := NewTimeline([]Spec{s}, World{}); err == nil {
+		if _, err := NewTimeline([]Spec{s}, System{}); err == nil {
 			t.Errorf("%s strikes where there is nothing", s.Kind)
 		}
 	}

@@ -13,14 +13,14 @@ var (
 )
 
 // onPath makes the strike of a kind that changes the link of paths.
-func onPath(link func(Spec) wire.Link) func(Spec, World) (Strike, error) {
-	return func(s Spec, w World) (Strike, error) {
+func onPath(link func(Spec) wire.Link) func(Spec, System) (Injector, error) {
+	return func(s Spec, w System) (Injector, error) {
 		paths, err := findPaths(s, w)
-		return &pathStrike{link: link(s), paths: paths}, err
+		return &pathInjector{link: link(s), paths: paths}, err
 	}
 }
 
-func findPaths(s Spec, w World) (found []Path, err error) {
+func findPaths(s Spec, w System) (found []Path, err error) {
 	for _, p := range w.Paths {
 		if (s.On == Both && p.Target != Redis || s.On == p.Target) && (s.Replica == 0 || s.Replica == p.Replica) {
 			found = append(found, p)
@@ -32,15 +32,15 @@ func findPaths(s Spec, w World) (found []Path, err error) {
 	return found, nil
 }
 
-// pathStrike applies a link to paths, and a clean one when it heals.
-type pathStrike struct {
+// pathInjector applies a link to paths, and a clean one when it heals.
+type pathInjector struct {
 	link          wire.Link
 	paths         []Path
 	before, after int64
 }
 
-// Inject implements Strike. It returns when the link is in force on every path.
-func (s *pathStrike) Inject(context.Context) error {
+// Inject implements Injector. It returns when the link is in force on every path.
+func (s *pathInjector) Inject(context.Context) error {
 	if err := s.link.Validate(); err != nil {
 		return err
 	}
@@ -51,8 +51,8 @@ func (s *pathStrike) Inject(context.Context) error {
 	return nil
 }
 
-// Heal implements Strike.
-func (s *pathStrike) Heal(context.Context) error {
+// Heal implements Injector.
+func (s *pathInjector) Heal(context.Context) error {
 	s.after = s.total()
 	for _, p := range s.paths {
 		p.link().SetLink(wire.Link{})
@@ -60,10 +60,10 @@ func (s *pathStrike) Heal(context.Context) error {
 	return nil
 }
 
-// Affected implements Strike: connections refused, reset or kept waiting, and chunks held or slowed, until healing began.
-func (s *pathStrike) Affected() int64 { return s.after - s.before }
+// Affected implements Injector: connections refused, reset or kept waiting, and chunks held or slowed, until healing began.
+func (s *pathInjector) Affected() int64 { return s.after - s.before }
 
-func (s *pathStrike) total() (n int64) {
+func (s *pathInjector) total() (n int64) {
 	for _, p := range s.paths {
 		stats := p.link().Stats()
 		n += stats.Refused + stats.Reset + stats.Shaped

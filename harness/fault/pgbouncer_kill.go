@@ -13,8 +13,8 @@ var pgbouncerKill = Kind{
 	Holds: "an order is complete or absent; no confirmed order is lost",
 	Total: true,
 	On:    []Target{Pooler},
-	Check: checkWhole,
-	Strike: func(_ Spec, w World) (Strike, error) {
+	Check: checkDatabaseFault,
+	Injector: func(_ Spec, w System) (Injector, error) {
 		if w.Bouncer == nil {
 			return nil, errors.New("pgbouncer: this run has none; set subject.pgbouncer: true")
 		}

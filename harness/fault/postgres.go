@@ -9,8 +9,8 @@ import (
 var onlyPostgres = []Target{Postgres}
 
 // onPostgres makes the strike of a kind that stops the database server, and with it the databases of every replica.
-func onPostgres(stop, start func(context.Context, *postgres.Cluster) error) func(Spec, World) (Strike, error) {
-	return func(_ Spec, w World) (Strike, error) {
+func onPostgres(stop, start func(context.Context, *postgres.Cluster) error) func(Spec, System) (Injector, error) {
+	return func(_ Spec, w System) (Injector, error) {
 		if w.Postgres == nil {
 			return nil, errNotOurs
 		}

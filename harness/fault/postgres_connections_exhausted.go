@@ -20,8 +20,8 @@ var postgresConnectionsExhausted = Kind{
 	Holds: "endpoints that move money execute nothing; the pools fill again when there is room",
 	Total: true,
 	On:    onlyPostgres,
-	Check: checkWhole,
-	Strike: func(s Spec, w World) (Strike, error) {
+	Check: checkDatabaseFault,
+	Injector: func(s Spec, w System) (Injector, error) {
 		t := &slotHolder{}
 		return onRunningPostgres(tooManyConnections, t.start, t.stop)(s, w)
 	},

@@ -28,14 +28,14 @@ var crashUnsynced = Kind{
 		}
 		return checkLag(s)
 	},
-	Strike: func(s Spec, w World) (Strike, error) {
+	Injector: func(s Spec, w System) (Injector, error) {
 		if w.Postgres == nil || w.Note == nil {
 			return nil, errNotOurs
 		}
 		resetSettings := func(ctx context.Context) error {
 			return w.Postgres.ResetSystem(ctx, slices.Collect(maps.Keys(unsynced))...)
 		}
-		return &crashStrike{
+		return &crashInjector{
 			kind: s.Kind, lag: s.Lag, world: w,
 			weaken: func(ctx context.Context) error {
 				if err := w.Postgres.AlterSystem(ctx, unsynced); err != nil {

@@ -16,8 +16,8 @@ var postgresDiskFull = Kind{
 	Sees:  "503, or success if the row still fits",
 	Holds: "an order is complete or absent; there is no order without its key",
 	On:    onlyPostgres,
-	Check: checkWhole,
-	Strike: func(s Spec, w World) (Strike, error) {
+	Check: checkDatabaseFault,
+	Injector: func(s Spec, w System) (Injector, error) {
 		if w.Postgres != nil && !w.Postgres.HasSmallDisk() {
 			return nil, fmt.Errorf("%s: %w", s.Kind, postgres.ErrNoSmallDisk)
 		}

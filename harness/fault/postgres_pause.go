@@ -14,7 +14,7 @@ var postgresPause = Kind{
 	Holds: "every request has a time limit; nothing is executed meanwhile; a request in progress is executed once",
 	Total: true,
 	On:    onlyPostgres,
-	Strike: onPostgres(
+	Injector: onPostgres(
 		func(_ context.Context, c *postgres.Cluster) error { return c.Pause() },
 		func(_ context.Context, c *postgres.Cluster) error { return c.Resume() },
 	),

@@ -13,14 +13,14 @@ var postgresReadOnly = Kind{
 	Holds: "endpoints that move money execute nothing, and save no key",
 	Total: true,
 	On:    onlyPostgres,
-	Check: checkWhole,
-	Strike: onRunningPostgres("25006",
-		func(ctx context.Context, s *runningPostgres) error { return s.setWritable(ctx, readOnlySQL, false) },
+	Check: checkDatabaseFault,
+	Injector: onRunningPostgres("25006",
+		func(ctx context.Context, s *runningPostgres) error { return s.setWriteAccess(ctx, readOnlySQL, false) },
 		func(ctx context.Context, s *runningPostgres) error {
 			if err := s.reconnect(ctx); err != nil {
 				return err
 			}
-			return s.setWritable(ctx, writableSQL, true)
+			return s.setWriteAccess(ctx, writableSQL, true)
 		},
 	),
 }
@@ -32,9 +32,9 @@ const (
 	isWritingSQL = `SELECT current_setting('default_transaction_read_only') = 'off'`
 )
 
-// setWritable runs sql and returns when the change is in force for every session. It is once a new session has it: the postmaster signals its open
+// setWriteAccess runs sql and returns when the change is in force for every session. It is once a new session has it: the postmaster signals its open
 // sessions before that.
-func (s *runningPostgres) setWritable(ctx context.Context, sql string, writable bool) error {
+func (s *runningPostgres) setWriteAccess(ctx context.Context, sql string, writable bool) error {
 	for _, statement := range []string{sql, reloadSQL} {
 		if _, err := s.admin.Exec(ctx, statement); err != nil {
 			return fmt.Errorf("%s: %w", statement, err)

@@ -23,9 +23,9 @@ var postgresTableLock = Kind{
 		if s.Table != "" && !tableForm.MatchString(s.Table) {
 			return fmt.Errorf("table: %q is not lower-case letters, digits and underscores", s.Table)
 		}
-		return checkWhole(s)
+		return checkDatabaseFault(s)
 	},
-	Strike: func(s Spec, w World) (Strike, error) {
+	Injector: func(s Spec, w System) (Injector, error) {
 		if w.Database == "" {
 			return nil, errors.New("table: this subject's database cannot be reached")
 		}
@@ -46,8 +46,8 @@ func (s Spec) table() string {
 	return s.Table
 }
 
-// lockedOn names the locked table. It begins with the path that is blocked by the lock: the checks read that.
-func (s Spec) lockedOn() string {
+// describeLock names the locked table. It begins with the path that is blocked by the lock: the checks read that.
+func (s Spec) describeLock() string {
 	if s.table() == keyTable {
 		return fmt.Sprintf("%s (table %s)", Store, keyTable)
 	}
@@ -69,7 +69,7 @@ const (
 
 const lockWithin = 10 * time.Second
 
-// Inject implements Strike.
+// Inject implements Injector.
 func (l *tableLock) Inject(ctx context.Context) (err error) {
 	if l.conn, err = pgx.Connect(ctx, l.dsn); err != nil {
 		return fmt.Errorf("reach the database: %w", err)
@@ -84,7 +84,7 @@ func (l *tableLock) Inject(ctx context.Context) (err error) {
 	return nil
 }
 
-// Heal implements Strike. Closing the session also releases the lock.
+// Heal implements Injector. Closing the session also releases the lock.
 func (l *tableLock) Heal(ctx context.Context) error {
 	if l.conn == nil || l.conn.IsClosed() {
 		return nil
@@ -97,5 +97,5 @@ func (l *tableLock) Heal(ctx context.Context) error {
 	return nil
 }
 
-// Affected implements Strike: sessions that waited for the table when healing began.
+// Affected implements Injector: sessions that waited for the table when healing began.
 func (l *tableLock) Affected() int64 { return l.waited }

@@ -12,36 +12,36 @@ var onlyProvider = []Target{PaymentProvider}
 var errNoProvider = errors.New("provider: there is none in this run")
 
 // onProvider makes the strike of a kind that changes how the provider treats calls.
-func onProvider(of func(Spec) payment.Behaviour) func(Spec, World) (Strike, error) {
-	return func(s Spec, w World) (Strike, error) {
+func onProvider(of func(Spec) payment.Behaviour) func(Spec, System) (Injector, error) {
+	return func(s Spec, w System) (Injector, error) {
 		if w.Provider == nil {
 			return nil, errNoProvider
 		}
-		return &providerStrike{provider: w.Provider, fault: of(s)}, nil
+		return &providerInjector{provider: w.Provider, fault: of(s)}, nil
 	}
 }
 
-type providerStrike struct {
+type providerInjector struct {
 	provider      Provider
 	fault, usual  payment.Behaviour
 	before, after int64
 }
 
-// Inject implements Strike.
-func (s *providerStrike) Inject(context.Context) error {
+// Inject implements Injector.
+func (s *providerInjector) Inject(context.Context) error {
 	s.before, s.usual = s.provider.Calls(), s.provider.Behaviour()
 	s.fault.NoDedup = s.usual.NoDedup
 	return s.provider.SetBehaviour(s.fault)
 }
 
-// Heal implements Strike. Calls in progress keep the fault's behaviour.
-func (s *providerStrike) Heal(context.Context) error {
+// Heal implements Injector. Calls in progress keep the fault's behaviour.
+func (s *providerInjector) Heal(context.Context) error {
 	s.after = s.provider.Calls()
 	return s.provider.SetBehaviour(s.usual)
 }
 
-// Affected implements Strike: calls received while it lasted.
-func (s *providerStrike) Affected() int64 { return s.after - s.before }
+// Affected implements Injector: calls received while it lasted.
+func (s *providerInjector) Affected() int64 { return s.after - s.before }
 
 // shareOrAll is the spec's share, which is all when it is not given.
 func (s Spec) shareOrAll() float64 {

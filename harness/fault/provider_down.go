@@ -9,7 +9,7 @@ var providerDown = Kind{
 	Sees:  "5xx for checkouts; other endpoints work as usual",
 	Holds: "no payment is confirmed that was not made",
 	On:    onlyProvider,
-	Strike: func(_ Spec, w World) (Strike, error) {
+	Injector: func(_ Spec, w System) (Injector, error) {
 		if w.Provider == nil {
 			return nil, errNoProvider
 		}

@@ -9,7 +9,7 @@ var providerFail = Kind{
 	Sees:  "5xx for checkouts; a retry gets 409 (previous failed)",
 	Holds: "no payment is made, and none is confirmed",
 	On:    onlyProvider,
-	Strike: onProvider(func(s Spec) payment.Behaviour {
+	Injector: onProvider(func(s Spec) payment.Behaviour {
 		return payment.Behaviour{DelayMillis: s.Delay.Milliseconds(), FailRate: s.shareOrAll()}
 	}),
 }

@@ -9,7 +9,7 @@ var providerFailAfterActing = Kind{
 	Sees:  "5xx for a checkout whose payment was made",
 	Holds: "a retry sends the same key to the provider, so there is only one payment",
 	On:    onlyProvider,
-	Strike: onProvider(func(s Spec) payment.Behaviour {
+	Injector: onProvider(func(s Spec) payment.Behaviour {
 		return payment.Behaviour{DelayMillis: s.Delay.Milliseconds(), FailRate: s.shareOrAll(), FailAfterActing: true}
 	}),
 }

@@ -13,7 +13,7 @@ var providerGarbled = Kind{
 	Sees:  "5xx for a checkout whose payment was made",
 	Holds: "a retry sends the same key to the provider, so there is only one payment",
 	On:    onlyProvider,
-	Strike: onProvider(func(s Spec) payment.Behaviour {
+	Injector: onProvider(func(s Spec) payment.Behaviour {
 		page := payment.Reply{Status: http.StatusOK, ContentType: "text/html", Body: "<h1>One moment, please</h1>"}
 		return payment.Behaviour{FailRate: s.shareOrAll(), FailAfterActing: true, Reply: page}
 	}),

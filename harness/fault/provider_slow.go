@@ -13,7 +13,7 @@ var providerSlow = Kind{
 	Sees:  "checkouts are answered later; 5xx after the deadline",
 	Holds: "one payment for each key; orders do not wait for the provider",
 	On:    onlyProvider,
-	Strike: onProvider(func(s Spec) payment.Behaviour {
+	Injector: onProvider(func(s Spec) payment.Behaviour {
 		return payment.Behaviour{DelayMillis: s.Delay.Milliseconds()}
 	}),
 	Check: func(s Spec) error {

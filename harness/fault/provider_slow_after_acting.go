@@ -13,7 +13,7 @@ var providerSlowAfterActing = Kind{
 	Sees:  "checkouts are answered later; 5xx after the deadline, although the payment was made",
 	Holds: "one payment for each key, also if a retry is sent before the answer arrives",
 	On:    onlyProvider,
-	Strike: onProvider(func(s Spec) payment.Behaviour {
+	Injector: onProvider(func(s Spec) payment.Behaviour {
 		return payment.Behaviour{ReplyDelayMillis: s.Delay.Milliseconds()}
 	}),
 	Check: func(s Spec) error {

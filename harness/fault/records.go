@@ -35,7 +35,7 @@ func checkRecords(s Spec) error {
 var errNoRecords = errors.New("records: this subject's key store cannot be reached")
 
 // canChange says whether the run has what these kinds need.
-func (w World) canChange(s Spec) bool {
+func (w System) canChange(s Spec) bool {
 	return w.Database != "" && w.Note != nil && (s.Run == "" || w.Command != nil && w.Target.HasCommand(s.Run))
 }
 
@@ -54,12 +54,12 @@ RETURNING idem_key, scope_endpoint, COALESCE(scope_user_id, 0)::bigint, status <
 const noteExpired = "expired"
 
 // change makes a job of an UPDATE on the key store. With expires it notes the final records that it changed: their keys may be executed once more.
-func (w World) change(sql string, expires bool, args ...any) func(context.Context) (int64, error) {
+func (w System) change(sql string, expires bool, args ...any) func(context.Context) (int64, error) {
 	return func(ctx context.Context) (int64, error) {
 		list, err := w.update(ctx, sql, args...)
 		for _, r := range list {
 			if expires && r.Final {
-				w.noteExpired(r)
+				w.noteExpiry(r)
 			}
 		}
 		return int64(len(list)), err
@@ -67,7 +67,7 @@ func (w World) change(sql string, expires bool, args ...any) func(context.Contex
 }
 
 // update changes records on a connection without a proxy.
-func (w World) update(ctx context.Context, sql string, args ...any) ([]changedRecord, error) {
+func (w System) update(ctx context.Context, sql string, args ...any) ([]changedRecord, error) {
 	conn, err := pgx.Connect(ctx, w.Database)
 	if err != nil {
 		return nil, fmt.Errorf("reach the key store: %w", err)
@@ -84,13 +84,13 @@ func (w World) update(ctx context.Context, sql string, args ...any) ([]changedRe
 	return list, nil
 }
 
-func (w World) noteExpired(r changedRecord) {
+func (w System) noteExpiry(r changedRecord) {
 	text := fmt.Sprintf("%s %d %s", r.Key, r.User, r.Endpoint)
 	w.Note(history.Note{Kind: noteExpired, Text: text, Key: r.Key, User: r.User, Endpoint: r.Endpoint})
 }
 
 // thenRun adds the command that the spec names, if any, to a job. As two faults their order would not be certain.
-func (w World) thenRun(s Spec, do func(context.Context) (int64, error)) func(context.Context) (int64, error) {
+func (w System) thenRun(s Spec, do func(context.Context) (int64, error)) func(context.Context) (int64, error) {
 	if s.Run == "" {
 		return do
 	}

@@ -15,11 +15,11 @@ var recordsAge = Kind{
 	Sees:  "409 (stale), then the next attempt is executed",
 	Holds: "of many duplicates exactly one takes over the key and is executed",
 	On:    []Target{Records},
-	Strike: func(s Spec, w World) (Strike, error) {
+	Injector: func(s Spec, w System) (Injector, error) {
 		if !w.canChange(s) {
 			return nil, errNoRecords
 		}
-		return &jobStrike{every: s.Every, do: w.thenRun(s, w.change(ageSQL, false, s.By, s.State))}, nil
+		return &jobInjector{every: s.Every, do: w.thenRun(s, w.change(ageSQL, false, s.By, s.State))}, nil
 	},
 	Check: func(s Spec) error {
 		if s.By <= 0 {

@@ -29,15 +29,15 @@ var recordsExpire = Kind{
 	Sees:  "an expired key is executed again",
 	Holds: "one execution for each lifetime of a key, also if many requests arrive at the same instant",
 	On:    []Target{Records},
-	Strike: func(s Spec, w World) (Strike, error) {
+	Injector: func(s Spec, w System) (Injector, error) {
 		if !w.canChange(s) {
 			return nil, errNoRecords
 		}
 		if s.State != stateInFlight {
-			return &jobStrike{every: s.Every, do: w.thenRun(s, w.change(expireSQL, true, s.State))}, nil
+			return &jobInjector{every: s.Every, do: w.thenRun(s, w.change(expireSQL, true, s.State))}, nil
 		}
 		var expired []changedRecord
-		return &jobStrike{
+		return &jobInjector{
 			every: s.Every,
 			do: w.thenRun(s, func(ctx context.Context) (int64, error) {
 				list, err := w.update(ctx, expireSQL, s.State)
@@ -55,7 +55,7 @@ var recordsExpire = Kind{
 				})
 				executed, err := w.executed(ctx, deleted)
 				for _, r := range append(finals, executed...) {
-					w.noteExpired(r)
+					w.noteExpiry(r)
 				}
 				return int64(len(kept)), err
 			},
@@ -65,7 +65,7 @@ var recordsExpire = Kind{
 }
 
 // executed returns those of some records whose requests were executed.
-func (w World) executed(ctx context.Context, records []changedRecord) ([]changedRecord, error) {
+func (w System) executed(ctx context.Context, records []changedRecord) ([]changedRecord, error) {
 	if len(records) == 0 {
 		return nil, nil
 	}

@@ -22,7 +22,7 @@ type life struct {
 	Left, Whole, Age time.Duration // to its expiry, from end to end, since it was locked
 }
 
-func recordsOf(t *testing.T) (World, *notes, func() map[string]life) {
+func recordsOf(t *testing.T) (System, *notes, func() map[string]life) {
 	t.Helper()
 	if err := cluster.CreateDatabase(t.Context(), "records"); err != nil {
 		t.Fatal(err)
@@ -56,7 +56,7 @@ func recordsOf(t *testing.T) (World, *notes, func() map[string]life) {
 		return lives
 	}
 	told := &notes{}
-	return World{Database: cluster.DSN("records"), Note: told.add}, told, read
+	return System{Database: cluster.DSN("records"), Note: told.add}, told, read
 }
 
 func check(t *testing.T, lives map[string]life, key string, left time.Duration) {

@@ -25,27 +25,27 @@ var redisErrors = Kind{
 		}
 		return nil
 	},
-	Strike: func(s Spec, w World) (Strike, error) {
+	Injector: func(s Spec, w System) (Injector, error) {
 		paths, err := findPaths(s, w)
-		return &redisStrike{code: s.Code, share: s.shareOrAll(), paths: paths}, err
+		return &redisInjector{code: s.Code, share: s.shareOrAll(), paths: paths}, err
 	},
 }
 
-// redisStrike controls the proxies to Redis while it lasts.
-type redisStrike struct {
+// redisInjector controls the proxies to Redis while it lasts.
+type redisInjector struct {
 	code      string
 	share     float64
 	paths     []Path
 	seen, hit atomic.Int64
 }
 
-// Inject implements Strike.
-func (s *redisStrike) Inject(context.Context) error { return s.control(s) }
+// Inject implements Injector.
+func (s *redisInjector) Inject(context.Context) error { return s.control(s) }
 
-// Heal implements Strike.
-func (s *redisStrike) Heal(context.Context) error { return s.control(nil) }
+// Heal implements Injector.
+func (s *redisInjector) Heal(context.Context) error { return s.control(nil) }
 
-func (s *redisStrike) control(c rediswire.Controller) error {
+func (s *redisInjector) control(c rediswire.Controller) error {
 	for _, p := range s.paths {
 		if err := p.Redis.SetController(c); err != nil {
 			return fmt.Errorf("control the path of replica %d to redis: %w", p.Replica, err)
@@ -54,11 +54,11 @@ func (s *redisStrike) control(c rediswire.Controller) error {
 	return nil
 }
 
-// Affected implements Strike: commands that it answered.
-func (s *redisStrike) Affected() int64 { return s.hit.Load() }
+// Affected implements Injector: commands that it answered.
+func (s *redisInjector) Affected() int64 { return s.hit.Load() }
 
 // Decide implements rediswire.Controller.
-func (s *redisStrike) Decide(_ context.Context, c *rediswire.Command) wire.Action {
+func (s *redisInjector) Decide(_ context.Context, c *rediswire.Command) wire.Action {
 	if !c.CanFail(s.code) {
 		return wire.Action{}
 	}
@@ -71,4 +71,4 @@ func (s *redisStrike) Decide(_ context.Context, c *rediswire.Command) wire.Actio
 }
 
 // Ended implements rediswire.Controller.
-func (s *redisStrike) Ended(*rediswire.Command, rediswire.Outcome) {}
+func (s *redisInjector) Ended(*rediswire.Command, rediswire.Outcome) {}

@@ -12,12 +12,12 @@ const evictEvery = 50 * time.Millisecond
 
 // redisEvict forgets keys before their time. That is what Redis does under the usual settings of a cache.
 var redisEvict = Kind{
-	Name:   "redis-evict",
-	Story:  "the memory of Redis is full: again and again, it deletes some of its keys, also those that have not expired",
-	Sees:   "nothing: the bundled server stores no keys in Redis",
-	Holds:  "a lock or an answer that was stored in Redis may be gone, so something else must protect the work",
-	On:     []Target{Redis},
-	Strike: evicts,
+	Name:     "redis-evict",
+	Story:    "the memory of Redis is full: again and again, it deletes some of its keys, also those that have not expired",
+	Sees:     "nothing: the bundled server stores no keys in Redis",
+	Holds:    "a lock or an answer that was stored in Redis may be gone, so something else must protect the work",
+	On:       []Target{Redis},
+	Injector: newEvictJob,
 }
 
 // redisExpire is what a worker meets that was slower than its lock, for whatever reason.
@@ -27,17 +27,17 @@ var redisExpire = Kind{
 	Sees:  "nothing: the bundled server stores no keys in Redis",
 	Holds: "a process that was slower than its lock does not repeat what another one has done meanwhile",
 	On:    []Target{Redis},
-	Strike: func(s Spec, w World) (Strike, error) {
+	Injector: func(s Spec, w System) (Injector, error) {
 		if s.By = cmp.Or(s.By, w.Target.StaleAfter()); s.By <= 0 {
 			return nil, errors.New("by: missing; write the longest lifetime of a lock, or add lock_lifetime to the target file")
 		}
-		return evicts(s, w)
+		return newEvictJob(s, w)
 	},
 }
 
-func evicts(s Spec, w World) (Strike, error) {
+func newEvictJob(s Spec, w System) (Injector, error) {
 	if w.Redis == nil {
 		return nil, errNoRedis
 	}
-	return &jobStrike{every: evictEvery, do: func(ctx context.Context) (int64, error) { return w.Redis.Evict(ctx, s.shareOrAll(), s.By) }}, nil
+	return &jobInjector{every: evictEvery, do: func(ctx context.Context) (int64, error) { return w.Redis.Evict(ctx, s.shareOrAll(), s.By) }}, nil
 }

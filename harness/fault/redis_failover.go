@@ -19,7 +19,7 @@ var redisFailover = Kind{
 		}
 		return nil
 	},
-	Strike: func(s Spec, w World) (Strike, error) {
+	Injector: func(s Spec, w System) (Injector, error) {
 		if w.Redis == nil {
 			return nil, errNoRedis
 		}

@@ -12,15 +12,15 @@ import (
 var anyReplica = []Target{Replica}
 
 // onReplicas makes the strike of a kind that does something to each server that the spec names, at the same time.
-func onReplicas(inject, heal func(context.Context, *target.Replica) error) func(Spec, World) (Strike, error) {
-	return func(s Spec, w World) (Strike, error) {
+func onReplicas(inject, heal func(context.Context, *target.Replica) error) func(Spec, System) (Injector, error) {
+	return func(s Spec, w System) (Injector, error) {
 		replicas, err := findReplicas(s, w)
 		for _, c := range w.Companions {
 			if s.Replica == 0 || s.Replica == c.Number {
 				replicas = append(replicas, c.Replica)
 			}
 		}
-		return &replicaStrike{
+		return &replicaInjector{
 			replicas: replicas,
 			inject: func(ctx context.Context, r *target.Replica) error {
 				r.KeepDown(true)
@@ -34,7 +34,7 @@ func onReplicas(inject, heal func(context.Context, *target.Replica) error) func(
 	}
 }
 
-func findReplicas(s Spec, w World) (found []*target.Replica, err error) {
+func findReplicas(s Spec, w System) (found []*target.Replica, err error) {
 	for _, r := range w.Replicas {
 		if s.Replica == 0 || s.Replica == r.Number {
 			found = append(found, r)
@@ -46,25 +46,25 @@ func findReplicas(s Spec, w World) (found []*target.Replica, err error) {
 	return found, nil
 }
 
-type replicaStrike struct {
+type replicaInjector struct {
 	replicas     []*target.Replica
 	inject, heal func(context.Context, *target.Replica) error
 	struck       int64
 }
 
-// Inject implements Strike.
-func (s *replicaStrike) Inject(ctx context.Context) error {
+// Inject implements Injector.
+func (s *replicaInjector) Inject(ctx context.Context) error {
 	s.struck = int64(len(s.replicas))
 	return s.each(ctx, s.inject)
 }
 
-// Heal implements Strike. It returns when every server answers again.
-func (s *replicaStrike) Heal(ctx context.Context) error { return s.each(ctx, s.heal) }
+// Heal implements Injector. It returns when every server answers again.
+func (s *replicaInjector) Heal(ctx context.Context) error { return s.each(ctx, s.heal) }
 
-// Affected implements Strike: processes struck.
-func (s *replicaStrike) Affected() int64 { return s.struck }
+// Affected implements Injector: processes struck.
+func (s *replicaInjector) Affected() int64 { return s.struck }
 
-func (s *replicaStrike) each(ctx context.Context, do func(context.Context, *target.Replica) error) error {
+func (s *replicaInjector) each(ctx context.Context, do func(context.Context, *target.Replica) error) error {
 	errs := make([]error, len(s.replicas))
 	var wg sync.WaitGroup
 	for i, r := range s.replicas {

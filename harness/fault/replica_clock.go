@@ -17,14 +17,14 @@ var replicaClock = Kind{
 	Sees:  "nothing",
 	Holds: "only the clock of the database decides what has expired: no request in progress loses its key, and no key is executed again",
 	On:    []Target{Clocks},
-	Strike: func(s Spec, w World) (Strike, error) {
+	Injector: func(s Spec, w System) (Injector, error) {
 		if !w.Target.CanSetClock() {
 			return nil, errors.New("replica-clock: the target file has no admin.clock")
 		}
 		s.On = Replica
 		replicas, err := findReplicas(s, w)
 		w.Replicas = replicas
-		return &clockStrike{by: s.By.String(), world: w}, err
+		return &clockInjector{by: s.By.String(), world: w}, err
 	},
 	Check: func(s Spec) error {
 		if s.By == 0 {
@@ -34,22 +34,22 @@ var replicaClock = Kind{
 	},
 }
 
-type clockStrike struct {
+type clockInjector struct {
 	by    string
-	world World
+	world System
 	set   int64
 }
 
-// Inject implements Strike.
-func (s *clockStrike) Inject(ctx context.Context) error { return s.setClocks(ctx, s.by) }
+// Inject implements Injector.
+func (s *clockInjector) Inject(ctx context.Context) error { return s.setOffset(ctx, s.by) }
 
-// Heal implements Strike.
-func (s *clockStrike) Heal(ctx context.Context) error { return s.setClocks(ctx, "0s") }
+// Heal implements Injector.
+func (s *clockInjector) Heal(ctx context.Context) error { return s.setOffset(ctx, "0s") }
 
-// Affected implements Strike: how often a clock was set.
-func (s *clockStrike) Affected() int64 { return s.set }
+// Affected implements Injector: how often a clock was set.
+func (s *clockInjector) Affected() int64 { return s.set }
 
-func (s *clockStrike) setClocks(ctx context.Context, by string) error {
+func (s *clockInjector) setOffset(ctx context.Context, by string) error {
 	ctx, cancel := context.WithTimeout(ctx, clockWithin)
 	defer cancel()
 	for _, r := range s.world.Replicas {
@@ -67,7 +67,7 @@ const (
 )
 
 // setClock waits for a server that cannot be reached: another fault may be restarting it.
-func (s *clockStrike) setClock(ctx context.Context, r *target.Replica, by string) error {
+func (s *clockInjector) setClock(ctx context.Context, r *target.Replica, by string) error {
 	tick := time.NewTicker(clockRetry)
 	defer tick.Stop()
 	for {

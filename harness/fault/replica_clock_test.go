@@ -11,7 +11,7 @@ func TestAClockIsWrongOnTheReplicaThatItNamesAndRightAgainAfterwards(t *testing.
 		got, _ := ask[map[string]string](t, replicas[replica-1].URL()+"/admin/clock", always)
 		return got["offset"]
 	}
-	w := World{Replicas: replicas, Target: served(t)}
+	w := System{Replicas: replicas, Target: served(t)}
 	healed := struck(t, Spec{Kind: "replica-clock", Replica: 2, By: -time.Hour}, w, func() {
 		if one, two := offset(1), offset(2); one != "0s" || two != "-1h0m0s" {
 			t.Errorf("offsets are %s and %s", one, two)
@@ -35,7 +35,7 @@ func TestAServerThatIsJustBeingStartedAgainIsWaitedFor(t *testing.T) {
 	if err := replicas[0].Process().Kill(); err != nil {
 		t.Fatal(err)
 	}
-	strike, err := replicaClock.Strike(Spec{Kind: "replica-clock", By: time.Hour}, World{Replicas: replicas, Target: served(t)})
+	strike, err := replicaClock.Injector(Spec{Kind: "replica-clock", By: time.Hour}, System{Replicas: replicas, Target: served(t)})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -53,7 +53,7 @@ func TestAServerThatIsJustBeingStartedAgainIsWaitedFor(t *testing.T) {
 }
 
 func TestWithoutAnAdminRouteNoClockIsSet(t *testing.T) {
-	if _, err := NewTimeline([]Spec{{Kind: "replica-clock", By: time.Hour}}, World{}); err == nil {
+	if _, err := NewTimeline([]Spec{{Kind: "replica-clock", By: time.Hour}}, System{}); err == nil {
 		t.Error("accepted")
 	}
 }

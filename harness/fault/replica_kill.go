@@ -14,7 +14,7 @@ var replicaKill = Kind{
 	Sees:  "connections are reset and refused; keys whose server died get 409 (in progress), then 409 (stale)",
 	Holds: "an order is complete or absent; keys of dead processes can be taken over after a time, and get a final answer",
 	On:    anyReplica,
-	Strike: onReplicas(
+	Injector: onReplicas(
 		func(_ context.Context, r *target.Replica) error { return r.Process().Kill() },
 		startAgain,
 	),

@@ -13,7 +13,7 @@ var replicaPause = Kind{
 	Sees:  "no answer from that server; the others answer 409 (stale), and then take over",
 	Holds: "when the process continues, it commits nothing for a key that another one has taken over",
 	On:    anyReplica,
-	Strike: onReplicas(
+	Injector: onReplicas(
 		func(_ context.Context, r *target.Replica) error { return r.Process().Pause() },
 		func(_ context.Context, r *target.Replica) error { return r.Process().Resume() },
 	),

@@ -16,13 +16,13 @@ var replicaRestart = Kind{
 	Sees:  "refused connections for a moment; requests in progress are answered first",
 	Holds: "no request in progress is lost",
 	On:    anyReplica,
-	Strike: func(s Spec, w World) (Strike, error) {
+	Injector: func(s Spec, w System) (Injector, error) {
 		replicas, err := findReplicas(s, w)
-		return &restartStrike{replicas: replicas, done: make(chan struct{})}, err
+		return &restartInjector{replicas: replicas, done: make(chan struct{})}, err
 	},
 }
 
-type restartStrike struct {
+type restartInjector struct {
 	replicas  []*target.Replica
 	begun     bool
 	done      chan struct{} // closed when all were restarted
@@ -30,8 +30,8 @@ type restartStrike struct {
 	restarted int64         // read after done
 }
 
-// Inject implements Strike. It starts the restarts and does not wait for them.
-func (s *restartStrike) Inject(ctx context.Context) error {
+// Inject implements Injector. It starts the restarts and does not wait for them.
+func (s *restartInjector) Inject(ctx context.Context) error {
 	s.begun = true
 	ctx = context.WithoutCancel(ctx) // also an interrupted run starts the server that it has stopped
 	go func() {
@@ -55,8 +55,8 @@ func (s *restartStrike) Inject(ctx context.Context) error {
 	return nil
 }
 
-// Heal implements Strike. Its wait is bounded because stopping and starting are.
-func (s *restartStrike) Heal(context.Context) error {
+// Heal implements Injector. Its wait is bounded because stopping and starting are.
+func (s *restartInjector) Heal(context.Context) error {
 	if !s.begun {
 		return nil
 	}
@@ -64,5 +64,5 @@ func (s *restartStrike) Heal(context.Context) error {
 	return s.err
 }
 
-// Affected implements Strike: processes restarted. It is read after Heal.
-func (s *restartStrike) Affected() int64 { return s.restarted }
+// Affected implements Injector: processes restarted. It is read after Heal.
+func (s *restartInjector) Affected() int64 { return s.restarted }

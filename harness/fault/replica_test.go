@@ -13,7 +13,7 @@ const (
 
 func TestAKilledReplicaIsBackOnItsAddress(t *testing.T) {
 	replicas := startReplicas(t, 2)
-	w := World{Replicas: replicas}
+	w := System{Replicas: replicas}
 	url, before := replicas[0].URL(), replicas[0].Process().PID()
 	healed := struck(t, Spec{Kind: "replica-kill", On: Replica, Replica: 1}, w, func() {
 		if _, ok := ask[int](t, url+"/pid", soon); ok {
@@ -35,7 +35,7 @@ func TestAKilledReplicaIsBackOnItsAddress(t *testing.T) {
 func TestAPausedReplicaGoesOnWhereItStood(t *testing.T) {
 	replicas := startReplicas(t, 2)
 	before := replicas[1].Process().PID()
-	struck(t, Spec{Kind: "replica-pause", Replica: 2}, World{Replicas: replicas}, func() {
+	struck(t, Spec{Kind: "replica-pause", Replica: 2}, System{Replicas: replicas}, func() {
 		if _, ok := ask[int](t, replicas[1].URL()+"/pid", soon); ok {
 			t.Error("the paused server answers")
 		}
@@ -51,7 +51,7 @@ func TestARollingRestartLeavesAllButOneRunning(t *testing.T) {
 	for _, r := range replicas {
 		before = append(before, r.Process().PID())
 	}
-	healed := struck(t, Spec{Kind: "replica-restart"}, World{Replicas: replicas}, func() {})
+	healed := struck(t, Spec{Kind: "replica-restart"}, System{Replicas: replicas}, func() {})
 	for i, r := range replicas {
 		if pid, ok := ask[int](t, r.URL()+"/pid", always); !ok || pid == before[i] {
 			t.Errorf("replica %d: process %d, answered %t", r.Number, pid, ok)
@@ -76,7 +76,7 @@ func TestAFlagIsChangedOnEveryReplicaAndChangedBack(t *testing.T) {
 		}
 		return n
 	}
-	w := World{Replicas: replicas, Target: served(t), Note: told.add}
+	w := System{Replicas: replicas, Target: served(t), Note: told.add}
 	struck(t, Spec{Kind: "flag", Flag: "new_orders_disabled", Value: true}, w, func() {
 		if n := closed(); n != 2 {
 			t.Errorf("%d servers have it, want both", n)

@@ -107,7 +107,7 @@ func ask[T any](t *testing.T, url string, within time.Duration) (answer T, ok bo
 }
 
 // struck injects a fault, lets during look at it, heals it, and gives the last event.
-func struck(t *testing.T, s Spec, w World, during func()) history.Fault {
+func struck(t *testing.T, s Spec, w System, during func()) history.Fault {
 	t.Helper()
 	s.For = time.Hour // healed by the end of during
 	if err := ValidateAll([]Spec{s}); err != nil {

@@ -23,8 +23,8 @@ type runningPostgres struct {
 }
 
 // onRunningPostgres makes the strike of a kind that changes the condition of the database server.
-func onRunningPostgres(code string, begin, end func(context.Context, *runningPostgres) error) func(Spec, World) (Strike, error) {
-	return func(_ Spec, w World) (Strike, error) {
+func onRunningPostgres(code string, begin, end func(context.Context, *runningPostgres) error) func(Spec, System) (Injector, error) {
+	return func(_ Spec, w System) (Injector, error) {
 		if w.Postgres == nil {
 			return nil, errNotOurs
 		}
@@ -34,15 +34,15 @@ func onRunningPostgres(code string, begin, end func(context.Context, *runningPos
 
 var errNotOurs = errors.New("postgres: a server that was given with --dsn cannot be made to fail; remove --dsn")
 
-// checkWhole is the Check of kinds that strike the database server, and with it every replica.
-func checkWhole(s Spec) error {
+// checkDatabaseFault is the Check of kinds that strike the database server, and with it every replica.
+func checkDatabaseFault(s Spec) error {
 	if s.Replica != 0 {
 		return fmt.Errorf("replica: %d, but %s strikes all replicas at once; leave it out", s.Replica, s.Kind)
 	}
 	return nil
 }
 
-// Inject implements Strike. Once begun it is not interrupted when the run is stopped: the server might apply a cancelled change after Heal.
+// Inject implements Injector. Once begun it is not interrupted when the run is stopped: the server might apply a cancelled change after Heal.
 func (s *runningPostgres) Inject(ctx context.Context) (err error) {
 	if err := ctx.Err(); err != nil {
 		return err
@@ -55,11 +55,11 @@ func (s *runningPostgres) Inject(ctx context.Context) (err error) {
 	if err := s.begin(ctx, s); err != nil {
 		return err
 	}
-	s.before, err = s.cluster.ErrorsGiven(ctx, s.admin, s.code)
+	s.before, err = s.cluster.CountErrors(ctx, s.admin, s.code)
 	return err
 }
 
-// Heal implements Strike.
+// Heal implements Injector.
 func (s *runningPostgres) Heal(ctx context.Context) error {
 	if s.admin == nil {
 		return nil
@@ -68,12 +68,12 @@ func (s *runningPostgres) Heal(ctx context.Context) error {
 	if err := s.end(ctx, s); err != nil {
 		return err
 	}
-	after, err := s.cluster.ErrorsGiven(ctx, s.admin, s.code)
+	after, err := s.cluster.CountErrors(ctx, s.admin, s.code)
 	s.felt = after - s.before
 	return err
 }
 
-// Affected implements Strike: errors that clients received.
+// Affected implements Injector: errors that clients received.
 func (s *runningPostgres) Affected() int64 { return s.felt }
 
 // injectWithin bounds Inject. On a busy machine, taking some hundred connections lasts half a minute.

@@ -96,7 +96,7 @@ func newcomer(dsn string) string {
 // interrupted run heals in the same way.
 func TestAServerInABadConditionShowsIt(t *testing.T) {
 	own, dsn := ownPostgres(t)
-	w := World{Postgres: own, Database: dsn}
+	w := System{Postgres: own, Database: dsn}
 	for _, c := range []struct{ kind, code, old string }{
 		{"postgres-read-only", "25006", "25006"},
 		{"postgres-connections-exhausted", "53300", "57P01"},
@@ -149,7 +149,7 @@ const leftSQL = `
 		(SELECT string_agg(pid::text, ' ') FROM pg_locks WHERE mode = 'AccessExclusiveLock' AND relation = 'idempotency_keys'::regclass))`
 
 // interrupt runs a fault and ends the run while it lasts.
-func interrupt(t *testing.T, s Spec, w World) {
+func interrupt(t *testing.T, s Spec, w System) {
 	t.Helper()
 	s.For = time.Hour
 	timeline, err := NewTimeline([]Spec{s}, w)
@@ -175,7 +175,7 @@ func TestAFaultThatWasInterruptedAsItBeganLeavesNothing(t *testing.T) {
 			continue
 		}
 		for _, after := range []time.Duration{0, time.Millisecond, 5 * time.Millisecond, 20 * time.Millisecond} {
-			timeline, err := NewTimeline([]Spec{{Kind: kind, For: time.Hour}}, World{Postgres: own, Database: dsn})
+			timeline, err := NewTimeline([]Spec{{Kind: kind, For: time.Hour}}, System{Postgres: own, Database: dsn})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -189,7 +189,7 @@ func TestAFaultThatWasInterruptedAsItBeganLeavesNothing(t *testing.T) {
 
 func TestALockedTableIsWaitedFor(t *testing.T) {
 	own, dsn := ownPostgres(t)
-	w := World{Postgres: own, Database: dsn}
+	w := System{Postgres: own, Database: dsn}
 	waiting, watching := open(t, dsn), open(t, dsn)
 	served := make(chan string, 1)
 	healed := struck(t, Spec{Kind: "postgres-table-lock"}, w, func() {
@@ -230,7 +230,7 @@ func TestAKilledPgBouncerComesBack(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer bouncer.Kill()
-	healed := struck(t, Spec{Kind: "pgbouncer-kill"}, World{Bouncer: bouncer}, func() {
+	healed := struck(t, Spec{Kind: "pgbouncer-kill"}, System{Bouncer: bouncer}, func() {
 		if once(t.Context(), bouncer.DSN()) == nil {
 			t.Error("it answers")
 		}
@@ -244,7 +244,7 @@ func TestAKilledPgBouncerComesBack(t *testing.T) {
 }
 
 func TestADiskThatIsNotSmallCannotBeFilled(t *testing.T) {
-	_, err := NewTimeline([]Spec{{Kind: "postgres-disk-full", For: time.Second}}, World{Postgres: cluster})
+	_, err := NewTimeline([]Spec{{Kind: "postgres-disk-full", For: time.Second}}, System{Postgres: cluster})
 	if !errors.Is(err, postgres.ErrNoSmallDisk) || strings.Contains(err.Error(), "\n") {
 		t.Errorf("got %v", err)
 	}

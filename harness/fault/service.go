@@ -8,7 +8,7 @@ type service struct {
 	stopped     int64
 }
 
-// Inject implements Strike.
+// Inject implements Injector.
 func (s *service) Inject(ctx context.Context) error {
 	if err := s.stop(ctx); err != nil {
 		return err
@@ -17,7 +17,7 @@ func (s *service) Inject(ctx context.Context) error {
 	return nil
 }
 
-// Heal implements Strike. It starts only what Inject has stopped.
+// Heal implements Injector. It starts only what Inject has stopped.
 func (s *service) Heal(ctx context.Context) error {
 	if s.stopped == 0 {
 		return nil
@@ -25,5 +25,5 @@ func (s *service) Heal(ctx context.Context) error {
 	return s.start(ctx)
 }
 
-// Affected implements Strike: 1 if the service was stopped.
+// Affected implements Injector: 1 if the service was stopped.
 func (s *service) Affected() int64 { return s.stopped }

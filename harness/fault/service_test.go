@@ -49,7 +49,7 @@ func TestTheProviderBehavesBadlyWhileItLasts(t *testing.T) {
 		usual := payment.Behaviour{NoDedup: true}
 		c.want.NoDedup = true
 		p := &manneredProvider{calls: 7, now: usual}
-		healed := struck(t, c.spec, World{Provider: p}, func() {
+		healed := struck(t, c.spec, System{Provider: p}, func() {
 			if p.now != c.want {
 				t.Errorf("%s: it behaves like %+v", c.spec.Kind, p.now)
 			}
@@ -60,7 +60,7 @@ func TestTheProviderBehavesBadlyWhileItLasts(t *testing.T) {
 		}
 	}
 	p := &manneredProvider{}
-	struck(t, Spec{Kind: "provider-down"}, World{Provider: p}, func() {
+	struck(t, Spec{Kind: "provider-down"}, System{Provider: p}, func() {
 		if !p.down {
 			t.Error("it is up")
 		}
@@ -109,7 +109,7 @@ func TestRedisLosesWhatTheFaultSays(t *testing.T) {
 		}()
 		<-counting
 		acknowledged := int64(0)
-		struck(t, c.spec, World{Redis: server}, func() { acknowledged = <-counted })
+		struck(t, c.spec, System{Redis: server}, func() { acknowledged = <-counted })
 		old, err := client.Exists(t.Context(), "old").Result()
 		if err != nil || (old == 1) != c.keeps {
 			t.Errorf("%s: the old key exists %d times (%v)", c.spec.Kind, old, err)
@@ -128,11 +128,11 @@ func TestRedisForgetsAShareOfItsKeysOrItsLocks(t *testing.T) {
 		speak(t, server, fmt.Sprintf("SET lock%d v PX 30000", i))
 		speak(t, server, fmt.Sprintf("SET row%d v", i))
 	}
-	expired := struck(t, Spec{Kind: "redis-expire", By: time.Minute}, World{Redis: server}, func() {})
+	expired := struck(t, Spec{Kind: "redis-expire", By: time.Minute}, System{Redis: server}, func() {})
 	if left := speak(t, server, "DBSIZE"); expired.Bit != 100 || left != ":200\r\n" {
 		t.Errorf("%d locks expired, left %q", expired.Bit, left)
 	}
-	evicted := struck(t, Spec{Kind: "redis-evict", Share: 0.5}, World{Redis: server}, func() {})
+	evicted := struck(t, Spec{Kind: "redis-evict", Share: 0.5}, System{Redis: server}, func() {})
 	if left := speak(t, server, "DBSIZE"); evicted.Bit < 100 || left != fmt.Sprintf(":%d\r\n", 200-evicted.Bit) {
 		t.Errorf("%d evicted, left %q", evicted.Bit, left)
 	}
@@ -168,7 +168,7 @@ func TestPostgresIsStruckAndComesBack(t *testing.T) {
 		}
 	}()
 	for _, kind := range []string{"postgres-kill", "postgres-pause", "postgres-restart", "postgres-stop-immediate"} {
-		healed := struck(t, Spec{Kind: kind}, World{Postgres: own}, func() {
+		healed := struck(t, Spec{Kind: kind}, System{Postgres: own}, func() {
 			ctx, cancel := context.WithTimeout(t.Context(), soon)
 			defer cancel()
 			if once(ctx, own.DSN("postgres")) == nil {

@@ -13,7 +13,7 @@ var slow = Kind{
 	Sees:  "later answers; 503 after the deadline",
 	Holds: "the same as without a fault: a slow database is no reason to execute a request twice, or without its key",
 	On:    anyLink,
-	Strike: onPath(func(s Spec) wire.Link {
+	Injector: onPath(func(s Spec) wire.Link {
 		lane := wire.Lane{Delay: s.Delay, Jitter: s.Jitter}
 		return wire.Link{Up: lane, Down: lane}
 	}),

@@ -128,7 +128,7 @@ func ValidateAll(specs []Spec) error {
 			case s.At >= other.end() || other.At >= s.end():
 			case s.sharesTarget(other):
 				return fmt.Errorf("faults[%d]: it overlaps faults[%d] on the same target; one target takes one fault at a time", i, j)
-			case s.blocks(other) || other.blocks(s):
+			case s.conflictsWith(other) || other.conflictsWith(s):
 				return fmt.Errorf("faults[%d]: it overlaps faults[%d], and one of them blocks the database that the other needs", i, j)
 			}
 		}
@@ -143,8 +143,8 @@ func (s Spec) sharesTarget(o Spec) bool {
 	return sameTarget && sameReplica
 }
 
-// blocks says whether the harness cannot reach or change the tables while s lasts, and o needs that. Both must be complete.
-func (s Spec) blocks(o Spec) bool {
+// conflictsWith says whether the harness cannot reach or change the tables while s lasts, and o needs that. Both must be complete.
+func (s Spec) conflictsWith(o Spec) bool {
 	return (s.On == Postgres || s.On == Table) && (o.On == Jobs || o.On == Records || o.On == Table)
 }
 

@@ -17,8 +17,8 @@ import (
 )
 
 // onStatements makes the strike of a kind that acts on statements of a path. A spec without a pattern takes byDefault.
-func onStatements(byDefault string, action func(Spec) wire.Action) func(Spec, World) (Strike, error) {
-	return func(s Spec, w World) (Strike, error) {
+func onStatements(byDefault string, action func(Spec) wire.Action) func(Spec, System) (Injector, error) {
+	return func(s Spec, w System) (Injector, error) {
 		pattern := s.Statement
 		if pattern == "" {
 			pattern = byDefault
@@ -27,7 +27,7 @@ func onStatements(byDefault string, action func(Spec) wire.Action) func(Spec, Wo
 		if err != nil {
 			return nil, err
 		}
-		strike := &statementStrike{match: match, share: s.shareOrAll(), action: action(s), jitter: s.Jitter}
+		strike := &statementInjector{match: match, share: s.shareOrAll(), action: action(s), jitter: s.Jitter}
 		w.Paths = slices.DeleteFunc(slices.Clone(w.Paths), func(p Path) bool { return p.Other != nil })
 		strike.paths, err = findPaths(s, w)
 		return strike, err
@@ -48,9 +48,9 @@ func checkStatement(s Spec) error {
 	return err
 }
 
-// statementStrike controls the proxies of its paths while it lasts. It picks matching statements at regular intervals, so that the share is exact
+// statementInjector controls the proxies of its paths while it lasts. It picks matching statements at regular intervals, so that the share is exact
 // without random numbers.
-type statementStrike struct {
+type statementInjector struct {
 	match     *regexp.Regexp
 	share     float64
 	action    wire.Action
@@ -59,13 +59,13 @@ type statementStrike struct {
 	seen, hit atomic.Int64
 }
 
-// Inject implements Strike.
-func (s *statementStrike) Inject(context.Context) error { return s.control(s, inMySQL{s}) }
+// Inject implements Injector.
+func (s *statementInjector) Inject(context.Context) error { return s.control(s, inMySQL{s}) }
 
-// Heal implements Strike. Statements that are being delayed keep their delay.
-func (s *statementStrike) Heal(context.Context) error { return s.control(nil, nil) }
+// Heal implements Injector. Statements that are being delayed keep their delay.
+func (s *statementInjector) Heal(context.Context) error { return s.control(nil, nil) }
 
-func (s *statementStrike) control(c pgwire.Controller, m mysqlwire.Controller) error {
+func (s *statementInjector) control(c pgwire.Controller, m mysqlwire.Controller) error {
 	for _, p := range s.paths {
 		if err := p.setController(c, m); err != nil {
 			return fmt.Errorf("control the %s path of replica %d: %w", p.Target, p.Replica, err)
@@ -82,11 +82,11 @@ func (p Path) setController(c pgwire.Controller, m mysqlwire.Controller) error {
 	return p.Proxy.SetController(c)
 }
 
-// Affected implements Strike: statements that it acted on.
-func (s *statementStrike) Affected() int64 { return s.hit.Load() }
+// Affected implements Injector: statements that it acted on.
+func (s *statementInjector) Affected() int64 { return s.hit.Load() }
 
 // Decide implements pgwire.Controller.
-func (s *statementStrike) Decide(_ context.Context, step *pgwire.Step) wire.Action {
+func (s *statementInjector) Decide(_ context.Context, step *pgwire.Step) wire.Action {
 	if !s.match.MatchString(step.SQL()) {
 		return wire.Action{}
 	}
@@ -94,17 +94,17 @@ func (s *statementStrike) Decide(_ context.Context, step *pgwire.Step) wire.Acti
 	if s.action.Verb == wire.Fail && len(possible) == 0 {
 		return wire.Action{}
 	}
-	return s.pick(possible)
+	return s.nextAction(possible)
 }
 
-// pick returns what is to happen to the next matching statement. If it is to fail, it gets the next of the errors.
-func (s *statementStrike) pick(codes []string) wire.Action {
+// nextAction returns what is to happen to the next matching statement. If it is to fail, it gets the next of the errors.
+func (s *statementInjector) nextAction(codes []string) wire.Action {
 	n := float64(s.seen.Add(1))
 	if int64(n*s.share) == int64((n-1)*s.share) {
 		return wire.Action{}
 	}
 	action, hit := s.action, s.hit.Add(1)
-	action.Delay += s.spread(hit)
+	action.Delay += s.extraDelay(hit)
 	if action.Verb == wire.Fail {
 		action.Code = codes[int(hit)%len(codes)]
 	}
@@ -113,14 +113,14 @@ func (s *statementStrike) pick(codes []string) wire.Action {
 
 const goldenRatio = 0.6180339887498949
 
-// spread is the jitter of the n-th delay. Multiples of the golden ratio spread evenly, however many there are.
-func (s *statementStrike) spread(n int64) time.Duration {
+// extraDelay is the jitter of the n-th delay. Multiples of the golden ratio spread evenly, however many there are.
+func (s *statementInjector) extraDelay(n int64) time.Duration {
 	_, part := math.Modf(float64(n) * goldenRatio)
 	return time.Duration(part * float64(s.jitter))
 }
 
 // inMySQL is the strike as a controller of MySQL.
-type inMySQL struct{ *statementStrike }
+type inMySQL struct{ *statementInjector }
 
 // mysqlCodes are the errors of MySQL that mean the same as an SQLSTATE of PostgreSQL.
 var mysqlCodes = map[string]string{"25006": "1290", "40001": "1213", "40P01": "1213", "55P03": "1205", "57014": "1317"}
@@ -130,7 +130,7 @@ func (s inMySQL) Decide(_ context.Context, step *mysqlwire.Step) wire.Action {
 	if !s.match.MatchString(step.SQL) || step.SQL == "" {
 		return wire.Action{}
 	}
-	action := s.pick(strings.Fields(s.action.Code))
+	action := s.nextAction(strings.Fields(s.action.Code))
 	action.Code = cmp.Or(mysqlCodes[action.Code], action.Code)
 	return action
 }
@@ -139,4 +139,4 @@ func (s inMySQL) Decide(_ context.Context, step *mysqlwire.Step) wire.Action {
 func (inMySQL) Ended(*mysqlwire.Step, mysqlwire.Outcome) {}
 
 // Ended implements pgwire.Controller.
-func (s *statementStrike) Ended(*pgwire.Step, pgwire.Outcome) {}
+func (s *statementInjector) Ended(*pgwire.Step, pgwire.Outcome) {}

@@ -11,7 +11,7 @@ import (
 )
 
 // onPath1 is a world of one path to the database, and a client of that path.
-func onPath1(t *testing.T) (World, func() *pgx.Conn) {
+func onPath1(t *testing.T) (System, func() *pgx.Conn) {
 	t.Helper()
 	path, dsn := openPath(t, Database, 1)
 	dial := func() *pgx.Conn {
@@ -22,7 +22,7 @@ func onPath1(t *testing.T) (World, func() *pgx.Conn) {
 		t.Cleanup(func() { _ = conn.Close(context.Background()) }) // it may have been cut
 		return conn
 	}
-	return World{Paths: []Path{path}}, dial
+	return System{Paths: []Path{path}}, dial
 }
 
 // insert commits one row in a transaction.
@@ -100,10 +100,10 @@ func TestADelayedStatementIsLateAndOthersAreNot(t *testing.T) {
 
 func TestJitterSpreadsWhatItDelays(t *testing.T) {
 	const jitter = time.Second
-	s := statementStrike{jitter: jitter}
+	s := statementInjector{jitter: jitter}
 	var quarters [4]int
 	for n := range int64(100) {
-		quarters[s.spread(n)*4/jitter]++
+		quarters[s.extraDelay(n)*4/jitter]++
 	}
 	for i, n := range quarters {
 		if n < 20 || n > 30 {

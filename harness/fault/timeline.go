@@ -21,7 +21,7 @@ type Timeline struct {
 }
 
 // NewTimeline prepares the faults of a scenario for one run. The specs must be valid (see ValidateAll).
-func NewTimeline(specs []Spec, w World) (*Timeline, error) {
+func NewTimeline(specs []Spec, w System) (*Timeline, error) {
 	t := &Timeline{}
 	for i, s := range specs {
 		f, err := New(i+1, s, w)
@@ -62,7 +62,7 @@ func (t *Timeline) Run(ctx context.Context, zero time.Time, rec Recorder) error 
 func (t *Timeline) before(i int) (list []int) {
 	s := t.faults[i].Spec
 	for j, f := range t.faults {
-		if f.Spec.end() <= s.At && (s.sharesTarget(f.Spec) || s.blocks(f.Spec) || f.Spec.blocks(s)) {
+		if f.Spec.end() <= s.At && (s.sharesTarget(f.Spec) || s.conflictsWith(f.Spec) || f.Spec.conflictsWith(s)) {
 			list = append(list, j)
 		}
 	}

@@ -13,7 +13,7 @@ var trickle = Kind{
 	Sees:  "later answers, above all large ones; 503 after the deadline",
 	Holds: "the same as without a fault",
 	On:    anyLink,
-	Strike: onPath(func(s Spec) wire.Link {
+	Injector: onPath(func(s Spec) wire.Link {
 		lane := wire.Lane{Bandwidth: s.Bandwidth}
 		return wire.Link{Up: lane, Down: lane}
 	}),

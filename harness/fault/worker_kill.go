@@ -17,13 +17,13 @@ import (
 
 // workerKill strikes the gaps between the writes of a job. A kill at any moment would mostly find the worker waiting for jobs.
 var workerKill = Kind{
-	Name:   "worker-kill",
-	Story:  "a companion, such as a queue worker, is killed (SIGKILL) right after a write was committed, once for each kind of write, and started again",
-	Sees:   "nothing: workers act after the answers",
-	Holds:  "a job that comes again does not repeat what was done before",
-	On:     []Target{Workers},
-	Wire:   true,
-	Strike: killWorkers,
+	Name:     "worker-kill",
+	Story:    "a companion, such as a queue worker, is killed (SIGKILL) right after a write was committed, once for each kind of write, and started again",
+	Sees:     "nothing: workers act after the answers",
+	Holds:    "a job that comes again does not repeat what was done before",
+	On:       []Target{Workers},
+	Wire:     true,
+	Injector: killWorkers,
 }
 
 // Worker is a companion of the service, with its way to the database.
@@ -32,15 +32,15 @@ type Worker struct {
 	Path Path
 }
 
-func killWorkers(_ Spec, w World) (Strike, error) {
+func killWorkers(_ Spec, w System) (Injector, error) {
 	if len(w.Companions) == 0 {
 		return nil, errors.New("companions: there are none to kill")
 	}
-	return &workerStrike{workers: w.Companions, struck: map[string]bool{}, quiet: max(settled, w.Target.Recovery())}, nil
+	return &workerInjector{workers: w.Companions, struck: map[string]bool{}, quiet: max(settled, w.Target.Recovery())}, nil
 }
 
-// workerStrike kills workers while it lasts. Whoever watches over the processes of the run starts them again.
-type workerStrike struct {
+// workerInjector kills workers while it lasts. Whoever watches over the processes of the run starts them again.
+type workerInjector struct {
 	workers []Worker
 
 	mu     sync.Mutex
@@ -58,8 +58,8 @@ const (
 	longestPause = 20 * time.Second
 )
 
-// Inject implements Strike.
-func (s *workerStrike) Inject(context.Context) error {
+// Inject implements Injector.
+func (s *workerInjector) Inject(context.Context) error {
 	s.last = time.Now()
 	for _, w := range s.workers {
 		watch := &writeWatch{strike: s, worker: w, open: map[uint64]string{}}
@@ -70,8 +70,8 @@ func (s *workerStrike) Inject(context.Context) error {
 	return nil
 }
 
-// Heal implements Strike. It returns when no worker has been killed for a while, and all of them run again.
-func (s *workerStrike) Heal(ctx context.Context) error {
+// Heal implements Injector. It returns when no worker has been killed for a while, and all of them run again.
+func (s *workerInjector) Heal(ctx context.Context) error {
 	tick := time.NewTicker(10 * time.Millisecond)
 	defer tick.Stop()
 	await := func(over func() bool) error {
@@ -98,15 +98,15 @@ func (s *workerStrike) Heal(ctx context.Context) error {
 	return errors.Join(append(errs, s.errs...)...)
 }
 
-// Affected implements Strike: processes killed.
-func (s *workerStrike) Affected() int64 {
+// Affected implements Injector: processes killed.
+func (s *workerInjector) Affected() int64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return int64(len(s.struck))
 }
 
-// committed kills a worker if it is the first time that it has committed such writes.
-func (s *workerStrike) committed(w Worker, writes string) {
+// onCommit kills a worker if it is the first time that it has committed such writes.
+func (s *workerInjector) onCommit(w Worker, writes string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	name := w.Name() + ": " + writes
@@ -123,7 +123,7 @@ func (s *workerStrike) committed(w Worker, writes string) {
 
 // writeWatch follows what one worker writes.
 type writeWatch struct {
-	strike *workerStrike
+	strike *workerInjector
 	worker Worker
 
 	mu   sync.Mutex
@@ -136,13 +136,13 @@ func (*writeWatch) Decide(context.Context, *pgwire.Step) wire.Action { return wi
 // Ended implements pgwire.Controller. The worker has not seen the answer yet.
 func (w *writeWatch) Ended(step *pgwire.Step, outcome pgwire.Outcome) {
 	if slices.Contains(outcome.Tags, "ROLLBACK") {
-		w.undo(step.Conn.ID)
+		w.onRollback(step.Conn.ID)
 	}
 	w.note(step.Conn.ID, step.SQL(), slices.ContainsFunc(outcome.Tags, pgwire.ChangedRows), outcome.TxStatus != 'I')
 }
 
-// undo forgets what was rolled back.
-func (w *writeWatch) undo(conn uint64) {
+// onRollback forgets what was rolled back.
+func (w *writeWatch) onRollback(conn uint64) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	delete(w.open, conn)
@@ -161,7 +161,7 @@ func (w *writeWatch) note(conn uint64, sql string, wrote, inTx bool) {
 	}
 	w.mu.Unlock()
 	if !inTx && writes != "" {
-		w.strike.committed(w.worker, writes)
+		w.strike.onCommit(w.worker, writes)
 	}
 }
 
@@ -174,7 +174,7 @@ func (mysqlWatch) Decide(context.Context, *mysqlwire.Step) wire.Action { return 
 // Ended implements mysqlwire.Controller.
 func (w mysqlWatch) Ended(step *mysqlwire.Step, outcome mysqlwire.Outcome) {
 	if strings.HasPrefix(statement.Form(step.SQL), "rollback") {
-		w.undo(step.Conn)
+		w.onRollback(step.Conn)
 	}
 	w.note(step.Conn, step.SQL, outcome.Affected > 0, outcome.InTx)
 }

@@ -40,7 +40,7 @@ func TestScanningSaysWhatReadingSays(t *testing.T) {
 	if err := WriteOperations(plan, slices.Values(ops)); err != nil {
 		t.Fatal(err)
 	}
-	sameSequence(t, decoded(plan, kindOperations, (*decoder).operation), ScanOperations(plan))
+	sameSequence(t, decodeValues(plan, kindOperations, (*decoder).operation), ScanOperations(plan))
 }
 
 func sameSequence[T any](t *testing.T, want, got iter.Seq2[T, error]) {

@@ -7,9 +7,9 @@ const (
 	aheadDepth = 3         // blocks that may wait for the reader
 )
 
-// aheadReader decompresses in its own goroutine while earlier data is decoded. Each takes about half of the time of reading a file.
-type aheadReader struct {
-	blocks chan aheadPiece
+// backgroundReader decompresses in its own goroutine while earlier data is decoded. Each takes about half of the time of reading a file.
+type backgroundReader struct {
+	blocks chan readChunk
 	free   chan []byte
 	stop   chan struct{}
 	left   []byte // of the current block
@@ -17,13 +17,13 @@ type aheadReader struct {
 	err    error
 }
 
-type aheadPiece struct {
+type readChunk struct {
 	b   []byte
 	err error
 }
 
-func newAheadReader(r io.Reader) *aheadReader {
-	a := &aheadReader{blocks: make(chan aheadPiece, aheadDepth), free: make(chan []byte, aheadDepth+1), stop: make(chan struct{})}
+func newBackgroundReader(r io.Reader) *backgroundReader {
+	a := &backgroundReader{blocks: make(chan readChunk, aheadDepth), free: make(chan []byte, aheadDepth+1), stop: make(chan struct{})}
 	for range cap(a.free) {
 		a.free <- make([]byte, aheadBlock)
 	}
@@ -31,7 +31,7 @@ func newAheadReader(r io.Reader) *aheadReader {
 	return a
 }
 
-func (a *aheadReader) run(r io.Reader) {
+func (a *backgroundReader) run(r io.Reader) {
 	defer close(a.blocks)
 	for {
 		var b []byte
@@ -48,7 +48,7 @@ func (a *aheadReader) run(r io.Reader) {
 			n += got
 		}
 		select {
-		case a.blocks <- aheadPiece{b[:n], err}:
+		case a.blocks <- readChunk{b[:n], err}:
 		case <-a.stop:
 			return
 		}
@@ -59,7 +59,7 @@ func (a *aheadReader) run(r io.Reader) {
 }
 
 // Read implements io.Reader.
-func (a *aheadReader) Read(p []byte) (int, error) {
+func (a *backgroundReader) Read(p []byte) (int, error) {
 	for len(a.left) == 0 {
 		if a.err != nil {
 			return 0, a.err
@@ -76,7 +76,7 @@ func (a *aheadReader) Read(p []byte) (int, error) {
 }
 
 // close ends the goroutine and waits for it.
-func (a *aheadReader) close() {
+func (a *backgroundReader) close() {
 	close(a.stop)
 	for range a.blocks {
 	}

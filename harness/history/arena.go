@@ -9,13 +9,13 @@ type arena struct {
 	texts    []string // keys and header lines
 }
 
-// recentTexts are the strings that a file had lately. Lines of one key follow each other.
-type recentTexts [1024]string
+// stringCache are the strings that a file had lately. Lines of one key follow each other.
+type stringCache [1024]string
 
 var recentSeed = maphash.MakeSeed()
 
 // find returns v as a string, without a new allocation if it was read lately.
-func (r *recentTexts) find(v []byte) string {
+func (r *stringCache) find(v []byte) string {
 	slot := &r[maphash.Bytes(recentSeed, v)%uint64(len(r))]
 	if *slot != string(v) {
 		*slot = string(v)

@@ -14,8 +14,8 @@ type batch[T any] struct {
 	err    error // what ended the file after these values
 }
 
-// batches decodes a file in its own goroutine while earlier values are used. Each takes about half of the time of a judgement.
-type batches[T any] struct {
+// batchDecoder decodes a file in its own goroutine while earlier values are used. Each takes about half of the time of a judgement.
+type batchDecoder[T any] struct {
 	path, kind string
 	decode     func(*decoder) (T, error)
 
@@ -23,10 +23,10 @@ type batches[T any] struct {
 	stop       chan struct{}
 }
 
-// scanned is decoded, but reuses memory: a value is valid only until the next iteration.
-func scanned[T any](path, kind string, decode func(*decoder) (T, error)) iter.Seq2[T, error] {
+// scanValues is decoded, but reuses memory: a value is valid only until the next iteration.
+func scanValues[T any](path, kind string, decode func(*decoder) (T, error)) iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
-		b := &batches[T]{
+		b := &batchDecoder[T]{
 			path: path, kind: kind, decode: decode,
 			full: make(chan *batch[T], batchDepth), free: make(chan *batch[T], batchDepth), stop: make(chan struct{}),
 		}
@@ -51,10 +51,10 @@ func scanned[T any](path, kind string, decode func(*decoder) (T, error)) iter.Se
 	}
 }
 
-func (b *batches[T]) run() {
+func (b *batchDecoder[T]) run() {
 	defer close(b.full)
 	one := b.empty() // never nil: the reader cannot stop before it has a value
-	for v, err := range decodedWith(b.path, b.kind, b.decode, func() *arena { return &one.arena }) {
+	for v, err := range decodeWith(b.path, b.kind, b.decode, func() *arena { return &one.arena }) {
 		if err != nil {
 			one.err = err
 			break
@@ -71,7 +71,7 @@ func (b *batches[T]) run() {
 }
 
 // empty returns a batch to fill, or nil if the reader has stopped.
-func (b *batches[T]) empty() *batch[T] {
+func (b *batchDecoder[T]) empty() *batch[T] {
 	select {
 	case one := <-b.free:
 		one.values, one.err = one.values[:0], nil
@@ -84,7 +84,7 @@ func (b *batches[T]) empty() *batch[T] {
 }
 
 // close ends the goroutine and waits for it.
-func (b *batches[T]) close() {
+func (b *batchDecoder[T]) close() {
 	close(b.stop)
 	for range b.full {
 	}

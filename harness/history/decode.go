@@ -13,18 +13,18 @@ import (
 // error wraps ErrTruncated or ErrCorrupt (or says that there is no such file), after everything that could be read.
 // Events are the caller's to keep.
 func Read(path string) iter.Seq2[Event, error] {
-	return decoded(path, kindHistory, (*decoder).event)
+	return decodeValues(path, kindHistory, (*decoder).event)
 }
 
 // Scan is Read without garbage: an event, with its attempt and body, is valid only until the next iteration.
 func Scan(path string) iter.Seq2[Event, error] {
-	return scanned(path, kindHistory, (*decoder).event)
+	return scanValues(path, kindHistory, (*decoder).event)
 }
 
 // ScanOperations yields the operations of a plan file, with the same promises as Scan: an operation's Keys and Body are valid only until the next
 // iteration.
 func ScanOperations(path string) iter.Seq2[Operation, error] {
-	return scanned(path, kindOperations, (*decoder).operation)
+	return scanValues(path, kindOperations, (*decoder).operation)
 }
 
 // WriteOperations writes a plan file, replacing one of that name. Memory does not grow with the plan.
@@ -49,15 +49,15 @@ func WriteOperations(path string, ops iter.Seq[Operation]) error {
 	return f.close()
 }
 
-func decoded[T any](path, kind string, decode func(*decoder) (T, error)) iter.Seq2[T, error] {
-	return decodedWith(path, kind, decode, func() *arena { return nil })
+func decodeValues[T any](path, kind string, decode func(*decoder) (T, error)) iter.Seq2[T, error] {
+	return decodeWith(path, kind, decode, func() *arena { return nil })
 }
 
-// decodedWith decodes each line into the memory that next returns, or into new memory if that is nil.
-func decodedWith[T any](path, kind string, decode func(*decoder) (T, error), next func() *arena) iter.Seq2[T, error] {
+// decodeWith decodes each line into the memory that next returns, or into new memory if that is nil.
+func decodeWith[T any](path, kind string, decode func(*decoder) (T, error), next func() *arena) iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
 		var zero T
-		d := decoder{Decoder: jx.DecodeBytes(nil), recent: new(recentTexts)}
+		d := decoder{Decoder: jx.DecodeBytes(nil), recent: new(stringCache)}
 		n := 1 // the header
 		for line, err := range readFrame(path, kind) {
 			if err != nil {
@@ -82,7 +82,7 @@ func decodedWith[T any](path, kind string, decode func(*decoder) (T, error), nex
 // decoder decodes one line.
 type decoder struct {
 	*jx.Decoder
-	recent *recentTexts // nil: every string is new
+	recent *stringCache // nil: every string is new
 	arena  *arena       // where values live; nil: each has memory of its own
 }
 
@@ -110,7 +110,7 @@ func (d *decoder) event() (e Event, err error) {
 	if err == nil && facts != 1 {
 		err = fmt.Errorf("an event holds %d facts, not one", facts)
 	}
-	e.addTyped()
+	e.fillMissingFields()
 	return e, err
 }
 

@@ -18,14 +18,14 @@ func appendAttempt(b []byte, a *Attempt) []byte {
 	b = appendInt(b, "intended_ns", a.IntendedNS)
 	b = appendInt(b, "sent_ns", a.SentNS)
 	b = appendInt(b, "done_ns", a.DoneNS)
-	b = appendOptInt(b, "last_byte_ns", a.LastByteNS)
+	b = appendIntField(b, "last_byte_ns", a.LastByteNS)
 	b = appendText(b, "outcome", string(a.Outcome))
-	b = appendOptText(b, "cause", a.Cause)
-	b = appendOptInt(b, "bytes_sent", int64(a.BytesSent))
-	b = appendOptInt(b, "status", int64(a.Status))
+	b = appendTextField(b, "cause", a.Cause)
+	b = appendIntField(b, "bytes_sent", int64(a.BytesSent))
+	b = appendIntField(b, "status", int64(a.Status))
 	b = appendFlag(b, "marked", a.Marked)
-	b = appendOptText(b, "retry_after", a.RetryAfter)
-	b = appendOptTexts(b, "headers", a.Headers)
+	b = appendTextField(b, "retry_after", a.RetryAfter)
+	b = appendTextsField(b, "headers", a.Headers)
 	switch {
 	case len(a.Body) == 0:
 	case utf8.Valid(a.Body):
@@ -43,19 +43,19 @@ func AppendOperation(b []byte, o *Operation) []byte {
 	b = appendText(b, "phase", o.Phase)
 	b = appendInt(b, "client", int64(o.Client))
 	b = appendInt(b, "due_ns", o.DueNS)
-	b = appendOptInt(b, "group", o.Group)
-	b = appendOptInt(b, "after", o.After)
+	b = appendIntField(b, "group", o.Group)
+	b = appendIntField(b, "after", o.After)
 	b = appendText(b, "route", o.Route)
 	b = appendInt(b, "user", o.User)
 	b = appendText(b, "method", o.Method)
 	b = appendText(b, "path", o.Path)
-	b = appendOptTexts(b, "keys", o.Keys)
-	b = appendOptText(b, "key", o.Key)
+	b = appendTextsField(b, "keys", o.Keys)
+	b = appendTextField(b, "key", o.Key)
 	b = appendText(b, "request", o.Request)
-	b = appendOptText(b, "spelling", o.Spelling)
-	b = appendOptText(b, "variation", o.Variation)
-	b = appendOptText(b, "differs", o.Differs)
-	b = appendOptText(b, "content_type", o.ContentType)
+	b = appendTextField(b, "spelling", o.Spelling)
+	b = appendTextField(b, "variation", o.Variation)
+	b = appendTextField(b, "differs", o.Differs)
+	b = appendTextField(b, "content_type", o.ContentType)
 	if len(o.Headers) > 0 {
 		b = append(appendName(b, "headers"), '{')
 		for _, name := range slices.Sorted(maps.Keys(o.Headers)) {
@@ -69,20 +69,20 @@ func AppendOperation(b []byte, o *Operation) []byte {
 	if len(o.Body) > 0 {
 		b = appendBase64(b, "body", o.Body)
 	}
-	b = appendOptInt(b, "replica", int64(o.Replica))
+	b = appendIntField(b, "replica", int64(o.Replica))
 	b = appendInt(b, "deadline_ns", o.DeadlineNS)
-	b = appendOptInt(b, "give_up_ns", o.GiveUpNS)
-	b = appendOptInt(b, "cut_body", o.CutBody)
-	b = appendOptInt(b, "slow_ns", o.SlowNS)
+	b = appendIntField(b, "give_up_ns", o.GiveUpNS)
+	b = appendIntField(b, "cut_body", o.CutBody)
+	b = appendIntField(b, "slow_ns", o.SlowNS)
 	b = appendFlag(b, "twin", o.Twin)
-	b = appendOptText(b, "retry", o.Retry)
+	b = appendTextField(b, "retry", o.Retry)
 	if o.Hold != nil {
 		b = appendInt(append(appendName(b, "hold"), '{'), "at", int64(o.Hold.At))
 		b = appendInt(b, "for_ns", o.Hold.ForNS)
-		b = append(appendOptText(b, "stall", string(o.Hold.Stall)), '}')
+		b = append(appendTextField(b, "stall", string(o.Hold.Stall)), '}')
 	}
 	b = appendFlag(b, "once", o.Once)
-	b = appendOptText(b, "token", o.Token)
+	b = appendTextField(b, "token", o.Token)
 	return append(b, '}')
 }
 
@@ -99,7 +99,7 @@ func appendInt(b []byte, name string, v int64) []byte {
 	return strconv.AppendInt(appendName(b, name), v, 10)
 }
 
-func appendOptInt(b []byte, name string, v int64) []byte {
+func appendIntField(b []byte, name string, v int64) []byte {
 	if v == 0 {
 		return b
 	}
@@ -117,14 +117,14 @@ func appendText[T string | []byte](b []byte, name string, v T) []byte {
 	return appendString(appendName(b, name), v)
 }
 
-func appendOptText(b []byte, name, v string) []byte {
+func appendTextField(b []byte, name, v string) []byte {
 	if v == "" {
 		return b
 	}
 	return appendText(b, name, v)
 }
 
-func appendOptTexts(b []byte, name string, list []string) []byte {
+func appendTextsField(b []byte, name string, list []string) []byte {
 	if len(list) == 0 {
 		return b
 	}

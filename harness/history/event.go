@@ -117,8 +117,8 @@ const (
 	NoteCommitsStruck = "commits-struck" // the database server is about to be killed
 )
 
-// addTyped sets the typed members that older files lack, from the texts that they have in their place. Nothing else parses these texts.
-func (e *Event) addTyped() {
+// fillMissingFields sets the typed members that older files lack, from the texts that they have in their place. Nothing else parses these texts.
+func (e *Event) fillMissingFields() {
 	if f := e.Fault; f != nil && len(f.Affects) == 0 {
 		switch target, _, _ := strings.Cut(f.On, " "); target {
 		case "store":

@@ -141,7 +141,7 @@ func readLines(r io.Reader, kind string, yield func([]byte) bool) (stopped bool,
 		return false, damage(err)
 	}
 	defer zip.Close()
-	plain := newAheadReader(zip)
+	plain := newBackgroundReader(zip)
 	defer plain.close()
 	lines := &lineReader{r: bufio.NewReaderSize(plain, 256<<10)}
 	line, err := lines.next()

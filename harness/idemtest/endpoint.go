@@ -107,7 +107,7 @@ func (e Endpoint) chooseScenarios(t target.Target) (out []scenarios.Scenario, er
 		if err != nil {
 			return nil, err
 		}
-		if err := s.Suits(t); err != nil {
+		if err := s.CheckTarget(t); err != nil {
 			if len(e.Scenarios) == 0 {
 				continue
 			}

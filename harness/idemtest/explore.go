@@ -50,7 +50,7 @@ func Explore(t testing.TB, start func(dsn string) (http.Handler, error), e Endpo
 	if err = errors.Join(err, os.MkdirAll(dir, 0o755), reports.SaveExplorationHTML(dir, result)); err != nil {
 		t.Fatalf("idemtest: write the report: %v", err)
 	}
-	t.Errorf("idemtest: %s\nThe whole report: %s", strings.TrimSpace(b.String()), kept(filepath.Join(dir, reports.HTMLFile)))
+	t.Errorf("idemtest: %s\nThe whole report: %s", strings.TrimSpace(b.String()), reportNote(filepath.Join(dir, reports.HTMLFile)))
 }
 
 // exploreWithin bounds a search: two requests of a dozen statements each are explored in seconds.

@@ -21,10 +21,10 @@ func report(t testing.TB, dir string, run verdict.Run) {
 		return
 	}
 	var b strings.Builder
-	if err := reports.WriteCounterexamples(&b, reports.Terminal{}, run); err != nil {
+	if err := reports.WriteTestFailure(&b, reports.Terminal{}, run); err != nil {
 		t.Fatalf("idemtest: %v", err)
 	}
-	t.Errorf("idemtest: %s\nThe whole report: %s", b.String(), kept(filepath.Join(dir, run.Scenario, reports.HTMLFile)))
+	t.Errorf("idemtest: %s\nThe whole report: %s", b.String(), reportNote(filepath.Join(dir, run.Scenario, reports.HTMLFile)))
 }
 
 // reportNotJudged logs the invariants that no scenario has judged and that another field would let it judge, by reason.
@@ -57,8 +57,8 @@ func reportNotJudged(t testing.TB, runs []verdict.Run) {
 	}
 }
 
-// kept says where a report is, or how to keep it.
-func kept(path string) string {
+// reportNote says where a report is, or how to keep it.
+func reportNote(path string) string {
 	if f := flag.Lookup("test.artifacts"); f != nil && f.Value.String() == "true" {
 		return path
 	}

@@ -64,7 +64,7 @@ func Stop() error {
 
 func newDatabase(ctx context.Context) (dsn string, drop func(context.Context) error, err error) {
 	if given := os.Getenv(PostgresVariable); given != "" {
-		database, err := postgres.External(ctx, given)
+		database, err := postgres.CreateOnServer(ctx, given)
 		if err != nil {
 			return "", nil, fmt.Errorf("%s: %w", PostgresVariable, err)
 		}

@@ -58,7 +58,7 @@ func (s Server) start(t testing.TB) (*testServer, error) {
 			out.close()
 			return nil, fmt.Errorf("listen on the loopback interface: %w", err)
 		}
-		server := &http.Server{Handler: out.withDelay(h), ConnState: out.countBusy, ErrorLog: log.New(&out.log, "", 0)}
+		server := &http.Server{Handler: out.withDelay(h), ConnState: out.countInFlight, ErrorLog: log.New(&out.log, "", 0)}
 		out.servers = append(out.servers, server)
 		out.urls = append(out.urls, "http://"+listener.Addr().String())
 		out.ended.Go(func() { _ = server.Serve(listener) }) // it returns after close
@@ -93,7 +93,7 @@ func (s *testServer) withDelay(h http.Handler) http.Handler {
 	})
 }
 
-func (s *testServer) countBusy(conn net.Conn, state http.ConnState) {
+func (s *testServer) countInFlight(conn net.Conn, state http.ConnState) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if state == http.StateNew || state == http.StateActive {

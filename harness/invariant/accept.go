@@ -30,9 +30,9 @@ func accept(row contract.Promise) string {
 	return fmt.Sprintf(" If the service means to do that, write in the target file: contract: {%s: {%s}}", row.Situation, line)
 }
 
-// meant is the row by which an answer would be right. first is the request that the situation began with; nil if there is none. ok is false if the contract
+// rowForAnswer is the row by which an answer would be right. first is the request that the situation began with; nil if there is none. ok is false if the contract
 // cannot say it.
-func meant(p contract.Promise, first, a *attempt) (row contract.Promise, ok bool) {
+func rowForAnswer(p contract.Promise, first, a *attempt) (row contract.Promise, ok bool) {
 	can := func(t contract.Treatment) bool { return slices.Contains(p.Situation.Choices(), t) }
 	success := contract.Success(a.status)
 	same := first != nil && first != a && a.status == first.status && a.body == first.body

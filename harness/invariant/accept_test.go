@@ -39,7 +39,7 @@ func acceptedBy(t *testing.T, in *Input, profile, sentence string) {
 		}
 		p = p.With(contract.Promise{Situation: situation, Does: contract.Treatment(row.Does), Status: row.Status})
 	}
-	in.Contract = oneEndpoint(contract.Described{Profile: &p}).Contract()
+	in.Contract = oneEndpoint(contract.Spec{Profile: &p}).Contract()
 }
 
 // A service may differ from its profile on purpose. The finding says what to write, and with that line the same answers are right.
@@ -95,7 +95,7 @@ func TestAFailureThatLooksStoredIsNotHeldToBeANewOne(t *testing.T) {
 		in := situation(t, "ietf", 0, heard{spelling: s.First(), status: 500, body: "sorry"}, probed(s, 500, body))
 		p, _ := contract.FindProfile("ietf")
 		p = p.With(contract.Promise{Situation: s, Does: contract.Executes})
-		in.Contract = oneEndpoint(contract.Described{Profile: &p}).Contract()
+		in.Contract = oneEndpoint(contract.Spec{Profile: &p}).Contract()
 		if f := findingOf(Judge(in), s.Invariant()); f.Status != want {
 			t.Errorf("%s: %v %s", body, f.Status, f.Why)
 		}

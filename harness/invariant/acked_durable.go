@@ -15,7 +15,7 @@ var ackedDurable = Invariant{
 	ID:      "acked-durable",
 	Meaning: "For each successful answer there is exactly one execution, also after all faults",
 	Unit:    "acknowledged keys",
-	Needs:   []Need{NeedBacking},
+	Needs:   []EvidenceKind{NeedBacking},
 	ByFault: true,
 	judge: func(ix *index, res *result) {
 		if ix.limits.Loss.stated() && len(ix.lost) == 0 {
@@ -30,13 +30,13 @@ var ackedDurable = Invariant{
 				continue
 			}
 			if sc.route.Evidence.Orders > 0 && ix.set.Orders != nil {
-				res.lookIn(sc.faults)
+				res.countCheckedIn(sc.faults)
 				list, want, fresh := sc.orderExecutions(), sc.route.Evidence.Orders, sc.count(contract.AnswerFresh)
 				foreign := slices.IndexFunc(sc.orders, func(o *evidence.Order) bool { return o.SavedFor != "" })
 				part := slices.IndexFunc(list, func(e execution) bool { return e.legs != want })
 				switch {
 				case sc.gone: // the scenario allows the loss, and the verdict lists it
-				case len(list) == 0 && (ix.judges(contract.SimilarKey, sc) && !ix.loses() || ix.judges(contract.OtherUser, sc)): // that row says what became of them
+				case len(list) == 0 && (ix.isJudgedBySituation(contract.SimilarKey, sc) && !ix.loses() || ix.isJudgedBySituation(contract.OtherUser, sc)): // that row says what became of them
 				case part >= 0:
 					sc.missing(list[part:part+1], fmt.Sprintf("%d of %d order rows", list[part].legs, want), res)
 				case len(list) == 0 && !ix.contract.RecoveryStated && slices.ContainsFunc(ix.windows, func(w window) bool { return w.jobs && sc.attempts[0].sent < w.healed }):
@@ -46,18 +46,18 @@ var ackedDurable = Invariant{
 				case sc.key == "" && len(list) < fresh:
 					sc.missing(list, fmt.Sprintf("%d orders for %d answers", len(list), fresh), res)
 				case foreign >= 0:
-					res.violateIn(sc.faults, sc.unbacked(list, "an order of another user, "+sc.orders[foreign].SavedFor))
+					res.addViolationIn(sc.faults, sc.ackedWithWrongRows(list, "an order of another user, "+sc.orders[foreign].SavedFor))
 				case sc.rulesApply() && len(list) > 1:
-					res.violateIn(sc.faults, sc.unbacked(list, fmt.Sprintf("%d executions", len(list))))
+					res.addViolationIn(sc.faults, sc.ackedWithWrongRows(list, fmt.Sprintf("%d executions", len(list))))
 				}
 			}
 			if sc.route.Evidence.Charge && ix.set.Charges != nil {
-				res.lookIn(sc.faults)
+				res.countCheckedIn(sc.faults)
 				switch n := len(sc.charges); {
 				case n == 0:
 					sc.missing(nil, "no charge in the provider's ledger", res)
-				case n > 1 && sc.deduplicates() && !sc.off && !sc.expiring && !sc.erased:
-					res.violateIn(sc.faults, sc.unbacked(chargeExecutions(sc.charges), fmt.Sprintf("%d charges", n)))
+				case n > 1 && sc.mustExecuteOnce() && !sc.off && !sc.expiring && !sc.erased:
+					res.addViolationIn(sc.faults, sc.ackedWithWrongRows(chargeExecutions(sc.charges), fmt.Sprintf("%d charges", n)))
 				}
 			}
 		}
@@ -68,24 +68,24 @@ var ackedDurable = Invariant{
 	},
 }
 
-// judges says whether the requests under a key are judged by how they treat a situation.
-func (ix *index) judges(s contract.Situation, sc *scope) bool {
-	return ix.contract.Unstated[s.Invariant()] == "" && sc.probes(s)
+// isJudgedBySituation says whether the requests under a key are judged by how they treat a situation.
+func (ix *index) isJudgedBySituation(s contract.Situation, sc *scope) bool {
+	return ix.contract.Unstated[s.Invariant()] == "" && sc.hasProbe(s)
 }
 
-// probes says whether the requests under the key show how a situation is treated.
-func (s *scope) probes(of contract.Situation) bool {
-	return slices.ContainsFunc(s.ops, func(op *operation) bool { return slices.Contains([]string{of.First(), of.Probe()}, op.spelled()) })
+// hasProbe says whether the requests under the key show how a situation is treated.
+func (s *scope) hasProbe(of contract.Situation) bool {
+	return slices.ContainsFunc(s.ops, func(op *operation) bool { return slices.Contains([]string{of.First(), of.Probe()}, op.spellingName()) })
 }
 
 // missing reports an acknowledged request whose rows are not there, or not all of them.
 func (s *scope) missing(list []execution, seen string, res *result) {
-	res.violateIn(s.faults, s.unbacked(list, seen))
-	res.tally(s.faults, func(t *verdict.FaultTally) { t.Missing++ })
+	res.addViolationIn(s.faults, s.ackedWithWrongRows(list, seen))
+	res.faultCounts(s.faults, func(t *verdict.FaultCounts) { t.Missing++ })
 }
 
-// unbacked is the counterexample of an acknowledged request whose rows are not those of one execution.
-func (s *scope) unbacked(list []execution, seen string) (v violation) {
+// ackedWithWrongRows is the counterexample of an acknowledged request whose rows are not those of one execution.
+func (s *scope) ackedWithWrongRows(list []execution, seen string) (v violation) {
 	var want []string
 	switch orders := s.route.Evidence.Orders; {
 	case orders == 1:
@@ -101,6 +101,6 @@ func (s *scope) unbacked(list []execution, seen string) (v violation) {
 	}
 	acked := s.any(contract.AnswerFresh, contract.AnswerReplay, contract.AnswerDone)
 	v = s.violation(fmt.Sprintf("%s was answered %d, but the evidence shows %s.", s, acked.status, seen), acked)
-	v.Rows, v.Expected, v.Seen = shownRows(list), "exactly 1 execution: "+strings.Join(want, ", "), seen
+	v.Rows, v.Expected, v.Seen = exampleRows(list), "exactly 1 execution: "+strings.Join(want, ", "), seen
 	return v
 }

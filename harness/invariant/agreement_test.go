@@ -10,13 +10,13 @@ import (
 )
 
 // lifeIn is the one key of a story, as both checkers get it.
-func lifeIn(s *story) life {
+func lifeIn(s *story) keyHistory {
 	ix := newIndex(s.input())
-	return ix.lifeOf(ix.scopes[0])
+	return ix.historyOf(ix.scopes[0])
 }
 
 // String is a life as a table, for a failing test.
-func (l *life) String() string {
+func (l *keyHistory) String() string {
 	text := fmt.Sprintf("executed: %d %v\n", l.executions, l.executed)
 	for i := range l.attempts {
 		a := &l.attempts[i]
@@ -29,7 +29,7 @@ func (l *life) String() string {
 const patience = 10 * time.Second
 
 // drawLife makes a random key of an automaton, with or without rows to resolve its unknown outcomes.
-func drawLife(t *rapid.T, f flaw, stale time.Duration) life {
+func drawLife(t *rapid.T, f flaw, stale time.Duration) keyHistory {
 	s := newStory()
 	drawAutomaton(t, f, stale).tell(s, 4, rapid.Bool().Draw(t, "rows"))
 	return lifeIn(s)
@@ -37,8 +37,8 @@ func drawLife(t *rapid.T, f flaw, stale time.Duration) life {
 
 // compareCheckers fails if the two disagree. Where a claim may have been retired, the rules ask only for what is necessary, so
 // there porcupine may see more; it may never see less.
-func compareCheckers(t *rapid.T, l life) (convicted bool) {
-	broken, result := l.judge(), porcupineSays(&l, patience)
+func compareCheckers(t *rapid.T, l keyHistory) (convicted bool) {
+	broken, result := l.judge(), checkWithPorcupine(&l, patience)
 	agreed := (broken == nil) == (result == porcupine.Ok)
 	if !agreed && (broken != nil || !l.retirePossible()) {
 		t.Fatalf("the rules say %s, porcupine says %s of\n%s", broken, result, l.String())
@@ -52,7 +52,7 @@ func TestRulesAndPorcupineAcceptEveryRightAutomaton(t *testing.T) {
 		if compareCheckers(t, l) {
 			t.Fatalf("both object to\n%s", l.String())
 		}
-		if result := porcupineSays(&l, patience); result != porcupine.Ok {
+		if result := checkWithPorcupine(&l, patience); result != porcupine.Ok {
 			t.Fatalf("porcupine says %s of\n%s", result, l.String())
 		}
 	})
@@ -73,7 +73,7 @@ func TestRulesAndPorcupineAgreeOnEveryBrokenAutomaton(t *testing.T) {
 func TestEveryFlawIsSeenByTheRules(t *testing.T) {
 	for _, f := range flaws {
 		t.Run(string(f), func(t *testing.T) {
-			lives := rapid.Custom(func(t *rapid.T) life { return drawLife(t, f, storyStale) })
+			lives := rapid.Custom(func(t *rapid.T) keyHistory { return drawLife(t, f, storyStale) })
 			for seed := range 500 {
 				l := lives.Example(seed)
 				if l.judge() != nil {
@@ -91,7 +91,7 @@ func TestRulesAndPorcupineAgreeOnAChangedAnswer(t *testing.T) {
 		l := drawLife(t, rightAutomaton, time.Hour)
 		a := &l.attempts[rapid.IntRange(0, len(l.attempts)-1).Draw(t, "attempt")]
 		b := l.attempts[rapid.IntRange(0, len(l.attempts)-1).Draw(t, "other")]
-		if a.returned() && b.returned() {
+		if a.hasAnswer() && b.hasAnswer() {
 			a.means, a.status, a.body = b.means, b.status, b.body
 		}
 		compareCheckers(t, l)

@@ -16,7 +16,7 @@ var always = Invariant{
 	judge: func(ix *index, res *result) {
 		for i := range ix.set.Always {
 			q := &ix.set.Always[i]
-			res.look()
+			res.countChecked()
 			switch {
 			case q.Failed != "":
 				res.doubt = fmt.Sprintf("the query %s failed: %s", q.Name, q.Failed)
@@ -24,7 +24,7 @@ var always = Invariant{
 				res.doubt = fmt.Sprintf("the query %s had returned %s before the first request: correct the query, or the data", q.Name, rowCount(q.Before))
 			case q.Count > 0:
 				rows := alwaysRows(q)
-				res.violate(violation{
+				res.addViolation(violation{
 					Sentence: fmt.Sprintf("The query %s returned %s, such as %s.", q.Name, rowCount(q.Count), q.First()),
 					Expected: "no row from " + q.SQL, Seen: rowCount(q.Count), Rows: rows,
 				})

@@ -28,7 +28,7 @@ func TestARowOfAQueryThatMustReturnNoneIsAViolation(t *testing.T) {
 		{"a row from before", []evidence.AlwaysRows{held, old}, verdict.Inconclusive, "before the first request"},
 		{"a failure", []evidence.AlwaysRows{failed, held}, verdict.Inconclusive, "the query sum-is-zero failed: division by zero"},
 	} {
-		in := service(contract.Described{}, []string{"a"}, []int{201}, 1)
+		in := service(contract.Spec{}, []string{"a"}, []int{201}, 1)
 		in.Evidence.Always = c.queries
 		f := findingOf(Judge(in), "always")
 		said := f.Why

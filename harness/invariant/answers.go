@@ -24,10 +24,10 @@ var situational = func() (list []Invariant) {
 				case contract.OtherInFlight:
 					ix.judgeOtherInFlight(p, res)
 				case contract.KeyMissing:
-					ix.judgeProbes(p, res)
+					ix.judgeProbeAnswers(p, res)
 					ix.judgeKeyless(res)
 				default:
-					ix.judgeProbes(p, res)
+					ix.judgeProbeAnswers(p, res)
 				}
 			},
 		})
@@ -38,15 +38,15 @@ var situational = func() (list []Invariant) {
 // judgeKeyless looks at what a request without a key was told before the traffic.
 func (ix *index) judgeKeyless(res *result) {
 	if ix.set.Keyless != "" {
-		res.violate(violation{
+		res.addViolation(violation{
 			Sentence: fmt.Sprintf("A request without a key was answered %s, and nothing was saved: the answer belongs to another request.", ix.set.Keyless),
 			Expected: "an execution, or a refusal", Seen: "a success without an execution",
 		})
 	}
 }
 
-// judgeProbes compares the one answer of each operation that probes a situation with what the contract promises.
-func (ix *index) judgeProbes(p contract.Promise, res *result) {
+// judgeProbeAnswers compares the one answer of each operation that probes a situation with what the contract promises.
+func (ix *index) judgeProbeAnswers(p contract.Promise, res *result) {
 	// Some situations begin with a request that must succeed, be refused or fail. The target file names its body.
 	class, field := 0, ""
 	if p.Situation == contract.Respelled && p.Does == contract.Replays { // it is a repeated request
@@ -63,7 +63,7 @@ func (ix *index) judgeProbes(p contract.Promise, res *result) {
 	}
 	for i := range ix.ops.Len() {
 		op := ix.ops.At(i)
-		if !op.once || op.spelled() != p.Situation.Probe() {
+		if !op.once || op.spellingName() != p.Situation.Probe() {
 			continue
 		}
 		a := op.answered()
@@ -71,12 +71,12 @@ func (ix *index) judgeProbes(p contract.Promise, res *result) {
 			continue
 		}
 		first := ix.firstRequest(op)
-		if class != 0 && (first == nil || !first.returned() || contract.Class(int(first.status)) != class) {
-			if p.Situation == contract.SimilarKey && first != nil && first.returned() {
+		if class != 0 && (first == nil || !first.hasAnswer() || contract.Class(int(first.status)) != class) {
+			if p.Situation == contract.SimilarKey && first != nil && first.hasAnswer() {
 				continue // the server need not accept every length
 			}
 			seen := "not answered"
-			if first != nil && first.returned() {
+			if first != nil && first.hasAnswer() {
 				seen = fmt.Sprintf("answered %d", first.status)
 			}
 			res.doubt = fmt.Sprintf("a new request with %s was %s, but this check needs one that is answered %dxx: check that field of the target file", field, seen, class)
@@ -93,27 +93,27 @@ func (ix *index) judgeProbes(p contract.Promise, res *result) {
 			res.hidden = fmt.Sprintf("%s always fails with the same answer, so a stored failure cannot be told from a new one; run the scenario \"errors\"", field)
 			continue
 		}
-		res.look()
+		res.countChecked()
 		seen := ""
 		switch p.Does {
 		case contract.Executes:
 			seen = ix.notExecuted(p, a, first)
 		case contract.Replays:
-			seen = ix.notReplayed(p, a, first)
+			seen = ix.replayDifference(p, a, first)
 		case contract.Refuses:
 			seen = notRefused(p, a)
 		case contract.Separates:
-			seen = ix.notSeparated(a, first)
+			seen = ix.describeSharedScope(a, first)
 		}
 		if seen != "" && p.Situation == contract.OtherUser && p.Does == contract.Separates { // nothing says that the users have nothing in common
 			res.doubt = fmt.Sprintf("user %d sent a key of user %d, and was answered %s. If both users belong to one account, write contract: {profile: ietf, other_user: {does: replays}}. "+
 				"Otherwise the service shows one user's data to another: make the user a part of the unique key", op.scope.user, first.op.scope.user, seen)
 		} else if seen != "" {
-			res.violate(op.scope.wrongAnswer(p, seen, first, a))
+			res.addViolation(op.scope.wrongAnswer(p, seen, first, a))
 		} else if header := ix.wrongHeader(first, a); p.Does == contract.Replays && len(p.Status) == 0 && header != "" {
 			v := op.scope.violation(fmt.Sprintf("%s: %s (operation %d) was answered %d %s of the first answer.", op.scope, p.Situation.Meaning(), op.id, a.status, header), first, a)
 			v.Expected, v.Seen = "the headers of the first answer", header
-			res.violate(v)
+			res.addViolation(v)
 		}
 	}
 }
@@ -125,7 +125,7 @@ func unavailable(a *attempt) bool {
 
 // answered is the only attempt of an operation; nil if it has no answer.
 func (op *operation) answered() *attempt {
-	if a := op.scope.firstOf(op); a != nil && a.returned() {
+	if a := op.scope.firstOf(op); a != nil && a.hasAnswer() {
 		return a
 	}
 	return nil
@@ -152,12 +152,12 @@ func (ix *index) notExecuted(p contract.Promise, a, first *attempt) string {
 		return fmt.Sprintf("%d, which is not the answer of an execution", a.status)
 	case a.marked:
 		return fmt.Sprintf("%d, marked as a replay", a.status)
-	case p.Situation == contract.OtherUser && a.acked() && ix.leftNothing(a.op.scope):
+	case p.Situation == contract.OtherUser && a.acked() && ix.hasNoEffect(a.op.scope):
 		if a.body == first.body {
 			return fmt.Sprintf("%d with the answer of user %d, and nothing was executed for this user", a.status, first.op.scope.user)
 		}
 		return fmt.Sprintf("%d, but nothing was executed for this user", a.status)
-	case p.Situation == contract.SimilarKey && a.acked() && ix.leftNothing(a.op.scope):
+	case p.Situation == contract.SimilarKey && a.acked() && ix.hasNoEffect(a.op.scope):
 		return fmt.Sprintf("%d, but nothing was executed under this key", a.status)
 	}
 	return ""
@@ -166,16 +166,16 @@ func (ix *index) notExecuted(p contract.Promise, a, first *attempt) string {
 // earlyPlaces is how many characters of a key no service ignores.
 const earlyPlaces = 8
 
-// losesAny tells whether the second of two similar keys left nothing although one of their first characters is different. Then the service does not take similar keys
+// lostSimilarKey tells whether the second of two similar keys left nothing although one of their first characters is different. Then the service does not take similar keys
 // for one: it loses requests, whatever their keys are.
-func (ix *index) losesAny() bool {
+func (ix *index) lostSimilarKey() bool {
 	for i := range ix.ops.Len() {
 		op := ix.ops.At(i)
-		if !op.once || op.spelled() != contract.SimilarKey.Probe() {
+		if !op.once || op.spellingName() != contract.SimilarKey.Probe() {
 			continue
 		}
 		a, first := op.answered(), ix.firstRequest(op)
-		if a == nil || first == nil || !a.acked() || !ix.leftNothing(op.scope) {
+		if a == nil || first == nil || !a.acked() || !ix.hasNoEffect(op.scope) {
 			continue
 		}
 		key, other := op.scope.key, first.op.scope.key
@@ -186,17 +186,17 @@ func (ix *index) losesAny() bool {
 	return false
 }
 
-// notSeparated says how an answer shows that the server took a request for the first one; "" if it does not.
-func (ix *index) notSeparated(a, first *attempt) string {
+// describeSharedScope says how an answer shows that the server took a request for the first one; "" if it does not.
+func (ix *index) describeSharedScope(a, first *attempt) string {
 	other := ix.contract.Promise(contract.OtherRequest)
 	switch {
-	case a.op.spelled() == contract.SimilarKey.Probe() && ix.loses():
+	case a.op.spellingName() == contract.SimilarKey.Probe() && ix.loses():
 		return ""
 	case a.acked() && ix.contract.EndpointsShareKeys && a.op.scope.route != first.op.scope.route:
 		return fmt.Sprintf("%d, although another endpoint has executed a request under the key (key.shared)", a.status)
-	case a.acked() && ix.leftNothing(a.op.scope) && a.op.scope.user != first.op.scope.user && a.body == first.body:
+	case a.acked() && ix.hasNoEffect(a.op.scope) && a.op.scope.user != first.op.scope.user && a.body == first.body:
 		return fmt.Sprintf("%d with the answer of user %d, and nothing was executed for this user", a.status, first.op.scope.user)
-	case a.acked() && ix.leftNothing(a.op.scope):
+	case a.acked() && ix.hasNoEffect(a.op.scope):
 		return fmt.Sprintf("%d, but nothing was executed for it", a.status)
 	case a.acked() || other.Does != contract.Refuses: // the contract may repeat the answer to whatever comes
 		return ""
@@ -209,7 +209,7 @@ func (ix *index) notSeparated(a, first *attempt) string {
 	if other.Allows(int(a.status)) {
 		known := false
 		for i := range ix.ops.Len() {
-			if op := ix.ops.At(i); op.once && op.spelled() == contract.OtherRequest.Probe() && op.answered() != nil {
+			if op := ix.ops.At(i); op.once && op.spellingName() == contract.OtherRequest.Probe() && op.answered() != nil {
 				if known = true; op.answered().body == a.body {
 					return ""
 				}
@@ -222,8 +222,8 @@ func (ix *index) notSeparated(a, first *attempt) string {
 	return fmt.Sprintf("%d, the stored refusal of another request", a.status)
 }
 
-// leftNothing says whether the evidence lacks the effect that one execution of a scope has.
-func (ix *index) leftNothing(s *scope) bool {
+// hasNoEffect says whether the evidence lacks the effect that one execution of a scope has.
+func (ix *index) hasNoEffect(s *scope) bool {
 	if s.route == nil || s.gone {
 		return false
 	}
@@ -231,8 +231,8 @@ func (ix *index) leftNothing(s *scope) bool {
 	return e.Orders > 0 && ix.set.Orders != nil && len(s.orders) == 0 || e.Charge && ix.set.Charges != nil && len(s.charges) == 0
 }
 
-// notReplayed says how an answer differs from a replay of the first; "" if it does not.
-func (ix *index) notReplayed(p contract.Promise, a, first *attempt) string {
+// replayDifference says how an answer differs from a replay of the first; "" if it does not.
+func (ix *index) replayDifference(p contract.Promise, a, first *attempt) string {
 	switch {
 	case first == nil:
 		return ""
@@ -253,10 +253,10 @@ func notRefused(p contract.Promise, a *attempt) string {
 	switch {
 	case !p.Allows(int(a.status)):
 		return fmt.Sprintf("%d", a.status)
-	case p.Code != "" && a.said().code != p.Code:
-		return fmt.Sprintf("%d with the error %q", a.status, a.said().text)
+	case p.Code != "" && a.errorText().code != p.Code:
+		return fmt.Sprintf("%d with the error %q", a.status, a.errorText().text)
 	case a.op.scope.key == "" && len(a.op.scope.orders) > 0:
-		return fmt.Sprintf("%d, but it was executed: %s", a.status, listIDs(shownRows(a.op.scope.orderExecutions())))
+		return fmt.Sprintf("%d, but it was executed: %s", a.status, listIDs(exampleRows(a.op.scope.orderExecutions())))
 	}
 	return ""
 }
@@ -265,7 +265,7 @@ func notRefused(p contract.Promise, a *attempt) string {
 func (s *scope) wrongAnswer(p contract.Promise, seen string, attempts ...*attempt) (v violation) {
 	last := attempts[len(attempts)-1]
 	v = s.violation(fmt.Sprintf("%s: %s (operation %d) was answered %s.", s, p.Situation.Meaning(), last.op.id, seen), attempts...)
-	if row, ok := meant(p, attempts[0], last); ok {
+	if row, ok := rowForAnswer(p, attempts[0], last); ok {
 		v.Sentence += accept(row)
 	}
 	v.Expected, v.Seen = fmt.Sprintf("%s (contract.%s)", p, p.Situation), seen
@@ -280,7 +280,7 @@ func (ix *index) judgeUnreachable(p contract.Promise, res *result) {
 	for _, sc := range ix.scopes {
 		for i := range sc.attempts {
 			a := &sc.attempts[i]
-			if sc.key == "" || !a.returned() || !sc.hasTier(contract.TierClosed) {
+			if sc.key == "" || !a.hasAnswer() || !sc.hasTier(contract.TierClosed) {
 				continue
 			}
 			out := slices.IndexFunc(ix.windows, func(w window) bool { return w.total && w.database && !w.unfelt && w.spans(a) })
@@ -288,20 +288,20 @@ func (ix *index) judgeUnreachable(p contract.Promise, res *result) {
 				continue
 			}
 			wrong := p.Does == contract.Refuses && !p.Allows(int(a.status)) || p.Does == contract.Executes && !contract.Success(a.status)
-			if wrong && sc.knownElsewhere(a, ix.windows[out].began) {
+			if wrong && sc.knownToOtherStore(a, ix.windows[out].began) {
 				continue
 			}
-			res.look()
+			res.countChecked()
 			if wrong {
-				res.violate(sc.wrongAnswer(p, fmt.Sprintf("%d", a.status), a))
+				res.addViolation(sc.wrongAnswer(p, fmt.Sprintf("%d", a.status), a))
 			}
 		}
 	}
 }
 
-// knownElsewhere says whether the answer may come from a store of keys that can be reached while the database cannot: the success of a request that was sent
+// knownToOtherStore says whether the answer may come from a store of keys that can be reached while the database cannot: the success of a request that was sent
 // before the outage began, or a refusal because of another request under the key.
-func (s *scope) knownElsewhere(a *attempt, began int64) bool {
+func (s *scope) knownToOtherStore(a *attempt, began int64) bool {
 	return s.find(func(b *attempt) bool {
 		if contract.Success(a.status) {
 			return b.sent < began && b.mayClaim()

@@ -16,7 +16,7 @@ func (ix *index) races(s contract.Situation) (races [][]*attempt) {
 	for _, sc := range ix.scopes {
 		var race []*attempt
 		for _, op := range sc.ops {
-			if !op.once || op.spelled() != s.Probe() {
+			if !op.once || op.spellingName() != s.Probe() {
 				continue
 			}
 			if a := op.answered(); a != nil {
@@ -37,7 +37,7 @@ func (ix *index) judgeInFlight(p contract.Promise, res *result) {
 	refused, slow := 0, []*attempt(nil)
 	for _, race := range ix.races(p.Situation) {
 		for _, a := range race {
-			res.look()
+			res.countChecked()
 			switch {
 			case contract.Success(a.status):
 			case unavailable(a) && !slices.Contains(p.Status, int(a.status)):
@@ -45,7 +45,7 @@ func (ix *index) judgeInFlight(p contract.Promise, res *result) {
 			case p.Does == contract.Refuses && notRefused(p, a) == "":
 				refused++
 			default:
-				res.violate(a.op.scope.wrongAnswer(p, fmt.Sprintf("%d %s", a.status, a.said().text), a))
+				res.addViolation(a.op.scope.wrongAnswer(p, fmt.Sprintf("%d %s", a.status, a.errorText().text), a))
 			}
 		}
 		if first := firstSuccess(race); first != nil && first.done-first.sent >= slowEnough {
@@ -58,7 +58,7 @@ func (ix *index) judgeInFlight(p contract.Promise, res *result) {
 		res.doubt = fmt.Sprintf("no duplicate arrived while its first request ran, because slow_body was answered within %s: write one that takes longer", time.Duration(slowEnough))
 	default:
 		seen := fmt.Sprintf("no refusal among %d requests of one instant: duplicates wait", len(slow))
-		res.violate(slow[0].op.scope.wrongAnswer(p, seen, slow[:min(3, len(slow))]...))
+		res.addViolation(slow[0].op.scope.wrongAnswer(p, seen, slow[:min(3, len(slow))]...))
 	}
 }
 
@@ -95,9 +95,9 @@ func (ix *index) judgeOtherInFlight(p contract.Promise, res *result) {
 			if a.op.request == winner.op.request || unavailable(a) && !slices.Contains(p.Status, int(a.status)) {
 				continue
 			}
-			res.look()
+			res.countChecked()
 			if !allows(p, a) && !allows(later, a) {
-				res.violate(a.op.scope.wrongAnswer(p, fmt.Sprintf("%d %s", a.status, a.said().text), winner, a))
+				res.addViolation(a.op.scope.wrongAnswer(p, fmt.Sprintf("%d %s", a.status, a.errorText().text), winner, a))
 			}
 		}
 	}

@@ -34,7 +34,7 @@ func situation(t *testing.T, profile string, rows int, list ...heard) Input {
 	if !known {
 		t.Fatalf("no profile %s", profile)
 	}
-	in := Input{Contract: oneEndpoint(contract.Described{Profile: &p}).Contract(), Limits: Limits{CrossKeys: -1}}
+	in := Input{Contract: oneEndpoint(contract.Spec{Profile: &p}).Contract(), Limits: Limits{CrossKeys: -1}}
 	for _, s := range contract.Situations {
 		in.Claimed = append(in.Claimed, s.Invariant())
 	}

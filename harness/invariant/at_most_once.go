@@ -16,22 +16,22 @@ var atMostOnce = Invariant{
 	ID:      "at-most-once",
 	Meaning: "For each key, user and endpoint there is at most one execution, counted in orders, audit rows, charges, and calls to other services",
 	Unit:    "keys",
-	Needs:   []Need{NeedExecutions},
+	Needs:   []EvidenceKind{NeedExecutions},
 	ByFault: true,
 	judge: func(ix *index, res *result) {
 		others := ix.otherSources()
 		for _, sc := range ix.scopes {
-			if !sc.deduplicates() || sc.erased {
+			if !sc.mustExecuteOnce() || sc.erased {
 				continue
 			}
-			res.lookIn(sc.faults)
+			res.countCheckedIn(sc.faults)
 			if sc.off {
 				continue
 			}
 			var several []execution // by the first source that shows more than are allowed
 			if !sc.failedOpen() {
 				for _, list := range [][]execution{sc.orderExecutions(), sc.auditExecutions()} {
-					list = withinOneLife(list, sc.route.TTL, ix.contract.Deadline)
+					list = withinOneLifetime(list, sc.route.TTL, ix.contract.Deadline)
 					if several == nil && len(list) > max(1, sc.lives) {
 						several = list
 					}
@@ -48,7 +48,7 @@ var atMostOnce = Invariant{
 			if several == nil {
 				continue
 			}
-			rows, what := shownRows(several), "executed"
+			rows, what := exampleRows(several), "executed"
 			switch rows[0].Table {
 			case "charges":
 				what = "charged"
@@ -57,13 +57,13 @@ var atMostOnce = Invariant{
 			}
 			v := sc.violation(fmt.Sprintf("%s was %s %d times: %s.", sc, what, len(several), listIDs(rows)), sc.attemptsOf(several)...)
 			v.Rows, v.Expected, v.Seen = rows, "at most 1 execution", fmt.Sprintf("%d executions", len(several))
-			res.violateIn(sc.faults, v)
+			res.addViolationIn(sc.faults, v)
 		}
 		ix.countCalls(res)
 		ix.judgeDrift(res, true)
 		for _, r := range ix.set.Repeated {
 			if !r.Counts() {
-				res.violate(violation{
+				res.addViolation(violation{
 					Sentence: fmt.Sprintf("A single request was sent again twice, and executed again each time: %s.", r),
 					Expected: "no change by a repeated request", Seen: r.Table + "." + r.Column + " changed each time",
 				})
@@ -82,7 +82,7 @@ func (ix *index) judgeDrift(res *result, again bool) {
 		if d.Again == again {
 			row := history.Row{Table: evidence.DriftTable, ID: d.Table + "." + cmp.Or(d.Column, "rows"), Fields: map[string]string{"changed by": evidence.Amount(d.By), "expected": evidence.Amount(d.Want)}}
 			v := violation{Sentence: d.String(), Expected: evidence.Amount(d.Want), Seen: evidence.Amount(d.By), Rows: []history.Row{row}}
-			res.violate(v)
+			res.addViolation(v)
 		}
 	}
 }
@@ -139,7 +139,7 @@ func (ix *index) countCalls(res *result) {
 			switch {
 			case slices.ContainsFunc(sc.calls, func(c *evidence.Call) bool { return c.Kind == kind }):
 				most += len(made[kind])
-			case !sc.deduplicates() || sc.erased || sc.off || sc.expiring || sc.failedOpen():
+			case !sc.mustExecuteOnce() || sc.erased || sc.off || sc.expiring || sc.failedOpen():
 				most += len(sc.attempts) + len(sc.cut)
 			case len(sc.attempts) > 0:
 				most += max(1, sc.lives)
@@ -149,7 +149,7 @@ func (ix *index) countCalls(res *result) {
 		if len(rows) <= most {
 			continue
 		}
-		res.violate(violation{
+		res.addViolation(violation{
 			Sentence: fmt.Sprintf("%s was carried out %d times, but only %d keys can have caused it: some of them did so twice. The calls do not show which.", kind, len(rows), most),
 			Expected: fmt.Sprintf("at most %d calls", most), Seen: fmt.Sprintf("%d calls", len(rows)), Rows: rows[len(rows)-min(len(rows), maxRefs):],
 		})

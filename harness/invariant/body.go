@@ -20,9 +20,9 @@ var seed = maphash.MakeSeed()
 func bodyHash(body []byte) uint64 {
 	p := valueParser{rest: body}
 	h := p.value(true)
-	p.space()
+	p.skipSpace()
 	if p.bad || len(p.rest) != 0 {
-		return mix(maphash.Bytes(seed, body), 'x')
+		return mergeHash(maphash.Bytes(seed, body), 'x')
 	}
 	return h
 }
@@ -38,7 +38,7 @@ type valueParser struct {
 const deepest = 200
 
 func (p *valueParser) value(top bool) uint64 {
-	p.space()
+	p.skipSpace()
 	if p.bad || len(p.rest) == 0 || p.deep > deepest {
 		p.bad = true
 		return 0
@@ -51,14 +51,14 @@ func (p *valueParser) value(top bool) uint64 {
 	case c == '[':
 		return p.array()
 	case c == '"':
-		return mix(maphash.Bytes(seed, p.text()), 's')
+		return mergeHash(maphash.Bytes(seed, p.text()), 's')
 	case c == '-' || c >= '0' && c <= '9':
 		return p.number()
 	}
 	for i, w := range []string{"true", "false", "null"} {
 		if bytes.HasPrefix(p.rest, []byte(w)) {
 			p.rest = p.rest[len(w):]
-			return mix(uint64(i)+3, 'w')
+			return mergeHash(uint64(i)+3, 'w')
 		}
 	}
 	p.bad = true
@@ -70,14 +70,14 @@ func (p *valueParser) object(top bool) uint64 {
 	p.rest = p.rest[1:]
 	sum := uint64(1)
 	for first := true; ; first = false {
-		p.space()
+		p.skipSpace()
 		if p.take('}') {
-			return mix(sum, 'o')
+			return mergeHash(sum, 'o')
 		}
 		if !first && !p.take(',') {
 			p.bad = true
 		}
-		p.space()
+		p.skipSpace()
 		if p.bad || len(p.rest) == 0 || p.rest[0] != '"' {
 			p.bad = true
 			return 0
@@ -85,13 +85,13 @@ func (p *valueParser) object(top bool) uint64 {
 		member := p.text()
 		skip := top && string(member) == replayMarker
 		key := maphash.Bytes(seed, member)
-		p.space()
+		p.skipSpace()
 		if !p.take(':') {
 			p.bad = true
 		}
 		value := p.value(false)
 		if !skip {
-			sum += mix(mix(key, 'k'), value)
+			sum += mergeHash(mergeHash(key, 'k'), value)
 		}
 	}
 }
@@ -100,9 +100,9 @@ func (p *valueParser) array() uint64 {
 	p.rest = p.rest[1:]
 	h := uint64(2)
 	for first := true; ; first = false {
-		p.space()
+		p.skipSpace()
 		if p.take(']') {
-			return mix(h, 'a')
+			return mergeHash(h, 'a')
 		}
 		if !first && !p.take(',') {
 			p.bad = true
@@ -111,7 +111,7 @@ func (p *valueParser) array() uint64 {
 			p.bad = true
 			return 0
 		}
-		h = mix(h, p.value(false))
+		h = mergeHash(h, p.value(false))
 	}
 }
 
@@ -145,13 +145,13 @@ func (p *valueParser) number() uint64 {
 	raw := p.rest[:n]
 	p.rest = p.rest[n:]
 	if digits && raw[0] != '0' && raw[n-1] != '0' { // as ids are: already plain
-		return mix(maphash.Bytes(seed, raw), 'n')
+		return mergeHash(maphash.Bytes(seed, raw), 'n')
 	}
 	p.bad = p.bad || !json.Valid(raw)
-	return mix(maphash.String(seed, plainNumber(string(raw))), 'n')
+	return mergeHash(maphash.String(seed, plainNumber(string(raw))), 'n')
 }
 
-func (p *valueParser) space() {
+func (p *valueParser) skipSpace() {
 	for len(p.rest) > 0 {
 		switch p.rest[0] {
 		case ' ', '\t', '\r', '\n':
@@ -199,8 +199,8 @@ func plainNumber(s string) string {
 	return sign + trimmed + "e" + strconv.Itoa(exponent)
 }
 
-// mix joins two hashes, in order.
-func mix(a, b uint64) uint64 {
+// mergeHash joins two hashes, in order.
+func mergeHash(a, b uint64) uint64 {
 	h := (a ^ 0x9e3779b97f4a7c15) * 0xbf58476d1ce4e5b9
 	h ^= h >> 29
 	h = (h + b) * 0x94d049bb133111eb

@@ -10,9 +10,9 @@ import (
 	"github.com/idemstorm/idemstorm/harness/verdict"
 )
 
-// casesOf are the operations of the counterexamples, in the order of their ids. The plan and the history are read again for them, unless there is no
+// counterexampleOperations are the operations of the counterexamples, in the order of their ids. The plan and the history are read again for them, unless there is no
 // counterexample.
-func casesOf(in Input, v verdict.Verdict) (list []verdict.Case) {
+func counterexampleOperations(in Input, v verdict.Verdict) (list []verdict.Case) {
 	wanted := map[int64]*verdict.Case{}
 	for _, f := range v.Findings {
 		for _, violation := range f.Violations {

@@ -12,7 +12,7 @@ import (
 // No transaction holds a charge and its order together. A request that failed after its charge is refused by right where a failed key stays failed.
 func TestARefusalAfterAFailureThatHadChargedIsLegal(t *testing.T) {
 	profile, _ := contract.FindProfile("adr0138")
-	described := contract.Described{
+	described := contract.Spec{
 		Profile: &profile, Exact: true,
 		Routes: []contract.Route{{ID: "checkout", Method: "POST", Pattern: "/checkout", Tier: contract.TierClosed, Replays: true, Evidence: contract.Evidence{Charge: true}}},
 	}

@@ -81,7 +81,7 @@ func judge(in Input, ix *index) verdict.Verdict {
 			v.Findings, keys = append(v.Findings, f), append(keys, accused)
 		}
 	}
-	joinCauses(v.Findings, keys)
+	groupByCause(v.Findings, keys)
 
 	for _, id := range in.Claimed {
 		if !Known(id) {

@@ -89,7 +89,7 @@ func TestACounterexampleNamesKeyOperationsAndRows(t *testing.T) {
 func TestTheSmallestCounterexamplesAreKeptAndAllAreCounted(t *testing.T) {
 	s := &result{}
 	for n := 20; n > 0; n-- {
-		s.violate(violation{Ops: make([]history.Ref, n)})
+		s.addViolation(violation{Ops: make([]history.Ref, n)})
 	}
 	if s.count != 20 || len(s.violations) != verdict.MaxViolations {
 		t.Fatalf("%d counted, %d kept", s.count, len(s.violations))
@@ -120,7 +120,7 @@ func TestTheSummaryCountsAndShowsTheCases(t *testing.T) {
 	s.ask(3, 110, 130, contract.AnswerFresh)
 	in := s.input("at-most-once")
 	run := verdict.Run{Verdict: Judge(in)}
-	Summarise(in, &run)
+	Summarize(in, &run)
 	c := run.Counts
 	if c.Operations != 3 || c.Attempts != 5 || c.Returned != 4 || c.Lost != 1 || c.Keys != 2 || c.Answers["fresh"] != 2 {
 		t.Errorf("%+v", c)

@@ -18,14 +18,14 @@ type crossCheck struct {
 // undecidedMost is how many keys may run into porcupine's limit before it is not asked any more.
 const undecidedMost = 20
 
-// agrees is false only if porcupine contradicts the rules on this key. A key with a single attempt is checked only if the rules found it illegal.
-func (c *crossCheck) agrees(sc *scope, l life, broken *brokenRule) bool {
+// matchesRules is false only if porcupine contradicts the rules on this key. A key with a single attempt is checked only if the rules found it illegal.
+func (c *crossCheck) matchesRules(sc *scope, l keyHistory, broken *ruleViolation) bool {
 	n := len(l.attempts)
 	if n > crossKeySize || (n < 2 && broken == nil) || c.looked >= c.limits.CrossKeys || c.undecided >= undecidedMost {
 		return true
 	}
 	c.looked++
-	result := porcupineSays(&l, c.limits.CrossTime)
+	result := checkWithPorcupine(&l, c.limits.CrossTime)
 	if result == porcupine.Unknown {
 		c.undecided++
 		return true
@@ -35,7 +35,7 @@ func (c *crossCheck) agrees(sc *scope, l life, broken *brokenRule) bool {
 	}
 	c.disagree++
 	if c.first == "" {
-		c.first = fmt.Sprintf("on %s the rules say %s and porcupine says %s", lowerKey(sc), broken, result)
+		c.first = fmt.Sprintf("on %s the rules say %s and porcupine says %s", keyInSentence(sc), broken, result)
 	}
 	return false
 }

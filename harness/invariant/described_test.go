@@ -3,7 +3,7 @@ package invariant
 import "github.com/idemstorm/idemstorm/harness/contract"
 
 // oneEndpoint describes POST /orders of a service whose evidence is a query of its executions.
-func oneEndpoint(d contract.Described) contract.Described {
+func oneEndpoint(d contract.Spec) contract.Spec {
 	d.Routes = []contract.Route{{
 		ID: contract.ServiceRoute, Method: "POST", Pattern: "/orders", Tier: contract.TierClosed, TTL: contract.MaxTTL / 7, Replays: true,
 		Evidence: contract.Evidence{Orders: 1},

@@ -11,7 +11,7 @@ import (
 type endpoints struct {
 	list  []verdict.Endpoint
 	named map[string]int32 // places in list, by route, or by method and path where the contract has none
-	ofOp  placesByID
+	ofOp  keyIndex
 }
 
 // add counts an operation for its endpoint. A route of the contract is one endpoint, whatever ids are in the path.
@@ -37,7 +37,7 @@ func (e *endpoints) add(c contract.Contract, o *history.Operation) {
 }
 
 // table counts the attempts. Only answered attempts say how fast the server is.
-func (e *endpoints) table(marks []mark, names *endings) []verdict.Endpoint {
+func (e *endpoints) table(marks []mark, names *outcomeNames) []verdict.Endpoint {
 	n, took := make([]int, len(e.list)), make([][]int64, len(e.list))
 	for i := range marks {
 		if at := marks[i].endpoint; at >= 0 {

@@ -9,12 +9,12 @@ var erasure = Invariant{
 	ID:      "erasure",
 	Meaning: "After a user is erased, no key of this user is left",
 	Unit:    "erased users",
-	Needs:   []Need{NeedRecords},
+	Needs:   []EvidenceKind{NeedRecords},
 	Whole:   true,
 	judge: func(ix *index, res *result) {
 		res.skipped = "no user was erased"
 		for range ix.erased {
-			res.look()
+			res.countChecked()
 		}
 		for _, sc := range ix.scopes {
 			at, erased := ix.erased[sc.user]
@@ -27,7 +27,7 @@ var erasure = Invariant{
 			}
 			v := sc.violation(fmt.Sprintf("%s still has record %s, after the erasure of its user.", sc, sc.records[0].ID), sc.firstClaim())
 			v.Rows, v.Expected, v.Seen = rowsOf(recordRow(sc.records[0])), "no record", number(len(sc.records))
-			res.violate(v)
+			res.addViolation(v)
 		}
 	},
 }

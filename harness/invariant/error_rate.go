@@ -12,8 +12,8 @@ import (
 // stretch is how many attempts in a row show an error rate. Attempts are counted, not milliseconds: a pause in the traffic is no recovery.
 const stretch = 20
 
-// bad says whether an attempt counts as an error of the server: no answer, or a 5xx. A client that hung up as planned is no error.
-func bad(a *history.Attempt) bool {
+// isServerError says whether an attempt counts as an error of the server: no answer, or a 5xx. A client that hung up as planned is no error.
+func isServerError(a *history.Attempt) bool {
 	if a.Outcome == history.Returned {
 		return a.Status >= 500
 	}

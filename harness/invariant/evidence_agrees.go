@@ -24,7 +24,7 @@ var evidenceAgrees = Invariant{
 				if sc.key == "" || len(sc.ops) == 0 {
 					continue
 				}
-				res.look()
+				res.countChecked()
 				owner := evidence.Owner(sc.key, sc.user)
 				if want[owner] == got[owner] {
 					continue

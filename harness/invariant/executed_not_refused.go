@@ -25,12 +25,12 @@ var executedNotRefused = Invariant{
 	ID:      "executed-not-refused",
 	Meaning: "No client is told that its request failed if it was executed",
 	Unit:    "executed keys",
-	Needs:   []Need{NeedBacking},
+	Needs:   []EvidenceKind{NeedBacking},
 	ByFault: true,
 	judge: func(ix *index, res *result) {
 		for _, r := range ix.set.Refused {
 			if !r.Counts() {
-				res.violate(violation{
+				res.addViolation(violation{
 					Sentence: fmt.Sprintf("Requests were refused, and each of them still changed %s by %+v.", r.Place(), r.By),
 					Expected: "no change by a refused request", Seen: fmt.Sprintf("%s changed by %+v", r.Place(), r.By),
 				})
@@ -44,7 +44,7 @@ var executedNotRefused = Invariant{
 			if len(executed) == 0 {
 				continue
 			}
-			res.lookIn(sc.faults)
+			res.countCheckedIn(sc.faults)
 			refused := sc.find(func(a *attempt) bool {
 				return slices.Contains(executed, a.op.request) && ix.refuses(sc, a) && !ix.executedLater(sc, a)
 			})
@@ -63,14 +63,14 @@ var executedNotRefused = Invariant{
 			if len(list) == 0 {
 				list = chargeExecutions(sc.charges)
 			}
-			rows := shownRows(list)
+			rows := exampleRows(list)
 			v := sc.violation(fmt.Sprintf("%s: operation %d was refused with %d, but the identical request was executed (%s).",
 				sc, refused.op.id, refused.status, listIDs(rows)), success, refused)
 			v.Rows, v.Expected, v.Seen = rows, "the answer of the request that was executed", number(refused.status)
 			if p := ix.contract.Promise(contract.SameInFlight); p.Does != contract.Unstated {
 				v.Expected += fmt.Sprintf("; while that one runs, the contract says: %s", p)
 			}
-			res.violateIn(sc.faults, v)
+			res.addViolationIn(sc.faults, v)
 		}
 	},
 }
@@ -98,7 +98,7 @@ func (ix *index) executedRequests(sc *scope) (list []uint64) {
 		}
 	}
 	for _, e := range rows {
-		if op := ix.operation(e.op); op != nil && sc.owns(op) {
+		if op := ix.operation(e.op); op != nil && sc.includes(op) {
 			add(op.request)
 		} else if len(sc.ops) > 0 && !sc.hasOtherRequests() {
 			add(sc.ops[0].request)
@@ -114,7 +114,7 @@ func (s *scope) hasOtherRequests() bool {
 
 // refuses says whether an answer tells the client for good that its action was not done, and is not what the contract answers to a used key.
 func (ix *index) refuses(sc *scope, a *attempt) bool {
-	if !a.returned() || a.op.once {
+	if !a.hasAnswer() || a.op.once {
 		return false
 	}
 	switch a.answer() {

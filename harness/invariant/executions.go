@@ -46,8 +46,8 @@ func (s source) row() history.Row {
 	return row("charges", c.ID, "key", c.Key, "user", number(c.User), "amount_cents", number(c.AmountCents), "operation", number(c.Operation))
 }
 
-// shown are the rows behind an execution.
-func (e execution) shown() (rows []history.Row) {
+// rowsToShow are the rows behind an execution.
+func (e execution) rowsToShow() (rows []history.Row) {
 	for _, s := range e.rows {
 		rows = append(rows, s.row())
 	}
@@ -144,9 +144,9 @@ func (ix *index) executions(s *scope) (list []execution, known bool) {
 	return nil, false
 }
 
-// withinOneLife returns the executions of the first life of a record that has several, or else of the last life. An execution a whole TTL after the first
+// withinOneLifetime returns the executions of the first life of a record that has several, or else of the last life. An execution a whole TTL after the first
 // of a life begins a new one: an expired key may run again.
-func withinOneLife(list []execution, ttl, margin time.Duration) []execution {
+func withinOneLifetime(list []execution, ttl, margin time.Duration) []execution {
 	if len(list) < 2 {
 		return list
 	}

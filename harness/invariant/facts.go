@@ -17,22 +17,22 @@ type operation struct {
 	id        int64
 	scope     *scope
 	request   uint64 // equal within a scope: the same request, whatever its spelling
-	special   *special
+	special   *operationExtra
 	firstSent int64 // forever while it has no attempt
 	place     int32 // among the scope's operations
 	once      bool  // it shows how a situation is treated, and is asked once
 	malformed bool
 }
 
-// special is what only some operations have; nil for most.
-type special struct {
+// operationExtra is what only some operations have; nil for most.
+type operationExtra struct {
 	spelling string // how the request is written
 	differs  string // what is different after the operation after, as a clause
 	after    int64  // an operation that ended before this one was sent
 }
 
-// spelled is how the request is written, "" for the usual way.
-func (op *operation) spelled() string {
+// spellingName is how the request is written, "" for the usual way.
+func (op *operation) spellingName() string {
 	if op.special == nil {
 		return ""
 	}
@@ -94,13 +94,13 @@ const (
 
 var outcomes = [...]history.Outcome{returned: history.Returned, lost: history.Lost, unsent: history.Unsent, cutShort: history.Cut}
 
-// said is what an error answer says of itself. It is known of operations that probe a situation.
-func (a *attempt) said() errorText { return a.op.scope.said[a.ref()] }
+// errorText is what an error answer says of itself. It is known of operations that probe a situation.
+func (a *attempt) errorText() errorText { return a.op.scope.said[a.ref()] }
 
 func (a *attempt) ref() history.Ref { return history.Ref{Op: a.op.id, N: int(a.n)} }
 
-// returned says whether the client saw an answer.
-func (a *attempt) returned() bool { return a.out == returned }
+// hasAnswer says whether the client saw an answer.
+func (a *attempt) hasAnswer() bool { return a.out == returned }
 
 // acked says whether the client was told that the action is done.
 func (a *attempt) acked() bool {
@@ -122,7 +122,7 @@ func (a *attempt) open() bool {
 	case a.out == lost, a.answer() == contract.AnswerFailed, a.answer() == contract.AnswerStoreDown:
 		return true
 	}
-	return a.returned() && a.answer() == contract.AnswerUnknown
+	return a.hasAnswer() && a.answer() == contract.AnswerUnknown
 }
 
 // name is a key's scope.
@@ -165,9 +165,9 @@ type scope struct {
 	lives     int              // how often its record may have begun anew: once, and once more for each expiry that is noted
 }
 
-// deduplicates says whether the contract promises at most one execution for this scope, whatever happened. It does for a key of a user, on a
+// mustExecuteOnce says whether the contract promises at most one execution for this scope, whatever happened. It does for a key of a user, on a
 // route that replays. Service calls are a documented limit (section 2), routes with PII answers execute again (section 3).
-func (s *scope) deduplicates() bool {
+func (s *scope) mustExecuteOnce() bool {
 	return s.key != "" && s.user > 0 && s.route != nil && s.route.Replays
 }
 
@@ -176,7 +176,7 @@ func (s *scope) failedOpen() bool { return s.outage && !s.hasTier(contract.TierC
 
 // rulesApply says whether the contract's rules for one record apply without exception: the record's whole life lies inside the run.
 func (s *scope) rulesApply() bool {
-	return s.deduplicates() && !s.varied && !s.failedOpen() && !s.off && !s.expiring && !s.erased
+	return s.mustExecuteOnce() && !s.varied && !s.failedOpen() && !s.off && !s.expiring && !s.erased
 }
 
 // mayClaim says whether the attempt may have taken the key.
@@ -204,13 +204,13 @@ func (s *scope) firstClaim() *attempt { return s.find((*attempt).mayClaim) }
 
 // any is the first attempt with one of the answers; nil if there is none.
 func (s *scope) any(answers ...contract.Answer) *attempt {
-	return s.find(func(a *attempt) bool { return a.returned() && slices.Contains(answers, a.answer()) })
+	return s.find(func(a *attempt) bool { return a.hasAnswer() && slices.Contains(answers, a.answer()) })
 }
 
 // count says how many attempts got the answer.
 func (s *scope) count(answer contract.Answer) (n int) {
 	for i := range s.attempts {
-		if s.attempts[i].returned() && s.attempts[i].answer() == answer {
+		if s.attempts[i].hasAnswer() && s.attempts[i].answer() == answer {
 			n++
 		}
 	}

@@ -27,15 +27,15 @@ var failClosed = Invariant{
 				if w == nil {
 					continue
 				}
-				res.lookIn(ix.outagesOver(a))
+				res.countCheckedIn(ix.outagesOver(a))
 				// A request may be refused before its claim (authentication, gates), and a 503 is a refusal in whatever words: rows show if it was none. If the
 				// outage includes the handlers' own database, any 5xx is a refusal.
 				refused := slices.Contains([]contract.Answer{contract.AnswerStoreDown, contract.AnswerGated, contract.AnswerRejected}, a.answer()) ||
 					a.status == http.StatusServiceUnavailable || w.database && a.status >= http.StatusInternalServerError
-				if a.returned() && !refused {
+				if a.hasAnswer() && !refused {
 					v := sc.violation(fmt.Sprintf("%s was answered %s to operation %d during %s.", sc, a.describe(), a.op.id, w.name), a)
 					v.Expected, v.Seen = "503, the key store is out", a.describe()
-					res.violateIn(ix.outagesOver(a), v)
+					res.addViolationIn(ix.outagesOver(a), v)
 				}
 				if ix.late(a) {
 					late = append(late, a)
@@ -48,9 +48,9 @@ var failClosed = Invariant{
 					continue
 				}
 				v := sc.violation(fmt.Sprintf("%s was executed (%s) by operation %d, which was only ever sent while the key store was out.",
-					sc, listIDs(e.shown()), op.id), sc.attemptsOf([]execution{e})...)
-				v.Rows, v.Expected, v.Seen = e.shown(), "nothing executed", "1 execution"
-				res.violateIn(sc.faults, v)
+					sc, listIDs(e.rowsToShow()), op.id), sc.attemptsOf([]execution{e})...)
+				v.Rows, v.Expected, v.Seen = e.rowsToShow(), "nothing executed", "1 execution"
+				res.addViolationIn(sc.faults, v)
 			}
 		}
 
@@ -65,7 +65,7 @@ var failClosed = Invariant{
 			took := time.Duration(a.done - a.sent).Round(time.Millisecond)
 			v := a.op.scope.violation(fmt.Sprintf("%s kept operation %d waiting for %s in an outage.", a.op.scope, a.op.id, took), a)
 			v.Expected, v.Seen = "an answer within "+bound.String(), fmt.Sprintf("%s after %s", a.describe(), took)
-			res.violateIn(ix.outagesOver(a), v)
+			res.addViolationIn(ix.outagesOver(a), v)
 		}
 	},
 }
@@ -90,7 +90,7 @@ func (ix *index) onlyInOutage(sc *scope, op *operation) bool {
 			continue
 		}
 		w := ix.outageOver(a)
-		if w == nil || (!a.returned() && w.healing != forever && a.done+ix.margin() > w.healing) {
+		if w == nil || (!a.hasAnswer() && w.healing != forever && a.done+ix.margin() > w.healing) {
 			return false
 		}
 	}

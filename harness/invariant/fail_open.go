@@ -25,17 +25,17 @@ var failOpen = Invariant{
 			}
 			for i := range sc.attempts {
 				a := &sc.attempts[i]
-				databaseOut := func(w window) bool { return w.database && w.near(a.sent, a.done, m) }
+				databaseOut := func(w window) bool { return w.database && w.overlaps(a.sent, a.done, m) }
 				w := ix.outageOver(a)
-				if w == nil || !a.returned() || slices.ContainsFunc(ix.windows, databaseOut) {
+				if w == nil || !a.hasAnswer() || slices.ContainsFunc(ix.windows, databaseOut) {
 					continue
 				}
-				res.lookIn(ix.outagesOver(a))
+				res.countCheckedIn(ix.outagesOver(a))
 				proceeded = proceeded || a.answer() == contract.AnswerFresh
 				if a.answer() == contract.AnswerStoreDown {
 					v := sc.violation(fmt.Sprintf("%s refused operation %d during %s.", sc, a.op.id, w.name), a)
 					v.Expected, v.Seen = "the request is executed without the key store", a.describe()
-					res.violateIn(ix.outagesOver(a), v)
+					res.addViolationIn(ix.outagesOver(a), v)
 				}
 				inside = append(inside, a)
 			}
@@ -50,7 +50,7 @@ var failOpen = Invariant{
 			}
 			// Outside of all faults, and on tier 1, where a request that lacks only its store is told so, a failure has another reason than the store.
 			failed := sc.find(func(a *attempt) bool {
-				inFault := func(w window) bool { return w.near(a.sent, a.done, m) }
+				inFault := func(w window) bool { return w.overlaps(a.sent, a.done, m) }
 				return a.answer() == contract.AnswerFailed &&
 					(!slices.ContainsFunc(ix.windows, inFault) || sc.hasTier(contract.TierClosed) && ix.outageOver(a) != nil)
 			})
@@ -61,6 +61,6 @@ var failOpen = Invariant{
 		}
 		v := inside[0].op.scope.violation(text, inside[:min(len(inside), maxRefs)]...)
 		v.Expected, v.Seen = "requests proceed without dedup", "the first was answered "+inside[0].describe()
-		res.violateIn(ix.outagesOver(inside...), v)
+		res.addViolationIn(ix.outagesOver(inside...), v)
 	},
 }

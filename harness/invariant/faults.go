@@ -16,7 +16,7 @@ func (t *totals) faultTable(v verdict.Verdict) (list []verdict.Window) {
 	if len(t.faults) == 0 {
 		return nil
 	}
-	var ws windows
+	var ws faultTimeline
 	for i := range t.faults {
 		ws.add(&t.faults[i])
 	}
@@ -49,9 +49,9 @@ func (t *totals) faultTable(v verdict.Verdict) (list []verdict.Window) {
 			}
 			row.Back, row.BackWhy = errorsBack(marks, w.healed, next, level)
 		}
-		row.Twice = counted(v, "at-most-once", w.id, func(f verdict.FaultTally) int64 { return f.Count })
-		row.Lost = counted(v, "acked-durable", w.id, func(f verdict.FaultTally) int64 { return f.Missing })
-		row.Stuck = counted(v, "recovers", w.id, func(f verdict.FaultTally) int64 { return f.Count })
+		row.Twice = counted(v, "at-most-once", w.id, func(f verdict.FaultCounts) int64 { return f.Count })
+		row.Lost = counted(v, "acked-durable", w.id, func(f verdict.FaultCounts) int64 { return f.Missing })
+		row.Stuck = counted(v, "recovers", w.id, func(f verdict.FaultCounts) int64 { return f.Count })
 		list = append(list, row)
 	}
 	slices.SortFunc(list, func(a, b verdict.Window) int { return cmp.Compare(a.Fault, b.Fault) })
@@ -59,7 +59,7 @@ func (t *totals) faultTable(v verdict.Verdict) (list []verdict.Window) {
 }
 
 // countInFault counts the attempts that may have felt a fault, and the keys that they were for.
-func (t *totals) countInFault(row *verdict.Window, w *window, all windows) {
+func (t *totals) countInFault(row *verdict.Window, w *window, all faultTimeline) {
 	struck, shared := map[int32]bool{}, map[int32]bool{}
 	var took []int64
 	for i := range t.marks {
@@ -112,10 +112,10 @@ func (t *totals) countInFault(row *verdict.Window, w *window, all windows) {
 	}
 }
 
-func (m *mark) in(w *window) bool { return w.felt(int(m.replica), m.done-m.took, m.done) }
+func (m *mark) in(w *window) bool { return w.affectedRequest(int(m.replica), m.done-m.took, m.done) }
 
 // counted is what an invariant counted for a fault; nil if it was not judged, which is not the same as none.
-func counted(v verdict.Verdict, id string, fault int, of func(verdict.FaultTally) int64) *int64 {
+func counted(v verdict.Verdict, id string, fault int, of func(verdict.FaultCounts) int64) *int64 {
 	for _, f := range v.Findings {
 		if f.Invariant != id || (f.Status != verdict.Held && f.Status != verdict.Violated) {
 			continue

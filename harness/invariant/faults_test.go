@@ -29,7 +29,7 @@ func (s *story) windows(t *testing.T) []verdict.Window {
 	t.Helper()
 	in := s.input()
 	run := verdict.Run{Verdict: Judge(in)}
-	Summarise(in, &run)
+	Summarize(in, &run)
 	return run.Windows
 }
 

@@ -20,34 +20,34 @@ var gatesRespected = Invariant{
 			inside := 0
 			for i := range sc.attempts {
 				a := &sc.attempts[i]
-				if ix.flagMayBe(flagGate, false, a.sent, a.done) {
+				if ix.flagPossible(flagGate, false, a.sent, a.done) {
 					continue
 				}
 				inside++
-				res.look()
+				res.countChecked()
 				if a.status/100 == 5 && ix.slow(a) {
 					continue // a time limit ended it before the gate was asked
 				}
-				if a.returned() && a.answer() != contract.AnswerGated && a.answer() != contract.AnswerRejected {
+				if a.hasAnswer() && a.answer() != contract.AnswerGated && a.answer() != contract.AnswerRejected {
 					v := sc.violation(fmt.Sprintf("%s was answered %s to operation %d while the gate was closed.", sc, a.describe(), a.op.id), a)
 					v.Expected, v.Seen = "503, the gate is closed", a.describe()
-					res.violate(v)
+					res.addViolation(v)
 				}
 			}
 			if inside == 0 || inside < len(sc.attempts) {
 				continue
 			}
-			if rows := sc.claimedRows(); len(rows) > 0 {
+			if rows := sc.claimRows(); len(rows) > 0 {
 				v := sc.violation(fmt.Sprintf("%s left %s, though it was only sent while the gate was closed.", sc, listIDs(rows)), &sc.attempts[0])
 				v.Rows, v.Expected, v.Seen = rows, "no execution and no claim", listIDs(rows)
-				res.violate(v)
+				res.addViolation(v)
 			}
 		}
 	},
 }
 
-// claimedRows are the rows that only a claim or an execution leaves.
-func (s *scope) claimedRows() (rows []history.Row) {
+// claimRows are the rows that only a claim or an execution leaves.
+func (s *scope) claimRows() (rows []history.Row) {
 	for _, o := range s.orders {
 		rows = append(rows, orderRow(o))
 	}

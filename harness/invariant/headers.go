@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// headerSets are the different header lines of successful answers. Answers of one key have the same ones, so that there are few.
-type headerSets struct {
+// headerTable are the different header lines of successful answers. Answers of one key have the same ones, so that there are few.
+type headerTable struct {
 	names []string // of headers
 	facts []headerFacts
 	sets  [][]headerValue // the first is empty
@@ -33,13 +33,13 @@ const unknownHeaders = ^uint32(0)
 const spareSets = 1 << 16
 
 // add returns the place of some header lines.
-func (h *headerSets) add(lines []string, keys int) uint32 {
+func (h *headerTable) add(lines []string, keys int) uint32 {
 	if len(lines) == 0 {
 		return 0
 	}
 	sum := uint64(0)
 	for _, line := range lines {
-		sum = mix(sum, maphash.String(seed, line))
+		sum = mergeHash(sum, maphash.String(seed, line))
 	}
 	if place, known := h.known[sum]; known {
 		return place

@@ -48,14 +48,14 @@ func (ix *index) judgeHeld(p contract.Promise, res *result) {
 		for _, h := range sc.holds {
 			for i := range sc.attempts {
 				a := &sc.attempts[i]
-				if a.op == h.op || a.op.spelled() != p.Situation.Probe() || a.sent < h.FromNS || a.sent > h.UntilNS || !a.returned() {
+				if a.op == h.op || a.op.spellingName() != p.Situation.Probe() || a.sent < h.FromNS || a.sent > h.UntilNS || !a.hasAnswer() {
 					continue
 				}
 				if p.Situation == contract.SameInFlight && p.Does == contract.Refuses && (a.done > h.UntilNS || contract.Success(a.status)) { // it shows nothing of a refusal
 					waited = true
 					continue
 				}
-				res.look()
+				res.countChecked()
 				if a.done > h.UntilNS || contract.Success(a.status) || unavailable(a) && !slices.Contains(p.Status, int(a.status)) {
 					continue
 				}
@@ -64,7 +64,7 @@ func (ix *index) judgeHeld(p contract.Promise, res *result) {
 				case p.Does == contract.Refuses && notRefused(p, a) == "":
 				case p.Situation == contract.OtherInFlight && later.Does == contract.Refuses && notRefused(later, a) == "":
 				default:
-					res.violate(sc.wrongAnswer(p, fmt.Sprintf("%d %s", a.status, a.said().text), sc.firstOf(h.op), a))
+					res.addViolation(sc.wrongAnswer(p, fmt.Sprintf("%d %s", a.status, a.errorText().text), sc.firstOf(h.op), a))
 				}
 			}
 		}
@@ -74,8 +74,8 @@ func (ix *index) judgeHeld(p contract.Promise, res *result) {
 	}
 }
 
-// outlives says whether the hold lasted about as long as a lock does. It began a moment after the request had taken its lock.
-func (h hold) outlives(lifetime time.Duration) bool {
+// coversLockLifetime says whether the hold lasted about as long as a lock does. It began a moment after the request had taken its lock.
+func (h hold) coversLockLifetime(lifetime time.Duration) bool {
 	return lifetime > 0 && h.UntilNS-h.FromNS >= int64(lifetime)*3/4
 }
 
@@ -85,8 +85,8 @@ func (s *scope) takenOver(lifetime time.Duration) *hold {
 	for i := range s.holds {
 		h := &s.holds[i]
 		during := func(a *attempt) bool { return a.op != h.op && a.sent >= h.FromNS && a.done <= h.UntilNS }
-		busy := s.find(func(a *attempt) bool { return during(a) && (!a.returned() || !a.answer().Final()) }) // also one that waited until its client gave up
-		if h.outlives(lifetime) && busy != nil && s.find(func(a *attempt) bool { return during(a) && a.acked() && a.done > busy.done }) != nil {
+		busy := s.find(func(a *attempt) bool { return during(a) && (!a.hasAnswer() || !a.answer().Final()) }) // also one that waited until its client gave up
+		if h.coversLockLifetime(lifetime) && busy != nil && s.find(func(a *attempt) bool { return during(a) && a.acked() && a.done > busy.done }) != nil {
 			return h
 		}
 	}

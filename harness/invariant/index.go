@@ -27,21 +27,21 @@ type index struct {
 	ops       pile.Of[operation]         // by id
 	routes    map[string]*contract.Route // by scope
 	answers   answerCache
-	headers   headerSets
+	headers   headerTable
 	calls     []*evidence.Call // that no request is known for
 	refusals  map[uint64]bool  // bodies of refusals to keys that nobody has worked on
 	passing   map[uint64]bool  // bodies of refusals that the contract does not explain: whether they are known to mean that the key is in progress
 	completed map[uint64]bool  // those of them that were the last word on a request that had succeeded
-	loses     func() bool      // see losesAny
+	loses     func() bool      // see lostSimilarKey
 	repeats   map[string]bool  // endpoints that answered a completed request with success again
 	progress  []progress       // of the key that recovers judges
-	lives     []*scope         // the scopes, those divided that a stated loss explains; see divide
+	lives     []*scope         // the scopes, those divided that a stated loss explains; see splitAtCrash
 	lost      []verdict.Lost   // acknowledged orders that a stated loss explains
 	crash     crash
 	scopes    []*scope // in the plan's order, then those that only rows know
 	named     map[name]*scope
 	different map[name]*scope // of the second of two different requests under a key, by key and user
-	windows   windows
+	windows   faultTimeline
 	flags     []flag
 	stalls    []stall
 	erased    map[int64]int64 // when a user was erased
@@ -66,7 +66,7 @@ func newIndex(in Input) *index {
 		missing: in.Missing, success: -1, processes: in.Processes, crashes: in.Crashes,
 		named: map[name]*scope{}, different: map[name]*scope{}, erased: map[int64]int64{}, expired: map[name]int{}, crash: crash{safe: -1, strike: -1},
 	}
-	ix.loses = sync.OnceValue(ix.losesAny)
+	ix.loses = sync.OnceValue(ix.lostSimilarKey)
 	for i := range in.Contract.Routes {
 		ix.routes[in.Contract.Routes[i].Scope()] = &in.Contract.Routes[i]
 	}
@@ -86,9 +86,9 @@ func newIndex(in Input) *index {
 	}
 	ix.addRows()
 	ix.findCrash()
-	ix.findProven()
+	ix.findSavedAnswers()
 	ix.markExceptions()
-	ix.divide()
+	ix.splitAtCrash()
 	ix.compareReplays()
 	return ix
 }
@@ -100,7 +100,7 @@ func (ix *index) addOperations(in Input) {
 	}
 	for o, err := range in.Operations {
 		if err != nil {
-			ix.damaged(fmt.Sprintf("the plan could not be read whole: %v", err))
+			ix.hasDamage(fmt.Sprintf("the plan could not be read whole: %v", err))
 			break
 		}
 		n := name{key: o.Key, user: o.User, endpoint: endpoints[o.Route]}
@@ -119,7 +119,7 @@ func (ix *index) addOperations(in Input) {
 			malformed: len(o.Keys) > 0 && o.Key == "", firstSent: forever,
 		}
 		if o.Spelling != "" {
-			op.special = &special{o.Spelling, o.Differs, o.After}
+			op.special = &operationExtra{o.Spelling, o.Differs, o.After}
 		}
 		if op.malformed {
 			op.scope.spelled = slices.Clone(o.Keys)
@@ -186,7 +186,7 @@ func (ix *index) addEvents(in Input) {
 	for e, err := range in.Events {
 		switch {
 		case err != nil:
-			ix.damaged(fmt.Sprintf("the history could not be read whole: %v", err))
+			ix.hasDamage(fmt.Sprintf("the history could not be read whole: %v", err))
 		case e.Attempt != nil:
 			if op := ix.operation(e.Attempt.Op); op != nil {
 				ix.addAttempt(op, e.Attempt)
@@ -208,7 +208,7 @@ func (ix *index) addEvents(in Input) {
 		}
 	}
 	if unknown > 0 {
-		ix.damaged(fmt.Sprintf("%d attempts belong to no planned operation", unknown))
+		ix.hasDamage(fmt.Sprintf("%d attempts belong to no planned operation", unknown))
 	}
 	for _, s := range ix.scopes {
 		bySent := func(a, b attempt) int { return cmp.Compare(a.sent, b.sent) }
@@ -218,7 +218,7 @@ func (ix *index) addEvents(in Input) {
 	}
 }
 
-func (ix *index) damaged(why string) {
+func (ix *index) hasDamage(why string) {
 	if ix.partial == "" {
 		ix.partial = why
 	}
@@ -254,7 +254,7 @@ func (ix *index) addAttempt(op *operation, e *history.Attempt) {
 	if a.acked() {
 		ix.success = max(ix.success, a.sent)
 	}
-	a.allowed = e.Status/100 == 5 && ix.contract.LetsFail(e.Body)
+	a.allowed = e.Status/100 == 5 && ix.contract.AllowsFailure(e.Body)
 	if a.acked() {
 		a.headers = ix.headers.add(e.Headers, len(ix.scopes))
 	}
@@ -263,7 +263,7 @@ func (ix *index) addAttempt(op *operation, e *history.Attempt) {
 	}
 	if a.answer() == contract.AnswerRefused {
 		if _, known := ix.passing[a.body]; !known {
-			ix.passing[a.body] = contract.SaysInProgress(e.Body)
+			ix.passing[a.body] = contract.IsInProgress(e.Body)
 		}
 	}
 	if op.once || op.special != nil {

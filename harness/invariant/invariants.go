@@ -12,12 +12,12 @@ import (
 // Invariant is one line of contract section 8.
 type Invariant struct {
 	ID      string
-	Meaning string // one sentence
-	Unit    string // what Finding.Looked counts
-	Needs   []Need // evidence it cannot do without
-	ByFault bool   // it says for each fault what it found in it
-	Minor   bool   // it costs no money: a search for violations goes on until it finds a worse one
-	Whole   bool   // facts that are missing would look like violations, so part of a history cannot be judged
+	Meaning string         // one sentence
+	Unit    string         // what Finding.Looked counts
+	Needs   []EvidenceKind // evidence it cannot do without
+	ByFault bool           // it says for each fault what it found in it
+	Minor   bool           // it costs no money: a search for violations goes on until it finds a worse one
+	Whole   bool           // facts that are missing would look like violations, so part of a history cannot be judged
 
 	judge func(*index, *result)
 }
@@ -50,24 +50,24 @@ var Invariants = []Invariant{
 	metricsAgree,
 }
 
-// Need is a kind of evidence.
-type Need struct {
+// EvidenceKind is a kind of evidence.
+type EvidenceKind struct {
 	Name string // in the sentence "no … named"
 	Has  func(*evidence.Set) bool
 }
 
 // The kinds of evidence.
 var (
-	NeedExecutions = Need{"orders or audits query", func(s *evidence.Set) bool { return s.Orders != nil || s.Audits != nil }}
-	NeedOrders     = Need{"orders query", func(s *evidence.Set) bool { return s.Orders != nil }}
-	NeedAudits     = Need{"audits query", func(s *evidence.Set) bool { return s.Audits != nil }}
-	NeedReplays    = Need{"replays query", func(s *evidence.Set) bool { return s.Replays != nil }}
-	NeedRecords    = Need{"records query", func(s *evidence.Set) bool { return s.Records != nil }}
-	NeedAccounts   = Need{"accounts query", func(s *evidence.Set) bool { return s.Opening != nil && s.Closing != nil }}
-	NeedBacking    = Need{"orders query or provider ledger", func(s *evidence.Set) bool { return s.Orders != nil || s.Charges != nil }}
-	NeedCounters   = Need{"counters (or a replica was restarted)", func(s *evidence.Set) bool { return s.Counters != nil }}
-	NeedResources  = Need{"count of connections and goroutines before the first fault and after the last one", func(s *evidence.Set) bool { return s.Before != nil && s.After != nil }}
-	NeedSearch     = Need{"place to search for credentials", func(s *evidence.Set) bool { return s.Secrets != nil }}
+	NeedExecutions = EvidenceKind{"orders or audits query", func(s *evidence.Set) bool { return s.Orders != nil || s.Audits != nil }}
+	NeedOrders     = EvidenceKind{"orders query", func(s *evidence.Set) bool { return s.Orders != nil }}
+	NeedAudits     = EvidenceKind{"audits query", func(s *evidence.Set) bool { return s.Audits != nil }}
+	NeedReplays    = EvidenceKind{"replays query", func(s *evidence.Set) bool { return s.Replays != nil }}
+	NeedRecords    = EvidenceKind{"records query", func(s *evidence.Set) bool { return s.Records != nil }}
+	NeedAccounts   = EvidenceKind{"accounts query", func(s *evidence.Set) bool { return s.Opening != nil && s.Closing != nil }}
+	NeedBacking    = EvidenceKind{"orders query or provider ledger", func(s *evidence.Set) bool { return s.Orders != nil || s.Charges != nil }}
+	NeedCounters   = EvidenceKind{"counters (or a replica was restarted)", func(s *evidence.Set) bool { return s.Counters != nil }}
+	NeedResources  = EvidenceKind{"count of connections and goroutines before the first fault and after the last one", func(s *evidence.Set) bool { return s.Before != nil && s.After != nil }}
+	NeedSearch     = EvidenceKind{"place to search for credentials", func(s *evidence.Set) bool { return s.Secrets != nil }}
 )
 
 // find judges one invariant and says how far the judgement reaches. keys are hashes of those that it accuses.
@@ -93,7 +93,7 @@ func (inv Invariant) find(ix *index, claimed bool) (f verdict.Finding, keys []ui
 	}
 	res := &result{}
 	inv.judge(ix, res)
-	res.conclude(&f, ix.partial)
+	res.finish(&f, ix.partial)
 	if never := ix.contract.Claims.Excludes(inv.ID); never != "" && res.looked == 0 && res.doubt == "" && ix.partial == "" {
 		f.Status, f.Why = verdict.NotJudged, never
 	}
@@ -103,7 +103,7 @@ func (inv Invariant) find(ix *index, claimed bool) (f verdict.Finding, keys []ui
 			t.Fault = ix.windows[i].id
 			f.Faults = append(f.Faults, t)
 		}
-		slices.SortFunc(f.Faults, func(a, b verdict.FaultTally) int { return cmp.Compare(a.Fault, b.Fault) })
+		slices.SortFunc(f.Faults, func(a, b verdict.FaultCounts) int { return cmp.Compare(a.Fault, b.Fault) })
 	}
 	if f.FirstNS != 0 {
 		for i := range ix.ops.Len() {

@@ -19,7 +19,7 @@ func TestJudgingARunInOneReadingChangesNothing(t *testing.T) {
 		in := s.input(IDs()...)
 		var apart, together verdict.Run
 		apart.Verdict = Judge(in)
-		Summarise(in, &apart)
+		Summarize(in, &apart)
 		JudgeRun(in, &together)
 		if diff := cmp.Diff(apart, together); diff != "" {
 			t.Fatal(diff)

@@ -29,28 +29,28 @@ func (ix *index) machineLate(sc *scope, last *attempt, from, to int64) string {
 	if ix.contract.Deadline == 0 && (last == nil || last.answer() != contract.AnswerInFlight) {
 		share = 0
 	}
-	if late == 0 || float64(late) < share*float64(to-from) || ix.answeredPromptly(sc, from, to) {
+	if late == 0 || float64(late) < share*float64(to-from) || ix.answeredInTime(sc, from, to) {
 		return ""
 	}
 	return fmt.Sprintf("this machine was too busy for %s of the %s in which keys must get one; run it again on a less busy machine",
 		late.Round(time.Millisecond), time.Duration(to-from).Round(time.Millisecond))
 }
 
-// changedWhileLate says whether a fault changed stored keys while requests with this key were under way, on a machine that was late. A worker that ran into a
+// changedOnSlowMachine says whether a fault changed stored keys while requests with this key were under way, on a machine that was late. A worker that ran into a
 // time limit then leaves an expired record, which the service may remove, and execute the key anew.
-func (ix *index) changedWhileLate(sc *scope) bool {
+func (ix *index) changedOnSlowMachine(sc *scope) bool {
 	return len(ix.stalls) > 0 && slices.ContainsFunc(ix.windows, func(w window) bool { return w.records && slices.Contains(sc.faults, w.id) })
 }
 
-// answeredPromptly says whether the key was asked for over half of the time at least, and each answer came in good time.
-func (ix *index) answeredPromptly(sc *scope, from, to int64) bool {
+// answeredInTime says whether the key was asked for over half of the time at least, and each answer came in good time.
+func (ix *index) answeredInTime(sc *scope, from, to int64) bool {
 	first, last, answers := int64(forever), int64(0), 0
 	for i := range sc.attempts {
 		a := &sc.attempts[i]
 		if a.done <= from || a.sent > to {
 			continue
 		}
-		if !a.returned() || ix.slow(a) {
+		if !a.hasAnswer() || ix.slow(a) {
 			return false
 		}
 		first, last, answers = min(first, a.sent), max(last, a.done), answers+1

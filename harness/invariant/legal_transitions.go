@@ -20,11 +20,11 @@ var legalTransitions = Invariant{
 			if len(sc.attempts) == 0 || !sc.rulesApply() || sc.route.Tier == contract.TierNone {
 				continue
 			}
-			res.look()
-			life := ix.lifeOf(sc)
+			res.countChecked()
+			life := ix.historyOf(sc)
 			broken := life.judge()
-			if agreed := cross.agrees(sc, life, broken); broken != nil && agreed {
-				if ix.changedWhileLate(sc) {
+			if agreed := cross.matchesRules(sc, life, broken); broken != nil && agreed {
+				if ix.changedOnSlowMachine(sc) {
 					unproven++
 					continue
 				}
@@ -36,8 +36,8 @@ var legalTransitions = Invariant{
 					v = sc.violation(fmt.Sprintf("%s was answered %s to operation %d: %s.", sc, at.describe(), at.op.id, broken.rule), broken.cause, at)
 					v.Seen = at.describe() + ": " + broken.rule
 				}
-				v.Rows, v.Expected = shownRows(life.rows), "an answer that the state machine allows"
-				res.violate(v)
+				v.Rows, v.Expected = exampleRows(life.rows), "an answer that the state machine allows"
+				res.addViolation(v)
 				continue
 			}
 			// A record changes in the transaction of its execution, so the record of an executed key is completed.
@@ -50,8 +50,8 @@ var legalTransitions = Invariant{
 				continue
 			}
 			v := sc.violation(fmt.Sprintf("%s was executed, but its record says %s.", sc, record.Status), append(sc.attemptsOf(life.rows), acked)...)
-			v.Rows, v.Expected, v.Seen = append(shownRows(life.rows), recordRow(record)), "completed", record.Status
-			res.violate(v)
+			v.Rows, v.Expected, v.Seen = append(exampleRows(life.rows), recordRow(record)), "completed", record.Status
+			res.addViolation(v)
 		}
 		if res.doubt = cross.doubt(); unproven > 0 && res.doubt == "" {
 			res.doubt = fmt.Sprintf("the machine was too busy to judge %d key(s) whose records a fault had changed: run it again on one that is less busy", unproven)
@@ -59,8 +59,8 @@ var legalTransitions = Invariant{
 	},
 }
 
-// life is one key's history as the state machine sees it: what the rules judge, and porcupine beside them.
-type life struct {
+// keyHistory is one key's history as the state machine sees it: what the rules judge, and porcupine beside them.
+type keyHistory struct {
 	attempts   []attempt // by time of sending
 	executions int       // by the rows; -1 when they are not known
 	executed   []int64   // operations that the rows name; nil when they name none for certain
@@ -70,8 +70,8 @@ type life struct {
 	disturbed  bool // a server that refused an action may have failed to mark its record
 }
 
-func (ix *index) lifeOf(sc *scope) life {
-	l := life{attempts: sc.attempts, executions: -1, staleAfter: int64(ix.contract.StaleAfter), claims: ix.contract.Claims, disturbed: sc.disturbed}
+func (ix *index) historyOf(sc *scope) keyHistory {
+	l := keyHistory{attempts: sc.attempts, executions: -1, staleAfter: int64(ix.contract.StaleAfter), claims: ix.contract.Claims, disturbed: sc.disturbed}
 	list, known := ix.executions(sc)
 	if !known {
 		return l
@@ -79,7 +79,7 @@ func (ix *index) lifeOf(sc *scope) life {
 	l.rows, l.executions = list, len(list)
 	l.executed = make([]int64, 0, len(list))
 	for _, e := range list {
-		if op := ix.operation(e.op); op == nil || !sc.owns(op) {
+		if op := ix.operation(e.op); op == nil || !sc.includes(op) {
 			l.executed = nil
 			return l
 		}
@@ -89,7 +89,7 @@ func (ix *index) lifeOf(sc *scope) life {
 }
 
 // mayExecute says whether the attempt can be the one that executed: its answer leaves it open and no row speaks against it.
-func (l *life) mayExecute(a *attempt) bool {
+func (l *keyHistory) mayExecute(a *attempt) bool {
 	fresh := a.answer() == contract.AnswerFresh
 	if !fresh && (!a.open() || a.answer() == contract.AnswerStoreDown) {
 		return false
@@ -100,20 +100,20 @@ func (l *life) mayExecute(a *attempt) bool {
 	return fresh && len(l.executed) == 0 // acknowledged without a row: acked-durable's case
 }
 
-// endsInFlight says whether the attempt, if it claimed, may have left its record in flight.
-func (l *life) endsInFlight(a *attempt) bool {
+// mayEndInFlight says whether the attempt, if it claimed, may have left its record in flight.
+func (l *keyHistory) mayEndInFlight(a *attempt) bool {
 	return a.open() || (l.disturbed && a.answer() == contract.AnswerRejected)
 }
 
-// brokenRule is a rule of the state machine that a key's answers and rows contradict.
-type brokenRule struct {
+// ruleViolation is a rule of the state machine that a key's answers and rows contradict.
+type ruleViolation struct {
 	rule  string
 	cause *attempt // nil when the cause is missing
 	at    *attempt // nil when only the rows show it
 }
 
-// String is the opinion of the rules about a key; a nil brokenRule is a legal key.
-func (b *brokenRule) String() string {
+// String is the opinion of the rules about a key; a nil ruleViolation is a legal key.
+func (b *ruleViolation) String() string {
 	if b == nil {
 		return "legal"
 	}

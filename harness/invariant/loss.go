@@ -50,9 +50,9 @@ func (ix *index) findCrash() {
 	}
 }
 
-// findProven finds the answers from the time of the loss whose executions are there. A crash loses the end of the log and nothing before it: what was
+// findSavedAnswers finds the answers from the time of the loss whose executions are there. A crash loses the end of the log and nothing before it: what was
 // acknowledged before such a request was sent is in front of it in the log, and must be there too.
-func (ix *index) findProven() {
+func (ix *index) findSavedAnswers() {
 	if !ix.crash.known() {
 		return
 	}
@@ -89,12 +89,12 @@ func (c crash) known() bool { return c.safe >= 0 }
 // mayLose says whether the attempt was answered by the old database after the last safe moment, and before another database took over: what it did may
 // be gone, unless it is proven to be there.
 func (c crash) mayLose(a *attempt) bool {
-	return c.known() && a.returned() && !a.proven && a.sent < c.began && a.done >= c.safe && a.done <= c.over
+	return c.known() && a.hasAnswer() && !a.proven && a.sent < c.began && a.done >= c.safe && a.done <= c.over
 }
 
-// divide finds the keys that a stated loss has to explain, and divides each into what was before the crash and what came after. A key is divided only if
+// splitAtCrash finds the keys that a stated loss has to explain, and divides each into what was before the crash and what came after. A key is divided only if
 // it has an answer from the time of the loss, and either an acknowledged order of it is gone, or no single life of its record fits all answers and rows.
-func (ix *index) divide() {
+func (ix *index) splitAtCrash() {
 	if !ix.crash.known() {
 		ix.lives = ix.scopes
 		return
@@ -102,7 +102,7 @@ func (ix *index) divide() {
 	for _, s := range ix.scopes {
 		lost := ix.loseOrders(s)
 		if !lost && s.unsafe > 0 && s.rulesApply() && s.route.Tier != contract.TierNone {
-			l := ix.lifeOf(s)
+			l := ix.historyOf(s)
 			lost = l.judge() != nil
 		}
 		if lost {
@@ -152,7 +152,7 @@ func (a attempt) unknown() attempt {
 	return a
 }
 
-// owns says whether the operation is of this scope, or of the whole that this is a half of.
-func (s *scope) owns(op *operation) bool {
+// includes says whether the operation is of this scope, or of the whole that this is a half of.
+func (s *scope) includes(op *operation) bool {
 	return op.scope == s || (s.whole != nil && op.scope == s.whole)
 }

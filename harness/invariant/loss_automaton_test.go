@@ -197,7 +197,7 @@ func TestARightServerIsNotAccusedOfAStatedLoss(t *testing.T) {
 func lifeText(s *story) (text string) {
 	ix := newIndex(s.input())
 	for _, sc := range ix.scopes {
-		l := ix.lifeOf(sc)
+		l := ix.historyOf(sc)
 		text += sc.String() + "\n" + l.String()
 	}
 	return text

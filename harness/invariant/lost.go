@@ -18,7 +18,7 @@ func (ix *index) loseOrders(s *scope) bool {
 	if s.unsafe == 0 || s.route == nil || s.route.Evidence.Orders == 0 || ix.set.Orders == nil {
 		return false
 	}
-	acked, list := s.unsafeAcks(), s.orderExecutions()
+	acked, list := s.ackedInLossWindow(), s.orderExecutions()
 	partly := func(e execution) bool { return e.legs != s.route.Evidence.Orders } // no crash does that to a transaction
 	if len(acked) == 0 || slices.ContainsFunc(list, partly) {
 		return false
@@ -41,9 +41,9 @@ func (ix *index) loseOrders(s *scope) bool {
 	return len(acked) > 0
 }
 
-// unsafeAcks are the acknowledgements from the time of the loss, in the order of their end. There are none for a key that was acknowledged while
+// ackedInLossWindow are the acknowledgements from the time of the loss, in the order of their end. There are none for a key that was acknowledged while
 // everything was safe, or whose order is proven to be there.
-func (s *scope) unsafeAcks() (list []*attempt) {
+func (s *scope) ackedInLossWindow() (list []*attempt) {
 	for i := range s.attempts {
 		a := &s.attempts[i]
 		switch {

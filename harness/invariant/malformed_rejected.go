@@ -22,14 +22,14 @@ var malformedRejected = Invariant{
 			if a := sc.any(contract.AnswerMalformed); a != nil && sc.key != "" {
 				v := sc.violation(fmt.Sprintf("%s is well-formed, and operation %d was refused as malformed.", sc, a.op.id), a)
 				v.Expected, v.Seen = "the key is accepted", a.describe()
-				res.violate(v)
+				res.addViolation(v)
 			}
 			if len(sc.ops) == 1 && sc.ops[0].malformed && len(sc.attempts) > 0 && sc.route != nil && sc.route.Tier != contract.TierNone && !sc.off {
-				res.look()
+				res.countChecked()
 				sc.judgeMalformed(records, res)
 			}
 			if len(sc.cut) > 0 && sc.key != "" {
-				res.look()
+				res.countChecked()
 				sc.judgeCut(res)
 			}
 		}
@@ -39,16 +39,16 @@ var malformedRejected = Invariant{
 func (s *scope) judgeMalformed(records map[string]*evidence.Record, res *result) {
 	op := s.ops[0]
 	sent := fmt.Sprintf("Operation %d of user %d on %s, with the malformed key %q,", op.id, s.user, s.endpoint, strings.Join(s.spelled, `", "`))
-	if rows := s.claimedRows(); len(rows) > 0 {
+	if rows := s.claimRows(); len(rows) > 0 {
 		v := s.violation(fmt.Sprintf("%s left %s.", sent, listIDs(rows)), &s.attempts[0])
 		v.Rows, v.Expected, v.Seen = rows, "nothing executed", listIDs(rows)
-		res.violate(v)
+		res.addViolation(v)
 	}
 	for _, key := range s.spelled {
 		if r := records[key]; r != nil && key != "" && len(s.spelled) == 1 {
 			v := s.violation(fmt.Sprintf("%s left record %s.", sent, r.ID), &s.attempts[0])
 			v.Rows, v.Expected, v.Seen = rowsOf(recordRow(r)), "no record", "1"
-			res.violate(v)
+			res.addViolation(v)
 		}
 	}
 	accepted := s.find(func(a *attempt) bool {
@@ -56,12 +56,12 @@ func (s *scope) judgeMalformed(records map[string]*evidence.Record, res *result)
 		case contract.AnswerMalformed, contract.AnswerGated: // a gate comes before the key, as authentication does
 			return false
 		}
-		return a.returned() && !(s.user == 0 && a.status == 401) && !(s.disturbed && a.status >= 500)
+		return a.hasAnswer() && !(s.user == 0 && a.status == 401) && !(s.disturbed && a.status >= 500)
 	})
 	if accepted != nil {
 		v := s.violation(fmt.Sprintf("%s was answered %s.", sent, accepted.describe()), accepted)
 		v.Expected, v.Seen = "400, the key is malformed", accepted.describe()
-		res.violate(v)
+		res.addViolation(v)
 	}
 }
 
@@ -71,11 +71,11 @@ func (s *scope) judgeCut(res *result) {
 	if s.firstClaim() != nil {
 		return
 	}
-	rows := s.claimedRows()
+	rows := s.claimRows()
 	for _, e := range slices.Concat(s.auditExecutions(), chargeExecutions(s.charges)) {
-		rows = append(rows, e.shown()...)
+		rows = append(rows, e.rowsToShow()...)
 	}
-	answered := s.find(func(a *attempt) bool { return a.returned() && a.recordSeen() })
+	answered := s.find(func(a *attempt) bool { return a.hasAnswer() && a.recordSeen() })
 	if len(rows) == 0 && answered == nil {
 		return
 	}
@@ -85,5 +85,5 @@ func (s *scope) judgeCut(res *result) {
 	if answered != nil {
 		v.Seen += ", and the answer " + answered.describe()
 	}
-	res.violate(v)
+	res.addViolation(v)
 }

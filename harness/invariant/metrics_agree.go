@@ -12,7 +12,7 @@ var metricsAgree = Invariant{
 	ID:      "metrics-agree",
 	Meaning: "The server's counters match the requests",
 	Unit:    "counters",
-	Needs:   []Need{NeedCounters},
+	Needs:   []EvidenceKind{NeedCounters},
 	Whole:   true,
 	judge: func(ix *index, res *result) {
 		res.skipped = "the metrics have none of the contract's counters"
@@ -32,7 +32,7 @@ var metricsAgree = Invariant{
 				if !has[c.name] && (want[n].least == 0 || len(ix.set.Counters) == 0) {
 					continue
 				}
-				res.look()
+				res.countChecked()
 				seen := ix.set.Counters[evidence.CounterName(c.name, r.Scope())]
 				if seen >= float64(want[n].least) && seen <= float64(want[n].most) {
 					continue
@@ -41,7 +41,7 @@ var metricsAgree = Invariant{
 				if want[n].most > want[n].least {
 					expected = fmt.Sprintf("%d to %d", want[n].least, want[n].most)
 				}
-				res.violate(violation{
+				res.addViolation(violation{
 					Endpoint: r.Scope(),
 					Sentence: fmt.Sprintf("%s of %s is %g; by the answers it must be %s.", c.name, r.Scope(), seen, expected),
 					Expected: expected,
@@ -52,8 +52,8 @@ var metricsAgree = Invariant{
 	},
 }
 
-// bounds are the least and the most that a counter may say.
-type bounds struct{ least, most int }
+// countInterval are the least and the most that a counter may say.
+type countInterval struct{ least, most int }
 
 // counters are those of the contract (section 7), with the answers that raise them.
 var counters = []struct {
@@ -75,8 +75,8 @@ func answered(answer contract.Answer) func(*attempt) bool {
 
 // expectedCounts derives each counter of a route from the answers. An answer that names its cause is certain. An attempt that was lost or failed may have
 // been counted as anything, and one that the handler refused as a miss: the refusal follows a claim.
-func (ix *index) expectedCounts(r *contract.Route) []bounds {
-	list := make([]bounds, len(counters))
+func (ix *index) expectedCounts(r *contract.Route) []countInterval {
+	list := make([]countInterval, len(counters))
 	for _, sc := range ix.scopes {
 		if sc.route != r || sc.key == "" || sc.user <= 0 {
 			continue

@@ -14,18 +14,18 @@ var mismatchRejected = Invariant{
 	Unit:    "keys with several requests or spellings",
 	judge: func(ix *index, res *result) {
 		for _, sc := range ix.lives {
-			if sc.rulesApply() && (sc.hasOtherSpellings() || sc.any(contract.AnswerMismatch) != nil) {
-				res.look()
+			if sc.rulesApply() && (sc.hasOtherSpelling() || sc.any(contract.AnswerMismatch) != nil) {
+				res.countChecked()
 				ix.judgeMismatch(sc, res)
 			}
 		}
 	},
 }
 
-// hasOtherSpellings says whether the key was used with several requests or several spellings of one.
-func (s *scope) hasOtherSpellings() bool {
+// hasOtherSpelling says whether the key was used with several requests or several spellings of one.
+func (s *scope) hasOtherSpelling() bool {
 	return slices.ContainsFunc(s.ops, func(op *operation) bool {
-		return op.request != s.ops[0].request || op.spelled() != s.ops[0].spelled()
+		return op.request != s.ops[0].request || op.spellingName() != s.ops[0].spellingName()
 	})
 }
 
@@ -36,15 +36,15 @@ func (ix *index) judgeMismatch(sc *scope, res *result) {
 	executed := map[uint64]bool{}
 	var winner *operation
 	for _, e := range list {
-		if op := ix.operation(e.op); op != nil && sc.owns(op) {
+		if op := ix.operation(e.op); op != nil && sc.includes(op) {
 			executed[op.request], winner = true, op
 		}
 	}
 	if len(executed) > 1 {
-		v := sc.violation(fmt.Sprintf("%s was executed for %d different requests: %s.", sc, len(executed), listIDs(shownRows(list))),
+		v := sc.violation(fmt.Sprintf("%s was executed for %d different requests: %s.", sc, len(executed), listIDs(exampleRows(list))),
 			sc.attemptsOf(list)...)
-		v.Rows, v.Expected, v.Seen = shownRows(list), "one request takes the key", fmt.Sprintf("%d requests executed", len(executed))
-		res.violate(v)
+		v.Rows, v.Expected, v.Seen = exampleRows(list), "one request takes the key", fmt.Sprintf("%d requests executed", len(executed))
+		res.addViolation(v)
 		return
 	}
 	if a := cmp.Or(sc.any(contract.AnswerFresh, contract.AnswerDone), sc.any(contract.AnswerReplay)); winner == nil && a != nil {
@@ -52,7 +52,7 @@ func (ix *index) judgeMismatch(sc *scope, res *result) {
 	}
 	for i := range sc.attempts {
 		a := &sc.attempts[i]
-		spelled := cmp.Or(a.op.spelled(), "as first spelled")
+		spelled := cmp.Or(a.op.spellingName(), "as first spelled")
 		wrong := false // for certain: no other request was sent before the mismatch, or this very request had taken the key before
 		if a.answer() == contract.AnswerMismatch && !a.op.once {
 			wrong = sc.find(func(b *attempt) bool { return b.op.request != a.op.request && b.sent <= a.done }) == nil ||
@@ -77,6 +77,6 @@ func (ix *index) judgeMismatch(sc *scope, res *result) {
 			continue
 		}
 		v.Seen = a.describe()
-		res.violate(v)
+		res.addViolation(v)
 	}
 }

@@ -31,41 +31,41 @@ type recordState struct {
 	decided uint32
 }
 
-// moveKind is what an attempt does to the record at one instant. An attempt is one or two of them, each somewhere in its interval.
-type moveKind uint8
+// transitionKind is what an attempt does to the record at one instant. An attempt is one or two of them, each somewhere in its interval.
+type transitionKind uint8
 
 const (
-	moveClaim   moveKind = iota // takes the key if it can
-	moveEnd                     // completes or fails what it claimed
-	moveObserve                 // reads the record, and answers by it
-	moveRetire                  // removes a stale record
-	moveWitness                 // the rows: this operation, or some, has executed
+	moveClaim   transitionKind = iota // takes the key if it can
+	moveEnd                           // completes or fails what it claimed
+	moveObserve                       // reads the record, and answers by it
+	moveRetire                        // removes a stale record
+	moveWitness                       // the rows: this operation, or some, has executed
 )
 
-type move struct {
-	kind moveKind
+type transition struct {
+	kind transitionKind
 	i    int // place of the attempt
 }
 
 // crossKeySize is the most attempts that porcupine is given: its time grows exponentially with overlapping unknown outcomes.
 const crossKeySize = 12
 
-// porcupineSays checks a life against the state machine by search.
-func porcupineSays(l *life, limit time.Duration) porcupine.CheckResult {
+// checkWithPorcupine checks a life against the state machine by search.
+func checkWithPorcupine(l *keyHistory, limit time.Duration) porcupine.CheckResult {
 	if l.executions > 1 {
 		return porcupine.Illegal
 	}
 	model := (&porcupine.NondeterministicModel{
 		Init: func() []any { return []any{recordState{}} },
-		Step: func(state, input, _ any) []any { return l.step(state.(recordState), input.(move)) },
+		Step: func(state, input, _ any) []any { return l.step(state.(recordState), input.(transition)) },
 	}).ToModel()
-	return porcupine.CheckOperationsTimeout(model, l.moves(), limit)
+	return porcupine.CheckOperationsTimeout(model, l.transitionList(), limit)
 }
 
-// moves are all moves of a life. What the server may still do after the client has stopped waiting has no end.
-func (l *life) moves() (list []porcupine.Operation) {
-	add := func(kind moveKind, i int, until int64) {
-		list = append(list, porcupine.Operation{ClientId: len(list), Input: move{kind, i}, Call: l.attempts[i].sent, Return: until})
+// transitionList are all moves of a life. What the server may still do after the client has stopped waiting has no end.
+func (l *keyHistory) transitionList() (list []porcupine.Operation) {
+	add := func(kind transitionKind, i int, until int64) {
+		list = append(list, porcupine.Operation{ClientId: len(list), Input: transition{kind, i}, Call: l.attempts[i].sent, Return: until})
 	}
 	witnessed := l.executions != 1
 	for i := range l.attempts {
@@ -92,7 +92,7 @@ func (l *life) moves() (list []porcupine.Operation) {
 }
 
 // step returns every state that one move may lead to; none if the move's answer is impossible in st.
-func (l *life) step(st recordState, m move) []any {
+func (l *keyHistory) step(st recordState, m transition) []any {
 	a := &l.attempts[m.i]
 	switch m.kind {
 	case moveClaim:
@@ -100,7 +100,7 @@ func (l *life) step(st recordState, m move) []any {
 	case moveEnd:
 		return l.end(st, m.i, a)
 	case moveObserve:
-		return l.observe(st, a)
+		return l.readTransition(st, a)
 	case moveRetire: // optional: of many that see a stale record, one removes it
 		if st.phase == inFlight && l.stale(st, a) {
 			return []any{st, recordState{decided: st.decided}}
@@ -113,7 +113,7 @@ func (l *life) step(st recordState, m move) []any {
 	return nil
 }
 
-func (l *life) claim(st recordState, i int, a *attempt) (next []any) {
+func (l *keyHistory) claim(st recordState, i int, a *attempt) (next []any) {
 	left := st
 	left.decided |= 1 << i
 	taken := left
@@ -135,7 +135,7 @@ func (l *life) claim(st recordState, i int, a *attempt) (next []any) {
 	return next
 }
 
-func (l *life) end(st recordState, i int, a *attempt) (next []any) {
+func (l *keyHistory) end(st recordState, i int, a *attempt) (next []any) {
 	mine := st.phase == inFlight && st.owner == i
 	if !mine {
 		if a.answer() == contract.AnswerFresh || (!a.open() && st.decided&(1<<i) == 0) {
@@ -156,7 +156,7 @@ func (l *life) end(st recordState, i int, a *attempt) (next []any) {
 		lost.phase = failed
 		next = append(next, lost)
 	}
-	if l.endsInFlight(a) {
+	if l.mayEndInFlight(a) {
 		next = append(next, st)
 		if l.claims.EndWithWorker {
 			next = append(next, recordState{decided: st.decided})
@@ -165,7 +165,7 @@ func (l *life) end(st recordState, i int, a *attempt) (next []any) {
 	return next
 }
 
-func (l *life) observe(st recordState, a *attempt) []any {
+func (l *keyHistory) readTransition(st recordState, a *attempt) []any {
 	same := st.request == a.op.request
 	var fits bool
 	switch a.answer() {
@@ -187,6 +187,6 @@ func (l *life) observe(st recordState, a *attempt) []any {
 	return []any{st}
 }
 
-func (l *life) stale(st recordState, a *attempt) bool {
+func (l *keyHistory) stale(st recordState, a *attempt) bool {
 	return l.attempts[st.owner].sent+l.staleAfter <= a.done
 }

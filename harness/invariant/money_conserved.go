@@ -13,7 +13,7 @@ var moneyConserved = Invariant{
 	ID:      "money-conserved",
 	Meaning: "Balances and positions match the sum of the orders",
 	Unit:    "users",
-	Needs:   []Need{NeedAccounts, NeedOrders},
+	Needs:   []EvidenceKind{NeedAccounts, NeedOrders},
 	judge: func(ix *index, res *result) {
 		moved := map[int64]*evidence.Account{}
 		for i := range ix.set.Orders {
@@ -30,10 +30,10 @@ var moneyConserved = Invariant{
 			if !still { // erased with their account
 				continue
 			}
-			res.look()
+			res.countChecked()
 			orders := cmp.Or(moved[user], &evidence.Account{})
 			if want := before.CashCents + orders.CashCents; want != after.CashCents {
-				res.violate(violation{
+				res.addViolation(violation{
 					User:     user,
 					Sentence: fmt.Sprintf("User %d has %s in cash; opening balance and orders make %s.", user, cents(after.CashCents), cents(want)),
 					Expected: fmt.Sprintf("%s + %s = %s", cents(before.CashCents), cents(orders.CashCents), cents(want)),
@@ -51,7 +51,7 @@ var moneyConserved = Invariant{
 				if seen == want {
 					continue
 				}
-				res.violate(violation{
+				res.addViolation(violation{
 					User:     user,
 					Sentence: fmt.Sprintf("User %d holds %d of %s; opening position and orders make %d.", user, seen, symbol, want),
 					Expected: fmt.Sprintf("%d %+d = %d", before.Positions[symbol], orders.Positions[symbol], want),

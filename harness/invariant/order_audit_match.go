@@ -7,14 +7,14 @@ var orderAuditMatch = Invariant{
 	ID:      "order-audit-match",
 	Meaning: "Each order has exactly one audit row, and each audit row has its order",
 	Unit:    "executions",
-	Needs:   []Need{NeedOrders, NeedAudits},
+	Needs:   []EvidenceKind{NeedOrders, NeedAudits},
 	judge: func(ix *index, res *result) {
 		for _, sc := range ix.scopes {
 			if len(sc.orders) == 0 && (sc.route == nil || sc.route.Evidence.Orders == 0) {
 				continue
 			}
 			if len(sc.orders) == 1 && len(sc.audits) == 1 && sc.business(sc.audits[0]) && sc.orders[0].Execution == sc.audits[0].Execution && sc.orders[0].Execution != "" {
-				res.look() // as a rule
+				res.countChecked() // as a rule
 				continue
 			}
 			type pair struct{ orders, audits []execution }
@@ -43,16 +43,16 @@ var orderAuditMatch = Invariant{
 				}
 			}
 			for _, id := range ids {
-				res.look()
+				res.countChecked()
 				p := pairs[id]
 				if len(p.orders) == len(p.audits) {
 					continue
 				}
-				orders, audits := shownRows(p.orders), shownRows(p.audits)
+				orders, audits := exampleRows(p.orders), exampleRows(p.audits)
 				seen := fmt.Sprintf("%d executions in orders (%s), %d business audit rows (%s)", len(p.orders), listIDs(orders), len(p.audits), listIDs(audits))
 				v := sc.violation(fmt.Sprintf("%s left %s.", sc, seen), sc.attemptsOf(append(p.orders, p.audits...))...)
 				v.Rows, v.Expected, v.Seen = append(orders, audits...), "as many business audit rows as executions", seen
-				res.violate(v)
+				res.addViolation(v)
 			}
 		}
 	},

@@ -22,7 +22,7 @@ type constraints struct {
 // and there must be one that meets all constraints. It took the key by the time the record was first seen, was still at work when
 // it was last seen in flight, and had ended by the time that was first seen. Where claims may have been retired, the same is asked
 // of the last owner, and only by what was seen once the key's fate was known.
-func (s *sweep) oneOwner() *brokenRule {
+func (s *sweep) oneOwner() *ruleViolation {
 	c := s.constraints()
 	if c.seenBy == forever && c.fresh == nil && s.executions != 1 {
 		return nil
@@ -34,14 +34,14 @@ func (s *sweep) oneOwner() *brokenRule {
 		}
 	}
 	if s.executions == 1 && c.seenBy == forever {
-		return &brokenRule{rule: "it was executed, but every answer says that it was not"}
+		return &ruleViolation{rule: "it was executed, but every answer says that it was not"}
 	}
-	return &brokenRule{rule: "no attempt can have held the key so that all answers fit"}
+	return &ruleViolation{rule: "no attempt can have held the key so that all answers fit"}
 }
 
 // retirePossible says whether a claim may have been retired: an answer says so, or an answer that the client did not see may have, and there was
 // time enough for a claim to go stale, or it goes with its worker.
-func (l *life) retirePossible() bool {
+func (l *keyHistory) retirePossible() bool {
 	opened := false
 	for i := range l.attempts {
 		if l.attempts[i].answer() == contract.AnswerStale {
@@ -53,7 +53,7 @@ func (l *life) retirePossible() bool {
 }
 
 // lastDone is the end of the last attempt: what happens later shows in no answer.
-func (l *life) lastDone() (last int64) {
+func (l *keyHistory) lastDone() (last int64) {
 	for i := range l.attempts {
 		last = max(last, l.attempts[i].done)
 	}
@@ -64,7 +64,7 @@ func (s *sweep) constraints() constraints {
 	c := constraints{seenBy: forever, inFlightAt: -1, endedBy: forever, mustExecute: s.executions == 1}
 	retired, decided := s.retirePossible(), int64(forever) // when the key's fate was decided for certain
 	for i := range s.attempts {
-		if a := &s.attempts[i]; a.decides() {
+		if a := &s.attempts[i]; a.isFinal() {
 			decided = min(decided, a.done)
 		}
 	}
@@ -75,7 +75,7 @@ func (s *sweep) constraints() constraints {
 		if answer == contract.AnswerFresh {
 			c.fresh, c.mustExecute = a, true
 		}
-		if !a.recordSeen() || retired && !a.decides() && a.sent <= decided {
+		if !a.recordSeen() || retired && !a.isFinal() && a.sent <= decided {
 			continue
 		}
 		c.seenBy = min(c.seenBy, a.done)
@@ -102,8 +102,8 @@ func (s *sweep) constraints() constraints {
 	return c
 }
 
-// decides says whether the answer shows that the key's fate was decided for good.
-func (a *attempt) decides() bool {
+// isFinal says whether the answer shows that the key's fate was decided for good.
+func (a *attempt) isFinal() bool {
 	return a.acked() || a.answer() == contract.AnswerPreviousFailed
 }
 
@@ -118,7 +118,7 @@ func (s *sweep) mayOwn(a *attempt, c constraints) bool {
 		return false
 	}
 	ends := c.endedBy
-	if !a.open() && (!s.endsInFlight(a) || c.ended) {
+	if !a.open() && (!s.mayEndInFlight(a) || c.ended) {
 		ends = min(ends, a.done)
 	}
 	return c.inFlightAt <= ends

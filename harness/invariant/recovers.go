@@ -23,7 +23,7 @@ var recovers = Invariant{
 		ix.refusals = map[uint64]bool{}
 		for _, sc := range ix.scopes {
 			ix.learnFrom(sc)
-			lost := func(a *attempt) bool { return !a.returned() } // it may still be at work
+			lost := func(a *attempt) bool { return !a.hasAnswer() } // it may still be at work
 			if n := len(sc.attempts); n > 0 && ix.onlyRefused(sc) && sc.find(lost) == nil {
 				ix.refusals[sc.attempts[n-1].body] = true
 			}
@@ -98,7 +98,7 @@ func (ix *index) judgeSettled(sc *scope, from int64, res *result) (unknown strin
 		a := &sc.attempts[i]
 		p := &ix.progress[a.op.place]
 		p.last = a
-		final := a.returned() && a.answer().Final()
+		final := a.hasAnswer() && a.answer().Final()
 		if final {
 			p.final = min(p.final, a.done)
 		}
@@ -112,7 +112,7 @@ func (ix *index) judgeSettled(sc *scope, from int64, res *result) (unknown strin
 		if op.firstSent == forever || op.once || (p.last != nil && p.last.answer() == contract.AnswerGated) {
 			continue // never begun, or kept out by a gate until the end
 		}
-		res.lookIn(sc.faults)
+		res.countCheckedIn(sc.faults)
 		final, ambiguous := ix.finalByRow(sc, p.last)
 		stored := ix.repeatsFailure(sc, p.last)
 		if p.last != nil && p.final <= until || final || stored && succeeds {
@@ -140,19 +140,19 @@ func (ix *index) judgeSettled(sc *scope, from int64, res *result) (unknown strin
 			if p.last != nil && p.final != forever {
 				seen = fmt.Sprintf("it came after %s", time.Duration(p.final-from).Round(time.Millisecond))
 			}
-			v := sc.violation(fmt.Sprintf("Operation %d of %s got no final answer within %s: %s.", op.id, lowerKey(sc), ix.limits.Recovery, seen), p.last)
+			v := sc.violation(fmt.Sprintf("Operation %d of %s got no final answer within %s: %s.", op.id, keyInSentence(sc), ix.limits.Recovery, seen), p.last)
 			if p.last != nil {
-				v.Sentence += ix.mayRecover(sc, p.last)
+				v.Sentence += ix.recoveryAdvice(sc, p.last)
 			}
 			v.Expected, v.Seen = fmt.Sprintf("a final answer within %s", ix.limits.Recovery), seen
-			res.violateIn(sc.faults, v)
+			res.addViolationIn(sc.faults, v)
 		}
 	}
 	return unknown
 }
 
-// mayRecover says what to write into the target file if the service treats the key as it means to; last is its last attempt.
-func (ix *index) mayRecover(sc *scope, last *attempt) (hint string) {
+// recoveryAdvice says what to write into the target file if the service treats the key as it means to; last is its last attempt.
+func (ix *index) recoveryAdvice(sc *scope, last *attempt) (hint string) {
 	if last.status/100 == 5 && sc.repeats(last) && ix.contract.Promise(contract.AfterFailure).Does != contract.Unstated {
 		hint += accept(contract.Promise{Situation: contract.AfterFailure, Does: contract.Replays})
 	}
@@ -160,7 +160,7 @@ func (ix *index) mayRecover(sc *scope, last *attempt) (hint string) {
 		hint += " If a claim expires later, write in the target file how long it lasts: lock_lifetime"
 	}
 	killed := slices.ContainsFunc(ix.windows, func(w window) bool { return strings.HasPrefix(w.name, "replica-kill") })
-	if !last.returned() && !ix.contract.RecoveryStated && killed {
+	if !last.hasAnswer() && !ix.contract.RecoveryStated && killed {
 		hint += " If a store keeps the locks of a killed process for longer, write in the target file how long: recovers_within"
 	}
 	return hint
@@ -169,7 +169,7 @@ func (ix *index) mayRecover(sc *scope, last *attempt) (hint string) {
 // finalByRow says whether an answer that may mean that the key is in progress is a final one by a row of the contract: some services refuse with one
 // status whatever is known of the key. What happened under the key tells which row applies; ambiguous says that this is not known.
 func (ix *index) finalByRow(sc *scope, a *attempt) (final, ambiguous bool) {
-	if a == nil || !a.returned() || a.answer().Final() {
+	if a == nil || !a.hasAnswer() || a.answer().Final() {
 		return false, false
 	}
 	refuses := func(s contract.Situation) bool { return ix.contract.Refuses(s, int(a.status)) }
@@ -178,7 +178,7 @@ func (ix *index) finalByRow(sc *scope, a *attempt) (final, ambiguous bool) {
 	rows := len(sc.orders)+len(sc.audits)+len(sc.charges) > 0
 	switch {
 	case refuses(contract.Repeated) && (same || rows),
-		refuses(contract.OtherRequest) && (other || rows && sc.hasOtherSpellings()),
+		refuses(contract.OtherRequest) && (other || rows && sc.hasOtherSpelling()),
 		refuses(contract.AfterRefusal) && sc.any(contract.AnswerRejected) != nil,
 		refuses(contract.AfterFailure) && sc.any(contract.AnswerFailed) != nil:
 		return true, false
@@ -214,7 +214,7 @@ func (ix *index) learnFrom(sc *scope) {
 	for i := range sc.attempts {
 		a := &sc.attempts[i]
 		b := first[a.op.request]
-		switch refused := a.returned() && a.answer() == contract.AnswerRefused; {
+		switch refused := a.hasAnswer() && a.answer() == contract.AnswerRefused; {
 		case b == nil || a == b:
 		case a.acked() && b.done < a.sent:
 			ix.repeats[sc.endpoint] = true
@@ -230,12 +230,12 @@ func (ix *index) learnFrom(sc *scope) {
 func (ix *index) onlyRefused(sc *scope) bool {
 	rows := len(sc.orders) + len(sc.audits) + len(sc.charges) + len(sc.calls) + len(sc.records)
 	return rows == 0 && ix.set.Orders != nil && len(sc.faults) == 0 && len(ix.crashes) == 0 &&
-		sc.find(func(a *attempt) bool { return a.returned() && a.status/100 != 4 }) == nil
+		sc.find(func(a *attempt) bool { return a.hasAnswer() && a.status/100 != 4 }) == nil
 }
 
 // repeatsFailure says whether an answer is a stored failure, of a contract that has failures repeated without a marker: the same was answered before.
 func (ix *index) repeatsFailure(sc *scope, last *attempt) bool {
-	return last != nil && last.status/100 == 5 && last.answer() == contract.AnswerFailed && ix.contract.RepeatsFailuresUnmarked() && sc.repeats(last)
+	return last != nil && last.status/100 == 5 && last.answer() == contract.AnswerFailed && ix.contract.ReplaysErrorsWithoutMarker() && sc.repeats(last)
 }
 
 // repeats says whether the same request was given the same answer before.
@@ -248,7 +248,7 @@ func (s *scope) repeats(last *attempt) bool {
 // describe says how an attempt ended.
 func (a *attempt) describe() string {
 	switch {
-	case !a.returned():
+	case !a.hasAnswer():
 		return "no answer (" + string(outcomes[a.out]) + ")"
 	case a.answer() == contract.AnswerUnknown:
 		return fmt.Sprintf("%d, an answer that the contract does not know", a.status)
@@ -256,8 +256,8 @@ func (a *attempt) describe() string {
 	return fmt.Sprintf("%d (%s)", a.status, a.answer())
 }
 
-// lowerKey is the scope's name inside a sentence.
-func lowerKey(sc *scope) string {
+// keyInSentence is the scope's name inside a sentence.
+func keyInSentence(sc *scope) string {
 	if sc.key == "" {
 		return "a request without a valid key"
 	}

@@ -10,14 +10,14 @@ var replayAudited = Invariant{
 	ID:      "replay-audited",
 	Meaning: "Each repeated answer has one row in the audit log",
 	Unit:    "keys with replays",
-	Needs:   []Need{NeedReplays},
+	Needs:   []EvidenceKind{NeedReplays},
 	Whole:   true,
 	judge: func(ix *index, res *result) {
 		for _, sc := range ix.lives {
 			if sc.key == "" || sc.off || sc.gone || (len(sc.replays) == 0 && sc.any(contract.AnswerReplay) == nil) {
 				continue
 			}
-			res.look()
+			res.countChecked()
 			least, most := sc.expectedReplays()
 			n := len(sc.replays)
 			if n >= least && n <= most {
@@ -40,7 +40,7 @@ var replayAudited = Invariant{
 				row := ix.replays.At(int(i))
 				v.Rows = append(v.Rows, auditRow(&row))
 			}
-			res.violate(v)
+			res.addViolation(v)
 		}
 	},
 }
@@ -102,6 +102,6 @@ func (ix *index) judgeReplayFields(s *scope, res *result) {
 		v := s.violation(fmt.Sprintf("%s has a replay audit row %s that does not carry the original's hash and code.", s, row.ID))
 		v.Rows = rowsOf(auditRow(&row))
 		v.Expected, v.Seen = fmt.Sprintf("hash %s, code %d", hash, code), fmt.Sprintf("hash %s, code %d", r.Hash, r.Code)
-		res.violate(v)
+		res.addViolation(v)
 	}
 }

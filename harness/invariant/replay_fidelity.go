@@ -18,25 +18,25 @@ var replayFidelity = Invariant{
 			if otherStatus {
 				v.Sentence += accept(contract.Promise{Situation: contract.Repeated, Does: anything})
 			}
-			res.violate(v)
+			res.addViolation(v)
 		}
 		for _, sc := range ix.lives {
 			if sc.key == "" || sc.route == nil {
 				continue
 			}
-			var list []original
+			var list []replaySource
 			var first *attempt // successful answer, where replays have no marker: all others of its request must equal it
 			for i := range sc.attempts {
 				a := &sc.attempts[i]
-				same := func(o original) bool {
+				same := func(o replaySource) bool {
 					return (a.status == o.status || otherStatus) && a.body == o.body && (o.attempt == nil || ix.wrongHeader(o.attempt, a) == "")
 				}
 				switch {
 				case a.answer() == contract.AnswerReplay:
 					if list == nil {
-						list = sc.originals()
+						list = sc.replaySources()
 					}
-					res.look()
+					res.countChecked()
 					if !slices.ContainsFunc(list, same) {
 						violate(sc.wrongReplay(a, list[0], ix.wrongHeader(list[0].attempt, a)))
 					}
@@ -44,8 +44,8 @@ var replayFidelity = Invariant{
 				case first == nil:
 					first = a
 				case a.op.request == first.op.request:
-					res.look()
-					o, header := original{status: first.status, body: first.body}, ""
+					res.countChecked()
+					o, header := replaySource{status: first.status, body: first.body}, ""
 					if first.done <= a.sent { // of requests at the same time, any may have got the original
 						header = ix.wrongHeader(first, a)
 					}
@@ -59,20 +59,20 @@ var replayFidelity = Invariant{
 	},
 }
 
-// original is an answer that a replay may repeat.
-type original struct {
+// replaySource is an answer that a replay may repeat.
+type replaySource struct {
 	status  int16
 	body    uint64
 	attempt *attempt         // the client saw it
 	record  *evidence.Record // or the store kept it
 }
 
-// originals are, in order of trust: the fresh answers that the client saw; else the stored one; else the first replay, which all
+// replaySources are, in order of trust: the fresh answers that the client saw; else the stored one; else the first replay, which all
 // others must equal. If a key may have run more than once by right, each of its answers counts.
-func (s *scope) originals() (list []original) {
+func (s *scope) replaySources() (list []replaySource) {
 	for i := range s.attempts {
 		if a := &s.attempts[i]; a.answer() == contract.AnswerFresh {
-			list = append(list, original{status: a.status, body: a.body, attempt: a})
+			list = append(list, replaySource{status: a.status, body: a.body, attempt: a})
 		}
 	}
 	if len(list) > 0 && s.rulesApply() {
@@ -80,17 +80,17 @@ func (s *scope) originals() (list []original) {
 	}
 	for _, r := range s.records {
 		if r.Body != "" && r.Code != 0 {
-			list = append(list, original{status: int16(r.Code), body: bodyHash([]byte(r.Body)), record: r})
+			list = append(list, replaySource{status: int16(r.Code), body: bodyHash([]byte(r.Body)), record: r})
 		}
 	}
 	if a := s.any(contract.AnswerReplay); a != nil && (len(list) == 0 || !s.rulesApply()) {
-		list = append(list, original{status: a.status, body: a.body, attempt: a})
+		list = append(list, replaySource{status: a.status, body: a.body, attempt: a})
 	}
 	return list
 }
 
 // wrongReplay is the counterexample of a replay that differs from the original. header says which header differs; "" if none does.
-func (s *scope) wrongReplay(a *attempt, o original, header string) (v violation) {
+func (s *scope) wrongReplay(a *attempt, o replaySource, header string) (v violation) {
 	what := header + " of"
 	switch {
 	case a.body != o.body:

@@ -19,13 +19,13 @@ var resourcesReturn = Invariant{
 	ID:      "resources-return",
 	Meaning: "After all faults, the servers use no more connections and goroutines than before",
 	Unit:    "figures",
-	Needs:   []Need{NeedResources},
+	Needs:   []EvidenceKind{NeedResources},
 	judge: func(ix *index, res *result) {
 		res.skipped = "the servers do not publish how many connections and goroutines they have"
 		for _, l := range compareResources(ix.set.Before, ix.set.After) {
-			res.look()
+			res.countChecked()
 			if l.After > l.Most {
-				res.violate(violation{
+				res.addViolation(violation{
 					Sentence: fmt.Sprintf("%s: %d before the first fault, %d after the last had healed.", l.What, l.Before, l.After),
 					Expected: fmt.Sprintf("at most %d", l.Most),
 					Seen:     fmt.Sprintf("%d", l.After),
@@ -41,8 +41,8 @@ type Level struct {
 	Before, After, Most int64
 }
 
-// Exceeded lists the figures that have not returned to their level from before.
-func Exceeded(before, after *evidence.Resources) []Level {
+// OverLimit lists the figures that have not returned to their level from before.
+func OverLimit(before, after *evidence.Resources) []Level {
 	return slices.DeleteFunc(compareResources(before, after), func(l Level) bool { return l.After <= l.Most })
 }
 
@@ -72,7 +72,7 @@ func compareResources(before, after *evidence.Resources) (list []Level) {
 	}
 	for _, name := range slices.Sorted(maps.Keys(after.Sessions)) {
 		then, now := before.Sessions[name], after.Sessions[name]
-		list = append(list, Level{"database sessions of " + name, then, now, max(then, after.Pooled(name))})
+		list = append(list, Level{"database sessions of " + name, then, now, max(then, after.PoolSize(name))})
 	}
 	return list
 }

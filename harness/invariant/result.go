@@ -20,31 +20,31 @@ type result struct {
 	doubt      string      // something looked at could not be decided
 	skipped    string      // why nothing was looked at
 	hidden     string      // why no run of this kind can show anything: then it is not judged, and the run may hold
-	byFault    map[int]verdict.FaultTally
+	byFault    map[int]verdict.FaultCounts
 	keys       []uint64 // hashes of the keys that are accused
 }
 
-// look counts one thing examined.
-func (r *result) look() { r.looked++ }
+// countChecked counts one thing examined.
+func (r *result) countChecked() { r.looked++ }
 
-// lookIn counts one thing examined, also for each fault that struck it.
-func (r *result) lookIn(faults []int) {
-	r.look()
-	r.tally(faults, func(t *verdict.FaultTally) { t.Looked++ })
+// countCheckedIn counts one thing examined, also for each fault that struck it.
+func (r *result) countCheckedIn(faults []int) {
+	r.countChecked()
+	r.faultCounts(faults, func(t *verdict.FaultCounts) { t.Looked++ })
 }
 
-// violateIn keeps a counterexample, and counts it for each fault that struck what it is about.
-func (r *result) violateIn(faults []int, v violation) {
-	r.violate(v)
-	r.tally(faults, func(t *verdict.FaultTally) {
+// addViolationIn keeps a counterexample, and counts it for each fault that struck what it is about.
+func (r *result) addViolationIn(faults []int, v violation) {
+	r.addViolation(v)
+	r.faultCounts(faults, func(t *verdict.FaultCounts) {
 		t.Count++
 		t.Example = cmp.Or(t.Example, v.Sentence)
 	})
 }
 
-func (r *result) tally(faults []int, add func(*verdict.FaultTally)) {
+func (r *result) faultCounts(faults []int, add func(*verdict.FaultCounts)) {
 	if r.byFault == nil {
-		r.byFault = map[int]verdict.FaultTally{}
+		r.byFault = map[int]verdict.FaultCounts{}
 	}
 	for _, id := range faults {
 		t := r.byFault[id]
@@ -54,8 +54,8 @@ func (r *result) tally(faults []int, add func(*verdict.FaultTally)) {
 	}
 }
 
-// violate counts a counterexample. The smallest are kept, and of equal ones the first.
-func (r *result) violate(v violation) {
+// addViolation counts a counterexample. The smallest are kept, and of equal ones the first.
+func (r *result) addViolation(v violation) {
 	r.count++
 	if v.Key != "" {
 		r.keys = append(r.keys, maphash.Comparable(keySeed, name{key: v.Key, user: v.User, endpoint: v.Endpoint}))
@@ -73,8 +73,8 @@ func (r *result) violate(v violation) {
 
 var keySeed = maphash.MakeSeed()
 
-// joinCauses marks each finding that accuses only keys that a worse one accuses too: both show the same mistake. keys are those of each finding.
-func joinCauses(findings []verdict.Finding, keys [][]uint64) {
+// groupByCause marks each finding that accuses only keys that a worse one accuses too: both show the same mistake. keys are those of each finding.
+func groupByCause(findings []verdict.Finding, keys [][]uint64) {
 	for i := range keys {
 		slices.Sort(keys[i])
 		keys[i] = slices.Compact(keys[i])
@@ -97,9 +97,9 @@ func joinCauses(findings []verdict.Finding, keys [][]uint64) {
 
 func size(v violation) int { return len(v.Ops) + len(v.Rows) }
 
-// conclude sets the finding's status. A doubt makes it inconclusive, unless there is a violation; a part of a history never
+// finish sets the finding's status. A doubt makes it inconclusive, unless there is a violation; a part of a history never
 // shows that something holds.
-func (r *result) conclude(f *verdict.Finding, partial string) {
+func (r *result) finish(f *verdict.Finding, partial string) {
 	f.Looked, f.Count, f.Violations, f.FirstNS = r.looked, r.count, r.violations, r.first
 	switch {
 	case r.count > 0:

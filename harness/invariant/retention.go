@@ -15,7 +15,7 @@ var retention = Invariant{
 	ID:      "retention",
 	Meaning: "Keys are kept as long as promised, and 7 days at most",
 	Unit:    "records",
-	Needs:   []Need{NeedRecords},
+	Needs:   []EvidenceKind{NeedRecords},
 	judge: func(ix *index, res *result) {
 		maxTTL := ix.contract.MaxTTL
 		tellsStale := slices.ContainsFunc(ix.contract.Answers, func(r contract.Rule) bool { return r.Answer == contract.AnswerStale })
@@ -27,13 +27,13 @@ var retention = Invariant{
 				if r.CreatedUS == 0 || r.ExpiresUS == 0 || sc.route == nil {
 					continue
 				}
-				res.look()
+				res.countChecked()
 				life, want := time.Duration(r.ExpiresUS-r.CreatedUS)*time.Microsecond, sc.route.TTL
 				wrong := want > 0 && (life-want).Abs() > min(lifeTolerance, want/10)
 				if wrong || maxTTL != 0 && life > maxTTL {
 					v := sc.violation(fmt.Sprintf("%s has record %s, which lives %s.", sc, r.ID, life))
 					v.Rows, v.Expected, v.Seen = rowsOf(recordRow(r)), fmt.Sprintf("%s, %s at most", want, maxTTL), life.String()
-					res.violate(v)
+					res.addViolation(v)
 				}
 			}
 			if len(sc.records) > 0 || !sc.rulesApply() {
@@ -45,10 +45,10 @@ var retention = Invariant{
 				return !a.unsafe && (a.answer() == contract.AnswerReplay || a.answer() == contract.AnswerPreviousFailed && tellsStale)
 			})
 			if shown != nil {
-				res.look()
+				res.countChecked()
 				v := sc.violation(fmt.Sprintf("%s had a record, which was removed before it expired.", sc), shown)
 				v.Expected, v.Seen = "the record until it expires", "none"
-				res.violate(v)
+				res.addViolation(v)
 			}
 		}
 	},

@@ -87,7 +87,7 @@ func (s *scope) violation(sentence string, shownBy ...*attempt) violation {
 		if len(v.Ops) < maxRefs {
 			v.Ops = append(v.Ops, a.ref())
 		}
-		if a.returned() {
+		if a.hasAnswer() {
 			v.AtNS = max(v.AtNS, a.done)
 		} else {
 			v.AtNS = max(v.AtNS, a.sent)
@@ -107,17 +107,17 @@ func (s *scope) attemptsOf(list []execution) (found []*attempt) {
 	}
 	for i := range s.attempts {
 		a := &s.attempts[i]
-		if ids[a.op.id] || (ids[0] && (a.acked() || !a.returned())) {
+		if ids[a.op.id] || (ids[0] && (a.acked() || !a.hasAnswer())) {
 			found = append(found, a)
 		}
 	}
 	return found
 }
 
-// shownRows are the rows of several executions, at most maxRefs.
-func shownRows(list []execution) (rows []history.Row) {
+// exampleRows are the rows of several executions, at most maxRefs.
+func exampleRows(list []execution) (rows []history.Row) {
 	for _, e := range list {
-		rows = append(rows, e.shown()...)
+		rows = append(rows, e.rowsToShow()...)
 	}
 	return rows[:min(len(rows), maxRefs)]
 }

@@ -24,7 +24,7 @@ func (c *claims) openAt(sent int64) bool { return c.openSince != forever || c.op
 // sweep is one pass over a key's attempts. Every rule asks for a cause that was sent before the answer came, so the attempts
 // are taken by their end, and before each one those are counted in that were sent by then: two sorted lists, each walked once.
 type sweep struct {
-	*life
+	*keyHistory
 	byRequest claimsByRequest
 	claimers  int
 	retirers  int      // stale answers and open attempts: each may have retired a claim
@@ -41,18 +41,18 @@ type sweep struct {
 
 // judge applies the rules to one key and returns the first broken one, or nil. The work is linear in the attempts once they
 // are sorted, whatever share of the outcomes is unknown.
-func (l *life) judge() *brokenRule {
-	broken, _ := l.judgeCounting()
+func (l *keyHistory) judge() *ruleViolation {
+	broken, _ := l.judgeCounts()
 	return broken
 }
 
 // few is how many attempts most keys have at most.
 const few = 16
 
-func (l *life) judgeCounting() (broken *brokenRule, steps int) {
-	s := sweep{life: l}
+func (l *keyHistory) judgeCounts() (broken *ruleViolation, steps int) {
+	s := sweep{keyHistory: l}
 	if l.executions > 1 {
-		return &brokenRule{rule: "it was executed " + number(l.executions) + " times"}, 0
+		return &ruleViolation{rule: "it was executed " + number(l.executions) + " times"}, 0
 	}
 	byEnd := make([]int32, 0, few) // places of the attempts; those of equal ends in the order of sending
 	for i := range l.attempts {
@@ -89,7 +89,7 @@ func (s *sweep) countIn(until int64) {
 		a := &s.attempts[s.aged]
 		switch c := s.byRequest.of(a.op.request); {
 		case !a.mayClaim():
-		case s.endsInFlight(a):
+		case s.mayEndInFlight(a):
 			c.agedOpen = true
 		default:
 			c.agedUntil = max(c.agedUntil, a.done)
@@ -110,7 +110,7 @@ func (s *sweep) countIn(until int64) {
 		c := s.byRequest.of(a.op.request)
 		s.claimers++
 		c.claimers++
-		if s.endsInFlight(a) {
+		if s.mayEndInFlight(a) {
 			c.openSince = min(c.openSince, a.sent)
 		} else {
 			c.openUntil = max(c.openUntil, a.done)
@@ -155,11 +155,13 @@ func (r *claimsByRequest) of(request uint64) *claims {
 }
 
 // rule judges one answer by what may have caused it.
-func (s *sweep) rule(a *attempt) *brokenRule {
-	if !a.returned() {
+func (s *sweep) rule(a *attempt) *ruleViolation {
+	if !a.hasAnswer() {
 		return nil
 	}
-	broken := func(rule string, cause *attempt) *brokenRule { return &brokenRule{rule: rule, cause: cause, at: a} }
+	broken := func(rule string, cause *attempt) *ruleViolation {
+		return &ruleViolation{rule: rule, cause: cause, at: a}
+	}
 	c := s.byRequest.of(a.op.request)
 	switch a.answer() {
 	case contract.AnswerFresh:
@@ -213,32 +215,32 @@ func (s *sweep) rule(a *attempt) *brokenRule {
 }
 
 // ended refuses answers of a record in flight after the key's fate was known.
-func (s *sweep) ended(a *attempt) *brokenRule {
+func (s *sweep) ended(a *attempt) *ruleViolation {
 	if s.completed != nil && s.completed.done < a.sent {
-		return &brokenRule{rule: "the key had been completed", cause: s.completed, at: a}
+		return &ruleViolation{rule: "the key had been completed", cause: s.completed, at: a}
 	}
 	if s.failed != nil && s.failed.done < a.sent {
-		return &brokenRule{rule: "the key had failed", cause: s.failed, at: a}
+		return &ruleViolation{rule: "the key had failed", cause: s.failed, at: a}
 	}
 	return nil
 }
 
 // freshRule allows one execution, and none over a record that no other attempt can have retired.
-func (s *sweep) freshRule(a *attempt) *brokenRule {
+func (s *sweep) freshRule(a *attempt) *ruleViolation {
 	// A claim is retired by another attempt than its own, or goes with its worker.
 	retirable := s.claims.EndWithWorker && s.openOnes > 0 ||
 		s.retirers > s.openOnes || s.openOnes > 1 || s.openOnes == 1 && s.refused > 0
 	switch b := s.occupied; {
 	case s.fresh != nil:
-		return &brokenRule{rule: "it had been executed already", cause: s.fresh, at: a}
+		return &ruleViolation{rule: "it had been executed already", cause: s.fresh, at: a}
 	case !s.mayExecute(a):
-		return &brokenRule{rule: "the rows say that another operation was executed", at: a}
+		return &ruleViolation{rule: "the rows say that another operation was executed", at: a}
 	case s.completed != nil && s.completed.body != a.body:
-		return &brokenRule{rule: "its replay has another body", cause: s.completed, at: a}
+		return &ruleViolation{rule: "its replay has another body", cause: s.completed, at: a}
 	case s.failed != nil:
-		return &brokenRule{rule: "the key had failed", cause: s.failed, at: a}
+		return &ruleViolation{rule: "the key had failed", cause: s.failed, at: a}
 	case b != nil && b.done < a.sent && !retirable:
-		return &brokenRule{rule: "the key was taken, and no request retired its record", cause: b, at: a}
+		return &ruleViolation{rule: "the key was taken, and no request retired its record", cause: b, at: a}
 	}
 	return s.ended(a)
 }

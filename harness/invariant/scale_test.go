@@ -35,7 +35,7 @@ func crowd(duplicates int) *story {
 func TestOneKeyIsJudgedInLinearWork(t *testing.T) {
 	steps := func(n int) int {
 		l := lifeIn(crowd(n))
-		broken, steps := l.judgeCounting()
+		broken, steps := l.judgeCounts()
 		if broken != nil {
 			t.Fatalf("a right key is accused: %s", broken.rule)
 		}
@@ -108,7 +108,7 @@ func BenchmarkRulesAlone(b *testing.B) {
 	s.execute(1)
 	s.record(1, "completed")
 	const keys = 100_000
-	lives := make([]life, keys)
+	lives := make([]keyHistory, keys)
 	one := lifeIn(s)
 	for i := range lives { // each with attempts of its own, as in a run
 		lives[i] = one

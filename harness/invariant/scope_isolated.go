@@ -13,8 +13,8 @@ var scopeIsolated = Invariant{
 	judge: func(ix *index, res *result) {
 		shared := ix.sharedKeys()
 		for _, sc := range ix.scopes {
-			if others := shared[sc.key]; len(others) > 1 && sc.deduplicates() && !sc.varied && len(sc.attempts) > 0 && !sc.expiring {
-				res.look()
+			if others := shared[sc.key]; len(others) > 1 && sc.mustExecuteOnce() && !sc.varied && len(sc.attempts) > 0 && !sc.expiring {
+				res.countChecked()
 				sc.judgeShared(others, res)
 			}
 			for _, o := range sc.orders {
@@ -25,7 +25,7 @@ var scopeIsolated = Invariant{
 				v := sc.violation(fmt.Sprintf("Order %s of user %d on %s was asked for by operation %d of user %d on %s.",
 					o.ID, sc.user, sc.endpoint, op.id, op.scope.user, op.scope.endpoint), op.scope.firstOf(op))
 				v.Rows, v.Expected, v.Seen = rowsOf(orderRow(o)), "the order of the user and endpoint that asked", "the order of another user or endpoint"
-				res.violate(v)
+				res.addViolation(v)
 			}
 		}
 	},
@@ -66,7 +66,7 @@ func (s *scope) judgeShared(others []*scope, res *result) {
 			v := s.violation(fmt.Sprintf("%s was answered %s, but only user %d on %s had used it before.",
 				s, a.describe(), other.user, other.endpoint), cause, a)
 			v.Expected, v.Seen = "an answer as for a fresh key", a.describe()
-			res.violate(v)
+			res.addViolation(v)
 			return
 		}
 	}

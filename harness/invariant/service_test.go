@@ -14,7 +14,7 @@ import (
 )
 
 // judged are the invariants that a service's contract leaves to the checks.
-func judged(s contract.Described) (out []string) {
+func judged(s contract.Spec) (out []string) {
 	unstated := oneEndpoint(s).Contract().Unstated
 	for _, id := range slices.Sorted(maps.Keys(unstated)) {
 		if !Known(id) {
@@ -32,12 +32,12 @@ func judged(s contract.Described) (out []string) {
 func TestOfAServiceOnlyWhatItStatesIsJudged(t *testing.T) {
 	for _, c := range []struct {
 		name string
-		of   contract.Described
+		of   contract.Spec
 		want []string
 	}{
-		{"nothing stated", contract.Described{}, []string{"at-most-once", "acked-durable", "executed-not-refused", "recovers", "someone-succeeds"}},
-		{"everything stated", contract.Described{Mismatch: []int{422}, InFlight: []int{409}}, []string{"at-most-once", "acked-durable", "executed-not-refused", "mismatch-rejected", "recovers", "someone-succeeds"}},
-		{"mismatch means two things", contract.Described{Mismatch: []int{409}, InFlight: []int{409}}, []string{"at-most-once", "acked-durable", "executed-not-refused", "recovers", "someone-succeeds"}},
+		{"nothing stated", contract.Spec{}, []string{"at-most-once", "acked-durable", "executed-not-refused", "recovers", "someone-succeeds"}},
+		{"everything stated", contract.Spec{Mismatch: []int{422}, InFlight: []int{409}}, []string{"at-most-once", "acked-durable", "executed-not-refused", "mismatch-rejected", "recovers", "someone-succeeds"}},
+		{"mismatch means two things", contract.Spec{Mismatch: []int{409}, InFlight: []int{409}}, []string{"at-most-once", "acked-durable", "executed-not-refused", "recovers", "someone-succeeds"}},
 	} {
 		if diff := cmp.Diff(c.want, judged(c.of)); diff != "" {
 			t.Errorf("%s (- want, + got):\n%s", c.name, diff)
@@ -46,7 +46,7 @@ func TestOfAServiceOnlyWhatItStatesIsJudged(t *testing.T) {
 }
 
 // service is the history of one key of a service: its operations by what they ask for, an answer each, and how many rows came of them.
-func service(of contract.Described, asked []string, statuses []int, rows int) Input {
+func service(of contract.Spec, asked []string, statuses []int, rows int) Input {
 	in := Input{Contract: oneEndpoint(of).Contract(), Limits: Limits{CrossKeys: -1}}
 	var ops []history.Operation
 	var events []history.Event
@@ -66,24 +66,24 @@ func service(of contract.Described, asked []string, statuses []int, rows int) In
 
 func TestALegalServiceIsNotAccused(t *testing.T) {
 	same, other := []string{"a", "a"}, []string{"a", "b"}
-	stated := contract.Described{InFlight: []int{409, 425}, Mismatch: []int{400, 422}}
+	stated := contract.Spec{InFlight: []int{409, 425}, Mismatch: []int{400, 422}}
 	for _, c := range []struct {
 		name     string
-		of       contract.Described
+		of       contract.Spec
 		asked    []string
 		statuses []int
 		rows     int
 	}{
-		{"waits, and replays", contract.Described{}, same, []int{201, 201}, 1},
-		{"replays with another status", contract.Described{Executed: []int{201}, Replayed: []int{200}}, same, []int{201, 200}, 1},
-		{"409 in flight, not stated", contract.Described{}, same, []int{201, 409}, 1},
+		{"waits, and replays", contract.Spec{}, same, []int{201, 201}, 1},
+		{"replays with another status", contract.Spec{Executed: []int{201}, Replayed: []int{200}}, same, []int{201, 200}, 1},
+		{"409 in flight, not stated", contract.Spec{}, same, []int{201, 409}, 1},
 		{"425 in flight", stated, same, []int{201, 425}, 1},
 		{"400 for another body", stated, other, []int{201, 400}, 1},
-		{"422 for another body, not stated", contract.Described{}, other, []int{201, 422}, 1},
-		{"ignores another body", contract.Described{}, other, []int{201, 201}, 1},
-		{"repeats its error", contract.Described{}, same, []int{500, 500}, 0},
-		{"says that it failed after it acted", contract.Described{}, same, []int{503, 409}, 1},
-		{"redirects", contract.Described{}, same, []int{303, 303}, 1},
+		{"422 for another body, not stated", contract.Spec{}, other, []int{201, 422}, 1},
+		{"ignores another body", contract.Spec{}, other, []int{201, 201}, 1},
+		{"repeats its error", contract.Spec{}, same, []int{500, 500}, 0},
+		{"says that it failed after it acted", contract.Spec{}, same, []int{503, 409}, 1},
+		{"redirects", contract.Spec{}, same, []int{303, 303}, 1},
 	} {
 		for _, f := range Judge(service(c.of, c.asked, c.statuses, c.rows)).Findings {
 			if f.Status == verdict.Violated {
@@ -94,17 +94,17 @@ func TestALegalServiceIsNotAccused(t *testing.T) {
 }
 
 func TestABrokenServiceIsConvicted(t *testing.T) {
-	stated := contract.Described{Mismatch: []int{422}}
+	stated := contract.Spec{Mismatch: []int{422}}
 	for _, c := range []struct {
 		invariant string
-		of        contract.Described
+		of        contract.Spec
 		asked     []string
 		statuses  []int
 		rows      int
 	}{
-		{"at-most-once", contract.Described{}, []string{"a", "a"}, []int{201, 201}, 2},
-		{"at-most-once", contract.Described{}, []string{"a", "b"}, []int{201, 500}, 2},
-		{"acked-durable", contract.Described{}, []string{"a", "a"}, []int{200, 409}, 0},
+		{"at-most-once", contract.Spec{}, []string{"a", "a"}, []int{201, 201}, 2},
+		{"at-most-once", contract.Spec{}, []string{"a", "b"}, []int{201, 500}, 2},
+		{"acked-durable", contract.Spec{}, []string{"a", "a"}, []int{200, 409}, 0},
 		{"mismatch-rejected", stated, []string{"a", "b"}, []int{201, 201}, 1},
 	} {
 		if f := findingOf(Judge(service(c.of, c.asked, c.statuses, c.rows)), c.invariant); f.Status != verdict.Violated {
@@ -115,7 +115,7 @@ func TestABrokenServiceIsConvicted(t *testing.T) {
 
 // Evidence that is not there leaves an invariant unjudged; it never passes.
 func TestAServiceWithoutEvidenceIsNotJudged(t *testing.T) {
-	in := service(contract.Described{}, []string{"a"}, []int{201}, 0)
+	in := service(contract.Spec{}, []string{"a"}, []int{201}, 0)
 	in.Evidence.Orders = nil
 	for _, f := range Judge(in).Findings {
 		if f.Invariant == "recovers" || f.Invariant == "someone-succeeds" { // needs nothing but the answers

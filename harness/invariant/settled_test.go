@@ -50,7 +50,7 @@ func replies(c contract.Contract, rows int, list ...reply) Input {
 func profile(name string, rows ...contract.Promise) contract.Contract {
 	p, _ := contract.FindProfile(name)
 	p = p.With(rows...)
-	return oneEndpoint(contract.Described{Profile: &p}).Contract()
+	return oneEndpoint(contract.Spec{Profile: &p}).Contract()
 }
 
 func refuses(s contract.Situation, status int) contract.Promise {
@@ -64,7 +64,7 @@ func atLast(op int64, status int, body string) reply {
 
 func TestAKeyIsSettledByAnAnswerThatTheContractMakesFinal(t *testing.T) {
 	lost, success, failure := reply{done: 5}, reply{done: 5, status: 201}, reply{done: 5, status: 500, body: "sorry"}
-	refused409, nothing := profile("ietf", refuses(contract.Repeated, 409)), oneEndpoint(contract.Described{}).Contract()
+	refused409, nothing := profile("ietf", refuses(contract.Repeated, 409)), oneEndpoint(contract.Spec{}).Contract()
 	for _, c := range []struct {
 		name string
 		of   contract.Contract
@@ -86,12 +86,12 @@ func TestAKeyIsSettledByAnAnswerThatTheContractMakesFinal(t *testing.T) {
 		{"another failure each time", profile("ietf"), 0, []reply{failure, atLast(0, 500, "sorry again")}, verdict.Violated, ""},
 		{"failures are not stored by contract", profile("ietf", contract.Promise{Situation: contract.AfterFailure, Does: contract.Executes}), 0, []reply{failure, atLast(0, 500, "sorry")}, verdict.Violated, ""},
 		{"a stored failure with its marker, where a failed key may run anew", profile("stripe", contract.Promise{Situation: contract.AfterFailure, Does: contract.Executes}), 0, []reply{failure, {sent: 100, done: 11_000, status: 500, body: "sorry", marked: true, settle: true}}, verdict.Violated, ""},
-		{"nothing is stated, and the same failure for ever", oneEndpoint(contract.Described{}).Contract(), 0, []reply{failure, atLast(0, 500, "sorry")}, verdict.Violated, ""},
+		{"nothing is stated, and the same failure for ever", oneEndpoint(contract.Spec{}).Contract(), 0, []reply{failure, atLast(0, 500, "sorry")}, verdict.Violated, ""},
 		{"a completed key is refused by the replay row of stripe", profile("stripe", refuses(contract.Repeated, 409)), 1, []reply{success, atLast(1, 409, "")}, verdict.Held, ""},
-		{"nothing is stated, and 409 for ever", oneEndpoint(contract.Described{}).Contract(), 1, []reply{success, atLast(1, 409, "")}, verdict.Inconclusive, "their last answer can mean"},
+		{"nothing is stated, and 409 for ever", oneEndpoint(contract.Spec{}).Contract(), 1, []reply{success, atLast(1, 409, "")}, verdict.Inconclusive, "their last answer can mean"},
 		{"nothing is stated, and in progress for ever by its words", nothing, 0, []reply{lost, atLast(0, 409, `{"error":"payment is still processing"}`)}, verdict.Violated, ""},
 		{"likewise, and it was executed", nothing, 1, []reply{lost, atLast(0, 409, `{"error":"payment is still processing"}`)}, verdict.Inconclusive, "their last answer can mean"},
-		{"nothing is stated, and 402", oneEndpoint(contract.Described{}).Contract(), 0, []reply{{done: 5, status: 402}}, verdict.Held, ""},
+		{"nothing is stated, and 402", oneEndpoint(contract.Spec{}).Contract(), 0, []reply{{done: 5, status: 402}}, verdict.Held, ""},
 		{"another code than that of in flight", profile("adr0138"), 0, []reply{lost, atLast(0, 409, `{"error":"busy"}`)}, verdict.Inconclusive, "their last answer can mean"},
 	} {
 		f := findingOf(Judge(replies(c.of, c.rows, c.told...)), "recovers")
@@ -123,7 +123,7 @@ func TestARefusalMeansTheSameUnderEveryKey(t *testing.T) {
 		{"never seen with another key", []reply{success}, 0, verdict.Inconclusive},
 		{"another status was refused", []reply{success, duplicate(423)}, 0, verdict.Violated}, // with the same words
 	} {
-		in := replies(oneEndpoint(contract.Described{}).Contract(), c.rows, reply{done: 5}, atLast(0, 409, "try another key"))
+		in := replies(oneEndpoint(contract.Spec{}).Contract(), c.rows, reply{done: 5}, atLast(0, 409, "try another key"))
 		other := replies(in.Contract, 1, c.other...)
 		in.Operations, in.Events = renamed(in, other)
 		in.Evidence.Orders = append(in.Evidence.Orders, evidence.Order{ID: "18", Execution: "18", User: 1, Endpoint: "POST /orders", Key: "l"})
@@ -187,10 +187,10 @@ func TestARefusalIsHeldAgainstWhatWasExecuted(t *testing.T) {
 	}{
 		{"a duplicate is refused while the first runs", profile("ietf"), 1, []reply{success, refused(10, 20, 400)}, verdict.Violated},
 		{"likewise, where a refused key may run anew", anew, 1, []reply{success, refused(10, 20, 400)}, verdict.Violated},
-		{"likewise, where nothing is stated", oneEndpoint(contract.Described{}).Contract(), 1, []reply{success, refused(10, 20, 400)}, verdict.Violated},
+		{"likewise, where nothing is stated", oneEndpoint(contract.Spec{}).Contract(), 1, []reply{success, refused(10, 20, 400)}, verdict.Violated},
 		{"a duplicate is refused after the first", profile("ietf"), 1, []reply{success, refused(110, 120, 400)}, verdict.Violated},
 		{"in flight", profile("ietf"), 1, []reply{success, refused(10, 20, 409)}, verdict.Held},
-		{"in flight, not stated", oneEndpoint(contract.Described{}).Contract(), 1, []reply{success, refused(10, 20, 409)}, verdict.Held},
+		{"in flight, not stated", oneEndpoint(contract.Spec{}).Contract(), 1, []reply{success, refused(10, 20, 409)}, verdict.Held},
 		{"a completed key is refused by the replay row", profile("ietf", refuses(contract.Repeated, 410)), 1, []reply{success, refused(110, 120, 410)}, verdict.Held},
 		{"too many requests", profile("ietf"), 1, []reply{success, refused(10, 20, 429)}, verdict.Held},
 		{"out of service for a moment", profile("ietf"), 1, []reply{success, refused(10, 20, 503)}, verdict.Held},
@@ -213,7 +213,7 @@ func TestARefusalIsHeldAgainstWhatWasExecuted(t *testing.T) {
 }
 
 func TestEveryServiceHasTheDefaultBound(t *testing.T) {
-	for _, c := range []contract.Contract{profile("ietf"), oneEndpoint(contract.Described{}).Contract()} {
+	for _, c := range []contract.Contract{profile("ietf"), oneEndpoint(contract.Spec{}).Contract()} {
 		if c.Recovery != 10*time.Second {
 			t.Errorf("%v", c.Recovery)
 		}

@@ -46,8 +46,8 @@ var someoneSucceeds = Invariant{
 			if last := sc.find(func(a *attempt) bool { return a.out == lost && a.done-a.sent >= leastWait }); last != nil {
 				unanswered = append(unanswered, last)
 			}
-			outlived := slices.ContainsFunc(sc.holds, func(h hold) bool { return h.outlives(ix.contract.StaleAfter) })
-			if outlived || sc.erased || sc.unsent+len(sc.cut) > 0 || sc.find(func(a *attempt) bool { return !a.returned() }) != nil {
+			outlived := slices.ContainsFunc(sc.holds, func(h hold) bool { return h.coversLockLifetime(ix.contract.StaleAfter) })
+			if outlived || sc.erased || sc.unsent+len(sc.cut) > 0 || sc.find(func(a *attempt) bool { return !a.hasAnswer() }) != nil {
 				continue
 			}
 			for i := range sc.attempts {
@@ -55,8 +55,8 @@ var someoneSucceeds = Invariant{
 				if a.op.once || a.op.malformed {
 					continue
 				}
-				res.look()
-				if ix.unexplained(a) {
+				res.countChecked()
+				if ix.isErrorWithoutFault(a) {
 					failed = append(failed, a)
 				}
 			}
@@ -67,10 +67,10 @@ var someoneSucceeds = Invariant{
 					refusedKeys++
 				}
 			}
-			if last := ix.nobodySucceeds(sc); last != nil {
+			if last := ix.findAllRefused(sc); last != nil {
 				v := sc.violation(fmt.Sprintf("%s: each request was told that another one has the key, and none was executed. The last was answered %s.", sc, last.describe()), last)
 				v.Expected, v.Seen = "one of the requests succeeds", last.describe()
-				res.violate(v)
+				res.addViolation(v)
 			}
 		}
 		enough := refusedKeys >= refusedLeast || ix.limits.FailedKeys == 1
@@ -88,7 +88,7 @@ var someoneSucceeds = Invariant{
 		failed = slices.DeleteFunc(failed, func(a *attempt) bool { return a.op.scope.key != "" && scopes[a.op.scope.key] > 1 })
 
 		var proven []*attempt // one for each key
-		sent, done := ix.traffic()
+		sent, done := ix.requestTimes()
 		underWay := func(at int64) int {
 			begun, _ := slices.BinarySearch(sent, at+1)
 			ended, _ := slices.BinarySearch(done, at)
@@ -107,7 +107,7 @@ var someoneSucceeds = Invariant{
 		switch {
 		case len(proven) >= ix.limits.FailedKeys:
 			for _, a := range proven {
-				res.violate(ix.failure(a))
+				res.addViolation(ix.failure(a))
 			}
 		case len(proven) > 0:
 			res.doubt = fmt.Sprintf("%d key(s) got a 5xx although nothing failed, such as a %d for operation %d: see the log of the service, and run it again", len(proven), proven[0].status, proven[0].op.id)
@@ -125,8 +125,8 @@ var someoneSucceeds = Invariant{
 	},
 }
 
-// unexplained says whether an answer is a 5xx that the contract does not allow while nothing fails.
-func (ix *index) unexplained(a *attempt) bool {
+// isErrorWithoutFault says whether an answer is a 5xx that the contract does not allow while nothing fails.
+func (ix *index) isErrorWithoutFault(a *attempt) bool {
 	if a.status/100 != 5 || a.allowed || !slices.Contains([]contract.Answer{contract.AnswerFailed, contract.AnswerStoreDown, contract.AnswerUnknown}, a.answer()) {
 		return false
 	}
@@ -135,8 +135,8 @@ func (ix *index) unexplained(a *attempt) bool {
 	})
 }
 
-// nobodySucceeds finds the last request of a key that was used by nobody, although each of its requests was refused because of another one.
-func (ix *index) nobodySucceeds(sc *scope) (last *attempt) {
+// findAllRefused finds the last request of a key that was used by nobody, although each of its requests was refused because of another one.
+func (ix *index) findAllRefused(sc *scope) (last *attempt) {
 	if sc.key == "" || len(sc.orders)+len(sc.audits)+len(sc.charges)+len(sc.records) > 0 {
 		return nil
 	}
@@ -159,14 +159,14 @@ func (ix *index) nobodySucceeds(sc *scope) (last *attempt) {
 	return last
 }
 
-// traffic are the times at which requests were sent and had ended, in order. What a service still does for a client that hung up counts too.
-func (ix *index) traffic() (sent, done []int64) {
+// requestTimes are the times at which requests were sent and had ended, in order. What a service still does for a client that hung up counts too.
+func (ix *index) requestTimes() (sent, done []int64) {
 	for _, sc := range ix.scopes {
 		for _, list := range [][]attempt{sc.attempts, sc.cut} {
 			for i := range list {
 				a := &list[i]
 				end := a.done
-				if !a.returned() {
+				if !a.hasAnswer() {
 					end += ix.margin()
 				}
 				sent, done = append(sent, a.sent), append(done, end)
@@ -186,7 +186,7 @@ func (ix *index) failure(a *attempt) violation {
 	if other != nil {
 		v.Sentence += accept(contract.Promise{Situation: contract.SameInFlight, Does: contract.Refuses, Status: []int{int(a.status)}})
 	}
-	v.Rows = shownRows(sc.orderExecutions())
+	v.Rows = exampleRows(sc.orderExecutions())
 	v.Expected, v.Seen = "no 5xx without a fault", number(a.status)
 	return v
 }

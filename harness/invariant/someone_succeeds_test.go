@@ -58,7 +58,7 @@ func (p pairs) input() Input {
 }
 
 func TestA5xxIsHeldAgainstAServiceOnlyIfNothingElseExplainsIt(t *testing.T) {
-	adr := oneEndpoint(contract.Described{})
+	adr := oneEndpoint(contract.Spec{})
 	adr.Profile, adr.Exact = &contract.Profiles[0], true
 	for _, c := range []struct {
 		name string
@@ -67,7 +67,7 @@ func TestA5xxIsHeldAgainstAServiceOnlyIfNothingElseExplainsIt(t *testing.T) {
 	}{
 		{"every losing duplicate gets 503", pairs{}, verdict.Violated},
 		{"every losing duplicate gets 500", pairs{status: 500}, verdict.Violated},
-		{"likewise, and nothing is stated", pairs{contract: oneEndpoint(contract.Described{}).Contract()}, verdict.Violated},
+		{"likewise, and nothing is stated", pairs{contract: oneEndpoint(contract.Spec{}).Contract()}, verdict.Violated},
 		{"the contract refuses duplicates so", pairs{contract: profile("ietf", refuses(contract.SameInFlight, 503))}, verdict.Held},
 		{"the contract lets the action fail so", pairs{contract: adr.Contract(), body: `{"error":"serialization_failure"}`}, verdict.Held},
 		{"too many requests", pairs{status: 429}, verdict.Held},

@@ -28,7 +28,7 @@ var staysUp = Invariant{
 				for i, line := range c.Lines {
 					v.Rows = append(v.Rows, history.Row{Table: c.Log, ID: strconv.Itoa(i + 1), Fields: map[string]string{"line": line}})
 				}
-				res.violate(v)
+				res.addViolation(v)
 			}
 		}
 	},

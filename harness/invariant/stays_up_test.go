@@ -25,7 +25,7 @@ func TestACrashCountsBeforeTheFirstFault(t *testing.T) {
 		{"after the fault began", crash(150, ""), []history.Event{fault}, verdict.Held},
 		{"by another program", crash(50, "killed"), nil, verdict.Inconclusive},
 	} {
-		in := service(contract.Described{}, []string{"a"}, []int{201}, 1)
+		in := service(contract.Spec{}, []string{"a"}, []int{201}, 1)
 		in.Processes, in.Crashes = 2, c.crashes
 		if c.events != nil {
 			in.Events = sequence(c.events, nil)

@@ -39,11 +39,11 @@ const (
 	flagGate       = "new_orders_disabled"
 )
 
-// windows are the faults of a run, by the moment of their first event.
-type windows []window
+// faultTimeline are the faults of a run, by the moment of their first event.
+type faultTimeline []window
 
 // add takes in an event of a fault.
-func (ws *windows) add(f *history.Fault) {
+func (ws *faultTimeline) add(f *history.Fault) {
 	i := slices.IndexFunc(*ws, func(w window) bool { return w.id == f.ID })
 	if i < 0 {
 		i = len(*ws)
@@ -65,13 +65,13 @@ func (ws *windows) add(f *history.Fault) {
 	}
 }
 
-// felt says whether a request to a replica, under way during [sent, done], may have felt the fault.
-func (w *window) felt(replica int, sent, done int64) bool {
+// affectedRequest says whether a request to a replica, under way during [sent, done], may have felt the fault.
+func (w *window) affectedRequest(replica int, sent, done int64) bool {
 	return done >= w.struck && sent <= w.healed && (w.replica == 0 || w.replica == replica)
 }
 
-// near says whether [from, to] touches the fault's time, with a margin on both sides.
-func (w *window) near(from, to, margin int64) bool {
+// overlaps says whether [from, to] touches the fault's time, with a margin on both sides.
+func (w *window) overlaps(from, to, margin int64) bool {
 	return to >= w.struck-margin && (w.healed == forever || from <= w.healed+margin)
 }
 
@@ -118,7 +118,7 @@ func (ix *index) markExceptions() {
 		_, s.erased = ix.erased[s.user]
 		for i := range ix.windows {
 			w := &ix.windows[i]
-			if s.find(func(a *attempt) bool { return w.felt(int(a.replica), a.sent, a.done) }) != nil {
+			if s.find(func(a *attempt) bool { return w.affectedRequest(int(a.replica), a.sent, a.done) }) != nil {
 				s.faults = append(s.faults, w.id)
 			}
 		}
@@ -144,12 +144,12 @@ func (ix *index) markAttempt(s *scope, a *attempt) {
 		until += m // the server may go on for a while
 	}
 	for i := range ix.windows {
-		if w := &ix.windows[i]; w.near(a.sent, until, m) {
+		if w := &ix.windows[i]; w.overlaps(a.sent, until, m) {
 			s.disturbed = s.disturbed || w.store || w.database
 			s.outage = s.outage || w.store
 		}
 	}
-	s.off = s.off || ix.flagMayBe(flagMiddleware, false, a.sent, until)
+	s.off = s.off || ix.flagPossible(flagMiddleware, false, a.sent, until)
 }
 
 // waits is how many times a request may wait, one after another, before its deadline: for a connection, for a lock, for the commit. A service gives
@@ -162,8 +162,8 @@ func (ix *index) slow(a *attempt) bool {
 	return ix.contract.Deadline > 0 && a.done-a.whole >= int64(ix.contract.Deadline)/waits
 }
 
-// flagMayBe says whether the switch may have had the value at any moment of [from, to], with a margin for its taking effect.
-func (ix *index) flagMayBe(name string, value bool, from, to int64) bool {
+// flagPossible says whether the switch may have had the value at any moment of [from, to], with a margin for its taking effect.
+func (ix *index) flagPossible(name string, value bool, from, to int64) bool {
 	m := ix.margin()
 	had := name == flagMiddleware // before the first note: the middleware on, the gate open
 	since := int64(0)

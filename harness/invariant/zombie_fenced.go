@@ -12,7 +12,7 @@ var zombieFenced = Invariant{
 	ID:      "zombie-fenced",
 	Meaning: "A request that was stopped saves nothing after another one has taken over its key",
 	Unit:    "keys with a retired claim",
-	Needs:   []Need{NeedExecutions},
+	Needs:   []EvidenceKind{NeedExecutions},
 	ByFault: true,
 	judge: func(ix *index, res *result) {
 		res.skipped = "no claim went stale"
@@ -27,20 +27,20 @@ var zombieFenced = Invariant{
 			stale := sc.find(func(a *attempt) bool { return a.answer() == contract.AnswerStale && !a.unsafe })
 			list, known := ix.executions(sc)
 			if h := sc.takenOver(ix.contract.StaleAfter); h != nil && stale == nil && known && sc.rulesApply() {
-				res.lookIn(sc.faults)
+				res.countCheckedIn(sc.faults)
 				if len(list) > 1 {
-					rows := shownRows(list)
+					rows := exampleRows(list)
 					v := sc.violation(fmt.Sprintf("%s was taken over by a retry while operation %d was stalled, and both took effect: %s.", sc, h.op.id, listIDs(rows)),
 						append(sc.attemptsOf(list), sc.firstOf(h.op))...)
 					v.Rows, v.Expected, v.Seen = rows, "the stalled request has no effect after the takeover", fmt.Sprintf("%d executions", len(list))
-					res.violateIn(sc.faults, v)
+					res.addViolationIn(sc.faults, v)
 				}
 				continue
 			}
 			if stale == nil || !known || !sc.rulesApply() {
 				continue
 			}
-			res.lookIn(sc.faults)
+			res.countCheckedIn(sc.faults)
 			what := ""
 			if len(list) > 1 {
 				what = "executed more than once"
@@ -50,10 +50,10 @@ var zombieFenced = Invariant{
 			if what == "" {
 				continue
 			}
-			rows := shownRows(list)
+			rows := exampleRows(list)
 			v := sc.violation(fmt.Sprintf("%s was retired as stale and %s: %s.", sc, what, listIDs(rows)), append(sc.attemptsOf(list), stale)...)
 			v.Rows, v.Expected, v.Seen = rows, "the retired claim's worker rolls back", fmt.Sprintf("%d executions", len(list))
-			res.violateIn(sc.faults, v)
+			res.addViolationIn(sc.faults, v)
 		}
 	},
 }

@@ -39,7 +39,7 @@ func (got *answer) record(a *history.Attempt) {
 
 // answerReader reads answers from a connection, each of at most maxAnswer bytes.
 type answerReader struct {
-	limit limitedReader
+	limit boundedReader
 	buf   *bufio.Reader
 	body  bytes.Buffer
 
@@ -48,7 +48,7 @@ type answerReader struct {
 }
 
 func newAnswerReader(r io.Reader) *answerReader {
-	a := &answerReader{limit: limitedReader{r: r}}
+	a := &answerReader{limit: boundedReader{r: r}}
 	a.buf = bufio.NewReaderSize(&a.limit, 4096)
 	return a
 }
@@ -106,13 +106,13 @@ func (a *answerReader) repeatedHeaders(header http.Header) []string {
 	return a.headers
 }
 
-// limitedReader returns an error at its limit, not io.EOF: a cut answer must not look complete.
-type limitedReader struct {
+// boundedReader returns an error at its limit, not io.EOF: a cut answer must not look complete.
+type boundedReader struct {
 	r    io.Reader
 	left int
 }
 
-func (l *limitedReader) Read(p []byte) (int, error) {
+func (l *boundedReader) Read(p []byte) (int, error) {
 	if l.left <= 0 {
 		return 0, errTooLarge
 	}

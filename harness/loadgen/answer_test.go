@@ -39,7 +39,7 @@ func TestOnlyAWholeAnswerIsAnAnswer(t *testing.T) {
 		"SSH-2.0-x\r\n": {fails: true},
 		"":              {fails: true},
 	} {
-		got, err := newAnswerReader(strings.NewReader(text)).read("POST", contract.ADR0138(0, 0).Marked)
+		got, err := newAnswerReader(strings.NewReader(text)).read("POST", contract.ADR0138(0, 0).HasReplayMarker)
 		if (err != nil) != want.fails || string(got.body) != want.body || got.closes != want.closes {
 			t.Errorf("%.80q: %q, closes %v, error %v", text, got.body, got.closes, err)
 		}
@@ -50,7 +50,7 @@ func TestTheHeadersThatAReplayRepeatsAreKeptAndTheLinksOfErrors(t *testing.T) {
 	const headers = "Date: now\r\nX-Request-Id: 1\r\nlocation: /orders/1\r\nLink: </a>\r\nLink: </b>\r\nSet-Cookie: a=b\r\nX-RateLimit-Remaining: 3\r\nContent-Length: 0\r\n\r\n"
 	r := newAnswerReader(strings.NewReader("HTTP/1.1 201 Created\r\n" + headers + "HTTP/1.1 409 Conflict\r\n" + headers))
 	for _, want := range []string{"Link: </a>, </b>|Location: /orders/1", "Link: </a>, </b>"} {
-		got, err := r.read("POST", contract.ADR0138(0, 0).Marked)
+		got, err := r.read("POST", contract.ADR0138(0, 0).HasReplayMarker)
 		if lines := strings.Join(got.headers, "|"); err != nil || lines != want {
 			t.Errorf("%d: %q, %v", got.status, lines, err)
 		}
@@ -61,7 +61,7 @@ func FuzzAnswersNeverPanicNorGrow(f *testing.F) {
 	f.Add("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nab")
 	f.Add("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nab\r\n0\r\n\r\n")
 	f.Fuzz(func(t *testing.T, s string) {
-		got, err := newAnswerReader(strings.NewReader(s)).read("POST", contract.ADR0138(0, 0).Marked)
+		got, err := newAnswerReader(strings.NewReader(s)).read("POST", contract.ADR0138(0, 0).HasReplayMarker)
 		if err == nil && (len(got.body) > maxAnswer || got.status < 200) {
 			t.Fatalf("status %d, %d bytes", got.status, len(got.body))
 		}
@@ -132,7 +132,7 @@ func TestTLSWorks(t *testing.T) {
 	defer l.close()
 	for id := range int64(3) {
 		op := r.ops[id+1]
-		if a, _ := l.attempt(r.ctx, try{op: &op, n: 1}); a.Outcome != history.Returned {
+		if a, _ := l.attempt(r.ctx, attemptPlan{op: &op, n: 1}); a.Outcome != history.Returned {
 			t.Fatalf("%+v", a)
 		}
 	}

@@ -17,8 +17,8 @@ type job struct {
 
 func (j *job) count() int64 { return 1 + int64(len(j.rest)) }
 
-// jobs collects the members of each group into one job. They stand next to each other in the plan.
-func jobs(ops iter.Seq[history.Operation]) iter.Seq[job] {
+// groupOperations collects the members of each group into one job. They stand next to each other in the plan.
+func groupOperations(ops iter.Seq[history.Operation]) iter.Seq[job] {
 	return func(yield func(job) bool) {
 		var held job
 		for o := range ops {
@@ -61,7 +61,7 @@ func (d *driver) closedLoop(ctx, more context.Context, phase int) int64 {
 			}
 		})
 	}
-	for j := range jobs(d.Plan.Operations(phase)) {
+	for j := range groupOperations(d.Plan.Operations(phase)) {
 		select {
 		case queues[j.op.Client%clients] <- j:
 			continue
@@ -102,7 +102,7 @@ func (c *client) run(ctx, more context.Context, j job, intended int64) {
 		return
 	}
 	if len(j.rest) == 0 {
-		c.sender(0).run(ctx, more, try{op: &j.op, n: 1, intended: intended})
+		c.sender(0).run(ctx, more, attemptPlan{op: &j.op, n: 1, intended: intended})
 		return
 	}
 	c.together(ctx, more, j.members(), 0, func() {})
@@ -118,7 +118,7 @@ func (c *client) together(ctx, more context.Context, members []history.Operation
 		s := c.sender(from + i)
 		done.Go(func() {
 			defer ended()
-			s.run(ctx, more, try{op: &members[i], n: 1, intended: c.d.now(), release: release, ready: ready.Done})
+			s.run(ctx, more, attemptPlan{op: &members[i], n: 1, intended: c.d.now(), release: release, ready: ready.Done})
 		})
 	}
 	ready.Wait()

@@ -43,14 +43,14 @@ func (s server) dial(ctx context.Context, deadline time.Time) (*conn, error) {
 	return c, nil
 }
 
-// registry knows the open connections, so that the end of a run can interrupt every read and write.
-type registry struct {
+// connSet knows the open connections, so that the end of a run can interrupt every read and write.
+type connSet struct {
 	mu   sync.Mutex
 	live map[*conn]struct{}
 	over bool
 }
 
-func (r *registry) add(c *conn) {
+func (r *connSet) add(c *conn) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.live == nil {
@@ -62,7 +62,7 @@ func (r *registry) add(c *conn) {
 	}
 }
 
-func (r *registry) close(c *conn) {
+func (r *connSet) close(c *conn) {
 	r.mu.Lock()
 	delete(r.live, c)
 	r.mu.Unlock()
@@ -70,7 +70,7 @@ func (r *registry) close(c *conn) {
 }
 
 // interrupt makes every read and write return at once.
-func (r *registry) interrupt() {
+func (r *connSet) interrupt() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.over = true

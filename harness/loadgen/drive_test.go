@@ -78,7 +78,7 @@ func setUp(t testing.TB, targets []string, phases ...workload.Phase) *run {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := orders.Promises()
+	c := orders.StatedContract()
 	p, err := workload.Build(workload.Input{
 		Seed: 1, Contract: c, Target: orders, Accounts: []target.Account{{ID: 1}, {ID: 2}},
 		Spec: workload.Spec{Phases: phases, Retries: map[string]workload.Retry{"thrice": {Attempts: 3}, "polite": {Attempts: 2, RetryAfter: true}}},
@@ -91,7 +91,7 @@ func setUp(t testing.TB, targets []string, phases ...workload.Phase) *run {
 		t.Fatal(err)
 	}
 	r := &run{ctx: context.Background(), ops: map[int64]history.Operation{}}
-	r.Config = Config{Plan: p.Sending(), Targets: targets, Writer: w, Zero: time.Now(), Contract: c}
+	r.Config = Config{Plan: p.Traffic(), Targets: targets, Writer: w, Zero: time.Now(), Contract: c}
 	r.Headers = func(_ string, user int64) string { return fmt.Sprintf("Authorization: Bearer token-%d\r\n", user) }
 	for o := range p.Operations() {
 		r.ops[o.ID] = o
@@ -267,7 +267,7 @@ func TestAConnectionClosedWhileIdleIsReplacedBeforeAnythingIsSent(t *testing.T) 
 	l := d.newSender()
 	defer l.close()
 	op := r.ops[1]
-	if a, _ := l.attempt(r.ctx, try{op: &op, n: 1}); a.Outcome != history.Returned {
+	if a, _ := l.attempt(r.ctx, attemptPlan{op: &op, n: 1}); a.Outcome != history.Returned {
 		t.Fatalf("%+v", a)
 	}
 	old := l.conns[0]
@@ -275,7 +275,7 @@ func TestAConnectionClosedWhileIdleIsReplacedBeforeAnythingIsSent(t *testing.T) 
 	old.idle = time.Time{}
 	for !hasInput(old.net) {
 	}
-	if a, _ := l.attempt(r.ctx, try{op: &op, n: 2}); a.Outcome != history.Returned {
+	if a, _ := l.attempt(r.ctx, attemptPlan{op: &op, n: 2}); a.Outcome != history.Returned {
 		t.Fatalf("%+v", a)
 	}
 	if l.conns[0] == old {

@@ -22,8 +22,8 @@ type Holder interface {
 
 // Hold is one request that is to be held.
 type Hold interface {
-	// Still is closed when the request stands still.
-	Still() <-chan struct{}
+	// Held is closed when the request stands still.
+	Held() <-chan struct{}
 	// Between are the statements before and after the place where the request stands still.
 	Between() (after, before string)
 	// HasLocks says whether the request stands still inside a transaction, where it may have locks that requests of other keys need.
@@ -74,9 +74,9 @@ func (c *client) runHeld(ctx, more context.Context, members []history.Operation)
 		s := c.sender(i)
 		go func() {
 			defer close(h.ended)
-			s.run(ctx, more, try{op: h.op, n: 1, intended: d.now()})
+			s.run(ctx, more, attemptPlan{op: h.op, n: 1, intended: d.now()})
 		}()
-		blocked = d.awaitStill(ctx, h, blocked)
+		blocked = d.awaitHeld(ctx, h, blocked)
 	}
 
 	// A stalled transaction would keep the retries of all other keys from taking over, if they need the same row, such as the balance of one user.
@@ -126,15 +126,15 @@ func (c *client) runHeld(ctx, more context.Context, members []history.Operation)
 	done.Wait()
 }
 
-// awaitStill returns when a request stands still, or will not: it has ended, or waits for another one. blocked is the number of requests that wait.
-func (d *driver) awaitStill(ctx context.Context, h *held, blocked int) int {
+// awaitHeld returns when a request stands still, or will not: it has ended, or waits for another one. blocked is the number of requests that wait.
+func (d *driver) awaitHeld(ctx context.Context, h *held, blocked int) int {
 	within := time.NewTimer(standsWithin)
 	defer within.Stop()
 	tick := time.NewTicker(lookEvery)
 	defer tick.Stop()
 	for seen := 0; ; {
 		select {
-		case <-h.Still():
+		case <-h.Held():
 			h.from = d.now()
 			return blocked
 		case <-h.ended:

@@ -9,9 +9,9 @@ import (
 // pieces is how many parts a slow body is sent in, if it has that many bytes.
 const pieces = 8
 
-// sendSlowly sends an attempt whose body is to be cut or slow, and returns it with its outcome. It takes a copy because a requestWriter moves its
+// sendSlowBody sends an attempt whose body is to be cut or slow, and returns it with its outcome. It takes a copy because a requestWriter moves its
 // attempt to the heap, which other attempts avoid.
-func (s *sender) sendSlowly(ctx context.Context, t *try, a history.Attempt, until int64, timeout string) history.Attempt {
+func (s *sender) sendSlowBody(ctx context.Context, t *attemptPlan, a history.Attempt, until int64, timeout string) history.Attempt {
 	w := s.newRequestWriter(ctx, &a, until)
 	if missing := int(t.op.CutBody); missing > 0 {
 		// Leave out the last bytes and close the connection, without waiting for an answer.

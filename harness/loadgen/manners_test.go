@@ -116,7 +116,7 @@ func TestARequestWhoseDeadlinePassesBeforeItsLastByteIsCut(t *testing.T) {
 	l := d.newSender()
 	defer l.close()
 	op := r.ops[1]
-	if err := l.prepare(r.ctx, &try{op: &op, n: 1}, 0, d.now()); err != nil {
+	if err := l.prepare(r.ctx, &attemptPlan{op: &op, n: 1}, 0, d.now()); err != nil {
 		t.Fatal(err)
 	}
 	a := history.Attempt{Op: 1, N: 1, Replica: 1}

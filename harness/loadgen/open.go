@@ -19,7 +19,7 @@ func (d *driver) openLoop(ctx, more context.Context, phase int) int64 {
 	start := d.now()
 	pace := newPacer(d, start)
 	var started int64
-	for j := range jobs(d.Plan.Operations(phase)) {
+	for j := range groupOperations(d.Plan.Operations(phase)) {
 		due := start + j.op.DueNS
 		if !pace.until(more, due) || !p.start(work{job: j, intended: due}) {
 			break
@@ -116,7 +116,7 @@ func (p *pool) run(c *client, w work) {
 	if p.d.finished.await(p.more, w.op.After) != nil || over(p.ctx, p.more) {
 		return
 	}
-	t := try{op: &w.op, n: 1, intended: w.intended, late: p.late, taken: p.d.now()}
+	t := attemptPlan{op: &w.op, n: 1, intended: w.intended, late: p.late, taken: p.d.now()}
 	if len(w.rest) > 0 || w.op.Twin { // several senders, which begin together
 		c.sender(0).waitUntilDue(&t)
 		c.run(p.ctx, p.more, w.job, w.intended)
@@ -127,7 +127,7 @@ func (p *pool) run(c *client, w work) {
 
 // waitUntilDue waits until t is due, and records the generator's lateness: how late it wakes up or, if connecting took until after t was due, how late
 // the client received t.
-func (s *sender) waitUntilDue(t *try) {
+func (s *sender) waitUntilDue(t *attemptPlan) {
 	late := max(0, t.taken-t.intended)
 	if now := s.d.now(); now < t.intended {
 		for now < t.intended { // no sleep: it would end too late

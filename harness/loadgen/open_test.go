@@ -86,7 +86,7 @@ func TestLatenessIsTheGeneratorsAlone(t *testing.T) {
 		l := d.newSender()
 		now := time.Duration(d.now())
 		due := now - time.Minute
-		l.waitUntilDue(&try{intended: int64(due), taken: int64(now + c.taken), late: []stats.Series{series}})
+		l.waitUntilDue(&attemptPlan{intended: int64(due), taken: int64(now + c.taken), late: []stats.Series{series}})
 		l.latency.Flush()
 		if s := d.latency.Summary(series); s.Count != 1 || s.Max != c.want {
 			t.Errorf("%+v, want %v", s, c.want)

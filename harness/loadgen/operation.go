@@ -10,7 +10,7 @@ import (
 
 // run makes the attempts of one operation by its retry policy. ctx ends with the run; more ends when the phase starts nothing more. An operation
 // with a key and without a final answer is left to settle.
-func (s *sender) run(ctx, more context.Context, t try) {
+func (s *sender) run(ctx, more context.Context, t attemptPlan) {
 	defer func() {
 		s.d.finished.set(t.op.ID)
 		s.d.progress.add(1)
@@ -20,7 +20,7 @@ func (s *sender) run(ctx, more context.Context, t try) {
 		var a history.Attempt
 		var meaning contract.Answer
 		if t.op.Twin && t.n == 1 {
-			a, meaning = s.attemptTwice(ctx, &t) // t is then the second attempt
+			a, meaning = s.sendTwin(ctx, &t) // t is then the second attempt
 		} else {
 			a, meaning = s.attempt(ctx, t)
 		}
@@ -38,7 +38,7 @@ func (s *sender) run(ctx, more context.Context, t try) {
 		if over(ctx, more) {
 			break
 		}
-		t = try{op: t.op, n: t.n + 1, intended: next}
+		t = attemptPlan{op: t.op, n: t.n + 1, intended: next}
 	}
 	if t.op.Key != "" && !t.op.Once {
 		s.d.open.add(*t.op, t.n)

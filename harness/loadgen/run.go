@@ -27,7 +27,7 @@ const keyHeader = "Idempotency-Key"
 
 // Config is what a run of the load generator needs. Plan, Targets, Writer and Zero must be set.
 type Config struct {
-	Plan      workload.Sending
+	Plan      workload.Traffic
 	Targets   []string                                 // base URL of each replica, such as http://127.0.0.1:8080
 	KeyHeader string                                   // name of the key's header; default Idempotency-Key
 	KeyPlaced bool                                     // the paths or bodies of the plan hold the keys, so that no header does
@@ -40,7 +40,7 @@ type Config struct {
 	Settle    Settle
 	Healed    <-chan struct{} // closed when the last fault has healed; settling begins then. nil: there are no faults
 	Holder    Holder          // holds the operations that have a Hold; nil: they are sent like all others of their group
-	Caps      Caps            // on what is sent; zero has none
+	Limits    Limits          // on what is sent; zero has none
 	MaxLate   time.Duration   // p99 of the lateness of an open loop above which its latencies are doubtful; default 50ms
 }
 
@@ -53,13 +53,13 @@ type Settle struct {
 // Result is what a run returns in addition to the history.
 type Result struct {
 	Latency   *stats.Set
-	Doubts    []string     // what threatens the run's validity
-	Settled   []Settlement // operations that got their final answer from a retry after the phases, in the order of these answers
-	Unsettled []int64      // operations with a key and without a final answer in the end
+	Doubts    []string      // what threatens the run's validity
+	Settled   []FinalAnswer // operations that got their final answer from a retry after the phases, in the order of these answers
+	Unsettled []int64       // operations with a key and without a final answer in the end
 }
 
-// Settlement is when an operation got its final answer after the phases.
-type Settlement struct {
+// FinalAnswer is when an operation got its final answer after the phases.
+type FinalAnswer struct {
 	Op   int64
 	AtNS int64
 }
@@ -74,8 +74,8 @@ type driver struct {
 	Config
 	servers  []server
 	latency  stats.Set
-	meter    meter
-	conns    registry
+	meter    limiter
+	conns    connSet
 	finished *finished
 	progress *progress
 	open     openList // operations with a key that lack a final answer
@@ -113,8 +113,8 @@ func newDriver(c Config) (*driver, error) {
 		return nil, errors.New("plan, history writer and zero must be given")
 	case len(c.Targets) == 0:
 		return nil, errors.New("there is no target")
-	case c.Caps.Rate < 0 || c.Caps.Total < 0:
-		return nil, fmt.Errorf("caps: %v requests a second, %d in all: neither can be negative", c.Caps.Rate, c.Caps.Total)
+	case c.Limits.Rate < 0 || c.Limits.Total < 0:
+		return nil, fmt.Errorf("caps: %v requests a second, %d in all: neither can be negative", c.Limits.Rate, c.Limits.Total)
 	}
 	if c.KeyHeader == "" {
 		c.KeyHeader = keyHeader
@@ -129,7 +129,7 @@ func newDriver(c Config) (*driver, error) {
 		c.Settle.Every = defaultEvery
 	}
 	d := &driver{Config: c, finished: newFinished(c.Plan.Last), progress: &progress{to: c.Progress}}
-	d.meter.limit(c.Caps)
+	d.meter.limit(c.Limits)
 	for _, target := range c.Targets {
 		s, err := parseServer(target)
 		if err != nil {

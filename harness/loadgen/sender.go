@@ -64,8 +64,8 @@ func (s *sender) replicaOf(o *history.Operation, n int) int {
 	return int((o.ID + int64(n)) % replicas)
 }
 
-// try is one attempt before it is made.
-type try struct {
+// attemptPlan is one attempt before it is made.
+type attemptPlan struct {
 	op       *history.Operation
 	n        int
 	intended int64
@@ -78,7 +78,7 @@ type try struct {
 
 // attempt makes one attempt and records it. It returns the attempt and what its answer means by the contract, which is unknown if there is none. The
 // attempt's body is valid until the next attempt.
-func (s *sender) attempt(ctx context.Context, t try) (history.Attempt, contract.Answer) {
+func (s *sender) attempt(ctx context.Context, t attemptPlan) (history.Attempt, contract.Answer) {
 	replica := s.replicaOf(t.op, t.n)
 	a := history.Attempt{Op: t.op.ID, N: t.n, Replica: replica + 1, IntendedNS: t.intended, Settle: t.settle}
 	s.exchange(ctx, &t, &a)
@@ -87,7 +87,7 @@ func (s *sender) attempt(ctx context.Context, t try) (history.Attempt, contract.
 }
 
 // exchange sends the request, reads the answer, and sets the attempt's outcome.
-func (s *sender) exchange(ctx context.Context, t *try, a *history.Attempt) {
+func (s *sender) exchange(ctx context.Context, t *attemptPlan, a *history.Attempt) {
 	replica := a.Replica - 1
 	err := s.d.meter.wait(ctx)
 	begun := s.d.now()
@@ -107,7 +107,7 @@ func (s *sender) exchange(ctx context.Context, t *try, a *history.Attempt) {
 	a.SentNS = s.d.now()
 	until, timeout := t.deadline(begun, a.SentNS)
 	if err == nil && t.n == 1 && (t.op.CutBody > 0 || t.op.SlowNS > 0) {
-		*a = s.sendSlowly(ctx, t, *a, until, timeout)
+		*a = s.sendSlowBody(ctx, t, *a, until, timeout)
 		return
 	}
 	if err == nil {
@@ -127,7 +127,7 @@ func (s *sender) exchange(ctx context.Context, t *try, a *history.Attempt) {
 }
 
 // prepare writes the request to memory and connects, unless there is a connection that looks usable.
-func (s *sender) prepare(ctx context.Context, t *try, replica int, begun int64) (err error) {
+func (s *sender) prepare(ctx context.Context, t *attemptPlan, replica int, begun int64) (err error) {
 	server := s.d.servers[replica]
 	trace := ""
 	if _, own := t.op.Headers[history.TraceHeader]; !own && s.d.Traces != "" {
@@ -143,7 +143,7 @@ func (s *sender) prepare(ctx context.Context, t *try, replica int, begun int64) 
 		}
 		s.drop(replica)
 	}
-	c, err := server.dial(ctx, s.at(begun+t.waits()))
+	c, err := server.dial(ctx, s.at(begun+t.timeLimit()))
 	if err != nil {
 		return err
 	}
@@ -155,8 +155,8 @@ func (s *sender) prepare(ctx context.Context, t *try, replica int, begun int64) 
 // at converts nanoseconds since the run's zero to a time.
 func (s *sender) at(ns int64) time.Time { return s.d.Zero.Add(time.Duration(ns)) }
 
-// waits is how long the client waits for this attempt.
-func (t *try) waits() int64 {
+// timeLimit is how long the client waits for this attempt.
+func (t *attemptPlan) timeLimit() int64 {
 	if t.settle {
 		return max(t.op.DeadlineNS, int64(patience))
 	}
@@ -165,8 +165,8 @@ func (t *try) waits() int64 {
 
 // deadline is when the client stops waiting for this attempt, and the cause to record then. The operation's deadline counts from the beginning, with
 // the time to connect. A planned early hang-up counts from sending, so that the request was sent when the client hangs up.
-func (t *try) deadline(begun, sent int64) (until int64, cause string) {
-	deadline := begun + t.waits()
+func (t *attemptPlan) deadline(begun, sent int64) (until int64, cause string) {
+	deadline := begun + t.timeLimit()
 	if g := t.op.GiveUpNS; g > 0 && t.n == 1 && sent+g < deadline {
 		return sent + g, history.CauseGaveUp
 	}
@@ -204,7 +204,7 @@ func (s *sender) setDeadline(ctx context.Context, replica int, deadline time.Tim
 // receive reads the answer. After an error the connection is closed.
 func (s *sender) receive(ctx context.Context, replica int, method string) (answer, error) {
 	c := s.conns[replica]
-	got, err := c.reader.read(method, s.d.Contract.Marked)
+	got, err := c.reader.read(method, s.d.Contract.HasReplayMarker)
 	if err != nil || got.closes {
 		s.drop(replica)
 	}
@@ -233,7 +233,7 @@ func findCause(ctx context.Context, err error, timeout string) string {
 }
 
 // finish records an attempt that has ended, and says what its answer means.
-func (s *sender) finish(t *try, a *history.Attempt) contract.Answer {
+func (s *sender) finish(t *attemptPlan, a *history.Attempt) contract.Answer {
 	a.DoneNS = s.d.now()
 	meaning := contract.AnswerUnknown
 	if a.Outcome == history.Returned {

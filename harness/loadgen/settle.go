@@ -110,7 +110,7 @@ func (d *driver) retryAll(ctx context.Context, open []openOp) []openOp {
 		// Sort out what has settled, and wait for the next operation that is due.
 		for _, o := range open {
 			if o.done {
-				d.result.Settled = append(d.result.Settled, Settlement{o.op.ID, o.atNS})
+				d.result.Settled = append(d.result.Settled, FinalAnswer{o.op.ID, o.atNS})
 			}
 		}
 		open = slices.DeleteFunc(open, func(o openOp) bool { return o.done })
@@ -119,7 +119,7 @@ func (d *driver) retryAll(ctx context.Context, open []openOp) []openOp {
 			d.sleep(within, next.due)
 		}
 	}
-	slices.SortFunc(d.result.Settled, func(a, b Settlement) int { return cmp.Compare(a.AtNS, b.AtNS) })
+	slices.SortFunc(d.result.Settled, func(a, b FinalAnswer) int { return cmp.Compare(a.AtNS, b.AtNS) })
 	return open
 }
 
@@ -127,7 +127,7 @@ func (d *driver) retryAll(ctx context.Context, open []openOp) []openOp {
 // failure of its own.
 func (s *sender) retry(ctx context.Context, o *openOp) (served bool) {
 	o.n++
-	a, meaning := s.attempt(ctx, try{op: &o.op, n: o.n, intended: s.d.now(), settle: true})
+	a, meaning := s.attempt(ctx, attemptPlan{op: &o.op, n: o.n, intended: s.d.now(), settle: true})
 	if a.Outcome == history.Returned && meaning.Final() {
 		o.done, o.atNS = true, a.DoneNS
 		s.d.progress.add(1)

@@ -16,20 +16,20 @@ const twinPause = 5 * time.Millisecond
 type twin struct {
 	*requestWriter
 	sender *sender
-	try    try
+	try    attemptPlan
 	made   history.Attempt
 	err    error // why it could not begin
 }
 
-// attemptTwice makes two attempts of one operation at one instant: the same request on two connections, to two replicas if there are two. One
+// sendTwin makes two attempts of one operation at one instant: the same request on two connections, to two replicas if there are two. One
 // goroutine sends the last byte of both. They are attempts n and n+1, and count as two for the retry policy. It returns the first one, unless only the
 // second one's answer is final.
-func (s *sender) attemptTwice(ctx context.Context, t *try) (history.Attempt, contract.Answer) {
+func (s *sender) sendTwin(ctx context.Context, t *attemptPlan) (history.Attempt, contract.Answer) {
 	if s.second == nil {
 		s.second = s.d.newSender()
 	}
 	op := *t.op // a copy: twins are on the heap, and would move the operations of all other clients there too
-	first := &twin{sender: s, try: try{op: &op, n: t.n, intended: t.intended}}
+	first := &twin{sender: s, try: attemptPlan{op: &op, n: t.n, intended: t.intended}}
 	second := &twin{sender: s.second, try: first.try}
 	t.n++
 	second.try.n = t.n

@@ -63,7 +63,7 @@ func Start(ctx context.Context, log string) (s *Server, err error) {
 		return s, err
 	}
 	// Nobody keeps this data: the server does not wait for the disk. Nothing but a deadlock ends a lock's wait.
-	s.proc, err = process.Launch(process.Program{Path: server, Log: log, Args: append(s.common(),
+	s.proc, err = process.Start(process.Spec{Path: server, Log: log, Args: append(s.common(),
 		"--port="+strconv.Itoa(s.port), "--bind-address="+loopback.Host, "--socket="+filepath.Join(s.folder.Path, "s"), "--init-file="+begin,
 		"--innodb-flush-log-at-trx-commit=0", "--innodb-lock-wait-timeout=3600", "--innodb-buffer-pool-size=64M", "--skip-name-resolve")})
 	if err != nil {

@@ -82,7 +82,7 @@ func (m *generator) value(ref *openapi3.SchemaRef, name string, depth int) strin
 	case len(kinds) == 0 && (s.Properties != nil || s.AllOf != nil), len(kinds) > 0 && kinds[0] == "object":
 		// The required members, or all if none is required.
 		properties, required := openapi3.Schemas{}, []string{}
-		addProperties(s, properties, &required, 0)
+		addFields(s, properties, &required, 0)
 		var members []string
 		for _, name := range slices.Sorted(maps.Keys(properties)) {
 			property := properties[name]
@@ -116,13 +116,13 @@ func (m *generator) value(ref *openapi3.SchemaRef, name string, depth int) strin
 	return m.text(s, name)
 }
 
-// addProperties adds the properties of a schema and of its parts (allOf).
-func addProperties(s *openapi3.Schema, properties openapi3.Schemas, required *[]string, depth int) {
+// addFields adds the properties of a schema and of its parts (allOf).
+func addFields(s *openapi3.Schema, properties openapi3.Schemas, required *[]string, depth int) {
 	maps.Copy(properties, s.Properties)
 	*required = append(*required, s.Required...)
 	for _, part := range s.AllOf {
 		if depth < maxDepth && part.Value != nil {
-			addProperties(part.Value, properties, required, depth+1)
+			addFields(part.Value, properties, required, depth+1)
 		}
 	}
 }

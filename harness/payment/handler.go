@@ -23,7 +23,7 @@ type Handler struct {
 
 	received atomic.Int64 // charges requested
 
-	Conduct // how charges are treated
+	Policy // how charges are treated
 
 	mu     sync.Mutex
 	keys   map[string]*claim

@@ -53,8 +53,8 @@ func (p *Of[T]) Sort(compare func(a, b T) int) {
 	}
 }
 
-// Flat returns all values as one slice, which is never nil, and empties the pile.
-func (p *Of[T]) Flat() []T {
+// TakeAll returns all values as one slice, which is never nil, and empties the pile.
+func (p *Of[T]) TakeAll() []T {
 	all := make([]T, 0, p.Len())
 	for i := range p.blocks {
 		all = append(all, p.blocks[i]...)

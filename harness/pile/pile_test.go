@@ -34,7 +34,7 @@ func TestAPileHoldsWhatWasAddedAndSortsIt(t *testing.T) {
 		for i := range p.Len() {
 			got = append(got, *p.At(i))
 		}
-		if flat := p.Flat(); !slices.Equal(flat, got) || flat == nil || p.Len() != 0 {
+		if flat := p.TakeAll(); !slices.Equal(flat, got) || flat == nil || p.Len() != 0 {
 			t.Fatalf("%d values in one piece, of %d; %d left", len(flat), len(got), p.Len())
 		}
 		if !slices.Equal(got, want) {

@@ -97,8 +97,8 @@ func (a *account) writeFile(path string, content io.Reader) error {
 	return nil
 }
 
-// makeFolder creates a folder that only the account may enter, as the server demands.
-func (a *account) makeFolder(path string) error {
+// createFolder creates a folder that only the account may enter, as the server demands.
+func (a *account) createFolder(path string) error {
 	if err := os.Mkdir(path, 0o700); err != nil {
 		return fmt.Errorf("create a folder for the server: %w", err)
 	}

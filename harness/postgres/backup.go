@@ -75,7 +75,7 @@ func (c *Cluster) copyData(ctx context.Context, to string) error {
 
 		target := filepath.Join(to, inside)
 		if entry.IsDir() {
-			return c.account.makeFolder(target)
+			return c.account.createFolder(target)
 		}
 		if !entry.Type().IsRegular() {
 			return fmt.Errorf("back up: %s is not a regular file; a cluster with tablespaces or links cannot have a standby", path)

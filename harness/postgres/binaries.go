@@ -14,7 +14,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/conda"
 )
 
-// ErrNoBinaries is what FindBinaries returns, wrapped, when there are none.
+// ErrNoBinaries is what FindBinDir returns, wrapped, when there are none.
 var ErrNoBinaries = errors.New("no PostgreSQL server on this machine")
 
 // installFolders are the folders that packages install the binaries in, as glob patterns:
@@ -27,11 +27,11 @@ var installFolders = []string{
 	"/usr/local/pgsql/bin",
 }
 
-// FindBinaries returns the folder that holds postgres and initdb. If a folder is given,
-// it must hold both. Otherwise FindBinaries searches PATH, the folder that pg_config
+// FindBinDir returns the folder that holds postgres and initdb. If a folder is given,
+// it must hold both. Otherwise FindBinDir searches PATH, the folder that pg_config
 // names, and the packages' usual folders, newest version first. The error wraps
 // ErrNoBinaries.
-func FindBinaries(given string) (string, error) {
+func FindBinDir(given string) (string, error) {
 	if given != "" {
 		if !complete(given) {
 			return "", fmt.Errorf("%w: %s does not hold both postgres and initdb", ErrNoBinaries, given)
@@ -41,9 +41,9 @@ func FindBinaries(given string) (string, error) {
 	return search(installFolders)
 }
 
-// binaries returns the folder of the server programs. It installs them if there are none on this machine.
-func (o Options) binaries(ctx context.Context) (string, error) {
-	found, err := FindBinaries(o.BinDir)
+// findBinDir returns the folder of the server programs. It installs them if there are none on this machine.
+func (o Options) findBinDir(ctx context.Context) (string, error) {
+	found, err := FindBinDir(o.BinDir)
 	if err == nil || o.BinDir != "" {
 		return found, err
 	}

@@ -15,10 +15,10 @@ func TestAGivenFolderMustHoldTheBinaries(t *testing.T) {
 	fakeBinaries(t, whole, "postgres", "initdb")
 	half := filepath.Join(t.TempDir(), "bin")
 	fakeBinaries(t, half, "postgres")
-	if got, err := FindBinaries(whole); err != nil || got != whole {
+	if got, err := FindBinDir(whole); err != nil || got != whole {
 		t.Errorf("got %s, %v", got, err)
 	}
-	_, err := FindBinaries(half)
+	_, err := FindBinDir(half)
 	if !errors.Is(err, ErrNoBinaries) || !strings.Contains(err.Error(), half) {
 		t.Errorf("half an installation: %v", err)
 	}
@@ -29,7 +29,7 @@ func TestPATHIsSearchedFirstAndLinksAreFollowed(t *testing.T) {
 	fakeBinaries(t, real, "postgres", "initdb")
 	check(t, os.Symlink(filepath.Join(real, "postgres"), filepath.Join(links, "postgres")))
 	t.Setenv("PATH", links)
-	if got, err := FindBinaries(""); err != nil || got != real {
+	if got, err := FindBinDir(""); err != nil || got != real {
 		t.Errorf("got %s, %v", got, err)
 	}
 }

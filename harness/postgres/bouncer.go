@@ -164,7 +164,7 @@ func (b *Bouncer) ping(ctx context.Context) error {
 func (b *Bouncer) Kill() error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if !b.proc.alive() {
+	if !b.proc.isRunning() {
 		return nil
 	}
 	return b.proc.kill()

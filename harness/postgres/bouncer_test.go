@@ -53,7 +53,7 @@ func TestABouncer(t *testing.T) {
 		}
 	})
 	t.Run("finds the database again after its outage", func(t *testing.T) {
-		check(t, cluster.HaltImmediate(t.Context()))
+		check(t, cluster.ShutdownImmediate(t.Context()))
 		check(t, cluster.Restart(t.Context()))
 		eventually(t, 10*orphanLimit, "statements come through again", func() bool { return bouncer.ping(t.Context()) == nil })
 	})

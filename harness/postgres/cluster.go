@@ -49,7 +49,7 @@ var ErrNotRunning = errors.New("postgres is not running")
 // binaries, keeps its files in the system's temporary folder and is as durable as
 // with PostgreSQL's defaults.
 type Options struct {
-	BinDir   string            // folder of postgres and initdb; empty: FindBinaries, then conda.Install
+	BinDir   string            // folder of postgres and initdb; empty: FindBinDir, then conda.Install
 	Dir      string            // where the cluster's folder is created; empty: the temporary folder
 	User     string            // account of the server when this program runs as root; empty: postgres, then nobody
 	Fast     bool              // fsync off: survives Kill, but not a crash of the machine
@@ -85,7 +85,7 @@ type Cluster struct {
 // deadline in ctx it takes one minute at most, not counting a download. If it fails,
 // it leaves nothing behind, and the error quotes the end of the server's log.
 func Start(ctx context.Context, options Options) (*Cluster, error) {
-	binDir, err := options.binaries(ctx)
+	binDir, err := options.findBinDir(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -132,7 +132,7 @@ func (c *Cluster) start(ctx context.Context, options Options) error {
 		return err
 	}
 	cache, _ := options.cacheDir() // without one, initdb runs
-	if err := c.initialise(ctx, cache); err != nil {
+	if err := c.initData(ctx, cache); err != nil {
 		return err
 	}
 	if options.SmallDisk != 0 {
@@ -188,7 +188,7 @@ func (c *Cluster) run(ctx context.Context) error {
 		return fmt.Errorf("start postgres: %w", err)
 	}
 	c.server = server
-	c.watchdog.tell("started", server.pid)
+	c.watchdog.notify("started", server.pid)
 	if err := server.awaitReady(ctx, c.askVersion); err != nil {
 		c.kill()
 		return fmt.Errorf("start postgres on port %d: %w%s", c.port, err, c.log.quoted())
@@ -196,7 +196,7 @@ func (c *Cluster) run(ctx context.Context) error {
 	return nil
 }
 
-// Restart starts the server again on the same port after Kill or Halt, and
+// Restart starts the server again on the same port after Kill or Shutdown, and
 // returns when it accepts connections, crash recovery included.
 func (c *Cluster) Restart(ctx context.Context) error {
 	ctx, cancel := bounded(ctx)
@@ -212,16 +212,18 @@ func (c *Cluster) Restart(ctx context.Context) error {
 	return c.run(ctx)
 }
 
-// Halt shuts the server down in good order and keeps its data for Restart. It is
+// Shutdown shuts the server down in good order and keeps its data for Restart. It is
 // PostgreSQL's fast shutdown: sessions are cut, and data is written.
-func (c *Cluster) Halt(ctx context.Context) error { return c.halt(ctx, syscall.SIGINT) }
+func (c *Cluster) Shutdown(ctx context.Context) error { return c.shutdown(ctx, syscall.SIGINT) }
 
-// HaltImmediate shuts the server down without a checkpoint, so that Restart goes through
+// ShutdownImmediate shuts the server down without a checkpoint, so that Restart goes through
 // crash recovery. It is PostgreSQL's immediate shutdown.
-func (c *Cluster) HaltImmediate(ctx context.Context) error { return c.halt(ctx, syscall.SIGQUIT) }
+func (c *Cluster) ShutdownImmediate(ctx context.Context) error {
+	return c.shutdown(ctx, syscall.SIGQUIT)
+}
 
-// halt sends the signal for a shutdown, and returns when the server has ended.
-func (c *Cluster) halt(ctx context.Context, signal syscall.Signal) error {
+// shutdown sends the signal for a shutdown, and returns when the server has ended.
+func (c *Cluster) shutdown(ctx context.Context, signal syscall.Signal) error {
 	ctx, cancel := bounded(ctx)
 	defer cancel()
 	c.mu.Lock()
@@ -236,7 +238,7 @@ func (c *Cluster) halt(ctx context.Context, signal syscall.Signal) error {
 	c.resume() // a paused server does not see the signal
 	select {
 	case <-c.server.exited:
-		c.watchdog.tell("ended")
+		c.watchdog.notify("ended")
 		return nil
 	case <-ctx.Done():
 		return fmt.Errorf("halt postgres: %w", ctx.Err())
@@ -264,7 +266,7 @@ func (c *Cluster) Pause() error {
 	}
 	paused, err := c.server.pause()
 	c.paused = paused
-	c.watchdog.tell("paused", paused...)
+	c.watchdog.notify("paused", paused...)
 	if err != nil {
 		c.resume()
 		return fmt.Errorf("pause postgres: %w", err)
@@ -298,7 +300,7 @@ func (c *Cluster) Stop() error {
 		_ = syscall.Kill(c.server.pid, syscall.SIGQUIT)
 		c.resume() // a paused server does not see the signal
 		if c.server.awaitExit(stopLimit) {
-			c.watchdog.tell("ended")
+			c.watchdog.notify("ended")
 		} else {
 			err = c.kill()
 		}
@@ -342,13 +344,13 @@ func (c *Cluster) BinDir() string { return c.binDir }
 func (c *Cluster) Folder() string { return c.folder.path }
 
 func (c *Cluster) running() bool {
-	return c.server != nil && c.server.alive()
+	return c.server != nil && c.server.isRunning()
 }
 
 func (c *Cluster) kill() error {
 	err := c.server.kill()
 	c.paused = nil
-	c.watchdog.tell("ended")
+	c.watchdog.notify("ended")
 	return err
 }
 
@@ -358,7 +360,7 @@ func (c *Cluster) resume() {
 		_ = syscall.Kill(pid, syscall.SIGCONT)
 	}
 	c.paused = nil
-	c.watchdog.tell("resumed")
+	c.watchdog.notify("resumed")
 }
 
 // bounded gives ctx a deadline if it has none.

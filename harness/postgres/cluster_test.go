@@ -137,8 +137,8 @@ func TestAKilledClusterLeavesNoSharedMemory(t *testing.T) {
 func TestHaltKeepsTheDataForRestart(t *testing.T) {
 	cluster := startCluster(t, Options{})
 	execute(t, connect(t, cluster.DSN("postgres")), `CREATE TABLE kept AS SELECT 1 AS n`)
-	check(t, cluster.Halt(t.Context()))
-	if err := cluster.Halt(t.Context()); !errors.Is(err, ErrNotRunning) {
+	check(t, cluster.Shutdown(t.Context()))
+	if err := cluster.Shutdown(t.Context()); !errors.Is(err, ErrNotRunning) {
 		t.Errorf("Halt of a halted server: %v", err)
 	}
 	check(t, cluster.Restart(t.Context()))
@@ -155,11 +155,11 @@ func TestAnImmediateStopIsRecoveredFrom(t *testing.T) {
 	execute(t, conn, `INSERT INTO kept VALUES (1)`)
 	family, err := children(cluster.PID())
 	check(t, err)
-	check(t, cluster.HaltImmediate(t.Context()))
+	check(t, cluster.ShutdownImmediate(t.Context()))
 	for _, pid := range family {
 		eventually(t, 10*orphanLimit, "the processes have ended", func() bool { return ended(pid) })
 	}
-	if err := cluster.HaltImmediate(t.Context()); err != ErrNotRunning {
+	if err := cluster.ShutdownImmediate(t.Context()); err != ErrNotRunning {
 		t.Errorf("a second time: %v", err)
 	}
 	check(t, cluster.Restart(t.Context()))
@@ -194,7 +194,7 @@ func TestAPausedClusterCanBeEndedInEveryWay(t *testing.T) {
 	cluster := startCluster(t, Options{})
 	for name, end := range map[string]func() error{
 		"Kill": cluster.Kill,
-		"Halt": func() error { return cluster.Halt(t.Context()) },
+		"Halt": func() error { return cluster.Shutdown(t.Context()) },
 	} {
 		check(t, cluster.Pause())
 		if err := end(); err != nil {

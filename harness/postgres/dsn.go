@@ -59,9 +59,9 @@ func (s connectionString) database(name string) connectionString {
 	return connectionString{address: &address, text: address.String()}
 }
 
-// Via rewrites a connection string so that it leads through a proxy at addr (host:port).
+// ProxyDSN rewrites a connection string so that it leads through a proxy at addr (host:port).
 // It turns TLS off, since the proxy must read the statements.
-func Via(dsn, addr string) (string, error) {
+func ProxyDSN(dsn, addr string) (string, error) {
 	host, port, err := net.SplitHostPort(addr)
 	if err != nil {
 		return "", fmt.Errorf("lead a connection through a proxy: %w", err)

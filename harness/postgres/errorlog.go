@@ -77,9 +77,9 @@ const (
 // markLimit bounds the wait for the mark in the log.
 const markLimit = 10 * time.Second
 
-// ErrorsGiven returns how many errors with a SQLSTATE the clients of the server have got since Start, according to its log. To be sure that
+// CountErrors returns how many errors with a SQLSTATE the clients of the server have got since Start, according to its log. To be sure that
 // the log has been read up to the call, it writes a mark into the log through conn and waits for it.
-func (c *Cluster) ErrorsGiven(ctx context.Context, conn *pgx.Conn, code string) (int64, error) {
+func (c *Cluster) CountErrors(ctx context.Context, conn *pgx.Conn, code string) (int64, error) {
 	seen := c.errors.count(markCode)
 	_, err := conn.Exec(ctx, raiseSQL)
 	if refused := (*pgconn.PgError)(nil); !errors.As(err, &refused) || refused.Code != markCode {

@@ -9,7 +9,7 @@ func TestErrorsAreCountedByTheirCode(t *testing.T) {
 	cluster := startCluster(t, Options{})
 	conn := connect(t, cluster.DSN("postgres"))
 	for want := range int64(4) {
-		got, err := cluster.ErrorsGiven(t.Context(), conn, "22012")
+		got, err := cluster.CountErrors(t.Context(), conn, "22012")
 		check(t, err)
 		if got != want {
 			t.Errorf("%d divisions by zero are counted as %d", want, got)

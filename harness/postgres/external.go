@@ -30,7 +30,7 @@ const insufficientPrivilege = "42501"
 // ErrNotEmpty is returned, wrapped, when a database already holds tables.
 var ErrNotEmpty = errors.New("the database is not empty")
 
-// Database is a database that External created on a server of the user. If the role may
+// Database is a database that CreateOnServer created on a server of the user. If the role may
 // not create databases, it is a schema in the database that the user named.
 type Database struct {
 	name  string
@@ -41,11 +41,11 @@ type Database struct {
 	lock  *ownerLock
 }
 
-// External creates an empty database with a unique name on the server that dsn names.
+// CreateOnServer creates an empty database with a unique name on the server that dsn names.
 // It reads and changes nothing that exists there. Close drops the database. If the
 // program is killed before, a database or schema named idemstorm_run_… stays, and Sweep
 // drops it.
-func External(ctx context.Context, dsn string) (*Database, error) {
+func CreateOnServer(ctx context.Context, dsn string) (*Database, error) {
 	config, err := pgx.ParseConfig(dsn)
 	if err != nil {
 		return nil, fmt.Errorf("parse --dsn: %w", err)
@@ -71,16 +71,16 @@ func External(ctx context.Context, dsn string) (*Database, error) {
 		d.lock.release()
 		return nil, fmt.Errorf("create a database of our own at %s: %w", d.addr, err)
 	}
-	if err := RequireEmpty(ctx, d.dsn); err != nil {
+	if err := CheckEmpty(ctx, d.dsn); err != nil {
 		return nil, errors.Join(err, d.Close(ctx))
 	}
 	return d, nil
 }
 
-// RequireEmpty returns ErrNotEmpty, with some of the names, if the schemas on the
+// CheckEmpty returns ErrNotEmpty, with some of the names, if the schemas on the
 // connection's search path hold tables. Call it before creating tables in a database
 // that this program has not created.
-func RequireEmpty(ctx context.Context, dsn string) error {
+func CheckEmpty(ctx context.Context, dsn string) error {
 	conn, err := pgx.Connect(ctx, dsn)
 	if err != nil {
 		return fmt.Errorf("look for existing tables: %w", err)

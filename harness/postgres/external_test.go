@@ -15,7 +15,7 @@ func TestAnExternalServerKeepsWhatItHad(t *testing.T) {
 	execute(t, theirs, `CREATE TABLE users AS SELECT 'theirs' AS name`)
 	before := inventory(t, theirs)
 
-	database, err := External(t.Context(), given)
+	database, err := CreateOnServer(t.Context(), given)
 	check(t, err)
 	ours := connect(t, database.DSN())
 	execute(t, ours, `CREATE TABLE users (name text)`)
@@ -43,7 +43,7 @@ func TestWithoutCREATEDBASchemaIsUsed(t *testing.T) {
 		"URL":      "postgresql://plain:p%20w%27x@" + cluster.Addr() + "/postgres?sslmode=disable&options=-c%20work_mem%3D5MB",
 		"keywords": `host=` + host + ` port=` + port + ` user=plain password='p w\'x' dbname=postgres options='-c work_mem=5MB'`,
 	} {
-		database, err := External(t.Context(), dsn)
+		database, err := CreateOnServer(t.Context(), dsn)
 		check(t, err)
 		ours := connect(t, database.DSN())
 		execute(t, ours, `CREATE TABLE users (name text)`)
@@ -63,7 +63,7 @@ func TestWithoutCREATEDBASchemaIsUsed(t *testing.T) {
 func TestARoleThatMayCreateNothingIsTold(t *testing.T) {
 	cluster := startCluster(t, Options{})
 	execute(t, connect(t, cluster.DSN("postgres")), `CREATE ROLE guest LOGIN PASSWORD 'guest'`)
-	_, err := External(t.Context(), "postgres://guest:guest@"+cluster.Addr()+"/postgres?sslmode=disable")
+	_, err := CreateOnServer(t.Context(), "postgres://guest:guest@"+cluster.Addr()+"/postgres?sslmode=disable")
 	if err == nil || !strings.Contains(err.Error(), "permission denied") {
 		t.Errorf("got %v", err)
 	}
@@ -71,9 +71,9 @@ func TestARoleThatMayCreateNothingIsTold(t *testing.T) {
 
 func TestExistingTablesAreRefused(t *testing.T) {
 	cluster := startCluster(t, Options{})
-	check(t, RequireEmpty(t.Context(), cluster.DSN("postgres")))
+	check(t, CheckEmpty(t.Context(), cluster.DSN("postgres")))
 	execute(t, connect(t, cluster.DSN("postgres")), `CREATE TABLE payments (n integer)`)
-	err := RequireEmpty(t.Context(), cluster.DSN("postgres"))
+	err := CheckEmpty(t.Context(), cluster.DSN("postgres"))
 	if !errors.Is(err, ErrNotEmpty) || !strings.Contains(err.Error(), "public.payments") {
 		t.Errorf("got %v", err)
 	}
@@ -85,7 +85,7 @@ func TestAConnectionIsLedThroughAProxy(t *testing.T) {
 		"postgres:///shop?host=/run/postgresql&port=6000&user=v&application_name=a%20b":   "v",
 		"host=db.example port=6000 user=w dbname=shop application_name='a b'":             "w",
 	} {
-		led, err := Via(dsn, "127.0.0.1:7777")
+		led, err := ProxyDSN(dsn, "127.0.0.1:7777")
 		check(t, err)
 		config, err := pgx.ParseConfig(led)
 		check(t, err)
@@ -100,8 +100,8 @@ func TestAConnectionIsLedThroughAProxy(t *testing.T) {
 
 func TestAnErrorDoesNotShowThePassword(t *testing.T) {
 	const dsn = "postgres://u:s3cret@host:port/db"
-	_, viaErr := Via(dsn, "127.0.0.1:1")
-	_, externalErr := External(t.Context(), dsn)
+	_, viaErr := ProxyDSN(dsn, "127.0.0.1:1")
+	_, externalErr := CreateOnServer(t.Context(), dsn)
 	for _, err := range []error{viaErr, externalErr} {
 		if err == nil || strings.Contains(err.Error(), "s3cret") {
 			t.Errorf("got %v", err)

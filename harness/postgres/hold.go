@@ -24,7 +24,7 @@ const (
 )
 
 // Hold stops (SIGSTOP) every process of one kind, while the rest of the cluster goes on. It stops each one while it waits for work, so that
-// no other process waits for it. Resume lets them go on. Kill, Halt and Stop need no Resume before.
+// no other process waits for it. Resume lets them go on. Kill, Shutdown and Stop need no Resume before.
 func (c *Cluster) Hold(ctx context.Context, kind string) error {
 	ctx, cancel := bounded(ctx)
 	defer cancel()
@@ -63,7 +63,7 @@ func (c *Cluster) Hold(ctx context.Context, kind string) error {
 func (c *Cluster) holdIdle(ctx context.Context, conn *pgx.Conn, pid int) error {
 	for {
 		c.paused = append(c.paused, pid)
-		c.watchdog.tell("paused", c.paused...)
+		c.watchdog.notify("paused", c.paused...)
 		_ = syscall.Kill(pid, syscall.SIGSTOP)
 		for !hasStopped(pid) {
 			if err := ctx.Err(); err != nil {
@@ -77,7 +77,7 @@ func (c *Cluster) holdIdle(ctx context.Context, conn *pgx.Conn, pid int) error {
 		}
 		_ = syscall.Kill(pid, syscall.SIGCONT)
 		c.paused = slices.DeleteFunc(c.paused, func(p int) bool { return p == pid })
-		c.watchdog.tell("paused", c.paused...)
+		c.watchdog.notify("paused", c.paused...)
 		time.Sleep(settleInterval)
 	}
 }

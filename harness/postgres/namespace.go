@@ -7,8 +7,8 @@ import "os/exec"
 type namespace interface {
 	// do runs f where it can use the files in the namespace, and waits for it.
 	do(f func() error) error
-	// outside is the path by which f reaches a file in the namespace.
-	outside(path string) string
+	// accessPath is the path by which f reaches a file in the namespace.
+	accessPath(path string) string
 	// mount mounts an empty file system in memory of size bytes for the account. It is called in do.
 	mount(path string, size int64, account *account) error
 	// start starts cmd in the namespace.

@@ -99,8 +99,8 @@ func (n *threadNamespace) close() {
 	<-n.ended
 }
 
-// outside is the path itself: the thread that runs do sees the mounts.
-func (n *threadNamespace) outside(path string) string { return path }
+// accessPath is the path itself: the thread that runs do sees the mounts.
+func (n *threadNamespace) accessPath(path string) string { return path }
 
 func (n *threadNamespace) mount(path string, size int64, account *account) error {
 	options := fmt.Sprintf("size=%d,mode=0700", size)

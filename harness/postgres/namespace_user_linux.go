@@ -28,8 +28,8 @@ const keepMount = `mount -t tmpfs -o "$2" idemstorm "$1" && echo mounted && read
 
 func (n *userNamespace) do(f func() error) error { return f() }
 
-// outside leads through the directory in /proc that shows the files as the shell sees them.
-func (n *userNamespace) outside(path string) string {
+// accessPath leads through the directory in /proc that shows the files as the shell sees them.
+func (n *userNamespace) accessPath(path string) string {
 	return fmt.Sprintf("/proc/%d/root%s", n.shell.Process.Pid, path)
 }
 

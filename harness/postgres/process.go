@@ -49,7 +49,7 @@ func startProcess(cmd *exec.Cmd) (*process, error) {
 	return p, <-started
 }
 
-func (p *process) alive() bool {
+func (p *process) isRunning() bool {
 	select {
 	case <-p.exited:
 		return false

@@ -25,7 +25,7 @@ func children(pid int) ([]int, error) {
 	var found []int
 	for _, path := range stats {
 		child, _ := strconv.Atoi(filepath.Base(filepath.Dir(path)))
-		if _, parent := stat(child); parent == pid {
+		if _, parent := readProcessState(child); parent == pid {
 			found = append(found, child)
 		}
 	}
@@ -34,12 +34,12 @@ func children(pid int) ([]int, error) {
 
 // hasStopped reports whether the process is stopped or has ended.
 func hasStopped(pid int) bool {
-	state, _ := stat(pid)
+	state, _ := readProcessState(pid)
 	return state == 'T' || state == 't' || state == 'Z' || state == 0
 }
 
-// stat reads a process's state letter and parent. Both are 0 if it has ended.
-func stat(pid int) (state byte, parent int) {
+// readProcessState reads a process's state letter and parent. Both are 0 if it has ended.
+func readProcessState(pid int) (state byte, parent int) {
 	line, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	if err != nil {
 		return 0, 0

@@ -25,8 +25,8 @@ var initdbArguments = []string{
 	"--no-sync", "--no-instructions", "--encoding=UTF8", "--no-locale", "--auth=" + authMethod, "--username=" + Superuser,
 }
 
-// initialise fills the data folder from a template. If there is none, it runs initdb and keeps a template for the next start.
-func (c *Cluster) initialise(ctx context.Context, cache string) error {
+// initData fills the data folder from a template. If there is none, it runs initdb and keeps a template for the next start.
+func (c *Cluster) initData(ctx context.Context, cache string) error {
 	kept, missing := newTemplate(cache, c.binDir, initdbArguments)
 	if cache == "" {
 		missing = errNoTemplate

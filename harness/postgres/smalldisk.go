@@ -39,7 +39,7 @@ func newSmallDisk(folder *folder, size int64, account *account) (*smallDisk, err
 		if err := namespace.mount(d.path, size, account); err != nil {
 			return err
 		}
-		return account.makeFolder(namespace.outside(d.space()))
+		return account.createFolder(namespace.accessPath(d.space()))
 	})
 	if err != nil {
 		namespace.close()
@@ -67,22 +67,22 @@ func (c *Cluster) FreeDisk() error {
 	if c.disk == nil {
 		return ErrNoSmallDisk
 	}
-	err := c.disk.namespace.do(func() error { return os.Remove(c.disk.filler()) })
+	err := c.disk.namespace.do(func() error { return os.Remove(c.disk.fillFile()) })
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return fmt.Errorf("free the small disk: %w", err)
 	}
 	return nil
 }
 
-// filler is the file that takes all free space.
-func (d *smallDisk) filler() string { return d.namespace.outside(filepath.Join(d.path, "filler")) }
+// fillFile is the file that takes all free space.
+func (d *smallDisk) fillFile() string { return d.namespace.accessPath(filepath.Join(d.path, "filler")) }
 
 // pageSize is the unit in which a file system in memory gives out space, in bytes.
 const pageSize = 4096
 
 // fill writes large pieces while they fit, and then single pages.
 func (d *smallDisk) fill() error {
-	file, err := os.OpenFile(d.filler(), os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o600)
+	file, err := os.OpenFile(d.fillFile(), os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o600)
 	if err != nil {
 		return err
 	}

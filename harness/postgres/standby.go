@@ -100,8 +100,8 @@ func (s *Cluster) follow(ctx context.Context, primary *Cluster, mode Replication
 	})
 }
 
-// AwaitReplicated returns when every commit that the cluster has acknowledged so far is on the standby's disk.
-func (c *Cluster) AwaitReplicated(ctx context.Context) error {
+// AwaitReplication returns when every commit that the cluster has acknowledged so far is on the standby's disk.
+func (c *Cluster) AwaitReplication(ctx context.Context) error {
 	ctx, cancel := bounded(ctx)
 	defer cancel()
 	err := c.withConnection(ctx, func(conn *pgx.Conn) error {

@@ -30,7 +30,7 @@ func TestAStandbyHasWhatIsReplicatedAndTakesWritesOncePromoted(t *testing.T) {
 	conn := connect(t, primary.DSN("postgres"))
 	execute(t, conn, createKept)
 	execute(t, conn, insertKept, 1)
-	check(t, primary.AwaitReplicated(t.Context()))
+	check(t, primary.AwaitReplication(t.Context()))
 	eventually(t, 10*time.Second, "the standby shows the row", func() bool {
 		var n string
 		other := connect(t, standby.DSN("postgres"))
@@ -57,7 +57,7 @@ func TestWhatIsAcknowledgedWhileReplicationIsHeldIsLostByAFailover(t *testing.T)
 	conn := connect(t, primary.DSN("postgres"))
 	execute(t, conn, createKept)
 	execute(t, conn, insertKept, 1)
-	check(t, primary.AwaitReplicated(t.Context()))
+	check(t, primary.AwaitReplication(t.Context()))
 	check(t, primary.Hold(t.Context(), WALSender))
 	execute(t, conn, insertKept, 2)
 	check(t, primary.Kill())
@@ -73,7 +73,7 @@ func TestAHeldSenderGoesOnAfterResume(t *testing.T) {
 	check(t, primary.Hold(t.Context(), WALSender))
 	execute(t, conn, createKept)
 	check(t, primary.Resume())
-	check(t, primary.AwaitReplicated(t.Context()))
+	check(t, primary.AwaitReplication(t.Context()))
 }
 
 func TestASynchronousCommitWaitsForItsStandbyAndIsThereAfterAFailover(t *testing.T) {
@@ -123,7 +123,7 @@ func TestAHeldLogWriterLosesCommitsThatDoNotWaitForTheDisk(t *testing.T) {
 func TestAHeldClusterCanBeEndedInEveryWay(t *testing.T) {
 	primary, standby := startPair(t, Asynchronous)
 	check(t, primary.Hold(t.Context(), WALSender))
-	check(t, primary.Halt(t.Context()))
+	check(t, primary.Shutdown(t.Context()))
 	check(t, primary.Restart(t.Context()))
 	check(t, primary.Hold(t.Context(), WALWriter))
 	check(t, primary.Stop())

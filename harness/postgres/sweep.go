@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	// ownPrefix starts the names of the databases and schemas that External creates, and of no others. Old versions, which took no locks,
+	// ownPrefix starts the names of the databases and schemas that CreateOnServer creates, and of no others. Old versions, which took no locks,
 	// used another prefix: what they created is never dropped.
 	ownPrefix = "idemstorm_run_"
 	ownForm   = `^` + ownPrefix + `[0-9a-f]{16}$`
@@ -35,8 +35,8 @@ const (
 // graceTime is how long a database must be without its lock. A program whose session was cut takes the lock again sooner.
 const graceTime = 2 * time.Second
 
-// created is a database or a schema that External has created, in this program or another.
-type created struct {
+// temporaryObject is a database or a schema that CreateOnServer has created, in this program or another.
+type temporaryObject struct {
 	name   string
 	schema bool
 }
@@ -50,14 +50,14 @@ func Sweep(ctx context.Context, dsn string) (dropped []string, err error) {
 		return nil, fmt.Errorf("look for what killed runs have left: %w", err)
 	}
 	defer func() { err = errors.Join(err, conn.Close(ctx)) }()
-	first, err := findUnlocked(ctx, conn)
+	first, err := findWithoutLock(ctx, conn)
 	if err != nil || len(first) == 0 {
 		return nil, err
 	}
 	if err := sleep(ctx, graceTime); err != nil {
 		return nil, err
 	}
-	second, err := findUnlocked(ctx, conn)
+	second, err := findWithoutLock(ctx, conn)
 	if err != nil {
 		return nil, err
 	}
@@ -76,14 +76,14 @@ func Sweep(ctx context.Context, dsn string) (dropped []string, err error) {
 	return dropped, nil
 }
 
-// findUnlocked lists the databases and schemas whose lock is free. It reads their names before the locks, since a program takes the lock
+// findWithoutLock lists the databases and schemas whose lock is free. It reads their names before the locks, since a program takes the lock
 // before it creates anything.
-func findUnlocked(ctx context.Context, conn *pgx.Conn) ([]created, error) {
+func findWithoutLock(ctx context.Context, conn *pgx.Conn) ([]temporaryObject, error) {
 	rows, err := conn.Query(ctx, selectCreated)
 	if err != nil {
 		return nil, fmt.Errorf("list the databases of runs: %w", err)
 	}
-	found, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (c created, err error) { return c, row.Scan(&c.name, &c.schema) })
+	found, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (c temporaryObject, err error) { return c, row.Scan(&c.name, &c.schema) })
 	if err != nil || len(found) == 0 {
 		return nil, err
 	}
@@ -91,12 +91,12 @@ func findUnlocked(ctx context.Context, conn *pgx.Conn) ([]created, error) {
 		return nil, fmt.Errorf("list the owners of databases: %w", err)
 	}
 	keys, err := pgx.CollectRows(rows, pgx.RowTo[int64])
-	locked := func(c created) bool { return slices.Contains(keys, int64(uint32(lockKey(c.name)))) }
+	locked := func(c temporaryObject) bool { return slices.Contains(keys, int64(uint32(lockKey(c.name)))) }
 	return slices.DeleteFunc(found, locked), err
 }
 
 // drop returns false if the database or schema is in use after all.
-func (c created) drop(ctx context.Context, conn *pgx.Conn) (gone bool, err error) {
+func (c temporaryObject) drop(ctx context.Context, conn *pgx.Conn) (gone bool, err error) {
 	statement := dropUnused
 	if c.schema {
 		statement = dropSchema

@@ -17,7 +17,7 @@ import (
 // abandon creates a database as a program does that is killed right afterwards, and returns when the server has ended its sessions.
 func abandon(t *testing.T, admin *pgx.Conn, dsn string) (name string) {
 	t.Helper()
-	database, err := External(t.Context(), dsn)
+	database, err := CreateOnServer(t.Context(), dsn)
 	check(t, err)
 	database.lock.release()
 	name = database.Name()
@@ -42,7 +42,7 @@ func TestOnlyWhatAKilledProgramHasLeftIsSwept(t *testing.T) {
 	execute(t, admin, `CREATE DATABASE idemstorm_run_notes`)
 	execute(t, admin, `CREATE DATABASE idemstorm_0123456789abcdef`) // an older version's, whose program may be alive without a lock
 	execute(t, admin, `CREATE ROLE other LOGIN CREATEDB PASSWORD 'other'`)
-	living, err := External(t.Context(), given)
+	living, err := CreateOnServer(t.Context(), given)
 	check(t, err)
 	used := abandon(t, admin, given)
 	connect(t, strings.Replace(given, "/postgres?", "/"+used+"?", 1))
@@ -74,7 +74,7 @@ func TestASchemaThatAKilledProgramHasLeftIsSwept(t *testing.T) {
 	execute(t, admin, `GRANT CREATE ON DATABASE postgres TO plain`)
 	execute(t, admin, `CREATE SCHEMA idemstorm_run_0123456789abcdef`) // another role's
 	given := "postgres://plain:plain@" + cluster.Addr() + "/postgres?sslmode=disable"
-	living, err := External(t.Context(), given)
+	living, err := CreateOnServer(t.Context(), given)
 	check(t, err)
 	killed := abandon(t, admin, given)
 	dropped, err := Sweep(t.Context(), given)
@@ -91,9 +91,9 @@ func TestASchemaThatAKilledProgramHasLeftIsSwept(t *testing.T) {
 func TestALockWhoseSessionWasCutIsTakenAgain(t *testing.T) {
 	cluster := startCluster(t, Options{})
 	given := cluster.DSN("postgres")
-	living, err := External(t.Context(), given)
+	living, err := CreateOnServer(t.Context(), given)
 	check(t, err)
-	check(t, cluster.Halt(t.Context()))
+	check(t, cluster.Shutdown(t.Context()))
 	check(t, cluster.Restart(t.Context()))
 	admin := connect(t, given)
 	eventually(t, 20*time.Second, "the lock is held again", func() bool {

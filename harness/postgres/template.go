@@ -73,10 +73,10 @@ func (t template) unpack(ctx context.Context, account *account, data string) (pa
 	if origin != t.origin {
 		return "", errNoTemplate
 	}
-	if err := account.makeFolder(data); err != nil {
+	if err := account.createFolder(data); err != nil {
 		return "", err
 	}
-	content := &contents{Reader: archive, buffer: make([]byte, 1<<18)}
+	content := &templateData{Reader: archive, buffer: make([]byte, 1<<18)}
 	for {
 		entry, err := archive.Next()
 		if err := errors.Join(err, ctx.Err()); err != nil {
@@ -87,7 +87,7 @@ func (t template) unpack(ctx context.Context, account *account, data string) (pa
 		}
 		path := filepath.Join(data, entry.Name)
 		if entry.Typeflag == tar.TypeDir {
-			err = account.makeFolder(path)
+			err = account.createFolder(path)
 		} else {
 			err = account.writeFile(path, content)
 		}
@@ -97,8 +97,8 @@ func (t template) unpack(ctx context.Context, account *account, data string) (pa
 	}
 }
 
-// contents are those of the files in a template, one after another. Most of the write-ahead log is zeros, which become a hole in the file.
-type contents struct {
+// templateData are those of the files in a template, one after another. Most of the write-ahead log is zeros, which become a hole in the file.
+type templateData struct {
 	io.Reader
 	buffer []byte
 }
@@ -106,7 +106,7 @@ type contents struct {
 var zeros [1 << 18]byte
 
 // WriteTo implements io.WriterTo, so that io.Copy makes no buffer for each file.
-func (c *contents) WriteTo(w io.Writer) (written int64, err error) {
+func (c *templateData) WriteTo(w io.Writer) (written int64, err error) {
 	file, ok := w.(*os.File)
 	if !ok {
 		return 0, errors.New("the contents of a template belong into a file")

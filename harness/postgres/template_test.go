@@ -63,7 +63,7 @@ func TestAClusterStartsWithoutACacheAndFromADamagedOne(t *testing.T) {
 	startCluster(t, Options{CacheDir: filepath.Join(file, "cache")})
 
 	cache := openFolder(t)
-	binDir, err := FindBinaries("")
+	binDir, err := FindBinDir("")
 	check(t, err)
 	kept, err := newTemplate(cache, binDir, initdbArguments)
 	check(t, err)

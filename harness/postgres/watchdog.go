@@ -64,15 +64,15 @@ func startWatchdog(folder string) (*watchdog, error) {
 	return &watchdog{cmd: cmd, events: events}, nil
 }
 
-// tell sends an event to the script. An error is ignored, since the run itself does not
+// notify sends an event to the script. An error is ignored, since the run itself does not
 // need the watchdog.
-func (w *watchdog) tell(event string, pids ...int) {
+func (w *watchdog) notify(event string, pids ...int) {
 	_, _ = fmt.Fprintln(w.events, event, strings.Trim(fmt.Sprint(pids), "[]"))
 }
 
 // stop ends the watchdog, which then removes nothing.
 func (w *watchdog) stop() {
-	w.tell("dismissed")
+	w.notify("dismissed")
 	_ = w.events.Close()
 	_ = w.cmd.Wait()
 }

@@ -15,8 +15,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Program is what to start.
-type Program struct {
+// Spec is what to start.
+type Spec struct {
 	Path string
 	Args []string
 	Dir  string   // working directory; "" is the harness's own
@@ -32,30 +32,30 @@ type Process struct {
 	sent atomic.Bool   // this program has told the child to end
 }
 
-// Ending is how a child ended.
-type Ending struct {
+// ExitStatus is how a child ended.
+type ExitStatus struct {
 	ByItself bool   // this program did not tell it to end
 	Code     int    // exit code; -1 after a signal
 	Signal   string // such as "killed"; "" without one
 }
 
-// Ending says how the child ended; ended is false while it runs.
-func (p *Process) Ending() (e Ending, ended bool) {
+// ExitStatus says how the child ended; ended is false while it runs.
+func (p *Process) ExitStatus() (e ExitStatus, ended bool) {
 	select {
 	case <-p.done:
 	default:
-		return Ending{}, false
+		return ExitStatus{}, false
 	}
-	e = Ending{ByItself: !p.sent.Load(), Code: p.cmd.ProcessState.ExitCode()}
+	e = ExitStatus{ByItself: !p.sent.Load(), Code: p.cmd.ProcessState.ExitCode()}
 	if status, ok := p.cmd.ProcessState.Sys().(syscall.WaitStatus); ok && status.Signaled() {
 		e.Signal = status.Signal().String()
 	}
 	return e, true
 }
 
-// Launch starts c. The child gets its own process group, so that a terminal's Ctrl-C reaches only the harness, which then stops its children in
+// Start starts c. The child gets its own process group, so that a terminal's Ctrl-C reaches only the harness, which then stops its children in
 // order.
-func Launch(c Program) (*Process, error) {
+func Start(c Spec) (*Process, error) {
 	log, err := os.OpenFile(c.Log, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
 	if err != nil {
 		return nil, fmt.Errorf("open the server's log: %w", err)

@@ -31,7 +31,7 @@ func TestTheEndOfALogBeginsWithTheError(t *testing.T) {
 
 func TestAProcessThatEndsByItselfIsToldFromOneThatWasStopped(t *testing.T) {
 	launch := func(script string) *Process {
-		p, err := Launch(Program{Path: "/bin/sh", Args: []string{"-c", script}, Log: filepath.Join(t.TempDir(), "log")})
+		p, err := Start(Spec{Path: "/bin/sh", Args: []string{"-c", script}, Log: filepath.Join(t.TempDir(), "log")})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -42,17 +42,17 @@ func TestAProcessThatEndsByItselfIsToldFromOneThatWasStopped(t *testing.T) {
 	if err := crashed.Kill(); err != nil { // too late
 		t.Fatal(err)
 	}
-	if e, ended := crashed.Ending(); !ended || e != (Ending{ByItself: true, Code: 3}) {
+	if e, ended := crashed.ExitStatus(); !ended || e != (ExitStatus{ByItself: true, Code: 3}) {
 		t.Errorf("%+v", e)
 	}
 	stopped := launch("sleep 60")
-	if _, ended := stopped.Ending(); ended {
+	if _, ended := stopped.ExitStatus(); ended {
 		t.Error("it still runs")
 	}
 	if err := stopped.Kill(); err != nil {
 		t.Fatal(err)
 	}
-	if e, ended := stopped.Ending(); !ended || e != (Ending{Code: -1, Signal: "killed"}) {
+	if e, ended := stopped.ExitStatus(); !ended || e != (ExitStatus{Code: -1, Signal: "killed"}) {
 		t.Errorf("%+v", e)
 	}
 }

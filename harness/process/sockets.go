@@ -48,8 +48,8 @@ func Sockets(groups ...int) (sockets procfs.NetTCP, own func(inode uint64) bool)
 	return sockets, own
 }
 
-// ListeningPorts are the TCP ports that a process group listens on.
-func ListeningPorts(group int) (ports []uint64) {
+// OpenPorts are the TCP ports that a process group listens on.
+func OpenPorts(group int) (ports []uint64) {
 	sockets, own := Sockets(group)
 	for _, s := range sockets {
 		if s.St == TCPListening && own(s.Inode) {

@@ -18,27 +18,27 @@ type riverTx = pgx.Tx
 // Coordinator hands out tasks and collects the answers. One goroutine may use it.
 type Coordinator struct {
 	*member
-	terms   Terms
+	terms   SharedConfig
 	setup   packed
 	client  *river.Client[riverTx]
 	gone    chan error
 	answers chan answer
-	tasks   map[int]*given
+	tasks   map[int]*openTask
 	tries   int // of each task
 	workers int // that lived when the coordinator last looked
 	waiting time.Time
 }
 
-// given is a task without an answer.
-type given struct {
+// openTask is a task without an answer.
+type openTask struct {
 	body   packed
 	job    int64
 	failed []string // why it had to be given again
 }
 
-// Coordinate joins a queue. Every worker sees the setup. A task is tried so many times.
-func Coordinate(ctx context.Context, dsn string, terms Terms, setup any, tries int) (c *Coordinator, err error) {
-	c = &Coordinator{terms: terms, tries: tries, answers: make(chan answer), gone: make(chan error, 1), tasks: map[int]*given{}}
+// NewCoordinator joins a queue. Every worker sees the setup. A task is tried so many times.
+func NewCoordinator(ctx context.Context, dsn string, terms SharedConfig, setup any, tries int) (c *Coordinator, err error) {
+	c = &Coordinator{terms: terms, tries: tries, answers: make(chan answer), gone: make(chan error, 1), tasks: map[int]*openTask{}}
 	if c.setup, err = pack(setup); err != nil {
 		return nil, err
 	}
@@ -62,14 +62,14 @@ func Coordinate(ctx context.Context, dsn string, terms Terms, setup any, tries i
 		return nil, fmt.Errorf("open the queue: %w", err)
 	}
 	c.watch(func(err error) { c.gone <- err })
-	return c, c.look(ctx)
+	return c, c.countWorkers(ctx)
 }
 
 // Close takes back all tasks and leaves the queue.
 func (c *Coordinator) Close(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 10*time.Second)
 	defer cancel()
-	err := errors.Join(c.Withdraw(ctx), c.client.StopAndCancel(ctx))
+	err := errors.Join(c.CancelAll(ctx), c.client.StopAndCancel(ctx))
 	c.close()
 	return err
 }
@@ -87,15 +87,15 @@ func (c *Coordinator) AwaitWorker(ctx context.Context) error {
 			return context.Cause(ctx)
 		case <-tick.C:
 		}
-		if err := c.look(ctx); err != nil {
+		if err := c.countWorkers(ctx); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// Global turns a time of this machine into one that all workers understand.
-func (c *Coordinator) Global(ctx context.Context, local time.Time) (time.Time, error) {
+// SharedTime turns a time of this machine into one that all workers understand.
+func (c *Coordinator) SharedTime(ctx context.Context, local time.Time) (time.Time, error) {
 	ahead, err := c.clock(ctx)
 	return local.Round(0).Add(ahead), err
 }
@@ -115,19 +115,19 @@ func (c *Coordinator) Hold(ctx context.Context) (release func(), err error) {
 	}), nil
 }
 
-// Give adds a task. Its number must be new.
-func (c *Coordinator) Give(ctx context.Context, number int, body any) (err error) {
-	t := &given{}
+// Add adds a task. Its number must be new.
+func (c *Coordinator) Add(ctx context.Context, number int, body any) (err error) {
+	t := &openTask{}
 	if t.body, err = pack(body); err != nil {
 		return err
 	}
 	c.tasks[number] = t
-	return c.give(ctx, number)
+	return c.insert(ctx, number)
 }
 
-func (c *Coordinator) give(ctx context.Context, number int) error {
+func (c *Coordinator) insert(ctx context.Context, number int) error {
 	t := c.tasks[number]
-	inserted, err := c.client.Insert(ctx, task{Terms: c.terms, Coordinator: c.id, Number: number, Setup: c.setup, Body: t.body}, &river.InsertOpts{Queue: tasks})
+	inserted, err := c.client.Insert(ctx, task{SharedConfig: c.terms, Coordinator: c.id, Number: number, Setup: c.setup, Body: t.body}, &river.InsertOpts{Queue: tasks})
 	if err != nil {
 		return fmt.Errorf("add to the queue: %w", err)
 	}
@@ -170,19 +170,19 @@ func (c *Coordinator) Answer(ctx context.Context, value any) (number int, err er
 				return a.Number, a.Body.unpack(value)
 			}
 		case <-tick.C:
-			if err := c.look(ctx); err != nil {
+			if err := c.countWorkers(ctx); err != nil {
 				return 0, err
 			}
-			if number, err := c.replaceDead(ctx); err != nil {
+			if number, err := c.retryLost(ctx); err != nil {
 				return number, err
 			}
 		}
 	}
 }
 
-// look counts the workers.
-func (c *Coordinator) look(ctx context.Context) error {
-	living, err := c.living(ctx, roleWorker)
+// countWorkers counts the workers.
+func (c *Coordinator) countWorkers(ctx context.Context) error {
+	living, err := c.liveMembers(ctx, roleWorker)
 	if err != nil {
 		return err
 	}
@@ -195,8 +195,8 @@ func (c *Coordinator) look(ctx context.Context) error {
 	return nil
 }
 
-// replaceDead gives those tasks again whose workers have died.
-func (c *Coordinator) replaceDead(ctx context.Context) (number int, err error) {
+// retryLost gives those tasks again whose workers have died.
+func (c *Coordinator) retryLost(ctx context.Context) (number int, err error) {
 	if len(c.tasks) == 0 {
 		return 0, nil
 	}
@@ -209,7 +209,7 @@ func (c *Coordinator) replaceDead(ctx context.Context) (number int, err error) {
 	if err != nil {
 		return 0, fmt.Errorf("read the queue: %w", err)
 	}
-	living, err := c.living(ctx, roleWorker)
+	living, err := c.liveMembers(ctx, roleWorker)
 	if err != nil {
 		return 0, err
 	}
@@ -237,11 +237,11 @@ func (c *Coordinator) again(ctx context.Context, number int, why string) error {
 		delete(c.tasks, number)
 		return &FailedError{Number: number, Times: c.tries, Why: why}
 	}
-	return c.give(ctx, number)
+	return c.insert(ctx, number)
 }
 
-// Withdraw takes back the tasks that no worker has begun, and ignores the answers to the others.
-func (c *Coordinator) Withdraw(ctx context.Context) error {
+// CancelAll takes back the tasks that no worker has begun, and ignores the answers to the others.
+func (c *Coordinator) CancelAll(ctx context.Context) error {
 	if len(c.tasks) == 0 {
 		return nil
 	}

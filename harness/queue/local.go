@@ -45,8 +45,8 @@ func StartLocal(ctx context.Context, workers int, binDir string, command func(ds
 	}
 	l.DSN = l.cluster.DSN("postgres")
 	for n := range workers {
-		worker := process.Program{Path: program, Args: command(l.DSN), Log: filepath.Join(l.folder.Path, fmt.Sprintf("worker-%d.log", n+1))}
-		first, err := process.Launch(worker)
+		worker := process.Spec{Path: program, Args: command(l.DSN), Log: filepath.Join(l.folder.Path, fmt.Sprintf("worker-%d.log", n+1))}
+		first, err := process.Start(worker)
 		if err != nil {
 			return l, fmt.Errorf("start worker %d: %w", n+1, err)
 		}
@@ -60,17 +60,17 @@ func StartLocal(ctx context.Context, workers int, binDir string, command func(ds
 }
 
 // keepRunning starts a process again each time that a signal ends it.
-func keepRunning(ctx context.Context, p *process.Process, program process.Program) (err error) {
+func keepRunning(ctx context.Context, p *process.Process, program process.Spec) (err error) {
 	for {
 		select {
 		case <-ctx.Done():
 			return p.Stop(context.WithoutCancel(ctx), 20*time.Second)
 		case <-p.Exited():
 		}
-		if ending, _ := p.Ending(); ending.Signal == "" {
+		if ending, _ := p.ExitStatus(); ending.Signal == "" {
 			return fmt.Errorf("it ended by itself: %s", process.End(program.Log))
 		}
-		if p, err = process.Launch(program); err != nil {
+		if p, err = process.Start(program); err != nil {
 			return err
 		}
 	}

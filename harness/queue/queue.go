@@ -33,8 +33,8 @@ const (
 	noWorkers  = time.Minute // how long a coordinator waits for the first worker, or for another
 )
 
-// Terms are what a coordinator and its workers must have in common.
-type Terms struct {
+// SharedConfig are what a coordinator and its workers must have in common.
+type SharedConfig struct {
 	Version string `json:"version"` // of Idemstorm
 	Target  string `json:"target"`  // SHA-256 of the target file
 }
@@ -116,8 +116,8 @@ func (m *member) client(queue string, workers *river.Workers) (*river.Client[pgx
 
 func name(id int32) string { return fmt.Sprintf("idemstorm-%d", id) }
 
-// living returns the ids of the members with a role.
-func (m *member) living(ctx context.Context, role int32) (ids []int32, err error) {
+// liveMembers returns the ids of the members with a role.
+func (m *member) liveMembers(ctx context.Context, role int32) (ids []int32, err error) {
 	rows, err := m.pool.Query(ctx, `SELECT objid::bigint::int FROM pg_locks
 		WHERE locktype = 'advisory' AND granted AND classid = $1::int::oid AND database = (SELECT oid FROM pg_database WHERE datname = current_database())`, role)
 	if err != nil {
@@ -198,7 +198,7 @@ func (p packed) unpack(value any) error {
 
 // task is River's job for a worker.
 type task struct {
-	Terms
+	SharedConfig
 	Coordinator int32  `json:"coordinator"`
 	Number      int    `json:"number"`
 	Setup       packed `json:"setup"`

@@ -17,7 +17,7 @@ import (
 
 var dsn string
 
-var same = Terms{Version: "v1.2.3", Target: "0123456789abcdef"}
+var same = SharedConfig{Version: "v1.2.3", Target: "0123456789abcdef"}
 
 // With this variable, the test binary is a worker that never finishes a task.
 const hangs = "IDEMSTORM_TEST_QUEUE"
@@ -49,7 +49,7 @@ func TestMain(m *testing.M) {
 // newQueue returns a queue that only one test uses.
 func newQueue(t *testing.T) string {
 	t.Helper()
-	database, err := postgres.External(t.Context(), dsn)
+	database, err := postgres.CreateOnServer(t.Context(), dsn)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -63,7 +63,7 @@ func newQueue(t *testing.T) string {
 
 func coordinate(t *testing.T, queue string) *Coordinator {
 	t.Helper()
-	c, err := Coordinate(t.Context(), queue, same, "setup", 3)
+	c, err := NewCoordinator(t.Context(), queue, same, "setup", 3)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -76,7 +76,7 @@ func coordinate(t *testing.T, queue string) *Coordinator {
 }
 
 // start starts a worker that ends with the test, or earlier by itself.
-func start(t *testing.T, queue string, terms Terms, do func(Task) (any, error)) (ended <-chan error) {
+func start(t *testing.T, queue string, terms SharedConfig, do func(Task) (any, error)) (ended <-chan error) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan error, 1)
@@ -104,7 +104,7 @@ func TestEveryTaskIsAnsweredOnce(t *testing.T) {
 	want := map[int]string{}
 	for n := range 50 {
 		want[n] = fmt.Sprintf("setup task %d with a zero byte: \x00", n)
-		if err := c.Give(t.Context(), n, strings.TrimPrefix(want[n], "setup ")); err != nil {
+		if err := c.Add(t.Context(), n, strings.TrimPrefix(want[n], "setup ")); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -124,7 +124,7 @@ func TestEveryTaskIsAnsweredOnce(t *testing.T) {
 func TestTheTaskOfAKilledWorkerIsGivenToAnother(t *testing.T) {
 	queue := newQueue(t)
 	c := coordinate(t, queue)
-	if err := c.Give(t.Context(), 1, "task"); err != nil {
+	if err := c.Add(t.Context(), 1, "task"); err != nil {
 		t.Fatal(err)
 	}
 	worker := exec.Command(os.Args[0])
@@ -163,7 +163,7 @@ func TestATaskThatFailsThreeTimesIsReportedAndTheOthersGoOn(t *testing.T) {
 		return nil, fmt.Errorf("the server did not start (%d)", tried)
 	})
 	for n, body := range []string{"bad", "good"} {
-		if err := c.Give(t.Context(), n, body); err != nil {
+		if err := c.Add(t.Context(), n, body); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -178,11 +178,11 @@ func TestATaskThatFailsThreeTimesIsReportedAndTheOthersGoOn(t *testing.T) {
 }
 
 func TestAWorkerWithOtherTermsIsRefusedAndLosesNothing(t *testing.T) {
-	for name, terms := range map[string]Terms{"version": {"v1.2.4", same.Target}, "target file": {same.Version, "fedcba9876543210"}} {
+	for name, terms := range map[string]SharedConfig{"version": {"v1.2.4", same.Target}, "target file": {same.Version, "fedcba9876543210"}} {
 		t.Run(name, func(t *testing.T) {
 			queue := newQueue(t)
 			c := coordinate(t, queue)
-			if err := c.Give(t.Context(), 1, "task"); err != nil {
+			if err := c.Add(t.Context(), 1, "task"); err != nil {
 				t.Fatal(err)
 			}
 			refused := start(t, queue, terms, echo)
@@ -200,11 +200,11 @@ func TestAWorkerWithOtherTermsIsRefusedAndLosesNothing(t *testing.T) {
 
 func TestNobodyWorksForACoordinatorThatDied(t *testing.T) {
 	queue := newQueue(t)
-	dead, err := Coordinate(t.Context(), queue, same, "dead", 3)
+	dead, err := NewCoordinator(t.Context(), queue, same, "dead", 3)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := dead.Give(t.Context(), 1, "task"); err != nil {
+	if err := dead.Add(t.Context(), 1, "task"); err != nil {
 		t.Fatal(err)
 	}
 	if err := dead.client.StopAndCancel(t.Context()); err != nil {
@@ -213,7 +213,7 @@ func TestNobodyWorksForACoordinatorThatDied(t *testing.T) {
 	dead.close() // its task stays in the queue, before that of the next one
 
 	c := coordinate(t, queue)
-	if err := c.Give(t.Context(), 1, "task"); err != nil {
+	if err := c.Add(t.Context(), 1, "task"); err != nil {
 		t.Fatal(err)
 	}
 	start(t, queue, same, func(task Task) (any, error) {

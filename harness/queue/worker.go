@@ -29,7 +29,7 @@ func (t Task) Setup(value any) error { return t.setup.unpack(value) }
 // Body reads the task itself.
 func (t Task) Body(value any) error { return t.body.unpack(value) }
 
-// Local turns a time of Coordinator.Global into a time of this machine.
+// Local turns a time of Coordinator.SharedTime into a time of this machine.
 func (t Task) Local(ctx context.Context, global time.Time) (time.Time, error) {
 	ahead, err := t.worker.clock(ctx)
 	now := time.Now()
@@ -47,8 +47,8 @@ func (t Task) await(ctx context.Context, lock int32) error {
 	})
 }
 
-// Wanted returns a context that ends when the coordinator leaves or dies. The caller must call stop.
-func (t Task) Wanted(ctx context.Context) (wanted context.Context, stop func()) {
+// Context returns a context that ends when the coordinator leaves or dies. The caller must call stop.
+func (t Task) Context(ctx context.Context) (wanted context.Context, stop func()) {
 	wanted, cancel := context.WithCancel(ctx)
 	var watching sync.WaitGroup
 	watching.Go(func() {
@@ -60,7 +60,7 @@ func (t Task) Wanted(ctx context.Context) (wanted context.Context, stop func()) 
 }
 
 // Work does one task after the other until ctx ends; it finishes the last one. Coordinators with other terms end it with ErrRefused.
-func Work(ctx context.Context, dsn string, terms Terms, do func(context.Context, Task) (any, error)) (err error) {
+func Work(ctx context.Context, dsn string, terms SharedConfig, do func(context.Context, Task) (any, error)) (err error) {
 	m, err := join(ctx, dsn, roleWorker)
 	if err != nil {
 		return err
@@ -88,7 +88,7 @@ func Work(ctx context.Context, dsn string, terms Terms, do func(context.Context,
 type worker struct {
 	river.WorkerDefaults[task]
 	*member
-	terms Terms
+	terms SharedConfig
 	do    func(context.Context, Task) (any, error)
 	end   context.CancelCauseFunc
 }
@@ -96,15 +96,15 @@ type worker struct {
 // Work implements river.Worker. The answer is in the queue exactly when the task is complete.
 func (w *worker) Work(ctx context.Context, job *river.Job[task]) (err error) {
 	t := job.Args
-	living, err := w.living(ctx, roleCoordinator)
+	living, err := w.liveMembers(ctx, roleCoordinator)
 	if err != nil {
 		return err
 	}
 	if !slices.Contains(living, t.Coordinator) {
 		return river.JobCancel(errors.New("nobody waits for the answer"))
 	}
-	if t.Terms != w.terms {
-		w.end(fmt.Errorf("%w: %s", ErrRefused, w.terms.difference(t.Terms)))
+	if t.SharedConfig != w.terms {
+		w.end(fmt.Errorf("%w: %s", ErrRefused, w.terms.difference(t.SharedConfig)))
 		return river.JobSnooze(0)
 	}
 
@@ -130,7 +130,7 @@ func (w *worker) Work(ctx context.Context, job *river.Job[task]) (err error) {
 	return tx.Commit(ctx)
 }
 
-func (t Terms) difference(wanted Terms) string {
+func (t SharedConfig) difference(wanted SharedConfig) string {
 	if t.Version != wanted.Version {
 		return fmt.Sprintf("it is idemstorm %s, and the coordinator %s; install the same version", t.Version, wanted.Version)
 	}

@@ -73,7 +73,7 @@ func (s *Server) saved() string {
 func (s *Server) Start(ctx context.Context) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	proc, err := process.Launch(process.Program{
+	proc, err := process.Start(process.Spec{
 		Path: s.binary, Log: s.log,
 		Args: []string{"--bind", loopback.Host, "--port", strconv.Itoa(s.port), "--save", "", "--appendonly", "no", "--daemonize", "no", "--dir", filepath.Dir(s.log), "--dbfilename", filepath.Base(s.saved())},
 	})

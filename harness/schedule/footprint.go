@@ -59,8 +59,8 @@ var conflicts = map[Access]Access{
 	frees:     Deletes,
 }
 
-// disturbs are all ways that conflict with one of a set.
-func (a Access) disturbs() (out Access) {
+// conflicts are all ways that conflict with one of a set.
+func (a Access) conflicts() (out Access) {
 	for way, others := range conflicts {
 		if a&way != 0 {
 			out |= others
@@ -82,15 +82,15 @@ func (a Access) atEnd() (out Access) {
 }
 
 // Reading is the footprint of a step that reads these tables.
-func Reading(tables ...string) Footprint { return using(Sees, tables) }
+func Reading(tables ...string) Footprint { return accessFootprint(Sees, tables) }
 
-// Writing is the footprint of a step that writes these tables and commits at once.
-func Writing(tables ...string) Footprint {
-	f := using(Sees|Locks|Deletes, tables)
+// WriteFootprint is the footprint of a step that writes these tables and commits at once.
+func WriteFootprint(tables ...string) Footprint {
+	f := accessFootprint(Sees|Locks|Deletes, tables)
 	return f.Union(f.End())
 }
 
-func using(as Access, tables []string) (f Footprint) {
+func accessFootprint(as Access, tables []string) (f Footprint) {
 	for _, table := range tables {
 		f = f.Union(Footprint{Uses: []Use{{Of: table, As: as}}})
 	}
@@ -119,7 +119,7 @@ func (f Footprint) AnyRows() Footprint {
 
 // Local tells whether a step touches nothing that other sessions could see or wait for.
 func (f Footprint) Local() bool {
-	return !f.All && !slices.ContainsFunc(f.Uses, func(u Use) bool { return u.As.disturbs() != 0 })
+	return !f.All && !slices.ContainsFunc(f.Uses, func(u Use) bool { return u.As.conflicts() != 0 })
 }
 
 // ReadOnly tells whether a step leaves nothing behind.
@@ -150,8 +150,8 @@ func (f Footprint) Union(g Footprint) Footprint {
 	return out
 }
 
-// Among leaves out what nobody can notice if all sessions together use only what is in all: rows that nobody reads, and parents that nobody deletes.
-func (f Footprint) Among(all Footprint) Footprint {
+// SharedWith leaves out what nobody can notice if all sessions together use only what is in all: rows that nobody reads, and parents that nobody deletes.
+func (f Footprint) SharedWith(all Footprint) Footprint {
 	if f.All || all.All {
 		return f
 	}
@@ -178,8 +178,8 @@ func (f Footprint) Among(all Footprint) Footprint {
 	return out
 }
 
-// Covers tells whether g touches nothing that f does not.
-func (f Footprint) Covers(g Footprint) bool {
+// Includes tells whether g touches nothing that f does not.
+func (f Footprint) Includes(g Footprint) bool {
 	if f.All {
 		return true
 	}
@@ -198,7 +198,7 @@ func Independent(f, g Footprint) bool {
 		return false
 	}
 	for _, use := range f.Uses {
-		disturbed := use.As.disturbs()
+		disturbed := use.As.conflicts()
 		for _, other := range g.Uses {
 			if other.Of == use.Of && other.As&disturbed != 0 && !disjoint(use.Rows, other.Rows) {
 				return false

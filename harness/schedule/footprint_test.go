@@ -32,7 +32,7 @@ func TestIndependenceIsSymmetricAndNeverAssumed(t *testing.T) {
 			t.Fatal("using any rows cannot make two steps independent")
 		}
 		all := f.Union(g).Union(h).AnyRows()
-		if all.Covers(f.AnyRows()) != true || Independent(f.Among(all), g.Among(all)) && !Independent(f, g) && !numbersAlone(f, g) {
+		if all.Includes(f.AnyRows()) != true || Independent(f.SharedWith(all), g.SharedWith(all)) && !Independent(f, g) && !numbersAlone(f, g) {
 			t.Fatal("what others notice was left out")
 		}
 	})
@@ -64,7 +64,7 @@ func TestWhatATransactionTouchesMattersWhenItMatters(t *testing.T) {
 		"a committed change is read":                     {row(Sees|Locks, "1").End(), row(Sees, "1"), false},
 		"two changes of a row wait for each other":       {row(Sees|Locks, "1"), row(Sees|Locks, "1"), false},
 		"two rows do not":                                {row(Sees|Locks, "1"), row(Sees|Locks, "2"), true},
-		"any row may be the one":                         {row(Sees|Locks, "1"), Writing("accounts"), false},
+		"any row may be the one":                         {row(Sees|Locks, "1"), WriteFootprint("accounts"), false},
 		"two ends commute":                               {row(Sees|Locks, "1").End(), row(Sees|Locks, "1").End(), true},
 		"a reference needs the row, not its balance":     {row(Refers, "1"), row(Sees|Locks, "1").End(), true},
 		"a reference waits for a deletion":               {row(Refers, "1"), row(Sees|Locks|Deletes, "1"), false},

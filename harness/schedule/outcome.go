@@ -25,8 +25,8 @@ type Violation struct {
 	Call      string `json:"call,omitempty"`    // to another service, if the last such call is what breaks the rule
 }
 
-// Lasting says which rules an outcome was the first to break, and that they are not judged any more. by names the schedule.
-func (o Outcome) Lasting(by string) (out []string) {
+// DescribeFirstViolations says which rules an outcome was the first to break, and that they are not judged any more. by names the schedule.
+func (o Outcome) DescribeFirstViolations(by string) (out []string) {
 	for _, v := range o.Violated {
 		if v.Lasting {
 			out = append(out, fmt.Sprintf("%s broke a rule. Its rows stay in the database, so this rule was not checked in later schedules: %s", by, v.Sentence))
@@ -53,8 +53,8 @@ func (o Outcome) Left() string {
 	return text
 }
 
-// Signature is equal for equal outcomes.
-func (o Outcome) Signature() string {
+// Fingerprint is equal for equal outcomes.
+func (o Outcome) Fingerprint() string {
 	if c := o.Serial; c != nil {
 		switch {
 		case c.As != "":
@@ -76,7 +76,7 @@ func (o Outcome) Minor() bool {
 	return !slices.ContainsFunc(o.Violated, func(v Violation) bool { return !v.Minor })
 }
 
-// Violates tells whether an outcome breaks an invariant.
-func (o Outcome) Violates(invariant string) bool {
+// Breaks tells whether an outcome breaks an invariant.
+func (o Outcome) Breaks(invariant string) bool {
 	return slices.ContainsFunc(o.Violated, func(v Violation) bool { return v.Invariant == invariant })
 }

@@ -81,8 +81,8 @@ type OutcomeCount struct {
 
 // CountOutcome adds n schedules with an outcome to a list.
 func CountOutcome(list []OutcomeCount, o Outcome, n int) []OutcomeCount {
-	signature := o.Signature()
-	at := slices.IndexFunc(list, func(c OutcomeCount) bool { return c.Outcome.Signature() == signature })
+	signature := o.Fingerprint()
+	at := slices.IndexFunc(list, func(c OutcomeCount) bool { return c.Outcome.Fingerprint() == signature })
 	if at < 0 {
 		return append(list, OutcomeCount{o, n})
 	}

@@ -37,8 +37,8 @@ type Taken struct {
 	Answers []Answer  `json:"answers,omitempty"`
 }
 
-// Violating is the index of the step that caused the violation, or -1.
-func (s *Schedule) Violating() int { return s.Breaks - 1 }
+// ViolationIndex is the index of the step that caused the violation, or -1.
+func (s *Schedule) ViolationIndex() int { return s.Breaks - 1 }
 
 // Save writes a schedule as JSON, whole or not at all.
 func (s *Schedule) Save(path string) error { return atomicfile.WriteJSON(path, s, "  ") }

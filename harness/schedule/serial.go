@@ -22,21 +22,21 @@ func (d Damage) String() string {
 
 // Comparison is how a schedule ended, beside the ends of all serial orders.
 type Comparison struct {
-	As     string         `json:"as,omitempty"`     // the serial order that ended in the same way; "" if none did
-	Damage Damage         `json:"damage,omitempty"` // if none did
-	Amount float64        `json:"amount,omitempty"` // by which the sum of a column is wrong, against the nearest order
-	Orders []string       `json:"orders,omitempty"` // one for each column
-	Lines  []ComparedLine `json:"lines,omitempty"`
+	As     string           `json:"as,omitempty"`     // the serial order that ended in the same way; "" if none did
+	Damage Damage           `json:"damage,omitempty"` // if none did
+	Amount float64          `json:"amount,omitempty"` // by which the sum of a column is wrong, against the nearest order
+	Orders []string         `json:"orders,omitempty"` // one for each column
+	Lines  []ComparisonLine `json:"lines,omitempty"`
 }
 
-// ChangesWrongly says whether a row that was there before ended with a value that it has after no serial order.
-func (c Comparison) ChangesWrongly() bool {
-	return slices.ContainsFunc(c.Lines, func(l ComparedLine) bool { return l.Changed && !slices.Contains(l.Then, l.Here) })
+// HasWrongValue says whether a row that was there before ended with a value that it has after no serial order.
+func (c Comparison) HasWrongValue() bool {
+	return slices.ContainsFunc(c.Lines, func(l ComparisonLine) bool { return l.Changed && !slices.Contains(l.Then, l.Here) })
 }
 
-// AddsAgain says whether a schedule left more rows of a kind than every serial order, which leaves some too.
-func (c Comparison) AddsAgain() bool {
-	return slices.ContainsFunc(c.Lines, func(l ComparedLine) bool {
+// HasExtraRows says whether a schedule left more rows of a kind than every serial order, which leaves some too.
+func (c Comparison) HasExtraRows() bool {
+	return slices.ContainsFunc(c.Lines, func(l ComparisonLine) bool {
 		here, most := count(l.Here), 0
 		for _, then := range l.Then {
 			most = max(most, count(then))
@@ -50,8 +50,8 @@ func count(rows string) int {
 	return n
 }
 
-// ComparedLine is an answer, a value of a row, or the number of new rows.
-type ComparedLine struct {
+// ComparisonLine is an answer, a value of a row, or the number of new rows.
+type ComparisonLine struct {
 	What    string   `json:"what"`
 	Here    string   `json:"here"`              // after the schedule
 	Then    []string `json:"then"`              // after each order

@@ -119,13 +119,13 @@ type explanation struct {
 
 // line is a line of the comparison, and the value of a row that it is about, if it is.
 type line struct {
-	schedule.ComparedLine
+	schedule.ComparisonLine
 	cell    cell
 	was     string
 	refused bool // it is the answer to a request that may as well not have run
 }
 
-func (l line) like(then string) bool { return then == l.Here || l.refused && then == notSent }
+func (l line) matches(then string) bool { return then == l.Here || l.refused && then == notSent }
 
 // notSent is the answer to a request that did not run.
 const notSent = "not sent"
@@ -151,7 +151,7 @@ func (o *Orders) Explain(e End, names []string) (sentence string, c schedule.Com
 	}
 	x.compare()
 	for _, l := range x.lines {
-		c.Lines = append(c.Lines, l.ComparedLine)
+		c.Lines = append(c.Lines, l.ComparisonLine)
 	}
 	c.Damage, c.Amount = x.damage()
 	return x.sentence(c.Damage), c
@@ -169,8 +169,8 @@ func Name(order []int, requests []string) string {
 	return strings.Join(names, ", then ")
 }
 
-// Differ says in what two runs differ.
-func (o *Orders) Differ(a, b End, names []string) string {
+// Difference says in what two runs differ.
+func (o *Orders) Difference(a, b End, names []string) string {
 	x := explanation{orders: o, names: names, end: a, serial: []End{b}, here: o.state(a), then: []state{o.state(b)}}
 	x.compare()
 	for _, l := range x.lines {
@@ -184,7 +184,7 @@ func (o *Orders) Differ(a, b End, names []string) string {
 // compare lists the answers, and everything in the rows that is not the same after all runs.
 func (x *explanation) compare() {
 	for request, name := range x.names {
-		l := line{refused: x.end.Answers[request].Refused(), ComparedLine: schedule.ComparedLine{What: "answer to " + name, Here: x.orders.answer(x.end, request)}}
+		l := line{refused: x.end.Answers[request].Refused(), ComparisonLine: schedule.ComparisonLine{What: "answer to " + name, Here: x.orders.answer(x.end, request)}}
 		for _, s := range x.serial {
 			l.Then = append(l.Then, x.orders.answer(s, request))
 		}
@@ -201,14 +201,14 @@ func (x *explanation) compare() {
 	}
 	var more []line
 	for at, was := range before {
-		l := line{cell: at, was: was, ComparedLine: schedule.ComparedLine{What: fmt.Sprintf("%s %s: %s (was %s)", at.table, at.id, at.column, was), Here: x.here.value(at, was), Changed: true}}
+		l := line{cell: at, was: was, ComparisonLine: schedule.ComparisonLine{What: fmt.Sprintf("%s %s: %s (was %s)", at.table, at.id, at.column, was), Here: x.here.value(at, was), Changed: true}}
 		for _, s := range x.then {
 			l.Then = append(l.Then, s.value(at, was))
 		}
 		more = append(more, l)
 	}
 	for text := range rows {
-		l := line{ComparedLine: schedule.ComparedLine{What: text, Here: strconv.Itoa(x.here.rows[text]), Added: x.amounts(text)}}
+		l := line{ComparisonLine: schedule.ComparisonLine{What: text, Here: strconv.Itoa(x.here.rows[text]), Added: x.amounts(text)}}
 		for _, s := range x.then {
 			l.Then = append(l.Then, strconv.Itoa(s.rows[text]))
 		}
@@ -225,13 +225,13 @@ func (x *explanation) compare() {
 	alone, nearest, fewest := false, 0, math.MaxInt
 	for i := range x.lines {
 		l := &x.lines[i]
-		l.Differs = !slices.ContainsFunc(l.Then, l.like)
+		l.Differs = !slices.ContainsFunc(l.Then, l.matches)
 		alone = alone || l.Differs
 	}
 	for n := range x.serial {
 		differ := 0
 		for _, l := range x.lines {
-			if !l.like(l.Then[n]) {
+			if !l.matches(l.Then[n]) {
 				differ++
 			}
 		}
@@ -241,7 +241,7 @@ func (x *explanation) compare() {
 	}
 	for i := range x.lines {
 		if l := &x.lines[i]; !alone && len(x.serial) > 0 {
-			l.Differs = !l.like(l.Then[nearest])
+			l.Differs = !l.matches(l.Then[nearest])
 		}
 	}
 }
@@ -261,7 +261,7 @@ func (s state) value(at cell, was string) string {
 func (x *explanation) damage() (d schedule.Damage, amount float64) {
 	o := x.orders
 	if slices.ContainsFunc(x.serial, func(s End) bool {
-		sameSuccess := slices.EqualFunc(x.end.Answers, s.Answers, func(a, b Answer) bool { return a.Succeeded() == b.Succeeded() })
+		sameSuccess := slices.EqualFunc(x.end.Answers, s.Answers, func(a, b Answer) bool { return a.IsSuccess() == b.IsSuccess() })
 		return sameSuccess && isomorphic(o.facts(x.end, nil), o.facts(s, nil))
 	}) {
 		return schedule.WrongAnswers, 0

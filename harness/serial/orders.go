@@ -37,8 +37,8 @@ func (a Answer) Refused() bool {
 	return a.Busy || a.Status == 0 || a.Status >= 500 || slices.Contains([]int{409, 412, 423, 425, 429}, a.Status)
 }
 
-// Succeeded says whether the request did what it was asked for.
-func (a Answer) Succeeded() bool { return contract.Success(a.Status) }
+// IsSuccess says whether the request did what it was asked for.
+func (a Answer) IsSuccess() bool { return contract.Success(a.Status) }
 
 // Orders are the ends of serial runs.
 type Orders struct {
@@ -129,8 +129,8 @@ func (o *Orders) Left() (out []string) {
 	return slices.Compact(out)
 }
 
-// Unsteady returns two serial runs of one order that ended differently although they began with the same rows. The service keeps something elsewhere.
-func (o *Orders) Unsteady() (one, other End, found bool) {
+// FindVaryingRuns returns two serial runs of one order that ended differently although they began with the same rows. The service keeps something elsewhere.
+func (o *Orders) FindVaryingRuns() (one, other End, found bool) {
 	for i, a := range o.ends {
 		for _, b := range o.ends[:i] {
 			if slices.Equal(a.Order, b.Order) && !isomorphic(o.facts(a, a.Order), o.facts(b, b.Order)) {
@@ -161,8 +161,8 @@ func (e End) without(order []int) bool {
 	return true
 }
 
-// Wanted are the serial orders that a schedule has to be compared with: those of all requests, and those without some of the refused ones.
-func (e End) Wanted() (orders [][]int) {
+// OrdersToCompare are the serial orders that a schedule has to be compared with: those of all requests, and those without some of the refused ones.
+func (e End) OrdersToCompare() (orders [][]int) {
 	var extend func(order []int)
 	extend = func(order []int) {
 		if e.without(order) {
@@ -194,7 +194,7 @@ func (o *Orders) Refusal(request int) (status int) {
 	for _, e := range o.ends {
 		switch {
 		case !slices.Contains(e.Order, request):
-		case e.Answers[request].Succeeded():
+		case e.Answers[request].IsSuccess():
 			return 0
 		default:
 			status = e.Answers[request].Status

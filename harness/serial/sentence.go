@@ -14,7 +14,7 @@ func (x *explanation) sentence(damage schedule.Damage) string {
 	var cells, rows []line // that differ from all orders
 	for _, l := range x.lines[len(x.names):] {
 		switch {
-		case !l.Differs || slices.ContainsFunc(l.Then, l.like):
+		case !l.Differs || slices.ContainsFunc(l.Then, l.matches):
 		case l.cell != cell{}:
 			cells = append(cells, l)
 		default:
@@ -26,16 +26,16 @@ func (x *explanation) sentence(damage schedule.Damage) string {
 	switch {
 	case len(cells) > 0:
 		what := fmt.Sprintf("%s ends with %s %s", cells[0].cell.row(), cells[0].cell.column, cells[0].Here)
-		effect, instead = what+", but every serial order with "+either(cells[0].Then), what+" instead of "+either(cells[0].Then)
+		effect, instead = what+", but every serial order with "+listValues(cells[0].Then), what+" instead of "+listValues(cells[0].Then)
 	case len(rows) > 0:
 		what, are := rows[0].number(), "are "
 		if rows[0].Here == "1" {
 			are = "is "
 		}
-		effect, instead = "there "+are+what+", but every serial order leaves "+either(rows[0].Then), what+" instead of "+either(rows[0].Then)
+		effect, instead = "there "+are+what+", but every serial order leaves "+listValues(rows[0].Then), what+" instead of "+listValues(rows[0].Then)
 	}
 	if damage > schedule.WrongAnswers {
-		if text := x.leftBehind(); text != "" {
+		if text := x.effectsOfRefused(); text != "" {
 			return text
 		}
 	}
@@ -43,7 +43,7 @@ func (x *explanation) sentence(damage schedule.Damage) string {
 	for _, s := range x.serial {
 		succeeded := 0
 		for _, answer := range s.Answers {
-			if answer.Succeeded() {
+			if answer.IsSuccess() {
 				succeeded++
 			} else if refusal == "" {
 				refusal = fmt.Sprint(answer.Status)
@@ -51,7 +51,7 @@ func (x *explanation) sentence(damage schedule.Damage) string {
 		}
 		most = max(most, succeeded)
 	}
-	all := !slices.ContainsFunc(x.end.Answers, func(a Answer) bool { return !a.Succeeded() })
+	all := !slices.ContainsFunc(x.end.Answers, func(a Answer) bool { return !a.IsSuccess() })
 	switch {
 	case all && most < len(x.names):
 		text := fmt.Sprintf("%s succeed, but in every serial order one is answered %s", x.all(), refusal)
@@ -61,9 +61,9 @@ func (x *explanation) sentence(damage schedule.Damage) string {
 		return text + "."
 	case all && len(cells) > 0 && x.lost(cells[0]):
 		c := cells[0]
-		return fmt.Sprintf("%s saw %s: %s ends at %s, but every serial order ends at %s.", x.all(), saw(c.cell.column, c.was), c.cell.row(), c.Here, either(c.Then))
+		return fmt.Sprintf("%s saw %s: %s ends at %s, but every serial order ends at %s.", x.all(), sharedRead(c.cell.column, c.was), c.cell.row(), c.Here, listValues(c.Then))
 	case effect != "":
-		return capital(effect) + "."
+		return capitalize(effect) + "."
 	}
 
 	// Each line alone is as after some order.
@@ -71,8 +71,8 @@ func (x *explanation) sentence(damage schedule.Damage) string {
 	for i, l := range x.lines {
 		switch {
 		case !l.Differs:
-		case i < len(x.names) && !slices.ContainsFunc(l.Then, l.like):
-			return fmt.Sprintf("%s was answered %s, but in every serial order %s.", capital(x.names[i]), l.Here, either(l.Then))
+		case i < len(x.names) && !slices.ContainsFunc(l.Then, l.matches):
+			return fmt.Sprintf("%s was answered %s, but in every serial order %s.", capitalize(x.names[i]), l.Here, listValues(l.Then))
 		case i < len(x.names):
 			together = append(together, fmt.Sprintf("%s answered %s", x.names[i], l.Here))
 		case l.cell != cell{}:
@@ -87,15 +87,15 @@ func (x *explanation) sentence(damage schedule.Damage) string {
 	return "No serial order ends with all of this: " + strings.Join(together, "; ") + "."
 }
 
-// leftBehind says what a request did that was refused. It returns "" if none was refused, or none left anything.
-func (x *explanation) leftBehind() string {
+// effectsOfRefused says what a request did that was refused. It returns "" if none was refused, or none left anything.
+func (x *explanation) effectsOfRefused() string {
 	var done []int
 	refused := ""
 	for request, answer := range x.end.Answers {
 		if !answer.Refused() {
 			done = append(done, request)
 		} else if refused == "" {
-			refused = fmt.Sprintf("%s was answered %d", capital(x.names[request]), answer.Status)
+			refused = fmt.Sprintf("%s was answered %d", capitalize(x.names[request]), answer.Status)
 		}
 	}
 	for i, s := range x.serial {
@@ -139,20 +139,20 @@ func (x *explanation) all() string {
 	}
 	switch {
 	case len(kinds) > 1:
-		return capital(strings.Join(x.names[:len(x.names)-1], ", ") + " and " + x.names[len(x.names)-1])
+		return capitalize(strings.Join(x.names[:len(x.names)-1], ", ") + " and " + x.names[len(x.names)-1])
 	case len(x.names) == 2:
 		return strings.Replace("Both "+slices.Collect(maps.Keys(kinds))[0]+" requests", "request requests", "requests", 1)
 	}
 	return fmt.Sprintf("All %d %s requests", len(x.names), slices.Collect(maps.Keys(kinds))[0])
 }
 
-// either lists what a value is after the serial orders.
-func either(then []string) string {
+// listValues lists what a value is after the serial orders.
+func listValues(then []string) string {
 	return strings.Join(slices.Compact(slices.Sorted(slices.Values(then))), " or ")
 }
 
-// saw names a value that several requests have read.
-func saw(column, value string) string {
+// sharedRead names a value that several requests have read.
+func sharedRead(column, value string) string {
 	switch {
 	case !number.MatchString(value):
 		return column + " " + value
@@ -164,7 +164,7 @@ func saw(column, value string) string {
 	return "a " + column + " of " + value
 }
 
-func capital(text string) string { return strings.ToUpper(text[:1]) + text[1:] }
+func capitalize(text string) string { return strings.ToUpper(text[:1]) + text[1:] }
 
 func boolInt(b bool) int {
 	if b {

@@ -128,7 +128,7 @@ func TestAScheduleMayHaveOtherGeneratedValues(t *testing.T) {
 	if diff := cmp.Diff([]string{"lines.ms"}, o.Left()); diff != "" {
 		t.Error(diff)
 	}
-	if _, _, unsteady := o.Unsteady(); unsteady {
+	if _, _, unsteady := o.FindVaryingRuns(); unsteady {
 		t.Error("equal runs are taken for different ones")
 	}
 }
@@ -175,7 +175,7 @@ func TestARefusedRequestMayBeMissing(t *testing.T) {
 		if want {
 			wanted = 3
 		}
-		if got := len(e.Wanted()); got != wanted {
+		if got := len(e.OrdersToCompare()); got != wanted {
 			t.Errorf("%d: %d orders are wanted, not %d", status, got, wanted)
 		}
 	}
@@ -187,9 +187,9 @@ func TestAServiceThatKeepsStateElsewhereIsNoticed(t *testing.T) {
 	e := order(0, 1, 70)
 	e.Answers[1].Status = 409
 	o.Add(e)
-	one, other, unsteady := o.Unsteady()
-	if !unsteady || !strings.Contains(o.Differ(one, other, []string{"buy 1", "buy 2"}), "answer to buy 2: 200") {
-		t.Errorf("%v: %s", unsteady, o.Differ(one, other, []string{"buy 1", "buy 2"}))
+	one, other, unsteady := o.FindVaryingRuns()
+	if !unsteady || !strings.Contains(o.Difference(one, other, []string{"buy 1", "buy 2"}), "answer to buy 2: 200") {
+		t.Errorf("%v: %s", unsteady, o.Difference(one, other, []string{"buy 1", "buy 2"}))
 	}
 }
 
@@ -233,7 +233,7 @@ func TestTheSentenceSaysWhatAPersonWould(t *testing.T) {
 	}
 	want := schedule.Comparison{
 		Damage: schedule.WrongAmounts, Amount: 50, Orders: []string{"withdraw 1, then withdraw 2; withdraw 2, then withdraw 1"},
-		Lines: []schedule.ComparedLine{
+		Lines: []schedule.ComparisonLine{
 			{What: "answer to withdraw 1", Here: "200", Then: []string{"200"}},
 			{What: "answer to withdraw 2", Here: "200", Then: []string{"200"}},
 			{What: "accounts 1: balance (was 100)", Here: "50", Then: []string{"0"}, Differs: true, Changed: true},

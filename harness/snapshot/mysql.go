@@ -229,7 +229,7 @@ func missing(in, from map[string]mysqlRow) (out []mysqlRow) {
 // restore removes the added rows of a table, and brings back the removed ones.
 func (s *MySQL) restore(ctx context.Context, t *mysqlTable, added, removed []mysqlRow) error {
 	if len(t.rows) <= smallTable && (t.indexed || t.keysOf(added) != t.keysOf(removed)) {
-		return s.rebuild(ctx, t, added)
+		return s.restoreWholeTable(ctx, t, added)
 	}
 	for try := 1; ; try++ {
 		err := s.restoreOnce(ctx, t, added, removed)
@@ -256,8 +256,8 @@ func (t *mysqlTable) keysOf(rows []mysqlRow) string {
 	return strings.Join(keys, " ")
 }
 
-// rebuild fills a table anew. The server keeps deleted rows for a while, and locks them as if they were there: the next schedule would meet them.
-func (s *MySQL) rebuild(ctx context.Context, t *mysqlTable, added []mysqlRow) error {
+// restoreWholeTable fills a table anew. The server keeps deleted rows for a while, and locks them as if they were there: the next schedule would meet them.
+func (s *MySQL) restoreWholeTable(ctx context.Context, t *mysqlTable, added []mysqlRow) error {
 	for i, c := range t.columns {
 		for _, row := range added {
 			if n, err := strconv.ParseInt(row.values[i].String, 10, 64); err == nil && c.name == t.counter {

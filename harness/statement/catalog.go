@@ -240,8 +240,8 @@ var quiet = []string{
 	"clock_timestamp", "currval", "gen_random_uuid", "lastval", "nextval", "pg_notify", "random", "random_normal", "setseed", "timeofday", "uuidv4", "uuidv7",
 }
 
-// static are system tables and views whose rows change with the schema alone; the others show what sessions do.
-func static(schema, name string) bool {
+// isStatic are system tables and views whose rows change with the schema alone; the others show what sessions do.
+func isStatic(schema, name string) bool {
 	if schema == "information_schema" {
 		return true
 	}
@@ -278,10 +278,10 @@ func (c Catalog) footprint(s Statement, u use, within []string) (f schedule.Foot
 	for _, named := range s.Tables {
 		tables := c.named(named.Schema, named.Name)
 		if s.Kind == Creates || s.Kind == Empties {
-			f = f.Union(c.defines(tables, named, within))
+			f = f.Union(c.schemaChange(tables, named, within))
 			continue
 		}
-		if len(tables) == 0 && !(named.As&schedule.Writes == 0 && static(named.Schema, named.Name)) {
+		if len(tables) == 0 && !(named.As&schedule.Writes == 0 && isStatic(named.Schema, named.Name)) {
 			return everything
 		}
 		for _, t := range tables {
@@ -297,12 +297,12 @@ func (c Catalog) footprint(s Statement, u use, within []string) (f schedule.Foot
 // AllTables stands for the list of all tables, which some statements ask for.
 const AllTables = "all tables"
 
-// definition stands for a table as a whole: whoever uses the table needs it to stay as it is until the transaction ends.
-func definition(table string) string { return "definition of " + table }
+// schemaFootprint stands for a table as a whole: whoever uses the table needs it to stay as it is until the transaction ends.
+func schemaFootprint(table string) string { return "definition of " + table }
 
-// defines is what creating or emptying tables touches. A table that is created must be in the catalog, because an earlier request has created one of that
+// schemaChange is what creating or emptying tables touches. A table that is created must be in the catalog, because an earlier request has created one of that
 // name: before that, it is not known what its schema is.
-func (c Catalog) defines(tables []*table, named Table, within []string) (f schedule.Footprint) {
+func (c Catalog) schemaChange(tables []*table, named Table, within []string) (f schedule.Footprint) {
 	if len(tables) == 0 || c.watched && named.As == schedule.Inserts {
 		return everything
 	}
@@ -310,7 +310,7 @@ func (c Catalog) defines(tables []*table, named Table, within []string) (f sched
 		if t.view || len(t.children) > 0 { // TRUNCATE … CASCADE empties those that refer to it
 			return everything
 		}
-		f = f.Union(schedule.Footprint{Uses: []schedule.Use{{Of: definition(t.id()), As: schedule.Deletes}}})
+		f = f.Union(schedule.Footprint{Uses: []schedule.Use{{Of: schemaFootprint(t.id()), As: schedule.Deletes}}})
 		if named.As == schedule.Inserts {
 			f = f.Union(schedule.Footprint{Uses: []schedule.Use{{Of: AllTables, As: schedule.Inserts}}})
 		} else {
@@ -320,12 +320,12 @@ func (c Catalog) defines(tables []*table, named Table, within []string) (f sched
 	return f
 }
 
-// Defined adds the definitions of all tables that a footprint has rows of. It matters if requests create, change or empty tables.
-func Defined(f schedule.Footprint) schedule.Footprint {
+// WithSchemaAccess adds the definitions of all tables that a footprint has rows of. It matters if requests create, change or empty tables.
+func WithSchemaAccess(f schedule.Footprint) schedule.Footprint {
 	out := f
 	for _, u := range f.Uses {
-		if table, _, _ := strings.Cut(u.Of, " ("); strings.Contains(table, ".") && !strings.HasPrefix(table, definition("")) {
-			out = out.Union(schedule.Footprint{Uses: []schedule.Use{{Of: definition(table), As: schedule.Refers}}})
+		if table, _, _ := strings.Cut(u.Of, " ("); strings.Contains(table, ".") && !strings.HasPrefix(table, schemaFootprint("")) {
+			out = out.Union(schedule.Footprint{Uses: []schedule.Use{{Of: schemaFootprint(table), As: schedule.Refers}}})
 		}
 	}
 	return out
@@ -483,15 +483,15 @@ func (c Catalog) runs(sql string, within []string) schedule.Footprint {
 	return f
 }
 
-// Computes tells whether a function is PostgreSQL's own and has no effect that another session can notice.
-func (c Catalog) Computes(call Call) bool {
+// HasNoSideEffects tells whether a function is PostgreSQL's own and has no effect that another session can notice.
+func (c Catalog) HasNoSideEffects(call Call) bool {
 	hasEffect, known := c.builtin[call.Name]
 	return c.functions[call.Name] == nil && known && !hasEffect || slices.Contains(quiet, call.Name)
 }
 
-// Indivisible tells whether a function runs no statement that other sessions could come between.
-func (c Catalog) Indivisible(call Call) bool {
-	return c.Computes(call) || strings.Contains(call.Name, "advisory_") || strings.HasPrefix(call.Name, "pg_sleep") || call.Name == "set_config"
+// IsSingleStep tells whether a function runs no statement that other sessions could come between.
+func (c Catalog) IsSingleStep(call Call) bool {
+	return c.HasNoSideEffects(call) || strings.Contains(call.Name, "advisory_") || strings.HasPrefix(call.Name, "pg_sleep") || call.Name == "set_config"
 }
 
 // calls is what a function touches.
@@ -504,17 +504,17 @@ func (c Catalog) calls(call Call, within []string) (f schedule.Footprint) {
 		if fn.language == "sql" {
 			f = f.Union(c.runs(fn.body, within))
 		} else {
-			f = f.Union(c.procedure(fn, within))
+			f = f.Union(c.functionBodyFootprint(fn, within))
 		}
 	}
-	if len(own) > 0 || c.Computes(call) {
+	if len(own) > 0 || c.HasNoSideEffects(call) {
 		return f
 	}
 	switch {
 	case call.Name == "set_config" && (slices.Contains(harmlessSettings, call.Of) || strings.Contains(call.Of, ".")):
 		return f
 	case strings.HasPrefix(call.Name, "pg_advisory_") || strings.HasPrefix(call.Name, "pg_try_advisory_"):
-		lock := schedule.Writing(advisoryLocks)
+		lock := schedule.WriteFootprint(advisoryLocks)
 		if !strings.Contains(call.Name, "xact") { // it outlives the transaction
 			return lock
 		}
@@ -523,9 +523,9 @@ func (c Catalog) calls(call Call, within []string) (f schedule.Footprint) {
 	return everything
 }
 
-// procedure is what a function in PL/pgSQL touches: every table that its body names, in every way, and every function. Dynamic SQL and other languages may
+// functionBodyFootprint is what a function in PL/pgSQL touches: every table that its body names, in every way, and every function. Dynamic SQL and other languages may
 // touch anything.
-func (c Catalog) procedure(fn *function, within []string) (f schedule.Footprint) {
+func (c Catalog) functionBodyFootprint(fn *function, within []string) (f schedule.Footprint) {
 	if slices.Contains(within, fn.body) {
 		return f
 	}

@@ -122,7 +122,7 @@ func TestFootprints(t *testing.T) {
 func TestTheOrderOfAStatementAndItsTablesDefinitionMatters(t *testing.T) {
 	c := catalog(t)
 	of := func(sql string) schedule.Footprint {
-		return statement.Defined(c.Footprint(statement.Parse(sql), 0, nil))
+		return statement.WithSchemaAccess(c.Footprint(statement.Parse(sql), 0, nil))
 	}
 	for _, test := range []struct {
 		a, b string

@@ -45,8 +45,8 @@ func read(sql string, ts []token) []Statement {
 // node is a node of the parse tree: its fields by name. A field whose type is not fixed holds a node with a single field, which names the type.
 type node = map[string]any
 
-// typed returns the type and the fields of a value whose type is not fixed.
-func typed(v any) (kind string, fields node) {
+// typeAndFields returns the type and the fields of a value whose type is not fixed.
+func typeAndFields(v any) (kind string, fields node) {
 	if n, ok := v.(node); ok && len(n) == 1 {
 		for kind, inner := range n {
 			if fields, ok := inner.(node); ok && kind[0] >= 'A' && kind[0] <= 'Z' {
@@ -70,15 +70,15 @@ func text(v any) string {
 // names reads a list of strings, such as the parts of a function's name.
 func names(v any) (out []string) {
 	for _, part := range list(v) {
-		_, s := typed(part)
+		_, s := typeAndFields(part)
 		out = append(out, text(s["sval"]))
 	}
 	return out
 }
 
-// constant reads a string constant.
-func constant(v any) string {
-	_, n := typed(v)
+// stringLiteral reads a string constant.
+func stringLiteral(v any) string {
+	_, n := typeAndFields(v)
 	value, _ := n["sval"].(node)
 	return text(value["sval"])
 }
@@ -111,7 +111,7 @@ func (r *reader) statement(kind string, n node) {
 	case "VariableShowStmt", "UnlistenStmt", "DeallocateStmt", "ClosePortalStmt", "DiscardStmt":
 		r.found.Kind = Setting
 	case "DeclareCursorStmt":
-		r.statement(typed(n["query"]))
+		r.statement(typeAndFields(n["query"]))
 	case "NotifyStmt":
 		r.found.Kind, r.found.Calls = Rows, []Call{{Name: "pg_notify"}}
 	case "DoStmt":
@@ -120,11 +120,11 @@ func (r *reader) statement(kind string, n node) {
 		call, _ := n["funccall"].(node)
 		r.found.Kind = Rows
 		r.call(call)
-		r.inside(call["args"])
+		r.walk(call["args"])
 	case "CreateStmt", "CreateTableAsStmt", "CreateSchemaStmt", "AlterTableStmt", "RenameStmt", "DropStmt", "IndexStmt", "ViewStmt":
 		relation, _ := n["relation"].(node)
 		r.found.Schema = text(relation["relpersistence"]) != "t" // a temporary table belongs to its session
-		if kind == "CreateStmt" && r.found.Schema && standsAlone(n) {
+		if kind == "CreateStmt" && r.found.Schema && isIndependentTable(n) {
 			r.found.Kind = Creates
 			r.table(relation, schedule.Inserts)
 		}
@@ -133,22 +133,22 @@ func (r *reader) statement(kind string, n node) {
 		if restart, _ := n["restart_seqs"].(bool); !restart {
 			r.found.Kind = Empties
 			for _, relation := range list(n["relations"]) {
-				_, relation := typed(relation)
+				_, relation := typeAndFields(relation)
 				r.table(relation, schedule.Sees|schedule.Locks|schedule.Deletes|schedule.Claims)
 			}
 		}
 	}
 }
 
-// standsAlone tells whether a new table uses no other one, as foreign keys, parents and partitions do.
-func standsAlone(create node) bool {
+// isIndependentTable tells whether a new table uses no other one, as foreign keys, parents and partitions do.
+func isIndependentTable(create node) bool {
 	for name := range create {
 		if !slices.Contains([]string{"relation", "tableElts", "oncommit", "if_not_exists", "options"}, name) {
 			return false
 		}
 	}
 	return !slices.ContainsFunc(list(create["tableElts"]), func(element any) bool {
-		kind, n := typed(element)
+		kind, n := typeAndFields(element)
 		constraints := list(n["constraints"])
 		if kind == "Constraint" {
 			constraints = []any{element}
@@ -156,7 +156,7 @@ func standsAlone(create node) bool {
 			return true
 		}
 		return slices.ContainsFunc(constraints, func(c any) bool {
-			_, constraint := typed(c)
+			_, constraint := typeAndFields(c)
 			return text(constraint["contype"]) == "CONSTR_FOREIGN"
 		})
 	})
@@ -184,9 +184,9 @@ func (r *reader) transaction(n node) {
 // isolation finds an isolation level above READ COMMITTED among the options of a transaction.
 func (r *reader) isolation(options any) {
 	for _, option := range list(options) {
-		_, element := typed(option)
+		_, element := typeAndFields(option)
 		if text(element["defname"]) == "transaction_isolation" {
-			r.found.Snapshot = r.found.Snapshot || !strings.HasPrefix(constant(element["arg"]), "read")
+			r.found.Snapshot = r.found.Snapshot || !strings.HasPrefix(stringLiteral(element["arg"]), "read")
 		}
 	}
 }
@@ -200,7 +200,7 @@ func (r *reader) setting(n node) {
 		r.isolation(n["args"])
 	case strings.HasSuffix(name, "transaction_isolation"):
 		for _, arg := range list(n["args"]) {
-			r.found.Snapshot = r.found.Snapshot || !strings.HasPrefix(constant(arg), "read")
+			r.found.Snapshot = r.found.Snapshot || !strings.HasPrefix(stringLiteral(arg), "read")
 		}
 	}
 	local, _ := n["is_local"].(bool)
@@ -219,9 +219,9 @@ func (r *reader) query(kind string, n node) {
 	r.with(n["withClause"])
 	switch kind {
 	case "SelectStmt":
-		r.selects(n)
+		r.readSelect(n)
 	case "InsertStmt":
-		r.inserts(n)
+		r.readInsert(n)
 	case "UpdateStmt":
 		r.changes(n, schedule.Sees|schedule.Locks|schedule.Claims, n["fromClause"])
 	case "DeleteStmt":
@@ -238,30 +238,30 @@ func (r *reader) with(v any) {
 	recursive, _ := clause["recursive"].(bool)
 	var later []string
 	for _, one := range list(clause["ctes"]) {
-		_, cte := typed(one)
+		_, cte := typeAndFields(one)
 		later = append(later, text(cte["ctename"]))
 	}
 	if recursive {
 		r.ctes = append(r.ctes, later...)
 	}
 	for i, one := range list(clause["ctes"]) {
-		_, cte := typed(one)
-		r.inside(cte["ctequery"])
+		_, cte := typeAndFields(one)
+		r.walk(cte["ctequery"])
 		if !recursive {
 			r.ctes = append(r.ctes, later[i])
 		}
 	}
 }
 
-// inside reads any part of a query: the tables, functions and queries in it.
-func (r *reader) inside(v any) {
+// walk reads any part of a query: the tables, functions and queries in it.
+func (r *reader) walk(v any) {
 	if all, ok := v.([]any); ok {
 		for _, one := range all {
-			r.inside(one)
+			r.walk(one)
 		}
 		return
 	}
-	kind, n := typed(v)
+	kind, n := typeAndFields(v)
 	switch kind {
 	case "":
 		if fields, ok := v.(node); ok {
@@ -284,7 +284,7 @@ func (r *reader) inside(v any) {
 func (r *reader) fields(n node, except ...string) {
 	for _, name := range slices.Sorted(maps.Keys(n)) {
 		if !slices.Contains(except, name) {
-			r.inside(n[name])
+			r.walk(n[name])
 		}
 	}
 }
@@ -296,7 +296,7 @@ func (r *reader) call(n node) {
 		call.Schema = name[0]
 	}
 	if args := list(n["args"]); call.Name == "set_config" && len(args) > 0 {
-		call.Of = constant(args[0])
+		call.Of = stringLiteral(args[0])
 	}
 	if !slices.Contains(r.found.Calls, call) {
 		r.found.Calls = append(r.found.Calls, call)
@@ -321,7 +321,7 @@ type source struct {
 
 // from reads a FROM clause, and lists its own tables.
 func (r *reader) from(v any) (sources []source) {
-	kind, n := typed(v)
+	kind, n := typeAndFields(v)
 	switch {
 	case v == nil:
 	case kind == "RangeVar":
@@ -330,18 +330,18 @@ func (r *reader) from(v any) (sources []source) {
 		}
 	case kind == "JoinExpr":
 		sources = append(r.from(n["larg"]), r.from(n["rarg"])...)
-		r.inside(n["quals"])
+		r.walk(n["quals"])
 	case kind == "":
 		for _, one := range list(v) {
 			sources = append(sources, r.from(one)...)
 		}
 	default:
-		r.inside(v)
+		r.walk(v)
 	}
 	return sources
 }
 
-func (r *reader) selects(n node) {
+func (r *reader) readSelect(n node) {
 	if n["intoClause"] != nil {
 		r.found.Kind, r.found.Schema = Other, true
 	}
@@ -356,7 +356,7 @@ func (r *reader) selects(n node) {
 	r.fields(n, "withClause", "larg", "rarg", "fromClause", "lockingClause", "intoClause")
 	var locks schedule.Access
 	for _, clause := range list(n["lockingClause"]) {
-		_, locking := typed(clause)
+		_, locking := typeAndFields(clause)
 		switch text(locking["strength"]) {
 		case "LCS_FORUPDATE":
 			locks |= schedule.Locks | schedule.Deletes
@@ -366,7 +366,7 @@ func (r *reader) selects(n node) {
 			locks |= schedule.Locks
 		}
 	}
-	sorted := sortedBy(n)
+	sorted := sortColumns(n)
 	for _, s := range sources {
 		t := &r.found.Tables[s.at]
 		t.Sorted = sorted
@@ -395,26 +395,26 @@ func (r *reader) changes(n node, as schedule.Access, from any) {
 // columns lists the columns that an INSERT or UPDATE writes.
 func columns(v any) (out []string) {
 	for _, target := range list(v) {
-		_, result := typed(target)
+		_, result := typeAndFields(target)
 		out = append(out, text(result["name"]))
 	}
 	return out
 }
 
-func (r *reader) inserts(n node) {
+func (r *reader) readInsert(n node) {
 	relation, _ := n["relation"].(node)
 	at := r.table(relation, schedule.Inserts|schedule.Claims)
 	if at < 0 {
 		r.found.Kind = Other
 		return
 	}
-	r.inside(n["selectStmt"])
-	r.inside(n["returningList"])
+	r.walk(n["selectStmt"])
+	r.walk(n["returningList"])
 	written := columns(n["cols"])
 	r.found.Tables[at].Columns = written
 	if conflict, ok := n["onConflictClause"].(node); ok {
-		r.inside(conflict["targetList"])
-		r.inside(conflict["whereClause"])
+		r.walk(conflict["targetList"])
+		r.walk(conflict["whereClause"])
 		if text(conflict["action"]) == "ONCONFLICT_UPDATE" {
 			// The row that is in the way need not have the other values of the new one.
 			r.found.Tables = append(r.found.Tables, Table{
@@ -422,9 +422,9 @@ func (r *reader) inserts(n node) {
 			})
 		}
 	}
-	_, values := typed(n["selectStmt"])
+	_, values := typeAndFields(n["selectStmt"])
 	if rows := list(values["valuesLists"]); len(rows) == 1 {
-		_, row := typed(rows[0])
+		_, row := typeAndFields(rows[0])
 		for i, value := range list(row["items"]) {
 			if i < len(written) {
 				if c, ok := r.value(value); ok {
@@ -438,7 +438,7 @@ func (r *reader) inserts(n node) {
 
 // conditions finds the columns of a table that a WHERE clause compares with a value. alone says that columns without a table's name are of this table.
 func (r *reader) conditions(where any, alias string, alone bool) (out []Condition) {
-	kind, n := typed(where)
+	kind, n := typeAndFields(where)
 	switch kind {
 	case "BoolExpr":
 		if text(n["boolop"]) == "AND_EXPR" {
@@ -452,7 +452,7 @@ func (r *reader) conditions(where any, alias string, alone bool) (out []Conditio
 			return nil
 		}
 		for _, sides := range [][2]string{{"lexpr", "rexpr"}, {"rexpr", "lexpr"}} {
-			column, reference := typed(n[sides[0]])
+			column, reference := typeAndFields(n[sides[0]])
 			fields := names(reference["fields"])
 			if column != "ColumnRef" || len(fields) == 1 && !alone || len(fields) == 2 && fields[0] != alias || len(fields) > 2 {
 				continue
@@ -468,7 +468,7 @@ func (r *reader) conditions(where any, alias string, alone bool) (out []Conditio
 
 // value finds a parameter or a literal, with or without a cast.
 func (r *reader) value(v any) (c Condition, ok bool) {
-	kind, n := typed(v)
+	kind, n := typeAndFields(v)
 	switch kind {
 	case "TypeCast": // a cast that keeps different values different
 		to, _ := n["typeName"].(node)
@@ -486,8 +486,8 @@ func (r *reader) value(v any) (c Condition, ok bool) {
 	return c, c.Param+c.Literal > 0
 }
 
-// sortedBy lists the columns by which a query sorts or compares rows, or "*" if it depends on an order that is not known.
-func sortedBy(n node) (out []string) {
+// sortColumns lists the columns by which a query sorts or compares rows, or "*" if it depends on an order that is not known.
+func sortColumns(n node) (out []string) {
 	for name, field := range n {
 		switch name {
 		case "sortClause", "distinctClause", "windowClause":
@@ -501,7 +501,7 @@ func sortedBy(n node) (out []string) {
 				out = append(out, "*")
 			}
 		case "targetList", "whereClause", "havingClause":
-			out = append(out, comparedIn(field)...)
+			out = append(out, comparisonColumns(field)...)
 		}
 	}
 	slices.Sort(out)
@@ -516,7 +516,7 @@ func columnsIn(v any) (out []string) {
 		}
 		return out
 	}
-	kind, n := typed(v)
+	kind, n := typeAndFields(v)
 	if kind == "ColumnRef" {
 		fields := names(n["fields"])
 		if fields[len(fields)-1] == "" { // *
@@ -533,15 +533,15 @@ func columnsIn(v any) (out []string) {
 	return out
 }
 
-// comparedIn lists the columns in an expression whose values are compared other than by equality, or taken in an order.
-func comparedIn(v any) (out []string) {
+// comparisonColumns lists the columns in an expression whose values are compared other than by equality, or taken in an order.
+func comparisonColumns(v any) (out []string) {
 	if all, ok := v.([]any); ok {
 		for _, one := range all {
-			out = append(out, comparedIn(one)...)
+			out = append(out, comparisonColumns(one)...)
 		}
 		return out
 	}
-	kind, n := typed(v)
+	kind, n := typeAndFields(v)
 	switch kind {
 	case "SelectStmt": // has an order of its own
 		return nil
@@ -560,7 +560,7 @@ func comparedIn(v any) (out []string) {
 		n, _ = v.(node)
 	}
 	for _, field := range n {
-		out = append(out, comparedIn(field)...)
+		out = append(out, comparisonColumns(field)...)
 	}
 	return out
 }

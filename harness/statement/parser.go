@@ -42,13 +42,13 @@ var known sync.Map
 // Parse parses an SQL text, which may have several statements. Its results are kept in the user's cache directory, so that the parser is started only
 // for texts that this machine has not seen before.
 func Parse(sql string) Text {
-	out, form, ts, found := lookUp(sql)
+	out, form, ts, found := findInCache(sql)
 	if found {
 		return out
 	}
 	StartParser()
 	out.Statements = read(sql, ts)
-	if path := cached(form); path != "" && os.MkdirAll(filepath.Dir(path), 0o700) == nil {
+	if path := cacheFile(form); path != "" && os.MkdirAll(filepath.Dir(path), 0o700) == nil {
 		if data, err := json.Marshal(out.Statements); err == nil {
 			_ = os.WriteFile(path, data, 0o600) // whoever finds no whole file parses the text again
 		}
@@ -59,19 +59,19 @@ func Parse(sql string) Text {
 
 // Known tells whether a text can be parsed at once, without PostgreSQL's parser.
 func Known(sql string) bool {
-	_, _, _, found := lookUp(sql)
+	_, _, _, found := findInCache(sql)
 	return found
 }
 
-// Seen tells whether this version of the program has parsed texts on this machine before.
-func Seen() bool {
-	path := cached("")
+// HasCache tells whether this version of the program has parsed texts on this machine before.
+func HasCache() bool {
+	path := cacheFile("")
 	_, err := os.Stat(filepath.Dir(path))
 	return path != "" && err == nil
 }
 
-// lookUp finds a text among those that were parsed before. What it returns of others is needed to parse them.
-func lookUp(sql string) (out Text, form string, ts []token, found bool) {
+// findInCache finds a text among those that were parsed before. What it returns of others is needed to parse them.
+func findInCache(sql string) (out Text, form string, ts []token, found bool) {
 	if found, ok := texts.Load(sql); ok {
 		return found.(Text), "", nil, true
 	}
@@ -89,7 +89,7 @@ func lookUp(sql string) (out Text, form string, ts []token, found bool) {
 		out.Statements, _ = found.([]Statement)
 		return out, form, ts, true
 	}
-	data, err := os.ReadFile(cached(form))
+	data, err := os.ReadFile(cacheFile(form))
 	if err != nil || json.Unmarshal(data, &out.Statements) != nil {
 		out.Statements = nil
 		return out, form, ts, false
@@ -122,8 +122,8 @@ var cacheVersion = sync.OnceValue(func() string {
 	return "statements-" + hex.EncodeToString(sum.Sum(nil)[:6])
 })
 
-// cached is the file that keeps what is known of a form; "" without a cache directory.
-func cached(form string) string {
+// cacheFile is the file that keeps what is known of a form; "" without a cache directory.
+func cacheFile(form string) string {
 	dir, err := os.UserCacheDir()
 	if err != nil {
 		return ""

@@ -62,11 +62,11 @@ type Call struct {
 
 // Static tells whether a statement reads no table whose rows change while requests run.
 func (s Statement) Static() bool {
-	return !slices.ContainsFunc(s.Tables, func(t Table) bool { return t.As&schedule.Writes != 0 || !static(t.Schema, t.Name) })
+	return !slices.ContainsFunc(s.Tables, func(t Table) bool { return t.As&schedule.Writes != 0 || !isStatic(t.Schema, t.Name) })
 }
 
-// AsksForTables tells whether a statement asks the database which tables, columns or indexes there are. Drivers that only look types up do not.
-func (s Statement) AsksForTables() bool {
+// ReadsCatalog tells whether a statement asks the database which tables, columns or indexes there are. Drivers that only look types up do not.
+func (s Statement) ReadsCatalog() bool {
 	return slices.ContainsFunc(s.Tables, func(t Table) bool {
 		return t.Schema == "information_schema" || (t.Schema == "" || t.Schema == "pg_catalog") && slices.Contains(schemaTables, t.Name)
 	}) || slices.ContainsFunc(s.Calls, func(c Call) bool { return c.Name == "to_regclass" })

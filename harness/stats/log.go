@@ -47,7 +47,7 @@ func (s *Set) write(w io.Writer) error {
 	if err := errors.Join(log.OutputLogFormatVersion(), log.OutputStartTime(0), log.OutputLegend()); err != nil {
 		return err
 	}
-	for _, series := range s.sorted() {
+	for _, series := range s.inOrder() {
 		if err := s.series[series].write(w, series); err != nil {
 			return fmt.Errorf("series %s %s: %w", series.Group, series.Kind, err)
 		}

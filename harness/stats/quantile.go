@@ -17,7 +17,7 @@ func (s *samples) summary(series Series) Summary {
 	if n > 0 {
 		out.Mean = time.Duration(s.sum / float64(n))
 	}
-	at := s.ranks()
+	at := s.byRank()
 	for _, q := range shown {
 		out.Quantiles = append(out.Quantiles, at.quantile(q))
 	}
@@ -40,7 +40,7 @@ func (s *Set) Quantile(series Series, q float64) Quantile {
 	if d == nil {
 		return Quantile{Q: q}
 	}
-	return d.ranks().quantile(q)
+	return d.byRank().quantile(q)
 }
 
 // nearestRank is the rank, from 1, of the q-quantile among n values: the smallest such that at least the share q is at or below it.
@@ -49,8 +49,8 @@ func nearestRank(n int64, q float64) int64 {
 	return min(max(1, int64(math.Ceil(q*float64(n)-slack))), n)
 }
 
-// ranks looks up values by their rank.
-type ranks struct {
+// rankIndex looks up values by their rank.
+type rankIndex struct {
 	n          int64
 	cumulative []bucket
 }
@@ -60,9 +60,9 @@ type bucket struct {
 	value time.Duration
 }
 
-// ranks takes the upper edge of a bucket for each of its values, as HDR tools do, but never a value beyond the exact extremes.
-func (s *samples) ranks() ranks {
-	r := ranks{n: s.count()}
+// byRank takes the upper edge of a bucket for each of its values, as HDR tools do, but never a value beyond the exact extremes.
+func (s *samples) byRank() rankIndex {
+	r := rankIndex{n: s.count()}
 	var seen int64
 	for _, b := range s.hist.Distribution() {
 		if b.Count > 0 {
@@ -74,7 +74,7 @@ func (s *samples) ranks() ranks {
 	return r
 }
 
-func (r ranks) value(rank int64) time.Duration {
+func (r rankIndex) value(rank int64) time.Duration {
 	lo, hi := 0, len(r.cumulative)-1
 	for lo < hi {
 		mid := (lo + hi) / 2
@@ -88,7 +88,7 @@ func (r ranks) value(rank int64) time.Duration {
 }
 
 // quantile is the nearest-rank quantile, with the order statistics that enclose the true one with 95 % probability for any distribution.
-func (r ranks) quantile(q float64) Quantile {
+func (r rankIndex) quantile(q float64) Quantile {
 	low, high, ok := interval(r.n, q)
 	if !ok {
 		return Quantile{Q: q}

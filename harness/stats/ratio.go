@@ -41,7 +41,7 @@ func RatioOf(a, b *Set, series Series, q float64, random *rand.Rand) (r Ratio, o
 func (s *Set) bootstrap(series Series, q float64) func(*rand.Rand) float64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	at := s.series[series].ranks()
+	at := s.series[series].byRank()
 
 	// cdf is the binomial distribution of the rank, from first on, as far as it does not vanish.
 	mean, spread := float64(at.n)*q, 10*math.Sqrt(float64(at.n)*q*(1-q))+10

@@ -133,7 +133,7 @@ func (s *Set) Summaries() []Summary {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	out := make([]Summary, 0, len(s.series))
-	for _, series := range s.sorted() {
+	for _, series := range s.inOrder() {
 		out = append(out, s.series[series].summary(series))
 	}
 	return out
@@ -150,7 +150,7 @@ func (s *Set) Summary(series Series) Summary {
 	return d.summary(series)
 }
 
-func (s *Set) sorted() []Series {
+func (s *Set) inOrder() []Series {
 	return slices.SortedFunc(maps.Keys(s.series), func(a, b Series) int {
 		switch {
 		case a.Group == b.Group:

@@ -9,8 +9,8 @@ import (
 // AnswersPlace stands in not_compared for all answers.
 const AnswersPlace = "answers"
 
-// Compares says whether a value is compared with serial behaviour: a column of a table, or a member of the answers.
-func (t Target) Compares(table, column string) bool {
+// InComparison says whether a value is compared with serial behaviour: a column of a table, or a member of the answers.
+func (t Target) InComparison(table, column string) bool {
 	return !slices.ContainsFunc(t.NotCompared, func(left string) bool {
 		return left == table || left == table+"."+column || strings.HasPrefix(table+"."+column, left+".")
 	})
@@ -25,7 +25,7 @@ func (t Target) SetupUsesUnique() bool {
 	})
 }
 
-func (t Target) validateCompared() error {
+func (t Target) validateComparison() error {
 	for i, left := range t.NotCompared {
 		if left == "" || strings.ContainsAny(left, " \n") {
 			return fmt.Errorf("not_compared[%d]: %q is neither a table nor a column; write one such as payments.duration_ms, or answers.balance", i, left)

@@ -110,8 +110,8 @@ func (c Contract) profile() contract.Profile {
 	return profile
 }
 
-// Promises is the contract that the target file states.
-func (t Target) Promises() contract.Contract {
+// StatedContract is the contract that the target file states.
+func (t Target) StatedContract() contract.Contract {
 	// The longest time to a key's final answer; 0 if the scenario decides when claims go stale.
 	recovery := contract.DefaultRecovery
 	switch {
@@ -122,7 +122,7 @@ func (t Target) Promises() contract.Contract {
 	case t.LockLifetime != "":
 		recovery = max(contract.DefaultRecovery, t.StaleAfter()+contract.DefaultRecovery/2)
 	}
-	in := contract.Described{
+	in := contract.Spec{
 		Recovery: recovery, StaleAfter: t.StaleAfter(), Deadline: t.settings.Deadline, Traced: t.Evidence.By == ByOperation,
 		Executed: t.Answers.Executed, Replayed: t.Answers.Replayed, InFlight: t.Answers.InFlight, Mismatch: t.Answers.Mismatch, Failed: t.Answers.Failed,
 		Missing: t.missingRequests(), Unseen: t.missingEvidence(),
@@ -182,7 +182,7 @@ func (t Target) missingRequests() map[contract.Situation]string {
 		{!t.Running() || t.Database.Listen != "", contract.StoreUnreachable, "start: missing; let idemstorm start the service, or put it behind database.listen, so that its database can be taken away"},
 		{t.UsesSQL(), contract.StoreUnreachable, "schema: the target file names no SQL database that could be taken away"},
 		{len(t.Users) > 1 || len(t.Seed.Command) > 0, contract.OtherUser, "users: missing; write two, each with the headers that it is known by"},
-		{slices.ContainsFunc(t.endpoints, Endpoint.SendsObject), contract.Respelled, "request.body: it is no JSON object, which could be written in another way"},
+		{slices.ContainsFunc(t.endpoints, Endpoint.HasObjectBody), contract.Respelled, "request.body: it is no JSON object, which could be written in another way"},
 	} {
 		if !need.given {
 			out[need.situation] = need.cure
@@ -222,7 +222,7 @@ func (t Target) missingEvidence() map[string]string {
 		}
 	}
 	switch {
-	case !t.StatesLocks():
+	case !t.HasLockLifetime():
 		out["zombie-fenced"] = "lock_lifetime is missing; idemstorm target check FILE --lock-lifetime measures it"
 	case t.LockLifetime == noLock:
 		out["zombie-fenced"] = "lock_lifetime: none says that no request takes over the key of another"

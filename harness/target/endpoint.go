@@ -81,8 +81,8 @@ func (t Target) fileEndpoints() map[string]Endpoint {
 	}}
 }
 
-// Shows is the number of executions that a source of evidence shows for one request to the endpoint. If no endpoint is stated to charge, all do.
-func (t Target) Shows(source string, e *Endpoint) int {
+// ExecutionsPerRequest is the number of executions that a source of evidence shows for one request to the endpoint. If no endpoint is stated to charge, all do.
+func (t Target) ExecutionsPerRequest(source string, e *Endpoint) int {
 	charges := slices.ContainsFunc(t.endpoints, func(e Endpoint) bool { return e.Effect.Charge })
 	switch {
 	case source != SourceProvider:
@@ -151,8 +151,8 @@ func (e *Endpoint) Name() string { return e.name }
 // Has says whether the endpoint has a request of a kind.
 func (e *Endpoint) Has(kind Kind) bool { return e.bodies[kind] != nil || kind == Usual }
 
-// SendsObject says whether the usual body is a JSON object.
-func (e Endpoint) SendsObject() bool {
+// HasObjectBody says whether the usual body is a JSON object.
+func (e Endpoint) HasObjectBody() bool {
 	return isObject(e.Render(Usual, Values{Key: strings.Repeat("0", 36), Position: "1"}).Body)
 }
 
@@ -169,18 +169,18 @@ func (e *Endpoint) UsesUnique(kind Kind) bool {
 	})
 }
 
-// Rendered is a request with all placeholders replaced.
-type Rendered struct {
+// FilledRequest is a request with all placeholders replaced.
+type FilledRequest struct {
 	Path  string
 	Body  []byte
 	Token string // value of {{unique}}; "" if the request does not contain it
 }
 
 // Render fills in the request of a kind. Key.Place then puts the key into it, if it is not sent in a header.
-func (e *Endpoint) Render(kind Kind, v Values) Rendered {
+func (e *Endpoint) Render(kind Kind, v Values) FilledRequest {
 	body := e.bodies[kind]
 	v.loaded = e.loaded
-	r := Rendered{Path: e.Path, Body: body.fill(make([]byte, 0, 96), v)}
+	r := FilledRequest{Path: e.Path, Body: body.fill(make([]byte, 0, 96), v)}
 	if len(e.path) > 1 {
 		r.Path = string(e.path.fill(nil, v))
 	}
@@ -191,7 +191,7 @@ func (e *Endpoint) Render(kind Kind, v Values) Rendered {
 }
 
 // Sent is a request as it is sent under a key: with the key in its place, and with all headers. "" leaves the key out.
-func (t Target) Sent(e *Endpoint, kind Kind, key string, v Values, user map[string]string) (Rendered, http.Header) {
+func (t Target) Sent(e *Endpoint, kind Kind, key string, v Values, user map[string]string) (FilledRequest, http.Header) {
 	r, headers, value := e.Render(kind, v), e.RequestHeaders(user), t.Key.HeaderValue(key)
 	for name, value := range e.FilledHeaders(user, v) {
 		headers.Set(name, value)

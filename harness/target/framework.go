@@ -29,8 +29,8 @@ var frameworks = []framework{
 // spring are the variables of Spring Boot.
 var spring = map[string]string{"SPRING_DATASOURCE_URL": "{{jdbc_url}}", "SERVER_PORT": "{{port}}"}
 
-// Recognise drafts how to start the service in a directory, and how to create its tables. Unknown services get the defaults of Draft.
-func Recognise(dir string) (d Draft) {
+// DetectFramework drafts how to start the service in a directory, and how to create its tables. Unknown services get the defaults of Draft.
+func DetectFramework(dir string) (d Draft) {
 	if found, err := filepath.Glob(filepath.Join(dir, "schema.sql")); err == nil && found != nil {
 		d.Schema = map[string]any{"file": "schema.sql"}
 	}

@@ -17,8 +17,8 @@ type OtherRequest struct {
 	Body    string            `yaml:"body"`
 }
 
-// Differs names what is set.
-func (r OtherRequest) Differs() string {
+// Difference names what is set.
+func (r OtherRequest) Difference() string {
 	var parts []string
 	for _, part := range []struct {
 		set  bool
@@ -39,7 +39,7 @@ func (r OtherRequest) Differs() string {
 
 func (t Target) validateOtherRequest(r OtherRequest, known []string) error {
 	switch {
-	case r.Differs() == "":
+	case r.Difference() == "":
 		return errors.New("nothing in it is different; write one such as {query: currency=EUR}")
 	case r.Method != "" && !slices.Contains(methods, r.Method):
 		return fmt.Errorf("method: %q is no method that changes data; write one of %s", r.Method, strings.Join(methods, ", "))
@@ -60,7 +60,7 @@ func (t Target) validateOtherRequest(r OtherRequest, known []string) error {
 }
 
 // RenderOther fills in another request. Its placeholders have the values of the usual request under the same key.
-func (e *Endpoint) RenderOther(other OtherRequest, v Values) (method string, r Rendered) {
+func (e *Endpoint) RenderOther(other OtherRequest, v Values) (method string, r FilledRequest) {
 	method, r = e.Method, e.Render(Usual, v)
 	v.loaded = e.loaded
 	if other.Method != "" {

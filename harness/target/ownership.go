@@ -10,8 +10,8 @@ import (
 	"github.com/idemstorm/idemstorm/harness/loopback"
 )
 
-// LoadedHosts are the hosts beyond this machine to which load is sent, each once.
-func (t Target) LoadedHosts() []string { return remoteHosts(t.URL...) }
+// LoadHosts are the hosts beyond this machine to which load is sent, each once.
+func (t Target) LoadHosts() []string { return remoteHosts(t.URL...) }
 
 // RemoteHosts are the hosts beyond this machine that get load or have evidence, each once.
 func (t Target) RemoteHosts() []string {
@@ -31,8 +31,8 @@ func remoteHosts(addresses ...string) (hosts []string) {
 	return hosts
 }
 
-// CheckOwned checks that the user has confirmed to own every host beyond this machine that gets requests or has evidence, and that the target file names every confirmed host.
-func (t Target) CheckOwned(owned []string) error {
+// CheckOwnHosts checks that the user has confirmed to own every host beyond this machine that gets requests or has evidence, and that the target file names every confirmed host.
+func (t Target) CheckOwnHosts(owned []string) error {
 	abroad := t.RemoteHosts()
 	for _, host := range abroad {
 		if !slices.Contains(owned, host) {

@@ -82,21 +82,21 @@ func (a Addresses) redisURL() string {
 }
 
 // UsesRedis says whether the service needs a Redis server in every run, and not only where a scenario wants one.
-func (t Target) UsesRedis() bool { return t.Redis != (Redis{}) || t.mentions("{{redis_") }
+func (t Target) UsesRedis() bool { return t.Redis != (Redis{}) || t.usesPlaceholder("{{redis_") }
 
 // UsesSQL says whether the service may keep data in a SQL database: it does unless it has Redis, another store or files of its own, and the target file names no table.
 func (t Target) UsesSQL() bool {
-	return !t.UsesRedis() && len(t.Stores) == 0 && !t.UsesDataDir() || t.UsesMySQL() || t.Schema.File+t.Schema.SQL != "" || len(t.Schema.Command) > 0 && len(t.Stores) == 0 || t.mentions("{{database_") || t.Evidence.Executions != "" || len(t.AlwaysQueries()) > 0
+	return !t.UsesRedis() && len(t.Stores) == 0 && !t.UsesDataDir() || t.UsesMySQL() || t.Schema.File+t.Schema.SQL != "" || len(t.Schema.Command) > 0 && len(t.Stores) == 0 || t.usesPlaceholder("{{database_") || t.Evidence.Executions != "" || len(t.AlwaysQueries()) > 0
 }
 
 // UsesMySQL says whether the service keeps its data in MySQL. Then the SQL of the target file runs there.
-func (t Target) UsesMySQL() bool { return t.MySQL != (MySQL{}) || t.mentions("{{mysql_") }
+func (t Target) UsesMySQL() bool { return t.MySQL != (MySQL{}) || t.usesPlaceholder("{{mysql_") }
 
 // UsesDataDir says whether the service, or a store of its own, needs Addresses.DataDir.
-func (t Target) UsesDataDir() bool { return t.mentions("{{data_dir}}") }
+func (t Target) UsesDataDir() bool { return t.usesPlaceholder("{{data_dir}}") }
 
-// mentions says whether a command or a variable has a placeholder that begins so.
-func (t Target) mentions(placeholder string) bool {
+// usesPlaceholder says whether a command or a variable has a placeholder that begins so.
+func (t Target) usesPlaceholder(placeholder string) bool {
 	words := slices.Concat(t.Start.Command, slices.Collect(maps.Values(t.Start.Env)), t.Schema.Command, t.Reset.Command, t.Evidence.Command)
 	for _, s := range t.Stores {
 		words = append(words, s.Command...)
@@ -107,8 +107,8 @@ func (t Target) mentions(placeholder string) bool {
 	return slices.ContainsFunc(words, func(word string) bool { return strings.Contains(word, placeholder) })
 }
 
-// environment returns the variables that a process gets in addition to those of the harness.
-func (t Target) environment(a Addresses, fields map[string]string) []string {
+// processEnv returns the variables that a process gets in addition to those of the harness.
+func (t Target) processEnv(a Addresses, fields map[string]string) []string {
 	// Clients of PostgreSQL that get no URL read the variables of libpq.
 	env := []string{
 		"PGHOST=" + fields["database_host"], "PGPORT=" + fields["database_port"], "PGDATABASE=" + fields["database_name"],
@@ -172,23 +172,23 @@ func (r *Replica) Name() string {
 // Log is the file that takes the output of the process.
 func (r *Replica) Log() string { return r.log }
 
-// program returns the command that starts the process on a port.
-func (r *Replica) program(port string) (process.Program, error) {
+// processSpec returns the command that starts the process on a port.
+func (r *Replica) processSpec(port string) (process.Spec, error) {
 	fields, err := r.addresses.fields(port, r.Number)
 	if err != nil {
-		return process.Program{}, err
+		return process.Spec{}, err
 	}
 	var words []string
-	for _, word := range slices.Concat(r.target.Start.Command, r.target.optionWords()) {
+	for _, word := range slices.Concat(r.target.Start.Command, r.target.settingArgs()) {
 		words = append(words, fillAddresses(word, fields))
 	}
 	log, err := filepath.Abs(r.log)
 	if err != nil {
-		return process.Program{}, fmt.Errorf("find the directory of the server's log: %w", err)
+		return process.Spec{}, fmt.Errorf("find the directory of the server's log: %w", err)
 	}
 	// Rails, Puma and others read PIDFILE. A second process would refuse to start beside the file of the first.
-	env := append([]string{"PIDFILE=" + strings.TrimSuffix(log, ".log") + ".pid"}, r.target.environment(r.addresses, fields)...)
-	return process.Program{Path: words[0], Args: words[1:], Dir: r.target.path(r.target.Start.Dir), Log: r.log, Env: env}, nil
+	env := append([]string{"PIDFILE=" + strings.TrimSuffix(log, ".log") + ".pid"}, r.target.processEnv(r.addresses, fields)...)
+	return process.Spec{Path: words[0], Args: words[1:], Dir: r.target.path(r.target.Start.Dir), Log: r.log, Env: env}, nil
 }
 
 // portAttempts is the number of ports that a first start tries, because another process may take a free port first.
@@ -202,7 +202,7 @@ func (r *Replica) Start(ctx context.Context) (err error) {
 		return nil
 	}
 	if r.address() != "" {
-		return r.launch(ctx)
+		return r.startProcess(ctx)
 	}
 	for range portAttempts {
 		port, found := loopback.FreePort()
@@ -212,22 +212,22 @@ func (r *Replica) Start(ctx context.Context) (err error) {
 		r.mu.Lock()
 		r.addr = loopback.Addr(port)
 		r.mu.Unlock()
-		if err = r.launch(ctx); err == nil || !strings.Contains(strings.ToLower(err.Error()), "address already in use") {
+		if err = r.startProcess(ctx); err == nil || !strings.Contains(strings.ToLower(err.Error()), "address already in use") {
 			return err
 		}
 	}
 	return fmt.Errorf("%w; if the command names a port, write {{port}} instead", err)
 }
 
-func (r *Replica) launch(ctx context.Context) error {
+func (r *Replica) startProcess(ctx context.Context) error {
 	addr := r.address()
 	_, port, _ := net.SplitHostPort(addr) // made by Start
 	number, _ := strconv.ParseUint(port, 10, 16)
-	program, err := r.program(port)
+	program, err := r.processSpec(port)
 	if err != nil {
 		return err
 	}
-	proc, err := process.Launch(program)
+	proc, err := process.Start(program)
 	if err != nil {
 		return fmt.Errorf("%s.command: %w; check the program's name and start.dir", r.field, err)
 	}
@@ -264,7 +264,7 @@ func (r *Replica) launch(ctx context.Context) error {
 		late := soon.Err() != nil
 		stop()
 		if err != nil && late && ctx.Err() == nil {
-			others = process.ListeningPorts(proc.PID())
+			others = process.OpenPorts(proc.PID())
 		}
 		if slices.Contains(others, number) {
 			others = nil
@@ -281,8 +281,8 @@ func (r *Replica) launch(ctx context.Context) error {
 	return fmt.Errorf("%s.command: replica %d: %w: nothing answered %s on port %s, which it got as %s; %s", r.field, r.Number, err, s.Ready, port, s.PortEnv, process.End(r.log))
 }
 
-// Revive restarts the process if it has exited by itself, as a supervisor does.
-func (r *Replica) Revive(ctx context.Context) (restarted bool, err error) {
+// RestartExited restarts the process if it has exited by itself, as a supervisor does.
+func (r *Replica) RestartExited(ctx context.Context) (restarted bool, err error) {
 	select {
 	case <-r.Process().Exited():
 		return true, r.Start(ctx)
@@ -303,8 +303,8 @@ func (r *Replica) address() string {
 // KeepDown sets whether nobody but the caller may start the process again if it ends.
 func (r *Replica) KeepDown(keep bool) { r.down.Store(keep) }
 
-// KeptDown says whether somebody keeps the process down.
-func (r *Replica) KeptDown() bool { return r.down.Load() }
+// HeldDown says whether somebody keeps the process down.
+func (r *Replica) HeldDown() bool { return r.down.Load() }
 
 // Process is the running process; nil before the first start.
 func (r *Replica) Process() *process.Process {

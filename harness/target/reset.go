@@ -31,7 +31,7 @@ func (t Target) Restore(ctx context.Context, a Addresses, bases []string, execut
 		}
 	case t.Reset.Request.Path != "":
 		for _, base := range bases {
-			req, err := t.newRequest("reset.request", t.Reset.Request, base, t.FixedAccounts().Users[0].Headers, Values{Key: t.Key.NewKey()})
+			req, err := t.newRequest("reset.request", t.Reset.Request, base, t.ListedAccounts().Users[0].Headers, Values{Key: t.Key.NewKey()})
 			if err != nil {
 				return err
 			}

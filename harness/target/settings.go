@@ -111,8 +111,8 @@ func (t Target) WithEnv(env map[string]string) (Target, error) {
 // Variant is the name of the broken version of the server; "" is the server itself.
 func (t Target) Variant() string { return t.variant }
 
-// optionWords returns the command line arguments for the settings of the scenario.
-func (t Target) optionWords() (words []string) {
+// settingArgs returns the command line arguments for the settings of the scenario.
+func (t Target) settingArgs() (words []string) {
 	s := t.settings
 	duration := func(d time.Duration) string {
 		if d == 0 {
@@ -137,18 +137,18 @@ func (t Target) optionWords() (words []string) {
 		{"variant", t.variant},
 	} {
 		if option.value != "" {
-			words = append(words, fillOption(t.Start.Options[option.name], option.value)...)
+			words = append(words, fillSetting(t.Start.Options[option.name], option.value)...)
 		}
 	}
 	for _, id := range slices.Sorted(maps.Keys(s.TTL)) {
 		if e, found := t.Endpoint(id); found {
-			words = append(words, fillOption(t.Start.Options["ttl"], e.Scope+"="+s.TTL[id].String())...)
+			words = append(words, fillSetting(t.Start.Options["ttl"], e.Scope+"="+s.TTL[id].String())...)
 		}
 	}
 	return words
 }
 
-func fillOption(words []string, value string) (out []string) {
+func fillSetting(words []string, value string) (out []string) {
 	for _, word := range words {
 		out = append(out, strings.ReplaceAll(word, "{{value}}", value))
 	}
@@ -161,8 +161,8 @@ func (t Target) Settings() Settings { return t.settings }
 // unlogged finds tables that PostgreSQL empties after a crash.
 var unlogged = regexp.MustCompile(`(?i)\bunlogged\b`)
 
-// LosesTables says whether the schema has such tables. A migration command is not read.
-func (t Target) LosesTables() bool {
+// MayLoseTables says whether the schema has such tables. A migration command is not read.
+func (t Target) MayLoseTables() bool {
 	text := []byte(t.Schema.SQL)
 	if t.Schema.File != "" {
 		text, _ = os.ReadFile(t.path(t.Schema.File)) // Prepare reports the error

@@ -21,8 +21,8 @@ import (
 	"github.com/idemstorm/idemstorm/harness/process"
 )
 
-// Population is the number of users that a scenario needs, and what they own.
-type Population struct {
+// UserSpec is the number of users that a scenario needs, and what they own.
+type UserSpec struct {
 	Users     int
 	Positions int    // of each user
 	Cash      string // opening balance of each user, such as "1000000.00"
@@ -44,7 +44,7 @@ type Accounts struct {
 }
 
 // Prepare creates the tables in an empty database, and the users. A service that runs already has its tables. execute runs SQL in the database. Errors begin with the field of the target file.
-func (t Target) Prepare(ctx context.Context, a Addresses, p Population, execute func(sql string) error) (Accounts, error) {
+func (t Target) Prepare(ctx context.Context, a Addresses, p UserSpec, execute func(sql string) error) (Accounts, error) {
 	var err error
 	switch {
 	case t.Schema.File != "":
@@ -68,7 +68,7 @@ func (t Target) Prepare(ctx context.Context, a Addresses, p Population, execute 
 		return Accounts{}, fmt.Errorf("%w; correct it, so that it creates the tables of an empty database", err)
 	}
 	if len(t.Seed.Command) == 0 {
-		return t.FixedAccounts(), nil
+		return t.ListedAccounts(), nil
 	}
 	out, err := t.runCommand(ctx, a, t.Seed.Command, map[string]string{
 		"users": strconv.Itoa(p.Users), "positions": strconv.Itoa(p.Positions), "cash": p.Cash, "seed": strconv.FormatUint(p.Seed, 10),
@@ -116,8 +116,8 @@ func (t *Target) shareAuth() {
 	}
 }
 
-// FixedAccounts are the users that the file lists, numbered from 1; at least one.
-func (t Target) FixedAccounts() (a Accounts) {
+// ListedAccounts are the users that the file lists, numbered from 1; at least one.
+func (t Target) ListedAccounts() (a Accounts) {
 	for n, user := range t.Users {
 		a.Users = append(a.Users, Account{ID: int64(n + 1), Headers: user.Headers})
 	}
@@ -183,7 +183,7 @@ func (t Target) Run(ctx context.Context, a Addresses, name string, values map[st
 	}
 	words := slices.Clone(t.Commands[name])
 	if t.variant != "" {
-		words = append(words, fillOption(t.Start.Options["variant"], t.variant)...)
+		words = append(words, fillSetting(t.Start.Options["variant"], t.variant)...)
 	}
 	if _, err := t.runCommand(ctx, a, words, values); err != nil {
 		return fmt.Errorf("commands.%s: %w", name, err)
@@ -208,7 +208,7 @@ func (t Target) runCommand(ctx context.Context, a Addresses, words []string, val
 	}
 	cmd := exec.CommandContext(ctx, filled[0], filled[1:]...)
 	cmd.Dir = t.path(t.Start.Dir)
-	cmd.Env = append(os.Environ(), t.environment(a, fields)...)
+	cmd.Env = append(os.Environ(), t.processEnv(a, fields)...)
 	var stderr bytes.Buffer
 	cmd.Stderr = &stderr
 	out, err := cmd.Output()

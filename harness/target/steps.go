@@ -78,11 +78,11 @@ func (t Target) savedNames() (names []string) {
 // requestFields are the placeholders of the requests under test.
 func (t Target) requestFields() []string { return slices.Concat(bodyFields, t.savedNames()) }
 
-// FillsHeaders says whether headers have placeholders, so that they differ between requests of a user.
-func (t Target) FillsHeaders() bool { return t.fillsHeaders }
+// HasHeaderPlaceholder says whether headers have placeholders, so that they differ between requests of a user.
+func (t Target) HasHeaderPlaceholder() bool { return t.fillsHeaders }
 
-// TracesItself says whether the file sets a trace context, so that requests get no other.
-func (t Target) TracesItself() bool { return t.tracesItself }
+// HasTraceContext says whether the file sets a trace context, so that requests get no other.
+func (t Target) HasTraceContext() bool { return t.tracesItself }
 
 // SetupRequest is the request of a setup step. It has the headers of its user whose values are known by then. It carries no key unless the file says so.
 func (t Target) SetupRequest(place int, base string, user map[string]string, v Values) (*http.Request, error) {
@@ -174,7 +174,7 @@ func (t Target) validateSetup() error {
 			switch {
 			case !slices.Contains(append(methods, http.MethodGet), s.Request.method()):
 				return fmt.Errorf("%srequest.method: %q is unknown; write one of GET, %s", field, s.Request.Method, strings.Join(methods, ", "))
-			case !startsPath(s.Request.Path):
+			case !isPathStart(s.Request.Path):
 				return fmt.Errorf("%srequest.path: %q does not begin with a slash; write the path alone, such as /login", field, s.Request.Path)
 			}
 			texts := map[string]string{"path": s.Request.Path, "body": s.Request.Body.Text}
@@ -210,7 +210,7 @@ func (t Target) validateSetup() error {
 	return nil
 }
 
-// startsPath says whether a path begins with a slash, or with a saved value that does.
-func startsPath(path string) bool {
+// isPathStart says whether a path begins with a slash, or with a saved value that does.
+func isPathStart(path string) bool {
 	return strings.HasPrefix(path, "/") || strings.HasPrefix(path, "{{")
 }

@@ -287,8 +287,8 @@ func (t Target) Complete(name string) (Target, error) {
 // File is the absolute path of the target file.
 func (t Target) File() string { return t.file }
 
-// Given is the path of the target file as the user wrote it.
-func (t Target) Given() string { return t.given }
+// PathArgument is the path of the target file as the user wrote it.
+func (t Target) PathArgument() string { return t.given }
 
 // Digest is the SHA-256 of the target file and of the bodies that it names files for.
 func (t Target) Digest() string { return t.digest }
@@ -352,7 +352,7 @@ func (t Target) LocksExpire() time.Duration {
 // noLock as LockLifetime says that no claim expires.
 const noLock = "none"
 
-// StatesLocks says whether it is known how long a claim is respected after its worker has stopped.
-func (t Target) StatesLocks() bool {
+// HasLockLifetime says whether it is known how long a claim is respected after its worker has stopped.
+func (t Target) HasLockLifetime() bool {
 	return t.LockLifetime != "" || t.Start.Options["stale_after"] != nil
 }

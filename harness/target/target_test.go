@@ -138,7 +138,7 @@ func TestACommandGetsTheEnvironmentOfTheServer(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := target.Prepare(t.Context(), Addresses{Database: "postgres://h/d"}, Population{}, nil); err != nil {
+	if _, err := target.Prepare(t.Context(), Addresses{Database: "postgres://h/d"}, UserSpec{}, nil); err != nil {
 		t.Error(err)
 	}
 }
@@ -209,7 +209,7 @@ func TestAKeyIsSentInItsFormat(t *testing.T) {
 			t.Fatal(err)
 		}
 		endpoint, _ := target.Endpoint("target")
-		h := endpoint.RequestHeaders(target.FixedAccounts().Users[0].Headers)
+		h := endpoint.RequestHeaders(target.ListedAccounts().Users[0].Headers)
 		if got := target.Key.HeaderValue(target.Key.NewKey()); !regexp.MustCompile(pattern).MatchString(got) {
 			t.Errorf("%s: %s", format, got)
 		}
@@ -271,7 +271,7 @@ func TestTheFrameworkOfAServiceIsRecognisedByItsFiles(t *testing.T) {
 		if err := errors.Join(os.MkdirAll(filepath.Dir(filepath.Join(dir, file)), 0o755), os.WriteFile(filepath.Join(dir, file), nil, 0o644)); err != nil {
 			t.Fatal(err)
 		}
-		d := Recognise(dir)
+		d := DetectFramework(dir)
 		d.Executions = "SELECT key FROM t"
 		text := written(t, d)
 		if _, err := Parse("t.yaml", text); err != nil {
@@ -314,7 +314,7 @@ func TestAHostBeyondThisMachineMustBeNamedTwice(t *testing.T) {
 		"does not name that host":             {"shop.example.com", "logs.example.com", "shop.example.org"},
 		"":                                    {"logs.example.com", "shop.example.com"},
 	} {
-		err := target.CheckOwned(owned)
+		err := target.CheckOwnHosts(owned)
 		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
 			t.Errorf("owned %v: %v, want %q", owned, err, want)
 		}

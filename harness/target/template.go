@@ -133,9 +133,9 @@ func (t template) fill(b []byte, v Values) []byte {
 		case "position":
 			b = append(b, v.Position...)
 		case "number":
-			b = strconv.AppendInt(b, int64(p.low+v.pick(seed, p.argument, p.span)), 10)
+			b = strconv.AppendInt(b, int64(p.low+v.choose(seed, p.argument, p.span)), 10)
 		case "choice":
-			b = append(b, p.words[v.pick(seed, p.argument, len(p.words))]...)
+			b = append(b, p.words[v.choose(seed, p.argument, len(p.words))]...)
 		case "timestamp":
 			b = v.loaded.AppendFormat(b, time.RFC3339)
 		default:
@@ -153,19 +153,19 @@ func (t template) fill(b []byte, v Values) []byte {
 	return b
 }
 
-// pick returns a number below n.
-func (v Values) pick(seed, argument string, n int) int {
+// choose returns a number below n.
+func (v Values) choose(seed, argument string, n int) int {
 	if turn := v.Turn - 1; turn >= 0 {
 		return (turn + turn/n) % n // two placeholders do not always have the same pairs of values
 	}
 	if v.Alike && n < manyNumbers {
 		seed = SameForAll
 	}
-	return draw(seed, argument, n)
+	return hashNumber(seed, argument, n)
 }
 
-// draw returns a number below n that depends on the key and the placeholder's argument, by the hash FNV-1a.
-func draw(key, argument string, n int) int {
+// hashNumber returns a number below n that depends on the key and the placeholder's argument, by the hash FNV-1a.
+func hashNumber(key, argument string, n int) int {
 	sum := uint32(2166136261)
 	for _, text := range [2]string{key, argument} {
 		for i := range len(text) {

@@ -30,7 +30,7 @@ const longestRecovery = 5 * time.Minute
 // validate refuses a target that cannot be run. The error begins with the field and says what to write.
 func (t Target) validate() error {
 	for _, check := range []func() error{
-		t.validateStart, t.validateDatabase, t.validateSetup, t.validateCompanions, t.validateStores, t.validateCalls, t.validateReset, t.validateEndpoints, t.validateHeaders, t.validateContract, t.validateEvidence, t.validateAlways, t.validateCompared,
+		t.validateStart, t.validateDatabase, t.validateSetup, t.validateCompanions, t.validateStores, t.validateCalls, t.validateReset, t.validateEndpoints, t.validateHeaders, t.validateContract, t.validateEvidence, t.validateAlways, t.validateComparison,
 	} {
 		if err := check(); err != nil {
 			return err
@@ -174,7 +174,7 @@ func (t Target) validateEndpoints() error {
 		switch {
 		case e.Method != "" && !slices.Contains(methods, e.Method):
 			return fmt.Errorf("%smethod: %q is no method that changes data; write one of %s", own, e.Method, strings.Join(methods, ", "))
-		case !startsPath(e.Path):
+		case !isPathStart(e.Path):
 			return fmt.Errorf("%spath: %q does not begin with a slash; write the path alone, such as /orders", own, e.Path)
 		}
 		texts := []struct{ field, text string }{

@@ -11,8 +11,8 @@ import (
 	pgwire "github.com/idemstorm/idemstorm/harness/wire/postgres"
 )
 
-// populate creates the tables and the users. Commands of the team reach PostgreSQL through a proxy, because they may insist on TLS like the service.
-func (b *Testbed) populate(ctx context.Context) (accounts target.Accounts, err error) {
+// migrateAndSeed creates the tables and the users. Commands of the team reach PostgreSQL through a proxy, because they may insist on TLS like the service.
+func (b *Testbed) migrateAndSeed(ctx context.Context) (accounts target.Accounts, err error) {
 	addresses := b.addresses
 	if t := b.Target; b.Database.Addr != "" && len(t.Schema.Command)+len(t.Seed.Command) > 0 {
 		proxy, failed := pgwire.Listen(pgwire.Options{Upstream: b.Database.Addr})
@@ -20,7 +20,7 @@ func (b *Testbed) populate(ctx context.Context) (accounts target.Accounts, err e
 			return accounts, failed
 		}
 		defer func() { err = errors.Join(err, proxy.Close()) }()
-		if addresses.Database, err = postgres.Via(b.Database.DSN, proxy.Addr()); err != nil {
+		if addresses.Database, err = postgres.ProxyDSN(b.Database.DSN, proxy.Addr()); err != nil {
 			return accounts, err
 		}
 	}

@@ -121,7 +121,7 @@ func (d *Database) Drop(ctx context.Context) error {
 // NewDatabase creates an empty database.
 func (p *Postgres) NewDatabase(ctx context.Context) (Database, error) {
 	if p.dsn != "" {
-		db, err := postgres.External(ctx, p.dsn)
+		db, err := postgres.CreateOnServer(ctx, p.dsn)
 		if err != nil {
 			return Database{}, unreachable(err)
 		}
@@ -161,11 +161,11 @@ func (p *Postgres) databaseFor(ctx context.Context, t target.Target, faults []fa
 	if fault.NeedsSmallDisk(faults) {
 		o.SmallDisk = smallDisk
 	}
-	return ExclusiveDatabase(ctx, o, postgres.Replication(s.Standby))
+	return StartOwnDatabase(ctx, o, postgres.Replication(s.Standby))
 }
 
-// ExclusiveDatabase starts a server for one database, and a standby if one is wanted. On an error it stops them.
-func ExclusiveDatabase(ctx context.Context, o postgres.Options, standby postgres.Replication) (d Database, err error) {
+// StartOwnDatabase starts a server for one database, and a standby if one is wanted. On an error it stops them.
+func StartOwnDatabase(ctx context.Context, o postgres.Options, standby postgres.Replication) (d Database, err error) {
 	d = Database{Name: "idemstorm", Exclusive: true}
 	defer func() {
 		if err != nil {
@@ -188,14 +188,14 @@ func ExclusiveDatabase(ctx context.Context, o postgres.Options, standby postgres
 		if d.Front, err = pgwire.Listen(pgwire.Options{Upstream: d.Addr}); err != nil {
 			return d, fmt.Errorf("open the harness's own path to the database: %w", err)
 		}
-		if d.DSN, err = postgres.Via(d.DSN, d.Front.Addr()); err != nil {
+		if d.DSN, err = postgres.ProxyDSN(d.DSN, d.Front.Addr()); err != nil {
 			return d, err
 		}
 	}
 	return d, d.Cluster.CreateDatabase(ctx, d.Name)
 }
 
-// stop stops what ExclusiveDatabase has started, the standby last because its primary may wait for it.
+// stop stops what StartOwnDatabase has started, the standby last because its primary may wait for it.
 func (d *Database) stop() error {
 	var errs []error
 	if d.Front != nil {

@@ -40,7 +40,7 @@ type Options struct {
 	Target     target.Target // with the settings of the scenario; see target.Target.With
 	Program    string        // path of idemstorm, for targets that are part of it; "" is this program
 	Dir        string        // takes the logs
-	Population target.Population
+	Population target.UserSpec
 	Postgres   *Postgres         // gives the testbed its database; not used if Database is set
 	Database   *Database         // an existing database, which Close leaves as it is
 	Accounts   *target.Accounts  // users that exist already; then no tables and no users are created
@@ -131,7 +131,7 @@ func Open(ctx context.Context, o Options) (*Testbed, error) {
 
 // Prepare is Open without the server processes. The database has its tables, and the users exist.
 func Prepare(ctx context.Context, o Options) (b *Testbed, err error) {
-	b = &Testbed{Target: o.Target, options: o, Accounts: o.Target.FixedAccounts()}
+	b = &Testbed{Target: o.Target, options: o, Accounts: o.Target.ListedAccounts()}
 	defer func() {
 		if err != nil {
 			err = errors.Join(unreachable(err), b.Close(ctx))
@@ -160,7 +160,7 @@ func Prepare(ctx context.Context, o Options) (b *Testbed, err error) {
 		b.Accounts = *o.Accounts
 		return b, nil
 	}
-	if b.Accounts, err = b.populate(ctx); err != nil {
+	if b.Accounts, err = b.migrateAndSeed(ctx); err != nil {
 		return b, fmt.Errorf("%s: %w", b.Target.File(), err)
 	}
 	return b, nil
@@ -199,7 +199,7 @@ func (b *Testbed) startServices(ctx context.Context) (err error) {
 	case o.Database != nil:
 		b.Database = *o.Database
 	case o.Own != nil:
-		b.Database, err = ExclusiveDatabase(ctx, *o.Own, "")
+		b.Database, err = StartOwnDatabase(ctx, *o.Own, "")
 	default:
 		b.Database, err = o.Postgres.databaseFor(ctx, b.Target, o.Faults)
 	}
@@ -265,7 +265,7 @@ func (b *Testbed) startReplicas(ctx context.Context) error {
 	}
 	for n := 1; n <= replicas; n++ {
 		addresses := b.addresses
-		if err := b.openWays(ctx, n, &addresses); err != nil {
+		if err := b.openPaths(ctx, n, &addresses); err != nil {
 			return errors.Join(err, group.Wait())
 		}
 		if b.options.Serve != nil {
@@ -288,8 +288,8 @@ func (b *Testbed) startReplicas(ctx context.Context) error {
 	return group.Wait()
 }
 
-// openWays opens the ways of a replica to its databases, to other stores, and to the services that it calls.
-func (b *Testbed) openWays(ctx context.Context, n int, a *target.Addresses) error {
+// openPaths opens the ways of a replica to its databases, to other stores, and to the services that it calls.
+func (b *Testbed) openPaths(ctx context.Context, n int, a *target.Addresses) error {
 	paths := []struct {
 		name fault.Target
 		dsn  *string
@@ -404,7 +404,7 @@ func (b *Testbed) OpenPath(ctx context.Context, actor int) (proxy *pgwire.Proxy,
 			err = errors.Join(err, proxy.Close())
 		}
 	}()
-	if dsn, err = postgres.Via(direct, proxy.Addr()); err != nil || !b.options.Ordered {
+	if dsn, err = postgres.ProxyDSN(direct, proxy.Addr()); err != nil || !b.options.Ordered {
 		return proxy, dsn, err
 	}
 	u, err := url.Parse(dsn)
@@ -492,8 +492,8 @@ func (b *Testbed) Secrets() (out []string) {
 	return out
 }
 
-// World lists everything that faults can strike.
-func (b *Testbed) World() fault.World {
+// FaultSystem lists everything that faults can strike.
+func (b *Testbed) FaultSystem() fault.System {
 	paths := slices.Clone(b.Paths)
 	if b.MySQL != nil { // it is the database of the service
 		paths = nil
@@ -512,7 +512,7 @@ func (b *Testbed) World() fault.World {
 	for _, p := range b.StorePaths {
 		paths = append(paths, fault.Path{Target: fault.Store, Replica: p.Replica, Other: p.Proxy.Proxy})
 	}
-	w := fault.World{
+	w := fault.System{
 		Paths: paths, Replicas: b.Replicas, Companions: companions, Target: b.Target, Command: b.Run, Database: b.Database.DSN,
 		Redis: b.Redis, Standby: b.Database.Standby, Front: b.Database.Front, Bouncer: b.Bouncer,
 	}

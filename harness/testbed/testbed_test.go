@@ -59,7 +59,7 @@ evidence: {executions: "SELECT id, key FROM orders"}
 	if err != nil {
 		t.Fatal(err)
 	}
-	bed, err := Prepare(t.Context(), Options{Target: described, Dir: t.TempDir(), Population: target.Population{Users: 2}})
+	bed, err := Prepare(t.Context(), Options{Target: described, Dir: t.TempDir(), Population: target.UserSpec{Users: 2}})
 	if err != nil {
 		t.Fatal(err)
 	}

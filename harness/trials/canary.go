@@ -38,8 +38,8 @@ func (c Canary) Facts() []verdict.Fact {
 	return []verdict.Fact{{Name: "canary", Value: value}}
 }
 
-// Doubts say why the verdicts of the suite cannot be trusted if the canary was not detected.
-func (c Canary) Doubts() []string {
+// DoubtNotes say why the verdicts of the suite cannot be trusted if the canary was not detected.
+func (c Canary) DoubtNotes() []string {
 	if c.Result == nil || c.Result.Right {
 		return nil
 	}

@@ -22,7 +22,7 @@ func (r *Runner) explore(ctx context.Context, postgres *testbed.Postgres, t Tria
 	}
 	o := harness.ExploreOptions{Target: t.Target, Program: r.Program, Variant: t.Variant, Dir: dir, BinDir: r.binDir, Postgres: postgres}
 	if t.How == CrashPoints {
-		if o = o.ForCrashPoints(); (harness.CrashOptions{Faults: t.Faults}).KillsPostgres() {
+		if o = o.WithCrashLimits(); (harness.CrashOptions{Faults: t.Faults}).NeedsOwnPostgres() {
 			o.Postgres = nil
 		}
 	}

@@ -137,7 +137,7 @@ func (s *Service) load(dir string) (err error) {
 		}
 		scenario, err := scenarios.Find(name)
 		if err == nil {
-			err = scenario.Suits(s.target)
+			err = scenario.CheckTarget(s.target)
 		}
 		if err != nil {
 			return fmt.Errorf("scenario: %w", err)

@@ -62,7 +62,7 @@ func NewRaces(trials []Trial, results []Result) (lines []RaceLine, err error) {
 		}
 		if s := r.Orders.Schedule; s != nil && line.Counterexample == "" {
 			var text bytes.Buffer
-			if err := writeReadable(&text, s); err != nil {
+			if err := writePlainSchedule(&text, s); err != nil {
 				return nil, err
 			}
 			line.Counterexample = text.String()
@@ -74,8 +74,8 @@ func NewRaces(trials []Trial, results []Result) (lines []RaceLine, err error) {
 // generated matches what differs in each run and tells a reader nothing: UUIDs, and the ids of traces.
 var generated = regexp.MustCompile(`[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}|,"trace":"[0-9a-f]*"`)
 
-// writeReadable draws a schedule without generated texts.
-func writeReadable(w io.Writer, s *schedule.Schedule) error {
+// writePlainSchedule draws a schedule without generated texts.
+func writePlainSchedule(w io.Writer, s *schedule.Schedule) error {
 	data, err := json.Marshal(s)
 	if err != nil {
 		return err
@@ -107,8 +107,8 @@ func (l RaceLine) Known() string {
 	return fmt.Sprintf("[%s](https://github.com/%s/issues/%s)", issue[0], issue[1], issue[2])
 }
 
-// Story is what is wrong with the service, in a sentence with a link to the issue.
-func (l RaceLine) Story() string {
+// Summary is what is wrong with the service, in a sentence with a link to the issue.
+func (l RaceLine) Summary() string {
 	text := l.Because
 	if issue := issueForm.FindString(text); issue != "" {
 		text = l.Known() + strings.TrimPrefix(text, issue)
@@ -138,8 +138,8 @@ func (l RaceLine) Verdict() string {
 	return best
 }
 
-// Schedules is the median number of schedules until the violation, or of all if there is none.
-func (l RaceLine) Schedules() int {
+// ScheduleCount is the median number of schedules until the violation, or of all if there is none.
+func (l RaceLine) ScheduleCount() int {
 	var numbers []int
 	for _, r := range l.results {
 		numbers = append(numbers, cmp.Or(r.Orders.First, r.Orders.Schedules))
@@ -157,8 +157,8 @@ func (l RaceLine) Time() string {
 	return fmt.Sprintf("%.2f s (%.2f s)", middle.Seconds(), slices.Max(append(times, 0)).Seconds())
 }
 
-// Chance shows how often the requests break the invariant if nothing controls them.
-func (l RaceLine) Chance() string {
+// LuckText shows how often the requests break the invariant if nothing controls them.
+func (l RaceLine) LuckText() string {
 	if l.luck.Attempts == 0 {
 		return "–"
 	}

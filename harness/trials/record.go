@@ -112,8 +112,8 @@ func (r RecordLine) Time() string {
 	return fmt.Sprintf("%.1f s (%.1f s)", r.Median.Seconds(), r.Longest.Seconds())
 }
 
-// Chance shows how often two uncontrolled requests find the bug.
-func (r RecordLine) Chance() string {
+// LuckText shows how often two uncontrolled requests find the bug.
+func (r RecordLine) LuckText() string {
 	if r.Luck.Hits == 0 {
 		return "none"
 	}

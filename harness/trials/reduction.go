@@ -26,8 +26,8 @@ type ReductionResult struct {
 	Complete bool          `json:"complete"`
 }
 
-// Right reports whether both searches were complete and found the same outcomes.
-func (r ReductionResult) Right() bool { return len(r.Lost) == 0 && len(r.Added) == 0 && r.Complete }
+// Passed reports whether both searches were complete and found the same outcomes.
+func (r ReductionResult) Passed() bool { return len(r.Lost) == 0 && len(r.Added) == 0 && r.Complete }
 
 // Reducible reports whether CompareReduction can compare anything: crash points have no orders, and with one server process only symmetric orders are
 // skipped, and the owner of a statement is sometimes a guess.
@@ -55,16 +55,16 @@ func (s Search) CompareReduction(ctx context.Context) (r ReductionResult, err er
 	r.All, r.Few, r.Took = all.Schedules, few.Schedules, few.Took+all.Took
 	r.Complete = few.Complete && all.Complete
 	r.Open = slices.Compact(slices.Sorted(slices.Values(append(few.Open, all.Open...))))
-	with, without := signatures(few), signatures(all)
+	with, without := fingerprintSet(few), fingerprintSet(all)
 	r.Outcomes = len(without)
 	r.Lost = slices.DeleteFunc(slices.Clone(without), func(s string) bool { return slices.Contains(with, s) })
 	r.Added = slices.DeleteFunc(slices.Clone(with), func(s string) bool { return slices.Contains(without, s) })
 	return r, nil
 }
 
-func signatures(r schedule.Result) (out []string) {
+func fingerprintSet(r schedule.Result) (out []string) {
 	for _, c := range r.Outcomes {
-		out = append(out, c.Outcome.Signature())
+		out = append(out, c.Outcome.Fingerprint())
 	}
 	return out
 }

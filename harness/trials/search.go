@@ -28,7 +28,7 @@ type Search struct {
 // Options are the options of the exploration.
 func (s Search) Options() harness.ExploreOptions {
 	if len(s.Faults) > 0 {
-		return s.ForCrashPoints()
+		return s.WithCrashLimits()
 	}
 	return s.ExploreOptions
 }
@@ -75,8 +75,8 @@ type SearchResult struct {
 	Open           []string      `json:"open,omitempty"`
 }
 
-// Right reports whether every search found the violation, by the same counterexample.
-func (r SearchResult) Right() bool { return r.Caught == r.Runs && r.Same == r.Runs }
+// Passed reports whether every search found the violation, by the same counterexample.
+func (r SearchResult) Passed() bool { return r.Caught == r.Runs && r.Same == r.Runs }
 
 // Unit is what First counts.
 func (r SearchResult) Unit() string {
@@ -123,8 +123,8 @@ func (s Search) Run(ctx context.Context, runs int) (r SearchResult, err error) {
 	return r, nil
 }
 
-// found is the result of one search.
-type found struct {
+// searchOutcome is the result of one search.
+type searchOutcome struct {
 	caught         bool
 	first          int
 	counterexample []string // requests, statements and outcome, without keys and row numbers, which differ between searches
@@ -132,10 +132,10 @@ type found struct {
 	took           time.Duration
 }
 
-func (s Search) once(ctx context.Context, x *harness.Exploration) (found, error) {
+func (s Search) once(ctx context.Context, x *harness.Exploration) (searchOutcome, error) {
 	if len(s.Faults) > 0 {
 		crashes, err := x.Crash(ctx, harness.CrashOptions{Faults: s.Faults, First: true, Replayed: s.Replayed})
-		r := found{open: crashes.Open, took: crashes.Took}
+		r := searchOutcome{open: crashes.Open, took: crashes.Took}
 		for _, p := range crashes.Points {
 			if len(p.Outcome.Violated) == 0 {
 				continue
@@ -143,20 +143,20 @@ func (s Search) once(ctx context.Context, x *harness.Exploration) (found, error)
 			r.first = len(crashes.Points) // the search stops at the first violation
 			r.counterexample = []string{
 				fmt.Sprintf("%s at step %d: %s %s", p.Fault, p.Step, p.Kind, schedule.OneLine(p.SQL)),
-				fmt.Sprintf("saw %s, in the end %s", p.Saw, p.Final), p.Outcome.Signature(),
+				fmt.Sprintf("saw %s, in the end %s", p.Saw, p.Final), p.Outcome.Fingerprint(),
 			}
-			r.caught = p.Outcome.Violates(s.Invariant)
+			r.caught = p.Outcome.Breaks(s.Invariant)
 		}
 		return r, err
 	}
 	orders, err := x.Explore(ctx, explore.Options{Preemptions: s.preemptions(), Reduce: true, Symmetry: true})
-	r := found{first: orders.First, open: orders.Open, took: orders.Took}
+	r := searchOutcome{first: orders.First, open: orders.Open, took: orders.Took}
 	if saved := orders.Schedule; saved != nil {
 		for _, taken := range saved.Steps {
 			r.counterexample = append(r.counterexample, fmt.Sprintf("%s: %s %s", saved.Actors[taken.Step.Actor], taken.Step.Kind, schedule.OneLine(taken.Step.SQL)))
 		}
-		r.counterexample = append(r.counterexample, saved.Outcome.Signature())
-		r.caught = saved.Outcome.Violates(s.Invariant)
+		r.counterexample = append(r.counterexample, saved.Outcome.Fingerprint())
+		r.caught = saved.Outcome.Breaks(s.Invariant)
 	}
 	return r, err
 }
@@ -177,7 +177,7 @@ func SearchEach[R any](ctx context.Context, searches []Search, parallel int, run
 	var group errgroup.Group
 	group.SetLimit(parallel)
 	for _, s := range searches {
-		if len(s.Faults) == 0 || !(harness.CrashOptions{Faults: s.Faults}).KillsPostgres() {
+		if len(s.Faults) == 0 || !(harness.CrashOptions{Faults: s.Faults}).NeedsOwnPostgres() {
 			s.Postgres = shared
 		}
 		group.Go(func() error {

@@ -28,7 +28,7 @@ type Trial struct {
 	Name      string // default: the variant
 	Target    target.Target
 	Variant   string // broken variant of the target; "" is the target itself
-	How       How
+	How       Method
 	Scenario  scenarios.Scenario
 	Faults    []string // of CrashPoints; default all
 	Invariant string   // that must be violated; "" means that the server is right, and no violation may be found
@@ -38,14 +38,14 @@ type Trial struct {
 	Again     string   // command that repeats the trial; "" is that of the run
 }
 
-// How says what a trial does.
-type How string
+// Method says what a trial does.
+type Method string
 
 // The ways to test a server.
 const (
-	Storm       How = ""             // runs Trial.Scenario
-	Orders      How = "explore"      // explores the orders of the statements of two identical requests
-	CrashPoints How = "crash-points" // injects a failure at every statement of one request
+	Storm       Method = ""             // runs Trial.Scenario
+	Orders      Method = "explore"      // explores the orders of the statements of two identical requests
+	CrashPoints Method = "crash-points" // injects a failure at every statement of one request
 )
 
 // Method names the scenario or the kind of exploration.

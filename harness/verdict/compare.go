@@ -86,7 +86,7 @@ func Compare(a, b Side, same *Side, noise float64) Comparison {
 		same = &Side{}
 	}
 	if a.Latency != nil && b.Latency != nil {
-		c.latencies(same.Latency)
+		c.compareLatency(same.Latency)
 	}
 	return c
 }
@@ -116,8 +116,8 @@ func trend(a, b Status) Trend {
 	return NewlyJudged
 }
 
-// latencies compares the response times that both runs have: of all attempts, of executed requests and of replays.
-func (c *Comparison) latencies(same *stats.Set) {
+// compareLatency compares the response times that both runs have: of all attempts, of executed requests and of replays.
+func (c *Comparison) compareLatency(same *stats.Set) {
 	random := rand.New(rand.NewPCG(1, 2))
 	for _, s := range c.A.Latency.Summaries() {
 		useful := s.Group == stats.All || strings.HasSuffix(s.Group, " fresh") || strings.HasSuffix(s.Group, " replay")

@@ -52,8 +52,8 @@ const (
 	May    Level = "MAY"
 )
 
-// Binds says whether a service that does otherwise does not conform.
-func (l Level) Binds() bool { return l == Must || l == Core }
+// IsRequired says whether a service that does otherwise does not conform.
+func (l Level) IsRequired() bool { return l == Must || l == Core }
 
 // Result is the result of one requirement.
 type Result string
@@ -83,7 +83,7 @@ func (c Conformance) Exit() int {
 	}
 	for _, row := range c.Requirements {
 		switch {
-		case !row.Level.Binds():
+		case !row.Level.IsRequired():
 		case row.Result == Failed:
 			return ExitViolated
 		case row.Result == NotTested:
@@ -93,8 +93,8 @@ func (c Conformance) Exit() int {
 	return code
 }
 
-// Score is how many requirements have each result, such as "11 passed, 2 failed".
-func (c Conformance) Score() string {
+// Summary is how many requirements have each result, such as "11 passed, 2 failed".
+func (c Conformance) Summary() string {
 	var list []string
 	for _, r := range []Result{Passed, Failed, NotTested} {
 		if n := c.Count(r); n > 0 {
@@ -106,7 +106,7 @@ func (c Conformance) Score() string {
 
 // Sentence is the result in one line.
 func (c Conformance) Sentence() string {
-	return fmt.Sprintf("%s %s %s: %s", c.Subject, c.Word(), c.Draft, c.Score())
+	return fmt.Sprintf("%s %s %s: %s", c.Subject, c.Word(), c.Draft, c.Summary())
 }
 
 // Word is the verdict between the service and the draft.

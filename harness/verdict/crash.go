@@ -17,8 +17,8 @@ type Crash struct {
 	Lines     []string `json:"lines,omitempty"`  // last lines of the log at the first time
 }
 
-// How is the exit code or the signal.
-func (c Crash) How() string {
+// ExitStatus is the exit code or the signal.
+func (c Crash) ExitStatus() string {
 	if c.Signal != "" {
 		return "signal: " + c.Signal
 	}
@@ -27,7 +27,7 @@ func (c Crash) How() string {
 
 // Sentence says what happened.
 func (c Crash) Sentence() string {
-	s := fmt.Sprintf("The process %s crashed %s into the run (%s)", c.Process, time.Duration(c.AtNS).Round(time.Millisecond), c.How())
+	s := fmt.Sprintf("The process %s crashed %s into the run (%s)", c.Process, time.Duration(c.AtNS).Round(time.Millisecond), c.ExitStatus())
 	if c.Times > 1 {
 		s += fmt.Sprintf(", and %d more times", c.Times-1)
 	}

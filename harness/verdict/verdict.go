@@ -67,11 +67,11 @@ type Finding struct {
 	Violations []Violation `json:"violations,omitempty"` // at most MaxViolations of them, smallest first
 	Cause      string      `json:"cause,omitempty"`      // a worse invariant that the same keys violate: both show one mistake, which is reported there
 
-	Faults []FaultTally `json:"faults,omitempty"` // for each fault of the run, of invariants that faults can break
+	Faults []FaultCounts `json:"faults,omitempty"` // for each fault of the run, of invariants that faults can break
 }
 
-// FaultTally is what one invariant found among the keys of one fault. A key that two faults struck is counted for each.
-type FaultTally struct {
+// FaultCounts is what one invariant found among the keys of one fault. A key that two faults struck is counted for each.
+type FaultCounts struct {
 	Fault   int    `json:"fault"` // history.Fault.ID
 	Looked  int64  `json:"looked"`
 	Count   int64  `json:"count,omitempty"`   // violations

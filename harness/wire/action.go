@@ -8,12 +8,12 @@ import (
 // ErrCanceled is the cause of the end of a held step's context when its client asks to cancel the step. A database would answer with an error.
 var ErrCanceled = errors.New("wire: the client canceled the step")
 
-// Verb is what to do with a step.
-type Verb uint8
+// ActionKind is what to do with a step.
+type ActionKind uint8
 
 const (
 	// Forward passes the step on. It is the zero value.
-	Forward Verb = iota
+	Forward ActionKind = iota
 	// CutBefore ends the connection; the store never sees the step.
 	CutBefore
 	// CutAfter forwards the step, waits until the store has answered in full, and ends the connection without passing the answer on. A COPY from
@@ -27,13 +27,13 @@ const (
 )
 
 // String names the verb as schedules do.
-func (v Verb) String() string {
+func (v ActionKind) String() string {
 	return [...]string{"forward", "cut-before", "cut-after", "cut-in-flight", "fail"}[v]
 }
 
 // Action is a controller's decision on one step.
 type Action struct {
-	Verb  Verb
+	Verb  ActionKind
 	Delay time.Duration // waited before the verb
 	Code  string        // for Fail: an error of the store
 	Hold  time.Duration // for CutAfter of an HTTP call: the connection stays open and silent for so long, unless the caller gives up earlier

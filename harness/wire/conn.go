@@ -17,20 +17,20 @@ import (
 // ChunkSize is the most that one read takes (bytes).
 const ChunkSize = 32 << 10
 
-// Ending is how the client sees the end of its connection.
-type Ending uint8
+// CloseKind is how the client sees the end of its connection.
+type CloseKind uint8
 
 // The endings.
 const (
-	Quietly Ending = iota // an orderly close
-	ByReset               // a TCP reset, counted as one
+	Quietly CloseKind = iota // an orderly close
+	ByReset                  // a TCP reset, counted as one
 )
 
 // Conn is one client's connection, and the proxy's connection to the server for it.
 type Conn struct {
 	Proxy  *Proxy
 	ID     uint64      // counts from 1 in the order of arrival
-	Client net.Conn    // encrypted after Secured, if the client asked for that
+	Client net.Conn    // encrypted after PlainReader, if the client asked for that
 	Server net.Conn    // since Connect
 	Up     *Writer     // to the server, since Connect
 	Down   *Writer     // to the client, since Connect
@@ -113,7 +113,7 @@ func (c *Conn) copy(src io.Reader, dst *Writer, look func([]byte)) {
 }
 
 // End closes both sides, once. The first call decides how the client sees the end, and returns true.
-func (c *Conn) End(how Ending) (first bool) {
+func (c *Conn) End(how CloseKind) (first bool) {
 	c.once.Do(func() {
 		first = true
 		c.cancel()

@@ -204,7 +204,7 @@ func (p *Proxy) accept() {
 // reset closes a connection so that its peer sees a reset, not an orderly end.
 func reset(c net.Conn) {
 	if secured, ok := c.(*tls.Conn); ok { // its own end would be orderly
-		c = secured.NetConn().(begun).Conn
+		c = secured.NetConn().(prefixConn).Conn
 	}
 	if tcp, ok := c.(*net.TCPConn); ok {
 		_ = tcp.SetLinger(0) // fails only on a connection that is gone already

@@ -18,9 +18,9 @@ import (
 // handshake is the first byte of a client that speaks TLS.
 const handshake = 22
 
-// Secured returns r if the client speaks the protocol of the server. If it speaks TLS, it returns a reader of what the client says in it: many services encrypt
+// PlainReader returns r if the client speaks the protocol of the server. If it speaks TLS, it returns a reader of what the client says in it: many services encrypt
 // the way to their stores unless they run on a developer's machine, and the throwaway servers know no TLS. It returns false if the connection ends.
-func (c *Conn) Secured(r *bufio.Reader) (*bufio.Reader, bool) {
+func (c *Conn) PlainReader(r *bufio.Reader) (*bufio.Reader, bool) {
 	first, err := r.Peek(1)
 	if err != nil || first[0] != handshake {
 		return r, err == nil
@@ -29,7 +29,7 @@ func (c *Conn) Secured(r *bufio.Reader) (*bufio.Reader, bool) {
 	if err != nil {
 		return r, false
 	}
-	secured := tls.Server(begun{c.Client, r}, &tls.Config{Certificates: []tls.Certificate{certificate}, NextProtos: []string{"postgresql"}})
+	secured := tls.Server(prefixConn{c.Client, r}, &tls.Config{Certificates: []tls.Certificate{certificate}, NextProtos: []string{"postgresql"}})
 	if err := secured.HandshakeContext(c.ctx); err != nil {
 		return r, false
 	}
@@ -39,13 +39,13 @@ func (c *Conn) Secured(r *bufio.Reader) (*bufio.Reader, bool) {
 	return bufio.NewReaderSize(secured, ChunkSize), true
 }
 
-// begun is a connection whose first bytes were read already.
-type begun struct {
+// prefixConn is a connection whose first bytes were read already.
+type prefixConn struct {
 	net.Conn
 	r *bufio.Reader
 }
 
-func (b begun) Read(p []byte) (int, error) { return b.r.Read(p) }
+func (b prefixConn) Read(p []byte) (int, error) { return b.r.Read(p) }
 
 // selfSigned is a certificate for this machine, which lives as long as this program. Nobody has signed it, so clients must not insist on an authority.
 var selfSigned = sync.OnceValues(func() (tls.Certificate, error) {

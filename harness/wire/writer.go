@@ -104,7 +104,7 @@ func (w *Writer) run() {
 	for {
 		select {
 		case c := <-w.queue:
-			if !w.await(c.due) || !w.writeSlowly(c) {
+			if !w.await(c.due) || !w.writeAtRate(c) {
 				return
 			}
 			w.pending.Add(-1)
@@ -133,8 +133,8 @@ func (w *Writer) await(due time.Time) bool {
 	}
 }
 
-// writeSlowly writes a chunk at the bandwidth that the link has meanwhile.
-func (w *Writer) writeSlowly(c chunk) bool {
+// writeAtRate writes a chunk at the bandwidth that the link has meanwhile.
+func (w *Writer) writeAtRate(c chunk) bool {
 	if c.end {
 		w.onEnd(c.err)
 		return true

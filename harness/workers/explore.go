@@ -32,8 +32,8 @@ type part struct {
 // further is the number of the task that follows a search. Shares are counted from 1.
 const further = 0
 
-func terms(t target.Target) queue.Terms {
-	return queue.Terms{Version: harness.Version(), Target: t.Digest()}
+func sharedConfig(t target.Target) queue.SharedConfig {
+	return queue.SharedConfig{Version: harness.Version(), Target: t.Digest()}
 }
 
 // Explore is harness.Explore with the workers of a queue. It needs no server of its own. ready is called when there is a worker.
@@ -42,7 +42,7 @@ func Explore(ctx context.Context, dsn string, o harness.ExploreOptions, search e
 		return result, err
 	}
 	o = o.WithDefaults()
-	c, err := queue.Coordinate(ctx, dsn, terms(o.Target), sharedExploration{o.Setup(), o.Quiet, o.Params}, 3)
+	c, err := queue.NewCoordinator(ctx, dsn, sharedConfig(o.Target), sharedExploration{o.Setup(), o.Quiet, o.Params}, 3)
 	if err != nil {
 		return result, err
 	}
@@ -51,7 +51,7 @@ func Explore(ctx context.Context, dsn string, o harness.ExploreOptions, search e
 		return result, err
 	}
 	ready()
-	q := queued{Coordinator: c}
+	q := queueWorkers{Coordinator: c}
 	result, err = explore.SearchWith(ctx, &q, search)
 	if err == nil && result.Schedules == 0 && q.failed != nil { // nothing works, so there is nothing to report
 		return result, q.failed
@@ -69,17 +69,17 @@ func Explore(ctx context.Context, dsn string, o harness.ExploreOptions, search e
 // quickTime bounds the search for requests that wait for others.
 const quickTime = 10 * time.Second
 
-// queued implements explore.Workers.
-type queued struct {
+// queueWorkers implements explore.Workers.
+type queueWorkers struct {
 	*queue.Coordinator
 	failed *queue.FailedError // the last part that could not be played
 }
 
-func (q *queued) Count() int { return q.Workers() }
+func (q *queueWorkers) Count() int { return q.Workers() }
 
-func (q *queued) Hand(ctx context.Context, shares []explore.Share) error {
+func (q *queueWorkers) Send(ctx context.Context, shares []explore.Share) error {
 	for _, share := range shares {
-		if err := q.Give(ctx, share.Number, part{Share: &share}); err != nil {
+		if err := q.Add(ctx, share.Number, part{Share: &share}); err != nil {
 			return err
 		}
 	}
@@ -87,9 +87,9 @@ func (q *queued) Hand(ctx context.Context, shares []explore.Share) error {
 }
 
 // goFurther lets one worker explore what a search by several does not.
-func (q *queued) goFurther(ctx context.Context, search explore.Options, result schedule.Result) (schedule.Result, error) {
+func (q *queueWorkers) goFurther(ctx context.Context, search explore.Options, result schedule.Result) (schedule.Result, error) {
 	search.Progress = nil
-	if err := q.Give(ctx, further, part{Found: &result, Search: search}); err != nil {
+	if err := q.Add(ctx, further, part{Found: &result, Search: search}); err != nil {
 		return result, err
 	}
 	answer, err := q.Next(ctx)
@@ -103,7 +103,7 @@ func (q *queued) goFurther(ctx context.Context, search explore.Options, result s
 	return answer.Result, nil
 }
 
-func (q *queued) Next(ctx context.Context) (part explore.Part, err error) {
+func (q *queueWorkers) Next(ctx context.Context) (part explore.Part, err error) {
 	_, err = q.Answer(ctx, &part)
 	if failed := (*queue.FailedError)(nil); errors.As(err, &failed) {
 		q.failed = failed
@@ -113,13 +113,13 @@ func (q *queued) Next(ctx context.Context) (part explore.Part, err error) {
 	return part, err
 }
 
-func (q *queued) Drop(ctx context.Context) error { return q.Withdraw(ctx) }
+func (q *queueWorkers) Drop(ctx context.Context) error { return q.CancelAll(ctx) }
 
 // Work plays and sends what the coordinators of a queue hand out, until ctx ends. o names the target; the coordinators say the rest.
 func Work(ctx context.Context, dsn string, o harness.ExploreOptions) (err error) {
-	p := player{o: o}
+	p := shareRunner{o: o}
 	defer func() { err = errors.Join(err, p.close()) }()
-	return queue.Work(ctx, dsn, terms(o.Target), func(ctx context.Context, task queue.Task) (any, error) {
+	return queue.Work(ctx, dsn, sharedConfig(o.Target), func(ctx context.Context, task queue.Task) (any, error) {
 		var what *sharedExploration
 		if err := task.Setup(&what); err != nil {
 			return nil, err
@@ -131,15 +131,15 @@ func Work(ctx context.Context, dsn string, o harness.ExploreOptions) (err error)
 	})
 }
 
-// player plays shares of explorations, on servers that stay for as long as the coordinator is the same.
-type player struct {
+// shareRunner plays shares of explorations, on servers that stay for as long as the coordinator is the same.
+type shareRunner struct {
 	o     harness.ExploreOptions
 	x     *harness.Exploration // nil before the first share, and after an error
 	clean func() error
 	of    int32
 }
 
-func (p *player) close() error {
+func (p *shareRunner) close() error {
 	if p.x == nil {
 		return nil
 	}
@@ -147,7 +147,7 @@ func (p *player) close() error {
 	return p.clean()
 }
 
-func (p *player) play(ctx context.Context, task queue.Task, what sharedExploration) (done explore.Part, err error) {
+func (p *shareRunner) play(ctx context.Context, task queue.Task, what sharedExploration) (done explore.Part, err error) {
 	var asked part
 	if err := task.Body(&asked); err != nil {
 		return done, err
@@ -176,7 +176,7 @@ func (p *player) play(ctx context.Context, task queue.Task, what sharedExplorati
 }
 
 // goFurther also plays some schedules again: a share does not show whether a request that waits for others gives up.
-func (p *player) goFurther(ctx context.Context, asked part) (schedule.Result, error) {
+func (p *shareRunner) goFurther(ctx context.Context, asked part) (schedule.Result, error) {
 	if asked.Found.Exit() != verdict.ExitViolated {
 		quick := asked.Search
 		quick.Preemptions, quick.Time = 1, quickTime

@@ -28,9 +28,9 @@ type sharedLoad struct {
 	Traces    string            `json:"traces"`
 	Contract  contract.Contract `json:"contract"`
 	Settle    loadgen.Settle    `json:"settle"`
-	Caps      loadgen.Caps      `json:"caps"`
+	Limits    loadgen.Limits    `json:"caps"`
 	MaxLate   time.Duration     `json:"max_late_ns"`
-	Zero      time.Time         `json:"zero"` // see queue.Coordinator.Global
+	Zero      time.Time         `json:"zero"` // see queue.Coordinator.SharedTime
 }
 
 type headerLines struct {
@@ -48,7 +48,7 @@ type sentShare struct {
 
 // Load returns what sends the load of a run: the workers of a queue. It waits for the first of them, because the faults of a run do not.
 func Load(ctx context.Context, dsn string, t target.Target) (harness.Send, error) {
-	c, err := queue.Coordinate(ctx, dsn, terms(t), nil, 1)
+	c, err := queue.NewCoordinator(ctx, dsn, sharedConfig(t), nil, 1)
 	if err != nil {
 		return nil, err
 	}
@@ -70,7 +70,7 @@ func sendShared(ctx context.Context, dsn string, t target.Target, c loadgen.Conf
 			seen[h], load.Headers = true, append(load.Headers, h)
 		}
 	}
-	q, err := queue.Coordinate(ctx, dsn, terms(t), (*sharedExploration)(nil), 1)
+	q, err := queue.NewCoordinator(ctx, dsn, sharedConfig(t), (*sharedExploration)(nil), 1)
 	if err != nil {
 		return out, err
 	}
@@ -90,13 +90,13 @@ func sendShared(ctx context.Context, dsn string, t target.Target, c loadgen.Conf
 		}
 		release()
 	}()
-	if load.Zero, err = q.Global(ctx, c.Zero); err != nil {
+	if load.Zero, err = q.SharedTime(ctx, c.Zero); err != nil {
 		return out, err
 	}
 	shares := q.Workers()
-	load.Caps = c.Caps.Share(shares)
+	load.Limits = c.Limits.Share(shares)
 	for n, share := range plan.Shares(shares) {
-		if err := q.Give(ctx, n+1, sharedPart{load, share}); err != nil {
+		if err := q.Add(ctx, n+1, sharedPart{load, share}); err != nil {
 			return out, err
 		}
 	}
@@ -175,7 +175,7 @@ func sendShare(ctx context.Context, task queue.Task) (sent sentShare, err error)
 	for _, h := range part.Headers {
 		headers[caller{h.Endpoint, h.User}] = h.Lines
 	}
-	ctx, stop := task.Wanted(ctx)
+	ctx, stop := task.Context(ctx)
 	defer stop()
 	healed := make(chan struct{})
 	released := error(nil)
@@ -184,9 +184,9 @@ func sendShare(ctx context.Context, task queue.Task) (sent sentShare, err error)
 		released = task.AwaitRelease(ctx)
 	}()
 	out, err := loadgen.Run(ctx, loadgen.Config{
-		Plan: part.Plan.Sending(), Targets: part.Targets, KeyHeader: part.KeyHeader, KeyPlaced: part.KeyPlaced, Traces: part.Traces, Contract: part.Contract,
+		Plan: part.Plan.Traffic(), Targets: part.Targets, KeyHeader: part.KeyHeader, KeyPlaced: part.KeyPlaced, Traces: part.Traces, Contract: part.Contract,
 		Headers: func(endpoint string, user int64) string { return headers[caller{endpoint, user}] },
-		Writer:  writer, Zero: zero, Healed: healed, Settle: part.Settle, Caps: part.Caps, MaxLate: part.MaxLate,
+		Writer:  writer, Zero: zero, Healed: healed, Settle: part.Settle, Limits: part.Limits, MaxLate: part.MaxLate,
 	})
 	<-healed
 	if err = errors.Join(err, released, writer.Close()); err != nil {

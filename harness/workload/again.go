@@ -28,7 +28,7 @@ var againShape = Shape{
 			seen[o.Key] = true
 			for range b.Duplicates {
 				d := o
-				b.behave(&d)
+				b.chooseManners(&d)
 				b.send(d)
 			}
 		}

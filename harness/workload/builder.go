@@ -42,7 +42,7 @@ func findShape(name string) (Shape, bool) {
 
 // builder makes the operations of one phase. Shapes call its methods in a fixed order, so that a plan can be repeated.
 type builder struct {
-	planned
+	phasePlan
 	earlier   iter.Seq[history.Operation] // of the phase that this one follows
 	contract  contract.Contract
 	target    *target.Target
@@ -73,7 +73,7 @@ func (p *Plan) builder(i int) *builder {
 	seed := binary.BigEndian.AppendUint64([]byte("idemstorm plan 2 "), p.in.Seed)
 	seed = binary.BigEndian.AppendUint64(seed, uint64(i))
 	return &builder{
-		planned: ph, contract: p.in.Contract, target: &p.in.Target, salt: p.in.Salt, saved: p.in.Saved, needs: p.in.needs, accounts: p.in.Accounts, id: ph.first, group: ph.group,
+		phasePlan: ph, contract: p.in.Contract, target: &p.in.Target, salt: p.in.Salt, saved: p.in.Saved, needs: p.in.needs, accounts: p.in.Accounts, id: ph.first, group: ph.group,
 		rnd: rand.New(rand.NewChaCha8(sha256.Sum256(append(seed, ph.Name...)))),
 		earlier: func(yield func(history.Operation) bool) {
 			for n := range p.phases {
@@ -183,8 +183,8 @@ func (b *builder) withoutKey(e *target.Endpoint, kind target.Kind, seed string) 
 	return o
 }
 
-// another returns o with a request of another kind under the same key.
-func (b *builder) another(o history.Operation, kind target.Kind) history.Operation {
+// withOtherRequest returns o with a request of another kind under the same key.
+func (b *builder) withOtherRequest(o history.Operation, kind target.Kind) history.Operation {
 	e, _ := b.target.Endpoint(o.Route)
 	r := e.Render(kind, b.values(o.Key, o.User, ""))
 	o.Body, o.Token = b.ended(r.Body), r.Token
@@ -206,8 +206,8 @@ func (b *builder) as(user int64, o history.Operation) history.Operation {
 	return o
 }
 
-// renewed returns o with other generated values, under the same key.
-func (b *builder) renewed(o history.Operation) history.Operation {
+// withNewValues returns o with other generated values, under the same key.
+func (b *builder) withNewValues(o history.Operation) history.Operation {
 	if e, _ := b.target.Endpoint(o.Route); e.UsesPosition() {
 		return o
 	}
@@ -239,7 +239,7 @@ func (b *builder) values(key string, user int64, position string) target.Values 
 
 // headers are the headers of one request that have placeholders.
 func (b *builder) headers(e *target.Endpoint, user int64, v target.Values) map[string]string {
-	if !b.target.FillsHeaders() {
+	if !b.target.HasHeaderPlaceholder() {
 		return nil
 	}
 	i := slices.IndexFunc(b.accounts, func(a target.Account) bool { return a.ID == user })

@@ -8,20 +8,20 @@ import (
 	"github.com/idemstorm/idemstorm/harness/history"
 )
 
-// Digester computes the SHA-256 of encoded operations, one per line, in the order of their ids.
-type Digester struct {
+// PlanHash computes the SHA-256 of encoded operations, one per line, in the order of their ids.
+type PlanHash struct {
 	sum  hash.Hash
 	line []byte
 }
 
-// NewDigester starts without operations.
-func NewDigester() *Digester { return &Digester{sum: sha256.New()} }
+// NewPlanHash starts without operations.
+func NewPlanHash() *PlanHash { return &PlanHash{sum: sha256.New()} }
 
 // Add adds the next operation.
-func (d *Digester) Add(o *history.Operation) {
+func (d *PlanHash) Add(o *history.Operation) {
 	d.line = append(history.AppendOperation(d.line[:0], o), '\n')
 	d.sum.Write(d.line)
 }
 
 // Digest is the digest so far, in hexadecimal.
-func (d *Digester) Digest() string { return hex.EncodeToString(d.sum.Sum(nil)) }
+func (d *PlanHash) Digest() string { return hex.EncodeToString(d.sum.Sum(nil)) }

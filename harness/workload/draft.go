@@ -49,7 +49,7 @@ var draftShape = Shape{
 			b.probe(b.request(e, target.Other), OtherAlone, client)
 			o = b.request(e, target.Usual)
 			after := b.first(o, Uncorrected, client)
-			o = b.another(o, target.Other)
+			o = b.withOtherRequest(o, target.Other)
 			o.After = after
 			o.After = b.first(o, Uncorrected, client)
 			b.probe(o, Uncorrected, client)

@@ -34,7 +34,7 @@ var heldShape = Shape{
 			b.send(first)
 			duplicates := b.Duplicates - 1
 			if kind == target.Other {
-				o, duplicates = b.another(o, kind), 1 // a second one could meet the first of them in flight, and rightly get another answer
+				o, duplicates = b.withOtherRequest(o, kind), 1 // a second one could meet the first of them in flight, and rightly get another answer
 			}
 			for n := range duplicates {
 				o.Replica = 1 + (i+n+1)%2 // to another process, then to the same one

@@ -37,9 +37,9 @@ func (m Manners) validate(deadline Duration) error {
 	return err
 }
 
-// behave decides how the client of an operation behaves: it may give up, or have one of the manners. It draws no random number that the phase does
+// chooseManners decides how the client of an operation behaves: it may give up, or have one of the manners. It draws no random number that the phase does
 // not need, so that older plans stay as they are.
-func (b *builder) behave(o *history.Operation) {
+func (b *builder) chooseManners(o *history.Operation) {
 	if b.Impatient > 0 && b.rnd.Float64() < b.Impatient {
 		o.GiveUpNS = 1 + b.rnd.Int64N(int64(b.GiveUp))
 	}

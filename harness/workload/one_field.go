@@ -19,7 +19,7 @@ import (
 // that compares some fields and forgets the others.
 func (b *builder) oneField(client int) {
 	o := b.request(b.choose(target.Usual, target.Other), target.Usual)
-	changed := changeOneField(o.Body, b.another(o, target.Other).Body)
+	changed := changeOneField(o.Body, b.withOtherRequest(o, target.Other).Body)
 	if len(changed) < 2 { // other_body itself has only one other field
 		return
 	}

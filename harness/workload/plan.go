@@ -18,14 +18,14 @@ type Input struct {
 	Accounts []target.Account // users of the target with what they own; not changed
 	Target   target.Target
 	Salt     target.KeyBytes // changes all keys, for a service that has seen those of the seed before; zero changes nothing
-	Saved    target.Saved    // by setup requests, for all that Senders returns
+	Saved    target.Saved    // by setup requests, for all that KeysWithUser returns
 
 	needs func(target.Sender) // is called for each request that is rendered; may be nil
 }
 
-// Senders are the keys of a plan with their users, each once. Their setup requests must be sent before the plan is built, because it holds the values
+// KeysWithUser are the keys of a plan with their users, each once. Their setup requests must be sent before the plan is built, because it holds the values
 // that these save.
-func Senders(in Input) (all []target.Sender, err error) {
+func KeysWithUser(in Input) (all []target.Sender, err error) {
 	seen := map[target.Sender]bool{}
 	in.needs = func(s target.Sender) {
 		if !seen[s] {
@@ -41,12 +41,12 @@ func Senders(in Input) (all []target.Sender, err error) {
 // Plan is safe for concurrent use.
 type Plan struct {
 	in     Input
-	phases []planned
+	phases []phasePlan
 	digest string
 }
 
-// planned is a phase with the numbers that its operations start from.
-type planned struct {
+// phasePlan is a phase with the numbers that its operations start from.
+type phasePlan struct {
 	Phase
 	first, group int64 // last operation id and group number before it
 	count        int64
@@ -61,7 +61,7 @@ func Build(in Input) (*Plan, error) {
 	if len(in.Accounts) == 0 {
 		return nil, errors.New("fixture: the subject holds no account")
 	}
-	p := &Plan{in: in, phases: make([]planned, len(in.Spec.Phases))}
+	p := &Plan{in: in, phases: make([]phasePlan, len(in.Spec.Phases))}
 
 	// Each phase gets an equal part of the positions, so that one phase does not change another. The owners take turns.
 	var positions []position
@@ -74,11 +74,11 @@ func Build(in Input) (*Plan, error) {
 			}
 		}
 	}
-	sum := NewDigester()
+	sum := NewPlanHash()
 	var id, group int64
 	for i, spec := range in.Spec.Phases {
 		part := positions[len(positions)*i/len(p.phases) : len(positions)*(i+1)/len(p.phases)]
-		p.phases[i] = planned{Phase: spec.complete(), first: id, group: group, positions: part}
+		p.phases[i] = phasePlan{Phase: spec.complete(), first: id, group: group, positions: part}
 		b := p.builder(i)
 		err := b.run(func(o history.Operation) bool {
 			sum.Add(&o)

@@ -42,7 +42,7 @@ var orders = sync.OnceValue(func() target.Target {
 
 func input(seed uint64, phases ...Phase) Input {
 	return Input{
-		Seed: seed, Accounts: accounts(20, 10), Target: orders(), Contract: orders().Promises(),
+		Seed: seed, Accounts: accounts(20, 10), Target: orders(), Contract: orders().StatedContract(),
 		Spec: Spec{Phases: phases, Retries: map[string]Retry{"r": {Attempts: 3, Backoff: Exponential, Base: Duration(time.Millisecond)}}},
 	}
 }

@@ -11,7 +11,7 @@ var raceShape = Shape{
 			o.Client, o.Group = i%b.Clients, b.nextGroup()
 			for range b.Duplicates {
 				d := o
-				b.behave(&d)
+				b.chooseManners(&d)
 				b.send(d)
 			}
 		}

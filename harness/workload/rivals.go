@@ -18,7 +18,7 @@ var rivalsShape = Shape{
 		for i := 0; i < b.Keys && !b.done(); i++ {
 			o := b.request(b.choose(target.Other), target.Usual)
 			o.Client, o.Group = i%b.Clients, b.nextGroup()
-			other := b.another(o, target.Other)
+			other := b.withOtherRequest(o, target.Other)
 			other.Spelling = "other: other_body"
 			for n := range max(2, b.Duplicates) {
 				if n%2 == 0 {

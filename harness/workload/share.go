@@ -18,17 +18,17 @@ type Share struct {
 	Last    int64                 `json:"last"` // id of the last operation of the whole plan
 }
 
-// ties knows which names must be sent by the same load generator: of two, the alphabetically later one leads to the earlier one.
-type ties map[string]string
+// nameUnion knows which names must be sent by the same load generator: of two, the alphabetically later one leads to the earlier one.
+type nameUnion map[string]string
 
-func (t ties) first(name string) string {
+func (t nameUnion) first(name string) string {
 	for t[name] != "" {
 		name = t[name]
 	}
 	return name
 }
 
-func (t ties) tie(a, b string) {
+func (t nameUnion) join(a, b string) {
 	if a, b = t.first(a), t.first(b); a != b {
 		t[max(a, b)] = min(a, b)
 	}
@@ -37,15 +37,15 @@ func (t ties) tie(a, b string) {
 // Shares are the parts of the plan that several load generators send. All operations with the same key are in one share, and so are those that are sent
 // at one instant or after each other. Together, the shares have every operation once, and about as many clients as the plan.
 func (p *Plan) Shares(of int) []Share {
-	tied, names, groups := ties{}, make([]string, p.Total()+1), map[int64]string{}
+	tied, names, groups := nameUnion{}, make([]string, p.Total()+1), map[int64]string{}
 	for o := range p.Operations() {
 		name := cmp.Or(o.Key, o.Token, string(history.AppendOperation(nil, &history.Operation{ID: o.ID})))
 		names[o.ID] = name
 		if o.After != 0 {
-			tied.tie(name, names[o.After])
+			tied.join(name, names[o.After])
 		}
 		if other, grouped := groups[o.Group]; o.Group != 0 && grouped {
-			tied.tie(name, other)
+			tied.join(name, other)
 		}
 		groups[o.Group] = name
 	}
@@ -80,21 +80,21 @@ func (s Share) Operations() iter.Seq[history.Operation] {
 	}
 }
 
-// Sending returns what the load generator needs of a plan.
-func (s Share) Sending() Sending {
-	return Sending{
+// Traffic returns what the load generator needs of a plan.
+func (s Share) Traffic() Traffic {
+	return Traffic{
 		Phases: s.Phases, Operations: func(phase int) iter.Seq[history.Operation] { return slices.Values(s.Ops[phase]) },
 		Count: func(phase int) int64 { return int64(len(s.Ops[phase])) }, Last: s.Last, Seed: s.Seed, Retries: s.Retries,
 	}
 }
 
-// Sending returns what the load generator needs of a plan.
-func (p *Plan) Sending() Sending {
-	return Sending{Phases: p.Phases(), Operations: p.Phase, Count: p.Count, Last: p.Total(), Seed: p.in.Seed, Retries: p.in.Spec.Retries}
+// Traffic returns what the load generator needs of a plan.
+func (p *Plan) Traffic() Traffic {
+	return Traffic{Phases: p.Phases(), Operations: p.Phase, Count: p.Count, Last: p.Total(), Seed: p.in.Seed, Retries: p.in.Spec.Retries}
 }
 
-// Sending is what a load generator sends: a whole plan, or a share of it.
-type Sending struct {
+// Traffic is what a load generator sends: a whole plan, or a share of it.
+type Traffic struct {
 	Phases     []Phase
 	Operations func(phase int) iter.Seq[history.Operation]
 	Count      func(phase int) int64
@@ -104,7 +104,7 @@ type Sending struct {
 }
 
 // Retry finds a retry policy by its name; without one a client makes a single attempt.
-func (s Sending) Retry(name string) Retry {
+func (s Traffic) Retry(name string) Retry {
 	if r, ok := s.Retries[name]; ok {
 		return r
 	}

@@ -34,7 +34,7 @@ func TestSharesAreThePlanAndKeepTogetherWhatBelongsTogether(t *testing.T) {
 				rt.Fatal(err)
 			}
 			for i := range share.Phases {
-				all = slices.AppendSeq(all, share.Sending().Operations(i))
+				all = slices.AppendSeq(all, share.Traffic().Operations(i))
 			}
 			for o := range share.Operations() {
 				shareOf[o.ID] = n + 1

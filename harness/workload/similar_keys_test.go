@@ -52,7 +52,7 @@ func TestARespelledBodyHasTheSameValues(t *testing.T) {
 		if err := json.Unmarshal([]byte(body), &original); err != nil {
 			t.Fatal(err)
 		}
-		list := respell(body)
+		list := spellingVariants(body)
 		if len(list) != want {
 			t.Errorf("%s: %d spellings, want %d", body, len(list), want)
 		}

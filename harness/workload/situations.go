@@ -40,11 +40,15 @@ var probes = map[contract.Situation]func(b *builder, client int){
 		}
 	},
 	contract.OtherRequest: func(b *builder, client int) {
-		b.twice(contract.OtherRequest, client, target.Usual, target.Other)
+		b.requestPair(contract.OtherRequest, client, target.Usual, target.Other)
 		b.oneField(client)
 	},
-	contract.AfterRefusal: func(b *builder, client int) { b.twice(contract.AfterRefusal, client, target.Refused, target.Refused) },
-	contract.AfterFailure: func(b *builder, client int) { b.twice(contract.AfterFailure, client, target.Failing, target.Failing) },
+	contract.AfterRefusal: func(b *builder, client int) {
+		b.requestPair(contract.AfterRefusal, client, target.Refused, target.Refused)
+	},
+	contract.AfterFailure: func(b *builder, client int) {
+		b.requestPair(contract.AfterFailure, client, target.Failing, target.Failing)
+	},
 	contract.SameInFlight: func(b *builder, client int) {
 		b.atOnce(contract.SameInFlight, client, target.Slow, target.Slow, target.Slow)
 	},
@@ -70,7 +74,7 @@ var probes = map[contract.Situation]func(b *builder, client int){
 		first := b.first(o, contract.OtherUser, client)
 		other := b.as(b.accounts[1].ID, o)
 		if b.contract.Promise(contract.OtherUser).Does == contract.Executes {
-			other = b.renewed(other) // the first user may have taken the last of something, such as a seat
+			other = b.withNewValues(other) // the first user may have taken the last of something, such as a seat
 		}
 		other.After = first
 		o.After = b.probe(other, contract.OtherUser, client)
@@ -90,7 +94,7 @@ var probes = map[contract.Situation]func(b *builder, client int){
 	},
 	contract.Corrected: func(b *builder, client int) {
 		refused := b.request(b.choose(target.Refused), target.Refused)
-		o := b.another(refused, target.Usual)
+		o := b.withOtherRequest(refused, target.Usual)
 		refused.Request += "/refused"
 		o.After = b.first(refused, contract.Corrected, client)
 		b.probe(o, contract.Corrected, client)
@@ -100,9 +104,9 @@ var probes = map[contract.Situation]func(b *builder, client int){
 		for _, other := range e.OtherRequests {
 			o := b.request(e, target.Usual)
 			o.After = b.first(o, contract.DifferentRequest, client)
-			var r target.Rendered
+			var r target.FilledRequest
 			o.Method, r = e.RenderOther(other, b.values(o.Key, o.User, ""))
-			o.Path, o.Body, o.Variation = r.Path, r.Body, other.Differs()
+			o.Path, o.Body, o.Variation = r.Path, r.Body, other.Difference()
 			o.Request += " with " + o.Variation
 			o.Differs = "only " + o.Variation + " is different"
 			o.Headers = maps.Clone(o.Headers)
@@ -130,11 +134,11 @@ var probes = map[contract.Situation]func(b *builder, client int){
 	},
 	contract.Respelled: func(b *builder, client int) {
 		o := b.fresh(false)
-		if e, _ := b.target.Endpoint(o.Route); !e.SendsObject() {
+		if e, _ := b.target.Endpoint(o.Route); !e.HasObjectBody() {
 			return
 		}
 		o.After = b.first(o, contract.Respelled, client)
-		for _, other := range respell(string(o.Body)) {
+		for _, other := range spellingVariants(string(o.Body)) {
 			o.Body, o.Differs = []byte(other.body), other.differs
 			b.probe(o, contract.Respelled, client)
 		}
@@ -160,12 +164,12 @@ func (b *builder) first(o history.Operation, s contract.Situation, client int) i
 	return b.send(o)
 }
 
-// twice sends a request and, after its answer, another one under the same key.
-func (b *builder) twice(s contract.Situation, client int, kind, again target.Kind) {
+// requestPair sends a request and, after its answer, another one under the same key.
+func (b *builder) requestPair(s contract.Situation, client int, kind, again target.Kind) {
 	o := b.request(b.choose(kind, again), kind)
 	after := b.first(o, s, client)
 	if again != kind {
-		o = b.another(o, again)
+		o = b.withOtherRequest(o, again)
 	}
 	o.After = after
 	b.probe(o, s, client)
@@ -181,7 +185,7 @@ func (b *builder) atOnce(s contract.Situation, client int, kinds ...target.Kind)
 	for _, kind := range kinds {
 		d := o
 		if kind != kinds[0] {
-			d = b.another(o, kind)
+			d = b.withOtherRequest(o, kind)
 		}
 		b.probe(d, s, client)
 	}

@@ -32,7 +32,7 @@ var spellingsShape = Shape{
 				v.Group, v.After = 0, original
 				b.send(v)
 			}
-			b.scopes(o, original)
+			b.scopeVariants(o, original)
 		}
 	},
 }
@@ -56,7 +56,7 @@ func (b *builder) variants(o *history.Operation) (out []history.Operation) {
 		out = append(out, v)
 	}
 	if e.Has(target.Other) {
-		v := b.another(*o, target.Other)
+		v := b.withOtherRequest(*o, target.Other)
 		out = append(out, other(*o, "other_body", string(v.Body)))
 	}
 	body = string(o.Body)
@@ -72,7 +72,7 @@ func (b *builder) variants(o *history.Operation) (out []history.Operation) {
 		other(*o, "one member more", withMember(body, "note", "1")),
 		same(*o, "byte for byte", body),
 		same(*o, "white space", " \n"+strings.NewReplacer("{", "{ ", "}", "\t}", ":", " :\r\n ").Replace(body)+"\n"),
-		same(*o, "key order", reorder(body)),
+		same(*o, "key order", reverseMembers(body)),
 		other(*o, "not JSON", strings.TrimSuffix(body, "}")),
 		other(*o, "another that is not JSON", strings.TrimSuffix(body, "}")+"]"),
 		other(*o, "empty", ""),
@@ -94,8 +94,8 @@ func other(o history.Operation, spelling, body string) history.Operation {
 	return o
 }
 
-// scopes sends o's key for another user and to another endpoint. Each must be executed.
-func (b *builder) scopes(o history.Operation, original int64) {
+// scopeVariants sends o's key for another user and to another endpoint. Each must be executed.
+func (b *builder) scopeVariants(o history.Operation, original int64) {
 	o.Group, o.After = 0, original
 	if e, _ := b.target.Endpoint(o.Route); !e.UsesPosition() && len(b.accounts) > 1 {
 		i := b.rnd.IntN(len(b.accounts))
@@ -149,8 +149,8 @@ func withMember(body, name, value string) string {
 	return inner + `"` + name + `":` + value + "}"
 }
 
-// reorder reverses the members of an object. Nested objects stay as they are.
-func reorder(body string) string {
+// reverseMembers reverses the members of an object. Nested objects stay as they are.
+func reverseMembers(body string) string {
 	inner := strings.TrimSuffix(strings.TrimPrefix(strings.TrimSpace(body), "{"), "}")
 	var members []string
 	depth, from, quoted := 0, 0, false

@@ -36,7 +36,7 @@ var stalledShape = Shape{
 		}
 
 		// An earlier phase has shown how many statements a request has. Otherwise the first key does, and is not held.
-		skip := min(b.planned.first, 1)
+		skip := min(b.phasePlan.first, 1)
 		keys, together := b.Keys, mostTogether
 		shared := b.target.UsesRedis() && lifetime > shortLock && hold.Stall != history.StallKill
 		switch {

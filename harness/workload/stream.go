@@ -35,7 +35,7 @@ func (s *stream) send(o history.Operation) {
 		o.DueNS = s.arrivals.next(s.b.rnd)
 	}
 	if o.Key != "" {
-		s.b.behave(&o)
+		s.b.chooseManners(&o)
 	}
 	s.b.send(o)
 }

@@ -34,7 +34,7 @@ func shopPlan(t *testing.T, phase Phase, change ...string) (*Plan, error) {
 		t.Fatal(err)
 	}
 	phase.Name = "p"
-	return Build(Input{Spec: Spec{Phases: []Phase{phase}}, Seed: 7, Contract: described.Promises(), Accounts: described.FixedAccounts().Users, Target: described})
+	return Build(Input{Spec: Spec{Phases: []Phase{phase}}, Seed: 7, Contract: described.StatedContract(), Accounts: described.ListedAccounts().Users, Target: described})
 }
 
 func mustPlan(t *testing.T, phase Phase, change ...string) *Plan {

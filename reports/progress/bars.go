@@ -7,8 +7,8 @@ import (
 	"github.com/vbauerster/mpb/v8/decor"
 )
 
-// bars draws one bar a phase on a terminal; those of ended phases stay above the current one.
-type bars struct {
+// barDisplay draws one bar a phase on a terminal; those of ended phases stay above the current one.
+type barDisplay struct {
 	w     io.Writer
 	all   *mpb.Progress
 	bar   *mpb.Bar
@@ -16,7 +16,7 @@ type bars struct {
 }
 
 // begin creates the container with the first bar, so that close has nothing to wait for if there were no phases.
-func (b *bars) begin(name string, total int64) {
+func (b *barDisplay) begin(name string, total int64) {
 	if b.all == nil {
 		b.all = mpb.New(mpb.WithOutput(b.w), mpb.WithAutoRefresh())
 	}
@@ -33,7 +33,7 @@ func (b *bars) begin(name string, total int64) {
 		mpb.AppendDecorators(decor.CountersNoUnit("%d/%d", decor.WCSyncSpace), speed, left))
 }
 
-func (b *bars) update(done int64) {
+func (b *barDisplay) update(done int64) {
 	if b.total > 0 {
 		done = min(done, b.total-1) // only end fills the bar
 	}
@@ -41,7 +41,7 @@ func (b *bars) update(done int64) {
 }
 
 // end leaves the bar of an unfinished phase short.
-func (b *bars) end(done int64) {
+func (b *barDisplay) end(done int64) {
 	if b.total > 0 && done < b.total {
 		b.bar.SetCurrent(done)
 		b.bar.Abort(false)
@@ -53,20 +53,20 @@ func (b *bars) end(done int64) {
 }
 
 // close waits for the last drawing; the next phase begins a container of its own.
-func (b *bars) close() {
+func (b *barDisplay) close() {
 	if b.all != nil {
 		b.all.Wait()
 		b.all = nil
 	}
 }
 
-// above writes lines over the bars, and straight to the terminal where there are none.
-type above struct {
-	bars *bars
+// lineWriter writes lines over the bars, and straight to the terminal where there are none.
+type lineWriter struct {
+	bars *barDisplay
 	w    io.Writer
 }
 
-func (a above) Write(line []byte) (int, error) {
+func (a lineWriter) Write(line []byte) (int, error) {
 	if a.bars.all == nil {
 		return a.w.Write(line)
 	}

@@ -32,15 +32,15 @@ type events struct {
 
 func (e *events) begin(name string, total int64) {
 	e.name, e.total, e.started = name, max(0, total), e.now()
-	e.tell(Begun, 0)
+	e.notify(Begun, 0)
 }
 
-func (e *events) update(done int64) { e.tell(Updated, done) }
+func (e *events) update(done int64) { e.notify(Updated, done) }
 
-func (e *events) end(done int64) { e.tell(Ended, done) }
+func (e *events) end(done int64) { e.notify(Ended, done) }
 
 func (e *events) close() {}
 
-func (e *events) tell(kind Kind, done int64) {
+func (e *events) notify(kind Kind, done int64) {
 	e.to(Event{Kind: kind, Name: e.name, Done: done, Total: e.total, Took: e.now().Sub(e.started)})
 }

@@ -43,11 +43,11 @@ func New(w io.Writer, o Options) *Progress {
 	p := &Progress{every: o.Every}
 	switch {
 	case o.Quiet:
-		p.show = silence{}
+		p.show = noDisplay{}
 	case o.Events != nil:
 		p.show = &events{to: o.Events, now: time.Now}
 	case o.Terminal:
-		p.show, p.every = &bars{w: w}, 100*time.Millisecond
+		p.show, p.every = &barDisplay{w: w}, 100*time.Millisecond
 	default:
 		p.show = &lines{w: w, now: time.Now}
 	}
@@ -87,11 +87,11 @@ func (p *Progress) Done() {
 	p.show.close()
 }
 
-// Above is where lines for w are written while phases are shown: above the bars, where w is the same terminal as theirs, and else to w itself.
+// LineWriter is where lines for w are written while phases are shown: above the bars, where w is the same terminal as theirs, and else to w itself.
 // It takes whole lines, from the goroutines that run between Phase and Done.
-func (p *Progress) Above(w io.Writer, sameTerminal bool) io.Writer {
-	if b, ok := p.show.(*bars); ok && sameTerminal {
-		return above{b, w}
+func (p *Progress) LineWriter(w io.Writer, sameTerminal bool) io.Writer {
+	if b, ok := p.show.(*barDisplay); ok && sameTerminal {
+		return lineWriter{b, w}
 	}
 	return w
 }
@@ -107,10 +107,10 @@ func (p *Progress) finish() {
 	p.show.end(p.done.Load())
 }
 
-// silence shows nothing.
-type silence struct{}
+// noDisplay shows nothing.
+type noDisplay struct{}
 
-func (silence) begin(string, int64) {}
-func (silence) update(int64)        {}
-func (silence) end(int64)           {}
-func (silence) close()              {}
+func (noDisplay) begin(string, int64) {}
+func (noDisplay) update(int64)        {}
+func (noDisplay) end(int64)           {}
+func (noDisplay) close()              {}

@@ -167,7 +167,7 @@ func TestEventsCarryWhatADisplayWouldShow(t *testing.T) {
 func TestLinesBesideBarsKeepTheirOrderAndNoneIsLost(t *testing.T) {
 	var out, stdout buffer
 	p := New(&out, Options{Terminal: true})
-	w := p.Above(&stdout, true)
+	w := p.LineWriter(&stdout, true)
 	write := func(line string) {
 		if _, err := w.Write([]byte(line)); err != nil {
 			t.Error(err)
@@ -185,7 +185,7 @@ func TestLinesBesideBarsKeepTheirOrderAndNoneIsLost(t *testing.T) {
 	if one, two := strings.Index(out.String(), "one\n"), strings.Index(out.String(), "two\n"); one < 0 || two < one {
 		t.Errorf("above the bars stands %q", out.String())
 	}
-	if other := New(&out, Options{}).Above(&stdout, true); other != &stdout {
+	if other := New(&out, Options{}).LineWriter(&stdout, true); other != &stdout {
 		t.Error("plain lines keep stdout to itself")
 	}
 }

@@ -42,8 +42,8 @@ type stepsKey struct{}
 
 const effectSQL = `INSERT INTO claimtest_effects (idem_key, user_id, endpoint, execution) VALUES ($1, $2, $3, $4)`
 
-// act is the action of every route. It writes one row, and answers with values that are easily changed when an answer is stored.
-func act(ctx context.Context, tx idempotency.Tx, req *idempotency.Request) (idempotency.Response, error) {
+// testAction is the action of every route. It writes one row, and answers with values that are easily changed when an answer is stored.
+func testAction(ctx context.Context, tx idempotency.Tx, req *idempotency.Request) (idempotency.Response, error) {
 	if _, err := tx.Exec(ctx, effectSQL, req.Key, req.Identity.UserID, req.Route.Endpoint, req.ExecutionID); err != nil {
 		return idempotency.Response{}, err
 	}

@@ -94,7 +94,7 @@ func (t *fixture) replica(o options) *replica {
 	})
 	must(t, err)
 	for endpoint, route := range endpoints {
-		route.Endpoint, route.TTL, route.Action = endpoint, time.Hour, act
+		route.Endpoint, route.TTL, route.Action = endpoint, time.Hour, testAction
 		p.routes[endpoint] = mw.Handler(route)
 	}
 	return p
@@ -135,8 +135,8 @@ const heldSQL = `
 SELECT count(*) FROM pg_stat_activity a WHERE application_name = $1 AND (
     state LIKE 'idle in transaction%' OR EXISTS (SELECT FROM pg_locks l WHERE l.pid = a.pid AND locktype = 'advisory'))`
 
-// wantNoneHeld checks that the replica holds no connection, transaction or advisory lock, and that Redis has no lock of the key.
-func (p *replica) wantNoneHeld(key string) {
+// wantAllFree checks that the replica holds no connection, transaction or advisory lock, and that Redis has no lock of the key.
+func (p *replica) wantAllFree(key string) {
 	p.Helper()
 	p.waitFor("the return of all connections", func() bool { return p.store.Stat().AcquiredConns() == 0 })
 	p.waitFor("the end of transactions and locks", func() bool { return p.count(heldSQL, p.name) == 0 })

@@ -77,7 +77,7 @@ var endedRules = []rule{
 			}
 			t.wantExecutions(c.key, 0)
 			t.wantRecords(c.key, 1, idempotency.Failed)
-			a.wantNoneHeld(c.key)
+			a.wantAllFree(c.key)
 		}
 	}},
 
@@ -114,7 +114,7 @@ var endedRules = []rule{
 		}
 		c.body = `{"quantity":2}`
 		t.want("a mismatch", a.do(c), answer.isMismatch)
-		a.wantNoneHeld(c.key)
+		a.wantAllFree(c.key)
 	}},
 
 	{"nothing is held after a request has ended", func(t *fixture) {
@@ -133,7 +133,7 @@ var endedRules = []rule{
 		p.do(other)
 		t.finish(first)
 		for _, c := range []call{completed, duplicated, refused} {
-			p.wantNoneHeld(c.key)
+			p.wantAllFree(c.key)
 		}
 	}},
 }

@@ -42,7 +42,7 @@ var inFlightRules = []rule{
 		b := t.replica(options{deadline: waitDeadline})
 		first := a.begin(c)
 		t.want("in flight", b.do(c), answer.isInFlight)
-		b.wantNoneHeld(uuid.NewString())
+		b.wantAllFree(uuid.NewString())
 		t.wantReplayOf(t.finish(first), a.do(c))
 		t.wantExecutions(c.key, 1)
 	}},
@@ -70,7 +70,7 @@ var inFlightRules = []rule{
 		if claim, err := p.claimer.Claim(ctx, p.request(c)); err == nil || claim != nil {
 			t.Fatalf("a cancelled claim returned %v, %v", claim, err)
 		}
-		p.wantNoneHeld(c.key)
+		p.wantAllFree(c.key)
 		t.want("a fresh execution", p.do(c), answer.isFresh)
 		t.wantExecutions(c.key, 1)
 	}},
@@ -97,7 +97,7 @@ var inFlightRules = []rule{
 		case <-time.After(hangTime):
 			t.Fatal("the claim still waits although its request was cancelled")
 		}
-		b.wantNoneHeld(uuid.NewString()) // the first request may still hold a lock of its key
+		b.wantAllFree(uuid.NewString()) // the first request may still hold a lock of its key
 		t.wantReplayOf(t.finish(first), b.do(c))
 		t.wantExecutions(c.key, 1)
 	}},

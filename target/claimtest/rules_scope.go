@@ -47,7 +47,7 @@ var scopeRules = []rule{
 		t.wantRecords(c.key, 3, idempotency.Completed)
 		c.service = false
 		t.wantReplayOf(original, b.do(c))
-		a.wantNoneHeld(c.key)
+		a.wantAllFree(c.key)
 	}},
 
 	{"a deleted user gets no claim", func(t *fixture) {
@@ -59,6 +59,6 @@ var scopeRules = []rule{
 		if n := t.count(recordsSQL, c.key); n != 0 {
 			t.Fatalf("%d records of a deleted user", n)
 		}
-		p.wantNoneHeld(c.key)
+		p.wantAllFree(c.key)
 	}},
 }

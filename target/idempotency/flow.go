@@ -104,7 +104,7 @@ func (e *endpoint) fromRecord(ctx, storeCtx context.Context, req *Request, rec *
 	case rec.Status == Failed:
 		e.count.hit.Inc()
 		e.count.previousFailed.Inc()
-		return previousFailed("")
+		return failedBefore("")
 
 	case rec.Stale:
 		retired, err := e.parts.Claimer.Retire(storeCtx, rec)
@@ -117,7 +117,7 @@ func (e *endpoint) fromRecord(ctx, storeCtx context.Context, req *Request, rec *
 		e.count.hit.Inc()
 		e.count.stale.Inc()
 		e.opts.Log.Warn("stale claim retired", "endpoint", e.route.Endpoint, "op", req.OperationID, "record", rec.ID)
-		return previousFailed("stale_in_flight")
+		return failedBefore("stale_in_flight")
 	}
 	e.count.hit.Inc()
 	e.count.inFlight.Inc()

@@ -76,7 +76,7 @@ func answerWith(status int, body errorBody) *Response {
 	return resp
 }
 
-func previousFailed(reason string) *Response {
+func failedBefore(reason string) *Response {
 	return answerWith(http.StatusConflict, errorBody{Error: "idempotency_previous_failed", Reason: reason})
 }
 

@@ -27,8 +27,8 @@ func (s *Server) ready(w http.ResponseWriter, r *http.Request) {
 func (s *Server) newRegistry() *prometheus.Registry {
 	reg := prometheus.NewRegistry()
 	reg.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
-	registerPool(reg, "orders", s.business)
-	registerPool(reg, "store", s.store)
+	addPoolMetrics(reg, "orders", s.business)
+	addPoolMetrics(reg, "store", s.store)
 	if s.redis != nil {
 		conns := prometheus.GaugeOpts{Name: "redis_pool_connections", Help: "Connections to Redis open or being opened."}
 		limit := prometheus.GaugeOpts{Name: "redis_pool_limit", Help: "Connections to Redis at most."}
@@ -39,8 +39,8 @@ func (s *Server) newRegistry() *prometheus.Registry {
 	return reg
 }
 
-// registerPool registers gauges that read the pool's statistics when they are collected.
-func registerPool(reg *prometheus.Registry, name string, pool *pgxpool.Pool) {
+// addPoolMetrics registers gauges that read the pool's statistics when they are collected.
+func addPoolMetrics(reg *prometheus.Registry, name string, pool *pgxpool.Pool) {
 	for _, g := range []struct {
 		name, help string
 		value      func(*pgxpool.Stat) float64

@@ -54,7 +54,7 @@ func openPool(name, url string, size int, cfg Config) (*pgxpool.Pool, error) {
 	}
 	pc.AfterConnect = func(_ context.Context, conn *pgx.Conn) error {
 		opened := conn.PgConn().Conn()
-		if bounded, ok := layer[*boundedConn](opened); ok {
+		if bounded, ok := unwrapConn[*boundedConn](opened); ok {
 			bounded.connected()
 		}
 		return opened.SetDeadline(time.Time{})
@@ -97,8 +97,8 @@ func (c *boundedConn) SetDeadline(t time.Time) error {
 // NetConn returns the connection underneath, as tls.Conn does.
 func (c *boundedConn) NetConn() net.Conn { return c.Conn }
 
-// layer finds the outermost layer of a connection that is a T. TLS is one of the layers.
-func layer[T any](conn net.Conn) (found T, ok bool) {
+// unwrapConn finds the outermost layer of a connection that is a T. TLS is one of the layers.
+func unwrapConn[T any](conn net.Conn) (found T, ok bool) {
 	for {
 		if found, ok = conn.(T); ok {
 			return found, true
@@ -113,7 +113,7 @@ func layer[T any](conn net.Conn) (found T, ok bool) {
 
 // isOpen reports whether there is nothing to read: PostgreSQL sends something on an idle connection only before it closes it.
 func isOpen(conn net.Conn) bool {
-	socket, ok := layer[syscall.Conn](conn)
+	socket, ok := unwrapConn[syscall.Conn](conn)
 	if !ok {
 		return true
 	}

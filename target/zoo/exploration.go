@@ -22,8 +22,8 @@ type Exploration struct {
 	Invariant string
 }
 
-// ExploredInvariant returns the invariant that must be violated when the variant is explored.
-func (v Variant) ExploredInvariant() string {
+// ExplorationInvariant returns the invariant that must be violated when the variant is explored.
+func (v Variant) ExplorationInvariant() string {
 	if v.Explore != nil && v.Explore.Invariant != "" {
 		return v.Explore.Invariant
 	}

@@ -27,15 +27,15 @@ var redisClaimNotDurable = Variant{
 		p.Claimer = lockClaimer{reference(p), redisLockStore{newRedis()}}
 		return p
 	},
-	Prepare: reachRedis,
+	Prepare: pingRedis,
 }
 
 func newRedis() *redis.Client {
 	return redis.NewClient(&redis.Options{Addr: os.Getenv(RedisAddressVariable), ContextTimeoutEnabled: true, DisableIdentity: true})
 }
 
-// reachRedis reports a missing Redis at the start, not only by a 503 to each request.
-func reachRedis(ctx context.Context, _ *pgxpool.Pool) error {
+// pingRedis reports a missing Redis at the start, not only by a 503 to each request.
+func pingRedis(ctx context.Context, _ *pgxpool.Pool) error {
 	client := newRedis()
 	defer client.Close()
 	if err := client.Ping(ctx).Err(); err != nil {

@@ -60,7 +60,7 @@ func write(dir string, operations int) error {
 	if orders, err = orders.With(scenario.Subject, ""); err != nil {
 		return err
 	}
-	if err := atomicfile.WriteJSON(filepath.Join(dir, harness.FileContract), orders.Promises(), "  "); err != nil {
+	if err := atomicfile.WriteJSON(filepath.Join(dir, harness.FileContract), orders.StatedContract(), "  "); err != nil {
 		return err
 	}
 	set := evidence.Set{Charges: []evidence.Charge{}, Secrets: []history.Row{}, Scanned: 1}
@@ -70,7 +70,7 @@ func write(dir string, operations int) error {
 		set.Opening = append(set.Opening, evidence.Account{User: user, CashCents: cash, Positions: map[string]int64{}})
 		set.Closing = append(set.Closing, evidence.Account{User: user, CashCents: cash, Positions: map[string]int64{}})
 	}
-	p, err := workload.Build(workload.Input{Spec: scenario.Workload, Seed: seed, Contract: orders.Promises(), Accounts: accounts, Target: orders})
+	p, err := workload.Build(workload.Input{Spec: scenario.Workload, Seed: seed, Contract: orders.StatedContract(), Accounts: accounts, Target: orders})
 	if err != nil {
 		return err
 	}

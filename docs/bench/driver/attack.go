@@ -16,8 +16,8 @@ import (
 	"github.com/idemstorm/idemstorm/target/orderserver"
 )
 
-// attack is one run of the driver. With a rate it is an open loop; otherwise it is a closed loop with a number of keys.
-type attack struct {
+// loadSpec is one run of the driver. With a rate it is an open loop; otherwise it is a closed loop with a number of keys.
+type loadSpec struct {
 	target  string
 	history string // path of the file to write
 	clients int
@@ -37,7 +37,7 @@ type outcome struct {
 const longest = 20_000_000
 
 // phases is one phase, or several equal ones if there are too many operations for one.
-func (a attack) phases() []workload.Phase {
+func (a loadSpec) phases() []workload.Phase {
 	ph := workload.Phase{Name: "bench", Shape: "traffic", Clients: a.clients}
 	if a.rate > 0 {
 		ph.Loop, ph.Rate, ph.Arrivals = workload.Open, a.rate, workload.Constant
@@ -54,14 +54,14 @@ func (a attack) phases() []workload.Phase {
 }
 
 // run plans, sends, and writes the whole history. planned is called before the first request.
-func (a attack) run(ctx context.Context, planned func()) (outcome, error) {
+func (a loadSpec) run(ctx context.Context, planned func()) (outcome, error) {
 	orders, err := target.Embedded("orders", orderserver.TargetFile)
 	if err != nil {
 		return outcome{}, err
 	}
 	accounts := target.Accounts{Users: []target.Account{{ID: 1}, {ID: 2}}}
 	p, err := workload.Build(workload.Input{
-		Spec: workload.Spec{Phases: a.phases()}, Seed: 1, Contract: orders.Promises(), Accounts: accounts.Users, Target: orders,
+		Spec: workload.Spec{Phases: a.phases()}, Seed: 1, Contract: orders.StatedContract(), Accounts: accounts.Users, Target: orders,
 	})
 	if err != nil {
 		return outcome{}, err
@@ -74,7 +74,7 @@ func (a attack) run(ctx context.Context, planned func()) (outcome, error) {
 	planned()
 	zero := time.Now()
 	result, err := loadgen.Run(ctx, loadgen.Config{
-		Plan: p.Sending(), Targets: []string{a.target}, Headers: headers, Writer: w, Zero: zero, Contract: orders.Promises(),
+		Plan: p.Traffic(), Targets: []string{a.target}, Headers: headers, Writer: w, Zero: zero, Contract: orders.StatedContract(),
 	})
 	if err := errors.Join(err, w.Close(), ctx.Err()); err != nil {
 		return outcome{}, err
@@ -83,7 +83,7 @@ func (a attack) run(ctx context.Context, planned func()) (outcome, error) {
 }
 
 // set defines the flags of a run.
-func (a *attack) set(name string) *flag.FlagSet {
+func (a *loadSpec) set(name string) *flag.FlagSet {
 	a.flags = flag.NewFlagSet(name, flag.ContinueOnError)
 	a.flags.StringVar(&a.target, "target", "", "base URL to drive")
 	a.flags.StringVar(&a.history, "history", "", "file to write the history to")
@@ -94,7 +94,7 @@ func (a *attack) set(name string) *flag.FlagSet {
 	return a.flags
 }
 
-func (a *attack) parse(args []string) error {
+func (a *loadSpec) parse(args []string) error {
 	if err := a.flags.Parse(args); err != nil {
 		return err
 	}
@@ -105,7 +105,7 @@ func (a *attack) parse(args []string) error {
 }
 
 func runOnce(ctx context.Context, args []string) error {
-	var a attack
+	var a loadSpec
 	a.set("drive")
 	if err := a.parse(args); err != nil {
 		return err

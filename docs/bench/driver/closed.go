@@ -53,7 +53,7 @@ func closed(ctx context.Context, args []string) error {
 		order := slices.Clone(all)
 		for i := range 2 * *rounds {
 			for _, g := range order {
-				f, d, err := s.runWatched(ctx, g.generator, l)
+				f, d, err := s.runAndMeasureLoad(ctx, g.generator, l)
 				if err != nil {
 					return err
 				}

@@ -17,7 +17,7 @@ func TestTheDriversFigureForAStallIsNeverBelowTheTruth(t *testing.T) {
 		h := &handler{}
 		server := httptest.NewServer(h)
 		h.stall.Store(&stall{after: length / 2, length: stalled})
-		a := attack{target: server.URL, history: filepath.Join(t.TempDir(), "h.gz"), clients: clients, rate: rate, length: length}
+		a := loadSpec{target: server.URL, history: filepath.Join(t.TempDir(), "h.gz"), clients: clients, rate: rate, length: length}
 		_, err := a.run(context.Background(), func() {})
 		server.Close()
 		if err != nil {
@@ -49,7 +49,7 @@ func TestASlopeIsFoundWithWhatItMayBeOffBy(t *testing.T) {
 	for i := range 60 {
 		samples = append(samples, sample{At: float64(10 * i), Resident: 50 + 0.01*float64(10*i) + 0.5*float64(i%2)})
 	}
-	slope, off := fit(samples, resident)
+	slope, off := fitLine(samples, processMemory)
 	if math.Abs(slope-0.01) > off || off > 0.001 {
 		t.Errorf("slope %v ± %v, want 0.01", slope, off)
 	}

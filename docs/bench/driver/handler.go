@@ -37,7 +37,7 @@ type stall struct {
 func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	switch r.URL.Path {
 	case pathCPU:
-		_, _ = fmt.Fprint(w, int64(processorTime()))
+		_, _ = fmt.Fprint(w, int64(cpuTime()))
 		return
 	case pathStall:
 		after, err := time.ParseDuration(r.FormValue("after"))
@@ -61,8 +61,8 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	_, _ = io.WriteString(w, answer)
 }
 
-// processorTime is the processor time that this process has used so far.
-func processorTime() time.Duration {
+// cpuTime is the processor time that this process has used so far.
+func cpuTime() time.Duration {
 	var u syscall.Rusage
 	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {
 		return 0

@@ -38,7 +38,7 @@ func lateness(ctx context.Context, args []string) error {
 		p99 := map[string][]float64{} // in microseconds, of the runs that count
 		for i := 0; i < limit && len(p99["driver"]) < *rounds; i++ {
 			for _, g := range generators {
-				f, d, err := s.runWatched(ctx, g, l)
+				f, d, err := s.runAndMeasureLoad(ctx, g, l)
 				if err != nil {
 					return err
 				}

@@ -23,7 +23,7 @@ type sample struct {
 
 // runLong is the driver's process of a long run: it prints samples of itself while it drives.
 func runLong(ctx context.Context, args []string) error {
-	var a attack
+	var a loadSpec
 	var every time.Duration
 	a.set("long").DurationVar(&every, "every", 10*time.Second, "a sample")
 	if err := a.parse(args); err != nil {

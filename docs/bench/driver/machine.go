@@ -61,13 +61,13 @@ func (m machine) since(before machine, ours time.Duration) otherLoad {
 // idle says whether the machine was otherwise idle.
 func (d otherLoad) idle() bool { return d.stolen <= idleness.stolen && d.others <= idleness.others }
 
-// runWatched runs a generator and measures the other load meanwhile.
-func (s *testbed) runWatched(ctx context.Context, g generator, l load) (result, otherLoad, error) {
+// runAndMeasureLoad runs a generator and measures the other load meanwhile.
+func (s *testbed) runAndMeasureLoad(ctx context.Context, g generator, l load) (result, otherLoad, error) {
 	handler, err := s.handlerTime(ctx)
 	if err != nil {
 		return result{}, otherLoad{}, err
 	}
-	before, own := readMachine(), processorTime()
+	before, own := readMachine(), cpuTime()
 	f, err := g.run(ctx, s, l)
 	if err != nil {
 		return result{}, otherLoad{}, err
@@ -77,6 +77,6 @@ func (s *testbed) runWatched(ctx context.Context, g generator, l load) (result, 
 		return result{}, otherLoad{}, err
 	}
 	f.handler = after - handler
-	ours := f.handler + f.cpu + f.report + processorTime() - own
+	ours := f.handler + f.cpu + f.report + cpuTime() - own
 	return f, readMachine().since(before, ours), nil
 }

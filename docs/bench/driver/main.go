@@ -20,7 +20,7 @@ import (
 )
 
 var commands = map[string]func(context.Context, []string) error{
-	"closed": closed, "lateness": lateness, "stall": stalls, "memory": memory, "serve": serve, "drive": runOnce, "long": runLong,
+	"closed": closed, "lateness": lateness, "stall": measureStall, "memory": memory, "serve": serve, "drive": runOnce, "long": runLong,
 }
 
 func main() {

@@ -84,14 +84,14 @@ func mean(samples []sample, of func(sample) float64) (sum float64) {
 	return sum
 }
 
-func resident(x sample) float64 { return x.Resident }
+func processMemory(x sample) float64 { return x.Resident }
 func live(x sample) float64     { return x.Live }
 
 func printMemory(samples []sample, requests int64) error {
 	fmt.Printf("\n%-8s%14s%18s\n", "minute", "resident MiB", "live heap MiB")
 	for i, m := range perMinute(samples) {
 		if len(m) > 0 {
-			fmt.Printf("%-8d%14.1f%18.2f\n", i, mean(m, resident), mean(m, live))
+			fmt.Printf("%-8d%14.1f%18.2f\n", i, mean(m, processMemory), mean(m, live))
 		}
 	}
 	steady := samples[min(len(samples), len(samples)/10):] // without the first tenth, in which buffers and pools fill
@@ -102,13 +102,13 @@ func printMemory(samples []sample, requests int64) error {
 	for _, series := range []struct {
 		name string
 		of   func(sample) float64
-	}{{"resident memory", resident}, {"live heap", live}} {
-		slope, off := fit(steady, series.of)
+	}{{"resident memory", processMemory}, {"live heap", live}} {
+		slope, off := fitLine(steady, series.of)
 		fmt.Printf("slope of %-16s %+.3f ± %.3f MiB a minute (95 %%), %+.2f bytes a request\n",
 			series.name, slope*60, off*60, slope*seconds*(1<<20)/float64(requests))
 	}
 	quarter := len(steady) / 4
-	first, last := mean(steady[:quarter], resident), mean(steady[len(steady)-quarter:], resident)
+	first, last := mean(steady[:quarter], processMemory), mean(steady[len(steady)-quarter:], processMemory)
 	verdict := "met"
 	if last > first*(1+flatBar) {
 		verdict = "MISSED"
@@ -118,9 +118,9 @@ func printMemory(samples []sample, requests int64) error {
 	return nil
 }
 
-// fit is the slope in a second by least squares, and its error. Samples that lie close together are not independent, so the error is
+// fitLine is the slope in a second by least squares, and its error. Samples that lie close together are not independent, so the error is
 // rather too small.
-func fit(samples []sample, of func(sample) float64) (slope, off float64) {
+func fitLine(samples []sample, of func(sample) float64) (slope, off float64) {
 	n := float64(len(samples))
 	x0, y0 := mean(samples, func(x sample) float64 { return x.At }), mean(samples, of)
 	var xx, xy, rest float64

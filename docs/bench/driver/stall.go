@@ -8,11 +8,11 @@ import (
 	"time"
 )
 
-// stalls shows the latencies that generators with an open loop report of a server that answers nothing for a while, in the middle of a run.
+// measureStall shows the latencies that generators with an open loop report of a server that answers nothing for a while, in the middle of a run.
 //
 // The truth is known. Requests come evenly, rate r for a time T; the server answers at once, but for a stall of length S. A request that arrives a
 // time t into the stall waits S−t, so r·(S−x) of the r·T requests wait for longer than x, and the q-quantile is S − (1−q)·T.
-func stalls(ctx context.Context, args []string) error {
+func measureStall(ctx context.Context, args []string) error {
 	set := flag.NewFlagSet("stall", flag.ContinueOnError)
 	folder := set.String("peers", "", "folder of the peers' programs")
 	rounds := set.Int("rounds", 3, "runs of each line")
@@ -68,7 +68,7 @@ func (l stallLine) measure(ctx context.Context, s *testbed, what load, stall tim
 		if _, err := s.get(ctx, pathStall+"?"+query.Encode()); err != nil {
 			return err
 		}
-		f, d, err := s.runWatched(ctx, l.generator, what)
+		f, d, err := s.runAndMeasureLoad(ctx, l.generator, what)
 		if err != nil {
 			return err
 		}

@@ -75,7 +75,7 @@ func run(ctx context.Context, idemstorm, k6, wallet string) (err error) {
 		if err := os.Setenv("BUG", mistake.name); err != nil { // the service inherits it
 			return err
 		}
-		answers, rows, err := underLoad(ctx, postgres, service, k6, wallet)
+		answers, rows, err := runK6(ctx, postgres, service, k6, wallet)
 		if err != nil {
 			return fmt.Errorf("%s: %w", mistake.what, err)
 		}
@@ -127,9 +127,9 @@ func inIsolation(ctx context.Context, postgres *testbed.Postgres, mistake string
 	return fmt.Sprintf("%d of %d", bytes.Count(out, []byte("\nWRONG")), bytes.Count(out, []byte("\nstarting permutation"))), nil
 }
 
-// underLoad starts the service with two processes, and lets k6 send each request to both of them at the same time. It counts the pairs with an answer that is
+// runK6 starts the service with two processes, and lets k6 send each request to both of them at the same time. It counts the pairs with an answer that is
 // no success or differs from the other one, and the rows that must not be there.
-func underLoad(ctx context.Context, postgres *testbed.Postgres, service target.Target, k6, dir string) (answers, rows int, err error) {
+func runK6(ctx context.Context, postgres *testbed.Postgres, service target.Target, k6, dir string) (answers, rows int, err error) {
 	service, err = service.With(target.Settings{}, "")
 	if err != nil {
 		return 0, 0, err

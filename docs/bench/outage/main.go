@@ -79,7 +79,7 @@ func (o *outage) run(ctx context.Context, report func(result), kinds ...string) 
 	}
 	o.server, err = testbed.Open(ctx, testbed.Options{
 		Target: orders, Program: o.program, Dir: o.dir, Postgres: postgres, Replicas: 1, Direct: true, Faults: faults,
-		Population: target.Population{Users: users, Cash: "1000000000.00", Seed: 1},
+		Population: target.UserSpec{Users: users, Cash: "1000000000.00", Seed: 1},
 	})
 	if err != nil {
 		return err

@@ -16,7 +16,7 @@ import (
 
 // measure sends fresh orders before, during and after one outage, and samples the server's memory and goroutines meanwhile.
 func (o *outage) measure(ctx context.Context, spec fault.Spec, seed uint64) (result, error) {
-	terms := o.server.Target.Promises()
+	terms := o.server.Target.StatedContract()
 	length := before + o.length + after
 	p, err := workload.Build(workload.Input{
 		Spec: workload.Spec{Phases: []workload.Phase{{
@@ -29,7 +29,7 @@ func (o *outage) measure(ctx context.Context, spec fault.Spec, seed uint64) (res
 	if err != nil {
 		return result{}, err
 	}
-	timeline, err := fault.NewTimeline([]fault.Spec{spec}, o.server.World())
+	timeline, err := fault.NewTimeline([]fault.Spec{spec}, o.server.FaultSystem())
 	if err != nil {
 		return result{}, err
 	}
@@ -44,7 +44,7 @@ func (o *outage) measure(ctx context.Context, spec fault.Spec, seed uint64) (res
 	go func() { sampled <- o.watch(ctx, zero, stop) }()
 	go func() { healed <- timeline.Run(ctx, zero, writer) }()
 	driven, err := loadgen.Run(ctx, loadgen.Config{
-		Plan: p.Sending(), Targets: o.server.URLs(), Headers: headers, Writer: writer, Zero: zero, Contract: terms, MaxLate: time.Second,
+		Plan: p.Traffic(), Targets: o.server.URLs(), Headers: headers, Writer: writer, Zero: zero, Contract: terms, MaxLate: time.Second,
 	})
 	err = errors.Join(err, <-healed, writer.Close())
 	close(stop)

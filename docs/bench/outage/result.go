@@ -33,18 +33,18 @@ type result struct {
 	refused int           // of them, those answered 503 by the key store's absence
 	other   int           // of them, those answered in any other way
 	slowest time.Duration // of all inside
-	later   []tally       // what ended after the heal, by half seconds
+	later   []requestCounts       // what ended after the heal, by half seconds
 }
 
-// tally counts the requests that ended in one stretch of time.
-type tally struct{ ok, refused, other int }
+// requestCounts counts the requests that ended in one stretch of time.
+type requestCounts struct{ ok, refused, other int }
 
 const stretch = 500 * time.Millisecond
 
 // read judges the run and counts its answers.
 func (f *result) read(in invariant.Input) error {
 	run := verdict.Run{Verdict: invariant.Judge(in)}
-	invariant.Summarise(in, &run)
+	invariant.Summarize(in, &run)
 	if len(run.Windows) != 1 {
 		return fmt.Errorf("%d faults in the history, want 1", len(run.Windows))
 	}
@@ -71,7 +71,7 @@ func (f *result) read(in invariant.Input) error {
 		case a.DoneNS > f.window.UntilNS:
 			place := int(time.Duration(a.DoneNS-f.window.UntilNS) / stretch)
 			for len(f.later) <= place {
-				f.later = append(f.later, tally{})
+				f.later = append(f.later, requestCounts{})
 			}
 			switch t := &f.later[place]; {
 			case a.Status/100 == 2:
@@ -103,8 +103,8 @@ func (f result) missing() (list []string) {
 	}
 	miss(f.inside == 0 || f.refused != f.inside, "an answer that is no 503")
 	miss(f.slowest > deadline+slack, "a 503 too late")
-	miss(!f.plateau(extraMemory).flat(spareBytes), "memory is not flat")
-	miss(!f.plateau(extraGoroutines).flat(spareGoroutines), "goroutines are not flat")
+	miss(!f.fitLevelPart(extraMemory).isLevel(spareBytes), "memory is not flat")
+	miss(!f.fitLevelPart(extraGoroutines).isLevel(spareGoroutines), "goroutines are not flat")
 	miss(f.window.BackWhy != "" || f.window.Back > recovery, "recovery")
 	for _, finding := range f.verdict.Findings {
 		miss(finding.Status == verdict.Violated && finding.Claimed, finding.Invariant)

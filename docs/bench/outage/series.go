@@ -17,12 +17,12 @@ type line struct {
 	minute float64 // growth in a minute, by least squares
 }
 
-// flat says whether a minute adds no more than a tenth of the level, and spare.
-func (l line) flat(spare float64) bool { return l.minute <= growth*l.level+spare }
+// isLevel says whether a minute adds no more than a tenth of the level, and spare.
+func (l line) isLevel(spare float64) bool { return l.minute <= growth*l.level+spare }
 
-// plateau fits a line to the time in which a server without leaks is level: requests come at one rate, and the deadline of the first requests of the
+// fitLevelPart fits a line to the time in which a server without leaks is level: requests come at one rate, and the deadline of the first requests of the
 // outage has passed.
-func (f result) plateau(of func(evidence.Held) int64) line {
+func (f result) fitLevelPart(of func(evidence.Held) int64) line {
 	return fitLine(f.between(time.Duration(f.window.FromNS)+deadline+slack, time.Duration(f.window.UntilNS)), of)
 }
 
@@ -80,7 +80,7 @@ func (f result) writeSeries(w io.Writer) {
 				mean(extraGoroutines), mean(func(h evidence.Held) int64 { return h.Memory })/1e6)
 		}
 	}
-	b, m := f.plateau(extraGoroutines), f.plateau(extraMemory)
+	b, m := f.fitLevelPart(extraGoroutines), f.fitLevelPart(extraMemory)
 	fmt.Fprintf(w, "  goroutines  beyond one for each connection: %.0f once the first deadline has passed, %+.0f a minute by least squares; the bound is %+.0f\n",
 		b.level, b.minute, growth*b.level+spareGoroutines)
 	fmt.Fprintf(w, "  memory      beyond %d KiB for each connection: %.1f MB, %+.1f MB a minute; the bound is %+.1f MB\n", perConnection>>10, m.level/1e6, m.minute/1e6, (growth*m.level+spareBytes)/1e6)

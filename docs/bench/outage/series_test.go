@@ -31,11 +31,11 @@ func TestAPlateauIsFlatAndALeakIsNot(t *testing.T) {
 		"leaked from the middle on":        {func(s float64) float64 { return 1000 + 10*max(0, s-30) }, false},
 	} {
 		f := minuteOf(c.goroutines)
-		if got := f.plateau(extraGoroutines); got.flat(spareGoroutines) != c.flat {
-			t.Errorf("%s: %.0f, %+.1f a minute, flat %v", name, got.level, got.minute, got.flat(spareGoroutines))
+		if got := f.fitLevelPart(extraGoroutines); got.isLevel(spareGoroutines) != c.flat {
+			t.Errorf("%s: %.0f, %+.1f a minute, flat %v", name, got.level, got.minute, got.isLevel(spareGoroutines))
 		}
 	}
-	if got := (result{}).plateau(extraGoroutines); got.minute != 0 || math.IsNaN(got.level) {
+	if got := (result{}).fitLevelPart(extraGoroutines); got.minute != 0 || math.IsNaN(got.level) {
 		t.Errorf("of no samples: %+v", got)
 	}
 }

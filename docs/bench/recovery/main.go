@@ -83,8 +83,8 @@ func run(dirs []string) error {
 			}
 		}
 		m.Told = len(errors)
-		m.Settled, m.SettledBy = medianAndMost(settled)
-		m.Errors, m.ErrorsBy = medianAndMost(errors)
+		m.Settled, m.SettledBy = medianAndMax(settled)
+		m.Errors, m.ErrorsBy = medianAndMax(errors)
 		list = append(list, m)
 	}
 	out := json.NewEncoder(os.Stdout)
@@ -92,7 +92,7 @@ func run(dirs []string) error {
 	return out.Encode(list)
 }
 
-func medianAndMost(list []time.Duration) (median, most time.Duration) {
+func medianAndMax(list []time.Duration) (median, most time.Duration) {
 	if len(list) == 0 {
 		return 0, 0
 	}

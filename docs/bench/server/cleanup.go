@@ -21,7 +21,7 @@ const endWithin = 15 * time.Minute
 func (r *retention) cleanup(ctx context.Context) (err error) {
 	fmt.Printf("\nround   fresh orders, p99 ms: quiet  beside cleanup  quiet   p50 ms: quiet  beside cleanup  quiet\n")
 	log := filepath.Join(r.dir, "cleanup.log")
-	job, err := process.Launch(process.Program{Path: r.exe, Args: []string{"cleanup"}, Env: []string{"DATABASE_URL=" + r.full.Database.DSN}, Log: log})
+	job, err := process.Start(process.Spec{Path: r.exe, Args: []string{"cleanup"}, Env: []string{"DATABASE_URL=" + r.full.Database.DSN}, Log: log})
 	if err != nil {
 		return err
 	}
@@ -76,7 +76,7 @@ func (r *retention) cleanup(ctx context.Context) (err error) {
 	}
 	fmt.Printf("%s in %v, of which %v were measured\n", strings.TrimSpace(string(said)), (ran + time.Since(rest)).Round(time.Second), ran.Round(time.Second))
 	ratio := bench.Ratio(mean(before, after), beside)
-	fmt.Printf("%-18s beside a cleanup over quiet %s   noise %s   %s\n", "fresh orders' p99", show(ratio), show(bench.Ratio(before, after)), bar{1.2, true}.say(ratio))
+	fmt.Printf("%-18s beside a cleanup over quiet %s   noise %s   %s\n", "fresh orders' p99", show(ratio), show(bench.Ratio(before, after)), bar{1.2, true}.verdict(ratio))
 	return nil
 }
 

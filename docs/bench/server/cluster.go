@@ -75,7 +75,7 @@ func (s *cluster) open(ctx context.Context, name string) (*database, error) {
 	}
 	bed, err := testbed.Open(ctx, testbed.Options{
 		Target: orders, Program: s.exe, Dir: dir, Postgres: s.postgres, Replicas: 1, Direct: true,
-		Population: target.Population{Users: users, Cash: cash, Seed: 1},
+		Population: target.UserSpec{Users: users, Cash: cash, Seed: 1},
 	})
 	if err != nil {
 		return nil, err

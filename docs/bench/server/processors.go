@@ -14,42 +14,42 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// spent is the processor time of each program in seconds, and the time in which the processors were idle.
-type spent struct{ postgres, server, driver, pgbench, idle float64 }
+// cpuTimes is the processor time of each program in seconds, and the time in which the processors were idle.
+type cpuTimes struct{ postgres, server, driver, pgbench, idle float64 }
 
-func (s spent) plus(o spent) spent {
-	return spent{s.postgres + o.postgres, s.server + o.server, s.driver + o.driver, s.pgbench + o.pgbench, s.idle + o.idle}
+func (s cpuTimes) add(o cpuTimes) cpuTimes {
+	return cpuTimes{s.postgres + o.postgres, s.server + o.server, s.driver + o.driver, s.pgbench + o.pgbench, s.idle + o.idle}
 }
 
 // each divides by the number of requests and gives microseconds.
-func (s spent) each(requests int) spent {
+func (s cpuTimes) each(requests int) cpuTimes {
 	f := 1e6 / float64(max(requests, 1))
-	return spent{s.postgres * f, s.server * f, s.driver * f, s.pgbench * f, s.idle * f}
+	return cpuTimes{s.postgres * f, s.server * f, s.driver * f, s.pgbench * f, s.idle * f}
 }
 
-func (s spent) sum() float64 { return s.postgres + s.server + s.driver + s.pgbench }
+func (s cpuTimes) sum() float64 { return s.postgres + s.server + s.driver + s.pgbench }
 
 // meter reads what is spent on a database between start and stop.
 type meter struct {
 	db     *database
-	before spent
-	spent  spent
+	before cpuTimes
+	spent  cpuTimes
 	err    error
 }
 
-func (m *meter) start(ctx context.Context) { m.before, m.err = m.db.spent(ctx) }
+func (m *meter) start(ctx context.Context) { m.before, m.err = m.db.cpuTimes(ctx) }
 
 func (m *meter) stop(ctx context.Context) {
-	after, err := m.db.spent(ctx)
+	after, err := m.db.cpuTimes(ctx)
 	if m.err == nil {
 		m.err = err
 	}
 	b := m.before
-	m.spent = after.plus(spent{-b.postgres, -b.server, -b.driver, -b.pgbench, -b.idle})
+	m.spent = after.add(cpuTimes{-b.postgres, -b.server, -b.driver, -b.pgbench, -b.idle})
 }
 
-// spent is the processor time so far: of all processes of PostgreSQL, of the server, and of this program.
-func (d *database) spent(ctx context.Context) (s spent, err error) {
+// cpuTimes is the processor time so far: of all processes of PostgreSQL, of the server, and of this program.
+func (d *database) cpuTimes(ctx context.Context) (s cpuTimes, err error) {
 	if s.postgres, err = groupTime(d.Database.Cluster.PID()); err != nil {
 		return s, err
 	}

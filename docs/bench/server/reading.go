@@ -24,7 +24,7 @@ type reading struct {
 	count  int
 	length time.Duration
 	times  []int64
-	spent  spent
+	spent  cpuTimes
 }
 
 // read takes the answers between the warm-up and the moment when the first clients may run out of work.
@@ -49,15 +49,15 @@ func (r reading) rate() float64 { return float64(r.count) / r.length.Seconds() }
 // p50 and p99 are in milliseconds; p99 is 0 where there are too few answers for it.
 func (r reading) p50() float64 {
 	p50, _, _ := stats.Exact(slices.Clone(r.times))
-	return milliseconds(p50)
+	return formatMillis(p50)
 }
 
 func (r reading) p99() float64 {
 	_, p99, _ := stats.Exact(slices.Clone(r.times))
-	return milliseconds(p99)
+	return formatMillis(p99)
 }
 
-func milliseconds(q stats.Quantile) float64 {
+func formatMillis(q stats.Quantile) float64 {
 	if !q.Known {
 		return 0
 	}

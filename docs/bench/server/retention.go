@@ -71,7 +71,7 @@ func (r *retention) run(ctx context.Context) (err error) {
 	}
 	fmt.Printf("PostgreSQL %s with its default durability and 2 GB of shared buffers; pools of %d and %d connections; %d orders a second, at random; %v a measurement, each after a checkpoint\n",
 		r.full.Database.Cluster.Version(), r.pool, r.store, r.rate, r.length)
-	if err := r.sizes(ctx); err != nil {
+	if err := r.compareTableSize(ctx); err != nil {
 		return err
 	}
 	if err := r.pause("the cleanup is next"); err != nil {
@@ -129,8 +129,8 @@ func (r *retention) ready(ctx context.Context, db *database) error {
 	return db.do(ctx, forgetOrders, `VACUUM (ANALYZE) accounts`, checkpoint)
 }
 
-// sizes compares the empty table with the full one, and with itself.
-func (r *retention) sizes(ctx context.Context) error {
+// compareTableSize compares the empty table with the full one, and with itself.
+func (r *retention) compareTableSize(ctx context.Context) error {
 	fmt.Printf("\nround   fresh orders, p99 ms: empty  again   full   claims alone (pgbench), p99 ms: empty  again   full\n")
 	var empty, again, full [2][]float64
 	for round := range r.rounds {
@@ -160,7 +160,7 @@ func (r *retention) sizes(ctx context.Context) error {
 	limit := bar{1.3, true}
 	for i, what := range []string{"fresh orders' p99", "claims' p99"} {
 		ratio := bench.Ratio(mean(empty[i], again[i]), full[i])
-		fmt.Printf("%-18s full over empty %s   noise %s   %s\n", what, show(ratio), show(bench.Ratio(empty[i], again[i])), limit.say(ratio))
+		fmt.Printf("%-18s full over empty %s   noise %s   %s\n", what, show(ratio), show(bench.Ratio(empty[i], again[i])), limit.verdict(ratio))
 	}
 	return nil
 }

@@ -187,6 +187,6 @@ func (s *speed) server(ctx context.Context) (fresh, replay reading, err error) {
 	}
 	s.keys = int(readings[0].rate() * s.length.Seconds())
 	a, b := readings[1], readings[2]
-	replay = reading{a.all + b.all, a.count + b.count, a.length + b.length, slices.Concat(a.times, b.times), a.spent.plus(b.spent).each(2e6)}
+	replay = reading{a.all + b.all, a.count + b.count, a.length + b.length, slices.Concat(a.times, b.times), a.spent.add(b.spent).each(2e6)}
 	return readings[0], replay, err
 }

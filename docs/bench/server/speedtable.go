@@ -57,7 +57,7 @@ func (t *speedTable) judge(what, server, floor, again, bare string, f func(readi
 	first, second := t.values(floor, f), t.values(again, f)
 	ratio := bench.Ratio(mean(first, second), t.values(server, f))
 	fmt.Printf("%-17s %s   noise %s   against pgbench without the session %s   %s\n", what, show(ratio), show(bench.Ratio(first, second)),
-		show(bench.Ratio(t.values(bare, f), t.values(server, f))), b.say(ratio))
+		show(bench.Ratio(t.values(bare, f), t.values(server, f))), b.verdict(ratio))
 }
 
 func show(i bench.Interval) string {
@@ -73,8 +73,8 @@ type bar struct {
 	most  bool // the ratio may not be above it; else not below
 }
 
-// say calls a bar met or missed only where the whole interval lies on one side.
-func (b bar) say(i bench.Interval) string {
+// verdict calls a bar met or missed only where the whole interval lies on one side.
+func (b bar) verdict(i bench.Interval) string {
 	sign, low, high := "≥", i.Low >= b.limit, i.High < b.limit
 	value := i.Value >= b.limit
 	if b.most {

@@ -16,7 +16,7 @@ import (
 // play sends phases to the database's server, and returns the answers of each phase. Every answer must be the one that the phase wants.
 func (d *database) play(ctx context.Context, phases []workload.Phase, want []contract.Answer, meters []*meter) ([][]answer, error) {
 	d.plays++
-	terms, headers := d.Target.Promises(), d.Target.HeaderLines(d.Accounts)
+	terms, headers := d.Target.StatedContract(), d.Target.HeaderLines(d.Accounts)
 	p, err := workload.Build(workload.Input{
 		Spec: workload.Spec{Phases: phases}, Contract: terms, Accounts: d.Accounts.Users, Target: d.Target, Seed: d.plays,
 	})
@@ -29,7 +29,7 @@ func (d *database) play(ctx context.Context, phases []workload.Phase, want []con
 		return nil, fmt.Errorf("open the history of a measurement: %w", err)
 	}
 	driven, err := loadgen.Run(ctx, loadgen.Config{
-		Plan: p.Sending(), Targets: d.URLs(), Headers: headers, Writer: writer, Zero: time.Now(), Contract: terms, Progress: &watch{ctx: ctx, meters: meters},
+		Plan: p.Traffic(), Targets: d.URLs(), Headers: headers, Writer: writer, Zero: time.Now(), Contract: terms, Progress: &watch{ctx: ctx, meters: meters},
 	})
 	if err := errors.Join(err, writer.Close(), ctx.Err()); err != nil {
 		return nil, err

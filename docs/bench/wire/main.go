@@ -64,7 +64,7 @@ func run(ctx context.Context, name string, args []string) (err error) {
 		}
 		defer proxy.Close()
 		if way.follow {
-			if err := proxy.SetController(passing{}); err != nil {
+			if err := proxy.SetController(noOpController{}); err != nil {
 				return err
 			}
 		}
@@ -89,7 +89,7 @@ func run(ctx context.Context, name string, args []string) (err error) {
 		}
 		defer proxy.Close()
 		if way.follow {
-			if err := proxy.SetController(passingCommands{}); err != nil {
+			if err := proxy.SetController(noOpRedisController{}); err != nil {
 				return err
 			}
 		}
@@ -106,14 +106,14 @@ func run(ctx context.Context, name string, args []string) (err error) {
 
 func port(addr string) string { return addr[strings.LastIndex(addr, ":")+1:] }
 
-// passingCommands is a controller that changes nothing.
-type passingCommands struct{}
+// noOpRedisController is a controller that changes nothing.
+type noOpRedisController struct{}
 
-func (passingCommands) Decide(context.Context, *rediswire.Command) wire.Action { return wire.Action{} }
-func (passingCommands) Ended(*rediswire.Command, rediswire.Outcome)            {}
+func (noOpRedisController) Decide(context.Context, *rediswire.Command) wire.Action { return wire.Action{} }
+func (noOpRedisController) Ended(*rediswire.Command, rediswire.Outcome)            {}
 
-// passing is a controller that changes nothing.
-type passing struct{}
+// noOpController is a controller that changes nothing.
+type noOpController struct{}
 
-func (passing) Decide(context.Context, *pgwire.Step) wire.Action { return wire.Action{} }
-func (passing) Ended(*pgwire.Step, pgwire.Outcome)               {}
+func (noOpController) Decide(context.Context, *pgwire.Step) wire.Action { return wire.Action{} }
+func (noOpController) Ended(*pgwire.Step, pgwire.Outcome)               {}

@@ -46,11 +46,11 @@ type Progress interface {
 	Add(n int64)
 }
 
-// silent is a Progress that shows nothing.
-type silent struct{}
+// noProgress is a Progress that shows nothing.
+type noProgress struct{}
 
-func (silent) Phase(string, int64) {}
-func (silent) Add(int64)           {}
+func (noProgress) Phase(string, int64) {}
+func (noProgress) Add(int64)           {}
 
 // Limits of the options.
 const (
@@ -91,7 +91,7 @@ func Run(ctx context.Context, o Options) (result bench.Result, err error) {
 		return result, err
 	}
 	if o.Progress == nil {
-		o.Progress = silent{}
+		o.Progress = noProgress{}
 	}
 	b := &Bench{Options: o}
 	b.result = bench.Result{
@@ -107,7 +107,7 @@ func Run(ctx context.Context, o Options) (result bench.Result, err error) {
 	for _, cell := range b.Grid.Cells() {
 		for _, role := range bench.Roles {
 			if s := b.times.Summary(series(cell, role)); s.Count > 0 {
-				b.result.Pooled = append(b.result.Pooled, bench.Pooled{Cell: cell, Role: role, Summary: s})
+				b.result.Pooled = append(b.result.Pooled, bench.RoleTimes{Cell: cell, Role: role, Summary: s})
 			}
 		}
 	}

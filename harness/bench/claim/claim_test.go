@@ -174,10 +174,10 @@ func TestOptionsThatCannotBeMeantNameTheirFlag(t *testing.T) {
 }
 
 func TestPgbenchSleepsOnceBetweenClaimAndTransaction(t *testing.T) {
-	if floorScript(0) != orderSQL {
+	if pgbenchScript(0) != orderSQL {
 		t.Error("without a handler's time the script is another one")
 	}
-	got := floorScript(100 * time.Millisecond)
+	got := pgbenchScript(100 * time.Millisecond)
 	claimed, pause, begun := strings.Index(got, "INSERT INTO idempotency_keys"), strings.Index(got, "\\sleep 100000 us\nBEGIN;"), strings.Index(got, "UPDATE accounts")
 	if claimed < 0 || pause < claimed || begun < pause || strings.Count(got, "\\sleep") != 1 {
 		t.Errorf("%s", got)

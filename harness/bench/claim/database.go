@@ -65,7 +65,7 @@ func (b *Bench) open(ctx context.Context) (err error) {
 	for _, sync := range b.Grid.SyncCommit {
 		bed, err := testbed.Prepare(ctx, testbed.Options{
 			Target: b.Target, Program: b.Program, Dir: b.dir, Postgres: b.postgres,
-			Population: target.Population{Users: users, Cash: cash, Seed: 1},
+			Population: target.UserSpec{Users: users, Cash: cash, Seed: 1},
 		})
 		if err != nil {
 			return err

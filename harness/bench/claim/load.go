@@ -56,7 +56,7 @@ func (b *Bench) serve(ctx context.Context, c bench.Cell, pool int, counted bool)
 	if err != nil {
 		return nil, err
 	}
-	return &load{bench: b, cell: c, db: db, server: server, contract: t.Promises(), headers: t.HeaderLines(db.Accounts)}, nil
+	return &load{bench: b, cell: c, db: db, server: server, contract: t.StatedContract(), headers: t.HeaderLines(db.Accounts)}, nil
 }
 
 // play sends phases to the server and reads the answers from the history.
@@ -75,7 +75,7 @@ func (l *load) play(ctx context.Context, phases []workload.Phase, progress loadg
 		return nil, fmt.Errorf("open the history of a measurement: %w", err)
 	}
 	_, err = loadgen.Run(ctx, loadgen.Config{
-		Plan: p.Sending(), Targets: l.server.URLs(), Headers: l.headers, Writer: writer, Zero: time.Now(), Contract: l.contract, Progress: progress,
+		Plan: p.Traffic(), Targets: l.server.URLs(), Headers: l.headers, Writer: writer, Zero: time.Now(), Contract: l.contract, Progress: progress,
 	})
 	if err := errors.Join(err, writer.Close()); err != nil {
 		return nil, err

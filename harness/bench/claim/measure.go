@@ -27,7 +27,7 @@ func (b *Bench) measure(ctx context.Context, c bench.Cell, seed uint64) (m bench
 		return m, err
 	}
 	if c.Series == bench.Floor {
-		return b.floor(ctx, c)
+		return b.measurePgbench(ctx, c)
 	}
 	l, err := b.serve(ctx, c, b.Pool, false)
 	if err != nil {

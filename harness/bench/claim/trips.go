@@ -25,7 +25,7 @@ func (b *Bench) roundTrips(ctx context.Context) error {
 		if series == b.Grid.Again() || series == bench.Floor {
 			continue
 		}
-		trips, err := b.tripsOf(ctx, bench.Cell{Series: series, Setting: bench.Setting{Clients: 1, Duplicates: 1, SyncCommit: b.Grid.SyncCommit[0]}})
+		trips, err := b.countRoundTrips(ctx, bench.Cell{Series: series, Setting: bench.Setting{Clients: 1, Duplicates: 1, SyncCommit: b.Grid.SyncCommit[0]}})
 		switch {
 		case ctx.Err() != nil:
 			return nil
@@ -37,7 +37,7 @@ func (b *Bench) roundTrips(ctx context.Context) error {
 	return nil
 }
 
-func (b *Bench) tripsOf(ctx context.Context, c bench.Cell) (trips bench.RoundTrips, err error) {
+func (b *Bench) countRoundTrips(ctx context.Context, c bench.Cell) (trips bench.RoundTrips, err error) {
 	if err := b.databases[c.SyncCommit].reset(ctx); err != nil {
 		return trips, err
 	}
@@ -52,7 +52,7 @@ func (b *Bench) tripsOf(ctx context.Context, c bench.Cell) (trips bench.RoundTri
 			return trips, fmt.Errorf("warm up: %w", err)
 		}
 	}
-	counter := &tripCounter{done: map[string]int64{}}
+	counter := &stepCounter{done: map[string]int64{}}
 	for _, path := range l.server.Paths {
 		if err := path.Proxy.SetController(counter); err != nil {
 			return trips, err
@@ -64,8 +64,8 @@ func (b *Bench) tripsOf(ctx context.Context, c bench.Cell) (trips bench.RoundTri
 	return bench.RoundTrips{Series: c.Series, Winner: counter.of(race), Replay: counter.of(again)}, nil
 }
 
-// tripCounter counts the steps that reach the database, by the phase of the load. The server waits once for each.
-type tripCounter struct {
+// stepCounter counts the steps that reach the database, by the phase of the load. The server waits once for each.
+type stepCounter struct {
 	steps atomic.Int64
 	begun int64
 	phase string
@@ -73,24 +73,24 @@ type tripCounter struct {
 }
 
 // Decide implements pgwire.Controller.
-func (c *tripCounter) Decide(context.Context, *pgwire.Step) wire.Action {
+func (c *stepCounter) Decide(context.Context, *pgwire.Step) wire.Action {
 	c.steps.Add(1)
 	return wire.Action{}
 }
 
 // Ended implements pgwire.Controller.
-func (c *tripCounter) Ended(*pgwire.Step, pgwire.Outcome) {}
+func (c *stepCounter) Ended(*pgwire.Step, pgwire.Outcome) {}
 
 // Phase implements loadgen.Progress.
-func (c *tripCounter) Phase(name string, _ int64) { c.phase, c.begun = name, c.steps.Load() }
+func (c *stepCounter) Phase(name string, _ int64) { c.phase, c.begun = name, c.steps.Load() }
 
 // Add implements loadgen.Progress.
-func (c *tripCounter) Add(int64) {}
+func (c *stepCounter) Add(int64) {}
 
 // Done implements loadgen.Progress.
-func (c *tripCounter) Done() {
+func (c *stepCounter) Done() {
 	c.done[c.phase] = c.steps.Load() - c.begun
 }
 
 // of is the number of steps for each request of a phase.
-func (c *tripCounter) of(phase string) float64 { return float64(c.done[phase]) / tripKeys }
+func (c *stepCounter) of(phase string) float64 { return float64(c.done[phase]) / tripKeys }

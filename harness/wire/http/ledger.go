@@ -21,22 +21,22 @@ type Ledger struct {
 	mu       sync.Mutex // guards the following
 	identify func(text string) string
 	entries  []entry
-	excused  []excuse
+	excused  []exemptCalls
 	open     []string // calls that may write, to services of which nobody said which calls these are
 	unclear  []Unclear
 	running  int
 	settled  chan struct{} // closed when no call is running; nil if nobody waits
 }
 
-// Made is a call that was carried out.
-type Made struct {
+// ExecutedCall is a call that was carried out.
+type ExecutedCall struct {
 	Kind string    // such as "POST /transfers at BANK_URL"
 	At   time.Time // when the call came
 	Name string    // of the request that it belongs to; "" if that is not known
 }
 
 type entry struct {
-	Made
+	ExecutedCall
 	call   string            // as it was sent
 	key    string            // by which the service tells a repeated call; "" for none
 	sent   bool              // the key was sent as such, and does not follow from the method
@@ -46,8 +46,8 @@ type entry struct {
 // Unclear is a field that was equal in several calls of one request, and in no other: by it, the service may tell a repeated call.
 type Unclear struct{ Kind, Service, Field string }
 
-// excuse is how many calls belong to requests that nobody judges.
-type excuse struct {
+// exemptCalls is how many calls belong to requests that nobody judges.
+type exemptCalls struct {
 	at    time.Time
 	calls int
 }
@@ -205,12 +205,12 @@ func (l *Ledger) Identify(nameIn func(text string) string) {
 	l.identify = nameIn
 }
 
-// Excuse takes the calls since a moment out of the count, at most one for each of some requests.
-func (l *Ledger) Excuse(from time.Time, requests int) {
+// Exempt takes the calls since a moment out of the count, at most one for each of some requests.
+func (l *Ledger) Exempt(from time.Time, requests int) {
 	calls := min(len(l.Since(from)), requests)
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.excused = append(l.excused, excuse{from, calls})
+	l.excused = append(l.excused, exemptCalls{from, calls})
 }
 
 // Since lists the calls that one request has made since a moment. Calls that repeat the key of an earlier one are left out, and so are as many as were excused.
@@ -228,12 +228,12 @@ func (l *Ledger) Since(from time.Time) (calls []string) {
 	return calls
 }
 
-// MadeSince lists the calls that came after a moment, without those that repeat the key of an earlier one.
-func (l *Ledger) MadeSince(from time.Time) (calls []Made) {
+// CallsSince lists the calls that came after a moment, without those that repeat the key of an earlier one.
+func (l *Ledger) CallsSince(from time.Time) (calls []ExecutedCall) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, e := range l.since(from, false) {
-		calls = append(calls, e.Made)
+		calls = append(calls, e.ExecutedCall)
 	}
 	return calls
 }
@@ -292,14 +292,14 @@ func (l *Ledger) Unclear() []Unclear {
 }
 
 // Shared lists the calls since a moment that had the key of a call from before it. The service has not carried them out.
-func (l *Ledger) Shared(from time.Time) (out []Made) {
+func (l *Ledger) Shared(from time.Time) (out []ExecutedCall) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, e := range l.entries {
 		if !e.At.Before(from) && e.sent && e.key != "" && slices.ContainsFunc(l.entries, func(other entry) bool {
 			return other.At.Before(from) && other.call == e.call && other.key == e.key
 		}) {
-			out = append(out, Made{Kind: e.Kind, At: e.At, Name: e.key})
+			out = append(out, ExecutedCall{Kind: e.Kind, At: e.At, Name: e.key})
 		}
 	}
 	return out

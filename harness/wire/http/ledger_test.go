@@ -36,7 +36,7 @@ func TestTheLedgerCountsWhatTheServiceHasCarriedOut(t *testing.T) {
 	began := time.Now()
 	for _, c := range []struct {
 		method, path, key, body string
-		verb                    wire.Verb
+		verb                    wire.ActionKind
 		counts                  int
 	}{
 		{method: "POST", path: "/a", counts: 1},

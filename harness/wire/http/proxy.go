@@ -64,7 +64,7 @@ type Options struct {
 // Proxy is the way of one server to a service that it calls. While it is down, the service cannot be reached.
 type Proxy struct {
 	loopback.Server
-	payment.Conduct // how calls are treated that no controller decides on; the server under test cannot tell it from the conduct of the service
+	payment.Policy // how calls are treated that no controller decides on; the server under test cannot tell it from the conduct of the service
 
 	options  Options
 	next     http.Handler
@@ -270,7 +270,7 @@ func (p *Proxy) record(r *http.Request, call *Call) (done func(carriedOut bool))
 	if kind == "" {
 		return func(bool) {}
 	}
-	e := entry{Made: Made{Kind: kind + " at " + service, At: time.Now()}, call: call.Method + " " + call.Path + " at " + service}
+	e := entry{ExecutedCall: ExecutedCall{Kind: kind + " at " + service, At: time.Now()}, call: call.Method + " " + call.Path + " at " + service}
 	e.findKey(call, p.options.Key)
 	ledger.begin()
 	return func(carriedOut bool) {

@@ -116,7 +116,7 @@ func TestAServiceMayBreakOffInTheMiddleOfItsAnswer(t *testing.T) {
 		panic(http.ErrAbortHandler)
 	}))
 	defer service.Close()
-	for _, verb := range []wire.Verb{wire.Forward, wire.CutInFlight} {
+	for _, verb := range []wire.ActionKind{wire.Forward, wire.CutInFlight} {
 		proxy, err := httpwire.Listen(httpwire.Options{Upstream: service.URL})
 		if err != nil {
 			t.Fatal(err)

@@ -135,8 +135,8 @@ func errorPacket(code string) []byte {
 // hidden are capabilities of the server that plain takes out.
 const hidden = compress | encrypt | compressZstd | attributes
 
-// withoutHidden takes them out of what a client says to have too. MySQL's own client says so whatever the server offers, and then acts by the server's offer.
-func withoutHidden(reply []byte) {
+// dropClientFlags takes them out of what a client says to have too. MySQL's own client says so whatever the server offers, and then acts by the server's offer.
+func dropClientFlags(reply []byte) {
 	binary.LittleEndian.PutUint32(reply, binary.LittleEndian.Uint32(reply)&^hidden)
 }
 

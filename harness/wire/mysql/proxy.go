@@ -10,7 +10,7 @@ import (
 type Options = wire.FollowOptions
 
 // Proxy is the path of clients to a MySQL or MariaDB server.
-type Proxy = wire.Followed[Controller]
+type Proxy = wire.StepProxy[Controller]
 
 // Listen starts a proxy. The caller must Close it.
 func Listen(o Options) (*Proxy, error) {

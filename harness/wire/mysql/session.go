@@ -87,7 +87,7 @@ func (s *session) run(client *bufio.Reader) {
 	var readers sync.WaitGroup
 	readers.Go(func() { s.readClient(client) })
 	readers.Go(func() { s.readServer(server) })
-	s.takeMessages(client)
+	s.forwardRequests(client)
 	readers.Wait()
 	if e := s.current.Load(); e != nil {
 		e.report()
@@ -105,19 +105,19 @@ func (s *session) readClient(client *bufio.Reader) {
 		case <-s.conn.Context().Done():
 			return
 		}
-		if err != nil || streams(payload) { // the other goroutine reads on
+		if err != nil || startsStream(payload) { // the other goroutine reads on
 			return
 		}
 	}
 }
 
-// streams tells the commands after which packets do not answer commands one by one: those of replicas.
-func streams(payload []byte) bool {
+// startsStream tells the commands after which packets do not answer commands one by one: those of replicas.
+func startsStream(payload []byte) bool {
 	return len(payload) > 0 && (payload[0] == comBinlogDump || payload[0] == comBinlogGTID || payload[0] == comTableDump || payload[0] == comRegister)
 }
 
-// takeMessages passes a client's messages on in their order.
-func (s *session) takeMessages(client *bufio.Reader) {
+// forwardRequests passes a client's messages on in their order.
+func (s *session) forwardRequests(client *bufio.Reader) {
 	for {
 		var next message
 		select {
@@ -130,7 +130,7 @@ func (s *session) takeMessages(client *bufio.Reader) {
 			_, _ = s.conn.Up.Write(next.raw) // half a message; without the proxy, the server would have received it too
 			s.conn.Up.Finish(next.err)
 			return
-		case next.err != nil, s.loggedIn.Load() && streams(next.payload):
+		case next.err != nil, s.loggedIn.Load() && startsStream(next.payload):
 			s.conn.Proxy.Count.Unparsed.Add(1)
 			s.unread.Store(true)
 			_, _ = s.conn.Up.Write(next.raw)
@@ -139,7 +139,7 @@ func (s *session) takeMessages(client *bufio.Reader) {
 		case !s.loggedIn.Load():
 			if len(next.payload) >= 4 && next.raw[3] == 1 { // the first of them has the client's capabilities
 				s.shorter = binary.LittleEndian.Uint32(next.payload)&deprecateEOF != 0
-				withoutHidden(next.raw[headerLen:])
+				dropClientFlags(next.raw[headerLen:])
 			}
 			_, _ = s.conn.Up.Write(next.raw)
 		default:

@@ -17,7 +17,7 @@ func (s *session) step(bytes []byte) {
 	// After an error that was injected at a Flush, the proxy drops everything up to
 	// the next Sync, as a database does.
 	dropped := &exchange{ops: d.ops}
-	dropped.undo()
+	dropped.rollback()
 	if d.kind == Extended || d.kind == Sync {
 		s.ignoring = false
 		e := newExchange(nil, nil)
@@ -28,7 +28,7 @@ func (s *session) step(bytes []byte) {
 }
 
 // decide asks the controller, which may hold the step, and carries out its action.
-func (s *session) decide(step *Step, d *decoded, bytes []byte) {
+func (s *session) decide(step *Step, d *stepData, bytes []byte) {
 	s.seq++
 	step.Seq, step.TxStatus, step.Conn = s.seq, s.tx, *s.client.Load()
 	e := newExchange(step, *s.proxy.control.Load())
@@ -85,7 +85,7 @@ func (s *session) forward(e *exchange, bytes []byte) {
 	}
 	// No answer will come: this is a Flush alone, or messages that the database ignores.
 	s.send(bytes)
-	e.undo()
+	e.rollback()
 	if e.withhold && !e.unread {
 		s.cutHeld(e)
 	} else if !e.unread {
@@ -99,7 +99,7 @@ func (s *session) forward(e *exchange, bytes []byte) {
 // the client gets the transaction status that the database reports. A COMMIT that
 // fails ends its transaction; any other statement leaves a failed one open.
 func (s *session) fail(e *exchange, code string) {
-	e.undo()
+	e.rollback()
 	e.ops = nil
 	response := errorResponse(code)
 	message := encode(response)
@@ -119,7 +119,7 @@ func (s *session) fail(e *exchange, code string) {
 		e.ready.Store(true)
 		s.ignoring = flushed
 		s.expect(e)
-		if commits(e.step) {
+		if isCommit(e.step) {
 			s.send(rollback)
 		} else {
 			s.send(abort)

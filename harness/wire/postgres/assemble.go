@@ -27,9 +27,9 @@ type item struct {
 	end error
 }
 
-// assembler cuts a client's stream into items. Its memory grows with the bytes that
+// itemReader cuts a client's stream into items. Its memory grows with the bytes that
 // arrive, not with the length that a header announces.
-type assembler struct {
+type itemReader struct {
 	r       *bufio.Reader
 	step    []byte // the step so far
 	stream  int64  // bytes still to pass of a message that is not kept
@@ -37,7 +37,7 @@ type assembler struct {
 }
 
 // next returns the next item. An item with end set is the last.
-func (a *assembler) next() item {
+func (a *itemReader) next() item {
 	for {
 		if a.strayed || a.stream > 0 {
 			return a.chunk()
@@ -79,14 +79,14 @@ func (a *assembler) next() item {
 	}
 }
 
-func (a *assembler) take() []byte {
+func (a *itemReader) take() []byte {
 	step := a.step
 	a.step = nil
 	return step
 }
 
 // chunk returns bytes that are not kept, as they arrive.
-func (a *assembler) chunk() item {
+func (a *itemReader) chunk() item {
 	want := int64(wire.ChunkSize)
 	if !a.strayed {
 		want = min(want, a.stream)
@@ -99,7 +99,7 @@ func (a *assembler) chunk() item {
 
 // last returns what the client sent of an unfinished step: without the proxy, the
 // database would have received it too.
-func (a *assembler) last(err error) item {
+func (a *itemReader) last(err error) item {
 	rest, _ := a.r.Peek(a.r.Buffered())
 	bytes := append(a.take(), rest...)
 	if errors.Is(err, io.ErrUnexpectedEOF) {

@@ -305,7 +305,7 @@ func (s *fixture) awaitBackendGone(t *testing.T) {
 }
 
 func TestACommitCutBeforeIsUndoneAndCutAfterIsDone(t *testing.T) {
-	for verb, want := range map[wire.Verb]int{wire.CutBefore: 0, wire.CutAfter: 1} {
+	for verb, want := range map[wire.ActionKind]int{wire.CutBefore: 0, wire.CutAfter: 1} {
 		t.Run(verb.String(), func(t *testing.T) {
 			s := newFixture(t, on("commit", wire.Action{Verb: verb}))
 			tx, err := s.proxied.Begin(s.ctx)

@@ -13,8 +13,8 @@ type op struct {
 	undo func()
 }
 
-// decoded is what a step's bytes say.
-type decoded struct {
+// stepData is what a step's bytes say.
+type stepData struct {
 	kind     Kind
 	prepares []Statement
 	executes []Statement
@@ -34,8 +34,8 @@ func newDecoder(keepParams bool) *decoder {
 }
 
 // decode reads a step of the assembler, which holds whole messages.
-func (d *decoder) decode(step []byte) *decoded {
-	out := &decoded{kind: Extended}
+func (d *decoder) decode(step []byte) *stepData {
+	out := &stepData{kind: Extended}
 	for len(step) >= headerLen {
 		length, ok := bodyLen(step)
 		if !ok || length > int64(len(step)-headerLen) {
@@ -50,7 +50,7 @@ func (d *decoder) decode(step []byte) *decoded {
 	return out
 }
 
-func (d *decoder) message(out *decoded, kind byte, body []byte) {
+func (d *decoder) message(out *stepData, kind byte, body []byte) {
 	var undo func()
 	switch kind {
 	case 'Q':

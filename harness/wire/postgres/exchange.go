@@ -76,7 +76,7 @@ func (e *exchange) read(kind byte, body []byte) bool {
 		if e.outcome.Code == "" && m.Decode(body) == nil {
 			e.outcome.Code, e.outcome.Message = m.Code, m.Message
 		}
-		e.complete = e.endsWithoutReady()
+		e.complete = e.hasNoReadyForQuery()
 		return e.complete
 	case 'Z':
 		if len(body) == 1 {
@@ -85,12 +85,12 @@ func (e *exchange) read(kind byte, body []byte) bool {
 		e.complete = true
 		return true
 	}
-	e.complete = e.endsWithoutReady() && e.next == len(e.ops)
+	e.complete = e.hasNoReadyForQuery() && e.next == len(e.ops)
 	return e.complete
 }
 
-// endsWithoutReady says that no ReadyForQuery follows the answer's last message.
-func (e *exchange) endsWithoutReady() bool { return !e.ready.Load() && !e.owesSync.Load() }
+// hasNoReadyForQuery says that no ReadyForQuery follows the answer's last message.
+func (e *exchange) hasNoReadyForQuery() bool { return !e.ready.Load() && !e.owesSync.Load() }
 
 // answerTypes pairs the messages of the extended protocol with their answers.
 // A simple query has no ops, so that the same answers mean nothing there.
@@ -104,8 +104,8 @@ func (e *exchange) answered(kind byte) {
 	}
 }
 
-// undo takes back what was assumed about the ops that the database did not carry out.
-func (e *exchange) undo() {
+// rollback takes back what was assumed about the ops that the database did not carry out.
+func (e *exchange) rollback() {
 	for i := len(e.ops) - 1; i >= e.next; i-- {
 		if e.ops[i].undo != nil {
 			e.ops[i].undo()

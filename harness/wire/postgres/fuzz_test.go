@@ -61,7 +61,7 @@ func FuzzClientBytes(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, input []byte) {
 		for _, r := range []io.Reader{bytes.NewReader(input), iotest.OneByteReader(bytes.NewReader(input))} {
-			a := assembler{r: bufio.NewReaderSize(r, 64)}
+			a := itemReader{r: bufio.NewReaderSize(r, 64)}
 			d := newDecoder(true)
 			var out []byte
 			for it := a.next(); ; it = a.next() {
@@ -125,7 +125,7 @@ func (c fuzzedController) Decide(_ context.Context, s *Step) wire.Action {
 		return wire.Action{}
 	}
 	choice := c[s.Seq%len(c)]
-	return wire.Action{Verb: wire.Verb(choice % 5), SplitSync: choice&0x80 != 0, Code: Injectable()[int(choice>>3)%len(Injectable())]}
+	return wire.Action{Verb: wire.ActionKind(choice % 5), SplitSync: choice&0x80 != 0, Code: Injectable()[int(choice>>3)%len(Injectable())]}
 }
 
 func (fuzzedController) Ended(*Step, Outcome) {}

@@ -63,8 +63,8 @@ var (
 		syncBytes)
 )
 
-// commits reports whether a step is a COMMIT and nothing else.
-func commits(step *Step) bool {
+// isCommit reports whether a step is a COMMIT and nothing else.
+func isCommit(step *Step) bool {
 	words := strings.Fields(strings.ToLower(strings.TrimRight(strings.TrimSpace(step.SQL()), ";")))
 	return len(words) > 0 && (words[0] == "commit" || words[0] == "end") && !slices.ContainsFunc(words, func(word string) bool {
 		return word == "prepared" || strings.Contains(word, ";")

@@ -106,7 +106,7 @@ func (p *Proxy) serve(c *wire.Conn) {
 
 // pass copies both directions and reads message headers only: upwards to count statements, downwards to see the end of authentication.
 func pass(c *wire.Conn, client io.Reader) {
-	var up, down scanner
+	var up, down headerReader
 	c.Pass(client, func(chunk []byte) {
 		up.scan(chunk, func(kind byte) {
 			if kind == 'Q' || kind == 'E' || kind == 'F' { // these run a statement

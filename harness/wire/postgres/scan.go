@@ -5,8 +5,8 @@ import "encoding/binary"
 // headerLen is a message's type byte and its length, which counts itself.
 const headerLen = 5
 
-// scanner reads the message headers of a stream that arrives in chunks, and skips the bodies.
-type scanner struct {
+// headerReader reads the message headers of a stream that arrives in chunks, and skips the bodies.
+type headerReader struct {
 	header [headerLen]byte
 	have   int   // bytes of the header seen
 	skip   int64 // bytes of the body still to come
@@ -14,7 +14,7 @@ type scanner struct {
 }
 
 // scan calls each for every header completed in chunk.
-func (s *scanner) scan(chunk []byte, each func(kind byte)) {
+func (s *headerReader) scan(chunk []byte, each func(kind byte)) {
 	for len(chunk) > 0 && !s.bad {
 		if s.skip > 0 {
 			n := min(s.skip, int64(len(chunk)))

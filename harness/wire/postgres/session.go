@@ -83,7 +83,7 @@ func (s *session) run(client *bufio.Reader) {
 }
 
 func (s *session) read(client *bufio.Reader) {
-	a := assembler{r: client}
+	a := itemReader{r: client}
 	for {
 		it := a.next()
 		if it.end != nil {
@@ -137,7 +137,7 @@ func (s *session) takeSteps() {
 		if s.current == nil && s.splitOf != nil {
 			of := s.splitOf
 			s.splitOf = nil
-			s.decide(&Step{Kind: Sync, Of: of, Failed: s.skipping}, &decoded{kind: Sync}, syncBytes)
+			s.decide(&Step{Kind: Sync, Of: of, Failed: s.skipping}, &stepData{kind: Sync}, syncBytes)
 			continue
 		}
 		if s.current == nil && s.waiting != nil {
@@ -213,7 +213,7 @@ func (s *session) expect(e *exchange) {
 func (s *session) finishStep() {
 	e := s.current
 	s.current = nil
-	e.undo()
+	e.rollback()
 	s.conn.Busy.Store(true)
 	if !e.ready.Load() {
 		s.skipping = s.skipping || e.outcome.Code != ""

@@ -44,7 +44,7 @@ func (s startup) snapshot() bool {
 // there is no packet that can be passed on.
 func readStartup(c *wire.Conn, r *bufio.Reader) (first startup, rest *bufio.Reader, ok bool) {
 	for range maxRequests {
-		if r, ok = c.Secured(r); !ok {
+		if r, ok = c.PlainReader(r); !ok {
 			return startup{}, r, false
 		}
 		size, err := r.Peek(4)

@@ -201,7 +201,7 @@ func TestACommandIsHeldAndItsReplyKnownFirst(t *testing.T) {
 func TestEveryActionDoesWhatItSays(t *testing.T) {
 	server := startServer(t)
 	direct := client(t, server.Addr(), 2)
-	for verb, want := range map[wire.Verb]struct{ value, err, end string }{
+	for verb, want := range map[wire.ActionKind]struct{ value, err, end string }{
 		wire.CutBefore:   {"0", "reset", "unsent"},
 		wire.CutAfter:    {"1", "reset", "withheld"},
 		wire.CutInFlight: {"?", "reset", "in-flight"},

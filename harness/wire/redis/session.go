@@ -19,7 +19,7 @@ const readAhead = 64
 type session struct {
 	proxy    *Proxy
 	conn     *wire.Conn
-	commands chan received
+	commands chan clientInput
 	ctx      context.Context // ends with the client
 	gone     context.CancelFunc
 	deaf     atomic.Bool // nothing goes to the client any more
@@ -36,8 +36,8 @@ type session struct {
 	queued [][]string // since MULTI
 }
 
-// received is a command, or the end of the client's stream.
-type received struct {
+// clientInput is a command, or the end of the client's stream.
+type clientInput struct {
 	args []string
 	raw  []byte
 	err  error
@@ -61,7 +61,7 @@ func (e *exchange) report() {
 }
 
 func newSession(p *Proxy, c *wire.Conn) *session {
-	s := &session{proxy: p, conn: c, commands: make(chan received, readAhead), idle: make(chan struct{}, 1)}
+	s := &session{proxy: p, conn: c, commands: make(chan clientInput, readAhead), idle: make(chan struct{}, 1)}
 	s.ctx, s.gone = context.WithCancel(c.Context())
 	return s
 }
@@ -86,18 +86,18 @@ func (s *session) readClient(client *bufio.Reader) {
 			s.gone()
 		}
 		select {
-		case s.commands <- received{args, raw, err}:
+		case s.commands <- clientInput{args, raw, err}:
 		case <-s.conn.Context().Done():
 			return
 		}
-		if err != nil || streams(args) { // the other goroutine reads on
+		if err != nil || startsStream(args) { // the other goroutine reads on
 			return
 		}
 	}
 }
 
-// streams tells the commands after which replies do not answer commands one by one.
-func streams(args []string) bool {
+// startsStream tells the commands after which replies do not answer commands one by one.
+func startsStream(args []string) bool {
 	if len(args) == 0 {
 		return false
 	}
@@ -113,7 +113,7 @@ func streams(args []string) bool {
 // takeCommands passes a client's commands on in their order.
 func (s *session) takeCommands(client *bufio.Reader) {
 	for {
-		var next received
+		var next clientInput
 		select {
 		case next = <-s.commands:
 		default:
@@ -133,8 +133,8 @@ func (s *session) takeCommands(client *bufio.Reader) {
 				return
 			}
 			fallthrough
-		case streams(next.args):
-			if !s.awaitReplies() {
+		case startsStream(next.args):
+			if !s.awaitIdle() {
 				return
 			}
 			s.conn.Proxy.Count.Unparsed.Add(1)
@@ -156,7 +156,7 @@ func (s *session) takeCommands(client *bufio.Reader) {
 }
 
 // take sends a command when the controller lets it go, and returns false when the connection is over.
-func (s *session) take(next received) bool {
+func (s *session) take(next clientInput) bool {
 	command := &Command{Conn: s.conn.ID, Args: next.args}
 	name := command.Name()
 	controller := s.proxy.Controller()
@@ -178,7 +178,7 @@ func (s *session) take(next received) bool {
 		s.send(e, next.raw)
 		return true
 	}
-	if !s.awaitReplies() {
+	if !s.awaitIdle() {
 		return false
 	}
 	action := controller.Decide(s.ctx, command)
@@ -240,8 +240,8 @@ func (s *session) flush() {
 	}
 }
 
-// awaitReplies waits until every command is answered, and returns false when the connection is over.
-func (s *session) awaitReplies() bool {
+// awaitIdle waits until every command is answered, and returns false when the connection is over.
+func (s *session) awaitIdle() bool {
 	s.flush()
 	for {
 		s.mu.Lock()
@@ -286,7 +286,7 @@ func (s *session) readServer() {
 		}
 		if err == nil && out[from] != '>' { // a push belongs to no command
 			var over bool
-			if out, over = s.replied(out, from); over {
+			if out, over = s.onReply(out, from); over {
 				return
 			}
 		}
@@ -319,7 +319,7 @@ func (s *session) stopReading() {
 	s.notifyIdle()
 }
 
-// notifyIdle wakes awaitReplies.
+// notifyIdle wakes awaitIdle.
 func (s *session) notifyIdle() {
 	select {
 	case s.idle <- struct{}{}:
@@ -327,8 +327,8 @@ func (s *session) notifyIdle() {
 	}
 }
 
-// replied takes the reply that out holds from a place on, and returns what goes to the client. over says that the connection was cut instead.
-func (s *session) replied(out []byte, from int) (pass []byte, over bool) {
+// onReply takes the reply that out holds from a place on, and returns what goes to the client. over says that the connection was cut instead.
+func (s *session) onReply(out []byte, from int) (pass []byte, over bool) {
 	s.mu.Lock()
 	if len(s.sent) == 0 { // such as the error with which a server greets one client too many
 		s.mu.Unlock()

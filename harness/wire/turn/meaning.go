@@ -60,8 +60,8 @@ func Read(data []byte) Meaning {
 // textCommands are the commands of memcached. A value may begin with any word, but it follows its command at once.
 var textCommands = regexp.MustCompile(`^(?:get|gets|gat|gats|set|add|replace|append|prepend|cas|delete|incr|decr|touch|mg|ms|md|ma|mn)(?: [^\r\n]*)?\r\n`)
 
-// beginsCommand tells whether data begins a command of MongoDB or memcached, and does not go on with an earlier one.
-func beginsCommand(data []byte) bool {
+// startsCommand tells whether data begins a command of MongoDB or memcached, and does not go on with an earlier one.
+func startsCommand(data []byte) bool {
 	_, mongo := readMongo(data)
 	return mongo || textCommands.Match(data)
 }
@@ -135,13 +135,13 @@ func readMongo(data []byte) (m Meaning, ok bool) {
 		m.Text = name + " " + valueText(elements[0].Value())
 	}
 	if name == "findAndModify" {
-		m.Upsert = upsertedFields(body, "query")
+		m.Upsert = upsertFields(body, "query")
 	}
 	updates, _ := body.Lookup("updates").ArrayOK()
 	values, _ := updates.Values() // of an invalid list, nothing is known
 	for _, value := range values {
 		if update, ok := value.DocumentOK(); ok {
-			m.Upsert = cmp.Or(m.Upsert, upsertedFields(update, "q"))
+			m.Upsert = cmp.Or(m.Upsert, upsertFields(update, "q"))
 		}
 	}
 	if database, ok := body.Lookup("$db").StringValueOK(); ok && m.Upsert != "" {
@@ -168,7 +168,7 @@ func (m *Meaning) addSequence(section []byte) (texts []string) {
 		if size < 5 || size > len(document) {
 			break
 		}
-		m.Upsert = cmp.Or(m.Upsert, upsertedFields(document[:size], "q"))
+		m.Upsert = cmp.Or(m.Upsert, upsertFields(document[:size], "q"))
 		texts = append(texts, documentText(document[:size]))
 		m.Form += " " + documentForm(document[:size])
 		document = document[size:]
@@ -176,8 +176,8 @@ func (m *Meaning) addSequence(section []byte) (texts []string) {
 	return texts
 }
 
-// upsertedFields are the fields of a filter, in parentheses, if the command may create a document; "" if it does not.
-func upsertedFields(command bson.Raw, filter string) string {
+// upsertFields are the fields of a filter, in parentheses, if the command may create a document; "" if it does not.
+func upsertFields(command bson.Raw, filter string) string {
 	if creates, ok := command.Lookup("upsert").BooleanOK(); !ok || !creates {
 		return ""
 	}

@@ -31,7 +31,7 @@ type Request struct {
 type Options = wire.FollowOptions
 
 // Proxy is the path of clients to a server.
-type Proxy = wire.Followed[Controller]
+type Proxy = wire.StepProxy[Controller]
 
 // Listen starts a proxy. The caller must Close it.
 func Listen(o Options) (*Proxy, error) {

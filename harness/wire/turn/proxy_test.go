@@ -73,7 +73,7 @@ func (j *judge) Decide(ctx context.Context, r *turnwire.Request) wire.Action {
 		<-ctx.Done()
 		return wire.Action{Verb: wire.CutBefore}
 	}
-	return wire.Action{Verb: map[string]wire.Verb{"before": wire.CutBefore, "after": wire.CutAfter, "flight": wire.CutInFlight}[word]}
+	return wire.Action{Verb: map[string]wire.ActionKind{"before": wire.CutBefore, "after": wire.CutAfter, "flight": wire.CutInFlight}[word]}
 }
 
 func (j *judge) Ended(r *turnwire.Request, end wire.End, reply []byte) {

@@ -18,15 +18,15 @@ const readAhead = 16
 type session struct {
 	proxy   *Proxy
 	conn    *wire.Conn
-	pieces  chan piece
+	pieces  chan chunk
 	ctx     context.Context // ends with the client
 	gone    context.CancelFunc
 	current atomic.Pointer[exchange] // the request that has no answer yet; nil while it is the client's turn
 	deaf    atomic.Bool              // nothing goes to the client any more
 }
 
-// piece is what the client has sent, as one read returned it, or the end of its stream.
-type piece struct {
+// chunk is what the client has sent, as one read returned it, or the end of its stream.
+type chunk struct {
 	data []byte
 	err  error
 }
@@ -46,7 +46,7 @@ func (e *exchange) ended(end wire.End, reply []byte) {
 }
 
 func newSession(p *Proxy, c *wire.Conn) *session {
-	s := &session{proxy: p, conn: c, pieces: make(chan piece, readAhead)}
+	s := &session{proxy: p, conn: c, pieces: make(chan chunk, readAhead)}
 	s.ctx, s.gone = context.WithCancel(c.Context())
 	return s
 }
@@ -57,7 +57,7 @@ func (s *session) run(client *bufio.Reader) {
 	var readers sync.WaitGroup
 	readers.Go(func() { s.readClient(client) })
 	readers.Go(s.readServer)
-	s.takePieces()
+	s.forwardRequests()
 	readers.Wait()
 	if e := s.current.Swap(nil); e != nil {
 		e.ended(wire.Lost, nil)
@@ -72,7 +72,7 @@ func (s *session) readClient(client io.Reader) {
 			s.gone()
 		}
 		select {
-		case s.pieces <- piece{data[:n], err}:
+		case s.pieces <- chunk{data[:n], err}:
 		case <-s.conn.Context().Done():
 			return
 		}
@@ -82,17 +82,17 @@ func (s *session) readClient(client io.Reader) {
 	}
 }
 
-// takePieces passes on what the client sends, in its order.
-func (s *session) takePieces() {
+// forwardRequests passes on what the client sends, in its order.
+func (s *session) forwardRequests() {
 	for {
-		var next piece
+		var next chunk
 		select {
 		case next = <-s.pieces:
 		case <-s.conn.Context().Done():
 			return
 		}
 		if len(next.data) > 0 {
-			if e := s.current.Load(); e != nil && beginsCommand(next.data) { // the client does not wait for answers, but its commands take turns all the same
+			if e := s.current.Load(); e != nil && startsCommand(next.data) { // the client does not wait for answers, but its commands take turns all the same
 				select {
 				case <-e.answered:
 				case <-s.conn.Context().Done():

@@ -23,7 +23,7 @@ func main() {
 	}
 	pay := handlePayment(pool)
 	if os.Getenv("BUG") == "mutex" {
-		pay = handlePaymentUnderMutex(pool)
+		pay = handlePaymentWithMutex(pool)
 	}
 	http.HandleFunc("POST /payments", pay)
 	log.Fatal(http.ListenAndServe("127.0.0.1:"+os.Getenv("PORT"), nil))

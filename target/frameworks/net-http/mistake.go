@@ -12,8 +12,8 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// handlePaymentUnderMutex is BUG=mutex: a mutex protects the search for the key, and no unique key protects the table. A second process has a mutex of its own.
-func handlePaymentUnderMutex(pool *pgxpool.Pool) http.HandlerFunc {
+// handlePaymentWithMutex is BUG=mutex: a mutex protects the search for the key, and no unique key protects the table. A second process has a mutex of its own.
+func handlePaymentWithMutex(pool *pgxpool.Pool) http.HandlerFunc {
 	if _, err := pool.Exec(context.Background(), `ALTER TABLE payments DROP CONSTRAINT IF EXISTS payments_idempotency_key_key`); err != nil {
 		log.Fatal(err)
 	}

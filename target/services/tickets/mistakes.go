@@ -9,18 +9,18 @@ import (
 
 // mistakes were all made in public: services.yaml says where. BUG=name chooses one.
 var mistakes = map[string]func(*box){
-	"get-then-set":          func(b *box) { b.claim, b.reserve = b.lookThenLock, reserve },
+	"get-then-set":          func(b *box) { b.claim, b.reserve = b.checkThenLock, reserve },
 	"claim-overwritten":     func(b *box) { b.claim, b.reserve = b.alwaysLock, reserve },
 	"expiry-set-later":      func(b *box) { b.claim = b.lockThenExpire },
 	"lock-outlived":         func(b *box) { b.reserve = reserve },
 	"lock-of-another":       func(b *box) { b.claim, b.reserve = b.lockForAll, reserve },
-	"answer-not-read-again": func(b *box) { b.sell, b.reserve = b.sellUnlessStored, reserve },
+	"answer-not-read-again": func(b *box) { b.sell, b.reserve = b.replayOrSell, reserve },
 	"fails-open":            func(b *box) { b.sell, b.reserve = b.sellWithoutRedis, reserve },
 	"done-before-work":      func(b *box) { b.sell = b.answerThenWork },
 	"lock-before-commit":    func(b *box) { b.sell, b.reserve = b.releaseThenCommit, reserve },
 	"answer-after-commit":   func(b *box) { b.reserve = reserve }, // its row is written before its answer is kept
-	"new-key-for-charge":    func(b *box) { b.charge = b.chargeAnew },
-	"charged-unless-marked": func(b *box) { b.sell = b.chargeUnlessMarked },
+	"new-key-for-charge":    func(b *box) { b.charge = b.chargeWithNewKey },
+	"charged-unless-marked": func(b *box) { b.sell = b.chargeWithoutLock },
 }
 
 // reserve relies on the lock.
@@ -29,7 +29,7 @@ func reserve(ctx context.Context, db querier, key string) (ticket int64, err err
 	return ticket, err
 }
 
-func (b *box) lookThenLock(ctx context.Context, key string) (func(), error) {
+func (b *box) checkThenLock(ctx context.Context, key string) (func(), error) {
 	if b.redis.Get(ctx, "lock:"+key).Val() != "" {
 		return nil, errBusy
 	}
@@ -62,7 +62,7 @@ func (b *box) lockForAll(ctx context.Context, key string) (func(), error) {
 	return release, err
 }
 
-func (b *box) sellUnlessStored(ctx context.Context, key string) (string, error) {
+func (b *box) replayOrSell(ctx context.Context, key string) (string, error) {
 	if answer, err := b.stored(ctx, key); answer != "" || err != nil {
 		return answer, err
 	}
@@ -132,13 +132,13 @@ func (b *box) releaseThenCommit(ctx context.Context, key string) (answer string,
 	return answer, err
 }
 
-// chargeAnew sends a new key with each attempt.
-func (b *box) chargeAnew(ctx context.Context, key string) (string, error) {
+// chargeWithNewKey sends a new key with each attempt.
+func (b *box) chargeWithNewKey(ctx context.Context, key string) (string, error) {
 	return b.chargeOnce(ctx, key+" "+uuid.NewString())
 }
 
-// chargeUnlessMarked takes no lock: the ticket says whether it was paid.
-func (b *box) chargeUnlessMarked(ctx context.Context, key string) (string, error) {
+// chargeWithoutLock takes no lock: the ticket says whether it was paid.
+func (b *box) chargeWithoutLock(ctx context.Context, key string) (string, error) {
 	ticket, err := b.reserve(ctx, b.db, key)
 	if err != nil {
 		return "", err
@@ -147,7 +147,7 @@ func (b *box) chargeUnlessMarked(ctx context.Context, key string) (string, error
 	if err := b.db.QueryRow(ctx, "SELECT charge IS NOT NULL FROM tickets WHERE id = $1", ticket).Scan(&paid); err != nil || paid {
 		return answerFor(ticket), err
 	}
-	charge, err := b.chargeAnew(ctx, key)
+	charge, err := b.chargeWithNewKey(ctx, key)
 	if err != nil {
 		return "", err
 	}

@@ -65,7 +65,7 @@ func main() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	w := &wallet{db: db, id: payerAndKey, fingerprint: fingerprint, transfer: transfer, replay: asStored}
+	w := &wallet{db: db, id: keyPerUser, fingerprint: fingerprint, transfer: transfer, replay: asStored}
 	w.once, w.nextJob = w.inOneTransaction, nextJob+` FOR UPDATE SKIP LOCKED`
 	if bug := os.Getenv("BUG"); bug != "" {
 		mistake, known := mistakes[bug]
@@ -114,8 +114,8 @@ func (w *wallet) pay(rw http.ResponseWriter, r *http.Request) {
 	write(rw, a)
 }
 
-// payerAndKey keeps payers apart that use the same key.
-func payerAndKey(payer, key string) string { return payer + ":" + key }
+// keyPerUser keeps payers apart that use the same key.
+func keyPerUser(payer, key string) string { return payer + ":" + key }
 
 // fingerprint is equal for requests that ask for the same thing, however their JSON is spelled.
 func fingerprint(r *http.Request, _ []byte, p payment) string {

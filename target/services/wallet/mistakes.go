@@ -25,24 +25,24 @@ var mistakes = map[string]func(*wallet){
 
 	// What belongs together
 	"answer-saved-after-commit": func(w *wallet) { w.once = w.payThenSave },
-	"commit-error-ignored":      func(w *wallet) { w.once = w.commitAnyway },
+	"commit-error-ignored":      func(w *wallet) { w.once = w.commitWithoutCheck },
 	"balance-read-then-written": func(w *wallet) { w.transfer = readThenWrite },
 	"debit-before-claim":        func(w *wallet) { w.once, w.transfer = w.debitThenClaim, insertOnly },
 	"debit-outside-transaction": func(w *wallet) { w.once, w.transfer = w.retryConflicts, w.debitOnPool },
 	"job-not-locked":            func(w *wallet) { w.nextJob = nextJob }, // two workers may pay the same one (queue.yaml)
 
 	// What a duplicate is told
-	"duplicate-told-insufficient-fund": func(w *wallet) { w.once = w.everyErrorIs(http.StatusBadRequest, "INSUFFICIENT_FUND") },
-	"duplicate-gets-500":               func(w *wallet) { w.once = w.everyErrorIs(http.StatusInternalServerError, "internal error") },
-	"duplicate-gets-503":               func(w *wallet) { w.once = w.busy },
+	"duplicate-told-insufficient-fund": func(w *wallet) { w.once = w.allErrorsAs(http.StatusBadRequest, "INSUFFICIENT_FUND") },
+	"duplicate-gets-500":               func(w *wallet) { w.once = w.allErrorsAs(http.StatusInternalServerError, "internal error") },
+	"duplicate-gets-503":               func(w *wallet) { w.once = w.unavailableInFlight },
 	"error-kept":                       func(w *wallet) { w.once = w.keepErrors },
 
 	// Which requests are the same
 	"key-cut": func(w *wallet) { // to fit into a column
-		w.id = func(payer, key string) string { return fmt.Sprintf("%.20s", payerAndKey(payer, key)) }
+		w.id = func(payer, key string) string { return fmt.Sprintf("%.20s", keyPerUser(payer, key)) }
 	},
 	"key-in-lower-case": func(w *wallet) {
-		w.id = func(payer, key string) string { return strings.ToLower(payerAndKey(payer, key)) }
+		w.id = func(payer, key string) string { return strings.ToLower(keyPerUser(payer, key)) }
 	},
 	"owner-forgotten": func(w *wallet) {
 		w.id = func(_, key string) string { return key }
@@ -173,8 +173,8 @@ func (w *wallet) payThenSave(ctx context.Context, q request) (a answer, err erro
 	return a, err
 }
 
-// commitAnyway has the usual "defer tx.Commit", which tells nobody that the commit has failed.
-func (w *wallet) commitAnyway(ctx context.Context, q request) (answer, error) {
+// commitWithoutCheck has the usual "defer tx.Commit", which tells nobody that the commit has failed.
+func (w *wallet) commitWithoutCheck(ctx context.Context, q request) (answer, error) {
 	tx, err := w.db.Begin(ctx)
 	if err != nil {
 		return answer{}, err
@@ -257,8 +257,8 @@ func (w *wallet) debitOnPool(ctx context.Context, tx pgx.Tx, q request) (answer,
 	return insertPayment(ctx, tx, q)
 }
 
-// everyErrorIs looks for the key before it inserts it. The loser of a race violates the unique key, and that is answered as every error is.
-func (w *wallet) everyErrorIs(status int, text string) func(context.Context, request) (answer, error) {
+// allErrorsAs looks for the key before it inserts it. The loser of a race violates the unique key, and that is answered as every error is.
+func (w *wallet) allErrorsAs(status int, text string) func(context.Context, request) (answer, error) {
 	return func(ctx context.Context, q request) (answer, error) {
 		a, err := w.stored(ctx, w.db, q)
 		if !errors.Is(err, pgx.ErrNoRows) {
@@ -281,8 +281,8 @@ func (w *wallet) everyErrorIs(status int, text string) func(context.Context, req
 	}
 }
 
-// busy does not wait for the first request. It is right that the key is taken, but 503 says that the service is down.
-func (w *wallet) busy(ctx context.Context, q request) (a answer, err error) {
+// unavailableInFlight does not wait for the first request. It is right that the key is taken, but 503 says that the service is down.
+func (w *wallet) unavailableInFlight(ctx context.Context, q request) (a answer, err error) {
 	err = pgx.BeginFunc(ctx, w.db, func(tx pgx.Tx) error {
 		var free bool
 		if err := tx.QueryRow(ctx, `SELECT pg_try_advisory_xact_lock(hashtext($1))`, q.id).Scan(&free); err != nil {

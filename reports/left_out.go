@@ -14,17 +14,17 @@ func judged(findings []verdict.Finding) []verdict.Finding {
 	return slices.DeleteFunc(slices.Clone(findings), func(f verdict.Finding) bool { return f.Status == verdict.NotJudged })
 }
 
-// unjudged is why something was left out, and the names of the invariants or scenarios.
-type unjudged struct {
+// leftOutGroup is why something was left out, and the names of the invariants or scenarios.
+type leftOutGroup struct {
 	Why   string
 	Names []string
 }
 
-// addUnjudged adds a name to those that were left out for the same reason.
-func addUnjudged(list []unjudged, name, why string) []unjudged {
-	at := slices.IndexFunc(list, func(u unjudged) bool { return u.Why == why })
+// addLeftOut adds a name to those that were left out for the same reason.
+func addLeftOut(list []leftOutGroup, name, why string) []leftOutGroup {
+	at := slices.IndexFunc(list, func(u leftOutGroup) bool { return u.Why == why })
 	if at < 0 {
-		return append(list, unjudged{Why: why, Names: []string{name}})
+		return append(list, leftOutGroup{Why: why, Names: []string{name}})
 	}
 	list[at].Names = append(list[at].Names, name)
 	return list
@@ -34,7 +34,7 @@ func addUnjudged(list []unjudged, name, why string) []unjudged {
 const mostUnjudged = 3
 
 // String names the first invariants and the reason.
-func (u unjudged) String() string {
+func (u leftOutGroup) String() string {
 	names := strings.Join(u.Names[:min(len(u.Names), mostUnjudged)], ", ")
 	if more := len(u.Names) - mostUnjudged; more > 0 {
 		names += fmt.Sprintf(" and %d more", more)
@@ -45,8 +45,8 @@ func (u unjudged) String() string {
 // explained is how many reasons a summary gives in full.
 const explained = 2
 
-// needed names the lines that a target file lacks, without what each is for.
-func needed(list []unjudged) string {
+// missingFields names the lines that a target file lacks, without what each is for.
+func missingFields(list []leftOutGroup) string {
 	var fields []string
 	checks := 0
 	for _, u := range list {
@@ -61,7 +61,7 @@ func needed(list []unjudged) string {
 }
 
 // notJudged lists what none of the runs has judged and the user can change, once for each reason.
-func notJudged(runs ...verdict.Run) (out []unjudged) {
+func notJudged(runs ...verdict.Run) (out []leftOutGroup) {
 	done := map[string]bool{}
 	for _, r := range runs {
 		for _, f := range judged(r.Verdict.Findings) {
@@ -74,7 +74,7 @@ func notJudged(runs ...verdict.Run) (out []unjudged) {
 				continue
 			}
 			done[f.Invariant] = true
-			out = addUnjudged(out, f.Invariant, f.Why)
+			out = addLeftOut(out, f.Invariant, f.Why)
 		}
 	}
 	return out
@@ -93,9 +93,9 @@ type NotRun struct{ Scenario, Why string }
 // WriteNotRun writes why scenarios were left out, once for each reason.
 func WriteNotRun(w io.Writer, t Terminal, list []NotRun) error {
 	p := t.printer()
-	var reasons []unjudged
+	var reasons []leftOutGroup
 	for _, s := range list {
-		reasons = addUnjudged(reasons, s.Scenario, s.Why)
+		reasons = addLeftOut(reasons, s.Scenario, s.Why)
 	}
 	for _, u := range reasons {
 		p.paragraph(faint, "Not run: ", escapeLine(strings.Join(u.Names, ", ")+": "+u.Why))

@@ -11,14 +11,14 @@ import (
 // none.
 const blockersSQL = `SELECT pid, pg_blocking_pids(pid) FROM unnest($1::int[]) AS pid`
 
-// watcher asks the database which sessions wait for which, over a connection of its own. After a crash of the database it connects again.
-type watcher struct {
+// lockReader asks the database which sessions wait for which, over a connection of its own. After a crash of the database it connects again.
+type lockReader struct {
 	dsn  string
 	conn *pgx.Conn
 }
 
 // blockers returns the backends that each of pids waits for.
-func (w *watcher) blockers(ctx context.Context, pids []int32) (map[int32][]int32, error) {
+func (w *lockReader) blockers(ctx context.Context, pids []int32) (map[int32][]int32, error) {
 	if w.conn.IsClosed() {
 		conn, err := pgx.Connect(ctx, w.dsn)
 		if err != nil {
@@ -43,4 +43,4 @@ func (w *watcher) blockers(ctx context.Context, pids []int32) (map[int32][]int32
 	return out, nil
 }
 
-func (w *watcher) close(ctx context.Context) error { return w.conn.Close(ctx) }
+func (w *lockReader) close(ctx context.Context) error { return w.conn.Close(ctx) }

@@ -9,12 +9,12 @@ import (
 // spelling is a body with the same values as another one.
 type spelling struct{ body, differs string }
 
-// respell writes a JSON object in other ways.
-func respell(body string) []spelling {
+// spellingVariants writes a JSON object in other ways.
+func spellingVariants(body string) []spelling {
 	var spaced bytes.Buffer
 	_ = json.Indent(&spaced, []byte(body), "", "\t") // the body is valid
 	list := []spelling{{" \r\n" + spaced.String() + "\n", "only the white space is different"}}
-	if reversed := reorder(body); reversed != body {
+	if reversed := reverseMembers(body); reversed != body {
 		list = append(list, spelling{reversed, "only the order of the members is different"})
 	}
 	if at := stringValue.FindStringSubmatchIndex(body); at != nil {

@@ -9,9 +9,9 @@ import (
 	"github.com/idemstorm/idemstorm/harness/verdict"
 )
 
-// Unfelt lists the faults of a run that the history does not prove to have struck anything, each in a sentence: what held in such a fault was
-// not put to the test. It reads the fault table, so it comes after Summarise. Of a run that was stopped nothing is expected.
-func Unfelt(run verdict.Run) (list []string) {
+// FaultsWithoutEffect lists the faults of a run that the history does not prove to have struck anything, each in a sentence: what held in such a fault was
+// not put to the test. It reads the fault table, so it comes after Summarize. Of a run that was stopped nothing is expected.
+func FaultsWithoutEffect(run verdict.Run) (list []string) {
 	if run.Verdict.Interrupted {
 		return nil
 	}

@@ -16,8 +16,8 @@ const DefaultRecovery = 10 * time.Second
 // MaxTTL is the longest time that a key may be kept (ADR-0138).
 const MaxTTL = week
 
-// Described is what a target file says about the promises of a server.
-type Described struct {
+// Spec is what a target file says about the promises of a server.
+type Spec struct {
 	Routes     []Route
 	Profile    *Profile // nil: only the statuses below are stated
 	Exact      bool     // the server keeps to ADR-0138 in every detail, beyond the rows of the profile
@@ -38,7 +38,7 @@ type Described struct {
 }
 
 // Contract is what the server promises. Every contract promises at most one execution for each key, and one execution for each 2xx.
-func (d Described) Contract() Contract {
+func (d Spec) Contract() Contract {
 	c := Contract{
 		Routes: d.Routes, StaleAfter: d.StaleAfter, Deadline: d.Deadline, MaxTTL: MaxTTL, Claims: d.Claims, Recovery: d.Recovery, Traced: d.Traced,
 		Unstated: maps.Clone(d.Unseen),
@@ -87,7 +87,7 @@ func (d Described) Contract() Contract {
 var alwaysApart = []Situation{SimilarKey, OtherUser}
 
 // withoutProfile makes the contract of a server without a profile: only the stated statuses and the class of a status have a meaning.
-func (d Described) withoutProfile(c *Contract) {
+func (d Spec) withoutProfile(c *Contract) {
 	for _, stated := range []struct {
 		answer   Answer
 		statuses []int
@@ -160,7 +160,7 @@ func (p Profile) answers() (rules []Rule) {
 		}
 		// A status without a code must have no other meaning. In flight is the exception: the client asks again, which does no harm.
 		for _, status := range row.Status {
-			if row.Code != "" || named.situation == SameInFlight || !p.ambiguous(named.situation, status) {
+			if row.Code != "" || named.situation == SameInFlight || !p.hasOtherMeaning(named.situation, status) {
 				rules = append(rules, Rule{Answer: named.answer, Status: status, Error: row.Code})
 			}
 		}
@@ -177,8 +177,8 @@ func (p Profile) answers() (rules []Rule) {
 	return append(rules, otherErrors...)
 }
 
-// ambiguous reports whether a status may have another meaning than a refusal in this situation. 400 always may.
-func (p Profile) ambiguous(s Situation, status int) bool {
+// hasOtherMeaning reports whether a status may have another meaning than a refusal in this situation. 400 always may.
+func (p Profile) hasOtherMeaning(s Situation, status int) bool {
 	return status == 400 || slices.ContainsFunc(p.Rows, func(r Promise) bool {
 		alike := r.Situation == OtherInFlight && s == OtherRequest || r.Situation == AfterFailure && s == AfterRefusal || r.Situation == AfterRefusal && s == AfterFailure
 		return r.Situation != s && !alike && r.Does == Refuses && slices.Contains(r.Status, status)

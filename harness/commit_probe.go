@@ -19,9 +19,9 @@ const (
 	commitSQL = `SELECT txid_current()`
 )
 
-// commitTimer shows whether this machine and its database are slow, independently of the server under test: it commits almost nothing, past the
+// commitProbe shows whether this machine and its database are slow, independently of the server under test: it commits almost nothing, past the
 // proxies, and notes each commit that was late.
-type commitTimer struct {
+type commitProbe struct {
 	dsn  string
 	zero time.Time
 	late time.Duration // a commit that takes as long is late
@@ -31,7 +31,7 @@ type commitTimer struct {
 
 // run times commits from the last heal on: then keys have a limited time to settle, and before, faults make the database late on purpose.
 // stop waits until the last commit has ended.
-func (t *commitTimer) run(ctx context.Context, healed <-chan struct{}) (stop func()) {
+func (t *commitProbe) run(ctx context.Context, healed <-chan struct{}) (stop func()) {
 	if t.dsn == "" { // the database of a running service
 		return func() {}
 	}
@@ -66,7 +66,7 @@ func (t *commitTimer) run(ctx context.Context, healed <-chan struct{}) (stop fun
 
 // commit makes the commit that was due at a moment, and notes it if it was late. A commit that failed shows how slow the machine is only if it ran
 // into the time limit.
-func (t *commitTimer) commit(ctx context.Context, due time.Time) {
+func (t *commitProbe) commit(ctx context.Context, due time.Time) {
 	bounded, cancel := context.WithTimeout(ctx, commitWithin)
 	defer cancel()
 	var err error
@@ -86,7 +86,7 @@ func (t *commitTimer) commit(ctx context.Context, due time.Time) {
 	t.note(history.Note{AtNS: int64(time.Since(t.zero)), Kind: noteLate, Text: took.String(), TookNS: int64(took)})
 }
 
-func (t *commitTimer) close() {
+func (t *commitProbe) close() {
 	if t.conn == nil {
 		return
 	}

@@ -9,8 +9,8 @@ import (
 	"sync"
 )
 
-// Conduct decides how each call is treated, by a Behaviour that may change at any time. Its zero value treats all calls well.
-type Conduct struct {
+// Policy decides how each call is treated, by a Behaviour that may change at any time. Its zero value treats all calls well.
+type Policy struct {
 	mu        sync.Mutex
 	behaviour Behaviour
 	count     int        // calls since the last change of behaviour
@@ -18,7 +18,7 @@ type Conduct struct {
 }
 
 // SetBehaviour changes the behaviour from the next call on.
-func (c *Conduct) SetBehaviour(behaviour Behaviour) error {
+func (c *Policy) SetBehaviour(behaviour Behaviour) error {
 	if err := behaviour.validate(); err != nil {
 		return fmt.Errorf("behaviour of the payment provider: %w", err)
 	}
@@ -29,7 +29,7 @@ func (c *Conduct) SetBehaviour(behaviour Behaviour) error {
 }
 
 // Behaviour is what SetBehaviour has set last.
-func (c *Conduct) Behaviour() Behaviour {
+func (c *Policy) Behaviour() Behaviour {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.behaviour
@@ -37,7 +37,7 @@ func (c *Conduct) Behaviour() Behaviour {
 
 // Next returns the behaviour for one more call, and whether that call fails. It draws for every call, so that the n-th call has the same result in every
 // run with the same seed.
-func (c *Conduct) Next() (behaviour Behaviour, fails bool) {
+func (c *Policy) Next() (behaviour Behaviour, fails bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.count++

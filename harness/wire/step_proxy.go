@@ -18,22 +18,22 @@ type FollowOptions struct {
 // ErrNotFollowing is returned by SetController on a proxy that passes bytes unread.
 var ErrNotFollowing = errors.New("wire: the proxy does not follow the protocol (Options.Follow)")
 
-// Followed is a proxy that follows a protocol, and asks a controller of type C about its steps.
-type Followed[C any] struct {
+// StepProxy is a proxy that follows a protocol, and asks a controller of type C about its steps.
+type StepProxy[C any] struct {
 	*Proxy
 	follow  bool
 	control atomic.Pointer[C]
 }
 
 // Follow starts a proxy. run runs a connection that is followed, from the first byte of the session. The caller must Close the proxy.
-func Follow[C any](o FollowOptions, run func(*Followed[C], *Conn, *bufio.Reader)) (p *Followed[C], err error) {
-	p = &Followed[C]{follow: o.Follow}
+func Follow[C any](o FollowOptions, run func(*StepProxy[C], *Conn, *bufio.Reader)) (p *StepProxy[C], err error) {
+	p = &StepProxy[C]{follow: o.Follow}
 	p.control.Store(new(C))
 	options := Options{Upstream: o.Upstream, Addr: o.Addr, Seed: o.Seed}
 	options.Serve = func(c *Conn) {
 		r, open := bufio.NewReaderSize(c.Client, ChunkSize), false
 		if open = c.AwaitOpen(r); open && o.Secure {
-			r, open = c.Secured(r)
+			r, open = c.PlainReader(r)
 		}
 		if !open || !c.Connect() {
 			return
@@ -52,10 +52,10 @@ func Follow[C any](o FollowOptions, run func(*Followed[C], *Conn, *bufio.Reader)
 }
 
 // Controller decides on the next step; nil if none was set.
-func (p *Followed[C]) Controller() C { return *p.control.Load() }
+func (p *StepProxy[C]) Controller() C { return *p.control.Load() }
 
 // SetController lets another controller, or none (nil), decide on every step that arrives from now on.
-func (p *Followed[C]) SetController(c C) error {
+func (p *StepProxy[C]) SetController(c C) error {
 	if !p.follow {
 		return ErrNotFollowing
 	}

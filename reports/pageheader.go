@@ -6,8 +6,8 @@ import (
 	"github.com/idemstorm/idemstorm/harness/verdict"
 )
 
-// firstScreen is the top of a page about one or several runs: the verdict, the worst mistake with what shows it, and the command that repeats it.
-type firstScreen struct {
+// pageHeader is the top of a page about one or several runs: the verdict, the worst mistake with what shows it, and the command that repeats it.
+type pageHeader struct {
 	Exit        int
 	Word, Glyph string
 	About       string // what was run
@@ -17,23 +17,23 @@ type firstScreen struct {
 	Crashes     []verdict.Crash
 	Reasons     []string // why something could not be checked, or which limit was missed
 	Reproduce   string
-	Tiles       []tile
+	Tiles       []keyFigure
 }
 
-// tile is one figure of the first screen.
-type tile struct {
+// keyFigure is one figure of the first screen.
+type keyFigure struct {
 	Value, Name string
 	Bad         bool
 }
 
-// newFirstScreen expects runs whose strings are safe to show.
-func newFirstScreen(runs ...verdict.Run) firstScreen {
+// newPageHeader expects runs whose strings are safe to show.
+func newPageHeader(runs ...verdict.Run) pageHeader {
 	var verdicts []verdict.Verdict
 	for _, r := range runs {
 		verdicts = append(verdicts, r.Verdict)
 	}
 	exit := verdict.Exit(verdicts)
-	s := firstScreen{Exit: exit, Word: exitWords[exit], Glyph: exitGlyphs[exit], Title: capitalize(exitMeanings[exit]), Mistakes: findMistakes(runs...)}
+	s := pageHeader{Exit: exit, Word: exitWords[exit], Glyph: exitGlyphs[exit], Title: capitalize(exitMeanings[exit]), Mistakes: groupByMistake(runs...)}
 	passed := 0
 	var keys, requests int64
 	for _, r := range runs {
@@ -65,22 +65,22 @@ func newFirstScreen(runs ...verdict.Run) firstScreen {
 		s.About = sentence(" on ", r.Scenario, r.Subject)
 		held, all := r.Verdict.Passed()
 		if all > 0 {
-			s.Tiles = append(s.Tiles, tile{fmt.Sprintf("%d of %d", held, all), "checks passed", held < all})
+			s.Tiles = append(s.Tiles, keyFigure{fmt.Sprintf("%d of %d", held, all), "checks passed", held < all})
 		}
 	} else {
 		s.About = plural(int64(len(runs)), "scenario", "scenarios")
-		s.Tiles = append(s.Tiles, tile{fmt.Sprintf("%d of %d", passed, len(runs)), "scenarios passed", passed < len(runs)})
+		s.Tiles = append(s.Tiles, keyFigure{fmt.Sprintf("%d of %d", passed, len(runs)), "scenarios passed", passed < len(runs)})
 	}
-	s.Tiles = append(s.Tiles, tile{count(keys), "keys", false}, tile{count(requests), "requests", false})
+	s.Tiles = append(s.Tiles, keyFigure{count(keys), "keys", false}, keyFigure{count(requests), "requests", false})
 	if len(runs) == 1 {
 		if n := len(runs[0].Windows); n > 0 {
-			s.Tiles = append(s.Tiles, tile{count(int64(n)), "faults", false})
+			s.Tiles = append(s.Tiles, keyFigure{count(int64(n)), "faults", false})
 		}
 		if losses := runs[0].Verdict.Losses; losses != nil {
-			s.Tiles = append(s.Tiles, tile{count(int64(len(losses.Orders))), "lost orders, which the scenario allows", false})
+			s.Tiles = append(s.Tiles, keyFigure{count(int64(len(losses.Orders))), "lost orders, which the scenario allows", false})
 		}
 		if p99 := allP99(runs[0]); p99.Known {
-			s.Tiles = append(s.Tiles, tile{duration(p99.Value), "p99 response time", false})
+			s.Tiles = append(s.Tiles, keyFigure{duration(p99.Value), "p99 response time", false})
 		}
 	}
 	return s

@@ -34,13 +34,13 @@ func (s *search) noteWaiting(t Trace) {
 	}
 }
 
-// outwait plays a few more schedules, if a request has waited for another one and may give up: the others are held until it has its answer. It may do the
+// exploreTimeout plays a few more schedules, if a request has waited for another one and may give up: the others are held until it has its answer. It may do the
 // work itself. The others are held before their last step first, then before the one that precedes it, and so on.
-func (s *search) outwait(ctx context.Context) error {
+func (s *search) exploreTimeout(ctx context.Context) error {
 	if len(s.waits) == 0 || s.found != nil || s.share || s.opts.Hurried || ctx.Err() != nil {
 		return nil
 	}
-	o := &outwaited{until: time.Now().Add(patience)}
+	o := &timeoutStrategy{until: time.Now().Add(patience)}
 	for _, left := range slices.Sorted(maps.Keys(s.waits)) {
 		o.places = append(o.places, s.waits[left])
 	}
@@ -50,23 +50,23 @@ func (s *search) outwait(ctx context.Context) error {
 	return err
 }
 
-// outwaited is the strategy of these schedules.
-type outwaited struct {
+// timeoutStrategy is the strategy of these schedules.
+type timeoutStrategy struct {
 	places []waiting
 	until  time.Time
 }
 
-func (o *outwaited) start() chooser  { return o }
-func (*outwaited) restart()          {}
-func (*outwaited) bound() int        { return few }
-func (*outwaited) rest(int) []Share  { return nil }
-func (o *outwaited) next(Trace) bool { return o.skip() }
-func (o *outwaited) skip() bool {
+func (o *timeoutStrategy) start() stepPolicy { return o }
+func (*timeoutStrategy) restart()            {}
+func (*timeoutStrategy) bound() int          { return few }
+func (*timeoutStrategy) rest(int) []Share    { return nil }
+func (o *timeoutStrategy) next(Trace) bool   { return o.skip() }
+func (o *timeoutStrategy) skip() bool {
 	o.places = o.places[1:]
 	return len(o.places) > 0 && time.Now().Before(o.until)
 }
 
-func (o *outwaited) choose(n int, m Moment, _ effect) (int, bool, error) {
+func (o *timeoutStrategy) choose(n int, m Moment, _ effect) (int, bool, error) {
 	place := o.places[0]
 	if n < len(place.before) {
 		want := stepID(place.before[n].Step)

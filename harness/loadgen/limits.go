@@ -8,14 +8,14 @@ import (
 	"golang.org/x/time/rate"
 )
 
-// Caps limit what is sent to a server on another machine. Zero values limit nothing.
-type Caps struct {
+// Limits limit what is sent to a server on another machine. Zero values limit nothing.
+type Limits struct {
 	Rate  float64 // requests a second, after a first burst
 	Total int64   // requests in all
 }
 
 // Share are the caps of one of several load generators that send together.
-func (c Caps) Share(of int) Caps {
+func (c Limits) Share(of int) Limits {
 	if c.Total > 0 {
 		c.Total = max(1, c.Total/int64(of))
 	}
@@ -26,17 +26,17 @@ func (c Caps) Share(of int) Caps {
 // burst is how many requests may be sent at one instant under a rate: the size of a group of duplicates.
 const burst = 16
 
-// ErrCapped is the error of a request that was not sent because Caps.Total was reached.
+// ErrCapped is the error of a request that was not sent because Limits.Total was reached.
 var ErrCapped = errors.New("the cap on requests in all is reached")
 
-// meter makes requests wait or fail as Caps demand. It is safe for concurrent use.
-type meter struct {
+// limiter makes requests wait or fail as Limits demand. It is safe for concurrent use.
+type limiter struct {
 	total int64 // 0 for no limit
 	sent  atomic.Int64
 	rate  *rate.Limiter // nil for no limit
 }
 
-func (m *meter) limit(c Caps) {
+func (m *limiter) limit(c Limits) {
 	m.total = c.Total
 	if c.Rate > 0 {
 		m.rate = rate.NewLimiter(rate.Limit(c.Rate), burst)
@@ -44,7 +44,7 @@ func (m *meter) limit(c Caps) {
 }
 
 // wait returns when one more request may be sent.
-func (m *meter) wait(ctx context.Context) error {
+func (m *limiter) wait(ctx context.Context) error {
 	if m.total > 0 && m.sent.Add(1) > m.total {
 		return ErrCapped
 	}

@@ -30,7 +30,7 @@ var orderSQL string
 
 // findPgbench finds pgbench beside the programs of the PostgreSQL server.
 func findPgbench(binDir string) (string, error) {
-	binDir, err := postgres.FindBinaries(binDir)
+	binDir, err := postgres.FindBinDir(binDir)
 	if err != nil {
 		return "", fmt.Errorf("pgbench: %w", err)
 	}
@@ -41,8 +41,8 @@ func findPgbench(binDir string) (string, error) {
 	return path, nil
 }
 
-// floor measures pgbench with the statements, the number of clients and the handler delay of the server.
-func (b *Bench) floor(ctx context.Context, c bench.Cell) (m bench.Measurement, err error) {
+// measurePgbench measures pgbench with the statements, the number of clients and the handler delay of the server.
+func (b *Bench) measurePgbench(ctx context.Context, c bench.Cell) (m bench.Measurement, err error) {
 	program, err := findPgbench(b.BinDir)
 	if err != nil {
 		return m, err
@@ -53,7 +53,7 @@ func (b *Bench) floor(ctx context.Context, c bench.Cell) (m bench.Measurement, e
 	}
 	defer os.RemoveAll(dir) // the directory around it is removed anyway
 	script := filepath.Join(dir, "order.sql")
-	if err := os.WriteFile(script, []byte(floorScript(c.Handler)), 0o644); err != nil {
+	if err := os.WriteFile(script, []byte(pgbenchScript(c.Handler)), 0o644); err != nil {
 		return m, fmt.Errorf("write pgbench's script: %w", err)
 	}
 	config, err := pgx.ParseConfig(b.databases[c.SyncCommit].Database.DSN)
@@ -100,8 +100,8 @@ func (b *Bench) floor(ctx context.Context, c bench.Cell) (m bench.Measurement, e
 	return m, nil
 }
 
-// floorScript sleeps where the handler does: between the claim and the transaction.
-func floorScript(handler time.Duration) string {
+// pgbenchScript sleeps where the handler does: between the claim and the transaction.
+func pgbenchScript(handler time.Duration) string {
 	if handler == 0 {
 		return orderSQL
 	}

@@ -14,8 +14,8 @@ func (s *story) unfelt(t *testing.T) []string {
 	t.Helper()
 	in := s.input()
 	run := verdict.Run{Verdict: Judge(in)}
-	Summarise(in, &run)
-	return Unfelt(run)
+	Summarize(in, &run)
+	return FaultsWithoutEffect(run)
 }
 
 func TestAFaultThatNobodyFeltProvesNothing(t *testing.T) {
@@ -68,10 +68,10 @@ func TestAFaultWithoutAHealingProvesNothingUnlessTheRunWasStopped(t *testing.T) 
 func TestADelayBesideAnotherFaultNeedNotBeFelt(t *testing.T) {
 	delay := verdict.Window{Fault: 1, Kind: "statement-delay", On: "database", FromNS: 10, UntilNS: 90}
 	refused := verdict.Window{Fault: 2, Kind: "path-refuse", On: "redis", FromNS: 10, UntilNS: 90, Bit: 3, Attempts: 5}
-	if got := Unfelt(verdict.Run{Windows: []verdict.Window{delay, refused}}); got != nil {
+	if got := FaultsWithoutEffect(verdict.Run{Windows: []verdict.Window{delay, refused}}); got != nil {
 		t.Errorf("beside another fault: %q", got)
 	}
-	if got := Unfelt(verdict.Run{Windows: []verdict.Window{delay}}); len(got) != 1 {
+	if got := FaultsWithoutEffect(verdict.Run{Windows: []verdict.Window{delay}}); len(got) != 1 {
 		t.Errorf("alone: %q", got)
 	}
 }

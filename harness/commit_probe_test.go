@@ -26,7 +26,7 @@ func TestACommitIsLateWhenTheDatabaseIsPaused(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	timer := &commitTimer{dsn: cluster.DSN("postgres"), zero: time.Now(), late: commitLate, note: writer.Note}
+	timer := &commitProbe{dsn: cluster.DSN("postgres"), zero: time.Now(), late: commitLate, note: writer.Note}
 	timer.commit(t.Context(), time.Now().Add(time.Hour)) // early: whatever the machine does, it cannot be late
 	if err := cluster.Pause(); err != nil {
 		t.Fatal(err)
@@ -68,8 +68,8 @@ func TestACommitIsLateWhenTheDatabaseIsPaused(t *testing.T) {
 
 // Stopping works whether the first commit was made or not.
 func TestTheCommitTimerStops(t *testing.T) {
-	(&commitTimer{}).run(t.Context(), make(chan struct{}))()
+	(&commitProbe{}).run(t.Context(), make(chan struct{}))()
 	healed := make(chan struct{})
 	close(healed)
-	(&commitTimer{dsn: "postgres://127.0.0.1:1/none?connect_timeout=1"}).run(t.Context(), healed)()
+	(&commitProbe{dsn: "postgres://127.0.0.1:1/none?connect_timeout=1"}).run(t.Context(), healed)()
 }

@@ -11,8 +11,8 @@ import (
 // Under a rate a crowd goes out at one instant, and then one request after the other.
 func TestARateLetsOneCrowdThroughAndThenKeepsStep(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var m meter
-		m.limit(Caps{Rate: 10})
+		var m limiter
+		m.limit(Limits{Rate: 10})
 		begun := time.Now()
 		for n := range 3 * burst {
 			err := m.wait(t.Context())
@@ -30,8 +30,8 @@ func TestARateLetsOneCrowdThroughAndThenKeepsStep(t *testing.T) {
 }
 
 func TestTheCapInAllIsNeverExceeded(t *testing.T) {
-	var m, free meter
-	m.limit(Caps{Total: 2})
+	var m, free limiter
+	m.limit(Limits{Total: 2})
 	for n := range 4 {
 		if got := errors.Is(m.wait(t.Context()), ErrCapped); got != (n >= 2) {
 			t.Errorf("request %d: capped %t", n+1, got)
@@ -45,8 +45,8 @@ func TestTheCapInAllIsNeverExceeded(t *testing.T) {
 // A request that is kept back until the run ends counts as interrupted, not as failed.
 func TestARequestThatTheDeadlineOvertakesEndsWithTheContext(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var m meter
-		m.limit(Caps{Rate: 0.1})
+		var m limiter
+		m.limit(Limits{Rate: 0.1})
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
 		for range burst {

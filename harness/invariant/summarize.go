@@ -16,9 +16,9 @@ import (
 // slots is how many parts the time axis has at most.
 const slots = 120
 
-// Summarise reads the history once more and fills what a report shows beside run's verdict: counts, the time axis, the operations
+// Summarize reads the history once more and fills what a report shows beside run's verdict: counts, the time axis, the operations
 // behind the counterexamples, faults and recovery. Damage ends it quietly: Judge has reported it.
-func Summarise(in Input, run *verdict.Run) {
+func Summarize(in Input, run *verdict.Run) {
 	t := newTotals(in)
 	for range t.operations(in.Operations) {
 	}
@@ -28,7 +28,7 @@ func Summarise(in Input, run *verdict.Run) {
 	t.fill(in, run)
 }
 
-// JudgeRun is Judge and Summarise, and reads the plan and the history once for both. What it reads a second time is for counterexamples only.
+// JudgeRun is Judge and Summarize, and reads the plan and the history once for both. What it reads a second time is for counterexamples only.
 func JudgeRun(in Input, run *verdict.Run) {
 	t := newTotals(in)
 	watched := in
@@ -56,7 +56,7 @@ func newTotals(in Input) *totals {
 
 // sum computes what does not depend on the verdict. From then on nothing needs the maps from operations to keys and endpoints.
 func (t *totals) sum() {
-	t.places, t.keyOf, t.endpoints.ofOp = nil, placesByID{}, placesByID{}
+	t.places, t.keyOf, t.endpoints.ofOp = nil, keyIndex{}, keyIndex{}
 	t.slots = t.timeline()
 	t.table = t.endpoints.table(t.marks, &t.endings)
 	if len(t.faults) == 0 {
@@ -65,7 +65,7 @@ func (t *totals) sum() {
 }
 
 func (t *totals) fill(in Input, run *verdict.Run) {
-	run.Counts, run.Timeline, run.Endpoints, run.Cases = t.counts, t.slots, t.table, casesOf(in, run.Verdict)
+	run.Counts, run.Timeline, run.Endpoints, run.Cases = t.counts, t.slots, t.table, counterexampleOperations(in, run.Verdict)
 	run.Faults, run.Windows = t.faults, t.faultTable(run.Verdict)
 	run.Recovery = nil // for readers of run.json from before it had windows
 	for _, w := range run.Windows {
@@ -114,10 +114,10 @@ type totals struct {
 	counts   verdict.Counts
 	answers  answerCache
 	places   map[name]int32 // of keys
-	keyOf    placesByID
+	keyOf    keyIndex
 	keys     []keyTimes
 	marks    []mark
-	endings  endings
+	endings  outcomeNames
 	slots    []verdict.Slot
 	table    []verdict.Endpoint
 	faults   []history.Fault
@@ -125,13 +125,13 @@ type totals struct {
 	endpoints endpoints
 }
 
-// placesByID are the places in totals.keys of operations, whose ids are dense, as a rule, and in order; -1 without a key.
-type placesByID struct {
+// keyIndex are the places in totals.keys of operations, whose ids are dense, as a rule, and in order; -1 without a key.
+type keyIndex struct {
 	dense []int32
 	rest  map[int64]int32
 }
 
-func (p *placesByID) put(id int64, place int32) {
+func (p *keyIndex) put(id int64, place int32) {
 	switch {
 	case id == int64(len(p.dense))+1:
 		p.dense = append(p.dense, place)
@@ -142,7 +142,7 @@ func (p *placesByID) put(id int64, place int32) {
 	p.rest[id] = place
 }
 
-func (p *placesByID) of(id int64) int32 {
+func (p *keyIndex) of(id int64) int32 {
 	if place, ok := p.rest[id]; ok {
 		return place
 	}
@@ -169,10 +169,10 @@ type mark struct {
 	bad        bool
 }
 
-// endings are the ways in which attempts ended, as reports name them: there are few.
-type endings []string
+// outcomeNames are the ways in which attempts ended, as reports name them: there are few.
+type outcomeNames []string
 
-func (e *endings) place(name string) uint8 {
+func (e *outcomeNames) place(name string) uint8 {
 	i := slices.Index(*e, name)
 	if i < 0 {
 		i = len(*e)
@@ -221,7 +221,7 @@ func (t *totals) addAttempt(a *history.Attempt) {
 		t.marks = make([]mark, 0, t.counts.Operations+t.counts.Operations/4) // some operations are asked for again
 	}
 	t.marks = append(t.marks, mark{
-		done: a.DoneNS, took: a.DoneNS - a.SentNS, ended: t.endings.place(ended), status: int16(a.Status), replica: int16(a.Replica), key: place, bad: bad(a),
+		done: a.DoneNS, took: a.DoneNS - a.SentNS, ended: t.endings.place(ended), status: int16(a.Status), replica: int16(a.Replica), key: place, bad: isServerError(a),
 		endpoint: t.endpoints.ofOp.of(a.Op), late: a.SentNS - a.IntendedNS,
 	})
 	if place >= 0 {

@@ -271,12 +271,17 @@ func (r *TotalsReader) numbers(ctx context.Context, postgres, mysql, members str
 
 // text reads the one value that a query returns.
 func (r *TotalsReader) text(ctx context.Context, sql string) (string, error) {
-	queries := []AlwaysQuery{{Name: "totals", SQL: sql}}
-	read := func() ([]AlwaysRows, error) { return ReadAlwaysOn(ctx, r.conn, queries) }
-	if r.conn == nil {
-		read = func() ([]AlwaysRows, error) { return ReadAlways(ctx, r.stores.SQL, queries) }
+	if r.conn != nil {
+		var value []byte
+		if err := r.conn.QueryRow(ctx, sql).Scan(&value); err != nil {
+			return "", fmt.Errorf("totals: %w", err)
+		}
+		if value == nil {
+			return "NULL", nil
+		}
+		return string(value), nil
 	}
-	list, err := read()
+	list, err := ReadAlways(ctx, r.stores.SQL, []AlwaysQuery{{Name: "totals", SQL: sql}})
 	if err != nil {
 		return "", err
 	}

@@ -63,7 +63,8 @@ func (r *scheduleRun) Settle(ctx context.Context) (Moment, error) {
 		if err != nil || settled {
 			return m, err
 		}
-		timer.Reset(late)
+		// Each change wakes this loop. Without one, it looks less and less often, so that it leaves the processors to a slow server.
+		timer.Reset(min(late+time.Since(w.since)/2, longestPoll))
 		select {
 		case <-r.changed:
 		case <-timer.C:

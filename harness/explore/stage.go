@@ -44,6 +44,8 @@ const (
 	stuckAfter = 30 * time.Second
 	// late is when the database is asked whether a statement is blocked. Most are answered earlier.
 	late = 300 * time.Microsecond
+	// longestPoll is the longest time between two looks at actors that do nothing.
+	longestPoll = 10 * time.Millisecond
 )
 
 // Stage holds the statements of a system under exploration. Each proxy has one of its gates, which lets every statement pass while no schedule is

@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"net/url"
+	"strconv"
+	"strings"
 
 	"github.com/jackc/pgx/v5"
 )
@@ -25,10 +27,14 @@ func (c *Cluster) DSN(database string) string {
 
 // CreateDatabase creates an empty database, on the small disk if the cluster has one. It fails if the database exists.
 func (c *Cluster) CreateDatabase(ctx context.Context, name string) error {
+	statement := createDatabase
+	major, _, _ := strings.Cut(c.Version(), ".")
 	if c.disk != nil {
-		return c.execute(ctx, onTablespace, name)
+		statement = onTablespace
+	} else if n, _ := strconv.Atoi(major); n >= 15 && c.settings["fsync"] == "off" {
+		statement += " STRATEGY FILE_COPY" // faster than writing each page to the log, unless each file has to be synced
 	}
-	return c.execute(ctx, createDatabase, name)
+	return c.execute(ctx, statement, name)
 }
 
 // DropDatabase drops a database and cuts the sessions that use it. It does nothing if

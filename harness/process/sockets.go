@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"syscall"
 
 	"github.com/prometheus/procfs"
 )
@@ -23,7 +24,7 @@ func Sockets(groups ...int) (sockets procfs.NetTCP, own func(inode uint64) bool)
 		return nil, own
 	}
 	for _, proc := range all {
-		if stat, err := proc.Stat(); err == nil && slices.Contains(groups, stat.PGRP) {
+		if group, err := syscall.Getpgid(proc.PID); err == nil && slices.Contains(groups, group) {
 			targets, _ := proc.FileDescriptorTargets() // a process that has ended has none
 			for _, target := range targets {
 				held[target] = true

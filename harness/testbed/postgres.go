@@ -47,6 +47,7 @@ type Postgres struct {
 	dsn     string           // of a given server; "" with a throwaway one
 	own     postgres.Options // of a throwaway server
 	created atomic.Int64
+	roles   actorRoles
 
 	starting sync.Mutex
 	cluster  *postgres.Cluster // the throwaway server; nil until it is started
@@ -104,6 +105,7 @@ type Database struct {
 	Exclusive bool              // the server serves this testbed alone
 	Standby   *postgres.Cluster // nil if the scenario has none
 	Front     *pgwire.Proxy     // if there is a standby, DSN leads through this proxy, so that a failover can redirect it
+	roles     *actorRoles       // nil if the server is not ours
 	drop      func(context.Context) error
 }
 
@@ -135,7 +137,7 @@ func (p *Postgres) NewDatabase(ctx context.Context) (Database, error) {
 		return Database{}, err
 	}
 	drop := func(ctx context.Context) error { return p.cluster.DropDatabase(ctx, name) }
-	return Database{Name: name, DSN: p.cluster.DSN(name), Addr: p.cluster.Addr(), Cluster: p.cluster, drop: drop}, nil
+	return Database{Name: name, DSN: p.cluster.DSN(name), Addr: p.cluster.Addr(), Cluster: p.cluster, roles: &p.roles, drop: drop}, nil
 }
 
 const (
@@ -166,7 +168,7 @@ func (p *Postgres) databaseFor(ctx context.Context, t target.Target, faults []fa
 
 // StartOwnDatabase starts a server for one database, and a standby if one is wanted. On an error it stops them.
 func StartOwnDatabase(ctx context.Context, o postgres.Options, standby postgres.Replication) (d Database, err error) {
-	d = Database{Name: "idemstorm", Exclusive: true}
+	d = Database{Name: "idemstorm", Exclusive: true, roles: &actorRoles{}}
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, d.stop())

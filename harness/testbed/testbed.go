@@ -16,7 +16,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/jackc/pgx/v5"
 	"golang.org/x/sync/errgroup"
 
 	"github.com/idemstorm/idemstorm/harness/evidence"
@@ -378,17 +377,6 @@ func (b *Testbed) startCompanions(ctx context.Context) error {
 	return nil
 }
 
-// roleSQL creates the database role of one actor. In a deadlock, PostgreSQL aborts the transaction whose deadlock_timeout ends first:
-// that of the first actor, unless another one has waited for two seconds longer.
-const roleSQL = `
-DO $$ BEGIN
-  IF NOT EXISTS (SELECT FROM pg_roles WHERE rolname = 'actor%[1]d') THEN
-    CREATE ROLE actor%[1]d LOGIN SUPERUSER PASSWORD '%[2]s';
-    ALTER ROLE actor%[1]d SET deadlock_timeout = '%[3]ds';
-  END IF;
-EXCEPTION WHEN unique_violation OR duplicate_object THEN -- another testbed on this server has just created it
-END $$`
-
 // OpenPath opens a proxy to the database for an actor, from 1, and returns the URL that leads through it. The caller closes the proxy, unless it
 // is added to Paths.
 func (b *Testbed) OpenPath(ctx context.Context, actor int) (proxy *pgwire.Proxy, dsn string, err error) {
@@ -412,15 +400,8 @@ func (b *Testbed) OpenPath(ctx context.Context, actor int) (proxy *pgwire.Proxy,
 		return proxy, "", errors.New("the database's address is no URL")
 	}
 	password, _ := u.User.Password()
-	conn, err := pgx.Connect(ctx, b.Database.DSN)
-	if err != nil {
-		return proxy, "", fmt.Errorf("create the role of actor %d: %w", actor, err)
-	}
-	if _, err := conn.Exec(ctx, fmt.Sprintf(roleSQL, actor, password, 2*actor-1), pgx.QueryExecModeSimpleProtocol); err != nil {
-		return proxy, "", errors.Join(fmt.Errorf("create the role of actor %d: %w", actor, err), conn.Close(ctx))
-	}
 	u.User = url.UserPassword(fmt.Sprintf("actor%d", actor), password)
-	return proxy, u.String(), conn.Close(ctx)
+	return proxy, u.String(), b.Database.roles.create(ctx, b.Database.DSN, actor, password)
 }
 
 // PrintExecutions runs the command that lists the executions, on the stores themselves.

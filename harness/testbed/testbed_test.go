@@ -7,35 +7,47 @@ import (
 	"github.com/jackc/pgx/v5"
 	"golang.org/x/sync/errgroup"
 
-	"github.com/idemstorm/idemstorm/harness/postgres"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 
 // Explorations that share a server start at the same time, and each needs the same roles.
 func TestTestbedsOnOneServerCreateTheSameRolesAtTheSameTime(t *testing.T) {
-	cluster, err := postgres.Start(t.Context(), postgres.Options{Fast: true})
+	server, err := OpenPostgres(t.Context(), PostgresOptions{Fast: true})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		if err := cluster.Stop(); err != nil {
+		if err := server.Close(); err != nil {
 			t.Error(err)
 		}
 	})
-	var conns []*pgx.Conn
+	var beds []*Testbed
 	for range 4 {
-		conn, err := pgx.Connect(t.Context(), cluster.DSN("postgres"))
+		database, err := server.NewDatabase(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}
-		defer conn.Close(t.Context())
-		conns = append(conns, conn)
+		beds = append(beds, &Testbed{Database: database, options: Options{Ordered: true}})
 	}
-	for actor := 1; actor <= 100; actor++ {
+	for _, actor := range []int{1, companionActor, usualActors + 1} {
 		var group errgroup.Group
-		for _, conn := range conns {
+		for _, bed := range beds {
 			group.Go(func() error {
-				_, err := conn.Exec(t.Context(), fmt.Sprintf(roleSQL, actor, "password", 2*actor-1), pgx.QueryExecModeSimpleProtocol)
+				proxy, dsn, err := bed.OpenPath(t.Context(), actor)
+				if err != nil {
+					return err
+				}
+				defer proxy.Close()
+				conn, err := pgx.Connect(t.Context(), dsn)
+				if err != nil {
+					return err
+				}
+				defer conn.Close(t.Context())
+				var got string
+				err = conn.QueryRow(t.Context(), "SHOW deadlock_timeout").Scan(&got)
+				if want := fmt.Sprint(2*actor-1, "s"); err == nil && got != want {
+					return fmt.Errorf("deadlock_timeout is %s, want %s", got, want)
+				}
 				return err
 			})
 		}

@@ -28,19 +28,18 @@ func carts(t *testing.T, changes ...string) target.Target {
 // Each key needs a cart of its own, each cart a session, and each session a Redis server.
 func TestRequestsThatNeedOthersBeforeThemAreJudged(t *testing.T) {
 	t.Parallel()
-	postgres := openPostgres(t)
 	for _, scenario := range []string{"answers", "race"} {
-		if run := storm(t, postgres, carts(t), scenario); run.Verdict.Exit() != verdict.ExitHeld {
+		if run := storm(t, carts(t), scenario); run.Verdict.Exit() != verdict.ExitHeld {
 			t.Errorf("%s: %+v", scenario, complaints(run))
 		}
 	}
-	run := storm(t, postgres, carts(t, `BROKEN: "false"`, `BROKEN: "true"`), "race")
+	run := storm(t, carts(t, `BROKEN: "false"`, `BROKEN: "true"`), "race")
 	if len(violated(run)) == 0 || violated(run)[0] != "at-most-once" {
 		t.Errorf("a service that pays for each duplicate: %+v", run.Verdict)
 	}
 
 	dir := t.TempDir()
-	err := harness.CheckTarget(t.Context(), postgres, carts(t, "header Location", "data.id"), dir, func(harness.CheckNote) {})
+	err := harness.CheckTarget(t.Context(), explored, carts(t, "header Location", "data.id"), dir, func(harness.CheckNote) {})
 	if want := "setup[1].save.cart: POST /carts was answered 201 {}, where data.id has no value; write where it is"; err == nil || !strings.Contains(err.Error(), want) {
 		t.Errorf("%v, want %s", err, want)
 	}
@@ -50,12 +49,13 @@ func TestRequestsThatNeedOthersBeforeThemAreJudged(t *testing.T) {
 }
 
 func TestSetupRequestsCountTowardsTheLimitOfRequests(t *testing.T) {
+	t.Parallel()
 	race, err := scenarios.Find("race")
 	if err != nil {
 		t.Fatal(err)
 	}
 	keys := 132 // each needs a cart; the log-ins of its two users come on top
-	_, err = harness.Run(t.Context(), openPostgres(t), harness.Options{
+	_, err = harness.Run(t.Context(), explored, harness.Options{
 		Scenario: race, Target: carts(t), Seed: 1, Dir: filepath.Join(t.TempDir(), "run"), Limits: loadgen.Limits{Total: int64(keys) + 1},
 	})
 	if want := "it takes 134 requests for 132 keys, and --max-total allows 133 in all"; err == nil || !strings.Contains(err.Error(), want) {

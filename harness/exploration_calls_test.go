@@ -114,7 +114,6 @@ func TestCallsThatMustHappenOnceAreCounted(t *testing.T) {
 // Calls show which key has made them, or else there are more of them than keys.
 func TestStormsCountCallsThatMustHappenOnce(t *testing.T) {
 	t.Parallel()
-	postgres := openPostgres(t)
 	for _, c := range []struct{ order, scenario, says string }{
 		{"intent-first", "race", ""},
 		{"intent-first", "provider-times-out", ""},
@@ -122,7 +121,7 @@ func TestStormsCountCallsThatMustHappenOnce(t *testing.T) {
 		{"charge-first", "provider-times-out", "executed at another service"},
 		{"charge-unnamed", "race", "keys can have caused it"},
 	} {
-		run := storm(t, postgres, answered(t, c.order, once), c.scenario)
+		run := storm(t, answered(t, c.order, once), c.scenario)
 		twice := slices.IndexFunc(run.Verdict.Findings, func(f verdict.Finding) bool { return f.Invariant == "at-most-once" })
 		found := run.Verdict.Findings[twice]
 		if c.says == "" && len(complaints(run)) > 0 {

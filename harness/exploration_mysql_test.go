@@ -67,11 +67,11 @@ func TestFaultsStrikeEachStatementToMariaDB(t *testing.T) {
 
 // Storms reach the service's own database: its connections break, and it answers with errors.
 func TestAServiceOnMariaDBIsStormed(t *testing.T) {
-	postgres := openPostgres(t)
+	t.Parallel()
 	for how, want := range map[string]int{"unique": verdict.ExitHeld, "look-then-insert": verdict.ExitViolated} {
 		t.Run(how, func(t *testing.T) {
 			t.Parallel()
-			run := storm(t, postgres, bookings(t, how), "outage")
+			run := storm(t, bookings(t, how), "outage")
 			if got := run.Verdict.Exit(); got != want && (want != verdict.ExitHeld || len(complaints(run)) > 0) { // doubts are about the machine that the test runs on
 				t.Errorf("exit code %d, want %d: %+v", got, want, complaints(run))
 			}

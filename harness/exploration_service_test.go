@@ -412,12 +412,11 @@ func TestAServiceMayActWithinTheStatedTimeAfterItsAnswer(t *testing.T) {
 		t.Errorf("%s, open %q", broken.Sentence(), broken.Open)
 	}
 
-	postgres := openPostgres(t)
-	run := storm(t, postgres, orders(t, inTransaction, queue, "evidence:", stated), "race")
+	run := storm(t, orders(t, inTransaction, queue, "evidence:", stated), "race")
 	if list := complaints(run); len(list) > 0 {
 		t.Errorf("%+v", list)
 	}
-	run = storm(t, postgres, orders(t, inTransaction, unclaimed, "evidence:", stated), "race")
+	run = storm(t, orders(t, inTransaction, unclaimed, "evidence:", stated), "race")
 	if got := violated(run); !slices.Contains(got, "at-most-once") {
 		t.Errorf("violated %v", got)
 	}
@@ -425,7 +424,7 @@ func TestAServiceMayActWithinTheStatedTimeAfterItsAnswer(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, err = harness.Run(t.Context(), postgres, harness.Options{Scenario: race, Target: orders(t, inTransaction, queue), Seed: 1, Dir: t.TempDir()})
+	_, err = harness.Run(t.Context(), explored, harness.Options{Scenario: race, Target: orders(t, inTransaction, queue), Seed: 1, Dir: t.TempDir()})
 	if !errors.Is(err, harness.ErrTargetFile) || !strings.Contains(err.Error(), "add this line to the target file: effects_within: ") {
 		t.Errorf("not stated: %v", err)
 	}

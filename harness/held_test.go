@@ -19,11 +19,10 @@ func payments(t *testing.T, mistake string, changes ...string) target.Target {
 
 func TestWhatADuplicateIsToldInFlightIsJudgedWithoutASlowRequest(t *testing.T) {
 	t.Parallel()
-	postgres := openPostgres(t)
 	for mistake, want := range map[string][]string{
 		"": nil, "duplicate-refused": {"executed-not-refused", "answer-in_flight"},
 	} {
-		run := storm(t, postgres, payments(t, mistake), "in-flight")
+		run := storm(t, payments(t, mistake), "in-flight")
 		if got := violated(run); !slices.Equal(got, want) {
 			t.Errorf("mistake %q: violated %v, want %v: %+v", mistake, got, want, complaints(run))
 		}
@@ -36,12 +35,11 @@ func TestWhatADuplicateIsToldInFlightIsJudgedWithoutASlowRequest(t *testing.T) {
 // The service keeps its keys in memory and sends no statement, so that nothing can be held.
 func TestWithoutAStatementOnlySlowRequestsShowWhatADuplicateIsTold(t *testing.T) {
 	t.Parallel()
-	postgres := openPostgres(t)
-	if run := storm(t, postgres, profiled(t, "ietf", ""), "in-flight"); len(complaints(run)) > 0 {
+	if run := storm(t, profiled(t, "ietf", ""), "in-flight"); len(complaints(run)) > 0 {
 		t.Errorf("with slow_body: %+v", complaints(run))
 	}
 	quick := profiled(t, "ietf", "", "slow_body:", "# slow_body:")
-	got := complaints(storm(t, postgres, quick, "in-flight"))
+	got := complaints(storm(t, quick, "in-flight"))
 	if len(got) != 2 || got[0].Status != verdict.Inconclusive || !strings.Contains(got[0].Why, "Write slow_body") {
 		t.Errorf("without slow_body: %+v", got)
 	}
@@ -49,11 +47,10 @@ func TestWithoutAStatementOnlySlowRequestsShowWhatADuplicateIsTold(t *testing.T)
 
 func TestAWorkerThatOutlivesItsLockAndAPaymentWhoseAnswerWasNotSavedAreConvicted(t *testing.T) {
 	t.Parallel()
-	postgres := openPostgres(t)
 	for mistake, want := range map[string][]string{
 		"": nil, "no-fence": {"at-most-once", "zombie-fenced"}, "answer-saved-late": {"at-most-once"},
 	} {
-		run := storm(t, postgres, payments(t, mistake), "stalled-worker")
+		run := storm(t, payments(t, mistake), "stalled-worker")
 		for _, id := range want {
 			if got := violated(run); !slices.Contains(got, id) {
 				t.Errorf("mistake %q: violated %v, want %s", mistake, got, id)
@@ -68,20 +65,19 @@ func TestAWorkerThatOutlivesItsLockAndAPaymentWhoseAnswerWasNotSavedAreConvicted
 // Requests are held at their steps in Redis and MySQL as they are in PostgreSQL.
 func TestRequestsAreHeldInEveryStore(t *testing.T) {
 	t.Parallel()
-	postgres := openPostgres(t)
 	const lifetime = "redis: {address_env: REDIS_ADDR}\nlock_lifetime: 600ms\ncontract: {profile: ietf}"
 	inRedis := targetOf(t, "testdata/locks/redis.yaml", "./locks", built(t, "locks"), "lock-that-stays", "lock-that-expires, LOCK_LIVES: 600ms", "redis: {address_env: REDIS_ADDR}", lifetime)
 	for name, tested := range map[string]target.Target{"redis": inRedis, "mysql": bookings(t, "unique", "evidence:", "contract: {profile: ietf, in_flight: {does: waits}}\nevidence:")} {
-		run := storm(t, postgres, tested, "in-flight")
+		run := storm(t, tested, "in-flight")
 		i := slices.IndexFunc(run.Verdict.Findings, func(f verdict.Finding) bool { return f.Invariant == "answer-in_flight" })
 		if f := run.Verdict.Findings[i]; f.Status != verdict.Held || f.Looked == 0 || len(violated(run)) > 0 {
 			t.Errorf("%s: %+v, violated %v", name, f, violated(run))
 		}
 	}
-	if got := violated(storm(t, postgres, inRedis, "stalled-worker")); !slices.Contains(got, "at-most-once") {
+	if got := violated(storm(t, inRedis, "stalled-worker")); !slices.Contains(got, "at-most-once") {
 		t.Errorf("a worker that outlives its lock in Redis: violated %v", got)
 	}
-	remark, err := harness.MeasureLockLifetime(t.Context(), postgres, inRedis, t.TempDir())
+	remark, err := harness.MeasureLockLifetime(t.Context(), explored, inRedis, t.TempDir())
 	if err != nil || !strings.Contains(remark.Text, "a retry took over after") {
 		t.Errorf("%+v, %v", remark, err)
 	}
@@ -89,12 +85,11 @@ func TestRequestsAreHeldInEveryStore(t *testing.T) {
 
 func TestTheLifetimeOfALockIsMeasured(t *testing.T) {
 	t.Parallel()
-	postgres := openPostgres(t)
 	for _, c := range []struct {
 		tested  target.Target
 		expires bool
 	}{{payments(t, "", "400ms", "4s"), true}, {orders(t), false}} {
-		remark, err := harness.MeasureLockLifetime(t.Context(), postgres, c.tested, t.TempDir())
+		remark, err := harness.MeasureLockLifetime(t.Context(), explored, c.tested, t.TempDir())
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"sync"
 	"testing"
@@ -19,7 +18,7 @@ import (
 var (
 	binary   string            // idemstorm: the bundled order server is part of it
 	folder   string            // of all tests together
-	explored *testbed.Postgres // of all explorations but those that kill PostgreSQL
+	explored *testbed.Postgres // of all runs and explorations but those that kill PostgreSQL
 )
 
 func TestMain(m *testing.M) { os.Exit(run(m)) }
@@ -97,10 +96,7 @@ func built(t testing.TB, name string) string {
 	t.Helper()
 	build, _ := builds.LoadOrStore(name, sync.OnceValues(func() (string, error) {
 		path := filepath.Join(folder, name)
-		if out, err := exec.Command("go", "build", "-ldflags=-s -w", "-o", path, "./testdata/"+name).CombinedOutput(); err != nil {
-			return "", fmt.Errorf("build %s: %w: %s", name, err, out)
-		}
-		return path, nil
+		return path, testbinary.BuildService("testdata/"+name, path)
 	}))
 	path, err := build.(func() (string, error))()
 	if err != nil {

@@ -23,7 +23,6 @@ func TestWhatARepeatedOrRefusedRequestChangesIsFound(t *testing.T) {
 request:`
 	each := func(sql string) string { return `env: {EACH: "` + sql + `", ` }
 	refuses := func(sql string) string { return `env: {REFUSE: "` + sql + `", ` }
-	postgres := openPostgres(t)
 	for name, c := range map[string]struct {
 		env  string
 		exit int
@@ -48,7 +47,7 @@ request:`
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			service := targetOf(t, "testdata/transfers/transfers.yaml", "./transfers", built(t, "transfers"), "env: {", c.env, "\nrequest:", tables, "key: {in: body", "refused_body: '{\"cents\": -1}'\nkey: {in: body")
-			run := storm(t, postgres, service, "answers")
+			run := storm(t, service, "answers")
 			said := strings.Join(run.Verdict.Doubts, "\n")
 			for _, f := range run.Verdict.Findings {
 				for _, v := range f.Violations {
@@ -66,9 +65,8 @@ request:`
 func TestASchemaMayCreateRoles(t *testing.T) {
 	t.Parallel()
 	service := targetOf(t, "testdata/transfers/transfers.yaml", "./transfers", built(t, "transfers"), "CREATE TABLE accounts", "CREATE ROLE clerk;\n    CREATE TABLE accounts")
-	postgres := openPostgres(t)
 	for range 2 {
-		if run := storm(t, postgres, service, "answers"); run.Verdict.Exit() != verdict.ExitHeld {
+		if run := storm(t, service, "answers"); run.Verdict.Exit() != verdict.ExitHeld {
 			t.Errorf("%+v", run.Verdict.Doubts)
 		}
 	}

@@ -73,7 +73,7 @@ func TestWhatNoPaymentShowsIsCompared(t *testing.T) {
 				t.Errorf("the run breaks %q, want %q; %q", broken, want.run, run.Verdict.Doubts)
 			}
 			x := open(t, harness.ExploreOptions{Target: service, Quiet: quietFor})
-			got, err := x.ExploreAmounts(t.Context(), explore.Options{Preemptions: 1, Symmetry: true})
+			got, err := x.ExploreAmounts(t.Context(), explore.Options{Preemptions: 1, Symmetry: true, Reduce: true})
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -14,7 +14,7 @@ import (
 // The processes are started again, and keep every promise about keys. The clients of a crashed process got no answer.
 func TestACrashWithoutAFaultIsAViolationAndIsShownWithTheLog(t *testing.T) {
 	t.Parallel()
-	run := storm(t, openPostgres(t), orders(t, inTransaction, "[./orders, -mode, crash]"), "race")
+	run := storm(t, orders(t, inTransaction, "[./orders, -mode, crash]"), "race")
 	if got := violated(run); !slices.Contains(got, "stays-up") || slices.Contains(got, "at-most-once") {
 		t.Fatalf("violated %v: %+v", got, run.Verdict)
 	}

@@ -11,7 +11,6 @@ import (
 // What takes minutes to find out by run and explore, the check says at once.
 func TestTheCheckOfATargetFilePredictsWhatWillBeJudged(t *testing.T) {
 	t.Parallel()
-	postgres := openPostgres(t)
 	for _, c := range []struct {
 		name    string
 		changes []string
@@ -29,7 +28,7 @@ func TestTheCheckOfATargetFilePredictsWhatWillBeJudged(t *testing.T) {
 	} {
 		var said []string
 		failed := false
-		err := harness.CheckTarget(t.Context(), postgres, orders(t, c.changes...), t.TempDir(), func(r harness.CheckNote) {
+		err := harness.CheckTarget(t.Context(), explored, orders(t, c.changes...), t.TempDir(), func(r harness.CheckNote) {
 			failed = failed || r.Kind == harness.Fails
 			said = append(said, r.Text)
 		})

@@ -3,6 +3,7 @@ package harness_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net"
 	"os"
 	"path/filepath"
@@ -18,7 +19,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/postgres"
 	"github.com/idemstorm/idemstorm/harness/process"
 	"github.com/idemstorm/idemstorm/harness/target"
-	"github.com/idemstorm/idemstorm/harness/testbed"
 	"github.com/idemstorm/idemstorm/harness/verdict"
 	"github.com/idemstorm/idemstorm/scenarios"
 )
@@ -49,7 +49,7 @@ func targetOf(t testing.TB, file string, changes ...string) target.Target {
 }
 
 // storm runs a built-in scenario on a target.
-func storm(t *testing.T, postgres *testbed.Postgres, tested target.Target, scenario string) verdict.Run {
+func storm(t *testing.T, tested target.Target, scenario string) verdict.Run {
 	t.Helper()
 	s, err := scenarios.Find(scenario)
 	if err != nil {
@@ -58,25 +58,11 @@ func storm(t *testing.T, postgres *testbed.Postgres, tested target.Target, scena
 	if err := s.CheckTarget(tested); err != nil {
 		t.Fatal(err)
 	}
-	run, err := harness.Run(t.Context(), postgres, harness.Options{Scenario: s, Target: tested, Seed: 1, Dir: filepath.Join(t.TempDir(), "run")})
+	run, err := harness.Run(t.Context(), explored, harness.Options{Scenario: s, Target: tested, Seed: 1, Dir: filepath.Join(t.TempDir(), "run")})
 	if err != nil {
 		t.Fatal(err)
 	}
 	return run
-}
-
-func openPostgres(t *testing.T) *testbed.Postgres {
-	t.Helper()
-	postgres, err := testbed.OpenPostgres(context.Background(), testbed.PostgresOptions{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		if err := postgres.Close(); err != nil {
-			t.Error(err)
-		}
-	})
-	return postgres
 }
 
 func violated(run verdict.Run) (ids []string) {
@@ -97,14 +83,14 @@ func scenarioOf(s contract.Situation) string {
 }
 
 func TestAServiceThatFollowsItsProfileIsClean(t *testing.T) {
-	postgres := openPostgres(t)
+	t.Parallel()
 	for profile, list := range map[string][]string{
 		"adr0138": {"answers", "outage"}, "ietf": {"answers", "outage", "race", "mismatch", "storm"}, "stripe": {"answers", "outage"},
 	} {
 		for _, scenario := range list {
 			t.Run(profile+"/"+scenario, func(t *testing.T) {
 				t.Parallel()
-				run := storm(t, postgres, profiled(t, profile, ""), scenario)
+				run := storm(t, profiled(t, profile, ""), scenario)
 				if list := complaints(run); len(list) > 0 { // doubts are about the machine that the test runs on
 					t.Fatalf("%+v", list)
 				}
@@ -136,12 +122,19 @@ func everyRowIsJudged(t *testing.T, run verdict.Run) {
 }
 
 func TestAServiceThatBreaksOneRowOfItsProfileIsConvictedOfThatRow(t *testing.T) {
-	postgres := openPostgres(t)
+	t.Parallel()
+	tested := map[string]bool{} // a row that several profiles share is broken once
 	for _, profile := range contract.ProfileNames() {
+		promises := profiled(t, profile, "").StatedContract()
 		for _, situation := range contract.Situations {
+			row := fmt.Sprint(situation, promises.Promise(situation), promises.Marker.Stated())
+			if tested[row] {
+				continue
+			}
+			tested[row] = true
 			t.Run(profile+"/"+string(situation), func(t *testing.T) {
 				t.Parallel()
-				run := storm(t, postgres, profiled(t, profile, string(situation)), scenarioOf(situation))
+				run := storm(t, profiled(t, profile, string(situation)), scenarioOf(situation))
 				if got := violated(run); !slices.Contains(got, situation.Invariant()) {
 					t.Errorf("violated %v, want %s: %+v", got, situation.Invariant(), run.Verdict)
 				}
@@ -171,12 +164,11 @@ func rowsAmong(ids []string, broken contract.Situation) []string {
 // A running service keeps the rows of earlier runs, which must not count. Faults can strike its database through the proxy.
 func TestARunningServiceGetsNewKeysInEachRun(t *testing.T) {
 	t.Parallel()
-	postgres := openPostgres(t)
 	server, url, listen := startProfiled(t, true)
 	for range 2 {
 		tested := targetOf(t, "testdata/profiled/running.yaml", "URL", server, "DATABASE", url, "LISTEN", listen)
 		for _, scenario := range []string{"race", "outage"} {
-			run := storm(t, postgres, tested, scenario)
+			run := storm(t, tested, scenario)
 			if list := complaints(run); len(list) > 0 {
 				t.Fatalf("%s: %+v", scenario, list)
 			}
@@ -247,11 +239,11 @@ func awaitListener(t *testing.T, addr string) {
 
 // If two sources differ, because the service forgets a log line, the run says so but convicts nobody.
 func TestEvidenceFromSeveralPlacesIsCompared(t *testing.T) {
-	postgres := openPostgres(t)
+	t.Parallel()
 	for name, want := range map[string]int{"": verdict.ExitHeld, "log": verdict.ExitInconclusive} {
 		program := built(t, "profiled")
 		tested := targetOf(t, "testdata/profiled/logged.yaml", "./profiled", program, "FORGETS", name)
-		run := storm(t, postgres, tested, "race")
+		run := storm(t, tested, "race")
 		if got := run.Verdict.Exit(); got != want {
 			t.Errorf("forgets %q: exit %d, want %d: %+v", name, got, want, complaints(run))
 		}
@@ -260,7 +252,7 @@ func TestEvidenceFromSeveralPlacesIsCompared(t *testing.T) {
 
 // If the first request is refused, no traffic follows.
 func TestAWrongTargetFileIsRefusedBeforeTheStorm(t *testing.T) {
-	postgres := openPostgres(t)
+	t.Parallel()
 	program := built(t, "profiled")
 	s, err := scenarios.Find("race")
 	if err != nil {
@@ -269,7 +261,7 @@ func TestAWrongTargetFileIsRefusedBeforeTheStorm(t *testing.T) {
 	for from, want := range map[string]string{"/orders\n": "request.path", "token: reference": "evidence.http", "Bearer ann": "request.body"} {
 		to := map[string]string{"/orders\n": "/order\n", "token: reference": "token: item", "Bearer ann": ""}[from]
 		tested := targetOf(t, "testdata/profiled/profiled.yaml", "PROFILE", "ietf", "BROKEN", "", "./profiled", program, from, to)
-		_, err := harness.Run(t.Context(), postgres, harness.Options{Scenario: s, Target: tested, Seed: 1, Dir: t.TempDir()})
+		_, err := harness.Run(t.Context(), explored, harness.Options{Scenario: s, Target: tested, Seed: 1, Dir: t.TempDir()})
 		if !errors.Is(err, harness.ErrTargetFile) || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %s", from, err, want)
 		}

@@ -19,7 +19,7 @@ import (
 // steady has traffic that lasts longer than the tests.
 const steady = `name: steady
 summary: Steady traffic.
-subject: {replicas: 2}
+subject: {pool: 4, store_pool: 4, replicas: 2}
 workload:
   fixture: {users: 8, positions: 0, cash: "100000000.00"}
   phases:

@@ -60,7 +60,7 @@ var struckRuns = []struckRun{
 
 // scenario returns the scenario file of the run.
 func (r struckRun) scenario() string {
-	text := strings.Replace(steady, "{replicas: 2}", "{replicas: 2"+r.subject+"}", 1) + "faults:\n"
+	text := strings.Replace(steady, "replicas: 2}", "replicas: 2"+r.subject+"}", 1) + "faults:\n"
 	for _, f := range r.faults {
 		text += "  - {" + f + ", at: 100ms, for: 55s}\n"
 	}

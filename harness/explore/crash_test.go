@@ -24,7 +24,7 @@ func TestAStatementHeldWhileItsServerIsKilledNeverArrives(t *testing.T) {
 		r.warm()
 		return nil
 	}}
-	const times = 250
+	const times = 40 // a proxy that lets the statement go does so in about one of four tries
 	plan := explore.CrashPlan{
 		Class:  r.clients[0].Class,
 		Settle: func(_ context.Context, _ explore.Case, plays []explore.Play) []explore.Play { return plays },

@@ -1,13 +1,10 @@
 package examples_test
 
 import (
-	"context"
 	"io/fs"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
-	"strings"
 	"sync"
 	"testing"
 
@@ -50,9 +47,11 @@ func build(t *testing.T) bench {
 		b := bench{root: folder, idemstorm: program}
 		b.copies(t)
 		services := filepath.Join(b.root, "target/examples")
-		b.command(t, filepath.Join(services, "fiber-idempotency"), "go", "build", "-ldflags=-s -w", "-o", "orders", ".")
+		if err := testbinary.BuildService("fiber-idempotency", filepath.Join(services, "fiber-idempotency/orders")); err != nil {
+			t.Fatal(err)
+		}
 		for _, name := range []string{"express-idempotency", "node-idempotency"} {
-			b.command(t, filepath.Join(services, name), "npm", "ci", "--no-audit", "--no-fund", "--ignore-scripts")
+			testbinary.LinkNodeModules(t, filepath.Join(services, name))
 		}
 		built = b
 	}
@@ -83,18 +82,4 @@ func (b bench) copies(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-}
-
-// command runs a program that must succeed.
-func (b bench) command(t *testing.T, dir, name string, args ...string) string {
-	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 2*within)
-	defer cancel()
-	cmd := exec.CommandContext(ctx, name, args...)
-	cmd.Dir = dir
-	out, err := cmd.CombinedOutput()
-	if err != nil {
-		t.Fatalf("%s %s in %s: %v\n%s", name, strings.Join(args, " "), dir, err, out)
-	}
-	return string(out)
 }

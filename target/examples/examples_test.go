@@ -52,6 +52,7 @@ func table(t *testing.T) (rows []row) {
 var everyCommand bool
 
 func TestEveryVerdictOnAThirdPartyIsTheOneInTheDocument(t *testing.T) {
+	t.Parallel()
 	rows, tested := table(t), map[string]bool{}
 	everyTargetIsIn(t, rows)
 	b := build(t)
@@ -107,6 +108,7 @@ func everyTargetIsIn(t *testing.T, rows []row) {
 
 // After a failure, the library deletes the claim twice, and waits for one of both only.
 func TestALateDeleteTakesARetrysClaimAway(t *testing.T) {
+	t.Parallel()
 	exit, out := build(t).run(t, 1000, "idemstorm explore --crash-points --fault 57014 --target target/examples/express-idempotency/postgres.yaml")
 	if exit != 1 || !strings.Contains(strings.Join(strings.Fields(out), " "), "it arrived after the retry: DELETE FROM idempotency_resources") {
 		t.Errorf("express-4 of the document is not true any more: exit code %d\n%s", exit, out)

@@ -5,6 +5,8 @@ package examples_test
 import (
 	"path/filepath"
 	"testing"
+
+	"github.com/idemstorm/idemstorm/cmd/idemstorm/testbinary"
 )
 
 func init() { everyCommand = true }
@@ -12,7 +14,7 @@ func init() { everyCommand = true }
 // Its 500 packages would take longer to install than the other examples take to run.
 func TestParseServerRefusesARepeatedRequestThatItHasExecuted(t *testing.T) {
 	b := build(t)
-	b.command(t, filepath.Join(b.root, "target/examples/parse-server"), "npm", "ci", "--no-audit", "--no-fund", "--ignore-scripts")
+	testbinary.LinkNodeModules(t, filepath.Join(b.root, "target/examples/parse-server"))
 	want := row{verdict: "violated", invariant: "executed-not-refused"}
 	for n, command := range []string{"idemstorm run race", "idemstorm explore"} {
 		exit, out := b.run(t, 1000+n, command+" --target target/examples/parse-server/parse.yaml")

@@ -25,24 +25,9 @@ func TestEachRightEndpointIsCleanAndEachUsualMistakeIsFound(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, name := range []string{"express", "nestjs"} {
-		installed, err := os.ReadFile(filepath.Join(name, "node_modules/installed"))
-		lock, unread := os.ReadFile(filepath.Join(name, "package-lock.json"))
-		if unread != nil {
-			t.Fatal(unread)
-		}
-		if err == nil && bytes.Equal(installed, lock) {
-			continue
-		}
-		install := []string{"npm", "ci", "--no-audit", "--no-fund", "--ignore-scripts"}
-		if _, err := run(t, name, install...); err != nil { // the network may fail once
-			command(t, name, install...)
-		}
-		if err := os.WriteFile(filepath.Join(name, "node_modules/installed"), lock, 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	command(t, "nestjs", "npx", "tsc")
+	testbinary.LinkNodeModules(t, "express")
+	testbinary.LinkNodeModules(t, "nestjs")
+	command(t, "nestjs", "node_modules/.bin/tsc")
 	command(t, "spring", "./build.sh")
 	command(t, "hibernate", "./build.sh")
 	command(t, ".", idemstorm, "zoo", "run", "--list", "services.yaml", "--parallel", "2", "--quiet")
@@ -96,6 +81,8 @@ func texts(t *testing.T, dir string) string {
 		switch {
 		case err != nil:
 			return err
+		case d.Type() == os.ModeSymlink:
+			return nil
 		case d.Name() == "node_modules" || d.Name() == "dist" || d.Name() == "runs":
 			return filepath.SkipDir
 		case d.IsDir() || filepath.Ext(path) == ".jar":
@@ -114,13 +101,6 @@ func texts(t *testing.T, dir string) string {
 // command runs a program that must succeed.
 func command(t *testing.T, dir string, words ...string) {
 	t.Helper()
-	if out, err := run(t, dir, words...); err != nil {
-		t.Fatalf("%s in %s: %v\n%s", strings.Join(words, " "), dir, err, out)
-	}
-}
-
-func run(t *testing.T, dir string, words ...string) ([]byte, error) {
-	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), within)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, words[0], words[1:]...)
@@ -130,5 +110,7 @@ func run(t *testing.T, dir string, words ...string) ([]byte, error) {
 	cmd.Env = append(os.Environ(), "NO_COLOR=1", "PATH=/usr/bin:"+os.Getenv("PATH"), "PYTHONDONTWRITEBYTECODE=1", "JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC")
 	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
 	cmd.WaitDelay = time.Minute
-	return cmd.CombinedOutput()
+	if out, err := cmd.CombinedOutput(); err != nil {
+		t.Fatalf("%s in %s: %v\n%s", strings.Join(words, " "), dir, err, out)
+	}
 }

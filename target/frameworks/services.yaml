@@ -6,10 +6,10 @@
 services:
   - {name: django, target: django/idemstorm.yaml, explore: true}
   - {name: rails, target: rails/idemstorm.yaml, explore: true}
-  - {name: express, target: express/idemstorm.yaml, scenario: race, explore: true}
+  - {name: express, target: express/idemstorm.yaml, scenario: ../services/few-keys.yaml, explore: true}
   - {name: nestjs, target: nestjs/idemstorm.yaml, explore: true}
-  - {name: php, target: php/idemstorm.yaml, scenario: race, explore: true}
-  - {name: net-http, target: net-http/idemstorm.yaml, scenario: race, explore: true}
+  - {name: php, target: php/idemstorm.yaml, scenario: ../services/few-keys.yaml, explore: true}
+  - {name: net-http, target: net-http/idemstorm.yaml, scenario: ../services/few-keys.yaml, explore: true}
   - {name: spring, target: spring/idemstorm.yaml, explore: true}
   - {name: hibernate, target: hibernate/idemstorm.yaml, explore: true}
 
@@ -17,7 +17,7 @@ services:
   - {name: rails-mistake, target: rails/idemstorm.yaml, env: {BUG: no-unique-index}, explore: true, expect: at-most-once}
   - {name: express-mistake, target: express/idemstorm.yaml, env: {BUG: answers-in-memory}, scenario: race, expect: at-most-once}
   - {name: nestjs-mistake, target: nestjs/idemstorm.yaml, env: {BUG: interceptor}, explore: true, expect: at-most-once}
-  - {name: php-mistake, target: php/idemstorm.yaml, env: {BUG: find-first}, scenario: race, explore: true, expect: someone-succeeds}
+  - {name: php-mistake, target: php/idemstorm.yaml, env: {BUG: find-first}, explore: true, expect: someone-succeeds}
   - {name: net-http-mistake, target: net-http/idemstorm.yaml, env: {BUG: mutex}, scenario: race, expect: at-most-once}
   - {name: spring-mistake, target: spring/idemstorm.yaml, env: {BUG: synchronized}, explore: true, expect: at-most-once}
   - {name: hibernate-mistake, target: hibernate/idemstorm.yaml, env: {BUG: find-first}, explore: true, expect: at-most-once}

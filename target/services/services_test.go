@@ -114,9 +114,11 @@ func install(t *testing.T) (dir, idemstorm string) {
 		}
 	}
 	for _, service := range []string{"wallet", "tickets"} {
-		command(t, ".", "", "go", "build", "-ldflags=-s -w", "-o", filepath.Join(dir, service, service), "./"+service)
+		if err := testbinary.BuildService(service, filepath.Join(dir, service, service)); err != nil {
+			t.Fatal(err)
+		}
 	}
-	command(t, filepath.Join(dir, "shop"), "", "npm", "ci", "--no-audit", "--no-fund", "--ignore-scripts")
+	testbinary.LinkNodeModules(t, filepath.Join(dir, "shop"))
 	return dir, idemstorm
 }
 

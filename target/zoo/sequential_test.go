@@ -62,7 +62,7 @@ func newClient(t *testing.T, database string, v Variant) *client {
 	seed, err := orderserver.Seed(t.Context(), db, orderserver.SeedSpec{Users: 1, Cash: "1000000.00"})
 	must(t, err)
 	server, err := orderserver.New(t.Context(), orderserver.Config{
-		DatabaseURL: cluster.DSN(database), RequestDeadline: 20 * time.Second, Parts: v.Parts, Prepare: v.Prepare,
+		DatabaseURL: cluster.DSN(database), PoolSize: 4, RequestDeadline: 20 * time.Second, Parts: v.Parts, Prepare: v.Prepare,
 	})
 	must(t, err)
 	web := httptest.NewServer(server.Handler())

@@ -1,4 +1,4 @@
-// Package testbinary gives tests the idemstorm program. It is linked once for all of them, and again when its source has changed.
+// Package testbinary gives tests the idemstorm program and the services that it tests. Each is built once, and again when its source has changed.
 package testbinary
 
 import (
@@ -19,17 +19,11 @@ func Build() (path string, err error) {
 	}
 	root := filepath.Dir(strings.TrimSpace(string(module)))
 	dir := filepath.Join(root, "bin", "test")
-	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return "", fmt.Errorf("build idemstorm for the tests: %w", err)
-	}
-	lock, err := os.OpenFile(filepath.Join(dir, "lock"), os.O_CREATE|os.O_RDWR, 0o644)
+	lock, err := lockFolder(dir)
 	if err != nil {
 		return "", fmt.Errorf("build idemstorm for the tests: %w", err)
 	}
 	defer func() { err = errors.Join(err, lock.Close()) }()
-	if err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX); err != nil {
-		return "", fmt.Errorf("wait for another build of idemstorm: %w", err)
-	}
 	path = filepath.Join(dir, "idemstorm")
 	build := exec.Command("go", "build", "-ldflags=-s -w", "-o", path, "./cmd/idemstorm") // without tables for debuggers it links faster
 	build.Dir = root
@@ -37,4 +31,19 @@ func Build() (path string, err error) {
 		return "", fmt.Errorf("build idemstorm for the tests: %w\n%s", err, out)
 	}
 	return path, nil
+}
+
+// lockFolder creates a folder and waits until no other process works in it. Closing the file releases the lock.
+func lockFolder(dir string) (*os.File, error) {
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		return nil, err
+	}
+	lock, err := os.OpenFile(filepath.Join(dir, "lock"), os.O_CREATE|os.O_RDWR, 0o644)
+	if err != nil {
+		return nil, err
+	}
+	if err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX); err != nil {
+		return nil, errors.Join(fmt.Errorf("lock %s: %w", dir, err), lock.Close())
+	}
+	return lock, nil
 }

@@ -20,7 +20,7 @@ const mysqlSchema = "CREATE TABLE accounts (id int PRIMARY KEY AUTO_INCREMENT, o
 	"INSERT INTO accounts (owner, cents, raw) VALUES ('ann', 100, x'00ff'), ('ben', 200, NULL);" +
 	"INSERT INTO `Odd Name` VALUES (1, 1), (2, 2); INSERT INTO no_key VALUES ('twin'), ('twin'), (NULL); DELETE FROM log"
 
-// Foreign keys delete rows, and triggers write some, also when rows are put back.
+// A foreign key deletes rows, and triggers write some, also when rows are put back.
 func TestEveryChangeInMariaDBIsToldAndUndone(t *testing.T) {
 	server, err := mysql.Start(t.Context(), filepath.Join(t.TempDir(), "mysql.log"))
 	if err != nil {

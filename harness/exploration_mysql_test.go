@@ -75,7 +75,7 @@ func TestAServiceOnMariaDBIsStormed(t *testing.T) {
 			if got := run.Verdict.Exit(); got != want && (want != verdict.ExitHeld || len(complaints(run)) > 0) { // doubts are about the machine that the test runs on
 				t.Errorf("exit code %d, want %d: %+v", got, want, complaints(run))
 			}
-			if !slices.ContainsFunc(run.Faults, func(f history.Fault) bool { return f.Bit > 0 && strings.HasPrefix(f.Name, "path-") }) {
+			if !slices.ContainsFunc(run.Faults, func(f history.Fault) bool { return f.Hits > 0 && strings.HasPrefix(f.Name, "path-") }) {
 				t.Errorf("no fault was felt: %+v", run.Faults)
 			}
 		})

@@ -63,7 +63,7 @@ func TestAStoreOfAnyKindIsStormed(t *testing.T) {
 		}
 	}
 	for _, w := range run.Windows {
-		if strings.Contains(w.On, string(fault.Store)) && w.Bit == 0 {
+		if strings.Contains(w.On, string(fault.Store)) && w.Hits == 0 {
 			t.Errorf("%s on %s struck nothing", w.Kind, w.On)
 		}
 	}

@@ -334,12 +334,12 @@ func (r *run) storm(ctx context.Context) (failed error) {
 	note := func(kind, text string) {
 		writer.Note(history.Note{AtNS: int64(time.Since(zero)), Kind: kind, Text: text})
 	}
-	world := r.bed.FaultSystem()
-	world.Note = func(n history.Note) {
+	system := r.bed.FaultSystem()
+	system.Note = func(n history.Note) {
 		n.AtNS = int64(time.Since(zero))
 		writer.Note(n)
 	}
-	timeline, err := fault.NewTimeline(r.Scenario.Faults, world)
+	timeline, err := fault.NewTimeline(r.Scenario.Faults, system)
 	if err != nil {
 		return errors.Join(err, writer.Close())
 	}
@@ -362,7 +362,7 @@ func (r *run) storm(ctx context.Context) (failed error) {
 		faults = timeline.Run(ctx, zero, writer)
 	}()
 	stopWatch := r.watchTransactions(ctx)
-	stopTimer := (&commitProbe{dsn: r.bed.Database.DSN, zero: zero, late: commitLate, note: writer.Note}).run(ctx, healed)
+	stopProbe := (&commitProbe{dsn: r.bed.Database.DSN, zero: zero, late: commitLate, note: writer.Note}).run(ctx, healed)
 	traces := r.facts.PlanDigest
 	if r.Target.HasTraceContext() {
 		traces = ""
@@ -380,7 +380,7 @@ func (r *run) storm(ctx context.Context) (failed error) {
 		sent, err = loadgen.Run(ctx, config)
 	}
 	<-healed
-	stopTimer()
+	stopProbe()
 	stopWatch()
 	r.facts.Processes, r.facts.Crashes = len(watched), stopSupervisor()
 	if ctx.Err() != nil {

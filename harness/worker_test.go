@@ -27,7 +27,7 @@ func TestAJobThatComesAgainIsFound(t *testing.T) {
 			if run.Verdict.Exit() != exit {
 				t.Errorf("exit code %d, want %d: %q %+v", run.Verdict.Exit(), exit, run.Verdict.Doubts, run.Windows)
 			}
-			if len(run.Windows) != 1 || run.Windows[0].Bit != 3 { // it takes a job, pays, and ends the job
+			if len(run.Windows) != 1 || run.Windows[0].Hits != 3 { // it takes a job, pays, and ends the job
 				t.Errorf("it was not killed after each of its three writes: %+v", run.Windows)
 			}
 		})

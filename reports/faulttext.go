@@ -13,7 +13,7 @@ func (p *printer) faults(r verdict.Run) {
 	for _, f := range rows {
 		a := f.Answers
 		struck = append(struck, []string{
-			f.Number(), f.Title(), f.From(), f.Until(), count(f.Bit), count(f.Attempts), count(a.OK), count(a.Conflict), count(a.Unavailable),
+			f.Number(), f.Title(), f.From(), f.Until(), count(f.Hits), count(f.Attempts), count(a.OK), count(a.Conflict), count(a.Unavailable),
 			count(a.Failed), count(a.None), count(a.Other),
 		})
 		results = append(results, []string{

@@ -204,7 +204,7 @@ func outageRun() verdict.Run {
 	r.Timeline = sampleTimeline(200, func(i int) bool { return i >= 60 && i < 90 })
 	r.Faults = []history.Fault{
 		{ID: 1, Name: "path-hang", On: "key store of every replica", Phase: history.FaultBegan, AtNS: ms(6000), Total: true},
-		{ID: 1, Name: "path-hang", On: "key store of every replica", Phase: history.FaultHealing, AtNS: ms(9000), Bit: 41},
+		{ID: 1, Name: "path-hang", On: "key store of every replica", Phase: history.FaultHealing, AtNS: ms(9000), Hits: 41},
 		{ID: 1, Name: "path-hang", On: "key store of every replica", Phase: history.FaultHealed, AtNS: ms(9003)},
 		{ID: 2, Name: "path-cut", On: "key store of replica 1", Phase: history.FaultBegan, AtNS: ms(16000)},
 	}
@@ -235,7 +235,7 @@ func sampleWindows() []verdict.Window {
 	none, one := int64(0), int64(1)
 	return []verdict.Window{
 		{
-			Fault: 1, Kind: "path-hang", On: "key store of all replicas", FromNS: ms(5999), UntilNS: ms(9003), Bit: 41, Attempts: 1203,
+			Fault: 1, Kind: "path-hang", On: "key store of all replicas", FromNS: ms(5999), UntilNS: ms(9003), Hits: 41, Attempts: 1203,
 			Answers: verdict.WindowAnswers{OK: 11, Conflict: 4, Unavailable: 930, Failed: 201, Other: 2, None: 55}, Keys: 402, Shared: 3,
 			Unsettled: 37, Longest: dms(2310), Back: dms(640), Twice: &none, Lost: &none, Stuck: &none,
 		},

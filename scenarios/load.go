@@ -81,6 +81,14 @@ func Find(nameOrFile string) (Scenario, error) {
 	return Scenario{}, fmt.Errorf("%w: %q is none of %s, and not a .yaml file", ErrUnknown, nameOrFile, strings.Join(names, ", "))
 }
 
+// Source returns the file of a scenario that Find has found, with its comments.
+func Source(nameOrFile string) ([]byte, error) {
+	if data, err := files.ReadFile(nameOrFile + ".yaml"); err == nil {
+		return data, nil
+	}
+	return os.ReadFile(nameOrFile)
+}
+
 // Load reads a scenario file.
 func Load(file string) (Scenario, error) {
 	data, err := os.ReadFile(file)

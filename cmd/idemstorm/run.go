@@ -61,7 +61,7 @@ Exit codes: 0 passed; 1 failed; 2 a mistake in the command or a file; 3 the serv
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&f.suite, "suite", "", "run all built-in scenarios of a suite: quick, race, crash, outage, luck, full (default: the named scenarios)")
+	flags.StringVar(&f.suite, "suite", "", "run all built-in scenarios of a suite: quick, race, crash, outage, luck, full, target (default: the named scenarios)")
 	flags.StringVar(&f.variant, "variant", "", "run a broken variant of the bundled server, see idemstorm zoo list (default: the correct server)")
 	flags.StringVar(&f.strategy, "strategy", "", "how the bundled server reserves a key (default: set by the scenario): "+strings.Join(contract.StrategyNames(), ", "))
 	flags.StringVar(&f.dsn, "dsn", "", "use this PostgreSQL server, in a new database (default: a throwaway server)")

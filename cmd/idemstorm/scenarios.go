@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/goccy/go-yaml"
 	"github.com/spf13/cobra"
 
 	"github.com/idemstorm/idemstorm/harness/verdict"
@@ -54,7 +53,11 @@ invariants that it checks. With --yaml it prints the complete file.`,
 				return exitWith(verdict.ExitUsage, err)
 			}
 			if asYAML {
-				return yaml.NewEncoder(cmd.OutOrStdout()).Encode(s)
+				text, err := scenarios.Source(args[0])
+				if err == nil {
+					_, err = cmd.OutOrStdout().Write(text)
+				}
+				return err
 			}
 			var entries []reports.Listed
 			add := func(name, format string, values ...any) {
@@ -74,7 +77,7 @@ invariants that it checks. With --yaml it prints the complete file.`,
 			return reports.WriteList(cmd.OutOrStdout(), terminal(), entries)
 		},
 	}
-	show.Flags().BoolVar(&asYAML, "yaml", false, "print the complete scenario as YAML")
+	show.Flags().BoolVar(&asYAML, "yaml", false, "print the scenario's file")
 	cmd.AddCommand(list, show)
 	return cmd
 }

@@ -222,7 +222,7 @@ func (c *crash) point(ctx context.Context, n int, fault Fault, group *errgroup.G
 		}
 		event := func(phase string) history.Event {
 			return history.Event{Fault: &history.Fault{
-				ID: 1, Name: fault.Name, On: "both paths of replica 1", Phase: phase, AtNS: int64(time.Since(r.c.Began)), Bit: 1,
+				ID: 1, Name: fault.Name, On: "both paths of replica 1", Phase: phase, AtNS: int64(time.Since(r.c.Began)), Hits: 1,
 				Affects: []history.Part{history.PartStore, history.PartDatabase},
 			}}
 		}

@@ -99,7 +99,7 @@ func (j *Judge) Case(ctx context.Context, c Case, plays []Play, beside SideEffec
 	operations, events := facts(c, j.Route, slices.Concat(beside.Plays, plays))
 	if slices.ContainsFunc(plays, func(p Play) bool { return p.Passed }) { // a request may give up that has lost its lock
 		for _, phase := range []string{history.FaultStriking, history.FaultBegan, history.FaultHealing, history.FaultHealed} {
-			events = append(events, history.Event{Fault: &history.Fault{ID: 1, Name: "lock-expires", Phase: phase, Bit: 1, Affects: []history.Part{history.PartOther}}})
+			events = append(events, history.Event{Fault: &history.Fault{ID: 1, Name: "lock-expires", Phase: phase, Hits: 1, Affects: []history.Part{history.PartOther}}})
 		}
 	}
 	v := invariant.Judge(invariant.Input{

@@ -32,7 +32,7 @@ var command = Kind{
 		if s.Run == runCleanup {
 			return &jobInjector{every: s.Every, do: func(ctx context.Context) (int64, error) { return 1, w.Command(ctx, runCleanup, nil) }}, nil
 		}
-		e := &eraser{world: w, last: s.Users}
+		e := &eraser{system: w, last: s.Users}
 		if s.Every > 0 {
 			return &jobInjector{every: s.Every, do: e.next}, nil
 		}
@@ -58,7 +58,7 @@ var command = Kind{
 
 // eraser erases users 1 to last, in order.
 type eraser struct {
-	world        System
+	system       System
 	erased, last int
 }
 
@@ -67,10 +67,10 @@ func (e *eraser) next(ctx context.Context) (int64, error) {
 		return 0, nil
 	}
 	user := strconv.Itoa(e.erased + 1)
-	if err := e.world.Command(ctx, runErase, map[string]string{"user": user}); err != nil {
+	if err := e.system.Command(ctx, runErase, map[string]string{"user": user}); err != nil {
 		return 0, err
 	}
 	e.erased++
-	e.world.Note(history.Note{Kind: noteErased, Text: user, User: int64(e.erased)})
+	e.system.Note(history.Note{Kind: noteErased, Text: user, User: int64(e.erased)})
 	return 1, nil
 }

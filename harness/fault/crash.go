@@ -41,7 +41,7 @@ func checkLag(s Spec) error {
 type crashInjector struct {
 	kind    string
 	lag     time.Duration
-	world   System
+	system  System
 	weaken  func(context.Context) error // from here on, commits may be lost
 	restart func(context.Context) error // provides a database server again after the kill
 	restore func(context.Context) error // undoes weaken when there was no kill
@@ -50,15 +50,15 @@ type crashInjector struct {
 
 // Inject implements Injector. Every commit that the kill can lose was acknowledged between its two notes.
 func (c *crashInjector) Inject(ctx context.Context) error {
-	c.world.Note(history.Note{Kind: noteSafe, Text: c.kind})
+	c.system.Note(history.Note{Kind: noteSafe, Text: c.kind})
 	if err := c.weaken(ctx); err != nil {
 		return err
 	}
 	if err := wait(ctx, time.Now(), c.lag); err != nil {
 		return err
 	}
-	c.world.Note(history.Note{Kind: noteStruck, Text: c.kind})
-	err := c.world.Postgres.Kill()
+	c.system.Note(history.Note{Kind: noteStruck, Text: c.kind})
+	err := c.system.Postgres.Kill()
 	c.killed = !errors.Is(err, postgres.ErrNotRunning)
 	return err
 }
@@ -71,8 +71,8 @@ func (c *crashInjector) Heal(ctx context.Context) error {
 	return c.restart(ctx)
 }
 
-// Affected implements Injector: 1 if the server was killed.
-func (c *crashInjector) Affected() int64 {
+// Hits implements Injector: 1 if the server was killed.
+func (c *crashInjector) Hits() int64 {
 	if c.killed {
 		return 1
 	}

@@ -26,7 +26,7 @@ var failover = Kind{
 			return nil, errors.New("failover: this run has no standby; set subject.standby")
 		}
 		return &crashInjector{
-			kind: s.Kind, lag: s.Lag, world: w,
+			kind: s.Kind, lag: s.Lag, system: w,
 			weaken: func(ctx context.Context) error {
 				if err := w.Postgres.AwaitReplication(ctx); err != nil || s.Lag <= 0 {
 					return err

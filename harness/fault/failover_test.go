@@ -86,9 +86,9 @@ func whileHeld(t *testing.T, s Spec, w System, noted *notes, during func()) *Fau
 	timeline, err := NewTimeline([]Spec{s}, w)
 	must(t, err)
 	f := timeline.faults[0]
-	f.strike.(*crashInjector).lag = 0
-	weaken := f.strike.(*crashInjector).weaken
-	f.strike.(*crashInjector).weaken = func(ctx context.Context) error {
+	f.injector.(*crashInjector).lag = 0
+	weaken := f.injector.(*crashInjector).weaken
+	f.injector.(*crashInjector).weaken = func(ctx context.Context) error {
 		err := weaken(ctx)
 		if want := noteSafe + " " + s.Kind; !slices.Equal(noted.list, []string{want}) {
 			t.Errorf("before the loss begins the notes are %q, want %q", noted.list, want)
@@ -96,7 +96,7 @@ func whileHeld(t *testing.T, s Spec, w System, noted *notes, during func()) *Fau
 		during()
 		return err
 	}
-	must(t, f.strike.Inject(t.Context()))
+	must(t, f.injector.Inject(t.Context()))
 	if want := noteStruck + " " + s.Kind; len(noted.list) != 2 || noted.list[1] != want {
 		t.Errorf("at the strike the notes are %q, want %q at the end", noted.list, want)
 	}
@@ -111,13 +111,13 @@ func TestAnAsynchronousFailoverLosesWhatWasAcknowledgedAfterTheSafeMomentAndLead
 	if once(t.Context(), w.through(t)) == nil {
 		t.Error("the killed server answers")
 	}
-	must(t, f.strike.Heal(t.Context()))
+	must(t, f.injector.Heal(t.Context()))
 	run(t, w.through(t), insertKept, 3)
 	if byPath, byFront := kept(t, w.through(t)), kept(t, w.Database); byPath != "1,3" || byFront != "1,3" {
 		t.Errorf("the path shows %s and the front %s", byPath, byFront)
 	}
-	if f.strike.Affected() != 1 {
-		t.Errorf("felt %d", f.strike.Affected())
+	if f.injector.Hits() != 1 {
+		t.Errorf("felt %d", f.injector.Hits())
 	}
 }
 
@@ -127,7 +127,7 @@ func TestAConnectionToTheOldPrimaryIsCutByAFailover(t *testing.T) {
 	must(t, err)
 	defer conn.Close(t.Context())
 	f := whileHeld(t, Spec{Kind: "failover"}, w, noted, func() {})
-	must(t, f.strike.Heal(t.Context()))
+	must(t, f.injector.Heal(t.Context()))
 	if conn.Ping(t.Context()) == nil {
 		t.Error("it is still answered")
 	}
@@ -146,7 +146,7 @@ func TestASynchronousFailoverAcknowledgesNothingThatIsLost(t *testing.T) {
 			t.Error("a commit was acknowledged that the standby does not have")
 		}
 	})
-	must(t, f.strike.Heal(t.Context()))
+	must(t, f.injector.Heal(t.Context()))
 	run(t, w.through(t), insertKept, 3)
 	if rows := kept(t, w.through(t)); rows != "1,3" {
 		t.Errorf("the promoted standby holds %s", rows)
@@ -158,7 +158,7 @@ func TestAnUnsyncedCrashLosesWhatWasAcknowledgedAfterTheSafeMomentAndIsOverAfter
 	run(t, w.Database, createKept)
 	run(t, w.Database, insertKept, 1)
 	f := whileHeld(t, Spec{Kind: "postgres-crash-unsynced"}, w, noted, func() { run(t, w.Database, insertKept, 2) })
-	must(t, f.strike.Heal(t.Context()))
+	must(t, f.injector.Heal(t.Context()))
 	run(t, w.Database, insertKept, 3)
 	if rows := kept(t, w.Database); rows != "1,3" {
 		t.Errorf("after the crash there are %s", rows)
@@ -194,28 +194,28 @@ func TestAnInterruptedCrashLeavesTheDatabaseAlone(t *testing.T) {
 	pair, pairNotes := pairWorld(t, postgres.Asynchronous)
 	own, ownNotes := ownWorld(t)
 	for _, c := range []struct {
-		kind  string
-		world System
-		noted *notes
+		kind   string
+		system System
+		noted  *notes
 	}{{"failover", pair, pairNotes}, {"postgres-crash-unsynced", own, ownNotes}} {
 		ctx, cancel := context.WithCancel(t.Context())
-		timeline, err := NewTimeline([]Spec{{Kind: c.kind, For: 2 * time.Hour, Lag: time.Hour}}, c.world)
+		timeline, err := NewTimeline([]Spec{{Kind: c.kind, For: 2 * time.Hour, Lag: time.Hour}}, c.system)
 		must(t, err)
 		f := timeline.faults[0]
-		weaken := f.strike.(*crashInjector).weaken
-		f.strike.(*crashInjector).weaken = func(ctx context.Context) error {
+		weaken := f.injector.(*crashInjector).weaken
+		f.injector.(*crashInjector).weaken = func(ctx context.Context) error {
 			defer cancel() // once commits may be lost
 			return weaken(ctx)
 		}
-		if err := f.strike.Inject(ctx); err == nil {
+		if err := f.injector.Inject(ctx); err == nil {
 			t.Errorf("%s: the interruption is not reported", c.kind)
 		}
-		must(t, f.strike.Heal(t.Context()))
-		if f.strike.Affected() != 0 || len(c.noted.list) != 1 {
-			t.Errorf("%s: felt %d, notes %q", c.kind, f.strike.Affected(), c.noted.list)
+		must(t, f.injector.Heal(t.Context()))
+		if f.injector.Hits() != 0 || len(c.noted.list) != 1 {
+			t.Errorf("%s: felt %d, notes %q", c.kind, f.injector.Hits(), c.noted.list)
 		}
-		run(t, c.world.Database, createKept)
-		awaitSynced(t, c.world.Database)
+		run(t, c.system.Database, createKept)
+		awaitSynced(t, c.system.Database)
 	}
 	must(t, pair.Postgres.AwaitReplication(t.Context())) // the sender is at work again
 }

@@ -1,7 +1,7 @@
 // Package fault strikes the system under test on a planned timeline, and heals it.
 //
-// It stands beside the driver: both follow the scenario, neither waits for the other, and both write facts into one history. One
-// kind of fault is one file; all of them stand in Kinds.
+// It runs beside the load generator: both follow the scenario, neither waits for the other, and both write facts into one history. One
+// kind of fault is one file; Kinds lists them all.
 package fault
 
 import (
@@ -56,9 +56,9 @@ var Kinds = []Kind{
 type Injector interface {
 	Inject(ctx context.Context) error
 	Heal(ctx context.Context) error
-	// Affected counts what the fault did to others: connections refused, chunks held, processes killed. A fault that struck nothing
+	// Hits counts what the fault did to others: connections refused, chunks held, processes killed. A fault that struck nothing
 	// proves nothing.
-	Affected() int64
+	Hits() int64
 }
 
 // System is what can be struck. What a run does not have is left zero, and a fault that needs it is refused.
@@ -74,7 +74,7 @@ type System struct {
 	Redis      *redis.Server                                                          // where a variant may keep its claims
 	Postgres   *postgres.Cluster                                                      // when it is ours and serves this run alone
 	Standby    *postgres.Cluster                                                      // of Postgres, where the subject has one
-	Front      *pgwire.Proxy                                                          // the way of Database, where a failover must lead it elsewhere
+	Front      *pgwire.Proxy                                                          // the proxy that Database leads through; a failover points it at the standby
 	Bouncer    *postgres.Bouncer                                                      // where the subject wants one
 	Note       func(history.Note)                                                     // records what invariants must know, at this moment
 }
@@ -115,11 +115,11 @@ func (p Path) link() *wire.Proxy {
 
 // Fault is one entry of the timeline, bound to a run.
 type Fault struct {
-	ID     int // place in the timeline, from 1
-	Spec   Spec
-	shared bool // requests to every server may feel it, because workers are struck that do the work of all
-	kind   Kind
-	strike Injector
+	ID       int // place in the timeline, from 1
+	Spec     Spec
+	shared   bool // requests to every server may feel it, because workers are struck that do the work of all
+	kind     Kind
+	injector Injector
 }
 
 // New prepares a fault for one run. The spec must be valid, and the id tells the fault from the others of the run.
@@ -129,8 +129,8 @@ func New(id int, s Spec, w System) (*Fault, error) {
 	if !known {
 		return nil, fmt.Errorf("kind: %q is none of %v", s.Kind, names())
 	}
-	strike, err := kind.Injector(s, w)
-	return &Fault{ID: id, Spec: s, shared: len(w.Companions) > 0 || w.Target.Effects() > 0, kind: kind, strike: strike}, err
+	injector, err := kind.Injector(s, w)
+	return &Fault{ID: id, Spec: s, shared: len(w.Companions) > 0 || w.Target.Effects() > 0, kind: kind, injector: injector}, err
 }
 
 // on says for people what the fault strikes.
@@ -191,7 +191,7 @@ func (f *Fault) event(phase string, at time.Duration) history.Fault {
 		e.Affects = append(e.Affects, history.PartJobs)
 	}
 	if phase == history.FaultHealed {
-		e.Bit = f.strike.Affected()
+		e.Hits = f.injector.Hits()
 	}
 	return e
 }
@@ -212,7 +212,7 @@ func (f *Fault) run(ctx context.Context, zero time.Time, rec Recorder) error {
 // injected is healed at once.
 func (f *Fault) Begin(ctx context.Context, zero time.Time, rec Recorder) error {
 	rec.Fault(f.event(history.FaultStriking, time.Since(zero)))
-	if err := f.strike.Inject(ctx); err != nil {
+	if err := f.injector.Inject(ctx); err != nil {
 		return errors.Join(fmt.Errorf("inject %s on %s: %w", f.Spec.Kind, f.on(), err), f.heal(ctx, zero, rec))
 	}
 	rec.Fault(f.event(history.FaultBegan, time.Since(zero)))
@@ -231,7 +231,7 @@ const healWithin = 60 * time.Second
 func (f *Fault) heal(ctx context.Context, zero time.Time, rec Recorder) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), healWithin)
 	defer cancel()
-	if err := f.strike.Heal(ctx); err != nil {
+	if err := f.injector.Heal(ctx); err != nil {
 		return fmt.Errorf("heal %s on %s: %w", f.Spec.Kind, f.on(), err)
 	}
 	rec.Fault(f.event(history.FaultHealed, time.Since(zero)))

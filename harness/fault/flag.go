@@ -23,7 +23,7 @@ var flagFlip = Kind{
 		if !w.Target.CanSetFlags() || w.Note == nil {
 			return nil, errors.New("flag: the target file has no admin.flags")
 		}
-		return &flagInjector{spec: s, world: w}, nil
+		return &flagInjector{spec: s, system: w}, nil
 	},
 	Check: func(s Spec) error {
 		if !slices.Contains(knownFlags, s.Flag) {
@@ -35,7 +35,7 @@ var flagFlip = Kind{
 
 type flagInjector struct {
 	spec    Spec
-	world   System
+	system  System
 	changed int64
 }
 
@@ -45,19 +45,19 @@ func (s *flagInjector) Inject(ctx context.Context) error { return s.set(ctx, s.s
 // Heal implements Injector.
 func (s *flagInjector) Heal(ctx context.Context) error { return s.set(ctx, !s.spec.Value) }
 
-// Affected implements Injector: how often a server's flag was changed.
-func (s *flagInjector) Affected() int64 { return s.changed }
+// Hits implements Injector: how often a server's flag was changed.
+func (s *flagInjector) Hits() int64 { return s.changed }
 
 // noteFlag is the kind of the note that every server has the new value. The checks read it.
 const noteFlag = "flag"
 
 func (s *flagInjector) set(ctx context.Context, value bool) error {
-	for _, r := range s.world.Replicas {
+	for _, r := range s.system.Replicas {
 		if err := r.SetFlag(ctx, s.spec.Flag, value); err != nil {
 			return err
 		}
 		s.changed++
 	}
-	s.world.Note(history.Note{Kind: noteFlag, Text: fmt.Sprintf("%s=%t", s.spec.Flag, value), Flag: s.spec.Flag, Value: value})
+	s.system.Note(history.Note{Kind: noteFlag, Text: fmt.Sprintf("%s=%t", s.spec.Flag, value), Flag: s.spec.Flag, Value: value})
 	return nil
 }

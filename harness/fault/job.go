@@ -63,5 +63,5 @@ func (j *jobInjector) Heal(ctx context.Context) error {
 	return errors.Join(j.err, err)
 }
 
-// Affected implements Injector: what the jobs changed. It is read after Heal.
-func (j *jobInjector) Affected() int64 { return j.felt }
+// Hits implements Injector: what the jobs changed. It is read after Heal.
+func (j *jobInjector) Hits() int64 { return j.felt }

@@ -17,7 +17,7 @@ func TestEraseErasesUsersInOrderAndSaysSo(t *testing.T) {
 		return nil
 	}}
 	healed := struck(t, Spec{Kind: "command", Run: "erase", Users: 3}, w, func() {})
-	if want := []string{"erase 1", "erase 2", "erase 3"}; !slices.Equal(ran, want) || healed.Bit != 3 {
+	if want := []string{"erase 1", "erase 2", "erase 3"}; !slices.Equal(ran, want) || healed.Hits != 3 {
 		t.Errorf("ran %q", ran)
 	}
 	if want := []string{"erased 1", "erased 2", "erased 3"}; !slices.Equal(told.list, want) {
@@ -37,8 +37,8 @@ func TestARepeatedCommandEndsWithTheFault(t *testing.T) {
 		return nil
 	}}
 	healed := struck(t, Spec{Kind: "command", Run: "cleanup", Every: time.Millisecond}, w, func() { <-third })
-	if n := runs.Load(); healed.Bit != n || running.Load() != 0 {
-		t.Errorf("%d runs, %d counted, %d still running", n, healed.Bit, running.Load())
+	if n := runs.Load(); healed.Hits != n || running.Load() != 0 {
+		t.Errorf("%d runs, %d counted, %d still running", n, healed.Hits, running.Load())
 	}
 }
 

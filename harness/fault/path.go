@@ -12,7 +12,7 @@ var (
 	anyLink = []Target{Store, Database, Both, Redis}
 )
 
-// onPath makes the strike of a kind that changes the link of paths.
+// onPath makes the injector of a kind that changes the link of paths.
 func onPath(link func(Spec) wire.Link) func(Spec, System) (Injector, error) {
 	return func(s Spec, w System) (Injector, error) {
 		paths, err := findPaths(s, w)
@@ -60,8 +60,8 @@ func (s *pathInjector) Heal(context.Context) error {
 	return nil
 }
 
-// Affected implements Injector: connections refused, reset or kept waiting, and chunks held or slowed, until healing began.
-func (s *pathInjector) Affected() int64 { return s.after - s.before }
+// Hits implements Injector: connections refused, reset or kept waiting, and chunks held or slowed, until healing began.
+func (s *pathInjector) Hits() int64 { return s.after - s.before }
 
 func (s *pathInjector) total() (n int64) {
 	for _, p := range s.paths {

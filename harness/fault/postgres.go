@@ -8,7 +8,7 @@ import (
 
 var onlyPostgres = []Target{Postgres}
 
-// onPostgres makes the strike of a kind that stops the database server, and with it the databases of every replica.
+// onPostgres makes the injector of a kind that stops the database server, and with it the databases of every replica.
 func onPostgres(stop, start func(context.Context, *postgres.Cluster) error) func(Spec, System) (Injector, error) {
 	return func(_ Spec, w System) (Injector, error) {
 		if w.Postgres == nil {

@@ -36,7 +36,7 @@ var crashUnsynced = Kind{
 			return w.Postgres.ResetSystem(ctx, slices.Collect(maps.Keys(unsynced))...)
 		}
 		return &crashInjector{
-			kind: s.Kind, lag: s.Lag, world: w,
+			kind: s.Kind, lag: s.Lag, system: w,
 			weaken: func(ctx context.Context) error {
 				if err := w.Postgres.AlterSystem(ctx, unsynced); err != nil {
 					return err

@@ -97,5 +97,5 @@ func (l *tableLock) Heal(ctx context.Context) error {
 	return nil
 }
 
-// Affected implements Injector: sessions that waited for the table when healing began.
-func (l *tableLock) Affected() int64 { return l.waited }
+// Hits implements Injector: sessions that waited for the table when healing began.
+func (l *tableLock) Hits() int64 { return l.waited }

@@ -11,7 +11,7 @@ var onlyProvider = []Target{PaymentProvider}
 
 var errNoProvider = errors.New("provider: there is none in this run")
 
-// onProvider makes the strike of a kind that changes how the provider treats calls.
+// onProvider makes the injector of a kind that changes how the provider treats calls.
 func onProvider(of func(Spec) payment.Behaviour) func(Spec, System) (Injector, error) {
 	return func(s Spec, w System) (Injector, error) {
 		if w.Provider == nil {
@@ -40,8 +40,8 @@ func (s *providerInjector) Heal(context.Context) error {
 	return s.provider.SetBehaviour(s.usual)
 }
 
-// Affected implements Injector: calls received while it lasted.
-func (s *providerInjector) Affected() int64 { return s.after - s.before }
+// Hits implements Injector: calls received while it lasted.
+func (s *providerInjector) Hits() int64 { return s.after - s.before }
 
 // shareOrAll is the spec's share, which is all when it is not given.
 func (s Spec) shareOrAll() float64 {

@@ -73,8 +73,8 @@ func TestAgedRecordsStayAlive(t *testing.T) {
 	for _, key := range []string{"k1", "k2", "k3"} {
 		check(t, read(), key, time.Hour)
 	}
-	if healed.Bit != 3 || len(told.list) != 0 {
-		t.Errorf("%d records, told %q", healed.Bit, told.list)
+	if healed.Hits != 3 || len(told.list) != 0 {
+		t.Errorf("%d records, told %q", healed.Hits, told.list)
 	}
 }
 
@@ -84,7 +84,7 @@ func TestAgeNeverKills(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := timeline.faults[0].strike.Inject(t.Context()); err != nil {
+	if err := timeline.faults[0].injector.Inject(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	check(t, read(), "k1", 24*time.Hour)

@@ -54,8 +54,8 @@ func (s *redisInjector) control(c rediswire.Controller) error {
 	return nil
 }
 
-// Affected implements Injector: commands that it answered.
-func (s *redisInjector) Affected() int64 { return s.hit.Load() }
+// Hits implements Injector: commands that it answered.
+func (s *redisInjector) Hits() int64 { return s.hit.Load() }
 
 // Decide implements rediswire.Controller.
 func (s *redisInjector) Decide(_ context.Context, c *rediswire.Command) wire.Action {

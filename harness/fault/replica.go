@@ -11,7 +11,7 @@ import (
 
 var anyReplica = []Target{Replica}
 
-// onReplicas makes the strike of a kind that does something to each server that the spec names, at the same time.
+// onReplicas makes the injector of a kind that does something to each server that the spec names, at the same time.
 func onReplicas(inject, heal func(context.Context, *target.Replica) error) func(Spec, System) (Injector, error) {
 	return func(s Spec, w System) (Injector, error) {
 		replicas, err := findReplicas(s, w)
@@ -61,8 +61,8 @@ func (s *replicaInjector) Inject(ctx context.Context) error {
 // Heal implements Injector. It returns when every server answers again.
 func (s *replicaInjector) Heal(ctx context.Context) error { return s.each(ctx, s.heal) }
 
-// Affected implements Injector: processes struck.
-func (s *replicaInjector) Affected() int64 { return s.struck }
+// Hits implements Injector: processes struck.
+func (s *replicaInjector) Hits() int64 { return s.struck }
 
 func (s *replicaInjector) each(ctx context.Context, do func(context.Context, *target.Replica) error) error {
 	errs := make([]error, len(s.replicas))

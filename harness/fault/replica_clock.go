@@ -24,7 +24,7 @@ var replicaClock = Kind{
 		s.On = Replica
 		replicas, err := findReplicas(s, w)
 		w.Replicas = replicas
-		return &clockInjector{by: s.By.String(), world: w}, err
+		return &clockInjector{by: s.By.String(), system: w}, err
 	},
 	Check: func(s Spec) error {
 		if s.By == 0 {
@@ -35,9 +35,9 @@ var replicaClock = Kind{
 }
 
 type clockInjector struct {
-	by    string
-	world System
-	set   int64
+	by     string
+	system System
+	set    int64
 }
 
 // Inject implements Injector.
@@ -46,13 +46,13 @@ func (s *clockInjector) Inject(ctx context.Context) error { return s.setOffset(c
 // Heal implements Injector.
 func (s *clockInjector) Heal(ctx context.Context) error { return s.setOffset(ctx, "0s") }
 
-// Affected implements Injector: how often a clock was set.
-func (s *clockInjector) Affected() int64 { return s.set }
+// Hits implements Injector: how often a clock was set.
+func (s *clockInjector) Hits() int64 { return s.set }
 
 func (s *clockInjector) setOffset(ctx context.Context, by string) error {
 	ctx, cancel := context.WithTimeout(ctx, clockWithin)
 	defer cancel()
-	for _, r := range s.world.Replicas {
+	for _, r := range s.system.Replicas {
 		if err := s.setClock(ctx, r, by); err != nil {
 			return err
 		}

@@ -25,7 +25,7 @@ func TestAClockIsWrongOnTheReplicaThatItNamesAndRightAgainAfterwards(t *testing.
 			t.Errorf("offsets are %s and %s", one, two)
 		}
 	})
-	if all.On != "clocks" || all.Bit != 4 {
+	if all.On != "clocks" || all.Hits != 4 {
 		t.Errorf("%+v", all)
 	}
 }

@@ -64,5 +64,5 @@ func (s *restartInjector) Heal(context.Context) error {
 	return s.err
 }
 
-// Affected implements Injector: processes restarted. It is read after Heal.
-func (s *restartInjector) Affected() int64 { return s.restarted }
+// Hits implements Injector: processes restarted. It is read after Heal.
+func (s *restartInjector) Hits() int64 { return s.restarted }

@@ -60,8 +60,8 @@ func TestARollingRestartLeavesAllButOneRunning(t *testing.T) {
 			t.Errorf("the old process of replica %d still runs", r.Number)
 		}
 	}
-	if healed.Bit != 3 || healed.On != "replicas, all" {
-		t.Errorf("%d processes, on %q", healed.Bit, healed.On)
+	if healed.Hits != 3 || healed.On != "replicas, all" {
+		t.Errorf("%d processes, on %q", healed.Hits, healed.On)
 	}
 }
 

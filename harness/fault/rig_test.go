@@ -118,15 +118,15 @@ func struck(t *testing.T, s Spec, w System, during func()) history.Fault {
 		t.Fatal(err)
 	}
 	f := timeline.faults[0]
-	if err := f.strike.Inject(t.Context()); err != nil {
+	if err := f.injector.Inject(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	during()
-	if err := f.strike.Heal(t.Context()); err != nil {
+	if err := f.injector.Heal(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	healed := f.event(history.FaultHealed, 0)
-	if healed.Bit == 0 {
+	if healed.Hits == 0 {
 		t.Errorf("%s struck nothing", s.Kind)
 	}
 	return healed

@@ -22,7 +22,7 @@ type runningPostgres struct {
 	before, felt int64     // errors returned
 }
 
-// onRunningPostgres makes the strike of a kind that changes the condition of the database server.
+// onRunningPostgres makes the injector of a kind that changes the condition of the database server.
 func onRunningPostgres(code string, begin, end func(context.Context, *runningPostgres) error) func(Spec, System) (Injector, error) {
 	return func(_ Spec, w System) (Injector, error) {
 		if w.Postgres == nil {
@@ -73,8 +73,8 @@ func (s *runningPostgres) Heal(ctx context.Context) error {
 	return err
 }
 
-// Affected implements Injector: errors that clients received.
-func (s *runningPostgres) Affected() int64 { return s.felt }
+// Hits implements Injector: errors that clients received.
+func (s *runningPostgres) Hits() int64 { return s.felt }
 
 // injectWithin bounds Inject. On a busy machine, taking some hundred connections lasts half a minute.
 const injectWithin = time.Minute

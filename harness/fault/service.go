@@ -2,7 +2,7 @@ package fault
 
 import "context"
 
-// service is the strike that stops one service and starts it again.
+// service is the injector that stops one service and starts it again.
 type service struct {
 	stop, start func(context.Context) error
 	stopped     int64
@@ -25,5 +25,5 @@ func (s *service) Heal(ctx context.Context) error {
 	return s.start(ctx)
 }
 
-// Affected implements Injector: 1 if the service was stopped.
-func (s *service) Affected() int64 { return s.stopped }
+// Hits implements Injector: 1 if the service was stopped.
+func (s *service) Hits() int64 { return s.stopped }

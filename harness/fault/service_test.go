@@ -15,23 +15,23 @@ import (
 	"github.com/idemstorm/idemstorm/harness/redis"
 )
 
-// manneredProvider remembers how it was asked to behave.
-type manneredProvider struct {
+// fakeProvider remembers how it was asked to behave.
+type fakeProvider struct {
 	now   payment.Behaviour
 	calls int64
 	down  bool
 }
 
-func (p *manneredProvider) Behaviour() payment.Behaviour { return p.now }
+func (p *fakeProvider) Behaviour() payment.Behaviour { return p.now }
 
-func (p *manneredProvider) SetBehaviour(b payment.Behaviour) error {
+func (p *fakeProvider) SetBehaviour(b payment.Behaviour) error {
 	p.now = b
 	return nil
 }
 
-func (p *manneredProvider) Down() error              { p.down = true; return nil }
-func (p *manneredProvider) Up(context.Context) error { p.down = false; return nil }
-func (p *manneredProvider) Calls() int64             { return p.calls }
+func (p *fakeProvider) Down() error              { p.down = true; return nil }
+func (p *fakeProvider) Up(context.Context) error { p.down = false; return nil }
+func (p *fakeProvider) Calls() int64             { return p.calls }
 
 func TestTheProviderBehavesBadlyWhileItLasts(t *testing.T) {
 	for _, c := range []struct {
@@ -48,18 +48,18 @@ func TestTheProviderBehavesBadlyWhileItLasts(t *testing.T) {
 	} {
 		usual := payment.Behaviour{NoDedup: true}
 		c.want.NoDedup = true
-		p := &manneredProvider{calls: 7, now: usual}
+		p := &fakeProvider{calls: 7, now: usual}
 		healed := struck(t, c.spec, System{Provider: p}, func() {
 			if p.now != c.want {
 				t.Errorf("%s: it behaves like %+v", c.spec.Kind, p.now)
 			}
 			p.calls += 4
 		})
-		if p.now != usual || healed.Bit != 4 {
-			t.Errorf("%s: after healing it behaves like %+v; %d calls felt it", c.spec.Kind, p.now, healed.Bit)
+		if p.now != usual || healed.Hits != 4 {
+			t.Errorf("%s: after healing it behaves like %+v; %d calls felt it", c.spec.Kind, p.now, healed.Hits)
 		}
 	}
-	p := &manneredProvider{}
+	p := &fakeProvider{}
 	struck(t, Spec{Kind: "provider-down"}, System{Provider: p}, func() {
 		if !p.down {
 			t.Error("it is up")
@@ -129,12 +129,12 @@ func TestRedisForgetsAShareOfItsKeysOrItsLocks(t *testing.T) {
 		speak(t, server, fmt.Sprintf("SET row%d v", i))
 	}
 	expired := struck(t, Spec{Kind: "redis-expire", By: time.Minute}, System{Redis: server}, func() {})
-	if left := speak(t, server, "DBSIZE"); expired.Bit != 100 || left != ":200\r\n" {
-		t.Errorf("%d locks expired, left %q", expired.Bit, left)
+	if left := speak(t, server, "DBSIZE"); expired.Hits != 100 || left != ":200\r\n" {
+		t.Errorf("%d locks expired, left %q", expired.Hits, left)
 	}
 	evicted := struck(t, Spec{Kind: "redis-evict", Share: 0.5}, System{Redis: server}, func() {})
-	if left := speak(t, server, "DBSIZE"); evicted.Bit < 100 || left != fmt.Sprintf(":%d\r\n", 200-evicted.Bit) {
-		t.Errorf("%d evicted, left %q", evicted.Bit, left)
+	if left := speak(t, server, "DBSIZE"); evicted.Hits < 100 || left != fmt.Sprintf(":%d\r\n", 200-evicted.Hits) {
+		t.Errorf("%d evicted, left %q", evicted.Hits, left)
 	}
 }
 

@@ -15,7 +15,7 @@ type Spec struct {
 	On      Target        `yaml:"on"`      // what it strikes; optional for kinds with only one target
 	Replica int           `yaml:"replica"` // from 1; 0 strikes all
 
-	Optional bool `yaml:"optional,omitempty"` // left out for a service that runs already, if it needs processes of ours
+	Optional bool `yaml:"optional,omitempty"` // skip the fault if it needs a service that Idemstorm starts, and the service runs already
 
 	Delay     time.Duration `yaml:"delay,omitempty"`     // path-slow: added to every chunk, each way; statement-delay, provider-…: before it acts, or before it replies
 	Jitter    time.Duration `yaml:"jitter,omitempty"`    // path-slow, statement-delay: up to this on top
@@ -64,7 +64,7 @@ const (
 	Pooler          Target = "pgbouncer"
 )
 
-var errEndless = errors.New("for: it is no length of time; a fault must end")
+var errEndless = errors.New("for: a fault must end; write how long it lasts, such as 2s")
 
 // end is when healing begins.
 func (s Spec) end() time.Duration { return s.At + s.For }

@@ -16,7 +16,7 @@ import (
 	pgwire "github.com/idemstorm/idemstorm/harness/wire/postgres"
 )
 
-// onStatements makes the strike of a kind that acts on statements of a path. A spec without a pattern takes byDefault.
+// onStatements makes the injector of a kind that acts on statements of a path. A spec without a pattern takes byDefault.
 func onStatements(byDefault string, action func(Spec) wire.Action) func(Spec, System) (Injector, error) {
 	return func(s Spec, w System) (Injector, error) {
 		pattern := s.Statement
@@ -82,8 +82,8 @@ func (p Path) setController(c pgwire.Controller, m mysqlwire.Controller) error {
 	return p.Proxy.SetController(c)
 }
 
-// Affected implements Injector: statements that it acted on.
-func (s *statementInjector) Affected() int64 { return s.hit.Load() }
+// Hits implements Injector: statements that it acted on.
+func (s *statementInjector) Hits() int64 { return s.hit.Load() }
 
 // Decide implements pgwire.Controller.
 func (s *statementInjector) Decide(_ context.Context, step *pgwire.Step) wire.Action {
@@ -119,7 +119,7 @@ func (s *statementInjector) extraDelay(n int64) time.Duration {
 	return time.Duration(part * float64(s.jitter))
 }
 
-// inMySQL is the strike as a controller of MySQL.
+// inMySQL is the injector as a controller of MySQL.
 type inMySQL struct{ *statementInjector }
 
 // mysqlCodes are the errors of MySQL that mean the same as an SQLSTATE of PostgreSQL.

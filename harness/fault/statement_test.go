@@ -10,7 +10,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 )
 
-// onPath1 is a world of one path to the database, and a client of that path.
+// onPath1 is a system of one path to the database, and a client of that path.
 func onPath1(t *testing.T) (System, func() *pgx.Conn) {
 	t.Helper()
 	path, dsn := openPath(t, Database, 1)
@@ -62,8 +62,8 @@ func TestACommitWhoseAnswerIsLostHasHappened(t *testing.T) {
 			t.Errorf("%d of 10 answers were lost, want 5", lost)
 		}
 	})
-	if healed.Bit != 5 {
-		t.Errorf("it counts %d, want 5", healed.Bit)
+	if healed.Hits != 5 {
+		t.Errorf("it counts %d, want 5", healed.Hits)
 	}
 	conn := dial()
 	if err := insert(t, conn, "unheard"); err != nil {

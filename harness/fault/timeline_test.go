@@ -21,7 +21,7 @@ func (l late) Heal(ctx context.Context) error {
 	}
 	return nil
 }
-func (l late) Affected() int64 { return 1 }
+func (l late) Hits() int64 { return 1 }
 
 // told is a recorder that calls back.
 type told func(history.Fault)
@@ -34,7 +34,7 @@ func TestAFaultWaitsForTheHealingOfTheOneBeforeOnItsTarget(t *testing.T) {
 	close(now)
 	other := make(chan struct{})
 	fault := func(id int, on Target, replica int, at time.Duration, healed <-chan struct{}) *Fault {
-		return &Fault{ID: id, Spec: Spec{Kind: "test", On: on, Replica: replica, At: at, For: time.Millisecond}, strike: late{healed}}
+		return &Fault{ID: id, Spec: Spec{Kind: "test", On: on, Replica: replica, At: at, For: time.Millisecond}, injector: late{healed}}
 	}
 	timeline := &Timeline{faults: []*Fault{
 		fault(1, Postgres, 0, 0, other), // heals only when the fault of another target has struck, which is planned after it

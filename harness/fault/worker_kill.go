@@ -98,8 +98,8 @@ func (s *workerInjector) Heal(ctx context.Context) error {
 	return errors.Join(append(errs, s.errs...)...)
 }
 
-// Affected implements Injector: processes killed.
-func (s *workerInjector) Affected() int64 {
+// Hits implements Injector: processes killed.
+func (s *workerInjector) Hits() int64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return int64(len(s.struck))

@@ -64,7 +64,7 @@ type Fault struct {
 	Phase string `json:"phase"` // one of the phases below
 	AtNS  int64  `json:"at_ns"`
 	Total bool   `json:"total,omitempty"` // nothing can pass while it lasts, for every replica: an outage in the contract's sense
-	Bit   int64  `json:"bit,omitempty"`   // on healing: how many connections or statements it affected
+	Hits  int64  `json:"bit,omitempty"`   // on healing: how many connections or statements it affected
 	Info  string `json:"info,omitempty"`
 
 	Replica int    `json:"replica,omitempty"` // from 1: the only replica whose requests it strikes; 0: those of all

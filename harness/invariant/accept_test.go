@@ -122,7 +122,7 @@ func TestAnOutageOfTheDatabaseAccusesOnlyWhatNoOtherStoreExplains(t *testing.T) 
 		in := replies(profile("ietf"), 0, c.told...)
 		var faults []history.Event
 		for phase, at := range map[string]int64{history.FaultBegan: began, history.FaultHealing: healed, history.FaultHealed: healed} {
-			faults = append(faults, history.Event{Fault: &history.Fault{Bit: int64(n), ID: 1, Name: "path-hang", Phase: phase, AtNS: at * ms, Total: true, Affects: bothPaths}})
+			faults = append(faults, history.Event{Fault: &history.Fault{Hits: int64(n), ID: 1, Name: "path-hang", Phase: phase, AtNS: at * ms, Total: true, Affects: bothPaths}})
 		}
 		events := in.Events
 		in.Events = func(yield func(history.Event, error) bool) {

@@ -30,7 +30,7 @@ func (t *totals) faultTable(v verdict.Verdict) (list []verdict.Window) {
 		row := verdict.Window{Fault: w.id, FromNS: w.struck}
 		for _, f := range t.faults {
 			if f.ID == w.id {
-				row.Kind, row.On, row.Bit = f.Name, f.On, max(row.Bit, f.Bit)
+				row.Kind, row.On, row.Hits = f.Name, f.On, max(row.Hits, f.Hits)
 			}
 		}
 		t.countInFault(&row, w, ws)

@@ -18,7 +18,7 @@ func (s *story) strike(id, replica int, affects []history.Part, struck, began, h
 		{Phase: history.FaultStriking, AtNS: struck * ms},
 		{Phase: history.FaultBegan, AtNS: began * ms},
 		{Phase: history.FaultHealing, AtNS: healed * ms},
-		{Phase: history.FaultHealed, AtNS: healed * ms, Bit: 7},
+		{Phase: history.FaultHealed, AtNS: healed * ms, Hits: 7},
 	} {
 		f.ID, f.Name, f.Affects, f.Replica, f.Total = id, "path-refuse", affects, replica, replica == 0
 		s.events = append(s.events, history.Event{Fault: &f})
@@ -65,7 +65,7 @@ func TestEachFaultIsChargedWithWhatItStruckAndWithNothingElse(t *testing.T) {
 			w.Unsettled != want.unsettled || w.Attempts != want.attempts {
 			t.Errorf("fault %d: %+v (twice %d, lost %d, stuck %d), want %+v", w.Fault, w, *w.Twice, *w.Lost, *w.Stuck, want)
 		}
-		if w.Kind != "path-refuse" || w.Bit != 7 || w.UntilNS == 0 {
+		if w.Kind != "path-refuse" || w.Hits != 7 || w.UntilNS == 0 {
 			t.Errorf("fault %d is described as %+v", w.Fault, w)
 		}
 	}

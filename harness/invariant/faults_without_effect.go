@@ -23,7 +23,7 @@ func FaultsWithoutEffect(run verdict.Run) (list []string) {
 		// A delay beside another fault only makes more requests meet it. The service may send no statement then.
 		delay := w.Kind == "statement-delay" || w.Kind == "path-slow" && (strings.HasPrefix(w.On, "redis") || strings.HasPrefix(w.On, "store"))
 		beside := delay && slices.ContainsFunc(run.Windows, func(o verdict.Window) bool {
-			return o.Fault != w.Fault && o.Bit > 0 && o.FromNS < w.UntilNS && w.FromNS < o.UntilNS
+			return o.Fault != w.Fault && o.Hits > 0 && o.FromNS < w.UntilNS && w.FromNS < o.UntilNS
 		})
 		// A service may refuse all requests at once while its database is out, so that none is in progress when a process is killed.
 		besideOutage := w.Kind == "replica-kill" && slices.ContainsFunc(run.Windows, func(o verdict.Window) bool {
@@ -31,11 +31,11 @@ func FaultsWithoutEffect(run verdict.Run) (list []string) {
 		})
 		why := ""
 		switch {
-		case beside && w.Bit == 0, besideOutage && w.Attempts == 0:
+		case beside && w.Hits == 0, besideOutage && w.Attempts == 0:
 			continue
 		case w.UntilNS == 0:
 			why = "no healing was recorded"
-		case w.Bit == 0:
+		case w.Hits == 0:
 			why = "it affected no connection, statement, process or row"
 		case w.Attempts == 0 && !lasting:
 			why = "no request was in progress at that time"

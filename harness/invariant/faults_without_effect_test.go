@@ -22,7 +22,7 @@ func TestAFaultThatNobodyFeltProvesNothing(t *testing.T) {
 	struck := func(affects []history.Part, bit, from, until int64) *story {
 		s := newStory()
 		s.strike(1, 0, affects, from, from, until)
-		s.events[len(s.events)-1].Fault.Bit = bit
+		s.events[len(s.events)-1].Fault.Hits = bit
 		s.ask(s.order(k1, "a"), 110, 120, contract.AnswerFresh)
 		s.execute(1)
 		return s
@@ -67,7 +67,7 @@ func TestAFaultWithoutAHealingProvesNothingUnlessTheRunWasStopped(t *testing.T) 
 // A delay that only lets more requests meet another fault need not be felt.
 func TestADelayBesideAnotherFaultNeedNotBeFelt(t *testing.T) {
 	delay := verdict.Window{Fault: 1, Kind: "statement-delay", On: "database", FromNS: 10, UntilNS: 90}
-	refused := verdict.Window{Fault: 2, Kind: "path-refuse", On: "redis", FromNS: 10, UntilNS: 90, Bit: 3, Attempts: 5}
+	refused := verdict.Window{Fault: 2, Kind: "path-refuse", On: "redis", FromNS: 10, UntilNS: 90, Hits: 3, Attempts: 5}
 	if got := FaultsWithoutEffect(verdict.Run{Windows: []verdict.Window{delay, refused}}); got != nil {
 		t.Errorf("beside another fault: %q", got)
 	}

@@ -89,7 +89,7 @@ func TestARecordThatWasChangedOnALateMachineProvesNothing(t *testing.T) {
 		s.ask(second, 30, 40, contract.AnswerInFlight)
 		for at, phase := range []string{history.FaultBegan, history.FaultHealed} {
 			s.events = append(s.events, history.Event{Fault: &history.Fault{
-				AtNS: int64(25+10*at) * ms, Phase: phase, ID: 1, Name: "records-expire", Affects: []history.Part{c.part}, Bit: 1,
+				AtNS: int64(25+10*at) * ms, Phase: phase, ID: 1, Name: "records-expire", Affects: []history.Part{c.part}, Hits: 1,
 			}})
 		}
 		s.ask(third, 100, 120, contract.AnswerFresh)

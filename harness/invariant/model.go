@@ -19,7 +19,7 @@ const (
 	failed
 )
 
-// recordState is the contract's state machine: one key's record. owner is the attempt that claimed, by its place in the life;
+// recordState is the contract's state machine: one key's record. owner is the attempt that claimed, by its place in the key's history;
 // decided has a bit for each attempt that has claimed or let it be.
 type recordState struct {
 	phase   phase
@@ -50,7 +50,7 @@ type transition struct {
 // crossKeySize is the most attempts that porcupine is given: its time grows exponentially with overlapping unknown outcomes.
 const crossKeySize = 12
 
-// checkWithPorcupine checks a life against the state machine by search.
+// checkWithPorcupine checks a key's history against the state machine by search.
 func checkWithPorcupine(l *keyHistory, limit time.Duration) porcupine.CheckResult {
 	if l.executions > 1 {
 		return porcupine.Illegal
@@ -62,7 +62,7 @@ func checkWithPorcupine(l *keyHistory, limit time.Duration) porcupine.CheckResul
 	return porcupine.CheckOperationsTimeout(model, l.transitionList(), limit)
 }
 
-// transitionList are all moves of a life. What the server may still do after the client has stopped waiting has no end.
+// transitionList returns all transitions of a key's history. What the server may still do after the client has stopped waiting has no end.
 func (l *keyHistory) transitionList() (list []porcupine.Operation) {
 	add := func(kind transitionKind, i int, until int64) {
 		list = append(list, porcupine.Operation{ClientId: len(list), Input: transition{kind, i}, Call: l.attempts[i].sent, Return: until})
@@ -91,7 +91,7 @@ func (l *keyHistory) transitionList() (list []porcupine.Operation) {
 	return list
 }
 
-// step returns every state that one move may lead to; none if the move's answer is impossible in st.
+// step returns every state that one transition may lead to; none if the transition's answer is impossible in st.
 func (l *keyHistory) step(st recordState, m transition) []any {
 	a := &l.attempts[m.i]
 	switch m.kind {

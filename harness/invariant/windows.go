@@ -61,7 +61,7 @@ func (ws *faultTimeline) add(f *history.Fault) {
 	case history.FaultHealing:
 		w.healing = min(w.healing, f.AtNS)
 	case history.FaultHealed:
-		w.healing, w.healed, w.unfelt = min(w.healing, f.AtNS), f.AtNS, f.Bit == 0
+		w.healing, w.healed, w.unfelt = min(w.healing, f.AtNS), f.AtNS, f.Hits == 0
 	}
 }
 

@@ -241,7 +241,7 @@ func (c *Cluster) shutdown(ctx context.Context, signal syscall.Signal) error {
 		c.watchdog.notify("ended")
 		return nil
 	case <-ctx.Done():
-		return fmt.Errorf("halt postgres: %w", ctx.Err())
+		return fmt.Errorf("shut postgres down: %w", ctx.Err())
 	}
 }
 

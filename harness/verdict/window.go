@@ -14,7 +14,7 @@ type Window struct {
 	On       string        `json:"on"`
 	FromNS   int64         `json:"from_ns"`            // just before it struck
 	UntilNS  int64         `json:"until_ns,omitempty"` // when it had healed; 0 if no healing was recorded
-	Bit      int64         `json:"bit"`                // connections, statements or processes that it counted as affected
+	Hits     int64         `json:"bit"`                // connections, statements or processes that it counted as affected
 	Attempts int64         `json:"attempts"`
 	Answers  WindowAnswers `json:"answers"`
 	Keys     int64         `json:"keys"`

@@ -64,7 +64,7 @@ type Options struct {
 // Proxy is the way of one server to a service that it calls. While it is down, the service cannot be reached.
 type Proxy struct {
 	loopback.Server
-	payment.Policy // how calls are treated that no controller decides on; the server under test cannot tell it from the conduct of the service
+	payment.Policy // how calls are treated that no controller decides on; the server under test cannot tell it from the behaviour of the service
 
 	options  Options
 	next     http.Handler
@@ -183,10 +183,10 @@ func (p *Proxy) serve(w http.ResponseWriter, r *http.Request) {
 	// pass lets the service answer, also when the caller does not wait for that. done learns whether the service did what it was asked for.
 	pass := func(done func(carriedOut bool)) *answer {
 		a := &answer{header: http.Header{}}
-		conduct, fails := p.Next()
-		p.wait(time.Duration(conduct.DelayMillis) * time.Millisecond)
-		if fails && !conduct.FailAfterActing {
-			conduct.Fail(a, "failed on purpose, before acting")
+		behaviour, fails := p.Next()
+		p.wait(time.Duration(behaviour.DelayMillis) * time.Millisecond)
+		if fails && !behaviour.FailAfterActing {
+			behaviour.Fail(a, "failed on purpose, before acting")
 			done(false)
 			return a
 		}
@@ -204,10 +204,10 @@ func (p *Proxy) serve(w http.ResponseWriter, r *http.Request) {
 		}()
 		a.WriteHeader(http.StatusOK)
 		done(a.err == nil && a.status < http.StatusBadRequest)
-		p.wait(time.Duration(conduct.ReplyDelayMillis) * time.Millisecond)
+		p.wait(time.Duration(behaviour.ReplyDelayMillis) * time.Millisecond)
 		if fails {
 			a = &answer{header: http.Header{}}
-			conduct.Fail(a, "failed on purpose, after acting")
+			behaviour.Fail(a, "failed on purpose, after acting")
 		}
 		return a
 	}

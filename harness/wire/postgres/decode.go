@@ -33,7 +33,7 @@ func newDecoder(keepParams bool) *decoder {
 	return &decoder{keepParams: keepParams, prepared: map[string]Statement{}, portals: map[string]Statement{}}
 }
 
-// decode reads a step of the assembler, which holds whole messages.
+// decode reads a step of the itemReader, which holds whole messages.
 func (d *decoder) decode(step []byte) *stepData {
 	out := &stepData{kind: Extended}
 	for len(step) >= headerLen {

@@ -51,7 +51,9 @@ type Rule struct {
 func (c Contract) Classify(status int, marked bool, body []byte) Answer {
 	var refusal struct{ Error, Reason string }
 	if status >= 400 {
-		_ = json.Unmarshal(body, &refusal) // other formats leave both empty
+		parsed := refusal                 // only this copy is on the heap, so that a success allocates nothing
+		_ = json.Unmarshal(body, &parsed) // other formats leave both empty
+		refusal = parsed
 	}
 	for i := range c.Answers {
 		r := &c.Answers[i]

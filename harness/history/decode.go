@@ -93,11 +93,11 @@ func (d *decoder) event() (e Event, err error) {
 			e.Attempt = d.newAttempt()
 			return d.attempt(e.Attempt)
 		case "fault":
-			return d.unmarshal(&e.Fault)
+			return unmarshal(d, &e.Fault)
 		case "note":
-			return d.unmarshal(&e.Note)
+			return unmarshal(d, &e.Note)
 		case "held":
-			return d.unmarshal(&e.Held)
+			return unmarshal(d, &e.Held)
 		}
 		return d.Skip()
 	})
@@ -114,13 +114,17 @@ func (d *decoder) event() (e Event, err error) {
 	return e, err
 }
 
-// unmarshal reads a value that a file has few of.
-func (d *decoder) unmarshal(into any) error {
+// unmarshal reads a value that a file has few of. It decodes into a copy: a pointer that is passed to json.Unmarshal would move the whole event or
+// operation to the heap, for every line.
+func unmarshal[T any](d *decoder, into *T) error {
 	raw, err := d.Raw()
 	if err != nil {
 		return err
 	}
-	return json.Unmarshal(raw, into)
+	var value T
+	err = json.Unmarshal(raw, &value)
+	*into = value
+	return err
 }
 
 func (d *decoder) attempt(a *Attempt) error {
@@ -230,7 +234,7 @@ func (d *decoder) operation() (o Operation, err error) {
 		case "retry":
 			o.Retry, err = d.text()
 		case "hold":
-			err = d.unmarshal(&o.Hold)
+			err = unmarshal(d, &o.Hold)
 		case "once":
 			o.Once, err = d.Bool()
 		case "token":

@@ -27,6 +27,18 @@ func bodyHash(body []byte) uint64 {
 	return h
 }
 
+// bodyCache remembers the results of bodyHash for recent bodies, by the hash of their bytes. Most replays of a key have the same bytes.
+type bodyCache [256]struct{ bytes, value uint64 }
+
+func (c *bodyCache) hash(body []byte) uint64 {
+	raw := maphash.Bytes(seed, body)
+	entry := &c[raw%uint64(len(c))]
+	if entry.bytes != raw {
+		entry.bytes, entry.value = raw, bodyHash(body)
+	}
+	return entry.value
+}
+
 // valueParser hashes one JSON value from the front of rest.
 type valueParser struct {
 	rest []byte

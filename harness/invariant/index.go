@@ -27,6 +27,7 @@ type index struct {
 	ops       pile.Of[operation]         // by id
 	routes    map[string]*contract.Route // by scope
 	answers   answerCache
+	bodies    bodyCache
 	headers   headerTable
 	calls     []*evidence.Call // that no request is known for
 	refusals  map[uint64]bool  // bodies of refusals to keys that nobody has worked on
@@ -259,7 +260,7 @@ func (ix *index) addAttempt(op *operation, e *history.Attempt) {
 		a.headers = ix.headers.add(e.Headers, len(ix.scopes))
 	}
 	if a.acked() || op.once || e.Status/100 >= 4 {
-		a.body = bodyHash(e.Body)
+		a.body = ix.bodies.hash(e.Body)
 	}
 	if a.answer() == contract.AnswerRefused {
 		if _, known := ix.passing[a.body]; !known {

@@ -25,7 +25,7 @@ build: $(BIN) ## build bin/idemstorm
 # Without the paths of this folder in them, compiled packages and the results of linters also serve other clones and worktrees.
 export GOFLAGS := $(strip $(GOFLAGS) -trimpath)
 
-# Nearly every test starts servers, and waits for them now and then. One package more than there are processors, with three tests at a time, keeps them busy.
+# Nearly every test starts servers, and waits for them now and then. One package more than there are processors, with two tests at a time, keeps them busy.
 # Packages start in this order: the slowest ones first, so that none of them is left over at the end.
 SLOW := ./harness ./cmd/idemstorm ./target/services ./target/examples ./target/frameworks ./harness/explore ./harness/postgres ./reports
 PACKAGES ?= $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 1)))
@@ -45,7 +45,7 @@ test: vet ## lint and every test (installs PostgreSQL, Redis, MariaDB, memcached
 
 .PHONY: every-test
 every-test:
-	$(GO) test -vet=off -p $(PACKAGES) -parallel 3 -timeout 30m $(SLOW) ./...
+	$(GO) test -vet=off -p $(PACKAGES) -parallel 2 -timeout 30m $(SLOW) ./...
 
 # These wait more than they compute: they run beside the other tests, one after another.
 .PHONY: alongside

@@ -26,6 +26,12 @@ func TestKilledWorkersChangeNoResult(t *testing.T) {
 		if err := cmd.Start(); err != nil {
 			t.Fatal(err)
 		}
+		t.Cleanup(func() {
+			_, _ = cmd.Process.Kill(), cmd.Wait() // it has ended unless the test failed
+			if t.Failed() {
+				t.Logf("%v: %.300s %s", cmd.ProcessState, output.String(), errors.String())
+			}
+		})
 		meanwhile(cmd.Process.Pid)
 		if err := cmd.Wait(); err != nil {
 			t.Fatalf("%v: %s%s", err, output.String(), errors.String())
@@ -46,7 +52,7 @@ func TestKilledWorkersChangeNoResult(t *testing.T) {
 		awaitEvery(t, 300*time.Millisecond, "two workers with servers", 3*time.Minute, func() bool {
 			for _, p := range descendants(t, pid) {
 				command, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", p.pid))
-				if p.parent == pid && !killed[p.pid] && strings.Contains(string(command), "\x00worker\x00") && len(listenersOf(t, descendants(t, p.pid))) >= 4 {
+				if len(killed) < 2 && p.parent == pid && !killed[p.pid] && strings.Contains(string(command), "\x00worker\x00") && len(listenersOf(t, descendants(t, p.pid))) >= 4 {
 					killed[p.pid] = true
 					if err := syscall.Kill(p.pid, syscall.SIGKILL); err != nil {
 						t.Error(err)

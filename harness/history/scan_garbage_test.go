@@ -6,7 +6,7 @@ import (
 	"github.com/go-faster/jx"
 )
 
-// A check reads millions of lines. One allocation for each makes it a third slower.
+// A check reads millions of lines. One allocation for each keeps the garbage collector busy.
 func TestScanningALineAllocatesNothing(t *testing.T) {
 	d := decoder{Decoder: jx.DecodeBytes(nil), recent: new(stringCache), arena: new(arena)}
 	for text, decode := range map[string]func() error{

@@ -65,10 +65,10 @@ func TestFaultsStrikeEachStatementToMariaDB(t *testing.T) {
 	}
 }
 
-// Storms reach the service's own database: its connections break, and it answers with errors.
+// Storms reach the service's own database: its connections break, and it answers with errors. The bug is no race, because this scenario finds one only by luck.
 func TestAServiceOnMariaDBIsStormed(t *testing.T) {
 	t.Parallel()
-	for how, want := range map[string]int{"unique": verdict.ExitHeld, "look-then-insert": verdict.ExitViolated} {
+	for how, want := range map[string]int{"unique": verdict.ExitHeld, "never-finds": verdict.ExitViolated} {
 		t.Run(how, func(t *testing.T) {
 			t.Parallel()
 			run := storm(t, bookings(t, how), "outage")

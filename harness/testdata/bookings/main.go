@@ -24,7 +24,7 @@ func main() {
 		log.Fatal(err)
 	}
 	book := map[string]func(ctx context.Context, db *sql.DB, key string) (int64, error){
-		"look-then-insert": lookThenInsert, "in-transaction": inTransaction, "unique": unique, "locked": locked, "routine": routine,
+		"look-then-insert": lookThenInsert, "in-transaction": inTransaction, "unique": unique, "locked": locked, "routine": routine, "never-finds": neverFinds,
 	}[os.Getenv("HOW")]
 	http.HandleFunc("POST /bookings", func(w http.ResponseWriter, r *http.Request) {
 		_, _ = io.Copy(io.Discard, r.Body)
@@ -68,7 +68,12 @@ func lookThenInsert(ctx context.Context, db *sql.DB, key string) (int64, error) 
 	return findOrInsert(ctx, db, find, key)
 }
 
-// inTransaction does the same in a transaction, which changes nothing.
+// neverFinds looks in the wrong column, so each retry books again.
+func neverFinds(ctx context.Context, db *sql.DB, key string) (int64, error) {
+	return findOrInsert(ctx, db, "SELECT id FROM bookings WHERE once = ?", key)
+}
+
+// inTransaction is lookThenInsert in a transaction, which changes nothing.
 func inTransaction(ctx context.Context, db *sql.DB, key string) (int64, error) {
 	tx, err := db.BeginTx(ctx, nil)
 	if err != nil {

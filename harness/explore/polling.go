@@ -6,8 +6,8 @@ import (
 	"github.com/idemstorm/idemstorm/harness/schedule"
 )
 
-// isPoll tells whether a held step only asks again what its actor has asked before, because it waits for another one. The caller holds mu.
-func (r *scheduleRun) isPoll(h *heldStep) {
+// markPoll notes whether a held step only asks again what its actor has asked before, because it waits for another one. The caller holds mu.
+func (r *scheduleRun) markPoll(h *heldStep) {
 	a := r.actors[h.step.Actor]
 	again := r.pollCount(h.step.Actor, h.asks) >= pollsAfter
 	if a.polled.asks != h.asks && !again {

@@ -263,7 +263,7 @@ func (r *scheduleRun) hold(g *gate, h *heldStep) *heldStep {
 		r.note(fmt.Sprintf("%s used two connections at once: the order of its own statements was not explored", r.scenario.Actors[actor].Name))
 	}
 	if h.asks != "" {
-		r.isPoll(h)
+		r.markPoll(h)
 	}
 	r.notify()
 	return h

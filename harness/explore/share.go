@@ -115,7 +115,7 @@ func (s *search) restore(share Share) strategy {
 	return b
 }
 
-// prefixSet are the prefixes of a bounded search as plain data. Most of them begin alike.
+// prefixSet holds the prefixes of a bounded search as plain data. Most of them begin alike.
 type prefixSet struct {
 	Texts   []string `json:"texts"`   // of moments and steps
 	Choices [][3]int `json:"choices"` // the number of the choice before, or -1, and the texts of moment and step

@@ -9,7 +9,7 @@ type arena struct {
 	texts    []string // keys and header lines
 }
 
-// stringCache are the strings that a file had lately. Lines of one key follow each other.
+// stringCache holds the strings that a file had lately. Lines of one key follow each other.
 type stringCache [1024]string
 
 var recentSeed = maphash.MakeSeed()

@@ -81,7 +81,7 @@ func (s *scope) hasProbe(of contract.Situation) bool {
 // missing reports an acknowledged request whose rows are not there, or not all of them.
 func (s *scope) missing(list []execution, seen string, res *result) {
 	res.addViolationIn(s.faults, s.ackedWithWrongRows(list, seen))
-	res.faultCounts(s.faults, func(t *verdict.FaultCounts) { t.Missing++ })
+	res.countPerFault(s.faults, func(t *verdict.FaultCounts) { t.Missing++ })
 }
 
 // ackedWithWrongRows is the counterexample of an acknowledged request whose rows are not those of one execution.

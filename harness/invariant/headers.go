@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// headerTable are the different header lines of successful answers. Answers of one key have the same ones, so that there are few.
+// headerTable holds the different header lines of successful answers. Answers of one key have the same ones, so that there are few.
 type headerTable struct {
 	names []string // of headers
 	facts []headerFacts

@@ -101,7 +101,7 @@ func (ix *index) addOperations(in Input) {
 	}
 	for o, err := range in.Operations {
 		if err != nil {
-			ix.hasDamage(fmt.Sprintf("the plan could not be read whole: %v", err))
+			ix.noteDamage(fmt.Sprintf("the plan could not be read whole: %v", err))
 			break
 		}
 		n := name{key: o.Key, user: o.User, endpoint: endpoints[o.Route]}
@@ -187,7 +187,7 @@ func (ix *index) addEvents(in Input) {
 	for e, err := range in.Events {
 		switch {
 		case err != nil:
-			ix.hasDamage(fmt.Sprintf("the history could not be read whole: %v", err))
+			ix.noteDamage(fmt.Sprintf("the history could not be read whole: %v", err))
 		case e.Attempt != nil:
 			if op := ix.operation(e.Attempt.Op); op != nil {
 				ix.addAttempt(op, e.Attempt)
@@ -209,7 +209,7 @@ func (ix *index) addEvents(in Input) {
 		}
 	}
 	if unknown > 0 {
-		ix.hasDamage(fmt.Sprintf("%d attempts belong to no planned operation", unknown))
+		ix.noteDamage(fmt.Sprintf("%d attempts belong to no planned operation", unknown))
 	}
 	for _, s := range ix.scopes {
 		bySent := func(a, b attempt) int { return cmp.Compare(a.sent, b.sent) }
@@ -219,7 +219,7 @@ func (ix *index) addEvents(in Input) {
 	}
 }
 
-func (ix *index) hasDamage(why string) {
+func (ix *index) noteDamage(why string) {
 	if ix.partial == "" {
 		ix.partial = why
 	}

@@ -30,19 +30,19 @@ func (r *result) countChecked() { r.looked++ }
 // countCheckedIn counts one thing examined, also for each fault that struck it.
 func (r *result) countCheckedIn(faults []int) {
 	r.countChecked()
-	r.faultCounts(faults, func(t *verdict.FaultCounts) { t.Looked++ })
+	r.countPerFault(faults, func(t *verdict.FaultCounts) { t.Looked++ })
 }
 
 // addViolationIn keeps a counterexample, and counts it for each fault that struck what it is about.
 func (r *result) addViolationIn(faults []int, v violation) {
 	r.addViolation(v)
-	r.faultCounts(faults, func(t *verdict.FaultCounts) {
+	r.countPerFault(faults, func(t *verdict.FaultCounts) {
 		t.Count++
 		t.Example = cmp.Or(t.Example, v.Sentence)
 	})
 }
 
-func (r *result) faultCounts(faults []int, add func(*verdict.FaultCounts)) {
+func (r *result) countPerFault(faults []int, add func(*verdict.FaultCounts)) {
 	if r.byFault == nil {
 		r.byFault = map[int]verdict.FaultCounts{}
 	}

@@ -125,7 +125,7 @@ type totals struct {
 	endpoints endpoints
 }
 
-// keyIndex are the places in totals.keys of operations, whose ids are dense, as a rule, and in order; -1 without a key.
+// keyIndex holds the places in totals.keys of operations, whose ids are dense, as a rule, and in order; -1 without a key.
 type keyIndex struct {
 	dense []int32
 	rest  map[int64]int32

@@ -39,7 +39,7 @@ const (
 	flagGate       = "new_orders_disabled"
 )
 
-// faultTimeline are the faults of a run, by the moment of their first event.
+// faultTimeline lists the faults of a run, by the moment of their first event.
 type faultTimeline []window
 
 // add takes in an event of a fault.

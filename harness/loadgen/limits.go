@@ -8,7 +8,7 @@ import (
 	"golang.org/x/time/rate"
 )
 
-// Limits limit what is sent to a server on another machine. Zero values limit nothing.
+// Limits bound what is sent to a server on another machine. Zero values limit nothing.
 type Limits struct {
 	Rate  float64 // requests a second, after a first burst
 	Total int64   // requests in all

@@ -97,7 +97,7 @@ func (t template) unpack(ctx context.Context, account *account, data string) (pa
 	}
 }
 
-// templateData are those of the files in a template, one after another. Most of the write-ahead log is zeros, which become a hole in the file.
+// templateData holds the contents of the files in a template, one after another. Most of the write-ahead log is zeros, which become a hole in the file.
 type templateData struct {
 	io.Reader
 	buffer []byte

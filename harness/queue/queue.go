@@ -33,7 +33,7 @@ const (
 	noWorkers  = time.Minute // how long a coordinator waits for the first worker, or for another
 )
 
-// SharedConfig are what a coordinator and its workers must have in common.
+// SharedConfig is what a coordinator and its workers must have in common.
 type SharedConfig struct {
 	Version string `json:"version"` // of Idemstorm
 	Target  string `json:"target"`  // SHA-256 of the target file

@@ -85,7 +85,7 @@ func mean(samples []sample, of func(sample) float64) (sum float64) {
 }
 
 func processMemory(x sample) float64 { return x.Resident }
-func live(x sample) float64     { return x.Live }
+func live(x sample) float64          { return x.Live }
 
 func printMemory(samples []sample, requests int64) error {
 	fmt.Printf("\n%-8s%14s%18s\n", "minute", "resident MiB", "live heap MiB")

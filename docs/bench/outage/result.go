@@ -29,11 +29,11 @@ type result struct {
 	doubts  []string
 	window  verdict.Window
 	verdict verdict.Verdict
-	inside  int           // requests sent and ended wholly inside the outage
-	refused int           // of them, those answered 503 by the key store's absence
-	other   int           // of them, those answered in any other way
-	slowest time.Duration // of all inside
-	later   []requestCounts       // what ended after the heal, by half seconds
+	inside  int             // requests sent and ended wholly inside the outage
+	refused int             // of them, those answered 503 by the key store's absence
+	other   int             // of them, those answered in any other way
+	slowest time.Duration   // of all inside
+	later   []requestCounts // what ended after the heal, by half seconds
 }
 
 // requestCounts counts the requests that ended in one stretch of time.

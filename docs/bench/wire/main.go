@@ -109,8 +109,10 @@ func port(addr string) string { return addr[strings.LastIndex(addr, ":")+1:] }
 // noOpRedisController is a controller that changes nothing.
 type noOpRedisController struct{}
 
-func (noOpRedisController) Decide(context.Context, *rediswire.Command) wire.Action { return wire.Action{} }
-func (noOpRedisController) Ended(*rediswire.Command, rediswire.Outcome)            {}
+func (noOpRedisController) Decide(context.Context, *rediswire.Command) wire.Action {
+	return wire.Action{}
+}
+func (noOpRedisController) Ended(*rediswire.Command, rediswire.Outcome) {}
 
 // noOpController is a controller that changes nothing.
 type noOpController struct{}

@@ -122,7 +122,7 @@ lint: vet staticcheck ## gofumpt, vet, staticcheck
 
 .PHONY: vet
 vet:
-	@unformatted=$$($(GO) tool gofumpt -l cmd harness reports scenarios target migrations); \
+	@unformatted=$$($(GO) tool gofumpt -l cmd docs harness reports scenarios target migrations); \
 	  if [ -n "$$unformatted" ]; then echo "not formatted (run: make format):"; echo "$$unformatted"; exit 1; fi
 	$(GO) vet ./...
 
@@ -132,7 +132,7 @@ staticcheck:
 
 .PHONY: format
 format: ## format every Go file
-	$(GO) tool gofumpt -w cmd harness reports scenarios target migrations
+	$(GO) tool gofumpt -w cmd docs harness reports scenarios target migrations
 
 .PHONY: generate
 generate: ## write the generated documents and schemas anew

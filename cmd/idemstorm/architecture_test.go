@@ -14,6 +14,7 @@ const module = "github.com/idemstorm/idemstorm/"
 // layers lists the packages from the bottom to the top. A package may import only from lower layers.
 var layers = [][]string{
 	{"harness/conda", "harness/loopback"},
+	{"harness/internal/effect"},
 	{
 		"harness/contract", "harness/openapi", "harness/payment", "harness/wire", "harness/pile",
 		"harness/process", "harness/tempdir", "harness/specfile", "harness/stats", "harness/atomicfile",

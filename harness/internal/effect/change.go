@@ -1,0 +1,34 @@
+// Package effect says what requests have changed in the stores of a service, and how that differs from one execution
+// of each. It is pure. Names of tables and columns are opaque to it: a place is classified by how it behaves.
+package effect
+
+import "encoding/json"
+
+// Store is a kind of store.
+type Store string
+
+// The stores whose changes can be captured.
+const (
+	Postgres Store = "postgres"
+	MySQL    Store = "mysql"
+	Redis    Store = "redis"
+	Mongo    Store = "mongodb"
+	Calls    Store = "calls" // to other services; each call is a new row
+)
+
+// Change is a committed change of one row, document or Redis key.
+type Change struct {
+	Store Store `json:"store"`
+	// Tx is equal for the changes of one transaction. It is empty if the store shows only the net change of a row between
+	// two reads, and not each write.
+	Tx    string `json:"tx,omitempty"`
+	Table string `json:"table"`
+	// Row identifies the row in its table, such as by the values of the primary key. It is empty if the table has none.
+	Row string `json:"row,omitempty"`
+	// Old and New are JSON objects with a member for each column. Numbers are exact. A new row has no Old, and a deleted
+	// row has no New.
+	Old json.RawMessage `json:"old,omitempty"`
+	New json.RawMessage `json:"new,omitempty"`
+	// Expires says that the store removes the row by itself, as Redis does with a key that has a time to live.
+	Expires bool `json:"expires,omitempty"`
+}

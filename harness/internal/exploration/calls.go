@@ -1,0 +1,36 @@
+package exploration
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/internal/service"
+)
+
+// countsCalls reports whether the target file names calls to other services that one key may make only once.
+func (x *Exploration) countsCalls() bool { return len(x.bed.Target.CountedCalls()) > 0 }
+
+// onceCallsSince lists those calls since a moment, when none is at work any more.
+func (x *Exploration) onceCallsSince(ctx context.Context, since time.Time) ([]string, error) {
+	ctx, cancel := context.WithTimeout(ctx, answeredWithin)
+	defer cancel()
+	if err := x.bed.Ledger.Settle(ctx); err != nil {
+		return nil, err
+	}
+	return x.bed.Ledger.Since(since), nil
+}
+
+// notCounted lists the calls to other services that may have an effect twice, unseen.
+func (x *Exploration) notCounted() (out []string) {
+	for _, call := range x.bed.Ledger.Uncounted() {
+		request, service, _ := strings.Cut(call, " at ")
+		out = append(out, fmt.Sprintf("the target file does not say whether the calls %s may be repeated.\nIf not, write calls: {%s: {…, once: [%s]}}. If they may, write once: []", call, service, request))
+	}
+	out = append(out, service.UnclearCalls(x.bed.Ledger.Unclear())...)
+	if x.countsCalls() && x.bed.Ledger.Empty() {
+		out = append(out, "no call was made that is listed under once; compare method and path")
+	}
+	return out
+}

@@ -1,0 +1,306 @@
+package exploration
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/contract"
+	"github.com/idemstorm/idemstorm/harness/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/service"
+	"github.com/idemstorm/idemstorm/harness/schedule"
+	"github.com/idemstorm/idemstorm/harness/statement"
+	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/wire"
+)
+
+// recoveryBeyond is the time that a key has for its final answer after its claim has gone stale.
+const recoveryBeyond = 5 * time.Second
+
+// CrashOptions say which faults strike which request.
+type CrashOptions struct {
+	Faults   []string // names of the faults, in this order; default all but hang, which is slow
+	First    bool     // stops at the first crash point that violates an invariant
+	Replayed bool     // strikes the duplicate of a completed request, instead of a first request
+	Cross    bool     // a duplicate runs at the same time
+	Progress func(done, of int)
+}
+
+// Validate refuses unknown faults.
+func (o CrashOptions) Validate() error {
+	_, err := new(Exploration).faults(o.Faults)
+	return err
+}
+
+// NeedsOwnPostgres reports whether the exploration needs a PostgreSQL server of its own.
+func (o CrashOptions) NeedsOwnPostgres() bool {
+	return len(o.Faults) == 0 || slices.Contains(o.Faults, killPostgres)
+}
+
+const killPostgres = "kill-postgres"
+
+// CrashFaults are the names that CrashOptions.Faults may hold.
+func CrashFaults() (names []string) {
+	x := new(Exploration)
+	faults, _ := x.faults(nil) // without names there is no error
+	for _, f := range append(faults, x.delayThenDrop()) {
+		names = append(names, f.Name)
+	}
+	return names
+}
+
+// Crash repeats one request, and each time one fault strikes at another of its steps, until every fault has struck at every step.
+func (x *Exploration) Crash(ctx context.Context, o CrashOptions) (schedule.CrashResult, error) {
+	if x.opts.Serve != nil {
+		return schedule.CrashResult{}, errors.New("crash points need servers that can be killed, and these are in the caller's own process")
+	}
+	if x.opts.Postgres != nil && o.NeedsOwnPostgres() {
+		return schedule.CrashResult{}, errors.New("crash points need a PostgreSQL server of their own, which can be killed")
+	}
+	faults, err := x.faults(o.Faults)
+	if err != nil {
+		return schedule.CrashResult{}, err
+	}
+	x.crashing = true
+	x.bed.ShortenTransactions(ctx)
+	statement.StartParser() // the server gives up a request soon
+	if stale := x.bed.Target.StaleAfter(); stale > 0 {
+		x.judge.Recovery = stale + recoveryBeyond
+	}
+	x.balances = x.openBalances(ctx)
+	var first setupRequests
+	request := func(name string, client *explore.Client) explore.Actor {
+		return explore.Actor{Name: name, Act: func(ctx context.Context, c explore.Case) explore.Play { return x.send(ctx, client, c, target.Usual) }}
+	}
+	saved := x.savedAtOnce()
+	if x.judge.Late > 0 || len(x.bed.Companions) > 0 { // a job may do the work a moment later
+		saved = nil
+	}
+	scenario := explore.Scenario{
+		Name: x.bed.Target.Name + ", crash points", Actors: []explore.Actor{request("request 1", x.client(0))},
+		Fresh: func(ctx context.Context) (explore.Case, error) {
+			if err := x.restartExited(ctx); err != nil {
+				return explore.Case{}, err
+			}
+			x.balances.begin(ctx, x.bed.Stores())
+			c, err := x.newCase(ctx)
+			if err != nil {
+				return c, err
+			}
+			if o.Replayed {
+				first.put(x.send(ctx, x.retryClient(), c, target.Usual))
+			}
+			return c, nil
+		},
+	}
+	if o.Replayed {
+		scenario.Name += " of a replay"
+	}
+	if o.Cross {
+		scenario.Name += ", beside a duplicate"
+		scenario.Actors = append(scenario.Actors, request("request 2", x.client(1)))
+	}
+	var stuck atomic.Bool // a key had no final answer in time: the verdict is known, so the other keys get less time
+	result, err := x.stage.Crash(ctx, scenario, explore.CrashPlan{
+		Faults: faults, First: o.First, Class: x.retryClient().Class, Progress: o.Progress,
+		OneByOne: len(x.bed.Replicas) == 1 || len(x.judge.Always) > 0 || x.countsCalls() || x.balances != nil,
+		Judge: func(ctx context.Context, c explore.Case, plays []explore.Play, beside explore.SideEffects) (schedule.Outcome, error) {
+			if err := x.awaitEffects(ctx, 0); err != nil {
+				return schedule.Outcome{}, err
+			}
+			beside.Plays = first.get(c.Key)
+			outcome, err := x.judge.Case(ctx, c, plays, beside)
+			if plays[0].Answer.Unsaved && err == nil {
+				outcome.Violated = append(outcome.Violated, schedule.Violation{Invariant: "acked-durable", Sentence: fmt.Sprintf(
+					"The request was answered %d before its work was saved. If the process dies then, the work is lost.", plays[0].Answer.Status)})
+			}
+			if outcome.Breaks("recovers") {
+				stuck.Store(true)
+			}
+			sent := plays[0].Sent
+			if err != nil || len(outcome.Violated) > 0 || !contract.Success(sent[len(sent)-1].Status) {
+				return outcome, err
+			}
+			// The key may have been lost, although its request succeeded. That is asked last: a second execution would hide that the first one is gone.
+			again := x.retryClient().Send(ctx, c, x.request(c, target.Usual))
+			again.Settle = true
+			plays = slices.Clone(plays)
+			plays[0].Sent = append(slices.Clone(sent), again)
+			if err := x.awaitEffects(ctx, 0); err != nil {
+				return schedule.Outcome{}, err
+			}
+			if outcome, err = x.judge.Case(ctx, c, plays, beside); err != nil || len(outcome.Violated) > 0 {
+				return outcome, err
+			}
+			outcome.Violated, err = x.checkBalances(ctx)
+			return outcome, err
+		},
+		Saved: saved,
+		Retry: func(ctx context.Context, c explore.Case, play explore.Play) explore.Play {
+			client := x.client(0)
+			if client.Final(play.Sent[len(play.Sent)-1]) {
+				return play
+			}
+			ctx, cancel := context.WithTimeout(ctx, longEnough)
+			defer cancel()
+			again := client.Send(ctx, c, x.request(c, target.Usual))
+			again.Settle = true
+			play.Sent = append(play.Sent, again)
+			return play
+		},
+		Settle: func(ctx context.Context, c explore.Case, plays []explore.Play) []explore.Play {
+			if stuck.Load() {
+				return x.askUntilFinal(ctx, c, plays, longEnough)
+			}
+			return x.askUntilFinal(ctx, c, plays, x.judge.Recovery)
+		},
+	})
+	result.Afterwards = x.before
+	if stuck.Load() {
+		result.Notes = append(result.Notes, fmt.Sprintf("a key had no final answer within %s; the keys after it were asked for only %s", x.judge.Recovery, longEnough))
+	} else {
+		result.Open = append(result.Open, x.judge.Unsettled()...)
+	}
+	if b := x.balances; b != nil && len(b.varying) > 0 {
+		result.Notes = append(result.Notes, "not compared, because requests without a failure also change it by different amounts: "+strings.Join(b.varying, ", "))
+	}
+	if x.restarts > 0 {
+		result.Notes = append(result.Notes, fmt.Sprintf("the server ended by itself %d times, and was started again as a supervisor does", x.restarts))
+	}
+	result.Open = append(result.Open, slices.Concat(x.describeLateEffects(), x.notCounted(), x.unclear)...)
+	x.findOtherStores()
+	if len(x.stores) > 0 {
+		result.Notes = append(result.Notes, "the server is also connected to "+service.Listed(x.stores)+": nothing failed there")
+	}
+	return result, err
+}
+
+// faults are the named faults, or all but hang. After each fault the servers are made ready again: some exit when a connection breaks, shortly after
+// their answer.
+func (x *Exploration) faults(names []string) (out []explore.Fault, err error) {
+	usual := explore.WireFaults()
+	for i := range usual {
+		usual[i].Heal = x.warmAgain
+	}
+	killServer := func(context.Context) error { return x.bed.Replicas[0].Process().Kill() }
+	restart := func(ctx context.Context) error { return errors.Join(x.bed.Replicas[0].Start(ctx), x.warmAgain(ctx)) }
+	usual = append(
+		usual,
+		explore.Fault{Name: "kill-server", Story: "the server process is killed before it has sent the statement", Strike: killServer, Heal: restart},
+		explore.Fault{
+			Name: "kill-server-after", Story: "the server process is killed after the database has answered, and before the server gets the answer",
+			Action: wire.Action{Verb: wire.CutAfter}, Late: true, Strike: killServer, Heal: restart,
+			Freeze: func() error { return x.bed.Replicas[0].Process().Pause() },
+		},
+		explore.Fault{
+			Name: killPostgres, Story: "PostgreSQL is killed before it has received the statement",
+			Strike: func(context.Context) error { return x.bed.Database.Cluster.Kill() },
+			Heal: func(ctx context.Context) error {
+				x.stage.DropConnection(ctx)
+				if err := errors.Join(x.judge.Close(ctx), x.bed.Database.Cluster.Restart(ctx)); err != nil {
+					return err
+				}
+				return errors.Join(x.restartExited(ctx), x.warmAgain(ctx))
+			},
+		},
+	)
+	if len(names) == 0 {
+		if x.bed != nil && (x.bed.MySQL != nil || !x.bed.Target.UsesSQL()) { // the service does not use PostgreSQL
+			usual = slices.DeleteFunc(usual, func(f explore.Fault) bool { return f.Name == killPostgres })
+		}
+		return usual, nil
+	}
+	all := append(usual, x.delayThenDrop())
+	for _, name := range names {
+		at := slices.IndexFunc(all, func(f explore.Fault) bool { return f.Name == name })
+		if at < 0 {
+			return nil, fmt.Errorf("no fault %q; there are: %s", name, strings.Join(CrashFaults(), ", "))
+		}
+		out = append(out, all[at])
+	}
+	return out, nil
+}
+
+// delayThenDrop delays a statement for longer than a request may take, and then drops it. Until then the transaction holds its locks, so Heal waits for that.
+func (x *Exploration) delayThenDrop() explore.Fault {
+	lasts := x.opts.Deadline + x.opts.Deadline/10
+	var lost *time.Timer
+	return explore.Fault{
+		Name: "hang", Story: "the statement is on its way for longer than the request may take, and never arrives",
+		Action: wire.Action{Verb: wire.CutBefore, Delay: lasts},
+		Freeze: func() error {
+			lost = time.NewTimer(lasts)
+			return nil
+		},
+		Heal: func(ctx context.Context) error {
+			select {
+			case <-lost.C:
+				return nil
+			case <-ctx.Done():
+				return ctx.Err()
+			}
+		},
+	}
+}
+
+// restartExited restarts servers that have exited by themselves, as a supervisor does.
+func (x *Exploration) restartExited(ctx context.Context) error {
+	for _, replica := range x.bed.Replicas {
+		restarted, err := replica.RestartExited(ctx)
+		if err != nil {
+			return fmt.Errorf("start server %d again, which had ended by itself: %w", replica.Number, err)
+		}
+		if restarted {
+			x.restarts++
+		}
+	}
+	return nil
+}
+
+const (
+	warmAgainEvery = 10 * time.Millisecond
+	warmAgainTries = 200
+)
+
+// warmAgain sends requests to every server until its connections work again. Pools notice broken connections only when they use them, which would
+// disturb the next request.
+func (x *Exploration) warmAgain(ctx context.Context) (err error) {
+	tick := time.NewTicker(warmAgainEvery)
+	defer tick.Stop()
+	began, sent := time.Now(), 0
+	defer func() {
+		if err == nil && x.countsCalls() {
+			_, err = x.onceCallsSince(ctx, began) // waits for all calls
+			x.bed.Ledger.Exempt(began, sent)
+		}
+	}()
+	for _, client := range x.clients {
+		well := 0
+		for range warmAgainTries {
+			c, err := x.newCase(ctx)
+			sent++
+			a := x.ask(ctx, client, c)
+			x.balances.noteWarmUp(c, client.Play(a))
+			if err == nil && contract.Success(a.Status) {
+				if well++; well == warmUps {
+					break
+				}
+				continue
+			}
+			well = 0
+			select {
+			case <-tick.C:
+			case <-ctx.Done():
+				return ctx.Err()
+			}
+			if err := x.restartExited(ctx); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}

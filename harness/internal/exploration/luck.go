@@ -1,0 +1,51 @@
+package exploration
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/explore"
+)
+
+// Luck is how often requests break an invariant if nothing controls the order of their steps.
+type Luck struct {
+	Attempts int `json:"attempts"` // each with a fresh key
+	Hits     int `json:"hits"`     // attempts that broke the invariant
+}
+
+// Luck sends the requests of the case at the same moment, again and again, and lets all their steps pass. This is what an ordinary concurrent test does.
+// The judge is that of the schedules.
+func (x *Exploration) Luck(ctx context.Context, invariant string, attempts int) (Luck, error) {
+	var luck Luck
+	scenario, err := x.Scenario()
+	for err == nil && luck.Attempts < attempts {
+		var c explore.Case
+		if c, err = scenario.Fresh(ctx); err != nil {
+			break
+		}
+		c.Began = time.Now()
+		plays, start := make([]explore.Play, len(scenario.Actors)), make(chan struct{})
+		var acting sync.WaitGroup
+		for i, actor := range scenario.Actors {
+			if actor.Act == nil { // time passes by itself
+				continue
+			}
+			acting.Go(func() {
+				<-start
+				plays[i] = actor.Act(ctx, c)
+				plays[i].Answer.Actor, plays[i].DoneNS = i, int64(time.Since(c.Began))
+			})
+		}
+		close(start)
+		acting.Wait()
+		outcome, judged := scenario.Judge(ctx, c, plays)
+		if err = judged; err == nil {
+			luck.Attempts++
+			if outcome.Breaks(invariant) {
+				luck.Hits++
+			}
+		}
+	}
+	return luck, err
+}

@@ -1,0 +1,57 @@
+package exploration
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+
+	"github.com/idemstorm/idemstorm/harness/explore"
+	"github.com/idemstorm/idemstorm/harness/schedule"
+)
+
+// ReplayResult is what a saved schedule shows now.
+type ReplayResult struct {
+	Schedule *schedule.Schedule // as it was played now; nil if the server sends other statements
+	// Changed says how the statements differ. Instead of the schedule, all orders with as many preemptions at most were played: Around is their result.
+	Changed string
+	Around  *schedule.Result
+}
+
+// Exit is the command's exit code.
+func (r ReplayResult) Exit() int {
+	if r.Around != nil {
+		return r.Around.Exit()
+	}
+	return schedule.Result{Complete: true, Schedules: 1, Violating: min(1, len(r.Schedule.Outcome.Violated))}.Exit()
+}
+
+// Replay plays a saved schedule again. A service that was mended sends other statements, as a rule. Then the schedule no longer fits, and Replay plays
+// the orders around it.
+func (x *Exploration) Replay(ctx context.Context, saved *schedule.Schedule) (r ReplayResult, err error) {
+	scenario, err := x.Scenario()
+	if err != nil {
+		return r, err
+	}
+	if r.Schedule, err = explore.Replay(ctx, x.System(scenario), saved); !errors.Is(err, explore.ErrDiverged) {
+		return r, err
+	}
+	r = ReplayResult{Changed: err.Error()}
+	if changed := (*explore.Changed)(nil); errors.As(err, &changed) {
+		r.Changed = changed.Error()
+	}
+	around, err := x.Explore(ctx, explore.Options{Preemptions: max(1, saved.Preemptions), Reduce: true, Symmetry: true})
+	r.Around = &around
+	return r, err
+}
+
+// TargetOf finds the target file of a schedule that was loaded from a file. A relative path begins at the schedule's own directory.
+func TargetOf(s *schedule.Schedule, file string) string {
+	named := s.Setup["target"]
+	if beside := filepath.Join(filepath.Dir(file), named); named != "" && !filepath.IsAbs(named) {
+		if _, err := os.Stat(beside); err == nil {
+			return beside
+		}
+	}
+	return named
+}

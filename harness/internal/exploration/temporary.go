@@ -1,0 +1,23 @@
+package exploration
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/idemstorm/idemstorm/harness/tempdir"
+)
+
+// OpenTemporaryExploration is OpenExploration with the logs of the servers in a temporary directory. clean closes the exploration and removes the
+// directory. If the start fails, the directory remains, and the error names it.
+func OpenTemporaryExploration(ctx context.Context, o ExploreOptions) (x *Exploration, clean func() error, err error) {
+	folder, err := tempdir.New("idemstorm-explore-")
+	if err != nil {
+		return nil, nil, fmt.Errorf("create a directory for the servers' logs: %w", err)
+	}
+	o.Dir = folder.Path
+	if x, err = OpenExploration(ctx, o); err != nil {
+		return nil, nil, errors.Join(fmt.Errorf("%w (logs: %s)", err, folder.Path), folder.Keep())
+	}
+	return x, func() error { return errors.Join(x.Close(ctx), folder.Remove()) }, nil
+}

@@ -1,0 +1,120 @@
+package run
+
+import (
+	"context"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/contract"
+	"github.com/idemstorm/idemstorm/harness/evidence"
+	"github.com/idemstorm/idemstorm/harness/fault"
+	"github.com/idemstorm/idemstorm/harness/history"
+	"github.com/idemstorm/idemstorm/harness/internal/service"
+	"github.com/idemstorm/idemstorm/harness/target"
+)
+
+// redelivered is how long a job may take to come again whose worker was killed, unless the target file says it. Many queues look for such jobs every half minute,
+// and wait another half for the worker.
+const redelivered = 70 * time.Second
+
+// effectsAtMost bounds the wait for a queue that is still being worked off.
+const effectsAtMost = 5 * time.Minute
+
+// awaitEffects waits for the effects that come after their answers, as those of a queue do. It returns when no new one has come for the time that the
+// target file states: by then each request has its effect, and a second one would be there, too. Under load a queue may take longer than for a single
+// request, so every new effect begins the time anew. After a fault, the workers also get the time that keys have to recover.
+func (r *run) awaitEffects(ctx context.Context) error {
+	within := r.Target.Effects()
+	if r.client.Late {
+		within = max(within, service.Promptly)
+	}
+	again := r.hasWorkerKill() // jobs come again that may have had their effect
+	if within == 0 && !again {
+		return nil
+	}
+	r.Progress.Phase("wait for effects", 0)
+	defer r.Progress.Done()
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), effectsAtMost)
+	defer cancel()
+	owners := r.rowOwners()
+	missing, err := r.ackedKeys()
+	if err != nil {
+		return err
+	}
+	longest := within
+	if len(r.Scenario.Faults) > 0 {
+		longest += r.contract.Recovery
+	}
+	queue := len(r.bed.Companions) > 0 || r.Target.Effects() > 0
+	if queue && !r.contract.RecoveryStated && (again || slices.ContainsFunc(r.Scenario.Faults, func(f fault.Spec) bool { return f.Kind == "replica-kill" })) {
+		longest = max(longest, redelivered)
+	}
+
+	tick := time.NewTicker(service.SampleEvery)
+	defer tick.Stop()
+	for count, last := 0, time.Now(); ; {
+		keys, err := r.readEffects(ctx, owners)
+		if err == nil && len(keys) != count { // an error that lasts is reported when the evidence is collected
+			count, last = len(keys), time.Now()
+		}
+		for _, key := range keys {
+			delete(missing, key)
+		}
+		if idle := time.Since(last); idle >= longest || idle >= within && len(missing) == 0 && !again {
+			return nil
+		}
+		select {
+		case <-tick.C:
+		case <-ctx.Done():
+			r.facts.Doubts = append(r.facts.Doubts, fmt.Sprintf("new executions still appeared %v after the last request, so they could not be counted", effectsAtMost))
+			return nil
+		}
+	}
+}
+
+// hasWorkerKill reports whether a fault of the scenario kills companions.
+func (r *run) hasWorkerKill() bool {
+	return slices.ContainsFunc(r.Scenario.Faults, func(f fault.Spec) bool { return f.Target() == fault.Workers })
+}
+
+// ackedKeys are the keys that were answered with success and must have an effect.
+func (r *run) ackedKeys() (map[string]bool, error) {
+	keys, out := map[int64]string{}, map[string]bool{}
+	for o := range r.plan.Operations() {
+		if route, _ := r.contract.Route(o.Route); o.Key != "" && (route.Evidence.Orders > 0 || route.Evidence.Charge) {
+			keys[o.ID] = o.Key
+		}
+	}
+	for e, err := range history.Scan(filepath.Join(r.Dir, FileHistory)) {
+		if err != nil {
+			return nil, err
+		}
+		if a := e.Attempt; a != nil && contract.Success(a.Status) && keys[a.Op] != "" {
+			out[keys[a.Op]] = true
+		}
+	}
+	return out, nil
+}
+
+// readEffects lists the key of each execution that the sources show.
+func (r *run) readEffects(ctx context.Context, owners service.Owners) (keys []string, err error) {
+	if r.Target.Evidence.By == target.ByOperation {
+		set, err := evidence.Read(ctx, r.bed.EvidenceDSN(), evidence.Queries{Orders: r.Target.Evidence.Executions})
+		for _, o := range set.Orders {
+			keys = append(keys, o.Key)
+		}
+		return keys, err
+	}
+	for _, name := range r.Target.Evidence.Sources() {
+		list, err := r.client.ReadSource(ctx, name, owners)
+		if err != nil {
+			return nil, err
+		}
+		for _, e := range owners.FindOwners(list, r.client.Scope, r.client.RowsIn(name)) {
+			keys = append(keys, e.Key)
+		}
+	}
+	return keys, nil
+}

@@ -1,0 +1,253 @@
+package run
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/evidence"
+	"github.com/idemstorm/idemstorm/harness/internal/service"
+	"github.com/idemstorm/idemstorm/harness/invariant"
+	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/testbed"
+	"github.com/idemstorm/idemstorm/harness/verdict"
+)
+
+const (
+	collectWithin = 2 * time.Minute  // bound on reading the evidence, which is done for an interrupted run too
+	connectWithin = 10 * time.Second // bound on the wait for connection pools that are filled at the start
+	returnWithin  = 10 * time.Second // bound on the wait until the servers hold no more than before
+)
+
+// readBefore reads what the verdict needs from the time before the first request. What the servers hold matters only where faults strike.
+func (r *run) readBefore(ctx context.Context) error {
+	dsn := r.bed.Database.DSN
+	if r.bed.MySQL != nil {
+		dsn = "" // the service does not use PostgreSQL
+	}
+	facts, err := Environment(ctx, dsn, r.bed.Database.Cluster != nil)
+	if err != nil {
+		return err
+	}
+	if r.bed.MySQL != nil {
+		version, err := r.bed.MySQL.Version(ctx)
+		if err != nil {
+			return err
+		}
+		facts = append(facts, verdict.Fact{Name: "mysql", Value: version})
+	}
+	if r.Target.PathArgument() != "" {
+		facts = append(facts, verdict.Fact{Name: "target file", Value: r.Target.File()}, verdict.Fact{Name: "target file sha256", Value: r.Target.Digest()})
+	}
+	if r.bed.Bouncer != nil {
+		facts = append(facts, verdict.Fact{Name: "pgbouncer", Value: r.bed.Bouncer.Describe()})
+	}
+	facts = append(
+		facts,
+		verdict.Fact{Name: "contract profile", Value: cmp.Or(r.Target.Contract.Profile, "none; contract.profile names one")},
+		verdict.Fact{Name: "effects", Value: cmp.Or(r.Target.EffectsWithin, "at the answer")},
+		verdict.Fact{Name: "evidence", Value: strings.Join(r.Target.Evidence.Sources(), ", ")},
+	)
+	r.facts.Facts = append(facts, r.Facts...)
+
+	if r.bed.Target.Evidence.Accounts != "" {
+		if r.live.Opening, err = evidence.ReadAccounts(ctx, r.bed.EvidenceDSN(), r.Target.Evidence.Queries()); err != nil {
+			return err
+		}
+	}
+	if r.Target.Evidence.Metrics != "" && len(r.Scenario.Faults) > 0 {
+		if r.live.Before, err = r.sampleResources(ctx, connectWithin, (*evidence.Resources).HasAllSessions); err != nil {
+			return err
+		}
+	}
+	// A run that is killed leaves this behind, without a verdict, for `idemstorm check`.
+	return verdict.Save(r.Dir, r.facts)
+}
+
+// readAfter reads what only running servers can tell, once the traffic has ended.
+func (r *run) readAfter(ctx context.Context) (err error) {
+	if before := r.live.Before; before != nil {
+		// A server that does not answer is judged by other checks.
+		r.live.After, _ = r.sampleResources(ctx, returnWithin, func(now *evidence.Resources) bool { return len(invariant.OverLimit(before, now)) == 0 })
+	}
+	// The counters of a process are lost when it ends.
+	restarted := slices.ContainsFunc(r.bed.Replicas, func(replica *target.Replica) bool { return replica.Restarted() || !replica.Running() })
+	if r.Target.Evidence.Metrics == "" || restarted {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), collectWithin)
+	defer cancel()
+	if r.live.Counters, err = evidence.Counters(ctx, r.metricsURLs()); err != nil {
+		return fmt.Errorf("read the servers' counters: %w", err)
+	}
+	return nil
+}
+
+// sampleResources asks the servers what they hold until enough returns true or the time is over. It returns the last sample; an error if there was
+// none.
+func (r *run) sampleResources(ctx context.Context, within time.Duration, enough func(*evidence.Resources) bool) (last *evidence.Resources, err error) {
+	ctx, cancel := context.WithTimeout(ctx, within)
+	defer cancel()
+	tick := time.NewTicker(service.SampleEvery)
+	defer tick.Stop()
+	for {
+		held, failed := evidence.ReadResources(ctx, r.metricsURLs(), r.bed.Database.DSN)
+		if failed == nil {
+			last = &held
+		}
+		switch {
+		case failed == nil && enough(last), ctx.Err() != nil && last != nil:
+			return last, nil
+		case ctx.Err() != nil:
+			return nil, failed
+		}
+		select {
+		case <-tick.C:
+		case <-ctx.Done():
+		}
+	}
+}
+
+func (r *run) metricsURLs() (urls []string) {
+	for _, base := range r.bed.URLs() {
+		urls = append(urls, base+r.Target.Evidence.Metrics)
+	}
+	return urls
+}
+
+// saveEvidence reads the evidence and saves it. Only the HTTP source needs running servers; the rest is read when they have stopped, so that nothing can
+// be written any more.
+func (r *run) saveEvidence(running context.Context) (err error) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(running), collectWithin+serialWithin)
+	defer cancel()
+	queries := r.Target.Evidence.Queries()
+	var named []string // sources whose rows name only a key or a token
+	for _, name := range r.Target.Evidence.Sources() {
+		if queries.Orders == "" || name != target.SourceSQL && name != target.SourceProvider {
+			named = append(named, name)
+		}
+	}
+	var owners service.Owners
+	if len(named) > 0 {
+		owners = r.rowOwners()
+	}
+	found := map[string][]evidence.Execution{}
+	read := func(name string) error {
+		if found[name], err = r.client.ReadSource(ctx, name, owners); err != nil {
+			return fmt.Errorf("%w: %s: evidence.%s: %w", testbed.ErrUnreachable, r.Target.File(), name, err)
+		}
+		return nil
+	}
+
+	if r.Target.Evidence.HTTP.Path != "" {
+		if err := read(target.SourceHTTP); err != nil {
+			return err
+		}
+	}
+	if err := r.bed.StopReplicas(ctx); err != nil {
+		return err
+	}
+	calls, err := r.readCalls(ctx)
+	if err != nil {
+		return err
+	}
+	set := evidence.Set{Schema: evidence.Schema}
+	if queries != (evidence.Queries{}) {
+		if set, err = evidence.Read(ctx, r.bed.EvidenceDSN(), queries); err != nil {
+			return fmt.Errorf("%w: %s: %w", testbed.ErrUnreachable, r.Target.File(), err)
+		}
+	}
+	if set.Always, err = evidence.ReadAlways(ctx, r.bed.EvidenceDSN(), r.Target.AlwaysQueries()); err != nil {
+		return service.SourceError(r.Target, "", err)
+	}
+	for i := range set.Always {
+		set.Always[i].Before = r.live.Always[i].Count
+	}
+	if len(r.Scenario.Faults) == 0 && !r.Target.Running() && r.bed.MySQL == nil {
+		if set.Deadlocks, err = evidence.ReadDeadlocks(ctx, r.bed.Database.DSN); err != nil {
+			return err
+		}
+	}
+	set.Calls, set.Opening, set.Counters, set.Before, set.After = calls, r.live.Opening, r.live.Counters, r.live.Before, r.live.After
+	set.LeftOpen = r.live.LeftOpen
+	set.Repeated, set.Refused, set.Keyless = r.live.Repeated, r.live.Refused, r.live.Keyless
+	for _, name := range named {
+		if name != target.SourceHTTP {
+			if err := read(name); err != nil {
+				return err
+			}
+		}
+	}
+	if queries.Orders != "" && r.bed.Provider != nil {
+		if set.Charges, err = evidence.FromProvider(ctx, r.bed.Provider.URL()); err != nil {
+			return err
+		}
+	}
+
+	if err := r.addExecutions(&set, found, owners); err != nil {
+		return err
+	}
+	if r.Target.Evidence.By != target.ByOperation {
+		if err := r.addNamedRows(ctx, &set, owners); err != nil {
+			return fmt.Errorf("%w: %s: %w", service.ErrTargetFile, r.Target.File(), err)
+		}
+	}
+	if err := r.findSecrets(&set); err != nil {
+		return err
+	}
+	if !executedAgain(set.Orders) { // otherwise the comparison would only say the same
+		if set.Drift, err = r.compareWithSerialRun(running); err != nil { // last, because the service may write into the same files again
+			return err
+		}
+	}
+	if err := evidence.Save(filepath.Join(r.Dir, FileEvidence), set); err != nil {
+		return err
+	}
+	r.facts.Digests, err = digestFiles(r.Dir)
+	return err
+}
+
+// executedAgain tells whether a key was executed more than once.
+func executedAgain(orders []evidence.Order) bool {
+	type key struct {
+		user          int64
+		endpoint, key string
+	}
+	first := map[key]string{}
+	return slices.ContainsFunc(orders, func(o evidence.Order) bool {
+		k := key{o.User, o.Endpoint, o.Key}
+		execution, known := first[k]
+		first[k] = o.Execution
+		return known && execution != o.Execution && o.Key != ""
+	})
+}
+
+// findSecrets looks for credentials in logs and stored answers.
+func (r *run) findSecrets(set *evidence.Set) (err error) {
+	if r.Target.Evidence.Records == "" {
+		return nil
+	}
+	var places []evidence.Place
+	for _, path := range service.LogFiles(r.bed) {
+		f, err := os.Open(path)
+		if err != nil {
+			return fmt.Errorf("open the log of a server: %w", err)
+		}
+		defer f.Close()
+		places = append(places, evidence.Place{Name: filepath.Base(path), Text: f})
+	}
+	set.Secrets, set.Scanned, err = evidence.ScanSecrets(append(places, evidence.RecordBodies(set.Records)...), r.bed.Secrets())
+	return err
+}
+
+// checkAlways runs the queries that must never return a row before the first request. In a database of our own, a row means that the query is wrong.
+// The database of a running service may hold rows of earlier days: then the query is not judged.
+func (r *run) checkAlways(ctx context.Context) (err error) {
+	r.live.Always, err = service.ReadAlwaysAtStart(ctx, r.bed.EvidenceDSN(), r.Target)
+	return err
+}

@@ -1,0 +1,32 @@
+package run
+
+import (
+	"slices"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/invariant"
+	"github.com/idemstorm/idemstorm/harness/postgres"
+	"github.com/idemstorm/idemstorm/harness/redis"
+	"github.com/idemstorm/idemstorm/harness/testbed"
+	"github.com/idemstorm/idemstorm/harness/verdict"
+)
+
+// unavailable are the reasons for which this machine, or the given server, cannot run one scenario but may run others.
+var unavailable = []error{testbed.ErrNotOurs, testbed.ErrBouncerNotOurs, postgres.ErrNoSmallDisk, postgres.ErrNoBouncer, redis.ErrNotInstalled}
+
+// notRun returns and saves the run of a scenario that this machine cannot run: every invariant that the scenario claims is inconclusive, and one line
+// says why. `idemstorm check` finds the same.
+func notRun(o Options, reason error) (verdict.Run, error) {
+	line := "not run: " + reason.Error()
+	run := o.newFacts()
+	run.Started, run.Doubts = time.Now(), []string{line}
+	run.Verdict = verdict.Verdict{Scenario: o.Scenario.Name, Doubts: run.Doubts}
+	for _, inv := range invariant.Invariants {
+		if slices.Contains(o.Scenario.Invariants, inv.ID) {
+			run.Verdict.Findings = append(run.Verdict.Findings, verdict.Finding{
+				Invariant: inv.ID, Unit: inv.Unit, Claimed: true, Status: verdict.Inconclusive, Why: "the scenario was not run",
+			})
+		}
+	}
+	return run, verdict.Save(o.Dir, run)
+}

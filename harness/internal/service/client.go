@@ -1,0 +1,127 @@
+// Package service is how runs, explorations and the check of a target file deal with a service in a testbed: it sends
+// single requests, reads the evidence, and watches the processes.
+package service
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"io"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/contract"
+	"github.com/idemstorm/idemstorm/harness/history"
+	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/testbed"
+)
+
+const (
+	AskWithin   = 30 * time.Second // bound on one request while there are no faults; some frameworks load their code at the first one
+	answerLimit = 1 << 20          // bytes of an answer
+	shownAnswer = 160              // bytes of an answer in a message
+)
+
+// Client sends single requests to a service, and finds their executions in the evidence.
+type Client struct {
+	Bed      *testbed.Testbed
+	Target   target.Target
+	Contract contract.Contract
+	Counters []Counter
+	Seed     uint64        // of the keys; 0 draws them
+	Patience time.Duration // bound on one request; default AskWithin
+	Late     bool          // an effect was not there at the answer
+	Probe    probe
+
+	asked int // keys so far
+}
+
+// NewClient returns a client for the service of a testbed.
+func NewClient(bed *testbed.Testbed) *Client {
+	return &Client{Bed: bed, Target: bed.Target, Contract: bed.Target.StatedContract()}
+}
+
+// NewKey makes a key for a request of a user before the traffic, and sends the setup requests for it. With the same seed, a service that starts from the beginning
+// gets the same keys, and so the same requests.
+func (r *Client) NewKey(ctx context.Context, user target.Account) (string, error) {
+	key := r.Target.Key.NewKey()
+	if r.Seed != 0 && !r.Target.Running() {
+		r.asked++
+		sum := sha256.Sum256(fmt.Appendf(nil, "before %d %d", r.Seed, r.asked))
+		key = r.Target.Key.Of(target.KeyBytes(sum[:16]))
+	}
+	if err := r.Bed.SetUp(ctx, []target.Sender{{Key: key, User: user.ID}}, nil, nil); err != nil {
+		return "", SetupError(err)
+	}
+	return key, nil
+}
+
+// Answer is one answer of the target.
+type Answer struct {
+	Status int
+	Marked bool // it has the header that marks replays
+	Body   []byte
+}
+
+// Ask sends one request under a key.
+func (r *Client) Ask(ctx context.Context, base string, e *target.Endpoint, kind target.Kind, user target.Account, key string) (Answer, error) {
+	return r.AskAs(ctx, base, e, kind, user, key, key)
+}
+
+// AskAs sends the request that belongs to a key, under the key that is sent: "" sends none.
+func (r *Client) AskAs(ctx context.Context, base string, e *target.Endpoint, kind target.Kind, user target.Account, key, sent string) (Answer, error) {
+	position := ""
+	if e.UsesPosition() && len(user.Positions) > 0 {
+		position = fmt.Sprint(user.Positions[0])
+	}
+	request, headers := r.Target.Sent(e, kind, sent, target.Values{Key: key, Position: position, Saved: r.Bed.Saved(target.Sender{Key: key, User: user.ID})}, user.Headers)
+	return r.Send(ctx, e.Method, strings.TrimSuffix(base, "/")+request.Path, request.Body, headers)
+}
+
+// Send sends a request once, on a connection of its own.
+func (r *Client) Send(ctx context.Context, method, url string, body []byte, headers http.Header) (Answer, error) {
+	ctx, cancel := context.WithTimeout(ctx, cmp.Or(r.Patience, AskWithin))
+	defer cancel()
+	req, err := http.NewRequestWithContext(ctx, method, url, bytes.NewReader(body))
+	if err != nil {
+		return Answer{}, err
+	}
+	req.GetBody, req.Close = nil, true
+	req.Header = headers
+	resp, err := (&http.Client{CheckRedirect: contract.NoRedirects}).Do(req)
+	if err != nil {
+		return Answer{}, err
+	}
+	defer resp.Body.Close()
+	got, err := io.ReadAll(io.LimitReader(resp.Body, answerLimit))
+	if resp.StatusCode/100 == 3 { // the page says more than the body does
+		got = []byte("redirect to " + resp.Header.Get("Location"))
+	}
+	return Answer{contract.StatusOf(resp.StatusCode, resp.Header, got), r.Contract.HasReplayMarker(resp.Header.Get), got}, err
+}
+
+// String is the answer, shortened for messages.
+func (a Answer) String() string {
+	text := strings.Join(strings.Fields(history.Text(a.Body)), " ")
+	return strings.TrimSpace(fmt.Sprintf("%d %s", a.Status, strings.ToValidUTF8(text[:min(len(text), shownAnswer)], "")))
+}
+
+// Refusal says which field of the target file to correct if a request under a fresh key failed; "" if it succeeded.
+func (a Answer) Refusal() string {
+	switch {
+	case contract.Success(a.Status):
+		return ""
+	case a.Status == http.StatusUnauthorized || a.Status == http.StatusForbidden:
+		return fmt.Sprintf("auth: the service refused the user: %s; check auth, or users[0].headers", a)
+	case a.Status == http.StatusNotFound || a.Status == http.StatusMethodNotAllowed:
+		return fmt.Sprintf("request.path: the service knows no such endpoint: %s; check request.method and request.path", a)
+	case a.Status/100 == 3:
+		return fmt.Sprintf("request.path: the service answered %s; write that path instead", a)
+	case a.Status >= http.StatusInternalServerError:
+		return fmt.Sprintf("request: the service failed: %s; see its log, and request.body", a)
+	}
+	return fmt.Sprintf("request.body: the service refused the request: %s; check request.body, request.headers, key.header and key.format", a)
+}

@@ -1,0 +1,45 @@
+package service
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/target"
+)
+
+// SampleEvery is the time between two looks at something that is awaited.
+const SampleEvery = 50 * time.Millisecond
+
+// Promptly is the longest time from an answer to its effect that needs no line in the target file. Some services commit a moment after they answer.
+const Promptly = 250 * time.Millisecond
+
+// Pause waits for a time, or until ctx ends.
+func Pause(ctx context.Context, d time.Duration) error {
+	select {
+	case <-time.After(d):
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+// CheckLateness says which line the target file needs for executions that appeared late after the answer; "" if it needs none.
+func CheckLateness(t target.Target, late time.Duration) string {
+	if late <= max(Promptly, t.Effects()) {
+		return ""
+	}
+	has := "missing"
+	if t.Effects() > 0 {
+		has = t.EffectsWithin + " is too short"
+	}
+	enough := 5 * time.Minute
+	for _, d := range []time.Duration{500 * time.Millisecond, time.Second, 2 * time.Second, 5 * time.Second, 10 * time.Second, 30 * time.Second, time.Minute} {
+		if d >= 3*late {
+			enough = d
+			break
+		}
+	}
+	return fmt.Sprintf("effects_within: %s; the execution appeared %v after the answer, as with a queue; add this line to the target file: effects_within: %v",
+		has, late.Round(time.Millisecond), enough)
+}

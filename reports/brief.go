@@ -81,6 +81,7 @@ func WriteSummary(w io.Writer, t Terminal, runs ...verdict.Run) error {
 	} else {
 		p.paragraph(faint, "Not checked: ", missingFields(list))
 	}
+	p.coverage(runs)
 	return p.write(w)
 }
 

@@ -118,6 +118,7 @@ func crashLead(r schedule.CrashResult) lead {
 	if exit == verdict.ExitInconclusive {
 		l.Reasons = r.Open
 	}
+	l.Coverage = coverage(r.Assumed, r.NotChecked)
 	return l
 }
 

@@ -87,6 +87,7 @@ func explorationLead(r schedule.Result) lead {
 	if exit == verdict.ExitInconclusive {
 		l.Reasons = r.Open
 	}
+	l.Coverage = coverage(r.Assumed, r.NotChecked)
 	return l
 }
 

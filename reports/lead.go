@@ -19,6 +19,7 @@ type lead struct {
 	Title     string          // the worst violation in a few words; "" without one
 	Crashes   []verdict.Crash // of the service's processes
 	Broken    []violation
+	Coverage  []string // what was assumed or not checked
 	Reasons   []string // why it is inconclusive, or which gate failed
 	Advice    string   // how the mistake is usually made, and how to avoid it; "" if that is not known
 	Reproduce string
@@ -37,6 +38,7 @@ func newLead(run verdict.Run) lead {
 	l := lead{
 		Exit: exit, Word: exitWords[exit], Glyph: exitGlyphs[exit], Meaning: exitMeanings[exit],
 		Sentence: v.Sentence(), Crashes: run.Crashes, Reproduce: run.Reproduce, Reasons: doubtNotes(v),
+		Coverage: coverageOfRuns(run),
 	}
 	for _, f := range v.Findings {
 		switch f.Status {

@@ -83,7 +83,9 @@ func notJudged(runs ...verdict.Run) (out []leftOutGroup) {
 // WriteNotJudged writes what none of the runs has judged although another line in the target file would let it, once for each reason.
 func WriteNotJudged(w io.Writer, t Terminal, runs ...verdict.Run) error {
 	p := t.printer()
-	p.notJudged(escapeRuns(runs))
+	runs = escapeRuns(runs)
+	p.notJudged(runs)
+	p.coverage(runs)
 	return p.write(w)
 }
 

@@ -16,6 +16,7 @@ type pageHeader struct {
 	Mistakes    []mistake
 	Crashes     []verdict.Crash
 	Reasons     []string // why something could not be checked, or which limit was missed
+	Coverage    []string // what was assumed or not checked
 	Reproduce   string
 	Tiles       []keyFigure
 }
@@ -34,6 +35,7 @@ func newPageHeader(runs ...verdict.Run) pageHeader {
 	}
 	exit := verdict.Exit(verdicts)
 	s := pageHeader{Exit: exit, Word: exitWords[exit], Glyph: exitGlyphs[exit], Title: capitalize(exitMeanings[exit]), Mistakes: groupByMistake(runs...)}
+	s.Coverage = coverageOfRuns(runs...)
 	passed := 0
 	var keys, requests int64
 	for _, r := range runs {

@@ -192,7 +192,7 @@ func TestABrokenTargetIsRefusedByTheSchemaAndByTheProgram(t *testing.T) {
 		{"{path: /orders}", "{path: /orders, boddy: x}"},
 		{"  executions: SELECT id, key FROM orders\n", "  by: key\n"},
 		{"name: shop", "name: shop\nkey: {format: uuid9}"},
-		{"name: shop", "name: shop\nversion: 2"},
+		{"name: shop", "name: shop\nversion: 3"},
 	})
 }
 

@@ -30,7 +30,9 @@ type CrashResult struct {
 	Violating  int           `json:"violating"`
 	Afterwards []Violation   `json:"afterwards,omitempty"` // found in the rows of all requests together, not in those of a single point
 	Open       []string      `json:"open,omitempty"`
-	Notes      []string      `json:"notes,omitempty"` // remarks that do not leave the claim open
+	Assumed    []string      `json:"assumed,omitempty"`     // guesses that stand in for declarations, for a target file of version 1
+	NotChecked []string      `json:"not_checked,omitempty"` // what is out of reach by design; it does not change the result
+	Notes      []string      `json:"notes,omitempty"`       // remarks that do not leave the claim open
 	Took       time.Duration `json:"took_ns"`
 	Command    string        `json:"command,omitempty"` // runs the crash points again
 }

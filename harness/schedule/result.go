@@ -28,10 +28,12 @@ type Result struct {
 	First       int            `json:"first,omitempty"`          // number of the first violating schedule, from 1
 	FirstAfter  time.Duration  `json:"first_after_ns,omitempty"` // from the start of the search to that schedule's end
 	Outcomes    []OutcomeCount `json:"outcomes"`
-	Afterwards  []Violation    `json:"afterwards,omitempty"` // found in the rows of all requests together, not in those of a single schedule
-	Opaque      []string       `json:"opaque,omitempty"`     // statements that may touch anything, so that they commute with none
-	Open        []string       `json:"open,omitempty"`       // what leaves the claim open, each once
-	Unseen      []Unseen       `json:"unseen,omitempty"`     // answers without a statement
+	Afterwards  []Violation    `json:"afterwards,omitempty"`  // found in the rows of all requests together, not in those of a single schedule
+	Opaque      []string       `json:"opaque,omitempty"`      // statements that may touch anything, so that they commute with none
+	Open        []string       `json:"open,omitempty"`        // what leaves the claim open, each once
+	Assumed     []string       `json:"assumed,omitempty"`     // guesses that stand in for declarations, for a target file of version 1
+	NotChecked  []string       `json:"not_checked,omitempty"` // what is out of reach by design; it does not change the result
+	Unseen      []Unseen       `json:"unseen,omitempty"`      // answers without a statement
 	Took        time.Duration  `json:"took_ns"`
 	Schedule    *Schedule      `json:"counterexample,omitempty"` // of the first violation, shortened
 	Command     string         `json:"command,omitempty"`        // explores again
@@ -110,6 +112,8 @@ func (r *Result) Add(part Result) {
 			r.Unseen = CountUnseen(r.Unseen, Answer{Actor: u.Actor, Class: u.Class, Status: u.Status})
 		}
 	}
+	r.Compared += part.Compared
+	r.Assumed, r.NotChecked = AddNew(r.Assumed, part.Assumed...), AddNew(r.NotChecked, part.NotChecked...)
 	r.Afterwards, r.Opaque, r.Open = AddNew(r.Afterwards, part.Afterwards...), AddNew(r.Opaque, part.Opaque...), AddNew(r.Open, part.Open...)
 }
 

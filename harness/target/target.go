@@ -60,7 +60,8 @@ type Target struct {
 	EffectsWithin  string   `yaml:"effects_within"`  // longest time from an answer to its effect, for queues; default: the effect is there at the answer
 	Evidence       Evidence `yaml:"evidence"`
 	Always         any      `yaml:"always"`       // SQL queries that must never return a row: by name, or a list
-	NotCompared    []string `yaml:"not_compared"` // explore: what may differ from serial behaviour: table, table.column or answers.member
+	NotCompared    []string `yaml:"not_compared"` // what may change with each attempt, such as a log: table, table.column or answers.member
+	Once           []string `yaml:"once"`         // tables and columns that one operation may change only once, where their behaviour does not tell
 	Idle           bool     `yaml:"idle"`         // the server sends no statements without a request
 	Reduction      bool     `yaml:"reduction"`    // explore: transactions are READ COMMITTED, and requests meet only in this database
 
@@ -145,7 +146,7 @@ type Answers struct {
 }
 
 // Version is the newest version of the file format that this program reads.
-const Version = 1
+const Version = 2
 
 // Load reads a target file.
 func Load(file string) (Target, error) {

@@ -18,6 +18,9 @@ func WriteResult(w io.Writer, t Terminal, run verdict.Run) error {
 	for _, s := range run.Latency {
 		if p99 := quantile(s, 0.99); s.Group == stats.All && s.Kind == stats.Response && p99.Known {
 			details += ", p99 " + duration(p99.Value)
+			if len(run.Late) > 0 {
+				details += " (sent late)"
+			}
 		}
 	}
 	head := fmt.Sprintf("%s %-20s %-13s ", exitGlyphs[exit], run.Scenario, exitWords[exit])

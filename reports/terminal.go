@@ -124,6 +124,9 @@ func (p *printer) run(r verdict.Run, several bool) {
 	p.lossTable(r.Verdict.Losses)
 	p.faults(r)
 	p.gates(r.Verdict.Gates)
+	for _, why := range r.Late {
+		p.paragraph(yellow, "Latencies in doubt: ", why)
+	}
 	p.latencyTable(r.Latency)
 	c, cut := r.Counts, ""
 	if c.Cut > 0 {

@@ -29,7 +29,7 @@ type Scenario struct {
 	Workload   workload.Spec    `yaml:"workload"`
 	Faults     []fault.Spec     `yaml:"faults"`
 	Settle     Settle           `yaml:"settle"`
-	MaxLate    time.Duration    `yaml:"max_late"`   // p99 of an open loop's lateness past which the run is inconclusive; default 50ms
+	MaxLate    time.Duration    `yaml:"max_late"`   // p99 of an open loop's lateness past which latencies are doubtful and latency limits inconclusive; default 50ms
 	Invariants []string         `yaml:"invariants"` // those that it claims to judge: too little data for one is inconclusive
 	Gates      []invariant.Gate `yaml:"gates"`
 }

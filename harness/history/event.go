@@ -113,6 +113,7 @@ const (
 	NoteErased        = "erased"         // the erasure of a user has returned
 	NoteExpired       = "expired"        // a final record came to the end of its life
 	NoteLate          = "late"           // the machine was late until now
+	NoteSentLate      = "sent-late"      // the requests of an open loop left too late to trust their latencies
 	NoteCommitsSafe   = "commits-safe"   // what is acknowledged by now survives the crash that follows
 	NoteCommitsStruck = "commits-struck" // the database server is about to be killed
 )

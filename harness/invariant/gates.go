@@ -63,3 +63,12 @@ func JudgeGates(gates []Gate, summaries []stats.Summary) (list []verdict.Gate) {
 	}
 	return list
 }
+
+// JudgeLatency sets the gates of a run that JudgeRun has judged. If requests left late, the service did not get the
+// planned load, so no gate passes or fails.
+func JudgeLatency(gates []Gate, run *verdict.Run) {
+	run.Verdict.Gates = JudgeGates(gates, run.Latency)
+	if len(run.Late) > 0 {
+		run.Verdict.DistrustGates(run.Late[0])
+	}
+}

@@ -4,6 +4,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/contract"
+	"github.com/idemstorm/idemstorm/harness/history"
 	"github.com/idemstorm/idemstorm/harness/stats"
 	"github.com/idemstorm/idemstorm/harness/verdict"
 )
@@ -38,5 +40,41 @@ func TestAGateIsJudgedByTheWholeInterval(t *testing.T) {
 				t.Error("no reason given")
 			}
 		})
+	}
+}
+
+func TestALateGeneratorPutsOnlyLatenciesInDoubt(t *testing.T) {
+	limit := func(d time.Duration) []Gate { return []Gate{{Group: "all", Quantile: 0.5, Limit: d}} }
+	for name, c := range map[string]struct {
+		executions   int
+		gates        []Gate
+		inTime, late int
+	}{
+		"correct":        {1, nil, verdict.ExitHeld, verdict.ExitHeld},
+		"executed twice": {2, nil, verdict.ExitViolated, verdict.ExitViolated},
+		"within a limit": {1, limit(time.Minute), verdict.ExitHeld, verdict.ExitInconclusive},
+		"beyond a limit": {1, limit(time.Millisecond), verdict.ExitGate, verdict.ExitInconclusive},
+	} {
+		for late, want := range map[bool]int{false: c.inTime, true: c.late} {
+			s := newStory()
+			op := s.order(k1, "r")
+			s.ask(op, 0, 10, contract.AnswerFresh)
+			for range c.executions {
+				s.execute(op)
+			}
+			s.set.Records, s.set.Counters = nil, nil
+			if late {
+				s.events = append(s.events, history.Event{Note: &history.Note{Kind: history.NoteSentLate, Text: "64ms late"}})
+			}
+			run := verdict.Run{Latency: []stats.Summary{{
+				Series:    stats.Series{Group: "all", Kind: stats.Response},
+				Quantiles: []stats.Quantile{{Q: 0.5, Known: true, Low: time.Second, High: time.Second}},
+			}}}
+			JudgeRun(s.input(), &run)
+			JudgeLatency(c.gates, &run)
+			if got := run.Verdict.Exit(); got != want || late != (len(run.Late) == 1) {
+				t.Errorf("%s, late %v: exit %d, want %d; %q", name, late, got, want, run.Late)
+			}
+		}
 	}
 }

@@ -67,6 +67,7 @@ func (t *totals) sum() {
 func (t *totals) fill(in Input, run *verdict.Run) {
 	run.Counts, run.Timeline, run.Endpoints, run.Cases = t.counts, t.slots, t.table, counterexampleOperations(in, run.Verdict)
 	run.Faults, run.Windows = t.faults, t.faultTable(run.Verdict)
+	run.Late = t.late
 	run.Recovery = nil // for readers of run.json from before it had windows
 	for _, w := range run.Windows {
 		if w.UntilNS != 0 {
@@ -100,6 +101,8 @@ func (t *totals) events(seq iter.Seq2[history.Event, error]) iter.Seq2[history.E
 				t.addAttempt(e.Attempt)
 			case e.Fault != nil:
 				t.faults = append(t.faults, *e.Fault)
+			case e.Note != nil && e.Note.Kind == history.NoteSentLate:
+				t.late = append(t.late, e.Note.Text)
 			}
 			if !yield(e, err) {
 				return
@@ -121,6 +124,7 @@ type totals struct {
 	slots    []verdict.Slot
 	table    []verdict.Endpoint
 	faults   []history.Fault
+	late     []string // why the latencies are doubtful
 
 	endpoints endpoints
 }

@@ -2,9 +2,11 @@ package loadgen
 
 import (
 	"context"
+	"fmt"
 	"sync"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/history"
 	"github.com/idemstorm/idemstorm/harness/stats"
 )
 
@@ -29,7 +31,8 @@ func (d *driver) openLoop(ctx, more context.Context, phase int) int64 {
 	pace.close()
 	p.close()
 
-	// Doubt the phase's latencies if the generator could not keep up.
+	// Doubt the phase's latencies if the generator could not keep up. The invariants use the times at which
+	// requests were really sent, so they stay valid.
 	s := d.latency.Summary(lateness(ph.Name))
 	late := s.Max
 	if p99 := d.latency.Quantile(s.Series, 0.99); p99.Known {
@@ -40,8 +43,10 @@ func (d *driver) openLoop(ctx, more context.Context, phase int) int64 {
 		if p.full > 0 {
 			why = "all clients were busy when operations were due"
 		}
-		d.doubt("phase %s: %s: p99 of the lateness is %v, the limit %v; %d of %d operations waited for a client",
+		text := fmt.Sprintf("phase %s: %s: p99 of the lateness is %v, the limit %v; %d of %d operations waited for a client",
 			ph.Name, why, late.Round(time.Microsecond), d.MaxLate, p.full, s.Count)
+		d.result.Late = append(d.result.Late, text)
+		d.Writer.Note(history.Note{AtNS: d.now(), Kind: history.NoteSentLate, Text: text})
 	}
 	return started
 }

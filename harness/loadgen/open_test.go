@@ -34,7 +34,7 @@ func TestAnOpenLoopSendsWhenOperationsAreDue(t *testing.T) {
 			t.Errorf("%+v", s)
 		}
 	}
-	if len(r.result.Doubts) > 0 {
+	if len(r.result.Doubts)+len(r.result.Late) > 0 {
 		t.Errorf("doubts: %q", r.result.Doubts)
 	}
 }
@@ -106,8 +106,8 @@ func TestWaitingForAFreeClientCountsAsResponseTimeAndIsDoubted(t *testing.T) {
 	if response.Max < 500*time.Millisecond {
 		t.Errorf("the slowest response took %v, as if nobody had waited", response.Max)
 	}
-	if len(r.result.Doubts) != 1 || !strings.Contains(r.result.Doubts[0], "all clients were busy") {
-		t.Errorf("doubts: %q", r.result.Doubts)
+	if len(r.result.Doubts) > 0 || len(r.result.Late) != 1 || !strings.Contains(r.result.Late[0], "all clients were busy") {
+		t.Errorf("doubts of the run: %q, of its latencies: %q", r.result.Doubts, r.result.Late)
 	}
 }
 

@@ -54,6 +54,7 @@ type Settle struct {
 type Result struct {
 	Latency   *stats.Set
 	Doubts    []string      // what threatens the run's validity
+	Late      []string      // what puts only the latencies in doubt; the history has each as a note
 	Settled   []FinalAnswer // operations that got their final answer from a retry after the phases, in the order of these answers
 	Unsettled []int64       // operations with a key and without a final answer in the end
 }

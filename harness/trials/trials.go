@@ -222,7 +222,7 @@ func (r *Runner) run(ctx context.Context, trial Trial) (done Result, err error) 
 		if errors.Is(err, harness.ErrTargetFile) {
 			return done, err // it will not get better
 		}
-		if done.Right || (err == nil && len(done.Run.Verdict.Doubts) == 0) {
+		if done.Right || (err == nil && len(done.Run.Verdict.Doubts)+len(done.Run.Late) == 0) {
 			return done, err
 		}
 	}

@@ -172,7 +172,7 @@ func notes(a, b Side) (list []string) {
 		if s.Latency == nil {
 			list = append(list, "the latencies of "+s.name+" could not be read, so none are compared")
 		}
-		for _, d := range s.Run.Verdict.Doubts {
+		for _, d := range slices.Concat(s.Run.Verdict.Doubts, s.Run.Late) {
 			list = append(list, s.name+" doubts itself: "+d)
 		}
 	}

@@ -100,7 +100,7 @@ type Verdict struct {
 	Findings    []Finding `json:"findings"`
 	Losses      *Losses   `json:"losses,omitempty"` // of a scenario that weakens durability
 	Gates       []Gate    `json:"gates,omitempty"`
-	Doubts      []string  `json:"doubts,omitempty"`      // reasons not to trust the run, such as a late generator or a limit that was hit; they make it inconclusive
+	Doubts      []string  `json:"doubts,omitempty"`      // reasons not to trust the run, such as a limit that was hit; they make it inconclusive
 	Assumed     []string  `json:"assumed,omitempty"`     // guesses that stand in for declarations, for a target file of version 1
 	NotChecked  []string  `json:"not_checked,omitempty"` // what is out of reach by design; it does not change the result
 	Interrupted bool      `json:"interrupted,omitempty"` // stopped by a signal: the recorded part was judged, and the verdict is inconclusive

@@ -79,7 +79,7 @@ func (a loadSpec) run(ctx context.Context, planned func()) (outcome, error) {
 	if err := errors.Join(err, w.Close(), ctx.Err()); err != nil {
 		return outcome{}, err
 	}
-	return outcome{Seconds: time.Since(zero).Seconds(), Doubts: result.Doubts}, nil
+	return outcome{Seconds: time.Since(zero).Seconds(), Doubts: append(result.Doubts, result.Late...)}, nil
 }
 
 // set defines the flags of a run.

@@ -48,7 +48,7 @@ func (o *outage) measure(ctx context.Context, spec fault.Spec, seed uint64) (res
 	})
 	err = errors.Join(err, <-healed, writer.Close())
 	close(stop)
-	f := result{kind: spec.Kind, samples: <-sampled, doubts: driven.Doubts}
+	f := result{kind: spec.Kind, samples: <-sampled, doubts: append(driven.Doubts, driven.Late...)}
 	if err != nil {
 		return f, err
 	}

@@ -49,7 +49,7 @@ func run(dirs []string) error {
 				return err
 			}
 			// A run in doubt says nothing about the server: its generator may have been late.
-			if r.Variant != "" || len(r.Verdict.Doubts) > 0 || r.Verdict.Interrupted {
+			if r.Variant != "" || len(r.Verdict.Doubts)+len(r.Late) > 0 || r.Verdict.Interrupted {
 				fmt.Fprintln(os.Stderr, "recovery: left out, it is in doubt or of a variant:", path)
 				return nil
 			}

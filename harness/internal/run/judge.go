@@ -80,7 +80,7 @@ func judge(dir string, run verdict.Run) (verdict.Run, error) {
 		Processes: run.Processes, Crashes: run.Crashes,
 		Claimed: scenario.Invariants, Limits: invariant.Limits{Recovery: cmp.Or(promised.Recovery, scenario.Settle.Within), Loss: scenario.Loss()},
 	}, &run)
-	run.Verdict.Gates = invariant.JudgeGates(scenario.Gates, run.Latency)
+	invariant.JudgeLatency(scenario.Gates, &run)
 	run.Verdict.Doubts = slices.Concat(run.Verdict.Doubts, run.Doubts, invariant.FaultsWithoutEffect(run))
 
 	// A plan file that is complete may still be another plan than the one that was run.

@@ -86,12 +86,12 @@ func Source(nameOrFile string) ([]byte, error) {
 	if data, err := files.ReadFile(nameOrFile + ".yaml"); err == nil {
 		return data, nil
 	}
-	return os.ReadFile(nameOrFile)
+	return specfile.Read(nameOrFile)
 }
 
 // Load reads a scenario file.
 func Load(file string) (Scenario, error) {
-	data, err := os.ReadFile(file)
+	data, err := specfile.Read(file)
 	if err != nil {
 		return Scenario{}, fmt.Errorf("read the scenario: %w", err)
 	}

@@ -134,6 +134,9 @@ func (g *generator) addFields(t reflect.Type, properties object, required *[]str
 // field describes a field, and lets what Go writes as null be null.
 func (g *generator) field(t reflect.Type, f reflect.StructField, omitted bool) object {
 	out := g.of(f.Type)
+	if g.yaml {
+		out = withShortForms(f, out)
+	}
 	nilable := slices.Contains([]reflect.Kind{reflect.Slice, reflect.Map, reflect.Pointer}, f.Type.Kind())
 	if nilable && (!omitted || g.yaml) {
 		out = object{"anyOf": []object{out, {"type": "null"}}}
@@ -149,6 +152,24 @@ func (g *generator) field(t reflect.Type, f reflect.StructField, omitted bool) o
 	return out
 }
 
+// withShortForms adds the other forms in which package specfile accepts a field.
+func withShortForms(f reflect.StructField, usual object) object {
+	name, _, _ := strings.Cut(f.Tag.Get("yaml"), ",")
+	asTyped := object{"type": []string{"string", "number", "boolean"}}
+	words := object{"type": []string{"string", "array"}, "items": asTyped}
+	switch {
+	case f.Type == reflect.TypeFor[[]string]() && (name == "command" || name == "url"):
+		return words
+	case name == "commands":
+		return object{"type": "object", "additionalProperties": words}
+	case f.Type == reflect.TypeFor[map[string]string]():
+		return object{"type": "object", "additionalProperties": asTyped}
+	case f.Type.Kind() == reflect.String && name == "body":
+		return object{"type": []string{"string", "object", "array"}}
+	}
+	return usual
+}
+
 // root puts a type's schema at the top of a file.
 func (g *generator) root(name, title string, t reflect.Type) object {
 	g.defs = object{}
@@ -157,6 +178,9 @@ func (g *generator) root(name, title string, t reflect.Type) object {
 	out := object{"$schema": "https://json-schema.org/draft/2020-12/schema", "$id": Base + name, "title": title}
 	for key, value := range top {
 		out[key] = value
+	}
+	if g.yaml {
+		out["patternProperties"] = object{"^x-": true}
 	}
 	delete(g.defs, typeName(t))
 	if len(g.defs) > 0 {

@@ -99,8 +99,8 @@ var adjustments = map[string]func(whole, properties object){
 		properties["body"] = object{"type": "string", "description": "answer body, where it is valid UTF-8"}
 		properties["body_b64"] = object{"type": "string", "contentEncoding": "base64", "description": "answer body, where it is not"}
 	},
-	"target.Body": func(whole, properties object) {
-		whole["anyOf"] = []object{{"type": "string"}, {"type": "object", "properties": properties, "additionalProperties": false, "required": []string{"file"}}}
+	"target.Body": func(whole, _ object) {
+		whole["anyOf"] = []object{{"type": "string"}, {"type": "object"}, {"type": "array"}}
 		for _, key := range []string{"type", "properties", "additionalProperties"} {
 			delete(whole, key)
 		}

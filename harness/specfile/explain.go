@@ -1,7 +1,6 @@
 package specfile
 
 import (
-	"fmt"
 	"reflect"
 	"slices"
 	"strings"
@@ -10,9 +9,13 @@ import (
 )
 
 // describe adds to the library's message which field it is about, and which values or fields are allowed there.
-func describe(data []byte, at, message string, root reflect.Type) string {
-	path := pathAt(data, at)
-	field := strings.TrimPrefix(strings.TrimPrefix(path, "$"), ".")
+func describe(tree ast.Node, at, message string, root reflect.Type) string {
+	field, found := "", false
+	walk(tree, func(n ast.Node) {
+		if placeOf(n) == at {
+			field, found = n.GetPath(), true
+		}
+	})
 	if strings.HasPrefix(message, "unknown field") {
 		if len(strings.Fields(message)) > 3 { // a name of several words
 			return message + "; within braces a comma ends a text: put a text with a comma, such as an SQL query, in quotation marks"
@@ -28,7 +31,7 @@ func describe(data []byte, at, message string, root reflect.Type) string {
 		return message + "; what may stand here is " + strings.Join(fieldsOf(t), ", ")
 	}
 	wanted := typeAt(root, field)
-	if wanted == nil || path == "" || example(wanted) == "" {
+	if wanted == nil || !found || example(wanted) == "" {
 		return message
 	}
 	if what, _, found := strings.Cut(message, " into Go struct field"); found { // without the names of Go's types
@@ -93,33 +96,4 @@ func typeAt(t reflect.Type, path string) reflect.Type {
 		}
 	}
 	return t
-}
-
-// pathAt returns the path of the innermost node that begins at a place; "" if there is none.
-func pathAt(data []byte, at string) (path string) {
-	defer func() { _ = recover() }() // the YAML library panics on some invalid files
-	file, err := parse(data)
-	if err != nil {
-		return ""
-	}
-	f := locator{at: at}
-	for _, doc := range file.Docs {
-		if doc.Body != nil {
-			ast.Walk(&f, doc.Body)
-		}
-	}
-	return f.path
-}
-
-type locator struct{ at, path string }
-
-// Visit implements ast.Visitor.
-func (f *locator) Visit(n ast.Node) ast.Visitor {
-	if token := n.GetToken(); token != nil && token.Position != nil {
-		pos := token.Position
-		if fmt.Sprintf("%d:%d", pos.Line, pos.Column) == f.at && len(n.GetPath()) >= len(f.path) {
-			f.path = n.GetPath()
-		}
-	}
-	return f
 }

@@ -1,13 +1,16 @@
 package target
 
 import (
+	"errors"
 	"fmt"
+	"io/fs"
 	"maps"
-	"os"
 	"slices"
+
+	"github.com/idemstorm/idemstorm/harness/internal/textfile"
 )
 
-// Body is the body of a request: a text, or {file: order.json}. Both may contain placeholders.
+// Body is the body of a request: a text, a mapping or list that is sent as JSON, or {file: order.json}. All may contain placeholders.
 type Body struct {
 	Text string `yaml:"-"`
 	File string `yaml:"file"` // path from the directory of the target file
@@ -28,7 +31,35 @@ func (b *Body) UnmarshalYAML(unmarshal func(any) error) error {
 }
 
 // Example says what a target file may have here.
-func (Body) Example() string { return "write a text in quotes, or {file: order.json}" }
+func (Body) Example() string { return "write a text, a mapping, or {file: order.json}" }
+
+// fileError is the error about a file that a field names.
+func fileError(field string, err error) error {
+	if errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf("%s: %w; the path starts in the directory of the target file", field, err)
+	}
+	return fmt.Errorf("%s: %w", field, err)
+}
+
+// readBody reads the file of a body. Line endings and binary content stay as they are.
+func (t *Target) readBody(b *Body) error {
+	data, err := textfile.Read(t.path(b.File), textfile.Body)
+	if err != nil {
+		return err
+	}
+	t.bodies = append(t.bodies, data...)
+	if text, err := textfile.Decode(data); err == nil {
+		data = text
+	}
+	b.Text = string(data)
+	if err := textfile.CheckUTF8(data); err != nil && isJSON(b.Text) {
+		t.warnings = append(t.warnings, fmt.Sprintf("%s: %v", b.File, err))
+	}
+	if t.variables != nil {
+		b.Text, err = t.variables.Expand(b.Text)
+	}
+	return err
+}
 
 // readBodies reads the files of all bodies. An error begins with the field.
 func (t *Target) readBodies() error {
@@ -36,12 +67,9 @@ func (t *Target) readBodies() error {
 		if b.File == "" {
 			return nil
 		}
-		text, err := os.ReadFile(t.path(b.File))
-		if err != nil {
-			return fmt.Errorf("%s.file: %w; the path starts in the directory of the target file", field, err)
+		if err := t.readBody(b); err != nil {
+			return fileError(field+".file", err)
 		}
-		b.Text = string(text)
-		t.bodies = append(t.bodies, text...)
 		return nil
 	}
 	all := func(prefix, own string, body, other, refused, failing, slow *Body) error {

@@ -132,7 +132,7 @@ func (t Target) processEnv(a Addresses, fields map[string]string) []string {
 	for _, name := range slices.Sorted(maps.Keys(t.Start.Env)) {
 		env = append(env, name+"="+fillAddresses(t.Start.Env[name], fields))
 	}
-	return env
+	return append(t.envFileVariables(), env...) // the last value of a name counts
 }
 
 // Replica is one server process with a fixed port. It may be killed and started again.

@@ -8,7 +8,6 @@ import (
 	"encoding/hex"
 	"fmt"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -16,6 +15,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/history"
+	"github.com/idemstorm/idemstorm/harness/internal/variables"
 	"github.com/idemstorm/idemstorm/harness/specfile"
 )
 
@@ -24,6 +24,8 @@ type Target struct {
 	Version int      `yaml:"version,omitempty"` // version of the file format; default 1
 	Name    string   `yaml:"name"`
 	URL     []string `yaml:"url"` // base URLs of a service that runs already, instead of start
+
+	EnvFile string `yaml:"env_file"` // file of NAME=value lines that add to the environment, for ${NAME} and for commands
 
 	Start      Start               `yaml:"start"`
 	Database   Database            `yaml:"database"`
@@ -75,6 +77,9 @@ type Target struct {
 	tracesItself bool
 	settings     Settings // what the scenario asks of the server; see With
 	variant      string
+
+	variables *variables.Set // nil if ${NAME} is plain text in this file
+	warnings  []string
 }
 
 // Start says how to start one process of the server. The command and the environment may contain the placeholders of Addresses.
@@ -124,7 +129,7 @@ type User struct {
 
 // Schema creates the tables in an empty database, in one of three ways. Without it, the server creates them when it starts.
 type Schema struct {
-	File    string   `yaml:"file"`
+	File    string   `yaml:"file"` // SQL file, dump, or folder or glob of migrations
 	SQL     string   `yaml:"sql"`
 	Command []string `yaml:"command"` // runs with the server's environment
 }
@@ -150,7 +155,7 @@ const Version = 2
 
 // Load reads a target file.
 func Load(file string) (Target, error) {
-	data, err := os.ReadFile(file)
+	data, err := specfile.Read(file)
 	if err != nil {
 		return Target{}, fmt.Errorf("read the target file: %w", err)
 	}
@@ -175,16 +180,13 @@ func nameOf(file string) string {
 
 // Parse reads a target from data. Errors have the form "name:line:column: field: what is wrong; what to write".
 func Parse(name string, data []byte) (Target, error) {
-	var t Target
-	if err := specfile.Refuse(name, data, Version); err != nil {
-		return Target{}, err
-	}
-	if err := specfile.Decode(name, data, &t); err != nil {
-		return Target{}, err
-	}
-	t, err := t.Complete(name)
+	read, err := decode(name, data)
 	if err != nil {
-		return Target{}, specfile.Place(name, data, err)
+		return Target{}, err
+	}
+	t, err := read.Complete(name)
+	if err = cmp.Or(err, t.validateVariables()); err != nil {
+		return Target{}, specfile.Place(name, data, read.hideValues(err))
 	}
 	sum := sha256.Sum256(slices.Concat(data, t.bodies))
 	t.digest = hex.EncodeToString(sum[:])

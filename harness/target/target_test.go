@@ -42,13 +42,11 @@ func TestABadTargetFileIsRefusedWithLineFieldAndExample(t *testing.T) {
 		t.Fatalf("the good file is refused: %v", err)
 	}
 	for _, c := range []struct{ name, from, to, place, cure string }{
-		{"unknown field", "name: orders", "nam: orders", `1:1: unknown field "nam"`, "what may stand here is version, name, url, start"},
+		{"unknown field", "name: orders", "nam: orders", `1:1: unknown field "nam"`, "what may stand here is version, name, url, env_file, start"},
 		{"unknown field inside", "ready: /up", "readiness: /up", `5:3: unknown field "readiness"`, "in start; what may stand here is command, env, dir, ready"},
-		{"a text for a list", "[node, server.js]", "node server.js", "3:12: start.command: ", "write a list, such as [a, b]"},
+		{"a text for a list", "[201]", "created", "16:21: answers.executed: ", "write a list, such as [a, b]"},
 		{"a text for a mapping", "{file: schema.sql}", "schema.sql", "7:9: schema: ", "write a mapping of file, sql, command"},
 		{"a list for a text", "path: /orders", "path: [/orders]", "10:9: request.path: ", "write a text"},
-		{"a list for a body", `'{"quantity": {{number}}, "reference": "{{unique}}"}'`, "[a]", "12:9: request.body: ", "write a text in quotes, or {file: order.json}"},
-		{"a mapping for a body", `'{"quantity": {{number}}, "reference": "{{unique}}"}'`, "{item: book}", `12:10: unknown field "item"`, "in request.body; what may stand here is file"},
 		{"no such body", `'{"quantity": 1, "reference": "{{unique}}"}'`, "{file: none.json}", "13:20: other_body.file: open none.json", "starts in the directory of the target file"},
 		{"a list for headers", "headers: {X-Tenant: acme}", "headers: [acme]", "11:12: request.headers: ", "such as {name: value}"},
 		{"a status that is none", "executed: [201]", "executed: [created]", "16:22: answers.executed[0]: ", "write a whole number"},
@@ -95,7 +93,7 @@ func TestABadTargetFileIsRefusedWithLineFieldAndExample(t *testing.T) {
 		{"unknown by", "by: token", "by: hash", `20:7: evidence.by: "hash"`, "write key or token"},
 		{"token that is not sent", `"reference": "{{unique}}"}'` + "\nother", `"reference": "x"}'` + "\nother", "20:7: evidence.by: ", "put it into a field that the service stores"},
 		{"a field twice", "name: orders", "name: orders\nname: shop", "2:1: ", `"name" already defined`},
-		{"no YAML", "name: orders", "name: {{orders}}", "1:", ""},
+		{"no YAML", "name: orders", "name: {[orders}", "1:", ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			if !strings.Contains(goodTarget, c.from) {

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -51,7 +50,7 @@ var nameForm = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]*$`)
 
 // LoadList reads a list and the target files that it names. Errors have the form "name:line:column: field: what is wrong; what to write".
 func LoadList(file string) (List, error) {
-	data, err := os.ReadFile(file)
+	data, err := specfile.Read(file)
 	if err != nil {
 		return List{}, fmt.Errorf("read the list of services: %w", err)
 	}

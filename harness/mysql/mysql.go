@@ -16,6 +16,7 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
+	"github.com/idemstorm/idemstorm/harness/internal/selfsigned"
 	"github.com/idemstorm/idemstorm/harness/loopback"
 	"github.com/idemstorm/idemstorm/harness/process"
 	"github.com/idemstorm/idemstorm/harness/tempdir"
@@ -62,9 +63,15 @@ func Start(ctx context.Context, log string) (s *Server, err error) {
 	if err := os.WriteFile(begin, []byte(statements), 0o600); err != nil {
 		return s, err
 	}
+	certificate := filepath.Join(s.folder.Path, "tls.pem") // clients may require TLS
+	if err := selfsigned.Write(certificate); err != nil {
+		return s, err
+	}
 	// Nobody keeps this data: the server does not wait for the disk. Nothing but a deadlock ends a lock's wait.
 	s.proc, err = process.Start(process.Spec{Path: server, Log: log, Args: append(s.common(),
 		"--port="+strconv.Itoa(s.port), "--bind-address="+loopback.Host, "--socket="+filepath.Join(s.folder.Path, "s"), "--init-file="+begin,
+		"--loose-mysqlx=OFF", // MySQL's X Plugin ignores --bind-address; "loose" lets MariaDB skip the option
+		"--character-set-server=utf8mb4", "--ssl-cert="+certificate, "--ssl-key="+certificate,
 		"--innodb-flush-log-at-trx-commit=0", "--innodb-lock-wait-timeout=3600", "--innodb-buffer-pool-size=64M", "--skip-name-resolve")})
 	if err != nil {
 		return s, err

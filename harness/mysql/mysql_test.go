@@ -27,3 +27,14 @@ func TestManyServersStartAtOnceAndLeaveNothing(t *testing.T) {
 		})
 	}
 }
+
+func TestTablesTakeEveryCharacter(t *testing.T) {
+	s, err := Start(t.Context(), filepath.Join(t.TempDir(), "log"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.Stop()
+	if err := s.Execute(t.Context(), "CREATE TABLE t (city text); INSERT INTO t VALUES ('Łódź 🚋')"); err != nil {
+		t.Error(err)
+	}
+}

@@ -42,6 +42,9 @@ func (s *Server) Up(ctx context.Context) error {
 	}
 	s.Addr = listener.Addr().String()
 	server := &http.Server{Handler: s.Handler, ConnContext: s.ConnContext, ReadHeaderTimeout: headerWithin}
+	server.Protocols = new(http.Protocols)
+	server.Protocols.SetHTTP1(true)
+	server.Protocols.SetUnencryptedHTTP2(true) // clients that speak only HTTP/2 begin with it (RFC 9113, section 3.3)
 	served := make(chan error, 1)
 	s.server, s.served = server, served
 	go func() { served <- server.Serve(listener) }()

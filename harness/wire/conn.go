@@ -66,6 +66,11 @@ func (c *Conn) Connect() bool {
 		_ = server.Close()
 		return false
 	}
+	c.openWriters()
+	return true
+}
+
+func (c *Conn) openWriters() {
 	c.Up = c.newWriter(up, c.Server, func(error) { closeWrite(c.Server) })
 	c.Down = c.newWriter(down, c.Client, func(err error) {
 		if err == io.EOF {
@@ -74,7 +79,6 @@ func (c *Conn) Connect() bool {
 			c.End(ByReset)
 		}
 	})
-	return true
 }
 
 func (c *Conn) newWriter(dir direction, dst net.Conn, onEnd func(error)) *Writer {

@@ -2,17 +2,10 @@ package wire
 
 import (
 	"bufio"
-	"crypto/ecdsa"
-	"crypto/elliptic"
-	"crypto/rand"
 	"crypto/tls"
-	"crypto/x509"
-	"crypto/x509/pkix"
-	"fmt"
-	"math/big"
 	"net"
-	"sync"
-	"time"
+
+	"github.com/idemstorm/idemstorm/harness/internal/selfsigned"
 )
 
 // handshake is the first byte of a client that speaks TLS.
@@ -25,7 +18,7 @@ func (c *Conn) PlainReader(r *bufio.Reader) (*bufio.Reader, bool) {
 	if err != nil || first[0] != handshake {
 		return r, err == nil
 	}
-	certificate, err := selfSigned()
+	certificate, err := selfsigned.Certificate()
 	if err != nil {
 		return r, false
 	}
@@ -39,6 +32,24 @@ func (c *Conn) PlainReader(r *bufio.Reader) (*bufio.Reader, bool) {
 	return bufio.NewReaderSize(secured, ChunkSize), true
 }
 
+// StartTLS encrypts both sides after Connect, for a protocol in which the server must know that its client uses TLS.
+// It returns a reader of what the client says, or false if the connection ends. Up and Down must be idle.
+func (c *Conn) StartTLS(client *bufio.Reader) (*bufio.Reader, bool) {
+	decrypted, ok := c.PlainReader(client)
+	if !ok || decrypted == client {
+		return client, false
+	}
+	secured := tls.Client(c.Server, &tls.Config{InsecureSkipVerify: true}) // a throwaway server signs its own certificate
+	if err := secured.HandshakeContext(c.ctx); err != nil {
+		return client, false
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.Server = secured
+	c.openWriters()
+	return decrypted, true
+}
+
 // prefixConn is a connection whose first bytes were read already.
 type prefixConn struct {
 	net.Conn
@@ -46,21 +57,3 @@ type prefixConn struct {
 }
 
 func (b prefixConn) Read(p []byte) (int, error) { return b.r.Read(p) }
-
-// selfSigned is a certificate for this machine, which lives as long as this program. Nobody has signed it, so clients must not insist on an authority.
-var selfSigned = sync.OnceValues(func() (tls.Certificate, error) {
-	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	if err != nil {
-		return tls.Certificate{}, fmt.Errorf("wire: make a key: %w", err)
-	}
-	now := time.Now()
-	template := &x509.Certificate{
-		SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: "localhost"}, DNSNames: []string{"localhost"}, IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)},
-		NotBefore: now.AddDate(-1, 0, 0), NotAfter: now.AddDate(1, 0, 0), KeyUsage: x509.KeyUsageDigitalSignature, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth},
-	}
-	signed, err := x509.CreateCertificate(rand.Reader, template, template, &key.PublicKey, key)
-	if err != nil {
-		return tls.Certificate{}, fmt.Errorf("wire: make a certificate: %w", err)
-	}
-	return tls.Certificate{Certificate: [][]byte{signed}, PrivateKey: key}, nil
-})

@@ -1,8 +1,8 @@
 // Package mysqlwire follows connections of the protocol of MySQL and MariaDB. A Controller sees each command before the server does, may hold it, and
 // decides what happens to it. It learns the result before the client does.
 //
-// One command is one step: a query, or the execution of a prepared statement. What prepares, resets or closes passes. The proxy offers no encryption and no
-// compression, as a server without them does.
+// One command is one step: a query, or the execution of a prepared statement. What prepares, resets or closes passes. The proxy offers no
+// compression. If the server offers TLS and the client wants it, the proxy speaks TLS with both.
 package mysqlwire
 
 import (

@@ -5,6 +5,8 @@ import (
 	"encoding/binary"
 	"errors"
 	"io"
+
+	"github.com/idemstorm/idemstorm/harness/wire"
 )
 
 const (
@@ -53,7 +55,8 @@ const lastPrepared = 1<<32 - 1
 var errUnknown = errors.New("mysqlwire: the stream is not in the protocol of MySQL")
 
 // readMessage appends a message with its headers to raw, and returns its payload too. A message is one packet, or several if it is very large.
-func readMessage(r *bufio.Reader, raw []byte) (payload, all []byte, err error) {
+// raw grows with the bytes that arrive, up to most.
+func readMessage(r *bufio.Reader, raw []byte, most int) (payload, all []byte, err error) {
 	for {
 		at := len(raw)
 		raw = append(raw, make([]byte, headerLen)...)
@@ -61,13 +64,15 @@ func readMessage(r *bufio.Reader, raw []byte) (payload, all []byte, err error) {
 			return nil, raw[:at+n], err
 		}
 		size := int(raw[at]) | int(raw[at+1])<<8 | int(raw[at+2])<<16
-		if len(raw)+size > maxCommand {
+		if len(raw)+size > most {
 			return nil, raw, errUnknown
 		}
 		from := len(raw)
-		raw = append(raw, make([]byte, size)...)
-		if n, err := io.ReadFull(r, raw[from:]); err != nil {
-			return nil, raw[:from+n], err
+		for at = from; at < from+size; at = len(raw) {
+			raw = append(raw, make([]byte, min(from+size-at, wire.ChunkSize))...)
+			if n, err := io.ReadFull(r, raw[at:]); err != nil {
+				return nil, raw[:at+n], err
+			}
 		}
 		payload = append(payload, raw[from:]...)
 		if size < largest {
@@ -130,39 +135,4 @@ func errorPacket(code string) []byte {
 	payload := []byte{0xff, byte(text.code), byte(text.code >> 8), '#'}
 	payload = append(append(payload, text.state...), text.message...)
 	return append([]byte{byte(len(payload)), byte(len(payload) >> 8), 0, 1}, payload...)
-}
-
-// hidden are capabilities of the server that plain takes out.
-const hidden = compress | encrypt | compressZstd | attributes
-
-// dropClientFlags takes them out of what a client says to have too. MySQL's own client says so whatever the server offers, and then acts by the server's offer.
-func dropClientFlags(reply []byte) {
-	binary.LittleEndian.PutUint32(reply, binary.LittleEndian.Uint32(reply)&^hidden)
-}
-
-// plain takes encryption and compression out of the greeting of a server, and what MariaDB adds to answers that the proxy does not follow. It returns the id of the server's thread.
-func plain(greeting []byte) (thread uint32, ok bool) {
-	p := greeting[headerLen:]
-	end := 1
-	for end < len(p) && p[end] != 0 { // the version
-		end++
-	}
-	at := end + 1 // of the thread id
-	if len(p) < at+4+8+1+2 || p[0] != 10 {
-		return 0, false
-	}
-	thread = binary.LittleEndian.Uint32(p[at:])
-	low := at + 4 + 8 + 1
-	flags := binary.LittleEndian.Uint16(p[low:])
-	binary.LittleEndian.PutUint16(p[low:], flags&^(hidden&(1<<16-1)))
-	if high := low + 2 + 1 + 2; len(p) >= high+2+1+10 {
-		upper := binary.LittleEndian.Uint16(p[high:])
-		binary.LittleEndian.PutUint16(p[high:], upper&^(hidden>>16))
-		if flags&longPassword == 0 {
-			more := p[high+2+1+6 : high+2+1+10]
-			more[0] &= bulk | metadata
-			clear(more[1:])
-		}
-	}
-	return thread, true
 }

@@ -70,18 +70,8 @@ func newSession(p *Proxy, c *wire.Conn) *session {
 // run returns when the connection is over and every step was reported.
 func (s *session) run(client *bufio.Reader) {
 	defer s.gone()
-	server := bufio.NewReaderSize(s.conn.Server, wire.ChunkSize)
-	_, greeting, err := readMessage(server, nil)
-	if err == nil {
-		if thread, ok := plain(greeting); ok {
-			s.thread = thread
-		} else {
-			s.unread.Store(true) // such as an error: too many connections
-		}
-	}
-	_, _ = s.conn.Down.Write(greeting)
-	if err != nil {
-		s.conn.Down.Finish(err)
+	client, server, ok := s.greet(client)
+	if !ok {
 		return
 	}
 	var readers sync.WaitGroup
@@ -96,7 +86,7 @@ func (s *session) run(client *bufio.Reader) {
 
 func (s *session) readClient(client *bufio.Reader) {
 	for {
-		payload, raw, err := readMessage(client, nil)
+		payload, raw, err := readMessage(client, nil, s.limit(client))
 		if err != nil {
 			s.gone()
 		}
@@ -105,7 +95,7 @@ func (s *session) readClient(client *bufio.Reader) {
 		case <-s.conn.Context().Done():
 			return
 		}
-		if err != nil || startsStream(payload) { // the other goroutine reads on
+		if err != nil { // after errUnknown, the other goroutine reads on
 			return
 		}
 	}
@@ -130,17 +120,17 @@ func (s *session) forwardRequests(client *bufio.Reader) {
 			_, _ = s.conn.Up.Write(next.raw) // half a message; without the proxy, the server would have received it too
 			s.conn.Up.Finish(next.err)
 			return
-		case next.err != nil, s.loggedIn.Load() && startsStream(next.payload):
+		case next.err != nil:
 			s.conn.Proxy.Count.Unparsed.Add(1)
 			s.unread.Store(true)
 			_, _ = s.conn.Up.Write(next.raw)
 			s.conn.PassUp(client)
 			return
-		case !s.loggedIn.Load():
-			if len(next.payload) >= 4 && next.raw[3] == 1 { // the first of them has the client's capabilities
-				s.shorter = binary.LittleEndian.Uint32(next.payload)&deprecateEOF != 0
-				dropClientFlags(next.raw[headerLen:])
-			}
+		case !s.loggedIn.Load(), s.unread.Load(): // no command: the proof of a password may begin with any byte
+			_, _ = s.conn.Up.Write(next.raw)
+		case startsStream(next.payload):
+			s.conn.Proxy.Count.Unparsed.Add(1)
+			s.unread.Store(true)
 			_, _ = s.conn.Up.Write(next.raw)
 		default:
 			if !s.take(next) {
@@ -290,7 +280,7 @@ func (s *session) readServer(r *bufio.Reader) {
 		var payload []byte
 		from := len(out)
 		if err == nil {
-			payload, out, err = readMessage(r, out)
+			payload, out, err = readMessage(r, out, s.limit(r))
 		}
 		if err != nil {
 			_, _ = s.conn.Down.Write(out)

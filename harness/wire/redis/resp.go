@@ -77,7 +77,7 @@ func readCommand(r *bufio.Reader) (args []string, raw []byte, err error) {
 		return nil, raw, err
 	}
 	type span struct{ from, to int }
-	spans := make([]span, 0, max(n, 0))
+	spans := make([]span, 0, min(max(n, 0), 16)) // it grows with the arguments that arrive
 	for range n {
 		if line, raw, err = readLine(r, raw, maxLine); err != nil {
 			return nil, raw, err

@@ -2,10 +2,8 @@ package explore
 
 import (
 	"context"
-	"crypto/sha1"
 	"errors"
 	"fmt"
-	"maps"
 	"regexp"
 	"slices"
 	"strconv"
@@ -15,6 +13,7 @@ import (
 
 	goredis "github.com/redis/go-redis/v9"
 
+	"github.com/idemstorm/idemstorm/harness/redis"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/wire"
 	rediswire "github.com/idemstorm/idemstorm/harness/wire/redis"
@@ -27,50 +26,32 @@ type redisStore struct {
 	expires  time.Duration                   // keys that live no longer may expire between two steps
 
 	mu      sync.Mutex              // guards the following
-	others  map[int]*goredis.Client // of databases that the actors have selected
-	chosen  map[connection]int      // databases of connections, if they are not 0
-	scripts map[string]bool         // by the sum of their text: whether they use keys that they do not declare
+	others  map[int]*goredis.Client // by the number of their database
+	scripts map[string]bool         // by the sum of their text: whether they use only keys that they declare
 }
 
 // brief is how long a key may live that is no lock. Some libraries try out with such a key what the server can do.
 const brief = 100 * time.Millisecond
 
-// choose notes that a connection uses another database from now on.
-func (s *redisStore) choose(w connection, command []string) {
-	if len(command) < 2 || !strings.EqualFold(command[0], "select") {
-		return
-	}
+// all are the databases that hold keys. The server is asked, since a client may have selected one before the stage began.
+func (s *redisStore) all(ctx context.Context) (databases []*goredis.Client, err error) {
+	numbers, err := redis.Databases(ctx, s.client)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if db, err := strconv.Atoi(command[1]); err == nil {
-		s.chosen[w] = db
+	for _, n := range numbers {
+		if s.others[n] == nil {
+			s.others[n] = goredis.NewClient(&goredis.Options{Addr: s.client.Options().Addr, Protocol: 2, DB: n})
+		}
+		databases = append(databases, s.others[n])
 	}
-}
-
-// in is the database that a connection uses.
-func (s *redisStore) in(w connection) *goredis.Client {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	db := s.chosen[w]
-	if db == 0 {
-		return s.client
-	}
-	if s.others[db] == nil {
-		s.others[db] = goredis.NewClient(&goredis.Options{Addr: s.client.Options().Addr, Protocol: 2, DB: db})
-	}
-	return s.others[db]
-}
-
-// all are the databases that the actors use.
-func (s *redisStore) all() []*goredis.Client {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return append([]*goredis.Client{s.client}, slices.Collect(maps.Values(s.others))...)
+	return databases, err
 }
 
 func (s *redisStore) close() error {
-	var errs []error
-	for _, client := range s.all() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	errs := []error{s.client.Close()}
+	for _, client := range s.others {
 		errs = append(errs, client.Close())
 	}
 	return errors.Join(errs...)
@@ -82,7 +63,7 @@ func openRedis(ctx context.Context, addr string, expires time.Duration) (*redisS
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("ask Redis for its commands: %w", err), client.Close())
 	}
-	return &redisStore{client: client, commands: commands, expires: expires, others: map[int]*goredis.Client{}, chosen: map[connection]int{}, scripts: map[string]bool{}}, nil
+	return &redisStore{client: client, commands: commands, expires: expires, others: map[int]*goredis.Client{}, scripts: map[string]bool{}}, nil
 }
 
 // redisTable is the name of all keys of Redis in footprints.
@@ -93,6 +74,7 @@ type redisCommand struct {
 	args   []string
 	counts bool // see read
 	keys   []string
+	free   bool // it may use other keys, too
 	reads  bool
 	writes bool
 }
@@ -122,10 +104,11 @@ func (s *redisStore) read(ctx context.Context, args []string) (c redisCommand, c
 	}
 	has := func(flag string) bool { return slices.Contains(info.Flags, flag) }
 	blocks := has("blocking") && (!strings.HasPrefix(name, "xread") || slices.ContainsFunc(args, func(arg string) bool { return strings.EqualFold(arg, "block") }))
-	script := (strings.HasPrefix(name, "eval") || strings.HasPrefix(name, "fcall")) && !strings.HasSuffix(name, "_ro")
-	c.writes, c.reads = has("write") || script, has("readonly") || name == "watch"
+	script := isScript(name) && !strings.HasSuffix(name, "_ro")
+	c.writes, c.reads = has("write") || script, has("readonly") || name == "watch" || isScript(name)
+	c.free = s.free(args)
 	switch {
-	case s.free(name, args), strings.HasPrefix(name, "sort") && slices.ContainsFunc(args, func(arg string) bool { return strings.EqualFold(arg, "by") || strings.EqualFold(arg, "get") }):
+	case strings.HasPrefix(name, "sort") && slices.ContainsFunc(args, func(arg string) bool { return strings.EqualFold(arg, "by") || strings.EqualFold(arg, "get") }):
 		// it may use any key
 	case name == "xgroup" && len(args) > 2:
 		c.writes, c.keys = true, args[2:3]
@@ -147,34 +130,13 @@ func (s *redisStore) read(ctx context.Context, args []string) (c redisCommand, c
 	return c, !blocks && (c.writes || c.reads)
 }
 
-// freeKeys finds scripts that use keys which they do not declare.
-var freeKeys = regexp.MustCompile(`redis\.p?call\(\s*['"]\w+['"]\s*,\s*(?:['"]|ARGV)`)
-
-// free tells whether a script uses keys that it does not declare. It knows those that clients name by their sum if it has seen their text.
-func (s *redisStore) free(name string, args []string) bool {
-	if len(args) < 2 {
-		return false
-	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	switch {
-	case name == "script" && len(args) == 3 && strings.EqualFold(args[1], "load"):
-		s.scripts[fmt.Sprintf("%x", sha1.Sum([]byte(args[2])))] = freeKeys.MatchString(args[2])
-		return false
-	case name == "eval", name == "eval_ro":
-		s.scripts[fmt.Sprintf("%x", sha1.Sum([]byte(args[1])))] = freeKeys.MatchString(args[1])
-		return freeKeys.MatchString(args[1])
-	}
-	return strings.HasPrefix(name, "evalsha") && s.scripts[strings.ToLower(args[1])]
-}
-
 // footprint of a command that names no key touches all of them. Others see a change at once.
 func (c redisCommand) footprint() (f schedule.Footprint) {
 	as := schedule.Sees
 	if c.writes {
 		as |= schedule.Locks | schedule.Deletes
 	}
-	if len(c.keys) == 0 {
+	if len(c.keys) == 0 || c.free {
 		f.Uses = []schedule.Use{{Of: redisTable, As: as}}
 	}
 	for _, key := range c.keys {
@@ -248,12 +210,21 @@ func (s *Stage) ExpireLocks(ctx context.Context, key string) {
 	if s.redis == nil || s.redis.expires == 0 {
 		return
 	}
-	pattern := "*" + globs.Replace(key) + "*"
-	for _, db := range s.redis.all() {
-		for locks := db.Scan(ctx, 0, pattern, scanned).Iterator(); locks.Next(ctx); {
-			s.redis.expire(ctx, db, locks.Val())
+	databases, _ := s.redis.all(ctx) // a server that is down has no locks
+	for _, db := range databases {
+		for _, lock := range keysWith(ctx, db, key) {
+			s.redis.expire(ctx, db, lock)
 		}
 	}
+}
+
+// keysWith lists the keys that contain a text, sorted.
+func keysWith(ctx context.Context, db *goredis.Client, text string) (keys []string) {
+	for found := db.Scan(ctx, 0, "*"+globs.Replace(text)+"*", scanned).Iterator(); found.Next(ctx); {
+		keys = append(keys, found.Val())
+	}
+	slices.Sort(keys)
+	return keys
 }
 
 // scanned is how many keys Redis looks at in one command.
@@ -271,7 +242,11 @@ func (s *Stage) KeepRedis(ctx context.Context) (restore func(context.Context) er
 		lives      time.Duration
 	}
 	all := map[*goredis.Client][]kept{}
-	for _, db := range s.redis.all() {
+	databases, err := s.redis.all(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, db := range databases {
 		keys := db.Scan(ctx, 0, "*", scanned).Iterator()
 		for keys.Next(ctx) {
 			value, err := db.Dump(ctx, keys.Val()).Result()
@@ -289,7 +264,12 @@ func (s *Stage) KeepRedis(ctx context.Context) (restore func(context.Context) er
 		}
 	}
 	return func(ctx context.Context) error {
-		for _, db := range s.redis.all() {
+		now, err := s.redis.all(ctx)
+		if err != nil {
+			return err
+		}
+		added := slices.DeleteFunc(now, func(db *goredis.Client) bool { return slices.Contains(databases, db) })
+		for _, db := range slices.Concat(databases, added) {
 			_, err := db.TxPipelined(ctx, func(p goredis.Pipeliner) error {
 				p.FlushDB(ctx)
 				for _, k := range all[db] {
@@ -361,7 +341,6 @@ func (g *redisGate) describe(ctx context.Context, c *rediswire.Command, watched 
 // Decide holds a command until the schedule releases it.
 func (g *redisGate) Decide(ctx context.Context, c *rediswire.Command) wire.Action {
 	w := connection{g.number, c.Conn}
-	g.stage.redis.choose(w, c.Args)
 	r := g.stage.current.Load()
 	if r == nil {
 		described, _, counts := g.describe(ctx, c, schedule.Footprint{})
@@ -429,9 +408,7 @@ func (r *scheduleRun) commandEnded(c *rediswire.Command, outcome rediswire.Outco
 		return nil
 	}
 	if outcome.End == wire.Answered && outcome.Error == "" && !r.open {
-		for _, key := range h.keys {
-			r.mayExpireInRedis(h.conn, key)
-		}
+		r.mayExpireInRedis(c, h.keys)
 	}
 	r.noteReply(h, outcome.Reply)
 	var tags []string
@@ -441,19 +418,34 @@ func (r *scheduleRun) commandEnded(c *rediswire.Command, outcome rediswire.Outco
 	return r.end(h, schedule.Ended{End: outcome.End.String(), Tags: tags, Code: outcome.Error})
 }
 
-// mayExpireInRedis lets a key that a request has written expire in a later step, if it has a time to live. The caller holds mu.
-func (r *scheduleRun) mayExpireInRedis(w connection, key string) {
-	if r.time() < 0 || r.hasExpiryKey(schedule.Redis, key) {
+// mayExpireInRedis lets the keys that a command has written expire in a later step, if they have a time to live. The caller holds mu.
+func (r *scheduleRun) mayExpireInRedis(c *rediswire.Command, written []string) {
+	store := r.stage.redis
+	arguments, free := store.freeArguments(c)
+	if r.time() < 0 || len(written) == 0 && !free {
 		return
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), stuckAfter)
 	defer cancel()
-	redis := r.stage.redis
-	db := redis.in(w)
-	if lives := redis.timeToLive(ctx, db, key); lives > 0 {
-		r.mayExpire(expiryKey{
-			key: key, store: schedule.Redis, lives: lives, touches: keyFootprint(key, schedule.Sees|schedule.Locks|schedule.Deletes),
-			drop: func(ctx context.Context) string { return redis.expire(ctx, db, key) },
-		})
+	databases, err := store.all(ctx)
+	if err != nil {
+		r.note("no key expired: " + err.Error())
+	}
+	for _, db := range databases {
+		keys := slices.Concat(written, arguments)
+		if free && r.c.Key != "" { // the script may have put the name together
+			keys = append(keys, keysWith(ctx, db, r.c.Key)...)
+		}
+		for _, key := range keys {
+			if r.hasExpiryKey(schedule.Redis, key) {
+				continue
+			}
+			if lives := store.timeToLive(ctx, db, key); lives > 0 {
+				r.mayExpire(expiryKey{
+					key: key, store: schedule.Redis, lives: lives, touches: keyFootprint(key, schedule.Sees|schedule.Locks|schedule.Deletes),
+					drop: func(ctx context.Context) string { return store.expire(ctx, db, key) },
+				})
+			}
+		}
 	}
 }

@@ -100,50 +100,6 @@ func (s *Server) Save(ctx context.Context) error {
 	return errors.Join(err, client.Close())
 }
 
-// scanned is how many keys are looked at in one step.
-const scanned = 1000
-
-// Evict deletes a share of the keys, as Redis does when its memory is full, and returns their number. With a time, it deletes only keys that would expire
-// within it.
-func (s *Server) Evict(ctx context.Context, share float64, within time.Duration) (evicted int64, err error) {
-	client := goredis.NewClient(&goredis.Options{Addr: s.Addr()})
-	defer func() { err = errors.Join(err, client.Close()) }()
-	seen := 0.0
-	for cursor := uint64(0); ; {
-		keys, next, err := client.Scan(ctx, cursor, "", scanned).Result()
-		if err != nil {
-			return evicted, err
-		}
-		left := make([]*goredis.DurationCmd, len(keys))
-		if _, err := client.Pipelined(ctx, func(p goredis.Pipeliner) error {
-			for i, key := range keys {
-				left[i] = p.PTTL(ctx, key)
-			}
-			return nil
-		}); err != nil {
-			return evicted, err
-		}
-		var chosen []string
-		for i, key := range keys {
-			if ttl := left[i].Val(); within > 0 && (ttl < 0 || ttl > within) { // negative: it does not expire
-				continue
-			}
-			if seen++; int64(seen*share) > int64((seen-1)*share) {
-				chosen = append(chosen, key)
-			}
-		}
-		if len(chosen) > 0 {
-			n, err := client.Unlink(ctx, chosen...).Result()
-			if evicted += n; err != nil {
-				return evicted, err
-			}
-		}
-		if cursor = next; cursor == 0 {
-			return evicted, nil
-		}
-	}
-}
-
 func (s *Server) answersPing(ctx context.Context) bool {
 	conn, err := new(net.Dialer).DialContext(ctx, "tcp", s.Addr())
 	if err != nil {

@@ -228,3 +228,26 @@ func TestNobodyWorksForACoordinatorThatDied(t *testing.T) {
 		t.Errorf("answer %d: %q, %v", n, got, err)
 	}
 }
+
+func TestAWorkerThatIsToldToEndFinishesItsTask(t *testing.T) {
+	queue := newQueue(t)
+	c := coordinate(t, queue)
+	if err := c.Add(t.Context(), 1, "task"); err != nil {
+		t.Fatal(err)
+	}
+	ctx, terminate := context.WithCancel(t.Context())
+	defer terminate()
+	var cancelled error
+	err := Work(ctx, queue, same, func(ctx context.Context, task Task) (any, error) {
+		terminate()
+		cancelled = ctx.Err()
+		return echo(task)
+	})
+	if err != nil || cancelled != nil {
+		t.Fatalf("the worker ended with %v, the context of its task with %v", err, cancelled)
+	}
+	var got string
+	if _, err := c.Answer(t.Context(), &got); err != nil || got != "setup task" {
+		t.Errorf("answer %q, %v", got, err)
+	}
+}

@@ -1,6 +1,7 @@
 package queue
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -66,7 +67,8 @@ func Work(ctx context.Context, dsn string, terms SharedConfig, do func(context.C
 		return err
 	}
 	defer m.close()
-	ctx, end := context.WithCancelCause(ctx)
+	// River cancels running jobs with the context of Start. So the end of ctx only stops it from taking new ones.
+	working, end := context.WithCancelCause(context.WithoutCancel(ctx))
 	defer end(nil)
 	workers := river.NewWorkers()
 	river.AddWorker(workers, &worker{member: m, terms: terms, do: do, end: end})
@@ -74,12 +76,18 @@ func Work(ctx context.Context, dsn string, terms SharedConfig, do func(context.C
 	if err != nil {
 		return fmt.Errorf("open the queue: %w", err)
 	}
-	if err := client.Start(ctx); err != nil {
+	if err := client.Start(working); err != nil {
 		return fmt.Errorf("open the queue: %w", err)
 	}
 	m.watch(end)
-	<-client.Stopped()
-	if err := context.Cause(ctx); !errors.Is(err, context.Canceled) {
+	stopped := client.Stopped()
+	select {
+	case <-ctx.Done():
+		_ = client.Stop(working) // fails only if the queue is lost meanwhile, which is returned below
+		<-stopped
+	case <-stopped:
+	}
+	if err := cmp.Or(context.Cause(working), context.Cause(ctx)); !errors.Is(err, context.Canceled) {
 		return err
 	}
 	return nil

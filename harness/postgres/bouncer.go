@@ -44,12 +44,12 @@ type Bouncer struct {
 // bouncerConfig connects to a database soon after it is back, where the defaults wait for seconds. Clients wait ten seconds at most.
 // Version 1.18, which Debian 12 has, does not support max_prepared_statements: see DSN.
 const bouncerConfig = `[databases]
-%[1]s = host=%[2]s port=%[3]d dbname=%[1]s user=%[4]s
+%[1]s = host=%[2]s port=%[3]d dbname=%[1]s user=%[4]s password=%[9]s
 [pgbouncer]
 listen_addr = %[2]s
 listen_port = %[5]d
 unix_socket_dir =
-auth_type = md5
+auth_type = scram-sha-256
 auth_file = %[6]s
 pool_mode = transaction
 default_pool_size = %[7]d
@@ -79,18 +79,22 @@ func (c *Cluster) StartBouncer(ctx context.Context, options BouncerOptions) (b *
 	line, _, _ := strings.Cut(string(output), "\n")
 	b.version = strings.TrimSpace(strings.TrimPrefix(line, "PgBouncer"))
 
+	secret, err := scramSecret(c.password) // with the password itself, PgBouncer would hash it for each client
+	if err != nil {
+		return nil, err
+	}
 	for range portAttempts {
 		if b.port, err = loopback.FreePort(); err != nil {
 			return nil, fmt.Errorf("find a port for pgbouncer: %w", err)
 		}
 		base := filepath.Join(c.folder.path, fmt.Sprintf("pgbouncer-%d", b.port))
 		users := base + ".users"
-		if err = c.account.writeFile(users, strings.NewReader(fmt.Sprintf("%q %q\n", Superuser, c.password))); err != nil {
+		if err = c.account.writeFile(users, strings.NewReader(fmt.Sprintf("%q %q\n", Superuser, secret))); err != nil {
 			return nil, err
 		}
 		b.config = base + ".ini"
 		config := fmt.Sprintf(bouncerConfig,
-			options.Database, loopback.Host, c.port, Superuser, b.port, users, options.Sessions, options.Clients)
+			options.Database, loopback.Host, c.port, Superuser, b.port, users, options.Sessions, options.Clients, c.password)
 		if err = c.account.writeFile(b.config, strings.NewReader(config)); err != nil {
 			return nil, err
 		}

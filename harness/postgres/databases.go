@@ -19,8 +19,9 @@ const (
 // password and must not be logged. The database "postgres" always exists.
 func (c *Cluster) DSN(database string) string {
 	dsn := url.URL{
-		Scheme: "postgres", User: url.UserPassword(Superuser, c.password),
-		Host: c.Addr(), Path: "/" + database, RawQuery: "sslmode=disable",
+		Scheme: "postgresql", // SQLAlchemy refuses postgres://
+		User:   url.UserPassword(Superuser, c.password),
+		Host:   c.Addr(), Path: "/" + database, RawQuery: "sslmode=disable",
 	}
 	return dsn.String()
 }

@@ -13,17 +13,15 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// authMethod is md5 because a SCRAM handshake takes about a millisecond more, by design.
-// When many clients reconnect, that time would count as the target's latency. md5 takes
-// 0.2 ms at most. For a random 128-bit password on the loopback interface it is safe.
-const authMethod = "md5"
-
 const selectVersion = `SHOW server_version`
 
 // initdbArguments are the arguments that all clusters share.
 var initdbArguments = []string{
-	"--no-sync", "--no-instructions", "--encoding=UTF8", "--no-locale", "--auth=" + authMethod, "--username=" + Superuser,
+	"--no-sync", "--encoding=UTF8", "--no-locale", "--auth=scram-sha-256", "--username=" + Superuser,
 }
+
+// locales say which characters are letters, and what their other case is. A cluster gets the first one that this machine has.
+var locales = []string{"C.UTF-8", "en_US.UTF-8", "C"}
 
 // initData fills the data folder from a template. If there is none, it runs initdb and keeps a template for the next start.
 func (c *Cluster) initData(ctx context.Context, cache string) error {
@@ -49,7 +47,17 @@ func (c *Cluster) initData(ctx context.Context, cache string) error {
 	return nil
 }
 
-func (c *Cluster) initdb(ctx context.Context) error {
+func (c *Cluster) initdb(ctx context.Context) (err error) {
+	for _, locale := range locales {
+		c.log.reset()
+		if err = c.initdbIn(ctx, locale); err == nil || !strings.Contains(c.log.quoted(), "invalid locale name") {
+			break
+		}
+	}
+	return err
+}
+
+func (c *Cluster) initdbIn(ctx context.Context, locale string) error {
 	c.password = rand.Text() // at least 128 bits
 	passwordFile := filepath.Join(c.folder.path, "password")
 	if err := c.account.writeFile(passwordFile, strings.NewReader(c.password)); err != nil {
@@ -57,7 +65,8 @@ func (c *Cluster) initdb(ctx context.Context) error {
 	}
 	defer os.Remove(passwordFile)
 	program := filepath.Join(c.binDir, "initdb")
-	initdb, err := startProcess(c.command(append([]string{program, "--pwfile=" + passwordFile, "--pgdata=" + c.folder.data()}, initdbArguments...)...))
+	arguments := []string{program, "--pwfile=" + passwordFile, "--pgdata=" + c.folder.data(), "--lc-ctype=" + locale}
+	initdb, err := startProcess(c.command(append(arguments, initdbArguments...)...))
 	if err != nil {
 		return fmt.Errorf("initialise a cluster: %w", err)
 	}

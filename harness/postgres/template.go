@@ -4,8 +4,6 @@ import (
 	"archive/tar"
 	"bytes"
 	"context"
-	"crypto/md5"
-	"crypto/rand"
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
@@ -15,8 +13,6 @@ import (
 	"path/filepath"
 	"strings"
 	"syscall"
-
-	"github.com/jackc/pgx/v5"
 )
 
 // template is the data folder as initdb leaves it, in an archive in the cache. Unpacking it takes a fraction of initdb's time.
@@ -36,8 +32,6 @@ const (
 // errNoTemplate means that there is none, or one of another PostgreSQL.
 var errNoTemplate = errors.New("no template for this PostgreSQL")
 
-const alterPassword = `SET synchronous_commit = on; ALTER ROLE %s PASSWORD 'md5%s'`
-
 // newTemplate is the template for the binaries in binDir, which may not exist yet. After an update of PostgreSQL a new one replaces it.
 func newTemplate(cache, binDir string, arguments []string) (template, error) {
 	origin := strings.Join(arguments, " ")
@@ -49,7 +43,7 @@ func newTemplate(cache, binDir string, arguments []string) (template, error) {
 		}
 		origin += fmt.Sprintf("\n%s %d %d", path, info.Size(), info.ModTime().UnixNano())
 	}
-	sum := sha256.Sum256([]byte(binDir))
+	sum := sha256.Sum256([]byte(binDir + strings.Join(arguments, " "))) // two releases of Idemstorm may share the cache
 	return template{path: filepath.Join(cache, "initdb-"+hex.EncodeToString(sum[:8])+".tar"), origin: origin}, nil
 }
 
@@ -167,20 +161,4 @@ func (t template) write(to io.Writer, data, password string) error {
 		return err
 	}
 	return errors.Join(archive.WriteHeader(&tar.Header{Name: endFile, Mode: 0o600}), archive.Close())
-}
-
-// setPassword gives the superuser a password that no other cluster has. The server gets only its hash. The commit is synchronous, so that
-// the change survives a kill with all settings.
-func (c *Cluster) setPassword(ctx context.Context) error {
-	password := rand.Text() // at least 128 bits
-	hash := md5.Sum([]byte(password + Superuser))
-	err := c.withConnection(ctx, func(conn *pgx.Conn) error {
-		_, err := conn.PgConn().Exec(ctx, fmt.Sprintf(alterPassword, Superuser, hex.EncodeToString(hash[:]))).ReadAll()
-		return err
-	})
-	if err != nil {
-		return fmt.Errorf("set the cluster's password: %w", err)
-	}
-	c.password = password
-	return nil
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/stats"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/tempdir"
+	"github.com/idemstorm/idemstorm/harness/testbed"
 	"github.com/idemstorm/idemstorm/harness/workload"
 )
 
@@ -53,10 +54,19 @@ func Load(ctx context.Context, dsn string, t target.Target) (harness.Send, error
 		return nil, err
 	}
 	send := func(ctx context.Context, c loadgen.Config, plan *workload.Plan) (loadgen.Result, error) {
-		return sendShared(ctx, dsn, t, c, plan)
+		result, err := sendShared(ctx, dsn, t, c, plan)
+		if err != nil {
+			err = lostError{err}
+		}
+		return result, err
 	}
 	return send, errors.Join(c.AwaitWorker(ctx), c.Close(ctx))
 }
+
+// lostError says that the queue or a worker failed. A run ends with it as with a target that cannot be reached.
+type lostError struct{ error }
+
+func (e lostError) Unwrap() []error { return []error{e.error, testbed.ErrUnreachable} }
 
 // sendShared is loadgen.Run with the workers of a queue: each sends the operations of some keys. A share is never sent twice, because its requests would be
 // duplicates that the plan does not know.

@@ -15,6 +15,7 @@ const module = "github.com/idemstorm/idemstorm/"
 var layers = [][]string{
 	{"harness/internal/textfile"},
 	{"harness/internal/variables"},
+	{"harness/internal/callkey", "harness/internal/selfsigned"},
 	{"harness/conda", "harness/loopback"},
 	{"harness/internal/effect"},
 	{

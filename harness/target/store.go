@@ -71,7 +71,7 @@ func (t Target) validateStores() error {
 		case len(s.Command) > 0 && s.URL != "" && !strings.Contains(s.URL, storeAddress):
 			return fmt.Errorf("stores.%s.url: there is no {{address}} in it for the store that command starts; write one such as mongodb://{{address}}/shop", name)
 		case len(s.Command) == 0 && s.URL == "":
-			return fmt.Errorf("stores.%s.command: missing; write what starts the store, such as [memcached, -p, \"{{port}}\"], or url for one that runs already", name)
+			return fmt.Errorf("stores.%s.command: missing; write what starts the store, such as [memcached, -l, 127.0.0.1, -p, \"{{port}}\"], or url for one that runs already", name)
 		case len(s.Command) == 0 && (err != nil || port == ""):
 			return fmt.Errorf("stores.%s.url: %q has no port; write one such as mongodb://127.0.0.1:27017/shop", name, s.URL)
 		case len(s.Command) == 0 && !loopback.Is(host):

@@ -1,24 +1,25 @@
 -- Each table gets a trigger that notes every changed row. It must not use a sequence, because lastval() would then return that number to the service. The
 -- texts do not depend on the settings of the session that fires it.
-CREATE SCHEMA idemstorm;
+-- The schema must not be named after the role of the service, or it would come first in the search path.
+CREATE SCHEMA idemstorm_snapshot;
 
-CREATE UNLOGGED TABLE idemstorm.log (
+CREATE UNLOGGED TABLE idemstorm_snapshot.log (
     at timestamptz NOT NULL DEFAULT clock_timestamp(), relation oid NOT NULL, old text, new text, old_at tid, new_at tid, old_values jsonb, new_values jsonb
 );
 
-CREATE FUNCTION idemstorm.note() RETURNS trigger LANGUAGE plpgsql SECURITY DEFINER
+CREATE FUNCTION idemstorm_snapshot.note() RETURNS trigger LANGUAGE plpgsql SECURITY DEFINER
 SET search_path = pg_catalog SET datestyle = ISO SET intervalstyle = postgres SET extra_float_digits = 1 AS $$
 BEGIN
     CASE TG_OP
     WHEN 'INSERT' THEN
-        INSERT INTO idemstorm.log (relation, new, new_at, new_values) VALUES (TG_RELID, NEW::text, NEW.ctid, to_jsonb(NEW));
+        INSERT INTO idemstorm_snapshot.log (relation, new, new_at, new_values) VALUES (TG_RELID, NEW::text, NEW.ctid, to_jsonb(NEW));
     WHEN 'DELETE' THEN
-        INSERT INTO idemstorm.log (relation, old, old_at, old_values) VALUES (TG_RELID, OLD::text, OLD.ctid, to_jsonb(OLD));
+        INSERT INTO idemstorm_snapshot.log (relation, old, old_at, old_values) VALUES (TG_RELID, OLD::text, OLD.ctid, to_jsonb(OLD));
     WHEN 'UPDATE' THEN
-        INSERT INTO idemstorm.log (relation, old, new, old_at, new_at, old_values, new_values)
+        INSERT INTO idemstorm_snapshot.log (relation, old, new, old_at, new_at, old_values, new_values)
         VALUES (TG_RELID, OLD::text, NEW::text, OLD.ctid, NEW.ctid, to_jsonb(OLD), to_jsonb(NEW));
     ELSE
-        EXECUTE format('INSERT INTO idemstorm.log (relation, old, old_at, old_values) SELECT %s, t::text, t.ctid, to_jsonb(t) FROM ONLY %s AS t',
+        EXECUTE format('INSERT INTO idemstorm_snapshot.log (relation, old, old_at, old_values) SELECT %s, t::text, t.ctid, to_jsonb(t) FROM ONLY %s AS t',
             TG_RELID, TG_RELID::regclass);
     END CASE;
     RETURN NULL;

@@ -24,7 +24,8 @@ import (
 var installSQL string
 
 // sessionSQL prepares the connection that restores rows: no trigger and no foreign key acts, and a lock that the service keeps is an error.
-const sessionSQL = `SET session_replication_role = replica; SET lock_timeout = '5s'; SET client_min_messages = warning; `
+// The capture of changes leaves its writes out.
+const sessionSQL = `SET session_replication_role = replica; SET idemstorm.restoring = on; SET lock_timeout = '5s'; SET client_min_messages = warning; `
 
 const (
 	smallTable  = 500 // rows of a table that is restored as a whole
@@ -90,7 +91,7 @@ SELECT c.oid, format('%I.%I', n.nspname, c.relname), coalesce(pg_partition_root(
        ARRAY (SELECT attname::text FROM pg_index i JOIN pg_attribute a ON a.attrelid = c.oid AND a.attnum = ANY (i.indkey)
               WHERE i.indrelid = c.oid AND i.indisprimary ORDER BY attnum)
 FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
-WHERE c.relkind = 'r' AND c.relpersistence <> 't' AND n.nspname NOT IN ('pg_catalog', 'information_schema', 'idemstorm')
+WHERE c.relkind = 'r' AND c.relpersistence <> 't' AND n.nspname NOT IN ('pg_catalog', 'information_schema', 'idemstorm_capture', 'idemstorm_snapshot')
   AND EXISTS (SELECT FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped AND attgenerated = '')`
 
 // Take makes the rows that are there now those of the snapshot, and notes the changes of new tables too.
@@ -105,8 +106,8 @@ func (s *Snapshot) Take(ctx context.Context) error {
 		if s.tables[t.Relation] == nil {
 			found := t
 			s.tables[t.Relation] = &found
-			fmt.Fprintf(&sql, `CREATE TRIGGER zz_idemstorm AFTER INSERT OR UPDATE OR DELETE ON %[1]s FOR EACH ROW EXECUTE FUNCTION idemstorm.note();
-				CREATE TRIGGER zz_idemstorm_truncate BEFORE TRUNCATE ON %[1]s FOR EACH STATEMENT EXECUTE FUNCTION idemstorm.note();`, t.Name)
+			fmt.Fprintf(&sql, `CREATE TRIGGER zz_idemstorm AFTER INSERT OR UPDATE OR DELETE ON %[1]s FOR EACH ROW EXECUTE FUNCTION idemstorm_snapshot.note();
+				CREATE TRIGGER zz_idemstorm_truncate BEFORE TRUNCATE ON %[1]s FOR EACH STATEMENT EXECUTE FUNCTION idemstorm_snapshot.note();`, t.Name)
 		}
 		t.Key = nil
 		return nil
@@ -115,7 +116,7 @@ func (s *Snapshot) Take(ctx context.Context) error {
 		t.copied, t.copy = false, nil
 	}
 	if err == nil {
-		_, err = s.conn.Exec(ctx, sql.String()+`TRUNCATE idemstorm.log`, pgx.QueryExecModeSimpleProtocol)
+		_, err = s.conn.Exec(ctx, sql.String()+`TRUNCATE idemstorm_snapshot.log`, pgx.QueryExecModeSimpleProtocol)
 	}
 	if err != nil {
 		return fmt.Errorf("save the rows: %w", err)
@@ -173,12 +174,12 @@ func (s *Snapshot) restore(ctx context.Context, changes []Change) error {
 			batch.Queue(fmt.Sprintf(`SELECT count(*) <= %d FROM (SELECT FROM ONLY %s LIMIT %[1]d + 1) AS r`, smallTable, t.Name)).QueryRow(func(row pgx.Row) error { return row.Scan(&t.copied) })
 		}
 	}
-	batch.Queue(`DELETE FROM idemstorm.log`)
+	batch.Queue(`DELETE FROM idemstorm_snapshot.log`)
 	if err := s.conn.SendBatch(ctx, batch).Close(); err != nil {
 		return err
 	}
 	if vacuum { // while the small tables are empty, so that they are filled from their first page on
-		names := []string{"idemstorm.log"}
+		names := []string{"idemstorm_snapshot.log"}
 		for _, t := range small {
 			names = append(names, t.Name)
 		}
@@ -219,7 +220,7 @@ func (s *Snapshot) changes(ctx context.Context) ([]Change, error) {
 	var relation uint32
 	var old, new, oldAt, newAt *string
 	var oldValues, newValues json.RawMessage
-	rows, err := s.conn.Query(ctx, `SELECT relation, old, new, old_at::text, new_at::text, old_values, new_values FROM idemstorm.log ORDER BY at, ctid`)
+	rows, err := s.conn.Query(ctx, `SELECT relation, old, new, old_at::text, new_at::text, old_values, new_values FROM idemstorm_snapshot.log ORDER BY at, ctid`)
 	if err == nil {
 		_, err = pgx.ForEachRow(rows, []any{&relation, &old, &new, &oldAt, &newAt, &oldValues, &newValues}, func() error {
 			t := s.tables[relation]

@@ -80,11 +80,12 @@ SELECT c.relname::text, n.nspname::text, coalesce(r.relname, c.relname)::text, c
        || ARRAY(SELECT 'SELECT ' || e FROM pg_policy p, unnest(ARRAY[pg_get_expr(p.polqual, p.polrelid), pg_get_expr(p.polwithcheck, p.polrelid)]) e
                 WHERE p.polrelid = c.oid AND e IS NOT NULL),
        ARRAY(SELECT 'SELECT ' || quote_ident(fn.nspname) || '.' || quote_ident(p.proname) || '()'
-             FROM pg_trigger t JOIN pg_proc p ON p.oid = t.tgfoid JOIN pg_namespace fn ON fn.oid = p.pronamespace WHERE t.tgrelid = c.oid AND NOT t.tgisinternal)
+             FROM pg_trigger t JOIN pg_proc p ON p.oid = t.tgfoid JOIN pg_namespace fn ON fn.oid = p.pronamespace
+             WHERE t.tgrelid = c.oid AND NOT t.tgisinternal AND fn.nspname NOT IN ('idemstorm_capture', 'idemstorm_snapshot'))
        || ARRAY(SELECT 'SELECT ' || pg_get_expr(d.adbin, d.adrelid) FROM pg_attrdef d WHERE d.adrelid = c.oid)
 FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
      LEFT JOIN root ON root.id = c.oid LEFT JOIN pg_class r ON r.oid = root.parent LEFT JOIN pg_namespace rn ON rn.oid = r.relnamespace
-WHERE c.relkind IN ('r', 'v', 'm', 'p', 'f') AND n.nspname NOT IN ('pg_catalog', 'information_schema', 'pg_toast')
+WHERE c.relkind IN ('r', 'v', 'm', 'p', 'f') AND n.nspname NOT IN ('pg_catalog', 'information_schema', 'pg_toast', 'idemstorm_capture', 'idemstorm_snapshot')
 ORDER BY root.parent IS NOT NULL, c.oid`
 
 // A column is compared by value only if equal values have one form.
@@ -97,14 +98,14 @@ SELECT n.nspname::text, c.relname::text, a.attname::text,
        a.attidentity <> '' OR coalesce(pg_get_expr(d.adbin, d.adrelid) ~* '(nextval|now|random|uuid|timestamp|clock|CURRENT_|LOCAL)', false)
 FROM pg_attribute a JOIN pg_class c ON c.oid = a.attrelid JOIN pg_namespace n ON n.oid = c.relnamespace
      LEFT JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum
-WHERE a.attnum > 0 AND NOT a.attisdropped AND c.relkind IN ('r', 'p') AND n.nspname NOT IN ('pg_catalog', 'information_schema', 'pg_toast')`
+WHERE a.attnum > 0 AND NOT a.attisdropped AND c.relkind IN ('r', 'p') AND n.nspname NOT IN ('pg_catalog', 'information_schema', 'pg_toast', 'idemstorm_capture', 'idemstorm_snapshot')`
 
 const indexesSQL = `
 SELECT n.nspname::text, c.relname::text, i.indexprs IS NULL AND i.indpred IS NULL AND i.indisunique,
        ARRAY(SELECT a.attname::text FROM unnest(i.indkey::int2[]) WITH ORDINALITY k(n, at) JOIN pg_attribute a ON a.attrelid = i.indrelid AND a.attnum = k.n
              WHERE k.at <= i.indnkeyatts ORDER BY k.at)
 FROM pg_index i JOIN pg_class c ON c.oid = i.indrelid JOIN pg_namespace n ON n.oid = c.relnamespace
-WHERE (i.indisunique OR i.indisexclusion) AND c.relkind IN ('r', 'p') AND n.nspname NOT IN ('pg_catalog', 'information_schema', 'pg_toast')`
+WHERE (i.indisunique OR i.indisexclusion) AND c.relkind IN ('r', 'p') AND n.nspname NOT IN ('pg_catalog', 'information_schema', 'pg_toast', 'idemstorm_capture', 'idemstorm_snapshot')`
 
 const foreignKeysSQL = `
 SELECT cn.nspname::text, c.relname::text, pn.nspname::text, p.relname::text, k.confdeltype NOT IN ('a', 'r') OR k.confupdtype NOT IN ('a', 'r'),
@@ -119,7 +120,7 @@ SELECT p.proname::text, n.nspname::text, l.lanname::text, coalesce(pg_get_functi
        coalesce((SELECT e.extname NOT IN ('dblink', 'postgres_fdw', 'pg_cron', 'pgmq') FROM pg_depend d JOIN pg_extension e ON e.oid = d.refobjid
                  WHERE d.objid = p.oid AND d.deptype = 'e' LIMIT 1), false)
 FROM pg_proc p JOIN pg_namespace n ON n.oid = p.pronamespace JOIN pg_language l ON l.oid = p.prolang
-WHERE n.nspname NOT IN ('pg_catalog', 'information_schema')`
+WHERE n.nspname NOT IN ('pg_catalog', 'information_schema', 'idemstorm_capture', 'idemstorm_snapshot')`
 
 const builtinSQL = `
 SELECT proname::text, bool_or(provolatile = 'v' OR proname LIKE '%to_xml%') FROM pg_proc WHERE pronamespace = 'pg_catalog'::regnamespace GROUP BY proname`
@@ -187,7 +188,7 @@ func ReadCatalog(ctx context.Context, conn *pgx.Conn) (Catalog, error) {
 			c.functions[name] = append(c.functions[name], &function{schema: schema, language: other, body: text, trusted: flag})
 		}},
 		{builtinSQL, []any{&name, &flag}, func() { c.builtin[name] = flag }},
-		{`SELECT EXISTS (SELECT FROM pg_event_trigger)`, []any{&flag}, func() { c.watched = flag }},
+		{`SELECT EXISTS (SELECT FROM pg_event_trigger WHERE evtname <> 'idemstorm_capture')`, []any{&flag}, func() { c.watched = flag }},
 		{`SHOW default_transaction_isolation`, []any{&text}, func() { c.Snapshot = !strings.HasPrefix(text, "read") }},
 	} {
 		rows, err := conn.Query(ctx, query.sql)

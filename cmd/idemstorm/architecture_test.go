@@ -25,7 +25,7 @@ var layers = [][]string{
 	{"harness/history", "harness/postgres", "harness/redis", "harness/mysql", "harness/wire/postgres", "harness/wire/redis", "harness/wire/http", "harness/wire/mysql", "harness/wire/turn"},
 	{"harness/evidence", "harness/queue", "harness/verdict"},
 	{"harness/bench", "harness/invariant", "harness/schedule", "harness/target"},
-	{"harness/statement"},
+	{"harness/internal/capture", "harness/statement"},
 	{"harness/explore", "harness/fault", "harness/serial", "harness/snapshot", "harness/workload", "reports"},
 	{"harness/loadgen", "harness/testbed", "scenarios"},
 	{"harness/internal/service"},

@@ -61,14 +61,14 @@ mysql: mysql-protocol ## what the other tests do with MariaDB, with MySQL's own 
 .PHONY: mysql-protocol
 mysql-protocol:
 	@if programs=$$(bash docs/scripts/need-conda mysqld mysql-server mysql-client); then export PATH="$$programs:$$PATH"; \
-	  $(GO) test -vet=off ./harness/mysql ./harness/wire/mysql ./harness/snapshot; \
+	  $(GO) test -vet=off ./harness/mysql ./harness/wire/mysql ./harness/snapshot ./harness/internal/capture; \
 	  $(GO) test -vet=off -run MySQL ./harness/explore; \
 	else echo "MySQL's own server was not tested, only MariaDB"; fi
 
 .PHONY: mongo
 mongo: ## services on MongoDB, where it can be had
 	@if programs=$$(bash docs/scripts/need-conda mongod mongodb); then export PATH="$$programs:$$PATH"; \
-	  $(GO) test -vet=off -tags mongo -run MongoDB ./harness; \
+	  $(GO) test -vet=off -tags mongo -run MongoDB ./harness ./harness/internal/capture; \
 	else echo "MongoDB was not tested"; fi
 
 .PHONY: check

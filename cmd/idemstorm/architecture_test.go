@@ -14,7 +14,7 @@ const module = "github.com/idemstorm/idemstorm/"
 // layers lists the packages from the bottom to the top. A package may import only from lower layers.
 var layers = [][]string{
 	{"harness/internal/textfile"},
-	{"harness/internal/variables"},
+	{"harness/internal/sqlschema", "harness/internal/variables"},
 	{"harness/internal/callkey", "harness/internal/selfsigned"},
 	{"harness/conda", "harness/loopback"},
 	{"harness/internal/effect"},

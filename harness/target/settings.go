@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"os"
 	"regexp"
 	"slices"
 	"strconv"
@@ -162,13 +161,7 @@ func (t Target) Settings() Settings { return t.settings }
 var unlogged = regexp.MustCompile(`(?i)\bunlogged\b`)
 
 // MayLoseTables says whether the schema has such tables. A migration command is not read.
-func (t Target) MayLoseTables() bool {
-	text := []byte(t.Schema.SQL)
-	if t.Schema.File != "" {
-		text, _ = os.ReadFile(t.path(t.Schema.File)) // Prepare reports the error
-	}
-	return unlogged.Match(text)
-}
+func (t Target) MayLoseTables() bool { return t.schemaHas(unlogged) }
 
 // HasSchema says whether the tables exist before the first server process starts.
 func (t Target) HasSchema() bool {

@@ -45,27 +45,13 @@ type Accounts struct {
 
 // Prepare creates the tables in an empty database, and the users. A service that runs already has its tables. execute runs SQL in the database. Errors begin with the field of the target file.
 func (t Target) Prepare(ctx context.Context, a Addresses, p UserSpec, execute func(sql string) error) (Accounts, error) {
-	var err error
-	switch {
-	case t.Schema.File != "":
-		var sql []byte
-		if sql, err = os.ReadFile(t.path(t.Schema.File)); err != nil {
-			return Accounts{}, fmt.Errorf("schema.file: %w; the path starts in the directory of the target file", err)
-		}
-		if err = execute(string(sql)); err != nil {
-			err = fmt.Errorf("schema.file: %w", err)
-		}
-	case t.Schema.SQL != "":
-		if err = execute(t.Schema.SQL); err != nil {
-			err = fmt.Errorf("schema.sql: %w", err)
-		}
-	case len(t.Schema.Command) > 0:
-		if _, err = t.runCommand(ctx, a, t.Schema.Command, nil); err != nil {
-			err = fmt.Errorf("schema.command: %w", err)
-		}
+	if err := t.executeSchema(execute); err != nil {
+		return Accounts{}, err
 	}
-	if err != nil {
-		return Accounts{}, fmt.Errorf("%w; correct it, so that it creates the tables of an empty database", err)
+	if len(t.Schema.Command) > 0 {
+		if _, err := t.runCommand(ctx, a, t.Schema.Command, nil); err != nil {
+			return Accounts{}, schemaError("schema.command", err)
+		}
 	}
 	if len(t.Seed.Command) == 0 {
 		return t.ListedAccounts(), nil
@@ -92,13 +78,13 @@ var serverWide = regexp.MustCompile(`(?i)\bcreate\s+(role|user|database|tablespa
 
 // NeedsServer tells whether the schema creates roles or databases, so that no other run can use the same PostgreSQL server.
 func (t Target) NeedsServer() bool {
-	files, text := []string{t.Schema.File}, t.Schema.SQL+" "+strings.Join(t.Schema.Command, " ")
-	for _, file := range append(files, t.Schema.Command...) {
+	text := strings.Join(t.Schema.Command, " ")
+	for _, file := range t.Schema.Command {
 		if content, err := os.ReadFile(t.path(file)); err == nil && file != "" && len(content) < 1<<20 { // others are programs
 			text += " " + string(content)
 		}
 	}
-	return serverWide.MatchString(text)
+	return serverWide.MatchString(text) || t.schemaHas(serverWide)
 }
 
 // shareAuth gives each user the headers of auth beside those of its own. Without either a placeholder or a header of its own, a user could not be told from the others.

@@ -13,7 +13,13 @@ import (
 
 // migrateAndSeed creates the tables and the users. Commands of the team reach PostgreSQL through a proxy, because they may insist on TLS like the service.
 func (b *Testbed) migrateAndSeed(ctx context.Context) (accounts target.Accounts, err error) {
-	addresses := b.addresses
+	addresses, binDir := b.addresses, ""
+	if b.Database.Cluster != nil {
+		binDir = b.Database.Cluster.BinDir()
+	}
+	if err := b.Target.LoadSchema(ctx, addresses, binDir); err != nil {
+		return accounts, err
+	}
 	if t := b.Target; b.Database.Addr != "" && len(t.Schema.Command)+len(t.Seed.Command) > 0 {
 		proxy, failed := pgwire.Listen(pgwire.Options{Upstream: b.Database.Addr})
 		if failed != nil {
@@ -24,7 +30,9 @@ func (b *Testbed) migrateAndSeed(ctx context.Context) (accounts target.Accounts,
 			return accounts, err
 		}
 	}
-	return b.Target.Prepare(ctx, addresses, b.options.Population, b.execute(ctx))
+	rest := b.Target
+	rest.Schema.File, rest.Schema.SQL = "", "" // loaded above
+	return rest.Prepare(ctx, addresses, b.options.Population, b.execute(ctx))
 }
 
 // execute returns a function that runs SQL in the target's database.

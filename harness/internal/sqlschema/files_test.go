@@ -1,0 +1,110 @@
+package sqlschema
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+)
+
+func check(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func wantError(t *testing.T, err error, want string) {
+	t.Helper()
+	if text := fmt.Sprint(err); !strings.Contains(text, want) || strings.Contains(text, "\n") {
+		t.Errorf("%v, want one line with %s", err, want)
+	}
+}
+
+// folderOf writes files that hold their own names, below a folder whose name looks like a pattern.
+func folderOf(t *testing.T, names string) string {
+	dir := filepath.Join(t.TempDir(), "[shop]")
+	for name := range strings.FieldsSeq(names) {
+		check(t, os.MkdirAll(filepath.Dir(filepath.Join(dir, name)), 0o755))
+		check(t, os.WriteFile(filepath.Join(dir, name), []byte(name), 0o644))
+	}
+	return dir
+}
+
+func TestMigrationsRunInOrderWithoutTheirDownFiles(t *testing.T) {
+	for _, c := range []struct{ path, want, others string }{
+		{"", "2_a.up.sql 10_b.up.sql", "2_a.down.sql README.md ._2_a.up.sql embed.go"},
+		{"", "9_a/up.sql 10_b/migration.sql", "9_a/down.sql migration_lock.toml"},
+		{"", "V1__z.sql V1_1__b.sql a/V1.2__a.sql V1.10__a.sql V2__a.sql R__a.sql", "U2__a.sql"},
+		{"", "B2__all.sql V2.1__a.sql", "V1__a.sql V2__a.sql"},
+		{"", "1-a-up.sql 2_scale_down.sql 3.do.a.sql 4.SQL", "1-a-down.sql 3.undo.a.sql 4.rollback.sql"},
+		{"", "up/1.sql", "down/1.sql"},
+		{"m/*.sql", "m/1.up.sql", "m/1.down.sql m/old/0.sql m/2.go"},
+		{"**/*.sql", "1.sql a/b/2.sql", ""},
+		{"m/*", "m/1/up.sql", "m/1/down.sql m/meta.json"},
+		{"down.sql", "down.sql", ""},
+	} {
+		scripts, err := Read(filepath.Join(folderOf(t, c.want+" "+c.others), c.path))
+		var got []string
+		for _, s := range scripts {
+			got = append(got, s.SQL)
+		}
+		if !slices.Equal(got, strings.Fields(c.want)) {
+			t.Errorf("%q: %v, %v, want %s", c.path, got, err, c.want)
+		}
+	}
+}
+
+func TestTheDownPartOfAFileIsLeftOut(t *testing.T) {
+	for _, down := range []string{"-- +goose Down", "-- +migrate Down", "-- migrate:down transaction:false", "---- create above / drop below ----", "-- //@UNDO"} {
+		if got := upPart("a;\n" + down + "\nb;\n-- +goose Up\nc; -- down"); got != "a;\n\n\n\nc; -- down" {
+			t.Errorf("%s: %q", down, got)
+		}
+	}
+}
+
+func TestWhatCannotBeLoadedWholeIsRefused(t *testing.T) {
+	for names, want := range map[string]string{
+		"1.sql 2_index.go": "2_index.go is a program", "a.txt": "no .sql file", "sqitch.plan deploy/a.sql": "Sqitch",
+		"PGDMP.sql": "pg_restore",
+	} {
+		_, err := Read(folderOf(t, names))
+		wantError(t, err, want)
+	}
+	dir := folderOf(t, "1.sql 2.sql")
+	check(t, os.Truncate(dir+"/2.sql", 256<<20))
+	_, err := Read(dir)
+	wantError(t, err, "limit of 256 MiB")
+}
+
+var tricky = map[dialect][]string{
+	postgreSQL: {`a ';''\';`, `b E'''\';';`, `c $x$ $$; $x$ a$b$;`, `d /* /* */ ; */ ";";`, "\\set a ;b\n", "e"},
+	mySQL:      {`a '\';' ";";`, "b `\\` # ;\n;", "/*!1 c */;", "d 1--1;"},
+}
+
+func TestSemicolonsInTextsAndCommentsEndNoStatement(t *testing.T) {
+	for d, want := range tricky {
+		var got []string
+		for _, statement := range d.statements(strings.Join(want, " -- it's;\n")) {
+			got = append(got, statement)
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("%q, want %q", got, want)
+		}
+	}
+}
+
+func FuzzAScriptKeepsItsTextAndItsLines(f *testing.F) {
+	for _, statements := range tricky {
+		f.Add(strings.Join(statements, "\n-- +goose Down\nCOPY a FROM stdin;\n\\.\n"))
+	}
+	f.Fuzz(func(t *testing.T, sql string) {
+		for d := range tricky {
+			if d.rewrite(sql, strings.Clone) != sql || linesOf(d.rewrite(upPart(sql), linesOf)) != linesOf(sql) {
+				t.Errorf("dialect %d changes %q", d, sql)
+			}
+		}
+	})
+}

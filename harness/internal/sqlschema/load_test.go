@@ -1,0 +1,138 @@
+package sqlschema
+
+import (
+	"database/sql"
+	"fmt"
+	"net/url"
+	"os/exec"
+	"path/filepath"
+	"testing"
+
+	_ "github.com/jackc/pgx/v5/stdlib"
+
+	"github.com/idemstorm/idemstorm/harness/mysql"
+	"github.com/idemstorm/idemstorm/harness/postgres"
+)
+
+func wantValue(t *testing.T, driver, dsn, query, want string) {
+	t.Helper()
+	db, err := sql.Open(driver, dsn)
+	check(t, err)
+	defer db.Close()
+	var got string
+	if err := db.QueryRow(query).Scan(&got); err != nil || got != want {
+		t.Errorf("%s: %q, %v, want %q", query, got, err, want)
+	}
+}
+
+func scriptsOf(texts ...string) (scripts []Script) {
+	for i, text := range texts {
+		scripts = append(scripts, Script{fmt.Sprintf("%d.sql", i+1), text})
+	}
+	return scripts
+}
+
+const shop = `CREATE ROLE shop; CREATE ROLE "Read Only";
+CREATE TABLE orders (note text, id serial PRIMARY KEY);
+INSERT INTO orders VALUES (E'Łódź''s;\nALTER TABLE a OWNER TO b;');
+CREATE FUNCTION two(a int, b int) RETURNS int LANGUAGE plpgsql AS $$ BEGIN RETURN 2; END $$;
+ALTER TABLE orders OWNER TO shop; ALTER FUNCTION two OWNER TO shop;
+GRANT SELECT ON orders TO "Read Only";
+ALTER DEFAULT PRIVILEGES FOR ROLE shop GRANT SELECT ON TABLES TO "Read Only";
+ALTER DATABASE d1 SET work_mem = '5MB';`
+
+func TestPostgreSQL(t *testing.T) {
+	ctx := t.Context()
+	cluster, err := postgres.Start(ctx, postgres.Options{Fast: true})
+	check(t, err)
+	defer func() { check(t, cluster.Stop()) }()
+	count := 0
+	empty := func(t *testing.T, binDir string) Postgres {
+		count++
+		check(t, cluster.CreateDatabase(ctx, fmt.Sprint("d", count)))
+		return Postgres{cluster.DSN(fmt.Sprint("d", count)), binDir}
+	}
+	own := cluster.BinDir()
+
+	t.Run("a dump loads without its roles and its database", func(t *testing.T) {
+		source := empty(t, own)
+		check(t, source.Load(ctx, scriptsOf(shop)))
+		var dumps []string
+		for _, args := range [][]string{nil, {"--inserts"}, {"--create", "--clean"}} {
+			dump, err := exec.Command(filepath.Join(own, "pg_dump"), append(args, source.DSN)...).Output()
+			check(t, err)
+			dumps = append(dumps, "SET transaction_timeout = 0;\n"+string(dump))
+		}
+		check(t, source.Load(ctx, scriptsOf(`DROP OWNED BY shop; DROP OWNED BY "Read Only"; DROP ROLE shop, "Read Only"; CREATE TABLE kept ()`)))
+		for _, c := range []struct{ binDir, roles string }{{"", "0"}, {own, "2"}} {
+			var p Postgres
+			for _, dump := range dumps {
+				p = empty(t, c.binDir)
+				check(t, p.Load(ctx, scriptsOf(dump, "INSERT INTO orders VALUES ('next')")))
+				wantValue(t, "pgx", p.DSN, "SELECT string_agg(id || note, '' ORDER BY id) FROM orders", "1Łódź's;\nALTER TABLE a OWNER TO b;2next")
+			}
+			wantValue(t, "pgx", p.DSN, "SHOW work_mem", "5MB")
+			wantValue(t, "pgx", p.DSN, "SELECT count(*) FROM pg_roles WHERE rolname IN ('shop', 'Read Only')", c.roles)
+		}
+		wantError(t, empty(t, "").Load(ctx, scriptsOf("\nDROP DATABASE d1;")), "1.sql:2: this statement would change your server")
+		wantValue(t, "pgx", source.DSN, "SELECT count(*) FROM kept", "0")
+	})
+
+	t.Run("each migration runs once, in a transaction if it can", func(t *testing.T) {
+		p := empty(t, own)
+		check(t, p.Load(ctx, scriptsOf(
+			"CREATE TYPE e AS ENUM ('a'); CREATE TABLE a (v e); LOCK a",
+			"INSERT INTO a VALUES ('a'); CREATE INDEX CONCURRENTLY ON a (v);",
+			"ALTER TYPE e ADD VALUE 'b'; INSERT INTO a VALUES ('b')",
+			"BEGIN; INSERT INTO a VALUES ('a'); COMMIT; VACUUM;",
+			`ALTER TABLE a ADD n int DEFAULT 1, OWNER TO other; CREATE POLICY "up to you" ON a TO tenant USING (true);`,
+			"-- nothing",
+		)))
+		wantValue(t, "pgx", p.DSN, "SELECT sum(n) FROM a", "3")
+	})
+
+	t.Run("an error names file and line", func(t *testing.T) {
+		p := empty(t, own)
+		for text, want := range map[string]string{
+			"-- żżżżżżżżżżżżżżżżżżżż\nCREATE TABLE a (\nb nosuch\n);": `2.sql:3: ERROR: type "nosuch"`,
+			"CREATE TABLE a (); LOCK a;\n\nCREATE TABLE a ();":        `2.sql:3: ERROR:  relation "a" already exists`,
+			"\\restrict a\n\\set a 1\nSELECT 1/0;":                    "2.sql:3: ERROR:  division by zero",
+			"\\connect a\n\\connect b\n":                              "2.sql:2: a second database",
+			"\nSELECT 'caf\xe9';":                                     `2.sql:2: ERROR:  invalid byte sequence for encoding "UTF8"`,
+		} {
+			wantError(t, p.Load(ctx, scriptsOf("", text)), want)
+		}
+	})
+
+	t.Run("plain SQL needs no psql", func(t *testing.T) {
+		t.Setenv("PATH", t.TempDir())
+		wantError(t, empty(t, "").Load(ctx, scriptsOf("BEGIN; CREATE TABLE a (); COMMIT;", "\\set a 1")), "2.sql: this SQL needs psql")
+	})
+}
+
+// mysqlDump has what the dumps of MySQL and MariaDB say about the server that they come from.
+const mysqlDump = "/*M!999999\\- enable the sandbox mode */ \n-- MariaDB dump 10.19\n/*!40101 SET NAMES utf8mb4 */;\n" +
+	"SET @@GLOBAL.GTID_PURGED=/*!80000 '+'*/ 'a:1,\nb:2';\nCREATE DATABASE /*!32312 IF NOT EXISTS*/ `shop`;\nUSE `shop`;\n" +
+	"CREATE TABLE `orders` (n int, note text) CHARSET=utf8mb4;\nDELIMITER ;;\n" +
+	"/*!50003 CREATE*/ /*!50017 DEFINER=`app`@`%`*/ /*!50003 TRIGGER t BEFORE INSERT ON orders FOR EACH ROW BEGIN SET NEW.n = 7; END */;;\n" +
+	"DELIMITER ;\nINSERT INTO orders VALUES (1, 'Łódź');\n"
+
+func TestMySQL(t *testing.T) {
+	ctx := t.Context()
+	server, err := mysql.Start(ctx, filepath.Join(t.TempDir(), "log"))
+	check(t, err)
+	defer func() { check(t, server.Stop()) }()
+	address, err := url.Parse(server.URL(server.Addr()))
+	check(t, err)
+	m, dsn := MySQL{URL: address}, server.DSN(server.Addr())
+
+	check(t, m.Load(ctx, scriptsOf(mysqlDump, "CREATE PROCEDURE p() BEGIN DECLARE a int; IF 1 THEN UPDATE orders SET n = n + 1; END IF; END;\nCALL p(); -- end")))
+	wantValue(t, "mysql", dsn, "SELECT concat(n, note) FROM orders", "8Łódź")
+	wantError(t, m.Load(ctx, scriptsOf(mysqlDump)), "1.sql:8: ERROR 1050")
+	wantError(t, m.Load(ctx, scriptsOf("SELECT 1;\n\nDROP TABLE none;")), "1.sql:3: Error 1051")
+	wantError(t, m.Load(ctx, scriptsOf("SELECT 1;\nCREATE TABLE a (")), "1.sql:2: Error 1064")
+
+	m.OwnName = true
+	check(t, m.Load(ctx, scriptsOf(mysqlDump)))
+	wantValue(t, "mysql", dsn, "SELECT n FROM shop.orders", "7")
+}

@@ -1,0 +1,143 @@
+package sqlschema
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/url"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
+)
+
+// Postgres is an empty PostgreSQL database.
+type Postgres struct {
+	DSN    string
+	BinDir string // programs of the throwaway server; "" on a server of the user, where no role or database is added
+}
+
+var (
+	forPsql        = regexp.MustCompile(`^\\|` + copyIn.String())
+	ownTransaction = regexp.MustCompile(`(?i)^(?:COMMIT\b|START\s+TRANSACTION\b|BEGIN\s*(?:;|WORK|TRANSACTION|ISOLATION))`)
+
+	// outsideTransaction are the SQLSTATEs of statements that cannot share a transaction with the rest of their file:
+	// CREATE INDEX CONCURRENTLY, the use of a new enum value, COMMIT in a procedure, and pending triggers.
+	outsideTransaction = []string{"25001", "55P04", "2D000", "55006"}
+)
+
+// Load runs the scripts in their order.
+func (p Postgres) Load(ctx context.Context, scripts []Script) error {
+	conn, err := pgx.Connect(ctx, p.DSN)
+	if err != nil {
+		return err
+	}
+	defer conn.Close(ctx)
+	if scripts, err = p.adapt(ctx, conn, scripts); err != nil {
+		return err
+	}
+	for _, s := range scripts {
+		if err := p.run(ctx, conn.PgConn(), s); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// run sends plain SQL as one transaction, as migration tools do, and without a process for each of hundreds of files.
+// Everything else goes to psql. So does a script that has failed without a position, because psql tells the line.
+func (p Postgres) run(ctx context.Context, conn *pgconn.PgConn, s Script) error {
+	_, noPsql := p.findPsql()
+	commits := postgreSQL.find(s.SQL, ownTransaction) >= 0
+	if postgreSQL.find(s.SQL, forPsql) >= 0 || commits && noPsql == nil {
+		return p.psql(ctx, s)
+	}
+	err := conn.Exec(ctx, s.SQL).Close()
+	var refused *pgconn.PgError
+	switch {
+	case err == nil:
+		return conn.Exec(ctx, "DISCARD ALL").Close() // a dump empties search_path
+	case !errors.As(err, &refused):
+	case slices.Contains(outsideTransaction, refused.Code):
+		return p.psql(ctx, s)
+	case refused.Position > 0:
+		characters := []rune(s.SQL)
+		before := string(characters[:min(len(characters), int(refused.Position)-1)])
+		return s.errorAt(1+strings.Count(before, "\n"), err)
+	case noPsql == nil:
+		return p.psql(ctx, s, "--single-transaction")
+	}
+	return s.errorAt(0, err)
+}
+
+func (p Postgres) findPsql() (string, error) {
+	if path, err := exec.LookPath(filepath.Join(p.BinDir, "psql")); err == nil {
+		return path, nil
+	}
+	return exec.LookPath("psql")
+}
+
+// psqlError has the file, the line and the message.
+var psqlError = regexp.MustCompile(`(?m)^psql:(.+?):(\d+): ((?:ERROR|FATAL|error):.*)`)
+
+func (p Postgres) psql(ctx context.Context, s Script, args ...string) error {
+	program, err := p.findPsql()
+	if err != nil {
+		return s.errorAt(0, errors.New("this SQL needs psql; install it (Debian: apt-get install postgresql-client)"))
+	}
+	env, err := p.environment()
+	if err != nil {
+		return err
+	}
+	cmd := exec.CommandContext(ctx, program, append(args, "--no-psqlrc", "--no-password", "--quiet", "--set=ON_ERROR_STOP=1", "--file=-")...)
+	cmd.Env = env
+	output, err := runClient(cmd, s)
+	m := psqlError.FindStringSubmatch(output)
+	if err == nil || m == nil {
+		return err
+	}
+	if m[1] != "<stdin>" { // included with \i
+		s.File = m[1]
+	}
+	line, _ := strconv.Atoi(m[2]) // digits
+	return s.errorAt(line, errors.New(m[3]))
+}
+
+// environment tells psql its database, so that the password is not among its arguments.
+func (p Postgres) environment() ([]string, error) {
+	c, err := pgconn.ParseConfig(p.DSN)
+	if err != nil {
+		return nil, err
+	}
+	env := slices.DeleteFunc(os.Environ(), func(v string) bool { // these would win over PGHOST
+		return strings.HasPrefix(v, "PGSERVICE=") || strings.HasPrefix(v, "PGHOSTADDR=")
+	})
+	env = append(env, "PGHOST="+c.Host, fmt.Sprint("PGPORT=", c.Port), "PGDATABASE="+c.Database, "PGUSER="+c.User,
+		"PGPASSWORD="+c.Password, "PGCLIENTENCODING=UTF8", "LC_ALL=C")
+	if u, err := url.Parse(p.DSN); err == nil {
+		for _, name := range []string{"sslmode", "sslrootcert", "sslcert", "sslkey", "options"} {
+			if value := u.Query().Get(name); value != "" {
+				env = append(env, "PG"+strings.ToUpper(name)+"="+value)
+			}
+		}
+	}
+	return env, nil
+}
+
+// runClient feeds a script to a database's client, in the script's folder. It returns the client's standard error.
+func runClient(cmd *exec.Cmd, s Script) (string, error) {
+	var stderr strings.Builder
+	cmd.Dir, cmd.Stdin, cmd.Stderr = filepath.Dir(s.File), strings.NewReader(s.SQL), &stderr
+	if err := cmd.Run(); err != nil {
+		said := cmp.Or(strings.Join(strings.Fields(stderr.String()), " "), "no output")
+		return stderr.String(), s.errorAt(0, fmt.Errorf("%s: %w: %s", filepath.Base(cmd.Path), err, said[max(0, len(said)-400):]))
+	}
+	return stderr.String(), nil
+}

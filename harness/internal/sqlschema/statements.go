@@ -1,0 +1,148 @@
+package sqlschema
+
+import (
+	"errors"
+	"iter"
+	"regexp"
+	"strings"
+	"unicode"
+)
+
+// dialect is how a database spells comments and quoted texts.
+type dialect int
+
+const (
+	postgreSQL dialect = iota
+	mySQL
+)
+
+var (
+	dollarQuote = regexp.MustCompile(`^\$(?:[\pL_][\pL\d_]*)?\$`)
+	copyIn      = regexp.MustCompile(`(?is)^COPY\s.*\sFROM\s+stdin\b`)
+)
+
+// statements yields each statement, or command of psql, with its offset. Comments between them and the rows of COPY are
+// skipped. It also cuts at the semicolons inside BEGIN … END.
+func (d dialect) statements(sql string) iter.Seq2[int, string] {
+	return func(yield func(int, string) bool) {
+		for at := 0; at < len(sql); {
+			if n := d.space(sql[at:]); n > 0 {
+				at += n
+				continue
+			}
+			start := at
+			if sql[at] == '\\' {
+				at += through(sql[at:], "\n")
+			} else {
+				for at < len(sql) && sql[at] != ';' {
+					at += d.token(sql[at:])
+				}
+				at = min(at+1, len(sql))
+			}
+			if !yield(start, sql[start:at]) {
+				return
+			}
+			if d == postgreSQL && copyIn.MatchString(sql[start:at]) {
+				at += through(sql[at:], "\n\\.")
+			}
+		}
+	}
+}
+
+// through is the length of a text up to and including end; all of it if it has none.
+func through(text, end string) int {
+	if i := strings.Index(text, end); i >= 0 {
+		return i + len(end)
+	}
+	return len(text)
+}
+
+// space is the length of the white space or comment at the start of a text.
+func (d dialect) space(text string) int {
+	starts := func(prefix string) bool { return strings.HasPrefix(text, prefix) }
+	switch {
+	case text[0] <= ' ':
+		return 1
+	case starts("--") && (d == postgreSQL || len(text) == 2 || text[2] <= ' '), d == mySQL && starts("#"):
+		return through(text, "\n")
+	case !starts("/*"), d == mySQL && (starts("/*!") || starts("/*M!")): // MySQL runs these comments
+		return 0
+	case d == mySQL:
+		return 2 + through(text[2:], "*/")
+	}
+	for at, depth := 0, 0; at+1 < len(text); at++ { // PostgreSQL's comments nest
+		switch text[at : at+2] {
+		case "/*":
+			at, depth = at+1, depth+1
+		case "*/":
+			if at, depth = at+1, depth-1; depth == 0 {
+				return at + 1
+			}
+		}
+	}
+	return len(text)
+}
+
+// token is the length of the comment, quoted text, word or character at the start of a text.
+func (d dialect) token(text string) int {
+	switch c := text[0]; {
+	case c == '\'', c == '"', c == '`' && d == mySQL:
+		return quoted(text, d == mySQL && c != '`')
+	case strings.HasPrefix(text, "E'"), strings.HasPrefix(text, "e'"):
+		return 1 + quoted(text[1:], true)
+	case c == '$' && d == postgreSQL:
+		if tag := dollarQuote.FindString(text); tag != "" {
+			return len(tag) + through(text[len(tag):], tag)
+		}
+	}
+	inWord := func(r rune) bool { return r == '_' || r == '$' || unicode.IsLetter(r) || unicode.IsDigit(r) }
+	return max(1, d.space(text), len(text)-len(strings.TrimLeftFunc(text, inWord)))
+}
+
+func quoted(text string, backslashEscapes bool) int {
+	for at := 1; at < len(text); at++ {
+		switch {
+		case text[at] == '\\' && backslashEscapes, text[at] == text[0] && strings.HasPrefix(text[at+1:], text[:1]):
+			at++
+		case text[at] == text[0]:
+			return at + 1
+		}
+	}
+	return len(text)
+}
+
+// rewrite replaces each statement by what change returns for it.
+func (d dialect) rewrite(sql string, change func(statement string) string) string {
+	var out strings.Builder
+	end := 0
+	for at, statement := range d.statements(sql) {
+		out.WriteString(sql[end:at])
+		out.WriteString(change(statement))
+		end = at + len(statement)
+	}
+	out.WriteString(sql[end:])
+	return out.String()
+}
+
+// find returns the offset of the first statement that matches; -1 if none does.
+func (d dialect) find(sql string, pattern *regexp.Regexp) int {
+	for at, statement := range d.statements(sql) {
+		if pattern.MatchString(statement) {
+			return at
+		}
+	}
+	return -1
+}
+
+// dumpedDatabase returns the database that a dump switches to; "" if it names none. The pattern's group is the name.
+func (d dialect) dumpedDatabase(s Script, switches *regexp.Regexp) (name string, err error) {
+	for at, statement := range d.statements(s.SQL) {
+		if m := switches.FindStringSubmatch(statement); m != nil {
+			if name != "" && name != m[1] {
+				return "", s.errorAt(s.lineAt(at), errors.New("a second database begins here; dump only the one of the service"))
+			}
+			name = m[1]
+		}
+	}
+	return name, nil
+}

@@ -1,0 +1,75 @@
+package target
+
+import (
+	"context"
+	"fmt"
+	"net/url"
+	"regexp"
+	"slices"
+
+	"github.com/idemstorm/idemstorm/harness/internal/sqlschema"
+)
+
+// LoadSchema creates the tables of schema.file or schema.sql, also from a dump. binDir holds the programs of a throwaway
+// PostgreSQL server, and is "" for a server of the user. Errors begin with the field.
+func (t Target) LoadSchema(ctx context.Context, a Addresses, binDir string) error {
+	return t.withScripts(func(scripts []sqlschema.Script) error {
+		if a.MySQL == "" {
+			return sqlschema.Postgres{DSN: a.Database, BinDir: binDir}.Load(ctx, scripts)
+		}
+		address, err := url.Parse(a.MySQL)
+		if err != nil {
+			return err
+		}
+		toldName := t.MySQL.Env != "" || t.usesPlaceholder("{{mysql_url") || t.usesPlaceholder("{{mysql_name")
+		return sqlschema.MySQL{URL: address, OwnName: !toldName}.Load(ctx, scripts)
+	})
+}
+
+// executeSchema gives the SQL of each script to a function.
+func (t Target) executeSchema(execute func(sql string) error) error {
+	return t.withScripts(func(scripts []sqlschema.Script) error {
+		for _, s := range scripts {
+			if err := execute(s.SQL); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+// withScripts calls load if the schema has scripts.
+func (t Target) withScripts(load func([]sqlschema.Script) error) error {
+	field, scripts, err := t.schemaScripts()
+	if err != nil {
+		return fileError(field, err)
+	}
+	if len(scripts) == 0 {
+		return nil
+	}
+	if err := load(scripts); err != nil {
+		return schemaError(field, err)
+	}
+	return nil
+}
+
+func (t Target) schemaScripts() (field string, scripts []sqlschema.Script, err error) {
+	switch {
+	case t.Schema.File != "":
+		scripts, err = sqlschema.Read(t.path(t.Schema.File))
+		return "schema.file", scripts, err
+	case t.Schema.SQL != "":
+		return "schema.sql", []sqlschema.Script{{SQL: t.Schema.SQL}}, nil
+	}
+	return "", nil, nil
+}
+
+func schemaError(field string, err error) error {
+	return fmt.Errorf("%s: %w; correct it, so that it creates the tables of an empty database", field, err)
+}
+
+// schemaHas searches the SQL of the schema.
+func (t Target) schemaHas(pattern *regexp.Regexp) bool {
+	_, scripts, _ := t.schemaScripts() // loading them reports the error
+	return slices.ContainsFunc(scripts, func(s sqlschema.Script) bool { return pattern.MatchString(s.SQL) })
+}

@@ -1,0 +1,119 @@
+package main
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/idemstorm/idemstorm/harness"
+	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/verdict"
+)
+
+// released has a folder for each release, with files that its program wrote for the service in testdata/node. Never update them.
+//
+//	passed, failed   run pairs.yaml --seed 7, with mended.yaml and with ignores.yaml; without the reports
+//	schedule.json    explore --target orders.yaml
+//	init.yaml        target init --openapi, with one of the proposed lines of evidence chosen
+//	commands.txt     what --help listed; = marks a flag that takes a value
+const released = "testdata/released"
+
+func eachRelease(t *testing.T, test func(t *testing.T, dir string)) {
+	for _, release := range []string{"9764182", "d939adb"} {
+		t.Run(release, func(t *testing.T) { test(t, filepath.Join(released, release)) })
+	}
+}
+
+func TestReleasedCommandsAndFlagsStillExist(t *testing.T) {
+	eachRelease(t, func(t *testing.T, dir string) {
+		listed, err := os.ReadFile(filepath.Join(dir, "commands.txt"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		for line := range strings.Lines(string(listed)) {
+			name, flags, _ := strings.Cut(line, ":")
+			cmd, rest, err := newRootCommand().Find(strings.Fields(name))
+			if err != nil || len(rest) > 0 {
+				t.Errorf("the command %s is gone", name)
+				continue
+			}
+			for was := range strings.FieldsSeq(flags) {
+				short, long, _ := strings.Cut(was, "--")
+				long, takesValue := strings.CutSuffix(long, "=")
+				switch now := cmd.Flag(long); {
+				case now == nil:
+					t.Errorf("%s: --%s is gone", name, long)
+				case takesValue != (now.NoOptDefVal == ""), short != "" && short != "-"+now.Shorthand+",":
+					t.Errorf("%s: %s is written differently now", name, was)
+				}
+			}
+		}
+	})
+}
+
+func TestReleasedRunsKeepTheirVerdicts(t *testing.T) {
+	eachRelease(t, func(t *testing.T, dir string) {
+		for name, exit := range map[string]int{"passed": verdict.ExitHeld, "failed": verdict.ExitViolated} {
+			before, err := verdict.Load(filepath.Join(dir, name))
+			if err != nil {
+				t.Fatal(err)
+			}
+			now, err := harness.Judge(filepath.Join(dir, name))
+			if err != nil || now.Verdict.Exit() != exit || now.Verdict.Partial || now.Counts.Attempts != before.Counts.Attempts {
+				t.Errorf("%s: %v; %s; %q", name, err, now.Verdict.Sentence(), now.Verdict.Doubts)
+			}
+			for _, was := range before.Verdict.Findings {
+				same := func(f verdict.Finding) bool { return f.Invariant == was.Invariant && f.Status == was.Status }
+				judged := was.Status == verdict.Held || was.Status == verdict.Violated
+				if judged && !slices.ContainsFunc(now.Verdict.Findings, same) {
+					t.Errorf("%s: %s is no longer %v", name, was.Invariant, was.Status)
+				}
+			}
+		}
+	})
+}
+
+func TestReleasedTargetFilesStillOpen(t *testing.T) {
+	eachRelease(t, func(t *testing.T, dir string) {
+		got, err := target.Load(filepath.Join(dir, "init.yaml"))
+		if err != nil || got.Request.Body.Text != `{"item": "text"}` || got.Contract.Profile != "ietf" || got.Evidence.HTTP.Path == "" {
+			t.Errorf("%v: %+v", err, got)
+		}
+	})
+}
+
+func TestReleasedSchedulesStillShowTheirRace(t *testing.T) {
+	t.Parallel()
+	eachRelease(t, func(t *testing.T, dir string) {
+		saved := filepath.Join(filepath.Base(dir), "schedule.json")
+		out, exit := besideReleased(t, "explore", "--target", "orders.yaml", "--json", "--replay", saved)
+		if searched := strings.Contains(out, `"schedules"`); exit != verdict.ExitViolated || searched {
+			t.Errorf("exit code %d: %s", exit, out)
+		}
+	})
+}
+
+// besideReleased runs the program in a copy of the released files and their service.
+func besideReleased(t *testing.T, args ...string) (output string, exit int) {
+	t.Helper()
+	dir := t.TempDir()
+	if out, err := exec.Command("cp", "-R", released+"/.", "testdata/node/server.js", "testdata/node/pg.js", dir).CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	return runIn(t, dir, nil, args...)
+}
+
+// runIn runs the program in dir, with more variables, and returns all that it printed.
+func runIn(t *testing.T, dir string, env []string, args ...string) (output string, exit int) {
+	t.Helper()
+	cmd := exec.CommandContext(t.Context(), "idemstorm", args...) // TestMain has put it first in PATH
+	cmd.Dir, cmd.Env = dir, append(os.Environ(), env...)
+	out, err := cmd.CombinedOutput()
+	if cmd.ProcessState == nil {
+		t.Fatal(err)
+	}
+	return string(out), cmd.ProcessState.ExitCode()
+}

@@ -1,0 +1,81 @@
+package apiguard
+
+import (
+	"flag"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+)
+
+var release = flag.String("release", "", "folder with the source of a release, to save as testdata/NAME-OF-THE-FOLDER.txtar")
+
+// allowed are the changes that break no program.
+var allowed = []string{
+	// The newest format that is read. Older files still open.
+	"github.com/idemstorm/idemstorm/harness/target: Version: value changed from 1 to 2",
+}
+
+func TestProgramsWrittenForAReleaseStillCompile(t *testing.T) {
+	if *release != "" {
+		save(t, *release)
+	}
+	current, err := Compile("../../..")
+	check(t, err)
+	files, _ := filepath.Glob("testdata/*.txtar")
+	if len(files) == 0 {
+		t.Fatal("no release is saved")
+	}
+	for _, file := range files {
+		description, err := os.ReadFile(file)
+		check(t, err)
+		breaks, err := Breaks(Parse(description, current), current)
+		check(t, err)
+		for _, change := range breaks {
+			if !slices.Contains(allowed, change) {
+				t.Errorf("since %s: %s", file, change)
+			}
+		}
+	}
+}
+
+func save(t *testing.T, dir string) {
+	api, err := Compile(dir)
+	check(t, err)
+	description, err := Describe(api)
+	check(t, err)
+	check(t, os.WriteFile(filepath.Join("testdata", filepath.Base(dir)+".txtar"), description, 0o644))
+}
+
+func TestAMovedTypeIsStillGuarded(t *testing.T) {
+	const declarations = "type T struct{ N int; hidden bool }\nfunc (*T) Run(int)\n"
+	description, err := Describe(Parse([]byte("-- m/a --\npackage a\nfunc New() *T\n"+declarations), nil))
+	check(t, err)
+	const moved = "-- m/a --\npackage a\nimport \"m/internal/b\"\ntype T = b.T\nfunc New() *T\n-- m/internal/b --\npackage b\n" + declarations
+	for _, c := range []struct{ from, to, want string }{
+		{"hidden bool", "Added string", ""},
+		{"N int", "M int", "T.N: removed"},
+		{"N int", "N string", "T.N: changed from int to string"},
+		{"Run(int)", "Start(int)", "(*T).Run: removed"},
+		{"Run(int)", "Run()", "(*T).Run: changed"},
+		{"hidden bool", "hidden []bool", "old is comparable"},
+		{"New()", "Make()", "New: removed"},
+		{"-- m/a", "-- m/c", "m/a: removed"},
+	} {
+		current := Parse([]byte(strings.Replace(moved, c.from, c.to, 1)), nil)
+		current.Paths = current.Paths[:1]
+		breaks, err := Breaks(Parse(description, nil), current)
+		check(t, err)
+		if got := strings.Join(breaks, "\n"); !strings.Contains(got, c.want) || c.want == "" && got != "" {
+			t.Errorf("%s becomes %s: got %q, want %q", c.from, c.to, got, c.want)
+		}
+	}
+}
+
+func check(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}

@@ -1,0 +1,143 @@
+package apiguard
+
+import (
+	"fmt"
+	"go/constant"
+	"go/token"
+	"go/types"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"golang.org/x/tools/txtar"
+)
+
+// Describe writes an API as an archive with one Go file for each package. A type of an internal package is declared in the
+// place of its first public alias: users see no difference, but apidiff would take it for another type.
+func Describe(api API) ([]byte, error) {
+	var packages []*types.Package
+	public := map[string]types.Object{}
+	for _, path := range api.Paths {
+		p, err := api.Import(path)
+		if err != nil {
+			return nil, err
+		}
+		packages = append(packages, p)
+		for _, name := range p.Scope().Names() {
+			o, ok := p.Scope().Lookup(name).(*types.TypeName)
+			if !ok || !o.Exported() || !o.IsAlias() {
+				continue
+			}
+			if full := spell(types.Unalias(o.Type())); strings.Contains(full, "/internal/") && public[full] == nil {
+				public[full] = o
+			}
+		}
+	}
+	var archive txtar.Archive
+	for _, p := range packages {
+		d := describer{p, public, map[string]string{}}
+		archive.Files = append(archive.Files, txtar.File{Name: p.Path(), Data: []byte(d.file())})
+	}
+	return txtar.Format(&archive), nil
+}
+
+type describer struct {
+	pkg     *types.Package
+	public  map[string]types.Object // aliases, by the spelling of their internal types
+	imports map[string]string       // paths by name
+}
+
+var (
+	identifier = regexp.MustCompile(`\w+`)
+	qualified  = regexp.MustCompile(`«(.*?)»\.(\w+)`)
+	madeUp     = regexp.MustCompile(`#\w+ `) // the compiler's name for a result without one
+)
+
+func markPath(p *types.Package) string { return "«" + p.Path() + "»" }
+
+func spell(t types.Type) string { return madeUp.ReplaceAllString(types.TypeString(t, markPath), "") }
+
+// file declares the exported names, and the unexported types that these mention.
+func (d describer) file() string {
+	scope := d.pkg.Scope()
+	names := slices.DeleteFunc(scope.Names(), func(name string) bool { return !token.IsExported(name) })
+	var head, body strings.Builder
+	for i := 0; i < len(names); i++ {
+		text := qualified.ReplaceAllStringFunc(d.declaration(scope.Lookup(names[i])), d.qualify)
+		fmt.Fprintln(&body, text)
+		for _, word := range identifier.FindAllString(text, -1) {
+			if _, isType := scope.Lookup(word).(*types.TypeName); isType && !slices.Contains(names, word) {
+				names = append(names, word)
+			}
+		}
+	}
+	fmt.Fprintln(&head, "package", d.pkg.Name())
+	for _, name := range slices.Sorted(maps.Keys(d.imports)) {
+		fmt.Fprintf(&head, "import %s %q\n", name, d.imports[name])
+	}
+	return head.String() + body.String()
+}
+
+func (d describer) declaration(object types.Object) string {
+	switch o := object.(type) {
+	case *types.Const:
+		kind, value := " "+spell(o.Type()), o.Val().ExactString()
+		if strings.HasPrefix(kind, " untyped ") {
+			kind = ""
+		}
+		if o.Val().Kind() == constant.Float {
+			value = "1.0 * " + value // a fraction
+		}
+		return fmt.Sprintf("const %s%s = %s", o.Name(), kind, value)
+	case *types.Func:
+		return "func " + o.Name() + strings.TrimPrefix(spell(o.Type()), "func") + " {}" // a generic function needs a body
+	case *types.TypeName:
+		if named, ok := types.Unalias(o.Type()).(*types.Named); ok && (!o.IsAlias() || d.public[spell(named)] == o) {
+			return namedType(named)
+		}
+	}
+	return madeUp.ReplaceAllString(types.ObjectString(object, markPath), "")
+}
+
+func namedType(t *types.Named) string {
+	text := fmt.Sprintf("type %s %s", spell(t), spell(visible(t.Underlying())))
+	for m := range t.Methods() {
+		if m.Exported() {
+			signature := strings.TrimPrefix(spell(m.Type()), "func")
+			text += fmt.Sprintf("\nfunc (%s) %s%s", spell(m.Signature().Recv().Type()), m.Name(), signature)
+		}
+	}
+	return text
+}
+
+// visible leaves out the tags and the unexported fields of a struct. It keeps whether the struct can be compared.
+func visible(t types.Type) types.Type {
+	s, ok := t.(*types.Struct)
+	if !ok {
+		return t
+	}
+	fields := slices.DeleteFunc(slices.Collect(s.Fields()), func(f *types.Var) bool { return !f.Exported() && !f.Embedded() })
+	if types.Comparable(types.NewStruct(fields, nil)) != types.Comparable(s) {
+		fields = append(fields, types.NewField(token.NoPos, nil, "_", types.NewSlice(types.Typ[types.Int]), false))
+	}
+	return types.NewStruct(fields, nil)
+}
+
+// qualify turns a name with its marked path into Go, and notes the import that it needs.
+func (d describer) qualify(spelled string) string {
+	parts := qualified.FindStringSubmatch(spelled)
+	path, name := parts[1], parts[2]
+	if alias := d.public[spelled]; alias != nil {
+		path, name = alias.Pkg().Path(), alias.Name()
+	}
+	if path == d.pkg.Path() {
+		return name
+	}
+	short := identifier.FindString(path[strings.LastIndex(path, "/")+1:])
+	for d.pkg.Scope().Lookup(short) != nil || d.imports[short] != "" && d.imports[short] != path {
+		short += "_"
+	}
+	d.imports[short] = path
+	return short + "." + name
+}

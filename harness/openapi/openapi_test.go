@@ -70,9 +70,9 @@ func TestAnOperationIsReadWithAllThatATargetFileNeeds(t *testing.T) {
 func TestAnUnusableDocumentIsRefusedWithAHint(t *testing.T) {
 	for text, want := range map[string]string{
 		"":                              "no OpenAPI 3 document",
-		"- a":                           "neither YAML nor JSON",
+		"- a":                           "no OpenAPI 3 document",
 		`{"openapi": "3.1.0"`:           "neither YAML nor JSON",
-		`{"swagger": "2.0"}`:            "no OpenAPI 3 document",
+		`{"swagger": "1.2"}`:            "no OpenAPI 3 document",
 		`{"openapi": "3.1.0"}`:          "no operation changes anything",
 		shop:                            "name one of createOrder, refund",
 		"openapi: 3.0.0\npaths: [a, b]": "in /paths",

@@ -1,0 +1,133 @@
+package openapi
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"regexp"
+	"strings"
+
+	"go.yaml.in/yaml/v4"
+
+	"github.com/idemstorm/idemstorm/harness/internal/textfile"
+)
+
+// object is a mapping of a document.
+type object = map[string]any
+
+// The limits that docs/files.md states.
+const (
+	maxNesting  = 200
+	maxRepeated = 8 << 20 // bytes that aliases may stand for
+	valueSize   = 50      // counted for each value beside its text
+)
+
+var errNesting = fmt.Errorf("nested deeper than the limit of %d levels; check the brackets, aliases and references", maxNesting)
+
+// parse reads YAML or JSON into plain values, without asking what they mean.
+func parse(data []byte) (value any, err error) {
+	if err := textfile.OpenAPI.Check(int64(len(data))); err != nil {
+		return nil, err
+	}
+	text, err := textfile.Text(data)
+	if err = cmp.Or(err, textfile.CheckUTF8([]byte(text))); err != nil {
+		return nil, err
+	}
+	if json.Unmarshal([]byte(text), &value) == nil {
+		return value, nil
+	}
+	var c converter
+	for decoder := yaml.NewDecoder(strings.NewReader(text)); ; {
+		var document yaml.Node
+		switch err := decoder.Decode(&document); {
+		case errors.Is(err, io.EOF):
+			return value, nil
+		case err != nil && strings.Contains(err.Error(), "depth"):
+			return nil, errNesting
+		case err != nil:
+			return nil, fmt.Errorf("this is neither YAML nor JSON: %w", err)
+		case len(document.Content) == 0 || document.Content[0].ShortTag() == "!!null":
+			continue
+		case value != nil:
+			return nil, fmt.Errorf("line %d: a second YAML document begins here; remove the line ---", document.Line)
+		}
+		if value, err = c.convert(document.Content[0], 0, false); err != nil {
+			return nil, err
+		}
+	}
+}
+
+// converter turns YAML into the values of JSON. Keys, dates and numbers such as 0123 stay texts. Of two equal keys the
+// last one counts, as in JSON.
+type converter struct{ repeated int }
+
+var jsonNumber = regexp.MustCompile(`^-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][-+]?\d+)?$`)
+
+func (c *converter) convert(n *yaml.Node, depth int, inAlias bool) (_ any, err error) {
+	if inAlias {
+		c.repeated += valueSize + len(n.Value)
+	}
+	switch {
+	case depth > maxNesting:
+		return nil, fmt.Errorf("line %d: %w", n.Line, errNesting)
+	case c.repeated > maxRepeated:
+		return nil, fmt.Errorf("line %d: aliases stand for more than the limit of %d MiB; use $ref", n.Line, maxRepeated>>20)
+	case n.Kind == yaml.AliasNode:
+		return c.convert(n.Alias, depth+1, true)
+	case n.Kind == yaml.ScalarNode:
+		return scalar(n), nil
+	}
+	content := make([]any, len(n.Content))
+	for i, inner := range n.Content {
+		if content[i], err = c.convert(inner, depth+1, inAlias); err != nil {
+			return nil, err
+		}
+	}
+	if n.Kind == yaml.SequenceNode {
+		return content, nil
+	}
+	out := object{}
+	for i := 0; i+1 < len(content); i += 2 {
+		out[fmt.Sprint(content[i])] = content[i+1]
+	}
+	merged := append([]any{out["<<"]}, asList(out["<<"])...)
+	delete(out, "<<")
+	for _, source := range merged {
+		for key, value := range asObject(source) {
+			if _, has := out[key]; !has {
+				out[key] = value
+			}
+		}
+	}
+	return out, nil
+}
+
+func scalar(n *yaml.Node) any {
+	switch tag := n.ShortTag(); {
+	case tag == "!!null":
+		return nil
+	case tag == "!!bool":
+		return strings.EqualFold(n.Value, "true")
+	case tag != "!!str" && jsonNumber.MatchString(n.Value):
+		return json.Number(n.Value)
+	}
+	return n.Value
+}
+
+// asObject, asList and asText return the zero value for a value of another kind.
+func asObject(v any) object {
+	o, _ := v.(object)
+	return o
+}
+
+func asList(v any) []any {
+	list, _ := v.([]any)
+	return list
+}
+
+func asText(v any) string {
+	text, _ := v.(string)
+	return text
+}

@@ -64,7 +64,7 @@ func Suite(suite string) ([]Scenario, error) {
 
 // Find returns the built-in scenario of that name, or loads the file of that path when it looks like one. A built-in scenario is in the file of its name.
 func Find(nameOrFile string) (Scenario, error) {
-	if ext := path.Ext(nameOrFile); ext == ".yaml" || ext == ".yml" || strings.ContainsRune(nameOrFile, os.PathSeparator) {
+	if ext := strings.ToLower(path.Ext(nameOrFile)); ext == ".yaml" || ext == ".yml" || strings.ContainsRune(nameOrFile, os.PathSeparator) {
 		return Load(nameOrFile)
 	}
 	if data, err := files.ReadFile(nameOrFile + ".yaml"); err == nil {

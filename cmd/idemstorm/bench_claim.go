@@ -33,8 +33,9 @@ type benchFlags struct {
 func newBenchClaimCommand() *cobra.Command {
 	var f benchFlags
 	cmd := &cobra.Command{
-		Use:   "claim",
-		Short: "Compare the claim strategies with each other and with pgbench",
+		Use:    "claim",
+		PreRun: announceSelfTest,
+		Short:  "Compare the claim strategies with each other and with pgbench",
 		Long: `Bench claim measures claim strategies on the bundled server and a throwaway PostgreSQL server. It reports the latency of first requests,
 concurrent duplicates and replays, the throughput, and the database work for each request.
 

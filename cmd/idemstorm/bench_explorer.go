@@ -29,8 +29,9 @@ type explorerFlags struct {
 func newBenchExplorerCommand() *cobra.Command {
 	f := explorerFlags{strategies: []string{contract.Strategies[0].Name}}
 	cmd := &cobra.Command{
-		Use:   "explorer",
-		Short: "Measure how many schedules of two duplicates the explorer runs per second",
+		Use:    "explorer",
+		PreRun: announceSelfTest,
+		Short:  "Measure how many schedules of two duplicates the explorer runs per second",
 		Long: `Bench explorer repeatedly explores all orders of two duplicates' statements, and reports how many schedules per second it runs and checks.
 docs/bench/explorer.sh compares this with the same two requests without the explorer, and also measures three duplicates, isolation levels and
 crash points.

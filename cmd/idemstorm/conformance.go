@@ -70,6 +70,9 @@ func (f runFlags) conformance(cmd *cobra.Command, request conformance.Request) (
 	if err != nil {
 		return exitWith(verdict.ExitUsage, err)
 	}
+	if request.URL+f.file == "" {
+		announceBundled(w, false, f.quiet || f.json)
+	}
 	postgres, err := f.openPostgres(ctx)
 	if err != nil {
 		return stoppedOr(ctx, unreachable(err))

@@ -193,6 +193,9 @@ func runExplore(ctx context.Context, w io.Writer, f exploreFlags, cmd *cobra.Com
 	if saved != nil {
 		f.opts = f.opts.FromSetup(saved.Setup)
 	}
+	if f.target == "" {
+		announceBundled(w, f.replay+f.opts.Variant+f.opts.Strategy != "", f.quiet || f.json)
+	}
 	f.show = newProgress(f.quiet || f.json)
 	f.show.Phase("start", 0)
 	if f.workers > 0 || f.queue != "" {

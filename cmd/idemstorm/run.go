@@ -110,10 +110,10 @@ func runScenarios(ctx context.Context, stdout io.Writer, f runFlags, args []stri
 		f.seed = newSeed()
 	}
 	out := newOutput(stdout, f)
+	if f.file == "" {
+		announceBundled(stdout, f.variant+f.strategy != "", f.quiet || f.json)
+	}
 	if !f.quiet && !f.json {
-		if f.file == "" && f.suite+f.variant+f.strategy == "" {
-			fmt.Fprintln(stdout, "Testing the bundled order server, since no target file is named. Your own service: idemstorm run my-service.yaml")
-		}
 		if hosts := f.target.LoadHosts(); len(hosts) > 0 {
 			fmt.Fprintf(stdout, "Sending load to %s: at most %v requests per second, and %d in total for each scenario.\n", strings.Join(hosts, ", "), f.rate, f.total)
 		}

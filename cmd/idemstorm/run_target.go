@@ -2,14 +2,17 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
-	"github.com/goccy/go-yaml"
 	"github.com/spf13/cobra"
 
+	"github.com/idemstorm/idemstorm/harness/specfile"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/testbed"
 	"github.com/idemstorm/idemstorm/reports"
@@ -34,7 +37,7 @@ const (
 
 func (t *targetFlags) add(cmd *cobra.Command) {
 	flags := cmd.Flags()
-	flags.StringVar(&t.file, "target", "", "target file of the server under test, see docs/target-file.md (default: the bundled order server)")
+	flags.StringVar(&t.file, "target", "", "target file of the server under test, see docs/target-file.md (default: idemstorm.yaml, else the bundled order server)")
 	t.addOwnHostsFlag(cmd)
 	flags.Float64Var(&t.rate, "max-rate", remoteRate, "maximum requests per second to a target on another host")
 	flags.Int64Var(&t.total, "max-total", remoteTotal, "maximum requests in each scenario to a target on another host")
@@ -44,19 +47,13 @@ func (t *targetFlags) addOwnHostsFlag(cmd *cobra.Command) {
 	cmd.Flags().StringArrayVar(&t.owned, "i-own-this-target", nil, "confirm that you own this host of the target file and allow load on it (default: only this machine is allowed)")
 }
 
-// takeDefault takes idemstorm.yaml in the working directory if no target file is named.
-func (t *targetFlags) takeDefault() {
-	const name = "idemstorm.yaml"
-	if _, err := os.Stat(name); t.file == "" && err == nil {
-		t.file = name
-	}
-}
-
 // takeArgument takes a target file out of the arguments: `run shop.yaml` means `run --target shop.yaml`. It returns the other arguments.
 func (t *targetFlags) takeArgument(args []string) (rest []string, err error) {
 	for _, arg := range args {
-		switch {
-		case !isTargetFile(arg):
+		switch is, err := isTargetFile(arg); {
+		case err != nil:
+			return nil, err
+		case !is:
 			rest = append(rest, arg)
 		case t.file != "":
 			return nil, fmt.Errorf("%s and %s are both target files; name one", t.file, arg)
@@ -68,23 +65,25 @@ func (t *targetFlags) takeArgument(args []string) (rest []string, err error) {
 }
 
 // isTargetFile tells a target file from a scenario by its fields.
-func isTargetFile(path string) bool {
-	if ext := filepath.Ext(path); ext != ".yaml" && ext != ".yml" {
-		return false
+func isTargetFile(path string) (bool, error) {
+	if ext := strings.ToLower(filepath.Ext(path)); ext != ".yaml" && ext != ".yml" {
+		return false, nil
 	}
-	data, err := os.ReadFile(path)
-	if err != nil {
-		return false // the search for a scenario reports it
+	data, err := specfile.Read(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return false, nil // the search for a scenario reports it
+	} else if err != nil {
+		return false, err
 	}
 	var fields map[string]any
-	if yaml.Unmarshal(data, &fields) != nil {
-		return false
+	if err := specfile.Peek(path, data, &fields); err != nil {
+		return false, err
 	}
 	_, scenario := fields["workload"]
 	return !scenario && slices.ContainsFunc([]string{"start", "url", "request", "endpoints", "evidence"}, func(name string) bool {
 		_, found := fields[name]
 		return found
-	})
+	}), nil
 }
 
 // orderServer returns the bundled order server. Its name has no directory, since commands start in the directory of their target file.
@@ -101,6 +100,9 @@ func (t *targetFlags) load() (err error) {
 	}
 	if err != nil {
 		return err
+	}
+	for _, warning := range t.target.Warnings() {
+		warn(warning)
 	}
 	return t.target.CheckOwnHosts(t.owned)
 }

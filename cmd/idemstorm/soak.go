@@ -31,8 +31,9 @@ type soakFlags struct {
 func newSoakCommand() *cobra.Command {
 	var f soakFlags
 	cmd := &cobra.Command{
-		Use:   "soak",
-		Short: "Soak-test correct servers to catch false positives",
+		Use:    "soak",
+		PreRun: announceSelfTest,
+		Short:  "Soak-test correct servers to catch false positives",
 		Long: `Soak runs a suite against the correct bundled server again and again: with 1, 2 and 4 replicas, every isolation level, every claim strategy,
 and a new seed each time. Any violation is a false alarm.
 

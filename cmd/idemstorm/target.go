@@ -30,24 +30,29 @@ func newTargetCheckCommand() *cobra.Command {
 	var f runFlags
 	var locks bool
 	cmd := &cobra.Command{
-		Use:   "check FILE",
+		Use:   "check [FILE]",
 		Short: "Check a target file with a few requests",
 		Long: `Check reads a target file (docs/target-file.md) and starts the server, or connects to the running one. It sends one request with a new key,
 repeats it, and reads the evidence. Then it prints what works, what fails, and what run and explore will check. A running service executes these
-requests, so it gets a few real orders.
+requests, so it gets a few real orders. Without FILE it reads idemstorm.yaml or idemstorm.yml.
 
 Exit codes: 0 everything works; 2 the file is invalid or does not fit the service; 3 the service or its database did not start or could not be
 reached; 5 something fails, so a test run would be inconclusive.`,
 		Example: `  idemstorm target check my-service.yaml
   idemstorm target check my-service.yaml --lock-lifetime`,
-		Args: cobra.ExactArgs(1),
+		Args: cobra.MaximumNArgs(1),
 	}
 	f.addOwnHostsFlag(cmd)
 	cmd.Flags().StringVar(&f.pgBin, "pg-bin", "", "PostgreSQL bin directory (default: auto-detected)")
 	cmd.Flags().BoolVar(&locks, "lock-lifetime", false, "also measure lock_lifetime: how long a key stays locked after its request has stopped (takes up to 70 s)")
 	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {
 		ctx, w := cmd.Context(), cmd.OutOrStdout()
-		f.file = args[0]
+		if len(args) > 0 {
+			f.file = args[0]
+		}
+		if f.takeDefault(); f.file == "" {
+			return errors.New("there is no idemstorm.yaml here; name a target file, or create one with: idemstorm target init --out idemstorm.yaml")
+		}
 		if err := f.load(); err != nil {
 			return exitWith(verdict.ExitUsage, err)
 		}

@@ -26,8 +26,8 @@ func newTargetInitCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "init",
 		Short: "Create a target file from an OpenAPI document or from your answers",
-		Long: `Init writes a target file with comments for you to complete. From an OpenAPI 3 document, in YAML or JSON, it reads the server, path, method,
-key header and authentication, and creates a body that matches the schema. Without a document it asks questions on the terminal.`,
+		Long: `Init writes a target file with comments for you to complete. From an OpenAPI 3 or Swagger 2 document, it reads the server, path, method,
+key and authentication, and creates a body that matches the schema. Without a document it asks questions on the terminal.`,
 		Example: `  idemstorm target init --openapi api.yaml --operation createOrder --out my-service.yaml
   idemstorm target init --out my-service.yaml`,
 		Args: cobra.NoArgs,
@@ -61,7 +61,7 @@ key header and authentication, and creates a body that matches the schema. Witho
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&document, "openapi", "", "OpenAPI 3 document, YAML or JSON (default: ask on the terminal)")
+	flags.StringVar(&document, "openapi", "", "OpenAPI 3 or Swagger 2 document, YAML or JSON (default: ask on the terminal)")
 	flags.StringVar(&operation, "operation", "", `operation in the document, by its id or as "POST /orders" (default: the only POST operation)`)
 	flags.StringVar(&out, "out", "", "file to create (default: standard output)")
 	flags.BoolVar(&ask, "ask", false, "ask questions even if standard input is not a terminal")
@@ -69,19 +69,18 @@ key header and authentication, and creates a body that matches the schema. Witho
 }
 
 func readOpenAPI(file, operation string) (target.Draft, error) {
-	data, err := os.ReadFile(file)
+	o, err := openapi.ReadFile(file, operation)
 	if err != nil {
-		return target.Draft{}, fmt.Errorf("--openapi: %w", err)
-	}
-	o, err := openapi.Read(file, data, operation)
-	if err != nil {
-		return target.Draft{}, fmt.Errorf("%s: %w", file, err)
+		return target.Draft{}, err
 	}
 	d := target.Draft{
 		Name: reportName(o.Title), Method: o.Method, Path: o.Path, Body: o.Body, Header: o.Header, Auth: o.Auth,
+		KeyIn: o.KeyIn, KeyName: o.KeyName,
 		Notes: append(o.Notes, "evidence: the document does not say where to count executions; write a source"),
 	}
-	if o.Header == "" {
+	if o.KeyName != "" {
+		d.Notes = append(d.Notes, "key.name: it was chosen by its name")
+	} else if o.Header == "" {
 		d.Notes = append(d.Notes, "key.header: the document has no parameter for it")
 	}
 

@@ -37,6 +37,8 @@ Exit codes: 0 ended by a signal; 2 a mistake in the command, or another version 
 			}
 			if named.takeDefault(); named.file != "" {
 				cmd.PrintErrln("target file:", named.file)
+			} else {
+				announceBundled(cmd.ErrOrStderr(), false, false)
 			}
 			if err := named.load(); err != nil {
 				return err

@@ -84,8 +84,9 @@ type zooFlags struct {
 func newZooRunCommand() *cobra.Command {
 	var f zooFlags
 	cmd := &cobra.Command{
-		Use:   "run [VARIANT…]",
-		Short: "Check that the scenarios detect every broken variant",
+		Use:    "run [VARIANT…]",
+		PreRun: announceSelfTest,
+		Short:  "Check that the scenarios detect every broken variant",
 		Long: `Run tests all variants, or the named ones, with the scenarios that must detect them. It prints the violated invariant, and the number of
 operations and the time until the violation.
 

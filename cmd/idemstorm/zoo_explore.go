@@ -28,8 +28,9 @@ type zooExploreFlags struct {
 func newZooExploreCommand() *cobra.Command {
 	var f zooExploreFlags
 	cmd := &cobra.Command{
-		Use:   "explore [VARIANT…]",
-		Short: "Check that the explorer detects the broken variants",
+		Use:    "explore [VARIANT…]",
+		PreRun: announceSelfTest,
+		Short:  "Check that the explorer detects the broken variants",
 		Long: `Explore searches all variants, or the named ones, for their bug: it runs concurrent requests in every order of their SQL statements, or injects
 a failure at every statement, until an invariant breaks. With --runs it repeats each search and checks that it finds the same counterexample:
 the same statements of the same requests in the same order, with the same outcome.

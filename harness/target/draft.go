@@ -21,6 +21,8 @@ type Draft struct {
 	Path       string
 	Body       string
 	Header     string // of the key
+	KeyIn      string // body or query, instead of Header
+	KeyName    string // the member or parameter there
 	Profile    string
 	Marker     string // response header that marks replays, if it is not the profile's
 	Auth       map[string]string

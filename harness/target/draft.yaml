@@ -28,7 +28,9 @@ request:
 {{- end}}
 # other_body: ''    # a different request; it is sent under a used key
 # refused_body: ''  # a request that the service refuses with 4xx
-{{- if ne .Header "Idempotency-Key"}}
+{{- if .KeyName}}
+key: {in: {{.KeyIn}}, name: {{yaml .KeyName}}}
+{{- else if ne .Header "Idempotency-Key"}}
 key: {header: {{yaml .Header}}}
 {{- end}}
 {{- if .Auth}}

@@ -197,7 +197,7 @@ func classOf(answer string) string {
 		return answer
 	case "cut":
 		return "unsent"
-	case "in-flight", "previous-failed", "stale", "mismatch":
+	case "in-flight", "try-again", "previous-failed", "stale", "mismatch":
 		return "conflict"
 	case "malformed", "gated", "store-down", "rejected":
 		return "refused"

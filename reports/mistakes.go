@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/history"
 	"github.com/idemstorm/idemstorm/harness/verdict"
@@ -79,7 +78,7 @@ func (e example) unsettledCause() string {
 	switch {
 	case len(told) == 0 || told[len(told)-1].Outcome != history.Returned:
 		return hangs
-	case told[len(told)-1].Status/100 == 5:
+	case told[len(told)-1].Status/100 == 5, told[len(told)-1].Class == "failed":
 		return stillFails
 	}
 	return cures["recovers"]
@@ -103,7 +102,7 @@ func (e example) executedAgain(scenario string) string {
 	}
 	// Two successes with different answers are those of two executions.
 	slices.SortStableFunc(told, func(a, b attempt) int { return cmp.Compare(a.DoneNS, b.DoneNS) })
-	succeeded := func(a attempt) bool { return a.Outcome == history.Returned && contract.Success(a.Status) }
+	succeeded := func(a attempt) bool { return slices.Contains([]string{"fresh", "done", "replay"}, a.Class) }
 	if i := slices.IndexFunc(told, succeeded); i >= 0 {
 		if n := slices.IndexFunc(told, func(a attempt) bool { return succeeded(a) && !bytes.Equal(a.Body, told[i].Body) }); n > i {
 			met := slices.ContainsFunc(e.Attempts, func(a attempt) bool {

@@ -143,7 +143,7 @@ func answerText(a schedule.Answer) string {
 	if a.Status == 0 {
 		return answerWord(a.Class)
 	}
-	return fmt.Sprintf("%d %s", a.Status, answerWord(a.Class))
+	return fmt.Sprintf("%d %s", a.Shown(), answerWord(a.Class))
 }
 
 // Own is how the step itself ended, if it did before the next was released.

@@ -22,7 +22,7 @@ const (
 
 // answerOrder is the order in which bars are stacked, from the bottom: executed, replayed, refused, in doubt. Other answers follow by name.
 var answerOrder = []string{
-	"fresh", "replay", "in-flight", "previous-failed", "stale", "mismatch", "malformed", "gated", "store-down", "rejected",
+	"fresh", "replay", "in-flight", "try-again", "previous-failed", "stale", "mismatch", "malformed", "gated", "store-down", "rejected",
 	"failed", "", "lost", "unsent",
 }
 
@@ -33,7 +33,7 @@ var outcomes = []struct {
 }{
 	{"executed", "fill-fresh", []string{"fresh", "done"}},
 	{"replayed", "fill-replay", []string{"replay"}},
-	{"refused", "fill-refused", []string{"in-flight", "previous-failed", "stale", "mismatch", "malformed", "gated", "rejected"}},
+	{"refused", "fill-refused", []string{"in-flight", "try-again", "previous-failed", "stale", "mismatch", "malformed", "gated", "rejected"}},
 	{"failed (5xx)", "fill-failed", []string{"failed", "store-down"}},
 	{"no answer", "fill-lost", []string{"lost", "unsent", "cut"}},
 	{"not in the contract", "fill-other", nil},

@@ -43,7 +43,7 @@ var statusWords = map[verdict.Status]string{
 var answerWords = map[string]string{
 	"fresh": "executed", "done": "success", "replay": "replayed", "in-flight": "in progress", "previous-failed": "failed before",
 	"stale": "abandoned", "mismatch": "other request", "store-down": "key store down", "gated": "switched off", "rejected": "refused",
-	"lost": "no answer", "": "not in the contract", "unknown": "not in the contract",
+	"try-again": "try again", "lost": "no answer", "": "not in the contract", "unknown": "not in the contract",
 }
 
 // answerWord is the plain word for an answer.

@@ -22,7 +22,7 @@ import (
 const byAnswers = "answers"
 
 // countByAnswers counts the executions of a run by the ids in its successful answers.
-func countByAnswers(dir string) func(context.Context, harness.Names) ([]evidence.Execution, error) {
+func countByAnswers(dir string, c contract.Contract) func(context.Context, harness.Names) ([]evidence.Execution, error) {
 	return func(_ context.Context, asked harness.Names) (found []evidence.Execution, err error) {
 		ops, events, err := readFacts(dir)
 		if errors.Is(err, fs.ErrNotExist) { // before the traffic, one request was answered with success
@@ -32,11 +32,12 @@ func countByAnswers(dir string) func(context.Context, harness.Names) ([]evidence
 			return found, nil
 		}
 		slices.SortStableFunc(events, func(a, b history.Event) int { return cmp.Compare(doneAt(a), doneAt(b)) })
-		member, seen := idMember(ops, events), map[string]bool{}
+		p := scenarioRun{contract: c, ops: ops, events: events}
+		member, seen := p.idMember(), map[string]bool{}
 		for _, withID := range []bool{true, false} {
 			for _, e := range events {
 				a := e.Attempt
-				if a == nil || !contract.Success(a.Status) || ops[a.Op-1].Key == "" {
+				if a == nil || !p.succeeded(*a) || ops[a.Op-1].Key == "" {
 					continue
 				}
 				o, id := ops[a.Op-1], members(a)[member]
@@ -71,7 +72,8 @@ var idName = regexp.MustCompile(`(?i)^(.*[_-])?(id|uuid)$|[a-z]I[dD]$`)
 var ownID = regexp.MustCompile(`(?i)request|trace|correlation|span|event|log`)
 
 // idMember finds the member of successful answers that is another one for each key, and so tells executions apart; "" if there is none.
-func idMember(ops []history.Operation, events []history.Event) string {
+func (p *scenarioRun) idMember() string {
+	ops, events := p.ops, p.events
 	type facts struct {
 		values  map[string]bool
 		repeats int // answers in which it stands in the request, too
@@ -79,7 +81,7 @@ func idMember(ops []history.Operation, events []history.Event) string {
 	found, keys := map[string]facts{}, map[string]bool{}
 	for _, e := range events {
 		a := e.Attempt
-		if a == nil || !contract.Success(a.Status) || ops[a.Op-1].Key == "" || keys[ops[a.Op-1].Key] {
+		if a == nil || !p.succeeded(*a) || ops[a.Op-1].Key == "" || keys[ops[a.Op-1].Key] {
 			continue
 		}
 		o := ops[a.Op-1]

@@ -115,7 +115,7 @@ func (s *service) counted(id, wrong string, situations ...contract.Situation) ou
 const noID = "the answers have no id that would tell two executions apart; a target file can say where to count them"
 
 func (s *service) hasNoEvidence(p *scenarioRun) bool {
-	return s.answersOnly && idMember(p.ops, p.events) == ""
+	return s.answersOnly && p.idMember() == ""
 }
 
 // unavailable says whether the answer may come from a proxy or a limiter, and so shows nothing of the service.
@@ -131,7 +131,7 @@ func checkString(s *service) outcome {
 			continue
 		}
 		o = outcome{verdict.Failed, fmt.Sprintf("it was answered %d", list[0].Status), s.alone, []int64{op.ID}}
-		if contract.Success(list[0].Status) {
+		if s.alone.succeeded(list[0]) {
 			o.result, o.why = verdict.Passed, ""
 			break
 		}
@@ -149,15 +149,15 @@ func checkString(s *service) outcome {
 func checkUnquoted(s *service) outcome {
 	o := outcome{result: verdict.Passed, from: s.alone, shown: s.alone.exampleOf(workload.Unquoted)}
 	first, again := s.alone.pair(o.shown)
-	id := idMember(s.alone.ops, s.alone.events)
+	id := s.alone.idMember()
 	switch {
-	case unavailable(first.Status) || contract.Success(first.Status) && unavailable(again.Status):
+	case unavailable(first.Status) || s.alone.succeeded(first) && unavailable(again.Status):
 		o.result, o.why = verdict.NotTested, "the service was not available"
 	case first.Status/100 == 4:
 		o.why = fmt.Sprintf("it was refused with %d", first.Status)
-	case !contract.Success(first.Status):
+	case !s.alone.succeeded(first):
 		o.result, o.why = verdict.Failed, fmt.Sprintf("it was answered %d", first.Status)
-	case !contract.Success(again.Status):
+	case !s.alone.succeeded(again):
 		o.result, o.why = verdict.Failed, fmt.Sprintf("it was taken as a key: the same request again was answered %d", again.Status)
 	case id == "" || members(&first)[id] == "":
 		o.result, o.why = verdict.NotTested, noID
@@ -175,7 +175,7 @@ func (s *service) otherRefused() string {
 	switch {
 	case len(list) == 0:
 		return "no other payload is known: give --other-body, or write other_body into the target file"
-	case !contract.Success(list[0].Status):
+	case !s.alone.succeeded(list[0]):
 		return fmt.Sprintf("the other payload was answered %d under a key of its own: give --other-body, or correct other_body in the target file", list[0].Status)
 	}
 	return ""
@@ -197,7 +197,7 @@ func checkOtherKey(s *service) outcome {
 		o.why = "each payload has a value of its own, and the service may refuse to take it twice"
 	case s.hasNoEvidence(s.alone):
 		o.why = noID
-	case !contract.Success(first.Status) || !contract.Success(again.Status):
+	case !s.alone.succeeded(first) || !s.alone.succeeded(again):
 		o.why = fmt.Sprintf("the second request was answered %d, which may have other reasons than the key", again.Status)
 	default:
 		o.result = verdict.Passed
@@ -257,13 +257,13 @@ func checkInProgress(s *service) outcome {
 		p = s.held
 	}
 	o := p.finding("answer-in_flight", "", contract.SameInFlight)
-	waits := contract.Success(o.last()) && (o.result == verdict.Failed && p.extraWait() >= noticeable || o.result == verdict.NotTested && p.answeredAfterHold())
+	waits := o.succeeded() && (o.result == verdict.Failed && p.extraWait() >= noticeable || o.result == verdict.NotTested && p.answeredAfterHold())
 	switch {
 	case o.result == verdict.Passed:
 		return o
 	case waits:
 		o.result, o.why = verdict.Failed, "the retry waited until the first request had ended"
-	case o.result == verdict.Failed && contract.Success(o.last()):
+	case o.result == verdict.Failed && o.succeeded():
 		o.result, o.why = verdict.NotTested, "the first request ended before its duplicates arrived"
 	case o.result == verdict.Failed:
 		o.why = fmt.Sprintf("it was answered %d", o.last())
@@ -290,7 +290,7 @@ func (p *scenarioRun) extraWait() int64 {
 	firsts := map[int64]int64{}
 	for _, o := range p.ops {
 		for _, a := range p.attempts[o.ID] {
-			if took := a.DoneNS - a.SentNS; o.Spelling == contract.SameInFlight.Probe() && contract.Success(a.Status) && (firsts[o.Group] == 0 || took < firsts[o.Group]) {
+			if took := a.DoneNS - a.SentNS; o.Spelling == contract.SameInFlight.Probe() && p.succeeded(a) && (firsts[o.Group] == 0 || took < firsts[o.Group]) {
 				firsts[o.Group] = took
 			}
 		}
@@ -319,7 +319,7 @@ func (p *scenarioRun) answeredAfterHold() bool {
 				continue
 			}
 			if slices.ContainsFunc(p.attempts[o.ID], func(a history.Attempt) bool {
-				return a.SentNS >= e.Held.FromNS && a.DoneNS > e.Held.UntilNS && contract.Success(a.Status) && (e.Held.Waiting > 0 || e.Held.UntilNS-a.SentNS >= noticeable)
+				return a.SentNS >= e.Held.FromNS && a.DoneNS > e.Held.UntilNS && p.succeeded(a) && (e.Held.Waiting > 0 || e.Held.UntilNS-a.SentNS >= noticeable)
 			}) {
 				return true
 			}
@@ -332,7 +332,7 @@ func checkMissing(s *service) outcome {
 	o := s.alone.finding("answer-missing_key", "", contract.KeyMissing)
 	if o.result == verdict.Failed {
 		o.why = fmt.Sprintf("it was answered %d", o.last())
-		if contract.Success(o.last()) {
+		if o.succeeded() {
 			o.result, o.why = verdict.NotTested, "this endpoint does not require a key"
 		}
 	}
@@ -346,7 +346,7 @@ func checkMismatchAnswer(s *service) outcome {
 	o := s.alone.finding("answer-mismatch", "", contract.OtherRequest)
 	if o.result == verdict.Failed {
 		o.why = fmt.Sprintf("it was answered %d", o.last())
-		if contract.Success(o.last()) && checkMismatchOnce(s).result != verdict.Failed {
+		if o.succeeded() && checkMismatchOnce(s).result != verdict.Failed {
 			o.result, o.why = verdict.NotTested, "the service does not compare payloads. Section 2.4 allows this, but a client that reuses a key by mistake gets no error"
 		}
 	}
@@ -386,7 +386,8 @@ func checkErrorLink(s *service) outcome {
 				continue
 			}
 			body := string(list[0].Body)
-			linked := len(list[0].Headers) > 0 || strings.Contains(body, "://") || strings.HasPrefix(gjson.Get(body, "type").String(), "/")
+			isLink := func(line string) bool { return strings.HasPrefix(line, "Link: ") }
+			linked := slices.ContainsFunc(list[0].Headers, isLink) || strings.Contains(body, "://") || strings.HasPrefix(gjson.Get(body, "type").String(), "/")
 			if linked || status == http.StatusConflict && strings.TrimSpace(body) != "" {
 				with = append(with, op.ID)
 			} else {

@@ -61,7 +61,9 @@ func Run(ctx context.Context, postgres *testbed.Postgres, o Options) (verdict.Co
 
 	// The draft leaves it open how a retry repeats the first answer, what makes two bodies the same, and what happens without the store.
 	o.Target = o.Target.WithOtherBodies()
-	o.Target.Answers, o.Target.Key.Format = target.Answers{}, target.KeyQuoted
+	declared := &o.Target.Answers
+	declared.Executed, declared.Replayed, declared.InFlight, declared.Mismatch, declared.Failed = nil, nil, nil, nil, nil
+	o.Target.Key.Format = target.KeyQuoted
 	o.Target.Contract = target.Contract{
 		Profile: "ietf", Replay: target.Replay{Does: "replays", Status: []int{200, 201, 202, 204}, Marker: "none"},
 		MismatchInFlight: anything, MalformedKey: anything, StoreDown: anything, Respelled: anything, Corrected: anything, OtherRequest: anything,
@@ -130,7 +132,7 @@ func (o Options) play(ctx context.Context, postgres *testbed.Postgres, name stri
 	dir := filepath.Join(o.Dir, name)
 	options := harness.Options{Scenario: s, Target: o.Target, Program: o.Program, Seed: o.Seed, Dir: dir, Limits: o.Limits}
 	if slices.Contains(o.Target.Evidence.Counted, byAnswers) {
-		options.Counters = []harness.Counter{{Name: byAnswers, Read: countByAnswers(dir)}}
+		options.Counters = []harness.Counter{{Name: byAnswers, Read: countByAnswers(dir, o.Target.StatedContract())}}
 	}
 	if o.Progress != nil {
 		options.Progress = o.Progress(name)
@@ -157,6 +159,11 @@ func (o Options) play(ctx context.Context, postgres *testbed.Postgres, name stri
 	return p, err
 }
 
+// succeeded reports whether an answer means that the action is done.
+func (p *scenarioRun) succeeded(a history.Attempt) bool {
+	return contract.Success(p.contract.Read(contract.Received{Status: a.Status, Headers: a.Headers, Body: a.Body}).Status)
+}
+
 // readFacts reads the plan and the history of a run.
 func readFacts(dir string) (ops []history.Operation, events []history.Event, err error) {
 	for o, err := range history.ScanOperations(filepath.Join(dir, harness.FilePlan)) {
@@ -177,7 +184,7 @@ func readFacts(dir string) (ops []history.Operation, events []history.Event, err
 
 // accepts says whether a request under a fresh key succeeded.
 func (p *scenarioRun) accepts() bool {
-	return slices.ContainsFunc(p.answers(contract.FirstUse), func(a history.Attempt) bool { return contract.Success(a.Status) })
+	return slices.ContainsFunc(p.answers(contract.FirstUse), p.succeeded)
 }
 
 // answers are those of the requests that probe a situation.

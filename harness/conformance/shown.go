@@ -96,6 +96,12 @@ func (o outcome) last() int {
 	return list[len(list)-1].Status
 }
 
+// succeeded reports whether the last of the shown answers is a success.
+func (o outcome) succeeded() bool {
+	list := o.from.attemptsOf(o.shown)
+	return len(list) > 0 && o.from.succeeded(list[len(list)-1])
+}
+
 // describeOperations are the operations with their answers, for people.
 func (p *scenarioRun) describeOperations(ids []int64, header string) (list []verdict.Exchange) {
 	for n, id := range ids[:min(len(ids), mostShown)] {

@@ -29,6 +29,9 @@ func ADR0138(staleAfter, deadline time.Duration) Contract {
 // adrFailures are the clean failures of section 6: a claim that another worker has taken over, and a transaction that conflicts with another.
 var adrFailures = []string{"idempotency_claim_lost", "serialization_failure"}
 
+// staleClaim is the answer of the request that retires an abandoned claim. It is not final: the key is free again.
+var staleClaim = Rule{Answer: AnswerStale, Status: 409, Error: "idempotency_previous_failed", Reason: "stale_in_flight"}
+
 func adrAnswers() []Rule {
 	yes, no := true, false
 	return []Rule{
@@ -36,7 +39,7 @@ func adrAnswers() []Rule {
 		{Answer: AnswerFresh, Class: 2, Replay: &no},
 		{Answer: AnswerMismatch, Status: 422, Error: "idempotency_key_body_mismatch"},
 		{Answer: AnswerInFlight, Status: 409, Error: "idempotency_in_flight"},
-		{Answer: AnswerStale, Status: 409, Error: "idempotency_previous_failed", Reason: "stale_in_flight"},
+		staleClaim,
 		{Answer: AnswerPreviousFailed, Status: 409, Error: "idempotency_previous_failed"},
 		{Answer: AnswerMalformed, Status: 400, Error: "Idempotency-Key must be a UUID string"},
 		{Answer: AnswerStoreDown, Status: 503, Error: "idempotency_store_unavailable"},

@@ -26,6 +26,9 @@ const (
 	// The answers of a service that does not mark replays, or does not say what its errors mean.
 	AnswerDone    Answer = "done"    // 2xx, fresh or a replay
 	AnswerRefused Answer = "refused" // 4xx: the action was refused, or the key is in use
+
+	AnswerTryAgain Answer = "try-again" // declared: the client has to ask again, and the action may be done or not
+	AnswerUnclear  Answer = "unclear"   // it has the status of a success, does not look like one, and is not declared
 )
 
 // Final reports whether another request under the key would get the same result, so that a client can stop.

@@ -48,6 +48,7 @@ type Contract struct {
 	Deadline   time.Duration `json:"deadline_ns"`    // the server's own bound on one request
 	MaxTTL     time.Duration `json:"max_ttl_ns"`
 	Answers    []Rule        `json:"answers"` // first match wins; see Classify
+	Meanings   Meanings      `json:"meanings,omitzero"`
 	Claims     Claims        `json:"claims,omitzero"`
 
 	// The answer to each situation, and the header that marks replays.

@@ -32,12 +32,6 @@ func ErrorText(body []byte) string {
 	return text
 }
 
-// inProgress finds the words by which services say that the first request of a key is still at work.
-var inProgress = regexp.MustCompile(`(?i)\bin[-_ ]?(progress|flight)|being[-_ ](processed|handled|executed|worked)|(still|currently|already)[-_ ](processing|running|executing|pending)|concurrent`)
-
-// IsInProgress tells whether an error answer says that another request under the key is still at work.
-func IsInProgress(body []byte) bool { return inProgress.MatchString(ErrorText(body)) }
-
 // errorText knows the members of common error formats: a plain "error", RFC 9457 (title, detail), OAuth (error_description), JSON:API and GraphQL (errors),
 // FastAPI (detail[0].msg), Django (non_field_errors) and JSend (data).
 func errorText(value any) string {

@@ -1,6 +1,7 @@
 package contract
 
 import (
+	"net/http"
 	"slices"
 	"strings"
 )
@@ -13,17 +14,74 @@ var connectionHeaders = []string{
 	"x-download-options", "x-frame-options", "x-permitted-cross-domain-policies", "x-powered-by", "x-xss-protection",
 }
 
-// ownValues are parts of the names of headers that have a value of their own in each response: ids of requests and traces, times, limits, servers, and marks
-// of replays.
-var ownValues = []string{
-	"request-id", "requestid", "correlation", "trace", "span", "b3", "runtime", "time", "timing", "duration", "elapsed", "took", "latency", "limit",
-	"quota", "remaining", "server", "served", "instance", "host", "node", "pod", "worker", "process", "backend", "cache", "idempoten", "replay", "nonce",
-	"csrf", "xsrf", "signature", "digest", "policy", "access-control-", "cross-origin-", "x-amz", "x-envoy", "x-azure", "x-ms-", "cf-", "fly-",
+// transmissionHeaders are more such headers, from the standards for HTTP, caches, traces and browsers.
+var transmissionHeaders = []string{
+	"access-control-allow-credentials", "access-control-allow-headers", "access-control-allow-methods",
+	"access-control-allow-origin", "access-control-expose-headers", "access-control-max-age", "cache-status",
+	"content-digest", "content-security-policy", "content-security-policy-report-only", "cross-origin-embedder-policy",
+	"cross-origin-opener-policy", "cross-origin-resource-policy", "idempotency-key", "permissions-policy", "server",
+	"server-timing", "signature", "signature-input", "timing-allow-origin", "traceparent", "tracestate",
 }
 
-// RepeatsHeader reports whether a replay must have a header of the first answer, such as Location. A header with an unknown name may still have a value of
-// its own in each response, which only the answers show.
-func RepeatsHeader(name string) bool {
-	name = strings.ToLower(name)
-	return !slices.Contains(connectionHeaders, name) && !slices.ContainsFunc(ownValues, func(part string) bool { return strings.Contains(name, part) })
+// resultHeaders describe the result of a request, by RFC 9110.
+var resultHeaders = []string{"content-location", "content-type", "etag", "location"}
+
+func hasName(names []string, name string) bool {
+	return slices.ContainsFunc(names, func(n string) bool { return strings.EqualFold(n, name) })
+}
+
+// HeaderRole says whether a replay must repeat a header of the first answer.
+type HeaderRole int
+
+// The roles.
+const (
+	HeaderUnknown  HeaderRole = iota // only the answers can show it
+	HeaderReplayed                   // by the HTTP standard, or declared
+	HeaderVaries                     // by a standard, declared, or seen in the controls
+	HeaderGuessed                    // it varies, by a word in its name
+)
+
+// RoleOf returns the role of a header.
+func (c *Contract) RoleOf(name string) HeaderRole {
+	switch m := &c.Meanings; {
+	case hasName(m.ReplayedHeaders, name):
+		return HeaderReplayed
+	case hasName(m.VaryingHeaders, name), strings.EqualFold(name, c.Marker.Header):
+		return HeaderVaries
+	case hasName(connectionHeaders, name), hasName(transmissionHeaders, name):
+		return HeaderVaries
+	case hasName(resultHeaders, name):
+		return HeaderReplayed
+	case m.Undeclared != ByControls && !RepeatsHeader(name):
+		return HeaderGuessed
+	}
+	return HeaderUnknown
+}
+
+// Reads reports whether the meaning of an answer with this status may depend on a header, so that it must be recorded.
+func (m *Meanings) Reads(status int, name string) bool {
+	if status/100 == 3 && name == "Location" {
+		return true
+	}
+	for _, list := range [...][]Match{m.Success, m.Refusal, m.TryAgain} {
+		for _, match := range list {
+			for declared := range match.Header {
+				if strings.EqualFold(declared, name) {
+					return true
+				}
+			}
+		}
+	}
+	return false
+}
+
+// HeaderLines returns the headers that keep chooses as "Name: value", in the order of their names.
+func HeaderLines(header http.Header, keep func(name string) bool) (lines []string) {
+	for name, values := range header {
+		if keep(name) {
+			lines = append(lines, name+": "+strings.Join(values, ", "))
+		}
+	}
+	slices.Sort(lines)
+	return lines
 }

@@ -41,7 +41,7 @@ type Spec struct {
 func (d Spec) Contract() Contract {
 	c := Contract{
 		Routes: d.Routes, StaleAfter: d.StaleAfter, Deadline: d.Deadline, MaxTTL: MaxTTL, Claims: d.Claims, Recovery: d.Recovery, Traced: d.Traced,
-		Unstated: maps.Clone(d.Unseen),
+		Unstated: maps.Clone(d.Unseen), Meanings: Meanings{Undeclared: ByWords},
 	}
 	if c.Unstated == nil {
 		c.Unstated = map[string]string{}
@@ -99,7 +99,10 @@ func (d Spec) withoutProfile(c *Contract) {
 		}
 	}
 	c.Answers = append(c.Answers, Rule{Answer: AnswerDone, Class: 2})
-	if d.InFlight == nil {
+	if d.InFlight != nil && len(d.InFlight) == 0 {
+		c.Promises = append(c.Promises, Promise{Situation: SameInFlight, Does: Waits})
+	}
+	if len(d.InFlight) == 0 {
 		c.Answers = append(c.Answers, mayBeInFlight...)
 	}
 	c.Answers = append(c.Answers, otherErrors...)
@@ -148,6 +151,9 @@ func (p Profile) answers() (rules []Rule) {
 		}
 		done = []Rule{{Answer: AnswerReplay, Class: 2, Replay: &yes}, {Answer: AnswerFresh, Class: 2, Replay: &no}}
 	}
+	if p.Name == profileADR0138.Name {
+		rules = append(rules, staleClaim)
+	}
 	for _, named := range []struct {
 		situation Situation
 		answer    Answer
@@ -167,7 +173,7 @@ func (p Profile) answers() (rules []Rule) {
 	}
 	rules = append(rules, done...)
 	switch row := p.Row(SameInFlight); {
-	case row.Does == Unstated:
+	case row.Does == Unstated, row.Does == Waits: // a duplicate cannot wait for a request that has died
 		rules = append(rules, mayBeInFlight...)
 	case row.Does == Refuses && row.Code != "": // a server with another code may mean the same
 		for _, status := range row.Status {

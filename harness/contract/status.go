@@ -3,21 +3,10 @@ package contract
 import (
 	"bytes"
 	"net/http"
-	"regexp"
 	"slices"
 
 	"github.com/tidwall/gjson"
 )
-
-// failures are codes and texts of errors that are not the client's.
-var failures = regexp.MustCompile(`(?i)internal|unavailable|time.?out|server.?error|downstream|unexpected|database`)
-
-// failurePages are the pages to which a form leads if its action was not carried out.
-var failurePages = regexp.MustCompile(`^[^?]*([/_-](?i:errors?|fail(ed|ure)?|declined|unavailable|log_?in|sign[_-]?in)|[a-z](Error|Failed|Failure|Declined))(\.\w+|/)?($|\?)` +
-	`|(?i:[?&]((err|errors?|failed)=[^&0]|(success|ok|paid)=(false|0|no)\b|(status|result|payment)=(error|fail|declined)))`)
-
-// refusals are the words by which such a page blames the request. Without them, the outcome is unknown, as with a 500.
-var refusals = regexp.MustCompile(`(?i)declined|denied|funds|balance|insufficient|stock|sold|limit|invalid|bad|missing|required|mismatch|conflict|reuse|log_?in|sign[_-]?in`)
 
 // Class is the first digit of a status. 302 and 303 are in class 2: a form answers so when it has done its work.
 func Class(status int) int {
@@ -33,29 +22,21 @@ func Success[S int | int16](status S) bool { return Class(int(status)) == 2 }
 // NoRedirects is the CheckRedirect of clients that talk to a target. The redirect is the answer that is judged, and it may lead to another machine.
 func NoRedirects(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
 
-// StatusOf is the status that an answer would have if it used HTTP to say how the request ended. GraphQL and JSON-RPC answer 200 to a request that has failed, and
-// the body says so. Some other services answer {"success": false}, or redirect to an error page.
-func StatusOf(status int, header http.Header, body []byte) int {
-	if status/100 == 3 && Success(status) {
-		if page := header.Get("Location"); failurePages.MatchString(page) {
-			return statusOfError([]byte(page), page, !refusals.MatchString(page))
-		}
-	}
-	if status/100 != 2 || !bytes.Contains(body, []byte("err")) && !bytes.Contains(body, []byte("false")) {
-		return status
+// isProtocolError tells whether a body is an error of GraphQL or JSON-RPC. Both send it with status 200.
+func isProtocolError(body []byte) bool {
+	if !bytes.Contains(body, []byte(`"error`)) {
+		return false
 	}
 	answer := gjson.ParseBytes(body)
-	switch graph, rpc := answer.Get("errors.0"), answer.Get("error"); {
-	case graph.IsObject() && isGraphQL(answer) && !anyData(answer.Get("data")):
-		code := graph.Get("extensions.code").String()
-		return statusOfError(body, code+" "+graph.Get("message").String(), code == "")
-	case rpc.IsObject() && answer.Get("jsonrpc").Exists():
-		code := rpc.Get("code").Int()
-		return statusOfError(body, rpc.Get("message").String(), code == -32603 || -32099 <= code && code <= -32000)
-	case answer.Get("success").Type == gjson.False || answer.Get("ok").Type == gjson.False:
-		return statusOfError(body, ErrorText(body), false)
-	}
-	return status
+	return isGraphQLError(answer) || isRPCError(answer)
+}
+
+func isGraphQLError(answer gjson.Result) bool {
+	return answer.Get("errors.0").IsObject() && isGraphQL(answer) && !anyData(answer.Get("data"))
+}
+
+func isRPCError(answer gjson.Result) bool {
+	return answer.Get("error").IsObject() && answer.Get("jsonrpc").Exists()
 }
 
 // isGraphQL tells whether an answer has no other members than those of GraphQL.
@@ -75,14 +56,4 @@ func anyData(data gjson.Result) (found bool) {
 		return !found
 	})
 	return found
-}
-
-func statusOfError(body []byte, text string, failed bool) int {
-	switch {
-	case IsInProgress(body):
-		return http.StatusConflict
-	case failed || failures.MatchString(text):
-		return http.StatusInternalServerError
-	}
-	return http.StatusUnprocessableEntity
 }

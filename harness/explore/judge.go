@@ -45,6 +45,8 @@ type Judge struct {
 	// RowName is the name of a key in rows; nil for the key itself.
 	RowName func(key string) string
 
+	assumed assumptions
+
 	mu        sync.Mutex // guards the following
 	conn      *pgx.Conn
 	broken    []evidence.AlwaysQuery // those of Always that have returned a row
@@ -133,6 +135,10 @@ func (j *Judge) Case(ctx context.Context, c Case, plays []Play, beside SideEffec
 		out.Record = strings.Join(records, "+")
 	}
 
+	j.assumed.add(v.Assumed...)
+	for _, why := range v.Doubts {
+		j.leaveOpen(why)
+	}
 	for _, f := range v.Findings {
 		switch {
 		case f.Invariant == "always" && f.Status == verdict.Violated:
@@ -145,12 +151,7 @@ func (j *Judge) Case(ctx context.Context, c Case, plays []Play, beside SideEffec
 				Invariant: f.Invariant, Sentence: f.Violations[0].Sentence, Minor: invariant.Minor(f.Invariant),
 			})
 		case f.Status == verdict.Inconclusive && slices.Contains([]string{"recovers", "someone-succeeds", "always"}, f.Invariant):
-			j.mu.Lock()
-			if j.unsettled == nil {
-				j.unsettled = map[string]int{}
-			}
-			j.unsettled[f.Why]++
-			j.mu.Unlock()
+			j.leaveOpen(f.Why)
 		}
 	}
 	if j.Once == nil {
@@ -168,6 +169,16 @@ func (j *Judge) Case(ctx context.Context, c Case, plays []Play, beside SideEffec
 		})
 	}
 	return out, err
+}
+
+// leaveOpen counts a schedule of which something is not known.
+func (j *Judge) leaveOpen(why string) {
+	j.mu.Lock()
+	if j.unsettled == nil {
+		j.unsettled = map[string]int{}
+	}
+	j.unsettled[why]++
+	j.mu.Unlock()
 }
 
 // Unsettled says what is not known of some of the judged schedules, such as a key's final answer, and how many they are. They leave a claim open.
@@ -205,7 +216,7 @@ func facts(c Case, route string, plays []Play) (operations []history.Operation, 
 		for n, a := range play.Sent {
 			attempt := &history.Attempt{
 				Op: id, N: n + 1, Replica: a.Replica, IntendedNS: a.SentNS, SentNS: a.SentNS, DoneNS: a.DoneNS,
-				Outcome: history.Returned, Status: a.Status, Marked: a.Marked, Body: a.Answer, Settle: a.Settle,
+				Outcome: history.Returned, Status: a.Shown(), Headers: a.Headers, Marked: a.Marked, Body: a.Answer, Settle: a.Settle,
 			}
 			if a.Status == 0 {
 				attempt.Outcome, attempt.Cause = history.Lost, history.CauseReset

@@ -32,8 +32,10 @@ type Client struct {
 	Replica  int           // from 1
 	Contract contract.Contract
 	HTTP     *http.Client
+	Route    string // whose controls apply to the answers; "" for none
 
-	sent atomic.Int64 // counts requests
+	sent    atomic.Int64 // counts requests
+	assumed assumptions
 }
 
 // NewClient makes a client without a timeout of its own: the context bounds each request.
@@ -84,9 +86,25 @@ func (c *Client) Send(ctx context.Context, cs Case, r Request) (a Attempt) {
 	if err != nil {
 		return a
 	}
-	a.Status, a.Answer, a.Marked = contract.StatusOf(resp.StatusCode, resp.Header, body), body, c.Contract.HasReplayMarker(resp.Header.Get)
+	a.Status, a.Answer, a.Marked = resp.StatusCode, body, c.Contract.HasReplayMarker(resp.Header.Get)
+	a.Headers = contract.HeaderLines(resp.Header, func(name string) bool { return c.Contract.Meanings.Reads(a.Status, name) })
+	read := c.Contract.Read(c.received(a))
+	if read.Status != a.Status {
+		a.Status, a.Received = read.Status, a.Status
+	}
+	if read.Guessed != "" {
+		c.assumed.add(c.Contract.Meanings.Assumption(c.received(a), read.Guessed))
+	}
 	return a
 }
+
+// received is the answer to an attempt as the service sent it.
+func (c *Client) received(a Attempt) contract.Received {
+	return contract.Received{Route: c.Route, Status: a.Shown(), Marked: a.Marked, Headers: a.Headers, Body: a.Answer}
+}
+
+// Shown is the status that the service sent.
+func (a Attempt) Shown() int { return cmp.Or(a.Received, a.Status) }
 
 // Lost is the class of an answer that never came.
 const Lost = "lost"
@@ -125,7 +143,7 @@ func (c *Client) Final(a Attempt) bool { return contract.Answer(c.Class(a)).Fina
 
 // Play describes an actor that made one attempt.
 func (c *Client) Play(a Attempt) Play {
-	return Play{Answer: schedule.Answer{Status: a.Status, Class: c.Class(a), Body: string(a.Answer), Trace: a.Trace}, Sent: []Attempt{a}}
+	return Play{Answer: schedule.Answer{Status: a.Status, Received: a.Received, Class: c.Class(a), Body: string(a.Answer), Trace: a.Trace}, Sent: []Attempt{a}}
 }
 
 // Class names an attempt's answer by the contract, or Lost.
@@ -133,7 +151,7 @@ func (c *Client) Class(a Attempt) string {
 	if a.Status == 0 {
 		return Lost
 	}
-	class := c.Contract.Classify(a.Status, a.Marked, a.Answer)
+	class := c.Contract.Read(c.received(a)).Answer
 	if class == contract.AnswerUnknown {
 		return "unknown"
 	}

@@ -429,7 +429,7 @@ func (r *scheduleRun) Finish(ctx context.Context) (schedule.Outcome, error) {
 	for i, play := range plays {
 		if play.Answer.Unsaved {
 			outcome.Violated = append(outcome.Violated, schedule.Violation{Invariant: "acked-durable", Sentence: fmt.Sprintf(
-				"%s was answered %d before the server committed. If the commit fails, the client has a success for something that does not exist.", r.scenario.Actors[i].Name, play.Answer.Status)})
+				"%s was answered %d before the server committed. If the commit fails, the client has a success for something that does not exist.", r.scenario.Actors[i].Name, play.Answer.Shown())})
 		}
 	}
 	return outcome, err

@@ -51,7 +51,9 @@ type Attempt struct {
 	Key                string
 	Request            string // equal for requests that ask for the same
 	SentNS, DoneNS     int64
-	Status             int // 0 for a lost answer
+	Status             int      // as the contract reads the answer, see contract.Reading; 0 for a lost answer
+	Received           int      // the status that the service sent, if it is another
+	Headers            []string // those that the meaning of the answer may depend on
 	Marked             bool
 	Answer             []byte
 	Settle             bool   // sent by Client.Settle, after the fault had healed

@@ -51,7 +51,7 @@ type Attempt struct {
 	Status     int      `json:"status,omitempty"`      // HTTP status of a returned attempt
 	Marked     bool     `json:"marked,omitempty"`      // Idempotency-Replayed: true was set
 	RetryAfter string   `json:"retry_after,omitempty"` // header as received
-	Headers    []string `json:"headers,omitempty"`     // header lines of a success that a replay must have too, in the order of their names; of an error, Link
+	Headers    []string `json:"headers,omitempty"`     // header lines of a success that a replay must have too, in the order of their names; of an error, Link; also those that the target file gives a meaning
 	Body       []byte   `json:"body,omitempty"`        // answer body; a JSON string in the file when it is valid UTF-8, else base64 under body_b64
 	Settle     bool     `json:"settle,omitempty"`      // sent after the last heal, by the patient client that settles open keys
 }
@@ -114,6 +114,7 @@ const (
 	NoteExpired       = "expired"        // a final record came to the end of its life
 	NoteLate          = "late"           // the machine was late until now
 	NoteSentLate      = "sent-late"      // the requests of an open loop left too late to trust their latencies
+	NoteHeaderGuessed = "header-guessed" // the header in the text is not compared, because of a word in its name
 	NoteCommitsSafe   = "commits-safe"   // what is acknowledged by now survives the crash that follows
 	NoteCommitsStruck = "commits-struck" // the database server is about to be killed
 )

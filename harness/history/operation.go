@@ -74,3 +74,11 @@ const ServiceUser int64 = -1
 
 // Deadline is the bound on one attempt.
 func (o Operation) Deadline() time.Duration { return time.Duration(o.DeadlineNS) }
+
+// ControlRoute is the route whose usual answers this operation gets; "" for a variation, which may get others.
+func (o *Operation) ControlRoute() string {
+	if o.Variation != "" {
+		return ""
+	}
+	return o.Route
+}

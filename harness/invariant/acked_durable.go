@@ -100,7 +100,7 @@ func (s *scope) ackedWithWrongRows(list []execution, seen string) (v violation) 
 		want = append(want, "1 audit row")
 	}
 	acked := s.any(contract.AnswerFresh, contract.AnswerReplay, contract.AnswerDone)
-	v = s.violation(fmt.Sprintf("%s was answered %d, but the evidence shows %s.", s, acked.status, seen), acked)
+	v = s.violation(fmt.Sprintf("%s was answered %d, but the evidence shows %s.", s, acked.received, seen), acked)
 	v.Rows, v.Expected, v.Seen = exampleRows(list), "exactly 1 execution: "+strings.Join(want, ", "), seen
 	return v
 }

@@ -2,6 +2,7 @@ package invariant
 
 import (
 	"bytes"
+	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/history"
@@ -20,23 +21,29 @@ type answerKind struct {
 }
 
 type lastAnswer struct {
-	body   []byte
-	answer contract.Answer
+	body    []byte
+	headers []string
+	read    contract.Reading
 }
 
-// answer is what the contract calls the answer of a returned attempt.
-func (c *answerCache) answer(a *history.Attempt) contract.Answer {
-	if a.Status < 400 { // its body says nothing
-		return c.contract.Classify(a.Status, a.Marked, nil)
+// received is the answer of a returned attempt to a route.
+func received(route string, a *history.Attempt) contract.Received {
+	return contract.Received{Route: route, Status: a.Status, Marked: a.Marked, Headers: a.Headers, Body: a.Body}
+}
+
+// read is what an answer means by the contract.
+func (c *answerCache) read(a contract.Received) contract.Reading {
+	if a.Status < 400 { // successes differ from each other
+		return c.contract.Read(a)
 	}
 	kind := answerKind{a.Status, a.Marked}
-	if last, ok := c.last[kind]; ok && bytes.Equal(last.body, a.Body) {
-		return last.answer
+	if last, ok := c.last[kind]; ok && bytes.Equal(last.body, a.Body) && slices.Equal(last.headers, a.Headers) {
+		return last.read
 	}
 	if c.last == nil {
 		c.last = map[answerKind]lastAnswer{}
 	}
-	answer := c.contract.Classify(a.Status, a.Marked, a.Body)
-	c.last[kind] = lastAnswer{bytes.Clone(a.Body), answer}
-	return answer
+	read := c.contract.Read(a)
+	c.last[kind] = lastAnswer{bytes.Clone(a.Body), slices.Clone(a.Headers), read}
+	return read
 }

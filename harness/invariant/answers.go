@@ -71,13 +71,17 @@ func (ix *index) judgeProbeAnswers(p contract.Promise, res *result) {
 			continue
 		}
 		first := ix.firstRequest(op)
-		if class != 0 && (first == nil || !first.hasAnswer() || contract.Class(int(first.status)) != class) {
+		if first != nil && first.answer() == contract.AnswerUnclear {
+			res.doubt = whyUnclear
+			continue
+		}
+		if class != 0 && (first == nil || !first.hasAnswer() || first.class() != class) {
 			if p.Situation == contract.SimilarKey && first != nil && first.hasAnswer() {
 				continue // the server need not accept every length
 			}
 			seen := "not answered"
 			if first != nil && first.hasAnswer() {
-				seen = fmt.Sprintf("answered %d", first.status)
+				seen = fmt.Sprintf("answered %d", first.received)
 			}
 			res.doubt = fmt.Sprintf("a new request with %s was %s, but this check needs one that is answered %dxx: check that field of the target file", field, seen, class)
 			continue
@@ -86,7 +90,7 @@ func (ix *index) judgeProbeAnswers(p contract.Promise, res *result) {
 			continue // two bodies were mixed: the service may refuse what came out, whatever the key
 		}
 		if unavailable(a) && !slices.Contains(p.Status, int(a.status)) {
-			res.doubt = fmt.Sprintf("operation %d was answered %d, which does not show how the server treats keys", op.id, a.status)
+			res.doubt = fmt.Sprintf("operation %d was answered %d, which does not show how the server treats keys", op.id, a.received)
 			continue
 		}
 		if p.Does == contract.Executes && class > 2 && !a.marked && a.status == first.status && a.body == first.body {
@@ -110,8 +114,10 @@ func (ix *index) judgeProbeAnswers(p contract.Promise, res *result) {
 				"Otherwise the service shows one user's data to another: make the user a part of the unique key", op.scope.user, first.op.scope.user, seen)
 		} else if seen != "" {
 			res.addViolation(op.scope.wrongAnswer(p, seen, first, a))
-		} else if header := ix.wrongHeader(first, a); p.Does == contract.Replays && len(p.Status) == 0 && header != "" {
-			v := op.scope.violation(fmt.Sprintf("%s: %s (operation %d) was answered %d %s of the first answer.", op.scope, p.Situation.Meaning(), op.id, a.status, header), first, a)
+		} else if p.Does != contract.Replays || len(p.Status) > 0 {
+			continue
+		} else if header := ix.wrongHeader(first, a, res); header != "" {
+			v := op.scope.violation(fmt.Sprintf("%s: %s (operation %d) was answered %d %s of the first answer.", op.scope, p.Situation.Meaning(), op.id, a.received, header), first, a)
 			v.Expected, v.Seen = "the headers of the first answer", header
 			res.addViolation(v)
 		}
@@ -148,17 +154,17 @@ func (ix *index) notExecuted(p contract.Promise, a, first *attempt) string {
 	}
 	again := first != nil && a.status == first.status
 	switch {
-	case !p.Allows(int(a.status)) && !again:
-		return fmt.Sprintf("%d, which is not the answer of an execution", a.status)
+	case !a.allowedBy(p) && !again:
+		return fmt.Sprintf("%d, which is not the answer of an execution", a.received)
 	case a.marked:
-		return fmt.Sprintf("%d, marked as a replay", a.status)
+		return fmt.Sprintf("%d, marked as a replay", a.received)
 	case p.Situation == contract.OtherUser && a.acked() && ix.hasNoEffect(a.op.scope):
 		if a.body == first.body {
-			return fmt.Sprintf("%d with the answer of user %d, and nothing was executed for this user", a.status, first.op.scope.user)
+			return fmt.Sprintf("%d with the answer of user %d, and nothing was executed for this user", a.received, first.op.scope.user)
 		}
-		return fmt.Sprintf("%d, but nothing was executed for this user", a.status)
+		return fmt.Sprintf("%d, but nothing was executed for this user", a.received)
 	case p.Situation == contract.SimilarKey && a.acked() && ix.hasNoEffect(a.op.scope):
-		return fmt.Sprintf("%d, but nothing was executed under this key", a.status)
+		return fmt.Sprintf("%d, but nothing was executed under this key", a.received)
 	}
 	return ""
 }
@@ -193,20 +199,20 @@ func (ix *index) describeSharedScope(a, first *attempt) string {
 	case a.op.spellingName() == contract.SimilarKey.Probe() && ix.loses():
 		return ""
 	case a.acked() && ix.contract.EndpointsShareKeys && a.op.scope.route != first.op.scope.route:
-		return fmt.Sprintf("%d, although another endpoint has executed a request under the key (key.shared)", a.status)
+		return fmt.Sprintf("%d, although another endpoint has executed a request under the key (key.shared)", a.received)
 	case a.acked() && ix.hasNoEffect(a.op.scope) && a.op.scope.user != first.op.scope.user && a.body == first.body:
-		return fmt.Sprintf("%d with the answer of user %d, and nothing was executed for this user", a.status, first.op.scope.user)
+		return fmt.Sprintf("%d with the answer of user %d, and nothing was executed for this user", a.received, first.op.scope.user)
 	case a.acked() && ix.hasNoEffect(a.op.scope):
-		return fmt.Sprintf("%d, but nothing was executed for it", a.status)
+		return fmt.Sprintf("%d, but nothing was executed for it", a.received)
 	case a.acked() || other.Does != contract.Refuses: // the contract may repeat the answer to whatever comes
 		return ""
 	case a.marked:
-		return fmt.Sprintf("%d, marked as a replay of another request's answer", a.status)
+		return fmt.Sprintf("%d, marked as a replay of another request's answer", a.received)
 	case a.status != first.status || a.body != first.body:
 		return ""
 	}
 	// It may also be what the server answers to every other request under a used key.
-	if other.Allows(int(a.status)) {
+	if a.allowedBy(other) {
 		known := false
 		for i := range ix.ops.Len() {
 			if op := ix.ops.At(i); op.once && op.spellingName() == contract.OtherRequest.Probe() && op.answered() != nil {
@@ -219,7 +225,7 @@ func (ix *index) describeSharedScope(a, first *attempt) string {
 			return ""
 		}
 	}
-	return fmt.Sprintf("%d, the stored refusal of another request", a.status)
+	return fmt.Sprintf("%d, the stored refusal of another request", a.received)
 }
 
 // hasNoEffect says whether the evidence lacks the effect that one execution of a scope has.
@@ -236,14 +242,14 @@ func (ix *index) replayDifference(p contract.Promise, a, first *attempt) string 
 	switch {
 	case first == nil:
 		return ""
-	case len(p.Status) > 0 && !p.Allows(int(a.status)):
-		return fmt.Sprintf("%d", a.status)
+	case len(p.Status) > 0 && !a.allowedBy(p):
+		return fmt.Sprintf("%d", a.received)
 	case len(p.Status) == 0 && a.status != first.status:
-		return fmt.Sprintf("%d, but the first answer was %d", a.status, first.status)
+		return fmt.Sprintf("%d, but the first answer was %d", a.received, first.received)
 	case len(p.Status) == 0 && a.body != first.body:
-		return fmt.Sprintf("%d with another body than the first answer's", a.status)
+		return fmt.Sprintf("%d with another body than the first answer's", a.received)
 	case ix.contract.Marker.Stated() && !a.marked:
-		return fmt.Sprintf("%d without %s: %s", a.status, ix.contract.Marker.Header, ix.contract.Marker.Value)
+		return fmt.Sprintf("%d without %s: %s", a.received, ix.contract.Marker.Header, ix.contract.Marker.Value)
 	}
 	return ""
 }
@@ -251,12 +257,12 @@ func (ix *index) replayDifference(p contract.Promise, a, first *attempt) string 
 // notRefused says how an answer differs from the promised refusal; "" if it does not.
 func notRefused(p contract.Promise, a *attempt) string {
 	switch {
-	case !p.Allows(int(a.status)):
-		return fmt.Sprintf("%d", a.status)
+	case !a.allowedBy(p):
+		return fmt.Sprintf("%d", a.received)
 	case p.Code != "" && a.errorText().code != p.Code:
-		return fmt.Sprintf("%d with the error %q", a.status, a.errorText().text)
+		return fmt.Sprintf("%d with the error %q", a.received, a.errorText().text)
 	case a.op.scope.key == "" && len(a.op.scope.orders) > 0:
-		return fmt.Sprintf("%d, but it was executed: %s", a.status, listIDs(exampleRows(a.op.scope.orderExecutions())))
+		return fmt.Sprintf("%d, but it was executed: %s", a.received, listIDs(exampleRows(a.op.scope.orderExecutions())))
 	}
 	return ""
 }
@@ -287,13 +293,13 @@ func (ix *index) judgeUnreachable(p contract.Promise, res *result) {
 			if out < 0 {
 				continue
 			}
-			wrong := p.Does == contract.Refuses && !p.Allows(int(a.status)) || p.Does == contract.Executes && !contract.Success(a.status)
+			wrong := p.Does == contract.Refuses && !a.allowedBy(p) || p.Does == contract.Executes && !contract.Success(a.status)
 			if wrong && sc.knownToOtherStore(a, ix.windows[out].began) {
 				continue
 			}
 			res.countChecked()
 			if wrong {
-				res.addViolation(sc.wrongAnswer(p, fmt.Sprintf("%d", a.status), a))
+				res.addViolation(sc.wrongAnswer(p, fmt.Sprintf("%d", a.received), a))
 			}
 		}
 	}

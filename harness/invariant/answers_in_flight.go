@@ -41,11 +41,11 @@ func (ix *index) judgeInFlight(p contract.Promise, res *result) {
 			switch {
 			case contract.Success(a.status):
 			case unavailable(a) && !slices.Contains(p.Status, int(a.status)):
-				res.doubt = fmt.Sprintf("operation %d was answered %d, which does not show how the server treats keys", a.op.id, a.status)
+				res.doubt = fmt.Sprintf("operation %d was answered %d, which does not show how the server treats keys", a.op.id, a.received)
 			case p.Does == contract.Refuses && notRefused(p, a) == "":
 				refused++
 			default:
-				res.addViolation(a.op.scope.wrongAnswer(p, fmt.Sprintf("%d %s", a.status, a.errorText().text), a))
+				res.addViolation(a.op.scope.wrongAnswer(p, fmt.Sprintf("%d %s", a.received, a.errorText().text), a))
 			}
 		}
 		if first := firstSuccess(race); first != nil && first.done-first.sent >= slowEnough {
@@ -97,7 +97,7 @@ func (ix *index) judgeOtherInFlight(p contract.Promise, res *result) {
 			}
 			res.countChecked()
 			if !allows(p, a) && !allows(later, a) {
-				res.addViolation(a.op.scope.wrongAnswer(p, fmt.Sprintf("%d %s", a.status, a.errorText().text), winner, a))
+				res.addViolation(a.op.scope.wrongAnswer(p, fmt.Sprintf("%d %s", a.received, a.errorText().text), winner, a))
 			}
 		}
 	}

@@ -43,7 +43,7 @@ func counterexampleOperations(in Input, v verdict.Verdict) (list []verdict.Case)
 		}
 		c, a, answer := wanted[e.Attempt.Op], *e.Attempt, contract.AnswerUnknown
 		if a.Outcome == history.Returned {
-			answer = in.Contract.Classify(a.Status, a.Marked, a.Body)
+			answer = in.Contract.Read(received(c.Operation.ControlRoute(), &a)).Answer
 		}
 		a.Body, a.Headers = bytes.Clone(a.Body), slices.Clone(a.Headers)
 		c.Attempts, c.Answers = append(c.Attempts, a), append(c.Answers, string(answer))

@@ -82,6 +82,7 @@ func judge(in Input, ix *index) verdict.Verdict {
 		}
 	}
 	groupByCause(v.Findings, keys)
+	ix.readings.report(&v)
 
 	for _, id := range in.Claimed {
 		if !Known(id) {

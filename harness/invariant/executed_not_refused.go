@@ -65,8 +65,8 @@ var executedNotRefused = Invariant{
 			}
 			rows := exampleRows(list)
 			v := sc.violation(fmt.Sprintf("%s: operation %d was refused with %d, but the identical request was executed (%s).",
-				sc, refused.op.id, refused.status, listIDs(rows)), success, refused)
-			v.Rows, v.Expected, v.Seen = rows, "the answer of the request that was executed", number(refused.status)
+				sc, refused.op.id, refused.received, listIDs(rows)), success, refused)
+			v.Rows, v.Expected, v.Seen = rows, "the answer of the request that was executed", number(refused.received)
 			if p := ix.contract.Promise(contract.SameInFlight); p.Does != contract.Unstated {
 				v.Expected += fmt.Sprintf("; while that one runs, the contract says: %s", p)
 			}
@@ -129,6 +129,10 @@ func (ix *index) refuses(sc *scope, a *attempt) bool {
 			}
 		}
 		return a == last
+	case contract.AnswerRefused: // where duplicates wait, only a fault explains an answer "in progress"
+		if ix.contract.Promise(contract.SameInFlight).Does != contract.Waits || len(sc.faults) > 0 || sc.disturbed {
+			return false
+		}
 	case contract.AnswerRejected, contract.AnswerPreviousFailed, contract.AnswerMalformed:
 	default:
 		return false

@@ -42,24 +42,25 @@ func (op *operation) spellingName() string {
 // attempt is what the invariants need of a sent request. Times are nanoseconds since the run's zero; [sent, done] is closed. A long run has
 // millions: its size is most of what a check holds in memory.
 type attempt struct {
-	op      *operation
-	sent    int64
-	whole   int64 // when the last byte was sent: before that the server has no request
-	done    int64
-	body    uint64 // see bodyHash; only of successes and errors, and of operations that are asked once
-	headers uint32 // of successes: their place in index.headers
-	bytes   int32  // of a cut request: how much was sent
-	status  int16
-	n       uint16
-	replica int16
-	means   meaning
-	out     outcome
-	marked  bool // as a replay
-	settle  bool
-	safe    bool // it was answered before the time of a stated loss
-	proven  bool // it was answered in the time of a stated loss, and what it did is there
-	allowed bool // a 5xx that the contract allows without a fault
-	unsafe  bool // it was answered in the time of a stated loss: what it did may be gone
+	op       *operation
+	sent     int64
+	whole    int64 // when the last byte was sent: before that the server has no request
+	done     int64
+	body     uint64 // see bodyHash; only of successes and errors, and of operations that are asked once
+	headers  uint32 // of successes: their place in index.headers
+	bytes    int32  // of a cut request: how much was sent
+	status   int16  // see contract.Reading
+	received int16  // the status that the service sent, for messages
+	n        uint16
+	replica  int16
+	means    meaning
+	out      outcome
+	marked   bool // as a replay
+	settle   bool
+	safe     bool // it was answered before the time of a stated loss
+	proven   bool // it was answered in the time of a stated loss, and what it did is there
+	allowed  bool // a 5xx that the contract allows without a fault
+	unsafe   bool // it was answered in the time of a stated loss: what it did may be gone
 }
 
 // errorText is what an error answer says of itself.
@@ -74,6 +75,7 @@ type meaning uint8
 var meanings = [...]contract.Answer{
 	contract.AnswerUnknown, contract.AnswerFresh, contract.AnswerReplay, contract.AnswerMismatch, contract.AnswerInFlight,
 	contract.AnswerPreviousFailed, contract.AnswerStale, contract.AnswerMalformed, contract.AnswerStoreDown, contract.AnswerGated, contract.AnswerRejected, contract.AnswerFailed, contract.AnswerDone, contract.AnswerRefused,
+	contract.AnswerTryAgain, contract.AnswerUnclear,
 }
 
 // meaningOf is AnswerUnknown for an answer that is not listed, as in the contract.
@@ -119,7 +121,7 @@ func (a *attempt) recordSeen() bool {
 // open says whether the attempt may take effect after its end: the client does not know what the server still does.
 func (a *attempt) open() bool {
 	switch {
-	case a.out == lost, a.answer() == contract.AnswerFailed, a.answer() == contract.AnswerStoreDown:
+	case a.out == lost, a.answer() == contract.AnswerFailed, a.answer() == contract.AnswerStoreDown, a.answer() == contract.AnswerTryAgain:
 		return true
 	}
 	return a.hasAnswer() && a.answer() == contract.AnswerUnknown

@@ -1,9 +1,12 @@
 package invariant
 
 import (
+	"fmt"
 	"hash/maphash"
 	"slices"
 	"strings"
+
+	"github.com/idemstorm/idemstorm/harness/contract"
 )
 
 // headerTable holds the different header lines of successful answers. Answers of one key have the same ones, so that there are few.
@@ -12,6 +15,7 @@ type headerTable struct {
 	facts []headerFacts
 	sets  [][]headerValue // the first is empty
 	known map[uint64]uint32
+	first map[headerValue]bool // the values of unknown headers in first answers; only where names are not used
 }
 
 // headerValue is a header of an answer: the place of its name, and a hash of its value.
@@ -22,6 +26,7 @@ type headerValue struct {
 
 // headerFacts say what the replays of all keys show of a header.
 type headerFacts struct {
+	role     contract.HeaderRole
 	repeated bool // two replays of a key have the same value
 	own      bool // two replays of a key have different values: each response has a value of its own
 }
@@ -75,6 +80,10 @@ func (ix *index) compareReplays() {
 	if len(h.sets) < 2 {
 		return
 	}
+	h.first = map[headerValue]bool{}
+	for i, name := range h.names {
+		h.facts[i].role = ix.contract.RoleOf(name)
+	}
 	for _, s := range ix.scopes {
 		var first, last *attempt // successful answer, and replay
 		for i := range s.attempts {
@@ -83,6 +92,11 @@ func (ix *index) compareReplays() {
 			case !a.acked() || a.headers == unknownHeaders:
 			case !a.marked && first == nil:
 				first = a
+				for _, v := range h.sets[a.headers] {
+					if ix.isUndeclared(v) {
+						h.first[v] = true
+					}
+				}
 			case !a.marked && (ix.contract.Marker.Stated() || a.sent < first.done || a.op.request != first.op.request):
 			case last == nil || a.op.request != last.op.request:
 				last = a
@@ -104,25 +118,38 @@ func (ix *index) compareReplays() {
 // stableHeaders never have a value of their own in each response.
 var stableHeaders = []string{"Location", "Content-Type"}
 
+// isUndeclared says whether only the answers can tell if replays must repeat a header.
+func (ix *index) isUndeclared(v headerValue) bool {
+	return ix.contract.Meanings.Undeclared == contract.ByControls && ix.headers.facts[v.name].role == contract.HeaderUnknown
+}
+
 // wrongHeader says which header of the original a replay lacks or has with another value; "" if there is none.
-func (ix *index) wrongHeader(original, replay *attempt) string {
+// An undeclared header may be part of the result, or mark replays, so a difference in it is only a doubt.
+func (ix *index) wrongHeader(original, replay *attempt, res *result) string {
 	h := &ix.headers
 	if original == nil || original.headers == replay.headers || original.headers == unknownHeaders || replay.headers == unknownHeaders {
 		return ""
 	}
 	for _, v := range h.sets[original.headers] {
 		name, facts := h.names[v.name], h.facts[v.name]
-		stable := slices.Contains(stableHeaders, name)
-		if facts.own && !stable || strings.EqualFold(name, ix.contract.Marker.Header) {
+		stable := slices.Contains(stableHeaders, name) ||
+			slices.ContainsFunc(ix.contract.Meanings.ReplayedHeaders, func(n string) bool { return strings.EqualFold(n, name) })
+		if facts.own && !stable || facts.role == contract.HeaderVaries || facts.role == contract.HeaderGuessed {
 			continue
 		}
-		at := slices.IndexFunc(h.sets[replay.headers], func(other headerValue) bool { return other.name == v.name })
-		if at < 0 {
-			return "without the header " + name
+		wrong := "without the header " + name
+		if at := slices.IndexFunc(h.sets[replay.headers], func(other headerValue) bool { return other.name == v.name }); at >= 0 {
+			// A value that first answers have too follows the time or the process.
+			if got := h.sets[replay.headers][at]; got == v || !facts.repeated && !stable || h.first[got] {
+				continue
+			}
+			wrong = "with another value of the header " + name
 		}
-		if h.sets[replay.headers][at].value != v.value && (facts.repeated || stable) {
-			return "with another value of the header " + name
+		if !ix.isUndeclared(v) {
+			return wrong
 		}
+		res.doubt = fmt.Sprintf("a replay came %s. If it may, write answers: {varying_headers: [%s]}; "+
+			"otherwise write replayed_headers in place of varying_headers", wrong, name)
 	}
 	return ""
 }

@@ -64,7 +64,7 @@ func (ix *index) judgeHeld(p contract.Promise, res *result) {
 				case p.Does == contract.Refuses && notRefused(p, a) == "":
 				case p.Situation == contract.OtherInFlight && later.Does == contract.Refuses && notRefused(later, a) == "":
 				default:
-					res.addViolation(sc.wrongAnswer(p, fmt.Sprintf("%d %s", a.status, a.errorText().text), sc.firstOf(h.op), a))
+					res.addViolation(sc.wrongAnswer(p, fmt.Sprintf("%d %s", a.received, a.errorText().text), sc.firstOf(h.op), a))
 				}
 			}
 		}

@@ -27,6 +27,7 @@ type index struct {
 	ops       pile.Of[operation]         // by id
 	routes    map[string]*contract.Route // by scope
 	answers   answerCache
+	readings  readings
 	bodies    bodyCache
 	headers   headerTable
 	calls     []*evidence.Call // that no request is known for
@@ -67,6 +68,7 @@ func newIndex(in Input) *index {
 		missing: in.Missing, success: -1, processes: in.Processes, crashes: in.Crashes,
 		named: map[name]*scope{}, different: map[name]*scope{}, erased: map[int64]int64{}, expired: map[name]int{}, crash: crash{safe: -1, strike: -1},
 	}
+	ix.readings = readings{unsure: map[history.Ref]string{}, conflicts: map[uint64]conflict{}}
 	ix.loses = sync.OnceValue(ix.lostSimilarKey)
 	for i := range in.Contract.Routes {
 		ix.routes[in.Contract.Routes[i].Scope()] = &in.Contract.Routes[i]
@@ -86,6 +88,7 @@ func newIndex(in Input) *index {
 		ix.replays = evidence.PackReplays(in.Evidence.Replays)
 	}
 	ix.addRows()
+	ix.doubtUnsureRefusals()
 	ix.findCrash()
 	ix.findSavedAnswers()
 	ix.markExceptions()
@@ -246,26 +249,21 @@ func (ix *index) addAttempt(op *operation, e *history.Attempt) {
 		return
 	}
 	a := attempt{
-		op: op, n: uint16(e.N), replica: int16(e.Replica), status: int16(e.Status), sent: e.SentNS, whole: max(e.SentNS, e.LastByteNS), done: e.DoneNS,
+		op: op, n: uint16(e.N), replica: int16(e.Replica), received: int16(e.Status), sent: e.SentNS, whole: max(e.SentNS, e.LastByteNS), done: e.DoneNS,
 		out: lost, settle: e.Settle, marked: e.Marked,
 	}
 	if e.Outcome == history.Returned {
-		a.out, a.means = returned, meaningOf(ix.answers.answer(e))
+		ix.readAnswer(&a, e)
 	}
 	if a.acked() {
 		ix.success = max(ix.success, a.sent)
 	}
-	a.allowed = e.Status/100 == 5 && ix.contract.AllowsFailure(e.Body)
+	a.allowed = a.status/100 == 5 && ix.contract.AllowsFailure(e.Body)
 	if a.acked() {
 		a.headers = ix.headers.add(e.Headers, len(ix.scopes))
 	}
-	if a.acked() || op.once || e.Status/100 >= 4 {
+	if a.acked() || op.once || a.status/100 >= 4 {
 		a.body = ix.bodies.hash(e.Body)
-	}
-	if a.answer() == contract.AnswerRefused {
-		if _, known := ix.passing[a.body]; !known {
-			ix.passing[a.body] = contract.IsInProgress(e.Body)
-		}
 	}
 	if op.once || op.special != nil {
 		var fields struct{ Error string }

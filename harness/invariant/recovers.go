@@ -59,7 +59,7 @@ func (o *openKeys) add(why string) {
 
 func (o *openKeys) String() string {
 	var parts []string
-	for _, why := range o.reasons {
+	for _, why := range o.reasons[:min(len(o.reasons), mostLines)] {
 		parts = append(parts, fmt.Sprintf("no final answer for %d key(s): %s", o.keys[why], why))
 	}
 	return strings.Join(parts, "; ")
@@ -122,12 +122,16 @@ func (ix *index) judgeSettled(sc *scope, from int64, res *result) (unknown strin
 		switch {
 		case ix.interrupted:
 			unknown = whyInterrupted
+		case p.last != nil && p.last.answer() == contract.AnswerUnclear:
+			unknown = whyUnclear
 		case late != "":
 			unknown = late
 		case float64(p.asked-from) < askedEnough*float64(ix.limits.Recovery):
 			unknown = fmt.Sprintf("clients asked for less than the %s in which a key must settle", ix.limits.Recovery)
 		case stored:
 			unknown = whyAllFail
+		case ambiguous && ix.contract.Meanings.Undeclared == contract.ByControls && p.last.answer() == contract.AnswerRefused:
+			unknown = ix.readings.conflicts[p.last.body].question
 		case ambiguous:
 			unknown = whyTwoMeanings
 		case p.last != nil && p.final != forever && ix.contract.Recovery == contract.DefaultRecovery && !ix.contract.RecoveryStated: // it did settle, and nobody has said how soon
@@ -143,6 +147,9 @@ func (ix *index) judgeSettled(sc *scope, from int64, res *result) (unknown strin
 			v := sc.violation(fmt.Sprintf("Operation %d of %s got no final answer within %s: %s.", op.id, keyInSentence(sc), ix.limits.Recovery, seen), p.last)
 			if p.last != nil {
 				v.Sentence += ix.recoveryAdvice(sc, p.last)
+				c := ix.readings.conflicts[p.last.body]
+				c.used = true
+				ix.readings.conflicts[p.last.body] = c
 			}
 			v.Expected, v.Seen = fmt.Sprintf("a final answer within %s", ix.limits.Recovery), seen
 			res.addViolationIn(sc.faults, v)
@@ -156,7 +163,8 @@ func (ix *index) recoveryAdvice(sc *scope, last *attempt) (hint string) {
 	if last.status/100 == 5 && sc.repeats(last) && ix.contract.Promise(contract.AfterFailure).Does != contract.Unstated {
 		hint += accept(contract.Promise{Situation: contract.AfterFailure, Does: contract.Replays})
 	}
-	if (last.answer() == contract.AnswerInFlight || last.answer() == contract.AnswerRefused) && ix.contract.StaleAfter == 0 {
+	busy := []contract.Answer{contract.AnswerInFlight, contract.AnswerRefused, contract.AnswerTryAgain}
+	if slices.Contains(busy, last.answer()) && ix.contract.StaleAfter == 0 {
 		hint += " If a claim expires later, write in the target file how long it lasts: lock_lifetime"
 	}
 	killed := slices.ContainsFunc(ix.windows, func(w window) bool { return strings.HasPrefix(w.name, "replica-kill") })
@@ -169,7 +177,7 @@ func (ix *index) recoveryAdvice(sc *scope, last *attempt) (hint string) {
 // finalByRow says whether an answer that may mean that the key is in progress is a final one by a row of the contract: some services refuse with one
 // status whatever is known of the key. What happened under the key tells which row applies; ambiguous says that this is not known.
 func (ix *index) finalByRow(sc *scope, a *attempt) (final, ambiguous bool) {
-	if a == nil || !a.hasAnswer() || a.answer().Final() {
+	if a == nil || !a.hasAnswer() || a.answer().Final() || a.answer() == contract.AnswerTryAgain {
 		return false, false
 	}
 	refuses := func(s contract.Situation) bool { return ix.contract.Refuses(s, int(a.status)) }
@@ -248,12 +256,12 @@ func (s *scope) repeats(last *attempt) bool {
 // describe says how an attempt ended.
 func (a *attempt) describe() string {
 	switch {
-	case !a.hasAnswer():
+	case !a.hasAnswer() && a.answer() != contract.AnswerUnclear:
 		return "no answer (" + string(outcomes[a.out]) + ")"
 	case a.answer() == contract.AnswerUnknown:
-		return fmt.Sprintf("%d, an answer that the contract does not know", a.status)
+		return fmt.Sprintf("%d, an answer that the contract does not know", a.received)
 	}
-	return fmt.Sprintf("%d (%s)", a.status, a.answer())
+	return fmt.Sprintf("%d (%s)", a.received, a.answer())
 }
 
 // keyInSentence is the scope's name inside a sentence.

@@ -29,7 +29,7 @@ var replayFidelity = Invariant{
 			for i := range sc.attempts {
 				a := &sc.attempts[i]
 				same := func(o replaySource) bool {
-					return (a.status == o.status || otherStatus) && a.body == o.body && (o.attempt == nil || ix.wrongHeader(o.attempt, a) == "")
+					return (a.status == o.status || otherStatus) && a.body == o.body && (o.attempt == nil || ix.wrongHeader(o.attempt, a, res) == "")
 				}
 				switch {
 				case a.answer() == contract.AnswerReplay:
@@ -38,7 +38,7 @@ var replayFidelity = Invariant{
 					}
 					res.countChecked()
 					if !slices.ContainsFunc(list, same) {
-						violate(sc.wrongReplay(a, list[0], ix.wrongHeader(list[0].attempt, a)))
+						violate(sc.wrongReplay(a, list[0], ix.wrongHeader(list[0].attempt, a, res)))
 					}
 				case a.answer() != contract.AnswerDone || ix.contract.Marker.Stated():
 				case first == nil:
@@ -47,7 +47,7 @@ var replayFidelity = Invariant{
 					res.countChecked()
 					o, header := replaySource{status: first.status, body: first.body}, ""
 					if first.done <= a.sent { // of requests at the same time, any may have got the original
-						header = ix.wrongHeader(first, a)
+						header = ix.wrongHeader(first, a, res)
 					}
 					if !same(o) || header != "" {
 						o.attempt = first
@@ -91,16 +91,19 @@ func (s *scope) replaySources() (list []replaySource) {
 
 // wrongReplay is the counterexample of a replay that differs from the original. header says which header differs; "" if none does.
 func (s *scope) wrongReplay(a *attempt, o replaySource, header string) (v violation) {
-	what := header + " of"
+	what, status := header+" of", o.status
+	if o.attempt != nil {
+		status = o.attempt.received
+	}
 	switch {
 	case a.body != o.body:
 		what = "with another body than"
 	case header != "":
 	case a.status != o.status:
-		what = fmt.Sprintf("with code %d instead of %d of", a.status, o.status)
+		what = fmt.Sprintf("with code %d instead of %d of", a.received, status)
 	}
 	v = s.violation(fmt.Sprintf("%s was replayed to operation %d %s the original.", s, a.op.id, what), o.attempt, a)
-	v.Expected, v.Seen = number(o.status), number(a.status)
+	v.Expected, v.Seen = number(status), number(a.received)
 	if o.record != nil {
 		v.Rows = rowsOf(recordRow(o.record))
 		v.Expected += " " + shorten(o.record.Body)

@@ -76,7 +76,7 @@ var someoneSucceeds = Invariant{
 		enough := refusedKeys >= refusedLeast || ix.limits.FailedKeys == 1
 		if enough && float64(refusedKeys) > refusedShare*float64(keys) {
 			res.doubt = fmt.Sprintf("for %d of %d keys, all requests were refused (for example operation %d with %d), so this run tested little. Check request.body, the users' balances and the stock",
-				refusedKeys, keys, refused.op.id, refused.status)
+				refusedKeys, keys, refused.op.id, refused.received)
 		}
 		if len(failed) == 0 && len(unanswered) < failedKeys {
 			return
@@ -110,7 +110,7 @@ var someoneSucceeds = Invariant{
 				res.addViolation(ix.failure(a))
 			}
 		case len(proven) > 0:
-			res.doubt = fmt.Sprintf("%d key(s) got a 5xx although nothing failed, such as a %d for operation %d: see the log of the service, and run it again", len(proven), proven[0].status, proven[0].op.id)
+			res.doubt = fmt.Sprintf("%d key(s) got a 5xx although nothing failed, such as a %d for operation %d: see the log of the service, and run it again", len(proven), proven[0].received, proven[0].op.id)
 		case len(unanswered) >= failedKeys && len(ix.set.LeftOpen) > 0:
 			res.doubt = fmt.Sprintf("under %d keys a request got no answer, such as operation %d. The service has left a transaction open, and others wait for its locks. Its last statement: %s",
 				len(unanswered), unanswered[0].op.id, ix.set.LeftOpen[0])
@@ -182,11 +182,11 @@ func (ix *index) requestTimes() (sent, done []int64) {
 func (ix *index) failure(a *attempt) violation {
 	sc := a.op.scope
 	other := sc.find(func(b *attempt) bool { return b != a && b.sent <= a.done && b.acked() })
-	v := sc.violation(fmt.Sprintf("%s: operation %d was answered %d, although nothing failed.", sc, a.op.id, a.status), other, a)
+	v := sc.violation(fmt.Sprintf("%s: operation %d was answered %d, although nothing failed.", sc, a.op.id, a.received), other, a)
 	if other != nil {
 		v.Sentence += accept(contract.Promise{Situation: contract.SameInFlight, Does: contract.Refuses, Status: []int{int(a.status)}})
 	}
 	v.Rows = exampleRows(sc.orderExecutions())
-	v.Expected, v.Seen = "no 5xx without a fault", number(a.status)
+	v.Expected, v.Seen = "no 5xx without a fault", number(a.received)
 	return v
 }

@@ -118,6 +118,7 @@ type totals struct {
 	answers  answerCache
 	places   map[name]int32 // of keys
 	keyOf    keyIndex
+	routeOf  keyIndex // places in contract.Routes; only if the contract has controls
 	keys     []keyTimes
 	marks    []mark
 	endings  outcomeNames
@@ -188,6 +189,9 @@ func (e *outcomeNames) place(name string) uint8 {
 func (t *totals) addOperation(o *history.Operation) {
 	t.counts.Operations++
 	t.endpoints.add(t.contract, o)
+	if len(t.contract.Meanings.Controls) > 0 {
+		t.routeOf.put(o.ID, int32(slices.IndexFunc(t.contract.Routes, func(r contract.Route) bool { return r.ID == o.ControlRoute() })))
+	}
 	if o.Key == "" {
 		t.keyOf.put(o.ID, -1)
 		return
@@ -203,15 +207,23 @@ func (t *totals) addOperation(o *history.Operation) {
 	t.keyOf.put(o.ID, place)
 }
 
+// controlRoute is the route whose controls apply to an operation; "" if there is none.
+func (t *totals) controlRoute(op int64) string {
+	if place := t.routeOf.of(op); place >= 0 {
+		return t.contract.Routes[place].ID
+	}
+	return ""
+}
+
 func (t *totals) addAttempt(a *history.Attempt) {
 	t.counts.Attempts++
 	ended := string(a.Outcome)
-	answer := contract.AnswerUnknown
+	var read contract.Reading
 	switch a.Outcome {
 	case history.Returned:
 		t.counts.Returned++
-		answer = t.answers.answer(a)
-		ended = cmp.Or(string(answer), "unknown")
+		read = t.answers.read(received(t.controlRoute(a.Op), a))
+		ended = cmp.Or(string(read.Answer), "unknown")
 		t.counts.Answers[ended]++
 	case history.Lost:
 		t.counts.Lost++
@@ -225,13 +237,13 @@ func (t *totals) addAttempt(a *history.Attempt) {
 		t.marks = make([]mark, 0, t.counts.Operations+t.counts.Operations/4) // some operations are asked for again
 	}
 	t.marks = append(t.marks, mark{
-		done: a.DoneNS, took: a.DoneNS - a.SentNS, ended: t.endings.place(ended), status: int16(a.Status), replica: int16(a.Replica), key: place, bad: isServerError(a),
+		done: a.DoneNS, took: a.DoneNS - a.SentNS, ended: t.endings.place(ended), status: int16(read.Status), replica: int16(a.Replica), key: place, bad: isServerError(a) || read.Status >= 500,
 		endpoint: t.endpoints.ofOp.of(a.Op), late: a.SentNS - a.IntendedNS,
 	})
 	if place >= 0 {
 		k := &t.keys[place]
 		k.first = min(k.first, a.SentNS)
-		if answer.Final() {
+		if read.Answer.Final() {
 			k.final = min(k.final, a.DoneNS)
 		}
 	}

@@ -7,8 +7,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"slices"
-	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/history"
@@ -22,7 +20,7 @@ const (
 
 var errTooLarge = fmt.Errorf("the answer is larger than %d bytes", maxAnswer)
 
-// answer is the part of an HTTP answer that an attempt records. body and headers are valid until the next answer is read.
+// answer is the part of an HTTP answer that an attempt records. body is valid until the next answer is read.
 type answer struct {
 	status     int
 	marked     bool
@@ -43,18 +41,18 @@ type answerReader struct {
 	buf   *bufio.Reader
 	body  bytes.Buffer
 
-	headers  []string
-	repeated map[string]bool // of the names of headers so far: whether replays repeat them
+	roles   map[string]contract.HeaderRole // of the headers so far
+	guessed []string                       // names with the role HeaderGuessed that the history does not have yet
 }
 
 func newAnswerReader(r io.Reader) *answerReader {
-	a := &answerReader{limit: boundedReader{r: r}}
+	a := &answerReader{limit: boundedReader{r: r}, roles: map[string]contract.HeaderRole{}}
 	a.buf = bufio.NewReaderSize(&a.limit, 4096)
 	return a
 }
 
-// read reads one whole answer. marked says from its headers whether it is a replay. After an error the connection cannot be used again.
-func (a *answerReader) read(method string, marked func(header func(string) string) bool) (answer, error) {
+// read reads one whole answer. After an error the connection cannot be used again.
+func (a *answerReader) read(method string, c *contract.Contract) (answer, error) {
 	a.limit.left = maxAnswer
 	request := &http.Request{Method: method}
 	for range maxInterim {
@@ -67,43 +65,36 @@ func (a *answerReader) read(method string, marked func(header func(string) strin
 		case resp.StatusCode < 200:
 			continue
 		}
-		got := answer{status: resp.StatusCode, marked: marked(resp.Header.Get), retryAfter: resp.Header.Get("Retry-After")}
-		if contract.Success(got.status) {
-			got.headers = a.repeatedHeaders(resp.Header)
-		} else if links := resp.Header["Link"]; len(links) > 0 {
-			a.headers = append(a.headers[:0], "Link: "+strings.Join(links, ", "))
-			got.headers = a.headers
-		}
+		got := answer{status: resp.StatusCode, marked: c.HasReplayMarker(resp.Header.Get), retryAfter: resp.Header.Get("Retry-After")}
+		got.headers = contract.HeaderLines(resp.Header, func(name string) bool { return a.records(c, got.status, name) })
 		a.body.Reset()
 		if _, err := a.body.ReadFrom(resp.Body); err != nil {
 			return answer{}, err
 		}
 		got.body = a.body.Bytes()
-		got.status = contract.StatusOf(got.status, resp.Header, got.body)
 		got.closes = resp.Close || a.buf.Buffered() > 0 // unexpected bytes would be read as the next answer
 		return got, nil
 	}
 	return answer{}, errors.New("too many interim answers")
 }
 
-// repeatedHeaders returns the header lines that a replay must have too, in the order of their names.
-func (a *answerReader) repeatedHeaders(header http.Header) []string {
-	a.headers = a.headers[:0]
-	for name, values := range header {
-		repeated, known := a.repeated[name]
-		if !known {
-			if a.repeated == nil {
-				a.repeated = map[string]bool{}
-			}
-			repeated = contract.RepeatsHeader(name)
-			a.repeated[name] = repeated
-		}
-		if repeated {
-			a.headers = append(a.headers, name+": "+strings.Join(values, ", "))
+// records reports whether the judge needs a header: it may tell what the answer means, or a replay must have it too.
+func (a *answerReader) records(c *contract.Contract, status int, name string) bool {
+	if c.Meanings.Reads(status, name) {
+		return true
+	}
+	if !contract.Success(status) {
+		return name == "Link"
+	}
+	role, known := a.roles[name]
+	if !known {
+		role = c.RoleOf(name)
+		a.roles[name] = role
+		if role == contract.HeaderGuessed {
+			a.guessed = append(a.guessed, name)
 		}
 	}
-	slices.Sort(a.headers)
-	return a.headers
+	return role == contract.HeaderUnknown || role == contract.HeaderReplayed
 }
 
 // boundedReader returns an error at its limit, not io.EOF: a cut answer must not look complete.

@@ -12,6 +12,8 @@ import (
 	"github.com/idemstorm/idemstorm/harness/history"
 )
 
+var bundled = contract.ADR0138(0, 0)
+
 func newAnswerReaderForTest(r io.Reader) *bufio.Reader { return bufio.NewReader(r) }
 
 func TestOnlyAWholeAnswerIsAnAnswer(t *testing.T) {
@@ -39,7 +41,7 @@ func TestOnlyAWholeAnswerIsAnAnswer(t *testing.T) {
 		"SSH-2.0-x\r\n": {fails: true},
 		"":              {fails: true},
 	} {
-		got, err := newAnswerReader(strings.NewReader(text)).read("POST", contract.ADR0138(0, 0).HasReplayMarker)
+		got, err := newAnswerReader(strings.NewReader(text)).read("POST", &bundled)
 		if (err != nil) != want.fails || string(got.body) != want.body || got.closes != want.closes {
 			t.Errorf("%.80q: %q, closes %v, error %v", text, got.body, got.closes, err)
 		}
@@ -50,7 +52,7 @@ func TestTheHeadersThatAReplayRepeatsAreKeptAndTheLinksOfErrors(t *testing.T) {
 	const headers = "Date: now\r\nX-Request-Id: 1\r\nlocation: /orders/1\r\nLink: </a>\r\nLink: </b>\r\nSet-Cookie: a=b\r\nX-RateLimit-Remaining: 3\r\nContent-Length: 0\r\n\r\n"
 	r := newAnswerReader(strings.NewReader("HTTP/1.1 201 Created\r\n" + headers + "HTTP/1.1 409 Conflict\r\n" + headers))
 	for _, want := range []string{"Link: </a>, </b>|Location: /orders/1", "Link: </a>, </b>"} {
-		got, err := r.read("POST", contract.ADR0138(0, 0).HasReplayMarker)
+		got, err := r.read("POST", &bundled)
 		if lines := strings.Join(got.headers, "|"); err != nil || lines != want {
 			t.Errorf("%d: %q, %v", got.status, lines, err)
 		}
@@ -61,7 +63,7 @@ func FuzzAnswersNeverPanicNorGrow(f *testing.F) {
 	f.Add("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nab")
 	f.Add("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nab\r\n0\r\n\r\n")
 	f.Fuzz(func(t *testing.T, s string) {
-		got, err := newAnswerReader(strings.NewReader(s)).read("POST", contract.ADR0138(0, 0).HasReplayMarker)
+		got, err := newAnswerReader(strings.NewReader(s)).read("POST", &bundled)
 		if err == nil && (len(got.body) > maxAnswer || got.status < 200) {
 			t.Fatalf("status %d, %d bytes", got.status, len(got.body))
 		}

@@ -2,7 +2,6 @@ package loadgen
 
 import (
 	"context"
-	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/history"
@@ -28,8 +27,7 @@ func (s *sender) run(ctx, more context.Context, t attemptPlan) {
 			return
 		}
 		// A client retries if there was no answer, or if the answer may change.
-		retry := a.Outcome != history.Returned || a.Status >= 500 || a.Status == 429 ||
-			slices.Contains([]contract.Answer{contract.AnswerInFlight, contract.AnswerStale, contract.AnswerRefused}, meaning)
+		retry := a.Outcome != history.Returned || a.Status >= 500 || a.Status == 429 || meaning != contract.AnswerUnknown
 		if t.n >= policy.Attempts || !retry || over(ctx, more) {
 			break
 		}

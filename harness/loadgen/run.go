@@ -11,6 +11,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/contract"
@@ -80,6 +81,7 @@ type driver struct {
 	finished *finished
 	progress *progress
 	open     openList // operations with a key that lack a final answer
+	guessed  sync.Map // names of the headers that have a note NoteHeaderGuessed
 	result   Result
 }
 

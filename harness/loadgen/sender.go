@@ -204,7 +204,13 @@ func (s *sender) setDeadline(ctx context.Context, replica int, deadline time.Tim
 // receive reads the answer. After an error the connection is closed.
 func (s *sender) receive(ctx context.Context, replica int, method string) (answer, error) {
 	c := s.conns[replica]
-	got, err := c.reader.read(method, s.d.Contract.HasReplayMarker)
+	got, err := c.reader.read(method, &s.d.Contract)
+	for _, name := range c.reader.guessed {
+		if _, noted := s.d.guessed.LoadOrStore(name, true); !noted {
+			s.d.Writer.Note(history.Note{AtNS: s.d.now(), Kind: history.NoteHeaderGuessed, Text: name})
+		}
+	}
+	c.reader.guessed = nil
 	if err != nil || got.closes {
 		s.drop(replica)
 	}
@@ -237,7 +243,8 @@ func (s *sender) finish(t *attemptPlan, a *history.Attempt) contract.Answer {
 	a.DoneNS = s.d.now()
 	meaning := contract.AnswerUnknown
 	if a.Outcome == history.Returned {
-		meaning = s.d.Contract.Classify(a.Status, a.Marked, a.Body)
+		got := contract.Received{Route: t.op.ControlRoute(), Status: a.Status, Marked: a.Marked, Headers: a.Headers, Body: a.Body}
+		meaning = s.d.Contract.Read(got).Answer
 	}
 	s.history.Attempt(a)
 

@@ -67,9 +67,9 @@ type Unseen struct {
 
 // CountUnseen adds one such answer to a list.
 func CountUnseen(list []Unseen, a Answer) []Unseen {
-	at := slices.IndexFunc(list, func(u Unseen) bool { return u.Actor == a.Actor && u.Class == a.Class && u.Status == a.Status })
+	at := slices.IndexFunc(list, func(u Unseen) bool { return u.Actor == a.Actor && u.Class == a.Class && u.Status == a.Shown() })
 	if at < 0 {
-		return append(list, Unseen{Actor: a.Actor, Class: a.Class, Status: a.Status, Schedules: 1})
+		return append(list, Unseen{Actor: a.Actor, Class: a.Class, Status: a.Shown(), Schedules: 1})
 	}
 	list[at].Schedules++
 	return list

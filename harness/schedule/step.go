@@ -65,10 +65,20 @@ type Ended struct {
 // Answer is what an actor got in the end.
 type Answer struct {
 	Actor  int    `json:"actor"`
-	Status int    `json:"status,omitempty"` // HTTP status; 0 for a lost answer or a command
+	Status int    `json:"status,omitempty"` // HTTP status, as the contract reads the answer; 0 for a lost answer or a command
 	Class  string `json:"class"`            // by the contract: fresh, replay, …; "lost"; for a command "done" or "failed"
 	Body   string `json:"body,omitempty"`
 	Trace  string `json:"trace,omitempty"` // id of the request's trace
 	// Unsaved says that it is a success, and the rows of the work were not there yet.
 	Unsaved bool `json:"unsaved,omitempty"`
+	// Received is the status that the service sent, if it differs from Status.
+	Received int `json:"received,omitempty"`
+}
+
+// Shown is the status that the service sent.
+func (a Answer) Shown() int {
+	if a.Received != 0 {
+		return a.Received
+	}
+	return a.Status
 }

@@ -103,7 +103,7 @@ func (o *Orders) answer(e End, request int) string {
 			text = append(text, strings.TrimSpace(member+" "+value))
 		}
 	}
-	return strings.TrimSpace(fmt.Sprint(e.Answers[request].Status, " ", strings.Join(text, ", ")))
+	return strings.TrimSpace(fmt.Sprint(e.Answers[request].shown(), " ", strings.Join(text, ", ")))
 }
 
 // explanation compares the end of a schedule with the serial runs that it could have ended like.

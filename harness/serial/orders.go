@@ -22,6 +22,16 @@ type Answer struct {
 	Status int // 0 for none
 	Values map[string]string
 	Busy   bool // the contract says that it tells the client to try again
+
+	Received int // the status that the service sent, if it differs from Status
+}
+
+// shown is the status that the service sent.
+func (a Answer) shown() int {
+	if a.Received != 0 {
+		return a.Received
+	}
+	return a.Status
 }
 
 // Row is a row that the requests have added or removed. A row with new values is both.

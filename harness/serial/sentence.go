@@ -46,7 +46,7 @@ func (x *explanation) sentence(damage schedule.Damage) string {
 			if answer.IsSuccess() {
 				succeeded++
 			} else if refusal == "" {
-				refusal = fmt.Sprint(answer.Status)
+				refusal = fmt.Sprint(answer.shown())
 			}
 		}
 		most = max(most, succeeded)
@@ -95,7 +95,7 @@ func (x *explanation) effectsOfRefused() string {
 		if !answer.Refused() {
 			done = append(done, request)
 		} else if refused == "" {
-			refused = fmt.Sprintf("%s was answered %d", capitalize(x.names[request]), answer.Status)
+			refused = fmt.Sprintf("%s was answered %d", capitalize(x.names[request]), answer.shown())
 		}
 	}
 	for i, s := range x.serial {

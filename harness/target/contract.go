@@ -150,6 +150,7 @@ func (t Target) StatedContract() contract.Contract {
 	}
 	promised := in.Contract()
 	promised.EndpointsShareKeys, promised.RecoveryStated = t.Key.Shared, t.RecoversWithin != ""
+	promised.Meanings = t.meanings()
 	return promised
 }
 

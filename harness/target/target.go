@@ -141,15 +141,6 @@ type Admin struct {
 	Headers map[string]string `yaml:"headers"`
 }
 
-// Answers says what statuses mean, as far as more is to be said than: 2xx is an execution or a replay, 4xx refuses, 5xx has failed.
-type Answers struct {
-	Executed []int `yaml:"executed"`
-	Replayed []int `yaml:"replayed"`
-	InFlight []int `yaml:"in_flight"` // an empty list says that duplicates wait
-	Mismatch []int `yaml:"mismatch"`
-	Failed   []int `yaml:"failed"`
-}
-
 // Version is the newest version of the file format that this program reads.
 const Version = 2
 

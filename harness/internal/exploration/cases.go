@@ -323,8 +323,7 @@ func (x *Exploration) askUntilFinal(ctx context.Context, c explore.Case, plays [
 			return false
 		}
 		repeated := last.Status/100 == 5 && last.Status == sent[0].Status && bytes.Equal(last.Answer, sent[0].Answer)
-		return repeated && x.contract.ReplaysErrorsWithoutMarker() ||
-			client.Class(last) == string(contract.AnswerRefused) && x.bed.Target.StaleAfter() == 0 && !contract.IsInProgress(last.Answer)
+		return repeated && x.contract.ReplaysErrorsWithoutMarker() || x.staysUnclear(client, last)
 	}
 	for i, play := range plays {
 		if last := len(play.Sent) - 1; last >= 0 && !client.Final(play.Sent[last]) {

@@ -116,7 +116,7 @@ func (x *Exploration) Crash(ctx context.Context, o CrashOptions) (schedule.Crash
 			outcome, err := x.judge.Case(ctx, c, plays, beside)
 			if plays[0].Answer.Unsaved && err == nil {
 				outcome.Violated = append(outcome.Violated, schedule.Violation{Invariant: "acked-durable", Sentence: fmt.Sprintf(
-					"The request was answered %d before its work was saved. If the process dies then, the work is lost.", plays[0].Answer.Status)})
+					"The request was answered %d before its work was saved. If the process dies then, the work is lost.", plays[0].Answer.Shown())})
 			}
 			if outcome.Breaks("recovers") {
 				stuck.Store(true)
@@ -164,6 +164,7 @@ func (x *Exploration) Crash(ctx context.Context, o CrashOptions) (schedule.Crash
 		result.Notes = append(result.Notes, fmt.Sprintf("a key had no final answer within %s; the keys after it were asked for only %s", x.judge.Recovery, longEnough))
 	} else {
 		result.Open = append(result.Open, x.judge.Unsettled()...)
+		result.Assumed = schedule.AddNew(result.Assumed, x.assumedOfAnswers()...)
 	}
 	if b := x.balances; b != nil && len(b.varying) > 0 {
 		result.Notes = append(result.Notes, "not compared, because requests without a failure also change it by different amounts: "+strings.Join(b.varying, ", "))

@@ -95,6 +95,7 @@ func (x *Exploration) judged(ctx context.Context, search func(explore.Scenario) 
 	}
 	result, err := search(scenario)
 
+	result.Assumed = schedule.AddNew(result.Assumed, x.assumedOfAnswers()...)
 	result.Opaque = x.stage.Opaque()
 	result.Name, result.Actors, result.Afterwards = scenario.Name, scenario.Names(), append(result.Afterwards, x.before...)
 	// A schedule that a crash has cut short is played again, and then no outcome shows the crash.
@@ -235,6 +236,7 @@ func (x *Exploration) start(ctx context.Context) error {
 	}
 	x.endpoint, _ = x.bed.Target.Endpoint(o.Endpoint)
 	x.headers = func(user int64) map[string]string { return x.bed.Accounts.Users[user-1].Headers }
+	x.learnAnswers(ctx)
 	if t.Evidence.Accounts != "" {
 		x.opening, err = evidence.ReadAccounts(ctx, x.bed.Database.DSN, t.Evidence.Queries())
 	}
@@ -300,6 +302,7 @@ func (x *Exploration) openStage(ctx context.Context) (err error) {
 	}
 	for n := range x.bed.URLs() {
 		x.clients = append(x.clients, explore.NewClient(func() string { return x.bed.URLs()[n] }, n+1, x.contract))
+		x.clients[n].Route = x.answerRoute()
 	}
 	if c, _ := findCase(x.opts.Case); !c.beside && c.before == "" {
 		return nil
@@ -452,7 +455,7 @@ func (x *Exploration) checkFresh(ctx context.Context, client *explore.Client, c 
 		return fmt.Errorf("request: %s %s was not answered within %v; see the server's log", a.Method, a.Path, answeredWithin)
 	}
 	if !contract.Success(a.Status) {
-		err := fmt.Errorf("request: %s %s was answered %d %.200s, but with a new key it must succeed; check path, headers, body and auth", a.Method, a.Path, a.Status, bytes.Join(bytes.Fields(a.Answer), []byte(" ")))
+		err := fmt.Errorf("request: %s %s was answered %d %.200s, but with a new key it must succeed; check path, headers, body and auth", a.Method, a.Path, a.Shown(), bytes.Join(bytes.Fields(a.Answer), []byte(" ")))
 		if a.Status/100 == 4 {
 			return refusedError{err}
 		}
@@ -477,7 +480,7 @@ func (x *Exploration) checkFresh(ctx context.Context, client *explore.Client, c 
 		x.judge.Late = service.Promptly
 	case outcome.Executions != 1:
 		return fmt.Errorf("evidence.%s: shows %d rows for a single request, under %s %q, that was answered %d; there must be one row for each execution",
-			source, outcome.Executions, x.opts.Target.Evidence.By, x.opts.Target.RowName(c.Key), a.Status)
+			source, outcome.Executions, x.opts.Target.Evidence.By, x.opts.Target.RowName(c.Key), a.Shown())
 	case x.judge.Provider != "" && x.bed.Target.ExecutionsPerRequest(target.SourceProvider, x.endpoint) > 0 && x.opts.Target.Evidence.By != target.ByOperation && !slices.ContainsFunc(outcome.Rows, func(r schedule.Row) bool { return r.Table == "charge" }):
 		return errors.New(service.NoCharge(x.opts.Target, c.Key, ""))
 	}

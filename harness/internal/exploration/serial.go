@@ -357,7 +357,7 @@ func (c *requestGroup) end(ctx context.Context, plays []explore.Play) (e serial.
 	}
 	for _, play := range plays {
 		e.Answers = append(e.Answers, serial.Answer{
-			Status: play.Answer.Status, Busy: play.Answer.Class == string(contract.AnswerInFlight), Values: compared(target.AnswersPlace, serial.Values([]byte(play.Answer.Body), names)),
+			Status: play.Answer.Status, Received: play.Answer.Received, Busy: play.Answer.Class == string(contract.AnswerInFlight), Values: compared(target.AnswersPlace, serial.Values([]byte(play.Answer.Body), names)),
 		})
 	}
 	return e, nil
@@ -516,7 +516,7 @@ func (c *requestGroup) judge(ctx context.Context, _ explore.Case, plays []explor
 		return out, err
 	}
 	for _, play := range plays {
-		out.Answers = append(out.Answers, fmt.Sprint(play.Answer.Status))
+		out.Answers = append(out.Answers, fmt.Sprint(play.Answer.Shown()))
 	}
 	orders, found := e.OrdersToCompare(), false
 	var order []int

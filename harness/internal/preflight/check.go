@@ -276,16 +276,16 @@ func (c *targetCheck) sendAgain(ctx context.Context) error {
 	row, marker := c.Contract.Promise(contract.Repeated), c.Contract.Marker
 	switch same := a.Status == c.answer.Status; {
 	case row.Does == contract.Unstated && a.Status/100 == 4:
-		c.say(CheckNote{Unjudged, fmt.Sprintf("contract.replay: the retry of a successful request was refused with %d. If this is intended, write contract: {replay: {does: refuses, status: [%d]}}. Otherwise a run may report that the key never got a final answer", a.Status, a.Status)})
+		c.say(CheckNote{Unjudged, fmt.Sprintf("contract.replay: the retry of a successful request was refused with %d. If this is intended, write contract: {replay: {does: refuses, status: [%d]}}. Otherwise a run may report that the key never got a final answer", a.Received.Status, a.Status)})
 	case row.Does == contract.Unstated:
-	case row.Does == contract.Refuses && !row.Allows(a.Status):
-		c.addFailure("contract.replay: it %s, and the answer was %d; correct the row, or leave it out if the service replays", row, a.Status)
+	case row.Does == contract.Refuses && !a.Fits(row):
+		c.addFailure("contract.replay: it %s, and the answer was %d; correct the row, or leave it out if the service replays", row, a.Received.Status)
 	case row.Does == contract.Replays && !contract.Success(a.Status) && c.Contract.Refuses(contract.OtherRequest, a.Status):
 		c.say(CheckNote{Broken, fmt.Sprintf("contract.replay: the retry was refused with %s, as a different request. The service probably compares a value that changes with each request. A run will report this as a violation", a)})
 	case row.Does == contract.Replays && !contract.Success(a.Status):
-		c.addFailure("contract.replay: the same request again was refused with %d; write contract.replay: {does: refuses, status: [%d]}", a.Status, a.Status)
+		c.addFailure("contract.replay: the same request again was refused with %d; write contract.replay: {does: refuses, status: [%d]}", a.Received.Status, a.Status)
 	case row.Does == contract.Replays && len(row.Status) == 0 && !same:
-		c.addFailure("contract.replay: the first answer was %d and this is %d; write contract.replay: {does: replays, status: [%d]}", c.answer.Status, a.Status, a.Status)
+		c.addFailure("contract.replay: the first answer was %d and this is %d; write contract.replay: {does: replays, status: [%d]}", c.answer.Received.Status, a.Received.Status, a.Status)
 	case row.Does == contract.Replays && marker.Stated() && !a.Marked:
 		c.addFailure("contract.replay.marker: the replay has no header %s: %s; write the header that it has, or none", marker.Header, marker.Value)
 	case marker.Stated() && c.answer.Marked:
@@ -360,7 +360,7 @@ func (c *targetCheck) sendOther(ctx context.Context) error {
 	switch {
 	case err != nil:
 		return fmt.Errorf("%w: other_body: %w", testbed.ErrUnreachable, err)
-	case !row.Allows(a.Status):
+	case !a.Fits(row):
 		c.say(CheckNote{Unjudged, fmt.Sprintf("contract.mismatch: another body under the used key was answered %s, and the contract %s: a run will call this a violation; if it is meant, correct contract.mismatch", a, row)})
 	default:
 		c.addSuccess("other_body: under the used key it was answered %s", a)
@@ -382,7 +382,7 @@ func (c *targetCheck) sendWithoutKey(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("%w: a request without a key: %w", testbed.ErrUnreachable, err)
 	}
-	if executed := contract.Success(a.Status); executed == (row.Does == contract.Executes) && (executed || row.Allows(a.Status)) {
+	if executed := contract.Success(a.Status); executed == (row.Does == contract.Executes) && (executed || a.Fits(row)) {
 		c.addSuccess("key: without a key the request was answered %s", a)
 		return nil
 	}

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/fault"
 	"github.com/idemstorm/idemstorm/harness/history"
@@ -91,7 +90,7 @@ func (r *run) ackedKeys() (map[string]bool, error) {
 		if err != nil {
 			return nil, err
 		}
-		if a := e.Attempt; a != nil && contract.Success(a.Status) && keys[a.Op] != "" {
+		if a := e.Attempt; a != nil && keys[a.Op] != "" && r.succeeded(a) {
 			out[keys[a.Op]] = true
 		}
 	}

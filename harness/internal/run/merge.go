@@ -107,7 +107,7 @@ func Merge(ctx context.Context, o Options, dirs []string) (out verdict.Run, err 
 		return out, err
 	}
 	r := o.newRun(nil, bed)
-	err = r.join(shares, dirs)
+	err = errors.Join(r.join(shares, dirs), r.takeAnswersOf(dirs[0]))
 	for _, stage := range r.finalStages() {
 		if err == nil {
 			err = stage(ctx)

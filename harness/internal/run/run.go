@@ -51,6 +51,7 @@ func Run(ctx context.Context, postgres *testbed.Postgres, o Options) (verdict.Ru
 	stages := []func(context.Context) error{
 		r.checkAlways,        // the team's own queries return no row yet
 		r.client.CheckTarget, // a request to each process succeeds and is found in the evidence
+		r.learnAnswers,       // what a success looks like
 		r.probeOnce,          // a repeated request changes nothing
 		r.setUp,              // sends the requests that log in, or create what the operations need
 		r.buildPlan,          // fixes every operation before the first one is sent

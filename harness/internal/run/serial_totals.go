@@ -281,7 +281,7 @@ func (r *run) runSerial(ctx context.Context, requests []history.Operation, run e
 			result = nil
 		}
 	}()
-	for _, stage := range []func(context.Context) error{alone.client.CheckTarget, alone.probeOnce, alone.setUp} {
+	for _, stage := range []func(context.Context) error{alone.client.CheckTarget, alone.learnAnswers, alone.probeOnce, alone.setUp} {
 		if stage(ctx) != nil {
 			return nil
 		}

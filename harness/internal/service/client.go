@@ -61,10 +61,16 @@ func (r *Client) NewKey(ctx context.Context, user target.Account) (string, error
 
 // Answer is one answer of the target.
 type Answer struct {
-	Status int
+	Status int  // as the contract reads the answer; messages show that of Received
 	Marked bool // it has the header that marks replays
 	Body   []byte
+
+	Received contract.Received
+	Reading  contract.Reading
 }
+
+// Fits reports whether a row of the contract allows the status of the answer.
+func (a Answer) Fits(row contract.Promise) bool { return row.Accepts(a.Received.Status, a.Reading) }
 
 // Ask sends one request under a key.
 func (r *Client) Ask(ctx context.Context, base string, e *target.Endpoint, kind target.Kind, user target.Account, key string) (Answer, error) {
@@ -97,16 +103,25 @@ func (r *Client) Send(ctx context.Context, method, url string, body []byte, head
 	}
 	defer resp.Body.Close()
 	got, err := io.ReadAll(io.LimitReader(resp.Body, answerLimit))
+	received := contract.Received{
+		Status: resp.StatusCode, Marked: r.Contract.HasReplayMarker(resp.Header.Get), Body: got,
+		Headers: contract.HeaderLines(resp.Header, func(string) bool { return true }),
+	}
+	read := r.Contract.Read(received)
 	if resp.StatusCode/100 == 3 { // the page says more than the body does
 		got = []byte("redirect to " + resp.Header.Get("Location"))
 	}
-	return Answer{contract.StatusOf(resp.StatusCode, resp.Header, got), r.Contract.HasReplayMarker(resp.Header.Get), got}, err
+	return Answer{Status: read.Status, Marked: received.Marked, Body: got, Received: received, Reading: read}, err
 }
 
 // String is the answer, shortened for messages.
 func (a Answer) String() string {
 	text := strings.Join(strings.Fields(history.Text(a.Body)), " ")
-	return strings.TrimSpace(fmt.Sprintf("%d %s", a.Status, strings.ToValidUTF8(text[:min(len(text), shownAnswer)], "")))
+	text = strings.TrimSpace(fmt.Sprintf("%d %s", a.Received.Status, strings.ToValidUTF8(text[:min(len(text), shownAnswer)], "")))
+	if a.Reading.Guessed != "" {
+		text += fmt.Sprintf(" (assumed from its words: answers.%s)", a.Reading.Guessed)
+	}
+	return text
 }
 
 // Refusal says which field of the target file to correct if a request under a fresh key failed; "" if it succeeded.

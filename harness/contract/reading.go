@@ -1,0 +1,143 @@
+package contract
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+)
+
+// Meanings say how to read answers whose status does not tell how the request ended. The zero value takes each status as
+// it was recorded, which is right for the runs of earlier versions.
+type Meanings struct {
+	Undeclared string  `json:"undeclared,omitempty"` // how other answers are read: ByWords or ByControls
+	Success    []Match `json:"success,omitempty"`
+	Refusal    []Match `json:"refusal,omitempty"`
+	TryAgain   []Match `json:"try_again,omitempty"`
+
+	VaryingHeaders  []string `json:"varying_headers,omitempty"`
+	ReplayedHeaders []string `json:"replayed_headers,omitempty"`
+
+	Controls map[string][]shape `json:"controls,omitempty"` // what successes look like, by route; see Contract.Learn
+}
+
+// How undeclared answers are read.
+const (
+	ByWords    = "words"    // by the guesses for target files of version 1
+	ByControls = "controls" // by their status, if they look like the answers to undisturbed requests
+)
+
+// Received is an answer as the service sent it.
+type Received struct {
+	Route   string // whose controls apply; "" for none
+	Status  int
+	Marked  bool     // as a replay
+	Headers []string // see HeaderLines
+	Body    []byte
+}
+
+func (a Received) header(name string) string {
+	for _, line := range a.Headers {
+		if found, value, _ := strings.Cut(line, ": "); strings.EqualFold(found, name) {
+			return value
+		}
+	}
+	return ""
+}
+
+// Reading is what an answer means.
+type Reading struct {
+	Answer  Answer
+	Status  int    // the status that says the same in HTTP. It is for rules: people are shown the one that was received
+	Guessed string // the declaration that a guess stands in for: refusal or try_again
+	Unsure  bool   // it was guessed to be a refusal only because none of its words is known
+}
+
+// Read returns the meaning of an answer. Clients use it to decide whether to retry, and the judge reads the recorded
+// answer again.
+func (c *Contract) Read(a Received) Reading {
+	status := a.Status
+	switch m := &c.Meanings; m.declared(a) {
+	case AnswerDone:
+		if !Success(status) {
+			status = http.StatusOK
+		}
+	case AnswerRejected:
+		if status/100 != 4 {
+			return Reading{Answer: AnswerRejected, Status: http.StatusUnprocessableEntity}
+		}
+		if !c.Classify(status, a.Marked, a.Body).Final() {
+			return Reading{Answer: AnswerRejected, Status: status}
+		}
+	case AnswerTryAgain:
+		if status < http.StatusInternalServerError && status != http.StatusTooManyRequests {
+			status = http.StatusConflict
+		}
+		return Reading{Answer: AnswerTryAgain, Status: status}
+	default:
+		if m.Undeclared == ByWords {
+			return c.guess(a)
+		}
+		if m.Undeclared == ByControls && Success(status) && !m.looksLikeSuccess(a) {
+			return Reading{Answer: AnswerUnclear, Status: http.StatusConflict}
+		}
+	}
+	return Reading{Answer: c.Classify(status, a.Marked, a.Body), Status: status}
+}
+
+// declared is the meaning of the match with the most conditions; AnswerUnknown if none matches.
+func (m *Meanings) declared(a Received) (answer Answer) {
+	most := 0
+	look := func(list []Match, means Answer) {
+		for _, match := range list {
+			if n := match.conditions(); n > most && match.matches(a) {
+				answer, most = means, n
+			}
+		}
+	}
+	look(m.TryAgain, AnswerTryAgain)
+	look(m.Refusal, AnswerRejected)
+	look(m.Success, AnswerDone)
+	return answer
+}
+
+func (m *Meanings) looksLikeSuccess(a Received) bool {
+	if isProtocolError(a.Body) {
+		return false
+	}
+	controls := m.Controls[a.Route]
+	if len(controls) == 0 {
+		return true
+	}
+	parts := partsOf(a)
+	return slices.ContainsFunc(controls, func(s shape) bool { return s.fits(parts) })
+}
+
+// Question asks for the line of the target file that declares an answer.
+func (m *Meanings) Question(a Received) string {
+	return fmt.Sprintf("it is not known what an answer with status %d means. If it tells the client to try again, write "+
+		"answers: {try_again: [%s]}; otherwise write success or refusal in place of try_again", a.Status, m.propose(a))
+}
+
+// Assumption names the declaration that a guess stands in for.
+func (m *Meanings) Assumption(a Received, guessed string) string {
+	return fmt.Sprintf("answers: {%s: [%s]}, guessed from the words of that answer", guessed, m.propose(a))
+}
+
+// Accepts is Allows for an answer that was received with one status, and may be read as another. A row cannot name a
+// status below 400 as that of a refusal, so there the meaning counts.
+func (p Promise) Accepts(received int, read Reading) bool {
+	switch {
+	case p.Allows(read.Status), Success(read.Status) != (p.Does == Refuses) && p.Allows(received):
+		return true
+	case p.Does != Refuses || received >= http.StatusBadRequest:
+		return false
+	}
+	switch p.Situation {
+	case SameInFlight, StoreUnreachable:
+		return read.Answer == AnswerTryAgain
+	case OtherInFlight:
+		return read.Answer == AnswerTryAgain || read.Answer == AnswerRejected
+	}
+	return read.Answer == AnswerRejected
+}

@@ -1,0 +1,158 @@
+package contract
+
+import (
+	"fmt"
+	"hash/crc32"
+	"maps"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/tidwall/gjson"
+)
+
+// shape is what the successful answers to requests under different keys have in common, by part. Names and texts are only
+// compared with each other.
+type shape map[string]part
+
+// part is a JSON member, a body that is no JSON, or a piece of the page of a redirect.
+type part struct {
+	Value     string `json:"value"`               // see fingerprint; anyValue if the controls differ in it
+	Generated bool   `json:"generated,omitempty"` // it depends on the key, as an id does
+	Optional  bool   `json:"optional,omitempty"`  // not every control has it
+}
+
+const (
+	anyValue = "*"
+
+	bodyPart   = "body"
+	memberPart = "json " // before the member's path
+
+	deepestMember = 5
+)
+
+var wordsWithDigits = regexp.MustCompile(`[A-Za-z0-9-]*[0-9][A-Za-z0-9-]*`)
+
+// fingerprint is equal for values that differ only in ids, times and amounts. Zero is kept apart, because it often is
+// the code of a success.
+func fingerprint(value string) string {
+	if isFlag(value) || value == "0" {
+		return value
+	}
+	return fmt.Sprintf("%08x", crc32.ChecksumIEEE([]byte(wordsWithDigits.ReplaceAllString(value, "*"))))
+}
+
+func isFlag(value string) bool { return value == "true" || value == "false" }
+
+func (p part) allows(value string) bool { return p.Value == anyValue || p.Value == fingerprint(value) }
+
+// partsOf takes an answer apart. The status is left out: replays often have another one.
+func partsOf(a Received) map[string]string {
+	parts := map[string]string{}
+	if page := a.page(); page != nil {
+		for i, segment := range strings.Split(page.Path, "/") {
+			parts["path "+strconv.Itoa(i)] = segment
+		}
+		for name, values := range page.Query() {
+			parts["query "+name] = values[0]
+		}
+	} else if body := gjson.ParseBytes(a.Body); body.Type == gjson.JSON && gjson.Valid(body.Raw) {
+		addMembers(parts, memberPart, body, deepestMember)
+	} else {
+		parts[bodyPart] = strings.TrimSpace(string(a.Body))
+	}
+	return parts
+}
+
+// addMembers adds the values of an object that are not null. The first element of an array stands for all.
+func addMembers(parts map[string]string, prefix string, of gjson.Result, depth int) {
+	of.ForEach(func(key, value gjson.Result) bool {
+		switch name := prefix + gjson.Escape(key.String()); {
+		case value.Type == gjson.Null:
+		case value.Type != gjson.JSON:
+			parts[name] = value.String()
+		case depth > 1:
+			addMembers(parts, name+".", value, depth-1)
+		}
+		return of.IsObject()
+	})
+}
+
+func newShape(first, second Received) shape {
+	a, b, s := partsOf(first), partsOf(second), shape{}
+	for _, name := range slices.AppendSeq(slices.Collect(maps.Keys(a)), maps.Keys(b)) {
+		one, inFirst := a[name]
+		other, inSecond := b[name]
+		p := part{Value: fingerprint(one), Generated: one != other, Optional: inFirst != inSecond}
+		// A random id of letters and digits may have no digit next time.
+		_, err := strconv.ParseUint(one, 10, 64)
+		if p.Generated && (err != nil || !p.allows(other)) {
+			p.Value = anyValue
+		}
+		s[name] = p
+	}
+	return s
+}
+
+// namesResult reports whether successes have JSON members that depend on the key.
+func (s shape) namesResult() bool {
+	for name, p := range s {
+		if p.Generated && strings.HasPrefix(name, memberPart) {
+			return true
+		}
+	}
+	return false
+}
+
+// fits reports whether an answer looks like the controls. Where these name their result, it must name one too, and its
+// other members may follow the request. Otherwise it must be the same in every part.
+func (s shape) fits(parts map[string]string) bool {
+	var added, missing, changed, flipped, hasResult, lacksResult bool
+	for name := range parts {
+		added = added || s[name] == part{}
+	}
+	for name, p := range s {
+		value, has := parts[name]
+		switch {
+		case p.Optional:
+		case !has:
+			missing, lacksResult = true, lacksResult || p.Generated
+		case !p.allows(value):
+			changed, flipped = true, flipped || isFlag(value)
+		case p.Generated:
+			hasResult = true
+		}
+	}
+	switch {
+	case !s.namesResult():
+		return !added && !missing && !changed
+	case lacksResult: // it may be a shorter form
+		return hasResult && !added && !changed
+	}
+	return !flipped || !added // an error with a time or a request id has a flag and a message too
+}
+
+// Learn takes the answers to two undisturbed requests under different keys as controls for their route. It reports
+// whether they name their result; if not, requests with other bodies need controls of their own.
+func (c *Contract) Learn(first, second Received) (namesResult bool) {
+	s := newShape(first, second)
+	m := &c.Meanings
+	if !slices.ContainsFunc(m.Controls[first.Route], func(known shape) bool { return maps.Equal(known, s) }) {
+		controls := map[string][]shape{} // copies of the contract keep theirs
+		maps.Copy(controls, m.Controls)
+		controls[first.Route] = append(slices.Clip(controls[first.Route]), s)
+		m.Controls = controls
+	}
+	return s.namesResult()
+}
+
+// LearnHeaders notes the headers in which two replays of one key differ.
+func (c *Contract) LearnHeaders(first, second Received) {
+	for _, line := range first.Headers {
+		name, value, _ := strings.Cut(line, ": ")
+		if c.RoleOf(name) == HeaderUnknown && second.header(name) != value {
+			c.Meanings.VaryingHeaders = append(slices.Clip(c.Meanings.VaryingHeaders), name)
+		}
+	}
+}

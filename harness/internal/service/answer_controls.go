@@ -1,0 +1,57 @@
+package service
+
+import (
+	"context"
+
+	"github.com/idemstorm/idemstorm/harness/contract"
+	"github.com/idemstorm/idemstorm/harness/target"
+)
+
+// LearnAnswers adds to the client's contract what the successes of an endpoint look like. A request that fails teaches
+// nothing; the checks of the target file report it.
+func (r *Client) LearnAnswers(ctx context.Context, e *target.Endpoint) {
+	// Rows that name their operation leave no room for requests outside the plan, and positions are used up.
+	unplannedAllowed := r.Target.Evidence.By != target.ByOperation && !e.UsesPosition()
+	if r.Contract.Meanings.Undeclared != contract.ByControls || !unplannedAllowed || e.NoKey {
+		return
+	}
+	for _, kind := range []target.Kind{target.Usual, target.Other, target.Slow} {
+		if e.Has(kind) && !r.learnKind(ctx, e, kind) {
+			return
+		}
+	}
+}
+
+// learnKind sends a request and its repetitions under each of two keys. It reports whether other kinds need controls too.
+func (r *Client) learnKind(ctx context.Context, e *target.Endpoint, kind target.Kind) (more bool) {
+	users := r.Bed.Accounts.Users
+	first := r.successes(ctx, e, kind, users[0], 3)
+	if len(first) == 0 {
+		return false
+	}
+	second := r.successes(ctx, e, kind, users[1%len(users)], 2)
+	for i := range min(len(first), len(second)) {
+		more = !r.Contract.Learn(first[i], second[i]) || more
+	}
+	if len(first) == 3 {
+		r.Contract.LearnHeaders(first[1], first[2])
+	}
+	return more
+}
+
+// successes sends a request n times under a new key, and returns the answers before the first that is no success.
+func (r *Client) successes(ctx context.Context, e *target.Endpoint, kind target.Kind, user target.Account, n int) (list []contract.Received) {
+	key, err := r.NewKey(ctx, user)
+	if err != nil {
+		return nil
+	}
+	for range n {
+		a, err := r.Ask(ctx, r.Bed.URLs()[0], e, kind, user, key)
+		if err != nil || !contract.Success(a.Status) {
+			break
+		}
+		a.Received.Route = e.Name()
+		list = append(list, a.Received)
+	}
+	return list
+}

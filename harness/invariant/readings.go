@@ -1,0 +1,133 @@
+package invariant
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/idemstorm/idemstorm/harness/contract"
+	"github.com/idemstorm/idemstorm/harness/history"
+	"github.com/idemstorm/idemstorm/harness/verdict"
+)
+
+// readings are the guesses and the open questions about the answers of a run.
+type readings struct {
+	assumed   []string
+	questions []string
+	headers   []string               // that are not compared, because of their names
+	unsure    map[history.Ref]string // the question about each answer that is a refusal only for lack of known words
+	conflicts map[uint64]conflict    // by body
+}
+
+// conflict is an answer whose status can mean "in progress" or "refused".
+type conflict struct {
+	question   string
+	assumption string // if its words say "in progress"
+	used       bool   // recovers has relied on the assumption
+}
+
+// mostLines bounds the questions and the assumptions: the text of an answer may differ for each key.
+const mostLines = 8
+
+func addLine(lines []string, line string) []string {
+	if len(lines) == mostLines || slices.Contains(lines, line) {
+		return lines
+	}
+	return append(lines, line)
+}
+
+// readAnswer sets what the answer of a returned attempt means.
+func (ix *index) readAnswer(a *attempt, e *history.Attempt) {
+	route := ""
+	if sc := a.op.scope; sc.route != nil && !sc.varied {
+		route = sc.route.ID
+	}
+	got, meanings, r := received(route, e), &ix.contract.Meanings, &ix.readings
+	read := ix.answers.read(got)
+	a.out, a.means, a.status = returned, meaningOf(read.Answer), int16(read.Status)
+	if read.Guessed != "" {
+		r.assumed = addLine(r.assumed, meanings.Assumption(got, read.Guessed))
+	}
+	switch {
+	case read.Answer == contract.AnswerUnclear:
+		ix.setUnclear(a, meanings.Question(got))
+	case read.Unsure:
+		r.unsure[a.ref()] = meanings.Question(got)
+	case read.Answer == contract.AnswerRefused:
+		body := ix.bodies.hash(e.Body)
+		if _, known := r.conflicts[body]; known {
+			return
+		}
+		c := conflict{question: meanings.Question(got)}
+		if meanings.Undeclared != contract.ByControls && contract.IsInProgress(e.Body) {
+			ix.passing[body], c.assumption = true, meanings.Assumption(got, "try_again")
+		}
+		r.conflicts[body] = c
+	}
+}
+
+// setUnclear makes the rules treat an answer like a lost one: the client does not know how its request ended.
+func (ix *index) setUnclear(a *attempt, question string) {
+	a.out, a.means, a.status = lost, meaningOf(contract.AnswerUnclear), 0
+	ix.readings.questions = addLine(ix.readings.questions, question)
+}
+
+// doubtUnsureRefusals takes back an unsure guess where the same request was executed: it may have meant "try again".
+func (ix *index) doubtUnsureRefusals() {
+	if len(ix.readings.unsure) == 0 {
+		return
+	}
+	for _, sc := range ix.scopes {
+		executed := ix.executedRequests(sc)
+		for i := range sc.attempts {
+			a := &sc.attempts[i]
+			question, unsure := ix.readings.unsure[a.ref()]
+			stated := ix.contract.Refuses(contract.Repeated, int(a.status))
+			if unsure && !stated && slices.Contains(executed, a.op.request) {
+				ix.setUnclear(a, question)
+			}
+		}
+	}
+}
+
+// allowedBy reports whether a row of the contract allows the status of an answer.
+func (a *attempt) allowedBy(p contract.Promise) bool {
+	return p.Accepts(int(a.received), contract.Reading{Answer: a.answer(), Status: int(a.status)})
+}
+
+// class is 2 for a success, 4 for a refusal and 5 for a failure.
+func (a *attempt) class() int {
+	if a.answer() == contract.AnswerTryAgain {
+		return 5
+	}
+	return contract.Class(int(a.status))
+}
+
+// report adds the questions and the assumptions to a verdict. While a question is open, the rules that compare answers
+// with executions have not passed.
+func (r *readings) report(v *verdict.Verdict) {
+	var used []string
+	for _, c := range r.conflicts {
+		if c.used && c.assumption != "" {
+			used = append(used, c.assumption)
+		}
+	}
+	for _, line := range slices.Sorted(slices.Values(used)) {
+		r.assumed = addLine(r.assumed, line)
+	}
+	v.Assumed, v.Doubts = append(v.Assumed, r.assumed...), append(v.Doubts, r.questions...)
+	for i := range v.Findings {
+		switch f := &v.Findings[i]; f.Invariant {
+		case ackedDurable.ID, executedNotRefused.ID:
+			if len(r.questions) > 0 && f.Status == verdict.Held {
+				f.Status, f.Why = verdict.Inconclusive, whyUnclear
+			}
+		case replayFidelity.ID:
+			if names := slices.Compact(slices.Sorted(slices.Values(r.headers))); len(names) > 0 && f.Looked > 0 {
+				v.Assumed = append(v.Assumed, fmt.Sprintf("answers: {varying_headers: [%s]}, guessed from these names", strings.Join(names, ", ")))
+			}
+		}
+	}
+}
+
+const whyUnclear = "the meaning of an answer is not declared"

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"net/http"
 	"time"
+
+	"github.com/idemstorm/idemstorm/harness/internal/callkey"
 )
 
 // chargeRequest is the body of POST /v1/charges.
@@ -16,13 +18,6 @@ type chargeRequest struct {
 	// OperationID is a label for readers of the ledger. Each retry of a payment may
 	// have its own, so a claim does not hold it.
 	OperationID string `json:"operation_id"`
-}
-
-// claim is what the provider knows of a key: the request, without OperationID, and the
-// charge once it is made.
-type claim struct {
-	request chargeRequest
-	charge  *Charge // nil while the first call is under way
 }
 
 // attempt is one call that was not refused, and what was decided about it.
@@ -78,9 +73,7 @@ func (h *Handler) postCharge(w http.ResponseWriter, r *http.Request) {
 			refuse(w, http.StatusInternalServerError, err)
 			return
 		}
-		h.mu.Lock()
 		h.record(made)
-		h.mu.Unlock()
 		charge = &made
 	}
 	if delay := time.Duration(a.behaviour.ReplyDelayMillis) * time.Millisecond; delay > 0 {
@@ -115,16 +108,12 @@ func (h *Handler) accept(key string, request chargeRequest) (a *attempt, code in
 	}
 	if a.key != "" {
 		request.OperationID = ""
-		known, found := h.keys[a.key]
-		switch {
-		case !found:
-			h.keys[a.key] = &claim{request: request}
-		case known.request != request:
+		var state callkey.State
+		switch state, a.replay = h.keys.Claim(a.key, request); state {
+		case callkey.Mismatch:
 			return nil, http.StatusUnprocessableEntity, errors.New("the key was used for another request")
-		case known.charge == nil:
+		case callkey.InFlight:
 			return nil, http.StatusConflict, errors.New("a call with this key is under way")
-		default:
-			a.replay = known.charge
 		}
 	}
 	h.calls.Add(1)
@@ -137,21 +126,13 @@ func (h *Handler) record(charge Charge) {
 	if charge.Key == "" {
 		return
 	}
-	if known, found := h.keys[charge.Key]; found && known.charge != nil {
-		return
-	}
 	request := chargeRequest{AmountCents: charge.AmountCents, Plan: charge.Plan, UserID: charge.UserID}
-	h.keys[charge.Key] = &claim{request: request, charge: &charge}
+	h.keys.Finish(charge.Key, request, &charge)
 }
 
 // release frees the key of a call that has made no charge.
 func (h *Handler) release(a *attempt) {
-	if a.key == "" || a.replay != nil {
-		return
-	}
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	if h.keys[a.key].charge == nil { // a call without dedup may have made a charge meanwhile
-		delete(h.keys, a.key)
+	if a.key != "" {
+		h.keys.Release(a.key)
 	}
 }

@@ -7,6 +7,8 @@ import (
 	"net/http"
 	"sync"
 	"sync/atomic"
+
+	"github.com/idemstorm/idemstorm/harness/internal/callkey"
 )
 
 // bodyLimit is the largest request that is read, in bytes.
@@ -25,15 +27,16 @@ type Handler struct {
 
 	Policy // how charges are treated
 
+	keys callkey.Store[chargeRequest, Charge]
+
 	mu     sync.Mutex
-	keys   map[string]*claim
 	calls  sync.WaitGroup
 	closed bool
 }
 
 // NewHandler opens the ledger in dir and takes over the keys of its charges.
 func NewHandler(dir string, behaviour Behaviour) (*Handler, error) {
-	h := &Handler{mux: http.NewServeMux(), closing: make(chan struct{}), keys: map[string]*claim{}}
+	h := &Handler{mux: http.NewServeMux(), closing: make(chan struct{})}
 	if err := h.SetBehaviour(behaviour); err != nil {
 		return nil, err
 	}
@@ -59,6 +62,9 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) { h.mux.Serv
 
 // Calls is the number of charges requested so far, including those that failed.
 func (h *Handler) Calls() int64 { return h.received.Load() }
+
+// ForgetKeys lets all keys expire. Their charges stay in the ledger.
+func (h *Handler) ForgetKeys() { h.keys.Forget() }
 
 // Ledger returns all charges, oldest first, as they are on disk.
 func (h *Handler) Ledger() ([]Charge, error) { return h.ledger.read() }

@@ -10,6 +10,8 @@ import (
 	"strings"
 
 	"github.com/google/uuid"
+
+	"github.com/idemstorm/idemstorm/harness/internal/callkey"
 )
 
 // Call is another service that the servers call over HTTP: its base URL, or {answers: …}, with which Idemstorm answers in its place.
@@ -18,6 +20,8 @@ type Call struct {
 	Answers []CallAnswer `yaml:"answers"` // instead of url
 	Once    []string     `yaml:"once"`    // calls that one key may make only once, such as POST /transfers; {id} in a path stands for any part; [] for none
 	Key     string       `yaml:"key"`     // header or field by which the other service tells a repeated call, such as client_ref; none if it carries out each one; default Idempotency-Key, in any spelling
+
+	Mismatch string `yaml:"mismatch"` // what answers does with a used key and other parameters: refuses (default for Idempotency-Key) or replays
 }
 
 // CallAnswer is how Idemstorm answers a call.
@@ -105,6 +109,10 @@ func (t Target) validateCalls() (err error) {
 			return fmt.Errorf("%s: no service; %s", field, c.Example())
 		case c.URL != "" && len(c.Answers) > 0:
 			return fmt.Errorf("%s: url and answers exclude each other; leave out one of them", field)
+		case !slices.Contains([]string{"", callkey.Refuses, callkey.Replays}, c.Mismatch):
+			return fmt.Errorf("%s.mismatch: %q is unknown; write refuses or replays", field, c.Mismatch)
+		case c.URL != "" && c.Mismatch != "":
+			return fmt.Errorf("%s.mismatch: the service at url decides that itself; leave it out", field)
 		case c.URL != "" && (parseErr != nil || u.Host == "" || !strings.HasPrefix(u.Scheme, "http")):
 			return fmt.Errorf("%s: %q is no URL such as https://payments.example", field, c.URL)
 		}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/idemstorm/idemstorm/harness/fault"
+	"github.com/idemstorm/idemstorm/harness/internal/callkey"
 	"github.com/idemstorm/idemstorm/harness/payment"
 	"github.com/idemstorm/idemstorm/harness/target"
 	httpwire "github.com/idemstorm/idemstorm/harness/wire/http"
@@ -16,6 +17,8 @@ type CallPath struct {
 	Replica int    // from 1; 0 is that of companions and commands
 	Service string // as reports name it
 	Proxy   *httpwire.Proxy
+
+	answers *callkey.Replayer // nil if a real service answers
 }
 
 // providerName is how reports name the provider that the testbed runs.
@@ -28,13 +31,19 @@ func (b *Testbed) openCalls(replica int, a *target.Addresses) error {
 		if err != nil {
 			return "", fmt.Errorf("open the way of replica %d to %s: %w", replica, service, err)
 		}
-		b.CallPaths = append(b.CallPaths, CallPath{Replica: replica, Service: service, Proxy: proxy})
+		answers, _ := o.Handler.(*callkey.Replayer)
+		b.CallPaths = append(b.CallPaths, CallPath{Replica: replica, Service: service, Proxy: proxy, answers: answers})
 		return proxy.URL(), nil
 	}
 	a.Calls = map[string]string{}
 	var err error
 	for env, call := range b.Target.Calls {
-		if a.Calls[env], err = open(env, httpwire.Options{Upstream: call.URL, Handler: call.Handler(), Ledger: &b.Ledger, Service: env, Once: call.CountsOnce(), Key: call.Key}); err != nil {
+		rule := callkey.Rule{Name: call.Key, Guess: b.Target.Version < 2}
+		o := httpwire.Options{Upstream: call.URL, Ledger: &b.Ledger, Service: env, Once: call.CountsOnce(), Key: rule.Name, NoGuess: !rule.Guess}
+		if call.URL == "" {
+			o.Handler = b.answersOf(env, rule)
+		}
+		if a.Calls[env], err = open(env, o); err != nil {
 			return err
 		}
 	}
@@ -42,6 +51,30 @@ func (b *Testbed) openCalls(replica int, a *target.Addresses) error {
 		a.Provider, err = open(providerName, httpwire.Options{Upstream: b.Provider.URL()})
 	}
 	return err
+}
+
+// answersOf returns what answers in the place of a service. All replicas share it, and so its keys.
+func (b *Testbed) answersOf(service string, rule callkey.Rule) *callkey.Replayer {
+	for _, p := range b.CallPaths {
+		if p.Service == service {
+			return p.answers
+		}
+	}
+	call := b.Target.Calls[service]
+	return &callkey.Replayer{Rule: rule, Mismatch: call.Mismatch, Next: call.Handler()}
+}
+
+// ForgetCallKeys lets the simulated services forget their keys. It belongs to putting the stores back: after that, the
+// target may make the same keys again, such as order-1.
+func (b *Testbed) ForgetCallKeys() {
+	for _, p := range b.CallPaths {
+		if p.answers != nil {
+			p.answers.Forget()
+		}
+	}
+	if b.Provider != nil {
+		b.Provider.ForgetKeys()
+	}
 }
 
 // services are the other services that the target calls. Faults strike all of them alike.

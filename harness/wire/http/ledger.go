@@ -1,18 +1,17 @@
 package httpwire
 
 import (
-	"bytes"
-	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
+	"maps"
 	"net/http"
-	"net/url"
 	"regexp"
 	"slices"
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/idemstorm/idemstorm/harness/internal/callkey"
 )
 
 // Ledger keeps the calls that a service must carry out only once, and has carried out. It counts those whose answer never reached the caller, too. Several
@@ -21,104 +20,68 @@ type Ledger struct {
 	mu       sync.Mutex // guards the following
 	identify func(text string) string
 	entries  []entry
-	excused  []exemptCalls
 	open     []string // calls that may write, to services of which nobody said which calls these are
 	unclear  []Unclear
+	guessed  []string // see Assumed
 	running  int
 	settled  chan struct{} // closed when no call is running; nil if nobody waits
 }
 
 // ExecutedCall is a call that was carried out.
 type ExecutedCall struct {
-	Kind string    // such as "POST /transfers at BANK_URL"
-	At   time.Time // when the call came
-	Name string    // of the request that it belongs to; "" if that is not known
+	Kind    string    // such as "POST /transfers at BANK_URL"
+	At      time.Time // when the call came
+	Name    string    // of the request that it belongs to; "" if that is not known
+	Repeats int       // later calls under its key, which the service replayed or refused
 }
 
 type entry struct {
 	ExecutedCall
-	call   string            // as it was sent
-	key    string            // by which the service tells a repeated call; "" for none
-	sent   bool              // the key was sent as such, and does not follow from the method
-	fields map[string]string // of the body, if the key may be among them under any name
+	call    string            // as it was sent
+	key     callKey           // by which the service tells a repeated call; zero for none
+	sent    bool              // the key was sent as such, and does not follow from the method
+	guess   string            // says that the key was found by a guess; "" if it was not
+	fields  map[string]string // of a call without a key, as far as they could be one
+	refused bool              // the service has not carried it out
+	exempt  bool              // it belongs to a request that nobody judges
 }
+
+// callKey is a key at one endpoint of one service.
+type callKey struct{ endpoint, value string }
 
 // Unclear is a field that was equal in several calls of one request, and in no other: by it, the service may tell a repeated call.
 type Unclear struct{ Kind, Service, Field string }
 
-// exemptCalls is how many calls belong to requests that nobody judges.
-type exemptCalls struct {
-	at    time.Time
-	calls int
-}
-
-// usualKey is the name of a header or field with an idempotency key.
-var usualKey = regexp.MustCompile(`(?i)idempoten|^paypal-request-id$`)
-
 // NoKey says in place of a field's name that the service carries out every call.
-const NoKey = "none"
+const NoKey = callkey.None
 
-// findKey finds out by what the service can tell a repeated call. named is the header or field that has its key; "" if nobody has said so.
-func (e *entry) findKey(c *Call, named string) {
-	fields, numbers := bodyFields(c)
+// The lengths of a text that can name one payment among many.
+const (
+	shortest = 8
+	longest  = 255
+)
+
+// findKey finds out by what the service can tell a repeated call.
+func (e *entry) findKey(r *http.Request, params callkey.Params, o Options) {
+	endpoint := r.Method + " " + r.URL.EscapedPath() + " at " + o.Service
+	key := callkey.Rule{Name: o.Key, Guess: !o.NoGuess}.Find(r.Header, params)
 	switch {
-	case named == NoKey:
-		return
-	case named != "":
-		e.key, e.sent = cmp.Or(fields[named], numbers[named], c.Header.Get(named)), true
-		return
-	}
-	for name, values := range c.Header {
-		if usualKey.MatchString(name) {
-			e.key, e.sent = values[0], true
-			return
+	case key.Value != "":
+		e.key, e.sent = callKey{endpoint, key.Value}, true
+		if o.Key == "" && !key.Standard() {
+			e.guess = fmt.Sprintf("%[1]s knows a repeated call by %[2]s. To state it, write calls: {%[1]s: {…, key: %[2]s}}", o.Service, key.Name)
 		}
-	}
-	for name, value := range fields {
-		if usualKey.MatchString(name) {
-			e.key, e.sent = value, true
-			return
-		}
-	}
-	if c.Method == http.MethodPut { // the same again changes nothing
-		e.key = c.Path
-		return
-	}
-	e.fields = fields
-}
-
-// shortest is the length of a text that can name one payment among many.
-const shortest = 8
-
-// bodyFields are the fields of a JSON object or a form. Those of inner objects have their path as name.
-func bodyFields(c *Call) (fields, numbers map[string]string) {
-	fields, numbers = map[string]string{}, map[string]string{}
-	if form, err := url.ParseQuery(string(c.Body)); err == nil && strings.Contains(c.Header.Get("Content-Type"), "form") {
-		for name, values := range form {
-			fields[name] = values[0]
-		}
-		return fields, numbers
-	}
-	var add func(name string, v any)
-	add = func(name string, v any) {
-		switch v := v.(type) {
-		case map[string]any:
-			for inner, value := range v {
-				add(strings.TrimPrefix(name+"."+inner, "."), value)
+	case o.Key != "":
+	case r.Method == http.MethodPut: // the same again changes nothing
+		e.key = callKey{endpoint, r.URL.RequestURI()}
+	default:
+		e.fields = map[string]string{}
+		for name, values := range params.Fields {
+			if n := len(values[0]); n >= shortest && n <= longest {
+				e.fields[name] = strings.Clone(values[0])
 			}
-		case string:
-			fields[name] = v
-		case json.Number:
-			numbers[name] = v.String()
 		}
 	}
-	var body any
-	d := json.NewDecoder(bytes.NewReader(c.Body))
-	d.UseNumber()
-	if d.Decode(&body) == nil {
-		add("", body)
-	}
-	return fields, numbers
 }
 
 // generated are the parts of a path that differ between requests: numbers, and ids of any kind.
@@ -169,8 +132,11 @@ func (l *Ledger) begin() {
 func (l *Ledger) end(e entry, done bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if done {
+	if e.refused = !done; done || e.sent {
 		l.entries = append(l.entries, e)
+	}
+	if e.guess != "" && !slices.Contains(l.guessed, e.guess) {
+		l.guessed = append(l.guessed, e.guess)
 	}
 	if l.running--; l.running == 0 && l.settled != nil {
 		close(l.settled)
@@ -205,90 +171,108 @@ func (l *Ledger) Identify(nameIn func(text string) string) {
 	l.identify = nameIn
 }
 
-// Exempt takes the calls since a moment out of the count, at most one for each of some requests.
+// Exempt takes the latest calls since a moment out of the count: of each kind, at most one for each of some requests.
 func (l *Ledger) Exempt(from time.Time, requests int) {
-	calls := min(len(l.Since(from)), requests)
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.excused = append(l.excused, exemptCalls{from, calls})
+	taken := map[string]int{}
+	calls, _ := l.since(from)
+	for _, e := range slices.Backward(calls) {
+		taken[e.Kind]++
+		e.exempt = taken[e.Kind] <= requests
+	}
 }
 
-// Since lists the calls that one request has made since a moment. Calls that repeat the key of an earlier one are left out, and so are as many as were excused.
+// Since lists the calls that one request has made since a moment, as they were sent. It leaves out the same as CallsSince.
 func (l *Ledger) Since(from time.Time) (calls []string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for _, e := range l.since(from, true) {
+	counted, _ := l.since(from)
+	l.noteUnclear(counted, from, true)
+	for _, e := range counted {
 		calls = append(calls, e.call)
-	}
-	for _, e := range l.excused {
-		if !e.at.Before(from) {
-			calls = calls[:max(0, len(calls)-e.calls)]
-		}
 	}
 	return calls
 }
 
-// CallsSince lists the calls that came after a moment, without those that repeat the key of an earlier one.
+// CallsSince lists the calls that came after a moment, without those that are exempt or repeat the key of an earlier one.
 func (l *Ledger) CallsSince(from time.Time) (calls []ExecutedCall) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for _, e := range l.since(from, false) {
-		calls = append(calls, e.ExecutedCall)
+	counted, uses := l.since(from)
+	l.noteUnclear(counted, from, false)
+	for _, e := range counted {
+		call := e.ExecutedCall
+		call.Repeats = max(0, uses[e.key]-1)
+		calls = append(calls, call)
 	}
 	return calls
 }
 
-// since lists the calls that were carried out after a moment, each once. one says that they all belong to one request.
-func (l *Ledger) since(from time.Time, one bool) (out []entry) {
-	type value struct{ call, field, value string }
-	sender, shared := map[value]string{}, map[value]bool{} // by its name, and whether another request has sent the same
-	for _, e := range l.entries {
-		for field, text := range e.fields {
-			if at := (value{e.call, field, text}); !e.At.Before(from) {
-				first, known := sender[at]
-				shared[at] = shared[at] || known && first != e.Name
-				sender[at] = e.Name
-			}
-		}
-	}
-	for _, e := range l.entries {
-		for field, text := range e.fields {
-			at := value{e.call, field, text}
-			if _, known := sender[at]; known && e.At.Before(from) {
-				shared[at] = true
-			}
-		}
-	}
-	seen := map[value]bool{}
-	for _, e := range l.entries {
-		if e.At.Before(from) {
+// since lists the calls that were carried out after a moment, each once. uses counts the calls under each of their keys.
+func (l *Ledger) since(from time.Time) (counted []*entry, uses map[callKey]int) {
+	uses = map[callKey]int{}
+	for i := range l.entries {
+		e := &l.entries[i]
+		if e.At.Before(from) || e.refused && uses[e.key] == 0 {
 			continue
 		}
-		repeated := e.key != "" && seen[value{e.call, "", e.key}]
-		seen[value{e.call, "", e.key}] = true
-		for field, text := range e.fields {
-			at := value{e.call, field, text}
-			if seen[at] && len(text) >= shortest && !shared[at] && (one || e.Name != "") {
-				repeated = true
-				kind, service, _ := strings.Cut(e.Kind, " at ")
-				if u := (Unclear{kind, service, field}); !slices.Contains(l.unclear, u) {
-					l.unclear = append(l.unclear, u)
-				}
-			}
-			seen[at] = true
+		if e.key.value != "" {
+			uses[e.key]++
 		}
-		if !repeated {
-			out = append(out, e)
+		if uses[e.key] <= 1 && !e.exempt {
+			counted = append(counted, e)
 		}
 	}
-	return out
+	return counted, uses
 }
 
-// Unclear lists the fields by which services may tell repeated calls, as far as calls were left out for that.
+// noteUnclear looks for fields that one request has repeated, and no other has sent. one says that the calls all belong to one request.
+func (l *Ledger) noteUnclear(calls []*entry, from time.Time, one bool) {
+	type value struct{ kind, field, text string }
+	senders := map[value][]string{}
+	for _, e := range calls {
+		for field, text := range e.fields {
+			at := value{e.Kind, field, text}
+			senders[at] = append(senders[at], e.Name)
+		}
+	}
+	maps.DeleteFunc(senders, func(_ value, names []string) bool {
+		return len(names) < 2 || !one && names[0] == "" || len(slices.Compact(names)) > 1
+	})
+	for _, e := range l.entries {
+		if len(senders) > 0 && e.At.Before(from) {
+			for field, text := range e.fields {
+				delete(senders, value{e.Kind, field, text})
+			}
+		}
+	}
+	for at := range senders {
+		kind, service, _ := strings.Cut(at.kind, " at ")
+		if u := (Unclear{kind, service, at.field}); !slices.Contains(l.unclear, u) {
+			l.unclear = append(l.unclear, u)
+		}
+	}
+}
+
+// Unclear lists the fields by which services may tell repeated calls, although nobody has said so. Each of these calls counts.
 func (l *Ledger) Unclear() []Unclear {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return slices.Clone(l.unclear)
+}
+
+// Assumed says what the count of calls takes for granted about other services, and how a target file says otherwise.
+func (l *Ledger) Assumed() []string {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	lines := slices.Clone(l.guessed)
+	for _, u := range l.unclear {
+		lines = append(lines, fmt.Sprintf("%[1]s carries out each %[2]s without an Idempotency-Key. If it knows a repeated call by %[3]s, "+
+			"write calls: {%[1]s: {…, key: %[3]s}}", u.Service, u.Kind, u.Field))
+	}
+	slices.Sort(lines)
+	return lines
 }
 
 // Shared lists the calls since a moment that had the key of a call from before it. The service has not carried them out.
@@ -296,24 +280,24 @@ func (l *Ledger) Shared(from time.Time) (out []ExecutedCall) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, e := range l.entries {
-		if !e.At.Before(from) && e.sent && e.key != "" && slices.ContainsFunc(l.entries, func(other entry) bool {
-			return other.At.Before(from) && other.call == e.call && other.key == e.key
+		if !e.At.Before(from) && e.sent && slices.ContainsFunc(l.entries, func(other entry) bool {
+			return other.At.Before(from) && !other.refused && other.key == e.key
 		}) {
-			out = append(out, ExecutedCall{Kind: e.Kind, At: e.At, Name: e.key})
+			out = append(out, ExecutedCall{Kind: e.Kind, At: e.At, Name: e.key.value})
 		}
 	}
 	return out
 }
 
 // nameOf finds out which request a call belongs to, by what it contains.
-func (l *Ledger) nameOf(c *Call) string {
+func (l *Ledger) nameOf(c *Call, body []byte) string {
 	l.mu.Lock()
 	identify := l.identify
 	l.mu.Unlock()
 	if identify == nil {
 		return ""
 	}
-	text := []string{c.Path, string(c.Body[:min(len(c.Body), nameLimit)])}
+	text := []string{c.Path, string(body[:min(len(body), nameLimit)])}
 	for _, values := range c.Header {
 		text = append(text, values...)
 	}
@@ -329,5 +313,5 @@ func (l *Ledger) nameOf(c *Call) string {
 func (l *Ledger) Empty() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return len(l.entries) == 0
+	return !slices.ContainsFunc(l.entries, func(e entry) bool { return !e.refused })
 }

@@ -103,15 +103,15 @@ func TestTheLedgerNamesCallsThatNobodyHasExplained(t *testing.T) {
 }
 
 // Other services know a repeated call by fields of many names. Only its user can say whether such a field counts.
-func TestAFieldThatOneRequestRepeatsMayBeTheKey(t *testing.T) {
+func TestAFieldIsAKeyOnlyIfTheTargetFileSaysSo(t *testing.T) {
 	for _, c := range []struct {
 		name, key, kind string
 		bodies          []string // of earlier requests, and of two calls of one request
 		counts, unclear int
 		shared          int
 	}{
-		{"a reference in a form", "", "application/x-www-form-urlencoded", []string{"ref=payment-0&to=account-77", "ref=payment-1&to=account-77", "ref=payment-1&to=account-77"}, 1, 1, 0},
-		{"in an object", "", "application/json", []string{`{"meta": {"ref": "payment-0"}}`, `{"meta": {"ref": "payment-1"}}`, `{"meta": {"ref": "payment-1"}}`}, 1, 1, 0},
+		{"a reference in a form", "", "application/x-www-form-urlencoded", []string{"ref=payment-0&to=account-77", "ref=payment-1&to=account-77", "ref=payment-1&to=account-77"}, 2, 1, 0},
+		{"in an object", "", "application/json", []string{`{"meta": {"ref": "payment-0"}}`, `{"meta": {"ref": "payment-1"}}`, `{"meta": {"ref": "payment-1"}}`}, 2, 1, 0},
 		{"only the account is the same", "", "application/json", []string{`{"to": "account-77"}`, `{"to": "account-77"}`, `{"to": "account-77"}`}, 2, 0, 0},
 		{"the target file names the field", "ref", "application/json", []string{`{"ref": "payment-0"}`, `{"ref": "payment-1"}`, `{"ref": "payment-1"}`}, 1, 0, 0},
 		{"which may be a number", "ref", "application/json", []string{`{"ref": 1}`, `{"ref": 2}`, `{"ref": 2}`}, 1, 0, 0},
@@ -148,5 +148,34 @@ func TestAFieldThatOneRequestRepeatsMayBeTheKey(t *testing.T) {
 				t.Errorf("shared: %v; want %d", got, c.shared)
 			}
 		})
+	}
+}
+
+func TestGuessedKeysAreNamedAndExemptCallsAreCountedByKind(t *testing.T) {
+	for noGuess, want := range map[bool]struct{ calls, repeats, assumed int }{false: {2, 1, 1}, true: {3, 0, 0}} {
+		var ledger httpwire.Ledger
+		proxy, err := httpwire.Listen(httpwire.Options{
+			Handler: http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}), Ledger: &ledger, NoGuess: noGuess,
+			Once: func(r *http.Request) string { return r.URL.Path },
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer proxy.Close()
+		for _, path := range []string{"/charges", "/charges", "/mails"} {
+			resp, err := http.Post(proxy.URL()+path, "application/json", strings.NewReader(`{"idempotent": "yes"}`))
+			if err != nil {
+				t.Fatal(err)
+			}
+			resp.Body.Close()
+		}
+		calls := ledger.CallsSince(time.Time{})
+		if len(calls) != want.calls || calls[0].Repeats != want.repeats || len(ledger.Assumed()) != want.assumed {
+			t.Errorf("%+v, assumed %q; want %+v", calls, ledger.Assumed(), want)
+		}
+		ledger.Exempt(time.Time{}, 1)
+		if left := ledger.CallsSince(time.Time{}); len(left) != want.calls-2 {
+			t.Errorf("one charge and one mail are exempt, and these are left: %+v", left)
+		}
 	}
 }

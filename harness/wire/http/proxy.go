@@ -17,15 +17,14 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/callkey"
 	"github.com/idemstorm/idemstorm/harness/loopback"
 	"github.com/idemstorm/idemstorm/harness/payment"
 	"github.com/idemstorm/idemstorm/harness/wire"
 )
 
-const (
-	bodyLimit = 64 << 20 // bytes of a call or an answer
-	nameLimit = 4 << 10  // bytes of a call that are searched for the request that it belongs to
-)
+// nameLimit is how many bytes of a call are searched for the request that it belongs to.
+const nameLimit = 4 << 10
 
 // Controller decides what happens to each call. Many connections call its methods at once.
 type Controller interface {
@@ -58,6 +57,7 @@ type Options struct {
 	Ledger  *Ledger                    // nil for none
 	Service string                     // name in the ledger
 	Key     string                     // header or field by which the service tells a repeated call, or NoKey; "" if nobody has said so
+	NoGuess bool                       // without Key, only Idempotency-Key counts, and no similar name
 	Once    func(*http.Request) string // names a kind of call that must happen once; "" for other calls; nil if nobody said which these are
 }
 
@@ -90,6 +90,7 @@ func Listen(o Options) (*Proxy, error) {
 			return nil, fmt.Errorf("%q is no URL such as https://payments.example", o.Upstream)
 		}
 		p.next = &httputil.ReverseProxy{
+			Transport:    sameProtocol{},
 			Rewrite:      func(r *httputil.ProxyRequest) { r.SetURL(upstream) },
 			ErrorHandler: func(w http.ResponseWriter, _ *http.Request, _ error) { w.(*answer).err = errUnreachable },
 		}
@@ -140,6 +141,7 @@ func (p *Proxy) wait(d time.Duration) {
 // answer keeps an answer until the controller has seen it.
 type answer struct {
 	header http.Header
+	first  http.Header // as it was before the body; what is added later are trailers
 	status int
 	body   bytes.Buffer
 	err    error
@@ -149,7 +151,7 @@ func (a *answer) Header() http.Header { return a.header }
 
 func (a *answer) WriteHeader(status int) {
 	if a.status == 0 && status >= 200 { // informational answers do not count
-		a.status = status
+		a.status, a.first = status, a.header.Clone()
 	}
 }
 
@@ -159,12 +161,21 @@ func (a *answer) Write(p []byte) (int, error) {
 }
 
 func (p *Proxy) serve(w http.ResponseWriter, r *http.Request) {
-	body, err := io.ReadAll(io.LimitReader(r.Body, bodyLimit))
+	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, callkey.MaxBody))
+	if errors.As(err, new(*http.MaxBytesError)) {
+		text := fmt.Sprintf("%s %s has more than the %d MiB that Idemstorm passes on", r.Method, r.URL.Path, callkey.MaxBody>>20)
+		p.refused.Store(&text)
+		http.Error(w, text, http.StatusRequestEntityTooLarge)
+		return
+	}
 	if err != nil {
 		panic(http.ErrAbortHandler) // the caller has gone
 	}
 	p.received.Add(1)
 	conn, _ := r.Context().Value(connKey{}).(uint64)
+	if r.ProtoMajor == 2 { // its streams do not wait for each other, so each counts as a connection
+		conn = p.conns.Add(1)
+	}
 	call := &Call{Conn: conn, Method: r.Method, Path: r.URL.RequestURI(), Header: r.Header.Clone(), Body: body}
 	controller := *p.control.Load()
 	ended := func(Outcome) {}
@@ -203,7 +214,7 @@ func (p *Proxy) serve(w http.ResponseWriter, r *http.Request) {
 			p.next.ServeHTTP(a, next)
 		}()
 		a.WriteHeader(http.StatusOK)
-		done(a.err == nil && a.status < http.StatusBadRequest)
+		done(a.err == nil && a.status < http.StatusBadRequest && !failedInGRPC(a.header))
 		p.wait(time.Duration(behaviour.ReplyDelayMillis) * time.Millisecond)
 		if fails {
 			a = &answer{header: http.Header{}}
@@ -251,9 +262,10 @@ func (p *Proxy) serve(w http.ResponseWriter, r *http.Request) {
 		p.refused.Store(&text)
 	}
 	ended(Outcome{End: wire.Answered, Status: a.status})
-	maps.Copy(w.Header(), a.header)
+	maps.Copy(w.Header(), a.first)
 	w.WriteHeader(a.status)
 	_, _ = w.Write(a.body.Bytes()) // the caller may have gone
+	maps.Copy(w.Header(), a.header)
 }
 
 // record puts a call into the ledger, if it belongs there. The caller calls done when the service has answered.
@@ -271,11 +283,12 @@ func (p *Proxy) record(r *http.Request, call *Call) (done func(carriedOut bool))
 		return func(bool) {}
 	}
 	e := entry{ExecutedCall: ExecutedCall{Kind: kind + " at " + service, At: time.Now()}, call: call.Method + " " + call.Path + " at " + service}
-	e.findKey(call, p.options.Key)
+	params := callkey.Read(r, call.Body)
+	e.findKey(r, params, p.options)
 	ledger.begin()
 	return func(carriedOut bool) {
 		if carriedOut {
-			e.Name = ledger.nameOf(call)
+			e.Name = ledger.nameOf(call, params.Body)
 		}
 		ledger.end(e, carriedOut)
 	}

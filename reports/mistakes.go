@@ -31,6 +31,9 @@ func (m mistake) Advice() string {
 		}
 	}
 	if list := m.Finding.Violations; len(list) > 0 && slices.ContainsFunc(list[0].Rows, func(r history.Row) bool { return r.Table == "calls" || r.Table == "charges" }) {
+		if rows := list[0].Rows; m.Finding.Invariant == "acked-durable" && (rows[0].Table == "calls" || len(rows) == 1) { // too few
+			return keyWithoutUser
+		}
 		return calledAgain
 	}
 	if m.inTotals() {
@@ -322,6 +325,8 @@ const (
 	outsideClaim = "The amount changes before the key is claimed, or in another transaction. So a duplicate or a retry changes it again. Claim the key first, and change the amount in the same transaction."
 	jobPaysAgain = "The queue delivered a job again. Its row was saved only once, but the amount changed each time. Change the amount in the transaction that inserts the row, and only if the row is new."
 )
+
+const keyWithoutUser = "The service passes the key of its client on as it is. Make the user a part of the key for the other service."
 
 const calledAgain = "The service does not know how its first call ended, and makes another one. Save what is to be done before the call, give each attempt of a key the same idempotency key " +
 	"for the other service, and save the result afterwards."

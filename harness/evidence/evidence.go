@@ -24,6 +24,9 @@ type Set struct {
 	Secrets  []history.Row      `json:"secrets"`            // where a credential was found in stored answers or logs: table or file, id, field
 	Scanned  int64              `json:"scanned"`            // log lines and stored bodies that were searched for credentials
 
+	// Assumed is what the count of calls takes for granted about other services.
+	Assumed []string `json:"assumed,omitempty"`
+
 	// Sources are those of a target file that names several. Orders was made from the first.
 	Sources []Source `json:"sources,omitempty"`
 
@@ -135,4 +138,5 @@ type Call struct {
 	Endpoint  string `json:"endpoint,omitempty"`  // of that request
 	Key       string `json:"key,omitempty"`       // of that request
 	Operation int64  `json:"operation,omitempty"` // of a request without a key
+	Repeats   int    `json:"repeats,omitempty"`   // later calls that the other service took for this one
 }

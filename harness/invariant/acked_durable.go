@@ -62,6 +62,7 @@ var ackedDurable = Invariant{
 			}
 		}
 		ix.judgeDrift(res, false)
+		ix.judgeSharedCalls(res)
 		if lateJobs > 0 {
 			res.doubt = fmt.Sprintf("%d successful requests have not been executed yet. A worker was killed, and its queue may repeat the jobs later. Write how long this takes at most: recovers_within", lateJobs)
 		}

@@ -41,7 +41,7 @@ func (x *Exploration) staysUnclear(client *explore.Client, a explore.Attempt) bo
 
 // assumedOfAnswers lists the guesses about answers that were used so far.
 func (x *Exploration) assumedOfAnswers() []string {
-	lines := x.judge.Assumed()
+	lines := append(x.bed.Ledger.Assumed(), x.judge.Assumed()...)
 	for _, client := range x.clients {
 		lines = append(lines, client.Assumed()...)
 	}

@@ -12,6 +12,20 @@ import (
 // countsCalls reports whether the target file names calls to other services that one key may make only once.
 func (x *Exploration) countsCalls() bool { return len(x.bed.Target.CountedCalls()) > 0 }
 
+// callsLate is how long after its answer a request may still make such a call.
+func (x *Exploration) callsLate() time.Duration {
+	return service.CallsLate(x.bed.Target, x.judge != nil && x.judge.Late > 0)
+}
+
+// drainCalls waits for the late calls of all keys so far, unless that was done. A call belongs to the key at whose time it
+// comes, so this must precede each key that is judged.
+func (x *Exploration) drainCalls(ctx context.Context) error {
+	if x.callsLate() == 0 || x.awaited.Load() == x.keys.Load() {
+		return nil
+	}
+	return x.awaitEffects(ctx, 0)
+}
+
 // onceCallsSince lists those calls since a moment, when none is at work any more.
 func (x *Exploration) onceCallsSince(ctx context.Context, since time.Time) ([]string, error) {
 	ctx, cancel := context.WithTimeout(ctx, answeredWithin)
@@ -28,7 +42,6 @@ func (x *Exploration) notCounted() (out []string) {
 		request, service, _ := strings.Cut(call, " at ")
 		out = append(out, fmt.Sprintf("the target file does not say whether the calls %s may be repeated.\nIf not, write calls: {%s: {…, once: [%s]}}. If they may, write once: []", call, service, request))
 	}
-	out = append(out, service.UnclearCalls(x.bed.Ledger.Unclear())...)
 	if x.countsCalls() && x.bed.Ledger.Empty() {
 		out = append(out, "no call was made that is listed under once; compare method and path")
 	}

@@ -121,6 +121,9 @@ func (x *Exploration) Scenario() (explore.Scenario, error) {
 		Name:   fmt.Sprintf("%s: %d × %s, %s", name, x.opts.Requests, x.endpoint.Scope, c.Name),
 		Actors: x.actors(c),
 		Fresh: func(ctx context.Context) (explore.Case, error) {
+			if err := x.drainCalls(ctx); err != nil {
+				return explore.Case{}, err
+			}
 			out, err := x.newCase(ctx)
 			if err != nil {
 				return out, err

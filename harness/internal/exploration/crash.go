@@ -86,6 +86,9 @@ func (x *Exploration) Crash(ctx context.Context, o CrashOptions) (schedule.Crash
 			if err := x.restartExited(ctx); err != nil {
 				return explore.Case{}, err
 			}
+			if err := x.drainCalls(ctx); err != nil {
+				return explore.Case{}, err
+			}
 			x.balances.begin(ctx, x.bed.Stores())
 			c, err := x.newCase(ctx)
 			if err != nil {
@@ -272,8 +275,14 @@ const (
 func (x *Exploration) warmAgain(ctx context.Context) (err error) {
 	tick := time.NewTicker(warmAgainEvery)
 	defer tick.Stop()
+	if err := x.drainCalls(ctx); err != nil {
+		return err
+	}
 	began, sent := time.Now(), 0
 	defer func() {
+		if err == nil {
+			err = x.drainCalls(ctx)
+		}
 		if err == nil && x.countsCalls() {
 			_, err = x.onceCallsSince(ctx, began) // waits for all calls
 			x.bed.Ledger.Exempt(began, sent)

@@ -165,6 +165,7 @@ type Exploration struct {
 	restarts   int                  // of servers that had exited by themselves
 	stores     []service.Store      // other services that the servers were connected to
 	keys       atomic.Int64         // how many were made
+	awaited    atomic.Int64         // how many of them have had the time for their effects
 	inTurn     bool                 // each key gets other numbers, because the service accepts the same only once
 	alike      bool                 // all keys get the same amounts, also beside {{unique}}, so that balances can be compared
 	crashing   bool                 // faults strike at the steps; then no key expires by itself
@@ -489,7 +490,8 @@ func (x *Exploration) checkFresh(ctx context.Context, client *explore.Client, c 
 
 // awaitEffects waits until a worker that acts after the answers has done so, and would have done it twice.
 func (x *Exploration) awaitEffects(ctx context.Context, atLeast time.Duration) error {
-	return service.Pause(ctx, max(atLeast, x.bed.Target.Effects()))
+	defer x.awaited.Store(x.keys.Load())
+	return service.Pause(ctx, max(atLeast, x.bed.Target.Effects(), x.callsLate()))
 }
 
 // describeLateEffects says what is not explored of a service whose effects come after the answers.

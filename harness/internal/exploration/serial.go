@@ -314,6 +314,7 @@ func (c *requestGroup) end(ctx context.Context, plays []explore.Play) (e serial.
 	}
 	changes, err := x.snapshot.Restore(ctx)
 	if err == nil {
+		x.bed.ForgetCallKeys()
 		err = x.restoreRedis(ctx)
 	}
 	if err != nil {

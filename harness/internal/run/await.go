@@ -55,8 +55,8 @@ func (r *run) awaitEffects(ctx context.Context) error {
 	defer tick.Stop()
 	for count, last := 0, time.Now(); ; {
 		keys, err := r.readEffects(ctx, owners)
-		if err == nil && len(keys) != count { // an error that lasts is reported when the evidence is collected
-			count, last = len(keys), time.Now()
+		if effects := len(keys) + r.callsSoFar(); err == nil && effects != count { // an error that lasts is reported when the evidence is collected
+			count, last = effects, time.Now()
 		}
 		for _, key := range keys {
 			delete(missing, key)

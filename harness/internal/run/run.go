@@ -322,9 +322,7 @@ func (r *run) storm(ctx context.Context) (failed error) {
 	if r.Scenario.NeedsHold() {
 		statement.StartParser()
 	}
-	if len(r.Target.CountedCalls()) > 0 {
-		r.bed.Ledger.Identify(r.rowOwners().Identify())
-	}
+	r.watchCalls(ctx)
 	zero := time.Now()
 	r.facts.Started = zero
 	note := func(kind, text string) {

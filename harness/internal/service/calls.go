@@ -1,10 +1,10 @@
 package service
 
 import (
-	"fmt"
 	"regexp"
+	"time"
 
-	httpwire "github.com/idemstorm/idemstorm/harness/wire/http"
+	"github.com/idemstorm/idemstorm/harness/target"
 )
 
 // word is a part of a call that may be another form of a name.
@@ -27,11 +27,13 @@ func (o Owners) Identify() func(text string) string {
 	}
 }
 
-// UnclearCalls asks what another service does with calls that one request has made several times.
-func UnclearCalls(list []httpwire.Unclear) (lines []string) {
-	for _, u := range list {
-		lines = append(lines, fmt.Sprintf("a request made the call %s at %s several times, each time with the same %s.\n"+
-			"If that service executes only one of them, write calls: {%s: {…, key: %s}}. If it executes each one, write key: none", u.Kind, u.Service, u.Field, u.Service, u.Field))
+// CallsLate is how long after its answer a request may still make a call that is counted. late says that rows came after an answer.
+func CallsLate(t target.Target, late bool) time.Duration {
+	switch {
+	case len(t.CountedCalls()) == 0:
+		return 0
+	case late || len(t.Companions) > 0:
+		return max(Promptly, t.Effects())
 	}
-	return lines
+	return t.Effects()
 }

@@ -1,0 +1,58 @@
+package invariant
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/idemstorm/idemstorm/harness/contract"
+	"github.com/idemstorm/idemstorm/harness/evidence"
+	"github.com/idemstorm/idemstorm/harness/history"
+	"github.com/idemstorm/idemstorm/harness/verdict"
+)
+
+func TestUsersWhoShareAKeyEachNeedTheirCall(t *testing.T) {
+	route := contract.Route{ID: "orders", Method: "POST", Pattern: "/orders", Tier: contract.TierClosed, Evidence: contract.Evidence{Orders: 1}}
+	for _, c := range []struct {
+		name     string
+		keys     []string // that the calls show
+		repeats  int
+		provider bool
+		want     verdict.Status
+	}{
+		{"each user's call is carried out", []string{"shared", "shared", "a", "b"}, 1, false, verdict.Held},
+		{"one call for two users", []string{"shared", "a", "b"}, 1, false, verdict.Violated},
+		{"one charge for two users", []string{"shared", "a", "b"}, 0, true, verdict.Violated},
+		{"the second user never causes a call", []string{"shared", "a"}, 1, false, verdict.Held},
+		{"calls without a key, one for each execution", []string{"", "", "", ""}, 1, false, verdict.Held},
+		{"calls without a key, one taken for another", []string{"", "", ""}, 1, false, verdict.Violated},
+		{"calls without a key, one never made", []string{"", "", ""}, 0, false, verdict.Held},
+	} {
+		in := Input{Contract: contract.Spec{Routes: []contract.Route{route}}.Contract(), Limits: Limits{CrossKeys: -1}}
+		var operations []history.Operation
+		var events []history.Event
+		for i, key := range []string{"shared", "shared", "a", "b"} {
+			id, user := int64(i+1), int64(i%2+1)
+			operations = append(operations, history.Operation{ID: id, Route: route.ID, User: user, Keys: []string{key}, Key: key})
+			events = append(events, history.Event{Attempt: &history.Attempt{
+				Op: id, N: 1, SentNS: 100 * id, DoneNS: 100*id + 10, Outcome: history.Returned, Status: 201,
+			}})
+			in.Evidence.Orders = append(in.Evidence.Orders, evidence.Order{
+				ID: fmt.Sprint(id), Execution: fmt.Sprint(id), User: user, Endpoint: route.Scope(), Key: key,
+			})
+		}
+		for _, key := range c.keys {
+			if c.provider {
+				in.Evidence.Charges = append(in.Evidence.Charges, evidence.Charge{Key: key, User: 1})
+			} else {
+				in.Evidence.Calls = append(in.Evidence.Calls, evidence.Call{Kind: "POST /charges", Key: key, User: 1, Repeats: c.repeats})
+			}
+		}
+		in.Operations, in.Events = sequence(operations, nil), sequence(events, nil)
+		findings := Judge(in).Findings
+		f := findings[slices.IndexFunc(findings, func(f verdict.Finding) bool { return f.Invariant == "acked-durable" })]
+		if f.Status != c.want {
+			t.Errorf("%s: %v, want %v: %+v", c.name, f.Status, c.want, f.Violations)
+		}
+	}
+}

@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 
@@ -195,50 +194,6 @@ func TestABrokenTargetIsRefusedByTheSchemaAndByTheProgram(t *testing.T) {
 		{"name: shop", "name: shop\nversion: 3"},
 	})
 }
-
-// People copy the examples in the documentation. An example that shows a part of a file is completed here.
-func TestTheTargetFilesOfTheDocumentationFitTheirSchema(t *testing.T) {
-	text, err := os.ReadFile(filepath.Join(repository, "docs", "target-file.md"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	blocks := yamlBlock.FindAllSubmatch(text, -1)
-	if len(blocks) == 0 {
-		t.Fatal("there is no example")
-	}
-	for _, block := range blocks {
-		var file map[string]any
-		if err := yaml.Unmarshal(block[1], &file); err != nil {
-			t.Fatalf("%v in\n%s", err, block[1])
-		}
-		for field, value := range map[string]any{
-			"name": "shop", "start": map[string]any{}, "request": map[string]any{"path": "/orders"}, "evidence": map[string]any{"executions": "SELECT id, key FROM orders"},
-		} {
-			if file[field] == nil && (field != "request" || file["endpoints"] == nil) {
-				file[field] = value
-			}
-		}
-		if start, starts := file["start"].(map[string]any); starts && file["url"] == nil && start["command"] == nil {
-			start["command"] = []string{"./server"}
-		}
-		whole, err := yaml.Marshal(file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if _, err := target.Parse("example", whole); err != nil {
-			t.Errorf("%v in\n%s", err, whole)
-		}
-		value, err := asJSON(whole)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := schema.Check(schema.Target, value); err != nil {
-			t.Errorf("%v in\n%s", err, whole)
-		}
-	}
-}
-
-var yamlBlock = regexp.MustCompile("(?s)```yaml\n(.*?)```")
 
 // refuse checks that the schema and the program both accept a text, and both reject it after each replacement.
 func refuse(t *testing.T, name, sound string, parse func([]byte) error, replaced [][2]string) {

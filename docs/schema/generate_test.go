@@ -1,6 +1,7 @@
 package schema
 
 import (
+	"cmp"
 	"reflect"
 	"slices"
 	"strings"
@@ -141,7 +142,7 @@ func (g *generator) field(t reflect.Type, f reflect.StructField, omitted bool) o
 	if nilable && (!omitted || g.yaml) {
 		out = object{"anyOf": []object{out, {"type": "null"}}}
 	}
-	if text := g.source.comments[typeName(t)+"."+f.Name]; text != "" {
+	if text := cmp.Or(g.source.comments[typeName(t)+"."+f.Name], descriptions[typeName(t)+"."+f.Name]); text != "" {
 		out["description"] = text
 	}
 	for key, value := range constraints[typeName(t)+"."+f.Name] {

@@ -205,7 +205,7 @@ func merged(s *openapi3.Schema) *openapi3.Schema {
 			}
 		}
 	}
-	out.AllOf, out.Not = nil, nil // they may form circles
+	out.AllOf, out.Not, out.If = nil, nil, nil // they may form circles
 	return &out
 }
 

@@ -32,12 +32,13 @@ func parse(data []byte) (value any, err error) {
 		return nil, err
 	}
 	text, err := textfile.Text(data)
-	if err = cmp.Or(err, textfile.CheckUTF8([]byte(text))); err != nil {
+	if err = cmp.Or(err, textfile.CheckUTF8(text)); err != nil {
 		return nil, err
 	}
-	if json.Unmarshal([]byte(text), &value) == nil {
+	if json.NewDecoder(strings.NewReader(text)).Decode(&value) == nil && json.Valid([]byte(text)) {
 		return value, nil
 	}
+	value = nil
 	var c converter
 	for decoder := yaml.NewDecoder(strings.NewReader(text)); ; {
 		var document yaml.Node
@@ -47,7 +48,7 @@ func parse(data []byte) (value any, err error) {
 		case err != nil && strings.Contains(err.Error(), "depth"):
 			return nil, errNesting
 		case err != nil:
-			return nil, fmt.Errorf("this is neither YAML nor JSON: %w", err)
+			return nil, fmt.Errorf("this is neither YAML nor JSON: %w%s", err, likelyCause(text))
 		case len(document.Content) == 0 || document.Content[0].ShortTag() == "!!null":
 			continue
 		case value != nil:
@@ -57,6 +58,24 @@ func parse(data []byte) (value any, err error) {
 			return nil, err
 		}
 	}
+}
+
+// likelyCause names what editors and web pages leave in a file, and the parser's messages do not name.
+func likelyCause(text string) string {
+	number := 0
+	for line := range strings.Lines(text) {
+		switch number++; {
+		case strings.HasPrefix(line, "{"): // JSON allows tabs
+			return ""
+		case strings.HasPrefix(line, "```"):
+			return fmt.Sprintf("; remove the Markdown fence in line %d", number)
+		case strings.HasPrefix(strings.TrimLeft(line, " "), "\t"):
+			return fmt.Sprintf("; replace the tab in line %d with spaces", number)
+		case strings.HasPrefix(line, "\u00a0"), strings.Contains(line, ":\u00a0"):
+			return fmt.Sprintf("; replace the no-break space in line %d with a plain one", number)
+		}
+	}
+	return ""
 }
 
 // converter turns YAML into the values of JSON. Keys, dates and numbers such as 0123 stay texts. Of two equal keys the

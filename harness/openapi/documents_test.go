@@ -48,6 +48,8 @@ func TestABrokenPartMattersOnlyIfTheRequestNeedsIt(t *testing.T) {
 		{"parameters/Key", "parameters/Gone", "there is no Gone"},
 		{"required: [at]", "required: true", "#/components/schemas/Base: "},
 		{"{type: string, example: book}", "{$ref: 'http://127.0.0.1:1/a'}", "URLs are not fetched"},
+		{"openapi: ", "openapi:\u00a0", "no-break space in line 1"},
+		{"openapi: ", "```\nopenapi: ", "Markdown fence"},
 		{"components:", "---\ncomponents:", "second YAML document"},
 	} {
 		got, err := Read("api.yaml", []byte(strings.Replace(shop, c.from, c.to, 1)), "createOrder")

@@ -77,6 +77,8 @@ func checkCharacters(tokens token.Tokens, isUTF8 bool) error {
 			return errorAt(t, "this text is not UTF-8; save the file as UTF-8")
 		case t.Type == token.InvalidType && strings.Contains(t.Origin, "\t") && strings.Contains(t.Error, "character"):
 			return errorAt(t, "YAML allows no tab here; indent with spaces")
+		case t.Type == token.InvalidType && strings.HasPrefix(t.Value, "`") && t.Position.Column == 1:
+			return errorAt(t, "this is a Markdown fence; remove the lines with backticks")
 		case plain(t) && !inBlock && pasted.MatchString(t.Value):
 			return errorAt(t, "%+q is a typographic quote or an invisible space; type a plain one, or put the text in plain quotes",
 				strings.TrimLeft(pasted.FindString(t.Value), "-:"))

@@ -79,6 +79,8 @@ func TestMarksAndCommentsAroundOneDocumentChangeNothing(t *testing.T) {
 }
 
 var refused = map[string]string{
+	"```yaml\ncount: 1\n```":        "Markdown fence",
+	"# nothing\n":                   "the file is empty",
 	"count: 1\n---\nbody: a":        "2:1: a second YAML document",
 	"count: 1\n---\n---\nbody: a":   "3:1: a second YAML document",
 	"count: 2.5":                    "1:8: count: 2.5 has a decimal point",

@@ -57,7 +57,7 @@ func decode(name string, data []byte, into any, f fitter, options ...yaml.Decode
 		return fmt.Errorf("%s:%s: %s", name, at, message)
 	}
 	if root == nil {
-		return nil
+		return fmt.Errorf("%s:1:1: the file is empty; check that it was saved", name)
 	}
 	if err := yaml.NodeToValue(root, into, options...); err != nil {
 		at, message := split(err)

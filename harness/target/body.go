@@ -52,7 +52,7 @@ func (t *Target) readBody(b *Body) error {
 		data = text
 	}
 	b.Text = string(data)
-	if err := textfile.CheckUTF8(data); err != nil && isJSON(b.Text) {
+	if err := textfile.CheckUTF8(b.Text); err != nil && isJSON(b.Text) {
 		t.warnings = append(t.warnings, fmt.Sprintf("%s: %v", b.File, err))
 	}
 	if t.variables != nil {

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"strings"
 	"unicode/utf16"
 	"unicode/utf8"
 )
@@ -46,16 +47,17 @@ func Read(path string, limit Limit) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	var data []byte
+	var data bytes.Buffer
 	if info.Size() <= int64(limit) {
-		if data, err = io.ReadAll(io.LimitReader(f, int64(limit)+1)); err != nil { // a pipe has no size
+		data.Grow(int(info.Size()) + bytes.MinRead)
+		if _, err := data.ReadFrom(io.LimitReader(f, int64(limit)+1)); err != nil { // a pipe has no size
 			return nil, err
 		}
 	}
-	if err := limit.Check(max(info.Size(), int64(len(data)))); err != nil {
+	if err := limit.Check(max(info.Size(), int64(data.Len()))); err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
-	return data, nil
+	return data.Bytes(), nil
 }
 
 const byteOrderMark = "\uFEFF"
@@ -96,15 +98,15 @@ func Text(data []byte) (string, error) {
 	if err != nil || bytes.IndexByte(data, 0) >= 0 {
 		return "", errNoText
 	}
-	data = bytes.ReplaceAll(bytes.TrimSuffix(data, []byte("\x1a")), []byte("\r\n"), []byte("\n")) // Ctrl-Z ends DOS files
-	return string(bytes.ReplaceAll(data, []byte("\r"), []byte("\n"))), nil
+	text := strings.TrimSuffix(string(data), "\x1a") // Ctrl-Z ends DOS files
+	return strings.ReplaceAll(strings.ReplaceAll(text, "\r\n", "\n"), "\r", "\n"), nil
 }
 
 // CheckUTF8 names the first line of a text that is not UTF-8.
-func CheckUTF8(text []byte) error {
+func CheckUTF8(text string) error {
 	number := 0
-	for line := range bytes.Lines(text) {
-		if number++; !utf8.Valid(line) {
+	for line := range strings.Lines(text) {
+		if number++; !utf8.ValidString(line) {
 			return fmt.Errorf("line %d is not UTF-8; save the file as UTF-8", number)
 		}
 	}

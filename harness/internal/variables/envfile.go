@@ -33,7 +33,7 @@ var (
 
 func parseEnvFile(data []byte) (map[string]string, error) {
 	text, err := textfile.Text(data)
-	if err = cmp.Or(err, textfile.CheckUTF8([]byte(text))); err != nil {
+	if err = cmp.Or(err, textfile.CheckUTF8(text)); err != nil {
 		return nil, err
 	}
 	earlier, size := Set{file: map[string]string{}}, len(text)

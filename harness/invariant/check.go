@@ -89,7 +89,7 @@ func judge(in Input, ix *index) verdict.Verdict {
 			v.Doubts = append(v.Doubts, fmt.Sprintf("the scenario claims %q, which is no invariant", id))
 		}
 	}
-	v.Assumed = append(v.Assumed, in.Evidence.Assumed...)
+	v.Assumed = append(v.Assumed, ix.set.Assumed...)
 	quoteBodies(in.Events, v.Findings)
 	v.Losses = ix.losses(in.Events)
 	return v

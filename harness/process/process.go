@@ -1,4 +1,4 @@
-// Package process starts the programs of a run as child processes. On Linux, the kernel kills them if the harness dies.
+// Package process starts the programs of a run as child processes. If the harness dies, they are killed with their process groups.
 package process
 
 import (
@@ -27,7 +27,7 @@ type Spec struct {
 // Process is a running child.
 type Process struct {
 	cmd  *exec.Cmd
-	done chan struct{} // closed when the child was reaped
+	done chan struct{} // closed when the child was reaped, and its process group is gone
 	err  error         // of Wait; read after done
 	sent atomic.Bool   // this program has told the child to end
 }
@@ -72,12 +72,14 @@ func Start(c Spec) (*Process, error) {
 		// The kernel sends Pdeathsig when the thread that forked ends, so this thread must live as long as the child.
 		runtime.LockOSThread()
 		defer runtime.UnlockOSThread()
-		err := cmd.Start()
+		release, err := startGuarded(cmd)
 		started <- err
 		if err != nil {
 			return
 		}
 		p.err = cmd.Wait()
+		p.awaitGroup()
+		release()
 		close(p.done)
 	}()
 	if err := <-started; err != nil {

@@ -195,9 +195,10 @@ func (t Target) runCommand(ctx context.Context, a Addresses, words []string, val
 	cmd := exec.CommandContext(ctx, filled[0], filled[1:]...)
 	cmd.Dir = t.path(t.Start.Dir)
 	cmd.Env = append(os.Environ(), t.processEnv(a, fields)...)
-	var stderr bytes.Buffer
-	cmd.Stderr = &stderr
-	out, err := cmd.Output()
+	var stdout, stderr bytes.Buffer
+	cmd.Stdout, cmd.Stderr = &stdout, &stderr
+	err = process.Run(cmd)
+	out := stdout.Bytes()
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w: %s", filepath.Base(filled[0]), err, strings.Join(process.Tail(string(out)+"\n"+stderr.String(), 2), " / "))
 	}

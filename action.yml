@@ -16,7 +16,7 @@ inputs:
     description: Also send the findings to GitHub code scanning. The job needs the permission security-events, write
     default: "false"
   out:
-    description: Directory of the reports, and name of the artifact
+    description: Directory of the reports, and name of the artifact with - for each /
     default: idemstorm
   version:
     description: Version of idemstorm
@@ -25,13 +25,29 @@ inputs:
 runs:
   using: composite
   steps:
+    - name: Note the job's Go, and name the artifact
+      id: job
+      shell: bash
+      run: |
+        if root=$(go env GOROOT 2>/dev/null); then echo "go=$root/bin" >> "$GITHUB_OUTPUT"; fi
+        echo "toolchain=${GOTOOLCHAIN:-}" >> "$GITHUB_OUTPUT"
+        echo "artifact=$(printf %s "$OUT" | tr '/\\":<>|*?\r\n' -)" >> "$GITHUB_OUTPUT"
+      env: {OUT: "${{ inputs.out }}"}
     - uses: actions/setup-go@v7
       with: {go-version: "1.26", cache: "false"}
     - name: Install idemstorm
       id: install
       shell: bash
-      run: go install "github.com/idemstorm/idemstorm/cmd/idemstorm@$VERSION"
+      run: env -u GOROOT go install "github.com/idemstorm/idemstorm/cmd/idemstorm@$VERSION"
       env: {VERSION: "${{ inputs.version }}"}
+    - name: Give the job its Go back
+      id: restore
+      if: ${{ !cancelled() }}
+      shell: bash
+      run: |
+        if [ -n "$JOB_GO" ]; then echo "$JOB_GO" >> "$GITHUB_PATH"; fi
+        echo "GOTOOLCHAIN=$JOB_TOOLCHAIN" >> "$GITHUB_ENV"
+      env: {JOB_GO: "${{ steps.job.outputs.go }}", JOB_TOOLCHAIN: "${{ steps.job.outputs.toolchain }}"}
     - name: Send duplicate requests
       shell: bash
       run: idemstorm run $SCENARIOS "$TARGET" --out "$OUT"
@@ -49,7 +65,7 @@ runs:
     - name: Keep the reports
       if: ${{ !cancelled() }}
       uses: actions/upload-artifact@v7
-      with: {name: "${{ inputs.out }}", path: "${{ inputs.out }}"}
+      with: {name: "${{ steps.job.outputs.artifact }}", path: "${{ inputs.out }}"}
     - name: Send the findings to code scanning
       if: ${{ !cancelled() && steps.install.outcome == 'success' && inputs.code-scanning == 'true' }}
       uses: github/codeql-action/upload-sarif@v4

@@ -261,7 +261,7 @@ func TestTheActionOfGitHub(t *testing.T) {
 				for _, value := range s.With {
 					a.fill(t, value)
 				}
-				if !a.runs(t, s, code != 0) || s.Run == "" || s.ID == "install" {
+				if !a.runs(t, s, code != 0) || s.Run == "" || slices.Contains([]string{"job", "install", "restore"}, s.ID) { // see action_test.go
 					continue
 				}
 				var env []string

@@ -41,7 +41,19 @@ test: vet ## lint and every test (installs PostgreSQL, Redis, MariaDB, memcached
 	@bash docs/scripts/need redis mariadb memcached pgbouncer node chromium
 	@bash docs/scripts/need-frameworks
 	@bash docs/scripts/need-axe
+	@rm -f $(NOT_RUN)
 	@$(MAKE) --no-print-directory -j2 every-test alongside
+	@$(MAKE) --no-print-directory not-run
+
+# Debian has neither MySQL nor MongoDB. Where one cannot be installed, CI fails; elsewhere the last line names it.
+NEED_CONDA := bash docs/scripts/need-conda
+NOT_RUN := bin/not-run
+missing = if [ -n "$${CI:-}" ]; then echo "CI must test $(1): install it, or micromamba" >&2; exit 1; fi; \
+  echo "$(1) was not tested"; mkdir -p $(dir $(NOT_RUN)); echo "$(1)" >> $(NOT_RUN)
+
+.PHONY: not-run
+not-run:
+	@if [ -s $(NOT_RUN) ]; then echo "NOT RUN: the tests with $$(xargs < $(NOT_RUN) | sed 's/ / and /g'). Install micromamba to run them."; fi
 
 .PHONY: every-test
 every-test:
@@ -54,22 +66,22 @@ alongside:
 
 .PHONY: mysql
 mysql: mysql-protocol ## what the other tests do with MariaDB, with MySQL's own server
-	@programs=$$(bash docs/scripts/need-conda mysqld mysql-server mysql-client); export PATH="$$programs:$$PATH"; \
+	@programs=$$($(NEED_CONDA) mysqld mysql-server mysql-client); export PATH="$$programs:$$PATH"; \
 	  $(GO) test -vet=off -run 'TheAnomaliesOfMariaDB|OnMariaDBIsStormed' ./harness
 
 # The quick part belongs to every test where MySQL can be had: Debian has no package of it.
 .PHONY: mysql-protocol
 mysql-protocol:
-	@if programs=$$(bash docs/scripts/need-conda mysqld mysql-server mysql-client); then export PATH="$$programs:$$PATH"; \
+	@if programs=$$($(NEED_CONDA) mysqld mysql-server mysql-client); then export PATH="$$programs:$$PATH"; \
 	  $(GO) test -vet=off ./harness/mysql ./harness/wire/mysql ./harness/snapshot ./harness/internal/capture; \
 	  $(GO) test -vet=off -run MySQL ./harness/explore; \
-	else echo "MySQL's own server was not tested, only MariaDB"; fi
+	else $(call missing,MySQL); fi
 
 .PHONY: mongo
 mongo: ## services on MongoDB, where it can be had
-	@if programs=$$(bash docs/scripts/need-conda mongod mongodb); then export PATH="$$programs:$$PATH"; \
+	@if programs=$$($(NEED_CONDA) mongod mongodb); then export PATH="$$programs:$$PATH"; \
 	  $(GO) test -vet=off -tags mongo -run MongoDB ./harness ./harness/internal/capture; \
-	else echo "MongoDB was not tested"; fi
+	else $(call missing,MongoDB); fi
 
 .PHONY: check
 check: lint ## lint, then the tests that need no server: for every change, in less than a minute

@@ -161,19 +161,20 @@ func TestAHalfOpenPathRunsStatementsWhoseAnswersStayBehind(t *testing.T) {
 	}
 }
 
-func TestDelayIsAddedOnceForABigAnswer(t *testing.T) {
+// TestDelayIsAddedOnceForManyChunks in package wire has the exact time.
+func TestABigAnswerIsDelayedAndArrivesWhole(t *testing.T) {
 	const delay = 100 * time.Millisecond
 	ctx, proxy := bounded(t), listen(t, pgwire.Options{})
 	conn := connect(ctx, t, proxy.Addr())
 	proxy.SetLink(wire.Link{Down: wire.Lane{Delay: delay}})
 	start := time.Now()
-	var text string // many chunks: delayed one after another, they would take seconds
+	var text string
 	err := conn.QueryRow(ctx, "SELECT repeat('x', 1000000)", pgx.QueryExecModeSimpleProtocol).Scan(&text)
 	took := time.Since(start)
 	if err != nil || len(text) != 1000000 {
 		t.Fatalf("%d bytes, %v", len(text), err)
 	}
-	if took < delay || took > 10*delay {
+	if took < delay {
 		t.Errorf("took %v with a delay of %v", took, delay)
 	}
 }

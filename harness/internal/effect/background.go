@@ -1,0 +1,88 @@
+package effect
+
+import (
+	"math/big"
+	"strconv"
+)
+
+// write is a kind of change at one place.
+type write struct {
+	Place
+	quantity quantity
+}
+
+// writesOf lists what a change does, each with the amount, or "" if it has none.
+func writesOf(c Change, now clock) map[write]string {
+	table := Place{Table: c.TableName()}
+	switch {
+	case c.Old == nil:
+		return map[write]string{{table, added}: ""}
+	case c.New == nil:
+		return map[write]string{{table, removed}: ""}
+	}
+	out := map[write]string{}
+	for at, u := range updates(flatten(c.Old), flatten(c.New)) {
+		by := ""
+		if was, is := parse(u.was), parse(u.is); was.isNumber() && is.isNumber() && !now.explains(was, is) {
+			by = new(big.Rat).Sub(is.n, was.n).String()
+		}
+		out[write{at.place(c.Store, table.Table), changed}] = by
+	}
+	return out
+}
+
+// learnBackground notes what the service writes while it gets no request.
+func (m *Model) learnBackground(idle *Window) {
+	for _, c := range idle.Changes {
+		for w, by := range writesOf(c, newClock(m.facts.Started, idle.End)) {
+			if m.background[w] == nil {
+				m.background[w] = map[string]bool{}
+			}
+			m.background[w][by] = true
+		}
+	}
+}
+
+// attributed leaves out the transactions that write only what the service also writes while idle. If one of them has
+// an amount that no idle control had, a request may have made it: its place is noted as unattributed.
+func (m *Model) attributed(into *measured, changes []Change) (kept []Change) {
+	if len(m.background) == 0 || into.Kind == Idle {
+		return changes
+	}
+	transaction := func(i int) string {
+		if c := changes[i]; c.Tx != "" {
+			return string(c.Store) + c.Tx
+		}
+		return strconv.Itoa(i)
+	}
+	ofRequest, unusual := map[string]bool{}, map[int][]Place{}
+	for i, c := range changes {
+		for w, by := range writesOf(c, newClock(m.facts.Started, into.End)) {
+			if amounts := m.background[w]; amounts == nil {
+				ofRequest[transaction(i)] = true
+			} else if !amounts[by] && !c.Expires {
+				unusual[i] = append(unusual[i], w.Place)
+			}
+		}
+	}
+	for i, c := range changes {
+		if ofRequest[transaction(i)] {
+			kept = append(kept, c)
+			continue
+		}
+		for _, p := range unusual[i] {
+			into.unattributed[p] = true
+		}
+	}
+	return kept
+}
+
+// Quiet reports whether a window has no effect beside what the service does by itself.
+func (m *Model) Quiet(w Window) bool {
+	for a, t := range m.measure(&w, w.Changes).tallies {
+		if t.nonzero() && !a.In(m.facts.Declared.NotCompared) {
+			return false
+		}
+	}
+	return true
+}

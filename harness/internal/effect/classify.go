@@ -1,0 +1,150 @@
+package effect
+
+import (
+	"fmt"
+	"math"
+	"math/big"
+	"slices"
+
+	"github.com/idemstorm/idemstorm/harness/evidence"
+)
+
+// report classifies a mismatch, and adds it to the result.
+func (c *comparer) report(a aspect, found mismatch) {
+	d := c.newDifference(a, Tested, c.got.of(a))
+	off := new(big.Rat).Sub(found.got, found.want)
+	d.More = off.Sign()*found.want.Sign() >= 0
+	if c.isNoteOfFailure(a) || a.quantity == holds && d.More {
+		return
+	}
+	d.Queue = c.isQueue(a, d)
+	unfinished := a.quantity == added && d.More && c.hasUnfinishedRows(a)
+	if unfinished && slices.Contains(c.facts.Declared.Counted, a.Table) { // the query says which rows are executions
+		return
+	}
+	if a.In(c.facts.Declared.Once) || !unfinished && c.isEffect(a, d, found) {
+		d.Class = Effect
+	}
+	d.Expected, d.Seen, d.Sentence = show(found.want), show(found.got), c.describe(a, found, off)
+	switch {
+	case d.Class != Effect:
+	case slices.Contains(c.facts.Unconfirmed, a.Place):
+		d.Class, d.Sentence = Unproven, a.String()+" was wrong once, but not when the same was tried again."
+	case !c.alike && c.facts.NoSerial != "":
+		d.Class, d.Sentence = Unproven, d.Sentence+" This could not be confirmed, because "+c.facts.NoSerial+"."
+	}
+	c.result.add(d)
+}
+
+// isNoteOfFailure reports whether an aspect is in new rows that no execution leaves, while operations have failed.
+func (c *comparer) isNoteOfFailure(a aspect) bool {
+	if c.got.Failed == 0 || c.got.Mixed || a.In(c.facts.Declared.Once) {
+		return false
+	}
+	return !c.got.of(a).existing && !c.controlsOf(a).some((*tally).nonzero)
+}
+
+// isEffect reports whether the controls show that an aspect belongs to the execution of a request.
+func (c *comparer) isEffect(a aspect, d Difference, found mismatch) bool {
+	switch {
+	case !d.Usual && (!c.got.Mixed || found.want.Sign() == 0): // only some requests change it, or only contention does
+		return false
+	case d.Store == Calls: // the rule about calls counts repeated ones, and a mail may be lost on purpose
+		return false
+	case d.Queue && (d.More || a.quantity != inserted): // a job may be queued or tried twice, and still be done once
+		return false
+	case d.ByOne && d.More && c.copied[a.Place]: // it may hand out numbers, which may have gaps
+		return false
+	}
+	switch a.quantity {
+	case changed:
+		return !found.writes
+	case holds, filled:
+		return !d.More && !c.updatedOnlyHere(a.as(filled))
+	case amount:
+		if !d.Existing && found.writes { // such as the duration of the latest attempt
+			return false
+		}
+		if c.updatedOnlyHere(a) { // an attempt has added its amount again, or has only counted itself
+			return d.More && !d.ByOne && math.Abs(float(found.want)) > float64(c.got.Done)
+		}
+	}
+	return true
+}
+
+func (c *comparer) updatedOnlyHere(a aspect) bool {
+	return c.got.of(a).updated() && !c.controlsOf(a).some((*tally).updated)
+}
+
+// isQueue reports whether an aspect may belong to the way of a job from a request to a worker.
+func (c *comparer) isQueue(a aspect, d Difference) bool {
+	switch declared := c.facts.Declared; {
+	case c.drained[a.Table]:
+		return true
+	case !declared.Deferred || slices.Contains(declared.Counted, a.Table):
+		return false
+	case d.Store == Redis:
+		return !d.Existing || !d.Sum || d.ByOne
+	}
+	handedOver := slices.ContainsFunc(c.fresh[0].rows, func(r *row) bool {
+		return r.table == a.Table && r.isNew() && (len(r.cells) > 0 || !c.showsWrites[r.table])
+	})
+	return handedOver && (d.More || a.quantity != added)
+}
+
+// hasUnfinishedRows reports whether the extra rows of a table lack a value that the rows of each execution have.
+func (c *comparer) hasUnfinishedRows(rows aspect) bool {
+	each := talliesOf(c.fresh, rows)
+	return slices.ContainsFunc(c.usual, func(a aspect) bool {
+		if a.Table != rows.Table || a.quantity != holds && a.quantity != filled {
+			return false
+		}
+		fresh := talliesOf(c.fresh, a)
+		inEachRow := fresh.constant() && fresh[0].equal(each[0]) && fresh[0].nonzero()
+		return inEachRow && fresh.bounds(c.got.Done, c.optional(a)).miss(c.got.of(a)) == nil
+	})
+}
+
+// describe says a mismatch for people.
+func (c *comparer) describe(a aspect, found mismatch, off *big.Rat) string {
+	by, than := show(new(big.Rat).Abs(off)), "more"
+	if off.Sign() < 0 {
+		than = "fewer"
+	}
+	count := func(noun string) string {
+		if by != "1" {
+			noun += "s"
+		}
+		return fmt.Sprintf("%s %s %s", by, than, noun)
+	}
+	const usual = "than if each request is executed once."
+	switch {
+	case found.writes:
+		return fmt.Sprintf("%s was changed %s %s", a.Place, count("time"), usual)
+	case c.stores[a.Table] == Calls:
+		return fmt.Sprintf("%s was called %s %s", a.Table, count("time"), usual)
+	case a.quantity == added, a.quantity == inserted:
+		return fmt.Sprintf("%s got %s %s", a.Table, count("row"), usual)
+	case a.quantity == removed:
+		return fmt.Sprintf("%s lost %s %s", a.Table, count("row"), usual)
+	case a.quantity == holds, a.quantity == became:
+		return fmt.Sprintf("%s is %s in %s %s", a.Place, quote(a.value), count("row"), usual)
+	case !a.quantity.isSum():
+		return fmt.Sprintf("%s was set in %s %s", a.Place, count("row"), usual)
+	case !c.alike:
+		drift := evidence.Drift{Table: a.Table, Column: a.Column, Requests: c.got.Done, Moved: a.quantity == moved}
+		if drift.By, drift.Want = float(found.got), float(found.want); a.quantity == shift {
+			drift.Days = 1
+		}
+		return drift.String()
+	case a.quantity == moved:
+		return fmt.Sprintf("%s is not in the rows where it belongs: what moved between them is off by %s.", a.Place, show(off))
+	case a.quantity == shift:
+		return fmt.Sprintf("%s is off by %.4g days.", a.Place, float(off))
+	case c.got.Done == 0:
+		return fmt.Sprintf("%s changed by %s, although no request was executed.", a.Place, show(found.got))
+	case c.got.Done == 1:
+		return fmt.Sprintf("%s changed by %s, but one execution changes it by %s.", a.Place, show(found.got), show(found.want))
+	}
+	return fmt.Sprintf("After the retry, the sum of %s is off by %s.", a.Place, show(off))
+}

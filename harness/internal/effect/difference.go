@@ -1,0 +1,83 @@
+package effect
+
+import "slices"
+
+// Class says what a difference proves.
+type Class int
+
+// The classes of differences.
+const (
+	Ambiguous Class = iota // the behaviour of the place does not tell an effect from bookkeeping
+	Effect                 // the place is an effect
+	Unproven               // the place is an effect, but the controls do not prove the difference
+)
+
+// Difference is a place that has not changed as by one execution of each operation.
+type Difference struct {
+	Place
+	Class          Class
+	During         Kind // Repetition, Refusal or Tested
+	More           bool // more was done than one execution does, and not less
+	Sentence       string
+	Expected, Seen string
+
+	// How the place behaves.
+	Store    Store
+	Sum      bool     // it is a number or a time
+	ByOne    bool     // which only changes in steps of one
+	Taken    bool     // and falls
+	Existing bool     // in rows that were there before
+	Usual    bool     // each fresh request changes it
+	Steady   bool     // each repetition or refusal changes it in the same way
+	Queue    bool     // it belongs to work that is done after the answer
+	Amounts  []string // of new rows: the columns with the same number in each repetition
+}
+
+// Comparison is what a comparison has found, and how far it reaches.
+type Comparison struct {
+	Differences []Difference
+	Missing     []string // comparisons that apply, and could not be made
+	NotChecked  []string // what is out of reach by design
+	Operations  int      // how many were compared
+	NeedsSerial bool     // another serial control would tell more
+	Declared    Declared
+}
+
+// add keeps the first difference of each place, or the first that proves something.
+func (c *Comparison) add(d Difference) {
+	switch i := slices.IndexFunc(c.Differences, func(old Difference) bool { return old.Place == d.Place }); {
+	case i < 0:
+		c.Differences = append(c.Differences, d)
+	case c.Differences[i].Class != Effect && d.Class == Effect:
+		c.Differences[i] = d
+	}
+}
+
+func addLine(lines *[]string, line string) {
+	if !slices.Contains(*lines, line) {
+		*lines = append(slices.Clip(*lines), line)
+	}
+}
+
+// Effects lists the places whose differences are proven.
+func (c Comparison) Effects() (places []Place) {
+	for _, d := range c.Differences {
+		if d.Class == Effect {
+			places = append(places, d.Place)
+		}
+	}
+	return places
+}
+
+// newDifference describes how an aspect behaves, in the controls and in some other windows.
+func (m *Model) newDifference(a aspect, during Kind, seen ...*tally) Difference {
+	fresh := talliesOf(m.fresh, a)
+	all := slices.Concat(fresh, talliesOf(m.serial, a), seen)
+	return Difference{
+		Place: a.Place, During: during, Store: m.stores[a.Table], Sum: a.quantity.isSum(),
+		ByOne:    a.quantity.isSum() && all.some((*tally).updated) && !all.some(func(t *tally) bool { return t.large }),
+		Existing: all.some(func(t *tally) bool { return t.existing }),
+		Usual:    fresh.all((*tally).nonzero),
+		Taken:    all.some(func(t *tally) bool { return t.net.Sign() < 0 }),
+	}
+}

@@ -1,0 +1,85 @@
+package effect
+
+import (
+	"slices"
+	"strings"
+	"time"
+)
+
+// Kind says what the service was sent during a window.
+type Kind string
+
+// The kinds of windows. All but Tested are controls.
+const (
+	Idle       Kind = "idle"       // nothing
+	Fresh      Kind = "fresh"      // one request under a new key
+	Repetition Kind = "repetition" // a request that was answered before
+	Refusal    Kind = "refusal"    // a request that the service refuses
+	Keyless    Kind = "keyless"    // a request without a key
+	Serial     Kind = "serial"     // each operation of a run once, one after the other, on a new testbed
+	Tested     Kind = "tested"     // the traffic of a run, a schedule, or a crash point with its retries
+)
+
+// Operations counts the operations of a window by what is known of them.
+type Operations struct {
+	Done   int  `json:"done,omitempty"`   // must have been executed once
+	Open   int  `json:"open,omitempty"`   // may have been executed
+	Failed int  `json:"failed,omitempty"` // were not executed, but may have left new rows that say so
+	Mixed  bool `json:"mixed,omitempty"`  // some go to other endpoints than the controls do
+}
+
+// Window is what was committed during a span of time.
+type Window struct {
+	Kind   Kind      `json:"kind"`
+	Key    string    `json:"key,omitempty"`    // of a single request
+	Answer string    `json:"answer,omitempty"` // its body
+	End    time.Time `json:"end"`
+	Operations
+	Changes []Change `json:"changes"`
+
+	// Of a serial control: what the open and failed operations changed afterwards, and the fresh controls of its testbed.
+	Optional []Change `json:"optional,omitempty"`
+	Controls []Window `json:"controls,omitempty"`
+}
+
+// Declared is what the target file says about the places of a service.
+type Declared struct {
+	NotCompared []string `json:"not_compared,omitempty"` // may change with each attempt
+	Once        []string `json:"once,omitempty"`         // are effects, however they behave
+	Counted     []string `json:"counted,omitempty"`      // tables of evidence.executions
+	Elsewhere   []string `json:"elsewhere,omitempty"`    // tables of stored keys and replays, which have rules of their own
+	Deferred    bool     `json:"deferred,omitempty"`     // the service acts after it has answered
+	Shared      bool     `json:"shared,omitempty"`       // others use the service at the same time
+	NoEvidence  bool     `json:"no_evidence,omitempty"`  // only the captured changes show executions
+	Guess       bool     `json:"guess,omitempty"`        // the file is of version 1
+}
+
+// Facts are everything that the comparison of effects follows from.
+type Facts struct {
+	Declared Declared  `json:"declared"`
+	Started  time.Time `json:"started"` // of the testbed
+	Controls []Window  `json:"controls"`
+	Traffic  *Window   `json:"traffic,omitempty"`
+
+	NoCapture   string   `json:"no_capture,omitempty"`  // why the stores are out of reach by design
+	NoTraffic   string   `json:"no_traffic,omitempty"`  // why the traffic is
+	NoSerial    string   `json:"no_serial,omitempty"`   // why serial controls are
+	NotChecked  []string `json:"not_checked,omitempty"` // what else is
+	Missing     []string `json:"missing,omitempty"`     // what should have been captured, and could not
+	Unconfirmed []Place  `json:"unconfirmed,omitempty"` // differed once, and not when that was tried again
+}
+
+// Place is a column of a table, or a path into it. Without a column it is the rows of the table.
+type Place struct {
+	Table  string `json:"table"`
+	Column string `json:"column,omitempty"`
+}
+
+// String is how a target file names the place.
+func (p Place) String() string { return strings.TrimSuffix(p.Table+"."+p.Column, ".") }
+
+// In reports whether a declaration names the place, or one that contains it.
+func (p Place) In(declared []string) bool {
+	name := p.String()
+	return slices.ContainsFunc(declared, func(d string) bool { return d == name || strings.HasPrefix(name, d+".") })
+}

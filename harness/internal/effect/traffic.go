@@ -1,0 +1,107 @@
+package effect
+
+import (
+	"fmt"
+	"math/big"
+	"slices"
+)
+
+// serialControls is how many serial controls must agree before they convict.
+const serialControls = 2
+
+// CompareRun compares the controls of a run, and its traffic.
+func (m *Model) CompareRun() Comparison {
+	c, f := comparer{Model: m, result: m.Controls()}, m.facts
+	switch {
+	case !m.usable():
+	case f.NoTraffic != "":
+		addLine(&c.result.NotChecked, "what the traffic changed beside the evidence, because "+f.NoTraffic)
+	case f.Traffic == nil:
+		if len(c.result.Missing) == 0 {
+			addLine(&c.result.Missing, "the changes of the traffic were not recorded, so its effects could not be compared")
+		}
+	case f.NoSerial != "":
+		c.compare(f.Traffic, c.againstFresh)
+	default:
+		c.compare(f.Traffic, c.againstSerial)
+	}
+	return c.result
+}
+
+// predicted reports whether the fresh controls explain an aspect of the traffic exactly.
+func (c *comparer) predicted(a aspect) bool {
+	fresh := talliesOf(c.fresh, a)
+	if fresh.constant() || a.quantity == changed && c.isOverwritten(a) {
+		return c.againstFresh(a) == nil
+	}
+	found, tied := c.againstPartner(a, c.fresh)
+	return tied && found == nil
+}
+
+// againstSerial expects of the traffic what its operations do one after the other. It needs no serial control where the
+// fresh controls predict that.
+func (c *comparer) againstSerial(a aspect) *mismatch {
+	if !c.got.Mixed && c.predicted(a) || c.isNoteOfFailure(a) {
+		return nil
+	}
+	var found *mismatch
+	for _, w := range c.serial {
+		if found = c.outside(a, c.serialBounds(a, w)); found == nil {
+			return nil
+		}
+	}
+	controls := c.controlsOf(a)
+	if len(c.serial) > 0 && !controls.some((*tally).nonzero) && !a.In(c.facts.Declared.Once) {
+		return found // it changes only under contention, and another control would not tell what it is
+	}
+	if len(c.serial) < serialControls {
+		c.result.NeedsSerial = true
+		if len(c.result.Missing) == 0 {
+			addLine(&c.result.Missing, fmt.Sprintf("%s was not compared with the same requests one after the other", a.Place))
+		}
+		return nil
+	}
+	serial := talliesOf(c.serial, a)
+	partner, tied := c.againstPartner(a, append(slices.Clip(c.fresh), c.serial...))
+	// A number that requests to one endpoint raise and lower is set, not added to: the last request decides it.
+	isSet := a.quantity == amount && !c.got.Mixed && !talliesOf(c.fresh, a).constant() &&
+		serial.some(func(t *tally) bool { return t.ups > 0 && t.downs > 0 && t.ups+t.downs <= c.got.Done })
+	switch {
+	case tied:
+		return partner
+	case isSet, a.quantity == changed && c.isOverwritten(a):
+	case serial.constant() && !c.dependsOnTime(a):
+		return found
+	case !a.quantity.isSum() || !controls.accumulates():
+	case c.showsWrites[a.Table] && serial.sameWrites():
+		c.noteWritesOnly(a)
+		return c.outsideWrites(a, serial[0].writes(), serial[0].writes()+c.serial[0].optional.of(a).writes())
+	default:
+		c.cannotCompare(a)
+		return nil
+	}
+	c.leaveOut(a)
+	return nil
+}
+
+// serialBounds is what a serial control has, with any part of what its optional operations did.
+func (c *comparer) serialBounds(a aspect, w *measured) bounds {
+	done, optional := w.of(a), w.optional.of(a)
+	b := talliesOf(c.fresh, a).bounds(0, c.optional(a)-c.got.Open)
+	b.high.Add(b.high, &done.net).Add(b.high, &optional.gained)
+	b.low.Add(b.low, &done.net).Add(b.low, new(big.Rat).Sub(&optional.net, &optional.gained))
+	b.error += done.error + optional.error
+	return b
+}
+
+// dependsOnTime reports whether the same request had another effect on another testbed.
+func (c *comparer) dependsOnTime(a aspect) bool {
+	for _, s := range c.serial {
+		for _, w := range s.controls {
+			if first := c.firstOf(w); first != nil && !first.of(a).equal(w.of(a)) {
+				return true
+			}
+		}
+	}
+	return false
+}

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/idemstorm/idemstorm/harness/internal/exploration"
+	"github.com/idemstorm/idemstorm/harness/invariant"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/testbed"
 )
@@ -65,8 +66,8 @@ const (
 
 // The names of what a schedule violates that ends like no serial order.
 const (
-	Serializable  = exploration.Serializable
-	SerialAnswers = exploration.SerialAnswers
+	Serializable  = invariant.Serializable
+	SerialAnswers = invariant.SerialAnswers
 )
 
 // All cases that can be explored, and all ways to use keys. The first of each is the default.
@@ -74,3 +75,12 @@ var (
 	Cases   = exploration.Cases
 	KeyUses = exploration.KeyUses
 )
+
+// Rejudge judges the facts that an exploration has saved in its ExploreOptions.FactsDir.
+func Rejudge(dir string) Rejudged { return exploration.Rejudge(dir) }
+
+// Rejudged is what the saved facts of an exploration show.
+type Rejudged = exploration.Rejudged
+
+// FileFacts is the file with these facts.
+const FileFacts = exploration.FileFacts

@@ -11,8 +11,20 @@ import (
 // CheckTarget starts the target or connects to it, sends a few requests, and reads the evidence. It calls say for everything that works or fails. dir
 // takes logs. An error means that the target could not be started or reached, or that the target file does not fit it.
 func CheckTarget(ctx context.Context, postgres *testbed.Postgres, t target.Target, dir string, say func(CheckNote)) (err error) {
-	return preflight.CheckTarget(ctx, postgres, t, dir, say)
+	return preflight.CheckTarget(ctx, postgres, t, dir, say, func(Proposal) {})
 }
+
+// CheckAndPropose is CheckTarget that also returns a declaration for each place whose behaviour is ambiguous.
+func CheckAndPropose(ctx context.Context, postgres *testbed.Postgres, t target.Target, dir string, say func(CheckNote)) (list []Proposal, err error) {
+	err = preflight.CheckTarget(ctx, postgres, t, dir, say, func(p Proposal) { list = append(list, p) })
+	return list, err
+}
+
+// Declare adds proposals to a target file. Its comments and its layout stay.
+func Declare(file string, proposals []Proposal) error { return preflight.Declare(file, proposals) }
+
+// Proposal is a declaration for a place whose behaviour does not tell whether it is an effect.
+type Proposal = preflight.Proposal
 
 // MeasureLockLifetime finds out how long a claim is respected after its worker has stopped. It holds requests at some of their statements, and sends each
 // again until one is no longer refused. The remark is what to write into the target file.

@@ -36,12 +36,12 @@ request:`
 		"a term":               {each("UPDATE members SET term = term + interval '30 days'"), verdict.ExitViolated, "members.term moved by 30 days"},
 		"a stay":               {each("UPDATE members SET stay = daterange(lower(stay), upper(stay) + 7)"), verdict.ExitViolated, "members.stay.upper moved by 7 days"},
 		"a list":               {each("UPDATE members SET seats = seats || 'B2'::text"), verdict.ExitInconclusive, "members.seats.length changed by 1"},
-		"calls":                {each("UPDATE members SET calls = calls + 100"), verdict.ExitInconclusive, "members.calls changed by 100"},
-		"a seat of refused":    {refuses("UPDATE seats SET sold = true WHERE number = (SELECT min(number) FROM seats WHERE NOT sold)"), verdict.ExitInconclusive, "was refused, and left another row of seats.sold changed"},
+		"calls":                {each("UPDATE members SET calls = calls + 100"), verdict.ExitViolated, "members.calls changed by 100"},
+		"a seat of refused":    {refuses("UPDATE seats SET sold = true WHERE number = (SELECT min(number) FROM seats WHERE NOT sold)"), verdict.ExitInconclusive, "refused, and each of them still changed another row of seats.sold"},
 		"a parcel":             {each("INSERT INTO parcels (label) VALUES ('to Ann')"), verdict.ExitInconclusive, "another row in parcels, as the first time"},
 		"stock of refused":     {refuses("UPDATE stock SET pieces = pieces - 5"), verdict.ExitViolated, "refused, and each of them still changed stock.pieces by -5"},
-		"one piece of refused": {refuses("UPDATE stock SET pieces = pieces - 1"), verdict.ExitInconclusive, "refused, and changed stock.pieces by -1"},
-		"times, counts, logs": {each(`INSERT INTO \"RequestLog\" (path) VALUES ('/payments'); UPDATE members SET requests = requests + 1; UPDATE plans SET seen_at = now() + interval '30 days', last_payment_id = last_payment_id::int + 7, ` +
+		"one piece of refused": {refuses("UPDATE stock SET pieces = pieces - 1"), verdict.ExitInconclusive, "refused, and each of them still changed stock.pieces by -1"},
+		"times, counts, logs": {each(`INSERT INTO \"RequestLog\" (path) VALUES ('/payments'); UPDATE members SET requests = requests + 1; UPDATE plans SET seen_at = now() + interval '30 days', last_payment_id = (SELECT coalesce(max(id), 0) FROM payments), ` +
 			`wallet = wallet || jsonb_build_object('visits', (wallet->>'visits')::int + 1, 'updated', now())`), verdict.ExitHeld, ""},
 	} {
 		t.Run(name, func(t *testing.T) {

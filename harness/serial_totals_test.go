@@ -24,13 +24,13 @@ var transferModes = map[string]struct{ run, explored string }{
 	"by-number":        {}, // the payment goes to another till if the duplicate wins
 	"counts-conflicts": {}, // which no serial order has
 	"discounts":        {}, // for the first payments, whichever these are
-	"books-twice":      {"at-most-once", harness.Serializable},
-	"moves-twice":      {"at-most-once", harness.Serializable}, // the sum of the balances stays right
-	"moves-and-fails":  {"at-most-once", harness.Serializable}, // that a duplicate gets an error is seen first, and costs no money
-	"coins-twice":      {"at-most-once", harness.Serializable},
-	"coins-from-set":   {"at-most-once", harness.Serializable}, // each takes a code
-	"seats-twice":      {"at-most-once", harness.Serializable},
-	"discounts-twice":  {"at-most-once", harness.Serializable},
+	"books-twice":      {"at-most-once", "at-most-once"},
+	"moves-twice":      {"at-most-once", "at-most-once"}, // the sum of the balances stays right
+	"moves-and-fails":  {"at-most-once", "at-most-once"}, // that a duplicate gets an error is seen first, and costs no money
+	"coins-twice":      {"at-most-once", "at-most-once"},
+	"coins-from-set":   {"at-most-once", "at-most-once"}, // each takes a code
+	"seats-twice":      {"at-most-once", "at-most-once"},
+	"discounts-twice":  {"at-most-once", "at-most-once"},
 	"answers-early":    {"", "acked-durable"}, // a run sees it when a commit fails
 }
 
@@ -107,7 +107,7 @@ func TestRowsThatNoRetryWritesAreMissedAtACrashPoint(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if last := got.Points[len(got.Points)-1].Outcome; len(last.Violated) == 0 || !strings.Contains(last.Violated[0].Sentence, "ledger lacks rows") {
+	if last := got.Points[len(got.Points)-1].Outcome; len(last.Violated) == 0 || !strings.Contains(last.Violated[0].Sentence, "ledger got 2 fewer rows") {
 		t.Errorf("%s: %+v", got.Sentence(), last)
 	}
 }
@@ -155,10 +155,10 @@ const (
 func TestAmountsInAnyFormAreComparedInRunsAndAtCrashPoints(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct{ sql, run, crash string }{
-		"a date":    {extendSQL, "moved plans.ends_at by", "plans.ends_at is off by"},
+		"a date":    {extendSQL, "moved plans.ends_at by", "plans.ends_at was changed 1 more time"},
 		"a text":    {pointsSQL, "changed plans.points by", "plans.points is off by 2.5"},
 		"JSON":      {coinsSQL, "rows of plans.wallet.coins", "plans.wallet.coins is not in the rows"},
-		"a new row": {"INSERT INTO invoices VALUES (@key, 40) ON CONFLICT (key) DO UPDATE SET total = invoices.total + 40", "", "invoices.total is off by 40"},
+		"a new row": {"INSERT INTO invoices VALUES (@key, 40) ON CONFLICT (key) DO UPDATE SET total = invoices.total + 40", "changed invoices.total by", "invoices.total is off by 40"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -169,9 +169,6 @@ func TestAmountsInAnyFormAreComparedInRunsAndAtCrashPoints(t *testing.T) {
 			}
 			if last := got.Points[len(got.Points)-1].Outcome; !strings.Contains(fmt.Sprint(last.Violated), c.crash) {
 				t.Errorf("%s: %+v %q %q", got.Sentence(), last.Violated, got.Open, got.Notes)
-			}
-			if c.run == "" {
-				return
 			}
 			run, err := harness.Run(t.Context(), explored, harness.Options{Scenario: shortRace(t), Target: service, Seed: 1, Dir: t.TempDir()})
 			if err != nil || run.Verdict.Exit() != verdict.ExitViolated || !strings.Contains(fmt.Sprint(run.Verdict.Findings), c.run) {

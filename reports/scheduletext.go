@@ -201,8 +201,8 @@ func WriteExploration(w io.Writer, r schedule.Result) error {
 			}
 		}
 	}
-	if r.Compared > 0 {
-		fmt.Fprintf(&b, "  balances: correct in %d more schedules\n", r.Compared)
+	if r.Compared > 0 && r.Exit() == 0 {
+		fmt.Fprintf(&b, "  effects: those of one execution in %d schedules\n", r.Compared)
 	}
 	if r.OneProcess > 0 {
 		fmt.Fprintf(&b, "  both requests to one process: no violation in %d more schedules\n", r.OneProcess)

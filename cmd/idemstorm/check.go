@@ -7,6 +7,7 @@ import (
 	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
+	"slices"
 	"sync"
 
 	"github.com/spf13/cobra"
@@ -22,21 +23,38 @@ func newCheckCommand() *cobra.Command {
 		Use:   "check DIR…",
 		Short: "Check recorded runs again, from their files",
 		Long: `Check reads the plan, history and evidence in each run directory, and determines the verdict again. It writes no files. The exit code is
-that of the verdict. To write the reports again, use "idemstorm report".`,
+that of the verdict. It also takes the directory of "explore --out". To write the reports again, use "idemstorm report".`,
 		Example: `  idemstorm check runs/nightly/duplicate-key-race`,
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			runs, err := judgeAll(args)
+			explorations, dirs, err := splitExplorations(args)
 			if err != nil {
 				return err
 			}
-			if asJSON {
+			code, err := checkExplorations(cmd.OutOrStdout(), explorations, asJSON)
+			if err != nil {
+				return err
+			}
+			runs, err := judgeAll(dirs)
+			if err != nil {
+				return err
+			}
+			switch {
+			case len(runs) == 0:
+			case asJSON:
 				err = json.NewEncoder(cmd.OutOrStdout()).Encode(runs)
-			} else {
+			default:
 				err = errors.Join(reports.WriteTerminal(cmd.OutOrStdout(), terminal(), runs...), reports.WriteNotJudged(cmd.OutOrStdout(), terminal(), runs...))
 			}
 			if err != nil {
 				return err
+			}
+			failed := slices.ContainsFunc(runs, func(r verdict.Run) bool { return r.Verdict.Exit() == verdict.ExitViolated })
+			switch {
+			case code != verdict.ExitHeld && !failed:
+				return exitWith(code, errShown)
+			case len(runs) == 0:
+				return nil
 			}
 			return judged(runs)
 		},
@@ -51,7 +69,7 @@ func newReportCommand() *cobra.Command {
 		Use:   "report DIR…",
 		Short: "Write the reports of recorded runs again, from their files",
 		Long: `Report checks each run directory again and writes run.json, report.html, junit.xml and summary.md into it. With several directories it also
-writes an index into the parent directory of the first.
+writes an index into the parent directory of the first. For the directory of "explore --out", it writes report.html.
 
 With --index it writes only an index.html of all runs below a directory, with verdicts and p99 latencies over time, newest first.`,
 		Example: `  idemstorm report runs/nightly/*
@@ -65,6 +83,13 @@ With --index it writes only an index.html of all runs below a directory, with ve
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if index != "" {
 				return writeIndex(cmd.OutOrStdout(), index)
+			}
+			explorations, args, err := splitExplorations(args)
+			for _, saved := range explorations {
+				err = errors.Join(err, saved.report())
+			}
+			if err != nil || len(args) == 0 {
+				return err
 			}
 			runs, err := judgeAll(args)
 			if err != nil {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"path/filepath"
 	"strings"
 	"time"
@@ -149,7 +150,7 @@ func (f *exploreFlags) complete(cmd *cobra.Command) error {
 	if err := f.takeRequests(cmd); err != nil {
 		return err
 	}
-	f.command = commandAgain(cmd)
+	f.command, f.opts.FactsDir = commandAgain(cmd), f.out
 	f.search.Reduce, f.search.Symmetry = !f.noReduction, !f.noReduction
 	if f.crashPoints {
 		f.opts = f.opts.WithCrashLimits()
@@ -239,6 +240,11 @@ func runExplore(ctx context.Context, w io.Writer, f exploreFlags, cmd *cobra.Com
 
 // exploreShared explores with other processes.
 func (f exploreFlags) exploreShared(ctx context.Context, search explore.Options) (result schedule.Result, err error) {
+	if f.out != "" { // the facts stay with the workers, and those of an earlier exploration do not belong to this result
+		if err := os.RemoveAll(filepath.Join(f.out, harness.FileFacts)); err != nil {
+			return result, err
+		}
+	}
 	f.show.Phase("wait for a worker", 0)
 	if f.workers > 0 {
 		command := func(dsn string) []string {
@@ -273,7 +279,7 @@ func exploreOrders(ctx context.Context, w io.Writer, search func(context.Context
 	if err != nil && !errors.Is(err, context.Canceled) {
 		return 0, err
 	}
-	if ctx.Err() != nil && result.Exit() == 0 { // perhaps while balances were compared, or one process got all requests
+	if ctx.Err() != nil && result.Exit() == 0 { // perhaps while one process got all requests
 		result.Open, result.Complete = schedule.AddNew(result.Open, "interrupted"), false
 	}
 	result.Command = f.command
@@ -297,14 +303,8 @@ func exploreOrders(ctx context.Context, w io.Writer, search func(context.Context
 		_, err := fmt.Fprintln(w, result.Sentence())
 		return code, errors.Join(saved, err)
 	}
-	if err := reports.WriteExploration(w, result); err != nil {
+	if err := writeOrders(w, result); err != nil {
 		return code, errors.Join(saved, err)
-	}
-	if result.Schedule != nil {
-		fmt.Fprintln(w)
-		if err := reports.WriteSchedule(w, result.Schedule); err != nil {
-			return code, errors.Join(saved, err)
-		}
 	}
 	if f.export != "" && result.Schedule != nil {
 		fmt.Fprintf(w, "\nRegression test: %s\n", f.export)

@@ -28,12 +28,12 @@ tests it with a few requests.`,
 
 func newTargetCheckCommand() *cobra.Command {
 	var f runFlags
-	var locks bool
+	var locks, write bool
 	cmd := &cobra.Command{
 		Use:   "check [FILE]",
 		Short: "Check a target file with a few requests",
 		Long: `Check reads a target file (docs/target-file.md) and starts the server, or connects to the running one. It sends one request with a new key,
-repeats it, and reads the evidence. Then it prints what works, what fails, and what run and explore will check. A running service executes these
+repeats it, and reads the evidence. Then it prints what one request changes, what fails, and what run and explore will check. A running service executes these
 requests, so it gets a few real orders. Without FILE it reads idemstorm.yaml or idemstorm.yml.
 
 Exit codes: 0 everything works; 2 the file is invalid or does not fit the service; 3 the service or its database did not start or could not be
@@ -45,6 +45,7 @@ reached; 5 something fails, so a test run would be inconclusive.`,
 	f.addOwnHostsFlag(cmd)
 	cmd.Flags().StringVar(&f.pgBin, "pg-bin", "", "PostgreSQL bin directory (default: auto-detected)")
 	cmd.Flags().BoolVar(&locks, "lock-lifetime", false, "also measure lock_lifetime: how long a key stays locked after its request has stopped (takes up to 70 s)")
+	cmd.Flags().BoolVar(&write, "write", false, "add the proposed declarations to the file; its comments stay")
 	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {
 		ctx, w := cmd.Context(), cmd.OutOrStdout()
 		if len(args) > 0 {
@@ -71,7 +72,7 @@ reached; 5 something fails, so a test run would be inconclusive.`,
 			failed, broken = failed || r.Kind == harness.Fails, broken || r.Kind == harness.Broken
 			fmt.Fprintln(w, map[harness.CheckNoteKind]string{harness.Works: "✓", harness.Fails: "✗", harness.Unjudged: "–", harness.Broken: "!"}[r.Kind], r.Text)
 		}
-		err = harness.CheckTarget(ctx, postgres, f.target, dir, say)
+		proposals, err := harness.CheckAndPropose(ctx, postgres, f.target, dir, say)
 		if err == nil && locks && !failed {
 			var remark harness.CheckNote
 			if remark, err = harness.MeasureLockLifetime(ctx, postgres, f.target, dir); err == nil {
@@ -92,6 +93,14 @@ reached; 5 something fails, so a test run would be inconclusive.`,
 		if failed {
 			fmt.Fprintf(w, "The target file does not fit the service yet. See the service's log in %s.\n", dir)
 			return exitWith(verdict.ExitInconclusive, errShown)
+		}
+		if len(proposals) > 0 && !write {
+			fmt.Fprintf(w, "To add the proposed lines: idemstorm target check %s --write\n", harness.Quote(f.file))
+		} else if len(proposals) > 0 {
+			if err := harness.Declare(f.file, proposals); err != nil {
+				return exitWith(verdict.ExitUsage, errors.Join(err, os.RemoveAll(dir)))
+			}
+			fmt.Fprintf(w, "Added the proposed lines to %s. They decide verdicts, so check that they are true.\n", f.file)
 		}
 		next := "idemstorm run " + harness.Quote(f.target.PathArgument())
 		if !f.target.Running() {

@@ -99,7 +99,7 @@ func tablesOf(ctx context.Context, dsn string) string {
 	err := snapshot(ctx, dsn, func(tx pgx.Tx) error {
 		rows, err := tx.Query(ctx, `
 SELECT CASE table_schema WHEN current_schema() THEN '' ELSE table_schema || '.' END || table_name FROM information_schema.tables
-WHERE table_schema NOT IN ('pg_catalog', 'information_schema') ORDER BY 1`)
+WHERE table_schema NOT IN ('pg_catalog', 'information_schema', 'idemstorm_capture', 'idemstorm_snapshot') ORDER BY 1`)
 		if err == nil {
 			names, err = pgx.CollectRows(rows, pgx.RowTo[string])
 		}

@@ -36,7 +36,7 @@ func (t Totals) Equal(of Sum, a, b, times float64) bool {
 // tablesSQL begins a query about the tables that the harness may read, and their primary keys. The views of information_schema would take a hundred times longer.
 const tablesSQL = `WITH tables AS (
 	SELECT c.oid, nspname AS schema, relname AS name FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
-	WHERE relkind IN ('r', 'p') AND relpersistence <> 't' AND nspname NOT IN ('pg_catalog', 'information_schema')
+	WHERE relkind IN ('r', 'p') AND relpersistence <> 't' AND nspname NOT IN ('pg_catalog', 'information_schema', 'idemstorm_capture', 'idemstorm_snapshot')
 	AND has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(c.oid, 'SELECT')),
 keys AS (
 	SELECT indrelid AS oid, string_agg(quote_ident(attname), ', ' ORDER BY array_position(indkey::int2[], attnum)) AS key

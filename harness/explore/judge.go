@@ -16,7 +16,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/history"
 	"github.com/idemstorm/idemstorm/harness/invariant"
 	"github.com/idemstorm/idemstorm/harness/schedule"
-	"github.com/idemstorm/idemstorm/harness/verdict"
 )
 
 // Judge judges one schedule by the checks of every run. It reads only the rows that name the schedule's key. Its methods are safe for concurrent use.
@@ -38,6 +37,8 @@ type Judge struct {
 	Always []evidence.AlwaysQuery
 	// Named reads the executions under a name where DSN leads to no PostgreSQL database; nil for Queries.
 	Named func(ctx context.Context, name string) ([]evidence.Execution, error)
+	// NoExecutions says that no rows show the executions of a key.
+	NoExecutions bool
 	// Rows is how many rows one execution leaves; 0 for one.
 	Rows int
 	// Scope is the endpoint of these executions.
@@ -47,10 +48,11 @@ type Judge struct {
 
 	assumed assumptions
 
-	mu        sync.Mutex // guards the following
-	conn      *pgx.Conn
-	broken    []evidence.AlwaysQuery // those of Always that have returned a row
-	unsettled map[string]int         // schedules that left something unknown, such as a key's final answer, by reason
+	mu         sync.Mutex // guards the following
+	notChecked []string
+	conn       *pgx.Conn
+	broken     []evidence.AlwaysQuery // those of Always that have returned a row
+	unsettled  map[string]int         // schedules that left something unknown, such as a key's final answer, by reason
 }
 
 // Close ends the judge's connection to the database.
@@ -71,6 +73,17 @@ type SideEffects struct {
 
 // Case judges what the actors did.
 func (j *Judge) Case(ctx context.Context, c Case, plays []Play, beside SideEffects) (schedule.Outcome, error) {
+	f, out, err := j.Read(ctx, c, plays, beside)
+	if err == nil {
+		judged := invariant.JudgeSchedule(j.Contract, nil, f)
+		j.Note(judged)
+		out.Violated = judged.Violated
+	}
+	return out, err
+}
+
+// Read returns the facts of what the actors did, and their outcome without a judgement.
+func (j *Judge) Read(ctx context.Context, c Case, plays []Play, beside SideEffects) (f invariant.ScheduleFacts, out schedule.Outcome, err error) {
 	succeeded := slices.ContainsFunc(plays, func(p Play) bool {
 		return slices.ContainsFunc(p.Sent, func(a Attempt) bool { return contract.Success(a.Status) })
 	})
@@ -86,17 +99,17 @@ func (j *Judge) Case(ctx context.Context, c Case, plays []Play, beside SideEffec
 		rows.set.Always, err = j.readAlways(ctx)
 	}
 	if err != nil {
-		return schedule.Outcome{}, err
+		return f, out, err
 	}
 	if j.Provider != "" {
 		if err := rows.addCharges(ctx, j.Provider, c); err != nil {
-			return schedule.Outcome{}, err
+			return f, out, err
 		}
 	}
 	set := rows.set
 	set.Secrets, set.Scanned, err = evidence.ScanSecrets(evidence.RecordBodies(set.Records), []string{c.Token})
 	if err != nil {
-		return schedule.Outcome{}, fmt.Errorf("judge: %w", err)
+		return f, out, fmt.Errorf("judge: %w", err)
 	}
 	operations, events := facts(c, j.Route, slices.Concat(beside.Plays, plays))
 	if slices.ContainsFunc(plays, func(p Play) bool { return p.Passed }) { // a request may give up that has lost its lock
@@ -104,15 +117,8 @@ func (j *Judge) Case(ctx context.Context, c Case, plays []Play, beside SideEffec
 			events = append(events, history.Event{Fault: &history.Fault{ID: 1, Name: "lock-expires", Phase: phase, Hits: 1, Affects: []history.Part{history.PartOther}}})
 		}
 	}
-	v := invariant.Judge(invariant.Input{
-		Contract:   j.Contract,
-		Operations: each(operations),
-		Events:     each(slices.Concat(beside.Events, events)),
-		Evidence:   set,
-		Limits:     invariant.Limits{CrossKeys: -1, Recovery: j.Recovery, FailedKeys: 1},
-	})
-	out := schedule.Outcome{Record: "none", Rows: rows.text}
-
+	f = invariant.ScheduleFacts{Key: c.Key, Operations: operations, Events: slices.Concat(beside.Events, events), Evidence: set, Recovery: j.Recovery}
+	out = schedule.Outcome{Record: "none", Rows: rows.text}
 	// Executions are counted by distinct orders, or by business audit rows where there is no order.
 	distinct := map[string]bool{}
 	for _, order := range set.Orders {
@@ -122,6 +128,9 @@ func (j *Judge) Case(ctx context.Context, c Case, plays []Play, beside SideEffec
 		out.Executions = len(set.Audits)
 	}
 	for _, play := range plays {
+		if play.Answer.Unsaved {
+			f.Unsaved = append(f.Unsaved, play.Answer.Shown())
+		}
 		if play.Answer.Class != "" { // see Time
 			out.Answers = append(out.Answers, play.Answer.Class)
 		}
@@ -135,50 +144,34 @@ func (j *Judge) Case(ctx context.Context, c Case, plays []Play, beside SideEffec
 		out.Record = strings.Join(records, "+")
 	}
 
-	j.assumed.add(v.Assumed...)
-	for _, why := range v.Doubts {
-		j.leaveOpen(why)
+	if j.Once != nil {
+		f.Calls, err = j.Once(ctx, c.Made)
 	}
-	for _, f := range v.Findings {
-		switch {
-		case f.Invariant == "always" && f.Status == verdict.Violated:
-			for _, broken := range f.Violations {
-				out.Violated = append(out.Violated, schedule.Violation{Invariant: f.Invariant, Sentence: broken.Sentence, Lasting: true})
-			}
-		case f.Invariant == "recovers" && j.Recovery <= 0: // not judged
-		case f.Status == verdict.Violated:
-			out.Violated = append(out.Violated, schedule.Violation{
-				Invariant: f.Invariant, Sentence: f.Violations[0].Sentence, Minor: invariant.Minor(f.Invariant),
-			})
-		case f.Status == verdict.Inconclusive && slices.Contains([]string{"recovers", "someone-succeeds", "always"}, f.Invariant):
-			j.leaveOpen(f.Why)
-		}
-	}
-	if j.Once == nil {
-		return out, nil
-	}
-	calls, err := j.Once(ctx, c.Made)
-	for _, call := range calls {
+	for _, call := range f.Calls {
 		out.Rows = append(out.Rows, schedule.Row{Table: "calls", Text: call})
 	}
-	if len(calls) > 1 && !out.Breaks("at-most-once") {
-		out.Violated = slices.Insert(out.Violated, 0, schedule.Violation{
-			Invariant: "at-most-once",
-			Call:      calls[len(calls)-1],
-			Sentence:  fmt.Sprintf("Key %s was executed %d times at another service: %s.", c.Key, len(calls), strings.Join(slices.Compact(slices.Sorted(slices.Values(calls))), ", ")),
-		})
-	}
-	return out, err
+	return f, out, err
 }
 
-// leaveOpen counts a schedule of which something is not known.
-func (j *Judge) leaveOpen(why string) {
+// Note keeps what the judgement of a schedule has left open, assumed, or not checked.
+func (j *Judge) Note(judged invariant.Judgement) {
 	j.mu.Lock()
+	defer j.mu.Unlock()
 	if j.unsettled == nil {
 		j.unsettled = map[string]int{}
 	}
-	j.unsettled[why]++
-	j.mu.Unlock()
+	for _, why := range judged.Open {
+		j.unsettled[why]++
+	}
+	j.assumed.add(judged.Assumed...)
+	j.notChecked = schedule.AddNew(j.notChecked, judged.NotChecked...)
+}
+
+// NotChecked is what the judgements so far have not checked.
+func (j *Judge) NotChecked() []string {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	return j.notChecked
 }
 
 // Unsettled says what is not known of some of the judged schedules, such as a key's final answer, and how many they are. They leave a claim open.
@@ -189,16 +182,6 @@ func (j *Judge) Unsettled() (out []string) {
 		out = append(out, fmt.Sprintf("%s (%d times)", why, j.unsettled[why]))
 	}
 	return out
-}
-
-func each[T any](list []T) func(yield func(T, error) bool) {
-	return func(yield func(T, error) bool) {
-		for _, v := range list {
-			if !yield(v, nil) {
-				return
-			}
-		}
-	}
 }
 
 // facts are the actors' requests in the form that every run records.
@@ -241,6 +224,9 @@ func (j *Judge) read(ctx context.Context, key string) (keyRows, error) {
 func (j *Judge) readRows(ctx context.Context, key string) (keyRows, error) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
+	if j.NoExecutions {
+		return keyRows{}, nil
+	}
 	if j.Named != nil {
 		return j.readNamed(ctx, key)
 	}
@@ -328,7 +314,7 @@ func (j *Judge) JudgeAgain(ctx context.Context) error {
 
 // ask runs queries that must never return a row. The caller holds mu.
 func (j *Judge) ask(ctx context.Context, queries []evidence.AlwaysQuery) ([]evidence.AlwaysRows, error) {
-	if j.Named != nil {
+	if j.Named != nil || j.NoExecutions {
 		return evidence.ReadAlways(ctx, j.DSN, queries)
 	}
 	return evidence.ReadAlwaysOn(ctx, j.conn, queries)

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/contract"
+	"github.com/idemstorm/idemstorm/harness/invariant"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/wire"
 	pgwire "github.com/idemstorm/idemstorm/harness/wire/postgres"
@@ -91,7 +92,7 @@ func (r *scheduleRun) start(ctx context.Context, i int) {
 	r.acting.Go(func() {
 		play := r.scenario.Actors[i].Act(ctx, r.c)
 		play.Answer.Actor, play.DoneNS = i, int64(time.Since(r.c.Began))
-		if contract.Success(play.Answer.Status) {
+		if contract.Success(play.Answer.Shown()) {
 			play.Answer.Unsaved = r.writes(i) && !r.scenario.Saved(ctx, r.c) || i == 0 && r.ackedBeforeCommit(ctx)
 		}
 		r.mu.Lock()
@@ -426,10 +427,9 @@ func (r *scheduleRun) Finish(ctx context.Context) (schedule.Outcome, error) {
 	}
 	plays := r.plays()
 	outcome, err := r.scenario.Judge(ctx, r.c, plays)
-	for i, play := range plays {
-		if play.Answer.Unsaved {
-			outcome.Violated = append(outcome.Violated, schedule.Violation{Invariant: "acked-durable", Sentence: fmt.Sprintf(
-				"%s was answered %d before the server committed. If the commit fails, the client has a success for something that does not exist.", r.scenario.Actors[i].Name, play.Answer.Shown())})
+	for _, play := range plays {
+		if play.Answer.Unsaved { // the scenario's own judge may not know this rule
+			outcome.Violated = schedule.AddNew(outcome.Violated, invariant.AnsweredUnsaved(play.Answer.Status))
 		}
 	}
 	return outcome, err

@@ -91,6 +91,6 @@ func (e Endpoint) explore(ctx context.Context, t testing.TB, start func(string) 
 	if err != nil {
 		return result, err
 	}
-	result, err = x.ExploreAmounts(ctx, explore.Options{Preemptions: explore.Rising, Reduce: true, Symmetry: true, Time: exploreWithin})
+	result, err = x.Explore(ctx, explore.Options{Preemptions: explore.Rising, Reduce: true, Symmetry: true, Time: exploreWithin})
 	return result, errors.Join(err, x.Close(ctx))
 }

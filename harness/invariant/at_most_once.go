@@ -70,7 +70,7 @@ var atMostOnce = Invariant{
 	},
 }
 
-// judgeDrift looks at totals that differ from those of the same requests one after the other: those that changed more than they should (again), or less. They say
+// judgeDrift is for runs of version 1. It looks at totals that differ from those of the same requests one after the other: those that changed more than they should (again), or less. They say
 // nothing new if keys are accused already.
 func (ix *index) judgeDrift(res *result, again bool) {
 	if res.count > 0 {

@@ -17,6 +17,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/history"
+	"github.com/idemstorm/idemstorm/harness/internal/effect"
 	"github.com/idemstorm/idemstorm/harness/verdict"
 )
 
@@ -33,6 +34,8 @@ type Input struct {
 	// Rows gives the evidence in place of Evidence and Missing, where it is read at the same time as the rest. It is called once, after plan and history
 	// have been read. The set's replays are packed: its own list of them says only whether they were asked for.
 	Rows func() (set evidence.Set, replays *evidence.Replays, missing string)
+
+	Effects effect.Comparison // of the captured changes with the controls
 
 	Processes int             // how many processes the harness has watched
 	Crashes   []verdict.Crash // of these processes
@@ -81,6 +84,7 @@ func judge(in Input, ix *index) verdict.Verdict {
 			v.Findings, keys = append(v.Findings, f), append(keys, accused)
 		}
 	}
+	v.Assumed, v.NotChecked = append(v.Assumed, ix.effects.assumed...), ix.effects.NotChecked
 	groupByCause(v.Findings, keys)
 	ix.readings.report(&v)
 

@@ -23,6 +23,7 @@ type index struct {
 	contract  contract.Contract
 	limits    Limits
 	set       *evidence.Set
+	effects   effectVerdict
 	replays   *evidence.Replays
 	ops       pile.Of[operation]         // by id
 	routes    map[string]*contract.Route // by scope
@@ -69,6 +70,7 @@ func newIndex(in Input) *index {
 		named: map[name]*scope{}, different: map[name]*scope{}, erased: map[int64]int64{}, expired: map[name]int{}, crash: crash{safe: -1, strike: -1},
 	}
 	ix.readings = readings{unsure: map[history.Ref]string{}, conflicts: map[uint64]conflict{}}
+	ix.effects = judgeEffects(in.Effects)
 	ix.loses = sync.OnceValue(ix.lostSimilarKey)
 	for i := range in.Contract.Routes {
 		ix.routes[in.Contract.Routes[i].Scope()] = &in.Contract.Routes[i]

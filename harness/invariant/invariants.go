@@ -81,18 +81,23 @@ func (inv Invariant) find(ix *index, claimed bool) (f verdict.Finding, keys []ui
 		f.Why, f.Addable = why, slices.Contains(ix.contract.Addable, inv.ID)
 		return f, nil
 	}
-	for _, need := range inv.Needs {
-		if !need.Has(ix.set) {
-			f.Why = cmp.Or(ix.missing, fmt.Sprintf("no %s named", need.Name))
-			return f, nil
+	lacks := slices.IndexFunc(inv.Needs, func(need EvidenceKind) bool { return !need.Has(ix.set) })
+	if lacks >= 0 && !ix.effects.standsIn(inv.ID) {
+		f.Why = cmp.Or(ix.missing, fmt.Sprintf("no %s named", inv.Needs[lacks].Name))
+		if ix.effects.Declared.NoEvidence && ix.missing == "" {
+			f.Status, f.Why, f.Addable = verdict.NotJudged, noKeyRows, true
 		}
+		return f, nil
 	}
 	if inv.Whole && ix.partial != "" {
 		f.Why = "needs the whole history: " + ix.partial
 		return f, nil
 	}
 	res := &result{}
-	inv.judge(ix, res)
+	if inv.judge(ix, res); lacks >= 0 {
+		res.looked = int64(ix.effects.Operations)
+	}
+	ix.effects.addTo(inv.ID, res)
 	res.finish(&f, ix.partial)
 	if never := ix.contract.Claims.Excludes(inv.ID); never != "" && res.looked == 0 && res.doubt == "" && ix.partial == "" {
 		f.Status, f.Why = verdict.NotJudged, never

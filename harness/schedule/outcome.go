@@ -57,6 +57,8 @@ func (o Outcome) Left() string {
 func (o Outcome) Fingerprint() string {
 	if c := o.Serial; c != nil {
 		switch {
+		case c.As != "" && len(o.Violated) > 0:
+			return fmt.Sprintf("as %s; answers %s; violated %s", c.As, strings.Join(o.Answers, ", "), o.Violated[0].Invariant)
 		case c.As != "":
 			return fmt.Sprintf("as %s; answers %s", c.As, strings.Join(o.Answers, ", "))
 		case c.Damage > 0:

@@ -22,7 +22,7 @@ type Result struct {
 	Redundant   int            `json:"redundant"`        // stopped early, as other orders of schedules that were played
 	Reduced     bool           `json:"reduced"`
 	Steps       int            `json:"steps"`                 // of the longest schedule
-	Compared    int            `json:"compared,omitempty"`    // further schedules, after which the rows of all tables were compared with those of serial orders
+	Compared    int            `json:"compared,omitempty"`    // schedules whose changes were compared with those of one execution
 	OneProcess  int            `json:"one_process,omitempty"` // schedules that were run once more with all requests in one process
 	Violating   int            `json:"violating"`
 	First       int            `json:"first,omitempty"`          // number of the first violating schedule, from 1

@@ -2,6 +2,7 @@ package target
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 )
@@ -25,10 +26,30 @@ func (t Target) SetupUsesUnique() bool {
 	})
 }
 
+// UncapturedStores names the stores whose changes Idemstorm cannot capture.
+func (t Target) UncapturedStores() (names []string) {
+	for _, name := range slices.Sorted(maps.Keys(t.Stores)) {
+		if !strings.HasPrefix(t.Stores[name].URL, "mongodb://") {
+			names = append(names, "the store "+name)
+		}
+	}
+	if t.UsesDataDir() && len(t.Stores) == 0 {
+		names = append(names, "the files in {{data_dir}}")
+	}
+	return names
+}
+
 func (t Target) validateComparison() error {
-	for i, left := range t.NotCompared {
-		if left == "" || strings.ContainsAny(left, " \n") {
-			return fmt.Errorf("not_compared[%d]: %q is neither a table nor a column; write one such as payments.duration_ms, or answers.balance", i, left)
+	for field, places := range [][]string{t.NotCompared, t.Once} {
+		for i, place := range places {
+			at := fmt.Sprintf("%s[%d]", []string{"not_compared", "once"}[field], i)
+			isCall := strings.Contains(place, " /") // such as POST /mails at MAIL_URL
+			switch {
+			case place == "" || strings.ContainsAny(place, " \n") && !isCall:
+				return fmt.Errorf("%s: %q is neither a table nor a column; write one such as payments.duration_ms, or answers.balance", at, place)
+			case field == 1 && slices.Contains(t.NotCompared, place):
+				return fmt.Errorf("%s: %s is also under not_compared; remove one of them", at, place)
+			}
 		}
 	}
 	return nil

@@ -119,7 +119,7 @@ func (t Target) RowName(key string) string {
 func (t Target) validateEvidence() error {
 	e := t.Evidence
 	switch {
-	case len(e.Sources()) == 0:
+	case len(e.Sources()) == 0 && (t.Running() || len(t.UncapturedStores()) > 0 || e.By != ByKey):
 		return errors.New(`evidence.executions: missing, and nothing could be judged; write a query with one row for each execution, such as SELECT id, idem_key AS key FROM orders, or one of http, file, command, provider`)
 	case !slices.Contains([]EvidenceBy{ByKey, ByToken, ByOperation}, e.By):
 		return fmt.Errorf("evidence.by: %q is unknown; write key or token", e.By)

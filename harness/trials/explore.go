@@ -61,11 +61,7 @@ func search(ctx context.Context, x *harness.Exploration, t Trial) (done Result, 
 				doubts = []string{crashes.Sentence()}
 			}
 		} else {
-			run := x.Explore
-			if all || t.Invariant == "" { // no other search can follow this one
-				run = x.ExploreAmounts
-			}
-			if orders, err = run(ctx, explore.Options{Preemptions: explore.Rising, KeepGoing: all, Reduce: true, Symmetry: true}); err != nil {
+			if orders, err = x.Explore(ctx, explore.Options{Preemptions: explore.Rising, KeepGoing: all, Reduce: true, Symmetry: true}); err != nil {
 				return Result{}, err
 			}
 			for _, o := range orders.Outcomes {
@@ -84,7 +80,7 @@ func search(ctx context.Context, x *harness.Exploration, t Trial) (done Result, 
 			}
 			done.Right = done.Right || v.Invariant == t.Invariant
 		}
-		if done.Right || t.Invariant == "" || len(found) == 0 && t.How == CrashPoints {
+		if done.Right || t.Invariant == "" || len(found) == 0 {
 			break
 		}
 	}

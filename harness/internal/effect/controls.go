@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/evidence"
 )
@@ -15,11 +16,29 @@ func (m *Model) Controls() Comparison {
 	return c
 }
 
+// NeedsCare reports whether the controls accuse the service, or show what a late write or a job could have caused.
+func (m *Model) NeedsCare() bool {
+	uneven := func(a aspect) bool {
+		fresh := talliesOf(m.fresh, a)
+		return !m.exempt(a) && a.quantity == added && !fresh.constant()
+	}
+	unsure := func(d Difference) bool {
+		return d.Class == Effect || !d.Steady || len(m.repetitions) < 2 && len(m.idle) == 0
+	}
+	return slices.ContainsFunc(m.controls.Differences, unsure) || slices.ContainsFunc(m.usual, uneven)
+}
+
 func (m *Model) usable() bool { return len(m.fresh) >= leastFresh && len(m.repetitions) > 0 }
 
 func (m *Model) compareControls() Comparison {
 	f := m.facts
 	c := Comparison{Declared: f.Declared, Missing: f.Missing, NotChecked: f.NotChecked}
+	if n := len(f.Doubled); n > 0 {
+		c.add(Difference{
+			Class: Effect, During: Fresh, More: true, Expected: "1 execution", Seen: fmt.Sprintf("%d executions", n),
+			Sentence: fmt.Sprintf("A request was sent once, and executed %d times: rows %s.", n, strings.Join(f.Doubled, ", ")),
+		})
+	}
 	switch {
 	case f.NoCapture != "":
 		addLine(&c.NotChecked, "changes that the evidence does not show, because "+f.NoCapture)
@@ -89,6 +108,14 @@ func (m *Model) firstOf(repetition *measured) *measured {
 	return nil
 }
 
+// ownRepetitions is the number of repetitions that have a fresh control. They come first.
+func (m *Model) ownRepetitions() (n int) {
+	for n < len(m.repetitions) && m.firstOf(m.repetitions[n]) != nil {
+		n++
+	}
+	return n
+}
+
 // repeatedChange classifies an aspect that repetitions have.
 func (m *Model) repeatedChange(a aspect) (d Difference, found bool) {
 	again := talliesOf(m.repetitions, a)
@@ -97,7 +124,11 @@ func (m *Model) repeatedChange(a aspect) (d Difference, found bool) {
 		return d, false
 	}
 	d = m.newDifference(a, Repetition, again...)
-	d.More, d.Steady, d.Queue = true, again.accumulates(), m.drained[a.Table]
+	elsewhere := m.firstOf(m.repetitions[at]) == nil // at an endpoint that only the serial controls know
+	if elsewhere {
+		d.Usual = talliesOf(m.serial, a).all((*tally).nonzero)
+	}
+	d.More, d.Steady, d.Queue = true, elsewhere || again[:m.ownRepetitions()].accumulates(), m.drained[a.Table]
 	d.Expected, d.Seen = "no change by a repeated request", a.String()+" changed each time"
 	r := evidence.Repeated{Table: a.Table, Column: a.Column}
 	switch a.quantity {
@@ -109,7 +140,7 @@ func (m *Model) repeatedChange(a aspect) (d Difference, found bool) {
 		if r.Days = a.quantity == shift; a.quantity != moved {
 			r.By = float(&again[at].net)
 		}
-		if m.repeatsExecution(a) && !d.ByOne {
+		if (m.repeatsExecution(a) || elsewhere && d.Usual && !again[at].timelike) && !d.ByOne {
 			d.Class, d.Steady = Effect, true
 		} else if first := m.firstOf(m.repetitions[at]); first != nil {
 			r.First = float(&first.of(a).net)
@@ -226,5 +257,5 @@ func (m *Model) SharedKeylessAnswer() string {
 	if len(m.keyless) < 2 || m.Quiet(*m.keyless[0].Window) || !m.Quiet(*m.keyless[1].Window) {
 		return ""
 	}
-	return m.keyless[1].Answer
+	return fmt.Sprintf("with success, %.160s", strings.Join(strings.Fields(m.keyless[1].Answer), " "))
 }

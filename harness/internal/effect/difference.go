@@ -69,6 +69,11 @@ func (c Comparison) Effects() (places []Place) {
 	return places
 }
 
+// Lacks reports whether a part of the work is missing.
+func (c Comparison) Lacks() bool {
+	return slices.ContainsFunc(c.Differences, func(d Difference) bool { return d.Usual && !d.More })
+}
+
 // newDifference describes how an aspect behaves, in the controls and in some other windows.
 func (m *Model) newDifference(a aspect, during Kind, seen ...*tally) Difference {
 	fresh := talliesOf(m.fresh, a)

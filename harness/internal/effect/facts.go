@@ -2,6 +2,7 @@ package effect
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 )
@@ -61,6 +62,9 @@ type Facts struct {
 	Controls []Window  `json:"controls"`
 	Traffic  *Window   `json:"traffic,omitempty"`
 
+	// Doubled are the ids of the executions of a single request, if it had several and another one had one.
+	Doubled []string `json:"doubled,omitempty"`
+
 	NoCapture   string   `json:"no_capture,omitempty"`  // why the stores are out of reach by design
 	NoTraffic   string   `json:"no_traffic,omitempty"`  // why the traffic is
 	NoSerial    string   `json:"no_serial,omitempty"`   // why serial controls are
@@ -82,4 +86,12 @@ func (p Place) String() string { return strings.TrimSuffix(p.Table+"."+p.Column,
 func (p Place) In(declared []string) bool {
 	name := p.String()
 	return slices.ContainsFunc(declared, func(d string) bool { return d == name || strings.HasPrefix(name, d+".") })
+}
+
+// Declaration is the place as an element of a list in YAML.
+func (p Place) Declaration() string {
+	if name := p.String(); strings.ContainsAny(name, ":,[]{}#&*!|>'\"%@`") {
+		return strconv.Quote(name)
+	}
+	return p.String()
 }

@@ -2,6 +2,7 @@ package effect
 
 import (
 	"fmt"
+	"math"
 	"math/big"
 	"slices"
 )
@@ -26,6 +27,20 @@ func (m *Model) CompareRun() Comparison {
 		c.compare(f.Traffic, c.againstSerial)
 	}
 	return c.result
+}
+
+// Lacks reports whether traffic has so far made fewer rows or writes than its operations should.
+func (m *Model) Lacks(w Window) bool {
+	c := comparer{Model: m}
+	if m.usable() {
+		c.compare(&w, func(a aspect) *mismatch {
+			if fresh := talliesOf(m.fresh, a); a.quantity.isSum() && m.showsWrites[a.Table] && fresh.sameWrites() {
+				return c.outsideWrites(a, w.Done*fresh[0].writes(), math.MaxInt)
+			}
+			return c.againstFresh(a)
+		})
+	}
+	return slices.ContainsFunc(c.result.Differences, func(d Difference) bool { return d.Class == Effect && !d.More })
 }
 
 // predicted reports whether the fresh controls explain an aspect of the traffic exactly.

@@ -17,8 +17,10 @@ import (
 	"github.com/idemstorm/idemstorm/harness/explore"
 	"github.com/idemstorm/idemstorm/harness/history"
 	"github.com/idemstorm/idemstorm/harness/internal/service"
+	"github.com/idemstorm/idemstorm/harness/invariant"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/verdict"
 )
 
 // Case says which requests meet under one key, and what else happens at the same time.
@@ -94,7 +96,7 @@ func findCase(name string) (Case, error) {
 
 // savedAtOnce returns the function that tells whether the work of a key is saved; nil if it may be saved later than the answer.
 func (x *Exploration) savedAtOnce() func(context.Context, explore.Case) bool {
-	if t := x.bed.Target; t.Evidence.Executions == "" || t.Effects() > 0 {
+	if t := x.bed.Target; t.Evidence.Executions == "" && len(t.Evidence.Sources()) > 0 || x.judge.NoExecutions || t.Effects() > 0 {
 		return nil
 	}
 	return x.judge.Saved
@@ -121,10 +123,7 @@ func (x *Exploration) Scenario() (explore.Scenario, error) {
 		Name:   fmt.Sprintf("%s: %d × %s, %s", name, x.opts.Requests, x.endpoint.Scope, c.Name),
 		Actors: x.actors(c),
 		Fresh: func(ctx context.Context) (explore.Case, error) {
-			if err := x.drainCalls(ctx); err != nil {
-				return explore.Case{}, err
-			}
-			out, err := x.newCase(ctx)
+			out, err := x.beginCase(ctx)
 			if err != nil {
 				return out, err
 			}
@@ -174,23 +173,27 @@ func (x *Exploration) Scenario() (explore.Scenario, error) {
 			if err := x.awaitEffects(ctx, 0); err != nil {
 				return schedule.Outcome{}, err
 			}
-			outcome, err := x.judge.Case(ctx, cs, plays, beside)
-			outcome.Violated = append(outcome.Violated, crashes...)
-			return outcome, err
+			facts, outcome, err := x.judge.Read(ctx, cs, plays, beside)
+			if err != nil {
+				return outcome, err
+			}
+			if facts.Crashes = crashes; c.command == "erase" {
+				x.judge.Note(invariant.Judgement{NotChecked: []string{"changes beside the evidence, because the user is erased"}})
+			} else if !x.isCostly(facts) {
+				wrong := x.addChanges(ctx, &facts, slices.Concat(beside.Plays, plays), &outcome)
+				x.suspects = schedule.AddNew(x.suspects, wrong...)
+			}
+			outcome.Violated = x.judgeSchedule(facts)
+			return outcome, nil
 		},
 	}, nil
 }
 
 // restartAfterCrash starts the processes again that have ended by themselves in a schedule, and says so.
-func (x *Exploration) restartAfterCrash(ctx context.Context) (crashes []schedule.Violation, err error) {
+func (x *Exploration) restartAfterCrash(ctx context.Context) (crashes []verdict.Crash, err error) {
 	for _, replica := range x.bed.Replicas {
 		if ending, ended := replica.Process().ExitStatus(); ended && ending.ByItself {
-			crash := service.NewCrash(replica, ending, 0)
-			sentence := fmt.Sprintf("The process %s crashed (%s)", crash.Process, crash.ExitStatus())
-			if len(crash.Lines) > 0 {
-				sentence += ": " + crash.Lines[0]
-			}
-			crashes = append(crashes, schedule.Violation{Invariant: "stays-up", Sentence: sentence + "."})
+			crashes = append(crashes, service.NewCrash(replica, ending, 0))
 		}
 	}
 	if crashes == nil {

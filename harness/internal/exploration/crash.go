@@ -12,6 +12,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/service"
+	"github.com/idemstorm/idemstorm/harness/invariant"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/statement"
 	"github.com/idemstorm/idemstorm/harness/target"
@@ -71,7 +72,7 @@ func (x *Exploration) Crash(ctx context.Context, o CrashOptions) (schedule.Crash
 	if stale := x.bed.Target.StaleAfter(); stale > 0 {
 		x.judge.Recovery = stale + recoveryBeyond
 	}
-	x.balances = x.openBalances(ctx)
+	x.suspects = nil
 	var first setupRequests
 	request := func(name string, client *explore.Client) explore.Actor {
 		return explore.Actor{Name: name, Act: func(ctx context.Context, c explore.Case) explore.Play { return x.send(ctx, client, c, target.Usual) }}
@@ -86,11 +87,7 @@ func (x *Exploration) Crash(ctx context.Context, o CrashOptions) (schedule.Crash
 			if err := x.restartExited(ctx); err != nil {
 				return explore.Case{}, err
 			}
-			if err := x.drainCalls(ctx); err != nil {
-				return explore.Case{}, err
-			}
-			x.balances.begin(ctx, x.bed.Stores())
-			c, err := x.newCase(ctx)
+			c, err := x.beginCase(ctx)
 			if err != nil {
 				return c, err
 			}
@@ -110,36 +107,13 @@ func (x *Exploration) Crash(ctx context.Context, o CrashOptions) (schedule.Crash
 	var stuck atomic.Bool // a key had no final answer in time: the verdict is known, so the other keys get less time
 	result, err := x.stage.Crash(ctx, scenario, explore.CrashPlan{
 		Faults: faults, First: o.First, Class: x.retryClient().Class, Progress: o.Progress,
-		OneByOne: len(x.bed.Replicas) == 1 || len(x.judge.Always) > 0 || x.countsCalls() || x.balances != nil,
+		OneByOne: len(x.bed.Replicas) == 1 || len(x.judge.Always) > 0 || x.countsCalls() || x.observer.Active(),
 		Judge: func(ctx context.Context, c explore.Case, plays []explore.Play, beside explore.SideEffects) (schedule.Outcome, error) {
-			if err := x.awaitEffects(ctx, 0); err != nil {
-				return schedule.Outcome{}, err
-			}
 			beside.Plays = first.get(c.Key)
-			outcome, err := x.judge.Case(ctx, c, plays, beside)
-			if plays[0].Answer.Unsaved && err == nil {
-				outcome.Violated = append(outcome.Violated, schedule.Violation{Invariant: "acked-durable", Sentence: fmt.Sprintf(
-					"The request was answered %d before its work was saved. If the process dies then, the work is lost.", plays[0].Answer.Shown())})
-			}
+			outcome, err := x.judgePoint(ctx, c, plays, beside)
 			if outcome.Breaks("recovers") {
 				stuck.Store(true)
 			}
-			sent := plays[0].Sent
-			if err != nil || len(outcome.Violated) > 0 || !contract.Success(sent[len(sent)-1].Status) {
-				return outcome, err
-			}
-			// The key may have been lost, although its request succeeded. That is asked last: a second execution would hide that the first one is gone.
-			again := x.retryClient().Send(ctx, c, x.request(c, target.Usual))
-			again.Settle = true
-			plays = slices.Clone(plays)
-			plays[0].Sent = append(slices.Clone(sent), again)
-			if err := x.awaitEffects(ctx, 0); err != nil {
-				return schedule.Outcome{}, err
-			}
-			if outcome, err = x.judge.Case(ctx, c, plays, beside); err != nil || len(outcome.Violated) > 0 {
-				return outcome, err
-			}
-			outcome.Violated, err = x.checkBalances(ctx)
 			return outcome, err
 		},
 		Saved: saved,
@@ -162,25 +136,48 @@ func (x *Exploration) Crash(ctx context.Context, o CrashOptions) (schedule.Crash
 			return x.askUntilFinal(ctx, c, plays, x.judge.Recovery)
 		},
 	})
-	result.Afterwards = x.before
+	j := x.judgeWhole()
+	result.Afterwards, result.Assumed, result.NotChecked = j.Violated, j.Assumed, j.NotChecked
 	if stuck.Load() {
 		result.Notes = append(result.Notes, fmt.Sprintf("a key had no final answer within %s; the keys after it were asked for only %s", x.judge.Recovery, longEnough))
 	} else {
 		result.Open = append(result.Open, x.judge.Unsettled()...)
-		result.Assumed = schedule.AddNew(result.Assumed, x.assumedOfAnswers()...)
-	}
-	if b := x.balances; b != nil && len(b.varying) > 0 {
-		result.Notes = append(result.Notes, "not compared, because requests without a failure also change it by different amounts: "+strings.Join(b.varying, ", "))
 	}
 	if x.restarts > 0 {
 		result.Notes = append(result.Notes, fmt.Sprintf("the server ended by itself %d times, and was started again as a supervisor does", x.restarts))
 	}
-	result.Open = append(result.Open, slices.Concat(x.describeLateEffects(), x.notCounted(), x.unclear)...)
+	result.Open = append(result.Open, slices.Concat(x.describeLateEffects(), x.notCounted(), j.Open, x.unclear)...)
 	x.findOtherStores()
 	if len(x.stores) > 0 {
 		result.Notes = append(result.Notes, "the server is also connected to "+service.Listed(x.stores)+": nothing failed there")
 	}
 	return result, err
+}
+
+// judgePoint judges a crash point whose key has settled. It returns explore.ErrRepeat to have a difference confirmed.
+func (x *Exploration) judgePoint(ctx context.Context, c explore.Case, plays []explore.Play, beside explore.SideEffects) (schedule.Outcome, error) {
+	read := func() (invariant.ScheduleFacts, schedule.Outcome, error) {
+		_ = x.awaitEffects(ctx, 0) // the read fails too if the context has ended
+		return x.judge.Read(ctx, c, plays, beside)
+	}
+	facts, outcome, err := read()
+	if sent := plays[0].Sent; err == nil && !x.isCostly(facts) && contract.Success(sent[len(sent)-1].Status) {
+		// The key may have been lost, although its request succeeded. That is asked last: a second execution would hide
+		// that the first one is gone.
+		again := x.retryClient().Send(ctx, c, x.request(c, target.Usual))
+		again.Settle = true
+		plays = slices.Clone(plays)
+		plays[0].Sent = append(slices.Clone(sent), again)
+		facts, outcome, err = read()
+	}
+	if err != nil {
+		return outcome, err
+	}
+	if x.observer.Active() && !x.isCostly(facts) && x.repeatsPoint(x.addChanges(ctx, &facts, slices.Concat(beside.Plays, plays), &outcome)) {
+		return outcome, explore.ErrRepeat
+	}
+	outcome.Violated = x.judgeSchedule(facts)
+	return outcome, nil
 }
 
 // faults are the named faults, or all but hang. After each fault the servers are made ready again: some exit when a connection breaks, shortly after
@@ -294,7 +291,7 @@ func (x *Exploration) warmAgain(ctx context.Context) (err error) {
 			c, err := x.newCase(ctx)
 			sent++
 			a := x.ask(ctx, client, c)
-			x.balances.noteWarmUp(c, client.Play(a))
+			x.noteWarmUp(c, client.Play(a))
 			if err == nil && contract.Success(a.Status) {
 				if well++; well == warmUps {
 					break

@@ -2,7 +2,6 @@
 package exploration
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -20,7 +19,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/explore"
 	"github.com/idemstorm/idemstorm/harness/fault"
-	"github.com/idemstorm/idemstorm/harness/history"
+	"github.com/idemstorm/idemstorm/harness/internal/journal"
 	"github.com/idemstorm/idemstorm/harness/internal/service"
 	"github.com/idemstorm/idemstorm/harness/invariant"
 	"github.com/idemstorm/idemstorm/harness/postgres"
@@ -38,7 +37,7 @@ func OpenExploration(ctx context.Context, o ExploreOptions) (*Exploration, error
 	if err := o.Validate(); err != nil {
 		return nil, err
 	}
-	x := &Exploration{opts: o.WithDefaults()}
+	x := &Exploration{opts: o.WithDefaults(), started: time.Now(), alike: true}
 	if o.memory {
 		if err := orderMemory(&x.opts.Target, o.Dir); err != nil {
 			return nil, err
@@ -48,6 +47,7 @@ func OpenExploration(ctx context.Context, o ExploreOptions) (*Exploration, error
 		x.parser.Go(statement.StartParser)
 	}
 	stages := []func(context.Context) error{
+		x.openJournal,
 		x.start,     // the database, the server processes, and the proxies between them
 		x.prepare,   // the tables exist, and the team's own queries return no row yet
 		x.openStage, // takes control of the proxies, so that every statement can be held
@@ -56,7 +56,7 @@ func OpenExploration(ctx context.Context, o ExploreOptions) (*Exploration, error
 		x.warm, // opens all connections, and checks the target file
 	}
 	if len(x.opts.Together) > 0 {
-		stages = []func(context.Context) error{x.start, x.openTogether, x.findOutOfScope}
+		stages = []func(context.Context) error{x.openJournal, x.start, x.openTogether, x.findOutOfScope}
 	}
 	for _, stage := range stages {
 		if err := stage(ctx); err != nil {
@@ -87,58 +87,6 @@ func (x *Exploration) Play(ctx context.Context, share explore.Share) (part explo
 	return part, err
 }
 
-// judged adds to the result of a search what no single schedule shows.
-func (x *Exploration) judged(ctx context.Context, search func(explore.Scenario) (schedule.Result, error)) (schedule.Result, error) {
-	scenario, err := x.Scenario()
-	if err != nil {
-		return schedule.Result{}, err
-	}
-	result, err := search(scenario)
-
-	result.Assumed = schedule.AddNew(result.Assumed, x.assumedOfAnswers()...)
-	result.Opaque = x.stage.Opaque()
-	result.Name, result.Actors, result.Afterwards = scenario.Name, scenario.Names(), append(result.Afterwards, x.before...)
-	// A schedule that a crash has cut short is played again, and then no outcome shows the crash.
-	if len(x.crashes) > 0 && !slices.ContainsFunc(result.Outcomes, func(c schedule.OutcomeCount) bool { return c.Outcome.Breaks("stays-up") }) {
-		result.Afterwards = append(slices.Clone(result.Afterwards), x.crashes[0])
-	}
-	if len(result.Unseen) > 0 || !x.opts.Target.Reduction { // notSeen names them
-		x.findOtherStores()
-	}
-	if why := slices.Concat(x.judge.Unsettled(), x.notSeen(result), x.describeLateEffects(), x.notCounted(), x.unclear); why != nil {
-		result.Open, result.Complete = append(result.Open, why...), false
-	}
-	if racing := x.findUpsertRaces(ctx); racing != nil {
-		result.Open, result.Complete = append(result.Open, racing...), false
-	}
-	if c := x.combination; c != nil && c.open() != nil {
-		result.Open, result.Complete = append(result.Open, c.open()...), false
-	}
-	if s := result.Schedule; s != nil {
-		s.Name, s.Actors, s.Setup = scenario.Name, scenario.Names(), x.opts.Setup()
-	}
-	if err != nil || x.opening == nil {
-		return result, err
-	}
-
-	// After all schedules, the money of each user must be what the orders say. No single schedule shows this.
-	set, err := evidence.Read(ctx, x.bed.Database.DSN, x.bed.Target.Evidence.Queries())
-	if err != nil {
-		return result, err
-	}
-	set.Opening = x.opening
-	v := invariant.Judge(invariant.Input{
-		Contract: x.contract, Evidence: set, Limits: invariant.Limits{CrossKeys: -1},
-		Operations: func(func(history.Operation, error) bool) {}, Events: func(func(history.Event, error) bool) {},
-	})
-	for _, f := range v.Findings {
-		if f.Invariant == "money-conserved" && f.Status == verdict.Violated {
-			result.Afterwards = append(result.Afterwards, schedule.Violation{Invariant: f.Invariant, Sentence: f.Violations[0].Sentence})
-		}
-	}
-	return result, nil
-}
-
 // Exploration is a running target, each of whose SQL statements can be held until its turn.
 type Exploration struct {
 	opts     ExploreOptions
@@ -156,23 +104,25 @@ type Exploration struct {
 	command    *pgwire.Proxy // between maintenance commands and the database
 	commandDSN string
 	opening    []evidence.Account
-	before     []schedule.Violation // of the rules that were broken before the first schedule
-	balances   *balances            // nil if requests change none, or if their state is not known
-	repeated   []evidence.Repeated  // what a repeated request changed again
-	unclear    []string             // what a repeated request changed again, although that may be harmless
-	crashes    []schedule.Violation // of the server processes, without a fault
-	erased     int                  // users that were erased so far
-	restarts   int                  // of servers that had exited by themselves
-	stores     []service.Store      // other services that the servers were connected to
-	keys       atomic.Int64         // how many were made
-	awaited    atomic.Int64         // how many of them have had the time for their effects
-	inTurn     bool                 // each key gets other numbers, because the service accepts the same only once
-	alike      bool                 // all keys get the same amounts, also beside {{unique}}, so that balances can be compared
-	crashing   bool                 // faults strike at the steps; then no key expires by itself
+	unclear    []string        // what the explorer does not order
+	crashes    []verdict.Crash // of the server processes, without a fault
+	erased     int             // users that were erased so far
+	restarts   int             // of servers that had exited by themselves
+	stores     []service.Store // other services that the servers were connected to
+	keys       atomic.Int64    // how many were made
+	awaited    atomic.Int64    // how many of them have had the time for their effects
+	inTurn     bool            // each key gets other numbers, because the service accepts the same only once
+	alike      bool            // all keys get the same amounts, also beside {{unique}}, so that balances can be compared
+	crashing   bool            // faults strike at the steps; then no key expires by itself
 
-	snapshot     savedRows // with which each schedule begins, and
-	restoreRedis func(context.Context) error
-	combination  *requestGroup // the requests that run together; nil without ExploreOptions.Together
+	started time.Time
+	facts   invariant.ExplorationFacts
+	journal *journal.Writer // nil unless this exploration has begun it
+	comparison
+
+	snapshot    savedRows // with which each schedule begins, and
+	redis       *redisRows
+	combination *requestGroup // the requests that run together; nil without ExploreOptions.Together
 }
 
 // Close stops everything that was started, also when ctx has ended.
@@ -197,6 +147,13 @@ func (x *Exploration) Close(ctx context.Context) error {
 	}
 	if x.stage != nil {
 		errs = append(errs, x.stage.Close(ctx))
+	}
+	x.observer.Close()
+	if x.journal != nil {
+		errs = append(errs, x.journal.Close())
+	}
+	if x.redis != nil {
+		errs = append(errs, x.redis.recorder.Close(ctx))
 	}
 	if x.snapshot != nil {
 		errs = append(errs, x.snapshot.Close(ctx))
@@ -248,6 +205,9 @@ func (x *Exploration) start(ctx context.Context) error {
 func (x *Exploration) prepare(ctx context.Context) error {
 	if _, err := service.ReadAlwaysAtStart(ctx, x.bed.EvidenceDSN(), x.bed.Target); err != nil {
 		return err
+	}
+	if !x.bed.Target.HasSchema() && len(x.bed.Target.Evidence.Sources()) == 0 {
+		return x.askOnce(ctx)
 	}
 	if x.bed.Target.HasSchema() || x.bed.Target.Evidence.Executions == "" {
 		return nil
@@ -344,6 +304,10 @@ func (x *Exploration) openJudge(ctx context.Context) (err error) {
 	if e.By == target.ByOperation {
 		return nil
 	}
+	if len(e.Sources()) == 0 { // the controls may find a table
+		x.judge.DSN, x.judge.Scope, x.judge.NoExecutions = x.bed.EvidenceDSN(), x.endpoint.Scope, true
+		return nil
+	}
 	source := e.Sources()[0]
 	if source == target.SourceProvider {
 		x.judge.Provider = "" // its charges are the executions
@@ -382,114 +346,11 @@ func (x *Exploration) listed(ctx context.Context, source, name string) ([]eviden
 	return slices.DeleteFunc(list, func(e evidence.Execution) bool { return name == "" || !strings.Contains(e.Name, name) }), err
 }
 
-// warm sends requests to every server until its connections are open and its statements prepared, and checks that the target file is right.
-func (x *Exploration) warm(ctx context.Context) error {
-	for _, client := range x.clients {
-		for range warmUps {
-			c, err := x.newCase(ctx)
-			if err != nil {
-				return err
-			}
-			err = x.checkFresh(ctx, client, c)
-			if errors.As(err, new(refusedError)) && !x.inTurn { // a seat or a coupon that the request before has taken
-				x.inTurn = true
-				if c, err = x.newCase(ctx); err != nil {
-					return err
-				}
-				err = x.checkFresh(ctx, client, c)
-			}
-			if err != nil {
-				return fmt.Errorf("%s: %w", x.opts.Target.File(), err)
-			}
-			x.stage.ParseSent()
-			x.ask(ctx, client, c) // a duplicate; any answer will do
-		}
-	}
-	if err := x.awaitEffects(ctx, service.Promptly); err != nil {
-		return err
-	}
-	// The queries that must never return a row are judged from here on. What is broken already is no schedule's doing.
-	always, err := evidence.ReadAlways(ctx, x.bed.EvidenceDSN(), x.bed.Target.AlwaysQueries())
-	if err != nil {
-		return service.SourceError(x.opts.Target, "", err)
-	}
-	for _, q := range always {
-		if q.Count == 0 {
-			x.judge.Always = append(x.judge.Always, q.AlwaysQuery)
-			continue
-		}
-		x.before = append(x.before, schedule.Violation{Invariant: "always", Sentence: fmt.Sprintf(
-			"The query %s returned %s after requests that were sent one after the other, before the first schedule.", q.Name, q.First())})
-	}
-	if err := x.findRepeated(ctx); err != nil {
-		return err
-	}
-	another, err := x.newCase(ctx)
-	if err != nil {
-		return err
-	}
-	return x.listen(ctx, func() { x.ask(ctx, x.clients[0], another) })
-}
-
-// listen finds out which statements the servers send without a request, and after their answers, and which stores they use. send sends one request.
-func (x *Exploration) listen(ctx context.Context, send func()) error {
-	if !x.bed.Target.Idle {
-		if err := x.stage.RecordBackground(ctx, listening); err != nil {
-			return err
-		}
-	}
-	if err := x.stage.FindLateSteps(ctx, send); err != nil {
-		return err
-	}
-	x.findOtherStores()
-	return nil
-}
-
-// refusedError says that a request was refused under a new key.
-type refusedError struct{ error }
-
-// checkFresh checks that a request under a fresh key succeeds, and that the evidence shows one execution as soon as it is answered, or within the time
-// that the target file states.
-func (x *Exploration) checkFresh(ctx context.Context, client *explore.Client, c explore.Case) error {
-	a := x.ask(ctx, client, c)
-	if a.Status == 0 {
-		return fmt.Errorf("request: %s %s was not answered within %v; see the server's log", a.Method, a.Path, answeredWithin)
-	}
-	if !contract.Success(a.Status) {
-		err := fmt.Errorf("request: %s %s was answered %d %.200s, but with a new key it must succeed; check path, headers, body and auth", a.Method, a.Path, a.Shown(), bytes.Join(bytes.Fields(a.Answer), []byte(" ")))
-		if a.Status/100 == 4 {
-			return refusedError{err}
-		}
-		return err
-	}
-	waiting, cancel := context.WithTimeout(ctx, max(service.ShownWithin, 2*x.bed.Target.Effects()))
-	defer cancel()
-	began, late := time.Now(), time.Duration(0)
-	outcome, err := x.judge.Case(ctx, c, nil, explore.SideEffects{})
-	for err == nil && outcome.Executions == 0 && waiting.Err() == nil {
-		_ = service.Pause(waiting, service.SampleEvery) // the loop ends with the context
-		outcome, err = x.judge.Case(ctx, c, nil, explore.SideEffects{})
-		late = time.Since(began)
-	}
-	source := x.bed.Target.Evidence.Sources()[0]
-	switch why := service.CheckLateness(x.bed.Target, late); {
-	case err != nil:
-		return fmt.Errorf("evidence.%s: %w", source, err)
-	case outcome.Executions == 1 && why != "":
-		return errors.New(why)
-	case outcome.Executions == 1 && late > 0:
-		x.judge.Late = service.Promptly
-	case outcome.Executions != 1:
-		return fmt.Errorf("evidence.%s: shows %d rows for a single request, under %s %q, that was answered %d; there must be one row for each execution",
-			source, outcome.Executions, x.opts.Target.Evidence.By, x.opts.Target.RowName(c.Key), a.Shown())
-	case x.judge.Provider != "" && x.bed.Target.ExecutionsPerRequest(target.SourceProvider, x.endpoint) > 0 && x.opts.Target.Evidence.By != target.ByOperation && !slices.ContainsFunc(outcome.Rows, func(r schedule.Row) bool { return r.Table == "charge" }):
-		return errors.New(service.NoCharge(x.opts.Target, c.Key, ""))
-	}
-	return nil
-}
-
 // awaitEffects waits until a worker that acts after the answers has done so, and would have done it twice.
 func (x *Exploration) awaitEffects(ctx context.Context, atLeast time.Duration) error {
+	if x.observer != nil {
+		atLeast = max(atLeast, x.observer.Wait())
+	}
 	defer x.awaited.Store(x.keys.Load())
 	return service.Pause(ctx, max(atLeast, x.bed.Target.Effects(), x.callsLate()))
 }
@@ -516,7 +377,10 @@ func (x *Exploration) ask(ctx context.Context, client *explore.Client, c explore
 func (x *Exploration) newCase(ctx context.Context) (explore.Case, error) {
 	user := x.bed.Accounts.Users[0]
 	c := explore.Case{Began: time.Now(), Key: x.bed.Target.Key.NewKey(), User: user.ID, Token: user.Token, Turn: int(x.keys.Add(1))}
-	err := x.bed.SetUp(ctx, []target.Sender{{Key: c.Key, User: c.User}}, nil, nil)
+	var err error
+	if len(x.bed.Target.Setup) > 0 {
+		err = x.observer.Without(ctx, func() error { return x.bed.SetUp(ctx, []target.Sender{{Key: c.Key, User: c.User}}, nil, nil) })
+	}
 	if err == nil && x.judge != nil {
 		err = x.judge.JudgeAgain(ctx) // the setup may have put right what an earlier schedule broke
 	}

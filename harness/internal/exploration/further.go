@@ -2,6 +2,7 @@ package exploration
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/explore"
@@ -15,42 +16,56 @@ const oneProcessTime = 10 * time.Second
 // lockedWithin is how long a request may do nothing before it counts as waiting for a lock in the memory that it shares.
 const lockedWithin = 200 * time.Millisecond
 
-// Further explores two duplicates once more after a search that found nothing that costs money. It compares balances, and then sends both requests to one process. It
-// returns what breaks a rule, or else the result of the search with the numbers of further schedules. No other search with x may follow.
-func (x *Exploration) Further(ctx context.Context, o explore.Options, result schedule.Result) (schedule.Result, error) {
-	opts := x.opts // comparing amounts changes them
-	result, err := x.compareAmounts(ctx, o, result)
-	if err != nil || result.Exit() == verdict.ExitViolated {
-		return result, err
-	}
-	return exploreOneProcess(ctx, opts, o, result), nil
+// ExploreAmounts is Explore, which compares the effects of each schedule.
+func (x *Exploration) ExploreAmounts(ctx context.Context, o explore.Options) (schedule.Result, error) {
+	return x.Explore(ctx, o)
 }
 
-// exploreOneProcess explores with one server process: there requests share its memory and a pool of connections, and may take each other's locks.
-func exploreOneProcess(ctx context.Context, opts ExploreOptions, o explore.Options, result schedule.Result) schedule.Result {
-	if len(opts.Together) > 0 || opts.Case != Cases[0].Name || o.Random > 0 {
-		return result
+// Further sends two duplicates to one process after a search that found nothing. There they share its memory and a pool
+// of connections, and may take each other's locks. It returns what breaks a rule, or else the result of the search with
+// the number of further schedules.
+func (x *Exploration) Further(ctx context.Context, o explore.Options, result schedule.Result) (schedule.Result, error) {
+	applies := len(x.opts.Together) == 0 && x.opts.Case == Cases[0].Name && o.Random == 0
+	if !applies || result.Exit() == verdict.ExitViolated {
+		return result, nil
 	}
+	found, err := exploreOneProcess(ctx, x.opts, o)
+	switch broken := found.Schedule; {
+	case ctx.Err() != nil:
+		result.Open, result.Complete = schedule.AddNew(result.Open, "interrupted"), false
+	case err != nil:
+		result.Open, result.Complete = append(result.Open, "requests to one process could not be explored: "+err.Error()), false
+	case found.Exit() != verdict.ExitViolated:
+		result.OneProcess, result.Assumed = found.Schedules, schedule.AddNew(result.Assumed, found.Assumed...)
+	case broken == nil, slices.ContainsFunc(broken.Outcome.Violated, countsInOneProcess):
+		return found, nil
+	default:
+		result.NotChecked = append(result.NotChecked, "further orders of requests to one process. That search ended at an answer "+
+			"which its own pauses may have caused: "+broken.Outcome.Violated[0].Sentence)
+	}
+	return result, nil
+}
+
+// countsInOneProcess reports whether a violation stands although the explorer cannot see which request waits for which.
+func countsInOneProcess(v schedule.Violation) bool {
+	return slices.Contains([]string{"at-most-once", "acked-durable", "stays-up", "always", "money-conserved"}, v.Invariant)
+}
+
+func exploreOneProcess(ctx context.Context, opts ExploreOptions, o explore.Options) (schedule.Result, error) {
 	opts.memory, opts.Quiet = true, lockedWithin
 	opts.OneProcess, opts.Requests = true, 2 // two are enough to take each other's connection
 	shared, clean, err := OpenTemporaryExploration(ctx, opts)
 	if err != nil {
-		return result // it does not say that this was explored
+		return schedule.Result{}, err
 	}
+	defer func() { _ = clean() }() // the result does not depend on it
 	began := time.Now()
 	o.Preemptions, o.Time, o.Progress, o.Hurried = 1, oneProcessTime, nil, true
 	found, err := shared.Explore(ctx, o)
-	if left := oneProcessTime - time.Since(began); err == nil && found.Exit() != verdict.ExitViolated && left > 0 && shared.stage.SharesMemory() {
-		o.Preemptions, o.Time = schedule.Unbounded, left
-		found, err = shared.Explore(ctx, o)
+	left := oneProcessTime - time.Since(began)
+	if err != nil || found.Exit() == verdict.ExitViolated || left <= 0 || !shared.stage.SharesMemory() {
+		return found, err
 	}
-	_ = clean() // the result does not depend on it
-	switch broken := found.Schedule; {
-	case err != nil:
-	case found.Exit() != verdict.ExitViolated:
-		result.OneProcess = found.Schedules
-	case broken == nil, broken.Outcome.Breaks("at-most-once"), broken.Outcome.Breaks("acked-durable"), broken.Outcome.Breaks("stays-up"):
-		return found
-	}
-	return result
+	o.Preemptions, o.Time = schedule.Unbounded, left
+	return shared.Explore(ctx, o)
 }

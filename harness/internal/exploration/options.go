@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/contract"
+	"github.com/idemstorm/idemstorm/harness/internal/journal"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/testbed"
@@ -45,7 +46,11 @@ type ExploreOptions struct {
 	// after Close. nil starts the target's command. Such servers cannot be killed.
 	Serve func(n int, dsn string) (baseURL string, err error)
 
-	memory bool // lines that use variables of all requests are steps; see hooks
+	// FactsDir takes the file with the facts of every schedule, from which they can be judged again; "" saves none.
+	FactsDir string
+
+	journal *journal.Writer
+	memory  bool // lines that use variables of all requests are steps; see hooks
 }
 
 const (
@@ -112,7 +117,7 @@ func (o ExploreOptions) Validate() error {
 		if err := o.validateTogether(); err != nil {
 			return err
 		}
-	case slices.Contains(t.Evidence.Counted, t.Evidence.Sources()[0]):
+	case len(t.Evidence.Counted) > 0 && slices.Contains(t.Evidence.Counted, t.Evidence.Sources()[0]):
 		return fmt.Errorf("%s: evidence.executions: missing; the explorer reads the rows of each request from the database, such as SELECT id, idem_key AS key FROM orders", t.File())
 	case o.Requests < 1 || o.Requests > 4:
 		return fmt.Errorf("%d requests: between 1 and 4 can be explored", o.Requests)

@@ -6,12 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"math"
 	"net/http"
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/evidence"
@@ -110,9 +108,7 @@ type requestGroup struct {
 	changed   bool              // a schedule has begun, and the rows were not put back yet
 	charges   map[string]bool   // ids of the provider's charges so far
 	orders    serial.Orders
-	amounts   bool               // only balances are judged, and rows that stand there too often
-	redis     map[string]float64 // the numbers in Redis at the beginning; 0 for those that each schedule creates
-	created   map[string]int     // how many warm-ups have created a number in Redis
+	warm      bool // the warm-ups are over
 }
 
 // validateTogether checks the requests that run together.
@@ -142,6 +138,9 @@ func (o ExploreOptions) validateTogether() error {
 // openTogether takes control of the proxies and prepares the requests.
 func (x *Exploration) openTogether(ctx context.Context) error {
 	x.judge, x.opening = &explore.Judge{}, nil
+	if _, err := service.ReadAlwaysAtStart(ctx, x.bed.EvidenceDSN(), x.bed.Target); err != nil {
+		return err
+	}
 	if !x.bed.Target.HasSchema() { // the service may create its tables at the first request
 		if err := x.askOnce(ctx); err != nil {
 			return err
@@ -177,7 +176,7 @@ func (x *Exploration) prepareGroup(ctx context.Context, names []string) (err err
 			return err
 		}
 	}
-	c := &requestGroup{x: x, charges: map[string]bool{}, created: map[string]int{}}
+	c := &requestGroup{x: x, charges: map[string]bool{}}
 	user := x.bed.Accounts.Users[0].ID
 	sender := target.Sender{Key: x.bed.Target.Key.NewKey(), User: user}
 	if err := x.bed.SetUp(ctx, []target.Sender{sender}, nil, nil); err != nil {
@@ -220,14 +219,10 @@ func (x *Exploration) prepareGroup(ctx context.Context, names []string) (err err
 	} else if err := x.snapshot.Take(ctx); err != nil {
 		return err
 	}
-	if x.restoreRedis, err = x.stage.KeepRedis(ctx); err != nil {
+	if err := x.openRedisRows(ctx); err != nil {
 		return err
 	}
-	if redis := x.bed.Stores().Redis; redis != "" {
-		if c.redis, err = evidence.RedisNumbers(ctx, redis); err != nil { // with too many keys it returns none, and nothing is compared
-			return err
-		}
-	}
+	x.opts.journal.Add(entry{Testbed: x.id(), Group: c.names})
 	x.combination, x.endpoint = c, c.endpoints[0]
 	for range warmUps {
 		if _, err := c.fresh(ctx); err != nil {
@@ -240,14 +235,7 @@ func (x *Exploration) prepareGroup(ctx context.Context, names []string) (err err
 	if _, err := c.end(ctx, nil); err != nil {
 		return err
 	}
-	for name, times := range c.created {
-		if times == warmUps {
-			c.redis[name] = 0
-		}
-	}
-	if c.created = nil; len(c.redis) == 0 { // there is nothing to compare after each schedule
-		c.redis = nil
-	}
+	c.warm = true
 	return nil
 }
 
@@ -296,30 +284,30 @@ func (c *requestGroup) fresh(ctx context.Context) (explore.Case, error) {
 	return explore.Case{Key: c.keys[0], User: c.x.bed.Accounts.Users[0].ID}, nil
 }
 
-// end is how the requests have ended. It puts the rows back.
-func (c *requestGroup) end(ctx context.Context, plays []explore.Play) (e serial.End, err error) {
+// awaitJobs waits for what goes on after the answers.
+func (c *requestGroup) awaitJobs(ctx context.Context) error {
+	if len(c.x.bed.Target.Companions) > 0 {
+		return c.x.awaitEffects(ctx, service.Promptly)
+	}
+	return c.x.awaitEffects(ctx, 0)
+}
+
+// end waits for the requests' jobs, and restores.
+func (c *requestGroup) end(ctx context.Context, plays []explore.Play) (serial.End, error) {
+	if err := c.awaitJobs(ctx); err != nil {
+		return serial.End{}, err
+	}
+	return c.restore(ctx, plays)
+}
+
+// restore puts the rows back, and returns how the requests have ended.
+func (c *requestGroup) restore(ctx context.Context, plays []explore.Play) (e serial.End, err error) {
 	x := c.x
-	jobs := time.Duration(0) // of companions, which go on after the answers
-	if len(x.bed.Target.Companions) > 0 {
-		jobs = service.Promptly
-	}
-	if err := x.awaitEffects(ctx, jobs); err != nil {
-		return e, err
-	}
-	if c.redis != nil {
-		var err error
-		if e.Rows, err = c.changedInRedis(ctx); err != nil {
-			return e, err
-		}
-	}
 	changes, err := x.snapshot.Restore(ctx)
-	if err == nil {
-		x.bed.ForgetCallKeys()
-		err = x.restoreRedis(ctx)
-	}
 	if err != nil {
 		return e, err
 	}
+	x.bed.ForgetCallKeys()
 	c.changed = false
 	var pairs []string
 	for request, key := range c.keys {
@@ -328,6 +316,9 @@ func (c *requestGroup) end(ctx context.Context, plays []explore.Play) (e serial.
 		}
 	}
 	names := strings.NewReplacer(pairs...)
+	if e.Rows, err = c.restoreRedis(ctx, names); err != nil {
+		return e, err
+	}
 	compared := func(place string, values map[string]string) map[string]string {
 		maps.DeleteFunc(values, func(name, _ string) bool { return !x.bed.Target.InComparison(place, name) })
 		return values
@@ -342,7 +333,7 @@ func (c *requestGroup) end(ctx context.Context, plays []explore.Play) (e serial.
 			e.Rows = append(e.Rows, row)
 		}
 	}
-	withoutCounterValues(e.Rows, c.amounts)
+	withoutCounterValues(e.Rows)
 	if x.bed.Provider != nil {
 		ledger, err := evidence.FromProvider(ctx, x.bed.Provider.URL())
 		if err != nil {
@@ -364,33 +355,8 @@ func (c *requestGroup) end(ctx context.Context, plays []explore.Play) (e serial.
 	return e, nil
 }
 
-// changedInRedis lists the numbers in Redis that were there at the beginning and are different now, as the rows of a table.
-func (c *requestGroup) changedInRedis(ctx context.Context) (rows []serial.Row, err error) {
-	now, err := evidence.RedisNumbers(ctx, c.x.bed.Stores().Redis)
-	if err != nil {
-		return nil, err
-	}
-	for name := range now {
-		if _, known := c.redis[name]; !known && c.created != nil {
-			c.created[name]++
-		}
-	}
-	for _, name := range slices.Sorted(maps.Keys(c.redis)) {
-		before, after := c.redis[name], now[name]
-		sum := evidence.Sum{Table: evidence.RedisTable + "." + evidence.RedisPattern(name), Column: "value"}
-		if math.Abs(after-before) <= float64(len(c.names)) && !service.TakenFromSet(sum, after-before) || !service.IsPossibleAmount(sum, c.x.bed.Target, nil) { // requests are counted there, and given numbers
-			continue
-		}
-		for added, value := range map[bool]float64{false: before, true: after} {
-			rows = append(rows, serial.Row{Table: evidence.RedisTable, ID: name, Added: added, Values: map[string]string{"value": evidence.Amount(value)}})
-		}
-	}
-	return rows, nil
-}
-
-// withoutCounterValues leaves out the values from which the service takes the ids of new rows, such as the next number in a table of counters. They may have gaps. If only
-// amounts are judged, it also leaves out what counts, or tells the state of a row that was there before.
-func withoutCounterValues(rows []serial.Row, amounts bool) {
+// withoutCounterValues leaves out the values from which the service takes the ids of new rows, such as the next number in a table of counters. They may have gaps.
+func withoutCounterValues(rows []serial.Row) {
 	type place struct{ table, id string }
 	before := map[place]serial.Row{}
 	var ids []int64
@@ -414,7 +380,7 @@ func withoutCounterValues(rows []serial.Row, amounts bool) {
 			was, err := strconv.ParseInt(old.Values[column], 10, 64)
 			now, failed := strconv.ParseInt(value, 10, 64)
 			taken := func(id int64) bool { return was <= id && id <= now }
-			if amounts && (service.NotAmounts.MatchString(column) || service.Counters.MatchString(column) || service.IsRequestLog(row.Table)) || errors.Join(err, failed) == nil && now-was <= idsEach && slices.ContainsFunc(ids, taken) {
+			if errors.Join(err, failed) == nil && now-was <= idsEach && slices.ContainsFunc(ids, taken) {
 				delete(old.Values, column)
 				delete(row.Values, column)
 			}
@@ -439,139 +405,6 @@ func (c *requestGroup) class(request int) string {
 	v.Key = "any"
 	r := c.endpoints[request].Render(target.Usual, v)
 	return c.endpoints[request].Method + " " + r.Path + " " + string(r.Body)
-}
-
-// play runs some of the requests, each to its end before the next begins.
-func (c *requestGroup) play(ctx context.Context, order []int) error {
-	if _, err := c.fresh(ctx); err != nil {
-		return err
-	}
-	plays := make([]explore.Play, len(c.names))
-	for _, request := range order {
-		// A schedule of its own, so that statements that the server sends after its answer belong to it.
-		alone := c.scenario()
-		alone.Fresh = func(context.Context) (explore.Case, error) { return explore.Case{Key: c.keys[request]}, nil }
-		alone.Judge = func(_ context.Context, _ explore.Case, all []explore.Play) (schedule.Outcome, error) {
-			plays[request] = all[request]
-			return schedule.Outcome{}, nil
-		}
-		for other := range alone.Actors {
-			if other != request {
-				alone.Actors[other].Act = func(context.Context, explore.Case) explore.Play { return explore.Play{} }
-			}
-		}
-		run, err := c.x.System(alone).Begin(ctx)
-		if err != nil {
-			return err
-		}
-		for {
-			var m explore.Moment
-			if m, err = run.Settle(ctx); err != nil || m.Over {
-				break
-			}
-			if err = run.Release(m.Held[0]); err != nil {
-				break
-			}
-		}
-		if _, finishing := run.Finish(ctx); err != nil || finishing != nil {
-			return fmt.Errorf("send %s alone: %w", c.names[request], errors.Join(err, finishing))
-		}
-	}
-	e, err := c.end(ctx, plays)
-	e.Order = slices.Clone(order)
-	if e.Order == nil {
-		e.Order = []int{}
-	}
-	c.orders.Add(e)
-	return err
-}
-
-// learn runs each order until it has run often enough, or once more.
-func (c *requestGroup) learn(ctx context.Context, orders [][]int, again bool) error {
-	for run := range serialRuns {
-		for _, order := range orders {
-			if c.orders.Runs(order) > run && (run > 0 || !again) {
-				continue
-			}
-			if err := c.play(ctx, order); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
-}
-
-// Serializable and SerialAnswers are the names of what a schedule violates that ends like no serial order.
-const (
-	Serializable  = "serializable"
-	SerialAnswers = "serial-answers"
-)
-
-// judge compares the end of a schedule with the serial orders.
-func (c *requestGroup) judge(ctx context.Context, _ explore.Case, plays []explore.Play) (out schedule.Outcome, err error) {
-	if out.Violated, err = c.x.restartAfterCrash(ctx); err != nil {
-		return out, err
-	}
-	e, err := c.end(ctx, plays)
-	if err != nil {
-		return out, err
-	}
-	for _, play := range plays {
-		out.Answers = append(out.Answers, fmt.Sprint(play.Answer.Shown()))
-	}
-	orders, found := e.OrdersToCompare(), false
-	var order []int
-	for look := range 1 + secondLooks {
-		if err := c.learn(ctx, orders, look > 0); err != nil {
-			return out, err
-		}
-		if order, found = c.orders.Match(e); found {
-			out.Serial = &schedule.Comparison{As: serial.Name(order, c.names)}
-			return out, nil
-		}
-	}
-	if _, _, unsteady := c.orders.FindVaryingRuns(); unsteady { // open says so
-		out.Serial = &schedule.Comparison{}
-		return out, nil
-	}
-	for request := range c.names {
-		if err := c.learn(ctx, [][]int{{request}}, false); err != nil {
-			return out, err
-		}
-	}
-	sentence, comparison := c.orders.Explain(e, c.names)
-	if c.amounts && !comparison.HasExtraRows() && (!comparison.HasWrongValue() || c.orders.InOtherRows(e)) {
-		out.Serial = &schedule.Comparison{As: "a serial order in its amounts"}
-		return out, nil
-	}
-	if c.amounts {
-		sentence += " If this is neither money nor stock, name the column under not_compared."
-	}
-	v := schedule.Violation{Invariant: Serializable, Sentence: sentence}
-	if comparison.Damage == schedule.WrongAnswers {
-		v.Invariant, v.Minor = SerialAnswers, true
-	}
-	out.Serial, out.Violated = &comparison, append(out.Violated, v)
-	return out, nil
-}
-
-// open says why the result is no claim about every order.
-func (c *requestGroup) open() (out []string) {
-	if one, other, unsteady := c.orders.FindVaryingRuns(); unsteady {
-		out = append(out, fmt.Sprintf("two identical runs of %s had different results: %s", serial.Name(one.Order, c.names), c.orders.Difference(one, other, c.names))+
-			".\nThe service keeps data outside this database (in memory or Redis), or a background job changes rows. So Idemstorm cannot compare the schedules")
-	}
-	for request, name := range c.names {
-		if status := c.orders.Refusal(request); status != 0 {
-			out = append(out, fmt.Sprintf("%s always got %d, so it was not tested.\n"+
-				"Check its path, headers and body in the target file, and create what it needs with setup", name, status))
-		}
-	}
-	if left := c.orders.Left(); len(left) > 0 {
-		out = append(out, fmt.Sprintf("%s differed between identical runs, and was not compared.\nIf that is right, write in the target file: not_compared: [%s]",
-			strings.Join(left, ", "), strings.Join(left, ", ")))
-	}
-	return out
 }
 
 // ExplorePairs explores every pair of the target's endpoints, each also with itself. The exploration was opened for two requests. begin is called before

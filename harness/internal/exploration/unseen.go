@@ -2,6 +2,7 @@ package exploration
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -69,4 +70,19 @@ func (x *Exploration) findUpsertRaces(ctx context.Context) (out []string) {
 		}
 	}
 	return out
+}
+
+// findOutOfScope names what the explorer does not order.
+func (x *Exploration) findOutOfScope(ctx context.Context) error {
+	others, err := x.bed.Stores().OtherDatabaseNames(ctx)
+	if len(others) > 0 {
+		x.unclear = append(x.unclear, "the service also uses the database "+strings.Join(others, " and ")+
+			", whose tables the explorer does not know; `idemstorm run race` tests it")
+	}
+	deferred, failed := x.bed.Stores().DeferredTriggers(ctx)
+	if len(deferred) > 0 {
+		x.unclear = append(x.unclear, "a trigger runs at COMMIT: "+strings.Join(deferred, ", ")+
+			". The explorer does not order what it reads with other requests")
+	}
+	return errors.Join(err, failed)
 }

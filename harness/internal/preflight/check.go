@@ -44,7 +44,8 @@ const (
 
 // CheckTarget starts the target or connects to it, sends a few requests, and reads the evidence. It calls say for everything that works or fails. dir
 // takes logs. An error means that the target could not be started or reached, or that the target file does not fit it.
-func CheckTarget(ctx context.Context, postgres *testbed.Postgres, t target.Target, dir string, say func(CheckNote)) (err error) {
+func CheckTarget(ctx context.Context, postgres *testbed.Postgres, t target.Target, dir string, say func(CheckNote), propose func(Proposal)) (err error) {
+	started := time.Now()
 	if t, err = t.With(scenarios.Scenario{}.Subject, ""); err != nil {
 		return err
 	}
@@ -53,14 +54,14 @@ func CheckTarget(ctx context.Context, postgres *testbed.Postgres, t target.Targe
 		return err
 	}
 	defer func() { err = errors.Join(err, bed.Close(ctx)) }()
-	c := targetCheck{Client: service.NewClient(bed), say: say}
+	c := targetCheck{Client: service.NewClient(bed), say: say, proposal: propose, started: started}
 	c.endpoint, _ = c.Target.Endpoint(contract.ServiceRoute)
 	for _, path := range bed.Paths {
 		if err := path.Proxy.SetController(&c.statements); err != nil {
 			return err
 		}
 	}
-	for _, step := range []func(context.Context) error{c.checkAddress, c.readAlways, c.readEvidence, c.sendFirst, c.sendAgain, c.findRepeated, c.sendForEachUser, c.sendOther, c.sendWithoutKey} {
+	for _, step := range []func(context.Context) error{c.checkAddress, c.readAlways, c.readEvidence, c.sendFirst, c.sendAgain, c.showEffects, c.sendForEachUser, c.sendOther, c.sendWithoutKey} {
 		if err := step(ctx); err != nil {
 			return err
 		}
@@ -78,6 +79,8 @@ type targetCheck struct {
 	live     evidence.Set
 	endpoint *target.Endpoint
 	say      func(CheckNote)
+	proposal func(Proposal)
+	started  time.Time
 	failed   bool
 	key      string // of the first request
 
@@ -196,8 +199,11 @@ func (c *targetCheck) sendFirst(ctx context.Context) error {
 		return err
 	}
 	if why := c.CheckCounts(ctx, c.endpoint, counts, c.key); why != "" {
-		c.addFailure("%s", why)
-		return nil
+		doubled, err := c.ExplainExtraRows(ctx, c.endpoint, c.key)
+		if !doubled {
+			c.addFailure("%s", why)
+		}
+		return err
 	}
 	if late > 0 {
 		if late, err = c.measureLateness(ctx, late); err != nil {
@@ -267,12 +273,16 @@ func (c *targetCheck) sendAgain(ctx context.Context) error {
 		return err
 	}
 	for name, n := range counts {
-		if n > c.Target.ExecutionsPerRequest(name, c.endpoint) {
+		if n > max(len(c.Doubled), c.Target.ExecutionsPerRequest(name, c.endpoint)) {
 			c.addFailure("key.header: the same request under the same key was executed again (evidence.%s shows %d): the service ignores the key in the %s; check key.in, key.header and key.format", name, n, c.Target.Key.In)
 			return nil
 		}
 	}
-	c.addSuccess("key: the same request again was answered %s, and left no second execution", a)
+	if len(counts) == 0 { // showEffects says what it has left
+		c.addSuccess("key: the same request again was answered %s", a)
+	} else {
+		c.addSuccess("key: the same request again was answered %s, and left no second execution", a)
+	}
 	row, marker := c.Contract.Promise(contract.Repeated), c.Contract.Marker
 	switch same := a.Status == c.answer.Status; {
 	case row.Does == contract.Unstated && a.Status/100 == 4:
@@ -292,33 +302,6 @@ func (c *targetCheck) sendAgain(ctx context.Context) error {
 		c.addFailure("contract.replay.marker: the first answer has the header %s: %s too, so it does not mark replays; write another header, or none", marker.Header, marker.Value)
 	case row.Does == contract.Replays && !marker.Stated() && !bytes.Equal(a.Body, c.answer.Body):
 		c.say(CheckNote{Unjudged, "replay-fidelity: the retry got another body than the first request. If more differs than white space and order, a run will report a violation"})
-	}
-	return nil
-}
-
-// findRepeated looks for what a repeated request changes again.
-func (c *targetCheck) findRepeated(ctx context.Context) error {
-	if err := c.CheckRepeated(ctx, &c.live, new([]string), nil); err != nil {
-		return err
-	}
-	for _, r := range c.live.Repeated {
-		if !r.Counts() {
-			c.say(CheckNote{Broken, fmt.Sprintf("at-most-once: a repeated request was executed again: %s. A run will report this as a violation", r)})
-		}
-	}
-	if c.live.Keyless != "" {
-		c.say(CheckNote{Unjudged, fmt.Sprintf("key: a request without a key was answered %s, but saved nothing. All requests without a key seem to get the same stored answer. The scenario \"answers\" tests this", c.live.Keyless)})
-	}
-	for _, r := range c.live.Refused {
-		if !r.Counts() {
-			c.say(CheckNote{Broken, fmt.Sprintf("executed-not-refused: requests were refused, and each of them still changed %s by %+v. A run will report this as a violation", r.Place(), r.By)})
-		}
-	}
-	for _, line := range service.UnclearRepeats(c.live.Repeated) {
-		c.say(CheckNote{Unjudged, "at-most-once: " + line})
-	}
-	for _, line := range service.UnclearRefusedChanges(c.live.Refused) {
-		c.say(CheckNote{Unjudged, "executed-not-refused: " + line})
 	}
 	return nil
 }

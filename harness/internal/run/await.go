@@ -10,6 +10,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/fault"
 	"github.com/idemstorm/idemstorm/harness/history"
+	"github.com/idemstorm/idemstorm/harness/internal/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/service"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
@@ -29,6 +30,9 @@ func (r *run) awaitEffects(ctx context.Context) error {
 	if r.client.Late {
 		within = max(within, service.Promptly)
 	}
+	if r.observer.Active() {
+		within = max(within, r.observer.Wait())
+	}
 	again := r.hasWorkerKill() // jobs come again that may have had their effect
 	if within == 0 && !again {
 		return nil
@@ -42,6 +46,10 @@ func (r *run) awaitEffects(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	acked := len(missing)
+	if len(r.client.Sources()) == 0 {
+		clear(missing)
+	}
 	longest := within
 	if len(r.Scenario.Faults) > 0 {
 		longest += r.contract.Recovery
@@ -53,7 +61,10 @@ func (r *run) awaitEffects(ctx context.Context) error {
 
 	tick := time.NewTicker(service.SampleEvery)
 	defer tick.Stop()
-	for count, last := 0, time.Now(); ; {
+	for count, last, changed := 0, time.Now(), time.Now(); ; {
+		if r.observer.Active() && r.observer.Busy(ctx) {
+			changed = time.Now()
+		}
 		keys, err := r.readEffects(ctx, owners)
 		if effects := len(keys) + r.callsSoFar(); err == nil && effects != count { // an error that lasts is reported when the evidence is collected
 			count, last = effects, time.Now()
@@ -61,7 +72,9 @@ func (r *run) awaitEffects(ctx context.Context) error {
 		for _, key := range keys {
 			delete(missing, key)
 		}
-		if idle := time.Since(last); idle >= longest || idle >= within && len(missing) == 0 && !again {
+		idle := time.Since(last)
+		complete := func() bool { return idle >= within && len(missing) == 0 && !again && !r.lacksEffects(ctx, acked) }
+		if time.Since(changed) >= within && (idle >= longest || complete()) {
 			return nil
 		}
 		select {
@@ -71,6 +84,16 @@ func (r *run) awaitEffects(ctx context.Context) error {
 			return nil
 		}
 	}
+}
+
+// lacksEffects reports whether the captured changes are fewer than those of a number of executions.
+func (r *run) lacksEffects(ctx context.Context, executions int) bool {
+	if !r.observer.Active() || len(r.Target.AllEndpoints()) > 1 { // only the main endpoint has controls
+		return false
+	}
+	w := r.observer.Window(ctx, effect.Tested)
+	w.Done = executions
+	return r.observer.Model().Lacks(w)
 }
 
 // hasWorkerKill reports whether a fault of the scenario kills companions.
@@ -106,7 +129,7 @@ func (r *run) readEffects(ctx context.Context, owners service.Owners) (keys []st
 		}
 		return keys, err
 	}
-	for _, name := range r.Target.Evidence.Sources() {
+	for _, name := range r.client.Sources() {
 		list, err := r.client.ReadSource(ctx, name, owners)
 		if err != nil {
 			return nil, err

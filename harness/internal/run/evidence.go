@@ -3,6 +3,7 @@ package run
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -51,7 +52,7 @@ func (r *run) readBefore(ctx context.Context) error {
 		facts,
 		verdict.Fact{Name: "contract profile", Value: cmp.Or(r.Target.Contract.Profile, "none; contract.profile names one")},
 		verdict.Fact{Name: "effects", Value: cmp.Or(r.Target.EffectsWithin, "at the answer")},
-		verdict.Fact{Name: "evidence", Value: strings.Join(r.Target.Evidence.Sources(), ", ")},
+		verdict.Fact{Name: "evidence", Value: cmp.Or(strings.Join(r.client.Sources(), ", "), "the effects of all keys together")},
 	)
 	r.facts.Facts = append(facts, r.Facts...)
 
@@ -123,11 +124,11 @@ func (r *run) metricsURLs() (urls []string) {
 // saveEvidence reads the evidence and saves it. Only the HTTP source needs running servers; the rest is read when they have stopped, so that nothing can
 // be written any more.
 func (r *run) saveEvidence(running context.Context) (err error) {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(running), collectWithin+serialWithin)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(running), collectWithin)
 	defer cancel()
 	queries := r.Target.Evidence.Queries()
 	var named []string // sources whose rows name only a key or a token
-	for _, name := range r.Target.Evidence.Sources() {
+	for _, name := range r.client.Sources() {
 		if queries.Orders == "" || name != target.SourceSQL && name != target.SourceProvider {
 			named = append(named, name)
 		}
@@ -201,31 +202,22 @@ func (r *run) saveEvidence(running context.Context) (err error) {
 	if err := r.findSecrets(&set); err != nil {
 		return err
 	}
-	if !executedAgain(set.Orders) { // otherwise the comparison would only say the same
-		if set.Drift, err = r.compareWithSerialRun(running); err != nil { // last, because the service may write into the same files again
+	r.dropControls(&set)
+	if r.observer != nil { // without the traffic so far: if the run is killed now, its effects count as not compared
+		if err := saveEffects(r.Dir, r.observer.Facts()); err != nil {
 			return err
 		}
 	}
 	if err := evidence.Save(filepath.Join(r.Dir, FileEvidence), set); err != nil {
 		return err
 	}
+	if r.observer.Active() { // last, because a serial control may write into the same files again
+		if err := errors.Join(r.recordTraffic(running, set), saveEffects(r.Dir, r.observer.Facts())); err != nil {
+			return err
+		}
+	}
 	r.facts.Digests, err = digestFiles(r.Dir)
 	return err
-}
-
-// executedAgain tells whether a key was executed more than once.
-func executedAgain(orders []evidence.Order) bool {
-	type key struct {
-		user          int64
-		endpoint, key string
-	}
-	first := map[key]string{}
-	return slices.ContainsFunc(orders, func(o evidence.Order) bool {
-		k := key{o.User, o.Endpoint, o.Key}
-		execution, known := first[k]
-		first[k] = o.Execution
-		return known && execution != o.Execution && o.Key != ""
-	})
 }
 
 // findSecrets looks for credentials in logs and stored answers.

@@ -14,7 +14,7 @@ import (
 // addExecutions adds the executions that were found by key or token. The first source is the one that is judged. Charges are an effect of their own:
 // they are judged beside the other sources, not compared with them.
 func (r *run) addExecutions(set *evidence.Set, found map[string][]evidence.Execution, owners service.Owners) error {
-	for _, name := range r.Target.Evidence.Sources() {
+	for _, name := range r.client.Sources() {
 		list, read := found[name]
 		if !read {
 			continue

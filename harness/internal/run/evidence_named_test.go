@@ -18,7 +18,7 @@ func TestTwoRowsOfAKeyAreTwoExecutionsWhateverTheirColumnsSay(t *testing.T) {
 		ID: contract.ServiceRoute, Method: "POST", Pattern: "/orders", Tier: contract.TierClosed, Replays: true, Evidence: contract.Evidence{Orders: 1},
 	}}}
 	r := &run{contract: described.Contract()}
-	r.client = &service.Client{Contract: r.contract}
+	r.client = &service.Client{Target: r.Target, Contract: r.contract}
 	r.Target = target.Target{Evidence: target.Evidence{Executions: "SELECT * FROM orders"}}
 	found := map[string][]evidence.Execution{target.SourceSQL: {
 		{ID: "1", Name: "k", Columns: map[string]string{"execution": "online", "leg": "1"}},
@@ -60,7 +60,7 @@ func TestOneOrderWithTwoChargesIsPaidTwice(t *testing.T) {
 		ID: contract.ServiceRoute, Method: "POST", Pattern: "/orders", Tier: contract.TierClosed, Replays: true, Evidence: contract.Evidence{Orders: 1, Charge: true},
 	}}}
 	r := &run{contract: described.Contract()}
-	r.client = &service.Client{Contract: r.contract}
+	r.client = &service.Client{Target: r.Target, Contract: r.contract}
 	r.Target = target.Target{Evidence: target.Evidence{Executions: "SELECT * FROM orders", Provider: target.Provider{Env: "PAYMENT_URL"}}}
 	in := invariant.Input{Contract: r.contract, Limits: invariant.Limits{CrossKeys: -1}}
 	found := map[string][]evidence.Execution{

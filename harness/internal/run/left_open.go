@@ -5,12 +5,10 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/evidence"
+	"github.com/idemstorm/idemstorm/harness/internal/service"
 )
 
-const (
-	lookForOpen = time.Second
-	openTooLong = 4 * time.Second // a transaction in which nothing has happened for so long was forgotten
-)
+const lookForOpen = time.Second
 
 // watchTransactions looks for transactions that the service leaves open, until stop is called. A pool may end them when it closes the connection, so that none is
 // left after the traffic.
@@ -27,7 +25,7 @@ func (r *run) watchTransactions(ctx context.Context) (stop func()) {
 		for len(r.live.LeftOpen) == 0 {
 			select {
 			case <-tick.C:
-				r.live.LeftOpen, _ = evidence.ReadLeftOpen(ctx, r.bed.Database.DSN, openTooLong) // without an answer, none is known
+				r.live.LeftOpen, _ = evidence.ReadLeftOpen(ctx, r.bed.Database.DSN, service.OpenTooLong) // without an answer, none is known
 			case <-ctx.Done():
 				return
 			}

@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"io/fs"
 	"path/filepath"
 	"reflect"
 	"slices"
@@ -47,7 +48,7 @@ const fileBefore = "before.json"
 func (r *run) saveShare() (verdict.Run, error) {
 	r.facts.Doubts = append(r.facts.Doubts, fmt.Sprintf("share %d of %d: %v", r.Share.Number, r.Share.Of, ErrShare))
 	r.facts.Verdict = verdict.Verdict{Scenario: r.Scenario.Name, Doubts: r.facts.Doubts}
-	return r.facts, errors.Join(evidence.Save(filepath.Join(r.Dir, fileBefore), r.live), verdict.Save(r.Dir, r.facts))
+	return r.facts, errors.Join(saveEffects(r.Dir, r.observer.Facts()), evidence.Save(filepath.Join(r.Dir, fileBefore), r.live), verdict.Save(r.Dir, r.facts))
 }
 
 // shareKeySeed makes the keys of all shares from the seed alone, so that they have one plan.
@@ -158,6 +159,11 @@ func (r *run) join(shares []verdict.Run, dirs []string) error {
 	}
 	if err := writer.Close(); err != nil {
 		return err
+	}
+	if controls, err := loadEffects(dirs[0]); !errors.Is(err, fs.ErrNotExist) { // shares of version 1 have none
+		if err := errors.Join(err, saveEffects(r.Dir, controls)); err != nil {
+			return err
+		}
 	}
 	slices.SortFunc(all.Ops[0], func(a, b history.Operation) int { return int(a.ID - b.ID) })
 	r.plan, facts.Latency = all, latency.Summaries()

@@ -22,6 +22,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/fault"
 	"github.com/idemstorm/idemstorm/harness/history"
+	"github.com/idemstorm/idemstorm/harness/internal/observe"
 	"github.com/idemstorm/idemstorm/harness/internal/service"
 	"github.com/idemstorm/idemstorm/harness/loadgen"
 	"github.com/idemstorm/idemstorm/harness/statement"
@@ -52,11 +53,11 @@ func Run(ctx context.Context, postgres *testbed.Postgres, o Options) (verdict.Ru
 		r.checkAlways,        // the team's own queries return no row yet
 		r.client.CheckTarget, // a request to each process succeeds and is found in the evidence
 		r.learnAnswers,       // what a success looks like
-		r.probeOnce,          // a repeated request changes nothing
+		r.runControls,        // what a fresh, a repeated and a refused request change
 		r.setUp,              // sends the requests that log in, or create what the operations need
 		r.buildPlan,          // fixes every operation before the first one is sent
 		r.readBefore,         // environment, balances, and what the servers hold
-		r.readTotalsAtStart,  // totals, to be compared with those of the same requests one after the other
+		r.beginTraffic,       // what changes from here on belongs to the traffic
 		r.storm,              // sends the operations while the faults strike
 	}
 	if r.Share == nil {
@@ -67,7 +68,7 @@ func Run(ctx context.Context, postgres *testbed.Postgres, o Options) (verdict.Ru
 			break
 		}
 	}
-	if err = errors.Join(err, r.bed.Close(ctx)); err != nil {
+	if err = errors.Join(err, r.close(ctx)); err != nil {
 		return verdict.Run{}, err
 	}
 	if r.Share != nil {
@@ -156,12 +157,13 @@ type run struct {
 		Operations() iter.Seq[history.Operation]
 		Traffic() workload.Traffic
 	}
-	owners     service.Owners // see rowOwners
-	facts      verdict.Run
-	opening    evidence.Totals // before the traffic; nil if they are not compared
-	opened     time.Time       // when opening was read
-	background []evidence.Sum  // totals that change without a request; nil until that is known
-	live       evidence.Set    // what is read before the servers have stopped: Opening, Always, LeftOpen, Before, After and Counters
+	owners    service.Owners // see rowOwners
+	facts     verdict.Run
+	started   time.Time          // of the testbed
+	observer  *observe.Observer  // nil when shares are merged
+	redisLost bool               // a fault makes Redis lose data
+	counted   map[string]float64 // the counters of the servers after the controls
+	live      evidence.Set       // what is read before the servers have stopped: Opening, Always, LeftOpen, Before, After and Counters
 }
 
 // prepare applies the overrides, so that the saved scenario is the one that is run, and makes an empty run directory.
@@ -209,7 +211,7 @@ func (o Options) prepare() (Options, error) {
 func (o Options) start(ctx context.Context, postgres *testbed.Postgres) (*run, error) {
 	o.Progress.Phase("start", 0)
 	defer o.Progress.Done()
-	fixture := o.Scenario.Workload.Fixture
+	fixture, started := o.Scenario.Workload.Fixture, time.Now()
 	bed, err := testbed.Open(ctx, testbed.Options{
 		Target: o.Target, Program: o.Program, Dir: o.Dir, Postgres: postgres, Faults: o.Scenario.Faults, Follow: o.Scenario.NeedsHold(),
 		Population: target.UserSpec{Users: cmp.Or(fixture.Users, 20), Positions: fixture.Positions, Cash: cmp.Or(fixture.Cash, "1000000.00"), Seed: o.Seed},
@@ -218,6 +220,8 @@ func (o Options) start(ctx context.Context, postgres *testbed.Postgres) (*run, e
 		return nil, err
 	}
 	r := o.newRun(postgres, bed)
+	r.started = started
+	r.redisLost = slices.ContainsFunc(o.Scenario.Faults, func(f fault.Spec) bool { return slices.Contains(losesRedis, f.Kind) })
 	salt := r.Salt
 	if (r.Target.Running() || r.Target.HasRunningStore()) && salt == (target.KeyBytes{}) {
 		_, _ = rand.Read(salt[:]) // the service may know every key that this seed has made before; never fails
@@ -230,8 +234,13 @@ func (o Options) start(ctx context.Context, postgres *testbed.Postgres) (*run, e
 
 func (o Options) newRun(postgres *testbed.Postgres, bed *testbed.Testbed) *run {
 	client := service.NewClient(bed)
-	client.Counters, client.Seed = o.Counters, o.Seed
+	client.Counters = o.Counters
 	return &run{Options: o, postgres: postgres, bed: bed, client: client, contract: client.Contract, facts: o.newFacts()}
+}
+
+func (r *run) close(ctx context.Context) error {
+	r.observer.Close()
+	return r.bed.Close(ctx)
 }
 
 // newFacts describes a run before anything has happened.

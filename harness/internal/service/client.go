@@ -9,11 +9,15 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"io"
+	"math/rand/v2"
 	"net/http"
+	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/contract"
+	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/history"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/testbed"
@@ -31,33 +35,41 @@ type Client struct {
 	Target   target.Target
 	Contract contract.Contract
 	Counters []Counter
-	Seed     uint64        // of the keys; 0 draws them
+	Seed     uint64        // of the keys. It is drawn, because a store may outlive the run
 	Patience time.Duration // bound on one request; default AskWithin
 	Late     bool          // an effect was not there at the answer
-	Probe    probe
+	// Doubled are the ids of the executions of a single request, if the service has executed one several times.
+	Doubled []string
+	// Captured lists executions from the captured changes, if the target file has no evidence; it may be nil.
+	Captured func(ctx context.Context, key string) ([]evidence.Execution, error)
 
-	asked int // keys so far
+	examined bool // ExplainExtraRows has found nothing
+
+	mu    sync.Mutex
+	asked []string // keys so far
 }
 
 // NewClient returns a client for the service of a testbed.
 func NewClient(bed *testbed.Testbed) *Client {
-	return &Client{Bed: bed, Target: bed.Target, Contract: bed.Target.StatedContract()}
+	return &Client{Bed: bed, Target: bed.Target, Contract: bed.Target.StatedContract(), Seed: rand.Uint64()}
 }
 
 // NewKey makes a key for a request of a user before the traffic, and sends the setup requests for it. With the same seed, a service that starts from the beginning
 // gets the same keys, and so the same requests.
 func (r *Client) NewKey(ctx context.Context, user target.Account) (string, error) {
-	key := r.Target.Key.NewKey()
-	if r.Seed != 0 && !r.Target.Running() {
-		r.asked++
-		sum := sha256.Sum256(fmt.Appendf(nil, "before %d %d", r.Seed, r.asked))
-		key = r.Target.Key.Of(target.KeyBytes(sum[:16]))
-	}
+	r.mu.Lock()
+	sum := sha256.Sum256(fmt.Appendf(nil, "before %d %d", r.Seed, len(r.asked)))
+	key := r.Target.Key.Of(target.KeyBytes(sum[:16]))
+	r.asked = append(r.asked, key)
+	r.mu.Unlock()
 	if err := r.Bed.SetUp(ctx, []target.Sender{{Key: key, User: user.ID}}, nil, nil); err != nil {
 		return "", SetupError(err)
 	}
 	return key, nil
 }
+
+// Asked reports whether NewKey has made a key.
+func (r *Client) Asked(key string) bool { return slices.Contains(r.asked, key) }
 
 // Answer is one answer of the target.
 type Answer struct {

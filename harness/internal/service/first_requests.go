@@ -23,8 +23,7 @@ func (r *Client) CountExecutions(ctx context.Context, e *target.Endpoint, key st
 	defer cancel()
 	tick := time.NewTicker(SampleEvery)
 	defer tick.Stop()
-	first := Requester{Key: key, User: 1, Route: e.Name()}
-	own := Owners{key: {first}, target.Token(key): {first}}
+	own := ownersOfKey(e, key)
 	began, counts := time.Now(), map[string]int{}
 	for looks := 0; ; looks++ {
 		missing := false
@@ -152,5 +151,11 @@ func (r *Client) checkRequest(ctx context.Context, base string) (why string, aga
 		again = again || n > r.Target.ExecutionsPerRequest(name, endpoint)
 	}
 	r.Late = r.Late || late > 0
+	if again && err == nil && !r.examined {
+		doubled, err := r.ExplainExtraRows(ctx, endpoint, key)
+		if r.examined = !doubled; doubled || err != nil {
+			return "", false, err
+		}
+	}
 	return cmp.Or(r.CheckCounts(ctx, endpoint, counts, key), CheckLateness(r.Target, late)), again, err
 }

@@ -31,11 +31,27 @@ func (r *Client) Scope(id string) string {
 	return route.Scope()
 }
 
+// sourceCaptured is the source of a target file without evidence.
+const sourceCaptured = "captured changes"
+
+// Sources are the names of the sources of executions.
+func (r *Client) Sources() []string {
+	if r.Captured != nil {
+		return []string{sourceCaptured}
+	}
+	return r.Target.Evidence.Sources()
+}
+
 // ReadSource reads one source of executions.
 func (r *Client) ReadSource(ctx context.Context, name string, owners Owners) ([]evidence.Execution, error) {
 	e := r.Target.Evidence
 	switch name {
+	case sourceCaptured:
+		return r.Captured(ctx, "")
 	case target.SourceSQL:
+		if e.By == target.ByOperation { // such rows have the key too
+			e.By = target.ByKey
+		}
 		return evidence.FromSQL(ctx, r.Bed.EvidenceDSN(), e.Executions, string(e.By), owners.Names())
 	case target.SourceHTTP, target.SourceFile, target.SourceCommand, target.SourceProvider:
 		return ReadListed(ctx, r.Bed, name, r.Bed.URLs()[0])

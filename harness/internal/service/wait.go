@@ -43,3 +43,6 @@ func CheckLateness(t target.Target, late time.Duration) string {
 	return fmt.Sprintf("effects_within: %s; the execution appeared %v after the answer, as with a queue; add this line to the target file: effects_within: %v",
 		has, late.Round(time.Millisecond), enough)
 }
+
+// OpenTooLong is how long nothing happens in a transaction before it counts as forgotten.
+const OpenTooLong = 4 * time.Second

@@ -1,0 +1,95 @@
+package main
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+
+	"github.com/idemstorm/idemstorm/harness"
+	"github.com/idemstorm/idemstorm/harness/schedule"
+	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/reports"
+)
+
+// savedExploration is the directory of an exploration, judged again.
+type savedExploration struct {
+	result interface{ Exit() int }
+	print  func(io.Writer) error
+	report func() error
+}
+
+// splitExplorations judges the directories that explorations have written, and returns the others.
+func splitExplorations(dirs []string) (list []savedExploration, runs []string, err error) {
+	for _, dir := range dirs {
+		path := filepath.Join(dir, reports.ExplorationFile)
+		data, err := os.ReadFile(path)
+		if err != nil {
+			runs = append(runs, dir)
+			continue
+		}
+		saved, err := rejudge(dir, data)
+		if err != nil {
+			return nil, nil, exitWith(exitUsage, fmt.Errorf("%s: it is no result of an exploration: %w; explore again with --out", path, err))
+		}
+		list = append(list, saved)
+	}
+	return list, runs, nil
+}
+
+func rejudge(dir string, data []byte) (savedExploration, error) {
+	var kind struct{ Points, Pairs, Outcomes json.RawMessage }
+	if err := json.Unmarshal(data, &kind); err != nil {
+		return savedExploration{}, err
+	}
+	facts := harness.Rejudge(dir)
+	switch {
+	case kind.Points != nil:
+		return loadResult(dir, data, facts.Crashes, reports.WriteCrashes, reports.SaveCrashHTML)
+	case kind.Pairs != nil:
+		return loadResult(dir, data, func(all schedule.Pairs) schedule.Pairs {
+			for i := range all.Pairs {
+				all.Pairs[i].Result = facts.Orders(all.Pairs[i].Result)
+			}
+			return all
+		}, reports.WritePairs, reports.SavePairsHTML)
+	case kind.Outcomes != nil:
+		return loadResult(dir, data, facts.Orders, writeOrders, reports.SaveExplorationHTML)
+	}
+	return savedExploration{}, errors.New("it has no outcomes")
+}
+
+func loadResult[T interface{ Exit() int }](
+	dir string, data []byte, judge func(T) T, print func(io.Writer, T) error, report func(string, T) error,
+) (savedExploration, error) {
+	var result T
+	err := json.Unmarshal(data, &result)
+	result = judge(result)
+	return savedExploration{result, func(w io.Writer) error { return print(w, result) }, func() error { return report(dir, result) }}, err
+}
+
+// writeOrders prints the result of a search, with its counterexample.
+func writeOrders(w io.Writer, result schedule.Result) error {
+	if err := reports.WriteExploration(w, result); err != nil || result.Schedule == nil {
+		return err
+	}
+	fmt.Fprintln(w)
+	return reports.WriteSchedule(w, result.Schedule)
+}
+
+// checkExplorations prints explorations. It returns the most serious of their exit codes.
+func checkExplorations(w io.Writer, list []savedExploration, asJSON bool) (code int, err error) {
+	for _, saved := range list {
+		if asJSON {
+			err = errors.Join(err, printJSON(w, saved.result))
+		} else {
+			err = errors.Join(err, saved.print(w))
+		}
+		if exit := saved.result.Exit(); code != verdict.ExitViolated && exit != verdict.ExitHeld {
+			code = exit
+		}
+	}
+	return code, err
+}

@@ -1,0 +1,117 @@
+package exploration
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/idemstorm/idemstorm/harness/evidence"
+	"github.com/idemstorm/idemstorm/harness/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/service"
+	"github.com/idemstorm/idemstorm/harness/invariant"
+	"github.com/idemstorm/idemstorm/harness/schedule"
+)
+
+// judgeSchedule saves the facts of a schedule or a crash point, and returns the rules that they break.
+func (x *Exploration) judgeSchedule(f invariant.ScheduleFacts) []schedule.Violation {
+	x.opts.journal.Add(entry{Testbed: x.id(), Schedule: &f})
+	var controls *effect.Model
+	if f.Changes != nil {
+		controls = x.observer.Model()
+	}
+	j := invariant.JudgeSchedule(x.contract, controls, f)
+	x.judge.Note(j)
+	return j.Violated
+}
+
+// isCostly reports whether facts break a rule that costs money, whatever the effects are.
+func (x *Exploration) isCostly(f invariant.ScheduleFacts) bool {
+	return invariant.JudgeSchedule(x.contract, nil, f).Costly()
+}
+
+// judgeWhole saves and judges what no single schedule shows, and adds the coverage of all schedules.
+func (x *Exploration) judgeWhole() invariant.Judgement {
+	f := x.facts
+	if f.Contract = x.contract; x.observer != nil {
+		effects := x.observer.Facts()
+		f.Effects = &effects
+	}
+	x.opts.journal.Add(entry{Testbed: x.id(), Whole: &f, OneProcess: x.opts.memory})
+	j := invariant.JudgeExploration(f)
+	j.Add(invariant.Judgement{Assumed: x.assumedOfAnswers(), NotChecked: x.judge.NotChecked()})
+	return j
+}
+
+// searchConfirmed searches until the counterexample needs no confirmation, or has one.
+func (x *Exploration) searchConfirmed(ctx context.Context, s explore.Scenario, search searchFunc) (schedule.Result, error) {
+	for { // each round doubts a place that none before has
+		x.compared, x.suspects = 0, nil
+		result, err := search(s)
+		result.Compared = min(x.compared, result.Schedules)
+		suspects := x.suspects
+		if err != nil || len(suspects) == 0 || result.Schedule == nil || x.reproduces(ctx, s, result.Schedule) {
+			return result, err
+		}
+		x.doubt(suspects)
+		x.observer.Missing(fmt.Sprintf("%s was wrong after one schedule, but not when it was repeated. "+
+			"If requests may change it in different ways, write not_compared: [%s]", suspects[0], suspects[0].Declaration()))
+	}
+}
+
+type searchFunc func(explore.Scenario) (schedule.Result, error)
+
+// judged adds to the result of a search what no single schedule shows.
+func (x *Exploration) judged(ctx context.Context, search searchFunc) (schedule.Result, error) {
+	scenario, err := x.Scenario()
+	if err != nil {
+		return schedule.Result{}, err
+	}
+	result, err := x.searchConfirmed(ctx, scenario, search)
+	result.Name, result.Actors, result.Opaque = scenario.Name, scenario.Names(), x.stage.Opaque()
+	if s := result.Schedule; s != nil {
+		s.Name, s.Actors, s.Setup = scenario.Name, scenario.Names(), x.opts.Setup()
+	}
+	// A schedule that a crash has cut short is played again, and then no outcome shows the crash.
+	shown := slices.ContainsFunc(result.Outcomes, func(c schedule.OutcomeCount) bool { return c.Outcome.Breaks("stays-up") })
+	if x.facts.Crashes = nil; len(x.crashes) > 0 && !shown {
+		x.facts.Crashes = x.crashes[:1]
+	}
+	if err == nil {
+		err = x.readEnd(ctx)
+	}
+	if len(result.Unseen) > 0 || !x.opts.Target.Reduction { // notSeen names them
+		x.findOtherStores()
+	}
+	j := x.judgeWhole()
+	result.Afterwards, result.Assumed, result.NotChecked = append(result.Afterwards, j.Violated...), j.Assumed, j.NotChecked
+	open := slices.Concat(x.judge.Unsettled(), x.notSeen(result), x.describeLateEffects(), x.notCounted(), j.Open, x.unclear, x.findUpsertRaces(ctx))
+	if x.combination != nil {
+		open = append(open, x.combination.open()...)
+	}
+	if len(open) > 0 {
+		result.Open, result.Complete = append(result.Open, open...), false
+	}
+	return result, err
+}
+
+// readEnd reads what all schedules together have left: forgotten transactions, and the money of each user.
+func (x *Exploration) readEnd(ctx context.Context) (err error) {
+	dsn := x.bed.Database.DSN
+	if x.bed.MySQL == nil && len(x.bed.Companions) == 0 {
+		x.facts.LeftOpen, err = evidence.ReadLeftOpen(ctx, dsn, 0)
+		if len(x.facts.LeftOpen) > 0 && service.Pause(ctx, service.OpenTooLong) == nil {
+			x.facts.LeftOpen, err = evidence.ReadLeftOpen(ctx, dsn, service.OpenTooLong)
+		} else {
+			x.facts.LeftOpen = nil
+		}
+	}
+	if err != nil || x.opening == nil {
+		return err
+	}
+	set, err := evidence.Read(ctx, dsn, x.bed.Target.Evidence.Queries())
+	if err == nil {
+		x.facts.Accounts = &evidence.Set{Opening: x.opening, Closing: set.Closing, Orders: set.Orders}
+	}
+	return err
+}

@@ -1,0 +1,169 @@
+package exploration
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/idemstorm/idemstorm/harness/internal/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/journal"
+	"github.com/idemstorm/idemstorm/harness/invariant"
+	"github.com/idemstorm/idemstorm/harness/schedule"
+	"github.com/idemstorm/idemstorm/harness/serial"
+	"github.com/idemstorm/idemstorm/harness/verdict"
+)
+
+// FileFacts is the file with the facts of an exploration.
+const FileFacts = "facts.json.gz"
+
+// entry is one line of that file. It has one kind of facts.
+type entry struct {
+	Testbed int64 `json:"testbed"` // an exploration starts a second one for requests to one process
+
+	Schedule *invariant.ScheduleFacts `json:"schedule,omitempty"`
+	Group    []string                 `json:"group,omitempty"`  // these requests run together from here on
+	Serial   *serial.End              `json:"serial,omitempty"` // of one of their serial orders
+
+	Whole      *invariant.ExplorationFacts `json:"whole,omitempty"` // after each search
+	OneProcess bool                        `json:"one_process,omitempty"`
+}
+
+func (x *Exploration) id() int64 { return x.started.UnixMicro() }
+
+// openJournal begins the file of facts, unless another exploration has.
+func (x *Exploration) openJournal(context.Context) (err error) {
+	if x.opts.FactsDir == "" || x.opts.journal != nil {
+		return nil
+	}
+	if err := os.MkdirAll(x.opts.FactsDir, 0o755); err != nil {
+		return fmt.Errorf("create the directory for the result: %w", err)
+	}
+	x.journal, err = journal.Create(filepath.Join(x.opts.FactsDir, FileFacts))
+	x.opts.journal = x.journal
+	return err
+}
+
+// Rejudged is what the saved facts of an exploration show.
+type Rejudged struct {
+	searches []rejudgedSearch
+	damage   []string
+}
+
+type rejudgedSearch struct {
+	invariant.Judgement
+	group     []string
+	schedules int
+}
+
+// Rejudge judges the facts in the directory of an exploration.
+func Rejudge(dir string) (r Rejudged) {
+	path, wholes := filepath.Join(dir, FileFacts), map[int64]entry{}
+	err := journal.Read(path, func(e entry) {
+		if e.Whole != nil {
+			wholes[e.Testbed] = e
+		}
+	})
+	if err != nil {
+		return Rejudged{damage: []string{"the saved result could not be judged again: " + err.Error()}}
+	}
+	controls := map[int64]*effect.Model{}
+	for id, e := range wholes {
+		controls[id] = effect.Classify(*cmp.Or(e.Whole.Effects, &effect.Facts{}))
+	}
+	var orders serial.Orders
+	r.searches = []rejudgedSearch{{}}
+	_ = journal.Read(path, func(e entry) { // it was read a moment ago
+		whole, search := wholes[e.Testbed], &r.searches[len(r.searches)-1]
+		switch {
+		case whole.Whole == nil: // its search did not end, which the result says
+		case e.Group != nil:
+			orders, r.searches = serial.Orders{}, append(r.searches, rejudgedSearch{group: e.Group})
+		case e.Serial != nil:
+			orders.Add(*e.Serial)
+		case e.Whole != nil:
+			search.add(invariant.JudgeExploration(*e.Whole), e.OneProcess)
+		case e.Schedule != nil:
+			j := invariant.JudgeSchedule(whole.Whole.Contract, controls[e.Testbed], *e.Schedule)
+			if end := e.Schedule.End; end != nil {
+				_, violated := invariant.JudgeSerial(&orders, *end, search.group)
+				j.Violated = append(j.Violated, violated...)
+			}
+			search.add(j, whole.OneProcess)
+			search.schedules++
+		}
+	})
+	return r
+}
+
+// add keeps the first violation of each rule.
+func (s *rejudgedSearch) add(j invariant.Judgement, oneProcess bool) {
+	j.Violated = slices.DeleteFunc(j.Violated, func(v schedule.Violation) bool {
+		return schedule.Outcome{Violated: s.Violated}.Breaks(v.Invariant) || oneProcess && !countsInOneProcess(v)
+	})
+	if oneProcess {
+		j.Open = nil
+	}
+	s.Add(j)
+}
+
+// of is the judgement of the search with some actors, which has played a number of schedules. complete says that the
+// facts of all of them are there.
+func (r Rejudged) of(actors []string, schedules int) (j invariant.Judgement, complete bool) {
+	found := 0
+	for _, s := range r.searches {
+		if s.group == nil || slices.Equal(s.group, actors) {
+			j.Add(s.Judgement)
+			found += s.schedules
+		}
+	}
+	if j.Open = append(j.Open, r.damage...); found < schedules && r.damage == nil {
+		j.Open = append(j.Open, fmt.Sprintf("%s has the facts of only %d of %d schedules", FileFacts, found, schedules))
+	}
+	return j, r.damage == nil && found >= schedules
+}
+
+// stillOpen adds the reasons that a saved result lacks. It may have them with a count at the end.
+func stillOpen(saved, found []string) []string {
+	for _, why := range found {
+		if !slices.ContainsFunc(saved, func(s string) bool { return strings.HasPrefix(s, why) }) {
+			saved = append(saved, why)
+		}
+	}
+	return saved
+}
+
+// Orders gives the saved result of a search the verdict of the facts. What the search has covered stays as saved.
+func (r Rejudged) Orders(saved schedule.Result) schedule.Result {
+	j, complete := r.of(saved.Actors, saved.Schedules)
+	switch {
+	case complete && len(j.Violated) == 0:
+		saved.Violating, saved.First, saved.Schedule, saved.Afterwards = 0, 0, nil, nil
+		for i := range saved.Outcomes {
+			saved.Outcomes[i].Outcome.Violated = nil
+		}
+	case saved.Exit() != verdict.ExitViolated:
+		saved.Afterwards = j.Violated
+	}
+	saved.Open, saved.Assumed = stillOpen(saved.Open, j.Open), schedule.AddNew(saved.Assumed, j.Assumed...)
+	return saved
+}
+
+// Crashes is Orders for crash points.
+func (r Rejudged) Crashes(saved schedule.CrashResult) schedule.CrashResult {
+	j, complete := r.of(nil, len(saved.Points))
+	switch {
+	case complete && len(j.Violated) == 0:
+		saved.Violating, saved.Afterwards = 0, nil
+		for i := range saved.Points {
+			saved.Points[i].Outcome.Violated = nil
+		}
+	case saved.Exit() != verdict.ExitViolated:
+		saved.Afterwards = j.Violated
+	}
+	saved.Open, saved.Assumed = stillOpen(saved.Open, j.Open), schedule.AddNew(saved.Assumed, j.Assumed...)
+	return saved
+}

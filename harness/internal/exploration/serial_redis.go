@@ -1,0 +1,101 @@
+package exploration
+
+import (
+	"cmp"
+	"context"
+	"strconv"
+	"strings"
+
+	"github.com/idemstorm/idemstorm/harness/evidence"
+	"github.com/idemstorm/idemstorm/harness/internal/capture"
+	"github.com/idemstorm/idemstorm/harness/internal/effect"
+	"github.com/idemstorm/idemstorm/harness/invariant"
+	"github.com/idemstorm/idemstorm/harness/serial"
+)
+
+// redisRows shows the changes in Redis as rows, for requests that are compared with their serial orders. Keys that
+// expire are left out, and so are new keys whose names differ from one schedule to the next.
+type redisRows struct {
+	recorder *capture.Recorder
+	restore  func(context.Context) error
+	created  map[string]int // how many schedules have created a key
+}
+
+func (x *Exploration) openRedisRows(ctx context.Context) (err error) {
+	if x.bed.Redis == nil {
+		return nil
+	}
+	if x.redis == nil {
+		recorder, err := capture.Open(ctx, capture.Options{Stores: evidence.Stores{Redis: x.bed.Redis.Addr()}})
+		if err != nil {
+			return err
+		}
+		x.redis = &redisRows{recorder: recorder}
+	}
+	x.judge.Note(invariant.Judgement{NotChecked: []string{"Redis keys that expire, and new keys with generated names"}})
+	x.redis.created = map[string]int{}
+	if x.redis.restore, err = x.stage.KeepRedis(ctx); err == nil {
+		_, err = x.redis.recorder.Read(ctx)
+	}
+	return err
+}
+
+// restoreRedis puts the keys back, and returns what had changed.
+func (c *requestGroup) restoreRedis(ctx context.Context, names *strings.Replacer) (rows []serial.Row, err error) {
+	r := c.x.redis
+	if r == nil {
+		return nil, nil
+	}
+	changes, err := r.recorder.Read(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, change := range changes {
+		if change.Old == nil && !c.warm {
+			r.created[change.Row]++
+		}
+		if change.Expires || change.Old == nil && r.created[change.Row] < warmUps {
+			continue
+		}
+		was, is := redisValues(change.Old, names), redisValues(change.New, names)
+		for field := range is {
+			if was[field] = cmp.Or(was[field], "0"); !c.comparesInRedis(effect.Place{Table: change.TableName(), Column: field}, was[field], is[field]) {
+				delete(was, field)
+				delete(is, field)
+			}
+		}
+		for i, values := range []map[string]string{was, is} {
+			if len(values) > 0 {
+				rows = append(rows, serial.Row{Table: change.Table, ID: change.Row, Added: i == 1, Values: values})
+			}
+		}
+	}
+	if err = r.restore(ctx); err == nil {
+		_, err = r.recorder.Read(ctx)
+	}
+	return rows, err
+}
+
+func redisValues(row []byte, names *strings.Replacer) map[string]string {
+	if row == nil {
+		return map[string]string{}
+	}
+	return serial.Values([]byte(names.Replace(string(row))), nil)
+}
+
+// comparesInRedis reports whether a change counts. In a file of version 1, a number that rises by at most one for each
+// request is taken for a counter.
+func (c *requestGroup) comparesInRedis(p effect.Place, was, is string) bool {
+	t := c.x.bed.Target
+	before, _ := strconv.Atoi(was)
+	after, err := strconv.Atoi(is)
+	counts := err == nil && after > before && after-before <= len(c.names)
+	if p.In(t.NotCompared) || !counts || t.Version >= 2 || p.In(t.Once) {
+		return !p.In(t.NotCompared)
+	}
+	c.x.judge.Note(invariant.JudgeEffects(effect.Comparison{
+		Declared:    effect.Declared{Guess: true},
+		Differences: []effect.Difference{{Place: p, During: effect.Tested, Store: effect.Redis, Sum: true, ByOne: true, Existing: true}},
+	}))
+	return false
+}

@@ -1,0 +1,133 @@
+package exploration
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/contract"
+	"github.com/idemstorm/idemstorm/harness/evidence"
+	"github.com/idemstorm/idemstorm/harness/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/service"
+	"github.com/idemstorm/idemstorm/harness/schedule"
+	"github.com/idemstorm/idemstorm/harness/target"
+)
+
+// warm sends requests to every server until its connections are open and its statements prepared, and checks that the target file is right.
+func (x *Exploration) warm(ctx context.Context) error {
+	for _, client := range x.clients {
+		for range warmUps {
+			c, err := x.newCase(ctx)
+			if err != nil {
+				return err
+			}
+			err = x.checkFresh(ctx, client, c)
+			if errors.As(err, new(refusedError)) && !x.inTurn { // a seat or a coupon that the request before has taken
+				x.inTurn, x.alike = true, false
+				if c, err = x.newCase(ctx); err != nil {
+					return err
+				}
+				err = x.checkFresh(ctx, client, c)
+			}
+			if err != nil {
+				return fmt.Errorf("%s: %w", x.opts.Target.File(), err)
+			}
+			x.stage.ParseSent()
+			x.ask(ctx, client, c) // a duplicate; any answer will do
+		}
+	}
+	if err := x.awaitEffects(ctx, service.Promptly); err != nil {
+		return err
+	}
+	// The queries that must never return a row are judged from here on. What is broken already is no schedule's doing.
+	always, err := evidence.ReadAlways(ctx, x.bed.EvidenceDSN(), x.bed.Target.AlwaysQueries())
+	if err != nil {
+		return service.SourceError(x.opts.Target, "", err)
+	}
+	for _, q := range always {
+		if q.Count == 0 {
+			x.judge.Always = append(x.judge.Always, q.AlwaysQuery)
+			continue
+		}
+		x.facts.Always = append(x.facts.Always, q)
+	}
+	if err := x.runControls(ctx); err != nil {
+		return err
+	}
+	another, err := x.newCase(ctx)
+	if err != nil {
+		return err
+	}
+	return x.listen(ctx, func() { x.ask(ctx, x.clients[0], another) })
+}
+
+// listen finds out which statements the servers send without a request, and after their answers, and which stores they use. send sends one request.
+func (x *Exploration) listen(ctx context.Context, send func()) error {
+	if !x.bed.Target.Idle {
+		if err := x.stage.RecordBackground(ctx, listening); err != nil {
+			return err
+		}
+	}
+	if err := x.stage.FindLateSteps(ctx, send); err != nil {
+		return err
+	}
+	x.findOtherStores()
+	return nil
+}
+
+// refusedError says that a request was refused under a new key.
+type refusedError struct{ error }
+
+// checkFresh checks that a request under a fresh key succeeds, and that the evidence shows one execution as soon as it is answered, or within the time
+// that the target file states.
+func (x *Exploration) checkFresh(ctx context.Context, client *explore.Client, c explore.Case) error {
+	a := x.ask(ctx, client, c)
+	if a.Status == 0 {
+		return fmt.Errorf("request: %s %s was not answered within %v; see the server's log", a.Method, a.Path, answeredWithin)
+	}
+	if !contract.Success(a.Status) {
+		err := fmt.Errorf("request: %s %s was answered %d %.200s, but with a new key it must succeed; check path, headers, body and auth", a.Method, a.Path, a.Shown(), bytes.Join(bytes.Fields(a.Answer), []byte(" ")))
+		if a.Status/100 == 4 || x.keys.Load() > 1 {
+			return refusedError{err}
+		}
+		return err
+	}
+	if x.judge.NoExecutions {
+		return nil
+	}
+	waiting, cancel := context.WithTimeout(ctx, max(service.ShownWithin, 2*x.bed.Target.Effects()))
+	defer cancel()
+	began, late := time.Now(), time.Duration(0)
+	outcome, err := x.judge.Case(ctx, c, nil, explore.SideEffects{})
+	for err == nil && outcome.Executions == 0 && waiting.Err() == nil {
+		_ = service.Pause(waiting, service.SampleEvery) // the loop ends with the context
+		outcome, err = x.judge.Case(ctx, c, nil, explore.SideEffects{})
+		late = time.Since(began)
+	}
+	if err == nil && outcome.Executions > 1 {
+		client := service.NewClient(x.bed)
+		client.Doubled = x.doubled
+		if doubled, err := client.ExplainExtraRows(ctx, x.endpoint, c.Key); doubled || err != nil {
+			x.doubled = client.Doubled
+			return err
+		}
+	}
+	source := x.bed.Target.Evidence.Sources()[0]
+	switch why := service.CheckLateness(x.bed.Target, late); {
+	case err != nil:
+		return fmt.Errorf("evidence.%s: %w", source, err)
+	case outcome.Executions == 1 && why != "":
+		return errors.New(why)
+	case outcome.Executions == 1 && late > 0:
+		x.judge.Late = service.Promptly
+	case outcome.Executions != 1:
+		return fmt.Errorf("evidence.%s: shows %d rows for a single request, under %s %q, that was answered %d; there must be one row for each execution",
+			source, outcome.Executions, x.opts.Target.Evidence.By, x.opts.Target.RowName(c.Key), a.Shown())
+	case x.judge.Provider != "" && x.bed.Target.ExecutionsPerRequest(target.SourceProvider, x.endpoint) > 0 && x.opts.Target.Evidence.By != target.ByOperation && !slices.ContainsFunc(outcome.Rows, func(r schedule.Row) bool { return r.Table == "charge" }):
+		return errors.New(service.NoCharge(x.opts.Target, c.Key, ""))
+	}
+	return nil
+}

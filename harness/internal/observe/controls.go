@@ -1,0 +1,198 @@
+package observe
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/contract"
+	"github.com/idemstorm/idemstorm/harness/internal/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/service"
+	"github.com/idemstorm/idemstorm/harness/target"
+)
+
+const (
+	moment  = 10 * time.Millisecond   // after an answer, in which a write that nobody waits for arrives
+	idleFor = 1200 * time.Millisecond // long enough for a job that runs every second
+
+	// LongestIdle bounds an idle control that lasts as long as a test did.
+	LongestIdle = 20 * time.Second
+)
+
+// Request is the request of a control, with its setup done.
+type Request struct {
+	Key  string
+	Send func(context.Context) (status int, answer []byte, err error)
+}
+
+// Prepare makes the n-th request of the controls, under a new key. Its kind is Fresh, Refusal or Keyless.
+type Prepare func(ctx context.Context, kind effect.Kind, n int) (Request, error)
+
+// The sequences of controls. A repetition belongs to the fresh request before it.
+var (
+	short   = []effect.Kind{effect.Fresh, effect.Repetition, effect.Fresh} // if each one takes the time of a queue
+	quick   = []effect.Kind{effect.Fresh, effect.Repetition, effect.Repetition, effect.Fresh, effect.Fresh}
+	careful = []effect.Kind{
+		effect.Fresh, effect.Repetition, effect.Repetition, effect.Fresh, effect.Repetition, effect.Repetition, effect.Fresh,
+	}
+)
+
+// Learn runs the controls that classify the places of the service, and further ones twice each. If they show anything
+// unusual, it finds out what changes without a request and what changes late, and runs them again with more time.
+func (o *Observer) Learn(ctx context.Context, prepare Prepare, further ...effect.Kind) {
+	if !o.Active() {
+		return
+	}
+	first := quick
+	if o.wait > 0 {
+		first = short
+		sleep(ctx, o.wait) // for the jobs of earlier requests
+	}
+	further = slices.Concat(further, further)
+	o.Begin(ctx)
+	if !o.send(ctx, prepare, slices.Concat(further, first), max(o.wait, moment)) {
+		return
+	}
+	sleep(ctx, service.Promptly)
+	tail := o.Take(ctx, effect.Tested)
+	if o.Model().Quiet(tail) && !o.Model().NeedsCare() {
+		return
+	}
+	o.Idle(ctx, max(idleFor, o.wait))
+	late := !o.Model().Quiet(tail)
+	if !late && !o.Model().NeedsCare() {
+		return
+	}
+	o.Update(func(f *effect.Facts) {
+		f.Controls = slices.DeleteFunc(f.Controls, func(w effect.Window) bool { return w.Kind != effect.Idle })
+		f.Declared.Deferred = f.Declared.Deferred || late
+	})
+	if late {
+		o.wait = max(o.wait, 2*service.Promptly)
+	}
+	o.send(ctx, prepare, slices.Concat(further, careful), max(o.wait, service.Promptly/2))
+}
+
+// Idle records what the service changes without a request. It first lets earlier requests finish.
+func (o *Observer) Idle(ctx context.Context, d time.Duration) effect.Window {
+	sleep(ctx, max(o.wait, service.Promptly))
+	o.Take(ctx, effect.Tested)
+	sleep(ctx, min(max(d, idleFor), LongestIdle))
+	w := o.Take(ctx, effect.Idle)
+	o.AddControl(w)
+	return w
+}
+
+// Confirm runs more controls after a difference, so that whatever recurs by count or by time shows in them too: as
+// many requests as the service has had, within bounds, and a rest as long as the test took.
+func (o *Observer) Confirm(ctx context.Context, prepare Prepare, requests int, took time.Duration) {
+	const fewest, most, ofQueue = 32, 130, 2
+	if requests = min(max(requests, fewest), most); o.wait > 0 {
+		requests = ofQueue
+	}
+	o.Idle(ctx, took)
+	o.send(ctx, prepare, slices.Repeat([]effect.Kind{effect.Fresh}, requests), max(o.wait, moment))
+}
+
+// Mirror sends the controls of another testbed, so that this one comes to the same state and knows the same. It returns
+// their windows, unless they overlap.
+func (o *Observer) Mirror(ctx context.Context, prepare Prepare, of *Observer) (controls []effect.Window) {
+	o.Begin(ctx)
+	if o.send(ctx, prepare, of.sent, moment); of.wait == 0 {
+		controls = o.facts.Controls
+	}
+	o.wait = of.wait
+	o.Update(func(f *effect.Facts) { f.Controls = slices.Clone(of.facts.Controls) })
+	return controls
+}
+
+// send runs controls one after the other. It reports whether all could be run.
+func (o *Observer) send(ctx context.Context, prepare Prepare, kinds []effect.Kind, wait time.Duration) bool {
+	var request Request
+	for _, kind := range kinds {
+		var err error
+		if kind != effect.Repetition {
+			request, err = prepare(ctx, kind, len(o.sent))
+			if len(o.bed.Target.Setup) > 0 {
+				sleep(ctx, wait)
+				o.Take(ctx, effect.Tested)
+			}
+		}
+		o.sent = append(o.sent, kind)
+		if err == nil {
+			err = o.sendOne(ctx, request, kind, wait)
+		}
+		if err != nil {
+			o.Missing("effects could not be compared, because a single request without a fault failed: " + err.Error())
+		}
+		if err != nil || !o.Active() {
+			return false
+		}
+	}
+	return true
+}
+
+func (o *Observer) sendOne(ctx context.Context, request Request, kind effect.Kind, wait time.Duration) error {
+	status, answer, err := request.Send(ctx)
+	if err != nil {
+		return err
+	}
+	sleep(ctx, wait)
+	w := o.Take(ctx, kind)
+	w.Key, w.Answer = request.Key, string(answer)
+	switch success := contract.Success(status); {
+	case !o.Active():
+		return nil
+	case kind == effect.Fresh && !success:
+		return fmt.Errorf("it was answered %d", status)
+	case kind == effect.Keyless && !success: // the service requires a key
+		return nil
+	case kind == effect.Refusal && status/100 != 4:
+		o.NotChecked("what a refused request changes, because the service did not refuse refused_body")
+		return nil
+	case kind == effect.Fresh && !slices.Contains(o.sent[:len(o.sent)-1], effect.Fresh):
+		// From here on, no counter runs in step with the ids by chance.
+		o.fail(o.recorder.SkipIDs(ctx, effect.Numbered(w.Changes)))
+	}
+	o.AddControl(w)
+	return nil
+}
+
+// WithClient prepares controls for the main endpoint. The server processes take turns.
+func WithClient(c *service.Client) Prepare {
+	endpoint, _ := c.Target.Endpoint(contract.ServiceRoute)
+	user := c.Bed.Accounts.Users[0]
+	return func(ctx context.Context, kind effect.Kind, n int) (Request, error) {
+		key, err := c.NewKey(ctx, user)
+		body, sent, urls := target.Usual, key, c.Bed.URLs()
+		switch kind {
+		case effect.Refusal:
+			body = target.Refused
+		case effect.Keyless:
+			sent = ""
+		}
+		return Request{Key: key, Send: func(ctx context.Context) (int, []byte, error) {
+			a, err := c.AskAs(ctx, urls[n%len(urls)], endpoint, body, user, key, sent)
+			return a.Status, a.Body, err
+		}}, err
+	}
+}
+
+// Further lists the other controls that the target file has requests for.
+func Further(t target.Target, keyless bool) (kinds []effect.Kind) {
+	if t.Evidence.By == target.ByOperation { // its rows show what such requests do
+		return nil
+	}
+	endpoint, _ := t.Endpoint(contract.ServiceRoute)
+	if endpoint.Has(target.Refused) {
+		kinds = append(kinds, effect.Refusal)
+	}
+	// Without a key, equal requests may mean the same payment.
+	body := func() string { return string(endpoint.Render(target.Usual, target.Values{Key: t.Key.NewKey()}).Body) }
+	one, other := body(), body()
+	if keyless && one != other && t.Key.In != target.KeyInPath && !endpoint.NoKey {
+		kinds = append(kinds, effect.Keyless)
+	}
+	return kinds
+}

@@ -1,0 +1,262 @@
+// Package observe records what a service changes: in controls, and under test. It makes the facts of package effect.
+package observe
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/evidence"
+	"github.com/idemstorm/idemstorm/harness/internal/capture"
+	"github.com/idemstorm/idemstorm/harness/internal/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/service"
+	"github.com/idemstorm/idemstorm/harness/schedule"
+	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/testbed"
+)
+
+// readOnlyWithin bounds one look at the database of a running service, all of which must be read.
+const readOnlyWithin = 2 * time.Second
+
+// Observer divides the changes in a testbed into windows. It returns no errors: what it could not record becomes a fact,
+// which the judge reports. Only Executions may be called beside other methods.
+type Observer struct {
+	bed   *testbed.Testbed
+	facts effect.Facts
+	model *effect.Model
+	wait  time.Duration // from an answer to the last change of its request
+	sent  []effect.Kind // all controls so far
+
+	mu       sync.Mutex        // guards the following
+	recorder *capture.Recorder // nil if nothing is captured
+	pending  []effect.Change   // of the window that is open
+	witness  *effect.Witness
+	opened   time.Time
+	calls    map[string]int // that are recorded, by kind
+}
+
+// Open begins to capture some stores of a testbed. The caller must Close the observer.
+func Open(ctx context.Context, bed *testbed.Testbed, stores evidence.Stores, started time.Time) *Observer {
+	t := bed.Target
+	o := &Observer{bed: bed, wait: t.Effects(), opened: time.Now(), calls: map[string]int{}}
+	o.facts = effect.Facts{Started: started, Declared: effect.Declared{
+		NotCompared: t.NotCompared, Once: t.Once, Guess: t.Version < 2,
+		Deferred: t.Effects() > 0, Shared: t.Running(), NoEvidence: len(t.Evidence.Sources()) == 0,
+	}}
+	for _, store := range t.UncapturedStores() {
+		o.NotChecked("changes in " + store + " that the evidence does not show")
+	}
+	switch {
+	case stores.SQL == "":
+		o.facts.NoCapture = "the service runs already, and database.url is missing"
+	case t.Running() && t.Evidence.By == target.ByOperation:
+		o.facts.NoCapture = "the service runs already, and each of its rows must belong to an operation of the run"
+	default:
+		o.fail(o.connect(ctx, stores))
+	}
+	return o
+}
+
+func (o *Observer) connect(ctx context.Context, stores evidence.Stores) (err error) {
+	ctx, cancel := o.bounded(ctx)
+	defer cancel()
+	recorder, err := capture.Open(ctx, capture.Options{Stores: stores, ReadOnly: o.bed.Target.Running()})
+	if err != nil {
+		return err
+	}
+	o.recorder = recorder
+	tablesOf := func(sql string) (tables []string) {
+		if sql != "" {
+			tables, _ = recorder.TablesOf(ctx, sql) // a wrong query is reported when the evidence is read
+		}
+		return tables
+	}
+	e, d := o.bed.Target.Evidence, &o.facts.Declared
+	d.Counted, d.Elsewhere = tablesOf(e.Executions), append(tablesOf(e.Records), tablesOf(e.Replays)...)
+	return nil
+}
+
+func (o *Observer) bounded(ctx context.Context) (context.Context, context.CancelFunc) {
+	if o.bed.Target.Running() {
+		return context.WithTimeout(ctx, readOnlyWithin)
+	}
+	return context.WithTimeout(context.WithoutCancel(ctx), 2*time.Minute) // a read that is cut off loses changes
+}
+
+// fail ends the capture after an error. The database of a running service may be too large, or closed to the harness.
+func (o *Observer) fail(err error) {
+	switch {
+	case err == nil:
+		return
+	case o.bed.Target.Running():
+		o.facts.NoCapture, o.facts.Controls, o.model = "the database of the running service could not be read: "+err.Error(), nil, nil
+	default:
+		o.Missing("the changes of the service could not be captured, so no effect was compared: " + err.Error())
+	}
+	o.Close()
+}
+
+// Close ends the capture.
+func (o *Observer) Close() {
+	if o == nil || o.recorder == nil {
+		return
+	}
+	ctx, cancel := o.bounded(context.Background())
+	defer cancel()
+	_ = o.recorder.Close(ctx) // everything was read
+	o.recorder = nil
+}
+
+// Active reports whether changes are captured.
+func (o *Observer) Active() bool { return o != nil && o.recorder != nil }
+
+// Wait is how long after an answer its request may still change something.
+func (o *Observer) Wait() time.Duration { return o.wait }
+
+// Facts are what was recorded.
+func (o *Observer) Facts() effect.Facts { return o.facts }
+
+// Update changes the facts.
+func (o *Observer) Update(change func(*effect.Facts)) {
+	change(&o.facts)
+	o.model = nil
+}
+
+// Missing notes a comparison that applies, and could not be made.
+func (o *Observer) Missing(why string) {
+	o.Update(func(f *effect.Facts) { f.Missing = schedule.AddNew(f.Missing, why) })
+}
+
+// NotChecked notes what is out of reach by design.
+func (o *Observer) NotChecked(what string) {
+	o.Update(func(f *effect.Facts) { f.NotChecked = schedule.AddNew(f.NotChecked, what) })
+}
+
+// AddControl adds a window to the controls.
+func (o *Observer) AddControl(w effect.Window) {
+	o.Update(func(f *effect.Facts) { f.Controls = append(f.Controls, w) })
+}
+
+// Model is what the controls so far show.
+func (o *Observer) Model() *effect.Model {
+	if o.model == nil {
+		o.model = effect.Classify(o.facts)
+	}
+	return o.model
+}
+
+// SkipTraffic ends the capture before the traffic of a run, so that it costs nothing.
+func (o *Observer) SkipTraffic(ctx context.Context, why string) {
+	if o.Update(func(f *effect.Facts) { f.NoTraffic = why }); o.Active() {
+		o.fail(o.recorder.Remove(ctx))
+	}
+	o.Close()
+}
+
+// collect adds what was committed meanwhile to the open window, and returns it. The caller holds mu.
+func (o *Observer) collect(ctx context.Context) []effect.Change {
+	if !o.Active() {
+		return nil
+	}
+	ctx, cancel := o.bounded(ctx)
+	defer cancel()
+	changes, err := o.recorder.Read(ctx)
+	o.fail(err)
+	made := map[string]int{}
+	for _, call := range o.bed.Ledger.CallsSince(o.opened) {
+		if made[call.Kind]++; made[call.Kind] > o.calls[call.Kind] {
+			o.calls[call.Kind]++
+			changes = append(changes, effect.Change{Store: effect.Calls, Table: call.Kind, New: []byte("{}")})
+		}
+	}
+	if o.witness != nil {
+		o.witness.Note(changes)
+	}
+	o.pending = append(o.pending, changes...)
+	return changes
+}
+
+// Begin opens a new window.
+func (o *Observer) Begin(ctx context.Context) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if o.collect(ctx); o.witness != nil {
+		o.witness.Forget()
+	}
+	o.pending = nil
+}
+
+// Window returns the open window, which stays open.
+func (o *Observer) Window(ctx context.Context, kind effect.Kind) effect.Window {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.collect(ctx)
+	return effect.Window{Kind: kind, End: time.Now(), Changes: slices.Clip(o.pending)}
+}
+
+// Take returns the open window, and opens the next.
+func (o *Observer) Take(ctx context.Context, kind effect.Kind) effect.Window {
+	w := o.Window(ctx, kind)
+	o.pending = nil
+	return w
+}
+
+// Without leaves what a function changes, such as by setup requests, out of the open window.
+func (o *Observer) Without(ctx context.Context, do func() error) error {
+	if !o.Active() {
+		return do()
+	}
+	before := o.Take(ctx, effect.Tested)
+	err := do()
+	o.Take(ctx, effect.Tested)
+	o.pending = before.Changes
+	return err
+}
+
+// Busy reports whether requests have had an effect since the last look.
+func (o *Observer) Busy(ctx context.Context) bool {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	changes := o.collect(ctx)
+	return len(changes) > 0 && !o.Model().Quiet(effect.Window{End: time.Now(), Changes: changes})
+}
+
+// Drain waits until no request has had an effect for a while.
+func (o *Observer) Drain(ctx context.Context, quiet, atMost time.Duration) {
+	o.Busy(ctx)
+	for until := time.Now().Add(atMost); sleep(ctx, quiet) && o.Busy(ctx); {
+		if time.Now().After(until) {
+			o.Missing(fmt.Sprintf("the service still changed its data %v after the last request", atMost))
+			return
+		}
+	}
+}
+
+func sleep(ctx context.Context, d time.Duration) bool { return service.Pause(ctx, d) == nil }
+
+// FindWitness looks for a table that shows the executions of each key, if the target file has no evidence. It returns
+// its name; "" for none. With several kinds of requests, each may write to another table.
+func (o *Observer) FindWitness() string {
+	t := o.bed.Target
+	if !o.Active() || !o.facts.Declared.NoEvidence || len(t.AllEndpoints()) > 1 || len(t.OtherRequests) > 0 {
+		return ""
+	}
+	if o.witness = o.Model().Witness(max(1, t.AllEndpoints()[0].Effect.Rows)); o.witness == nil {
+		return ""
+	}
+	return o.witness.Table
+}
+
+// Executions lists the rows of that table in the open window: those of a key, or of all keys for "".
+func (o *Observer) Executions(ctx context.Context, key string) ([]evidence.Execution, error) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if o.collect(ctx); !o.Active() {
+		return nil, errors.New(strings.Join(o.facts.Missing, "; "))
+	}
+	return o.witness.Executions(key), nil
+}

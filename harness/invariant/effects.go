@@ -1,0 +1,100 @@
+package invariant
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/idemstorm/idemstorm/harness/evidence"
+	"github.com/idemstorm/idemstorm/harness/history"
+	"github.com/idemstorm/idemstorm/harness/internal/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/guess"
+	"github.com/idemstorm/idemstorm/harness/schedule"
+)
+
+// effectVerdict is the rule for effects: the committed changes of all attempts at an operation equal those of one
+// execution, or of none. It is a part of three invariants, which its maps name.
+type effectVerdict struct {
+	effect.Comparison
+	violations map[string][]violation
+	doubts     map[string][]string
+	assumed    []string
+}
+
+const (
+	idAtMostOnce         = "at-most-once"
+	idAckedDurable       = "acked-durable"
+	idExecutedNotRefused = "executed-not-refused"
+)
+
+const noKeyRows = "evidence.executions: missing, and no table shows the key of each execution; write a query that does"
+
+var effectInvariants = []string{idAtMostOnce, idAckedDurable, idExecutedNotRefused}
+
+func judgeEffects(c effect.Comparison) effectVerdict {
+	v := effectVerdict{Comparison: c, violations: map[string][]violation{}}
+	v.doubts = map[string][]string{idAtMostOnce: slices.Clip(c.Missing), idAckedDurable: slices.Clip(c.Missing)}
+	for _, d := range c.Differences {
+		id, harmless := idAckedDurable, fmt.Sprintf("not_compared: [%s]", d.Declaration())
+		switch {
+		case d.During == effect.Refusal:
+			id = idExecutedNotRefused
+		case d.More:
+			id = idAtMostOnce
+		}
+		switch {
+		case d.Class == effect.Effect:
+			v.violations[id] = append(v.violations[id], effectViolation(d))
+		case c.Declared.Guess && guess.Harmless(d):
+			v.assumed = schedule.AddNew(v.assumed, fmt.Sprintf(
+				"%s is bookkeeping. To confirm this, write %s. If it is an effect, write once: [%s]", d.Place, harmless, d.Declaration()))
+		case d.Class == effect.Unproven:
+			v.doubts[id] = append(v.doubts[id], fmt.Sprintf("%s If requests may change it in different ways, write %s", d.Sentence, harmless))
+		default:
+			v.doubts[id] = append(v.doubts[id], fmt.Sprintf(
+				"%s If this is an effect, write once: [%s]. If it only counts or logs, write %s", d.Sentence, d.Declaration(), harmless))
+		}
+	}
+	return v
+}
+
+func effectViolation(d effect.Difference) violation {
+	v := violation{Sentence: d.Sentence, Expected: d.Expected, Seen: d.Seen}
+	if d.During == effect.Tested {
+		fields := map[string]string{"changed by": d.Seen, "expected": d.Expected}
+		v.Rows = []history.Row{{Table: evidence.DriftTable, ID: d.Table + "." + cmp.Or(d.Column, "rows"), Fields: fields}}
+	}
+	return v
+}
+
+// standsIn reports whether the effects of all operations together judge an invariant that has no rows of single keys.
+func (v effectVerdict) standsIn(id string) bool {
+	return v.Declared.NoEvidence && (id == idAtMostOnce || id == idAckedDurable || len(v.violations[id])+len(v.doubts[id]) > 0)
+}
+
+// addTo adds the part of an invariant to its result. It says nothing new if keys are accused already.
+func (v effectVerdict) addTo(id string, res *result) {
+	if res.count > 0 {
+		return
+	}
+	for _, found := range v.violations[id] {
+		res.addViolation(found)
+	}
+	if doubts := v.doubts[id]; len(doubts) > 0 {
+		res.doubt = strings.TrimPrefix(res.doubt+". "+strings.Join(doubts, ". "), ". ")
+	}
+}
+
+// JudgeEffects judges a comparison of effects by itself.
+func JudgeEffects(c effect.Comparison) Judgement {
+	v := judgeEffects(c)
+	j := Judgement{Assumed: v.assumed, NotChecked: c.NotChecked}
+	for _, id := range effectInvariants {
+		if list := v.violations[id]; len(list) > 0 {
+			j.violate(id, list[0].Sentence)
+		}
+		j.Open = schedule.AddNew(j.Open, v.doubts[id]...)
+	}
+	return j
+}

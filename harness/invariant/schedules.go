@@ -1,0 +1,184 @@
+package invariant
+
+import (
+	"fmt"
+	"iter"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/contract"
+	"github.com/idemstorm/idemstorm/harness/evidence"
+	"github.com/idemstorm/idemstorm/harness/history"
+	"github.com/idemstorm/idemstorm/harness/internal/effect"
+	"github.com/idemstorm/idemstorm/harness/schedule"
+	"github.com/idemstorm/idemstorm/harness/serial"
+	"github.com/idemstorm/idemstorm/harness/verdict"
+)
+
+// Judgement is what the rules say about a schedule, a crash point, or an exploration as a whole.
+type Judgement struct {
+	Violated   []schedule.Violation
+	Open       []string // what could not be decided
+	Assumed    []string
+	NotChecked []string
+}
+
+func (j *Judgement) violate(id, sentence string) {
+	j.Violated = append(j.Violated, schedule.Violation{Invariant: id, Sentence: sentence, Minor: Minor(id)})
+}
+
+// Add adds what another judgement says, and this one does not.
+func (j *Judgement) Add(other Judgement) {
+	j.Violated, j.Open = schedule.AddNew(j.Violated, other.Violated...), schedule.AddNew(j.Open, other.Open...)
+	j.Assumed, j.NotChecked = schedule.AddNew(j.Assumed, other.Assumed...), schedule.AddNew(j.NotChecked, other.NotChecked...)
+}
+
+// Costly reports whether a rule is broken that costs money.
+func (j Judgement) Costly() bool { return !schedule.Outcome{Violated: j.Violated}.Minor() }
+
+// ScheduleFacts are everything that the judgement of one schedule or crash point follows from.
+type ScheduleFacts struct {
+	Key        string              `json:"key,omitempty"`
+	Operations []history.Operation `json:"operations,omitempty"`
+	Events     []history.Event     `json:"events,omitempty"`
+	Evidence   evidence.Set        `json:"evidence"`
+	Recovery   time.Duration       `json:"recovery_ns,omitempty"` // 0: the key had no time to settle
+	Calls      []string            `json:"calls,omitempty"`       // that one key may make only once
+	Unsaved    []int               `json:"unsaved,omitempty"`     // statuses that were answered before the work was saved
+	Crashes    []verdict.Crash     `json:"crashes,omitempty"`     // without a fault
+	Changes    *effect.Window      `json:"changes,omitempty"`
+
+	// Of requests that are compared with their serial orders.
+	End       *serial.End `json:"end,omitempty"`
+	SharedKey []string    `json:"shared_key,omitempty"` // the executions of the one key that all of them have
+}
+
+// JudgeSchedule judges a schedule or a crash point by the rules of every run. controls may be nil without Changes.
+func JudgeSchedule(c contract.Contract, controls *effect.Model, f ScheduleFacts) (j Judgement) {
+	v := Judge(Input{
+		Contract: c, Operations: eachOf(f.Operations), Events: eachOf(f.Events), Evidence: f.Evidence,
+		Limits: Limits{CrossKeys: -1, Recovery: f.Recovery, FailedKeys: 1},
+	})
+	j.Assumed, j.Open = v.Assumed, v.Doubts
+	for _, found := range v.Findings {
+		switch id := found.Invariant; {
+		case id == always.ID && found.Status == verdict.Violated:
+			for _, broken := range found.Violations { // the rows stay, unless they are put back for the serial orders
+				j.Violated = append(j.Violated, schedule.Violation{Invariant: id, Sentence: broken.Sentence, Lasting: f.End == nil})
+			}
+		case id == recovers.ID && f.Recovery <= 0:
+		case found.Status == verdict.Violated:
+			j.violate(id, found.Violations[0].Sentence)
+		case found.Status == verdict.Inconclusive && slices.Contains([]string{recovers.ID, someoneSucceeds.ID, always.ID}, id):
+			j.Open = append(j.Open, found.Why)
+		}
+	}
+	if n := len(f.Calls); n > 1 && !(schedule.Outcome{Violated: j.Violated}).Breaks(idAtMostOnce) {
+		kinds := strings.Join(slices.Compact(slices.Sorted(slices.Values(f.Calls))), ", ")
+		j.Violated = slices.Insert(j.Violated, 0, schedule.Violation{
+			Invariant: idAtMostOnce, Call: f.Calls[n-1],
+			Sentence: fmt.Sprintf("Key %s was executed %d times at another service: %s.", f.Key, n, kinds),
+		})
+	}
+	if n := len(f.SharedKey); n > 1 {
+		j.violate(idAtMostOnce, fmt.Sprintf("Key %s was executed %d times: rows %s.", f.Key, n, strings.Join(f.SharedKey, ", ")))
+	}
+	for _, status := range f.Unsaved {
+		j.Violated = append(j.Violated, AnsweredUnsaved(status))
+	}
+	j.addCrashes(f.Crashes)
+	if f.Changes == nil || j.Costly() {
+		return j
+	}
+	effects := JudgeEffects(controls.Compare(*f.Changes))
+	effects.Add(j)
+	return effects
+}
+
+// AnsweredUnsaved is the violation of a request that was answered with success before its work was saved.
+func AnsweredUnsaved(status int) schedule.Violation {
+	return schedule.Violation{Invariant: idAckedDurable, Sentence: fmt.Sprintf(
+		"A request was answered %d before its work was saved. If the commit fails or the process dies, the work is lost.", status)}
+}
+
+func (j *Judgement) addCrashes(crashes []verdict.Crash) {
+	for _, crash := range crashes {
+		sentence := fmt.Sprintf("The process %s crashed (%s)", crash.Process, crash.ExitStatus())
+		if len(crash.Lines) > 0 {
+			sentence += ": " + crash.Lines[0]
+		}
+		j.violate(staysUp.ID, sentence+".")
+	}
+}
+
+// Serializable and SerialAnswers are the names of what a schedule violates that ends like no serial order.
+const (
+	Serializable  = "serializable"
+	SerialAnswers = "serial-answers"
+)
+
+// JudgeSerial compares the end of a schedule with those of the serial orders. names are those of the requests.
+func JudgeSerial(orders *serial.Orders, end serial.End, names []string) (schedule.Comparison, []schedule.Violation) {
+	if order, found := orders.Match(end); found {
+		return schedule.Comparison{As: serial.Name(order, names)}, nil
+	}
+	if _, _, unsteady := orders.FindVaryingRuns(); unsteady { // the exploration says that it could not compare
+		return schedule.Comparison{}, nil
+	}
+	sentence, comparison := orders.Explain(end, names)
+	v := schedule.Violation{Invariant: Serializable, Sentence: sentence}
+	if comparison.Damage == schedule.WrongAnswers {
+		v.Invariant, v.Minor = SerialAnswers, true
+	}
+	return comparison, []schedule.Violation{v}
+}
+
+// ExplorationFacts are the facts of an exploration that belong to no single schedule.
+type ExplorationFacts struct {
+	Contract    contract.Contract     `json:"contract"`
+	Effects     *effect.Facts         `json:"effects,omitempty"`
+	Always      []evidence.AlwaysRows `json:"always,omitempty"`       // queries that returned rows before the first schedule
+	SharedCalls []evidence.Call       `json:"shared_calls,omitempty"` // that two requests made with the same Key
+	Crashes     []verdict.Crash       `json:"crashes,omitempty"`      // that no schedule shows
+	LeftOpen    []string              `json:"left_open,omitempty"`    // last statements of forgotten transactions
+	Accounts    *evidence.Set         `json:"accounts,omitempty"`     // with all orders
+}
+
+// JudgeExploration judges what no single schedule shows.
+func JudgeExploration(f ExplorationFacts) (j Judgement) {
+	for _, q := range f.Always {
+		j.violate(always.ID, fmt.Sprintf(
+			"The query %s returned %s after requests that were sent one after the other, before the first schedule.", q.Name, q.First()))
+	}
+	if f.Effects != nil {
+		j.Add(JudgeEffects(effect.Classify(*f.Effects).Controls()))
+	}
+	for _, call := range f.SharedCalls {
+		j.violate(idAckedDurable, fmt.Sprintf("Two requests under different keys made the call %s with the same idempotency key, %s. "+
+			"The service there carries out only the first one, and both were answered with success.", call.Kind, call.Key))
+	}
+	j.addCrashes(f.Crashes)
+	if len(f.LeftOpen) > 0 {
+		j.violate(someoneSucceeds.ID, "The service has left a transaction open after an answer, and others wait for its locks. "+
+			"Its last statement: "+strings.Join(f.LeftOpen, "; "))
+	}
+	if f.Accounts != nil {
+		for _, v := range JudgeSchedule(f.Contract, nil, ScheduleFacts{Evidence: *f.Accounts}).Violated {
+			if v.Invariant == moneyConserved.ID {
+				j.Violated = append(j.Violated, v)
+			}
+		}
+	}
+	return j
+}
+
+func eachOf[T any](list []T) iter.Seq2[T, error] {
+	return func(yield func(T, error) bool) {
+		for _, v := range list {
+			if !yield(v, nil) {
+				return
+			}
+		}
+	}
+}

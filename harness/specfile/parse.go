@@ -29,6 +29,11 @@ func parse(data []byte) (root ast.Node, err error) {
 	if err != nil {
 		return nil, err
 	}
+	if half := int(textfile.Settings / 2); len(text) > half { // the tokens of a whole file of brackets take 80 MiB
+		if err := checkLimits(tokenize(text[:half])); err != nil {
+			return nil, err
+		}
+	}
 	tokens := tokenize(text)
 	if err := checkLimits(tokens); err != nil {
 		return nil, err

@@ -28,7 +28,7 @@ workload:
       mix: {order: 6, close: 1, roll: 1, checkout: 4}
       deadline: 4s
       retry: steady
-      bound: 20s
+      bound: 30s
 
 faults:
   - {kind: path-slow, at: 300ms, for: 900ms, on: both, delay: 15ms, jitter: 10ms}

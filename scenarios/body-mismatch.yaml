@@ -32,7 +32,7 @@ workload:
       mix: {order: 3, checkout: 1}
       deadline: 5s
       retry: patient
-      bound: 20s
+      bound: 30s
 
 invariants:
   - at-most-once

@@ -21,20 +21,20 @@ workload:
       keys: 40
       mix: {order: 6, close: 1, roll: 1}
       deadline: 200ms # the clients lose patience; the server goes on
-      bound: 5s
+      bound: 30s
     - name: waiting
       shape: again
       of: slow
       clients: 40
       deadline: 500ms
-      bound: 5s
+      bound: 30s
     - name: after-cleanup
       shape: again
       of: slow
       at: 1600ms
       clients: 40
       deadline: 4s
-      bound: 5s
+      bound: 30s
 
 faults:
   - {kind: records-expire, at: 650ms, for: 300ms, state: in_flight, run: cleanup, every: 100ms}

@@ -27,7 +27,7 @@ workload:
       mix: {order: 6, close: 1, roll: 1, checkout: 3}
       deadline: 2s
       retry: patient
-      bound: 8s
+      bound: 30s
     - name: again
       shape: again
       of: unheard
@@ -36,10 +36,10 @@ workload:
       duplicates: 2
       deadline: 2s
       retry: patient
-      bound: 5s
+      bound: 30s
 
 faults:
-  - {kind: commit-ack-lost, at: 50ms, for: 2300ms, on: database, share: 0.34}
+  - {kind: commit-ack-lost, phase: unheard, at: 50ms, for: 2300ms, on: database, share: 0.34}
 
 settle: {within: 6s, every: 100ms}
 

@@ -26,7 +26,7 @@ workload:
       refused: 0.1
       mix: {order: 6, close: 2, roll: 2, checkout: 2}
       deadline: 5s
-      bound: 20s
+      bound: 30s
     - name: crowds
       shape: race
       loop: closed
@@ -37,7 +37,7 @@ workload:
       mix: {order: 4, close: 1, roll: 1, checkout: 1}
       deadline: 5s
       retry: patient
-      bound: 20s
+      bound: 30s
 
 invariants:
   - at-most-once

@@ -20,7 +20,7 @@ workload:
       keys: 24
       mix: {order: 3, account: 1, checkout: 1}
       deadline: 3s
-      bound: 5s
+      bound: 30s
     - name: in-flight
       shape: race
       at: 1400ms
@@ -28,11 +28,11 @@ workload:
       keys: 48
       mix: {order: 3, close: 1, roll: 1, account: 1, checkout: 1}
       deadline: 3s
-      bound: 5s
+      bound: 30s
 
 # Half of the users go; the others must not notice.
 faults:
-  - {kind: command, at: 1700ms, for: 100ms, run: erase, users: 4}
+  - {kind: command, phase: in-flight, at: 1700ms, for: 100ms, run: erase, users: 4}
 
 settle: {within: 10s, every: 100ms}
 

@@ -30,14 +30,14 @@ workload:
       mix: {order: 6, close: 1, roll: 1, checkout: 2}
       deadline: 3s
       retry: steady
-      bound: 15s
+      bound: 30s
     - name: again
       shape: again
       of: traffic
       clients: 12
       deadline: 2s
       retry: steady
-      bound: 12s
+      bound: 30s
 
 # Completions and audit rows come late, so that the crash falls between them and what they belong to wherever one transaction does not hold both.
 faults:

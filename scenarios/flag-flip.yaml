@@ -19,7 +19,7 @@ workload:
       duplicates: 2
       mix: {order: 6, close: 1, roll: 1, checkout: 2}
       deadline: 2s
-      bound: 5s
+      bound: 30s
     - name: off
       shape: race
       at: 2500ms
@@ -27,7 +27,7 @@ workload:
       keys: 16
       mix: {order: 6, checkout: 2}
       deadline: 2s
-      bound: 5s
+      bound: 30s
     - name: back-on
       shape: again
       of: before
@@ -35,11 +35,11 @@ workload:
       clients: 12
       duplicates: 2
       deadline: 2s
-      bound: 5s
+      bound: 30s
 
 # A request may meet either side of the switch within a second of it, so the keys that are judged keep away from it by more.
 faults:
-  - {kind: flag, at: 2400ms, for: 400ms, flag: idempotency_middleware, value: false}
+  - {kind: flag, phase: off, at: 2400ms, for: 400ms, flag: idempotency_middleware, value: false}
 
 settle: {within: 10s, every: 100ms}
 

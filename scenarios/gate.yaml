@@ -18,14 +18,14 @@ workload:
       keys: 36
       mix: {order: 6, close: 1, roll: 1, checkout: 2}
       deadline: 2s
-      bound: 5s
+      bound: 30s
     - name: replays-at-the-gate
       shape: again
       of: before
       at: 2100ms
       clients: 12
       deadline: 1s
-      bound: 2s
+      bound: 30s
     - name: fresh-at-the-gate
       shape: race
       clients: 12
@@ -33,18 +33,18 @@ workload:
       duplicates: 2
       mix: {order: 6, close: 1, roll: 1}
       deadline: 1s
-      bound: 2s
+      bound: 30s
     - name: open-again
       shape: again
       of: before
       at: 4300ms
       clients: 12
       deadline: 1s
-      bound: 2s
+      bound: 30s
 
 # What is judged lies a second inside the closing: closer by, a request may have passed before it.
 faults:
-  - {kind: flag, at: 900ms, for: 3200ms, flag: new_orders_disabled, value: true}
+  - {kind: flag, phase: replays-at-the-gate, at: 900ms, for: 3200ms, flag: new_orders_disabled, value: true}
 
 settle: {within: 10s, every: 100ms}
 

@@ -22,7 +22,7 @@ workload:
       refused: 0.2
       mix: {order: 6, close: 1, roll: 1, checkout: 4}
       deadline: 2s
-      bound: 5s
+      bound: 30s
     - name: again
       shape: again
       of: failing
@@ -30,17 +30,17 @@ workload:
       clients: 16
       duplicates: 2
       deadline: 2s
-      bound: 5s
+      bound: 30s
     - name: and-again
       shape: again
       of: failing
       clients: 16
       deadline: 2s
-      bound: 5s
+      bound: 30s
 
 faults:
-  - {kind: error-share, at: 50ms, for: 1300ms, on: database, statement: "INSERT INTO (paper_orders|checkouts)", code: "53200", share: 0.4}
-  - {kind: provider-fail-after-acting, at: 50ms, for: 1300ms, share: 0.3}
+  - {kind: error-share, phase: failing, at: 50ms, for: 1300ms, on: database, statement: "INSERT INTO (paper_orders|checkouts)", code: "53200", share: 0.4}
+  - {kind: provider-fail-after-acting, phase: failing, at: 50ms, for: 1300ms, share: 0.3}
 
 settle: {within: 7s, every: 100ms}
 

@@ -24,7 +24,7 @@ workload:
       keys: 80
       mix: {order: 6, close: 1, roll: 1}
       deadline: 50ms
-      bound: 5s
+      bound: 30s
     - name: returns
       shape: again
       of: hang-ups
@@ -32,7 +32,7 @@ workload:
       clients: 20
       deadline: 2s
       retry: patient
-      bound: 10s
+      bound: 30s
 
 settle: {within: 6s, every: 100ms}
 

@@ -22,10 +22,10 @@ workload:
       duplicates: 3
       mix: {order: 6, close: 1, roll: 1, checkout: 2}
       deadline: 2s
-      bound: 8s
+      bound: 30s
 
 faults:
-  - {kind: error-share, at: 50ms, for: 1500ms, on: store, statement: "FROM idempotency_keys", code: "57P01", share: 0.5}
+  - {kind: error-share, phase: unread, at: 50ms, for: 1500ms, on: store, statement: "FROM idempotency_keys", code: "57P01", share: 0.5}
 
 settle: {within: 10s, every: 100ms}
 

@@ -20,14 +20,14 @@ workload:
       duplicates: 4
       mix: {waitlist: 1}
       deadline: 2s
-      bound: 5s
+      bound: 30s
     - name: service-again
       shape: again
       of: service
       service: true
       clients: 8
       deadline: 2s
-      bound: 5s
+      bound: 30s
     - name: users
       shape: race
       clients: 8
@@ -35,7 +35,7 @@ workload:
       duplicates: 3
       mix: {order: 4, checkout: 1}
       deadline: 2s
-      bound: 5s
+      bound: 30s
 
 settle: {within: 10s, every: 100ms}
 

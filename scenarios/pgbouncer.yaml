@@ -26,7 +26,7 @@ workload:
       duplicates: 2
       mix: {order: 6, close: 2, roll: 2, checkout: 2}
       deadline: 3s
-      bound: 20s
+      bound: 30s
     - name: traffic
       shape: traffic
       at: 2s
@@ -39,11 +39,11 @@ workload:
       mix: {order: 6, close: 1, roll: 1, checkout: 4}
       deadline: 3s
       retry: steady
-      bound: 20s
+      bound: 30s
 
 faults:
-  - {kind: path-refuse, at: 2500ms, for: 900ms, on: store}
-  - {kind: pgbouncer-kill, at: 5s, for: 700ms}
+  - {kind: path-refuse, phase: traffic, at: 2500ms, for: 900ms, on: store}
+  - {kind: pgbouncer-kill, phase: traffic, at: 5s, for: 700ms}
 
 max_late: 300ms
 

@@ -28,7 +28,7 @@ workload:
       mix: {order: 6, close: 1, roll: 1, checkout: 4}
       deadline: 3s
       retry: steady
-      bound: 25s
+      bound: 30s
 
 faults:
   - {kind: postgres-table-lock, at: 800ms, for: 1500ms}

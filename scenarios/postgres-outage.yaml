@@ -29,7 +29,7 @@ workload:
       mix: {order: 6, close: 1, roll: 1, checkout: 4}
       deadline: 3s
       retry: steady
-      bound: 25s
+      bound: 30s
 
 # The delays hold requests before their audit row, so that a strike finds many half way.
 faults:

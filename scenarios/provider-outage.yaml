@@ -22,20 +22,20 @@ workload:
       keys: 30
       mix: {checkout: 1}
       deadline: 400ms # the clients lose patience; the server and the provider go on
-      bound: 5s
+      bound: 30s
     - name: retire
       shape: again
       of: slow
       at: 900ms
       clients: 30
       deadline: 400ms
-      bound: 5s
+      bound: 30s
     - name: take-over
       shape: again
       of: slow
       clients: 30
       deadline: 3s
-      bound: 5s
+      bound: 30s
     - name: lying
       shape: race
       at: 2700ms
@@ -44,7 +44,7 @@ workload:
       duplicates: 2
       mix: {checkout: 1}
       deadline: 2s
-      bound: 5s
+      bound: 30s
     - name: down
       shape: race
       at: 3300ms
@@ -53,7 +53,7 @@ workload:
       duplicates: 2
       mix: {checkout: 1}
       deadline: 2s
-      bound: 5s
+      bound: 30s
     - name: garbled
       shape: race
       at: 3900ms
@@ -62,26 +62,26 @@ workload:
       duplicates: 2
       mix: {checkout: 1}
       deadline: 2s
-      bound: 5s
+      bound: 30s
     - name: again-lying
       shape: again
       of: lying
       at: 4300ms
       clients: 10
       deadline: 2s
-      bound: 5s
+      bound: 30s
     - name: again-down
       shape: again
       of: down
       clients: 10
       deadline: 2s
-      bound: 5s
+      bound: 30s
 
 faults:
   - {kind: provider-slow, at: 50ms, for: 1500ms, delay: 1500ms}
-  - {kind: provider-fail-after-acting, at: 2650ms, for: 500ms, share: 0.6}
-  - {kind: provider-down, at: 3250ms, for: 500ms}
-  - {kind: provider-garbled, at: 3850ms, for: 350ms, share: 0.6}
+  - {kind: provider-fail-after-acting, phase: lying, at: 2650ms, for: 500ms, share: 0.6}
+  - {kind: provider-down, phase: down, at: 3250ms, for: 500ms}
+  - {kind: provider-garbled, phase: garbled, at: 3850ms, for: 350ms, share: 0.6}
 
 settle: {within: 6s, every: 100ms}
 

@@ -20,7 +20,7 @@ workload:
       duplicates: 2
       mix: {target: 1}
       deadline: 2s
-      bound: 5s
+      bound: 30s
     - name: after
       shape: again
       of: before
@@ -28,7 +28,7 @@ workload:
       clients: 12
       duplicates: 2
       deadline: 2s
-      bound: 5s
+      bound: 30s
     - name: later
       shape: again
       of: before
@@ -36,11 +36,11 @@ workload:
       clients: 12
       duplicates: 2
       deadline: 2s
-      bound: 5s
+      bound: 30s
 
 faults:
   - {kind: redis-failover, at: 20ms, for: 1200ms, lag: 800ms}
-  - {kind: redis-evict, at: 3000ms, for: 300ms}
+  - {kind: redis-evict, phase: later, at: 3000ms, for: 300ms}
 
 settle: {within: 10s, every: 100ms}
 

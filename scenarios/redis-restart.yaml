@@ -20,7 +20,7 @@ workload:
       duplicates: 2
       mix: {target: 1}
       deadline: 2s
-      bound: 5s
+      bound: 30s
     - name: after
       shape: again
       of: before
@@ -28,10 +28,10 @@ workload:
       clients: 12
       duplicates: 2
       deadline: 2s
-      bound: 5s
+      bound: 30s
 
 faults:
-  - {kind: redis-restart, at: 900ms, for: 200ms}
+  - {kind: redis-restart, phase: after, at: 900ms, for: 200ms}
 
 settle: {within: 10s, every: 100ms}
 

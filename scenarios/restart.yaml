@@ -20,7 +20,7 @@ workload:
       keys: 60
       mix: {order: 6, close: 1, roll: 1, checkout: 2}
       deadline: 2s
-      bound: 5s
+      bound: 30s
     - name: during
       shape: traffic
       at: 700ms
@@ -30,7 +30,7 @@ workload:
       mix: {order: 6, close: 1, roll: 1, checkout: 2}
       deadline: 2s
       retry: patient
-      bound: 10s
+      bound: 30s
     - name: after
       shape: again
       of: before
@@ -38,17 +38,17 @@ workload:
       clients: 12
       duplicates: 2
       deadline: 2s
-      bound: 5s
+      bound: 30s
     - name: after-during
       shape: again
       of: during
       clients: 12
       deadline: 2s
       retry: patient
-      bound: 5s
+      bound: 30s
 
 faults:
-  - {kind: replica-restart, at: 800ms, for: 500ms, on: replica}
+  - {kind: replica-restart, phase: during, at: 800ms, for: 500ms, on: replica}
 
 settle: {within: 10s, every: 100ms}
 

@@ -20,7 +20,7 @@ workload:
       refused: 0.2
       mix: {order: 8, checkout: 2}
       deadline: 2s
-      bound: 5s
+      bound: 30s
     - name: old-age
       shape: again
       of: first
@@ -28,7 +28,7 @@ workload:
       clients: 12
       duplicates: 2
       deadline: 2s
-      bound: 5s
+      bound: 30s
     - name: afterlife
       shape: again
       of: first
@@ -36,25 +36,25 @@ workload:
       clients: 12
       duplicates: 2
       deadline: 2s
-      bound: 5s
+      bound: 30s
     - name: later
       shape: race
       clients: 12
       keys: 24
       mix: {order: 8, checkout: 2}
       deadline: 2s
-      bound: 5s
+      bound: 30s
     - name: later-again
       shape: again
       of: later
       clients: 12
       deadline: 2s
-      bound: 5s
+      bound: 30s
 
 # An order's record lives 24 hours: at first all but half an hour of it passes, and then everything.
 faults:
-  - {kind: records-age, at: 600ms, for: 50ms, by: 23h30m, run: cleanup}
-  - {kind: records-expire, at: 2200ms, for: 50ms, state: final, run: cleanup}
+  - {kind: records-age, phase: old-age, at: 600ms, for: 50ms, by: 23h30m, run: cleanup}
+  - {kind: records-expire, phase: afterlife, at: 2200ms, for: 50ms, state: final, run: cleanup}
 
 settle: {within: 10s, every: 100ms}
 

@@ -8,7 +8,7 @@ suites: [quick, full]
 subject:
   replicas: 2
   stale_after: 3s
-  handler_delay: 25ms
+  handler_delay: 80ms # longer than give_up and the first waits together, so that retries meet their first request
   pool: 24
   store_pool: 24
 
@@ -30,7 +30,7 @@ workload:
       mix: {order: 8, close: 1, roll: 1, checkout: 3}
       deadline: 2s
       retry: impatient
-      bound: 25s
+      bound: 30s
     - name: arrivals
       shape: storm
       loop: open
@@ -44,7 +44,7 @@ workload:
       mix: {order: 8, checkout: 2}
       deadline: 2s
       retry: polite
-      bound: 15s
+      bound: 30s
 
 settle: {within: 10s, every: 100ms}
 

@@ -23,7 +23,7 @@ workload:
       manners: {twin: 1}
       deadline: 4s
       retry: stubborn
-      bound: 20s
+      bound: 30s
     - name: rude
       shape: traffic
       loop: open
@@ -39,7 +39,7 @@ workload:
       manners: {cut_body: 0.25, slow_body: {share: 0.15, over: 500ms}, twin: 0.2}
       deadline: 4s
       retry: stubborn
-      bound: 20s
+      bound: 30s
     - name: crowds
       shape: race
       clients: 2
@@ -49,7 +49,7 @@ workload:
       manners: {cut_body: 0.3, slow_body: {share: 0.2, over: 150ms}, twin: 0.3}
       deadline: 4s
       retry: stubborn
-      bound: 20s
+      bound: 30s
 
 max_late: 300ms
 

@@ -79,6 +79,9 @@ func (s Scenario) Validate() error {
 		return err
 	}
 	for i, f := range s.Faults {
+		if f.Phase != "" && s.Workload.Starts()[f.Phase] == 0 {
+			return fmt.Errorf("faults[%d].phase: %q is no phase with a start; name one that has at", i, f.Phase)
+		}
 		if f.Replica > s.Subject.WithDefaults().Replicas {
 			return fmt.Errorf("faults[%d].replica: %d, but there are %d replicas", i, f.Replica, s.Subject.WithDefaults().Replicas)
 		}

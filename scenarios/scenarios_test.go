@@ -75,6 +75,7 @@ func TestAFaultyFileIsRefusedWithLineAndReason(t *testing.T) {
 		{"unknown invariant", "[at-most-once]", "[at-most-twice]", `mine.yaml:3:14: invariants[0]: "at-most-twice" is none of`},
 		{"missing field", "invariants: [at-most-once]\n", "", "mine.yaml:1:1: invariants: "},
 		{"unknown replica", "on: store", "on: store, replica: 3", "mine.yaml:17:62: faults[0].replica: 3"},
+		{"unknown phase", "on: store", "on: store, phase: late", `mine.yaml:17:60: faults[0].phase: "late"`},
 		{"broken YAML", "phases:", "phases", "mine.yaml:"},
 		{"not YAML", good, "\x00", "mine.yaml:"},
 	}

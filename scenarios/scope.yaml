@@ -21,7 +21,7 @@ workload:
       mix: {order: 3, close: 2, roll: 1, checkout: 2}
       deadline: 2s
       retry: patient
-      bound: 10s
+      bound: 30s
     - name: look-alikes
       shape: race
       clients: 8
@@ -30,7 +30,7 @@ workload:
       mix: {order: 8, close: 1}
       deadline: 2s
       retry: patient
-      bound: 10s
+      bound: 30s
 
 invariants:
   - at-most-once

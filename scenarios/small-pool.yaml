@@ -26,7 +26,7 @@ workload:
       mix: {order: 6, close: 2, roll: 2}
       deadline: 5s
       retry: patient
-      bound: 20s
+      bound: 30s
 
 settle: {within: 8s, every: 100ms}
 

@@ -22,7 +22,7 @@ workload:
       mix: {order: 6, close: 1, checkout: 1}
       deadline: 2s
       retry: patient
-      bound: 10s
+      bound: 30s
     - name: keys
       shape: malformed
       clients: 8
@@ -30,7 +30,7 @@ workload:
       mix: {order: 4, checkout: 1}
       deadline: 2s
       retry: patient
-      bound: 10s
+      bound: 30s
 
 invariants:
   - at-most-once

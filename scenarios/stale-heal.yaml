@@ -24,7 +24,7 @@ workload:
       keys: 60
       mix: {order: 6, close: 1, roll: 1}
       deadline: 2s
-      bound: 5s
+      bound: 30s
     - name: crowds
       shape: again
       of: orphans
@@ -34,7 +34,7 @@ workload:
       duplicates: 8
       deadline: 2s
       retry: patient
-      bound: 10s
+      bound: 30s
     - name: fours
       shape: again
       of: orphans
@@ -42,21 +42,21 @@ workload:
       duplicates: 4
       deadline: 2s
       retry: patient
-      bound: 10s
+      bound: 30s
     - name: after
       shape: again
       of: orphans
       clients: 20
       deadline: 2s
       retry: patient
-      bound: 10s
+      bound: 30s
 
 # The first delay holds every request between claim and commit until the kill. Later, half of the looks at a record, and of the
 # retirements, come late: after somebody else has retired it and claimed anew.
 faults:
   - {kind: statement-delay, at: 50ms, for: 800ms, on: both, statement: "INSERT INTO audit_log", delay: 1s}
-  - {kind: replica-kill, at: 700ms, for: 100ms, on: replica, replica: 1}
-  - {kind: statement-delay, at: 1400ms, for: 3s, on: store, statement: "FROM idempotency_keys", delay: 20ms, jitter: 150ms, share: 0.5}
+  - {kind: replica-kill, phase: orphans, at: 700ms, for: 100ms, on: replica, replica: 1}
+  - {kind: statement-delay, phase: crowds, at: 1400ms, for: 3s, on: store, statement: "FROM idempotency_keys", delay: 20ms, jitter: 150ms, share: 0.5}
 
 settle: {within: 6s, every: 100ms}
 

@@ -21,14 +21,14 @@ workload:
       keys: 48
       mix: {order: 6, close: 1, roll: 1, checkout: 2}
       deadline: 1500ms
-      bound: 4s
+      bound: 30s
     - name: again
       shape: again
       of: crowd
       at: 1800ms
       clients: 48
       deadline: 1500ms
-      bound: 4s
+      bound: 30s
 
 faults:
   - {kind: path-hang, at: 100ms, for: 500ms, on: store}

@@ -84,7 +84,7 @@ func (s Scenario) For(t target.Target) Scenario {
 		for _, other := range others {
 			taken := slices.ContainsFunc(s.Faults, func(f fault.Spec) bool { return f.Target() == other })
 			if slow && !taken {
-				faults = append(faults, fault.Spec{Kind: "path-slow", On: other, At: f.At, For: f.For, Replica: f.Replica, Delay: f.Delay, Jitter: f.Jitter})
+				faults = append(faults, fault.Spec{Kind: "path-slow", On: other, At: f.At, For: f.For, Phase: f.Phase, Replica: f.Replica, Delay: f.Delay, Jitter: f.Jitter})
 			}
 		}
 	}

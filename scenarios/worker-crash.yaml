@@ -23,7 +23,7 @@ workload:
       keys: 40
       mix: {order: 6, close: 1, roll: 1}
       deadline: 2s
-      bound: 5s
+      bound: 30s
     - name: before-audit
       shape: race
       at: 1300ms
@@ -32,7 +32,7 @@ workload:
       keys: 40
       mix: {order: 6, close: 1, roll: 1}
       deadline: 2s
-      bound: 5s
+      bound: 30s
     - name: again
       shape: again
       of: before-completion
@@ -40,21 +40,21 @@ workload:
       clients: 8
       duplicates: 2
       deadline: 2s
-      bound: 5s
+      bound: 30s
     - name: again-audit
       shape: again
       of: before-audit
       clients: 8
       duplicates: 2
       deadline: 2s
-      bound: 5s
+      bound: 30s
 
 # The delays hold every request at the same place, so that the kill finds all of them there.
 faults:
-  - {kind: statement-delay, at: 50ms, for: 900ms, on: both, statement: "idempotency_keys\\s+SET status", delay: 900ms}
-  - {kind: replica-kill, at: 600ms, for: 200ms, on: replica, replica: 1}
-  - {kind: statement-delay, at: 1200ms, for: 900ms, on: both, statement: "INSERT INTO audit_log", delay: 900ms}
-  - {kind: replica-kill, at: 1750ms, for: 200ms, on: replica, replica: 2}
+  - {kind: statement-delay, phase: before-completion, at: 50ms, for: 900ms, on: both, statement: "idempotency_keys\\s+SET status", delay: 900ms}
+  - {kind: replica-kill, phase: before-completion, at: 600ms, for: 200ms, on: replica, replica: 1}
+  - {kind: statement-delay, phase: before-audit, at: 1200ms, for: 900ms, on: both, statement: "INSERT INTO audit_log", delay: 900ms}
+  - {kind: replica-kill, phase: before-audit, at: 1750ms, for: 200ms, on: replica, replica: 2}
 
 settle: {within: 6s, every: 100ms}
 

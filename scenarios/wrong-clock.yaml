@@ -25,7 +25,7 @@ workload:
       keys: 20
       mix: {order: 6, close: 1, roll: 1}
       deadline: 2s
-      bound: 15s
+      bound: 30s
     - name: live
       shape: race
       at: 1200ms
@@ -35,7 +35,7 @@ workload:
       mix: {order: 6, close: 1, roll: 1, checkout: 2}
       deadline: 2s
       retry: patient
-      bound: 15s
+      bound: 30s
     - name: stale
       shape: again
       of: orphans
@@ -44,7 +44,7 @@ workload:
       duplicates: 3
       deadline: 2s
       retry: patient
-      bound: 15s
+      bound: 30s
     - name: live-too
       shape: race
       at: 3100ms
@@ -54,7 +54,7 @@ workload:
       mix: {order: 6, close: 1, roll: 1, checkout: 2}
       deadline: 2s
       retry: patient
-      bound: 15s
+      bound: 30s
     - name: stale-too
       shape: again
       of: orphans
@@ -62,23 +62,23 @@ workload:
       duplicates: 3
       deadline: 2s
       retry: patient
-      bound: 15s
+      bound: 30s
     - name: replays
       shape: again
       of: live
       clients: 4
       duplicates: 2
       deadline: 2s
-      bound: 15s
+      bound: 30s
 
 # The delay holds every request between claim and commit until the kill, which leaves their claims behind.
 faults:
   - {kind: statement-delay, at: 50ms, for: 700ms, on: both, statement: "INSERT INTO audit_log", delay: 1s}
-  - {kind: replica-kill, at: 600ms, for: 100ms, on: replica, replica: 1}
-  - {kind: replica-clock, at: 1s, for: 1900ms, replica: 1, by: 1h}
-  - {kind: replica-clock, at: 1s, for: 1900ms, replica: 2, by: -1h}
-  - {kind: replica-clock, at: 3s, for: 3s, replica: 1, by: -1h}
-  - {kind: replica-clock, at: 3s, for: 3s, replica: 2, by: 1h}
+  - {kind: replica-kill, phase: orphans, at: 600ms, for: 100ms, on: replica, replica: 1}
+  - {kind: replica-clock, phase: live, at: 1s, for: 1900ms, replica: 1, by: 1h}
+  - {kind: replica-clock, phase: live, at: 1s, for: 1900ms, replica: 2, by: -1h}
+  - {kind: replica-clock, phase: live-too, at: 3s, for: 3s, replica: 1, by: -1h}
+  - {kind: replica-clock, phase: live-too, at: 3s, for: 3s, replica: 2, by: 1h}
 
 settle: {within: 12s, every: 100ms}
 

@@ -23,7 +23,7 @@ workload:
       keys: 40
       mix: {order: 6, close: 1, roll: 1}
       deadline: 500ms
-      bound: 5s
+      bound: 30s
     - name: retire
       shape: again
       of: victims
@@ -31,21 +31,21 @@ workload:
       replica: 2
       clients: 20
       deadline: 2s
-      bound: 5s
+      bound: 30s
     - name: take-over
       shape: again
       of: victims
       replica: 2
       clients: 40
       deadline: 2s
-      bound: 5s
+      bound: 30s
     - name: after
       shape: again
       of: victims
       at: 2900ms
       clients: 20
       deadline: 2s
-      bound: 5s
+      bound: 30s
 
 # Paused, its clients' connections stay open: nobody can tell it from a slow server. It wakes up well before its own deadline.
 faults:

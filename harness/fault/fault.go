@@ -120,6 +120,7 @@ type Fault struct {
 	shared   bool // requests to every server may feel it, because workers are struck that do the work of all
 	kind     Kind
 	injector Injector
+	tie      *tie // nil if it follows the clock alone
 }
 
 // New prepares a fault for one run. The spec must be valid, and the id tells the fault from the others of the run.
@@ -198,6 +199,9 @@ func (f *Fault) event(phase string, at time.Duration) history.Fault {
 
 // run is the life of one fault of a timeline.
 func (f *Fault) run(ctx context.Context, zero time.Time, rec Recorder) error {
+	if f.tie != nil {
+		return f.runTied(ctx, zero, rec)
+	}
 	if err := wait(ctx, zero, f.Spec.At); err != nil {
 		return err
 	}

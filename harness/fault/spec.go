@@ -15,6 +15,8 @@ type Spec struct {
 	On      Target        `yaml:"on"`      // what it strikes; optional for kinds with only one target
 	Replica int           `yaml:"replica"` // from 1; 0 strikes all
 
+	Phase string `yaml:"phase,omitempty"` // a phase to which it keeps its planned distance, even if one of them is late
+
 	Optional bool `yaml:"optional,omitempty"` // skip the fault if it needs a service that Idemstorm starts, and the service runs already
 
 	Delay     time.Duration `yaml:"delay,omitempty"`     // path-slow: added to every chunk, each way; statement-delay, provider-…: before it acts, or before it replies

@@ -43,6 +43,9 @@ type Config struct {
 	Holder    Holder          // holds the operations that have a Hold; nil: they are sent like all others of their group
 	Limits    Limits          // on what is sent; zero has none
 	MaxLate   time.Duration   // p99 of the lateness of an open loop above which its latencies are doubtful; default 50ms
+
+	// Enter waits until a phase that is planned for a time may start. leave is called at its end. Optional.
+	Enter func(ctx context.Context, zero time.Time, phase string, at time.Duration) (leave func())
 }
 
 // Settle says for how long keys without a final answer are retried after the phases. With Within 0 they are not.
@@ -151,6 +154,9 @@ func (d *driver) now() int64 { return int64(time.Since(d.Zero)) }
 
 // phase sends one phase. After its bound nothing more is started, and attempts in flight go on until their deadline.
 func (d *driver) phase(ctx context.Context, i int, ph workload.Phase) {
+	if d.Enter != nil {
+		defer d.Enter(ctx, d.Zero, ph.Name, ph.At.Std())()
+	}
 	d.sleep(ctx, int64(ph.At))
 	total := d.Plan.Count(i)
 	d.Writer.Note(history.Note{AtNS: d.now(), Kind: "phase", Text: ph.Name})

@@ -58,6 +58,17 @@ func (s Spec) Validate() error {
 	return nil
 }
 
+// Starts are the planned starts of the phases that have one, by name.
+func (s Spec) Starts() map[string]time.Duration {
+	starts := map[string]time.Duration{}
+	for _, ph := range s.Phases {
+		if ph.At > 0 {
+			starts[ph.Name] = ph.At.Std()
+		}
+	}
+	return starts
+}
+
 func (f Fixture) validate() error {
 	return first(
 		within("users", f.Users, 0, maxUsers),

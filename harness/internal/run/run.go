@@ -358,11 +358,17 @@ func (r *run) storm(ctx context.Context) (failed error) {
 	}
 	watched := slices.Concat(r.bed.Replicas, r.bed.Companions)
 	stopSupervisor := service.StartSupervisor(ctx, watched, zero)
+	remote := r.Send != nil && holding == nil
+	if !remote { // workers do not tell when their phases start
+		timeline.Tie(r.Scenario.Workload.Starts())
+	}
+	striking, stopFaults := context.WithCancel(ctx)
+	defer stopFaults()
 	healed := make(chan struct{})
 	var faults error
 	go func() {
 		defer close(healed)
-		faults = timeline.Run(ctx, zero, writer)
+		faults = timeline.Run(striking, zero, writer)
 	}()
 	stopWatch := r.watchTransactions(ctx)
 	stopProbe := (&service.CommitProbe{DSN: r.bed.Database.DSN, Zero: zero, Late: service.CommitLate, Note: writer.Note}).Run(ctx, healed)
@@ -377,10 +383,14 @@ func (r *run) storm(ctx context.Context) (failed error) {
 		Settle: loadgen.Settle{Within: max(settle.Within, r.contract.Recovery+time.Second), Every: settle.Every},
 	}
 	var sent loadgen.Result
-	if r.Send != nil && holding == nil {
+	if remote {
 		sent, err = r.Send(ctx, config, r.whole)
 	} else {
+		config.Enter = timeline.Enter
 		sent, err = loadgen.Run(ctx, config)
+	}
+	if err != nil {
+		stopFaults() // they may wait for a phase
 	}
 	<-healed
 	stopProbe()

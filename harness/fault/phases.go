@@ -1,0 +1,115 @@
+package fault
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"time"
+)
+
+// moment is something that happens once.
+type moment struct {
+	once sync.Once
+	done chan struct{}
+	at   time.Time
+}
+
+func newMoment() *moment { return &moment{done: make(chan struct{})} }
+
+func (m *moment) set() {
+	m.once.Do(func() {
+		m.at = time.Now()
+		close(m.done)
+	})
+}
+
+// await returns some time after the moment, or with the error of ctx.
+func (m *moment) await(ctx context.Context, after time.Duration) error {
+	select {
+	case <-m.done:
+		return wait(ctx, m.at, after)
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+// tie keeps a fault and a phase in their planned order. By the clock alone, a slow machine lets them miss each other.
+type tie struct {
+	at                   time.Duration // planned start of the phase
+	next, started, ended *moment       // of the phase; next: the phases before it have ended
+	began, healed        *moment       // of the fault
+}
+
+// tiedWithin bounds the wait of a phase for its faults, since ties can contradict each other.
+const tiedWithin = 2 * healWithin
+
+// Tie makes the faults that name a phase follow it. starts are the planned starts of the phases, by name. It is called
+// before Run, and Enter must then be called for each phase.
+func (t *Timeline) Tie(starts map[string]time.Duration) {
+	for _, f := range t.faults {
+		if at, known := starts[f.Spec.Phase]; known {
+			f.tie = &tie{at: at, next: newMoment(), started: newMoment(), ended: newMoment(), began: newMoment(), healed: newMoment()}
+		}
+	}
+}
+
+// Enter waits until a phase may start: at its planned time since zero, after the tied faults that end before it, and at
+// its planned distance from its own. The caller calls leave when the phase has ended.
+func (t *Timeline) Enter(ctx context.Context, zero time.Time, phase string, at time.Duration) (leave func()) {
+	var own []*tie
+	for _, f := range t.faults {
+		if f.tie != nil && f.Spec.Phase == phase {
+			own = append(own, f.tie)
+			f.tie.next.set()
+		}
+	}
+	// If a wait is cut short, the phase goes on. The judge reports a fault that has met no request.
+	_ = wait(ctx, zero, at)
+	ctx, cancel := context.WithTimeout(ctx, tiedWithin)
+	defer cancel()
+	for _, f := range t.faults {
+		switch {
+		case f.tie == nil || f.tie.at > at:
+		case f.Spec.end() <= at:
+			_ = f.tie.healed.await(ctx, 0)
+		case f.Spec.At <= at && f.Spec.Phase == phase:
+			_ = f.tie.began.await(ctx, at-f.Spec.At)
+		}
+	}
+	for _, tied := range own {
+		tied.started.set()
+	}
+	return func() {
+		for _, tied := range own {
+			tied.ended.set()
+		}
+	}
+}
+
+// runTied is run for a fault that follows a phase. If it is planned to be in force when the phase starts, it lasts until
+// the phase has ended.
+func (f *Fault) runTied(ctx context.Context, zero time.Time, rec Recorder) error {
+	s, phase := f.Spec, f.tie
+	defer phase.healed.set()
+	defer phase.began.set() // also after an error, so that the phase does not wait
+	after := phase.next
+	if s.At > phase.at {
+		after = phase.started
+	}
+	if err := after.await(ctx, s.At-phase.at); err != nil {
+		return err
+	}
+	if err := wait(ctx, zero, s.At); err != nil {
+		return err
+	}
+	struck := time.Now()
+	if err := f.Begin(ctx, zero, rec); err != nil {
+		return err
+	}
+	phase.began.set()
+	interrupted := wait(ctx, struck, s.For)
+	if interrupted == nil && s.At <= phase.at && phase.at < s.end() {
+		interrupted = phase.ended.await(ctx, 0)
+	}
+	return errors.Join(interrupted, f.End(ctx, zero, rec))
+}

@@ -22,5 +22,14 @@ func newEvictJob(s Spec, w System) (Injector, error) {
 	if w.Redis == nil {
 		return nil, errNoRedis
 	}
-	return &jobInjector{every: evictEvery, do: func(ctx context.Context) (int64, error) { return w.Redis.Evict(ctx, s.shareOrAll(), s.By) }}, nil
+	// To evict all keys strikes the server, as a restart does: later requests meet an empty Redis, even if it had no key.
+	var least int64
+	if s.shareOrAll() == 1 && s.By == 0 {
+		least = 1
+	}
+	return &jobInjector{every: evictEvery, do: func(ctx context.Context) (int64, error) {
+		hits, err := w.Redis.Evict(ctx, s.shareOrAll(), s.By)
+		hits, least = max(hits, least), 0
+		return hits, err
+	}}, nil
 }

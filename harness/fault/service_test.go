@@ -138,6 +138,19 @@ func TestRedisForgetsAShareOfItsKeysOrItsLocks(t *testing.T) {
 	}
 }
 
+func TestOnlyAnEvictionOfAllKeysStrikesAnEmptyRedis(t *testing.T) {
+	server := openRedis(t)
+	for share, want := range map[float64]int64{0: 1, 0.5: 0} {
+		evict, err := newEvictJob(Spec{Share: share}, System{Redis: server})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if hits, err := evict.(*jobInjector).do(t.Context()); err != nil || hits != want {
+			t.Errorf("share %v: %d hits, want %d (%v)", share, hits, want, err)
+		}
+	}
+}
+
 // speak sends one inline command and gives the first piece of the answer.
 func speak(t *testing.T, server *redis.Server, command string) string {
 	t.Helper()

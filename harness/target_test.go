@@ -134,7 +134,11 @@ func TestAServiceThatBreaksOneRowOfItsProfileIsConvictedOfThatRow(t *testing.T) 
 			tested[row] = true
 			t.Run(profile+"/"+string(situation), func(t *testing.T) {
 				t.Parallel()
-				run := storm(t, profiled(t, profile, string(situation)), scenarioOf(situation))
+				var stated []string // the service loses what its profile leaves open, so the file must demand it
+				if p := promises.Promise(situation); p.Or != contract.Unstated || p.Does == contract.Replays && len(p.Status) > 0 {
+					stated = []string{"malformed_key:", string(situation) + ": {does: replays}, malformed_key:"}
+				}
+				run := storm(t, profiled(t, profile, string(situation), stated...), scenarioOf(situation))
 				if got := violated(run); !slices.Contains(got, situation.Invariant()) {
 					t.Errorf("violated %v, want %s: %+v", got, situation.Invariant(), run.Verdict)
 				}

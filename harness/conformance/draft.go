@@ -21,7 +21,7 @@ import (
 )
 
 // Draft is the version that the requirements are taken from.
-const Draft = "draft-ietf-httpapi-idempotency-key-header-09"
+const Draft = contract.Draft
 
 // service is what is known of the service under test.
 type service struct {

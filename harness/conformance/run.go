@@ -59,13 +59,13 @@ func Run(ctx context.Context, postgres *testbed.Postgres, o Options) (verdict.Co
 		raw = target.KeyUUID4
 	}
 
-	// The draft leaves it open how a retry repeats the first answer, what makes two bodies the same, and what happens without the store.
+	// The profile is the reading of the draft. Nothing is sent for the rows that no requirement asks about.
 	o.Target = o.Target.WithOtherBodies()
 	declared := &o.Target.Answers
 	declared.Executed, declared.Replayed, declared.InFlight, declared.Mismatch, declared.Failed = nil, nil, nil, nil, nil
 	o.Target.Key.Format = target.KeyQuoted
 	o.Target.Contract = target.Contract{
-		Profile: "ietf", Replay: target.Replay{Does: "replays", Status: []int{200, 201, 202, 204}, Marker: "none"},
+		Profile:          "ietf",
 		MismatchInFlight: anything, MalformedKey: anything, StoreDown: anything, Respelled: anything, Corrected: anything, OtherRequest: anything,
 	}
 	alone, err := o.play(ctx, postgres, "answers")

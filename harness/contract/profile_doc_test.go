@@ -32,6 +32,12 @@ At most one execution a key, and one execution behind every 2xx, is judged in ev
 *executes*: as under a key of its own · *replays*: the first answer again, status and body · *refuses*: one of the statuses, and nothing is
 executed · *waits*: for the first request to end, and then as if it had come later · *separates*: executed as a request of its own, or refused as another one; never the first answer · *anything*: not stated
 
+Where a row has *or*, its source permits both. To demand one, state it: ` + "`after_5xx: {does: replays}`" + `. Likewise, ` + "`replay: {does: replays}`" + `
+demands the status of the first answer. [answers.md](answers.md) is for services whose status does not tell how a request ended.
+
+[` + "`idemstorm conformance`" + `](conformance.md) judges by the rows of ietf. A run asks one more thing than the draft: by replay-fidelity, a replay has the
+body and the headers of the first answer. ` + "`replay: {does: anything}`" + ` turns that off.
+
 This file is made from the tables in harness/contract: ` + "`go test ./harness/contract -run TestTheDocumentOfProfiles -update`" + `.
 `
 

@@ -13,7 +13,7 @@ var profileStripe = Profile{
 		{Situation: OtherRequest, Does: Refuses, Status: []int{400}, Source: "idempotent requests: parameters are compared"},
 		{Situation: OtherInFlight, Does: Refuses, Status: []int{400, 409}, Source: "idempotent requests: either comes first"},
 		{Situation: SameInFlight, Does: Refuses, Status: []int{409}, Source: "low-level errors"},
-		{Situation: AfterRefusal, Does: Replays, Source: "idempotent requests: regardless of success, once the endpoint has begun"},
+		{Situation: AfterRefusal, Does: Replays, Or: Executes, OrStatus: []int{400, 422}, Source: "idempotent requests: errors are stored, but a failed validation is not"},
 		{Situation: AfterFailure, Does: Replays, Source: "idempotent requests: 500 errors too"},
 		{Situation: KeyMissing, Does: Executes, Source: "idempotent requests: the header is optional"},
 		{Situation: KeyMalformed, Does: Refuses, Status: []int{400}, Source: "idempotent requests: up to 255 characters"},

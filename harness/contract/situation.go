@@ -3,6 +3,7 @@ package contract
 import (
 	"slices"
 	"strconv"
+	"strings"
 )
 
 // Situation is a state of a key in which a client sends a request. Each is a row of a profile.
@@ -82,6 +83,11 @@ type Promise struct {
 	Status    []int     `json:"status,omitempty"` // allowed statuses; none: any 2xx if it executes, that of the first answer if it replays
 	Code      string    `json:"code,omitempty"`   // of a refusal: the JSON member "error"; "" allows any
 	Source    string    `json:"-"`                // section of the profile's source, for the documentation
+
+	// Or is a second treatment that the profile's source permits. OrStatus are the statuses of that refusal, or those of
+	// a first answer after which the request may be executed; none: any.
+	Or       Treatment `json:"or,omitempty"`
+	OrStatus []int     `json:"or_status,omitempty"`
 }
 
 // String is the promise in a few words.
@@ -96,6 +102,10 @@ func (p Promise) String() string {
 	if p.Code != "" {
 		text += " " + p.Code
 	}
+	if p.Or != Unstated {
+		other := Promise{Does: p.Or, Status: p.OrStatus}.String()
+		text += ", or " + strings.Replace(other, "executes with", "executes after", 1)
+	}
 	return text
 }
 
@@ -105,6 +115,11 @@ func (p Promise) Allows(status int) bool {
 		return slices.Contains(p.Status, status)
 	}
 	return p.Does == Refuses || Success(status)
+}
+
+// May reports whether the row permits a treatment as its second one, with or after this status.
+func (p Promise) May(t Treatment, status int) bool {
+	return p.Or == t && (len(p.OrStatus) == 0 || slices.Contains(p.OrStatus, status))
 }
 
 // choices are the treatments that a situation can have.

@@ -28,7 +28,7 @@ func acceptedBy(t *testing.T, in *Input, profile, sentence string) {
 	if err := yaml.Unmarshal([]byte(line), &file); err != nil {
 		t.Fatalf("%s: %v", line, err)
 	}
-	p, _ := contract.FindProfile(profile)
+	p, _ := findProfile(profile)
 	for situation, row := range file.Contract {
 		switch {
 		case row.Marker == "none":
@@ -58,8 +58,8 @@ func TestAQuestionOfTheContractSaysHowToAcceptTheAnswer(t *testing.T) {
 	}{
 		{"ietf", contract.FirstUse, []heard{probed(contract.FirstUse, 307, "")}},
 		{"stripe", contract.Repeated, second(contract.Repeated, 201, created)},
-		{"ietf", contract.Repeated, second(contract.Repeated, 200, created)},
-		{"ietf", contract.Repeated, second(contract.Repeated, 201, `{"id":2}`)},
+		{"exact", contract.Repeated, second(contract.Repeated, 200, created)},
+		{"exact", contract.Repeated, second(contract.Repeated, 201, `{"id":2}`)},
 		{"ietf", contract.Repeated, second(contract.Repeated, 409, "")},
 		{"adr0138", contract.OtherRequest, second(contract.OtherRequest, 422, `{"error":"other"}`)},
 		{"ietf", contract.OtherRequest, second(contract.OtherRequest, 201, created)},
@@ -69,7 +69,7 @@ func TestAQuestionOfTheContractSaysHowToAcceptTheAnswer(t *testing.T) {
 		{"ietf", other, []heard{during(probed(other, 201, created), 300), ofOther(probed(other, 423, ""))}},
 		{"ietf", contract.AfterRefusal, after(contract.AfterRefusal, 402, 409, "")},
 		{"adr0138", contract.AfterRefusal, after(contract.AfterRefusal, 402, 402, "sorry")},
-		{"ietf", contract.AfterFailure, after(contract.AfterFailure, 500, 201, created)},
+		{"exact", contract.AfterFailure, after(contract.AfterFailure, 500, 201, created)},
 		{"ietf", contract.KeyMissing, []heard{probed(contract.KeyMissing, 201, created)}},
 		{"stripe", contract.KeyMissing, []heard{probed(contract.KeyMissing, 400, "")}},
 		{"ietf", contract.KeyMalformed, []heard{probed(contract.KeyMalformed, 201, created)}},

@@ -50,8 +50,8 @@ func (ix *index) judgeProbeAnswers(p contract.Promise, res *result) {
 	// Some situations begin with a request that must succeed, be refused or fail. The target file names its body.
 	class, field := 0, ""
 	if p.Situation == contract.Respelled && p.Does == contract.Replays { // it is a repeated request
-		p = ix.contract.Promise(contract.Repeated)
-		p.Situation = contract.Respelled
+		repeated := ix.contract.Promise(contract.Repeated)
+		p.Does, p.Status, p.Code = repeated.Does, repeated.Status, repeated.Code
 	}
 	switch p.Situation {
 	case contract.Repeated, contract.OtherRequest, contract.OtherUser, contract.SimilarKey, contract.Respelled, contract.DifferentRequest:
@@ -89,6 +89,9 @@ func (ix *index) judgeProbeAnswers(p contract.Promise, res *result) {
 		if p.Situation == contract.OtherRequest && op.special.differs != "" && a.status/100 == 4 {
 			continue // two bodies were mixed: the service may refuse what came out, whatever the key
 		}
+		if p.Situation == contract.OtherUser && op.special.differs != "" && !a.acked() {
+			continue // the same body: the first user may have taken the last of something
+		}
 		if unavailable(a) && !slices.Contains(p.Status, int(a.status)) {
 			res.doubt = fmt.Sprintf("operation %d was answered %d, which does not show how the server treats keys", op.id, a.received)
 			continue
@@ -98,6 +101,9 @@ func (ix *index) judgeProbeAnswers(p contract.Promise, res *result) {
 			continue
 		}
 		res.countChecked()
+		if ix.isSecondTreatment(p, a, first) {
+			continue
+		}
 		seen := ""
 		switch p.Does {
 		case contract.Executes:
@@ -122,6 +128,20 @@ func (ix *index) judgeProbeAnswers(p contract.Promise, res *result) {
 			res.addViolation(v)
 		}
 	}
+}
+
+// isSecondTreatment says whether an answer shows the other treatment that a row permits.
+func (ix *index) isSecondTreatment(p contract.Promise, a, first *attempt) bool {
+	if first == nil || a.marked {
+		return false
+	}
+	if p.May(contract.Executes, int(first.status)) { // it fails in the same way, or succeeds this time
+		return a.status == first.status || a.acked() && !ix.hasNoEffect(a.op.scope)
+	}
+	// A request that is spelled in another way is refused like any other request.
+	other := ix.contract.Promise(contract.OtherRequest)
+	return p.May(contract.Refuses, int(a.status)) ||
+		p.Or == contract.Refuses && other.Does == contract.Refuses && !a.acked() && notRefused(other, a) == ""
 }
 
 // unavailable says whether the answer may come from a proxy or a limiter, at any time.

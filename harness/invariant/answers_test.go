@@ -27,10 +27,23 @@ type heard struct {
 	forMS     int64
 }
 
+// findProfile knows one more profile than target files do. "exact" is ietf for a service that states that it repeats
+// every first answer as it was.
+func findProfile(name string) (contract.Profile, bool) {
+	if name != "exact" {
+		return contract.FindProfile(name)
+	}
+	p, known := contract.FindProfile("ietf")
+	for _, s := range []contract.Situation{contract.Repeated, contract.AfterRefusal, contract.AfterFailure, contract.Respelled} {
+		p = p.With(contract.Promise{Situation: s, Does: contract.Replays})
+	}
+	return p, known
+}
+
 // situation is the history of one key of somebody else's endpoint.
 func situation(t *testing.T, profile string, rows int, list ...heard) Input {
 	t.Helper()
-	p, known := contract.FindProfile(profile)
+	p, known := findProfile(profile)
 	if !known {
 		t.Fatalf("no profile %s", profile)
 	}
@@ -111,7 +124,7 @@ func TestAnAnswerIsJudgedByTheRowOfItsSituation(t *testing.T) {
 		{"a marked replay", "stripe", contract.Repeated, []heard{begins(contract.Repeated), marked(probed(contract.Repeated, 201, created))}, verdict.Held, ""},
 		{"a replay without its mark", "stripe", contract.Repeated, []heard{begins(contract.Repeated), probed(contract.Repeated, 201, created)}, verdict.Violated, ""},
 		{"a replay that needs no mark", "ietf", contract.Repeated, []heard{begins(contract.Repeated), probed(contract.Repeated, 201, created)}, verdict.Held, ""},
-		{"a replay that says something else", "ietf", contract.Repeated, []heard{begins(contract.Repeated), probed(contract.Repeated, 201, `{"id":2}`)}, verdict.Violated, ""},
+		{"a replay that says something else", "exact", contract.Repeated, []heard{begins(contract.Repeated), probed(contract.Repeated, 201, `{"id":2}`)}, verdict.Violated, ""},
 		{"a first request that was refused", "ietf", contract.Repeated, []heard{{spelling: contract.Repeated.First(), status: 400}, probed(contract.Repeated, 400, "")}, verdict.Inconclusive, "check that field"},
 		{"another body refused by its code", "adr0138", contract.OtherRequest, []heard{begins(contract.OtherRequest), ofOther(probed(contract.OtherRequest, 422, code))}, verdict.Held, ""},
 		{"another body refused by another code", "adr0138", contract.OtherRequest, []heard{begins(contract.OtherRequest), ofOther(probed(contract.OtherRequest, 422, `{"error":"invalid"}`))}, verdict.Violated, ""},
@@ -123,13 +136,13 @@ func TestAnAnswerIsJudgedByTheRowOfItsSituation(t *testing.T) {
 		{"another body let in", "ietf", other, []heard{during(probed(other, 201, created), 300), ofOther(during(probed(other, 201, created), 301))}, verdict.Violated, ""},
 		{"another user's own order", "ietf", contract.OtherUser, []heard{begins(contract.OtherUser), {spelling: contract.OtherUser.Probe(), user: 2, status: 201, body: `{"id":2}`, executed: true}}, verdict.Held, ""},
 		{"another user's answer", "ietf", contract.OtherUser, []heard{begins(contract.OtherUser), {spelling: contract.OtherUser.Probe(), user: 2, status: 201, body: created}}, verdict.Violated, "with the answer of user 1"},
-		{"the first user again, after another", "ietf", contract.Repeated, []heard{begins(contract.OtherUser), {spelling: contract.Repeated.Probe(), status: 201, body: `{"id":2}`}}, verdict.Violated, "another body"},
+		{"the first user again, after another", "exact", contract.Repeated, []heard{begins(contract.OtherUser), {spelling: contract.Repeated.Probe(), status: 201, body: `{"id":2}`}}, verdict.Violated, "another body"},
 		{"a similar key of its own", "ietf", contract.SimilarKey, []heard{begins(contract.SimilarKey), {spelling: contract.SimilarKey.Probe(), key: "K", status: 201, executed: true}}, verdict.Held, ""},
 		{"a similar key taken for the first", "ietf", contract.SimilarKey, []heard{begins(contract.SimilarKey), {spelling: contract.SimilarKey.Probe(), key: "K", status: 201, body: created, differs: "a letter is different"}}, verdict.Violated, "After operation 1, a letter is different"},
 		{"a similar key refused", "ietf", contract.SimilarKey, []heard{begins(contract.SimilarKey), {spelling: contract.SimilarKey.Probe(), key: "K", status: 422}}, verdict.Violated, "422"},
 		{"a long key refused from the start", "stripe", contract.SimilarKey, []heard{{spelling: contract.SimilarKey.First(), status: 400}, {spelling: contract.SimilarKey.Probe(), key: "K", status: 400}}, verdict.Inconclusive, ""},
 		{"respelled and replayed", "ietf", contract.Respelled, []heard{begins(contract.Respelled), probed(contract.Respelled, 201, created)}, verdict.Held, ""},
-		{"respelled and refused", "ietf", contract.Respelled, []heard{begins(contract.Respelled), probed(contract.Respelled, 422, "")}, verdict.Violated, "422"},
+		{"respelled and refused", "exact", contract.Respelled, []heard{begins(contract.Respelled), probed(contract.Respelled, 422, "")}, verdict.Violated, "422"},
 		{"corrected and executed", "ietf", contract.Corrected, []heard{refused, {spelling: contract.Corrected.Probe(), request: "other", status: 201, executed: true}}, verdict.Held, ""},
 		{"corrected and refused as another", "ietf", contract.Corrected, []heard{refused, ofOther(probed(contract.Corrected, 422, ""))}, verdict.Held, ""},
 		{"corrected and given the stored refusal", "ietf", contract.Corrected, []heard{refused, ofOther(probed(contract.Corrected, 402, refused.body))}, verdict.Violated, "stored refusal"},

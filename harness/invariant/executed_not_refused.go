@@ -160,6 +160,7 @@ func (ix *index) executedLater(sc *scope, refused *attempt) bool {
 		}
 		later = later || a.sent > refused.done && a.mayClaim() && a.answer() != contract.AnswerRejected
 	}
-	row := ix.contract.Promise(contract.AfterRefusal).Does
-	return later && (row == contract.Executes || row == contract.Unstated || sc.disturbed || len(sc.faults) > 0 || refused.answer() == contract.AnswerPreviousFailed)
+	row := ix.contract.Promise(contract.AfterRefusal)
+	anew := row.Does == contract.Executes || row.Does == contract.Unstated || row.May(contract.Executes, int(refused.status))
+	return later && (anew || sc.disturbed || len(sc.faults) > 0 || refused.answer() == contract.AnswerPreviousFailed)
 }

@@ -29,7 +29,7 @@ func TestAReplayHasTheHeadersOfTheFirstAnswer(t *testing.T) {
 		{"a business header that changed", []heard{first("X-Fee: 1"), first("X-Fee: 2"), first("X-Fee: 2")}, verdict.Violated, "another value of the header X-Fee"},
 		{"a value that only one replay shows", []heard{first("X-Visit: 1"), first("X-Visit: 2")}, verdict.Held, ""},
 	} {
-		for _, profile := range []string{"ietf", "stripe"} { // without a marker, and with one
+		for _, profile := range []string{"exact", "stripe"} { // without a marker, and with one
 			var list []heard
 			for i, h := range c.answers {
 				h.marked, h.spelling, h.laterMS = i > 0 && profile == "stripe", contract.Repeated.Probe(), int64(10*i)

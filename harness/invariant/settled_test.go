@@ -19,6 +19,7 @@ type reply struct {
 	status     int
 	body       string
 	marked     bool
+	headers    []string
 	settle     bool
 }
 
@@ -33,7 +34,7 @@ func replies(c contract.Contract, rows int, list ...reply) Input {
 				ID: r.op + 1, Route: contract.ServiceRoute, User: 1, Method: "POST", Path: "/orders", Keys: []string{"k"}, Key: "k", Request: "r" + r.request,
 			})
 		}
-		a := history.Attempt{Op: r.op + 1, N: len(events) + 1, SentNS: r.sent * ms, DoneNS: r.done * ms, Outcome: history.Returned, Status: r.status, Marked: r.marked, Body: []byte(r.body), Settle: r.settle}
+		a := history.Attempt{Op: r.op + 1, N: len(events) + 1, SentNS: r.sent * ms, DoneNS: r.done * ms, Outcome: history.Returned, Status: r.status, Marked: r.marked, Headers: r.headers, Body: []byte(r.body), Settle: r.settle}
 		if r.status == 0 {
 			a.Outcome = history.Lost
 		}
@@ -48,7 +49,7 @@ func replies(c contract.Contract, rows int, list ...reply) Input {
 }
 
 func profile(name string, rows ...contract.Promise) contract.Contract {
-	p, _ := contract.FindProfile(name)
+	p, _ := findProfile(name)
 	p = p.With(rows...)
 	return oneEndpoint(contract.Spec{Profile: &p}).Contract()
 }
@@ -194,7 +195,7 @@ func TestARefusalIsHeldAgainstWhatWasExecuted(t *testing.T) {
 		{"a completed key is refused by the replay row", profile("ietf", refuses(contract.Repeated, 410)), 1, []reply{success, refused(110, 120, 410)}, verdict.Held},
 		{"too many requests", profile("ietf"), 1, []reply{success, refused(10, 20, 429)}, verdict.Held},
 		{"out of service for a moment", profile("ietf"), 1, []reply{success, refused(10, 20, 503)}, verdict.Held},
-		{"refused for good, then executed", profile("ietf"), 1, []reply{first(402), second}, verdict.Violated},
+		{"refused for good, then executed", profile("exact"), 1, []reply{first(402), second}, verdict.Violated},
 		{"refused, then executed anew by right", anew, 1, []reply{first(402), second}, verdict.Held},
 		{"refused, and executed by the same request", anew, 1, []reply{first(402)}, verdict.Violated},
 		{"executed, and its failure stored for good", profile("ietf"), 1, []reply{first(500), atLast(0, 500, poor)}, verdict.Violated},

@@ -5,6 +5,7 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -136,6 +137,18 @@ func TestTLSWorks(t *testing.T) {
 		op := r.ops[id+1]
 		if a, _ := l.attempt(r.ctx, attemptPlan{op: &op, n: 1}); a.Outcome != history.Returned {
 			t.Fatalf("%+v", a)
+		}
+	}
+}
+
+func TestAnAnswerIsRecordedAsItCame(t *testing.T) {
+	for _, status := range []int{200, 400} {
+		c := contract.Spec{}.Contract()
+		c.Meanings.TryAgain = []contract.Match{{Header: map[string]string{"x-limit-hit": "*"}}}
+		text := "HTTP/1.1 " + strconv.Itoa(status) + " x\r\nX-Limit-Hit: 1\r\nDate: now\r\n\r\n" + `{"success":false}`
+		got, err := newAnswerReader(strings.NewReader(text)).read("POST", &c)
+		if err != nil || got.status != status || strings.Join(got.headers, ";") != "X-Limit-Hit: 1" {
+			t.Errorf("%d: %+v, %v", status, got, err)
 		}
 	}
 }

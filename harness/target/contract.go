@@ -91,7 +91,8 @@ func (c Contract) profile() contract.Profile {
 		case "":
 			promise.Does = usual.Does
 		}
-		if promise.Does == usual.Does && len(promise.Status) == 0 {
+		sameStatus := row.Does == string(contract.Replays) // as the first answer, unless the row lists others
+		if promise.Does == usual.Does && len(promise.Status) == 0 && !sameStatus {
 			promise.Status = usual.Status
 			if promise.Code == "" {
 				promise.Code = usual.Code

@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"bytes"
 	"maps"
 	"net/http"
 	"slices"
@@ -71,12 +72,15 @@ var probes = map[contract.Situation]func(b *builder, client int){
 	},
 	contract.OtherUser: func(b *builder, client int) {
 		o := b.as(b.accounts[0].ID, b.fresh(false))
-		first := b.first(o, contract.OtherUser, client)
 		other := b.as(b.accounts[1].ID, o)
 		if b.contract.Promise(contract.OtherUser).Does == contract.Executes {
+			same := other
 			other = b.withNewValues(other) // the first user may have taken the last of something, such as a seat
+			if same.Path != other.Path || !bytes.Equal(same.Body, other.Body) {
+				b.sameFromOtherUser(client)
+			}
 		}
-		other.After = first
+		other.After = b.first(o, contract.OtherUser, client)
 		o.After = b.probe(other, contract.OtherUser, client)
 		o.Differs = "the first user sends the key again"
 		b.probe(o, contract.Repeated, client)
@@ -143,6 +147,15 @@ var probes = map[contract.Situation]func(b *builder, client int){
 			b.probe(o, contract.Respelled, client)
 		}
 	},
+}
+
+// sameFromOtherUser lets two users send one request under one key. If keys leak between users, only an equal request
+// gets the first user's answer: another one is refused as a mismatch.
+func (b *builder) sameFromOtherUser(client int) {
+	o := b.as(b.accounts[0].ID, b.fresh(false))
+	other := b.as(b.accounts[1].ID, o)
+	other.After, other.Differs = b.first(o, contract.OtherUser, client), "only the user is different"
+	b.probe(other, contract.OtherUser, client)
 }
 
 // has says whether an endpoint of the mix has a request of each kind.

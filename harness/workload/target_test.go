@@ -87,21 +87,23 @@ func TestSituationsShareNoKey(t *testing.T) {
 }
 
 // The first user may have taken the last of something. Where users share their keys, the second one repeats the request.
-func TestAnotherUserAsksForSomethingElseUnderTheKeyUnlessKeysAreShared(t *testing.T) {
-	for change, same := range map[string]bool{"": false, ", other_user: {does: replays}": true} {
+func TestAnotherUserSendsTheSameRequestAndUnlessKeysAreSharedAnother(t *testing.T) {
+	for change, different := range map[string]int{"": 3, ", other_user: {does: replays}": 0} {
 		bodies := map[string][]string{}
 		for o := range mustPlan(t, Phase{Shape: "situations", Keys: 3, Clients: 4}, "[400]}}", "[400]}"+change+"}").Operations() {
 			if o.Spelling == contract.OtherUser.First() || o.Spelling == contract.OtherUser.Probe() {
 				bodies[o.Key] = append(bodies[o.Key], string(o.Body))
 			}
 		}
+		equal := map[bool]int{}
 		for key, sent := range bodies {
-			if len(sent) != 2 || (sent[0] == sent[1]) != same {
-				t.Errorf("%q: key %s: %q", change, key, sent)
+			if len(sent) != 2 {
+				t.Fatalf("%q: key %s: %q", change, key, sent)
 			}
+			equal[sent[0] == sent[1]]++
 		}
-		if len(bodies) != 3 {
-			t.Errorf("%q: %d keys", change, len(bodies))
+		if equal[true] != 3 || equal[false] != different {
+			t.Errorf("%q: %d keys with equal bodies, %d with different ones", change, equal[true], equal[false])
 		}
 	}
 }

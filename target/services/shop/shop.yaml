@@ -15,6 +15,9 @@ users:
   - {name: ben, headers: {Authorization: Bearer ben}}
 contract:
   profile: ietf
+  replay: {does: replays}
+  respelled: {does: replays}
+  after_4xx: {does: replays}
   after_5xx: {does: executes}
 lock_lifetime: 2s
 evidence:

@@ -15,6 +15,9 @@ users:
   - {name: ben, headers: {Authorization: Bearer ben}}
 contract:
   profile: ietf
+  replay: {does: replays}
+  respelled: {does: replays}
+  after_4xx: {does: replays}
   in_flight: {does: waits}
   mismatch_in_flight: {does: waits}
   after_5xx: {does: executes}

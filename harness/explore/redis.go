@@ -103,7 +103,8 @@ func (s *redisStore) read(ctx context.Context, args []string) (c redisCommand, c
 		return c, false
 	}
 	has := func(flag string) bool { return slices.Contains(info.Flags, flag) }
-	blocks := has("blocking") && (!strings.HasPrefix(name, "xread") || slices.ContainsFunc(args, func(arg string) bool { return strings.EqualFold(arg, "block") }))
+	mayBlock := has("blocking") || slices.Contains(info.ACLFlags, "@blocking") // Redis 6 has only the category
+	blocks := mayBlock && (!strings.HasPrefix(name, "xread") || slices.ContainsFunc(args, func(arg string) bool { return strings.EqualFold(arg, "block") }))
 	script := isScript(name) && !strings.HasSuffix(name, "_ro")
 	c.writes, c.reads = has("write") || script, has("readonly") || name == "watch" || isScript(name)
 	c.free = s.free(args)

@@ -92,3 +92,10 @@ func TestEveryRedisDatabaseIsPutBack(t *testing.T) {
 		t.Errorf("the stock is %q, and %d keys are left in database 0", stock, left)
 	}
 }
+
+func TestARedisCommandThatWaitsIsNoStep(t *testing.T) {
+	stage, _ := redisStage(t)
+	if _, counts := stage.redis.read(t.Context(), []string{"BLPOP", "jobs", "0"}); counts {
+		t.Error("BLPOP would be held")
+	}
+}

@@ -141,6 +141,10 @@ func ReadCatalog(ctx context.Context, conn *pgx.Conn) (Catalog, error) {
 	var schema, name, other, otherSchema, text string
 	var is, flag bool
 	var list, read []string
+	functions := functionsSQL
+	if strings.HasPrefix(conn.PgConn().ParameterStatus("server_version"), "13.") { // it keeps every body as text
+		functions = strings.Replace(functions, "pg_get_function_sqlbody(p.oid), ", "", 1)
+	}
 	for _, query := range []struct {
 		sql  string
 		into []any
@@ -184,7 +188,7 @@ func ReadCatalog(ctx context.Context, conn *pgx.Conn) (Catalog, error) {
 				to.children = append(to.children, child{t, flag})
 			}
 		}},
-		{functionsSQL, []any{&name, &schema, &other, &text, &flag}, func() {
+		{functions, []any{&name, &schema, &other, &text, &flag}, func() {
 			c.functions[name] = append(c.functions[name], &function{schema: schema, language: other, body: text, trusted: flag})
 		}},
 		{builtinSQL, []any{&name, &flag}, func() { c.builtin[name] = flag }},

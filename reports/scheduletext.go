@@ -29,6 +29,10 @@ func WriteSchedule(w io.Writer, s *schedule.Schedule) error {
 	l.rows("", heads, nil)
 	marked := s.ViolationIndex()
 	for i := 0; i < len(s.Steps); i++ {
+		if s.Steps[i].Folded {
+			i += l.folded(i+1, s.Steps[i:]) - 1
+			continue
+		}
 		l.step(i+1, s.Steps[i], i == marked)
 		if skipped, text := again(s.Steps[:i+1], s.Steps[i+1:]); skipped > 0 {
 			cells := make([][]string, len(s.Actors))
@@ -130,6 +134,22 @@ func (l *laneText) step(number int, taken schedule.Taken, marked bool) {
 		cells[answer.Actor] = append(cells[answer.Actor], "= "+answerText(answer))
 	}
 	l.rows(fmt.Sprintf("%*d", numberCols-1, number), cells, taken.Blocked)
+}
+
+// folded writes one line for the folded steps of one actor with which steps begins, and returns their number.
+func (l *laneText) folded(number int, steps []schedule.Taken) (n int) {
+	actor := steps[0].Step.Actor
+	for ; n < len(steps) && steps[n].Folded && steps[n].Step.Actor == actor; n++ {
+		if step := steps[n].Step; step.Kind == schedule.Execute {
+			l.ran[[2]int{actor, step.Conn}] = number + n
+		}
+	}
+	cells := make([][]string, len(l.names))
+	if cells[actor] = []string{"… 1 step"}; n > 1 {
+		cells[actor][0] = fmt.Sprintf("… %d steps", n)
+	}
+	l.rows("", cells, steps[0].Blocked)
+	return n
 }
 
 // rows writes the cells side by side; a lane that waits shows it on every line.

@@ -24,6 +24,7 @@ type Result struct {
 	Steps       int            `json:"steps"`                 // of the longest schedule
 	Compared    int            `json:"compared,omitempty"`    // schedules whose changes were compared with those of one execution
 	OneProcess  int            `json:"one_process,omitempty"` // schedules that were run once more with all requests in one process
+	Predicted   int            `json:"predicted,omitempty"`   // schedules that were played first, because their steps conflict
 	Violating   int            `json:"violating"`
 	First       int            `json:"first,omitempty"`          // number of the first violating schedule, from 1
 	FirstAfter  time.Duration  `json:"first_after_ns,omitempty"` // from the start of the search to that schedule's end
@@ -161,6 +162,9 @@ func (r Result) Claim() string {
 		played = "schedule"
 	}
 	how := fmt.Sprintf("%d %s run", r.Schedules, played)
+	if r.Predicted > 0 {
+		how += fmt.Sprintf(", %d of them predicted from conflicts", r.Predicted)
+	}
 	switch {
 	case r.Complete && r.Reduced:
 		how += "; the others have the same result as one of them"

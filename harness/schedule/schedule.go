@@ -25,6 +25,15 @@ type Schedule struct {
 	Breaks      int               `json:"breaks,omitempty"`  // number of the step that a drawing marks as the one that made it wrong, from 1
 	GaveUp      bool              `json:"gave_up,omitempty"` // a request waited for another one until it gave up
 	Outcome     Outcome           `json:"outcome"`
+	// Switches are the orderings that matter in a schedule of long requests. A replay follows them instead of Steps.
+	Switches []Switch `json:"switches,omitempty"`
+}
+
+// Switch gives the turn to another actor.
+type Switch struct {
+	After     string `json:"after"`               // a step, by actor, form and occurrence; "" is the beginning
+	To        int    `json:"to"`                  // the actor; -n is the n-th key that may expire
+	Overtakes bool   `json:"overtakes,omitempty"` // the step runs ahead of those that its request sends at the same time
 }
 
 // Taken is one released step of a schedule, with what it brought about.
@@ -35,6 +44,7 @@ type Taken struct {
 	Ended   []Ended   `json:"ended,omitempty"`
 	Blocked []Blocked `json:"blocked,omitempty"` // who waits afterwards
 	Answers []Answer  `json:"answers,omitempty"`
+	Folded  bool      `json:"folded,omitempty"` // the terminal only counts it
 }
 
 // ViolationIndex is the index of the step that caused the violation, or -1.

@@ -84,7 +84,8 @@ func (x *Exploration) judged(ctx context.Context, search searchFunc) (schedule.R
 		x.findOtherStores()
 	}
 	j := x.judgeWhole()
-	result.Afterwards, result.Assumed, result.NotChecked = append(result.Afterwards, j.Violated...), j.Assumed, j.NotChecked
+	result.Afterwards, result.Assumed = append(result.Afterwards, j.Violated...), j.Assumed
+	result.NotChecked = append(result.NotChecked, j.NotChecked...)
 	open := slices.Concat(x.judge.Unsettled(), x.notSeen(result), x.describeLateEffects(), x.notCounted(), j.Open, x.unclear, x.findUpsertRaces(ctx))
 	if x.combination != nil {
 		open = append(open, x.combination.open()...)

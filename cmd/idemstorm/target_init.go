@@ -76,7 +76,7 @@ func readOpenAPI(file, operation string) (target.Draft, error) {
 	d := target.Draft{
 		Name: reportName(o.Title), Method: o.Method, Path: o.Path, Body: o.Body, Header: o.Header, Auth: o.Auth,
 		KeyIn: o.KeyIn, KeyName: o.KeyName,
-		Notes: append(o.Notes, "evidence: the document does not say where to count executions; write a source"),
+		Notes: o.Notes,
 	}
 	if o.KeyName != "" {
 		d.Notes = append(d.Notes, "key.name: it was chosen by its name")
@@ -150,6 +150,8 @@ func askUser(in io.Reader, out io.Writer) (d target.Draft, err error) {
 	d.Profile = ask("Profile: adr0138, ietf or stripe", "ietf")
 	if d.URL != "" && d.Database == "" {
 		d.Listing = ask("Path of a JSON array with one object for each execution, with the key in the field idempotency_key", "/internal/orders")
+	} else if d.URL == "" {
+		d.Executions = strings.TrimPrefix(ask("SQL query with one row for each execution and its key, or nothing to capture all changes", "nothing"), "nothing")
 	} else {
 		d.Executions = ask("SQL query with one row for each execution, with the key in the column key", "SELECT id, idempotency_key AS key FROM orders")
 	}

@@ -37,7 +37,7 @@ var draftFile embed.FS
 
 var draftTemplate = texttemplate.Must(texttemplate.New("draft.yaml").Funcs(texttemplate.FuncMap{"yaml": yamlText}).ParseFS(draftFile, "draft.yaml"))
 
-// Write writes a target file with comments. Load accepts it once a source of evidence is stated.
+// Write writes a target file with comments. That of a running service needs a source of evidence.
 func (d Draft) Write(w io.Writer) error {
 	for field, byDefault := range map[*string]string{
 		&d.Name: "my-service", &d.Method: "POST", &d.Path: "/orders", &d.Header: "Idempotency-Key", &d.Profile: "ietf",

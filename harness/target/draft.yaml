@@ -2,6 +2,7 @@
 {{- range .Notes}}
 # Check {{.}}
 {{- end}}
+version: 2
 name: {{yaml .Name}}
 {{- if .URL}}
 url: [{{yaml .URL}}]   # with several processes, list them all
@@ -43,6 +44,9 @@ contract:
 {{- if .Marker}}
   replay: {does: replays, marker: {{yaml .Marker}}}
 {{- end}}
+{{- if not (or .URL .Executions .Listing)}}
+# Idemstorm captures what requests change. For data that it cannot capture, see evidence in docs/target-file.md.
+{{- else}}
 evidence:   # one row, object or line for each execution
 {{- if .Executions}}
   executions: {{yaml .Executions}}
@@ -53,4 +57,5 @@ evidence:   # one row, object or line for each execution
   # executions: SELECT id, idempotency_key AS key FROM orders{{if .URL}}   # needs database.url{{end}}
   # http: {path: /internal/orders, key: idempotency_key}        # a JSON array
   # file: {path: service.log, pattern: 'charged (?P<key>\S+)'}  # lines of a log
+{{- end}}
 {{- end}}

@@ -286,10 +286,10 @@ func TestTheFrameworkOfAServiceIsRecognisedByItsFiles(t *testing.T) {
 	}
 }
 
-func TestADraftWithoutEvidenceAsksForIt(t *testing.T) {
+func TestOnlyTheDraftOfARunningServiceAsksForEvidence(t *testing.T) {
 	for _, url := range []string{"", "http://127.0.0.1:3000"} {
 		text := written(t, Draft{URL: url})
-		if _, err := Parse("t.yaml", text); err == nil || !strings.Contains(err.Error(), "evidence.executions: missing") {
+		if _, err := Parse("t.yaml", text); (err == nil) != (url == "") || err != nil && !strings.Contains(err.Error(), "evidence.executions: missing") {
 			t.Errorf("%v in\n%s", err, text)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/capture"
+	"github.com/idemstorm/idemstorm/harness/internal/effect"
 )
 
 const debits = 10_000
@@ -30,6 +31,17 @@ type sized struct {
 	debit   func()
 }
 
+// judgeDebits takes the changes for those of one operation less, so that one debit is too many.
+func judgeDebits(b *testing.B, changes []effect.Change) {
+	controls := []effect.Window{
+		{Kind: effect.Fresh, Changes: changes[:1]}, {Kind: effect.Repetition}, {Kind: effect.Fresh, Changes: changes[1:2]},
+	}
+	tested := effect.Window{Kind: effect.Tested, Changes: changes, Operations: effect.Operations{Done: debits - 1}}
+	if found := effect.Classify(effect.Facts{Controls: controls}).Compare(tested); len(found.Effects()) != 1 {
+		b.Fatalf("the double debit was not found: %+v", found)
+	}
+}
+
 // compareSizes takes turns between two stores, so that other work on the machine affects both.
 func compareSizes(b *testing.B, small, large sized) {
 	var opens, reads [2][]time.Duration
@@ -42,6 +54,7 @@ func compareSizes(b *testing.B, small, large sized) {
 			s.debit()
 			start := time.Now()
 			changes := r.read()
+			judgeDebits(b, changes)
 			if reads[i] = append(reads[i], time.Since(start)); len(changes) != debits {
 				b.Fatalf("%d changes, want %d", len(changes), debits)
 			}

@@ -1,6 +1,7 @@
 package effect
 
 import (
+	"fmt"
 	"math/big"
 	"strconv"
 )
@@ -85,4 +86,9 @@ func (m *Model) Quiet(w Window) bool {
 		}
 	}
 	return true
+}
+
+func notAttributed(p Place) string {
+	return fmt.Sprintf("%s also changes without a request, and the writes of requests cannot be told from the others. "+
+		"Stop that job during tests, or write not_compared: [%s]", p, p.Declaration())
 }

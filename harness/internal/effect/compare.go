@@ -50,6 +50,9 @@ func (c *comparer) compare(w *Window, find func(aspect) *mismatch) {
 		if found[a] != nil {
 			c.report(a, *found[a])
 		}
+		if c.got.unattributed[a.Place] && a.quantity.isSum() && c.counts(a) && talliesOf(c.fresh, a).all((*tally).updated) {
+			addLine(&c.result.Missing, notAttributed(a.Place))
+		}
 	}
 }
 

@@ -92,8 +92,7 @@ func (m *Model) addBackground(c *Comparison) {
 		case m.exempt(a), a.quantity != added && !idle.some(func(t *tally) bool { return t.existing }):
 		case mixed[a.Place] && !m.facts.Declared.Shared:
 			addLine(&m.repeated, a.String())
-			addLine(&c.Missing, fmt.Sprintf("%s also changes without a request, and the writes of requests cannot be told "+
-				"from the others. Stop that job during tests, or write not_compared: [%[1]s]", a.Place))
+			addLine(&c.Missing, notAttributed(a.Place))
 		default:
 			addLine(&c.NotChecked, fmt.Sprintf("the writes to %s that the service also makes without a request", a.Place))
 		}

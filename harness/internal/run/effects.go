@@ -143,11 +143,12 @@ func loadEffects(dir string) (facts effect.Facts, err error) {
 }
 
 // compareEffects compares the effects in a run directory. Runs of version 1 have no such file: their evidence holds the
-// results of their comparisons. If another run lacks it, its digests show that.
-func compareEffects(dir string) effect.Comparison {
+// results of their comparisons.
+func compareEffects(dir string, run verdict.Run) effect.Comparison {
+	_, written := run.Digests[fileEffects]
 	facts, err := loadEffects(dir)
 	switch {
-	case errors.Is(err, fs.ErrNotExist):
+	case errors.Is(err, fs.ErrNotExist) && !written:
 		return effect.Comparison{}
 	case err != nil:
 		return effect.Comparison{Missing: []string{"the captured changes could not be read: " + err.Error()}}

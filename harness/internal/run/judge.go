@@ -77,7 +77,7 @@ func judge(dir string, run verdict.Run) (verdict.Run, error) {
 			}
 			return set, replays, ""
 		},
-		Effects: compareEffects(dir), Processes: run.Processes, Crashes: run.Crashes,
+		Effects: compareEffects(dir, run), Processes: run.Processes, Crashes: run.Crashes,
 		Claimed: scenario.Invariants, Limits: invariant.Limits{Recovery: cmp.Or(promised.Recovery, scenario.Settle.Within), Loss: scenario.Loss()},
 	}, &run)
 	invariant.JudgeLatency(scenario.Gates, &run)

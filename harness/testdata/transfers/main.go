@@ -3,6 +3,7 @@ package main
 
 import (
 	"context"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 	"log"
 	"net/http"
 	"os"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"sync"
@@ -43,8 +45,10 @@ type service struct {
 	each   string // SQL that every request executes, also a duplicate
 	before string // SQL before the transaction, so that a duplicate or a retry executes it again
 	once   string // SQL in the transaction
+	after  string // SQL after the transaction, which no retry executes
 	refuse string // SQL that is executed although the request is refused
 
+	keysDir  string   // has a file for each completed key, and outlives the database
 	answered sync.Map // ids by key, in the mode "remembers"
 }
 
@@ -54,12 +58,14 @@ func main() {
 		log.Fatal(err)
 	}
 	s := &service{pool: pool, mode: os.Getenv("MODE"), each: os.Getenv("EACH"), before: os.Getenv("BEFORE"), once: os.Getenv("ONCE"), refuse: os.Getenv("REFUSE")}
+	s.after, s.keysDir = os.Getenv("AFTER"), os.Getenv("KEYS_DIR")
 	if url := os.Getenv("REDIS_URL"); url != "" {
 		options, err := redis.ParseURL(url)
 		if err != nil {
 			log.Fatal(err)
 		}
 		s.coins = redis.NewClient(options)
+		s.coins.Eval(context.Background(), `for n = 1, tonumber(ARGV[1]) or 0 do redis.call("SET", "other:" .. n, n) end`, nil, os.Getenv("OTHER_KEYS"))
 		for n := range 1000 {
 			s.coins.SAdd(context.Background(), "codes", n)
 		}
@@ -89,7 +95,7 @@ func (s *service) handle(w http.ResponseWriter, r *http.Request) {
 		if request.Cents < 0 {
 			sql = s.refuse
 		}
-		if _, err := s.pool.Exec(r.Context(), sql); err != nil {
+		if _, err := s.pool.Exec(r.Context(), sql, pgx.NamedArgs{"key": request.Key}); err != nil {
 			log.Println(err)
 		}
 		if request.Cents < 0 {
@@ -133,6 +139,16 @@ func (s *service) handle(w http.ResponseWriter, r *http.Request) {
 func (s *service) pay(ctx context.Context, key string, cents int, answer func(id int)) (id int, err error) {
 	if known, found := s.answered.Load(key); found {
 		return known.(int), nil
+	}
+	if s.keysDir != "" {
+		file := filepath.Join(s.keysDir, fmt.Sprintf("%x", sha256.Sum256([]byte(key))))
+		if stored, err := os.Readlink(file); err == nil {
+			return strconv.Atoi(stored)
+		}
+		defer func() { _ = os.Symlink(strconv.Itoa(id), file) }()
+	}
+	if s.mode == "coins-each" {
+		s.coins.DecrBy(ctx, "coins:ann", int64(cents))
 	}
 	if s.mode == "tips" { // for each request, and for a payment
 		if _, err := s.pool.Exec(ctx, takeSQL, 10); err != nil {
@@ -232,6 +248,9 @@ func (s *service) pay(ctx context.Context, key string, cents int, answer func(id
 		}
 		return nil
 	})
+	if err == nil && claimed && s.after != "" {
+		_, err = s.pool.Exec(ctx, s.after, pgx.NamedArgs{"key": key})
+	}
 	if err == nil && s.mode == "books-later" {
 		_, err = s.pool.Exec(ctx, entrySQL, cents)
 	}

@@ -1,3 +1,4 @@
+version: 2
 name: payments
 start: {command: [python3, manage.py, runserver, --noreload, '{{port}}']}
 schema: {command: [python3, manage.py, migrate]}
@@ -5,5 +6,3 @@ request:
   path: /payments
   body: '{"cents": {{number:100-900}}}'
 contract: {profile: ietf}
-evidence:
-  executions: SELECT id, idempotency_key AS key FROM payments_payment

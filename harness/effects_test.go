@@ -35,7 +35,7 @@ var transferModes = map[string]struct{ run, explored string }{
 }
 
 // shortRace is the scenario race with a few keys.
-func shortRace(t *testing.T) scenarios.Scenario {
+func shortRace(t testing.TB) scenarios.Scenario {
 	t.Helper()
 	race, err := scenarios.Find("race")
 	if err != nil {

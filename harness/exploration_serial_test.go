@@ -114,7 +114,7 @@ func TestABalanceThatADuplicateChangesAgainIsFoundWithoutARule(t *testing.T) {
 			if got.Compared == 0 {
 				t.Errorf("%s: no balance was compared", path)
 			}
-		} else if got.Schedule == nil || !strings.HasPrefix(got.Schedule.Outcome.Violated[0].Sentence, "Accounts 1 ends with balance ") {
+		} else if got.Schedule == nil || !strings.HasPrefix(got.Schedule.Outcome.Violated[0].Sentence, "accounts.balance changed by ") {
 			t.Errorf("%s: %s, open %q: %+v", path, got.Sentence(), got.Open, got.Schedule)
 		}
 	}

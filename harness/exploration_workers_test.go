@@ -23,7 +23,7 @@ func TestWorkersCompareBalancesToo(t *testing.T) {
 	ended := make(chan error, 1)
 	go func() { ended <- workers.Work(working, queue.DSN, service) }()
 	result, err := workers.Explore(t.Context(), queue.DSN, service, explore.Options{Preemptions: 1, Symmetry: true}, func() {})
-	if err != nil || result.Schedule == nil || !result.Schedule.Outcome.Breaks(harness.Serializable) {
+	if err != nil || result.Schedule == nil || !result.Schedule.Outcome.Breaks("at-most-once") {
 		t.Errorf("%v: %s %q", err, result.Sentence(), result.Open)
 	}
 	stop()

@@ -46,9 +46,12 @@ func judgeEffects(c effect.Comparison) effectVerdict {
 		switch {
 		case d.Class == effect.Effect:
 			v.violations[id] = append(v.violations[id], effectViolation(d))
-		case c.Declared.Guess && guess.Harmless(d):
+		case c.Declared.Guess && guess.Harmless(d) && !d.In(c.Declared.Once):
 			v.assumed = schedule.AddNew(v.assumed, fmt.Sprintf(
 				"%s is bookkeeping. To confirm this, write %s. If it is an effect, write once: [%s]", d.Place, harmless, d.Declaration()))
+		case d.During == effect.Late:
+			v.doubts[id] = append(v.doubts[id], fmt.Sprintf(
+				"%s If requests cause this, write how long it takes, such as effects_within: 5s. Otherwise write %s", d.Sentence, harmless))
 		case d.Class == effect.Unproven:
 			v.doubts[id] = append(v.doubts[id], fmt.Sprintf("%s If requests may change it in different ways, write %s", d.Sentence, harmless))
 		default:

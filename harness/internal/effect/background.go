@@ -92,3 +92,32 @@ func notAttributed(p Place) string {
 	return fmt.Sprintf("%s also changes without a request, and the writes of requests cannot be told from the others. "+
 		"Stop that job during tests, or write not_compared: [%s]", p, p.Declaration())
 }
+
+func (m *Model) addBackground(c *Comparison) {
+	mixed := inAll(m.fresh, func(w *measured) map[Place]bool { return w.unattributed })
+	for _, a := range aspectsOf(m.idle...) {
+		idle := talliesOf(m.idle, a)
+		switch {
+		case m.exempt(a), a.quantity != added && !idle.some(func(t *tally) bool { return t.existing }):
+		case mixed[a.Place] && !m.facts.Declared.Shared:
+			addLine(&m.repeated, a.String())
+			addLine(&c.Missing, notAttributed(a.Place))
+		default:
+			addLine(&c.NotChecked, fmt.Sprintf("the writes to %s that the service also makes without a request", a.Place))
+		}
+	}
+}
+
+// addLate finds what requests change after the time that the controls have waited. It cannot be compared.
+func (m *Model) addLate(c *Comparison) {
+	late := m.measureAll(m.facts.Controls, Late)
+	for _, a := range aspectsOf(late...) {
+		seen := talliesOf(late, a)
+		counts := a.quantity == added || seen.some(func(t *tally) bool { return t.existing && t.nonzero() })
+		if !counts || m.exempt(a) || m.facts.Declared.Shared || talliesOf(m.fresh, a).all((*tally).nonzero) {
+			continue
+		}
+		addLine(&m.repeated, a.String())
+		c.add(Difference{Place: a.Place, During: Late, Sentence: fmt.Sprintf("%s changed long after the last answer.", a.Place)})
+	}
+}

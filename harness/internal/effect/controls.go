@@ -22,8 +22,9 @@ func (m *Model) NeedsCare() bool {
 		fresh := talliesOf(m.fresh, a)
 		return !m.exempt(a) && a.quantity == added && !fresh.constant()
 	}
+	rested := slices.ContainsFunc(m.facts.Controls, func(w Window) bool { return w.Kind == Late })
 	unsure := func(d Difference) bool {
-		return d.Class == Effect || !d.Steady || len(m.repetitions) < 2 && len(m.idle) == 0
+		return d.Class == Effect || !d.Steady || len(m.repetitions) < 2 && !rested
 	}
 	return slices.ContainsFunc(m.controls.Differences, unsure) || slices.ContainsFunc(m.usual, uneven)
 }
@@ -61,6 +62,7 @@ func (m *Model) compareControls() Comparison {
 		}
 	}
 	m.addBackground(&c)
+	m.addLate(&c)
 	if m.expiring {
 		addLine(&c.NotChecked, "the values of Redis keys that expire. If one holds an effect, name it under once")
 	}
@@ -82,21 +84,6 @@ func (m *Model) hasEffect() bool {
 		again := talliesOf(m.repetitions, a).some((*tally).nonzero)
 		return counts && !again && !m.exempt(a) && !m.keepsAnswers(a.Table) && fresh.all((*tally).nonzero)
 	})
-}
-
-func (m *Model) addBackground(c *Comparison) {
-	mixed := inAll(m.fresh, func(w *measured) map[Place]bool { return w.unattributed })
-	for _, a := range aspectsOf(m.idle...) {
-		idle := talliesOf(m.idle, a)
-		switch {
-		case m.exempt(a), a.quantity != added && !idle.some(func(t *tally) bool { return t.existing }):
-		case mixed[a.Place] && !m.facts.Declared.Shared:
-			addLine(&m.repeated, a.String())
-			addLine(&c.Missing, notAttributed(a.Place))
-		default:
-			addLine(&c.NotChecked, fmt.Sprintf("the writes to %s that the service also makes without a request", a.Place))
-		}
-	}
 }
 
 // firstOf finds the fresh control of the request that a window repeats; nil if there is none.

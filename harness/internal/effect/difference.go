@@ -16,7 +16,7 @@ const (
 type Difference struct {
 	Place
 	Class          Class
-	During         Kind // Repetition, Refusal or Tested
+	During         Kind // of the window that shows it
 	More           bool // more was done than one execution does, and not less
 	Sentence       string
 	Expected, Seen string

@@ -13,6 +13,7 @@ type Kind string
 // The kinds of windows. All but Tested are controls.
 const (
 	Idle       Kind = "idle"       // nothing
+	Late       Kind = "late"       // nothing, but earlier requests may still be at work
 	Fresh      Kind = "fresh"      // one request under a new key
 	Repetition Kind = "repetition" // a request that was answered before
 	Refusal    Kind = "refusal"    // a request that the service refuses

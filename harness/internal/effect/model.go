@@ -30,7 +30,7 @@ type Model struct {
 	numbering    map[Place]bool  // holds the id of a new row: it hands out ids, or points to the latest
 	copied       map[Place]bool  // a new row has its value in another column
 	overwritten  map[Place]bool  // requests give one row new values again and again
-	repeated     []string        // places that repetitions change
+	repeated     []string        // places that cannot be compared, mostly because repetitions change them
 	usual        []aspect        // of the fresh controls
 
 	controls Comparison // what the controls alone show

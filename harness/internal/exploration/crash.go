@@ -201,6 +201,7 @@ func (x *Exploration) faults(names []string) (out []explore.Fault, err error) {
 			Name: killPostgres, Story: "PostgreSQL is killed before it has received the statement",
 			Strike: func(context.Context) error { return x.bed.Database.Cluster.Kill() },
 			Heal: func(ctx context.Context) error {
+				x.observer.NoteDatabaseCrash()
 				x.stage.DropConnection(ctx)
 				if err := errors.Join(x.judge.Close(ctx), x.bed.Database.Cluster.Restart(ctx)); err != nil {
 					return err

@@ -16,8 +16,8 @@ const (
 	moment  = 10 * time.Millisecond   // after an answer, in which a write that nobody waits for arrives
 	idleFor = 1200 * time.Millisecond // long enough for a job that runs every second
 
-	// LongestIdle bounds an idle control that lasts as long as a test did.
-	LongestIdle = 20 * time.Second
+	// longestIdle bounds an idle control that lasts as long as a test did.
+	longestIdle = 20 * time.Second
 )
 
 // Request is the request of a control, with its setup done.
@@ -56,32 +56,46 @@ func (o *Observer) Learn(ctx context.Context, prepare Prepare, further ...effect
 	}
 	sleep(ctx, service.Promptly)
 	tail := o.Take(ctx, effect.Tested)
-	if o.Model().Quiet(tail) && !o.Model().NeedsCare() {
+	// Without evidence, nothing else would show that a worker is still to act.
+	awaited := o.facts.Declared.NoEvidence && o.wait == 0 && (len(o.bed.Companions) > 0 || len(o.Model().Controls().Missing) > 0)
+	if o.Model().Quiet(tail) && !o.Model().NeedsCare() && !awaited {
 		return
 	}
-	o.Idle(ctx, max(idleFor, o.wait))
-	late := !o.Model().Quiet(tail)
+	rest := o.Idle(ctx, 0)
+	late := !o.Model().Quiet(rest[0]) || !o.Model().Quiet(tail)
+	if awaited && !late {
+		o.NotChecked("work that comes more than a second after its answer; effects_within says how long to wait for it")
+	}
 	if !late && !o.Model().NeedsCare() {
 		return
 	}
 	o.Update(func(f *effect.Facts) {
-		f.Controls = slices.DeleteFunc(f.Controls, func(w effect.Window) bool { return w.Kind != effect.Idle })
+		f.Controls = slices.DeleteFunc(f.Controls, func(w effect.Window) bool { return w.Kind != effect.Idle && w.Kind != effect.Late })
 		f.Declared.Deferred = f.Declared.Deferred || late
 	})
-	if late {
-		o.wait = max(o.wait, 2*service.Promptly)
+	if late { // a worker that polls may have been early by chance
+		o.wait = max(o.wait, idleFor+service.Promptly)
 	}
 	o.send(ctx, prepare, slices.Concat(further, careful), max(o.wait, service.Promptly/2))
 }
 
-// Idle records what the service changes without a request. It first lets earlier requests finish.
-func (o *Observer) Idle(ctx context.Context, d time.Duration) effect.Window {
-	sleep(ctx, max(o.wait, service.Promptly))
+// Idle sends no request for a while, and returns the windows. What changes only at first is late work of requests. What
+// goes on is the work of a job.
+func (o *Observer) Idle(ctx context.Context, d time.Duration) (windows []effect.Window) {
+	rest := func(kind effect.Kind, d time.Duration) {
+		sleep(ctx, min(d, longestIdle))
+		windows = append(windows, o.Take(ctx, kind))
+		o.AddControl(windows[len(windows)-1])
+	}
 	o.Take(ctx, effect.Tested)
-	sleep(ctx, min(max(d, idleFor), LongestIdle))
-	w := o.Take(ctx, effect.Idle)
-	o.AddControl(w)
-	return w
+	rest(effect.Late, max(o.wait, idleFor))
+	if quiet := o.Model().Quiet(windows[0]); !quiet || d > idleFor {
+		rest(effect.Idle, max(d, idleFor))
+	}
+	if !o.Model().Quiet(windows[0]) { // the job may run seldom
+		rest(effect.Idle, 4*idleFor)
+	}
+	return windows
 }
 
 // Confirm runs more controls after a difference, so that whatever recurs by count or by time shows in them too: as

@@ -260,3 +260,15 @@ func (o *Observer) Executions(ctx context.Context, key string) ([]evidence.Execu
 	}
 	return o.witness.Executions(key), nil
 }
+
+// NoteDatabaseCrash says what the capture misses when PostgreSQL is killed.
+func (o *Observer) NoteDatabaseCrash() {
+	const what = "rows that a crash of PostgreSQL removes from UNLOGGED tables"
+	switch {
+	case !o.bed.Target.MayLoseTables():
+	case o.facts.Declared.NoEvidence:
+		o.Missing(what + " cannot be captured; write evidence.executions")
+	default:
+		o.NotChecked(what + ", unless the evidence shows them")
+	}
+}

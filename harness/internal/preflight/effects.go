@@ -86,7 +86,7 @@ func (c *targetCheck) sendDuplicates(ctx context.Context, o *observe.Observer) [
 
 // propose proposes a declaration if a difference is ambiguous. Here names may help, because the user reads the proposal.
 func (c *targetCheck) propose(d effect.Difference) bool {
-	if d.Class != effect.Ambiguous {
+	if d.Class != effect.Ambiguous || d.During == effect.Late {
 		return false
 	}
 	p, otherwise := Proposal{"once", d.Declaration()}, "If it only counts or logs, name it under not_compared instead"

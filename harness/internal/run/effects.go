@@ -11,6 +11,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/evidence"
+	"github.com/idemstorm/idemstorm/harness/fault"
 	"github.com/idemstorm/idemstorm/harness/internal/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/journal"
 	"github.com/idemstorm/idemstorm/harness/internal/observe"
@@ -66,6 +67,9 @@ func (r *run) beginTraffic(ctx context.Context) error {
 		r.observer.SkipTraffic(ctx, "evidence.accounts shows the balances")
 	case len(r.Target.Setup) > 0 && r.observer.Wait() > 0:
 		r.observer.Drain(ctx, r.observer.Wait(), effectsAtMost)
+	}
+	if slices.ContainsFunc(r.Scenario.Faults, func(f fault.Spec) bool { return strings.HasPrefix(f.Kind, "postgres-") }) {
+		r.observer.NoteDatabaseCrash()
 	}
 	r.observer.Begin(ctx)
 	return nil

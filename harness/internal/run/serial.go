@@ -74,7 +74,9 @@ func (r *run) runSerial(ctx context.Context, operations sortedOperations, revers
 		r.observer.AddControl(control)
 	}
 	if j := invariant.JudgeEffects(r.observer.Model().CompareRun()); !reverse && len(j.Open) > 0 {
-		r.observer.AddControl(alone.observer.Idle(ctx, r.facts.Took))
+		for _, idle := range alone.observer.Idle(ctx, r.facts.Took) {
+			r.observer.AddControl(idle)
+		}
 	}
 	return nil
 }

@@ -72,6 +72,10 @@ func Start(ctx context.Context, log string) (s *Server, err error) {
 		"--port="+strconv.Itoa(s.port), "--bind-address="+loopback.Host, "--socket="+filepath.Join(s.folder.Path, "s"), "--init-file="+begin,
 		"--loose-mysqlx=OFF", // MySQL's X Plugin ignores --bind-address; "loose" lets MariaDB skip the option
 		"--character-set-server=utf8mb4", "--ssl-cert="+certificate, "--ssl-key="+certificate,
+		// The changes of the service are read from the binary log.
+		"--log-bin="+filepath.Join(s.folder.Path, "binlog"), "--server-id=1", "--sync-binlog=0", "--loose-binlog-format=ROW",
+		"--binlog-row-image=FULL", "--loose-binlog-row-metadata=FULL", "--loose-log-bin-trust-function-creators=1",
+		"--loose-gtid-mode=OFF", "--loose-enforce-gtid-consistency=OFF", // with them, MySQL refuses some statements
 		"--innodb-flush-log-at-trx-commit=0", "--innodb-lock-wait-timeout=3600", "--innodb-buffer-pool-size=64M", "--skip-name-resolve")})
 	if err != nil {
 		return s, err

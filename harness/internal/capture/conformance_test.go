@@ -105,7 +105,7 @@ func readBesideWriters(t *testing.T, r recorder, s store, id int) {
 	}
 }
 
-// inSQL runs a test in each kind of SQL database, with triggers and read-only.
+// inSQL runs a test in each kind of SQL database, with a log and read-only.
 func inSQL(t *testing.T, test func(*testing.T, session, capture.Options, effect.Store)) {
 	for _, readOnly := range []bool{false, true} {
 		run := func(name string, kind effect.Store, create func(testing.TB) string) {

@@ -5,7 +5,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
-	"maps"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -15,7 +15,8 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/effect"
 )
 
-// mysqlServer captures MySQL or MariaDB. Triggers write a log. A table that cannot get them is compared at each read.
+// mysqlServer captures MySQL or MariaDB. It reads the binary log, and compares the tables that the log does not show.
+// Triggers would change the insert id that the service gets.
 type mysqlServer struct {
 	db       *sql.DB
 	options  Options
@@ -23,10 +24,9 @@ type mysqlServer struct {
 	mariaDB  bool
 	begun    bool
 
-	definitions string                 // how often tables had been defined when they were last listed
-	tables      map[string]*mysqlTable // by name
-	layouts     map[string]*mysqlTable // by the tag that its triggers write
-	undeleted   map[string]bool        // entries of the log that were returned
+	log      *binlog                    // nil if all tables are compared
+	tables   map[string]*mysqlTable     // by name
+	prepared map[string][]effect.Change // XA transactions that the log has without their end
 }
 
 func newMySQL(o Options) (sqlBackend, error) {
@@ -34,8 +34,7 @@ func newMySQL(o Options) (sqlBackend, error) {
 	if err != nil {
 		return nil, err
 	}
-	// A trigger keeps the sql_mode of its creator, and this one turns no warning into an error. MySQL raises the
-	// timeout to one second.
+	// This sql_mode turns no warning into an error. MySQL raises the timeout to one second.
 	config.Params = map[string]string{"sql_mode": "''", "lock_wait_timeout": "0", "autocommit": "1"}
 	config.MultiStatements, config.InterpolateParams, config.Logger = false, true, &mysql.NopLogger{}
 	connector, err := mysql.NewConnector(config)
@@ -44,33 +43,91 @@ func newMySQL(o Options) (sqlBackend, error) {
 	}
 	return &mysqlServer{
 		db: sql.OpenDB(connector), options: o, database: config.DBName,
-		tables: map[string]*mysqlTable{}, layouts: map[string]*mysqlTable{}, undeleted: map[string]bool{},
+		prepared: map[string][]effect.Change{},
 	}, nil
 }
 
 func (s *mysqlServer) read(ctx context.Context) (changes []effect.Change, err error) {
-	for _, step := range []func(context.Context) ([]effect.Change, error){s.followTables, s.readCommitted} {
-		found, err := step(ctx)
-		if changes = append(changes, found...); err != nil {
-			return changes, fmt.Errorf("MySQL database %s: %w", s.database, err)
+	defer func() {
+		if err != nil {
+			err = fmt.Errorf("MySQL database %s: %w", s.database, err)
+		}
+	}()
+	if !s.begun {
+		if err := s.findLog(ctx); err != nil {
+			return nil, err
 		}
 	}
-	s.begun = true
-	return changes, nil
+	if s.log != nil {
+		if changes, err = s.readLog(ctx); err != nil {
+			return nil, err
+		}
+	}
+	if s.log == nil || !s.begun {
+		if err := s.followTables(ctx); err != nil {
+			return changes, err
+		}
+	}
+	if changes, err = s.appendCompared(ctx, changes); err == nil {
+		s.begun = true
+	}
+	return changes, err
 }
 
-// readCommitted reads the log, and the tables without triggers, in one snapshot.
-func (s *mysqlServer) readCommitted(ctx context.Context) (changes []effect.Change, err error) {
+// findLog chooses the binary log if it has whole rows with the names of their columns.
+func (s *mysqlServer) findLog(ctx context.Context) error {
+	is := map[string]string{}
+	err := eachRow(ctx, s.db, `SHOW GLOBAL VARIABLES WHERE variable_name IN
+		('version', 'log_bin_basename', 'binlog_format', 'binlog_row_image', 'binlog_row_metadata')`, func(v []string) error {
+		is[v[0]] = v[1]
+		return nil
+	})
+	s.mariaDB = strings.Contains(is["version"], "MariaDB")
+	complete := is["binlog_format"] == "ROW" && is["binlog_row_image"] == "FULL" && is["binlog_row_metadata"] == "FULL"
+	if path := is["log_bin_basename"]; path != "" && complete && !s.options.ReadOnly {
+		s.log = &binlog{folder: filepath.Dir(path), mariaDB: s.mariaDB}
+	}
+	return err
+}
+
+// followTables lists the tables, and decides which are compared.
+func (s *mysqlServer) followTables(ctx context.Context) error {
+	tables, err := s.listTables(ctx)
+	if err != nil {
+		return err
+	}
+	for name, t := range tables {
+		switch known := s.tables[name]; {
+		case t.sequence:
+		case known != nil:
+			t.rows = known.rows
+		case s.log == nil || t.versioned: // the log mixes the rows of such a table with their history
+			t.rows = rowSet{}
+		}
+	}
+	s.tables = tables
+	return nil
+}
+
+// appendCompared reads the compared tables in one snapshot.
+func (s *mysqlServer) appendCompared(ctx context.Context, changes []effect.Change) ([]effect.Change, error) {
+	var names []string
+	for name, t := range s.tables {
+		if t.rows != nil {
+			names = append(names, name)
+		}
+	}
+	if len(names) == 0 {
+		return changes, nil
+	}
+	slices.Sort(names)
 	tx, err := s.db.BeginTx(ctx, &sql.TxOptions{Isolation: sql.LevelRepeatableRead, ReadOnly: true})
 	if err != nil {
-		return nil, err
+		return changes, err
 	}
 	defer func() { _ = tx.Rollback() }() // it has changed nothing
-	for _, name := range slices.Sorted(maps.Keys(s.tables)) {
+	for _, name := range names {
 		t := s.tables[name]
-		if t.rows == nil {
-			continue
-		}
 		now, err := t.readRows(ctx, tx)
 		if err != nil {
 			return changes, err
@@ -80,67 +137,11 @@ func (s *mysqlServer) readCommitted(ctx context.Context) (changes []effect.Chang
 		}
 		t.rows = now
 	}
-	if s.options.ReadOnly {
-		return changes, nil
-	}
-	logged, err := s.readLog(ctx, tx)
-	if err == nil {
-		err = s.deleteReturned(ctx)
-	}
-	return append(changes, logged...), err
+	return changes, nil
 }
 
-func (s *mysqlServer) readLog(ctx context.Context, tx *sql.Tx) (changes []effect.Change, err error) {
-	var lost error
-	err = eachRow(ctx, tx, "SELECT id, tag, old_row, new_row FROM "+s.log()+" ORDER BY id", func(v []string) error {
-		id, t := v[0], s.layouts[v[1]]
-		if s.undeleted[id] {
-			return nil
-		}
-		if s.undeleted[id] = true; !s.begun {
-			return nil
-		}
-		if t == nil {
-			lost = errors.New("another recorder has replaced the triggers")
-			return nil
-		}
-		before, errBefore := t.decode(v[2])
-		after, errAfter := t.decode(v[3])
-		switch {
-		case errBefore != nil:
-			lost = errBefore
-		case errAfter != nil:
-			lost = errAfter
-		default:
-			changes = t.appendWrite(changes, id, before, after)
-		}
-		return nil
-	})
-	return changes, errors.Join(err, lost)
-}
-
-// deleteReturned deletes entries by their keys. A scan would wait for those of open transactions, and lock gaps.
-func (s *mysqlServer) deleteReturned(ctx context.Context) error {
-	if len(s.undeleted) == 0 {
-		return nil
-	}
-	tx, err := s.db.BeginTx(ctx, &sql.TxOptions{Isolation: sql.LevelReadCommitted})
-	if err != nil {
-		return err
-	}
-	defer func() { _ = tx.Rollback() }() // does nothing after the commit
-	const batch = 100
-	for ids := range slices.Chunk(slices.Sorted(maps.Keys(s.undeleted)), batch) {
-		const remove = "DELETE l FROM (SELECT %s AS id) AS r STRAIGHT_JOIN %s AS l FORCE INDEX (PRIMARY) ON l.id = r.id"
-		if _, err := tx.ExecContext(ctx, fmt.Sprintf(remove, strings.Join(ids, " AS id UNION ALL SELECT "), s.log())); err != nil {
-			return err
-		}
-	}
-	if err = tx.Commit(); err == nil {
-		s.undeleted = map[string]bool{}
-	}
-	return err
-}
+// remove has nothing to remove, and a running server cannot turn its log off.
+func (s *mysqlServer) remove(context.Context) error { return nil }
 
 func (s *mysqlServer) close(context.Context) error { return s.db.Close() }
 

@@ -6,15 +6,24 @@ import (
 	"fmt"
 	"maps"
 	"regexp"
+	"slices"
 	"strings"
+
+	"github.com/go-sql-driver/mysql"
 
 	"github.com/idemstorm/idemstorm/harness/internal/effect"
 )
 
+var systemDatabases = []string{"mysql", "sys", "information_schema", "performance_schema"}
+
+func (s *mysqlServer) inScope(schema string) bool {
+	return schema == s.database || s.options.Stores.Server && !slices.Contains(systemDatabases, schema)
+}
+
 // scope is the condition that a column names a database of the service.
 func (s *mysqlServer) scope(column string) string {
 	if s.options.Stores.Server {
-		return column + " NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema', '" + logDatabase + "')"
+		return column + " NOT IN ('" + strings.Join(systemDatabases, "', '") + "')"
 	}
 	return column + " = database()"
 }
@@ -29,9 +38,10 @@ func (s *mysqlServer) tableName(schema, name string) string {
 // listTables returns the readable tables. It joins their parts itself, since MariaDB does so slowly.
 func (s *mysqlServer) listTables(ctx context.Context) (map[string]*mysqlTable, error) {
 	tables := map[string]*mysqlTable{}
-	err := eachRow(ctx, s.db, `SELECT table_schema, table_name, engine FROM information_schema.tables
-		WHERE table_type IN ('BASE TABLE', 'SYSTEM VERSIONED') AND `+s.scope("table_schema"), func(v []string) error {
+	err := eachRow(ctx, s.db, `SELECT table_schema, table_name, engine, table_type FROM information_schema.tables
+		WHERE table_type IN ('BASE TABLE', 'SYSTEM VERSIONED', 'SEQUENCE') AND `+s.scope("table_schema"), func(v []string) error {
 		t := &mysqlTable{schema: v[0], bare: v[1], transactional: v[2] == "InnoDB"}
+		t.versioned, t.sequence = v[3] == "SYSTEM VERSIONED", v[3] == "SEQUENCE"
 		t.store, t.name = effect.MySQL, s.tableName(v[0], v[1])
 		tables[t.name] = t
 		return nil
@@ -47,10 +57,11 @@ func (s *mysqlServer) listTables(ctx context.Context) (map[string]*mysqlTable, e
 			return nil
 		})
 	}
-	add(`SELECT table_schema, table_name, column_name, data_type, column_key, extra FROM information_schema.columns
+	add(`SELECT table_schema, table_name, column_name, data_type, column_key, extra, character_set_name
+		FROM information_schema.columns
 		WHERE privileges LIKE '%select%' AND `+s.scope("table_schema")+` ORDER BY ordinal_position`,
 		func(t *mysqlTable, v []string) {
-			t.columns = append(t.columns, mysqlColumn{v[0], v[1]})
+			t.columns = append(t.columns, mysqlColumn{v[0], v[1], v[4]})
 			if v[2] == "PRI" {
 				t.key = append(t.key, v[0])
 			}
@@ -58,9 +69,6 @@ func (s *mysqlServer) listTables(ctx context.Context) (map[string]*mysqlTable, e
 				t.counter = v[0]
 			}
 		})
-	add(`SELECT event_object_schema, event_object_table, trigger_name FROM information_schema.triggers
-		WHERE trigger_name LIKE '`+triggerPrefix+`%' AND `+s.scope("event_object_schema"),
-		func(t *mysqlTable, v []string) { t.triggers = append(t.triggers, v[0]) })
 	if s.mariaDB { // where JSON is a text with a check
 		add(`SELECT constraint_schema, table_name, check_clause FROM information_schema.check_constraints
 			WHERE `+s.scope("constraint_schema"), func(t *mysqlTable, v []string) {
@@ -75,28 +83,16 @@ func (s *mysqlServer) listTables(ctx context.Context) (map[string]*mysqlTable, e
 	return tables, err
 }
 
-var defines = regexp.MustCompile(`(?i)\b(create|alter|rename|drop)\s`)
-
-// countDefinitions returns a text that changes whenever a table is defined. The server counts a statement when it
-// begins, so the text is "" while one may be running.
-func (s *mysqlServer) countDefinitions(ctx context.Context) (counts string, err error) {
-	err = eachRow(ctx, s.db, `SHOW GLOBAL STATUS LIKE 'Com\_%\_table'`, func(v []string) error {
-		if !strings.HasPrefix(v[0], "Com_show") {
-			counts += v[1] + " "
-		}
+// inUse returns the error of a lock timeout if a transaction uses the table. MySQL would take a second to say so, and
+// hold up the service meanwhile.
+func (s *mysqlServer) inUse(ctx context.Context, t *mysqlTable) error {
+	if s.mariaDB {
 		return nil
-	})
-	if err != nil || counts == s.definitions {
-		return counts, err
 	}
-	const statement = 7
-	err = eachRow(ctx, s.db, "SHOW FULL PROCESSLIST", func(v []string) error {
-		if defines.MatchString(v[statement]) {
-			counts = ""
-		}
-		return nil
-	})
-	return counts, err
+	return eachRow(ctx, s.db, `SELECT 1 FROM performance_schema.metadata_locks
+		WHERE object_type = 'TABLE' AND object_schema = ? AND object_name = ?`, func([]string) error {
+		return &mysql.MySQLError{Number: mysqlLockTimeout, Message: "the table is in use"}
+	}, t.schema, t.bare)
 }
 
 func (s *mysqlServer) skipIDs(ctx context.Context, name string, gap int) error {

@@ -15,13 +15,14 @@ type mysqlTable struct {
 	table
 	schema, bare  string
 	columns       []mysqlColumn
-	counter       string   // the column with AUTO_INCREMENT
-	transactional bool     // a rollback undoes its writes, as it does those of the log
-	triggers      []string // those of a recorder
-	rows          rowSet   // nil unless the table is compared
+	counter       string // the column with AUTO_INCREMENT
+	transactional bool   // a rollback undoes its writes
+	versioned     bool   // MariaDB keeps the history of its rows
+	sequence      bool   // of MariaDB, which stores it as a table; it is not captured
+	rows          rowSet // nil unless the table is compared
 }
 
-type mysqlColumn struct{ name, kind string }
+type mysqlColumn struct{ name, kind, charset string }
 
 func (t *mysqlTable) quoted() string { return quoted(t.schema, t.bare) }
 
@@ -60,8 +61,8 @@ func (c mysqlColumn) format() (sql string, value func(string) any) {
 // unreadable stands for a row that the server could not write down.
 const unreadable = "'?'"
 
-// encoding is the SQL for a row: each value as "length:bytes", or "-:" for NULL. JSON_OBJECT could fail the statement
-// of the service, and differs between the servers.
+// encoding is the SQL for a row: each value as "length:bytes", or "-:" for NULL. JSON_OBJECT differs between the
+// servers.
 func (t *mysqlTable) encoding(row string) string {
 	var values []string
 	for _, c := range t.columns {
@@ -87,8 +88,7 @@ func (t *mysqlTable) decode(encoded string) ([]byte, error) {
 		}
 		n, err := strconv.Atoi(length)
 		if err != nil || n < 0 || n > len(rest) {
-			return nil, fmt.Errorf("a row of %s could not be read: it is larger than max_allowed_packet, or a column "+
-				"was dropped or renamed during the test", t.name)
+			return nil, fmt.Errorf("a row of %s could not be read: it is larger than max_allowed_packet", t.name)
 		}
 		_, value := c.format()
 		row[c.name], encoded = value(rest[:n]), rest[n:]

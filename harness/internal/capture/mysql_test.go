@@ -1,6 +1,13 @@
 package capture_test
 
-import "testing"
+import (
+	"testing"
+
+	"go.uber.org/goleak"
+
+	"github.com/idemstorm/idemstorm/harness/evidence"
+	"github.com/idemstorm/idemstorm/harness/internal/capture"
+)
 
 func TestMySQLValuesDoNotDependOnTheSession(t *testing.T) {
 	db := connect(t, newMySQL(t)).do("CREATE TABLE `Odd ?%s` (a binary(2) PRIMARY KEY, b json, c timestamp(3) NULL," +
@@ -13,21 +20,83 @@ func TestMySQLValuesDoNotDependOnTheSession(t *testing.T) {
 		`"f":12345.67,"g":5,"h":7,"i":"x","j":14,"k":"010100000000000000000000000000000000000000","l'":""}`)
 }
 
-func TestMySQLReportsAWriteThatItsTriggerCouldNotRead(t *testing.T) {
-	db := connect(t, newMySQL(t)).do(`CREATE TABLE a (id int PRIMARY KEY, n int)`)
-	r := db.record()
-	db.do(`ALTER TABLE a DROP n; INSERT INTO a VALUES (1)`)
-	r.expectError("dropped or renamed")
-	db.do(`REPLACE INTO a VALUES (2)`)
-	r.expect(`a[2] > {"id":2}`)
+// Comments with M! run only in MariaDB, and those with a version of 8 only in MySQL.
+func TestMySQLLogHasTheValuesThatAQueryShows(t *testing.T) {
+	db := connect(t, newMySQL(t)).do(`CREATE TABLE a (id binary(3) PRIMARY KEY, y year, b bit(64), u bigint unsigned,
+		i tinyint, m mediumint unsigned, d decimal(40, 5), e enum('a', 'é') CHARACTER SET latin1, s set('a', 'b', 'c'),
+		j json, dt datetime(6), da date, ti time(2), f double, bl blob, c char(99), w text CHARACTER SET utf16,
+		v int AS (i + 1) /*M! , uu uuid, ip inet6, UNIQUE (bl) */ /*!80013 , INDEX ((i * 2)) */);
+		CREATE TABLE b (id int PRIMARY KEY, n int) /*M! WITH SYSTEM VERSIONING */; /*M! CREATE SEQUENCE q NOCACHE */`)
+	logged := db.record()
+	compared := record(t, capture.Options{Stores: evidence.Stores{SQL: db.dsn}, ReadOnly: true})
+	for _, sql := range []string{
+		`INSERT INTO a SET id = 'a', y = 2020, b = ~0, u = ~0, i = -1, m = 16777215, d = -12345678901234567890.001, e = 'é',
+			s = 'a,c', j = JSON_OBJECT('n', 12345678901234567890.10), dt = '2020-01-02 03:04:05.06', da = '2020-01-02',
+			ti = '-100:00:01.5', f = 0.1, bl = 'x', c = '€', w = 'é'
+			/*M! , uu = '01234567-89ab-4def-8123-456789abcd00', ip = '2001:db8::' */`,
+		`UPDATE a SET d = 0, j = JSON_SET(j, '$.n', 1), s = '', e = NULL`,
+		`DELETE FROM a`,
+		`INSERT INTO b VALUES (1, 1 /*M! + NEXTVAL(q) */)`,
+		`UPDATE b SET n = 9`,
+	} {
+		db.do(sql)
+		got, want := logged.read(), compared.read()
+		if len(got) != 1 || len(want) != 1 {
+			t.Fatalf("%s made %d logged and %d compared changes, want 1", sql, len(got), len(want))
+		}
+		if g, w := got[0], want[0]; g.Row != w.Row || string(g.Old) != string(w.Old) || string(g.New) != string(w.New) {
+			t.Errorf("the log has\n%s %s > %s, want\n%s %s > %s", g.Row, g.Old, g.New, w.Row, w.Old, w.New)
+		}
+	}
 }
 
-func TestMySQLComparesTablesThatCannotHaveTriggers(t *testing.T) {
-	db := connect(t, newMySQL(t)).do(`CREATE TABLE busy AS SELECT 1 AS n; CREATE TABLE plain (n int) ENGINE = MyISAM`)
-	connect(t, db.dsn).do(`BEGIN; SELECT * FROM busy`)
+func TestMySQLReadsAWriteWithTheColumnsOfItsTime(t *testing.T) {
+	db := connect(t, newMySQL(t)).do(`CREATE TABLE a (id int PRIMARY KEY, n int)`)
 	r := db.record()
-	db.do(`INSERT INTO busy VALUES (2); BEGIN; INSERT INTO plain VALUES (3); ROLLBACK`)
-	r.expect(`busy[] > {"n":2}`, `plain[] > {"n":3}`)
+	db.do(`INSERT INTO a VALUES (1, 1); ALTER TABLE a DROP n; INSERT INTO a VALUES (2); DROP TABLE a`)
+	r.expect(`a[1] > {"id":1,"n":1}`, `a[2] > {"id":2}`)
+}
+
+func TestMySQLNamesTransactionsAcrossLogFiles(t *testing.T) {
+	db, other := connect(t, newMySQL(t)).do(`CREATE TABLE a (n int)`), connect(t, newMySQL(t))
+	defer goleak.VerifyNone(t, goleak.IgnoreCurrent())
+	r := db.record()
+	other.do(`CREATE TABLE a AS SELECT 9 AS n`)
+	db.do(`BEGIN; INSERT INTO a VALUES (1); INSERT INTO a VALUES (2); COMMIT; FLUSH BINARY LOGS; INSERT INTO a VALUES (3)`)
+	c := r.expect(`a[] > {"n":1}`, `a[] > {"n":2}`, `a[] > {"n":3}`)
+	if len(c) == 3 && (c[0].Tx != c[1].Tx || c[1].Tx == c[2].Tx) {
+		t.Errorf("the transactions are %q, %q and %q, want only the first two equal", c[0].Tx, c[1].Tx, c[2].Tx)
+	}
+	check(t, r.Close(t.Context()))
+}
+
+func TestMySQLOmitsLoggedWritesThatAreNotCommitted(t *testing.T) {
+	db := connect(t, newMySQL(t)).do(`CREATE TABLE a (n int); CREATE TABLE plain (n int) ENGINE = MyISAM`)
+	r := db.record()
+	db.do(`BEGIN; INSERT INTO a VALUES (9); INSERT INTO plain VALUES (1); ROLLBACK;
+		BEGIN; INSERT INTO a VALUES (1); SAVEPOINT s; INSERT INTO a VALUES (9); INSERT INTO plain VALUES (2);
+		rollback to S; COMMIT`)
+	r.expect(`a[] > {"n":1}`, `plain[] > {"n":1}`, `plain[] > {"n":2}`)
+	const write = `XA START 'x'; INSERT INTO a VALUES (2); XA END 'x';`
+	db.do(write + `XA PREPARE 'x'; XA ROLLBACK 'x';` + write + `XA PREPARE 'x'`)
+	r.expect()
+	db.do(`xa commit 'x';` + write + `XA COMMIT 'x' ONE PHASE`)
+	r.expect(`a[] > {"n":2}`, `a[] > {"n":2}`)
+}
+
+func TestMySQLRefusesAPartOfARow(t *testing.T) {
+	db := connect(t, newMySQL(t)).do(`CREATE TABLE a (id int PRIMARY KEY, n int); INSERT INTO a VALUES (1, 1)`)
+	r := db.record()
+	db.do(`SET binlog_row_image = MINIMAL; UPDATE a SET n = 2`)
+	r.expectError("a row of a is incomplete")
+}
+
+func TestMySQLIsComparedIfItsLogLacksColumnNames(t *testing.T) {
+	db := connect(t, newMySQL(t)).do(`CREATE TABLE a (n int); SET GLOBAL binlog_row_metadata = MINIMAL`)
+	defer db.do(`SET GLOBAL binlog_row_metadata = FULL`)
+	r := db.record()
+	db.do(`INSERT INTO a VALUES (1); UPDATE a SET n = 2`)
+	r.expect(`a[] > {"n":2}`)
 }
 
 func TestMySQLFollowsANewTableBesideAnOpenTransaction(t *testing.T) {
@@ -38,4 +107,21 @@ func TestMySQLFollowsANewTableBesideAnOpenTransaction(t *testing.T) {
 	r.expect(`b[] > {"n":1}`)
 	db.do(`UPDATE b SET n = 2`)
 	r.expect(`b[] {"n":1} > {"n":2}`)
+}
+
+func TestMySQLCaptureKeepsTheInsertID(t *testing.T) {
+	db := connect(t, newMySQL(t)).do(`CREATE TABLE a (id serial PRIMARY KEY, k int UNIQUE); INSERT INTO a VALUES (7, 1);
+		CREATE TABLE c AS SELECT 41 AS n`)
+	r := db.record()
+	for sql, want := range map[string]int64{
+		`INSERT INTO a (k) VALUES (1) ON DUPLICATE KEY UPDATE id = LAST_INSERT_ID(id)`: 7,
+		`UPDATE c SET n = LAST_INSERT_ID(n + 1)`:                                       42,
+	} {
+		result, err := db.conn.ExecContext(t.Context(), sql)
+		check(t, err)
+		if id, err := result.LastInsertId(); err != nil || id != want {
+			t.Errorf("%s gave the id %d (%v), want %d", sql, id, err, want)
+		}
+	}
+	r.expect(`c[] {"n":41} > {"n":42}`)
 }

@@ -34,7 +34,7 @@ var layers = [][]string{
 	{"harness/internal/run", "harness/internal/exploration"},
 	{"harness/internal/preflight"},
 	{"harness"},
-	{"harness/bench/claim", "harness/conformance", "harness/idemtest", "harness/trials", "harness/workers"},
+	{"harness/subject", "harness/bench/claim", "harness/conformance", "harness/idemtest", "harness/trials", "harness/workers"},
 	{"cmd/idemstorm"},
 }
 

@@ -4,6 +4,8 @@ import (
 	"errors"
 
 	"github.com/spf13/cobra"
+
+"github.com/idemstorm/idemstorm/harness"
 )
 
 // The exit codes of the whole program.
@@ -48,6 +50,7 @@ Exit codes: 0 passed; 1 failed; 2 a mistake in the command or a file; 3 the serv
   idemstorm run --suite quick
   idemstorm explore --variant select-then-insert
   idemstorm scenarios show store-outage`,
+		Version: harness.Version(),
 		SilenceErrors: true,
 		SilenceUsage:  true,
 	}
@@ -82,6 +85,7 @@ Exit codes: 0 passed; 1 failed; 2 a mistake in the command or a file; 3 the serv
 			}
 		}
 	}
+	root.Flags().Bool("version", false, "print the version") // without the short form: -v means --verbose
 	root.SetFlagErrorFunc(flagError)
 	finish(root)
 	return root

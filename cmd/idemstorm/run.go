@@ -170,7 +170,7 @@ func (f runFlags) runAll(ctx context.Context, postgres *testbed.Postgres, out *o
 	}
 	var runs []verdict.Run
 	for _, c := range chosen {
-		run, err := harness.Run(ctx, postgres, harness.Options{
+		run, err := runAsPlanned(ctx, postgres, harness.Options{
 			Scenario: c.Scenario, Ref: c.ref, Target: f.target, Variant: f.variant, Strategy: f.strategy, Replicas: f.replicas, Seed: f.seed,
 			Duration: f.duration, Rate: f.arrivals, Plan: f.plan, Among: len(chosen) > 1, Limits: caps, Send: send, Share: f.part,
 			Dir: filepath.Join(out.dir, c.Name), Progress: out.progress(c.Name), Facts: canary.Facts(), Doubts: canary.DoubtNotes(),

@@ -20,6 +20,7 @@ type Input struct {
 	Salt     target.KeyBytes // changes all keys, for a service that has seen those of the seed before; zero changes nothing
 	Saved    target.Saved    // by setup requests, for all that KeysWithUser returns
 
+	firstRelease bool // see BuildAgain
 	needs func(target.Sender) // is called for each request that is rendered; may be nil
 }
 

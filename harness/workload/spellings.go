@@ -42,6 +42,9 @@ var stringValue = regexp.MustCompile(`(:\s*")([A-Za-z])`)
 
 // variants are other spellings of o's request, and other requests; the first is another request. It may add a member to o's own body.
 func (b *builder) variants(o *history.Operation) (out []history.Operation) {
+if b.asAtFirst {
+return firstRelease{b}.variants(o)
+}
 	e, _ := b.target.Endpoint(o.Route)
 	body := string(o.Body)
 	object := strings.HasPrefix(body, "{") && strings.HasSuffix(strings.TrimSpace(body), "}")
@@ -67,18 +70,23 @@ func (b *builder) variants(o *history.Operation) (out []history.Operation) {
 		letter := body[at[4]]
 		out = append(out, same(*o, "string escapes", body[:at[4]]+fmt.Sprintf(`\u%04X`, letter)+body[at[5]:]))
 	}
-	return append(
-		out,
-		other(*o, "one member more", withMember(body, "note", "1")),
-		same(*o, "byte for byte", body),
-		same(*o, "white space", " \n"+strings.NewReplacer("{", "{ ", "}", "\t}", ":", " :\r\n ").Replace(body)+"\n"),
-		same(*o, "key order", reverseMembers(body)),
-		other(*o, "not JSON", strings.TrimSuffix(body, "}")),
-		other(*o, "another that is not JSON", strings.TrimSuffix(body, "}")+"]"),
-		other(*o, "empty", ""),
-		other(*o, "null", "null"),
-		other(*o, "array", "["+body+"]"),
-	)
+	out = append(out, other(*o, "one member more", withMember(body, "note", "1")))
+	return append(out, objectVariants(*o)...)
+}
+
+// objectVariants are those that any JSON object has.
+func objectVariants(o history.Operation) []history.Operation {
+	body := string(o.Body)
+	return []history.Operation{
+		same(o, "byte for byte", body),
+		same(o, "white space", " \n"+strings.NewReplacer("{", "{ ", "}", "\t}", ":", " :\r\n ").Replace(body)+"\n"),
+		same(o, "key order", reverseMembers(body)),
+		other(o, "not JSON", strings.TrimSuffix(body, "}")),
+		other(o, "another that is not JSON", strings.TrimSuffix(body, "}")+"]"),
+		other(o, "empty", ""),
+		other(o, "null", "null"),
+		other(o, "array", "["+body+"]"),
+	}
 }
 
 // same is o in another spelling of the same request.
@@ -113,7 +121,12 @@ func (b *builder) scopeVariants(o history.Operation, original int64) {
 		if w.Name() == o.Route || w.UsesPosition() {
 			continue
 		}
-		v := b.withoutKey(w.Endpoint, target.Usual, o.Key)
+var v history.Operation
+if b.asAtFirst {
+v = firstRelease{b}.unkeyed(w.Endpoint)
+} else {
+v = b.withoutKey(w.Endpoint, target.Usual, o.Key)
+}
 		v.Keys, v.Key, v.Client, v.After = o.Keys, o.Key, o.Client, original
 		v = b.as(o.User, v)
 		v.Spelling = "scope: another route"

@@ -2,6 +2,10 @@ package apiguard
 
 import (
 	"flag"
+"go/ast"
+"go/parser"
+"go/token"
+"go/types"
 	"os"
 	"path/filepath"
 	"slices"
@@ -23,6 +27,7 @@ func TestProgramsWrittenForAReleaseStillCompile(t *testing.T) {
 	}
 	current, err := Compile("../../..")
 	check(t, err)
+	t.Run("examples of the first release", func(t *testing.T) { compileExamples(t, current) })
 	files, _ := filepath.Glob("testdata/*.txtar")
 	if len(files) == 0 {
 		t.Fatal("no release is saved")
@@ -37,6 +42,18 @@ func TestProgramsWrittenForAReleaseStillCompile(t *testing.T) {
 				t.Errorf("since %s: %s", file, change)
 			}
 		}
+	}
+}
+
+func compileExamples(t *testing.T, current API) {
+	for _, name := range []string{"idemtest", "idempotency", "names"} {
+		source, err := os.ReadFile("testdata/first/" + name + ".go.txt")
+		check(t, err)
+		positions := token.NewFileSet()
+		file, err := parser.ParseFile(positions, name, string(source)+"var dsn string", 0) // their TestMain had it
+		check(t, err)
+		_, err = (&types.Config{Importer: current}).Check(name, positions, []*ast.File{file}, nil)
+		check(t, err)
 	}
 }
 

@@ -286,7 +286,7 @@ func (o Options) newFacts() verdict.Run {
 
 // buildPlan makes the plan and saves it. It refuses keys that a running service has executed before: their old executions would be counted again.
 func (r *run) buildPlan(ctx context.Context) (err error) {
-	if r.whole, err = workload.Build(r.input); err != nil {
+	if r.whole, err = workload.BuildAgain(r.input, r.Plan); err != nil {
 		return err
 	}
 	r.plan = r.whole

@@ -1,0 +1,82 @@
+package main
+
+import (
+	"cmp"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/workload"
+	"github.com/idemstorm/idemstorm/scenarios"
+)
+
+// plans.txt has a target, a scenario, and the digest that the release's own planner gave for seed 7.
+func TestReleasedSeedsStillGiveTheirPlans(t *testing.T) {
+	eachRelease(t, func(t *testing.T, dir string) {
+		listed, err := os.ReadFile(filepath.Join(dir, "plans.txt"))
+		if len(listed) == 0 {
+			t.Fatal("no plans:", err)
+		}
+		for line := range strings.Lines(string(listed)) {
+			words := strings.Fields(line)
+			of, err := orderServer()
+			if words[0] != "bundled" {
+				of, err = target.Load(filepath.Join(released, words[0]))
+			}
+			today, unknown := scenarios.Find(words[1])
+			if err != nil || unknown != nil {
+				t.Fatal(err, unknown)
+			}
+			gives := func(s scenarios.Scenario) bool {
+				plan, err := workload.BuildAgain(planInput(t, of, s), words[2])
+				return err == nil && strings.HasPrefix(plan.Digest(), words[2])
+			}
+			if first, changed := scenarios.OfFirstRelease(words[1]); !gives(today) && (!changed || !gives(first)) {
+				t.Errorf("no longer planned: %s", words)
+			}
+		}
+	})
+}
+
+func planInput(t *testing.T, of target.Target, s scenarios.Scenario) workload.Input {
+	of, err := of.With(s.Subject, "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	in := workload.Input{Spec: s.For(of).Workload, Seed: 7, Contract: of.StatedContract(), Target: of, Accounts: of.ListedAccounts().Users}
+	if of.PathArgument() == "" {
+		in.Accounts = accounts(cmp.Or(in.Spec.Fixture.Users, 20), in.Spec.Fixture.Positions)
+	}
+	return in
+}
+
+// accounts are those that idemstorm seed creates.
+func accounts(users, positions int) (out []target.Account) {
+	for u := range users {
+		a := target.Account{ID: int64(u + 1)}
+		for p := range positions {
+			a.Positions = append(a.Positions, int64(u*positions+p+1))
+		}
+		out = append(out, a)
+	}
+	return out
+}
+
+func TestReleasedCommandsRunTheSameRequestsAgain(t *testing.T) {
+	t.Parallel()
+	eachRelease(t, func(t *testing.T, dir string) {
+		before, err := verdict.Load(filepath.Join(dir, "failed"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		saved := t.TempDir()
+		out, exit := besideReleased(t, append(strings.Fields(before.Reproduce)[1:], "--out", saved)...)
+		now, err := verdict.Load(filepath.Join(saved, before.Scenario))
+		if err != nil || exit != verdict.ExitViolated || now.PlanDigest != before.PlanDigest {
+			t.Errorf("%s: exit code %d, %v: %s", before.Reproduce, exit, err, out)
+		}
+	})
+}

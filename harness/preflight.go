@@ -2,6 +2,7 @@ package harness
 
 import (
 	"context"
+	"errors"
 
 	"github.com/idemstorm/idemstorm/harness/internal/preflight"
 	"github.com/idemstorm/idemstorm/harness/target"
@@ -11,13 +12,15 @@ import (
 // CheckTarget starts the target or connects to it, sends a few requests, and reads the evidence. It calls say for everything that works or fails. dir
 // takes logs. An error means that the target could not be started or reached, or that the target file does not fit it.
 func CheckTarget(ctx context.Context, postgres *testbed.Postgres, t target.Target, dir string, say func(CheckNote)) (err error) {
-	return preflight.CheckTarget(ctx, postgres, t, dir, say, func(Proposal) {})
+	_, err = CheckAndPropose(ctx, postgres, t, dir, say)
+	return err
 }
 
 // CheckAndPropose is CheckTarget that also returns a declaration for each place whose behaviour is ambiguous.
 func CheckAndPropose(ctx context.Context, postgres *testbed.Postgres, t target.Target, dir string, say func(CheckNote)) (list []Proposal, err error) {
-	err = preflight.CheckTarget(ctx, postgres, t, dir, say, func(p Proposal) { list = append(list, p) })
-	return list, err
+	sayRedacted := func(note CheckNote) { say(Redact(t, note)) }
+	err = preflight.CheckTarget(ctx, postgres, t, dir, sayRedacted, func(p Proposal) { list = append(list, p) })
+	return list, t.Redactor().Error(errors.Join(err, t.Redactor().Logs(dir)))
 }
 
 // Declare adds proposals to a target file. Its comments and its layout stay.
@@ -29,7 +32,8 @@ type Proposal = preflight.Proposal
 // MeasureLockLifetime finds out how long a claim is respected after its worker has stopped. It holds requests at some of their statements, and sends each
 // again until one is no longer refused. The remark is what to write into the target file.
 func MeasureLockLifetime(ctx context.Context, postgres *testbed.Postgres, t target.Target, dir string) (remark CheckNote, err error) {
-	return preflight.MeasureLockLifetime(ctx, postgres, t, dir)
+	remark, err = preflight.MeasureLockLifetime(ctx, postgres, t, dir)
+	return Redact(t, remark), t.Redactor().Error(errors.Join(err, t.Redactor().Logs(dir)))
 }
 
 // CheckNote is one line of the result of CheckTarget.

@@ -3,7 +3,6 @@ package main
 import (
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"strings"
 
@@ -12,6 +11,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness"
 	"github.com/idemstorm/idemstorm/harness/conformance"
 	"github.com/idemstorm/idemstorm/harness/loadgen"
+	"github.com/idemstorm/idemstorm/harness/tempdir"
 	"github.com/idemstorm/idemstorm/harness/verdict"
 	"github.com/idemstorm/idemstorm/reports"
 )
@@ -65,6 +65,7 @@ func (f runFlags) conformance(cmd *cobra.Command, request conformance.Request) (
 		f.takeDefault()
 		err = f.load()
 	} else if f.target, err = request.Target(); err == nil {
+		loadedTarget.Store(&f.target)
 		err = f.target.CheckOwnHosts(f.owned)
 	}
 	if err != nil {
@@ -77,13 +78,13 @@ func (f runFlags) conformance(cmd *cobra.Command, request conformance.Request) (
 	if err != nil {
 		return stoppedOr(ctx, unreachable(err))
 	}
-	dir, err := os.MkdirTemp("", "idemstorm-conformance-")
+	dir, err := tempdir.New("idemstorm-conformance-")
 	if err != nil {
 		return errors.Join(fmt.Errorf("create a directory for the runs: %w", err), postgres.Close())
 	}
 	show := newProgress(f.quiet || f.json)
 	options := conformance.Options{
-		Target: f.target, Seed: newSeed(), Dir: dir, Progress: func(scenario string) harness.Progress { return named{show, scenario} },
+		Target: f.target, Seed: newSeed(), Dir: dir.Path, Progress: func(scenario string) harness.Progress { return named{show, scenario} },
 	}
 	if len(f.target.LoadHosts()) > 0 {
 		options.Limits = loadgen.Limits{Rate: f.rate, Total: f.total}
@@ -92,7 +93,7 @@ func (f runFlags) conformance(cmd *cobra.Command, request conformance.Request) (
 	if request.URL != "" && errors.Is(err, harness.ErrTargetFile) {
 		err = fmt.Errorf("%w; for a URL, these are --body, --header and --method", err)
 	}
-	if err = errors.Join(err, postgres.Close(), os.RemoveAll(dir)); err != nil {
+	if err = errors.Join(err, postgres.Close(), dir.Remove()); err != nil {
 		return stoppedOr(ctx, unreachable(err))
 	}
 	if f.out != "" {

@@ -209,12 +209,12 @@ func runExplore(ctx context.Context, w io.Writer, f exploreFlags, cmd *cobra.Com
 	x, clean, err := harness.OpenTemporaryExploration(ctx, f.opts)
 	f.show.Done()
 	if err != nil {
-		return exitWith(exitUnreachable, err)
+		return stoppedOr(ctx, exitWith(exitUnreachable, err))
 	}
 	code, err := 0, error(nil)
 	switch {
 	case saved != nil:
-		code, err = replaySchedule(ctx, w, x, saved, f.json)
+		code, err = replaySchedule(ctx, w, x, saved, f)
 	case f.crashPoints:
 		code, err = exploreCrashes(ctx, w, x, f)
 	case f.allPairs:
@@ -230,7 +230,7 @@ func runExplore(ctx context.Context, w io.Writer, f exploreFlags, cmd *cobra.Com
 		}, f)
 	}
 	if err := errors.Join(err, clean()); err != nil {
-		return exitWith(exitUnreachable, err)
+		return stoppedOr(ctx, exitWith(exitUnreachable, err))
 	}
 	if code != 0 {
 		return exitWith(code, errShown)
@@ -282,6 +282,7 @@ func exploreOrders(ctx context.Context, w io.Writer, search func(context.Context
 	if ctx.Err() != nil && result.Exit() == 0 { // perhaps while one process got all requests
 		result.Open, result.Complete = schedule.AddNew(result.Open, "interrupted"), false
 	}
+	result = harness.Redact(f.opts.Target, result)
 	result.Command = f.command
 	var saved error
 	if f.out != "" {
@@ -342,6 +343,7 @@ func exploreCrashes(ctx context.Context, w io.Writer, x *harness.Exploration, f 
 	if err != nil {
 		return 0, err
 	}
+	result = harness.Redact(f.opts.Target, result)
 	result.Command = f.command
 	if f.out != "" {
 		if err = saveResult(f.out, result); err == nil {
@@ -376,14 +378,15 @@ func printReportPath(w io.Writer, dir string) error {
 }
 
 // replaySchedule runs a saved schedule again, or the orders around it if the server sends other statements now.
-func replaySchedule(ctx context.Context, w io.Writer, x *harness.Exploration, s *schedule.Schedule, asJSON bool) (code int, err error) {
+func replaySchedule(ctx context.Context, w io.Writer, x *harness.Exploration, s *schedule.Schedule, f exploreFlags) (code int, err error) {
 	again, err := x.Replay(ctx, s)
+	again = harness.Redact(f.opts.Target, again)
 	switch {
 	case err != nil:
 		return 0, err
-	case asJSON && again.Around != nil:
+	case f.json && again.Around != nil:
 		err = printJSON(w, again.Around)
-	case asJSON:
+	case f.json:
 		err = printJSON(w, again.Schedule)
 	default:
 		err = reports.WriteReplay(w, again.Schedule, again.Changed, again.Around)

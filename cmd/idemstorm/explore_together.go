@@ -60,6 +60,7 @@ func explorePairs(ctx context.Context, w io.Writer, x *harness.Exploration, f ex
 	if err != nil && !errors.Is(err, context.Canceled) {
 		return 0, err
 	}
+	pairs = harness.Redact(f.opts.Target, pairs)
 	pairs.Command, err = f.command, nil
 	var alerts []reports.Alert
 	for i := range pairs.Pairs {

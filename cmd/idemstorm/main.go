@@ -18,7 +18,9 @@ func main() {
 		ending = append(ending, syscall.SIGHUP)
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), ending...)
-	err := newRootCommand().ExecuteContext(ctx)
+	root := newRootCommand()
+	root.SetOut(screen{os.Stdout, terminal().Color})
+	err := root.ExecuteContext(ctx)
 	stop()
 	os.Exit(report(err))
 }
@@ -45,4 +47,4 @@ func exitCode(err error) int {
 // shown reports whether the user has seen the error already.
 func shown(err error) bool { return errors.Is(err, errShown) }
 
-func oneLine(err error) string { return strings.Join(strings.Fields(err.Error()), " ") }
+func oneLine(err error) string { return strings.Join(strings.Fields(printable(err.Error())), " ") }

@@ -51,7 +51,8 @@ func newProgress(quiet bool) *progress.Progress {
 
 // progressWriter returns a writer to stdout that keeps the progress bars below its lines.
 func progressWriter(show *progress.Progress, stdout io.Writer) io.Writer {
-	return show.LineWriter(stdout, stdout == os.Stdout && term.IsTerminal(int(os.Stdout.Fd())))
+	_, standard := stdout.(screen)
+	return show.LineWriter(stdout, standard && term.IsTerminal(int(os.Stdout.Fd())))
 }
 
 // progress returns what receives the progress of a run.

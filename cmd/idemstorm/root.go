@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-"github.com/idemstorm/idemstorm/harness"
+	"github.com/idemstorm/idemstorm/harness"
 )
 
 // The exit codes of the whole program.
@@ -50,7 +50,7 @@ Exit codes: 0 passed; 1 failed; 2 a mistake in the command or a file; 3 the serv
   idemstorm run --suite quick
   idemstorm explore --variant select-then-insert
   idemstorm scenarios show store-outage`,
-		Version: harness.Version(),
+		Version:       harness.Version(),
 		SilenceErrors: true,
 		SilenceUsage:  true,
 	}

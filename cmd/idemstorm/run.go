@@ -303,6 +303,9 @@ func stoppedOr(ctx context.Context, err error) error {
 	if ctx.Err() == nil {
 		return err
 	}
+	if errors.Is(err, ctx.Err()) || errors.Is(err, context.Cause(ctx)) { // it says nothing more
+		return &exitError{verdict.ExitInconclusive, errors.New("interrupted before there was a verdict")}
+	}
 	return &exitError{verdict.ExitInconclusive, fmt.Errorf("interrupted before there was a verdict: %w", err)}
 }
 

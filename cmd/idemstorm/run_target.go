@@ -104,6 +104,7 @@ func (t *targetFlags) load() (err error) {
 	for _, warning := range t.target.Warnings() {
 		warn(warning)
 	}
+	loadedTarget.Store(new(t.target))
 	return t.target.CheckOwnHosts(t.owned)
 }
 

@@ -17,6 +17,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/history"
+	"github.com/idemstorm/idemstorm/harness/internal/run"
 	"github.com/idemstorm/idemstorm/harness/invariant"
 	"github.com/idemstorm/idemstorm/harness/loadgen"
 	"github.com/idemstorm/idemstorm/harness/target"
@@ -44,7 +45,7 @@ const heldKeys = 12
 // anything is a situation that is not judged, so that nothing is sent for it.
 var anything = target.Row{Does: "anything"}
 
-// Run tests the service. An error means that there is nothing to judge.
+// Run tests the service. An error means that there is nothing to judge. The report is redacted; the runs in o.Dir are not.
 func Run(ctx context.Context, postgres *testbed.Postgres, o Options) (verdict.Conformance, error) {
 	if o.Target.Key.In != target.KeyInHeader {
 		return verdict.Conformance{}, fmt.Errorf("%w: key.in: the key is in the %s, and the draft is about the header field %s", harness.ErrTargetFile, o.Target.Key.In, headerName)
@@ -101,7 +102,7 @@ func Run(ctx context.Context, postgres *testbed.Postgres, o Options) (verdict.Co
 	for _, r := range requirements {
 		report.Requirements = append(report.Requirements, r.judge(&s))
 	}
-	return report, nil
+	return harness.Redact(o.Target, report), nil
 }
 
 // scenarioRun is a scenario that was run, with its facts.
@@ -138,12 +139,13 @@ func (o Options) play(ctx context.Context, postgres *testbed.Postgres, name stri
 		options.Progress = o.Progress(name)
 	}
 	p := &scenarioRun{attempts: map[int64][]history.Attempt{}, claimed: s.Invariants}
-	if p.run, err = harness.Run(ctx, postgres, options); err != nil {
+	if p.run, err = run.Unredacted(ctx, postgres, options); err != nil {
 		return p, fmt.Errorf("%s: %w", name, err)
 	}
 	if p.ops, p.events, err = readFacts(dir); err != nil {
 		return p, err
 	}
+	o.Target.Redactor().Learn(p.events)
 	for _, e := range p.events {
 		if e.Attempt != nil {
 			p.attempts[e.Attempt.Op] = append(p.attempts[e.Attempt.Op], *e.Attempt)

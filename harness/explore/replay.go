@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/idemstorm/idemstorm/harness/internal/redact"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 )
 
@@ -55,7 +56,11 @@ func (r *replayer) choose(n int, m Moment, _ effect) (int, bool, error) {
 		return 0, false, &Changed{Step: n + 1, Actor: r.name(m.Held[0].Actor), Now: m.Held[0].SQL}
 	}
 	want := steps[n].Step
-	at := m.find(func(s schedule.Step) bool { return stepID(s) == stepID(want) })
+	at := m.find(func(s schedule.Step) bool {
+		redacted := s
+		redacted.Form = redact.Digest(textOf(s))
+		return stepID(s) == stepID(want) || stepID(redacted) == stepID(want)
+	})
 	if at < 0 {
 		changed := &Changed{Step: n + 1, Actor: r.name(want.Actor), Before: want.SQL}
 		for _, held := range m.Held {

@@ -32,7 +32,8 @@ type Client struct {
 	Replica  int           // from 1
 	Contract contract.Contract
 	HTTP     *http.Client
-	Route    string // whose controls apply to the answers; "" for none
+	Route    string            // whose controls apply to the answers; "" for none
+	Saw      func(body []byte) // is called for each answer; may be nil
 
 	sent    atomic.Int64 // counts requests
 	assumed assumptions
@@ -85,6 +86,9 @@ func (c *Client) Send(ctx context.Context, cs Case, r Request) (a Attempt) {
 	body, err := io.ReadAll(io.LimitReader(resp.Body, answerLimit))
 	if err != nil {
 		return a
+	}
+	if c.Saw != nil {
+		c.Saw(body)
 	}
 	a.Status, a.Answer, a.Marked = resp.StatusCode, body, c.Contract.HasReplayMarker(resp.Header.Get)
 	a.Headers = contract.HeaderLines(resp.Header, func(name string) bool { return c.Contract.Meanings.Reads(a.Status, name) })

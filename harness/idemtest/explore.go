@@ -92,5 +92,5 @@ func (e Endpoint) explore(ctx context.Context, t testing.TB, start func(string) 
 		return result, err
 	}
 	result, err = x.Explore(ctx, explore.Options{Preemptions: explore.Rising, Reduce: true, Symmetry: true, Time: exploreWithin})
-	return result, errors.Join(err, x.Close(ctx))
+	return harness.Redact(complete, result), complete.Redactor().Error(errors.Join(err, x.Close(ctx)))
 }

@@ -32,7 +32,8 @@ func ReplaySchedule(t testing.TB, file string) {
 		t.Fatalf("idemtest: %v", err)
 	}
 	replayed, err := x.Replay(ctx, saved)
-	if err = errors.Join(err, clean()); err != nil {
+	replayed = harness.Redact(described, replayed)
+	if err = described.Redactor().Error(errors.Join(err, clean())); err != nil {
 		t.Fatalf("idemtest: %v", err)
 	}
 	if replayed.Exit() == verdict.ExitHeld {

@@ -8,16 +8,16 @@ import "github.com/idemstorm/idemstorm/harness/target"
 // The parts of an idemtest.Endpoint.
 type (
 	TargetContract = target.Contract
-	TargetRow = target.Row
-	TargetReplay = target.Replay
-	TargetKey = target.Key
-	KeyFormat = target.KeyFormat
+	TargetRow      = target.Row
+	TargetReplay   = target.Replay
+	TargetKey      = target.Key
+	KeyFormat      = target.KeyFormat
 )
 
 // The formats of keys.
 const (
-	KeyUUID4 = target.KeyUUID4
-	KeyUUID7 = target.KeyUUID7
+	KeyUUID4  = target.KeyUUID4
+	KeyUUID7  = target.KeyUUID7
 	KeyOpaque = target.KeyOpaque
 	KeyQuoted = target.KeyQuoted
 )

@@ -127,7 +127,8 @@ func (r Request) method() string {
 // ReadSetup takes the values of a setup step from its answer. An error says which field to correct.
 func (t Target) ReadSetup(place int, answer *http.Response, body []byte) (map[string]string, error) {
 	s, values := t.Setup[place], map[string]string{}
-	shown := strings.TrimSpace(fmt.Sprintf("%d %.160s", answer.StatusCode, strings.Join(strings.Fields(string(body)), " ")))
+	t.Redactor().Learn([]any{body, answer.Header})
+	shown := strings.TrimSpace(fmt.Sprintf("%d %.160s", answer.StatusCode, strings.Join(strings.Fields(t.Redactor().Text(string(body))), " ")))
 	redirects := false // a log-in form may answer with a cookie and another page
 	for _, from := range s.Save {
 		redirects = redirects || savedHeader.MatchString(from) && answer.StatusCode/100 == 3
@@ -161,6 +162,7 @@ func (t Target) ReadSetup(place int, answer *http.Response, body []byte) (map[st
 				place, name, s.Request.method(), s.Request.Path, shown, from)
 		}
 		values[name] = value
+		t.hideSaved(name, value)
 	}
 	return values, nil
 }

@@ -15,6 +15,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/history"
+	"github.com/idemstorm/idemstorm/harness/internal/redact"
 	"github.com/idemstorm/idemstorm/harness/internal/variables"
 	"github.com/idemstorm/idemstorm/harness/specfile"
 )
@@ -66,6 +67,10 @@ type Target struct {
 	Once           []string `yaml:"once"`         // tables and columns that one operation may change only once, where their behaviour does not tell
 	Idle           bool     `yaml:"idle"`         // the server sends no statements without a request
 	Reduction      bool     `yaml:"reduction"`    // explore: transactions are READ COMMITTED, and requests meet only in this database
+
+	Redact []string `yaml:"redact"` // more names of members, columns, headers and parameters whose values stay out of all output
+
+	redactor *redact.Redactor
 
 	file         string     // absolute path; relative paths in the file start in its directory
 	given        string     // path as the user wrote it
@@ -275,6 +280,7 @@ func (t Target) Complete(name string) (Target, error) {
 		}
 		t.endpoints = append(t.endpoints, e)
 	}
+	t.redactor = t.newRedactor()
 	return t, nil
 }
 

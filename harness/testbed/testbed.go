@@ -132,6 +132,10 @@ func Open(ctx context.Context, o Options) (*Testbed, error) {
 func Prepare(ctx context.Context, o Options) (b *Testbed, err error) {
 	b = &Testbed{Target: o.Target, options: o, Accounts: o.Target.ListedAccounts()}
 	defer func() {
+		if b.Target.PathArgument() != "" { // the bundled server has no secret that outlives the run
+			b.Target.Redactor().Add(b.Secrets()...)
+			b.Target.Redactor().Learn(b.Database.DSN)
+		}
 		if err != nil {
 			err = errors.Join(unreachable(err), b.Close(ctx))
 			b = nil

@@ -172,7 +172,8 @@ func (p *shareRunner) play(ctx context.Context, task queue.Task, what sharedExpl
 	if err != nil || asked.Share == nil { // the next task begins with other servers
 		err = errors.Join(err, p.close())
 	}
-	return done, err
+	done.Result = harness.Redact(p.o.Target, done.Result) // only this process knows what its setup requests have saved
+	return done, p.o.Target.Redactor().Error(err)
 }
 
 // goFurther also plays some schedules again: a share does not show whether a request that waits for others gives up.

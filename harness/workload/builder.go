@@ -73,8 +73,8 @@ func (p *Plan) builder(i int) *builder {
 	// Another version in the text changes all plans.
 	version := "idemstorm plan 2 "
 	if p.in.firstRelease {
-version = "idemstorm plan 1 "
-}
+		version = "idemstorm plan 1 "
+	}
 	seed := binary.BigEndian.AppendUint64([]byte(version), p.in.Seed)
 	seed = binary.BigEndian.AppendUint64(seed, uint64(i))
 	return &builder{
@@ -156,17 +156,17 @@ func (b *builder) fresh(refused bool) history.Operation {
 	if refused && slices.ContainsFunc(b.endpoints, func(w weighted) bool { return w.Has(target.Refused) }) {
 		kind = target.Refused
 	}
-if b.asAtFirst {
-return firstRelease{b}.fresh(kind)
-}
+	if b.asAtFirst {
+		return firstRelease{b}.fresh(kind)
+	}
 	return b.request(b.choose(kind), kind)
 }
 
 // request makes an operation of an endpoint under a new key.
 func (b *builder) request(e *target.Endpoint, kind target.Kind) history.Operation {
-if b.asAtFirst {
-return firstRelease{b}.request(e, kind)
-}
+	if b.asAtFirst {
+		return firstRelease{b}.request(e, kind)
+	}
 	key := b.key()
 	o := b.withoutKey(e, kind, key)
 	o.Keys, o.Key = []string{b.target.Key.HeaderValue(key)}, key

@@ -126,6 +126,9 @@ func (b firstRelease) situation(s contract.Situation, client int) bool {
 			b.probe(o, s, client)
 		}
 	case contract.OtherUser:
+		if len(b.accounts) < 2 {
+			return false
+		}
 		o := b.as(b.accounts[0].ID, b.fresh(target.Usual))
 		o.After = b.first(o, s, client)
 		b.probe(b.as(b.accounts[1].ID, o), s, client)
@@ -136,11 +139,13 @@ func (b firstRelease) situation(s contract.Situation, client int) bool {
 }
 
 func (b firstRelease) situations() {
+	needs := map[contract.Situation][]target.Kind{
+		contract.OtherRequest: {target.Other}, contract.SameInFlight: {target.Slow}, contract.OtherInFlight: {target.Slow, target.Other},
+		contract.AfterRefusal: {target.Refused}, contract.AfterFailure: {target.Failing},
+	}
 	client := 0
 	for _, s := range contract.Situations {
-		_, unstated := b.contract.Unstated[s.Invariant()]
-		inFlight := s == contract.SameInFlight || s == contract.OtherInFlight
-		if unstated || inFlight && !b.has(target.Slow) || s == contract.OtherRequest && !b.has(target.Other) {
+		if len(b.contract.Promises) == 0 || b.contract.Promise(s).Does == contract.Unstated || !b.has(needs[s]...) {
 			continue
 		}
 		for i := 0; i < b.Keys && !b.done() && b.situation(s, client%b.Clients); i++ {

@@ -17,10 +17,10 @@ var situationsShape = Shape{
 	Name: "situations",
 	Does: "each situation of a target's contract by itself, under keys of its own",
 	build: func(b *builder) {
-if b.asAtFirst {
-firstRelease{b}.situations()
-return
-}
+		if b.asAtFirst {
+			firstRelease{b}.situations()
+			return
+		}
 		client := 0
 		for _, s := range contract.Situations {
 			_, unstated := b.contract.Unstated[s.Invariant()]

@@ -2,10 +2,10 @@ package apiguard
 
 import (
 	"flag"
-"go/ast"
-"go/parser"
-"go/token"
-"go/types"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"go/types"
 	"os"
 	"path/filepath"
 	"slices"

@@ -19,7 +19,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/explore"
 	"github.com/idemstorm/idemstorm/harness/fault"
-	"github.com/idemstorm/idemstorm/harness/internal/journal"
 	"github.com/idemstorm/idemstorm/harness/internal/service"
 	"github.com/idemstorm/idemstorm/harness/invariant"
 	"github.com/idemstorm/idemstorm/harness/postgres"
@@ -60,7 +59,7 @@ func OpenExploration(ctx context.Context, o ExploreOptions) (*Exploration, error
 	}
 	for _, stage := range stages {
 		if err := stage(ctx); err != nil {
-			return nil, errors.Join(err, x.Close(ctx))
+			return nil, errors.Join(service.WithLastWords(ctx, x.bed, err), x.Close(ctx))
 		}
 	}
 	return x, nil
@@ -115,9 +114,9 @@ type Exploration struct {
 	alike      bool            // all keys get the same amounts, also beside {{unique}}, so that balances can be compared
 	crashing   bool            // faults strike at the steps; then no key expires by itself
 
-	started time.Time
-	facts   invariant.ExplorationFacts
-	journal *journal.Writer // nil unless this exploration has begun it
+	started      time.Time
+	facts        invariant.ExplorationFacts
+	closeJournal func() error // nil unless this exploration has begun it
 	comparison
 
 	snapshot    savedRows // with which each schedule begins, and
@@ -149,8 +148,8 @@ func (x *Exploration) Close(ctx context.Context) error {
 		errs = append(errs, x.stage.Close(ctx))
 	}
 	x.observer.Close()
-	if x.journal != nil {
-		errs = append(errs, x.journal.Close())
+	if x.closeJournal != nil {
+		errs = append(errs, x.closeJournal())
 	}
 	if x.redis != nil {
 		errs = append(errs, x.redis.recorder.Close(ctx))
@@ -220,7 +219,7 @@ func (x *Exploration) prepare(ctx context.Context) error {
 
 // askOnce sends a request before the proxies are controlled.
 func (x *Exploration) askOnce(ctx context.Context) error {
-	client := explore.NewClient(func() string { return x.bed.URLs()[0] }, 1, x.contract)
+	client := x.newClient(0)
 	defer client.Close()
 	c, err := x.newCase(ctx)
 	if err == nil {
@@ -262,7 +261,7 @@ func (x *Exploration) openStage(ctx context.Context) (err error) {
 		return err
 	}
 	for n := range x.bed.URLs() {
-		x.clients = append(x.clients, explore.NewClient(func() string { return x.bed.URLs()[n] }, n+1, x.contract))
+		x.clients = append(x.clients, x.newClient(n))
 		x.clients[n].Route = x.answerRoute()
 	}
 	if c, _ := findCase(x.opts.Case); !c.beside && c.before == "" {

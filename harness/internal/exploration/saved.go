@@ -2,9 +2,8 @@ package exploration
 
 import (
 	"cmp"
-	"context"
+	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -30,22 +29,11 @@ type entry struct {
 
 	Whole      *invariant.ExplorationFacts `json:"whole,omitempty"` // after each search
 	OneProcess bool                        `json:"one_process,omitempty"`
+
+	TooRedacted bool `json:"too_redacted,omitempty"` // the real values had another verdict than this file
 }
 
 func (x *Exploration) id() int64 { return x.started.UnixMicro() }
-
-// openJournal begins the file of facts, unless another exploration has.
-func (x *Exploration) openJournal(context.Context) (err error) {
-	if x.opts.FactsDir == "" || x.opts.journal != nil {
-		return nil
-	}
-	if err := os.MkdirAll(x.opts.FactsDir, 0o755); err != nil {
-		return fmt.Errorf("create the directory for the result: %w", err)
-	}
-	x.journal, err = journal.Create(filepath.Join(x.opts.FactsDir, FileFacts))
-	x.opts.journal = x.journal
-	return err
-}
 
 // Rejudged is what the saved facts of an exploration show.
 type Rejudged struct {
@@ -62,11 +50,16 @@ type rejudgedSearch struct {
 // Rejudge judges the facts in the directory of an exploration.
 func Rejudge(dir string) (r Rejudged) {
 	path, wholes := filepath.Join(dir, FileFacts), map[int64]entry{}
+	tooRedacted := false
 	err := journal.Read(path, func(e entry) {
+		tooRedacted = tooRedacted || e.TooRedacted
 		if e.Whole != nil {
 			wholes[e.Testbed] = e
 		}
 	})
+	if tooRedacted {
+		err = errors.New("its verdict depends on a value that was redacted")
+	}
 	if err != nil {
 		return Rejudged{damage: []string{"the saved result could not be judged again: " + err.Error()}}
 	}

@@ -17,7 +17,12 @@ func OpenTemporaryExploration(ctx context.Context, o ExploreOptions) (x *Explora
 	}
 	o.Dir = folder.Path
 	if x, err = OpenExploration(ctx, o); err != nil {
-		return nil, nil, errors.Join(fmt.Errorf("%w (logs: %s)", err, folder.Path), folder.Keep())
+		if ctx.Err() != nil { // the logs explain nothing
+			return nil, nil, errors.Join(ctx.Err(), folder.Remove())
+		}
+		secrets := o.Target.Redactor()
+		err = errors.Join(fmt.Errorf("%w (logs: %s)", err, folder.Path), secrets.Logs(folder.Path), folder.Keep())
+		return nil, nil, secrets.Error(err)
 	}
 	return x, func() error { return errors.Join(x.Close(ctx), folder.Remove()) }, nil
 }

@@ -90,3 +90,12 @@ func Read[T any](path string, use func(T)) error {
 	}
 	return nil
 }
+
+// Copy writes a file with the changed values of another one.
+func Copy[T any](from, to string, change func(T) T) error {
+	w, err := Create(to)
+	if err != nil {
+		return err
+	}
+	return errors.Join(Read(from, func(value T) { w.Add(change(value)) }), w.Close())
+}

@@ -53,7 +53,7 @@ func CheckTarget(ctx context.Context, postgres *testbed.Postgres, t target.Targe
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, bed.Close(ctx)) }()
+	defer func() { err = errors.Join(service.WithLastWords(ctx, bed, err), bed.Close(ctx)) }()
 	c := targetCheck{Client: service.NewClient(bed), say: say, proposal: propose, started: started}
 	c.endpoint, _ = c.Target.Endpoint(contract.ServiceRoute)
 	for _, path := range bed.Paths {

@@ -26,6 +26,7 @@ func (c *targetCheck) showEffects(ctx context.Context) error {
 	defer o.Close()
 	o.Learn(ctx, observe.WithClient(c.Client), observe.Further(c.Target, true)...)
 	o.Update(func(f *effect.Facts) { f.Doubled = c.Doubled })
+	c.Target.Redactor().Learn(o.Facts()) // the notes quote rows
 	if does := o.Model().OneRequest(); len(does) > 0 {
 		c.addSuccess("effects: one request %s", strings.Join(does, ", "))
 	}

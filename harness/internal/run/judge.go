@@ -85,7 +85,7 @@ func judge(dir string, run verdict.Run) (verdict.Run, error) {
 
 	// A plan file that is complete may still be another plan than the one that was run.
 	reported := slices.ContainsFunc(damage.found, func(s string) bool { return strings.HasPrefix(s, FilePlan) })
-	unknown := run.PlanDigest == "" && len(run.Damage) > 0
+	unknown := run.PlanDigest == "" && len(run.Damage) > 0 || slices.Contains(run.Redacted, FilePlan)
 	if planDigest != run.PlanDigest && !reported && !unknown {
 		damage.add("the plan file does not belong to this run: its digest differs from that in run.json", true)
 	}
@@ -103,6 +103,8 @@ func judge(dir string, run verdict.Run) (verdict.Run, error) {
 	}
 	if damage.changed != "" {
 		v.Distrust(damage.changed)
+	} else if slices.Contains(run.Damage, tooRedacted) {
+		v.Distrust(tooRedacted)
 	}
 	run.Files, err = listFiles(dir)
 	return run, err

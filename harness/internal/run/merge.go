@@ -98,8 +98,15 @@ func Merge(ctx context.Context, o Options, dirs []string) (out verdict.Run, err 
 	if o.Scenario, err = scenarios.Load(filepath.Join(dirs[0], FileScenario)); err != nil {
 		return out, err
 	}
-	o.Seed = shares[0].Seed
+	o.Seed, o.Salt = shares[0].Seed, shareKeySeed(shares[0].Seed)
 	if o, err = o.prepare(); err != nil {
+		return out, err
+	}
+	return o.inPrivate(func(o Options) (verdict.Run, error) { return o.merge(ctx, shares, dirs) })
+}
+
+func (o Options) merge(ctx context.Context, shares []verdict.Run, dirs []string) (out verdict.Run, err error) {
+	if err := o.saveInputs(); err != nil {
 		return out, err
 	}
 	accounts := o.Target.ListedAccounts()
@@ -117,7 +124,7 @@ func Merge(ctx context.Context, o Options, dirs []string) (out verdict.Run, err 
 	if err = errors.Join(err, bed.Close(ctx)); err != nil {
 		return out, err
 	}
-	return judge(o.Dir, r.facts)
+	return r.facts, nil
 }
 
 // join merges the files of the shares.
@@ -135,6 +142,7 @@ func (r *run) join(shares []verdict.Run, dirs []string) error {
 	for i, dir := range dirs {
 		later := shares[i].Started.Sub(started)
 		facts.Took = max(facts.Took, later+shares[i].Took)
+		facts.Redacted, facts.Damage = append(facts.Redacted, shares[i].Redacted...), append(facts.Damage, shares[i].Damage...)
 		for _, doubt := range shares[i].Doubts[:len(shares[i].Doubts)-1] { // the last one says that it is a share
 			facts.Doubts = append(facts.Doubts, fmt.Sprintf("share %d: %s", i+1, doubt))
 		}
@@ -171,7 +179,16 @@ func (r *run) join(shares []verdict.Run, dirs []string) error {
 	for o := range all.Operations() {
 		sum.Add(&o)
 	}
-	if facts.PlanDigest = sum.Digest(); len(r.Target.Setup) == 0 && facts.PlanDigest != shares[0].PlanDigest {
+	facts.PlanDigest, facts.Damage = sum.Digest(), slices.Compact(facts.Damage)
+	otherPlan := func(share verdict.Run) bool { return share.PlanDigest != shares[0].PlanDigest }
+	if slices.Contains(facts.Redacted, FilePlan) && !slices.ContainsFunc(shares, otherPlan) {
+		facts.PlanDigest = shares[0].PlanDigest // of the real requests
+	}
+	// Only the shares knew what their setup requests saved, so stored answers cannot be redacted in the same way.
+	if slices.Contains(facts.Redacted, FileHistory) && len(r.Target.Setup) > 0 && r.Target.Evidence.Records != "" {
+		facts.Damage = append(facts.Damage, tooRedacted)
+	}
+	if len(r.Target.Setup) == 0 && facts.PlanDigest != shares[0].PlanDigest {
 		return fmt.Errorf("%w: the shares together are not the plan of the first one", ErrOtherPlan)
 	}
 	return errors.Join(history.WriteOperations(filepath.Join(r.Dir, FilePlan), all.Operations()), stats.WriteLog(filepath.Join(r.Dir, FileLatency), latency))

@@ -42,6 +42,14 @@ func Run(ctx context.Context, postgres *testbed.Postgres, o Options) (verdict.Ru
 	if err != nil {
 		return verdict.Run{}, err
 	}
+	return o.inPrivate(func(o Options) (verdict.Run, error) { return o.record(ctx, postgres) })
+}
+
+// record goes through the stages, and returns what the judge needs beside their files.
+func (o Options) record(ctx context.Context, postgres *testbed.Postgres) (verdict.Run, error) {
+	if err := o.saveInputs(); err != nil {
+		return verdict.Run{}, err
+	}
 	r, err := o.start(ctx, postgres)
 	if i := slices.IndexFunc(unavailable, func(reason error) bool { return errors.Is(err, reason) }); i >= 0 && o.Among {
 		return notRun(o, unavailable[i])
@@ -64,7 +72,7 @@ func Run(ctx context.Context, postgres *testbed.Postgres, o Options) (verdict.Ru
 		stages = append(stages, r.finalStages()...)
 	}
 	for _, stage := range stages {
-		if err = stage(ctx); err != nil {
+		if err = service.WithLastWords(ctx, r.bed, stage(ctx)); err != nil {
 			break
 		}
 	}
@@ -74,9 +82,7 @@ func Run(ctx context.Context, postgres *testbed.Postgres, o Options) (verdict.Ru
 	if r.Share != nil {
 		return r.saveShare()
 	}
-	o.Progress.Phase("check", 0)
-	defer o.Progress.Done()
-	return judge(o.Dir, r.facts)
+	return r.facts, nil
 }
 
 // finalStages are the stages after the traffic. Merge does them once for all shares.
@@ -200,11 +206,16 @@ func (o Options) prepare() (Options, error) {
 			}
 		}
 	}
+	return o, nil
+}
+
+// saveInputs saves the scenario and the contract.
+func (o Options) saveInputs() error {
 	data, err := yaml.Marshal(o.Scenario)
 	if err != nil {
-		return o, fmt.Errorf("encode the scenario: %w", err)
+		return fmt.Errorf("encode the scenario: %w", err)
 	}
-	return o, errors.Join(os.WriteFile(filepath.Join(o.Dir, FileScenario), data, 0o644), atomicfile.WriteJSON(filepath.Join(o.Dir, FileContract), o.Target.StatedContract(), "  "))
+	return errors.Join(os.WriteFile(filepath.Join(o.Dir, FileScenario), data, 0o644), atomicfile.WriteJSON(filepath.Join(o.Dir, FileContract), o.Target.StatedContract(), "  "))
 }
 
 // start starts the testbed: the database, the server processes, and what the faults need.

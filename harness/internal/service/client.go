@@ -19,6 +19,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/history"
+	"github.com/idemstorm/idemstorm/harness/internal/redact"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/testbed"
 )
@@ -79,6 +80,8 @@ type Answer struct {
 
 	Received contract.Received
 	Reading  contract.Reading
+
+	secrets *redact.Redactor // may be nil
 }
 
 // Fits reports whether a row of the contract allows the status of the answer.
@@ -119,15 +122,19 @@ func (r *Client) Send(ctx context.Context, method, url string, body []byte, head
 		Status: resp.StatusCode, Marked: r.Contract.HasReplayMarker(resp.Header.Get), Body: got,
 		Headers: contract.HeaderLines(resp.Header, func(string) bool { return true }),
 	}
+	r.Target.Redactor().Learn(received) // no history has this answer, but logs and rows may repeat its secrets
 	read := r.Contract.Read(received)
 	if resp.StatusCode/100 == 3 { // the page says more than the body does
 		got = []byte("redirect to " + resp.Header.Get("Location"))
 	}
-	return Answer{Status: read.Status, Marked: received.Marked, Body: got, Received: received, Reading: read}, err
+	return Answer{Status: read.Status, Marked: received.Marked, Body: got, Received: received, Reading: read, secrets: r.Target.Redactor()}, err
 }
 
 // String is the answer, shortened for messages.
 func (a Answer) String() string {
+	if a.secrets != nil { // before a secret is cut in two
+		a.Body = a.secrets.JSON(a.Body)
+	}
 	text := strings.Join(strings.Fields(history.Text(a.Body)), " ")
 	text = strings.TrimSpace(fmt.Sprintf("%d %s", a.Received.Status, strings.ToValidUTF8(text[:min(len(text), shownAnswer)], "")))
 	if a.Reading.Guessed != "" {

@@ -1,0 +1,56 @@
+package main
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/verdict"
+)
+
+// The service runs behind a shell, and never answers its first order.
+func TestASignalDuringTheFirstRequestLeavesNothingBehind(t *testing.T) {
+	t.Parallel()
+	for signal, command := range map[syscall.Signal]string{
+		syscall.SIGHUP:  "run pairs.yaml --out out",
+		syscall.SIGKILL: "run pairs.yaml --out out",
+		syscall.SIGINT:  "explore --crash-points",
+	} {
+		c, b := newCareless(t, "hang"), newBelongings(t)
+		var output strings.Builder
+		cmd := exec.CommandContext(t.Context(), "idemstorm", strings.Fields(command)...)
+		cmd.Dir, cmd.Env, cmd.Stderr = c.dir, slices.Concat(c.env, b.environment()), &output
+		if err := cmd.Start(); err != nil {
+			t.Fatal(err)
+		}
+		await(t, "the first order", 2*time.Minute, func() bool {
+			_, err := os.Stat(filepath.Join(c.dir, "hanging"))
+			return err == nil
+		})
+		b.family = descendants(t, cmd.Process.Pid)
+		if err := cmd.Process.Signal(signal); err != nil {
+			t.Fatal(err)
+		}
+		err := cmd.Wait()
+		interrupted := cmd.ProcessState.ExitCode() == verdict.ExitInconclusive && strings.HasSuffix(output.String(), "interrupted before there was a verdict\n")
+		if signal != syscall.SIGKILL && !interrupted {
+			t.Errorf("%s after %v: %v: %s", command, signal, err, &output)
+		}
+		b.awaitNothingLeft(t)
+	}
+}
+
+func TestAServiceThatDiesAtItsFirstRequestShowsItsLog(t *testing.T) {
+	t.Parallel()
+	c := newCareless(t, "die")
+	for _, command := range []string{"run pairs.yaml --out out", "target check", "explore"} {
+		if out := c.run(exitUnreachable, command); !strings.Contains(out, "Error: the till is on fire") {
+			t.Errorf("%s: %s", command, out)
+		}
+	}
+}

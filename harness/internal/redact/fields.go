@@ -1,0 +1,93 @@
+package redact
+
+import (
+	"slices"
+	"strings"
+)
+
+// The usual names of credentials, normalized. They decide what is shown, never a verdict.
+var (
+	credentialEndings = []string{
+		"password", "passwd", "passphrase", "passwordhash", "passworddigest", "passwordconfirmation", "secret", "token",
+		"apikey", "accesskey", "privatekey", "secretkey", "secretkeybase", "signingkey", "sessionkey", "authorization",
+		"cookie", "credential", "credentials", "signature", "cardnumber",
+	}
+	credentialNames = []string{"bearer", "jwt", "otp", "pin", "cvc", "cvv"}
+)
+
+// normalize appends a name in lower case, without separators: apiKey, api_key and Api-Key are one name.
+func normalize(to []byte, name string) []byte {
+	for i := range len(name) {
+		if c := name[i]; isAlphanumeric(c) {
+			to = append(to, c|0x20)
+		} else if c >= 0x80 {
+			to = append(to, c)
+		}
+	}
+	return to
+}
+
+// secrecy says which values of a field are secret.
+type secrecy int
+
+const (
+	nothing    secrecy = iota
+	texts              // but no numbers: a token that is a number is a counter
+	scalars            // texts and numbers
+	everything         // also the members of an object
+)
+
+func (r *Redactor) secrecyOf(field string) secrecy {
+	var buffer [32]byte
+	name := string(normalize(buffer[:0], field))
+	switch {
+	case name == "":
+		return nothing
+	case slices.Contains(r.fields, name):
+		return everything
+	case strings.HasSuffix(name, "token"):
+		return texts
+	case slices.Contains(credentialNames, name):
+		return scalars
+	}
+	for _, ending := range credentialEndings {
+		if strings.HasSuffix(name, ending) {
+			return scalars
+		}
+	}
+	return nothing
+}
+
+// field redacts the value of a header, member or column.
+func (p pass) field(name, value string) string {
+	if p.secrecyOf(name) == nothing {
+		return p.text(value)
+	}
+	if p.learning && strings.HasSuffix(strings.ToLower(name), "cookie") {
+		for cookie := range strings.SplitSeq(value, ";") {
+			if _, content, _ := strings.Cut(cookie, "="); Distinctive(content) {
+				p.secret(content)
+			}
+		}
+	}
+	return p.credential(value)
+}
+
+// credential replaces a value but for its authentication scheme.
+func (p pass) credential(value string) string {
+	scheme, rest := cutScheme(value)
+	if p.learning && strings.EqualFold(scheme, "basic ") {
+		_, password, _ := strings.Cut(fromBase64(rest), ":")
+		p.secret(password)
+	}
+	return scheme + p.secret(rest)
+}
+
+func cutScheme(value string) (scheme, rest string) {
+	for _, scheme := range []string{"bearer ", "basic ", "token "} {
+		if n := len(scheme); len(value) > n && strings.EqualFold(value[:n], scheme) {
+			return value[:n], value[n:]
+		}
+	}
+	return "", value
+}

@@ -1,0 +1,37 @@
+package service
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/process"
+	"github.com/idemstorm/idemstorm/harness/testbed"
+	"github.com/idemstorm/idemstorm/harness/verdict"
+)
+
+// endsWithin bounds the wait for the end of a process whose connections have closed: npm or a shell ends after its server.
+const endsWithin = 2 * time.Second
+
+// WithLastWords adds to an error the end of the log of a process that has died. Call it before the testbed is closed.
+func WithLastWords(ctx context.Context, bed *testbed.Testbed, err error) error {
+	if err == nil || bed == nil || len(bed.Replicas) == 0 {
+		return err
+	}
+	answers := errors.Is(err, ErrTargetFile)
+	ctx, cancel := context.WithTimeout(ctx, endsWithin)
+	defer cancel()
+	_ = process.Poll(ctx, nil, func() bool {
+		for _, replica := range slices.Concat(bed.Replicas, bed.Companions) {
+			if status, _ := replica.Process().ExitStatus(); status.ByItself {
+				how := verdict.Crash{Code: status.Code, Signal: status.Signal}.ExitStatus()
+				err = fmt.Errorf("%w; %s has ended (%s); %s", err, replica.Name(), how, process.End(replica.Log()))
+				return true
+			}
+		}
+		return answers
+	})
+	return err
+}

@@ -74,7 +74,7 @@ mysql: mysql-protocol ## what the other tests do with MariaDB, with MySQL's own 
 mysql-protocol:
 	@if programs=$$($(NEED_CONDA) mysqld mysql-server mysql-client); then export PATH="$$programs:$$PATH"; \
 	  $(GO) test -vet=off ./harness/mysql ./harness/wire/mysql ./harness/snapshot ./harness/internal/capture; \
-	  $(GO) test -vet=off -run MySQL ./harness/explore; \
+	  $(GO) test -vet=off -run 'MySQL|LoopbackOnly' ./harness/explore ./harness/testbed; \
 	else $(call missing,MySQL); fi
 
 .PHONY: mongo
@@ -82,6 +82,12 @@ mongo: ## services on MongoDB, where it can be had
 	@if programs=$$($(NEED_CONDA) mongod mongodb); then export PATH="$$programs:$$PATH"; \
 	  $(GO) test -vet=off -tags mongo -run MongoDB ./harness ./harness/internal/capture; \
 	else $(call missing,MongoDB); fi
+
+.PHONY: stores
+stores: ## a few tests with the oldest and the newest version of each store. Others: make stores STORES=postgresql=14
+	@bash docs/scripts/need-postgres
+	@bash docs/scripts/need redis pgbouncer
+	@GO="$(GO)" bash docs/scripts/stores $(STORES)
 
 .PHONY: check
 check: lint ## lint, then the tests that need no server: for every change, in less than a minute

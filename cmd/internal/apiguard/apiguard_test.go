@@ -72,6 +72,7 @@ func TestAMovedTypeIsStillGuarded(t *testing.T) {
 	const moved = "-- m/a --\npackage a\nimport \"m/internal/b\"\ntype T = b.T\nfunc New() *T\n-- m/internal/b --\npackage b\n" + declarations
 	for _, c := range []struct{ from, to, want string }{
 		{"hidden bool", "Added string", ""},
+		{"N int; hidden bool }\nfunc (*T)", "inner }\ntype inner struct{ N int }\nfunc (*inner)", ""},
 		{"N int", "M int", "T.N: removed"},
 		{"N int", "N string", "T.N: changed from int to string"},
 		{"Run(int)", "Start(int)", "(*T).Run: removed"},

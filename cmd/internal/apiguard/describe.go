@@ -49,9 +49,10 @@ type describer struct {
 }
 
 var (
-	identifier = regexp.MustCompile(`\w+`)
-	qualified  = regexp.MustCompile(`«(.*?)»\.(\w+)`)
-	madeUp     = regexp.MustCompile(`#\w+ `) // the compiler's name for a result without one
+	identifier     = regexp.MustCompile(`\w+`)
+	qualified      = regexp.MustCompile(`«(.*?)»\.(\w+)`)
+	typeParameters = regexp.MustCompile(`(\w+) [^,\]]+`) // with their constraints
+	madeUp         = regexp.MustCompile(`#\w+ `)         // the compiler's name for a result without one
 )
 
 func markPath(p *types.Package) string { return "«" + p.Path() + "»" }
@@ -102,11 +103,16 @@ func (d describer) declaration(object types.Object) string {
 
 func namedType(t *types.Named) string {
 	text := fmt.Sprintf("type %s %s", spell(t), spell(visible(t.Underlying())))
-	for m := range t.Methods() {
-		if m.Exported() {
-			signature := strings.TrimPrefix(spell(m.Type()), "func")
-			text += fmt.Sprintf("\nfunc (%s) %s%s", spell(m.Signature().Recv().Type()), m.Name(), signature)
+	ofValues := types.NewMethodSet(t)
+	for m := range types.NewMethodSet(types.NewPointer(t)).Methods() { // with those of embedded fields
+		receiver := typeParameters.ReplaceAllString(spell(t), "$1")
+		if !m.Obj().Exported() {
+			continue
 		}
+		if ofValues.Lookup(nil, m.Obj().Name()) == nil {
+			receiver = "*" + receiver
+		}
+		text += fmt.Sprintf("\nfunc (%s) %s%s", receiver, m.Obj().Name(), strings.TrimPrefix(spell(m.Type()), "func"))
 	}
 	return text
 }
@@ -117,11 +123,39 @@ func visible(t types.Type) types.Type {
 	if !ok {
 		return t
 	}
-	fields := slices.DeleteFunc(slices.Collect(s.Fields()), func(f *types.Var) bool { return !f.Exported() && !f.Embedded() })
+	fields := exportedFields(s)
 	if types.Comparable(types.NewStruct(fields, nil)) != types.Comparable(s) {
 		fields = append(fields, types.NewField(token.NoPos, nil, "_", types.NewSlice(types.Typ[types.Int]), false))
 	}
 	return types.NewStruct(fields, nil)
+}
+
+// exportedFields includes those that unexported embedded structs add.
+func exportedFields(s *types.Struct) (fields []*types.Var) {
+	for _, name := range fieldNames(s) {
+		if f, _, _ := types.LookupFieldOrMethod(s, false, nil, name); f != nil {
+			if field, ok := f.(*types.Var); ok && !slices.Contains(fields, field) {
+				fields = append(fields, field)
+			}
+		}
+	}
+	return fields
+}
+
+func fieldNames(t types.Type) (names []string) {
+	switch t := t.Underlying().(type) {
+	case *types.Pointer:
+		return fieldNames(t.Elem())
+	case *types.Struct:
+		for f := range t.Fields() {
+			if f.Exported() {
+				names = append(names, f.Name())
+			} else if f.Embedded() {
+				names = append(names, fieldNames(f.Type())...)
+			}
+		}
+	}
+	return names
 }
 
 // qualify turns a name with its marked path into Go, and notes the import that it needs.

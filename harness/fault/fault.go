@@ -208,8 +208,14 @@ func (f *Fault) run(ctx context.Context, zero time.Time, rec Recorder) error {
 	if err := f.Begin(ctx, zero, rec); err != nil {
 		return err
 	}
-	interrupted := wait(ctx, zero, f.Spec.end())
+	interrupted := f.last(ctx, zero.Add(f.Spec.end()))
 	return errors.Join(interrupted, f.End(ctx, zero, rec))
+}
+
+// last waits until the planned end of a fault that has just begun. If its injection has used up the time, it still stays
+// in force for half as long as planned: a fault that heals at once meets no request.
+func (f *Fault) last(ctx context.Context, end time.Time) error {
+	return wait(ctx, time.Now(), max(time.Until(end), (f.Spec.For-f.Spec.Lag)/2))
 }
 
 // Begin injects the fault. The strike is recorded before anything can be felt of it, and the begin when it is fully in force. A fault that could not be

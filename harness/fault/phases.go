@@ -107,7 +107,7 @@ func (f *Fault) runTied(ctx context.Context, zero time.Time, rec Recorder) error
 		return err
 	}
 	phase.began.set()
-	interrupted := wait(ctx, struck, s.For)
+	interrupted := f.last(ctx, struck.Add(s.For))
 	if interrupted == nil && s.At <= phase.at && phase.at < s.end() {
 		interrupted = phase.ended.await(ctx, 0)
 	}

@@ -29,11 +29,12 @@ func TestAFaultKeepsItsPlaceBesideItsPhase(t *testing.T) {
 		at, lasts, injects, earlierPhases time.Duration
 		want                              string
 	}{
-		"in time":             {9 * s, 5 * s, 0, s, "fault 9s-14s, phase 10s"},
-		"the phase is late":   {9 * s, 5 * s, 0, 20 * s, "fault 20s-25s, phase 21s"},
-		"the fault is late":   {9 * s, 5 * s, 7 * s, s, "fault 16s-20s, phase 17s"},
-		"between two phases":  {5 * s, 2 * s, 0, 20 * s, "fault 20s-22s, phase 22s"},
-		"in the middle of it": {11 * s, s, 0, 20 * s, "fault 21s-22s, phase 20s"},
+		"in time":                 {9 * s, 5 * s, 0, s, "fault 9s-14s, phase 10s"},
+		"the phase is late":       {9 * s, 5 * s, 0, 20 * s, "fault 20s-25s, phase 21s"},
+		"the fault is late":       {9 * s, 5 * s, 7 * s, s, "fault 16s-20s, phase 17s"},
+		"between two phases":      {5 * s, 2 * s, 0, 20 * s, "fault 20s-22s, phase 22s"},
+		"it begins after its end": {5 * s, 2 * s, 7 * s, s, "fault 12s-13s, phase 13s"},
+		"in the middle of it":     {11 * s, s, 0, 20 * s, "fault 21s-22s, phase 20s"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			spec := Spec{Kind: statementDelay.Name, On: Database, At: c.at, For: c.lasts, Phase: "p"}

@@ -12,6 +12,14 @@ type Alert struct {
 	Invariant string
 	Text      string // what happened, how the mistake is usually made, and the command that shows it again
 	File      string // the target file, with slashes; "" for the bundled server
+	Accepted  bool   // the target file knows it, so it is only a warning
+}
+
+func (a Alert) level() string {
+	if a.Accepted {
+		return "warning"
+	}
+	return "error"
 }
 
 // RunAlerts are the mistakes that runs have shown, each once, and the crashes of the server.
@@ -40,7 +48,8 @@ func CrashAlerts(target string, result schedule.CrashResult) []Alert {
 
 func leadAlerts(target string, l lead, command string) (alerts []Alert) {
 	for _, v := range l.Broken {
-		alerts = append(alerts, newAlert(v.Invariant, sentence("\n", v.Sentence, cures[v.Invariant]), target, command))
+		alerts = append(alerts, newAlert(v.Invariant, sentence("\n", v.Sentence, l.Advice), target, command))
+		l.Advice = "" // it explains the first one
 	}
 	return alerts
 }

@@ -18,7 +18,7 @@ func WriteAnnotations(w io.Writer, alerts []Alert) error {
 		if a.File != "" {
 			at = "file=" + annotationValue.Replace(a.File) + ",line=1,"
 		}
-		if _, err := fmt.Fprintf(w, "::error %stitle=Idemstorm%%3A %s::%s\n", at, annotationValue.Replace(a.Invariant), annotationText.Replace(a.Text)); err != nil {
+		if _, err := fmt.Fprintf(w, "::%s %stitle=Idemstorm%%3A %s::%s\n", a.level(), at, annotationValue.Replace(a.Invariant), annotationText.Replace(a.Text)); err != nil {
 			return fmt.Errorf("write annotations: %w", err)
 		}
 	}

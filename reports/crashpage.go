@@ -106,6 +106,9 @@ func crashLead(r schedule.CrashResult) lead {
 	}
 	for _, point := range r.Points {
 		for _, v := range point.Outcome.Violated {
+			if len(l.Broken) == 0 {
+				l.Advice = crashAdvice(r.Steps, point)
+			}
 			if len(l.Broken) < mostBroken {
 				where := fmt.Sprintf("%s at step %d (%s): ", point.Fault, point.Step, cut(crashText(point.Kind, point.SQL), 60))
 				l.Broken = append(l.Broken, violation{Invariant: v.Invariant, Sentence: where + v.Sentence})

@@ -56,6 +56,9 @@ func WriteCrashes(w io.Writer, r schedule.CrashResult) error {
 				fmt.Fprintf(&b, "       %s%s\n", strings.Repeat(" ", 2*min(i, 1)), line)
 			}
 		}
+		if cause := crashAdvice(r.Steps, p); cause != "" {
+			fmt.Fprintf(&b, "       %s\n", strings.Join(wrap("Cause: "+cause, columns-9), "\n         "))
+		}
 	}
 	for _, why := range r.Open {
 		for _, line := range wrapLines("open: "+why, columns-2, 4) {

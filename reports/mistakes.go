@@ -281,8 +281,8 @@ var titles = map[string]string{
 
 // cures are how an invariant is usually violated, and what to do instead.
 var cures = map[string]string{
-	"at-most-once": "Two requests look for the key, both find nothing, and both do the work. Claim the key with one INSERT … ON CONFLICT DO NOTHING (MySQL: INSERT IGNORE) before the work, " +
-		"or put a unique index on the table that the work writes to. A lock that expires, as in Redis, needs that index too.",
+	"at-most-once": "Two requests with one key overlap, and nothing stops the second one. " +
+		"idemstorm explore shows which of their statements conflict.",
 	"acked-durable":        "The answer is sent or stored before the work is committed. Commit the work and the stored answer in one transaction, and answer after it.",
 	"executed-not-refused": "A duplicate runs into the business checks or a unique constraint of the first request. Look for the key before any check, and return the stored answer.",
 	"money-conserved":      "A balance is read, changed in the program and written back. Change it in one UPDATE, in the transaction of the order.",

@@ -79,7 +79,7 @@ func WriteSARIF(w io.Writer, command string, alerts []Alert) error {
 				ID: a.Invariant, Short: sarifText{"Invariant " + a.Invariant}, Help: sarifText{help}, HelpURI: page,
 			})
 		}
-		result := sarifResult{Rule: a.Invariant, Level: "error", Message: sarifText{a.Text}}
+		result := sarifResult{Rule: a.Invariant, Level: a.level(), Message: sarifText{a.Text}}
 		if a.File != "" {
 			var at sarifLocation
 			at.Physical.Artifact.URI, at.Physical.Region.Line = a.File, 1

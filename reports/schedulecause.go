@@ -1,44 +1,33 @@
 package reports
 
 import (
-	"regexp"
+	"fmt"
 
 	"github.com/idemstorm/idemstorm/harness/schedule"
+	"github.com/idemstorm/idemstorm/reports/internal/cause"
 )
 
-// oldSnapshot is the cure for a transaction that waits for a lock, and then reads what was there before.
-const oldSnapshot = "A transaction with REPEATABLE READ or SERIALIZABLE still sees the data from before it got its lock. Take the lock before the transaction begins, use READ COMMITTED, " +
-	"or put a unique index on the table that the work writes to."
+// scheduleAdvice says what the steps of a schedule show, and what to change; "" if they do not tell.
+func scheduleAdvice(s *schedule.Schedule) string { return cause.OfSchedule(s).String() }
 
-// gaveUpWaiting is the cure for a duplicate that does the work itself if the first request takes long.
-const gaveUpWaiting = "A duplicate waits for the first request, gives up, and does the work itself. Answer it with 409. Or let it take over the claim so that the first request can no longer commit."
+// conflictingSteps are the numbers of the steps that scheduleAdvice is about.
+func conflictingSteps(s *schedule.Schedule) []int { return cause.OfSchedule(s).Steps }
 
-var keepsSnapshot = regexp.MustCompile(`(?i)\b(repeatable\s+read|serializable)\b`)
+// breakingStep is the index of the step that breaks the rule, or -1.
+func breakingStep(s *schedule.Schedule) int { return cause.Breaking(s) }
 
-// scheduleAdvice says how the mistake that a schedule shows is usually made, and how to avoid it; "" if the order of the steps does not tell.
-func scheduleAdvice(s *schedule.Schedule) string {
-	if len(s.Outcome.Violated) == 0 || s.Outcome.Violated[0].Invariant != "at-most-once" {
+// crashAdvice says what was durable at a crash point, what was not, and what the retry did; "" if the steps do not tell.
+func crashAdvice(steps []schedule.Step, p schedule.CrashPoint) string {
+	c := cause.OfCrash(steps, p)
+	if c.Facts == "" {
 		return ""
 	}
-	if s.GaveUp {
-		return gaveUpWaiting
+	retry := ""
+	if p.Tries > 1 {
+		retry = fmt.Sprintf(", and its last retry %q", answerWord(p.Final))
 	}
-	waited, snapshots := false, map[int]bool{} // by actor
-	for _, taken := range s.Steps {
-		if taken.Step.Kind == schedule.Expire {
-			return cures["zombie-fenced"]
-		}
-		if taken.Step.Store == schedule.Postgres && keepsSnapshot.MatchString(taken.Step.SQL) {
-			snapshots[taken.Step.Actor] = true
-		}
-		for _, b := range taken.Blocked {
-			if waited = true; snapshots[b.Step.Actor] {
-				return oldSnapshot
-			}
-		}
+	if n := p.Outcome.Executions; n > 0 {
+		retry += "; the key has " + plural(int64(n), "execution", "executions")
 	}
-	if waited || s.Preemptions == 0 { // a lock did not help, or the requests did not meet
-		return ""
-	}
-	return cures["at-most-once"]
+	return sentence(" ", c.Facts, fmt.Sprintf("The client got %q%s.", answerWord(p.Saw), retry), c.Advice)
 }

@@ -221,6 +221,9 @@ func (p *scheduleLayout) lines(v stepView) (out []boxLine) {
 	if v.Again != "" {
 		out = append(out, boxLine{Class: "soft", Text: cut(v.Again, p.textWidth())})
 	}
+	if v.Conflicts {
+		out = append(out, boxLine{Class: "bad", Head: cut("! conflicts", p.textWidth())})
+	}
 	if v.Marked {
 		out = append(out, boxLine{Class: "bad", Head: cut("✗ breaks the rule", p.textWidth())})
 	}

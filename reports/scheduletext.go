@@ -27,7 +27,12 @@ func WriteSchedule(w io.Writer, s *schedule.Schedule) error {
 		heads[i] = []string{strings.ToUpper(name)}
 	}
 	l.rows("", heads, nil)
-	marked := s.ViolationIndex()
+	marked := breakingStep(s)
+	for _, number := range append(conflictingSteps(s), marked+1) {
+		if number > 0 && number <= len(s.Steps) {
+			s.Steps[number-1].Folded = false // s is a copy
+		}
+	}
 	for i := 0; i < len(s.Steps); i++ {
 		if s.Steps[i].Folded {
 			i += l.folded(i+1, s.Steps[i:]) - 1
@@ -50,7 +55,7 @@ func WriteSchedule(w io.Writer, s *schedule.Schedule) error {
 	}
 	writeViolations(&b, s.Outcome.Violated)
 	if cure := scheduleAdvice(s); cure != "" {
-		for _, line := range wrap("Usual cause: "+cure, columns) {
+		for _, line := range wrap("Cause: "+cure, columns) {
 			fmt.Fprintln(&b, line)
 		}
 	}

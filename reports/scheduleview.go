@@ -18,16 +18,17 @@ type scheduleView struct {
 // stepView is one released step and everything that followed before the next was released.
 type stepView struct {
 	schedule.Step
-	Number   int
-	Name     string // of the actor
-	Commits  int    // number of the step that it commits; 0 if that is not known
-	Switched bool
-	Marked   bool // this step violated the invariant
-	Ends     []stepEnd
-	Waits    []stepWait // actors that begin to wait, or wait for others than before
-	Waiting  []int      // all actors that wait after this step
-	Answers  []stepAnswer
-	Again    string // says how often this step, or a few up to it, came again
+	Number    int
+	Name      string // of the actor
+	Commits   int    // number of the step that it commits; 0 if that is not known
+	Switched  bool
+	Marked    bool // this step violated the invariant
+	Conflicts bool // the cause names it
+	Ends      []stepEnd
+	Waits     []stepWait // actors that begin to wait, or wait for others than before
+	Waiting   []int      // all actors that wait after this step
+	Answers   []stepAnswer
+	Again     string // says how often this step, or a few up to it, came again
 }
 
 // stepEnd is how a step ended. Number is that of the step itself, which may be an earlier one than the step just released.
@@ -54,9 +55,11 @@ type stepAnswer struct {
 func newScheduleView(s *schedule.Schedule) *scheduleView {
 	view := &scheduleView{Actors: s.Actors, Outcome: s.Outcome}
 	var before []schedule.Blocked
+	breaking, conflicting := breakingStep(s), conflictingSteps(s)
 	for i := 0; i < len(s.Steps); i++ {
 		taken := s.Steps[i]
-		v := stepView{Step: taken.Step, Number: i + 1, Name: s.Actors[taken.Step.Actor], Switched: taken.Switch, Marked: i == s.ViolationIndex()}
+		v := stepView{Step: taken.Step, Number: i + 1, Name: s.Actors[taken.Step.Actor], Switched: taken.Switch, Marked: i == breaking}
+		v.Conflicts = slices.Contains(conflicting, v.Number)
 		if taken.Step.Kind == schedule.Commit {
 			v.Commits = findStep(s.Steps[:i], func(e schedule.Step) bool {
 				return e.Kind == schedule.Execute && e.Actor == taken.Step.Actor && e.Conn == taken.Step.Conn

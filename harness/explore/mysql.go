@@ -73,7 +73,7 @@ func (g *mysqlGate) describe(s *mysqlwire.Step) (out schedule.Step, counts bool)
 	if reads {
 		f = schedule.Reading("mysql")
 	}
-	out.Writes = !reads
+	out.Writes, out.InTransaction = !reads, s.InTx || s.Manual
 	g.stage.learn(f, "")
 	out.Footprint = g.stage.sharedPart(f)
 	return out, true

@@ -71,6 +71,7 @@ func (s *session) describe(step *pgwire.Step, stage *Stage) (out schedule.Step, 
 	touched := work
 	autocommitted := step.TxStatus == 'I' && !begins
 	out = schedule.Step{Kind: schedule.Statement, SQL: step.SQL(), Writes: !work.ReadOnly()}
+	out.InTransaction = !autocommitted || step.Kind == pgwire.Flushed
 	switch {
 	case autocommitted && step.Kind == pgwire.Extended && out.Writes && (work.All || !work.Includes(work.End())): // others see it only when it commits
 		out.Kind = schedule.Execute

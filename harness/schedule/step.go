@@ -15,7 +15,9 @@ type Step struct {
 	Form      string    `json:"form,omitempty"` // identifies what is sent to another store, whatever its values are; SQL is parsed for that
 	Params    []string  `json:"params,omitempty"`
 	Footprint Footprint `json:"-"`
-	Writes    bool      `json:"-"` // it writes or locks rows, or may do so in a function
+	Writes    bool      `json:"writes,omitempty"` // it writes or locks rows, or may do so in a function
+
+	InTransaction bool `json:"in_transaction,omitempty"` // it is part of a transaction that does not end by itself
 }
 
 // Same tells whether s and t are the same step of one schedule.

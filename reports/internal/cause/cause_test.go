@@ -1,0 +1,105 @@
+package cause
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/idemstorm/idemstorm/harness/schedule"
+)
+
+// play reads steps such as "2t INSERT INTO a => INSERT 0 1". The number is the request. After it, t means in a
+// transaction, r Redis, m MySQL, h a call, e an expiry, and b that the step has to wait.
+func play(invariant string, lines ...string) *schedule.Schedule {
+	s := &schedule.Schedule{Actors: []string{"request 1", "request 2", "time"}, Breaks: len(lines)}
+	s.Outcome.Violated = []schedule.Violation{{Invariant: invariant}}
+	for _, line := range lines {
+		head, rest, _ := strings.Cut(line, " ")
+		sql, tag, _ := strings.Cut(rest, " => ")
+		step := schedule.Step{
+			Actor: int(head[0] - '1'), Kind: schedule.Statement, SQL: sql, InTransaction: strings.Contains(head, "t"),
+			Store:  map[byte]schedule.Store{'r': schedule.Redis, 'm': schedule.MySQL, 'h': schedule.HTTP}[head[len(head)-1]],
+			Writes: !strings.HasPrefix(sql, "SELECT") && !strings.HasPrefix(sql, "GET"),
+		}
+		if strings.Contains(head, "e") {
+			step.Kind = schedule.Expire
+		}
+		taken := schedule.Taken{Step: step, Ended: []schedule.Ended{{Step: step, Tags: []string{tag}, Rows: 1}}}
+		if tag == "23505" {
+			taken.Ended[0].Code, taken.Answers = tag, []schedule.Answer{{Actor: step.Actor, Status: 500}}
+		}
+		if strings.Contains(head, "b") {
+			taken.Blocked = []schedule.Blocked{{Step: step}}
+		}
+		s.Steps = append(s.Steps, taken)
+	}
+	return s
+}
+
+const (
+	look     = ` SELECT id FROM "orders" WHERE note = 'from x; y' => SELECT 0`
+	order    = ` INSERT INTO "orders" VALUES ($1)`
+	debit    = " UPDATE accounts SET n = n - 1"
+	claim    = " INSERT INTO keys VALUES ($1) ON CONFLICT (k) DO NOTHING"
+	lost     = claim + " => INSERT 0 0"
+	snapshot = " BEGIN ISOLATION LEVEL REPEATABLE READ"
+	twice    = "at-most-once"
+)
+
+func TestAdviceNeedsItsPreconditionInTheSteps(t *testing.T) {
+	gaveUp := play(twice)
+	gaveUp.GaveUp = true
+	for name, c := range map[string]struct {
+		schedule *schedule.Schedule
+		advice   string
+		steps    []int
+	}{
+		"both find nothing":      {play(twice, "1"+look, "2"+look, "2"+order, "1"+order), insertFirst, []int{1, 2}},
+		"reads before a commit":  {play(twice, "1"+look, "1t"+order, "2"+look, "1t COMMIT", "2"+order), insertFirst, []int{1, 3}},
+		"reads after the commit": {play(twice, "1"+look, "1"+order, "2"+look, "2"+order), "", []int{2, 4}},
+		"never looks":            {play(twice, "1"+order, "2"+order), insertFirst, []int{1, 2}},
+		"debits, then claims":    {play(twice, "1"+debit, "2"+debit, "1"+claim, "2"+lost), claimFirst, []int{4, 2}},
+		"rolls its debit back":   {play(twice, "1"+debit, "2t"+debit, "1"+claim, "2t"+lost, "2t ROLLBACK"), "", nil},
+		"ignores a lost claim":   {play(twice, "1"+claim, "2"+lost, "1"+debit, "2"+debit), heedClaim, []int{2, 4}},
+		"has no unique index":    {play(twice, "1"+claim, "2"+claim), addIndex, []int{1, 2}},
+		"deletes its claim":      {play(twice, "1"+claim, "1 DELETE FROM keys", "2"+claim), "", []int{1, 3}},
+		"gets, then sets":        {play(twice, "1r GET k => (nil)", "2r GET k => (nil)", "1r SET k …", "2r SET k …"), setIfAbsent, []int{1, 2}},
+		"outlives its lock":      {play(twice, "1r SET k … NX", "3er k", "2r SET k … NX", "1"+order), fence, []int{1, 2, 3}},
+		"an unused expiry":       {play(twice, "1"+look, "3er k"), "", nil},
+		"an older snapshot":      {play(twice, "2"+snapshot, "2tb SELECT pg_advisory_xact_lock(1)"), lockEarlier, []int{1, 2}},
+		"the other's snapshot":   {play(twice, "1"+snapshot, "2tb SELECT pg_advisory_xact_lock(1)"), "", nil},
+		"gives up":               {gaveUp, refuseDuplicate, nil},
+		"fails as a duplicate":   {play("someone-succeeds", "1"+order, "2"+order+" => 23505"), answerDuplicate, []int{1, 2}},
+		"loses an update": {
+			play("serializable", "1 SELECT n FROM accounts", "2 SELECT n FROM accounts", "1"+debit, "2"+debit), updateOnce, []int{1, 2},
+		},
+	} {
+		if got := OfSchedule(c.schedule); got.Advice != c.advice || !slices.Equal(got.Steps, c.steps) {
+			t.Errorf("%s: %v at %v, want %q at %v", name, got, got.Steps, c.advice, c.steps)
+		}
+	}
+}
+
+func TestTheCommitBreaksTheRuleAndNotTheReleaseOfALock(t *testing.T) {
+	if got := Breaking(play(twice, "1m"+order, "2tm"+order, "2tm COMMIT", "2m SELECT RELEASE_LOCK(1)")); got != 2 {
+		t.Errorf("index %d", got)
+	}
+}
+
+func TestACrashPointSaysWhatWasDurable(t *testing.T) {
+	s := play(twice, "1t"+order, "1t COMMIT", "1"+claim)
+	var steps []schedule.Step
+	for _, taken := range s.Steps {
+		steps = append(steps, taken.Step)
+	}
+	for fault, want := range map[string]string{
+		"cut-before":    "nothing. Not yet: step 1 (INSERT orders), step 3 (INSERT keys).",
+		"cut-after":     "step 1 (INSERT orders). Not yet: step 3 (INSERT keys). " + commitTogether,
+		"cut-in-flight": "nothing. Not yet: step 3 (INSERT keys). Perhaps durable: step 1 (INSERT orders).",
+	} {
+		got := OfCrash(steps, schedule.CrashPoint{Step: 2, Fault: fault, Tries: 2, Outcome: s.Outcome})
+		if got.String() != "Durable at the fault: "+want {
+			t.Errorf("%s: %v", fault, got)
+		}
+	}
+}

@@ -6,6 +6,9 @@ inputs:
   target:
     description: The target file that describes your service (docs/target-file.md)
     default: idemstorm.yaml
+  test:
+    description: Run idemstorm test, with crash points and accepted findings, instead of scenarios and explore (docs/test.md)
+    default: "false"
   scenarios:
     description: Names of scenarios, separated by spaces (default, every scenario that the target file has enough information for)
     default: ""
@@ -48,12 +51,19 @@ runs:
         if [ -n "$JOB_GO" ]; then echo "$JOB_GO" >> "$GITHUB_PATH"; fi
         echo "GOTOOLCHAIN=$JOB_TOOLCHAIN" >> "$GITHUB_ENV"
       env: {JOB_GO: "${{ steps.job.outputs.go }}", JOB_TOOLCHAIN: "${{ steps.job.outputs.toolchain }}"}
+    - name: Test the service
+      id: test
+      if: ${{ inputs.test == 'true' }}
+      shell: bash
+      run: idemstorm test "$TARGET" --out "$OUT"
+      env: {TARGET: "${{ inputs.target }}", OUT: "${{ inputs.out }}"}
     - name: Send duplicate requests
+      if: ${{ inputs.test != 'true' }}
       shell: bash
       run: idemstorm run $SCENARIOS "$TARGET" --out "$OUT"
       env: {SCENARIOS: "${{ inputs.scenarios }}", TARGET: "${{ inputs.target }}", OUT: "${{ inputs.out }}"}
     - name: Try every order of the SQL statements
-      if: ${{ !cancelled() && steps.install.outcome == 'success' && inputs.explore == 'true' }}
+      if: ${{ !cancelled() && steps.install.outcome == 'success' && inputs.explore == 'true' && inputs.test != 'true' }}
       shell: bash
       run: idemstorm explore "$TARGET" --out "$OUT/explore"
       env: {TARGET: "${{ inputs.target }}", OUT: "${{ inputs.out }}"}

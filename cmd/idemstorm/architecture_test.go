@@ -27,6 +27,7 @@ var layers = [][]string{
 	{"harness/bench", "harness/internal/effect", "harness/internal/journal", "harness/schedule", "harness/target"},
 	{"harness/internal/guess", "harness/serial"},
 	{"harness/invariant"},
+	{"cmd/internal/recorded", "reports/internal/cause"},
 	{"harness/internal/capture", "harness/statement"},
 	{"harness/explore", "harness/fault", "harness/snapshot", "harness/workload", "reports"},
 	{"harness/loadgen", "harness/testbed", "scenarios"},

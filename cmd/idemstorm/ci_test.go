@@ -115,6 +115,10 @@ func (a action) runs(t *testing.T, s step, failed bool) bool {
 	for term := range strings.SplitSeq(strings.TrimSuffix(strings.TrimPrefix(s.If, "${{ "), " }}"), " && ") {
 		input, isInput := strings.CutSuffix(term, " == 'true'")
 		switch {
+		case term == "inputs.test != 'true'":
+			if a.Inputs["test"].Default == "true" {
+				return false
+			}
 		case isInput:
 			if a.fill(t, "${{ "+input+" }}") != "true" {
 				return false

@@ -46,6 +46,7 @@ mismatched requests during outages, or runs concurrent requests in every order o
 Exit codes: 0 passed; 1 failed; 2 a mistake in the command or a file; 3 the server or its database did not start or could not be reached;
 4 a latency limit was exceeded; 5 no violation found, but a check could not finish.`,
 		Example: `  idemstorm target init --out idemstorm.yaml
+  idemstorm test
   idemstorm run
   idemstorm run --suite quick
   idemstorm explore --variant select-then-insert
@@ -58,7 +59,7 @@ Exit codes: 0 passed; 1 failed; 2 a mistake in the command or a file; 3 the serv
 		id, title string
 		commands  []*cobra.Command
 	}{
-		{"test", "Test a server:", []*cobra.Command{newTargetCommand(), newRunCommand(), newExploreCommand(), newWorkerCommand(), newConformanceCommand(), newScenariosCommand()}},
+		{"test", "Test a server:", []*cobra.Command{newTestCommand(), newTargetCommand(), newRunCommand(), newExploreCommand(), newWorkerCommand(), newConformanceCommand(), newScenariosCommand()}},
 		{"results", "Read the results:", []*cobra.Command{newReportCommand(), newCheckCommand(), newMergeCommand(), newCompareCommand()}},
 		{"trust", "Test and measure Idemstorm itself:", []*cobra.Command{newZooCommand(), newSoakCommand(), newBenchCommand()}},
 		{"server", "Use the bundled order server:", append([]*cobra.Command{

@@ -21,7 +21,7 @@ import (
 )
 
 func newTargetInitCommand() *cobra.Command {
-	var document, operation, out string
+	var document, operation, har, key, out string
 	var ask bool
 	cmd := &cobra.Command{
 		Use:   "init",
@@ -34,7 +34,12 @@ key and authentication, and creates a body that matches the schema. Without a do
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			var draft target.Draft
 			var err error
+			write := func(w io.Writer) error { return draft.Write(w) }
 			switch {
+			case har != "" && document+operation != "", har == "" && key != "":
+				err = errors.New("write either --har, perhaps with --key, or --openapi, perhaps with --operation")
+			case har != "":
+				write, err = readHAR(har, key)
 			case document != "":
 				draft, err = readOpenAPI(document, operation)
 			case operation != "":
@@ -48,12 +53,12 @@ key and authentication, and creates a body that matches the schema. Without a do
 				return exitWith(exitUsage, err)
 			}
 			if out == "" {
-				return draft.Write(cmd.OutOrStdout())
+				return write(cmd.OutOrStdout())
 			}
 			if _, err := os.Stat(out); err == nil {
 				return exitWith(exitUsage, fmt.Errorf("--out %s: file exists; choose another name, or remove the file", out))
 			}
-			if err := atomicfile.Write(out, draft.Write); err != nil {
+			if err := atomicfile.Write(out, write); err != nil {
 				return err
 			}
 			_, err = fmt.Fprintf(cmd.OutOrStdout(), "Created %s. Complete it, then run: idemstorm target check %s\n", out, harness.Quote(out))
@@ -63,6 +68,8 @@ key and authentication, and creates a body that matches the schema. Without a do
 	flags := cmd.Flags()
 	flags.StringVar(&document, "openapi", "", "OpenAPI 3 or Swagger 2 document, YAML or JSON (default: ask on the terminal)")
 	flags.StringVar(&operation, "operation", "", `operation in the document, by its id or as "POST /orders" (default: the only POST operation)`)
+	flags.StringVar(&har, "har", "", "flow that a browser has recorded, see docs/test.md (default: ask on the terminal)")
+	flags.StringVar(&key, "key", "", "with --har: "+keyUsage)
 	flags.StringVar(&out, "out", "", "file to create (default: standard output)")
 	flags.BoolVar(&ask, "ask", false, "ask questions even if standard input is not a terminal")
 	return cmd

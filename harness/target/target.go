@@ -70,6 +70,8 @@ type Target struct {
 
 	Redact []string `yaml:"redact"` // more names of members, columns, headers and parameters whose values stay out of all output
 
+	Accept []Accepted `yaml:"accept"` // known findings, for which idemstorm test does not fail
+
 	redactor *redact.Redactor
 
 	file         string     // absolute path; relative paths in the file start in its directory

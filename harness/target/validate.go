@@ -36,6 +36,9 @@ func (t Target) validate() error {
 			return err
 		}
 	}
+	if err := t.validateAccepted(); err != nil {
+		return err
+	}
 	locks := t.LockLifetime
 	if locks == noLock {
 		locks = ""

@@ -1,0 +1,20 @@
+package main
+
+import (
+	"io"
+
+	"github.com/idemstorm/idemstorm/cmd/internal/recorded"
+	"github.com/idemstorm/idemstorm/harness/target"
+)
+
+// readHAR drafts a target file for a recorded flow, and for the service in the working directory.
+func readHAR(file, key string) (write func(io.Writer) error, err error) {
+	d := target.DetectFramework(".")
+	if d.Command == nil {
+		d.Command = []string{"node", "server.js"}
+	}
+	draft, err := recorded.FromHAR(file, recorded.Service{
+		Command: d.Command, Env: d.Env, Schema: d.Schema, Key: key, IsCredential: isCredential,
+	})
+	return draft.Write, err
+}

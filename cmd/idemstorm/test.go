@@ -1,0 +1,117 @@
+package main
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/reports"
+)
+
+// testFlags are the flags of `test`.
+type testFlags struct {
+	runFlags
+	curl       curlFlags
+	budget     time.Duration
+	all        bool
+	only, skip []string
+}
+
+func newTestCommand() *cobra.Command {
+	var f testFlags
+	cmd := &cobra.Command{
+		Use:   "test [TARGET.yaml | --curl LINE -- COMMAND…]",
+		Short: "Test your service in every way, and give one verdict",
+		Long: `Test checks the target file, runs two duplicates in every order of their statements, makes a request fail at each of
+its statements, and runs the scenarios. It stops at the first stage that fails, or when the time is over (docs/test.md).
+
+It reads idemstorm.yaml or the named target file. Without a file, give it a request as a curl line, and after -- the
+command that starts your service. The command gets a port in PORT, and a throwaway database in DATABASE_URL. The line
+is never run, and the request goes only to that service, whatever host the line names.
+
+Exit codes: 0 passed; 1 failed; 2 a mistake in the command or a file; 3 the server or its database did not start;
+5 no violation found, but a stage could not finish.`,
+		Example: `  idemstorm test --curl "curl localhost/orders -H Idempotency-Key:1 -d item=book" --schema schema.sql -- npm start
+  idemstorm test
+  idemstorm test shop.yaml --all --time 10m --out found`,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := f.takeTarget(cmd, args); err != nil {
+				return exitWith(exitUsage, err)
+			}
+			return runTest(cmd, f)
+		},
+	}
+	flags := cmd.Flags()
+	f.curl.add(cmd)
+	flags.DurationVar(&f.budget, "time", 0, "time for all stages (default 2m; up to 15m for a slow service)")
+	flags.BoolVar(&f.all, "all", false, "go on after a stage has failed")
+	flags.StringSliceVar(&f.only, "only", nil, "run only these stages, such as explore,crash-points,race (default: all)")
+	flags.StringSliceVar(&f.skip, "skip", nil, "leave out these stages (default: none)")
+	flags.StringVar(&f.out, "out", "", "directory for the reports (default runs/TIME)")
+	flags.StringVar(&f.pgBin, "pg-bin", "", "PostgreSQL bin directory (default: auto-detected)")
+	return cmd
+}
+
+// takeTarget loads the target file that the arguments name or describe.
+func (f *testFlags) takeTarget(cmd *cobra.Command, args []string) error {
+	var command []string
+	if at := cmd.ArgsLenAtDash(); at >= 0 {
+		args, command = args[:at], args[at:]
+	}
+	switch given := cmd.Flags().Changed; {
+	case f.budget <= 0 && given("time"):
+		return fmt.Errorf("--time: %v is no time to test in; write one such as 5m", f.budget)
+	case given("curl") && (len(args) > 0 || len(command) == 0):
+		return errors.New("--curl: put the line in quotes, and end with the command that starts your service: -- npm start")
+	case given("curl"):
+		if err := f.curl.saveTarget(cmd.OutOrStdout(), command); err != nil {
+			return err
+		}
+		f.file = f.curl.save
+	case len(command) > 0 || slices.ContainsFunc([]string{"schema", "migrate", "key", "save"}, given):
+		return errors.New("--curl: missing; a command after --, --schema, --migrate, --key and --save need it")
+	case len(args) > 1:
+		return fmt.Errorf("%s: name one target file; --only chooses stages", strings.Join(args, " "))
+	case len(args) == 1:
+		f.file = args[0]
+	}
+	if f.takeDefault(); f.file == "" {
+		return errors.New(`there is no idemstorm.yaml here; name a target file, or add --curl "curl …" -- COMMAND`)
+	}
+	err := f.load()
+	if hosts := f.target.LoadHosts(); len(hosts) > 0 {
+		return fmt.Errorf("%s: test sends load only to this machine; for %s use idemstorm run", f.file, hosts[0])
+	}
+	return err
+}
+
+func runTest(cmd *cobra.Command, f testFlags) error {
+	f.out, f.seed = cmp.Or(f.out, filepath.Join("runs", time.Now().Format("20060102-150405"))), newSeed()
+	t := &tester{testFlags: f, stdout: cmd.OutOrStdout()}
+	stages, err := t.plan()
+	if err != nil {
+		return exitWith(exitUsage, err)
+	}
+	if err := os.MkdirAll(f.out, 0o755); err != nil {
+		return exitWith(exitUsage, fmt.Errorf("--out: %w", err))
+	}
+	result, failed := t.run(cmd.Context(), stages)
+	if err := errors.Join(failed, t.postgres.Close(), result.Save(f.out), showAlerts(result.Alerts())); err != nil {
+		return err
+	}
+	if err := result.WriteSummary(t.stdout, terminal(), filepath.Join(f.out, reports.HTMLFile)); err != nil {
+		return err
+	}
+	if code := result.Exit(); code != verdict.ExitHeld {
+		return exitWith(code, errShown)
+	}
+	return nil
+}

@@ -1,0 +1,81 @@
+package main
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/idemstorm/idemstorm/cmd/internal/recorded"
+	"github.com/idemstorm/idemstorm/harness"
+	"github.com/idemstorm/idemstorm/harness/atomicfile"
+	"github.com/idemstorm/idemstorm/harness/target"
+)
+
+// curlFlags describe a service without a target file.
+type curlFlags struct{ line, schema, migrate, key, save string }
+
+const keyUsage = "header, query parameter or JSON member with the key (default: the one with idempoten in its name)"
+
+func (f *curlFlags) add(cmd *cobra.Command) {
+	flags := cmd.Flags()
+	flags.StringVar(&f.line, "curl", "", "the request as a curl line, or @FILE with one (default: read a target file)")
+	flags.StringVar(&f.schema, "schema", "", "with --curl: SQL file, dump or migrations (default: the service creates its tables)")
+	flags.StringVar(&f.migrate, "migrate", "", "with --curl: command that creates the tables, instead of --schema (default: none)")
+	flags.StringVar(&f.key, "key", "", "with --curl: "+keyUsage)
+	flags.StringVar(&f.save, "save", "idemstorm.yaml", "with --curl: name of the target file to create")
+}
+
+// isCredential says whether reports would hide the value of a field.
+func isCredential(name, value string) bool {
+	return harness.Redact(target.Target{}, map[string]string{name: value})[name] != value
+}
+
+// saveTarget writes the target file, and sets the variables that stand for its credentials.
+func (f curlFlags) saveTarget(w io.Writer, command []string) error {
+	service := recorded.Service{Command: command, Key: f.key, IsCredential: isCredential}
+	switch {
+	case filepath.Dir(f.save) != "." || !slices.Contains([]string{".yaml", ".yml"}, filepath.Ext(f.save)):
+		return fmt.Errorf("--save %s: the service starts beside this file; write a name such as orders.yaml", f.save)
+	case f.schema != "" && f.migrate != "":
+		return errors.New("--schema, --migrate: both create the tables; keep one")
+	case f.schema != "":
+		if _, err := os.Stat(f.schema); err != nil && !strings.ContainsAny(f.schema, "*?[{") {
+			return fmt.Errorf("--schema: %w; name SQL files, or a command with --migrate", err)
+		}
+		service.Schema = map[string]any{"file": f.schema}
+	case f.migrate != "":
+		service.Schema = map[string]any{"command": f.migrate}
+	}
+	file, err := recorded.FromCurl(f.line, os.Getenv, service)
+	if err != nil {
+		return fmt.Errorf("--curl: %w", err)
+	}
+	for name, value := range file.Variables {
+		if err := os.Setenv(name, value); err != nil {
+			return fmt.Errorf("--curl: set %s: %w", name, err)
+		}
+	}
+	if _, err := target.Parse("the target file for --curl", file.Text); err != nil {
+		return err
+	}
+	if before, err := os.ReadFile(f.save); !errors.Is(err, os.ErrNotExist) && !bytes.Equal(before, file.Text) {
+		return fmt.Errorf("%s exists and says something else; remove it, or name another file with --save", f.save)
+	}
+	if err := atomicfile.Write(f.save, file.Write); err != nil {
+		return err
+	}
+	next := "idemstorm test " + harness.Quote(f.save)
+	if len(file.Variables) > 0 {
+		next += ", with " + strings.Join(slices.Sorted(maps.Keys(file.Variables)), ", ") + " set"
+	}
+	_, err = fmt.Fprintf(w, "Saved %s; the key is in the %s. Next time: %s\n", f.save, file.Key, next)
+	return err
+}

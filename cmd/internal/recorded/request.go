@@ -1,0 +1,135 @@
+package recorded
+
+import (
+	"cmp"
+	"maps"
+	"net/http"
+	"net/url"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/tidwall/gjson"
+)
+
+// request is a recorded request without its host.
+type request struct {
+	method, path, body string
+	header             http.Header
+}
+
+const formType = "application/x-www-form-urlencoded"
+
+var urlParts = regexp.MustCompile(`^(?:[A-Za-z]+://)?([^/?#]*)/?([^#]*)`)
+
+// splitURL also takes a URL without a scheme, and keeps the path as it is written.
+func splitURL(address string) (authority, path string) {
+	m := urlParts.FindStringSubmatch(address)
+	return m[1], "/" + m[2]
+}
+
+// ofTheConnection matches the headers that belong to the recorded host, connection or trace.
+var ofTheConnection = regexp.MustCompile(`(?i)^(host|origin|referer|connection|content-length|transfer-encoding|te|` +
+	`accept-encoding|expect|priority|traceparent|tracestate|if-none-match|if-modified-since|(sec-|proxy-|:).*)$`)
+
+// field is one value of a request or of an answer, spelled as it is sent.
+type field struct {
+	in    string // header, cookie, path, query, form, or body for JSON
+	name  string // in a body, the path of the member
+	value string // of a cookie: name=value
+}
+
+// word is the last part of the name, such as password of user.password and of user[password].
+func (f field) word() string {
+	parts := strings.FieldsFunc(f.name, func(c rune) bool { return strings.ContainsRune(".[]", c) })
+	for _, part := range slices.Backward(parts) {
+		if _, err := strconv.Atoi(part); err != nil {
+			return part
+		}
+	}
+	return ""
+}
+
+// rewrite returns the request with other values. It leaves out the headers of the connection.
+func (r request) rewrite(change func(field) string) request {
+	out := request{method: r.method, header: http.Header{}}
+	for _, name := range slices.Sorted(maps.Keys(r.header)) {
+		if name == "Cookie" {
+			var cookies []string
+			for cookie := range strings.SplitSeq(strings.Join(r.header[name], "; "), "; ") {
+				called, _, _ := strings.Cut(cookie, "=")
+				cookies = append(cookies, change(field{"cookie", "cookie_" + identifier(called), cookie}))
+			}
+			out.header.Set(name, strings.Join(cookies, "; "))
+		} else if !ofTheConnection.MatchString(name) {
+			out.header.Set(name, change(field{"header", name, strings.Join(r.header[name], ", ")}))
+		}
+	}
+	path, query, hasQuery := strings.Cut(r.path, "?")
+	segments := strings.Split(path, "/")
+	for i, segment := range segments {
+		segments[i] = change(field{"path", "", segment})
+	}
+	if out.path = strings.Join(segments, "/"); hasQuery {
+		out.path += "?" + rewritePairs("query", query, change)
+	}
+	switch {
+	case strings.IndexAny(strings.TrimSpace(r.body), "{[") == 0:
+		out.body = rewriteJSON(r.body, change)
+	case strings.HasPrefix(r.header.Get("Content-Type"), formType):
+		out.body = rewritePairs("form", r.body, change)
+	default:
+		out.body = change(field{"body", "", r.body})
+	}
+	return out
+}
+
+func (r request) fields() (all []field) {
+	r.rewrite(func(f field) string {
+		all = append(all, f)
+		return ""
+	})
+	return all
+}
+
+func rewritePairs(in, text string, change func(field) string) string {
+	pairs := strings.Split(text, "&")
+	for i, pair := range pairs {
+		if name, value, found := strings.Cut(pair, "="); found {
+			decoded, _ := url.QueryUnescape(strings.TrimSpace(name))
+			pairs[i] = name + "=" + change(field{in, cmp.Or(decoded, name), value})
+		} else {
+			pairs[i] = change(field{in, "", pair})
+		}
+	}
+	return strings.Join(pairs, "&")
+}
+
+// deepest bounds the levels of JSON that are looked into.
+const deepest = 64
+
+// rewriteJSON changes strings and numbers, and keeps all other bytes, also placeholders such as {{number}}.
+func rewriteJSON(text string, change func(field) string) string {
+	var out strings.Builder
+	done := 0
+	var walk func(v gjson.Result, path []string)
+	walk = func(v gjson.Result, path []string) {
+		from, to := v.Index, v.Index+len(v.Raw)
+		if v.Type == gjson.String {
+			from, to = from+1, to-1
+		}
+		switch scalar := v.Type == gjson.String || v.Type == gjson.Number; {
+		case scalar && done <= from && from <= to && to <= len(text):
+			out.WriteString(text[done:from] + change(field{"body", strings.Join(path, "."), text[from:to]}))
+			done = to
+		case v.Type == gjson.JSON && len(path) < deepest && !strings.HasPrefix(v.Raw, "{{"):
+			v.ForEach(func(name, member gjson.Result) bool {
+				walk(member, append(path, gjson.Escape(name.String())))
+				return true
+			})
+		}
+	}
+	walk(gjson.Parse(text), nil)
+	return out.String() + text[done:]
+}

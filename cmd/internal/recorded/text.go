@@ -1,0 +1,78 @@
+package recorded
+
+import (
+	"bytes"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// text writes the target file.
+func (d *draft) text(setup []*setupStep, r request) []byte {
+	var b bytes.Buffer
+	b.WriteString("# More fields: docs/target-file.md\n")
+	if len(d.variables) > 0 {
+		fmt.Fprintf(&b, "# Credentials come from the environment: %s\n", strings.Join(slices.Sorted(maps.Keys(d.variables)), ", "))
+	}
+	fmt.Fprintf(&b, "version: 2\nstart:\n  command: %s   # gets PORT and DATABASE_URL\n", flow(d.Command))
+	writeMapping(&b, "  ", "env", d.Env)
+	writeMapping(&b, "", "schema", d.Schema)
+	if setup = slices.DeleteFunc(setup, (*setupStep).isNeedless); len(setup) > 0 {
+		b.WriteString("setup:   # for a log-in, write for: user; where a value must be new for each key, write {{unique}}\n")
+	}
+	for _, step := range setup {
+		b.WriteString("  - for: key\n")
+		writeRequest(&b, "    ", step.request)
+		writeMapping(&b, "    ", "save", step.save)
+	}
+	writeRequest(&b, "", r)
+	fmt.Fprintf(&b, "key: {in: %s, name: %s, format: %s}\n", d.key.in, flow(d.key.name), d.keyFormat())
+	b.WriteString("# other_body: ''   # a different request; it is sent under a used key\n")
+	b.WriteString("# contract: {profile: ietf}   # the answers that the service promises, see docs/profiles.md\n")
+	return b.Bytes()
+}
+
+func writeRequest(b *bytes.Buffer, indent string, r request) {
+	fmt.Fprintf(b, "%srequest:\n%[1]s  method: %s\n%[1]s  path: %[3]s\n", indent, flow(r.method), flow(r.path))
+	headers := map[string]string{}
+	for name, values := range r.header {
+		headers[name] = values[0]
+	}
+	writeMapping(b, indent+"  ", "headers", headers)
+	if r.body != "" {
+		fmt.Fprintf(b, "%s  body: %s\n", indent, flow(r.body))
+	}
+}
+
+func writeMapping[V any](b *bytes.Buffer, indent, name string, entries map[string]V) {
+	if len(entries) > 0 {
+		fmt.Fprintf(b, "%s%s:\n", indent, name)
+	}
+	for _, key := range slices.Sorted(maps.Keys(entries)) {
+		fmt.Fprintf(b, "%s  %s: %s\n", indent, flow(key), flow(entries[key]))
+	}
+}
+
+var plainWord = regexp.MustCompile(`^[A-Za-z/][\w./-]*$`)
+
+// flow is a text, or a list of texts, as one line of YAML.
+func flow(v any) string {
+	if list, is := v.([]string); is {
+		items := make([]string, len(list))
+		for i, item := range list {
+			items[i] = flow(item)
+		}
+		return "[" + strings.Join(items, ", ") + "]"
+	}
+	switch text := fmt.Sprint(v); {
+	case plainWord.MatchString(text) && !strings.EqualFold(text, "null"):
+		return text
+	case strings.ContainsFunc(text, func(c rune) bool { return !strconv.IsPrint(c) }):
+		return strconv.Quote(text)
+	default:
+		return "'" + strings.ReplaceAll(text, "'", "''") + "'"
+	}
+}

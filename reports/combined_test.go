@@ -1,0 +1,85 @@
+package reports
+
+import (
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	reader "github.com/joshdk/go-junit"
+
+	"github.com/idemstorm/idemstorm/harness/target"
+)
+
+func TestACombinedVerdictPassesOnlyIfEveryStageFinished(t *testing.T) {
+	raced := racedResult()
+	raced.Open = nil
+	race := Stage{Name: "orders", Orders: &raced}
+	accept := func(check string, stages ...string) []target.Accepted {
+		return []target.Accepted{{Checks: []string{check}, Stages: stages, Reason: "known"}}
+	}
+	for name, c := range map[string]struct {
+		stage  Stage
+		accept []target.Accepted
+		exit   int
+	}{
+		"passed":                 {Stage{Orders: new(orderedResult())}, nil, 0},
+		"left out":               {Stage{NotRun: "no other_body", LeftOut: true}, nil, 0},
+		"no result":              {Stage{}, nil, 5},
+		"no time":                {Stage{NotRun: "late", OutOfTime: true}, nil, 5},
+		"cut short":              {Stage{Orders: new(orderedResult()), Open: []string{"late"}}, nil, 5},
+		"could not look":         {Stage{Run: new(inconclusiveRun())}, nil, 5},
+		"not confirmed":          {Stage{Fits: true, Suspected: []string{"twice"}}, nil, 5},
+		"failed":                 {race, nil, 1},
+		"the service crashed":    {Stage{Run: new(crashingRun())}, nil, 1},
+		"accepted":               {race, accept("at-most-once", "orders"), 0},
+		"accepted elsewhere":     {race, accept("at-most-once", "race"), 1},
+		"another check accepted": {race, accept("recovers"), 1},
+		"accepted, and open":     {Stage{Crashes: new(crashedResult())}, accept("at-most-once"), 5},
+	} {
+		all, dir := Combined{Stages: []Stage{{Run: new(cleanRun())}, c.stage}, Accept: c.accept}, t.TempDir()
+		if err := all.Save(dir); err != nil {
+			t.Fatal(err)
+		}
+		suites, err := reader.IngestFile(filepath.Join(dir, JUnitFile))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if n := suites[0].Totals; all.Exit() != c.exit || n.Failed > 0 != (c.exit == 1) || n.Error > 0 != (c.exit == 5) {
+			t.Errorf("%s: exit code %d, want %d; JUnit has %+v", name, all.Exit(), c.exit, n)
+		}
+	}
+}
+
+func sampleCombined() Combined {
+	return Combined{Name: "shop", Stages: []Stage{
+		{Name: "orders", Orders: new(racedResult())},
+		{Name: "crash-points", Crashes: new(crashedResult()), Points: 20, OutOfTime: true},
+		{Name: "race", Run: new(nastyRun())},
+		{Name: "storm", Run: new(inconclusiveRun())},
+	}}
+}
+
+func TestACombinedSummaryFitsOneScreen(t *testing.T) {
+	c := sampleCombined()
+	c.Stages = slices.Repeat(c.Stages, 4)
+	var b strings.Builder
+	err := c.WriteSummary(&b, Terminal{}, HTMLFile)
+	if got := b.String(); err != nil || len(c.Stages)+strings.Count(got, "\n") >= 30 || !strings.Contains(got, "add: 12 crash points") {
+		t.Errorf("%v:\n%s", err, got)
+	}
+}
+
+func TestACombinedPageBeginsWithTheFindingAtEveryWidth(t *testing.T) {
+	dir, b := t.TempDir(), startBrowser(t)
+	if err := sampleCombined().Save(dir); err != nil {
+		t.Fatal(err)
+	}
+	for _, w := range looks() {
+		l := ask[layout](t, b, filepath.Join(dir, HTMLFile), w, measure)
+		b.keep(t, "combined-"+w.name)
+		if l.Overflow > 0 || !l.Styled || l.Charts != 1 || l.Nameless > 0 || !strings.Contains(l.FirstLines, "2 executions") {
+			t.Errorf("%s: %+v", w.name, l)
+		}
+	}
+}

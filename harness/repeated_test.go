@@ -50,6 +50,7 @@ request:`
 			run := storm(t, service, "answers")
 			said := strings.Join(run.Verdict.Doubts, "\n")
 			for _, f := range run.Verdict.Findings {
+				said += "\n" + f.Why
 				for _, v := range f.Violations {
 					said += "\n" + f.Invariant + ": " + v.Sentence
 				}

@@ -217,8 +217,10 @@ func (c *comparer) leaveOut(a aspect) {
 		c.cannotCompare(a)
 		return
 	}
-	addLine(&c.result.NotChecked, fmt.Sprintf("%s, which identical requests change in different ways", a.Place))
+	addLine(&c.result.NotChecked, varies(a.Place))
 }
+
+func varies(p Place) string { return p.String() + ", which identical requests change in different ways" }
 
 func (c *comparer) cannotCompare(a aspect) {
 	addLine(&c.result.Missing, fmt.Sprintf("identical requests change %s by different amounts, so a lost or doubled "+

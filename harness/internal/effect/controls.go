@@ -51,7 +51,7 @@ func (m *Model) compareControls() Comparison {
 		return c
 	}
 	for _, a := range aspectsOf(m.repetitions...) {
-		if d, found := m.repeatedChange(a); found && (d.Steady || !f.Declared.Shared) {
+		if d, found := m.repeatedChange(&c, a); found && (d.Steady || !f.Declared.Shared) {
 			c.add(d)
 			addLine(&m.repeated, a.String())
 		}
@@ -103,7 +103,7 @@ func (m *Model) ownRepetitions() (n int) {
 }
 
 // repeatedChange classifies an aspect that repetitions have.
-func (m *Model) repeatedChange(a aspect) (d Difference, found bool) {
+func (m *Model) repeatedChange(c *Comparison, a aspect) (d Difference, found bool) {
 	again := talliesOf(m.repetitions, a)
 	at := slices.IndexFunc(again, (*tally).nonzero)
 	if at < 0 || m.exempt(a) || (Place{Table: a.Table}).In(m.repeated) && !again[at].existing {
@@ -119,8 +119,13 @@ func (m *Model) repeatedChange(a aspect) (d Difference, found bool) {
 	r := evidence.Repeated{Table: a.Table, Column: a.Column}
 	switch a.quantity {
 	case amount, moved, shift:
-		backAndForth := again.some(func(t *tally) bool { return t.net.Sign() == -again[at].net.Sign() })
-		if !again[at].updated() || !again[at].existing || backAndForth {
+		if !again[at].updated() || !again[at].existing {
+			return d, false
+		}
+		turns := func(t *tally) bool { return t.net.Sign() == -again[at].net.Sign() }
+		if again[:m.ownRepetitions()].some(turns) && !a.In(m.facts.Declared.Once) { // it is set, as a duration is
+			addLine(&m.repeated, a.String())
+			addLine(&c.NotChecked, varies(a.Place))
 			return d, false
 		}
 		if r.Days = a.quantity == shift; a.quantity != moved {

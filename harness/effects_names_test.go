@@ -16,6 +16,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/workload"
 )
 
 // wallets is the service transfers, in a file of version 2. env and tables are added, and so are lines at the top level.
@@ -33,7 +34,7 @@ func wallets(t testing.TB, env, tables, lines string, changes ...string) target.
 func raceOf(t testing.TB, service target.Target, keys int, seed uint64) (run verdict.Run, dir string) {
 	t.Helper()
 	race := shortRace(t)
-	race.Workload.Phases[0].Keys, race.Workload.Phases[0].Bound = keys, 10*time.Minute
+	race.Workload.Phases[0].Keys, race.Workload.Phases[0].Bound = keys, workload.Duration(10*time.Minute)
 	dir = t.TempDir()
 	run, err := harness.Run(t.Context(), explored, harness.Options{Scenario: race, Target: service, Seed: seed, Dir: dir})
 	if err != nil {

@@ -34,7 +34,7 @@ var effectInvariants = []string{idAtMostOnce, idAckedDurable, idExecutedNotRefus
 
 func judgeEffects(c effect.Comparison) effectVerdict {
 	v := effectVerdict{Comparison: c, violations: map[string][]violation{}}
-	v.doubts = map[string][]string{idAtMostOnce: slices.Clip(c.Missing), idAckedDurable: slices.Clip(c.Missing)}
+	v.doubts = map[string][]string{idAtMostOnce: slices.Clip(c.Missing)}
 	for _, d := range c.Differences {
 		id, harmless := idAckedDurable, fmt.Sprintf("not_compared: [%s]", d.Declaration())
 		switch {
@@ -84,7 +84,11 @@ func (v effectVerdict) addTo(id string, res *result) {
 	for _, found := range v.violations[id] {
 		res.addViolation(found)
 	}
-	if doubts := v.doubts[id]; len(doubts) > 0 {
+	doubts := v.doubts[id]
+	if id == idAckedDurable && len(v.Missing) > 0 {
+		doubts = append(slices.Clip(doubts), "not every effect could be compared, see "+idAtMostOnce)
+	}
+	if len(doubts) > 0 {
 		res.doubt = strings.TrimPrefix(res.doubt+". "+strings.Join(doubts, ". "), ". ")
 	}
 }

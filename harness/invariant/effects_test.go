@@ -170,3 +170,18 @@ func TestAnOperationWithAnUnknownEndMayHaveHadOneEffect(t *testing.T) {
 		}
 	}
 }
+
+// The worker has a backlog, so it debits while the service is idle. It also debits once too often.
+func TestLateWorkOfRequestsIsNotLearnedAsBackground(t *testing.T) {
+	s := newShop(asItIs, 0)
+	f := effect.Facts{Started: shopOpens, Controls: s.controls(habit{}, true)}
+	work := func(s *shop) { markPaid(s); useQuota(s) }
+	s.do(work)
+	f.Controls = append(f.Controls, s.take(effect.Idle, 0))
+	s.execute(true, work)
+	s.do(useQuota)
+	traffic := s.take(effect.Tested, 1)
+	if f.Traffic = &traffic; verdictOf(f, true) != inconclusive {
+		t.Errorf("%s, want %s", verdictOf(f, true), inconclusive)
+	}
+}

@@ -56,7 +56,7 @@ func (r CrashResult) Sentence() string {
 	case len(r.Afterwards) > 0:
 		return fmt.Sprintf("VIOLATED: all requests together break %s", r.Afterwards[0].Invariant)
 	case r.Exit() != 0:
-		return "INCONCLUSIVE: no violation found, but not every crash point was reached"
+		return "INCONCLUSIVE: no violation found, but not everything could be checked"
 	}
 	return fmt.Sprintf("HELD: no crash point of %d breaks an invariant", len(r.Points))
 }

@@ -2,7 +2,9 @@ package effect
 
 import (
 	"fmt"
+	"maps"
 	"math/big"
+	"slices"
 	"strconv"
 )
 
@@ -32,16 +34,53 @@ func writesOf(c Change, now clock) map[write]string {
 	return out
 }
 
-// learnBackground notes what the service writes while it gets no request.
-func (m *Model) learnBackground(idle *Window) {
-	for _, c := range idle.Changes {
-		for w, by := range writesOf(c, newClock(m.facts.Started, idle.End)) {
-			if m.background[w] == nil {
-				m.background[w] = map[string]bool{}
+// transactionOf names the transaction of the i-th change. Without one, each change stands alone.
+func transactionOf(changes []Change, i int) string {
+	if c := changes[i]; c.Tx != "" {
+		return string(c.Store) + c.Tx
+	}
+	return strconv.Itoa(i)
+}
+
+// learnBackground notes what the service writes while it gets no request. A transaction that updates a row of a request
+// is late work of that request, and no write of its kind counts as background.
+func (m *Model) learnBackground() {
+	created, late := map[[2]string]bool{}, map[write]bool{}
+	for _, w := range m.facts.Controls {
+		if w.Kind != Idle && w.Kind != Late {
+			for _, c := range w.Changes {
+				if c.Old == nil && w.Kind != Serial && c.Row != "" {
+					created[[2]string{c.Table, c.Row}] = true
+				}
 			}
-			m.background[w][by] = true
+			continue
+		}
+		ofRequest := map[string]bool{}
+		for i, c := range w.Changes {
+			if c.Old != nil && c.New != nil && created[[2]string{c.Table, c.Row}] && m.isInEachFresh(c.Table) {
+				ofRequest[transactionOf(w.Changes, i)] = true
+			}
+		}
+		for i, c := range w.Changes {
+			for kind, by := range writesOf(c, newClock(m.facts.Started, w.End)) {
+				if late[kind] = late[kind] || ofRequest[transactionOf(w.Changes, i)]; w.Kind == Late {
+					continue
+				}
+				if m.background[kind] == nil {
+					m.background[kind] = map[string]bool{}
+				}
+				m.background[kind][by] = true
+			}
 		}
 	}
+	maps.DeleteFunc(m.background, func(kind write, _ map[string]bool) bool { return late[kind] })
+}
+
+// isInEachFresh reports whether each fresh control has written to a table, so that no job has done it by chance.
+func (m *Model) isInEachFresh(table string) bool {
+	return !slices.ContainsFunc(m.facts.Controls, func(w Window) bool {
+		return w.Kind == Fresh && !slices.ContainsFunc(w.Changes, func(c Change) bool { return c.Table == table })
+	})
 }
 
 // attributed leaves out the transactions that write only what the service also writes while idle. If one of them has
@@ -50,24 +89,18 @@ func (m *Model) attributed(into *measured, changes []Change) (kept []Change) {
 	if len(m.background) == 0 || into.Kind == Idle {
 		return changes
 	}
-	transaction := func(i int) string {
-		if c := changes[i]; c.Tx != "" {
-			return string(c.Store) + c.Tx
-		}
-		return strconv.Itoa(i)
-	}
 	ofRequest, unusual := map[string]bool{}, map[int][]Place{}
 	for i, c := range changes {
 		for w, by := range writesOf(c, newClock(m.facts.Started, into.End)) {
 			if amounts := m.background[w]; amounts == nil {
-				ofRequest[transaction(i)] = true
+				ofRequest[transactionOf(changes, i)] = true
 			} else if !amounts[by] && !c.Expires {
 				unusual[i] = append(unusual[i], w.Place)
 			}
 		}
 	}
 	for i, c := range changes {
-		if ofRequest[transaction(i)] {
+		if ofRequest[transactionOf(changes, i)] {
 			kept = append(kept, c)
 			continue
 		}
@@ -99,6 +132,7 @@ func (m *Model) addBackground(c *Comparison) {
 		idle := talliesOf(m.idle, a)
 		switch {
 		case m.exempt(a), a.quantity != added && !idle.some(func(t *tally) bool { return t.existing }):
+		case m.background[write{a.Place, changed}] == nil && m.background[write{a.Place, a.quantity}] == nil: // late work
 		case mixed[a.Place] && !m.facts.Declared.Shared:
 			addLine(&m.repeated, a.String())
 			addLine(&c.Missing, notAttributed(a.Place))
@@ -111,6 +145,9 @@ func (m *Model) addBackground(c *Comparison) {
 // addLate finds what requests change after the time that the controls have waited. It cannot be compared.
 func (m *Model) addLate(c *Comparison) {
 	late := m.measureAll(m.facts.Controls, Late)
+	for _, w := range m.idle {
+		late = append(late, m.measure(&Window{Kind: Late, End: w.End}, w.Changes))
+	}
 	for _, a := range aspectsOf(late...) {
 		seen := talliesOf(late, a)
 		counts := a.quantity == added || seen.some(func(t *tally) bool { return t.existing && t.nonzero() })

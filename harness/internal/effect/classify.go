@@ -62,9 +62,6 @@ func (c *comparer) isEffect(a aspect, d Difference, found mismatch) bool {
 	case holds, filled:
 		return !d.More && !c.updatedOnlyHere(a.as(filled))
 	case amount:
-		if !d.Existing && found.writes { // such as the duration of the latest attempt
-			return false
-		}
 		if c.updatedOnlyHere(a) { // an attempt has added its amount again, or has only counted itself
 			return d.More && !d.ByOne && math.Abs(float(found.want)) > float64(c.got.Done)
 		}

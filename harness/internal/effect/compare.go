@@ -158,6 +158,7 @@ func (c *comparer) againstFresh(a aspect) *mismatch {
 	switch {
 	case done == 1 && fresh.some(func(t *tally) bool { return t.equal(got) && t.writes() == got.writes() }):
 		return nil
+	case !fresh[0].existing: // a generated number in a new row
 	case fresh.accumulates() && countable:
 		c.noteWritesOnly(a)
 		return byWrites()
@@ -220,7 +221,9 @@ func (c *comparer) leaveOut(a aspect) {
 	addLine(&c.result.NotChecked, varies(a.Place))
 }
 
-func varies(p Place) string { return p.String() + ", which identical requests change in different ways" }
+func varies(p Place) string {
+	return p.String() + ", which identical requests change in different ways"
+}
 
 func (c *comparer) cannotCompare(a aspect) {
 	addLine(&c.result.Missing, fmt.Sprintf("identical requests change %s by different amounts, so a lost or doubled "+

@@ -14,6 +14,7 @@ type Kind string
 const (
 	Idle       Kind = "idle"       // nothing
 	Late       Kind = "late"       // nothing, but earlier requests may still be at work
+	WarmUp     Kind = "warm-up"    // a control that was run again with more time
 	Fresh      Kind = "fresh"      // one request under a new key
 	Repetition Kind = "repetition" // a request that was answered before
 	Refusal    Kind = "refusal"    // a request that the service refuses

@@ -46,9 +46,7 @@ func Classify(f Facts) *Model {
 		advanced: map[Place]bool{}, drained: map[string]bool{}, overwritten: map[Place]bool{},
 	}
 	m.idle = m.measureAll(f.Controls, Idle)
-	for _, w := range m.idle {
-		m.learnBackground(w.Window)
-	}
+	m.learnBackground()
 	m.fresh = m.measureAll(f.Controls, Fresh)
 	for _, a := range aspectsOf(m.fresh...) {
 		fresh := talliesOf(m.fresh, a)
@@ -68,8 +66,7 @@ func Classify(f Facts) *Model {
 		w.optional, w.controls = m.measure(w.Window, w.Optional), m.measureAll(w.Controls, Fresh)
 	}
 	m.answerStores = inAll(m.fresh, (*measured).answerStores)
-	m.numbering = inAll(m.fresh, func(w *measured) map[Place]bool { return w.copiedNumbers(true) })
-	m.copied = inAll(m.fresh, func(w *measured) map[Place]bool { return w.copiedNumbers(false) })
+	m.findNumbering()
 	m.findDrained()
 	m.controls = m.compareControls()
 	return m
@@ -127,6 +124,22 @@ func hasAnswer(object gjson.Result, document any, forms []string, depth int) (fo
 		return !found
 	})
 	return found
+}
+
+// findNumbering finds the places that hold ids. Of several counters that run in step with the ids, only one hands them
+// out, and the controls do not show which.
+func (m *Model) findNumbering() {
+	m.numbering = inAll(m.fresh, func(w *measured) map[Place]bool { return w.copiedNumbers(true) })
+	m.copied = inAll(m.fresh, func(w *measured) map[Place]bool { return w.copiedNumbers(false) })
+	var counters []Place
+	for p := range m.numbering {
+		if !talliesOf(m.fresh, aspect{Place: p}).some(func(t *tally) bool { return t.large }) {
+			counters = append(counters, p)
+		}
+	}
+	for _, p := range counters {
+		m.numbering[p], m.copied[p] = len(counters) == 1, true
+	}
 }
 
 // copiedNumbers finds the updated numbers that a new row has as its id, or else in any column.

@@ -87,7 +87,7 @@ func (c *comparer) againstSerial(a aspect) *mismatch {
 	case isSet, a.quantity == changed && c.isOverwritten(a):
 	case serial.constant() && !c.dependsOnTime(a):
 		return found
-	case !a.quantity.isSum() || !controls.accumulates():
+	case !a.quantity.isSum() || !serial[0].existing || !serial.accumulates():
 	case c.showsWrites[a.Table] && serial.sameWrites():
 		c.noteWritesOnly(a)
 		return c.outsideWrites(a, serial[0].writes(), serial[0].writes()+c.serial[0].optional.of(a).writes())

@@ -3,6 +3,7 @@ package observe
 import (
 	"context"
 	"fmt"
+	"net/http"
 	"slices"
 	"time"
 
@@ -57,20 +58,24 @@ func (o *Observer) Learn(ctx context.Context, prepare Prepare, further ...effect
 	sleep(ctx, service.Promptly)
 	tail := o.Take(ctx, effect.Tested)
 	// Without evidence, nothing else would show that a worker is still to act.
-	awaited := o.facts.Declared.NoEvidence && o.wait == 0 && (len(o.bed.Companions) > 0 || len(o.Model().Controls().Missing) > 0)
+	awaited := o.facts.Declared.NoEvidence && o.wait == 0 && (o.accepted || len(o.bed.Companions) > 0 || len(o.Model().Controls().Missing) > 0)
 	if o.Model().Quiet(tail) && !o.Model().NeedsCare() && !awaited {
 		return
 	}
-	rest := o.Idle(ctx, 0)
+	rest := o.idle(ctx, 0)
 	late := !o.Model().Quiet(rest[0]) || !o.Model().Quiet(tail)
-	if awaited && !late {
+	if awaited && !late && o.accepted {
+		o.Missing("the service answers 202, and no work followed within a second. Write how long it takes, such as effects_within: 5s")
+	} else if awaited && !late {
 		o.NotChecked("work that comes more than a second after its answer; effects_within says how long to wait for it")
 	}
 	if !late && !o.Model().NeedsCare() {
 		return
 	}
 	o.Update(func(f *effect.Facts) {
-		f.Controls = slices.DeleteFunc(f.Controls, func(w effect.Window) bool { return w.Kind != effect.Idle && w.Kind != effect.Late })
+		for i := range len(f.Controls) - len(rest) {
+			f.Controls[i].Kind = effect.WarmUp
+		}
 		f.Declared.Deferred = f.Declared.Deferred || late
 	})
 	if late { // a worker that polls may have been early by chance
@@ -79,18 +84,23 @@ func (o *Observer) Learn(ctx context.Context, prepare Prepare, further ...effect
 	o.send(ctx, prepare, slices.Concat(further, careful), max(o.wait, service.Promptly/2))
 }
 
-// Idle sends no request for a while, and returns the windows. What changes only at first is late work of requests. What
+// Rest returns what changes while the service gets no request for about some time.
+func (o *Observer) Rest(ctx context.Context, kind effect.Kind, d time.Duration) effect.Window {
+	sleep(ctx, min(max(d, idleFor), longestIdle))
+	return o.Take(ctx, kind)
+}
+
+// idle sends no request for a while, and returns the windows. What changes only at first is late work of requests. What
 // goes on is the work of a job.
-func (o *Observer) Idle(ctx context.Context, d time.Duration) (windows []effect.Window) {
+func (o *Observer) idle(ctx context.Context, d time.Duration) (windows []effect.Window) {
 	rest := func(kind effect.Kind, d time.Duration) {
-		sleep(ctx, min(d, longestIdle))
-		windows = append(windows, o.Take(ctx, kind))
+		windows = append(windows, o.Rest(ctx, kind, d))
 		o.AddControl(windows[len(windows)-1])
 	}
 	o.Take(ctx, effect.Tested)
-	rest(effect.Late, max(o.wait, idleFor))
+	rest(effect.Late, o.wait)
 	if quiet := o.Model().Quiet(windows[0]); !quiet || d > idleFor {
-		rest(effect.Idle, max(d, idleFor))
+		rest(effect.Idle, d)
 	}
 	if !o.Model().Quiet(windows[0]) { // the job may run seldom
 		rest(effect.Idle, 4*idleFor)
@@ -105,7 +115,7 @@ func (o *Observer) Confirm(ctx context.Context, prepare Prepare, requests int, t
 	if requests = min(max(requests, fewest), most); o.wait > 0 {
 		requests = ofQueue
 	}
-	o.Idle(ctx, took)
+	o.idle(ctx, took)
 	o.send(ctx, prepare, slices.Repeat([]effect.Kind{effect.Fresh}, requests), max(o.wait, moment))
 }
 
@@ -154,6 +164,7 @@ func (o *Observer) sendOne(ctx context.Context, request Request, kind effect.Kin
 	}
 	sleep(ctx, wait)
 	w := o.Take(ctx, kind)
+	o.accepted = o.accepted || status == http.StatusAccepted
 	w.Key, w.Answer = request.Key, string(answer)
 	switch success := contract.Success(status); {
 	case !o.Active():
@@ -165,9 +176,9 @@ func (o *Observer) sendOne(ctx context.Context, request Request, kind effect.Kin
 	case kind == effect.Refusal && status/100 != 4:
 		o.NotChecked("what a refused request changes, because the service did not refuse refused_body")
 		return nil
-	case kind == effect.Fresh && !slices.Contains(o.sent[:len(o.sent)-1], effect.Fresh):
+	case kind == effect.Repetition && o.sent[len(o.sent)-2] == effect.Fresh:
 		// From here on, no counter runs in step with the ids by chance.
-		o.fail(o.recorder.SkipIDs(ctx, effect.Numbered(w.Changes)))
+		o.fail(o.recorder.SkipIDs(ctx, effect.Numbered(o.facts.Controls[len(o.facts.Controls)-1].Changes)))
 	}
 	o.AddControl(w)
 	return nil

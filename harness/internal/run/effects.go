@@ -115,7 +115,10 @@ func (r *run) recordTraffic(ctx context.Context, set evidence.Set) error {
 	}
 	r.Progress.Phase("compare effects", 0)
 	defer r.Progress.Done()
-	for reverse := false; r.observer.Model().CompareRun().NeedsSerial; reverse = true {
+	for _, reverse := range []bool{false, true} {
+		if reverse && !r.isUnexplained() {
+			break
+		}
 		if err := r.runSerial(ctx, sorted, reverse); err != nil {
 			r.observer.Missing("the effects could not be compared with those of the same requests one after the other: " + err.Error())
 			break

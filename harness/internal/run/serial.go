@@ -39,6 +39,10 @@ func (r *run) runSerial(ctx context.Context, operations sortedOperations, revers
 		return err
 	}
 	defer func() { err = errors.Join(err, alone.close(ctx)) }()
+	alone.client.Seed, alone.redisLost = r.client.Seed, r.redisLost
+	if alone.openObserver(ctx); reverse { // before any request, so that no work of one is taken for a job
+		r.observer.AddControl(alone.observer.Rest(ctx, effect.Idle, r.facts.Took))
+	}
 	controls, err := alone.mirror(ctx, r)
 	if err != nil {
 		return err
@@ -73,24 +77,28 @@ func (r *run) runSerial(ctx context.Context, operations sortedOperations, revers
 	for _, control := range append(repetitions, w) {
 		r.observer.AddControl(control)
 	}
-	if j := invariant.JudgeEffects(r.observer.Model().CompareRun()); !reverse && len(j.Open) > 0 {
-		for _, idle := range alone.observer.Idle(ctx, r.facts.Took) {
-			r.observer.AddControl(idle)
-		}
+	if !reverse && r.isUnexplained() {
+		r.observer.AddControl(alone.observer.Rest(ctx, effect.Late, 0))
 	}
 	return nil
 }
 
+// isUnexplained reports whether the traffic has changes that the controls so far leave open.
+func (r *run) isUnexplained() bool {
+	model := r.observer.Model()
+	c := model.CompareRun()
+	late := slices.ContainsFunc(c.Differences, func(d effect.Difference) bool { return d.During == effect.Late })
+	return c.NeedsSerial || late || len(invariant.JudgeEffects(c).Open) > len(invariant.JudgeEffects(model.Controls()).Open)
+}
+
 // mirror sends what another run has sent before its traffic.
 func (r *run) mirror(ctx context.Context, of *run) ([]effect.Window, error) {
-	r.client.Seed, r.redisLost = of.client.Seed, of.redisLost
 	if err := r.client.CheckTarget(ctx); err != nil {
 		return nil, err
 	}
 	if err := r.learnAnswers(ctx); err != nil {
 		return nil, err
 	}
-	r.openObserver(ctx)
 	controls := r.observer.Mirror(ctx, observe.WithClient(r.client), of.observer)
 	err := r.setUp(ctx)
 	r.settle(ctx)

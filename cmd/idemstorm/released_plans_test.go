@@ -80,3 +80,11 @@ func TestReleasedCommandsRunTheSameRequestsAgain(t *testing.T) {
 		}
 	})
 }
+
+func TestReleasedPlansNeedNoRequestsForLaterChecks(t *testing.T) {
+	t.Parallel()
+	out, exit := besideReleased(t, strings.Fields("run answers --seed 7 --target mended.yaml --plan ad30cfe62aaa")...)
+	if exit != verdict.ExitHeld {
+		t.Errorf("exit code %d: %s", exit, out)
+	}
+}

@@ -3,7 +3,6 @@ package workload
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/history"
@@ -152,18 +151,4 @@ func (b firstRelease) situations() {
 			client++
 		}
 	}
-}
-
-// BuildAgain is Build for a run that repeats another one. If digest is the beginning of the digest that the first release
-// got from this input, it returns that plan.
-func BuildAgain(in Input, digest string) (*Plan, error) {
-	plan, err := Build(in)
-	if err != nil || strings.HasPrefix(plan.digest, digest) {
-		return plan, err
-	}
-	in.firstRelease = true
-	if first, err := Build(in); err == nil && strings.HasPrefix(first.digest, digest) {
-		return first, nil
-	}
-	return plan, nil
 }

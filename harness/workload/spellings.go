@@ -42,7 +42,7 @@ var stringValue = regexp.MustCompile(`(:\s*")([A-Za-z])`)
 
 // variants are other spellings of o's request, and other requests; the first is another request. It may add a member to o's own body.
 func (b *builder) variants(o *history.Operation) (out []history.Operation) {
-	if b.asAtFirst {
+	if b.release == 1 {
 		return firstRelease{b}.variants(o)
 	}
 	e, _ := b.target.Endpoint(o.Route)
@@ -122,7 +122,7 @@ func (b *builder) scopeVariants(o history.Operation, original int64) {
 			continue
 		}
 		var v history.Operation
-		if b.asAtFirst {
+		if b.release == 1 {
 			v = firstRelease{b}.unkeyed(w.Endpoint)
 		} else {
 			v = b.withoutKey(w.Endpoint, target.Usual, o.Key)

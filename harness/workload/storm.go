@@ -66,7 +66,7 @@ var stormShape = Shape{
 
 // keyless makes an operation without a key. It is never retried, because the server could execute it twice.
 func (b *builder) keyless() history.Operation {
-	if b.asAtFirst {
+	if b.release == 1 {
 		return firstRelease{b}.keyless()
 	}
 	e := b.choose()

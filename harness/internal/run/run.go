@@ -211,11 +211,15 @@ func (o Options) prepare() (Options, error) {
 
 // saveInputs saves the scenario and the contract.
 func (o Options) saveInputs() error {
+	return errors.Join(o.saveScenario(), atomicfile.WriteJSON(filepath.Join(o.Dir, FileContract), o.Target.StatedContract(), "  "))
+}
+
+func (o Options) saveScenario() error {
 	data, err := yaml.Marshal(o.Scenario)
 	if err != nil {
 		return fmt.Errorf("encode the scenario: %w", err)
 	}
-	return errors.Join(os.WriteFile(filepath.Join(o.Dir, FileScenario), data, 0o644), atomicfile.WriteJSON(filepath.Join(o.Dir, FileContract), o.Target.StatedContract(), "  "))
+	return os.WriteFile(filepath.Join(o.Dir, FileScenario), data, 0o644)
 }
 
 // start starts the testbed: the database, the server processes, and what the faults need.
@@ -307,6 +311,12 @@ func (r *run) buildPlan(ctx context.Context) (err error) {
 	digest := r.whole.Digest()
 	if !strings.HasPrefix(digest, r.Plan) {
 		return fmt.Errorf("%w: seed %d gives plan %.12s, not %s", ErrOtherPlan, r.Seed, digest, r.Plan)
+	}
+	if slices.ContainsFunc(r.Scenario.Invariants, r.whole.Predates) { // they are not judged, and so cannot be claimed
+		r.Scenario.Invariants = slices.DeleteFunc(slices.Clone(r.Scenario.Invariants), r.whole.Predates)
+		if err := r.saveScenario(); err != nil {
+			return err
+		}
 	}
 	r.facts.PlanDigest = digest
 	if !r.Target.Running() && !r.Target.UsesClock() && len(r.Target.Setup) == 0 && r.Again == "" {

@@ -48,7 +48,7 @@ faults:
   - {kind: path-refuse, at: 100ms, for: 1300ms, on: database}
   - {kind: replica-kill, at: 700ms, for: 900ms, on: replica, replica: 1, optional: true}    # what it has accepted without the database must not be lost
   - {kind: path-hang, at: 3s, for: 800ms, on: database}
-  - {kind: path-reset, at: 4300ms, for: 300ms, on: database, replica: 1}
+  - {kind: path-reset, at: 4300ms, for: 300ms, on: database}    # of every process: the killed one may not be back yet
 
 max_late: 300ms
 

@@ -16,6 +16,7 @@ var layers = [][]string{
 	{"harness/internal/textfile"},
 	{"harness/internal/sqlschema", "harness/internal/variables"},
 	{"harness/internal/callkey", "harness/internal/selfsigned"},
+	{"harness/internal/browser", "harness/internal/webhook"},
 	{"harness/conda", "harness/loopback"},
 	{
 		"harness/contract", "harness/openapi", "harness/payment", "harness/wire", "harness/pile",

@@ -60,6 +60,9 @@ type Contract struct {
 	SharedKeys         bool          `json:"shared_keys,omitempty"`          // a key is the same for all users
 	EndpointsShareKeys bool          `json:"endpoints_share_keys,omitempty"` // a key that was used at one endpoint is used at all of them
 
+	// MayRefuseDuplicates says that a refusal such as "already paid" is a legal answer to a duplicate.
+	MayRefuseDuplicates bool `json:"may_refuse_duplicates,omitempty"`
+
 	// Unstated are the invariants that are not judged, each with the reason: the server does not promise them, or they cannot be observed.
 	Unstated map[string]string `json:"unstated,omitempty"`
 	// Addable are those of them that any service's target file can change by another line. The reason says which.

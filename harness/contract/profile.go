@@ -13,7 +13,7 @@ type Profile struct {
 }
 
 // Profiles are all that a target file may name.
-var Profiles = []Profile{profileADR0138, profileIETF, profileStripe}
+var Profiles = []Profile{profileADR0138, profileIETF, profileStripe, profileWebhook}
 
 // FindProfile finds a profile by its name.
 func FindProfile(name string) (Profile, bool) {

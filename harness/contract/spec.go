@@ -142,6 +142,9 @@ var otherErrors = []Rule{{Answer: AnswerFailed, Status: 429}, {Answer: AnswerRej
 
 // answers are the rules for the profile's answers: first marked answers, then refusals whose status or code has only one meaning, then the class.
 func (p Profile) answers() (rules []Rule) {
+	if p.Name == profileWebhook.Name {
+		return senderAnswers
+	}
 	yes, no := true, false
 	done := []Rule{{Answer: AnswerDone, Class: 2}}
 	if p.Marker.Stated() {

@@ -64,7 +64,10 @@ func (c *Client) Send(ctx context.Context, cs Case, r Request) (a Attempt) {
 	if err != nil {
 		return a
 	}
-	req.GetBody = nil // the transport must not send the request a second time
+	req.GetBody = nil                               // the transport must not send the request a second time
+	if r.Method == http.MethodGet && r.Body == "" { // it repeats a GET unless that has a body, even an empty one
+		req.Body = io.NopCloser(strings.NewReader(""))
+	}
 	if r.Sign != nil {
 		r.Sign(req.Header, cs)
 	} else {

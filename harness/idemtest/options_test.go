@@ -26,7 +26,7 @@ func TestAnOptionThatCannotBeMeantIsRefusedInOneLine(t *testing.T) {
 		{name: "nobody there", server: idemtest.URL("http://127.0.0.1:1"), want: "http://127.0.0.1:1 does not answer"},
 		{name: "another machine", server: idemtest.URL("http://192.0.2.1"), want: "URL: 192.0.2.1 is another machine"},
 		{name: "path", change: func(e *idemtest.Endpoint) { e.Path = "charges" }, want: `Endpoint.Path: "charges" does not begin with a slash`},
-		{name: "method", change: func(e *idemtest.Endpoint) { e.Method = "GET" }, want: `Endpoint.Method: "GET" is no method that changes data`},
+		{name: "method", change: func(e *idemtest.Endpoint) { e.Method = "HEAD" }, want: `Endpoint.Method: "HEAD" is no method that changes data`},
 		{name: "field", change: func(e *idemtest.Endpoint) { e.Body = "{{uniq}}" }, want: "Endpoint.Body: there is no field {{uniq}}"},
 		{name: "same body", change: func(e *idemtest.Endpoint) { e.OtherBody = e.Body }, want: "Endpoint.OtherBody: it is the body of the request"},
 		{name: "header", change: func(e *idemtest.Endpoint) { e.Headers = map[string]string{"a b": "c"} }, want: "Endpoint.Headers"},

@@ -141,10 +141,17 @@ func (ix *index) refuses(sc *scope, a *attempt) bool {
 	switch {
 	case status == http.StatusRequestTimeout, c.Refuses(contract.Repeated, status):
 		return false
+	case c.MayRefuseDuplicates && status/100 == 4 && sc.mayFollowExecution(a):
+		return false
 	case sc.hasOtherRequests() && (c.Refuses(contract.OtherRequest, status) || c.Refuses(contract.OtherInFlight, status)):
 		return false // another request may have held the key
 	}
 	return len(sc.faults) == 0 || !c.Refuses(contract.StoreUnreachable, status)
+}
+
+// mayFollowExecution says whether another attempt can have done the action by the time that one was refused.
+func (s *scope) mayFollowExecution(refused *attempt) bool {
+	return s.find(func(a *attempt) bool { return a.sent <= refused.done && (!a.hasAnswer() || a.status/100 != 4) }) != nil
 }
 
 // executedLater says whether a refusal may have come first, and a later request done the action by right.

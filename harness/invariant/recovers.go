@@ -186,6 +186,7 @@ func (ix *index) finalByRow(sc *scope, a *attempt) (final, ambiguous bool) {
 	rows := len(sc.orders)+len(sc.audits)+len(sc.charges) > 0
 	switch {
 	case refuses(contract.Repeated) && (same || rows),
+		ix.contract.MayRefuseDuplicates && a.answer() == contract.AnswerRefused && (same || rows),
 		refuses(contract.OtherRequest) && (other || rows && sc.hasOtherSpelling()),
 		refuses(contract.AfterRefusal) && sc.any(contract.AnswerRejected) != nil,
 		refuses(contract.AfterFailure) && sc.any(contract.AnswerFailed) != nil:

@@ -16,6 +16,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/history"
+	"github.com/idemstorm/idemstorm/harness/internal/webhook"
 	"github.com/idemstorm/idemstorm/harness/stats"
 	"github.com/idemstorm/idemstorm/harness/workload"
 )
@@ -43,6 +44,8 @@ type Config struct {
 	Holder    Holder          // holds the operations that have a Hold; nil: they are sent like all others of their group
 	Limits    Limits          // on what is sent; zero has none
 	MaxLate   time.Duration   // p99 of the lateness of an open loop above which its latencies are doubtful; default 50ms
+
+	Webhook webhook.Signer // signs each attempt; optional
 
 	// Enter waits until a phase that is planned for a time may start. leave is called at its end. Optional.
 	Enter func(ctx context.Context, zero time.Time, phase string, at time.Duration) (leave func())

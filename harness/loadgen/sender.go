@@ -133,7 +133,11 @@ func (s *sender) prepare(ctx context.Context, t *attemptPlan, replica int, begun
 	if _, own := t.op.Headers[history.TraceHeader]; !own && s.d.Traces != "" {
 		trace = history.Trace(s.d.Traces, t.op.ID, t.n)
 	}
-	s.request, err = server.appendRequest(s.request[:0], t.op, s.d.Headers(t.op.Route, t.op.User), trace)
+	op := t.op
+	if s.d.Webhook.Active() {
+		op = s.d.signed(op, s.at(max(begun, t.intended)))
+	}
+	s.request, err = server.appendRequest(s.request[:0], op, s.d.Headers(t.op.Route, t.op.User), trace)
 	if err != nil {
 		return err
 	}

@@ -14,6 +14,8 @@ import (
 type Body struct {
 	Text string `yaml:"-"`
 	File string `yaml:"file"` // path from the directory of the target file
+
+	form *form // nil unless the text was made from a form
 }
 
 // UnmarshalYAML implements yaml.InterfaceUnmarshaler.

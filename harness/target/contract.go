@@ -152,6 +152,7 @@ func (t Target) StatedContract() contract.Contract {
 	promised := in.Contract()
 	promised.EndpointsShareKeys, promised.RecoveryStated = t.Key.Shared, t.RecoversWithin != ""
 	promised.Meanings = t.meanings()
+	t.addIdentity(&promised)
 	return promised
 }
 

@@ -19,6 +19,9 @@ type Request struct {
 	Path    string            `yaml:"path"`
 	Headers map[string]string `yaml:"headers"` // default Content-Type: application/json
 	Body    Body              `yaml:"body"`
+
+	Form  map[string]string `yaml:"form"`  // fields of a form, instead of body
+	Files map[string]string `yaml:"files"` // paths of the files that the form uploads, by field; it is then sent as multipart
 }
 
 // Endpoint is one of several endpoints of a target.
@@ -32,6 +35,9 @@ type Endpoint struct {
 	FailingBody Body              `yaml:"failing_body"` // body of a request whose action fails with 5xx
 	SlowBody    Body              `yaml:"slow_body"`    // body of a request that takes long enough to meet its duplicates in flight
 	FreeField   string            `yaml:"free_field"`   // member of the JSON body that may hold any value, to test which values count as equal
+
+	Form  map[string]string `yaml:"form"`  // fields of a form, instead of body
+	Files map[string]string `yaml:"files"` // paths of the files that the form uploads, by field; it is then sent as multipart
 
 	OtherRequests []OtherRequest `yaml:"other_requests"` // requests that differ elsewhere than in their body, under the same key
 
@@ -49,6 +55,8 @@ type Endpoint struct {
 	loaded time.Time
 	path   template
 	bodies map[Kind]template
+
+	ownIdentity bool // no key is added that would tell its requests apart
 }
 
 // Effect is what one execution leaves behind.
@@ -76,7 +84,7 @@ func (t Target) fileEndpoints() map[string]Endpoint {
 		return t.Endpoints
 	}
 	return map[string]Endpoint{contract.ServiceRoute: {
-		Method: t.Request.Method, Path: t.Request.Path, Headers: t.Request.Headers, Body: t.Request.Body,
+		Method: t.Request.Method, Path: t.Request.Path, Headers: t.Request.Headers, Body: t.Request.Body, Form: t.Request.Form,
 		OtherBody: t.OtherBody, OtherRequests: t.OtherRequests, RefusedBody: t.RefusedBody, FailingBody: t.FailingBody, SlowBody: t.SlowBody,
 	}}
 }
@@ -101,7 +109,7 @@ func (t Target) WithOtherBodies() Target {
 	t.endpoints = slices.Clone(t.endpoints)
 	for i := range t.endpoints {
 		e := &t.endpoints[i]
-		if e.Has(Other) {
+		if e.Has(Other) || !t.ClientsChooseKeys() || e.Body.form != nil {
 			continue
 		}
 		usual, other := slices.Clone(e.bodies[Usual]), slices.Clone(e.bodies[Usual])
@@ -164,9 +172,11 @@ const manyNumbers = 1_000_000
 
 // UsesUnique says whether the requests of a kind differ for each key.
 func (e *Endpoint) UsesUnique(kind Kind) bool {
-	return slices.ContainsFunc(slices.Concat(e.bodies[kind], e.path), func(p part) bool {
-		return p.field == "unique" || p.field == "key" || p.field == "number" && p.span >= manyNumbers
-	})
+	return e.ownIdentity || slices.ContainsFunc(slices.Concat(e.bodies[kind], e.path), part.isUnique)
+}
+
+func (p part) isUnique() bool {
+	return p.field == "unique" || p.field == "key" || p.field == "number" && p.span >= manyNumbers
 }
 
 // FilledRequest is a request with all placeholders replaced.
@@ -181,10 +191,10 @@ func (e *Endpoint) Render(kind Kind, v Values) FilledRequest {
 	body := e.bodies[kind]
 	v.loaded = e.loaded
 	r := FilledRequest{Path: e.Path, Body: body.fill(make([]byte, 0, 96), v)}
-	if len(e.path) > 1 {
+	if len(e.path) > 1 || len(e.path) == 1 && e.path[0].field != "" {
 		r.Path = string(e.path.fill(nil, v))
 	}
-	if body.uses("unique") || e.path.uses("unique") {
+	if body.uses("unique") || e.path.uses("unique") || e.ownIdentity { // then setup may have sent it
 		r.Token = Token(cmp.Or(v.Seed, v.Key))
 	}
 	return r

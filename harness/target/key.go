@@ -16,7 +16,7 @@ import (
 
 // Key says how the idempotency key is sent.
 type Key struct {
-	In        KeyPlace  `yaml:"in"`        // header, body, path or query; default header
+	In        KeyPlace  `yaml:"in"`        // header, body, path or query; none if the request or its setup names the operation; default header
 	Name      string    `yaml:"name"`      // of the member of the JSON body, such as payment.reference, or of the parameter of the query
 	Shared    bool      `yaml:"shared"`    // a key that was used at one endpoint is used at all of them
 	Header    string    `yaml:"header"`    // default Idempotency-Key
@@ -33,6 +33,7 @@ const (
 	KeyInBody   KeyPlace = "body"
 	KeyInPath   KeyPlace = "path" // where request.path has {{key}}
 	KeyInQuery  KeyPlace = "query"
+	KeyInNone   KeyPlace = "none" // the key only makes the values of placeholders
 )
 
 // KeyFormat is how a key is spelled.

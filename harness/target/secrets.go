@@ -21,6 +21,7 @@ func (t Target) Redactor() *redact.Redactor {
 func (t Target) newRedactor() *redact.Redactor {
 	r := redact.New(t.Redact...)
 	r.Add(t.EnvironmentValues()...)
+	r.Add(t.Webhook.Secret)
 	r.LearnAll([]any{
 		t.EnvironmentValues(), t.URL, t.Start, strings.Join(t.Start.Command, " "), t.Database, t.Stores, t.Calls, t.Companions,
 		t.Admin, t.Reset.Request, t.Evidence.HTTP, t.fileEndpoints(), t.Auth, t.Users,

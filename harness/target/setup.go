@@ -156,7 +156,7 @@ func (e *Endpoint) FilledHeaders(user map[string]string, v Values) (out map[stri
 			out[http.CanonicalHeaderKey(name)] = string(t.fill(nil, v))
 		}
 	}
-	return out
+	return e.withCookies(out, user, v)
 }
 
 // HasCommand says whether the target has a maintenance command.

@@ -8,15 +8,18 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/tidwall/gjson"
+
+	"github.com/idemstorm/idemstorm/harness/internal/browser"
 )
 
 // SetupStep is a request that is sent before the requests under test, to log in or to create what they need.
 type SetupStep struct {
 	For     SetupFor          `yaml:"for"` // run, user or key; default key
 	Request Request           `yaml:"request"`
-	Save    map[string]string `yaml:"save"` // names of placeholders, and where their values are in the answer: a member such as data.0.id, or "header Location"
+	Save    map[string]string `yaml:"save"` // names of placeholders, and where their values are in the answer: a member such as data.0.id, "header Location", "cookie NAME" or "html SELECTOR"
 }
 
 // SetupFor says how often a setup request is sent.
@@ -98,7 +101,7 @@ func (t Target) newRequest(field string, r Request, base string, user map[string
 		return string(filled.fill(nil, v)), err == nil
 	}
 	path, _ := fill(r.Path) // validate has refused unknown names
-	filled, _ := parseBody(r.Body.Text, known)
+	filled, _ := r.Body.parse(known)
 	body := string(filled.fill(nil, v))
 	req, err := http.NewRequest(r.method(), strings.TrimSuffix(base, "/")+path, strings.NewReader(body))
 	if err != nil {
@@ -113,6 +116,12 @@ func (t Target) newRequest(field string, r Request, base string, user map[string
 				req.Header.Set(name, value)
 			}
 		}
+	}
+	if cookies := browser.Jar(v.Saved).Header(path, req.Header.Get("Cookie")); cookies != "" {
+		req.Header.Set("Cookie", cookies)
+	}
+	if t.receivesWebhooks(r.Path) {
+		t.Webhook.Sign(req.Header, []byte(body), time.Now())
 	}
 	return req, nil
 }
@@ -129,7 +138,8 @@ func (t Target) ReadSetup(place int, answer *http.Response, body []byte) (map[st
 	s, values := t.Setup[place], map[string]string{}
 	t.Redactor().Learn([]any{body, answer.Header})
 	shown := strings.TrimSpace(fmt.Sprintf("%d %.160s", answer.StatusCode, strings.Join(strings.Fields(t.Redactor().Text(string(body))), " ")))
-	redirects := false // a log-in form may answer with a cookie and another page
+	// A form may answer with a cookie and another page.
+	redirects := t.keepsCookies() && (answer.StatusCode == http.StatusFound || answer.StatusCode == http.StatusSeeOther)
 	for _, from := range s.Save {
 		redirects = redirects || savedHeader.MatchString(from) && answer.StatusCode/100 == 3
 	}
@@ -143,6 +153,9 @@ func (t Target) ReadSetup(place int, answer *http.Response, body []byte) (map[st
 		}
 		return nil, fmt.Errorf("setup[%d].request: %s %s was answered %s; check %s", place, s.Request.method(), s.Request.Path, shown, cure)
 	}
+	if t.keepsCookies() {
+		browser.Jar(values).Keep(answer.Cookies(), requestedURL(answer).Path, time.Now())
+	}
 	for _, name := range slices.Sorted(maps.Keys(s.Save)) {
 		from, value := s.Save[name], ""
 		if header := savedHeader.FindStringSubmatch(from); header != nil {
@@ -151,6 +164,12 @@ func (t Target) ReadSetup(place int, answer *http.Response, body []byte) (map[st
 				value, _, _ = strings.Cut(value, ";") // as it is sent back
 			} else if u, err := url.Parse(value); err == nil && u.Host != "" {
 				value = u.RequestURI() // requests have paths
+			}
+		} else if m := savedByBrowser.FindStringSubmatch(from); m != nil {
+			var err error
+			if value, err = readAsBrowser(m[1], m[2], answer, body); err != nil {
+				return nil, fmt.Errorf("setup[%d].save.%s: %s %s was answered %d, but %w",
+					place, name, s.Request.method(), s.Request.Path, answer.StatusCode, err)
 			}
 		} else if member := gjson.GetBytes(body, from); member.Type == gjson.String {
 			value = member.Str
@@ -174,8 +193,8 @@ func (t Target) validateSetup() error {
 		for _, i := range t.Steps(scope) {
 			s, field, known := t.Setup[i], fmt.Sprintf("setup[%d].", i), slices.Concat(bodyFields, []string{UserField}, slices.Sorted(maps.Keys(all)))
 			switch {
-			case !slices.Contains(append(methods, http.MethodGet), s.Request.method()):
-				return fmt.Errorf("%srequest.method: %q is unknown; write one of GET, %s", field, s.Request.Method, strings.Join(methods, ", "))
+			case !slices.Contains(methods, s.Request.method()):
+				return fmt.Errorf("%srequest.method: %q is unknown; write one of %s", field, s.Request.Method, strings.Join(methods, ", "))
 			case !isPathStart(s.Request.Path):
 				return fmt.Errorf("%srequest.path: %q does not begin with a slash; write the path alone, such as /login", field, s.Request.Path)
 			}
@@ -201,6 +220,9 @@ func (t Target) validateSetup() error {
 					return fmt.Errorf("%ssave.%s: another request saves a value of this name; write another one", field, name)
 				case strings.TrimSpace(s.Save[name]) == "":
 					return fmt.Errorf("%ssave.%s: missing; write where the value is in the answer, such as data.id, or header Location", field, name)
+				}
+				if err := validateSelector(s.Save[name]); err != nil {
+					return fmt.Errorf("%ssave.%s: %w; write one such as html input[name=_csrf]", field, name, err)
 				}
 				all[name] = true
 			}

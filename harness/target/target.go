@@ -17,6 +17,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/history"
 	"github.com/idemstorm/idemstorm/harness/internal/redact"
 	"github.com/idemstorm/idemstorm/harness/internal/variables"
+	"github.com/idemstorm/idemstorm/harness/internal/webhook"
 	"github.com/idemstorm/idemstorm/harness/specfile"
 )
 
@@ -51,6 +52,8 @@ type Target struct {
 	Main        string              `yaml:"main"`         // endpoint that is used where a scenario names none; default: the first by name
 
 	OtherRequests []OtherRequest `yaml:"other_requests"` // requests that differ elsewhere than in their body, under the same key
+
+	Webhook webhook.Signer `yaml:"webhook"` // signs each attempt as a sender of webhooks does
 
 	Key   Key               `yaml:"key"`
 	Auth  map[string]string `yaml:"auth"`  // headers that identify the user; {{token}} is the user's token, if seed prints one
@@ -203,6 +206,14 @@ func (t Target) Complete(name string) (Target, error) {
 	if t.Name == "" {
 		t.Name = nameOf(name)
 	}
+	t.file, t.given, t.loaded = name, name, time.Now().UTC().Truncate(time.Second)
+	if err := t.readBodies(); err != nil {
+		return Target{}, err
+	}
+	if err := t.writeForms(); err != nil {
+		return Target{}, err
+	}
+	t.completeWebhook()
 	if t.Key.In == "" {
 		t.Key.In = KeyInHeader
 	}
@@ -228,10 +239,6 @@ func (t Target) Complete(name string) (Target, error) {
 	if len(t.Endpoints) == 0 && t.Request.Method == "" {
 		t.Request.Method = "POST"
 	}
-	t.file, t.given, t.loaded = name, name, time.Now().UTC().Truncate(time.Second)
-	if err := t.readBodies(); err != nil {
-		return Target{}, err
-	}
 	t.shareAuth()
 	if err := t.validate(); err != nil {
 		return Target{}, err
@@ -243,7 +250,7 @@ func (t Target) Complete(name string) (Target, error) {
 	for _, e := range t.fileEndpoints() {
 		headers = append(headers, e.Headers)
 	}
-	t.fillsHeaders = slices.ContainsFunc(headers, func(h map[string]string) bool {
+	t.fillsHeaders = t.keepsCookies() || slices.ContainsFunc(headers, func(h map[string]string) bool {
 		return slices.ContainsFunc(slices.Collect(maps.Values(h)), func(value string) bool {
 			if len(t.Seed.Command) > 0 {
 				value = strings.ReplaceAll(value, "{{token}}", "") // the user's token, which all requests of the user have
@@ -258,7 +265,7 @@ func (t Target) Complete(name string) (Target, error) {
 	declared, known := t.fileEndpoints(), t.requestFields()
 	for _, name := range slices.Sorted(maps.Keys(declared)) {
 		e := declared[name]
-		e.known = known
+		e.known, e.ownIdentity = known, t.Key.In == KeyInNone
 		e.name, e.loaded, e.bodies = name, t.loaded, map[Kind]template{}
 		if e.Method == "" {
 			e.Method = "POST"
@@ -277,7 +284,7 @@ func (t Target) Complete(name string) (Target, error) {
 		}
 		for kind, body := range map[Kind]Body{Usual: e.Body, Other: e.OtherBody, Refused: e.RefusedBody, Failing: e.FailingBody, Slow: e.SlowBody} {
 			if body.Text != "" || kind == Usual {
-				e.bodies[kind], _ = parseBody(body.Text, known)
+				e.bodies[kind], _ = body.parse(known)
 			}
 		}
 		t.endpoints = append(t.endpoints, e)

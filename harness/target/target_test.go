@@ -59,7 +59,7 @@ func TestABadTargetFileIsRefusedWithLineFieldAndExample(t *testing.T) {
 		{"unknown address", `"off"`, `"{{redis}}"`, "4:14: start.env.LOG: there is no field {{redis}}", "write one of {{port}}, {{replica}}, {{database_url}}"},
 		{"unknown address in a command", "{file: schema.sql}", "{command: [migrate, '{{db}}']}", "7:29: schema.command[1]: there is no field {{db}}", "write one of {{port}}"},
 		{"schema twice", "{file: schema.sql}", "{file: schema.sql, sql: SELECT 1}", "7:", "keep one"},
-		{"a method that changes nothing", "method: POST", "method: GET", `9:11: request.method: "GET"`, "POST, PUT, PATCH, DELETE"},
+		{"a method that changes nothing", "method: POST", "method: HEAD", `9:11: request.method: "HEAD"`, "POST, PUT, PATCH, DELETE"},
 		{"a whole URL", "path: /orders", "path: http://shop/orders", "10:9: request.path: ", "such as /orders"},
 		{"unknown generated field", "{{number}}", "{{amount}}", "12:9: request.body: there is no field {{amount}}", "write one of {{unique}}, {{number}}"},
 		{"other body is the same", `'{"quantity": 1, "reference": "{{unique}}"}'`, `'{"quantity": {{number}}, "reference": "{{unique}}"}'`, "13:13: other_body: ", "something else"},

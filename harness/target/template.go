@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"net/url"
 	"regexp"
 	"slices"
 	"strconv"
@@ -27,6 +28,7 @@ type part struct {
 	low, span int      // number
 	words     []string // choice
 	quoted    bool     // it stands within a string of a JSON body
+	inForm    bool     // it stands in a URL-encoded form
 }
 
 // Values decide what the placeholders of a request stand for.
@@ -122,7 +124,7 @@ func (t template) uses(field string) bool {
 func (t template) fill(b []byte, v Values) []byte {
 	seed := cmp.Or(v.Seed, v.Key)
 	for i := range t {
-		p := &t[i]
+		p, start := &t[i], len(b)
 		switch p.field {
 		case "":
 			b = append(b, p.text...)
@@ -148,6 +150,9 @@ func (t template) fill(b []byte, v Values) []byte {
 				value = string(escaped[1 : len(escaped)-1])
 			}
 			b = append(b, value...)
+		}
+		if p.inForm && p.field != "" {
+			b = append(b[:start], url.QueryEscape(string(b[start:]))...)
 		}
 	}
 	return b

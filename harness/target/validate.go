@@ -21,7 +21,7 @@ import (
 var (
 	variableName = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_]*$`)
 	headerName   = regexp.MustCompile("^[!#$%&'*+.^_`|~0-9A-Za-z-]+$") // a token of RFC 9110
-	methods      = []string{"POST", "PUT", "PATCH", "DELETE"}
+	methods      = []string{"GET", "POST", "PUT", "PATCH", "DELETE"}
 )
 
 // longestRecovery bounds how long keys are asked for after each fault.
@@ -30,7 +30,7 @@ const longestRecovery = 5 * time.Minute
 // validate refuses a target that cannot be run. The error begins with the field and says what to write.
 func (t Target) validate() error {
 	for _, check := range []func() error{
-		t.validateStart, t.validateDatabase, t.validateSetup, t.validateCompanions, t.validateStores, t.validateCalls, t.validateReset, t.validateEndpoints, t.validateHeaders, t.validateContract, t.validateMeanings, t.validateEvidence, t.validateAlways, t.validateComparison,
+		t.validateStart, t.validateDatabase, t.validateSetup, t.validateCompanions, t.validateStores, t.validateCalls, t.validateReset, t.validateEndpoints, t.validateIdentity, t.validateHeaders, t.validateContract, t.validateMeanings, t.validateEvidence, t.validateAlways, t.validateComparison,
 	} {
 		if err := check(); err != nil {
 			return err
@@ -196,6 +196,9 @@ func (t Target) validateEndpoints() error {
 		if path, _ := parseTemplate(e.Path, known); t.Key.In == KeyInPath && !path.uses("key") && !e.NoKey {
 			return fmt.Errorf("%spath: there is no {{key}} in it, where key.in: path sends the key; write one such as /payments/{{key}}", own)
 		}
+		if t.Key.In == KeyInBody && e.Body.form != nil && !e.NoKey {
+			return errors.New("key.in: body is for JSON; write none, and {{key}} as the value of a field of the form")
+		}
 		for _, text := range texts {
 			if t.Key.In != KeyInBody || e.NoKey || text.field == own+"path" || text.text == "" && text.field != own+"body" {
 				continue
@@ -229,6 +232,9 @@ func (t Target) validateEndpoints() error {
 		if ev := t.Evidence; ev.By != ByToken && ev.HTTP.Token+ev.File.Token == "" && !strings.Contains(ev.File.Pattern, "<token>") {
 			continue
 		}
+		if t.Key.In == KeyInNone && t.SetupUsesUnique() {
+			continue
+		}
 		for _, text := range texts {
 			if (text.text != "" || text.field == own+"body") && text.field != own+"path" && !strings.Contains(e.Path+text.text, "{{unique}}") {
 				if text.field == own+"body" {
@@ -257,8 +263,8 @@ func (t Target) validateHeaders() error {
 	}
 	named := t.Key.In == KeyInBody || t.Key.In == KeyInQuery
 	switch {
-	case !slices.Contains([]KeyPlace{KeyInHeader, KeyInBody, KeyInPath, KeyInQuery}, t.Key.In):
-		return fmt.Errorf("key.in: %q is unknown; write header, body, path or query", t.Key.In)
+	case !slices.Contains([]KeyPlace{KeyInHeader, KeyInBody, KeyInPath, KeyInQuery, KeyInNone}, t.Key.In):
+		return fmt.Errorf("key.in: %q is unknown; write header, body, path or query, or none", t.Key.In)
 	case named && t.Key.Name == "":
 		return fmt.Errorf("key.name: missing; write what holds the key in the %s, such as request_id", t.Key.In)
 	case !named && t.Key.Name != "":

@@ -15,6 +15,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/idemstorm/idemstorm/harness/contract"
+	"github.com/idemstorm/idemstorm/harness/internal/browser"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 
@@ -94,6 +95,9 @@ func (b *Testbed) SetUp(ctx context.Context, senders []target.Sender, limit *rat
 			continue
 		}
 		known := maps.Clone(s.run)
+		if sender.User != b.Accounts.Users[0].ID { // the session of the run is that of the first user
+			browser.Jar(known).Forget()
+		}
 		known[target.UserField] = name(sender.User)
 		if s.users[sender.User], err = send(ctx, target.SetupForUser, b.Target.Key.NewKey(), sender.User, known); err != nil {
 			delete(s.users, sender.User)

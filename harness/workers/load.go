@@ -11,6 +11,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness"
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/history"
+	"github.com/idemstorm/idemstorm/harness/internal/webhook"
 	"github.com/idemstorm/idemstorm/harness/loadgen"
 	"github.com/idemstorm/idemstorm/harness/queue"
 	"github.com/idemstorm/idemstorm/harness/stats"
@@ -26,6 +27,7 @@ type sharedLoad struct {
 	Headers   []headerLines     `json:"headers"`
 	KeyHeader string            `json:"key_header"`
 	KeyPlaced bool              `json:"key_placed"`
+	Webhook   webhook.Signer    `json:"webhook,omitzero"`
 	Traces    string            `json:"traces"`
 	Contract  contract.Contract `json:"contract"`
 	Settle    loadgen.Settle    `json:"settle"`
@@ -73,6 +75,7 @@ func (e lostError) Unwrap() []error { return []error{e.error, testbed.ErrUnreach
 func sendShared(ctx context.Context, dsn string, t target.Target, c loadgen.Config, plan *workload.Plan) (out loadgen.Result, err error) {
 	load := sharedLoad{
 		Targets: c.Targets, KeyHeader: c.KeyHeader, KeyPlaced: c.KeyPlaced, Traces: c.Traces, Contract: c.Contract, Settle: c.Settle, MaxLate: c.MaxLate,
+		Webhook: c.Webhook,
 	}
 	seen := map[headerLines]bool{}
 	for o := range plan.Operations() {
@@ -197,6 +200,7 @@ func sendShare(ctx context.Context, task queue.Task) (sent sentShare, err error)
 		Plan: part.Plan.Traffic(), Targets: part.Targets, KeyHeader: part.KeyHeader, KeyPlaced: part.KeyPlaced, Traces: part.Traces, Contract: part.Contract,
 		Headers: func(endpoint string, user int64) string { return headers[caller{endpoint, user}] },
 		Writer:  writer, Zero: zero, Healed: healed, Settle: part.Settle, Limits: part.Limits, MaxLate: part.MaxLate,
+		Webhook: part.Webhook,
 	})
 	<-healed
 	if err = errors.Join(err, released, writer.Close()); err != nil {

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/evidence"
@@ -248,6 +249,7 @@ func (c *requestGroup) send(ctx context.Context, request int) explore.Play {
 		key = ""
 	}
 	r, headers := t.Sent(e, target.Usual, key, c.values(request), x.headers(user.ID))
+	t.Webhook.Sign(headers, r.Body, time.Now())
 	client := x.client(request)
 	return client.Play(client.Send(ctx, explore.Case{Key: c.keys[request], User: user.ID}, explore.Request{
 		Method: e.Method, Path: r.Path, Body: string(r.Body), Meaning: e.Name(), Sign: func(h http.Header, _ explore.Case) { maps.Copy(h, headers) },

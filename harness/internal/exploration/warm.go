@@ -90,6 +90,10 @@ func (x *Exploration) checkFresh(ctx context.Context, client *explore.Client, c 
 	}
 	if !contract.Success(a.Status) {
 		err := fmt.Errorf("request: %s %s was answered %d %.200s, but with a new key it must succeed; check path, headers, body and auth", a.Method, a.Path, a.Shown(), bytes.Join(bytes.Fields(a.Answer), []byte(" ")))
+		if field, cure := x.bed.Target.Suspect(a.Status); field != "" {
+			err = fmt.Errorf("%s: %s %s was answered %d %.200s; %s",
+				field, a.Method, a.Path, a.Shown(), bytes.Join(bytes.Fields(a.Answer), []byte(" ")), cure)
+		}
 		if a.Status/100 == 4 || x.keys.Load() > 1 {
 			return refusedError{err}
 		}

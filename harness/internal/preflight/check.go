@@ -171,7 +171,7 @@ func (c *targetCheck) sendFirst(ctx context.Context) error {
 		if err != nil {
 			return fmt.Errorf("%w: %s: %s does not answer: %w; start the service, or correct url", testbed.ErrUnreachable, c.Target.File(), base, err)
 		}
-		if why := a.Refusal(); why != "" {
+		if why := a.Refusal(c.Target); why != "" {
 			if c.tableless && a.Status >= http.StatusInternalServerError {
 				why = fmt.Sprintf("schema: the service failed: %s; the database lacks a table of evidence.executions, so write schema with the file or the command that creates the tables", a)
 			}
@@ -274,6 +274,10 @@ func (c *targetCheck) sendAgain(ctx context.Context) error {
 	}
 	for name, n := range counts {
 		if n > max(len(c.Doubled), c.Target.ExecutionsPerRequest(name, c.endpoint)) {
+			if !c.Target.ClientsChooseKeys() { // no field can be wrong
+				c.say(CheckNote{Broken, fmt.Sprintf("at-most-once: the same request was executed again (evidence.%s shows %d)", name, n)})
+				return nil
+			}
 			c.addFailure("key.header: the same request under the same key was executed again (evidence.%s shows %d): the service ignores the key in the %s; check key.in, key.header and key.format", name, n, c.Target.Key.In)
 			return nil
 		}
@@ -285,6 +289,9 @@ func (c *targetCheck) sendAgain(ctx context.Context) error {
 	}
 	row, marker := c.Contract.Promise(contract.Repeated), c.Contract.Marker
 	switch same := a.Status == c.answer.Status; {
+	case c.Contract.MayRefuseDuplicates && a.Reading.Answer != contract.AnswerTryAgain:
+	case !c.Target.ClientsChooseKeys() && a.Reading.Answer == contract.AnswerTryAgain:
+		c.say(CheckNote{Broken, "recovers: the sender repeats a duplicate until it gets a 2xx. A run will report this as a violation"})
 	case row.Does == contract.Unstated && a.Status/100 == 4:
 		c.say(CheckNote{Unjudged, fmt.Sprintf("contract.replay: the retry of a successful request was refused with %d. If this is intended, write contract: {replay: {does: refuses, status: [%d]}}. Otherwise a run may report that the key never got a final answer", a.Received.Status, a.Status)})
 	case row.Does == contract.Unstated:
@@ -353,6 +360,9 @@ func (c *targetCheck) sendOther(ctx context.Context) error {
 
 // sendWithoutKey sends a request without any key.
 func (c *targetCheck) sendWithoutKey(ctx context.Context) error {
+	if !c.Target.ClientsChooseKeys() {
+		return nil
+	}
 	row := c.Contract.Promise(contract.KeyMissing)
 	if row.Does == contract.Unstated || c.live.Keyless != "" || c.endpoint.NoKey || c.Target.Key.In == target.KeyInPath {
 		return nil

@@ -399,7 +399,8 @@ func (r *run) storm(ctx context.Context) (failed error) {
 	}
 	settle := r.Scenario.Settle
 	config := loadgen.Config{
-		Plan: r.plan.Traffic(), Targets: r.bed.URLs(), Headers: r.Target.HeaderLines(r.bed.Accounts), KeyHeader: r.Target.Key.Header, KeyPlaced: r.Target.Key.In != target.KeyInHeader, Contract: r.contract,
+		Webhook: r.Target.Webhook,
+		Plan:    r.plan.Traffic(), Targets: r.bed.URLs(), Headers: r.Target.HeaderLines(r.bed.Accounts), KeyHeader: r.Target.Key.Header, KeyPlaced: r.Target.Key.In != target.KeyInHeader, Contract: r.contract,
 		Traces: traces, Writer: writer, Zero: zero, Healed: healed, Progress: r.Progress, MaxLate: r.Scenario.MaxLate, Limits: r.Limits, Holder: holding,
 		Settle: loadgen.Settle{Within: max(settle.Within, r.contract.Recovery+time.Second), Every: settle.Every},
 	}

@@ -112,6 +112,7 @@ func (r *Client) Send(ctx context.Context, method, url string, body []byte, head
 	}
 	req.GetBody, req.Close = nil, true
 	req.Header = headers
+	r.Target.Webhook.Sign(req.Header, body, time.Now())
 	resp, err := (&http.Client{CheckRedirect: contract.NoRedirects}).Do(req)
 	if err != nil {
 		return Answer{}, err
@@ -144,7 +145,10 @@ func (a Answer) String() string {
 }
 
 // Refusal says which field of the target file to correct if a request under a fresh key failed; "" if it succeeded.
-func (a Answer) Refusal() string {
+func (a Answer) Refusal(t target.Target) string {
+	if field, cure := t.Suspect(a.Status); field != "" {
+		return fmt.Sprintf("%s: the service refused the request: %s; %s", field, a, cure)
+	}
 	switch {
 	case contract.Success(a.Status):
 		return ""

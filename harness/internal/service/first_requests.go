@@ -143,7 +143,7 @@ func (r *Client) checkRequest(ctx context.Context, base string) (why string, aga
 	if err != nil {
 		return "", false, fmt.Errorf("%w: %s: %s does not answer: %w", testbed.ErrUnreachable, r.Target.File(), base, err)
 	}
-	if why := a.Refusal(); why != "" {
+	if why := a.Refusal(r.Target); why != "" {
 		return why, a.Status >= http.StatusInternalServerError, nil
 	}
 	counts, late, err := r.CountExecutions(ctx, endpoint, key, true)

@@ -1,0 +1,38 @@
+package webhook
+
+// general is the sender whose form the target file describes.
+const general = "hmac"
+
+// Place is where a sender puts the id of an event: in a header, or in a member of the JSON body.
+type Place struct{ Header, Member string }
+
+// EventID is the zero Place if it is not known.
+func (s Signer) EventID() Place { return senders[s.Sender].id }
+
+// senders are tested against the verifiers of their makers, in target/duplicates.
+var senders = map[string]struct {
+	id            Place
+	form          Signer
+	encodedSecret bool
+}{
+	"stripe": {id: Place{Member: "id"}, form: Signer{
+		Signs: "{{time}}.{{body}}", Headers: map[string]string{"Stripe-Signature": "t={{time}},v1={{signature}}"},
+	}},
+	"github": {id: Place{Header: "X-GitHub-Delivery"}, form: Signer{
+		Headers: map[string]string{"X-Hub-Signature-256": "sha256={{signature}}"},
+	}},
+	"shopify": {id: Place{Header: "X-Shopify-Webhook-Id"}, form: Signer{
+		Encoding: "base64", Headers: map[string]string{"X-Shopify-Hmac-Sha256": "{{signature}}"},
+	}},
+	"standard": {id: Place{Header: "Webhook-Id"}, encodedSecret: true, form: Signer{
+		Signs: "{{id}}.{{time}}.{{body}}", Encoding: "base64",
+		Headers: map[string]string{"Webhook-Signature": "v1,{{signature}}", "Webhook-Timestamp": "{{time}}"},
+	}},
+	"slack": {id: Place{Member: "event_id"}, form: Signer{
+		Signs:   "v0:{{time}}:{{body}}",
+		Headers: map[string]string{"X-Slack-Signature": "v0={{signature}}", "X-Slack-Request-Timestamp": "{{time}}"},
+	}},
+	"paddle": {id: Place{Member: "event_id"}, form: Signer{
+		Signs: "{{time}}:{{body}}", Headers: map[string]string{"Paddle-Signature": "ts={{time}};h1={{signature}}"},
+	}},
+}

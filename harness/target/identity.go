@@ -1,0 +1,136 @@
+package target
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/tidwall/gjson"
+
+	"github.com/idemstorm/idemstorm/harness/contract"
+)
+
+const webhookProfile = "webhook"
+
+// ClientsChooseKeys reports whether a client can leave its key out, or send another request under it. That is not so
+// if an operation is known by its cart or its event.
+func (t Target) ClientsChooseKeys() bool {
+	return t.Key.In != KeyInNone && t.Contract.Profile != webhookProfile
+}
+
+// completeWebhook fills in what follows from the sender: the profile, and the place of the event's id.
+func (t *Target) completeWebhook() {
+	if !t.Webhook.Active() {
+		return
+	}
+	if !t.Answers.stated() {
+		t.Contract.Profile = cmp.Or(t.Contract.Profile, webhookProfile)
+	}
+	if t.Key.In != "" || t.Key.Name+t.Key.Header != "" {
+		return
+	}
+	switch id := t.Webhook.EventID(); {
+	case id.Header+id.Member == "", t.Key.Shared, t.withoutEventID() == "":
+		t.Key.In = KeyInNone
+	case id.Header != "":
+		t.Key.Header = id.Header
+	default:
+		t.Key.In, t.Key.Name = KeyInBody, id.Member
+	}
+}
+
+// withoutEventID is the field of an endpoint that does not write a new id for each event itself; "" if all do.
+func (t Target) withoutEventID() string {
+	id, endpoints := t.Webhook.EventID(), t.fileEndpoints()
+	for _, name := range slices.Sorted(maps.Keys(endpoints)) {
+		e := endpoints[name]
+		marked := placeholder.ReplaceAllString(e.Body.Text, "0\x7f") // without braces, so that it can be read as JSON
+		if !strings.Contains(gjson.Get(marked, id.Member).Raw, "\x7f") && !strings.Contains(headerOf(e.Headers, id.Header), "{{") {
+			return t.endpointField(name)
+		}
+	}
+	return ""
+}
+
+func (t Target) endpointField(name string) string {
+	if len(t.Endpoints) == 0 {
+		return "request"
+	}
+	return "endpoints." + name
+}
+
+func headerOf(headers map[string]string, name string) string {
+	for written, value := range headers {
+		if strings.EqualFold(written, name) {
+			return value
+		}
+	}
+	return ""
+}
+
+// validateIdentity refuses a file whose operations the service could not tell apart.
+func (t Target) validateIdentity() error {
+	if err := t.Webhook.Validate(); err != nil {
+		return fmt.Errorf("webhook.%w", err)
+	}
+	if t.Key.In != KeyInNone {
+		return nil
+	}
+	if t.Key.Name != "" {
+		return errors.New("key.name: in: none sends no key; leave the name out")
+	}
+	id := t.Webhook.EventID()
+	if field := t.withoutEventID(); t.Key.Shared && id.Header+id.Member != "" && field != "" {
+		return fmt.Errorf("%s: with key.shared each event needs an id of its own; write one such as %s: \"paid_{{key}}\"",
+			field, id.Header+id.Member)
+	}
+	endpoints := t.fileEndpoints()
+	for _, name := range slices.Sorted(maps.Keys(endpoints)) {
+		e := endpoints[name]
+		texts := slices.AppendSeq([]string{e.Path, e.Body.Text}, maps.Values(e.Headers))
+		parts, _ := parseTemplate(strings.Join(texts, "\n"), t.requestFields()) // validateEndpoints has parsed them
+		if len(t.Steps(SetupForKey)) == 0 && !parts.uses("position") && !slices.ContainsFunc(parts, part.isUnique) {
+			return fmt.Errorf("%s: without a key, nothing tells one operation from the next; "+
+				"put {{unique}} into it, or create its cart or invoice with setup", t.endpointField(name))
+		}
+	}
+	return nil
+}
+
+// addIdentity adds to a contract what follows from the way in which operations are known.
+func (t Target) addIdentity(c *contract.Contract) {
+	if t.Contract.Profile == webhookProfile { // a sender reads only the status, and follows no redirect
+		c.Meanings.Undeclared = ""
+		c.Meanings.TryAgain = slices.Concat(c.Meanings.TryAgain, []contract.Match{{Redirect: "*"}})
+	}
+	if t.Key.In != KeyInNone {
+		return
+	}
+	c.MayRefuseDuplicates = c.Promise(contract.Repeated).Does == contract.Unstated
+	for _, s := range []contract.Situation{contract.KeyMissing, contract.KeyMalformed, contract.SimilarKey, contract.OtherUser} {
+		c.Unstated[s.Invariant()] = "the requests have no key"
+		c.Addable = slices.DeleteFunc(c.Addable, func(id string) bool { return id == s.Invariant() })
+	}
+}
+
+// Suspect names the field that most likely explains why a first request got a status, and what to do. Both are "" if
+// the file has no signature and no session that could.
+func (t Target) Suspect(status int) (field, cure string) {
+	switch {
+	case status == http.StatusNotFound, status == http.StatusMethodNotAllowed, contract.Success(status):
+	case t.Webhook.Active():
+		return "webhook.secret", "check that the service has the same secret and sender, and then the body of the event"
+	case t.actsAsBrowser() && status/100 == 4:
+		return "setup", "check that setup gets the session's cookie and the CSRF token, and then the fields of the form"
+	}
+	return "", ""
+}
+
+// receivesWebhooks reports whether a path is that of an endpoint under test, so that setup must sign for it too.
+func (t Target) receivesWebhooks(path string) bool {
+	return slices.ContainsFunc(t.endpoints, func(e Endpoint) bool { return e.Path == path })
+}

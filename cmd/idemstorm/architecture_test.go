@@ -18,6 +18,7 @@ var layers = [][]string{
 	{"harness/internal/callkey", "harness/internal/selfsigned"},
 	{"harness/internal/browser", "harness/internal/webhook"},
 	{"harness/conda", "harness/loopback"},
+	{"harness/internal/mailbox", "harness/internal/stripe"},
 	{
 		"harness/contract", "harness/openapi", "harness/payment", "harness/wire", "harness/pile",
 		"harness/process", "harness/tempdir", "harness/specfile", "harness/stats", "harness/atomicfile",

@@ -106,7 +106,7 @@ var adjustments = map[string]func(whole, properties object){
 		}
 	},
 	"target.Call": func(whole, properties object) {
-		one := []object{{"required": []string{"url"}}, {"required": []string{"answers"}}}
+		one := []object{{"required": []string{"url"}}, {"anyOf": []object{{"required": []string{"answers"}}, {"required": []string{"simulate"}}}}}
 		whole["anyOf"] = []object{{"type": "string"}, {"type": "object", "properties": properties, "additionalProperties": false, "oneOf": one}}
 		for _, key := range []string{"type", "properties", "additionalProperties"} {
 			delete(whole, key)

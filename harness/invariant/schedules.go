@@ -52,6 +52,7 @@ type ScheduleFacts struct {
 	// Of requests that are compared with their serial orders.
 	End       *serial.End `json:"end,omitempty"`
 	SharedKey []string    `json:"shared_key,omitempty"` // the executions of the one key that all of them have
+	Promised  bool        `json:"promised,omitempty"`   // they are deliveries of one operation, and all have succeeded
 }
 
 // JudgeSchedule judges a schedule or a crash point by the rules of every run. controls may be nil without Changes.
@@ -83,6 +84,9 @@ func JudgeSchedule(c contract.Contract, controls *effect.Model, f ScheduleFacts)
 	}
 	if n := len(f.SharedKey); n > 1 {
 		j.violate(idAtMostOnce, fmt.Sprintf("Key %s was executed %d times: rows %s.", f.Key, n, strings.Join(f.SharedKey, ", ")))
+	}
+	if f.Promised && len(f.SharedKey) == 0 {
+		j.violate(idAckedDurable, "Every delivery of the operation was answered with success, but evidence.executions shows no row for it.")
 	}
 	for _, status := range f.Unsaved {
 		j.Violated = append(j.Violated, AnsweredUnsaved(status))
@@ -121,6 +125,10 @@ const (
 // JudgeSerial compares the end of a schedule with those of the serial orders. names are those of the requests.
 func JudgeSerial(orders *serial.Orders, end serial.End, names []string) (schedule.Comparison, []schedule.Violation) {
 	if order, found := orders.Match(end); found {
+		if difference := orders.Dependence(end, names); difference != "" {
+			v := schedule.Violation{Invariant: Serializable, Sentence: "The result depends on the order (any_order). " + difference}
+			return schedule.Comparison{As: serial.Name(order, names)}, []schedule.Violation{v}
+		}
 		return schedule.Comparison{As: serial.Name(order, names)}, nil
 	}
 	if _, _, unsteady := orders.FindVaryingRuns(); unsteady { // the exploration says that it could not compare

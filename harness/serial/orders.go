@@ -15,6 +15,8 @@ type End struct {
 	Order   []int
 	Answers []Answer // by request
 	Rows    []Row
+
+	AnyOrder bool `json:",omitempty"` // all orders of the requests must leave the same rows
 }
 
 // Answer is what a request was answered.

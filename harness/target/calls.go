@@ -21,6 +21,7 @@ type Call struct {
 	Once    []string     `yaml:"once"`    // calls that one key may make only once, such as POST /transfers; {id} in a path stands for any part; [] for none
 	Key     string       `yaml:"key"`     // header or field by which the other service tells a repeated call, such as client_ref; none if it carries out each one; default Idempotency-Key, in any spelling
 
+	Simulate string `yaml:"simulate"` // stripe: answers its SDKs, instead of url
 	Mismatch string `yaml:"mismatch"` // what answers does with a used key and other parameters: refuses (default for Idempotency-Key) or replays
 }
 
@@ -70,9 +71,7 @@ func (c Call) Handler() http.Handler {
 		return nil
 	}
 	mux := http.NewServeMux()
-	mux.HandleFunc("/", func(w http.ResponseWriter, _ *http.Request) {
-		http.Error(w, "no request under answers in the target file fits this call", http.StatusNotFound)
-	})
+	mux.Handle("/", c.unanswered())
 	for _, a := range c.Answers {
 		mux.HandleFunc(a.Request, func(w http.ResponseWriter, _ *http.Request) {
 			w.Header().Set("Content-Type", "application/json")
@@ -89,7 +88,9 @@ func (c Call) Handler() http.Handler {
 // CountedCalls lists the fields that name calls which one key may make only once.
 func (t Target) CountedCalls() (fields []string) {
 	for _, env := range slices.Sorted(maps.Keys(t.Calls)) {
-		if len(t.Calls[env].Once) > 0 {
+		if env == t.Mail.Service() {
+			fields = append(fields, "mail")
+		} else if len(t.Calls[env].Once) > 0 {
 			fields = append(fields, "calls."+env+".once")
 		}
 	}
@@ -105,7 +106,7 @@ func (t Target) validateCalls() (err error) {
 		switch u, parseErr := url.Parse(c.URL); {
 		case !variableName.MatchString(env):
 			return fmt.Errorf("%s: the name is no environment variable; write the one in which the service reads the URL, such as PAYMENT_URL", field)
-		case c.URL == "" && len(c.Answers) == 0:
+		case c.URL+c.Simulate == "" && len(c.Answers) == 0:
 			return fmt.Errorf("%s: no service; %s", field, c.Example())
 		case c.URL != "" && len(c.Answers) > 0:
 			return fmt.Errorf("%s: url and answers exclude each other; leave out one of them", field)

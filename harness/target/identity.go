@@ -22,6 +22,14 @@ func (t Target) ClientsChooseKeys() bool {
 	return t.Key.In != KeyInNone && t.Contract.Profile != webhookProfile
 }
 
+// Deliveries are the names of the endpoints, if they are different ways in which one operation arrives; otherwise nil.
+func (t Target) Deliveries() []string {
+	if !t.Key.Shared || t.ClientsChooseKeys() || len(t.Endpoints) < 2 {
+		return nil
+	}
+	return slices.Sorted(maps.Keys(t.Endpoints))
+}
+
 // completeWebhook fills in what follows from the sender: the profile, and the place of the event's id.
 func (t *Target) completeWebhook() {
 	if !t.Webhook.Active() {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/history"
+	"github.com/idemstorm/idemstorm/harness/internal/mailbox"
 	"github.com/idemstorm/idemstorm/harness/internal/redact"
 	"github.com/idemstorm/idemstorm/harness/internal/variables"
 	"github.com/idemstorm/idemstorm/harness/internal/webhook"
@@ -53,7 +54,9 @@ type Target struct {
 
 	OtherRequests []OtherRequest `yaml:"other_requests"` // requests that differ elsewhere than in their body, under the same key
 
-	Webhook webhook.Signer `yaml:"webhook"` // signs each attempt as a sender of webhooks does
+	Webhook  webhook.Signer `yaml:"webhook"` // signs each attempt as a sender of webhooks does
+	Mail     mailbox.Mail   `yaml:"mail"`
+	AnyOrder bool           `yaml:"any_order"` // explore --requests: the rows must end the same in every order of the requests
 
 	Key   Key               `yaml:"key"`
 	Auth  map[string]string `yaml:"auth"`  // headers that identify the user; {{token}} is the user's token, if seed prints one
@@ -210,7 +213,7 @@ func (t Target) Complete(name string) (Target, error) {
 	if err := t.readBodies(); err != nil {
 		return Target{}, err
 	}
-	if err := t.writeForms(); err != nil {
+	if err := cmp.Or(t.writeForms(), t.completeSimulated()); err != nil {
 		return Target{}, err
 	}
 	t.completeWebhook()

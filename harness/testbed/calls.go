@@ -7,6 +7,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/fault"
 	"github.com/idemstorm/idemstorm/harness/internal/callkey"
+	"github.com/idemstorm/idemstorm/harness/internal/mailbox"
 	"github.com/idemstorm/idemstorm/harness/payment"
 	"github.com/idemstorm/idemstorm/harness/target"
 	httpwire "github.com/idemstorm/idemstorm/harness/wire/http"
@@ -19,6 +20,7 @@ type CallPath struct {
 	Proxy   *httpwire.Proxy
 
 	answers *callkey.Replayer // nil if a real service answers
+	mail    *mailbox.Server   // nil unless the calls are mails
 }
 
 // providerName is how reports name the provider that the testbed runs.
@@ -46,6 +48,9 @@ func (b *Testbed) openCalls(replica int, a *target.Addresses) error {
 		if a.Calls[env], err = open(env, o); err != nil {
 			return err
 		}
+		if err := b.openMail(&b.CallPaths[len(b.CallPaths)-1], a); err != nil {
+			return err
+		}
 	}
 	if b.Provider != nil && replica > 0 {
 		a.Provider, err = open(providerName, httpwire.Options{Upstream: b.Provider.URL()})
@@ -61,7 +66,7 @@ func (b *Testbed) answersOf(service string, rule callkey.Rule) *callkey.Replayer
 		}
 	}
 	call := b.Target.Calls[service]
-	return &callkey.Replayer{Rule: rule, Mismatch: call.Mismatch, Next: call.Handler()}
+	return &callkey.Replayer{Rule: rule, Mismatch: call.Mismatch, Account: call.Simulate != "", Next: call.Handler()}
 }
 
 // ForgetCallKeys lets the simulated services forget their keys. It belongs to putting the stores back: after that, the

@@ -546,7 +546,7 @@ func (b *Testbed) Close(ctx context.Context) error {
 		errs = append(errs, p.Proxy.Close())
 	}
 	for _, p := range b.CallPaths {
-		errs = append(errs, p.Proxy.Close())
+		errs = append(errs, p.close())
 	}
 	for _, p := range b.MySQLPaths {
 		errs = append(errs, p.Proxy.Close())

@@ -1,6 +1,7 @@
 package callkey
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"io"
 	"maps"
@@ -23,7 +24,8 @@ const mismatchError = `{"error":{"type":"idempotency_error","message":"this idem
 type Replayer struct {
 	Rule     Rule
 	Mismatch string       // Refuses or Replays; "" refuses only for a standard key
-	Next     http.Handler // answers at once, without reading the body
+	Next     http.Handler // answers at once
+	Account  bool         // a key belongs to all paths, and a call that is refused with 400 leaves it free
 
 	mu   sync.Mutex // one call at a time, so that none finds its key in flight
 	keys Store[[sha256.Size]byte, httptest.ResponseRecorder]
@@ -38,6 +40,7 @@ func (s *Replayer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
+	r.Body = io.NopCloser(bytes.NewReader(body))
 	params := Read(r, body)
 	key := s.Rule.Find(r.Header, params)
 	if key.Value == "" || r.Method == http.MethodGet || r.Method == http.MethodHead {
@@ -49,6 +52,9 @@ func (s *Replayer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		compared = params.Digest
 	}
 	id := r.Method + " " + r.URL.EscapedPath() + " " + key.Value
+	if s.Account {
+		id, compared = key.Value, sha256.Sum256(append(compared[:], id...))
+	}
 
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -57,7 +63,7 @@ func (s *Replayer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case Fresh:
 		answer = httptest.NewRecorder()
 		s.Next.ServeHTTP(answer, r)
-		if answer.Code == http.StatusNotFound { // no endpoint has run
+		if answer.Code == http.StatusNotFound || s.Account && answer.Code == http.StatusBadRequest { // no endpoint has run
 			s.keys.Release(id)
 		} else {
 			s.keys.Finish(id, compared, answer)

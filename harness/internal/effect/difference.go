@@ -45,6 +45,10 @@ type Comparison struct {
 
 // add keeps the first difference of each place, or the first that proves something.
 func (c *Comparison) add(d Difference) {
+	if d.During == Tested && (d.More && d.In(c.Declared.MayRepeat) || !d.More && d.In(c.Declared.MayLose)) {
+		addLine(&c.NotChecked, "whether a lost and a repeated "+d.Place.String()+" cancel out in its total")
+		return
+	}
 	switch i := slices.IndexFunc(c.Differences, func(old Difference) bool { return old.Place == d.Place }); {
 	case i < 0:
 		c.Differences = append(c.Differences, d)

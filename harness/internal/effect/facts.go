@@ -51,6 +51,8 @@ type Declared struct {
 	Once        []string `json:"once,omitempty"`         // are effects, however they behave
 	Counted     []string `json:"counted,omitempty"`      // tables of evidence.executions
 	Elsewhere   []string `json:"elsewhere,omitempty"`    // tables of stored keys and replays, which have rules of their own
+	MayLose     []string `json:"may_lose,omitempty"`     // may be lost in a test, but never repeated
+	MayRepeat   []string `json:"may_repeat,omitempty"`   // may be repeated in a test, but never lost
 	Deferred    bool     `json:"deferred,omitempty"`     // the service acts after it has answered
 	Shared      bool     `json:"shared,omitempty"`       // others use the service at the same time
 	NoEvidence  bool     `json:"no_evidence,omitempty"`  // only the captured changes show executions

@@ -26,14 +26,24 @@ func (x *Exploration) drainCalls(ctx context.Context) error {
 	return x.awaitEffects(ctx, 0)
 }
 
-// onceCallsSince lists those calls since a moment, when none is at work any more.
+// onceCallsSince lists the most frequent kind of those calls since a moment, when none is at work any more.
 func (x *Exploration) onceCallsSince(ctx context.Context, since time.Time) ([]string, error) {
 	ctx, cancel := context.WithTimeout(ctx, answeredWithin)
 	defer cancel()
 	if err := x.bed.Ledger.Settle(ctx); err != nil {
 		return nil, err
 	}
-	return x.bed.Ledger.Since(since), nil
+	// A key may make one call of each kind, such as a charge and a mail. Both lists have the same order.
+	sent, calls := x.bed.Ledger.Since(since), x.bed.Ledger.CallsSince(since)
+	byKind := map[string][]string{}
+	var most []string
+	for i, call := range calls[:min(len(sent), len(calls))] {
+		byKind[call.Kind] = append(byKind[call.Kind], sent[i])
+		if len(byKind[call.Kind]) > len(most) && !x.bed.Target.Mail.MayRepeat(call.Kind) {
+			most = byKind[call.Kind]
+		}
+	}
+	return most, nil
 }
 
 // notCounted lists the calls to other services that may have an effect twice, unseen.

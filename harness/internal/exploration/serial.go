@@ -278,6 +278,9 @@ func (c *requestGroup) fresh(ctx context.Context) (explore.Case, error) {
 	c.changed, c.keys = true, nil
 	for request := range c.names {
 		key := c.x.bed.Target.Key.NewKey()
+		if t := c.x.bed.Target; t.Key.In == target.KeyInNone && t.SetupUsesUnique() { // setup has named the operation
+			key = c.seeds[request]
+		}
 		if request > 0 && c.x.opts.Keys == SameKey {
 			key = c.keys[0]
 		}
@@ -351,7 +354,7 @@ func (c *requestGroup) restore(ctx context.Context, plays []explore.Play) (e ser
 	}
 	for _, play := range plays {
 		e.Answers = append(e.Answers, serial.Answer{
-			Status: play.Answer.Status, Received: play.Answer.Received, Busy: play.Answer.Class == string(contract.AnswerInFlight), Values: compared(target.AnswersPlace, serial.Values([]byte(play.Answer.Body), names)),
+			Status: play.Answer.Status, Received: play.Answer.Received, Busy: isBusy(play), Values: compared(target.AnswersPlace, serial.Values([]byte(play.Answer.Body), names)),
 		})
 	}
 	return e, nil
@@ -430,4 +433,9 @@ func (x *Exploration) ExplorePairs(ctx context.Context, o explore.Options, begin
 	}
 	out.Rank()
 	return out, nil
+}
+
+// isBusy reports whether the contract reads an answer as "try again".
+func isBusy(p explore.Play) bool {
+	return p.Answer.Class == string(contract.AnswerInFlight) || p.Answer.Class == string(contract.AnswerTryAgain)
 }

@@ -49,8 +49,10 @@ func (c *requestGroup) readFacts(ctx context.Context, plays []explore.Play) (f i
 		if f.SharedKey, err = c.executions(ctx); err != nil {
 			return f, err
 		}
+		f.Promised = c.promisesExecution(plays)
 	}
 	end, err := c.restore(ctx, plays)
+	end.AnyOrder = x.bed.Target.AnyOrder
 	f.End = &end
 	return f, err
 }
@@ -61,6 +63,18 @@ func (c *requestGroup) isOneOperation() bool {
 	return c.x.opts.Keys == SameKey && (c.x.bed.Target.Key.Shared || !other)
 }
 
+// promisesExecution reports whether the evidence must show an execution. One delivery may leave the work to another,
+// so that holds only if all have come and succeeded.
+func (c *requestGroup) promisesExecution(plays []explore.Play) bool {
+	t := c.x.bed.Target
+	left := func(e target.Endpoint) bool {
+		return !slices.ContainsFunc(c.endpoints, func(sent *target.Endpoint) bool { return sent.Name() == e.Name() })
+	}
+	failed := func(p explore.Play) bool { return !c.x.succeeded(p) }
+	complete := !slices.ContainsFunc(t.AllEndpoints(), left) && !slices.ContainsFunc(plays, failed)
+	return complete && !t.ClientsChooseKeys() && len(t.Evidence.Sources()) > 0
+}
+
 // executions lists the executions of that key, each by its first row.
 func (c *requestGroup) executions(ctx context.Context) (first []string, err error) {
 	client := service.NewClient(c.x.bed)
@@ -69,6 +83,9 @@ func (c *requestGroup) executions(ctx context.Context) (first []string, err erro
 		return nil, nil
 	}
 	ids, err := client.RowsOfKey(ctx, c.endpoints[0], c.keys[0])
+	if err == nil && len(ids) == 0 { // the rows may show {{unique}}, which is the same in all schedules
+		ids, err = client.RowsOfKey(ctx, c.endpoints[0], c.seeds[0])
+	}
 	largest := slices.MaxFunc(c.endpoints, func(a, b *target.Endpoint) int { return a.Effect.Rows - b.Effect.Rows })
 	for rows := range slices.Chunk(ids, max(1, largest.Effect.Rows)) {
 		first = append(first, rows[0])

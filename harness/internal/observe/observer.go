@@ -13,6 +13,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/capture"
 	"github.com/idemstorm/idemstorm/harness/internal/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/mailbox"
 	"github.com/idemstorm/idemstorm/harness/internal/service"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/target"
@@ -45,9 +46,13 @@ func Open(ctx context.Context, bed *testbed.Testbed, stores evidence.Stores, sta
 	t := bed.Target
 	o := &Observer{bed: bed, wait: t.Effects(), opened: time.Now(), calls: map[string]int{}}
 	o.facts = effect.Facts{Started: started, Declared: effect.Declared{
-		NotCompared: t.NotCompared, Once: t.Once, Guess: t.Version < 2,
+		NotCompared: t.NotCompared, Once: append(t.Mail.Kinds(mailbox.Repeated), t.Once...), Guess: t.Version < 2,
+		MayLose: t.Mail.Kinds(mailbox.Lost), MayRepeat: t.Mail.Kinds(mailbox.Repeated),
 		Deferred: t.Effects() > 0, Shared: t.Running(), NoEvidence: len(t.Evidence.Sources()) == 0,
 	}}
+	if names := t.Deliveries(); names != nil {
+		o.NotChecked("different deliveries of one operation: run explore with --keys same --requests " + strings.Join(names, ","))
+	}
 	for _, store := range t.UncapturedStores() {
 		o.NotChecked("changes in " + store + " that the evidence does not show")
 	}
@@ -168,7 +173,7 @@ func (o *Observer) collect(ctx context.Context) []effect.Change {
 	changes, err := o.recorder.Read(ctx)
 	o.fail(err)
 	made := map[string]int{}
-	for _, call := range o.bed.Ledger.CallsSince(o.opened) {
+	for _, call := range append(o.bed.Ledger.ExemptSince(o.opened), o.bed.Ledger.CallsSince(o.opened)...) {
 		if made[call.Kind]++; made[call.Kind] > o.calls[call.Kind] {
 			o.calls[call.Kind]++
 			changes = append(changes, effect.Change{Store: effect.Calls, Table: call.Kind, New: []byte("{}")})

@@ -47,6 +47,9 @@ func (r *run) readCalls(ctx context.Context) (calls []evidence.Call, err error) 
 	made := r.bed.Ledger.CallsSince(r.facts.Started)
 	named := map[string][]evidence.Execution{} // by kind: a request may make one call of each
 	for _, m := range made {
+		if r.Target.Mail.MayRepeat(m.Kind) {
+			continue
+		}
 		if m.Name != "" {
 			named[m.Kind] = append(named[m.Kind], evidence.Execution{ID: strconv.Itoa(len(calls)), Name: m.Name})
 		}

@@ -51,7 +51,8 @@ func StoresInUse(bed *testbed.Testbed) (out []Store) {
 		known = append(known, port)
 	}
 	for _, path := range bed.CallPaths {
-		known = append(known, path.Proxy.URL()[strings.LastIndex(path.Proxy.URL(), ":")+1:])
+		_, port, _ := net.SplitHostPort(path.Addr())
+		known = append(known, port)
 	}
 	if bed.Provider != nil {
 		known = append(known, bed.Provider.URL()[strings.LastIndex(bed.Provider.URL(), ":")+1:])

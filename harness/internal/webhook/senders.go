@@ -9,7 +9,7 @@ type Place struct{ Header, Member string }
 // EventID is the zero Place if it is not known.
 func (s Signer) EventID() Place { return senders[s.Sender].id }
 
-// senders are tested against the verifiers of their makers, in target/duplicates.
+// senders are tested against the verifiers of their makers.
 var senders = map[string]struct {
 	id            Place
 	form          Signer

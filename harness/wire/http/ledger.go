@@ -209,6 +209,18 @@ func (l *Ledger) CallsSince(from time.Time) (calls []ExecutedCall) {
 	return calls
 }
 
+// ExemptSince lists the calls that CallsSince leaves out because they are exempt. They were carried out all the same.
+func (l *Ledger) ExemptSince(from time.Time) (calls []ExecutedCall) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, e := range l.entries {
+		if e.exempt && !e.At.Before(from) {
+			calls = append(calls, e.ExecutedCall)
+		}
+	}
+	return calls
+}
+
 // since lists the calls that were carried out after a moment, each once. uses counts the calls under each of their keys.
 func (l *Ledger) since(from time.Time) (counted []*entry, uses map[callKey]int) {
 	uses = map[callKey]int{}

@@ -1,0 +1,97 @@
+// Package duplicates_test runs the examples of the pages on webhooks, forms and background jobs.
+package duplicates_test
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/idemstorm/idemstorm/cmd/idemstorm/testbinary"
+)
+
+// shop is a copy of this folder, with its packages.
+type shop struct{ dir, idemstorm string }
+
+func install(t *testing.T) shop {
+	t.Helper()
+	idemstorm, err := testbinary.Build()
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := shop{t.TempDir(), idemstorm}
+	files, _ := filepath.Glob("*.*")
+	s.write(t, "few-keys.yaml", read(t, "../services/few-keys.yaml"))
+	for _, file := range files {
+		s.write(t, file, read(t, file))
+	}
+	testbinary.LinkNodeModules(t, s.dir)
+	return s
+}
+
+func read(t *testing.T, file string) string {
+	t.Helper()
+	data, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(data)
+}
+
+func (s shop) write(t *testing.T, file, text string) {
+	t.Helper()
+	if err := os.WriteFile(filepath.Join(s.dir, file), []byte(text), 0o644); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func (s shop) expect(t *testing.T, env, command string, exit int, text string) {
+	t.Helper()
+	cmd := exec.CommandContext(t.Context(), s.idemstorm, strings.Fields(command)...)
+	cmd.Dir, cmd.Env = s.dir, append(os.Environ(), env)
+	out, err := cmd.CombinedOutput()
+	if cmd.ProcessState.ExitCode() != exit || !strings.Contains(strings.Join(strings.Fields(string(out)), " "), text) {
+		t.Errorf("%s idemstorm %s: %v, want exit %d and %q:\n%s", env, command, err, exit, text, out)
+	}
+}
+
+func TestEachExampleFailsOnlyWhenBroken(t *testing.T) {
+	s := install(t)
+	for _, c := range []struct{ name, command, because string }{
+		{"webhook", "explore webhook.yaml", "at-most-once"},
+		{"two-events", "explore two-events.yaml --requests session,invoice --keys same", "executed 2 times"},
+		{"any-order", "explore any-order.yaml --requests older,newer", "depends on the order"},
+		{"form", "explore form.yaml", "at-most-once"},
+		{"stripe", "explore stripe.yaml --preemptions 1", "/v1/payment_intents"},
+		{"receipt", "explore receipt.yaml --crash-points --fault cut-after", "at-most-once"},
+		{"ticket", "explore ticket.yaml --crash-points --fault cut-before", "acked-durable"},
+		{"job", "run few-keys.yaml --target job.yaml", "at-most-once"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			s.expect(t, "BROKEN=", c.command, 0, "")
+			s.expect(t, "BROKEN=1", c.command, 1, c.because)
+		})
+	}
+}
+
+func TestTheLoadHasSignaturesAndCookies(t *testing.T) {
+	s := install(t)
+	s.expect(t, "BROKEN=", "run few-keys.yaml --target webhook.yaml", 0, "")
+	s.write(t, "upload.yaml", read(t, "form.yaml")+"  files: {attachment: schema.sql}\n")
+	s.expect(t, "BROKEN=", "run few-keys.yaml --target upload.yaml", 0, "")
+}
+
+func TestAWrongSecretIsNamed(t *testing.T) {
+	s := install(t)
+	s.write(t, "wrong.yaml", strings.Replace(read(t, "webhook.yaml"), "secret: example", "secret: another", 1))
+	s.expect(t, "BROKEN=", "target check wrong.yaml", 2, "webhook.secret: the service refused the request: 400 invalid signature")
+}
+
+func TestThePagesShowTheTestedFiles(t *testing.T) {
+	for file, page := range map[string]string{"webhook": "webhooks", "two-events": "webhooks", "form": "forms", "job": "background-jobs"} {
+		if !strings.Contains(read(t, "../../docs/"+page+".md"), read(t, file+".yaml")) {
+			t.Errorf("docs/%s.md does not show %s.yaml as it is", page, file)
+		}
+	}
+}

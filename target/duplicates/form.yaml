@@ -1,0 +1,10 @@
+version: 2
+start: {command: [node, server.js]}
+schema: {file: schema.sql}
+key: {in: none}
+setup:
+  - request: {method: GET, path: /cart}
+    save: {csrf: "html input[name=csrf]"}
+request:
+  path: /checkout
+  form: {csrf: "{{csrf}}", note: "{{unique}}"}

@@ -15,6 +15,9 @@ import (
 // General returns the scenarios that need only a short target file, for a target, in the order in which they are run: the cheapest first.
 func General(t target.Target) (out []Scenario, err error) {
 	names := []string{"answers", "race", "mismatch", "in-flight", "storm", "errors", "outage", "crash", "stalled-worker"}
+	if t.Key.In == target.KeyInNone && t.Contract.Profile == "" { // nothing is promised of its answers
+		names = names[1:]
+	}
 	if t.UsesRedis() {
 		names = slices.Insert(names, slices.Index(names, "crash"), "redis-outage", "lock-expires")
 	}

@@ -29,6 +29,9 @@ func (m *Model) Witness(rows int) *Witness {
 		}
 		w := &Witness{Table: r.table, finished: map[path]string{}}
 		for at, c := range r.cells {
+			if at.place(r.store, r.table).In(m.facts.Declared.NotCompared) {
+				continue
+			}
 			if slices.Contains(m.usual, aspect{at.place(r.store, r.table), holds, c.last}) {
 				w.finished[at] = c.last
 			} else if c.first == null && c.last != null && at.inner == "" {

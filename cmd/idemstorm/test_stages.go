@@ -40,6 +40,7 @@ func (t *tester) plan() ([]testStage, error) {
 		{name: "explore", run: t.tryOrders, leftOut: unexplored},
 		{name: "crash-points", run: t.tryCrashPoints, spares: 0.25, leftOut: unexplored},
 	}
+	stages = slices.Insert(stages, 1, t.pairStages(unexplored)...)
 	for _, s := range general {
 		stage := testStage{name: s.Name, run: t.scenario(s)}
 		if why := s.CheckTarget(t.target); why != nil {
@@ -111,7 +112,13 @@ func (t *tester) expectsFindings(stage string) bool {
 }
 
 func (t *tester) tryOrders(ctx context.Context, dir string, stage *reports.Stage) error {
-	x, clean, err := harness.OpenTemporaryExploration(ctx, t.exploreOptions(dir))
+	return t.searchOrders(ctx, t.exploreOptions(dir), "", stage)
+}
+
+// searchOrders explores. flags are those with which `explore` does the same.
+func (t *tester) searchOrders(ctx context.Context, o harness.ExploreOptions, flags string, stage *reports.Stage) error {
+	dir := o.FactsDir
+	x, clean, err := harness.OpenTemporaryExploration(ctx, o)
 	if err != nil {
 		return err
 	}
@@ -128,7 +135,7 @@ func (t *tester) tryOrders(ctx context.Context, dir string, stage *reports.Stage
 		result, err = x.Further(ctx, search, result)
 	}
 	result = harness.Redact(t.target, result)
-	result.Command = "idemstorm explore " + harness.Quote(t.file)
+	result.Command = "idemstorm explore " + harness.Quote(t.file) + flags
 	if result.Schedule != nil {
 		result.Reproduce = "idemstorm explore --replay " + harness.Quote(filepath.Join(dir, scheduleFile))
 	}

@@ -51,7 +51,8 @@ func Open(ctx context.Context, bed *testbed.Testbed, stores evidence.Stores, sta
 		Deferred: t.Effects() > 0, Shared: t.Running(), NoEvidence: len(t.Evidence.Sources()) == 0,
 	}}
 	if names := t.Deliveries(); names != nil {
-		o.NotChecked("different deliveries of one operation: run explore with --keys same --requests " + strings.Join(names, ","))
+		o.NotChecked("in this stage, different deliveries of one operation. They are sent by idemstorm test, " +
+			"and by explore --keys same --requests " + strings.Join(names, ","))
 	}
 	for _, store := range t.UncapturedStores() {
 		o.NotChecked("changes in " + store + " that the evidence does not show")

@@ -1,0 +1,34 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/idemstorm/idemstorm/harness"
+	"github.com/idemstorm/idemstorm/reports"
+)
+
+// pairStages send each pair of endpoints together, if the file says that they deliver one operation or may come in any
+// order. No other stage tests that.
+func (t *tester) pairStages(leftOut string) (stages []testStage) {
+	keys := harness.DifferentKeys
+	if t.target.Deliveries() != nil {
+		keys = harness.SameKey
+	} else if !t.target.AnyOrder {
+		return nil
+	}
+	all := t.target.AllEndpoints()
+	for i, first := range all {
+		for _, second := range all[i+1:] {
+			pair := []string{first.Name(), second.Name()}
+			run := func(ctx context.Context, dir string, stage *reports.Stage) error {
+				o := t.exploreOptions(dir)
+				o.Together, o.Keys = pair, keys
+				return t.searchOrders(ctx, o, fmt.Sprintf(" --requests %s --keys %s", harness.Quote(strings.Join(pair, ",")), keys), stage)
+			}
+			stages = append(stages, testStage{name: fmt.Sprint("pair-", len(stages)+1), run: run, leftOut: leftOut})
+		}
+	}
+	return stages
+}

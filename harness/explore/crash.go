@@ -31,6 +31,8 @@ type Fault struct {
 	Freeze func() error
 	// Late calls Strike after the database has answered the step. Action withholds that answer.
 	Late bool
+	// Fatal says that the server does not survive the fault, so that only its durable effects stay.
+	Fatal bool
 }
 
 // possible tells whether a fault can happen at a step: an error is answered only where its store can raise it.
@@ -88,6 +90,7 @@ type CrashPlan struct {
 	Judge    func(ctx context.Context, c Case, plays []Play, beside SideEffects) (schedule.Outcome, error)
 	Class    func(Attempt) string
 	OneByOne bool // each key settles before the next fault: no second server could settle it meanwhile
+	Every    bool // a long request gets all its crash points, also after a violation and however long they take
 	Progress func(done, of int)
 }
 
@@ -98,7 +101,11 @@ func (s *Stage) Crash(ctx context.Context, scenario Scenario, plan CrashPlan) (s
 	c := crash{stage: s, scenario: scenario, plan: plan, refused: map[int]bool{}}
 	c.result = schedule.CrashResult{Name: scenario.Name, Actors: scenario.Names()}
 	began := time.Now()
-	err := c.all(ctx)
+	run := c.all
+	if s.Long() {
+		run = c.byClass
+	}
+	err := run(ctx)
 	slices.SortStableFunc(c.result.Points, func(a, b schedule.CrashPoint) int { return a.Step - b.Step })
 	c.result.Took = time.Since(began)
 	return c.result, err
@@ -108,6 +115,7 @@ type crash struct {
 	stage    *Stage
 	scenario Scenario
 	plan     CrashPlan
+	named    []namedStep  // the steps of a long request; nil for a short one
 	points   int          // how many there are to test
 	refused  map[int]bool // the steps after whose failure a request was refused, and late steps were looked for
 
@@ -176,19 +184,7 @@ const pointTries = 4
 func (c *crash) steps(ctx context.Context) (steps []schedule.Step, err error) {
 	for range pointTries {
 		before := steps
-		steps = nil
-		r, err := c.stage.begin(ctx, c.scenario)
-		if err != nil {
-			return nil, err
-		}
-		step, _, err := r.first(ctx)
-		for err == nil && step != nil {
-			steps = append(steps, *step)
-			if err = r.Release(*step); err == nil {
-				step, _, err = r.first(ctx)
-			}
-		}
-		if err := errors.Join(err, r.releaseAll(ctx)); err != nil {
+		if steps, err = c.playAlone(ctx); err != nil {
 			return nil, err
 		}
 		if slices.EqualFunc(before, steps, func(a, b schedule.Step) bool { return stepID(a) == stepID(b) }) {
@@ -199,11 +195,30 @@ func (c *crash) steps(ctx context.Context) (steps []schedule.Step, err error) {
 	return steps, nil
 }
 
+// playAlone plays the first actor once without a fault.
+func (c *crash) playAlone(ctx context.Context) (steps []schedule.Step, err error) {
+	r, err := c.stage.begin(ctx, c.scenario)
+	if err != nil {
+		return nil, err
+	}
+	step, _, err := r.first(ctx)
+	for err == nil && step != nil {
+		steps = append(steps, *step)
+		if err = r.Release(*step); err == nil {
+			step, _, err = r.first(ctx)
+		}
+	}
+	return steps, errors.Join(err, r.releaseAll(ctx))
+}
+
 // first waits for the next moment and finds the first actor's step; nil when it is done.
 func (r *scheduleRun) first(ctx context.Context) (*schedule.Step, Moment, error) {
 	m, err := r.Settle(ctx)
 	if err != nil {
 		return nil, m, err
+	}
+	if r.stage.Long() {
+		m.Held = heldBy(m, 0)
 	}
 	for i := range m.Held {
 		if m.Held[i].Actor == 0 {
@@ -271,6 +286,7 @@ func (c *crash) point(ctx context.Context, n int, fault Fault, group *errgroup.G
 // inject brings the first actor to its n-th step, from 0, and lets the fault happen there. It returns no step if the actor took other steps than
 // before.
 func (c *crash) inject(ctx context.Context, r *scheduleRun, n int, fault Fault, event func(phase string) history.Event) (*schedule.Step, history.Event, error) {
+	names := newNamer()
 	for at := 0; ; at++ {
 		step, m, err := r.first(ctx)
 		if err != nil {
@@ -280,10 +296,14 @@ func (c *crash) inject(ctx context.Context, r *scheduleRun, n int, fault Fault, 
 		for _, answer := range m.Unseen {
 			c.open(c.scenario.Actors[answer.Actor].Name + " was answered without a statement: it was not waiting in the database when the fault was injected")
 		}
-		if step == nil || stepID(*step) != stepID(c.result.Steps[at]) {
+		if step == nil || c.named == nil && stepID(*step) != stepID(c.result.Steps[at]) {
 			return nil, history.Event{}, nil
 		}
-		if at == n {
+		reached := at == n
+		if c.named != nil {
+			reached = names.take(*step).name == c.named[n].name
+		}
+		if reached {
 			began := event(history.FaultBegan)
 			if fault.Strike == nil {
 				r.mu.Lock()
@@ -362,7 +382,7 @@ func (c *crash) judge(ctx context.Context, cs Case, plays []Play, events []histo
 	if len(outcome.Violated) > 0 {
 		c.result.Violating++
 	}
-	if c.plan.Progress != nil {
+	if c.plan.Progress != nil && len(c.result.Points) <= c.points {
 		c.plan.Progress(len(c.result.Points), c.points)
 	}
 	return nil

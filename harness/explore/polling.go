@@ -9,7 +9,7 @@ import (
 // markPoll notes whether a held step only asks again what its actor has asked before, because it waits for another one. The caller holds mu.
 func (r *scheduleRun) markPoll(h *heldStep) {
 	a := r.actors[h.step.Actor]
-	again := r.pollCount(h.step.Actor, h.asks) >= pollsAfter
+	again := r.pollCount(h.step.Actor, h.asks) >= pollsAfter+r.stage.ordinaryRepeats(h.step)
 	if a.polled.asks != h.asks && !again {
 		r.notePollEnd(h.step.Actor)
 	}

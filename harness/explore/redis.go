@@ -345,10 +345,12 @@ func (g *redisGate) Decide(ctx context.Context, c *rediswire.Command) wire.Actio
 	r := g.stage.current.Load()
 	if r == nil {
 		described, _, counts := g.describe(ctx, c, schedule.Footprint{})
+		form := ""
 		if counts {
 			g.stage.background.addForm(described.form)
+			form = described.form
 		}
-		g.stage.delay(ctx)
+		g.stage.delay(ctx, form)
 		return wire.Action{}
 	}
 	r.mu.Lock()

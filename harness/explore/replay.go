@@ -10,11 +10,20 @@ import (
 	"github.com/idemstorm/idemstorm/harness/schedule"
 )
 
-// Replay plays a schedule again, step by step. It returns ErrDiverged if the system holds other steps than the schedule has.
+// Replay plays a schedule again, by its switches or else step by step. It returns ErrDiverged if these steps do not come.
 func Replay(ctx context.Context, system System, s *schedule.Schedule) (*schedule.Schedule, error) {
-	trace, err := play(ctx, system, &replayer{s})
+	policy := func() stepPolicy {
+		if len(s.Switches) > 0 {
+			return newSwitchWalk(Options{}, s.Switches)
+		}
+		return &replayer{saved: s}
+	}
+	trace, err := play(ctx, system, policy())
 	for errors.Is(err, errLearned) {
-		trace, err = play(ctx, system, &replayer{s})
+		trace, err = play(ctx, system, policy())
+	}
+	if err == nil && trace.walk != nil && trace.walk.pending() != nil {
+		err = fmt.Errorf("%w: the step before switch %d did not come", ErrDiverged, trace.walk.made+1)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("replay: %w", err)
@@ -45,7 +54,10 @@ func (c *Changed) Error() string {
 // Unwrap makes it an ErrDiverged.
 func (*Changed) Unwrap() error { return ErrDiverged }
 
-type replayer struct{ saved *schedule.Schedule }
+type replayer struct {
+	saved *schedule.Schedule
+	late  straggler
+}
 
 func (r *replayer) choose(n int, m Moment, _ effect) (int, bool, error) {
 	steps := r.saved.Steps
@@ -61,6 +73,9 @@ func (r *replayer) choose(n int, m Moment, _ effect) (int, bool, error) {
 		redacted.Form = redact.Digest(textOf(s))
 		return stepID(s) == stepID(want) || stepID(redacted) == stepID(want)
 	})
+	if at < 0 && r.late.awaited(n) {
+		return nothing, true, nil
+	}
 	if at < 0 {
 		changed := &Changed{Step: n + 1, Actor: r.name(want.Actor), Before: want.SQL}
 		for _, held := range m.Held {
@@ -86,5 +101,12 @@ func newSchedule(t Trace) *schedule.Schedule {
 	for len(steps) > 1 && steps[len(steps)-1].Step.Kind == schedule.Expire {
 		steps = steps[:len(steps)-1]
 	}
-	return &schedule.Schedule{Schema: schedule.Schema, Preemptions: t.Preemptions(), Steps: steps, Breaks: breaks(t), Outcome: t.Outcome}
+	s := &schedule.Schedule{Schema: schedule.Schema, Preemptions: t.Preemptions(), Steps: steps, Breaks: breaks(t), Outcome: t.Outcome}
+	if w := t.walk; w != nil {
+		if s.Switches = w.switches[:w.made]; w.made == 0 && len(steps) > 0 {
+			s.Switches = []schedule.Switch{{To: thread(steps[0].Step)}}
+		}
+		fold(s)
+	}
+	return s
 }

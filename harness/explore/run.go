@@ -202,6 +202,9 @@ func (r *scheduleRun) holdStatement(g *gate, step *pgwire.Step) *heldStep {
 		return nil
 	}
 	if r.stage.background.has(described.SQL) {
+		if r.stage.Long() && !described.Writes && described.Footprint.Local() { // it reads nothing that requests change
+			return nil
+		}
 		r.note("the server also sends this statement without a request, so it was not ordered: " + schedule.OneLine(described.SQL))
 		return nil
 	}
@@ -260,7 +263,7 @@ func (r *scheduleRun) hold(g *gate, h *heldStep) *heldStep {
 	r.steps[h.raw] = h
 	a.held, a.quiet = append(a.held, h), false
 	a.steps++
-	if len(a.held)+len(a.sent) > 1 {
+	if r.leavesOrderOpen(h) {
 		r.note(fmt.Sprintf("%s used two connections at once: the order of its own statements was not explored", r.scenario.Actors[actor].Name))
 	}
 	if h.asks != "" {
@@ -295,8 +298,8 @@ func (r *scheduleRun) sender(g *gate, w connection) (actor int, ok bool) {
 		}
 	}
 	switch {
-	case len(running) == 0:
-		return 0, false
+	case len(running) == 0: // a long request may send it beside a step that is held
+		return r.turn, r.stage.Long() && r.actors[r.turn].play == nil
 	case len(running) == 1:
 		return running[0], true
 	case len(free) == 1: // the others would continue in their open transactions
@@ -311,7 +314,10 @@ func (r *scheduleRun) sender(g *gate, w connection) (actor int, ok bool) {
 // find returns the held step that a moment named. The caller holds mu.
 func (r *scheduleRun) find(step schedule.Step) (*heldStep, error) {
 	held := r.actors[step.Actor].held
-	at := slices.IndexFunc(held, func(h *heldStep) bool { return stepID(h.step) == stepID(step) })
+	at := slices.IndexFunc(held, func(h *heldStep) bool { return h.step.Same(step) }) // parallel steps may have one form
+	if at < 0 {
+		at = slices.IndexFunc(held, func(h *heldStep) bool { return stepID(h.step) == stepID(step) })
+	}
 	if at < 0 {
 		return nil, fmt.Errorf("%w: it gave up this statement before it was released: %s", ErrDiverged, stepID(step))
 	}

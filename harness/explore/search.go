@@ -46,6 +46,8 @@ func (s *search) run(ctx context.Context) (schedule.Result, error) {
 		r.Preemptions = schedule.Unbounded
 		_, err = s.all(ctx, random, o.Time)
 		r.Random = &schedule.Random{Seed: o.Seed, Chances: random.chances(len(o.Classes))}
+	case isLong(s.system):
+		err = s.exploreGuided(ctx)
 	case o.Preemptions == Rising:
 		err = s.exploreByBound(ctx)
 	case o.Preemptions == schedule.Unbounded:
@@ -126,7 +128,11 @@ func (s *search) over() bool {
 	if s.found == nil || s.opts.KeepGoing {
 		return false
 	}
-	return !s.found.Outcome.Minor() || s.result.Schedules >= s.result.First+afterMinor
+	more := afterMinor
+	if isLong(s.system) {
+		more = afterMinorLong
+	}
+	return !s.found.Outcome.Minor() || s.result.Schedules >= s.result.First+more
 }
 
 // exploreByBound explores the schedules with few preemptions, then all schedules for half of the time. If these are too many, it explores as many bounds as there is

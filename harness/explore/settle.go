@@ -19,6 +19,7 @@ type snapshot struct {
 	waiting []*heldStep // with the database
 	held    int
 	delayed bool // an answer is kept back until its actor's turn
+	gathers bool // parallel steps may be on their way
 	over    bool
 }
 
@@ -26,6 +27,7 @@ func (r *scheduleRun) snapshot() (s snapshot) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	s.changes, s.over, s.listens = r.changes, true, true
+	s.gathers = r.gathers()
 	for i, a := range r.actors {
 		s.waiting = append(s.waiting, a.sent...)
 		s.held += len(a.held)
@@ -82,6 +84,11 @@ func (r *scheduleRun) awaitFirstStep(ctx context.Context, actor int) error {
 	a := r.actors[actor]
 	switch {
 	case r.until(quiet, func() bool { return a.play != nil || len(a.held) > 0 }):
+		if r.stage.Long() { // parallel first steps must not count for the next actor
+			gathering, cancel := context.WithTimeout(ctx, 2*gatherFor)
+			defer cancel()
+			<-gathering.Done()
+		}
 	case ctx.Err() != nil:
 		return fmt.Errorf("wait for the first statement of %s: %w", r.scenario.Actors[actor].Name, ctx.Err())
 	default:
@@ -133,6 +140,8 @@ func (w *wait) poll(ctx context.Context) (m Moment, settled bool, err error) {
 		}
 		return m, false, nil
 	case s.held == 0 && !s.delayed: // a quiet actor has to continue, or the database has to end a deadlock
+		return m, false, nil
+	case s.gathers && unchanged < gatherFor:
 		return m, false, nil
 	}
 	var blocked []schedule.Blocked

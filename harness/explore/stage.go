@@ -66,6 +66,7 @@ type Stage struct {
 	sharing    bool // there is a gate that several actors use
 	current    atomic.Pointer[scheduleRun]
 	background background
+	shape      shape
 	number     int
 	slow       atomic.Bool   // late steps are looked for
 	last       atomic.Int64  // when the last step ended meanwhile, in Unix nanoseconds
@@ -141,7 +142,7 @@ func (s *Stage) FindLateSteps(ctx context.Context, send func()) error {
 	s.ParseSent()
 	s.slow.Store(true)
 	defer s.slow.Store(false)
-	send()
+	s.shape.measure(send)
 	answered := time.Now()
 	select {
 	case <-time.After(actsWithin):
@@ -187,7 +188,7 @@ func (g *gate) Decide(ctx context.Context, step *pgwire.Step) wire.Action {
 			g.stage.background.add(step)
 		}
 		g.stage.readLater(step)
-		g.stage.delay(ctx)
+		g.stage.delay(ctx, g.stage.measuredForm(step))
 		return wire.Action{}
 	}
 	return r.decide(ctx, g, step)
@@ -198,15 +199,18 @@ func (g *gate) decideOther(ctx context.Context, h *heldStep) wire.Action {
 	r := g.stage.current.Load()
 	if r == nil {
 		g.stage.background.addForm(h.step.Form)
-		g.stage.delay(ctx)
+		g.stage.delay(ctx, h.step.Form)
 		return wire.Action{}
 	}
 	return r.await(ctx, r.holdOther(g, h))
 }
 
-// delay makes a step slow while late ones are looked for.
-func (s *Stage) delay(ctx context.Context) {
+// delay makes a step slow while late ones are looked for, and adds its form to the shape of the request.
+func (s *Stage) delay(ctx context.Context, form string) {
 	if s.slow.Load() {
+		if form != "" && !s.background.hasForm(form) {
+			defer s.shape.enter(form)()
+		}
 		select {
 		case <-time.After(slowBy):
 		case <-ctx.Done():

@@ -54,6 +54,7 @@ func (s *search) exploreTimeout(ctx context.Context) error {
 type timeoutStrategy struct {
 	places []waiting
 	until  time.Time
+	late   straggler
 }
 
 func (o *timeoutStrategy) start() stepPolicy { return o }
@@ -62,7 +63,7 @@ func (*timeoutStrategy) bound() int          { return few }
 func (*timeoutStrategy) rest(int) []Share    { return nil }
 func (o *timeoutStrategy) next(Trace) bool   { return o.skip() }
 func (o *timeoutStrategy) skip() bool {
-	o.places = o.places[1:]
+	o.places, o.late = o.places[1:], straggler{}
 	return len(o.places) > 0 && time.Now().Before(o.until)
 }
 
@@ -71,6 +72,9 @@ func (o *timeoutStrategy) choose(n int, m Moment, _ effect) (int, bool, error) {
 	if n < len(place.before) {
 		want := stepID(place.before[n].Step)
 		at := m.find(func(s schedule.Step) bool { return stepID(s) == want })
+		if at < 0 && o.late.awaited(n) {
+			return nothing, true, nil
+		}
 		if at < 0 {
 			return 0, false, diverged(n, want+"\n", fmt.Sprintln(m.id()))
 		}

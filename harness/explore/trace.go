@@ -25,6 +25,7 @@ type Trace struct {
 	Unseen  []schedule.Answer // answers of actors that sent no statement
 	effects []effect          // of the steps
 	waits   []waiting         // for others, of requests that may give up
+	walk    *switchWalk       // nil unless the schedule was given by its switches
 }
 
 // effect is what a released step touched, and the blocked steps that it let continue.
@@ -106,6 +107,7 @@ func play(ctx context.Context, system System, c stepPolicy) (trace Trace, err er
 	if err != nil {
 		return trace, fmt.Errorf("begin a schedule: %w", err)
 	}
+	trace.walk, _ = c.(*switchWalk)
 	err = trace.follow(ctx, run, c)
 	outcome, finishErr := run.Finish(ctx)
 	trace.Outcome = outcome
@@ -156,7 +158,7 @@ func (t *Trace) follow(ctx context.Context, run Run, c stepPolicy) error {
 			t.waits = append(t.waits, waiting{t.Steps[:n:n], waits[0].Actor})
 		}
 		choice, more, err := c.choose(n, m, before)
-		if choice == nothing && err == nil { // until the time limit of a statement
+		if choice == nothing && err == nil { // until a parallel step comes, or the time limit of a statement
 			time.Sleep(5 * time.Millisecond)
 			n--
 			continue

@@ -28,6 +28,7 @@ type CrashOptions struct {
 	First    bool     // stops at the first crash point that violates an invariant
 	Replayed bool     // strikes the duplicate of a completed request, instead of a first request
 	Cross    bool     // a duplicate runs at the same time
+	Every    bool     // see explore.CrashPlan
 	Progress func(done, of int)
 }
 
@@ -106,7 +107,7 @@ func (x *Exploration) Crash(ctx context.Context, o CrashOptions) (schedule.Crash
 	}
 	var stuck atomic.Bool // a key had no final answer in time: the verdict is known, so the other keys get less time
 	result, err := x.stage.Crash(ctx, scenario, explore.CrashPlan{
-		Faults: faults, First: o.First, Class: x.retryClient().Class, Progress: o.Progress,
+		Faults: faults, First: o.First, Every: o.Every, Class: x.retryClient().Class, Progress: o.Progress,
 		OneByOne: len(x.bed.Replicas) == 1 || len(x.judge.Always) > 0 || x.countsCalls() || x.observer.Active(),
 		Judge: func(ctx context.Context, c explore.Case, plays []explore.Play, beside explore.SideEffects) (schedule.Outcome, error) {
 			beside.Plays = first.get(c.Key)
@@ -137,7 +138,13 @@ func (x *Exploration) Crash(ctx context.Context, o CrashOptions) (schedule.Crash
 		},
 	})
 	j := x.judgeWhole()
-	result.Afterwards, result.Assumed, result.NotChecked = j.Violated, j.Assumed, j.NotChecked
+	result.Afterwards, result.Assumed, result.NotChecked = j.Violated, j.Assumed, append(result.NotChecked, j.NotChecked...)
+	for _, name := range o.Faults {
+		hit := slices.ContainsFunc(result.Points, func(p schedule.CrashPoint) bool { return p.Fault == name })
+		if !hit && result.Violating == 0 {
+			result.NotChecked = append(result.NotChecked, "the fault "+name+", which struck no step of the request")
+		}
+	}
 	if stuck.Load() {
 		result.Notes = append(result.Notes, fmt.Sprintf("a key had no final answer within %s; the keys after it were asked for only %s", x.judge.Recovery, longEnough))
 	} else {
@@ -185,16 +192,16 @@ func (x *Exploration) judgePoint(ctx context.Context, c explore.Case, plays []ex
 func (x *Exploration) faults(names []string) (out []explore.Fault, err error) {
 	usual := explore.WireFaults()
 	for i := range usual {
-		usual[i].Heal = x.warmAgain
+		usual[i].Heal = x.warmStruck
 	}
 	killServer := func(context.Context) error { return x.bed.Replicas[0].Process().Kill() }
-	restart := func(ctx context.Context) error { return errors.Join(x.bed.Replicas[0].Start(ctx), x.warmAgain(ctx)) }
+	restart := func(ctx context.Context) error { return errors.Join(x.bed.Replicas[0].Start(ctx), x.warmStruck(ctx)) }
 	usual = append(
 		usual,
-		explore.Fault{Name: "kill-server", Story: "the server process is killed before it has sent the statement", Strike: killServer, Heal: restart},
+		explore.Fault{Name: "kill-server", Story: "the server process is killed before it has sent the statement", Fatal: true, Strike: killServer, Heal: restart},
 		explore.Fault{
 			Name: "kill-server-after", Story: "the server process is killed after the database has answered, and before the server gets the answer",
-			Action: wire.Action{Verb: wire.CutAfter}, Late: true, Strike: killServer, Heal: restart,
+			Action: wire.Action{Verb: wire.CutAfter}, Late: true, Fatal: true, Strike: killServer, Heal: restart,
 			Freeze: func() error { return x.bed.Replicas[0].Process().Pause() },
 		},
 		explore.Fault{
@@ -270,7 +277,17 @@ const (
 
 // warmAgain sends requests to every server until its connections work again. Pools notice broken connections only when they use them, which would
 // disturb the next request.
-func (x *Exploration) warmAgain(ctx context.Context) (err error) {
+func (x *Exploration) warmAgain(ctx context.Context) error { return x.warmClients(ctx, x.clients) }
+
+// warmStruck is warmAgain after a fault of the first server. Long requests are too expensive to send to the others too.
+func (x *Exploration) warmStruck(ctx context.Context) error {
+	if x.stage.Long() {
+		return x.warmClients(ctx, x.clients[:1])
+	}
+	return x.warmAgain(ctx)
+}
+
+func (x *Exploration) warmClients(ctx context.Context, clients []*explore.Client) (err error) {
 	tick := time.NewTicker(warmAgainEvery)
 	defer tick.Stop()
 	if err := x.drainCalls(ctx); err != nil {
@@ -286,7 +303,7 @@ func (x *Exploration) warmAgain(ctx context.Context) (err error) {
 			x.bed.Ledger.Exempt(began, sent)
 		}
 	}()
-	for _, client := range x.clients {
+	for _, client := range clients {
 		well := 0
 		for range warmAgainTries {
 			c, err := x.newCase(ctx)

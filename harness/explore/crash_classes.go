@@ -1,0 +1,138 @@
+package explore
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/idemstorm/idemstorm/harness/wire"
+)
+
+// The crash points of a long request run in rounds. A class is the steps up to and including a durable effect.
+const (
+	killRound  = iota // a kill in each class
+	doubtRound        // the answer to each durable effect is lost
+	classRound        // each other fault in each class
+	restRound         // those faults at the other steps, since the service may handle an error differently at each
+	rounds
+)
+
+// plannedPoint is a fault at a step, from 0.
+type plannedPoint struct {
+	fault Fault
+	step  int
+}
+
+// planRounds sorts the crash points into rounds. It leaves out, and counts, kills that leave the same state as another.
+func planRounds(steps []namedStep, faults []Fault) (plan [rounds][]plannedPoint, same int) {
+	class := make([]int, len(steps)+1) // durable effects before each step
+	for n, step := range steps {
+		if class[n+1] = class[n]; step.durable {
+			class[n+1]++
+		}
+	}
+	killed := map[int]bool{}
+	for _, fault := range faults {
+		struck := map[int]bool{}
+		for n, step := range slices.Backward(steps) {
+			if !fault.possible(step.Step) {
+				continue
+			}
+			round, state := classRound, class[n]
+			if fault.Late {
+				state = class[n+1]
+			}
+			switch {
+			case fault.Fatal && killed[state]:
+				same++
+				continue
+			case fault.Fatal:
+				round, killed[state] = killRound, true
+			case struck[state]:
+				round = restRound
+			case fault.Action.Verb == wire.CutAfter:
+				round = doubtRound
+			}
+			struck[state] = true
+			plan[round] = append(plan[round], plannedPoint{fault, n})
+		}
+	}
+	for _, points := range plan {
+		slices.SortStableFunc(points, func(a, b plannedPoint) int { return a.step - b.step })
+	}
+	return plan, same
+}
+
+// byClass is all for a long request.
+func (c *crash) byClass(stopped context.Context) error {
+	ctx, began := context.WithoutCancel(stopped), time.Now()
+	if err := c.nameSteps(ctx); err != nil {
+		return err
+	}
+	plan, same := planRounds(c.named, c.plan.Faults)
+	points, r := slices.Concat(plan[:]...), &c.result
+	if c.points = len(points); !c.plan.Every {
+		c.points -= len(plan[restRound]) // these only fill the time that is left
+	}
+	if same > 0 {
+		r.Notes = append(r.Notes, fmt.Sprintf("%d kills were left out: between two durable effects, all leave the same state", same))
+	}
+	for i, p := range points {
+		left := len(points) - i
+		switch {
+		case stopped.Err() != nil:
+			c.open(fmt.Sprintf("the exploration was stopped after %d of %d crash points", i, len(points)))
+			return nil
+		case r.Violating > 0 && (c.plan.First || !c.plan.Every && !r.Points[len(r.Points)-1].Outcome.Minor()):
+			r.NotChecked = append(r.NotChecked, fmt.Sprintf("%d crash points after the violation; --time runs them", left))
+			return nil
+		case left <= len(plan[restRound]) && !c.plan.Every && time.Since(began) > risingTime:
+			r.NotChecked = append(r.NotChecked, fmt.Sprintf("%d of %d crash points; --time runs them. "+
+				"Each fault struck at least once between any two durable effects where it can occur", left, len(points)))
+			return nil
+		}
+		var group errgroup.Group
+		if err := errors.Join(c.point(ctx, p.step, p.fault, &group), group.Wait()); err != nil {
+			return fmt.Errorf("%s at step %d: %w", p.fault.Name, p.step+1, err)
+		}
+	}
+	return nil
+}
+
+// nameSteps plays the first actor until it has the same durable effects twice in a row, and keeps the steps of both.
+func (c *crash) nameSteps(ctx context.Context) error {
+	var before []namedStep
+	stable := false
+	for try := 0; try < pointTries && !stable; try++ {
+		steps, err := c.playAlone(ctx)
+		if err != nil {
+			return err
+		}
+		names, count := newNamer(), map[string]int{}
+		var now []namedStep
+		for _, step := range steps {
+			now = append(now, names.take(step))
+		}
+		both := slices.Concat(before, now)
+		for _, step := range both {
+			count[step.name]++
+		}
+		once := func(s namedStep) bool { return count[s.name] == 1 }
+		stable = try > 0 && !slices.ContainsFunc(both, func(s namedStep) bool { return s.durable && once(s) })
+		before, c.named = now, slices.DeleteFunc(slices.Clone(now), once)
+	}
+	if !stable {
+		c.open("the request did not have the same durable effects twice in a row when nothing failed")
+	}
+	if n := len(before) - len(c.named); n > 0 {
+		c.result.NotChecked = append(c.result.NotChecked, fmt.Sprintf("faults at %d steps that not every request takes", n))
+	}
+	for _, step := range c.named {
+		c.result.Steps = append(c.result.Steps, step.Step)
+	}
+	return nil
+}

@@ -1,0 +1,140 @@
+package explore
+
+import (
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/schedule"
+	"github.com/idemstorm/idemstorm/harness/statement"
+	pgwire "github.com/idemstorm/idemstorm/harness/wire/postgres"
+)
+
+const (
+	// manySteps is the length from which the order of the search decides what it finds in its time.
+	manySteps = 60
+	// gatherFor is how long a step waits for those that its request sends at the same time.
+	gatherFor = 15 * time.Millisecond
+)
+
+// shape is how many steps one request takes, and which of them it sends at the same time.
+type shape struct {
+	mu        sync.Mutex
+	measuring bool
+	steps     int
+	times     map[string]int  // by form
+	underWay  []string        // forms
+	parallel  map[string]bool // forms
+}
+
+// measure watches one request, whose steps the caller delays.
+func (s *shape) measure(send func()) {
+	s.mu.Lock()
+	s.measuring, s.steps, s.times, s.parallel = true, 0, map[string]int{}, map[string]bool{}
+	s.mu.Unlock()
+	send()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.measuring = false
+}
+
+// enter counts a step, which is under way until leave is called.
+func (s *shape) enter(form string) (leave func()) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if !s.measuring {
+		return func() {}
+	}
+	if s.times[form]++; controlsTransaction(form) { // a background job may have sent it
+		return func() {}
+	}
+	s.steps++
+	for _, other := range s.underWay {
+		s.parallel[form], s.parallel[other] = true, true
+	}
+	s.underWay = append(s.underWay, form)
+	return func() {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		at := slices.Index(s.underWay, form)
+		s.underWay = slices.Delete(s.underWay, at, at+1)
+	}
+}
+
+func (s *shape) isParallel(step schedule.Step) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return len(s.parallel) > 0 && s.parallel[textOf(step)]
+}
+
+// Long reports whether FindLateSteps saw a request with many steps, or with several at a time. The steps of such
+// requests are found again by their names, not by their positions.
+func (s *Stage) Long() bool {
+	s.shape.mu.Lock()
+	defer s.shape.mu.Unlock()
+	return s.shape.steps >= manySteps || len(s.shape.parallel) > 0
+}
+
+// ordinaryRepeats is how often a long request may send a step without waiting for anybody: an ORM loads the same row
+// many times. It is the number in a request that ran alone, or more for what no request changes.
+func (s *Stage) ordinaryRepeats(step schedule.Step) int {
+	if !s.Long() {
+		return 0
+	}
+	s.shape.mu.Lock()
+	defer s.shape.mu.Unlock()
+	if step.Footprint.Local() {
+		return max(manySteps, s.shape.steps)
+	}
+	return s.shape.times[textOf(step)]
+}
+
+func (s stageSystem) long() bool { return s.stage.Long() }
+
+func isLong(system System) bool {
+	s, ok := system.(interface{ long() bool })
+	return ok && s.long()
+}
+
+// measuredForm is the form under which a statement counts for the shape; "" if it does not.
+func (s *Stage) measuredForm(step *pgwire.Step) string {
+	if !s.slow.Load() || len(step.Executes) == 0 || idle(step) {
+		return ""
+	}
+	return statement.Form(step.SQL())
+}
+
+// gathers reports whether more steps may be on their way, and their order matters. The caller holds mu.
+func (r *scheduleRun) gathers() bool {
+	held := r.actors[r.turn].held
+	return !slices.ContainsFunc(held, func(h *heldStep) bool { return h.step.Footprint.Local() }) &&
+		slices.ContainsFunc(held, func(h *heldStep) bool { return r.stage.shape.isParallel(h.step) })
+}
+
+// leavesOrderOpen reports whether a step that was just held has a parallel one, and the search does not cover their
+// orders. The caller holds mu.
+func (r *scheduleRun) leavesOrderOpen(h *heldStep) bool {
+	a := r.actors[h.step.Actor]
+	reads := func(s schedule.Step) bool {
+		return schedule.Independent(s.Footprint, s.Footprint) && !s.Writes && !commits(s)
+	}
+	return slices.ContainsFunc(slices.Concat(a.held, a.sent), func(other *heldStep) bool {
+		unnoticed := h.step.Footprint.Local() || other.step.Footprint.Local()
+		harmless := unnoticed || reads(h.step) && reads(other.step)
+		return other != h && !(harmless && r.stage.Long())
+	})
+}
+
+// straggler waits for a step that should be held, and may still be on its way beside a parallel one.
+type straggler struct {
+	moment int
+	since  time.Time
+}
+
+// awaited reports whether to look once more at the n-th moment.
+func (s *straggler) awaited(n int) bool {
+	if s.since.IsZero() || s.moment != n {
+		*s = straggler{n, time.Now()}
+	}
+	return time.Since(s.since) < 20*gatherFor
+}

@@ -5,17 +5,17 @@ import (
 	"context"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/history"
 )
 
 const (
-	// settlers is how many open operations are retried at a time. While most retries fail, fewer and fewer are: a service that is overloaded, or a
-	// machine that is busy, must not fail for the harness's own requests.
-	settlers    = 32
-	fewSettlers = 2
+	// Open operations are retried a few at a time. More are while final answers come quickly, and fewer while retries
+	// fail: a slow service, or a busy machine, must not fail for the harness's own requests.
+	fewSettlers   = 2
+	firstSettlers = 4
+	settlers      = 32
 
 	// patience is how long a client waits at least for an answer while it settles a key, even if it hung up early before.
 	patience = 5 * time.Second
@@ -64,48 +64,89 @@ func (d *driver) settle(ctx context.Context) {
 	}
 }
 
+// settling is the state of retryAll.
+type settling struct {
+	d           *driver
+	idle        []*sender
+	clients     int   // retries at a time
+	began       int64 // like all times here, since the run's zero
+	first, last int64 // final answers; 0 before there is one
+	queued      bool  // retries had to wait long for each other
+}
+
+// end is when no more retry starts. A service that works through a queue of retries gets time while it makes progress.
+func (s *settling) end() int64 {
+	if s.queued {
+		return max(s.began, s.last) + int64(s.d.Settle.Within)
+	}
+	return s.began + int64(s.d.Settle.Within)
+}
+
+// retried is the end of one retry.
+type retried struct {
+	by     *sender
+	op     *openOp
+	took   time.Duration
+	served bool
+}
+
+// round retries each operation that is due once.
+func (s *settling) round(ctx context.Context, open []openOp) {
+	ended, began := make(chan retried), s.d.now()
+	running, tried, failed := 0, 0, 0
+	await := func() {
+		r := <-ended
+		running--
+		s.idle = append(s.idle, r.by)
+		s.queued = s.queued || tried > 1 && time.Duration(s.d.now()-began) >= min(patience, s.d.Settle.Within/2)
+		if r.op.done {
+			s.first, s.last = cmp.Or(s.first, r.op.atNS), r.op.atNS
+		}
+		switch {
+		case r.took >= patience:
+			s.clients = max(fewSettlers, s.clients/2)
+		case !r.served:
+			failed++
+		case r.op.done && r.took < patience/2:
+			s.clients = min(settlers, s.clients+1)
+		}
+	}
+	for i := range open {
+		if open[i].due > began {
+			continue
+		}
+		for running >= s.clients {
+			await()
+		}
+		if ctx.Err() != nil || s.d.now() >= s.end() {
+			break
+		}
+		by := s.idle[0]
+		s.idle, running, tried = s.idle[1:], running+1, tried+1
+		go func() {
+			sent := time.Now()
+			served := by.retry(ctx, &open[i])
+			ended <- retried{by, &open[i], time.Since(sent), served}
+		}()
+	}
+	for running > 0 {
+		await()
+	}
+	if 2*failed > tried {
+		s.clients = max(fewSettlers, s.clients/2)
+	}
+}
+
 // retryAll returns the operations that have no final answer in the end.
 func (d *driver) retryAll(ctx context.Context, open []openOp) []openOp {
-	within, cancel := context.WithTimeout(ctx, d.Settle.Within)
-	defer cancel()
-	senders := make([]*sender, min(settlers, len(open)))
-	for i := range senders {
-		senders[i] = d.newSender()
-		defer senders[i].close()
+	s := settling{d: d, clients: firstSettlers, began: d.now()}
+	for range min(settlers, len(open)) {
+		sender := d.newSender()
+		defer sender.close()
+		s.idle = append(s.idle, sender)
 	}
-	clients := len(senders)
-	for len(open) > 0 && within.Err() == nil {
-		// Retry each operation that is due once.
-		var tried, failed atomic.Int64
-		queue := make(chan *openOp)
-		var wg sync.WaitGroup
-		for _, s := range senders[:clients] {
-			wg.Go(func() {
-				for o := range queue {
-					tried.Add(1)
-					if !s.retry(ctx, o) {
-						failed.Add(1)
-					}
-				}
-			})
-		}
-		now := d.now()
-		for i := range open {
-			if open[i].due > now {
-				continue
-			}
-			select {
-			case queue <- &open[i]:
-			case <-within.Done():
-			}
-		}
-		close(queue)
-		wg.Wait()
-		if 2*failed.Load() > tried.Load() {
-			clients = min(clients, max(fewSettlers, clients/2))
-		} else {
-			clients = min(len(senders), 2*clients)
-		}
+	for len(open) > 0 && ctx.Err() == nil && d.now() < s.end() {
+		s.round(ctx, open)
 
 		// Sort out what has settled, and wait for the next operation that is due.
 		for _, o := range open {
@@ -116,8 +157,11 @@ func (d *driver) retryAll(ctx context.Context, open []openOp) []openOp {
 		open = slices.DeleteFunc(open, func(o openOp) bool { return o.done })
 		if len(open) > 0 {
 			next := slices.MinFunc(open, func(a, b openOp) int { return cmp.Compare(a.due, b.due) })
-			d.sleep(within, next.due)
+			d.sleep(ctx, min(next.due, s.end()))
 		}
+	}
+	if s.queued && len(open) == 0 { // no key was stuck, so the judge must not count this time against the service
+		d.Writer.Note(history.Note{AtNS: s.last, Kind: history.NoteLate, TookNS: s.last - s.first, Text: "retries waited for each other"})
 	}
 	slices.SortFunc(d.result.Settled, func(a, b FinalAnswer) int { return cmp.Compare(a.AtNS, b.AtNS) })
 	return open

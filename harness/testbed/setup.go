@@ -20,8 +20,8 @@ import (
 )
 
 const (
-	setupWithin  = 10 * time.Second // bound on one setup request
-	setupClients = 16               // setup requests at a time
+	setupWithin  = 10 * time.Second // bound on a setup request that runs alone
+	setupClients = 16               // setup requests at a time, at most
 	setupAnswer  = 1 << 20          // bytes of an answer
 )
 
@@ -59,6 +59,8 @@ func (b *Testbed) SetUp(ctx context.Context, senders []target.Sender, limit *rat
 		users[user.ID] = user
 	}
 
+	clients := 1 // a service may answer them one after the other, so each may take as long as all
+
 	// send sends the requests of a scope, one after the other, and returns the values with those known before.
 	send := func(ctx context.Context, scope target.SetupFor, key string, user int64, known map[string]string) (map[string]string, error) {
 		values := maps.Clone(known)
@@ -68,7 +70,9 @@ func (b *Testbed) SetUp(ctx context.Context, senders []target.Sender, limit *rat
 					return nil, err
 				}
 			}
-			saved, err := b.sendSetup(ctx, client, place, users[user].Headers, target.Values{Key: key, Saved: values})
+			within, cancel := context.WithTimeout(ctx, time.Duration(clients)*setupWithin)
+			saved, err := b.sendSetup(within, client, place, users[user].Headers, target.Values{Key: key, Saved: values})
+			cancel()
 			if err != nil {
 				return nil, err
 			}
@@ -105,30 +109,45 @@ func (b *Testbed) SetUp(ctx context.Context, senders []target.Sender, limit *rat
 		}
 	}
 	var saving sync.Mutex // guards keys
+	forKey := func(ctx context.Context, sender target.Sender) error {
+		values, err := send(ctx, target.SetupForKey, sender.Key, sender.User, s.users[sender.User])
+		if err != nil {
+			return err
+		}
+		saving.Lock()
+		defer saving.Unlock()
+		s.keys[sender] = values
+		if sent != nil {
+			sent()
+		}
+		return nil
+	}
+	left := slices.DeleteFunc(slices.Clone(senders), func(sender target.Sender) bool { return s.keys[sender] != nil })
+	if len(left) == 0 {
+		return nil
+	}
+	began := time.Now()
+	if err := forKey(ctx, left[0]); err != nil {
+		return err
+	}
+	clients = fitClients(time.Since(began), len(b.Target.Steps(target.SetupForKey)))
 	group, sending := errgroup.WithContext(ctx)
-	group.SetLimit(setupClients)
-	for _, sender := range slices.DeleteFunc(slices.Clone(senders), func(sender target.Sender) bool { return s.keys[sender] != nil }) {
-		group.Go(func() error {
-			values, err := send(sending, target.SetupForKey, sender.Key, sender.User, s.users[sender.User])
-			if err != nil {
-				return err
-			}
-			saving.Lock()
-			defer saving.Unlock()
-			s.keys[sender] = values
-			if sent != nil {
-				sent()
-			}
-			return nil
-		})
+	group.SetLimit(clients)
+	for _, sender := range left[1:] {
+		group.Go(func() error { return forKey(sending, sender) })
 	}
 	return group.Wait()
 }
 
+// fitClients is how many setup requests to send at a time, after some took so long one after the other. Their queue
+// stays well below the time limits that the service may have itself.
+func fitClients(took time.Duration, requests int) int {
+	each := max(time.Millisecond, took/time.Duration(max(1, requests)))
+	return min(max(1, int(setupWithin/4/each)), setupClients)
+}
+
 // sendSetup sends one setup request, to the last server process, and reads the values from its answer.
 func (b *Testbed) sendSetup(ctx context.Context, client *http.Client, place int, user map[string]string, v target.Values) (map[string]string, error) {
-	ctx, cancel := context.WithTimeout(ctx, setupWithin)
-	defer cancel()
 	urls := b.URLs()
 	req, err := b.Target.SetupRequest(place, urls[len(urls)-1], user, v)
 	if err != nil {

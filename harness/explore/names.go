@@ -47,15 +47,15 @@ func newNamer() *namer { return &namer{seen: map[string]int{}, conns: map[[2]int
 
 func (n *namer) id(s schedule.Step) string {
 	if wrote := n.conns[[2]int{s.Actor, s.Conn}].wrote; wrote != "" && !s.Writes && s.Kind == schedule.Statement && commits(s) {
-		return stepID(s) + " of " + wrote
+		return redact.Digest(stepID(s) + " of " + wrote)
 	}
-	return stepID(s)
+	return redact.Digest(stepID(s))
 }
 
 // name is the name of a held step, if it is released next. It holds no text, since saved texts are redacted.
 func (n *namer) name(s schedule.Step) string {
 	id := n.id(s)
-	return fmt.Sprintf("%s #%d", redact.Digest(id), n.seen[id]+1)
+	return fmt.Sprintf("%s #%d", id, n.seen[id]+1)
 }
 
 // take names a step that is released.

@@ -44,6 +44,7 @@ var struckRuns = []struckRun{
 	{name: "switches and records", subject: ", redis: true", faults: []string{
 		"kind: redis-errors, code: READONLY", "kind: flag, flag: new_orders_disabled, value: true", "kind: provider-down", "kind: records-expire, state: final, every: 1s",
 	}},
+	{name: "servers killed after commits", faults: []string{"kind: replica-kill-after-commit, replica: 1"}},
 	{name: "postgres killed", faults: []string{"kind: postgres-kill"}},
 	{name: "postgres paused", leaves: true, faults: []string{"kind: postgres-pause"}},
 	{name: "postgres down for a restart", faults: []string{"kind: postgres-restart"}},

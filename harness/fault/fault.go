@@ -41,7 +41,7 @@ var Kinds = []Kind{
 	// Single statements.
 	commitAckLost, statementDelay, errorShare,
 	// The servers.
-	replicaKill, replicaPause, replicaRestart, replicaClock, flagFlip, workerKill,
+	replicaKill, replicaKillAfterCommit, replicaPause, replicaRestart, replicaClock, flagFlip, workerKill,
 	// What runs beside the traffic, and the passing of time.
 	command, recordsAge, recordsExpire,
 	// What stands behind the servers.
@@ -188,7 +188,7 @@ func (f *Fault) event(phase string, at time.Duration) history.Fault {
 	if (f.Spec.isPath() || f.Spec.On == Replica) && !f.shared {
 		e.Replica = f.Spec.Replica
 	}
-	if f.shared && (f.Spec.Kind == replicaKill.Name || f.Spec.On == Workers) {
+	if f.shared && (f.Spec.Kind == replicaKill.Name || f.Spec.Kind == replicaKillAfterCommit.Name || f.Spec.On == Workers) {
 		e.Affects = append(e.Affects, history.PartJobs)
 	}
 	if phase == history.FaultHealed {

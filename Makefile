@@ -119,6 +119,13 @@ zoo: $(BIN) ## run every broken variant, and every mistake of target/services, a
 	cd target/services/shop && npm ci --no-audit --no-fund --ignore-scripts
 	$(BIN) zoo run --list target/services/services.yaml
 
+.PHONY: large
+large: $(BIN) ## explore a shop with long requests, correct and with six mistakes: see docs/large-applications.md
+	@bash docs/scripts/need-postgres
+	@bash docs/scripts/need node
+	cd target/services/large && npm ci --no-audit --no-fund --ignore-scripts
+	$(BIN) zoo run --list target/services/large/trials.yaml
+
 .PHONY: races
 RUNS ?= 20
 PARALLEL ?= 4

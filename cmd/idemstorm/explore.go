@@ -337,6 +337,7 @@ func exploreCrashes(ctx context.Context, w io.Writer, x *harness.Exploration, f 
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, f.search.Time)
 		defer cancel()
+		f.crash.Every = true
 	}
 	result, err := x.Crash(ctx, f.crash)
 	f.show.Done()

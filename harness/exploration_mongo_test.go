@@ -13,7 +13,6 @@ import (
 )
 
 func TestAServiceOnMongoDBIsJudged(t *testing.T) {
-	race := shortRace(t)
 	for mode, want := range map[string]struct {
 		run, explored int
 		says          string
@@ -23,6 +22,10 @@ func TestAServiceOnMongoDBIsJudged(t *testing.T) {
 		"upsert":      {verdict.ExitViolated, verdict.ExitInconclusive, "no unique index"},
 	} {
 		t.Run(mode, func(t *testing.T) {
+			race := shortRace(t)
+			if mode == "upsert" { // the race is inside one command, where no proxy can hold it
+				race.Workload.Phases[0].Keys = 400
+			}
 			service := targetOf(t, "testdata/documents/documents.yaml", "./documents", built(t, "documents"), "MODE: right", "MODE: "+mode)
 			run, err := harness.Run(t.Context(), explored, harness.Options{Scenario: race, Target: service, Seed: 1, Dir: filepath.Join(t.TempDir(), "run")})
 			if err != nil {

@@ -151,7 +151,8 @@ func (m *Model) addLate(c *Comparison) {
 	for _, a := range aspectsOf(late...) {
 		seen := talliesOf(late, a)
 		counts := a.quantity == added || seen.some(func(t *tally) bool { return t.existing && t.nonzero() })
-		if !counts || m.exempt(a) || m.facts.Declared.Shared || talliesOf(m.fresh, a).all((*tally).nonzero) {
+		awaited := talliesOf(m.fresh, a).all((*tally).nonzero) || talliesOf(m.fresh, a.as(filled)).all((*tally).updated)
+		if !counts || awaited || m.exempt(a) || m.facts.Declared.Shared {
 			continue
 		}
 		addLine(&m.repeated, a.String())

@@ -49,7 +49,7 @@ const bouncerConfig = `[databases]
 listen_addr = %[2]s
 listen_port = %[5]d
 unix_socket_dir =
-auth_type = scram-sha-256
+auth_type = md5
 auth_file = %[6]s
 pool_mode = transaction
 default_pool_size = %[7]d
@@ -79,7 +79,7 @@ func (c *Cluster) StartBouncer(ctx context.Context, options BouncerOptions) (b *
 	line, _, _ := strings.Cut(string(output), "\n")
 	b.version = strings.TrimSpace(strings.TrimPrefix(line, "PgBouncer"))
 
-	secret, err := scramSecret(c.password) // with the password itself, PgBouncer would hash it for each client
+	secret, err := c.bouncerSecret()
 	if err != nil {
 		return nil, err
 	}

@@ -75,6 +75,9 @@ type Cluster struct {
 	port     int
 	version  string
 
+	logIn sync.Mutex // guards scram
+	scram bool
+
 	mu      sync.Mutex
 	server  *process
 	paused  []int // the processes that Pause stopped

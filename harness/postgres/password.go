@@ -3,6 +3,7 @@ package postgres
 import (
 	"context"
 	"crypto/hmac"
+	"crypto/md5"
 	"crypto/pbkdf2"
 	"crypto/rand"
 	"crypto/sha256"
@@ -21,11 +22,8 @@ const scramIterations = 4096
 // the change survives a kill with all settings.
 func (c *Cluster) setPassword(ctx context.Context) error {
 	password := rand.Text() // at least 128 bits
-	secret, err := scramSecret(password)
-	if err != nil {
-		return err
-	}
-	err = c.withConnection(ctx, func(conn *pgx.Conn) error {
+	secret := fmt.Sprintf("md5%x", md5.Sum([]byte(password+Superuser)))
+	err := c.withConnection(ctx, func(conn *pgx.Conn) error {
 		_, err := conn.PgConn().Exec(ctx, fmt.Sprintf(alterPassword, Superuser, secret)).ReadAll()
 		return err
 	})
@@ -34,6 +32,47 @@ func (c *Cluster) setPassword(ctx context.Context) error {
 	}
 	c.password = password
 	return nil
+}
+
+// useSCRAM changes the roles that have the cluster's password, and those that the superuser creates later. The method md5
+// asks for SCRAM wherever a role has such a secret.
+const useSCRAM = `SET synchronous_commit = on; ALTER ROLE %[1]s SET password_encryption = 'scram-sha-256';
+DO $do$ DECLARE name text; BEGIN
+	FOR name IN SELECT rolname FROM pg_authid WHERE rolpassword = 'md5' || md5('%[2]s' || rolname) LOOP
+		EXECUTE format('ALTER ROLE %%I PASSWORD %%L', name, '%[3]s');
+	END LOOP;
+END $do$`
+
+// UseSCRAM makes the server ask for SCRAM-SHA-256 from now on, as usual servers do. Until then it asks for MD5, which
+// every client knows, and which adds less to the latency when many clients reconnect.
+func (c *Cluster) UseSCRAM(ctx context.Context) error {
+	c.logIn.Lock()
+	defer c.logIn.Unlock()
+	if c.scram {
+		return nil
+	}
+	secret, err := scramSecret(c.password)
+	if err != nil {
+		return err
+	}
+	err = c.withConnection(ctx, func(conn *pgx.Conn) error {
+		_, err := conn.PgConn().Exec(ctx, fmt.Sprintf(useSCRAM, Superuser, c.password, secret)).ReadAll()
+		return err
+	})
+	if c.scram = err == nil; err != nil {
+		return fmt.Errorf("make the server ask for SCRAM: %w", err)
+	}
+	return nil
+}
+
+// bouncerSecret makes PgBouncer ask for the same method as the server.
+func (c *Cluster) bouncerSecret() (string, error) {
+	c.logIn.Lock()
+	defer c.logIn.Unlock()
+	if c.scram {
+		return scramSecret(c.password)
+	}
+	return c.password, nil
 }
 
 // scramSecret is the hash of an ASCII password as PostgreSQL and PgBouncer store it. Both need the same salt, because

@@ -17,7 +17,7 @@ const selectVersion = `SHOW server_version`
 
 // initdbArguments are the arguments that all clusters share.
 var initdbArguments = []string{
-	"--no-sync", "--encoding=UTF8", "--no-locale", "--auth=scram-sha-256", "--username=" + Superuser,
+	"--no-sync", "--encoding=UTF8", "--no-locale", "--auth=md5", "--username=" + Superuser,
 }
 
 // locales say which characters are letters, and what their other case is. A cluster gets the first one that this machine has.

@@ -18,6 +18,9 @@ func TestAClusterIsSetUpLikeAUsualServer(t *testing.T) {
 	if err := c.CreateDatabase(t.Context(), "shop"); err != nil {
 		t.Fatal(err)
 	}
+	if err := c.UseSCRAM(t.Context()); err != nil {
+		t.Fatal(err)
+	}
 	if scheme, _, _ := strings.Cut(c.DSN("shop"), ":"); scheme != "postgresql" {
 		t.Errorf("the scheme of the URL is %s", scheme)
 	}

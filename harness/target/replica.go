@@ -89,6 +89,10 @@ func (t Target) UsesSQL() bool {
 	return !t.UsesRedis() && len(t.Stores) == 0 && !t.UsesDataDir() || t.UsesMySQL() || t.Schema.File+t.Schema.SQL != "" || len(t.Schema.Command) > 0 && len(t.Stores) == 0 || t.usesPlaceholder("{{database_") || t.Evidence.Executions != "" || len(t.AlwaysQueries()) > 0
 }
 
+// WantsSCRAM says whether PostgreSQL should ask for SCRAM. Files of version 1 were written for a server that asks for
+// MD5, and keep it unless they require the other.
+func (t Target) WantsSCRAM() bool { return t.Version >= 2 || t.usesPlaceholder("scram-sha-256") }
+
 // UsesMySQL says whether the service keeps its data in MySQL. Then the SQL of the target file runs there.
 func (t Target) UsesMySQL() bool { return t.MySQL != (MySQL{}) || t.usesPlaceholder("{{mysql_") }
 

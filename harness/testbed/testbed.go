@@ -209,6 +209,11 @@ func (b *Testbed) startServices(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
+	if c := b.Database.Cluster; c != nil && b.Target.WantsSCRAM() {
+		if err := c.UseSCRAM(ctx); err != nil {
+			return err
+		}
+	}
 	b.addresses.Database = b.Database.DSN
 	if p := b.Target.Evidence.Provider; p.Env != "" {
 		b.Provider, err = payment.Start(ctx, payment.Options{Dir: o.Dir, Behaviour: payment.Behaviour{NoDedup: p.NoDedup}})

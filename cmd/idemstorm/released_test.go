@@ -103,7 +103,7 @@ func besideReleased(t *testing.T, args ...string) (output string, exit int) {
 	if out, err := exec.Command("cp", "-R", released+"/.", "testdata/node/server.js", "testdata/node/pg.js", dir).CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
-	return runIn(t, dir, nil, args...)
+	return runIn(t, dir, []string{"ONLY_MD5=1"}, args...) // as the client of both releases was
 }
 
 // runIn runs the program in dir, with more variables, and returns all that it printed.

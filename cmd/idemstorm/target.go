@@ -33,8 +33,8 @@ func newTargetCheckCommand() *cobra.Command {
 		Use:   "check [FILE]",
 		Short: "Check a target file with a few requests",
 		Long: `Check reads a target file (docs/target-file.md) and starts the server, or connects to the running one. It sends one request with a new key,
-repeats it, and reads the evidence. Then it prints what one request changes, what fails, and what run and explore will check. A running service executes these
-requests, so it gets a few real orders. Without FILE it reads idemstorm.yaml or idemstorm.yml.
+repeats it, and reads the evidence. Then it prints what one request changes, what fails, and what run and explore will check.
+A running service executes these requests, so it gets a few real orders. Without FILE it reads idemstorm.yaml or idemstorm.yml.
 
 Exit codes: 0 everything works; 2 the file is invalid or does not fit the service; 3 the service or its database did not start or could not be
 reached; 5 something fails, so a test run would be inconclusive.`,

@@ -1,8 +1,9 @@
-// A small PostgreSQL client for the test service: extended protocol, MD5 passwords, a pool. A real service would use the pg package.
+// A small PostgreSQL client for the test service: extended protocol, MD5 and SCRAM passwords, a pool. A real service would use the pg package.
 const net = require('node:net')
-const { createHash } = require('node:crypto')
+const { createHash, createHmac, pbkdf2Sync, randomUUID } = require('node:crypto')
 
 const md5 = (...parts) => createHash('md5').update(Buffer.concat(parts.map((p) => Buffer.from(p)))).digest('hex')
+const hmac = (key, data) => createHmac('sha256', key).update(data).digest()
 const text = (s) => Buffer.concat([Buffer.from(s), Buffer.from([0])])
 const int32 = (n) => { const b = Buffer.alloc(4); b.writeInt32BE(n); return b }
 const int16 = (n) => { const b = Buffer.alloc(2); b.writeInt16BE(n); return b }
@@ -49,6 +50,16 @@ class Connection {
     if (type === 'R' && body.readInt32BE(0) === 5) {
       const salted = md5(md5(this.password, this.user), body.subarray(4, 8))
       this.socket.write(message('p', text('md5' + salted)))
+    } else if (type === 'R' && body.readInt32BE(0) === 10 && !process.env.ONLY_MD5) {
+      this.first = `n=,r=${randomUUID()}`
+      this.socket.write(message('p', text('SCRAM-SHA-256'), int32(this.first.length + 3), Buffer.from('n,,' + this.first)))
+    } else if (type === 'R' && body.readInt32BE(0) === 11) {
+      const challenge = body.toString('utf8', 4)
+      const [nonce, salt, rounds] = challenge.split(',').map((field) => field.slice(2))
+      const key = hmac(pbkdf2Sync(this.password, Buffer.from(salt, 'base64'), Number(rounds), 32, 'sha256'), 'Client Key')
+      const final = `c=biws,r=${nonce}`
+      const signature = hmac(createHash('sha256').update(key).digest(), [this.first, challenge, final].join())
+      this.socket.write(message('p', Buffer.from(`${final},p=${key.map((b, i) => b ^ signature[i]).toString('base64')}`)))
     } else if (type === 'D') {
       this.busy.rows.push(this.row(body))
     } else if (type === 'E') {

@@ -189,7 +189,7 @@ func TestABrokenTargetIsRefusedByTheSchemaAndByTheProgram(t *testing.T) {
 		{"[node, server.js]", "{node: server.js}"},
 		{"{path: /orders}", "{}"},
 		{"{path: /orders}", "{path: /orders, boddy: x}"},
-		{"  executions: SELECT id, key FROM orders\n", "  by: key\n"},
+		{"  executions: SELECT id, key FROM orders\n", "  executions: [a, b]\n"},
 		{"name: shop", "name: shop\nkey: {format: uuid9}"},
 		{"name: shop", "name: shop\nversion: 3"},
 	})

@@ -19,7 +19,6 @@ var requiredInYAML = map[string][]string{
 	"workload.Retry":     {"attempts"},
 	"fault.Spec":         {"kind", "for"},
 	"invariant.Gate":     {"group", "quantile", "limit"},
-	"target.Target":      {"evidence"},
 	"target.Request":     {"path"},
 	"target.Endpoint":    {"path"},
 	"trials.List":        {"services"},
@@ -49,9 +48,6 @@ var constraints = map[string]object{
 	"history.Attempt.N":    {"minimum": 1},
 
 	"scenarios.Scenario.Version": {"enum": []int{0, 1}},
-	"target.Target.Evidence": {"anyOf": []object{
-		{"required": []string{"executions"}}, {"required": []string{"http"}}, {"required": []string{"file"}}, {"required": []string{"command"}}, {"required": []string{"provider"}},
-	}},
 	"target.Target.Always": {"type": nil, "anyOf": []object{
 		{"type": "string"}, {"type": "array", "items": object{"type": "string"}}, {"type": "object", "additionalProperties": object{"type": "string"}},
 	}},

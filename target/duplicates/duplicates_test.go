@@ -85,7 +85,7 @@ func TestTheLoadHasSignaturesAndCookies(t *testing.T) {
 func TestAWrongSecretIsNamed(t *testing.T) {
 	s := install(t)
 	s.write(t, "wrong.yaml", strings.Replace(read(t, "webhook.yaml"), "secret: example", "secret: another", 1))
-	s.expect(t, "BROKEN=", "target check wrong.yaml", 2, "webhook.secret: the service refused the request: 400 invalid signature")
+	s.expect(t, "BROKEN=", "target check wrong.yaml", 5, "webhook.secret: the service refused the request: 400 invalid signature")
 }
 
 func TestThePagesShowTheTestedFiles(t *testing.T) {

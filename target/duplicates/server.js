@@ -94,7 +94,7 @@ const routes = {
   async 'POST /receipts'(req, body) {
     const { to } = JSON.parse(body);
     if ((await addReceipt(to)).rowCount) await send(to).catch(() => broken && send(to));
-    return [202];
+    return [201];
   },
 
   // At least one mail.

@@ -36,7 +36,7 @@ func TestEachMistakeIsFoundForItsReasonAndTheRightServicesAreClean(t *testing.T)
 		t.Fatal(err)
 	}
 	text += "  - {target: wallet/init.yaml, env: {BUG: duplicate-told-insufficient-fund}, scenario: race, explore: true, expect: executed-not-refused}\n"
-	text += "  - {target: wallet/init.yaml, env: {BUG: debit-outside-transaction}, crash_points: [cut-before], expect: acked-durable}\n"
+	text += "  - {target: wallet/init.yaml, env: {BUG: debit-outside-transaction}, crash_points: [cut-before], expect: at-most-once}\n"
 	text += "  - {target: wallet/init.yaml, env: {BUG: balance-read-then-written}, scenario: race, expect: acked-durable}\n"
 	if err := os.WriteFile(filepath.Join(dir, "services.yaml"), []byte(text), 0o644); err != nil {
 		t.Fatal(err)

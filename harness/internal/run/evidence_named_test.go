@@ -18,8 +18,8 @@ func TestTwoRowsOfAKeyAreTwoExecutionsWhateverTheirColumnsSay(t *testing.T) {
 		ID: contract.ServiceRoute, Method: "POST", Pattern: "/orders", Tier: contract.TierClosed, Replays: true, Evidence: contract.Evidence{Orders: 1},
 	}}}
 	r := &run{contract: described.Contract()}
-	r.client = &service.Client{Target: r.Target, Contract: r.contract}
 	r.Target = target.Target{Evidence: target.Evidence{Executions: "SELECT * FROM orders"}}
+	r.client = &service.Client{Target: r.Target, Contract: r.contract}
 	found := map[string][]evidence.Execution{target.SourceSQL: {
 		{ID: "1", Name: "k", Columns: map[string]string{"execution": "online", "leg": "1"}},
 		{ID: "2", Name: "k", Columns: map[string]string{"execution": "online", "leg": "2"}},
@@ -60,8 +60,8 @@ func TestOneOrderWithTwoChargesIsPaidTwice(t *testing.T) {
 		ID: contract.ServiceRoute, Method: "POST", Pattern: "/orders", Tier: contract.TierClosed, Replays: true, Evidence: contract.Evidence{Orders: 1, Charge: true},
 	}}}
 	r := &run{contract: described.Contract()}
-	r.client = &service.Client{Target: r.Target, Contract: r.contract}
 	r.Target = target.Target{Evidence: target.Evidence{Executions: "SELECT * FROM orders", Provider: target.Provider{Env: "PAYMENT_URL"}}}
+	r.client = &service.Client{Target: r.Target, Contract: r.contract}
 	in := invariant.Input{Contract: r.contract, Limits: invariant.Limits{CrossKeys: -1}}
 	found := map[string][]evidence.Execution{
 		target.SourceSQL: {{ID: "1", Name: "k"}}, target.SourceProvider: {{ID: "ch_1", Name: "k"}, {ID: "ch_2", Name: "k"}},

@@ -20,7 +20,7 @@ func WriteComparisonText(w io.Writer, t Terminal, list []verdict.Comparison) err
 		var rows [][]string
 		var styles []style
 		for _, i := range c.Changed {
-			rows = append(rows, []string{trendGlyphs[i.Trend] + " " + i.Trend.String(), i.Invariant, i.A.Status.String(), i.B.Status.String(), findingNote(i.B)})
+			rows = append(rows, []string{trendGlyphs[i.Trend] + " " + i.Trend.String(), i.Invariant, statusWords[i.A.Status], statusWords[i.B.Status], findingNote(i.B)})
 			styles = append(styles, trendStyle(i.Trend))
 		}
 		if len(rows) == 0 {

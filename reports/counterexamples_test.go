@@ -13,7 +13,7 @@ func TestAFailureMessageHasEveryCounterexampleAndNoTables(t *testing.T) {
 		t.Fatal(err)
 	}
 	text := b.String()
-	for _, want := range []string{"VIOLATED", "reproduce: ", " violated: ", "expected  ", "rows of "} {
+	for _, want := range []string{"FAILED", "reproduce: ", " failed: ", "expected  ", "rows of "} {
 		if !strings.Contains(text, want) {
 			t.Errorf("it does not say %q:\n%s", want, text)
 		}

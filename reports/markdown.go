@@ -21,8 +21,9 @@ var templates embed.FS
 var summary = template.Must(template.New("summary").Funcs(template.FuncMap{
 	"duration": duration, "count": count, "looked": countText, "remark": findingNote, "q": quantileText, "gatevalue": gateValue, "gateinterval": gateInterval, "most": formatMax,
 	"lastlines": lastLines, "join": func(lines []string) string { return strings.Join(lines, "\n") },
-	"glyph": func(s verdict.Status) string { return glyphs[s] },
-	"cell":  func(s string) string { return escapeMarkdown(cutCounted(s, 400)) }, "prose": escapeMarkdown, "code": codeSpan, "fence": codeBlock,
+	"glyph":      func(s verdict.Status) string { return glyphs[s] },
+	"statusword": func(s verdict.Status) string { return statusWords[s] },
+	"cell":       func(s string) string { return escapeMarkdown(cutCounted(s, 400)) }, "prose": escapeMarkdown, "code": codeSpan, "fence": codeBlock,
 }).ParseFS(templates, "templates/summary.md.tmpl"))
 
 // markdownSection is what one run's part of the summary is made from.

@@ -94,7 +94,7 @@ func (p *overviewPage) add(item indexItem) {
 	p.Scenarios = append(p.Scenarios, scenarioHistory{Name: item.Run.Scenario, Subject: item.Run.Subject, Items: []indexItem{item}})
 }
 
-// verdictCounts is the number of runs with each verdict: "3 held, 1 violated".
+// verdictCounts is the number of runs with each verdict: "3 passed, 1 failed".
 func verdictCounts(items []indexItem) string {
 	var parts []string
 	for _, code := range []int{verdict.ExitViolated, verdict.ExitInconclusive, verdict.ExitGate, verdict.ExitHeld} {

@@ -43,7 +43,7 @@ const drawing = `    REQUEST 1                                       REQUEST 2
     = no answer                                     = 201 executed
 
 ✗ Step 4 breaks the rule:
-VIOLATED at-most-once: It ran twice.
+FAILED at-most-once: It ran twice.
 `
 
 func TestAScheduleIsDrawnAsLanes(t *testing.T) {

@@ -144,7 +144,7 @@ func (p *printer) violations(r verdict.Run, f verdict.Finding) {
 		return
 	}
 	n := max(f.Count, int64(len(f.Violations)))
-	p.paragraph(red, "✗ ", f.Invariant+" violated: "+plural(n, "counterexample", "counterexamples"))
+	p.paragraph(red, "✗ ", f.Invariant+" failed: "+plural(n, "counterexample", "counterexamples"))
 	if m := meanings[f.Invariant]; m != "" {
 		p.paragraph(faint, "  ", m)
 	}
@@ -246,7 +246,7 @@ func (p *printer) invariants(fs []verdict.Finding) {
 	var rows [][]string
 	var styles []style
 	for _, f := range sortFindings(fs) {
-		rows = append(rows, []string{glyphs[f.Status] + " " + f.Status.String(), f.Invariant, countText(f), findingNote(f)})
+		rows = append(rows, []string{glyphs[f.Status] + " " + statusWords[f.Status], f.Invariant, countText(f), findingNote(f)})
 		styles = append(styles, statusStyle(f.Status))
 	}
 	if len(rows) > 0 {
@@ -268,7 +268,7 @@ func (p *printer) gates(gs []verdict.Gate) {
 	var styles []style
 	for _, g := range gs {
 		rows = append(rows, []string{
-			glyphs[g.Status] + " " + g.Status.String(), g.Name, duration(g.Limit), gateValue(g), gateInterval(g), count(g.Samples),
+			glyphs[g.Status] + " " + statusWords[g.Status], g.Name, duration(g.Limit), gateValue(g), gateInterval(g), count(g.Samples),
 		})
 		styles = append(styles, statusStyle(g.Status))
 	}

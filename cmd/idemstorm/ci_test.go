@@ -351,7 +351,7 @@ func TestTheDocumentedCIOfAGoService(t *testing.T) {
 	if code := r.steps(t, w); code != 0 {
 		t.Errorf("exit code %d", code)
 	}
-	r.has(t, "step-summary.md", "# Idemstorm", "race", "held")
+	r.has(t, "step-summary.md", "# Idemstorm", "race", "passed")
 }
 
 // serviceWithTest returns idemtest's example, with its test renamed so that go test finds it.

@@ -91,7 +91,7 @@ func (t *soakSummary) add(d trials.Result) error {
 	t.runs++
 	t.bar.Add(1)
 	t.operations += d.Run.Counts.Operations
-	exit, result := d.Run.Verdict.Exit(), "held"
+	exit, result := d.Run.Verdict.Exit(), "passed"
 	switch exit {
 	case verdict.ExitViolated:
 		t.alarms++

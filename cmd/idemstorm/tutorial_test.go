@@ -61,7 +61,7 @@ func TestTheTutorialShowsWhatItsCommandsPrint(t *testing.T) {
 			rest = rest[at[1]:]
 		}
 		shown := strings.Join(c.want, "\n")
-		if violated := strings.Contains(shown, "✗") || strings.Contains(shown, "VIOLATED"); violated != (code == 1) || code > 1 {
+		if violated := strings.Contains(shown, "✗") || strings.Contains(shown, "FAILED"); violated != (code == 1) || code > 1 {
 			t.Fatalf("$ %s\nends with %d:\n%s", c.line, code, output)
 		}
 	}

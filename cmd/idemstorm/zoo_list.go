@@ -109,11 +109,11 @@ func writeTrials(w io.Writer, summaries []trials.Summary, quiet bool, took time.
 		case r.Err != nil:
 			details = append(details, oneLine(r.Err))
 		case outcome == trials.Missed && len(r.Violated) == 0:
-			details = append(details, "no invariant was violated")
+			details = append(details, "no invariant failed")
 		case outcome == trials.Missed:
-			details = append(details, "violated instead: "+strings.Join(r.Violated, ", "))
+			details = append(details, "failed instead: "+strings.Join(r.Violated, ", "))
 		case outcome == trials.Accused:
-			details = append(details, "violated: "+strings.Join(r.Violated, ", "))
+			details = append(details, "failed: "+strings.Join(r.Violated, ", "))
 		}
 		details = append(append(details, r.Sentences...), r.Doubts...)
 		if r.Because != "" {

@@ -25,7 +25,7 @@ func TestCheckThenInsertIsConvictedWithTheCounterexample(t *testing.T) {
 	if !r.failed || r.fatal {
 		t.Fatalf("failed %v, fatal %v: %s", r.failed, r.fatal, r.said.String())
 	}
-	r.mustSay(t, "race: VIOLATED", "at-most-once", "expected  ", "POST /sales", "rows of executions", "  note ",
+	r.mustSay(t, "race: FAILED", "at-most-once", "expected  ", "POST /sales", "rows of executions", "  note ",
 		"IDEMTEST_SEED=7 go test -count=1 -run", "'^TestCheckThenInsertIsConvictedWithTheCounterexample$'", "harness/idemtest", "report.html")
 }
 
@@ -80,7 +80,7 @@ func TestAFunctionMayCountExecutions(t *testing.T) {
 	idemtest.Run(t, idemtest.Handler(right), e, idemtest.Count(right.count))
 	wrong := &counting{charges: map[string]int{}, always: true}
 	r := record(t, func(t testing.TB) { idemtest.Run(t, idemtest.Handler(wrong), e, idemtest.Count(wrong.count)) })
-	r.mustSay(t, "race: VIOLATED", "storm: VIOLATED", "count=")
+	r.mustSay(t, "race: FAILED", "storm: FAILED", "count=")
 }
 
 func TestEverySourceIsReadAndCompared(t *testing.T) {
@@ -122,7 +122,7 @@ func TestEvidenceIsReadWhenNoRequestIsHandledAnyMore(t *testing.T) {
 	}
 	e := idemtest.Endpoint{Path: "/charges", Scenarios: []string{"storm"}, Keys: 60}
 	r := record(t, func(t testing.TB) { idemtest.Run(t, idemtest.Handler(slow), e, idemtest.Count(count)) })
-	r.mustSay(t, "storm: VIOLATED")
+	r.mustSay(t, "storm: FAILED")
 	if early.Load() > 0 {
 		t.Error("executions were counted while requests were being handled")
 	}

@@ -52,11 +52,11 @@ func (r CrashResult) Exit() int {
 func (r CrashResult) Sentence() string {
 	switch {
 	case r.Violating > 0:
-		return fmt.Sprintf("VIOLATED: %d of %d crash points break an invariant", r.Violating, len(r.Points))
+		return fmt.Sprintf("FAILED: %d of %d crash points break an invariant", r.Violating, len(r.Points))
 	case len(r.Afterwards) > 0:
-		return fmt.Sprintf("VIOLATED: all requests together break %s", r.Afterwards[0].Invariant)
+		return fmt.Sprintf("FAILED: all requests together break %s", r.Afterwards[0].Invariant)
 	case r.Exit() != 0:
 		return "INCONCLUSIVE: no violation found, but not everything could be checked"
 	}
-	return fmt.Sprintf("HELD: no crash point of %d breaks an invariant", len(r.Points))
+	return fmt.Sprintf("PASSED: no crash point of %d breaks an invariant", len(r.Points))
 }

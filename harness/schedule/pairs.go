@@ -85,9 +85,9 @@ func (p Pairs) Sentence() string {
 	}
 	switch {
 	case wrong > 0:
-		return fmt.Sprintf("VIOLATED: %d of %d pairs of endpoints have a result that is impossible if the requests run one after the other", wrong, len(p.Pairs))
+		return fmt.Sprintf("FAILED: %d of %d pairs of endpoints have a result that is impossible if the requests run one after the other", wrong, len(p.Pairs))
 	case open > 0:
 		return fmt.Sprintf("INCONCLUSIVE: no violation found, but %d of %d pairs of endpoints could not be explored completely", open, len(p.Pairs))
 	}
-	return fmt.Sprintf("HELD: %d of %[1]d pairs of endpoints always end as if the requests had run one after the other", len(p.Pairs))
+	return fmt.Sprintf("PASSED: %d of %[1]d pairs of endpoints always end as if the requests had run one after the other", len(p.Pairs))
 }

@@ -190,11 +190,11 @@ func (r Result) Claim() string {
 func (r Result) Sentence() string {
 	switch {
 	case r.Violating > 0:
-		return fmt.Sprintf("VIOLATED: %d of %d schedules break an invariant; the first was schedule %d", r.Violating, r.Schedules, r.First)
+		return fmt.Sprintf("FAILED: %d of %d schedules break an invariant; the first was schedule %d", r.Violating, r.Schedules, r.First)
 	case len(r.Afterwards) > 0:
-		return fmt.Sprintf("VIOLATED: all requests together break %s", r.Afterwards[0].Invariant)
+		return fmt.Sprintf("FAILED: all requests together break %s", r.Afterwards[0].Invariant)
 	case r.Exit() != 0:
 		return "INCONCLUSIVE: no violation found, but not everything could be checked"
 	}
-	return fmt.Sprintf("HELD: no schedule of %d breaks an invariant", r.Schedules)
+	return fmt.Sprintf("PASSED: no schedule of %d breaks an invariant", r.Schedules)
 }

@@ -120,16 +120,16 @@ func (l RaceLine) Summary() string {
 func (l RaceLine) Verdict() string {
 	count, best := map[string]int{}, ""
 	for _, r := range l.results {
-		text := "held"
+		text := "passed"
 		switch {
 		case r.Err != nil:
 			text = "failed"
 		case len(r.Violated) > 0:
-			text = "violated: " + strings.Join(r.Violated, ", ")
+			text = "failed: " + strings.Join(r.Violated, ", ")
 		case !r.Right:
 			text = "inconclusive"
 		case r.Orders.Next != nil: // there was no time for all schedules
-			text = fmt.Sprintf("held with at most %d preemptions", r.Orders.Preemptions)
+			text = fmt.Sprintf("passed with at most %d preemptions", r.Orders.Preemptions)
 		}
 		if count[text]++; count[text] > count[best] {
 			best = text

@@ -35,8 +35,8 @@ func TestThePageOfRacesHasALineForEachServiceAndTheFirstCounterexample(t *testin
 		t.Fatal(err)
 	}
 	for _, want := range []string{
-		"| lib-1.0 | [a/b#7](https://github.com/a/b/issues/7) | violated: at-most-once | 2 of 2 | 3 | 1.00 s (1.00 s) | 5 of 200 | [below](#lib-10) |\n",
-		"| lib-1.1 | – | held | 2 of 3 | 12 | 1.00 s (2.00 s) | – | – |\n",
+		"| lib-1.0 | [a/b#7](https://github.com/a/b/issues/7) | failed: at-most-once | 2 of 2 | 3 | 1.00 s (1.00 s) | 5 of 200 | [below](#lib-10) |\n",
+		"| lib-1.1 | – | passed | 2 of 3 | 12 | 1.00 s (2.00 s) | – | – |\n",
 		"## lib-1.0\n\n[a/b#7](https://github.com/a/b/issues/7): two requests both insert.\n\n```\n",
 		`INSERT INTO "t_…"`, "Key … was executed twice.",
 	} {

@@ -48,7 +48,7 @@ func (v Verdict) Sentence() string {
 	judged := v.count(Held) + v.count(Violated)
 	switch v.Exit() {
 	case ExitViolated:
-		broken := fmt.Sprintf("%s: VIOLATED: %d of %d judged invariants broken", v.Scenario, v.count(Violated), judged)
+		broken := fmt.Sprintf("%s: FAILED: %d of %d judged invariants broken", v.Scenario, v.count(Violated), judged)
 		if v.Partial {
 			broken += "; partial: a file of the run is cut off, and only what could be read was judged"
 		}
@@ -59,9 +59,9 @@ func (v Verdict) Sentence() string {
 		}
 		return fmt.Sprintf("%s: INCONCLUSIVE: no violation found, but not everything could be checked", v.Scenario)
 	case ExitGate:
-		return fmt.Sprintf("%s: TOO SLOW: all %d judged invariants held, %d latency gate(s) failed", v.Scenario, judged, v.gates(Violated))
+		return fmt.Sprintf("%s: TOO SLOW: all %d judged invariants passed, %d latency gate(s) failed", v.Scenario, judged, v.gates(Violated))
 	}
-	held := fmt.Sprintf("%s: HELD: all %d judged invariants held", v.Scenario, judged)
+	held := fmt.Sprintf("%s: PASSED: all %d judged invariants passed", v.Scenario, judged)
 	if v.Losses != nil {
 		held += fmt.Sprintf("; lost orders, which the scenario allows: %d", len(v.Losses.Orders))
 	}

@@ -26,11 +26,11 @@ const (
 // row is one line of the document's table: a command and its verdict.
 type row struct {
 	command   string
-	verdict   string // held, violated or nothing broken
+	verdict   string // passed, failed or nothing broken
 	invariant string // the violated one
 }
 
-var tableLine = regexp.MustCompile("(?m)^\\| `(idemstorm [^`]+)` \\| (held|nothing broken|violated: ([a-z-]+)) \\|$")
+var tableLine = regexp.MustCompile("(?m)^\\| `(idemstorm [^`]+)` \\| (passed|nothing broken|failed: ([a-z-]+)) \\|$")
 
 func table(t *testing.T) (rows []row) {
 	t.Helper()
@@ -79,10 +79,10 @@ func TestEveryVerdictOnAThirdPartyIsTheOneInTheDocument(t *testing.T) {
 // says reports whether a command ended as the document says, and otherwise what was expected.
 func (r row) says(exit int, out string) (want string, ok bool) {
 	switch r.verdict {
-	case "held":
+	case "passed":
 		return "That is 0", exit == held
-	case "violated":
-		convicted := regexp.MustCompile(`(?m)^✗ ` + r.invariant + ` violated|VIOLATED ` + r.invariant + `:`)
+	case "failed":
+		convicted := regexp.MustCompile(`(?m)^✗ ` + r.invariant + ` failed|FAILED ` + r.invariant + `:`)
 		return "That is 1, by " + r.invariant, exit == violated && convicted.MatchString(out)
 	}
 	return "That is 5, or 0", exit == inconclusive && strings.Contains(out, "no violation found") || exit == held

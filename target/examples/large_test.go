@@ -15,7 +15,7 @@ func init() { everyCommand = true }
 func TestParseServerRefusesARepeatedRequestThatItHasExecuted(t *testing.T) {
 	b := build(t)
 	testbinary.LinkNodeModules(t, filepath.Join(b.root, "target/examples/parse-server"))
-	want := row{verdict: "violated", invariant: "executed-not-refused"}
+	want := row{verdict: "failed", invariant: "executed-not-refused"}
 	for n, command := range []string{"idemstorm run race", "idemstorm explore"} {
 		exit, out := b.run(t, 1000+n, command+" --target target/examples/parse-server/parse.yaml")
 		if expected, ok := want.says(exit, out); !ok {

@@ -352,7 +352,8 @@ func (r *scheduleRun) ended(w connection, step *pgwire.Step, outcome pgwire.Outc
 		r.blocked = nil
 	}
 	r.noteReply(h, fmt.Sprint(outcome.Tags, outcome.Rows, outcome.Code))
-	return r.end(h, schedule.Ended{End: outcome.End.String(), Tags: outcome.Tags, Rows: outcome.Rows, Code: outcome.Code})
+	ended := schedule.Ended{End: outcome.End.String(), Tags: outcome.Tags, Rows: outcome.Rows, Code: outcome.Code}
+	return r.end(h, withValues(ended, step.SQL(), outcome.Row, outcome.Bound))
 }
 
 // end records how a held step ended. If resume is not nil, the end of the answer must be kept back until it is closed. The caller holds mu.

@@ -99,7 +99,7 @@ func JudgeEffects(c effect.Comparison) Judgement {
 	j := Judgement{Assumed: v.assumed, NotChecked: c.NotChecked}
 	for _, id := range effectInvariants {
 		if list := v.violations[id]; len(list) > 0 {
-			j.violate(id, list[0].Sentence)
+			j.violateAs(id, list[0].Sentence, list[0].Expected, list[0].Seen)
 		}
 		j.Open = schedule.AddNew(j.Open, v.doubts[id]...)
 	}

@@ -28,6 +28,13 @@ func (j *Judgement) violate(id, sentence string) {
 	j.Violated = append(j.Violated, schedule.Violation{Invariant: id, Sentence: sentence, Minor: Minor(id)})
 }
 
+// violateAs is violate with what was expected, and what was seen instead.
+func (j *Judgement) violateAs(id, sentence, expected, seen string) {
+	j.violate(id, sentence)
+	last := &j.Violated[len(j.Violated)-1]
+	last.Expected, last.Seen = expected, seen
+}
+
 // Add adds what another judgement says, and this one does not.
 func (j *Judgement) Add(other Judgement) {
 	j.Violated, j.Open = schedule.AddNew(j.Violated, other.Violated...), schedule.AddNew(j.Open, other.Open...)
@@ -70,7 +77,8 @@ func JudgeSchedule(c contract.Contract, controls *effect.Model, f ScheduleFacts)
 			}
 		case id == recovers.ID && f.Recovery <= 0:
 		case found.Status == verdict.Violated:
-			j.violate(id, found.Violations[0].Sentence)
+			first := found.Violations[0]
+			j.violateAs(id, first.Sentence, first.Expected, first.Seen)
 		case found.Status == verdict.Inconclusive && slices.Contains([]string{recovers.ID, someoneSucceeds.ID, always.ID}, id):
 			j.Open = append(j.Open, found.Why)
 		}
@@ -80,6 +88,7 @@ func JudgeSchedule(c contract.Contract, controls *effect.Model, f ScheduleFacts)
 		j.Violated = slices.Insert(j.Violated, 0, schedule.Violation{
 			Invariant: idAtMostOnce, Call: f.Calls[n-1],
 			Sentence: fmt.Sprintf("Key %s was executed %d times at another service: %s.", f.Key, n, kinds),
+			Expected: "at most 1 call that takes effect", Seen: fmt.Sprintf("%d calls: %s", n, kinds),
 		})
 	}
 	if n := len(f.SharedKey); n > 1 {

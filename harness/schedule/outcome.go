@@ -23,6 +23,8 @@ type Violation struct {
 	Minor     bool   `json:"minor,omitempty"`   // it costs no money
 	Lasting   bool   `json:"lasting,omitempty"` // what shows it stays in the database, so that no later schedule is judged by the same rule
 	Call      string `json:"call,omitempty"`    // to another service, if the last such call is what breaks the rule
+	Expected  string `json:"expected,omitempty"`
+	Seen      string `json:"seen,omitempty"` // instead of Expected
 }
 
 // DescribeFirstViolations says which rules an outcome was the first to break, and that they are not judged any more. by names the schedule.

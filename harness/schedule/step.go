@@ -62,6 +62,15 @@ type Ended struct {
 	Tags []string `json:"tags,omitempty"`
 	Rows int64    `json:"rows"`
 	Code string   `json:"code,omitempty"` // SQLSTATE
+
+	Read  *Values `json:"read,omitempty"`  // of the first row that it returned
+	Wrote *Values `json:"wrote,omitempty"` // what an UPDATE has set to a constant or a parameter
+}
+
+// Values are the numbers and short words of one row. They have the form of a table, whose columns redaction reads.
+type Values struct {
+	Columns []string   `json:"columns"`
+	Rows    [][]string `json:"rows"`
 }
 
 // Answer is what an actor got in the end.

@@ -13,6 +13,9 @@ type answer struct {
 	outcome Outcome
 	stmt    uint32 // the id of a prepared statement
 	file    bool   // the server has asked for a file of the client
+
+	keepsRow  bool
+	described []column
 }
 
 // part is what the next packet belongs to.
@@ -32,6 +35,9 @@ func (a *answer) read(p []byte) (complete bool) {
 	case first:
 		a.first(p)
 	case definitions:
+		if a.keepsRow {
+			a.described = append(a.described, readColumn(p))
+		}
 		if a.columns--; a.columns == 0 {
 			if a.part = marker; a.shorter {
 				a.next()
@@ -51,6 +57,9 @@ func (a *answer) read(p []byte) (complete bool) {
 			affected, status := readEnd(p, a.shorter)
 			a.end(affected, status)
 		default:
+			if a.keepsRow {
+				a.keepRow(p)
+			}
 			a.outcome.Rows++
 		}
 	}
@@ -93,7 +102,7 @@ func (a *answer) first(p []byte) {
 		a.file = true
 	default:
 		count, _ := length(p)
-		a.part, a.columns, a.after = definitions, int(count), rows
+		a.part, a.columns, a.after, a.described = definitions, int(count), rows, nil
 	}
 }
 

@@ -38,6 +38,8 @@ type Outcome struct {
 	Rows     int64  // rows returned
 	InTx     bool   // a transaction is open afterwards
 	manual   bool   // see Step.Manual
+
+	Row []wire.Value // the first one that was returned; it may hold secrets
 }
 
 // errorTexts are the errors that Fail words as the server does: SQLSTATE and text by code.

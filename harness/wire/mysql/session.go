@@ -173,6 +173,7 @@ func (s *session) take(next message) bool {
 		e.step.Manual = s.manual
 		s.conn.Proxy.Count.Statements.Add(1)
 		if e.controller = s.proxy.Controller(); e.controller != nil {
+			e.answer.keepsRow = true
 			if sent, over := s.decide(e, next.raw); sent || over {
 				return !over
 			}

@@ -24,6 +24,8 @@ type answerReader struct {
 	cut func(*exchange)
 	// write passes bytes to the client.
 	write func([]byte) error
+	// values is nil without Options.Params.
+	values *valueReader
 	// writing is locked while a message is on its way to the client, so that the
 	// proxy's own messages go between two of the database's.
 	writing sync.Mutex
@@ -156,6 +158,9 @@ func (a *answerReader) message(e *exchange, part []byte) (ended, drop bool) {
 	a.withheld = e.withhold
 	if e.unread {
 		return false, true
+	}
+	if a.values != nil && e.step != nil && !e.complete {
+		a.values.read(e, kind, body)
 	}
 	if isRead(kind) {
 		ended = e.read(kind, body)

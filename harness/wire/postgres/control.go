@@ -30,6 +30,11 @@ type Outcome struct {
 	Code     string   // SQLSTATE of the first error; empty if there was none
 	Message  string   // of that error
 	TxStatus byte     // after the step; 0 when no ReadyForQuery belongs to it
+
+	// With Options.Params: the first row of the answer, and the parameters of a step of one statement. Of binary values,
+	// only booleans, numbers and texts are known. They may hold secrets.
+	Row   []wire.Value
+	Bound []string
 }
 
 // ChangedRows tells from its command tag whether a statement changed rows. The tag of a SELECT does not show what a WITH before it wrote.

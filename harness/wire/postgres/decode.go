@@ -11,6 +11,9 @@ import (
 type op struct {
 	kind byte
 	undo func()
+
+	statement Statement // that is described or executed
+	formats   []int16   // of the rows of an Execute
 }
 
 // stepData is what a step's bytes say.
@@ -27,10 +30,13 @@ type decoder struct {
 	keepParams bool
 	prepared   map[string]Statement
 	portals    map[string]Statement // they end with their transaction
+	formats    map[string][]int16   // of their rows, with keepParams
 }
 
 func newDecoder(keepParams bool) *decoder {
-	return &decoder{keepParams: keepParams, prepared: map[string]Statement{}, portals: map[string]Statement{}}
+	return &decoder{
+		keepParams: keepParams, prepared: map[string]Statement{}, portals: map[string]Statement{}, formats: map[string][]int16{},
+	}
 }
 
 // decode reads a step of the itemReader, which holds whole messages.
@@ -52,6 +58,7 @@ func (d *decoder) decode(step []byte) *stepData {
 
 func (d *decoder) message(out *stepData, kind byte, body []byte) {
 	var undo func()
+	answered := op{kind: kind}
 	switch kind {
 	case 'Q':
 		out.kind = Query
@@ -83,6 +90,7 @@ func (d *decoder) message(out *stepData, kind byte, body []byte) {
 			statement.Name, statement.Portal = m.PreparedStatement, m.DestinationPortal
 			if d.keepParams {
 				statement.Params = params(&m)
+				d.formats[m.DestinationPortal] = m.ResultFormatCodes
 			}
 			undo = restore(d.portals, m.DestinationPortal)
 			d.portals[m.DestinationPortal] = statement
@@ -103,12 +111,20 @@ func (d *decoder) message(out *stepData, kind byte, body []byte) {
 			statement := d.portals[m.Portal]
 			statement.Portal = m.Portal
 			out.executes = append(out.executes, statement)
+			answered.statement, answered.formats = statement, d.formats[m.Portal]
 		}
 	case 'D':
+		var m pgproto3.Describe
+		if d.keepParams && m.Decode(body) == nil {
+			if answered.statement = d.portals[m.Name]; m.ObjectType == 'S' {
+				answered.statement = d.prepared[m.Name]
+			}
+		}
 	default:
 		return
 	}
-	out.ops = append(out.ops, op{kind, undo})
+	answered.undo = undo
+	out.ops = append(out.ops, answered)
 }
 
 // params copies the values, which share their memory with the step. One format code

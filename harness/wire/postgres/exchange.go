@@ -15,6 +15,7 @@ type exchange struct {
 	controller Controller
 	ops        []op
 	next       int // the first of ops that is not answered yet
+	rows       int // so far, if values are read
 
 	// ready says that ReadyForQuery ends the answer; otherwise the last op does.
 	ready atomic.Bool

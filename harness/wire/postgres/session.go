@@ -58,6 +58,9 @@ func newSession(p *Proxy, c *wire.Conn, first startup) *session {
 		_, err := c.Down.Write(p)
 		return err
 	}}
+	if p.opts.Params {
+		s.answers.values = newValueReader()
+	}
 	startup := newExchange(nil, nil)
 	startup.ready.Store(true)
 	s.expect(startup)
@@ -222,5 +225,6 @@ func (s *session) finishStep() {
 	s.tx, s.dirty, s.skipping = e.outcome.TxStatus, false, false
 	if s.tx == 'I' {
 		clear(s.decoder.portals)
+		clear(s.decoder.formats)
 	}
 }

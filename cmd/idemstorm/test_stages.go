@@ -149,7 +149,7 @@ func (t *tester) tryCrashPoints(ctx context.Context, dir string, stage *reports.
 		return err
 	}
 	result, err := x.Crash(ctx, harness.CrashOptions{
-		First: !t.all && !t.expectsFindings(stage.Name),
+		First: !t.all && !t.expectsFindings(stage.Name), ByClass: true,
 		Progress: func(_, of int) {
 			stage.Points = of
 			t.show.Add(1)

@@ -91,6 +91,7 @@ type CrashPlan struct {
 	Class    func(Attempt) string
 	OneByOne bool // each key settles before the next fault: no second server could settle it meanwhile
 	Every    bool // a long request gets all its crash points, also after a violation and however long they take
+	ByClass  bool // a fault that needs a restart strikes only once between two durable effects
 	Progress func(done, of int)
 }
 
@@ -102,8 +103,8 @@ func (s *Stage) Crash(ctx context.Context, scenario Scenario, plan CrashPlan) (s
 	c.result = schedule.CrashResult{Name: scenario.Name, Actors: scenario.Names()}
 	began := time.Now()
 	run := c.all
-	if s.Long() {
-		run = c.byClass
+	if s.Long() || plan.ByClass {
+		run, c.plan.Every = c.byClass, plan.Every || !s.Long()
 	}
 	err := run(ctx)
 	slices.SortStableFunc(c.result.Points, func(a, b schedule.CrashPoint) int { return a.Step - b.Step })
@@ -123,6 +124,8 @@ type crash struct {
 	result schedule.CrashResult
 }
 
+const noStepToFailAt = "the request was answered without a statement, so there is no step to fail at"
+
 // settling bounds how many keys settle at once while the next fault is injected.
 const settling = 4
 
@@ -136,7 +139,7 @@ func (c *crash) all(stopped context.Context) error {
 	}
 	c.result.Steps = steps
 	if len(steps) == 0 {
-		c.open("the request was answered without a statement, so there is no step to fail at")
+		c.open(noStepToFailAt)
 	}
 	for _, fault := range c.plan.Faults {
 		for _, step := range steps {

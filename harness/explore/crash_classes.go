@@ -67,14 +67,21 @@ func planRounds(steps []namedStep, faults []Fault) (plan [rounds][]plannedPoint,
 	return plan, same
 }
 
-// byClass is all for a long request.
+// byClass runs the crash points in rounds.
 func (c *crash) byClass(stopped context.Context) error {
 	ctx, began := context.WithoutCancel(stopped), time.Now()
 	if err := c.nameSteps(ctx); err != nil {
 		return err
 	}
 	plan, same := planRounds(c.named, c.plan.Faults)
-	points, r := slices.Concat(plan[:]...), &c.result
+	r := &c.result
+	if restarts := func(p plannedPoint) bool { return p.fault.Strike != nil }; c.plan.ByClass {
+		if slices.ContainsFunc(plan[restRound], restarts) {
+			r.Notes = append(r.Notes, "PostgreSQL was killed once between any two durable effects")
+		}
+		plan[restRound] = slices.DeleteFunc(plan[restRound], restarts)
+	}
+	points := slices.Concat(plan[:]...)
 	if c.points = len(points); !c.plan.Every {
 		c.points -= len(plan[restRound]) // these only fill the time that is left
 	}
@@ -124,6 +131,9 @@ func (c *crash) nameSteps(ctx context.Context) error {
 		once := func(s namedStep) bool { return count[s.name] == 1 }
 		stable = try > 0 && !slices.ContainsFunc(both, func(s namedStep) bool { return s.durable && once(s) })
 		before, c.named = now, slices.DeleteFunc(slices.Clone(now), once)
+	}
+	if len(before) == 0 {
+		c.open(noStepToFailAt)
 	}
 	if !stable {
 		c.open("the request did not have the same durable effects twice in a row when nothing failed")

@@ -29,6 +29,7 @@ type CrashOptions struct {
 	Replayed bool     // strikes the duplicate of a completed request, instead of a first request
 	Cross    bool     // a duplicate runs at the same time
 	Every    bool     // see explore.CrashPlan
+	ByClass  bool     // see explore.CrashPlan; ignored if effects may lie outside the steps
 	Progress func(done, of int)
 }
 
@@ -108,6 +109,7 @@ func (x *Exploration) Crash(ctx context.Context, o CrashOptions) (schedule.Crash
 	var stuck atomic.Bool // a key had no final answer in time: the verdict is known, so the other keys get less time
 	result, err := x.stage.Crash(ctx, scenario, explore.CrashPlan{
 		Faults: faults, First: o.First, Every: o.Every, Class: x.retryClient().Class, Progress: o.Progress,
+		ByClass:  o.ByClass && x.stepsShowEffects(),
 		OneByOne: len(x.bed.Replicas) == 1 || len(x.judge.Always) > 0 || x.countsCalls() || x.observer.Active(),
 		Judge: func(ctx context.Context, c explore.Case, plays []explore.Play, beside explore.SideEffects) (schedule.Outcome, error) {
 			beside.Plays = first.get(c.Key)
@@ -159,6 +161,15 @@ func (x *Exploration) Crash(ctx context.Context, o CrashOptions) (schedule.Crash
 		result.Notes = append(result.Notes, "the server is also connected to "+service.Listed(x.stores)+": nothing failed there")
 	}
 	return result, err
+}
+
+// stepsShowEffects reports whether each effect that is judged is made by a step. A line in a file is not.
+func (x *Exploration) stepsShowEffects() bool {
+	t := x.bed.Target
+	outside := func(source string) bool {
+		return source == target.SourceFile || source == target.SourceCommand || source == target.SourceHTTP
+	}
+	return len(t.UncapturedStores()) == 0 && !slices.ContainsFunc(t.Evidence.Sources(), outside)
 }
 
 // judgePoint judges a crash point whose key has settled. It returns explore.ErrRepeat to have a difference confirmed.
@@ -279,13 +290,8 @@ const (
 // disturb the next request.
 func (x *Exploration) warmAgain(ctx context.Context) error { return x.warmClients(ctx, x.clients) }
 
-// warmStruck is warmAgain after a fault of the first server. Long requests are too expensive to send to the others too.
-func (x *Exploration) warmStruck(ctx context.Context) error {
-	if x.stage.Long() {
-		return x.warmClients(ctx, x.clients[:1])
-	}
-	return x.warmAgain(ctx)
-}
+// warmStruck is warmAgain after a fault of the first server.
+func (x *Exploration) warmStruck(ctx context.Context) error { return x.warmClients(ctx, x.clients[:1]) }
 
 func (x *Exploration) warmClients(ctx context.Context, clients []*explore.Client) (err error) {
 	tick := time.NewTicker(warmAgainEvery)

@@ -10,6 +10,8 @@ import (
 	"os/signal"
 	"strings"
 	"syscall"
+
+	"github.com/idemstorm/idemstorm/harness/testbed"
 )
 
 func main() {
@@ -20,7 +22,7 @@ func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), ending...)
 	root := newRootCommand()
 	root.SetOut(screen{os.Stdout, terminal().Color})
-	err := root.ExecuteContext(ctx)
+	err := root.ExecuteContext(testbed.WithCopies(withWaitsShown(ctx, root)))
 	stop()
 	os.Exit(report(err))
 }

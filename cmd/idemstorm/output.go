@@ -46,7 +46,7 @@ func terminal() reports.Terminal { return reports.DetectTerminal(os.Stdout, os.G
 // newProgress shows progress on stderr: bars on a terminal that can redraw, plain lines elsewhere.
 func newProgress(quiet bool) *progress.Progress {
 	redraws := term.IsTerminal(int(os.Stderr.Fd())) && os.Getenv("TERM") != "dumb"
-	return progress.New(os.Stderr, progress.Options{Terminal: redraws, Quiet: quiet})
+	return progress.New(os.Stderr, progress.Options{Terminal: redraws, Quiet: quiet, Waits: waits})
 }
 
 // progressWriter returns a writer to stdout that keeps the progress bars below its lines.

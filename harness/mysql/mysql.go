@@ -33,6 +33,8 @@ const Name = "idemstorm"
 // Server is a running server. Stop deletes its data.
 type Server struct {
 	folder   *tempdir.Folder
+	program  string
+	log      string
 	port     int
 	password string
 	proc     *process.Process
@@ -40,7 +42,7 @@ type Server struct {
 
 // Start creates an empty database, and returns when the server answers. The server's output goes to the file log.
 func Start(ctx context.Context, log string) (s *Server, err error) {
-	s = &Server{password: rand.Text()}
+	s = &Server{password: rand.Text(), log: log}
 	ctx, cancel := context.WithTimeout(ctx, readyWithin)
 	defer cancel()
 	defer func() {
@@ -54,21 +56,24 @@ func Start(ctx context.Context, log string) (s *Server, err error) {
 	if s.port, err = loopback.FreePort(); err != nil {
 		return s, fmt.Errorf("find a port for mysql: %w", err)
 	}
-	server, err := s.install(ctx)
-	if err != nil {
+	if s.program, err = s.install(ctx); err != nil {
 		return s, err
 	}
+	return s, s.run(ctx, fmt.Sprintf("CREATE DATABASE %[1]s;\nCREATE USER %[1]s@'%%' IDENTIFIED BY '%[2]s';\nGRANT ALL ON *.* TO %[1]s@'%%';\n", Name, s.password))
+}
+
+// run starts the process, which executes some statements first.
+func (s *Server) run(ctx context.Context, statements string) (err error) {
 	begin := filepath.Join(s.folder.Path, "begin.sql")
-	statements := fmt.Sprintf("CREATE DATABASE %[1]s;\nCREATE USER %[1]s@'%%' IDENTIFIED BY '%[2]s';\nGRANT ALL ON *.* TO %[1]s@'%%';\n", Name, s.password)
 	if err := os.WriteFile(begin, []byte(statements), 0o600); err != nil {
-		return s, err
+		return err
 	}
 	certificate := filepath.Join(s.folder.Path, "tls.pem") // clients may require TLS
 	if err := selfsigned.Write(certificate); err != nil {
-		return s, err
+		return err
 	}
 	// Nobody keeps this data: the server does not wait for the disk. Nothing but a deadlock ends a lock's wait.
-	s.proc, err = process.Start(process.Spec{Path: server, Log: log, Args: append(s.common(),
+	s.proc, err = process.Start(process.Spec{Path: s.program, Log: s.log, Args: append(s.common(),
 		"--port="+strconv.Itoa(s.port), "--bind-address="+loopback.Host, "--socket="+filepath.Join(s.folder.Path, "s"), "--init-file="+begin,
 		"--loose-mysqlx=OFF", // MySQL's X Plugin ignores --bind-address; "loose" lets MariaDB skip the option
 		"--character-set-server=utf8mb4", "--ssl-cert="+certificate, "--ssl-key="+certificate,
@@ -78,12 +83,12 @@ func Start(ctx context.Context, log string) (s *Server, err error) {
 		"--loose-gtid-mode=OFF", "--loose-enforce-gtid-consistency=OFF", // with them, MySQL refuses some statements
 		"--innodb-flush-log-at-trx-commit=0", "--innodb-lock-wait-timeout=3600", "--innodb-buffer-pool-size=64M", "--skip-name-resolve")})
 	if err != nil {
-		return s, err
+		return err
 	}
 	if err := process.Poll(ctx, s.proc.Exited(), func() bool { return s.answers(ctx) }); err != nil {
-		return s, fmt.Errorf("start mysql: %w: %s", err, process.End(log))
+		return fmt.Errorf("start mysql: %w: %s", err, process.End(s.log))
 	}
-	return s, nil
+	return nil
 }
 
 func (s *Server) data() string { return filepath.Join(s.folder.Path, "data") }

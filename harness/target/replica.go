@@ -242,6 +242,7 @@ func (r *Replica) startProcess(ctx context.Context) error {
 	if r.target.Start.Ready == notReady {
 		return nil
 	}
+	defer process.Wait{For: "the start of " + r.Name(), LastLine: process.LastLineOf(r.log)}.Begin(ctx)()
 	ctx, cancel := context.WithTimeout(ctx, readyWithin)
 	defer cancel()
 	s := r.target.Start

@@ -6,6 +6,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"io"
 	"maps"
 	"net/http"
 	"os"
@@ -196,7 +197,16 @@ func (t Target) runCommand(ctx context.Context, a Addresses, words []string, val
 	cmd.Dir = t.path(t.Start.Dir)
 	cmd.Env = append(os.Environ(), t.processEnv(a, fields)...)
 	var stdout, stderr bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &stdout, &stderr
+	var shown process.Output
+	cmd.Stdout, cmd.Stderr = &stdout, io.MultiWriter(&stderr, &shown)
+	name := filepath.Base(filled[0])
+	switch {
+	case slices.Equal(words, t.Schema.Command): // other commands print tokens or rows
+		name, cmd.Stdout = "schema.command", io.MultiWriter(&stdout, &shown)
+	case slices.Equal(words, t.Seed.Command):
+		name = "seed.command"
+	}
+	defer process.Wait{For: name, LastLine: shown.LastLine}.Begin(ctx)()
 	err = process.Run(cmd)
 	out := stdout.Bytes()
 	if err != nil {

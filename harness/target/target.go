@@ -145,6 +145,8 @@ type Schema struct {
 	File    string   `yaml:"file"` // SQL file, dump, or folder or glob of migrations
 	SQL     string   `yaml:"sql"`
 	Command []string `yaml:"command"` // runs with the server's environment
+
+	EachTime bool `yaml:"each_time"` // run command and seed for each database, instead of copying the first one
 }
 
 // Admin is how a running server process is reconfigured: each path takes a JSON object by PUT.

@@ -3,6 +3,9 @@ package testbed
 import (
 	"context"
 	"errors"
+	"fmt"
+	"strings"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 
@@ -11,16 +14,51 @@ import (
 	pgwire "github.com/idemstorm/idemstorm/harness/wire/postgres"
 )
 
-// migrateAndSeed creates the tables and the users. Commands of the team reach PostgreSQL through a proxy, because they may insist on TLS like the service.
-func (b *Testbed) migrateAndSeed(ctx context.Context) (accounts target.Accounts, err error) {
-	addresses, binDir := b.addresses, ""
-	if b.Database.Cluster != nil {
-		binDir = b.Database.Cluster.BinDir()
+// tokensLast is how long the users of a seed are used again. Their tokens may expire.
+const tokensLast = 5 * time.Minute
+
+// migrateAndSeed creates the tables and the users.
+func (b *Testbed) migrateAndSeed(ctx context.Context) (target.Accounts, error) {
+	seed := b.Target.Seed.Command
+	if len(seed) == 0 {
+		return b.migrate(ctx)
 	}
-	if err := b.Target.LoadSchema(ctx, addresses, binDir); err != nil {
-		return accounts, err
+	p, name := b.options.Population, strings.Join(seed, " ")
+	name = strings.NewReplacer(
+		"{{users}}", fmt.Sprint(p.Users), "{{positions}}", fmt.Sprint(p.Positions), "{{cash}}", p.Cash, "{{seed}}", fmt.Sprint(p.Seed),
+	).Replace(name)
+	return b.fill(ctx, filling{name: "seed " + name, lasts: tokensLast, run: func(ctx context.Context) (target.Accounts, error) {
+		if _, err := b.migrate(ctx); err != nil {
+			return target.Accounts{}, err
+		}
+		only := b.Target
+		only.Schema = target.Schema{}
+		return b.runCommands(ctx, only)
+	}})
+}
+
+// migrate creates the tables, and returns the users that the target file lists.
+func (b *Testbed) migrate(ctx context.Context) (target.Accounts, error) {
+	if len(b.Target.Schema.Command) == 0 {
+		binDir := ""
+		if b.Database.Cluster != nil {
+			binDir = b.Database.Cluster.BinDir()
+		}
+		return b.Target.ListedAccounts(), b.Target.LoadSchema(ctx, b.addresses, binDir)
 	}
-	if t := b.Target; b.Database.Addr != "" && len(t.Schema.Command)+len(t.Seed.Command) > 0 {
+	only := b.Target
+	only.Seed = target.Command{}
+	_, err := b.fill(ctx, filling{name: "schema", run: func(ctx context.Context) (target.Accounts, error) {
+		return b.runCommands(ctx, only)
+	}})
+	return b.Target.ListedAccounts(), err
+}
+
+// runCommands runs schema.command and seed.command. They reach PostgreSQL through a proxy, because they may insist on
+// TLS like the service.
+func (b *Testbed) runCommands(ctx context.Context, t target.Target) (accounts target.Accounts, err error) {
+	addresses := b.addresses
+	if b.Database.Addr != "" {
 		proxy, failed := pgwire.Listen(pgwire.Options{Upstream: b.Database.Addr})
 		if failed != nil {
 			return accounts, failed
@@ -30,9 +68,7 @@ func (b *Testbed) migrateAndSeed(ctx context.Context) (accounts target.Accounts,
 			return accounts, err
 		}
 	}
-	rest := b.Target
-	rest.Schema.File, rest.Schema.SQL = "", "" // loaded above
-	return rest.Prepare(ctx, addresses, b.options.Population, b.execute(ctx))
+	return t.Prepare(ctx, addresses, b.options.Population, b.execute(ctx))
 }
 
 // execute returns a function that runs SQL in the target's database.

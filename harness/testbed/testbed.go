@@ -4,8 +4,6 @@ package testbed
 
 import (
 	"context"
-	"crypto/rand"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"maps"
@@ -146,9 +144,10 @@ func Prepare(ctx context.Context, o Options) (b *Testbed, err error) {
 			return b, fmt.Errorf("find the path of idemstorm: %w", err)
 		}
 	}
-	secret := make([]byte, 16)
-	_, _ = rand.Read(secret) // never fails
-	b.addresses.Secret = hex.EncodeToString(secret)
+	b.addresses.Secret = newSecret()
+	if c := b.copiesFor(ctx); c != nil {
+		b.addresses.Secret = c.secret
+	}
 	if o.Target.Running() {
 		b.addresses.Database = o.Target.Database.URL
 		err = b.openProxy()

@@ -13,12 +13,14 @@ type barDisplay struct {
 	all   *mpb.Progress
 	bar   *mpb.Bar
 	total int64
+	waits *Waits // may be nil
 }
 
 // begin creates the container with the first bar, so that close has nothing to wait for if there were no phases.
 func (b *barDisplay) begin(name string, total int64) {
 	if b.all == nil {
 		b.all = mpb.New(mpb.WithOutput(b.w), mpb.WithAutoRefresh())
+		b.waits.showAbove(b.all)
 	}
 	b.total = total
 	title := mpb.PrependDecorators(decor.Name(name, decor.WCSyncSpaceR))
@@ -55,6 +57,7 @@ func (b *barDisplay) end(done int64) {
 // close waits for the last drawing; the next phase begins a container of its own.
 func (b *barDisplay) close() {
 	if b.all != nil {
+		b.waits.showAbove(nil)
 		b.all.Wait()
 		b.all = nil
 	}

@@ -18,6 +18,7 @@ type Options struct {
 	Quiet    bool          // nothing at all
 	Every    time.Duration // between plain lines; 0 is five seconds
 	Events   func(Event)   // takes everything as data instead of the writer; nil writes
+	Waits    *Waits        // writes to the same terminal, and must stay above the bars; may be nil
 }
 
 // Progress follows one phase after another. Add may be called from many goroutines and costs one atomic addition; Phase and
@@ -47,7 +48,7 @@ func New(w io.Writer, o Options) *Progress {
 	case o.Events != nil:
 		p.show = &events{to: o.Events, now: time.Now}
 	case o.Terminal:
-		p.show, p.every = &barDisplay{w: w}, 100*time.Millisecond
+		p.show, p.every = &barDisplay{w: w, waits: o.Waits}, 100*time.Millisecond
 	default:
 		p.show = &lines{w: w, now: time.Now}
 	}

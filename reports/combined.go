@@ -36,6 +36,8 @@ type Stage struct {
 	Crashes   *schedule.CrashResult
 	Points    int // how many crash points there are
 	Run       *verdict.Run
+	Varied    *verdict.Variations
+	Reproduce string // the command for a result that names none
 }
 
 // Exit is the exit code. It is 0 only if each stage that is not left out has finished, and each finding is accepted.
@@ -84,12 +86,13 @@ func (c Combined) view() combinedView {
 	for _, group := range notJudged(runs...) {
 		v.Coverage = append(v.Coverage, "Not checked: "+group.String())
 	}
-	open := !slices.ContainsFunc(v.Rows, stageRow.HasReport)
+	failed := len(v.Findings) > 0 && v.Findings[0].Accepted == ""
+	open := !slices.ContainsFunc(v.Rows, func(r stageRow) bool { return r.HasReport() || r.Varied != nil && r.Varied.Counted > 0 })
 	for _, row := range v.Rows {
 		for _, why := range row.Reasons {
 			v.Reasons = append(v.Reasons, row.Name+": "+why)
 		}
-		if row.NotRun != "" {
+		if row.NotRun != "" && !(row.LeftOut && failed) {
 			v.NotRun = addLeftOut(v.NotRun, row.Name, row.NotRun)
 		}
 		open = open || row.Status == verdict.Inconclusive || row.NotRun != "" && !row.LeftOut
@@ -98,7 +101,7 @@ func (c Combined) view() combinedView {
 		}
 	}
 	switch {
-	case len(v.Findings) > 0 && v.Findings[0].Accepted == "":
+	case failed:
 		v.Exit, v.Title = verdict.ExitViolated, v.Findings[0].Title
 	case open:
 		v.Exit, v.Title = verdict.ExitInconclusive, "Not every stage could finish"
@@ -142,6 +145,10 @@ func newStageRow(s Stage, accepted []target.Accepted) stageRow {
 		l := newLead(*s.Run)
 		exit, row.Findings, row.Reasons, row.Coverage = l.Exit, runFindings(*s.Run), l.Reasons, l.Coverage
 		row.Tried = plural(s.Run.Counts.Keys, "key", "keys") + ", " + plural(s.Run.Counts.Attempts, "request", "requests")
+	case s.Varied != nil:
+		r := *s.Varied
+		exit, row.Findings, row.Reasons, row.Coverage = verdict.ExitHeld, variationFindings(r, s.Reproduce), r.Open, coverage(nil, r.NotChecked)
+		row.Tried = fmt.Sprintf("%d of %s counted", r.Counted, countOf(len(r.Tried), "variation", "variations"))
 	case s.Fits:
 		exit, row.Tried = verdict.ExitHeld, "the target file fits the service"
 	}
@@ -150,7 +157,7 @@ func newStageRow(s Stage, accepted []target.Accepted) stageRow {
 	}
 	for i := range row.Findings {
 		f := &row.Findings[i]
-		f.Stages, f.Accepted = []string{s.Name}, acceptance(accepted, s.Name, f.Checks)
+		f.Stages, f.Accepted, f.HasReport = []string{s.Name}, acceptance(accepted, s.Name, f.Checks), row.HasReport()
 	}
 	switch {
 	case slices.ContainsFunc(row.Findings, func(f stageFinding) bool { return f.Accepted == "" }):
@@ -159,6 +166,7 @@ func newStageRow(s Stage, accepted []target.Accepted) stageRow {
 		row.Status = verdict.Inconclusive
 	case len(row.Findings) > 0:
 		row.Word = "accepted"
+	case s.Varied != nil && s.Varied.Counted == 0: // its coverage says why
 	default:
 		row.Status = verdict.Held
 	}
@@ -198,8 +206,11 @@ func (v combinedView) moreTime() string {
 			more = append(more, "the rest of "+row.Name)
 		}
 	}
-	if len(more) == 0 {
+	switch {
+	case v.Exit == verdict.ExitViolated: // the finding comes first
+		return ""
+	case len(more) == 0:
 		return "More time would add nothing."
 	}
-	return fmt.Sprintf("More time would add: %s. Try --time %dm.", strings.Join(more, ", "), int(3*v.Budget.Minutes())+1)
+	return fmt.Sprintf("More time would add: %s. Try --time %dm.", strings.Join(more, ", "), int(3*max(v.Budget, v.Took).Minutes())+1)
 }

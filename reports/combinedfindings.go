@@ -22,6 +22,7 @@ type stageFinding struct {
 	Reproduce       string
 	Accepted        string // the reason
 	Schedule        *scheduleView
+	HasReport       bool // its first stage has a page
 }
 
 func (f stageFinding) sameAs(g stageFinding) bool {
@@ -104,6 +105,24 @@ func runFindings(run verdict.Run) (list []stageFinding) {
 			v := schedule.Violation{Invariant: f.Invariant, Sentence: newViolation(f).Sentence}
 			list = addOutcome(list, schedule.Outcome{Violated: []schedule.Violation{v}}, run.Reproduce)
 		}
+	}
+	return list
+}
+
+// variationFindings has one finding for each check that fails. Several values that are not compared are one mistake.
+func variationFindings(r verdict.Variations, command string) (list []stageFinding) {
+	for _, v := range r.Tried {
+		if v.Violation == nil {
+			continue
+		}
+		at := slices.IndexFunc(list, func(f stageFinding) bool { return f.Checks[0] == v.Invariant })
+		if at >= 0 && v.Invariant != "at-most-once" {
+			continue
+		}
+		list = append(list, stageFinding{
+			Checks: []string{v.Invariant}, Title: titles[v.Invariant], Sentence: v.Violation.Sentence,
+			Expected: v.Violation.Expected, Found: v.Violation.Seen, Cause: v.Cause, Reproduce: command,
+		})
 	}
 	return list
 }

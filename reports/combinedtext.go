@@ -25,7 +25,9 @@ func (c Combined) WriteLastStage(w io.Writer, t Terminal) error {
 func (c Combined) WriteSummary(w io.Writer, t Terminal, report string) error {
 	v, p, end := c.view(), t.printer(), t.printer()
 	end.line("")
-	end.paragraph(plain, "", v.MoreTime)
+	if v.MoreTime != "" {
+		end.paragraph(plain, "", v.MoreTime)
+	}
 	end.line(end.styleText(exitStyle(v.Exit), fmt.Sprintf("%s %s in %.0f s: %s", v.Glyph, capitalize(v.Word), v.Took.Seconds(), v.Title)))
 	end.line("Report: " + report)
 
@@ -62,7 +64,9 @@ func (c Combined) WriteSummary(w io.Writer, t Terminal, report string) error {
 		note(faint, "Not run: ", group.String())
 	}
 	for _, line := range v.Coverage {
-		note(faint, "", line)
+		if v.Exit != verdict.ExitViolated { // otherwise they would push the finding away
+			note(faint, "", line)
+		}
 	}
 	if omitted > 0 {
 		p.line("The report has " + countOf(omitted, "more entry.", "more entries."))

@@ -36,7 +36,7 @@ var layers = [][]string{
 	{"harness/internal/service"},
 	{"harness/internal/observe"},
 	{"harness/internal/run", "harness/internal/exploration"},
-	{"harness/internal/preflight"},
+	{"harness/internal/preflight", "harness/internal/variation"},
 	{"harness"},
 	{"harness/subject", "harness/bench/claim", "harness/conformance", "harness/idemtest", "harness/trials", "harness/workers"},
 	{"cmd/idemstorm"},

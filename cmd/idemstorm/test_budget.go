@@ -16,7 +16,8 @@ import (
 	"github.com/idemstorm/idemstorm/reports/progress"
 )
 
-// The time of a test without --time. The check measures the service: each stage starts it again, and so does each kill.
+// The time of a test without --time. The searches for orders have no end of their own, so they share a budget that
+// follows from the time of the check. All other stages end by themselves, and get up to mostBudget.
 const (
 	leastBudget     = 2 * time.Minute
 	mostBudget      = 15 * time.Minute
@@ -33,7 +34,13 @@ type tester struct {
 	stdout   io.Writer
 	show     *progress.Progress
 	postgres *testbed.Postgres // of the check and the scenarios
-	deadline time.Time
+	deadline time.Time         // of all stages
+	planned  time.Time         // end of the budget; before the deadline, unless --time is given
+}
+
+// searchTime is the share of the budget for a search for orders.
+func (t *tester) searchTime() time.Duration {
+	return min(max(time.Until(t.planned), leastBudget/2), time.Until(t.deadline)) / 3
 }
 
 // run runs the stages in their order. The first is the check, and only its error is returned: it ends the test.
@@ -41,8 +48,8 @@ func (t *tester) run(ctx context.Context, stages []testStage) (result reports.Co
 	began, stopped := time.Now(), ""
 	t.show = newProgress(!term.IsTerminal(int(os.Stderr.Fd()))) // a log gets one line for each stage
 	result = reports.Combined{Name: t.target.Name, Target: t.file, Accept: t.target.Accept, Budget: cmp.Or(t.budget, mostBudget)}
+	t.deadline = began.Add(result.Budget)
 	for i, planned := range stages {
-		t.deadline = began.Add(result.Budget)
 		stage := reports.Stage{Name: planned.name}
 		switch {
 		case planned.leftOut != "":
@@ -64,6 +71,7 @@ func (t *tester) run(ctx context.Context, stages []testStage) (result reports.Co
 		}
 		if i == 0 {
 			result.Budget = cmp.Or(t.budget, measuredBudget(stage.Took))
+			t.planned = began.Add(result.Budget)
 		}
 		switch {
 		case i == 0 && !stage.Fits && !stage.OutOfTime:

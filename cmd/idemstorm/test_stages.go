@@ -11,6 +11,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness"
 	"github.com/idemstorm/idemstorm/harness/explore"
+	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/verdict"
 	"github.com/idemstorm/idemstorm/reports"
@@ -25,6 +26,18 @@ type testStage struct {
 	leftOut string  // why it is no part of this test
 }
 
+// firstStages find the most mistakes in a second, as `make mistakes` counts them. The orders come before
+// the scenarios, because their findings have the steps that conflict.
+var firstStages = []string{"check", "pair", "explore", "answers", "variations", "race", "crash-points"}
+
+func (s testStage) rank() int {
+	at := slices.IndexFunc(firstStages, func(name string) bool { return s.name == name || strings.HasPrefix(s.name, name+"-") })
+	if at < 0 {
+		return len(firstStages)
+	}
+	return at
+}
+
 // plan lists the stages, the most productive first.
 func (t *tester) plan() ([]testStage, error) {
 	general, err := scenarios.General(t.target)
@@ -35,19 +48,23 @@ func (t *tester) plan() ([]testStage, error) {
 	if t.target.Running() {
 		unexplored = "the service runs already; write start instead of url"
 	}
-	stages := []testStage{
-		{name: "check", run: t.checkTarget},
+	stages := slices.Concat([]testStage{{name: "check", run: t.checkTarget}}, t.pairStages(unexplored), []testStage{
 		{name: "explore", run: t.tryOrders, leftOut: unexplored},
 		{name: "crash-points", run: t.tryCrashPoints, spares: 0.25, leftOut: unexplored},
+	})
+	if t.target.Running() || harness.CanVary(t.target) {
+		stages = append(stages, testStage{name: "variations", run: t.tryVariations, leftOut: unexplored})
 	}
-	stages = slices.Insert(stages, 1, t.pairStages(unexplored)...)
 	for _, s := range general {
 		stage := testStage{name: s.Name, run: t.scenario(s)}
 		if why := s.CheckTarget(t.target); why != nil {
 			stage.leftOut = why.Error()
 		}
-		stages = append(stages, stage)
+		if s.Name != "mismatch" || stage.leftOut == "" || t.target.ClientsChooseKeys() { // otherwise no key has two bodies
+			stages = append(stages, stage)
+		}
 	}
+	slices.SortStableFunc(stages, func(a, b testStage) int { return a.rank() - b.rank() })
 	return stages, t.selectStages(stages[1:])
 }
 
@@ -115,6 +132,9 @@ func (t *tester) tryOrders(ctx context.Context, dir string, stage *reports.Stage
 	return t.searchOrders(ctx, t.exploreOptions(dir), "", stage)
 }
 
+// enoughPreemptions is the bound that a search must finish for a verdict.
+const enoughPreemptions = 2
+
 // searchOrders explores. flags are those with which `explore` does the same.
 func (t *tester) searchOrders(ctx context.Context, o harness.ExploreOptions, flags string, stage *reports.Stage) error {
 	dir := o.FactsDir
@@ -123,11 +143,17 @@ func (t *tester) searchOrders(ctx context.Context, o harness.ExploreOptions, fla
 		return err
 	}
 	search := explore.Options{
-		Reduce: true, Symmetry: true, Preemptions: explore.Rising, Time: time.Until(t.deadline) / 3,
+		Reduce: true, Symmetry: true, Preemptions: explore.Rising, Time: t.searchTime(),
 		KeepGoing: t.expectsFindings(stage.Name), Progress: func(explore.Progress) { t.show.Add(1) },
 	}
 	result, err := x.Explore(ctx, search)
 	stage.OutOfTime = result.Took > search.Time && result.Next == nil
+	cutShort := result.Took > search.Time && result.Preemptions != schedule.Unbounded && result.Preemptions < enoughPreemptions
+	if err == nil && cutShort && t.budget == 0 && result.Exit() == verdict.ExitInconclusive {
+		search.Preemptions, search.Time = enoughPreemptions, time.Until(t.deadline)/3 // this search ends by itself
+		result, err = x.Explore(ctx, search)
+		stage.OutOfTime = result.Took > search.Time
+	}
 	if search.KeepGoing && result.Exit() == verdict.ExitViolated {
 		result.NotChecked = append(result.NotChecked, "two requests to one process, since the search before it has a finding")
 	}
@@ -162,6 +188,12 @@ func (t *tester) tryCrashPoints(ctx context.Context, dir string, stage *reports.
 	result.Command = "idemstorm explore " + harness.Quote(t.file) + " --crash-points"
 	stage.Crashes = &result
 	return errors.Join(clean(), saveResult(dir, result), reports.SaveCrashHTML(dir, result))
+}
+
+func (t *tester) tryVariations(ctx context.Context, dir string, stage *reports.Stage) error {
+	result, err := harness.Vary(ctx, t.postgres, t.target, dir)
+	stage.Varied, stage.Reproduce = &result, "idemstorm test "+harness.Quote(t.file)+" --only "+stage.Name
+	return errors.Join(err, saveResult(dir, result))
 }
 
 func (t *tester) scenario(s scenarios.Scenario) func(context.Context, string, *reports.Stage) error {

@@ -1,0 +1,21 @@
+package harness
+
+import (
+	"context"
+	"errors"
+
+	"github.com/idemstorm/idemstorm/harness/internal/variation"
+	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/testbed"
+	"github.com/idemstorm/idemstorm/harness/verdict"
+)
+
+// CanVary reports whether Vary applies to a target: Idemstorm starts it, and its clients choose their keys.
+func CanVary(t target.Target) bool { return variation.Applies(t) }
+
+// Vary sends variations of the target's request under used keys: other values, users and spellings, and long keys.
+// dir takes logs. The result is redacted.
+func Vary(ctx context.Context, postgres *testbed.Postgres, t target.Target, dir string) (verdict.Variations, error) {
+	result, err := variation.Run(ctx, postgres, t, dir)
+	return Redact(t, result), t.Redactor().Error(errors.Join(err, t.Redactor().Logs(dir)))
+}

@@ -274,7 +274,7 @@ func (c *targetCheck) sendAgain(ctx context.Context) error {
 	}
 	for name, n := range counts {
 		if n > max(len(c.Doubled), c.Target.ExecutionsPerRequest(name, c.endpoint)) {
-			if !c.Target.ClientsChooseKeys() { // no field can be wrong
+			if !c.Target.ClientsChooseKeys() || c.Target.Evidence.By == target.ByKey { // no field is wrong: the rows have the key
 				c.say(CheckNote{Broken, fmt.Sprintf("at-most-once: the same request was executed again (evidence.%s shows %d)", name, n)})
 				return nil
 			}

@@ -119,6 +119,18 @@ zoo: $(BIN) ## run every broken variant, and every mistake of target/services, a
 	cd target/services/shop && npm ci --no-audit --no-fund --ignore-scripts
 	$(BIN) zoo run --list target/services/services.yaml
 
+.PHONY: mistakes
+mistakes: ## idemstorm test with its defaults on every mistake and correct service of target/services. RECORD=1 renews the facts for the test of causes
+	@bash docs/scripts/need-postgres
+	@bash docs/scripts/need node redis
+	$(GO) test -tags bars -count 1 -v -timeout 3h -run TheDefaults ./target/services $(if $(RECORD),-record "$(CURDIR)/reports/testdata/mistakes")
+
+.PHONY: curl-lines
+curl-lines: ## idemstorm test on each framework example, broken and correct, from a curl line and a start command
+	@bash docs/scripts/need-postgres
+	@bash docs/scripts/need-frameworks
+	$(GO) test -tags bars -count 1 -v -timeout 2h -run FromACurlLine ./target/frameworks
+
 .PHONY: large
 large: $(BIN) ## explore a shop with long requests, correct and with six mistakes: see docs/large-applications.md
 	@bash docs/scripts/need-postgres

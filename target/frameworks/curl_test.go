@@ -1,0 +1,109 @@
+//go:build bars
+
+package frameworks_test
+
+import (
+	"bytes"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"sigs.k8s.io/yaml"
+
+	"github.com/idemstorm/idemstorm/cmd/idemstorm/testbinary"
+)
+
+const curlLine = `curl localhost:3000/payments -H 'Idempotency-Key: 1' --json '{"cents": 500}'`
+
+// The bars of `make curl-lines`. The times hold on an idle machine with two cores.
+const (
+	brokenWithin  = 15 * time.Second
+	correctWithin = 120 * time.Second
+	mostLines     = 30
+)
+
+// example is a line of services.yaml.
+type example struct {
+	Name, Target, Expect string
+	Env                  struct{ BUG string }
+}
+
+func TestEachExampleGetsItsVerdictFromACurlLine(t *testing.T) {
+	idemstorm, err := testbinary.Build()
+	if err != nil {
+		t.Fatal(err)
+	}
+	var list struct{ Services []example }
+	readYAML(t, "services.yaml", &list)
+	for _, e := range list.Services {
+		t.Run(e.Name, func(t *testing.T) {
+			dir, saved := filepath.Dir(e.Target), "from-curl.yaml"
+			buildExample(t, dir)
+			defer os.Remove(filepath.Join(dir, saved))
+			args := append([]string{"test", "--curl", curlLine, "--save", saved, "--out", t.TempDir()}, schemaAndCommand(t, e.Target)...)
+			cmd := exec.CommandContext(t.Context(), idemstorm, args...)
+			cmd.Dir = dir
+			cmd.Env = append(os.Environ(), "NO_COLOR=1", "BUG="+e.Env.BUG, "PATH=/usr/bin:"+os.Getenv("PATH"), "PYTHONDONTWRITEBYTECODE=1")
+			began := time.Now()
+			shown, _ := cmd.CombinedOutput() // the exit code follows
+			took, lines := time.Since(began), bytes.Count(shown, []byte("\n"))
+			exit, limit := 0, correctWithin
+			if e.Expect != "" {
+				exit, limit = 1, brokenWithin
+			}
+			t.Logf("%.0f s, %d lines\n%s", took.Seconds(), lines, shown)
+			if got := cmd.ProcessState.ExitCode(); got != exit || took > limit || lines > mostLines {
+				t.Errorf("exit code %d; want %d within %v, in at most %d lines", got, exit, limit, mostLines)
+			}
+		})
+	}
+}
+
+func buildExample(t *testing.T, dir string) {
+	t.Helper()
+	switch dir {
+	case "express":
+		testbinary.LinkNodeModules(t, dir)
+	case "nestjs":
+		testbinary.LinkNodeModules(t, dir)
+		command(t, dir, "node_modules/.bin/tsc")
+	case "spring", "hibernate":
+		command(t, dir, "./build.sh")
+	}
+}
+
+// schemaAndCommand are all that the test takes from the target file of an example.
+func schemaAndCommand(t *testing.T, file string) []string {
+	t.Helper()
+	var target struct {
+		Start, Schema struct {
+			Command []string
+			Env     map[string]string
+			File    string
+		}
+	}
+	readYAML(t, file, &target)
+	schema, start := []string{"--schema", target.Schema.File}, target.Start.Command
+	if target.Schema.File == "" {
+		schema = []string{"--migrate", strings.Join(target.Schema.Command, " ")}
+	}
+	for name, value := range target.Start.Env {
+		start = append([]string{"env", name + "=" + value}, start...)
+	}
+	return slices.Concat(schema, []string{"--"}, start)
+}
+
+func readYAML(t *testing.T, file string, into any) {
+	t.Helper()
+	text, err := os.ReadFile(file)
+	if err == nil {
+		err = yaml.Unmarshal(text, into)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+}

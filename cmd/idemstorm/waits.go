@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/idemstorm/idemstorm/harness/process"
+	programs "github.com/idemstorm/idemstorm/harness/process"
 	"github.com/idemstorm/idemstorm/reports/progress"
 )
 
@@ -23,7 +23,7 @@ func withWaitsShown(ctx context.Context, root *cobra.Command) context.Context {
 		flag := cmd.Flag(name)
 		return flag != nil && flag.Value.String() == "true"
 	}
-	return process.WithWatcher(ctx, func(w process.Wait) (end func()) {
+	return programs.WithWatcher(ctx, func(w programs.Wait) (end func()) {
 		if isSet("quiet") || isSet("json") {
 			return func() {}
 		}

@@ -38,6 +38,7 @@ var layers = [][]string{
 	{"harness/internal/run", "harness/internal/exploration"},
 	{"harness/internal/preflight", "harness/internal/variation"},
 	{"harness"},
+	{"harness/stages"},
 	{"harness/subject", "harness/bench/claim", "harness/conformance", "harness/idemtest", "harness/trials", "harness/workers"},
 	{"cmd/idemstorm"},
 }

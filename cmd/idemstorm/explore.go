@@ -287,9 +287,9 @@ func exploreOrders(ctx context.Context, w io.Writer, search func(context.Context
 	var saved error
 	if f.out != "" {
 		if result.Schedule != nil {
-			result.Reproduce = "idemstorm explore --replay " + harness.Quote(filepath.Join(f.out, scheduleFile))
+			result.Reproduce = "idemstorm explore --replay " + harness.Quote(filepath.Join(f.out, reports.ScheduleFile))
 		}
-		saved = saveExploration(f.out, result)
+		saved = reports.SaveExploration(f.out, result)
 	}
 	if f.export != "" && result.Schedule != nil {
 		saved = errors.Join(saved, exportSchedule(f.export, result.Schedule))
@@ -347,7 +347,7 @@ func exploreCrashes(ctx context.Context, w io.Writer, x *harness.Exploration, f 
 	result = harness.Redact(f.opts.Target, result)
 	result.Command = f.command
 	if f.out != "" {
-		if err = saveResult(f.out, result); err == nil {
+		if err = reports.SaveResult(f.out, result); err == nil {
 			err = reports.SaveCrashHTML(f.out, result)
 		}
 	}

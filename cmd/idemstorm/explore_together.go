@@ -70,14 +70,14 @@ func explorePairs(ctx context.Context, w io.Writer, x *harness.Exploration, f ex
 			p.Dir = strings.Join(p.Endpoints, "+")
 			dir := filepath.Join(f.out, p.Dir)
 			if p.Result.Schedule != nil {
-				p.Result.Reproduce = "idemstorm explore --replay " + harness.Quote(filepath.Join(dir, scheduleFile))
+				p.Result.Reproduce = "idemstorm explore --replay " + harness.Quote(filepath.Join(dir, reports.ScheduleFile))
 			}
-			err = errors.Join(err, saveExploration(dir, p.Result))
+			err = errors.Join(err, reports.SaveExploration(dir, p.Result))
 		}
 		alerts = append(alerts, reports.ExplorationAlerts(f.target, p.Result)...)
 	}
 	if f.out != "" {
-		err = errors.Join(err, saveResult(f.out, pairs), reports.SavePairsHTML(f.out, pairs))
+		err = errors.Join(err, reports.SaveResult(f.out, pairs), reports.SavePairsHTML(f.out, pairs))
 	}
 	err = errors.Join(err, f.writeAlerts(alerts))
 	switch {

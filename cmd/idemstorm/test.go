@@ -11,7 +11,10 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"golang.org/x/term"
 
+	"github.com/idemstorm/idemstorm/harness"
+	"github.com/idemstorm/idemstorm/harness/stages"
 	"github.com/idemstorm/idemstorm/harness/verdict"
 	"github.com/idemstorm/idemstorm/reports"
 )
@@ -94,20 +97,26 @@ func (f *testFlags) takeTarget(cmd *cobra.Command, args []string) error {
 }
 
 func runTest(cmd *cobra.Command, f testFlags) error {
-	f.out, f.seed = cmp.Or(f.out, filepath.Join("runs", time.Now().Format("20060102-150405"))), newSeed()
-	t := &tester{testFlags: f, stdout: cmd.OutOrStdout()}
-	stages, err := t.plan()
+	f.out = cmp.Or(f.out, filepath.Join("runs", time.Now().Format("20060102-150405")))
+	show := newProgress(!term.IsTerminal(int(os.Stderr.Fd()))) // a log gets one line for each stage
+	test, err := stages.New(stages.Options{
+		Target: f.target, File: f.file, Out: f.out, Seed: newSeed(), Time: f.budget, All: f.all, Only: f.only, Skip: f.skip,
+		BinDir:   f.pgBin,
+		Progress: func(stage string) harness.Progress { return named{show, stage} },
+		Tell:     func(line string) { fmt.Fprintln(os.Stderr, "idemstorm:", line) },
+		Ended:    func(sofar reports.Combined) error { return sofar.WriteLastStage(cmd.OutOrStdout(), terminal()) },
+	})
 	if err != nil {
 		return exitWith(exitUsage, err)
 	}
 	if err := os.MkdirAll(f.out, 0o755); err != nil {
 		return exitWith(exitUsage, fmt.Errorf("--out: %w", err))
 	}
-	result, failed := t.run(cmd.Context(), stages)
-	if err := errors.Join(failed, t.postgres.Close(), result.Save(f.out), showAlerts(result.Alerts())); err != nil {
+	result, err := test.Run(cmd.Context())
+	if err := errors.Join(unreachable(err), showAlerts(result.Alerts())); err != nil {
 		return err
 	}
-	if err := result.WriteSummary(t.stdout, terminal(), filepath.Join(f.out, reports.HTMLFile)); err != nil {
+	if err := result.WriteSummary(cmd.OutOrStdout(), terminal(), filepath.Join(f.out, reports.HTMLFile)); err != nil {
 		return err
 	}
 	if code := result.Exit(); code != verdict.ExitHeld {

@@ -1,18 +1,15 @@
 package main
 
 import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
-	"time"
-)
 
-func TestASlowServiceGetsMoreTime(t *testing.T) {
-	for check, want := range map[time.Duration]time.Duration{time.Second: 2, 9 * time.Second: 6, time.Hour: 15} {
-		if got := measuredBudget(check); got != want*time.Minute {
-			t.Errorf("a check of %v: %v", check, got)
-		}
-	}
-}
+	"github.com/idemstorm/idemstorm/cmd/idemstorm/testbinary"
+)
 
 func TestTheActionRunsTestInsteadOfTheOtherCommands(t *testing.T) {
 	a := readAction(t)
@@ -27,5 +24,24 @@ func TestTheActionRunsTestInsteadOfTheOtherCommands(t *testing.T) {
 	}
 	if len(commands) != 1 || !strings.HasPrefix(commands[0], "idemstorm test ") {
 		t.Errorf("it runs %q", commands)
+	}
+}
+
+func TestTheDemoPassesACorrectServerAndCatchesTwoBrokenOnes(t *testing.T) {
+	t.Parallel()
+	program, err := testbinary.Build()
+	if err != nil {
+		t.Fatal(err)
+	}
+	demo := exec.CommandContext(t.Context(), "bash", filepath.Join(startedIn, repository, "docs/scripts/demo"), program)
+	demo.Dir, demo.Env = t.TempDir(), append(os.Environ(), "NO_COLOR=1")
+	shown, err := demo.CombinedOutput()
+	if want := `(?s)✓ race +passed.*FAILED at-most-once.*✗ explore +failed`; err != nil || !regexp.MustCompile(want).Match(shown) {
+		t.Fatalf("%v:\n%s", err, shown)
+	}
+	for _, dir := range []string{"correct/race", "broken", "own"} {
+		if _, err := os.Stat(filepath.Join(demo.Dir, "runs/demo", dir, "report.html")); err != nil {
+			t.Error(err)
+		}
 	}
 }

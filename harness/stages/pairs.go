@@ -1,4 +1,4 @@
-package main
+package stages
 
 import (
 	"context"
@@ -11,14 +11,14 @@ import (
 
 // pairStages send each pair of endpoints together, if the file says that they deliver one operation or may come in any
 // order. No other stage tests that.
-func (t *tester) pairStages(leftOut string) (stages []testStage) {
+func (t *Test) pairStages(leftOut string) (stages []plannedStage) {
 	keys := harness.DifferentKeys
-	if t.target.Deliveries() != nil {
+	if t.o.Target.Deliveries() != nil {
 		keys = harness.SameKey
-	} else if !t.target.AnyOrder {
+	} else if !t.o.Target.AnyOrder {
 		return nil
 	}
-	all := t.target.AllEndpoints()
+	all := t.o.Target.AllEndpoints()
 	for i, first := range all {
 		for _, second := range all[i+1:] {
 			pair := []string{first.Name(), second.Name()}
@@ -27,7 +27,7 @@ func (t *tester) pairStages(leftOut string) (stages []testStage) {
 				o.Together, o.Keys = pair, keys
 				return t.searchOrders(ctx, o, fmt.Sprintf(" --requests %s --keys %s", harness.Quote(strings.Join(pair, ",")), keys), stage)
 			}
-			stages = append(stages, testStage{name: fmt.Sprint("pair-", len(stages)+1), run: run, leftOut: leftOut})
+			stages = append(stages, plannedStage{name: fmt.Sprint("pair-", len(stages)+1), run: run, leftOut: leftOut})
 		}
 	}
 	return stages

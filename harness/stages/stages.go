@@ -1,4 +1,4 @@
-package main
+package stages
 
 import (
 	"context"
@@ -13,13 +13,14 @@ import (
 	"github.com/idemstorm/idemstorm/harness/explore"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/testbed"
 	"github.com/idemstorm/idemstorm/harness/verdict"
 	"github.com/idemstorm/idemstorm/reports"
 	"github.com/idemstorm/idemstorm/scenarios"
 )
 
-// testStage is one part of `test`. run saves in dir what the command of the same job saves.
-type testStage struct {
+// plannedStage is one stage of a test. run saves in dir what the command of the same job saves.
+type plannedStage struct {
 	name    string
 	run     func(ctx context.Context, dir string, result *reports.Stage) error
 	spares  float64 // share of the remaining time that it must leave to later stages
@@ -30,7 +31,7 @@ type testStage struct {
 // the scenarios, because their findings have the steps that conflict.
 var firstStages = []string{"check", "pair", "explore", "answers", "variations", "race", "crash-points"}
 
-func (s testStage) rank() int {
+func (s plannedStage) rank() int {
 	at := slices.IndexFunc(firstStages, func(name string) bool { return s.name == name || strings.HasPrefix(s.name, name+"-") })
 	if at < 0 {
 		return len(firstStages)
@@ -39,52 +40,52 @@ func (s testStage) rank() int {
 }
 
 // plan lists the stages, the most productive first.
-func (t *tester) plan() ([]testStage, error) {
-	general, err := scenarios.General(t.target)
+func (t *Test) plan() ([]plannedStage, error) {
+	general, err := scenarios.General(t.o.Target)
 	if err != nil {
 		return nil, err
 	}
 	unexplored := ""
-	if t.target.Running() {
+	if t.o.Target.Running() {
 		unexplored = "the service runs already; write start instead of url"
 	}
-	stages := slices.Concat([]testStage{{name: "check", run: t.checkTarget}}, t.pairStages(unexplored), []testStage{
+	stages := slices.Concat([]plannedStage{{name: "check", run: t.checkTarget}}, t.pairStages(unexplored), []plannedStage{
 		{name: "explore", run: t.tryOrders, leftOut: unexplored},
 		{name: "crash-points", run: t.tryCrashPoints, spares: 0.25, leftOut: unexplored},
 	})
-	if t.target.Running() || harness.CanVary(t.target) {
-		stages = append(stages, testStage{name: "variations", run: t.tryVariations, leftOut: unexplored})
+	if t.o.Target.Running() || harness.CanVary(t.o.Target) {
+		stages = append(stages, plannedStage{name: "variations", run: t.tryVariations, leftOut: unexplored})
 	}
 	for _, s := range general {
-		stage := testStage{name: s.Name, run: t.scenario(s)}
-		if why := s.CheckTarget(t.target); why != nil {
+		stage := plannedStage{name: s.Name, run: t.scenario(s)}
+		if why := s.CheckTarget(t.o.Target); why != nil {
 			stage.leftOut = why.Error()
 		}
-		if s.Name != "mismatch" || stage.leftOut == "" || t.target.ClientsChooseKeys() { // otherwise no key has two bodies
+		if s.Name != "mismatch" || stage.leftOut == "" || t.o.Target.ClientsChooseKeys() { // otherwise no key has two bodies
 			stages = append(stages, stage)
 		}
 	}
-	slices.SortStableFunc(stages, func(a, b testStage) int { return a.rank() - b.rank() })
+	slices.SortStableFunc(stages, func(a, b plannedStage) int { return a.rank() - b.rank() })
 	return stages, t.selectStages(stages[1:])
 }
 
 // selectStages applies --only and --skip.
-func (t *tester) selectStages(stages []testStage) error {
+func (t *Test) selectStages(stages []plannedStage) error {
 	var names []string
-	var last *testStage
+	var last *plannedStage
 	for i := range stages {
 		s := &stages[i]
 		names = append(names, s.name)
-		switch named := slices.Contains(t.only, s.name); {
+		switch named := slices.Contains(t.o.Only, s.name); {
 		case named && s.leftOut != "":
 			return fmt.Errorf("--only %s: %s", s.name, s.leftOut)
-		case slices.Contains(t.skip, s.name), len(t.only) > 0 && !named:
+		case slices.Contains(t.o.Skip, s.name), len(t.o.Only) > 0 && !named:
 			s.leftOut = "left out by --only or --skip"
 		case s.leftOut == "":
 			last = s
 		}
 	}
-	for _, name := range slices.Concat(t.only, t.skip) {
+	for _, name := range slices.Concat(t.o.Only, t.o.Skip) {
 		if !slices.Contains(names, name) {
 			return fmt.Errorf("--only, --skip: %q is none of %s", name, strings.Join(names, ", "))
 		}
@@ -96,12 +97,15 @@ func (t *tester) selectStages(stages []testStage) error {
 	return nil
 }
 
-func (t *tester) checkTarget(ctx context.Context, dir string, stage *reports.Stage) (err error) {
-	if t.postgres, err = t.openPostgres(context.WithoutCancel(ctx)); err != nil { // it outlives this stage
-		return err
+func (t *Test) checkTarget(ctx context.Context, dir string, stage *reports.Stage) (err error) {
+	if !t.o.Target.Running() { // the server outlives this stage
+		t.postgres, err = testbed.OpenPostgres(context.WithoutCancel(ctx), testbed.PostgresOptions{BinDir: t.o.BinDir, Tell: t.o.Tell})
+		if err != nil {
+			return err
+		}
 	}
-	err = harness.CheckTarget(ctx, t.postgres, t.target, dir, func(note harness.CheckNote) {
-		switch text := printable(note.Text); note.Kind {
+	err = harness.CheckTarget(ctx, t.postgres, t.o.Target, dir, func(note harness.CheckNote) {
+		switch text := note.Text; note.Kind {
 		case harness.Fails:
 			stage.Open = append(stage.Open, text)
 		case harness.Broken:
@@ -117,18 +121,18 @@ func (t *tester) checkTarget(ctx context.Context, dir string, stage *reports.Sta
 	return nil
 }
 
-func (t *tester) exploreOptions(dir string) harness.ExploreOptions {
-	return harness.ExploreOptions{Target: t.target, BinDir: t.pgBin, FactsDir: dir, Quiet: 2 * time.Second}
+func (t *Test) exploreOptions(dir string) harness.ExploreOptions {
+	return harness.ExploreOptions{Target: t.o.Target, BinDir: t.o.BinDir, FactsDir: dir, Quiet: 2 * time.Second}
 }
 
 // expectsFindings says that a stage must not stop at its first violation: an accepted one would hide the others.
-func (t *tester) expectsFindings(stage string) bool {
-	return slices.ContainsFunc(t.target.Accept, func(a target.Accepted) bool {
+func (t *Test) expectsFindings(stage string) bool {
+	return slices.ContainsFunc(t.o.Target.Accept, func(a target.Accepted) bool {
 		return len(a.Stages) == 0 || slices.Contains(a.Stages, stage)
 	})
 }
 
-func (t *tester) tryOrders(ctx context.Context, dir string, stage *reports.Stage) error {
+func (t *Test) tryOrders(ctx context.Context, dir string, stage *reports.Stage) error {
 	return t.searchOrders(ctx, t.exploreOptions(dir), "", stage)
 }
 
@@ -136,7 +140,7 @@ func (t *tester) tryOrders(ctx context.Context, dir string, stage *reports.Stage
 const enoughPreemptions = 2
 
 // searchOrders explores. flags are those with which `explore` does the same.
-func (t *tester) searchOrders(ctx context.Context, o harness.ExploreOptions, flags string, stage *reports.Stage) error {
+func (t *Test) searchOrders(ctx context.Context, o harness.ExploreOptions, flags string, stage *reports.Stage) error {
 	dir := o.FactsDir
 	x, clean, err := harness.OpenTemporaryExploration(ctx, o)
 	if err != nil {
@@ -149,7 +153,7 @@ func (t *tester) searchOrders(ctx context.Context, o harness.ExploreOptions, fla
 	result, err := x.Explore(ctx, search)
 	stage.OutOfTime = result.Took > search.Time && result.Next == nil
 	cutShort := result.Took > search.Time && result.Preemptions != schedule.Unbounded && result.Preemptions < enoughPreemptions
-	if err == nil && cutShort && t.budget == 0 && result.Exit() == verdict.ExitInconclusive {
+	if err == nil && cutShort && t.o.Time == 0 && result.Exit() == verdict.ExitInconclusive {
 		search.Preemptions, search.Time = enoughPreemptions, time.Until(t.deadline)/3 // this search ends by itself
 		result, err = x.Explore(ctx, search)
 		stage.OutOfTime = result.Took > search.Time
@@ -160,46 +164,46 @@ func (t *tester) searchOrders(ctx context.Context, o harness.ExploreOptions, fla
 	if err == nil {
 		result, err = x.Further(ctx, search, result)
 	}
-	result = harness.Redact(t.target, result)
-	result.Command = "idemstorm explore " + harness.Quote(t.file) + flags
+	result = harness.Redact(t.o.Target, result)
+	result.Command = "idemstorm explore " + harness.Quote(t.o.File) + flags
 	if result.Schedule != nil {
-		result.Reproduce = "idemstorm explore --replay " + harness.Quote(filepath.Join(dir, scheduleFile))
+		result.Reproduce = "idemstorm explore --replay " + harness.Quote(filepath.Join(dir, reports.ScheduleFile))
 	}
 	stage.Orders = &result
-	return errors.Join(err, clean(), saveExploration(dir, result))
+	return errors.Join(err, clean(), reports.SaveExploration(dir, result))
 }
 
-func (t *tester) tryCrashPoints(ctx context.Context, dir string, stage *reports.Stage) error {
+func (t *Test) tryCrashPoints(ctx context.Context, dir string, stage *reports.Stage) error {
 	x, clean, err := harness.OpenTemporaryExploration(ctx, t.exploreOptions(dir).WithCrashLimits())
 	if err != nil {
 		return err
 	}
 	result, err := x.Crash(ctx, harness.CrashOptions{
-		First: !t.all && !t.expectsFindings(stage.Name), ByClass: true,
+		First: !t.o.All && !t.expectsFindings(stage.Name), ByClass: true,
 		Progress: func(_, of int) {
 			stage.Points = of
 			t.show.Add(1)
 		},
 	})
 	if err != nil {
-		result.Open = append(result.Open, oneLine(err))
+		result.Open = append(result.Open, t.oneLine(err))
 	}
-	result = harness.Redact(t.target, result)
-	result.Command = "idemstorm explore " + harness.Quote(t.file) + " --crash-points"
+	result = harness.Redact(t.o.Target, result)
+	result.Command = "idemstorm explore " + harness.Quote(t.o.File) + " --crash-points"
 	stage.Crashes = &result
-	return errors.Join(clean(), saveResult(dir, result), reports.SaveCrashHTML(dir, result))
+	return errors.Join(clean(), reports.SaveResult(dir, result), reports.SaveCrashHTML(dir, result))
 }
 
-func (t *tester) tryVariations(ctx context.Context, dir string, stage *reports.Stage) error {
-	result, err := harness.Vary(ctx, t.postgres, t.target, dir)
-	stage.Varied, stage.Reproduce = &result, "idemstorm test "+harness.Quote(t.file)+" --only "+stage.Name
-	return errors.Join(err, saveResult(dir, result))
+func (t *Test) tryVariations(ctx context.Context, dir string, stage *reports.Stage) error {
+	result, err := harness.Vary(ctx, t.postgres, t.o.Target, dir)
+	stage.Varied, stage.Reproduce = &result, "idemstorm test "+harness.Quote(t.o.File)+" --only "+stage.Name
+	return errors.Join(err, reports.SaveResult(dir, result))
 }
 
-func (t *tester) scenario(s scenarios.Scenario) func(context.Context, string, *reports.Stage) error {
+func (t *Test) scenario(s scenarios.Scenario) func(context.Context, string, *reports.Stage) error {
 	return func(ctx context.Context, dir string, stage *reports.Stage) error {
 		run, err := harness.Run(ctx, t.postgres, harness.Options{
-			Scenario: s, Ref: s.Name, Target: t.target, Seed: t.seed, Among: true, Dir: dir, Progress: named{t.show, s.Name},
+			Scenario: s, Ref: s.Name, Target: t.o.Target, Seed: t.o.Seed, Among: true, Dir: dir, Progress: t.show,
 		})
 		if err != nil {
 			return err

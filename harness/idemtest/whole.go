@@ -1,0 +1,56 @@
+package idemtest
+
+import (
+	"fmt"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/idemstorm/idemstorm/harness/stages"
+	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/reports"
+)
+
+// Test does what `idemstorm test` does with a target file: it checks the file, explores, varies the request, tries the
+// crash points and runs the scenarios. It starts the service as a process of its own, because it must kill it.
+//
+// The test fails with the first finding that the file does not accept, or with the reason if a stage could not finish.
+// only names the stages to run, such as "explore"; default all.
+func Test(t testing.TB, file string, only ...string) {
+	t.Helper()
+	described, err := target.Load(file)
+	if err != nil {
+		t.Fatalf("idemtest: %v", err)
+	}
+	if hosts := described.LoadHosts(); len(hosts) > 0 {
+		t.Fatalf("idemtest: %s: %s is another machine, and a Go test sends load only to this one", file, hosts[0])
+	}
+	seed, err := Endpoint{}.seed()
+	if err != nil {
+		t.Fatalf("idemtest: %v", err)
+	}
+	var shown strings.Builder
+	dir := filepath.Join(t.ArtifactDir(), fmt.Sprintf("idemtest-%d", countCall(t.Name())))
+	test, err := stages.New(stages.Options{
+		Target: described, File: file, Out: dir, Seed: seed, Only: only,
+		Ended: func(sofar reports.Combined) error { return sofar.WriteLastStage(&shown, reports.Terminal{}) },
+	})
+	if err != nil {
+		t.Fatalf("idemtest: %v", err)
+	}
+	ctx, cancel := untilDeadline(t)
+	defer cancel()
+	result, err := test.Run(ctx)
+	if err == nil {
+		err = result.WriteSummary(&shown, reports.Terminal{}, reportNote(filepath.Join(dir, reports.HTMLFile)))
+	}
+	switch {
+	case err != nil:
+		t.Fatalf("idemtest: %v", described.Redactor().Error(err))
+	case result.Exit() != verdict.ExitHeld:
+		t.Errorf("idemtest:\n%s", &shown)
+	default:
+		t.Logf("idemtest:\n%s", &shown)
+	}
+}

@@ -1,0 +1,156 @@
+// Package stages is `idemstorm test`: it runs the check of a target file, the explorer, the variations, the crash points
+// and the scenarios, and gives one verdict. It only composes what package harness does. See docs/test.md.
+package stages
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness"
+	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/testbed"
+	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/reports"
+)
+
+// Options say what to test. Target, File, Out and Seed are required.
+type Options struct {
+	Target     target.Target
+	File       string        // of the target, for the commands that repeat a finding
+	Out        string        // directory of the reports
+	Seed       uint64        // of the scenarios
+	Time       time.Duration // limit for all stages; 0 follows the speed of the service
+	All        bool          // go on after a stage has failed
+	Only, Skip []string      // names of stages
+	BinDir     string        // of PostgreSQL; "" detects it
+
+	// These may be nil.
+	Progress func(stage string) harness.Progress
+	Tell     func(line string)            // shows a message about PostgreSQL
+	Ended    func(reports.Combined) error // is called after each stage that has run
+}
+
+// The time of a test without --time. The searches for orders have no end of their own, so they share a budget that
+// follows from the time of the check. All other stages end by themselves, and get up to mostBudget.
+const (
+	leastBudget     = 2 * time.Minute
+	mostBudget      = 15 * time.Minute
+	budgetPerChecks = 40
+)
+
+func measuredBudget(check time.Duration) time.Duration {
+	return min(max(leastBudget, (budgetPerChecks*check).Round(time.Minute)), mostBudget)
+}
+
+// Test is a test whose stages are planned.
+type Test struct {
+	o        Options
+	stages   []plannedStage
+	show     harness.Progress  // of the stage that runs
+	postgres *testbed.Postgres // of the check and the scenarios
+	deadline time.Time         // of all stages
+	planned  time.Time         // end of the budget; before the deadline, unless Options.Time is set
+}
+
+// New plans a test. It refuses a choice of stages that does not fit the target.
+func New(o Options) (t *Test, err error) {
+	t = &Test{o: o}
+	t.stages, err = t.plan()
+	return t, err
+}
+
+type noProgress struct{}
+
+func (noProgress) Phase(string, int64) {}
+func (noProgress) Add(int64)           {}
+func (noProgress) Done()               {}
+
+// searchTime is the share of the budget for a search for orders.
+func (t *Test) searchTime() time.Duration {
+	return min(max(time.Until(t.planned), leastBudget/2), time.Until(t.deadline)) / 3
+}
+
+// Run runs the stages in their order, and saves the reports. Of the stages, only the check returns its error: it ends
+// the test. The errors of the others are in the result.
+func (t *Test) Run(ctx context.Context) (result reports.Combined, failed error) {
+	if err := os.MkdirAll(t.o.Out, 0o755); err != nil {
+		return result, err
+	}
+	began, stopped := time.Now(), ""
+	result = reports.Combined{Name: t.o.Target.Name, Target: t.o.File, Accept: t.o.Target.Accept, Budget: cmp.Or(t.o.Time, mostBudget)}
+	t.deadline = began.Add(result.Budget)
+	for i, planned := range t.stages {
+		stage := reports.Stage{Name: planned.name}
+		switch {
+		case planned.leftOut != "":
+			stage.NotRun, stage.LeftOut = planned.leftOut, true
+		case ctx.Err() != nil:
+			stage.NotRun = "interrupted"
+		case stopped != "":
+			stage.NotRun = stopped
+		case time.Until(t.deadline) <= 0:
+			stage.NotRun, stage.OutOfTime = "the time was over", true
+		default:
+			if err := t.runStage(ctx, planned, &stage); i == 0 {
+				failed = err
+			}
+		}
+		result.Stages = append(result.Stages, stage)
+		if stage.NotRun == "" && failed == nil && t.o.Ended != nil {
+			failed = t.o.Ended(result)
+		}
+		if i == 0 {
+			result.Budget = cmp.Or(t.o.Time, measuredBudget(stage.Took))
+			t.planned = began.Add(result.Budget)
+		}
+		switch {
+		case i == 0 && !stage.Fits && !stage.OutOfTime:
+			stopped = "the check did not pass"
+		case !t.o.All && result.Exit() == verdict.ExitViolated:
+			stopped = "a stage failed; --all goes on"
+		}
+	}
+	result.Took = time.Since(began)
+	return result, errors.Join(failed, t.postgres.Close(), result.Save(t.o.Out))
+}
+
+// runStage ends a stage as Ctrl-C does when its time is over. An error leaves the stage open.
+func (t *Test) runStage(ctx context.Context, planned plannedStage, stage *reports.Stage) error {
+	began := time.Now()
+	limited, cancel := context.WithCancel(ctx)
+	defer cancel()
+	left := time.Until(t.deadline)
+	defer time.AfterFunc(left-time.Duration(planned.spares*float64(left)), cancel).Stop()
+
+	if t.show = (noProgress{}); t.o.Progress != nil {
+		t.show = t.o.Progress(planned.name)
+	}
+	t.show.Phase("running", 0)
+	dir := filepath.Join(t.o.Out, planned.name)
+	err := os.MkdirAll(dir, 0o755)
+	if err == nil {
+		err = planned.run(limited, dir, stage)
+	}
+	t.show.Done()
+	stage.Took = time.Since(began)
+	switch {
+	case ctx.Err() != nil:
+		stage.Open = []string{"interrupted"}
+	case limited.Err() != nil:
+		stage.Open, stage.OutOfTime = []string{"the time was over"}, true
+	case err != nil:
+		stage.Open = append(stage.Open, t.oneLine(err))
+		return err
+	}
+	return nil
+}
+
+// oneLine is the message of an error, without secrets.
+func (t *Test) oneLine(err error) string {
+	return strings.Join(strings.Fields(harness.Redact(t.o.Target, err.Error())), " ")
+}

@@ -54,6 +54,9 @@ type roleCurve struct {
 
 // WriteBenchHTML writes a benchmark as one self-contained page.
 func WriteBenchHTML(w io.Writer, r bench.Result) error {
+	if r.Service != nil {
+		return writeServiceHTML(w, r)
+	}
 	page := benchPage{
 		pageHead: newPageHead("Claim strategies, measured – Idemstorm", benchStyle),
 		Result:   r, Head: benchHead(r), Legend: benchLegend, Notes: benchNotes(r), Speeds: plotSpeed(r),

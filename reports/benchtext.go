@@ -48,6 +48,9 @@ var benchLatencies = []struct {
 
 // WriteBench writes a benchmark for people at a terminal: for each setting a table of speed, one of latency and one of costs.
 func WriteBench(w io.Writer, t Terminal, r bench.Result) error {
+	if r.Service != nil {
+		return writeService(w, t, r)
+	}
 	latencyColumns := []column{{Head: "latency", Flexible: true}}
 	for _, l := range benchLatencies {
 		latencyColumns = append(latencyColumns, column{Head: l.head, Right: true, Optional: l.optional})
@@ -111,7 +114,12 @@ func WriteGoBench(w io.Writer, r bench.Result) error {
 			fmt.Fprintf(&b, "cpu: %s\n", strings.Join(strings.Fields(f.Value), " "))
 		}
 	}
-	for _, m := range bench.Metrics {
+	metrics := bench.Metrics
+	if r.Service != nil {
+		metrics = nil
+		writeServiceGoBench(&b, r.Service)
+	}
+	for _, m := range metrics {
 		better := "lower"
 		if m.Higher {
 			better = "higher"

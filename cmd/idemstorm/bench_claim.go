@@ -28,23 +28,27 @@ type benchFlags struct {
 	options   claim.Options
 	quiet     bool
 	noFloor   bool
+	service   serviceFlags
 }
 
 func newBenchClaimCommand() *cobra.Command {
 	var f benchFlags
 	cmd := &cobra.Command{
-		Use:    "claim",
-		PreRun: announceSelfTest,
-		Short:  "Compare the claim strategies with each other and with pgbench",
-		Long: `Bench claim measures claim strategies on the bundled server and a throwaway PostgreSQL server. It reports the latency of first requests,
-concurrent duplicates and replays, the throughput, and the database work for each request.
+		Use:   "claim",
+		Short: "Measure what idempotency costs your service, or compare the bundled claim strategies",
+		Long: `With --target, bench claim measures your service: the latency of first requests, replays, concurrent duplicates and requests without a key,
+the time of each statement with the claim marked, lock waits, a storm on one key, and the highest rate that meets a p99. With --baseline, two
+target files take turns, and a regression fails. Second executions are counted after each stage.
 
-Each run measures every combination of settings once, in another order each time. The first strategy is measured twice. The difference between
-these two results is the noise: a smaller difference between two strategies is not reported as better or worse. See docs/bench.md.
+Without --target, it compares the claim strategies of the bundled server with each other and with pgbench.
 
-Exit codes: 0 measured; 1 a key was executed twice; 2 a mistake in the command; 3 the server or its database did not start or could not be
-reached; 5 interrupted.`,
-		Example: `  idemstorm bench claim
+A difference within the measured noise is not reported as better or worse. See docs/bench.md.
+
+Exit codes: 0 measured; 1 a key was executed twice; 2 a mistake in the command or a file; 3 the server or its database did not start or could
+not be reached; 4 slower than the baseline; 5 interrupted, or a check could not decide.`,
+		Example: `  idemstorm bench claim --target idemstorm.yaml
+  idemstorm bench claim --target idemstorm.yaml --p99 50ms --only rate
+  idemstorm bench claim --target branch/idemstorm.yaml --baseline main/idemstorm.yaml --max-regression 10%
   idemstorm bench claim --strategies insert-first,redis --clients 32 --duplicates 8 --handler 100ms --duration 2s
   idemstorm bench claim --grid full --out runs/claim-full
   idemstorm compare runs/before runs/after --max-p99-regression 10%`,
@@ -54,10 +58,10 @@ reached; 5 interrupted.`,
 	flags.StringVar(&f.grid, "grid", "quick", "set of measurements: quick (a few minutes) or full (hours); --strategies, --clients, --duplicates, --handler and --sync-commit replace parts of it")
 	flags.StringSliceVar(&f.filter.Strategies, "strategies", nil, "claim strategies; the others are compared with the first (default: all of "+strings.Join(contract.StrategyNames(), ", ")+")")
 	flags.IntSliceVar(&f.filter.Clients, "clients", nil, "concurrent clients, each with one key at a time (default: from the grid)")
-	flags.IntSliceVar(&f.filter.Duplicates, "duplicates", nil, "simultaneous requests for each key (default: from the grid)")
+	flags.IntSliceVar(&f.filter.Duplicates, "duplicates", nil, "simultaneous requests for each key (default: from the grid; 4 with --target)")
 	flags.DurationSliceVar(&f.filter.Handler, "handler", nil, "delay of the server's handler before its transaction (default: from the grid)")
 	flags.StringSliceVar(&f.filter.SyncCommit, "sync-commit", nil, "PostgreSQL's synchronous_commit: on, off (default: from the grid)")
-	flags.IntVar(&f.options.Runs, "runs", 10, fmt.Sprintf("measurements of each combination; a confidence interval needs %d", bench.LeastRuns))
+	flags.IntVar(&f.options.Runs, "runs", 10, fmt.Sprintf("measurements of each combination, or rounds with --target (then 20); a confidence interval needs %d", bench.LeastRuns))
 	flags.DurationVar(&f.options.Measure, "duration", 0, "approximate length of one measurement (default 500ms; full: 2s)")
 	flags.DurationVar(&f.options.Warm, "warm-up", 250*time.Millisecond, "warm-up before each measurement")
 	flags.IntVar(&f.options.Pool, "pool", 32, "connections in each of the server's two pools")
@@ -67,7 +71,21 @@ reached; 5 interrupted.`,
 	flags.StringVar(&f.options.BinDir, "pg-bin", "", "PostgreSQL bin directory (default: auto-detected)")
 	flags.StringVar(&f.out, "out", "", "directory for the results (default runs/TIME-bench)")
 	flags.BoolVar(&f.quiet, "quiet", false, "print no progress and no tables")
+	f.service.add(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		if err := checkBenchMode(cmd); err != nil {
+			return exitWith(exitUsage, err)
+		}
+		if f.out == "" {
+			f.out = filepath.Join("runs", time.Now().Format("20060102-150405")+"-bench")
+		}
+		if f.options.Seed == 0 {
+			f.options.Seed = newSeed()
+		}
+		if cmd.Flags().Changed("target") {
+			return f.benchService(cmd)
+		}
+		announceSelfTest(cmd, nil)
 		if err := f.complete(); err != nil {
 			return exitWith(exitUsage, err)
 		}
@@ -120,12 +138,6 @@ func (f *benchFlags) complete() (err error) {
 		if f.grid == "full" {
 			o.Measure = 2 * time.Second
 		}
-	}
-	if o.Seed == 0 {
-		o.Seed = newSeed()
-	}
-	if f.out == "" {
-		f.out = filepath.Join("runs", time.Now().Format("20060102-150405")+"-bench")
 	}
 	if o.Target, err = orderServer(); err != nil {
 		return err

@@ -27,6 +27,12 @@ func compareBench(stdout io.Writer, f compareFlags, before, after string) error 
 	if err := errors.Join(errA, errB); err != nil {
 		return exitWith(exitUsage, err)
 	}
+	switch {
+	case (a.Service == nil) != (b.Service == nil):
+		return exitWith(exitUsage, fmt.Errorf("compare: only one of %s and %s was measured with --target; name two of one kind", before, after))
+	case a.Service != nil:
+		return compareServices(stdout, f, *a.Service, *b.Service, limits)
+	}
 	c := bench.Compare(a, b, limits)
 	if len(c.Changes) == 0 {
 		return exitWith(exitUsage, fmt.Errorf("compare: %s and %s have no cell in common; run both benchmarks with the same grid", before, after))
@@ -45,6 +51,31 @@ func compareBench(stdout io.Writer, f compareFlags, before, after string) error 
 	case gated && worst == verdict.Violated:
 		return exitWith(verdict.ExitGate, errShown)
 	case gated && worst == verdict.Inconclusive:
+		return exitWith(verdict.ExitInconclusive, errShown)
+	}
+	return nil
+}
+
+func compareServices(stdout io.Writer, f compareFlags, before, after bench.Service, limits bench.Limits) (err error) {
+	changes := bench.CompareServices(before, after, limits.P99)
+	switch {
+	case limits.Throughput != nil:
+		return exitWith(exitUsage, errors.New("--max-throughput-regression: applies to the bundled strategies; for a service, use bench claim --baseline"))
+	case len(changes) == 0:
+		return exitWith(exitUsage, errors.New("compare: a benchmark lacks the stage latency; run it again without --only"))
+	case f.json:
+		e := json.NewEncoder(stdout)
+		e.SetIndent("", "  ")
+		err = e.Encode(map[string]any{"changes": changes})
+	default:
+		err = reports.WriteServiceComparison(stdout, terminal(), before, after, changes)
+	}
+	switch status := changes[0].Gate.Status; { // of first requests
+	case err != nil:
+		return err
+	case status == verdict.Violated:
+		return exitWith(verdict.ExitGate, errShown)
+	case status == verdict.Inconclusive:
 		return exitWith(verdict.ExitInconclusive, errShown)
 	}
 	return nil

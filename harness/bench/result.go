@@ -22,7 +22,7 @@ const File = "bench.json"
 // again from it.
 type Result struct {
 	Schema      int            `json:"schema"`
-	Kind        string         `json:"kind"` // "claim"
+	Kind        string         `json:"kind"` // "claim", or "service"
 	Tool        string         `json:"tool"` // version and revision of idemstorm
 	Started     time.Time      `json:"started"`
 	Took        time.Duration  `json:"took_ns"`
@@ -40,6 +40,8 @@ type Result struct {
 	RoundTrips   []RoundTrips  `json:"round_trips"`
 	Measurements []Measurement `json:"measurements"`
 	Pooled       []RoleTimes   `json:"pooled"` // times of all runs of a cell together, for curves
+
+	Service *Service `json:"service,omitempty"` // of the kind "service", which has no grid; its runs are the rounds
 }
 
 // LeftOut is a series that was not measured, and why.
@@ -137,7 +139,10 @@ func Load(dir string) (r Result, err error) {
 	if r.Schema != Schema {
 		return r, fmt.Errorf("read the benchmark in %s: schema %d, and this program knows %d; run the benchmark again", path, r.Schema, Schema)
 	}
-	if len(r.Grid.Strategies) == 0 {
+	if r.Service != nil && len(r.Service.Targets) == 0 {
+		return r, fmt.Errorf("read the benchmark in %s: it names no target", path)
+	}
+	if r.Service == nil && len(r.Grid.Strategies) == 0 {
 		return r, fmt.Errorf("read the benchmark in %s: it names no strategy", path)
 	}
 	return r, nil

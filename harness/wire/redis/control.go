@@ -17,6 +17,13 @@ type Controller interface {
 	Ended(command *Command, outcome Outcome)
 }
 
+// Passive is a Controller that only watches: each command passes, whatever Decide returns. So pipelines are not taken apart, and Decide may be
+// called for later commands of a connection before, or while, Ended is called for earlier ones.
+type Passive interface {
+	Controller
+	Passive()
+}
+
 // Command is one command of a client.
 type Command struct {
 	Conn   uint64     // of the connection; counts from 1

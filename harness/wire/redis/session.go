@@ -47,6 +47,7 @@ type clientInput struct {
 type exchange struct {
 	command     *Command // nil if no controller decided on it
 	controller  Controller
+	passive     bool   // the controller only watches
 	withhold    bool   // the reply does not go to the client, and the connection ends
 	replacement []byte // goes to the client instead of the reply
 	outcome     Outcome
@@ -178,6 +179,11 @@ func (s *session) take(next clientInput) bool {
 		s.send(e, next.raw)
 		return true
 	}
+	if _, e.passive = controller.(Passive); e.passive {
+		controller.Decide(s.ctx, command)
+		s.send(e, next.raw)
+		return true
+	}
 	if !s.awaitIdle() {
 		return false
 	}
@@ -228,7 +234,7 @@ func (s *session) send(e *exchange, raw []byte) {
 	}
 	s.mu.Unlock()
 	s.out = append(s.out, raw...)
-	if e.controller != nil || len(s.out) > wire.ChunkSize {
+	if e.controller != nil && !e.passive || len(s.out) > wire.ChunkSize {
 		s.flush()
 	}
 }
@@ -355,8 +361,10 @@ func (s *session) onReply(out []byte, from int) (pass []byte, over bool) {
 		if e.replacement != nil {
 			out = append(out[:from], e.replacement...)
 		}
-		s.answer(out) // before the next command is decided
-		out = out[:0]
+		if !e.passive {
+			s.answer(out) // before the next command is decided
+			out = out[:0]
+		}
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()

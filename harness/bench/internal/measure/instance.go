@@ -1,0 +1,229 @@
+package measure
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/bench"
+	"github.com/idemstorm/idemstorm/harness/bench/internal/trace"
+	"github.com/idemstorm/idemstorm/harness/contract"
+	"github.com/idemstorm/idemstorm/harness/internal/observe"
+	"github.com/idemstorm/idemstorm/harness/internal/redact"
+	"github.com/idemstorm/idemstorm/harness/internal/service"
+	"github.com/idemstorm/idemstorm/harness/loadgen"
+	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/tempdir"
+	"github.com/idemstorm/idemstorm/harness/testbed"
+)
+
+// instance is the service of a target file in one testbed.
+type instance struct {
+	name     string // of its folder
+	proxied  bool
+	dir      string
+	target   target.Target
+	bed      *testbed.Testbed
+	client   *service.Client
+	observer *observe.Observer
+	recorder *trace.Recorder // nil without proxies
+	limits   loadgen.Limits
+	keyless  bool // it executes requests without a key
+
+	latency  time.Duration // median of first requests, one at a time
+	capacity float64       // first requests a second in a closed loop; 0 if it was not measured
+
+	setup     time.Duration // of the setup requests for one key
+	setupKeys int           // in the batch that this was measured with
+	users     []int64       // that have had their setup requests
+
+	seed    uint64
+	lastOp  int64
+	sending sync.Mutex // guards ledger while batches are sent
+	ledger  ledger
+}
+
+// withServices starts all services, calls measure, and stops them. They log into a private folder, because a secret may become known after the
+// line that holds it.
+func (b *benchmark) withServices(ctx context.Context, measure func(context.Context) error) error {
+	private, err := tempdir.New("idemstorm-bench-")
+	if err != nil {
+		return err
+	}
+	b.noteLoad()
+	result, err := b.addSubjects(private.Path)
+	if err == nil {
+		b.Progress("start")
+		err = each(b.instances(), func(in *instance) error { return in.start(ctx, b.Options) })
+	}
+	if err == nil {
+		err = b.readEnvironment(ctx)
+	}
+	if err == nil {
+		b.result.Service = result
+		err = measure(ctx)
+	}
+	for _, in := range b.instances() {
+		err = service.WithLastWords(ctx, in.bed, err)
+	}
+	err = errors.Join(err, each(b.instances(), func(in *instance) error { return in.close(ctx, b.Dir) }), private.Remove())
+	return redact.Reword(err, strings.NewReplacer(private.Path, b.Dir).Replace)
+}
+
+// addSubjects names the instances, and returns the result that their stages fill in.
+func (b *benchmark) addSubjects(dir string) (*bench.Service, error) {
+	result := &bench.Service{Targets: make([]bench.Measured, len(b.Targets))}
+	if len(b.Targets) > 1 {
+		result.MaxRegression = b.MaxRegression
+	}
+	for i, file := range b.Targets {
+		t, err := file.With(target.Settings{}, "")
+		if err != nil {
+			return nil, fmt.Errorf("%w: %w", service.ErrTargetFile, err)
+		}
+		add := func(suffix string) *instance {
+			name := []string{"target", "baseline"}[i] + suffix
+			in := &instance{name: name, dir: filepath.Join(dir, name), target: t, seed: b.random.Uint64()}
+			if len(t.LoadHosts()) > 0 {
+				in.limits = b.Limits
+			}
+			return in
+		}
+		result.Targets[i] = bench.Measured{Name: t.Name, File: t.File(), Digest: t.Digest()}
+		s := &subject{Measured: &result.Targets[i], direct: add("")}
+		switch {
+		case t.Running() && t.Database.Listen != "":
+			s.traced, s.direct.proxied = s.direct, true
+			s.note("The service reaches its database through database.listen, so all figures include the recording proxy")
+		case !b.wants(stageStatements):
+		case t.Running():
+			s.note("No statements were recorded: the service runs already, and the target file lacks database.listen")
+		default:
+			s.traced = add("-proxied")
+			s.traced.proxied = true
+		}
+		b.subjects = append(b.subjects, s)
+	}
+	return result, nil
+}
+
+func (s *subject) instances() []*instance {
+	if s.traced == nil || s.traced == s.direct {
+		return []*instance{s.direct}
+	}
+	return []*instance{s.direct, s.traced}
+}
+
+func (b *benchmark) instances() (all []*instance) {
+	for _, s := range b.subjects {
+		all = append(all, s.instances()...)
+	}
+	return all
+}
+
+// each calls do for all items at once, and returns the error of the first that has one.
+func each[T any](items []T, do func(T) error) error {
+	errs := make([]error, len(items))
+	var wg sync.WaitGroup
+	for i, item := range items {
+		wg.Go(func() { errs[i] = do(item) })
+	}
+	wg.Wait()
+	if i := slices.IndexFunc(errs, func(err error) bool { return err != nil }); i >= 0 {
+		return errs[i]
+	}
+	return nil
+}
+
+// start starts the service, checks the target file, and learns what one execution changes.
+func (in *instance) start(ctx context.Context, o Options) (err error) {
+	if err := os.Mkdir(in.dir, 0o755); err != nil {
+		return err
+	}
+	t, started := in.target, time.Now()
+	in.bed, err = testbed.Open(ctx, testbed.Options{
+		Target: t, Program: o.Program, Dir: in.dir, Postgres: o.Postgres, Direct: !in.proxied, Follow: in.proxied,
+		Population: target.UserSpec{Users: 20, Cash: "1000000000.00", Seed: o.Seed},
+	})
+	if err != nil {
+		return err
+	}
+	in.client = service.NewClient(in.bed)
+	if t.Running() || t.HasRunningStore() {
+		in.seed ^= in.client.Seed // the store may know the keys of this seed
+	}
+	if err := in.client.CheckTarget(ctx); err != nil {
+		return err
+	}
+	endpoint, _ := t.Endpoint(contract.ServiceRoute)
+	in.client.LearnAnswers(ctx, endpoint)
+	if in.keyless, err = in.allowsKeyless(ctx, endpoint); err != nil {
+		return err
+	}
+	in.learnEffects(ctx, started)
+	if in.proxied {
+		in.recorder, err = trace.Record(in.bed)
+	}
+	return errors.Join(err, ctx.Err())
+}
+
+func (in *instance) allowsKeyless(ctx context.Context, e *target.Endpoint) (bool, error) {
+	if t := in.target; !t.ClientsChooseKeys() || t.Key.In == target.KeyInPath || e.NoKey || t.Evidence.By == target.ByOperation {
+		return false, nil
+	}
+	user := in.bed.Accounts.Users[0]
+	key, err := in.client.NewKey(ctx, user)
+	if err != nil {
+		return false, err
+	}
+	a, err := in.client.AskAs(ctx, in.bed.URLs()[0], e, target.Usual, user, key, "")
+	return err == nil && contract.Success(a.Status), nil
+}
+
+// close stops the service, and copies its logs without their secrets.
+func (in *instance) close(ctx context.Context, out string) (err error) {
+	in.observer.Close()
+	if in.bed != nil {
+		err = in.bed.Close(ctx)
+	}
+	logs, _ := filepath.Glob(filepath.Join(in.dir, "*.log")) // the pattern is valid
+	for _, log := range logs {
+		err = errors.Join(err, in.target.Redactor().LearnFile(log), os.MkdirAll(filepath.Join(out, in.name), 0o755))
+	}
+	for _, log := range logs {
+		_, unwritten := in.target.Redactor().CopyFile(log, filepath.Join(out, in.name, filepath.Base(log)))
+		err = errors.Join(err, unwritten)
+	}
+	return err
+}
+
+func (b *benchmark) readEnvironment(ctx context.Context) (err error) {
+	if b.Environment == nil {
+		return nil
+	}
+	bed := b.subjects[0].direct.bed
+	dsn := bed.Database.DSN
+	if bed.MySQL != nil {
+		dsn = "" // the service does not use PostgreSQL
+	}
+	b.result.Environment, err = b.Environment(ctx, dsn, bed.Database.Cluster != nil)
+	return err
+}
+
+// noteLoad warns of a machine that has other work. Only Linux has the file.
+func (b *benchmark) noteLoad() {
+	var load float64
+	data, _ := os.ReadFile("/proc/loadavg")
+	if _, err := fmt.Sscan(string(data), &load); err == nil && load > float64(runtime.NumCPU()) {
+		b.result.Notes = append(b.result.Notes, fmt.Sprintf(
+			"The machine had other work: a load of %.1f on %d processors. Changes are still paired, but times and rates are worse than on an idle one",
+			load, runtime.NumCPU()))
+	}
+}

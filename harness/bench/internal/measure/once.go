@@ -1,0 +1,181 @@
+package measure
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/contract"
+	"github.com/idemstorm/idemstorm/harness/internal/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/observe"
+	"github.com/idemstorm/idemstorm/harness/internal/service"
+	"github.com/idemstorm/idemstorm/harness/invariant"
+	"github.com/idemstorm/idemstorm/harness/schedule"
+	"github.com/idemstorm/idemstorm/harness/verdict"
+)
+
+// effectsAtMost bounds the wait for a queue after a stage.
+const effectsAtMost = 30 * time.Second
+
+// byTotals names the comparison of all changes with the controls.
+const byTotals = "the totals of all changes"
+
+// learnEffects runs the controls, and then ends the capture of single writes, which would slow the service down.
+func (in *instance) learnEffects(ctx context.Context, started time.Time) {
+	stores := in.bed.Stores()
+	_ = service.Pause(ctx, in.target.Effects()) // the caller looks at ctx
+	in.observer = observe.Open(ctx, in.bed, stores, started)
+	in.observer.Learn(ctx, observe.WithClient(in.client))
+	in.observer.Update(func(f *effect.Facts) { f.Doubled = in.client.Doubled })
+	if judged := invariant.JudgeEffects(in.observer.Model().Controls()); len(judged.Violated) > 0 {
+		in.ledger.raise(verdict.Violated, judged.Violated[0].Sentence)
+	}
+	if in.observer.FindWitness() != "" {
+		in.client.Captured = in.observer.Executions
+	}
+	in.observer.KeepNetChanges(ctx, stores)
+	in.observer.Begin(ctx)
+}
+
+// severity orders the results of checks.
+var severity = map[verdict.Status]int{verdict.Held: 1, verdict.Inconclusive: 2, verdict.Violated: 3}
+
+// raise keeps the worst result, and the first reason for it.
+func (l *ledger) raise(status verdict.Status, why string) {
+	if severity[status] > severity[l.once.Status] {
+		l.once.Status, l.once.Why = status, why
+	}
+}
+
+// check looks for second executions in all instances, also after an interrupt.
+func (b *benchmark) check(ctx context.Context) (took time.Duration, violated bool) {
+	began := time.Now()
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 4*effectsAtMost)
+	defer cancel()
+	_ = each(b.instances(), func(in *instance) error { in.check(ctx); return nil })
+	for _, s := range b.subjects {
+		var all ledger
+		for _, in := range s.instances() {
+			once := in.ledger.once
+			all.raise(once.Status, once.Why)
+			all.once.Keys += once.Keys
+			all.once.By = schedule.AddNew(all.once.By, once.By...)
+			all.once.NotChecked = schedule.AddNew(all.once.NotChecked, once.NotChecked...)
+		}
+		s.Once, violated = all.once, violated || all.once.Status == verdict.Violated
+	}
+	return time.Since(began), violated
+}
+
+// check counts the executions of each key, and compares the totals of the changes since the last check.
+func (in *instance) check(ctx context.Context) {
+	l := &in.ledger
+	ops, repeats := l.take()
+	if ops == (effect.Operations{}) {
+		return
+	}
+	l.once.Keys += ops.Done
+	if wait := in.observer.Wait(); wait > 0 {
+		in.observer.Drain(ctx, wait, effectsAtMost)
+	}
+	byKey := false
+	endpoint, _ := in.target.Endpoint(contract.ServiceRoute)
+	for _, source := range in.client.Sources() {
+		if rows := in.client.RowsIn(source)(endpoint.Name()); rows > 0 {
+			in.checkKeys(ctx, source, rows)
+			byKey = true
+		}
+	}
+	open := in.checkTotals(ctx, ops, repeats)
+	if !byKey && len(open) > 0 {
+		l.raise(verdict.Inconclusive, strings.Join(open, "; "))
+	} else {
+		l.once.NotChecked = schedule.AddNew(l.once.NotChecked, open...)
+	}
+	l.raise(verdict.Held, "")
+}
+
+// checkKeys reads one source of executions. It waits for as long as more of the answered keys appear in it.
+func (in *instance) checkKeys(ctx context.Context, source string, rows int) {
+	l, until, name := &in.ledger, time.Now().Add(effectsAtMost), "evidence."+source
+	if in.client.Captured != nil {
+		name = "the rows that hold the key"
+	}
+	for before, changed := 0, time.Now(); ; {
+		list, err := in.client.ReadSource(ctx, source, l.owners)
+		if err != nil {
+			l.raise(verdict.Inconclusive, fmt.Sprintf("the executions could not be read (%s): %v", name, err))
+			return
+		}
+		counts := map[string]int{}
+		for _, e := range l.owners.FindOwners(list, in.client.Scope, in.client.RowsIn(source)) {
+			counts[e.Key]++
+		}
+		twice, missing := compareCounts(counts, l.acked, rows)
+		if len(counts) != before {
+			before, changed = len(counts), time.Now()
+		}
+		switch {
+		case len(twice) > 0:
+			executions := (counts[twice[0]] + rows - 1) / rows
+			l.raise(verdict.Violated, fmt.Sprintf("Key %s was executed %d times; keys with a second execution: %d", twice[0], executions, len(twice)))
+		case missing == 0:
+			l.once.By = schedule.AddNew(l.once.By, "the executions of each key ("+name+")")
+		case time.Since(changed) < max(service.ShownWithin, in.target.Effects()) && time.Now().Before(until) &&
+			service.Pause(ctx, service.Promptly) == nil:
+			continue
+		default:
+			l.raise(verdict.Inconclusive, fmt.Sprintf("%d keys were answered with success, and have no execution (%s)", missing, name))
+		}
+		return
+	}
+}
+
+// compareCounts returns the keys with more rows than one execution leaves, and the number of answered keys without any.
+func compareCounts(counts map[string]int, acked map[string]bool, rows int) (twice []string, missing int) {
+	for _, key := range slices.Sorted(maps.Keys(acked)) {
+		if counts[key] > rows {
+			twice = append(twice, key)
+		} else if counts[key] == 0 && acked[key] {
+			missing++
+		}
+	}
+	return twice, missing
+}
+
+// checkTotals compares the changes of a stage with what the controls predict, and returns what it could not compare. A stage without a repeated
+// key is another control. A difference never convicts, because no serial run confirms it here.
+func (in *instance) checkTotals(ctx context.Context, ops effect.Operations, repeats bool) (open []string) {
+	l, window := &in.ledger, in.observer.Take(ctx, effect.Tested)
+	facts := in.observer.Facts()
+	switch {
+	case in.target.Running() || in.target.HasRunningStore():
+		return []string{byTotals + ", because others may write to the same store; write evidence into the target file"}
+	case !in.observer.Active():
+		return []string{byTotals + ": " + cmp.Or(facts.NoCapture, strings.Join(facts.Missing, "; "))}
+	}
+	window.Operations = ops
+	facts.Traffic, facts.NoSerial = &window, "a benchmark runs no serial control"
+	compared := effect.Classify(facts).CompareRun()
+	open = slices.Clone(compared.Missing)
+	for _, d := range compared.Differences {
+		switch {
+		case !repeats && d.During == effect.Tested && !d.More: // late effects may have been left out with those of setup requests
+		case !repeats && d.During == effect.Tested:
+			l.irregular = append(l.irregular, d.Place)
+			open = append(open, d.Place.String()+", which first requests alone change irregularly")
+		case slices.Contains(l.irregular, d.Place):
+		case d.Class == effect.Effect && d.More:
+			l.raise(verdict.Inconclusive, strings.TrimSuffix(d.Sentence, ".")+". Run idemstorm test, which can confirm it")
+		default:
+			open = append(open, d.Place.String()+", which changes in another way than by one execution for each key; see idemstorm target check")
+		}
+	}
+	l.once.By = schedule.AddNew(l.once.By, byTotals)
+	l.once.NotChecked = schedule.AddNew(l.once.NotChecked, compared.NotChecked...)
+	return open
+}

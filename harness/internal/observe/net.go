@@ -1,0 +1,33 @@
+package observe
+
+import (
+	"context"
+	"slices"
+
+	"github.com/idemstorm/idemstorm/harness/evidence"
+	"github.com/idemstorm/idemstorm/harness/internal/capture"
+	"github.com/idemstorm/idemstorm/harness/internal/effect"
+)
+
+// KeepNetChanges removes the capture from the stores, so that it costs the service nothing. Each later window compares
+// the stores in full, and shows net changes. The controls then count as net changes too, so call FindWitness first.
+func (o *Observer) KeepNetChanges(ctx context.Context, stores evidence.Stores) {
+	if !o.Active() || o.bed.Target.Running() {
+		return
+	}
+	err := o.recorder.Remove(ctx)
+	if o.Close(); err == nil {
+		o.recorder, err = capture.Open(ctx, capture.Options{Stores: stores, ReadOnly: true})
+	}
+	o.fail(err)
+	o.Update(func(f *effect.Facts) {
+		f.Controls = slices.Clone(f.Controls)
+		for i := range f.Controls {
+			changes := slices.Clone(f.Controls[i].Changes)
+			for n := range changes {
+				changes[n].Tx = ""
+			}
+			f.Controls[i].Changes = changes
+		}
+	})
+}

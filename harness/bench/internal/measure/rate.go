@@ -129,7 +129,7 @@ func judgeStep(got sent, limit time.Duration) (step bench.RateStep, refusal stri
 	}
 	step.Times, step.Behind = trace.TimesOf(times), fallsBehind(got.samples, limit)
 	punctual.Behind = step.Behind && got.late < step.Times.Max/2
-	step.Generator = !step.Met() && punctual.Met() && step.Times.Mean-got.late < limit
+	step.Generator = !step.Met() && punctual.Met() && got.late > limit/10
 	return step, refusal
 }
 

@@ -71,9 +71,10 @@ func effectViolation(d effect.Difference) violation {
 	return v
 }
 
-// standsIn reports whether the effects of all operations together judge an invariant that has no rows of single keys.
+// standsIn reports whether an invariant can do without the rows of single keys. The effects of all operations together
+// show that each success stands for one execution.
 func (v effectVerdict) standsIn(id string) bool {
-	return v.Declared.NoEvidence && (id == idAtMostOnce || id == idAckedDurable || len(v.violations[id])+len(v.doubts[id]) > 0)
+	return v.Declared.NoEvidence && slices.Contains(effectInvariants, id)
 }
 
 // addTo adds the part of an invariant to its result. It says nothing new if keys are accused already.

@@ -151,6 +151,10 @@ func verdictOf(f effect.Facts, alike bool) string {
 	} else {
 		j = invariant.JudgeEffects(m.CompareRun())
 	}
+	return wordFor(j)
+}
+
+func wordFor(j invariant.Judgement) string {
 	switch {
 	case len(j.Violated) > 0:
 		return j.Violated[0].Invariant

@@ -185,3 +185,17 @@ func TestLateWorkOfRequestsIsNotLearnedAsBackground(t *testing.T) {
 		t.Errorf("%s, want %s", verdictOf(f, true), inconclusive)
 	}
 }
+
+func TestWhatOnlySomeExecutionsDoIsNoDifference(t *testing.T) {
+	promote := func(s *shop) { s.write("accounts", "1", columns{"tier": "gold"}) }
+	for want, h := range map[string]habit{
+		passed:       {first: ship, struck: func(s *shop) { ship(s); promote(s) }},
+		inconclusive: {first: ship, rival: promote},
+	} {
+		for alike, keys := range map[bool]int{true: 1, false: 20} {
+			if got := verdictOf(recordShop(h, asItIs, keys, 0, alike), alike); got != want {
+				t.Errorf("%d keys: %s, want %s", keys, got, want)
+			}
+		}
+	}
+}

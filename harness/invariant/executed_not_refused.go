@@ -63,9 +63,12 @@ var executedNotRefused = Invariant{
 			if len(list) == 0 {
 				list = chargeExecutions(sc.charges)
 			}
-			rows := exampleRows(list)
-			v := sc.violation(fmt.Sprintf("%s: operation %d was refused with %d, but the identical request was executed (%s).",
-				sc, refused.op.id, refused.received, listIDs(rows)), success, refused)
+			rows, shown := exampleRows(list), ""
+			if len(rows) > 0 && rows[0].ID != executionInChanges {
+				shown = " (" + listIDs(rows) + ")"
+			}
+			v := sc.violation(fmt.Sprintf("%s: operation %d was refused with %d, but the identical request was executed%s.",
+				sc, refused.op.id, refused.received, shown), success, refused)
 			v.Rows, v.Expected, v.Seen = rows, "the answer of the request that was executed", number(refused.received)
 			if p := ix.contract.Promise(contract.SameInFlight); p.Does != contract.Unstated {
 				v.Expected += fmt.Sprintf("; while that one runs, the contract says: %s", p)

@@ -65,8 +65,9 @@ type ScheduleFacts struct {
 // JudgeSchedule judges a schedule or a crash point by the rules of every run. controls may be nil without Changes.
 func JudgeSchedule(c contract.Contract, controls *effect.Model, f ScheduleFacts) (j Judgement) {
 	v := Judge(Input{
-		Contract: c, Operations: eachOf(f.Operations), Events: eachOf(f.Events), Evidence: f.Evidence,
-		Limits: Limits{CrossKeys: -1, Recovery: f.Recovery, FailedKeys: 1},
+		Contract: c, Operations: eachOf(f.Operations), Events: eachOf(f.Events), Evidence: f.withExecution(c, controls),
+		Effects: effect.Comparison{Declared: effect.Declared{NoEvidence: f.Evidence.Orders == nil}},
+		Limits:  Limits{CrossKeys: -1, Recovery: f.Recovery, FailedKeys: 1},
 	})
 	j.Assumed, j.Open = v.Assumed, v.Doubts
 	for _, found := range v.Findings {
@@ -107,6 +108,25 @@ func JudgeSchedule(c contract.Contract, controls *effect.Model, f ScheduleFacts)
 	effects := JudgeEffects(controls.Compare(*f.Changes))
 	effects.Add(j)
 	return effects
+}
+
+// executionInChanges is the id of an execution that no row of a key shows.
+const executionInChanges = "in the captured changes"
+
+// withExecution is the evidence, with the execution of a refused operation if the changes show one.
+func (f ScheduleFacts) withExecution(c contract.Contract, controls *effect.Model) evidence.Set {
+	set := f.Evidence
+	if f.Changes == nil || len(f.Operations) == 0 {
+		return set
+	}
+	if _, executed := controls.Decide(*f.Changes); executed {
+		op := f.Operations[0]
+		route, _ := c.Route(op.Route)
+		set.Orders = []evidence.Order{{
+			ID: executionInChanges, Execution: executionInChanges, User: op.User, Endpoint: route.Scope(), Key: op.Key,
+		}}
+	}
+	return set
 }
 
 // AnsweredUnsaved is the violation of a request that was answered with success before its work was saved.

@@ -121,8 +121,8 @@ func (t Target) addIdentity(c *contract.Contract) {
 	c.MayRefuseDuplicates = c.Promise(contract.Repeated).Does == contract.Unstated
 	for _, s := range []contract.Situation{contract.KeyMissing, contract.KeyMalformed, contract.SimilarKey, contract.OtherUser} {
 		c.Unstated[s.Invariant()] = "the requests have no key"
-		c.Addable = slices.DeleteFunc(c.Addable, func(id string) bool { return id == s.Invariant() })
 	}
+	c.Addable = slices.DeleteFunc(c.Addable, func(id string) bool { return strings.HasPrefix(id, "answer-") }) // profiles are for keys
 }
 
 // Suspect names the field that most likely explains why a first request got a status, and what to do. Both are "" if

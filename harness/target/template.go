@@ -135,7 +135,11 @@ func (t template) fill(b []byte, v Values) []byte {
 		case "position":
 			b = append(b, v.Position...)
 		case "number":
-			b = strconv.AppendInt(b, int64(p.low+v.choose(seed, p.argument, p.span)), 10)
+			n := p.low + v.choose(seed, p.argument, p.span)
+			if n == 1 && v.Alike && p.low+p.span > 2 { // a quantity of one could not be told from a count of requests
+				n = 2
+			}
+			b = strconv.AppendInt(b, int64(n), 10)
 		case "choice":
 			b = append(b, p.words[v.choose(seed, p.argument, len(p.words))]...)
 		case "timestamp":

@@ -60,7 +60,7 @@ func TestEachExampleFailsOnlyWhenBroken(t *testing.T) {
 	s := install(t)
 	for _, c := range []struct{ name, command, because string }{
 		{"webhook", "explore webhook.yaml", "at-most-once"},
-		{"two-events", "test two-events.yaml --only pair-1", "executed 2 times"},
+		{"two-events", "test two-events.yaml --only pair-1", "deliver one operation, and each of them"},
 		{"any-order", "explore any-order.yaml --requests older,newer", "depends on the order"},
 		{"form", "explore form.yaml", "at-most-once"},
 		{"stripe", "explore stripe.yaml --preemptions 1", "/v1/payment_intents"},

@@ -10,5 +10,3 @@ endpoints:
   invoice:
     path: /webhooks/stripe
     body: {id: "b_{{key}}", type: invoice.paid, data: {object: {id: "{{key}}"}}}
-evidence:
-  executions: SELECT id, invoice AS key FROM payments

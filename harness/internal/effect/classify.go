@@ -14,7 +14,7 @@ func (c *comparer) report(a aspect, found mismatch) {
 	d := c.newDifference(a, Tested, c.got.of(a))
 	off := new(big.Rat).Sub(found.got, found.want)
 	d.More = off.Sign()*found.want.Sign() >= 0
-	if c.isNoteOfFailure(a) || a.quantity == holds && d.More {
+	if c.isNoteOfFailure(a) || a.quantity == holds && d.More || c.isBranchOfExecution(a) {
 		return
 	}
 	d.Queue = c.isQueue(a, d)
@@ -26,6 +26,9 @@ func (c *comparer) report(a aspect, found mismatch) {
 		d.Class = Effect
 	}
 	d.Expected, d.Seen, d.Sentence = show(found.want), show(found.got), c.describe(a, found, off)
+	if c.alike && c.got.Failed > 0 && d.More && d.Usual {
+		d.Sentence = "The request failed, but a part of its work has stayed. " + d.Sentence
+	}
 	switch {
 	case d.Class != Effect:
 	case slices.Contains(c.facts.Unconfirmed, a.Place):

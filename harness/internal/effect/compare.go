@@ -14,6 +14,7 @@ type comparer struct {
 	alike  bool // all requests of the window ask for the same as the fresh controls, and come from the same client
 	result Comparison
 	uneven map[string]bool // tables with another number of new rows than expected
+	beside map[Place]bool  // see besideExecutions; nil until it is needed
 }
 
 // mismatch is how an aspect differs from the controls.
@@ -25,7 +26,7 @@ type mismatch struct {
 // Compare compares a schedule or a crash point with the fresh controls. It leaves out what Controls has found.
 func (m *Model) Compare(w Window) Comparison {
 	c := comparer{Model: m, alike: true, result: Comparison{Declared: m.facts.Declared}}
-	if m.usable() {
+	if w, _ = m.Decide(w); m.usable() {
 		c.compare(&w, c.againstFresh)
 	}
 	return c.result
@@ -115,6 +116,9 @@ func (c *comparer) isOverwritten(a aspect) bool {
 // optional is the number of operations that may have added to an aspect, or not.
 func (c *comparer) optional(a aspect) int {
 	if a.quantity.isSum() && c.controlsOf(a).some(func(t *tally) bool { return t.existing }) {
+		return c.got.Open
+	}
+	if a.quantity == became && c.alike && c.facts.Declared.NoKeys { // the cart or the code would be used up for nothing
 		return c.got.Open
 	}
 	return c.got.Open + c.got.Failed

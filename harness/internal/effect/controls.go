@@ -44,6 +44,9 @@ func (m *Model) compareControls() Comparison {
 	case f.NoCapture != "":
 		addLine(&c.NotChecked, "changes that the evidence does not show, because "+f.NoCapture)
 		return c
+	case len(f.Deliveries) > 0:
+		m.compareDeliveries(&c)
+		return c
 	case !m.usable():
 		if len(c.Missing) == 0 {
 			addLine(&c.Missing, "the changes of single requests were not recorded, so no effect could be compared")

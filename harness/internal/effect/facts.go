@@ -29,6 +29,8 @@ type Operations struct {
 	Open   int  `json:"open,omitempty"`   // may have been executed
 	Failed int  `json:"failed,omitempty"` // were not executed, but may have left new rows that say so
 	Mixed  bool `json:"mixed,omitempty"`  // some go to other endpoints than the controls do
+
+	Refused int `json:"refused,omitempty"` // only the changes show whether they were executed; see Model.Decide
 }
 
 // Window is what was committed during a span of time.
@@ -56,6 +58,7 @@ type Declared struct {
 	Deferred    bool     `json:"deferred,omitempty"`     // the service acts after it has answered
 	Shared      bool     `json:"shared,omitempty"`       // others use the service at the same time
 	NoEvidence  bool     `json:"no_evidence,omitempty"`  // only the captured changes show executions
+	NoKeys      bool     `json:"no_keys,omitempty"`      // a failed operation cannot be tried again under another key
 	Guess       bool     `json:"guess,omitempty"`        // the file is of version 1
 }
 
@@ -65,6 +68,9 @@ type Facts struct {
 	Started  time.Time `json:"started"` // of the testbed
 	Controls []Window  `json:"controls"`
 	Traffic  *Window   `json:"traffic,omitempty"`
+
+	// Deliveries stand in place of the fresh controls, if the requests are different deliveries of one operation.
+	Deliveries []Deliveries `json:"deliveries,omitempty"`
 
 	// Doubled are the ids of the executions of a single request, if it had several and another one had one.
 	Doubled []string `json:"doubled,omitempty"`

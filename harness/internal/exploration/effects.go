@@ -122,6 +122,8 @@ func (x *Exploration) countOperations(ctx context.Context, w *window, plays []ex
 		n.Done++
 	case shown && executions == 0 && !slices.ContainsFunc(plays, open):
 		n.Failed++
+	case !shown && !slices.ContainsFunc(plays, open):
+		n.Refused++
 	default:
 		n.Open += max(1, executions)
 	}

@@ -110,6 +110,7 @@ type requestGroup struct {
 	charges   map[string]bool   // ids of the provider's charges so far
 	orders    serial.Orders
 	warm      bool // the warm-ups are over
+	compared  bool // the effects of its deliveries were compared
 }
 
 // validateTogether checks the requests that run together.
@@ -211,6 +212,7 @@ func (x *Exploration) prepareGroup(ctx context.Context, names []string) (err err
 			c.seeds[i] = x.bed.Target.Key.NewKey()
 		}
 	}
+	c.compareDeliveries(ctx)
 	if x.snapshot == nil {
 		saved, err := x.openSnapshot(ctx)
 		if err != nil {

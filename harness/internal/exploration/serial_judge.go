@@ -9,6 +9,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/observe"
 	"github.com/idemstorm/idemstorm/harness/internal/service"
 	"github.com/idemstorm/idemstorm/harness/invariant"
 	"github.com/idemstorm/idemstorm/harness/schedule"
@@ -63,6 +64,20 @@ func (c *requestGroup) isOneOperation() bool {
 	return c.x.opts.Keys == SameKey && (c.x.bed.Target.Key.Shared || !other)
 }
 
+// compareDeliveries records what different deliveries of one operation do one after the other. The serial orders would
+// not show that both of them execute it.
+func (c *requestGroup) compareDeliveries(ctx context.Context) {
+	x := c.x
+	endpoints := slices.Compact(slices.Clone(c.endpoints))
+	if x.observer = nil; !c.isOneOperation() || len(endpoints) < 2 {
+		return
+	}
+	o := observe.Open(ctx, x.bed, x.bed.Stores(), x.started)
+	o.LearnDeliveries(ctx, service.NewClient(x.bed), endpoints)
+	o.End(ctx)
+	x.observer, c.compared = o, true
+}
+
 // promisesExecution reports whether the evidence must show an execution. One delivery may leave the work to another,
 // so that holds only if all have come and succeeded.
 func (c *requestGroup) promisesExecution(plays []explore.Play) bool {
@@ -79,7 +94,9 @@ func (c *requestGroup) promisesExecution(plays []explore.Play) bool {
 func (c *requestGroup) executions(ctx context.Context) (first []string, err error) {
 	client := service.NewClient(c.x.bed)
 	if len(client.Sources()) == 0 {
-		c.x.judge.Note(invariant.Judgement{Open: []string{"the executions of the shared key were not counted: write evidence.executions"}})
+		if !c.compared {
+			c.x.judge.Note(invariant.Judgement{Open: []string{"the executions of the shared key were not counted: write evidence.executions"}})
+		}
 		return nil, nil
 	}
 	ids, err := client.RowsOfKey(ctx, c.endpoints[0], c.keys[0])

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/contract"
@@ -44,6 +45,10 @@ var (
 func (o *Observer) Learn(ctx context.Context, prepare Prepare, further ...effect.Kind) {
 	if !o.Active() {
 		return
+	}
+	if names := o.bed.Target.Deliveries(); names != nil {
+		o.NotChecked("in this stage, different deliveries of one operation. They are sent by idemstorm test, " +
+			"and by explore --keys same --requests " + strings.Join(names, ","))
 	}
 	first := quick
 	if o.wait > 0 {

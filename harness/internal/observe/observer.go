@@ -49,11 +49,8 @@ func Open(ctx context.Context, bed *testbed.Testbed, stores evidence.Stores, sta
 		NotCompared: t.NotCompared, Once: append(t.Mail.Kinds(mailbox.Repeated), t.Once...), Guess: t.Version < 2,
 		MayLose: t.Mail.Kinds(mailbox.Lost), MayRepeat: t.Mail.Kinds(mailbox.Repeated),
 		Deferred: t.Effects() > 0, Shared: t.Running(), NoEvidence: len(t.Evidence.Sources()) == 0,
+		NoKeys: t.Key.In == target.KeyInNone,
 	}}
-	if names := t.Deliveries(); names != nil {
-		o.NotChecked("in this stage, different deliveries of one operation. They are sent by idemstorm test, " +
-			"and by explore --keys same --requests " + strings.Join(names, ","))
-	}
 	for _, store := range t.UncapturedStores() {
 		o.NotChecked("changes in " + store + " that the evidence does not show")
 	}
@@ -158,7 +155,13 @@ func (o *Observer) Model() *effect.Model {
 
 // SkipTraffic ends the capture before the traffic of a run, so that it costs nothing.
 func (o *Observer) SkipTraffic(ctx context.Context, why string) {
-	if o.Update(func(f *effect.Facts) { f.NoTraffic = why }); o.Active() {
+	o.Update(func(f *effect.Facts) { f.NoTraffic = why })
+	o.End(ctx)
+}
+
+// End ends the capture, and removes what it has installed in the stores.
+func (o *Observer) End(ctx context.Context) {
+	if o.Active() {
 		o.fail(o.recorder.Remove(ctx))
 	}
 	o.Close()

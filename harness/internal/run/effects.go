@@ -100,7 +100,9 @@ func (r *run) recordTraffic(ctx context.Context, set evidence.Set) error {
 	if err != nil {
 		return err
 	}
-	traffic.Operations = sorted.count()
+	if traffic.Operations = sorted.count(); set.Orders == nil && traffic.Open > 0 {
+		r.observer.NotChecked("whether operations without a clear success were executed. Each may have its effect, or none")
+	}
 	r.observer.Update(func(f *effect.Facts) {
 		if f.Traffic = &traffic; r.Target.HasRunningStore() {
 			f.NoSerial = "a store runs already, and knows the keys"

@@ -1,0 +1,109 @@
+package effect
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// Deliveries is a control for an operation that arrives in several ways, such as two events for one payment.
+type Deliveries struct {
+	Names [2]string `json:"names"` // of the endpoints, in the order of their requests
+	First Window    `json:"first"`
+	Again Window    `json:"again"` // the first delivery is repeated
+	Other Window    `json:"other"`
+}
+
+// compareDeliveries finds what a second delivery does again. Together they must have the effect of one.
+func (m *Model) compareDeliveries(c *Comparison) {
+	changes := false
+	for i := range m.facts.Deliveries {
+		d := &m.facts.Deliveries[i]
+		first, again := m.measure(&d.First, d.First.Changes), m.measure(&d.Again, d.Again.Changes)
+		other := m.measure(&d.Other, d.Other.Changes)
+		for _, a := range aspectsOf(first, other) {
+			both := tallies{first.of(a), other.of(a)}
+			counts := a.quantity == added || a.quantity.isSum() && both.some((*tally).updated)
+			if m.exempt(a) || again.of(a).nonzero() || !counts && !both.some(func(t *tally) bool { return t.existing }) {
+				continue // the controls of single deliveries judge what repetitions change
+			}
+			changes = changes || both.some((*tally).nonzero)
+			if counts && both.accumulates() {
+				m.addDeliveredTwice(c, a, d.Names, first, other)
+			}
+		}
+	}
+	if !changes && m.facts.Declared.NoEvidence {
+		addLine(&c.Missing, "the deliveries change nothing that Idemstorm can compare. Write evidence.executions")
+	}
+}
+
+func (m *Model) addDeliveredTwice(c *Comparison, a aspect, names [2]string, first, other *measured) {
+	both := tallies{first.of(a), other.of(a)}
+	d := m.newDifference(a, Repetition, both...)
+	d.More, d.Steady, d.Usual, d.Expected = true, true, true, "no change by a second delivery"
+	if a.quantity == added {
+		d.Seen = "added a row to " + a.Table
+		switch m.likeness(a.Table, first, other) {
+		case unrelated:
+			if !a.In(m.facts.Declared.Once) {
+				addLine(&c.NotChecked, "the rows of "+a.Table+", each of which records one delivery")
+				return
+			}
+		case identical:
+			d.Class = Effect
+		}
+	} else {
+		d.Seen = fmt.Sprintf("changed %s by %s", a.Place, show(&other.of(a).net))
+		if both.constant() && !d.ByOne {
+			d.Class = Effect
+		}
+	}
+	if a.In(m.facts.Declared.Once) {
+		d.Class = Effect
+	}
+	if d.Class != Effect && slices.Contains(m.facts.Declared.Counted, a.Table) { // the query says which rows count
+		return
+	}
+	d.Sentence = fmt.Sprintf("%s and %s deliver one operation, and each of them %s.", names[0], names[1], d.Seen)
+	c.add(d)
+}
+
+// likeness says how the new rows of two deliveries compare, apart from their own ids and times.
+type likeness int
+
+const (
+	similar   likeness = iota
+	identical          // the same was written twice
+	unrelated          // each has an id of its delivery, and they have no value in common
+)
+
+func (m *Model) likeness(table string, first, other *measured) likeness {
+	one, two := m.contentOfNewRows(table, first), m.contentOfNewRows(table, other)
+	namesOperation := func(text string) bool { return strings.Contains(text, first.Key) }
+	inBoth := func(text string) bool { return slices.Contains(two, text) }
+	switch {
+	case slices.Equal(one, two):
+		return identical
+	case slices.ContainsFunc(one, namesOperation) && slices.ContainsFunc(two, namesOperation) && !slices.ContainsFunc(one, inBoth):
+		return unrelated
+	}
+	return similar
+}
+
+func (m *Model) contentOfNewRows(table string, w *measured) (content []string) {
+	now := newClock(m.facts.Started, w.End)
+	for _, r := range w.rows {
+		if r.table != table || !r.isNew() {
+			continue
+		}
+		for at, text := range flatten(r.last) {
+			generated := text == r.id && !strings.Contains(text, w.Key) || now.explains(scalar{}, parse(text))
+			if !generated {
+				content = append(content, at.column+at.inner+"="+text)
+			}
+		}
+	}
+	slices.Sort(content)
+	return content
+}

@@ -4,6 +4,7 @@ catches: >
   Answers that differ from the contract: a replay without its marker, a different body that is accepted with a used key, a failure that is
   stored although it should not be (or the reverse), a missing or malformed key that is accepted, an answer that belongs to another user.
 suites: [target]
+fit: true
 
 subject: {stale_after: 4s}
 

@@ -3,6 +3,7 @@ summary: The database refuses some statements, because of a timeout or a deadloc
 catches: >
   Failures that are stored and repeated for ever. Keys that stay locked after a failure. Rows that remain although the request failed.
 suites: [target]
+fit: true
 
 subject: {stale_after: 4s}
 

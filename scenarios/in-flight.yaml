@@ -5,6 +5,7 @@ catches: >
   Different requests with the same key that are executed while the first one is in progress. Requests that the service gives up and still completes. Keys that are
   forgotten after seconds.
 suites: [target]
+fit: true
 
 subject: {stale_after: 4s}
 

@@ -3,6 +3,7 @@ summary: Locks in Redis expire while their requests are still in progress, as th
 catches: >
   Servers that rely on a lock alone, without a unique key in the database.
 suites: [target]
+fit: true
 
 subject: {stale_after: 4s}
 

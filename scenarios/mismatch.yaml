@@ -3,6 +3,7 @@ summary: Sends two different requests with one key at the same instant.
 catches: >
   Servers that compare the body before they have locked the key, or never. Then both requests are executed, or one gets the answer to the other.
 suites: [target]
+fit: true
 
 subject: {stale_after: 4s}
 

@@ -1,9 +1,10 @@
 name: outage
-summary: The connection to the database is refused, hangs and breaks, and a process is killed meanwhile, while clients send requests and retry. Then half of the requests are sent again.
+summary: The connection to the database is refused, hangs and breaks, and a process is killed meanwhile, while clients send requests and retry. Then half of the requests are sent again, and new ones lose the database after each of their durable effects.
 catches: >
   Services that execute a request whose key could not be saved. Keys that stay in progress for ever because an answer of the database was lost.
   Connection pools that do not recover.
 suites: [target]
+fit: true
 
 subject: {stale_after: 4s}
 
@@ -43,12 +44,23 @@ workload:
       mix: {target: 1}
       deadline: 5s
       bound: 60s
+    - name: interrupted
+      shape: race
+      at: 5250ms
+      replica: 1
+      clients: 24
+      keys: 24
+      duplicates: 1
+      mix: {target: 1}
+      deadline: 15s
+      bound: 10m
 
 faults:
   - {kind: path-refuse, at: 100ms, for: 1300ms, on: database}
   - {kind: replica-kill, at: 700ms, for: 900ms, on: replica, replica: 1, optional: true}    # what it has accepted without the database must not be lost
   - {kind: path-hang, at: 3s, for: 800ms, on: database}
   - {kind: path-reset, at: 4300ms, for: 300ms, on: database}    # of every process: the killed one may not be back yet
+  - {kind: path-down-after-effects, at: 5250ms, for: 10ms, phase: interrupted, replica: 1}
 
 max_late: 300ms
 

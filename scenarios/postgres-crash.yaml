@@ -4,6 +4,7 @@ catches: >
   Servers that answer before the commit is durable. Work that is repeated because the answer to the commit was lost. Servers that do not
   recover. Keys in tables that are empty after a crash.
 suites: [outage, full]
+fit: true
 
 subject:
   replicas: 2

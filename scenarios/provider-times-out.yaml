@@ -4,6 +4,7 @@ catches: >
   Payments that are made twice because the provider did not get the key, or because the server treated a lost answer as a failure. Keys that
   cannot be used again after the provider was down.
 suites: [target]
+fit: true
 
 subject: {stale_after: 4s}
 

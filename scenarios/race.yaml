@@ -4,6 +4,7 @@ catches: >
   Services that execute two duplicates at the same time, because they look for the key first and insert it later, ignore a conflict, lock the
   key in one process only, or save it after the work.
 suites: [target]
+fit: true
 
 subject: {stale_after: 4s}
 

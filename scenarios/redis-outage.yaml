@@ -4,6 +4,7 @@ catches: >
   Services that execute requests without a lock when Redis fails. Locks that stay because the command that frees them was lost. Redis clients
   that wait for ever.
 suites: [target]
+fit: true
 
 subject: {stale_after: 4s}
 

@@ -25,6 +25,8 @@ type Scenario struct {
 	Catches string   `yaml:"catches"` // what kind of fault it would find
 	Suites  []string `yaml:"suites"`  // the suites that it belongs to
 
+	Fit bool `yaml:"fit,omitempty"` // fit keys, clients, rates and times to a slow service
+
 	Subject    target.Settings  `yaml:"subject"`
 	Workload   workload.Spec    `yaml:"workload"`
 	Faults     []fault.Spec     `yaml:"faults"`

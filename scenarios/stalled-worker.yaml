@@ -4,6 +4,7 @@ catches: >
   A process that was stopped, continues, and commits an order that a retry has already placed. A payment that is made again because the process
   died after its commit and before the answer was saved.
 suites: [target]
+fit: true
 
 subject: {stale_after: 400ms, deadline: 5s}
 

@@ -3,6 +3,7 @@ summary: The stores beside the SQL database are out of reach and hang, while cli
 catches: >
   Services that execute requests although the store of the keys cannot be reached. Locks that stay because the command to free them was lost. Requests that wait for ever.
 suites: [target]
+fit: true
 
 subject: {stale_after: 4s}
 

@@ -49,7 +49,9 @@ const soon = 40 * time.Millisecond
 // For adapts a scenario to a target. Where statements in a SQL database are slowed down, the ways to other stores become slow too, unless another fault strikes
 // them. Without a SQL database, an outage strikes the stores of the target file.
 func (s Scenario) For(t target.Target) Scenario {
-	s.Workload.Phases = slices.Clone(s.Workload.Phases)
+	s = s.WithoutSweeps(func(f fault.Spec) bool { // it sees the writes to SQL databases and to Redis
+		return !t.UsesSQL() && (f.Target() == fault.Database || !t.UsesRedis())
+	})
 	for i, ph := range s.Workload.Phases {
 		known := slices.ContainsFunc(slices.Collect(maps.Keys(ph.Mix)), func(name string) bool { _, found := t.Endpoint(name); return found })
 		if len(ph.Mix) > 0 && !known { // they are endpoints of the bundled server

@@ -4,6 +4,7 @@ catches: >
   Jobs that pay again when they are repeated, because their worker died after the payment and before the job was marked as done. Jobs that are lost with their
   worker.
 suites: [target]
+fit: true
 
 subject: {stale_after: 4s}
 

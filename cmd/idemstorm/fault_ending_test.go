@@ -44,7 +44,6 @@ var struckRuns = []struckRun{
 	{name: "switches and records", subject: ", redis: true", faults: []string{
 		"kind: redis-errors, code: READONLY", "kind: flag, flag: new_orders_disabled, value: true", "kind: provider-down", "kind: records-expire, state: final, every: 1s",
 	}},
-	{name: "servers killed after commits", faults: []string{"kind: replica-kill-after-commit, replica: 1"}},
 	{name: "postgres killed", faults: []string{"kind: postgres-kill"}},
 	{name: "postgres paused", leaves: true, faults: []string{"kind: postgres-pause"}},
 	{name: "postgres down for a restart", faults: []string{"kind: postgres-restart"}},
@@ -75,6 +74,7 @@ func TestEveryKindOfFaultIsOfAStruckRun(t *testing.T) {
 		}
 		// The bundled server has no workers. Every fault of the provider changes how it answers, so that one of them stands for all.
 		elsewhere := slices.Contains(k.On, fault.Workers) || slices.Equal(k.On, []fault.Target{fault.PaymentProvider})
+		elsewhere = elsewhere || fault.Spec{Kind: k.Name}.Sweeps() // it needs a phase of its own; package fault interrupts one
 		if !elsewhere && !slices.ContainsFunc(struckRuns, in) {
 			t.Errorf("how a run ends in %s is not tried", k.Name)
 		}

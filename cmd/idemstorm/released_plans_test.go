@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -34,7 +35,7 @@ func TestReleasedSeedsStillGiveTheirPlans(t *testing.T) {
 				plan, err := workload.BuildAgain(planInput(t, of, s), words[2])
 				return err == nil && strings.HasPrefix(plan.Digest(), words[2])
 			}
-			if first, changed := scenarios.OfFirstRelease(words[1]); !gives(today) && (!changed || !gives(first)) {
+			if !gives(today) && !slices.ContainsFunc(scenarios.OfReleases(words[1]), gives) {
 				t.Errorf("no longer planned: %s", words)
 			}
 		}

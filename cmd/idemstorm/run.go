@@ -34,6 +34,7 @@ type runFlags struct {
 	arrivals                                                                      float64
 	quiet, verbose, json, noCanary                                                bool
 	part                                                                          *verdict.Share // --share
+	pace                                                                          *scenarios.Pace
 	targetFlags
 }
 
@@ -72,6 +73,11 @@ Exit codes: 0 passed; 1 failed; 2 a mistake in the command or a file; 3 the serv
 	flags.IntVar(&f.replicas, "replicas", 0, "number of server processes (default: set by the scenario)")
 	flags.Uint64Var(&f.seed, "seed", 0, "the same seed sends the same requests (default: random, and printed)")
 	flags.StringVar(&f.plan, "plan", "", "fail if the seed produces other requests than before; the value is the beginning of their digest, as in the command of a report (default: any requests)")
+	flags.Func("pace", "fit the scenarios to this `speed` of the service, as in the command of a report, or none (default: measured)", func(text string) error {
+		pace, err := scenarios.ParsePace(text)
+		f.pace = &pace
+		return err
+	})
 	flags.DurationVar(&f.duration, "duration", 0, "length of phases that send requests at a fixed rate (default: set by the scenario)")
 	flags.StringVar(&f.queue, "queue", "", "let the workers of this PostgreSQL database send the load to a running service, see idemstorm worker (default: this process sends it)")
 	flags.StringVar(&f.share, "shard", "", "send only this share of the load to a running service, such as 2/4 for share 2 of 4; then use idemstorm merge. i/4 reads the number from JOB_COMPLETION_INDEX (default: send everything)")
@@ -172,7 +178,7 @@ func (f runFlags) runAll(ctx context.Context, postgres *testbed.Postgres, out *o
 	for _, c := range chosen {
 		run, err := runAsPlanned(ctx, postgres, harness.Options{
 			Scenario: c.Scenario, Ref: c.ref, Target: f.target, Variant: f.variant, Strategy: f.strategy, Replicas: f.replicas, Seed: f.seed,
-			Duration: f.duration, Rate: f.arrivals, Plan: f.plan, Among: len(chosen) > 1, Limits: caps, Send: send, Share: f.part,
+			Duration: f.duration, Rate: f.arrivals, Plan: f.plan, Pace: f.pace, Among: len(chosen) > 1, Limits: caps, Send: send, Share: f.part,
 			Dir: filepath.Join(out.dir, c.Name), Progress: out.progress(c.Name), Facts: canary.Facts(), Doubts: canary.DoubtNotes(),
 		})
 		if err != nil {

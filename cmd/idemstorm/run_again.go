@@ -10,14 +10,13 @@ import (
 	"github.com/idemstorm/idemstorm/scenarios"
 )
 
-// runAsPlanned is harness.Run. If --plan does not fit a built-in scenario, it may fit that of the first release.
+// runAsPlanned is harness.Run. If --plan does not fit a built-in scenario, it may fit that of an earlier release.
 func runAsPlanned(ctx context.Context, postgres *testbed.Postgres, o harness.Options) (verdict.Run, error) {
 	run, err := harness.Run(ctx, postgres, o)
 	if !errors.Is(err, harness.ErrOtherPlan) {
 		return run, err
 	}
-	if first, changed := scenarios.OfFirstRelease(o.Ref); changed {
-		o.Scenario = first
+	for _, o.Scenario = range scenarios.OfReleases(o.Ref) {
 		if run, err := harness.Run(ctx, postgres, o); !errors.Is(err, harness.ErrOtherPlan) {
 			return run, err
 		}

@@ -16,6 +16,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/redis"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/wire"
+	httpwire "github.com/idemstorm/idemstorm/harness/wire/http"
 	mysqlwire "github.com/idemstorm/idemstorm/harness/wire/mysql"
 	pgwire "github.com/idemstorm/idemstorm/harness/wire/postgres"
 	rediswire "github.com/idemstorm/idemstorm/harness/wire/redis"
@@ -32,6 +33,8 @@ type Kind struct {
 	Wire     bool             // it reads statements: its paths must follow the protocol from their first byte
 	Check    func(Spec) error // refuses numbers that the kind cannot use; nil accepts all
 	Injector func(Spec, System) (Injector, error)
+
+	sweeps bool // see Spec.Sweeps
 }
 
 // Kinds lists every kind of fault.
@@ -41,7 +44,9 @@ var Kinds = []Kind{
 	// Single statements.
 	commitAckLost, statementDelay, errorShare,
 	// The servers.
-	replicaKill, replicaKillAfterCommit, replicaPause, replicaRestart, replicaClock, flagFlip, workerKill,
+	replicaKill, replicaPause, replicaRestart, replicaClock, flagFlip, workerKill,
+	// After each durable effect of a request.
+	replicaKillAfterEffects, pathCutAfterEffects, pathDownAfterEffects,
 	// What runs beside the traffic, and the passing of time.
 	command, recordsAge, recordsExpire,
 	// What stands behind the servers.
@@ -64,6 +69,7 @@ type Injector interface {
 // System is what can be struck. What a run does not have is left zero, and a fault that needs it is refused.
 type System struct {
 	Paths    []Path
+	Calls    []CallPath
 	Replicas []*target.Replica
 	// Companions are the processes beside the servers, such as workers. What strikes the n-th server strikes the n-th process of each companion too.
 	Companions []Worker
@@ -96,6 +102,12 @@ type Path struct {
 	MySQL   *mysqlwire.Proxy // of MySQL
 	Redis   *rediswire.Proxy // of Redis
 	Other   *wire.Proxy      // of a store whose requests are not read
+}
+
+// CallPath is the way of one replica to a service that it calls.
+type CallPath struct {
+	Replica int // from 1
+	Proxy   *httpwire.Proxy
 }
 
 // Close closes the proxy.
@@ -188,7 +200,7 @@ func (f *Fault) event(phase string, at time.Duration) history.Fault {
 	if (f.Spec.isPath() || f.Spec.On == Replica) && !f.shared {
 		e.Replica = f.Spec.Replica
 	}
-	if f.shared && (f.Spec.Kind == replicaKill.Name || f.Spec.Kind == replicaKillAfterCommit.Name || f.Spec.On == Workers) {
+	if f.shared && (f.Spec.Kind == replicaKill.Name || f.Spec.Kind == replicaKillAfterEffects.Name || f.Spec.On == Workers) {
 		e.Affects = append(e.Affects, history.PartJobs)
 	}
 	if phase == history.FaultHealed {
@@ -235,8 +247,9 @@ func (f *Fault) End(ctx context.Context, zero time.Time, rec Recorder) error {
 	return f.heal(ctx, zero, rec)
 }
 
-// healWithin bounds the healing of one fault, which goes on when the run was interrupted.
-const healWithin = 60 * time.Second
+// healWithin bounds the healing of one fault, which goes on when the run was interrupted. It is enough for the
+// slowest start of a server.
+const healWithin = 130 * time.Second
 
 func (f *Fault) heal(ctx context.Context, zero time.Time, rec Recorder) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), healWithin)

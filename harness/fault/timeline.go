@@ -62,7 +62,8 @@ func (t *Timeline) Run(ctx context.Context, zero time.Time, rec Recorder) error 
 func (t *Timeline) before(i int) (list []int) {
 	s := t.faults[i].Spec
 	for j, f := range t.faults {
-		if f.Spec.end() <= s.At && (s.sharesTarget(f.Spec) || s.conflictsWith(f.Spec) || f.Spec.conflictsWith(s)) {
+		bothRead := NeedsWire([]Spec{s}) && f.kind.Wire && (s.Sweeps() || f.kind.sweeps) // a proxy has one controller
+		if f.Spec.end() <= s.At && (bothRead || s.sharesTarget(f.Spec) || s.conflictsWith(f.Spec) || f.Spec.conflictsWith(s)) {
 			list = append(list, j)
 		}
 	}

@@ -4,15 +4,10 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/statement"
 	"github.com/idemstorm/idemstorm/harness/target"
-	"github.com/idemstorm/idemstorm/harness/wire"
-	mysqlwire "github.com/idemstorm/idemstorm/harness/wire/mysql"
-	pgwire "github.com/idemstorm/idemstorm/harness/wire/postgres"
 )
 
 // workerKill strikes the gaps between the writes of a job. A kill at any moment would mostly find the worker waiting for jobs.
@@ -62,8 +57,8 @@ const (
 func (s *workerInjector) Inject(context.Context) error {
 	s.last = time.Now()
 	for _, w := range s.workers {
-		watch := &writeWatch{strike: s, worker: w, open: map[uint64]string{}}
-		if err := w.Path.setController(watch, mysqlWatch{watch}); err != nil {
+		watch := durableWatch{onEffect: func(e durable) { s.onCommit(w, e.name) }}
+		if err := watch.controlSQL(w.Path); err != nil {
 			return err
 		}
 	}
@@ -119,62 +114,4 @@ func (s *workerInjector) onCommit(w Worker, writes string) {
 	}
 	s.last = time.Now()
 	s.errs = append(s.errs, w.Process().Kill())
-}
-
-// writeWatch follows what one worker writes.
-type writeWatch struct {
-	strike *workerInjector
-	worker Worker
-
-	mu   sync.Mutex
-	open map[uint64]string // the writes of open transactions, by connection
-}
-
-// Decide implements pgwire.Controller.
-func (*writeWatch) Decide(context.Context, *pgwire.Step) wire.Action { return wire.Action{} }
-
-// Ended implements pgwire.Controller. The worker has not seen the answer yet.
-func (w *writeWatch) Ended(step *pgwire.Step, outcome pgwire.Outcome) {
-	if slices.Contains(outcome.Tags, "ROLLBACK") {
-		w.onRollback(step.Conn.ID)
-	}
-	w.note(step.Conn.ID, step.SQL(), slices.ContainsFunc(outcome.Tags, pgwire.ChangedRows), outcome.TxStatus != 'I')
-}
-
-// onRollback forgets what was rolled back.
-func (w *writeWatch) onRollback(conn uint64) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	delete(w.open, conn)
-}
-
-// note takes in a statement that has ended. inTx says that its transaction is still open.
-func (w *writeWatch) note(conn uint64, sql string, wrote, inTx bool) {
-	w.mu.Lock()
-	writes := w.open[conn]
-	if wrote {
-		writes += statement.Form(sql) + "; "
-	}
-	w.open[conn] = writes
-	if !inTx {
-		delete(w.open, conn)
-	}
-	w.mu.Unlock()
-	if !inTx && writes != "" {
-		w.strike.onCommit(w.worker, writes)
-	}
-}
-
-// mysqlWatch is a writeWatch as a controller of MySQL.
-type mysqlWatch struct{ *writeWatch }
-
-// Decide implements mysqlwire.Controller.
-func (mysqlWatch) Decide(context.Context, *mysqlwire.Step) wire.Action { return wire.Action{} }
-
-// Ended implements mysqlwire.Controller.
-func (w mysqlWatch) Ended(step *mysqlwire.Step, outcome mysqlwire.Outcome) {
-	if strings.HasPrefix(statement.Form(step.SQL), "rollback") {
-		w.onRollback(step.Conn)
-	}
-	w.note(step.Conn, step.SQL, outcome.Affected > 0, outcome.InTx)
 }

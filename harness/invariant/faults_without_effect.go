@@ -33,6 +33,8 @@ func FaultsWithoutEffect(run verdict.Run) (list []string) {
 		switch {
 		case beside && w.Hits == 0, besideOutage && w.Attempts == 0:
 			continue
+		case strings.HasSuffix(w.Kind, "-after-effects") && w.Hits == 0 && w.UntilNS != 0:
+			continue // the run has recorded why: as a doubt, or as not checked if a whole request wrote nothing
 		case w.UntilNS == 0:
 			why = "no healing was recorded"
 		case w.Hits == 0:

@@ -57,7 +57,7 @@ func (d *driver) closedLoop(ctx, more context.Context, phase int) int64 {
 					continue // the phase is over: empty the queue
 				}
 				started.Add(j.count())
-				c.run(ctx, more, j, d.now())
+				c.runAdmitted(ctx, more, j)
 			}
 		})
 	}
@@ -106,6 +106,21 @@ func (c *client) run(ctx, more context.Context, j job, intended int64) {
 		return
 	}
 	c.together(ctx, more, j.members(), 0, func() {})
+}
+
+// runAdmitted is run for a closed loop, whose single operations a fault may admit one at a time.
+func (c *client) runAdmitted(ctx, more context.Context, j job) {
+	d := c.d
+	if d.Admit == nil || len(j.rest) > 0 || d.isHeld(&j) {
+		c.run(ctx, more, j, d.now())
+		return
+	}
+	if ended, wanted := d.Admit(more, j.op.Phase); wanted {
+		ended(c.sender(0).run(ctx, more, attemptPlan{op: &j.op, n: 1, intended: d.now()}))
+		return
+	}
+	d.finished.set(j.op.ID)
+	d.progress.add(1)
 }
 
 // together sends operations at one instant, on the client's senders from the given one on, and returns when all have ended. It calls ended for each.

@@ -33,7 +33,7 @@ type Hold interface {
 }
 
 const (
-	// standsWithin is how long a request may take to its place. It may never get there: it may wait for another one that is held.
+	// standsWithin is how long a quick request may take to its place. It may never get there: it may wait for another one that is held.
 	standsWithin = 500 * time.Millisecond
 	// lookEvery is the time between two looks at who waits for whom.
 	lookEvery = 10 * time.Millisecond
@@ -128,7 +128,7 @@ func (c *client) runHeld(ctx, more context.Context, members []history.Operation)
 
 // awaitHeld returns when a request stands still, or will not: it has ended, or waits for another one. blocked is the number of requests that wait.
 func (d *driver) awaitHeld(ctx context.Context, h *held, blocked int) int {
-	within := time.NewTimer(standsWithin)
+	within := time.NewTimer(standsWithin + 4*d.Request)
 	defer within.Stop()
 	tick := time.NewTicker(lookEvery)
 	defer tick.Stop()

@@ -2,6 +2,7 @@ package loadgen
 
 import (
 	"context"
+	"net/http"
 
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/history"
@@ -9,7 +10,7 @@ import (
 
 // run makes the attempts of one operation by its retry policy. ctx ends with the run; more ends when the phase starts nothing more. An operation
 // with a key and without a final answer is left to settle.
-func (s *sender) run(ctx, more context.Context, t attemptPlan) {
+func (s *sender) run(ctx, more context.Context, t attemptPlan) (succeeded bool) {
 	defer func() {
 		s.d.finished.set(t.op.ID)
 		s.d.progress.add(1)
@@ -24,7 +25,7 @@ func (s *sender) run(ctx, more context.Context, t attemptPlan) {
 			a, meaning = s.attempt(ctx, t)
 		}
 		if a.Outcome == history.Returned && meaning.Final() {
-			return
+			return a.Status < http.StatusBadRequest
 		}
 		// A client retries if there was no answer, or if the answer may change.
 		retry := a.Outcome != history.Returned || a.Status >= 500 || a.Status == 429 || meaning != contract.AnswerUnknown
@@ -41,6 +42,7 @@ func (s *sender) run(ctx, more context.Context, t attemptPlan) {
 	if t.op.Key != "" && !t.op.Once {
 		s.d.open.add(*t.op, t.n)
 	}
+	return false
 }
 
 // over reports whether nothing more is to be started. It checks both contexts because more ends a moment after ctx.

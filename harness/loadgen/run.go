@@ -49,6 +49,10 @@ type Config struct {
 
 	// Enter waits until a phase that is planned for a time may start. leave is called at its end. Optional.
 	Enter func(ctx context.Context, zero time.Time, phase string, at time.Duration) (leave func())
+	// Admit waits until a single operation of a closed loop may be sent. One that is not wanted is left out. Optional.
+	Admit func(ctx context.Context, phase string) (ended func(succeeded bool), wanted bool)
+
+	Request time.Duration // how long one request takes alone; 0 if it is quick
 }
 
 // Settle says for how long keys without a final answer are retried after the phases. With Within 0 they are not.

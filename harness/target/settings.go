@@ -2,6 +2,7 @@ package target
 
 import (
 	"cmp"
+	"crypto/sha256"
 	"fmt"
 	"maps"
 	"regexp"
@@ -99,11 +100,12 @@ func (t Target) With(s Settings, variant string) (Target, error) {
 }
 
 // WithEnv returns the target with more environment variables for its processes. They replace those of the target file.
+// It is another target, with another digest.
 func (t Target) WithEnv(env map[string]string) (Target, error) {
 	all := map[string]string{}
 	maps.Copy(all, t.Start.Env)
 	maps.Copy(all, env)
-	t.Start.Env = all
+	t.Start.Env, t.digest = all, fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%s %q", t.digest, env)))
 	return t, t.validateStart()
 }
 

@@ -74,7 +74,7 @@ func (b *Testbed) fill(ctx context.Context, f filling) (target.Accounts, error) 
 	if c == nil {
 		return f.run(ctx)
 	}
-	k := c.find(fmt.Sprintf("%q", []any{t.File(), t.Digest(), t.Start.Env, t.Schema.Command, f.name}))
+	k := c.find(fmt.Sprintf("%q", []string{t.File(), t.Digest(), f.name}))
 	select {
 	case k.turn <- struct{}{}:
 	case <-ctx.Done():

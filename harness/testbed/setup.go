@@ -31,6 +31,14 @@ type setup struct {
 	run   map[string]string // nil before the requests for the run were sent
 	users map[int64]map[string]string
 	keys  target.Saved
+	took  time.Duration // see SetupTook
+}
+
+// SetupTook is the shortest time that the setup requests of one key have taken alone; 0 if there were none.
+func (b *Testbed) SetupTook() time.Duration {
+	b.setup.mu.Lock()
+	defer b.setup.mu.Unlock()
+	return b.setup.took
 }
 
 // Saved is what the setup requests have saved for a sender.
@@ -130,7 +138,11 @@ func (b *Testbed) SetUp(ctx context.Context, senders []target.Sender, limit *rat
 	if err := forKey(ctx, left[0]); err != nil {
 		return err
 	}
-	clients = fitClients(time.Since(began), len(b.Target.Steps(target.SetupForKey)))
+	took, requests := time.Since(began), len(b.Target.Steps(target.SetupForKey))
+	if requests > 0 && (s.took == 0 || took < s.took) {
+		s.took = took
+	}
+	clients = fitClients(took, requests)
 	group, sending := errgroup.WithContext(ctx)
 	group.SetLimit(clients)
 	for _, sender := range left[1:] {

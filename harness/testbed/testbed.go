@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -82,6 +83,7 @@ type Testbed struct {
 	served         []string         // base URLs of servers in the caller's process
 	bouncerLog     *os.File
 	setup          setup
+	startTook      atomic.Int64          // see StartTook
 	disconnect     func(context.Context) // closes the connections for evidence; nil if none are kept
 	companionPaths []fault.Path          // the proxies between the companions and the database
 }
@@ -286,14 +288,19 @@ func (b *Testbed) startReplicas(ctx context.Context) error {
 		replica := b.Target.Replica(n, addresses, b.options.Dir)
 		b.Replicas = append(b.Replicas, replica)
 		group.Go(func() error {
+			began := time.Now()
 			if err := replica.Start(starting); err != nil {
 				return fmt.Errorf("%s: %w", b.Target.File(), err)
 			}
+			b.startTook.Store(int64(time.Since(began)))
 			return nil
 		})
 	}
 	return group.Wait()
 }
+
+// StartTook is the time that the last server process needed for its first start; 0 if none was started.
+func (b *Testbed) StartTook() time.Duration { return time.Duration(b.startTook.Load()) }
 
 // openPaths opens the ways of a replica to its databases, to other stores, and to the services that it calls.
 func (b *Testbed) openPaths(ctx context.Context, n int, a *target.Addresses) error {
@@ -335,7 +342,7 @@ func (b *Testbed) openPaths(ctx context.Context, n int, a *target.Addresses) err
 	if err := b.openStores(n, a); err != nil {
 		return err
 	}
-	if b.options.Follow {
+	if b.options.Follow || slices.ContainsFunc(b.options.Faults, fault.Spec.Sweeps) {
 		if err := b.openCalls(n, a); err != nil {
 			return err
 		}
@@ -513,6 +520,7 @@ func (b *Testbed) FaultSystem() fault.System {
 		others = append(others, b.Provider)
 	}
 	for _, p := range b.CallPaths {
+		w.Calls = append(w.Calls, fault.CallPath{Replica: p.Replica, Proxy: p.Proxy})
 		if p.Service != providerName {
 			others = append(others, p.Proxy)
 		}

@@ -59,9 +59,11 @@ func (o Options) record(ctx context.Context, postgres *testbed.Postgres) (verdic
 	}
 	stages := []func(context.Context) error{
 		r.checkAlways,        // the team's own queries return no row yet
+		r.measurePace,        // of the single requests that follow
 		r.client.CheckTarget, // a request to each process succeeds and is found in the evidence
 		r.learnAnswers,       // what a success looks like
 		r.runControls,        // what a fresh, a repeated and a refused request change
+		r.fitScenario,        // keys, clients and times for this pace
 		r.setUp,              // sends the requests that log in, or create what the operations need
 		r.buildPlan,          // fixes every operation before the first one is sent
 		r.readBefore,         // environment, balances, and what the servers hold
@@ -123,14 +125,15 @@ type Options struct {
 	Strategy string            // claim strategy; overrides the scenario's; "" keeps it
 	Replicas int               // overrides the scenario's and the target's; 0 keeps them
 	Seed     uint64
-	Duration time.Duration  // length of open-loop phases, if not 0
-	Rate     float64        // arrivals per second of open-loop phases, if not 0
-	Plan     string         // beginning of the digest that the plan must have; "" accepts any plan
-	Dir      string         // run directory, created by Run; files of an earlier run are removed
-	Among    bool           // one of several scenarios: if this machine cannot run it, it is inconclusive, and no error
-	Facts    []verdict.Fact // what the caller knows about the run, for the report
-	Doubts   []string       // why the caller doubts the verdict; with any, it is never held
-	Progress Progress       // nil shows nothing
+	Duration time.Duration   // length of open-loop phases, if not 0
+	Rate     float64         // arrivals per second of open-loop phases, if not 0
+	Pace     *scenarios.Pace // that the scenario is fitted to; nil measures it, unless Plan is set
+	Plan     string          // beginning of the digest that the plan must have; "" accepts any plan
+	Dir      string          // run directory, created by Run; files of an earlier run are removed
+	Among    bool            // one of several scenarios: if this machine cannot run it, it is inconclusive, and no error
+	Facts    []verdict.Fact  // what the caller knows about the run, for the report
+	Doubts   []string        // why the caller doubts the verdict; with any, it is never held
+	Progress Progress        // nil shows nothing
 }
 
 // Send is loadgen.Run for a plan that can be shared out.
@@ -163,6 +166,8 @@ type run struct {
 		Operations() iter.Seq[history.Operation]
 		Traffic() workload.Traffic
 	}
+	meter     *paceMeter     // nil if the scenario is not fitted
+	pace      scenarios.Pace // that it was fitted to
 	owners    service.Owners // see rowOwners
 	facts     verdict.Run
 	started   time.Time          // of the testbed
@@ -190,7 +195,8 @@ func (o Options) prepare() (Options, error) {
 	if o.Target, err = o.Target.With(s.Subject, o.Variant); err != nil {
 		return o, fmt.Errorf("%w: %w", service.ErrTargetFile, err)
 	}
-	*s = s.For(o.Target)
+	// Other machines cannot send their requests in turn.
+	*s = s.For(o.Target).WithoutSweeps(func(fault.Spec) bool { return o.Send != nil || o.Share != nil })
 
 	if err := os.MkdirAll(o.Dir, 0o755); err != nil {
 		return o, fmt.Errorf("make the run directory: %w", err)
@@ -319,7 +325,7 @@ func (r *run) buildPlan(ctx context.Context) (err error) {
 		}
 	}
 	r.facts.PlanDigest = digest
-	if !r.Target.Running() && !r.Target.UsesClock() && len(r.Target.Setup) == 0 && r.Again == "" {
+	if r.namesPlan() {
 		r.facts.Reproduce += " --plan " + digest[:12]
 	}
 	if err := history.WriteOperations(filepath.Join(r.Dir, FilePlan), r.plan.Operations()); err != nil {
@@ -399,8 +405,8 @@ func (r *run) storm(ctx context.Context) (failed error) {
 	}
 	settle := r.Scenario.Settle
 	config := loadgen.Config{
-		Webhook: r.Target.Webhook,
-		Plan:    r.plan.Traffic(), Targets: r.bed.URLs(), Headers: r.Target.HeaderLines(r.bed.Accounts), KeyHeader: r.Target.Key.Header, KeyPlaced: r.Target.Key.In != target.KeyInHeader, Contract: r.contract,
+		Webhook: r.Target.Webhook, Request: r.pace.Request,
+		Plan: r.plan.Traffic(), Targets: r.bed.URLs(), Headers: r.Target.HeaderLines(r.bed.Accounts), KeyHeader: r.Target.Key.Header, KeyPlaced: r.Target.Key.In != target.KeyInHeader, Contract: r.contract,
 		Traces: traces, Writer: writer, Zero: zero, Healed: healed, Progress: r.Progress, MaxLate: r.Scenario.MaxLate, Limits: r.Limits, Holder: holding,
 		Settle: loadgen.Settle{Within: max(settle.Within, r.contract.Recovery+time.Second), Every: settle.Every},
 	}
@@ -408,7 +414,7 @@ func (r *run) storm(ctx context.Context) (failed error) {
 	if remote {
 		sent, err = r.Send(ctx, config, r.whole)
 	} else {
-		config.Enter = timeline.Enter
+		config.Enter, config.Admit = timeline.Enter, timeline.Admit
 		sent, err = loadgen.Run(ctx, config)
 	}
 	if err != nil {
@@ -428,5 +434,12 @@ func (r *run) storm(ctx context.Context) (failed error) {
 	}
 	r.facts.Latency = sent.Latency.Summaries()
 	r.facts.Doubts = slices.Concat(r.facts.Doubts, r.Doubts, sent.Doubts)
+	if ctx.Err() == nil {
+		doubts, notChecked := timeline.Coverage()
+		r.facts.Doubts = append(r.facts.Doubts, doubts...)
+		for _, what := range notChecked {
+			r.observer.NotChecked(what)
+		}
+	}
 	return stats.WriteLog(filepath.Join(r.Dir, FileLatency), sent.Latency)
 }

@@ -43,8 +43,11 @@ type Client struct {
 	Doubled []string
 	// Captured lists executions from the captured changes, if the target file has no evidence; it may be nil.
 	Captured func(ctx context.Context, key string) ([]evidence.Execution, error)
+	// OnFresh is called before the first usual request of a key, and its result if that succeeds. It may be nil.
+	OnFresh func() (succeeded func())
 
-	examined bool // ExplainExtraRows has found nothing
+	used     sync.Map // keys of which OnFresh has learned
+	examined bool     // ExplainExtraRows has found nothing
 
 	mu    sync.Mutex
 	asked []string // keys so far
@@ -99,7 +102,20 @@ func (r *Client) AskAs(ctx context.Context, base string, e *target.Endpoint, kin
 		position = fmt.Sprint(user.Positions[0])
 	}
 	request, headers := r.Target.Sent(e, kind, sent, target.Values{Key: key, Position: position, Saved: r.Bed.Saved(target.Sender{Key: key, User: user.ID})}, user.Headers)
-	return r.Send(ctx, e.Method, strings.TrimSuffix(base, "/")+request.Path, request.Body, headers)
+	succeeded := func() {}
+	if r.OnFresh != nil && kind == target.Usual && r.isFirstUse(key) {
+		succeeded = r.OnFresh()
+	}
+	a, err := r.Send(ctx, e.Method, strings.TrimSuffix(base, "/")+request.Path, request.Body, headers)
+	if err == nil && contract.Success(a.Status) {
+		succeeded()
+	}
+	return a, err
+}
+
+func (r *Client) isFirstUse(key string) bool {
+	_, used := r.used.LoadOrStore(key, true)
+	return !used
 }
 
 // Send sends a request once, on a connection of its own.

@@ -1,0 +1,44 @@
+name: crash
+summary: Kills a process of the service during requests, starts it again, and sends half of the keys again.
+catches: >
+  Keys that stay locked for ever after a crash. Keys that are saved after the work instead of before it. Locks that end with their process
+  although its work is still committed.
+suites: [target]
+
+subject: {stale_after: 4s}
+
+workload:
+  phases:
+    - name: before
+      shape: race
+      at: 150ms
+      replica: 1
+      clients: 16
+      keys: 48
+      mix: {target: 1}
+      deadline: 3s
+      bound: 10s
+    - name: again
+      shape: again
+      of: before
+      every: 2
+      at: 1800ms
+      clients: 8
+      duplicates: 2
+      mix: {target: 1}
+      deadline: 5s
+      bound: 20s
+
+# The delay of every statement spreads the requests over all the places at which the kill can find them.
+faults:
+  - {kind: statement-delay, at: 50ms, for: 1200ms, on: database, replica: 1, statement: ".", delay: 20ms, jitter: 60ms}
+  - {kind: replica-kill, at: 450ms, for: 200ms, on: replica, replica: 1}
+
+settle: {within: 12s, every: 150ms}
+
+invariants:
+  - at-most-once
+  - acked-durable
+  - executed-not-refused
+  - recovers
+  - evidence-agrees

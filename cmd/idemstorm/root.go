@@ -39,18 +39,17 @@ func exitWith(code int, err error) error {
 func newRootCommand() *cobra.Command {
 	root := &cobra.Command{
 		Use:   "idemstorm",
-		Short: "Test Idempotency-Key handling on PostgreSQL under load, races and outages",
-		Long: `Idemstorm tests whether an HTTP endpoint with an Idempotency-Key executes each request at most once. It sends duplicates, retries and
-mismatched requests during outages, or runs concurrent requests in every order of their SQL statements. Then it checks the rows in the database.
+		Short: "Test whether a service executes each operation at most once",
+		Long: `Idemstorm tests whether your service executes each operation at most once: a request with an Idempotency-Key, a
+webhook, or a form that is sent twice. It starts the service on a throwaway database, sends duplicates in every order
+of their statements, and makes each statement fail. Then it compares what was committed with one execution.
 
-Exit codes: 0 passed; 1 failed; 2 a mistake in the command or a file; 3 the server or its database did not start or could not be reached;
-4 a latency limit was exceeded; 5 no violation found, but a check could not finish.`,
-		Example: `  idemstorm target init --out idemstorm.yaml
-  idemstorm test
-  idemstorm run
-  idemstorm run --suite quick
-  idemstorm explore --variant select-then-insert
-  idemstorm scenarios show store-outage`,
+Exit codes: 0 passed; 1 failed; 2 a mistake in the command or a file; 3 the server or its database did not start or
+could not be reached; 4 a latency limit was exceeded; 5 no violation found, but a check could not finish.`,
+		Example: `  idemstorm test --curl "curl localhost/orders -H Idempotency-Key:1 -d item=book" --schema schema.sql -- npm start
+  idemstorm target init --out idemstorm.yaml   # or describe the service in a file
+  idemstorm target check                       # see what one request changes
+  idemstorm test                               # get one verdict and one report`,
 		Version:       harness.Version(),
 		SilenceErrors: true,
 		SilenceUsage:  true,
@@ -59,9 +58,12 @@ Exit codes: 0 passed; 1 failed; 2 a mistake in the command or a file; 3 the serv
 		id, title string
 		commands  []*cobra.Command
 	}{
-		{"test", "Test a server:", []*cobra.Command{newTestCommand(), newTargetCommand(), newRunCommand(), newExploreCommand(), newWorkerCommand(), newConformanceCommand(), newScenariosCommand()}},
+		{"own", "Test your service:", []*cobra.Command{newTestCommand(), newTargetCommand()}},
+		{"test", "Run one kind of test:", []*cobra.Command{
+			newRunCommand(), newExploreCommand(), newBenchCommand(), newWorkerCommand(), newConformanceCommand(), newScenariosCommand(),
+		}},
 		{"results", "Read the results:", []*cobra.Command{newReportCommand(), newCheckCommand(), newMergeCommand(), newCompareCommand()}},
-		{"trust", "Test and measure Idemstorm itself:", []*cobra.Command{newZooCommand(), newSoakCommand(), newBenchCommand()}},
+		{"trust", "Test Idemstorm itself:", []*cobra.Command{newZooCommand(), newSoakCommand()}},
 		{"server", "Use the bundled order server:", append([]*cobra.Command{
 			newServeCommand(), newMigrateCommand(), newSeedCommand(), newCleanupCommand(), newProviderCommand(),
 		}, newUserCommands()...)},

@@ -218,12 +218,11 @@ func TestAKeyIsSentInItsFormat(t *testing.T) {
 }
 
 func TestTheDocumentedExamplesLoad(t *testing.T) {
-	first := documented(t, "../../docs/target-file.md", 0)
-	if first.Contract.Profile == "" || len(first.Evidence.Sources()) != 5 || first.Recovery() == 0 || len(first.missingRequests()) != 0 || !first.UsesClock() {
-		t.Errorf("the example does not show everything: %+v", first)
+	if first := documented(t, "../../docs/target-file.md", 0); first.Running() || first.Version != 2 {
+		t.Errorf("the first example starts no service of version 2: %+v", first)
 	}
-	if running := documented(t, "../../docs/target-file.md", 1); !running.Running() || !running.Database.Disposable {
-		t.Errorf("the second example is of no running service: %+v", running)
+	if running := documented(t, "../../docs/running-service.md", 0); !running.Running() || !running.Database.Disposable {
+		t.Errorf("the example is of no running service: %+v", running)
 	}
 	documented(t, "../../README.md", 0)
 }

@@ -2,6 +2,7 @@ package scenarios
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -28,6 +29,11 @@ func (s Scenario) Fitted(p Pace) Scenario {
 	}
 	s.Workload.Phases, s.Faults = slices.Clone(s.Workload.Phases), slices.Clone(s.Faults)
 	s.stretchTraffic(p)
+	s.Workload.Retries = maps.Clone(s.Workload.Retries)
+	for name, r := range s.Workload.Retries { // a client must not use up its attempts while the first one is in progress
+		r.Base, r.Cap = workload.Duration(p.stretched(r.Base.Std())), workload.Duration(p.stretched(r.Cap.Std()))
+		s.Workload.Retries[name] = r
+	}
 	for i := range s.Workload.Phases {
 		ph := &s.Workload.Phases[i]
 		p.fitTimes(ph)
@@ -68,8 +74,11 @@ func (p Pace) fitClosedLoop(ph *workload.Phase) {
 	ph.Duplicates = min(ph.Duplicates, atOnce)
 	ph.Clients = min(ph.Clients, atOnce/max(1, ph.Duplicates))
 	keys := max(leastKeys, int(phaseWork/(p.Request+p.Setup)))
-	if ph.Shape == "situations" { // its keys are those of each situation
+	switch {
+	case ph.Shape == "situations": // its keys are those of each situation
 		keys = max(1, keys/leastKeys/2)
+	case ph.Shape == "storm" && keys < ph.Keys: // its few hot keys may get no replay
+		ph.Duplicates = max(ph.Duplicates, 2)
 	}
 	ph.Keys = min(ph.Keys, keys)
 }

@@ -93,9 +93,9 @@ func latencySection(r bench.Result, m bench.Measured) serviceSection {
 		return serviceSection{}
 	}
 	s := serviceSection{Title: "Latency", Curves: m.Latency}
-	s.Lines = append(s.Lines, fmt.Sprintf("%s requests a second in all, in %s. Noise floor of the median: %s.",
+	s.Lines = append(s.Lines, fmt.Sprintf("%s requests a second in all, in %s. Noise floor: %s.",
 		rateText(r.Service.Rate), plural(int64(r.Runs), "round", "rounds"), noiseText(first.Noise())))
-	t := newServiceTable("request", "count", "p50", "p90", "p99", "max", "p50 against first")
+	t := newServiceTable("request", "count", "p50", "p90", "p99", "max", "against first")
 	for _, l := range m.Latency {
 		against := ""
 		if l.Kind != bench.FirstRequest {
@@ -123,16 +123,15 @@ func differenceText(e bench.Effect) string {
 	return strings.TrimSuffix(strings.TrimSuffix(effectText(e), " "+string(bench.Better)), " "+string(bench.Worse))
 }
 
-// addedText says how much longer the median of some requests is than that of others; "" if either is not known.
+// addedText says how much longer the typical latency of some requests is than that of others; "" if either is not known.
 func addedText(m bench.Measured, kind, base bench.RequestKind) string {
 	with, _ := m.Find(kind)
 	without, _ := m.Find(base)
 	e := with.Against(without)
-	median, known := bench.TimesOf(without.Summary).Quantile(0.5)
-	if !known || e.Ratio.Runs == 0 {
+	if e.Ratio.Runs == 0 {
 		return ""
 	}
-	by := func(ratio float64) string { return signedTime(time.Duration(float64(median) * (ratio - 1))) }
+	by := func(ratio float64) string { return signedTime(time.Duration(float64(without.Typical()) * (ratio - 1))) }
 	switch e.Verdict {
 	case bench.NoVerdict:
 		return by(e.Ratio.Value) + " (too few rounds for an interval)"
@@ -152,14 +151,14 @@ func signedTime(d time.Duration) string {
 func costSection(m bench.Measured) serviceSection {
 	s := serviceSection{Title: "What the protection costs", Traces: m.Traces}
 	if added := addedText(m, bench.FirstRequest, bench.KeylessRequest); added != "" {
-		s.Lines = append(s.Lines, "A key changes the median of a request by "+added+".")
+		s.Lines = append(s.Lines, "A key changes the typical latency by "+added+".")
 	}
 	if len(m.Traces) == 0 {
 		return s
 	}
 	s.Lines = append(s.Lines, "Claim: "+m.Claim+".")
 	if added := addedText(m, bench.ProxiedRequest, bench.FirstRequest); added != "" {
-		s.Lines = append(s.Lines, "The times in this section include the recording proxy. It changes the median of a first request by "+added+".")
+		s.Lines = append(s.Lines, "The times in this section include the recording proxy. It changes the typical first request by "+added+".")
 	} else {
 		s.Lines = append(s.Lines, "The times in this section include the recording proxy.")
 	}
@@ -219,7 +218,7 @@ func stormSection(storm *bench.Storm) serviceSection {
 			break
 		}
 	}
-	t := newServiceTable("other keys, "+rateText(storm.Rate)+" a second", "count", "p50", "p90", "p99", "max", "failed", "change of p50")
+	t := newServiceTable("other keys, "+rateText(storm.Rate)+" a second", "count", "p50", "p90", "p99", "max", "failed", "change")
 	t.add("without the storm", []string{count(quiet.Count)}, timeCells(quiet), []string{count(storm.Quiet.Failed), ""})
 	t.add("during the storm", []string{count(during.Count)}, timeCells(during),
 		[]string{count(storm.During.Failed), effectText(storm.During.Against(storm.Quiet))})
@@ -274,12 +273,12 @@ const shownChanges = 5
 
 func changeSection(changes []bench.RequestChange, before, after bench.Measured) serviceSection {
 	s := serviceSection{Title: "Target against baseline", Lines: []string{"Target: " + after.File + ". Baseline: " + before.File + "."}}
-	t := newServiceTable("request", "baseline p50", "target p50", "change", "noise", "gate")
+	t := newServiceTable("typical latency", "baseline", "target", "change", "noise", "gate")
 	for _, c := range changes {
 		a, _ := before.Find(c.Kind)
 		b, _ := after.Find(c.Kind)
 		t.add(requestWords[c.Kind], []string{
-			percentileCell(bench.TimesOf(a.Summary), 0.5), percentileCell(bench.TimesOf(b.Summary), 0.5),
+			duration(a.Typical()), duration(b.Typical()),
 			effectText(c.Effect), noiseText(c.Effect.Noise), gateWords[c.Gate.Status],
 		})
 	}

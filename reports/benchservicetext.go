@@ -44,7 +44,7 @@ func serviceFindings(s *bench.Service) (out []serviceFinding) {
 	if s.Exit() == verdict.ExitViolated {
 		return out
 	}
-	return append(out, gateFindings(s.Changes(), "median")...)
+	return append(out, gateFindings(s.Changes(), "typical latency")...)
 }
 
 func gateFindings(changes []bench.RequestChange, figure string) (out []serviceFinding) {
@@ -56,7 +56,7 @@ func gateFindings(changes []bench.RequestChange, figure string) (out []serviceFi
 		case verdict.Violated:
 			out = append(out, serviceFinding{verdict.Violated, what + " is more than " + limit + " above the baseline."})
 		case verdict.Inconclusive:
-			out = append(out, serviceFinding{verdict.Inconclusive, what + " cannot be judged: " + c.Gate.Why + ". Measure with a longer --time."})
+			out = append(out, serviceFinding{verdict.Inconclusive, what + " cannot be judged: " + c.Gate.Why + ". Try a longer --time, or a lower --rate."})
 		}
 	}
 	return out
@@ -86,8 +86,8 @@ func serviceNotes(r bench.Result) (out []string) {
 	return out
 }
 
-const serviceLegend = "Latencies count from when a request was due. Changes are paired by round, with their 95 % interval. " +
-	"≈: within the noise; ?: fewer than 6 rounds; –: too few samples (p90 takes 36, p99 368)."
+const serviceLegend = "Latencies count from when a request was due. Changes are those of the typical latency (the geometric mean), " +
+	"paired by round, with their 95 % interval. ≈: within the noise; ?: fewer than 6 rounds; –: too few samples (p90 takes 36, p99 368)."
 
 func serviceHead(r bench.Result) string {
 	m := r.Service.Targets[0]
@@ -169,13 +169,13 @@ func statementTable(trace bench.Trace) serviceTable {
 	return t
 }
 
-// writeServiceGoBench writes the median of each round in Go's benchmark format.
+// writeServiceGoBench writes the typical latency of each round in Go's benchmark format.
 func writeServiceGoBench(b *strings.Builder, s *bench.Service) {
 	for i, m := range s.Targets {
 		for _, l := range m.Latency {
 			for _, round := range l.Rounds {
-				if round.Median > 0 {
-					fmt.Fprintf(b, "BenchmarkService/file=%s/request=%s 1 %d p50-ns\n", []string{"target", "baseline"}[i], l.Kind, round.Median)
+				if round.Typical > 0 {
+					fmt.Fprintf(b, "BenchmarkService/file=%s/request=%s 1 %d typical-ns\n", []string{"target", "baseline"}[i], l.Kind, round.Typical)
 				}
 			}
 		}

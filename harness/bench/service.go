@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"math"
 	"slices"
 	"time"
 
@@ -15,7 +16,7 @@ const KindService = "service"
 type Service struct {
 	Rate    float64    `json:"rate"`    // requests a second during the rounds, to all targets together
 	Targets []Measured `json:"targets"` // the target, then its baseline if it has one
-	// MaxRegression is the share by which the target's median may exceed that of the baseline.
+	// MaxRegression is the share by which the target's typical latency may exceed that of the baseline.
 	MaxRegression float64 `json:"max_regression,omitempty"`
 }
 
@@ -60,12 +61,36 @@ type Latency struct {
 	Rounds    []Round       `json:"rounds,omitempty"`
 }
 
-// Round is the medians of one kind of request in one round; 0 where it has no sample.
+// Round is the typical latency of one kind of request in one round; 0 where it has no sample. The typical latency is the geometric mean, which
+// varies less than the median on a busy machine, and which a few stalls change little.
 type Round struct {
-	Median time.Duration `json:"median_ns"`
+	Typical time.Duration `json:"typical_ns"`
 	// Even and Odd are those of every other request. Their difference is noise.
 	Even time.Duration `json:"even_ns"`
 	Odd  time.Duration `json:"odd_ns"`
+}
+
+// Typical is the geometric mean of those times that are above 0; 0 if there are none.
+func Typical(times []time.Duration) time.Duration {
+	var sum, n float64
+	for _, t := range times {
+		if t > 0 {
+			sum, n = sum+math.Log(float64(t)), n+1
+		}
+	}
+	if n == 0 {
+		return 0
+	}
+	return time.Duration(math.Exp(sum / n))
+}
+
+// Typical is the typical latency of all rounds.
+func (l Latency) Typical() time.Duration {
+	var times []time.Duration
+	for _, r := range l.Rounds {
+		times = append(times, r.Typical)
+	}
+	return Typical(times)
 }
 
 // Find returns the latency of a kind of request; false if none was sent.

@@ -7,7 +7,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/verdict"
 )
 
-// pairRounds is the ratio of two lists of medians over the rounds that have both.
+// pairRounds is the ratio of two lists of latencies over the rounds that have both.
 func pairRounds(base, other []Round, ofBase, ofOther func(Round) time.Duration) Interval {
 	var a, b []float64
 	for i := range min(len(base), len(other)) {
@@ -18,7 +18,7 @@ func pairRounds(base, other []Round, ofBase, ofOther func(Round) time.Duration) 
 	return Ratio(a, b)
 }
 
-// Noise is how far the median differs between two measurements of these requests.
+// Noise is how far the typical latency differs between two measurements of these requests.
 func (l Latency) Noise() Noise {
 	even, odd := func(r Round) time.Duration { return r.Even }, func(r Round) time.Duration { return r.Odd }
 	same := pairRounds(l.Rounds, l.Rounds, even, odd)
@@ -29,11 +29,11 @@ func (l Latency) Noise() Noise {
 	return Noise{true, math.Pow(max(same.High, 1/same.Low), 1/math.Sqrt2)}
 }
 
-// Against compares the median with that of other requests, round by round. It is better or worse if the interval excludes no change, and the
+// Against compares the typical latency with that of other requests, round by round. It is better or worse if the interval excludes no change, and the
 // change exceeds the noise of the base.
 func (l Latency) Against(base Latency) Effect {
-	median := func(r Round) time.Duration { return r.Median }
-	e := Effect{Ratio: pairRounds(base.Rounds, l.Rounds, median, median), Noise: base.Noise()}
+	whole := func(r Round) time.Duration { return r.Typical }
+	e := Effect{Ratio: pairRounds(base.Rounds, l.Rounds, whole, whole), Noise: base.Noise()}
 	switch {
 	case !e.Ratio.Known || !e.Noise.Known:
 	case e.Ratio.Low > 1 && e.Ratio.Value > e.Noise.Reach:
@@ -66,16 +66,19 @@ func (s Service) Changes() (out []RequestChange) {
 		}
 		c := RequestChange{Kind: kind, Effect: after.Against(before)}
 		if kind == FirstRequest || kind == ReplayRequest {
-			c.Gate = medianGate(c.Effect, s.MaxRegression)
+			c.Gate = changeGate(c.Effect, s.MaxRegression)
+			if before.Unreliable() || after.Unreliable() {
+				c.Gate.Status, c.Gate.Why = verdict.Inconclusive, "too many requests failed"
+			}
 		}
 		out = append(out, c)
 	}
 	return out
 }
 
-// medianGate fails a change that is proven and above the limit. It passes one within the limit if the interval also excludes twice the limit, so
+// changeGate fails a change that is proven and above the limit. It passes one within the limit if the interval also excludes twice the limit, so
 // that a measurement passes only if it could have found a regression.
-func medianGate(e Effect, limit float64) Gate {
+func changeGate(e Effect, limit float64) Gate {
 	g := Gate{Status: verdict.Inconclusive, Limit: limit}
 	switch above := e.Ratio.Value > 1+limit; {
 	case e.Verdict == NoVerdict:

@@ -210,7 +210,7 @@ func latencyOf(kind bench.RequestKind, samples []sample, rounds int) bench.Laten
 	l.Summary = trace.Summary(all)
 	l.Summary.Group = string(kind)
 	for _, h := range halves {
-		l.Rounds = append(l.Rounds, bench.Round{Even: trace.Median(h[0]), Odd: trace.Median(h[1]), Median: trace.Median(append(h[0], h[1]...))})
+		l.Rounds = append(l.Rounds, bench.Round{Even: bench.Typical(h[0]), Odd: bench.Typical(h[1]), Typical: bench.Typical(append(h[0], h[1]...))})
 	}
 	return l
 }

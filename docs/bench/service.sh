@@ -5,7 +5,7 @@
 #   gate         Express against itself may end with another exit code than 0 in 1 of 20 runs. A copy that computes for longer, so
 #                that its first requests take 20 % more, must end with exit code 4 in 9 of 10. The runs so far say how much longer that is.
 #
-# Usage: docs/bench/service.sh IDEMSTORM [attribution|gate]       TIME=1m RATE=60 REGRESSIONS=10
+# Usage: docs/bench/service.sh IDEMSTORM [attribution|gate]       TIME=2m RATE=50 REGRESSIONS=10
 set -euo pipefail
 idemstorm=$(realpath "$1") part=${2:-both} regressions=${REGRESSIONS:-10}
 cd "$(dirname "$0")/../.."
@@ -19,7 +19,7 @@ missed=0
 
 measure() { # TARGET BASELINE FLAG… -> exit code
 	rm -rf out
-	"$idemstorm" bench claim --target "$1/idemstorm.yaml" --baseline "$2/idemstorm.yaml" --rate "${RATE:-60}" --out out "${@:3}" >log 2>&1 && code=0 || code=$?
+	"$idemstorm" bench claim --target "$1/idemstorm.yaml" --baseline "$2/idemstorm.yaml" --rate "${RATE:-50}" --out out "${@:3}" >log 2>&1 && code=0 || code=$?
 	if [[ $code != [045] ]]; then cat log >&2 && exit 1; fi
 }
 
@@ -47,7 +47,7 @@ if [ "$part" != gate ]; then
 		    operations = [migrations.RunSQL(["""$(delay payments_payment)"""])]
 	PYTHON
 	for example in django express; do
-		measure "$example-delayed" "$example" --time 40s
+		measure "$example-delayed" "$example" --time 80s
 		line=$(result "
 			const before = baseline.traces[0].statements
 			const changes = target.traces[0].statements.map((s) => ({ ...s, by: p50(s.times) - p50(before.find((b) => b.text === s.text).times) }))
@@ -63,7 +63,7 @@ if [ "$part" != attribution ]; then
 	accused=0 found=0
 	cp -r express slower
 	gate() { # TARGET
-		measure "$1" express --only latency --time "${TIME:-1m}"
+		measure "$1" express --only latency --time "${TIME:-2m}"
 		echo "$1: exit $code; load $(cut -d' ' -f1 /proc/loadavg);$(sed -En '/against baseline/,$s/^(first request|replay) +/ \1 /p' log | tr -s ' ' | paste -sd';')"
 	}
 	planted=0.5 all_planted=0 all_changes=0 # milliseconds, and logarithms of ratios

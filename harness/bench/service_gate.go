@@ -53,6 +53,12 @@ type RequestChange struct {
 	Gate   Gate        `json:"gate,omitzero"`
 }
 
+// InDoubt reports whether more rounds may change the result of the gate: it has none, or its limit lies within the interval.
+func (c RequestChange) InDoubt() bool {
+	most := 1 + c.Gate.Limit
+	return c.Gate.Status == verdict.Inconclusive || c.Gate.Status != verdict.NotJudged && c.Effect.Ratio.Low <= most && most < c.Effect.Ratio.High
+}
+
 // Changes compares the target with its baseline; nil without one. First requests and replays have a gate.
 func (s Service) Changes() (out []RequestChange) {
 	if len(s.Targets) < 2 {

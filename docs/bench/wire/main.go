@@ -106,8 +106,10 @@ func run(ctx context.Context, name string, args []string) (err error) {
 
 func port(addr string) string { return addr[strings.LastIndex(addr, ":")+1:] }
 
-// noOpRedisController is a controller that changes nothing.
+// noOpRedisController only watches, as the recorder of bench claim does.
 type noOpRedisController struct{}
+
+func (noOpRedisController) Passive() {}
 
 func (noOpRedisController) Decide(context.Context, *rediswire.Command) wire.Action {
 	return wire.Action{}

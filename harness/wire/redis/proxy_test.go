@@ -86,7 +86,7 @@ func follow(t *testing.T, server *redis.Server, c rediswire.Controller) *rediswi
 
 func client(t *testing.T, addr string, protocol int) *goredis.Client {
 	t.Helper()
-	c := goredis.NewClient(&goredis.Options{Addr: addr, Protocol: protocol, MaxRetries: -1, PoolSize: 1})
+	c := goredis.NewClient(&goredis.Options{Addr: addr, Protocol: protocol, MaxRetries: -1, PoolSize: 1, ReadTimeout: 5 * time.Minute})
 	t.Cleanup(func() { _ = c.Close() })
 	return c
 }

@@ -2,6 +2,7 @@ package rediswire
 
 import (
 	"bufio"
+	"bytes"
 	"errors"
 	"io"
 	"strconv"
@@ -22,7 +23,7 @@ const (
 var errUnknown = errors.New("rediswire: the stream is not in the Redis protocol")
 
 // readLine appends a line with its end to raw, and returns it without the end. most bounds its length.
-func readLine(r *bufio.Reader, raw []byte, most int) (line string, all []byte, err error) {
+func readLine(r *bufio.Reader, raw []byte, most int) (line, all []byte, err error) {
 	start := len(raw)
 	for {
 		part, err := r.ReadSlice('\n')
@@ -31,11 +32,11 @@ func readLine(r *bufio.Reader, raw []byte, most int) (line string, all []byte, e
 		case errors.Is(err, bufio.ErrBufferFull) && len(raw)-start < most:
 			continue
 		case errors.Is(err, bufio.ErrBufferFull):
-			return "", raw, errUnknown
+			return nil, raw, errUnknown
 		case err != nil:
-			return "", raw, err
+			return nil, raw, err
 		}
-		return strings.TrimSuffix(string(raw[start:len(raw)-1]), "\r"), raw, nil
+		return bytes.TrimSuffix(raw[start:len(raw)-1], []byte("\r")), raw, nil
 	}
 }
 
@@ -55,8 +56,8 @@ func readBytes(r *bufio.Reader, raw []byte, n int) ([]byte, error) {
 }
 
 // count reads the number of a header. Null is -1.
-func count(line string, most int) (int, error) {
-	n, err := strconv.Atoi(line[1:])
+func count(line []byte, most int) (int, error) {
+	n, err := strconv.Atoi(string(line[1:]))
 	if err != nil || n < -1 || n > most {
 		return 0, errUnknown
 	}
@@ -69,8 +70,8 @@ func readCommand(r *bufio.Reader) (args []string, raw []byte, err error) {
 	if err != nil {
 		return nil, raw, err
 	}
-	if !strings.HasPrefix(line, "*") {
-		return strings.Fields(line), raw, nil
+	if !bytes.HasPrefix(line, []byte("*")) {
+		return strings.Fields(string(line)), raw, nil
 	}
 	n, err := count(line, maxArgs)
 	if err != nil {
@@ -82,7 +83,7 @@ func readCommand(r *bufio.Reader) (args []string, raw []byte, err error) {
 		if line, raw, err = readLine(r, raw, maxLine); err != nil {
 			return nil, raw, err
 		}
-		if !strings.HasPrefix(line, "$") {
+		if !bytes.HasPrefix(line, []byte("$")) {
 			return nil, raw, errUnknown
 		}
 		size, err := count(line, maxCommand-len(raw))
@@ -108,7 +109,7 @@ func readReply(r *bufio.Reader, raw []byte, depth int) ([]byte, error) {
 	if err != nil {
 		return raw, err
 	}
-	if line == "" || depth > maxDepth {
+	if len(line) == 0 || depth > maxDepth {
 		return raw, errUnknown
 	}
 	switch line[0] {
@@ -147,6 +148,9 @@ const shown = 60
 
 // describe writes a reply as redis-cli does, shortened.
 func describe(raw []byte) string {
+	if string(raw) == "+OK\r\n" { // the commonest reply needs no copy
+		return "OK"
+	}
 	line, rest, _ := strings.Cut(string(raw[:min(len(raw), 4*shown)]), "\r\n")
 	if line == "" {
 		return ""

@@ -11,7 +11,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/wire"
 )
 
-// readAhead is how many commands of a client are read while an earlier one is being decided. It shows that a client has left while its command is held.
+// readAhead is how many pipelines of a client are read while an earlier one is being decided. It shows that a client has left while its command is held.
 const readAhead = 64
 
 // session is a connection whose protocol is followed. Three goroutines share it: one reads the client, one reads the server, and the connection's own
@@ -19,7 +19,7 @@ const readAhead = 64
 type session struct {
 	proxy    *Proxy
 	conn     *wire.Conn
-	commands chan clientInput
+	commands chan []clientInput
 	ctx      context.Context // ends with the client
 	gone     context.CancelFunc
 	deaf     atomic.Bool // nothing goes to the client any more
@@ -31,9 +31,10 @@ type session struct {
 	write sync.Mutex    // held while bytes go to the client
 
 	// What follows belongs to the goroutine that takes the commands.
-	out    []byte     // to be sent to the server
-	multi  bool       // between MULTI and EXEC
-	queued [][]string // since MULTI
+	unsent []clientInput // the rest of a pipeline
+	out    []byte        // to be sent to the server
+	multi  bool          // between MULTI and EXEC
+	queued [][]string    // since MULTI
 }
 
 // clientInput is a command, or the end of the client's stream.
@@ -45,11 +46,11 @@ type clientInput struct {
 
 // exchange is a command that was sent, and its reply.
 type exchange struct {
-	command     *Command // nil if no controller decided on it
-	controller  Controller
-	passive     bool   // the controller only watches
-	withhold    bool   // the reply does not go to the client, and the connection ends
-	replacement []byte // goes to the client instead of the reply
+	command     Command
+	controller  Controller // nil if none decided on it
+	passive     bool       // the controller only watches
+	withhold    bool       // the reply does not go to the client, and the connection ends
+	replacement []byte     // goes to the client instead of the reply
 	outcome     Outcome
 	reported    atomic.Bool
 }
@@ -57,12 +58,12 @@ type exchange struct {
 // report gives the outcome to the controller, once.
 func (e *exchange) report() {
 	if e.controller != nil && e.reported.CompareAndSwap(false, true) {
-		e.controller.Ended(e.command, e.outcome)
+		e.controller.Ended(&e.command, e.outcome)
 	}
 }
 
 func newSession(p *Proxy, c *wire.Conn) *session {
-	s := &session{proxy: p, conn: c, commands: make(chan clientInput, readAhead), idle: make(chan struct{}, 1)}
+	s := &session{proxy: p, conn: c, commands: make(chan []clientInput, readAhead), idle: make(chan struct{}, 1)}
 	s.ctx, s.gone = context.WithCancel(c.Context())
 	return s
 }
@@ -82,16 +83,17 @@ func (s *session) run(client *bufio.Reader) {
 
 func (s *session) readClient(client *bufio.Reader) {
 	for {
-		args, raw, err := readCommand(client)
-		if err != nil {
+		list := readCommands(client)
+		last := list[len(list)-1]
+		if last.err != nil {
 			s.gone()
 		}
 		select {
-		case s.commands <- clientInput{args, raw, err}:
+		case s.commands <- list:
 		case <-s.conn.Context().Done():
 			return
 		}
-		if err != nil || startsStream(args) { // the other goroutine reads on
+		if last.err != nil || startsStream(last.args) { // the other goroutine reads on
 			return
 		}
 	}
@@ -114,18 +116,10 @@ func startsStream(args []string) bool {
 // takeCommands passes a client's commands on in their order.
 func (s *session) takeCommands(client *bufio.Reader) {
 	for {
-		var next clientInput
-		select {
-		case next = <-s.commands:
-		default:
-			s.flush()
-			select {
-			case next = <-s.commands:
-			case <-s.conn.Context().Done():
-				return
-			}
-		}
+		next, ok := s.nextCommand()
 		switch {
+		case !ok:
+			return
 		case next.err != nil:
 			s.out = append(s.out, next.raw...) // half a command; without the proxy, the server would have received it too
 			s.flush()
@@ -156,9 +150,28 @@ func (s *session) takeCommands(client *bufio.Reader) {
 	}
 }
 
+// nextCommand returns false when the connection is over. Before it waits, it sends what was taken so far.
+func (s *session) nextCommand() (next clientInput, ok bool) {
+	if len(s.unsent) == 0 {
+		select {
+		case s.unsent = <-s.commands:
+		default:
+			s.flush()
+			select {
+			case s.unsent = <-s.commands:
+			case <-s.conn.Context().Done():
+				return next, false
+			}
+		}
+	}
+	next, s.unsent = s.unsent[0], s.unsent[1:]
+	return next, true
+}
+
 // take sends a command when the controller lets it go, and returns false when the connection is over.
 func (s *session) take(next clientInput) bool {
-	command := &Command{Conn: s.conn.ID, Args: next.args}
+	e := &exchange{command: Command{Conn: s.conn.ID, Args: next.args}}
+	command := &e.command
 	name := command.Name()
 	controller := s.proxy.Controller()
 	switch {
@@ -174,8 +187,7 @@ func (s *session) take(next clientInput) bool {
 	if s.unread.Load() { // nobody would see the reply
 		controller = nil
 	}
-	e := &exchange{command: command, controller: controller}
-	if controller == nil {
+	if e.controller = controller; controller == nil {
 		s.send(e, next.raw)
 		return true
 	}

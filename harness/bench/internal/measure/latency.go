@@ -2,6 +2,7 @@ package measure
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/bench"
@@ -67,60 +68,82 @@ func (b *benchmark) shuffled(turns []turn) []turn {
 
 // measureLatency sends all kinds of requests to all services in one open loop. They take turns request by request, in a random order, so that
 // other work on the machine slows them alike. A round is a stretch of this loop.
+//
+// With a baseline, the second half of the time is used only if the first leaves a gate in doubt.
 func (b *benchmark) measureLatency(ctx context.Context, within time.Duration) error {
 	const requestsPerFirst = 4 // about so many of all kinds
-	rate := b.baseRate(float64(p99Samples*requestsPerFirst*len(b.subjects))/within.Seconds(), 0.45)
+	b.result.Service.Rate = b.baseRate(p99Samples*requestsPerFirst/within.Seconds(), 0.45)
+	passes := len(b.subjects)
+	samples := map[*subject][]sample{}
+	for pass := range passes {
+		if pass > 0 && !slices.ContainsFunc(b.result.Service.Changes(), bench.RequestChange.InDoubt) {
+			break
+		}
+		got, err := b.sendRounds(ctx, within/time.Duration(passes))
+		if err != nil {
+			return err
+		}
+		for _, s := range b.subjects {
+			for _, in := range s.instances() {
+				samples[s] = append(samples[s], got.of(in).samples...)
+			}
+			s.Latency = nil
+			for _, kind := range bench.RequestKinds {
+				if l := latencyOf(kind, samples[s], b.result.Runs); l.Summary.Count+l.Failed > 0 {
+					s.Latency = append(s.Latency, l)
+				}
+			}
+			s.noteLateness(got.of(s.direct).late)
+		}
+	}
+	return nil
+}
+
+// sendRounds adds rounds to those of the result.
+func (b *benchmark) sendRounds(ctx context.Context, within time.Duration) (sentTogether, error) {
 	var plan timetable
 	cycles := 0
 	for ; cycles < 2 || plan.fits(within); cycles++ {
 		for _, t := range b.shuffled(b.latencyCycle(cycles)) {
 			t.round = cycles
-			plan.add(t, time.Duration(max(1, t.copies))*every(rate))
+			plan.add(t, time.Duration(max(1, t.copies))*every(b.result.Service.Rate))
 		}
 	}
 	rounds := min(b.Rounds, cycles)
 	for _, slots := range plan.slots {
 		for i := range slots {
-			slots[i].round = slots[i].round * rounds / cycles
+			slots[i].round = b.result.Runs + slots[i].round*rounds/cycles
 		}
 	}
 	batches, err := plan.plan(ctx, openClients)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	got, err := sendTogether(ctx, batches)
-	if err != nil {
-		return err
+	if err == nil {
+		b.result.Runs, b.result.Measure = b.result.Runs+rounds, plan.end/time.Duration(rounds)
 	}
-	b.result.Runs, b.result.Measure, b.result.Service.Rate = rounds, plan.end/time.Duration(rounds), rate
-	for _, s := range b.subjects {
-		var samples []sample
-		for _, in := range s.instances() {
-			samples = append(samples, got.of(in).samples...)
-		}
-		for _, kind := range bench.RequestKinds {
-			if l := latencyOf(kind, samples, rounds); l.Summary.Count+l.Failed > 0 {
-				s.Latency = append(s.Latency, l)
-			}
-		}
-		s.noteLateness(got.of(s.direct).late)
-	}
-	return nil
+	return got, err
 }
 
-// latencyCycle lists the turns of one cycle. Duplicates take the time of several requests, so not every cycle has them.
+// latencyCycle lists the turns of one cycle. Duplicates take the time of several requests, so not every cycle has them. With a
+// baseline, most turns go to the requests that have a gate.
 func (b *benchmark) latencyCycle(n int) (turns []turn) {
+	sparse := 1
+	if len(b.subjects) > 1 {
+		sparse = 4
+	}
 	for i, s := range b.subjects {
 		for _, kind := range []bench.RequestKind{bench.FirstRequest, bench.FirstRequest, bench.ReplayRequest, bench.ReplayRequest} {
 			turns = append(turns, turn{s.direct, slot{kind: kind}})
 		}
-		if n%(2*len(b.subjects)) == 0 {
+		if n%(2*sparse) == 0 {
 			turns = append(turns, turn{s.direct, slot{kind: bench.DuplicateRequest, copies: b.Duplicates}})
 		}
-		if s.direct.keyless {
+		if s.direct.keyless && n%sparse == 0 {
 			turns = append(turns, turn{s.direct, slot{kind: bench.KeylessRequest}})
 		}
-		if i == 0 && len(s.instances()) > 1 {
+		if i == 0 && len(s.instances()) > 1 && n%sparse == 0 {
 			turns = append(turns, turn{s.traced, slot{kind: bench.ProxiedRequest}})
 		}
 	}
@@ -131,7 +154,7 @@ func (b *benchmark) latencyCycle(n int) (turns []turn) {
 func (s *subject) noteLateness(late time.Duration) {
 	first, _ := s.Find(bench.FirstRequest)
 	if slowest := tail(bench.TimesOf(first.Summary)); late > slowest/2 {
-		s.note("The load generator sent its latest requests %v late. That is a part of the highest percentiles", late.Round(10*time.Microsecond))
+		s.note("The load generator sent some requests late, by more than half of the p99. The highest percentiles include this delay")
 	}
 }
 

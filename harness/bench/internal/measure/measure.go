@@ -31,7 +31,7 @@ type Options struct {
 	Time          time.Duration // for the whole benchmark
 	Only          []string      // names of stages; nil: all, or with a baseline those that compare the two
 	Rate          float64       // requests a second in the rounds; 0 follows from what the service can do
-	Rounds        int           // at most
+	Rounds        int           // at most, in each half of the time with a baseline
 	Duplicates    int           // requests at one instant under one key
 	P99           time.Duration // limit for the search for the highest rate; 0 follows from the latency at a low rate
 	MaxRegression float64
@@ -155,7 +155,7 @@ func (b *benchmark) runStages(ctx context.Context) error {
 	end := b.result.Started.Add(scale(b.Time, plannedShare))
 	left := slices.DeleteFunc(slices.Clone(stages), func(s stage) bool { return !b.wants(s.name) })
 	if len(b.Targets) > 1 {
-		left[0].weight *= 2 // the latency decides the gate
+		left[0].weight *= 4 // the latency decides the gate
 	}
 	b.Progress("warm up")
 	if err := b.warmUp(ctx); err != nil {

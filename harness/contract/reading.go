@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"time"
 )
 
 // Meanings say how to read answers whose status does not tell how the request ended. The zero value takes each status as
@@ -19,6 +20,21 @@ type Meanings struct {
 	ReplayedHeaders []string `json:"replayed_headers,omitempty"`
 
 	Controls map[string][]shape `json:"controls,omitempty"` // what successes look like, by route; see Contract.Learn
+
+	// ClaimsMayExpire says that the service answers completed keys with success, and that its file does not state how
+	// long a key may stay in progress.
+	ClaimsMayExpire bool `json:"claims_may_expire,omitempty"`
+}
+
+// longestUnstatedClaim is how long a client waits for a claim of unknown lifetime. Many last a minute or 90 seconds.
+const longestUnstatedClaim = 100 * time.Second
+
+// RecoveryAfterFault is Recovery for keys whose requests a fault or a client that hangs up may have stopped.
+func (c Contract) RecoveryAfterFault() time.Duration {
+	if c.Meanings.ClaimsMayExpire && c.Recovery > 0 {
+		return max(c.Recovery, longestUnstatedClaim)
+	}
+	return c.Recovery
 }
 
 // How undeclared answers are read.

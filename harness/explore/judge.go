@@ -27,6 +27,8 @@ type Judge struct {
 	// Recovery bounds the time from the end of a fault to the last key's final answer. Zero means that keys had no time to settle, so recovery is not
 	// judged: a schedule alone is over in milliseconds.
 	Recovery time.Duration
+	// Patience replaces Recovery for keys that a fault may have left in progress, if it is longer.
+	Patience time.Duration
 	// Provider is the base URL of the payment provider, whose charges are judged beside the rows; "" if there is none.
 	Provider string
 	// Once returns the calls to other services since a moment that one key may make only once; nil if there are none to judge.
@@ -117,7 +119,7 @@ func (j *Judge) Read(ctx context.Context, c Case, plays []Play, beside SideEffec
 			events = append(events, history.Event{Fault: &history.Fault{ID: 1, Name: "lock-expires", Phase: phase, Hits: 1, Affects: []history.Part{history.PartOther}}})
 		}
 	}
-	f = invariant.ScheduleFacts{Key: c.Key, Operations: operations, Events: slices.Concat(beside.Events, events), Evidence: set, Recovery: j.Recovery}
+	f = invariant.ScheduleFacts{Key: c.Key, Operations: operations, Events: slices.Concat(beside.Events, events), Evidence: set, Recovery: max(j.Recovery, j.Patience)}
 	out = schedule.Outcome{Record: "none", Rows: rows.text}
 	// Executions are counted by distinct orders, or by business audit rows where there is no order.
 	distinct := map[string]bool{}

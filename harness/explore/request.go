@@ -126,7 +126,7 @@ func (c *Client) Settle(ctx context.Context, cs Case, r Request, give time.Durat
 	defer enough.Stop()
 	ctx, cancel := context.WithTimeout(ctx, 2*give) // for a server that never answers
 	defer cancel()
-	ticker := time.NewTicker(retryPause)
+	began, ticker := time.Now(), time.NewTicker(retryPause)
 	defer ticker.Stop()
 	for {
 		a := c.Send(ctx, cs, r)
@@ -135,6 +135,7 @@ func (c *Client) Settle(ctx context.Context, cs Case, r Request, give time.Durat
 		if c.Final(a) || known(attempts) {
 			return attempts
 		}
+		ticker.Reset(max(retryPause, time.Since(began)/50)) // a claim may last for minutes
 		select {
 		case <-enough.C:
 			return attempts

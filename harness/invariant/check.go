@@ -93,7 +93,7 @@ func judge(in Input, ix *index) verdict.Verdict {
 			v.Doubts = append(v.Doubts, fmt.Sprintf("the scenario claims %q, which is no invariant", id))
 		}
 	}
-	v.Assumed = append(v.Assumed, ix.set.Assumed...)
+	v.Assumed = slices.Concat(v.Assumed, ix.set.Assumed, ix.assumedOfClaims())
 	quoteBodies(in.Events, v.Findings)
 	v.Losses = ix.losses(in.Events)
 	return v

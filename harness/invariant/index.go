@@ -38,6 +38,7 @@ type index struct {
 	loses     func() bool      // see lostSimilarKey
 	repeats   map[string]bool  // endpoints that answered a completed request with success again
 	progress  []progress       // of the key that recovers judges
+	slowest   time.Duration    // from the end of faults and traffic to the last final answer
 	lives     []*scope         // the scopes, those divided that a stated loss explains; see splitAtCrash
 	lost      []verdict.Lost   // acknowledged orders that a stated loss explains
 	crash     crash

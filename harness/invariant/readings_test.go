@@ -182,3 +182,18 @@ func TestTheSameRequestOfAnotherUserMayBeRefusedButNotReplayed(t *testing.T) {
 	second.status, second.body = 402, "the seat is taken"
 	wantVerdict(t, "refused", situation(t, "ietf", 1, first, second), verdict.ExitHeld, "")
 }
+
+func TestAClaimOfUnknownLifetimeMayOutlastTheDefaultBound(t *testing.T) {
+	c := withControls(profile("ietf"), orderAnswer)
+	c.Recovery, c.Meanings.ClaimsMayExpire = contract.DefaultRecovery, true
+	waited := func(rows int, last reply) Input {
+		in := replies(c, rows, reply{done: 5}, atLast(0, 409, "busy"), last)
+		in.Limits.Recovery = c.RecoveryAfterFault()
+		return in
+	}
+	takenOver, stillBusy := orderAnswer(7).then(0, 30_000), atLast(0, 409, "busy")
+	takenOver.settle = true
+	wantVerdict(t, "it expires", waited(1, takenOver), verdict.ExitHeld, "Write its lock_lifetime")
+	wantVerdict(t, "nobody waited", waited(0, stillBusy.then(0, 30_000)), verdict.ExitInconclusive, "asked for less than the 1m40s")
+	wantVerdict(t, "it stays", waited(0, stillBusy.then(0, 101_000)), verdict.ExitViolated, "no final answer within 1m40s")
+}

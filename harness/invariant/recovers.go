@@ -113,6 +113,9 @@ func (ix *index) judgeSettled(sc *scope, from int64, res *result) (unknown strin
 			continue // never begun, or kept out by a gate until the end
 		}
 		res.countCheckedIn(sc.faults)
+		if p.final != forever {
+			ix.slowest = max(ix.slowest, time.Duration(p.final-from))
+		}
 		final, ambiguous := ix.finalByRow(sc, p.last)
 		stored := ix.repeatsFailure(sc, p.last)
 		if p.last != nil && p.final <= until || final || stored && succeeds {
@@ -156,6 +159,15 @@ func (ix *index) judgeSettled(sc *scope, from int64, res *result) (unknown strin
 		}
 	}
 	return unknown
+}
+
+// assumedOfClaims names the patience that keys have needed beyond the default.
+func (ix *index) assumedOfClaims() []string {
+	if !ix.contract.Meanings.ClaimsMayExpire || ix.slowest <= ix.contract.Recovery || ix.slowest > ix.limits.Recovery {
+		return nil
+	}
+	return []string{fmt.Sprintf("a key may stay in progress for more than %s after a fault. Write its lock_lifetime, "+
+		"so that stalled workers are tested too. A shorter lifetime in tests saves time", ix.contract.Recovery)}
 }
 
 // recoveryAdvice says what to write into the target file if the service treats the key as it means to; last is its last attempt.

@@ -19,6 +19,9 @@ const (
 
 	// patience is how long a client waits at least for an answer while it settles a key, even if it hung up early before.
 	patience = 5 * time.Second
+
+	// A key that stays in progress is asked for less often, after each quickRetries attempts, up to slowestRetry times.
+	quickRetries, slowestRetry = 100, 9
 )
 
 // openList holds the operations that have a key and no final answer. Only these use memory as the run gets longer.
@@ -177,7 +180,7 @@ func (s *sender) retry(ctx context.Context, o *openOp) (served bool) {
 		s.d.progress.add(1)
 		return true
 	}
-	wait := s.d.Settle.Every
+	wait := s.d.Settle.Every * time.Duration(1+min(o.n/quickRetries, slowestRetry))
 	if asked := retryAfter(&a); asked > 0 {
 		wait = min(wait, asked)
 	}

@@ -2,6 +2,7 @@ package exploration
 
 import (
 	"context"
+	"time"
 
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/explore"
@@ -34,9 +35,27 @@ func (x *Exploration) staysUnclear(client *explore.Client, a explore.Attempt) bo
 		return true
 	case contract.AnswerRefused:
 		inProgress := x.contract.Meanings.Undeclared == contract.ByWords && contract.IsInProgress(a.Answer)
-		return x.bed.Target.StaleAfter() == 0 && !inProgress
+		return x.bed.Target.StaleAfter() == 0 && !inProgress && !x.expectsExpiry()
 	}
 	return false
+}
+
+// expectsExpiry reports whether waiting may end a claim whose lifetime the target file does not state.
+func (x *Exploration) expectsExpiry() bool {
+	return x.judge.Patience > x.judge.Recovery && !x.waitedInVain.Load()
+}
+
+// awaitClaim retries after a fault. Once a key has stayed open for all the patience, no other key is given as much.
+func (x *Exploration) awaitClaim(ctx context.Context, c explore.Case, plays []explore.Play) []explore.Play {
+	if !x.expectsExpiry() {
+		return x.askUntilFinal(ctx, c, plays, x.judge.Recovery)
+	}
+	began := time.Now()
+	plays = x.askUntilFinal(ctx, c, plays, x.judge.Patience)
+	if time.Since(began) >= x.judge.Patience {
+		x.waitedInVain.Store(true)
+	}
+	return plays
 }
 
 // assumedOfAnswers lists the guesses about answers that were used so far.

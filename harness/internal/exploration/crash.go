@@ -73,6 +73,8 @@ func (x *Exploration) Crash(ctx context.Context, o CrashOptions) (schedule.Crash
 	statement.StartParser() // the server gives up a request soon
 	if stale := x.bed.Target.StaleAfter(); stale > 0 {
 		x.judge.Recovery = stale + recoveryBeyond
+	} else {
+		x.judge.Patience = x.contract.RecoveryAfterFault()
 	}
 	x.suspects = nil
 	var first setupRequests
@@ -136,7 +138,7 @@ func (x *Exploration) Crash(ctx context.Context, o CrashOptions) (schedule.Crash
 			if stuck.Load() {
 				return x.askUntilFinal(ctx, c, plays, longEnough)
 			}
-			return x.askUntilFinal(ctx, c, plays, x.judge.Recovery)
+			return x.awaitClaim(ctx, c, plays)
 		},
 	})
 	j := x.judgeWhole()
@@ -148,7 +150,7 @@ func (x *Exploration) Crash(ctx context.Context, o CrashOptions) (schedule.Crash
 		}
 	}
 	if stuck.Load() {
-		result.Notes = append(result.Notes, fmt.Sprintf("a key had no final answer within %s; the keys after it were asked for only %s", x.judge.Recovery, longEnough))
+		result.Notes = append(result.Notes, fmt.Sprintf("a key had no final answer within %s; the keys after it were asked for only %s", max(x.judge.Recovery, x.judge.Patience), longEnough))
 	} else {
 		result.Open = append(result.Open, x.judge.Unsettled()...)
 	}

@@ -115,6 +115,7 @@ type Exploration struct {
 	crashing   bool            // faults strike at the steps; then no key expires by itself
 
 	started      time.Time
+	waitedInVain atomic.Bool // see awaitClaim
 	facts        invariant.ExplorationFacts
 	closeJournal func() error // nil unless this exploration has begun it
 	comparison

@@ -78,7 +78,7 @@ func judge(dir string, run verdict.Run) (verdict.Run, error) {
 			return set, replays, ""
 		},
 		Effects: compareEffects(dir, run), Processes: run.Processes, Crashes: run.Crashes,
-		Claimed: scenario.Invariants, Limits: invariant.Limits{Recovery: cmp.Or(promised.Recovery, scenario.Settle.Within), Loss: scenario.Loss()},
+		Claimed: scenario.Invariants, Limits: invariant.Limits{Recovery: cmp.Or(promised.RecoveryAfterFault(), scenario.Settle.Within), Loss: scenario.Loss()},
 	}, &run)
 	invariant.JudgeLatency(scenario.Gates, &run)
 	run.Verdict.Doubts = slices.Concat(run.Verdict.Doubts, run.Doubts, invariant.FaultsWithoutEffect(run))

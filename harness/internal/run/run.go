@@ -408,7 +408,7 @@ func (r *run) storm(ctx context.Context) (failed error) {
 		Webhook: r.Target.Webhook, Request: r.pace.Request,
 		Plan: r.plan.Traffic(), Targets: r.bed.URLs(), Headers: r.Target.HeaderLines(r.bed.Accounts), KeyHeader: r.Target.Key.Header, KeyPlaced: r.Target.Key.In != target.KeyInHeader, Contract: r.contract,
 		Traces: traces, Writer: writer, Zero: zero, Healed: healed, Progress: r.Progress, MaxLate: r.Scenario.MaxLate, Limits: r.Limits, Holder: holding,
-		Settle: loadgen.Settle{Within: max(settle.Within, r.contract.Recovery+time.Second), Every: settle.Every},
+		Settle: loadgen.Settle{Within: max(settle.Within, r.contract.RecoveryAfterFault()+time.Second), Every: settle.Every},
 	}
 	var sent loadgen.Result
 	if remote {

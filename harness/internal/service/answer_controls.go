@@ -35,6 +35,7 @@ func (r *Client) learnKind(ctx context.Context, e *target.Endpoint, kind target.
 	}
 	if len(first) == 3 {
 		r.Contract.LearnHeaders(first[1], first[2])
+		r.Contract.Meanings.ClaimsMayExpire = r.Target.LockLifetime+r.Target.RecoversWithin == ""
 	}
 	return more
 }

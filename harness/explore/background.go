@@ -1,17 +1,15 @@
 package explore
 
 import (
-	"context"
 	"slices"
 	"sync"
-	"time"
 
 	"github.com/idemstorm/idemstorm/harness/statement"
 	pgwire "github.com/idemstorm/idemstorm/harness/wire/postgres"
 )
 
-// background are the statements that a server sends while it handles no request, such as those of jobs and heartbeats. They pass unheld, because
-// they would come between the steps of requests at random. The claim then stays open.
+// background are the statements that a server sends while it handles no request, such as those of jobs and heartbeats. OwnSteps
+// leaves them out.
 type background struct {
 	mu        sync.Mutex // guards what follows
 	recording bool
@@ -67,18 +65,3 @@ func (b *background) hasForm(form string) bool {
 	defer b.mu.Unlock()
 	return slices.Contains(b.list, form)
 }
-
-// RecordBackground records for a while what the server sends in the background. Nobody may send a request meanwhile.
-func (s *Stage) RecordBackground(ctx context.Context, during time.Duration) error {
-	s.background.record(true)
-	defer s.background.record(false)
-	select {
-	case <-time.After(during):
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
-}
-
-// HasBackground reports whether RecordBackground has seen a statement.
-func (s *Stage) HasBackground() bool { return !s.background.empty() }

@@ -105,7 +105,7 @@ func (c openChanges) ended(e schedule.Ended) (visible bool) {
 			c.changed[on] = c.changed[on] || changes(tag, e.Step.SQL)
 		}
 	}
-	if e.Step.Kind == schedule.Statement && !c.inTx[on] {
+	if e.Step.Kind == schedule.Statement && !c.inTx[on] && !e.Step.InTransaction {
 		visible = visible || c.changed[on]
 		c.changed[on] = false
 	}

@@ -6,7 +6,6 @@ import (
 	"net/url"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/wire"
@@ -16,10 +15,11 @@ import (
 // CallGate makes a controller for the calls of an actor's server to another service. owner is the actor, from 0, or Shared. service names the other
 // service.
 func (s *Stage) CallGate(owner int, service string) httpwire.Controller {
-	s.gates++
-	s.sharing = s.sharing || owner == Shared
-	return &callGate{gate{stage: s, number: s.gates, owner: owner}, service}
+	return s.Process("", "", owner).CallGate(service)
 }
+
+// CallGate makes a controller for the calls of the process to another service.
+func (p *Process) CallGate(service string) httpwire.Controller { return &callGate{p.gate(), service} }
 
 // MemorySteps is the variable with a URL that a service calls before it uses memory that its requests share. The path says what comes next.
 const MemorySteps = "IDEMSTORM_STEPS"
@@ -54,16 +54,21 @@ func (g *callGate) describe(c *httpwire.Call) schedule.Step {
 
 // Decide holds a call until the schedule releases it.
 func (g *callGate) Decide(ctx context.Context, c *httpwire.Call) wire.Action {
+	if g.ignores() {
+		return wire.Action{}
+	}
 	return g.decideOther(ctx, &heldStep{step: g.describe(c), raw: c, conn: connection{g.number, c.Conn}})
 }
 
 // Ended tells the schedule how a call ended.
 func (g *callGate) Ended(c *httpwire.Call, outcome httpwire.Outcome) {
+	ofJob := g.stage.jobs.left(c, func() ending {
+		failed := !reached(outcome.End) || outcome.Status >= http.StatusInternalServerError
+		return ending{failed: failed, changed: !failed && !httpwire.Reads(c.Method)}
+	})
 	r := g.stage.current.Load()
 	if r == nil {
-		if g.stage.slow.Load() && !g.stage.background.hasForm(g.describe(c).Form) {
-			g.stage.last.Store(time.Now().UnixNano())
-		}
+		g.noteEnd(ofJob)
 		return
 	}
 	ended := schedule.Ended{End: outcome.End.String()}

@@ -80,6 +80,9 @@ func (s *Stage) learn(f schedule.Footprint, text string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	form := statement.Form(text)
+	if known := s.touches[form]; text != "" && !known.Includes(f) {
+		s.touches[form] = known.Union(f).Union(f.End())
+	}
 	if f.All && text != "" && !slices.ContainsFunc(s.opaque, func(other string) bool { return statement.Form(other) == form }) {
 		s.opaque = append(s.opaque, schedule.OneLine(text))
 	}

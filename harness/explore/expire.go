@@ -15,6 +15,8 @@ import (
 // stage acts for it.
 func Time() Actor { return Actor{Name: "time"} }
 
+func (a Actor) isTime() bool { return a.Act == nil && a.Job == nil }
+
 // expiryKey is a key that may expire in a schedule.
 type expiryKey struct {
 	key     string
@@ -26,7 +28,7 @@ type expiryKey struct {
 
 // time is the place of the actor time; -1 if the scenario has none.
 func (r *scheduleRun) time() int {
-	return slices.IndexFunc(r.scenario.Actors, func(a Actor) bool { return a.Act == nil })
+	return slices.IndexFunc(r.scenario.Actors, Actor.isTime)
 }
 
 // mayExpire holds a step of the actor time for a key whose time to live has begun. The caller holds mu.

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/go-sql-driver/mysql"
 
@@ -20,10 +19,11 @@ import (
 
 // MySQLGate makes a controller for one proxy to MySQL. owner is the actor whose connections it sees, from 0, or Shared.
 func (s *Stage) MySQLGate(owner int) mysqlwire.Controller {
-	s.gates++
-	s.sharing = s.sharing || owner == Shared
-	return &mysqlGate{gate{stage: s, number: s.gates, owner: owner}}
+	return s.Process("", "", owner).MySQLGate()
 }
+
+// MySQLGate makes a controller for one of the process's proxies to MySQL.
+func (p *Process) MySQLGate() mysqlwire.Controller { return &mysqlGate{p.gate()} }
 
 type mysqlGate struct{ gate }
 
@@ -99,11 +99,14 @@ func readMySQL(s *mysqlwire.Step) (form string, reads, counts bool) {
 
 // Decide holds a statement until the schedule releases it.
 func (g *mysqlGate) Decide(ctx context.Context, s *mysqlwire.Step) wire.Action {
+	if g.ignores() {
+		return wire.Action{}
+	}
 	step, counts := g.describe(s)
 	if !counts {
 		return wire.Action{}
 	}
-	if r := g.stage.current.Load(); r != nil && isStatementBatch(step.Form, g.stage.routines) {
+	if r := g.stage.current.Load(); r != nil && g.owner != Unowned && isStatementBatch(step.Form, g.stage.routines) {
 		r.mu.Lock()
 		r.note("a race inside this step was not explored, because MySQL runs several statements for it; `idemstorm run race` tests it: " + schedule.OneLine(step.SQL))
 		r.mu.Unlock()
@@ -123,10 +126,16 @@ func isStatementBatch(form string, routines []string) bool {
 
 // Ended tells the schedule how a statement ended.
 func (g *mysqlGate) Ended(s *mysqlwire.Step, outcome mysqlwire.Outcome) {
+	ofJob := g.stage.jobs.left(s, func() ending {
+		return ending{
+			rows: outcome.Rows > 0 || outcome.Affected > 0, changed: outcome.Affected > 0, failed: outcome.Code != 0 || !reached(outcome.End),
+			open: outcome.InTx && survives(outcome.End), reverted: abortForm.MatchString(s.SQL) || outcome.InTx,
+		}
+	})
 	r := g.stage.current.Load()
 	if r == nil {
-		if step, counts := g.describe(s); counts && g.stage.slow.Load() && !g.stage.background.hasForm(step.Form) {
-			g.stage.last.Store(time.Now().UnixNano())
+		if _, _, counts := readMySQL(s); counts {
+			g.noteEnd(ofJob)
 		}
 		return
 	}

@@ -75,7 +75,7 @@ func (n *namer) take(s schedule.Step) namedStep {
 	case abortForm.MatchString(form):
 		tx = transaction{}
 	default:
-		out.durable = s.Writes && !tx.open && s.Kind != schedule.Execute
+		out.durable = s.Writes && !tx.open && !s.InTransaction && s.Kind != schedule.Execute
 	}
 	n.conns[conn] = tx
 	return out

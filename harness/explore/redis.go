@@ -288,10 +288,11 @@ func (s *Stage) KeepRedis(ctx context.Context) (restore func(context.Context) er
 
 // RedisGate makes a controller for one proxy to Redis. owner is the actor whose connections it sees, from 0, or Shared.
 func (s *Stage) RedisGate(owner int) rediswire.Controller {
-	s.gates++
-	s.sharing = s.sharing || owner == Shared
-	return &redisGate{gate{stage: s, number: s.gates, owner: owner}}
+	return s.Process("", "", owner).RedisGate()
 }
+
+// RedisGate makes a controller for one of the process's proxies to Redis.
+func (p *Process) RedisGate() rediswire.Controller { return &redisGate{p.gate()} }
 
 type redisGate struct{ gate }
 
@@ -341,59 +342,65 @@ func (g *redisGate) describe(ctx context.Context, c *rediswire.Command, watched 
 
 // Decide holds a command until the schedule releases it.
 func (g *redisGate) Decide(ctx context.Context, c *rediswire.Command) wire.Action {
+	if g.ignores() {
+		return wire.Action{}
+	}
 	w := connection{g.number, c.Conn}
-	r := g.stage.current.Load()
-	if r == nil {
-		described, _, counts := g.describe(ctx, c, schedule.Footprint{})
-		form := ""
-		if counts {
-			g.stage.background.addForm(described.form)
-			form = described.form
-		}
-		g.stage.delay(ctx, form)
-		return wire.Action{}
+	described, touched, counts := g.describe(ctx, c, g.stage.current.Load().watched(w))
+	h := &heldStep{step: described.step, raw: c, conn: w, keys: described.keys, asks: described.asks}
+	through := &g.gate
+	if counts {
+		through = g.admit(ctx, func() sighting { return otherSighting(h, redisForm(described.form)) })
+	} else if len(described.keys) > 0 && g.waitsForWork(redisForm(described.form)) {
+		through = nil
 	}
-	r.mu.Lock()
-	watched := r.session(w).tx
-	r.mu.Unlock()
-	described, touched, counts := g.describe(ctx, c, watched)
-	if !counts {
-		if len(described.keys) > 0 {
-			r.mu.Lock()
-			r.note("this command may wait in Redis, so it was not ordered: " + described.step.SQL)
-			r.mu.Unlock()
-		}
-		return wire.Action{}
+	switch r := g.stage.current.Load(); {
+	case through == nil:
+	case r == nil && counts:
+		g.stage.delay(ctx, described.form)
+	case r == nil:
+		g.stage.delay(ctx, "")
+	case counts:
+		return r.await(ctx, r.holdCommand(through, c, h, touched))
+	case len(described.keys) > 0:
+		r.noteWhileHolding("this command may wait in Redis, so it was not ordered: " + described.step.SQL)
 	}
-	return r.await(ctx, r.holdCommand(g, c, w, described, touched))
+	return wire.Action{}
 }
 
-func (r *scheduleRun) holdCommand(g *redisGate, c *rediswire.Command, w connection, described commandView, touched schedule.Footprint) *heldStep {
+// watched is what a connection to Redis watches. r may be nil.
+func (r *scheduleRun) watched(w connection) schedule.Footprint {
+	if r == nil {
+		return schedule.Footprint{}
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.session(w).tx
+}
+
+func (r *scheduleRun) holdCommand(g *gate, c *rediswire.Command, h *heldStep, touched schedule.Footprint) *heldStep {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.open {
 		return nil
 	}
-	if r.stage.background.hasForm(described.form) {
-		r.note("the server also sends this command without a request, so it was not ordered: " + described.step.SQL)
-		return nil
-	}
-	switch s := r.session(w); c.Name() { // what is watched decides whether the transaction runs
+	switch s := r.session(h.conn); c.Name() { // what is watched decides whether the transaction runs
 	case "WATCH":
 		s.tx = s.tx.Union(touched)
 	case "EXEC":
 		s.tx = schedule.Footprint{}
 	}
-	return r.hold(&g.gate, &heldStep{step: described.step, raw: c, conn: w, keys: described.keys, asks: described.asks})
+	return r.hold(g, h)
 }
 
 // Ended tells the schedule how a command ended.
 func (g *redisGate) Ended(c *rediswire.Command, outcome rediswire.Outcome) {
+	ofJob := g.stage.jobs.left(c, func() ending { return ending{failed: outcome.Error != "" || !reached(outcome.End)} })
 	r := g.stage.current.Load()
 	if r == nil {
 		if g.stage.slow.Load() {
-			if described, _, counts := g.describe(context.Background(), c, schedule.Footprint{}); counts && !g.stage.background.hasForm(described.form) {
-				g.stage.last.Store(time.Now().UnixNano())
+			if _, _, counts := g.stage.redis.readAll(context.Background(), c); counts {
+				g.noteEnd(ofJob)
 			}
 		}
 		return

@@ -57,6 +57,9 @@ type actorState struct {
 	asks    bool                 // the harness looks whether its work is saved
 	quiet   bool                 // the others go on without waiting for this actor
 	asked   map[string]pollState // the last replies, by what was asked
+	endedAt time.Time            // its last step
+	process *Process             // of a job
+	cycle   *cycle               // the same
 }
 
 // runs tells whether a started actor may do anything at any time: it has no step that is held or with the database, and no answer is kept back.
@@ -90,7 +93,7 @@ func (r *scheduleRun) start(ctx context.Context, i int) {
 	r.actors[i].started, r.turn = true, i
 	r.mu.Unlock()
 	r.acting.Go(func() {
-		play := r.scenario.Actors[i].Act(ctx, r.c)
+		play := r.act(ctx, i)
 		play.Answer.Actor, play.DoneNS = i, int64(time.Since(r.c.Began))
 		if contract.Success(play.Answer.Shown()) {
 			play.Answer.Unsaved = r.writes(i) && !r.scenario.Saved(ctx, r.c) || i == 0 && r.ackedBeforeCommit(ctx)
@@ -198,14 +201,7 @@ func (r *scheduleRun) holdStatement(g *gate, step *pgwire.Step) *heldStep {
 	defer r.mu.Unlock()
 	w := connection{g.number, step.Conn.ID}
 	described, work, counts := r.session(w).describe(step, r.stage)
-	if !counts || r.open {
-		return nil
-	}
-	if r.stage.background.has(described.SQL) {
-		if r.stage.Long() && !described.Writes && described.Footprint.Local() { // it reads nothing that requests change
-			return nil
-		}
-		r.note("the server also sends this statement without a request, so it was not ordered: " + schedule.OneLine(described.SQL))
+	if !counts || r.open || g.unheld {
 		return nil
 	}
 	if hidesRace(step, *r.stage.catalog.Load()) {
@@ -231,10 +227,6 @@ func (r *scheduleRun) holdOther(g *gate, h *heldStep) *heldStep {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.open {
-		return nil
-	}
-	if r.stage.background.hasForm(h.step.Form) {
-		r.note("the server also sends this without a request, so it was not ordered: " + schedule.OneLine(h.step.SQL))
 		return nil
 	}
 	return r.hold(g, h)
@@ -290,7 +282,7 @@ func (r *scheduleRun) sender(g *gate, w connection) (actor int, ok bool) {
 	}
 	var running, free []int // free ones have no transaction open
 	for i, a := range r.actors {
-		if a.started && a.play == nil && a.runs() {
+		if a.started && a.play == nil && a.runs() && a.cycle == nil {
 			running = append(running, i)
 			if !inTx[i] {
 				free = append(free, i)
@@ -364,7 +356,7 @@ func (r *scheduleRun) end(h *heldStep, ended schedule.Ended) (resume <-chan stru
 	}
 	delete(r.steps, h.raw)
 	a := r.actors[h.step.Actor]
-	a.sent = without(a.sent, h)
+	a.sent, a.endedAt = without(a.sent, h), time.Now()
 	r.noteChange(h)
 	ended.Step = h.step
 	r.events.Ended = append(r.events.Ended, ended)
@@ -391,6 +383,15 @@ func (r *scheduleRun) resumeNext() bool {
 }
 
 func (r *scheduleRun) note(text string) { r.events.Notes = append(r.events.Notes, text) }
+
+// noteWhileHolding is note for callers that do not hold mu.
+func (r *scheduleRun) noteWhileHolding(text string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if !r.open {
+		r.note(text)
+	}
+}
 
 // Release implements Run.
 func (r *scheduleRun) Release(step schedule.Step) error { return r.releaseWith(step, wire.Action{}) }
@@ -446,6 +447,7 @@ func (r *scheduleRun) Finish(ctx context.Context) (schedule.Outcome, error) {
 func (r *scheduleRun) releaseAll(ctx context.Context) error {
 	r.mu.Lock()
 	r.open = true
+	r.stage.holding.Store(false)
 	for r.resumeNext() {
 	}
 	for _, a := range r.actors {

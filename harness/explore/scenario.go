@@ -35,6 +35,8 @@ type Actor struct {
 	Name  string
 	Class string
 	Act   func(ctx context.Context, c Case) Play
+	// Job makes the actor one cycle of a job, instead of Act. Such actors come last, and are of the same job.
+	Job *Job
 }
 
 // Play is what an actor sent and was answered. Times are nanoseconds since the schedule began.

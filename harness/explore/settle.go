@@ -20,13 +20,14 @@ type snapshot struct {
 	held    int
 	delayed bool // an answer is kept back until its actor's turn
 	gathers bool // parallel steps may be on their way
+	awaited bool // all that run are jobs or have their answers, and the stage knows how long to wait for them
 	over    bool
 }
 
 func (r *scheduleRun) snapshot() (s snapshot) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	s.changes, s.over, s.listens = r.changes, true, true
+	s.changes, s.over, s.listens, s.awaited = r.changes, true, true, true
 	s.gathers = r.gathers()
 	for i, a := range r.actors {
 		s.waiting = append(s.waiting, a.sent...)
@@ -39,6 +40,7 @@ func (r *scheduleRun) snapshot() (s snapshot) {
 		if a.runs() && !a.quiet {
 			s.running = append(s.running, i)
 			s.listens = s.listens && r.hasListener(i)
+			s.awaited = s.awaited && (a.cycle != nil || a.play != nil)
 		}
 	}
 	return s
@@ -49,10 +51,11 @@ func (r *scheduleRun) finished(a *actorState) bool {
 	if !a.started { // see Time
 		return len(a.held) == 0
 	}
-	if a.play == nil || r.stage.after == 0 {
+	if a.play == nil || r.stage.after == 0 || a.cycle != nil {
 		return a.play != nil
 	}
-	return len(a.held)+len(a.sent) == 0 && time.Since(r.c.Began)-time.Duration(a.play.DoneNS) > r.stage.after
+	silent := min(time.Since(r.c.Began)-time.Duration(a.play.DoneNS), time.Since(a.endedAt))
+	return len(a.held)+len(a.sent) == 0 && silent > r.stage.after
 }
 
 // Settle implements Run.
@@ -127,6 +130,9 @@ func (w *wait) poll(ctx context.Context) (m Moment, settled bool, err error) {
 		return m, false, fmt.Errorf("nothing happened for %v, and nothing can be released: %s", stuckAfter, text)
 	case len(s.running) > 0:
 		switch {
+		case s.awaited:
+		case unchanged > max(defaultQuiet, r.stage.opts.Quiet) && r.stage.ResumeJobs():
+			r.noteWhileHolding(r.scenario.Actors[s.running[0]].Name + " may have waited for background work, so that work went on unordered")
 		case s.held == 0 && !s.delayed:
 		case s.listens && unchanged > listensFor:
 			r.mu.Lock()

@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -51,36 +52,39 @@ const (
 // Stage holds the statements of a system under exploration. Each proxy has one of its gates, which lets every statement pass while no schedule is
 // being played. Only one schedule is played at a time.
 type Stage struct {
-	opts       StageOptions
-	watcher    *lockReader
-	catalog    atomic.Pointer[statement.Catalog]
-	redis      *redisStore // nil if the actors use none
-	mysql      *sql.DB     // the same
-	routines   []string    // stored functions of MySQL that write
-	locks      atomic.Bool // a request took an advisory lock that outlives its transaction
-	timeouts   atomic.Bool // the service limits how long a statement waits for a lock
-	snapshot   atomic.Bool // a session asked for a level above READ COMMITTED for all its transactions
-	tables     atomic.Bool // requests create, change or drop tables, so that it matters when others ask which tables there are
-	memory     atomic.Bool // see SharesMemory
-	gates      int
-	sharing    bool // there is a gate that several actors use
-	current    atomic.Pointer[scheduleRun]
-	background background
-	shape      shape
-	number     int
-	slow       atomic.Bool   // late steps are looked for
-	last       atomic.Int64  // when the last step ended meanwhile, in Unix nanoseconds
-	after      time.Duration // how long servers send statements after their answers; 0 if they send none
+	opts     StageOptions
+	watcher  *lockReader
+	catalog  atomic.Pointer[statement.Catalog]
+	redis    *redisStore // nil if the actors use none
+	mysql    *sql.DB     // the same
+	routines []string    // stored functions of MySQL that write
+	locks    atomic.Bool // a request took an advisory lock that outlives its transaction
+	timeouts atomic.Bool // the service limits how long a statement waits for a lock
+	snapshot atomic.Bool // a session asked for a level above READ COMMITTED for all its transactions
+	tables   atomic.Bool // requests create, change or drop tables, so that it matters when others ask which tables there are
+	memory   atomic.Bool // see SharesMemory
+	gates    int
+	sharing  bool // there is a gate that several actors use
+	current  atomic.Pointer[scheduleRun]
+	holding  atomic.Bool             // the current schedule holds steps
+	acting   atomic.Pointer[Process] // see ActingProcess
+	jobs     jobs
+	shape    shape
+	number   int
+	slow     atomic.Bool   // late steps are looked for
+	last     atomic.Int64  // when the last step ended meanwhile, in Unix nanoseconds
+	after    time.Duration // how long servers send statements after their answers; 0 if they send none
 
-	mu      sync.Mutex         // guards the following
-	unread  []*pgwire.Step     // sent before the schedules; reading them would delay their requests
-	seen    schedule.Footprint // what all requests together touch, as far as it is known
-	opaque  []string           // statements that may touch anything
-	upserts []string           // see Upserts
-	written []expiryKey        // the last keys with a time to live that were written in memcached
-	noPolls []string           // commands that requests repeat without waiting for others
-	learned bool               // seen has grown since the last moment
-	reread  bool               // see readTables
+	mu      sync.Mutex                    // guards the following
+	unread  []*pgwire.Step                // sent before the schedules; reading them would delay their requests
+	seen    schedule.Footprint            // what all requests together touch, as far as it is known
+	touches map[string]schedule.Footprint // the same by the form of a statement, with the end of its transaction
+	opaque  []string                      // statements that may touch anything
+	upserts []string                      // see Upserts
+	written []expiryKey                   // the last keys with a time to live that were written in memcached
+	noPolls []string                      // commands that requests repeat without waiting for others
+	learned bool                          // seen has grown since the last moment
+	reread  bool                          // see readTables
 }
 
 // NewStage connects to the database, whose tables must be there already. The caller must Close it.
@@ -96,7 +100,8 @@ func NewStage(ctx context.Context, o StageOptions) (*Stage, error) {
 	if err != nil {
 		return nil, errors.Join(err, conn.Close(ctx))
 	}
-	s := &Stage{opts: o, watcher: &lockReader{dsn: o.DSN, conn: conn}}
+	s := &Stage{opts: o, watcher: &lockReader{dsn: o.DSN, conn: conn}, touches: map[string]schedule.Footprint{}}
+	s.jobs.init()
 	s.catalog.Store(&catalog)
 	s.snapshot.Store(catalog.Snapshot)
 	if o.Redis != "" {
@@ -150,23 +155,27 @@ func (s *Stage) FindLateSteps(ctx context.Context, send func()) error {
 		return ctx.Err()
 	}
 	if late := time.Unix(0, s.last.Load()).Sub(answered); late > 0 {
-		s.after = min(4*late, actsWithin)
+		s.after = max(s.after, min(4*late, actsWithin))
 	}
 	return nil
 }
 
 // Gate makes a controller for one proxy. owner is the actor whose connections it sees, from 0, or Shared.
-func (s *Stage) Gate(owner int) pgwire.Controller {
-	s.gates++
-	s.sharing = s.sharing || owner == Shared
-	return &gate{stage: s, number: s.gates, owner: owner}
+func (s *Stage) Gate(owner int) pgwire.Controller { return s.Process("", "", owner).Gate() }
+
+// Gate makes a controller for one of the process's proxies to PostgreSQL.
+func (p *Process) Gate() pgwire.Controller {
+	g := p.gate()
+	return &g
 }
 
 // gate is one proxy's side of a stage.
 type gate struct {
-	stage  *Stage
-	number int
-	owner  int
+	stage   *Stage
+	process *Process
+	number  int
+	owner   int
+	unheld  bool // a schedule takes note of the step, and lets it pass
 }
 
 // connection identifies a connection among those of all gates.
@@ -179,36 +188,44 @@ func (g *gate) connection(step *pgwire.Step) connection { return connection{g.nu
 
 // Decide holds a step until the schedule releases it.
 func (g *gate) Decide(ctx context.Context, step *pgwire.Step) wire.Action {
+	if g.ignores() {
+		return wire.Action{}
+	}
+	through := g.admit(ctx, func() sighting { return g.statementSighting(step) })
+	if through == nil {
+		g.stage.readLater(step)
+		return wire.Action{}
+	}
 	if text := step.SQL(); strings.Contains(text, "_timeout") || strings.Contains(text, "_TIMEOUT") {
 		g.stage.timeouts.Store(true)
 	}
 	r := g.stage.current.Load()
 	if r == nil {
-		if g.stage.background.records() { // no request waits
-			g.stage.background.add(step)
-		}
 		g.stage.readLater(step)
 		g.stage.delay(ctx, g.stage.measuredForm(step))
 		return wire.Action{}
 	}
-	return r.decide(ctx, g, step)
+	return r.decide(ctx, through, step)
 }
 
 // decideOther holds a step to another store than PostgreSQL until the schedule releases it.
 func (g *gate) decideOther(ctx context.Context, h *heldStep) wire.Action {
+	through := g.admit(ctx, func() sighting { return otherSighting(h, h.step.Form) })
+	if through == nil {
+		return wire.Action{}
+	}
 	r := g.stage.current.Load()
 	if r == nil {
-		g.stage.background.addForm(h.step.Form)
 		g.stage.delay(ctx, h.step.Form)
 		return wire.Action{}
 	}
-	return r.await(ctx, r.holdOther(g, h))
+	return r.await(ctx, r.holdOther(through, h))
 }
 
 // delay makes a step slow while late ones are looked for, and adds its form to the shape of the request.
 func (s *Stage) delay(ctx context.Context, form string) {
 	if s.slow.Load() {
-		if form != "" && !s.background.hasForm(form) {
+		if form != "" {
 			defer s.shape.enter(form)()
 		}
 		select {
@@ -220,11 +237,19 @@ func (s *Stage) delay(ctx context.Context, form string) {
 
 // Ended tells the schedule how a step ended.
 func (g *gate) Ended(step *pgwire.Step, outcome pgwire.Outcome) {
+	ofJob := g.stage.jobs.left(step, func() ending { return statementEnding(step, outcome) })
 	if r := g.stage.current.Load(); r != nil {
 		if resume := r.ended(g.connection(step), step, outcome); resume != nil {
 			<-resume
 		}
-	} else if g.stage.slow.Load() && !idle(step) && !isRollback(step) && !g.stage.background.has(step.SQL()) {
+	} else if g.stage.slow.Load() && !idle(step) && !isRollback(step) {
+		g.noteEnd(ofJob)
+	}
+}
+
+// noteEnd notes when a step of a request has ended, while late ones are looked for.
+func (g *gate) noteEnd(ofJob bool) {
+	if g.stage.slow.Load() && !ofJob && g.owner != Unowned {
 		g.stage.last.Store(time.Now().UnixNano())
 	}
 }
@@ -265,6 +290,7 @@ func (s *Stage) readTables(ctx context.Context) error {
 	}
 	s.catalog.Store(&catalog)
 	s.seen, s.opaque, s.reread = schedule.Footprint{}, nil, true
+	maps.DeleteFunc(s.touches, func(_ string, f schedule.Footprint) bool { return f.All })
 	return nil
 }
 
@@ -304,8 +330,12 @@ func (s *Stage) begin(ctx context.Context, scenario Scenario) (*scheduleRun, err
 	if !s.current.CompareAndSwap(nil, r) {
 		return nil, errors.New("another schedule is still running")
 	}
+	s.holding.Store(true)
+	if err := r.startJobs(ctx); err != nil {
+		return nil, errors.Join(err, r.releaseAll(ctx))
+	}
 	for i, actor := range scenario.Actors {
-		if actor.Act == nil { // see Time
+		if actor.isTime() {
 			r.actors[i].play = &Play{Answer: schedule.Answer{Actor: i}}
 			continue
 		}

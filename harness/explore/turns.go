@@ -5,7 +5,6 @@ import (
 	"context"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/wire"
@@ -15,9 +14,12 @@ import (
 // StoreGate makes a controller for one proxy to a store whose protocol is followed by its turns only. owner is the actor whose connections it sees, from 0, or
 // Shared. store is its name, and addr is where it listens.
 func (s *Stage) StoreGate(owner int, store, addr string) turnwire.Controller {
-	s.gates++
-	s.sharing = s.sharing || owner == Shared
-	return &storeGate{gate{stage: s, number: s.gates, owner: owner}, store, addr}
+	return s.Process("", "", owner).StoreGate(store, addr)
+}
+
+// StoreGate makes a controller for one of the process's proxies to such a store.
+func (p *Process) StoreGate(store, addr string) turnwire.Controller {
+	return &storeGate{p.gate(), store, addr}
 }
 
 type storeGate struct {
@@ -57,6 +59,9 @@ const keptKeys = 100
 
 // Decide holds a request until the schedule releases it.
 func (g *storeGate) Decide(ctx context.Context, request *turnwire.Request) wire.Action {
+	if g.ignores() {
+		return wire.Action{}
+	}
 	step, counts := g.describe(request.Meaning)
 	if !counts {
 		return wire.Action{}
@@ -76,10 +81,11 @@ func (g *storeGate) Decide(ctx context.Context, request *turnwire.Request) wire.
 
 // Ended tells the schedule how a request ended.
 func (g *storeGate) Ended(request *turnwire.Request, end wire.End, reply []byte) {
+	ofJob := g.stage.jobs.left(request, func() ending { return ending{failed: !reached(end)} })
 	r := g.stage.current.Load()
 	if r == nil {
-		if step, counts := g.describe(request.Meaning); counts && g.stage.slow.Load() && !g.stage.background.hasForm(step.Form) {
-			g.stage.last.Store(time.Now().UnixNano())
+		if !request.Setup {
+			g.noteEnd(ofJob)
 		}
 		return
 	}

@@ -1,0 +1,118 @@
+package explore
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/schedule"
+)
+
+// No step says that a cycle is over. It is when nothing follows for a time, which depends on what has followed the same
+// step before.
+const (
+	afterLast    = 30 * time.Millisecond  // nothing has ever followed
+	afterUnknown = 300 * time.Millisecond // the step is new
+	afterInner   = 500 * time.Millisecond // something has followed; at least this, and three times the longest gap
+	afterOpen    = 5 * time.Second        // a transaction is open
+)
+
+// cycle is one run of a job in one process: it looks for work, and does it. The stage's jobs.mu guards it. Its
+// methods accept nil.
+type cycle struct {
+	job      *Job // nil if it runs freely
+	entry    string
+	actor    int  // in the schedule; -1 for none
+	watched  bool // its process does nothing else, so every step is its own
+	dead     bool // its process was killed
+	underWay int
+	failed   bool      // its last step
+	last     string    // key of the last step
+	at       time.Time // when that ended
+	forms    []string
+	worked   bool     // it has done what no idle cycle does
+	wrote    []string // forms of such steps that it has committed
+}
+
+func newCycle(job *Job, entry string) *cycle {
+	return &cycle{job: job, entry: entry, actor: -1, at: time.Now()}
+}
+
+// keyOf names a step together with its result, since that decides what follows.
+func keyOf(s sighting, e ending) string { return fmt.Sprint(s.form, e.rows, e.failed) }
+
+func (c *cycle) enter(j *jobs, now time.Time, s sighting) {
+	if c == nil {
+		return
+	}
+	if c.watched && c.underWay == 0 && c.last != "" {
+		j.gaps[c.last] = max(j.gaps[c.last], now.Sub(c.at), 1)
+	}
+	c.underWay++
+	if !s.neutral {
+		c.forms = schedule.AddNew(c.forms, s.form)
+	}
+}
+
+func (c *cycle) leave(now time.Time, s sighting, e ending, usual bool) {
+	if c == nil {
+		return
+	}
+	key := keyOf(s, e)
+	if s.neutral {
+		key = fmt.Sprint(c.last, e.open, e.failed)
+	}
+	c.underWay, c.last, c.at, c.failed = c.underWay-1, key, now, e.failed
+	c.worked = c.worked || !usual && !e.failed
+}
+
+// rests reports whether the last cycle of a process is over.
+func (j *jobs) rests(p *Process) bool {
+	c := p.cycle
+	if c == nil || c.underWay > 0 {
+		return c == nil
+	}
+	wait := afterUnknown
+	switch gap, known := j.gaps[c.last]; {
+	case c.dead:
+		return true
+	case gap > 0:
+		wait = max(afterInner, 3*gap)
+	case known:
+		wait = afterLast
+	case j.finding && c.worked: // the work may take long between two steps
+		wait = j.within
+	}
+	for _, o := range p.conns {
+		if o.cycle == c && !c.failed { // after an error, the client may have closed the connection
+			wait = max(wait, afterOpen)
+		}
+	}
+	return time.Since(c.at) >= wait
+}
+
+// start lets a parked step begin a cycle. The caller holds mu.
+func (j *jobs) start(w *parked, actor int) *cycle {
+	c := newCycle(j.byEntry(w.process, w.form), w.form)
+	c.actor, c.watched = actor, true
+	c.enter(j, time.Now(), w.sighting)
+	w.process.cycle, w.owner.cycle = c, c
+	j.unpark(w)
+	return c
+}
+
+// finish waits until a cycle is over, and reports whether it has done work.
+func (j *jobs) finish(ctx context.Context, p *Process, c *cycle) (worked bool) {
+	j.await(ctx, longestCycle, func() bool { return p.cycle != c || j.rests(p) })
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	if _, known := j.gaps[c.last]; !known && !c.dead {
+		j.gaps[c.last] = 0
+	}
+	c.watched, c.actor = false, -1
+	j.started = j.started || c.worked
+	return c.worked
+}
+
+// longestCycle bounds the wait for a cycle, whose steps a schedule may hold.
+const longestCycle = time.Minute

@@ -1,0 +1,216 @@
+package explore
+
+import (
+	"context"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/schedule"
+)
+
+// Unowned as the owner of a Process says that it gets no request while a schedule runs.
+const Unowned = -2
+
+// Process is one process of the service. Its gates know which steps come from the same place, whatever their store is.
+type Process struct {
+	stage *Stage
+	name  string
+	kind  string // processes of one kind run the same program
+	owner int
+
+	// The stage's jobs.mu guards the following.
+	cycle *cycle                    // the last one; nil before the first
+	conns map[connection]*ownership // of transactions that are open
+	seen  time.Time                 // when its last step came
+}
+
+// Process adds a process. owner is the actor that sends requests to it, from 0, or Shared, or Unowned.
+func (s *Stage) Process(name, kind string, owner int) *Process {
+	p := &Process{stage: s, name: name, kind: kind, owner: owner, conns: map[connection]*ownership{}}
+	s.sharing = s.sharing || owner == Shared
+	s.jobs.mu.Lock()
+	defer s.jobs.mu.Unlock()
+	s.jobs.processes = append(s.jobs.processes, p)
+	return p
+}
+
+// Name is how reports name the process.
+func (p *Process) Name() string { return p.name }
+
+func (p *Process) gate() gate {
+	p.stage.gates++
+	return gate{stage: p.stage, process: p, number: p.stage.gates, owner: p.owner}
+}
+
+// sighting is a step of any store, as far as it matters for telling jobs from requests.
+type sighting struct {
+	raw     any // what the proxy has received
+	conn    connection
+	form    string
+	text    string
+	neutral bool // every sender has such steps: they begin or end a transaction, or set up a connection
+	begins  bool // a transaction
+	inTx    bool
+	writes  bool
+}
+
+// ending is how such a step ended.
+type ending struct {
+	rows     bool // it has found or changed some
+	changed  bool // rows or keys, for certain
+	nothing  bool // it has changed nothing, for certain
+	failed   bool // it was refused, or never reached the store
+	open     bool // its transaction goes on
+	reverted bool // it has rolled its transaction back
+}
+
+// ownership says who has a transaction open.
+type ownership struct {
+	began   time.Time
+	known   bool     // a step has shown the sender
+	request bool     // the sender is a request
+	cycle   *cycle   // or a job that is followed; neither means work that passes
+	wrote   []string // forms that count when it commits
+}
+
+// passage is a step between its arrival and its end.
+type passage struct {
+	sighting
+	process *Process
+	owner   *ownership
+}
+
+// ignores reports whether nobody needs to know what passes this gate.
+func (g *gate) ignores() bool { return g.owner == Unowned && !g.stage.jobs.active.Load() }
+
+// admit finds out who has sent a step, and keeps a job waiting while jobs are paused. It returns the gate through which
+// a schedule gets the step, or nil if the step has no place in one.
+func (g *gate) admit(ctx context.Context, describe func() sighting) *gate {
+	j := &g.stage.jobs
+	if !j.active.Load() {
+		return g
+	}
+	s := describe()
+	passes := !s.neutral && g.stage.isUnrelated(s.form)
+	j.mu.Lock()
+	owner, wait := j.assign(g.process, s, passes)
+	j.mu.Unlock()
+	if wait != nil {
+		g.stage.park(ctx, wait)
+	}
+	j.mu.Lock()
+	through, unordered := j.route(g, s, owner), j.isUnordered(s, owner) && !passes
+	j.mu.Unlock()
+	if r := g.stage.current.Load(); r != nil && unordered && g.owner != Unowned {
+		r.noteWhileHolding("the server also sends this without a request, so it was not ordered: " + schedule.OneLine(s.text))
+	}
+	return through
+}
+
+// assign finds the owner of a step. If the step begins a cycle of a job that must wait, it returns that too.
+func (j *jobs) assign(p *Process, s sighting, passes bool) (*ownership, *parked) {
+	now := time.Now()
+	o := p.conns[s.conn]
+	if o == nil {
+		o = &ownership{began: now}
+		p.conns[s.conn] = o
+	}
+	p.seen, j.underWay[s.raw] = now, passage{s, p, o}
+	j.notify()
+	if o.known || s.neutral {
+		o.cycle.enter(j, now, s)
+		return o, nil
+	}
+	o.known = true
+	c, entry := p.cycle, j.byEntry(p, s.form) != nil
+	watched := c != nil && c.watched
+	switch {
+	case j.recording, passes && !j.finding:
+	case !j.ordered:
+		o.request = !j.idleForms[s.form]
+	case entry && j.paused, j.paused && !watched && j.parksAll(p):
+		return o, j.addParked(p, s, o)
+	case entry && !watched:
+		p.cycle = newCycle(nil, s.form)
+		o.cycle = p.cycle
+	case entry:
+	case watched, c != nil && !j.paused && j.jobForms[s.form], c != nil && j.pausing && j.jobForms[s.form]:
+		o.cycle = c
+	default:
+		o.request = true
+	}
+	o.cycle.enter(j, now, s)
+	return o, nil
+}
+
+// route returns the gate through which a schedule gets a step; nil for none.
+func (j *jobs) route(g *gate, s sighting, o *ownership) *gate {
+	through := *g
+	switch {
+	case o.cycle != nil && o.cycle.actor >= 0:
+		through.owner = o.cycle.actor
+	case g.owner == Unowned, o.known && !o.request:
+		return nil
+	case !o.known: // the next step shows whose transaction it is
+		through.unheld = j.transactions && (s.begins || s.inTx)
+	}
+	return &through
+}
+
+// isUnordered reports whether a step is one of a job that cannot be paused.
+func (j *jobs) isUnordered(s sighting, o *ownership) bool {
+	return !j.ordered && !j.recording && !s.neutral && !o.request
+}
+
+// left notes the end of a step, and reports whether a job has sent it.
+func (j *jobs) left(raw any, describe func() ending) (ofJob bool) {
+	if !j.active.Load() {
+		return false
+	}
+	e := describe()
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	s, found := j.underWay[raw]
+	if !found {
+		return false
+	}
+	delete(j.underWay, raw)
+	defer j.notify()
+	o, now := s.owner, time.Now()
+	usual := s.neutral || j.idleKeys[keyOf(s.sighting, e)]
+	if j.recording {
+		j.log = append(j.log, logged{s.sighting, s.process, e, now})
+	}
+	if o.request {
+		j.noteRequestStep(s.process, s.sighting, now)
+	}
+	o.cycle.leave(now, s.sighting, e, usual)
+	if s.writes && !e.failed && !e.nothing && (o.request || !usual) {
+		o.wrote = append(o.wrote, s.form)
+	}
+	if !e.open {
+		if !e.failed && !e.reverted {
+			j.noteCommit(o, now)
+		}
+		delete(s.process.conns, s.conn)
+	}
+	return o.known && !o.request || !o.known && j.transactions
+}
+
+// Forget ends the transactions of a process that was killed.
+func (p *Process) Forget() {
+	j := &p.stage.jobs
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	clear(p.conns)
+	if p.cycle != nil {
+		p.cycle.dead = true
+	}
+	j.notify()
+}
+
+// AwaitStep waits until a process that was started again sends a step, or for a time. It returns at once unless jobs
+// are ordered.
+func (p *Process) AwaitStep(ctx context.Context, since time.Time, within time.Duration) {
+	j := &p.stage.jobs
+	j.await(ctx, within, func() bool { return !j.ordered || p.seen.After(since) })
+}

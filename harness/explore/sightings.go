@@ -1,0 +1,66 @@
+package explore
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/idemstorm/idemstorm/harness/schedule"
+	"github.com/idemstorm/idemstorm/harness/statement"
+	"github.com/idemstorm/idemstorm/harness/wire"
+	httpwire "github.com/idemstorm/idemstorm/harness/wire/http"
+	pgwire "github.com/idemstorm/idemstorm/harness/wire/postgres"
+)
+
+// statementSighting describes a step to PostgreSQL.
+func (g *gate) statementSighting(step *pgwire.Step) sighting {
+	cs := commands(step)
+	s := sighting{raw: step, conn: g.connection(step), form: statement.Form(step.SQL()), text: step.SQL(), inTx: step.TxStatus != 'I'}
+	s.begins = slices.ContainsFunc(cs, func(c command) bool { return c.Kind == statement.Begin })
+	s.neutral = idle(step) || !slices.ContainsFunc(cs, func(c command) bool {
+		return slices.Contains([]statement.Kind{statement.Rows, statement.Other, statement.Creates, statement.Empties}, c.Kind)
+	})
+	s.writes = !s.neutral && !g.stage.footprintOf(cs).ReadOnly()
+	return s
+}
+
+func statementEnding(step *pgwire.Step, o pgwire.Outcome) ending {
+	e := ending{rows: o.Rows > 0, failed: o.Code != "" || !reached(o.End), open: o.TxStatus != 'I' && survives(o.End)}
+	e.changed = slices.ContainsFunc(o.Tags, func(tag string) bool { return o.Rows > 0 && changes(tag, step.SQL()) })
+	e.nothing = o.Rows == 0 && !strings.Contains(strings.ToLower(step.SQL()), "with") && len(o.Tags) == 1 && strings.HasSuffix(o.Tags[0], " 0")
+	e.reverted = slices.Contains(o.Tags, "ROLLBACK") || !survives(o.End) && o.TxStatus != 'I'
+	return e
+}
+
+// reached reports whether the store has carried a step out, for certain.
+func reached(end wire.End) bool { return end == wire.Answered || end == wire.Withheld }
+
+// survives reports whether the connection of a step stays open.
+func survives(end wire.End) bool { return end == wire.Answered || end == wire.Injected }
+
+// otherSighting describes a step to another store. form tells it from the other steps to that store.
+func otherSighting(h *heldStep, form string) sighting {
+	return sighting{
+		raw: h.raw, conn: h.conn, form: string(h.step.Store) + " " + form, text: h.step.SQL, writes: h.step.Writes,
+		neutral: h.step.Store == schedule.MySQL && controlsTransaction(form) && !strings.Contains(form, ";"),
+	}
+}
+
+func isCallForm(form string) bool { return strings.HasPrefix(form, string(schedule.HTTP)+" ") }
+
+// redisForm is a command with its keys, without the ids in them. A client sends a script once, and then its digest.
+func redisForm(command string) string {
+	name, keys, _ := strings.Cut(command, " ")
+	return strings.TrimSuffix(strings.ToUpper(name), "SHA") + " " + httpwire.Form(keys, func(int) string { return "?" })
+}
+
+// waitsForWork reports whether a command that waits in Redis is one with which a job waits for work.
+func (g *gate) waitsForWork(form string) (waits bool) {
+	j := &g.stage.jobs
+	j.locked(func() {
+		if j.recording || g.owner == Unowned || j.finding && (g.process != j.probed || j.answered) {
+			j.blocking[form] = true
+		}
+		waits = j.blocking[form]
+	})
+	return waits
+}

@@ -101,10 +101,11 @@ type CrashPlan struct {
 func (s *Stage) Crash(ctx context.Context, scenario Scenario, plan CrashPlan) (schedule.CrashResult, error) {
 	c := crash{stage: s, scenario: scenario, plan: plan, refused: map[int]bool{}}
 	c.result = schedule.CrashResult{Name: scenario.Name, Actors: scenario.Names()}
+	s.acting.Store(nil)
 	began := time.Now()
 	run := c.all
-	if s.Long() || plan.ByClass {
-		run, c.plan.Every = c.byClass, plan.Every || !s.Long()
+	if slow := s.Long() || s.FollowsWork(); slow || plan.ByClass {
+		run, c.plan.Every = c.byClass, plan.Every || !slow
 	}
 	err := run(ctx)
 	slices.SortStableFunc(c.result.Points, func(a, b schedule.CrashPoint) int { return a.Step - b.Step })

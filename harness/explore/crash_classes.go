@@ -97,7 +97,7 @@ func (c *crash) byClass(stopped context.Context) error {
 		case r.Violating > 0 && (c.plan.First || !c.plan.Every && !r.Points[len(r.Points)-1].Outcome.Minor()):
 			r.NotChecked = append(r.NotChecked, fmt.Sprintf("%d crash points after the violation; --time runs them", left))
 			return nil
-		case left <= len(plan[restRound]) && !c.plan.Every && time.Since(began) > risingTime:
+		case left <= len(plan[restRound]) && !c.plan.Every && (time.Since(began) > risingTime || c.stage.FollowsWork()):
 			r.NotChecked = append(r.NotChecked, fmt.Sprintf("%d of %d crash points; --time runs them. "+
 				"Each fault struck at least once between any two durable effects where it can occur", left, len(points)))
 			return nil

@@ -137,7 +137,7 @@ func (j *jobs) parksAll(p *Process) bool {
 	case j.pausing:
 		return false
 	}
-	return p.kind != j.processes[0].kind || p.owner == Unowned && p.stage.holding.Load()
+	return p.owner == Unowned && (p.kind != j.processes[0].kind || p.stage.holding.Load())
 }
 
 func (j *jobs) addParked(p *Process, s sighting, o *ownership) *parked {

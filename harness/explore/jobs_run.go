@@ -209,3 +209,8 @@ func (r *scheduleRun) act(ctx context.Context, i int) Play {
 
 // ActingProcess is the process of the job that a schedule has started last; nil if there was none.
 func (s *Stage) ActingProcess() *Process { return s.acting.Load() }
+
+func waitsForJobs(system System) bool {
+	s, ok := system.(stageSystem)
+	return ok && (s.stage.FollowsWork() || slices.ContainsFunc(s.scenario.Actors, func(a Actor) bool { return a.Job != nil }))
+}

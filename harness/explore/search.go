@@ -150,13 +150,15 @@ func (s *search) exploreByBound(ctx context.Context) error {
 		}
 		return done, err
 	}
-	for byBound.limit = 0; byBound.limit <= few; byBound.limit++ {
+	// A schedule that waits for a job is slow, and the search without a bound leaves out the most.
+	slow := waitsForJobs(s.system) && s.opts.Reduce
+	for byBound.limit = 0; byBound.limit <= few && !slow; byBound.limit++ {
 		if done, err := deeper(s.opts.Time); !done || err != nil || s.over() {
 			return err
 		}
 	}
 	s.learned = false
-	if byBound.left() > 0 {
+	if byBound.left() > 0 || slow {
 		done, err := s.all(ctx, &fullSearch{opts: o}, s.opts.Time/2)
 		if err != nil || s.over() {
 			return err
@@ -169,7 +171,7 @@ func (s *search) exploreByBound(ctx context.Context) error {
 			byBound.restart()
 		}
 	}
-	for again := s.learned; again || byBound.left() > 0; byBound.limit++ {
+	for again := s.learned || slow; again || byBound.left() > 0; byBound.limit++ {
 		again = false
 		if done, err := deeper(s.opts.Time); err != nil || s.over() {
 			return err

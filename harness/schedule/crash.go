@@ -37,6 +37,20 @@ type CrashResult struct {
 	Command    string        `json:"command,omitempty"` // runs the crash points again
 }
 
+// Append adds the crash points of another actor. Its steps follow those so far.
+func (r *CrashResult) Append(part CrashResult) {
+	for _, p := range part.Points {
+		p.Step += len(r.Steps)
+		r.Points = append(r.Points, p)
+	}
+	for _, step := range part.Steps {
+		step.Actor += len(r.Actors)
+		r.Steps = append(r.Steps, step)
+	}
+	r.Actors, r.Violating, r.Took = append(r.Actors, part.Actors...), r.Violating+part.Violating, r.Took+part.Took
+	r.Open, r.NotChecked, r.Notes = AddNew(r.Open, part.Open...), AddNew(r.NotChecked, part.NotChecked...), AddNew(r.Notes, part.Notes...)
+}
+
 // Exit is the command's exit code.
 func (r CrashResult) Exit() int {
 	switch {

@@ -25,6 +25,7 @@ type Result struct {
 	Compared    int            `json:"compared,omitempty"`    // schedules whose changes were compared with those of one execution
 	OneProcess  int            `json:"one_process,omitempty"` // schedules that were run once more with all requests in one process
 	Predicted   int            `json:"predicted,omitempty"`   // schedules that were played first, because their steps conflict
+	Jobs        int            `json:"jobs,omitempty"`        // schedules in which background work was an actor
 	Violating   int            `json:"violating"`
 	First       int            `json:"first,omitempty"`          // number of the first violating schedule, from 1
 	FirstAfter  time.Duration  `json:"first_after_ns,omitempty"` // from the start of the search to that schedule's end
@@ -118,6 +119,21 @@ func (r *Result) Add(part Result) {
 	r.Afterwards, r.Opaque, r.Open = AddNew(r.Afterwards, part.Afterwards...), AddNew(r.Opaque, part.Opaque...), AddNew(r.Open, part.Open...)
 }
 
+// WithJobs adds a search in which background work is an actor. A counterexample brings its own name and actors.
+func (r Result) WithJobs(part Result) Result {
+	name, actors, before := r.Name, r.Actors, r.Schedule
+	if r.Add(part); r.Schedule == before {
+		r.Name, r.Actors = name, actors
+	} else {
+		r.FirstAfter = r.Took + part.FirstAfter
+	}
+	if part.Preemptions != Unbounded && (r.Preemptions == Unbounded || part.Preemptions < r.Preemptions) {
+		r.Preemptions, r.Next = part.Preemptions, part.Next
+	}
+	r.Jobs, r.Took, r.Complete = r.Jobs+part.Schedules, r.Took+part.Took, r.Complete && part.Complete
+	return r
+}
+
 // AddNew appends those items that a list does not hold.
 func AddNew[T comparable](list []T, more ...T) []T {
 	for _, item := range more {
@@ -162,6 +178,9 @@ func (r Result) Claim() string {
 		played = "schedule"
 	}
 	how := fmt.Sprintf("%d %s run", r.Schedules, played)
+	if r.Jobs > 0 {
+		how += fmt.Sprintf(", %d of them with background work", r.Jobs)
+	}
 	if r.Predicted > 0 {
 		how += fmt.Sprintf(", %d of them predicted from conflicts", r.Predicted)
 	}

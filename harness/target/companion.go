@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 )
 
 // Companion is a process that the service needs beside its servers, such as a queue worker. It has the environment of the servers.
@@ -17,8 +18,20 @@ type Companion struct {
 	Command  []string          `yaml:"command"`
 	Env      map[string]string `yaml:"env"`      // added to start.env
 	Ready    string            `yaml:"ready"`    // path that answers 2xx, tcp for an open port, or none; default none
-	Replicas int               `yaml:"replicas"` // number of processes; default 1
+	Replicas int               `yaml:"replicas"` // number of processes; default 1, or 2 with every
+	Every    string            `yaml:"every"`    // runs a command that ends, such as a cron job, again after this pause
 }
+
+// Processes is the number of processes. A scheduled command runs twice: on two machines, or before its last run has ended.
+func (c Companion) Processes() int {
+	if c.Replicas == 0 && c.Every != "" {
+		return 2
+	}
+	return max(1, c.Replicas)
+}
+
+// repeatScript runs its other arguments again and again, with a pause of $0 seconds. It ends if they cannot be run.
+const repeatScript = `while :; do "$@"; s=$?; case $s in 126|127) exit $s;; esac; sleep "$0"; done`
 
 // notReady as Companion.Ready does not wait for the process.
 const notReady = "none"
@@ -27,6 +40,9 @@ var companionName = regexp.MustCompile(`^[a-z][a-z0-9_-]*$`)
 
 // Companion makes the n-th process of a companion, from 1. dir takes its log.
 func (t Target) Companion(c Companion, n int, a Addresses, dir string) *Replica {
+	if pause, err := time.ParseDuration(c.Every); err == nil {
+		c.Command = append([]string{"sh", "-c", repeatScript, fmt.Sprintf("%.3f", pause.Seconds())}, c.Command...)
+	}
 	return t.process("companions."+c.Name, c, n, a, dir)
 }
 
@@ -61,6 +77,9 @@ func (t Target) validateCompanions() error {
 			return fmt.Errorf("%sready: %q is unknown; write a path that answers 2xx, such as /healthz, or tcp, or none", field, c.Ready)
 		case c.Replicas < 0 || c.Replicas > 16:
 			return fmt.Errorf("%sreplicas: %d is not between 1 and 16; write a number of processes such as 1", field, c.Replicas)
+		}
+		if pause, err := time.ParseDuration(c.Every); c.Every != "" && (err != nil || pause <= 0) {
+			return fmt.Errorf("%severy: %q is no time; write the pause between two runs, such as 500ms", field, c.Every)
 		}
 		names = append(names, c.Name)
 		for n, word := range c.Command {

@@ -52,7 +52,7 @@ func (b *Testbed) openCalls(replica int, a *target.Addresses) error {
 			return err
 		}
 	}
-	if b.Provider != nil && replica > 0 {
+	if b.Provider != nil && replica != 0 {
 		a.Provider, err = open(providerName, httpwire.Options{Upstream: b.Provider.URL()})
 	}
 	return err

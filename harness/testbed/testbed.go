@@ -364,7 +364,7 @@ const companionActor = 10
 // startCompanions starts the companions, when the tables exist. Each process has a path of its own to the database, so that faults reach it.
 func (b *Testbed) startCompanions(ctx context.Context) error {
 	for _, c := range b.Target.Companions {
-		for n := 1; n <= max(1, c.Replicas); n++ {
+		for n := 1; n <= c.Processes(); n++ {
 			addresses := b.addresses
 			path := fault.Path{Target: fault.Database, Replica: n}
 			var err error
@@ -379,7 +379,7 @@ func (b *Testbed) startCompanions(ctx context.Context) error {
 				return fmt.Errorf("open the database path of %s %d: %w", c.Name, n, err)
 			}
 			b.companionPaths = append(b.companionPaths, path)
-			if err := b.openStores(0, &addresses); err != nil {
+			if err := b.openCompanionPaths(&addresses); err != nil {
 				return err
 			}
 			process := b.Target.Companion(c, n, addresses, b.options.Dir)

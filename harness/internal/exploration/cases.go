@@ -170,7 +170,7 @@ func (x *Exploration) Scenario() (explore.Scenario, error) {
 				plays, late = x.settle(ctx, cs, plays)
 				beside.Events = append(beside.Events, late...)
 			}
-			if err := x.awaitEffects(ctx, 0); err != nil {
+			if err := x.awaitWork(ctx, plays); err != nil {
 				return schedule.Outcome{}, err
 			}
 			facts, outcome, err := x.judge.Read(ctx, cs, plays, beside)
@@ -319,6 +319,9 @@ func (x *Exploration) askUntilFinal(ctx context.Context, c explore.Case, plays [
 	// key with the status for keys in progress; it may repeat a stored failure without a marker; or its contract may not say what the answer means.
 	enough := func(sent []explore.Attempt) bool {
 		last := sent[len(sent)-1]
+		if x.stage.FollowsWork() { // the key may be in progress until a job has done its work
+			x.runJobs(ctx, explore.Wait{})
+		}
 		succeeded := slices.ContainsFunc(plays, func(p explore.Play) bool {
 			return slices.ContainsFunc(p.Sent, func(a explore.Attempt) bool { return contract.Success(a.Status) })
 		})

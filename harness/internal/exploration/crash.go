@@ -1,6 +1,7 @@
 package exploration
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -82,13 +83,13 @@ func (x *Exploration) Crash(ctx context.Context, o CrashOptions) (schedule.Crash
 		return explore.Actor{Name: name, Act: func(ctx context.Context, c explore.Case) explore.Play { return x.send(ctx, client, c, target.Usual) }}
 	}
 	saved := x.savedAtOnce()
-	if x.judge.Late > 0 || len(x.bed.Companions) > 0 { // a job may do the work a moment later
+	if x.judge.Late > 0 || len(x.bed.Companions) > 0 || x.stage.FollowsWork() { // a job may do the work a moment later
 		saved = nil
 	}
 	scenario := explore.Scenario{
 		Name: x.bed.Target.Name + ", crash points", Actors: []explore.Actor{request("request 1", x.client(0))},
 		Fresh: func(ctx context.Context) (explore.Case, error) {
-			if err := x.restartExited(ctx); err != nil {
+			if err := x.makeReady(ctx); err != nil {
 				return explore.Case{}, err
 			}
 			c, err := x.beginCase(ctx)
@@ -109,7 +110,7 @@ func (x *Exploration) Crash(ctx context.Context, o CrashOptions) (schedule.Crash
 		scenario.Actors = append(scenario.Actors, request("request 2", x.client(1)))
 	}
 	var stuck atomic.Bool // a key had no final answer in time: the verdict is known, so the other keys get less time
-	result, err := x.stage.Crash(ctx, scenario, explore.CrashPlan{
+	result, err := x.crashAll(ctx, o, scenario, explore.CrashPlan{
 		Faults: faults, First: o.First, Every: o.Every, Class: x.retryClient().Class, Progress: o.Progress,
 		ByClass:  o.ByClass && x.stepsShowEffects(),
 		OneByOne: len(x.bed.Replicas) == 1 || len(x.judge.Always) > 0 || x.countsCalls() || x.observer.Active(),
@@ -180,7 +181,11 @@ func (x *Exploration) judgePoint(ctx context.Context, c explore.Case, plays []ex
 		_ = x.awaitEffects(ctx, 0) // the read fails too if the context has ended
 		return x.judge.Read(ctx, c, plays, beside)
 	}
+	unfinished := x.awaitRecovery(ctx, plays, beside.Events[0].Fault.Name)
 	facts, outcome, err := read()
+	if unfinished != nil && outcome.Executions <= 1 && len(facts.Calls) <= 1 {
+		return outcome, cmp.Or(err, unfinished)
+	}
 	if sent := plays[0].Sent; err == nil && !x.isCostly(facts) && contract.Success(sent[len(sent)-1].Status) {
 		// The key may have been lost, although its request succeeded. That is asked last: a second execution would hide
 		// that the first one is gone.
@@ -188,6 +193,9 @@ func (x *Exploration) judgePoint(ctx context.Context, c explore.Case, plays []ex
 		again.Settle = true
 		plays = slices.Clone(plays)
 		plays[0].Sent = append(slices.Clone(sent), again)
+		if x.needsWarmUp { // the request may have met a broken connection
+			plays = x.askUntilFinal(ctx, c, plays, longEnough)
+		}
 		facts, outcome, err = read()
 	}
 	if err != nil {
@@ -207,15 +215,14 @@ func (x *Exploration) faults(names []string) (out []explore.Fault, err error) {
 	for i := range usual {
 		usual[i].Heal = x.warmStruck
 	}
-	killServer := func(context.Context) error { return x.bed.Replicas[0].Process().Kill() }
-	restart := func(ctx context.Context) error { return errors.Join(x.bed.Replicas[0].Start(ctx), x.warmStruck(ctx)) }
+	killServer, restart := x.killStruck, x.restartStruck
 	usual = append(
 		usual,
 		explore.Fault{Name: "kill-server", Story: "the server process is killed before it has sent the statement", Fatal: true, Strike: killServer, Heal: restart},
 		explore.Fault{
 			Name: "kill-server-after", Story: "the server process is killed after the database has answered, and before the server gets the answer",
 			Action: wire.Action{Verb: wire.CutAfter}, Late: true, Fatal: true, Strike: killServer, Heal: restart,
-			Freeze: func() error { return x.bed.Replicas[0].Process().Pause() },
+			Freeze: x.pauseStruck,
 		},
 		explore.Fault{
 			Name: killPostgres, Story: "PostgreSQL is killed before it has received the statement",
@@ -225,6 +232,9 @@ func (x *Exploration) faults(names []string) (out []explore.Fault, err error) {
 				x.stage.DropConnection(ctx)
 				if err := errors.Join(x.judge.Close(ctx), x.bed.Database.Cluster.Restart(ctx)); err != nil {
 					return err
+				}
+				if x.needsWarmUp = x.stage.FollowsWork(); x.needsWarmUp { // more work would hide that of the key
+					return x.restartExited(ctx)
 				}
 				return errors.Join(x.restartExited(ctx), x.warmAgain(ctx))
 			},
@@ -271,10 +281,14 @@ func (x *Exploration) delayThenDrop() explore.Fault {
 
 // restartExited restarts servers that have exited by themselves, as a supervisor does.
 func (x *Exploration) restartExited(ctx context.Context) error {
-	for _, replica := range x.bed.Replicas {
+	processes := x.bed.Replicas
+	if x.stage.FollowsWork() {
+		processes = slices.Concat(processes, x.bed.Companions)
+	}
+	for _, replica := range processes {
 		restarted, err := replica.RestartExited(ctx)
 		if err != nil {
-			return fmt.Errorf("start server %d again, which had ended by itself: %w", replica.Number, err)
+			return fmt.Errorf("start %s again, which had ended by itself: %w", replica.Name(), err)
 		}
 		if restarted {
 			x.restarts++
@@ -293,7 +307,12 @@ const (
 func (x *Exploration) warmAgain(ctx context.Context) error { return x.warmClients(ctx, x.clients) }
 
 // warmStruck is warmAgain after a fault of the first server.
-func (x *Exploration) warmStruck(ctx context.Context) error { return x.warmClients(ctx, x.clients[:1]) }
+func (x *Exploration) warmStruck(ctx context.Context) error {
+	if x.stage.FollowsWork() { // more work would hide that of the key
+		return x.restartExited(ctx)
+	}
+	return x.warmClients(ctx, x.clients[:1])
+}
 
 func (x *Exploration) warmClients(ctx context.Context, clients []*explore.Client) (err error) {
 	tick := time.NewTicker(warmAgainEvery)

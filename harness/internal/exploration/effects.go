@@ -68,10 +68,14 @@ func (x *Exploration) prepareControl(ctx context.Context, _ effect.Kind, _ int) 
 	if explored, _ := findCase(x.opts.Case); explored.others != "" && c.Turn%2 == 0 {
 		kind = explored.others
 	}
-	return observe.Request{Key: c.Key, Send: func(ctx context.Context) (int, []byte, error) {
-		ctx, cancel := context.WithTimeout(ctx, answeredWithin)
-		defer cancel()
-		a := client.Send(ctx, c, x.request(c, kind))
+	fresh := true
+	return observe.Request{Key: c.Key, Settles: x.stage.FollowsWork(), Send: func(ctx context.Context) (int, []byte, error) {
+		a := x.served(ctx, fresh, func() explore.Attempt {
+			ctx, cancel := context.WithTimeout(ctx, answeredWithin)
+			defer cancel()
+			return client.Send(ctx, c, x.request(c, kind))
+		})
+		fresh = false
 		return a.Status, a.Answer, nil
 	}}, err
 }
@@ -84,6 +88,10 @@ func (x *Exploration) beginCase(ctx context.Context) (explore.Case, error) {
 		}
 	}
 	c, err := x.newCase(ctx)
+	if x.setupWorks {
+		x.runJobs(ctx, explore.Wait{})
+	}
+	x.stage.PauseJobs(ctx)
 	if x.observer.Active() {
 		x.observer.Begin(ctx)
 		x.window = &window{began: time.Now()}

@@ -2,6 +2,7 @@
 package exploration
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -67,10 +68,26 @@ func OpenExploration(ctx context.Context, o ExploreOptions) (*Exploration, error
 
 // Explore runs the schedules of a case and judges each of them. If o asks for a reduction, only a sound one is made.
 func (x *Exploration) Explore(ctx context.Context, o explore.Options) (schedule.Result, error) {
+	scenario, err := x.Scenario()
+	if err != nil {
+		return schedule.Result{}, err
+	}
+	ofRequests := o
+	if all, _ := x.meetings(); len(all) > 0 {
+		ofRequests.Time = cmp.Or(o.Time, searchTime) * 2 / 3
+	}
+	result, err := x.search(ctx, scenario, ofRequests)
+	if err != nil {
+		return result, err
+	}
+	return x.exploreJobs(ctx, o, result)
+}
+
+// search runs and judges the schedules of one scenario.
+func (x *Exploration) search(ctx context.Context, scenario explore.Scenario, o explore.Options) (schedule.Result, error) {
 	allowed, _ := x.Reducible()
-	o.Reduce = o.Reduce && allowed
-	return x.judged(ctx, func(s explore.Scenario) (schedule.Result, error) {
-		o.Classes = s.Classes()
+	o.Reduce, o.Classes = o.Reduce && allowed, scenario.Classes()
+	return x.judged(ctx, scenario, func(s explore.Scenario) (schedule.Result, error) {
 		return explore.Search(ctx, x.System(s), o)
 	})
 }
@@ -79,7 +96,11 @@ func (x *Exploration) Explore(ctx context.Context, o explore.Options) (schedule.
 func (x *Exploration) Play(ctx context.Context, share explore.Share) (part explore.Part, err error) {
 	allowed, _ := x.Reducible()
 	share.Reduce = share.Reduce && allowed
-	part.Result, err = x.judged(ctx, func(s explore.Scenario) (schedule.Result, error) {
+	scenario, err := x.Scenario()
+	if err != nil {
+		return part, err
+	}
+	part.Result, err = x.judged(ctx, scenario, func(s explore.Scenario) (schedule.Result, error) {
 		part, err = explore.PlayShare(ctx, x.System(s), share, s.Classes())
 		return part.Result, err
 	})
@@ -119,6 +140,7 @@ type Exploration struct {
 	facts        invariant.ExplorationFacts
 	closeJournal func() error // nil unless this exploration has begun it
 	comparison
+	background
 
 	snapshot    savedRows // with which each schedule begins, and
 	redis       *redisRows
@@ -130,6 +152,9 @@ func (x *Exploration) Close(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 20*time.Second)
 	defer cancel()
 	x.parser.Wait()
+	if x.stage != nil {
+		x.stage.ResumeJobs()
+	}
 	var errs []error
 	for _, client := range x.clients {
 		client.Close()
@@ -344,27 +369,6 @@ func (x *Exploration) listed(ctx context.Context, source, name string) ([]eviden
 	urls := x.bed.URLs()
 	list, err := service.ReadListed(ctx, x.bed, source, urls[len(urls)-1])
 	return slices.DeleteFunc(list, func(e evidence.Execution) bool { return name == "" || !strings.Contains(e.Name, name) }), err
-}
-
-// awaitEffects waits until a worker that acts after the answers has done so, and would have done it twice.
-func (x *Exploration) awaitEffects(ctx context.Context, atLeast time.Duration) error {
-	if x.observer != nil {
-		atLeast = max(atLeast, x.observer.Wait())
-	}
-	defer x.awaited.Store(x.keys.Load())
-	return service.Pause(ctx, max(atLeast, x.bed.Target.Effects(), x.callsLate()))
-}
-
-// describeLateEffects says what is not explored of a service whose effects come after the answers.
-func (x *Exploration) describeLateEffects() (out []string) {
-	for _, c := range x.bed.Target.Companions {
-		out = append(out, "the companion "+c.Name+" works beside the requests, and the order of its statements was not explored")
-	}
-	if x.bed.Target.Effects() == 0 {
-		return out
-	}
-	return append(out, "the service acts after it has answered (effects_within), and not every order of the statements that it sends then was explored.\n"+
-		"The rows were read after each schedule, when the stated time was over")
 }
 
 func (x *Exploration) ask(ctx context.Context, client *explore.Client, c explore.Case) explore.Attempt {

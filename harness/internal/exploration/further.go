@@ -29,6 +29,12 @@ func (x *Exploration) Further(ctx context.Context, o explore.Options, result sch
 	if !applies || result.Exit() == verdict.ExitViolated {
 		return result, nil
 	}
+	if !x.jobsTried { // other machines have played the schedules of the requests
+		var err error
+		if result, err = x.exploreJobs(ctx, o, result); err != nil || result.Exit() == verdict.ExitViolated {
+			return result, err
+		}
+	}
 	found, err := exploreOneProcess(ctx, x.opts, o)
 	switch broken := found.Schedule; {
 	case ctx.Err() != nil:

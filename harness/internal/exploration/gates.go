@@ -1,51 +1,65 @@
 package exploration
 
-import "github.com/idemstorm/idemstorm/harness/explore"
+import (
+	"errors"
+	"fmt"
+	"strings"
 
-// installGates lets the stage decide on each step of the requests.
-func (x *Exploration) installGates() error {
-	// owner is the actor that uses the paths of a replica; false if nobody controls them.
-	owner := func(replica int) (actor int, controlled bool) {
+	"github.com/idemstorm/idemstorm/harness/explore"
+)
+
+// serverKind is the kind of the processes that get requests.
+const serverKind = "server"
+
+// addProcesses tells the stage of all processes. It returns them by the numbers that their paths have.
+func (x *Exploration) addProcesses() map[int]*explore.Process {
+	all := map[int]*explore.Process{}
+	for n := 1; n <= x.processes(); n++ {
+		owner := n - 1
 		switch {
-		case replica == x.processes() && replica > 1 && len(x.opts.Together) == 0:
-			return 0, false
+		case n == x.processes() && n > 1 && len(x.opts.Together) == 0: // it is for retries
+			owner = explore.Unowned
 		case x.opts.OneProcess:
-			return explore.Shared, true
+			owner = explore.Shared
 		}
-		return replica - 1, true
+		all[n] = x.stage.Process(fmt.Sprintf("%s %d", serverKind, n), serverKind, owner)
 	}
+	for i, c := range x.bed.Companions {
+		kind, _, _ := strings.Cut(c.Name(), " ")
+		all[-1-i] = x.stage.Process(c.Name(), kind, explore.Unowned)
+	}
+	return all
+}
+
+// installGates lets the stage decide on each step of the requests and of the background work.
+func (x *Exploration) installGates() error {
+	x.gated = x.addProcesses()
+	var errs []error
 	for _, path := range x.bed.Paths {
-		if actor, controlled := owner(path.Replica); controlled {
-			if err := path.Proxy.SetController(x.stage.Gate(actor)); err != nil {
-				return err
-			}
+		errs = append(errs, path.Proxy.SetController(x.gated[path.Replica].Gate()))
+	}
+	for i, c := range x.bed.FaultSystem().Companions {
+		if p := x.gated[-1-i]; c.Path.MySQL != nil {
+			errs = append(errs, c.Path.MySQL.SetController(p.MySQLGate()))
+		} else {
+			errs = append(errs, c.Path.Proxy.SetController(p.Gate()))
 		}
 	}
 	for _, path := range x.bed.RedisPaths {
-		if actor, controlled := owner(path.Replica); controlled {
-			if err := path.Proxy.SetController(x.stage.RedisGate(actor)); err != nil {
-				return err
-			}
-		}
+		errs = append(errs, path.Proxy.SetController(x.gated[path.Replica].RedisGate()))
 	}
 	for _, path := range x.bed.MySQLPaths {
-		if actor, controlled := owner(path.Replica); controlled {
-			if err := path.Proxy.SetController(x.stage.MySQLGate(actor)); err != nil {
-				return err
-			}
-		}
+		errs = append(errs, path.Proxy.SetController(x.gated[path.Replica].MySQLGate()))
 	}
 	for _, path := range x.bed.StorePaths {
-		if actor, controlled := owner(path.Replica); controlled && path.Replica > 0 {
-			if err := path.Proxy.SetController(x.stage.StoreGate(actor, path.Store, path.Addr)); err != nil {
-				return err
-			}
+		if p := x.gated[path.Replica]; p != nil {
+			errs = append(errs, path.Proxy.SetController(p.StoreGate(path.Store, path.Addr)))
 		}
 	}
 	for _, path := range x.bed.CallPaths {
-		if actor, controlled := owner(path.Replica); controlled && path.Replica > 0 {
-			path.Proxy.SetController(x.stage.CallGate(actor, path.Service))
+		if p := x.gated[path.Replica]; p != nil {
+			path.Proxy.SetController(p.CallGate(path.Service))
 		}
 	}
-	return nil
+	return errors.Join(errs...)
 }

@@ -62,11 +62,7 @@ func (x *Exploration) searchConfirmed(ctx context.Context, s explore.Scenario, s
 type searchFunc func(explore.Scenario) (schedule.Result, error)
 
 // judged adds to the result of a search what no single schedule shows.
-func (x *Exploration) judged(ctx context.Context, search searchFunc) (schedule.Result, error) {
-	scenario, err := x.Scenario()
-	if err != nil {
-		return schedule.Result{}, err
-	}
+func (x *Exploration) judged(ctx context.Context, scenario explore.Scenario, search searchFunc) (schedule.Result, error) {
 	result, err := x.searchConfirmed(ctx, scenario, search)
 	result.Name, result.Actors, result.Opaque = scenario.Name, scenario.Names(), x.stage.Opaque()
 	if s := result.Schedule; s != nil {

@@ -29,11 +29,11 @@ func (r ReplayResult) Exit() int {
 // Replay plays a saved schedule again. A service that was mended sends other statements, as a rule. Then the schedule no longer fits, and Replay plays
 // the orders around it.
 func (x *Exploration) Replay(ctx context.Context, saved *schedule.Schedule) (r ReplayResult, err error) {
-	scenario, err := x.Scenario()
-	if err != nil {
-		return r, err
+	scenario, err := x.scenarioOf(saved)
+	if err == nil {
+		r.Schedule, err = explore.Replay(ctx, x.System(scenario), saved)
 	}
-	if r.Schedule, err = explore.Replay(ctx, x.System(scenario), saved); !errors.Is(err, explore.ErrDiverged) {
+	if !errors.Is(err, explore.ErrDiverged) {
 		return r, err
 	}
 	r = ReplayResult{Changed: err.Error()}

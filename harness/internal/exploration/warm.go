@@ -18,19 +18,23 @@ import (
 
 // warm sends requests to every server until its connections are open and its statements prepared, and checks that the target file is right.
 func (x *Exploration) warm(ctx context.Context) error {
+	late, rounds, check := x.bed.Target.Effects() > 0, warmUps, x.checkFresh
+	if late { // the evidence is checked when no two jobs can race, and each request leaves them more to do
+		rounds, check = max(1, warmUps/len(x.clients)), x.checkAnswered
+	}
 	for _, client := range x.clients {
-		for range warmUps {
+		for range rounds {
 			c, err := x.newCase(ctx)
 			if err != nil {
 				return err
 			}
-			err = x.checkFresh(ctx, client, c)
+			err = check(ctx, client, c)
 			if errors.As(err, new(refusedError)) && !x.inTurn { // a seat or a coupon that the request before has taken
 				x.inTurn, x.alike = true, false
 				if c, err = x.newCase(ctx); err != nil {
 					return err
 				}
-				err = x.checkFresh(ctx, client, c)
+				err = check(ctx, client, c)
 			}
 			if err != nil {
 				return fmt.Errorf("%s: %w", x.opts.Target.File(), err)
@@ -39,8 +43,17 @@ func (x *Exploration) warm(ctx context.Context) error {
 			x.ask(ctx, client, c) // a duplicate; any answer will do
 		}
 	}
-	if err := x.awaitEffects(ctx, service.Promptly); err != nil {
+	if err := errors.Join(service.Pause(ctx, service.Promptly), x.findBackground(ctx)); err != nil {
 		return err
+	}
+	if late {
+		c, err := x.newCase(ctx)
+		if err != nil {
+			return err
+		}
+		if err := errors.Join(x.checkFresh(ctx, x.clients[0], c), x.awaitEffects(ctx, 0)); err != nil {
+			return fmt.Errorf("%s: %w", x.opts.Target.File(), err)
+		}
 	}
 	// The queries that must never return a row are judged from here on. What is broken already is no schedule's doing.
 	always, err := evidence.ReadAlways(ctx, x.bed.EvidenceDSN(), x.bed.Target.AlwaysQueries())
@@ -61,7 +74,13 @@ func (x *Exploration) warm(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return x.listen(ctx, func() { x.ask(ctx, x.clients[0], another) })
+	x.stage.PauseJobs(ctx)
+	defer x.stage.ResumeJobs()
+	err = x.stage.FindLateSteps(ctx, func() { x.ask(ctx, x.clients[0], another) })
+	if x.findOtherStores(); err != nil || !x.stage.FollowsWork() {
+		return err
+	}
+	return x.awaitEffects(ctx, 0)
 }
 
 // listen finds out which statements the servers send without a request, and after their answers, and which stores they use. send sends one request.
@@ -81,10 +100,12 @@ func (x *Exploration) listen(ctx context.Context, send func()) error {
 // refusedError says that a request was refused under a new key.
 type refusedError struct{ error }
 
-// checkFresh checks that a request under a fresh key succeeds, and that the evidence shows one execution as soon as it is answered, or within the time
-// that the target file states.
-func (x *Exploration) checkFresh(ctx context.Context, client *explore.Client, c explore.Case) error {
-	a := x.ask(ctx, client, c)
+// checkAnswered checks that a request under a fresh key succeeds.
+func (x *Exploration) checkAnswered(ctx context.Context, client *explore.Client, c explore.Case) error {
+	return x.checkAnswer(x.ask(ctx, client, c))
+}
+
+func (x *Exploration) checkAnswer(a explore.Attempt) error {
 	if a.Status == 0 {
 		return fmt.Errorf("request: %s %s was not answered within %v; see the server's log", a.Method, a.Path, answeredWithin)
 	}
@@ -99,8 +120,15 @@ func (x *Exploration) checkFresh(ctx context.Context, client *explore.Client, c 
 		}
 		return err
 	}
-	if x.judge.NoExecutions {
-		return nil
+	return nil
+}
+
+// checkFresh checks that a request under a fresh key succeeds, and that the evidence shows one execution as soon as it is answered, or within the time
+// that the target file states.
+func (x *Exploration) checkFresh(ctx context.Context, client *explore.Client, c explore.Case) error {
+	a := x.served(ctx, true, func() explore.Attempt { return x.ask(ctx, client, c) })
+	if err := x.checkAnswer(a); err != nil || x.judge.NoExecutions {
+		return err
 	}
 	waiting, cancel := context.WithTimeout(ctx, max(service.ShownWithin, 2*x.bed.Target.Effects()))
 	defer cancel()

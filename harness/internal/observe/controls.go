@@ -26,6 +26,8 @@ const (
 type Request struct {
 	Key  string
 	Send func(context.Context) (status int, answer []byte, err error)
+	// Settles says that Send returns only when the usual work of a fresh request is done.
+	Settles bool
 }
 
 // Prepare makes the n-th request of the controls, under a new key. Its kind is Fresh, Refusal or Keyless.
@@ -63,7 +65,7 @@ func (o *Observer) Learn(ctx context.Context, prepare Prepare, further ...effect
 	sleep(ctx, service.Promptly)
 	tail := o.Take(ctx, effect.Tested)
 	// Without evidence, nothing else would show that a worker is still to act.
-	awaited := o.facts.Declared.NoEvidence && o.wait == 0 && (o.accepted || len(o.bed.Companions) > 0 || len(o.Model().Controls().Missing) > 0)
+	awaited := o.facts.Declared.NoEvidence && !o.settles && o.wait == 0 && (o.accepted || len(o.bed.Companions) > 0 || len(o.Model().Controls().Missing) > 0)
 	if o.Model().Quiet(tail) && !o.Model().NeedsCare() && !awaited {
 		return
 	}
@@ -166,6 +168,9 @@ func (o *Observer) sendOne(ctx context.Context, request Request, kind effect.Kin
 	status, answer, err := request.Send(ctx)
 	if err != nil {
 		return err
+	}
+	if o.settles = request.Settles; o.settles && kind == effect.Fresh {
+		wait = moment
 	}
 	sleep(ctx, wait)
 	w := o.Take(ctx, kind)

@@ -32,6 +32,7 @@ type Observer struct {
 	wait     time.Duration // from an answer to the last change of its request
 	sent     []effect.Kind // all controls so far
 	accepted bool          // an answer has said that its work comes later
+	settles  bool          // see Request.Settles
 
 	mu       sync.Mutex        // guards the following
 	recorder *capture.Recorder // nil if nothing is captured

@@ -1,0 +1,142 @@
+package exploration
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/explore"
+	"github.com/idemstorm/idemstorm/harness/schedule"
+	"github.com/idemstorm/idemstorm/harness/target"
+)
+
+// crashAll runs the crash points of the request, and then those of each job that does its work.
+func (x *Exploration) crashAll(ctx context.Context, o CrashOptions, s explore.Scenario, plan explore.CrashPlan) (schedule.CrashResult, error) {
+	defer x.stage.ResumeJobs()
+	plan.OneByOne = plan.OneByOne || x.stage.OrdersJobs()
+	before, progress := 0, plan.Progress
+	if progress != nil {
+		plan.Progress = func(done, of int) { progress(before+done, before+of) }
+	}
+	result, err := x.stage.Crash(ctx, s, plan)
+	for _, job := range x.stage.Jobs() {
+		if err != nil || o.Replayed || o.Cross || !job.Works {
+			continue
+		}
+		if result.Violating > 0 && (o.First || !o.Every) {
+			result.NotChecked = append(result.NotChecked, "crash points in the job "+shortEntry(job)+", since an earlier one has a finding")
+			continue
+		}
+		before = len(result.Points)
+		var part schedule.CrashResult
+		part, err = x.crashJob(ctx, job, plan)
+		result.Append(part)
+	}
+	if left := (unfinishedError{}); errors.As(err, &left) {
+		result.Open, err = append(result.Open, left.Error()), nil
+	} else if errors.Is(err, explore.ErrNoCycle) {
+		result.Open, err = append(result.Open, err.Error()), nil
+	}
+	return result, err
+}
+
+// crashJob lets each fault strike a job that does the work of one request.
+func (x *Exploration) crashJob(ctx context.Context, job *explore.Job, plan explore.CrashPlan) (schedule.CrashResult, error) {
+	var first setupRequests
+	settle := plan.Settle
+	plan.Saved = nil
+	plan.Retry = func(_ context.Context, _ explore.Case, play explore.Play) explore.Play { return play }
+	plan.Settle = func(ctx context.Context, c explore.Case, _ []explore.Play) []explore.Play {
+		return settle(ctx, c, first.get(c.Key))
+	}
+	return x.stage.Crash(ctx, explore.Scenario{
+		Actors: []explore.Actor{jobActor(job, 0)},
+		Fresh: func(ctx context.Context) (explore.Case, error) {
+			if err := x.makeReady(ctx); err != nil {
+				return explore.Case{}, err
+			}
+			return x.leaveWork(ctx, job, &first)
+		},
+	}, plan)
+}
+
+// makeReady brings the processes back into service before a crash point.
+func (x *Exploration) makeReady(ctx context.Context) error {
+	err := x.restartExited(ctx)
+	if err == nil && x.needsWarmUp {
+		x.needsWarmUp, x.window = false, nil
+		err = x.warmAgain(ctx)
+	}
+	return err
+}
+
+// struck is the process that a kill strikes: that of the job that fails, or else the first server.
+func (x *Exploration) struck() (*target.Replica, *explore.Process) {
+	p := x.stage.ActingProcess()
+	for _, process := range slices.Concat(x.bed.Replicas, x.bed.Companions) {
+		if p != nil && process.Name() == p.Name() {
+			return process, p
+		}
+	}
+	return x.bed.Replicas[0], x.gated[1]
+}
+
+func (x *Exploration) killStruck(context.Context) error {
+	process, gated := x.struck()
+	defer gated.Forget()
+	return process.Process().Kill()
+}
+
+func (x *Exploration) pauseStruck() error {
+	process, _ := x.struck()
+	return process.Process().Pause()
+}
+
+func (x *Exploration) restartStruck(ctx context.Context) error {
+	process, gated := x.struck()
+	began := time.Now()
+	if err := process.Start(ctx); err != nil {
+		return err
+	}
+	if slices.Contains(x.bed.Companions, process) { // nothing else says that it is ready
+		gated.AwaitStep(ctx, began, answeredWithin)
+	}
+	return x.warmStruck(ctx)
+}
+
+// leaveDoubt are the faults after which a job cannot know whether its step was carried out, and may repeat it later.
+var leaveDoubt = []string{"cut-after", "cut-in-flight", "answer-too-late"}
+
+// awaitRecovery waits for the work of a key after a fault. It returns an unfinishedError if a job has left that work
+// half done, and the target file does not say when it is taken up again.
+func (x *Exploration) awaitRecovery(ctx context.Context, plays []explore.Play, fault string) error {
+	if !x.stage.FollowsWork() {
+		return nil
+	}
+	wait := explore.Wait{Expected: slices.ContainsFunc(plays, x.succeeded)}
+	if x.stage.ActingProcess() != nil && slices.Contains(leaveDoubt, fault) {
+		wait.AtLeast = x.workWithin()
+	}
+	if x.runJobs(ctx, wait) == explore.WorkDone {
+		return nil
+	}
+	t := x.bed.Target
+	work := x.runJobs(ctx, explore.Wait{Expected: true, Within: x.judge.Recovery})
+	if work == explore.WorkUnfinished && t.RecoversWithin == "" && !t.HasLockLifetime() {
+		return unfinishedError{fault, x.workWithin() + x.judge.Recovery}
+	}
+	return nil
+}
+
+// unfinishedError ends the crash points: work that comes back later would be taken for that of another key.
+type unfinishedError struct {
+	fault  string
+	waited time.Duration
+}
+
+func (e unfinishedError) Error() string {
+	return fmt.Sprintf("after the fault %s, a job left its work unfinished for %v. The work is lost, or waits for a lease to end, "+
+		"so no further crash point was run.\nShorten the lease for tests, and write how long it takes: recovers_within: 10s", e.fault, e.waited)
+}

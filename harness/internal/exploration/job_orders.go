@@ -1,0 +1,193 @@
+package exploration
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/explore"
+	"github.com/idemstorm/idemstorm/harness/schedule"
+	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/verdict"
+)
+
+// meeting says which actors a job meets in a search.
+type meeting struct {
+	job  *explore.Job
+	with string // another instance of itself, or requests
+}
+
+// Whom a job meets.
+const (
+	itself   = "itself"
+	requests = "requests"
+)
+
+// Names in the setup of a schedule.
+const (
+	setupJob   = "job"
+	setupMeets = "meets"
+)
+
+// mayWork reports whether a job may do the work that requests leave. One whose single step does it all looks idle.
+func (x *Exploration) mayWork(job *explore.Job) bool {
+	return job.Works || x.bed.Target.Effects() > 0 && !x.stage.FollowsWork()
+}
+
+// meetings lists the searches with jobs, and what they leave out.
+func (x *Exploration) meetings() (all []meeting, notChecked []string) {
+	if x.opts.memory || x.opts.Case != Cases[0].Name {
+		return nil, nil
+	}
+	var beside []meeting
+	for _, job := range x.stage.Jobs() {
+		switch name := shortEntry(job); {
+		case !x.mayWork(job):
+		case job.Instances > 1:
+			all = append(all, meeting{job, itself})
+		case !job.Polls:
+			notChecked = append(notChecked, "two workers with the same work, since it woke only one: "+name)
+		default:
+			notChecked = append(notChecked, "two processes that run this job, since the target file has one (replicas): "+name)
+		}
+		if job.Kind != serverKind || job.Polls && x.processes() > 1 {
+			beside = append(beside, meeting{job, requests})
+		} else {
+			notChecked = append(notChecked, "a duplicate while this job runs in the same process: "+shortEntry(job))
+		}
+	}
+	if len(all) > 0 && x.bed.Redis != nil && x.bed.Target.LocksExpire() > 0 {
+		notChecked = append(notChecked, "locks in Redis that expire while a job runs")
+	}
+	return append(all, beside...), notChecked
+}
+
+func shortEntry(job *explore.Job) string {
+	const most = 60
+	if text := []rune(job.Entry); len(text) > most {
+		return string(text[:most]) + "…"
+	}
+	return job.Entry
+}
+
+func jobActor(job *explore.Job, n int) explore.Actor {
+	name := job.Kind
+	if name == serverKind {
+		name = "job"
+	}
+	if n > 0 {
+		name = fmt.Sprintf("%s %d", name, n)
+	}
+	return explore.Actor{Name: name, Class: "job", Job: job}
+}
+
+// leaveWork begins a case whose request is answered before the schedule, and whose work waits for a job.
+func (x *Exploration) leaveWork(ctx context.Context, job *explore.Job, into *setupRequests) (explore.Case, error) {
+	c, err := x.beginCase(ctx)
+	if err != nil {
+		return c, err
+	}
+	into.put(x.retryClient().Play(x.ask(ctx, x.retryClient(), c)))
+	x.stage.PrepareJob(ctx, job)
+	return c, ctx.Err()
+}
+
+// jobScenario is the scenario in which a job meets others.
+func (x *Exploration) jobScenario(m meeting) (explore.Scenario, error) {
+	s, err := x.Scenario()
+	if err != nil {
+		return s, err
+	}
+	// A job that sees only the work from before its cycle, or is woken by it, needs a first request before the schedule.
+	sentBefore := m.with == itself || m.job.Works && (m.job.Timed || !m.job.Polls || m.job != x.stage.Jobs()[0])
+	s.Name = fmt.Sprintf("%s: 2 × the job %s", x.bed.Target.Name, shortEntry(m.job))
+	s.Actors = []explore.Actor{jobActor(m.job, 1), jobActor(m.job, 2)}
+	if m.with == requests {
+		s.Name = fmt.Sprintf("%s: %s and its duplicate, beside the job %s", x.bed.Target.Name, x.endpoint.Scope, shortEntry(m.job))
+		s.Actors = []explore.Actor{x.repeatingActor(sentBefore), jobActor(m.job, 0)}
+	}
+	if !sentBefore {
+		return s, nil
+	}
+	var first setupRequests
+	judge := s.Judge
+	s.Fresh = func(ctx context.Context) (explore.Case, error) { return x.leaveWork(ctx, m.job, &first) }
+	s.Judge = func(ctx context.Context, c explore.Case, plays []explore.Play) (schedule.Outcome, error) {
+		outcome, err := judge(ctx, c, slices.Concat(first.get(c.Key), plays))
+		missed := m.with == itself && m.job.Works && !slices.Contains(outcome.Answers, explore.Worked)
+		if err == nil && missed && len(outcome.Violated) == 0 {
+			err = fmt.Errorf("%w: neither instance of the job found the work of the request", explore.ErrDiverged)
+		}
+		return outcome, err
+	}
+	return s, nil
+}
+
+// repeatingActor sends a request and then its duplicate, or only the duplicate.
+func (x *Exploration) repeatingActor(sentBefore bool) explore.Actor {
+	if sentBefore {
+		return explore.Actor{Name: "duplicate", Act: func(ctx context.Context, c explore.Case) explore.Play {
+			return x.send(ctx, x.client(0), c, target.Usual)
+		}}
+	}
+	return explore.Actor{Name: "request, then duplicate", Act: func(ctx context.Context, c explore.Case) explore.Play {
+		first := x.send(ctx, x.client(0), c, target.Usual)
+		again := x.send(ctx, x.client(0), c, target.Usual)
+		again.Sent = append(first.Sent, again.Sent...)
+		return again
+	}}
+}
+
+// scenarioOf is the scenario in which a schedule was found. If its job is gone, the error is an ErrDiverged.
+func (x *Exploration) scenarioOf(s *schedule.Schedule) (explore.Scenario, error) {
+	if s.Setup[setupJob] == "" {
+		return x.Scenario()
+	}
+	for _, job := range x.stage.Jobs() {
+		if job.ID() == s.Setup[setupJob] {
+			return x.jobScenario(meeting{job, s.Setup[setupMeets]})
+		}
+	}
+	return explore.Scenario{}, fmt.Errorf("%w: no job begins with the same statement", explore.ErrDiverged)
+}
+
+// searchTime is the time of a search whose options state none.
+const searchTime = 2 * time.Minute
+
+// exploreJobs adds the searches with jobs to that of the requests. They share what is left of its time, and get at least
+// a third.
+func (x *Exploration) exploreJobs(ctx context.Context, o explore.Options, result schedule.Result) (schedule.Result, error) {
+	all, notChecked := x.meetings()
+	x.jobsTried, result.NotChecked = true, schedule.AddNew(result.NotChecked, notChecked...)
+	whole := cmp.Or(o.Time, searchTime)
+	until := time.Now().Add(max(whole-result.Took, whole/3))
+	for i, m := range all {
+		if result.Exit() == verdict.ExitViolated && !o.KeepGoing || ctx.Err() != nil {
+			break
+		}
+		scenario, err := x.jobScenario(m)
+		if err != nil {
+			return result, err
+		}
+		o.Time = max(time.Until(until)/time.Duration(min(2, len(all)-i)), x.workWithin())
+		part, err := x.search(ctx, scenario, o)
+		if s := part.Schedule; s != nil {
+			s.Setup[setupJob], s.Setup[setupMeets] = m.job.ID(), m.with
+		}
+		switch late := errors.Is(err, explore.ErrNoCycle) && ctx.Err() == nil; {
+		case late && m.job.Works:
+			result.Open, result.Complete = append(result.Open, explore.ErrNoCycle.Error()+": "+m.job.Entry), false
+		case late:
+			result.NotChecked = append(result.NotChecked, "requests beside a job that runs seldom: "+shortEntry(m.job))
+		case err != nil:
+			return result, err
+		default:
+			result = result.WithJobs(part)
+		}
+	}
+	x.stage.ResumeJobs()
+	return result, nil
+}

@@ -30,8 +30,8 @@ type cycle struct {
 	last     string    // key of the last step
 	at       time.Time // when that ended
 	forms    []string
-	worked   bool     // it has done what no idle cycle does
-	wrote    []string // forms of such steps that it has committed
+	worked   bool // it has done what no idle cycle does
+	saved    bool // it has committed such a step
 }
 
 func newCycle(job *Job, entry string) *cycle {
@@ -88,7 +88,7 @@ func (j *jobs) rests(p *Process) bool {
 			wait = max(wait, afterOpen)
 		}
 	}
-	return time.Since(c.at) >= wait
+	return min(time.Since(c.at), time.Since(j.parsed)) >= wait
 }
 
 // start lets a parked step begin a cycle. The caller holds mu.
@@ -101,7 +101,7 @@ func (j *jobs) start(w *parked, actor int) *cycle {
 	return c
 }
 
-// finish waits until a cycle is over, and reports whether it has done work.
+// finish waits until a cycle is over, and reports whether it has saved work.
 func (j *jobs) finish(ctx context.Context, p *Process, c *cycle) (worked bool) {
 	j.await(ctx, longestCycle, func() bool { return p.cycle != c || j.rests(p) })
 	j.mu.Lock()
@@ -111,7 +111,7 @@ func (j *jobs) finish(ctx context.Context, p *Process, c *cycle) (worked bool) {
 	}
 	c.watched, c.actor = false, -1
 	j.started = j.started || c.worked
-	return c.worked
+	return c.saved
 }
 
 // longestCycle bounds the wait for a cycle, whose steps a schedule may hold.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/redact"
 	"github.com/idemstorm/idemstorm/harness/schedule"
+	"github.com/idemstorm/idemstorm/harness/statement"
 )
 
 // Job is work that processes do without a request: a timer, an outbox relay, a queue worker. Each of its cycles begins
@@ -43,26 +44,14 @@ type jobs struct {
 	changed   chan struct{}
 	processes []*Process
 	underWay  map[any]passage
+	parsed    time.Time // when steps were last kept waiting by the start of the parser
 
-	recording    bool
-	log          []logged
-	idleForms    map[string]bool
-	idleKeys     map[string]bool
-	transactions bool          // jobs begin some
-	period       time.Duration // the longest time between two idle cycles
-	passing      map[string]bool
-	blocking     map[string]bool // forms of commands with which jobs wait in Redis
-
-	finding  bool
-	probed   *Process // gets the requests meanwhile
-	answered bool     // its request has its answer
-	ordered  bool     // jobs can be paused
-	within   time.Duration
-	all      []*Job
-	jobForms map[string]bool
-	gaps     map[string]time.Duration // by key, the longest time until the next step; 0 if none came
-	expected []string                 // forms that the work of one request commits
-	tail     time.Duration            // longest gap in what a request does after its answer
+	recording bool
+	log       []logged
+	finding   bool
+	probed    *Process // gets the requests meanwhile
+	answered  bool     // its request has its answer
+	findings
 
 	paused, pausing bool
 	drivers         int // callers that decide when jobs run
@@ -72,6 +61,24 @@ type jobs struct {
 	dirty       bool      // something was committed since the jobs last found no work
 	started     bool      // a job has taken up work of the current request
 	done        map[string]bool
+}
+
+// findings are what RecordBackground and FindJobs find out.
+type findings struct {
+	idleForms    map[string]bool
+	idleKeys     map[string]bool // see keyOf
+	transactions bool            // the idle service begins some
+	period       time.Duration   // the longest time between two idle cycles
+	passing      map[string]bool // forms that pass unheld while they touch nothing that others touch
+	blocking     map[string]bool // forms of commands with which jobs wait in Redis
+
+	ordered  bool          // jobs can be paused
+	within   time.Duration // that work may take
+	all      []*Job        // those that do work come first, in the order of that work
+	jobForms map[string]bool
+	gaps     map[string]time.Duration // by key, the longest time until the next step; 0 if none came
+	expected []string                 // forms that the work of one request commits
+	tail     time.Duration            // longest gap in what a request does after its answer
 }
 
 func (j *jobs) init() {
@@ -95,15 +102,16 @@ func (j *jobs) notify() {
 
 // await waits until something is true, or for a time. It calls is with mu held.
 func (j *jobs) await(ctx context.Context, within time.Duration, is func() bool) bool {
-	ctx, cancel := context.WithTimeout(ctx, within)
-	defer cancel()
 	tick := time.NewTicker(afterLast / 3)
 	defer tick.Stop()
-	for {
+	for until := time.Now().Add(within); ; {
 		j.mu.Lock()
+		if statement.Starting() { // a new statement waits for the parser
+			j.parsed, until = time.Now(), time.Now().Add(within)
+		}
 		done, changed := is(), j.changed
 		j.mu.Unlock()
-		if done || ctx.Err() != nil {
+		if done || ctx.Err() != nil || time.Now().After(until) {
 			return done
 		}
 		select {
@@ -223,7 +231,7 @@ func (j *jobs) noteCommit(o *ownership, now time.Time) {
 		j.done[form] = true
 	}
 	if c := o.cycle; c != nil {
-		c.wrote, j.started = schedule.AddNew(c.wrote, o.wrote...), true
+		c.saved, j.started = true, true
 	}
 	for _, job := range j.all {
 		if o.cycle == nil || o.cycle.entry != job.form {

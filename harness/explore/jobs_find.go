@@ -33,6 +33,9 @@ func (s *Stage) RecordBackground(ctx context.Context, during time.Duration) erro
 				break
 			}
 		}
+		if j.parsed.After(from) {
+			from = j.parsed
+		}
 		return time.Since(from) >= during
 	})
 	if time.Since(from) < during {
@@ -131,6 +134,30 @@ func (s *Stage) FindJobs(ctx context.Context, within time.Duration, probe Probe)
 	return nil
 }
 
+// AdoptJobs takes over what another stage has found out about the same service, instead of RecordBackground and FindJobs.
+// Neither stage may play a schedule meanwhile.
+func (s *Stage) AdoptJobs(from *Stage) {
+	from.mu.Lock()
+	touches := maps.Clone(from.touches)
+	from.mu.Unlock()
+	s.mu.Lock()
+	maps.Copy(s.touches, touches)
+	s.mu.Unlock()
+	j, known := &s.jobs, &from.jobs
+	known.locked(func() {
+		j.locked(func() {
+			j.findings = known.findings
+			j.all, j.gaps, j.blocking = nil, maps.Clone(known.gaps), maps.Clone(known.blocking)
+			for _, job := range known.all {
+				own := *job
+				j.all = append(j.all, &own)
+			}
+		})
+	})
+	j.active.Store(true)
+	s.after = from.after
+}
+
 // workSeen is what followed one request.
 type workSeen struct {
 	jobs  []*Job // that did work, in this order
@@ -167,7 +194,6 @@ func (j *jobs) probe(ctx context.Context, probe Probe, before *workSeen) (seen w
 		if repeated || !j.await(ctx, time.Until(last.Add(j.within)), func() bool {
 			if w = j.nextProbed(missed, last); w != nil {
 				c = j.start(w, -1)
-				c.job.Instances = max(c.job.Instances, 1+len(j.waiting(c.job, w.process)))
 			}
 			return w != nil
 		}) {
@@ -187,6 +213,9 @@ func (j *jobs) probe(ctx context.Context, probe Probe, before *workSeen) (seen w
 				}
 			}
 			clear(missed)
+			if n := 1 + len(j.waiting(job, w.process)); job.Instances == 0 || n < job.Instances {
+				job.Instances = n
+			}
 			seen.jobs, last = schedule.AddNew(seen.jobs, job), c.at
 		})
 	}

@@ -29,6 +29,11 @@ func (x *Exploration) declaresWork() bool {
 
 // findBackground finds out what the service does without a request, and brings that work under control if it matters.
 func (x *Exploration) findBackground(ctx context.Context) error {
+	if known := x.opts.known; known != nil && known.OrdersJobs() && len(x.bed.Target.Setup) == 0 {
+		err := service.Pause(ctx, x.bed.Target.Effects()) // for the work of the first requests
+		x.stage.AdoptJobs(known)
+		return err
+	}
 	if x.bed.Target.Idle && !x.declaresWork() {
 		return nil
 	}

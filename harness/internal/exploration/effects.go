@@ -45,6 +45,7 @@ type unsettledRequest struct {
 func (x *Exploration) runControls(ctx context.Context) error {
 	began := time.Now()
 	x.observer = observe.Open(ctx, x.bed, x.bed.Stores(), x.started)
+	x.observer.Settles = x.stage.FollowsWork()
 	x.observer.Learn(ctx, x.prepareControl)
 	x.observer.Update(func(f *effect.Facts) { f.Doubled = x.doubled })
 	if x.observer.FindWitness() != "" {
@@ -69,7 +70,7 @@ func (x *Exploration) prepareControl(ctx context.Context, _ effect.Kind, _ int) 
 		kind = explored.others
 	}
 	fresh := true
-	return observe.Request{Key: c.Key, Settles: x.stage.FollowsWork(), Send: func(ctx context.Context) (int, []byte, error) {
+	return observe.Request{Key: c.Key, Send: func(ctx context.Context) (int, []byte, error) {
 		a := x.served(ctx, fresh, func() explore.Attempt {
 			ctx, cancel := context.WithTimeout(ctx, answeredWithin)
 			defer cancel()

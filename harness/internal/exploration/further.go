@@ -35,7 +35,9 @@ func (x *Exploration) Further(ctx context.Context, o explore.Options, result sch
 			return result, err
 		}
 	}
-	found, err := exploreOneProcess(ctx, x.opts, o)
+	opts := x.opts
+	opts.known = x.stage
+	found, err := exploreOneProcess(ctx, opts, o)
 	switch broken := found.Schedule; {
 	case ctx.Err() != nil:
 		result.Open, result.Complete = schedule.AddNew(result.Open, "interrupted"), false

@@ -178,10 +178,10 @@ func (x *Exploration) exploreJobs(ctx context.Context, o explore.Options, result
 			s.Setup[setupJob], s.Setup[setupMeets] = m.job.ID(), m.with
 		}
 		switch late := errors.Is(err, explore.ErrNoCycle) && ctx.Err() == nil; {
-		case late && m.job.Works:
+		case late && m.job.Works && m.job.Polls:
 			result.Open, result.Complete = append(result.Open, explore.ErrNoCycle.Error()+": "+m.job.Entry), false
 		case late:
-			result.NotChecked = append(result.NotChecked, "requests beside a job that runs seldom: "+shortEntry(m.job))
+			result.NotChecked = append(result.NotChecked, "schedules with a job that did not run in time: "+shortEntry(m.job))
 		case err != nil:
 			return result, err
 		default:

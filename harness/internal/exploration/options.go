@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/contract"
+	"github.com/idemstorm/idemstorm/harness/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/journal"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/target"
@@ -50,7 +51,8 @@ type ExploreOptions struct {
 	FactsDir string
 
 	journal *journal.Writer
-	memory  bool // lines that use variables of all requests are steps; see hooks
+	known   *explore.Stage // of the same service, whose jobs are known; may be nil
+	memory  bool           // lines that use variables of all requests are steps; see hooks
 }
 
 const (

@@ -26,8 +26,6 @@ const (
 type Request struct {
 	Key  string
 	Send func(context.Context) (status int, answer []byte, err error)
-	// Settles says that Send returns only when the usual work of a fresh request is done.
-	Settles bool
 }
 
 // Prepare makes the n-th request of the controls, under a new key. Its kind is Fresh, Refusal or Keyless.
@@ -55,6 +53,8 @@ func (o *Observer) Learn(ctx context.Context, prepare Prepare, further ...effect
 	first := quick
 	if o.wait > 0 {
 		first = short
+	}
+	if !o.Settles {
 		sleep(ctx, o.wait) // for the jobs of earlier requests
 	}
 	further = slices.Concat(further, further)
@@ -65,7 +65,7 @@ func (o *Observer) Learn(ctx context.Context, prepare Prepare, further ...effect
 	sleep(ctx, service.Promptly)
 	tail := o.Take(ctx, effect.Tested)
 	// Without evidence, nothing else would show that a worker is still to act.
-	awaited := o.facts.Declared.NoEvidence && !o.settles && o.wait == 0 && (o.accepted || len(o.bed.Companions) > 0 || len(o.Model().Controls().Missing) > 0)
+	awaited := o.facts.Declared.NoEvidence && !o.Settles && o.wait == 0 && (o.accepted || len(o.bed.Companions) > 0 || len(o.Model().Controls().Missing) > 0)
 	if o.Model().Quiet(tail) && !o.Model().NeedsCare() && !awaited {
 		return
 	}
@@ -169,7 +169,7 @@ func (o *Observer) sendOne(ctx context.Context, request Request, kind effect.Kin
 	if err != nil {
 		return err
 	}
-	if o.settles = request.Settles; o.settles && kind == effect.Fresh {
+	if o.Settles && kind == effect.Fresh {
 		wait = moment
 	}
 	sleep(ctx, wait)

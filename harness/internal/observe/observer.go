@@ -26,13 +26,15 @@ const readOnlyWithin = 2 * time.Second
 // Observer divides the changes in a testbed into windows. It returns no errors: what it could not record becomes a fact,
 // which the judge reports. Only Executions may be called beside other methods.
 type Observer struct {
+	// Settles says that sending a fresh control returns only when its usual work is done.
+	Settles bool
+
 	bed      *testbed.Testbed
 	facts    effect.Facts
 	model    *effect.Model
 	wait     time.Duration // from an answer to the last change of its request
 	sent     []effect.Kind // all controls so far
 	accepted bool          // an answer has said that its work comes later
-	settles  bool          // see Request.Settles
 
 	mu       sync.Mutex        // guards the following
 	recorder *capture.Recorder // nil if nothing is captured

@@ -159,17 +159,15 @@ func TestAServiceThatAnswers5xxWithoutAFaultIsConvicted(t *testing.T) {
 	clean(t, searchService(t, harness.ExploreOptions{Target: stated}, true))
 }
 
-// With background jobs a search still finds violations, but it cannot call a service clean.
-func TestAServiceWithBackgroundJobsIsExploredButNeverClean(t *testing.T) {
+func TestAHeartbeatDoesNotChangeTheVerdict(t *testing.T) {
 	t.Parallel()
 	busy := func(way string) target.Target {
 		return orders(t, inTransaction, strings.Replace(way, "]", ", -busy]", 1))
 	}
 	o := reduced
-	o.Preemptions = 1 // every order would take long, and ends in the same doubt
+	o.Preemptions = 1 // every order would take long
 	right := search(t, open(t, harness.ExploreOptions{Target: busy(inTransaction)}), o)
-	named := slices.ContainsFunc(right.Open, func(why string) bool { return strings.Contains(why, "UPDATE heartbeat") })
-	if right.Exit() != 5 || !named || right.Violating > 0 {
+	if right.Exit() != 0 {
 		t.Errorf("%s, open %q", right.Sentence(), right.Open)
 	}
 	broken := searchService(t, harness.ExploreOptions{Target: busy(checkThenInsert)}, false)
@@ -404,7 +402,7 @@ func TestAServiceMayActWithinTheStatedTimeAfterItsAnswer(t *testing.T) {
 		t.Errorf("not stated: %v", err)
 	}
 	right := searchService(t, harness.ExploreOptions{Target: orders(t, inTransaction, queue, "evidence:", stated), Quiet: quietFor}, true)
-	if right.Exit() != 5 || right.Violating > 0 || right.Schedules == 0 || !strings.Contains(strings.Join(right.Open, "\n"), "acts after it has answered") {
+	if right.Exit() != 0 {
 		t.Errorf("%s, open %q", right.Sentence(), right.Open)
 	}
 	broken := searchService(t, harness.ExploreOptions{Target: orders(t, inTransaction, unclaimed, "evidence:", stated), Quiet: quietFor}, false)

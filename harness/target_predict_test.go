@@ -22,7 +22,7 @@ func TestTheCheckOfATargetFilePredictsWhatWillBeJudged(t *testing.T) {
 			"not checked: answer-fresh", "not checked: always: write", "explore: it will put",
 		}, false},
 		{"of its own", []string{inTransaction, "[./orders, -mode, transaction, -busy]", "evidence:", "always: [SELECT * FROM shop_orders WHERE quantity < 0]\nevidence:"}, []string{
-			"always.1: returns no row", "explore can find violations, but cannot show that there are none: the service sends statements of its own, such as UPDATE heartbeat",
+			"always.1: returns no row", "explore: it will put",
 		}, false},
 		{"queue", []string{inTransaction, "[./orders, -mode, queue]"}, []string{"effects_within: missing; the execution appeared ", "add this line to the target file: effects_within: "}, true},
 	} {

@@ -3,6 +3,7 @@ package explore
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/schedule"
@@ -98,6 +99,11 @@ func (j *jobs) start(w *parked, actor int) *cycle {
 	c.enter(j, time.Now(), w.sighting)
 	w.process.cycle, w.owner.cycle = c, c
 	j.unpark(w)
+	for _, other := range slices.Clone(j.parked) { // the rest of the work would wait behind it
+		if !j.idleForms[w.form] && other.process == w.process && other.queues && j.idleForms[other.form] && j.finding {
+			j.unpark(other)
+		}
+	}
 	return c
 }
 

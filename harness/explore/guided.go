@@ -19,10 +19,10 @@ type guided struct {
 	current candidate
 	queues  [][]candidate // by rank
 	walk    *switchWalk
-	known   map[string]string // texts of all steps so far, by name
-
-	predicted        int // schedules that were played
-	open, notChecked []string
+	misses  *misses
+	// reversals takes over when the predicted schedules are played; nil if it does not.
+	reversals *reversals
+	predicted int // schedules that were played
 }
 
 // candidate is a schedule to play.
@@ -48,26 +48,28 @@ func (g *guided) start() stepPolicy {
 
 func (g *guided) bound() int     { return g.current.preemptions }
 func (*guided) rest(int) []Share { return nil }
-func (g *guided) restart()       { *g = guided{opts: g.opts, known: map[string]string{}} }
 
-func (g *guided) next(Trace) bool {
+func (g *guided) restart() {
+	if *g = (guided{opts: g.opts, misses: g.misses, reversals: g.reversals}); g.reversals != nil {
+		g.reversals.restart()
+	}
+}
+
+func (g *guided) next(played Trace) bool {
 	w := g.walk
 	if missed := w.pending(); missed != nil {
 		if g.current.tries++; g.current.tries <= retries {
 			return true
 		}
-		g.noteMissed(*missed)
+		g.misses.note(w, missed.After)
 		return g.skip()
 	}
 	if rank := g.current.rank(); rank > 0 && rank <= enough {
 		g.predicted++
 	}
-	if w.parallel {
-		g.notChecked = schedule.AddNew(g.notChecked, "all orders of the statements that one request sends at the same time. "+
-			"They ran in a fixed order, and each of them ran ahead of the others before a switch")
-	}
-	for _, step := range w.steps {
-		g.known[step.name] = step.SQL
+	g.misses.learn(w)
+	if g.reversals != nil {
+		g.reversals.add(played)
 	}
 	likely := predict(w.steps)
 	for _, f := range w.forks {
@@ -88,7 +90,7 @@ func (g *guided) next(Trace) bool {
 
 func (g *guided) skip() bool {
 	for rank, queue := range g.queues {
-		if len(queue) > 0 {
+		if len(queue) > 0 && (rank <= enough || g.reversals == nil) {
 			g.current, g.queues[rank] = queue[0], queue[1:]
 			return true
 		}
@@ -96,18 +98,36 @@ func (g *guided) skip() bool {
 	return false
 }
 
-// noteMissed reports a switch whose step did not come. A step may be gone, such as a read that filled a cache. If
-// unknown steps came instead, their orders were not explored.
-func (g *guided) noteMissed(s schedule.Switch) {
-	unknown := slices.IndexFunc(g.walk.steps, func(step namedStep) bool {
-		_, known := g.known[step.name]
-		return !known && !(g.opts.Reduce && step.Footprint.Local())
+// misses keeps what a search of long requests could not play.
+type misses struct {
+	reduced          bool
+	known            map[string]string // texts of all steps so far, by name
+	open, notChecked []string
+}
+
+// learn notes the steps of a schedule.
+func (m *misses) learn(w *switchWalk) {
+	if w.parallel {
+		m.notChecked = schedule.AddNew(m.notChecked, "all orders of the statements that one request sends at the same time. "+
+			"Each of them ran before and after the steps that it conflicts with")
+	}
+	for _, step := range w.steps {
+		m.known[step.name] = step.SQL
+	}
+}
+
+// note reports a step that did not come. A step may be gone, such as a read that filled a cache. If unknown steps came
+// instead, their orders were not explored.
+func (m *misses) note(w *switchWalk, name string) {
+	unknown := slices.IndexFunc(w.steps, func(step namedStep) bool {
+		_, known := m.known[step.name]
+		return !known && !(m.reduced && step.Footprint.Local())
 	})
 	switch {
 	case unknown < 0:
-		g.notChecked = schedule.AddNew(g.notChecked, "a switch after a step that did not come again: "+schedule.OneLine(g.known[s.After]))
-	case g.open == nil:
-		g.open = []string{fmt.Sprintf("%v: %s", ErrDiverged, schedule.OneLine(g.walk.steps[unknown].SQL))}
+		m.notChecked = schedule.AddNew(m.notChecked, "a switch after a step that did not come again: "+schedule.OneLine(m.known[name]))
+	case m.open == nil:
+		m.open = []string{fmt.Sprintf("%v: %s", ErrDiverged, schedule.OneLine(w.steps[unknown].SQL))}
 	}
 }
 
@@ -125,17 +145,39 @@ func (g *guided) unfinished() schedule.Bound {
 	return b
 }
 
-// exploreGuided explores long requests. Only finished bounds count for the verdict; predictions do not.
-func (s *search) exploreGuided(ctx context.Context) error {
-	g, r := &guided{opts: s.opts}, &s.result
-	g.restart()
+// exploreGuided explores long requests: first the predicted schedules, then all for most of the time, and if these are
+// too many, as many bounds as there is time for. Predictions do not count for the verdict.
+func (s *search) exploreGuided(ctx context.Context) (err error) {
+	m, r := &misses{reduced: s.opts.Reduce, known: map[string]string{}}, &s.result
+	g := &guided{opts: s.opts, misses: m}
+	if s.opts.Reduce && s.opts.Preemptions < 0 {
+		g.reversals = newReversals(s.opts, m)
+	}
+	if whole, is := s.system.(stageSystem); is && s.opts.Reduce {
+		s.system = hurried{whole}
+	}
 	done, err := s.all(ctx, g, s.opts.Time)
-	r.Predicted, r.NotChecked = g.predicted, g.notChecked
-	s.open(g.open...)
+	if all := g.reversals; all != nil && done && !s.over() && all.skip() {
+		within := s.opts.Time
+		if s.opts.Preemptions == Rising {
+			within = within * 2 / 3
+		}
+		s.learned, g.reversals = false, nil
+		if done, err = s.all(ctx, all, within); !done && err == nil && s.opts.Preemptions == Rising {
+			if s.learned {
+				g.restart()
+			}
+			if done = !s.learned && !g.skip(); !done {
+				done, err = s.all(ctx, g, s.opts.Time)
+			}
+		}
+	}
+	r.Predicted, r.NotChecked = g.predicted, m.notChecked
+	s.open(m.open...)
 	switch left := g.unfinished(); {
 	case s.opts.Preemptions != Rising:
 	case s.over():
-		r.Preemptions = g.bound()
+		r.Preemptions = s.found.Preemptions()
 	case done:
 		r.Preemptions = schedule.Unbounded
 	default:

@@ -22,12 +22,15 @@ type Job struct {
 	Instances int    // processes that look at the same work
 	// Timed says that a cycle finds only the work that was due when it began.
 	Timed bool
+	// Free says that it is never paused: it does no work for requests, and other commands to Redis would wait behind it.
+	Free bool
 
-	form  string
-	forms []string      // of all its steps
-	delay time.Duration // after which new work is due for certain
-	early time.Duration // until which it is not
-	fed   time.Time     // of the last commit that may have left it work
+	form   string
+	queues bool          // see sighting
+	forms  []string      // of all its steps
+	delay  time.Duration // after which new work is due for certain
+	early  time.Duration // until which it is not
+	fed    time.Time     // of the last commit that may have left it work
 }
 
 // ID names a job in another start of the same service.
@@ -72,9 +75,11 @@ type findings struct {
 	passing      map[string]bool // forms that pass unheld while they touch nothing that others touch
 	blocking     map[string]bool // forms of commands with which jobs wait in Redis
 
-	ordered  bool          // jobs can be paused
-	within   time.Duration // that work may take
-	all      []*Job        // those that do work come first, in the order of that work
+	followed map[string]bool // idle forms that another one has followed at once
+	free     map[string]bool // forms of jobs that are Free
+	ordered  bool            // jobs can be paused
+	within   time.Duration   // that work may take
+	all      []*Job          // those that do work come first, in the order of that work
 	jobForms map[string]bool
 	gaps     map[string]time.Duration // by key, the longest time until the next step; 0 if none came
 	expected []string                 // forms that the work of one request commits
@@ -84,6 +89,7 @@ type findings struct {
 func (j *jobs) init() {
 	j.changed, j.underWay, j.gaps = make(chan struct{}), map[any]passage{}, map[string]time.Duration{}
 	j.idleForms, j.idleKeys, j.jobForms = map[string]bool{}, map[string]bool{}, map[string]bool{}
+	j.followed, j.free = map[string]bool{}, map[string]bool{}
 	j.passing, j.blocking, j.done = map[string]bool{}, map[string]bool{}, map[string]bool{}
 }
 
@@ -145,14 +151,14 @@ func (j *jobs) parksAll(p *Process) bool {
 	case j.pausing:
 		return false
 	}
-	return p.owner == Unowned && (p.kind != j.processes[0].kind || p.stage.holding.Load())
+	return p.ownedBy() == Unowned && (p.kind != j.processes[0].kind || p.stage.holding.Load())
 }
 
 func (j *jobs) addParked(p *Process, s sighting, o *ownership) *parked {
 	switch c := p.cycle; {
 	case j.byEntry(p, s.form) != nil:
 	case j.finding:
-		j.all = append(j.all, &Job{Entry: schedule.OneLine(s.text), Kind: p.kind, Polls: j.idleForms[s.form], form: s.form})
+		j.all = append(j.all, &Job{Entry: schedule.OneLine(s.text), Kind: p.kind, Polls: j.idleForms[s.form], form: s.form, queues: s.queues})
 	case c != nil && !c.dead && j.jobForms[s.form]: // its cycle was taken to be over
 		j.gaps[c.last] = max(j.gaps[c.last], min(time.Since(c.at), afterInner))
 	}

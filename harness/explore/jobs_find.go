@@ -46,6 +46,7 @@ func (s *Stage) RecordBackground(ctx context.Context, during time.Duration) erro
 		j.recording, j.log = false, nil
 		j.active.Store(len(j.idleForms) > 0)
 	})
+	s.forgetTimeoutsOf(j.idleForms)
 	s.ParseSent()
 	return ctx.Err()
 }
@@ -57,11 +58,16 @@ func (j *jobs) learnIdle(log []logged, during time.Duration) {
 		form    string
 	}
 	last, periods := map[source]time.Time{}, map[string]time.Duration{}
+	previous := map[*Process]logged{}
 	for _, step := range log {
 		if j.transactions = j.transactions || step.begins; step.neutral {
 			continue
 		}
 		j.idleForms[step.form], j.idleKeys[keyOf(step.sighting, step.ending)] = true, true
+		if before := previous[step.process]; before.form != step.form && step.at.Sub(before.at) < afterUnknown {
+			j.followed[before.form] = true
+		}
+		previous[step.process] = step
 		from := source{step.process, step.form}
 		if before, again := last[from]; again {
 			periods[step.form] = max(periods[step.form], step.at.Sub(before))
@@ -292,7 +298,10 @@ func (s *Stage) keepRelated() {
 	j := &s.jobs
 	j.locked(func() {
 		j.all = slices.DeleteFunc(j.all, func(job *Job) bool { return !related[job] })
+		works := slices.ContainsFunc(j.all, func(job *Job) bool { return job.Works })
 		for _, job := range j.all {
+			job.Free = works && !job.Works && job.queues && len(job.forms) <= 1
+			j.free[job.form] = j.free[job.form] || job.Free
 			for _, form := range job.forms {
 				j.jobForms[form] = true
 			}

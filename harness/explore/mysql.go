@@ -106,7 +106,7 @@ func (g *mysqlGate) Decide(ctx context.Context, s *mysqlwire.Step) wire.Action {
 	if !counts {
 		return wire.Action{}
 	}
-	if r := g.stage.current.Load(); r != nil && g.owner != Unowned && isStatementBatch(step.Form, g.stage.routines) {
+	if r := g.stage.current.Load(); r != nil && g.owner() != Unowned && isStatementBatch(step.Form, g.stage.routines) {
 		r.mu.Lock()
 		r.note("a race inside this step was not explored, because MySQL runs several statements for it; `idemstorm run race` tests it: " + schedule.OneLine(step.SQL))
 		r.mu.Unlock()
@@ -129,7 +129,7 @@ func (g *mysqlGate) Ended(s *mysqlwire.Step, outcome mysqlwire.Outcome) {
 	ofJob := g.stage.jobs.left(s, func() ending {
 		return ending{
 			rows: outcome.Rows > 0 || outcome.Affected > 0, changed: outcome.Affected > 0, failed: outcome.Code != 0 || !reached(outcome.End),
-			open: outcome.InTx && survives(outcome.End), reverted: abortForm.MatchString(s.SQL) || outcome.InTx,
+			open: outcome.InTx && survives(outcome.End), reverted: abortForm.MatchString(s.SQL) || outcome.InTx || !survives(outcome.End) && s.InTx && !commitForm.MatchString(s.SQL),
 		}
 	})
 	r := g.stage.current.Load()

@@ -2,6 +2,7 @@ package explore
 
 import (
 	"context"
+	"sync/atomic"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/schedule"
@@ -15,7 +16,7 @@ type Process struct {
 	stage *Stage
 	name  string
 	kind  string // processes of one kind run the same program
-	owner int
+	owner atomic.Int64
 
 	// The stage's jobs.mu guards the following.
 	cycle *cycle                    // the last one; nil before the first
@@ -25,7 +26,8 @@ type Process struct {
 
 // Process adds a process. owner is the actor that sends requests to it, from 0, or Shared, or Unowned.
 func (s *Stage) Process(name, kind string, owner int) *Process {
-	p := &Process{stage: s, name: name, kind: kind, owner: owner, conns: map[connection]*ownership{}}
+	p := &Process{stage: s, name: name, kind: kind, conns: map[connection]*ownership{}}
+	p.SetOwner(owner)
 	s.sharing = s.sharing || owner == Shared
 	s.jobs.mu.Lock()
 	defer s.jobs.mu.Unlock()
@@ -33,12 +35,17 @@ func (s *Stage) Process(name, kind string, owner int) *Process {
 	return p
 }
 
+// SetOwner gives the process to another actor, between two schedules.
+func (p *Process) SetOwner(owner int) { p.owner.Store(int64(owner)) }
+
+func (p *Process) ownedBy() int { return int(p.owner.Load()) }
+
 // Name is how reports name the process.
 func (p *Process) Name() string { return p.name }
 
 func (p *Process) gate() gate {
 	p.stage.gates++
-	return gate{stage: p.stage, process: p, number: p.stage.gates, owner: p.owner}
+	return gate{stage: p.stage, process: p, number: p.stage.gates}
 }
 
 // sighting is a step of any store, as far as it matters for telling jobs from requests.
@@ -51,6 +58,7 @@ type sighting struct {
 	begins  bool // a transaction
 	inTx    bool
 	writes  bool
+	queues  bool // other steps of its process may wait behind it, since clients of Redis share one connection
 }
 
 // ending is how such a step ended.
@@ -80,7 +88,7 @@ type passage struct {
 }
 
 // ignores reports whether nobody needs to know what passes this gate.
-func (g *gate) ignores() bool { return g.owner == Unowned && !g.stage.jobs.active.Load() }
+func (g *gate) ignores() bool { return g.owner() == Unowned && !g.stage.jobs.active.Load() }
 
 // admit finds out who has sent a step, and keeps a job waiting while jobs are paused. It returns the gate through which
 // a schedule gets the step, or nil if the step has no place in one.
@@ -100,7 +108,7 @@ func (g *gate) admit(ctx context.Context, describe func() sighting) *gate {
 	j.mu.Lock()
 	through, unordered := j.route(g, s, owner), j.isUnordered(s, owner) && !passes
 	j.mu.Unlock()
-	if r := g.stage.current.Load(); r != nil && unordered && g.owner != Unowned {
+	if r := g.stage.current.Load(); r != nil && unordered && g.owner() != Unowned {
 		r.noteWhileHolding("the server also sends this without a request, so it was not ordered: " + schedule.OneLine(s.text))
 	}
 	return through
@@ -123,10 +131,14 @@ func (j *jobs) assign(p *Process, s sighting, passes bool) (*ownership, *parked)
 	o.known = true
 	c, entry := p.cycle, j.byEntry(p, s.form) != nil
 	watched := c != nil && c.watched
+	if watched && j.finding && c.job.queues && !c.worked && !j.followed[c.entry] && j.idleForms[c.entry] {
+		watched = false // that cycle is one command, and this step has waited behind it
+	}
 	switch {
-	case j.recording, passes && !j.finding:
+	case j.recording, j.free[s.form], passes && (!j.finding || s.queues && !j.followed[s.form]):
 	case !j.ordered:
 		o.request = !j.idleForms[s.form]
+	case j.finding && entry && watched && c.worked && s.queues && j.idleForms[s.form] && s.form != c.entry:
 	case entry && j.paused, j.paused && !watched && j.parksAll(p):
 		return o, j.addParked(p, s, o)
 	case entry && !watched:
@@ -147,8 +159,9 @@ func (j *jobs) route(g *gate, s sighting, o *ownership) *gate {
 	through := *g
 	switch {
 	case o.cycle != nil && o.cycle.actor >= 0:
-		through.owner = o.cycle.actor
-	case g.owner == Unowned, o.known && !o.request:
+		actor := o.cycle.actor
+		through.job = &actor
+	case g.owner() == Unowned, o.known && !o.request:
 		return nil
 	case !o.known: // the next step shows whose transaction it is
 		through.unheld = j.transactions && (s.begins || s.inTx)

@@ -336,6 +336,7 @@ func (g *redisGate) describe(ctx context.Context, c *rediswire.Command, watched 
 	}
 	out.step.Kind, out.step.Store, out.step.SQL, out.step.Form = schedule.Statement, schedule.Redis, strings.Join(texts, "; "), strings.Join(forms, " ")
 	g.stage.learn(touched, "")
+	g.stage.learnCommand(form, touched)
 	out.step.Footprint = g.stage.sharedPart(touched)
 	return out, touched, counts
 }
@@ -395,7 +396,10 @@ func (r *scheduleRun) holdCommand(g *gate, c *rediswire.Command, h *heldStep, to
 
 // Ended tells the schedule how a command ended.
 func (g *redisGate) Ended(c *rediswire.Command, outcome rediswire.Outcome) {
-	ofJob := g.stage.jobs.left(c, func() ending { return ending{failed: outcome.Error != "" || !reached(outcome.End)} })
+	ofJob := g.stage.jobs.left(c, func() ending {
+		empty := slices.Contains([]string{"(nil)", "(integer) 0", "(0 elements)"}, outcome.Reply)
+		return ending{rows: !empty, failed: outcome.Error != "" || !reached(outcome.End)}
+	})
 	r := g.stage.current.Load()
 	if r == nil {
 		if g.stage.slow.Load() {

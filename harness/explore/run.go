@@ -29,7 +29,8 @@ type scheduleRun struct {
 	open     bool       // every step passes unheld
 	kept     bool       // a late step will end the schedule
 	actors   []*actorState
-	steps    map[any]*heldStep // those that have not ended, by what the proxy has received
+	steps    map[any]*heldStep   // those that have not ended, by what the proxy has received
+	unheld   map[any]*actorState // the same for those that pass; see hurried
 	sessions map[connection]*session
 	turn     int             // the actor whose step was released last
 	events   Moment          // what has happened since the last moment
@@ -49,6 +50,7 @@ type actorState struct {
 	sent    []*heldStep   // with the database
 	resume  chan struct{} // close it to pass on the end of an answer that is kept back; nil if none is
 	conns   []connection  // connections used, in that order
+	unheld  int           // with the database, see hurried
 	started bool
 	steps   int                  // how many steps were held so far
 	play    *Play                // set when the actor has its answer
@@ -64,7 +66,7 @@ type actorState struct {
 
 // runs tells whether a started actor may do anything at any time: it has no step that is held or with the database, and no answer is kept back.
 func (a *actorState) runs() bool {
-	return a.asks || len(a.held) == 0 && len(a.sent) == 0 && a.resume == nil
+	return a.asks || a.unheld > 0 || len(a.held) == 0 && len(a.sent) == 0 && a.resume == nil
 }
 
 // heldStep is a step that the schedule holds, or has released.
@@ -239,6 +241,9 @@ func (r *scheduleRun) hold(g *gate, h *heldStep) *heldStep {
 		r.note("this statement belongs to none of the requests, so it was not ordered: " + h.step.SQL)
 		return nil
 	}
+	if r.letsPass(actor, h) {
+		return nil
+	}
 	a := r.actors[actor]
 	again := !h.step.Writes && a.last == h.step.SQL
 	if again && (h.step.Store == schedule.HTTP || h.step.Store == schedule.Memory) { // it asks until another one is done, however often that is
@@ -269,8 +274,8 @@ func (r *scheduleRun) hold(g *gate, h *heldStep) *heldStep {
 // since the others are held, wait for the database, or are done. If several could have sent the step, the one that has a transaction open on the
 // connection, or used it last, is taken; otherwise the first is, with a note.
 func (r *scheduleRun) sender(g *gate, w connection) (actor int, ok bool) {
-	if g.owner != Shared {
-		return g.owner, g.owner < len(r.actors)
+	if g.owner() != Shared {
+		return g.owner(), g.owner() < len(r.actors)
 	}
 	s := r.session(w)
 	if s.inTx && s.actor >= 0 {
@@ -334,6 +339,7 @@ func (r *scheduleRun) ended(w connection, step *pgwire.Step, outcome pgwire.Outc
 	}
 	h := r.steps[step]
 	if h == nil {
+		r.passed(step)
 		return nil
 	}
 	if outcome.TxStatus == 'I' && (h.step.Kind == schedule.Commit || h.step.Writes || step.TxStatus != 'I') {

@@ -17,6 +17,8 @@ type Scenario struct {
 	Judge func(ctx context.Context, c Case, plays []Play) (schedule.Outcome, error)
 	// Saved tells whether the rows of the work are there, for requests that are answered before their transactions end; nil if they may come later.
 	Saved func(ctx context.Context, c Case) bool
+
+	hurried bool // see there
 }
 
 // Case is what one schedule acts on.

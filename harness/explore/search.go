@@ -297,7 +297,9 @@ func (s *search) shorten(ctx context.Context) {
 	o.Preemptions = best.Preemptions() - 1
 	// The same rule can be broken only once in one database if the rows that show it stay.
 	again := slices.IndexFunc(best.Outcome.Violated, func(v schedule.Violation) bool { return !v.Lasting })
-	if s.strategy.bound() == schedule.Unbounded && o.Preemptions >= 0 && again >= 0 {
+	if best.walk != nil && again >= 0 {
+		best = s.shrink(ctx, best, best.Outcome.Violated[again].Invariant)
+	} else if s.strategy.bound() == schedule.Unbounded && o.Preemptions >= 0 && again >= 0 {
 		b := newBounded(o)
 		until := time.Now().Add(s.opts.Time)
 		for range shortenSchedules {

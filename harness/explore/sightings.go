@@ -25,14 +25,20 @@ func (g *gate) statementSighting(step *pgwire.Step) sighting {
 
 func statementEnding(step *pgwire.Step, o pgwire.Outcome) ending {
 	e := ending{rows: o.Rows > 0, failed: o.Code != "" || !reached(o.End), open: o.TxStatus != 'I' && survives(o.End)}
+	if o.End == wire.InFlight { // the database has got it
+		commits := step.Kind == pgwire.Sync || commitForm.MatchString(step.SQL()) || step.Kind == pgwire.Query && step.TxStatus == 'I'
+		return ending{rows: true, reverted: !commits}
+	}
 	e.changed = slices.ContainsFunc(o.Tags, func(tag string) bool { return o.Rows > 0 && changes(tag, step.SQL()) })
 	e.nothing = o.Rows == 0 && !strings.Contains(strings.ToLower(step.SQL()), "with") && len(o.Tags) == 1 && strings.HasSuffix(o.Tags[0], " 0")
 	e.reverted = slices.Contains(o.Tags, "ROLLBACK") || !survives(o.End) && o.TxStatus != 'I'
 	return e
 }
 
-// reached reports whether the store has carried a step out, for certain.
-func reached(end wire.End) bool { return end == wire.Answered || end == wire.Withheld }
+// reached reports whether the store has carried a step out.
+func reached(end wire.End) bool {
+	return end == wire.Answered || end == wire.Withheld || end == wire.InFlight
+}
 
 // survives reports whether the connection of a step stays open.
 func survives(end wire.End) bool { return end == wire.Answered || end == wire.Injected }
@@ -40,7 +46,7 @@ func survives(end wire.End) bool { return end == wire.Answered || end == wire.In
 // otherSighting describes a step to another store. form tells it from the other steps to that store.
 func otherSighting(h *heldStep, form string) sighting {
 	return sighting{
-		raw: h.raw, conn: h.conn, form: string(h.step.Store) + " " + form, text: h.step.SQL, writes: h.step.Writes,
+		raw: h.raw, conn: h.conn, form: string(h.step.Store) + " " + form, text: h.step.SQL, writes: h.step.Writes, queues: h.step.Store == schedule.Redis,
 		neutral: h.step.Store == schedule.MySQL && controlsTransaction(form) && !strings.Contains(form, ";"),
 	}
 }
@@ -53,11 +59,43 @@ func redisForm(command string) string {
 	return strings.TrimSuffix(strings.ToUpper(name), "SHA") + " " + httpwire.Form(keys, func(int) string { return "?" })
 }
 
+// learnCommand notes which keys a command to Redis touches, whatever the ids in them are.
+func (s *Stage) learnCommand(form string, touched schedule.Footprint) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	form = string(schedule.Redis) + " " + redisForm(form)
+	for _, use := range touched.Uses {
+		use.Rows = httpwire.Form(use.Rows, func(int) string { return "?" })
+		if f := (schedule.Footprint{Uses: []schedule.Use{use}}); !s.touches[form].Includes(f) && len(s.touches) < mostForms {
+			s.touches[form] = s.touches[form].Union(f)
+		}
+	}
+}
+
+// mostForms bounds the forms that are kept: a key may have a random part that looks like a word.
+const mostForms = 10_000
+
+// noteTimeout notes a statement that may limit how long statements wait for locks.
+func (s *Stage) noteTimeout(text string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.limiting = schedule.AddNew(s.limiting, statement.Form(text))
+	s.timeouts.Store(true)
+}
+
+// forgetTimeoutsOf forgets such statements if only the idle service sends them.
+func (s *Stage) forgetTimeoutsOf(idle map[string]bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.limiting = slices.DeleteFunc(s.limiting, func(form string) bool { return idle[form] })
+	s.timeouts.Store(len(s.limiting) > 0)
+}
+
 // waitsForWork reports whether a command that waits in Redis is one with which a job waits for work.
 func (g *gate) waitsForWork(form string) (waits bool) {
 	j := &g.stage.jobs
 	j.locked(func() {
-		if j.recording || g.owner == Unowned || j.finding && (g.process != j.probed || j.answered) {
+		if j.recording || g.owner() == Unowned || j.finding && (g.process != j.probed || j.answered) {
 			j.blocking[form] = true
 		}
 		waits = j.blocking[form]

@@ -75,16 +75,17 @@ type Stage struct {
 	last     atomic.Int64  // when the last step ended meanwhile, in Unix nanoseconds
 	after    time.Duration // how long servers send statements after their answers; 0 if they send none
 
-	mu      sync.Mutex                    // guards the following
-	unread  []*pgwire.Step                // sent before the schedules; reading them would delay their requests
-	seen    schedule.Footprint            // what all requests together touch, as far as it is known
-	touches map[string]schedule.Footprint // the same by the form of a statement, with the end of its transaction
-	opaque  []string                      // statements that may touch anything
-	upserts []string                      // see Upserts
-	written []expiryKey                   // the last keys with a time to live that were written in memcached
-	noPolls []string                      // commands that requests repeat without waiting for others
-	learned bool                          // seen has grown since the last moment
-	reread  bool                          // see readTables
+	mu       sync.Mutex                    // guards the following
+	unread   []*pgwire.Step                // sent before the schedules; reading them would delay their requests
+	seen     schedule.Footprint            // what all requests together touch, as far as it is known
+	touches  map[string]schedule.Footprint // the same by the form of a statement, with the end of its transaction
+	limiting []string                      // forms of statements that set timeouts
+	opaque   []string                      // statements that may touch anything
+	upserts  []string                      // see Upserts
+	written  []expiryKey                   // the last keys with a time to live that were written in memcached
+	noPolls  []string                      // commands that requests repeat without waiting for others
+	learned  bool                          // seen has grown since the last moment
+	reread   bool                          // see readTables
 }
 
 // NewStage connects to the database, whose tables must be there already. The caller must Close it.
@@ -174,7 +175,7 @@ type gate struct {
 	stage   *Stage
 	process *Process
 	number  int
-	owner   int
+	job     *int // the actor, for a step of a job in a schedule
 	unheld  bool // a schedule takes note of the step, and lets it pass
 }
 
@@ -182,6 +183,14 @@ type gate struct {
 type connection struct {
 	gate int
 	conn uint64
+}
+
+// owner is the actor that sends the steps, or Shared, or Unowned.
+func (g *gate) owner() int {
+	if g.job != nil {
+		return *g.job
+	}
+	return g.process.ownedBy()
 }
 
 func (g *gate) connection(step *pgwire.Step) connection { return connection{g.number, step.Conn.ID} }
@@ -197,7 +206,7 @@ func (g *gate) Decide(ctx context.Context, step *pgwire.Step) wire.Action {
 		return wire.Action{}
 	}
 	if text := step.SQL(); strings.Contains(text, "_timeout") || strings.Contains(text, "_TIMEOUT") {
-		g.stage.timeouts.Store(true)
+		g.stage.noteTimeout(text)
 	}
 	r := g.stage.current.Load()
 	if r == nil {
@@ -249,7 +258,7 @@ func (g *gate) Ended(step *pgwire.Step, outcome pgwire.Outcome) {
 
 // noteEnd notes when a step of a request has ended, while late ones are looked for.
 func (g *gate) noteEnd(ofJob bool) {
-	if g.stage.slow.Load() && !ofJob && g.owner != Unowned {
+	if g.stage.slow.Load() && !ofJob && g.owner() != Unowned {
 		g.stage.last.Store(time.Now().UnixNano())
 	}
 }
@@ -322,7 +331,7 @@ func (s *Stage) begin(ctx context.Context, scenario Scenario) (*scheduleRun, err
 	c.Number, c.Began = s.number, time.Now()
 	r := &scheduleRun{
 		stage: s, scenario: scenario, c: c, changed: make(chan struct{}, 1),
-		steps: map[any]*heldStep{}, sessions: map[connection]*session{},
+		steps: map[any]*heldStep{}, unheld: map[any]*actorState{}, sessions: map[connection]*session{},
 	}
 	for range scenario.Actors {
 		r.actors = append(r.actors, &actorState{})

@@ -125,9 +125,13 @@ async function sendReceipts() {
 const every = (ms, job) => setTimeout(() => job().catch(console.error).finally(() => every(ms, job)), ms - (Date.now() % ms));
 if (process.env.JOB_EVERY_MS) every(Number(process.env.JOB_EVERY_MS), sendReceipts);
 
-createServer(async (req, res) => {
+const server = createServer(async (req, res) => {
   const url = new URL(req.url, 'http://shop');
   const route = routes[`${req.method} ${url.pathname}`] ?? (() => [404]);
   const [status, body, headers] = await buffer(req).then((sent) => route(req, sent, url.searchParams)).catch((e) => [500, e.message]);
   res.writeHead(status, headers).end(body);
-}).listen(PORT, '127.0.0.1');
+});
+
+// `node server.js send-receipts` is the job as a command for cron.
+if (process.argv[2] === 'send-receipts') sendReceipts().catch(console.error).finally(() => db.end());
+else server.listen(PORT, '127.0.0.1');

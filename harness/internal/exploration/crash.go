@@ -79,15 +79,17 @@ func (x *Exploration) Crash(ctx context.Context, o CrashOptions) (schedule.Crash
 	}
 	x.suspects = nil
 	var first setupRequests
-	request := func(name string, client *explore.Client) explore.Actor {
-		return explore.Actor{Name: name, Act: func(ctx context.Context, c explore.Case) explore.Play { return x.send(ctx, client, c, target.Usual) }}
+	request := func(name string, n int) explore.Actor {
+		return explore.Actor{Name: name, Act: func(ctx context.Context, c explore.Case) explore.Play {
+			return x.send(ctx, x.client(n), c, target.Usual)
+		}}
 	}
 	saved := x.savedAtOnce()
 	if x.judge.Late > 0 || len(x.bed.Companions) > 0 || x.stage.FollowsWork() { // a job may do the work a moment later
 		saved = nil
 	}
 	scenario := explore.Scenario{
-		Name: x.bed.Target.Name + ", crash points", Actors: []explore.Actor{request("request 1", x.client(0))},
+		Name: x.bed.Target.Name + ", crash points", Actors: []explore.Actor{request("request 1", 0)},
 		Fresh: func(ctx context.Context) (explore.Case, error) {
 			if err := x.makeReady(ctx); err != nil {
 				return explore.Case{}, err
@@ -107,7 +109,7 @@ func (x *Exploration) Crash(ctx context.Context, o CrashOptions) (schedule.Crash
 	}
 	if o.Cross {
 		scenario.Name += ", beside a duplicate"
-		scenario.Actors = append(scenario.Actors, request("request 2", x.client(1)))
+		scenario.Actors = append(scenario.Actors, request("request 2", 1))
 	}
 	var stuck atomic.Bool // a key had no final answer in time: the verdict is known, so the other keys get less time
 	result, err := x.crashAll(ctx, o, scenario, explore.CrashPlan{
@@ -117,6 +119,10 @@ func (x *Exploration) Crash(ctx context.Context, o CrashOptions) (schedule.Crash
 		Judge: func(ctx context.Context, c explore.Case, plays []explore.Play, beside explore.SideEffects) (schedule.Outcome, error) {
 			beside.Plays = first.get(c.Key)
 			outcome, err := x.judgePoint(ctx, c, plays, beside)
+			if x.spareInUse && (len(outcome.Violated) > 0 || errors.Is(err, explore.ErrRepeat)) {
+				x.suspects = nil
+				return outcome, cmp.Or(x.giveUpSpare(), explore.ErrRepeat)
+			}
 			if outcome.Breaks("recovers") {
 				stuck.Store(true)
 			}
@@ -136,7 +142,7 @@ func (x *Exploration) Crash(ctx context.Context, o CrashOptions) (schedule.Crash
 			return play
 		},
 		Settle: func(ctx context.Context, c explore.Case, plays []explore.Play) []explore.Play {
-			if stuck.Load() {
+			if plays = x.awaitSpareFor(ctx, c, plays); stuck.Load() {
 				return x.askUntilFinal(ctx, c, plays, longEnough)
 			}
 			return x.awaitClaim(ctx, c, plays)
@@ -226,7 +232,7 @@ func (x *Exploration) faults(names []string) (out []explore.Fault, err error) {
 		},
 		explore.Fault{
 			Name: killPostgres, Story: "PostgreSQL is killed before it has received the statement",
-			Strike: func(context.Context) error { return x.bed.Database.Cluster.Kill() },
+			Strike: func(context.Context) error { return errors.Join(x.awaitSpare(), x.bed.Database.Cluster.Kill()) },
 			Heal: func(ctx context.Context) error {
 				x.observer.NoteDatabaseCrash()
 				x.stage.DropConnection(ctx)
@@ -286,6 +292,9 @@ func (x *Exploration) restartExited(ctx context.Context) error {
 		processes = slices.Concat(processes, x.bed.Companions)
 	}
 	for _, replica := range processes {
+		if x.isStarting(replica.Number) {
+			continue
+		}
 		restarted, err := replica.RestartExited(ctx)
 		if err != nil {
 			return fmt.Errorf("start %s again, which had ended by itself: %w", replica.Name(), err)
@@ -311,7 +320,7 @@ func (x *Exploration) warmStruck(ctx context.Context) error {
 	if x.stage.FollowsWork() { // more work would hide that of the key
 		return x.restartExited(ctx)
 	}
-	return x.warmClients(ctx, x.clients[:1])
+	return x.warmClients(ctx, []*explore.Client{x.client(0)})
 }
 
 func (x *Exploration) warmClients(ctx context.Context, clients []*explore.Client) (err error) {

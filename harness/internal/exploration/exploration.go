@@ -141,6 +141,7 @@ type Exploration struct {
 	closeJournal func() error // nil unless this exploration has begun it
 	comparison
 	background
+	spare
 
 	snapshot    savedRows // with which each schedule begins, and
 	redis       *redisRows
@@ -413,7 +414,7 @@ func (x *Exploration) client(n int) *explore.Client {
 	if x.opts.OneProcess {
 		return x.clients[0]
 	}
-	return x.clients[n]
+	return x.clients[n+x.serving]
 }
 
 // retryClient is the client that repeats requests after a schedule. It has a server process of its own unless there is only one.

@@ -20,7 +20,9 @@ func (x *Exploration) crashAll(ctx context.Context, o CrashOptions, s explore.Sc
 	if progress != nil {
 		plan.Progress = func(done, of int) { progress(before+done, before+of) }
 	}
+	x.spareAllowed = plan.OneByOne && !o.Cross && !x.opts.OneProcess && x.processes() > 2 && !x.stage.OrdersJobs()
 	result, err := x.stage.Crash(ctx, s, plan)
+	err = errors.Join(err, x.awaitSpare())
 	for _, job := range x.stage.Jobs() {
 		if err != nil || o.Replayed || o.Cross || !job.Works {
 			continue
@@ -80,7 +82,7 @@ func (x *Exploration) struck() (*target.Replica, *explore.Process) {
 			return process, p
 		}
 	}
-	return x.bed.Replicas[0], x.gated[1]
+	return x.bed.Replicas[x.serving], x.gated[x.serving+1]
 }
 
 func (x *Exploration) killStruck(context.Context) error {
@@ -96,8 +98,11 @@ func (x *Exploration) pauseStruck() error {
 
 func (x *Exploration) restartStruck(ctx context.Context) error {
 	process, gated := x.struck()
-	began := time.Now()
-	if err := process.Start(ctx); err != nil {
+	began, start := time.Now(), process.Start
+	if x.stage.ActingProcess() == nil {
+		start = x.restartServer
+	}
+	if err := start(ctx); err != nil {
 		return err
 	}
 	if slices.Contains(x.bed.Companions, process) { // nothing else says that it is ready

@@ -44,6 +44,10 @@ func (x *Exploration) meetings() (all []meeting, notChecked []string) {
 	}
 	var beside []meeting
 	for _, job := range x.stage.Jobs() {
+		if job.Free {
+			notChecked = append(notChecked, "the place in a schedule of this command, which does no work for requests: "+shortEntry(job))
+			continue
+		}
 		switch name := shortEntry(job); {
 		case !x.mayWork(job):
 		case job.Instances > 1:

@@ -18,9 +18,6 @@ import (
 	"github.com/idemstorm/idemstorm/scenarios"
 )
 
-// observedFor is how long the service gets no request, to see whether it sends statements of its own.
-const observedFor = 500 * time.Millisecond
-
 // predict says what run and explore are going to do with the target, so that nobody learns it after minutes.
 func (c *targetCheck) predict(ctx context.Context) error {
 	all, err := scenarios.General(c.Target)
@@ -84,15 +81,6 @@ func (c *targetCheck) predictExploration(ctx context.Context) error {
 		c.say(CheckNote{Unjudged, "explore will not run: " + err.Error()})
 		return nil
 	}
-	if err := service.Pause(ctx, c.Target.Effects()); err != nil { // what earlier requests have left to do
-		return err
-	}
-	quiet := time.Now()
-	if err := service.Pause(ctx, observedFor); err != nil {
-		return err
-	}
-	own := c.statements.Between(quiet, time.Now())
-
 	key, err := c.NewKey(ctx, c.Bed.Accounts.Users[0])
 	if err != nil {
 		return err
@@ -114,9 +102,6 @@ func (c *targetCheck) predictExploration(ctx context.Context) error {
 	case len(sent[1]) == 0:
 		open = append(open, "a duplicate is answered without an SQL statement, so Idemstorm cannot see what decides the answer")
 	}
-	if len(own) > 0 {
-		open = append(open, "the service sends statements of its own, such as "+shortStatement(own[0].SQL))
-	}
 	catalog, err := statement.OpenCatalog(ctx, c.Bed.Database.DSN)
 	if err != nil {
 		return err
@@ -130,12 +115,6 @@ func (c *targetCheck) predictExploration(ctx context.Context) error {
 	}
 	if calls := c.Bed.Ledger.Uncounted(); len(calls) > 0 {
 		open = append(open, "the target file does not say whether these calls may be repeated (add once under calls): "+strings.Join(calls, ", "))
-	}
-	if len(c.Target.Companions) > 0 {
-		open = append(open, "companions work beside the requests, and the order of their statements is not explored")
-	}
-	if c.Target.Effects() > 0 {
-		open = append(open, "the service acts after it has answered (effects_within)")
 	}
 	switch {
 	case len(open) > 0:

@@ -214,6 +214,11 @@ func (s *search) shrink(ctx context.Context, found Trace, invariant string) Trac
 		return breaks
 	}
 	shown := false
+	for at := 0; at < len(switches) && len(switches) > 2 && ctx.Err() == nil; at++ { // most races need one
+		if try(switches[at : at+1]) {
+			return found
+		}
+	}
 	for size := 2; size > 0; size-- { // a switch to a request and the one back go together
 		for at := len(switches) - size; at >= 0 && len(switches) > size && ctx.Err() == nil; at-- {
 			if fewer := slices.Delete(slices.Clone(switches), at, at+size); try(fewer) {

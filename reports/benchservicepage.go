@@ -83,9 +83,9 @@ type waterfall struct {
 
 // waterfallRow is one bar. Its places are percentages of the axis.
 type waterfallRow struct {
-	Text, Store, Class string
-	Start, P50, P99    string
-	X, Width           pixels
+	Text, Store, Class   string
+	Start, P50, P90, P99 string
+	X, Width             pixels
 }
 
 // waterfalls draws all kinds of requests to one scale.
@@ -107,7 +107,7 @@ func waterfalls(traces []bench.Trace) (out []waterfall) {
 		const thinnest = 0.4
 		width := max(thinnest, 100*float64(median(t))/float64(span))
 		return waterfallRow{
-			text, store, class, duration(start), percentileCell(t, 0.5), percentileCell(t, 0.99),
+			text, store, class, duration(start), percentileCell(t, 0.5), percentileCell(t, 0.9), percentileCell(t, 0.99),
 			pixels(min(100*float64(start)/float64(span), 100-width)), pixels(width),
 		}
 	}

@@ -38,6 +38,7 @@ type instance struct {
 	keyless  bool // it executes requests without a key
 
 	latency  time.Duration // median of first requests, one at a time
+	replay   time.Duration // the same of replays; 0 before any was traced
 	capacity float64       // first requests a second in a closed loop; 0 if it was not measured
 
 	setup     time.Duration // of the setup requests for one key

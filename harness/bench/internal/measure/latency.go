@@ -11,7 +11,9 @@ import (
 const (
 	openClients = 256     // bounds the requests in flight in an open loop
 	mostSamples = 400_000 // bounds the memory of one stage
-	p99Samples  = 420     // a p99 needs 368
+	leastCycles = 4       // enough for a median of first requests and of replays
+	p99Least    = 368     // samples that a p99 needs
+	p99Samples  = 420     // planned for one
 )
 
 // turn is a slot of one instance.
@@ -96,6 +98,11 @@ func (b *benchmark) measureLatency(ctx context.Context, within time.Duration) er
 			s.noteLateness(got.of(s.direct).late)
 		}
 	}
+	first, _ := b.subjects[0].Find(bench.FirstRequest)
+	if n := first.Summary.Count; n > 0 && n < p99Least && len(b.subjects) == 1 {
+		enough := scale(b.Time, p99Samples/float64(n)).Truncate(time.Minute) + time.Minute
+		b.subjects[0].note("There were too few first requests for a p99. At this rate, it takes --time %dm", enough/time.Minute)
+	}
 	return nil
 }
 
@@ -103,7 +110,7 @@ func (b *benchmark) measureLatency(ctx context.Context, within time.Duration) er
 func (b *benchmark) sendRounds(ctx context.Context, within time.Duration) (sentTogether, error) {
 	var plan timetable
 	cycles := 0
-	for ; cycles < 2 || plan.fits(within); cycles++ {
+	for ; cycles < leastCycles || plan.fits(within); cycles++ {
 		for _, t := range b.shuffled(b.latencyCycle(cycles)) {
 			t.round = cycles
 			plan.add(t, time.Duration(max(1, t.copies))*every(b.result.Service.Rate))

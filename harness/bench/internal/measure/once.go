@@ -169,8 +169,10 @@ func (in *instance) checkTotals(ctx context.Context, ops effect.Operations, repe
 			l.irregular = append(l.irregular, d.Place)
 			open = append(open, d.Place.String()+", which first requests alone change irregularly")
 		case slices.Contains(l.irregular, d.Place):
-		case d.Class == effect.Effect && d.More:
-			l.raise(verdict.Inconclusive, strings.TrimSuffix(d.Sentence, ".")+". Run idemstorm test, which can confirm it")
+		case d.More && (d.Class != effect.Ambiguous || d.Usual && !d.Steady):
+			l.raise(verdict.Inconclusive, fmt.Sprintf(
+				"%s changed by more than one execution for each key explains (expected: %s; seen: %s). Run idemstorm test, which can confirm it",
+				d.Place, d.Expected, d.Seen))
 		default:
 			open = append(open, d.Place.String()+", which changes in another way than by one execution for each key; see idemstorm target check")
 		}

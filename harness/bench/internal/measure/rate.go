@@ -134,7 +134,7 @@ func judgeStep(got sent, limit time.Duration) (step bench.RateStep, refusal stri
 }
 
 // fallsBehind reports whether the latency grows by more than a tenth of the time that passes, from the first third of a step to its last.
-// Less than a tenth of the limit is noise.
+// A growth below both a tenth of the limit and a tenth of a second is noise.
 func fallsBehind(samples []sample, limit time.Duration) bool {
 	done := slices.DeleteFunc(slices.Clone(samples), func(s sample) bool { return s.outcome != succeeded })
 	third := len(done) / 3
@@ -150,5 +150,5 @@ func fallsBehind(samples []sample, limit time.Duration) bool {
 	}
 	earlyDue, early := medians(done[:third])
 	lateDue, late := medians(done[len(done)-third:])
-	return 10*(late-early) > max(lateDue-earlyDue, limit)
+	return 10*(late-early) > max(lateDue-earlyDue, min(limit, time.Second))
 }

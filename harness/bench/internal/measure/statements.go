@@ -63,7 +63,12 @@ func (b *benchmark) measureStatements(ctx context.Context, within time.Duration)
 
 // alone is the time for a turn with a pause, which keeps what a service sends after its answer out of the next request.
 func (t turn) alone() time.Duration {
-	takes := scale(t.in.latency, 1.25+0.5*float64(t.copies)) + 500*time.Microsecond
+	const leastPause, mostPause = 500 * time.Microsecond, 50 * time.Millisecond
+	takes := t.in.latency
+	if t.kind == bench.ReplayRequest {
+		takes = cmp.Or(t.in.replay, min(takes, mostPause))
+	}
+	takes += leastPause + min(scale(takes, 0.25+0.5*float64(t.copies)), mostPause)
 	if t.in.limits.Rate > 0 {
 		takes = max(takes, time.Duration(max(1, t.copies))*every(t.in.limits.Rate))
 	}
@@ -123,7 +128,7 @@ func (b *benchmark) traceCycle(all []*tracing, n int) (turns []turn) {
 // attribute gives the recorded steps to their requests.
 func (t *tracing) attribute(samples []sample) {
 	steps := t.take()
-	var firsts []time.Duration
+	times := map[bench.RequestKind][]time.Duration{}
 	for len(samples) > 0 {
 		n := 1
 		for n < len(samples) && samples[n].group == samples[0].group {
@@ -139,11 +144,10 @@ func (t *tracing) attribute(samples []sample) {
 		first := slices.MinFunc(group, func(a, b sample) int { return a.sent.Compare(b.sent) })
 		last := slices.MaxFunc(group, func(a, b sample) int { return a.done.Compare(b.done) })
 		t.requests[first.kind] = append(t.requests[first.kind], trace.During(steps, first.sent, last.done))
-		if first.kind == bench.FirstRequest {
-			firsts = append(firsts, last.done.Sub(first.sent))
-		}
+		times[first.kind] = append(times[first.kind], last.done.Sub(first.sent))
 	}
-	t.traced.latency = cmp.Or(trace.Median(firsts), t.traced.latency)
+	t.traced.latency = cmp.Or(trace.Median(times[bench.FirstRequest]), t.traced.latency)
+	t.traced.replay = cmp.Or(trace.Median(times[bench.ReplayRequest]), t.traced.replay)
 }
 
 func (t *tracing) take() []trace.Step {

@@ -22,7 +22,7 @@ func around(d time.Duration) stats.Summary {
 	return set.Summary(stats.Series{})
 }
 
-func sampleLatency(kind bench.RequestKind, d time.Duration) bench.Latency {
+func latencyAround(kind bench.RequestKind, d time.Duration) bench.Latency {
 	l := bench.Latency{Kind: kind, Summary: around(d)}
 	for i := range time.Duration(8) {
 		typical := d * (150 + i) / 100
@@ -40,8 +40,8 @@ func sampleService(file string, claim time.Duration) bench.Measured {
 		Name: "shop", File: file, Claim: "the only statement that writes",
 		Once: bench.Once{Status: verdict.Held, Keys: 1200, By: []string{"the totals of all changes"}, NotChecked: []string{"changes in SQLite"}},
 		Latency: []bench.Latency{
-			sampleLatency(bench.FirstRequest, first), sampleLatency(bench.ReplayRequest, 2*ms),
-			sampleLatency(bench.KeylessRequest, 4*ms), sampleLatency(bench.ProxiedRequest, first+ms/2),
+			latencyAround(bench.FirstRequest, first), latencyAround(bench.ReplayRequest, 2*ms),
+			latencyAround(bench.KeylessRequest, 4*ms), latencyAround(bench.ProxiedRequest, first+ms/2),
 		},
 		Traces: []bench.Trace{{
 			Kind: bench.FirstRequest, Total: times(first), Outside: times(3 * ms), RoundTrips: 2, Commits: 1, Connections: 1,
@@ -54,7 +54,7 @@ func sampleService(file string, claim time.Duration) bench.Measured {
 			Duplicates: 4, Wait: times(2 * ms), Statements: []bench.WaitingStatement{{Text: insert, Claim: true, Alone: claim, Times: times(first), Share: 1}},
 		},
 		Storm: &bench.Storm{
-			Rate: 50, StormRate: 100, Burst: 16, Quiet: sampleLatency(bench.FirstRequest, first), During: sampleLatency(bench.FirstRequest, 3*first),
+			Rate: 50, StormRate: 100, Burst: 16, Quiet: latencyAround(bench.FirstRequest, first), During: latencyAround(bench.FirstRequest, 3*first),
 		},
 		Search: &bench.RateSearch{Limit: 50 * ms, Steps: []bench.RateStep{
 			{Rate: 100, Requests: 400, Times: times(first)},

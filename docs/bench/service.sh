@@ -2,10 +2,10 @@
 # Checks that bench claim --target tells the truth, on scratch copies of the framework examples. It fails if a bar is missed.
 #
 #   attribution  A trigger delays the claim of the Django and the Express example by 5 ms. That statement must get them, within 1 ms.
-#   gate         Express against itself may end with another exit code than 0 in 1 of 20 runs. A copy that computes for longer, so
-#                that its first requests take 20 % more, must end with exit code 4 in 9 of 10. The runs so far say how much longer that is.
+#   gate         Express against itself may end with another exit code than 0 in 1 of 20 runs. A copy that holds its answers back, so
+#                that its first requests take 20 % more, must end with exit code 4 in 9 of 10. The runs so far calibrate the delay.
 #
-# Usage: docs/bench/service.sh IDEMSTORM [attribution|gate]       TIME=2m RATE=50 REGRESSIONS=10
+# Usage: docs/bench/service.sh IDEMSTORM [attribution|gate]       TIME=2m RATE=40 REGRESSIONS=10
 set -euo pipefail
 idemstorm=$(realpath "$1") part=${2:-both} regressions=${REGRESSIONS:-10}
 cd "$(dirname "$0")/../.."
@@ -19,7 +19,7 @@ missed=0
 
 measure() { # TARGET BASELINE FLAG… -> exit code
 	rm -rf out
-	"$idemstorm" bench claim --target "$1/idemstorm.yaml" --baseline "$2/idemstorm.yaml" --rate "${RATE:-50}" --out out "${@:3}" >log 2>&1 && code=0 || code=$?
+	"$idemstorm" bench claim --target "$1/idemstorm.yaml" --baseline "$2/idemstorm.yaml" --rate "${RATE:-40}" --out out "${@:3}" >log 2>&1 && code=0 || code=$?
 	if [[ $code != [045] ]]; then cat log >&2 && exit 1; fi
 }
 
@@ -66,9 +66,11 @@ if [ "$part" != attribution ]; then
 		measure "$1" express --only latency --time "${TIME:-2m}"
 		echo "$1: exit $code; load $(cut -d' ' -f1 /proc/loadavg);$(sed -En '/against baseline/,$s/^(first request|replay) +/ \1 /p' log | tr -s ' ' | paste -sd';')"
 	}
-	planted=0.5 all_planted=0 all_changes=0 # milliseconds, and logarithms of ratios
+	planted=0.3 all_planted=0 all_changes=0 # shares of the handler's time, and logarithms of ratios
 	slower() {
-		sed "/^app.use(express.json())/a app.use((req, res, next) => { for (const end = performance.now() + $planted; performance.now() < end; ); next() })" \
+		# The delay is a share of the time so far, so that it stays 20 % when the load of the machine changes. Timers count whole milliseconds.
+		sed "/^app.use(express.json())/i app.use((req, res, next) => { const began = performance.now(), end = res.end.bind(res); res.end = (...all) => { \\
+			const ms = Math.floor($planted * (performance.now() - began) + Math.random()); ms ? setTimeout(end, ms, ...all) : end(...all) }; next() })" \
 			express/server.js >slower/server.js
 		gate slower
 		read -r all_planted all_changes planted < <(result "

@@ -5,13 +5,15 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/reports/internal/cause"
 )
 
 // Alert is one mistake of the server as a CI server shows it, beside a file of the repository.
 type Alert struct {
 	Invariant string
 	Text      string // what happened, how the mistake is usually made, and the command that shows it again
-	File      string // the target file, with slashes; "" for the bundled server
+	File      string // the place in the code, or else the target file, with slashes; "" for the bundled server
+	Line      int    // in File; 0 if it is not known
 	Accepted  bool   // the target file knows it, so it is only a warning
 }
 
@@ -38,12 +40,22 @@ func RunAlerts(runs ...verdict.Run) (alerts []Alert) {
 
 // ExplorationAlerts are the invariants that an order of the statements breaks.
 func ExplorationAlerts(target string, result schedule.Result) []Alert {
-	return leadAlerts(target, explorationLead(escapeResult(result)), result.Command)
+	result = escapeResult(result)
+	alerts := leadAlerts(target, explorationLead(result), result.Command)
+	if len(alerts) > 0 && result.Schedule != nil {
+		alerts[0] = alerts[0].at(cause.OfSchedule(result.Schedule).Places)
+	}
+	return alerts
 }
 
 // CrashAlerts are the invariants that a failure at a statement breaks.
 func CrashAlerts(target string, result schedule.CrashResult) []Alert {
-	return leadAlerts(target, crashLead(escapeResult(result)), result.Command)
+	result = escapeResult(result)
+	alerts := leadAlerts(target, crashLead(result), result.Command)
+	if findings := crashFindings(result); len(alerts) > 0 && len(findings) > 0 {
+		alerts[0] = alerts[0].at(findings[0].Places)
+	}
+	return alerts
 }
 
 func leadAlerts(target string, l lead, command string) (alerts []Alert) {

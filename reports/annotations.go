@@ -16,7 +16,7 @@ func WriteAnnotations(w io.Writer, alerts []Alert) error {
 	for _, a := range alerts {
 		at := ""
 		if a.File != "" {
-			at = "file=" + annotationValue.Replace(a.File) + ",line=1,"
+			at = fmt.Sprintf("file=%s,line=%d,", annotationValue.Replace(a.File), max(a.Line, 1))
 		}
 		if _, err := fmt.Fprintf(w, "::%s %stitle=Idemstorm%%3A %s::%s\n", a.level(), at, annotationValue.Replace(a.Invariant), annotationText.Replace(a.Text)); err != nil {
 			return fmt.Errorf("write annotations: %w", err)

@@ -86,12 +86,10 @@ func (c Combined) view() combinedView {
 	for _, group := range notJudged(runs...) {
 		v.Coverage = append(v.Coverage, "Not checked: "+group.String())
 	}
+	v.Reasons = doubts(v.Rows)
 	failed := len(v.Findings) > 0 && v.Findings[0].Accepted == ""
 	open := !slices.ContainsFunc(v.Rows, func(r stageRow) bool { return r.HasReport() || r.Varied != nil && r.Varied.Counted > 0 })
 	for _, row := range v.Rows {
-		for _, why := range row.Reasons {
-			v.Reasons = append(v.Reasons, row.Name+": "+why)
-		}
 		if row.NotRun != "" && !(row.LeftOut && failed) {
 			v.NotRun = addLeftOut(v.NotRun, row.Name, row.NotRun)
 		}
@@ -104,7 +102,7 @@ func (c Combined) view() combinedView {
 	case failed:
 		v.Exit, v.Title = verdict.ExitViolated, v.Findings[0].Title
 	case open:
-		v.Exit, v.Title = verdict.ExitInconclusive, "Not every stage could finish"
+		v.Exit, v.Title = verdict.ExitInconclusive, v.whyOpen()
 	case len(v.Findings) > 0:
 		v.Title = "No violation found, except for " + countOf(len(v.Findings), "accepted finding", "accepted findings")
 	default:
@@ -112,6 +110,42 @@ func (c Combined) view() combinedView {
 	}
 	v.Word, v.Glyph, v.MoreTime = exitWords[v.Exit], exitGlyphs[v.Exit], v.moreTime()
 	return v
+}
+
+// doubts lists each reason of the stages once. Reasons are the same if their last sentence is, which says what to do.
+func doubts(rows []stageRow) (lines []string) {
+	var endings, texts []string
+	var stages [][]string
+	for _, row := range rows {
+		for _, why := range row.Reasons {
+			ending := why[strings.LastIndex(why, ". ")+1:]
+			at := slices.Index(endings, ending)
+			if at < 0 {
+				at, endings, texts, stages = len(endings), append(endings, ending), append(texts, why), append(stages, nil)
+			}
+			stages[at] = schedule.AddNew(stages[at], row.Name)
+		}
+	}
+	for i, why := range texts {
+		lines = append(lines, strings.Join(stages[i], ", ")+": "+why)
+	}
+	return lines
+}
+
+func (v combinedView) outOfTime() bool {
+	return slices.ContainsFunc(v.Rows, func(r stageRow) bool { return r.OutOfTime })
+}
+
+// whyOpen is the title of an inconclusive test. With one doubt, it is what that asks for.
+func (v combinedView) whyOpen() string {
+	switch {
+	case len(v.Reasons) == 0, v.outOfTime():
+		return "Not every stage could finish"
+	case len(v.Reasons) == 1 && strings.Contains(v.Reasons[0], ". "):
+		_, next, _ := strings.Cut(v.Reasons[0], ". ")
+		return "No violation found, but one doubt remains. " + cut(next, 200)
+	}
+	return "No violation found, but " + countOf(len(v.Reasons), "doubt remains", "doubts remain")
 }
 
 // addFinding joins findings of scenarios that say the same. A race and a crash point stay apart.
@@ -207,7 +241,7 @@ func (v combinedView) moreTime() string {
 		}
 	}
 	switch {
-	case v.Exit == verdict.ExitViolated: // the finding comes first
+	case v.Exit == verdict.ExitViolated && !v.outOfTime(): // it would push the finding away
 		return ""
 	case len(more) == 0:
 		return "More time would add nothing."

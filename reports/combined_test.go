@@ -72,14 +72,42 @@ func TestACombinedSummaryFitsOneScreen(t *testing.T) {
 
 func TestACombinedPageBeginsWithTheFindingAtEveryWidth(t *testing.T) {
 	dir, b := t.TempDir(), startBrowser(t)
-	if err := sampleCombined().Save(dir); err != nil {
+	c := sampleCombined()
+	c.Stages[0] = recordedStage(t, "wallet-check-then-insert")
+	c.Stages = append(c.Stages, recordedStage(t, "shop-key-expires-too-soon"))
+	if err := c.Save(dir); err != nil {
 		t.Fatal(err)
 	}
 	for _, w := range looks() {
+		unhindered(t, b, axeSource(t), filepath.Join(dir, HTMLFile), w)
 		l := ask[layout](t, b, filepath.Join(dir, HTMLFile), w, measure)
 		b.keep(t, "combined-"+w.name)
 		if l.Overflow > 0 || !l.Styled || l.Charts != 1 || l.Nameless > 0 || !strings.Contains(l.FirstLines, "2 executions") {
 			t.Errorf("%s: %+v", w.name, l)
 		}
+	}
+}
+
+func TestOneDoubtOfSeveralStagesIsSaidOnce(t *testing.T) {
+	doubt := func(name, amount string) Stage {
+		return Stage{Name: name, Open: []string{"visits.n changed by " + amount + ". If it only counts, write not_compared: [visits.n]"}}
+	}
+	var b strings.Builder
+	err := Combined{Stages: []Stage{doubt("explore", "2"), doubt("race", "384")}}.WriteSummary(&b, Terminal{}, HTMLFile)
+	if got := b.String(); err != nil || strings.Count(got, "visits.n changed") != 1 || !strings.Contains(got, "remains. If it only counts") {
+		t.Errorf("%v:\n%s", err, got)
+	}
+}
+
+func TestTwoFaultsThatFailTheSameChecksAreTwoFindings(t *testing.T) {
+	split, charged := recordedStage(t, "shop-answer-saved-after-commit"), recordedStage(t, "shop-new-charge-for-each-attempt")
+	r := split.Crashes
+	for _, p := range charged.Crashes.Points {
+		p.Step = min(p.Step, 6) // after the call, and before the commit
+		r.Points = append(r.Points, p, p)
+	}
+	findings := Combined{Stages: []Stage{split}}.view().Findings
+	if len(findings) != 2 || findings[0].Failed() != findings[1].Failed() {
+		t.Errorf("%+v", findings)
 	}
 }

@@ -6,8 +6,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/reports/internal/cause"
 )
 
 // stageFinding is one fault of the service, whichever stage has found it.
@@ -18,7 +20,10 @@ type stageFinding struct {
 	Expected, Found string
 	Fault           string // that struck, and where
 	Cause           string
-	OfScenario      bool // no steps were seen, so Cause is only the usual one
+	Places          []cause.Place // in the code
+	OfScenario      bool
+	Usual           bool   // the facts do not prove Cause
+	mistake         string // tells apart the faults that fail the same checks
 	Reproduce       string
 	Accepted        string // the reason
 	Schedule        *scheduleView
@@ -31,7 +36,7 @@ func (f stageFinding) sameAs(g stageFinding) bool {
 
 // CauseLabel tells facts from experience.
 func (f stageFinding) CauseLabel() string {
-	if f.OfScenario {
+	if f.Usual {
 		return "Usual cause"
 	}
 	return "Cause"
@@ -48,56 +53,106 @@ func outcomeFinding(o schedule.Outcome, command string) stageFinding {
 	for _, v := range o.Violated {
 		f.Checks = schedule.AddNew(f.Checks, v.Invariant)
 	}
-	if worst.Invariant == "at-most-once" && o.Executions > 1 {
+	f.Expected, f.Found, f.mistake = worst.Expected, worst.Seen, worst.Call
+	switch {
+	case f.Expected != "":
+	case worst.Invariant == "at-most-once" && o.Executions > 1:
 		f.Expected, f.Found = "at most 1 execution", countOf(o.Executions, "execution", "executions")
+	default:
+		f.Expected, f.Found = plainExpectations[worst.Invariant][0], plainExpectations[worst.Invariant][1]
 	}
 	return f
 }
 
-// addOutcome adds a finding for an outcome that fails a check which no finding has yet.
+// plainExpectations say what was expected and found, for violations that have no figures.
+var plainExpectations = map[string][2]string{
+	"at-most-once":     {"at most 1 execution", "more than 1"},
+	"acked-durable":    {"the work is saved before each success", "a success without its work"},
+	"always":           {"no row from the query", "at least 1 row"},
+	"serializable":     {"what the requests leave behind one after the other", "something else"},
+	"serial-answers":   {"the answers that the requests get one after the other", "other answers"},
+	"someone-succeeds": {"no request fails without a fault", "a request that fails"},
+	"stays-up":         {"the service keeps running", "a process crashed"},
+}
+
+// addOutcome adds a finding for an outcome that fails a check which no finding has yet, or fails it by another call.
 func addOutcome(list []stageFinding, o schedule.Outcome, command string) []stageFinding {
 	for _, v := range o.Violated {
-		if !slices.ContainsFunc(list, func(f stageFinding) bool { return slices.Contains(f.Checks, v.Invariant) }) {
+		known := func(f stageFinding) bool {
+			return slices.Contains(f.Checks, v.Invariant) && (v.Call == "" || v.Call == f.mistake)
+		}
+		if !slices.ContainsFunc(list, known) {
 			return append(list, outcomeFinding(o, command))
 		}
 	}
 	return list
 }
 
+// addAfterwards adds what no single schedule or crash point shows. A repeated effect explains the other checks.
+func addAfterwards(list []stageFinding, violated []schedule.Violation, command string) []stageFinding {
+	at := slices.IndexFunc(violated, func(v schedule.Violation) bool { return v.Expected == noChangeByRepetition })
+	if at < 0 {
+		return addOutcome(list, schedule.Outcome{Violated: violated}, command)
+	}
+	known := len(list)
+	list = addOutcome(list, schedule.Outcome{Violated: slices.Concat(violated[at:at+1], violated)}, command)
+	if len(list) > known {
+		list[known].Cause = "This is no race: the request was repeated after its answer, and " + violated[at].Seen +
+			". Check the key first, and make this change only for a new key."
+	}
+	return list
+}
+
+// noChangeByRepetition is what the judge of effects expects of the controls that repeat a request.
+const noChangeByRepetition = "no change by a repeated request"
+
 func orderFindings(r schedule.Result) (list []stageFinding) {
 	if s := r.Schedule; s != nil && len(s.Outcome.Violated) > 0 {
-		f := outcomeFinding(s.Outcome, r.Reproduce)
-		f.Cause, f.Schedule = scheduleAdvice(s), newScheduleView(s)
+		f, c := outcomeFinding(s.Outcome, r.Reproduce), cause.OfSchedule(s)
+		f.Cause, f.Places, f.Schedule = c.String(), c.Places, newScheduleView(s)
+		if twice := cause.Twice(s); f.Checks[0] == "at-most-once" && len(twice) > 0 {
+			f.Found += " (twice: " + cut(strings.Join(twice, ", "), 120) + ")"
+		}
 		list = append(list, f)
 	}
 	for _, c := range r.Outcomes {
 		list = addOutcome(list, c.Outcome, r.Command+" --all")
 	}
-	return addOutcome(list, schedule.Outcome{Violated: r.Afterwards}, r.Command)
+	return addAfterwards(list, r.Afterwards, r.Command)
 }
 
-// crashFindings has one finding for each set of checks that fail together.
+// crashFindings has one finding for each set of checks that fail together, and each cure that they need.
 func crashFindings(r schedule.CrashResult) (list []stageFinding) {
 	for _, p := range r.Points {
 		if len(p.Outcome.Violated) == 0 {
 			continue
 		}
-		f := outcomeFinding(p.Outcome, r.Command+" --fault "+p.Fault)
-		if !slices.ContainsFunc(list, func(g stageFinding) bool { return slices.Equal(f.Checks, g.Checks) }) {
-			f.Fault = fmt.Sprintf("At step %d (%s) %s.", p.Step, cut(crashText(p.Kind, p.SQL), 60), cmp.Or(p.Story, p.Fault))
-			f.Cause = crashAdvice(r.Steps, p)
+		f, c := outcomeFinding(p.Outcome, r.Command+" --fault "+p.Fault), crashCause(r.Steps, p)
+		f.Fault = fmt.Sprintf("At step %d (%s) %s.", p.Step, cut(crashText(p.Kind, p.SQL), 60), faultStory(r.Steps, p))
+		f.Cause, f.Places, f.mistake = c.String(), c.Places, f.mistake+c.Advice
+		at := slices.IndexFunc(list, func(g stageFinding) bool {
+			return slices.Equal(f.Checks, g.Checks) && (f.mistake == g.mistake || f.mistake == "" || g.mistake == "")
+		})
+		switch {
+		case at < 0:
 			list = append(list, f)
+		case list[at].mistake == "" && f.mistake != "": // it explains more
+			list[at] = f
 		}
 	}
-	return addOutcome(list, schedule.Outcome{Violated: r.Afterwards}, r.Command)
+	return addAfterwards(list, r.Afterwards, r.Command)
 }
 
 func runFindings(run verdict.Run) (list []stageFinding) {
 	for _, m := range groupByMistake(run) {
 		e := m.Example()
+		if m.inTotals() && e.Rows[0].Table == evidence.DriftTable {
+			e.Expected, e.Seen = e.Rows[0].ID+": "+e.Expected, e.Rows[0].ID+": "+e.Seen
+		}
 		list = append(list, stageFinding{
 			Checks: append([]string{m.Finding.Invariant}, m.Also...), Title: m.Title(), Sentence: m.Sentence(),
-			Expected: e.Expected, Found: e.Seen, Cause: m.Advice(), OfScenario: true, Reproduce: run.Reproduce,
+			Expected: e.Expected, Found: e.Seen, Cause: m.Advice(), OfScenario: true, Usual: m.provenCause() == "",
+			Reproduce: run.Reproduce,
 		})
 	}
 	for _, f := range run.Verdict.Findings { // a crash of the service is not among the mistakes

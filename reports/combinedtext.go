@@ -77,10 +77,10 @@ func (c Combined) WriteSummary(w io.Writer, t Terminal, report string) error {
 
 func (f stageFinding) print(p *printer) {
 	p.paragraph(red, "✗ ", f.Title)
-	p.paragraph(plain, "  ", f.Sentence)
 	for _, line := range [][2]string{
 		{"Expected", f.Expected},
 		{"Found", f.Found},
+		{"Details", f.Sentence},
 		{"Fault", f.Fault},
 		{f.CauseLabel(), f.Cause},
 		{"Failed", f.Failed()},

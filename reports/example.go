@@ -31,7 +31,8 @@ type attempt struct {
 	history.Attempt
 	Operation history.Operation
 	Cited     bool // the counterexample refers to this very attempt, or to its operation as a whole
-	Class     string
+	Class     string // in drawings
+	Answer    string // as the contract reads it
 	Label     string // its result: "201 executed", "no answer (timeout)"
 	Excerpt   string // the beginning of the answer's body
 	Trace     string // id of its trace; "" if the run sent none
@@ -72,7 +73,7 @@ func newExample(run verdict.Run, f verdict.Finding, v verdict.Violation) example
 			e.Attempts = append(e.Attempts, attempt{
 				Attempt: a, Operation: c.Operation,
 				Cited: slices.Contains(attempts, 0) || slices.Contains(attempts, a.N),
-				Class: class(a, answer), Label: label(a, answer), Excerpt: cutCounted(escape(history.Text(a.Body)), 240), Trace: trace,
+				Answer: answer, Class: class(a, answer), Label: label(a, answer), Excerpt: cutCounted(escape(history.Text(a.Body)), 240), Trace: trace,
 			})
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/history"
 	"github.com/idemstorm/idemstorm/harness/verdict"
@@ -25,6 +26,9 @@ type mistake struct {
 
 // Advice says how the mistake is usually made and how to avoid it; "" if the invariant has no usual cause.
 func (m mistake) Advice() string {
+	if proven := m.provenCause(); proven != "" {
+		return proven
+	}
 	for _, id := range []string{"answer-similar_key", "answer-other_user", "answer-other_request", "answer-corrected"} { // they say more than a success without an effect does
 		if slices.Contains(m.Also, id) {
 			return cures[id]
@@ -34,7 +38,7 @@ func (m mistake) Advice() string {
 		if rows := list[0].Rows; m.Finding.Invariant == "acked-durable" && (rows[0].Table == "calls" || len(rows) == 1) { // too few
 			return keyWithoutUser
 		}
-		return calledAgain
+		return m.repeatedCall()
 	}
 	if m.inTotals() {
 		again := m.Finding.Invariant == "at-most-once"
@@ -56,6 +60,9 @@ func (m mistake) Advice() string {
 	}
 	if m.refusesSameRequest() {
 		return takenForAnother
+	}
+	if m.Finding.Invariant == "at-most-once" && slices.Contains(m.Also, "zombie-fenced") {
+		return cures["zombie-fenced"]
 	}
 	if m.Finding.Invariant == "at-most-once" {
 		return m.Example().executedAgain(m.Run.Scenario)
@@ -224,7 +231,7 @@ func groupByMistake(runs ...verdict.Run) (list []mistake) {
 	for _, run := range runs {
 		for severity, f := range run.Verdict.Findings {
 			crashed := f.Invariant == "stays-up" && len(run.Crashes) > 0 // the crashes stand above the mistakes
-			if f.Status != verdict.Violated || f.Cause != "" || crashed {
+			if f.Status != verdict.Violated || partOf(run, f) != "" || crashed {
 				continue
 			}
 			i := slices.IndexFunc(list, func(m mistake) bool { return m.Finding.Invariant == f.Invariant })
@@ -236,7 +243,7 @@ func groupByMistake(runs ...verdict.Run) (list []mistake) {
 			m.Scenarios = append(m.Scenarios, run.Scenario)
 			m.Count += max(f.Count, int64(len(f.Violations)))
 			for _, other := range run.Verdict.Findings {
-				if other.Cause == f.Invariant && !slices.Contains(m.Also, other.Invariant) {
+				if partOf(run, other) == f.Invariant && !slices.Contains(m.Also, other.Invariant) {
 					m.Also = append(m.Also, other.Invariant)
 				}
 			}
@@ -244,6 +251,28 @@ func groupByMistake(runs ...verdict.Run) (list []mistake) {
 	}
 	slices.SortStableFunc(list, func(a, b mistake) int { return cmp.Compare(a.severity, b.severity) })
 	return list
+}
+
+// partOf names the worse invariant whose mistake a finding shows too; "" if it is a mistake of its own. A wrong answer
+// belongs to a worse finding if the counterexamples of that are all about requests with such an answer.
+func partOf(run verdict.Run, f verdict.Finding) string {
+	if f.Cause != "" || !strings.HasPrefix(f.Invariant, "answer-") {
+		return f.Cause
+	}
+	for _, worse := range run.Verdict.Findings {
+		if worse.Invariant == f.Invariant {
+			break
+		}
+		other := func(v verdict.Violation) bool {
+			return !slices.ContainsFunc(newExample(run, worse, v).Attempts, func(a attempt) bool {
+				return a.Operation.Spelling == contract.Situation(strings.TrimPrefix(f.Invariant, "answer-")).Probe()
+			})
+		}
+		if f.Status == verdict.Violated && worse.Cause == "" && len(worse.Violations) > 0 && !slices.ContainsFunc(worse.Violations, other) {
+			return worse.Invariant
+		}
+	}
+	return ""
 }
 
 // titles name the violation of an invariant in a few words.
@@ -330,9 +359,6 @@ const (
 )
 
 const keyWithoutUser = "The service passes the key of its client on as it is. Make the user a part of the key for the other service."
-
-const calledAgain = "The service does not know how its first call ended, and makes another one. Save what is to be done before the call, give each attempt of a key the same idempotency key " +
-	"for the other service, and save the result afterwards."
 
 const lostUpdate = "A request reads a row, another one changes it, and the first decides by the old value. Check and change the row in one UPDATE, lock it first with SELECT … FOR UPDATE, " +
 	"or use SERIALIZABLE and repeat transactions that conflict."

@@ -82,7 +82,7 @@ func WriteSARIF(w io.Writer, command string, alerts []Alert) error {
 		result := sarifResult{Rule: a.Invariant, Level: a.level(), Message: sarifText{a.Text}}
 		if a.File != "" {
 			var at sarifLocation
-			at.Physical.Artifact.URI, at.Physical.Region.Line = a.File, 1
+			at.Physical.Artifact.URI, at.Physical.Region.Line = a.File, max(a.Line, 1)
 			result.Locations = []sarifLocation{at}
 		}
 		run.Results = append(run.Results, result)

@@ -1,7 +1,9 @@
 package reports
 
 import (
+	"cmp"
 	"fmt"
+	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/reports/internal/cause"
@@ -18,9 +20,13 @@ func breakingStep(s *schedule.Schedule) int { return cause.Breaking(s) }
 
 // crashAdvice says what was durable at a crash point, what was not, and what the retry did; "" if the steps do not tell.
 func crashAdvice(steps []schedule.Step, p schedule.CrashPoint) string {
+	return crashCause(steps, p).String()
+}
+
+func crashCause(steps []schedule.Step, p schedule.CrashPoint) cause.Cause {
 	c := cause.OfCrash(steps, p)
 	if c.Facts == "" {
-		return ""
+		return c
 	}
 	retry := ""
 	if p.Tries > 1 {
@@ -29,5 +35,15 @@ func crashAdvice(steps []schedule.Step, p schedule.CrashPoint) string {
 	if n := p.Outcome.Executions; n > 0 {
 		retry += "; the key has " + plural(int64(n), "execution", "executions")
 	}
-	return sentence(" ", c.Facts, fmt.Sprintf("The client got %q%s.", answerWord(p.Saw), retry), c.Advice)
+	c.Facts += fmt.Sprintf(" The client got %q%s.", answerWord(p.Saw), retry)
+	return c
+}
+
+// faultStory says what a fault does, with the name of the store that it has struck.
+func faultStory(steps []schedule.Step, p schedule.CrashPoint) string {
+	story := cmp.Or(p.Story, p.Fault)
+	if p.Step >= 1 && p.Step <= len(steps) && storeNames[steps[p.Step-1].Store] != "" {
+		return strings.NewReplacer("the database", storeNames[steps[p.Step-1].Store], "the statement", "it").Replace(story)
+	}
+	return story
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/schedule"
+	"github.com/idemstorm/idemstorm/reports/internal/cause"
 )
 
 const (
@@ -190,6 +191,8 @@ func endText(e schedule.Ended, released schedule.Step) string {
 	case e.Step.Store == schedule.Redis:
 	case slices.ContainsFunc(e.Tags, func(tag string) bool { return strings.HasSuffix(tag, " 0") }):
 		how = "no row"
+	case !e.Step.Writes:
+		how = cause.Result(e)
 	}
 	switch {
 	case !e.Step.Same(released):

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/schedule"
+	"github.com/idemstorm/idemstorm/reports/internal/cause"
 )
 
 // scheduleView is a schedule as the page shows it: as a drawing, as a table, and in words.
@@ -68,6 +69,9 @@ func newScheduleView(s *schedule.Schedule) *scheduleView {
 		for _, e := range taken.Ended {
 			end := stepEnd{Actor: e.Step.Actor, Number: findStep(s.Steps[:i+1], e.Step.Same), Tags: e.Tags, Text: strings.Join(e.Tags, ", ")}
 			end.Own = end.Number == v.Number
+			if result := cause.Result(e); result != "" && len(e.Tags) == 1 && !e.Step.Writes {
+				end.Tags, end.Text = []string{result}, result
+			}
 			switch {
 			case e.Code != "":
 				end.Text, end.Bad = "error "+e.Code, true

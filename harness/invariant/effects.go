@@ -100,7 +100,7 @@ func JudgeEffects(c effect.Comparison) Judgement {
 	j := Judgement{Assumed: v.assumed, NotChecked: c.NotChecked}
 	for _, id := range effectInvariants {
 		if list := v.violations[id]; len(list) > 0 {
-			j.violateAs(id, list[0].Sentence, list[0].Expected, list[0].Seen)
+			j.violateAs(id, list[0].Sentence, list[0].Expected, list[0].Seen, list[0].Rows)
 		}
 		j.Open = schedule.AddNew(j.Open, v.doubts[id]...)
 	}

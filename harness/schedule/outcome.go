@@ -24,7 +24,8 @@ type Violation struct {
 	Lasting   bool   `json:"lasting,omitempty"` // what shows it stays in the database, so that no later schedule is judged by the same rule
 	Call      string `json:"call,omitempty"`    // to another service, if the last such call is what breaks the rule
 	Expected  string `json:"expected,omitempty"`
-	Seen      string `json:"seen,omitempty"` // instead of Expected
+	Seen      string `json:"seen,omitempty"`    // instead of Expected
+	Charged   bool   `json:"charged,omitempty"` // charges at the payment provider show it
 }
 
 // DescribeFirstViolations says which rules an outcome was the first to break, and that they are not judged any more. by names the schedule.

@@ -21,15 +21,19 @@ type access struct {
 	none          bool   // it found or changed nothing
 	duplicate     bool   // a unique index refused it
 	durable       int    // number of the step that committed it; 0 if none did
+	undone        int    // number of the step that rolled it back
+	read, wrote   values
 }
 
 func (a *access) isSQL() bool { return a.Store == schedule.Postgres || a.Store == schedule.MySQL }
+
+func (a *access) isCall() bool { return a.Store == schedule.HTTP }
 
 var (
 	noise     = regexp.MustCompile(`'(?:[^']|'')*'|(?s:/\*.*?\*/)|--[^\n]*|["` + "`]")
 	writing   = regexp.MustCompile(`(?i)(?:^|[()] ?)(insert|update|delete|replace) (?:ignore |into |from |only )*([\pL\d_.]+)`)
 	reading   = regexp.MustCompile(`(?i)\b(?:from|join) ([\pL\d_.]+)`)
-	claiming  = regexp.MustCompile(`(?i)\bon conflict\b.*\bdo nothing\b|^insert ignore\b|^h?setnx |^set .* nx\b`)
+	claiming  = regexp.MustCompile(`(?i)\bon conflict\b.*\bdo nothing\b|^insert ignore\b|^insert .*\bnot exists\b|^h?setnx |^set .* nx\b`)
 	ending    = regexp.MustCompile(`(?i)^(begin|start transaction|commit|end|savepoint|rollback(?: work)? to|rollback|abort)\b`)
 	noRows    = regexp.MustCompile(`^(?:[A-Z]+(?: 0)? 0|0 rows|\(nil\))$`)
 	duplicate = []string{"23505", "1062"} // the errors of PostgreSQL and MySQL
@@ -53,7 +57,7 @@ func newTrace(results bool) *trace { return &trace{results: results, open: map[c
 
 // add takes a step that has ended.
 func (t *trace) add(e schedule.Ended, number, ended int) {
-	a := access{Step: e.Step, number: number, ended: ended}
+	a := access{Step: e.Step, number: number, ended: ended, read: valuesOf(e.Read), wrote: valuesOf(e.Wrote)}
 	switch {
 	case a.isSQL():
 		t.addSQL(e, a)
@@ -144,8 +148,12 @@ func (t *trace) addStatement(on connection, sql string, base access) {
 
 func (t *trace) finish(on connection, step int, committed bool) {
 	for _, a := range t.open[on] {
-		if a != nil && committed {
+		switch {
+		case a == nil:
+		case committed:
 			a.durable = step
+		default:
+			a.undone = step
 		}
 	}
 	delete(t.open, on)

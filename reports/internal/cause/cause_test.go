@@ -25,6 +25,12 @@ func play(invariant string, lines ...string) *schedule.Schedule {
 			step.Kind = schedule.Expire
 		}
 		taken := schedule.Taken{Step: step, Ended: []schedule.Ended{{Step: step, Tags: []string{tag}, Rows: 1}}}
+		if column, text, isValue := strings.Cut(tag, " = "); isValue {
+			v, e := &schedule.Values{Columns: []string{column}, Rows: [][]string{{text}}}, &taken.Ended[0]
+			if e.Read = v; step.Writes {
+				e.Read, e.Wrote = nil, v
+			}
+		}
 		if tag == "23505" {
 			taken.Ended[0].Code, taken.Answers = tag, []schedule.Answer{{Actor: step.Actor, Status: 500}}
 		}
@@ -94,12 +100,54 @@ func TestACrashPointSaysWhatWasDurable(t *testing.T) {
 	}
 	for fault, want := range map[string]string{
 		"cut-before":    "nothing. Not yet: step 1 (INSERT orders), step 3 (INSERT keys).",
-		"cut-after":     "step 1 (INSERT orders). Not yet: step 3 (INSERT keys). " + commitTogether,
+		"cut-after":     "step 1 (INSERT orders). Not yet: step 3 (INSERT keys). The retry did the durable part again. " + commitTogether,
 		"cut-in-flight": "nothing. Not yet: step 3 (INSERT keys). Perhaps durable: step 1 (INSERT orders).",
 	} {
 		got := OfCrash(steps, schedule.CrashPoint{Step: 2, Fault: fault, Tries: 2, Outcome: s.Outcome})
 		if got.String() != "Durable at the fault: "+want {
 			t.Errorf("%s: %v", fault, got)
+		}
+	}
+}
+
+func TestACauseNamesTheValuesOfTheConflictThatLeadsToTheWork(t *testing.T) {
+	const (
+		exists  = " SELECT EXISTS (SELECT FROM orders) => exists = false"
+		session = " SELECT * FROM sessions => seen = 1"
+		touch   = " UPDATE sessions SET seen = 2"
+		state   = " SELECT * FROM carts => state = open"
+		pay     = " UPDATE carts SET state = $1 => state = paid"
+		sum     = " SELECT sum(cents) FROM orders => sum = 50"
+		balance = " SELECT n FROM accounts => n = 100"
+	)
+	for want, s := range map[string]*schedule.Schedule{
+		"Both requests read `exists = false` (steps 3 and 4) before either committed. Then each wrote to orders (steps 5 and 6). " +
+			insertFirst: play(twice, "1 SELECT 1", "2 SELECT 1", "1"+exists, "2"+exists, "1"+order, "2"+order),
+		"Both requests read `state = open` (steps 2 and 4) before either committed. Then each wrote `state = paid` to carts (steps 6 and 9). " +
+			updateOnce: play(twice, "1"+session, "1"+state, "2"+session, "2"+state, "2"+order, "2"+pay, "2"+touch, "1"+order, "1"+pay, "1"+touch),
+		"Both requests read `sum = 50` (steps 1 and 2) before either committed. Then each wrote to orders (steps 3 and 4). " +
+			lockFirst: play(twice, "1"+sum, "2"+sum, "1"+order, "2"+order),
+		"Both requests read `n = 100` (steps 1 and 2) before either committed. Then request 1 wrote `n = 95` to accounts (step 3), " +
+			"and request 2 wrote `n = 70` to accounts (step 4). " + updateOnce: play("serializable",
+			"1"+balance, "2"+balance, "1 UPDATE accounts SET n = $1 => n = 95", "2 UPDATE accounts SET n = $1 => n = 70"),
+	} {
+		if got := OfSchedule(s).String(); got != want {
+			t.Errorf("got  %s\nwant %s", got, want)
+		}
+	}
+}
+
+func TestCommentsOfSqlcommenterAndRailsNameThePlaceInTheCode(t *testing.T) {
+	for sql, want := range map[string]string{
+		`SELECT 1 /*controller='pay',file='shop%2Fviews.py%3A42',framework='django%3A4.2'*/`:                   "shop/views.py:42",
+		`SELECT 1 /*action='create',source_location='app%2Fmodels%2Forder.rb%3A12%3Ain%20%27Order%23pay%27'*/`: "app/models/order.rb:12",
+		"/*application:Shop,controller:orders,action:create,line:/app/order.rb:7:in `pay'*/ SELECT 1":          "/app/order.rb:7",
+		`SELECT 1 /*action='create',application='Shop',controller='orders'*/`:                                  "orders#create",
+		`SELECT 1 /*file='a%1B.js',line='3'*/`:                                                                 "a.js:3",
+		`SELECT '/*file:a.py:1*/' /* a remark */`:                                                              "",
+	} {
+		if got := placeOf(sql).String(); got != want {
+			t.Errorf("%s: %q", sql, got)
 		}
 	}
 }

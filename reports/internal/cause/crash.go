@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/schedule"
 )
@@ -13,6 +14,11 @@ const (
 	commitTogether = "Commit these writes in one transaction."
 	keyForCall     = "Give each attempt the same idempotency key for the other service."
 	expireClaim    = "Free the claim after an error, and give it a lifetime, so that a retry can take over."
+	expireAtOnce   = "Set the key and its lifetime in one command: SET … NX PX."
+	awaitCommit    = "Answer only after the commit has returned, and check its error."
+	markLast       = "Mark the key as done only when the work is committed."
+	uniqueWork     = "No transaction spans both stores. Give the row of the work a unique key, so that a retry cannot add another."
+	keepKey        = "An error does not mean that nothing was committed. Keep the key unless its work was rolled back."
 )
 
 // Faults that let their step happen, and the one that leaves it open. All others keep the step from its store.
@@ -48,16 +54,56 @@ func OfCrash(steps []schedule.Step, point schedule.CrashPoint) (c Cause) {
 	if len(unsure) > 0 {
 		c.Facts += " Perhaps durable: " + list(unsure) + "."
 	}
-	isCall := func(a *access) bool { return a.Store == schedule.HTTP }
-	outside := func(a *access) bool { return !a.isSQL() }
-	split := len(durable) > 0 && len(missing) > 0 && !slices.ContainsFunc(slices.Concat(durable, missing), outside)
-	switch worst := point.Outcome.Violated[0]; {
-	case worst.Call != "" && slices.ContainsFunc(durable, isCall):
-		c.Advice = keyForCall
-	case worst.Invariant == "recovers" && point.Final == "in-flight" && len(durable) > 0:
-		c.Advice = expireClaim
-	case split && point.Tries > 1 && (worst.Invariant == "at-most-once" || worst.Invariant == "acked-durable"):
-		c.Advice = commitTogether
+	c.Conclusion, c.Advice = crashed{point, durable, missing}.explain()
+	if point.Step >= 1 && point.Step <= len(steps) {
+		c.addPlace(point.Step, steps[point.Step-1].SQL)
+	}
+	for _, a := range missing[:min(len(missing), 1)] {
+		c.addPlace(a.number, a.SQL)
 	}
 	return c
+}
+
+// crashed is a crash point with the writes that were durable at its fault, and those that were not.
+type crashed struct {
+	schedule.CrashPoint
+	durable, missing []*access
+}
+
+func succeeded(class string) bool { return slices.Contains([]string{"fresh", "done", "replay"}, class) }
+
+// explain says what follows from the writes and the answers together.
+func (p crashed) explain() (conclusion, advice string) {
+	has := func(list []*access, wanted func(*access) bool) bool { return slices.ContainsFunc(list, wanted) }
+	inRedis := func(a *access) bool { return a.Store == schedule.Redis }
+	stored := func(a *access) bool { return !a.isCall() }
+	inSQL := has(p.durable, (*access).isSQL) && has(p.missing, (*access).isSQL)
+	split := inSQL && !has(p.durable, inRedis) && !has(p.missing, inRedis)
+	worst := p.Outcome.Violated[0]
+	lost := worst.Invariant == "acked-durable" && p.Outcome.Executions < 2
+	again := worst.Invariant == "at-most-once" && p.Tries > 1
+	switch {
+	case worst.Invariant == "at-most-once" && byCall(worst) && has(p.durable, (*access).isCall):
+		return "The retry made the call again, and the other service carried out both.", keyForCall
+	case worst.Invariant == "recovers" && p.Final == "in-flight" && len(p.durable) > 0:
+		if has(p.missing, func(a *access) bool { return strings.Contains(a.verb, "EXPIRE") }) {
+			return "The claim stayed without a lifetime.", expireAtOnce
+		}
+		return "The claim stayed, and no retry took it over.", expireClaim
+	case worst.Invariant == "recovers" && p.Final == "failed" && p.Tries > 2:
+		return "The fault was over, so the service has kept the failure: as a stored answer, or in a broken connection.", ""
+	case lost && succeeded(p.Saw) && has(p.missing, stored):
+		return "The success did not wait for these writes, or ignored their error.", awaitCommit
+	case lost && succeeded(p.Final) && has(p.durable, stored) && split:
+		return "The retry took the durable part for the whole work.", commitTogether
+	case lost && succeeded(p.Final) && has(p.durable, stored) && len(p.missing) > 0:
+		return "The retry took the durable part for the whole work.", markLast
+	case again && split:
+		return "The retry did the durable part again.", commitTogether
+	case again && has(p.missing, inRedis) && has(p.durable, func(a *access) bool { return a.isSQL() && a.verb == "INSERT" }):
+		return "The retry did the durable part again.", uniqueWork
+	case again && len(p.missing) == 0 && p.Saw == "failed" && has(p.durable, func(a *access) bool { return a.claims }):
+		return "The claim was durable, and the retry did the work again, so the service gave up the key after the error.", keepKey
+	}
+	return "", ""
 }

@@ -11,13 +11,19 @@ import (
 
 // Cause explains one violation. The zero value says nothing.
 type Cause struct {
-	Facts  string // what the steps show
-	Advice string
-	Steps  []int // numbers of the steps that conflict
+	Facts      string // what the steps show
+	Conclusion string // of a crash point: what follows from the facts and the answers
+	Advice     string
+	Steps      []int   // numbers of the steps that conflict
+	Places     []Place // in the code, of those steps whose SQL names one
 }
 
-// String is the facts, and then the advice.
-func (c Cause) String() string { return strings.TrimSpace(c.Facts + " " + c.Advice) }
+// String is the facts, the advice, and the places in the code.
+func (c Cause) String() string { return join(c.Facts, c.Conclusion, c.Advice, c.Where()) }
+
+func join(sentences ...string) string {
+	return strings.Join(slices.DeleteFunc(sentences, func(s string) bool { return s == "" }), " ")
+}
 
 // The advice for schedules.
 const (
@@ -27,7 +33,15 @@ const (
 	heedClaim       = "Do the work only if the claim succeeds, or if the first request can no longer commit."
 	addIndex        = "No unique index refused the second row. Add one on the key, without columns that may be NULL."
 	lockEarlier     = "Take the lock before the transaction begins, or use READ COMMITTED."
-	insertFirst     = "Put a unique index on the key, insert it first, and do the work only if that succeeds."
+	insertFirst     = "Insert a row with a unique key first, and do the work only if that succeeds."
+	lockFirst       = "Lock a row that both requests share before this read, with SELECT … FOR UPDATE in the transaction of the write."
+	lockRow         = "Lock the row before the work, or roll back if this statement changes no row."
+	releaseLater    = "Release the lock only after the commit."
+	readAgain       = "Look for the result again after taking the lock."
+	skipConflict    = "An upsert returns a row to every request, so it is no claim. Use ON CONFLICT DO NOTHING, and check the row count."
+	useTransaction  = "Send this write through the connection of the transaction."
+	replayWhole     = "Store status, headers and body, and send them again unchanged."
+	answerBusy      = "Answer a request that finds its key in use with 409, or let it wait."
 	setIfAbsent     = "Claim the key with one SET … NX before the work."
 	updateOnce      = "Check and change the row in one UPDATE, or read it with SELECT … FOR UPDATE in the same transaction."
 	answerDuplicate = "Catch this error, and answer the request as a duplicate."
@@ -42,13 +56,16 @@ type played struct {
 // rules are tried in their order, for the worst invariant that a schedule breaks.
 var rules = map[string][]func(played) Cause{
 	"at-most-once": {
-		played.gaveUp, played.lockExpired, played.lostClaim, played.oldSnapshot, played.bothClaimed, played.bothRead,
-		played.bothWrote,
+		played.gaveUp, played.lockExpired, played.releasedEarly, played.lockOverwritten, played.readBeforeLock,
+		played.keptAfterRollback, played.lostClaim, played.oldSnapshot, played.bothClaimed, played.bothRead,
+		played.lostRow, played.bothWrote,
 	},
-	"someone-succeeds":     {played.refusedDuplicate},
-	"executed-not-refused": {played.refusedDuplicate},
+	"someone-succeeds":     {played.refusedDuplicate, played.refusedLock},
+	"executed-not-refused": {played.refusedDuplicate, played.refusedLock},
+	"replay-fidelity":      {played.otherReplay},
 	"serializable":         {played.lostUpdate},
-	"money-conserved":      {played.lostUpdate},
+	"money-conserved":      {played.keptAfterRollback, played.lostUpdate},
+	"always":               {played.keptAfterRollback, played.lostUpdate},
 }
 
 func read(s *schedule.Schedule) played {
@@ -73,10 +90,30 @@ func OfSchedule(s *schedule.Schedule) Cause {
 	p := read(s)
 	for _, rule := range rules[s.Outcome.Violated[0].Invariant] {
 		if c := rule(p); c.Facts != "" {
+			for _, number := range c.Steps {
+				c.addPlace(number, s.Steps[number-1].Step.SQL)
+			}
 			return c
 		}
 	}
 	return Cause{}
+}
+
+// byCall says that calls to another service show a violation, and not rows.
+func byCall(v schedule.Violation) bool { return v.Call != "" || v.Charged }
+
+// Twice names the writes that two requests of a schedule have both committed, such as INSERT payments.
+func Twice(s *schedule.Schedule) (names []string) {
+	for _, a := range read(s).doubled() {
+		if a.isSQL() {
+			names = schedule.AddNew(names, a.verb+" "+a.object)
+		}
+	}
+	return names
+}
+
+func explain(advice string, steps []int, format string, args ...any) Cause {
+	return Cause{Facts: fmt.Sprintf(format, args...), Advice: advice, Steps: steps}
 }
 
 func (p played) gaveUp() Cause {
@@ -86,44 +123,75 @@ func (p played) gaveUp() Cause {
 	return Cause{Facts: "A duplicate waited for the first request, gave up, and did the work itself.", Advice: refuseDuplicate}
 }
 
-func (p played) lockExpired() Cause {
-	at := 1 + slices.IndexFunc(p.Steps, func(t schedule.Taken) bool { return t.Step.Kind == schedule.Expire })
-	for _, a := range p.where(func(a *access) bool { return !a.isSQL() && a.Store != schedule.HTTP && a.durable > at }) {
-		b := p.twin(a)
-		if b != nil && b.number < at && p.first(func(c *access) bool { return c.Actor == b.Actor && c.number > at }) != nil {
-			return Cause{fmt.Sprintf("A key expired (step %d) while %s was still at work, and both requests wrote %s (%s).",
-				at, p.Actors[b.Actor], a.object, both(b, a)), fence, []int{b.number, at, a.number}}
-		}
-	}
-	return Cause{}
-}
-
 // lostClaim finds a request that lost the key to another one, and committed the same work all the same.
 func (p played) lostClaim() Cause {
 	claim := p.first(func(a *access) bool { return a.none && (a.claims || a.duplicate) && p.twin(a) != nil })
-	if claim == nil {
-		return Cause{}
-	}
-	ofLoser := p.where(func(a *access) bool { return a.Actor == claim.Actor && a.durable > 0 })
-	if slices.ContainsFunc(ofLoser, func(a *access) bool { return a.object == claim.object && a.verb == claim.verb }) {
-		return Cause{} // it got the key later
-	}
-	work := slices.DeleteFunc(ofLoser, func(a *access) bool { return a.object == claim.object || p.twin(a) == nil })
+	// What follows the answer of the first request is the work of a job, which the claim does not guard.
+	work := slices.DeleteFunc(p.workDespite(claim), func(a *access) bool { return p.answered(p.twin(a)) })
 	if len(work) == 0 {
 		return Cause{}
 	}
-	c := Cause{Steps: []int{claim.number}, Facts: fmt.Sprintf("In step %d, %s found the key taken in %s, but it committed %s.",
-		claim.number, p.Actors[claim.Actor], claim.object, list(work))}
-	for _, a := range work {
-		c.Steps = append(c.Steps, a.number)
-	}
+	c := explain("", numbers(append([]*access{claim}, work...)), "In step %d, %s found the key taken in %s, but it committed %s.",
+		claim.number, p.Actors[claim.Actor], claim.object, list(work))
 	switch {
 	case work[len(work)-1].number < claim.number:
 		c.Advice = claimFirst
 	case work[0].number > claim.number:
 		c.Advice = heedClaim
 	}
+	if s, found := p.staleReadOf(claim.object); found {
+		c.Facts, c.Steps = join(s.facts(), c.Facts), append([]int{s.read.number, s.other.number}, c.Steps...)
+	}
 	return c
+}
+
+// answered reports whether a step came after the answer of its request.
+func (p played) answered(a *access) bool {
+	return slices.ContainsFunc(p.Steps[:a.number-1], func(t schedule.Taken) bool {
+		return slices.ContainsFunc(t.Answers, func(answer schedule.Answer) bool { return answer.Actor == a.Actor })
+	})
+}
+
+// lostRow finds a request that came too late to change a row, such as a job, and committed the same work all the same.
+func (p played) lostRow() Cause {
+	late := p.first(func(a *access) bool {
+		return a.none && (a.verb == "UPDATE" || a.verb == "DELETE") && p.twin(a) != nil && p.twin(a).durable <= a.ended
+	})
+	work := p.workDespite(late)
+	if len(work) == 0 {
+		return Cause{}
+	}
+	return explain(lockRow, numbers(append([]*access{late}, work...)),
+		"In step %d, %s of %s changed no row, after the same statement in step %d had. The service committed %s all the same.",
+		late.number, late.verb, late.object, p.twin(late).number, list(work))
+}
+
+// workDespite lists what the request of a write without effect has committed, and another one too.
+func (p played) workDespite(lost *access) []*access {
+	if lost == nil {
+		return nil
+	}
+	ofLoser := p.where(func(a *access) bool { return a.Actor == lost.Actor && a.durable > 0 })
+	if slices.ContainsFunc(ofLoser, func(a *access) bool { return a.object == lost.object && a.verb == lost.verb }) {
+		return nil // it succeeded later
+	}
+	return slices.DeleteFunc(ofLoser, func(a *access) bool {
+		return a.object == lost.object || p.twin(a) == nil || a.isCall() && !byCall(p.Outcome.Violated[0])
+	})
+}
+
+// keptAfterRollback finds a write that a request sent beside its transaction, which was then rolled back.
+func (p played) keptAfterRollback() Cause {
+	for _, a := range p.where(func(a *access) bool { return a.isSQL() && a.durable > 0 && p.twin(a) != nil }) {
+		inTransaction := func(b *access) bool { return b.Actor == a.Actor && b.Conn != a.Conn && b.InTransaction }
+		undone := p.first(func(b *access) bool { return inTransaction(b) && b.undone > a.durable })
+		if undone != nil && p.first(func(b *access) bool { return inTransaction(b) && b.number < a.number }) != nil {
+			return explain(useTransaction, []int{a.number, undone.undone},
+				"While its transaction was open, %s committed %s on another connection. That stayed after the rollback in step %d.",
+				p.Actors[a.Actor], list([]*access{a}), undone.undone)
+		}
+	}
+	return Cause{}
 }
 
 var keepsSnapshot = regexp.MustCompile(`(?i)\bisolation\s+level\s+(repeatable\s+read|serializable)\b`)
@@ -136,8 +204,8 @@ func (p played) oldSnapshot() Cause {
 		}
 		for _, b := range taken.Blocked {
 			if at := began[b.Step.Actor]; at > 0 {
-				return Cause{fmt.Sprintf("In step %d, %s waited for a lock. Its isolation level (step %d) kept showing it "+
-					"the data from before.", i+1, p.Actors[b.Step.Actor], at), lockEarlier, []int{at, i + 1}}
+				return explain(lockEarlier, []int{at, i + 1}, "In step %d, %s waited for a lock. Its isolation level (step %d) "+
+					"kept showing it the data from before.", i+1, p.Actors[b.Step.Actor], at)
 			}
 		}
 	}
@@ -150,76 +218,17 @@ func (p played) bothClaimed() Cause {
 		return Cause{}
 	}
 	b := p.twin(a)
-	facts := fmt.Sprintf("Both requests inserted a row into %s (%s) with a statement that skips duplicates.", a.object, both(a, b))
-	return Cause{facts, addIndex, []int{a.number, b.number}}
+	return explain(addIndex, []int{a.number, b.number},
+		"Both requests inserted a row into %s (%s) with a statement that skips duplicates.", a.object, both(a, b))
 }
 
-// staleRead is two reads of one object by two requests, before either request had committed its write there.
-type staleRead struct{ read, other, write *access }
-
-func (p played) staleReads() (found []staleRead) {
-	for i, a := range p.all {
-		for _, b := range p.all[i+1:] {
-			if a.verb+b.verb != "" || a.Actor == b.Actor || a.object != b.object {
-				continue
-			}
-			writes := p.where(func(w *access) bool { return w.object == a.object && w.durable > 0 })
-			seen := func(w *access) bool {
-				return w.durable <= b.ended || w.Actor == a.Actor && w.number <= a.number || w.Actor == b.Actor && w.number <= b.number
-			}
-			if len(writes) > 0 && !slices.ContainsFunc(writes, seen) {
-				found = append(found, staleRead{a, b, writes[0]})
-			}
-		}
-	}
-	return found
-}
-
-func (s staleRead) cause(advice string) Cause {
-	did := "read"
-	if s.read.none && s.other.none {
-		did = "found nothing in"
-	}
-	facts := fmt.Sprintf("Both requests %s %s (%s) before either had committed its write there (step %d).",
-		did, s.read.object, both(s.read, s.other), s.write.durable)
-	return Cause{facts, advice, []int{s.read.number, s.other.number}}
-}
-
-func (p played) bothRead() Cause {
-	found := p.staleReads()
-	at := slices.IndexFunc(found, func(s staleRead) bool { return s.read.none && s.other.none })
-	if at < 0 {
-		at = slices.IndexFunc(found, func(s staleRead) bool { return s.write.verb == "INSERT" })
-	}
-	if at < 0 {
-		return p.lostUpdate()
-	}
-	switch s := found[at]; {
-	case p.first(func(a *access) bool { return a.claims || a.duplicate }) != nil:
-		return s.cause("") // it has a claim already
-	case s.write.verb == "INSERT":
-		return s.cause(insertFirst)
-	case s.write.Store == schedule.Redis && strings.HasPrefix(s.write.verb, "SET"):
-		return s.cause(setIfAbsent)
-	default:
-		return s.cause("")
-	}
-}
-
-// lostUpdate gives advice only if one table is read and then updated. Of several, the steps do not tell the right one.
-func (p played) lostUpdate() Cause {
-	found := slices.DeleteFunc(p.staleReads(), func(s staleRead) bool { return s.write.verb != "UPDATE" || p.twin(s.write) == nil })
-	switch {
-	case len(found) == 0:
-		return Cause{}
-	case slices.ContainsFunc(found, func(s staleRead) bool { return s.read.object != found[0].read.object }):
-		return found[0].cause("")
-	}
-	return found[0].cause(updateOnce)
+// doubled lists the writes that a request has committed after another one.
+func (p played) doubled() []*access {
+	return p.where(func(a *access) bool { return a.durable > 0 && p.twin(a) != nil && p.twin(a).number < a.number })
 }
 
 func (p played) bothWrote() (c Cause) {
-	twice := p.where(func(a *access) bool { return a.durable > 0 && p.twin(a) != nil && p.twin(a).number < a.number })
+	twice := p.doubled()
 	if len(twice) == 0 {
 		return c
 	}
@@ -227,6 +236,10 @@ func (p played) bothWrote() (c Cause) {
 		c.Steps = append(c.Steps, p.twin(a).number, a.number)
 	}
 	c.Facts = "Both requests committed the same writes, the second time in " + list(twice) + "."
+	second := p.first(func(a *access) bool { return a.Actor == twice[0].Actor })
+	if p.first(func(a *access) bool { return a.Actor != second.Actor && max(a.durable, a.ended) >= second.number }) == nil {
+		c.Facts += " This is no race: the first request had ended before the second one read or wrote anything."
+	}
 	looks := func(a *access) bool { return a.verb != "INSERT" || a.none || conditional.MatchString(a.SQL) }
 	if !p.partial && p.first(looks) == nil {
 		c.Facts, c.Advice = c.Facts+" No statement looked for the key.", insertFirst
@@ -242,8 +255,9 @@ func (p played) refusedDuplicate() Cause {
 		for _, taken := range p.Steps {
 			for _, answer := range taken.Answers {
 				if answer.Actor == a.Actor && answer.Status >= 400 && !wentOn {
-					return Cause{fmt.Sprintf("A unique index of %s refused the row of %s (step %d), which was then answered %d.",
-						a.object, p.Actors[a.Actor], a.number, answer.Shown()), answerDuplicate, []int{p.twin(a).number, a.number}}
+					return explain(answerDuplicate, []int{p.twin(a).number, a.number},
+						"A unique index of %s refused the row of %s (step %d), which was then answered %d.",
+						a.object, p.Actors[a.Actor], a.number, answer.Shown())
 				}
 			}
 		}
@@ -251,20 +265,54 @@ func (p played) refusedDuplicate() Cause {
 	return Cause{}
 }
 
-// Breaking is the index of the step that breaks the rule, or -1. For work that was done twice in SQL it is the last
-// commit of such work, and not what came after it, such as the release of a lock.
+// otherReplay finds two successes of one execution that differ in their status or body.
+func (p played) otherReplay() Cause {
+	var answers []schedule.Answer
+	for _, taken := range p.Steps {
+		answers = append(answers, taken.Answers...)
+	}
+	if len(answers) != 2 || p.Outcome.Executions != 1 || answers[0].Status/100 != 2 || answers[1].Status/100 != 2 {
+		return Cause{}
+	}
+	switch a, b := answers[0], answers[1]; {
+	case a.Shown() != b.Shown():
+		return OfReplay("status")
+	case a.Body != b.Body:
+		return OfReplay("body")
+	}
+	return Cause{}
+}
+
+// OfReplay explains a replay that differs from the first answer in a part.
+func OfReplay(part string) Cause {
+	return explain(replayWhole, nil, "The request was executed once, and the two answers differ in their %s.", part)
+}
+
+// Breaking is the index of the step that breaks the rule, or -1. For work that was done twice in SQL it is the commit of
+// the second row, and not what came after it, such as the release of a lock or the update of a session.
 func Breaking(s *schedule.Schedule) int {
 	last := 0
-	if v := s.Outcome.Violated; len(v) > 0 && v[0].Invariant == "at-most-once" && v[0].Call == "" {
+	if v := s.Outcome.Violated; len(v) > 0 && v[0].Invariant == "at-most-once" && !byCall(v[0]) {
 		p := read(s)
-		for _, a := range p.where(func(a *access) bool { return a.Store == schedule.MySQL && p.twin(a) != nil }) {
-			last = max(last, a.durable)
+		rows := slices.DeleteFunc(p.doubled(), func(a *access) bool { return !a.isSQL() || a.verb != "INSERT" })
+		if len(rows) == 0 { // the explorer follows the transactions of PostgreSQL itself
+			rows = p.where(func(a *access) bool { return a.Store == schedule.MySQL && p.twin(a) != nil })
+		}
+		for _, a := range rows {
+			last = max(last, a.durable, p.twin(a).durable)
 		}
 	}
-	if last == 0 { // the explorer follows the transactions of PostgreSQL itself
+	if last == 0 {
 		return s.ViolationIndex()
 	}
 	return last - 1
+}
+
+func numbers(accesses []*access) (steps []int) {
+	for _, a := range accesses {
+		steps = append(steps, a.number)
+	}
+	return steps
 }
 
 func both(a, b *access) string {

@@ -1,0 +1,154 @@
+package cause
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// staleRead is two reads of one object by two requests, before either request had committed its next write there.
+type staleRead struct{ read, other, write *access }
+
+func (p played) staleReads() (found []staleRead) {
+	for i, a := range p.all {
+		for _, b := range p.all[i+1:] {
+			if a.verb+b.verb != "" || a.Actor == b.Actor || a.object != b.object || a.none != b.none || !slices.Equal(a.read, b.read) {
+				continue
+			}
+			writes := p.where(func(w *access) bool {
+				follows := w.Actor == a.Actor && w.number > a.number || w.Actor == b.Actor && w.number > b.number
+				return w.object == a.object && w.durable > 0 && follows
+			})
+			if len(writes) > 0 && !slices.ContainsFunc(writes, func(w *access) bool { return w.durable <= b.ended }) {
+				found = append(found, staleRead{a, b, writes[0]})
+			}
+		}
+	}
+	return found
+}
+
+func (p played) staleReadOf(object string) (s staleRead, found bool) {
+	for _, s := range p.staleReads() {
+		if s.read.object == object {
+			return s, true
+		}
+	}
+	return s, false
+}
+
+// absent says that the reads looked for something, and did not find it.
+func (s staleRead) absent() bool { return s.read.none || s.read.read.sayNo() }
+
+// values are those that the write has changed, or else all if they are few.
+func (s staleRead) values() values {
+	_, assignments, _ := strings.Cut(strings.ToLower(noise.ReplaceAllString(s.write.SQL, "")), " set ")
+	assignments, _, _ = strings.Cut(assignments, " where ")
+	changed := s.read.read.where(func(v value) bool {
+		named := regexp.MustCompile(`\b` + regexp.QuoteMeta(strings.ToLower(strings.ToValidUTF8(v.column, ""))) + ` ?=`)
+		return named.MatchString(assignments) && !slices.Contains(s.write.wrote, v)
+	})
+	if len(changed) == 0 && len(s.read.read) <= mostValues {
+		return s.read.read
+	}
+	return changed
+}
+
+func (s staleRead) facts() string {
+	did := "read " + s.read.object
+	if read := s.values(); s.read.none {
+		did = "found nothing in " + s.read.object
+	} else if len(read) > 0 {
+		did = "read `" + read.String() + "`"
+	}
+	return fmt.Sprintf("Both requests %s (%s) before either committed.", did, both(s.read, s.other))
+}
+
+// explainStale adds what the requests wrote after their reads.
+func (p played) explainStale(s staleRead, advice string) Cause {
+	did := func(w *access) string {
+		if wrote := w.wrote.where(func(v value) bool { return !slices.Contains(s.read.read, v) }); len(wrote) > 0 {
+			return "wrote `" + wrote.String() + "` to " + w.object
+		}
+		return "wrote to " + w.object
+	}
+	then := fmt.Sprintf("Then %s %s (step %d).", p.Actors[s.write.Actor], did(s.write), s.write.number)
+	twin := p.first(func(w *access) bool {
+		return w.Actor != s.write.Actor && w.object == s.write.object && w.verb == s.write.verb && w.durable > s.other.ended
+	})
+	switch {
+	case twin == nil:
+	case did(twin) == did(s.write):
+		then = fmt.Sprintf("Then each %s (%s).", did(twin), both(s.write, twin))
+	default:
+		then = fmt.Sprintf("%s, and %s %s (step %d).", strings.TrimSuffix(then, "."), p.Actors[twin.Actor], did(twin), twin.number)
+	}
+	return Cause{Facts: join(s.facts(), then), Advice: advice, Steps: []int{s.read.number, s.other.number}}
+}
+
+// guards lists the stale reads that may have decided on the work that was done twice, the likeliest first: a row that was
+// missing and then inserted; what was written with the work or soonest after it; the later read.
+func (p played) guards() []staleRead {
+	twice := p.doubled()
+	if byCall(p.Outcome.Violated[0]) {
+		twice = slices.DeleteFunc(twice, func(a *access) bool { return !a.isCall() })
+	}
+	began, ended := 0, len(p.Steps)
+	if at := slices.IndexFunc(twice, func(a *access) bool { return a.verb == "INSERT" || a.isCall() }); at >= 0 {
+		began, ended = p.twin(twice[at]).number, twice[len(twice)-1].number
+	}
+	rank := func(s staleRead) []int {
+		no := func(yes bool) int { return map[bool]int{false: 1}[yes] }
+		missingRow := s.absent() && s.write.verb == "INSERT"
+		return []int{no(missingRow), no(s.write.durable >= began), s.write.durable, no(s.absent()), no(s.write.verb == "INSERT")}
+	}
+	found := slices.DeleteFunc(p.staleReads(), func(s staleRead) bool { return s.other.number > ended })
+	slices.SortStableFunc(found, func(a, b staleRead) int {
+		return cmp.Or(slices.Compare(rank(a), rank(b)), b.read.number-a.read.number)
+	})
+	return found
+}
+
+var (
+	locking   = regexp.MustCompile(`(?i)\bfor (no key )?update\b|advisory|get_lock|serializable|^lock\b`)
+	upserting = regexp.MustCompile(`(?is)\bon conflict\b.*\bdo update\b`)
+)
+
+func (p played) bothRead() Cause {
+	found := p.guards()
+	if len(found) == 0 {
+		return Cause{}
+	}
+	s, advice := found[0], ""
+	rivals := slices.ContainsFunc(found, func(r staleRead) bool {
+		return r.read.object != s.read.object && r.write.durable == s.write.durable && r.write.verb == s.write.verb
+	})
+	switch {
+	case p.first(func(a *access) bool { return a.claims || a.duplicate }) != nil, p.sends(locking) != 0: // it has a guard already
+	case s.write.verb == "INSERT" && s.absent() && upserting.MatchString(s.write.SQL):
+		advice = skipConflict
+	case s.write.verb == "INSERT" && s.absent():
+		advice = insertFirst
+	case rivals: // the steps do not tell which of several tables decides
+	case s.write.verb == "INSERT":
+		advice = lockFirst
+	case s.write.verb == "UPDATE":
+		advice = updateOnce
+	case !s.write.isSQL() && strings.HasPrefix(s.write.verb, "SET"):
+		advice = setIfAbsent
+	}
+	return p.explainStale(s, advice)
+}
+
+// lostUpdate gives advice only if one table is read and then updated. Of several, the steps do not tell the right one.
+func (p played) lostUpdate() Cause {
+	found := slices.DeleteFunc(p.staleReads(), func(s staleRead) bool { return s.write.verb != "UPDATE" || p.twin(s.write) == nil })
+	switch {
+	case len(found) == 0:
+		return Cause{}
+	case slices.ContainsFunc(found, func(s staleRead) bool { return s.read.object != found[0].read.object }):
+		return p.explainStale(found[0], "")
+	}
+	return p.explainStale(found[0], updateOnce)
+}

@@ -1,0 +1,78 @@
+package reports
+
+import (
+	"bytes"
+	"cmp"
+	"slices"
+
+	"github.com/idemstorm/idemstorm/harness/contract"
+	"github.com/idemstorm/idemstorm/harness/history"
+	"github.com/idemstorm/idemstorm/reports/internal/cause"
+)
+
+// probeCauses end the sentence that says how a request differed from the first one under its key, and give advice.
+var probeCauses = map[contract.Situation]string{
+	contract.OtherRequest: "and the service did not refuse the request. Store a hash of the whole request with the key, and compare it.",
+	contract.SimilarKey:   "and the service took one key for the other. Store the whole key, and compare it exactly.",
+	contract.OtherUser:    "and the service took the request for that of the first user. Make the user a part of the unique key.",
+	contract.DifferentRequest: "and the service took the request for the first one. " +
+		"Make this a part of the unique key, or of the hash that is stored with it.",
+	contract.Respelled: "and the service took it for another request. Compare the parsed values, and not the bytes.",
+}
+
+// provenCause is a cause that the requests and answers of the counterexample show; "" if they do not.
+func (m mistake) provenCause() string {
+	told := m.Example().AttemptsToShow()
+	if len(told) == 0 {
+		return ""
+	}
+	first, last := told[0], told[len(told)-1]
+	probes := func(s contract.Situation) bool {
+		return last.Operation.Spelling == s.Probe() && (m.Finding.Invariant == s.Invariant() || slices.Contains(m.Also, s.Invariant()))
+	}
+	asMismatch := last.Answer == "mismatch"
+	switch {
+	case m.Finding.Invariant == "replay-fidelity" && len(told) == 2:
+		return replayCause(first, last)
+	case m.Finding.Invariant == "at-most-once":
+		return m.repeatedCall()
+	case probes(contract.KeyMissing) && asMismatch:
+		return "The service took the missing key for a used one. Refuse a request without a key before you look it up."
+	case probes(contract.Corrected) && len(told) == 2 && first.Status == last.Status && bytes.Equal(first.Body, last.Body):
+		return "The corrected request got the refusal of the first one again. Compare the request first, or do not store refusals."
+	}
+	for s, ending := range probeCauses {
+		// The service takes a request for another one if it answers from its store, or refuses it as a mismatch.
+		confused := asMismatch || s != contract.Respelled && slices.Contains([]string{"done", "replay", "fresh"}, last.Class)
+		if probes(s) && confused && (s != contract.OtherRequest || !asMismatch) {
+			differs := map[contract.Situation]string{contract.OtherUser: "the user is different"}[s]
+			return capitalize(cmp.Or(last.Operation.Differs, differs, "the body is different")) + ", " + ending
+		}
+	}
+	return ""
+}
+
+func replayCause(first, replay attempt) string {
+	part := "headers"
+	switch {
+	case first.Status != replay.Status:
+		part = "status"
+	case !bytes.Equal(first.Body, replay.Body):
+		part = "body"
+	}
+	return cause.OfReplay(part).String()
+}
+
+// repeatedCall explains several calls or charges for one key.
+func (m mistake) repeatedCall() string {
+	e := m.Example()
+	if !slices.ContainsFunc(e.Rows, func(r history.Row) bool { return r.Table == "calls" || r.Table == "charges" }) {
+		return ""
+	}
+	if len(e.Attempts) == 1 && e.More+e.Missing == 0 {
+		return "There was only one request, so the service repeated the call itself, such as in a transaction that it ran again. " + sameCallKey
+	}
+	return "The service made the call more than once, and the other service carried out each. " + sameCallKey
+}
+
+const sameCallKey = "Give every call for one key the same idempotency key for the other service."

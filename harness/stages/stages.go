@@ -104,7 +104,21 @@ func (t *Test) checkTarget(ctx context.Context, dir string, stage *reports.Stage
 			return err
 		}
 	}
-	err = harness.CheckTarget(ctx, t.postgres, t.o.Target, dir, func(note harness.CheckNote) {
+	if err := t.check(ctx, t.o.Target, dir, stage); err != nil || stage.Fits || t.o.Target.Contract.Profile == "" {
+		return err
+	}
+	// The check ends at a replay that differs from the contract. If the file fits otherwise, the service has broken a promise.
+	lenient, again := t.o.Target, reports.Stage{Name: stage.Name}
+	lenient.Contract.Replay = target.Replay{Does: "anything", Marker: "none"}
+	if t.check(ctx, lenient, dir, &again) == nil && again.Fits {
+		again.Suspected = slices.Concat(stage.Open, again.Suspected)
+		*stage = again
+	}
+	return nil
+}
+
+func (t *Test) check(ctx context.Context, of target.Target, dir string, stage *reports.Stage) error {
+	err := harness.CheckTarget(ctx, t.postgres, of, dir, func(note harness.CheckNote) {
 		switch text := note.Text; note.Kind {
 		case harness.Fails:
 			stage.Open = append(stage.Open, text)

@@ -20,7 +20,7 @@ import (
 )
 
 // curlFlags describe a service without a target file.
-type curlFlags struct{ line, schema, migrate, key, save string }
+type curlFlags struct{ line, schema, migrate, key, save, redis, mysql string }
 
 const keyUsage = "header, query parameter or JSON member with the key (default: the one with idempoten in its name)"
 
@@ -29,7 +29,9 @@ func (f *curlFlags) add(cmd *cobra.Command) {
 	flags.StringVar(&f.line, "curl", "", "the request as a curl line, or @FILE with one (default: read a target file)")
 	flags.StringVar(&f.schema, "schema", "", "with --curl: SQL file, dump or migrations (default: the service creates its tables)")
 	flags.StringVar(&f.migrate, "migrate", "", "with --curl: command that creates the tables, instead of --schema (default: none)")
-	flags.StringVar(&f.key, "key", "", "with --curl: "+keyUsage)
+	flags.StringVar(&f.key, "key", "", "with --curl: "+keyUsage+"; none if {{unique}} names the operation")
+	flags.StringVar(&f.redis, "redis", "", "with --curl: variable for the URL of a throwaway Redis, such as REDIS_URL (default: no Redis)")
+	flags.StringVar(&f.mysql, "mysql", "", "with --curl: variable for the URL of a throwaway MySQL or MariaDB (default: PostgreSQL)")
 	flags.StringVar(&f.save, "save", "idemstorm.yaml", "with --curl: name of the target file to create")
 }
 
@@ -40,7 +42,7 @@ func isCredential(name, value string) bool {
 
 // saveTarget writes the target file, and sets the variables that stand for its credentials.
 func (f curlFlags) saveTarget(w io.Writer, command []string) error {
-	service := recorded.Service{Command: command, Key: f.key, IsCredential: isCredential}
+	service := recorded.Service{Command: command, Key: f.key, Redis: f.redis, MySQL: f.mysql, IsCredential: isCredential}
 	switch {
 	case filepath.Dir(f.save) != "." || !slices.Contains([]string{".yaml", ".yml"}, filepath.Ext(f.save)):
 		return fmt.Errorf("--save %s: the service starts beside this file; write a name such as orders.yaml", f.save)
@@ -76,6 +78,10 @@ func (f curlFlags) saveTarget(w io.Writer, command []string) error {
 	if len(file.Variables) > 0 {
 		next += ", with " + strings.Join(slices.Sorted(maps.Keys(file.Variables)), ", ") + " set"
 	}
-	_, err = fmt.Fprintf(w, "Saved %s; the key is in the %s. Next time: %s\n", f.save, file.Key, next)
+	saved := f.save
+	if file.Key != "" {
+		saved += "; the key is in the " + file.Key
+	}
+	_, err = fmt.Fprintf(w, "Saved %s. Next time: %s\n", saved, next)
 	return err
 }

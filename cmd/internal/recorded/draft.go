@@ -23,14 +23,15 @@ type Service struct {
 	Command      []string
 	Env          map[string]string
 	Schema       map[string]any
-	Key          string // name of the field with the idempotency key; "" looks for one
+	Redis, MySQL string // variables that get the URLs of such servers; "" for none
+	Key          string // name of the field with the idempotency key; "" looks for one, and noKey says that there is none
 	IsCredential func(name, value string) bool
 }
 
 // File is a target file.
 type File struct {
 	Text      []byte
-	Key       string            // where the key is, for people
+	Key       string            // where the key is, for people; "" without one
 	Variables map[string]string // the credentials, by the variables that stand for them
 }
 
@@ -57,6 +58,8 @@ func newDraft(s Service, taken map[string]string) *draft {
 	return &draft{Service: s, taken: taken, variables: map[string]string{}}
 }
 
+const noKey = "none"
+
 // findKey prefers a header to the query, and that to the body.
 func (s Service) findKey(r request) (key field, found bool) {
 	for _, f := range r.fields() {
@@ -72,11 +75,11 @@ func (s Service) findKey(r request) (key field, found bool) {
 }
 
 var errNoKey = errors.New("no idempotency key found; add the header Idempotency-Key, " +
-	"or name the header, query parameter or JSON member that has the key with --key")
+	"name the header, query parameter or JSON member that has the key with --key, or write --key none")
 
 func (d *draft) file(setup []*setupStep, r request) (File, error) {
 	var found bool
-	if d.key, found = d.findKey(r); !found {
+	if d.key, found = d.findKey(r); !found && d.Key != noKey {
 		return File{}, errNoKey
 	}
 	for _, step := range setup {
@@ -89,7 +92,7 @@ func (d *draft) file(setup []*setupStep, r request) (File, error) {
 	if d.err == nil && strings.Contains(r.body, unknown) {
 		d.refuseUnknown(field{in: "body"})
 	}
-	return File{Text: d.text(setup, r), Key: d.key.in + " " + d.key.name, Variables: d.variables}, d.err
+	return File{Text: d.text(setup, r), Key: strings.TrimSpace(d.key.in + " " + d.key.name), Variables: d.variables}, d.err
 }
 
 func (d *draft) keyFormat() string {

@@ -44,14 +44,14 @@ func FromHAR(file string, s Service) (File, error) {
 	}
 	for at, tested := range slices.Backward(har.Log.Entries) {
 		key, found := s.findKey(tested.request())
-		if !found || tested.Request.Method == http.MethodGet || tested.isProbe() {
+		if !found && s.Key != noKey || tested.Request.Method == http.MethodGet || tested.isProbe() {
 			continue
 		}
 		var setup []*setupStep
 		for _, e := range har.Log.Entries[:at] {
 			own, _ := s.findKey(e.request())
 			succeeded := e.Response.Status >= 200 && e.Response.Status < 400
-			if succeeded && own != key && e.host() == tested.host() && !e.isProbe() {
+			if succeeded && (!found || own != key) && e.host() == tested.host() && !e.isProbe() {
 				setup = append(setup, &setupStep{request: e.request(), answer: e.answer(), save: map[string]string{}})
 			}
 		}

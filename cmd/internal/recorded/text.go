@@ -20,6 +20,11 @@ func (d *draft) text(setup []*setupStep, r request) []byte {
 	fmt.Fprintf(&b, "version: 2\nstart:\n  command: %s   # gets PORT and DATABASE_URL\n", flow(d.Command))
 	writeMapping(&b, "  ", "env", d.Env)
 	writeMapping(&b, "", "schema", d.Schema)
+	for _, store := range [][2]string{{"mysql", d.MySQL}, {"redis", d.Redis}} {
+		if store[1] != "" {
+			fmt.Fprintf(&b, "%s: {env: %s}\n", store[0], flow(store[1]))
+		}
+	}
 	if setup = slices.DeleteFunc(setup, (*setupStep).isNeedless); len(setup) > 0 {
 		b.WriteString("setup:   # for a log-in, write for: user; where a value must be new for each key, write {{unique}}\n")
 	}
@@ -29,6 +34,10 @@ func (d *draft) text(setup []*setupStep, r request) []byte {
 		writeMapping(&b, "    ", "save", step.save)
 	}
 	writeRequest(&b, "", r)
+	if d.key.in == "" {
+		b.WriteString("key: {in: none}\n")
+		return b.Bytes()
+	}
 	fmt.Fprintf(&b, "key: {in: %s, name: %s, format: %s}\n", d.key.in, flow(d.key.name), d.keyFormat())
 	b.WriteString("# other_body: ''   # a different request; it is sent under a used key\n")
 	b.WriteString("# contract: {profile: ietf}   # the answers that the service promises, see docs/profiles.md\n")

@@ -1,9 +1,11 @@
 package invariant_test
 
 import (
+	"fmt"
 	"maps"
 	"math/rand/v2"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -35,6 +37,24 @@ func pointToParcel(s *shop) {
 	s.write("accounts", "1", columns{"count": s.ids})
 }
 
+// saveList deletes the one entry of a list, and inserts it again under a new id.
+func saveList(s *shop) {
+	for _, present := range []bool{false, true} {
+		c := effect.Change{Store: effect.Postgres, Tx: strconv.Itoa(s.tx), Table: s.name("entries"), Row: strconv.Itoa(s.ids)}
+		if c.Old = s.encode(columns{"id": s.ids, "item": "book"}); present {
+			c.Old, c.New = nil, c.Old
+		}
+		s.changes, s.ids = append(s.changes, c), s.ids+1
+	}
+}
+
+func ownTable(s *shop) {
+	table := fmt.Sprintf("tenant_%08d-0000-4000-8000-%012d", s.keys, s.keys)
+	s.changes = append(s.changes, effect.Change{
+		Store: effect.Postgres, Tx: strconv.Itoa(s.tx), Table: table, Row: "1", New: s.encode(columns{"state": "new"}),
+	})
+}
+
 const twice, lost = "at-most-once", "acked-durable"
 
 var habits = map[string]struct {
@@ -47,6 +67,9 @@ var habits = map[string]struct {
 	"a debit that is taken back":      {habit{rival: func(s *shop) { debit(s); s.add("balance", s.cents) }}, passed},
 	"a job changes the balance":       {habit{idle: interest}, passed},
 	"months":                          {habit{first: extend}, passed},
+	"each request saves a list":       {habit{first: saveList, again: saveList, rival: saveList}, passed},
+	"a table for each operation":      {habit{first: ownTable}, passed},
+	"such a table is lost":            {habit{first: ownTable, struck: forget}, lost},
 	"each retry debits":               {habit{again: debit}, twice},
 	"each retry adds a month":         {habit{first: extend, again: extend}, twice},
 	"a duplicate debits":              {habit{rival: debit}, twice},

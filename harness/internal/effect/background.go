@@ -57,7 +57,7 @@ func (m *Model) learnBackground() {
 		}
 		ofRequest := map[string]bool{}
 		for i, c := range w.Changes {
-			if c.Old != nil && c.New != nil && created[[2]string{c.Table, c.Row}] && m.isInEachFresh(c.Table) {
+			if c.Old != nil && c.New != nil && created[[2]string{c.Table, c.Row}] && m.isInEachFresh(c.TableName()) {
 				ofRequest[transactionOf(w.Changes, i)] = true
 			}
 		}
@@ -79,7 +79,7 @@ func (m *Model) learnBackground() {
 // isInEachFresh reports whether each fresh control has written to a table, so that no job has done it by chance.
 func (m *Model) isInEachFresh(table string) bool {
 	return !slices.ContainsFunc(m.facts.Controls, func(w Window) bool {
-		return w.Kind == Fresh && !slices.ContainsFunc(w.Changes, func(c Change) bool { return c.Table == table })
+		return w.Kind == Fresh && !slices.ContainsFunc(w.Changes, func(c Change) bool { return c.TableName() == table })
 	})
 }
 

@@ -94,14 +94,8 @@ func (m *Model) likeness(table string, first, other *measured) likeness {
 func (m *Model) contentOfNewRows(table string, w *measured) (content []string) {
 	now := newClock(m.facts.Started, w.End)
 	for _, r := range w.rows {
-		if r.table != table || !r.isNew() {
-			continue
-		}
-		for at, text := range flatten(r.last) {
-			generated := text == r.id && !strings.Contains(text, w.Key) || now.explains(scalar{}, parse(text))
-			if !generated {
-				content = append(content, at.column+at.inner+"="+text)
-			}
+		if r.table == table && r.isNew() {
+			content = append(content, r.content(w.Key, now)...)
 		}
 	}
 	slices.Sort(content)

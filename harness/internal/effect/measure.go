@@ -63,13 +63,12 @@ func (s *rowSet) apply(c Change) (r *row, before []byte) {
 	if s.byID == nil {
 		s.byID = map[[2]string]*row{}
 	}
-	table := c.TableName()
-	was, is := [2]string{table, c.Row}, [2]string{table, c.Row}
+	was, is := [2]string{c.Table, c.Row}, [2]string{c.Table, c.Row}
 	if c.Row == "" { // a row without a primary key is known by its values
 		was[1], is[1] = string(c.Old), string(c.New)
 	}
 	if r = s.byID[was]; r == nil {
-		r = &row{store: c.Store, table: table, id: c.Row, existed: c.Old != nil}
+		r = &row{store: c.Store, table: c.TableName(), id: c.Row, existed: c.Old != nil}
 		s.list = append(s.list, r)
 	}
 	if delete(s.byID, was); is[1] != "" {
@@ -113,7 +112,7 @@ func (m *Model) measure(w *Window, changes []Change) *measured {
 			}
 		}
 	}
-	out.rows = rows.list
+	out.rows = withoutReplaced(rows.list, now)
 	for _, r := range out.rows {
 		m.addRow(out, r)
 	}

@@ -83,13 +83,20 @@ func pattern(name string) string {
 	return evidence.RedisPattern(longWord.ReplaceAllString(name, "*"))
 }
 
-// TableName is the table of a change. Redis keys with one pattern are the rows of one table.
+// TableName is the table of a change. Redis keys with one pattern are the rows of one table, and so
+// are tables whose names differ only in a UUID.
 func (c Change) TableName() string {
-	if c.Store == Redis {
+	const uuidDigits = 32
+	switch {
+	case c.Store == Redis:
 		return c.Table + "." + pattern(c.Row)
+	case len(c.Table) < uuidDigits:
+		return c.Table
 	}
-	return c.Table
+	return uuidText.ReplaceAllString(c.Table, "*")
 }
+
+var uuidText = regexp.MustCompile(`[0-9a-f]{8}(?:[-_]?[0-9a-f]{4}){3}[-_]?[0-9a-f]{12}`)
 
 func (p path) place(store Store, table string) Place {
 	if store == Redis {

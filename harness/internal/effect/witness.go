@@ -71,7 +71,7 @@ func (w *Witness) shows(controls []*measured, rows int) bool {
 // Note follows the rows of the table through more changes.
 func (w *Witness) Note(changes []Change) {
 	for _, c := range changes {
-		if c.Table == w.Table {
+		if c.TableName() == w.Table {
 			w.rows.apply(c)
 		}
 	}

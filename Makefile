@@ -11,7 +11,7 @@ help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-10s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 .PHONY: demo
-demo: $(BIN) ## test a correct server and a broken one, on a temporary PostgreSQL, and write the reports
+demo: $(BIN) ## test a correct server and two broken ones, on a temporary PostgreSQL, and write the reports
 	@bash docs/scripts/need-postgres
 	@bash docs/scripts/demo $(BIN)
 
@@ -130,6 +130,11 @@ curl-lines: ## idemstorm test on each framework example, broken and correct, fro
 	@bash docs/scripts/need-postgres
 	@bash docs/scripts/need-frameworks
 	$(GO) test -tags bars -count 1 -v -timeout 2h -run FromACurlLine ./target/frameworks
+
+.PHONY: installed
+installed: ## install the last commit from an archive and from a git URL, and run idemstorm test without root
+	@bash docs/scripts/need-postgres
+	@bash docs/scripts/installed
 
 .PHONY: large
 large: $(BIN) ## explore a shop with long requests, correct and with six mistakes: see docs/large-applications.md

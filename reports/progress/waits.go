@@ -16,15 +16,18 @@ import (
 // for concurrent use.
 type Waits struct {
 	To    io.Writer
-	Every time.Duration       // before the first line of a wait, and between two; 0 is ten seconds
 	Clean func(string) string // removes secrets and control characters
 
-	mu   sync.Mutex
-	bars *mpb.Progress // lines go above them; nil while none are drawn
+	mu      sync.Mutex
+	written time.Time     // the last line
+	bars    *mpb.Progress // lines go above them; nil while none are drawn
 }
 
-// longestQuote is how many characters of a program's output are shown.
-const longestQuote = 160
+const (
+	shortWait      = 10 * time.Second
+	longestSilence = time.Minute // lines become rarer as a wait goes on
+	longestQuote   = 160         // characters of a program's output
+)
 
 var style = regexp.MustCompile(`\x1b\[[0-9;?]*[A-Za-z]`)
 
@@ -33,14 +36,15 @@ func (w *Waits) Begin(name string, lastLine func() string) (end func()) {
 	began, stop := time.Now(), make(chan struct{})
 	var following sync.WaitGroup
 	following.Go(func() {
-		tick := time.NewTicker(cmp.Or(w.Every, 10*time.Second))
+		tick := time.NewTicker(shortWait)
 		defer tick.Stop()
 		for {
 			select {
 			case <-stop:
 				return
 			case <-tick.C:
-				w.write(fmt.Sprintf("Waiting for %s (%s): %s\n", w.Clean(name), time.Since(began).Round(time.Second), w.quote(lastLine())))
+				took := time.Since(began)
+				w.write(took, fmt.Sprintf("Waiting for %s (%s): %s\n", w.Clean(name), took.Round(time.Second), w.quote(lastLine())))
 			}
 		}
 	})
@@ -60,10 +64,15 @@ func (w *Waits) quote(line string) string {
 	return cmp.Or(string(shown), "no output so far")
 }
 
-// write ignores errors: a run does not fail because of its progress.
-func (w *Waits) write(line string) {
+// write writes the line of a wait that has taken some time, unless there is a recent one of any wait. It ignores
+// errors: a run does not fail because of its progress.
+func (w *Waits) write(took time.Duration, line string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	if time.Since(w.written) < min(took/2, longestSilence) {
+		return
+	}
+	w.written = time.Now()
 	to := w.To
 	if w.bars != nil {
 		to = w.bars

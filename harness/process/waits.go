@@ -41,11 +41,18 @@ func (w Wait) Begin(ctx context.Context) (end func()) {
 	return func() {}
 }
 
-// LastLineOf returns a Wait.LastLine for a log file.
+// LastLineOf returns a Wait.LastLine for what a log file gets from now on. It may hold the lines of an earlier process.
 func LastLineOf(log string) func() string {
-	return func() string {
+	read := func() string {
 		lines, _ := LastLines(log, 1) // a log that cannot be read has none
 		return strings.Join(lines, "")
+	}
+	old := read()
+	return func() string {
+		if line := read(); line != old {
+			return line
+		}
+		return ""
 	}
 }
 

@@ -137,11 +137,12 @@ installed: ## install the last commit from an archive and from a git URL, and ru
 	@bash docs/scripts/installed
 
 .PHONY: large
-large: $(BIN) ## explore a shop with long requests, correct and with six mistakes: see docs/large-applications.md
+large: RUNS = 10
+large: ## explore a shop with long requests, correct and with six mistakes (docs/large-applications.md): make large RUNS=1
 	@bash docs/scripts/need-postgres
 	@bash docs/scripts/need node
 	cd target/services/large && npm ci --no-audit --no-fund --ignore-scripts
-	$(BIN) zoo run --list target/services/large/trials.yaml
+	go test ./harness -run '^$$' -bench '^BenchmarkLarge' -benchtime $(RUNS)x -timeout 0
 
 .PHONY: races
 RUNS ?= 20

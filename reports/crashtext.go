@@ -19,6 +19,9 @@ func WriteCrashes(w io.Writer, r schedule.CrashResult) error {
 	step := 0
 	for i, p := range r.Points {
 		if p.Step != step {
+			if actor := crashActor(r, p.Step); actor != crashActor(r, step) {
+				fmt.Fprintf(&b, "  After the answer, in the background (%s):\n", r.Actors[actor])
+			}
 			step = p.Step
 			text, number := schedule.OneLine(p.SQL), strconv.Itoa(p.Step)
 			if p.Kind == schedule.Commit {
@@ -89,4 +92,12 @@ func describeOutcome(p schedule.CrashPoint) string {
 		text += " ✗"
 	}
 	return text
+}
+
+// crashActor is the actor that takes a step, from 1: the request, or a job.
+func crashActor(r schedule.CrashResult, step int) int {
+	if step < 1 || step > len(r.Steps) || r.Steps[step-1].Actor >= len(r.Actors) {
+		return 0
+	}
+	return max(0, r.Steps[step-1].Actor)
 }

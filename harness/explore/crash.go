@@ -105,7 +105,7 @@ func (s *Stage) Crash(ctx context.Context, scenario Scenario, plan CrashPlan) (s
 	began := time.Now()
 	run := c.all
 	if slow := s.Long() || s.FollowsWork(); slow || plan.ByClass {
-		run, c.plan.Every = c.byClass, plan.Every || !slow
+		run, c.plan.Every, c.fills = c.byClass, plan.Every || !slow, !plan.Every
 	}
 	err := run(ctx)
 	slices.SortStableFunc(c.result.Points, func(a, b schedule.CrashPoint) int { return a.Step - b.Step })
@@ -118,6 +118,7 @@ type crash struct {
 	scenario Scenario
 	plan     CrashPlan
 	named    []namedStep  // the steps of a long request; nil for a short one
+	fills    bool         // the last round only fills the time that is left
 	points   int          // how many there are to test
 	refused  map[int]bool // the steps after whose failure a request was refused, and late steps were looked for
 

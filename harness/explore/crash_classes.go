@@ -90,14 +90,15 @@ func (c *crash) byClass(stopped context.Context) error {
 	}
 	for i, p := range points {
 		left := len(points) - i
+		fills := c.fills && left <= len(plan[restRound])
 		switch {
-		case stopped.Err() != nil:
+		case stopped.Err() != nil && !(fills && errors.Is(stopped.Err(), context.DeadlineExceeded)):
 			c.open(fmt.Sprintf("the exploration was stopped after %d of %d crash points", i, len(points)))
 			return nil
 		case r.Violating > 0 && (c.plan.First || !c.plan.Every && !r.Points[len(r.Points)-1].Outcome.Minor()):
 			r.NotChecked = append(r.NotChecked, fmt.Sprintf("%d crash points after the violation; --time runs them", left))
 			return nil
-		case left <= len(plan[restRound]) && !c.plan.Every && (time.Since(began) > risingTime || c.stage.FollowsWork()):
+		case fills && (!hasTime(stopped, began, i) || c.stage.FollowsWork()):
 			r.NotChecked = append(r.NotChecked, fmt.Sprintf("%d of %d crash points; --time runs them. "+
 				"Each fault struck at least once between any two durable effects where it can occur", left, len(points)))
 			return nil
@@ -108,6 +109,12 @@ func (c *crash) byClass(stopped context.Context) error {
 		}
 	}
 	return nil
+}
+
+// hasTime reports whether another crash point of the last round fits, after a number of points since some time.
+func hasTime(ctx context.Context, began time.Time, points int) bool {
+	deadline, has := ctx.Deadline()
+	return time.Since(began) < risingTime && (!has || time.Until(deadline) > 3*time.Since(began)/time.Duration(max(1, points)))
 }
 
 // nameSteps plays the first actor until it has the same durable effects twice in a row, and keeps the steps of both.

@@ -268,12 +268,18 @@ func (s *Stage) FollowsWork() (follows bool) {
 	return follows
 }
 
-// PauseJobs pauses the jobs for the requests of a new key. RunJobs or ResumeJobs must follow.
+// PauseJobs pauses the jobs, if they are ordered. RunJobs or ResumeJobs must follow.
 func (s *Stage) PauseJobs(ctx context.Context) {
-	if j := &s.jobs; s.OrdersJobs() {
-		j.pause(ctx)
-		j.locked(func() { j.started, j.done = false, map[string]bool{} })
+	if s.OrdersJobs() {
+		s.jobs.pause(ctx)
 	}
+}
+
+// BeginWork is PauseJobs for the requests of a new key. RunJobs reports on the work from here on.
+func (s *Stage) BeginWork(ctx context.Context) {
+	j := &s.jobs
+	s.PauseJobs(ctx)
+	j.locked(func() { j.started, j.done = false, map[string]bool{} })
 }
 
 // ResumeJobs lets the jobs run freely. It reports whether one was waiting.

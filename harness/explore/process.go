@@ -50,15 +50,16 @@ func (p *Process) gate() gate {
 
 // sighting is a step of any store, as far as it matters for telling jobs from requests.
 type sighting struct {
-	raw     any // what the proxy has received
-	conn    connection
-	form    string
-	text    string
-	neutral bool // every sender has such steps: they begin or end a transaction, or set up a connection
-	begins  bool // a transaction
-	inTx    bool
-	writes  bool
-	queues  bool // other steps of its process may wait behind it, since clients of Redis share one connection
+	raw      any // what the proxy has received
+	conn     connection
+	form     string
+	text     string
+	neutral  bool // every sender has such steps: they begin or end a transaction, or set up a connection
+	begins   bool // a transaction
+	inTx     bool
+	snapshot bool // it asks for a level above READ COMMITTED
+	writes   bool
+	queues   bool // other steps of its process may wait behind it, since clients of Redis share one connection
 }
 
 // ending is how such a step ended.
@@ -73,11 +74,12 @@ type ending struct {
 
 // ownership says who has a transaction open.
 type ownership struct {
-	began   time.Time
-	known   bool     // a step has shown the sender
-	request bool     // the sender is a request
-	cycle   *cycle   // or a job that is followed; neither means work that passes
-	wrote   []string // forms that count when it commits
+	began    time.Time
+	snapshot bool     // see sighting
+	known    bool     // a step has shown the sender
+	request  bool     // the sender is a request
+	cycle    *cycle   // or a job that is followed; neither means work that passes
+	wrote    []string // forms that count when it commits
 }
 
 // passage is a step between its arrival and its end.
@@ -122,6 +124,7 @@ func (j *jobs) assign(p *Process, s sighting, passes bool) (*ownership, *parked)
 		o = &ownership{began: now}
 		p.conns[s.conn] = o
 	}
+	o.snapshot = o.snapshot || s.snapshot
 	p.seen, j.underWay[s.raw] = now, passage{s, p, o}
 	j.notify()
 	if o.known || s.neutral {
@@ -160,8 +163,10 @@ func (j *jobs) route(g *gate, s sighting, o *ownership) *gate {
 	switch {
 	case o.cycle != nil && o.cycle.actor >= 0:
 		actor := o.cycle.actor
-		through.job = &actor
+		through.job, through.snapshot = &actor, o.snapshot
 	case g.owner() == Unowned, o.known && !o.request:
+		return nil
+	case !o.known && g.process.cycle != nil && g.process.cycle.watched:
 		return nil
 	case !o.known: // the next step shows whose transaction it is
 		through.unheld = j.transactions && (s.begins || s.inTx)

@@ -202,8 +202,9 @@ func (r *scheduleRun) holdStatement(g *gate, step *pgwire.Step) *heldStep {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	w := connection{g.number, step.Conn.ID}
+	r.session(w).snapshot = r.session(w).snapshot || g.snapshot
 	described, work, counts := r.session(w).describe(step, r.stage)
-	if !counts || r.open || g.unheld {
+	if !counts || r.open || g.unheld || r.isStray(g, described) {
 		return nil
 	}
 	if hidesRace(step, *r.stage.catalog.Load()) {

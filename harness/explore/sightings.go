@@ -16,6 +16,7 @@ func (g *gate) statementSighting(step *pgwire.Step) sighting {
 	cs := commands(step)
 	s := sighting{raw: step, conn: g.connection(step), form: statement.Form(step.SQL()), text: step.SQL(), inTx: step.TxStatus != 'I'}
 	s.begins = slices.ContainsFunc(cs, func(c command) bool { return c.Kind == statement.Begin })
+	s.snapshot = slices.ContainsFunc(cs, func(c command) bool { return c.Snapshot })
 	s.neutral = idle(step) || !slices.ContainsFunc(cs, func(c command) bool {
 		return slices.Contains([]statement.Kind{statement.Rows, statement.Other, statement.Creates, statement.Empties}, c.Kind)
 	})

@@ -79,6 +79,7 @@ type Stage struct {
 	unread   []*pgwire.Step                // sent before the schedules; reading them would delay their requests
 	seen     schedule.Footprint            // what all requests together touch, as far as it is known
 	touches  map[string]schedule.Footprint // the same by the form of a statement, with the end of its transaction
+	strays   []string                      // forms; see isStray
 	limiting []string                      // forms of statements that set timeouts
 	opaque   []string                      // statements that may touch anything
 	upserts  []string                      // see Upserts
@@ -172,11 +173,12 @@ func (p *Process) Gate() pgwire.Controller {
 
 // gate is one proxy's side of a stage.
 type gate struct {
-	stage   *Stage
-	process *Process
-	number  int
-	job     *int // the actor, for a step of a job in a schedule
-	unheld  bool // a schedule takes note of the step, and lets it pass
+	stage    *Stage
+	process  *Process
+	number   int
+	job      *int // the actor, for a step of a job in a schedule
+	snapshot bool // the transaction of the step is above READ COMMITTED, by a step that no schedule has seen
+	unheld   bool // a schedule takes note of the step, and lets it pass
 }
 
 // connection identifies a connection among those of all gates.

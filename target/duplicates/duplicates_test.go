@@ -66,13 +66,22 @@ func TestEachExampleFailsOnlyWhenBroken(t *testing.T) {
 		{"stripe", "explore stripe.yaml --preemptions 1", "/v1/payment_intents"},
 		{"receipt", "explore receipt.yaml --crash-points --fault cut-after", "at-most-once"},
 		{"ticket", "explore ticket.yaml --crash-points --fault cut-before", "acked-durable"},
-		{"job", "run few-keys.yaml --target job.yaml", "at-most-once"},
+		{"job", "explore job.yaml", "2 × the job SELECT address FROM receipts"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s.expect(t, "BROKEN=", c.command, 0, "")
 			s.expect(t, "BROKEN=1", c.command, 1, c.because)
 		})
 	}
+}
+
+func TestACommandCanRunTwice(t *testing.T) {
+	install(t).expect(t, "BROKEN=1", "explore cron.yaml", 1, "CRON 1 CRON 2")
+}
+
+func TestFaultsStrikeTheStepsOfAJob(t *testing.T) {
+	const command = "explore job.yaml --crash-points --fault kill-server"
+	install(t).expect(t, "BROKEN=1", command, 1, "After the answer, in the background")
 }
 
 func TestTheLoadHasSignaturesAndCookies(t *testing.T) {
@@ -89,7 +98,7 @@ func TestAWrongSecretIsNamed(t *testing.T) {
 }
 
 func TestThePagesShowTheTestedFiles(t *testing.T) {
-	for file, page := range map[string]string{"webhook": "webhooks", "two-events": "webhooks", "form": "forms", "job": "background-jobs"} {
+	for file, page := range map[string]string{"webhook": "webhooks", "two-events": "webhooks", "form": "forms", "job": "background-jobs", "cron": "background-jobs"} {
 		if !strings.Contains(read(t, "../../docs/"+page+".md"), read(t, file+".yaml")) {
 			t.Errorf("docs/%s.md does not show %s.yaml as it is", page, file)
 		}

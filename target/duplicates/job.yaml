@@ -4,4 +4,4 @@ schema: {file: schema.sql}
 key: {in: none}
 request: {path: /receipts/later, body: {to: "{{unique}}@example.test"}}
 mail: {env: SMTP_URL, may_be: lost}
-effects_within: 2s
+effects_within: 1s

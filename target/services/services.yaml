@@ -3,7 +3,7 @@
 #   idemstorm zoo run --list target/services/services.yaml
 services:
   - {target: wallet/wallet.yaml, scenario: [race, answers], explore: true}
-  - {target: wallet/queue.yaml, scenario: race}
+  - {target: wallet/queue.yaml, scenario: race, explore: true}
   - {target: shop/shop.yaml, scenario: [race, answers, in-flight]}
   - {target: shop/gifts.yaml, scenario: race}
   - {target: tickets/tickets.yaml, scenario: [redis-outage, redis-forgets, lock-expires, provider-times-out], explore: true, crash_points: [kill-server]}
@@ -32,7 +32,7 @@ services:
   - {target: shop/gifts.yaml, env: {BUG: stock-read-then-written}, scenario: race, expect: always}
   - {target: wallet/wallet.yaml, env: {BUG: debit-before-claim}, scenario: race, explore: true, expect: at-most-once}
   - {target: wallet/wallet.yaml, env: {BUG: debit-outside-transaction}, explore: true, expect: always}
-  - {target: wallet/queue.yaml, env: {BUG: job-not-locked}, scenario: storm, expect: at-most-once}
+  - {target: wallet/queue.yaml, env: {BUG: job-not-locked}, scenario: storm, explore: true, expect: at-most-once}
 
   # Charges
   - {target: shop/shop.yaml, env: {BUG: new-charge-for-each-attempt}, scenario: errors, expect: at-most-once}

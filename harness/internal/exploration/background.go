@@ -57,7 +57,7 @@ func (x *Exploration) findBackground(ctx context.Context) error {
 	if err != nil || len(x.bed.Target.Setup) == 0 || !x.stage.FollowsWork() {
 		return err
 	}
-	x.stage.PauseJobs(ctx)
+	x.stage.BeginWork(ctx)
 	_, err = x.newCase(ctx)
 	x.setupWorks = x.stage.RunJobs(ctx, explore.Wait{Expected: true, Within: x.workWithin()}) != explore.WorkNotBegun
 	return err
@@ -69,7 +69,7 @@ func (x *Exploration) served(ctx context.Context, fresh bool, send func() explor
 	if !x.stage.FollowsWork() {
 		return send()
 	}
-	x.stage.PauseJobs(ctx)
+	x.stage.BeginWork(ctx)
 	a := send()
 	x.runJobs(ctx, explore.Wait{Expected: fresh && x.succeeded(explore.Play{Sent: []explore.Attempt{a}})})
 	return a

@@ -321,6 +321,7 @@ func (x *Exploration) askUntilFinal(ctx context.Context, c explore.Case, plays [
 		last := sent[len(sent)-1]
 		if x.stage.FollowsWork() { // the key may be in progress until a job has done its work
 			x.runJobs(ctx, explore.Wait{})
+			x.stage.PauseJobs(ctx)
 		}
 		succeeded := slices.ContainsFunc(plays, func(p explore.Play) bool {
 			return slices.ContainsFunc(p.Sent, func(a explore.Attempt) bool { return contract.Success(a.Status) })

@@ -142,6 +142,7 @@ func (x *Exploration) Crash(ctx context.Context, o CrashOptions) (schedule.Crash
 			return play
 		},
 		Settle: func(ctx context.Context, c explore.Case, plays []explore.Play) []explore.Play {
+			x.stage.PauseJobs(ctx) // they have gone on if the repair took long
 			if plays = x.awaitSpareFor(ctx, c, plays); stuck.Load() {
 				return x.askUntilFinal(ctx, c, plays, longEnough)
 			}
@@ -347,7 +348,8 @@ func (x *Exploration) warmClients(ctx context.Context, clients []*explore.Client
 			a := x.ask(ctx, client, c)
 			x.noteWarmUp(c, client.Play(a))
 			if err == nil && contract.Success(a.Status) {
-				if well++; well == warmUps {
+				// A slow request has given a server that exits after a fault the time to do so.
+				if well++; well == warmUps || len(clients) == 1 && time.Duration(a.DoneNS-a.SentNS) > service.Promptly {
 					break
 				}
 				continue

@@ -92,7 +92,7 @@ func (x *Exploration) beginCase(ctx context.Context) (explore.Case, error) {
 	if x.setupWorks {
 		x.runJobs(ctx, explore.Wait{})
 	}
-	x.stage.PauseJobs(ctx)
+	x.stage.BeginWork(ctx)
 	if x.observer.Active() {
 		x.observer.Begin(ctx)
 		x.window = &window{began: time.Now()}

@@ -34,6 +34,9 @@ func (x *Exploration) crashAll(ctx context.Context, o CrashOptions, s explore.Sc
 		before = len(result.Points)
 		var part schedule.CrashResult
 		part, err = x.crashJob(ctx, job, plan)
+		for i, line := range part.NotChecked {
+			part.NotChecked[i] = "in the job, " + line
+		}
 		result.Append(part)
 	}
 	if left := (unfinishedError{}); errors.As(err, &left) {

@@ -74,7 +74,7 @@ func (x *Exploration) warm(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	x.stage.PauseJobs(ctx)
+	x.stage.BeginWork(ctx)
 	defer x.stage.ResumeJobs()
 	err = x.stage.FindLateSteps(ctx, func() { x.ask(ctx, x.clients[0], another) })
 	if x.findOtherStores(); err != nil || !x.stage.FollowsWork() {

@@ -144,6 +144,11 @@ large: ## explore a shop with long requests, correct and with six mistakes (docs
 	cd target/services/large && npm ci --no-audit --no-fund --ignore-scripts
 	go test ./harness -run '^$$' -bench '^BenchmarkLarge' -benchtime $(RUNS)x -timeout 0
 
+.PHONY: applications
+applications: $(BIN) ## install Redmine and Directus, and test them unchanged: see docs/slow-services.md
+	@bash docs/scripts/need-postgres
+	bash target/applications/run $(BIN) redmine directus
+
 .PHONY: races
 RUNS ?= 20
 PARALLEL ?= 4

@@ -2,7 +2,7 @@
 # Measures the checker on made-up right histories: the whole of `idemstorm check` from files, what `idemstorm report` adds to it and how large its
 # page is, and the rules alone.
 #
-#   docs/bench/checker.sh [RUNS] [OPERATIONS…]      docs/bench/checker.sh 5 10000 100000 1000000 10000000 | tee docs/bench/checker.txt
+#   docs/bench/checker.sh [RUNS] [OPERATIONS…]
 #
 # A history of N operations has N/10 keys of ten duplicates each and 1.1 N attempts; its evidence has an order, an audit row and a record for a key and
 # a replay's audit row for nearly every other operation: 360 bytes of JSON an operation. 10^7 of them take 4 GB under $TMPDIR.

@@ -1,7 +1,7 @@
 #!/bin/sh
 # The driver in a closed loop, with its whole history being written, against vegeta, k6 and wrk with as many workers, on the same trivial handler: requests
 # a second, processor time a request of the generator and of the handler, the paired ratios, and the noise floor of each generator
-# against itself. Every answer is looked up in the driver's history before a run counts. The last output is docs/bench/driver.txt; four minutes.
+# against itself. Every answer is looked up in the driver's history before a run counts. It takes four minutes.
 #
 #   docs/bench/driver.sh [-rounds N] [-clients N] [-length 3s]
 #

@@ -1,6 +1,6 @@
 #!/bin/sh
 # The driver in an open loop: how much later than due its requests leave, at 2,000 a second; and what it says of a server that answers nothing for a
-# second, beside the truth, which can be computed, and what vegeta and k6 say. The last output is docs/bench/openloop.txt; seven minutes.
+# second, beside the truth, which can be computed, and what vegeta and k6 say. It takes seven minutes.
 #
 #   docs/bench/openloop.sh [lateness | stall] [-flags of that part, see -h]
 set -eu

@@ -3,7 +3,7 @@
 # fresh orders beside `idemstorm cleanup` of a million expired records against the same without it. An open loop at a fixed rate, far from what
 # the server can do, so that a p99 is a time and not a queue.
 #
-#   docs/bench/retention.sh [-rows N] [-expired N] [-rate N] [-rounds N] [-length D] [-wait]      docs/bench/retention.sh | tee docs/bench/retention.txt
+#   docs/bench/retention.sh [-rows N] [-expired N] [-rate N] [-rounds N] [-length D] [-wait]
 #
 # It takes 14 GB under $TMPDIR and some 20 minutes, four of them for filling the table; -wait stops before either part, until Enter.
 set -eu

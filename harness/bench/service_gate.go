@@ -29,7 +29,7 @@ func (l Latency) Noise() Noise {
 	return Noise{true, math.Pow(max(same.High, 1/same.Low), 1/math.Sqrt2)}
 }
 
-// Against compares the typical latency with that of other requests, round by round. It is better or worse if the interval excludes no change, and the
+// Against compares the typical latency with that of other requests, round by round. It is better or worse if the interval excludes 1, and the
 // change exceeds the noise of the base.
 func (l Latency) Against(base Latency) Effect {
 	whole := func(r Round) time.Duration { return r.Typical }

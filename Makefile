@@ -149,6 +149,13 @@ applications: $(BIN) ## install Redmine and Directus, and test them unchanged: s
 	@bash docs/scripts/need-postgres
 	bash target/applications/run $(BIN) redmine directus
 
+.PHONY: bench-bars
+bench-bars: $(BIN) ## plant a delay and a regression in the framework examples; bench claim --target must find them (up to an hour)
+	@bash docs/scripts/need-postgres
+	@bash docs/scripts/need node
+	@bash docs/scripts/need-frameworks
+	bash docs/bench/service.sh $(BIN)
+
 .PHONY: races
 RUNS ?= 20
 PARALLEL ?= 4

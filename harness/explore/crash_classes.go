@@ -96,10 +96,10 @@ func (c *crash) byClass(stopped context.Context) error {
 			c.open(fmt.Sprintf("the exploration was stopped after %d of %d crash points", i, len(points)))
 			return nil
 		case r.Violating > 0 && (c.plan.First || !c.plan.Every && !r.Points[len(r.Points)-1].Outcome.Minor()):
-			r.NotChecked = append(r.NotChecked, fmt.Sprintf("%d crash points after the violation; --time runs them", left))
+			r.NotChecked = append(r.NotChecked, fmt.Sprintf("%d crash points after the violation; explore --crash-points --time runs them", left))
 			return nil
 		case fills && (!hasTime(stopped, began, i) || c.stage.FollowsWork()):
-			r.NotChecked = append(r.NotChecked, fmt.Sprintf("%d of %d crash points; --time runs them. "+
+			r.NotChecked = append(r.NotChecked, fmt.Sprintf("%d of %d crash points; explore --crash-points --time runs them. "+
 				"Each fault struck at least once between any two durable effects where it can occur", left, len(points)))
 			return nil
 		}

@@ -181,7 +181,10 @@ func (j *Judge) Unsettled() (out []string) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	for _, why := range slices.Sorted(maps.Keys(j.unsettled)) {
-		out = append(out, fmt.Sprintf("%s (%d times)", why, j.unsettled[why]))
+		if n := j.unsettled[why]; n > 1 {
+			why = fmt.Sprintf("%s (%d times)", why, n)
+		}
+		out = append(out, why)
 	}
 	return out
 }

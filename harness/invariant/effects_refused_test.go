@@ -80,6 +80,8 @@ func TestARefusedOperationIsExecutedWholeOrNotAtAll(t *testing.T) {
 		"credited, and the code is open":   {"", func(s *shop) { s.add("balance", 500) }, []int{0, 400}, "a part of its work has stayed"},
 		"a key is executed and refused":    {"", redeem, []int{0, 400}, "refused with 400, but the identical request was executed."},
 		"a retry after a success":          {"", redeem, []int{200, 400}, "refused with 400, but the identical request was executed."},
+		"the line that accepts it":         {"", redeem, []int{200, 400}, "contract: {replay: {does: refuses, status: [400]}}"},
+		"with that line":                   {"contract: {replay: {does: refuses, status: [400]}}", redeem, []int{0, 400}, ""},
 		"a key has failed":                 {"", forget, []int{0, 400}, ""},
 	} {
 		j := judgeRedemption(t, c.lines, c.work, c.statuses...)

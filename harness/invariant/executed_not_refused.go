@@ -69,6 +69,7 @@ var executedNotRefused = Invariant{
 			}
 			v := sc.violation(fmt.Sprintf("%s: operation %d was refused with %d, but the identical request was executed%s.",
 				sc, refused.op.id, refused.received, shown), success, refused)
+			v.Sentence += ix.acceptRefusedReplay(refused)
 			v.Rows, v.Expected, v.Seen = rows, "the answer of the request that was executed", number(refused.received)
 			if p := ix.contract.Promise(contract.SameInFlight); p.Does != contract.Unstated {
 				v.Expected += fmt.Sprintf("; while that one runs, the contract says: %s", p)
@@ -76,6 +77,16 @@ var executedNotRefused = Invariant{
 			res.addViolationIn(sc.faults, v)
 		}
 	},
+}
+
+// acceptRefusedReplay offers the line for a service that refuses each completed key, as with "already exists".
+func (ix *index) acceptRefusedReplay(refused *attempt) string {
+	c := ix.contract
+	replays := c.Meanings.ClaimsMayExpire || c.Promise(contract.Repeated).Does != contract.Unstated
+	if replays || c.Meanings.Undeclared != contract.ByControls || c.MayRefuseDuplicates || refused.status/100 != 4 {
+		return ""
+	}
+	return accept(contract.Promise{Situation: contract.Repeated, Does: contract.Refuses, Status: []int{int(refused.status)}})
 }
 
 // executedRequests are the requests that were done under a key, by the answers and by the rows. A row that does not name its operation belongs to the

@@ -71,6 +71,13 @@ func (c Contract) stated() bool {
 	return c.Replay.Marker != ""
 }
 
+// onlyRefusesReplays says whether the contract has the one row that needs no profile: completed keys are refused.
+func (c Contract) onlyRefusesReplays() bool {
+	replay := c.Replay
+	c.Replay = Replay{Marker: replay.Marker}
+	return c.Profile == "" && !c.stated() && replay.Does == string(contract.Refuses) && len(replay.Status) > 0
+}
+
 func (a Answers) stated() bool {
 	return a.Executed != nil || a.Replayed != nil || a.InFlight != nil || a.Mismatch != nil || a.Failed != nil
 }
@@ -151,6 +158,10 @@ func (t Target) StatedContract() contract.Contract {
 	}
 	promised := in.Contract()
 	promised.EndpointsShareKeys, promised.RecoveryStated = t.Key.Shared, t.RecoversWithin != ""
+	if t.Contract.onlyRefusesReplays() {
+		row := contract.Promise{Situation: contract.Repeated, Does: contract.Refuses, Status: t.Contract.Replay.Status}
+		promised.Promises = append(promised.Promises, row)
+	}
 	promised.Meanings = t.meanings()
 	t.addIdentity(&promised)
 	return promised

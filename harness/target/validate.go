@@ -339,6 +339,11 @@ func (t Target) validateContract() error {
 	switch {
 	case c.Exact && (c.Profile != "adr0138" || c.stated()):
 		return errors.New("contract.exact: true goes with profile adr0138 and no other field of contract; leave one of them out")
+	case c.onlyRefusesReplays():
+		if err := c.rows()[contract.Repeated].validate(contract.Repeated); err != nil {
+			return fmt.Errorf("contract.%s.%w", contract.Repeated, err)
+		}
+		return nil
 	case c.Profile == "" && c.stated():
 		return fmt.Errorf("contract.profile: missing; write one of %s", strings.Join(contract.ProfileNames(), ", "))
 	case c.Profile == "":

@@ -17,6 +17,9 @@ const (
 	numberCols = 4   // for the step's number
 )
 
+// mostUnfolded bounds the steps of a cause that a long schedule shows. The cause names the others.
+const mostUnfolded = 2
+
 // WriteSchedule draws a schedule as lanes, one an actor, time running down, in 100 columns: each statement where it was released, and below it what it
 // brought about. The statements are shortened; the page and the file have them whole.
 func WriteSchedule(w io.Writer, s *schedule.Schedule) error {
@@ -29,7 +32,8 @@ func WriteSchedule(w io.Writer, s *schedule.Schedule) error {
 	}
 	l.rows("", heads, nil)
 	marked := breakingStep(s)
-	for _, number := range append(conflictingSteps(s), marked+1) {
+	cited := conflictingSteps(s)
+	for _, number := range append(slices.Clone(cited[:min(len(cited), mostUnfolded)]), marked+1) {
 		if number > 0 && number <= len(s.Steps) {
 			s.Steps[number-1].Folded = false // s is a copy
 		}

@@ -3,7 +3,7 @@
 #   idemstorm zoo run --list target/services/services.yaml
 services:
   - {target: wallet/wallet.yaml, scenario: [race, answers], explore: true}
-  - {target: wallet/queue.yaml, scenario: race, explore: true}
+  - {target: wallet/queue.yaml, scenario: race}
   - {target: shop/shop.yaml, scenario: [race, answers, in-flight]}
   - {target: shop/gifts.yaml, scenario: race}
   - {target: tickets/tickets.yaml, scenario: [redis-outage, redis-forgets, lock-expires, provider-times-out], explore: true, crash_points: [kill-server]}

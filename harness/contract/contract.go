@@ -97,6 +97,16 @@ func (c Contract) Refuses(s Situation, status int) bool {
 	return p.Does == Refuses && p.Code == "" && slices.Contains(p.Status, status)
 }
 
+// MayRefuseCompleted reports whether the service may refuse a request that it has executed before.
+func (c *Contract) MayRefuseCompleted() bool {
+	return c.MayRefuseDuplicates || c.Promise(Repeated).Does == Refuses
+}
+
+// RefusesCompleted reports whether an answer that is not final by itself is also the answer to a completed key.
+func (c *Contract) RefusesCompleted(a Answer, status int) bool {
+	return a != AnswerTryAgain && (c.Refuses(Repeated, status) || c.MayRefuseDuplicates && a == AnswerRefused)
+}
+
 // ReplaysErrorsWithoutMarker reports whether the server repeats a stored failure without a marker, so that it looks like a new failure.
 func (c Contract) ReplaysErrorsWithoutMarker() bool {
 	return c.Promise(AfterFailure).Does == Replays && !c.Marker.Stated()

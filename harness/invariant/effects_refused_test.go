@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/idemstorm/idemstorm/harness/history"
 	"github.com/idemstorm/idemstorm/harness/internal/effect"
@@ -44,11 +45,13 @@ func judgeRedemption(t *testing.T, lines string, work func(*shop), statuses ...i
 	s.issueCode()
 	s.do(work)
 	w := s.take(effect.Tested, 1)
-	if !slices.Contains(statuses, 200) {
+	if slices.Contains(statuses, 409) {
+		w.Done, w.Taken = 0, 1
+	} else if !slices.Contains(statuses, 200) {
 		w.Done, w.Refused = 0, 1
 	}
 	c := file.StatedContract()
-	facts := invariant.ScheduleFacts{Key: s.key, Changes: &w, Operations: []history.Operation{{
+	facts := invariant.ScheduleFacts{Key: s.key, Changes: &w, Recovery: time.Second, Operations: []history.Operation{{
 		ID: 1, Route: c.Routes[0].ID, User: 1, Method: "POST", Keys: []string{s.key}, Key: s.key, Request: "usual",
 	}}}
 	for _, phase := range []string{history.FaultBegan, history.FaultHealing, history.FaultHealed} {
@@ -87,6 +90,16 @@ func TestARefusedOperationIsExecutedWholeOrNotAtAll(t *testing.T) {
 		j := judgeRedemption(t, c.lines, c.work, c.statuses...)
 		if got := fmt.Sprint(j.Violated); !strings.Contains(got, c.want) || (c.want == "") != (len(j.Violated) == 0) {
 			t.Errorf("%s: %s, want %q", name, got, c.want)
+		}
+	}
+}
+
+func TestAConflictIsFinalOnlyIfTheChangesShowTheExecution(t *testing.T) {
+	for _, lines := range []string{"key: {in: none}", "contract: {replay: {does: refuses, status: [409]}}"} {
+		for want, work := range map[string]func(*shop){passed: redeem, inconclusive: useCode} {
+			if j := judgeRedemption(t, lines, work, 0, 409); wordFor(j) != want {
+				t.Errorf("%s: %+v, want %s", lines, j, want)
+			}
 		}
 	}
 }

@@ -197,8 +197,7 @@ func (ix *index) finalByRow(sc *scope, a *attempt) (final, ambiguous bool) {
 	other := sc.find(func(b *attempt) bool { return b.acked() && b.op.request != a.op.request }) != nil
 	rows := len(sc.orders)+len(sc.audits)+len(sc.charges) > 0
 	switch {
-	case refuses(contract.Repeated) && (same || rows),
-		ix.contract.MayRefuseDuplicates && a.answer() == contract.AnswerRefused && (same || rows),
+	case ix.contract.RefusesCompleted(a.answer(), int(a.status)) && (same || rows || ix.effects.AllExecuted),
 		refuses(contract.OtherRequest) && (other || rows && sc.hasOtherSpelling()),
 		refuses(contract.AfterRefusal) && sc.any(contract.AnswerRejected) != nil,
 		refuses(contract.AfterFailure) && sc.any(contract.AnswerFailed) != nil:

@@ -24,7 +24,7 @@ func (s *sender) run(ctx, more context.Context, t attemptPlan) (succeeded bool) 
 		} else {
 			a, meaning = s.attempt(ctx, t)
 		}
-		if a.Outcome == history.Returned && meaning.Final() {
+		if s.d.isFinal(t.op, &a, meaning) {
 			return a.Status < http.StatusBadRequest
 		}
 		// A client retries if there was no answer, or if the answer may change.

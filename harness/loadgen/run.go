@@ -93,6 +93,8 @@ type driver struct {
 	open     openList // operations with a key that lack a final answer
 	guessed  sync.Map // names of the headers that have a note NoteHeaderGuessed
 	result   Result
+
+	completed sync.Map // of sameRequest; see isFinal
 }
 
 // Run sends all operations. It returns when they have ended and every key has a final answer, or Settle.Within is over. When ctx ends it returns soon and

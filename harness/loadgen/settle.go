@@ -175,7 +175,7 @@ func (d *driver) retryAll(ctx context.Context, open []openOp) []openOp {
 func (s *sender) retry(ctx context.Context, o *openOp) (served bool) {
 	o.n++
 	a, meaning := s.attempt(ctx, attemptPlan{op: &o.op, n: o.n, intended: s.d.now(), settle: true})
-	if a.Outcome == history.Returned && meaning.Final() {
+	if s.d.isFinal(&o.op, &a, meaning) {
 		o.done, o.atNS = true, a.DoneNS
 		s.d.progress.add(1)
 		return true

@@ -40,6 +40,7 @@ type Comparison struct {
 	NotChecked  []string // what is out of reach by design
 	Operations  int      // how many were compared
 	NeedsSerial bool     // another serial control would tell more
+	AllExecuted bool     // without evidence: no work is missing, also of the operations whose end is unknown
 	Declared    Declared
 }
 

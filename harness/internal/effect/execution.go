@@ -5,19 +5,20 @@ import (
 	"slices"
 )
 
-// Decide finds out from the changes what became of a refused operation: it is executed if none of its work is missing.
-// Otherwise it has failed, and must have left no part of that work.
+// Decide finds out from the changes what became of an operation without a success: it is executed if none of its work
+// is missing. Otherwise a refused one has failed, and must have left no part of that work.
 func (m *Model) Decide(w Window) (decided Window, executed bool) {
-	if w.Refused == 0 || !m.usable() {
+	refused, taken := w.Refused, w.Taken
+	if refused+taken == 0 || !m.usable() {
 		return w, false
 	}
-	done, failed := w, w
-	done.Done, done.Refused = w.Done+w.Refused, 0
-	failed.Failed, failed.Refused = w.Failed+w.Refused, 0
-	if m.Compare(done).Lacks() {
-		return failed, false
+	w.Refused, w.Taken = 0, 0
+	done := w
+	if done.Done += refused + taken; !m.Compare(done).Lacks() {
+		return done, true
 	}
-	return done, true
+	w.Failed, w.Open = w.Failed+refused, w.Open+taken
+	return w, false
 }
 
 // transactions lists the kinds of writes in each transaction of a window. Stores without transactions are left out.

@@ -30,7 +30,9 @@ type Operations struct {
 	Failed int  `json:"failed,omitempty"` // were not executed, but may have left new rows that say so
 	Mixed  bool `json:"mixed,omitempty"`  // some go to other endpoints than the controls do
 
-	Refused int `json:"refused,omitempty"` // only the changes show whether they were executed; see Model.Decide
+	// Only the changes show whether these were executed; see Model.Decide.
+	Refused int `json:"refused,omitempty"`
+	Taken   int `json:"taken,omitempty"` // were told that their key is completed or in progress
 }
 
 // Window is what was committed during a span of time.

@@ -26,6 +26,11 @@ func (m *Model) CompareRun() Comparison {
 	default:
 		c.compare(f.Traffic, c.againstSerial)
 	}
+	if c.got != nil && f.Declared.NoEvidence && c.got.Open > 0 && !c.got.Mixed {
+		all := *f.Traffic
+		all.Done, all.Open = all.Done+all.Open, 0
+		c.result.AllExecuted = !m.Lacks(all)
+	}
 	return c.result
 }
 

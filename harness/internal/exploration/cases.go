@@ -326,7 +326,8 @@ func (x *Exploration) askUntilFinal(ctx context.Context, c explore.Case, plays [
 		succeeded := slices.ContainsFunc(plays, func(p explore.Play) bool {
 			return slices.ContainsFunc(p.Sent, func(a explore.Attempt) bool { return contract.Success(a.Status) })
 		})
-		if succeeded && (x.contract.Refuses(contract.Repeated, last.Status) || x.contract.Refuses(contract.OtherRequest, last.Status)) {
+		completed := x.contract.RefusesCompleted(contract.Answer(client.Class(last)), last.Status)
+		if succeeded && (completed || x.contract.Refuses(contract.OtherRequest, last.Status)) {
 			return true
 		}
 		if time.Duration(last.DoneNS-sent[0].SentNS) < longEnough {

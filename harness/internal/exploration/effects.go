@@ -133,6 +133,8 @@ func (x *Exploration) countOperations(ctx context.Context, w *window, plays []ex
 		n.Failed++
 	case !shown && !slices.ContainsFunc(plays, open):
 		n.Refused++
+	case !shown && x.contract.MayRefuseCompleted():
+		n.Taken++
 	default:
 		n.Open += max(1, executions)
 	}

@@ -46,7 +46,7 @@ var errCapped = errors.New("it needs more requests than --max-total allows")
 
 // plan makes the operations of slots that are in the order of their due times, and sends their setup requests.
 //
-// A replay repeats a first request of the same batch, so that no key has expired. Replays before the first answer are left out.
+// A replay repeats a recent first request, so that its key has not expired. Until this batch has answers, that is one of the batch before.
 func (in *instance) plan(ctx context.Context, slots []slot, clients int) (*batch, error) {
 	var keys, requests int
 	for _, s := range slots {
@@ -78,11 +78,15 @@ func (in *instance) plan(ctx context.Context, slots []slot, clients int) (*batch
 		}
 		switch s.kind {
 		case bench.ReplayRequest:
-			if len(firsts) == 0 || firsts[0].DueNS > int64(s.due-answered) {
+			switch earlier := in.ledger.latest; {
+			case len(firsts) > 0 && firsts[0].DueNS <= int64(s.due-answered):
+				o, firsts = firsts[0], firsts[1:]
+				o.After = o.ID
+			case len(earlier) > 0:
+				o = earlier[len(b.ops)%len(earlier)]
+			default:
 				continue
 			}
-			o, firsts = firsts[0], firsts[1:]
-			o.After = o.ID
 		case bench.KeylessRequest:
 			o.Key, o.Keys = "", nil
 			o.Path, o.Body, _ = in.target.Key.Place(o.Path, o.Body, nil) // the service has accepted such a request

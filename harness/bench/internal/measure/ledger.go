@@ -14,7 +14,8 @@ import (
 // ledger knows which requests an instance has had, and what the checks of their executions have found.
 type ledger struct {
 	owners service.Owners
-	acked  map[string]bool // all keys that were sent; true after a success
+	acked  map[string]bool     // all keys that were sent; true after a success
+	latest []history.Operation // the last first requests that succeeded
 
 	// Since the last check.
 	keys    []string
@@ -44,6 +45,9 @@ func (l *ledger) add(t target.Target, ops []history.Operation, samples []sample)
 			l.keys, fresh = append(l.keys, o.Key), append(fresh, o)
 		}
 		l.acked[o.Key] = acked || samples[i].outcome == succeeded
+		if samples[i].kind == bench.FirstRequest && samples[i].outcome == succeeded {
+			l.latest = append(l.latest[max(0, len(l.latest)-mostUnreplayed+1):], o)
+		}
 	}
 	maps.Copy(l.owners, service.OwnersOf(t, slices.Values(fresh)))
 }

@@ -92,7 +92,7 @@ func (in *instance) check(ctx context.Context) {
 	}
 	open := in.checkTotals(ctx, ops, repeats)
 	if !byKey && len(open) > 0 {
-		l.raise(verdict.Inconclusive, strings.Join(open, "; "))
+		l.raise(verdict.Inconclusive, "the target file has no evidence, and this was not compared: "+strings.Join(open, "; "))
 	} else {
 		l.once.NotChecked = schedule.AddNew(l.once.NotChecked, open...)
 	}
@@ -154,7 +154,7 @@ func (in *instance) checkTotals(ctx context.Context, ops effect.Operations, repe
 	facts := in.observer.Facts()
 	switch {
 	case in.target.Running() || in.target.HasRunningStore():
-		return []string{byTotals + ", because others may write to the same store; write evidence into the target file"}
+		return []string{byTotals + ", because others may write to the same store"}
 	case !in.observer.Active():
 		return []string{byTotals + ": " + cmp.Or(facts.NoCapture, strings.Join(facts.Missing, "; "))}
 	}

@@ -5,7 +5,7 @@
 #   gate         Express against itself may end with another exit code than 0 in 1 of 20 runs. A copy that holds its answers back, so
 #                that its first requests take 20 % more, must end with exit code 4 in 9 of 10. The runs so far calibrate the delay.
 #
-# Usage: docs/bench/service.sh IDEMSTORM [attribution|gate]       TIME=2m RATE=40 REGRESSIONS=10
+# Usage: docs/bench/service.sh IDEMSTORM [attribution|gate]       TIME=2m REGRESSIONS=10 RATE=0 (fits the rate to the machine)
 set -euo pipefail
 idemstorm=$(realpath "$1") part=${2:-both} regressions=${REGRESSIONS:-10}
 cd "$(dirname "$0")/../.."
@@ -19,7 +19,7 @@ missed=0
 
 measure() { # TARGET BASELINE FLAG… -> exit code
 	rm -rf out
-	"$idemstorm" bench claim --target "$1/idemstorm.yaml" --baseline "$2/idemstorm.yaml" --rate "${RATE:-40}" --out out "${@:3}" >log 2>&1 && code=0 || code=$?
+	"$idemstorm" bench claim --target "$1/idemstorm.yaml" --baseline "$2/idemstorm.yaml" --rate "${RATE:-0}" --out out "${@:3}" >log 2>&1 && code=0 || code=$?
 	if [[ $code != [045] ]]; then cat log >&2 && exit 1; fi
 }
 

@@ -33,6 +33,8 @@ func (b *benchmark) warmUp(ctx context.Context) error {
 		}
 		if err == nil && needsCapacity {
 			err = s.direct.measureCapacity(ctx, within)
+		} else if err == nil && s.direct.latency < within { // so that its pools are open before the clock runs
+			_, _, err = s.direct.closedLoop(ctx, 2*b.Duplicates, within)
 		}
 	}
 	return err

@@ -139,10 +139,7 @@ func (p played) lostClaim() Cause {
 	case work[0].number > claim.number:
 		c.Advice = heedClaim
 	}
-	if s, found := p.staleReadOf(claim.object); found {
-		c.Facts, c.Steps = join(s.facts(), c.Facts), append([]int{s.read.number, s.other.number}, c.Steps...)
-	}
-	return c
+	return p.afterStaleRead(claim.object, c)
 }
 
 // answered reports whether a step came after the answer of its request.
@@ -218,8 +215,8 @@ func (p played) bothClaimed() Cause {
 		return Cause{}
 	}
 	b := p.twin(a)
-	return explain(addIndex, []int{a.number, b.number},
-		"Both requests inserted a row into %s (%s) with a statement that skips duplicates.", a.object, both(a, b))
+	return p.afterStaleRead(a.object, explain(addIndex, []int{a.number, b.number},
+		"Both requests inserted a row into %s (%s) with a statement that skips duplicates.", a.object, both(a, b)))
 }
 
 // doubled lists the writes that a request has committed after another one.

@@ -38,6 +38,14 @@ func (p played) staleReadOf(object string) (s staleRead, found bool) {
 	return s, false
 }
 
+// afterStaleRead begins a cause with the reads that let both requests come that far, if there are any.
+func (p played) afterStaleRead(object string, c Cause) Cause {
+	if s, found := p.staleReadOf(object); found {
+		c.Facts, c.Steps = join(s.facts(), c.Facts), append([]int{s.read.number, s.other.number}, c.Steps...)
+	}
+	return c
+}
+
 // absent says that the reads looked for something, and did not find it.
 func (s staleRead) absent() bool { return s.read.none || s.read.read.sayNo() }
 

@@ -30,7 +30,7 @@ type example struct {
 type attempt struct {
 	history.Attempt
 	Operation history.Operation
-	Cited     bool // the counterexample refers to this very attempt, or to its operation as a whole
+	Cited     bool   // the counterexample refers to this very attempt, or to its operation as a whole
 	Class     string // in drawings
 	Answer    string // as the contract reads it
 	Label     string // its result: "201 executed", "no answer (timeout)"
@@ -72,7 +72,7 @@ func newExample(run verdict.Run, f verdict.Finding, v verdict.Violation) example
 			}
 			e.Attempts = append(e.Attempts, attempt{
 				Attempt: a, Operation: c.Operation,
-				Cited: slices.Contains(attempts, 0) || slices.Contains(attempts, a.N),
+				Cited:  slices.Contains(attempts, 0) || slices.Contains(attempts, a.N),
 				Answer: answer, Class: class(a, answer), Label: label(a, answer), Excerpt: cutCounted(escape(history.Text(a.Body)), 240), Trace: trace,
 			})
 		}

@@ -62,7 +62,7 @@ every-test:
 # These wait more than they compute: they run beside the other tests, one after another.
 .PHONY: alongside
 alongside:
-	@$(MAKE) --no-print-directory staticcheck mysql-protocol mongo
+	@$(MAKE) --no-print-directory staticcheck mysql-protocol mongo race-core
 
 .PHONY: mysql
 mysql: mysql-protocol ## what the other tests do with MariaDB, with MySQL's own server
@@ -96,6 +96,11 @@ check: lint ## lint, then the tests that need no server: for every change, in le
 .PHONY: race
 race: ## every test under the race detector
 	$(GO) test -race -timeout 30m ./...
+
+.PHONY: race-core
+race-core: ## the proxies, the load generator and the explorer's scheduler under the race detector; part of make test
+	$(GO) test -race -vet=off -skip LogInsWithAPluginSwitch ./harness/wire/... ./harness/loadgen
+	$(GO) test -race -vet=off -run 'OneStatementTransactionsAreExplored|WaitsInTheDatabase|RequestsOfOneProcess|ManyWorkersFind' ./harness/explore
 
 .PHONY: examples
 examples: ## test the published libraries of docs/third-party.md, also those that take long to install

@@ -2,6 +2,7 @@ package explore
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -10,6 +11,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/redact"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/statement"
+	"github.com/idemstorm/idemstorm/harness/wire"
 )
 
 // Job is work that processes do without a request: a timer, an outbox relay, a queue worker. Each of its cycles begins
@@ -173,14 +175,15 @@ func (j *jobs) unpark(w *parked) {
 }
 
 // park keeps the entry of a cycle waiting. Outside a schedule, it lets all jobs go on if a request may wait for them.
-func (s *Stage) park(ctx context.Context, w *parked) {
+// It returns false if the client has gone meanwhile.
+func (s *Stage) park(ctx context.Context, w *parked) (alive bool) {
 	j := &s.jobs
 	tick := time.NewTicker(defaultQuiet)
 	defer tick.Stop()
 	for {
 		select {
 		case <-w.release:
-			return
+			return true
 		case <-ctx.Done():
 			j.locked(func() {
 				if job := j.byEntry(w.process, w.form); slices.Contains(j.parked, w) {
@@ -188,7 +191,7 @@ func (s *Stage) park(ctx context.Context, w *parked) {
 					j.unpark(w)
 				}
 			})
-			return
+			return errors.Is(context.Cause(ctx), wire.ErrCanceled)
 		case <-tick.C:
 			j.locked(func() {
 				if j.drivers == 0 && !s.holding.Load() && time.Since(j.lastRequest) > defaultQuiet {

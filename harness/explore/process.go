@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/schedule"
+	"github.com/idemstorm/idemstorm/harness/wire"
 )
 
 // Unowned as the owner of a Process says that it gets no request while a schedule runs.
@@ -93,19 +94,19 @@ type passage struct {
 func (g *gate) ignores() bool { return g.owner() == Unowned && !g.stage.jobs.active.Load() }
 
 // admit finds out who has sent a step, and keeps a job waiting while jobs are paused. It returns the gate through which
-// a schedule gets the step, or nil if the step has no place in one.
-func (g *gate) admit(ctx context.Context, describe func() sighting) *gate {
+// a schedule gets the step, or nil and what happens to a step that has no place in one.
+func (g *gate) admit(ctx context.Context, describe func() sighting) (*gate, wire.Action) {
 	j := &g.stage.jobs
 	if !j.active.Load() {
-		return g
+		return g, wire.Action{}
 	}
 	s := describe()
 	passes := !s.neutral && g.stage.isUnrelated(s.form)
 	j.mu.Lock()
 	owner, wait := j.assign(g.process, s, passes)
 	j.mu.Unlock()
-	if wait != nil {
-		g.stage.park(ctx, wait)
+	if wait != nil && !g.stage.park(ctx, wait) {
+		return nil, wire.Action{Verb: wire.CutBefore} // the pause must not let a worker take a job after its death
 	}
 	j.mu.Lock()
 	through, unordered := j.route(g, s, owner), j.isUnordered(s, owner) && !passes
@@ -113,7 +114,7 @@ func (g *gate) admit(ctx context.Context, describe func() sighting) *gate {
 	if r := g.stage.current.Load(); r != nil && unordered && g.owner() != Unowned {
 		r.noteWhileHolding("the server also sends this without a request, so it was not ordered: " + schedule.OneLine(s.text))
 	}
-	return through
+	return through, wire.Action{}
 }
 
 // assign finds the owner of a step. If the step begins a cycle of a job that must wait, it returns that too.

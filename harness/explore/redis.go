@@ -349,14 +349,15 @@ func (g *redisGate) Decide(ctx context.Context, c *rediswire.Command) wire.Actio
 	w := connection{g.number, c.Conn}
 	described, touched, counts := g.describe(ctx, c, g.stage.current.Load().watched(w))
 	h := &heldStep{step: described.step, raw: c, conn: w, keys: described.keys, asks: described.asks}
-	through := &g.gate
+	through, action := &g.gate, wire.Action{}
 	if counts {
-		through = g.admit(ctx, func() sighting { return otherSighting(h, redisForm(described.form)) })
+		through, action = g.admit(ctx, func() sighting { return otherSighting(h, redisForm(described.form)) })
 	} else if len(described.keys) > 0 && g.waitsForWork(redisForm(described.form)) {
 		through = nil
 	}
 	switch r := g.stage.current.Load(); {
 	case through == nil:
+		return action
 	case r == nil && counts:
 		g.stage.delay(ctx, described.form)
 	case r == nil:

@@ -202,10 +202,10 @@ func (g *gate) Decide(ctx context.Context, step *pgwire.Step) wire.Action {
 	if g.ignores() {
 		return wire.Action{}
 	}
-	through := g.admit(ctx, func() sighting { return g.statementSighting(step) })
+	through, action := g.admit(ctx, func() sighting { return g.statementSighting(step) })
 	if through == nil {
 		g.stage.readLater(step)
-		return wire.Action{}
+		return action
 	}
 	if text := step.SQL(); strings.Contains(text, "_timeout") || strings.Contains(text, "_TIMEOUT") {
 		g.stage.noteTimeout(text)
@@ -221,9 +221,9 @@ func (g *gate) Decide(ctx context.Context, step *pgwire.Step) wire.Action {
 
 // decideOther holds a step to another store than PostgreSQL until the schedule releases it.
 func (g *gate) decideOther(ctx context.Context, h *heldStep) wire.Action {
-	through := g.admit(ctx, func() sighting { return otherSighting(h, h.step.Form) })
+	through, action := g.admit(ctx, func() sighting { return otherSighting(h, h.step.Form) })
 	if through == nil {
-		return wire.Action{}
+		return action
 	}
 	r := g.stage.current.Load()
 	if r == nil {

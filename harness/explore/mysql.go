@@ -163,7 +163,7 @@ func (r *scheduleRun) mysqlEnded(w connection, s *mysqlwire.Step, outcome mysqlw
 		ended.Tags = []string{fmt.Sprintf("%d changed", outcome.Affected)}
 	}
 	r.noteReply(h, fmt.Sprint(ended.Tags, ended.Code))
-	return r.end(h, withValues(ended, s.SQL, outcome.Row, nil))
+	return r.end(h, withValues(ended, s.SQL, outcome.Row(), nil))
 }
 
 // MySQL lists who waits in a table. MariaDB, which lacks it, shows waiting transactions in a text. Its tables of information_schema would show the same a tenth of a

@@ -39,7 +39,15 @@ type Outcome struct {
 	InTx     bool   // a transaction is open afterwards
 	manual   bool   // see Step.Manual
 
-	Row []wire.Value // the first one that was returned; it may hold secrets
+	row *[]wire.Value // a pointer keeps outcomes comparable
+}
+
+// Row is the first row that was returned, if it was kept. It may hold secrets.
+func (o Outcome) Row() []wire.Value {
+	if o.row == nil {
+		return nil
+	}
+	return *o.row
 }
 
 // errorTexts are the errors that Fail words as the server does: SQLSTATE and text by code.

@@ -105,8 +105,8 @@ func (a *answer) keepRow(p []byte) {
 	switch {
 	case a.outcome.Rows > 0:
 	case a.command == comQuery:
-		a.outcome.Row = textRow(a.described, p)
+		a.outcome.row = new(textRow(a.described, p))
 	default:
-		a.outcome.Row = binaryRow(a.described, p)
+		a.outcome.row = new(binaryRow(a.described, p))
 	}
 }

@@ -13,7 +13,7 @@ type firstRows struct {
 	rows chan string
 }
 
-func (f *firstRows) Ended(_ *mysqlwire.Step, o mysqlwire.Outcome) { f.rows <- fmt.Sprint(o.Row) }
+func (f *firstRows) Ended(_ *mysqlwire.Step, o mysqlwire.Outcome) { f.rows <- fmt.Sprint(o.Row()) }
 
 func TestAnOutcomeHasTheFirstRowOfAQueryAndOfAPreparedStatement(t *testing.T) {
 	f := &firstRows{rows: make(chan string, 16)}

@@ -63,6 +63,7 @@ func TestAdviceNeedsItsPreconditionInTheSteps(t *testing.T) {
 		"both find nothing":       {play(twice, "1"+look, "2"+look, "2"+order, "1"+order), insertFirst, []int{1, 2}},
 		"reads before a commit":   {play(twice, "1"+look, "1t"+order, "2"+look, "1t COMMIT", "2"+order), insertFirst, []int{1, 3}},
 		"reads after the commit":  {play(twice, "1"+look, "1"+order, "2"+look, "2"+order), "", []int{2, 4}},
+		"makes room for its row":  {play(twice, "1"+look, "2"+look, "2 UPDATE orders SET n = 1", "2"+order, "1"+order), insertFirst, []int{1, 2}},
 		"never looks":             {play(twice, "1"+order, "2"+order), insertFirst, []int{1, 2}},
 		"debits, then claims":     {play(twice, "1"+debit, "2"+debit, "1"+claim, "2"+lost), claimFirst, []int{4, 2}},
 		"rolls its debit back":    {play(twice, "1"+debit, "2t"+debit, "1"+claim, "2t"+lost, "2t ROLLBACK"), "", nil},

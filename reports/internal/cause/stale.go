@@ -22,7 +22,11 @@ func (p played) staleReads() (found []staleRead) {
 				return w.object == a.object && w.durable > 0 && follows
 			})
 			if len(writes) > 0 && !slices.ContainsFunc(writes, func(w *access) bool { return w.durable <= b.ended }) {
-				found = append(found, staleRead{a, b, writes[0]})
+				s := staleRead{a, b, writes[0]}
+				if at := slices.IndexFunc(writes, func(w *access) bool { return w.verb == "INSERT" }); at >= 0 && s.absent() {
+					s.write = writes[at] // it adds what was looked for; an earlier update is of other rows
+				}
+				found = append(found, s)
 			}
 		}
 	}

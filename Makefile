@@ -27,7 +27,7 @@ export GOFLAGS := $(strip $(GOFLAGS) -trimpath)
 
 # Nearly every test starts servers, and waits for them now and then. One package more than there are processors, with two tests at a time, keeps them busy.
 # Packages start in this order: the slowest ones first, so that none of them is left over at the end.
-SLOW := ./harness ./cmd/idemstorm ./target/services ./target/examples ./target/frameworks ./harness/explore ./harness/postgres ./reports
+SLOW := ./harness ./cmd/idemstorm ./target/duplicates ./target/services ./target/examples ./target/frameworks ./harness/explore ./harness/postgres ./reports
 PACKAGES ?= $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 1)))
 
 # Compilers, linters and most processes of the tests live for seconds: with a larger heap, they spend a fifth less of the processors.

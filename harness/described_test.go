@@ -63,12 +63,12 @@ func TestSetupRequestsCountTowardsTheLimitOfRequests(t *testing.T) {
 	}
 }
 
-// A worker may do anything between two steps, so the explorer cannot say that no order breaks the service.
-func TestAnExplorationBesideACompanionNeverHolds(t *testing.T) {
+// A worker may do anything between two steps, so a pass needs schedules in which it is an actor.
+func TestAnExplorationBesideACompanionOrdersItsSteps(t *testing.T) {
 	t.Parallel()
 	x := open(t, harness.ExploreOptions{Target: carts(t)})
 	result, err := x.Explore(t.Context(), explore.Options{Preemptions: 0})
-	if err != nil || result.Exit() != verdict.ExitInconclusive || !strings.Contains(strings.Join(result.Open, "\n"), "the companion worker") {
-		t.Errorf("%v: exit %d, %s, %q", err, result.Exit(), result.Sentence(), result.Open)
+	if err != nil || result.Exit() != verdict.ExitHeld || result.Jobs == 0 {
+		t.Errorf("%v: %d schedules with jobs, %s, %q", err, result.Jobs, result.Sentence(), result.Open)
 	}
 }

@@ -110,7 +110,6 @@ type requestGroup struct {
 	charges   map[string]bool   // ids of the provider's charges so far
 	orders    serial.Orders
 	warm      bool // the warm-ups are over
-	compared  bool // the effects of its deliveries were compared
 }
 
 // validateTogether checks the requests that run together.

@@ -75,7 +75,7 @@ func (c *requestGroup) compareDeliveries(ctx context.Context) {
 	o := observe.Open(ctx, x.bed, x.bed.Stores(), x.started)
 	o.LearnDeliveries(ctx, service.NewClient(x.bed), endpoints)
 	o.End(ctx)
-	x.observer, c.compared = o, true
+	x.observer = o
 }
 
 // promisesExecution reports whether the evidence must show an execution. One delivery may leave the work to another,
@@ -94,7 +94,7 @@ func (c *requestGroup) promisesExecution(plays []explore.Play) bool {
 func (c *requestGroup) executions(ctx context.Context) (first []string, err error) {
 	client := service.NewClient(c.x.bed)
 	if len(client.Sources()) == 0 {
-		if !c.compared {
+		if c.x.observer == nil { // compareDeliveries has not looked either
 			c.x.judge.Note(invariant.Judgement{Open: []string{"the executions of the shared key were not counted: write evidence.executions"}})
 		}
 		return nil, nil

@@ -46,3 +46,21 @@ func TestDeliveriesTogetherMustHaveTheEffectOfOne(t *testing.T) {
 		}
 	}
 }
+
+func TestADeliveryThatRepeatsItsOwnEffectDoesNotPass(t *testing.T) {
+	for want, each := range map[string]func(*shop){twice: func(s *shop) { s.add("balance", 500) }, inconclusive: ship} {
+		s := newShop(asItIs, 0)
+		s.key = "payment-1"
+		d := effect.Deliveries{Names: [2]string{"invoice", "session"}}
+		s.do(markPaid)
+		for _, w := range []*effect.Window{&d.First, &d.Again} {
+			s.do(each)
+			*w = s.take(effect.Repetition, 0)
+		}
+		d.Other = s.take(effect.Repetition, 0)
+		facts := effect.Facts{Started: shopOpens, Deliveries: []effect.Deliveries{d}}
+		if got := wordFor(invariant.JudgeEffects(effect.Classify(facts).Controls())); got != want {
+			t.Errorf("%s, want %s", got, want)
+		}
+	}
+}

@@ -24,8 +24,14 @@ func (m *Model) compareDeliveries(c *Comparison) {
 		for _, a := range aspectsOf(first, other) {
 			both := tallies{first.of(a), other.of(a)}
 			counts := a.quantity == added || a.quantity.isSum() && both.some((*tally).updated)
-			if m.exempt(a) || again.of(a).nonzero() || !counts && !both.some(func(t *tally) bool { return t.existing }) {
-				continue // the controls of single deliveries judge what repetitions change
+			if m.exempt(a) || !counts && !both.some(func(t *tally) bool { return t.existing }) {
+				continue
+			}
+			if again.of(a).nonzero() {
+				if twice := (tallies{first.of(a), again.of(a)}); counts && twice.constant() {
+					m.addRepeatedDelivery(c, a, d.Names[0], twice)
+				}
+				continue
 			}
 			changes = changes || both.some((*tally).nonzero)
 			if counts && both.accumulates() {
@@ -36,6 +42,18 @@ func (m *Model) compareDeliveries(c *Comparison) {
 	if !changes && m.facts.Declared.NoEvidence {
 		addLine(&c.Missing, "the deliveries change nothing that Idemstorm can compare. Write evidence.executions")
 	}
+}
+
+// addRepeatedDelivery reports what a delivery does again when it is repeated. Other controls repeat only the main one.
+func (m *Model) addRepeatedDelivery(c *Comparison, a aspect, name string, twice tallies) {
+	d := m.newDifference(a, Repetition, twice...)
+	d.More, d.Steady, d.Usual = true, true, true
+	d.Expected, d.Seen = "no change by a repeated request", a.String()+" changed each time"
+	if d.Sum && !d.ByOne || a.In(m.facts.Declared.Once) {
+		d.Class = Effect
+	}
+	d.Sentence = fmt.Sprintf("%s was sent again, and changed %s as it did the first time.", name, a.Place)
+	c.add(d)
 }
 
 func (m *Model) addDeliveredTwice(c *Comparison, a aspect, names [2]string, first, other *measured) {

@@ -43,6 +43,17 @@ type Stage struct {
 // Exit is the exit code. It is 0 only if each stage that is not left out has finished, and each finding is accepted.
 func (c Combined) Exit() int { return c.view().Exit }
 
+// Exit is the exit code of this stage by itself. One that did not run is inconclusive, unless it is left out.
+func (s Stage) Exit(accepted []target.Accepted) int {
+	switch status := newStageRow(s, accepted).Status; {
+	case status == verdict.Violated:
+		return verdict.ExitViolated
+	case status == verdict.Inconclusive, s.NotRun != "" && !s.LeftOut:
+		return verdict.ExitInconclusive
+	}
+	return verdict.ExitHeld
+}
+
 // combinedView is a Combined as all formats show it.
 type combinedView struct {
 	Combined

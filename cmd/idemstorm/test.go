@@ -25,6 +25,7 @@ type testFlags struct {
 	curl       curlFlags
 	budget     time.Duration
 	all        bool
+	parallel   int
 	only, skip []string
 }
 
@@ -56,6 +57,7 @@ Exit codes: 0 passed; 1 failed; 2 a mistake in the command or a file; 3 the serv
 	f.curl.add(cmd)
 	flags.DurationVar(&f.budget, "time", 0, "limit for all stages (default: about 2m; a slow service gets up to 15m)")
 	flags.BoolVar(&f.all, "all", false, "go on after a stage has failed")
+	flags.IntVar(&f.parallel, "parallel", 0, "stages at a time after the explorer (default: one more than the processors, at most 4)")
 	flags.StringSliceVar(&f.only, "only", nil, "run only these stages, such as explore,crash-points,race (default: all)")
 	flags.StringSliceVar(&f.skip, "skip", nil, "leave out these stages (default: none)")
 	flags.StringVar(&f.out, "out", "", "directory for the reports (default runs/TIME)")
@@ -72,6 +74,8 @@ func (f *testFlags) takeTarget(cmd *cobra.Command, args []string) error {
 	switch given := cmd.Flags().Changed; {
 	case f.budget <= 0 && given("time"):
 		return fmt.Errorf("--time: %v is no time to test in; write one such as 5m", f.budget)
+	case f.parallel < 1 && given("parallel"):
+		return fmt.Errorf("--parallel: %d stages at a time test nothing; write 1 or more", f.parallel)
 	case given("curl") && (len(args) > 0 || len(command) == 0):
 		return errors.New("--curl: put the line in quotes, and end with the command that starts your service: -- npm start")
 	case given("curl"):
@@ -101,7 +105,7 @@ func runTest(cmd *cobra.Command, f testFlags) error {
 	show := newProgress(!term.IsTerminal(int(os.Stderr.Fd()))) // a log gets one line for each stage
 	test, err := stages.New(stages.Options{
 		Target: f.target, File: f.file, Out: f.out, Seed: newSeed(), Time: f.budget, All: f.all, Only: f.only, Skip: f.skip,
-		BinDir:   f.pgBin,
+		BinDir: f.pgBin, Parallel: f.parallel,
 		Progress: func(stage string) harness.Progress { return named{show, stage} },
 		Tell:     func(line string) { fmt.Fprintln(os.Stderr, "idemstorm:", line) },
 		Ended:    func(sofar reports.Combined) error { return sofar.WriteLastStage(cmd.OutOrStdout(), terminal()) },

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/idemstorm/idemstorm/harness"
-	"github.com/idemstorm/idemstorm/reports"
 )
 
 // pairStages send each pair of endpoints together, if the file says that they deliver one operation or may come in any
@@ -22,7 +21,7 @@ func (t *Test) pairStages(leftOut string) (stages []plannedStage) {
 	for i, first := range all {
 		for _, second := range all[i+1:] {
 			pair := []string{first.Name(), second.Name()}
-			run := func(ctx context.Context, dir string, stage *reports.Stage) error {
+			run := func(ctx context.Context, dir string, stage *attempt) error {
 				o := t.exploreOptions(dir)
 				o.Together, o.Keys = pair, keys
 				return t.searchOrders(ctx, o, fmt.Sprintf(" --requests %s --keys %s", harness.Quote(strings.Join(pair, ",")), keys), stage)

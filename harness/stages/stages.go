@@ -22,7 +22,7 @@ import (
 // plannedStage is one stage of a test. run saves in dir what the command of the same job saves.
 type plannedStage struct {
 	name    string
-	run     func(ctx context.Context, dir string, result *reports.Stage) error
+	run     func(ctx context.Context, dir string, stage *attempt) error
 	spares  float64 // share of the remaining time that it must leave to later stages
 	leftOut string  // why it is no part of this test
 }
@@ -38,6 +38,9 @@ func (s plannedStage) rank() int {
 	}
 	return at
 }
+
+// alone says that no other stage runs beside this one: a search covers less if it shares the processors.
+func (s plannedStage) alone() bool { return s.rank() <= slices.Index(firstStages, "explore") }
 
 // plan lists the stages, the most productive first.
 func (t *Test) plan() ([]plannedStage, error) {
@@ -97,14 +100,14 @@ func (t *Test) selectStages(stages []plannedStage) error {
 	return nil
 }
 
-func (t *Test) checkTarget(ctx context.Context, dir string, stage *reports.Stage) (err error) {
+func (t *Test) checkTarget(ctx context.Context, dir string, stage *attempt) (err error) {
 	if !t.o.Target.Running() { // the server outlives this stage
 		t.postgres, err = testbed.OpenPostgres(context.WithoutCancel(ctx), testbed.PostgresOptions{BinDir: t.o.BinDir, Tell: t.o.Tell})
 		if err != nil {
 			return err
 		}
 	}
-	if err := t.check(ctx, t.o.Target, dir, stage); err != nil || stage.Fits || t.o.Target.Contract.Profile == "" {
+	if err := t.check(ctx, t.o.Target, dir, &stage.Stage); err != nil || stage.Fits || t.o.Target.Contract.Profile == "" {
 		return err
 	}
 	// The check ends at a replay that differs from the contract. If the file fits otherwise, the service has broken a promise.
@@ -112,7 +115,7 @@ func (t *Test) checkTarget(ctx context.Context, dir string, stage *reports.Stage
 	lenient.Contract.Replay = target.Replay{Does: "anything", Marker: "none"}
 	if t.check(ctx, lenient, dir, &again) == nil && again.Fits {
 		again.Suspected = slices.Concat(stage.Open, again.Suspected)
-		*stage = again
+		stage.Stage = again
 	}
 	return nil
 }
@@ -146,7 +149,7 @@ func (t *Test) expectsFindings(stage string) bool {
 	})
 }
 
-func (t *Test) tryOrders(ctx context.Context, dir string, stage *reports.Stage) error {
+func (t *Test) tryOrders(ctx context.Context, dir string, stage *attempt) error {
 	return t.searchOrders(ctx, t.exploreOptions(dir), "", stage)
 }
 
@@ -154,7 +157,7 @@ func (t *Test) tryOrders(ctx context.Context, dir string, stage *reports.Stage) 
 const enoughPreemptions = 2
 
 // searchOrders explores. flags are those with which `explore` does the same.
-func (t *Test) searchOrders(ctx context.Context, o harness.ExploreOptions, flags string, stage *reports.Stage) error {
+func (t *Test) searchOrders(ctx context.Context, o harness.ExploreOptions, flags string, stage *attempt) error {
 	dir := o.FactsDir
 	x, clean, err := harness.OpenTemporaryExploration(ctx, o)
 	if err != nil {
@@ -162,7 +165,7 @@ func (t *Test) searchOrders(ctx context.Context, o harness.ExploreOptions, flags
 	}
 	search := explore.Options{
 		Reduce: true, Symmetry: true, Preemptions: explore.Rising, Time: t.searchTime(),
-		KeepGoing: t.expectsFindings(stage.Name), Progress: func(explore.Progress) { t.show.Add(1) },
+		KeepGoing: t.expectsFindings(stage.Name), Progress: func(explore.Progress) { stage.show.Add(1) },
 	}
 	result, err := x.Explore(ctx, search)
 	stage.OutOfTime = result.Took > search.Time && result.Next == nil
@@ -187,7 +190,7 @@ func (t *Test) searchOrders(ctx context.Context, o harness.ExploreOptions, flags
 	return errors.Join(err, clean(), reports.SaveExploration(dir, result))
 }
 
-func (t *Test) tryCrashPoints(ctx context.Context, dir string, stage *reports.Stage) error {
+func (t *Test) tryCrashPoints(ctx context.Context, dir string, stage *attempt) error {
 	x, clean, err := harness.OpenTemporaryExploration(ctx, t.exploreOptions(dir).WithCrashLimits())
 	if err != nil {
 		return err
@@ -196,7 +199,7 @@ func (t *Test) tryCrashPoints(ctx context.Context, dir string, stage *reports.St
 		First: !t.o.All && !t.expectsFindings(stage.Name), ByClass: true,
 		Progress: func(_, of int) {
 			stage.Points = of
-			t.show.Add(1)
+			stage.show.Add(1)
 		},
 	})
 	if err != nil {
@@ -208,16 +211,16 @@ func (t *Test) tryCrashPoints(ctx context.Context, dir string, stage *reports.St
 	return errors.Join(clean(), reports.SaveResult(dir, result), reports.SaveCrashHTML(dir, result))
 }
 
-func (t *Test) tryVariations(ctx context.Context, dir string, stage *reports.Stage) error {
+func (t *Test) tryVariations(ctx context.Context, dir string, stage *attempt) error {
 	result, err := harness.Vary(ctx, t.postgres, t.o.Target, dir)
 	stage.Varied, stage.Reproduce = &result, "idemstorm test "+harness.Quote(t.o.File)+" --only "+stage.Name
 	return errors.Join(err, reports.SaveResult(dir, result))
 }
 
-func (t *Test) scenario(s scenarios.Scenario) func(context.Context, string, *reports.Stage) error {
-	return func(ctx context.Context, dir string, stage *reports.Stage) error {
+func (t *Test) scenario(s scenarios.Scenario) func(context.Context, string, *attempt) error {
+	return func(ctx context.Context, dir string, stage *attempt) error {
 		run, err := harness.Run(ctx, t.postgres, harness.Options{
-			Scenario: s, Ref: s.Name, Target: t.o.Target, Seed: t.o.Seed, Among: true, Dir: dir, Progress: t.show,
+			Scenario: s, Ref: s.Name, Target: t.o.Target, Seed: t.o.Seed, Among: true, Dir: dir, Progress: stage.show,
 		})
 		if err != nil {
 			return err

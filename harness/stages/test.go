@@ -26,6 +26,7 @@ type Options struct {
 	Seed       uint64        // of the scenarios
 	Time       time.Duration // limit for all stages; 0 follows the speed of the service
 	All        bool          // go on after a stage has failed
+	Parallel   int           // stages at a time after the explorer; 0 follows the processors
 	Only, Skip []string      // names of stages
 	BinDir     string        // of PostgreSQL; "" detects it
 
@@ -51,7 +52,6 @@ func measuredBudget(check time.Duration) time.Duration {
 type Test struct {
 	o        Options
 	stages   []plannedStage
-	show     harness.Progress  // of the stage that runs
 	postgres *testbed.Postgres // of the check and the scenarios
 	deadline time.Time         // of all stages
 	planned  time.Time         // end of the budget; before the deadline, unless Options.Time is set
@@ -63,12 +63,6 @@ func New(o Options) (t *Test, err error) {
 	t.stages, err = t.plan()
 	return t, err
 }
-
-type noProgress struct{}
-
-func (noProgress) Phase(string, int64) {}
-func (noProgress) Add(int64)           {}
-func (noProgress) Done()               {}
 
 // searchTime is the share of the budget for a search for orders.
 func (t *Test) searchTime() time.Duration {
@@ -84,35 +78,36 @@ func (t *Test) Run(ctx context.Context) (result reports.Combined, failed error) 
 	began, stopped := time.Now(), ""
 	result = reports.Combined{Name: t.o.Target.Name, Target: t.o.File, Accept: t.o.Target.Accept, Budget: cmp.Or(t.o.Time, mostBudget)}
 	t.deadline = began.Add(result.Budget)
+	l := lanes{
+		plan: t.stages, run: t.runStage, deadline: t.deadline, width: atOnce(t.o.Target, t.o.Parallel), all: t.o.All,
+		attempts: make([]*attempt, len(t.stages)), endings: make(chan *attempt),
+	}
 	for i, planned := range t.stages {
-		stage := reports.Stage{Name: planned.name}
-		switch {
-		case planned.leftOut != "":
-			stage.NotRun, stage.LeftOut = planned.leftOut, true
-		case ctx.Err() != nil:
-			stage.NotRun = "interrupted"
-		case stopped != "":
-			stage.NotRun = stopped
-		case time.Until(t.deadline) <= 0:
-			stage.NotRun, stage.OutOfTime = "the time was over", true
-		default:
-			if err := t.runStage(ctx, planned, &stage); i == 0 {
-				failed = err
-			}
+		if stopped != "" {
+			left := reports.Stage{Name: planned.name, NotRun: cmp.Or(planned.leftOut, stopped), LeftOut: planned.leftOut != ""}
+			result.Stages = append(result.Stages, left)
+			continue
 		}
-		result.Stages = append(result.Stages, stage)
+		stage := l.result(ctx, i, func(p *heldProgress) {
+			if t.o.Progress != nil {
+				p.showOn(t.o.Progress(planned.name))
+			}
+		})
+		result.Stages = append(result.Stages, stage.Stage)
+		if i == 0 {
+			failed, result.Budget = stage.err, cmp.Or(t.o.Time, measuredBudget(stage.Took))
+			t.planned = began.Add(result.Budget)
+		}
 		if stage.NotRun == "" && failed == nil && t.o.Ended != nil {
 			failed = t.o.Ended(result)
 		}
-		if i == 0 {
-			result.Budget = cmp.Or(t.o.Time, measuredBudget(stage.Took))
-			t.planned = began.Add(result.Budget)
-		}
 		switch {
+		case ctx.Err() != nil:
 		case i == 0 && !stage.Fits && !stage.OutOfTime:
 			stopped = "the check did not pass"
 		case !t.o.All && result.Exit() == verdict.ExitViolated:
 			stopped = "a stage failed; --all goes on"
+			l.stop()
 		}
 	}
 	result.Took = time.Since(began)
@@ -120,34 +115,30 @@ func (t *Test) Run(ctx context.Context) (result reports.Combined, failed error) 
 }
 
 // runStage ends a stage as Ctrl-C does when its time is over. An error leaves the stage open.
-func (t *Test) runStage(ctx context.Context, planned plannedStage, stage *reports.Stage) error {
+func (t *Test) runStage(ctx context.Context, planned plannedStage, a *attempt) {
 	began := time.Now()
 	limited, cancel := context.WithCancel(ctx)
 	defer cancel()
 	left := time.Until(t.deadline)
 	defer time.AfterFunc(left-time.Duration(planned.spares*float64(left)), cancel).Stop()
 
-	if t.show = (noProgress{}); t.o.Progress != nil {
-		t.show = t.o.Progress(planned.name)
-	}
-	t.show.Phase("running", 0)
+	a.show.Phase("running", 0)
 	dir := filepath.Join(t.o.Out, planned.name)
 	err := os.MkdirAll(dir, 0o755)
 	if err == nil {
-		err = planned.run(limited, dir, stage)
+		err = planned.run(limited, dir, a)
 	}
-	t.show.Done()
-	stage.Took = time.Since(began)
+	a.show.Done()
+	a.Took = time.Since(began)
 	switch {
 	case ctx.Err() != nil:
-		stage.Open = []string{"interrupted"}
+		a.Open = []string{"interrupted"}
 	case limited.Err() != nil:
-		stage.Open, stage.OutOfTime = []string{"the time was over"}, true
+		a.Open, a.OutOfTime = []string{"the time was over"}, true
 	case err != nil:
-		stage.Open = append(stage.Open, t.oneLine(err))
-		return err
+		a.Open, a.err = append(a.Open, t.oneLine(err)), err
 	}
-	return nil
+	a.exit = a.Exit(t.o.Target.Accept)
 }
 
 // oneLine is the message of an error, without secrets.

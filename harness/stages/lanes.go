@@ -1,0 +1,170 @@
+package stages
+
+import (
+	"cmp"
+	"context"
+	"runtime"
+	"slices"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/reports"
+)
+
+// Stages wait for about half of their time, so a few more than there are processors keep them busy.
+const mostAtOnce = 4
+
+// atOnce is how many stages may run side by side. Each has its own processes and stores, but two would meet in whatever
+// the target file names outside of those.
+func atOnce(t target.Target, asked int) int {
+	outside := t.Running() || t.HasRunningStore() || t.Start.OneProcess || t.Start.Replicas == 1 || t.Schema.EachTime ||
+		len(t.Reset.Command) > 0 || len(t.Evidence.Command) > 0 || t.Evidence.File.Path != "" && t.Evidence.File.Path != "stdout"
+	for _, call := range t.Calls {
+		outside = outside || call.URL != ""
+	}
+	if outside {
+		return 1
+	}
+	return cmp.Or(asked, min(runtime.NumCPU()+1, mostAtOnce))
+}
+
+// attempt is one run of a stage.
+type attempt struct {
+	reports.Stage
+	err    error
+	exit   int // of the stage by itself
+	show   *heldProgress
+	cancel context.CancelFunc
+	ended  bool
+	shared bool // another stage has run beside it
+}
+
+// lanes run stages side by side, and hand out their results in the order of the plan. One goroutine uses them.
+type lanes struct {
+	plan     []plannedStage
+	run      func(context.Context, plannedStage, *attempt)
+	deadline time.Time
+	width    int
+	all      bool // begin stages after one has failed
+
+	attempts []*attempt // by the index of the plan; nil until a stage begins
+	running  []*attempt
+	endings  chan *attempt
+	doubted  bool // a stage was inconclusive by itself, so a repetition cannot make the test pass
+}
+
+// result waits for the i-th stage, and begins later ones meanwhile. A result that other stages may have caused does not
+// count: the stage then runs again by itself.
+func (l *lanes) result(ctx context.Context, i int, watch func(*heldProgress)) *attempt {
+	l.fill(ctx, i)
+	a := l.attempts[i]
+	if a.NotRun != "" {
+		return a
+	}
+	for watch(a.show); !a.ended; l.fill(ctx, i) {
+		l.awaitOne()
+	}
+	if a.shared && ctx.Err() == nil && l.needsRepeat(a) {
+		l.stop()
+		a = l.begin(ctx, i)
+		for watch(a.show); !a.ended; {
+			l.awaitOne()
+		}
+		if a.exit == verdict.ExitHeld { // the stages disturb each other
+			l.width = 1
+		}
+	}
+	if a.exit == verdict.ExitInconclusive {
+		l.doubted = true
+		if l.plan[i].alone() { // the requests may share a store that the file does not name
+			l.width = 1
+		}
+	}
+	return a
+}
+
+// needsRepeat says whether load, or a port or file that stages share, can explain a result. Nothing excuses a second
+// execution, and the stages that are no scenarios confirm their findings themselves.
+func (l *lanes) needsRepeat(a *attempt) bool {
+	switch a.exit {
+	case verdict.ExitInconclusive:
+		return !a.OutOfTime && !l.doubted && !l.hasFailed(true)
+	case verdict.ExitViolated:
+		return !isSure(a.Stage)
+	}
+	return false
+}
+
+func isSure(s reports.Stage) bool {
+	return s.Run == nil || slices.ContainsFunc(s.Run.Verdict.Findings, func(f verdict.Finding) bool {
+		return f.Invariant == "at-most-once" && f.Status == verdict.Violated
+	})
+}
+
+// hasFailed says whether any stage has failed, also a later one whose result is not handed out yet.
+func (l *lanes) hasFailed(surely bool) bool {
+	return slices.ContainsFunc(l.attempts, func(a *attempt) bool {
+		return a != nil && a.ended && a.exit == verdict.ExitViolated && (!surely || isSure(a.Stage))
+	})
+}
+
+// fill begins the i-th stage, and as many later ones as may run beside it.
+func (l *lanes) fill(ctx context.Context, i int) {
+	if l.attempts[i] == nil {
+		l.begin(ctx, i)
+	}
+	if l.attempts[i].ended || l.plan[i].alone() || !l.all && l.hasFailed(false) {
+		return
+	}
+	for n := i + 1; n < len(l.plan) && len(l.running) < l.width; n++ {
+		if l.attempts[n] == nil {
+			l.begin(ctx, n)
+		}
+	}
+}
+
+func (l *lanes) begin(ctx context.Context, i int) *attempt {
+	planned := l.plan[i]
+	a := &attempt{Stage: reports.Stage{Name: planned.name}, show: &heldProgress{}}
+	l.attempts[i] = a
+	switch {
+	case planned.leftOut != "":
+		a.NotRun, a.LeftOut = planned.leftOut, true
+	case ctx.Err() != nil:
+		a.NotRun = "interrupted"
+	case time.Until(l.deadline) <= 0:
+		a.NotRun, a.OutOfTime = "the time was over", true
+	}
+	if a.ended = a.NotRun != ""; a.ended {
+		return a
+	}
+	l.running = append(l.running, a)
+	for _, other := range l.running {
+		other.shared = other.shared || len(l.running) > 1
+	}
+	ctx, a.cancel = context.WithCancel(ctx)
+	go func() {
+		l.run(ctx, planned, a)
+		l.endings <- a
+	}()
+	return a
+}
+
+func (l *lanes) awaitOne() {
+	a := <-l.endings
+	a.cancel()
+	a.ended = true
+	l.running = slices.DeleteFunc(l.running, func(other *attempt) bool { return other == a })
+}
+
+// stop ends the stages that run. They count as not begun.
+func (l *lanes) stop() {
+	for _, a := range l.running {
+		a.cancel()
+		l.attempts[slices.Index(l.attempts, a)] = nil
+	}
+	for len(l.running) > 0 {
+		l.awaitOne()
+	}
+}

@@ -135,6 +135,15 @@ func TestWhatOnlyTheProcessKnowsIsLostAtACrashPoint(t *testing.T) {
 	}
 }
 
+func TestAnErrorWithStatus200IsNoSuccessAtACrashPoint(t *testing.T) {
+	t.Parallel()
+	service := targetOf(t, "testdata/transfers/transfers.yaml", "./transfers", built(t, "transfers"), "MODE: none", "MODE: graphql", "name: transfers", "version: 2")
+	got, err := open(t, harness.ExploreOptions{Target: service, Quiet: quietFor}).Crash(t.Context(), harness.CrashOptions{Faults: []string{"57014", "cut-after"}})
+	if err != nil || got.Exit() != verdict.ExitHeld {
+		t.Errorf("%v: %s %q", err, got.Sentence(), got.Open)
+	}
+}
+
 // plans is the service transfers with more tables, and with more SQL in one of its variables.
 func plans(t *testing.T, variable, sql string) target.Target {
 	t.Helper()

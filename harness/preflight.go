@@ -44,8 +44,9 @@ type CheckNoteKind = preflight.CheckNoteKind
 
 // The kinds of remarks.
 const (
-	Works    = preflight.Works
-	Fails    = preflight.Fails
-	Unjudged = preflight.Unjudged
-	Broken   = preflight.Broken
+	Works     = preflight.Works
+	Fails     = preflight.Fails
+	Unjudged  = preflight.Unjudged
+	Broken    = preflight.Broken
+	Conflicts = preflight.Conflicts
 )

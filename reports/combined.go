@@ -97,6 +97,9 @@ func (c Combined) view() combinedView {
 	for _, group := range notJudged(runs...) {
 		v.Coverage = append(v.Coverage, "Not checked: "+group.String())
 	}
+	if slices.ContainsFunc(v.Rows, func(r stageRow) bool { return strings.HasPrefix(r.Name, "pair-") && r.Orders != nil }) {
+		v.Coverage = slices.DeleteFunc(v.Coverage, func(line string) bool { return strings.Contains(line, schedule.OtherDeliveries) })
+	}
 	v.Reasons = doubts(v.Rows)
 	failed := len(v.Findings) > 0 && v.Findings[0].Accepted == ""
 	open := !slices.ContainsFunc(v.Rows, func(r stageRow) bool { return r.HasReport() || r.Varied != nil && r.Varied.Counted > 0 })
@@ -121,26 +124,6 @@ func (c Combined) view() combinedView {
 	}
 	v.Word, v.Glyph, v.MoreTime = exitWords[v.Exit], exitGlyphs[v.Exit], v.moreTime()
 	return v
-}
-
-// doubts lists each reason of the stages once. Reasons are the same if their last sentence is, which says what to do.
-func doubts(rows []stageRow) (lines []string) {
-	var endings, texts []string
-	var stages [][]string
-	for _, row := range rows {
-		for _, why := range row.Reasons {
-			ending := why[strings.LastIndex(why, ". ")+1:]
-			at := slices.Index(endings, ending)
-			if at < 0 {
-				at, endings, texts, stages = len(endings), append(endings, ending), append(texts, why), append(stages, nil)
-			}
-			stages[at] = schedule.AddNew(stages[at], row.Name)
-		}
-	}
-	for i, why := range texts {
-		lines = append(lines, strings.Join(stages[i], ", ")+": "+why)
-	}
-	return lines
 }
 
 func (v combinedView) outOfTime() bool {
@@ -242,11 +225,11 @@ func (v combinedView) moreTime() string {
 		case row.Orders != nil && row.Orders.Next != nil:
 			next := row.Orders.Next
 			more = append(more, fmt.Sprintf("at least %d schedules with %d preemptions", next.Schedules, next.Preemptions))
+		case row.Crashes != nil && row.Points > len(row.Crashes.Points) && (row.OutOfTime || row.Status == verdict.Held):
+			more = append(more, countOf(row.Points-len(row.Crashes.Points), "crash point", "crash points"))
 		case !row.OutOfTime || row.Status == verdict.Held:
 		case row.NotRun != "":
 			more = append(more, row.Name)
-		case row.Crashes != nil && row.Points > len(row.Crashes.Points):
-			more = append(more, countOf(row.Points-len(row.Crashes.Points), "crash point", "crash points"))
 		default:
 			more = append(more, "the rest of "+row.Name)
 		}

@@ -99,6 +99,19 @@ func TestOneDoubtOfSeveralStagesIsSaidOnce(t *testing.T) {
 	}
 }
 
+func TestOneLineDeclaresAllAmbiguousPlaces(t *testing.T) {
+	asks := func(place string) string {
+		return "It changed. If it only counts or logs, write not_compared: [" + place + "]"
+	}
+	got := Combined{Stages: []Stage{
+		{Name: "explore", Open: []string{asks("log"), asks(`"Redis.q:id"`) + " (2 times)"}},
+		{Name: "race", Open: []string{asks(`"Redis.q:id"`), "interrupted"}},
+	}}.view().Reasons
+	if len(got) != 2 || !strings.Contains(got[0], `not_compared: [log, "Redis.q:id"]`) || got[1] != "race: interrupted" {
+		t.Errorf("%q", got)
+	}
+}
+
 func TestTwoFaultsThatFailTheSameChecksAreTwoFindings(t *testing.T) {
 	split, charged := recordedStage(t, "shop-answer-saved-after-commit"), recordedStage(t, "shop-new-charge-for-each-attempt")
 	r := split.Crashes

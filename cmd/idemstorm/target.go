@@ -70,7 +70,7 @@ reached; 5 something fails, so a test run would be inconclusive.`,
 		failed, broken := false, false
 		say := func(r harness.CheckNote) {
 			failed, broken = failed || r.Kind == harness.Fails, broken || r.Kind == harness.Broken
-			fmt.Fprintln(w, map[harness.CheckNoteKind]string{harness.Works: "✓", harness.Fails: "✗", harness.Unjudged: "–", harness.Broken: "!"}[r.Kind], printable(r.Text))
+			fmt.Fprintln(w, map[harness.CheckNoteKind]string{harness.Works: "✓", harness.Fails: "✗", harness.Unjudged: "–", harness.Conflicts: "–", harness.Broken: "!"}[r.Kind], printable(r.Text))
 		}
 		proposals, err := harness.CheckAndPropose(ctx, postgres, f.target, dir, say)
 		if err == nil && locks && !failed {

@@ -66,6 +66,7 @@ type Reading struct {
 	Answer  Answer
 	Status  int    // the status that says the same in HTTP. It is for rules: people are shown the one that was received
 	Guessed string // the declaration that a guess stands in for: refusal or try_again
+	Error   bool   // it is unclear, but its protocol says that it is no success
 	Unsure  bool   // it was guessed to be a refusal only because none of its words is known
 }
 
@@ -95,7 +96,7 @@ func (c *Contract) Read(a Received) Reading {
 			return c.guess(a)
 		}
 		if m.Undeclared == ByControls && Success(status) && !m.looksLikeSuccess(a) {
-			return Reading{Answer: AnswerUnclear, Status: http.StatusConflict}
+			return Reading{Answer: AnswerUnclear, Status: http.StatusConflict, Error: isProtocolError(a.Body)}
 		}
 	}
 	return Reading{Answer: c.Classify(status, a.Marked, a.Body), Status: status}

@@ -193,3 +193,11 @@ func (p Profile) hasOtherMeaning(s Situation, status int) bool {
 		return r.Situation != s && !alike && r.Does == Refuses && slices.Contains(r.Status, status)
 	})
 }
+
+// ConflictStatuses are the statuses that can mean "in progress" or "refused".
+func ConflictStatuses() (statuses []int) {
+	for _, rule := range mayBeInFlight {
+		statuses = append(statuses, rule.Status)
+	}
+	return statuses
+}

@@ -93,6 +93,11 @@ type CrashPlan struct {
 	Every    bool // a long request gets all its crash points, also after a violation and however long they take
 	ByClass  bool // a fault that needs a restart strikes only once between two durable effects
 	Progress func(done, of int)
+
+	// Park is called before Settle, with OneByOne and one actor. It may put the key aside, or else returns nil.
+	Park func(ctx context.Context, c Case, plays []Play, beside SideEffects) ([]Play, *Parked)
+	// Fill is the time in all after which the last round of a long request ends; default two minutes.
+	Fill time.Duration
 }
 
 // Crash injects every fault at every step of a scenario's first actor, each time under a new key. The other actors, if there are any, are
@@ -108,6 +113,9 @@ func (s *Stage) Crash(ctx context.Context, scenario Scenario, plan CrashPlan) (s
 		run, c.plan.Every, c.fills = c.byClass, plan.Every || !slow, !plan.Every
 	}
 	err := run(ctx)
+	if err == nil {
+		err = c.finishParked(ctx)
+	}
 	slices.SortStableFunc(c.result.Points, func(a, b schedule.CrashPoint) int { return a.Step - b.Step })
 	c.result.Took = time.Since(began)
 	return c.result, err
@@ -121,6 +129,10 @@ type crash struct {
 	fills    bool         // the last round only fills the time that is left
 	points   int          // how many there are to test
 	refused  map[int]bool // the steps after whose failure a request was refused, and late steps were looked for
+
+	parked  []parkedPoint  // the oldest first
+	again   []plannedPoint // were parked, and must run once more
+	longest time.Duration  // that a point took beside parked keys
 
 	mu     sync.Mutex // guards result
 	result schedule.CrashResult
@@ -163,7 +175,7 @@ func (c *crash) all(stopped context.Context) error {
 				return group.Wait()
 			}
 			struck++
-			err := c.point(ctx, n, fault, &group)
+			err := c.strike(ctx, plannedPoint{fault, n}, &group)
 			if err != nil || c.plan.First {
 				err = errors.Join(err, group.Wait())
 			}
@@ -235,7 +247,7 @@ func (r *scheduleRun) first(ctx context.Context) (*schedule.Step, Moment, error)
 
 // point injects a fault at the n-th step, from 0, heals it, and judges the key, in group where nothing has to wait for that.
 func (c *crash) point(ctx context.Context, n int, fault Fault, group *errgroup.Group) error {
-	for range pointTries {
+	for range pointTries + 1 { // one more for the end of parking
 		r, err := c.stage.begin(ctx, c.scenario)
 		if err != nil {
 			return err
@@ -274,9 +286,19 @@ func (c *crash) point(ctx context.Context, n int, fault Fault, group *errgroup.G
 			late.release(ctx)
 			point.Late = schedule.OneLine(late.held.step.SQL)
 		}
+		if c.plan.Park != nil && c.plan.OneByOne && len(plays) == 1 {
+			var parked *Parked
+			if plays, parked = c.plan.Park(ctx, r.c, plays, SideEffects{Events: events}); parked != nil {
+				c.parked = append(c.parked, parkedPoint{parked, plannedPoint{fault, n}, point})
+				return nil
+			}
+		}
 		judge := func() error { return c.judge(ctx, r.c, plays, events, point) }
 		if fault.Strike != nil || c.plan.OneByOne {
 			if err := judge(); !errors.Is(err, ErrRepeat) {
+				return err
+			}
+			if err := c.resumeAll(ctx); err != nil { // they may have caused the difference
 				return err
 			}
 			continue
@@ -299,7 +321,9 @@ func (c *crash) inject(ctx context.Context, r *scheduleRun, n int, fault Fault, 
 		}
 		c.open(m.Notes...)
 		for _, answer := range m.Unseen {
-			c.open(c.scenario.Actors[answer.Actor].Name + " was answered without a statement: it was not waiting in the database when the fault was injected")
+			if answer.Actor > 0 { // the first one may have met a connection that an earlier fault has broken, and is tried again
+				c.open(c.scenario.Actors[answer.Actor].Name + " was answered without a statement: it was not waiting in the database when the fault was injected")
+			}
 		}
 		if step == nil || c.named == nil && stepID(*step) != stepID(c.result.Steps[at]) {
 			return nil, history.Event{}, nil
@@ -377,6 +401,12 @@ func (c *crash) judge(ctx context.Context, cs Case, plays []Play, events []histo
 	if err != nil {
 		return fmt.Errorf("judge %s at step %d: %w", point.Fault, point.Step, err)
 	}
+	c.add(point, plays, outcome)
+	return nil
+}
+
+// add adds a point that is judged to the result.
+func (c *crash) add(point schedule.CrashPoint, plays []Play, outcome schedule.Outcome) {
 	c.open(outcome.DescribeFirstViolations(fmt.Sprintf("%s at step %d", point.Fault, point.Step))...)
 	sent := plays[0].Sent
 	point.Outcome, point.Saw, point.Tries = outcome, plays[0].Answer.Class, len(sent)
@@ -390,7 +420,6 @@ func (c *crash) judge(ctx context.Context, cs Case, plays []Play, events []histo
 	if c.plan.Progress != nil && len(c.result.Points) <= c.points {
 		c.plan.Progress(len(c.result.Points), c.points)
 	}
-	return nil
 }
 
 // open adds reasons why the claim stays open, each once.

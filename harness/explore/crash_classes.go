@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,6 +10,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/wire"
 )
 
@@ -95,26 +97,34 @@ func (c *crash) byClass(stopped context.Context) error {
 		case stopped.Err() != nil && !(fills && errors.Is(stopped.Err(), context.DeadlineExceeded)):
 			c.open(fmt.Sprintf("the exploration was stopped after %d of %d crash points", i, len(points)))
 			return nil
-		case r.Violating > 0 && (c.plan.First || !c.plan.Every && !r.Points[len(r.Points)-1].Outcome.Minor()):
+		case c.isOver():
 			r.NotChecked = append(r.NotChecked, fmt.Sprintf("%d crash points after the violation; explore --crash-points --time runs them", left))
 			return nil
-		case fills && (!hasTime(stopped, began, i) || c.stage.FollowsWork()):
+		case fills && (!c.hasTime(stopped, began, i) || c.stage.FollowsWork()):
 			r.NotChecked = append(r.NotChecked, fmt.Sprintf("%d of %d crash points; explore --crash-points --time runs them. "+
 				"Each fault struck at least once between any two durable effects where it can occur", left, len(points)))
 			return nil
 		}
 		var group errgroup.Group
-		if err := errors.Join(c.point(ctx, p.step, p.fault, &group), group.Wait()); err != nil {
+		if err := errors.Join(c.strike(ctx, p, &group), group.Wait()); err != nil {
 			return fmt.Errorf("%s at step %d: %w", p.fault.Name, p.step+1, err)
 		}
 	}
 	return nil
 }
 
+// isOver reports whether a violation ends the search.
+func (c *crash) isOver() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	costly := func(p schedule.CrashPoint) bool { return !p.Outcome.Minor() }
+	return c.result.Violating > 0 && (c.plan.First || c.named != nil && !c.plan.Every && slices.ContainsFunc(c.result.Points, costly))
+}
+
 // hasTime reports whether another crash point of the last round fits, after a number of points since some time.
-func hasTime(ctx context.Context, began time.Time, points int) bool {
+func (c *crash) hasTime(ctx context.Context, began time.Time, points int) bool {
 	deadline, has := ctx.Deadline()
-	return time.Since(began) < risingTime && (!has || time.Until(deadline) > 3*time.Since(began)/time.Duration(max(1, points)))
+	return time.Since(began) < cmp.Or(c.plan.Fill, risingTime) && (!has || time.Until(deadline) > 3*time.Since(began)/time.Duration(max(1, points)))
 }
 
 // nameSteps plays the first actor until it has the same durable effects twice in a row, and keeps the steps of both.

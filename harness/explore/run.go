@@ -97,7 +97,7 @@ func (r *scheduleRun) start(ctx context.Context, i int) {
 	r.acting.Go(func() {
 		play := r.act(ctx, i)
 		play.Answer.Actor, play.DoneNS = i, int64(time.Since(r.c.Began))
-		if contract.Success(play.Answer.Shown()) {
+		if contract.Success(play.Answer.Shown()) && contract.Success(play.Answer.Status) { // a 200 may mean "try again"
 			play.Answer.Unsaved = r.writes(i) && !r.scenario.Saved(ctx, r.c) || i == 0 && r.ackedBeforeCommit(ctx)
 		}
 		r.mu.Lock()

@@ -168,6 +168,9 @@ func TestADeclarationDecidesAnAmbiguousPlace(t *testing.T) {
 		if !strings.Contains(open, "once: ["+place+"]") || !strings.Contains(open, "not_compared: ["+place+"]") {
 			t.Errorf("%s: the reason lacks the lines to write: %s", name, open)
 		}
+		if f.Declared.NotCompared = []string{place[:len(place)-2] + "**"}; verdictOf(f, false) != passed {
+			t.Errorf("%s: %s does not name the place", name, f.Declared.NotCompared)
+		}
 		for want, declared := range map[string]effect.Declared{twice: {Once: []string{place}}, passed: {NotCompared: []string{place}}} {
 			if f.Declared = declared; verdictOf(f, false) != want {
 				t.Errorf("%s with %+v: %s, want %s", name, declared, verdictOf(f, false), want)

@@ -16,6 +16,7 @@ type readings struct {
 	questions []string
 	headers   []string               // that are not compared, because of their names
 	unsure    map[history.Ref]string // the question about each answer that is a refusal only for lack of known words
+	errors    map[history.Ref]string // the question about each undeclared error of GraphQL or JSON-RPC
 	conflicts map[uint64]conflict    // by body
 }
 
@@ -49,6 +50,8 @@ func (ix *index) readAnswer(a *attempt, e *history.Attempt) {
 		r.assumed = addLine(r.assumed, meanings.Assumption(got, read.Guessed))
 	}
 	switch {
+	case read.Error:
+		a.out, a.status, r.errors[a.ref()] = lost, 0, meanings.Question(got)
 	case read.Answer == contract.AnswerUnclear:
 		ix.setUnclear(a, meanings.Question(got))
 	case read.Unsure:
@@ -84,6 +87,27 @@ func (ix *index) doubtUnsureRefusals() {
 			question, unsure := ix.readings.unsure[a.ref()]
 			stated := ix.contract.Refuses(contract.Repeated, int(a.status))
 			if unsure && !stated && slices.Contains(executed, a.op.request) {
+				ix.setUnclear(a, question)
+			}
+		}
+	}
+}
+
+// doubtErrors asks what an error of a protocol means, unless it is like a 500: it came after a fault had begun, and a
+// later attempt at the same request succeeded.
+func (ix *index) doubtErrors() {
+	if len(ix.readings.errors) == 0 {
+		return
+	}
+	for _, sc := range ix.scopes {
+		for i := range sc.attempts {
+			a := &sc.attempts[i]
+			question, isError := ix.readings.errors[a.ref()]
+			if !isError {
+				continue
+			}
+			struck := slices.ContainsFunc(ix.windows, func(w window) bool { return a.done >= w.struck })
+			if !struck || sc.find(func(b *attempt) bool { return b.acked() && b.op.request == a.op.request && b.done > a.done }) == nil {
 				ix.setUnclear(a, question)
 			}
 		}

@@ -78,6 +78,28 @@ func TestTheNameOfAnErrorPageDecidesNothing(t *testing.T) {
 	}
 }
 
+func TestAnErrorOfGraphQLAfterAFaultIsLikeA500IfARetrySucceeds(t *testing.T) {
+	c := withControls(profile("ietf"), orderAnswer)
+	failed := reply{sent: 10, done: 20, status: 200, body: `{"errors":[{"message":"Unexpected error."}],"data":null}`}
+	struck := func(in Input) Input {
+		var events []history.Event
+		for i, phase := range []string{history.FaultBegan, history.FaultHealing, history.FaultHealed} {
+			events = append(events, history.Event{Fault: &history.Fault{ID: 1, Name: "cut-after", Phase: phase, AtNS: int64(i), Hits: 1}})
+		}
+		for e := range in.Events {
+			events = append(events, e)
+		}
+		in.Events = sequence(events, nil)
+		return in
+	}
+	retried, other := orderAnswer(7).then(0, 60), busy("later")
+	other.op = 0
+	wantVerdict(t, "retried", struck(replies(c, 1, failed, retried)), verdict.ExitHeld, "")
+	wantVerdict(t, "without a fault", replies(c, 1, failed, retried), verdict.ExitInconclusive, "Unexpected error.")
+	wantVerdict(t, "it stays", struck(replies(c, 1, failed, failed.then(0, 60))), verdict.ExitInconclusive, "Unexpected error.")
+	wantVerdict(t, "of no protocol", struck(replies(c, 1, other, retried)), verdict.ExitInconclusive, "later")
+}
+
 func TestOlderFilesKeepTheirGuessesAndNameThem(t *testing.T) {
 	c := profile("ietf")
 	for text, exit := range map[string]int{

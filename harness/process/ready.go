@@ -15,6 +15,9 @@ import (
 // ErrNotReady is wrapped by the errors of Poll.
 var ErrNotReady = errors.New("the server did not become ready")
 
+// ErrExited is wrapped beside ErrNotReady if the process has ended.
+var ErrExited = errors.New("it exited")
+
 // The time between two calls of Poll grows, so that asking does not slow down a server that starts slowly.
 const (
 	pollFirst = 2 * time.Millisecond
@@ -27,7 +30,7 @@ func Poll(ctx context.Context, exited <-chan struct{}, ok func() bool) error {
 		select {
 		case <-time.After(wait):
 		case <-exited:
-			return fmt.Errorf("%w: it exited", ErrNotReady)
+			return fmt.Errorf("%w: %w", ErrNotReady, ErrExited)
 		case <-ctx.Done():
 			return fmt.Errorf("%w: %w", ErrNotReady, ctx.Err())
 		}

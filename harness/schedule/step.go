@@ -93,3 +93,6 @@ func (a Answer) Shown() int {
 	}
 	return a.Status
 }
+
+// OtherDeliveries is listed as not checked by a test that sends only one of the deliveries of an operation.
+const OtherDeliveries = "in this stage, different deliveries of one operation"

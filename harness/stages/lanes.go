@@ -26,18 +26,23 @@ func atOnce(t target.Target, asked int) int {
 	if outside {
 		return 1
 	}
-	return cmp.Or(asked, min(runtime.NumCPU()+1, mostAtOnce))
+	usual := min(runtime.NumCPU()+1, mostAtOnce)
+	if t.Effects() > 0 { // they also wait for the work of each control
+		usual *= 2
+	}
+	return cmp.Or(asked, usual)
 }
 
 // attempt is one run of a stage.
 type attempt struct {
 	reports.Stage
-	err    error
-	exit   int // of the stage by itself
-	show   *heldProgress
-	cancel context.CancelFunc
-	ended  bool
-	shared bool // another stage has run beside it
+	err     error
+	exit    int // of the stage by itself
+	show    *heldProgress
+	cancel  context.CancelFunc
+	ended   bool
+	shared  bool // another stage has run beside it
+	outside bool // the service uses a store that all stages would share
 }
 
 // lanes run stages side by side, and hand out their results in the order of the plan. One goroutine uses them.
@@ -75,11 +80,8 @@ func (l *lanes) result(ctx context.Context, i int, watch func(*heldProgress)) *a
 			l.width = 1
 		}
 	}
-	if a.exit == verdict.ExitInconclusive {
-		l.doubted = true
-		if l.plan[i].alone() { // the requests may share a store that the file does not name
-			l.width = 1
-		}
+	if l.doubted = l.doubted || a.exit == verdict.ExitInconclusive; a.outside {
+		l.width = 1
 	}
 	return a
 }
@@ -117,9 +119,11 @@ func (l *lanes) fill(ctx context.Context, i int) {
 	if l.attempts[i].ended || l.plan[i].alone() || !l.all && l.hasFailed(false) {
 		return
 	}
-	for n := i + 1; n < len(l.plan) && len(l.running) < l.width; n++ {
-		if l.attempts[n] == nil {
-			l.begin(ctx, n)
+	for _, long := range []bool{true, false} {
+		for n := i + 1; n < len(l.plan) && len(l.running) < l.width; n++ {
+			if l.attempts[n] == nil && l.plan[n].long == long {
+				l.begin(ctx, n)
+			}
 		}
 	}
 }

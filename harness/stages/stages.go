@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness"
+	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/explore"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/target"
@@ -24,6 +25,7 @@ type plannedStage struct {
 	name    string
 	run     func(ctx context.Context, dir string, stage *attempt) error
 	spares  float64 // share of the remaining time that it must leave to later stages
+	long    bool    // it begins early, so that it does not run last by itself
 	leftOut string  // why it is no part of this test
 }
 
@@ -54,7 +56,7 @@ func (t *Test) plan() ([]plannedStage, error) {
 	}
 	stages := slices.Concat([]plannedStage{{name: "check", run: t.checkTarget}}, t.pairStages(unexplored), []plannedStage{
 		{name: "explore", run: t.tryOrders, leftOut: unexplored},
-		{name: "crash-points", run: t.tryCrashPoints, spares: 0.25, leftOut: unexplored},
+		{name: "crash-points", run: t.tryCrashPoints, spares: 0.25, long: true, leftOut: unexplored},
 	})
 	if t.o.Target.Running() || harness.CanVary(t.o.Target) {
 		stages = append(stages, plannedStage{name: "variations", run: t.tryVariations, leftOut: unexplored})
@@ -121,12 +123,16 @@ func (t *Test) checkTarget(ctx context.Context, dir string, stage *attempt) (err
 }
 
 func (t *Test) check(ctx context.Context, of target.Target, dir string, stage *reports.Stage) error {
+	var doubts []string
 	err := harness.CheckTarget(ctx, t.postgres, of, dir, func(note harness.CheckNote) {
 		switch text := note.Text; note.Kind {
 		case harness.Fails:
 			stage.Open = append(stage.Open, text)
 		case harness.Broken:
 			stage.Suspected = append(stage.Suspected, text)
+		case harness.Conflicts: // asked once: otherwise each stage would wait in vain for the final answer to each key
+			doubts = append(doubts, text)
+			t.o.Target.Contract.Replay.Does, t.o.Target.Contract.Replay.Status = string(contract.Refuses), contract.ConflictStatuses()
 		default:
 			stage.Notes = append(stage.Notes, text)
 		}
@@ -134,7 +140,7 @@ func (t *Test) check(ctx context.Context, of target.Target, dir string, stage *r
 	if err != nil {
 		return fmt.Errorf("%w (logs: %s)", err, dir)
 	}
-	stage.Fits = len(stage.Open) == 0
+	stage.Fits, stage.Open = len(stage.Open) == 0, append(stage.Open, doubts...)
 	return nil
 }
 
@@ -186,7 +192,7 @@ func (t *Test) searchOrders(ctx context.Context, o harness.ExploreOptions, flags
 	if result.Schedule != nil {
 		result.Reproduce = "idemstorm explore --replay " + harness.Quote(filepath.Join(dir, reports.ScheduleFile))
 	}
-	stage.Orders = &result
+	stage.Orders, stage.outside = &result, x.UsesOtherStores()
 	return errors.Join(err, clean(), reports.SaveExploration(dir, result))
 }
 
@@ -196,7 +202,7 @@ func (t *Test) tryCrashPoints(ctx context.Context, dir string, stage *attempt) e
 		return err
 	}
 	result, err := x.Crash(ctx, harness.CrashOptions{
-		First: !t.o.All && !t.expectsFindings(stage.Name), ByClass: true,
+		First: !t.o.All && !t.expectsFindings(stage.Name), ByClass: true, Fill: t.o.Time / 2,
 		Progress: func(_, of int) {
 			stage.Points = of
 			stage.show.Add(1)

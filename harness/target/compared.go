@@ -13,7 +13,8 @@ const AnswersPlace = "answers"
 // InComparison says whether a value is compared with serial behaviour: a column of a table, or a member of the answers.
 func (t Target) InComparison(table, column string) bool {
 	return !slices.ContainsFunc(t.NotCompared, func(left string) bool {
-		return left == table || left == table+"."+column || strings.HasPrefix(table+"."+column, left+".")
+		start, open := strings.CutSuffix(left, "**")
+		return open && strings.HasPrefix(table+"."+column, start) || left == table || left == table+"."+column || strings.HasPrefix(table+"."+column, left+".")
 	})
 }
 

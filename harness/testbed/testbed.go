@@ -262,46 +262,6 @@ func (b *Testbed) startServices(ctx context.Context) (err error) {
 	return err
 }
 
-// startReplicas starts the server processes: all at once, or one after the other if the first has to create the tables.
-func (b *Testbed) startReplicas(ctx context.Context) error {
-	replicas := b.options.Replicas
-	if replicas == 0 {
-		replicas = b.Target.Start.Replicas
-	}
-	group, starting := errgroup.WithContext(ctx)
-	if !b.Target.HasSchema() {
-		group.SetLimit(1)
-	}
-	for n := 1; n <= replicas; n++ {
-		addresses := b.addresses
-		if err := b.openPaths(ctx, n, &addresses); err != nil {
-			return errors.Join(err, group.Wait())
-		}
-		if b.options.Serve != nil {
-			url, err := b.options.Serve(n, addresses.Database)
-			if err != nil {
-				return err
-			}
-			b.served = append(b.served, url)
-			continue
-		}
-		replica := b.Target.Replica(n, addresses, b.options.Dir)
-		b.Replicas = append(b.Replicas, replica)
-		group.Go(func() error {
-			began := time.Now()
-			if err := replica.Start(starting); err != nil {
-				return fmt.Errorf("%s: %w", b.Target.File(), err)
-			}
-			b.startTook.Store(int64(time.Since(began)))
-			return nil
-		})
-	}
-	return group.Wait()
-}
-
-// StartTook is the time that the last server process needed for its first start; 0 if none was started.
-func (b *Testbed) StartTook() time.Duration { return time.Duration(b.startTook.Load()) }
-
 // openPaths opens the ways of a replica to its databases, to other stores, and to the services that it calls.
 func (b *Testbed) openPaths(ctx context.Context, n int, a *target.Addresses) error {
 	paths := []struct {

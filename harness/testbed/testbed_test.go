@@ -2,7 +2,10 @@ package testbed
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
 	"testing"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 	"golang.org/x/sync/errgroup"
@@ -80,5 +83,43 @@ evidence: {executions: "SELECT id, key FROM orders"}
 		if user := bed.Accounts.Users[i]; user.ID != int64(i+1) || user.Headers["Authorization"] != want {
 			t.Errorf("user %d: %+v", i+1, user)
 		}
+	}
+}
+
+// Job queues create their own tables when a process starts, and two that do so at once may deadlock.
+func TestAProcessThatExitsBesideAnotherIsStartedOnceMore(t *testing.T) {
+	server, err := OpenPostgres(t.Context(), PostgresOptions{Fast: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer server.Close()
+	for script, starts := range map[string]bool{"mkdir first && exit 1": true, "exit 1": false} {
+		const file = `
+version: 2
+start: {command: [sh, -c, "%s; exec python3 -m http.server --bind 127.0.0.1 $PORT"], replicas: 2, dir: %s}
+schema: {sql: CREATE TABLE orders (id int)}
+request: {path: /orders}`
+		service, err := target.Parse("idemstorm.yaml", fmt.Appendf(nil, file, script, t.TempDir()))
+		if err != nil {
+			t.Fatal(err)
+		}
+		bed, err := Open(t.Context(), Options{Target: service, Dir: t.TempDir(), Postgres: server})
+		if err == nil {
+			err = bed.Close(t.Context())
+		}
+		if (err == nil) != starts {
+			t.Errorf("%s: %v", script, err)
+		}
+	}
+}
+
+func TestAFileThatARequestWritesIsNoticed(t *testing.T) {
+	b, later := &Testbed{addresses: target.Addresses{DataDir: t.TempDir()}}, time.Now().Add(time.Hour)
+	file := filepath.Join(b.addresses.DataDir, "orders.db")
+	if err := os.WriteFile(file, nil, 0o600); err != nil || b.FilesChangedSince(later) {
+		t.Fatalf("a file from the start counts: %v", err)
+	}
+	if err := os.Chtimes(file, later, later); err != nil || !b.FilesChangedSince(later) {
+		t.Errorf("a later change does not count: %v", err)
 	}
 }

@@ -87,9 +87,15 @@ func (c *comparer) isQueue(a aspect, d Difference) bool {
 		return !d.Existing || !d.Sum || d.ByOne
 	}
 	handedOver := slices.ContainsFunc(c.fresh[0].rows, func(r *row) bool {
-		return r.table == a.Table && r.isNew() && (len(r.cells) > 0 || !c.showsWrites[r.table])
+		return r.table == a.Table && r.isNew() && (len(r.cells) > 0 || !c.showsWrites[r.table] && c.mayBeHandedOver(r.table))
 	})
 	return handedOver && (d.More || a.quantity != added)
+}
+
+// mayBeHandedOver reports whether a request itself may write to a table, as far as the controls show.
+func (c *comparer) mayBeHandedOver(table string) bool {
+	at := slices.IndexFunc(c.facts.Controls, func(w Window) bool { return w.Kind == Handover })
+	return at < 0 || slices.ContainsFunc(c.facts.Controls[at].Changes, func(change Change) bool { return change.TableName() == table })
 }
 
 // hasUnfinishedRows reports whether the extra rows of a table lack a value that the rows of each execution have.

@@ -83,9 +83,15 @@ func (c Comparison) Lacks() bool {
 func (m *Model) newDifference(a aspect, during Kind, seen ...*tally) Difference {
 	fresh := talliesOf(m.fresh, a)
 	all := slices.Concat(fresh, talliesOf(m.serial, a), seen)
+	steps := all
+	if !m.showsWrites[a.Table] && fresh.some((*tally).updated) { // the net change of several requests is no step
+		if steps = fresh; during != Tested {
+			steps = slices.Concat(fresh, seen)
+		}
+	}
 	return Difference{
 		Place: a.Place, During: during, Store: m.stores[a.Table], Sum: a.quantity.isSum(),
-		ByOne:    a.quantity.isSum() && all.some((*tally).updated) && !all.some(func(t *tally) bool { return t.large }),
+		ByOne:    a.quantity.isSum() && steps.some((*tally).updated) && !steps.some(func(t *tally) bool { return t.large }),
 		Existing: all.some(func(t *tally) bool { return t.existing }),
 		Usual:    fresh.all((*tally).nonzero),
 		Taken:    all.some(func(t *tally) bool { return t.net.Sign() < 0 }),

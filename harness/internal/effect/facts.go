@@ -19,6 +19,7 @@ const (
 	Repetition Kind = "repetition" // a request that was answered before
 	Refusal    Kind = "refusal"    // a request that the service refuses
 	Keyless    Kind = "keyless"    // a request without a key
+	Handover   Kind = "handover"   // one request under a new key, without the work of the jobs, which are paused
 	Serial     Kind = "serial"     // each operation of a run once, one after the other, on a new testbed
 	Tested     Kind = "tested"     // the traffic of a run, a schedule, or a crash point with its retries
 )
@@ -94,10 +95,13 @@ type Place struct {
 // String is how a target file names the place.
 func (p Place) String() string { return strings.TrimSuffix(p.Table+"."+p.Column, ".") }
 
-// In reports whether a declaration names the place, or one that contains it.
+// In reports whether a declaration names the place, or one that contains it. ** at its end stands for any text.
 func (p Place) In(declared []string) bool {
 	name := p.String()
-	return slices.ContainsFunc(declared, func(d string) bool { return d == name || strings.HasPrefix(name, d+".") })
+	return slices.ContainsFunc(declared, func(d string) bool {
+		start, open := strings.CutSuffix(d, "**")
+		return d == name || strings.HasPrefix(name, d+".") || open && strings.HasPrefix(name, start)
+	})
 }
 
 // Declaration is the place as an element of a list in YAML.

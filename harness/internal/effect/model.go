@@ -191,7 +191,7 @@ func (m *Model) findDrained() {
 
 func (m *Model) declaresOnceIn(table string) bool {
 	return slices.ContainsFunc(m.facts.Declared.Once, func(d string) bool {
-		return d == table || strings.HasPrefix(d, table+".") || strings.HasPrefix(table, d+".")
+		return strings.HasPrefix(d, table+".") || Place{Table: table}.In([]string{d})
 	})
 }
 

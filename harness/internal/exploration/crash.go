@@ -32,6 +32,7 @@ type CrashOptions struct {
 	Every    bool     // see explore.CrashPlan
 	ByClass  bool     // see explore.CrashPlan; ignored if effects may lie outside the steps
 	Progress func(done, of int)
+	Fill     time.Duration // see explore.CrashPlan
 }
 
 // Validate refuses unknown faults.
@@ -113,12 +114,15 @@ func (x *Exploration) Crash(ctx context.Context, o CrashOptions) (schedule.Crash
 	}
 	var stuck atomic.Bool // a key had no final answer in time: the verdict is known, so the other keys get less time
 	result, err := x.crashAll(ctx, o, scenario, explore.CrashPlan{
-		Faults: faults, First: o.First, Every: o.Every, Class: x.retryClient().Class, Progress: o.Progress,
+		Faults: faults, First: o.First, Every: o.Every, Class: x.retryClient().Class, Progress: o.Progress, Fill: o.Fill,
 		ByClass:  o.ByClass && x.stepsShowEffects(),
 		OneByOne: len(x.bed.Replicas) == 1 || len(x.judge.Always) > 0 || x.countsCalls() || x.observer.Active(),
 		Judge: func(ctx context.Context, c explore.Case, plays []explore.Play, beside explore.SideEffects) (schedule.Outcome, error) {
 			beside.Plays = first.get(c.Key)
 			outcome, err := x.judgePoint(ctx, c, plays, beside)
+			if errors.Is(err, explore.ErrRepeat) && x.parked > 0 {
+				return outcome, err
+			}
 			if x.spareInUse && (len(outcome.Violated) > 0 || errors.Is(err, explore.ErrRepeat)) {
 				x.suspects = nil
 				return outcome, cmp.Or(x.giveUpSpare(), explore.ErrRepeat)
@@ -129,6 +133,10 @@ func (x *Exploration) Crash(ctx context.Context, o CrashOptions) (schedule.Crash
 			return outcome, err
 		},
 		Saved: saved,
+		Park: func(ctx context.Context, c explore.Case, plays []explore.Play, beside explore.SideEffects) ([]explore.Play, *explore.Parked) {
+			beside.Plays = first.get(c.Key)
+			return x.park(ctx, c, plays, beside)
+		},
 		Retry: func(ctx context.Context, c explore.Case, play explore.Play) explore.Play {
 			client := x.client(0)
 			if client.Final(play.Sent[len(play.Sent)-1]) {
@@ -146,7 +154,11 @@ func (x *Exploration) Crash(ctx context.Context, o CrashOptions) (schedule.Crash
 			if plays = x.awaitSpareFor(ctx, c, plays); stuck.Load() {
 				return x.askUntilFinal(ctx, c, plays, longEnough)
 			}
-			return x.awaitClaim(ctx, c, plays)
+			plays = x.awaitClaim(ctx, c, plays)
+			if x.observer.Active() { // otherwise keys settle side by side
+				x.noteClaim(plays)
+			}
+			return plays
 		},
 	})
 	j := x.judgeWhole()
@@ -179,7 +191,8 @@ func (x *Exploration) stepsShowEffects() bool {
 	outside := func(source string) bool {
 		return source == target.SourceFile || source == target.SourceCommand || source == target.SourceHTTP
 	}
-	return len(t.UncapturedStores()) == 0 && !slices.ContainsFunc(t.Evidence.Sources(), outside)
+	filesRest := len(t.Stores) == 0 && !x.bed.FilesChangedSince(x.ready)
+	return (len(t.UncapturedStores()) == 0 || filesRest) && !slices.ContainsFunc(t.Evidence.Sources(), outside)
 }
 
 // judgePoint judges a crash point whose key has settled. It returns explore.ErrRepeat to have a difference confirmed.
@@ -207,6 +220,9 @@ func (x *Exploration) judgePoint(ctx context.Context, c explore.Case, plays []ex
 	}
 	if err != nil {
 		return outcome, err
+	}
+	if x.endsParking(ctx, facts, slices.Concat(beside.Plays, plays), outcome.Executions) {
+		return outcome, explore.ErrRepeat
 	}
 	if x.observer.Active() && !x.isCostly(facts) && x.repeatsPoint(x.addChanges(ctx, &facts, slices.Concat(beside.Plays, plays), &outcome)) {
 		return outcome, explore.ErrRepeat

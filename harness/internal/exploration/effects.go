@@ -47,6 +47,9 @@ func (x *Exploration) runControls(ctx context.Context) error {
 	x.observer = observe.Open(ctx, x.bed, x.bed.Stores(), x.started)
 	x.observer.Settles = x.stage.FollowsWork()
 	x.observer.Learn(ctx, x.prepareControl)
+	if err := x.learnHandover(ctx); err != nil {
+		return err
+	}
 	x.observer.Update(func(f *effect.Facts) { f.Doubled = x.doubled })
 	if x.observer.FindWitness() != "" {
 		x.judge.Named, x.judge.NoExecutions = x.observer.Executions, false
@@ -60,6 +63,23 @@ func (x *Exploration) runControls(ctx context.Context) error {
 		}
 	}
 	return ctx.Err()
+}
+
+// learnHandover records what a request leaves for the jobs. In a store that shows only net changes, no other control
+// tells a queue from what its jobs write.
+func (x *Exploration) learnHandover(ctx context.Context) error {
+	if !x.observer.Active() || !x.stage.FollowsWork() || len(x.bed.Target.Stores) == 0 {
+		return nil
+	}
+	c, err := x.beginCase(ctx)
+	if x.window = nil; err != nil {
+		return err
+	}
+	if x.succeeded(x.send(ctx, x.clients[0], c, target.Usual)) {
+		x.observer.AddControl(x.observer.Take(ctx, effect.Handover))
+	}
+	x.runJobs(ctx, explore.Wait{Expected: true})
+	return nil
 }
 
 // prepareControl implements observe.Prepare. The server processes take turns, and so do the requests of the case.
@@ -111,16 +131,25 @@ func (x *Exploration) noteWarmUp(c explore.Case, play explore.Play) {
 	}
 }
 
-// countOperations counts the operations in a window: that of the schedule, with its executions, and the others.
-func (x *Exploration) countOperations(ctx context.Context, w *window, plays []explore.Play, executions int) effect.Operations {
-	n, shown := w.others, !x.judge.NoExecutions
+// settleOthers retries the other requests of a window that have not succeeded, and counts them.
+func (x *Exploration) settleOthers(ctx context.Context, w *window) {
 	for _, u := range w.unsettled {
 		if x.succeeded(x.askUntilFinal(ctx, u.c, u.plays, longEnough)[0]) {
-			n.Done++
+			w.others.Done++
 		} else {
-			n.Open++
+			w.others.Open++
 		}
 	}
+	w.unsettled = nil
+}
+
+// isNew reports whether a place differs for the first time.
+func (x *Exploration) isNew(d effect.Difference) bool { return !slices.Contains(x.examined, d.Place) }
+
+// countOperations counts the operations in a window: that of the schedule, with its executions, and the others.
+func (x *Exploration) countOperations(ctx context.Context, w *window, plays []explore.Play, executions int) effect.Operations {
+	x.settleOthers(ctx, w)
+	n, shown := w.others, !x.judge.NoExecutions
 	open := func(p explore.Play) bool { return len(p.Sent) > 0 && !x.retryClient().Final(p.Sent[len(p.Sent)-1]) }
 	switch success := slices.ContainsFunc(plays, x.succeeded); {
 	case x.endpoint.Effect.None || x.endpoint.NoKey: // each attempt may be executed
@@ -163,12 +192,11 @@ func (x *Exploration) addChanges(ctx context.Context, f *invariant.ScheduleFacts
 		f.Changes = &changes
 		return x.observer.Model().Compare(changes)
 	}
-	isNew := func(d effect.Difference) bool { return !slices.Contains(x.examined, d.Place) }
 	c, took := compare(), time.Since(w.began)
-	if len(c.Effects()) > 0 || slices.ContainsFunc(c.Differences, isNew) { // some of the work may be late
+	if len(c.Effects()) > 0 || slices.ContainsFunc(c.Differences, x.isNew) { // some of the work may be late
 		x.awaitRest(ctx, func() bool { c = compare(); return c.Lacks() })
 	}
-	if slices.ContainsFunc(c.Differences, isNew) {
+	if slices.ContainsFunc(c.Differences, x.isNew) {
 		for _, d := range c.Differences {
 			x.examined = append(x.examined, d.Place)
 		}

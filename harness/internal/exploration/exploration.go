@@ -136,12 +136,14 @@ type Exploration struct {
 	crashing   bool            // faults strike at the steps; then no key expires by itself
 
 	started      time.Time
+	ready        time.Time   // before the first request
 	waitedInVain atomic.Bool // see awaitClaim
 	facts        invariant.ExplorationFacts
 	closeJournal func() error // nil unless this exploration has begun it
 	comparison
 	background
 	spare
+	parking
 
 	snapshot    savedRows // with which each schedule begins, and
 	redis       *redisRows
@@ -218,6 +220,7 @@ func (x *Exploration) start(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	x.ready = time.Now()
 	x.endpoint, _ = x.bed.Target.Endpoint(o.Endpoint)
 	x.headers = func(user int64) map[string]string { return x.bed.Accounts.Users[user-1].Headers }
 	x.learnAnswers(ctx)

@@ -22,6 +22,9 @@ func (x *Exploration) judgeSchedule(f invariant.ScheduleFacts) []schedule.Violat
 	}
 	j := invariant.JudgeSchedule(x.contract, controls, f)
 	x.judge.Note(j)
+	if f.Changes != nil { // then schedules are judged one at a time
+		x.doubts = schedule.AddNew(x.doubts, j.Open...)
+	}
 	return j.Violated
 }
 

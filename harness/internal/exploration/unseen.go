@@ -86,3 +86,6 @@ func (x *Exploration) findOutOfScope(ctx context.Context) error {
 	}
 	return errors.Join(err, failed)
 }
+
+// UsesOtherStores reports whether the service was connected to a store that its target file does not name.
+func (x *Exploration) UsesOtherStores() bool { return len(x.stores) > 0 }

@@ -11,6 +11,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/service"
+	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 
@@ -47,7 +48,7 @@ func (o *Observer) Learn(ctx context.Context, prepare Prepare, further ...effect
 		return
 	}
 	if names := o.bed.Target.Deliveries(); names != nil {
-		o.NotChecked("in this stage, different deliveries of one operation. They are sent by idemstorm test, " +
+		o.NotChecked(schedule.OtherDeliveries + ". They are sent by idemstorm test, " +
 			"and by explore --keys same --requests " + strings.Join(names, ","))
 	}
 	first := quick

@@ -203,6 +203,16 @@ func (o *Observer) Begin(ctx context.Context) {
 	o.pending = nil
 }
 
+// Reopen opens a window that begins with the changes of an earlier one.
+func (o *Observer) Reopen(ctx context.Context, changes []effect.Change) {
+	o.Begin(ctx)
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if o.pending = slices.Clip(changes); o.witness != nil {
+		o.witness.Note(changes)
+	}
+}
+
 // Window returns the open window, which stays open.
 func (o *Observer) Window(ctx context.Context, kind effect.Kind) effect.Window {
 	o.mu.Lock()

@@ -36,10 +36,11 @@ type CheckNoteKind int
 
 // The kinds of remarks.
 const (
-	Works    CheckNoteKind = iota
-	Fails                  // a run would have no result, or a wrong one
-	Unjudged               // a run works, but cannot judge something
-	Broken                 // a run works, and will find that the service breaks a rule
+	Works     CheckNoteKind = iota
+	Fails                   // a run would have no result, or a wrong one
+	Unjudged                // a run works, but cannot judge something
+	Broken                  // a run works, and will find that the service breaks a rule
+	Conflicts               // a run is inconclusive, because the answer to a completed key may also mean "in progress"
 )
 
 // CheckTarget starts the target or connects to it, sends a few requests, and reads the evidence. It calls say for everything that works or fails. dir
@@ -292,6 +293,9 @@ func (c *targetCheck) sendAgain(ctx context.Context) error {
 	case c.Contract.MayRefuseDuplicates && a.Reading.Answer != contract.AnswerTryAgain:
 	case !c.Target.ClientsChooseKeys() && a.Reading.Answer == contract.AnswerTryAgain:
 		c.say(CheckNote{Broken, "recovers: the sender repeats a duplicate until it gets a 2xx. A run will report this as a violation"})
+	case row.Does == contract.Unstated && a.Reading.Answer == contract.AnswerRefused && c.Contract.Meanings.Undeclared == contract.ByControls:
+		c.say(CheckNote{Conflicts, fmt.Sprintf("the retry of a successful request got %d, so no client can tell a finished request from one in progress. "+
+			"If this is intended, write contract: {replay: {does: refuses, status: [%d]}}", a.Received.Status, a.Status)})
 	case row.Does == contract.Unstated && a.Status/100 == 4:
 		c.say(CheckNote{Unjudged, fmt.Sprintf("contract.replay: the retry of a successful request was refused with %d. If this is intended, write contract: {replay: {does: refuses, status: [%d]}}. Otherwise a run may report that the key never got a final answer", a.Received.Status, a.Status)})
 	case row.Does == contract.Unstated:

@@ -125,6 +125,10 @@ func (s *service) handle(w http.ResponseWriter, r *http.Request) {
 		answer(0)
 		return
 	}
+	if err != nil && s.mode == "graphql" {
+		_, _ = io.WriteString(w, `{"errors": [{"message": "sorry"}], "data": null}`)
+		return
+	}
 	if err != nil {
 		log.Println(err)
 		http.Error(w, `{"error": "sorry"}`, http.StatusServiceUnavailable)

@@ -1,0 +1,68 @@
+package testbed
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/idemstorm/idemstorm/harness/process"
+	"github.com/idemstorm/idemstorm/harness/target"
+)
+
+// startReplicas starts the server processes: all at once, or one after the other if the first has to create the tables.
+// Beside a schema, a library may still create its own tables at the start, and fail if two processes do so together. So
+// a process that exits is started once more, by itself.
+func (b *Testbed) startReplicas(ctx context.Context) error {
+	replicas := cmp.Or(b.options.Replicas, b.Target.Start.Replicas)
+	together := b.Target.HasSchema() && replicas > 1
+	group, starting := errgroup.WithContext(ctx)
+	if !together {
+		group.SetLimit(1)
+	}
+	exited := make(chan *target.Replica, replicas)
+	for n := 1; n <= replicas; n++ {
+		addresses := b.addresses
+		if err := b.openPaths(ctx, n, &addresses); err != nil {
+			return errors.Join(err, group.Wait())
+		}
+		if b.options.Serve != nil {
+			url, err := b.options.Serve(n, addresses.Database)
+			if err != nil {
+				return err
+			}
+			b.served = append(b.served, url)
+			continue
+		}
+		replica := b.Target.Replica(n, addresses, b.options.Dir)
+		b.Replicas = append(b.Replicas, replica)
+		group.Go(func() error {
+			err := b.startReplica(starting, replica)
+			if together && errors.Is(err, process.ErrExited) {
+				exited <- replica
+				return nil
+			}
+			return err
+		})
+	}
+	err := group.Wait()
+	for err == nil && len(exited) > 0 {
+		err = b.startReplica(ctx, <-exited)
+	}
+	return err
+}
+
+func (b *Testbed) startReplica(ctx context.Context, replica *target.Replica) error {
+	began := time.Now()
+	if err := replica.Start(ctx); err != nil {
+		return fmt.Errorf("%s: %w", b.Target.File(), err)
+	}
+	b.startTook.Store(int64(time.Since(began)))
+	return nil
+}
+
+// StartTook is the time that the last server process needed for its first start; 0 if none was started.
+func (b *Testbed) StartTook() time.Duration { return time.Duration(b.startTook.Load()) }

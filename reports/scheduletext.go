@@ -31,7 +31,7 @@ func WriteSchedule(w io.Writer, s *schedule.Schedule) error {
 		heads[i] = []string{strings.ToUpper(name)}
 	}
 	l.rows("", heads, nil)
-	marked := breakingStep(s)
+	marked, whole := breakingStep(s), ""
 	cited := conflictingSteps(s)
 	for _, number := range append(slices.Clone(cited[:min(len(cited), mostUnfolded)]), marked+1) {
 		if number > 0 && number <= len(s.Steps) {
@@ -40,7 +40,10 @@ func WriteSchedule(w io.Writer, s *schedule.Schedule) error {
 	}
 	for i := 0; i < len(s.Steps); i++ {
 		if s.Steps[i].Folded {
-			i += l.folded(i+1, s.Steps[i:]) - 1
+			if step := s.Steps[i].Step; step.Kind == schedule.Execute {
+				l.ran[[2]int{step.Actor, step.Conn}] = i + 1
+			}
+			whole = fmt.Sprintf(" (the report shows all %d steps)", len(s.Steps))
 			continue
 		}
 		l.step(i+1, s.Steps[i], i == marked)
@@ -56,7 +59,7 @@ func WriteSchedule(w io.Writer, s *schedule.Schedule) error {
 	}
 	b.WriteString("\n")
 	if marked >= 0 {
-		fmt.Fprintf(&b, "✗ Step %d breaks the rule:\n", marked+1)
+		fmt.Fprintf(&b, "✗ Step %d breaks the rule%s:\n", marked+1, whole)
 	}
 	writeViolations(&b, s.Outcome.Violated)
 	if cure := scheduleAdvice(s); cure != "" {
@@ -144,22 +147,6 @@ func (l *laneText) step(number int, taken schedule.Taken, marked bool) {
 		cells[answer.Actor] = append(cells[answer.Actor], "= "+answerText(answer))
 	}
 	l.rows(fmt.Sprintf("%*d", numberCols-1, number), cells, taken.Blocked)
-}
-
-// folded writes one line for the folded steps of one actor with which steps begins, and returns their number.
-func (l *laneText) folded(number int, steps []schedule.Taken) (n int) {
-	actor := steps[0].Step.Actor
-	for ; n < len(steps) && steps[n].Folded && steps[n].Step.Actor == actor; n++ {
-		if step := steps[n].Step; step.Kind == schedule.Execute {
-			l.ran[[2]int{actor, step.Conn}] = number + n
-		}
-	}
-	cells := make([][]string, len(l.names))
-	if cells[actor] = []string{"… 1 step"}; n > 1 {
-		cells[actor][0] = fmt.Sprintf("… %d steps", n)
-	}
-	l.rows("", cells, steps[0].Blocked)
-	return n
 }
 
 // rows writes the cells side by side; a lane that waits shows it on every line.

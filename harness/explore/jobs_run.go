@@ -158,7 +158,7 @@ var ErrNoCycle = errors.New("the job did not run in time")
 
 // What a job answers in a schedule.
 const (
-	Worked = "worked"
+	Worked = schedule.Worked
 	Idled  = "found no work"
 )
 

@@ -44,7 +44,7 @@ type Taken struct {
 	Ended   []Ended   `json:"ended,omitempty"`
 	Blocked []Blocked `json:"blocked,omitempty"` // who waits afterwards
 	Answers []Answer  `json:"answers,omitempty"`
-	Folded  bool      `json:"folded,omitempty"` // the terminal only counts it
+	Folded  bool      `json:"folded,omitempty"` // the terminal leaves it out
 }
 
 // ViolationIndex is the index of the step that caused the violation, or -1.

@@ -96,3 +96,6 @@ func (a Answer) Shown() int {
 
 // OtherDeliveries is listed as not checked by a test that sends only one of the deliveries of an operation.
 const OtherDeliveries = "in this stage, different deliveries of one operation"
+
+// Worked is the class of the answer of a job whose cycle has found work.
+const Worked = "worked"

@@ -153,3 +153,13 @@ func TestCommentsOfSqlcommenterAndRailsNameThePlaceInTheCode(t *testing.T) {
 		}
 	}
 }
+
+func TestTwoJobsAreNotCalledRequests(t *testing.T) {
+	s := play(twice, "1"+look, "2"+look, "1"+order, "2"+order)
+	for i := range 2 {
+		s.Steps[2+i].Answers = []schedule.Answer{{Actor: i, Class: schedule.Worked}}
+	}
+	if facts := OfSchedule(s).Facts; !strings.HasPrefix(facts, "Both jobs found nothing") {
+		t.Error(facts)
+	}
+}

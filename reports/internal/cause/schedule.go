@@ -93,10 +93,19 @@ func OfSchedule(s *schedule.Schedule) Cause {
 			for _, number := range c.Steps {
 				c.addPlace(number, s.Steps[number-1].Step.SQL)
 			}
+			if len(c.Steps) > 0 && !slices.ContainsFunc(c.Steps, p.isOfRequest) {
+				c.Facts = strings.NewReplacer("Both requests", "Both jobs", "first request", "first job").Replace(c.Facts)
+			}
 			return c
 		}
 	}
 	return Cause{}
+}
+
+// isOfRequest reports whether a step, from 1, belongs to an actor that is no job.
+func (p played) isOfRequest(number int) bool {
+	worked := func(a schedule.Answer) bool { return a.Actor == p.Steps[number-1].Step.Actor && a.Class == schedule.Worked }
+	return !slices.ContainsFunc(p.Steps, func(t schedule.Taken) bool { return slices.ContainsFunc(t.Answers, worked) })
 }
 
 // byCall says that calls to another service show a violation, and not rows.

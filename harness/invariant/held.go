@@ -79,14 +79,22 @@ func (h hold) coversLockLifetime(lifetime time.Duration) bool {
 	return lifetime > 0 && h.UntilNS-h.FromNS >= int64(lifetime)*3/4
 }
 
-// takenOver is the hold during which another request took the key over: the lock expired, and the request succeeded after the key had been in progress.
+// takenOver is the hold during which another request took the key over: the lock expired, and the request went on after the key had been in progress.
 // nil if there is none.
 func (s *scope) takenOver(lifetime time.Duration) *hold {
 	for i := range s.holds {
 		h := &s.holds[i]
 		during := func(a *attempt) bool { return a.op != h.op && a.sent >= h.FromNS && a.done <= h.UntilNS }
 		busy := s.find(func(a *attempt) bool { return during(a) && (!a.hasAnswer() || !a.answer().Final()) }) // also one that waited until its client gave up
-		if h.coversLockLifetime(lifetime) && busy != nil && s.find(func(a *attempt) bool { return during(a) && a.acked() && a.done > busy.done }) != nil {
+		if !h.coversLockLifetime(lifetime) || busy == nil {
+			continue
+		}
+		succeeded := func(a *attempt) bool { return during(a) && a.acked() && a.done > busy.done }
+		// It got past the expired lock, and waited in the database for a row of the stalled request.
+		caughtUp := func(a *attempt) bool {
+			return h.Waiting > 0 && busy.hasAnswer() && a.op != h.op && a.sent > busy.done && a.done > h.UntilNS && h.UntilNS-a.sent > int64(lifetime)/8
+		}
+		if s.find(succeeded) != nil || s.find(caughtUp) != nil {
 			return h
 		}
 	}

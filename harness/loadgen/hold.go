@@ -160,6 +160,7 @@ func (d *driver) awaitHeld(ctx context.Context, h *held, blocked int) int {
 // await returns when no operation is open any more, or all that are open wait for a lock in the database, or the time is over. It returns how many
 // sessions waited then.
 func (d *driver) await(ctx context.Context, open *atomic.Int64, within time.Duration) (waiting int) {
+	looking := ctx // a query that is cut off counts nobody, and breaks its connection
 	ctx, cancel := context.WithTimeout(ctx, within)
 	defer cancel()
 	tick := time.NewTicker(lookEvery)
@@ -170,7 +171,7 @@ func (d *driver) await(ctx context.Context, open *atomic.Int64, within time.Dura
 		case <-ctx.Done():
 			return waiting
 		}
-		waiting = d.Holder.Waiting(ctx)
+		waiting = d.Holder.Waiting(looking)
 		if int64(waiting) >= open.Load() {
 			blocked++
 		} else {

@@ -126,12 +126,7 @@ func isStatementBatch(form string, routines []string) bool {
 
 // Ended tells the schedule how a statement ended.
 func (g *mysqlGate) Ended(s *mysqlwire.Step, outcome mysqlwire.Outcome) {
-	ofJob := g.stage.jobs.left(s, func() ending {
-		return ending{
-			rows: outcome.Rows > 0 || outcome.Affected > 0, changed: outcome.Affected > 0, failed: outcome.Code != 0 || !reached(outcome.End),
-			open: outcome.InTx && survives(outcome.End), reverted: abortForm.MatchString(s.SQL) || outcome.InTx || !survives(outcome.End) && s.InTx && !commitForm.MatchString(s.SQL),
-		}
-	})
+	ofJob := g.stage.jobs.left(s, func() ending { return mysqlEnding(s, outcome) })
 	r := g.stage.current.Load()
 	if r == nil {
 		if _, _, counts := readMySQL(s); counts {

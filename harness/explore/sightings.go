@@ -8,6 +8,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/statement"
 	"github.com/idemstorm/idemstorm/harness/wire"
 	httpwire "github.com/idemstorm/idemstorm/harness/wire/http"
+	mysqlwire "github.com/idemstorm/idemstorm/harness/wire/mysql"
 	pgwire "github.com/idemstorm/idemstorm/harness/wire/postgres"
 )
 
@@ -34,6 +35,17 @@ func statementEnding(step *pgwire.Step, o pgwire.Outcome) ending {
 	e.nothing = o.Rows == 0 && !strings.Contains(strings.ToLower(step.SQL()), "with") && len(o.Tags) == 1 && strings.HasSuffix(o.Tags[0], " 0")
 	e.reverted = slices.Contains(o.Tags, "ROLLBACK") || !survives(o.End) && o.TxStatus != 'I'
 	return e
+}
+
+func mysqlEnding(s *mysqlwire.Step, o mysqlwire.Outcome) ending {
+	undoneByCut := s.InTx && !commitForm.MatchString(s.SQL)
+	if o.End == wire.InFlight { // the database has got it
+		return ending{rows: true, reverted: undoneByCut}
+	}
+	return ending{
+		rows: o.Rows > 0 || o.Affected > 0, changed: o.Affected > 0, failed: o.Code != 0 || !reached(o.End),
+		open: o.InTx && survives(o.End), reverted: abortForm.MatchString(s.SQL) || o.InTx || !survives(o.End) && undoneByCut,
+	}
 }
 
 // reached reports whether the store has carried a step out.

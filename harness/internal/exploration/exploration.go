@@ -88,7 +88,13 @@ func (x *Exploration) search(ctx context.Context, scenario explore.Scenario, o e
 	allowed, _ := x.Reducible()
 	o.Reduce, o.Classes = o.Reduce && allowed, scenario.Classes()
 	return x.judged(ctx, scenario, func(s explore.Scenario) (schedule.Result, error) {
-		return explore.Search(ctx, x.System(s), o)
+		result, err := explore.Search(ctx, x.System(s), o)
+		inTime := o.Time == 0 || result.Took < o.Time
+		if err == nil && ctx.Err() == nil && result.Schedule == nil && len(result.Open) > 0 && inTime && x.stage.OrdersJobs() {
+			x.compared = 0 // a timer that runs seldom may have fallen into a schedule
+			return explore.Search(ctx, x.System(s), o)
+		}
+		return result, err
 	})
 }
 

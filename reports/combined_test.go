@@ -105,9 +105,9 @@ func TestOneLineDeclaresAllAmbiguousPlaces(t *testing.T) {
 	}
 	got := Combined{Stages: []Stage{
 		{Name: "explore", Open: []string{asks("log"), asks(`"Redis.q:id"`) + " (2 times)"}},
-		{Name: "race", Open: []string{asks(`"Redis.q:id"`), "interrupted"}},
+		{Name: "race", Open: []string{asks("hits") + ". " + asks(`"Redis.q:id"`), "interrupted"}},
 	}}.view().Reasons
-	if len(got) != 2 || !strings.Contains(got[0], `not_compared: [log, "Redis.q:id"]`) || got[1] != "race: interrupted" {
+	if len(got) != 2 || !strings.Contains(got[0], `not_compared: [log, "Redis.q:id", hits]`) || got[1] != "race: interrupted" {
 		t.Errorf("%q", got)
 	}
 }

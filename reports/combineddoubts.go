@@ -12,12 +12,13 @@ import (
 // doubt is a reason why some stages are inconclusive.
 type doubt struct {
 	ending, text string
+	all          string // the texts of all stages; that of a run may name several places
 	stages       []string
 }
 
 var (
 	repetitions    = regexp.MustCompile(` \(\d+ times\)$`)
-	ambiguousPlace = regexp.MustCompile(`If it only counts or logs, write not_compared: \[(.+)\]$`)
+	ambiguousPlace = regexp.MustCompile(`If it only counts or logs, write not_compared: \[(".+?"|[^\]]+)\]`)
 )
 
 // doubts lists each reason of the stages once. Reasons are the same if their last sentence is, which says what to do.
@@ -30,7 +31,7 @@ func doubts(rows []stageRow) (lines []string) {
 			if at < 0 {
 				at, all = len(all), append(all, doubt{ending: ending, text: why})
 			}
-			all[at].stages = schedule.AddNew(all[at].stages, row.Name)
+			all[at].stages, all[at].all = schedule.AddNew(all[at].stages, row.Name), all[at].all+why
 		}
 	}
 	for _, d := range joinPlaces(all) {
@@ -44,10 +45,12 @@ func joinPlaces(all []doubt) []doubt {
 	var places, stages []string
 	var others []doubt
 	for _, d := range all {
-		if found := ambiguousPlace.FindStringSubmatch(d.ending); found != nil {
-			places, stages = append(places, found[1]), schedule.AddNew(stages, d.stages...)
-		} else {
+		if !ambiguousPlace.MatchString(d.ending) {
 			others = append(others, d)
+			continue
+		}
+		for _, found := range ambiguousPlace.FindAllStringSubmatch(d.all, -1) {
+			places, stages = schedule.AddNew(places, found[1]), schedule.AddNew(stages, d.stages...)
 		}
 	}
 	if len(places) < 2 {

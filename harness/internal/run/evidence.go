@@ -150,7 +150,7 @@ func (r *run) saveEvidence(running context.Context) (err error) {
 			return err
 		}
 	}
-	if err := r.bed.StopReplicas(ctx); err != nil {
+	if err := r.observer.Stopping(ctx, func() error { return r.bed.StopReplicas(ctx) }); err != nil {
 		return err
 	}
 	calls, err := r.readCalls(ctx)

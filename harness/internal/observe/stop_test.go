@@ -1,0 +1,17 @@
+package observe
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/idemstorm/idemstorm/harness/internal/effect"
+)
+
+func TestWorkAtTheEndCountsAndAGoodbyeDoesNot(t *testing.T) {
+	order, worker := effect.Change{Store: effect.Postgres, Table: "orders"}, effect.Change{Store: effect.Postgres, Table: "workers"}
+	call := effect.Change{Store: effect.Calls, Table: "POST /charges"}
+	kept, others := ofKnownTables([]effect.Change{worker, order, call, worker}, []effect.Window{{Changes: []effect.Change{order}}})
+	if len(kept) != 2 || kept[0].Table != "orders" || !slices.Equal(others, []string{"workers"}) {
+		t.Errorf("kept %v, left out %v", kept, others)
+	}
+}

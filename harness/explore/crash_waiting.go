@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -28,7 +29,8 @@ type parkedPoint struct {
 
 // strike runs a point. It first judges the parked keys that are due, or that would be too late afterwards.
 func (c *crash) strike(ctx context.Context, p plannedPoint, group *errgroup.Group) error {
-	for len(c.parked) > 0 && (time.Now().After(c.parked[0].Due) || time.Until(c.parked[0].Latest) < c.longest) {
+	due := func(p parkedPoint) bool { return time.Now().After(p.Due) || time.Until(p.Latest) < c.longest }
+	for slices.ContainsFunc(c.parked, due) {
 		if err := c.resumeFirst(ctx); err != nil {
 			return err
 		}

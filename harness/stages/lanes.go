@@ -3,8 +3,10 @@ package stages
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"runtime"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/target"
@@ -59,29 +61,42 @@ type lanes struct {
 	doubted  bool // a stage was inconclusive by itself, so a repetition cannot make the test pass
 }
 
-// result waits for the i-th stage, and begins later ones meanwhile. A result that other stages may have caused does not
-// count: the stage then runs again by itself.
+// result waits for the i-th stage, and begins later ones meanwhile. If other stages may have caused its result, it runs
+// again by itself.
 func (l *lanes) result(ctx context.Context, i int, watch func(*heldProgress)) *attempt {
 	l.fill(ctx, i)
 	a := l.attempts[i]
-	if a.NotRun != "" {
+	if a.cancel == nil { // it does not run
 		return a
 	}
 	for watch(a.show); !a.ended; l.fill(ctx, i) {
 		l.awaitOne()
 	}
 	if a.shared && ctx.Err() == nil && l.needsRepeat(a) {
-		l.stop()
-		a = l.begin(ctx, i)
-		for watch(a.show); !a.ended; {
-			l.awaitOne()
-		}
-		if a.exit == verdict.ExitHeld { // the stages disturb each other
-			l.width = 1
-		}
+		a = l.repeat(ctx, i, watch)
 	}
 	if l.doubted = l.doubted || a.exit == verdict.ExitInconclusive; a.outside {
 		l.width = 1
+	}
+	return a
+}
+
+// repeat runs the i-th stage by itself. A violation that does not come again may still be a rare one, so it leaves a doubt.
+func (l *lanes) repeat(ctx context.Context, i int, watch func(*heldProgress)) *attempt {
+	first := l.attempts[i]
+	l.stop()
+	a := l.begin(ctx, i)
+	if a.cancel == nil {
+		return first
+	}
+	watch(a.show)
+	if l.awaitOne(); a.exit != verdict.ExitHeld {
+		return a
+	}
+	if l.width = 1; first.exit == verdict.ExitViolated {
+		a.exit = verdict.ExitInconclusive
+		a.Open = []string{fmt.Sprintf("it failed %s beside other stages, but not by itself. "+
+			"If their services share a file or a port, add --parallel 1; otherwise the fault is rare", strings.Join(violated(first.Stage), ", "))}
 	}
 	return a
 }
@@ -99,9 +114,17 @@ func (l *lanes) needsRepeat(a *attempt) bool {
 }
 
 func isSure(s reports.Stage) bool {
-	return s.Run == nil || slices.ContainsFunc(s.Run.Verdict.Findings, func(f verdict.Finding) bool {
-		return f.Invariant == "at-most-once" && f.Status == verdict.Violated
-	})
+	return s.Run == nil || slices.Contains(violated(s), "at-most-once")
+}
+
+// violated lists the checks that a scenario has failed.
+func violated(s reports.Stage) (checks []string) {
+	for _, f := range s.Run.Verdict.Findings {
+		if f.Status == verdict.Violated {
+			checks = append(checks, f.Invariant)
+		}
+	}
+	return checks
 }
 
 // hasFailed says whether any stage has failed, also a later one whose result is not handed out yet.

@@ -67,6 +67,11 @@ func TestWhatOtherStagesCanExplainCountsOnlyIfItComesAgainWithoutThem(t *testing
 			if run == 1 {
 				failing(a, "recovers")
 			}
+		}, "race race errors storm", verdict.ExitInconclusive},
+		"in doubt once": {func(a *attempt, run int) {
+			if run == 1 {
+				a.exit = verdict.ExitInconclusive
+			}
 		}, "race race errors storm", verdict.ExitHeld},
 		"always late":    {func(a *attempt, _ int) { failing(a, "recovers") }, "race race", verdict.ExitViolated},
 		"executed twice": {func(a *attempt, _ int) { failing(a, "at-most-once") }, "race", verdict.ExitViolated},
@@ -75,7 +80,7 @@ func TestWhatOtherStagesCanExplainCountsOnlyIfItComesAgainWithoutThem(t *testing
 		},
 	} {
 		runs, exits, _ := play(t, "race errors storm", func(a *attempt, run int) {
-			if a.Name == "race" || c.exit == verdict.ExitInconclusive {
+			if a.Name == "race" || name == "always in doubt" {
 				c.end(a, run)
 			}
 		})

@@ -51,12 +51,13 @@ func (x *Exploration) park(ctx context.Context, c explore.Case, plays []explore.
 	changes := x.observer.Take(ctx, effect.Tested).Changes
 	x.window = nil
 	x.parked++
+	due := healed.Add(x.claimLasts)
 	other, err := x.newCase(ctx)
 	if err != nil || !x.succeeded(x.send(ctx, x.retryClient(), other, target.Usual)) { // a claim may block the other keys of its user
-		x.parkingEnded = true
+		x.parkingEnded, due = true, healed
 	}
 	latest := healed.Add(max(x.judge.Recovery, x.judge.Patience))
-	return plays, &explore.Parked{Due: healed.Add(x.claimLasts), Latest: latest.Add(-longEnough), Resume: func(ctx context.Context) ([]explore.Play, schedule.Outcome, error) {
+	return plays, &explore.Parked{Due: due, Latest: latest.Add(-longEnough), Resume: func(ctx context.Context) ([]explore.Play, schedule.Outcome, error) {
 		defer func() { x.parked-- }()
 		if err := x.restartExited(ctx); err != nil {
 			return nil, schedule.Outcome{}, err

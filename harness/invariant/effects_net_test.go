@@ -49,3 +49,14 @@ func TestWhatOnlyAJobWritesIsNoQueue(t *testing.T) {
 		}
 	}
 }
+
+func TestACrashPointShowsTheAmountsOfItsOwnRequest(t *testing.T) {
+	model := effect.Classify(effect.Facts{Started: shopOpens, Controls: []effect.Window{
+		counted(effect.Fresh, "a", 0, 25), {Kind: effect.Repetition, Key: "a"}, counted(effect.Fresh, "b", 25, 25),
+	}})
+	w := counted(effect.Tested, "", 50, 125)
+	w.Done = 4
+	if got := model.Compare(w).Differences; len(got) != 1 || got[0].Expected != "25" || got[0].Seen != "50" {
+		t.Errorf("%+v", got)
+	}
+}

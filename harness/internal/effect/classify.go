@@ -25,7 +25,12 @@ func (c *comparer) report(a aspect, found mismatch) {
 	if a.In(c.facts.Declared.Once) || !unfinished && c.isEffect(a, d, found) {
 		d.Class = Effect
 	}
-	d.Expected, d.Seen, d.Sentence = show(found.want), show(found.got), c.describe(a, found, off)
+	want, got := found.want, found.got
+	if fresh := talliesOf(c.fresh, a); c.alike && c.got.Done > 1 && fresh.constant() && !found.writes {
+		others := times(&fresh[0].net, c.got.Done-1) // of the requests that made the servers ready again
+		want, got = new(big.Rat).Sub(want, others), new(big.Rat).Sub(got, others)
+	}
+	d.Expected, d.Seen, d.Sentence = show(want), show(got), c.describe(a, found, off)
 	if c.alike && c.got.Failed > 0 && d.More && d.Usual {
 		d.Sentence = "The request failed, but a part of its work has stayed. " + d.Sentence
 	}

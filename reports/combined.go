@@ -177,6 +177,8 @@ func newStageRow(s Stage, accepted []target.Accepted) stageRow {
 		r := *s.Varied
 		exit, row.Findings, row.Reasons, row.Coverage = verdict.ExitHeld, variationFindings(r, s.Reproduce), r.Open, coverage(nil, r.NotChecked)
 		row.Tried = fmt.Sprintf("%d of %s counted", r.Counted, countOf(len(r.Tried), "variation", "variations"))
+	case s.Fits && len(s.Open) > 0:
+		row.Tried = "the target file must say what an answer means"
 	case s.Fits:
 		exit, row.Tried = verdict.ExitHeld, "the target file fits the service"
 	}

@@ -78,6 +78,7 @@ func TestARefusedOperationIsExecutedWholeOrNotAtAll(t *testing.T) {
 		want     string
 	}{
 		"already redeemed, and it is":      {keyless, redeem, []int{0, 400}, ""},
+		"told to try again, and redeemed":  {keyless + "\nanswers: {try_again: [{status: 202}]}", redeem, []int{202, 400}, ""},
 		"refused, and nothing has changed": {keyless, forget, []int{0, 400}, ""},
 		"the code is used up for nothing":  {keyless, useCode, []int{0, 400}, "a part of its work has stayed"},
 		"credited, and the code is open":   {"", func(s *shop) { s.add("balance", 500) }, []int{0, 400}, "a part of its work has stayed"},

@@ -165,7 +165,7 @@ func (ix *index) refuses(sc *scope, a *attempt) bool {
 
 // mayFollowExecution says whether another attempt can have done the action by the time that one was refused.
 func (s *scope) mayFollowExecution(refused *attempt) bool {
-	return s.find(func(a *attempt) bool { return a.sent <= refused.done && (!a.hasAnswer() || a.status/100 != 4) }) != nil
+	return s.find(func(a *attempt) bool { return a.sent <= refused.done && (!a.hasAnswer() || a.class() != 4) }) != nil
 }
 
 // executedLater says whether a refusal may have come first, and a later request done the action by right.

@@ -295,7 +295,7 @@ func (c *targetCheck) sendAgain(ctx context.Context) error {
 		c.say(CheckNote{Broken, "recovers: the sender repeats a duplicate until it gets a 2xx. A run will report this as a violation"})
 	case row.Does == contract.Unstated && a.Reading.Answer == contract.AnswerRefused && c.Contract.Meanings.Undeclared == contract.ByControls:
 		c.say(CheckNote{Conflicts, fmt.Sprintf("the retry of a successful request got %d, so no client can tell a finished request from one in progress. "+
-			"If this is intended, write contract: {replay: {does: refuses, status: [%d]}}", a.Received.Status, a.Status)})
+			"If finished keys get this answer on purpose, write contract: {replay: {does: refuses, status: [%d]}}", a.Received.Status, a.Status)})
 	case row.Does == contract.Unstated && a.Status/100 == 4:
 		c.say(CheckNote{Unjudged, fmt.Sprintf("contract.replay: the retry of a successful request was refused with %d. If this is intended, write contract: {replay: {does: refuses, status: [%d]}}. Otherwise a run may report that the key never got a final answer", a.Received.Status, a.Status)})
 	case row.Does == contract.Unstated:

@@ -7,6 +7,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/effect"
+	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/verdict"
 )
 
@@ -56,6 +57,7 @@ const (
 type judge struct {
 	work
 	contract contract.Contract
+	oneUser  bool // the target file gives no other stage a second one
 	tried    []tried
 }
 
@@ -169,6 +171,9 @@ func (j judge) result() (r verdict.Variations) {
 		switch id := j.breaks(v); {
 		case v.without.success:
 			row.Result = "not counted: the service does not need this header"
+		case t == notAccepted && j.oneUser && v.situation() == contract.OtherUser:
+			r.NotChecked = schedule.AddNew(r.NotChecked, "whether a second user gets the answer of the first under the same key. "+
+				"The service refuses made-up credentials, so list two users under users")
 		case t == notAccepted, t == unclear:
 		case id != "" && len(v.trials) < 2:
 			r.Open = append(r.Open, fmt.Sprintf("a request that differs in %s was %s, and this was not confirmed", v.differs(), t))

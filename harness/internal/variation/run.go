@@ -46,7 +46,7 @@ func Run(ctx context.Context, postgres *testbed.Postgres, t target.Target, dir s
 	r.observer = observe.Open(ctx, bed, bed.Stores(), started)
 	defer r.observer.Close()
 	r.observer.Learn(ctx, observe.WithClient(r.Client))
-	r.judge = judge{work: learnWork(r.observer.Facts()), contract: r.Contract}
+	r.judge = judge{work: learnWork(r.observer.Facts()), contract: r.Contract, oneUser: len(t.Users) < 2 && len(t.Seed.Command) == 0}
 	left := 0
 	if len(r.judge.work.usual) > 0 && len(r.observer.Facts().Missing) == 0 {
 		r.Patience = patience

@@ -121,13 +121,23 @@ func TestOnlyAControlAndAPromiseAccuseAService(t *testing.T) {
 	} {
 		fresh := effect.Window{Kind: effect.Fresh, Changes: paid("5", 500).changes}
 		controls := []effect.Window{fresh, {Kind: effect.Repetition, Changes: replay.changes}, fresh}
-		result := judge{learnWork(effect.Facts{Controls: controls}), contractOf(t, c.file), c.tried}.result()
+		result := judge{work: learnWork(effect.Facts{Controls: controls}), contract: contractOf(t, c.file), tried: c.tried}.result()
 		got := ""
 		for _, v := range result.Tried {
 			got += v.Invariant
 		}
 		if got != c.want || name == "promises nothing" && len(result.NotChecked) != 1 {
 			t.Errorf("%s: %q, want %q: %+v", name, got, c.want, result)
+		}
+	}
+}
+
+func TestAUserWhoCannotBeMadeUpIsListedAsNotChecked(t *testing.T) {
+	unknown := attempt{status: 401}
+	user := tried{variation{in: inHeader}, unknown, []trial{{first: paid("5", 500), second: unknown, apart: unknown, alone: unknown}}}
+	for oneUser, want := range map[bool]int{true: 1, false: 0} {
+		if got := (judge{contract: contractOf(t, ""), oneUser: oneUser, tried: []tried{user}}).result().NotChecked; len(got) != want {
+			t.Errorf("one user %v: %q", oneUser, got)
 		}
 	}
 }

@@ -37,6 +37,8 @@ const (
 	nextSQL  = `UPDATE counters SET last = last + 1 RETURNING last`
 )
 
+var errPaid = errors.New("the key was paid before")
+
 type service struct {
 	pool  *pgxpool.Pool
 	coins *redis.Client // nil without REDIS_URL
@@ -125,6 +127,10 @@ func (s *service) handle(w http.ResponseWriter, r *http.Request) {
 		answer(0)
 		return
 	}
+	if errors.Is(err, errPaid) {
+		http.Error(w, `{"error": "paid"}`, http.StatusConflict)
+		return
+	}
 	if err != nil && s.mode == "graphql" {
 		_, _ = io.WriteString(w, `{"errors": [{"message": "sorry"}], "data": null}`)
 		return
@@ -160,6 +166,9 @@ func (s *service) pay(ctx context.Context, key string, cents int, answer func(id
 		}
 	}
 	if err := s.pool.QueryRow(ctx, findSQL, key).Scan(&id); !errors.Is(err, pgx.ErrNoRows) {
+		if s.mode == "conflicts" && err == nil {
+			return id, errPaid
+		}
 		if s.mode == "answers-early" && err == nil {
 			answer(id)
 		}

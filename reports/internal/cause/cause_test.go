@@ -163,3 +163,13 @@ func TestTwoJobsAreNotCalledRequests(t *testing.T) {
 		t.Error(facts)
 	}
 }
+
+func TestARefusalIsExplainedOnlyByAReadThatFoundARow(t *testing.T) {
+	for result, advice := range map[string]string{"SELECT 1": answerAsFirst, "SELECT 0": ""} {
+		s := play("executed-not-refused", "2"+order, "1 SELECT 1 FROM orders => "+result)
+		s.Steps[1].Answers = []schedule.Answer{{Status: 422}}
+		if got := OfSchedule(s); got.Advice != advice {
+			t.Errorf("%s: %q", result, got)
+		}
+	}
+}

@@ -44,6 +44,7 @@ const (
 	answerBusy      = "Answer a request that finds its key in use with 409, or let it wait."
 	setIfAbsent     = "Claim the key with one SET … NX before the work."
 	updateOnce      = "Check and change the row in one UPDATE, or read it with SELECT … FOR UPDATE in the same transaction."
+	answerAsFirst   = "Answer a request that finds the work of its key with the first result."
 	answerDuplicate = "Catch this error, and answer the request as a duplicate."
 )
 
@@ -61,7 +62,7 @@ var rules = map[string][]func(played) Cause{
 		played.lostRow, played.bothWrote,
 	},
 	"someone-succeeds":     {played.refusedDuplicate, played.refusedLock},
-	"executed-not-refused": {played.refusedDuplicate, played.refusedLock},
+	"executed-not-refused": {played.refusedDuplicate, played.refusedLock, played.refusedAfterRead},
 	"replay-fidelity":      {played.otherReplay},
 	"serializable":         {played.lostUpdate},
 	"money-conserved":      {played.keptAfterRollback, played.lostUpdate},
@@ -104,7 +105,9 @@ func OfSchedule(s *schedule.Schedule) Cause {
 
 // isOfRequest reports whether a step, from 1, belongs to an actor that is no job.
 func (p played) isOfRequest(number int) bool {
-	worked := func(a schedule.Answer) bool { return a.Actor == p.Steps[number-1].Step.Actor && a.Class == schedule.Worked }
+	worked := func(a schedule.Answer) bool {
+		return a.Actor == p.Steps[number-1].Step.Actor && a.Class == schedule.Worked
+	}
 	return !slices.ContainsFunc(p.Steps, func(t schedule.Taken) bool { return slices.ContainsFunc(t.Answers, worked) })
 }
 
@@ -265,6 +268,27 @@ func (p played) refusedDuplicate() Cause {
 						"A unique index of %s refused the row of %s (step %d), which was then answered %d.",
 						a.object, p.Actors[a.Actor], a.number, answer.Shown())
 				}
+			}
+		}
+	}
+	return Cause{}
+}
+
+// refusedAfterRead finds a request whose last statement found a row in a table that the other one had just added to.
+func (p played) refusedAfterRead() Cause {
+	for _, taken := range p.Steps {
+		for _, answer := range taken.Answers {
+			own := p.where(func(a *access) bool { return a.Actor == answer.Actor })
+			if answer.Status/100 != 4 || len(own) == 0 {
+				continue
+			}
+			last := own[len(own)-1]
+			wrote := p.first(func(a *access) bool {
+				return a.Actor != last.Actor && a.verb == "INSERT" && a.object == last.object && a.durable > 0 && a.durable < last.number
+			})
+			if last.verb == "" && !last.none && wrote != nil {
+				return explain(answerAsFirst, []int{wrote.number, last.number}, "After %s had committed %s, %s found a row there (step %d), and was answered %d.",
+					p.Actors[wrote.Actor], list([]*access{wrote}), p.Actors[last.Actor], last.number, answer.Shown())
 			}
 		}
 	}

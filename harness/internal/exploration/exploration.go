@@ -90,7 +90,8 @@ func (x *Exploration) search(ctx context.Context, scenario explore.Scenario, o e
 	return x.judged(ctx, scenario, func(s explore.Scenario) (schedule.Result, error) {
 		result, err := explore.Search(ctx, x.System(s), o)
 		inTime := o.Time == 0 || result.Took < o.Time
-		if err == nil && ctx.Err() == nil && result.Schedule == nil && len(result.Open) > 0 && inTime && x.stage.OrdersJobs() {
+		onlyOpen := len(result.Open) > 0 && result.Violating+len(result.Afterwards)+len(result.Unseen) == 0
+		if err == nil && ctx.Err() == nil && onlyOpen && inTime && x.stage.OrdersJobs() {
 			x.compared = 0 // a timer that runs seldom may have fallen into a schedule
 			return explore.Search(ctx, x.System(s), o)
 		}

@@ -56,7 +56,7 @@ func joinPlaces(all []doubt) []doubt {
 	if len(places) < 2 {
 		return all
 	}
-	text := fmt.Sprintf("Repeated or failed requests change %d places, which may be effects or only count and log. "+
-		"Write not_compared: [%s], but move each effect to once", len(places), strings.Join(places, ", "))
+	text := fmt.Sprintf("Repeated or failed requests change %d places, and it is not known whether these are effects. "+
+		"If they only count or log, write not_compared: [%s]; list any effect under once instead", len(places), strings.Join(places, ", "))
 	return slices.Insert(others, 0, doubt{text: text, stages: stages})
 }

@@ -89,7 +89,7 @@ func (c *crash) finishParked(stopped context.Context) (err error) {
 		case left == 0:
 			return nil
 		case c.isOver():
-			c.result.NotChecked = append(c.result.NotChecked, fmt.Sprintf("%d crash points whose keys were still in progress at the violation", left))
+			c.result.NotChecked = append(c.result.NotChecked, fmt.Sprintf("%d crash points whose keys were still in progress when the violation was found", left))
 			return nil
 		case stopped.Err() != nil && (len(c.result.Open) > 0 || len(c.parked) == 0 || errors.Is(stopped.Err(), context.Canceled)):
 			c.open(fmt.Sprintf("the exploration was stopped before the keys of %d crash points had settled", left))

@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/idemstorm/idemstorm/harness/evidence"
 )
 
 // AnswersPlace stands in not_compared for all answers.
@@ -12,10 +14,7 @@ const AnswersPlace = "answers"
 
 // InComparison says whether a value is compared with serial behaviour: a column of a table, or a member of the answers.
 func (t Target) InComparison(table, column string) bool {
-	return !slices.ContainsFunc(t.NotCompared, func(left string) bool {
-		start, open := strings.CutSuffix(left, "**")
-		return open && strings.HasPrefix(table+"."+column, start) || left == table || left == table+"."+column || strings.HasPrefix(table+"."+column, left+".")
-	})
+	return !evidence.Declares(t.NotCompared, table+"."+column)
 }
 
 // SetupUsesUnique says whether the setup requests for a key create something that is named by {{unique}} or {{key}}.

@@ -1,10 +1,11 @@
 package effect
 
 import (
-	"slices"
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/idemstorm/idemstorm/harness/evidence"
 )
 
 // Kind says what the service was sent during a window.
@@ -95,14 +96,8 @@ type Place struct {
 // String is how a target file names the place.
 func (p Place) String() string { return strings.TrimSuffix(p.Table+"."+p.Column, ".") }
 
-// In reports whether a declaration names the place, or one that contains it. ** at its end stands for any text.
-func (p Place) In(declared []string) bool {
-	name := p.String()
-	return slices.ContainsFunc(declared, func(d string) bool {
-		start, open := strings.CutSuffix(d, "**")
-		return d == name || strings.HasPrefix(name, d+".") || open && strings.HasPrefix(name, start)
-	})
-}
+// In reports whether a declaration names the place, or one that contains it.
+func (p Place) In(declared []string) bool { return evidence.Declares(declared, p.String()) }
 
 // Declaration is the place as an element of a list in YAML.
 func (p Place) Declaration() string {

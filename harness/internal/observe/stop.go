@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/internal/effect"
+	"github.com/idemstorm/idemstorm/harness/schedule"
 )
 
 // Stopping runs a function that stops the service. Work that it finishes then stays in the open window. What it changes
@@ -17,7 +18,7 @@ func (o *Observer) Stopping(ctx context.Context, stop func() error) error {
 	err := stop()
 	kept, others := ofKnownTables(o.Take(ctx, effect.Tested).Changes, append(slices.Clip(o.facts.Controls), before))
 	for _, table := range others {
-		o.NotChecked("the changes in " + table + ", which only the end of the service made")
+		o.NotChecked("the changes in " + table + ", which the service made only when it stopped")
 	}
 	o.pending = append(before.Changes, kept...)
 	return err
@@ -25,17 +26,20 @@ func (o *Observer) Stopping(ctx context.Context, stop func() error) error {
 
 // ofKnownTables returns the changes to tables that some windows change too, and the names of the other tables.
 func ofKnownTables(changes []effect.Change, windows []effect.Window) (kept []effect.Change, others []string) {
+	if len(changes) == 0 {
+		return nil, nil
+	}
 	known := map[string]bool{}
 	for _, w := range windows {
-		for i := 0; i < len(w.Changes) && len(changes) > 0; i++ {
-			known[w.Changes[i].TableName()] = true
+		for _, c := range w.Changes {
+			known[c.TableName()] = true
 		}
 	}
 	for _, c := range changes {
 		if table := c.TableName(); known[table] || c.Store == effect.Calls {
 			kept = append(kept, c)
-		} else if !slices.Contains(others, table) {
-			others = append(others, table)
+		} else {
+			others = schedule.AddNew(others, table)
 		}
 	}
 	return kept, others

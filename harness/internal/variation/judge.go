@@ -173,7 +173,7 @@ func (j judge) result() (r verdict.Variations) {
 			row.Result = "not counted: the service does not need this header"
 		case t == notAccepted && j.oneUser && v.situation() == contract.OtherUser:
 			r.NotChecked = schedule.AddNew(r.NotChecked, "whether a second user gets the answer of the first under the same key. "+
-				"The service refuses made-up credentials, so list two users under users")
+				"The service refuses made-up credentials, so add two real ones to the target file, as users")
 		case t == notAccepted, t == unclear:
 		case id != "" && len(v.trials) < 2:
 			r.Open = append(r.Open, fmt.Sprintf("a request that differs in %s was %s, and this was not confirmed", v.differs(), t))

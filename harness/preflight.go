@@ -19,7 +19,7 @@ func CheckTarget(ctx context.Context, postgres *testbed.Postgres, t target.Targe
 // CheckAndPropose is CheckTarget that also returns a declaration for each place whose behaviour is ambiguous.
 func CheckAndPropose(ctx context.Context, postgres *testbed.Postgres, t target.Target, dir string, say func(CheckNote)) (list []Proposal, err error) {
 	sayRedacted := func(note CheckNote) { say(Redact(t, note)) }
-	err = preflight.CheckTarget(ctx, postgres, t, dir, sayRedacted, func(p Proposal) { list = append(list, p) })
+	err = preflight.CheckTarget(ctx, postgres, t, dir, preflight.Listener{Say: sayRedacted, Propose: func(p Proposal) { list = append(list, p) }})
 	return list, t.Redactor().Error(errors.Join(err, t.Redactor().Logs(dir)))
 }
 

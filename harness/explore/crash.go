@@ -98,6 +98,8 @@ type CrashPlan struct {
 	Park func(ctx context.Context, c Case, plays []Play, beside SideEffects) ([]Play, *Parked)
 	// Fill is the time in all after which the last round of a long request ends; default two minutes.
 	Fill time.Duration
+	// Claim says whether to run a point, whose name is the same in each start of the service. nil runs all.
+	Claim func(point string) bool
 }
 
 // Crash injects every fault at every step of a scenario's first actor, each time under a new key. The other actors, if there are any, are
@@ -136,6 +138,17 @@ type crash struct {
 
 	mu     sync.Mutex // guards result
 	result schedule.CrashResult
+}
+
+// claims reports whether a point is for this stage to run.
+func (c *crash) claims(p plannedPoint) bool {
+	if c.plan.Claim == nil {
+		return true
+	}
+	if c.named != nil {
+		return c.plan.Claim(p.fault.Name + " " + c.named[p.step].name)
+	}
+	return c.plan.Claim(fmt.Sprint(p.fault.Name, " ", p.step, " ", stepID(c.result.Steps[p.step])))
 }
 
 const noStepToFailAt = "the request was answered without a statement, so there is no step to fail at"

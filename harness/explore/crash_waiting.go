@@ -40,7 +40,7 @@ func (c *crash) strike(ctx context.Context, p plannedPoint, group *errgroup.Grou
 			return err
 		}
 	}
-	if c.isOver() {
+	if c.isOver() || !c.claims(p) {
 		return nil
 	}
 	began := time.Now()

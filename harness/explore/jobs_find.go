@@ -141,7 +141,7 @@ func (s *Stage) FindJobs(ctx context.Context, within time.Duration, probe Probe)
 }
 
 // AdoptJobs takes over what another stage has found out about the same service, instead of RecordBackground and FindJobs.
-// Neither stage may play a schedule meanwhile.
+// Only the other stage may play schedules meanwhile.
 func (s *Stage) AdoptJobs(from *Stage) {
 	from.mu.Lock()
 	touches := maps.Clone(from.touches)

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/preflight"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/verdict"
 	"github.com/idemstorm/idemstorm/reports"
@@ -16,6 +17,21 @@ import (
 
 // Stages wait for about half of their time, so a few more than there are processors keep them busy.
 const mostAtOnce = 4
+
+// Bounds for a service that mostly waits.
+const (
+	mostWaiting       = 16 // stages at a time
+	mostCrashTestbeds = 4
+)
+
+// waitsPerStart is how many starts of a service fit into the time that its stages wait for each piece of work. With one
+// or more, the stages leave the processors idle. It is 0 if they would meet in a store.
+func waitsPerStart(t target.Target, s preflight.Serving) int {
+	if s.OtherStores || s.StartTook == 0 || atOnce(t, 0) == 1 {
+		return 0
+	}
+	return int(t.Effects() / s.StartTook)
+}
 
 // atOnce is how many stages may run side by side. Each has its own processes and stores, but two would meet in whatever
 // the target file names outside of those.
@@ -44,6 +60,7 @@ type attempt struct {
 	cancel  context.CancelFunc
 	ended   bool
 	shared  bool // another stage has run beside it
+	waits   int  // see lanes
 	outside bool // the service uses a store that all stages would share
 }
 
@@ -54,6 +71,10 @@ type lanes struct {
 	deadline time.Time
 	width    int
 	all      bool // begin stages after one has failed
+
+	// The check sends waitsPerStart to waiting. If that is above 0, no stage runs alone any more, not even the check.
+	waiting <-chan int
+	waits   int
 
 	attempts []*attempt // by the index of the plan; nil until a stage begins
 	running  []*attempt
@@ -70,30 +91,41 @@ func (l *lanes) result(ctx context.Context, i int, watch func(*heldProgress)) *a
 		return a
 	}
 	for watch(a.show); !a.ended; l.fill(ctx, i) {
-		l.awaitOne()
+		select {
+		case ended := <-l.endings:
+			l.end(ended)
+		case l.waits = <-l.waiting:
+			l.width, l.waiting = max(l.width, min(runtime.NumCPU()*(1+l.waits), mostWaiting)), nil
+		}
 	}
-	if a.shared && ctx.Err() == nil && l.needsRepeat(a) {
+	if l.waiting = nil; a.outside {
+		l.stop()
+		clear(l.attempts[i+1:])
+		l.width, l.waits = 1, 0
+	}
+	if a.shared && ctx.Err() == nil && (a.outside || l.needsRepeat(a)) {
 		a = l.repeat(ctx, i, watch)
 	}
-	if l.doubted = l.doubted || a.exit == verdict.ExitInconclusive; a.outside {
-		l.width = 1
-	}
+	l.doubted = l.doubted || a.exit == verdict.ExitInconclusive
 	return a
 }
 
 // repeat runs the i-th stage by itself. A violation that does not come again may still be a rare one, so it leaves a doubt.
 func (l *lanes) repeat(ctx context.Context, i int, watch func(*heldProgress)) *attempt {
 	first := l.attempts[i]
+	waits := l.waits
 	l.stop()
+	l.waits = 0
 	a := l.begin(ctx, i)
+	l.waits = waits
 	if a.cancel == nil {
 		return first
 	}
 	watch(a.show)
-	if l.awaitOne(); a.exit != verdict.ExitHeld {
+	if l.end(<-l.endings); a.exit != verdict.ExitHeld {
 		return a
 	}
-	if l.width = 1; first.exit == verdict.ExitViolated {
+	if l.width, l.waits = 1, 0; first.exit == verdict.ExitViolated {
 		a.exit = verdict.ExitInconclusive
 		a.Open = []string{fmt.Sprintf("it failed %s beside other stages, but not by itself. "+
 			"If their services share a file or a port, add --parallel 1; otherwise the fault is rare", strings.Join(violated(first.Stage), ", "))}
@@ -139,12 +171,12 @@ func (l *lanes) fill(ctx context.Context, i int) {
 	if l.attempts[i] == nil {
 		l.begin(ctx, i)
 	}
-	if l.attempts[i].ended || l.plan[i].alone() || !l.all && l.hasFailed(false) {
+	if l.attempts[i].ended || l.plan[i].alone() && l.waits == 0 || !l.all && l.hasFailed(false) {
 		return
 	}
 	for _, long := range []bool{true, false} {
 		for n := i + 1; n < len(l.plan) && len(l.running) < l.width; n++ {
-			if l.attempts[n] == nil && l.plan[n].long == long {
+			if l.attempts[n] == nil && (l.plan[n].long || l.plan[n].alone()) == long {
 				l.begin(ctx, n)
 			}
 		}
@@ -153,7 +185,7 @@ func (l *lanes) fill(ctx context.Context, i int) {
 
 func (l *lanes) begin(ctx context.Context, i int) *attempt {
 	planned := l.plan[i]
-	a := &attempt{Stage: reports.Stage{Name: planned.name}, show: &heldProgress{}}
+	a := &attempt{Stage: reports.Stage{Name: planned.name}, show: &heldProgress{}, waits: l.waits}
 	l.attempts[i] = a
 	switch {
 	case planned.leftOut != "":
@@ -178,8 +210,7 @@ func (l *lanes) begin(ctx context.Context, i int) *attempt {
 	return a
 }
 
-func (l *lanes) awaitOne() {
-	a := <-l.endings
+func (l *lanes) end(a *attempt) {
 	a.cancel()
 	a.ended = true
 	l.running = slices.DeleteFunc(l.running, func(other *attempt) bool { return other == a })
@@ -192,6 +223,6 @@ func (l *lanes) stop() {
 		l.attempts[slices.Index(l.attempts, a)] = nil
 	}
 	for len(l.running) > 0 {
-		l.awaitOne()
+		l.end(<-l.endings)
 	}
 }

@@ -2,22 +2,34 @@ package stages
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/preflight"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/verdict"
 )
 
 // play runs stages that take as many seconds as their names have letters. end gives each run its result.
 func play(t *testing.T, names string, end func(a *attempt, run int)) (runs string, exits []int, took time.Duration) {
+	return playWaiting(t, names, 0, end)
+}
+
+// playWaiting is play for a service that mostly waits, which the check finds out after a second.
+func playWaiting(t *testing.T, names string, waits int, end func(a *attempt, run int)) (runs string, exits []int, took time.Duration) {
 	synctest.Test(t, func(t *testing.T) {
 		var mu sync.Mutex
 		count, began := map[string]int{}, time.Now()
 		l := lanes{width: 2, deadline: began.Add(time.Hour), endings: make(chan *attempt)}
+		if waits > 0 {
+			waiting := make(chan int, 1)
+			l.waiting = waiting
+			time.AfterFunc(time.Second, func() { waiting <- waits })
+		}
 		for name := range strings.FieldsSeq(names) {
 			l.plan, l.attempts = append(l.plan, plannedStage{name: name}), append(l.attempts, nil)
 		}
@@ -54,6 +66,44 @@ func TestStagesAfterTheExplorerRunSideBySide(t *testing.T) {
 	runs, _, took := play(t, "check explore crash-points storm errors", func(*attempt, int) {})
 	if runs != "check explore storm errors crash-points" || took != (5+7+12)*time.Second {
 		t.Errorf("%s in %v", runs, took)
+	}
+}
+
+func TestAllStagesOfAServiceThatWaitsBeginBesideTheCheck(t *testing.T) {
+	runs, _, took := playWaiting(t, "check explore crash-points errors", 3, func(*attempt, int) {})
+	if runs != "check errors explore crash-points" || took != (1+12)*time.Second {
+		t.Errorf("%s in %v", runs, took)
+	}
+}
+
+func TestNoResultCountsFromStagesThatHaveSharedAStore(t *testing.T) {
+	runs, exits, _ := playWaiting(t, "check explore crash-points errors", 3, func(a *attempt, run int) {
+		if a.outside = a.Name == "explore"; a.Name == "errors" && run == 1 {
+			failing(a, "at-most-once")
+		}
+	})
+	if runs != "check errors explore explore crash-points errors" || slices.Max(exits) != verdict.ExitHeld {
+		t.Errorf("ran %s, with the exit codes %v", runs, exits)
+	}
+}
+
+func TestAServiceWaitsOnlyIfItsWorkTakesLongerThanItsStart(t *testing.T) {
+	const file = "version: 2\nrequest: {path: /pay}\nstart: {command: [serve]}\n"
+	for _, c := range []struct {
+		more string
+		seen preflight.Serving
+		want int
+	}{
+		{"effects_within: 3s", preflight.Serving{StartTook: time.Second}, 3},
+		{"effects_within: 3s", preflight.Serving{StartTook: 5 * time.Second}, 0},
+		{"effects_within: 3s", preflight.Serving{StartTook: time.Second, OtherStores: true}, 0},
+		{"effects_within: 3s\nreset: {command: [wipe]}", preflight.Serving{StartTook: time.Second}, 0},
+		{"", preflight.Serving{StartTook: time.Millisecond}, 0},
+	} {
+		parsed, err := target.Parse("idemstorm.yaml", []byte(file+c.more))
+		if got := waitsPerStart(parsed, c.seen); err != nil || got != c.want {
+			t.Errorf("%q, %+v: %d, %v", c.more, c.seen, got, err)
+		}
 	}
 }
 

@@ -12,6 +12,8 @@ import (
 	"github.com/idemstorm/idemstorm/harness"
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/exploration"
+	"github.com/idemstorm/idemstorm/harness/internal/preflight"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/testbed"
@@ -59,7 +61,7 @@ func (t *Test) plan() ([]plannedStage, error) {
 		{name: "crash-points", run: t.tryCrashPoints, spares: 0.25, long: true, leftOut: unexplored},
 	})
 	if t.o.Target.Running() || harness.CanVary(t.o.Target) {
-		stages = append(stages, plannedStage{name: "variations", run: t.tryVariations, leftOut: unexplored})
+		stages = append(stages, plannedStage{name: "variations", run: t.tryVariations, long: t.o.Target.Effects() > 0, leftOut: unexplored})
 	}
 	for _, s := range general {
 		stage := plannedStage{name: s.Name, run: t.scenario(s)}
@@ -103,29 +105,29 @@ func (t *Test) selectStages(stages []plannedStage) error {
 }
 
 func (t *Test) checkTarget(ctx context.Context, dir string, stage *attempt) (err error) {
-	if !t.o.Target.Running() { // the server outlives this stage
+	if !t.o.Target.Running() && t.postgres == nil { // the server outlives this stage
 		t.postgres, err = testbed.OpenPostgres(context.WithoutCancel(ctx), testbed.PostgresOptions{BinDir: t.o.BinDir, Tell: t.o.Tell})
 		if err != nil {
 			return err
 		}
 	}
-	if err := t.check(ctx, t.o.Target, dir, &stage.Stage); err != nil || stage.Fits || t.o.Target.Contract.Profile == "" {
+	if err := t.check(ctx, t.o.Target, dir, &stage.Stage, t.noteServing); err != nil || stage.Fits || t.o.Target.Contract.Profile == "" {
 		return err
 	}
 	// The check ends at a replay that differs from the contract. If the file fits otherwise, the service has broken a promise.
 	lenient, again := t.o.Target, reports.Stage{Name: stage.Name}
 	lenient.Contract.Replay = target.Replay{Does: "anything", Marker: "none"}
-	if t.check(ctx, lenient, dir, &again) == nil && again.Fits {
+	if t.check(ctx, lenient, dir, &again, nil) == nil && again.Fits {
 		again.Suspected = slices.Concat(stage.Open, again.Suspected)
 		stage.Stage = again
 	}
 	return nil
 }
 
-func (t *Test) check(ctx context.Context, of target.Target, dir string, stage *reports.Stage) error {
+func (t *Test) check(ctx context.Context, of target.Target, dir string, stage *reports.Stage, serves func(preflight.Serving)) error {
 	var doubts []string
-	err := harness.CheckTarget(ctx, t.postgres, of, dir, func(note harness.CheckNote) {
-		switch text := note.Text; note.Kind {
+	say := func(note harness.CheckNote) {
+		switch text := harness.Redact(of, note.Text); note.Kind {
 		case harness.Fails:
 			stage.Open = append(stage.Open, text)
 		case harness.Broken:
@@ -136,8 +138,9 @@ func (t *Test) check(ctx context.Context, of target.Target, dir string, stage *r
 		default:
 			stage.Notes = append(stage.Notes, text)
 		}
-	})
-	if err != nil {
+	}
+	err := preflight.CheckTarget(ctx, t.postgres, of, dir, preflight.Listener{Say: say, Propose: func(preflight.Proposal) {}, Serves: serves})
+	if err = of.Redactor().Error(errors.Join(err, of.Redactor().Logs(dir))); err != nil {
 		return fmt.Errorf("%w (logs: %s)", err, dir)
 	}
 	stage.Fits, stage.Open = len(stage.Open) == 0, append(stage.Open, doubts...)
@@ -170,8 +173,11 @@ func (t *Test) searchOrders(ctx context.Context, o harness.ExploreOptions, flags
 		return err
 	}
 	search := explore.Options{
-		Reduce: true, Symmetry: true, Preemptions: explore.Rising, Time: t.searchTime(),
+		Reduce: true, Symmetry: true, Preemptions: explore.Rising, Time: t.searchTime(ctx),
 		KeepGoing: t.expectsFindings(stage.Name), Progress: func(explore.Progress) { stage.show.Add(1) },
+	}
+	if stage.waits > 0 && !search.KeepGoing {
+		exploration.BeginFurther(ctx, x, search)
 	}
 	result, err := x.Explore(ctx, search)
 	stage.OutOfTime = result.Took > search.Time && result.Next == nil
@@ -197,24 +203,24 @@ func (t *Test) searchOrders(ctx context.Context, o harness.ExploreOptions, flags
 }
 
 func (t *Test) tryCrashPoints(ctx context.Context, dir string, stage *attempt) error {
-	x, clean, err := harness.OpenTemporaryExploration(ctx, t.exploreOptions(dir).WithCrashLimits())
-	if err != nil {
-		return err
-	}
-	result, err := x.Crash(ctx, harness.CrashOptions{
+	found, err := exploration.CrashInParts(ctx, t.exploreOptions(dir).WithCrashLimits(), harness.CrashOptions{
 		First: !t.o.All && !t.expectsFindings(stage.Name), ByClass: true, Fill: t.o.Time / 2,
 		Progress: func(_, of int) {
 			stage.Points = of
 			stage.show.Add(1)
 		},
-	})
+	}, min(1+stage.waits, mostCrashTestbeds))
+	if found == nil {
+		return err
+	}
+	result := *found
 	if err != nil {
 		result.Open = append(result.Open, t.oneLine(err))
 	}
 	result = harness.Redact(t.o.Target, result)
 	result.Command = "idemstorm explore " + harness.Quote(t.o.File) + " --crash-points"
 	stage.Crashes = &result
-	return errors.Join(clean(), reports.SaveResult(dir, result), reports.SaveCrashHTML(dir, result))
+	return errors.Join(reports.SaveResult(dir, result), reports.SaveCrashHTML(dir, result))
 }
 
 func (t *Test) tryVariations(ctx context.Context, dir string, stage *attempt) error {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness"
+	"github.com/idemstorm/idemstorm/harness/internal/preflight"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/testbed"
 	"github.com/idemstorm/idemstorm/harness/verdict"
@@ -55,18 +56,32 @@ type Test struct {
 	postgres *testbed.Postgres // of the check and the scenarios
 	deadline time.Time         // of all stages
 	planned  time.Time         // end of the budget; before the deadline, unless Options.Time is set
+	checked  chan struct{}     // is closed when planned is known
+	waiting  chan int          // see lanes
 }
 
 // New plans a test. It refuses a choice of stages that does not fit the target.
 func New(o Options) (t *Test, err error) {
-	t = &Test{o: o}
+	t = &Test{o: o, checked: make(chan struct{}), waiting: make(chan int, 1)}
 	t.stages, err = t.plan()
 	return t, err
 }
 
 // searchTime is the share of the budget for a search for orders.
-func (t *Test) searchTime() time.Duration {
+func (t *Test) searchTime(ctx context.Context) time.Duration {
+	select {
+	case <-t.checked:
+	case <-ctx.Done():
+		return time.Nanosecond // 0 would be no limit
+	}
 	return min(max(time.Until(t.planned), leastBudget/2), time.Until(t.deadline)) / 3
+}
+
+// noteServing lets the other stages begin beside the check, if the service mostly waits.
+func (t *Test) noteServing(s preflight.Serving) {
+	if waits := waitsPerStart(t.o.Target, s); waits > 0 && t.o.Parallel == 0 && cap(t.waiting) > len(t.waiting) {
+		t.waiting <- waits
+	}
 }
 
 // Run runs the stages in their order, and saves the reports. Of the stages, only the check returns its error: it ends
@@ -80,7 +95,7 @@ func (t *Test) Run(ctx context.Context) (result reports.Combined, failed error) 
 	t.deadline = began.Add(result.Budget)
 	l := lanes{
 		plan: t.stages, run: t.runStage, deadline: t.deadline, width: atOnce(t.o.Target, t.o.Parallel), all: t.o.All,
-		attempts: make([]*attempt, len(t.stages)), endings: make(chan *attempt),
+		attempts: make([]*attempt, len(t.stages)), endings: make(chan *attempt), waiting: t.waiting,
 	}
 	for i, planned := range t.stages {
 		if stopped != "" {
@@ -97,6 +112,7 @@ func (t *Test) Run(ctx context.Context) (result reports.Combined, failed error) 
 		if i == 0 {
 			failed, result.Budget = stage.err, cmp.Or(t.o.Time, measuredBudget(stage.Took))
 			t.planned = began.Add(result.Budget)
+			close(t.checked)
 		}
 		if stage.NotRun == "" && failed == nil && t.o.Ended != nil {
 			failed = t.o.Ended(result)
@@ -105,6 +121,7 @@ func (t *Test) Run(ctx context.Context) (result reports.Combined, failed error) 
 		case ctx.Err() != nil:
 		case i == 0 && !stage.Fits && !stage.OutOfTime:
 			stopped = "the check did not pass"
+			l.stop()
 		case !t.o.All && result.Exit() == verdict.ExitViolated:
 			stopped = "a stage failed; --all goes on"
 			l.stop()

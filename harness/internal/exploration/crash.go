@@ -33,6 +33,8 @@ type CrashOptions struct {
 	ByClass  bool     // see explore.CrashPlan; ignored if effects may lie outside the steps
 	Progress func(done, of int)
 	Fill     time.Duration // see explore.CrashPlan
+
+	claim func(point string) bool // see explore.CrashPlan
 }
 
 // Validate refuses unknown faults.
@@ -114,7 +116,7 @@ func (x *Exploration) Crash(ctx context.Context, o CrashOptions) (schedule.Crash
 	}
 	var stuck atomic.Bool // a key had no final answer in time: the verdict is known, so the other keys get less time
 	result, err := x.crashAll(ctx, o, scenario, explore.CrashPlan{
-		Faults: faults, First: o.First, Every: o.Every, Class: x.retryClient().Class, Progress: o.Progress, Fill: o.Fill,
+		Faults: faults, First: o.First, Every: o.Every, Class: x.retryClient().Class, Progress: o.Progress, Fill: o.Fill, Claim: o.claim,
 		ByClass:  o.ByClass && x.stepsShowEffects(),
 		OneByOne: len(x.bed.Replicas) == 1 || len(x.judge.Always) > 0 || x.countsCalls() || x.observer.Active(),
 		Judge: func(ctx context.Context, c explore.Case, plays []explore.Play, beside explore.SideEffects) (schedule.Outcome, error) {

@@ -37,7 +37,7 @@ func OpenExploration(ctx context.Context, o ExploreOptions) (*Exploration, error
 	if err := o.Validate(); err != nil {
 		return nil, err
 	}
-	x := &Exploration{opts: o.WithDefaults(), started: time.Now(), alike: true}
+	x := &Exploration{opts: o.WithDefaults(), started: time.Now(), testbed: testbeds.Add(1), alike: true}
 	if o.memory {
 		if err := orderMemory(&x.opts.Target, o.Dir); err != nil {
 			return nil, err
@@ -146,11 +146,14 @@ type Exploration struct {
 	ready        time.Time   // before the first request
 	waitedInVain atomic.Bool // see awaitClaim
 	facts        invariant.ExplorationFacts
-	closeJournal func() error // nil unless this exploration has begun it
+	closeJournal func() error // nil if it could not be opened
+	testbed      int64        // tells its facts from those of other explorations in the same file
 	comparison
 	background
 	spare
 	parking
+
+	further *furtherSearch // nil unless BeginFurther has begun it
 
 	snapshot    savedRows // with which each schedule begins, and
 	redis       *redisRows
@@ -162,6 +165,7 @@ func (x *Exploration) Close(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 20*time.Second)
 	defer cancel()
 	x.parser.Wait()
+	x.dropFurther()
 	if x.stage != nil {
 		x.stage.ResumeJobs()
 	}

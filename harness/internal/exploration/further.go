@@ -3,6 +3,7 @@ package exploration
 import (
 	"context"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/explore"
@@ -25,8 +26,7 @@ func (x *Exploration) ExploreAmounts(ctx context.Context, o explore.Options) (sc
 // of connections, and may take each other's locks. It returns what breaks a rule, or else the result of the search with
 // the number of further schedules.
 func (x *Exploration) Further(ctx context.Context, o explore.Options, result schedule.Result) (schedule.Result, error) {
-	applies := len(x.opts.Together) == 0 && x.opts.Case == Cases[0].Name && o.Random == 0
-	if !applies || result.Exit() == verdict.ExitViolated {
+	if !x.goesFurther(o) || result.Exit() == verdict.ExitViolated {
 		return result, nil
 	}
 	if !x.jobsTried { // other machines have played the schedules of the requests
@@ -35,9 +35,11 @@ func (x *Exploration) Further(ctx context.Context, o explore.Options, result sch
 			return result, err
 		}
 	}
-	opts := x.opts
-	opts.known = x.stage
-	found, err := exploreOneProcess(ctx, opts, o)
+	if x.further == nil {
+		BeginFurther(ctx, x, o)
+	}
+	found, err := x.further.wait()
+	x.further = nil
 	switch broken := found.Schedule; {
 	case ctx.Err() != nil:
 		result.Open, result.Complete = schedule.AddNew(result.Open, "interrupted"), false
@@ -52,6 +54,39 @@ func (x *Exploration) Further(ctx context.Context, o explore.Options, result sch
 			"which its own pauses may have caused: "+broken.Outcome.Violated[0].Sentence)
 	}
 	return result, nil
+}
+
+func (x *Exploration) goesFurther(o explore.Options) bool {
+	return len(x.opts.Together) == 0 && x.opts.Case == Cases[0].Name && o.Random == 0
+}
+
+// furtherSearch is a search in one process that is under way.
+type furtherSearch struct {
+	cancel context.CancelFunc
+	wait   func() (schedule.Result, error)
+}
+
+// BeginFurther begins the search of Further on its own testbed, so that it runs beside the other searches.
+func BeginFurther(ctx context.Context, x *Exploration, o explore.Options) {
+	if !x.goesFurther(o) {
+		return
+	}
+	opts := x.opts
+	opts.known = x.stage
+	ctx, cancel := context.WithCancel(ctx)
+	x.further = &furtherSearch{cancel, sync.OnceValues(func() (schedule.Result, error) {
+		defer cancel()
+		return exploreOneProcess(ctx, opts, o)
+	})}
+	go func(s *furtherSearch) { _, _ = s.wait() }(x.further) // Further or Close takes the result
+}
+
+// dropFurther ends a search whose result is not needed.
+func (x *Exploration) dropFurther() {
+	if x.further != nil {
+		x.further.cancel()
+		_, _ = x.further.wait() // only its end matters
+	}
 }
 
 // countsInOneProcess reports whether a violation stands although the explorer cannot see which request waits for which.

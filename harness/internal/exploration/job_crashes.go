@@ -16,9 +16,12 @@ import (
 func (x *Exploration) crashAll(ctx context.Context, o CrashOptions, s explore.Scenario, plan explore.CrashPlan) (schedule.CrashResult, error) {
 	defer x.stage.ResumeJobs()
 	plan.OneByOne = plan.OneByOne || x.stage.OrdersJobs()
-	before, progress := 0, plan.Progress
+	before, planned, progress := 0, 0, plan.Progress
 	if progress != nil {
-		plan.Progress = func(done, of int) { progress(before+done, before+of) }
+		plan.Progress = func(done, of int) {
+			planned = before + of
+			progress(before+done, planned)
+		}
 	}
 	x.spareAllowed = plan.OneByOne && !o.Cross && !x.opts.OneProcess && x.processes() > 2 && !x.stage.OrdersJobs()
 	result, err := x.stage.Crash(ctx, s, plan)
@@ -31,7 +34,7 @@ func (x *Exploration) crashAll(ctx context.Context, o CrashOptions, s explore.Sc
 			result.NotChecked = append(result.NotChecked, "crash points in the job "+shortEntry(job)+", since an earlier one has a finding")
 			continue
 		}
-		before = len(result.Points)
+		before = max(planned, len(result.Points))
 		var part schedule.CrashResult
 		part, err = x.crashJob(ctx, job, plan)
 		for i, line := range part.NotChecked {
@@ -52,6 +55,9 @@ func (x *Exploration) crashJob(ctx context.Context, job *explore.Job, plan explo
 	var first setupRequests
 	settle := plan.Settle
 	plan.Saved = nil
+	if claim := plan.Claim; claim != nil {
+		plan.Claim = func(point string) bool { return claim(job.ID() + " " + point) }
+	}
 	plan.Retry = func(_ context.Context, _ explore.Case, play explore.Play) explore.Play { return play }
 	plan.Settle = func(ctx context.Context, c explore.Case, _ []explore.Play) []explore.Play {
 		return settle(ctx, c, first.get(c.Key))

@@ -15,7 +15,7 @@ import (
 
 // judgeSchedule saves the facts of a schedule or a crash point, and returns the rules that they break.
 func (x *Exploration) judgeSchedule(f invariant.ScheduleFacts) []schedule.Violation {
-	x.record(entry{Testbed: x.id(), Schedule: &f})
+	x.record(entry{Testbed: x.testbed, Schedule: &f})
 	var controls *effect.Model
 	if f.Changes != nil {
 		controls = x.observer.Model()
@@ -40,7 +40,7 @@ func (x *Exploration) judgeWhole() invariant.Judgement {
 		effects := x.observer.Facts()
 		f.Effects = &effects
 	}
-	x.record(entry{Testbed: x.id(), Whole: &f, OneProcess: x.opts.memory})
+	x.record(entry{Testbed: x.testbed, Whole: &f, OneProcess: x.opts.memory})
 	j := invariant.JudgeExploration(f)
 	j.Add(invariant.Judgement{Assumed: x.assumedOfAnswers(), NotChecked: x.judge.NotChecked()})
 	return j

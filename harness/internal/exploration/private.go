@@ -17,33 +17,37 @@ import (
 	"github.com/idemstorm/idemstorm/harness/tempdir"
 )
 
-// openJournal begins the file of facts, unless another exploration has. It stays in a private folder until all of its
-// secrets are known.
-func (x *Exploration) openJournal(context.Context) error {
-	if x.opts.FactsDir == "" || x.opts.journal != nil {
-		return nil
+func (x *Exploration) openJournal(context.Context) (err error) {
+	x.closeJournal, err = x.opts.openJournal()
+	return err
+}
+
+// openJournal begins the file of facts for all explorations with these options, unless another one has. The file stays
+// in a private folder until all of its secrets are known.
+func (o *ExploreOptions) openJournal() (closeJournal func() error, err error) {
+	if o.FactsDir == "" || o.journal != nil {
+		return func() error { return nil }, nil
 	}
-	earlier := filepath.Join(x.opts.FactsDir, FileFacts)
-	if err := errors.Join(os.MkdirAll(x.opts.FactsDir, 0o755), os.RemoveAll(earlier)); err != nil {
-		return fmt.Errorf("create the directory for the result: %w", err)
+	earlier := filepath.Join(o.FactsDir, FileFacts)
+	if err := errors.Join(os.MkdirAll(o.FactsDir, 0o755), os.RemoveAll(earlier)); err != nil {
+		return nil, fmt.Errorf("create the directory for the result: %w", err)
 	}
 	private, err := tempdir.New("idemstorm-facts-")
 	if err != nil {
-		return err
+		return nil, err
 	}
 	w, err := journal.Create(filepath.Join(private.Path, FileFacts))
 	if err != nil {
-		return errors.Join(err, private.Remove())
+		return nil, errors.Join(err, private.Remove())
 	}
-	x.opts.journal = w
-	x.closeJournal = func() error {
+	o.journal = w
+	return func() error {
 		err := w.Close()
 		if err == nil {
-			err = publishFacts(x.opts.Target.Redactor().Fork(), private.Path, x.opts.FactsDir)
+			err = publishFacts(o.Target.Redactor().Fork(), private.Path, o.FactsDir)
 		}
 		return errors.Join(err, private.Remove())
-	}
-	return nil
+	}, nil
 }
 
 // record saves facts, and notes their secrets, which the result may quote.

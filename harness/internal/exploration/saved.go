@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	"github.com/idemstorm/idemstorm/harness/internal/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/journal"
@@ -21,7 +22,7 @@ const FileFacts = "facts.json.gz"
 
 // entry is one line of that file. It has one kind of facts.
 type entry struct {
-	Testbed int64 `json:"testbed"` // an exploration starts a second one for requests to one process
+	Testbed int64 `json:"testbed"` // a file may have the facts of several
 
 	Schedule *invariant.ScheduleFacts `json:"schedule,omitempty"`
 	Group    []string                 `json:"group,omitempty"`  // these requests run together from here on
@@ -33,7 +34,8 @@ type entry struct {
 	TooRedacted bool `json:"too_redacted,omitempty"` // the real values had another verdict than this file
 }
 
-func (x *Exploration) id() int64 { return x.started.UnixMicro() }
+// testbeds counts the explorations of this process.
+var testbeds atomic.Int64
 
 // Rejudged is what the saved facts of an exploration show.
 type Rejudged struct {

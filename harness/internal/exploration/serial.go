@@ -224,7 +224,7 @@ func (x *Exploration) prepareGroup(ctx context.Context, names []string) (err err
 	if err := x.openRedisRows(ctx); err != nil {
 		return err
 	}
-	x.record(entry{Testbed: x.id(), Group: c.names})
+	x.record(entry{Testbed: x.testbed, Group: c.names})
 	x.combination, x.endpoint = c, c.endpoints[0]
 	for range warmUps {
 		if _, err := c.fresh(ctx); err != nil {

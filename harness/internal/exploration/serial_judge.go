@@ -168,7 +168,7 @@ func (c *requestGroup) play(ctx context.Context, order []int) error {
 	if e.Order == nil {
 		e.Order = []int{}
 	}
-	c.x.record(entry{Testbed: c.x.id(), Serial: &e})
+	c.x.record(entry{Testbed: c.x.testbed, Serial: &e})
 	c.orders.Add(e)
 	return err
 }

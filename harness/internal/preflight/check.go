@@ -43,9 +43,23 @@ const (
 	Conflicts               // a run is inconclusive, because the answer to a completed key may also mean "in progress"
 )
 
-// CheckTarget starts the target or connects to it, sends a few requests, and reads the evidence. It calls say for everything that works or fails. dir
-// takes logs. An error means that the target could not be started or reached, or that the target file does not fit it.
-func CheckTarget(ctx context.Context, postgres *testbed.Postgres, t target.Target, dir string, say func(CheckNote), propose func(Proposal)) (err error) {
+// Listener takes what CheckTarget finds.
+type Listener struct {
+	Say     func(CheckNote) // everything that works or fails
+	Propose func(Proposal)
+	// Serves is called once a request and its repetition were answered as the target file says. It may be nil.
+	Serves func(Serving)
+}
+
+// Serving is what the first requests show of a service.
+type Serving struct {
+	StartTook   time.Duration
+	OtherStores bool // it is connected to a store that the target file does not name
+}
+
+// CheckTarget starts the target or connects to it, sends a few requests, and reads the evidence. dir takes logs. An
+// error means that the target could not be started or reached, or that the target file does not fit it.
+func CheckTarget(ctx context.Context, postgres *testbed.Postgres, t target.Target, dir string, l Listener) (err error) {
 	started := time.Now()
 	if t, err = t.With(scenarios.Scenario{}.Subject, ""); err != nil {
 		return err
@@ -55,14 +69,20 @@ func CheckTarget(ctx context.Context, postgres *testbed.Postgres, t target.Targe
 		return err
 	}
 	defer func() { err = errors.Join(service.WithLastWords(ctx, bed, err), bed.Close(ctx)) }()
-	c := targetCheck{Client: service.NewClient(bed), say: say, proposal: propose, started: started}
+	c := targetCheck{Client: service.NewClient(bed), say: l.Say, proposal: l.Propose, started: started}
 	c.endpoint, _ = c.Target.Endpoint(contract.ServiceRoute)
 	for _, path := range bed.Paths {
 		if err := path.Proxy.SetController(&c.statements); err != nil {
 			return err
 		}
 	}
-	for _, step := range []func(context.Context) error{c.checkAddress, c.readAlways, c.readEvidence, c.sendFirst, c.sendAgain, c.showEffects, c.sendForEachUser, c.sendOther, c.sendWithoutKey} {
+	serves := func(context.Context) error {
+		if l.Serves != nil {
+			l.Serves(Serving{bed.StartTook(), len(service.StoresInUse(bed)) > 0})
+		}
+		return nil
+	}
+	for _, step := range []func(context.Context) error{c.checkAddress, c.readAlways, c.readEvidence, c.sendFirst, c.sendAgain, serves, c.showEffects, c.sendForEachUser, c.sendOther, c.sendWithoutKey} {
 		if err := step(ctx); err != nil {
 			return err
 		}

@@ -84,6 +84,14 @@ func TestFaultsStrikeTheStepsOfAJob(t *testing.T) {
 	install(t).expect(t, "BROKEN=1", command, 1, "After the answer, in the background")
 }
 
+// Under load the job's one transaction takes longer than the target file says, and shows nothing until it commits.
+func TestALongBatchIsNoLostWork(t *testing.T) {
+	s := install(t)
+	s.write(t, "batch.js", read(t, "testdata/batch.js"))
+	s.write(t, "batch.yaml", read(t, "testdata/batch.yaml"))
+	s.expect(t, "BROKEN=", "run few-keys.yaml --target batch.yaml", 0, "")
+}
+
 func TestTheLoadHasSignaturesAndCookies(t *testing.T) {
 	s := install(t)
 	s.expect(t, "BROKEN=", "run few-keys.yaml --target webhook.yaml", 0, "")

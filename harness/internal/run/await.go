@@ -24,7 +24,7 @@ const effectsAtMost = 5 * time.Minute
 
 // awaitEffects waits for the effects that come after their answers, as those of a queue do. It returns when no new one has come for the time that the
 // target file states: by then each request has its effect, and a second one would be there, too. Under load a queue may take longer than for a single
-// request, so every new effect begins the time anew. After a fault, the workers also get the time that keys have to recover.
+// request, so every new effect begins the time anew. Work that is missing also gets the time that keys have to recover.
 func (r *run) awaitEffects(ctx context.Context) error {
 	within := r.Target.Effects()
 	if r.client.Late {
@@ -51,10 +51,10 @@ func (r *run) awaitEffects(ctx context.Context) error {
 		clear(missing)
 	}
 	longest := within
-	if len(r.Scenario.Faults) > 0 {
+	queue := len(r.bed.Companions) > 0 || r.Target.Effects() > 0
+	if queue || len(r.Scenario.Faults) > 0 {
 		longest += r.contract.Recovery
 	}
-	queue := len(r.bed.Companions) > 0 || r.Target.Effects() > 0
 	if queue && !r.contract.RecoveryStated && (again || slices.ContainsFunc(r.Scenario.Faults, func(f fault.Spec) bool { return f.Kind == "replica-kill" })) {
 		longest = max(longest, redelivered)
 	}
@@ -74,7 +74,7 @@ func (r *run) awaitEffects(ctx context.Context) error {
 		}
 		idle := time.Since(last)
 		complete := func() bool { return idle >= within && len(missing) == 0 && !again && !r.lacksEffects(ctx, acked) }
-		if time.Since(changed) >= within && (idle >= longest || complete()) {
+		if time.Since(changed) >= within && (idle >= longest || complete()) && !(queue && r.hasOpenBatch(ctx, within)) {
 			return nil
 		}
 		select {
@@ -84,6 +84,23 @@ func (r *run) awaitEffects(ctx context.Context) error {
 			return nil
 		}
 	}
+}
+
+// openBatchSQL finds a transaction that has written, and has been active within some seconds. It is half as old at least.
+const openBatchSQL = `SELECT EXISTS (SELECT FROM pg_stat_activity WHERE datname = current_database() AND backend_xid IS NOT NULL
+AND xact_start < now() - make_interval(secs => $1) / 2 AND state_change > now() - make_interval(secs => $1))`
+
+// hasOpenBatch reports whether a job works off its backlog in one transaction, which shows no effect until it commits.
+func (r *run) hasOpenBatch(ctx context.Context, within time.Duration) (open bool) {
+	if r.bed.MySQL != nil || r.bed.Database.DSN == "" {
+		return false
+	}
+	conn, err := evidence.Connect(ctx, r.bed.Database.DSN)
+	if err != nil { // it is reported when the evidence is collected
+		return false
+	}
+	defer evidence.Release(ctx, conn)
+	return conn.QueryRow(ctx, openBatchSQL, within.Seconds()).Scan(&open) == nil && open
 }
 
 // lacksEffects reports whether the captured changes are fewer than those of a number of executions.

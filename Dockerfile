@@ -2,7 +2,7 @@
 #
 #   docker build --tag idemstorm .
 #   docker run --rm --volume "$PWD:/work" idemstorm demo
-#   docker run --rm --volume "$PWD:/work" idemstorm run
+#   docker run --rm --volume "$PWD:/work" idemstorm test
 #
 # The bundled order server alone:
 #

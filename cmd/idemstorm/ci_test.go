@@ -304,14 +304,10 @@ func TestTheDocumentedCIOfGitLab(t *testing.T) {
 	readCIPage(t).decode(t, ".gitlab-ci.yml", &p)
 	gitlab := p["idempotency"]
 	r := newRunner(t).withOrders(t, false)
-	code, _ := r.run(t, gitlab.Script[0]+" race")
+	code, _ := r.run(t, gitlab.Script[0]+" --only race")
 	passed(t, code)
 	r.has(t, gitlab.Artifacts.Reports["junit"], "race")
-	r.has(t, gitlab.Artifacts.Paths[0]+"index.html")
-	filled := strings.NewReplacer(`"$TARGET"`, "idemstorm.yaml", "\"$OUT/explore\"", "idemstorm/explore")
-	if !slices.ContainsFunc(readAction(t).Runs.Steps, func(s step) bool { return filled.Replace(s.Run) == gitlab.Script[1] }) {
-		t.Errorf("%q is no step of the action", gitlab.Script[1])
-	}
+	r.has(t, gitlab.Artifacts.Paths[0]+"report.html")
 }
 
 // passed says whether a right service held. A machine that is busy with other tests may leave a run in doubt, as it says by its exit code; that

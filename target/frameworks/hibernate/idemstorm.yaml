@@ -1,3 +1,4 @@
+version: 2
 name: payments
 start:
   command: [java, -jar, payments.jar]
@@ -7,5 +8,3 @@ request:
   path: /payments
   body: '{"cents": {{number:100-900}}}'
 contract: {profile: ietf}
-evidence:
-  executions: SELECT id, idempotency_key AS key FROM billing.payments

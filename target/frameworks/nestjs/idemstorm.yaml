@@ -1,3 +1,4 @@
+version: 2
 name: payments
 start: {command: [node, dist/main.js]}
 schema: {file: schema.sql}
@@ -5,5 +6,3 @@ request:
   path: /payments
   body: '{"cents": {{number:100-900}}}'
 contract: {profile: ietf}
-evidence:
-  executions: SELECT id, idempotency_key AS key FROM payments

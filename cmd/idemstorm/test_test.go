@@ -45,3 +45,13 @@ func TestTheDemoPassesACorrectServerAndCatchesTwoBrokenOnes(t *testing.T) {
 		}
 	}
 }
+
+func TestTheDemoRunsWithoutTheSourcesAsInTheImage(t *testing.T) {
+	t.Parallel()
+	r := newRunner(t)
+	r.put(t, "demo", filepath.Join(startedIn, repository, "docs/scripts/demo"))
+	if code, shown := r.run(t, "bash demo idemstorm"); code != 0 || !strings.HasSuffix(shown, "runs/demo/broken/report.html\n") {
+		t.Errorf("exit code %d", code)
+	}
+	r.has(t, "runs/demo/broken/report.html", "at-most-once")
+}

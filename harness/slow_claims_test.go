@@ -28,3 +28,13 @@ func TestSlowClaimsExpireTogetherAndHideNoSecondPayment(t *testing.T) {
 		})
 	}
 }
+
+func TestAServerThatServesNoMoreAfterSeveralFaultsIsStartedAgain(t *testing.T) {
+	t.Parallel()
+	service := targetOf(t, "testdata/payments/payments.yaml", "MISTAKE", "pool-leaks", "./payments", built(t, "payments"))
+	got, err := open(t, harness.ExploreOptions{Target: service, Quiet: quietFor}).Crash(t.Context(), harness.CrashOptions{Faults: []string{"cut-before"}})
+	said := strings.Contains(strings.Join(got.NotChecked, " "), "answered no more requests")
+	if err != nil || got.Exit() != verdict.ExitHeld || len(got.Points) != len(got.Steps) || !said {
+		t.Errorf("%v: %s %q %q; %d points for %d steps", err, got.Sentence(), got.Open, got.NotChecked, len(got.Points), len(got.Steps))
+	}
+}

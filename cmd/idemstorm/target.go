@@ -102,9 +102,9 @@ reached; 5 something fails, so a test run would be inconclusive.`,
 			}
 			fmt.Fprintf(w, "Added the proposed lines to %s. They decide verdicts, so check that they are true.\n", f.file)
 		}
-		next := "idemstorm run " + harness.Quote(f.target.PathArgument())
-		if !f.target.Running() {
-			next += ", and idemstorm explore " + harness.Quote(f.target.PathArgument())
+		next := "idemstorm test " + harness.Quote(f.target.PathArgument())
+		if len(f.target.LoadHosts()) > 0 {
+			next = "idemstorm run " + harness.Quote(f.target.PathArgument())
 		}
 		works := "The target file works."
 		if broken {

@@ -123,9 +123,12 @@ func (l *lanes) repeat(ctx context.Context, i int, watch func(*heldProgress)) *a
 	}
 	watch(a.show)
 	if l.end(<-l.endings); a.exit != verdict.ExitHeld {
+		if a.exit == verdict.ExitInconclusive && first.exit == verdict.ExitViolated && first.Run != nil && a.Run != nil {
+			a.Run.Verdict.Doubts = append(a.Run.Verdict.Doubts, "beside other stages it failed "+strings.Join(violated(first.Stage), ", "))
+		}
 		return a
 	}
-	if l.width, l.waits = 1, 0; first.exit == verdict.ExitViolated {
+	if l.width, l.waits = 1, 0; first.exit == verdict.ExitViolated && first.Run != nil {
 		a.exit = verdict.ExitInconclusive
 		a.Open = []string{fmt.Sprintf("it failed %s beside other stages, but not by itself. "+
 			"If their services share a file or a port, add --parallel 1; otherwise the fault is rare", strings.Join(violated(first.Stage), ", "))}

@@ -179,6 +179,10 @@ func (x *Exploration) Crash(ctx context.Context, o CrashOptions) (schedule.Crash
 	if x.restarts > 0 {
 		result.Notes = append(result.Notes, fmt.Sprintf("the server ended by itself %d times, and was started again as a supervisor does", x.restarts))
 	}
+	if x.revived {
+		result.NotChecked = append(result.NotChecked, "why a server answered no more requests after several faults. "+
+			"It was started again; its pool may lose a connection at each fault")
+	}
 	result.Open = append(result.Open, slices.Concat(x.describeLateEffects(), x.notCounted(), j.Open, x.unclear)...)
 	x.findOtherStores()
 	if len(x.stores) > 0 {
@@ -302,86 +306,4 @@ func (x *Exploration) delayThenDrop() explore.Fault {
 			}
 		},
 	}
-}
-
-// restartExited restarts servers that have exited by themselves, as a supervisor does.
-func (x *Exploration) restartExited(ctx context.Context) error {
-	processes := x.bed.Replicas
-	if x.stage.FollowsWork() {
-		processes = slices.Concat(processes, x.bed.Companions)
-	}
-	for _, replica := range processes {
-		if x.isStarting(replica.Number) {
-			continue
-		}
-		restarted, err := replica.RestartExited(ctx)
-		if err != nil {
-			return fmt.Errorf("start %s again, which had ended by itself: %w", replica.Name(), err)
-		}
-		if restarted {
-			x.restarts++
-		}
-	}
-	return nil
-}
-
-const (
-	warmAgainEvery = 10 * time.Millisecond
-	warmAgainTries = 200
-)
-
-// warmAgain sends requests to every server until its connections work again. Pools notice broken connections only when they use them, which would
-// disturb the next request.
-func (x *Exploration) warmAgain(ctx context.Context) error { return x.warmClients(ctx, x.clients) }
-
-// warmStruck is warmAgain after a fault of the first server.
-func (x *Exploration) warmStruck(ctx context.Context) error {
-	if x.stage.FollowsWork() { // more work would hide that of the key
-		return x.restartExited(ctx)
-	}
-	return x.warmClients(ctx, []*explore.Client{x.client(0)})
-}
-
-func (x *Exploration) warmClients(ctx context.Context, clients []*explore.Client) (err error) {
-	tick := time.NewTicker(warmAgainEvery)
-	defer tick.Stop()
-	if err := x.drainCalls(ctx); err != nil {
-		return err
-	}
-	began, sent := time.Now(), 0
-	defer func() {
-		if err == nil {
-			err = x.drainCalls(ctx)
-		}
-		if err == nil && x.countsCalls() {
-			_, err = x.onceCallsSince(ctx, began) // waits for all calls
-			x.bed.Ledger.Exempt(began, sent)
-		}
-	}()
-	for _, client := range clients {
-		well := 0
-		for range warmAgainTries {
-			c, err := x.newCase(ctx)
-			sent++
-			a := x.ask(ctx, client, c)
-			x.noteWarmUp(c, client.Play(a))
-			if err == nil && contract.Success(a.Status) {
-				// A slow request has given a server that exits after a fault the time to do so.
-				if well++; well == warmUps || len(clients) == 1 && time.Duration(a.DoneNS-a.SentNS) > service.Promptly {
-					break
-				}
-				continue
-			}
-			well = 0
-			select {
-			case <-tick.C:
-			case <-ctx.Done():
-				return ctx.Err()
-			}
-			if err := x.restartExited(ctx); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
 }

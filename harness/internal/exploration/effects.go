@@ -84,6 +84,9 @@ func (x *Exploration) learnHandover(ctx context.Context) error {
 
 // prepareControl implements observe.Prepare. The server processes take turns, and so do the requests of the case.
 func (x *Exploration) prepareControl(ctx context.Context, _ effect.Kind, _ int) (observe.Request, error) {
+	if err := x.awaitSpare(); err != nil {
+		return observe.Request{}, err
+	}
 	c, err := x.newCase(ctx)
 	kind, client := target.Usual, x.clients[c.Turn%len(x.clients)]
 	if explored, _ := findCase(x.opts.Case); explored.others != "" && c.Turn%2 == 0 {

@@ -73,16 +73,6 @@ func (x *Exploration) crashJob(ctx context.Context, job *explore.Job, plan explo
 	}, plan)
 }
 
-// makeReady brings the processes back into service before a crash point.
-func (x *Exploration) makeReady(ctx context.Context) error {
-	err := x.restartExited(ctx)
-	if err == nil && x.needsWarmUp {
-		x.needsWarmUp, x.window = false, nil
-		err = x.warmAgain(ctx)
-	}
-	return err
-}
-
 // struck is the process that a kill strikes: that of the job that fails, or else the first server.
 func (x *Exploration) struck() (*target.Replica, *explore.Process) {
 	p := x.stage.ActingProcess()

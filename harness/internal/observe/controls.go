@@ -2,6 +2,7 @@ package observe
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -180,6 +181,8 @@ func (o *Observer) sendOne(ctx context.Context, request Request, kind effect.Kin
 	switch success := contract.Success(status); {
 	case !o.Active():
 		return nil
+	case kind == effect.Fresh && status == 0:
+		return errors.New("it got no answer")
 	case kind == effect.Fresh && !success:
 		return fmt.Errorf("it was answered %d", status)
 	case kind == effect.Keyless && !success: // the service requires a key

@@ -10,6 +10,7 @@ import (
 	"log"
 	"net/http"
 	"os"
+	"sync/atomic"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -34,10 +35,11 @@ type service struct {
 	pool     *pgxpool.Pool
 	mistake  string
 	lifetime time.Duration
+	errors   atomic.Int32
 }
 
 func main() {
-	mistake := flag.String("mistake", "", "duplicate-refused, no-fence or answer-saved-late")
+	mistake := flag.String("mistake", "", "duplicate-refused, no-fence, answer-saved-late or pool-leaks")
 	lifetime := flag.Duration("lock-lifetime", 30*time.Second, "how long a key stays locked when its request has died")
 	flag.Parse()
 	pool, err := pgxpool.New(context.Background(), os.Getenv("DATABASE_URL"))
@@ -61,6 +63,11 @@ func (s *service) handle(w http.ResponseWriter, r *http.Request) {
 	status, answer, err := s.pay(r.Context(), key, request.Cents)
 	if err != nil {
 		log.Println(err)
+		if s.mistake == "pool-leaks" && s.errors.Add(1) == 4 {
+			for range s.pool.Config().MaxConns {
+				_, _ = s.pool.Acquire(context.Background()) // it is never released
+			}
+		}
 		status, answer = http.StatusInternalServerError, `{"error": "sorry"}`
 	}
 	w.Header().Set("Content-Type", "application/json")

@@ -2,6 +2,7 @@ package invariant
 
 import (
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 
@@ -16,8 +17,14 @@ type readings struct {
 	questions []string
 	headers   []string               // that are not compared, because of their names
 	unsure    map[history.Ref]string // the question about each answer that is a refusal only for lack of known words
-	errors    map[history.Ref]string // the question about each undeclared error of GraphQL or JSON-RPC
-	conflicts map[uint64]conflict    // by body
+	unclear   map[history.Ref]unclear
+	conflicts map[uint64]conflict // by body
+}
+
+// unclear is an undeclared answer that does not look like a success.
+type unclear struct {
+	question string
+	isError  bool // of GraphQL or JSON-RPC
 }
 
 // conflict is an answer whose status can mean "in progress" or "refused".
@@ -50,10 +57,8 @@ func (ix *index) readAnswer(a *attempt, e *history.Attempt) {
 		r.assumed = addLine(r.assumed, meanings.Assumption(got, read.Guessed))
 	}
 	switch {
-	case read.Error:
-		a.out, a.status, r.errors[a.ref()] = lost, 0, meanings.Question(got)
 	case read.Answer == contract.AnswerUnclear:
-		ix.setUnclear(a, meanings.Question(got))
+		a.out, a.status, r.unclear[a.ref()] = lost, 0, unclear{meanings.Question(got), read.Error}
 	case read.Unsure:
 		r.unsure[a.ref()] = meanings.Question(got)
 	case read.Answer == contract.AnswerRefused:
@@ -93,25 +98,42 @@ func (ix *index) doubtUnsureRefusals() {
 	}
 }
 
-// doubtErrors asks what an error of a protocol means, unless it is like a 500: it came after a fault had begun, and a
-// later attempt at the same request succeeded.
-func (ix *index) doubtErrors() {
-	if len(ix.readings.errors) == 0 {
+// doubtUnclear asks what each unclear answer means, unless that cannot change the verdict.
+func (ix *index) doubtUnclear() {
+	if len(ix.readings.unclear) == 0 {
 		return
 	}
 	for _, sc := range ix.scopes {
 		for i := range sc.attempts {
 			a := &sc.attempts[i]
-			question, isError := ix.readings.errors[a.ref()]
-			if !isError {
-				continue
-			}
-			struck := slices.ContainsFunc(ix.windows, func(w window) bool { return a.done >= w.struck })
-			if !struck || sc.find(func(b *attempt) bool { return b.acked() && b.op.request == a.op.request && b.done > a.done }) == nil {
-				ix.setUnclear(a, question)
+			switch u, is := ix.readings.unclear[a.ref()]; {
+			case !is, u.isError && ix.isLikeFailure(sc, a):
+			case ix.mayMeanAnything(sc, a):
+				a.out, a.means, a.status = returned, meaningOf(contract.AnswerTryAgain), http.StatusConflict
+			default:
+				ix.setUnclear(a, u.question)
 			}
 		}
 	}
+}
+
+// isLikeFailure says that an error is like a 500: it came after a fault had begun, and a later attempt at the same
+// request succeeded.
+func (ix *index) isLikeFailure(sc *scope, a *attempt) bool {
+	struck := slices.ContainsFunc(ix.windows, func(w window) bool { return a.done >= w.struck })
+	return struck && sc.find(func(b *attempt) bool { return b.acked() && b.op.request == a.op.request && b.done > a.done }) != nil
+}
+
+// mayMeanAnything says that each meaning of an answer to a duplicate is legal: a refusal, because another attempt may have
+// done the work by then; a success, because a clear one promises the same; and "try again", because the retry was answered.
+func (ix *index) mayMeanAnything(sc *scope, a *attempt) bool {
+	mayHaveWorked := func(b *attempt) bool {
+		_, unclear := ix.readings.unclear[b.ref()]
+		return !unclear && b.sent <= a.done && (!b.hasAnswer() || b.class() != 4)
+	}
+	succeeded := func(b *attempt) bool { return b.acked() && b.op.request == a.op.request }
+	answersRetry := func(b *attempt) bool { return b.op == a.op && b.sent >= a.done && b.hasAnswer() && b.answer().Final() }
+	return ix.contract.MayRefuseDuplicates && sc.find(mayHaveWorked) != nil && sc.find(succeeded) != nil && sc.find(answersRetry) != nil
 }
 
 // allowedBy reports whether a row of the contract allows the status of an answer.

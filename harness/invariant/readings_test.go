@@ -100,6 +100,23 @@ func TestAnErrorOfGraphQLAfterAFaultIsLikeA500IfARetrySucceeds(t *testing.T) {
 	wantVerdict(t, "of no protocol", struck(replies(c, 1, other, retried)), verdict.ExitInconclusive, "later")
 }
 
+func TestAnAnswerToADuplicateNeedsNoDeclarationIfEachMeaningIsLegal(t *testing.T) {
+	keyed := withControls(oneEndpoint(contract.Spec{}).Contract(), orderAnswer)
+	c, paid, again := keyed, busy("already paid"), orderAnswer(7).then(1, 60)
+	c.MayRefuseDuplicates = true
+	wantVerdict(t, "beside a success", replies(c, 1, orderAnswer(7), paid, again), verdict.ExitHeld, "")
+	for _, means := range []*[]contract.Match{&c.Meanings.Success, &c.Meanings.Refusal, &c.Meanings.TryAgain} {
+		*means = []contract.Match{{JSON: map[string]string{"success": "false"}}}
+		wantVerdict(t, "declared", replies(c, 1, orderAnswer(7), paid, again), verdict.ExitHeld, "")
+		*means = nil
+	}
+	wantVerdict(t, "after a lost answer", replies(c, 1, reply{done: 5}, paid.then(0, 10), again.then(0, 60)), verdict.ExitHeld, "")
+	wantVerdict(t, "under a key", replies(keyed, 1, orderAnswer(7), paid, again), verdict.ExitInconclusive, "already paid")
+	wantVerdict(t, "it stays", replies(c, 1, orderAnswer(7), paid, paid.then(1, 60)), verdict.ExitInconclusive, "already paid")
+	wantVerdict(t, "before any success", replies(c, 1, paid.then(0, 10), again.then(0, 60)), verdict.ExitInconclusive, "already paid")
+	wantVerdict(t, "without an execution", replies(c, 0, orderAnswer(7), paid, again), verdict.ExitViolated, "no order")
+}
+
 func TestOlderFilesKeepTheirGuessesAndNameThem(t *testing.T) {
 	c := profile("ietf")
 	for text, exit := range map[string]int{

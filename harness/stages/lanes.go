@@ -113,11 +113,8 @@ func (l *lanes) result(ctx context.Context, i int, watch func(*heldProgress)) *a
 // repeat runs the i-th stage by itself. A violation that does not come again may still be a rare one, so it leaves a doubt.
 func (l *lanes) repeat(ctx context.Context, i int, watch func(*heldProgress)) *attempt {
 	first := l.attempts[i]
-	waits := l.waits
 	l.stop()
-	l.waits = 0
-	a := l.begin(ctx, i)
-	l.waits = waits
+	a := l.begin(ctx, i, 0)
 	if a.cancel == nil {
 		return first
 	}
@@ -172,7 +169,7 @@ func (l *lanes) hasFailed(surely bool) bool {
 // fill begins the i-th stage, and as many later ones as may run beside it.
 func (l *lanes) fill(ctx context.Context, i int) {
 	if l.attempts[i] == nil {
-		l.begin(ctx, i)
+		l.begin(ctx, i, l.waits)
 	}
 	if l.attempts[i].ended || l.plan[i].alone() && l.waits == 0 || !l.all && l.hasFailed(false) {
 		return
@@ -180,15 +177,15 @@ func (l *lanes) fill(ctx context.Context, i int) {
 	for _, long := range []bool{true, false} {
 		for n := i + 1; n < len(l.plan) && len(l.running) < l.width; n++ {
 			if l.attempts[n] == nil && (l.plan[n].long || l.plan[n].alone()) == long {
-				l.begin(ctx, n)
+				l.begin(ctx, n, l.waits)
 			}
 		}
 	}
 }
 
-func (l *lanes) begin(ctx context.Context, i int) *attempt {
+func (l *lanes) begin(ctx context.Context, i, waits int) *attempt {
 	planned := l.plan[i]
-	a := &attempt{Stage: reports.Stage{Name: planned.name}, show: &heldProgress{}, waits: l.waits}
+	a := &attempt{Stage: reports.Stage{Name: planned.name}, show: &heldProgress{}, waits: waits}
 	l.attempts[i] = a
 	switch {
 	case planned.leftOut != "":

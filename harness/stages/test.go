@@ -62,7 +62,7 @@ type Test struct {
 
 // New plans a test. It refuses a choice of stages that does not fit the target.
 func New(o Options) (t *Test, err error) {
-	t = &Test{o: o, checked: make(chan struct{}), waiting: make(chan int, 1)}
+	t = &Test{o: o}
 	t.stages, err = t.plan()
 	return t, err
 }
@@ -79,8 +79,11 @@ func (t *Test) searchTime(ctx context.Context) time.Duration {
 
 // noteServing lets the other stages begin beside the check, if the service mostly waits.
 func (t *Test) noteServing(s preflight.Serving) {
-	if waits := waitsPerStart(t.o.Target, s); waits > 0 && t.o.Parallel == 0 && cap(t.waiting) > len(t.waiting) {
-		t.waiting <- waits
+	if waits := waitsPerStart(t.o.Target, s); waits > 0 && t.o.Parallel == 0 {
+		select {
+		case t.waiting <- waits:
+		default: // the check runs a second time
+		}
 	}
 }
 
@@ -92,7 +95,7 @@ func (t *Test) Run(ctx context.Context) (result reports.Combined, failed error) 
 	}
 	began, stopped := time.Now(), ""
 	result = reports.Combined{Name: t.o.Target.Name, Target: t.o.File, Accept: t.o.Target.Accept, Budget: cmp.Or(t.o.Time, mostBudget)}
-	t.deadline = began.Add(result.Budget)
+	t.deadline, t.checked, t.waiting = began.Add(result.Budget), make(chan struct{}), make(chan int, 1)
 	l := lanes{
 		plan: t.stages, run: t.runStage, deadline: t.deadline, width: atOnce(t.o.Target, t.o.Parallel), all: t.o.All,
 		attempts: make([]*attempt, len(t.stages)), endings: make(chan *attempt), waiting: t.waiting,

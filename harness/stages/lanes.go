@@ -27,7 +27,7 @@ const (
 // waitsPerStart is how many starts of a service fit into the time that its stages wait for each piece of work. With one
 // or more, the stages leave the processors idle. It is 0 if they would meet in a store.
 func waitsPerStart(t target.Target, s preflight.Serving) int {
-	if s.OtherStores || s.StartTook == 0 || atOnce(t, 0) == 1 {
+	if s.OtherStores || s.StartTook <= 0 || atOnce(t, 0) == 1 {
 		return 0
 	}
 	return int(t.Effects() / s.StartTook)

@@ -83,10 +83,13 @@ func (b *Testbed) fill(ctx context.Context, f filling) (target.Accounts, error) 
 	stale := f.lasts > 0 && time.Since(k.made) > f.lasts
 	if k.refused == nil && (k.image == nil || stale) {
 		defer func() { <-k.turn }()
+		began := time.Now()
 		accounts, err := f.run(ctx)
 		if err == nil {
 			k.accounts, k.made = accounts, time.Now()
-			k.image, k.refused = b.takeImage(ctx, accounts)
+			if k.image, k.refused = b.takeImage(ctx, accounts); k.refused == nil {
+				b.omitFromOpen(began)
+			}
 		}
 		return accounts, err
 	}

@@ -84,6 +84,7 @@ type Testbed struct {
 	bouncerLog     *os.File
 	setup          setup
 	startTook      atomic.Int64          // see StartTook
+	openTook       time.Duration         // see OpenTook
 	disconnect     func(context.Context) // closes the connections for evidence; nil if none are kept
 	companionPaths []fault.Path          // the proxies between the companions and the database
 }
@@ -105,6 +106,7 @@ var ErrBouncerNotOurs = errors.New("subject.pgbouncer: not possible with --dsn; 
 
 // Open starts everything in the order of need. On an error, what was started is stopped.
 func Open(ctx context.Context, o Options) (*Testbed, error) {
+	began := time.Now()
 	b, err := Prepare(ctx, o)
 	if err != nil {
 		return b, err
@@ -125,8 +127,15 @@ func Open(ctx context.Context, o Options) (*Testbed, error) {
 	if b.Database.DSN != "" && b.Database.Standby == nil {
 		b.disconnect = evidence.KeepConnections(b.Database.DSN)
 	}
+	b.openTook += time.Since(began)
 	return b, nil
 }
+
+// OpenTook is the time that Open took for what each further testbed must do again.
+func (b *Testbed) OpenTook() time.Duration { return b.openTook }
+
+// omitFromOpen takes work out of OpenTook that later testbeds get for free.
+func (b *Testbed) omitFromOpen(began time.Time) { b.openTook -= time.Since(began) }
 
 // Prepare is Open without the server processes. The database has its tables, and the users exist.
 func Prepare(ctx context.Context, o Options) (b *Testbed, err error) {
@@ -205,7 +214,10 @@ func (b *Testbed) startServices(ctx context.Context) (err error) {
 	case o.Own != nil:
 		b.Database, err = StartOwnDatabase(ctx, *o.Own, "")
 	default:
-		b.Database, err = o.Postgres.databaseFor(ctx, b.Target, o.Faults)
+		began := time.Now()
+		if b.Database, err = o.Postgres.databaseFor(ctx, b.Target, o.Faults); !b.Database.Exclusive {
+			b.omitFromOpen(began) // the shared server may have started
+		}
 	}
 	if err != nil {
 		return err

@@ -53,8 +53,8 @@ type Listener struct {
 
 // Serving is what the first requests show of a service.
 type Serving struct {
-	StartTook   time.Duration
-	OtherStores bool // it is connected to a store that the target file does not name
+	StartTook   time.Duration // with its stores, and the migrations that each stage runs again
+	OtherStores bool          // it is connected to a store that the target file does not name
 }
 
 // CheckTarget starts the target or connects to it, sends a few requests, and reads the evidence. dir takes logs. An
@@ -78,7 +78,7 @@ func CheckTarget(ctx context.Context, postgres *testbed.Postgres, t target.Targe
 	}
 	serves := func(context.Context) error {
 		if l.Serves != nil {
-			l.Serves(Serving{bed.StartTook(), len(service.StoresInUse(bed)) > 0})
+			l.Serves(Serving{bed.OpenTook(), len(service.StoresInUse(bed)) > 0})
 		}
 		return nil
 	}

@@ -61,6 +61,9 @@ func (s Scenario) For(t target.Target) Scenario {
 	if t.Running() {
 		s.Faults = slices.DeleteFunc(slices.Clone(s.Faults), func(f fault.Spec) bool { return f.Optional })
 	}
+	if s.Fit && t.Effects() > 0 {
+		s.Faults = outageFirst(s.Faults)
+	}
 	var others []fault.Target
 	if t.UsesRedis() {
 		others = append(others, fault.Redis)
@@ -95,6 +98,22 @@ func (s Scenario) For(t target.Target) Scenario {
 	}
 	s.Faults = faults
 	return s
+}
+
+// outageFirst moves an outage of other services before their other faults. Those wait for the calls of a job, and
+// would push the outage past the traffic.
+func outageFirst(faults []fault.Spec) []fault.Spec {
+	last := len(faults) - 1
+	stays := func(f fault.Spec) bool { return f.Target() != fault.PaymentProvider || f.Phase != "" }
+	if last < 1 || faults[last].Kind != "provider-down" || slices.ContainsFunc(faults, stays) {
+		return faults
+	}
+	moved := slices.Concat(faults[last:], faults[:last])
+	moved[0].At = moved[1].At
+	for i := range moved[1:] {
+		moved[i+1].At += moved[0].For
+	}
+	return moved
 }
 
 var errNoSQL = errors.New("the service seems to keep everything in Redis, in other stores or in files: the target file names no table of a SQL database (schema, evidence.executions)")

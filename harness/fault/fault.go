@@ -133,6 +133,8 @@ type Fault struct {
 	kind     Kind
 	injector Injector
 	tie      *tie // nil if it follows the clock alone
+
+	heldBefore time.Duration // the longest delay of an earlier fault
 }
 
 // New prepares a fault for one run. The spec must be valid, and the id tells the fault from the others of the run.
@@ -227,7 +229,11 @@ func (f *Fault) run(ctx context.Context, zero time.Time, rec Recorder) error {
 // last waits until the planned end of a fault that has just begun. If its injection has used up the time, it still stays
 // in force for half as long as planned: a fault that heals at once meets no request.
 func (f *Fault) last(ctx context.Context, end time.Time) error {
-	return wait(ctx, time.Now(), max(time.Until(end), (f.Spec.For-f.Spec.Lag)/2))
+	err := wait(ctx, time.Now(), max(time.Until(end), (f.Spec.For-f.Spec.Lag)/2))
+	if provider, is := f.injector.(*providerInjector); is && err == nil {
+		return provider.awaitCall(ctx, f.heldBefore)
+	}
+	return err
 }
 
 // Begin injects the fault. The strike is recorded before anything can be felt of it, and the begin when it is fully in force. A fault that could not be

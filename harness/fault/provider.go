@@ -3,6 +3,7 @@ package fault
 import (
 	"context"
 	"errors"
+	"time"
 
 	"github.com/idemstorm/idemstorm/harness/payment"
 )
@@ -17,7 +18,7 @@ func onProvider(of func(Spec) payment.Behaviour) func(Spec, System) (Injector, e
 		if w.Provider == nil {
 			return nil, errNoProvider
 		}
-		return &providerInjector{provider: w.Provider, fault: of(s)}, nil
+		return &providerInjector{provider: w.Provider, fault: of(s), patience: w.Target.Effects()}, nil
 	}
 }
 
@@ -25,6 +26,21 @@ type providerInjector struct {
 	provider      Provider
 	fault, usual  payment.Behaviour
 	before, after int64
+	patience      time.Duration // within which a job makes its next call; 0 if requests make the calls
+}
+
+// awaitCall keeps the fault in force until a job has made a call. held is how long an earlier fault may still hold that job.
+func (s *providerInjector) awaitCall(ctx context.Context, held time.Duration) error {
+	const lookEvery = 10 * time.Millisecond
+	if s.patience == 0 {
+		return nil
+	}
+	for until := time.Now().Add(s.patience + held); s.provider.Calls() == s.before && time.Now().Before(until); {
+		if err := wait(ctx, time.Now(), lookEvery); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // Inject implements Injector.

@@ -6,13 +6,16 @@ import (
 	"net"
 	"path/filepath"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	goredis "github.com/redis/go-redis/v9"
 
+	"github.com/idemstorm/idemstorm/harness/history"
 	"github.com/idemstorm/idemstorm/harness/payment"
 	"github.com/idemstorm/idemstorm/harness/postgres"
 	"github.com/idemstorm/idemstorm/harness/redis"
+	"github.com/idemstorm/idemstorm/harness/target"
 )
 
 // fakeProvider remembers how it was asked to behave.
@@ -194,5 +197,34 @@ func TestPostgresIsStruckAndComesBack(t *testing.T) {
 		if !healed.Total || healed.On != "postgres" {
 			t.Errorf("%s: total %t, on %q", kind, healed.Total, healed.On)
 		}
+	}
+}
+
+// seldomCalled gets its first call some time after it has begun to fail.
+type seldomCalled struct {
+	fakeProvider
+	first time.Time
+}
+
+func (p *seldomCalled) Calls() int64 {
+	if p.now.FailRate > 0 && time.Now().After(p.first) {
+		p.calls = 1
+	}
+	return p.calls
+}
+
+func TestAFaultOfTheProviderWaitsForTheCallOfAJob(t *testing.T) {
+	for within, want := range map[string]int64{"": 0, "1s": 0, "3s": 1} {
+		synctest.Test(t, func(t *testing.T) {
+			w := System{Provider: &seldomCalled{first: time.Now().Add(2 * time.Second)}, Target: target.Target{EffectsWithin: within}}
+			timeline, err := NewTimeline([]Spec{{Kind: "provider-fail", For: 100 * time.Millisecond}}, w)
+			if err != nil {
+				t.Fatal(err)
+			}
+			var hits int64
+			if err := timeline.Run(t.Context(), time.Now(), told(func(f history.Fault) { hits = f.Hits })); err != nil || hits != want {
+				t.Errorf("effects_within %q: %d hits, %v", within, hits, err)
+			}
+		})
 	}
 }

@@ -28,6 +28,9 @@ func NewTimeline(specs []Spec, w System) (*Timeline, error) {
 		if err != nil {
 			return nil, fmt.Errorf("faults[%d]: %w", i, err)
 		}
+		for _, earlier := range specs[:i] {
+			f.heldBefore = max(f.heldBefore, earlier.Delay)
+		}
 		t.faults = append(t.faults, f)
 	}
 	return t, nil

@@ -29,6 +29,8 @@ func FaultsWithoutEffect(run verdict.Run) (list []string) {
 		besideOutage := w.Kind == "replica-kill" && slices.ContainsFunc(run.Windows, func(o verdict.Window) bool {
 			return o.Fault != w.Fault && strings.HasPrefix(o.Kind, "path-") && o.Attempts > 0 && o.FromNS <= w.FromNS && w.FromNS < o.UntilNS
 		})
+		// The hits of these faults are calls, which a job may make after the last request.
+		called := strings.HasPrefix(w.Kind, "provider-") && w.Kind != "provider-down"
 		why := ""
 		switch {
 		case beside && w.Hits == 0, besideOutage && w.Attempts == 0:
@@ -39,7 +41,7 @@ func FaultsWithoutEffect(run verdict.Run) (list []string) {
 			why = "no healing was recorded"
 		case w.Hits == 0:
 			why = "it affected no connection, statement, process or row"
-		case w.Attempts == 0 && !lasting:
+		case w.Attempts == 0 && !lasting && !called:
 			why = "no request was in progress at that time"
 		default:
 			continue

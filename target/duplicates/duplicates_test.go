@@ -66,7 +66,7 @@ func TestEachExampleFailsOnlyWhenBroken(t *testing.T) {
 		{"stripe", "explore stripe.yaml --preemptions 1", "/v1/payment_intents"},
 		{"receipt", "explore receipt.yaml --crash-points --fault cut-after", "at-most-once"},
 		{"ticket", "explore ticket.yaml --crash-points --fault cut-before", "acked-durable"},
-		{"job", "test job.yaml --only explore", "JOB 1 JOB 2"},
+		{"job", "test job.yaml --only explore", "Both jobs read receipts"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s.expect(t, "BROKEN=", c.command, 0, "")

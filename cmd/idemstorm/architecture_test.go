@@ -23,7 +23,7 @@ var layers = [][]string{
 		"harness/contract", "harness/openapi", "harness/payment", "harness/wire", "harness/pile",
 		"harness/process", "harness/tempdir", "harness/specfile", "harness/stats", "harness/atomicfile",
 	},
-	{"harness/internal/redact"},
+	{"harness/internal/redact", "harness/internal/linger"},
 	{"harness/history", "harness/postgres", "harness/redis", "harness/mysql", "harness/wire/postgres", "harness/wire/redis", "harness/wire/http", "harness/wire/mysql", "harness/wire/turn"},
 	{"harness/evidence", "harness/queue", "harness/verdict"},
 	{"harness/bench", "harness/internal/effect", "harness/internal/journal", "harness/schedule", "harness/target"},

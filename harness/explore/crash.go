@@ -12,6 +12,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/history"
+	"github.com/idemstorm/idemstorm/harness/internal/linger"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/wire"
 	mysqlwire "github.com/idemstorm/idemstorm/harness/wire/mysql"
@@ -159,7 +160,8 @@ const settling = 4
 // all tests one point after the other. Keys settle in the background, on a server that is never hit, if there is one. A fault of the system itself
 // waits for its key.
 func (c *crash) all(stopped context.Context) error {
-	ctx := context.WithoutCancel(stopped)
+	ctx, end := linger.Past(stopped)
+	defer end()
 	steps, err := c.steps(ctx)
 	if err != nil {
 		return err

@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/idemstorm/idemstorm/harness/internal/linger"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/wire"
 )
@@ -71,7 +72,9 @@ func planRounds(steps []namedStep, faults []Fault) (plan [rounds][]plannedPoint,
 
 // byClass runs the crash points in rounds.
 func (c *crash) byClass(stopped context.Context) error {
-	ctx, began := context.WithoutCancel(stopped), time.Now()
+	ctx, end := linger.Past(stopped)
+	defer end()
+	began := time.Now()
 	if err := c.nameSteps(ctx); err != nil {
 		return err
 	}

@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/idemstorm/idemstorm/harness/internal/linger"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 )
 
@@ -83,7 +84,8 @@ func (c *crash) repeatFirst(ctx context.Context) error {
 
 // finishParked judges the keys that still wait, and runs the points again whose keys could not be judged so.
 func (c *crash) finishParked(stopped context.Context) (err error) {
-	ctx := context.WithoutCancel(stopped)
+	ctx, end := linger.Past(stopped)
+	defer end()
 	for err == nil {
 		switch left := len(c.parked) + len(c.again); {
 		case left == 0:

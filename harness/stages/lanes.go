@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/linger"
 	"github.com/idemstorm/idemstorm/harness/internal/preflight"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/verdict"
@@ -57,7 +58,7 @@ type attempt struct {
 	err     error
 	exit    int // of the stage by itself
 	show    *heldProgress
-	cancel  context.CancelFunc
+	cancel  context.CancelCauseFunc
 	ended   bool
 	shared  bool // another stage has run beside it
 	waits   int  // see lanes
@@ -202,7 +203,7 @@ func (l *lanes) begin(ctx context.Context, i, waits int) *attempt {
 	for _, other := range l.running {
 		other.shared = other.shared || len(l.running) > 1
 	}
-	ctx, a.cancel = context.WithCancel(ctx)
+	ctx, a.cancel = context.WithCancelCause(ctx)
 	go func() {
 		l.run(ctx, planned, a)
 		l.endings <- a
@@ -211,7 +212,7 @@ func (l *lanes) begin(ctx context.Context, i, waits int) *attempt {
 }
 
 func (l *lanes) end(a *attempt) {
-	a.cancel()
+	a.cancel(nil)
 	a.ended = true
 	l.running = slices.DeleteFunc(l.running, func(other *attempt) bool { return other == a })
 }
@@ -219,7 +220,7 @@ func (l *lanes) end(a *attempt) {
 // stop ends the stages that run. They count as not begun.
 func (l *lanes) stop() {
 	for _, a := range l.running {
-		a.cancel()
+		a.cancel(linger.ErrDiscarded)
 		l.attempts[slices.Index(l.attempts, a)] = nil
 	}
 	for len(l.running) > 0 {

@@ -173,7 +173,7 @@ func (t *Test) searchOrders(ctx context.Context, o harness.ExploreOptions, flags
 		return err
 	}
 	search := explore.Options{
-		Reduce: true, Symmetry: true, Preemptions: explore.Rising, Time: t.searchTime(ctx),
+		Reduce: true, Symmetry: true, Preemptions: explore.Rising, Time: t.searchTime(),
 		KeepGoing: t.expectsFindings(stage.Name), Progress: func(explore.Progress) { stage.show.Add(1) },
 	}
 	if stage.waits > 0 && !search.KeepGoing {

@@ -9,9 +9,11 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness"
+	"github.com/idemstorm/idemstorm/harness/internal/linger"
 	"github.com/idemstorm/idemstorm/harness/internal/preflight"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/testbed"
@@ -54,10 +56,10 @@ type Test struct {
 	o        Options
 	stages   []plannedStage
 	postgres *testbed.Postgres // of the check and the scenarios
-	deadline time.Time         // of all stages
-	planned  time.Time         // end of the budget; before the deadline, unless Options.Time is set
-	checked  chan struct{}     // is closed when planned is known
-	waiting  chan int          // see lanes
+	began    time.Time
+	deadline time.Time    // of all stages
+	checked  atomic.Int64 // how long the check took; 0 while it runs
+	waiting  chan int     // see lanes
 }
 
 // New plans a test. It refuses a choice of stages that does not fit the target.
@@ -68,13 +70,13 @@ func New(o Options) (t *Test, err error) {
 }
 
 // searchTime is the share of the budget for a search for orders.
-func (t *Test) searchTime(ctx context.Context) time.Duration {
-	select {
-	case <-t.checked:
-	case <-ctx.Done():
-		return time.Nanosecond // 0 would be no limit
-	}
-	return min(max(time.Until(t.planned), leastBudget/2), time.Until(t.deadline)) / 3
+func (t *Test) searchTime() time.Duration {
+	return min(max(t.budget()-time.Since(t.began), leastBudget/2), time.Until(t.deadline)) / 3
+}
+
+// budget ends before the deadline, unless Options.Time is set. While the check runs, its time so far counts.
+func (t *Test) budget() time.Duration {
+	return cmp.Or(t.o.Time, measuredBudget(cmp.Or(time.Duration(t.checked.Load()), time.Since(t.began))))
 }
 
 // noteServing lets the other stages begin beside the check, if the service mostly waits.
@@ -95,7 +97,7 @@ func (t *Test) Run(ctx context.Context) (result reports.Combined, failed error) 
 	}
 	began, stopped := time.Now(), ""
 	result = reports.Combined{Name: t.o.Target.Name, Target: t.o.File, Accept: t.o.Target.Accept, Budget: cmp.Or(t.o.Time, mostBudget)}
-	t.deadline, t.checked, t.waiting = began.Add(result.Budget), make(chan struct{}), make(chan int, 1)
+	t.began, t.deadline, t.waiting = began, began.Add(result.Budget), make(chan int, 1)
 	l := lanes{
 		plan: t.stages, run: t.runStage, deadline: t.deadline, width: atOnce(t.o.Target, t.o.Parallel), all: t.o.All,
 		attempts: make([]*attempt, len(t.stages)), endings: make(chan *attempt), waiting: t.waiting,
@@ -113,9 +115,8 @@ func (t *Test) Run(ctx context.Context) (result reports.Combined, failed error) 
 		})
 		result.Stages = append(result.Stages, stage.Stage)
 		if i == 0 {
-			failed, result.Budget = stage.err, cmp.Or(t.o.Time, measuredBudget(stage.Took))
-			t.planned = began.Add(result.Budget)
-			close(t.checked)
+			t.checked.Store(int64(stage.Took))
+			failed, result.Budget = stage.err, t.budget()
 		}
 		if stage.NotRun == "" && failed == nil && t.o.Ended != nil {
 			failed = t.o.Ended(result)
@@ -151,6 +152,8 @@ func (t *Test) runStage(ctx context.Context, planned plannedStage, a *attempt) {
 	a.show.Done()
 	a.Took = time.Since(began)
 	switch {
+	case linger.IsDiscarded(ctx): // it was cut off anywhere, so its files mean nothing
+		a.err = os.RemoveAll(dir)
 	case ctx.Err() != nil:
 		a.Open = []string{"interrupted"}
 	case limited.Err() != nil:

@@ -11,6 +11,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/fault"
 	"github.com/idemstorm/idemstorm/harness/history"
 	"github.com/idemstorm/idemstorm/harness/internal/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/linger"
 	"github.com/idemstorm/idemstorm/harness/internal/service"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
@@ -39,7 +40,9 @@ func (r *run) awaitEffects(ctx context.Context) error {
 	}
 	r.Progress.Phase("wait for effects", 0)
 	defer r.Progress.Done()
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), effectsAtMost)
+	ctx, end := linger.Past(ctx)
+	defer end()
+	ctx, cancel := context.WithTimeout(ctx, effectsAtMost)
 	defer cancel()
 	owners := r.rowOwners()
 	missing, err := r.ackedKeys()
@@ -80,6 +83,9 @@ func (r *run) awaitEffects(ctx context.Context) error {
 		select {
 		case <-tick.C:
 		case <-ctx.Done():
+			if linger.IsDiscarded(ctx) {
+				return linger.ErrDiscarded
+			}
 			r.facts.Doubts = append(r.facts.Doubts, fmt.Sprintf("new executions still appeared %v after the last request, so they could not be counted", effectsAtMost))
 			return nil
 		}

@@ -1,8 +1,6 @@
 package harness
 
 import (
-	"cmp"
-
 	"github.com/idemstorm/idemstorm/harness/internal/redact"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/statement"
@@ -19,7 +17,7 @@ func Redact[T any](t target.Target, v T) T {
 
 // keepPlayable lets a replay find its target file, and the steps that had a secret outside their values.
 func keepPlayable(before schedule.Schedule, after *schedule.Schedule) {
-	form := func(s schedule.Step) string { return cmp.Or(s.Form, statement.Form(s.SQL)) }
+	form := statement.StepForm
 	after.Setup = before.Setup
 	for i, taken := range before.Steps {
 		if step := &after.Steps[i].Step; form(*step) != form(taken.Step) {

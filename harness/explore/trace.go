@@ -62,12 +62,7 @@ func (t Trace) Preemptions() (n int) {
 func stepID(s schedule.Step) string { return fmt.Sprintf("%d/%s/%s", s.Actor, s.Kind, textOf(s)) }
 
 // textOf is a step's text without its values.
-func textOf(s schedule.Step) string {
-	if s.Form != "" {
-		return s.Form
-	}
-	return statement.Form(s.SQL)
-}
+func textOf(s schedule.Step) string { return statement.StepForm(s) }
 
 // id identifies a moment: a replay must find the same steps held and blocked.
 func (m Moment) id() string {

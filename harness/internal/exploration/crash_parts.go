@@ -111,12 +111,7 @@ func joinParts(parts []schedule.CrashResult) (whole schedule.CrashResult) {
 
 // joinSteps finds the steps of a part among all, whatever their values are, and appends those that are not there.
 func joinSteps(all, part []schedule.Step) (joined []schedule.Step, places []int) {
-	form := func(s schedule.Step) string {
-		if s.Form != "" {
-			return s.Form
-		}
-		return statement.Form(s.SQL)
-	}
+	form := statement.StepForm
 	for _, step := range part {
 		at := 0
 		for at < len(all) && (slices.Contains(places, at) || all[at].Actor != step.Actor || all[at].Kind != step.Kind || form(all[at]) != form(step)) {

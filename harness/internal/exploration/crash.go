@@ -179,9 +179,9 @@ func (x *Exploration) Crash(ctx context.Context, o CrashOptions) (schedule.Crash
 	if x.restarts > 0 {
 		result.Notes = append(result.Notes, fmt.Sprintf("the server ended by itself %d times, and was started again as a supervisor does", x.restarts))
 	}
-	if x.revived {
+	if x.hasHung {
 		result.NotChecked = append(result.NotChecked, "why a server answered no more requests after several faults. "+
-			"It was started again; its pool may lose a connection at each fault")
+			"Its pool may lose a connection at each fault. Later crash points used a new process")
 	}
 	result.Open = append(result.Open, slices.Concat(x.describeLateEffects(), x.notCounted(), j.Open, x.unclear)...)
 	x.findOtherStores()

@@ -136,7 +136,7 @@ type Exploration struct {
 	erased     int             // users that were erased so far
 	restarts   int             // of servers that had exited by themselves
 	hung       []int           // servers, from 0, that serve no more after a fault
-	revived    bool            // such a server was started again
+	hasHung    bool            // there was such a server
 	stores     []service.Store // other services that the servers were connected to
 	keys       atomic.Int64    // how many were made
 	awaited    atomic.Int64    // how many of them have had the time for their effects

@@ -103,7 +103,7 @@ func (x *Exploration) warmClients(ctx context.Context, clients []*explore.Client
 				alone, _ = send(x.retryClient())
 			}
 			if alone || time.Since(since) > max(answeredWithin, x.judge.Recovery, x.judge.Patience) {
-				x.hung = schedule.AddNew(x.hung, slices.Index(x.clients, client))
+				x.hung, x.hasHung = schedule.AddNew(x.hung, slices.Index(x.clients, client)), true
 				break
 			}
 			well = 0
@@ -126,7 +126,7 @@ func (x *Exploration) reviveHung(ctx context.Context) error {
 	hung := x.hung
 	x.hung = nil
 	for _, n := range hung {
-		x.revived, x.window = true, nil
+		x.window = nil
 		err := x.bed.Replicas[n].Process().Kill()
 		if gated := x.gated[n+1]; gated != nil {
 			gated.Forget()

@@ -92,7 +92,7 @@ func (r *run) awaitEffects(ctx context.Context) error {
 	}
 }
 
-// openBatchSQL finds a transaction that has written, and has been active within some seconds. It is half as old at least.
+// openBatchSQL finds a transaction that has written, was active in the last $1 seconds, and began at least half that long ago.
 const openBatchSQL = `SELECT EXISTS (SELECT FROM pg_stat_activity WHERE datname = current_database() AND backend_xid IS NOT NULL
 AND xact_start < now() - make_interval(secs => $1) / 2 AND state_change > now() - make_interval(secs => $1))`
 
@@ -102,11 +102,11 @@ func (r *run) hasOpenBatch(ctx context.Context, within time.Duration) (open bool
 		return false
 	}
 	conn, err := evidence.Connect(ctx, r.bed.Database.DSN)
-	if err != nil { // it is reported when the evidence is collected
-		return false
+	if err == nil {
+		defer evidence.Release(ctx, conn)
+		err = conn.QueryRow(ctx, openBatchSQL, within.Seconds()).Scan(&open)
 	}
-	defer evidence.Release(ctx, conn)
-	return conn.QueryRow(ctx, openBatchSQL, within.Seconds()).Scan(&open) == nil && open
+	return open || err != nil && ctx.Err() != nil // other errors are reported when the evidence is collected
 }
 
 // lacksEffects reports whether the captured changes are fewer than those of a number of executions.

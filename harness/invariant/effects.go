@@ -53,7 +53,7 @@ func judgeEffects(c effect.Comparison) effectVerdict {
 		case d.Class == effect.Effect:
 			v.violations[id] = append(v.violations[id], effectViolation(d))
 			v.contexts[d.Sentence] = d.Context
-		case c.Declared.Guess && (guess.Harmless(d) || guess.Unseen(d)) && !d.In(c.Declared.Once):
+		case c.Declared.Guess && (guess.Harmless(d) && !d.BySize || guess.Unseen(d)) && !d.In(c.Declared.Once):
 			v.assume(d)
 		default:
 			v.ask(id, questionAbout(d, c.Declared))

@@ -54,6 +54,13 @@ func (c clock) explains(was, is scalar) bool {
 	return by >= -overtaken && by <= c.to-c.from
 }
 
+// overtakes reports whether a time can have been set back by an attempt that read the clock earlier, and wrote later.
+func (c clock) overtakes(was, is scalar) bool {
+	unit := c.unit(is)
+	back := (float(was.n) - float(is.n)) * unit
+	return back > 0 && back <= c.to-c.from
+}
+
 // renews reports whether a deadline that had passed got a new one.
 func (c clock) renews(was, is scalar) bool {
 	unit := c.unit(is)
@@ -88,7 +95,7 @@ func (m *Model) learnSmallSteps() {
 		from = w.End
 	}
 	for at, list := range readings {
-		if followsItself(list) {
+		if m.timed[at.Place] = true; followsItself(list) {
 			m.advanced[at.Place], m.smallSteps[at.Place] = true, true
 		}
 	}

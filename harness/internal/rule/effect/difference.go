@@ -41,6 +41,7 @@ type Difference struct {
 	Steady   bool     // each repetition or refusal changes it in the same way
 	Queue    bool     // it belongs to work that is done after the answer
 	Main     bool     // it holds what the operation is for, so no hint may propose to ignore it
+	BySize   bool     // it would be work, but that it equals the size of each attempt
 	Amounts  []string // of new rows: the columns with the same number in each repetition
 
 	Undeclared bool // it is a call to a host that the target file does not name

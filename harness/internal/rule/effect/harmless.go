@@ -128,9 +128,10 @@ func (e *meter) ruleForNumber(r *row, p Place, u update) *rule {
 	was, is := parse(u.was), parse(u.is)
 	cleared := is.n.Sign() == 0 && e.now.unit(was) != 0
 	deadline := e.learned && (e.now.renews(was, is) || !r.existed && e.now.unit(is) != 0)
+	overtaken := e.learned && e.out.Kind == Tested && e.timed[p] && e.now.overtakes(was, is)
 	switch {
 	case slices.Contains(e.facts.Declared.Once, p.String()):
-	case !e.advanced[p] && (e.now.explains(was, is) || cleared || deadline):
+	case !e.advanced[p] && (e.now.explains(was, is) || cleared || deadline || overtaken):
 		return byClock
 	case e.isCached(r, u.is):
 		return byExpiry

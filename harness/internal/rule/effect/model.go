@@ -38,6 +38,7 @@ type Model struct {
 	background   map[write]habit
 	advanced     map[Place]bool // a request moves it further than the clock explains
 	smallSteps   map[Place]bool // although each step could be that of the clock
+	timed        map[Place]bool // the controls write a time there
 	numbering    map[Place]numbers
 	copied       map[Place]bool // a new row has its value in another column
 	overwritten  map[Place]bool // requests give one row new values again and again
@@ -63,7 +64,7 @@ func Classify(f Facts) *Model {
 		facts: f, naming: learnNames(f.singleRequests()),
 		stores: map[string]Store{}, showsWrites: map[string]bool{}, expires: map[string]bool{}, drained: map[string]bool{},
 		inControls: map[string]bool{}, addedAgain: map[string]bool{}, signals: map[string]bool{}, background: map[write]habit{}, advanced: map[Place]bool{}, smallSteps: map[Place]bool{},
-		numbering: map[Place]numbers{}, copied: map[Place]bool{}, overwritten: map[Place]bool{}, told: map[Place]bool{},
+		timed: map[Place]bool{}, numbering: map[Place]numbers{}, copied: map[Place]bool{}, overwritten: map[Place]bool{}, told: map[Place]bool{},
 		overwrites: map[overwrite]*rule{}, expiringWork: map[aspect]bool{}, signs: map[signedForm]bool{},
 	}
 	m.does = sync.OnceValue(m.whatExecutionsDo)

@@ -33,6 +33,15 @@ var habits = map[string]part{
 			s.set("logins", "1", columns{"until": s.now.Add(30 * time.Minute), "seen": s.now.UnixMilli(), "trace": s.trace})
 		},
 	},
+	"a session that a slow duplicate renews with an earlier time": {
+		seed:    seedRow("tokens", columns{"until": time.Date(2020, 1, 1, 0, 0, 0, 0, time.UTC)}),
+		attempt: func(s *service) { s.set("tokens", "1", columns{"until": s.now.Add(time.Hour)}) },
+		rival: func(s *service) {
+			s.set("tokens", "1", columns{"until": s.now.Add(time.Hour)})
+			s.tx++
+			s.set("tokens", "1", columns{"until": s.now.Add(time.Hour - 2500*time.Millisecond)})
+		},
+	},
 	"the time of the last visit in whole seconds": {
 		seed:    seedRow("visits", columns{"at": 0}),
 		attempt: func(s *service) { s.set("visits", "1", columns{"at": s.now.Unix()}) },
@@ -140,6 +149,10 @@ func extend(s *service) {
 	s.set("plans", "1", columns{"ends": s.row("plans", "1")["ends"].(time.Time).Add(time.Second)})
 }
 
+func shorten(s *service) {
+	s.set("plans", "1", columns{"ends": s.row("plans", "1")["ends"].(time.Time).Add(-3 * time.Second)})
+}
+
 func seedPlan(s *service) {
 	s.set("plans", "1", columns{"ends": s.now.Truncate(time.Second).Add(720 * time.Hour)})
 }
@@ -174,6 +187,8 @@ var mistakes = map[string]part{
 
 	"clock: each retry moves a date by a second":  {seed: seedPlan, attempt: extend, convicted: true},
 	"clock: a duplicate moves a date by a second": twice(seedPlan, extend, true),
+	"clock: a duplicate moves a date back":        twice(seedPlan, shorten, true),
+	"clock: only a duplicate moves a date back":   {seed: seedPlan, rival: shorten},
 	"overwrite: each retry replaces a code":       {attempt: newCode, with: tellCode, convicted: true},
 	"row-id: each retry uses up a seat":           {seed: seedRow("shows", columns{"sold": 0, "seats": 5000}), attempt: sellSeat, with: printTicket},
 	"attempt-counter: each retry adds to a sum":   {attempt: spend, convicted: true},

@@ -56,6 +56,7 @@ func (m *Model) repeatedChange(a aspect) (d Difference, found bool) {
 	if a.In(m.facts.Declared.Once) || voids || m.executesAgain(a, d, again[at], first == nil) {
 		d.Class, d.Steady = Effect, true
 	}
+	d.BySize = a.quantity.isSum() && !d.ByOne && !m.expires[a.Table] && m.repeatsExecution(a) && m.mayMeasureAttempts(a)
 	switch what := m.describeRepeated(a, d, again[at], first); {
 	case voids:
 		d.Main = true

@@ -92,7 +92,6 @@ func (t *Test) calibrate(ctx context.Context, of target.Target, dir string, l pr
 	o := pool.TrafficOptions(settled)
 	if slices.ContainsFunc(t.stages, func(p probe) bool { return p.kind.explores() && p.leftOut == "" }) {
 		o, err = t.series.TestbedOptions(t.exploreOptions(dir))
-		o.Parser = true // the check leaves the processors idle, and faults bring new statements
 	}
 	if err != nil {
 		return err

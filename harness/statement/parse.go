@@ -6,14 +6,22 @@ import (
 	"slices"
 	"strings"
 
-	pgquery "github.com/wasilibs/go-pgquery/parser"
+	"github.com/sqlc-dev/oliphant/parser"
 
 	"github.com/idemstorm/idemstorm/harness/schedule"
 )
 
-// read parses SQL with PostgreSQL's own parser. What it refuses, the database refuses too, or it is newer than the parser.
-func read(sql string, ts []token) []Statement {
-	text, err := pgquery.ParseToJSON(sql)
+// read parses SQL by PostgreSQL's grammar. What it refuses, the database refuses too, or it is newer than the parser.
+func read(sql string, ts []token) (out []Statement) {
+	defer func() {
+		if recover() != nil { // a fault of the parser must not end the test
+			out = []Statement{{Kind: Other}}
+		}
+	}()
+	if isTooNested(ts) {
+		return []Statement{{Kind: Other}}
+	}
+	text, err := parser.ParseToJSON(sql)
 	if err != nil {
 		return []Statement{{Kind: Other}}
 	}
@@ -31,7 +39,7 @@ func read(sql string, ts []token) []Statement {
 			literals[t.at] = len(literals) + 1
 		}
 	}
-	out := []Statement{}
+	out = []Statement{}
 	for _, one := range tree.Statements {
 		r := reader{literals: literals}
 		for kind, fields := range one.Statement {
@@ -409,7 +417,7 @@ func (r *reader) readInsert(n node) {
 		return
 	}
 	r.walk(n["selectStmt"])
-	r.walk(n["returningList"])
+	r.walk(n["returningClause"])
 	written := columns(n["cols"])
 	r.found.Tables[at].Columns = written
 	if conflict, ok := n["onConflictClause"].(node); ok {

@@ -54,7 +54,7 @@ type Options struct {
 	Direct   bool // no proxies between the server processes and the database, except where Faults strike
 	Follow   bool // the proxies read each statement
 	Params   bool // the proxies read the parameters too
-	Parser   bool // the parser of statements starts beside the processes; see AwaitParser
+	Parser   bool // has no effect; it stays for programs of earlier releases
 	Lazy     bool // PostgreSQL starts with the first connection, unless something calls for it; Testbed.Database may stay zero
 	Replicas int  // number of processes; 0: as the target says
 
@@ -132,7 +132,6 @@ func open(ctx context.Context, o Options) (*Testbed, error) {
 	if err != nil {
 		return b, err
 	}
-	b.beginParser()
 	if !o.Target.Running() {
 		err = b.guarded(ctx, b.startReplicas)
 	}
@@ -455,6 +454,5 @@ func (b *Testbed) Close(ctx context.Context) error {
 	if d := b.database(); b.options.Database == nil {
 		errs = append(errs, d.Drop(ctx))
 	}
-	b.statements.parser.Wait()
 	return errors.Join(errs...)
 }

@@ -94,7 +94,6 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 		o.Fill = cmp.Or(o.Fill, fillOfLong)
 	}
 	x.bed.ShortenTransactions(ctx)
-	x.bed.AwaitParser() // the server gives up a request soon
 	if stale := x.bed.Target.StaleAfter(); stale > 0 {
 		x.judge.Recovery = stale + recoveryBeyond
 	} else {

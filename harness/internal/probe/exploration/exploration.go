@@ -16,7 +16,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/pool"
 	"github.com/idemstorm/idemstorm/harness/postgres"
 	"github.com/idemstorm/idemstorm/harness/schedule"
-	"github.com/idemstorm/idemstorm/harness/statement"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/testbed"
 )
@@ -204,7 +203,7 @@ func (x *system) testbedOptions() (testbed.Options, error) {
 	}
 	return testbed.Options{
 		Target: t, Program: o.Program, Dir: o.Dir, Population: population, Follow: true, Params: true, Ordered: true, Replicas: x.processes(), Serve: o.Serve,
-		Own: own, Postgres: o.Postgres, Parser: o.crashes || !statement.HasCache(), Lazy: true,
+		Own: own, Postgres: o.Postgres, Lazy: true,
 	}, err
 }
 

@@ -53,7 +53,6 @@ type ExploreOptions struct {
 	series  *Series      // lends the testbed; nil opens one for this exploration alone
 	known   *calibration // of an earlier exploration of the service; may be nil
 	unused  bool         // a borrowed testbed must be new
-	crashes bool         // faults will strike, so statements may come that no request has sent before
 	memory  bool         // lines that use variables of all requests are steps; see hooks
 }
 
@@ -164,7 +163,7 @@ func (o ExploreOptions) Preemptions() int {
 
 // WithCrashLimits returns the options with the limits that an exploration of crash points needs.
 func (o ExploreOptions) WithCrashLimits() ExploreOptions {
-	o.StaleAfter, o.Deadline, o.crashes = crashStaleAfter, crashDeadline, true
+	o.StaleAfter, o.Deadline = crashStaleAfter, crashDeadline
 	return o
 }
 

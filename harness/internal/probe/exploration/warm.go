@@ -42,7 +42,6 @@ func (x *Exploration) warm(ctx context.Context) error {
 			if err != nil {
 				return fmt.Errorf("%s: %w", x.opts.Target.File(), err)
 			}
-			x.stage.ParseSent()
 			x.ask(ctx, client, c) // a duplicate; any answer will do
 		}
 	}

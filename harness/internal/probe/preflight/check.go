@@ -12,7 +12,6 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -95,10 +94,7 @@ func (c *targetCheck) run(ctx context.Context, l Listener) error {
 	if err := c.statements.Watch(bed.Attached()); err != nil {
 		return err
 	}
-	var parsing sync.WaitGroup // beside the controls, which mostly wait
-	defer parsing.Wait()
 	serves := func(context.Context) error {
-		parsing.Go(c.statements.ParseSent)
 		if l.Serves != nil {
 			l.Serves(Serving{bed.OpenTook(), len(service.StoresInUse(bed)) > 0})
 		}

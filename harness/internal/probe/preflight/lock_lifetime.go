@@ -11,7 +11,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/history"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
-	"github.com/idemstorm/idemstorm/harness/statement"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/testbed"
 	"github.com/idemstorm/idemstorm/scenarios"
@@ -48,7 +47,6 @@ func MeasureLockLifetime(ctx context.Context, postgres *testbed.Postgres, t targ
 		return remark, err
 	}
 	defer func() { err = errors.Join(err, bed.Close(ctx)) }()
-	statement.StartParser()
 	holder, err := service.NewHolder(ctx, bed, time.Now(), noRecorder{})
 	if err != nil {
 		return remark, err

@@ -292,7 +292,7 @@ func (o Options) open(ctx context.Context, postgres *testbed.Postgres) (*run, er
 	fixture, started := o.Scenario.Workload.Fixture, time.Now()
 	bed, err := testbed.Open(ctx, testbed.Options{
 		Target: o.Target, Program: o.Program, Dir: o.Dir, Postgres: postgres, Faults: o.Scenario.Faults,
-		Follow: o.Scenario.NeedsHold(), Parser: o.Scenario.NeedsHold(), Lazy: true,
+		Follow: o.Scenario.NeedsHold(), Lazy: true,
 		Population: target.UserSpec{Users: cmp.Or(fixture.Users, 20), Positions: fixture.Positions, Cash: cmp.Or(fixture.Cash, "1000000.00"), Seed: o.Seed},
 	})
 	if err != nil {
@@ -405,9 +405,6 @@ func (r *run) storm(ctx context.Context) (failed error) {
 	writer, err := history.Create(filepath.Join(r.Dir, FileHistory))
 	if err != nil {
 		return err
-	}
-	if r.Scenario.NeedsHold() {
-		r.bed.AwaitParser()
 	}
 	r.watchCalls(ctx)
 	zero := time.Now()

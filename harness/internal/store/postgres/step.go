@@ -35,7 +35,7 @@ func (s *Store) describe(native *pgwire.Step) *step.Step {
 	return out
 }
 
-// Analyse is the analysis of a step. A statement that is new takes the parser.
+// Analyse is the analysis of a step.
 func Analyse(native *pgwire.Step, out *step.Step) {
 	if native.Of != nil {
 		out.Text, out.Neutral = "the commit of "+schedule.OneLine(native.Of.SQL()), true

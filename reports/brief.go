@@ -49,6 +49,7 @@ func WriteSummary(w io.Writer, t Terminal, runs ...verdict.Run) error {
 		p.paragraph(plain, "  ", m.Sentence())
 		if i == 0 {
 			p.counterexample(m.Example())
+			p.log(m.Example().Log)
 			if cure := m.Advice(); cure != "" {
 				p.paragraph(plain, "  Usual cause  ", cure)
 			}

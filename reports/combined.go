@@ -120,9 +120,10 @@ func (v combinedView) outOfTime() bool {
 func (v combinedView) title() string {
 	serious := slices.ContainsFunc(v.Findings, func(f stageFinding) bool { return !f.minor() })
 	switch {
-	case v.Exit == verdict.ExitViolated && len(v.Findings) > 0 && !serious && len(v.Questions)+len(v.NotRun) == 0:
-		first := v.Findings[0].Title
-		return "No doubled or lost work was found, but " + strings.ToLower(first[:1]) + first[1:]
+	case v.Exit == verdict.ExitViolated && len(v.Findings) > 0 && !serious && v.Result().Thorough():
+		return v.Findings[0].Title + "; nothing was executed twice or lost"
+	case v.Exit == verdict.ExitViolated && len(v.Findings) > 0 && !serious:
+		return v.Findings[0].Title + "; the search for doubled and lost work is not complete"
 	case v.Exit == verdict.ExitViolated && len(v.Findings) > 0:
 		return v.Findings[0].Title
 	case v.Exit == verdict.ExitViolated:
@@ -142,7 +143,7 @@ func (v combinedView) title() string {
 // addFinding joins findings of scenarios that say the same. A race and a crash point stay apart.
 func (v *combinedView) addFinding(f stageFinding) {
 	for i, known := range v.Findings {
-		if f.OfScenario && known.OfScenario && f.sameAs(known) {
+		if f.OfScenario && f.sameAs(known) {
 			v.Findings[i].Stages = schedule.AddNew(known.Stages, f.Stages...)
 			return
 		}

@@ -35,8 +35,14 @@ type stageFinding struct {
 	HasReport       bool // its first stage has a page
 }
 
+// sameAs reports whether a finding of a scenario adds nothing to an earlier one. A minor one is told by its title,
+// whose cause only a schedule can prove.
 func (f stageFinding) sameAs(g stageFinding) bool {
-	return slices.Equal(f.Checks, g.Checks) && f.Cause == g.Cause && f.Accepted == g.Accepted
+	same := g.OfScenario && f.Cause == g.Cause
+	if f.minor() {
+		same = f.Title == g.Title
+	}
+	return same && slices.Equal(f.Checks, g.Checks) && f.Accepted == g.Accepted
 }
 
 // minor says that no work was doubled or lost by it.
@@ -197,7 +203,7 @@ func runFindings(run verdict.Run) (list []stageFinding) {
 		list = append(list, stageFinding{
 			Checks: append([]string{m.Finding.Invariant}, m.Also...), Title: m.Title(), Sentence: m.Sentence(),
 			Expected: e.Expected, Found: e.Seen, Cause: m.Advice(), OfScenario: true, Usual: m.provenCause() == "",
-			Offer: e.Offer, Reproduce: run.Reproduce, Rows: newRowPair(schedule.WitnessOf(e.Violation)),
+			Offer: e.Offer, Reproduce: run.Reproduce, Rows: newRowPair(schedule.WitnessOf(e.Violation)), Log: e.Log,
 		})
 	}
 	for _, f := range run.Verdict.Findings { // a crash of the service is not among the mistakes

@@ -139,6 +139,9 @@ func (v combinedView) summary(t Terminal, headline, dir, last string) string {
 	}
 	s.line("")
 	for i, f := range v.Findings {
+		if i == 0 && v.Exit == verdict.ExitViolated {
+			f.Title = v.Title // it also answers the main question
+		}
 		if f.Accepted != "" {
 			s.note(yellow, "Accepted: ", f.Failed()+": "+f.Accepted)
 		} else if i > 0 || !s.fitFinding(f) {
@@ -193,7 +196,7 @@ func (f stageFinding) print(p *printer) {
 	p.list("Rows", f.Rows.lines(p.width-labelWidth))
 	say("Fault", f.Fault)
 	p.list("Steps", f.Schedule.conflictLines())
-	p.list("Log", f.Log)
+	p.log(f.Log)
 	say(f.CauseLabel(), f.Cause)
 	say("Or", offerText(f.Offer))
 	say("Failed", f.Failed())
@@ -209,6 +212,14 @@ func (p *printer) list(label string, lines []string) {
 	for _, line := range lines {
 		p.line(fmt.Sprintf("  %-*s%s", labelWidth-2, label, cut(line, max(p.width-labelWidth, 8))))
 		label = ""
+	}
+}
+
+// log writes lines of the service. The first one wraps once, since its message often follows a long prefix.
+func (p *printer) log(lines []string) {
+	if len(lines) > 0 {
+		p.paragraph(plain, fmt.Sprintf("  %-*s", labelWidth-2, "Log"), cut(lines[0], max(2*(p.width-labelWidth)-20, 8)))
+		p.list("", lines[1:])
 	}
 }
 

@@ -25,6 +25,7 @@ type example struct {
 	Missing  int // operations that are referred to and not in the run file
 	Tables   []rowTable
 	Faults   []span
+	Log      []string // what the service wrote while a cited attempt failed
 }
 
 // attempt is one HTTP request of a counterexample. Times are nanoseconds from the counterexample's zero.
@@ -55,6 +56,9 @@ func newExample(run verdict.Run, f verdict.Finding, v verdict.Violation) example
 	cited := map[int64][]int{}
 	for _, ref := range v.Ops {
 		cited[ref.Op] = append(cited[ref.Op], ref.N)
+	}
+	if at := slices.IndexFunc(run.Logged, func(l verdict.Logged) bool { return slices.Contains(v.Ops, l.Attempt) }); at >= 0 {
+		e.Log = run.Logged[at].Lines
 	}
 	found := map[int64]bool{}
 	for _, c := range run.Cases {

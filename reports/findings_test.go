@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/idemstorm/idemstorm/harness/combined"
 	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/history"
 	"github.com/idemstorm/idemstorm/harness/schedule"
@@ -57,16 +58,46 @@ func TestAMinorFindingComesAfterTheMainQuestion(t *testing.T) {
 	minor.Orders.Schedule.Outcome.Violated[0].Witness = &schedule.Witness{Log: []string{"error: duplicate key"}}
 	passed := slices.Repeat([]Stage{{Name: "race", Run: new(cleanRun())}}, 11)
 	line := "accept: [{checks: [someone-succeeds], reason: clients retry}]"
-	wantParts(t, summaryOf(t, append(passed, minor)...), "No doubled or lost work was found, but", "Log error: duplicate key", line)
+	wantParts(t, summaryOf(t, append(passed, minor)...), "; nothing was executed twice or lost", "Log error: duplicate key", line)
 
 	file, err := target.Parse("a.yaml", []byte("version: 2\nstart: {command: [x]}\nrequest: {path: /}\n"+line))
 	if err != nil || (Combined{Stages: []Stage{minor}, Accept: file.Accept}).Exit() == verdict.ExitViolated {
 		t.Errorf("the line does not accept the finding: %v", err)
 	}
-	for _, other := range []Stage{recordedStage(t, "wallet-check-then-insert"), {Name: "race", NotRun: "the time was over"}} {
-		v := Combined{Stages: []Stage{minor, other}}.view()
-		if strings.Contains(v.Title, "No doubled") || v.Findings[0].minor() != (other.NotRun != "") {
-			t.Errorf("%s: %s", other.Name, v.Title)
+	asking := Stage{Name: "race", Run: new(cleanRun())}
+	asking.Run.Verdict.Doubts = []string{"a fault struck nothing"}
+	for _, other := range []Stage{
+		asking,
+		{Name: "race", NotRun: "the time was over"},
+		{Name: "race", NotRun: combined.Skipped, LeftOut: true},
+		{Name: "crash-points", Crashes: &schedule.CrashResult{}, Points: 3},
+		{Name: "check", Fits: true, Suspected: []string{"twice"}},
+	} {
+		if v := (Combined{Stages: []Stage{minor, other}}).view(); !strings.HasSuffix(v.Title, "lost work is not complete") {
+			t.Errorf("%+v: %s", other, v.Title)
+		}
+	}
+	if v := (Combined{Stages: []Stage{minor, recordedStage(t, "wallet-check-then-insert")}}).view(); v.Findings[0].minor() || v.Title != v.Findings[0].Title {
+		t.Error(v.Title)
+	}
+}
+
+func TestAFailedRequestOfAScenarioHasTheLogLinesOfItsMoment(t *testing.T) {
+	run, failed := cleanRun(), history.Ref{Op: 7, N: 1}
+	run.Verdict.Findings = []verdict.Finding{{Invariant: "someone-succeeds", Status: verdict.Violated, Violations: []verdict.Violation{{
+		Harm: "The loser of a race between duplicates was answered 500", Ops: []history.Ref{failed},
+	}}}}
+	run.Logged = []verdict.Logged{{Attempt: history.Ref{Op: 3, N: 1}, Lines: []string{"other"}}, {Attempt: failed, Lines: []string{"duplicate key"}}}
+	wantParts(t, summaryOf(t, Stage{Name: "race", Run: &run}, Stage{Name: "in-flight", Run: &run}),
+		"✗ The loser of a race between duplicates was answered 500; nothing was executed twice or lost", "Log duplicate key", "in race, in-flight")
+}
+
+func TestOnlyASumIsCalledAnAmountWhateverItsColumnIsNamed(t *testing.T) {
+	for _, amount := range []bool{true, false} {
+		total := verdict.Violation{Amount: amount, Rows: []history.Row{{Table: evidence.DriftTable, ID: "halls.rows"}}}
+		m := mistake{Finding: verdict.Finding{Invariant: "at-most-once", Violations: []verdict.Violation{total}}}
+		if strings.Contains(m.Advice(), "amount") != amount {
+			t.Errorf("%v: %s", amount, m.Advice())
 		}
 	}
 }

@@ -47,7 +47,7 @@ func (m mistake) Advice() string {
 		return beside
 	}
 	if m.inTotals() {
-		again, rows := m.Finding.Invariant == "at-most-once", strings.HasSuffix(m.Example().Rows[0].ID, ".rows")
+		again, rows := m.Finding.Invariant == "at-most-once", !m.Example().Amount
 		switch {
 		case again && rows && m.Run.Scenario == "worker-dies":
 			return jobAddsAgain

@@ -77,6 +77,16 @@ func (r Result) Judge() Verdict {
 	return v
 }
 
+// Thorough reports whether the test has looked for doubled and lost work to the end: no stage was skipped or cut short,
+// and no question or suspicion is open. Like a pass, it holds for the preemptions that the search has reached.
+func (r Result) Thorough() bool {
+	return !slices.ContainsFunc(r.Stages, func(s Stage) bool {
+		f := s.found()
+		ended := s.finished(f) || s.Orders != nil && s.Orders.Searched()
+		return !ended || s.NotRun == Skipped || len(s.Suspected)+len(s.judge(f, nil).Questions) > 0
+	})
+}
+
 // splitByTopic parts what was not checked. A topic is a constant with which an entry begins.
 func splitByTopic(lines []string, topics ...string) (about, others []string) {
 	for _, line := range lines {

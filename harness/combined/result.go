@@ -42,7 +42,7 @@ type Stage struct {
 	NotChecked []string       `json:"not_checked,omitempty"` // besides what its result lists
 	Ledger     verdict.Ledger `json:"ledger,omitempty"`      // of the check
 	Points     int            `json:"points,omitempty"`      // how many crash points there are
-	Log        []string       `json:"log,omitempty"`         // of a scenario in which requests failed: the last error of the service
+	Log        []string       `json:"log,omitempty"`         // in files of earlier releases; see verdict.Run.Logged
 	Reproduce  string         `json:"-"`                     // the command for a result that names none
 
 	// At most one of these is set. It is saved in the folder of the stage.
@@ -51,6 +51,9 @@ type Stage struct {
 	Run     *verdict.Run          `json:"-"`
 	Varied  *verdict.Variations   `json:"-"`
 }
+
+// Skipped is the NotRun of a stage that the user has left out.
+const Skipped = "left out by --only or --skip"
 
 // Doubts are those of the stage itself, without those of its result.
 func (s Stage) Doubts() verdict.Doubts { return verdict.Doubts{Open: s.Open, Questions: s.Questions} }

@@ -82,6 +82,7 @@ func (ix *index) judgeDrift(res *result, again bool) {
 		if d.Again == again {
 			row := history.Row{Table: evidence.DriftTable, ID: d.Table + "." + cmp.Or(d.Column, "rows"), Fields: map[string]string{"changed by": evidence.Amount(d.By), "expected": evidence.Amount(d.Want)}}
 			v := violation{Sentence: d.String(), Expected: evidence.Amount(d.Want), Seen: evidence.Amount(d.By), Rows: []history.Row{row}}
+			v.Amount = d.Column != ""
 			res.addViolation(v)
 		}
 	}

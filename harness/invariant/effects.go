@@ -41,6 +41,7 @@ func judgeEffects(c effect.Comparison) effectVerdict {
 	for _, why := range c.Missing {
 		v.ask(idAtMostOnce, verdict.Question{Kind: verdict.Unfinished, Text: why})
 	}
+	proven := map[string][]effect.Difference{}
 	for _, d := range slices.Concat(c.Differences, c.Uncompared) {
 		id := idAckedDurable
 		switch {
@@ -52,12 +53,15 @@ func judgeEffects(c effect.Comparison) effectVerdict {
 		switch {
 		case d.Class == effect.Effect:
 			v.violations[id] = append(v.violations[id], effectViolation(d))
-			v.contexts[d.Sentence] = d.Context
+			v.contexts[d.Sentence], proven[id] = d.Context, append(proven[id], d)
 		case c.Declared.Guess && (guess.Harmless(d) && !d.BySize || guess.Unseen(d)) && !d.In(c.Declared.Once):
 			v.assume(d)
 		default:
 			v.ask(id, questionAbout(d, c.Declared))
 		}
+	}
+	for id, list := range proven {
+		v.violations[id][0].Harm = harmOfAll(list)
 	}
 	return v
 }
@@ -124,6 +128,7 @@ func effectViolation(d effect.Difference) violation {
 	if d.During == effect.Tested {
 		fields := map[string]string{"changed by": d.Seen, "expected": d.Expected}
 		v.Rows = []history.Row{{Table: evidence.DriftTable, ID: d.Table + "." + cmp.Or(d.Column, "rows"), Fields: fields}}
+		v.Amount = d.Sum
 	}
 	for _, e := range d.Example {
 		v.Rows = append(v.Rows, history.Row{Table: e.Table, ID: e.Row, Fields: e.Values})

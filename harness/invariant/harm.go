@@ -2,6 +2,7 @@ package invariant
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/history"
@@ -32,6 +33,36 @@ func describeHarm(d effect.Difference) (harm, expected, seen string) {
 		return amount(d.Seen) + " instead of " + d.Expected, "at least " + amount(d.Expected), amount(d.Seen)
 	}
 	return strings.TrimSuffix(d.Sentence, "."), d.Expected + " for " + d.Place.String(), d.Seen
+}
+
+// harmOfAll is the headline of differences, of which the first is the worst. Beside that one it names a call, a message
+// or an amount, or else other rows, and it counts the remaining places.
+func harmOfAll(list []effect.Difference) string {
+	worst := list[0]
+	harm, _, _ := describeHarm(worst)
+	others := slices.DeleteFunc(slices.Clone(list[1:]), func(d effect.Difference) bool { return d.During != worst.During })
+	if harm == "" || len(others) == 0 {
+		return harm
+	}
+	rank := func(d effect.Difference) int {
+		_, _, counted := unitOf(d)
+		return slices.Index([]bool{counted && (d.Store == effect.Calls || d.Store == effect.Messages), d.Sum && !d.ByOne, true}, true)
+	}
+	next := slices.MinFunc(others, func(a, b effect.Difference) int { return rank(a) - rank(b) })
+	if _, _, counted := unitOf(next); counted && next.During == effect.Tested {
+		also, _, _ := describeHarm(next)
+		harm += "; " + also
+	} else {
+		harm += "; " + next.Place.String() + " is wrong too"
+	}
+	switch more := len(others) - 1; more {
+	case 0:
+		return harm
+	case 1:
+		return harm + " (and 1 more place)"
+	default:
+		return fmt.Sprintf("%s (and %d more places)", harm, more)
+	}
 }
 
 // unitOf names what the figures of a difference count, if these are new rows, calls or messages.

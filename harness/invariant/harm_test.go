@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/idemstorm/idemstorm/harness/contract"
+	"github.com/idemstorm/idemstorm/harness/history"
 	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
 	"github.com/idemstorm/idemstorm/harness/verdict"
 )
@@ -61,6 +62,44 @@ func TestTheAnswerOfAnotherUserIsCalledThat(t *testing.T) {
 		_, of := new(answerOwners).mixUp(&index{scopes: append(others, own)}, &own.attempts[1], replaySource{body: 10, attempt: &own.attempts[0]})
 		if (of != nil) != want {
 			t.Errorf("%d other scopes: %v", len(others), of)
+		}
+	}
+}
+
+func TestAHeadlineNamesTheWorstPlaceAndWhatElseHurts(t *testing.T) {
+	rows := func(table string, store effect.Store) effect.Difference {
+		return effect.Difference{Place: effect.Place{Table: table}, Store: store, Class: effect.Effect, During: effect.Tested, More: true, Expected: "16", Seen: "20"}
+	}
+	orders, lines, stock := rows("orders", effect.Postgres), rows("lines", effect.Postgres), rows("items", effect.Postgres)
+	stock.Column, stock.Sum = "stock", true
+	for want, list := range map[string][]effect.Difference{
+		"":                                     {orders},
+		"; 20 new rows in lines instead of 16": {orders, lines},
+		"; items.stock is wrong too (and 1 more place)":             {orders, lines, stock},
+		"; 20 calls of POST /pay instead of 16 (and 2 more places)": {orders, lines, stock, rows("POST /pay", effect.Calls)},
+	} {
+		if got := JudgeEffects(effect.Comparison{Differences: list}).Violated[0].Harm; got != "20 new rows in orders instead of 16"+want {
+			t.Errorf("%q, want the ending %q", got, want)
+		}
+	}
+}
+
+func TestAHeadlineSaysWhoGotThe5xx(t *testing.T) {
+	for want, sent := range map[string]int64{"The loser of a race between duplicates was answered 500": 5, "A repeated request was answered 500": 50} {
+		in := pairs{status: 500, took: 60}.input()
+		events := in.Events
+		in.Events = func(yield func(history.Event, error) bool) {
+			for e, err := range events {
+				if a := e.Attempt; a.Status == 500 {
+					a.SentNS = a.DoneNS - (60-sent)*ms
+				}
+				if !yield(e, err) {
+					return
+				}
+			}
+		}
+		if f := findingOf(Judge(in), "someone-succeeds"); len(f.Violations) == 0 || f.Violations[0].Harm != want {
+			t.Errorf("%+v, want %q", f, want)
 		}
 	}
 }

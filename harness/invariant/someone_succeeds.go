@@ -73,6 +73,7 @@ var someoneSucceeds = Invariant{
 				v := sc.violation(fmt.Sprintf("%s: each %s was told that another one has the key, and none was executed. The last was %s.",
 					sc, w.Attempt, cmp.Or(last.settlement(), "answered "+last.describe())), last)
 				v.Expected, v.Seen = "one of the "+w.Attempts+" succeeds", last.describe()
+				v.Harm = fmt.Sprintf("All %s of an operation were refused as duplicates, and none was executed", w.Attempts)
 				res.addViolation(v)
 			}
 		}
@@ -189,10 +190,19 @@ func (ix *index) requestTimes() (sent, done []int64) {
 // failure is the counterexample of a 5xx. If another request had the key, it shows that one too, and how to accept the answer.
 func (ix *index) failure(a *attempt) violation {
 	sc := a.op.scope
-	other := sc.find(func(b *attempt) bool { return b != a && b.sent <= a.done && b.acked() })
+	winner := sc.find(func(b *attempt) bool { return b != a && b.sent <= a.done && b.done >= a.sent && b.acked() })
+	other := cmp.Or(winner, sc.find(func(b *attempt) bool { return b.done < a.sent && b.acked() }))
 	v := sc.violation(fmt.Sprintf("%s: operation %d was %s, although nothing failed.", sc, a.op.id, a.answered()), other, a)
 	if other != nil && !ix.contract.Consumer {
 		v.Sentence += accept(contract.Promise{Situation: contract.SameInFlight, Does: contract.Refuses, Status: []int{int(a.status)}})
+	}
+	switch request := ix.contract.Words().Request; {
+	case winner != nil:
+		v.Harm = "The loser of a race between duplicates was " + a.answered()
+	case other != nil:
+		v.Harm = "A repeated " + request + " was " + a.answered()
+	default:
+		v.Harm = "A valid " + request + " was " + a.answered()
 	}
 	v.Rows = exampleRows(sc.orderExecutions())
 	v.Expected, v.Seen = "no 5xx without a fault", number(a.received)

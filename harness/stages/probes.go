@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness"
+	"github.com/idemstorm/idemstorm/harness/combined"
 	"github.com/idemstorm/idemstorm/harness/workload"
 	"github.com/idemstorm/idemstorm/scenarios"
 )
@@ -123,7 +124,7 @@ func (t *Test) selectStages(stages []probe) error {
 		case named && s.leftOut != "":
 			return fmt.Errorf("--only %s: %s", s.name, s.leftOut)
 		case slices.Contains(t.o.Skip, s.name), len(t.o.Only) > 0 && !named:
-			s.leftOut = "left out by --only or --skip"
+			s.leftOut = combined.Skipped
 		case s.leftOut == "":
 			last = s
 		}

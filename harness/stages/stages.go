@@ -226,7 +226,7 @@ func (t *Test) scenario(s scenarios.Scenario, seed uint64) func(context.Context,
 		if err != nil {
 			return err
 		}
-		stage.Run, stage.Log = &judged, loggedErrors(judged, dir)
+		stage.Run = &judged
 		return reports.Save(dir, judged)
 	}
 }

@@ -49,7 +49,8 @@ type Run struct {
 	Endpoints  []Endpoint      `json:"endpoints,omitempty"` // in the order of the plan
 	Files      []string        `json:"files"`               // names of the other files of the run
 
-	Network Network `json:"network,omitzero"`
+	Network Network  `json:"network,omitzero"`
+	Logged  []Logged `json:"logged,omitempty"` // for the first 5xx answers of a run without faults
 
 	Redacted []string `json:"redacted,omitempty"` // files in which secrets were replaced; plan_digest is that of the real requests
 
@@ -117,4 +118,10 @@ type Recovery struct {
 	Name      string        `json:"name"`
 	Unsettled int64         `json:"unsettled"` // keys without a final answer when it healed
 	Longest   time.Duration `json:"longest_ns"`
+}
+
+// Logged is what a process of the service wrote while it answered an attempt.
+type Logged struct {
+	Attempt history.Ref `json:"attempt"`
+	Lines   []string    `json:"lines"`
 }

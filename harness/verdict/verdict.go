@@ -53,6 +53,7 @@ type Violation struct {
 	Ops      []history.Ref `json:"ops,omitempty"`      // in the order in which they were sent
 	Rows     []history.Row `json:"rows,omitempty"`     // the rows that show it
 	Repeated bool          `json:"repeated,omitempty"` // a request that was repeated after its answer shows it, so it is no race
+	Amount   bool          `json:"amount,omitempty"`   // the total that shows it is a sum of values, and no number of rows
 	Harm     string        `json:"harm,omitempty"`     // what it has done, as a headline
 	Offer    Fix           `json:"offer,omitzero"`     // the declaration that applies if the place is no effect
 }

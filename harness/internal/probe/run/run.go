@@ -448,7 +448,7 @@ func (r *run) storm(ctx context.Context) (failed error) {
 		defer close(healed)
 		faults = timeline.Run(striking, zero, writer)
 	}()
-	stopWatch := r.watchTransactions(ctx)
+	stopWatch, stopIndex := r.watchTransactions(ctx), service.IndexLogs(r.bed, zero)
 	stopProbe := (&service.CommitProbe{DSN: r.bed.PostgresDSN(), Zero: zero, Late: service.CommitLate, Note: writer.Note}).Run(ctx, healed)
 	traces := r.facts.PlanDigest
 	if r.Target.HasTraceContext() {
@@ -474,6 +474,7 @@ func (r *run) storm(ctx context.Context) (failed error) {
 	<-healed
 	stopProbe()
 	stopWatch()
+	logs := stopIndex()
 	r.facts.Processes, r.facts.Crashes = len(watched), stopSupervisor()
 	if ctx.Err() != nil {
 		note("interrupted", "the run was stopped by a signal")
@@ -483,7 +484,7 @@ func (r *run) storm(ctx context.Context) (failed error) {
 	if err := errors.Join(err, faults, writer.Close()); err != nil {
 		return err
 	}
-	r.facts.Latency = sent.Latency.Summaries()
+	r.facts.Latency, r.facts.Logged = sent.Latency.Summaries(), r.loggedAtFailures(logs)
 	r.facts.Doubts = slices.Concat(r.facts.Doubts, r.Doubts, sent.Doubts)
 	if ctx.Err() == nil {
 		doubts, notChecked := timeline.Coverage()

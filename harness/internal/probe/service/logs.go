@@ -2,8 +2,13 @@ package service
 
 import (
 	"io"
+	"math"
 	"os"
+	"slices"
+	"sort"
 	"strings"
+	"sync"
+	"time"
 
 	"github.com/idemstorm/idemstorm/harness/process"
 	"github.com/idemstorm/idemstorm/harness/testbed"
@@ -30,16 +35,18 @@ func MarkLogs(bed *testbed.Testbed) (marks LogMarks) {
 
 // Since returns a few lines that were written after the marks: from the last error on, or else the last ones.
 func (marks LogMarks) Since() []string {
-	const lines = 3
 	var texts []string
 	for _, m := range marks {
-		texts = append(texts, m.read())
+		texts = append(texts, m.read(math.MaxInt64))
 	}
-	return process.Tail(strings.Join(texts, "\n"), lines)
+	return process.Tail(strings.Join(texts, "\n"), shownLines)
 }
 
-// read returns "" if the log cannot be read: it only explains a finding.
-func (m LogMark) read() string {
+// shownLines is the number of log lines that explain a finding.
+const shownLines = 3
+
+// read returns the whole lines before an offset; "" if the log cannot be read, since it only explains a finding.
+func (m LogMark) read(until int64) string {
 	const most = 64 << 10
 	file, err := os.Open(m.Path)
 	if err != nil {
@@ -50,11 +57,90 @@ func (m LogMark) read() string {
 	if err != nil {
 		return ""
 	}
-	from := max(m.Offset, end-most)
-	text, _ := io.ReadAll(io.NewSectionReader(file, from, most))
-	if from > m.Offset { // a secret that is cut in two would not be recognised
-		_, whole, _ := strings.Cut(string(text), "\n")
-		return whole
+	until = min(until, end)
+	from := max(m.Offset, until-most)
+	data, _ := io.ReadAll(io.NewSectionReader(file, from, max(until-from, 0)))
+	text := string(data) // a secret that is cut in two would not be recognised
+	if until < end {
+		text = text[:strings.LastIndex(text, "\n")+1]
 	}
-	return string(text)
+	if before := []byte{'\n'}; from > 0 {
+		if _, _ = file.ReadAt(before, from-1); before[0] != '\n' {
+			_, text, _ = strings.Cut(text, "\n")
+		}
+	}
+	return text
+}
+
+// LogIndex tells when the lines of some logs were written. Services have no common format for their times.
+type LogIndex struct {
+	paths []string
+	sizes [][]logSize // of each log, whenever it had grown
+}
+
+type logSize struct {
+	at    time.Duration
+	bytes int64
+}
+
+// indexEvery is how often the logs are measured, and also how long after an answer a line still belongs to it.
+const indexEvery = 10 * time.Millisecond
+
+// IndexLogs follows the logs of the servers until stop is called. Times count from zero.
+func IndexLogs(bed *testbed.Testbed, zero time.Time) (stop func() *LogIndex) {
+	ix := &LogIndex{sizes: make([][]logSize, len(bed.Replicas))}
+	for _, replica := range bed.Replicas {
+		ix.paths = append(ix.paths, replica.Log())
+	}
+	ix.measure(0)
+	stopped := make(chan struct{})
+	var following sync.WaitGroup
+	following.Go(func() {
+		tick := time.NewTicker(indexEvery)
+		defer tick.Stop()
+		for {
+			select {
+			case <-tick.C:
+				ix.measure(time.Since(zero))
+			case <-stopped:
+				return
+			}
+		}
+	})
+	return func() *LogIndex {
+		close(stopped)
+		following.Wait()
+		return ix
+	}
+}
+
+func (ix *LogIndex) measure(at time.Duration) {
+	for i, path := range ix.paths {
+		var size int64
+		if info, err := os.Stat(path); err == nil {
+			size = info.Size()
+		}
+		if known := ix.sizes[i]; len(known) == 0 || size > known[len(known)-1].bytes {
+			ix.sizes[i] = append(known, logSize{at, size})
+		}
+	}
+}
+
+// Grew reports whether a server has written anything.
+func (ix *LogIndex) Grew() bool {
+	return slices.ContainsFunc(ix.sizes, func(sizes []logSize) bool { return len(sizes) > 1 })
+}
+
+// During is Since for the lines that a server, from 1, wrote between two times.
+func (ix *LogIndex) During(replica int, from, until time.Duration) []string {
+	if replica < 1 || replica > len(ix.paths) {
+		return nil
+	}
+	sizes := ix.sizes[replica-1]
+	after := func(t time.Duration) int { return sort.Search(len(sizes), func(i int) bool { return sizes[i].at > t }) }
+	mark, end := LogMark{ix.paths[replica-1], sizes[max(after(from)-1, 0)].bytes}, int64(math.MaxInt64)
+	if i := after(until + 2*indexEvery); i < len(sizes) {
+		end = sizes[max(i-1, 0)].bytes
+	}
+	return process.Tail(mark.read(end), shownLines)
 }

@@ -1,0 +1,31 @@
+package service
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+	"time"
+)
+
+func TestALogGivesTheLinesOfAMomentAndNoHalfLine(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "server.log")
+	ix, text := &LogIndex{paths: []string{path}, sizes: make([][]logSize, 1)}, ""
+	for second, more := range []string{"Error: old\ntok", "en\nError: duplicate\n at a\ntok", "en\nError: later\n"} {
+		text += more
+		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		ix.measure(time.Duration(second) * time.Second)
+	}
+	for from, want := range map[time.Duration][]string{
+		900 * time.Millisecond: {"Error: duplicate", " at a"}, 1500 * time.Millisecond: nil, 1900 * time.Millisecond: {"Error: later"},
+	} {
+		if got := ix.During(1, from, from+95*time.Millisecond); !slices.Equal(got, want) {
+			t.Errorf("at %v: %q", from, got)
+		}
+	}
+	if got := (LogMarks{{path, int64(len("Error: old\ntoken\nError: duplicate\n"))}}).Since(); len(got) != 3 || got[0] != " at a" {
+		t.Errorf("an error before the mark is shown: %q", got)
+	}
+}

@@ -18,6 +18,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/explore"
 	"github.com/idemstorm/idemstorm/harness/queue"
 	"github.com/idemstorm/idemstorm/harness/schedule"
+	"github.com/idemstorm/idemstorm/harness/testbed"
 	"github.com/idemstorm/idemstorm/harness/workers"
 	"github.com/idemstorm/idemstorm/reports"
 	"github.com/idemstorm/idemstorm/reports/progress"
@@ -227,11 +228,7 @@ func runExplore(ctx context.Context, w io.Writer, f exploreFlags, cmd *cobra.Com
 	default:
 		f.show.Phase("orders", 0)
 		code, err = exploreOrders(ctx, w, func(ctx context.Context, search explore.Options) (schedule.Result, error) {
-			result, err := x.Explore(ctx, search)
-			if err != nil {
-				return result, err
-			}
-			return x.Further(ctx, search, result)
+			return exploreInTime(ctx, x, search)
 		}, f)
 	}
 	if err := errors.Join(err, clean()); err != nil {
@@ -241,6 +238,28 @@ func runExplore(ctx context.Context, w io.Writer, f exploreFlags, cmd *cobra.Com
 		return exitWith(code, errShown)
 	}
 	return nil
+}
+
+// lastSchedule is how long after --time the schedule under way may still take.
+const lastSchedule = 8 * time.Second
+
+// exploreInTime searches, and then goes on with one process, unless the search had to be cut off.
+func exploreInTime(ctx context.Context, x *harness.Exploration, search explore.Options) (schedule.Result, error) {
+	limited := ctx
+	if search.Time > 0 {
+		var cancel context.CancelFunc
+		limited, cancel = context.WithTimeout(ctx, search.Time+lastSchedule)
+		defer cancel()
+	}
+	result, err := x.Explore(limited, search)
+	switch {
+	case limited.Err() != nil && ctx.Err() == nil:
+		result.Open, result.Complete = schedule.AddNew(result.Open, explore.StoppedAt(search.Time)), false
+		return result, nil
+	case err != nil:
+		return result, err
+	}
+	return x.Further(ctx, search, result)
 }
 
 // exploreShared explores with other processes.
@@ -342,7 +361,7 @@ func exploreCrashes(ctx context.Context, w io.Writer, x *harness.Exploration, f 
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, f.search.Time)
 		defer cancel()
-		f.crash.Every = true
+		ctx, f.crash.Every = testbed.WithPromptEnd(ctx), true
 	}
 	result, err := x.Crash(ctx, f.crash)
 	f.show.Done()

@@ -86,8 +86,8 @@ type CrashPlan struct {
 }
 
 // Crash injects every fault at every step of a scenario's first actor, each time under a new key. The other actors, if there are any, are
-// duplicates: each has sent its first statement when the fault is injected. When ctx ends, the point under way is completed, and the result says how many
-// were left out.
+// duplicates: each has sent its first statement when the fault is injected. When ctx ends, the point under way has a few more seconds, and the
+// result says how many were left out.
 func (s *Stage) Crash(ctx context.Context, scenario Scenario, plan CrashPlan) (schedule.CrashResult, error) {
 	c := crash{stage: s, scenario: scenario, plan: plan, refused: map[int]bool{}}
 	c.result = schedule.CrashResult{Name: scenario.Name, Actors: scenario.Names()}
@@ -100,6 +100,10 @@ func (s *Stage) Crash(ctx context.Context, scenario Scenario, plan CrashPlan) (s
 	err := run(ctx)
 	if err == nil {
 		err = c.finishParked(ctx)
+	}
+	if err != nil && ctx.Err() != nil && errors.Is(linger.Overdue(ctx), linger.ErrOverdue) {
+		err = nil
+		c.open(fmt.Sprintf("the exploration was stopped in the middle of a crash point, after %d others", len(c.result.Points)))
 	}
 	slices.SortStableFunc(c.result.Points, func(a, b schedule.CrashPoint) int { return a.Step - b.Step })
 	c.result.Took = time.Since(began)

@@ -26,6 +26,8 @@ type Options struct {
 	// Schedules and Time bound the search; 0 takes the default.
 	Schedules int
 	Time      time.Duration
+	// Began is when that time began, for a search that repeats another one. Zero is now.
+	Began time.Time `json:"-"`
 	// Hurried leaves out the schedules in which a request waits for others until it gives up.
 	Hurried bool
 	// KeepGoing explores on after the first violation, to see every outcome.
@@ -48,6 +50,8 @@ const (
 	defaultTime      = 10 * time.Minute
 	defaultDepth     = 3
 	risingTime       = 2 * time.Minute
+	// overtime is how long after its limit a search may still shorten a finding, or let a request give up.
+	overtime = 5 * time.Second
 	// retries is how often a schedule whose prefix does not fit is played again before that is reported.
 	retries = 1
 )

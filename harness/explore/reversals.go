@@ -201,10 +201,7 @@ func eventsOf(t Trace) (events []event) {
 
 // shrink leaves out the switches of a violating schedule that the violation does not need. Its result shows all steps.
 func (s *search) shrink(ctx context.Context, found Trace, invariant string) Trace {
-	switches, system := found.walk.switches[:found.walk.made], s.system
-	if h, is := system.(hurried); is {
-		system = h.stageSystem
-	}
+	switches, system := found.walk.switches[:found.walk.made], unhurried(s.system)
 	try := func(switches []schedule.Switch) bool {
 		t, err := play(ctx, system, newSwitchWalk(Options{}, switches))
 		breaks := err == nil && t.Outcome.Breaks(invariant)
@@ -214,13 +211,13 @@ func (s *search) shrink(ctx context.Context, found Trace, invariant string) Trac
 		return breaks
 	}
 	shown := false
-	for at := 0; at < len(switches) && len(switches) > 2 && ctx.Err() == nil; at++ { // most races need one
+	for at := 0; at < len(switches) && len(switches) > 2 && s.hasTime(ctx); at++ { // most races need one
 		if try(switches[at : at+1]) {
 			return found
 		}
 	}
 	for size := 2; size > 0; size-- { // a switch to a request and the one back go together
-		for at := len(switches) - size; at >= 0 && len(switches) > size && ctx.Err() == nil; at-- {
+		for at := len(switches) - size; at >= 0 && len(switches) > size && s.hasTime(ctx); at-- {
 			if fewer := slices.Delete(slices.Clone(switches), at, at+size); try(fewer) {
 				switches, shown = fewer, true
 				at = min(at, len(switches)-size+1)

@@ -17,6 +17,9 @@ type Scenario struct {
 	Judge func(ctx context.Context, c Case, plays []Play) (schedule.Outcome, error)
 	// Saved tells whether the rows of the work are there, for requests that are answered before their transactions end; nil if they may come later.
 	Saved func(ctx context.Context, c Case) bool
+	// Confirm follows the Judge of a schedule with a costly violation, and reports whether that counts. If something else
+	// may have caused it, reproduces plays the schedule again. nil counts all.
+	Confirm func(reproduces func() bool) bool
 
 	hurried bool // see there
 }

@@ -34,7 +34,7 @@ func newSearch(o Options) *search {
 	}
 	o.Schedules, o.Time = cmp.Or(o.Schedules, defaultSchedules), cmp.Or(o.Time, defaultTime)
 	o.Depth = cmp.Or(o.Depth, defaultDepth)
-	return &search{opts: o, began: time.Now(), waits: map[int]waiting{}, result: schedule.Result{Preemptions: o.Preemptions, Reduced: o.Reduce || o.Symmetry}}
+	return &search{opts: o, began: cmp.Or(o.Began, time.Now()), waits: map[int]waiting{}, result: schedule.Result{Preemptions: o.Preemptions, Reduced: o.Reduce || o.Symmetry}}
 }
 
 func (s *search) run(ctx context.Context) (schedule.Result, error) {
@@ -63,7 +63,9 @@ func (s *search) run(ctx context.Context) (schedule.Result, error) {
 		err = s.exploreTimeout(ctx)
 	}
 	s.noteDiverged()
-	if ctx.Err() != nil { // perhaps in the middle of a schedule
+	if errors.Is(ctx.Err(), context.DeadlineExceeded) && time.Since(s.began) > o.Time { // perhaps in the middle of a schedule
+		s.open(StoppedAt(o.Time))
+	} else if ctx.Err() != nil {
 		s.open("interrupted")
 	} else if s.stopped != "" && (o.Random > 0 || o.Preemptions != Rising || r.Preemptions < enough && r.Preemptions != schedule.Unbounded) {
 		s.open(s.stopped)
@@ -210,7 +212,7 @@ func (s *search) all(ctx context.Context, with strategy, within time.Duration) (
 		return true, nil
 	}
 	for more := true; more; {
-		if ctx.Err() != nil || s.atLimit(within) {
+		if ctx.Err() != nil || s.atLimit(within-s.reserved(within)) {
 			return false, ctx.Err()
 		}
 		played, err := s.one(ctx)
@@ -242,10 +244,23 @@ func (s *search) atLimit(within time.Duration) bool {
 	case s.result.Schedules+s.result.Redundant >= s.opts.Schedules:
 		s.stopped = fmt.Sprintf("stopped at the limit of %d schedules", s.opts.Schedules)
 	case time.Since(s.began) > within:
-		s.stopped = fmt.Sprintf("stopped at the limit of %v", within)
+		s.stopped = StoppedAt(within)
 	}
 	return s.stopped != ""
 }
+
+// StoppedAt is the reason why a result stays open when its time is over.
+func StoppedAt(limit time.Duration) string {
+	if limit > time.Minute {
+		limit = limit.Round(time.Second)
+	}
+	return fmt.Sprintf("stopped at the limit of %v", limit)
+}
+
+// end is the latest time at which anything but a confirmation begins.
+func (s *search) end() time.Time { return s.began.Add(s.opts.Time + overtime) }
+
+func (s *search) hasTime(ctx context.Context) bool { return ctx.Err() == nil && time.Now().Before(s.end()) }
 
 // one plays the strategy's schedule, again if its prefix did not fit the first time, and adds it to the result.
 func (s *search) one(ctx context.Context) (trace Trace, err error) {
@@ -255,6 +270,7 @@ func (s *search) one(ctx context.Context) (trace Trace, err error) {
 		}
 	}
 	r := &s.result
+	err = cmp.Or(err, ctx.Err()) // a schedule that was cut off shows nothing
 	for _, answer := range trace.Unseen {
 		r.Unseen = schedule.CountUnseen(r.Unseen, answer)
 	}
@@ -281,6 +297,7 @@ func (s *search) one(ctx context.Context) (trace Trace, err error) {
 	if bound := s.strategy.bound(); bound != schedule.Unbounded && bound < s.from {
 		return trace, nil
 	}
+	trace.Outcome = s.confirmed(ctx, trace)
 	s.noteWaiting(trace)
 	r.Schedules++
 	r.Steps = max(r.Steps, len(trace.Steps))
@@ -314,8 +331,7 @@ func (s *search) shorten(ctx context.Context) {
 		best = s.shrink(ctx, best, best.Outcome.Violated[again].Invariant)
 	} else if s.strategy.bound() == schedule.Unbounded && o.Preemptions >= 0 && again >= 0 {
 		b := newBounded(o)
-		until := time.Now().Add(s.opts.Time)
-		for range shortenSchedules {
+		for n := 0; n < shortenSchedules && s.hasTime(ctx); n++ {
 			trace, err := play(ctx, s.system, b.start())
 			if errors.Is(err, errLearned) {
 				b.restart()
@@ -325,7 +341,7 @@ func (s *search) shorten(ctx context.Context) {
 				best = trace
 				break
 			}
-			if ctx.Err() != nil || time.Now().After(until) || !b.next(trace) {
+			if !b.next(trace) {
 				break
 			}
 		}

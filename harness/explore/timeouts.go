@@ -34,18 +34,34 @@ func (s *search) noteWaiting(t Trace) {
 	}
 }
 
+func (s *search) triesTimeouts() bool {
+	return len(s.waits) > 0 && s.found == nil && !s.share && !s.opts.Hurried
+}
+
+// reserved is the part of a time that the schedules beyond the bound for a verdict leave to exploreTimeout.
+func (s *search) reserved(of time.Duration) time.Duration {
+	if s.opts.Preemptions != Rising || s.strategy.bound() <= enough || !s.triesTimeouts() {
+		return 0
+	}
+	return min(patience-overtime, of/2)
+}
+
 // exploreTimeout plays a few more schedules, if a request has waited for another one and may give up: the others are held until it has its answer. It may do the
 // work itself. The others are held before their last step first, then before the one that precedes it, and so on.
 func (s *search) exploreTimeout(ctx context.Context) error {
-	if len(s.waits) == 0 || s.found != nil || s.share || s.opts.Hurried || ctx.Err() != nil {
+	if !s.triesTimeouts() || ctx.Err() != nil {
 		return nil
 	}
-	o := &timeoutStrategy{until: time.Now().Add(patience)}
+	left := time.Until(s.end())
+	o := &timeoutStrategy{until: time.Now().Add(min(patience, left))}
 	for _, left := range slices.Sorted(maps.Keys(s.waits)) {
 		o.places = append(o.places, s.waits[left])
 	}
 	stopped, diverged := s.stopped, s.diverged
-	_, err := s.all(ctx, o, time.Since(s.began)+2*patience)
+	_, err := s.all(ctx, o, s.opts.Time+overtime)
+	if left < patience-overtime && time.Now().After(o.until) {
+		s.result.NotChecked = append(s.result.NotChecked, "some schedules in which a request waits until it gives up, since the time was over")
+	}
 	s.stopped, s.diverged = stopped, diverged // the search was complete without these schedules
 	return err
 }

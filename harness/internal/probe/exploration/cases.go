@@ -178,11 +178,10 @@ func (x *Exploration) Scenario() (explore.Scenario, error) {
 			if err != nil {
 				return outcome, err
 			}
-			if facts.Crashes = crashes; c.command == "erase" {
+			if facts.Crashes, x.suspects = crashes, nil; c.command == "erase" {
 				x.judge.Note(invariant.Judgement{NotChecked: []string{"changes beside the evidence, because the user is erased"}})
 			} else if !x.isCostly(facts) {
-				wrong := x.addChanges(ctx, &facts, slices.Concat(beside.Plays, plays), &outcome)
-				x.suspects = schedule.AddNew(x.suspects, wrong...)
+				x.suspects = x.addChanges(ctx, &facts, slices.Concat(beside.Plays, plays), &outcome)
 			}
 			outcome.Violated = x.judgeSchedule(facts)
 			return outcome, nil

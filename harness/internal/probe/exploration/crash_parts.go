@@ -38,7 +38,7 @@ func CrashInParts(ctx context.Context, o ExploreOptions, c CrashOptions, parts i
 		})
 	}
 	running.Wait()
-	err = errors.Join(cmp.Or(slices.Concat(opening, errs)...), closeJournal())
+	err = errors.Join(cmp.Or(slices.Concat(opening, errs)...), closeJournal(ctx))
 	if !slices.Contains(opening, nil) {
 		return nil, err
 	}

@@ -258,23 +258,6 @@ func (x *comparison) doubtOnce(p effect.Place) {
 	x.observer.LeaveOpen(p, p.String()+" was wrong once, but not when the same was tried again.", "the service may change it in different ways")
 }
 
-// reproduces reports whether a schedule changes effects wrongly twice more. If not, a rare job may have changed them.
-func (x *Exploration) reproduces(ctx context.Context, scenario explore.Scenario, s *schedule.Schedule) bool {
-	const wanted, tries = 2, 4 // a replay may fail, because the server sends other statements
-	wrong := 0
-	for n := 0; n < tries && wrong < wanted; n++ {
-		again, err := explore.Replay(ctx, x.System(scenario), s)
-		if err != nil {
-			continue
-		}
-		if again.Outcome.Minor() {
-			return false
-		}
-		wrong++
-	}
-	return wrong == wanted
-}
-
 // repeatsPoint reports whether a crash point must be run once more, because effects differ for the first time.
 func (x *comparison) repeatsPoint(wrong []effect.Place) bool {
 	suspects := x.suspects

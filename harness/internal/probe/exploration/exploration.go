@@ -76,17 +76,19 @@ func (x *Exploration) Explore(ctx context.Context, o explore.Options) (schedule.
 func (x *Exploration) search(ctx context.Context, scenario explore.Scenario, o explore.Options) (schedule.Result, error) {
 	allowed, _ := x.Reducible()
 	o.Reduce, o.Classes = o.Reduce && allowed, scenario.Classes()
+	o.Began = time.Now() // each repetition of the search has only the time that is left
 	return x.judged(ctx, scenario, func(s explore.Scenario) (schedule.Result, error) {
 		result, err := x.searchWithinLimit(ctx, s, o)
-		inTime := o.Time == 0 || result.Took < o.Time
 		onlyOpen := len(result.Open) > 0 && result.Violating+len(result.Afterwards)+len(result.Unseen) == 0
-		if err == nil && ctx.Err() == nil && onlyOpen && inTime && x.stage.OrdersJobs() {
+		if err == nil && ctx.Err() == nil && onlyOpen && isInTime(o) && x.stage.OrdersJobs() {
 			x.compared = 0 // a timer that runs seldom may have fallen into a schedule
 			return x.searchWithinLimit(ctx, s, o)
 		}
 		return result, err
 	})
 }
+
+func isInTime(o explore.Options) bool { return o.Time == 0 || time.Since(o.Began) < o.Time }
 
 // Play is Explore for a share of a search.
 func (x *Exploration) Play(ctx context.Context, share explore.Share) (part explore.Part, err error) {
@@ -139,7 +141,7 @@ func (x *Exploration) Close(ctx context.Context) error {
 	x.dropFurther()
 	err := x.leave(ctx)
 	if x.closeJournal != nil {
-		err = errors.Join(err, x.closeJournal())
+		err = errors.Join(err, x.closeJournal(ctx))
 	}
 	return err
 }

@@ -22,7 +22,7 @@ type recorder struct {
 	opening      []evidence.Account
 	logs         atomic.Pointer[service.LogMarks] // at the beginning of the latest schedule
 	testbed      int64                            // tells its facts from those of other explorations in the same file
-	closeJournal func() error                     // nil if it could not be opened
+	closeJournal func(context.Context) error                 // nil if it could not be opened
 }
 
 // judgeSchedule saves the facts of a schedule or a crash point, and returns the rules that they break.
@@ -63,26 +63,24 @@ func (x *Exploration) judgeWhole() invariant.Judgement {
 	return j
 }
 
-// searchConfirmed searches until the counterexample needs no confirmation, or has one.
-func (x *Exploration) searchConfirmed(ctx context.Context, s explore.Scenario, search searchFunc) (schedule.Result, error) {
-	for { // each round doubts a place that none before has
-		x.compared, x.suspects = 0, nil
-		result, err := search(s)
-		result.Compared = min(x.compared, result.Schedules)
-		suspects := x.suspects
-		if err != nil || len(suspects) == 0 || result.Schedule == nil || x.reproduces(ctx, s, result.Schedule) {
-			return result, err
-		}
+// confirm implements explore.Scenario.Confirm. If effects differ only once, a rare job may have changed them.
+func (x *comparison) confirm(reproduces func() bool) bool {
+	suspects, compared := x.suspects, x.compared
+	confirmed := len(suspects) == 0 || reproduces()
+	if x.compared = compared; !confirmed {
 		x.doubt(suspects)
 		x.doubtOnce(suspects[0])
 	}
+	return confirmed
 }
 
 type searchFunc func(explore.Scenario) (schedule.Result, error)
 
 // judged adds to the result of a search what no single schedule shows.
 func (x *Exploration) judged(ctx context.Context, scenario explore.Scenario, search searchFunc) (schedule.Result, error) {
-	result, err := x.searchConfirmed(ctx, scenario, search)
+	x.compared, x.suspects, scenario.Confirm = 0, nil, x.confirm
+	result, err := search(scenario)
+	result.Compared = min(x.compared, result.Schedules)
 	result.Name, result.Actors, result.Opaque = scenario.Name, scenario.Names(), x.stage.Opaque()
 	if s := result.Schedule; s != nil {
 		s.Name, s.Actors, s.Setup = scenario.Name, scenario.Names(), x.opts.Setup()

@@ -27,7 +27,7 @@ func (x *Exploration) searchWithinLimit(ctx context.Context, s explore.Scenario,
 		if err != nil || !known || after == before || result.Violating > 0 {
 			return result, err
 		}
-		if again || knew || gaveUp != nil || ctx.Err() != nil {
+		if again || knew || gaveUp != nil || ctx.Err() != nil || !isInTime(o) {
 			result.Unseen = slices.DeleteFunc(result.Unseen, isLimited)
 			result.Complete, result.Doubted = false, false
 			result.SetDoubts(verdict.Ask(verdict.Question{Kind: verdict.Unfinished, Text: throttle.TooLittle}))

@@ -8,10 +8,14 @@ import (
 	"path/filepath"
 	"reflect"
 	"slices"
+	"sync"
+	"time"
 
 	"github.com/idemstorm/idemstorm/harness/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/linger"
 	"github.com/idemstorm/idemstorm/harness/internal/result/journal"
 	"github.com/idemstorm/idemstorm/harness/internal/result/redact"
+	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/tempdir"
@@ -24,9 +28,9 @@ func (x *recorder) openJournal(context.Context) (err error) {
 
 // openJournal begins the file of facts for all explorations with these options, unless another one has. The file stays
 // in a private folder until all of its secrets are known.
-func (o *ExploreOptions) openJournal() (closeJournal func() error, err error) {
+func (o *ExploreOptions) openJournal() (closeJournal func(context.Context) error, err error) {
 	if o.FactsDir == "" || o.journal != nil {
-		return func() error { return nil }, nil
+		return func(context.Context) error { return nil }, nil
 	}
 	earlier := filepath.Join(o.FactsDir, FileFacts)
 	if err := errors.Join(os.MkdirAll(o.FactsDir, 0o755), os.RemoveAll(earlier)); err != nil {
@@ -41,10 +45,10 @@ func (o *ExploreOptions) openJournal() (closeJournal func() error, err error) {
 		return nil, errors.Join(err, private.Remove())
 	}
 	o.journal = w
-	return func() error {
+	return func(ctx context.Context) error {
 		err := w.Close()
 		if err == nil {
-			err = publishFacts(o.Target.Redactor().Fork(), private.Path, o.FactsDir)
+			err = publishFacts(ctx, o.Target.Redactor().Fork(), private.Path, o.FactsDir)
 		}
 		return errors.Join(err, private.Remove())
 	}, nil
@@ -68,8 +72,9 @@ func (x *sender) newClient(n int) *explore.Client {
 	return client
 }
 
-// publishFacts copies the facts without their secrets. If the copy leads to another verdict, it says so.
-func publishFacts(secrets *redact.Redactor, from, to string) error {
+// publishFacts copies the facts without their secrets. If the copy leads to another verdict, it says so. It
+// also does if an interruption leaves no time to find out.
+func publishFacts(ctx context.Context, secrets *redact.Redactor, from, to string) error {
 	changed := false
 	write := func(tooRedacted bool) error {
 		return journal.Copy(filepath.Join(from, FileFacts), filepath.Join(to, FileFacts), func(e entry) entry {
@@ -79,11 +84,24 @@ func publishFacts(secrets *redact.Redactor, from, to string) error {
 			return out
 		})
 	}
-	if err := write(false); err != nil || !changed || slices.EqualFunc(Rejudge(from).searches, Rejudge(to).searches, sameVerdict) {
+	if err := write(false); err != nil || !changed || haveSameVerdict(ctx, from, to) {
 		return err
 	}
 	return write(true)
 }
+
+func haveSameVerdict(ctx context.Context, dir, other string) bool {
+	ctx, end := linger.Reading(ctx, longestRejudge)
+	defer end()
+	var a Rejudged
+	var judging sync.WaitGroup
+	judging.Go(func() { a = rejudge(ctx, dir, func(*effect.Declared) {}) })
+	b := rejudge(ctx, other, func(*effect.Declared) {})
+	judging.Wait()
+	return ctx.Err() == nil && slices.EqualFunc(a.searches, b.searches, sameVerdict)
+}
+
+const longestRejudge = 10 * time.Minute
 
 func sameVerdict(a, b rejudgedSearch) bool {
 	sameRule := func(v, w schedule.Violation) bool { return v.Invariant == w.Invariant }

@@ -2,6 +2,7 @@ package exploration
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -54,7 +55,12 @@ type rejudgedSearch struct {
 func Rejudge(dir string) Rejudged { return RejudgeDeclared(dir, func(*effect.Declared) {}) }
 
 // RejudgeDeclared is Rejudge with other declarations.
-func RejudgeDeclared(dir string, declare func(*effect.Declared)) (r Rejudged) {
+func RejudgeDeclared(dir string, declare func(*effect.Declared)) Rejudged {
+	return rejudge(context.Background(), dir, declare)
+}
+
+// rejudge leaves out the rest of the facts when ctx ends.
+func rejudge(ctx context.Context, dir string, declare func(*effect.Declared)) (r Rejudged) {
 	path, wholes := filepath.Join(dir, FileFacts), map[int64]entry{}
 	tooRedacted := false
 	err := journal.Read(path, func(e entry) {
@@ -82,6 +88,7 @@ func RejudgeDeclared(dir string, declare func(*effect.Declared)) (r Rejudged) {
 	_ = journal.Read(path, func(e entry) { // it was read a moment ago
 		whole, search := wholes[e.Testbed], &r.searches[len(r.searches)-1]
 		switch {
+		case ctx.Err() != nil:
 		case whole.Whole == nil: // its search did not end, which the result says
 		case e.Group != nil:
 			orders, r.searches = serial.Orders{}, append(r.searches, rejudgedSearch{group: e.Group})

@@ -95,7 +95,7 @@ func (s *Stage) Crash(ctx context.Context, scenario Scenario, plan CrashPlan) (s
 	began := time.Now()
 	run := c.all
 	if slow := s.Long() || s.FollowsWork(); slow || plan.ByClass {
-		run, c.plan.Every, c.fills = c.byClass, plan.Every || !slow, !plan.Every
+		run, c.inRounds, c.plan.Every, c.fills = c.byClass, true, plan.Every || !slow, !plan.Every
 	}
 	err := run(ctx)
 	if err == nil {
@@ -114,10 +114,12 @@ type crash struct {
 	stage    *Stage
 	scenario Scenario
 	plan     CrashPlan
-	named    []namedStep  // the steps of a long request; nil for a short one
-	fills    bool         // the last round only fills the time that is left
-	points   int          // how many there are to test
-	refused  map[int]bool // the steps after whose failure a request was refused, and late steps were looked for
+	named    []namedStep     // the steps that faults strike
+	known    map[string]bool // the names of all that came without a fault
+	inRounds bool            // see byClass
+	fills    bool            // the last round only fills the time that is left
+	points   int             // how many there are to test
+	refused  map[int]bool    // the steps after whose failure a request was refused, and late steps were looked for
 
 	parked  []parkedPoint  // the oldest first
 	again   []plannedPoint // were parked, and must run once more
@@ -129,13 +131,7 @@ type crash struct {
 
 // claims reports whether a point is for this stage to run.
 func (c *crash) claims(p plannedPoint) bool {
-	if c.plan.Claim == nil {
-		return true
-	}
-	if c.named != nil {
-		return c.plan.Claim(p.fault.Name + " " + c.named[p.step].name)
-	}
-	return c.plan.Claim(fmt.Sprint(p.fault.Name, " ", p.step, " ", stepID(c.result.Steps[p.step])))
+	return c.plan.Claim == nil || c.plan.Claim(p.fault.Name+" "+c.named[p.step].name)
 }
 
 // noteNoSteps leaves the result open. If a store inside the service explains that, the caller says so.
@@ -153,14 +149,10 @@ const settling = 4
 func (c *crash) all(stopped context.Context) error {
 	ctx, end := linger.Past(stopped)
 	defer end()
-	steps, err := c.steps(ctx)
-	if err != nil {
+	if err := c.nameSteps(ctx); err != nil {
 		return err
 	}
-	c.result.Steps = steps
-	if len(steps) == 0 {
-		c.noteNoSteps()
-	}
+	steps := c.result.Steps
 	for _, fault := range c.plan.Faults {
 		for _, step := range steps {
 			if fault.possible(step) {
@@ -181,7 +173,7 @@ func (c *crash) all(stopped context.Context) error {
 				return group.Wait()
 			}
 			struck++
-			err := c.strike(ctx, plannedPoint{fault, n}, &group)
+			err := c.strike(ctx, plannedPoint{fault: fault, step: n}, &group)
 			if err != nil || c.plan.First {
 				err = errors.Join(err, group.Wait())
 			}
@@ -197,41 +189,6 @@ func (c *crash) all(stopped context.Context) error {
 		}
 	}
 	return nil
-}
-
-// pointTries is how often a request is played again when it did not take the same steps as before.
-const pointTries = 4
-
-// steps plays the first actor without a fault until it takes the same steps twice in a row. The first request after an earlier fault may still
-// notice a broken connection.
-func (c *crash) steps(ctx context.Context) (steps []schedule.Step, err error) {
-	for range pointTries {
-		before := steps
-		if steps, err = c.playAlone(ctx); err != nil {
-			return nil, err
-		}
-		if slices.EqualFunc(before, steps, func(a, b schedule.Step) bool { return stepID(a) == stepID(b) }) {
-			return steps, nil
-		}
-	}
-	c.open("the " + c.stage.words().Attempt + " did not take the same steps twice in a row when nothing failed")
-	return steps, nil
-}
-
-// playAlone plays the first actor once without a fault.
-func (c *crash) playAlone(ctx context.Context) (steps []schedule.Step, err error) {
-	r, err := c.stage.begin(ctx, c.scenario)
-	if err != nil {
-		return nil, err
-	}
-	step, _, err := r.first(ctx)
-	for err == nil && step != nil {
-		steps = append(steps, *step)
-		if err = r.Release(*step); err == nil {
-			step, _, err = r.first(ctx)
-		}
-	}
-	return steps, errors.Join(err, r.releaseAll(ctx))
 }
 
 // first waits for the next moment and finds the first actor's step; nil when it is done.
@@ -251,8 +208,9 @@ func (r *scheduleRun) first(ctx context.Context) (*schedule.Step, Moment, error)
 	return nil, m, nil
 }
 
-// point injects a fault at the n-th step, from 0, heals it, and judges the key, in group where nothing has to wait for that.
-func (c *crash) point(ctx context.Context, n int, fault Fault, group *errgroup.Group) error {
+// point injects a fault at its step, heals it, and judges the key, in group where nothing has to wait for that.
+func (c *crash) point(ctx context.Context, p plannedPoint, group *errgroup.Group) error {
+	n, fault, without := p.step, p.fault, 0
 	for range pointTries + 1 { // one more for the end of parking
 		r, err := c.stage.begin(ctx, c.scenario)
 		if err != nil {
@@ -264,15 +222,25 @@ func (c *crash) point(ctx context.Context, n int, fault Fault, group *errgroup.G
 				Affects: []history.Part{history.PartStore, history.PartDatabase},
 			}}
 		}
-		step, began, err := c.inject(ctx, r, n, fault, event)
+		step, instead, err := c.reach(ctx, r, n)
+		if step != nil && fault.Fatal && c.stage.after > 0 { // an answer that does not wait for the step gets out first
+			r.answeredWithin(ctx, min(c.stage.after, actsWithin))
+		}
+		began, struck := event(history.FaultBegan), false
+		if step != nil {
+			struck, err = c.inject(ctx, r, *step, fault)
+		}
 		var late *lateStep
-		if err == nil && step != nil && fault.Action.Verb == wire.Fail && len(r.actors) == 1 && !c.refused[n] {
+		if err == nil && struck && fault.Action.Verb == wire.Fail && len(r.actors) == 1 && !c.refused[n] {
 			late, err = r.keepLate(ctx)
 		}
 		if err := errors.Join(err, r.releaseAll(ctx)); err != nil {
 			return err
 		}
-		if step == nil {
+		if !struck {
+			if c.didWithout(instead) {
+				without++
+			}
 			continue
 		}
 		healing := event(history.FaultHealing)
@@ -295,7 +263,7 @@ func (c *crash) point(ctx context.Context, n int, fault Fault, group *errgroup.G
 		if c.plan.Park != nil && c.plan.OneByOne && len(plays) == 1 {
 			var parked *Parked
 			if plays, parked = c.plan.Park(ctx, r.c, plays, SideEffects{Events: events}); parked != nil {
-				c.parked = append(c.parked, parkedPoint{parked, plannedPoint{fault, n}, point})
+				c.parked = append(c.parked, parkedPoint{parked, p, point})
 				return nil
 			}
 		}
@@ -312,52 +280,22 @@ func (c *crash) point(ctx context.Context, n int, fault Fault, group *errgroup.G
 		group.Go(judge)
 		return nil
 	}
-	c.open(fmt.Sprintf("%s: the %s did not come to step %d as it did before", fault.Name, c.stage.words().Attempt, n+1))
+	c.noteMissed(p, without > pointTries/2)
 	return nil
 }
 
-// inject brings the first actor to its n-th step, from 0, and lets the fault happen there. It returns no step if the actor took other steps than
-// before.
-func (c *crash) inject(ctx context.Context, r *scheduleRun, n int, fault Fault, event func(phase string) history.Event) (*schedule.Step, history.Event, error) {
-	names := newNamer()
-	for at := 0; ; at++ {
-		step, m, err := r.first(ctx)
-		if err != nil {
-			return nil, history.Event{}, err
-		}
-		c.open(m.Notes...)
-		for _, answer := range m.Unseen {
-			if answer.Actor > 0 { // the first one may have met a connection that an earlier fault has broken, and is tried again
-				c.open(c.scenario.Actors[answer.Actor].Name + " was answered without a statement: it was not waiting in the database when the fault was injected")
-			}
-		}
-		if step == nil || c.named == nil && stepID(*step) != stepID(c.result.Steps[at]) {
-			return nil, history.Event{}, nil
-		}
-		reached := at == n
-		if c.named != nil {
-			reached = names.take(*step).name == c.named[n].name
-		}
-		if reached {
-			began := event(history.FaultBegan)
-			if fault.Strike == nil {
-				r.mu.Lock()
-				r.saved = c.plan.Saved
-				r.mu.Unlock()
-			}
-			err = fault.injectAt(ctx, r, *step)
-			if errors.Is(err, ErrDiverged) && fault.Freeze == nil { // the fault has not happened yet
-				return nil, history.Event{}, nil
-			}
-			return step, began, err
-		}
-		switch err := r.Release(*step); {
-		case errors.Is(err, ErrDiverged):
-			return nil, history.Event{}, nil
-		case err != nil:
-			return nil, history.Event{}, err
-		}
+// inject lets a fault happen at a held step. It reports false if the actor has given up that step before.
+func (c *crash) inject(ctx context.Context, r *scheduleRun, step schedule.Step, fault Fault) (bool, error) {
+	if fault.Strike == nil {
+		r.mu.Lock()
+		r.saved = c.plan.Saved
+		r.mu.Unlock()
 	}
+	err := fault.injectAt(ctx, r, step)
+	if errors.Is(err, ErrDiverged) && fault.Freeze == nil {
+		return false, nil
+	}
+	return true, err
 }
 
 // injectAt lets the fault happen at a held step.

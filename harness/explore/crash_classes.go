@@ -26,8 +26,9 @@ const (
 
 // plannedPoint is a fault at a step, from 0.
 type plannedPoint struct {
-	fault Fault
-	step  int
+	fault    Fault
+	step     int
+	forClass bool // it stands for all steps of its class
 }
 
 // planRounds sorts the crash points into rounds. It leaves out, and counts, kills that leave the same state as another.
@@ -61,7 +62,7 @@ func planRounds(steps []namedStep, faults []Fault) (plan [rounds][]plannedPoint,
 				round = doubtRound
 			}
 			struck[state] = true
-			plan[round] = append(plan[round], plannedPoint{fault, n})
+			plan[round] = append(plan[round], plannedPoint{fault, n, round != restRound})
 		}
 	}
 	for _, points := range plan {
@@ -121,48 +122,11 @@ func (c *crash) isOver() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	costly := func(p schedule.CrashPoint) bool { return !p.Outcome.Minor() }
-	return c.result.Violating > 0 && (c.plan.First || c.named != nil && !c.plan.Every && slices.ContainsFunc(c.result.Points, costly))
+	return c.result.Violating > 0 && (c.plan.First || c.inRounds && !c.plan.Every && slices.ContainsFunc(c.result.Points, costly))
 }
 
 // hasTime reports whether another crash point of the last round fits, after a number of points since some time.
 func (c *crash) hasTime(ctx context.Context, began time.Time, points int) bool {
 	deadline, has := ctx.Deadline()
 	return time.Since(began) < cmp.Or(c.plan.Fill, risingTime) && (!has || time.Until(deadline) > 3*time.Since(began)/time.Duration(max(1, points)))
-}
-
-// nameSteps plays the first actor until it has the same durable effects twice in a row, and keeps the steps of both.
-func (c *crash) nameSteps(ctx context.Context) error {
-	var before []namedStep
-	stable := false
-	for try := 0; try < pointTries && !stable; try++ {
-		steps, err := c.playAlone(ctx)
-		if err != nil {
-			return err
-		}
-		names, count := newNamer(), map[string]int{}
-		var now []namedStep
-		for _, step := range steps {
-			now = append(now, names.take(step))
-		}
-		both := slices.Concat(before, now)
-		for _, step := range both {
-			count[step.name]++
-		}
-		once := func(s namedStep) bool { return count[s.name] == 1 }
-		stable = try > 0 && !slices.ContainsFunc(both, func(s namedStep) bool { return s.durable && once(s) })
-		before, c.named = now, slices.DeleteFunc(slices.Clone(now), once)
-	}
-	if len(before) == 0 {
-		c.noteNoSteps()
-	}
-	if !stable {
-		c.open("the " + c.stage.words().Attempt + " did not have the same durable effects twice in a row when nothing failed")
-	}
-	if n := len(before) - len(c.named); n > 0 {
-		c.result.NotChecked = append(c.result.NotChecked, fmt.Sprintf("faults at %d steps that not every %s takes", n, c.stage.words().Attempt))
-	}
-	for _, step := range c.named {
-		c.result.Steps = append(c.result.Steps, step.Step)
-	}
-	return nil
 }

@@ -3,7 +3,9 @@ package explore_test
 import (
 	"context"
 	"net/http"
+	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -102,5 +104,36 @@ func TestAReleaseThatComesAfterTheRetryTakesItsKeyAway(t *testing.T) {
 				t.Errorf("%d late releases, %d violations: %+v", late, got.Violating, got.Points)
 			}
 		})
+	}
+}
+
+// Every other request refreshes a cache first, and each lists the columns of its order in another way than the one before.
+func TestACrashPointFindsItsStepAmongOthersThatVary(t *testing.T) {
+	var requests atomic.Int64
+	r := open(t, ordersSchema, explore.StageOptions{}, false, func(ctx context.Context, pool *pgxpool.Pool, key string) int {
+		read := `SELECT key, id FROM orders WHERE key = $1`
+		if requests.Add(1)%2 == 0 {
+			read = `SELECT id, key FROM orders WHERE key = $1`
+			_, _ = pool.Exec(ctx, `SELECT count(*) FROM orders`)
+		}
+		_, _ = pool.Exec(ctx, read, key)
+		return inTransaction(ctx, pool, key, `INSERT INTO orders (key) VALUES ($1)`)
+	})
+	r.warm()
+	got, err := r.stage.Crash(t.Context(), r.scenario(""), explore.CrashPlan{
+		Faults: []explore.Fault{{Name: "cut", Action: wire.Action{Verb: wire.CutBefore}}},
+		Class:  r.clients[0].Class, OneByOne: true,
+		Settle: func(_ context.Context, _ explore.Case, plays []explore.Play) []explore.Play { return plays },
+		Judge: func(ctx context.Context, c explore.Case, plays []explore.Play, _ explore.SideEffects) (schedule.Outcome, error) {
+			return r.scenario("").Judge(ctx, c, plays)
+		},
+	})
+	must(t, err)
+	var struck []string
+	for _, point := range got.Points {
+		struck = append(struck, strings.ToLower(strings.Fields(point.SQL)[0]))
+	}
+	if strings.Join(struck, " ") != "select begin insert commit" || len(got.Open) > 0 || len(got.NotChecked) != 1 {
+		t.Errorf("struck %q; open %q; not checked %q", struck, got.Open, got.NotChecked)
 	}
 }

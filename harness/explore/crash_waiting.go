@@ -45,7 +45,7 @@ func (c *crash) strike(ctx context.Context, p plannedPoint, group *errgroup.Grou
 		return nil
 	}
 	began := time.Now()
-	err := c.point(ctx, p.step, p.fault, group)
+	err := c.point(ctx, p, group)
 	if len(c.parked) > 0 {
 		c.longest = max(c.longest, time.Since(began))
 	}
@@ -79,7 +79,7 @@ func (c *crash) resumeAll(ctx context.Context) (err error) {
 func (c *crash) repeatFirst(ctx context.Context) error {
 	p := c.again[0]
 	c.again = c.again[1:]
-	return c.point(ctx, p.step, p.fault, nil) // only keys that settle one by one are parked
+	return c.point(ctx, p, nil) // only keys that settle one by one are parked
 }
 
 // finishParked judges the keys that still wait, and runs the points again whose keys could not be judged so.

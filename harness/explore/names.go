@@ -27,6 +27,7 @@ type namer struct {
 	seen   map[string]int
 	conns  map[[2]int]transaction // by actor and connection
 	writes durable.Writes[[2]int]
+	spell  func(text string) string // makes equal the texts that have one name
 }
 
 type transaction struct {
@@ -34,13 +35,15 @@ type transaction struct {
 	wrote string // form of the last write
 }
 
-func newNamer() *namer { return &namer{seen: map[string]int{}, conns: map[[2]int]transaction{}} }
+func newNamer() *namer {
+	return &namer{seen: map[string]int{}, conns: map[[2]int]transaction{}, spell: func(text string) string { return text }}
+}
 
 func (n *namer) id(s schedule.Step) string {
 	if wrote := n.conns[[2]int{s.Actor, s.Conn}].wrote; wrote != "" && !s.Writes && s.Kind == schedule.Statement && commits(s) {
-		return redact.Digest(stepID(s) + " of " + wrote)
+		return redact.Digest(n.spell(stepID(s) + " of " + wrote))
 	}
-	return redact.Digest(stepID(s))
+	return redact.Digest(n.spell(stepID(s)))
 }
 
 // name is the name of a held step, if it is released next. It holds no text, since saved texts are redacted.

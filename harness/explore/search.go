@@ -260,7 +260,9 @@ func StoppedAt(limit time.Duration) string {
 // end is the latest time at which anything but a confirmation begins.
 func (s *search) end() time.Time { return s.began.Add(s.opts.Time + overtime) }
 
-func (s *search) hasTime(ctx context.Context) bool { return ctx.Err() == nil && time.Now().Before(s.end()) }
+func (s *search) hasTime(ctx context.Context) bool {
+	return ctx.Err() == nil && time.Now().Before(s.end())
+}
 
 // one plays the strategy's schedule, again if its prefix did not fit the first time, and adds it to the result.
 func (s *search) one(ctx context.Context) (trace Trace, err error) {

@@ -22,7 +22,7 @@ type recorder struct {
 	opening      []evidence.Account
 	logs         atomic.Pointer[service.LogMarks] // at the beginning of the latest schedule
 	testbed      int64                            // tells its facts from those of other explorations in the same file
-	closeJournal func(context.Context) error                 // nil if it could not be opened
+	closeJournal func(context.Context) error      // nil if it could not be opened
 }
 
 // judgeSchedule saves the facts of a schedule or a crash point, and returns the rules that they break.

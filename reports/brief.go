@@ -138,7 +138,13 @@ func (p *printer) counterexample(e example) {
 	p.paragraph(plain, "  Expected     ", e.Expected)
 	p.paragraph(plain, "  Found        ", e.Seen)
 	p.line("")
-	columns := []column{{Head: "request", Right: true}, {Head: "sent", Right: true}, {Head: "answered (ms)", Right: true}, {Head: "answer"}, {Head: "", Flexible: true}}
+	columns := []column{
+		{Head: e.Words.Request, Right: true},
+		{Head: "sent", Right: true},
+		{Head: e.Words.Answered + " (ms)", Right: true},
+		{Head: e.AnswerHead()},
+		{Head: "", Flexible: true},
+	}
 	var rows [][]string
 	var traces []string
 	for _, a := range e.Attempts {

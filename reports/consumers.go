@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/schedule"
@@ -45,6 +46,47 @@ var consumerCures = map[string]string{
 	"someone-succeeds": "A duplicate runs into a unique constraint or a conflict. Catch this error, and acknowledge the duplicate.",
 }
 
+// consumerMeanings take the place of meanings.
+var consumerMeanings = map[string]string{
+	"at-most-once":         "For each message there is at most one execution, however often it is delivered.",
+	"acked-durable":        "For each acknowledged message there is exactly one execution, also after all faults.",
+	"executed-not-refused": "No message that was executed goes to a dead-letter queue.",
+	"recovers":             "After all faults, each message is settled in time.",
+	"someone-succeeds":     "Without a fault, each new message is acknowledged, and no delivery fails.",
+	"zombie-fenced":        "A delivery that was stopped saves nothing after another one has taken over its key.",
+}
+
+// meaningOf says what holds if a check of a run passes; "" if that is not known.
+func meaningOf(run verdict.Run, invariant string) string {
+	if run.Consumer {
+		return cmp.Or(consumerMeanings[invariant], meanings[invariant])
+	}
+	return meanings[invariant]
+}
+
+// withoutHTTP takes from the run of a consumer what only its gateway has seen: methods, paths and classes of answers.
+// It changes the slices of the run, so it needs a copy.
+func withoutHTTP(run verdict.Run) verdict.Run {
+	if !run.Consumer {
+		return run
+	}
+	for i := range run.Cases {
+		run.Cases[i].Operation.Method, run.Cases[i].Operation.Path = "", ""
+	}
+	for i, s := range run.Latency {
+		settlement := settlementWords[strings.TrimPrefix(s.Group, contract.ServiceRoute+" ")]
+		if settlement != "" && len(limits(s, run.Verdict.Gates)) == 0 { // a limit finds its series by name
+			run.Latency[i].Group = settlement
+		}
+	}
+	for i, f := range run.Verdict.Findings {
+		if f.Unit == "answers" || f.Unit == "requests" {
+			run.Verdict.Findings[i].Unit = "deliveries"
+		}
+	}
+	return run
+}
+
 // isDelivered reports whether the first actor of these steps got a message.
 func isDelivered(steps []schedule.Step) bool {
 	return slices.ContainsFunc(steps, func(s schedule.Step) bool { return s.Actor == 0 && s.Role == schedule.Delivers })
@@ -54,9 +96,18 @@ func isDelivered(steps []schedule.Step) bool {
 var settlementWords = map[string]string{
 	"fresh": "acknowledged", "done": "acknowledged", "replay": "acknowledged", "lost": "not settled",
 	"try-again": "requeued", "failed": "requeued", "rejected": "dead-lettered", "refused": "dead-lettered",
+	"conflict": "requeued",
 }
 
-func settlementWord(class string) string { return cmp.Or(settlementWords[class], answerWord(class)) }
+func settlementWord(class string) string { return settlementOf(true, class, answerWord(class)) }
+
+// settlementOf is the word for a class of answers to a delivery, or else the usual one.
+func settlementOf(consumer bool, class, usual string) string {
+	if consumer {
+		return cmp.Or(settlementWords[class], usual)
+	}
+	return usual
+}
 
 // statusLabel is a status with its meaning, such as "201 executed". A settlement is its own meaning.
 func statusLabel(status int, answer string) string {

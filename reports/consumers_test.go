@@ -3,12 +3,15 @@ package reports
 import (
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/idemstorm/idemstorm/harness/contract"
+	"github.com/idemstorm/idemstorm/harness/history"
 	"github.com/idemstorm/idemstorm/harness/invariant"
 	"github.com/idemstorm/idemstorm/harness/schedule"
+	"github.com/idemstorm/idemstorm/harness/stats"
 	"github.com/idemstorm/idemstorm/harness/verdict"
 )
 
@@ -50,5 +53,42 @@ func TestAConsumerIsDescribedInItsOwnWordsAndKeepsItsNames(t *testing.T) {
 		if text = strings.ReplaceAll(text, "the request returned", ""); strings.Contains(text, "request") || strings.Contains(text, "client") {
 			t.Errorf("it has a word of HTTP:\n%s", text)
 		}
+	}
+}
+
+func TestTheScenarioOfAConsumerShowsNothingOfHTTP(t *testing.T) {
+	ofHTTP := regexp.MustCompile(`(?i)\b(requests?|answer(s|ed)?|[25]xx|503|[245]9[12]|POST)\b`)
+	markup := regexp.MustCompile(`(?s)<style.*?</style>|<[^>]*>`)
+	run, outage := violatedRun(), outageRun()
+	run.Consumer, run.Summary, run.Faults, run.Windows = true, "", outage.Faults, outage.Windows
+	run.Timeline = []verdict.Slot{{ForNS: ms(100), Ended: map[string]int64{"done": 3, "try-again": 2, "lost": 1}}}
+	run.Latency = []stats.Summary{sampleSeries(stats.All, stats.Response, 900, 2), sampleSeries("target try-again", stats.Response, 900, 2)}
+	run.Verdict.Gates, run.Verdict.Findings = nil, []verdict.Finding{
+		{Invariant: "someone-succeeds", Status: verdict.Held, Looked: 5, Unit: "answers"},
+		{Invariant: "at-most-once", Status: verdict.Violated, Violations: []verdict.Violation{{Ops: []history.Ref{{Op: 1}}}}},
+	}
+	run.Cases = []verdict.Case{{
+		Operation: order(1, 0), Answers: []string{"lost", "try-again", "done"},
+		Attempts: []history.Attempt{
+			lost(1, 1, 1, 0, 1, history.CauseReset), answered(1, 2, 1, 2, 3, contract.StatusReturned, ""),
+			answered(1, 3, 2, 4, 5, contract.StatusAcknowledged, ""),
+		},
+	}}
+	for i := range run.Windows {
+		run.Windows[i].BackWhy = ""
+	}
+	for _, format := range []string{".html", ".md", ".txt"} {
+		text := markup.ReplaceAllString(rendered(t, format, run), " ")
+		for _, at := range ofHTTP.FindAllStringIndex(text, -1) {
+			t.Errorf("%s: %q", format, text[max(0, at[0]-40):min(len(text), at[1]+40)])
+		}
+		for _, want := range []string{"deliveries", "acknowledged", "requeued", "not settled"} {
+			if !strings.Contains(text, want) {
+				t.Errorf("%s lacks %q", format, want)
+			}
+		}
+	}
+	if run.Cases[0].Operation.Method == "" {
+		t.Error("the report has changed its run")
 	}
 }

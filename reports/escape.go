@@ -17,7 +17,7 @@ const longest = 2000
 // become escapes, so that a key cannot move a terminal's cursor, turn a line's direction or break an XML parser. Very
 // long strings are cut and say so. Bodies stay as they are, and are escaped where they are shown.
 func escapeRun(r verdict.Run) verdict.Run {
-	return escapeValue(reflect.ValueOf(r), escapeLine).Interface().(verdict.Run)
+	return withoutHTTP(escapeValue(reflect.ValueOf(r), escapeLine).Interface().(verdict.Run))
 }
 
 func escapeRuns(rs []verdict.Run) []verdict.Run {

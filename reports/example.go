@@ -18,6 +18,7 @@ const mostAttempts = 60
 // example is one counterexample with everything that the run knows about it, in the form that every format shows.
 type example struct {
 	Invariant string
+	Words     contract.Words
 	verdict.Violation
 	ZeroNS   int64 // run time of its first sending; the times of Attempts and Faults count from it
 	Attempts []attempt
@@ -32,6 +33,7 @@ type example struct {
 type attempt struct {
 	history.Attempt
 	Operation history.Operation
+	Words     contract.Words
 	Cited     bool   // the counterexample refers to this very attempt, or to its operation as a whole
 	Class     string // in drawings
 	Answer    string // as the contract reads it
@@ -52,7 +54,7 @@ type span struct {
 // newExample joins by operation id alone. An operation that the run file does not hold is counted, not guessed. All attempts of a cited operation are
 // taken: what happened around the cited one explains it.
 func newExample(run verdict.Run, f verdict.Finding, v verdict.Violation) example {
-	e := example{Invariant: f.Invariant, Violation: v, Tables: rowTables(v.Rows)}
+	e := example{Invariant: f.Invariant, Words: contract.WordsOf(run.Consumer), Violation: v, Tables: rowTables(v.Rows)}
 	cited := map[int64][]int{}
 	for _, ref := range v.Ops {
 		cited[ref.Op] = append(cited[ref.Op], ref.N)
@@ -79,9 +81,9 @@ func newExample(run verdict.Run, f verdict.Finding, v verdict.Violation) example
 				trace = c.Traces[i]
 			}
 			e.Attempts = append(e.Attempts, attempt{
-				Attempt: a, Operation: c.Operation,
+				Attempt: a, Operation: c.Operation, Words: e.Words,
 				Cited:  slices.Contains(attempts, 0) || slices.Contains(attempts, a.N),
-				Answer: answer, Class: class(a, answer), Label: label(a, answer), Excerpt: cutCounted(escape(history.Text(a.Body)), 240), Trace: trace,
+				Answer: answer, Class: class(a, answer), Label: label(a, answer, e.Words), Excerpt: cutCounted(escape(history.Text(a.Body)), 240), Trace: trace,
 			})
 		}
 	}
@@ -129,6 +131,14 @@ func (e *example) order() {
 // Start is when in the run the counterexample's zero was.
 func (e example) Start() string { return duration(time.Duration(e.ZeroNS)) }
 
+// AnswerHead is the head of the column with the results of attempts.
+func (e example) AnswerHead() string {
+	if e.Words.Consumer {
+		return "result"
+	}
+	return "answer"
+}
+
 // faultSpans are the faults of a run, marked where the faults table has a row for them.
 func faultSpans(run verdict.Run) []span {
 	out := spans(run.Faults)
@@ -159,7 +169,7 @@ func spans(events []history.Fault) []span {
 func (s span) Title() string { return sentence(" ", faultNumber(s.ID), sentence(" on ", s.Name, s.On)) }
 
 // label is the result of an attempt, as the client saw it.
-func label(a history.Attempt, answer string) string {
+func label(a history.Attempt, answer string, w contract.Words) string {
 	switch a.Outcome {
 	case history.Returned:
 		return statusLabel(a.Status, answer)
@@ -167,6 +177,9 @@ func label(a history.Attempt, answer string) string {
 		return sentence(" ", "not sent", inBrackets(causeWord(a.Cause)))
 	case history.Cut:
 		return sentence(" ", "cut after", plural(int64(a.BytesSent), "byte", "bytes"), inBrackets(causeWord(a.Cause)))
+	}
+	if w.Consumer {
+		return settlementWord("lost")
 	}
 	return sentence(" ", "no answer", inBrackets(causeWord(a.Cause)))
 }

@@ -40,6 +40,11 @@ func (f faultRow) Until() string {
 	return duration(time.Duration(f.UntilNS))
 }
 
+// Settlements count the deliveries to a consumer: acknowledged, requeued, dead-lettered, and not settled.
+func (f faultRow) Settlements() []int64 {
+	return []int64{f.Answers.OK, f.Answers.Failed, f.Answers.Other, f.Answers.None}
+}
+
 // Open is the number of struck keys without a final answer when the fault had healed.
 func (f faultRow) Open() string {
 	if f.UntilNS == 0 {

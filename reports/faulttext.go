@@ -1,6 +1,10 @@
 package reports
 
-import "github.com/idemstorm/idemstorm/harness/verdict"
+import (
+	"slices"
+
+	"github.com/idemstorm/idemstorm/harness/verdict"
+)
 
 // faults prints two tables, since one would be too wide for a terminal: the requests that each fault struck, and the results for their keys.
 func (p *printer) faults(r verdict.Run) {
@@ -12,10 +16,15 @@ func (p *printer) faults(r verdict.Run) {
 	var styles []style
 	for _, f := range rows {
 		a := f.Answers
-		struck = append(struck, []string{
-			f.Number(), f.Title(), f.From(), f.Until(), count(f.Hits), count(f.Attempts), count(a.OK), count(a.Conflict), count(a.Unavailable),
-			count(a.Failed), count(a.None), count(a.Other),
-		})
+		counts := []int64{a.OK, a.Conflict, a.Unavailable, a.Failed, a.None, a.Other}
+		if r.Consumer {
+			counts = f.Settlements()
+		}
+		row := []string{f.Number(), f.Title(), f.From(), f.Until(), count(f.Hits), count(f.Attempts)}
+		for _, n := range counts {
+			row = append(row, count(n))
+		}
+		struck = append(struck, row)
 		results = append(results, []string{
 			f.Number(), count(f.Keys), count(f.Shared), f.Open(), f.Settled(), f.Errors(), f.ExecutedTwice(), f.AckedAndLost(), f.NeverSettled(),
 		})
@@ -25,7 +34,11 @@ func (p *printer) faults(r verdict.Run) {
 			styles = append(styles, plain)
 		}
 	}
-	p.table(0, requestColumns, struck, styles)
+	columns := requestColumns
+	if r.Consumer {
+		columns = deliveryColumns
+	}
+	p.table(0, columns, struck, styles)
 	p.line("")
 	p.table(0, resultColumns, results, styles)
 	if note := sharedKeysNote(r); note != "" {
@@ -53,6 +66,14 @@ var requestColumns = []column{
 	{Head: "none", Right: true, Optional: true},
 	{Head: "else", Right: true, Optional: true},
 }
+
+var deliveryColumns = slices.Concat(requestColumns[:5], []column{
+	{Head: "deliveries", Right: true},
+	{Head: "acknowledged", Right: true},
+	{Head: "requeued", Right: true, Optional: true},
+	{Head: "dead-lettered", Right: true, Optional: true},
+	{Head: "not settled", Right: true, Optional: true},
+})
 
 var resultColumns = []column{
 	{Head: "fault"},

@@ -29,7 +29,7 @@ var pageFuncs = template.FuncMap{
 	"duration": duration, "millis": millis, "count": count, "count64": func(n int) string { return count(int64(n)) },
 	"crashtext": crashText, "capital": capitalize, "times": countOf, "started": formatStartTime, "most": formatMax,
 	"looked": countText, "lastlines": lastLines, "remark": findingNote,
-	"wordsof": contract.WordsOf, "delivered": isDelivered, "settled": settlementWord,
+	"wordsof": contract.WordsOf, "delivered": isDelivered, "settled": settlementWord, "settlement": settlementOf,
 	"offer": offerText, "splitledger": splitLedger, "accountstatus": accountStatus, "entrywhy": entryWhy, "stagenames": stageNames,
 	"quotes": func(text string) []string { return strings.Split(text, "`") }, "odd": func(i int) bool { return i%2 == 1 },
 	"username": userName, "kindclass": kindClass, "rowstatus": rowStatus, "rowglyph": rowSymbol,
@@ -108,6 +108,7 @@ func newPageHead(title string, style template.CSS) pageHead {
 type reportPage struct {
 	pageHead
 	Run      verdict.Run
+	Words    contract.Words
 	First    pageHeader
 	Findings []findingView // all that were judged
 	Unjudged []leftOutGroup
@@ -134,6 +135,7 @@ func WriteHTML(w io.Writer, run verdict.Run) error {
 	first := newPageHeader(r)
 	p := reportPage{
 		pageHead: newPageHead(strings.ToUpper(first.Word)+": "+r.Scenario+", seed "+fmt.Sprint(r.Seed)+" – Idemstorm", stylesheet),
+		Words:    contract.WordsOf(r.Consumer),
 		Run:      r, First: first, Curves: curves(r), Timeline: newTimeline(r), Losses: newLossTable(r.Verdict.Losses, mostLostHTML),
 		Unjudged: notJudged(r), Faults: faultRows(r), Checks: faultInvariants(r),
 	}
@@ -151,7 +153,7 @@ func WriteHTML(w io.Writer, run verdict.Run) error {
 		p.Endpoints = newEndpointTable(r)
 	}
 	for _, f := range sortFindings(judged(r.Verdict.Findings)) {
-		p.Findings = append(p.Findings, findingView{Finding: f, Meaning: meanings[f.Invariant]})
+		p.Findings = append(p.Findings, findingView{Finding: f, Meaning: meaningOf(r, f.Invariant)})
 	}
 	if err := pages().ExecuteTemplate(w, "report", p); err != nil {
 		return fmt.Errorf("write HTML report: %w", err)

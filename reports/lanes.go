@@ -146,8 +146,8 @@ func newLane(attempts []attempt, axis timeAxis, y, width float64) lane {
 
 // laneTitle names the operation, its replica and its endpoint, as far as there is room: the table has the rest.
 func laneTitle(a attempt, room float64) string {
-	title := "request " + strconv.FormatInt(a.Op, 10) + " to replica " + strconv.Itoa(a.Replica)
-	if full := title + ": " + a.Operation.Method + " " + a.Operation.Path; textWidth(full) <= room {
+	title := a.Words.Request + " " + strconv.FormatInt(a.Op, 10) + " to replica " + strconv.Itoa(a.Replica)
+	if full := title + ": " + a.Operation.Method + " " + a.Operation.Path; !a.Words.Consumer && textWidth(full) <= room {
 		return full
 	}
 	return cutMiddle(title, int(room/glyphWidth))
@@ -233,7 +233,7 @@ func (e example) Classes() []classKey {
 	var out []classKey
 	for _, k := range classTexts {
 		if slices.ContainsFunc(e.Attempts, func(a attempt) bool { return a.Class == k.Class }) {
-			out = append(out, k)
+			out = append(out, classKey{k.Class, settlementOf(e.Words.Consumer, k.Class, k.Text)})
 		}
 	}
 	return out

@@ -216,7 +216,7 @@ func (a attempt) TimeText() string {
 	if a.Outcome != history.Returned {
 		return sent
 	}
-	return sent + ", answered in " + duration(time.Duration(a.DoneNS-a.SentNS))
+	return sent + ", " + a.Words.Answered + " in " + duration(time.Duration(a.DoneNS-a.SentNS))
 }
 
 // savedRow is one row in a line of text.

@@ -3,11 +3,13 @@ package reports
 import (
 	"fmt"
 
+	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/verdict"
 )
 
 // pageHeader is the top of a page about one or several runs: the verdict, the worst mistake with what shows it, and the command that repeats it.
 type pageHeader struct {
+	Words       contract.Words
 	Exit        int
 	Word, Glyph string
 	About       string // what was run
@@ -36,6 +38,7 @@ func newPageHeader(runs ...verdict.Run) pageHeader {
 	exit := verdict.Exit(verdicts)
 	s := pageHeader{Exit: exit, Word: exitWords[exit], Glyph: exitGlyphs[exit], Title: capitalize(exitMeanings[exit]), Mistakes: groupByMistake(runs...)}
 	s.Coverage = coverageOfRuns(runs...)
+	s.Words = contract.WordsOf(len(runs) > 0 && runs[0].Consumer)
 	passed := 0
 	var keys, requests int64
 	for _, r := range runs {
@@ -73,7 +76,7 @@ func newPageHeader(runs ...verdict.Run) pageHeader {
 		s.About = plural(int64(len(runs)), "scenario", "scenarios")
 		s.Tiles = append(s.Tiles, keyFigure{fmt.Sprintf("%d of %d", passed, len(runs)), "scenarios passed", passed < len(runs)})
 	}
-	s.Tiles = append(s.Tiles, keyFigure{count(keys), "keys", false}, keyFigure{count(requests), "requests", false})
+	s.Tiles = append(s.Tiles, keyFigure{count(keys), "keys", false}, keyFigure{count(requests), s.Words.Attempts, false})
 	if len(runs) == 1 {
 		if n := len(runs[0].Windows); n > 0 {
 			s.Tiles = append(s.Tiles, keyFigure{count(int64(n)), "faults", false})

@@ -145,7 +145,7 @@ func (p *printer) violations(r verdict.Run, f verdict.Finding) {
 	}
 	n := max(f.Count, int64(len(f.Violations)))
 	p.paragraph(red, "✗ ", f.Invariant+" failed: "+plural(n, "counterexample", "counterexamples"))
-	if m := meanings[f.Invariant]; m != "" {
+	if m := meaningOf(r, f.Invariant); m != "" {
 		p.paragraph(faint, "  ", m)
 	}
 	for i, v := range f.Violations {
@@ -193,8 +193,8 @@ func (p *printer) attempts(e example) {
 		{Head: "replica", Right: true, Optional: true},
 		{Head: "sent", Right: true},
 		{Head: "done", Right: true},
-		{Head: "answer"},
-		{Head: "request", Flexible: true, Optional: true},
+		{Head: e.AnswerHead()},
+		{Head: e.Words.Request, Flexible: true, Optional: true},
 	}
 	var rows [][]string
 	for _, a := range e.Attempts {

@@ -40,6 +40,20 @@ var outcomes = []struct {
 	{"not in the contract", "fill-other", nil},
 }
 
+// outcomeLabels name the groups, for a consumer by its settlements.
+func outcomeLabels(consumer bool) (labels []string) {
+	for _, o := range outcomes {
+		labels = append(labels, o.label)
+	}
+	if consumer {
+		for _, class := range []string{"done", "try-again", "lost"} {
+			labels[outcomeOf(class)] = settlementWord(class)
+		}
+		labels[outcomeOf("rejected")] += " or " + settlementWord("rejected")
+	}
+	return labels
+}
+
 // outcomeOf is the place of an answer's group.
 func outcomeOf(answer string) int {
 	for i, o := range outcomes {
@@ -52,10 +66,11 @@ func outcomeOf(answer string) int {
 
 // timeline is the outcomes and response times over the run, with the faults as bands.
 type timeline struct {
-	Answers []answerKey
-	slots   []verdict.Slot // their outcomes are grouped, by label
-	faults  []span
-	end     int64
+	Answers  []answerKey
+	Consumer bool
+	slots    []verdict.Slot // their outcomes are grouped, by label
+	faults   []span
+	end      int64
 }
 
 // answerKey is one group of outcomes that occurred.
@@ -69,14 +84,15 @@ func newTimeline(run verdict.Run) *timeline {
 	if len(run.Timeline) == 0 {
 		return nil
 	}
-	t := &timeline{faults: faultSpans(run)}
+	t := &timeline{Consumer: run.Consumer, faults: faultSpans(run)}
 	totals := make([]int64, len(outcomes))
+	labels := outcomeLabels(run.Consumer)
 	for _, s := range run.Timeline {
 		grouped := map[string]int64{}
 		for name, n := range s.Ended {
 			o := outcomeOf(name)
 			totals[o] += n
-			grouped[outcomes[o].label] += n
+			grouped[labels[o]] += n
 		}
 		s.Ended = grouped
 		t.slots = append(t.slots, s)
@@ -84,7 +100,7 @@ func newTimeline(run verdict.Run) *timeline {
 	}
 	for i, o := range outcomes {
 		if totals[i] > 0 {
-			t.Answers = append(t.Answers, answerKey{o.label, o.fill, totals[i]})
+			t.Answers = append(t.Answers, answerKey{labels[i], o.fill, totals[i]})
 		}
 	}
 	return t

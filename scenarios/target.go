@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -42,9 +43,25 @@ func General(t target.Target) (out []Scenario, err error) {
 		if err != nil {
 			return nil, err
 		}
+		if t.Consumes() {
+			s.Summary = cmp.Or(consumerSummaries[name], s.Summary)
+		}
 		out = append(out, s)
 	}
 	return out, nil
+}
+
+// consumerSummaries say what the general scenarios do to a consumer.
+var consumerSummaries = map[string]string{
+	"race": "Delivers all duplicates of a message at the same instant, to all consumers.",
+	"outage": "The connection to the database is refused, hangs and breaks, and a consumer is killed meanwhile, while messages arrive. " +
+		"What is not acknowledged is delivered again.",
+	"crash":              "Kills a consumer while it works, starts it again, and publishes half of the messages again.",
+	"redis-outage":       "Redis is out of reach, hangs, and refuses writes, while messages arrive. Half of them are then published again.",
+	"stores-outage":      "The stores beside the SQL database are out of reach and hang, while messages arrive.",
+	"lock-expires":       "Locks in Redis expire while their deliveries are still in progress, as they do if a process stops for a moment.",
+	"provider-times-out": "Other services that the consumer calls answer too late, lose their answers and are down, while messages arrive.",
+	"postgres-crash":     "PostgreSQL is killed, stopped for a while, and restarted, while messages arrive.",
 }
 
 // StrikesOnly reports whether the scenario has faults, and all of them strike these parts. Delays do not count: they

@@ -9,6 +9,7 @@ type Words struct {
 	Subject           string // Requests at the start of a sentence
 	Attempt, Attempts string // each time that it reaches the service
 	Answer            string // how the service ends an attempt
+	Answered          string // what an attempt is when the service has ended it
 	Process           string // of the service
 }
 
@@ -17,12 +18,13 @@ func WordsOf(consumer bool) Words {
 	if consumer {
 		return Words{
 			Consumer: true, Request: "message", Requests: "messages", Subject: "Messages",
-			Attempt: "delivery", Attempts: "deliveries", Answer: "acknowledgement", Process: "consumer",
+			Attempt: "delivery", Attempts: "deliveries", Answer: "acknowledgement", Answered: "settled",
+			Process: "consumer",
 		}
 	}
 	return Words{
 		Request: "request", Requests: "requests", Subject: "Requests",
-		Attempt: "request", Attempts: "requests", Answer: "answer", Process: "server process",
+		Attempt: "request", Attempts: "requests", Answer: "answer", Answered: "answered", Process: "server process",
 	}
 }
 

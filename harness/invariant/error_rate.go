@@ -43,7 +43,7 @@ func errorsBack(marks []mark, healed, until int64, level float64) (took time.Dur
 	marks = marks[after(healed):max(after(healed), after(until))]
 	allowed := int(math.Ceil(level * stretch))
 	if len(marks) < stretch {
-		return 0, fmt.Sprintf("only %d requests ended between the heal and the next strike or the end", len(marks))
+		return 0, fmt.Sprintf("only %d attempts ended between the heal and the next strike or the end", len(marks))
 	}
 	failed := 0
 	for i := range marks {

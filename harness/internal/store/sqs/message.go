@@ -27,7 +27,8 @@ type message struct {
 	receipt   string // of the last receive
 	holder    *path  // has received it; nil while it waits
 	heldAt    time.Time
-	overlaps  bool // the holder has polled the queue since
+	overlaps  bool  // the holder has polled the queue since
+	only      *path // gets it next, and no other process does; see Repeat
 }
 
 type attribute struct {

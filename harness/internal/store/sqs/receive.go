@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/idemstorm/idemstorm/harness/internal/step"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 )
 
@@ -65,13 +66,17 @@ func (p *path) take(q *queue, c *call) (taken []*message) {
 			if m.holder != nil || m.delivery.Process != p.process {
 				continue
 			}
+		case m.only != nil: // its group is busy with the same message
+			if m.only != p {
+				continue
+			}
 		case m.holder != nil, time.Now().Before(m.visibleAt), busy[m.group]:
 			busy[m.group] = q.isFIFO()
 			continue
 		case p.redrive(q, m):
 			continue
 		}
-		m.holder, m.heldAt, m.receipt = p, time.Time{}, uuid.NewString()
+		m.holder, m.only, m.heldAt, m.receipt = p, nil, time.Time{}, uuid.NewString()
 		taken = append(taken, m)
 	}
 	return taken
@@ -84,10 +89,13 @@ func (p *path) handOver(ctx context.Context, q *queue, c *call, taken []*message
 	for _, m := range taken {
 		receipts[m] = m.receipt
 	}
+	delivery := steps.Deliver(q.name, again)
+	p.held[delivery] = taken
 	p.mu.Unlock()
-	err := p.pass(ctx, steps.Deliver(q.name, again), func() {})
+	err := p.pass(ctx, delivery, func() {})
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	delete(p.held, delivery)
 	var list []object
 	for _, m := range taken {
 		switch {
@@ -102,6 +110,23 @@ func (p *path) handOver(ctx context.Context, q *queue, c *call, taken []*message
 		}
 	}
 	return object{"Messages": list}, err
+}
+
+// Repeat implements store.Repeater. The other process gets a copy, as if the visibility time-out had ended. Each of
+// the two is in the backlog until its holder has deleted it.
+func (s *server) Repeat(delivery *step.Step, process int) (repeated bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, m := range s.held[delivery] {
+		if to := s.paths[process]; to != nil && m.delivery == nil {
+			second := *m
+			second.only, second.holder, second.receipt, second.receives = to, nil, "", m.receives+1
+			s.queue(delivery.Queue).add(&second)
+			repeated = true
+		}
+	}
+	s.wake()
+	return repeated
 }
 
 // held finds the message that a receipt is for; nil if it is deleted, or was received again. The caller holds mu.

@@ -13,6 +13,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/idemstorm/idemstorm/harness/internal/step"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/store/broker"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/peer"
@@ -24,6 +25,7 @@ var Driver = store.Driver{
 	Signs: peer.Signs{Ports: []int{9324}, Programs: []string{"elasticmq", "elasticmq-native"}}, Serves: Serves,
 	Start: func(context.Context, store.Spec) (store.Store, error) {
 		s := &server{queues: map[string]*queue{}, paths: map[int]*path{}, changed: make(chan struct{})}
+		s.held = map[*step.Step][]*message{}
 		s.Offer = s.offer
 		return s, nil
 	},
@@ -50,6 +52,7 @@ type server struct {
 	paths   map[int]*path
 	changed chan struct{} // is closed and replaced when a message may have become available
 	habits  habits
+	held    map[*step.Step][]*message // the deliveries that have not ended
 }
 
 // queue finds a queue, or creates it. The caller holds mu.
@@ -127,7 +130,7 @@ func (s *server) Redeliver(context.Context) error {
 	defer s.mu.Unlock()
 	for _, q := range s.queues {
 		for _, m := range q.messages {
-			if m.delivery == nil && m.holder != nil {
+			if m.only = nil; m.delivery == nil && m.holder != nil {
 				m.holder, m.visibleAt = nil, time.Time{}
 			}
 		}

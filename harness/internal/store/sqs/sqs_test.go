@@ -152,6 +152,40 @@ func TestAMessageThatIsGivenUpComesAgainAtOnceUntilItIsDeadLettered(t *testing.T
 	}
 }
 
+func TestAMessageOfTheServiceCanReachASecondProcessWhileTheFirstHasIt(t *testing.T) {
+	s, first, call := open(t)
+	s.habits = habits{concurrent: true, longest: 1 << 50}
+	second, err := s.Connect(t.Context(), 2)
+	repeats := brokertest.NewRepeats(s)
+	if err != nil || s.paths[1].SetController(repeats) != nil {
+		t.Fatal(err)
+	}
+	call("SendMessage", "q.fifo", object{"MessageBody": "job", "MessageGroupId": "1"})
+	receive := func(base string) gjson.Result {
+		got, _ := post(t.Context(), base, "ReceiveMessage", "q.fifo", object{"AttributeNames": []string{"All"}})
+		return got.Get("Messages.0") // an error shows as no message
+	}
+	held := make(chan gjson.Result)
+	go func() { held <- receive(first) }()
+	if <-repeats.Held; !repeats.To(2) {
+		t.Error("the delivery is not known")
+	}
+	original := <-held
+	if again := receive(first); again.Exists() {
+		t.Errorf("the first process got the copy: %s", again)
+	}
+	copied := receive(second.URL())
+	if copied.Get("MessageId").Str != original.Get("MessageId").Str || copied.Get("Attributes.ApproximateReceiveCount").Int() != 2 {
+		t.Errorf("the second process got %s after %s", copied, original)
+	}
+	for i, m := range []gjson.Result{original, copied} {
+		call("DeleteMessage", "q.fifo", object{"ReceiptHandle": m.Get("ReceiptHandle").Str})
+		if left, _ := s.Backlog(t.Context()); left != 1-i {
+			t.Errorf("%d messages are left after %d deletions", left, i+1)
+		}
+	}
+}
+
 func TestTheQueryProtocolHasTheSameResults(t *testing.T) {
 	_, base, _ := open(t)
 	const entry = "SendMessageBatchRequestEntry.1."

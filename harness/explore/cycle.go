@@ -94,7 +94,7 @@ func (j *jobs) rests(p *Process) bool {
 		wait = j.within
 	}
 	for _, o := range p.conns {
-		if o.cycle == c && !c.failed { // after an error, the client may have closed the connection
+		if o.cycle == c && !c.failed && !(c.troubled && c.settled) { // after an error, the client may have closed the connection
 			wait = max(wait, afterOpen)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/result/redact"
+	"github.com/idemstorm/idemstorm/harness/internal/step"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/statement"
 	"github.com/idemstorm/idemstorm/harness/wire"
@@ -195,6 +196,7 @@ func (j *jobs) unpark(w *parked) {
 // It returns false if the client has gone meanwhile.
 func (s *Stage) park(ctx context.Context, w *parked) (alive bool) {
 	j := &s.jobs
+	step.SetAside(ctx)
 	tick := time.NewTicker(defaultQuiet)
 	defer tick.Stop()
 	for {

@@ -34,6 +34,9 @@ func (r *scheduleRun) outwaitTimer(next schedule.Step) {
 	a.outwaited = false
 }
 
+// AdoptTimer is for the harness itself. The timer is not outwaited again if it has done no harm on another stage.
+func (s *Stage) AdoptTimer(from *Stage) { s.timerWaits.Store(from.timerWaits.Load()) }
+
 // ackPeriod is a time within which the timer fires; 0 without one.
 func (s *Stage) ackPeriod() (period time.Duration) {
 	for _, b := range store.Having[store.Timed](s.stores) {

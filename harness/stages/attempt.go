@@ -28,6 +28,8 @@ type attempt struct {
 	struck  bool // the faults of others had struck that testbed
 	outside bool // the service uses a store that all testbeds would share
 
+	premature bool // the check expects a finding at a crash point; see preflight.Serving
+
 	ended  bool
 	beside bool // another probe has run beside it
 }

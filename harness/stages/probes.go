@@ -21,6 +21,7 @@ type probe struct {
 	run     func(ctx context.Context, dir string, stage *attempt) error
 	spares  float64 // share of the remaining time that it must leave to later probes
 	long    bool    // it begins early, so that it does not run last by itself
+	likely  bool    // it will probably end the test, so no later probe begins beside it
 	leftOut string  // why it is no part of this test
 }
 

@@ -71,6 +71,9 @@ func (r *runner) result(ctx context.Context, i int, watch func(*heldProgress)) *
 	if a.NotRun == "" && ctx.Err() == nil && (a.outside && a.beside || r.needsRepeat(a)) {
 		a = r.repeat(ctx, i, watch)
 	}
+	if a.premature {
+		r.crashFirst()
+	}
 	judged := a.judged()
 	for _, f := range judged.Findings {
 		r.findings = append(r.findings, f.Invariant)
@@ -78,6 +81,16 @@ func (r *runner) result(ctx context.Context, i int, watch func(*heldProgress)) *
 	r.questions = append(r.questions, judged.Questions...)
 	r.doubted = r.doubted || a.exit == verdict.ExitInconclusive && !onlyAsks(a.Stage)
 	return a
+}
+
+// crashFirst lets the crash points take the turn of the search, unless one of them has begun.
+func (r *runner) crashFirst() {
+	search := slices.IndexFunc(r.plan, func(p probe) bool { return p.kind == searches })
+	crash := slices.IndexFunc(r.plan, func(p probe) bool { return p.kind == crashes && p.leftOut == "" })
+	if search >= 0 && crash > search && r.attempts[search] == nil && r.attempts[crash] == nil {
+		r.plan[crash].likely = true
+		r.plan[search], r.plan[crash] = r.plan[crash], r.plan[search]
+	}
 }
 
 // needsRepeat says whether other probes can explain a result: by what they have left, by their load, or by a port or a
@@ -181,7 +194,7 @@ func (r *runner) mayBegin(i, n int) bool {
 		return false
 	case p.leftOut != "":
 		return true
-	case len(r.running) >= r.width, n > i && !r.all && r.hasFailed(false):
+	case len(r.running) >= r.width, n > i && !r.all && (r.plan[i].likely || r.hasFailed(false)):
 		return false
 	case r.pending(checks, n):
 		return r.waits > 0 && p.kind.explores()

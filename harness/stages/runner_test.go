@@ -75,6 +75,13 @@ func TestStagesAfterTheExplorerRunSideBySide(t *testing.T) {
 	}
 }
 
+func TestCrashPointsComeFirstAndAloneAfterAPrematureAcknowledgement(t *testing.T) {
+	runs, _, _ := play(t, "check explore crash-points race", func(a *attempt, _ int) { a.premature = a.Name == "check" })
+	if runs != "check crash-points explore race" {
+		t.Error(runs)
+	}
+}
+
 func TestOnlyAProbeWithFewRequestsRunsBesideASearch(t *testing.T) {
 	runs, _, took := play(t, "check explore race answers", func(*attempt, int) {})
 	if !strings.HasSuffix(runs, "race") || took != (5+7+4)*time.Second {

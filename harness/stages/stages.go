@@ -25,7 +25,7 @@ import (
 
 func (t *Test) checkTarget(ctx context.Context, dir string, stage *attempt) (err error) {
 	err = t.check(ctx, t.o.Target, dir, &stage.Stage, func(s preflight.Serving) {
-		stage.outside = s.OtherStores
+		stage.outside, stage.premature = s.OtherStores, s.Premature
 		t.noteServing(s)
 	})
 	if err != nil || stage.Fits || t.o.Target.Contract.Profile == "" || t.wantsAnswer(stage.Questions) {

@@ -8,6 +8,7 @@ import (
 
 // learned is what the first start of a service shows. All copies of a target share it.
 type learned struct {
+	habits sync.Map     // see Habits
 	port   atomic.Int64 // see launch.Spec.Found
 	stripe atomic.Bool  // see NoteCalls
 
@@ -40,4 +41,12 @@ func (t Target) Downloads() []string {
 	t.learned.mu.Lock()
 	defer t.learned.mu.Unlock()
 	return slices.Clone(t.learned.addrs)
+}
+
+// Habits is for the harness itself. There the drivers keep what they learn of the service, each under its name.
+func (t Target) Habits() *sync.Map {
+	if t.learned == nil {
+		return &sync.Map{}
+	}
+	return &t.learned.habits
 }

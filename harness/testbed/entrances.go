@@ -3,6 +3,7 @@ package testbed
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/internal/trigger"
 	"github.com/idemstorm/idemstorm/harness/target"
@@ -22,6 +23,11 @@ func (b *Testbed) newReplica(ctx context.Context, n int, a target.Addresses) (*t
 	earlier := b.entrances[n-1]
 	b.entrances[n-1] = entrance
 	return replica, earlier.Close()
+}
+
+// Premature reports whether a consumer was seen to acknowledge or publish before its work was committed.
+func (b *Testbed) Premature() bool {
+	return slices.ContainsFunc(b.entrances, trigger.Entrance.Premature)
 }
 
 func (b *Testbed) closeEntrances() (err error) {

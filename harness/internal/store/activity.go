@@ -20,7 +20,9 @@ type Activity struct {
 
 	mu      sync.Mutex
 	pending map[*step.Step]bool
-	open    map[session]bool // transactions
+	open    map[session]bool // transactions, and whether they have written
+	acked   bool
+	early   bool // see Premature
 	steps   int
 	last    time.Time
 	traces  bool
@@ -33,11 +35,33 @@ type session struct {
 }
 
 // Work says how many steps have begun, and when the last one ended. busy says that a step or a transaction has not
-// ended. A delivery and its settlement are no work.
+// ended. A delivery, its settlement and a job that is paused are no work.
 func (a *Activity) Work() (steps int, last time.Time, busy bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return a.steps, a.last, len(a.pending)+len(a.open) > 0
+}
+
+// Premature reports whether the process wrote after an acknowledgement, or published before the commit of a write.
+// Then a crash is likely to show a mistake.
+func (a *Activity) Premature() bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.early
+}
+
+// noteOrder is called with mu held, when a step has ended.
+func (a *Activity) noteOrder(on *Route, s *step.Step, o step.Outcome) {
+	switch s.Role {
+	case step.Acknowledges, step.Delivers:
+		a.acked = o.Wrote
+	case step.Publishes:
+		for other, wrote := range a.open {
+			a.early = a.early || wrote && other.route != on
+		}
+	default:
+		a.early = a.early || a.acked && o.Wrote
+	}
 }
 
 // Steps lists the steps that have ended, each without its values and with its outcome. See Set.Trace.
@@ -123,6 +147,7 @@ func (t tap) Decide(ctx context.Context, s *step.Step) wire.Action {
 	if (s.Role == "" || s.Role == step.Publishes) && !s.Wait.ForWork {
 		traced := false
 		t.each(func(a *Activity) { a.pending[s], a.steps, traced = true, a.steps+1, traced || a.traces })
+		ctx = step.OnSetAside(ctx, func() { t.setAside(s) })
 		if traced {
 			s.Analyse(ctx)
 		}
@@ -133,18 +158,31 @@ func (t tap) Decide(ctx context.Context, s *step.Step) wire.Action {
 	return t.next.Decide(ctx, s)
 }
 
+// setAside forgets the step of a job that is paused, with its transaction.
+func (t tap) setAside(s *step.Step) {
+	t.each(func(a *Activity) {
+		if a.pending[s] {
+			a.steps--
+		}
+		delete(a.pending, s)
+		delete(a.open, session{t.route, s.Conn})
+	})
+}
+
 func (t tap) Ended(s *step.Step, o step.Outcome) {
 	if t.next != nil {
 		t.next.Ended(s, o)
 	}
 	t.each(func(a *Activity) {
+		a.noteOrder(t.route, s, o)
 		if !a.pending[s] {
 			return
 		}
 		delete(a.pending, s)
 		on := session{t.route, s.Conn}
+		wrote := o.Wrote || a.open[on]
 		if delete(a.open, on); o.After == durable.Open && step.Survives(o.End) {
-			a.open[on] = true
+			a.open[on] = wrote
 		}
 		if a.last = time.Now(); a.traces && !s.Setup {
 			a.trace = append(a.trace, fmt.Sprintln(s.Store, cmp.Or(s.Name, s.Form), o.End, o.Code, o.Rows > 0, o.Found, o.Wrote, o.After))

@@ -2,6 +2,7 @@ package store
 
 import (
 	"context"
+	"sync"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/step"
@@ -54,7 +55,8 @@ type Timed interface {
 	AckPeriod() time.Duration
 	// Follow shows it the steps of a process. From then on it may do what the timer would: it settles a delivery as
 	// acknowledged whose steps are those after which, before, only the timer came.
-	Follow(process int, a *Activity)
+	// a is nil if the process also works without steps. In memory, it keeps what it learns for other testbeds.
+	Follow(process int, a *Activity, memory *sync.Map)
 }
 
 // Explainer is a Broker that can say why a process consumes nothing of a queue, such as a stream that does not exist.

@@ -10,6 +10,7 @@ import (
 	"net/url"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
@@ -26,6 +27,7 @@ type gateway struct {
 	Process
 	server    loopback.Server
 	afterwork afterwork
+	premature atomic.Bool
 
 	mu   sync.Mutex
 	life <-chan struct{} // the end of a start; the broker may have given messages to it; nil after these were taken back
@@ -43,6 +45,8 @@ func openGateway(ctx context.Context, p Process) (Entrance, error) {
 }
 
 func (g *gateway) URL() string { return g.server.URL() }
+
+func (g *gateway) Premature() bool { return g.premature.Load() }
 
 func (g *gateway) Close() error {
 	g.follow()
@@ -183,6 +187,9 @@ func (g *gateway) deliver(ctx context.Context, m store.Message) (store.Settlemen
 	if s.Fate == store.Acknowledged {
 		g.afterwork.await(ctx, activity)
 	}
+	if activity.Premature() {
+		g.premature.Store(true)
+	}
 	return s, err
 }
 
@@ -190,18 +197,17 @@ func (g *gateway) deliver(ctx context.Context, m store.Message) (store.Settlemen
 // wait for that. All effects must be made by steps: otherwise the last step need not be the end of the work.
 func (g *gateway) showSteps(b store.Broker) {
 	timed, is := b.(store.Timed)
-	if !is || timed.AckPeriod() == 0 {
-		return
-	}
-	e := g.Target.Evidence
-	if len(store.Having[store.Embedded](g.Stores)) > 0 || e.File.Path != "" || e.HTTP.Path != "" || len(e.Command) > 0 {
-		return
-	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if g.hide == nil {
-		var steps *store.Activity
-		steps, g.hide = g.Stores.Trace(g.Number)
-		timed.Follow(g.Number, steps)
+	if !is || g.hide != nil {
+		return
 	}
+	var steps *store.Activity
+	e := g.Target.Evidence
+	if len(store.Having[store.Embedded](g.Stores)) > 0 || e.File.Path != "" || e.HTTP.Path != "" || len(e.Command) > 0 {
+		g.hide = func() {}
+	} else {
+		steps, g.hide = g.Stores.Trace(g.Number)
+	}
+	timed.Follow(g.Number, steps, g.Target.Habits())
 }

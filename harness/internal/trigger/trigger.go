@@ -42,6 +42,8 @@ type Process struct {
 type Entrance interface {
 	// URL is the base URL. It is known once the process has started.
 	URL() string
+	// Premature reports whether the process was seen to acknowledge or publish before its work was committed.
+	Premature() bool
 	Close() error
 }
 
@@ -53,4 +55,5 @@ var request = Trigger{
 // port is the entrance of an HTTP server.
 type port struct{ *target.Replica }
 
-func (port) Close() error { return nil }
+func (port) Premature() bool { return false }
+func (port) Close() error    { return nil }

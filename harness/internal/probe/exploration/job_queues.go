@@ -44,6 +44,9 @@ func (s subscription) isActive() bool { return s.broker.Consumes(s.process, s.qu
 
 // followQueues waits for the work that the first requests have queued, and lets the stage tell its deliveries.
 func (x *Exploration) followQueues(ctx context.Context) {
+	if x.opts.known != nil {
+		x.stage.AdoptTimer(x.opts.known.stage)
+	}
 	if x.bed.AwaitConsumers(ctx); len(store.Having[store.Broker](x.bed.Attached())) > 0 {
 		x.stage.FollowQueues(ownQueues{x, slices.Collect(maps.Keys(x.bed.OwnQueues()))})
 	}

@@ -64,6 +64,7 @@ type Listener struct {
 type Serving struct {
 	StartTook   time.Duration // with its stores, and the migrations that each stage runs again
 	OtherStores bool          // it is connected to a store that the target file does not name
+	Premature   bool          // it has acknowledged or published before a commit
 }
 
 // CheckTarget starts the target or connects to it, sends a few requests, and reads the evidence. dir takes logs. An
@@ -96,7 +97,7 @@ func (c *targetCheck) run(ctx context.Context, l Listener) error {
 	}
 	serves := func(context.Context) error {
 		if l.Serves != nil {
-			l.Serves(Serving{bed.OpenTook(), len(service.StoresInUse(bed)) > 0})
+			l.Serves(Serving{bed.OpenTook(), len(service.StoresInUse(bed)) > 0, bed.Premature()})
 		}
 		return nil
 	}

@@ -47,7 +47,7 @@ func (c *session) acknowledgement(commits []commit, inTransaction bool) (_ *step
 		open := p.group(k.group).open[c.process]
 		records = append(records, covered...)
 		// The commit of a timer is anticipated, so only chance would put it among the steps.
-		if len(covered) > 0 && len(c.server.timed) == 0 || p.publishedIn(open.from, min(open.to, k.offset)) > 0 {
+		if len(covered) > 0 && len(c.server.timer.known()) == 0 || p.publishedIn(open.from, min(open.to, k.offset)) > 0 {
 			topics[k.at.topic] = true
 		}
 	}
@@ -85,7 +85,7 @@ func (c *session) settle(records []*record, cut bool) {
 	defer c.server.mu.Unlock()
 	for _, r := range records {
 		if c.hasCommitted(r) {
-			c.server.delays.add(time.Since(r.sentAt))
+			c.server.timer.noteDelay(time.Since(r.sentAt))
 			r.Settle(store.Acknowledged, "")
 		} else if cut {
 			r.Settle(store.Lost, "")

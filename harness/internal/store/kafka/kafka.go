@@ -48,8 +48,7 @@ type server struct {
 	own     net.Conn   // of the driver to the cluster
 	paths   map[int]*path
 	topics  map[string]*topic
-	delays  delays
-	timed   timedWork
+	timer   *timer
 	changed chan struct{} // is closed and replaced when a fetch or an offer may go on
 }
 
@@ -66,6 +65,7 @@ func start(ctx context.Context, _ store.Spec) (store.Store, error) {
 		return nil, fmt.Errorf("connect to Kafka: %w", err)
 	}
 	s := &server{
+		timer:   &timer{},
 		cluster: cluster, own: own, paths: map[int]*path{}, topics: map[string]*topic{}, changed: make(chan struct{}),
 	}
 	s.Offer = s.offer

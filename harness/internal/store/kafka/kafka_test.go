@@ -420,6 +420,22 @@ func TestCommitsThatAreMostlyLateShowATimer(t *testing.T) {
 	}
 }
 
+func TestOneLateCommitOrManyHeldOnesShowNoTimer(t *testing.T) {
+	var busy, held, timed timer
+	work := []string{"INSERT"}
+	for _, rested := range []bool{true, false, true, false} {
+		busy.noteCommit(work, 1, rested)
+		timed.noteCommit(work, 1, timed.afterRest < timerShows)
+	}
+	for n := range 3 * measured {
+		held.noteDelay(time.Duration(n/measured) * time.Second)
+		held.noteCommit(work, 1, n >= measured)
+	}
+	if busy.known() != nil || held.known() != nil || held.delays.period() > 0 || !timed.known().isWhole(work, 1) {
+		t.Errorf("busy %v, held %v with the period %v, timed %v", busy.known(), held.known(), held.delays.period(), timed.known())
+	}
+}
+
 func TestOnlyWholeKnownWorkAnticipatesATimer(t *testing.T) {
 	var known timedWork
 	for _, work := range []string{"claim book commit", "look", "look book"} {

@@ -2,6 +2,7 @@ package kafka
 
 import (
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/store"
@@ -14,15 +15,22 @@ const (
 	usualPeriod = 5 * time.Second
 	// longestPeriod keeps a delivery that the test itself has held from causing a longer wait.
 	longestPeriod = 15 * time.Second
+	// measured is how many deliveries show a timer. Later ones may be held by a schedule, or wait behind others.
+	measured = 8
+	// timerShows is how many commits in a row must follow a rest before one is anticipated. A busy machine delays one too.
+	timerShows = 2
 )
 
-// delays are the times from the fetch of the test's records to their commit.
+// delays are the times from the fetch of the test's first records to their commit.
 type delays struct {
 	all, late int
 	longest   time.Duration
 }
 
 func (d *delays) add(delay time.Duration) {
+	if d.all == measured {
+		return
+	}
 	if d.all++; delay > lateCommit {
 		d.late, d.longest = d.late+1, max(d.longest, delay)
 	}
@@ -35,11 +43,49 @@ func (d *delays) period() time.Duration {
 	return min(max(d.longest, usualPeriod), longestPeriod) + time.Second
 }
 
+// timer is what the deliveries have shown of a consumer's timer. All testbeds of a service share it.
+type timer struct {
+	mu        sync.Mutex
+	delays    delays
+	afterRest int // commits in a row that came long after the last step
+	work      timedWork
+}
+
 // AckPeriod implements store.Timed.
 func (s *server) AckPeriod() time.Duration {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.delays.period()
+	s.timer.mu.Lock()
+	defer s.timer.mu.Unlock()
+	return s.timer.delays.period()
+}
+
+func (t *timer) noteDelay(delay time.Duration) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.delays.add(delay)
+}
+
+// noteCommit takes in the steps that the commit of so many records has followed, after a rest or at once.
+func (t *timer) noteCommit(steps []string, records int, rested bool) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	switch {
+	case rested && (t.delays.all < measured || t.delays.period() > 0):
+		t.afterRest, t.work = t.afterRest+1, t.work.with(steps, records)
+	case t.afterRest < timerShows:
+		t.afterRest, t.work = 0, nil
+	}
+}
+
+// known returns the work after which a commit is anticipated; nil unless the consumer commits on a timer.
+func (t *timer) known() timedWork {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.afterRest < timerShows {
+		return nil
+	}
+	return t.work
 }
 
 // timedWork has the sequences of steps after which a consumer did nothing more, until its timer committed the record.
@@ -98,7 +144,7 @@ func (w timedWork) goesOn(steps []string) bool {
 
 // spell is the records that a process has got since it last had none, and its steps since then.
 type spell struct {
-	activity *store.Activity // nil unless the process seems to commit on a timer
+	activity *store.Activity // nil if the steps of the process need not show all its work
 	records  []*record
 	blind    bool // it began before the activity did
 }
@@ -107,9 +153,11 @@ type spell struct {
 const rests = 20 * time.Millisecond
 
 // Follow implements store.Timed.
-func (s *server) Follow(process int, a *store.Activity) {
+func (s *server) Follow(process int, a *store.Activity, memory *sync.Map) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	shared, _ := memory.LoadOrStore(name, s.timer)
+	s.timer = shared.(*timer)
 	if p := s.paths[process]; p != nil {
 		p.spell.activity, p.spell.blind = a, true
 	}
@@ -145,15 +193,15 @@ func (s *spell) work(at time.Time, before time.Duration) (steps []string, ended 
 // learnWork keeps the steps of a spell that a late commit has ended.
 func (p *path) learnWork(arrived time.Time) {
 	steps, ended := p.spell.work(arrived, lateCommit)
-	if ended && !slices.ContainsFunc(p.spell.records, func(r *record) bool { return !p.hasCommitted(r) }) {
-		p.server.timed = p.server.timed.with(steps, len(p.spell.records))
+	if !slices.ContainsFunc(p.spell.records, func(r *record) bool { return !p.hasCommitted(r) }) {
+		p.server.timer.noteCommit(steps, len(p.spell.records), ended)
 	}
 }
 
 // anticipateCommit settles the records of a spell whose work is known to be whole.
 func (p *path) anticipateCommit() {
 	steps, ended := p.spell.work(time.Now(), rests)
-	if !ended || p.spell.isOver() || !p.server.timed.isWhole(steps, len(p.spell.records)) {
+	if !ended || p.spell.isOver() || !p.server.timer.known().isWhole(steps, len(p.spell.records)) {
 		return
 	}
 	for _, r := range p.spell.records {

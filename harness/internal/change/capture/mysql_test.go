@@ -11,12 +11,12 @@ import (
 func TestMySQLValuesDoNotDependOnTheSession(t *testing.T) {
 	db := connect(t, newMySQL(t)).do("CREATE TABLE `Odd ?%s` (a binary(2) PRIMARY KEY, b json, c timestamp(3) NULL," +
 		"d datetime, e text CHARACTER SET latin1, f float, g bit(4), h int(5) ZEROFILL, i enum('x'), j int AS (h * 2)," +
-		"k point, `l'` text)")
+		"k point, `l'` text, m varbinary(9), n blob)")
 	r := db.record()
 	db.do("SET time_zone = '+09:00'; INSERT INTO `Odd ?%s` VALUES (x'00ff', '{\"n\": [1]}', '2020-01-01 09:00:00.5'," +
-		"'2020-01-01', 'é:', 12345.67, 5, 7, 'x', DEFAULT, point(0, 0), '')")
+		"'2020-01-01', 'é:', 12345.67, 5, 7, 'x', DEFAULT, point(0, 0), '', 'key é', x'6101')")
 	r.expect(`Odd ?%s[00ff] > {"a":"00ff","b":{"n":[1]},"c":"2020-01-01T00:00:00.5Z","d":"2020-01-01T00:00:00","e":"é:",` +
-		`"f":12345.67,"g":5,"h":7,"i":"x","j":14,"k":"010100000000000000000000000000000000000000","l'":""}`)
+		`"f":12345.67,"g":5,"h":7,"i":"x","j":14,"k":"010100000000000000000000000000000000000000","l'":"","m":"key é","n":"6101"}`)
 }
 
 // Comments with M! run only in MariaDB, and those with a version of 8 only in MySQL.

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"slices"
 	"strings"
+	"unicode"
 	"unicode/utf8"
 
 	"github.com/tidwall/gjson"
@@ -103,6 +104,15 @@ func Text(s string) string {
 		return s
 	}
 	return hex.EncodeToString([]byte(s))
+}
+
+// Bytes is the value of a binary column: the text that it holds, or else its bytes in hex. Keys, times and secrets in
+// such a column are only recognised as text.
+func Bytes(s string) string {
+	if strings.ContainsFunc(s, func(r rune) bool { return !unicode.IsGraphic(r) && !strings.ContainsRune("\t\n\r", r) }) {
+		return hex.EncodeToString([]byte(s))
+	}
+	return Text(s)
 }
 
 // Number keeps all digits of a number. Infinity and NaN, which JSON lacks, stay texts.

@@ -165,7 +165,7 @@ func (c loggedColumn) fromBytes(b []byte) string {
 			return address.String()
 		}
 	}
-	return hex.EncodeToString(b)
+	return capture.Bytes(string(b))
 }
 
 // charsetNames has the standard names of the character sets that MySQL names in its own way.

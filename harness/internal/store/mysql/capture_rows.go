@@ -39,7 +39,9 @@ func (c mysqlColumn) format() (sql string, value func(string) any) {
 			f, _ := strconv.ParseFloat(s, 64)
 			return float32(f)
 		}
-	case "binary", "varbinary", "tinyblob", "blob", "mediumblob", "longblob", "vector":
+	case "binary", "varbinary", "tinyblob", "blob", "mediumblob", "longblob":
+		return "%s", func(s string) any { return capture.Bytes(s) }
+	case "vector":
 		return "%s", inHex
 	case "geometry", "point", "linestring", "polygon", "multipoint", "multilinestring", "multipolygon",
 		"geometrycollection", "geomcollection":

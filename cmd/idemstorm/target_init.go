@@ -9,6 +9,7 @@ import (
 	"io"
 	"net/url"
 	"os"
+	"runtime/debug"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -21,6 +22,9 @@ import (
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/verdict"
 )
+
+// documentHeap is the size at which garbage is collected early. By default the heap grows to twice what a parser keeps.
+const documentHeap = 200 << 20
 
 func newTargetInitCommand() *cobra.Command {
 	var document, operation, har, key, out string
@@ -53,6 +57,7 @@ key and authentication, and creates a body that matches the schema. Without a do
 			default:
 				read = func() { draft, err = askUser(cmd.InOrStdin(), cmd.ErrOrStderr()) }
 			}
+			defer debug.SetMemoryLimit(debug.SetMemoryLimit(min(debug.SetMemoryLimit(-1), documentHeap)))
 			if !endsBeforeSignal(cmd.Context(), read) {
 				return exitWith(verdict.ExitInconclusive, errors.New("interrupted: no file was written"))
 			}

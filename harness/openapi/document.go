@@ -1,12 +1,14 @@
 package openapi
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"regexp"
+	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v4"
@@ -22,7 +24,7 @@ const (
 	maxNesting   = 200
 	maxRepeated  = 8 << 20   // bytes that aliases may stand for
 	maxJSONMarks = 1_000_000 // see checkMarks
-	maxYAMLMarks = 500_000
+	maxYAMLMarks = 400_000
 	valueSize    = 50 // counted for each value beside its text
 )
 
@@ -44,13 +46,27 @@ func parse(data []byte) (value any, err error) {
 		if json.Unmarshal(asJSON, &value) == nil {
 			return value, nil
 		}
+		text = string(asJSON) // so that only one copy was kept meanwhile
 	}
 	if err := checkMarks(text, maxYAMLMarks); err != nil {
 		return nil, err
 	}
-	value = nil
+	return parseYAML(inPieces(text), likelyCause(text))
+}
+
+// inPieces is a reader of a text that keeps only what has not been read.
+func inPieces(text string) io.Reader {
+	var pieces []io.Reader
+	for piece := range slices.Chunk([]byte(text), 1<<20) {
+		pieces = append(pieces, bytes.NewReader(bytes.Clone(piece)))
+	}
+	return io.MultiReader(pieces...)
+}
+
+// parseYAML adds cause to a syntax error.
+func parseYAML(text io.Reader, cause string) (value any, err error) {
 	var c converter
-	for decoder := yaml.NewDecoder(strings.NewReader(text)); ; {
+	for decoder := yaml.NewDecoder(text); ; {
 		var document yaml.Node
 		switch err := decoder.Decode(&document); {
 		case errors.Is(err, io.EOF):
@@ -58,7 +74,7 @@ func parse(data []byte) (value any, err error) {
 		case err != nil && strings.Contains(err.Error(), "depth"):
 			return nil, errNesting
 		case err != nil:
-			return nil, fmt.Errorf("this is neither YAML nor JSON: %w%s", err, likelyCause(text))
+			return nil, fmt.Errorf("this is neither YAML nor JSON: %w%s", err, cause)
 		case len(document.Content) == 0 || document.Content[0].ShortTag() == "!!null":
 			continue
 		case value != nil:
@@ -71,11 +87,14 @@ func parse(data []byte) (value any, err error) {
 }
 
 // checkMarks refuses a document before it is parsed. A parser needs hundreds of bytes for each value, and each value
-// follows one of these marks.
+// follows one of these marks. The colon of a URL is none.
 func checkMarks(text string, limit int) error {
 	marks := 0
-	for _, mark := range []string{",", ":", "[", "{", "- ", "-\n"} {
+	for _, mark := range []string{",", "[", "{", ": ", ":\n", ":\t", `":`, "':", "- ", "-\n", "-\t", "? ", "?\n", "?\t"} {
 		marks += strings.Count(text, mark)
+	}
+	for _, twice := range []string{`": `, "': ", "\":\n", "':\n"} {
+		marks -= strings.Count(text, twice)
 	}
 	if marks > limit {
 		return fmt.Errorf("it has more than the limit of %d punctuation marks; "+
@@ -104,7 +123,10 @@ func likelyCause(text string) string {
 
 // converter turns YAML into the values of JSON. Keys, dates and numbers such as 0123 stay texts. Of two equal keys the
 // last one counts, as in JSON.
-type converter struct{ repeated int }
+type converter struct {
+	repeated int
+	anchors  int // around the current node
+}
 
 var jsonNumber = regexp.MustCompile(`^-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][-+]?\d+)?$`)
 
@@ -122,10 +144,17 @@ func (c *converter) convert(n *yaml.Node, depth int, inAlias bool) (_ any, err e
 	case n.Kind == yaml.ScalarNode:
 		return scalar(n), nil
 	}
+	if n.Anchor != "" {
+		c.anchors++
+		defer func() { c.anchors-- }()
+	}
 	content := make([]any, len(n.Content))
 	for i, inner := range n.Content {
 		if content[i], err = c.convert(inner, depth+1, inAlias); err != nil {
 			return nil, err
+		}
+		if c.anchors == 0 { // no alias leads here, and a node takes several times the memory of its value
+			n.Content[i] = nil
 		}
 	}
 	if n.Kind == yaml.SequenceNode {

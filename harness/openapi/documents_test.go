@@ -105,6 +105,14 @@ func TestAValueFitsItsSchemaOrGetsANote(t *testing.T) {
 	}
 }
 
+func TestAnAliasFindsWhatWasConvertedBeforeIt(t *testing.T) {
+	got, err := parse([]byte("a: {b: &x {c: [1], d: &y [2]}}\ne: *x\nf: [*y, *x]\n"))
+	const x = `{"c":[1],"d":[2]}`
+	if want := `{"a":{"b":` + x + `},"e":` + x + `,"f":[[2],` + x + `]}`; err != nil || strings.TrimSpace(encodeJSON(got)) != want {
+		t.Errorf("%v, %v", got, err)
+	}
+}
+
 func TestADocumentPastALimitIsRefused(t *testing.T) {
 	aliases, wide := "a0: &a0 [a]\n", strings.Replace(shop, "{type: string, example: book}", "{$ref: '#/s0'}", 1)
 	for i := range 30 {
@@ -113,7 +121,7 @@ func TestADocumentPastALimitIsRefused(t *testing.T) {
 	}
 	for limit, text := range map[string]string{
 		"200 levels": strings.Repeat("[", 100_000), "8 MiB": aliases, "32 MiB": strings.Repeat(" ", 33<<20), "5000 values": wide,
-		"500000 punctuation": strings.Repeat("- a\n", 500_001), "1000000 punctuation": "[" + strings.Repeat("1,", 1_000_000) + "1]",
+		"400000 punctuation": strings.Repeat("- a\n", 400_001), "1000000 punctuation": "[" + strings.Repeat("1,", 1_000_000) + "1]",
 	} {
 		if _, err := Read("api.yaml", []byte(text), "createOrder"); !strings.Contains(fmt.Sprint(err), "limit of "+limit) {
 			t.Errorf("%v, want the limit of %s", err, limit)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/base64"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net"
 	"net/http"
@@ -22,17 +23,17 @@ type harEntry struct {
 	Kind    string `json:"_resourceType"` // only Chromium writes it
 	Request struct {
 		Method, URL string
-		Headers     []harPair
+		Headers     []harPair `json:"headers"`
 		PostData    struct {
 			Text   string
-			Params []harPair
-		}
-	}
+			Params []harPair `json:"params"`
+		} `json:"postData"`
+	} `json:"request"`
 	Response struct {
 		Status  int
-		Headers []harPair
+		Headers []harPair `json:"headers"`
 		Content struct{ Text, Encoding string }
-	}
+	} `json:"response"`
 }
 
 // FromHAR makes a target file of a recorded flow. It tests the last request with a key, if possible one to the site
@@ -42,11 +43,10 @@ func FromHAR(file string, s Service) (File, error) {
 	if err != nil {
 		return File{}, err
 	}
-	var har struct{ Log struct{ Entries []harEntry } }
-	if err := json.Unmarshal([]byte(text), &har); err != nil || len(har.Log.Entries) == 0 {
-		return File{}, fmt.Errorf("%s has no requests in the HAR format; export it from the browser's network panel", file)
+	entries, err := readEntries(text)
+	if err != nil {
+		return File{}, fmt.Errorf("%s %w", file, err)
 	}
-	entries := har.Log.Entries
 	at := s.chooseTested(entries)
 	if at < 0 {
 		return File{}, fmt.Errorf("%s: %w", file, errNoKey)
@@ -71,6 +71,40 @@ func FromHAR(file string, s Service) (File, error) {
 		f.Note += ", and left out the requests to other hosts"
 	}
 	return f, nil
+}
+
+// The limits that docs/reference/files.md states. An entry or a header takes far more memory than the least text for it.
+const (
+	mostEntries = 50_000
+	mostPairs   = 1_000_000
+)
+
+// readEntries reads the requests of a HAR file one at a time. Its errors continue a sentence about the file.
+func readEntries(text string) (entries []harEntry, err error) {
+	errFormat := errors.New("has no requests in the HAR format; export it from the browser's network panel")
+	list, pairs := gjson.Get(text, "log.entries"), int64(0)
+	if !list.IsArray() || !json.Valid([]byte(text)) {
+		return nil, errFormat
+	}
+	list.ForEach(func(_, entry gjson.Result) bool {
+		for _, path := range []string{"request.headers.#", "request.postData.params.#", "response.headers.#"} {
+			pairs += entry.Get(path).Int()
+		}
+		var e harEntry
+		switch {
+		case len(entries) == mostEntries || pairs > mostPairs:
+			err = fmt.Errorf("has more than the limit of %d requests or %d headers; record only the steps to the request",
+				mostEntries, mostPairs)
+		case json.Unmarshal([]byte(entry.Raw), &e) != nil:
+			err = errFormat
+		}
+		entries = append(entries, e)
+		return err == nil
+	})
+	if len(entries) == 0 {
+		return nil, errFormat
+	}
+	return entries, err
 }
 
 // chooseTested returns the place of the request to test; -1 if there is none.

@@ -119,3 +119,12 @@ func BenchmarkARecordingOfTenTimesTheSize(b *testing.B) {
 		b.Errorf("ten times the size costs %.0f times as much", ratio)
 	}
 }
+
+func TestARecordingPastALimitIsRefused(t *testing.T) {
+	objects := func(n int) string { return "[" + strings.Repeat("{},", n) + "{}]" }
+	for _, entries := range []string{objects(mostEntries), `[{"request": {"headers": ` + objects(mostPairs) + "}}]"} {
+		if _, err := fromHAR(t, `{"log": {"entries": `+entries+"}}", shop); !strings.Contains(fmt.Sprint(err), "more than the limit") {
+			t.Error(err)
+		}
+	}
+}

@@ -26,6 +26,7 @@ func TestASecretIsRecognisedByItsPlace(t *testing.T) {
 		`{"stored":"{\"access_token\":\"§\"}"}`, `was answered {"secret": "§`, `body="{\"token\":\"§\"}"`, "{ password: '§' }",
 		`UPDATE u SET "password" = '§' WHERE id = 1`, "name=\"password\"\r\n\r\n§\r\n--", "id 1, api_token §, n 2",
 		`{"card":{"exp":{"y":1},"number":"§"},"number":"7"}`, "card[number]=§", "card%5Bnumber%5D=§", "DB_PWD=§", "?sig=§",
+		"X-Auth-Key: §",
 	} {
 		got := r.Text(strings.ReplaceAll(place, "§", "planted0value1"))
 		if want := strings.ReplaceAll(place, "§", r.pseudonym("planted0value1")); got != want || r.Text(got) != got {

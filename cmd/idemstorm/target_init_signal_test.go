@@ -1,0 +1,24 @@
+package main
+
+import (
+	"context"
+	"io"
+	"testing"
+
+	"github.com/idemstorm/idemstorm/harness/verdict"
+)
+
+func TestASignalEndsInitWhileItStillReads(t *testing.T) {
+	ctx, interrupt := context.WithCancel(t.Context())
+	interrupt()
+	endless, writer := io.Pipe()
+	defer writer.Close()
+	cmd := newTargetInitCommand()
+	cmd.SetIn(endless)
+	cmd.SetOut(io.Discard)
+	cmd.SetErr(io.Discard)
+	cmd.SetArgs([]string{"--ask"})
+	if err := cmd.ExecuteContext(ctx); exitCode(err) != verdict.ExitInconclusive {
+		t.Error(err)
+	}
+}

@@ -1,9 +1,10 @@
 #!/bin/sh
-# The driver in a closed loop, with its whole history being written, against vegeta, k6 and wrk with as many workers, on the same trivial handler: requests
+# The driver in a closed loop, with its whole history being written, against that of release d939adb, vegeta, k6 and wrk with as many workers, on the same trivial handler: requests
 # a second, processor time a request of the generator and of the handler, the paired ratios, and the noise floor of each generator
-# against itself. Every answer is looked up in the driver's history before a run counts. It takes four minutes.
+# against itself. Every answer is looked up in the driver's history before a run counts. It takes five minutes.
 #
 #   cmd/bench/driver.sh [-rounds N] [-clients N] [-length 3s]
+#   PEERS=vegeta cmd/bench/driver.sh -rounds 6 -length 1500ms    only the release and vegeta, in under two minutes
 #
 # vegeta writes its results to a file, as the driver does; k6 and wrk keep sums only. The processor time of a generator is that of its whole process:
 # planning is in the driver's, reading a script in k6's.
@@ -12,5 +13,11 @@ cd "$(dirname "$0")/../.."
 . cmd/bench/peers.sh
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT INT TERM
-go build -o "$work/driver" ./cmd/bench/driver
-"$work/driver" closed -peers "$peers" "$@"
+go build -trimpath -o "$work/driver" ./cmd/bench/driver
+release=$peers/driver-d939adb
+if [ ! -x "$release" ]; then
+    mkdir "$work/source"
+    git archive d939adb | tar -x -C "$work/source"
+    (cd "$work/source" && go build -trimpath -o "$release" ./docs/bench/driver)
+fi
+"$work/driver" closed -peers "$peers" -only "$PEERS" -release "$release" "$@"

@@ -26,7 +26,7 @@ var layers = [][]string{
 	},
 	{"harness/internal/result/redact", "harness/internal/probe/linger", "harness/internal/testbed/netwatch"},
 	{"harness/internal/testbed/seal"},
-	{"harness/internal/testbed/launch"},
+	{"harness/internal/trigger/http1", "harness/internal/testbed/launch"},
 	{"harness/history", "harness/postgres", "harness/redis", "harness/mysql", "harness/wire/postgres", "harness/wire/redis", "harness/wire/http", "harness/wire/mysql", "harness/wire/turn"},
 	{"harness/evidence", "harness/queue", "harness/verdict"},
 	{"harness/internal/testbed/peer"},

@@ -9,7 +9,6 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/history"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/seal"
 	"github.com/idemstorm/idemstorm/harness/internal/trigger"
 	"github.com/idemstorm/idemstorm/harness/internal/trigger/throttle"
 	"github.com/idemstorm/idemstorm/harness/schedule"
@@ -40,7 +39,7 @@ type Client struct {
 
 // NewClient makes a client without a timeout of its own: the context bounds each request.
 func NewClient(url func() string, replica int, c contract.Contract) *Client {
-	return &Client{URL: url, Replica: replica, Contract: c, HTTP: &http.Client{CheckRedirect: contract.NoRedirects, Transport: seal.Transport(&http.Transport{MaxIdleConnsPerHost: 4})}}
+	return &Client{URL: url, Replica: replica, Contract: c, HTTP: trigger.NewClient(4)}
 }
 
 // Close closes the client's idle connections.

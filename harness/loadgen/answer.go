@@ -1,21 +1,9 @@
 package loadgen
 
 import (
-	"bufio"
-	"bytes"
-	"errors"
-	"io"
-	"net/http"
-
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/history"
-	"github.com/idemstorm/idemstorm/harness/internal/trigger/answerlimit"
-)
-
-// Bounds on what a server may send for one request.
-const (
-	maxAnswer  = answerlimit.Bytes
-	maxInterim = 8 // 1xx answers before the final one
+	"github.com/idemstorm/idemstorm/harness/internal/trigger/http1"
 )
 
 // answer is the part of an HTTP answer that an attempt records. body is valid until the next answer is read.
@@ -25,7 +13,6 @@ type answer struct {
 	retryAfter string
 	headers    []string // of a success: the lines that a replay must have too; of an error: Link
 	body       []byte
-	closes     bool // the connection cannot be used again
 }
 
 // record copies the answer into an attempt.
@@ -33,54 +20,24 @@ func (got *answer) record(a *history.Attempt) {
 	a.Status, a.Marked, a.RetryAfter, a.Headers, a.Body = got.status, got.marked, got.retryAfter, got.headers, got.body
 }
 
-// answerReader reads answers from a connection, each of at most maxAnswer bytes.
-type answerReader struct {
-	limit boundedReader
-	buf   *bufio.Reader
-	body  bytes.Buffer
-
+// answerFilter takes from answers what the history keeps.
+type answerFilter struct {
 	roles   map[string]contract.HeaderRole // of the headers so far
 	guessed []string                       // names with the role HeaderGuessed that the history does not have yet
 }
 
-func newAnswerReader(r io.Reader) *answerReader {
-	a := &answerReader{limit: boundedReader{r: r}, roles: map[string]contract.HeaderRole{}}
-	a.buf = bufio.NewReaderSize(&a.limit, 4096)
-	return a
-}
+func newAnswerFilter() *answerFilter { return &answerFilter{roles: map[string]contract.HeaderRole{}} }
 
-// read reads one whole answer. After an error the connection cannot be used again.
-func (a *answerReader) read(method string, c *contract.Contract) (answer, error) {
-	a.limit.left = maxAnswer
-	request := &http.Request{Method: method}
-	for range maxInterim {
-		resp, err := http.ReadResponse(a.buf, request)
-		switch {
-		case err != nil:
-			return answer{}, err
-		case resp.StatusCode == http.StatusSwitchingProtocols:
-			return answer{}, errors.New("the server switches protocols without a request for it")
-		case resp.StatusCode < 200:
-			continue
-		}
-		got := answer{status: resp.StatusCode, marked: c.HasReplayMarker(resp.Header.Get), retryAfter: resp.Header.Get("Retry-After")}
-		got.headers = contract.HeaderLines(resp.Header, func(name string) bool { return a.records(c, got.status, name) })
-		a.body.Reset()
-		if _, err := a.body.ReadFrom(resp.Body); err != nil {
-			return answer{}, err
-		}
-		got.body = a.body.Bytes()
-		if err := answerlimit.Check(got.body); err != nil {
-			return answer{}, err
-		}
-		got.closes = resp.Close || a.buf.Buffered() > 0 // unexpected bytes would be read as the next answer
-		return got, nil
+func (a *answerFilter) take(whole http1.Answer, c *contract.Contract) answer {
+	status, header := whole.Head.StatusCode, whole.Head.Header
+	return answer{
+		status: status, marked: c.HasReplayMarker(header.Get), retryAfter: header.Get("Retry-After"), body: whole.Body,
+		headers: contract.HeaderLines(header, func(name string) bool { return a.records(c, status, name) }),
 	}
-	return answer{}, errors.New("too many interim answers")
 }
 
 // records reports whether the judge needs a header: it may tell what the answer means, or a replay must have it too.
-func (a *answerReader) records(c *contract.Contract, status int, name string) bool {
+func (a *answerFilter) records(c *contract.Contract, status int, name string) bool {
 	if c.Meanings.Reads(status, name) {
 		return true
 	}
@@ -96,19 +53,4 @@ func (a *answerReader) records(c *contract.Contract, status int, name string) bo
 		}
 	}
 	return role == contract.HeaderUnknown || role == contract.HeaderReplayed
-}
-
-// boundedReader returns an error at its limit, not io.EOF: a cut answer must not look complete.
-type boundedReader struct {
-	r    io.Reader
-	left int
-}
-
-func (l *boundedReader) Read(p []byte) (int, error) {
-	if l.left <= 0 {
-		return 0, answerlimit.ErrTooLarge
-	}
-	n, err := l.r.Read(p[:min(len(p), l.left)])
-	l.left -= n
-	return n, err
 }

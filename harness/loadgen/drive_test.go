@@ -272,8 +272,7 @@ func TestAConnectionClosedWhileIdleIsReplacedBeforeAnythingIsSent(t *testing.T) 
 	}
 	old := l.conns[0]
 	s.CloseClientConnections()
-	old.idle = time.Time{}
-	for !hasInput(old.net) {
+	for old.Idle() < staleAfter || !old.Stale() {
 	}
 	if a, _ := l.attempt(r.ctx, attemptPlan{op: &op, n: 2}); a.Outcome != history.Returned {
 		t.Fatalf("%+v", a)

@@ -123,7 +123,7 @@ func TestARequestWhoseDeadlinePassesBeforeItsLastByteIsCut(t *testing.T) {
 	p := l.newRequestWriter(r.ctx, &a, d.now()+op.DeadlineNS)
 	p.send(20)
 	p.until = d.now()
-	_ = l.conns[0].net.SetDeadline(time.Unix(1, 0))
+	l.conns[0].Interrupt()
 	p.send(len(p.rest))
 	p.receive(r.ctx, op.Method, history.CauseTimeout)
 	if a.Outcome != history.Cut || a.Cause != history.CauseTimeout || a.BytesSent != 20 || a.LastByteNS != 0 {

@@ -31,7 +31,7 @@ func (w *requestWriter) send(n int) {
 		return
 	}
 	var sent int
-	sent, w.err = w.s.conns[w.a.Replica-1].net.Write(w.rest[:n])
+	sent, w.err = w.s.conns[w.a.Replica-1].Write(w.rest[:n])
 	w.sent += sent
 	if w.rest = w.rest[sent:]; len(w.rest) == 0 {
 		w.a.LastByteNS = w.s.d.now()

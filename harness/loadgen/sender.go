@@ -14,6 +14,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/history"
+	"github.com/idemstorm/idemstorm/harness/internal/trigger/http1"
 	"github.com/idemstorm/idemstorm/harness/internal/trigger/throttle"
 	"github.com/idemstorm/idemstorm/harness/stats"
 )
@@ -21,18 +22,19 @@ import (
 // sender sends one request at a time, on its own connection to each replica. It is not safe for concurrent use.
 type sender struct {
 	d       *driver
-	conns   []*conn // by replica, from 0; nil where none is open
+	conns   []*http1.Conn // by replica, from 0; nil where none is open
 	history *history.Recorder
 	latency *stats.Recorder
 	groups  map[[2]string]string // latency groups by route and answer
 	request []byte
+	answers *answerFilter
 	second  *sender // of the client's second connection, for twins; nil until there are any
 }
 
 func (d *driver) newSender() *sender {
 	return &sender{
-		d: d, conns: make([]*conn, len(d.servers)), history: d.Writer.Recorder(), latency: d.latency.Recorder(),
-		groups: map[[2]string]string{},
+		d: d, conns: make([]*http1.Conn, len(d.servers)), history: d.Writer.Recorder(), latency: d.latency.Recorder(),
+		groups: map[[2]string]string{}, answers: newAnswerFilter(),
 	}
 }
 
@@ -128,6 +130,10 @@ func (s *sender) exchange(ctx context.Context, t *attemptPlan, a *history.Attemp
 	got.record(a)
 }
 
+// staleAfter is how long a connection may be idle before it is checked before use. The server may have closed it,
+// which would cost a lost attempt.
+const staleAfter = time.Millisecond
+
 // prepare writes the request to memory and connects, unless there is a connection that looks usable.
 func (s *sender) prepare(ctx context.Context, t *attemptPlan, replica int, begun int64) (err error) {
 	server := s.d.servers[replica]
@@ -144,12 +150,14 @@ func (s *sender) prepare(ctx context.Context, t *attemptPlan, replica int, begun
 		return err
 	}
 	if c := s.conns[replica]; c != nil {
-		if time.Since(c.idle) < staleAfter || !hasInput(c.net) {
+		if c.Idle() < staleAfter || !c.Stale() {
 			return nil
 		}
 		s.drop(replica)
 	}
-	c, err := server.dial(ctx, s.at(begun+t.timeLimit()))
+	ctx, cancel := context.WithDeadline(ctx, s.at(begun+t.timeLimit()))
+	defer cancel()
+	c, err := server.Dial(ctx)
 	if err != nil {
 		return err
 	}
@@ -186,8 +194,8 @@ func (s *sender) send(ctx context.Context, replica int, deadline time.Time) erro
 		return err
 	}
 	c := s.conns[replica]
-	n, err := c.net.Write(s.request)
-	if err != nil && n == 0 && c.plain {
+	n, err := c.Write(s.request)
+	if err != nil && n == 0 && c.Plain {
 		s.drop(replica)
 		return err
 	}
@@ -196,7 +204,7 @@ func (s *sender) send(ctx context.Context, replica int, deadline time.Time) erro
 
 // setDeadline sets the deadline of the connection. After an error the connection is closed.
 func (s *sender) setDeadline(ctx context.Context, replica int, deadline time.Time) error {
-	if err := s.conns[replica].net.SetDeadline(deadline); err != nil {
+	if err := s.conns[replica].SetDeadline(deadline); err != nil {
 		s.drop(replica)
 		return err
 	}
@@ -209,19 +217,21 @@ func (s *sender) setDeadline(ctx context.Context, replica int, deadline time.Tim
 
 // receive reads the answer. After an error the connection is closed.
 func (s *sender) receive(ctx context.Context, replica int, method string) (answer, error) {
-	c := s.conns[replica]
-	got, err := c.reader.read(method, &s.d.Contract)
-	for _, name := range c.reader.guessed {
+	whole, err := s.conns[replica].Receive(method)
+	if err != nil || whole.Closes {
+		s.drop(replica)
+	}
+	if err != nil {
+		return answer{}, err
+	}
+	got := s.answers.take(whole, &s.d.Contract)
+	for _, name := range s.answers.guessed {
 		if _, noted := s.d.guessed.LoadOrStore(name, true); !noted {
 			s.d.Writer.Note(history.Note{AtNS: s.d.now(), Kind: history.NoteHeaderGuessed, Text: name})
 		}
 	}
-	c.reader.guessed = nil
-	if err != nil || got.closes {
-		s.drop(replica)
-	}
-	c.idle = time.Now()
-	return got, err
+	s.answers.guessed = nil
+	return got, nil
 }
 
 // findCause names why an attempt failed. timeout is the cause of a passed deadline.

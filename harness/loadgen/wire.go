@@ -1,24 +1,19 @@
 package loadgen
 
 import (
-	"crypto/tls"
 	"fmt"
-	"net"
 	"net/url"
 	"strconv"
 	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/history"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/seal"
+	"github.com/idemstorm/idemstorm/harness/internal/trigger/http1"
 )
 
-// server is one replica's address in its parts.
+// server is one replica.
 type server struct {
-	address string      // host:port to dial
-	host    string      // Host header
-	prefix  string      // path in front of every operation's path
-	tls     *tls.Config // nil for plain HTTP
-
+	http1.Server
+	prefix    string // path in front of every operation's path
 	keyHeader string // "" if keys are sent elsewhere
 }
 
@@ -27,18 +22,8 @@ func parseServer(target string) (server, error) {
 	if err != nil {
 		return server{}, fmt.Errorf("target: %w", err)
 	}
-	if u.Host == "" || (u.Scheme != "http" && u.Scheme != "https") {
-		return server{}, fmt.Errorf("target %q: it is not like http://127.0.0.1:8080", target)
-	}
-	s := server{address: u.Host, host: seal.Host(u.Host), prefix: strings.TrimSuffix(u.EscapedPath(), "/")}
-	port := "80"
-	if u.Scheme == "https" {
-		port, s.tls = "443", &tls.Config{ServerName: u.Hostname(), MinVersion: tls.VersionTLS12, NextProtos: []string{"http/1.1"}}
-	}
-	if u.Port() == "" {
-		s.address = net.JoinHostPort(u.Hostname(), port)
-	}
-	return s, nil
+	s, err := http1.ServerOf(u)
+	return server{Server: s, prefix: strings.TrimSuffix(u.EscapedPath(), "/")}, err
 }
 
 // appendRequest writes o as HTTP/1.1. Keys are sent as they are, even malformed ones. Only line breaks are refused: they would end the header line.
@@ -46,7 +31,7 @@ func (s server) appendRequest(b []byte, o *history.Operation, headers, trace str
 	b = append(append(b, o.Method...), ' ')
 	b = append(append(append(b, s.prefix...), o.Path...), " HTTP/1.1\r\n"...)
 	if o.Headers["Host"] == "" && !strings.HasPrefix(headers, "Host: ") && !strings.Contains(headers, "\nHost: ") {
-		b = appendHeader(b, "Host", s.host)
+		b = appendHeader(b, "Host", s.Host)
 	}
 	b = append(b, "User-Agent: idemstorm\r\n"...)
 	for len(o.Headers) > 0 && headers != "" { // leave out the lines that the operation replaces

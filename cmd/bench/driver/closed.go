@@ -12,7 +12,7 @@ import (
 )
 
 // bars are the least ratios of the driver's requests a second to a peer's. wrk is shown for scale: it is written in C and records nothing.
-var bars = map[string]float64{"vegeta": 1.5, "k6": 2.5}
+var bars = map[string]float64{"release": 1, "vegeta": 2, "k6": 2.5}
 
 // series are the runs of one generator: two in each round.
 type series struct {
@@ -35,6 +35,8 @@ func (s *series) rate() []float64 {
 func closed(ctx context.Context, args []string) error {
 	set := flag.NewFlagSet("closed", flag.ContinueOnError)
 	folder := set.String("peers", "", "folder of the peers' programs")
+	release := set.String("release", "", "this program as an earlier release builds it")
+	only := set.String("only", "vegeta k6 wrk", "the peers to run")
 	rounds := set.Int("rounds", 7, "rounds; every generator runs twice in each")
 	l := load{}
 	set.IntVar(&l.clients, "clients", 32, "workers of every generator")
@@ -42,8 +44,14 @@ func closed(ctx context.Context, args []string) error {
 	return onTestbed(set, args, func(s *testbed) (err error) {
 		found, missing := peers(*folder)
 		all := []*series{{generator: generator{"driver", driverRun}}}
+		if *release != "" {
+			all = append(all, &series{generator: released(*release)})
+		}
+		unwanted := func(name string) bool { return !slices.Contains(strings.Fields(*only), name) }
 		for _, g := range found {
-			all = append(all, &series{generator: g})
+			if !unwanted(g.name) {
+				all = append(all, &series{generator: g})
+			}
 		}
 		fmt.Printf("closed loop: %d workers of each generator, %d rounds; in each every generator runs twice for %v, forth and back\n%s\n",
 			l.clients, *rounds, l.length, machineLine())
@@ -64,7 +72,7 @@ func closed(ctx context.Context, args []string) error {
 			}
 			slices.Reverse(order)
 		}
-		printClosed(all, missing)
+		printClosed(all, slices.DeleteFunc(missing, unwanted))
 		return nil
 	})
 }

@@ -60,6 +60,17 @@ const unbounded = 2000
 
 // driverRun runs the driver in a process of its own and reads the history that it wrote. Every request must be in the history with its answer.
 func driverRun(ctx context.Context, s *testbed, l load) (result, error) {
+	return runDriver(ctx, s.self, s, l)
+}
+
+// released is the driver in a build of this program from an earlier release.
+func released(program string) generator {
+	return generator{"release", func(ctx context.Context, s *testbed, l load) (result, error) {
+		return runDriver(ctx, program, s, l)
+	}}
+}
+
+func runDriver(ctx context.Context, program string, s *testbed, l load) (result, error) {
 	path := filepath.Join(s.dir, "history.jsonl.gz")
 	defer os.Remove(path)
 	args := []string{"drive", "-target", s.url, "-history", path, "-clients", strconv.Itoa(l.clients)}
@@ -73,7 +84,7 @@ func driverRun(ctx context.Context, s *testbed, l load) (result, error) {
 	} else {
 		args = append(args, "-keys", strconv.Itoa(want))
 	}
-	out, cpu, err := command(ctx, s.self, args...)
+	out, cpu, err := command(ctx, program, args...)
 	if err != nil {
 		return result{}, err
 	}

@@ -4,12 +4,11 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"io"
 	"net/http"
 
 	"github.com/idemstorm/idemstorm/harness/contract"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/seal"
 	"github.com/idemstorm/idemstorm/harness/internal/trigger/answerlimit"
+	"github.com/idemstorm/idemstorm/harness/internal/trigger/http1"
 )
 
 // Attempt is what is sent to an entrance.
@@ -26,8 +25,13 @@ type Reply struct {
 	Body   []byte
 }
 
+// NewClient returns a client for Send that keeps so many idle connections.
+func NewClient(keep int) *http.Client {
+	return &http.Client{CheckRedirect: contract.NoRedirects, Transport: &http1.Transport{Keep: keep}}
+}
+
 // alone gives each attempt a connection of its own.
-var alone = &http.Client{CheckRedirect: contract.NoRedirects, Transport: seal.Transport(&http.Transport{DisableKeepAlives: true})}
+var alone = NewClient(0)
 
 // Send makes one attempt, and never a second one by itself. Without a client, it uses a new connection. If only the
 // body cannot be read, the reply has its status beside the error.
@@ -36,10 +40,7 @@ func Send(ctx context.Context, client *http.Client, a Attempt) (Reply, error) {
 	if err != nil {
 		return Reply{}, err
 	}
-	req.GetBody = nil                                   // the transport must not send the request a second time
-	if a.Method == http.MethodGet && len(a.Body) == 0 { // it repeats a GET unless that has a body, even an empty one
-		req.Body = io.NopCloser(bytes.NewReader(nil))
-	}
+	req.GetBody = nil                                                       // nor may the transport of a caller's own client repeat it
 	req.Header, req.Host = a.Header, cmp.Or(a.Header.Get("Host"), req.Host) // the connection follows the URL
 	resp, err := cmp.Or(client, alone).Do(req)
 	if err != nil {

@@ -24,7 +24,7 @@ func main() {
 	root := newRootCommand()
 	stopPulse := startPulse()
 	root.SetOut(screen{pulse.Follow(os.Stdout), terminal().Color})
-	err := root.ExecuteContext(testbed.WithCopies(withWaitsShown(testbed.WithPromptEnd(ctx), root)))
+	err := root.ExecuteContext(testbed.WithCopies(withWaitsShown(testbed.WithPromptEnd(testbed.WithWarnings(ctx, warn)), root)))
 	stopPulse()
 	stop()
 	warnOfFoundStores()

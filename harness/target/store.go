@@ -41,7 +41,7 @@ func (Store) Example() string {
 const storeAddress = "{{address}}"
 
 // completeSQLite takes the stores of that kind out of Stores, since there is nothing to start. A variable gets a file in
-// {{data_dir}}. A path names a file in the service's folder, which a sealed testbed finds by itself.
+// {{data_dir}}. A path names a file, of which a sealed testbed makes a copy.
 func (t *Target) completeSQLite() {
 	for name, s := range t.Stores {
 		if s.Kind != kindSQLite || len(s.Command) > 0 || t.Running() {
@@ -51,11 +51,17 @@ func (t *Target) completeSQLite() {
 			env := map[string]string{name: s.At("{{data_dir}}/" + strings.ToLower(name) + ".db")}
 			maps.Copy(env, t.Start.Env)
 			t.Start.Env = env
+		} else {
+			t.sqliteFiles = append(slices.Clip(t.sqliteFiles), name)
+			slices.Sort(t.sqliteFiles)
 		}
 		t.Stores, t.usesSQLite = maps.Clone(t.Stores), true
 		delete(t.Stores, name)
 	}
 }
+
+// DatabaseFiles is for the harness itself. It lists the paths under stores. Relative ones begin in WorkDir.
+func (t Target) DatabaseFiles() []string { return t.sqliteFiles }
 
 // Address is the host:port of a store that runs already; "" if Idemstorm starts it.
 func (s Store) Address() string {

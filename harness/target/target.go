@@ -99,6 +99,7 @@ type Target struct {
 	endpoints    []Endpoint // all endpoints with parsed templates; the first is the default
 	fillsHeaders bool
 	usesSQLite   bool
+	sqliteFiles  []string // see DatabaseFiles
 	tracesItself bool
 	settings     Settings // what the scenario asks of the server; see With
 	variant      string

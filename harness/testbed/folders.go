@@ -16,6 +16,9 @@ var working struct {
 	beds []*Testbed
 }
 
+// dataDirs has the path of each {{data_dir}} of this program. One may lie in the working directory of another testbed.
+var dataDirs sync.Map
+
 // workDir is the working directory of the processes.
 type workDir struct {
 	path   string // absolute

@@ -24,6 +24,7 @@ func (b *Testbed) startStores(ctx context.Context) (err error) {
 		b.addresses.FilesDir = b.files.Path
 	}
 	if b.Target.UsesDataDir() {
+		dataDirs.Store(filepath.Join(resolved(b.options.Dir), "data"), true)
 		if b.addresses.DataDir, err = filepath.Abs(filepath.Join(b.options.Dir, "data")); err == nil {
 			err = errors.Join(os.RemoveAll(b.addresses.DataDir), os.Mkdir(b.addresses.DataDir, 0o755)) // a run that was killed leaves it behind
 		}

@@ -117,13 +117,16 @@ var ErrBouncerNotOurs = errors.New("subject.pgbouncer: not possible with --dsn; 
 // Open starts everything in the order of need. On an error, what was started is stopped.
 func Open(ctx context.Context, o Options) (*Testbed, error) {
 	b, err := open(ctx, o)
-	if err != nil || !b.hasNewDatabases() {
+	if err != nil || !b.databases.endStart() || !b.Sealed() {
 		return b, err
 	}
 	if err := b.Close(ctx); err != nil {
 		return nil, err
 	}
-	return open(ctx, o) // on copies of them
+	if b, err = open(ctx, o); err == nil { // on copies of the new databases
+		b.databases.endStart()
+	}
+	return b, err
 }
 
 func open(ctx context.Context, o Options) (*Testbed, error) {

@@ -115,6 +115,19 @@ request: {path: /orders, body: {item: a-planted-item}}
 	s.expect(t, "IDEMSTORM_NO_SECCOMP=1", "target check own.yaml", 2, "The service has written to shop.db")
 }
 
+func TestADatabaseThatARequestCreatesBehindALinkIsCapturedToo(t *testing.T) {
+	s := install(t)
+	s.write(t, "sqlite.py", read(t, "testdata/sqlite.py"))
+	s.write(t, "late.yaml", `version: 3
+start: {command: [python3, sqlite.py], env: {DATABASE: linked/shop.db, LATE: "1"}, downloads: false}
+request: {path: /orders, body: {item: book}}
+`)
+	if err := os.Symlink(t.TempDir(), filepath.Join(s.dir, "linked")); err != nil {
+		t.Fatal(err)
+	}
+	s.expect(t, "BROKEN=1", "test late.yaml --only explore", 1, "one more new row in orders")
+}
+
 func TestAnUnknownProtocolThatPushesEndsTheSearch(t *testing.T) {
 	s := install(t)
 	s.write(t, "pushes.js", read(t, "testdata/pushes.js"))

@@ -23,9 +23,11 @@ type Driver struct {
 
 	// InFiles says that the store runs inside the service. Each testbed with a {{data_dir}} gets one, which is Embedded.
 	InFiles bool
-	// With InFiles: Holds recognises such a file, and Copy copies one that may be in use.
+	// With InFiles: Holds recognises such a file, and Copy copies one that may be in use. Stamp returns a comparable
+	// value that changes when the file is written.
 	Holds func(path string, size int64) bool
 	Copy  func(ctx context.Context, from, to string) error
+	Stamp func(path string) any
 
 	// Start starts an empty store. If a program is missing, the error has the command that installs it.
 	Start func(context.Context, Spec) (Store, error)

@@ -1,4 +1,4 @@
-"""Places each order once. With BROKEN, it does not look for the key."""
+"""Places each order once. With BROKEN, it does not look for the key. With LATE, a request creates the database."""
 import json
 import os
 import sqlite3
@@ -10,10 +10,17 @@ def connect():
     return closing(sqlite3.connect(os.environ["DATABASE"], timeout=60, isolation_level=None))
 
 
+def create():
+    with connect() as db:
+        db.execute("CREATE TABLE IF NOT EXISTS orders (id integer PRIMARY KEY, key text, item text)")
+
+
 class Orders(BaseHTTPRequestHandler):
     def do_POST(self):
         item = json.loads(self.rfile.read(int(self.headers["Content-Length"])))["item"]
         key = self.headers["Idempotency-Key"]
+        if os.environ.get("LATE"):
+            create()
         with connect() as db:
             db.execute("PRAGMA synchronous = off")
             db.execute("BEGIN IMMEDIATE")
@@ -27,7 +34,7 @@ class Orders(BaseHTTPRequestHandler):
         self.wfile.write(body)
 
 
-with connect() as first:
-    first.execute("CREATE TABLE IF NOT EXISTS orders (id integer PRIMARY KEY, key text, item text)")
+if not os.environ.get("LATE"):
+    create()
 ThreadingHTTPServer.request_queue_size = 512
 ThreadingHTTPServer(("127.0.0.1", int(os.environ["PORT"])), Orders).serve_forever()

@@ -65,15 +65,6 @@ func (f Folder) List() Listing {
 	return l
 }
 
-// Files has the size of each file, by its relative path.
-func (l Listing) Files() map[string]int64 {
-	sizes := map[string]int64{}
-	for name, info := range l.files {
-		sizes[name] = info.Size()
-	}
-	return sizes
-}
-
 // toolFolders belong to Git, npm and Python.
 var toolFolders = []string{".git", "node_modules", "__pycache__"}
 

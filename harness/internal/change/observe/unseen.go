@@ -2,8 +2,8 @@ package observe
 
 import (
 	"fmt"
+	"maps"
 	"slices"
-	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/internal/change/capture"
 	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
@@ -13,18 +13,19 @@ import (
 // noteOtherStores names the stores that cannot be captured. Without evidence, an effect there would go unnoticed.
 func (o *Observer) noteOtherStores() {
 	t := o.bed.Target
-	hasDatabases := slices.ContainsFunc(store.Having[store.Embedded](o.bed.Attached()), func(s store.Embedded) bool { return len(s.Files()) > 0 })
-	for _, other := range t.UncapturedStores() {
-		name := other[strings.LastIndex(other, " ")+1:]
-		n := o.bed.Attached().Find(name)
-		switch _, listed := t.Stores[name]; {
-		case n != nil && capture.Sees(n.Store) && (listed || hasDatabases):
-		case listed && o.facts.Declared.NoEvidence && !slices.Contains(t.NotCompared, name):
-			why := fmt.Sprintf("The changes in %s cannot be captured. If it holds effects, write evidence that lists them.", other)
+	for _, name := range slices.Sorted(maps.Keys(t.Stores)) {
+		switch n := o.bed.Attached().Find(name); {
+		case n != nil && capture.Sees(n.Store):
+		case o.facts.Declared.NoEvidence && !slices.Contains(t.NotCompared, name):
+			why := fmt.Sprintf("The changes in the store %s cannot be captured. If it holds effects, write evidence that lists them.", name)
 			o.LeaveOpen(effect.Place{Table: name}, why, "it holds only keys, locks or cached values")
 		default:
-			o.NotChecked("changes in " + other + " that the evidence does not show")
+			o.NotChecked("changes in the store " + name + " that the evidence does not show")
 		}
+	}
+	hasDatabases := func(s store.Embedded) bool { return len(s.Files()) > 0 }
+	if t.UsesDataDir() && len(t.Stores) == 0 && !slices.ContainsFunc(store.Having[store.Embedded](o.bed.Attached()), hasDatabases) {
+		o.NotChecked("changes in the files in {{data_dir}} that the evidence does not show")
 	}
 }
 

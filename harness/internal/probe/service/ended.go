@@ -25,7 +25,7 @@ func WithLastWords(ctx context.Context, bed *testbed.Testbed, err error) error {
 	if bed == nil || len(bed.Replicas) == 0 {
 		return err
 	}
-	if stop := bed.Guard().Check(); stop != nil || err == nil {
+	if stop := bed.Check(); stop != nil || err == nil {
 		return stop
 	}
 	answers := errors.Is(err, ErrTargetFile)

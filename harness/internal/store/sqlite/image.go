@@ -9,6 +9,8 @@ import (
 	"io/fs"
 	"os"
 	"time"
+
+	"github.com/idemstorm/idemstorm/harness/internal/change/capture"
 )
 
 // The files of a database, by what follows its name.
@@ -105,16 +107,15 @@ type stamp [3]struct {
 	modified int64
 }
 
-// coarsestClock is how far apart two writes may be that a file system gives the same time.
-const coarsestClock = 2 * time.Second
-
 // stampOf returns the stamp of a database. It is not sure if a later write could leave it as it is.
 func stampOf(path string) (s stamp, sure bool) {
 	sure = true
 	for i, suffix := range []string{mainFile, walFile, journalFile} {
 		if info, err := os.Stat(path + suffix); err == nil {
-			s[i].size, s[i].modified = info.Size(), info.ModTime().UnixNano()
-			sure = sure && time.Since(info.ModTime()) > coarsestClock
+			if info.Size() > 0 { // a reader creates an empty log
+				s[i].size, s[i].modified = info.Size(), info.ModTime().UnixNano()
+			}
+			sure = sure && time.Since(info.ModTime()) > capture.CoarsestClock
 		}
 	}
 	return s, sure

@@ -22,7 +22,10 @@ import (
 )
 
 // Driver is SQLite.
-var Driver = store.Driver{Name: "sqlite", Title: "SQLite", InFiles: true, Holds: isDatabase, Copy: copyDatabase, Start: start}
+var Driver = store.Driver{
+	Name: "sqlite", Title: "SQLite", Start: start,
+	InFiles: true, Holds: isDatabase, Copy: copyDatabase, Stamp: func(path string) any { s, _ := stampOf(path); return s },
+}
 
 type folder struct {
 	path    string          // of the service's files
@@ -151,7 +154,7 @@ func (f *folder) Unseen() (unseen []string) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for _, name := range slices.Sorted(maps.Keys(f.databases)) {
-		for _, virtual := range f.databases[name].virtual {
+		for _, virtual := range slices.Sorted(maps.Keys(f.databases[name].virtual)) {
 			unseen = append(unseen, "changes in the virtual table "+f.databases[name].prefix+virtual)
 		}
 	}

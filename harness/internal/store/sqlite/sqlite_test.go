@@ -104,12 +104,14 @@ func TestAReadBesideAWriterTakesNoLockAndSeesWholeTransactions(t *testing.T) {
 	}
 }
 
-func TestAVirtualTableIsNamedAsUnseen(t *testing.T) {
+func TestAVirtualTableIsNamedAsUnseenAndHidesNoTableOfTheUser(t *testing.T) {
 	s, exec := open(t, "delete")
-	exec(`CREATE TABLE search_data (block); CREATE TABLE search_terms (word); INSERT INTO search_data VALUES (1);
-		INSERT INTO search_terms VALUES ('a'); PRAGMA writable_schema = on;
-		INSERT INTO sqlite_schema VALUES ('table', 'search', 'search', 0, 'CREATE VIRTUAL TABLE search USING fts5(text)')`)
-	expect(t, s, `search_terms 1:  > {"_rowid_":1,"word":"a"}`)
+	exec(`CREATE TABLE search_data (id, block); INSERT INTO search_data VALUES (1, 1);
+		CREATE TABLE search_content (id, text); INSERT INTO search_content VALUES (1, 'a');
+		CREATE TABLE search_parent (nodeno, parentnode); INSERT INTO search_parent VALUES (1, 2); PRAGMA writable_schema = on;
+		INSERT INTO sqlite_schema VALUES ('table', 'search', 'search', 0,
+			'CREATE VIRTUAL TABLE search USING fts5(text, content = search_content)')`)
+	expect(t, s, `search_content 1:  > {"_rowid_":1,"id":1,"text":"a"}`, `search_parent 1:  > {"_rowid_":1,"nodeno":1,"parentnode":2}`)
 	if unseen := s.Unseen(); !slices.Equal(unseen, []string{"changes in the virtual table search"}) {
 		t.Errorf("unseen: %v", unseen)
 	}

@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"errors"
 	"math"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -22,11 +21,8 @@ type table struct {
 // contents are the tables of a database.
 type contents struct {
 	tables  map[string]table
-	virtual []string // tables whose rows only their module can read
+	virtual map[string]string // the tables whose rows only their module can read, with that module
 }
-
-// shadowSuffixes end the names of the tables in which SQLite's own modules keep a virtual table.
-var shadowSuffixes = strings.Fields("config content data docsize idx node parent rowid segdir segments stat")
 
 // readContents opens a database that nobody else uses, and reads all of it.
 func readContents(path string) (c contents, err error) {
@@ -40,39 +36,45 @@ func readContents(path string) (c contents, err error) {
 		return c, err
 	}
 	var names []string
-	const list = `SELECT name, rootpage = 0 FROM sqlite_schema WHERE type = 'table' AND substr(name, 1, 7) <> 'sqlite_'`
+	c.tables, c.virtual = map[string]table{}, map[string]string{}
+	const list = `SELECT name, rootpage = 0, sql FROM sqlite_schema WHERE type = 'table' AND substr(name, 1, 7) <> 'sqlite_'`
 	err = query(db, list, func(row *sqlite3.Stmt) {
 		if row.ColumnBool(1) {
-			c.virtual = append(c.virtual, row.ColumnText(0))
+			c.virtual[row.ColumnText(0)] = moduleOf(row.ColumnText(2))
 		} else {
 			names = append(names, row.ColumnText(0))
 		}
 	})
-	c.tables = map[string]table{}
+	if err != nil {
+		return c, err
+	}
 	for _, name := range names {
-		i := strings.LastIndex(name, "_")
-		isShadow := i > 0 && slices.Contains(c.virtual, name[:i]) && slices.Contains(shadowSuffixes, name[i+1:])
-		if err == nil && !isShadow {
-			c.tables[name], err = readTable(db, name)
+		columns, key, err := columnsOf(db, name)
+		if err == nil && !isShadow(name, columns, c.virtual) {
+			c.tables[name], err = readTable(db, name, columns, key)
+		}
+		if err != nil {
+			return c, err
 		}
 	}
-	return c, err
+	return c, nil
 }
 
-func readTable(db *sqlite3.Conn, name string) (t table, err error) {
+func columnsOf(db *sqlite3.Conn, name string) (columns, key []string, err error) {
 	const computed = 2 // when it is read, perhaps by a function of the service
-	var columns []string
 	err = query(db, "SELECT name, pk, hidden FROM pragma_table_xinfo("+sqlite3.Quote(name)+")", func(row *sqlite3.Stmt) {
 		if row.ColumnInt(2) != computed {
 			columns = append(columns, row.ColumnText(0))
 		}
 		if row.ColumnInt(1) > 0 {
-			t.key = append(t.key, row.ColumnText(0))
+			key = append(key, row.ColumnText(0))
 		}
 	})
-	if err != nil {
-		return t, err
-	}
+	return columns, key, err
+}
+
+func readTable(db *sqlite3.Conn, name string, columns, key []string) (table, error) {
+	t := table{key: key}
 	if t.key == nil {
 		t.key, columns = []string{"_rowid_"}, append(columns, "_rowid_")
 	}

@@ -39,7 +39,7 @@ var layers = [][]string{
 	{"harness/invariant"},
 	{"cmd/internal/recorded", "reports/internal/cause"},
 	{"harness/internal/change/capture", "harness/statement"},
-	{"harness/internal/store/other"},
+	{"harness/internal/store/other", "harness/internal/store/calls"},
 	{anyDriver},
 	{"harness/internal/store/drivers"},
 	{"harness/explore", "harness/fault", "harness/workload", "reports"},

@@ -14,7 +14,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/step"
 	"github.com/idemstorm/idemstorm/harness/internal/step/durable"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
-	callstore "github.com/idemstorm/idemstorm/harness/internal/store/calls"
 	"github.com/idemstorm/idemstorm/harness/statement"
 	"github.com/idemstorm/idemstorm/harness/wire"
 )
@@ -68,8 +67,7 @@ func (w System) watchable(ctx context.Context) ([]Path, error) {
 		}
 	}
 	for _, c := range w.Calls {
-		route := callstore.Route("", c.Replica, c.Proxy)
-		paths = append(paths, Path{Target: PaymentProvider, Replica: c.Replica, Route: route})
+		paths = append(paths, c.path())
 	}
 	return paths, nil
 }

@@ -5,6 +5,7 @@ import (
 	"sync"
 
 	"github.com/idemstorm/idemstorm/harness/internal/store"
+	callstore "github.com/idemstorm/idemstorm/harness/internal/store/calls"
 	mysqlstore "github.com/idemstorm/idemstorm/harness/internal/store/mysql"
 	pgstore "github.com/idemstorm/idemstorm/harness/internal/store/postgres"
 	redisstore "github.com/idemstorm/idemstorm/harness/internal/store/redis"
@@ -20,6 +21,12 @@ func (w System) routed() (paths []Path) {
 		}
 	}
 	return paths
+}
+
+// path gives the proxy of calls a Route.
+func (c CallPath) path() Path {
+	route := &store.Route{Path: callstore.Path{Proxy: c.Proxy}, To: &store.Named{Driver: callstore.Driver}, Process: c.Replica}
+	return Path{Target: PaymentProvider, Replica: c.Replica, Route: route}
 }
 
 // router returns what gives a path the Route of its proxy.

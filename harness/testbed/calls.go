@@ -4,11 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"net/http"
+	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/fault"
-	callstore "github.com/idemstorm/idemstorm/harness/internal/store/calls"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/callkey"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/mailbox"
+	"github.com/idemstorm/idemstorm/harness/internal/store"
+	"github.com/idemstorm/idemstorm/harness/internal/store/drivers"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/unnamed"
 	"github.com/idemstorm/idemstorm/harness/payment"
 	"github.com/idemstorm/idemstorm/harness/target"
@@ -21,88 +23,84 @@ type CallPath struct {
 	Service string // as reports name it
 	Proxy   *httpwire.Proxy
 
-	answers *callkey.Replayer // nil if a real service answers
-	mail    *mailbox.Server   // nil unless the calls are mails
+	addr string // "" for that of the proxy
+}
+
+// Addr is the host and port that the replica connects to.
+func (p CallPath) Addr() string {
+	if p.addr != "" {
+		return p.addr
+	}
+	return p.Proxy.Addr
 }
 
 // providerName is how reports name the provider that the testbed runs.
 const providerName = "the payment provider"
 
 // openCalls opens the ways of a replica to the services that it calls. The payment provider has one where calls are followed.
-func (b *Testbed) openCalls(replica int, a *target.Addresses) error {
-	open := func(service string, o httpwire.Options) (string, error) {
-		proxy, err := httpwire.Listen(o)
-		if err != nil {
-			return "", fmt.Errorf("open the way of replica %d to %s: %w", replica, service, err)
-		}
-		answers, _ := o.Handler.(*callkey.Replayer)
-		b.CallPaths = append(b.CallPaths, CallPath{Replica: replica, Service: service, Proxy: proxy, answers: answers})
-		return proxy.URL(), b.attached.Add(callstore.Route(service, replica, proxy))
-	}
+func (b *Testbed) openCalls(ctx context.Context, replica int, a *target.Addresses) error {
 	if host := firstHost(b.Target); host != "" && !b.Sealed() {
 		return fmt.Errorf("%s: calls.%s: only the sealed network answers at a host, but %s",
 			b.Target.File(), host, unnamed.Network(b.Target).Why)
 	}
 	a.Calls = map[string]string{}
-	first := len(b.CallPaths)
-	for name, call := range b.Target.Calls {
-		url, err := open(name, b.optionsOf(name, call))
+	for _, name := range slices.Sorted(maps.Keys(b.Target.Calls)) {
+		r, err := b.connectService(ctx, name, replica, func(*store.Service) {})
 		if err != nil {
 			return err
 		}
-		if !target.IsHost(name) {
-			a.Calls[name] = url
-		}
-		if err := b.openMail(&b.CallPaths[len(b.CallPaths)-1], a); err != nil {
-			return err
+		if path, ok := r.Path.(store.Configurer); ok {
+			a.Watch.Own(r.Path.(store.Caller).Addr())
+			maps.Copy(a.Calls, path.Variables())
+		} else if !target.IsHost(name) {
+			a.Calls[name] = r.URL()
 		}
 	}
-	if b.Sealed() {
-		for name, o := range b.undeclaredServices() {
-			if _, err := open(name, o); err != nil {
-				return err
-			}
-		}
-		b.dialled.set(replica, b.CallPaths[first:])
+	if err := b.connectUndeclared(ctx, replica); err != nil || b.Provider == nil || replica == 0 {
+		return err
 	}
-	var err error
-	if b.Provider != nil && replica != 0 {
-		a.Provider, err = open(providerName, httpwire.Options{Upstream: b.Provider.URL()})
+	r, err := b.connectService(ctx, providerName, replica, func(s *store.Service) { s.Call.URL, s.Ledger = b.Provider.URL(), nil })
+	if err == nil {
+		a.Provider = r.URL()
 	}
 	return err
 }
 
-func (b *Testbed) optionsOf(name string, call target.Call) httpwire.Options {
-	rule := callkey.Rule{Name: call.Key, Guess: b.Target.Version < 2}
-	o := httpwire.Options{Upstream: call.URL, Ledger: &b.Ledger, Service: name, Once: call.CountsOnce(), Key: rule.Name, NoGuess: !rule.Guess}
-	if call.URL == "" {
-		o.Handler = b.answersOf(name, call, rule)
+// connectService opens the path of a process to a service. amend adds what the target file does not say.
+func (b *Testbed) connectService(ctx context.Context, name string, process int, amend func(*store.Service)) (*store.Route, error) {
+	driver, service := drivers.Calling(b.Target, name)
+	service.Ledger = &b.Ledger
+	amend(&service)
+	to, err := b.attached.Attach(ctx, driver, store.Spec{Name: name, Service: service})
+	if err != nil {
+		return nil, err
 	}
-	return o
-}
-
-// answersOf returns what answers in the place of a service. All replicas share it, and so its keys.
-func (b *Testbed) answersOf(service string, call target.Call, rule callkey.Rule) *callkey.Replayer {
-	for _, p := range b.CallPaths {
-		if p.Service == service && p.answers != nil {
-			return p.answers
-		}
+	r, err := b.Connect(ctx, to, process)
+	if err != nil {
+		return nil, err
 	}
-	return &callkey.Replayer{Rule: rule, Mismatch: call.Mismatch, Account: call.Simulate != "", Next: call.Handler()}
+	path := r.Path.(store.Caller)
+	b.CallPaths = append(b.CallPaths, CallPath{Replica: process, Service: name, Proxy: path.Calls(), addr: path.Addr()})
+	return r, nil
 }
 
 // EventsOf is for the harness itself; see target.Target.EventsOf.
 func (b *Testbed) EventsOf(call httpwire.Exchange, saved map[string]string, paid bool) ([]target.Event, error) {
-	return b.Target.EventsOf(call, b.answersOf(call.Service, target.Call{}, callkey.Rule{}).Next, saved, paid)
+	var handler http.Handler
+	if n := b.attached.FindService(call.Service); n != nil {
+		handler = n.Store.(store.Simulator).Handler()
+	}
+	if handler == nil {
+		handler = target.Call{}.Handler()
+	}
+	return b.Target.EventsOf(call, handler, saved, paid)
 }
 
 // ForgetCallKeys lets the simulated services forget their keys. It belongs to putting the stores back: after that, the
 // target may make the same keys again, such as order-1.
 func (b *Testbed) ForgetCallKeys() {
-	for _, p := range b.CallPaths {
-		if p.answers != nil {
-			p.answers.Forget()
-		}
+	for _, s := range store.Having[store.Simulator](&b.attached) {
+		s.ForgetKeys()
 	}
 	if b.Provider != nil {
 		b.Provider.ForgetKeys()

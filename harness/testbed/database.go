@@ -7,13 +7,10 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
-	"strings"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/fault"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
-	mysqlstore "github.com/idemstorm/idemstorm/harness/internal/store/mysql"
 	pgstore "github.com/idemstorm/idemstorm/harness/internal/store/postgres"
 	"github.com/idemstorm/idemstorm/harness/postgres"
 	pgwire "github.com/idemstorm/idemstorm/harness/wire/postgres"
@@ -129,14 +126,10 @@ func (b *Testbed) startBouncer(ctx context.Context, d Database) (err error) {
 	return err
 }
 
-// joinDatabase attaches the database of a running service, and opens the proxy that it uses, if the target file names
+// joinPostgres attaches the database of a running service, and opens the proxy that it uses, if the target file names
 // them.
-func (b *Testbed) joinDatabase(ctx context.Context) error {
+func (b *Testbed) joinPostgres(ctx context.Context) error {
 	d := b.Target.Database
-	if dsn, isMySQL := strings.CutPrefix(d.URL, evidence.MySQL); isMySQL {
-		_, err := b.StoreOf(ctx, mysqlstore.Driver.Running(mysqlstore.At(dsn)))
-		return err
-	}
 	if d.URL == "" {
 		return nil
 	}

@@ -6,13 +6,13 @@ import (
 	"crypto/tls"
 	"fmt"
 	"net"
+	"slices"
 	"sync"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/store/drivers"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/dialled"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/mailbox"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/seal"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/selfsigned"
 	"github.com/idemstorm/idemstorm/harness/target"
@@ -23,7 +23,6 @@ import (
 type guests struct {
 	directory *dialled.Directory
 	kinds     sync.Map // dialled.Kind, by address
-	mail      sync.Map // *mailbox.Server, by process
 
 	mu         sync.Mutex // guards receptions
 	receptions map[*store.Named]store.Reception
@@ -48,8 +47,8 @@ func (b *Testbed) answerStore(d *seal.Dial) (taken bool) {
 			return true
 		}
 	}
-	if kind.Driver == target.KindMail {
-		b.takeMail(d)
+	if slices.ContainsFunc(drivers.All, func(driver store.Driver) bool { return driver.Name == kind.Driver && driver.Service }) {
+		b.takeCaller(d, kind.Driver)
 	} else {
 		to, err := b.storeAt(ctx, key, kind.Driver)
 		if err == nil {
@@ -112,17 +111,14 @@ func (b *Testbed) identify(d *seal.Dial) dialled.Kind {
 	return kind
 }
 
-// takeMail refuses a mail server that the target file lacks: mails are counted only if the testbed starts with one.
-func (b *Testbed) takeMail(d *seal.Dial) {
-	for _, process := range []int{b.processOf(d), 0} {
-		if server, found := b.guests.mail.Load(process); found {
-			if conn, err := d.Accept(); err == nil {
-				server.(*mailbox.Server).Take(conn, d.Host, d.Port)
-			}
-			return
-		}
+// takeCaller refuses a service that the target file lacks: its calls are counted only if the testbed starts with it.
+func (b *Testbed) takeCaller(d *seal.Dial, kind string) {
+	path, found := b.pathToService(d, func(n *store.Named) bool { return n.Driver.Name == kind }).(store.Taker)
+	if !found {
+		b.guard.Refuse(d)
+	} else if conn, err := d.Accept(); err == nil {
+		path.Take(conn, d.Host, d.Port)
 	}
-	b.guard.Refuse(d)
 }
 
 // takeGuest gives a dial to the path of its process.

@@ -10,9 +10,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/fault"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/store/drivers"
-	mysqlstore "github.com/idemstorm/idemstorm/harness/internal/store/mysql"
-	pgstore "github.com/idemstorm/idemstorm/harness/internal/store/postgres"
-	redisstore "github.com/idemstorm/idemstorm/harness/internal/store/redis"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 
@@ -24,15 +21,6 @@ func (b *Testbed) Attach(ctx context.Context, name string, d store.Driver) (*sto
 	return b.attached.Attach(ctx, d, b.specOf(name))
 }
 
-// StoreOf is for the harness itself. It returns the one store of a kind that has no variable under stores, and starts
-// it at the first call.
-func (b *Testbed) StoreOf(ctx context.Context, d store.Driver) (*store.Named, error) {
-	if d.Name == pgstore.Driver.Name {
-		d.Start = b.createDatabase
-	}
-	return b.Attach(ctx, d.Name, d)
-}
-
 func (b *Testbed) specOf(name string) store.Spec {
 	return store.Spec{
 		Name: name, Dir: b.options.Dir, URL: b.Target.Stores[name].URL, Folder: b.addresses.DataDir, Unread: !b.follows(),
@@ -42,11 +30,6 @@ func (b *Testbed) specOf(name string) store.Spec {
 
 // ownsServers reports whether the service may use all databases of its SQL server.
 func (b *Testbed) ownsServers() bool { return b.database().Exclusive && b.Target.NeedsServer() }
-
-// SQLStore is for the harness itself. It is the store in which the SQL of the target file runs; nil for none.
-func (b *Testbed) SQLStore() *store.Named {
-	return cmp.Or(b.attached.Find(mysqlstore.Driver.Name), b.attached.Find(pgstore.Driver.Name))
-}
 
 // Connect is for the harness itself. It returns the path of a process to a store; see store.Store. Processes may run
 // meanwhile.
@@ -110,15 +93,12 @@ func (b *Testbed) connectAll(ctx context.Context, process int, a *target.Address
 	if process > 0 && b.Target.Start.StoreEnv != "" {
 		a.Store = a.Database
 	}
-	if process != 0 && len(b.lazy.listeners) > 0 && b.attached.Find(pgstore.Driver.Name) == nil {
-		var err error
-		if a.Database, err = b.awaitPostgres(ctx, process); err != nil {
-			return err
-		}
+	if err := b.connectLazily(ctx, process, a); err != nil {
+		return err
 	}
 	for _, to := range b.attached.All() {
 		named, listed := b.Target.Stores[to.Name]
-		if !listed && fields[to.Name] == nil || b.goesDirect(to, process) {
+		if to.Driver.Service || !listed && fields[to.Name] == nil || b.goesDirect(to, process) {
 			continue
 		}
 		r, err := b.Connect(ctx, to, process)
@@ -137,14 +117,6 @@ func (b *Testbed) connectAll(ctx context.Context, process int, a *target.Address
 		}
 	}
 	return nil
-}
-
-// fields gives a process its path to a store that has a field of its own in target files, by the name of the store.
-var fields = map[string]func(*target.Addresses, *store.Route){
-	pgstore.Driver.Name:    func(a *target.Addresses, r *store.Route) { a.Database = r.URL() },
-	keyStore:               func(a *target.Addresses, r *store.Route) { a.Store = r.URL() },
-	mysqlstore.Driver.Name: func(a *target.Addresses, r *store.Route) { a.MySQL = r.URL() },
-	redisstore.Driver.Name: func(a *target.Addresses, r *store.Route) { a.Redis = r.Link().Addr() },
 }
 
 // goesDirect reports whether a process reaches a store without a path.

@@ -2,15 +2,15 @@ package testbed
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"net"
-	"net/http"
 	"net/netip"
 	"slices"
 	"strconv"
-	"sync"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/seal"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/stripe"
 	"github.com/idemstorm/idemstorm/harness/target"
@@ -23,47 +23,30 @@ const otherHosts = "other hosts"
 // greetsWithin is how long a client may take to begin its call, on a port that does not say which protocol it speaks.
 const greetsWithin = 5 * time.Second
 
-// dialledCalls are the proxies for the calls that sealed processes make by host name. Dials come while further ones open.
-type dialledCalls struct {
-	mu      sync.Mutex
-	proxies map[int]map[string]*httpwire.Proxy // by replica and service
-}
-
-func (d *dialledCalls) set(replica int, paths []CallPath) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if d.proxies == nil {
-		d.proxies = map[int]map[string]*httpwire.Proxy{}
+// connectUndeclared opens the paths of a sealed process to the hosts that the target file does not name. The ledger of
+// effects judges all their calls.
+func (b *Testbed) connectUndeclared(ctx context.Context, process int) (err error) {
+	if !b.Sealed() {
+		return nil
 	}
-	d.proxies[replica] = map[string]*httpwire.Proxy{}
-	for _, p := range paths {
-		d.proxies[replica][p.Service] = p.Proxy
-	}
-}
-
-// of returns those of a process. One that has none of its own shares those of the commands.
-func (d *dialledCalls) of(process int) map[string]*httpwire.Proxy {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if own := d.proxies[process]; own != nil {
-		return own
-	}
-	return d.proxies[0]
-}
-
-// undeclaredServices answer at the hosts that the target file does not name. No list says which of their calls count,
-// so the ledger of effects judges them all.
-func (b *Testbed) undeclaredServices() map[string]httpwire.Options {
-	listsNone := func(*http.Request) string { return "" }
-	services := map[string]httpwire.Options{otherHosts: {
-		Handler: http.HandlerFunc(httpwire.Neutral), Ledger: &b.Ledger, Service: otherHosts, Once: listsNone, NoGuess: true, Undeclared: true,
-	}}
 	if call, needed := b.Target.UndeclaredStripe(); needed {
-		o := b.optionsOf(stripe.Host, call)
-		o.Once = listsNone
-		services[stripe.Host] = o
+		_, err = b.connectService(ctx, stripe.Host, process, func(s *store.Service) { s.Call, s.Undeclared = call, true })
 	}
-	return services
+	if err == nil {
+		_, err = b.connectService(ctx, otherHosts, process, func(s *store.Service) { s.Guess, s.Undeclared, s.AnyHost = false, true, true })
+	}
+	return err
+}
+
+// pathToService is that of the process of a dial, or else that of the commands; nil for none.
+func (b *Testbed) pathToService(d *seal.Dial, is func(*store.Named) bool) (found store.Path) {
+	process := b.processOf(d)
+	for _, r := range b.attached.Routes() {
+		if r.To.Driver.Service && is(r.To) && (r.Process == process || r.Process == 0 && found == nil) {
+			found = r.Path
+		}
+	}
+	return found
 }
 
 // answerKnownHost takes the calls to the hosts under calls, and to those of Stripe.
@@ -84,12 +67,17 @@ func greets(d *seal.Dial) bool {
 }
 
 func (b *Testbed) serveCalls(d *seal.Dial) (taken bool) {
-	proxies := b.dialled.of(b.processOf(d))
-	if proxies == nil {
+	proxyTo := func(service string) *httpwire.Proxy {
+		if path := b.pathToService(d, func(n *store.Named) bool { return n.Name == service }); path != nil {
+			return path.(store.Caller).Calls()
+		}
+		return nil
+	}
+	if proxyTo(otherHosts) == nil {
 		return false
 	}
 	if conn, err := d.Accept(); err == nil {
-		route := func(host string) *httpwire.Proxy { return proxies[cmp.Or(b.Target.ServiceAt(host), otherHosts)] }
+		route := func(host string) *httpwire.Proxy { return proxyTo(cmp.Or(b.Target.ServiceAt(host), otherHosts)) }
 		front := httpwire.Front{Route: route, Ledger: &b.Ledger, Pass: b.guard.Download}
 		front.Serve(d.Context(), conn, net.JoinHostPort(d.Host, strconv.Itoa(d.Port)))
 	}

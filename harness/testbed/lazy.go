@@ -12,6 +12,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/fault"
 	pgstore "github.com/idemstorm/idemstorm/harness/internal/store/postgres"
 	"github.com/idemstorm/idemstorm/harness/loopback"
+	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/wire"
 )
 
@@ -43,6 +44,14 @@ func (b *Testbed) mayLackPostgres() bool {
 		return false
 	}
 	return !slices.ContainsFunc(o.Faults, func(f fault.Spec) bool { return slices.Contains(struck, f.Target()) })
+}
+
+// connectLazily gives a process a listener of its own, while PostgreSQL has not started.
+func (b *Testbed) connectLazily(ctx context.Context, process int, a *target.Addresses) (err error) {
+	if process != 0 && len(b.lazy.listeners) > 0 && b.attached.Find(pgstore.Driver.Name) == nil {
+		a.Database, err = b.awaitPostgres(ctx, process)
+	}
+	return err
 }
 
 // awaitPostgres opens the listener of a process, and returns its URL.

@@ -7,6 +7,7 @@ import (
 	otherstore "github.com/idemstorm/idemstorm/harness/internal/store/other"
 	pgstore "github.com/idemstorm/idemstorm/harness/internal/store/postgres"
 	redisstore "github.com/idemstorm/idemstorm/harness/internal/store/redis"
+	"github.com/idemstorm/idemstorm/harness/redis"
 	mysqlwire "github.com/idemstorm/idemstorm/harness/wire/mysql"
 	rediswire "github.com/idemstorm/idemstorm/harness/wire/redis"
 	turnwire "github.com/idemstorm/idemstorm/harness/wire/turn"
@@ -37,9 +38,7 @@ type StorePath struct {
 // publish fills these fields. Nobody may read them meanwhile, so they lack what starts after Open.
 func (b *Testbed) publish() {
 	b.Database = b.database()
-	for _, s := range store.Having[*redisstore.Store](&b.attached) {
-		b.Redis = s.Server
-	}
+	b.Redis = b.redisServer()
 	for _, s := range store.Having[*mysqlstore.Store](&b.attached) {
 		b.MySQL = s.Server
 	}
@@ -60,6 +59,14 @@ func (b *Testbed) publish() {
 			b.StorePaths = append(b.StorePaths, StorePath{Replica: r.Process, Store: r.To.Name, Addr: p.Upstream, Proxy: p.Proxy})
 		}
 	}
+}
+
+// redisServer is nil if the testbed has started none.
+func (b *Testbed) redisServer() (server *redis.Server) {
+	for _, s := range store.Having[*redisstore.Store](&b.attached) {
+		server = s.Server
+	}
+	return server
 }
 
 // faultPath also names the proxy by its protocol.

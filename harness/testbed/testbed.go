@@ -17,9 +17,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/fault"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/linger"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
-	mongostore "github.com/idemstorm/idemstorm/harness/internal/store/mongo"
-	mysqlstore "github.com/idemstorm/idemstorm/harness/internal/store/mysql"
-	redisstore "github.com/idemstorm/idemstorm/harness/internal/store/redis"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/seal"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/unnamed"
 	"github.com/idemstorm/idemstorm/harness/internal/trigger"
@@ -100,7 +97,6 @@ type Testbed struct {
 	bouncerLog     *os.File
 	files          *tempdir.Folder // of start.files; nil without any
 	certificates   *tempdir.Folder // see trustAuthority; nil without a seal
-	dialled        dialledCalls
 	setup          setup
 	entrances      []trigger.Entrance // of the replicas
 	workDir        workDir
@@ -237,27 +233,16 @@ func (b *Testbed) startServices(ctx context.Context) (err error) {
 		}
 		b.addresses.Provider = b.Provider.URL()
 	}
-	if b.Target.UsesMySQL() {
-		if _, err := b.StoreOf(ctx, mysqlstore.Driver); err != nil {
-			return err
-		}
-		b.publish()
-		b.addresses.MySQL = b.MySQL.URL(b.MySQL.Addr())
+	if err := b.startMySQL(ctx); err != nil {
+		return err
 	}
-	if err := b.openCalls(0, &b.addresses); err != nil {
+	if err := b.openCalls(ctx, 0, &b.addresses); err != nil {
 		return err
 	}
 	if err := b.startStores(ctx); err != nil {
 		return err
 	}
-	if b.Target.Settings().Redis || b.Target.UsesRedis() {
-		if _, err := b.StoreOf(ctx, redisstore.Driver); err != nil {
-			return err
-		}
-		b.publish()
-		b.addresses.Redis = b.Redis.Addr()
-	}
-	return nil
+	return b.startRedis(ctx)
 }
 
 // openPaths opens the ways of a replica to its stores, and to the services that it calls.
@@ -266,7 +251,7 @@ func (b *Testbed) openPaths(ctx context.Context, n int, a *target.Addresses) err
 		return err
 	}
 	if b.options.Follow || slices.ContainsFunc(b.options.Faults, fault.Spec.Sweeps) {
-		if err := b.openCalls(n, a); err != nil {
+		if err := b.openCalls(ctx, n, a); err != nil {
 			return err
 		}
 	}
@@ -292,7 +277,7 @@ func (b *Testbed) startCompanions(ctx context.Context) error {
 			number := -1 - len(b.Companions)
 			err := b.connectAll(ctx, number, &addresses)
 			if err == nil && b.options.Ordered {
-				err = b.openCalls(number, &addresses)
+				err = b.openCalls(ctx, number, &addresses)
 			}
 			if err != nil {
 				return fmt.Errorf("%s %d: %w", c.Name, n, err)
@@ -330,24 +315,22 @@ func (b *Testbed) URLs() []string {
 }
 
 // EvidenceDSN is the URL of the database for reading evidence. No fault of a path affects it.
-func (b *Testbed) EvidenceDSN() string {
-	if b.Target.Running() {
-		return b.Target.Database.URL
-	}
-	for _, s := range store.Having[*mysqlstore.Store](&b.attached) {
-		return evidence.MySQL + s.DSN()
-	}
-	return b.database().DSN
-}
+func (b *Testbed) EvidenceDSN() string { return b.located().SQL }
 
 // Stores are where the target keeps its data. No fault of a path affects these addresses.
 func (b *Testbed) Stores() evidence.Stores {
-	s := evidence.Stores{SQL: b.EvidenceDSN(), Server: b.ownsServers(), Embedded: b.Embedded}
-	for _, redis := range store.Having[*redisstore.Store](&b.attached) {
-		s.Redis = redis.Addr()
+	s := b.located()
+	s.Server, s.Embedded = b.ownsServers(), b.Embedded
+	return s
+}
+
+func (b *Testbed) located() evidence.Stores {
+	s := evidence.Stores{SQL: b.database().DSN}
+	for _, queried := range store.Having[store.Queried](&b.attached) {
+		queried.Locate(&s)
 	}
-	for _, mongo := range store.Having[*mongostore.Store](&b.attached) {
-		s.Mongo = append(s.Mongo, mongo.URL())
+	if b.Target.Running() {
+		s.SQL = b.Target.Database.URL
 	}
 	return s
 }
@@ -384,10 +367,7 @@ func (b *Testbed) FaultSystem() fault.System {
 	paths, companions := b.faultPaths()
 	w := fault.System{
 		Paths: paths, Replicas: b.Replicas, Companions: companions, Target: b.Target, Command: b.Run, Database: b.database().DSN,
-		Standby: b.Database.Standby, Front: b.Database.Front, Bouncer: b.Bouncer,
-	}
-	for _, s := range store.Having[*redisstore.Store](&b.attached) {
-		w.Redis = s.Server
+		Standby: b.Database.Standby, Front: b.Database.Front, Bouncer: b.Bouncer, Redis: b.redisServer(),
 	}
 	if b.Database.Exclusive {
 		w.Postgres = b.Database.Cluster
@@ -433,9 +413,6 @@ func (b *Testbed) Close(ctx context.Context) error {
 	b.leaveWorkDir()
 	for _, p := range b.Paths { // a caller may have added some
 		errs = append(errs, p.Close())
-	}
-	for _, p := range b.CallPaths {
-		errs = append(errs, p.close())
 	}
 	errs = append(errs, b.attached.Close(ctx), b.closeStores())
 	b.guard.Watch().Close()

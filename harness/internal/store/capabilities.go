@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
 	"github.com/idemstorm/idemstorm/harness/snapshot"
 	"github.com/idemstorm/idemstorm/harness/wire"
@@ -45,6 +46,11 @@ type Snapshot interface {
 // Upserter can tell whether two steps with the same step.Step.Upsert create only one thing, even at the same time.
 type Upserter interface {
 	IsUnique(ctx context.Context, upsert string) bool
+}
+
+// Queried is a store that the queries of evidence can read. Locate adds its address, which no fault of a path affects.
+type Queried interface {
+	Locate(*evidence.Stores)
 }
 
 // Versioner tells the version of its server, for the record of a run.

@@ -50,7 +50,7 @@ func (s *Set) Attach(ctx context.Context, d Driver, spec Spec) (*Named, error) {
 	if s.closed {
 		return nil, errClosed
 	}
-	if n := s.Find(spec.Name); n != nil {
+	if n := s.find(spec.Name, d.Service); n != nil {
 		return n, nil
 	}
 	started, err := d.Start(ctx, spec)
@@ -85,10 +85,15 @@ func (s *Set) Follow(ctx context.Context, visit func(context.Context, *Named)) (
 	}
 }
 
-// Find returns the store of a name; nil for none.
-func (s *Set) Find(name string) *Named {
+// Find returns the store of a name; nil for none. Services have names of their own.
+func (s *Set) Find(name string) *Named { return s.find(name, false) }
+
+// FindService is Find for a store whose driver is a Service.
+func (s *Set) FindService(name string) *Named { return s.find(name, true) }
+
+func (s *Set) find(name string, service bool) *Named {
 	for _, n := range s.All() {
-		if n.Name == name {
+		if n.Name == name && n.Driver.Service == service {
 			return n
 		}
 	}
@@ -112,11 +117,10 @@ func (s *Set) Connect(ctx context.Context, to *Named, process int) (*Route, erro
 		return nil, fmt.Errorf("open a path to %s: %w", to.Name, err)
 	}
 	r := &Route{Path: path, To: to, Process: process}
-	return r, s.Add(r)
+	return r, s.add(r)
 }
 
-// Add lists a path that its caller has opened, and will close.
-func (s *Set) Add(r *Route) error {
+func (s *Set) add(r *Route) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.routes = append(s.routes, r)

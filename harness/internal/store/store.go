@@ -46,7 +46,7 @@ type Driver struct {
 	SQL bool
 	// Notifies says that its statements can send messages, which a capture that only reads does not show.
 	Notifies bool
-	// Service says that it is another service, which keeps nothing for this one.
+	// Service says that it is another service, which keeps nothing for this one. Its paths are Callers.
 	Service bool
 
 	Steps    schedule.Store                           // the Store of its steps, if it has Faults
@@ -86,6 +86,8 @@ type Spec struct {
 
 	Unread bool // no controller will be set, so its paths may pass bytes unread
 	Whole  bool // the service may use all databases of the server
+
+	Service Service // for a driver that is one
 
 	// For Join.
 	Addr    string // host:port of the server

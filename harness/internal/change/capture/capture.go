@@ -27,6 +27,15 @@ type Options struct {
 	ReadOnly bool
 	// Unseen is told what the service may have changed, and the capture could not see.
 	Unseen func(what string)
+	// Called is told about each change that is a call.
+	Called func(Call)
+}
+
+// Call is a kind of call to another service.
+type Call struct {
+	Kind       string // the table of its changes
+	Service    string
+	Undeclared bool // nobody has described its host
 }
 
 // Reader captures one store. An SQL database can have one at a time, unless they are ReadOnly.
@@ -56,23 +65,40 @@ type Recorder struct {
 	readOnly bool
 	unfollow func()
 
-	mu      sync.Mutex
-	readers []Reader
-	sql     map[store.Store]SQLReader
-	servers []string        // see Shared
-	pending []effect.Change // from a Read that failed
-	missed  error           // a store could not be added
-	gaps    int             // how many SkipIDs has left
-	ended   bool
+	mu       sync.Mutex
+	readers  []Reader
+	services []Reader // of calls, which come after the changes of the stores
+	sql      map[store.Store]SQLReader
+	servers  []string        // see Shared
+	pending  []effect.Change // from a Read that failed
+	missed   error           // a store could not be added
+	gaps     int             // how many SkipIDs has left
+	ended    bool
 
 	seeing sync.Mutex // guards unseen
 	unseen []string
+
+	calls *calls
+}
+
+// calls are those so far, each kind once.
+type calls struct {
+	mu    sync.Mutex
+	kinds []Call
+}
+
+func (c *calls) note(call Call) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if !slices.Contains(c.kinds, call) {
+		c.kinds = append(c.kinds, call)
+	}
 }
 
 // Open starts to capture the stores of a set, also those that start later. It leaves out those that the caller names,
 // and with readOnly the brokers. The caller must Close the recorder.
 func Open(ctx context.Context, set *store.Set, readOnly bool, without ...*store.Named) (*Recorder, error) {
-	r := &Recorder{readOnly: readOnly, sql: map[store.Store]SQLReader{}}
+	r := &Recorder{readOnly: readOnly, sql: map[store.Store]SQLReader{}, calls: new(calls)}
 	r.unfollow = set.Follow(ctx, func(ctx context.Context, n *store.Named) {
 		if _, isBroker := n.Store.(store.Broker); slices.Contains(without, n) || isBroker && readOnly {
 			return
@@ -80,7 +106,7 @@ func Open(ctx context.Context, set *store.Set, readOnly bool, without ...*store.
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		if !r.ended && r.missed == nil {
-			r.missed = r.add(ctx, n.Store)
+			r.missed = r.add(ctx, n)
 		}
 	})
 	r.mu.Lock()
@@ -93,7 +119,8 @@ func Open(ctx context.Context, set *store.Set, readOnly bool, without ...*store.
 }
 
 // add sets the baseline of a store. The caller holds mu.
-func (r *Recorder) add(ctx context.Context, s store.Store) (err error) {
+func (r *Recorder) add(ctx context.Context, n *store.Named) (err error) {
+	s := n.Store
 	if shared, ok := s.(Shared); ok {
 		if slices.Contains(r.servers, shared.Server()) {
 			return nil
@@ -103,7 +130,7 @@ func (r *Recorder) add(ctx context.Context, s store.Store) (err error) {
 	var reader Reader
 	switch s := s.(type) {
 	case Source:
-		if reader, err = s.Capture(Options{ReadOnly: r.readOnly, Unseen: r.noteUnseen}); err != nil {
+		if reader, err = s.Capture(Options{ReadOnly: r.readOnly, Unseen: r.noteUnseen, Called: r.calls.note}); err != nil {
 			return err
 		}
 	case store.Logger:
@@ -114,7 +141,11 @@ func (r *Recorder) add(ctx context.Context, s store.Store) (err error) {
 	if sql, ok := reader.(SQLReader); ok {
 		r.sql[s] = sql
 	}
-	r.readers = append(r.readers, reader)
+	if n.Driver.Service {
+		r.services = append(r.services, reader)
+	} else {
+		r.readers = append(r.readers, reader)
+	}
 	_, err = reader.Read(ctx)
 	return err
 }
@@ -150,6 +181,19 @@ func (r *Recorder) Unseen() []string {
 	return slices.Clone(r.unseen)
 }
 
+// Calls lists the kinds of calls that Read has returned so far.
+func (r *Recorder) Calls() []Call {
+	r.calls.mu.Lock()
+	defer r.calls.mu.Unlock()
+	return slices.Clone(r.calls.kinds)
+}
+
+// ContinueCalls goes on with the calls where an earlier recorder has ended, so that a key of its time is no new one.
+// Nobody may use either of them meanwhile.
+func (r *Recorder) ContinueCalls(earlier *Recorder) {
+	r.services, r.calls = earlier.services, earlier.calls
+}
+
 // Read returns what was committed since Open or the last successful Read: each change once, and the changes of one row
 // in order. A write that leaves a row as it was is no change. Read does not wait for open transactions.
 func (r *Recorder) Read(ctx context.Context) ([]effect.Change, error) {
@@ -161,7 +205,7 @@ func (r *Recorder) Read(ctx context.Context) ([]effect.Change, error) {
 	case r.missed != nil:
 		return nil, fmt.Errorf("capture changes: %w", r.missed)
 	}
-	for _, reader := range r.readers {
+	for _, reader := range slices.Concat(r.readers, r.services) {
 		if err := ctx.Err(); err != nil {
 			return nil, fmt.Errorf("capture changes: %w", err)
 		}
@@ -234,7 +278,7 @@ func (r *Recorder) end(ctx context.Context, end func(Reader, context.Context) er
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.ended = true
-	for _, reader := range r.readers {
+	for _, reader := range slices.Concat(r.readers, r.services) {
 		err = errors.Join(err, end(reader, ctx))
 	}
 	return err

@@ -14,11 +14,14 @@ func (o *Observer) KeepNetChanges(ctx context.Context) {
 	if !o.Active() || o.bed.Target.Running() {
 		return
 	}
-	err := o.recorder.Remove(ctx)
+	earlier := o.recorder
+	err := earlier.Remove(ctx)
 	if o.Close(); err == nil {
 		o.recorder, err = capture.Open(ctx, o.bed.Attached(), true)
 	}
-	o.fail(err)
+	if o.fail(err); o.Active() {
+		o.recorder.ContinueCalls(earlier)
+	}
 	if slices.ContainsFunc(o.facts.Controls, func(w effect.Window) bool { return slices.ContainsFunc(w.Changes, leavesNoState) }) {
 		o.NotChecked("messages and files, which a comparison of the stores does not show")
 	}

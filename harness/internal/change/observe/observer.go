@@ -19,7 +19,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/testbed"
-	httpwire "github.com/idemstorm/idemstorm/harness/wire/http"
 )
 
 // readOnlyWithin bounds one look at the database of a running service, all of which must be read.
@@ -49,14 +48,14 @@ type Observer struct {
 	recorder *capture.Recorder // nil if nothing is captured
 	pending  []effect.Change   // of the window that is open
 	witness  *effect.Witness
-	calls    func() []httpwire.Write // since the last look
-	uses     map[string]int          // of unnamed addresses, at the last look
+	calls    int            // how many of Recorder.Calls are known
+	uses     map[string]int // of unnamed addresses, at the last look
 }
 
 // Open begins to capture the stores of a testbed, except those that the caller names. The caller must Close the observer.
 func Open(ctx context.Context, bed *testbed.Testbed, started time.Time, without ...*store.Named) *Observer {
 	t := bed.Target
-	o := &Observer{bed: bed, opened: time.Now(), wait: t.Effects(), calls: bed.Ledger.Follow(), logs: map[string]bool{}}
+	o := &Observer{bed: bed, opened: time.Now(), wait: t.Effects(), logs: map[string]bool{}}
 	o.facts = effect.Facts{Started: started, Declared: effect.Declared{
 		NotCompared: t.NotCompared, Once: append(t.Mail.Kinds(mailbox.Repeated), t.Once...), Guess: t.Version < 2,
 		MayLose:   slices.Concat(t.Mail.Kinds(mailbox.Lost), t.LosableCalls(), t.PublishedTo(effect.MessagesTo, target.MayBeLost)),
@@ -198,14 +197,8 @@ func (o *Observer) collect(ctx context.Context) []effect.Change {
 	defer cancel()
 	changes, err := o.recorder.Read(ctx)
 	o.noteUnseen()
+	o.declareCalls()
 	o.fail(err)
-	for _, call := range o.calls() {
-		changes = append(changes, effect.Change{Store: effect.Calls, Table: call.Kind, New: call.Values})
-		o.allowRepeats(call)
-		if known := o.facts.Declared.UndeclaredCalls; call.Undeclared && !slices.Contains(known, call.Kind) {
-			o.Update(func(f *effect.Facts) { f.Declared.UndeclaredCalls = append(slices.Clip(known), call.Kind) })
-		}
-	}
 	for _, why := range o.bed.Ledger.Unread(o.opened) {
 		if !slices.Contains(o.facts.Missing, why) {
 			o.Missing(why)
@@ -219,8 +212,19 @@ func (o *Observer) collect(ctx context.Context) []effect.Change {
 	return changes
 }
 
+// declareCalls adds what the target file says about the kinds of calls that are new.
+func (o *Observer) declareCalls() {
+	for _, call := range o.recorder.Calls()[o.calls:] {
+		o.calls++
+		o.allowRepeats(call)
+		if known := o.facts.Declared.UndeclaredCalls; call.Undeclared && !slices.Contains(known, call.Kind) {
+			o.Update(func(f *effect.Facts) { f.Declared.UndeclaredCalls = append(slices.Clip(known), call.Kind) })
+		}
+	}
+}
+
 // allowRepeats declares a call if its service has once: [], which says that all of its calls may be repeated.
-func (o *Observer) allowRepeats(call httpwire.Write) {
+func (o *Observer) allowRepeats(call capture.Call) {
 	once, declared := o.bed.Target.Calls[call.Service].Once, o.facts.Declared.NotCompared
 	if once != nil && len(once) == 0 && !slices.Contains(declared, call.Kind) {
 		o.Update(func(f *effect.Facts) { f.Declared.NotCompared = append(slices.Clip(declared), call.Kind) })

@@ -1,9 +1,9 @@
-// Package callstore is the driver of the other services that a service calls over HTTP, and of its mail server, whose
-// mails arrive as calls.
+// Package callstore is the driver of the other services that a service calls over HTTP.
 package callstore
 
 import (
 	"cmp"
+	"context"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -21,9 +21,10 @@ import (
 // longestCall is how long an answer is withheld from a server that waits for ever.
 const longestCall = 15 * time.Second
 
-// Driver has no Start: the target file says what answers.
+// Driver starts what Spec.Service describes.
 var Driver = store.Driver{
 	Name: "calls", Title: "another service", Field: "calls: {PAYMENTS_URL: …}", Service: true,
+	Start: func(_ context.Context, spec store.Spec) (store.Store, error) { return New(spec), nil },
 	Steps: schedule.HTTP,
 	Faults: []store.Fault{
 		{
@@ -37,19 +38,20 @@ var Driver = store.Driver{
 // MemorySteps is the variable with a URL that a service calls before it uses memory that its requests share.
 const MemorySteps = "IDEMSTORM_STEPS"
 
-// Path implements store.Path for the proxy to a service. It has no link: faults change how the service behaves.
+// Path implements store.Path and store.Caller.
 type Path struct {
 	Proxy   *httpwire.Proxy
 	Service string // as reports name it
 }
 
-// Route lists the proxy of a process to a service.
-func Route(service string, process int, proxy *httpwire.Proxy) *store.Route {
-	return &store.Route{Path: Path{proxy, service}, To: &store.Named{Name: service, Driver: Driver}, Process: process}
-}
-
 // URL implements store.Path.
 func (p Path) URL() string { return p.Proxy.URL() }
+
+// Addr implements store.Caller.
+func (p Path) Addr() string { return p.Proxy.Addr }
+
+// Calls implements store.Caller.
+func (p Path) Calls() *httpwire.Proxy { return p.Proxy }
 
 // Link implements store.Path.
 func (Path) Link() *wire.Proxy { return nil }

@@ -10,6 +10,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/smtp"
 	"net/url"
 	"path/filepath"
 	"strconv"
@@ -23,10 +24,6 @@ import (
 	"go.mongodb.org/mongo-driver/v2/bson"
 
 	"github.com/idemstorm/idemstorm/harness/evidence"
-	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
-	"github.com/idemstorm/idemstorm/harness/internal/store"
-	callstore "github.com/idemstorm/idemstorm/harness/internal/store/calls"
-	httpwire "github.com/idemstorm/idemstorm/harness/wire/http"
 )
 
 // place is the table, collection or queue that clients write to.
@@ -34,10 +31,18 @@ const place = "orders"
 
 // client is as much of a service as the suite needs. Each call has a connection of its own.
 type client struct {
-	prepare func(ctx context.Context, url string) error            // creates the place; may be nil
-	write   func(ctx context.Context, url string, n int) error     // adds the n-th thing to it, and waits for the answer
-	start   func(context.Context, store.Spec) (store.Store, error) // for a driver that has no Start
+	prepare func(ctx context.Context, url string) error        // creates the place; may be nil
+	write   func(ctx context.Context, url string, n int) error // adds the n-th thing to it, and waits for the answer
+	service string                                             // its variable in services, if it is one
 }
+
+// services is a target file for the drivers that need one.
+const services = `version: 2
+start: {command: ["true"]}
+request: {path: /pay}
+calls: {SHOP_URL: {answers: [{request: POST /orders}], once: [POST /orders]}}
+mail: {env: SMTP_URL, may_be: lost, once: [orders]}
+`
 
 var clients = map[string]client{
 	"postgres": sqlClient(inPostgres),
@@ -45,7 +50,8 @@ var clients = map[string]client{
 	"sqlite":   sqlClient(inSQLite),
 	"redis":    {write: toRedis},
 	"mongodb":  {write: toMongo},
-	"calls":    {write: call, start: startService},
+	"calls":    {write: call, service: "SHOP_URL"},
+	"mail":     {write: mail, service: "SMTP_URL"},
 	"rabbitmq": {write: toRabbitMQ},
 	"kafka":    {write: toKafka},
 	"nats":     {write: toNATS},
@@ -200,35 +206,7 @@ func post(ctx context.Context, url, action, body string) error {
 	return nil
 }
 
-// service stands for what a testbed makes of a line under calls.
-type service struct {
-	ledger  httpwire.Ledger
-	calls   func() []httpwire.Write
-	proxies []*httpwire.Proxy
-}
-
-func startService(context.Context, store.Spec) (store.Store, error) {
-	s := &service{}
-	s.calls = s.ledger.Follow()
-	return s, nil
-}
-
-func (s *service) Connect(context.Context, int) (store.Path, error) {
-	proxy, err := httpwire.Listen(httpwire.Options{Handler: http.HandlerFunc(httpwire.Neutral), Ledger: &s.ledger, Service: "SHOP_URL"})
-	s.proxies = append(s.proxies, proxy)
-	return callstore.Path{Proxy: proxy, Service: "SHOP_URL"}, err
-}
-
-func (s *service) Changes(context.Context) (changes []effect.Change, _ error) {
-	for _, call := range s.calls() {
-		changes = append(changes, effect.Change{Store: effect.Calls, Table: call.Kind, New: call.Values})
-	}
-	return changes, nil
-}
-
-func (s *service) Close(context.Context) (err error) {
-	for _, p := range s.proxies {
-		err = errors.Join(err, p.Close())
-	}
-	return err
+func mail(_ context.Context, url string, n int) error {
+	text := fmt.Appendf(nil, "Subject: Your %s\r\n\r\nNumber %d\r\n", place, n)
+	return smtp.SendMail(strings.TrimPrefix(url, "smtp://"), nil, "shop@example.test", []string{"ada@example.test"}, text)
 }

@@ -2,7 +2,11 @@ package drivers
 
 import (
 	"context"
+	"errors"
+	"io"
 	"net"
+	"os"
+	"path/filepath"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -14,7 +18,9 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/step/durable"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	mongostore "github.com/idemstorm/idemstorm/harness/internal/store/mongo"
+	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/wire"
+	httpwire "github.com/idemstorm/idemstorm/harness/wire/http"
 )
 
 // What every driver promises. What a broker promises besides is in brokertest.
@@ -43,10 +49,10 @@ func conform(t *testing.T, d store.Driver) {
 	t.Run("closing ends the paths", b.closingEndsThePaths)
 }
 
-func TestEachDriverHasItsOwnName(t *testing.T) {
+func TestEachDriverHasItsOwnNameAndAStart(t *testing.T) {
 	seen := map[string]bool{}
 	for _, d := range All {
-		if d.Name == "" || d.Title == "" || seen[d.Name] {
+		if d.Name == "" || d.Title == "" || d.Start == nil || seen[d.Name] {
 			t.Errorf("the name is %q, and the title %q", d.Name, d.Title)
 		}
 		seen[d.Name] = true
@@ -73,22 +79,29 @@ type bed struct {
 	routes   map[int]*store.Route
 	recorder *capture.Recorder
 	written  atomic.Int64
+	idle     net.Conn // to a path without a link
 }
 
 const server, companion, commands = 1, -1, 0
 
 func open(t *testing.T, d store.Driver, c client) *bed {
 	b := &bed{client: c, routes: map[int]*store.Route{}}
-	if d.Start == nil {
-		d.Start = c.start
+	spec := store.Spec{Name: d.Name, Dir: t.TempDir(), Folder: t.TempDir()}
+	if d.Service {
+		spec.Name, spec.Service = c.service, describe(t, d, c.service)
 	}
 	ctx := t.Context()
-	named, err := b.set.Attach(ctx, d, store.Spec{Name: d.Name, Dir: t.TempDir(), Folder: t.TempDir()})
+	named, err := b.set.Attach(ctx, d, spec)
 	check(t, err)
 	t.Cleanup(func() { check(t, b.set.Close(context.Background())) })
 	for _, process := range []int{server, companion, commands} {
 		b.routes[process], err = b.set.Connect(ctx, named, process)
 		check(t, err)
+	}
+	if d.Service {
+		b.idle, err = net.Dial("tcp", b.routes[commands].Path.(store.Caller).Addr())
+		check(t, err)
+		t.Cleanup(func() { _ = b.idle.Close() })
 	}
 	if c.prepare != nil {
 		check(t, c.prepare(ctx, b.routes[commands].URL()))
@@ -97,6 +110,18 @@ func open(t *testing.T, d store.Driver, c client) *bed {
 	check(t, err)
 	t.Cleanup(func() { _ = b.recorder.Close(context.Background()) }) // the store may be closed already
 	return b
+}
+
+func describe(t *testing.T, d store.Driver, name string) store.Service {
+	file := filepath.Join(t.TempDir(), "idemstorm.yaml")
+	check(t, os.WriteFile(file, []byte(services), 0o600))
+	loaded, err := target.Load(file)
+	check(t, err)
+	chosen, service := Calling(loaded, name)
+	if service.Ledger = new(httpwire.Ledger); chosen.Name != d.Name {
+		t.Fatalf("%s gets the driver %s", name, chosen.Name)
+	}
+	return service
 }
 
 func (b *bed) send(ctx context.Context, process int) error {
@@ -209,6 +234,12 @@ func (b *bed) aControllerSeesOnlyItsPath(t *testing.T) {
 
 func (b *bed) closingEndsThePaths(t *testing.T) {
 	check(t, b.set.Close(t.Context()))
+	if b.idle != nil {
+		check(t, b.idle.SetReadDeadline(time.Now().Add(time.Minute)))
+		if _, err := io.ReadAll(b.idle); errors.Is(err, os.ErrDeadlineExceeded) {
+			t.Error("a connection is still open")
+		}
+	}
 	for process, r := range b.routes {
 		if r.Link() == nil {
 			continue

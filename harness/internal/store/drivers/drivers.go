@@ -10,6 +10,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	callstore "github.com/idemstorm/idemstorm/harness/internal/store/calls"
 	"github.com/idemstorm/idemstorm/harness/internal/store/kafka"
+	mailstore "github.com/idemstorm/idemstorm/harness/internal/store/mail"
 	mongostore "github.com/idemstorm/idemstorm/harness/internal/store/mongo"
 	mysqlstore "github.com/idemstorm/idemstorm/harness/internal/store/mysql"
 	"github.com/idemstorm/idemstorm/harness/internal/store/nats"
@@ -20,6 +21,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/store/sqlite"
 	"github.com/idemstorm/idemstorm/harness/internal/store/sqs"
 	"github.com/idemstorm/idemstorm/harness/schedule"
+	"github.com/idemstorm/idemstorm/harness/target"
 )
 
 // All has one line for each folder beside this one.
@@ -29,12 +31,14 @@ var All = []store.Driver{
 	mysqlstore.Driver,
 	mongostore.Driver,
 	sqlite.Driver,
-	callstore.Driver,
 	// Brokers.
 	rabbitmq.Driver,
 	kafka.Driver,
 	nats.Driver,
 	sqs.Driver,
+	// Other services.
+	callstore.Driver,
+	mailstore.Driver,
 }
 
 // Find returns the driver that a target file names under stores.
@@ -64,6 +68,16 @@ func Joining(url string) store.Driver {
 	}
 	d.Start = func(ctx context.Context, s store.Spec) (store.Store, error) { return d.Join(ctx, s, url) }
 	return d
+}
+
+// Calling returns the driver of a service that is called, and what the target file says about it.
+func Calling(t target.Target, name string) (store.Driver, store.Service) {
+	service := store.Service{Call: t.Calls[name], Guess: t.Version < 2}
+	if name != t.Mail.Service() {
+		return callstore.Driver, service
+	}
+	service.Mail = t.Mail
+	return mailstore.Driver, service
 }
 
 // CanRaise reports whether the store of a step can end it with an error.

@@ -138,6 +138,9 @@ func (s *Store) Hurry(ctx context.Context) {
 	}
 }
 
+// Locate implements store.Queried.
+func (s *Store) Locate(e *evidence.Stores) { e.Mongo = append(e.Mongo, s.URL()) }
+
 // Close implements store.Store.
 func (s *Store) Close(ctx context.Context) error {
 	err := s.Store.Close(ctx)

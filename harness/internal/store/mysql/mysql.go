@@ -11,6 +11,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/step"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/peer"
@@ -101,6 +102,9 @@ func (s *Store) Connect(context.Context, int) (store.Path, error) {
 	s.links.Add(proxy.Proxy)
 	return s.PathOf(proxy), nil
 }
+
+// Locate implements store.Queried.
+func (s *Store) Locate(e *evidence.Stores) { e.SQL = evidence.MySQL + s.DSN() }
 
 // Close implements store.Store.
 func (s *Store) Close(context.Context) error {

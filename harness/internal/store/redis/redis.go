@@ -11,6 +11,7 @@ import (
 
 	goredis "github.com/redis/go-redis/v9"
 
+	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/step"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/peer"
@@ -119,6 +120,9 @@ func (s *Store) Connect(context.Context, int) (store.Path, error) {
 	s.links.Add(proxy.Proxy)
 	return s.PathOf(proxy), nil
 }
+
+// Locate implements store.Queried.
+func (s *Store) Locate(e *evidence.Stores) { e.Redis = s.Addr() }
 
 // Close implements store.Store.
 func (s *Store) Close(context.Context) error {

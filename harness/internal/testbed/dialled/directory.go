@@ -25,17 +25,7 @@ type Directory struct {
 
 // NewDirectory recognises the stores that have one of these drivers.
 func NewDirectory(p project.Project, drivers []store.Driver) *Directory {
-	return &Directory{project: p, addresses: p.Addresses(), drivers: append(slices.Clone(drivers), mail)}
-}
-
-// mail is recognised like a store, and answered by the testbed's mail server.
-var mail = store.Driver{
-	Name: target.KindMail, Title: "SMTP",
-	Signs: peer.Signs{
-		Schemes:  []string{"smtp", "smtps"},
-		Ports:    []int{1025, 25, 465, 587, 2465, 2525, 2587},
-		Programs: []string{"mailhog", "mailpit", "maildev", "mailcatcher", "smtp4dev", "mail", "email", "mailer"},
-	},
+	return &Directory{project: p, addresses: p.Addresses(), drivers: drivers}
 }
 
 // Kind is what is at an address. The zero value is no store.
@@ -161,7 +151,8 @@ func (d *Directory) Identify(addr string, first func(n int) []byte) Kind {
 func (d *Directory) HasDriver(addr string) bool {
 	guessed := false
 	kind := d.Identify(addr, func(int) []byte { guessed = true; return nil })
-	return !guessed && kind.Driver != "" && kind.Driver != mail.Name
+	isStore := func(driver store.Driver) bool { return driver.Name == kind.Driver && !driver.Service }
+	return !guessed && slices.ContainsFunc(d.drivers, isStore)
 }
 
 // of are the variables and the Compose services with a kind of store, the strongest first.

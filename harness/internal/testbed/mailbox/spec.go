@@ -1,3 +1,4 @@
+// Package mailbox has the field mail of target files. The server is in store/mail.
 package mailbox
 
 import (
@@ -8,6 +9,9 @@ import (
 	"slices"
 	"strings"
 )
+
+// Method is the method of the call that stands for a mail.
+const Method = "MAIL"
 
 // What may happen to a mail after a failure. A sender that has lost the server's answer must risk one of the two.
 const (

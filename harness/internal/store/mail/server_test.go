@@ -1,4 +1,4 @@
-package mailbox
+package mailstore
 
 import (
 	"context"
@@ -11,6 +11,8 @@ import (
 	"net/textproto"
 	"strings"
 	"testing"
+
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/mailbox"
 )
 
 func TestAMailIsOneCallAndAFailedCallLosesTheAnswer(t *testing.T) {
@@ -22,8 +24,8 @@ func TestAMailIsOneCallAndAFailedCallLosesTheAnswer(t *testing.T) {
 		}
 	}))
 	defer proxy.Close()
-	m := Mail{Once: []string{"New order", "Größe"}}
-	s, err := Listen(func(subject string) string { return proxy.URL + m.Path(subject) }, false)
+	m := mailbox.Mail{Once: []string{"New order", "Größe"}}
+	s, err := listen(func(subject string) string { return proxy.URL + m.Path(subject) }, false)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -72,7 +74,7 @@ func TestAClientMayUseSTARTTLSAndLOGINAndItsHangUpEndsTheCall(t *testing.T) {
 		}
 	}
 	for offer, name := range map[bool][]byte{false: nil, true: []byte("any")} {
-		s, err := Listen(func(string) string { return proxy.URL }, offer)
+		s, err := listen(func(string) string { return proxy.URL }, offer)
 		must(err)
 		defer s.Close()
 		c, err := smtp.Dial(s.Addr())

@@ -1,6 +1,4 @@
-// Package mailbox is a mail server that delivers nothing. It turns each mail into a call to a proxy for calls, so that
-// mails are counted, held in a schedule and struck by faults as other calls are.
-package mailbox
+package mailstore
 
 import (
 	"context"
@@ -18,20 +16,18 @@ import (
 	"github.com/emersion/go-sasl"
 	"github.com/emersion/go-smtp"
 
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/mailbox"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/selfsigned"
 	"github.com/idemstorm/idemstorm/harness/loopback"
 )
-
-// Method is the method of the call that stands for a mail.
-const Method = "MAIL"
 
 const (
 	maxMail       = 32 << 20 // bytes
 	maxRecipients = 1000
 )
 
-// Server accepts mails on the loopback interface, with any password.
-type Server struct {
+// server accepts mails on the loopback interface, with any password.
+type server struct {
 	listener net.Listener
 	smtp     *smtp.Server
 	cancel   context.CancelFunc
@@ -39,15 +35,15 @@ type Server struct {
 	served   sync.WaitGroup
 }
 
-// Listen starts a server. urlOf is where the call for a mail with a subject goes. It accepts STARTTLS, and offerTLS
+// listen starts a server. urlOf is where the call for a mail with a subject goes. It accepts STARTTLS, and offerTLS
 // makes it say so. The caller must Close it.
-func Listen(urlOf func(subject string) string, offerTLS bool) (*Server, error) {
+func listen(urlOf func(subject string) string, offerTLS bool) (*server, error) {
 	socket, err := net.Listen("tcp", loopback.Addr(0))
 	if err != nil {
 		return nil, fmt.Errorf("listen for mails: %w", err)
 	}
 	ctx, cancel := context.WithCancel(context.Background())
-	s := &Server{listener: listener{socket, offerTLS}, cancel: cancel, guests: guests{make(chan net.Conn), ctx.Done(), socket.Addr()}}
+	s := &server{listener: listener{socket, offerTLS}, cancel: cancel, guests: guests{make(chan net.Conn), ctx.Done(), socket.Addr()}}
 	s.smtp = smtp.NewServer(smtp.BackendFunc(func(c *smtp.Conn) (smtp.Session, error) {
 		return &session{ctx: ctx, conn: clientOf(c.Conn()), urlOf: urlOf}, nil
 	}))
@@ -62,10 +58,10 @@ func Listen(urlOf func(subject string) string, offerTLS bool) (*Server, error) {
 }
 
 // Addr is host:port.
-func (s *Server) Addr() string { return s.listener.Addr().String() }
+func (s *server) Addr() string { return s.listener.Addr().String() }
 
 // Close ends all connections.
-func (s *Server) Close() {
+func (s *server) Close() {
 	s.cancel()
 	_ = s.smtp.Close()
 	_ = s.listener.Close() // Serve may not have taken it yet
@@ -138,7 +134,7 @@ func (s *session) call(url, text string) error {
 	ctx, cancel := context.WithCancel(s.ctx)
 	defer cancel()
 	defer s.conn.onHangUp(cancel)()
-	req, err := http.NewRequestWithContext(ctx, Method, url, strings.NewReader(text))
+	req, err := http.NewRequestWithContext(ctx, mailbox.Method, url, strings.NewReader(text))
 	if err != nil {
 		return err
 	}

@@ -1,4 +1,4 @@
-package mailbox
+package mailstore
 
 import (
 	"bytes"

@@ -1,4 +1,4 @@
-package mailbox
+package mailstore
 
 import (
 	"crypto/tls"
@@ -10,7 +10,7 @@ import (
 
 // Take serves a connection that a service has dialled to a mail server of its own. TLS is as it is usual there: from
 // the first byte on port 465, and offered by other machines and on port 587.
-func (s *Server) Take(conn net.Conn, host string, port int) {
+func (s *server) Take(conn net.Conn, host string, port int) {
 	const submission, submissions, otherSubmissions = 587, 465, 2465
 	if port == submissions || port == otherSubmissions {
 		conn = tls.Server(&client{Conn: conn}, selfsigned.Server(host))

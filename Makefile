@@ -31,9 +31,9 @@ SLOW := ./harness ./cmd/idemstorm ./target/duplicates ./target/services ./target
 PACKAGES ?= $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 1)))
 
 # Compilers, linters and most processes of the tests live for seconds: with a larger heap, they spend a fifth less of the processors.
-test check mistakes: export GOGC ?= 400
+test check mistakes consumers: export GOGC ?= 400
 
-test mistakes: export TMPDIR ?= $(shell bash cmd/scripts/temporary)
+test mistakes consumers: export TMPDIR ?= $(shell bash cmd/scripts/temporary)
 
 .PHONY: test
 test: vet ## lint and every test (installs PostgreSQL, Redis, MariaDB, memcached, PgBouncer, web frameworks, chromium and axe-core where they are missing and it may)
@@ -132,12 +132,14 @@ mistakes: ## idemstorm test with its defaults on every mistake and correct servi
 	$(GO) test -tags bars -count 1 -v -timeout 3h -run TheDefaults ./target/services -names "$(NAMES)" -keep "$(CURDIR)/runs/mistakes" \
 	  $(if $(RECORD),-record "$(CURDIR)/reports/testdata/mistakes")
 
+# A run with a wrong verdict stays in runs/consumers. For the seconds, use PARALLEL=1.
 .PHONY: consumers
 consumers: RUNS = 1
-consumers: ## idemstorm test on each example of docs/guides/messages.md, correct and with four mistakes, with its seconds: make consumers RUNS=5 ONLY=node/kafka
+consumers: ## idemstorm test on each example of docs/guides/messages.md, correct and with four mistakes, with its seconds: make consumers RUNS=5 PARALLEL=4 ONLY=node/kafka
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need node rabbitmq nats-server python-brokers
-	$(GO) test -count 1 -v -timeout 0 -run 'EachConsumer/$(ONLY)' ./target/consumers -all -runs $(RUNS)
+	$(GO) test -tags bars -vet=off -count 1 -v -timeout 0 -run EachConsumer ./target/consumers \
+	  -runs $(RUNS) -at-once $(PARALLEL) -only '$(ONLY)' -keep "$(CURDIR)/runs/consumers"
 
 .PHONY: checkouts
 checkouts: ## idemstorm test from a curl line on the checkouts with Stripe's SDKs for Node, Go and Python, correct and broken

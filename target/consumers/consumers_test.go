@@ -3,7 +3,10 @@ package consumers_test
 
 import (
 	"bytes"
-	"flag"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -14,41 +17,55 @@ import (
 	"github.com/idemstorm/idemstorm/cmd/idemstorm/testbinary"
 )
 
-var (
-	all  = flag.Bool("all", false, "test every example, correct and with each mistake, with the defaults of idemstorm test")
-	runs = flag.Int("runs", 1, "with -all: how often")
-)
-
-// mistakes have the stage that finds them, and a part of their cause.
-var mistakes = []struct{ name, stage, cause string }{
-	{"no-deduplication", "explore", "The message was delivered again"},
-	{"check-then-act", "explore", "Both deliveries found nothing in handled"},
-	{"ack-before-commit", "crash-points", "only after its work is committed"},
-	{"publish-before-commit", "crash-points", "The fault undid that work, but not the message"},
+// mistakes have a part of their cause.
+var mistakes = []struct{ name, cause string }{
+	{"no-deduplication", "The message was delivered again"},
+	{"check-then-act", "Both deliveries found nothing in handled"},
+	{"ack-before-commit", "only after its work is committed"},
+	{"publish-before-commit", "The fault undid that work, but not the message"},
 }
 
-// The aims on an idle machine, beyond the start of the broker. They are shown, and fail no test.
-const brokenWithin, correctWithin = 15 * time.Second, 45 * time.Second
+// pair is a consumer with a mistake, which must be found with its cause. Without a mistake, it must pass.
+type pair struct{ file, mistake, cause string }
 
-// test runs idemstorm test. A mistake must be found with its cause, and "" must pass.
-func test(t *testing.T, file, mistake, cause string, flags ...string) {
+func (p pair) String() string { return p.file + "/" + cmp.Or(p.mistake, "correct") }
+
+// givenUpAfter ends a test that hangs.
+const givenUpAfter = 10 * time.Minute
+
+// test runs idemstorm test, and returns what it has printed. The error says how its verdict is wrong.
+func (p pair) test(ctx context.Context, idemstorm, out string, flags ...string) (shown []byte, _ error) {
+	ctx, cancel := context.WithTimeout(ctx, givenUpAfter)
+	defer cancel()
+	cmd := exec.CommandContext(ctx, idemstorm, append([]string{"test", p.file, "--out", out}, flags...)...)
+	cmd.Env = append(os.Environ(), "NO_COLOR=1", "MISTAKE="+p.mistake, "PYTHONDONTWRITEBYTECODE=1")
+	cmd.Cancel, cmd.WaitDelay = func() error { return cmd.Process.Signal(os.Interrupt) }, time.Minute
+	shown, err := cmd.CombinedOutput()
+	exit := 1
+	if p.mistake == "" {
+		exit = 0
+	}
+	switch text := strings.Join(strings.Fields(string(shown)), " "); {
+	case cmd.ProcessState == nil:
+		return shown, err
+	case cmd.ProcessState.ExitCode() != exit:
+		return shown, fmt.Errorf("exit code %d, want %d", cmd.ProcessState.ExitCode(), exit)
+	case !strings.Contains(text, p.cause):
+		return shown, fmt.Errorf("the cause lacks %q", p.cause)
+	case strings.Contains(text, " request"):
+		return shown, errors.New("it speaks of a request")
+	}
+	return shown, nil
+}
+
+// prepare builds idemstorm and installs the packages of the examples in JavaScript.
+func prepare(t *testing.T) (idemstorm string) {
+	testbinary.LinkNodeModules(t, "node")
 	idemstorm, err := testbinary.Build()
 	if err != nil {
 		t.Fatal(err)
 	}
-	cmd := exec.CommandContext(t.Context(), idemstorm, append([]string{"test", file, "--out", t.TempDir()}, flags...)...)
-	cmd.Env = append(os.Environ(), "NO_COLOR=1", "MISTAKE="+mistake, "PYTHONDONTWRITEBYTECODE=1")
-	began := time.Now()
-	shown, _ := cmd.CombinedOutput() // the exit code follows
-	exit, aim := 1, brokenWithin
-	if mistake == "" {
-		exit, aim = 0, correctWithin
-	}
-	t.Logf("%.0f s; the aim is %.0f s", time.Since(began).Seconds(), aim.Seconds())
-	text := strings.Join(strings.Fields(string(shown)), " ")
-	if got := cmd.ProcessState.ExitCode(); got != exit || !strings.Contains(text, cause) || strings.Contains(text, " request") {
-		t.Errorf("exit code %d; want %d, the cause %q, and no word of a request:\n%s", got, exit, cause, shown)
-	}
+	return idemstorm
 }
 
 // examples are the target files that test a message.
@@ -66,39 +83,15 @@ func examples(t *testing.T) (files []string) {
 	return files
 }
 
-func TestEachConsumerGetsItsVerdict(t *testing.T) {
-	testbinary.LinkNodeModules(t, "node")
-	if !*all {
-		lost := mistakes[2]
-		t.Run(lost.name, func(t *testing.T) {
+func TestABrokenAndACorrectConsumerGetTheirVerdicts(t *testing.T) {
+	idemstorm, lost := prepare(t), mistakes[2]
+	for _, p := range []pair{{"node/sqs.yaml", lost.name, lost.cause}, {file: "node/kafka.yaml"}} {
+		t.Run(p.String(), func(t *testing.T) {
 			t.Parallel()
-			test(t, "node/sqs.yaml", lost.name, lost.cause, "--only", lost.stage)
-		})
-		t.Run("correct", func(t *testing.T) {
-			t.Parallel()
-			test(t, "node/kafka.yaml", "", "", "--only", "explore,crash-points")
-		})
-		return
-	}
-	program, err := filepath.Abs("go/consumer")
-	if err == nil {
-		err = testbinary.BuildService("go", program)
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Run("a timer commits", func(t *testing.T) {
-		const file = "python/kafka_timer.yml"
-		test(t, file, "automatic-store", "acknowledged before its work was saved", "--only", "explore")
-		test(t, file, "", "")
-	})
-	for _, file := range examples(t) {
-		for range *runs {
-			t.Run(file+"/correct", func(t *testing.T) { test(t, file, "", "") })
-			for _, m := range mistakes {
-				t.Run(file+"/"+m.name, func(t *testing.T) { test(t, file, m.name, m.cause) })
+			if shown, err := p.test(t.Context(), idemstorm, t.TempDir(), "--only", "explore,crash-points"); err != nil {
+				t.Errorf("%v:\n%s", err, shown)
 			}
-		}
+		})
 	}
 }
 

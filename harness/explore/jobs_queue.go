@@ -28,6 +28,12 @@ func (s *Stage) FollowQueues(q Queues) { s.jobs.locked(func() { s.jobs.brokers =
 // take to come.
 const settlesWithin = 20 * time.Second
 
+// awaitsDelivery reports whether the first message of a schedule is still to reach its consumer. It waits for no other
+// actor, and for no job that can be paused, but its client may be connecting again. The caller holds r.mu.
+func (r *scheduleRun) awaitsDelivery(actor int) bool {
+	return r.stage.opts.Consumer && actor == 0 && r.actors[0].steps == 0 && time.Since(r.c.Began) < settlesWithin
+}
+
 // ownMessage returns the step that delivers or settles a message of the service; nil for any other. The caller holds mu.
 func (j *jobs) ownMessage(s sighting) *step.Step {
 	m, _ := s.raw.(*step.Step)

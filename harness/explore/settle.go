@@ -40,7 +40,7 @@ func (r *scheduleRun) snapshot() (s snapshot) {
 		if a.runs() && !a.quiet {
 			s.running = append(s.running, i)
 			s.listens = s.listens && r.hasListener(i)
-			s.awaited = s.awaited && (a.cycle != nil || a.play != nil)
+			s.awaited = s.awaited && (a.cycle != nil || a.play != nil || r.awaitsDelivery(i))
 		}
 	}
 	return s
@@ -82,7 +82,11 @@ func (r *scheduleRun) Settle(ctx context.Context) (Moment, error) {
 // awaitFirstStep waits until an actor has a held step or its answer. An actor that does neither for a while counts as quiet: it may wait for
 // another one inside the server, which no statement shows.
 func (r *scheduleRun) awaitFirstStep(ctx context.Context, actor int) error {
-	quiet, cancel := context.WithTimeout(ctx, r.stage.opts.Quiet)
+	within := r.stage.opts.Quiet
+	if r.stage.opts.Consumer && actor == 0 && r.actors[0].cycle == nil {
+		within = max(within, settlesWithin) // see awaitsDelivery
+	}
+	quiet, cancel := context.WithTimeout(ctx, within)
 	defer cancel()
 	a := r.actors[actor]
 	switch {

@@ -21,7 +21,8 @@ type Activity struct {
 	mu      sync.Mutex
 	pending map[*step.Step]bool
 	open    map[session]bool // transactions, and whether they have written
-	acked   bool
+	wrote   bool
+	acked   bool // before any write
 	early   bool // see Premature
 	steps   int
 	last    time.Time
@@ -42,7 +43,7 @@ func (a *Activity) Work() (steps int, last time.Time, busy bool) {
 	return a.steps, a.last, len(a.pending)+len(a.open) > 0
 }
 
-// Premature reports whether the process wrote after an acknowledgement, or published before the commit of a write.
+// Premature reports whether the process first wrote after an acknowledgement, or published before the commit of a write.
 // Then a crash is likely to show a mistake.
 func (a *Activity) Premature() bool {
 	a.mu.Lock()
@@ -54,13 +55,13 @@ func (a *Activity) Premature() bool {
 func (a *Activity) noteOrder(on *Route, s *step.Step, o step.Outcome) {
 	switch s.Role {
 	case step.Acknowledges, step.Delivers:
-		a.acked = o.Wrote
+		a.acked = o.Wrote && !a.wrote
 	case step.Publishes:
 		for other, wrote := range a.open {
 			a.early = a.early || wrote && other.route != on
 		}
 	default:
-		a.early = a.early || a.acked && o.Wrote
+		a.wrote, a.early = a.wrote || o.Wrote, a.early || a.acked && o.Wrote
 	}
 }
 

@@ -21,11 +21,13 @@ type supervisor struct {
 	crashes  []verdict.Crash // of the server processes, without a fault
 	restarts int             // of servers that had exited by themselves
 	hung     []int           // servers, from 0, that serve no more after a fault
-	hasHung  bool            // there was such a server
+	backoff  backoff
+	hasHung  bool // there was such a server
 }
 
 // makeReady brings the processes back into service before a crash point.
 func (x *crashRun) makeReady(ctx context.Context) error {
+	defer x.endBackoff()()
 	err := x.restartExited(ctx)
 	if x.needsWarmUp = x.lostBroker() || x.needsWarmUp; err == nil {
 		err = x.awaitSubscriptions(ctx)

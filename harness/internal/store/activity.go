@@ -22,6 +22,7 @@ type Activity struct {
 	pending map[*step.Step]bool
 	open    map[session]bool // transactions, and whether they have written
 	wrote   bool
+	settled bool // what follows may be the work of a relay
 	acked   bool // before any write
 	early   bool // see Premature
 	steps   int
@@ -55,10 +56,10 @@ func (a *Activity) Premature() bool {
 func (a *Activity) noteOrder(on *Route, s *step.Step, o step.Outcome) {
 	switch s.Role {
 	case step.Acknowledges, step.Delivers:
-		a.acked = o.Wrote && !a.wrote
+		a.settled, a.acked = o.Wrote, o.Wrote && !a.wrote
 	case step.Publishes:
 		for other, wrote := range a.open {
-			a.early = a.early || wrote && other.route != on
+			a.early = a.early || wrote && other.route != on && !a.settled
 		}
 	default:
 		a.wrote, a.early = a.wrote || o.Wrote, a.early || a.acked && o.Wrote

@@ -41,7 +41,7 @@ func watched(t *testing.T) (a *Activity, database *Route, take func(letters stri
 }
 
 func TestAnAcknowledgementOrAPublicationBeforeTheCommitIsPremature(t *testing.T) {
-	for steps, want := range map[string]bool{"awc": true, "wpca": true, "wcpa": false, "wcawc": false, "a": false} {
+	for steps, want := range map[string]bool{"awc": true, "wpca": true, "wcpa": false, "wcawpc": false, "a": false} {
 		a, _, take := watched(t)
 		if take(steps); a.Premature() != want {
 			t.Errorf("%s: premature is %v", steps, !want)

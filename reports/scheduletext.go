@@ -168,7 +168,7 @@ func endText(e schedule.Ended, released schedule.Step) string {
 		how = "error " + e.Code
 	case e.End != "answered":
 		how = e.End
-	case e.Step.Store == schedule.Redis:
+	case e.Step.Store.Traits().Keys:
 	case slices.ContainsFunc(e.Tags, func(tag string) bool { return strings.HasSuffix(tag, " 0") }):
 		how = "no row"
 	case !e.Step.Writes:

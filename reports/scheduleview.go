@@ -253,10 +253,12 @@ func (s *scheduleView) HasMark() bool {
 	return slices.ContainsFunc(s.Steps, func(v stepView) bool { return v.Marked })
 }
 
-// storeNames are the stores as people call them.
-var storeNames = map[schedule.Store]string{
-	schedule.Redis: "Redis", schedule.MySQL: "MySQL", schedule.HTTP: "another service", schedule.Memory: "shared memory",
-	schedule.Other: "another store", "rabbitmq": "RabbitMQ", "kafka": "Kafka", "sqs": "SQS", "nats": "NATS",
+// storeName is a store as people call it; "" for the one that texts call the database.
+func storeName(s schedule.Store) string {
+	if s == "" {
+		return ""
+	}
+	return s.Traits().Title
 }
 
 // stepStore is one entry of the legend.
@@ -265,7 +267,7 @@ type stepStore struct{ Class, Name string }
 // Stores are those beside PostgreSQL, for the legend, each once.
 func (s *scheduleView) Stores() (out []stepStore) {
 	for _, v := range s.Steps {
-		if store := (stepStore{storeClass(v.Store), storeNames[v.Store]}); store.Name != "" && !slices.Contains(out, store) {
+		if store := (stepStore{storeClass(v.Store), storeName(v.Store)}); store.Name != "" && !slices.Contains(out, store) {
 			out = append(out, store)
 		}
 	}
@@ -310,7 +312,7 @@ func (s *scheduleView) Narrow() scheduleDrawing { return newScheduleDrawing(s, n
 
 // storeClass is the style of the steps to a store. Those without a colour of their own share one.
 func storeClass(s schedule.Store) string {
-	if slices.Contains([]schedule.Store{schedule.Postgres, schedule.MySQL, schedule.Redis, schedule.HTTP, schedule.Memory}, s) {
+	if t := s.Traits(); t.SQL || t.Keys || s == schedule.HTTP || s == schedule.Memory {
 		return string(s)
 	}
 	return string(schedule.Other)

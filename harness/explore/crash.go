@@ -38,7 +38,7 @@ type Fault struct {
 func (f Fault) possible(step schedule.Step) bool {
 	switch {
 	case f.Action.Verb != wire.Fail:
-		return f.Store == schedule.Postgres || f.Store == step.Store && step.Writes
+		return f.Store == "" || f.Store == step.Store && step.Writes
 	case f.Store != step.Store:
 		return false
 	}

@@ -59,10 +59,10 @@ func conflictAcross(steps []schedule.Taken, pause int) []int {
 	return nil
 }
 
-// changedData reports whether a step wrote, unless PostgreSQL said that it changed no row.
+// changedData reports whether a step wrote, unless its store said that it changed no row.
 func changedData(t schedule.Taken) bool {
 	return t.Step.Writes && !slices.ContainsFunc(t.Ended, func(e schedule.Ended) bool {
 		changed := e.InFunction || changes(e.Step.SQL, e.Tags...)
-		return e.Step.Same(t.Step) && e.Step.Store == schedule.Postgres && !changed
+		return e.Step.Same(t.Step) && e.Step.Store.Traits().Parsed && !changed
 	})
 }

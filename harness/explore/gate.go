@@ -8,10 +8,8 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/step"
 	"github.com/idemstorm/idemstorm/harness/internal/step/durable"
-	callstore "github.com/idemstorm/idemstorm/harness/internal/store/calls"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/wire"
-	pgwire "github.com/idemstorm/idemstorm/harness/wire/postgres"
 )
 
 // Controller is for the harness itself. It makes the gate for one of the process's paths, to any store.
@@ -47,11 +45,11 @@ func (s *Stage) describe(from *step.Step) schedule.Step {
 
 // Decide holds a step until the schedule releases it.
 func (g *stepGate) Decide(ctx context.Context, s *step.Step) wire.Action {
-	if native, ok := s.Native.(*pgwire.Step); ok {
-		return g.gate.Decide(ctx, native)
-	}
 	if g.ignores() {
 		return wire.Action{}
+	}
+	if s.Interpreted != nil {
+		return g.decideInterpreted(ctx, s)
 	}
 	if s.Analyse(ctx); s.Setup {
 		g.pass(ctx, s)
@@ -89,8 +87,8 @@ func (g *stepGate) pass(ctx context.Context, s *step.Step) {
 
 // Ended tells the schedule how a step ended.
 func (g *stepGate) Ended(s *step.Step, o step.Outcome) {
-	if native, ok := s.Native.(*pgwire.Step); ok {
-		g.gate.Ended(native, o.Native.(pgwire.Outcome))
+	if s.Interpreted != nil {
+		g.endInterpreted(s, o)
 		return
 	}
 	ofJob := g.stage.jobs.left(s, func() ending { return stepEnding(o) })
@@ -124,9 +122,6 @@ func (r *scheduleRun) stepEnded(w connection, s *step.Step, o step.Outcome) (res
 	ended := schedule.Ended{End: o.End.String(), Tags: o.Tags, Rows: o.Rows, Code: o.Code}
 	return r.end(h, withValues(ended, s.SQL, o.Row, nil))
 }
-
-// MemorySteps is the variable with a URL that a service calls before it uses memory that its requests share. The path says what comes next.
-const MemorySteps = callstore.MemorySteps
 
 // SharesMemory tells whether the service has called the URL in MemorySteps.
 func (s *Stage) SharesMemory() bool { return s.memory.Load() }

@@ -47,7 +47,6 @@ func (s *Stage) RecordBackground(ctx context.Context, during time.Duration) erro
 		j.active.Store(len(j.idleForms) > 0)
 	})
 	s.forgetTimeoutsOf(j.idleForms)
-	s.ParseSent()
 	return ctx.Err()
 }
 
@@ -126,7 +125,6 @@ func (s *Stage) FindJobs(ctx context.Context, within time.Duration, probe Probe)
 		j.resume()
 		j.finding, j.probed, j.ordered = false, nil, err == nil
 	})
-	s.ParseSent()
 	if err != nil {
 		j.locked(func() { j.all = nil })
 		s.keepPassing(s.onlyReads) // the request may send one of them itself

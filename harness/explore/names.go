@@ -73,7 +73,7 @@ func (n *namer) take(s schedule.Step) namedStep {
 		after = durable.Open
 	}
 	// The step has not run yet, so what it may write counts.
-	if s.Writes || s.Store == schedule.Postgres && (statement.Catalog{}).WritesInside(s.SQL) {
+	if s.Writes || s.Store.Traits().Parsed && (statement.Catalog{}).WritesInside(s.SQL) {
 		write = out.name
 	}
 	out.durable = len(n.writes.Step(conn, write, after)) > 0

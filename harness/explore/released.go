@@ -50,6 +50,27 @@ func first[S any](set *store.Set, unknown func(string) S) S {
 	return unknown("")
 }
 
+// MemorySteps is the variable with a URL that a service calls before it uses memory that its requests share. The path says what comes next.
+const MemorySteps = callstore.MemorySteps
+
+// Observer lists the statements that pass its proxies to PostgreSQL, without holding them.
+type Observer = pgstore.Observer
+
+// Observed is one statement that has passed.
+type Observed = pgstore.Observed
+
+// ParseSent does nothing: statements are read as they arrive.
+func (s *Stage) ParseSent() {}
+
+// Gate makes a controller for one proxy to PostgreSQL. owner is the actor whose connections it sees, from 0, or Shared.
+func (s *Stage) Gate(owner int) pgwire.Controller { return s.Process("", "", owner).Gate() }
+
+// Gate makes a controller for one of the process's proxies to PostgreSQL.
+func (p *Process) Gate() pgwire.Controller {
+	at := func(dsn string) *pgstore.Store { return pgstore.At(pgstore.Options{DSN: dsn}) }
+	return first(p.stage.stores, at).Translate(p.Controller())
+}
+
 // MySQLGate makes a controller for one proxy to MySQL. owner is the actor whose connections it sees, from 0, or Shared.
 func (s *Stage) MySQLGate(owner int) mysqlwire.Controller {
 	return s.Process("", "", owner).MySQLGate()

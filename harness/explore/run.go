@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -14,7 +13,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/invariant"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/wire"
-	pgwire "github.com/idemstorm/idemstorm/harness/wire/postgres"
 )
 
 // scheduleRun is one schedule that is being played on a stage. It implements Run.
@@ -76,18 +74,16 @@ func (a *actorState) runs() bool {
 
 // heldStep is a step that the schedule holds, or has released.
 type heldStep struct {
-	step    schedule.Step
-	work    schedule.Footprint // what it touches while its transaction works
-	raw     any                // what the proxy has received
-	conn    connection
-	backend backend
-	wait    step.Wait
-	split   bool      // its Sync becomes a step of its own
-	flushed bool      // the client has sent it with Flush
-	expires expiryKey // what a step of the actor time lets expire
-	asks    string    // what stays the same when a request sends the step again, because it waits for another one; "" for a commit
-	polls   bool      // the request waits for another one, by asking again and again
-	release chan wire.Action
+	step      schedule.Step
+	described *step.Described // nil unless an interpreter has done so
+	raw       any             // what the proxy has received
+	conn      connection
+	backend   backend
+	wait      step.Wait
+	expires   expiryKey // what a step of the actor time lets expire
+	asks      string    // what stays the same when a request sends the step again, because it waits for another one; "" for a commit
+	polls     bool      // the request waits for another one, by asking again and again
+	release   chan wire.Action
 	// unreleased happens to a step that the schedule never releases, because its client has gone or the schedule is over. The zero value
 	// forwards it, since the client had sent it.
 	unreleased wire.Action
@@ -169,11 +165,6 @@ func (r *scheduleRun) until(ctx context.Context, is func() bool) bool {
 	}
 }
 
-// decide holds a statement that belongs to the schedule until it is released or its client has gone.
-func (r *scheduleRun) decide(ctx context.Context, g *gate, step *pgwire.Step) wire.Action {
-	return r.await(ctx, r.holdStatement(g, step))
-}
-
 // await returns what is to happen to a held step; nil passes unheld.
 func (r *scheduleRun) await(ctx context.Context, h *heldStep) wire.Action {
 	if h == nil {
@@ -203,35 +194,7 @@ func (r *scheduleRun) await(ctx context.Context, h *heldStep) wire.Action {
 	return h.unreleased
 }
 
-// holdStatement adds a statement to the steps that its actor has held, or returns nil for one that passes unheld.
-func (r *scheduleRun) holdStatement(g *gate, step *pgwire.Step) *heldStep {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	w := connection{g.number, step.Conn.ID}
-	r.session(w).snapshot = r.session(w).snapshot || g.snapshot
-	described, work, counts := r.session(w).describe(step, r.stage)
-	if !counts || r.open || g.unheld || r.isStray(g, described) {
-		return nil
-	}
-	if hidesRace(step, *r.stage.catalog.Load()) {
-		r.note("a race inside this statement was not explored, because the simple protocol runs and commits it in one message: " + schedule.OneLine(described.SQL))
-	}
-	h := &heldStep{
-		step: described, work: work, raw: step, conn: w, backend: r.stage.backendOf(step), split: described.Kind == schedule.Execute,
-		flushed: step.Kind == pgwire.Flushed,
-	}
-	if described.Kind != schedule.Commit {
-		h.asks = step.SQL()
-		for _, executed := range step.Executes {
-			for _, param := range executed.Params {
-				h.asks += "\x00" + string(param.Value)
-			}
-		}
-	}
-	return r.hold(g, h)
-}
-
-// holdOther is holdStatement for a step to another store than PostgreSQL.
+// holdOther is holdInterpreted for a step that describes itself.
 func (r *scheduleRun) holdOther(g *gate, h *heldStep) *heldStep {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -275,6 +238,25 @@ func (r *scheduleRun) hold(g *gate, h *heldStep) *heldStep {
 	}
 	r.notify()
 	return h
+}
+
+// session is what is known of one connection during a schedule.
+type session struct {
+	actor    int // the actor that used it last; -1 for none yet
+	backend  backend
+	inTx     bool         // its transaction began in this schedule
+	wrote    bool         // its transaction has changed rows
+	listens  bool         // it gets notifications
+	followed step.Session // nil unless its steps are interpreted
+}
+
+func (r *scheduleRun) session(w connection) *session {
+	s := r.sessions[w]
+	if s == nil {
+		s = &session{actor: -1}
+		r.sessions[w] = s
+	}
+	return s
 }
 
 // sender finds the actor that has sent a step. A gate with an owner sees that actor alone. Behind a shared gate only one actor runs at a time,
@@ -330,37 +312,6 @@ func (r *scheduleRun) find(step schedule.Step) (*heldStep, error) {
 
 func without(list []*heldStep, h *heldStep) []*heldStep {
 	return slices.DeleteFunc(list, func(other *heldStep) bool { return other == h })
-}
-
-// ended records how a statement ended. If resume is not nil, the end of the answer must be kept back until it is closed.
-func (r *scheduleRun) ended(w connection, step *pgwire.Step, outcome pgwire.Outcome) (resume <-chan struct{}) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	s := r.session(w)
-	switch outcome.TxStatus {
-	case 'T', 'E':
-		s.inTx = s.inTx || step.TxStatus == 'I'
-		s.wrote = s.wrote || r.stage.catalog.Load().Wrote(step.SQL(), outcome.Tags...)
-	case 'I':
-		*s = session{actor: s.actor, backend: s.backend, listens: s.listens}
-	}
-	h := r.steps[step]
-	if h == nil {
-		r.passed(step)
-		return nil
-	}
-	if outcome.TxStatus == 'I' && (h.step.Kind == schedule.Commit || h.step.Writes || step.TxStatus != 'I') {
-		r.resumeListenerWaits()
-	}
-	// An open transaction keeps its locks, unless the statement released an advisory lock, or was not understood: that may have released a savepoint.
-	if outcome.End != wire.Answered || outcome.TxStatus != 'T' || h.step.Footprint.All || strings.Contains(step.SQL(), "pg_advisory_unlock") {
-		r.blocked = nil
-	}
-	r.stage.noteRefusedCommit(step, outcome, h.step.Footprint.All)
-	r.noteReply(h, fmt.Sprint(outcome.Tags, outcome.Rows, outcome.Code))
-	ended := schedule.Ended{End: outcome.End.String(), Tags: outcome.Tags, Rows: outcome.Rows, Code: outcome.Code}
-	ended.InFunction = r.stage.catalog.Load().Wrote(step.SQL(), outcome.Tags...) && !changes(step.SQL(), outcome.Tags...)
-	return r.end(h, withValues(ended, step.SQL(), outcome.Row, outcome.Bound))
 }
 
 // end records how a held step ended. If resume is not nil, the end of the answer must be kept back until it is closed. The caller holds mu.
@@ -438,11 +389,8 @@ func (r *scheduleRun) releaseWith(step schedule.Step, action wire.Action) error 
 	if action != (wire.Action{}) {
 		r.blocked = nil
 	}
-	action.SplitSync = h.split
-	s := r.sessions[h.conn]
-	s.tx = s.tx.Union(h.work)
-	if h.flushed {
-		s.pending, s.flushed = true, s.flushed.Union(h.work)
+	if action.SplitSync = h.step.Kind == schedule.Execute; h.described != nil {
+		r.sessions[h.conn].followed.Released(h.described)
 	}
 	h.release <- action
 	r.changes++

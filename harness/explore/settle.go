@@ -310,7 +310,7 @@ func (r *scheduleRun) moment(changes int, blocked []schedule.Blocked) (Moment, b
 	m.Blocked = append([]schedule.Blocked(nil), blocked...)
 	for _, b := range blocked {
 		timed := slices.ContainsFunc(r.actors[b.Step.Actor].sent, func(h *heldStep) bool { return h.wait.Timed && h.step.Same(b.Step) })
-		if timed || r.stage.timeouts.Load() && b.Step.Store == schedule.Postgres {
+		if timed || r.stage.timeouts.Load() && b.Step.Store.Traits().Parsed {
 			m.Timed = append(m.Timed, b.Step)
 		}
 	}

@@ -6,10 +6,7 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/step/durable"
-	pgstore "github.com/idemstorm/idemstorm/harness/internal/store/postgres"
 	"github.com/idemstorm/idemstorm/harness/schedule"
-	"github.com/idemstorm/idemstorm/harness/statement"
-	pgwire "github.com/idemstorm/idemstorm/harness/wire/postgres"
 )
 
 const (
@@ -106,14 +103,6 @@ func (s stageSystem) long() bool { return s.stage.Long() }
 func isLong(system System) bool {
 	s, ok := system.(interface{ long() bool })
 	return ok && s.long()
-}
-
-// measuredForm is the form under which a statement counts for the shape; "" if it does not.
-func (s *Stage) measuredForm(step *pgwire.Step) string {
-	if !s.slow.Load() || len(step.Executes) == 0 || pgstore.Idle(step) {
-		return ""
-	}
-	return statement.Form(step.SQL())
 }
 
 // gathers reports whether more steps may be on their way, and their order matters. The caller holds mu.

@@ -9,11 +9,9 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/contract"
+	"github.com/idemstorm/idemstorm/harness/internal/step"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
-	pgstore "github.com/idemstorm/idemstorm/harness/internal/store/postgres"
 	"github.com/idemstorm/idemstorm/harness/schedule"
-	"github.com/idemstorm/idemstorm/harness/statement"
-	pgwire "github.com/idemstorm/idemstorm/harness/wire/postgres"
 )
 
 // Shared as the owner of a Gate says that several actors use its connections.
@@ -54,18 +52,15 @@ const (
 // Stage holds the statements of a system under exploration. Each proxy has one of its gates, which lets every statement pass while no schedule is
 // being played. Only one schedule is played at a time.
 type Stage struct {
-	opts     StageOptions
-	stores   *store.Set
-	postgres atomic.Pointer[pgstore.Store] // nil while the actors use none
-	catalog  atomic.Pointer[statement.Catalog]
+	opts   StageOptions
+	stores *store.Set
 
-	timerWaits    atomic.Bool // a consumer acknowledges on a timer, but only after its work; see outwaitTimer
-	refusedCommit atomic.Bool // see RacingTriggers
+	interpreter  atomic.Pointer[step.Interpreter] // nil while the actors use no store that needs one
+	interpreting sync.Once
 
-	locks    atomic.Bool // a request took an advisory lock that outlives its transaction
+	timerWaits atomic.Bool // a consumer acknowledges on a timer, but only after its work; see outwaitTimer
+
 	timeouts atomic.Bool // the service limits how long a statement waits for a lock
-	snapshot atomic.Bool // a session asked for a level above READ COMMITTED for all its transactions
-	tables   atomic.Bool // requests create, change or drop tables, so that it matters when others ask which tables there are
 	memory   atomic.Bool // see SharesMemory
 	gates    int
 	sharing  bool // there is a gate that several actors use
@@ -80,7 +75,6 @@ type Stage struct {
 	after    time.Duration // how long servers send statements after their answers; 0 if they send none
 
 	mu       sync.Mutex                    // guards the following
-	unread   []*pgwire.Step                // sent before the schedules; reading them would delay their requests
 	seen     schedule.Footprint            // what all requests together touch, as far as it is known
 	touches  map[string]schedule.Footprint // the same by the form of a statement, with the end of its transaction
 	strays   []string                      // forms; see isStray
@@ -99,15 +93,14 @@ func NewStage(ctx context.Context, o StageOptions) (*Stage, error) {
 	}
 	s := &Stage{opts: o, stores: o.Stores, touches: map[string]schedule.Footprint{}}
 	s.jobs.init()
-	s.catalog.Store(new(statement.Catalog))
 	if s.stores == nil {
 		s.stores = storesAt(ctx, o.DSN, o.Redis, o.MySQL)
 	}
 	if err := prepare(ctx, s.stores); err != nil {
 		return nil, errors.Join(err, s.Close(ctx))
 	}
-	for _, db := range store.Having[*pgstore.Store](s.stores) {
-		s.usePostgres(db)
+	for _, db := range store.Having[step.Interpreted](s.stores) {
+		s.interpreterOf(ctx, db, true)
 	}
 	return s, nil
 }
@@ -139,7 +132,6 @@ const (
 // after the answers. send sends one request and returns when it is answered. Meanwhile each step is delayed, so that an answer cannot come after a step
 // by chance.
 func (s *Stage) FindLateSteps(ctx context.Context, send func()) error {
-	s.ParseSent()
 	s.slow.Store(true)
 	defer s.slow.Store(false)
 	s.shape.measure(send)
@@ -201,7 +193,6 @@ func (g *gate) noteEnd(ofJob bool) {
 
 // System makes a scenario explorable on this stage.
 func (s *Stage) System(scenario Scenario) System {
-	s.ParseSent()
 	s.foundNewAccess() // what earlier requests have shown is no news to a search that begins
 	return stageSystem{s, scenario}
 }

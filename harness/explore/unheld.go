@@ -19,8 +19,9 @@ func (h hurried) Begin(ctx context.Context) (Run, error) {
 // letsPass reports whether a statement of an actor passes unheld, and notes it. The caller holds mu.
 func (r *scheduleRun) letsPass(actor int, h *heldStep) bool {
 	a, step := r.actors[actor], h.step
-	reads := step.Store == schedule.Postgres && step.Kind == schedule.Statement && !step.Writes && len(h.work.Uses) > 0
-	if !r.scenario.hurried || !reads || !step.Footprint.Local() || h.flushed || a.steps > 2*r.stage.ordinaryRepeats(step) {
+	whole := h.described != nil && !h.described.Unfinished
+	reads := whole && step.Kind == schedule.Statement && !step.Writes && len(h.described.Work.Uses) > 0
+	if !r.scenario.hurried || !reads || !step.Footprint.Local() || a.steps > 2*r.stage.ordinaryRepeats(step) {
 		return false
 	}
 	a.steps, a.unheld, a.quiet = a.steps+1, a.unheld+1, false

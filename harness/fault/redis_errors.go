@@ -7,8 +7,9 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"github.com/idemstorm/idemstorm/harness/internal/step"
+	"github.com/idemstorm/idemstorm/harness/internal/store/drivers"
 	"github.com/idemstorm/idemstorm/harness/wire"
-	rediswire "github.com/idemstorm/idemstorm/harness/wire/redis"
 )
 
 // redisErrors answers commands as a server does that cannot serve for a while.
@@ -20,20 +21,33 @@ var redisErrors = Kind{
 	On:    []Target{Redis},
 	Wire:  true,
 	Check: func(s Spec) error {
-		if !slices.Contains(rediswire.Injectable(), s.Code) {
-			return fmt.Errorf("code: %q is none of %s", s.Code, strings.Join(rediswire.Injectable(), ", "))
+		if codes := errorsOf(Redis); !slices.Contains(codes, s.Code) {
+			return fmt.Errorf("code: %q is none of %s", s.Code, strings.Join(codes, ", "))
 		}
 		return nil
 	},
 	Injector: func(s Spec, w System) (Injector, error) {
 		paths, err := findPaths(s, w)
-		return &redisInjector{code: s.Code, share: s.shareOrAll(), paths: paths}, err
+		return &errorInjector{code: s.Code, codes: errorsOf(Redis), share: s.shareOrAll(), paths: paths}, err
 	},
 }
 
-// redisInjector controls the proxies to Redis while it lasts.
-type redisInjector struct {
+// errorsOf lists the codes of the errors that the stores of a part can answer.
+func errorsOf(part Target) (codes []string) {
+	for _, d := range drivers.All {
+		for _, f := range d.Faults {
+			if Target(d.Part) == part && f.Action.Verb == wire.Fail {
+				codes = append(codes, f.Action.Code)
+			}
+		}
+	}
+	return codes
+}
+
+// errorInjector controls some paths while it lasts.
+type errorInjector struct {
 	code      string
+	codes     []string // all that the store has
 	share     float64
 	paths     []Path
 	seen, hit atomic.Int64
@@ -41,15 +55,15 @@ type redisInjector struct {
 }
 
 // Inject implements Injector.
-func (s *redisInjector) Inject(context.Context) error { return s.control(s) }
+func (s *errorInjector) Inject(context.Context) error { return s.control(s) }
 
 // Heal implements Injector.
-func (s *redisInjector) Heal(context.Context) error { return s.control(nil) }
+func (s *errorInjector) Heal(context.Context) error { return s.control(nil) }
 
-func (s *redisInjector) control(c rediswire.Controller) error {
+func (s *errorInjector) control(c step.Controller) error {
 	for _, p := range s.paths {
-		if err := p.Redis.SetController(c); err != nil {
-			return fmt.Errorf("control the path of replica %d to redis: %w", p.Replica, err)
+		if err := p.commands().SetController(c); err != nil {
+			return fmt.Errorf("control the path of replica %d to %s: %w", p.Replica, p.Target, err)
 		}
 	}
 	return nil
@@ -57,17 +71,18 @@ func (s *redisInjector) control(c rediswire.Controller) error {
 
 // Hits implements Injector: commands that it answered. A service that has only read has met a server that refuses
 // writes all the same, so then its reads count.
-func (s *redisInjector) Hits() int64 {
+func (s *errorInjector) Hits() int64 {
 	if s.seen.Load() == 0 {
 		return s.reads.Load()
 	}
 	return s.hit.Load()
 }
 
-// Decide implements rediswire.Controller.
-func (s *redisInjector) Decide(_ context.Context, c *rediswire.Command) wire.Action {
-	if !c.CanFail(s.code) {
-		if c.CanFail("LOADING") { // it does not only set the connection up
+// Decide implements step.Controller.
+func (s *errorInjector) Decide(_ context.Context, at *step.Step) wire.Action {
+	raises := func(code string) bool { return at.Raises != nil && at.Raises(code) != "" }
+	if !raises(s.code) {
+		if slices.ContainsFunc(s.codes, raises) { // it does not only set the connection up
 			s.reads.Add(1)
 		}
 		return wire.Action{}
@@ -80,5 +95,5 @@ func (s *redisInjector) Decide(_ context.Context, c *rediswire.Command) wire.Act
 	return wire.Action{Verb: wire.Fail, Code: s.code}
 }
 
-// Ended implements rediswire.Controller.
-func (s *redisInjector) Ended(*rediswire.Command, rediswire.Outcome) {}
+// Ended implements step.Controller.
+func (s *errorInjector) Ended(*step.Step, step.Outcome) {}

@@ -23,6 +23,14 @@ func (w System) routed() (paths []Path) {
 	return paths
 }
 
+// commands is a path on Redis as its driver opens it, also if the system lacks the server.
+func (p Path) commands() store.Path {
+	if p.Route != nil {
+		return p.Route
+	}
+	return redisstore.At("").PathOf(p.Redis)
+}
+
 // path gives the proxy of calls a Route.
 func (c CallPath) path() Path {
 	route := &store.Route{Path: callstore.Path{Proxy: c.Proxy}, To: &store.Named{Driver: callstore.Driver}, Process: c.Replica}

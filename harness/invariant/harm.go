@@ -68,7 +68,7 @@ func harmOfAll(list []effect.Difference) string {
 // unitOf names what the figures of a difference count, if these are new rows, calls or messages.
 func unitOf(d effect.Difference) (one, many string, counted bool) {
 	switch {
-	case d.Column != "" || d.Sum || d.Existing || d.Store == effect.Files || d.Store == effect.Redis:
+	case d.Column != "" || d.Sum || d.Existing || d.Store == effect.Files || d.Store.HoldsKeys():
 		return "", "", false
 	case d.Store == effect.Calls:
 		return "call of " + d.Table, "calls of " + d.Table, true

@@ -49,13 +49,16 @@ type Step struct {
 	Wait   Wait
 	Queues bool // other steps of its process may wait behind it, since its clients share one connection
 
+	Raises func(code string) string // the store's own code for an error, such as a SQLSTATE; "" if the step cannot end with it
+
+	Interpreted Interpreted // describes the step in schedules, in the place of the fields above
+	Native      any         // for the driver itself
+
 	// These concern SQL.
-	SQL     string                       // as it was sent
-	Began   bool                         // a transaction was open before it
-	Neutral bool                         // it only begins or ends a transaction
-	Splits  bool                         // it writes and commits at once, and wire.Action.SplitSync can hold the commit apart
-	Raises  func(sqlstate string) string // the store's code for an error; "" if the step cannot end with it
-	Native  any                          // what the proxy has received, for a controller that reads the statements itself
+	SQL     string // as it was sent
+	Began   bool   // a transaction was open before it
+	Neutral bool   // it only begins or ends a transaction
+	Splits  bool   // it writes and commits at once, and wire.Action.SplitSync can hold the commit apart
 }
 
 // Analyse completes a step. Only Decide may call it.
@@ -71,6 +74,7 @@ type Wait struct {
 	Locks   LockWatcher // can tell whether Session waits; nil if the store has no locks
 	Session int32
 	Timed   bool // it gives up after a time
+	Limits  bool // it may make later steps do so
 	Unseen  bool // it may wait, and the store cannot be asked
 	ForWork bool // it waits until another client brings something, so holding it would order nothing
 	Polls   bool // if it only reads, a request may repeat it any number of times until another one is done

@@ -25,7 +25,9 @@ type access struct {
 	read, wrote   values
 }
 
-func (a *access) isSQL() bool { return a.Store == schedule.Postgres || a.Store == schedule.MySQL }
+func (a *access) isSQL() bool { return a.Store.Traits().SQL }
+
+func (a *access) isKey() bool { return a.Store.Traits().Keys }
 
 func (a *access) isCall() bool { return a.Store == schedule.HTTP }
 
@@ -71,10 +73,10 @@ func (t *trace) add(e schedule.Ended, number, ended int) {
 func (t *trace) addCommand(e schedule.Ended, a access) {
 	verb, rest, _ := strings.Cut(a.SQL, " ")
 	a.object, a.claims = a.SQL, claiming.MatchString(a.SQL)
-	if a.Store == schedule.Redis {
+	if a.isKey() {
 		key, _, _ := strings.Cut(rest, " ")
-		if a.object = key + " in Redis"; strings.HasPrefix(verb, "EVAL") || verb == "MULTI;" {
-			a.object = "Redis"
+		if a.object = key + " in " + a.Store.Traits().Title; strings.HasPrefix(verb, "EVAL") || verb == "MULTI;" {
+			a.object = a.Store.Traits().Title
 		}
 		reply := strings.TrimPrefix(strings.Join(e.Tags, ""), "(integer) ")
 		a.none = (!a.Writes || a.claims) && reply == "(nil)" || (a.claims || verb == "EXISTS") && reply == "0"
@@ -111,7 +113,7 @@ func (t *trace) addSQL(e schedule.Ended, base access) {
 			t.open[on] = t.open[on][:slices.Index(t.open[on], nil)+1]
 		default:
 			a := base
-			a.none = e.Code != "" || noRows.MatchString(tag) || a.Store == schedule.MySQL && t.results && e.Rows == 0
+			a.none = e.Code != "" || noRows.MatchString(tag) || !a.Store.Traits().Parsed && t.results && e.Rows == 0
 			a.claims, a.duplicate = claiming.MatchString(sql), slices.Contains(duplicate, e.Code)
 			if e.Code == "" || a.duplicate && len(statements) == 1 {
 				t.addStatement(on, sql, a)

@@ -78,10 +78,9 @@ func succeeded(class string) bool { return slices.Contains([]string{"fresh", "do
 // explain says what follows from the writes and the answers together.
 func (p crashed) explain() (conclusion, advice string) {
 	has := func(list []*access, wanted func(*access) bool) bool { return slices.ContainsFunc(list, wanted) }
-	inRedis := func(a *access) bool { return a.Store == schedule.Redis }
 	stored := func(a *access) bool { return !a.isCall() }
 	inSQL := has(p.durable, (*access).isSQL) && has(p.missing, (*access).isSQL)
-	split := inSQL && !has(p.durable, inRedis) && !has(p.missing, inRedis)
+	split := inSQL && !has(p.durable, (*access).isKey) && !has(p.missing, (*access).isKey)
 	worst := p.Outcome.Violated[0]
 	lost := worst.Invariant == "acked-durable" && p.Outcome.Executions < 2
 	again := worst.Invariant == "at-most-once" && p.Tries > 1
@@ -103,7 +102,7 @@ func (p crashed) explain() (conclusion, advice string) {
 		return "The retry took the durable part for the whole work.", markLast
 	case again && split:
 		return "The retry did the durable part again.", commitTogether
-	case again && has(p.missing, inRedis) && has(p.durable, func(a *access) bool { return a.isSQL() && a.verb == "INSERT" }):
+	case again && has(p.missing, (*access).isKey) && has(p.durable, func(a *access) bool { return a.isSQL() && a.verb == "INSERT" }):
 		return "The retry did the durable part again.", uniqueWork
 	case again && len(p.missing) == 0 && p.Saw == "failed" && has(p.durable, func(a *access) bool { return a.claims }):
 		return "The claim was durable, and the retry did the work again, so the service gave up the key after the error.", keepKey

@@ -21,7 +21,7 @@ func (p played) sends(text *regexp.Regexp) int {
 
 // tookLock is the number of the step after which a request first held a lock, in Redis or in the database; 0 for none.
 func (p played) tookLock(actor int) int {
-	if a := p.first(func(a *access) bool { return a.Actor == actor && a.Store == schedule.Redis && a.claims && !a.none }); a != nil {
+	if a := p.first(func(a *access) bool { return a.Actor == actor && a.isKey() && a.claims && !a.none }); a != nil {
 		return a.ended
 	}
 	return 1 + slices.IndexFunc(p.Steps, func(t schedule.Taken) bool {
@@ -71,7 +71,7 @@ func (p played) releasedEarly() Cause {
 // lockOverwritten finds a key in Redis that both requests set before their work and deleted after it, and held at once.
 func (p played) lockOverwritten() Cause {
 	for _, b := range p.doubled() {
-		if b.Store != schedule.Redis || b.claims || !strings.HasPrefix(b.verb, "SET") {
+		if !b.isKey() || b.claims || !strings.HasPrefix(b.verb, "SET") {
 			continue
 		}
 		a := p.twin(b)
@@ -114,7 +114,7 @@ func (p played) refusedLock() Cause {
 		actor := taken.Step.Actor
 		denied := slices.ContainsFunc(taken.Ended, func(e schedule.Ended) bool {
 			return e.Step.Actor == actor && takingLock.MatchString(e.Step.SQL) && valuesOf(e.Read).sayNo()
-		}) || p.first(func(a *access) bool { return a.number == i+1 && a.claims && a.none && a.Store == schedule.Redis }) != nil
+		}) || p.first(func(a *access) bool { return a.number == i+1 && a.claims && a.none && a.isKey() }) != nil
 		if !denied || p.first(func(a *access) bool { return a.Actor == actor && a.number > i+1 }) != nil {
 			continue
 		}

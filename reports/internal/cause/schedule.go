@@ -218,7 +218,7 @@ var keepsSnapshot = regexp.MustCompile(`(?i)\bisolation\s+level\s+(repeatable\s+
 func (p played) oldSnapshot() Cause {
 	began := map[int]int{} // by actor
 	for i, taken := range p.Steps {
-		if taken.Step.Store == schedule.Postgres && keepsSnapshot.MatchString(taken.Step.SQL) {
+		if taken.Step.Store.Traits().Snapshots && keepsSnapshot.MatchString(taken.Step.SQL) {
 			began[taken.Step.Actor] = i + 1
 		}
 		for _, b := range taken.Blocked {
@@ -337,8 +337,8 @@ func Breaking(s *schedule.Schedule) int {
 	if v := s.Outcome.Violated; len(v) > 0 && v[0].Invariant == "at-most-once" && !byCall(v[0]) {
 		p := read(s)
 		rows := slices.DeleteFunc(p.doubled(), func(a *access) bool { return !a.isSQL() || a.verb != "INSERT" })
-		if len(rows) == 0 { // the explorer follows the transactions of PostgreSQL itself
-			rows = p.where(func(a *access) bool { return a.Store == schedule.MySQL && p.twin(a) != nil })
+		if len(rows) == 0 { // the explorer follows the transactions of parsed statements itself
+			rows = p.where(func(a *access) bool { return a.isSQL() && !a.Store.Traits().Parsed && p.twin(a) != nil })
 		}
 		for _, a := range rows {
 			last = max(last, a.durable, p.twin(a).durable)

@@ -46,12 +46,12 @@ const (
 type restorer struct {
 	combination *requestGroup  // those requests; nil without ExploreOptions.Together
 	snapshot    store.Snapshot // with which each schedule begins
-	redis       *redisRows
+	keyRows     *keyRows
 }
 
 func (r *restorer) close(ctx context.Context) (err error) {
-	if r.redis != nil {
-		err = r.redis.recorder.Close(ctx)
+	if r.keyRows != nil {
+		err = r.keyRows.recorder.Close(ctx)
 	}
 	if r.snapshot != nil {
 		err = errors.Join(err, r.snapshot.Close(ctx))
@@ -224,7 +224,7 @@ func (x *Exploration) prepareGroup(ctx context.Context, names []string) (err err
 	} else if err := x.snapshot.Take(ctx); err != nil {
 		return err
 	}
-	if err := x.openRedisRows(ctx); err != nil {
+	if err := x.openKeyRows(ctx); err != nil {
 		return err
 	}
 	x.record(entry{Testbed: x.testbed, Group: c.names})
@@ -325,7 +325,7 @@ func (c *requestGroup) restore(ctx context.Context, plays []explore.Play) (e ser
 		}
 	}
 	names := strings.NewReplacer(pairs...)
-	if e.Rows, err = c.restoreRedis(ctx, names); err != nil {
+	if e.Rows, err = c.restoreKeys(ctx, names); err != nil {
 		return e, err
 	}
 	compared := func(place string, values map[string]string) map[string]string {

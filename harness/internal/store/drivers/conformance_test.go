@@ -158,6 +158,9 @@ func (c *controller) Decide(ctx context.Context, s *step.Step) wire.Action {
 	if s.Form == "" || s.Conn == 0 {
 		c.t.Errorf("this step lacks its form or its connection: %+v", s)
 	}
+	if traits := s.Store.Traits(); traits.Title == "" || traits.Parsed != (s.Interpreted != nil) || traits.SQL != (s.SQL != "") {
+		c.t.Errorf("schedule/stores.go says %+v about this step: %+v", traits, s)
+	}
 	c.writes.Store(s, true)
 	return c.decide()
 }

@@ -2,6 +2,7 @@ package pgstore
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/statement"
 	pgwire "github.com/idemstorm/idemstorm/harness/wire/postgres"
@@ -48,7 +49,35 @@ func Idle(step *pgwire.Step) bool {
 }
 
 // describing are functions that say something of the server or of the session.
-var describing = []string{"version", "current_schema", "current_schemas", "current_database", "current_setting", "pg_backend_pid", "pg_is_in_recovery", "format_type", "pg_get_expr", UnlockAll}
+var describing = []string{"version", "current_schema", "current_schemas", "current_database", "current_setting", "pg_backend_pid", "pg_is_in_recovery", "format_type", "pg_get_expr", unlockAll}
 
-// UnlockAll releases the advisory locks that outlive transactions. Pools call it when a connection returns to them, mostly without any such lock.
-const UnlockAll = "pg_advisory_unlock_all"
+// unlockAll releases the advisory locks that outlive transactions. Pools call it when a connection returns to them, mostly without any such lock.
+const unlockAll = "pg_advisory_unlock_all"
+
+// locksSession tells whether commands take an advisory lock that outlives the transaction.
+func locksSession(cs []Command) bool {
+	return slices.ContainsFunc(cs, func(c Command) bool {
+		return slices.ContainsFunc(c.Calls, func(call statement.Call) bool {
+			name, advisory := strings.CutPrefix(strings.Replace(call.Name, "pg_try_", "pg_", 1), "pg_advisory_lock")
+			return advisory && !strings.Contains(name, "xact")
+		})
+	})
+}
+
+// isRollback tells whether a step only rolls a transaction back, as pools do when a connection returns to them.
+func isRollback(step *pgwire.Step) bool {
+	cs := Commands(step)
+	return len(cs) == 1 && cs[0].Kind == statement.Abort
+}
+
+// hidesRace tells whether a step reads and writes, and is committed at once by a protocol in which it is one message. Other sessions could come
+// between its parts, but no schedule can make them do so.
+func hidesRace(step *pgwire.Step, catalog statement.Catalog) bool {
+	if step.Kind != pgwire.Query || step.TxStatus != 'I' {
+		return false
+	}
+	cs := slices.DeleteFunc(Commands(step), func(c Command) bool { return c.Kind == statement.Setting && !c.Session && !c.Snapshot })
+	return len(cs) > 1 || slices.ContainsFunc(cs, func(c Command) bool {
+		return c.Writes() && c.Reads() || slices.ContainsFunc(c.Calls, func(call statement.Call) bool { return !catalog.IsSingleStep(call) })
+	})
+}

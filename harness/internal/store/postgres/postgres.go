@@ -83,6 +83,9 @@ func (s *Store) DSN() string { return s.options.DSN }
 
 // Prepare implements store.Preparer. It reads the catalog.
 func (s *Store) Prepare(ctx context.Context) error {
+	if s.options.DSN == "" { // that would lead to the user's own server
+		return nil
+	}
 	catalog, err := statement.OpenCatalog(ctx, s.options.DSN)
 	if err == nil {
 		s.catalog.Store(&catalog)
@@ -158,8 +161,13 @@ func (p *Path) Link() *wire.Proxy { return p.Proxy.Proxy }
 
 // SetController implements store.Path.
 func (p *Path) SetController(c step.Controller) error {
+	return p.Proxy.SetController(p.store.Translate(c))
+}
+
+// Translate returns a controller as that of a proxy to this database.
+func (s *Store) Translate(c step.Controller) pgwire.Controller {
 	if c == nil {
-		return p.Proxy.SetController(nil)
+		return nil
 	}
-	return p.Proxy.SetController(&step.Translator[pgwire.Step, pgwire.Outcome]{To: c, Describe: p.store.describe, Result: p.store.result})
+	return &step.Translator[pgwire.Step, pgwire.Outcome]{To: c, Describe: s.describe, Result: s.result}
 }

@@ -3,6 +3,7 @@ package pgstore
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/internal/step"
 	"github.com/idemstorm/idemstorm/harness/internal/step/durable"
@@ -11,11 +12,11 @@ import (
 	pgwire "github.com/idemstorm/idemstorm/harness/wire/postgres"
 )
 
-// describe leaves the footprint to the explorer: it depends on what the transaction and the other requests have done.
+// describe leaves the footprint to the interpreter: it depends on what the transaction and the other requests have done.
 func (s *Store) describe(native *pgwire.Step) *step.Step {
 	out := &step.Step{
-		Store: schedule.Postgres, Conn: native.Conn.ID, SQL: native.SQL(), Native: native,
-		Began: native.TxStatus != 'I' || native.Of != nil, Wait: step.Wait{Locks: s, Session: int32(native.Conn.PID)},
+		Store: schedule.Postgres, Conn: native.Conn.ID, SQL: native.SQL(), Native: native, Interpreted: s,
+		Began:    native.TxStatus != 'I' || native.Of != nil,
 		Analysis: func(_ context.Context, out *step.Step) { Analyse(native, out) },
 		Raises: func(sqlstate string) string {
 			if native.CanRaise(sqlstate) {
@@ -24,6 +25,10 @@ func (s *Store) describe(native *pgwire.Step) *step.Step {
 			return ""
 		},
 	}
+	if s.DSN() != "" {
+		out.Wait = step.Wait{Locks: s, Session: int32(native.Conn.PID)}
+	}
+	out.Wait.Limits = strings.Contains(out.SQL, "_timeout") || strings.Contains(out.SQL, "_TIMEOUT")
 	switch {
 	case len(native.Executes) > 0:
 		out.Brief = out.SQL

@@ -1,4 +1,4 @@
-package explore
+package pgstore
 
 import (
 	"context"
@@ -9,7 +9,6 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/step"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
-	pgstore "github.com/idemstorm/idemstorm/harness/internal/store/postgres"
 	"github.com/idemstorm/idemstorm/harness/statement"
 	"github.com/idemstorm/idemstorm/harness/wire"
 	pgwire "github.com/idemstorm/idemstorm/harness/wire/postgres"
@@ -35,7 +34,7 @@ func (o Observed) HidesRace(catalog statement.Catalog) bool { return hidesRace(o
 func (o *Observer) Decide(_ context.Context, step *pgwire.Step) wire.Action {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	o.seen = append(o.seen, Observed{time.Now(), step.SQL(), step}) // Between reads it, because starting the parser would delay the request
+	o.seen = append(o.seen, Observed{time.Now(), step.SQL(), step})
 	return wire.Action{}
 }
 
@@ -45,7 +44,7 @@ func (*Observer) Ended(*pgwire.Step, pgwire.Outcome) {}
 // Watch is for the harness itself. It observes the paths of the servers to PostgreSQL.
 func (o *Observer) Watch(stores *store.Set) (err error) {
 	for _, r := range stores.Routes() {
-		if _, is := r.Path.(*pgstore.Path); is && r.Process > 0 {
+		if _, is := r.Path.(*Path); is && r.Process > 0 {
 			err = errors.Join(err, r.SetController(nativeObserver{o}))
 		}
 	}
@@ -60,19 +59,12 @@ func (o nativeObserver) Decide(ctx context.Context, s *step.Step) wire.Action {
 
 func (nativeObserver) Ended(*step.Step, step.Outcome) {}
 
-// ParseSent parses the statements so far, which starts the parser if one of them is new. Requests may go on meanwhile.
-func (o *Observer) ParseSent() {
-	o.mu.Lock()
-	seen := slices.Clone(o.seen)
-	o.mu.Unlock()
-	for _, s := range seen {
-		pgstore.Commands(s.step)
-	}
-}
+// ParseSent does nothing. Earlier releases had to start the parser.
+func (*Observer) ParseSent() {}
 
 // Between returns the steps that have passed in a time.
 func (o *Observer) Between(from, to time.Time) []Observed {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	return slices.DeleteFunc(slices.Clone(o.seen), func(s Observed) bool { return s.At.Before(from) || s.At.After(to) || pgstore.Idle(s.step) })
+	return slices.DeleteFunc(slices.Clone(o.seen), func(s Observed) bool { return s.At.Before(from) || s.At.After(to) || Idle(s.step) })
 }

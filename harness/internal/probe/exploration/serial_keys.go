@@ -14,15 +14,15 @@ import (
 	"github.com/idemstorm/idemstorm/harness/serial"
 )
 
-// redisRows shows the changes in Redis as rows, for requests that are compared with their serial orders. Keys that
+// keyRows shows the changes in a store of keys as rows, for requests that are compared with their serial orders. Keys that
 // expire are left out, and so are new keys whose names differ from one schedule to the next.
-type redisRows struct {
+type keyRows struct {
 	recorder *capture.Recorder
 	restore  func(context.Context) error
 	created  map[string]int // how many schedules have created a key
 }
 
-func (x *Exploration) openRedisRows(ctx context.Context) (err error) {
+func (x *Exploration) openKeyRows(ctx context.Context) (err error) {
 	var kept *store.Named
 	for _, n := range x.bed.Attached().All() {
 		if _, ok := n.Store.(store.Restorer); ok {
@@ -35,25 +35,25 @@ func (x *Exploration) openRedisRows(ctx context.Context) (err error) {
 	if kept == nil {
 		return nil
 	}
-	if x.redis == nil {
+	if x.keyRows == nil {
 		others := slices.DeleteFunc(x.bed.Attached().All(), func(n *store.Named) bool { return n == kept })
 		recorder, err := capture.Open(ctx, x.bed.Attached(), true, others...)
 		if err != nil {
 			return err
 		}
-		x.redis = &redisRows{recorder: recorder}
+		x.keyRows = &keyRows{recorder: recorder}
 	}
-	x.judge.Note(invariant.Judgement{NotChecked: []string{"Redis keys that expire, and new keys with generated names"}})
-	x.redis.created = map[string]int{}
-	if x.redis.restore, err = kept.Store.(store.Restorer).Keep(ctx); err == nil {
-		_, err = x.redis.recorder.Read(ctx)
+	x.judge.Note(invariant.Judgement{NotChecked: []string{kept.Driver.Title + " keys that expire, and new keys with generated names"}})
+	x.keyRows.created = map[string]int{}
+	if x.keyRows.restore, err = kept.Store.(store.Restorer).Keep(ctx); err == nil {
+		_, err = x.keyRows.recorder.Read(ctx)
 	}
 	return err
 }
 
-// restoreRedis puts the keys back, and returns what had changed.
-func (c *requestGroup) restoreRedis(ctx context.Context, names *strings.Replacer) (rows []serial.Row, err error) {
-	r := c.x.redis
+// restoreKeys puts the keys back, and returns what had changed.
+func (c *requestGroup) restoreKeys(ctx context.Context, names *strings.Replacer) (rows []serial.Row, err error) {
+	r := c.x.keyRows
 	if r == nil {
 		return nil, nil
 	}
@@ -72,9 +72,9 @@ func (c *requestGroup) restoreRedis(ctx context.Context, names *strings.Replacer
 			}
 			continue
 		}
-		was, is := redisValues(change.Old, names), redisValues(change.New, names)
+		was, is := keyValues(change.Old, names), keyValues(change.New, names)
 		for field := range is {
-			if was[field] = cmp.Or(was[field], "0"); !c.comparesInRedis(effect.Place{Table: change.TableName(), Column: field}, was[field], is[field]) {
+			if was[field] = cmp.Or(was[field], "0"); !c.comparesKey(change.Store, effect.Place{Table: change.TableName(), Column: field}, was[field], is[field]) {
 				delete(was, field)
 				delete(is, field)
 			}
@@ -91,16 +91,16 @@ func (c *requestGroup) restoreRedis(ctx context.Context, names *strings.Replacer
 	return rows, err
 }
 
-func redisValues(row []byte, names *strings.Replacer) map[string]string {
+func keyValues(row []byte, names *strings.Replacer) map[string]string {
 	if row == nil {
 		return map[string]string{}
 	}
 	return serial.Values([]byte(names.Replace(string(row))), nil)
 }
 
-// comparesInRedis reports whether a change counts. In a file of version 1, a number that rises by at most one for each
+// comparesKey reports whether a change counts. In a file of version 1, a number that rises by at most one for each
 // request is taken for a counter.
-func (c *requestGroup) comparesInRedis(p effect.Place, was, is string) bool {
+func (c *requestGroup) comparesKey(in effect.Store, p effect.Place, was, is string) bool {
 	t := c.x.bed.Target
 	before, _ := strconv.Atoi(was)
 	after, err := strconv.Atoi(is)
@@ -110,7 +110,7 @@ func (c *requestGroup) comparesInRedis(p effect.Place, was, is string) bool {
 	}
 	c.x.judge.Note(invariant.JudgeEffects(effect.Comparison{
 		Declared:    effect.Declared{Guess: true},
-		Differences: []effect.Difference{{Place: p, During: effect.Tested, Store: effect.Redis, Sum: true, ByOne: true, Existing: true}},
+		Differences: []effect.Difference{{Place: p, During: effect.Tested, Store: in, Sum: true, ByOne: true, Existing: true}},
 	}))
 	return false
 }

@@ -10,44 +10,57 @@ import (
 // lead is the time that faults get to begin before a phase that has no start of its own.
 const lead = 20 * time.Millisecond
 
-// OnEvents returns a scenario that does not wait for the clock while no request is under way. The faults of its first
-// phase last as long as that phase, and the next phase begins when they have healed. The requests stay the same.
-//
-// A scenario stays as it is if time is its subject: it has a fixed rate, no faults, or faults after its first phase.
+// FollowsEvents reports whether OnEvents applies. Time is the subject of a scenario without faults, and of one that
+// begins with a fixed rate.
+func (s Scenario) FollowsEvents() bool {
+	return len(s.Faults) > 0 && len(s.Workload.Phases) > 0 && s.Workload.Phases[0].Loop != workload.Open
+}
+
+// OnEvents returns the scenario for a timeline that follows events; see fault.Timeline.FollowEvents. Each fault names
+// its phase. An open loop loses the requests that only gave earlier faults the time to heal: it begins as long before
+// its first fault as that lasts.
 func (s Scenario) OnEvents() Scenario {
-	phases := s.Workload.Phases
-	if len(s.Faults) == 0 || slices.ContainsFunc(phases, func(ph workload.Phase) bool { return ph.Loop == workload.Open }) {
+	if !s.FollowsEvents() {
 		return s
 	}
-	tied := s
-	tied.Workload.Phases, tied.Faults = slices.Clone(phases), slices.Clone(s.Faults)
-	first := &tied.Workload.Phases[0]
-	begins := max(first.At.Std(), lead)
-	first.At = workload.Duration(begins)
-	healed := begins
-	for i := range tied.Faults {
-		switch f := &tied.Faults[i]; {
-		case f.Sweeps():
-			continue
-		case f.Phase != "", len(phases) > 1 && f.At+f.For > phases[1].At.Std():
-			return s
-		case f.At <= begins:
-			f.For = min(f.For, begins-f.At+time.Millisecond) // the tie keeps it in force
-		}
-		f := &tied.Faults[i]
-		f.Phase, healed = first.Name, max(healed, f.At+f.For)
-	}
-	if len(phases) == 1 {
-		return tied
-	}
-	earlier := max(0, phases[1].At.Std()-healed)
-	for i := range phases[1:] {
-		tied.Workload.Phases[i+1].At -= workload.Duration(earlier)
-	}
-	for i, f := range tied.Faults {
-		if f.Sweeps() {
-			tied.Faults[i].At -= earlier
+	s.Workload.Phases, s.Faults = slices.Clone(s.Workload.Phases), slices.Clone(s.Faults)
+	phases := s.Workload.Phases
+	phases[0].At = max(phases[0].At, workload.Duration(lead))
+	for i, f := range s.Faults {
+		if f.Phase == "" {
+			s.Faults[i].Phase = s.phaseAt(f.At)
 		}
 	}
-	return tied
+	for i := range phases {
+		if ph := &phases[i]; ph.Loop == workload.Open {
+			spare := workload.Duration(s.spareTime(*ph))
+			ph.At, ph.For = ph.At+spare, ph.For-spare
+		}
+	}
+	return s
+}
+
+// phaseAt names the phase that has begun last at a planned time, or else the first one.
+func (s Scenario) phaseAt(at time.Duration) string {
+	name := s.Workload.Phases[0].Name
+	for _, ph := range s.Workload.Phases {
+		if ph.At > 0 && ph.At.Std() <= at {
+			name = ph.Name
+		}
+	}
+	return name
+}
+
+// spareTime is how much later an open loop can begin.
+func (s Scenario) spareTime(ph workload.Phase) time.Duration {
+	var spare []time.Duration
+	for _, f := range s.Faults {
+		if f.Phase == ph.Name {
+			spare = append(spare, f.At-f.For-ph.At.Std())
+		}
+	}
+	if len(spare) == 0 {
+		return 0
+	}
+	return max(0, slices.Min(spare))
 }

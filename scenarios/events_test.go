@@ -2,13 +2,21 @@ package scenarios
 
 import (
 	"reflect"
+	"strings"
 	"testing"
 	"time"
 )
 
 func TestFaultsFollowTheirPhaseUnlessTimeIsTheSubject(t *testing.T) {
-	for name, next := range map[string]time.Duration{ // the start of the second phase; 0 if the scenario stays
-		"errors": 21 * time.Millisecond, "crash": 650 * time.Millisecond, "outage": 0, "in-flight": 0,
+	for name, want := range map[string]string{ // the phase of each fault, and the length of an open loop
+		"errors":             "failing",
+		"lock-expires":       "race race",
+		"crash":              "before before lost-answers killed",
+		"outage":             "without without traffic traffic interrupted 2.8s",
+		"redis-outage":       "without without traffic traffic traffic 4s",
+		"stores-outage":      "without without traffic traffic 4s",
+		"provider-times-out": "4s",
+		"in-flight":          "",
 	} {
 		s, err := Find(name)
 		if err != nil {
@@ -19,14 +27,20 @@ func TestFaultsFollowTheirPhaseUnlessTimeIsTheSubject(t *testing.T) {
 		if err := got.Validate(); err != nil || !reflect.DeepEqual(s, written) {
 			t.Errorf("%s: %v, or the scenario itself has changed", name, err)
 		}
-		if next == 0 {
-			if !reflect.DeepEqual(got, written) {
-				t.Errorf("%s has changed: %+v", name, got)
-			}
-			continue
+		var words []string
+		for _, f := range got.Faults {
+			words = append(words, f.Phase)
 		}
-		if at := got.Workload.Phases[1].At.Std(); at != next || got.Faults[0].Phase != got.Workload.Phases[0].Name {
-			t.Errorf("%s: the second phase begins at %v, after %+v", name, at, got.Faults[0])
+		for _, ph := range got.Workload.Phases {
+			if ph.For > 0 {
+				words = append(words, ph.For.Std().String())
+			}
+		}
+		if tied := strings.TrimSpace(strings.Join(words, " ")); tied != want {
+			t.Errorf("%s: %q, want %q", name, tied, want)
+		}
+		if err := s.Fitted(Pace{Request: time.Second}).AfterRestarts(5 * time.Second).OnEvents().Validate(); err != nil {
+			t.Errorf("%s for a slow service: %v", name, err)
 		}
 	}
 }

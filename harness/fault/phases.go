@@ -42,6 +42,10 @@ type tie struct {
 
 	late    *moment      // the phase has sent so many operations that the fault must not wait any longer
 	pending atomic.Int64 // operations until then
+
+	onEvents bool      // see FollowEvents
+	cutShort bool      // the fault ends with the phase at the latest
+	outlasts []*moment // of other faults, which come before this one heals
 }
 
 // tiedWithin bounds the wait of a phase for its faults, since ties can contradict each other.
@@ -68,6 +72,33 @@ func (t *Timeline) Hasten(phase string, operations int) {
 	}
 }
 
+// FollowEvents makes the timeline wait for no clock while no request is under way. Each phase begins when the faults of
+// those before it have healed. The faults of the first phase are hastened, and end with it, in their planned order.
+// It is called after Tie, in place of Hasten. Each fault must name its phase.
+func (t *Timeline) FollowEvents(first string, operations int) {
+	t.onEvents = true
+	t.Hasten(first, operations)
+	var ofFirst []*Fault
+	for _, f := range t.faults {
+		if f.tie == nil {
+			continue
+		}
+		if f.tie.onEvents, f.tie.cutShort = true, f.Spec.Phase == first; f.tie.cutShort {
+			ofFirst = append(ofFirst, f)
+		}
+	}
+	for _, f := range ofFirst {
+		for _, other := range ofFirst {
+			if f.Spec.At < other.Spec.At && other.Spec.At < f.Spec.end() {
+				f.tie.outlasts = append(f.tie.outlasts, other.tie.began)
+			}
+			if other.kind.Total && other.Spec.end() < f.Spec.end() { // so no process starts without its database
+				f.tie.outlasts = append(f.tie.outlasts, other.tie.healed)
+			}
+		}
+	}
+}
+
 // countOperation notes that an operation of a phase is sent.
 func (t *Timeline) countOperation(phase string) {
 	for _, f := range t.faults {
@@ -77,21 +108,29 @@ func (t *Timeline) countOperation(phase string) {
 	}
 }
 
-// awaitTurn waits until a fault that is planned for a time since zero is due.
-func (p *tie) awaitTurn(ctx context.Context, zero time.Time, at time.Duration) error {
-	waiting, cancel := context.WithCancel(ctx)
+// until returns a context that also ends at the moment. The caller must call end.
+func (m *moment) until(ctx context.Context) (_ context.Context, end func()) {
+	ctx, cancel := context.WithCancel(ctx)
 	var watching sync.WaitGroup
-	defer watching.Wait()
-	defer cancel()
 	watching.Go(func() {
-		_ = p.late.await(waiting, 0) // either end is the end of the wait
+		_ = m.await(ctx, 0) // either end is the end of the wait
 		cancel()
 	})
+	return ctx, func() {
+		cancel()
+		watching.Wait()
+	}
+}
+
+// awaitTurn waits until a fault that is planned for a time since zero is due.
+func (p *tie) awaitTurn(ctx context.Context, zero time.Time, at time.Duration) error {
+	waiting, end := p.late.until(ctx)
+	defer end()
 	after := p.next
 	if at > p.at {
 		after = p.started
 	}
-	if after.await(waiting, at-p.at) == nil {
+	if after.await(waiting, at-p.at) == nil && !p.onEvents {
 		_ = wait(waiting, zero, at) // only the end of ctx is an error
 	}
 	return ctx.Err()
@@ -100,6 +139,11 @@ func (p *tie) awaitTurn(ctx context.Context, zero time.Time, at time.Duration) e
 // Enter waits until a phase may start: at its planned time since zero, after the tied faults that end before it, and at
 // its planned distance from its own. The caller calls leave when the phase has ended.
 func (t *Timeline) Enter(ctx context.Context, zero time.Time, phase string, at time.Duration) (leave func()) {
+	for _, f := range t.faults {
+		if t.onEvents && f.tie != nil && f.tie.at < at {
+			_ = f.tie.healed.await(ctx, 0) // the phase ends with ctx too
+		}
+	}
 	var own []*tie
 	for _, f := range t.faults {
 		if f.tie != nil && f.Spec.Phase == phase {
@@ -108,7 +152,9 @@ func (t *Timeline) Enter(ctx context.Context, zero time.Time, phase string, at t
 		}
 	}
 	// If a wait is cut short, the phase goes on. The judge reports a fault that has met no request.
-	_ = wait(ctx, zero, at)
+	if !t.onEvents {
+		_ = wait(ctx, zero, at)
+	}
 	ctx, cancel := context.WithTimeout(ctx, tiedWithin)
 	defer cancel()
 	for _, f := range t.faults {
@@ -125,7 +171,9 @@ func (t *Timeline) Enter(ctx context.Context, zero time.Time, phase string, at t
 	}
 	return func() {
 		for _, tied := range own {
-			tied.ended.set()
+			if tied.ended.set(); tied.cutShort {
+				tied.late.set()
+			}
 		}
 	}
 }
@@ -144,9 +192,28 @@ func (f *Fault) runTied(ctx context.Context, zero time.Time, rec Recorder) error
 		return err
 	}
 	phase.began.set()
-	interrupted := f.last(ctx, struck.Add(s.For))
-	if interrupted == nil && s.At <= phase.at && phase.at < s.end() {
-		interrupted = phase.ended.await(ctx, 0)
+	return errors.Join(f.lastTied(ctx, struck.Add(s.For)), f.End(ctx, zero, rec))
+}
+
+// lastTied waits until a fault that follows a phase may heal.
+func (f *Fault) lastTied(ctx context.Context, planned time.Time) error {
+	phase := f.tie
+	atStart := f.Spec.At <= phase.at && phase.at < f.Spec.end()
+	if !phase.cutShort {
+		if err := f.last(ctx, planned); err != nil || !atStart {
+			return err
+		}
+		return phase.ended.await(ctx, 0)
 	}
-	return errors.Join(interrupted, f.End(ctx, zero, rec))
+	lasting, end := phase.ended.until(ctx)
+	defer end()
+	if atStart && !f.kind.Total {
+		<-lasting.Done()
+	} else { // requests may wait for the end of an outage, so that it keeps its planned length as a bound
+		_ = f.last(lasting, planned) // the end of the phase is no error
+	}
+	for _, m := range phase.outlasts {
+		_ = m.await(ctx, 0) // only the end of ctx is an error
+	}
+	return ctx.Err()
 }

@@ -3,6 +3,7 @@ package fault
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -85,4 +86,62 @@ func TestAFaultWithinAPhaseStrikesBeforeAQuickPhaseIsOver(t *testing.T) {
 			}
 		})
 	}
+}
+
+// An outage is planned from second 1 to 14, a kill from 7 to 16, and their phase for second 2. The next one, planned for
+// second 10, has a fault 3 seconds after its start.
+func TestOnEventsFaultsKeepTheirOrderAndWaitForNoClock(t *testing.T) {
+	const s = time.Second
+	for takes, want := range map[time.Duration]string{
+		s:      "outage 0s-2s, kill 2s-2s, next phase 2s, its fault 5s-6s",
+		30 * s: "outage 0s-13s, kill 6s-15s, next phase 31s, its fault 34s-35s",
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			line := Timeline{faults: []*Fault{
+				{ID: 0, Spec: Spec{Kind: refuse.Name, On: Database, At: s, For: 13 * s, Phase: "p"}, kind: refuse},
+				{ID: 1, Spec: Spec{Kind: replicaKill.Name, On: Replica, At: 7 * s, For: 9 * s, Phase: "p"}, kind: replicaKill},
+				{ID: 2, Spec: Spec{Kind: hang.Name, On: Redis, At: 13 * s, For: s, Phase: "q"}, kind: hang},
+			}}
+			for _, f := range line.faults {
+				f.injector = slowStrike(0)
+			}
+			line.Tie(map[string]time.Duration{"p": 2 * s, "q": 10 * s})
+			line.FollowEvents("p", 100)
+			zero, log := time.Now(), &faultLog{times: [3]timesOfFault{{}, {}, {}}}
+			var next time.Duration
+			var phases sync.WaitGroup
+			phases.Go(func() {
+				leave := line.Enter(t.Context(), zero, "p", 2*s)
+				time.Sleep(takes)
+				leave()
+				line.Enter(t.Context(), zero, "q", 10*s)()
+				next = time.Since(zero)
+			})
+			err := line.Run(t.Context(), zero, log)
+			phases.Wait()
+			got := fmt.Sprintf("outage %v, kill %v, next phase %v, its fault %v", log.span(0), log.span(1), next, log.span(2))
+			if err != nil || got != want || !slices.Equal(log.healed, []int{0, 1, 2}) {
+				t.Errorf("%s, healed in the order %v; want %s: %v", got, log.healed, want, err)
+			}
+		})
+	}
+}
+
+// faultLog records several faults.
+type faultLog struct {
+	mu     sync.Mutex
+	times  [3]timesOfFault
+	healed []int
+}
+
+func (l *faultLog) Fault(f history.Fault) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.times[f.ID].Fault(f); f.Phase == history.FaultHealed {
+		l.healed = append(l.healed, f.ID)
+	}
+}
+
+func (l *faultLog) span(id int) string {
+	return fmt.Sprintf("%v-%v", l.times[id][history.FaultBegan], l.times[id][history.FaultHealed])
 }

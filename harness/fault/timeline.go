@@ -17,7 +17,8 @@ type Recorder interface {
 
 // Timeline is the faults of one run, in the order of the scenario.
 type Timeline struct {
-	faults []*Fault
+	faults   []*Fault
+	onEvents bool // see FollowEvents
 }
 
 // NewTimeline prepares the faults of a scenario for one run. The specs must be valid (see ValidateAll).

@@ -167,8 +167,9 @@ func (d *driver) now() int64 { return int64(time.Since(d.Zero)) }
 func (d *driver) phase(ctx context.Context, i int, ph workload.Phase) {
 	if d.Enter != nil {
 		defer d.Enter(ctx, d.Zero, ph.Name, ph.At.Std())()
+	} else {
+		d.sleep(ctx, int64(ph.At))
 	}
-	d.sleep(ctx, int64(ph.At))
 	total := d.Plan.Count(i)
 	d.Writer.Note(history.Note{AtNS: d.now(), Kind: "phase", Text: ph.Name})
 	end := d.progress.phase(ph.Name, total)

@@ -52,15 +52,13 @@ func (r *run) fitScenario(measured scenarios.Pace) error {
 		r.Facts = append(slices.Clip(r.Facts), verdict.Fact{Name: "fitted to", Value: value})
 	}
 	r.Scenario = r.Scenario.Fitted(r.pace).AfterRestarts(r.bed.StartTook())
-	if r.followsEvents() {
+	// With work after the answers, the faults are for the jobs too, which no phase waits for.
+	if r.onEvents = r.session != nil && !r.defersWork() && r.Scenario.FollowsEvents(); r.onEvents {
 		r.Scenario = r.Scenario.OnEvents()
 	}
 	r.input.Spec = r.Scenario.Workload
 	return r.saveScenario()
 }
-
-// followsEvents reports whether the faults follow the requests. With work after the answers, they are for the jobs too.
-func (r *run) followsEvents() bool { return r.session != nil && !r.defersWork() }
 
 // namesPlan reports whether the same seed and pace give the same bytes, so that a command can name their digest.
 // On a shared testbed, the phases and the users may differ from those of the command.

@@ -209,6 +209,7 @@ type run struct {
 	facts     verdict.Run
 	started   time.Time          // of the testbed
 	observer  *observe.Observer  // nil when shares are merged
+	onEvents  bool               // the phases and the faults follow each other, and no clock
 	redisLost bool               // a fault makes Redis lose data
 	counted   map[string]float64 // the counters of the servers after the controls
 	live      evidence.Set       // what is read before the servers have stopped: Opening, Always, LeftOpen, Before, After and Counters
@@ -437,8 +438,8 @@ func (r *run) storm(ctx context.Context) (failed error) {
 	if !remote { // workers do not tell when their phases start
 		timeline.Tie(r.Scenario.Workload.Starts())
 	}
-	if first := r.Scenario.Workload.Phases[0]; r.followsEvents() && first.Loop != workload.Open {
-		timeline.Hasten(first.Name, first.Keys*2/3) // a third of the requests is still to come
+	if first := r.Scenario.Workload.Phases[0]; r.onEvents {
+		timeline.FollowEvents(first.Name, first.Keys*2/3) // a third of the requests is still to come
 	}
 	striking, stopFaults := context.WithCancel(ctx)
 	defer stopFaults()

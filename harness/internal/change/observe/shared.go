@@ -1,10 +1,12 @@
 package observe
 
 import (
+	"context"
 	"maps"
 	"slices"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
 	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 )
@@ -49,6 +51,30 @@ func (o *Observer) Adopt(c Controls, without ...effect.Kind) {
 			f.Started = own.Started
 		}
 	})
+}
+
+// LearnFrom is Learn after the controls of a service that is prompt and silent, so that it is not watched again. With
+// sameRequests, prepare would make the requests of those controls, and none is sent. Otherwise only the fresh requests
+// and their repetitions are.
+func (o *Observer) LearnFrom(ctx context.Context, known Controls, prepare Prepare, sameRequests bool) {
+	if sameRequests || !o.Active() {
+		o.Adopt(known, effect.Refusal, effect.Other, effect.Keyless)
+		return
+	}
+	sent := []effect.Kind{effect.Refusal, effect.Other, effect.Keyless, effect.WarmUp, effect.Fresh, effect.Repetition}
+	o.Adopt(known, sent...)
+	rests := len(o.facts.Controls)
+	o.sent = nil
+	o.Begin(ctx)
+	if !o.send(ctx, prepare, quick, moment) || !o.Model().NeedsCare() {
+		return
+	}
+	o.Update(func(f *effect.Facts) {
+		for i := rests; i < len(f.Controls); i++ {
+			f.Controls[i].Kind = effect.WarmUp
+		}
+	})
+	o.send(ctx, prepare, careful, service.Promptly/2)
 }
 
 // cloneFacts copies the lists that an observer changes. It never changes the changes of a window.

@@ -27,6 +27,10 @@ func (x *sender) learnAnswers(ctx context.Context) error {
 		x.contract.Meanings = known.meanings
 		return nil
 	}
+	if s := x.opts.series; s != nil && s.pool.Calibrated() {
+		x.contract.Meanings = s.pool.Meanings()
+		return nil
+	}
 	client := service.NewClient(x.bed)
 	err := client.LearnAnswers(ctx, x.endpoint)
 	x.contract.Meanings = client.Contract.Meanings

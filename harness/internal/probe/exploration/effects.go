@@ -66,7 +66,11 @@ func (x *Exploration) runControls(ctx context.Context) error {
 
 func (x *Exploration) learnControls(ctx context.Context) error {
 	began := time.Now()
-	x.observer.Learn(ctx, x.prepareControl)
+	if c := x.checked(); c.Prompt() && c.Silent() && x.judge.Late == 0 && !x.declaresWork() && !x.stage.FollowsWork() {
+		x.observer.LearnFrom(ctx, c, x.prepareControl, !x.inTurn && !x.hasAmounts())
+	} else {
+		x.observer.Learn(ctx, x.prepareControl)
+	}
 	if err := x.observer.CheckReached(); err != nil {
 		return err
 	}

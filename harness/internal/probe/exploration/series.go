@@ -3,6 +3,7 @@ package exploration
 import (
 	"context"
 	"errors"
+	"fmt"
 	"sync/atomic"
 
 	"github.com/idemstorm/idemstorm/harness/contract"
@@ -10,6 +11,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/change/observe"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/pool"
+	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/testbed"
 	"github.com/idemstorm/idemstorm/harness/verdict"
 )
@@ -35,8 +37,8 @@ func (s *Series) TestbedOptions(o ExploreOptions) (testbed.Options, error) {
 	return newExploration(s.Join(o)).testbedOptions()
 }
 
-// calibration is what an exploration finds out before its first schedule. Its controls differ from those of the check:
-// all their keys have the same amounts, and jobs work one at a time.
+// calibration is what an exploration finds out before its first schedule. It takes the controls of the check,
+// except where its own differ: all their keys have the same amounts, and jobs work one at a time.
 type calibration struct {
 	stage       *explore.Stage // knows the jobs
 	unordered   string         // see background
@@ -63,6 +65,15 @@ func (x *system) checked() observe.Controls {
 		return observe.Controls{}
 	}
 	return x.opts.series.pool.Controls()
+}
+
+// hasAmounts reports whether the request has numbers or choices. The check varies them, and an exploration does not.
+func (x *sender) hasAmounts() bool {
+	sent := func(turn int) string {
+		r, headers := x.bed.Target.Sent(x.endpoint, target.Usual, "key", target.Values{Key: "key", Turn: turn}, x.headers(x.bed.Accounts.Users[0].ID))
+		return fmt.Sprint(r, headers)
+	}
+	return sent(1) != sent(2)
 }
 
 // errUsed says that an exploration could not begin on a testbed that another probe has used.

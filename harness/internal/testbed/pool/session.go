@@ -46,6 +46,9 @@ func (p *Pool) Controls() observe.Controls {
 	return observe.Controls{}
 }
 
+// Meanings are those of the calibration, which must be there.
+func (p *Pool) Meanings() contract.Meanings { return p.calibrated().Meanings }
+
 // Unused are the stores that the service has not used during the calibration; none before it.
 func (p *Pool) Unused() []fault.Target {
 	if p.Calibrated() {

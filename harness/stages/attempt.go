@@ -3,6 +3,8 @@ package stages
 import (
 	"context"
 	"slices"
+	"sync/atomic"
+	"time"
 
 	"github.com/idemstorm/idemstorm/harness/combined"
 	"github.com/idemstorm/idemstorm/harness/verdict"
@@ -13,10 +15,12 @@ type attempt struct {
 	combined.Stage
 
 	// The runner sets these before it begins.
-	borrows bool        // it may use the pool
-	waits   int         // see waitsPerStart
-	covered bool        // the crash points are a part of the test, and have left no doubt so far
-	last    func() bool // no other probe is still to begin
+	borrows bool            // it may use the pool
+	waits   int             // see waitsPerStart
+	covered bool            // the probe that its coveredBy names is a part of the test, and has left no doubt so far
+	wide    func() bool     // see runner
+	wakes   chan<- struct{} // the same
+	last    func() bool     // no other probe is still to begin
 	show    *heldProgress
 	cancel  context.CancelCauseFunc
 
@@ -30,8 +34,22 @@ type attempt struct {
 
 	premature bool // the check expects a finding at a crash point; see preflight.Serving
 
+	startTook time.Duration // of a testbed; only the check sets it
+	underWay  atomic.Bool   // see getUnderWay
+
 	ended  bool
 	beside bool // another probe has run beside it
+}
+
+// getUnderWay tells the runner that a search is past its first orders, so that other probes may begin beside it.
+func (a *attempt) getUnderWay() {
+	if a.underWay.Swap(true) {
+		return
+	}
+	select {
+	case a.wakes <- struct{}{}:
+	default: // the runner is about to look
+	}
 }
 
 // isSure reports whether a violation stands, whatever other probes have done before or beside it. Nothing excuses a

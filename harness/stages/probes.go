@@ -23,6 +23,8 @@ type probe struct {
 	long    bool    // it begins early, so that it does not run last by itself
 	likely  bool    // it will probably end the test, so no later probe begins beside it
 	leftOut string  // why it is no part of this test
+
+	coveredBy string // names a probe that does a part of its work too
 }
 
 // kind says what a probe needs, and so which others may run beside it.
@@ -61,10 +63,10 @@ func (t *Test) plan() ([]probe, error) {
 		{name: "crash-points", kind: crashes, run: t.tryCrashPoints, spares: 0.25, leftOut: unexplored},
 	}, t.pairStages(unexplored), t.webhookStages())
 	if t.o.Target.Running() || harness.CanVary(t.o.Target) {
-		probes = append(probes, probe{name: "variations", kind: sendsFew, run: t.tryVariations, leftOut: unexplored})
+		probes = append(probes, probe{name: "variations", kind: sendsFew, run: t.tryVariations, leftOut: unexplored, coveredBy: "in-flight"})
 	}
 	for n, s := range general {
-		p := probe{name: s.Name, kind: kindOf(s), run: t.scenario(s, t.o.Seed+uint64(n)), long: followsClock(s)}
+		p := probe{name: s.Name, kind: kindOf(s), run: t.scenario(s, t.o.Seed+uint64(n)), long: followsClock(s), coveredBy: "crash-points"}
 		if why := s.CheckTarget(t.o.Target); why != nil {
 			p.leftOut = why.Error()
 		}

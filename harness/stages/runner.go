@@ -31,6 +31,13 @@ type runner struct {
 	waiting <-chan int
 	waits   int
 
+	// A test that is still exploring when long fires becomes wide, unless the user has set the width.
+	widens bool
+	long   <-chan time.Time
+	wide   atomic.Bool
+
+	wakes chan struct{} // a search is past its first orders; with room for one
+
 	attempts []*attempt // by the index of the plan; nil until a probe begins
 	running  []*attempt
 	endings  chan *attempt
@@ -60,9 +67,15 @@ func (r *runner) result(ctx context.Context, i int, watch func(*heldProgress)) *
 			r.end(ended)
 		case r.waits = <-r.waiting:
 			r.width, r.waiting = min(usualWidth*(1+r.waits), mostWaiting), nil
+		case <-r.long:
+			r.widen()
+		case <-r.wakes:
 		}
 	}
 	a := r.attempts[i]
+	if r.widens && startsQuickly(a.startTook) {
+		r.long = time.After(longTest)
+	}
 	if r.waiting = nil; a.outside {
 		r.stop()
 		clear(r.attempts[i+1:])
@@ -90,6 +103,14 @@ func (r *runner) crashFirst() {
 	if search >= 0 && crash > search && r.attempts[search] == nil && r.attempts[crash] == nil {
 		r.plan[crash].likely = true
 		r.plan[search], r.plan[crash] = r.plan[crash], r.plan[search]
+	}
+}
+
+// widen lets one more probe run, also beside a search, if the explorer would keep the others waiting for long.
+func (r *runner) widen() {
+	if r.width == usualWidth && r.shares() && r.explores() {
+		r.width++
+		r.wide.Store(true)
 	}
 }
 
@@ -198,10 +219,18 @@ func (r *runner) mayBegin(i, n int) bool {
 		return false
 	case r.pending(checks, n):
 		return r.waits > 0 && p.kind.explores()
-	case r.waits == 0 && r.pending(searches, n): // a search covers less if it shares the processors
-		return p.kind == sendsFew && r.shares()
+	case r.waits > 0, !r.pending(searches, n):
+		return true
+	case r.wide.Load():
+		return p.kind != searches
 	}
-	return true
+	// A search covers less if it shares the processors. Its first orders show most mistakes, which then cost one testbed.
+	return p.kind == sendsFew && r.shares() && slices.ContainsFunc(r.running, func(a *attempt) bool { return a.underWay.Load() })
+}
+
+// explores reports whether a probe of the explorer has not ended.
+func (r *runner) explores() bool {
+	return r.pending(searches, len(r.plan)) || r.pending(crashes, len(r.plan))
 }
 
 // pending reports whether a probe of a kind, before the n-th, has not ended.
@@ -219,7 +248,8 @@ func (r *runner) shares() bool { return r.pool != nil && r.misled < mostMisled }
 
 func (r *runner) begin(ctx context.Context, i int, alone bool) *attempt {
 	p := r.plan[i]
-	a := &attempt{Stage: combined.Stage{Name: p.name}, show: &heldProgress{}, covered: r.coversCrashes(), last: r.allBegun.Load}
+	a := &attempt{Stage: combined.Stage{Name: p.name}, show: &heldProgress{}, last: r.allBegun.Load, wakes: r.wakes}
+	a.covered, a.wide = r.covers(p.coveredBy), func() bool { return !alone && r.wide.Load() }
 	if !alone {
 		a.borrows, a.waits = r.shares(), r.waits
 	}
@@ -255,13 +285,12 @@ func (r *runner) limitPool() {
 		r.pool.Limit(pool.Limits{Most: 1})
 		return
 	}
-	explores := r.pending(searches, len(r.plan)) || r.pending(crashes, len(r.plan))
-	r.pool.Limit(pool.Limits{Most: r.width + 1, Reserved: explores})
+	r.pool.Limit(pool.Limits{Most: r.width + 1, Reserved: r.explores()})
 }
 
-// coversCrashes reports whether the crash points have passed, or still can.
-func (r *runner) coversCrashes() bool {
-	i := slices.IndexFunc(r.plan, func(p probe) bool { return p.kind == crashes && p.leftOut == "" })
+// covers reports whether the probe of a name has passed, or still can.
+func (r *runner) covers(name string) bool {
+	i := slices.IndexFunc(r.plan, func(p probe) bool { return p.name == name && p.leftOut == "" })
 	return i >= 0 && (r.attempts[i] == nil || !r.attempts[i].ended || r.attempts[i].exit == verdict.ExitHeld)
 }
 

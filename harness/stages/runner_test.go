@@ -17,7 +17,7 @@ import (
 
 var kinds = map[string]kind{
 	"check": checks, "explore": searches, "crash-points": crashes, "answers": sendsFew,
-	"race": sendsLoad, "storm": sendsLoad, "errors": sendsLoad, "up": sendsLoad,
+	"race": sendsLoad, "storm": sendsLoad, "errors": sendsLoad, "up": sendsLoad, "explore-for-a-long-time": searches,
 }
 
 // play runs stages that take as many seconds as their names have letters. end gives each run its result.
@@ -31,6 +31,7 @@ func playWaiting(t *testing.T, names string, waits int, end func(a *attempt, run
 		var mu sync.Mutex
 		count, began := map[string]int{}, time.Now()
 		l := runner{pool: pool.New(nil, pool.Limits{}), width: 2, deadline: began.Add(time.Hour), endings: make(chan *attempt)}
+		l.widens, l.wakes = true, make(chan struct{}, 1)
 		if waits > 0 {
 			waiting := make(chan int, 1)
 			l.waiting = waiting
@@ -39,7 +40,10 @@ func playWaiting(t *testing.T, names string, waits int, end func(a *attempt, run
 		for name := range strings.FieldsSeq(names) {
 			l.plan, l.attempts = append(l.plan, probe{name: name, kind: kinds[name]}), append(l.attempts, nil)
 		}
-		l.run = func(ctx context.Context, _ probe, a *attempt) {
+		l.run = func(ctx context.Context, p probe, a *attempt) {
+			if p.kind == searches {
+				defer time.AfterFunc(time.Second, a.getUnderWay).Stop()
+			}
 			select {
 			case <-ctx.Done():
 				return
@@ -84,8 +88,28 @@ func TestCrashPointsComeFirstAndAloneAfterAPrematureAcknowledgement(t *testing.T
 
 func TestOnlyAProbeWithFewRequestsRunsBesideASearch(t *testing.T) {
 	runs, _, took := play(t, "check explore race answers", func(*attempt, int) {})
-	if !strings.HasSuffix(runs, "race") || took != (5+7+4)*time.Second {
+	if runs != "check explore answers race" || took != (5+7+4)*time.Second {
 		t.Errorf("%s in %v", runs, took)
+	}
+}
+
+func TestASearchHasItsFirstOrdersToItself(t *testing.T) {
+	runs, _, took := play(t, "check explore answers", func(*attempt, int) {})
+	if runs != "check explore answers" || took != (5+1+7)*time.Second {
+		t.Errorf("%s in %v", runs, took)
+	}
+}
+
+func TestALongSearchKeepsOthersWaitingOnlyIfTheServiceStartsSlowly(t *testing.T) {
+	for start, want := range map[time.Duration]time.Duration{time.Second: 5 + 23, 5 * time.Second: 5 + 23 + 12} {
+		runs, _, took := play(t, "check explore-for-a-long-time crash-points race storm", func(a *attempt, _ int) {
+			if a.Name == "check" {
+				a.startTook = start
+			}
+		})
+		if took != want*time.Second {
+			t.Errorf("with a start of %v: %s in %v", start, runs, took)
+		}
 	}
 }
 

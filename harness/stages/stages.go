@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness"
@@ -25,7 +26,7 @@ import (
 
 func (t *Test) checkTarget(ctx context.Context, dir string, stage *attempt) (err error) {
 	err = t.check(ctx, t.o.Target, dir, &stage.Stage, func(s preflight.Serving) {
-		stage.outside, stage.premature = s.OtherStores, s.Premature
+		stage.outside, stage.premature, stage.startTook = s.OtherStores, s.Premature, s.StartTook
 		t.noteServing(s)
 	})
 	if err != nil || stage.Fits || t.o.Target.Contract.Profile == "" || t.wantsAnswer(stage.Questions) {
@@ -134,6 +135,9 @@ func (t *Test) searchOrders(ctx context.Context, o harness.ExploreOptions, flags
 // enoughPreemptions is the bound that a search must finish for a verdict.
 const enoughPreemptions = 2
 
+// firstOrders bounds the schedules that a search has to itself. Usually they end earlier, with those of one preemption.
+const firstOrders = 30
+
 // search explores. flags are those with which `explore` does the same.
 func (t *Test) search(ctx context.Context, o harness.ExploreOptions, flags string, stage *attempt) error {
 	dir := o.FactsDir
@@ -143,10 +147,24 @@ func (t *Test) search(ctx context.Context, o harness.ExploreOptions, flags strin
 	}
 	search := explore.Options{
 		Reduce: true, Symmetry: true, Preemptions: explore.Rising, Time: t.searchTime(),
-		KeepGoing: t.expectsFindings(stage.Name), Progress: func(explore.Progress) { stage.show.Add(1) },
+		KeepGoing: t.expectsFindings(stage.Name),
 	}
-	if stage.waits > 0 && !search.KeepGoing {
-		exploration.BeginFurther(ctx, x, search)
+	beginFurther := sync.OnceFunc(func() {
+		if !search.KeepGoing {
+			exploration.BeginFurther(ctx, x, search)
+		}
+	})
+	search.Progress = func(p explore.Progress) {
+		stage.show.Add(1)
+		if p.Preemptions >= enoughPreemptions || p.Schedules >= firstOrders {
+			stage.getUnderWay()
+		}
+		if stage.wide() {
+			beginFurther()
+		}
+	}
+	if stage.waits > 0 {
+		beginFurther()
 	}
 	result, err := x.Explore(ctx, search)
 	stage.OutOfTime = result.Took > search.Time && result.Next == nil
@@ -158,6 +176,9 @@ func (t *Test) search(ctx context.Context, o harness.ExploreOptions, flags strin
 	}
 	if search.KeepGoing && result.Exit() == verdict.ExitViolated {
 		result.NotChecked = append(result.NotChecked, "two "+t.o.Target.Words().Attempts+" to one process, since the search before it has a finding")
+	}
+	if err == nil && result.Exit() != verdict.ExitViolated {
+		stage.getUnderWay()
 	}
 	if err == nil {
 		result, err = x.Further(ctx, search, result)
@@ -178,7 +199,7 @@ func (t *Test) tryCrashPoints(ctx context.Context, dir string, stage *attempt) e
 			stage.Points = of
 			stage.show.Add(1)
 		},
-	}, crashTestbeds(stage.waits))
+	}, crashTestbeds(t.o.Target, stage))
 	if found == nil {
 		return err
 	}
@@ -195,7 +216,7 @@ func (t *Test) tryCrashPoints(ctx context.Context, dir string, stage *attempt) e
 func (t *Test) tryVariations(ctx context.Context, dir string, stage *attempt) (err error) {
 	var result verdict.Variations
 	if stage.reused = stage.borrows && t.pool.Calibrated(); stage.reused {
-		result, err = variation.Shared(ctx, t.pool, t.o.Target, dir, t.o.Seed-1)
+		result, err = variation.Shared(ctx, t.pool, t.o.Target, dir, t.o.Seed-1, stage.covered)
 	} else {
 		result, err = variation.Run(ctx, t.postgres, t.o.Target, dir)
 	}

@@ -113,7 +113,8 @@ func (t *Test) Run(ctx context.Context) (_ reports.Combined, failed error) {
 		return reports.Combined{}, err // it would describe the files of an earlier test
 	}
 	if !t.o.Target.Running() { // it starts with its first database
-		if t.postgres, failed = testbed.OpenPostgres(ctx, testbed.PostgresOptions{BinDir: t.o.BinDir, Tell: t.o.Tell}); failed != nil {
+		o := testbed.PostgresOptions{BinDir: t.o.BinDir, Fast: true, Tell: t.o.Tell} // no fault strikes this server
+		if t.postgres, failed = testbed.OpenPostgres(ctx, o); failed != nil {
 			return reports.Combined{}, failed
 		}
 	}
@@ -142,6 +143,7 @@ func (t *Test) runStages(ctx context.Context) (result combined.Result, open []ve
 	r := runner{
 		plan: t.stages, run: t.runStage, pool: t.pool, deadline: t.deadline, width: width(t.o.Target, t.o.Parallel), all: t.o.All,
 		attempts: make([]*attempt, len(t.stages)), endings: make(chan *attempt), waiting: t.waiting,
+		widens: t.o.Parallel == 0, wakes: make(chan struct{}, 1),
 	}
 	for i, planned := range t.stages {
 		if stopped != "" {

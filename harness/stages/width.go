@@ -2,6 +2,7 @@ package stages
 
 import (
 	"cmp"
+	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/probe/preflight"
 	"github.com/idemstorm/idemstorm/harness/target"
@@ -13,6 +14,13 @@ const (
 	mostWaiting       = 8 // for a service that mostly waits
 	mostCrashTestbeds = 6 // that share its crash points
 )
+
+// longTest is the time after the check from which one more testbed is worth its start and its memory.
+const longTest = 10 * time.Second
+
+// startsQuickly reports whether a testbed opens in a small part of that time. A larger service needs the processors for
+// its search.
+func startsQuickly(took time.Duration) bool { return took > 0 && 3*took <= longTest }
 
 // width is how many probes may run side by side. Each has its own processes and stores, but two would meet in whatever
 // the target file names outside of those.
@@ -29,8 +37,13 @@ func width(t target.Target, asked int) int {
 }
 
 // crashTestbeds is how many testbeds share the crash points. Each point waits for work three times: until its step, after
-// its fault, and after its retry.
-func crashTestbeds(waits int) int { return min(1+3*waits, mostCrashTestbeds) }
+// its fault, and after its retry. Without such work, the points may still wait for locks to expire.
+func crashTestbeds(t target.Target, a *attempt) int {
+	if a.waits == 0 && a.wide() && t.StaleAfter() > 0 {
+		return 2
+	}
+	return min(1+3*a.waits, mostCrashTestbeds)
+}
 
 // waitsPerStart is how many starts of a service fit into the time that a probe waits for each piece of work. With one
 // or more, another testbed is cheaper than a wait. It is 0 if the testbeds would meet in a store.

@@ -54,8 +54,11 @@ func Run(ctx context.Context, postgres *testbed.Postgres, t target.Target, dir s
 	return r.run(ctx)
 }
 
-// Shared is Run on a testbed of a calibrated pool. plan must differ from those of the other probes.
-func Shared(ctx context.Context, p *pool.Pool, t target.Target, dir string, plan uint64) (result verdict.Variations, err error) {
+// Shared is Run on a testbed of a calibrated pool. plan must differ from those of the other probes. oldKeys says
+// that one of them repeats old keys, so that this one need not wait for its own to grow old.
+func Shared(
+	ctx context.Context, p *pool.Pool, t target.Target, dir string, plan uint64, oldKeys bool,
+) (result verdict.Variations, err error) {
 	if t, err = t.With(scenarios.Scenario{}.Subject, ""); err != nil {
 		return result, err
 	}
@@ -64,7 +67,7 @@ func Shared(ctx context.Context, p *pool.Pool, t target.Target, dir string, plan
 	if err != nil {
 		return result, err
 	}
-	r := runner{Client: s.Client, user: s.Accounts.Users[0], observer: s.Observer}
+	r := runner{Client: s.Client, user: s.Accounts.Users[0], observer: s.Observer, hurried: oldKeys}
 	r.endpoint, _ = t.Endpoint(contract.ServiceRoute)
 	result, err = r.run(ctx)
 	err = s.Moved(service.WithLastWords(ctx, s.Testbed, err))
@@ -102,6 +105,7 @@ type runner struct {
 	user     target.Account
 	observer *observe.Observer
 	judge    judge
+	hurried  bool // it repeats its first requests only if they are old enough in the end
 }
 
 // tryAll tries each variation once, and a second time if it breaks a rule. left counts the values that it does not vary.
@@ -155,6 +159,9 @@ func (r *runner) beginLater(ctx context.Context) (finish func() error, err error
 	}
 	due := time.Now().Add(laterBy)
 	return func() (err error) {
+		if r.hurried && time.Now().Before(due) {
+			return nil
+		}
 		err = service.Pause(ctx, time.Until(due))
 		for i := 0; i < len(requests) && err == nil; i++ {
 			v.trials[i].second, err = r.send(ctx, requests[i], 0)

@@ -3,16 +3,10 @@ package mysqlwire
 import (
 	"bufio"
 	"bytes"
-	"crypto/rsa"
-	"crypto/x509"
 	"encoding/binary"
-	"encoding/pem"
-	"errors"
 	"fmt"
 	"regexp"
 	"slices"
-
-	protocol "github.com/go-mysql-org/go-mysql/mysql"
 
 	"github.com/idemstorm/idemstorm/harness/wire"
 )
@@ -120,7 +114,7 @@ func (s *session) admit(greeting []byte, client, server *bufio.Reader) (fromClie
 		last = fmt.Appendf(nil, "\xff\x15\x04#28000idemstorm: log in to the test's database: %v", err)
 	}
 	sequence, out := raw[headerLen-1]+1, []byte(nil)
-	if isOK(last) && asked.plugin == protocol.AUTH_CACHING_SHA2_PASSWORD && len(asked.proof) > 1 {
+	if isOK(last) && asked.plugin == cachingSHA2 && len(asked.proof) > 1 {
 		sequence, out = sequence+1, packet(sequence, []byte{moreData, fastAuthOK})
 	}
 	s.asked, s.shorter = asked.login, flags&deprecateEOF != 0
@@ -133,13 +127,7 @@ func (s *session) admit(greeting []byte, client, server *bufio.Reader) (fromClie
 func (s *session) logIn(greeting []byte, r reply, server *bufio.Reader) (last []byte, err error) {
 	password := r.login.Password
 	seed, plugin := challenge(greeting)
-	prove := func() []byte {
-		if plugin == protocol.AUTH_CACHING_SHA2_PASSWORD {
-			return protocol.CalcCachingSha2Password(seed, []byte(password))
-		}
-		return protocol.CalcNativePassword(seed, []byte(password))
-	}
-	r.proof, r.plugin = prove(), plugin
+	r.proof, r.plugin = proofOf(plugin, password, seed), plugin
 	for next, sequence := r.encode(), byte(1); err == nil; {
 		if next != nil {
 			if _, err := s.conn.Server.Write(packet(sequence, next)); err != nil {
@@ -154,7 +142,7 @@ func (s *session) logIn(greeting []byte, r reply, server *bufio.Reader) (last []
 		case isEnd(last): // the user has another plugin
 			plugin, seed = cutText(last[1:])
 			seed = seed[:min(len(seed), seedLen)]
-			next = prove()
+			next = proofOf(plugin, password, seed)
 		case len(last) < 2 || last[0] != moreData:
 			err = errUnknown
 		case last[1] == fastAuthOK:
@@ -166,16 +154,6 @@ func (s *session) logIn(greeting []byte, r reply, server *bufio.Reader) (last []
 		}
 	}
 	return nil, err
-}
-
-func encryptPassword(password string, seed, publicKey []byte) ([]byte, error) {
-	if block, _ := pem.Decode(publicKey); block != nil && len(seed) > 0 {
-		parsed, _ := x509.ParsePKIXPublicKey(block.Bytes)
-		if key, ok := parsed.(*rsa.PublicKey); ok {
-			return protocol.EncryptPassword(password, seed, key)
-		}
-	}
-	return nil, errors.New("the server has sent no RSA key")
 }
 
 var uses = regexp.MustCompile("(?i)^\\s*USE\\s+(?:`([^`]+)`|([\\w$]+))\\s*(?:;|$)")

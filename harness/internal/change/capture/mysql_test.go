@@ -25,7 +25,11 @@ func TestMySQLLogHasTheValuesThatAQueryShows(t *testing.T) {
 		i tinyint, m mediumint unsigned, d decimal(40, 5), e enum('a', 'é') CHARACTER SET latin1, s set('a', 'b', 'c'),
 		j json, dt datetime(6), da date, ti time(2), f double, bl blob, c char(99), w text CHARACTER SET utf16,
 		v int AS (i + 1) /*M! , uu uuid, ip inet6, UNIQUE (bl) */ /*!80013 , INDEX ((i * 2)) */);
-		CREATE TABLE b (id int PRIMARY KEY, n int) /*M! WITH SYSTEM VERSIONING */; /*M! CREATE SEQUENCE q NOCACHE */`)
+		CREATE TABLE b (id int PRIMARY KEY, n int) /*M! WITH SYSTEM VERSIONING */;
+		CREATE TABLE c (/*!90000 ve vector(2), */ g point, k varchar(300), bi binary(255), tb tinyblob, lt longtext, s smallint,
+			n int unsigned, d decimal(9, 9), e decimal(18, 0), t0 time, t4 time(3), t6 time(6), d0 datetime, d1 datetime(1),
+			ts timestamp(5) NULL, b bit(9), y year, j json, PRIMARY KEY (k(9), s));
+		/*M! CREATE SEQUENCE q NOCACHE */`)
 	logged := db.record()
 	compared := record(t, setup{Stores: evidence.Stores{SQL: db.dsn}, ReadOnly: true})
 	for _, sql := range []string{
@@ -37,6 +41,14 @@ func TestMySQLLogHasTheValuesThatAQueryShows(t *testing.T) {
 		`DELETE FROM a`,
 		`INSERT INTO b VALUES (1, 1 /*M! + NEXTVAL(q) */)`,
 		`UPDATE b SET n = 9`,
+		`INSERT INTO c SET g = point(1, 2), k = REPEAT('é', 300), bi = x'ff', tb = x'ff00', lt = 'a', s = -300, n = 4294967295,
+			d = -0.000000001, e = 100000000000000000, t0 = '-838:59:59', t4 = '-00:00:00.001', t6 = '01:02:03', b = 257, y = 0,
+			d0 = '9999-12-31 23:59:59', d1 = '1000-01-01 00:00:00.9', ts = '2001-02-03 04:05:06.00007',
+			j = '{"bb": [true, null, -1, 70000, -5000000000, 18446744073709551615, 1.0, 1e30, 0.25], "a": {"": "\\\\<\\n"}}'
+			/*!90000 , ve = STRING_TO_VECTOR('[1, 2]') */`,
+		`UPDATE c SET j = JSON_ARRAY(70000, false, REPEAT('x', 70000), JSON_OBJECT('k', REPEAT('y', 70000), 'l', -70000))`,
+		`/*M! SET GLOBAL log_bin_compress = ON */ /*!80020 SET binlog_transaction_compression = ON */;
+			UPDATE c SET j = JSON_ARRAY(d1, t4, DATE(d0), d /*!80000 , tb */); /*M! SET GLOBAL log_bin_compress = OFF */`,
 	} {
 		db.do(sql)
 		got, want := logged.read(), compared.read()

@@ -25,7 +25,7 @@ type mysqlServer struct {
 	mariaDB  bool
 	begun    bool
 
-	log      *binlog                    // nil if all tables are compared
+	log      *logReader                 // nil if all tables are compared
 	tables   map[string]*mysqlTable     // by name
 	prepared map[string][]effect.Change // XA transactions that the log has without their end
 }
@@ -87,7 +87,7 @@ func (s *mysqlServer) findLog(ctx context.Context) error {
 	s.mariaDB = strings.Contains(is["version"], "MariaDB")
 	complete := is["binlog_format"] == "ROW" && is["binlog_row_image"] == "FULL" && is["binlog_row_metadata"] == "FULL"
 	if path := is["log_bin_basename"]; path != "" && complete && !s.options.ReadOnly {
-		s.log = &binlog{folder: filepath.Dir(path), mariaDB: s.mariaDB}
+		s.log = &logReader{folder: filepath.Dir(path)}
 	}
 	return err
 }

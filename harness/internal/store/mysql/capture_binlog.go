@@ -1,26 +1,22 @@
 package mysqlstore
 
 import (
-	"bufio"
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
-	"time"
 
-	"github.com/go-mysql-org/go-mysql/replication"
+	"github.com/idemstorm/idemstorm/harness/internal/store/mysql/binlog"
 )
 
-// binlog reads the files of the binary log of a server on this machine. Unlike a replica, it needs no session in the
+// logReader reads the files of the binary log of a server on this machine. Unlike a replica, it needs no session in the
 // server and no goroutine.
-type binlog struct {
-	folder  string
-	mariaDB bool
-	done    logPosition // the end of the last successful read
+type logReader struct {
+	folder string
+	done   logPosition // the end of the last successful read
 }
 
 type logPosition struct {
@@ -43,7 +39,7 @@ func logEnds(ctx context.Context, q querier) (ends []logPosition, err error) {
 }
 
 // read visits the events that were written since the last successful read. The first read visits none.
-func (l *binlog) read(ctx context.Context, q querier, visit func(file string, e *replication.BinlogEvent) error) error {
+func (l *logReader) read(ctx context.Context, q querier, visit func(file string, e binlog.Event) error) error {
 	ends, err := logEnds(ctx, q)
 	if err != nil {
 		return err
@@ -59,41 +55,26 @@ func (l *binlog) read(ctx context.Context, q querier, visit func(file string, e 
 	}
 	from := l.done.offset
 	for _, end := range ends[first:] {
-		err := l.readFile(from, end, func(e *replication.BinlogEvent) error {
+		err := l.readFile(from, end, func(e binlog.Event) error {
 			if err := ctx.Err(); err != nil {
 				return err
 			}
 			return visit(end.file, e)
 		})
-		if undecoded, ok := errors.AsType[*replication.EventError](err); ok {
-			err = fmt.Errorf("%.100s", undecoded.Err) // without the bytes of the event
-		}
 		if err != nil {
 			return fmt.Errorf("read the binary log: %w", err)
 		}
-		from = firstEvent
+		from = binlog.FirstEvent
 	}
 	l.done = last
 	return nil
 }
 
-// firstEvent is the offset of the event that describes the format of its file.
-const firstEvent = 4
-
-func (l *binlog) readFile(from int64, end logPosition, visit replication.OnEventFunc) error {
+func (l *logReader) readFile(from int64, end logPosition, visit func(binlog.Event) error) error {
 	file, err := os.Open(filepath.Join(l.folder, end.file))
 	if err != nil {
 		return err
 	}
 	defer file.Close()
-	parser := replication.NewBinlogParser()
-	parser.SetTimestampStringLocation(time.UTC)
-	parser.SetRenderJSONAsMySQLText(true) // keeps decimals as numbers
-	if l.mariaDB {
-		parser.SetFlavor("mariadb")
-	}
-	if _, err := parser.ParseSingleEvent(io.NewSectionReader(file, firstEvent, end.offset), visit); err != nil {
-		return err
-	}
-	return parser.ParseReader(bufio.NewReader(io.NewSectionReader(file, from, end.offset-from)), visit)
+	return binlog.Read(file, from, end.offset, visit)
 }

@@ -6,9 +6,8 @@ import (
 	"maps"
 	"strings"
 
-	"github.com/go-mysql-org/go-mysql/replication"
-
 	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/store/mysql/binlog"
 )
 
 // eventReader makes committed changes from the events of one read of the binary log.
@@ -25,7 +24,7 @@ type eventReader struct {
 
 func (s *mysqlServer) readLog(ctx context.Context) ([]effect.Change, error) {
 	r := eventReader{server: s, prepared: maps.Clone(s.prepared), savepoints: map[string]int{}}
-	err := s.log.read(ctx, s.db, func(file string, e *replication.BinlogEvent) error { return r.event(ctx, file, e) })
+	err := s.log.read(ctx, s.db, func(file string, e binlog.Event) error { return r.event(ctx, file, e) })
 	if err != nil {
 		return nil, err
 	}
@@ -33,38 +32,25 @@ func (s *mysqlServer) readLog(ctx context.Context) ([]effect.Change, error) {
 	return r.committed, nil
 }
 
-func (r *eventReader) event(ctx context.Context, file string, event *replication.BinlogEvent) (err error) {
-	switch e := event.Event.(type) {
-	case *replication.GTIDEvent, *replication.MariadbGTIDEvent: // begins each transaction, also without GTIDs
-		r.tx = fmt.Sprint(file, ":", event.Header.LogPos)
+func (r *eventReader) event(ctx context.Context, file string, e binlog.Event) (err error) {
+	switch e.Kind {
+	case binlog.Begin:
+		r.tx = fmt.Sprint(file, ":", e.End)
 		clear(r.savepoints)
-	case *replication.RowsEvent:
+	case binlog.Insert, binlog.Update, binlog.Delete:
 		if t := r.server.loggedTable(e.Table); t != nil {
 			r.open, err = t.appendRows(r.open, r.tx, e)
 		}
-	case *replication.XIDEvent:
+	case binlog.Commit:
 		r.commit()
-	case *replication.QueryEvent:
-		if !r.control(string(e.Query)) && !r.listed { // any other statement may define a table
+	case binlog.Prepare:
+		r.prepared[r.xid], r.open = r.open, nil
+	case binlog.Query:
+		if !r.control(e.Text) && !r.listed { // any other statement may define a table
 			r.listed, err = true, r.server.followTables(ctx)
 		}
-	case *replication.TransactionPayloadEvent:
-		for _, inner := range e.Events {
-			if err := r.event(ctx, file, inner); err != nil {
-				return err
-			}
-		}
-	case *replication.GenericEvent:
-		switch event.Header.EventType {
-		case replication.INCIDENT_EVENT:
-			return fmt.Errorf("the server could not write some changes to %s; check the free disk space", file)
-		case replication.XA_PREPARE_LOG_EVENT:
-			if onePhase := e.Data[0] != 0; onePhase {
-				r.commit()
-			} else {
-				r.prepared[r.xid], r.open = r.open, nil
-			}
-		}
+	case binlog.Incident:
+		return fmt.Errorf("the server could not write some changes to %s; check the free disk space", file)
 	}
 	return err
 }

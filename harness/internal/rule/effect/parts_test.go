@@ -46,6 +46,10 @@ var habits = map[string]part{
 		seed:    seedRow("visits", columns{"at": 0}),
 		attempt: func(s *service) { s.set("visits", "1", columns{"at": s.now.Unix()}) },
 	},
+	"the time of the last visit without punctuation": {
+		seed:    seedRow("callers", columns{"at": "20200101000000"}),
+		attempt: func(s *service) { s.set("callers", "1", columns{"at": s.now.UTC().Format("20060102150405")}) },
+	},
 	"a rate limiter": {attempt: func(s *service) {
 		s.redis("rate", s.minute(), s.number("rate", s.minute(), "value")+1, true)
 	}},

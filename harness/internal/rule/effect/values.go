@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/tidwall/gjson"
 
@@ -84,11 +85,19 @@ type scalar struct {
 
 var decimal = regexp.MustCompile(`^-?\d{1,60}(\.\d{1,60})?([eE][+-]\d{1,3})?$`)
 
+// compactTime is a time without punctuation, as MySQL writes one in a number. As a number it would leap each minute.
+const compactTime = "20060102150405"
+
 func parse(text string) scalar {
 	const (
 		floatDigits, floatError = 15, 1e-13
 		longestTime             = 40
 	)
+	if len(text) == len(compactTime) {
+		if t, err := time.Parse(compactTime, text); err == nil {
+			return scalar{n: big.NewRat(t.Unix(), day), time: true}
+		}
+	}
 	if decimal.MatchString(text) {
 		var s scalar
 		s.n, _ = new(big.Rat).SetString(text)

@@ -164,3 +164,11 @@ func TestTheLabelsOfALaneDoNotOverlap(t *testing.T) {
 		}
 	}
 }
+
+func TestATimelinePaintsARateLimitApartFromFailures(t *testing.T) {
+	slots := []verdict.Slot{{ForNS: 1, Ended: map[string]int64{"rate-limited": 7, "failed": 2}}}
+	want := []answerKey{{"rate limit (429)", "fill-limited", 7}, {"failed (5xx)", "fill-failed", 2}}
+	if got := newTimeline(verdict.Run{Timeline: slots}).Answers; !slices.Equal(got, want) {
+		t.Errorf("%+v", got)
+	}
+}

@@ -314,3 +314,25 @@ func TestASizeAndANameLeadToNoPassInAFileOfVersion1(t *testing.T) {
 		t.Errorf("want a question, got %+v", j)
 	}
 }
+
+func TestADoubledOrderLeadsItsFindingWhateverThePlacesAreNamed(t *testing.T) {
+	bill := func(s *service) {
+		s.set("carts", "1", columns{"address": s.insert("addresses", columns{"street": "Main"})})
+	}
+	planted := part{seed: seedRow("carts", columns{"address": 0}), with: bill, rival: func(s *service) {
+		bill(s)
+		debit(s)
+		s.insert("orders", maps.Clone(s.row("orders", fmt.Sprint(s.op.order))))
+	}}
+	for seed := range uint64(12) {
+		c, _ := compose(seed, 0, planted)
+		j := c.judge(c.record())
+		if len(j.Violated) == 0 {
+			t.Fatalf("seed %d: %q", seed, j.Open)
+		}
+		first, rest, _ := strings.Cut(j.Violated[0].Harm, "; ")
+		if !strings.Contains(first, " new rows in "+c.name("orders")+" ") || !strings.Contains(rest, c.name("balance")) {
+			t.Errorf("seed %d, orders are %s: %s", seed, c.name("orders"), j.Violated[0].Harm)
+		}
+	}
+}

@@ -172,3 +172,14 @@ func TestATimelinePaintsARateLimitApartFromFailures(t *testing.T) {
 		t.Errorf("%+v", got)
 	}
 }
+
+func TestWideRowsShowWhatNamesTheirOperationAndFoldTheRest(t *testing.T) {
+	fields := map[string]string{"at": "2026-03-01T10:00:00.000001Z", "text": "Thank you, 1f3"}
+	for _, flag := range strings.Fields("b c d e f g h") {
+		fields[flag] = "0"
+	}
+	pair := newRowPair(&schedule.Witness{Rows: []history.Row{{Table: "notes", ID: "7", Fields: fields}, {Table: "notes", ID: "8", Fields: fields}}})
+	if pair.Lines[0][0] != "id" || pair.Lines[1][0] != "text" || len(pair.Lines) != pairLines || len(pair.More) != 10-pairLines {
+		t.Errorf("%+v", pair)
+	}
+}

@@ -5,14 +5,19 @@ import (
 	"slices"
 	"unicode/utf8"
 
+	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 )
 
 // rowPair is one or two rows of a table side by side: a line for each column, with its name first.
 type rowPair struct {
 	Table string
-	Lines [][]string
+	Lines [][]string // those that tell most
+	More  [][]string
 }
+
+// pairLines is the number of columns that a page shows unfolded.
+const pairLines = 6
 
 // newRowPair takes the first two rows of the first table; nil if there are none.
 func newRowPair(w *schedule.Witness) *rowPair {
@@ -36,7 +41,23 @@ func newRowPair(w *schedule.Witness) *rowPair {
 	if len(pair.Lines) == 0 {
 		return nil
 	}
+	if len(pair.Lines) > pairLines+1 {
+		sortByTelling(pair.Lines)
+		pair.Lines, pair.More = pair.Lines[:pairLines], pair.Lines[pairLines:]
+	}
 	return pair
+}
+
+// sortByTelling keeps the id first. Then come the values that both rows have, the longest first: a title or a key says
+// which operation was doubled, and a flag does not. A time of the test says little either.
+func sortByTelling(lines [][]string) {
+	weight := func(line []string) int {
+		if _, isTime, _ := evidence.AmountOrTime(line[1]); isTime || line[1] != line[len(line)-1] {
+			return 0
+		}
+		return len(line[1])
+	}
+	slices.SortStableFunc(lines[1:], func(a, b []string) int { return weight(b) - weight(a) })
 }
 
 // lines are the first columns, for the terminal.

@@ -100,6 +100,8 @@ func TestAHeadlineSaysWhoGotThe5xx(t *testing.T) {
 		}
 		if f := findingOf(Judge(in), "someone-succeeds"); len(f.Violations) == 0 || f.Violations[0].Harm != want {
 			t.Errorf("%+v, want %q", f, want)
+		} else if seen := f.Violations[0].Seen; !strings.HasPrefix(seen, "operation 2 was answered 500") {
+			t.Errorf("the failure is not told first: %s", seen)
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"iter"
+	"slices"
 	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/contract"
@@ -15,7 +16,7 @@ import (
 var quoters = map[string]func(*verdict.Violation, map[history.Ref]quotedAnswer){
 	replayFidelity.ID:     quoteReplay,
 	executedNotRefused.ID: quoteRefusal,
-	someoneSucceeds.ID:    quoteRefusal,
+	someoneSucceeds.ID:    quoteFailure,
 	recovers.ID:           quoteLast,
 }
 
@@ -92,6 +93,21 @@ func quoteRefusal(v *verdict.Violation, answers map[history.Ref]quotedAnswer) {
 		told = append(told, fmt.Sprintf("operation %d was %s", ref.Op, answer))
 	}
 	v.Seen = strings.Join(told, "; ")
+}
+
+// quoteFailure says what the request that failed was told, and then only the status of the one that succeeded.
+func quoteFailure(v *verdict.Violation, answers map[history.Ref]quotedAnswer) {
+	failed, others := *v, ""
+	failed.Ops = nil
+	for _, ref := range v.Ops {
+		if q := answers[ref]; q.status/100 == 2 && slices.ContainsFunc(v.Ops, func(r history.Ref) bool { return answers[r].status/100 != 2 }) {
+			others += fmt.Sprintf("; operation %d was %s", ref.Op, contract.Answered(q.status))
+		} else {
+			failed.Ops = append(failed.Ops, ref)
+		}
+	}
+	quoteRefusal(&failed, answers)
+	v.Seen = failed.Seen + others
 }
 
 // quoteLast adds the text of the last error that a client was told.

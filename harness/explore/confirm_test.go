@@ -51,3 +51,12 @@ func TestASearchThatBeginsAgainGetsOnlyTheTimeThatIsLeft(t *testing.T) {
 		t.Errorf("%d runs: %+v, %v", s.runs, got, err)
 	}
 }
+
+func TestASearchGoesOnPastItsTimeOnlyForTheBoundOfAVerdict(t *testing.T) {
+	program := slices.Repeat([]op{{"write", "x"}}, 4)
+	o := Options{Preemptions: Rising, Time: time.Minute, Began: time.Now().Add(-time.Hour), Latest: time.Now().Add(time.Hour)}
+	got, err := Search(t.Context(), &sim{programs: [][]op{program, program}}, o)
+	if err != nil || got.Preemptions != enough || len(got.Open) > 0 || got.Next == nil {
+		t.Errorf("%+v, %v", got, err)
+	}
+}

@@ -26,6 +26,8 @@ type Options struct {
 	// Schedules and Time bound the search; 0 takes the default.
 	Schedules int
 	Time      time.Duration
+	// Latest lets a Rising search go on past its Time, until it has finished the bound that a verdict needs.
+	Latest time.Time `json:"-"`
 	// Began is when that time began, for a search that repeats another one. Zero is now.
 	Began time.Time `json:"-"`
 	// Hurried leaves out the schedules in which a request waits for others until it gives up.

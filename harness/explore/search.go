@@ -111,6 +111,7 @@ type search struct {
 	opts     Options
 	strategy strategy
 	began    time.Time
+	extended time.Duration // the limit, if it has passed that of the options; see Options.Latest
 	result   schedule.Result
 	found    *Trace          // the first violating schedule, or the first that costs money if there is one
 	diverged int             // schedules that the server did not repeat
@@ -243,10 +244,22 @@ func (s *search) atLimit(within time.Duration) bool {
 	switch {
 	case s.result.Schedules+s.result.Redundant >= s.opts.Schedules:
 		s.stopped = fmt.Sprintf("stopped at the limit of %d schedules", s.opts.Schedules)
-	case time.Since(s.began) > within:
+	case time.Since(s.began) <= within:
+	case s.opts.Preemptions == Rising && s.opts.Latest.After(s.began.Add(within)) && s.needsBound():
+		if s.extended = min(time.Since(s.began)+patience, s.opts.Latest.Sub(s.began)); time.Now().After(s.opts.Latest) {
+			s.stopped = StoppedAt(s.extended)
+		}
+	default:
 		s.stopped = StoppedAt(within)
 	}
 	return s.stopped != ""
+}
+
+// needsBound reports whether a verdict needs the bound that is being explored.
+func (s *search) needsBound() bool {
+	_, extra := s.strategy.(*timeoutStrategy)
+	bound := s.strategy.bound()
+	return !extra && s.found == nil && bound != schedule.Unbounded && bound <= enough
 }
 
 // StoppedAt is the reason why a result stays open when its time is over.
@@ -258,7 +271,7 @@ func StoppedAt(limit time.Duration) string {
 }
 
 // end is the latest time at which anything but a confirmation begins.
-func (s *search) end() time.Time { return s.began.Add(s.opts.Time + overtime) }
+func (s *search) end() time.Time { return s.began.Add(max(s.opts.Time, s.extended) + overtime) }
 
 func (s *search) hasTime(ctx context.Context) bool {
 	return ctx.Err() == nil && time.Now().Before(s.end())

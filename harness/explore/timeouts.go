@@ -58,7 +58,7 @@ func (s *search) exploreTimeout(ctx context.Context) error {
 		o.places = append(o.places, s.waits[left])
 	}
 	stopped, diverged := s.stopped, s.diverged
-	_, err := s.all(ctx, o, s.opts.Time+overtime)
+	_, err := s.all(ctx, o, s.end().Sub(s.began))
 	if left < patience-overtime && time.Now().After(o.until) {
 		s.result.NotChecked = append(s.result.NotChecked, "some schedules in which a request waits until it gives up, since the time was over")
 	}

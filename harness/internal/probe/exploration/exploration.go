@@ -88,7 +88,9 @@ func (x *Exploration) search(ctx context.Context, scenario explore.Scenario, o e
 	})
 }
 
-func isInTime(o explore.Options) bool { return o.Time == 0 || time.Since(o.Began) < o.Time }
+func isInTime(o explore.Options) bool {
+	return o.Time == 0 || time.Since(o.Began) < o.Time || time.Now().Before(o.Latest)
+}
 
 // Play is Explore for a share of a search.
 func (x *Exploration) Play(ctx context.Context, share explore.Share) (part explore.Part, err error) {

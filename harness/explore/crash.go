@@ -226,12 +226,12 @@ func (c *crash) point(ctx context.Context, p plannedPoint, group *errgroup.Group
 		if step != nil && fault.Fatal && c.stage.after > 0 { // an answer that does not wait for the step gets out first
 			r.answeredWithin(ctx, min(c.stage.after, actsWithin))
 		}
-		began, struck := event(history.FaultBegan), false
+		began, struck, done := event(history.FaultBegan), false, r.hasSucceeded()
 		if step != nil {
 			struck, err = c.inject(ctx, r, *step, fault)
 		}
 		var late *lateStep
-		if err == nil && struck && fault.Action.Verb == wire.Fail && len(r.actors) == 1 && !c.refused[n] {
+		if err == nil && struck && fault.Action.Verb == wire.Fail && len(r.actors) == 1 && !c.refused[n] && !done {
 			late, err = r.keepLate(ctx)
 		}
 		if err := errors.Join(err, r.releaseAll(ctx)); err != nil {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/wire"
 )
@@ -51,6 +52,14 @@ func (r *scheduleRun) keepLate(ctx context.Context) (*lateStep, error) {
 			return nil, err
 		}
 	}
+}
+
+// hasSucceeded reports whether the first actor was told of a success. Then no retry follows that a late step could meet.
+func (r *scheduleRun) hasSucceeded() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	play := r.actors[0].play
+	return play != nil && contract.Success(play.Answer.Status) && contract.Answer(play.Answer.Class).Final()
 }
 
 // answeredWithin tells whether the first actor gets its answer in time.

@@ -215,7 +215,7 @@ func (o *Observer) sendOne(ctx context.Context, request Request, kind effect.Kin
 	if err != nil {
 		return err
 	}
-	if o.Settles && kind == effect.Fresh {
+	if o.Settles {
 		wait = moment
 	}
 	o.awaitConsumers(ctx)

@@ -27,7 +27,7 @@ const readOnlyWithin = 2 * time.Second
 // Observer divides the changes in a testbed into windows. It returns no errors: what it could not record becomes a fact,
 // which the judge reports. Only Executions may be called beside other methods.
 type Observer struct {
-	// Settles says that sending a fresh control returns only when its usual work is done.
+	// Settles says that sending a control returns only when its work has had its time.
 	Settles bool
 	// Thorough makes Learn watch the idle service, also if nothing so far suggests late work.
 	Thorough bool

@@ -72,14 +72,17 @@ func (x *Exploration) findBackground(ctx context.Context) error {
 
 // served sends a request while the jobs are paused, and then lets them do its work one at a time. So two of them do not
 // race by chance. fresh says that the request is the first under its key.
-func (x *sender) served(ctx context.Context, fresh bool, send func() explore.Attempt) explore.Attempt {
+func (x *Exploration) served(ctx context.Context, fresh bool, send func() explore.Attempt) explore.Attempt {
 	if !x.stage.FollowsWork() {
 		defer x.awaitUnordered(ctx)
 		return send()
 	}
 	x.stage.BeginWork(ctx)
-	a := send()
+	a, answered := send(), time.Now()
 	x.runJobs(ctx, explore.Wait{Expected: fresh && x.succeeded(explore.Play{Sent: []explore.Attempt{a}})})
+	if !fresh { // its work may be none that the jobs know
+		_ = service.Pause(ctx, time.Until(answered.Add(observe.Lag(x.bed.Target, x.observer, false)))) // the caller asks ctx
+	}
 	return a
 }
 

@@ -22,6 +22,9 @@ func CrashInParts(ctx context.Context, o ExploreOptions, c CrashOptions, parts i
 	if c.Progress = shared.count; parts > 1 {
 		c.claim = shared.claim
 	}
+	if parts > 2 && !c.Cross { // the others take the place of a spare server
+		o.Requests = 1
+	}
 	results, opening, errs := make([]schedule.CrashResult, parts), make([]error, parts), make([]error, parts)
 	var running sync.WaitGroup
 	for n := range parts {

@@ -147,9 +147,10 @@ func (x *crashRun) awaitRecovery(ctx context.Context, plays []explore.Play, faul
 	return nil
 }
 
-// lacksWork reports whether the jobs are done, and the changes of one execution are not all there.
+// lacksWork reports whether work that follows its answer has had its time, and is not all there.
 func (x *crashRun) lacksWork(ctx context.Context) bool {
-	return x.window != nil && x.stage.FollowsWork() && x.observer.Lacks(ctx, 1)
+	w := x.window
+	return w != nil && (x.stage.FollowsWork() || x.observer.Wait() > 0) && x.observer.Lacks(ctx, 1+w.others.Done)
 }
 
 // unfinishedError ends the crash points: work that comes back later would be taken for that of another key.

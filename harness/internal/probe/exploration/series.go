@@ -54,7 +54,7 @@ func (x *Exploration) keepCalibration() {
 		stage: x.stage, unordered: x.unordered, setupWorks: x.setupWorks, inTurn: x.inTurn,
 		meanings: x.contract.Meanings, controls: x.observer.Controls(), sharedCalls: x.facts.SharedCalls,
 	}
-	if s := x.opts.series; s != nil && !x.opts.memory {
+	if s := x.opts.series; s != nil && !x.opts.memory && x.opts.Requests > 1 { // fewer processes show fewer instances of a job
 		s.known.CompareAndSwap(nil, x.calibration)
 	}
 }

@@ -58,7 +58,7 @@ func (x *Exploration) warm(ctx context.Context) error {
 	if err := errors.Join(service.Pause(ctx, rest), x.findBackground(ctx)); err != nil {
 		return err
 	}
-	if late {
+	if worked := x.opts.known == nil && x.stage.FollowsWork(); late && !(worked && x.judge.NoExecutions) { // else nothing is left to check
 		c, err := x.newCase(ctx)
 		if err != nil {
 			return err

@@ -17,7 +17,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/probe/run"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/variation"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/pool"
-	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/verdict"
 	"github.com/idemstorm/idemstorm/reports"
@@ -149,6 +148,9 @@ func (t *Test) search(ctx context.Context, o harness.ExploreOptions, flags strin
 		Reduce: true, Symmetry: true, Preemptions: explore.Rising, Time: t.searchTime(),
 		KeepGoing: t.expectsFindings(stage.Name),
 	}
+	if t.o.Time == 0 {
+		search.Latest = time.Now().Add(search.Time + (time.Until(t.deadline)-search.Time)/3)
+	}
 	beginFurther := sync.OnceFunc(func() {
 		if !search.KeepGoing {
 			exploration.BeginFurther(ctx, x, search)
@@ -167,12 +169,8 @@ func (t *Test) search(ctx context.Context, o harness.ExploreOptions, flags strin
 		beginFurther()
 	}
 	result, err := x.Explore(ctx, search)
-	stage.OutOfTime = result.Took > search.Time && result.Next == nil
-	cutShort := result.Took > search.Time && result.Preemptions != schedule.Unbounded && result.Preemptions < enoughPreemptions
-	if err == nil && cutShort && t.o.Time == 0 && result.Exit() == verdict.ExitInconclusive {
-		search.Preemptions, search.Time = enoughPreemptions, time.Until(t.deadline)/3 // this search ends by itself
-		result, err = x.Explore(ctx, search)
-		stage.OutOfTime = result.Took > search.Time
+	if stage.OutOfTime = result.Took > search.Time && result.Next == nil; t.o.Time == 0 {
+		stage.OutOfTime = time.Now().After(search.Latest)
 	}
 	if search.KeepGoing && result.Exit() == verdict.ExitViolated {
 		result.NotChecked = append(result.NotChecked, "two "+t.o.Target.Words().Attempts+" to one process, since the search before it has a finding")

@@ -66,7 +66,7 @@ func (r *runner) result(ctx context.Context, i int, watch func(*heldProgress)) *
 		case ended := <-r.endings:
 			r.end(ended)
 		case r.waits = <-r.waiting:
-			r.width, r.waiting = min(usualWidth*(1+r.waits), mostWaiting), nil
+			r.width, r.waiting = min(usualWidth+r.waits, mostWaiting), nil
 		case <-r.long:
 			r.widen()
 		case <-r.wakes:

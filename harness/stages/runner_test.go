@@ -188,15 +188,16 @@ func TestNoResultCountsFromStagesThatHaveSharedAStore(t *testing.T) {
 	}
 }
 
-func TestAServiceWaitsOnlyIfItsWorkTakesLongerThanItsStart(t *testing.T) {
+func TestAServiceWaitsOnlyIfACrashPointTakesLongerThanItsStart(t *testing.T) {
 	const file = "version: 2\nrequest: {path: /pay}\nstart: {command: [serve]}\n"
 	for _, c := range []struct {
 		more string
 		seen preflight.Serving
 		want int
 	}{
-		{"effects_within: 3s", preflight.Serving{StartTook: time.Second}, 3},
-		{"effects_within: 3s", preflight.Serving{StartTook: 5 * time.Second}, 0},
+		{"effects_within: 3s", preflight.Serving{StartTook: time.Second}, 9},
+		{"effects_within: 3s", preflight.Serving{StartTook: 5 * time.Second}, 1},
+		{"effects_within: 3s", preflight.Serving{StartTook: 10 * time.Second}, 0},
 		{"effects_within: 3s", preflight.Serving{StartTook: time.Second, OtherStores: true}, 0},
 		{"effects_within: 3s\nreset: {command: [wipe]}", preflight.Serving{StartTook: time.Second}, 0},
 		{"", preflight.Serving{StartTook: time.Millisecond}, 0},

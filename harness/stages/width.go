@@ -12,7 +12,7 @@ import (
 const (
 	usualWidth        = 2 // they wait for about half of their time, and each further one costs a start of the service
 	mostWaiting       = 8 // for a service that mostly waits
-	mostCrashTestbeds = 6 // that share its crash points
+	mostCrashTestbeds = 9 // that share its crash points, with two processes each
 )
 
 // longTest is the time after the check from which one more testbed is worth its start and its memory.
@@ -36,20 +36,21 @@ func width(t target.Target, asked int) int {
 	return cmp.Or(asked, usualWidth)
 }
 
-// crashTestbeds is how many testbeds share the crash points. Each point waits for work three times: until its step, after
-// its fault, and after its retry. Without such work, the points may still wait for locks to expire.
+// crashTestbeds is how many testbeds share the crash points. Each takes at least two of them, so it may cost the waits
+// of two. Without late work, the points may still wait for locks to expire.
 func crashTestbeds(t target.Target, a *attempt) int {
 	if a.waits == 0 && a.wide() && t.StaleAfter() > 0 {
 		return 2
 	}
-	return min(1+3*a.waits, mostCrashTestbeds)
+	return min(1+2*a.waits, mostCrashTestbeds)
 }
 
-// waitsPerStart is how many starts of a service fit into the time that a probe waits for each piece of work. With one
-// or more, another testbed is cheaper than a wait. It is 0 if the testbeds would meet in a store.
+// waitsPerStart is how many starts of a service fit into the time that one crash point waits for work. With one
+// or more, another testbed is cheaper than waiting. It is 0 if the testbeds would meet in a store.
 func waitsPerStart(t target.Target, s preflight.Serving) int {
 	if s.OtherStores || s.StartTook <= 0 || width(t, 0) == 1 {
 		return 0
 	}
-	return int(t.Effects() / s.StartTook)
+	const waitsOfPoint = 3 // until its step, after its fault, and after its retry
+	return int(waitsOfPoint * t.Effects() / s.StartTook)
 }

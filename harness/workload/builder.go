@@ -178,7 +178,7 @@ func (b *builder) withoutKey(e *target.Endpoint, kind target.Kind, seed string) 
 	b.serial++
 	o := history.Operation{
 		Phase: b.Name, Route: e.Name(), User: b.accounts[b.rnd.IntN(len(b.accounts))].ID, Method: e.Method,
-		Request: fmt.Sprintf("%s/%s#%d", b.Name, e.Name(), b.serial), DeadlineNS: int64(b.Deadline), Retry: b.Retry,
+		Request: b.Name + "/" + e.Name() + "#" + strconv.FormatInt(b.serial, 10), DeadlineNS: int64(b.Deadline), Retry: b.Retry,
 	}
 	if b.user != 0 {
 		o.User = b.user

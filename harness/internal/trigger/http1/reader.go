@@ -13,11 +13,11 @@ import (
 // maxInterim bounds the 1xx answers before the final one.
 const maxInterim = 8
 
-// Answer is the final answer to a request.
+// Answer is the final answer to a request. It is valid until the next one is read.
 type Answer struct {
 	Head   *http.Response // its Body has been read
-	Body   []byte         // valid until the next answer is read
-	Closes bool           // the connection cannot be used again
+	Body   []byte
+	Closes bool // the connection cannot be used again
 }
 
 // Reader reads answers, each of at most answerlimit.Bytes.
@@ -26,11 +26,14 @@ type Reader struct {
 	buf     *bufio.Reader
 	body    bytes.Buffer
 	request http.Request
+	head    http.Response // of plain answers
+	values  []string      // of its header
 }
 
 // NewReader returns a reader of the answers on a connection.
 func NewReader(conn io.Reader) *Reader {
 	r := &Reader{limit: boundedReader{r: conn}}
+	r.head = http.Response{Proto: "HTTP/1.1", ProtoMajor: 1, ProtoMinor: 1, Header: http.Header{}}
 	r.buf = bufio.NewReaderSize(&r.limit, 4096)
 	return r
 }
@@ -41,6 +44,12 @@ func (r *Reader) Next(method string) (Answer, error) {
 	r.limit.left, r.request.Method = answerlimit.Bytes, method
 	if _, err := r.buf.Peek(1); err != nil {
 		return Answer{}, err
+	}
+	if a, ok := r.plain(method); ok {
+		if err := answerlimit.Check(a.Body); err != nil {
+			return Answer{Head: a.Head}, err
+		}
+		return a, nil
 	}
 	for range maxInterim {
 		head, err := http.ReadResponse(r.buf, &r.request)

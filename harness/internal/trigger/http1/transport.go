@@ -81,7 +81,10 @@ func (t *Transport) exchange(server Server, r *http.Request) (got Answer, err er
 	stop := context.AfterFunc(ctx, c.Interrupt)
 	_, unsent := c.Write(text) // the server may have answered before it closed the connection
 	got, err = c.Receive(r.Method)
-	got.Body = bytes.Clone(got.Body)
+	if got.Head != nil { // the connection may get its next answer at once
+		got.Head, got.Body = new(*got.Head), bytes.Clone(got.Body)
+		got.Head.Header = got.Head.Header.Clone()
+	}
 	if usable := stop() && unsent == nil && err == nil; !usable || got.Closes || r.Close || !t.keep(origin, c) {
 		_ = c.Close() // an error changes nothing of the answer
 	}

@@ -115,7 +115,7 @@ func find(path string) ([]string, error) {
 			}
 		}
 	}
-	if i := slices.IndexFunc(files, programMigration.MatchString); i >= 0 {
+	if i := slices.IndexFunc(files, programMigration().MatchString); i >= 0 {
 		return nil, fmt.Errorf("%s is a program; run your migration tool with schema.command, or name the SQL files with a glob", files[i])
 	}
 	if files = upFiles(files); len(files) == 0 {

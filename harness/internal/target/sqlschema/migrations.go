@@ -10,12 +10,12 @@ import (
 )
 
 var (
-	programMigration = regexp.MustCompile(`(?:^|/)V?\d[^/]*\.(?:go|py|rb|[cm]?js|ts|php|exs|java|kt|cs|sh)$`)
-	downFile         = regexp.MustCompile(`(?i:(?:^|[/.])down|\.rollback|\.undo(?:\.[^/]*)?)\.(?i:sql)$|(?:^|/)U\d[\d._]*__[^/]*$`)
-	downSuffix       = regexp.MustCompile(`([-_])down\.sql$`)
-	downFolder       = regexp.MustCompile(`(^|/)down(/[^/]*)$`)
-	flywayName       = regexp.MustCompile(`^(?:([VB])(\d[\d._]*?)|R)__`)
-	digits           = regexp.MustCompile(`\d+`)
+	programMigration = lazyRegexp(`(?:^|/)V?\d[^/]*\.(?:go|py|rb|[cm]?js|ts|php|exs|java|kt|cs|sh)$`)
+	downFile         = lazyRegexp(`(?i:(?:^|[/.])down|\.rollback|\.undo(?:\.[^/]*)?)\.(?i:sql)$|(?:^|/)U\d[\d._]*__[^/]*$`)
+	downSuffix       = lazyRegexp(`([-_])down\.sql$`)
+	downFolder       = lazyRegexp(`(^|/)down(/[^/]*)$`)
+	flywayName       = lazyRegexp(`^(?:([VB])(\d[\d._]*?)|R)__`)
+	digits           = lazyRegexp(`\d+`)
 )
 
 // upFiles sorts the SQL files, and leaves out those that undo a migration.
@@ -26,30 +26,30 @@ func upFiles(all []string) (files []string) {
 	}
 	for file := range keys {
 		// 007_scale_down.sql is an ordinary migration, unless there is a 007_scale_up.sql.
-		twin := downFolder.ReplaceAllString(downSuffix.ReplaceAllString(file, "${1}up.sql"), "${1}up$2")
-		undoes := downFile.MatchString(file) || twin != file && keys[twin] != ""
+		twin := downFolder().ReplaceAllString(downSuffix().ReplaceAllString(file, "${1}up.sql"), "${1}up$2")
+		undoes := downFile().MatchString(file) || twin != file && keys[twin] != ""
 		if strings.EqualFold(filepath.Ext(file), ".sql") && !undoes {
 			files = append(files, file)
 		}
 	}
 	slices.SortFunc(files, func(a, b string) int { return cmp.Or(cmp.Compare(keys[a], keys[b]), cmp.Compare(a, b)) })
-	if slices.ContainsFunc(files, func(file string) bool { return flywayName.MatchString(filepath.Base(file)) }) {
+	if slices.ContainsFunc(files, func(file string) bool { return flywayName().MatchString(filepath.Base(file)) }) {
 		return asFlyway(files)
 	}
 	return files
 }
 
-var flywayCallback = regexp.MustCompile(`^((?:before|after)[A-Z][A-Za-z]*)(?:__.*)?\.sql$`)
+var flywayCallback = lazyRegexp(`^((?:before|after)[A-Z][A-Za-z]*)(?:__.*)?\.sql$`)
 
 // asFlyway begins at the last baseline. Of the callbacks it keeps those around a successful migration, once each.
 func asFlyway(files []string) []string {
 	var before, migrations, after []string
 	for _, file := range files {
 		name := filepath.Base(file)
-		if m := flywayName.FindStringSubmatch(name); m != nil && m[1] == "B" {
+		if m := flywayName().FindStringSubmatch(name); m != nil && m[1] == "B" {
 			migrations = nil // a baseline replaces the versions up to its own
 		}
-		switch m := flywayCallback.FindStringSubmatch(name); {
+		switch m := flywayCallback().FindStringSubmatch(name); {
 		case m == nil:
 			migrations = append(migrations, file)
 		case m[1] == "beforeMigrate", m[1] == "beforeEachMigrate":
@@ -64,7 +64,7 @@ func asFlyway(files []string) []string {
 // sortKey orders paths with numbers by their value. Flyway's files go by their version in whatever folder, with
 // repeatable ones last.
 func sortKey(file string) string {
-	switch m := flywayName.FindStringSubmatch(filepath.Base(file)); {
+	switch m := flywayName().FindStringSubmatch(filepath.Base(file)); {
 	case m == nil:
 		file = "c" + file
 	case m[1] == "":
@@ -75,7 +75,7 @@ func sortKey(file string) string {
 			file += " baseline"
 		}
 	}
-	return digits.ReplaceAllStringFunc(file, func(n string) string { return fmt.Sprintf("%032s", n) })
+	return digits().ReplaceAllStringFunc(file, func(n string) string { return fmt.Sprintf("%032s", n) })
 }
 
 // markers are the lines by which a tool divides a file.

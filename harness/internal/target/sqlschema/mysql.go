@@ -10,7 +10,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"strconv"
 	"strings"
 
@@ -24,17 +23,17 @@ type MySQL struct {
 }
 
 var (
-	dumpMark  = regexp.MustCompile(`(?m)^(?:-- (?:MySQL|MariaDB) dump|/\*!40101 SET )`)
-	forClient = regexp.MustCompile(`(?i)^(?:DELIMITER|SOURCE)\s`)
+	dumpMark  = lazyRegexp(`(?m)^(?:-- (?:MySQL|MariaDB) dump|/\*!40101 SET )`)
+	forClient = lazyRegexp(`(?i)^(?:DELIMITER|SOURCE)\s`)
 
 	// MySQL's client refuses the first line of MariaDB's dumps.
-	sandboxLine  = regexp.MustCompile(`^/\*M?!999999\\-.*`)
-	replication  = regexp.MustCompile(`^SET @@GLOBAL\.GTID_PURGED\b`)
-	withDatabase = regexp.MustCompile("^ALTER DATABASE `[^`\n]*`")
+	sandboxLine  = lazyRegexp(`^/\*M?!999999\\-.*`)
+	replication  = lazyRegexp(`^SET @@GLOBAL\.GTID_PURGED\b`)
+	withDatabase = lazyRegexp("^ALTER DATABASE `[^`\n]*`")
 	// A trigger or view fails when it is used if its definer does not exist.
-	definer = regexp.MustCompile("(?m)^((?:/\\*!\\d+|CREATE) [^'\n]*?)DEFINER=`[^`\n]*`@`[^`\n]*`")
+	definer = lazyRegexp("(?m)^((?:/\\*!\\d+|CREATE) [^'\n]*?)DEFINER=`[^`\n]*`@`[^`\n]*`")
 
-	clientError = regexp.MustCompile(`(?m)^(ERROR.*?) at line (\d+)(?: in file: '(.*?)')?(:.*)`)
+	clientError = lazyRegexp(`(?m)^(ERROR.*?) at line (\d+)(?: in file: '(.*?)')?(:.*)`)
 )
 
 // Load runs the scripts in their order.
@@ -53,11 +52,11 @@ func (m MySQL) Load(ctx context.Context, scripts []Script) error {
 		return err
 	}
 	for _, s := range scripts {
-		isDump := dumpMark.MatchString(s.SQL)
+		isDump := dumpMark().MatchString(s.SQL)
 		if isDump {
 			s = withoutItsServer(s)
 		}
-		if isDump && findClient() != "" || mySQL.find(s.SQL, forClient) >= 0 {
+		if isDump && findClient() != "" || mySQL.find(s.SQL, forClient()) >= 0 {
 			err = m.client(ctx, s)
 		} else {
 			err = send(ctx, db, s)
@@ -76,12 +75,12 @@ func (m MySQL) database() string { return strings.TrimPrefix(m.URL.Path, "/") }
 
 // withoutItsServer fits a dump from another server to this one, which has neither its users nor its replication.
 func withoutItsServer(s Script) Script {
-	s.SQL = definer.ReplaceAllString(sandboxLine.ReplaceAllString(s.SQL, ""), "$1")
+	s.SQL = definer().ReplaceAllString(sandboxLine().ReplaceAllString(s.SQL, ""), "$1")
 	s.SQL = mySQL.rewrite(s.SQL, func(statement string) string {
-		if replication.MatchString(statement) {
+		if replication().MatchString(statement) {
 			return linesOf(statement)
 		}
-		return withDatabase.ReplaceAllString(statement, "ALTER DATABASE")
+		return withDatabase().ReplaceAllString(statement, "ALTER DATABASE")
 	})
 	return s
 }
@@ -138,7 +137,7 @@ func (m MySQL) client(ctx context.Context, s Script) error {
 	password, _ := m.URL.User.Password()
 	cmd.Env = append(os.Environ(), "MYSQL_PWD="+password, "MYSQL_TEST_LOGIN_FILE="+os.DevNull) // --no-defaults still reads .mylogin.cnf
 	output, err := runClient(cmd, s)
-	found := clientError.FindStringSubmatch(output) // after an error in a file of SOURCE, the client may exit with 0
+	found := clientError().FindStringSubmatch(output) // after an error in a file of SOURCE, the client may exit with 0
 	if found == nil {
 		return err
 	}

@@ -8,10 +8,10 @@ import (
 const mySQLName = "(`[^`\n]+`|[\\w$]+)"
 
 var (
-	uses       = regexp.MustCompile(`(?i)^USE\s+` + mySQLName + `\s*;`)
-	ofDatabase = regexp.MustCompile(`(?is)^(?:/\*!\d+ )?(?:USE|(?:CREATE|DROP)\s+(?:DATABASE|SCHEMA))\s+` +
+	uses       = lazyRegexp(`(?i)^USE\s+` + mySQLName + `\s*;`)
+	ofDatabase = lazyRegexp(`(?is)^(?:/\*!\d+ )?(?:USE|(?:CREATE|DROP)\s+(?:DATABASE|SCHEMA))\s+` +
 		`(?:/\*.*?\*/\s*|IF\s+(?:NOT\s+)?EXISTS\s+)?` + mySQLName)
-	withCollation = regexp.MustCompile(`(?is)^CREATE\s.*?(\s(?:DEFAULT\s+)?(?:CHARACTER\s+SET|CHARSET|COLLATE)\b[^/]*)$`)
+	withCollation = lazyRegexp(`(?is)^CREATE\s.*?(\s(?:DEFAULT\s+)?(?:CHARACTER\s+SET|CHARSET|COLLATE)\b[^/]*)$`)
 )
 
 // intoDatabase makes dumps and init scripts that switch to a database of their own fill the test's instead. Init
@@ -22,14 +22,14 @@ func (m MySQL) intoDatabase(scripts []Script) (adapted []Script, err error) {
 	}
 	var all []string
 	for _, s := range scripts {
-		all = append(all, mySQL.names(s, uses)...)
+		all = append(all, mySQL.names(s, uses())...)
 	}
 	all = slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(all))), func(name string) bool { return name == "mysql" })
 	for _, s := range scripts {
 		own := all
-		if dumpMark.MatchString(s.SQL) {
-			if own = mySQL.names(s, uses); len(own) > 1 {
-				return nil, mySQL.secondDatabase(s, uses, own[1])
+		if dumpMark().MatchString(s.SQL) {
+			if own = mySQL.names(s, uses()); len(own) > 1 {
+				return nil, mySQL.secondDatabase(s, uses(), own[1])
 			}
 		}
 		if len(own) == 1 {
@@ -47,15 +47,15 @@ func (m MySQL) rename(sql, name string) string {
 		"`?" + regexp.QuoteMeta(name) + "`?\\.")
 	altered := regexp.MustCompile("^((?i:ALTER\\s+(?:DATABASE|SCHEMA))\\s+)`?" + regexp.QuoteMeta(name) + "`?(\\s)")
 	return mySQL.rewrite(sql, func(statement string) string {
-		if mySQL.name(statement, ofDatabase) != name {
+		if mySQL.name(statement, ofDatabase()) != name {
 			return altered.ReplaceAllString(outsideTexts(statement, func(code string) string {
 				return qualifier.ReplaceAllString(code, "${1}"+ours+".")
 			}), "${1}"+ours+"$2")
 		}
-		if options := withCollation.FindStringSubmatch(statement); options != nil { // it decides which keys are equal
+		if options := withCollation().FindStringSubmatch(statement); options != nil { // it decides which keys are equal
 			return "ALTER DATABASE " + ours + linesOf(statement[:len(statement)-len(options[1])]) + options[1]
 		}
-		if uses.MatchString(statement) {
+		if uses().MatchString(statement) {
 			return "USE " + ours + ";" + linesOf(statement)
 		}
 		return linesOf(statement)

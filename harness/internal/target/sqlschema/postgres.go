@@ -9,7 +9,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -25,8 +24,8 @@ type Postgres struct {
 }
 
 var (
-	forPsql        = regexp.MustCompile(`^\\|\\g[a-z]*[^\n';]*\n?$|` + copyIn.String())
-	ownTransaction = regexp.MustCompile(`(?i)^(?:COMMIT\b|START\s+TRANSACTION\b|BEGIN\s*(?:;|WORK|TRANSACTION|ISOLATION))`)
+	forPsql        = lazyRegexp(`^\\|\\g[a-z]*[^\n';]*\n?$|` + copyInExpr)
+	ownTransaction = lazyRegexp(`(?i)^(?:COMMIT\b|START\s+TRANSACTION\b|BEGIN\s*(?:;|WORK|TRANSACTION|ISOLATION))`)
 
 	// outsideTransaction are the SQLSTATEs of statements that cannot share a transaction with the rest of their file:
 	// CREATE INDEX CONCURRENTLY, the use of a new enum value, COMMIT in a procedure, and pending triggers.
@@ -59,8 +58,8 @@ func (p Postgres) Load(ctx context.Context, scripts []Script) error {
 // Everything else goes to psql. So does a script that has failed without a position, because psql tells the line.
 func (p Postgres) run(ctx context.Context, conn *pgconn.PgConn, s Script) error {
 	_, noPsql := p.findPsql()
-	commits := postgreSQL.find(s.SQL, ownTransaction) >= 0
-	if postgreSQL.find(s.SQL, forPsql) >= 0 || commits && noPsql == nil {
+	commits := postgreSQL.find(s.SQL, ownTransaction()) >= 0
+	if postgreSQL.find(s.SQL, forPsql()) >= 0 || commits && noPsql == nil {
 		return p.psql(ctx, s)
 	}
 	err := conn.Exec(ctx, s.SQL).Close()
@@ -89,7 +88,7 @@ func (p Postgres) findPsql() (string, error) {
 }
 
 // psqlError has the file, the line and the message.
-var psqlError = regexp.MustCompile(`(?m)^psql:(.+?):(\d+): ((?:ERROR|FATAL|error):.*)`)
+var psqlError = lazyRegexp(`(?m)^psql:(.+?):(\d+): ((?:ERROR|FATAL|error):.*)`)
 
 func (p Postgres) psql(ctx context.Context, s Script, args ...string) error {
 	program, err := p.findPsql()
@@ -103,7 +102,7 @@ func (p Postgres) psql(ctx context.Context, s Script, args ...string) error {
 	cmd := exec.CommandContext(ctx, program, append(args, "--no-psqlrc", "--no-password", "--quiet", "--set=ON_ERROR_STOP=1", "--file=-")...)
 	cmd.Env = env
 	output, err := runClient(cmd, s)
-	m := psqlError.FindStringSubmatch(output)
+	m := psqlError().FindStringSubmatch(output)
 	if err == nil || m == nil {
 		return err
 	}

@@ -19,14 +19,14 @@ const (
 
 var (
 	// onlyNewer matches what newer versions of pg_dump write, and older clients and servers refuse.
-	onlyNewer = regexp.MustCompile(`^(?:\\(?:un)?restrict\s|SET transaction_timeout = 0;)`)
+	onlyNewer = lazyRegexp(`^(?:\\(?:un)?restrict\s|SET transaction_timeout = 0;)`)
 
-	createsRole = regexp.MustCompile(`(?i)\bCREATE\s+(?:ROLE|USER|GROUP)\s+(` + identifier + `)`)
-	setsOwner   = regexp.MustCompile(`(?is)^ALTER\s.*\sOWNER\s+TO\s+(` + identifier + `)\s*;`)
-	grants      = regexp.MustCompile(`(?i)^(?:GRANT|REVOKE|ALTER\s+DEFAULT\s+PRIVILEGES)\s`)
-	grantees    = regexp.MustCompile(`(?i)\s(?:TO|FROM|FOR\s+ROLE)\s+(?:GROUP\s+)?(` + identifiers + `)`)
-	policyRoles = regexp.MustCompile(`(?i)^CREATE\s+POLICY\s(?:[^("]|"[^"]*")*?\sTO\s+(` + identifiers + `)`)
-	oneName     = regexp.MustCompile(identifier)
+	createsRole = lazyRegexp(`(?i)\bCREATE\s+(?:ROLE|USER|GROUP)\s+(` + identifier + `)`)
+	setsOwner   = lazyRegexp(`(?is)^ALTER\s.*\sOWNER\s+TO\s+(` + identifier + `)\s*;`)
+	grants      = lazyRegexp(`(?i)^(?:GRANT|REVOKE|ALTER\s+DEFAULT\s+PRIVILEGES)\s`)
+	grantees    = lazyRegexp(`(?i)\s(?:TO|FROM|FOR\s+ROLE)\s+(?:GROUP\s+)?(` + identifiers + `)`)
+	policyRoles = lazyRegexp(`(?i)^CREATE\s+POLICY\s(?:[^("]|"[^"]*")*?\sTO\s+(` + identifiers + `)`)
+	oneName     = lazyRegexp(identifier)
 )
 
 // adapt fits scripts from another server to this one, which has neither their database nor their roles.
@@ -34,7 +34,7 @@ func (p Postgres) adapt(ctx context.Context, conn *pgx.Conn, scripts []Script) (
 	known := []string{"public", "current_user", "current_role", "session_user"}
 	for _, s := range scripts {
 		for _, statement := range postgreSQL.statements(s.SQL) {
-			known = append(known, roles(createsRole, statement)...)
+			known = append(known, roles(createsRole(), statement)...)
 		}
 	}
 	throwaway := p.BinDir != ""
@@ -53,19 +53,19 @@ func (p Postgres) adapt(ctx context.Context, conn *pgx.Conn, scripts []Script) (
 	var adapted []Script
 	var missing []string
 	for _, s := range scripts {
-		if at := postgreSQL.find(s.SQL, addsOrDrops); at >= 0 && !throwaway {
+		if at := postgreSQL.find(s.SQL, addsOrDrops()); at >= 0 && !throwaway {
 			return nil, s.errorAt(s.lineAt(at), errors.New("this statement would change your server beyond the test's database; remove it, or --dsn"))
 		}
 		s.SQL = postgreSQL.rewrite(s.SQL, func(statement string) string {
-			if onlyNewer.MatchString(statement) || len(unknown(setsOwner, statement)) > 0 && hasOneAction(statement) {
+			if onlyNewer().MatchString(statement) || len(unknown(setsOwner(), statement)) > 0 && hasOneAction(statement) {
 				return linesOf(statement)
 			}
-			if throwaway && onlyCreatesRole.MatchString(statement) {
+			if throwaway && onlyCreatesRole().MatchString(statement) {
 				return unlessItExists(statement)
 			}
-			needed := append(unknown(policyRoles, statement), unknown(setsOwner, statement)...)
-			if grants.MatchString(statement) {
-				if needed = unknown(grantees, statement); len(needed) > 0 && !throwaway {
+			needed := append(unknown(policyRoles(), statement), unknown(setsOwner(), statement)...)
+			if grants().MatchString(statement) {
+				if needed = unknown(grantees(), statement); len(needed) > 0 && !throwaway {
 					return linesOf(statement)
 				}
 			}
@@ -81,12 +81,12 @@ func (p Postgres) adapt(ctx context.Context, conn *pgx.Conn, scripts []Script) (
 	return adapted, createRoles(ctx, conn, slices.Compact(missing))
 }
 
-var furtherAction = regexp.MustCompile(`(?i),\s*OWNER\s+TO\s`)
+var furtherAction = lazyRegexp(`(?i),\s*OWNER\s+TO\s`)
 
 // hasOneAction is false for ALTER TABLE t ADD UNIQUE (a), OWNER TO shop.
-func hasOneAction(statement string) bool { return !furtherAction.MatchString(statement) }
+func hasOneAction(statement string) bool { return !furtherAction().MatchString(statement) }
 
-var onlyCreatesRole = regexp.MustCompile(`(?i)^CREATE\s+(?:ROLE|USER|GROUP)\s[^:]*;$`) // : may be a variable of psql
+var onlyCreatesRole = lazyRegexp(`(?i)^CREATE\s+(?:ROLE|USER|GROUP)\s[^:]*;$`) // : may be a variable of psql
 
 // unlessItExists lets the databases of one server create the same role.
 func unlessItExists(statement string) string {
@@ -96,7 +96,7 @@ func unlessItExists(statement string) string {
 // roles are the names in the group of a pattern, as the catalog spells them.
 func roles(pattern *regexp.Regexp, statement string) (names []string) {
 	for _, m := range pattern.FindAllStringSubmatch(statement, -1) {
-		for _, name := range oneName.FindAllString(m[1], -1) {
+		for _, name := range oneName().FindAllString(m[1], -1) {
 			if name[0] == '"' {
 				names = append(names, strings.ReplaceAll(name[1:len(name)-1], `""`, `"`))
 			} else {

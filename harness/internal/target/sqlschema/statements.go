@@ -18,9 +18,11 @@ const (
 )
 
 var (
-	dollarQuote = regexp.MustCompile(`^\$(?:[\pL_][\pL\d_]*)?\$`)
-	copyIn      = regexp.MustCompile(`(?is)^COPY\s.*\sFROM\s+stdin\b`)
+	dollarQuote = lazyRegexp(`^\$(?:[\pL_][\pL\d_]*)?\$`)
+	copyIn      = lazyRegexp(copyInExpr)
 )
+
+const copyInExpr = `(?is)^COPY\s.*\sFROM\s+stdin\b`
 
 // statements yields each statement, or command of psql, with its offset. Comments between them and the rows of COPY are
 // skipped. It also cuts at the semicolons inside BEGIN … END.
@@ -40,7 +42,7 @@ func (d dialect) statements(sql string) iter.Seq2[int, string] {
 			if !yield(start, sql[start:at]) {
 				return
 			}
-			if d == postgreSQL && copyIn.MatchString(sql[start:at]) {
+			if d == postgreSQL && copyIn().MatchString(sql[start:at]) {
 				at += through(sql[at:], "\n\\.")
 			}
 		}
@@ -102,7 +104,7 @@ func (d dialect) token(text string) int {
 	case strings.HasPrefix(text, "E'"), strings.HasPrefix(text, "e'"):
 		return 1 + quoted(text[1:], true)
 	case c == '$' && d == postgreSQL:
-		if tag := dollarQuote.FindString(text); tag != "" {
+		if tag := dollarQuote().FindString(text); tag != "" {
 			return len(tag) + through(text[len(tag):], tag)
 		}
 	}

@@ -40,7 +40,7 @@ var supabaseParts = []supabasePart{
 }
 
 // supabaseExtension is in the dumps of every project, and in no ordinary PostgreSQL.
-var supabaseExtension = regexp.MustCompile(
+var supabaseExtension = lazyRegexp(
 	`(?i)^CREATE\s+EXTENSION\s+IF\s+NOT\s+EXISTS\s+"?(?:pg_graphql|supabase_vault|pgsodium|pgjwt)\b`)
 
 // provideSupabase creates the stand-ins if the scripts use one that they do not create. It returns the scripts without
@@ -75,7 +75,7 @@ func (p Postgres) provideSupabase(ctx context.Context, scripts []Script) ([]Scri
 	scripts = slices.Clone(scripts)
 	for i, s := range scripts {
 		scripts[i].SQL = postgreSQL.rewrite(s.SQL, func(statement string) string {
-			if supabaseExtension.MatchString(statement) {
+			if supabaseExtension().MatchString(statement) {
 				return linesOf(statement)
 			}
 			return statement

@@ -181,7 +181,8 @@ bench-bars: $(BIN) ## plant a delay and a regression in the framework examples; 
 .PHONY: bench-test
 bench-test: $(BIN) ## time, process starts and memory of idemstorm test beside release a49147f: make bench-test EXAMPLES=net-http ROUNDS=1
 	@bash cmd/scripts/need-postgres
-	@bash cmd/scripts/need node
+	@bash cmd/scripts/need node redis
+	@bash cmd/scripts/need-frameworks
 	bash cmd/bench/test.sh $(BIN) $(EXAMPLES)
 
 .PHONY: races

@@ -1,6 +1,7 @@
 #!/bin/bash
-# Runs idemstorm test with its defaults beside an earlier release, on correct and broken framework examples. The two
-# take turns, after a run that fills their caches. It fails if a verdict is wrong. Use idle cores, on Linux.
+# Runs idemstorm test with its defaults beside an earlier release, on correct and broken examples. The two
+# take turns. Before that, the release explores each example once, to fill its cache of SQL statements.
+# It fails if a verdict is wrong. Use idle cores, on Linux.
 #
 #   wall, cpu  seconds; cpu is user and system time, with PostgreSQL and the service
 #   starts     of the service's process
@@ -8,11 +9,12 @@
 #
 # Usage: cmd/bench/test.sh IDEMSTORM [EXAMPLE…]       BASELINE=a49147f (a commit, or a program) ROUNDS=3
 # With BASELINE=unsealed, it compares the same program without and with the sealed network.
-# Examples: net-http, net-http-mistake, express, express-mistake
+# Examples: net-http, net-http-mistake, express, express-mistake, django, rails, redis and queue (of target/services)
+# CHECK=1 measures nothing: it runs target check of both programs on each example.
 set -euo pipefail
-export LC_ALL=C NO_COLOR=1
+export LC_ALL=C NO_COLOR=1 PYTHONDONTWRITEBYTECODE=1
 idemstorm=$(realpath "$1") baseline=${BASELINE:-a49147f} rounds=${ROUNDS:-3} examples=("${@:2}")
-[ $# -gt 1 ] || examples=(net-http net-http-mistake express express-mistake)
+[ $# -gt 1 ] || examples=(net-http net-http-mistake express express-mistake django rails redis queue)
 if [ -f "$baseline" ]; then released=$(realpath "$baseline"); fi
 if [ "$baseline" = unsealed ]; then released=$idemstorm; fi
 cd "$(dirname "$0")/../.."
@@ -25,23 +27,37 @@ if [ -z "${released:-}" ]; then
 	(cd "$work/source" && go build -trimpath -o "$released" ./cmd/idemstorm)
 fi
 
-prepare() { # FOLDER. Its start command also counts the starts.
-	local dir=$work/$1 command
+prepare() { # EXAMPLE. Its start command also counts the starts.
+	local dir=$work/$1 from=target/frameworks/$1 file=idemstorm.yaml command=./service
 	[ ! -d "$dir" ] || return 0
-	cp -r "target/frameworks/$1" "$dir"
-	if [ "$1" = net-http ]; then
-		command=./service
-		go build -trimpath -o "$dir/service" ./target/frameworks/net-http
-	else
+	case $1 in
+	redis) from=target/services/tickets file=tickets.yaml ;;
+	queue) from=target/services/wallet file=queue.yaml ;;
+	esac
+	cp -r "$from" "$dir"
+	case $1 in
+	express)
 		command='node server.js'
 		(cd "$dir" && rm -rf node_modules && npm ci --silent --no-audit --no-fund --ignore-scripts)
-	fi
+		;;
+	# Debian's Python and Ruby have the frameworks. Other versions may come first in PATH.
+	django)
+		command='/usr/bin/python3 manage.py runserver --noreload "$PORT"'
+		sed -i 's|\[python3,|[/usr/bin/python3,|' "$dir/$file"
+		;;
+	rails)
+		command='/usr/bin/ruby bin/rails server'
+		sed -i 's|\[bin/rails,|[/usr/bin/ruby, bin/rails,|' "$dir/$file"
+		;;
+	*) go build -trimpath -o "$dir/service" "./$from" ;;
+	esac
 	# In a folder of its own, the count is no file of the service.
 	printf '#!/bin/sh\nmktemp -p "%s" >/dev/null\nexec %s\n' "$work/starts" "$command" >"$dir/start"
 	chmod +x "$dir/start"
 	# Version 2 is not sealed, and the last release reads no later one.
-	sed -i 's|^start:.*|start: {command: [./start]}|; s|^version: 3|version: 2|' "$dir/idemstorm.yaml"
-	cp "$dir/idemstorm.yaml" "$dir/now.yaml"
+	sed 's|^start: {.*|start: {command: [./start]}|; s|^  command: .*|  command: [./start]|; s|^version: 3|version: 2|' \
+		"$dir/$file" >"$dir/now.yaml"
+	cp "$dir/now.yaml" "$dir/idemstorm.yaml"
 	if [ "$baseline" = unsealed ]; then echo 'sealed: true' >>"$dir/now.yaml"; fi
 }
 
@@ -71,22 +87,24 @@ measure() { # PROGRAM EXIT FILE -> wall, cpu, starts, memory
 	echo "$wall $(awk "BEGIN { print $user + $system }") $(find "$work/starts" -type f | wc -l) $((peak / 1024))"
 }
 
-printf '%-18s %-7s %9s %9s %6s\n' example measure baseline now ratio
+[ -n "${CHECK:-}" ] || printf '%-18s %-7s %9s %9s %6s\n' example measure baseline now ratio
 for example in "${examples[@]}"; do
 	case $example in
-	net-http | express) bug='' want=0 ;;
+	net-http | express | django | rails | redis | queue) bug='' want=0 ;;
 	net-http-mistake) bug=mutex want=1 ;;
 	express-mistake) bug=answers-in-memory want=1 ;;
 	*) echo "$example: no such example; see the top of $0" >&2 && exit 2 ;;
 	esac
 	prepare "${example%-mistake}"
+	mkdir -p "$work/starts"
+	if [ -n "${CHECK:-}" ]; then
+		(cd "$work/${example%-mistake}" && "$released" target check idemstorm.yaml && "$idemstorm" target check now.yaml)
+		continue
+	fi
 	(
 		cd "$work/${example%-mistake}"
 		export BUG=$bug
-		mkdir -p "$work/starts"
-		for program in "$released" "$idemstorm"; do
-			"$program" test --only explore --out "$work/out" >/dev/null 2>&1 </dev/null || true # measure checks the verdict
-		done
+		"$released" test --only explore --out "$work/out" >/dev/null 2>&1 </dev/null || true # measure checks the verdict
 		for _ in $(seq "$rounds"); do
 			measure "$released" $want idemstorm.yaml
 			measure "$idemstorm" $want now.yaml

@@ -29,3 +29,13 @@ var traits = map[Store]Traits{
 
 // Traits returns those of a store.
 func (s Store) Traits() Traits { return traits[s] }
+
+// TraitsOf returns the traits of the store with a title; none for any other name.
+func TraitsOf(title string) Traits {
+	for _, t := range traits {
+		if t.Title == title {
+			return t
+		}
+	}
+	return Traits{}
+}

@@ -1,6 +1,10 @@
 package trace
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/idemstorm/idemstorm/harness/schedule"
+)
 
 // nearlyAll reports whether a count is nine tenths of the requests. The others may have opened a connection, or refreshed a cache.
 func (p Profile) nearlyAll(n int) bool { return 10*n >= 9*len(p.requests) }
@@ -45,7 +49,7 @@ func (p Profile) RefusedIn(replays Profile) (ID, bool) {
 	for _, u := range p.Regular() {
 		i := slices.IndexFunc(replays.Usual, func(r Usual) bool { return r.ID == u.ID })
 		result, steady := p.steady(u)
-		if i >= 0 && steady && replays.Usual[i].results[result] == 0 && (u.writes || u.Store == Redis && result != "(nil)") {
+		if i >= 0 && steady && replays.Usual[i].results[result] == 0 && (u.writes || schedule.TraitsOf(u.Store).Keys && result != "(nil)") {
 			return u.ID, true
 		}
 	}

@@ -9,14 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/statement"
-)
-
-// The stores of steps. Other stores and services have the names that the target file gives them.
-const (
-	Postgres = "PostgreSQL"
-	MySQL    = "MySQL"
-	Redis    = "Redis"
 )
 
 // Conn identifies a connection among those of all proxies.
@@ -27,7 +21,7 @@ type Conn struct {
 
 // Step is one statement, command or call.
 type Step struct {
-	Store      string
+	Store      string // its title, or the name that the target file gives it
 	Conn       Conn
 	Text       string // as it was sent, until normalize has removed its values
 	Start, End time.Time
@@ -37,7 +31,7 @@ type Step struct {
 	InTx       bool   // a transaction is open after it
 }
 
-func (s Step) isSQL() bool { return s.Store == Postgres || s.Store == MySQL }
+func (s Step) isSQL() bool { return schedule.TraitsOf(s.Store).SQL }
 
 func (s Step) took() time.Duration { return s.End.Sub(s.Start) }
 
@@ -76,7 +70,7 @@ func (seen identifier) next(s Step) ID {
 
 // writes reports whether a step may have changed rows. PostgreSQL's answer to a query does not count what its WITH clause wrote.
 func (s Step) writes() bool {
-	if s.Wrote || s.Store != Postgres || s.Undone || !strings.HasPrefix(s.Text, "with ") {
+	if s.Wrote || !schedule.TraitsOf(s.Store).Parsed || s.Undone || !strings.HasPrefix(s.Text, "with ") {
 		return s.Wrote
 	}
 	return writingClause.MatchString(s.Text)

@@ -24,10 +24,10 @@ func inOrder(steps ...Step) Request {
 	return r
 }
 
-func sql(text string, inTx bool) Step { return Step{Store: Postgres, Text: text, InTx: inTx} }
+func sql(text string, inTx bool) Step { return Step{Store: "PostgreSQL", Text: text, InTx: inTx} }
 
 func write(text string, inTx bool) Step {
-	return Step{Store: Postgres, Text: text, InTx: inTx, Wrote: true, Result: "1"}
+	return Step{Store: "PostgreSQL", Text: text, InTx: inTx, Wrote: true, Result: "1"}
 }
 
 func many(r Request) []Request { return slices.Repeat([]Request{r}, 10) }
@@ -35,9 +35,9 @@ func many(r Request) []Request { return slices.Repeat([]Request{r}, 10) }
 func TestTextsLoseTheirValues(t *testing.T) {
 	for want, s := range map[string]Step{
 		`select a.b, c from "T" where k = ? and n in (?)`: sql(`SELECT a.b,c FROM "T" WHERE k = 'secret' AND n IN (7)`, false),
-		"SET lock:?:user": {Store: Redis, Text: redisText([]string{"set", "lock:0a1b-2c:user", "secret"})},
-		"EVALSHA pay:?":   {Store: Redis, Text: redisText([]string{"evalsha", "abc", "1", "pay:77", "secret"})},
-		"AUTH":            {Store: Redis, Text: redisText([]string{"auth", "secret"})},
+		"SET lock:?:user": {Store: "Redis", Text: redisText([]string{"set", "lock:0a1b-2c:user", "secret"})},
+		"EVALSHA pay:?":   {Store: "Redis", Text: redisText([]string{"evalsha", "abc", "1", "pay:77", "secret"})},
+		"AUTH":            {Store: "Redis", Text: redisText([]string{"auth", "secret"})},
 	} {
 		if got := s.normalize().Text; got != want {
 			t.Errorf("%q, want %q", got, want)
@@ -63,7 +63,7 @@ func TestOnlyTransactionsThatChangeRowsAndEndWellAreCommits(t *testing.T) {
 }
 
 func TestAPipelineIsOneRoundTrip(t *testing.T) {
-	r := inOrder(Step{Store: Redis, Text: "GET a"}, Step{Store: Redis, Text: "GET b"}, Step{Store: Redis, Text: "GET c"})
+	r := inOrder(Step{Store: "Redis", Text: "GET a"}, Step{Store: "Redis", Text: "GET b"}, Step{Store: "Redis", Text: "GET c"})
 	r.Steps[1].Start = r.Steps[0].Start
 	if trips, outside := r.roundTrips(), r.outside(); trips != 2 || outside != 3*ms {
 		t.Errorf("%d round trips and %v outside of them, want 2 and 3ms", trips, outside)
@@ -74,7 +74,7 @@ func TestADelayBelongsToItsStatementAmongEqualOnes(t *testing.T) {
 	r := inOrder(sql("select 1", false), write("insert a", false), sql("select 2", false))
 	r.Steps[2].End = r.Steps[2].End.Add(5 * ms)
 	rare := inOrder(sql("set x", false), sql("select 1", false), write("insert a", false), sql("select 2", false))
-	got := NewProfile(append(many(r), rare)).Trace(bench.FirstRequest, ID{Postgres, "insert a", 0})
+	got := NewProfile(append(many(r), rare)).Trace(bench.FirstRequest, ID{"PostgreSQL", "insert a", 0})
 	if len(got.Statements) != 3 || got.Occasional != 1.0/11 {
 		t.Fatalf("%+v", got)
 	}
@@ -102,7 +102,7 @@ func TestTheJobsOfAWorkerBelongToNoRequest(t *testing.T) {
 }
 
 func TestADuplicateRunsLikeAFirstRequestOnlyWithItsStepsAndResults(t *testing.T) {
-	read, won, lost := sql("select", false), write("insert a", false), Step{Store: Postgres, Text: "insert a", Result: "0"}
+	read, won, lost := sql("select", false), write("insert a", false), Step{Store: "PostgreSQL", Text: "insert a", Result: "0"}
 	firsts := NewProfile(many(inOrder(read, won)))
 	for name, c := range map[string]struct {
 		r    Request
@@ -138,7 +138,7 @@ func TestOnlyTheLosersWaitAndOnlyInStatementsThatLock(t *testing.T) {
 
 func TestAHeldStepKeepsItsAnswerUntilTheRelease(t *testing.T) {
 	r := &Recorder{running: map[any]Step{}}
-	hold, release := r.HoldAfter(ID{Postgres, "select ?", 1})
+	hold, release := r.HoldAfter(ID{"PostgreSQL", "select ?", 1})
 	ended := make(chan int, 3)
 	go func() {
 		for n := range 3 {

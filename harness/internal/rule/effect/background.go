@@ -66,7 +66,7 @@ func wordIn(text string) string {
 // transactionOf names the transaction of the i-th change. Without one, each change stands alone.
 func transactionOf(changes []Change, i int) string {
 	if c := changes[i]; c.Tx != "" {
-		return strings.Replace(string(c.Store), string(Messages), string(Postgres), 1) + c.Tx // NOTIFY commits with the rows
+		return string(c.Store.committer()) + c.Tx
 	}
 	return strconv.Itoa(i)
 }

@@ -28,6 +28,14 @@ func (s Store) holdsRows() bool { return s != Calls && s != Messages && s != Fil
 // HoldsKeys reports whether the rows of a store are keys with values, so that a table is only a pattern of names.
 func (s Store) HoldsKeys() bool { return s == Redis }
 
+// committer is the store whose transactions the changes of a store are part of. Of messages, only NOTIFY has one.
+func (s Store) committer() Store {
+	if s == Messages {
+		return Postgres
+	}
+	return s
+}
+
 // Change is a committed change of one row, document or Redis key.
 type Change struct {
 	Store Store `json:"store"`

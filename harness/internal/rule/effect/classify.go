@@ -108,7 +108,7 @@ func (c *comparer) isQueue(a aspect, d Difference) bool {
 		return !a.quantity.isSum() || !d.Existing
 	case !declared.Deferred || slices.Contains(declared.Counted, a.Table):
 		return false
-	case d.Store == Redis:
+	case d.Store.HoldsKeys():
 		return !d.Existing || !d.Sum || d.ByOne
 	}
 	return c.isHandedOver(a.Table) && (d.More || a.quantity != added)

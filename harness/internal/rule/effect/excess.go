@@ -9,8 +9,8 @@ import (
 // lookAt compares one aspect. A store may have lost what expires, and the rules about replays judge a lost answer, so
 // only an excess counts there.
 func (c *comparer) lookAt(a aspect, find func(aspect) *mismatch) *mismatch {
-	inRedis := c.stores[a.Table] == Redis
-	if !c.expires[a.Table] && !(c.keepsAnswers(a.Table) && (inRedis || a.quantity != added)) && c.stores[a.Table] != Files {
+	inKeys := c.stores[a.Table].HoldsKeys()
+	if !c.expires[a.Table] && !(c.keepsAnswers(a.Table) && (inKeys || a.quantity != added)) && c.stores[a.Table] != Files {
 		return find(a)
 	}
 	fresh := talliesOf(c.fresh, a)

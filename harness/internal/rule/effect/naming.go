@@ -57,10 +57,10 @@ type name struct{ scope, text string }
 func (n name) pattern() name { return name{n.scope, pattern(n.text)} }
 
 func (c Change) madeName() (n name, made bool) {
-	switch c.Store {
-	case Redis:
+	switch {
+	case c.Store.HoldsKeys():
 		return name{c.Table + ".", c.Row}, true
-	case Messages:
+	case c.Store == Messages:
 		return name{"", c.Table}, true
 	}
 	return name{}, false
@@ -68,7 +68,7 @@ func (c Change) madeName() (n name, made bool) {
 
 // memberName splits a path into the part that the schema fixes, and the name that the service makes.
 func memberName(store Store, table string, at path) (fixed string, n name) {
-	if store == Redis {
+	if store.HoldsKeys() {
 		return "", name{table, at.column + at.inner}
 	}
 	return at.column, name{table + null + at.column, at.inner}

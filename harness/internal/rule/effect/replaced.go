@@ -25,7 +25,7 @@ func replacedRows(rows []*row, now clock) map[*row]bool {
 	deleted, tables := map[[2]string][]*row{}, map[string]bool{}
 	identity := func(r *row) [2]string { return [2]string{r.table, strings.Join(r.content("", now), null)} }
 	for _, r := range rows {
-		if r.existed && r.gone && r.store != Redis {
+		if r.existed && r.gone && !r.store.HoldsKeys() {
 			deleted[identity(r)], tables[r.table] = append(deleted[identity(r)], r), true
 		}
 	}

@@ -260,5 +260,5 @@ func (m *Model) mayMeasureAttempts(a aspect) bool {
 
 // soundsLikeBookkeeping may only choose between a violation and a question.
 func (m *Model) soundsLikeBookkeeping(p Place) bool {
-	return m.stores[p.Table] != Messages && names.Bookkeeping(p.Table, p.Column, m.stores[p.Table] == Redis)
+	return m.stores[p.Table] != Messages && names.Bookkeeping(p.Table, p.Column, m.stores[p.Table].HoldsKeys())
 }

@@ -13,7 +13,7 @@ import (
 // namesAKind finds the ways by which code can tell one kind of store from another.
 var namesAKind = regexp.MustCompile(`internal/store/(postgres|mysql|redis|mongo|other|sqlite|calls|mail|rabbitmq|kafka|nats|sqs)"|` +
 	`wire/(mysql|redis)"|\b(schedule|effect)\.(Postgres|MySQL|Redis|Mongo|SQLite)\b|` +
-	`[bB]ed\.(MySQL|Redis|StorePaths)|"mongodb://`)
+	`[bB]ed\.(MySQL|Redis|StorePaths)|"mongodb://|[Ss]tore(s\[[\w.]+\])? [!=]= (Postgres|MySQL|Redis|Mongo|SQLite)\b`)
 
 // mayNameKinds are the beginnings of paths. Take lines out; do not add any.
 var mayNameKinds = []string{

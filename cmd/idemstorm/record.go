@@ -20,6 +20,7 @@ func newZooRecordCommand() *cobra.Command {
 	var f zooFlags
 	var journal string
 	var attempts int
+	var short bool
 	cmd := &cobra.Command{
 		Use:   "record [VARIANT…]",
 		Short: "Measure the track record and print it as Markdown (docs/results/track-record.md)",
@@ -27,19 +28,23 @@ func newZooRecordCommand() *cobra.Command {
 often they find the bug by luck. This takes long: --journal saves the measurements, and the same command continues after an interruption.
 
 With --list it explores your own services instead, and prints their verdicts, counterexamples and luck rates (docs/results/races.md).`,
-		Example: `  idemstorm zoo record --runs 20 > docs/results/track-record.md
-  idemstorm zoo record --runs 20 --journal runs/record.jsonl > docs/results/track-record.md
+		Example: `  idemstorm zoo record --short --runs 2 > docs/results/track-record.md
+  idemstorm zoo record --runs 20 --journal runs/record.jsonl
   idemstorm zoo record --list target/races/races.yaml > docs/results/races.md`,
 	}
 	flags := cmd.Flags()
 	flags.Uint64Var(&f.seed, "seed", 1, "seed of the first run; each further run uses the next")
 	flags.IntVar(&f.runs, "runs", 20, "runs of each variant, each with its own seed")
 	flags.IntVar(&f.parallel, "parallel", 2, "number of variants to run in parallel")
+	flags.BoolVar(&short, "short", false, "print one row for each invariant, without luck rates")
 	flags.StringVar(&journal, "journal", "", "file for the measurements, to continue after an interruption (default: none)")
 	flags.StringVar(&f.list, "list", "", "file with your own services, see docs/internals/extending.md (default: the bundled variants)")
 	flags.IntVar(&attempts, "attempts", 200, "with --list: number of plain concurrent attempts on each broken service, to measure how often they find the bug by luck")
 	cmd.RunE = func(cmd *cobra.Command, names []string) (err error) {
 		ctx := cmd.Context()
+		if f.list != "" && short {
+			return exitWith(verdict.ExitUsage, errors.New("--short is for the bundled variants; leave it out with --list"))
+		}
 		if f.list != "" {
 			return f.recordList(ctx, cmd.OutOrStdout(), names, attempts)
 		}
@@ -60,6 +65,7 @@ With --list it explores your own services instead, and prints their verdicts, co
 			if err != nil {
 				return err
 			}
+			runner.Short = short
 			lines, err := runner.Measure(ctx, measurements, variants, chosen, func(e trials.Entry) {
 				if e.Luck != nil {
 					fmt.Fprintf(os.Stderr, "luck of %s: %d of %d\n", e.Variant, e.Luck.Hits, e.Luck.Pairs)
@@ -70,7 +76,11 @@ With --list it explores your own services instead, and prints their verdicts, co
 			if err != nil {
 				return err
 			}
-			return trials.Record{Runs: f.runs, Seed: f.seed, Searches: trials.Searches, Lines: lines}.Write(cmd.OutOrStdout())
+			record := trials.Record{Runs: f.runs, Seed: f.seed, Searches: trials.Searches, Lines: lines}
+			if short {
+				return record.WriteShort(cmd.OutOrStdout())
+			}
+			return record.Write(cmd.OutOrStdout())
 		})
 	}
 	return cmd

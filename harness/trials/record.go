@@ -72,17 +72,21 @@ func (r *Runner) Measure(ctx context.Context, journal *Journal, variants []Varia
 		}
 		line.Median, line.Operations = median(times), median(operations)
 
-		luck, err := journal.measure(v.Name, func(e Entry) bool { return e.Luck != nil }, measured, func() (Entry, error) {
-			luck, err := r.Luck(ctx, trials[0].Target, v.Name, trials[0].Seed)
-			return Entry{Luck: &luck}, err
-		})
-		if err != nil {
-			return nil, fmt.Errorf("luck of %s: %w", v.Name, err)
+		searches := 1
+		if !r.Short {
+			luck, err := journal.measure(v.Name, func(e Entry) bool { return e.Luck != nil }, measured, func() (Entry, error) {
+				luck, err := r.Luck(ctx, trials[0].Target, v.Name, trials[0].Seed)
+				return Entry{Luck: &luck}, err
+			})
+			if err != nil {
+				return nil, fmt.Errorf("luck of %s: %w", v.Name, err)
+			}
+			line.Luck, searches = *luck.Luck, Searches
 		}
-		line.Luck = *luck.Luck
 		if v.Search != nil {
-			search, err := journal.measure(v.Name, func(e Entry) bool { return e.Search != nil }, measured, func() (Entry, error) {
-				found, err := v.Search.Run(ctx, Searches)
+			suffices := func(e Entry) bool { return e.Search != nil && e.Search.Runs >= searches }
+			search, err := journal.measure(v.Name, suffices, measured, func() (Entry, error) {
+				found, err := v.Search.Run(ctx, searches)
 				return Entry{Search: &found}, err
 			})
 			if err != nil {

@@ -103,6 +103,7 @@ type Runner struct {
 	Parallel int               // trials at one time; at least 1
 
 	KeepGoing bool // an error of one trial is in its result, and the others run
+	Short     bool // Measure leaves out the luck rates, and searches once
 
 	binDir    string          // directory of the PostgreSQL binaries
 	temporary *tempdir.Folder // nil if the caller has given a directory

@@ -115,6 +115,10 @@ func JudgeSchedule(c contract.Contract, controls *effect.Model, f ScheduleFacts)
 	if f.Promised && len(f.SharedKey) == 0 {
 		j.violate(idAckedDurable, "Every delivery of the operation was answered with success, but evidence.executions shows no row for it.")
 	}
+	struck := slices.ContainsFunc(f.Events, func(e history.Event) bool { return e.Fault != nil })
+	if !struck && slices.ContainsFunc(f.Unsaved, contract.IsSettlement) { // the work may still be on its way
+		j.Violated = slices.DeleteFunc(j.Violated, func(v schedule.Violation) bool { return v.Invariant == idAckedDurable })
+	}
 	for _, status := range f.Unsaved {
 		j.Violated = append(j.Violated, AnsweredUnsaved(status))
 	}

@@ -3,6 +3,7 @@
 package consumers_test
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"flag"
@@ -121,10 +122,18 @@ func (p pair) measure(ctx context.Context, idemstorm, out string) (took time.Dur
 	if err := errors.Join(os.RemoveAll(out), os.MkdirAll(out, 0o755)); err != nil {
 		return 0, err
 	}
+	temporary, err := os.MkdirTemp("", "consumer")
+	if err != nil {
+		return 0, err
+	}
+	defer os.RemoveAll(temporary)
+	if err := os.Chmod(temporary, 0o755); err != nil { // for root, PostgreSQL runs as another user
+		return 0, err
+	}
 	watching, stop := context.WithCancel(ctx)
 	from := make(chan time.Time, 1)
-	go func() { from <- p.brokerStarted(watching, out) }()
-	shown, err := p.test(ctx, idemstorm, out)
+	go func() { from <- p.brokerStarted(watching, temporary) }()
+	shown, err := p.test(ctx, idemstorm, out, temporary)
 	stop()
 	if took = time.Since(<-from); err == nil {
 		return took, os.RemoveAll(out)
@@ -132,15 +141,18 @@ func (p pair) measure(ctx context.Context, idemstorm, out string) (took time.Dur
 	return took, errors.Join(err, os.WriteFile(filepath.Join(out, "output.txt"), shown, 0o644))
 }
 
-// brokerStarted waits for the log of the first consumer, which starts after RabbitMQ. The other brokers start within
+// brokerStarted waits until the log of RabbitMQ in a temporary folder says so. The other brokers start within
 // milliseconds, so all the time counts.
-func (p pair) brokerStarted(ctx context.Context, out string) time.Time {
+func (p pair) brokerStarted(ctx context.Context, temporary string) time.Time {
 	began := time.Now()
 	for strings.Contains(p.file, "rabbitmq") && ctx.Err() == nil {
-		if _, err := os.Stat(filepath.Join(out, "check", "server-1.log")); err == nil {
-			return time.Now()
+		logs, _ := filepath.Glob(filepath.Join(temporary, "idemstorm-rabbitmq-*", "log")) // the pattern is valid
+		for _, log := range logs {
+			if text, _ := os.ReadFile(log); bytes.Contains(text, []byte("Server startup complete")) {
+				return time.Now()
+			}
 		}
-		time.Sleep(50 * time.Millisecond)
+		time.Sleep(100 * time.Millisecond)
 	}
 	return began
 }

@@ -34,11 +34,11 @@ func (p pair) String() string { return p.file + "/" + cmp.Or(p.mistake, "correct
 const givenUpAfter = 10 * time.Minute
 
 // test runs idemstorm test, and returns what it has printed. The error says how its verdict is wrong.
-func (p pair) test(ctx context.Context, idemstorm, out string, flags ...string) (shown []byte, _ error) {
+func (p pair) test(ctx context.Context, idemstorm, out, temporary string, flags ...string) (shown []byte, _ error) {
 	ctx, cancel := context.WithTimeout(ctx, givenUpAfter)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, idemstorm, append([]string{"test", p.file, "--out", out}, flags...)...)
-	cmd.Env = append(os.Environ(), "NO_COLOR=1", "MISTAKE="+p.mistake, "PYTHONDONTWRITEBYTECODE=1")
+	cmd.Env = append(os.Environ(), "NO_COLOR=1", "TMPDIR="+temporary, "MISTAKE="+p.mistake, "PYTHONDONTWRITEBYTECODE=1")
 	cmd.Cancel, cmd.WaitDelay = func() error { return cmd.Process.Signal(os.Interrupt) }, time.Minute
 	shown, err := cmd.CombinedOutput()
 	exit := 1
@@ -88,7 +88,7 @@ func TestABrokenAndACorrectConsumerGetTheirVerdicts(t *testing.T) {
 	for _, p := range []pair{{"node/sqs.yaml", lost.name, lost.cause}, {file: "node/kafka.yaml"}} {
 		t.Run(p.String(), func(t *testing.T) {
 			t.Parallel()
-			if shown, err := p.test(t.Context(), idemstorm, t.TempDir(), "--only", "explore,crash-points"); err != nil {
+			if shown, err := p.test(t.Context(), idemstorm, t.TempDir(), os.TempDir(), "--only", "explore,crash-points"); err != nil {
 				t.Errorf("%v:\n%s", err, shown)
 			}
 		})

@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	lookAtFirst = 3                      // acknowledgements of a process after which work is looked for
+	lookAtFirst = 6                      // acknowledgements after which work is looked for
 	beginsIn    = 200 * time.Millisecond // time for the first step after an acknowledgement
 	leastPause  = 25 * time.Millisecond  // between two steps, after which the work counts as done
 	longestWork = 5 * time.Second
@@ -17,6 +17,7 @@ const (
 
 // afterwork keeps an attempt open while a consumer that has acknowledged first does the work. All its steps then belong
 // to the attempt, so they are ordered and have crash points. Work that comes later still is late work, as after any answer.
+// All testbeds share it: one that begins under load would take the steps of other deliveries for such work.
 type afterwork struct {
 	mu    sync.Mutex
 	looks int

@@ -26,7 +26,7 @@ var message = Trigger{used: target.Target.Consumes, Open: openGateway}
 type gateway struct {
 	Process
 	server    loopback.Server
-	afterwork afterwork
+	afterwork *afterwork
 	premature atomic.Bool
 
 	mu   sync.Mutex
@@ -35,7 +35,8 @@ type gateway struct {
 }
 
 func openGateway(ctx context.Context, p Process) (Entrance, error) {
-	g := &gateway{Process: p}
+	shared, _ := p.Target.Habits().LoadOrStore("afterwork", &afterwork{})
+	g := &gateway{Process: p, afterwork: shared.(*afterwork)}
 	g.server.Handler = g
 	p.Replica.Readiness = g
 	if err := p.Stores.Tap(); err != nil {

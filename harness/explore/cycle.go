@@ -98,7 +98,7 @@ func (j *jobs) rests(p *Process) bool {
 			wait = max(wait, afterOpen)
 		}
 	}
-	return min(time.Since(c.at), time.Since(j.parsed)) >= wait
+	return time.Since(c.at) >= wait
 }
 
 // start lets a parked step begin a cycle. The caller holds mu.

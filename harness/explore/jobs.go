@@ -11,7 +11,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/result/redact"
 	"github.com/idemstorm/idemstorm/harness/internal/step"
 	"github.com/idemstorm/idemstorm/harness/schedule"
-	"github.com/idemstorm/idemstorm/harness/statement"
 	"github.com/idemstorm/idemstorm/harness/wire"
 )
 
@@ -54,7 +53,6 @@ type jobs struct {
 	changed   chan struct{}
 	processes []*Process
 	underWay  map[any]passage
-	parsed    time.Time // when steps were last kept waiting by the start of the parser
 
 	recording bool
 	log       []logged
@@ -128,9 +126,6 @@ func (j *jobs) await(ctx context.Context, within time.Duration, is func() bool) 
 	defer tick.Stop()
 	for until := time.Now().Add(within); ; {
 		j.mu.Lock()
-		if statement.Starting() { // a new statement waits for the parser
-			j.parsed, until = time.Now(), time.Now().Add(within)
-		}
 		done, changed := is(), j.changed
 		j.mu.Unlock()
 		if done || ctx.Err() != nil || time.Now().After(until) {

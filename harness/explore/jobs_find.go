@@ -33,9 +33,6 @@ func (s *Stage) RecordBackground(ctx context.Context, during time.Duration) erro
 				break
 			}
 		}
-		if j.parsed.After(from) {
-			from = j.parsed
-		}
 		return time.Since(from) >= during
 	})
 	if time.Since(from) < during {

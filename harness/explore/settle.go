@@ -8,7 +8,6 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/step"
 	"github.com/idemstorm/idemstorm/harness/schedule"
-	"github.com/idemstorm/idemstorm/harness/statement"
 )
 
 // snapshot is the state of all actors at one look.
@@ -115,7 +114,7 @@ type wait struct {
 // poll checks once whether the actors have settled: none runs, all waiting statements are blocked, and a step can be released.
 func (w *wait) poll(ctx context.Context) (m Moment, settled bool, err error) {
 	r, s := w.run, w.run.snapshot()
-	if s.changes != w.changes || statement.Starting() { // a new statement waits for the parser
+	if s.changes != w.changes {
 		w.changes, w.checks, w.since = s.changes, 0, time.Now()
 	}
 	unchanged := time.Since(w.since)

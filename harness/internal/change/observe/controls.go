@@ -186,6 +186,9 @@ func (o *Observer) Mirror(ctx context.Context, prepare Prepare, of *Observer) (c
 func (o *Observer) send(ctx context.Context, prepare Prepare, kinds []effect.Kind, wait time.Duration) bool {
 	var request Request
 	for _, kind := range kinds {
+		if kind == effect.Keyless && o.wait > 0 && o.requiresKey {
+			continue // it would cost a wait, and show nothing
+		}
 		var err error
 		if kind != effect.Repetition {
 			request, err = prepare(ctx, kind, len(o.sent))
@@ -224,6 +227,7 @@ func (o *Observer) sendOne(ctx context.Context, request Request, kind effect.Kin
 	w.Changes = append(w.Changes, o.filesOfControl(ctx, kind, files)...)
 	o.accepted = o.accepted || status == http.StatusAccepted
 	w.Key, w.Request, w.Answer = request.Key, request.Body, string(answer)
+	o.requiresKey = o.requiresKey || kind == effect.Keyless && status/100 == 4
 	switch success := contract.Success(status); {
 	case !o.Active():
 		return nil

@@ -44,6 +44,8 @@ type Observer struct {
 	accepted bool            // an answer has said that its work comes later
 	silent   bool            // the idle service has sent nothing to its stores
 
+	requiresKey bool // a control without one was refused
+
 	mu       sync.Mutex        // guards the following
 	recorder *capture.Recorder // nil if nothing is captured
 	pending  []effect.Change   // of the window that is open

@@ -36,6 +36,8 @@ type Holder struct {
 	free   map[string][]int // its steps before which no transaction was open, without the first
 	next   *hold            // the request whose steps are counted
 	killed bool             // the process of the held requests is dead: the stores must not get their steps
+	sent   bool             // there was a request
+	open   transactions
 }
 
 // NewHolder takes control of the proxies. The servers must handle no request until the first one is held.
@@ -48,7 +50,7 @@ func NewHolder(ctx context.Context, bed *testbed.Testbed, zero time.Time, rec fa
 		if r.Process <= 0 || d.Service || !d.SQL && len(bed.Replicas) == 1 {
 			return nil
 		}
-		return holding{h, d.SQL}
+		return holding{h, r, d.SQL}
 	})
 	if err != nil {
 		return nil, errors.Join(err, h.Close(ctx))
@@ -85,7 +87,7 @@ func (h *Holder) Next(o *history.Operation) loadgen.Hold {
 	next := &hold{Holder: h, endpoint: o.Route, at: *o.Hold, still: make(chan struct{}), release: make(chan struct{})}
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.next = next
+	h.next, h.sent = next, true
 	return next
 }
 
@@ -110,23 +112,25 @@ func (r *hold) place() int {
 // holding is the holder as the controller of one path.
 type holding struct {
 	*Holder
-	sql bool
+	route *store.Route
+	sql   bool
 }
 
 // Decide implements step.Controller. It counts a step of a request, and holds it if it is the one.
 func (h holding) Decide(ctx context.Context, s *step.Step) wire.Action {
-	if !h.steps.IncludesStep(ctx, s) {
-		return wire.Action{}
-	}
+	own, begins := h.steps.IncludesStep(ctx, s), false
 	h.mu.Lock()
+	if h.sql {
+		own, begins = h.open.note(h.route, s, own, !h.sent)
+	}
 	r := h.next
-	if r == nil {
+	if r == nil || !own {
 		h.mu.Unlock()
 		return wire.Action{}
 	}
 	r.count++
 	if r.step, r.text = s, schedule.OneLine(s.Text); h.sql {
-		r.inTx = s.Began
+		r.inTx = s.Began && !begins
 	}
 	if !r.inTx && r.count > 1 {
 		r.found = append(r.found, r.count)
@@ -197,6 +201,7 @@ func (r *hold) Release(answered bool) {
 		r.next = nil
 		if answered {
 			r.length[r.endpoint], r.free[r.endpoint] = r.count, r.found
+			r.open.polls = r.open.polls && r.count > 0 // otherwise requests begin as the job does
 		}
 	}
 	close(r.release)

@@ -155,6 +155,7 @@ func (s *session) take(next message) bool {
 		return true
 	case comChangeUser:
 		s.loggedIn.Store(false)
+		s.inTx = false
 		_, _ = s.conn.Up.Write(next.raw)
 		return true
 	case comQuery:
@@ -201,9 +202,7 @@ func (s *session) await(e *exchange, sql string) bool {
 	case <-s.conn.Context().Done():
 		return false
 	}
-	if e.step != nil {
-		s.inTx, s.manual = e.answer.outcome.InTx, e.answer.outcome.manual
-	}
+	s.inTx, s.manual = e.answer.outcome.InTx, e.answer.outcome.manual // a reset of the connection changes them too
 	if e.answer.command == comPrepare && e.answer.stmt != 0 {
 		s.statements[e.answer.stmt], s.last = sql, e.answer.stmt
 	}

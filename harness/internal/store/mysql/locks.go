@@ -50,7 +50,7 @@ func (s *Store) waiting(ctx context.Context) (waiting []int32, err error) {
 	}
 	ids, err := firstColumn(ctx, db, waitingForRows, func(map[string]string) bool { return true })
 	if refused := (*mysql.MySQLError)(nil); errors.As(err, &refused) && refused.Number == noSuchTable {
-		ids, err = waitingInMariaDB(ctx, db)
+		ids, err = threadsWhere(ctx, db, waitingTx)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("ask which transactions wait: %w", err)
@@ -70,13 +70,14 @@ func (s *Store) waiting(ctx context.Context) (waiting []int32, err error) {
 	return waiting, nil
 }
 
-func waitingInMariaDB(ctx context.Context, db *sql.DB) (ids []string, err error) {
+// threadsWhere lists the threads of the transactions about which the status of InnoDB says something.
+func threadsWhere(ctx context.Context, db *sql.DB, says *regexp.Regexp) (ids []string, err error) {
 	var kind, name, status string
 	if err := db.QueryRowContext(ctx, "SHOW ENGINE INNODB STATUS").Scan(&kind, &name, &status); err != nil {
 		return nil, err
 	}
 	for _, transaction := range transactions.Split(status, -1)[1:] {
-		if m := threadID.FindStringSubmatch(transaction); m != nil && waitingTx.MatchString(transaction) {
+		if m := threadID.FindStringSubmatch(transaction); m != nil && says.MatchString(transaction) {
 			ids = append(ids, m[1])
 		}
 	}

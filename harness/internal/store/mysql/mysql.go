@@ -39,6 +39,7 @@ type Store struct {
 	whole    bool // see store.Spec
 	links    store.Links
 	routines atomic.Pointer[[]string] // stored functions that write
+	views    readViews
 	db       func() (*sql.DB, error)
 }
 

@@ -19,7 +19,7 @@ func (s *Store) Translate(c step.Controller) mysqlwire.Controller {
 	if c == nil {
 		return nil
 	}
-	return &step.Translator[mysqlwire.Step, mysqlwire.Outcome]{To: c, Describe: s.Describe, Result: result}
+	return &step.Translator[mysqlwire.Step, mysqlwire.Outcome]{To: c, Describe: s.Describe, Result: s.result}
 }
 
 // Describe returns a statement as a step.
@@ -27,7 +27,7 @@ func (s *Store) Describe(native *mysqlwire.Step) *step.Step {
 	out := &step.Step{
 		Store: schedule.MySQL, Conn: native.Conn, SQL: native.SQL, Text: native.SQL, Brief: native.SQL, Asks: native.SQL,
 		Began: native.InTx, InTransaction: native.InTx || native.Manual, Wait: step.Wait{Locks: s, Session: int32(native.Thread)},
-		Analysis: func(_ context.Context, out *step.Step) { s.analyse(native, out) },
+		Analysis: func(ctx context.Context, out *step.Step) { s.analyse(ctx, native, out) },
 	}
 	if native.SQL != "" {
 		out.Raises = func(sqlstate string) string { return cmp.Or(codes[sqlstate], sqlstate) }
@@ -40,8 +40,8 @@ var codes = map[string]string{"25006": "1290", "40001": "1213", "40P01": "1213",
 
 // analyse lets two statements commute only if both are plain reads: a view, a trigger, a foreign key or a function may
 // lead to any table, and MySQL's usual level, REPEATABLE READ, shows a transaction all tables as they were at its first
-// read.
-func (s *Store) analyse(native *mysqlwire.Step, out *step.Step) {
+// read. For that reason the later plain reads of a transaction commute with everything.
+func (s *Store) analyse(ctx context.Context, native *mysqlwire.Step, out *step.Step) {
 	form, reads, counts := read(native)
 	out.Form, out.Setup, out.Writes, out.Footprint = form, !counts, !reads, schedule.WriteFootprint("mysql")
 	if native.SQL == "" {
@@ -49,6 +49,9 @@ func (s *Store) analyse(native *mysqlwire.Step, out *step.Step) {
 	}
 	if reads {
 		out.Footprint = schedule.Reading("mysql")
+	}
+	if reads && counts && s.readsOwnView(ctx, native) {
+		out.Footprint = schedule.Reading("mysql read view") // no step writes that
 	}
 	out.Neutral = durable.Controls(form) && !strings.Contains(form, ";")
 	out.Wait.Timed = strings.Contains(form, "get_lock")
@@ -58,7 +61,8 @@ func (s *Store) analyse(native *mysqlwire.Step, out *step.Step) {
 	}
 }
 
-func result(native *mysqlwire.Step, described *step.Step, o mysqlwire.Outcome) step.Outcome {
+func (s *Store) result(native *mysqlwire.Step, described *step.Step, o mysqlwire.Outcome) step.Outcome {
+	s.views.ended(native, o)
 	out := step.Outcome{End: o.End, Rows: o.Rows + int64(o.Affected), Row: o.Row(), After: after(native, o)}
 	out.Wrote, out.Found = o.Code == 0 && o.Affected > 0, o.End == wire.InFlight
 	switch {

@@ -2,7 +2,6 @@ package explore
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -441,7 +440,7 @@ func (r *scheduleRun) releaseAll(ctx context.Context) error {
 		<-done // the actors end with the same context
 		return ctx.Err()
 	case <-time.After(stuckAfter):
-		return errors.New("a request got no answer although Idemstorm held none of its statements")
+		return fmt.Errorf("a %s got no %s although Idemstorm held none of its statements", r.stage.words().Attempt, r.stage.words().Answer)
 	}
 }
 

@@ -3,7 +3,6 @@ package observe
 import (
 	"context"
 	"errors"
-	"fmt"
 	"maps"
 	"net/http"
 	"slices"
@@ -234,7 +233,7 @@ func (o *Observer) sendOne(ctx context.Context, request Request, kind effect.Kin
 	case kind == effect.Fresh && status == 0:
 		return errors.New("it got no answer")
 	case kind == effect.Fresh && !success:
-		return fmt.Errorf("it was answered %d", status)
+		return errors.New("it was " + contract.Answered(status))
 	case (kind == effect.Keyless || kind == effect.Other) && !success: // the service requires a key, or refuses the request
 		return nil
 	case kind == effect.Refusal && status/100 != 4:

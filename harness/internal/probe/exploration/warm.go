@@ -177,8 +177,9 @@ func (x *Exploration) checkFresh(ctx context.Context, client *explore.Client, c 
 	case outcome.Executions == 1 && late > 0:
 		x.judge.Late = service.Promptly
 	case outcome.Executions != 1:
-		return fmt.Errorf("evidence.%s: shows %d rows for a single request, under %s %q, that was answered %d; there must be one row for each execution",
-			source, outcome.Executions, x.opts.Target.Evidence.By, x.opts.Target.RowName(c.Key), a.Shown())
+		return fmt.Errorf("evidence.%s: shows %d rows for a single %s, under %s %q, that was %s; there must be one row for each execution",
+			source, outcome.Executions, x.opts.Target.Words().Request, x.opts.Target.Evidence.By, x.opts.Target.RowName(c.Key),
+			contract.Answered(a.Shown()))
 	case x.judge.Provider != "" && x.bed.Target.ExecutionsPerRequest(target.SourceProvider, x.endpoint) > 0 && x.opts.Target.Evidence.By != target.ByOperation && !slices.ContainsFunc(outcome.Rows, func(r schedule.Row) bool { return r.Table == "charge" }):
 		return errors.New(service.NoCharge(x.opts.Target, c.Key, ""))
 	}

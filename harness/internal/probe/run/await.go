@@ -101,7 +101,8 @@ func (r *run) awaitEffects(ctx context.Context) error {
 			if err := linger.Overdue(ctx); err != nil {
 				return err
 			}
-			r.facts.Doubts = append(r.facts.Doubts, fmt.Sprintf("new executions still appeared %v after the last request, so they could not be counted", effectsAtMost))
+			r.facts.Doubts = append(r.facts.Doubts, fmt.Sprintf("new executions still appeared %v after the last %s, so they could not be counted",
+				effectsAtMost, r.Target.Words().Request))
 			return nil
 		}
 	}

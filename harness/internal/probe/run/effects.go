@@ -138,7 +138,8 @@ func (r *run) recordTraffic(ctx context.Context, set evidence.Set) error {
 			break
 		}
 		if err := r.runSerial(ctx, sorted, reverse); err != nil {
-			r.observer.Missing("the effects could not be compared with those of the same requests one after the other: " + err.Error())
+			r.observer.Missing("the effects could not be compared with those of the same " + r.Target.Words().Requests +
+				" one after the other: " + err.Error())
 			break
 		}
 	}

@@ -53,7 +53,7 @@ func (r *run) readBefore(ctx context.Context) error {
 	facts = append(
 		facts,
 		verdict.Fact{Name: "contract profile", Value: cmp.Or(r.Target.Contract.Profile, "none; contract.profile names one")},
-		verdict.Fact{Name: "effects", Value: cmp.Or(r.Target.EffectsWithin, "at the answer")},
+		verdict.Fact{Name: "effects", Value: cmp.Or(r.Target.EffectsWithin, "at the "+r.Target.Words().Answer)},
 		verdict.Fact{Name: "evidence", Value: cmp.Or(strings.Join(r.client.Sources(), ", "), "the effects of all keys together")},
 	)
 	r.facts.Facts = append(facts, r.Facts...)

@@ -19,6 +19,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/queue"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/testbed"
+	"github.com/idemstorm/idemstorm/harness/verdict"
 	"github.com/idemstorm/idemstorm/harness/workers"
 	"github.com/idemstorm/idemstorm/reports"
 	"github.com/idemstorm/idemstorm/reports/progress"
@@ -243,7 +244,7 @@ func runExplore(ctx context.Context, w io.Writer, f exploreFlags, cmd *cobra.Com
 // lastSchedule is how long after --time the schedule under way may still take.
 const lastSchedule = 8 * time.Second
 
-// exploreInTime searches, and then goes on with one process, unless the search had to be cut off.
+// exploreInTime searches, and then goes on with one process, unless --time has ended the search without a verdict.
 func exploreInTime(ctx context.Context, x *harness.Exploration, search explore.Options) (schedule.Result, error) {
 	limited := ctx
 	if search.Time > 0 {
@@ -258,6 +259,8 @@ func exploreInTime(ctx context.Context, x *harness.Exploration, search explore.O
 		return result, nil
 	case err != nil:
 		return result, err
+	case search.Time > 0 && result.Took > search.Time && result.Exit() == verdict.ExitInconclusive:
+		return result, nil
 	}
 	return x.Further(ctx, search, result)
 }

@@ -64,6 +64,7 @@ func (s Server) Dial(ctx context.Context) (*Conn, error) {
 		c.Conn = t
 	}
 	c.reader = NewReader(c.Conn)
+	c.reader.limit.acknowledge = acknowledger(raw)
 	return c, nil
 }
 

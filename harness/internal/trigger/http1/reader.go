@@ -78,11 +78,16 @@ func (r *Reader) Next(method string) (Answer, error) {
 type boundedReader struct {
 	r    io.Reader
 	left int
+
+	acknowledge func() // is called before a wait for the rest of an answer; may be nil
 }
 
 func (l *boundedReader) Read(p []byte) (int, error) {
 	if l.left <= 0 {
 		return 0, answerlimit.ErrTooLarge
+	}
+	if l.left < answerlimit.Bytes && l.acknowledge != nil {
+		l.acknowledge()
 	}
 	n, err := l.r.Read(p[:min(len(p), l.left)])
 	l.left -= n

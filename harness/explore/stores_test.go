@@ -123,16 +123,21 @@ CREATE FUNCTION readk() RETURNS int READS SQL DATA RETURN (SELECT v FROM k WHERE
 	const update = "UPDATE k SET v = 1 WHERE id = 1"
 	for name, both := range map[string][2]string{
 		"the first read fixes what a transaction sees": {"SET autocommit=0 / SELECT v FROM u / SELECT v FROM k / COMMIT / SET autocommit=1", update},
-		"a join by a comma":                            {"SELECT k.v FROM u, k WHERE u.id = k.id", update},
-		"a view":                                       {"SELECT v FROM kv", update},
-		"a foreign key":                                {"INSERT INTO child VALUES (1, 1)", "DELETE FROM parent WHERE id = 1"},
-		"a binary value":                               {"BEGIN / UPDATE k SET v = v + 1 WHERE _binary'\xf7\xa0' <> '' / COMMIT / SELECT v FROM k", "BEGIN / UPDATE k SET v = v + 1 WHERE _binary'\xf7\xa0' <> '' / COMMIT / SELECT v FROM k"},
-		"a function":                                   {"SELECT v FROM u / SELECT readk()", update},
-		"a sign in a literal":                          {"SELECT v FROM u / SELECT v FROM k WHERE '#' <> ''", update},
-		"a comment":                                    {"SELECT v FROM u / SELECT v -- what isn't there\nFROM k", update},
-		"statements in one":                            {"SELECT v FROM u / SET @x = 1; UPDATE k SET v = v + 1 WHERE id = 1", "SELECT v FROM k"},
-		"a lock before a commit":                       {"BEGIN / SELECT GET_LOCK('a', 100) / UPDATE u SET v = 5 / SELECT RELEASE_LOCK('a') / COMMIT", "SELECT GET_LOCK('a', 100) / SELECT v FROM u / SELECT RELEASE_LOCK('a')"},
-		"two that read and write":                      {"BEGIN / SELECT v FROM k / UPDATE k SET v = v + 1 / COMMIT / SELECT v FROM k", "BEGIN / SELECT v FROM k / UPDATE k SET v = v + 1 / COMMIT"},
+		"later reads of a transaction": {
+			"BEGIN / SELECT v FROM u LIMIT 0 / SELECT v FROM u / SELECT v FROM k / COMMIT / BEGIN / SELECT v FROM k / SELECT v FROM u / COMMIT",
+			update + " / UPDATE u SET v = 2",
+		},
+		"reads of committed rows": {"SET TRANSACTION ISOLATION LEVEL READ COMMITTED / BEGIN / SELECT v FROM k / SELECT v FROM k / COMMIT", update},
+		"a join by a comma":       {"SELECT k.v FROM u, k WHERE u.id = k.id", update},
+		"a view":                  {"SELECT v FROM kv", update},
+		"a foreign key":           {"INSERT INTO child VALUES (1, 1)", "DELETE FROM parent WHERE id = 1"},
+		"a binary value":          {"BEGIN / UPDATE k SET v = v + 1 WHERE _binary'\xf7\xa0' <> '' / COMMIT / SELECT v FROM k", "BEGIN / UPDATE k SET v = v + 1 WHERE _binary'\xf7\xa0' <> '' / COMMIT / SELECT v FROM k"},
+		"a function":              {"SELECT v FROM u / SELECT readk()", update},
+		"a sign in a literal":     {"SELECT v FROM u / SELECT v FROM k WHERE '#' <> ''", update},
+		"a comment":               {"SELECT v FROM u / SELECT v -- what isn't there\nFROM k", update},
+		"statements in one":       {"SELECT v FROM u / SET @x = 1; UPDATE k SET v = v + 1 WHERE id = 1", "SELECT v FROM k"},
+		"a lock before a commit":  {"BEGIN / SELECT GET_LOCK('a', 100) / UPDATE u SET v = 5 / SELECT RELEASE_LOCK('a') / COMMIT", "SELECT GET_LOCK('a', 100) / SELECT v FROM u / SELECT RELEASE_LOCK('a')"},
+		"two that read and write": {"BEGIN / SELECT v FROM k / UPDATE k SET v = v + 1 / COMMIT / SELECT v FROM k", "BEGIN / SELECT v FROM k / UPDATE k SET v = v + 1 / COMMIT"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			sameEnds(t, stage, fresh, send(clients[0], both[0]), send(clients[1], both[1]))

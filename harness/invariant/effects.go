@@ -130,6 +130,9 @@ func effectViolation(d effect.Difference) violation {
 		v.Rows = []history.Row{{Table: evidence.DriftTable, ID: d.Table + "." + cmp.Or(d.Column, "rows"), Fields: fields}}
 		v.Amount = d.Sum
 	}
+	if _, _, counted := unitOf(d); counted && d.Seen == "0" { // the rows at that place are those of other requests
+		d.Example = nil
+	}
 	for _, e := range d.Example {
 		v.Rows = append(v.Rows, history.Row{Table: e.Table, ID: e.Row, Fields: e.Values})
 	}

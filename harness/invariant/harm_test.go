@@ -105,3 +105,13 @@ func TestAHeadlineSaysWhoGotThe5xx(t *testing.T) {
 		}
 	}
 }
+
+func TestAMissingRowIsNotShownByTheRowOfAnotherRequest(t *testing.T) {
+	var j Judgement
+	j.violateAs(idAckedDurable, effectViolation(effect.Difference{
+		Place: effect.Place{Table: "orders"}, During: effect.Tested, Expected: "1", Seen: "0", Example: []effect.Example{{Table: "orders", Row: "7"}},
+	}))
+	if w := j.Violated[0].Witness; w != nil {
+		t.Errorf("%+v", w)
+	}
+}

@@ -167,9 +167,9 @@ large: ## explore a shop with long requests, correct and with six mistakes (docs
 	go test ./harness -run '^$$' -bench '^BenchmarkLarge' -benchtime $(RUNS)x -timeout 0
 
 .PHONY: applications
-applications: $(BIN) ## install Redmine, Directus and Parse Server, and test them unchanged: see docs/results/services.md
+applications: $(BIN) ## install four real applications, and test them unchanged: see docs/results/services.md
 	@bash cmd/scripts/need-postgres
-	bash target/applications/run $(BIN) redmine directus parse
+	bash target/applications/run $(BIN) redmine directus parse tryton
 
 .PHONY: bench-bars
 bench-bars: $(BIN) ## plant a delay and a regression in the framework examples; bench claim --target must find them (up to an hour)

@@ -41,7 +41,7 @@ func crashCause(steps []schedule.Step, p schedule.CrashPoint) cause.Cause {
 		retry = fmt.Sprintf(", and its last retry %q", answerWord(p.Final))
 	}
 	if n := p.Outcome.Executions; n > 0 {
-		retry += "; the key has " + plural(int64(n), "execution", "executions")
+		retry += "; the operation has " + plural(int64(n), "execution", "executions")
 	}
 	c.Facts += fmt.Sprintf(" The client got %q%s.", answerWord(p.Saw), retry)
 	return c

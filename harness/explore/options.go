@@ -34,6 +34,8 @@ type Options struct {
 	Hurried bool
 	// KeepGoing explores on after the first violation, to see every outcome.
 	KeepGoing bool
+	// PastMinor lets a search whose violations cost no money go as far as one without any.
+	PastMinor bool `json:"-"`
 	// Progress is called after each schedule, if it is set.
 	Progress func(Progress) `json:"-"`
 }
@@ -85,4 +87,10 @@ func (o Options) findLocalStep(m Moment, begun []bool) (choice int, ok bool) {
 		}
 	}
 	return 0, false
+}
+
+// EndsAt reports whether a result has a violation after which further searches are needless.
+func (o Options) EndsAt(r schedule.Result) bool {
+	onlyMinor := r.Schedule != nil && r.Schedule.Outcome.Minor() && len(r.Afterwards) == 0
+	return r.Violating+len(r.Afterwards) > 0 && !(o.PastMinor && onlyMinor)
 }

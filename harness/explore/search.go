@@ -97,7 +97,7 @@ func (s *search) show(ctx context.Context, shorten bool) {
 	} else {
 		s.result.Schedule = newSchedule(*s.found)
 	}
-	_, s.result.Schedule.GaveUp = s.strategy.(*timeoutStrategy)
+	s.result.Schedule.GaveUp = s.gaveUp
 }
 
 type search struct {
@@ -114,6 +114,7 @@ type search struct {
 	extended time.Duration // the limit, if it has passed that of the options; see Options.Latest
 	result   schedule.Result
 	found    *Trace          // the first violating schedule, or the first that costs money if there is one
+	gaveUp   bool            // in that schedule, a request was made to wait until it gave up
 	diverged int             // schedules that the server did not repeat
 	why      string          // how the first of them differed
 	stopped  string          // the limit that ended the search, or the last part of it
@@ -137,9 +138,14 @@ const (
 	enough = 2
 )
 
+// stillLooks reports whether the search has no violation that could end it.
+func (s *search) stillLooks() bool {
+	return s.found == nil || s.opts.PastMinor && s.found.Outcome.Minor()
+}
+
 // over tells whether the search has found what it looked for.
 func (s *search) over() bool {
-	if s.found == nil || s.opts.KeepGoing {
+	if s.stillLooks() || s.opts.KeepGoing {
 		return false
 	}
 	more := afterMinor
@@ -324,6 +330,7 @@ func (s *search) one(ctx context.Context) (trace Trace, err error) {
 		if s.found == nil || s.found.Outcome.Minor() && !trace.Outcome.Minor() {
 			r.First, r.FirstAfter = r.Schedules, time.Since(s.began)
 			s.found = &trace
+			_, s.gaveUp = s.strategy.(*timeoutStrategy)
 		}
 	}
 	if s.opts.Progress != nil {

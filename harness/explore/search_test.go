@@ -131,6 +131,27 @@ func TestASearchGoesOnAfterAViolationThatCostsNoMoney(t *testing.T) {
 	}
 }
 
+func TestASearchPastMinorViolationsGoesToItsEnd(t *testing.T) {
+	const all = 924 // orders of twice six steps
+	system := &sim{
+		programs: [][]op{program("write", "a", 6), program("write", "a", 6)},
+		violated: func(schedule.Outcome) bool { return true },
+		minor:    func(schedule.Outcome) bool { return true },
+	}
+	o := Options{Preemptions: schedule.Unbounded}
+	if got := searched(t, system, o); got.Schedules >= all || got.Searched() || !o.EndsAt(got) {
+		t.Errorf("without the option: %d schedules, %s", got.Schedules, got.Claim())
+	}
+	o.PastMinor = true
+	if got := searched(t, system, o); got.Schedules != all || !got.Searched() || got.Exit() != 1 || o.EndsAt(got) {
+		t.Errorf("only minor violations: %d schedules, %s", got.Schedules, got.Claim())
+	}
+	system.minor = func(o schedule.Outcome) bool { return o.Record != "a:111111000000" }
+	if got := searched(t, system, o); got.First <= afterMinor || got.Schedule.Outcome.Minor() || !o.EndsAt(got) {
+		t.Errorf("a late costly violation: found in schedule %d: %+v", got.First, got.Schedule.Outcome)
+	}
+}
+
 func signatures(r schedule.Result) []string {
 	set := map[string]bool{}
 	for _, c := range r.Outcomes {

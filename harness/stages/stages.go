@@ -146,7 +146,7 @@ func (t *Test) search(ctx context.Context, o harness.ExploreOptions, flags strin
 	}
 	search := explore.Options{
 		Reduce: true, Symmetry: true, Preemptions: explore.Rising, Time: t.searchTime(),
-		KeepGoing: t.expectsFindings(stage.Name),
+		KeepGoing: t.expectsFindings(stage.Name), PastMinor: true,
 	}
 	if t.o.Time == 0 {
 		search.Latest = time.Now().Add(search.Time + (time.Until(t.deadline)-search.Time)/3)
@@ -172,10 +172,10 @@ func (t *Test) search(ctx context.Context, o harness.ExploreOptions, flags strin
 	if stage.OutOfTime = result.Took > search.Time && result.Next == nil; t.o.Time == 0 {
 		stage.OutOfTime = time.Now().After(search.Latest)
 	}
-	if search.KeepGoing && result.Exit() == verdict.ExitViolated {
+	if search.KeepGoing && search.EndsAt(result) {
 		result.NotChecked = append(result.NotChecked, "two "+t.o.Target.Words().Attempts+" to one process, since the search before it has a finding")
 	}
-	if err == nil && result.Exit() != verdict.ExitViolated {
+	if err == nil && !search.EndsAt(result) {
 		stage.getUnderWay()
 	}
 	if err == nil {

@@ -26,12 +26,12 @@ func (x *Exploration) ExploreAmounts(ctx context.Context, o explore.Options) (sc
 // of connections, and may take each other's locks. It returns what breaks a rule, or else the result of the search with
 // the number of further schedules.
 func (x *Exploration) Further(ctx context.Context, o explore.Options, result schedule.Result) (schedule.Result, error) {
-	if !x.goesFurther(o) || result.Exit() == verdict.ExitViolated {
+	if !x.goesFurther(o) || o.EndsAt(result) {
 		return result, nil
 	}
 	if !x.jobsTried { // other machines have played the schedules of the requests
 		var err error
-		if result, err = x.exploreJobs(ctx, o, result); err != nil || result.Exit() == verdict.ExitViolated {
+		if result, err = x.exploreJobs(ctx, o, result); err != nil || o.EndsAt(result) {
 			return result, err
 		}
 	}
@@ -51,7 +51,7 @@ func (x *Exploration) Further(ctx context.Context, o explore.Options, result sch
 		result.Open, result.Complete = schedule.AddNew(result.Open, "interrupted"), false
 	case err != nil:
 		result.Open, result.Complete = append(result.Open, x.bed.Target.Words().Attempts+" to one process could not be explored: "+err.Error()), false
-	case found.Exit() != verdict.ExitViolated:
+	case found.Exit() != verdict.ExitViolated, result.Exit() == verdict.ExitViolated && !o.EndsAt(found):
 		result.OneProcess, result.Assumed = found.Schedules, schedule.AddNew(result.Assumed, found.Assumed...)
 	case broken == nil, slices.ContainsFunc(broken.Outcome.Violated, countsInOneProcess):
 		return found, nil

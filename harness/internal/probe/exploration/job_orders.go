@@ -11,7 +11,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/explore"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/target"
-	"github.com/idemstorm/idemstorm/harness/verdict"
 )
 
 // meeting says which actors a job meets in a search.
@@ -185,7 +184,7 @@ func (x *Exploration) exploreJobs(ctx context.Context, o explore.Options, result
 	whole := cmp.Or(o.Time, searchTime)
 	until := time.Now().Add(max(whole-result.Took, whole/3))
 	for i, m := range all {
-		if result.Exit() == verdict.ExitViolated && !o.KeepGoing || ctx.Err() != nil {
+		if o.EndsAt(result) && !o.KeepGoing || ctx.Err() != nil {
 			break
 		}
 		scenario, err := x.jobScenario(m)

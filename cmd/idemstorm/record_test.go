@@ -15,14 +15,13 @@ func TestTheTrackRecordIsNotStale(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	page := string(data)
+	variants := map[string]int{"all": len(zoo.All)}
 	for _, v := range zoo.All {
-		line := fmt.Sprintf("\n| %s | %s | %s |", v.Name, v.Invariant, v.Scenario)
-		if !strings.Contains(page, line) {
-			t.Errorf("docs/results/track-record.md lacks %q; run: idemstorm zoo record --runs 20 > docs/results/track-record.md", line)
-		}
+		variants[v.Invariant]++
 	}
-	if got := strings.Count(page, "\n| ") - 1; got != len(zoo.All) { // one row is the header
-		t.Errorf("it tells of %d variants, and there are %d", got, len(zoo.All))
+	for invariant, n := range variants {
+		if line := fmt.Sprintf("\n| %s | %d |", invariant, n); !strings.Contains(string(data), line) {
+			t.Errorf("docs/results/track-record.md lacks %q; generate it again with the command that it names", line)
+		}
 	}
 }

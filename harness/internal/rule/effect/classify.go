@@ -90,11 +90,24 @@ func (c *comparer) isEffect(a aspect, d Difference, found mismatch) bool {
 	case holds, filled:
 		return !d.More && !c.updatedOnlyHere(a.as(filled))
 	case amount:
+		if c.leavesWithItsRow(a) {
+			return false
+		}
 		if c.updatedOnlyHere(a) { // an attempt has added its amount again, or has only counted itself
 			return d.More && !d.ByOne && math.Abs(float(found.want)) > float64(c.got.Done)
 		}
 	}
 	return true
+}
+
+// leavesWithItsRow reports whether a repetition deletes the row in which an execution has updated a number, as it may
+// with a token that is used up. The sum then says nothing about the execution. The deletion is judged by itself.
+func (c *comparer) leavesWithItsRow(a aspect) bool {
+	deletes := func(w *measured) bool {
+		return w.of(rowsOf(a.Table, removed)).nonzero() && w.of(a).nonzero() && !w.of(a).updated()
+	}
+	return talliesOf(c.fresh, a).all((*tally).updated) && c.got.of(rowsOf(a.Table, removed)).nonzero() &&
+		slices.ContainsFunc(c.repetitions, deletes)
 }
 
 func (c *comparer) updatedOnlyHere(a aspect) bool {

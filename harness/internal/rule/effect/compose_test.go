@@ -336,3 +336,20 @@ func TestADoubledOrderLeadsItsFindingWhateverThePlacesAreNamed(t *testing.T) {
 		}
 	}
 }
+
+func TestARetryThatDeletesAUsedTokenIsAQuestionAndNoLostWork(t *testing.T) {
+	t.Parallel()
+	c, _ := compose(1, 0, part{
+		seed: func(s *service) { // as the setup of each operation does
+			for n := range 40 {
+				s.set("links", (composition{seed: 1}).operation(n).key, columns{"uses": 0})
+			}
+		},
+		with:  func(s *service) { s.set("links", s.op.key, columns{"uses": 1}) },
+		after: onRetries(func(s *service) { s.set("links", s.op.key, nil) }),
+	})
+	c.keys = 0
+	if j := c.judge(c.record()); len(j.Violated) > 0 || len(j.Open) == 0 {
+		t.Errorf("want a question, got %+v %q", j.Violated, j.Open)
+	}
+}

@@ -38,6 +38,7 @@ type Kind struct {
 	Injector func(Spec, System) (Injector, error)
 
 	sweeps bool // see Spec.Sweeps
+	loses  bool // see LoseData
 }
 
 // Kinds lists every kind of fault.

@@ -15,6 +15,7 @@ var redisEvict = Kind{
 	Sees:     "nothing: the bundled server stores no keys in Redis",
 	Holds:    "a lock or an answer that was stored in Redis may be gone, so something else must protect the work",
 	On:       []Target{Redis},
+	loses:    true,
 	Injector: newEvictJob,
 }
 

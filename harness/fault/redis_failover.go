@@ -13,6 +13,7 @@ var redisFailover = Kind{
 	Sees:  "nothing: the bundled server stores no keys in Redis",
 	Holds: "a lock or an answer that was stored in Redis may be gone, so something else must protect the work",
 	On:    []Target{Redis},
+	loses: true,
 	Check: func(s Spec) error {
 		if s.Lag <= 0 {
 			return errors.New("lag: it says for how long the replica has missed commands before the kill; without it, nothing would be lost")

@@ -14,6 +14,7 @@ var redisRestart = Kind{
 	Sees:  "nothing: the bundled server stores no keys in Redis",
 	Holds: "a lock in Redis must not be the only protection of rows in the database",
 	On:    []Target{Redis},
+	loses: true,
 	Injector: func(_ Spec, w System) (Injector, error) {
 		if w.Redis == nil {
 			return nil, errNoRedis

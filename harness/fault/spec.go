@@ -92,6 +92,16 @@ func NeedsPostgres(specs []Spec) bool {
 	return slices.ContainsFunc(specs, func(s Spec) bool { return s.complete().On == Postgres })
 }
 
+// LoseData is for the harness itself. It lists the parts that the faults make lose what the service has written.
+func LoseData(specs []Spec) (parts []Target) {
+	for _, s := range specs {
+		if kind, _ := kindOf(s.Kind); kind.loses {
+			parts = append(parts, s.complete().On)
+		}
+	}
+	return parts
+}
+
 // Validate refuses a fault that cannot strike; the error begins with the field's name.
 func (s Spec) Validate() error {
 	s = s.complete()

@@ -83,11 +83,11 @@ func (b *Testbed) fill(ctx context.Context, f filling) (target.Accounts, error) 
 	stale := f.lasts > 0 && time.Since(k.made) > f.lasts
 	if k.refused == nil && (k.image == nil || stale) {
 		defer func() { <-k.turn }()
-		began := time.Now()
+		began, before := time.Now(), b.attached.All()
 		accounts, err := f.run(ctx)
 		if err == nil {
 			k.accounts, k.made = accounts, time.Now()
-			if k.image, k.refused = b.takeImage(ctx, accounts); k.refused == nil {
+			if k.image, k.refused = b.takeImage(ctx, before, accounts); k.refused == nil {
 				b.omitFromOpen(began)
 			}
 		}
@@ -96,8 +96,7 @@ func (b *Testbed) fill(ctx context.Context, f filling) (target.Accounts, error) 
 	kept := *k
 	<-k.turn
 	if kept.refused == nil {
-		// PostgreSQL is still empty after a failure, such as that of an extension that cannot restore its own data.
-		if kept.refused = b.restoreImage(ctx, kept.image); kept.refused == nil || b.MySQL != nil {
+		if kept.refused = b.restoreImage(ctx, kept.image); kept.refused == nil || kept.image.server {
 			return kept.accounts, kept.refused
 		}
 	}

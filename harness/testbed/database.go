@@ -19,6 +19,9 @@ import (
 // keyStore is the name of the second way to PostgreSQL, by which a service reaches its keys.
 const keyStore = "start.store_env"
 
+// ourNames matches the roles and databases that testbeds create.
+const ourNames = `^(idemstorm(_\d+_\d+)?|actor\d+|idemstorm_service\d*)$`
+
 // startPostgres attaches the database of the testbed, unless it can wait for the first connection.
 func (b *Testbed) startPostgres(ctx context.Context) (err error) {
 	if b.mayLackPostgres() {
@@ -74,6 +77,7 @@ func (b *Testbed) createDatabase(ctx context.Context, spec store.Spec) (_ store.
 	}
 	return pgstore.At(pgstore.Options{
 		DSN: d.DSN, Whole: b.ownsServers(), Notifies: b.Notifies(), Login: b.login,
+		Cluster: d.Cluster, Name: d.Name, Ours: ourNames,
 		Proxy: pgwire.Options{Upstream: upstream, Follow: !spec.Unread, Params: o.Params, Texts: &b.statements},
 	}), nil
 }

@@ -71,3 +71,19 @@ func (b *Testbed) joinDatabase(ctx context.Context) error {
 func (b *Testbed) SQLStore() *store.Named {
 	return cmp.Or(b.attached.Find(mysqlstore.Driver.Name), b.attached.Find(pgstore.Driver.Name))
 }
+
+// Inspector is for the harness itself. It is SQLStore if that has this capability, and no running service owns it.
+func (b *Testbed) Inspector() store.Inspector {
+	if b.Target.Running() || b.EvidenceDSN() == "" { // that would lead to the user's own server
+		return nil
+	}
+	return store.As[store.Inspector](b.SQLStore())
+}
+
+// needSQLStore is SQLStore. If none has started, it starts that of start.database_env.
+func (b *Testbed) needSQLStore(ctx context.Context) (*store.Named, error) {
+	if to := b.SQLStore(); to != nil || b.Target.Running() {
+		return to, nil
+	}
+	return b.StoreOf(ctx, pgstore.Driver)
+}

@@ -3,11 +3,8 @@ package testbed
 import (
 	"cmp"
 	"context"
-	"database/sql"
 	"fmt"
-	"strings"
 
-	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/store/drivers"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/dialled"
@@ -77,26 +74,6 @@ func (b *Testbed) lacksTables(ctx context.Context) bool {
 	if len(b.Target.Stores) > 0 || b.Target.UsesDataDir() || len(b.databases.found) > 0 {
 		return false
 	}
-	const query = `SELECT count(*) FROM information_schema.tables
-		WHERE table_schema NOT IN ('information_schema', 'pg_catalog', 'mysql', 'performance_schema', 'sys')`
-	tables := -1 // a database that cannot be read fails the next step
-	if dsn, isMySQL := strings.CutPrefix(b.EvidenceDSN(), evidence.MySQL); isMySQL {
-		if db, err := sql.Open("mysql", dsn); err == nil {
-			defer db.Close()
-			_ = db.QueryRowContext(ctx, query).Scan(&tables)
-		}
-		return tables == 0
-	}
-	if b.PostgresDSN() == "" {
-		return false
-	}
-	if conn, err := evidence.Connect(ctx, b.PostgresDSN()); err == nil {
-		defer evidence.Release(ctx, conn)
-		_ = conn.QueryRow(ctx, query).Scan(&tables)
-	}
-	if tables != 0 {
-		return false
-	}
-	others, err := b.Stores().OtherDatabaseNames(ctx)
-	return err == nil && len(others) == 0
+	database := store.As[store.Executor](b.SQLStore())
+	return database != nil && b.EvidenceDSN() != "" && database.LacksTables(ctx)
 }

@@ -8,49 +8,46 @@ import (
 	"maps"
 	"net/url"
 	"os"
-	"regexp"
 	"slices"
 
-	"github.com/idemstorm/idemstorm/harness/mysql"
+	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 
 // image is the content of a testbed's SQL database.
 type image struct {
-	postgres []byte
-	mysql    mysql.Files // nil if the target uses none
+	kind   string // the name of its driver
+	dump   store.Dump
+	server bool // see store.Dumper.DumpsServer
 }
 
-// ourNames matches the roles and databases that testbeds create.
-const ourNames = `^(idemstorm(_\d+_\d+)?|actor\d+|idemstorm_service\d*)$`
-
 // takeImage copies the SQL database. It fails if another testbed with this copy would differ from one in which the
-// commands have run. The error completes "the command runs again because".
-func (b *Testbed) takeImage(ctx context.Context, accounts target.Accounts) (i *image, err error) {
-	if err := b.checkOtherStores(ctx); err != nil {
+// commands have run. The error completes "the command runs again because". before are the stores that ran before them.
+func (b *Testbed) takeImage(ctx context.Context, before []*store.Named, accounts target.Accounts) (i *image, err error) {
+	if err := b.checkOtherStores(ctx, before); err != nil {
 		return nil, err
 	}
-	i = &image{}
-	switch d := b.database(); {
-	case d.DSN == "": // PostgreSQL has not started
-	case d.Cluster == nil:
-		return nil, errors.New("the server of --dsn is not copied")
-	default:
-		if i.postgres, err = d.Cluster.Dump(ctx, d.Name, ourNames); err != nil {
-			return nil, err
+	contents := [][]byte{fmt.Append(nil, accounts)}
+	for _, n := range b.attached.All() {
+		d := store.As[store.Dumper](n)
+		if d == nil || d.DumpsServer() && !slices.Contains(before, n) { // the next testbed may start it in another way
+			continue
 		}
+		dump, err := d.Dump(ctx)
+		switch {
+		case err != nil:
+			return nil, err
+		case dump.Empty:
+		case i != nil:
+			return nil, errors.New("it fills two databases")
+		default:
+			i = &image{n.Driver.Name, dump, d.DumpsServer()}
+		}
+		contents = slices.AppendSeq(contents, maps.Values(dump.Files))
 	}
-	switch hasTables := createsTable.Match(i.postgres); {
-	case b.MySQL == nil && !hasTables:
+	if i == nil {
 		return nil, errors.New("it creates no table in PostgreSQL")
-	case b.MySQL != nil && hasTables:
-		return nil, errors.New("it fills two databases")
-	case b.MySQL != nil:
-		if i.mysql, err = b.MySQL.Copy(ctx); err != nil {
-			return nil, err
-		}
 	}
-	contents := append(slices.Collect(maps.Values(i.mysql)), i.postgres, fmt.Append(nil, accounts))
 	for _, own := range b.ownValues() {
 		if slices.ContainsFunc(contents, func(content []byte) bool { return bytes.Contains(content, []byte(own)) }) {
 			return nil, errors.New("it stores an address or a password that changes with each start")
@@ -59,10 +56,8 @@ func (b *Testbed) takeImage(ctx context.Context, accounts target.Accounts) (i *i
 	return i, nil
 }
 
-var createsTable = regexp.MustCompile(`(?m)^CREATE (UNLOGGED )?TABLE `)
-
 // checkOtherStores fails if the commands have changed more than the SQL database, or if that cannot be seen.
-func (b *Testbed) checkOtherStores(ctx context.Context) error {
+func (b *Testbed) checkOtherStores(ctx context.Context, stores []*store.Named) error {
 	e, provider := b.Target.Evidence, b.FaultSystem().Provider
 	files, _ := os.ReadDir(b.addresses.DataDir) // none without the folder
 	switch {
@@ -74,14 +69,17 @@ func (b *Testbed) checkOtherStores(ctx context.Context) error {
 		return errors.New("it writes to {{data_dir}}")
 	case provider != nil && provider.Calls() > 0:
 		return errors.New("it calls another service")
-	case b.Redis == nil:
-		return nil
 	}
-	unchanged, err := b.Redis.Unchanged(ctx)
-	if err == nil && !unchanged {
-		return errors.New("it writes to Redis")
+	for _, n := range stores {
+		if s := store.As[store.Pristine](n); s != nil {
+			if unchanged, err := s.Unchanged(ctx); err != nil {
+				return err
+			} else if !unchanged {
+				return fmt.Errorf("it writes to %s", n.Driver.Title)
+			}
+		}
 	}
-	return err
+	return nil
 }
 
 // ownValues are what commands get to know of this testbed, and what is wrong in another one.
@@ -98,15 +96,9 @@ func (b *Testbed) ownValues() []string {
 }
 
 func (b *Testbed) restoreImage(ctx context.Context, i *image) error {
-	if i.mysql != nil {
-		return b.MySQL.Restore(ctx, i.mysql)
-	}
-	d, err := b.NeedDatabase(ctx)
-	switch {
-	case err != nil:
+	to, err := b.storeAt(ctx, i.kind, i.kind)
+	if err != nil {
 		return err
-	case d.Cluster == nil:
-		return errors.New("the server of --dsn takes no copy")
 	}
-	return d.Cluster.Restore(ctx, d.Name, i.postgres)
+	return store.As[store.Dumper](to).Load(ctx, i.dump)
 }

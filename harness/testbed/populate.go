@@ -7,8 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/jackc/pgx/v5"
-
+	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/postgres"
 	"github.com/idemstorm/idemstorm/harness/target"
 	pgwire "github.com/idemstorm/idemstorm/harness/wire/postgres"
@@ -79,19 +78,14 @@ func (b *Testbed) runCommands(ctx context.Context, t target.Target) (accounts ta
 // execute returns a function that runs SQL in the target's database.
 func (b *Testbed) execute(ctx context.Context) func(sql string) error {
 	return func(sql string) error {
-		if b.MySQL != nil {
-			return b.MySQL.Execute(ctx, sql)
-		}
-		if !b.Target.Running() {
-			if _, err := b.NeedDatabase(ctx); err != nil {
-				return err
-			}
-		}
-		conn, err := pgx.Connect(ctx, b.EvidenceDSN())
+		to, err := b.needSQLStore(ctx)
 		if err != nil {
 			return err
 		}
-		_, err = conn.Exec(ctx, sql, pgx.QueryExecModeSimpleProtocol)
-		return errors.Join(err, conn.Close(ctx))
+		database := store.As[store.Executor](to)
+		if database == nil {
+			return errors.New("the service has no database")
+		}
+		return database.Execute(ctx, sql)
 	}
 }

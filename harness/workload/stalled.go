@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/history"
+	"github.com/idemstorm/idemstorm/harness/internal/store/drivers"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 
@@ -38,12 +39,12 @@ var stalledShape = Shape{
 		// An earlier phase has shown how many statements a request has. Otherwise the first key does, and is not held.
 		skip := min(b.phasePlan.first, 1)
 		keys, together := b.Keys, mostTogether
-		shared := b.target.UsesRedis() && lifetime > shortLock && hold.Stall != history.StallKill
+		shared := drivers.ShareConnection(*b.target) && lifetime > shortLock && hold.Stall != history.StallKill
 		switch {
 		case hold.Stall == history.StallKill:
 		case lifetime <= shortLock:
 			keys, together = min(b.Keys, int(stalledFor/max(lifetime, time.Millisecond))), 1
-		case shared: // a process often has one connection to Redis for all requests, so that one held request stops the others before their place
+		case shared: // one held request stops the others before their place
 			keys, together = len(lockedPlaces), 1
 		case lifetime > longLock:
 			keys = min(keys, mostTogether)

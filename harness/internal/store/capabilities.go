@@ -69,6 +69,17 @@ type Hurrier interface {
 	Hurry(context.Context)
 }
 
+// Killer can crash its server, and start it again on what the crash has left. See Driver.Killable.
+type Killer interface {
+	Kill() error
+	Restart(context.Context) error
+}
+
+// Pristine can tell whether it is as good as a new store.
+type Pristine interface {
+	Unchanged(context.Context) (bool, error)
+}
+
 // Links are the proxies of a store's paths. The zero value is ready.
 type Links struct {
 	mu  sync.Mutex

@@ -194,6 +194,14 @@ func (s *Set) Close(ctx context.Context) (err error) {
 	return err
 }
 
+// As returns a store with a capability; the zero value if it lacks that, or if n is nil.
+func As[Capability any](n *Named) (c Capability) {
+	if n != nil {
+		c, _ = n.Store.(Capability)
+	}
+	return c
+}
+
 // Having returns the stores of a set that have a capability, such as Broker.
 func Having[Capability any](s *Set) (found []Capability) {
 	for _, n := range s.All() {

@@ -48,6 +48,10 @@ type Driver struct {
 	Notifies bool
 	// Service says that it is another service, which keeps nothing for this one. Its paths are Callers.
 	Service bool
+	// OneConnection says that a process often has one connection for all requests, so only one of them can be held.
+	OneConnection bool
+	// Killable says that its stores are Killers. Crash points then have the fault kill-NAME.
+	Killable bool
 
 	Steps    schedule.Store                           // the Store of its steps, if it has Faults
 	Faults   []Fault                                  // that its proxy can make, besides cutting a connection

@@ -289,7 +289,7 @@ func (x *Exploration) settle(ctx context.Context, c explore.Case, plays []explor
 		begun := make(chan struct{})
 		close(begun)
 		stop := (&service.CommitProbe{
-			DSN: x.bed.PostgresDSN(), Zero: c.Began, Late: min(service.CommitLate, within/10),
+			Database: x.bed.Inspector(), Zero: c.Began, Late: min(service.CommitLate, within/10),
 			Note: func(n history.Note) { late = append(late, history.Event{Note: &n}) },
 		}).Run(ctx, begun)
 		plays = x.askUntilFinal(ctx, c, plays, within)

@@ -13,11 +13,11 @@ import (
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
+	"github.com/idemstorm/idemstorm/harness/internal/store/drivers"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/unnamed"
 	"github.com/idemstorm/idemstorm/harness/invariant"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/target"
-	"github.com/idemstorm/idemstorm/harness/testbed"
 	"github.com/idemstorm/idemstorm/harness/wire"
 )
 
@@ -270,7 +270,6 @@ func (x *crashRun) judgePoint(ctx context.Context, c explore.Case, plays []explo
 // faults are the named faults, or all but hang. After each fault the servers are made ready again: some exit when a connection breaks, shortly after
 // their answer.
 func (x *crashRun) faults(names []string) (out []explore.Fault, err error) {
-	var database testbed.Database // that was killed
 	usual := explore.WireFaults()
 	for i := range usual {
 		usual[i].Heal = x.notingMessages(x.warmStruck)
@@ -288,34 +287,13 @@ func (x *crashRun) faults(names []string) (out []explore.Fault, err error) {
 			Action: wire.Action{Verb: wire.CutAfter}, Late: true, Fatal: true, Strike: killServer, Heal: restart,
 			Freeze: x.pauseStruck,
 		},
-		explore.Fault{
-			Name: killPostgres, Story: "PostgreSQL is killed before it has received the statement",
-			Strike: func(ctx context.Context) (err error) {
-				if database, err = x.bed.NeedDatabase(ctx); err != nil {
-					return err
-				}
-				return errors.Join(x.awaitSpare(), database.Cluster.Kill())
-			},
-			Heal: func(ctx context.Context) error {
-				if database.Cluster == nil { // it has not started
-					return nil
-				}
-				x.observer.NoteDatabaseCrash()
-				x.stage.DropConnection(ctx)
-				if err := errors.Join(x.judge.Close(ctx), database.Cluster.Restart(ctx)); err != nil {
-					return err
-				}
-				if x.needsWarmUp = x.stage.FollowsWork(); x.needsWarmUp { // more work would hide that of the key
-					return x.restartExited(ctx)
-				}
-				return errors.Join(x.restartExited(ctx), x.warmAgain(ctx))
-			},
-		},
 	)
-	if len(names) == 0 {
-		if x.bed != nil && (x.bed.PostgresDSN() == "" || !x.bed.Target.UsesSQL()) { // the service does not use PostgreSQL
-			usual = slices.DeleteFunc(usual, func(f explore.Fault) bool { return f.Name == killPostgres })
+	for _, d := range drivers.All {
+		if d.Killable && (len(names) > 0 || x.bed == nil || x.hasTablesIn(d)) {
+			usual = append(usual, x.killStore(d))
 		}
+	}
+	if len(names) == 0 {
 		return usual, nil
 	}
 	all := append(usual, x.delayThenDrop())

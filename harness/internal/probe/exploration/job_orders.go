@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/store/drivers"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
@@ -64,8 +65,10 @@ func (x *system) meetings() (all []meeting, notChecked []string) {
 			notChecked = append(notChecked, "a duplicate while this job runs in the same process: "+shortEntry(job))
 		}
 	}
-	if len(all) > 0 && x.bed.Target.UsesRedis() && x.bed.Target.LocksExpire() > 0 {
-		notChecked = append(notChecked, "locks in Redis that expire while a job runs")
+	for _, d := range drivers.Of(x.bed.Target) {
+		if len(all) > 0 && d.Steps.Traits().Keys && x.bed.Target.LocksExpire() > 0 {
+			notChecked = append(notChecked, "locks in "+d.Title+" that expire while a job runs")
+		}
 	}
 	return append(all, beside...), notChecked
 }

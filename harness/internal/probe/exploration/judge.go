@@ -118,11 +118,10 @@ func (x *Exploration) doubtsOfWhole(j invariant.Judgement) verdict.Doubts {
 
 // readEnd reads what all schedules together have left: forgotten transactions, and the money of each user.
 func (x *recorder) readEnd(ctx context.Context) (err error) {
-	dsn := x.bed.PostgresDSN()
-	if dsn != "" && len(x.bed.Companions) == 0 {
-		x.facts.LeftOpen, err = evidence.ReadLeftOpen(ctx, dsn, 0)
+	if database := x.bed.Inspector(); database != nil && len(x.bed.Companions) == 0 {
+		x.facts.LeftOpen, err = database.LeftOpen(ctx, 0)
 		if len(x.facts.LeftOpen) > 0 && service.Pause(ctx, service.OpenTooLong) == nil {
-			x.facts.LeftOpen, err = evidence.ReadLeftOpen(ctx, dsn, service.OpenTooLong)
+			x.facts.LeftOpen, err = database.LeftOpen(ctx, service.OpenTooLong)
 		} else {
 			x.facts.LeftOpen = nil
 		}
@@ -130,7 +129,7 @@ func (x *recorder) readEnd(ctx context.Context) (err error) {
 	if err != nil || x.opening == nil {
 		return err
 	}
-	set, err := evidence.Read(ctx, dsn, x.bed.Target.Evidence.Queries())
+	set, err := evidence.Read(ctx, x.bed.PostgresDSN(), x.bed.Target.Evidence.Queries())
 	if err == nil {
 		x.facts.Accounts = &evidence.Set{Opening: x.opening, Closing: set.Closing, Orders: set.Orders}
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/history"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
+	"github.com/idemstorm/idemstorm/harness/internal/store/drivers"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/testbed"
 	"github.com/idemstorm/idemstorm/scenarios"
@@ -63,7 +64,7 @@ func MeasureLockLifetime(ctx context.Context, postgres *testbed.Postgres, t targ
 	defer requests.Wait()
 	held := map[string]time.Time{} // when each key was held
 	for i, at := range lockPlaces {
-		if i > 0 && t.UsesRedis() { // a process often has one connection to Redis for all requests, so that only one of them can be held
+		if i > 0 && drivers.ShareConnection(t) { // only one request can be held
 			if i > 1 {
 				break
 			}

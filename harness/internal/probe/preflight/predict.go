@@ -11,6 +11,8 @@ import (
 	"github.com/idemstorm/idemstorm/harness/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/exploration"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
+	"github.com/idemstorm/idemstorm/harness/internal/store"
+	"github.com/idemstorm/idemstorm/harness/internal/store/drivers"
 	"github.com/idemstorm/idemstorm/harness/invariant"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/statement"
@@ -94,9 +96,13 @@ func (c *targetCheck) predictExploration(ctx context.Context) error {
 		sent[i] = c.statements.Between(began, time.Now())
 	}
 
+	// The observer sees only the steps that the explorer parses.
+	unobserved := slices.ContainsFunc(drivers.Of(c.Target), func(d store.Driver) bool {
+		return d.Field != "" && !d.Service && !d.Steps.Traits().Parsed
+	})
 	var open []string
 	switch {
-	case c.Target.UsesMySQL() || c.Target.UsesRedis() || len(c.Target.Stores) > 0: // requests may meet there
+	case unobserved || len(c.Target.Stores) > 0: // requests may meet there
 	case len(sent[0]) == 0:
 		open = append(open, "a request sends no SQL statement that could be put in another order")
 	case len(sent[1]) == 0:
@@ -121,7 +127,7 @@ func (c *targetCheck) predictExploration(ctx context.Context) error {
 	}
 	switch {
 	case len(open) > 0:
-	case len(sent[0]) == 0 || c.Target.UsesMySQL() || c.Target.UsesRedis():
+	case len(sent[0]) == 0 || unobserved:
 		c.addSuccess("explore: it will put the steps of the %s in every order", c.Target.Words().Attempts)
 		return nil
 	default:

@@ -120,20 +120,13 @@ func (r *run) awaitConsumers(ctx context.Context) {
 	}
 }
 
-// openBatchSQL finds a transaction that has written, was active in the last $1 seconds, and began at least half that long ago.
-const openBatchSQL = `SELECT EXISTS (SELECT FROM pg_stat_activity WHERE datname = current_database() AND backend_xid IS NOT NULL
-AND xact_start < now() - make_interval(secs => $1) / 2 AND state_change > now() - make_interval(secs => $1))`
-
 // hasOpenBatch reports whether a job works off its backlog in one transaction, which shows no effect until it commits.
-func (r *run) hasOpenBatch(ctx context.Context, within time.Duration) (open bool) {
-	if r.bed.PostgresDSN() == "" {
+func (r *run) hasOpenBatch(ctx context.Context, within time.Duration) bool {
+	database := r.bed.Inspector()
+	if database == nil {
 		return false
 	}
-	conn, err := evidence.Connect(ctx, r.bed.PostgresDSN())
-	if err == nil {
-		defer evidence.Release(ctx, conn)
-		err = conn.QueryRow(ctx, openBatchSQL, within.Seconds()).Scan(&open)
-	}
+	open, err := database.HasOpenBatch(ctx, within)
 	return open || err != nil && ctx.Err() != nil // other errors are reported when the evidence is collected
 }
 

@@ -58,15 +58,13 @@ func (r *run) readControls(ctx context.Context) (err error) {
 	return ctx.Err()
 }
 
-// losesRedis are the faults after which Redis lacks what the service has written.
-var losesRedis = []string{"redis-restart", "redis-failover", "redis-evict"}
-
 func (r *run) openObserver(ctx context.Context) {
 	lost := slices.DeleteFunc(r.bed.Attached().All(), func(n *store.Named) bool {
-		return !r.redisLost || n.Driver.Part != string(fault.Redis)
+		return !slices.Contains(r.losing, fault.Target(n.Driver.Part))
 	})
-	if r.observer = observe.Open(ctx, r.bed, r.started, lost...); r.redisLost {
-		r.observer.NotChecked("changes in Redis, because the scenario makes it lose data")
+	r.observer = observe.Open(ctx, r.bed, r.started, lost...)
+	for _, n := range lost {
+		r.observer.NotChecked("changes in " + n.Driver.Title + ", because the scenario makes it lose data")
 	}
 }
 

@@ -231,10 +231,11 @@ func overdueOr(reading context.Context, err error) error {
 
 // newDeadlocks counts the deadlocks of a run without faults.
 func (r *run) newDeadlocks(ctx context.Context) (int64, error) {
-	if len(r.Scenario.Faults) > 0 || r.bed.PostgresDSN() == "" {
+	database := r.bed.Inspector()
+	if len(r.Scenario.Faults) > 0 || database == nil {
 		return 0, nil
 	}
-	n, err := evidence.ReadDeadlocks(ctx, r.bed.PostgresDSN())
+	n, err := database.Deadlocks(ctx)
 	return n - r.deadlocks, err
 }
 

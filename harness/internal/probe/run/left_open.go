@@ -4,7 +4,6 @@ import (
 	"context"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
 )
 
@@ -13,7 +12,8 @@ const lookForOpen = time.Second
 // watchTransactions looks for transactions that the service leaves open, until stop is called. A pool may end them when it closes the connection, so that none is
 // left after the traffic.
 func (r *run) watchTransactions(ctx context.Context) (stop func()) {
-	if len(r.Scenario.Faults) > 0 || r.Scenario.NeedsHold() || r.bed.PostgresDSN() == "" || len(r.bed.Companions) > 0 {
+	database := r.bed.Inspector()
+	if len(r.Scenario.Faults) > 0 || r.Scenario.NeedsHold() || database == nil || len(r.bed.Companions) > 0 {
 		return func() {}
 	}
 	ctx, cancel := context.WithCancel(ctx)
@@ -25,7 +25,7 @@ func (r *run) watchTransactions(ctx context.Context) (stop func()) {
 		for len(r.live.LeftOpen) == 0 {
 			select {
 			case <-tick.C:
-				r.live.LeftOpen, _ = evidence.ReadLeftOpen(ctx, r.bed.PostgresDSN(), service.OpenTooLong) // without an answer, none is known
+				r.live.LeftOpen, _ = database.LeftOpen(ctx, service.OpenTooLong) // without an answer, none is known
 			case <-ctx.Done():
 				return
 			}

@@ -210,7 +210,7 @@ type run struct {
 	started   time.Time          // of the testbed
 	observer  *observe.Observer  // nil when shares are merged
 	onEvents  bool               // the phases and the faults follow each other, and no clock
-	redisLost bool               // a fault makes Redis lose data
+	losing    []fault.Target     // the parts that faults make lose data
 	counted   map[string]float64 // the counters of the servers after the controls
 	live      evidence.Set       // what is read before the servers have stopped: Opening, Always, LeftOpen, Before, After and Counters
 }
@@ -278,7 +278,7 @@ func (o Options) start(ctx context.Context, postgres *testbed.Postgres) (*run, e
 	if err != nil {
 		return nil, err
 	}
-	r.redisLost = slices.ContainsFunc(o.Scenario.Faults, func(f fault.Spec) bool { return slices.Contains(losesRedis, f.Kind) })
+	r.losing = fault.LoseData(o.Scenario.Faults)
 	salt := r.Salt
 	if (r.Target.Running() || r.Target.HasRunningStore()) && salt == (target.KeyBytes{}) {
 		_, _ = rand.Read(salt[:]) // the service may know every key that this seed has made before; never fails
@@ -450,7 +450,7 @@ func (r *run) storm(ctx context.Context) (failed error) {
 		faults = timeline.Run(striking, zero, writer)
 	}()
 	stopWatch, stopIndex := r.watchTransactions(ctx), service.IndexLogs(r.bed, zero)
-	stopProbe := (&service.CommitProbe{DSN: r.bed.PostgresDSN(), Zero: zero, Late: service.CommitLate, Note: writer.Note}).Run(ctx, healed)
+	stopProbe := (&service.CommitProbe{Database: r.bed.Inspector(), Zero: zero, Late: service.CommitLate, Note: writer.Note}).Run(ctx, healed)
 	traces := r.facts.PlanDigest
 	if r.Target.HasTraceContext() {
 		traces = ""

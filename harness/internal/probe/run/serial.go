@@ -43,7 +43,7 @@ func (r *run) runSerial(ctx context.Context, operations sortedOperations, revers
 		defer func() { err = errors.Join(alone.session.Moved(err), alone.giveBack(ctx, verdict.Run{}, err)) }()
 	} else {
 		defer func() { err = errors.Join(err, alone.close(ctx)) }()
-		alone.client.Seed, alone.redisLost = r.client.Seed, r.redisLost
+		alone.client.Seed, alone.losing = r.client.Seed, r.losing
 		alone.openObserver(ctx)
 	}
 	if reverse { // before any request, so that no work of one is taken for a job

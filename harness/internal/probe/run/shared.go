@@ -26,7 +26,7 @@ type sharing struct {
 
 // CanShare reports whether a scenario can run on a testbed that others use too.
 func CanShare(faults []fault.Spec) bool {
-	return !fault.NeedsPostgres(faults) && !slices.ContainsFunc(faults, func(f fault.Spec) bool { return slices.Contains(losesRedis, f.Kind) })
+	return !fault.NeedsPostgres(faults) && len(fault.LoseData(faults)) == 0
 }
 
 // Shared is Run on a testbed of a calibrated pool. No other run of the pool may have its seed. last reports whether no

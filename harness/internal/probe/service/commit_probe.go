@@ -4,9 +4,8 @@ import (
 	"context"
 	"time"
 
-	"github.com/jackc/pgx/v5"
-
 	"github.com/idemstorm/idemstorm/harness/history"
+	"github.com/idemstorm/idemstorm/harness/internal/store"
 )
 
 const (
@@ -14,25 +13,21 @@ const (
 	CommitLate   = 100 * time.Millisecond // a commit that takes longer is noted; a few milliseconds are usual, and a request needs several statements
 	commitWithin = 5 * time.Second        // bound on one commit
 	noteLate     = "late"                 // kind of the note that the checks read; its text is how long the commit took
-
-	// commitSQL takes a transaction id, so that its commit waits for the disk as an order's does.
-	commitSQL = `SELECT txid_current()`
 )
 
 // CommitProbe shows whether this machine and its database are slow, independently of the server under test: it commits almost nothing, past the
 // proxies, and notes each commit that was late.
 type CommitProbe struct {
-	DSN  string
-	Zero time.Time
-	Late time.Duration // a commit that takes as long is late
-	Note func(history.Note)
-	conn *pgx.Conn // nil while there is none
+	Database store.Inspector // nil makes no commits
+	Zero     time.Time
+	Late     time.Duration // a commit that takes as long is late
+	Note     func(history.Note)
 }
 
 // Run times commits from the last heal on: then keys have a limited time to settle, and before, faults make the database late on purpose.
 // stop waits until the last commit has ended.
 func (t *CommitProbe) Run(ctx context.Context, healed <-chan struct{}) (stop func()) {
-	if t.DSN == "" { // the database of a running service
+	if t.Database == nil {
 		return func() {}
 	}
 	ctx, cancel := context.WithCancel(ctx)
@@ -44,12 +39,13 @@ func (t *CommitProbe) Run(ctx context.Context, healed <-chan struct{}) (stop fun
 		case <-ctx.Done():
 			return
 		}
-		defer t.close()
+		committer := t.Database.Committer()
+		defer committer.Close()
 		for due := time.Now(); ctx.Err() == nil; {
 			timer := time.NewTimer(time.Until(due))
 			select {
 			case <-timer.C:
-				t.commit(ctx, due)
+				t.commit(ctx, committer, due)
 			case <-ctx.Done():
 				timer.Stop()
 			}
@@ -66,32 +62,14 @@ func (t *CommitProbe) Run(ctx context.Context, healed <-chan struct{}) (stop fun
 
 // commit makes the commit that was due at a moment, and notes it if it was late. A commit that failed shows how slow the machine is only if it ran
 // into the time limit.
-func (t *CommitProbe) commit(ctx context.Context, due time.Time) {
+func (t *CommitProbe) commit(ctx context.Context, c store.Committer, due time.Time) {
 	bounded, cancel := context.WithTimeout(ctx, commitWithin)
 	defer cancel()
-	var err error
-	if t.conn == nil {
-		t.conn, err = pgx.Connect(bounded, t.DSN)
-	}
-	if err == nil {
-		if _, err = t.conn.Exec(bounded, commitSQL); err != nil {
-			t.close()
-		}
-	}
+	err := c.Commit(bounded)
 	took := time.Since(due)
 	if ctx.Err() != nil || (err != nil && bounded.Err() == nil) || took < t.Late {
 		return
 	}
 	took = took.Round(time.Millisecond)
 	t.Note(history.Note{AtNS: int64(time.Since(t.Zero)), Kind: noteLate, Text: took.String(), TookNS: int64(took)})
-}
-
-func (t *CommitProbe) close() {
-	if t.conn == nil {
-		return
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), commitWithin)
-	defer cancel()
-	_ = t.conn.Close(ctx) // it may be broken already
-	t.conn = nil
 }

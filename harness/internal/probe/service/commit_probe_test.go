@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/history"
+	pgstore "github.com/idemstorm/idemstorm/harness/internal/store/postgres"
 	"github.com/idemstorm/idemstorm/harness/postgres"
 )
 
@@ -26,8 +27,9 @@ func TestACommitIsLateWhenTheDatabaseIsPaused(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	timer := &CommitProbe{DSN: cluster.DSN("postgres"), Zero: time.Now(), Late: CommitLate, Note: writer.Note}
-	timer.commit(t.Context(), time.Now().Add(time.Hour)) // early: whatever the machine does, it cannot be late
+	timer := &CommitProbe{Database: pgstore.At(pgstore.Options{DSN: cluster.DSN("postgres")}), Zero: time.Now(), Late: CommitLate, Note: writer.Note}
+	committer := timer.Database.Committer()
+	timer.commit(t.Context(), committer, time.Now().Add(time.Hour)) // early: whatever the machine does, it cannot be late
 	if err := cluster.Pause(); err != nil {
 		t.Fatal(err)
 	}
@@ -36,18 +38,18 @@ func TestACommitIsLateWhenTheDatabaseIsPaused(t *testing.T) {
 		time.Sleep(2 * CommitLate) // the length of the pause; nothing is waited for
 		resumed <- cluster.Resume()
 	}()
-	timer.commit(t.Context(), time.Now())
+	timer.commit(t.Context(), committer, time.Now())
 	if err := <-resumed; err != nil {
 		t.Fatal(err)
 	}
 	stopped, cancel := context.WithCancel(t.Context())
 	cancel()
-	timer.commit(stopped, time.Now().Add(-time.Hour)) // the run has ended
+	timer.commit(stopped, committer, time.Now().Add(-time.Hour)) // the run has ended
 	if err := cluster.Kill(); err != nil {
 		t.Fatal(err)
 	}
-	timer.commit(t.Context(), time.Now().Add(-time.Hour)) // refused at once: not late
-	timer.close()
+	timer.commit(t.Context(), committer, time.Now().Add(-time.Hour)) // refused at once: not late
+	committer.Close()
 	if err := writer.Close(); err != nil {
 		t.Fatal(err)
 	}
@@ -71,5 +73,5 @@ func TestTheCommitTimerStops(t *testing.T) {
 	(&CommitProbe{}).Run(t.Context(), make(chan struct{}))()
 	healed := make(chan struct{})
 	close(healed)
-	(&CommitProbe{DSN: "postgres://127.0.0.1:1/none?connect_timeout=1"}).Run(t.Context(), healed)()
+	(&CommitProbe{Database: pgstore.At(pgstore.Options{DSN: "postgres://127.0.0.1:1/none?connect_timeout=1"})}).Run(t.Context(), healed)()
 }

@@ -80,6 +80,16 @@ func Calling(t target.Target, name string) (store.Driver, store.Service) {
 	return mailstore.Driver, service
 }
 
+// Of returns the drivers of the stores that each testbed of a target starts.
+func Of(t target.Target) []store.Driver {
+	return slices.DeleteFunc(slices.Clone(All), func(d store.Driver) bool { return !t.Starts(d.Name) })
+}
+
+// ShareConnection reports whether the requests of a process may have one connection to a store of the target.
+func ShareConnection(t target.Target) bool {
+	return slices.ContainsFunc(Of(t), func(d store.Driver) bool { return d.OneConnection })
+}
+
 // CanRaise reports whether the store of a step can end it with an error.
 func CanRaise(code string, at schedule.Step) bool {
 	return !slices.ContainsFunc(All, func(d store.Driver) bool {

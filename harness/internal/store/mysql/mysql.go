@@ -94,7 +94,7 @@ func (s *Store) Version(ctx context.Context) (version string, err error) {
 // Connect implements store.Store.
 func (s *Store) Connect(context.Context, int) (store.Path, error) {
 	if s.Server == nil {
-		return nil, errors.New("the server of MySQL is not the test's own")
+		return nil, errNotOurs
 	}
 	proxy, err := mysqlwire.Listen(mysqlwire.Options{Upstream: s.Server.Addr(), Follow: !s.unread})
 	if err != nil {

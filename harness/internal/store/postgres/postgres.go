@@ -25,7 +25,7 @@ import (
 var Driver = store.Driver{
 	Name: "postgres", Title: "PostgreSQL", Field: "start: {database_env: DATABASE_URL}", Part: "database", SQL: true, Notifies: true,
 	Signs: peer.SignsOf(peer.PostgreSQL),
-	Start: start,
+	Start: start, Killable: true,
 	Steps: schedule.Postgres, Faults: faults(), CanRaise: mayRaise,
 }
 
@@ -41,6 +41,11 @@ type Options struct {
 	Proxy pgwire.Options
 	// Login returns what makes the URL of a process, from the address of its proxy. nil takes the user of DSN.
 	Login func(ctx context.Context, process int, addr string) (url func() string, err error)
+	// Cluster is the server if it is a throwaway one, and Name the database in it.
+	Cluster *postgres.Cluster
+	Name    string
+	// Ours is a regular expression for the roles and databases that the harness has created, which no dump needs.
+	Ours string
 	// Stop ends the server; nil leaves it.
 	Stop func(context.Context) error
 }
@@ -74,6 +79,7 @@ func start(ctx context.Context, spec store.Spec) (store.Store, error) {
 	}
 	return At(Options{
 		DSN: cluster.DSN(name), Proxy: pgwire.Options{Upstream: cluster.Addr(), Follow: !spec.Unread},
+		Cluster: cluster, Name: name, Ours: "^" + name + "$",
 		Stop: func(context.Context) error { return cluster.Stop() },
 	}), nil
 }

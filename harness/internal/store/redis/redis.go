@@ -25,7 +25,7 @@ import (
 var Driver = store.Driver{
 	Name: "redis", Title: "Redis", Field: "redis: {env: REDIS_URL}", Part: "redis",
 	Signs: peer.SignsOf(peer.Redis),
-	Start: start,
+	Start: start, OneConnection: true,
 	Steps: schedule.Redis, Faults: store.Errors("Redis answers with the error", rediswire.Injectable()),
 	CanRaise: func(code string, at schedule.Step) bool { return at.Writes || !rediswire.OnWrites(code) },
 }
@@ -119,6 +119,14 @@ func (s *Store) Connect(context.Context, int) (store.Path, error) {
 	}
 	s.links.Add(proxy.Proxy)
 	return s.PathOf(proxy), nil
+}
+
+// Unchanged implements store.Pristine.
+func (s *Store) Unchanged(ctx context.Context) (bool, error) {
+	if s.Server == nil {
+		return false, nil
+	}
+	return s.Server.Unchanged(ctx)
 }
 
 // Locate implements store.Queried.

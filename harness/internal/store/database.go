@@ -1,0 +1,49 @@
+package store
+
+import (
+	"context"
+	"time"
+)
+
+// A store with tables may have these capabilities.
+
+// Executor runs the SQL of a target file. It passes no path.
+type Executor interface {
+	Execute(ctx context.Context, sql string) error
+	// LacksTables is true if it is certain that the service has no table.
+	LacksTables(context.Context) bool
+}
+
+// Dumper can give its tables to a new store of its kind.
+type Dumper interface {
+	// Dump fails if the copy would lack something. The error completes "the command runs again because".
+	Dump(context.Context) (Dump, error)
+	Load(context.Context, Dump) error
+	// DumpsServer says that a dump holds the files of the whole server. It then fits only a server that was started in
+	// the same way, and a Load that fails leaves none. Otherwise such a Load leaves the store empty.
+	DumpsServer() bool
+}
+
+// Dump is the content of a store.
+type Dump struct {
+	Files map[string][]byte
+	Empty bool // it is known to have no table
+}
+
+// Inspector asks its server about the transactions of all clients.
+type Inspector interface {
+	// LeftOpen returns the last statements of transactions that have written, and have been idle for some time.
+	LeftOpen(ctx context.Context, idle time.Duration) ([]string, error)
+	// HasOpenBatch reports whether a transaction has written, was active within a time, and is at least half that old.
+	HasOpenBatch(ctx context.Context, within time.Duration) (bool, error)
+	// Deadlocks counts those that the server has ended. It is complete when their sessions are closed.
+	Deadlocks(context.Context) (int64, error)
+	// Committer returns one that has not connected yet.
+	Committer() Committer
+}
+
+// Committer commits almost nothing, and waits for the disk as the commit of a request does. It passes no path.
+type Committer interface {
+	Commit(context.Context) error
+	Close()
+}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/step"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 )
 
@@ -45,7 +46,7 @@ func newCycle(job *Job, entry string) *cycle {
 }
 
 // keyOf names a step together with its result, since that decides what follows.
-func keyOf(s sighting, e ending) string { return fmt.Sprint(s.form, e.rows, e.failed) }
+func keyOf(s sighting, e step.Ending) string { return fmt.Sprint(s.form, e.Rows, e.Failed) }
 
 func (c *cycle) enter(j *jobs, now time.Time, s sighting) {
 	if c == nil {
@@ -60,16 +61,16 @@ func (c *cycle) enter(j *jobs, now time.Time, s sighting) {
 	}
 }
 
-func (c *cycle) leave(now time.Time, s sighting, e ending, usual bool) {
+func (c *cycle) leave(now time.Time, s sighting, e step.Ending, usual bool) {
 	if c == nil {
 		return
 	}
 	key := keyOf(s, e)
 	if s.neutral {
-		key = fmt.Sprint(c.last, e.open, e.failed)
+		key = fmt.Sprint(c.last, e.Open, e.Failed)
 	}
-	c.underWay, c.last, c.at, c.failed = c.underWay-1, key, now, e.failed
-	c.worked, c.troubled = c.worked || !usual && !e.failed, c.troubled || e.failed
+	c.underWay, c.last, c.at, c.failed = c.underWay-1, key, now, e.Failed
+	c.worked, c.troubled = c.worked || !usual && !e.Failed, c.troubled || e.Failed
 }
 
 // rests reports whether the last cycle of a process is over.

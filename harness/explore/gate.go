@@ -91,7 +91,7 @@ func (g *stepGate) Ended(s *step.Step, o step.Outcome) {
 		g.endInterpreted(s, o)
 		return
 	}
-	ofJob := g.stage.jobs.left(s, func() ending { return stepEnding(o) })
+	ofJob := g.stage.jobs.left(s, func() step.Ending { return stepEnding(o) })
 	if r := g.stage.current.Load(); r != nil {
 		if resume := r.stepEnded(connection{g.number, s.Conn}, s, o); resume != nil {
 			<-resume

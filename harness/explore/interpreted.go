@@ -91,10 +91,7 @@ func (g *stepGate) decideInterpreted(ctx context.Context, s *step.Step) wire.Act
 }
 
 func (g *stepGate) endInterpreted(s *step.Step, o step.Outcome) {
-	ofJob := g.stage.jobs.left(s.Native, func() ending {
-		e := s.Interpreted.Ending(s, o)
-		return ending{rows: e.Rows, changed: e.Changed, nothing: e.Nothing, failed: e.Failed, open: e.Open, reverted: e.Reverted}
-	})
+	ofJob := g.stage.jobs.left(s.Native, func() step.Ending { return s.Interpreted.Ending(s, o) })
 	if r := g.stage.current.Load(); r != nil {
 		if resume := r.interpretedEnded(connection{g.number, s.Conn}, s, o); resume != nil {
 			<-resume

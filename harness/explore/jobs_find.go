@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/step"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 )
 
@@ -14,7 +15,7 @@ import (
 type logged struct {
 	sighting
 	process *Process
-	ending
+	step.Ending
 	at time.Time
 }
 
@@ -28,7 +29,7 @@ func (s *Stage) RecordBackground(ctx context.Context, during time.Duration) erro
 	from := began
 	j.await(ctx, longest*during, func() bool {
 		for _, step := range slices.Backward(j.log) {
-			if step.changed {
+			if step.Changed {
 				from = step.at.Add(restOfWork)
 				break
 			}
@@ -59,7 +60,7 @@ func (j *jobs) learnIdle(log []logged, during time.Duration) {
 		if j.transactions = j.transactions || step.begins; step.neutral {
 			continue
 		}
-		j.idleForms[step.form], j.idleKeys[keyOf(step.sighting, step.ending)] = true, true
+		j.idleForms[step.form], j.idleKeys[keyOf(step.sighting, step.Ending)] = true, true
 		if before := previous[step.process]; before.form != step.form && step.at.Sub(before.at) < afterUnknown {
 			j.followed[before.form] = true
 		}

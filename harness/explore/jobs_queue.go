@@ -72,10 +72,10 @@ func (j *jobs) assignMessage(p *Process, s sighting, m *step.Step) (*ownership, 
 }
 
 // noteMessage notes the end of such a step. The caller holds mu.
-func (j *jobs) noteMessage(c *cycle, m *step.Step, e ending) {
-	j.dirty, j.abandoned = true, j.abandoned || e.failed
+func (j *jobs) noteMessage(c *cycle, m *step.Step, e step.Ending) {
+	j.dirty, j.abandoned = true, j.abandoned || e.Failed
 	if c != nil {
-		c.unsettled, c.settled = m.Role == step.Delivers && e.open, m.Role != step.Delivers
+		c.unsettled, c.settled = m.Role == step.Delivers && e.Open, m.Role != step.Delivers
 	}
 }
 

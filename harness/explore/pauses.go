@@ -3,6 +3,8 @@ package explore
 import (
 	"slices"
 	"time"
+
+	"github.com/idemstorm/idemstorm/harness/internal/step"
 )
 
 // pauses says how long a request has paused after each of its steps, by form, if it works on after its answer. Silence
@@ -18,10 +20,10 @@ type pausedRequest struct {
 }
 
 // notePause notes the end of a step of a request, and learns from those of FindJobs. The caller holds mu.
-func (j *jobs) notePause(p *Process, s sighting, e ending, now time.Time) {
+func (j *jobs) notePause(p *Process, s sighting, e step.Ending, now time.Time) {
 	switch {
 	case !j.finding:
-		j.followPause(p, s.form, e.failed || s.neutral, now)
+		j.followPause(p, s.form, e.Failed || s.neutral, now)
 	case p == j.probed && !s.neutral && !j.idleForms[s.form]:
 		if j.answered {
 			j.pauses[j.lastForm] = max(j.pauses[j.lastForm], now.Sub(j.lastRequest))

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/idemstorm/idemstorm/harness/internal/step"
 )
 
 func TestARequestIsOverSoonOnlyAfterAStepThatNoPauseHasFollowed(t *testing.T) {
@@ -13,9 +15,9 @@ func TestARequestIsOverSoonOnlyAfterAStepThatNoPauseHasFollowed(t *testing.T) {
 	j.init()
 	p, began := &Process{}, time.Now()
 	j.finding, j.probed, j.lastRequest = true, p, began
-	j.notePause(p, sighting{form: "note"}, ending{}, began)
+	j.notePause(p, sighting{form: "note"}, step.Ending{}, began)
 	j.answered = true
-	j.notePause(p, sighting{form: "finish"}, ending{}, began.Add(pause))
+	j.notePause(p, sighting{form: "finish"}, step.Ending{}, began.Add(pause))
 	j.finding, j.tail = false, pause
 	for form, want := range map[string]time.Duration{"note": longest, "finish": afterInner, "new": longest} {
 		if got, failed := j.silenceAfter(form, false), j.silenceAfter(form, true); got != want || failed != longest {
@@ -45,10 +47,10 @@ func TestTheMarginOfAPauseEndsWithTheStepThatFollowsIt(t *testing.T) {
 		j.tail, j.within, j.pauses, j.afterPause = 3*s, 4*s, pauses{"note": 3 * s, "finish": 0}, map[string]string{"note": "finish"}
 		j.lastRequest = time.Now().Add(-c.ago)
 		processes := map[string]*Process{"": {}, "2": {}}
-		for step := range strings.FieldsSeq(c.steps) {
-			step, process, _ := strings.Cut(step, "@")
-			form, failed := strings.CutSuffix(step, "!")
-			j.notePause(processes[process], sighting{form: form}, ending{failed: failed}, j.lastRequest)
+		for text := range strings.FieldsSeq(c.steps) {
+			text, process, _ := strings.Cut(text, "@")
+			form, failed := strings.CutSuffix(text, "!")
+			j.notePause(processes[process], sighting{form: form}, step.Ending{Failed: failed}, j.lastRequest)
 		}
 		if got := j.requestsAreOver(); got != c.over {
 			t.Errorf("%s: over is %v", name, got)

@@ -5,6 +5,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/step"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/wire"
 )
@@ -64,16 +65,6 @@ type sighting struct {
 	snapshot bool // it asks for a level above READ COMMITTED
 	writes   bool
 	queues   bool // other steps of its process may wait behind it, since clients of Redis share one connection
-}
-
-// ending is how such a step ended.
-type ending struct {
-	rows     bool // it has found or changed some
-	changed  bool // rows or keys, for certain
-	nothing  bool // it has changed nothing, for certain
-	failed   bool // it was refused, or never reached the store
-	open     bool // its transaction goes on
-	reverted bool // it has rolled its transaction back
 }
 
 // ownership says who has a transaction open.
@@ -187,7 +178,7 @@ func (j *jobs) isUnordered(s sighting, o *ownership) bool {
 }
 
 // left notes the end of a step, and reports whether a job has sent it.
-func (j *jobs) left(raw any, describe func() ending) (ofJob bool) {
+func (j *jobs) left(raw any, describe func() step.Ending) (ofJob bool) {
 	if !j.active.Load() {
 		return false
 	}
@@ -214,11 +205,11 @@ func (j *jobs) left(raw any, describe func() ending) (ofJob bool) {
 		j.noteMessage(o.cycle, m, e)
 		return true
 	}
-	if s.writes && !e.failed && !e.nothing && (o.request || !usual) {
+	if s.writes && !e.Failed && !e.Nothing && (o.request || !usual) {
 		o.wrote = append(o.wrote, s.form)
 	}
-	if !e.open || s.isDelivery() {
-		if !e.failed && !e.reverted {
+	if !e.Open || s.isDelivery() {
+		if !e.Failed && !e.Reverted {
 			j.noteCommit(o, now)
 		}
 		delete(s.process.conns, s.conn)

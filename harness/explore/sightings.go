@@ -19,11 +19,11 @@ func stepSighting(h *heldStep, s *step.Step) sighting {
 	}
 }
 
-func stepEnding(o step.Outcome) ending {
+func stepEnding(o step.Outcome) step.Ending {
 	failed, changed := o.Code != "" || !step.Reached(o.End), o.Wrote && !o.Perhaps
-	return ending{
-		rows: o.Found || o.Rows > 0 || changed, changed: changed && !failed, failed: failed,
-		open: o.After == durable.Open && step.Survives(o.End), reverted: o.After == durable.Undone,
+	return step.Ending{
+		Rows: o.Found || o.Rows > 0 || changed, Changed: changed && !failed, Failed: failed,
+		Open: o.After == durable.Open && step.Survives(o.End), Reverted: o.After == durable.Undone,
 	}
 }
 

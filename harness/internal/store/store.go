@@ -20,6 +20,10 @@ type Driver struct {
 	peer.Signs
 	// Serves recognises the hosts of a store that a cloud offers. It may be nil.
 	Serves func(host string) bool
+	// Speaks recognises what a client sends first. first waits for n bytes, and may return fewer. It may be nil.
+	Speaks func(first func(n int) []byte) bool
+	// Servers lists the programs that may be its server, to ask for their version. binDir is --pg-bin. It may be nil.
+	Servers func(binDir string) []string
 
 	// InFiles says that the store runs inside the service. Each testbed with a {{data_dir}} gets one, which is Embedded.
 	InFiles bool
@@ -50,6 +54,8 @@ type Driver struct {
 	Service bool
 	// OneConnection says that a process often has one connection for all requests, so only one of them can be held.
 	OneConnection bool
+	// NamesDatabase says that Start needs Spec.Database, so a new target file states it.
+	NamesDatabase bool
 	// Killable says that its stores are Killers. Crash points then have the fault kill-NAME.
 	Killable bool
 
@@ -57,6 +63,9 @@ type Driver struct {
 	Faults   []Fault                                  // that its proxy can make, besides cutting a connection
 	CanRaise func(code string, at schedule.Step) bool // whether an error of Faults can end a step; nil is always
 }
+
+// ShortestOpening is how many bytes every client sends before it waits.
+const ShortestOpening = 8
 
 // Running is a driver for a store that was started in another way.
 func (d Driver) Running(s Store) Driver {

@@ -32,7 +32,7 @@ const name = "kafka"
 var Driver = store.Driver{
 	Name: name, Title: "Kafka",
 	Signs: peer.SignsOf("Kafka").And([]int{9093, 9094, 19092, 29092}, "cp-server", "confluent-local"),
-	Start: start,
+	Start: start, Speaks: speaks,
 }
 
 // defaultPartitions is how many partitions a topic has that the service did not create itself.

@@ -26,7 +26,7 @@ import (
 // Driver starts a replica set of one server, since transactions need one.
 var Driver = store.Driver{
 	Name: "mongodb", Title: "MongoDB",
-	Signs: peer.SignsOf("MongoDB"),
+	Signs: peer.SignsOf("MongoDB"), Speaks: speaks,
 	Start: start,
 	Join:  func(_ context.Context, spec store.Spec, url string) (store.Store, error) { return at(spec, url), nil },
 }

@@ -25,8 +25,9 @@ import (
 // Driver starts a server with one database.
 var Driver = store.Driver{
 	Name: "mysql", Title: "MySQL", Field: "mysql: {env: DATABASE_URL}", Part: "database", SQL: true,
-	Signs: peer.SignsOf(peer.MySQL),
-	Start: start,
+	Signs:   peer.SignsOf(peer.MySQL),
+	Servers: func(string) []string { return []string{"mysqld", "mariadbd", "/usr/sbin/mariadbd", "/usr/sbin/mysqld"} },
+	Start:   start, NamesDatabase: true,
 	Steps: schedule.MySQL, Faults: store.Errors("MySQL answers with the error", mysqlwire.Injectable()),
 }
 

@@ -26,6 +26,7 @@ const name = "rabbitmq"
 var Driver = store.Driver{
 	Name: name, Title: "RabbitMQ",
 	Signs:   peer.SignsOf("RabbitMQ"),
+	Speaks:  speaks,
 	Prepare: func() { sharedServer() },
 	Start:   start,
 	Join:    join,

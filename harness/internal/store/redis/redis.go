@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"regexp"
 	"sync"
 	"sync/atomic"
 
@@ -24,11 +25,15 @@ import (
 // Driver starts an empty server.
 var Driver = store.Driver{
 	Name: "redis", Title: "Redis", Field: "redis: {env: REDIS_URL}", Part: "redis",
-	Signs: peer.SignsOf(peer.Redis),
-	Start: start, OneConnection: true,
+	Signs:   peer.SignsOf(peer.Redis),
+	Speaks:  func(first func(int) []byte) bool { return opening.Match(first(store.ShortestOpening)) },
+	Servers: func(string) []string { return []string{"redis-server"} },
+	Start:   start, OneConnection: true,
 	Steps: schedule.Redis, Faults: store.Errors("Redis answers with the error", rediswire.Injectable()),
 	CanRaise: func(code string, at schedule.Step) bool { return at.Writes || !rediswire.OnWrites(code) },
 }
+
+var opening = regexp.MustCompile(`^(\*\d+\r\n\$|(PING|AUTH|HELLO|SELECT)\s)`)
 
 // Store is one server, with all its databases.
 type Store struct {

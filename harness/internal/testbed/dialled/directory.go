@@ -41,6 +41,14 @@ func (d *Directory) find(fits func(store.Driver) bool) Kind {
 	return Kind{}
 }
 
+// driverOf is zero for a kind without one.
+func (d *Directory) driverOf(kind Kind) store.Driver {
+	if at := slices.IndexFunc(d.drivers, func(driver store.Driver) bool { return driver.Name == kind.Driver }); at >= 0 {
+		return d.drivers[at]
+	}
+	return store.Driver{}
+}
+
 // named is the kind with a title, also if it has no driver.
 func (d *Directory) named(title string) Kind {
 	return cmp.Or(d.find(func(driver store.Driver) bool { return driver.Title == title }), Kind{Title: title})
@@ -133,8 +141,8 @@ func (d *Directory) Identify(addr string, first func(n int) []byte) Kind {
 	} else if kind := d.named(peer.KindAt(addr)); kind.Title != "" || len(holders) == 0 {
 		return cmp.Or(kind, d.ofWords(filepath.Base(addr))) // no peek: libraries try the sockets of many agents
 	}
-	if len(first(shortestOpening)) > 0 {
-		return d.named(speaks(first))
+	if len(first(store.ShortestOpening)) > 0 {
+		return d.ofOpening(first)
 	}
 	var kind Kind
 	for _, a := range holders {

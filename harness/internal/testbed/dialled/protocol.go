@@ -1,58 +1,25 @@
 package dialled
 
 import (
-	"bytes"
-	"encoding/binary"
 	"regexp"
 
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/peer"
+	"github.com/idemstorm/idemstorm/harness/internal/store"
 )
 
-const (
-	shortestOpening = 8 // bytes that every client sends before it waits
-	mongoHeader     = 16
-)
+// memcachedOpening recognises a store without a driver.
+var memcachedOpening = regexp.MustCompile(`^(gets?|set|add|incr|delete|version|stats|m[gsdan])\s`)
 
-var (
-	redisOpening     = regexp.MustCompile(`^(\*\d+\r\n\$|(PING|AUTH|HELLO|SELECT)\s)`)
-	memcachedOpening = regexp.MustCompile(`^(gets?|set|add|incr|delete|version|stats|m[gsdan])\s`)
-)
-
-// speaks is the title of the store whose clients begin with these bytes; "" for none.
-func speaks(first func(n int) []byte) string {
-	const postgresRequest, postgresVersion = 1234, 3 // the upper half of the code
-	const mongoQuery, mongoMessage = 2004, 2013
-	const kafkaMetadata, kafkaHandshake, kafkaVersions = 3, 17, 18
-	p := first(shortestOpening)
-	switch {
-	case redisOpening.Match(p):
-		return peer.Redis
-	case memcachedOpening.Match(p):
-		return "Memcached"
-	case bytes.Equal(p[:min(len(p), 8)], []byte("AMQP\x00\x00\x09\x01")):
-		return "RabbitMQ"
-	case len(p) < shortestOpening:
-		return ""
+// ofOpening is the kind whose clients begin with these bytes.
+func (d *Directory) ofOpening(first func(n int) []byte) Kind {
+	opening := first(store.ShortestOpening)
+	if memcachedOpening.Match(opening) {
+		return d.named("Memcached")
 	}
-	if size, code := binary.BigEndian.Uint32(p), binary.BigEndian.Uint16(p[4:]); size <= 10_000 {
-		// Version 3 of PostgreSQL's protocol reads like Kafka's Metadata, but a name of a parameter follows.
-		more := p
-		if size > shortestOpening {
-			more = first(shortestOpening + 1)
+	peek := func(n int) []byte {
+		if n <= store.ShortestOpening { // no driver waits for these again
+			return opening
 		}
-		switch {
-		case code == postgresRequest, code == postgresVersion && len(more) > 8 && more[8] >= 'A':
-			return peer.PostgreSQL
-		case code == kafkaMetadata, code == kafkaHandshake, code == kafkaVersions:
-			return "Kafka"
-		}
+		return first(n)
 	}
-	if p[2] == 0 && p[3] == 0 { // a small size, with its lowest byte first
-		if p = first(mongoHeader); len(p) >= mongoHeader {
-			if code := binary.LittleEndian.Uint32(p[12:]); code == mongoQuery || code == mongoMessage {
-				return "MongoDB"
-			}
-		}
-	}
-	return ""
+	return d.find(func(driver store.Driver) bool { return driver.Speaks != nil && driver.Speaks(peek) })
 }

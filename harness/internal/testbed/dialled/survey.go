@@ -11,9 +11,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/target/project"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/peer"
-	"github.com/idemstorm/idemstorm/harness/postgres"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 
@@ -124,7 +124,8 @@ func (d *Directory) surveyStore(ctx context.Context, s *survey, kind Kind, r tar
 		return
 	}
 	at := kind.Title + " at " + strings.Join(places, " and ")
-	installed, missing := installedVersion(ctx, kind.Title, r.BinDir)
+	driver := d.driverOf(kind)
+	installed, missing := installedVersion(ctx, driver, r.BinDir)
 	switch {
 	case kind.Driver == "":
 		s.say("%s: Idemstorm has no such store, and refuses connections to it (docs/guides/stores.md).", at)
@@ -140,7 +141,7 @@ func (d *Directory) surveyStore(ctx context.Context, s *survey, kind Kind, r tar
 	}
 	for i, addr := range addrs {
 		entry := target.Store{Kind: kind.Driver}
-		if i == 0 && kind.Title == peer.MySQL {
+		if i == 0 && driver.NamesDatabase {
 			entry.Database = MainDatabase(logins, "DATABASE_URL")
 			if at := slices.IndexFunc(logins, func(a project.Address) bool { return a.Name == "" }); at >= 0 {
 				entry.Database = cmp.Or(entry.Database, logins[at].Database) // the init scripts expect it
@@ -160,7 +161,7 @@ func (d *Directory) surveyImage(s *survey, service project.Service, kind Kind, i
 		s.say("%s has %s; the test uses the installed %s.", d.project.ComposeFile,
 			strings.TrimSpace(service.Image+" "+service.Version), installed.product+" "+installed.number)
 	}
-	isSQL := kind.Title == peer.PostgreSQL || kind.Title == peer.MySQL
+	isSQL := d.driverOf(kind).SQL
 	if r.HasTables && isSQL {
 		return
 	}
@@ -196,32 +197,20 @@ func (v version) differs(image project.Service) bool {
 var versionNumber = regexp.MustCompile(`\d+\.\d+`)
 
 // installedVersion is zero for a kind that is not asked.
-func installedVersion(ctx context.Context, title, binDir string) (v version, missing bool) {
-	var programs []string
-	switch title {
-	case peer.PostgreSQL:
-		dir, err := postgres.FindBinDir(binDir)
-		if err != nil {
-			return v, false // every test says how to install it
-		}
-		programs = []string{filepath.Join(dir, "postgres")}
-	case peer.MySQL:
-		programs = []string{"mysqld", "mariadbd", "/usr/sbin/mariadbd", "/usr/sbin/mysqld"}
-	case peer.Redis:
-		programs = []string{"redis-server"}
-	default:
+func installedVersion(ctx context.Context, driver store.Driver, binDir string) (v version, missing bool) {
+	if driver.Servers == nil {
 		return v, false
 	}
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
-	for _, program := range programs {
+	for _, program := range driver.Servers(binDir) {
 		if path, err := exec.LookPath(program); err == nil {
 			out, _ := exec.CommandContext(ctx, path, "--version").Output() // without it, no version is compared
-			if v = (version{title, versionNumber.FindString(strings.TrimPrefix(string(out), path))}); strings.Contains(string(out), "MariaDB") {
+			if v = (version{driver.Title, versionNumber.FindString(strings.TrimPrefix(string(out), path))}); strings.Contains(string(out), "MariaDB") {
 				v.product = "MariaDB"
 			}
 			return v, false
 		}
 	}
-	return v, title != peer.MySQL // without its SQL database, no test says anything
+	return v, !driver.SQL // without its SQL database, no test says anything
 }

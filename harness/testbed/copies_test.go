@@ -4,11 +4,14 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"net"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 
+	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/process"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
@@ -21,6 +24,9 @@ evidence: {executions: "SELECT id, name AS key FROM items"}
 schema: {command: [sh, -c, 'echo schema >> ran; sh schema.sh']%s}
 seed: {command: [sh, -c, 'echo seed >> ran; echo "{\"users\": [{\"token\": \"{{users}} {{secret}}\"}]}"']}
 `
+
+// inSQLite runs its argument in a database of the project.
+const inSQLite = `python3 -c 'import sqlite3, sys; sqlite3.connect("own.db").executescript(sys.argv[1])' `
 
 func TestCommandsRunOnceUnlessACopyWouldLackSomething(t *testing.T) {
 	const (
@@ -36,16 +42,28 @@ func TestCommandsRunOnceUnlessACopyWouldLackSomething(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer server.Close()
+	// The sealed network answers at this address, as the first bytes ask. Nobody else can have it.
+	held, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer held.Close()
+	unnamed := "redis-cli -u redis://" + held.Addr().String()
 	for _, c := range []struct {
 		name, script, env, option string
 		users                     int // of the second testbed; the first has 2, which is the default
 		ran, because              string
+		sealed                    bool
 	}{
 		{name: "tables", script: table, ran: "schema seed"},
 		{name: "other users", script: table, users: 3, ran: "schema seed seed"},
 		{name: "mysql", script: inMySQL, env: mysql, ran: "schema seed"},
 		{name: "declared", script: table, option: ", each_time: true"},
 		{name: "redis", script: table + "redis-cli -u $R set a 1", env: `, R: "{{redis_url}}"`, because: "Redis"},
+		{name: "dialled redis", script: table + unnamed + " set a 1", sealed: true, because: "writes to Redis"},
+		{name: "dialled redis that stays empty", script: table + unnamed + " get a", sealed: true, ran: "schema seed"},
+		{name: "sqlite", script: table + inSQLite + "'INSERT INTO t VALUES (1)'", sealed: true, because: "writes to own.db"},
+		{name: "sqlite that is only read", script: table + inSQLite + "'SELECT * FROM t'", sealed: true, ran: "schema seed"},
 		{name: "file", script: table + "touch $FILES/a", because: "data_dir"},
 		{name: "address", script: table + `psql -c "COMMENT ON TABLE items IS '$FILES'"`, because: "address"},
 		{name: "setting", script: table + `psql -c "ALTER DATABASE $PGDATABASE SET timezone = 'CET'"`, because: "TimeZone"},
@@ -55,6 +73,14 @@ func TestCommandsRunOnceUnlessACopyWouldLackSomething(t *testing.T) {
 			dir := t.TempDir()
 			text := fmt.Sprintf(counted, server.cluster.BinDir(), os.Getenv("PATH"), c.option)
 			text = strings.Replace(text, `"{{data_dir}}"`, `"{{data_dir}}"`+c.env, 1)
+			if c.sealed {
+				text += "sealed: true\n"
+				create := exec.Command("sh", "-c", inSQLite+"'CREATE TABLE t (n)'")
+				create.Dir = dir
+				if out, err := create.CombinedOutput(); err != nil {
+					t.Fatal(err, string(out))
+				}
+			}
 			for name, content := range map[string]string{"a.yaml": text, "schema.sh": "set -e\n" + c.script} {
 				if err := os.WriteFile(filepath.Join(dir, name), []byte(content), 0o644); err != nil {
 					t.Fatal(err)
@@ -80,6 +106,29 @@ func TestCommandsRunOnceUnlessACopyWouldLackSomething(t *testing.T) {
 				t.Errorf("ran %q, and waited for %q; want %q because of %q", got, waited, c.ran, c.because)
 			}
 		})
+	}
+}
+
+// opaqueStore cannot be copied, and cannot tell whether it has changed.
+type opaqueStore struct{ store.Store }
+
+// wholeServer can be copied only with its server.
+type wholeServer struct {
+	store.Store
+	store.Dumper
+}
+
+func (wholeServer) DumpsServer() bool { return true }
+
+func TestCommandsRunAgainIfTheyStartAStoreThatNoCopyHolds(t *testing.T) {
+	for _, s := range []store.Store{opaqueStore{}, wholeServer{}} {
+		var b Testbed
+		if _, err := b.attached.Attach(t.Context(), store.Driver{Title: "Other"}.Running(s), store.Spec{}); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := b.takeImage(t.Context(), nil, target.Accounts{}); fmt.Sprint(err) != "it may write to Other" {
+			t.Errorf("%T: the copy is refused because %v", s, err)
+		}
 	}
 }
 

@@ -29,8 +29,8 @@ func (b *Testbed) takeImage(ctx context.Context, before []*store.Named, accounts
 	}
 	contents := [][]byte{fmt.Append(nil, accounts)}
 	for _, n := range b.attached.All() {
-		d := store.As[store.Dumper](n)
-		if d == nil || d.DumpsServer() && !slices.Contains(before, n) { // the next testbed may start it in another way
+		d := dumperOf(n, before)
+		if d == nil {
 			continue
 		}
 		dump, err := d.Dump(ctx)
@@ -56,8 +56,19 @@ func (b *Testbed) takeImage(ctx context.Context, before []*store.Named, accounts
 	return i, nil
 }
 
-// checkOtherStores fails if the commands have changed more than the SQL database, or if that cannot be seen.
-func (b *Testbed) checkOtherStores(ctx context.Context, stores []*store.Named) error {
+// dumperOf is nil for a store that no copy holds. A server that the commands have started may start in another way in
+// the next testbed.
+func dumperOf(n *store.Named, before []*store.Named) store.Dumper {
+	d := store.As[store.Dumper](n)
+	if d != nil && d.DumpsServer() && !slices.Contains(before, n) {
+		return nil
+	}
+	return d
+}
+
+// checkOtherStores fails if the commands have changed more than the SQL database, or if that cannot be seen. In
+// the sealed network, a store starts when they dial it.
+func (b *Testbed) checkOtherStores(ctx context.Context, before []*store.Named) error {
 	e, provider := b.Target.Evidence, b.FaultSystem().Provider
 	files, _ := os.ReadDir(b.addresses.DataDir) // none without the folder
 	switch {
@@ -70,13 +81,20 @@ func (b *Testbed) checkOtherStores(ctx context.Context, stores []*store.Named) e
 	case provider != nil && provider.Calls() > 0:
 		return errors.New("it calls another service")
 	}
-	for _, n := range stores {
+	for _, db := range b.databases.found {
+		if db.copy != "" && db.driver.Stamp(db.copy) != db.copyStamp {
+			return fmt.Errorf("it writes to %s", db.Name)
+		}
+	}
+	for _, n := range b.attached.All() {
 		if s := store.As[store.Pristine](n); s != nil {
 			if unchanged, err := s.Unchanged(ctx); err != nil {
 				return err
 			} else if !unchanged {
 				return fmt.Errorf("it writes to %s", n.Driver.Title)
 			}
+		} else if !slices.Contains(before, n) && dumperOf(n, before) == nil {
+			return fmt.Errorf("it may write to %s", n.Driver.Title)
 		}
 	}
 	return nil

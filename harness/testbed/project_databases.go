@@ -36,6 +36,9 @@ type projectDatabase struct {
 	capture.Match
 	driver store.Driver
 	stamp  any // when it was found
+
+	copy      string // its path; "" for none
+	copyStamp any    // before any process has run
 }
 
 // projectFolder is the name of the store that has the copies.
@@ -62,10 +65,10 @@ func (b *Testbed) protectDatabases(ctx context.Context) error {
 	}
 	p.found, p.created = p.created, nil
 	b.guard.Also(b.trespassInFolder)
-	for _, db := range p.found {
+	for i, db := range p.found {
 		if !b.Sealed() {
 			warn(ctx, fmt.Sprintf("without a seal, %s gets no copy; if the service writes to it, the test ends", db.Name))
-		} else if err := b.copyDatabase(ctx, db); err != nil {
+		} else if err := b.copyDatabase(ctx, &p.found[i]); err != nil {
 			return fmt.Errorf("copy the database %s for the test: %w", db.Name, err)
 		}
 	}
@@ -124,7 +127,7 @@ func (p *projectDatabases) look() {
 	matches, whole := p.search.Look()
 	for _, m := range matches {
 		if d := driverOfFile(m.Path, m.Size); d.InFiles { // unless it is gone again
-			p.created = append(p.created, projectDatabase{m, d, d.Stamp(m.Path)})
+			p.created = append(p.created, projectDatabase{Match: m, driver: d, stamp: d.Stamp(m.Path)})
 		}
 	}
 	if p.partial = !whole; p.ready {
@@ -132,7 +135,7 @@ func (p *projectDatabases) look() {
 	}
 }
 
-func (b *Testbed) copyDatabase(ctx context.Context, db projectDatabase) (err error) {
+func (b *Testbed) copyDatabase(ctx context.Context, db *projectDatabase) (err error) {
 	p := &b.databases
 	if p.copies == nil {
 		if p.copies, err = tempdir.New("idemstorm-databases-"); err != nil {
@@ -147,6 +150,7 @@ func (b *Testbed) copyDatabase(ctx context.Context, db projectDatabase) (err err
 	if err == nil {
 		_, err = b.attached.Attach(ctx, db.driver, store.Spec{Name: projectFolder, Dir: b.options.Dir, Folder: p.copies.Path})
 	}
+	db.copy, db.copyStamp = to, db.driver.Stamp(to)
 	b.network.Redirect(db.Path, to)
 	return err
 }

@@ -34,13 +34,11 @@ var mayBranchOnKinds = map[string][]string{
 	"the faults of one server, and the released words redis and postgres by which scenarios and runs name them": {
 		"harness/fault/postgres", "harness/fault/running_postgres.go", "harness/fault/failover.go", "harness/fault/crash.go",
 		"harness/fault/redis_", "harness/fault/fault.go", "harness/fault/path.go", "harness/fault/spec.go",
-		"harness/internal/probe/run/effects.go:beginTraffic", "harness/invariant/faults_without_effect.go",
-		"scenarios/durability.go",
+		"harness/internal/probe/run/effects.go:beginTraffic", "scenarios/durability.go",
 	},
-	"they call released functions that read only PostgreSQL": {
-		"harness/internal/probe/exploration/exploration.go:start", "harness/internal/probe/exploration/exploration.go:openJudge",
-		"harness/internal/probe/exploration/judge.go:readEnd", "harness/internal/probe/preflight/predict.go",
-		"harness/internal/probe/run/evidence.go:readBefore", "harness/internal/probe/run/evidence.go:sampleResources",
+	"explore.Judge, explore.Observer and harness.Environment are released for PostgreSQL; other stores go the general way": {
+		"harness/internal/probe/exploration/exploration.go:openJudge",
+		"harness/internal/probe/preflight/predict.go:predictExploration", "harness/internal/probe/run/evidence.go:readBefore",
 	},
 	"released names, and the rules for saved files, which lie below the drivers": {
 		"harness/explore/released.go", "harness/fault/released.go", "harness/testbed/released.go",

@@ -2,7 +2,9 @@ package evidence
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/jackc/pgx/v5"
 )
@@ -66,6 +68,9 @@ func readAccounts(ctx context.Context, tx pgx.Tx, q Queries) ([]Account, error) 
 
 // snapshot runs read in one read-only snapshot.
 func snapshot(ctx context.Context, dsn string, read func(pgx.Tx) error) error {
+	if strings.HasPrefix(dsn, MySQL) { // pgx may take it for a setting, and connect to the user's own server
+		return errors.New("read evidence: accounts, positions and by: operation need PostgreSQL; leave them out of evidence")
+	}
 	conn, err := Connect(ctx, dsn)
 	if err != nil {
 		return fmt.Errorf("read evidence: %w", err)

@@ -22,7 +22,8 @@ func FaultsWithoutEffect(run verdict.Run) (list []string) {
 			return f.ID == w.Fault && slices.Contains(f.Affects, history.PartRecords)
 		})
 		// A delay beside another fault only makes more requests meet it. The service may send no statement then.
-		delay := w.Kind == "statement-delay" || w.Kind == "path-slow" && (strings.HasPrefix(w.On, "redis") || strings.HasPrefix(w.On, "store"))
+		onDatabase := strings.HasPrefix(w.On, "database") || strings.HasPrefix(w.On, "both")
+		delay := w.Kind == "statement-delay" || w.Kind == "path-slow" && !onDatabase
 		beside := delay && slices.ContainsFunc(run.Windows, func(o verdict.Window) bool {
 			return o.Fault != w.Fault && o.Hits > 0 && o.FromNS < w.UntilNS && w.FromNS < o.UntilNS
 		})

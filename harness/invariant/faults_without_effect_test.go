@@ -74,4 +74,10 @@ func TestADelayBesideAnotherFaultNeedNotBeFelt(t *testing.T) {
 	if got := FaultsWithoutEffect(verdict.Run{Windows: []verdict.Window{delay}}); len(got) != 1 {
 		t.Errorf("alone: %q", got)
 	}
+	for on, listed := range map[string]int{"redis": 0, "store of replica 1": 0, "database of replica 1": 1, "both of all replicas": 1} {
+		delay.Kind, delay.On = "path-slow", on
+		if got := FaultsWithoutEffect(verdict.Run{Windows: []verdict.Window{delay, refused}}); len(got) != listed {
+			t.Errorf("a slow path to %s: %q", on, got)
+		}
+	}
 }

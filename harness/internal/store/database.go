@@ -30,7 +30,7 @@ type Dump struct {
 	Empty bool // it is known to have no table
 }
 
-// Inspector asks its server about the transactions of all clients.
+// Inspector asks its server about the sessions and transactions of all clients.
 type Inspector interface {
 	// LeftOpen returns the last statements of transactions that have written, and have been idle for some time.
 	LeftOpen(ctx context.Context, idle time.Duration) ([]string, error)
@@ -38,6 +38,8 @@ type Inspector interface {
 	HasOpenBatch(ctx context.Context, within time.Duration) (bool, error)
 	// Deadlocks counts those that the server has ended. It is complete when their sessions are closed.
 	Deadlocks(context.Context) (int64, error)
+	// Sessions counts the connections to the database, by the name that their client has stated; nil if it cannot.
+	Sessions(context.Context) map[string]int64
 	// Committer returns one that has not connected yet.
 	Committer() Committer
 }

@@ -235,7 +235,7 @@ func (x *Exploration) start(ctx context.Context) error {
 		return err
 	}
 	if t.Evidence.Accounts != "" {
-		x.opening, err = evidence.ReadAccounts(ctx, x.bed.PostgresDSN(), t.Evidence.Queries())
+		x.opening, err = evidence.ReadAccounts(ctx, x.bed.EvidenceDSN(), t.Evidence.Queries())
 	}
 	return err
 }

@@ -129,7 +129,7 @@ func (x *recorder) readEnd(ctx context.Context) (err error) {
 	if err != nil || x.opening == nil {
 		return err
 	}
-	set, err := evidence.Read(ctx, x.bed.PostgresDSN(), x.bed.Target.Evidence.Queries())
+	set, err := evidence.Read(ctx, x.bed.EvidenceDSN(), x.bed.Target.Evidence.Queries())
 	if err == nil {
 		x.facts.Accounts = &evidence.Set{Opening: x.opening, Closing: set.Closing, Orders: set.Orders}
 	}

@@ -99,8 +99,11 @@ func (r *run) sampleResources(ctx context.Context, within time.Duration, enough 
 	tick := time.NewTicker(service.SampleEvery)
 	defer tick.Stop()
 	for {
-		held, failed := evidence.ReadResources(ctx, r.metricsURLs(), r.bed.PostgresDSN())
+		held, failed := evidence.ReadResources(ctx, r.metricsURLs(), "") // without the sessions
 		if failed == nil {
+			if database := r.bed.Inspector(); database != nil {
+				held.Sessions = database.Sessions(ctx)
+			}
 			last = &held
 		}
 		switch {

@@ -36,6 +36,12 @@ func (s *Store) Deadlocks(ctx context.Context) (int64, error) {
 	return evidence.ReadDeadlocks(ctx, s.DSN())
 }
 
+// Sessions implements store.Inspector.
+func (s *Store) Sessions(ctx context.Context) map[string]int64 {
+	held, _ := evidence.ReadResources(ctx, nil, s.DSN()) // only its URLs can make it fail
+	return held.Sessions
+}
+
 // Committer implements store.Inspector.
 func (s *Store) Committer() store.Committer { return &committer{dsn: s.DSN()} }
 

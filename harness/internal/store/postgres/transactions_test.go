@@ -11,7 +11,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 )
 
-func TestTheServerShowsItsTablesAndAnOpenTransaction(t *testing.T) {
+func TestTheServerShowsItsTablesItsSessionsAndAnOpenTransaction(t *testing.T) {
 	ctx := t.Context()
 	must := func(err error) {
 		t.Helper()
@@ -33,6 +33,11 @@ func TestTheServerShowsItsTablesAndAnOpenTransaction(t *testing.T) {
 	conn, err := pgx.Connect(ctx, s.DSN())
 	must(err)
 	defer conn.Close(ctx)
+	_, err = conn.Exec(ctx, "SET application_name = 'orders'")
+	must(err)
+	if got := s.Sessions(ctx); got["orders"] != 1 {
+		t.Errorf("the sessions are %v, want one of orders", got)
+	}
 	const write = "INSERT INTO items VALUES (1)"
 	for _, c := range []struct {
 		sql  string

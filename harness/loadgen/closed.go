@@ -46,8 +46,9 @@ func (d *driver) closedLoop(ctx, more context.Context, phase int) int64 {
 	queues := make([]chan job, clients)
 	var started atomic.Int64
 	var wg sync.WaitGroup
+	room := min(int64(max(16, queued/clients)), d.Plan.Count(phase))
 	for i := range queues {
-		queue := make(chan job, max(16, queued/clients))
+		queue := make(chan job, room)
 		queues[i] = queue
 		wg.Go(func() {
 			c := &client{d: d}

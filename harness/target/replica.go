@@ -87,7 +87,7 @@ func (t Target) UsesSQL() bool {
 	hasStore := len(t.Stores) > 0 || t.usesSQLite
 	hasSchema := t.Schema.File+t.Schema.SQL+t.Schema.Compose != "" || len(t.Schema.Command) > 0 && !hasStore
 	namesServer := t.UsesMySQL() || t.dials(kindPostgres) || t.usesPlaceholder("{{database_")
-	hasQueries := t.Evidence.Executions != "" || len(t.AlwaysQueries()) > 0
+	hasQueries := t.Evidence.Executions+t.Evidence.Accounts+t.Evidence.Positions != "" || len(t.AlwaysQueries()) > 0
 	return hasSchema || namesServer || hasQueries || !hasStore && !t.UsesRedis() && !t.UsesDataDir()
 }
 

@@ -307,6 +307,9 @@ func (x *Exploration) openJudge(ctx context.Context) (err error) {
 		x.judge.Once = x.onceCallsSince
 	}
 	if e.By == target.ByOperation {
+		if x.judge.DSN == "" { // that would lead to the user's own server
+			return fmt.Errorf("%s: evidence.by: operation needs PostgreSQL; write key or token", x.opts.Target.File())
+		}
 		return nil
 	}
 	if len(e.Sources()) == 0 { // the controls may find a table

@@ -45,6 +45,9 @@ func (f Fault) possible(step schedule.Step) bool {
 	return drivers.CanRaise(f.Action.Code, step)
 }
 
+// lasts is how long a fault keeps the request waiting, unless the server gives up earlier.
+func (f Fault) lasts() time.Duration { return f.Action.Delay + f.Action.Hold }
+
 // WireFaults are the faults that the proxy makes, for every statement boundary.
 func WireFaults() []Fault {
 	faults := []Fault{
@@ -81,8 +84,14 @@ type CrashPlan struct {
 	Park func(ctx context.Context, c Case, plays []Play, beside SideEffects) ([]Play, *Parked)
 	// Fill is the time in all after which the last round of a long request ends; default two minutes.
 	Fill time.Duration
+	// Starting reports whether a fault with a Strike would wait for a start. Then another point runs first. It may be nil.
+	Starting func() bool
+	// Sample ends that round after half of the time, if it would not be complete in the end.
+	Sample bool
 	// Claim says whether to run a point, whose name is the same in each start of the service. nil runs all.
 	Claim func(point string) bool
+	// SlowFirst begins with the points that keep a request waiting, because other stages claim the rest meanwhile.
+	SlowFirst bool
 }
 
 // Crash injects every fault at every step of a scenario's first actor, each time under a new key. The other actors, if there are any, are

@@ -71,6 +71,35 @@ func planRounds(steps []namedStep, faults []Fault) (plan [rounds][]plannedPoint,
 	return plan, same
 }
 
+// spread sorts points that are in the order of their steps, so that each step gets a fault before any gets a second one.
+// Neighbouring steps begin with different faults.
+func spread(points []plannedPoint) (sorted []plannedPoint) {
+	var ofSteps [][]plannedPoint
+	for i, p := range points {
+		if i == 0 || p.step != points[i-1].step {
+			ofSteps = append(ofSteps, nil)
+		}
+		ofSteps[len(ofSteps)-1] = append(ofSteps[len(ofSteps)-1], p)
+	}
+	for pass := 0; len(sorted) < len(points); pass++ {
+		for n, ofStep := range ofSteps {
+			if pass < len(ofStep) {
+				sorted = append(sorted, ofStep[(n+pass)%len(ofStep)])
+			}
+		}
+	}
+	return sorted
+}
+
+// bringForward moves the first point without a Strike to the front. The others keep their order.
+func bringForward(points []plannedPoint) {
+	if at := slices.IndexFunc(points, func(p plannedPoint) bool { return p.fault.Strike == nil }); at > 0 {
+		p := points[at]
+		copy(points[1:], points[:at])
+		points[0] = p
+	}
+}
+
 // byClass runs the crash points in rounds.
 func (c *crash) byClass(stopped context.Context) error {
 	ctx, end := linger.Past(stopped)
@@ -85,18 +114,32 @@ func (c *crash) byClass(stopped context.Context) error {
 		if slices.ContainsFunc(plan[restRound], restarts) {
 			r.Notes = append(r.Notes, "PostgreSQL was killed once between any two durable effects")
 		}
-		plan[restRound] = slices.DeleteFunc(plan[restRound], restarts)
+		plan[restRound] = spread(slices.DeleteFunc(plan[restRound], restarts))
 	}
 	points := slices.Concat(plan[:]...)
+	if c.plan.SlowFirst {
+		slices.SortStableFunc(points[:len(points)-len(plan[restRound])], func(a, b plannedPoint) int {
+			return cmp.Compare(b.fault.lasts(), a.fault.lasts())
+		})
+	}
 	if c.points = len(points); !c.plan.Every {
 		c.points -= len(plan[restRound]) // these only fill the time that is left
 	}
 	if same > 0 {
 		r.Notes = append(r.Notes, fmt.Sprintf("%d kills were left out: between two durable effects, all leave the same state", same))
 	}
-	for i, p := range points {
+	var restBegan time.Time
+	for i := range points {
 		left := len(points) - i
+		if left > len(plan[restRound]) && c.plan.Starting != nil && c.plan.Starting() {
+			bringForward(points[i : len(points)-len(plan[restRound])])
+		}
+		p := points[i]
 		fills := c.fills && left <= len(plan[restRound])
+		if left == len(plan[restRound]) {
+			restBegan = time.Now()
+		}
+		sampled := fills && c.plan.Sample && c.isSampled(time.Since(began), time.Since(restBegan), len(plan[restRound])-left, left)
 		switch {
 		case stopped.Err() != nil && !(fills && errors.Is(stopped.Err(), context.DeadlineExceeded)):
 			c.open(fmt.Sprintf("the exploration was stopped after %d of %d crash points", i, len(points)))
@@ -104,7 +147,7 @@ func (c *crash) byClass(stopped context.Context) error {
 		case c.isOver():
 			r.NotChecked = append(r.NotChecked, fmt.Sprintf("%d crash points after the violation; explore --crash-points --time runs them", left))
 			return nil
-		case fills && (!c.hasTime(stopped, began, i) || c.stage.FollowsWork()):
+		case sampled, fills && (!c.hasTime(stopped, began, i) || c.stage.FollowsWork()):
 			r.NotChecked = append(r.NotChecked, fmt.Sprintf("%d of %d crash points; explore --crash-points --time runs them. "+
 				"Each fault struck at least once between any two durable effects where it can occur", left, len(points)))
 			return nil
@@ -129,4 +172,11 @@ func (c *crash) isOver() bool {
 func (c *crash) hasTime(ctx context.Context, began time.Time, points int) bool {
 	deadline, has := ctx.Deadline()
 	return time.Since(began) < cmp.Or(c.plan.Fill, risingTime) && (!has || time.Until(deadline) > 3*time.Since(began)/time.Duration(max(1, points)))
+}
+
+// isSampled reports whether half of the time has passed in all, and the points that are left would not fit into the rest.
+// The last round has taken some time for those that are done.
+func (c *crash) isSampled(inAll, inRound time.Duration, done, left int) bool {
+	fill := cmp.Or(c.plan.Fill, risingTime)
+	return done > 0 && inAll >= fill/2 && inAll+inRound/time.Duration(done)*time.Duration(left) > fill
 }

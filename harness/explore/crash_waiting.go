@@ -30,11 +30,8 @@ type parkedPoint struct {
 
 // strike runs a point. It first judges the parked keys that are due, or that would be too late afterwards.
 func (c *crash) strike(ctx context.Context, p plannedPoint, group *errgroup.Group) error {
-	due := func(p parkedPoint) bool { return time.Now().After(p.Due) || time.Until(p.Latest) < c.longest }
-	for slices.ContainsFunc(c.parked, due) {
-		if err := c.resumeFirst(ctx); err != nil {
-			return err
-		}
+	if err := c.resumeDue(ctx, c.longest); err != nil {
+		return err
 	}
 	for len(c.again) > 0 && !c.isOver() {
 		if err := c.repeatFirst(ctx); err != nil {
@@ -44,10 +41,22 @@ func (c *crash) strike(ctx context.Context, p plannedPoint, group *errgroup.Grou
 	if c.isOver() || !c.claims(p) {
 		return nil
 	}
+	if err := c.resumeDue(ctx, p.fault.lasts()); err != nil || c.isOver() {
+		return err
+	}
 	began := time.Now()
 	err := c.point(ctx, p, group)
 	if len(c.parked) > 0 {
 		c.longest = max(c.longest, time.Since(began))
+	}
+	return err
+}
+
+// resumeDue judges the parked keys that are due, or that cannot wait for some more time.
+func (c *crash) resumeDue(ctx context.Context, more time.Duration) (err error) {
+	due := func(p parkedPoint) bool { return time.Now().After(p.Due) || time.Until(p.Latest) < more }
+	for err == nil && slices.ContainsFunc(c.parked, due) {
+		err = c.resumeFirst(ctx)
 	}
 	return err
 }

@@ -39,7 +39,8 @@ type CrashOptions struct {
 	Progress func(done, of int)
 	Fill     time.Duration // see explore.CrashPlan
 
-	claim func(point string) bool // see explore.CrashPlan
+	claim     func(point string) bool // see explore.CrashPlan
+	slowFirst bool                    // the same
 }
 
 // Validate refuses unknown faults.
@@ -96,6 +97,7 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 	x.bed.ShortenTransactions(ctx)
 	if stale := x.bed.Target.StaleAfter(); stale > 0 {
 		x.judge.Recovery = stale + recoveryBeyond
+		x.expectClaims(stale)
 	} else {
 		x.judge.Patience = x.contract.RecoveryAfterFault()
 	}
@@ -136,7 +138,8 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 	var stuck atomic.Bool // a key had no final answer in time: the verdict is known, so the other keys get less time
 	result, err := x.crashAll(ctx, o, scenario, explore.CrashPlan{
 		Faults: faults, First: o.First, Every: o.Every, Class: x.retryClient().Class, Progress: o.Progress, Fill: o.Fill, Claim: o.claim,
-		ByClass:  o.ByClass && x.stepsShowEffects(),
+		ByClass: o.ByClass && x.stepsShowEffects(), SlowFirst: o.slowFirst, Sample: x.opts.series != nil && o.Fill == 0,
+		Starting: func() bool { return x.opts.series != nil && x.spareIsStarting() },
 		OneByOne: len(x.bed.Replicas) == 1 || len(x.judge.Always) > 0 || x.countsCalls() || x.observer.Active(),
 		Judge: func(ctx context.Context, c explore.Case, plays []explore.Play, beside explore.SideEffects) (schedule.Outcome, error) {
 			beside.Plays = first.get(c.Key)
@@ -272,7 +275,7 @@ func (x *crashRun) judgePoint(ctx context.Context, c explore.Case, plays []explo
 func (x *crashRun) faults(names []string) (out []explore.Fault, err error) {
 	usual := explore.WireFaults()
 	for i := range usual {
-		usual[i].Heal = x.notingMessages(x.warmStruck)
+		usual[i].Heal = x.notingMessages(x.warmPool)
 	}
 	killServer, restart := x.killStruck, x.notingMessages(x.restartStruck)
 	killed, gets := "the server process is killed", "the server gets"

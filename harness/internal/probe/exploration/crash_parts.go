@@ -34,6 +34,8 @@ func CrashInParts(ctx context.Context, o ExploreOptions, c CrashOptions, parts i
 				shared.end()
 				return
 			}
+			c := c
+			c.slowFirst = n > 0 // the first part takes the quick points, which show most mistakes
 			if results[n], err = x.Crash(ctx, c); err != nil || c.First && results[n].Violating > 0 {
 				shared.end()
 			}

@@ -115,7 +115,7 @@ func (x *crashRun) restartStruck(ctx context.Context) error {
 	case slices.Contains(x.bed.Companions, process): // nothing else says that it is ready
 		gated.AwaitStep(ctx, began, answeredWithin)
 	}
-	return x.warmStruck(ctx)
+	return x.warmStruck(ctx, warmUps)
 }
 
 // leaveDoubt are the faults after which a job cannot know whether its step was carried out, and may repeat it later.

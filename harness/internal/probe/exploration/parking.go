@@ -23,9 +23,16 @@ func (x *system) slowClaim() time.Duration {
 // parking lets the claims of many crash points expire together. A parked key is judged by what changed at its fault and
 // at its last retries. That only ever acquits: at the first doubt, the points run again and wait one by one.
 type parking struct {
-	claimLasts   time.Duration // until the first key that was told to wait succeeded; 0 if none has
+	claimLasts   time.Duration // as stated, or until the first key that was told to wait succeeded; 0 if not known
 	parked       int           // keys, with the one that is being judged
 	parkingEnded bool
+}
+
+// expectClaims lets a test park its first key too, if the target file says how long claims last.
+func (x *crashRun) expectClaims(stated time.Duration) {
+	if x.opts.series != nil && stated >= x.slowClaim() {
+		x.claimLasts = stated
+	}
 }
 
 // noteClaim learns how long claims last from a key that has settled.

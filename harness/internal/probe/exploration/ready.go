@@ -18,16 +18,18 @@ import (
 type supervisor struct {
 	*system
 	spare
-	crashes  []verdict.Crash // of the server processes, without a fault
-	restarts int             // of servers that had exited by themselves
-	hung     []int           // servers, from 0, that serve no more after a fault
-	backoff  backoff
-	hasHung  bool // there was such a server
+	crashes     []verdict.Crash // of the server processes, without a fault
+	restarts    int             // of servers that had exited by themselves
+	hung        []int           // servers, from 0, that serve no more after a fault
+	backoff     backoff
+	hasHung     bool // there was such a server
+	connections int  // the most that the struck server has had to one store
 }
 
 // makeReady brings the processes back into service before a crash point.
 func (x *crashRun) makeReady(ctx context.Context) error {
 	defer x.endBackoff()()
+	x.countConnections()
 	err := x.restartExited(ctx)
 	if x.needsWarmUp = x.lostBroker() || x.needsWarmUp; err == nil {
 		err = x.awaitSubscriptions(ctx)
@@ -70,17 +72,37 @@ const (
 
 // warmAgain sends requests to every server until its connections work again. Pools notice broken connections only when they use them, which would
 // disturb the next request.
-func (x *Exploration) warmAgain(ctx context.Context) error { return x.warmClients(ctx, x.clients) }
+func (x *Exploration) warmAgain(ctx context.Context) error {
+	return x.warmClients(ctx, x.clients, warmUps)
+}
 
-// warmStruck is warmAgain after a fault of the first server.
-func (x *crashRun) warmStruck(ctx context.Context) error {
+// warmPool is warmStruck after a fault of one connection. That may stay in the pool, broken or with an open transaction.
+// So a test sends as many requests as there are connections, up to the usual number.
+func (x *crashRun) warmPool(ctx context.Context) error {
+	if x.opts.series == nil || x.connections == 0 {
+		return x.warmStruck(ctx, warmUps)
+	}
+	return x.warmStruck(ctx, min(x.connections, warmUps))
+}
+
+func (x *crashRun) countConnections() {
+	process := slices.Index(x.clients, x.client(0)) + 1
+	for _, r := range x.bed.Attached().Routes() {
+		if link := r.Link(); link != nil && r.Process == process {
+			x.connections = max(x.connections, int(link.Stats().Active))
+		}
+	}
+}
+
+// warmStruck is warmAgain after a fault of the first server, until a number of requests in a row have succeeded.
+func (x *crashRun) warmStruck(ctx context.Context, successes int) error {
 	if x.stage.FollowsWork() { // more work would hide that of the key
 		return x.restartExited(ctx)
 	}
-	return x.warmClients(ctx, []*explore.Client{x.client(0)})
+	return x.warmClients(ctx, []*explore.Client{x.client(0)}, successes)
 }
 
-func (x *Exploration) warmClients(ctx context.Context, clients []*explore.Client) (err error) {
+func (x *Exploration) warmClients(ctx context.Context, clients []*explore.Client, successes int) (err error) {
 	tick := time.NewTicker(warmAgainEvery)
 	defer tick.Stop()
 	if err := x.drainCalls(ctx); err != nil {
@@ -109,7 +131,7 @@ func (x *Exploration) warmClients(ctx context.Context, clients []*explore.Client
 			served, took := send(client)
 			if served {
 				// A slow request has given a server that exits after a fault the time to do so.
-				if well++; well == warmUps || len(clients) == 1 && took > service.Promptly {
+				if well++; well == successes || len(clients) == 1 && took > service.Promptly {
 					break
 				}
 				continue
@@ -150,7 +172,7 @@ func (x *crashRun) reviveHung(ctx context.Context) error {
 		if err = errors.Join(err, x.bed.Replicas[n].Start(ctx)); err != nil {
 			return fmt.Errorf("start %s again, which served no more: %w", x.bed.Replicas[n].Name(), err)
 		}
-		if err := x.warmClients(ctx, x.clients[n:n+1]); err != nil {
+		if err := x.warmClients(ctx, x.clients[n:n+1], warmUps); err != nil {
 			return err
 		}
 	}

@@ -50,6 +50,9 @@ func (x *supervisor) awaitSpare() (err error) {
 	return err
 }
 
+// spareIsStarting reports whether awaitSpare would wait.
+func (x *supervisor) spareIsStarting() bool { return x.starting != nil && len(x.starting) == 0 }
+
 // isStarting reports whether a server, from 1, is the spare one and has not been waited for.
 func (x *supervisor) isStarting(number int) bool { return x.starting != nil && number == 2-x.serving }
 

@@ -35,6 +35,7 @@ type attempt struct {
 	premature bool // the check expects a finding at a crash point; see preflight.Serving
 
 	startTook time.Duration // of a testbed; only the check sets it
+	more      int           // see moreAtOnce; the same
 	underWay  atomic.Bool   // see getUnderWay
 
 	ended  bool

@@ -10,6 +10,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness"
 	"github.com/idemstorm/idemstorm/harness/combined"
+	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/workload"
 	"github.com/idemstorm/idemstorm/scenarios"
 )
@@ -66,7 +67,7 @@ func (t *Test) plan() ([]probe, error) {
 		probes = append(probes, probe{name: "variations", kind: sendsFew, run: t.tryVariations, leftOut: unexplored, coveredBy: "in-flight"})
 	}
 	for n, s := range general {
-		p := probe{name: s.Name, kind: kindOf(s), run: t.scenario(s, t.o.Seed+uint64(n)), long: followsClock(s), coveredBy: "crash-points"}
+		p := probe{name: s.Name, kind: kindOf(s), run: t.scenario(s, t.o.Seed+uint64(n)), long: takesLong(s, t.o.Target), coveredBy: "crash-points"}
 		if why := s.CheckTarget(t.o.Target); why != nil {
 			p.leftOut = why.Error()
 		}
@@ -111,9 +112,12 @@ func kindOf(s scenarios.Scenario) kind {
 	return sendsLoad
 }
 
-// followsClock says whether a scenario takes several seconds, however fast the service is.
-func followsClock(s scenarios.Scenario) bool {
-	return slices.ContainsFunc(s.Workload.Phases, func(ph workload.Phase) bool { return (ph.At + ph.For).Std() > 3*time.Second })
+// takesLong says whether a scenario takes several seconds, however fast the service is: it follows a clock, or holds
+// requests until their claims expire.
+func takesLong(s scenarios.Scenario, t target.Target) bool {
+	const several = 3 * time.Second
+	followsClock := slices.ContainsFunc(s.Workload.Phases, func(ph workload.Phase) bool { return (ph.At + ph.For).Std() > several })
+	return followsClock || s.NeedsHold() && t.StaleAfter() > several
 }
 
 // selectStages applies --only and --skip.

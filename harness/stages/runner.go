@@ -28,11 +28,15 @@ type runner struct {
 	all      bool // begin probes after one has failed
 
 	// The check sends waitsPerStart to waiting. If that is above 0, the explorer does not wait for the end of the check.
-	waiting <-chan int
-	waits   int
+	// Then openAhead begins to open the testbeds of the probes that must wait for it.
+	waiting   <-chan int
+	waits     int
+	openAhead func(ctx context.Context, probes int)
 
-	// A test that is still exploring when long fires becomes wide, unless the user has set the width.
+	// A test that is still exploring when long fires becomes wide, unless the user has set the width. With more
+	// above 0, it does so as soon as its search is under way.
 	widens bool
+	more   int
 	long   <-chan time.Time
 	wide   atomic.Bool
 
@@ -67,14 +71,18 @@ func (r *runner) result(ctx context.Context, i int, watch func(*heldProgress)) *
 			r.end(ended)
 		case r.waits = <-r.waiting:
 			r.width, r.waiting = min(usualWidth+r.waits, mostWaiting), nil
+			r.openAhead(ctx, r.firstSenders())
 		case <-r.long:
 			r.widen()
 		case <-r.wakes:
+			if r.more > 0 {
+				r.widen()
+			}
 		}
 	}
 	a := r.attempts[i]
 	if r.widens && startsQuickly(a.startTook) {
-		r.long = time.After(longTest)
+		r.long, r.more = time.After(longTest), a.more
 	}
 	if r.waiting = nil; a.outside {
 		r.stop()
@@ -106,10 +114,21 @@ func (r *runner) crashFirst() {
 	}
 }
 
-// widen lets one more probe run, also beside a search, if the explorer would keep the others waiting for long.
+// firstSenders is how many probes with traffic will run at a time. It is 0 if the check runs alone: then it can compare
+// the files in the working directory.
+func (r *runner) firstSenders() (n int) {
+	for _, p := range r.plan {
+		if p.leftOut == "" && (p.kind == sendsFew || p.kind == sendsLoad) && r.explores() {
+			n++
+		}
+	}
+	return min(n, r.width)
+}
+
+// widen lets more probes run, also beside a search, if the explorer would keep the others waiting for long.
 func (r *runner) widen() {
 	if r.width == usualWidth && r.shares() && r.explores() {
-		r.width++
+		r.width += max(r.more, 1)
 		r.wide.Store(true)
 	}
 }

@@ -31,7 +31,7 @@ func playWaiting(t *testing.T, names string, waits int, end func(a *attempt, run
 		var mu sync.Mutex
 		count, began := map[string]int{}, time.Now()
 		l := runner{pool: pool.New(nil, pool.Limits{}), width: 2, deadline: began.Add(time.Hour), endings: make(chan *attempt)}
-		l.widens, l.wakes = true, make(chan struct{}, 1)
+		l.widens, l.wakes, l.openAhead = true, make(chan struct{}, 1), func(context.Context, int) {}
 		if waits > 0 {
 			waiting := make(chan int, 1)
 			l.waiting = waiting
@@ -109,6 +109,50 @@ func TestALongSearchKeepsOthersWaitingOnlyIfTheServiceStartsSlowly(t *testing.T)
 		})
 		if took != want*time.Second {
 			t.Errorf("with a start of %v: %s in %v", start, runs, took)
+		}
+	}
+}
+
+func TestStagesThatWouldWaitForClaimsBeginOnceTheSearchIsUnderWay(t *testing.T) {
+	runs, _, took := play(t, "check explore crash-points race storm errors", func(a *attempt, _ int) {
+		a.startTook, a.more = time.Second/4, 3
+	})
+	if !strings.HasPrefix(runs, "check race storm") || took != (5+1+12)*time.Second {
+		t.Errorf("%s in %v", runs, took)
+	}
+}
+
+func TestOnlyAServiceThatStartsQuicklyGetsMoreTestbedsForItsWaits(t *testing.T) {
+	const file = "version: 2\nrequest: {path: /pay}\nstart: {command: [serve]}\n"
+	wide := &attempt{wide: func() bool { return true }}
+	for _, c := range []struct {
+		lifetime     string
+		seen         preflight.Serving
+		more, shared int
+	}{
+		{"none", preflight.Serving{StartTook: time.Millisecond}, 0, 1},
+		{"none", preflight.Serving{StartTook: time.Millisecond, Calls: true}, 1, 2},
+		{"5s", preflight.Serving{StartTook: time.Millisecond}, mostMore, 2},
+		{"5s", preflight.Serving{StartTook: 2 * time.Second}, 0, 2},
+		{"5m", preflight.Serving{StartTook: 2 * time.Second}, 1, 2},
+		{"5m", preflight.Serving{StartTook: 5 * time.Second, Calls: true}, 0, 2},
+	} {
+		parsed, err := target.Parse("idemstorm.yaml", []byte(file+"lock_lifetime: "+c.lifetime))
+		more, shared := moreAtOnce(parsed, c.seen), crashTestbeds(parsed, c.seen, wide)
+		if err != nil || more != c.more || shared != c.shared {
+			t.Errorf("%s, %+v: %d more probes, %d testbeds for crash points, %v", c.lifetime, c.seen, more, shared, err)
+		}
+	}
+}
+
+func TestTestbedsOpenAheadOnlyBesideTheExplorer(t *testing.T) {
+	for names, want := range map[string]int{"check explore answers race": 2, "check explore answers race storm errors": 3, "check race": 0} {
+		r := runner{width: 3}
+		for name := range strings.FieldsSeq(names) {
+			r.plan, r.attempts = append(r.plan, probe{name: name, kind: kinds[name]}), append(r.attempts, nil)
+		}
+		if got := r.firstSenders(); got != want {
+			t.Errorf("%s: %d", names, got)
 		}
 	}
 }

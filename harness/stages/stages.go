@@ -26,6 +26,7 @@ import (
 func (t *Test) checkTarget(ctx context.Context, dir string, stage *attempt) (err error) {
 	err = t.check(ctx, t.o.Target, dir, &stage.Stage, func(s preflight.Serving) {
 		stage.outside, stage.premature, stage.startTook = s.OtherStores, s.Premature, s.StartTook
+		stage.more = moreAtOnce(t.o.Target, s)
 		t.noteServing(s)
 	})
 	if err != nil || stage.Fits || t.o.Target.Contract.Profile == "" || t.wantsAnswer(stage.Questions) {
@@ -197,7 +198,7 @@ func (t *Test) tryCrashPoints(ctx context.Context, dir string, stage *attempt) e
 			stage.Points = of
 			stage.show.Add(1)
 		},
-	}, crashTestbeds(t.o.Target, stage))
+	}, crashTestbeds(t.o.Target, *t.serving.Load(), stage))
 	if found == nil {
 		return err
 	}

@@ -23,6 +23,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/testbed"
 	"github.com/idemstorm/idemstorm/harness/verdict"
 	"github.com/idemstorm/idemstorm/reports"
+	"github.com/idemstorm/idemstorm/scenarios"
 )
 
 // Options say what to test. Target, File, Out and Seed are required.
@@ -70,6 +71,7 @@ type Test struct {
 	deadline time.Time    // of all stages
 	checked  atomic.Int64 // how long the check took; 0 while it runs
 	waiting  chan int     // see runner
+	serving  atomic.Pointer[preflight.Serving]
 	source   combined.Source
 	asked    []verdict.Question // the user has seen them
 	rounds   int                // how often the user was asked
@@ -94,11 +96,19 @@ func (t *Test) budget() time.Duration {
 
 // noteServing lets the explorer begin beside the check, if the service mostly waits.
 func (t *Test) noteServing(s preflight.Serving) {
+	t.serving.Store(&s)
 	if waits := waitsPerStart(t.o.Target, s); waits > 0 && t.o.Parallel == 0 {
 		select {
 		case t.waiting <- waits:
 		default: // the check runs a second time
 		}
+	}
+}
+
+// openAhead has the pool open testbeds for a number of probes that send traffic.
+func (t *Test) openAhead(ctx context.Context, probes int) {
+	if settled, err := t.o.Target.With(scenarios.Scenario{}.Subject, ""); err == nil { // otherwise the check has failed
+		t.pool.OpenAhead(ctx, settled, probes)
 	}
 }
 
@@ -136,6 +146,7 @@ func (t *Test) runStages(ctx context.Context) (result combined.Result, open []ve
 	result.Consumer = t.o.Target.Consumes()
 	t.began, t.deadline, t.waiting, t.source = began, began.Add(result.Budget), make(chan int, 1), sourceOf(t.o)
 	t.checked.Store(0)
+	t.serving.Store(&preflight.Serving{})
 	if t.pool, t.series = nil, nil; pool.Applies(t.o.Target) {
 		t.pool = pool.New(t.postgres, pool.Limits{Most: 1})
 		t.series = exploration.NewSeries(t.pool)
@@ -143,7 +154,7 @@ func (t *Test) runStages(ctx context.Context) (result combined.Result, open []ve
 	r := runner{
 		plan: t.stages, run: t.runStage, pool: t.pool, deadline: t.deadline, width: width(t.o.Target, t.o.Parallel), all: t.o.All,
 		attempts: make([]*attempt, len(t.stages)), endings: make(chan *attempt), waiting: t.waiting,
-		widens: t.o.Parallel == 0, wakes: make(chan struct{}, 1),
+		widens: t.o.Parallel == 0, wakes: make(chan struct{}, 1), openAhead: t.openAhead,
 	}
 	for i, planned := range t.stages {
 		if stopped != "" {

@@ -11,8 +11,10 @@ import (
 // How many probes run at a time.
 const (
 	usualWidth        = 2 // they wait for about half of their time, and each further one costs a start of the service
+	mostMore          = 3 // that join them beside a search
 	mostWaiting       = 8 // for a service that mostly waits
 	mostCrashTestbeds = 9 // that share its crash points, with two processes each
+	mostWithJobs      = 4 // the same if its jobs poll: their work is done when they look in vain, so few points wait
 )
 
 // longTest is the time after the check from which one more testbed is worth its start and its memory.
@@ -21,6 +23,19 @@ const longTest = 10 * time.Second
 // startsQuickly reports whether a testbed opens in a small part of that time. A larger service needs the processors for
 // its search.
 func startsQuickly(took time.Duration) bool { return took > 0 && 3*took <= longTest }
+
+// moreAtOnce is how many more probes run as soon as a search is past its first orders. Most probes wait for claims to
+// expire, and a crash point may hold a call for long. As in startsQuickly, each testbed must cost a small part of that.
+func moreAtOnce(t target.Target, s preflight.Serving) int {
+	if !startsQuickly(s.StartTook) {
+		return 0
+	}
+	more := int(min(t.StaleAfter(), longTest) / (3 * s.StartTook))
+	if s.Calls {
+		more = max(more, 1)
+	}
+	return min(more, mostMore)
+}
 
 // width is how many probes may run side by side. Each has its own processes and stores, but two would meet in whatever
 // the target file names outside of those.
@@ -37,10 +52,13 @@ func width(t target.Target, asked int) int {
 }
 
 // crashTestbeds is how many testbeds share the crash points. Each takes at least two of them, so it may cost the waits
-// of two. Without late work, the points may still wait for locks to expire.
-func crashTestbeds(t target.Target, a *attempt) int {
-	if a.waits == 0 && a.wide() && t.StaleAfter() > 0 {
+// of two. Without late work, the points may still wait for locks to expire, or for a call that is held.
+func crashTestbeds(t target.Target, s preflight.Serving, a *attempt) int {
+	switch {
+	case a.waits == 0 && a.wide() && (t.StaleAfter() > 0 || s.Calls):
 		return 2
+	case s.Polls:
+		return min(1+2*a.waits, mostWithJobs)
 	}
 	return min(1+2*a.waits, mostCrashTestbeds)
 }

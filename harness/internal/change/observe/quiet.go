@@ -81,3 +81,24 @@ func (o *Observer) AwaitWork(ctx context.Context, executions int, late bool) {
 	}
 	o.Drain(ctx, max(lag, service.SampleEvery), within)
 }
+
+// Watch returns since when nothing at all has changed, once that is long enough or ctx ends. It needs no controls.
+func (o *Observer) Watch(ctx context.Context) (stillSince time.Time) {
+	lag := Lag(o.bed.Target, o, false)
+	for stillSince = time.Now(); time.Since(stillSince) < lag && sleep(ctx, max(service.SampleEvery, lag/10)); {
+		o.mu.Lock()
+		if len(o.collect(ctx)) > 0 {
+			stillSince = time.Now()
+		}
+		o.mu.Unlock()
+	}
+	return stillSince
+}
+
+// HasRested reports whether AwaitWork has nothing to wait for, given the result of Watch. That is zero without one.
+func (o *Observer) HasRested(ctx context.Context, stillSince time.Time, executions int, late bool) bool {
+	if stillSince.IsZero() || time.Since(stillSince) < Lag(o.bed.Target, o, late) {
+		return false
+	}
+	return o.bed.Backlog(ctx) == 0 && !o.Busy(ctx) && !o.Lacks(ctx, executions)
+}

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"net/http"
 	"net/url"
@@ -65,6 +66,8 @@ type Serving struct {
 	StartTook   time.Duration // with its stores, and the migrations that each stage runs again
 	OtherStores bool          // it is connected to a store that the target file does not name
 	Premature   bool          // it has acknowledged or published before a commit
+	Calls       bool          // it has called another service
+	Polls       bool          // it has used its stores all the time while effects_within passed
 }
 
 // CheckTarget starts the target or connects to it, sends a few requests, and reads the evidence. dir takes logs. An
@@ -97,7 +100,8 @@ func (c *targetCheck) run(ctx context.Context, l Listener) error {
 	}
 	serves := func(context.Context) error {
 		if l.Serves != nil {
-			l.Serves(Serving{bed.OpenTook(), len(service.StoresInUse(bed)) > 0, bed.Premature()})
+			calls := slices.ContainsFunc(bed.CallPaths, func(p testbed.CallPath) bool { return p.Proxy.Calls() > 0 })
+			l.Serves(Serving{bed.OpenTook(), len(service.StoresInUse(bed)) > 0, bed.Premature(), calls, c.polls})
 		}
 		return nil
 	}
@@ -128,12 +132,14 @@ type targetCheck struct {
 	failed     bool
 	key        string // of the first request
 
-	statements explore.Observer
-	meter      service.PaceMeter
-	controls   observe.Controls
-	answer     service.Answer
-	calibrates bool // the stages of a test follow, and send duplicates at once themselves
-	tableless  bool // a table of the evidence is missing before the first request
+	statements  explore.Observer
+	meter       service.PaceMeter
+	controls    observe.Controls
+	answer      service.Answer
+	calibrates  bool // the stages of a test follow, and send duplicates at once themselves
+	requiresKey bool // it has refused a request without one, so the controls need none
+	polls       bool // see Serving
+	tableless   bool // a table of the evidence is missing before the first request
 }
 
 func (c *targetCheck) addSuccess(format string, args ...any) {
@@ -356,8 +362,9 @@ func (c *targetCheck) sendAgain(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("%w: the same request again: %w", testbed.ErrUnreachable, err)
 	}
+	c.requiresKey = c.Target.Effects() > 0 && c.refusesWithoutKey(ctx) // it shares the wait that follows
 	c.Bed.AwaitConsumers(ctx)
-	if err := service.Pause(ctx, c.Target.Effects()); err != nil { // a worker may execute it again later
+	if err := c.rest(ctx); err != nil { // a worker may execute it again later
 		return err
 	}
 	counts, _, err := c.CountExecutions(ctx, c.endpoint, c.key, false)
@@ -418,6 +425,20 @@ func (c *targetCheck) sendAgain(ctx context.Context) error {
 	return nil
 }
 
+// rest waits for effects_within, and notes whether the service polls meanwhile.
+func (c *targetCheck) rest(ctx context.Context) error {
+	const parts = 4
+	c.polls = c.Target.Effects() > 0
+	for range parts {
+		before := bytesSent(c.Bed)
+		if err := service.Pause(ctx, c.Target.Effects()/parts); err != nil {
+			return err
+		}
+		c.polls = c.polls && !maps.Equal(before, bytesSent(c.Bed))
+	}
+	return nil
+}
+
 // sendForEachUser sends one request for each user but the first.
 func (c *targetCheck) sendForEachUser(ctx context.Context) error {
 	for n, user := range c.Bed.Accounts.Users {
@@ -460,30 +481,5 @@ func (c *targetCheck) sendOther(ctx context.Context) error {
 	default:
 		c.addSuccess("other_body: under the used key it was answered %s", a)
 	}
-	return nil
-}
-
-// sendWithoutKey sends a request without any key.
-func (c *targetCheck) sendWithoutKey(ctx context.Context) error {
-	if !c.Target.ClientsChooseKeys() {
-		return nil
-	}
-	row := c.Contract.Promise(contract.KeyMissing)
-	if row.Does == contract.Unstated || c.live.Keyless != "" || c.endpoint.NoKey || c.Target.Key.In == target.KeyInPath {
-		return nil
-	}
-	key, err := c.NewKey(ctx, c.Bed.Accounts.Users[0])
-	if err != nil {
-		return err
-	}
-	a, err := c.AskAs(ctx, c.Bed.URLs()[0], c.endpoint, target.Usual, c.Bed.Accounts.Users[0], key, "")
-	if err != nil {
-		return fmt.Errorf("%w: a request without a key: %w", testbed.ErrUnreachable, err)
-	}
-	if executed := contract.Success(a.Status); executed == (row.Does == contract.Executes) && (executed || a.Fits(row)) {
-		c.addSuccess("key: without a key the request was answered %s", a)
-		return nil
-	}
-	c.say(CheckNote{Unjudged, fmt.Sprintf("contract.missing_key: a request without a key was answered %s, and the contract %s: a run will call this a violation; if it is meant, correct contract.missing_key", a, row)})
 	return nil
 }

@@ -25,7 +25,7 @@ func (c *targetCheck) showEffects(ctx context.Context) error {
 	o := observe.Open(ctx, c.Bed, c.started)
 	defer o.Close()
 	o.Thorough, o.Rested = true, true // sendAgain has waited
-	o.Learn(ctx, observe.WithClient(c.Client), observe.Further(c.Target, true)...)
+	o.Learn(ctx, observe.WithClient(c.Client), observe.Further(c.Target, !c.requiresKey)...)
 	if err := c.RateLimit(); err != nil {
 		return err
 	}

@@ -105,7 +105,7 @@ type runner struct {
 	user     target.Account
 	observer *observe.Observer
 	judge    judge
-	hurried  bool // it repeats its first requests only if they are old enough in the end
+	hurried  bool // it repeats its first requests only if that costs no wait
 }
 
 // tryAll tries each variation once, and a second time if it breaks a rule. left counts the values that it does not vary.
@@ -143,6 +143,9 @@ func (r *runner) tryAll(ctx context.Context) (left int, err error) {
 // beginLater sends two first requests. finish repeats them, once they are old enough.
 func (r *runner) beginLater(ctx context.Context) (finish func() error, err error) {
 	if ttl, err := time.ParseDuration(r.endpoint.TTL); err == nil && ttl < time.Hour { // they may expire by design
+		return func() error { return nil }, nil
+	}
+	if r.hurried && r.observer.Wait() > 0 { // each repetition would cost that wait
 		return func() error { return nil }, nil
 	}
 	v := tried{variation: variation{kind: later, name: "its time, a few seconds later"}, trials: make([]trial, 2)}

@@ -40,7 +40,7 @@ type Lease struct {
 
 	pool  *Pool
 	bed   *bed             // nil if nothing was opened
-	dir   string           // of the probe
+	dir   string           // of the probe; "" while none has the testbed
 	saved map[string]int64 // by the name of a log, its bytes from earlier probes; nil once the rest is saved
 	ended bool
 }
@@ -53,6 +53,8 @@ func (l *Lease) open(ctx context.Context, n Needs) error {
 	o := n.Options
 	o.Dir, o.Postgres, o.Follow, o.Lazy = folder.Path, l.pool.postgres, true, true
 	l.bed, l.saved = &bed{options: o, folder: folder, state: Working}, map[string]int64{}
+	l.pool.opening.Add(1)
+	defer l.pool.opening.Add(-1)
 	l.bed.Testbed, err = testbed.Open(ctx, o)
 	l.Testbed = l.bed.Testbed
 	return err
@@ -112,7 +114,7 @@ func (l *Lease) markLogs() {
 
 // SaveLogs writes what the service has logged during the lease into the folder of the probe. Only the first call does.
 func (l *Lease) SaveLogs() (err error) {
-	if l == nil || l.bed == nil || l.saved == nil {
+	if l == nil || l.bed == nil || l.saved == nil || l.dir == "" {
 		return nil
 	}
 	for _, path := range l.logs() {

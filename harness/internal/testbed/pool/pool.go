@@ -8,6 +8,7 @@ import (
 	"errors"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/tempdir"
@@ -25,11 +26,13 @@ func Applies(t target.Target) bool {
 // Pool holds the testbeds that no probe is using. A nil Pool has none. Its methods are safe for concurrent use.
 type Pool struct {
 	postgres *testbed.Postgres
+	opening  atomic.Int64 // testbeds
 
 	mu          sync.Mutex
 	limits      Limits
 	idle        []*bed // the one that has rested longest first
 	lent        int
+	ahead       []*ahead // see OpenAhead; they count as lent
 	calibration *Calibration
 }
 
@@ -142,9 +145,9 @@ func (p *Pool) makeRoom(ctx context.Context, more int) error {
 	return p.closeIdle(ctx, func() int { return len(p.idle) + p.lent + more - p.limits.Most })
 }
 
-// Empty closes all idle testbeds.
+// Empty closes all testbeds that no probe has.
 func (p *Pool) Empty(ctx context.Context) error {
-	return p.closeIdle(ctx, func() int { return len(p.idle) })
+	return errors.Join(p.dropAhead(ctx), p.closeIdle(ctx, func() int { return len(p.idle) }))
 }
 
 // closeIdle closes a number of testbeds, which it asks for with mu held.
@@ -157,10 +160,15 @@ func (p *Pool) closeIdle(ctx context.Context, number func() int) error {
 	beds := slices.Clone(p.idle[:n])
 	p.idle = p.idle[n:]
 	p.mu.Unlock()
-	errs := make([]error, n)
+	return closeAll(beds, func(b *bed) error { return b.close(ctx) })
+}
+
+// closeAll closes some things side by side.
+func closeAll[T any](all []T, closeOne func(T) error) error {
+	errs := make([]error, len(all))
 	var closing sync.WaitGroup
-	for i, b := range beds {
-		closing.Go(func() { errs[i] = b.close(ctx) })
+	for i, one := range all {
+		closing.Go(func() { errs[i] = closeOne(one) })
 	}
 	closing.Wait()
 	return errors.Join(errs...)

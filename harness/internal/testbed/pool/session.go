@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"sync/atomic"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 
@@ -79,6 +80,13 @@ type Session struct {
 	Client   *service.Client
 	Observer *observe.Observer
 	Pace     scenarios.Pace
+
+	executions int       // of its first requests; 0 before them
+	stillSince time.Time // see observe.Observer.Watch; zero if nobody has watched
+}
+
+func newSession(ctx context.Context, l *Lease) *Session {
+	return &Session{Lease: l, Client: service.NewClient(l.Testbed), Observer: observe.Open(ctx, l.Testbed, time.Now())}
 }
 
 // TrafficOptions open a testbed for the traffic of any probe.
@@ -90,15 +98,14 @@ func TrafficOptions(t target.Target) testbed.Options {
 func (p *Pool) Serve(ctx context.Context, t Traffic) (*Session, error) {
 	c, needs := p.calibrated(), Needs{Options: TrafficOptions(t.Target), plan: t.Plan}
 	for needs.Dir = t.Dir; ; needs.New = true {
-		l, err := p.Borrow(ctx, needs)
+		s, err := p.borrowSession(ctx, needs)
 		if err != nil {
 			return nil, err
 		}
-		l.bed.plans = append(l.bed.plans, t.Plan)
-		s := &Session{Lease: l, Client: service.NewClient(l.Testbed), Pace: c.Pace}
+		l := s.Lease
+		l.bed.plans, s.Pace = append(l.bed.plans, t.Plan), c.Pace
 		s.Client.Target, s.Client.Contract = t.Target, t.Target.StatedContract()
 		s.Client.Contract.Meanings, s.Client.Late, s.Client.Doubled = c.Meanings, c.Late, c.Doubled
-		s.Observer = observe.Open(ctx, l.Testbed, c.Controls.Started())
 		s.Observer.Adopt(c.Controls, t.Without...)
 		if err = s.settle(ctx); err == nil {
 			return s, nil
@@ -108,6 +115,17 @@ func (p *Pool) Serve(ctx context.Context, t Traffic) (*Session, error) {
 			return nil, err
 		}
 	}
+}
+
+func (p *Pool) borrowSession(ctx context.Context, n Needs) (*Session, error) {
+	if s, err := p.takeAhead(ctx, n); s != nil || err != nil {
+		return s, err
+	}
+	l, err := p.Borrow(ctx, n)
+	if err != nil {
+		return nil, err
+	}
+	return newSession(ctx, l), nil
 }
 
 // End closes the observer, whose facts stay, and ends the lease.
@@ -131,6 +149,20 @@ func (s *Session) settle(ctx context.Context) error {
 	if s.bed.state == Quiet {
 		return nil
 	}
+	if s.executions == 0 {
+		if err := s.sendFirst(ctx); err != nil {
+			return err
+		}
+	}
+	if !s.Observer.HasRested(ctx, s.stillSince, s.executions, s.Client.Late) {
+		s.Observer.AwaitWork(ctx, s.executions, s.Client.Late)
+	}
+	s.Observer.Begin(ctx)
+	return ctx.Err()
+}
+
+// sendFirst opens a window, and has each process answer requests under new keys.
+func (s *Session) sendFirst(ctx context.Context) error {
 	rounds := []int{1}
 	if s.bed.state == Struck {
 		rounds = append(rounds, atOnce)
@@ -148,9 +180,8 @@ func (s *Session) settle(ctx context.Context) error {
 			}
 		}
 	}
-	s.Observer.AwaitWork(ctx, int(done.Load()), s.Client.Late)
-	s.Observer.Begin(ctx)
-	return ctx.Err()
+	s.executions = int(done.Load())
+	return nil
 }
 
 // sendFresh sends requests under new keys until one succeeds.

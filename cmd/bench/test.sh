@@ -10,6 +10,7 @@
 # Usage: cmd/bench/test.sh IDEMSTORM [EXAMPLE…]       BASELINE=a49147f (a commit, or a program) ROUNDS=3
 # With BASELINE=unsealed, it compares the same program without and with the sealed network.
 # Examples: net-http, net-http-mistake, express, express-mistake, django, rails, redis and queue (of target/services)
+# These take minutes each, and run only if they are named: large, redmine and directus (see make applications)
 # CHECK=1 measures nothing: it runs target check of both programs on each example.
 set -euo pipefail
 export LC_ALL=C NO_COLOR=1 PYTHONDONTWRITEBYTECODE=1
@@ -18,6 +19,7 @@ idemstorm=$(realpath "$1") baseline=${BASELINE:-a49147f} rounds=${ROUNDS:-3} exa
 if [ -f "$baseline" ]; then released=$(realpath "$baseline"); fi
 if [ "$baseline" = unsealed ]; then released=$idemstorm; fi
 cd "$(dirname "$0")/../.."
+. target/applications/install.sh
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 if [ -z "${released:-}" ]; then
@@ -33,10 +35,14 @@ prepare() { # EXAMPLE. Its start command also counts the starts.
 	case $1 in
 	redis) from=target/services/tickets file=tickets.yaml ;;
 	queue) from=target/services/wallet file=queue.yaml ;;
+	large) from=target/services/large file=large.yaml ;;
+	redmine | directus) from=target/applications/$1 && "install_$1" ;;
 	esac
 	cp -r "$from" "$dir"
 	case $1 in
-	express)
+	redmine) command='ruby ./serve.rb' ;;
+	directus) command='node node_modules/@directus/api/dist/cli/run.js start' ;;
+	express | large)
 		command='node server.js'
 		(cd "$dir" && rm -rf node_modules && npm ci --silent --no-audit --no-fund --ignore-scripts)
 		;;
@@ -90,7 +96,7 @@ measure() { # PROGRAM EXIT FILE -> wall, cpu, starts, memory
 [ -n "${CHECK:-}" ] || printf '%-18s %-7s %9s %9s %6s\n' example measure baseline now ratio
 for example in "${examples[@]}"; do
 	case $example in
-	net-http | express | django | rails | redis | queue) bug='' want=0 ;;
+	net-http | express | django | rails | redis | queue | large | redmine | directus) bug='' want=0 ;;
 	net-http-mistake) bug=mutex want=1 ;;
 	express-mistake) bug=answers-in-memory want=1 ;;
 	*) echo "$example: no such example; see the top of $0" >&2 && exit 2 ;;

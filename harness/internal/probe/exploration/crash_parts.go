@@ -7,9 +7,14 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/idemstorm/idemstorm/harness/internal/probe/linger"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/statement"
+	"github.com/idemstorm/idemstorm/harness/verdict"
 )
+
+// errDecided ends the other parts once one has found a violation.
+var errDecided = errors.New("another testbed has found a violation")
 
 // CrashInParts runs the crash points on several testbeds at once, for a service that mostly waits. Each testbed takes
 // the next point that no other has taken. The result is nil if no testbed has opened.
@@ -27,16 +32,29 @@ func CrashInParts(ctx context.Context, o ExploreOptions, c CrashOptions, parts i
 	}
 	results, opening, errs := make([]schedule.CrashResult, parts), make([]error, parts), make([]error, parts)
 	var running sync.WaitGroup
+	undecided, decide := context.WithCancelCause(ctx)
+	defer decide(nil)
 	for n := range parts {
 		running.Go(func() {
+			ctx := linger.WithLimit(undecided)
 			x, clean, err := OpenTemporaryExploration(ctx, o)
+			if errors.Is(err, context.Canceled) && errors.Is(context.Cause(ctx), errDecided) {
+				return
+			}
 			if opening[n] = err; err != nil {
 				shared.end()
 				return
 			}
 			c := c
 			c.slowFirst = n > 0 // the first part takes the quick points, which show most mistakes
-			if results[n], err = x.Crash(ctx, c); err != nil || c.First && results[n].Violating > 0 {
+			results[n], err = x.Crash(ctx, c)
+			switch violated := results[n].Violating > 0; {
+			case violated && c.First:
+				decide(errDecided)
+			case errors.Is(context.Cause(ctx), errDecided): // it was cut off, which says nothing about the service
+				results[n].SetDoubts(verdict.Doubts{})
+				err = nil
+			case err != nil:
 				shared.end()
 			}
 			errs[n] = errors.Join(err, clean())
@@ -55,7 +73,7 @@ func CrashInParts(ctx context.Context, o ExploreOptions, c CrashOptions, parts i
 type sharedPoints struct {
 	mu       sync.Mutex
 	taken    map[string]bool
-	ended    bool // the result of one part decides the whole
+	ended    bool // one part has failed with an error
 	done, of int
 	progress func(done, of int) // may be nil
 }

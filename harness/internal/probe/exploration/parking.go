@@ -80,7 +80,11 @@ func (x *crashRun) park(ctx context.Context, c explore.Case, plays []explore.Pla
 		x.window, c.Made = w, time.Now() // its earlier calls are among the changes
 		w.began = c.Made
 		// A slow point may have used up its time. A retry that is cut off would do its work during the next point.
-		plays = x.askUntilFinal(ctx, c, plays, max(time.Until(latest), answeredWithin))
+		if x.parkingEnded && time.Now().After(latest) { // its point runs again, and its claim has had its time
+			x.ask(ctx, x.retryClient(), c)
+		} else {
+			plays = x.askUntilFinal(ctx, c, plays, max(time.Until(latest), answeredWithin))
+		}
 		if x.parkingEnded = x.parkingEnded || !x.succeeded(plays[0]); x.parkingEnded {
 			x.askUntilFinal(ctx, blocked.c, blocked.plays, answeredWithin) // so would a request that has waited for the claim
 			return nil, schedule.Outcome{}, explore.ErrRepeat

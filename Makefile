@@ -99,7 +99,7 @@ race: ## every test under the race detector
 
 .PHONY: race-core
 race-core: ## the proxies, the load generator and the explorer's scheduler under the race detector; part of make test
-	$(GO) test -race -vet=off -skip LogInsWithAPluginSwitch ./harness/wire/... ./harness/loadgen ./harness/internal/trigger/http1 ./harness/stages
+	$(GO) test -race -vet=off -skip LogInsWithAPluginSwitch ./harness/wire/... ./harness/loadgen ./harness/internal/trigger/http1 ./harness/stages ./harness/internal/testbed/pool
 	$(GO) test -race -vet=off -run 'OneStatementTransactionsAreExplored|WaitsInTheDatabase|RequestsOfOneProcess|ManyWorkersFind' ./harness/explore
 
 .PHONY: examples

@@ -110,7 +110,7 @@ for example in "${examples[@]}"; do
 	(
 		cd "$work/${example%-mistake}"
 		export BUG=$bug
-		"$released" test --only explore --out "$work/out" >/dev/null 2>&1 </dev/null || true # measure checks the verdict
+		"$released" test --only explore --time 90s --out "$work/out" >/dev/null 2>&1 </dev/null || true # measure checks the verdict
 		for _ in $(seq "$rounds"); do
 			measure "$released" $want idemstorm.yaml
 			measure "$idemstorm" $want now.yaml

@@ -40,6 +40,8 @@ type runner struct {
 	long   <-chan time.Time
 	wide   atomic.Bool
 
+	startsSlowly bool // the service does, so that a search has the processors to itself
+
 	wakes chan struct{} // a search is past its first orders; with room for one
 
 	attempts []*attempt // by the index of the plan; nil until a probe begins
@@ -81,6 +83,7 @@ func (r *runner) result(ctx context.Context, i int, watch func(*heldProgress)) *
 		}
 	}
 	a := r.attempts[i]
+	r.startsSlowly = r.startsSlowly || a.startTook > 0 && !startsQuickly(a.startTook)
 	if r.widens && startsQuickly(a.startTook) {
 		r.long, r.more = time.After(longTest), a.more
 	}
@@ -244,7 +247,8 @@ func (r *runner) mayBegin(i, n int) bool {
 		return p.kind != searches
 	}
 	// A search covers less if it shares the processors. Its first orders show most mistakes, which then cost one testbed.
-	return p.kind == sendsFew && r.shares() && slices.ContainsFunc(r.running, func(a *attempt) bool { return a.underWay.Load() })
+	underWay := slices.ContainsFunc(r.running, func(a *attempt) bool { return a.underWay.Load() })
+	return p.kind == sendsFew && r.shares() && underWay && !r.startsSlowly
 }
 
 // explores reports whether a probe of the explorer has not ended.

@@ -93,6 +93,13 @@ func TestOnlyAProbeWithFewRequestsRunsBesideASearch(t *testing.T) {
 	}
 }
 
+func TestNoTestbedStartsSlowlyBesideASearch(t *testing.T) {
+	runs, _, took := play(t, "check explore answers", func(a *attempt, _ int) { a.startTook = 5 * time.Second })
+	if runs != "check explore answers" || took != (5+7+7)*time.Second {
+		t.Errorf("%s in %v", runs, took)
+	}
+}
+
 func TestASearchHasItsFirstOrdersToItself(t *testing.T) {
 	runs, _, took := play(t, "check explore answers", func(*attempt, int) {})
 	if runs != "check explore answers" || took != (5+1+7)*time.Second {

@@ -86,7 +86,7 @@ type CrashPlan struct {
 	Fill time.Duration
 	// Starting reports whether a fault with a Strike would wait for a start. Then another point runs first. It may be nil.
 	Starting func() bool
-	// Sample ends that round after half of the time, if it would not be complete in the end.
+	// Sample ends the last round after half of Fill, if it could not be completed within Fill.
 	Sample bool
 	// Claim says whether to run a point, whose name is the same in each start of the service. nil runs all.
 	Claim func(point string) bool

@@ -124,13 +124,13 @@ zoo: $(BIN) ## run every broken variant, and every mistake of target/services, a
 	cd target/services/shop && npm ci --no-audit --no-fund --ignore-scripts
 	$(BIN) zoo run --list target/services/services.yaml
 
-# The reports stay in runs/mistakes. RECORD=1 renews the facts for the test of causes.
+# The reports stay in runs/mistakes. RENEW=1 renews target/services/baseline.yaml, and RECORD=1 the facts for the test of causes.
 .PHONY: mistakes
 mistakes: ## idemstorm test with its defaults on every mistake and correct service of target/services. Some of them: make mistakes NAMES='wallet shop-key-cut'
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need node redis
 	$(GO) test -tags bars -count 1 -v -timeout 3h -run TheDefaults ./target/services -names "$(NAMES)" -keep "$(CURDIR)/runs/mistakes" \
-	  $(if $(RECORD),-record "$(CURDIR)/reports/testdata/mistakes")
+	  $(if $(RENEW),-renew) $(if $(RECORD),-record "$(CURDIR)/reports/testdata/mistakes")
 
 # A run with a wrong verdict stays in runs/consumers. For the seconds, use PARALLEL=1.
 .PHONY: consumers

@@ -5,6 +5,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"testing"
 
 	"sigs.k8s.io/yaml"
@@ -16,25 +17,40 @@ const exitPassed = 0
 // withEvidence is the only target file here that has queries.
 const withEvidence = "wallet/evidence.yaml"
 
-func TestTheTargetFilesAreWrittenAsUsersWriteThem(t *testing.T) {
-	files, err := filepath.Glob("*/*.yaml")
-	if len(files) == 0 {
-		t.Fatal("no target files:", err)
+// listed is a line of services.yaml.
+type listed struct {
+	Target, Expect string
+	Env            struct{ BUG string }
+}
+
+// listedServices returns the lines of services.yaml, apart from those whose file has evidence.
+func listedServices(t *testing.T) []listed {
+	var list struct{ Services []listed }
+	text, err := os.ReadFile("services.yaml")
+	if err == nil {
+		err = yaml.Unmarshal(text, &list)
 	}
-	for _, file := range files {
+	if err != nil || len(list.Services) == 0 {
+		t.Fatal("services.yaml lists no service:", err)
+	}
+	return slices.DeleteFunc(list.Services, func(s listed) bool { return s.Target == withEvidence })
+}
+
+func TestTheTargetFilesAreWrittenAsUsersWriteThem(t *testing.T) {
+	for _, s := range listedServices(t) {
 		var got struct {
-			Version          int
-			Evidence, Always any
+			Version                  int
+			Sealed, Evidence, Always any
 		}
-		text, err := os.ReadFile(file)
+		text, err := os.ReadFile(s.Target)
 		if err == nil {
 			err = yaml.Unmarshal(text, &got)
 		}
 		if err != nil {
 			t.Fatal(err)
 		}
-		if file != withEvidence && (got.Version != 2 || got.Evidence != nil || got.Always != nil) {
-			t.Errorf("%s must be of version 2, without evidence and always", file)
+		if got.Version != 3 || got.Sealed != nil || got.Evidence != nil || got.Always != nil {
+			t.Errorf("%s must be of version 3, without sealed, evidence and always", s.Target)
 		}
 	}
 }

@@ -19,7 +19,6 @@ import (
 	"time"
 
 	"golang.org/x/sync/errgroup"
-	"sigs.k8s.io/yaml"
 )
 
 const exitFailed = 1
@@ -28,33 +27,17 @@ var (
 	names  = flag.String("names", "", "services and mistakes to test, such as 'wallet shop-key-cut' (default: all)")
 	record = flag.String("record", "", "directory that gets the facts of each finding, for the test of causes in reports")
 	keep   = flag.String("keep", "", "directory that gets the reports")
+	renew  = flag.Bool("renew", false, "write the verdicts into "+baselineFile+" instead of comparing them")
 )
-
-// listed is a line of services.yaml.
-type listed struct {
-	Target, Expect string
-	Env            struct{ BUG string }
-}
 
 func (s listed) name() string {
 	return strings.TrimSuffix(strings.TrimSuffix(filepath.Base(s.Target), ".yaml")+"-"+s.Env.BUG, "-")
 }
 
-// chosen returns the lines of services.yaml that the flag names, apart from those whose file has evidence.
+// chosen returns the lines of services.yaml that the flag names.
 func chosen(t *testing.T) (correct, mistakes []listed) {
-	var list struct{ Services []listed }
-	text, err := os.ReadFile("services.yaml")
-	if err == nil {
-		err = yaml.Unmarshal(text, &list)
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
 	wanted, known := strings.Fields(*names), []string{}
-	for _, s := range list.Services {
-		if s.Target == withEvidence {
-			continue
-		}
+	for _, s := range listedServices(t) {
 		switch known = append(known, s.name()); {
 		case len(wanted) > 0 && !slices.Contains(wanted, s.name()):
 		case s.Expect == "":
@@ -76,6 +59,7 @@ var failedStage = regexp.MustCompile(`(?m)^✗ (\S+) +failed`)
 func TestTheDefaultsFindEachMistakeAndPassEachCorrectService(t *testing.T) {
 	correct, mistakes := chosen(t)
 	dir, idemstorm := install(t)
+	known := readBaseline(t)
 	var mu sync.Mutex
 	var wrong []string
 	foundBy := map[string]int{}
@@ -88,6 +72,7 @@ func TestTheDefaultsFindEachMistakeAndPassEachCorrectService(t *testing.T) {
 		t.Logf("exit code %d after %.0f s\n%s", exit, time.Since(began).Seconds(), shown)
 		mu.Lock()
 		defer mu.Unlock()
+		now := savedVerdict(t, out, exit)
 		switch stage := failedStage.FindStringSubmatch(shown); {
 		case s.Expect == "" && exit == exitPassed:
 		case s.Expect != "" && exit == exitFailed && stage != nil:
@@ -96,6 +81,14 @@ func TestTheDefaultsFindEachMistakeAndPassEachCorrectService(t *testing.T) {
 		default:
 			wrong = append(wrong, s.name())
 			t.Errorf("a correct service must pass, and a mistake must fail a stage; see %s", out)
+			return
+		}
+		if *renew {
+			known[s.name()] = now
+			known.write(t)
+		} else if then := known[s.name()]; now != then {
+			wrong = append(wrong, s.name())
+			t.Errorf("the verdict is %q, and %s has %q; if the new one is right, add RENEW=1", now, baselineFile, then)
 		}
 	}
 	each := func(list []listed, atOnce int) {

@@ -1,4 +1,4 @@
-version: 2
+version: 3
 name: shop
 start:
   command: [node, server.js]   # npm ci

@@ -1,4 +1,4 @@
-version: 2
+version: 3
 name: wallet-queue
 start:
   command: [./wallet]

@@ -1,4 +1,4 @@
-version: 2
+version: 3
 name: wallet
 start:
   command: [./wallet]   # go build

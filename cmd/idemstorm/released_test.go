@@ -26,9 +26,13 @@ import (
 //
 //	explored         explore --target orders-2.yaml --out
 //	test             test mended-2.yaml --only explore,variations,crash-points,answers
+//
+// Since a2832979, the whole folder of a test can be judged again, and there is a target file of version 3:
+//
+//	curl.yaml        what test --curl --schema --save wrote, beside its schema.sql
 const released = "testdata/released"
 
-var releases = []string{"9764182", "d939adb", "a49147f"}
+var releases = []string{"9764182", "d939adb", "a49147f", "a2832979"}
 
 func eachRelease(t *testing.T, test func(t *testing.T, dir string)) {
 	eachReleaseSince(t, releases[0], test)
@@ -133,6 +137,25 @@ func TestReleasedExplorationsAndTestsKeepTheirVerdicts(t *testing.T) {
 			if out, exit := runIn(t, dir, nil, "check", folder); exit != want {
 				t.Errorf("%s: exit code %d: %s", folder, exit, out)
 			}
+		}
+	})
+}
+
+func TestReleasedFoldersOfWholeTestsKeepTheirVerdicts(t *testing.T) {
+	t.Parallel()
+	eachReleaseSince(t, "a2832979", func(t *testing.T, dir string) {
+		if out, exit := runIn(t, dir, nil, "check", "test"); exit != verdict.ExitHeld {
+			t.Errorf("exit code %d: %s", exit, out)
+		}
+	})
+}
+
+func TestReleasedFilesOfCurlLinesStillOpen(t *testing.T) {
+	t.Setenv("IDEMSTORM_AUTHORIZATION", "made-up")
+	eachReleaseSince(t, "a2832979", func(t *testing.T, dir string) {
+		got, err := target.Load(filepath.Join(dir, "curl.yaml"))
+		if err != nil || !got.WantsSeal() || got.Start.Port != 27301 || got.Request.Headers["Authorization"] != "Bearer made-up" {
+			t.Errorf("%v: %+v", err, got)
 		}
 	})
 }

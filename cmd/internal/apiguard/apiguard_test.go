@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 )
 
@@ -22,11 +23,13 @@ var allowed = []string{
 	"github.com/idemstorm/idemstorm/harness/target: Version: value changed from 2 to 3",
 }
 
+var compileCurrent = sync.OnceValues(func() (API, error) { return Compile("../../..") })
+
 func TestProgramsWrittenForAReleaseStillCompile(t *testing.T) {
 	if *release != "" {
 		save(t, *release)
 	}
-	current, err := Compile("../../..")
+	current, err := compileCurrent()
 	check(t, err)
 	t.Run("examples of the first release", func(t *testing.T) { compileExamples(t, current) })
 	files, _ := filepath.Glob("testdata/*.txtar")
@@ -36,9 +39,9 @@ func TestProgramsWrittenForAReleaseStillCompile(t *testing.T) {
 	for _, file := range files {
 		description, err := os.ReadFile(file)
 		check(t, err)
-		breaks, err := Breaks(Parse(description, current), current)
+		changes, err := Compare(Parse(description, current), current)
 		check(t, err)
-		for _, change := range breaks {
+		for _, change := range changes.Breaks {
 			if !slices.Contains(allowed, change) {
 				t.Errorf("since %s: %s", file, change)
 			}
@@ -84,9 +87,9 @@ func TestAMovedTypeIsStillGuarded(t *testing.T) {
 	} {
 		current := Parse([]byte(strings.Replace(moved, c.from, c.to, 1)), nil)
 		current.Paths = current.Paths[:1]
-		breaks, err := Breaks(Parse(description, nil), current)
+		changes, err := Compare(Parse(description, nil), current)
 		check(t, err)
-		if got := strings.Join(breaks, "\n"); !strings.Contains(got, c.want) || c.want == "" && got != "" {
+		if got := strings.Join(changes.Breaks, "\n"); !strings.Contains(got, c.want) || c.want == "" && got != "" {
 			t.Errorf("%s becomes %s: got %q, want %q", c.from, c.to, got, c.want)
 		}
 	}

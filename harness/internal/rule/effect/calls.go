@@ -19,7 +19,8 @@ func (m *Model) callsForOperation(table string) bool {
 		return false
 	}
 	return len(m.fresh) > 0 && !slices.ContainsFunc(m.fresh, func(w *measured) bool {
-		return !slices.ContainsFunc(w.newRows(table), w.isAboutOperation)
+		work := w.tablesByID(func(r *row) bool { return r.store.holdsRows() })
+		return !slices.ContainsFunc(w.newRows(table), func(call *row) bool { return w.isAboutOperation(call, work) })
 	})
 }
 
@@ -48,28 +49,21 @@ func (c sentCall) isQuery() bool {
 	return graphQuery.MatchString(c.Body.Query) && !graphMutation.MatchString(c.Body.Query)
 }
 
-func (w *measured) isAboutOperation(call *row) bool {
-	var request values
-	switch sent := readCall(call); {
-	case sent.isQuery():
+func (w *measured) isAboutOperation(call *row, work map[string][]string) bool {
+	sent := readCall(call)
+	if sent.isQuery() {
 		return false
-	case sent.writes():
-		request = flatten([]byte(w.Request))
 	}
+	isWork := func(id string) bool { return work[id] != nil }
 	for at, text := range flatten(call.last) {
 		if at.column == "method" || at.column == "key" {
 			continue
 		}
-		names := func(work *row) bool {
-			return work.isNew() && work.store.holdsRows() && work.id != "" && hasWord(text, strings.Trim(work.id, `"`))
-		}
-		if w.Key != "" && strings.Contains(text, w.Key) || slices.ContainsFunc(w.rows, names) {
+		if w.Key != "" && strings.Contains(text, w.Key) || slices.ContainsFunc(wordsOf(text), isWork) {
 			return true
 		}
-		for _, value := range request {
-			if text == value {
-				return true
-			}
+		if sent.writes() && w.request.hasMember(text) {
+			return true
 		}
 	}
 	return false

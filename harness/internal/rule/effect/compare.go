@@ -7,6 +7,7 @@ import (
 	"math/big"
 	"slices"
 	"strings"
+	"sync"
 )
 
 // comparer compares one window with the controls.
@@ -18,6 +19,7 @@ type comparer struct {
 	uneven   map[string]bool   // tables with another number of new rows than expected
 	beside   *beside           // nil until it is needed
 	twinRows map[string][]*row // see twins
+	partners func() []aspect   // see isPartner
 }
 
 // mismatch is how an aspect differs from the controls.
@@ -44,6 +46,9 @@ func (m *Model) Compare(w Window) Comparison {
 // compare looks at every aspect that counts. find returns how one differs; nil if it does not.
 func (c *comparer) compare(w *Window, find func(aspect) *mismatch) {
 	c.got, c.uneven, c.twinRows = c.measure(w, w.Changes), map[string]bool{}, map[string][]*row{}
+	c.partners = sync.OnceValue(func() []aspect {
+		return slices.DeleteFunc(slices.Clone(c.usual), func(p aspect) bool { return p.quantity != amount || !c.isPartner(p) })
+	})
 	c.result.Operations = w.Done
 	all := sorted(append(aspectsOf(append([]*measured{c.got}, c.serial...)...), c.usual...))
 	found := map[aspect]*mismatch{}
@@ -238,9 +243,9 @@ func (c *comparer) againstPartner(a aspect, controls []*measured) (found *mismat
 	if !own.all((*tally).nonzero) || own.constant() {
 		return nil, false
 	}
-	for _, p := range c.usual {
+	for _, p := range c.partners() {
 		other := talliesOf(controls, p)
-		if p.quantity != amount || !c.isPartner(p) || !other.all((*tally).nonzero) {
+		if !other.all((*tally).nonzero) {
 			continue
 		}
 		ratio := new(big.Rat).Quo(&own[0].net, &other[0].net)

@@ -138,8 +138,9 @@ func (c *comparer) contextOf(n int) string {
 		usual = inAll(c.fresh, func(w *measured) map[reference]bool { return c.referencesIn(w.newRows(c.table(changes[n])), w) })
 	}
 	for ref := range usual {
+		words := wordsOf(v[ref.at])
 		for i, made := range changes {
-			if made.Old == nil && made.Table == ref.table && hasWord(v[ref.at], strings.Trim(made.Row, `"`)) {
+			if made.Old == nil && made.Table == ref.table && slices.Contains(words, strings.Trim(made.Row, `"`)) {
 				related[transactionOf(changes, i)] = true
 			}
 		}

@@ -46,11 +46,15 @@ func (f *mismatch) isMore() bool {
 
 // addVoidAnswers finds a value that a client was told, and that another attempt has replaced in the same row.
 func (c *comparer) addVoidAnswers() {
+	var answers []*document
+	for _, text := range c.got.Successes {
+		answers = append(answers, &document{text: text})
+	}
 	for _, r := range c.got.rows {
 		for at, cell := range r.cells {
 			a := aspect{Place: c.place(r.store, r.table, at), quantity: changed}
-			stale := func(answer string) bool { return mentions(answer, cell.first) && !mentions(answer, cell.last) }
-			if !r.isNew() || cell.first == null || !slices.ContainsFunc(c.got.Successes, stale) || c.exempt(a) || !c.isTold(a.Place) {
+			stale := func(answer *document) bool { return answer.mentions(cell.first) && !answer.mentions(cell.last) }
+			if !r.isNew() || cell.first == null || !slices.ContainsFunc(answers, stale) || c.exempt(a) || !c.isTold(a.Place) {
 				continue
 			}
 			if !slices.Contains(c.repeated, a.String()) && !talliesOf(c.fresh, a.as(filled)).some((*tally).updated) && !talliesOf(c.fresh, a.as(amount)).some((*tally).updated) {

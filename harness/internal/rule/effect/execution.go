@@ -147,9 +147,10 @@ func (m *Model) Work(w Window) []Place {
 }
 
 func (m *Model) workAmong(list []aspect) (places []Place) {
+	listed := map[Place]bool{}
 	for _, a := range list {
-		if !m.exempt(a) && !slices.Contains(m.repeated, a.String()) && m.stores[a.Table] != Unnamed && !slices.Contains(places, a.Place) {
-			places = append(places, a.Place)
+		if !m.exempt(a) && !slices.Contains(m.repeated, a.String()) && m.stores[a.Table] != Unnamed && !listed[a.Place] {
+			places, listed[a.Place] = append(places, a.Place), true
 		}
 	}
 	return places

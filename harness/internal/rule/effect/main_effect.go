@@ -1,9 +1,6 @@
 package effect
 
-import (
-	"maps"
-	"slices"
-)
+import "slices"
 
 // changesOfExecutions lists what each fresh request does: the rows that it adds, and what it does to others.
 func (m *Model) changesOfExecutions() (list []aspect) {
@@ -41,6 +38,10 @@ func (m *Model) isMain(p Place) bool {
 	if d := m.facts.Declared; p.In(d.Once) || p.Column == "" && slices.Contains(d.Counted, p.Table) {
 		return true
 	}
+	return m.main()[p]
+}
+
+func (m *Model) mainPlaces() map[Place]bool {
 	var plain, amounts, all []Place
 	toldRows := inAll(m.fresh, (*measured).toldRows)
 	for _, a := range m.changesOfExecutions() {
@@ -56,14 +57,23 @@ func (m *Model) isMain(p Place) bool {
 			amounts = append(amounts, a.Place)
 		}
 	}
-	return slices.Contains(plain, p) || len(plain) == 0 && slices.Contains(amounts, p) || slices.Equal(all, []Place{p})
+	if len(all) == 1 {
+		plain = all
+	} else if len(plain) == 0 {
+		plain = amounts
+	}
+	main := map[Place]bool{}
+	for _, p := range plain {
+		main[p] = true
+	}
+	return main
 }
 
 // toldRows finds the tables with a new row whose id is in the answer.
 func (w *measured) toldRows() map[string]bool {
-	told, out := slices.Collect(maps.Values(flatten([]byte(w.Answer)))), map[string]bool{}
+	out := map[string]bool{}
 	for _, r := range w.rows {
-		if r.isNew() && r.id != "" && slices.Contains(told, r.id) {
+		if r.isNew() && r.id != "" && w.answer.hasMember(r.id) {
 			out[r.table] = true
 		}
 	}

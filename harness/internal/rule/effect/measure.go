@@ -20,6 +20,9 @@ type measured struct {
 	unattributed map[Place]bool
 	optional     *measured   // see Window.Optional
 	controls     []*measured // see Window.Controls
+
+	request, answer document
+	index           index
 }
 
 func (w *measured) of(a aspect) *tally {
@@ -44,6 +47,14 @@ type row struct {
 	last          []byte         // its latest values
 	cells         map[path]*cell // those that were updated
 	postings      []posting
+	text          *document // of last; nil until it is needed
+}
+
+func (r *row) document() *document {
+	if r.text == nil {
+		r.text = &document{text: string(r.last)}
+	}
+	return r.text
 }
 
 func (r *row) isNew() bool { return !r.existed && !r.gone }
@@ -82,7 +93,7 @@ func (s *rowSet) apply(c Change, table string) (r *row, before []byte) {
 	if before = c.Old; before == nil && r.existed {
 		before = r.last
 	}
-	if r.last, r.gone = c.New, c.New == nil; r.gone {
+	if r.last, r.gone, r.text = c.New, c.New == nil, nil; r.gone {
 		r.last = c.Old
 	}
 	return r, before
@@ -102,6 +113,7 @@ type meter struct {
 // comes or goes and each updated value gets one posting: with a rule that sets it aside, or else in a tally.
 func (m *Model) measure(w *Window, changes []Change) *measured {
 	out := &measured{Window: w, tallies: map[aspect]*tally{}, postings: map[posting]int{}, unattributed: map[Place]bool{}}
+	out.request.text, out.answer.text = w.Request, w.Answer
 	e := meter{
 		Model: m, out: out, now: newClock(m.facts.Started, w.End),
 		ids:     sync.OnceValue(func() map[[2]string]bool { return m.idsOfNewRows(changes) }),

@@ -2,7 +2,6 @@ package effect
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 )
@@ -60,18 +59,19 @@ func (c *comparer) addEarlyMessages(w *Window) {
 // tells others of the row, as an answer does.
 func (m *Model) isAnnounced(table string) bool {
 	return len(m.fresh) >= leastFresh && !slices.ContainsFunc(m.fresh, func(w *measured) bool {
-		var told []string
+		told := map[string]bool{}
 		for _, r := range w.rows {
 			if (Place{Table: r.table}).Destination() != "" {
-				told = slices.AppendSeq(told, maps.Values(flatten(r.last)))
+				for _, text := range flatten(r.last) {
+					told[text] = true
+				}
 			}
 		}
 		if len(told) == 0 {
 			return true
 		}
-		given := slices.Collect(maps.Values(flatten([]byte(w.Request))))
 		return !slices.ContainsFunc(w.newRows(table), func(r *row) bool {
-			return r.id != "" && slices.Contains(told, r.id) && !slices.Contains(given, r.id) && !strings.Contains(r.id, w.Key)
+			return r.id != "" && told[r.id] && !w.request.hasMember(r.id) && !strings.Contains(r.id, w.Key)
 		})
 	})
 }

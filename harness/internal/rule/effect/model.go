@@ -47,11 +47,12 @@ type Model struct {
 	expiringWork map[aspect]bool
 	signs        map[signedForm]bool
 	repeated     []string // places that cannot be compared, mostly because repetitions change them
-	usual        []aspect // of the fresh controls
+	usual        []aspect // of the fresh controls, sorted
 
 	learned  bool // the rules that follow from the controls are in force
 	does     func() map[Place]string
-	controls Comparison // what the controls alone show
+	main     func() map[Place]bool // see isMain
+	controls Comparison            // what the controls alone show
 }
 
 // leastFresh is how many fresh controls it takes to tell generated values from others.
@@ -67,7 +68,7 @@ func Classify(f Facts) *Model {
 		timed: map[Place]bool{}, numbering: map[Place]numbers{}, copied: map[Place]bool{}, overwritten: map[Place]bool{}, told: map[Place]bool{},
 		overwrites: map[overwrite]*rule{}, expiringWork: map[aspect]bool{}, signs: map[signedForm]bool{},
 	}
-	m.does = sync.OnceValue(m.whatExecutionsDo)
+	m.does, m.main = sync.OnceValue(m.whatExecutionsDo), sync.OnceValue(m.mainPlaces)
 	for _, w := range f.Controls {
 		for _, c := range w.Changes {
 			m.noteTable(c)
@@ -177,7 +178,7 @@ func (w *measured) answerStores() map[string]bool {
 	if json.Unmarshal([]byte(answer), &document) != nil {
 		document = nil
 	}
-	if len(flatten([]byte(answer))) == 0 && !strings.ContainsAny(answer, " <") { // "ok" or "7" stands in many rows
+	if len(w.answer.values()) == 0 && !strings.ContainsAny(answer, " <") { // "ok" or "7" stands in many rows
 		return out
 	}
 	forms := []string{answer, hex.EncodeToString([]byte(answer)), base64.StdEncoding.EncodeToString([]byte(w.Answer))}
@@ -195,10 +196,21 @@ func hasAnswer(object gjson.Result, document any, forms []string, depth int) (fo
 	object.ForEach(func(_, member gjson.Result) bool {
 		found = slices.ContainsFunc(forms, func(form string) bool { return strings.Contains(member.Str, form) })
 		if member = unwrap(member); !found && member.Type == gjson.JSON && depth < deepest {
-			found = reflect.DeepEqual(member.Value(), document) || hasAnswer(member, document, forms, depth+1)
+			found = isDocument(member, document) || hasAnswer(member, document, forms, depth+1)
 		}
 		return !found
 	})
+	return found
+}
+
+func isDocument(member gjson.Result, document any) bool {
+	var value any
+	return document != nil && json.Unmarshal([]byte(member.Raw), &value) == nil && reflect.DeepEqual(value, document)
+}
+
+// isUsual reports whether the fresh controls have an aspect.
+func (m *Model) isUsual(a aspect) bool {
+	_, found := slices.BinarySearchFunc(m.usual, a, compareAspects)
 	return found
 }
 

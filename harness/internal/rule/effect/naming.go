@@ -81,6 +81,7 @@ type naming struct {
 	apart     map[name]bool // names that are places of their own
 	generated map[name]bool // patterns that have other names in each execution
 	known     map[name]string
+	usual     int // at least the number of names in the controls
 }
 
 func (n *naming) resolve(made name) string {
@@ -96,7 +97,7 @@ func (n *naming) resolve(made name) string {
 		text = withWords(made.text)
 	}
 	const mostKnown = 1 << 12 // each key of a long run may have a name of its own
-	if len(n.known) >= mostKnown {
+	if len(n.known) >= mostKnown+n.usual {
 		clear(n.known)
 	}
 	n.known[made] = text
@@ -120,11 +121,13 @@ func learnNames(executions, repetitions []*Window) *naming {
 	n := &naming{apart: map[name]bool{}, generated: map[name]bool{}, known: map[name]string{}}
 	n.learn(executions, repetitions, func(c Change, add func(name)) {
 		if made, isMade := c.madeName(); isMade {
+			n.usual++
 			add(made)
 		}
 	})
 	n.learn(executions, repetitions, func(c Change, add func(name)) {
 		for at := range updates(flatten(c.Old), flatten(c.New)) {
+			n.usual++
 			if _, made := memberName(c.Store, n.table(c), at); !at.element && made.text != "" {
 				add(made)
 			}

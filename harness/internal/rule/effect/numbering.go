@@ -40,6 +40,9 @@ func (m *Model) learnNumbering() {
 
 // copiedNumbers finds the updated numbers that a new row has as its id, or else in any column.
 func (m *Model) copiedNumbers(w *measured, asID bool) map[numbers]bool {
+	if !slices.ContainsFunc(w.rows, func(r *row) bool { return r.existed && len(r.cells) > 0 }) {
+		return nil
+	}
 	used := map[string][]string{} // tables by number
 	for _, r := range w.rows {
 		texts, table := []string{r.id}, r.table
@@ -47,8 +50,11 @@ func (m *Model) copiedNumbers(w *measured, asID bool) map[numbers]bool {
 			texts, table = slices.Collect(maps.Values(flatten(r.last))), ""
 		}
 		for _, text := range texts {
+			if !r.isNew() || parse(text).time {
+				continue
+			}
 			for _, number := range numbersIn(text) {
-				if r.isNew() && !parse(text).time {
+				if !slices.Contains(used[number], table) {
 					used[number] = append(used[number], table)
 				}
 			}

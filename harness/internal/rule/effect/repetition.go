@@ -134,7 +134,7 @@ func (m *Model) voidsAnswer(a aspect) bool {
 	}
 	return !slices.ContainsFunc(own, func(w *measured) bool {
 		told, now := m.valueAt(m.firstOf(w), a.Place), m.valueAt(w, a.Place)
-		return now == "" || !mentions(w.Answer, told) || mentions(w.Answer, now)
+		return now == "" || !w.answer.mentions(told) || w.answer.mentions(now)
 	})
 }
 

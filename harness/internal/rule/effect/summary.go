@@ -31,8 +31,12 @@ type action struct {
 
 func (m *Model) actions() []action {
 	var rows, values, calls []action
+	isSet := map[Place]bool{} // to a certain value
 	for _, a := range m.usual {
 		fresh := talliesOf(m.fresh, a)
+		if a.quantity == became { // these come before the aspects that ask
+			isSet[a.Place] = true
+		}
 		if !fresh.all((*tally).nonzero) || a.quantity != added && !fresh[0].existing {
 			continue
 		}
@@ -73,7 +77,7 @@ func (m *Model) actions() []action {
 			say(&values, "moves %s by %.4g days", a.Place, float(&t.net))
 		case a.quantity == became:
 			say(&values, "sets %s to %s", a.Place, quote(a.value))
-		case !slices.ContainsFunc(m.usual, func(u aspect) bool { return u.Place == a.Place && u.quantity == became }):
+		case !isSet[a.Place]:
 			say(&values, "sets %s", a.Place)
 		}
 	}

@@ -2,6 +2,7 @@ package effect
 
 import (
 	"cmp"
+	"iter"
 	"maps"
 	"slices"
 	"strconv"
@@ -37,42 +38,63 @@ func updates(was, is values) map[path]update {
 			}
 		}
 	}
-	var resized []path
+	resized := map[path]bool{}
 	for at := range out {
 		if array, isLength := strings.CutSuffix(at.inner, evidence.Length); isLength && !at.element {
-			resized = append(resized, path{column: at.column, inner: array + "."})
+			resized[path{column: at.column, inner: array + "."}] = true
 		}
 	}
-	for _, array := range resized {
-		maps.DeleteFunc(out, func(at path, _ update) bool { return at.isIn(array) })
-		addElementUpdates(out, array, was.elements(array), is.elements(array))
+	if len(resized) == 0 {
+		return out
+	}
+	maps.DeleteFunc(out, func(at path, _ update) bool { return len(at.arraysAmong(resized)) > 0 })
+	before, after := was.elements(resized), is.elements(resized)
+	for array := range resized {
+		addElementUpdates(out, array, before[array], after[array])
 	}
 	return out
 }
 
-func (p path) isIn(array path) bool {
-	return p.element && p.column == array.column && strings.HasPrefix(p.inner, array.inner)
+// dotsIn yields the position of each dot.
+func dotsIn(text string) iter.Seq[int] {
+	return func(yield func(int) bool) {
+		for i := range len(text) {
+			if text[i] == '.' && !yield(i) {
+				return
+			}
+		}
+	}
+}
+
+// arraysAmong lists those of some arrays through which a path leads.
+func (p path) arraysAmong(arrays map[path]bool) (list []path) {
+	for dot := range dotsIn(p.inner) {
+		if array := (path{column: p.column, inner: p.inner[:dot+1]}); p.element && arrays[array] {
+			list = append(list, array)
+		}
+	}
+	return list
 }
 
 // element is the values of one element of an array, by the rest of their paths.
 type element map[string]string
 
-func (v values) elements(array path) (list []element) {
+func (v values) elements(arrays map[path]bool) map[path][]element {
+	lists := map[path][]element{}
 	for at, text := range v {
-		if !at.isIn(array) {
-			continue
+		for _, array := range at.arraysAmong(arrays) {
+			index, _, _ := strings.Cut(at.inner[len(array.inner):], ".")
+			i, err := strconv.Atoi(index)
+			if err != nil || i < 0 {
+				continue
+			}
+			for len(lists[array]) <= i {
+				lists[array] = append(lists[array], element{})
+			}
+			lists[array][i][at.inner[len(array.inner)+len(index):]] = text
 		}
-		index, _, _ := strings.Cut(at.inner[len(array.inner):], ".")
-		i, err := strconv.Atoi(index)
-		if err != nil {
-			continue
-		}
-		for len(list) <= i {
-			list = append(list, element{})
-		}
-		list[i][at.inner[len(array.inner)+len(index):]] = text
 	}
-	return list
+	return lists
 }
 
 func (e element) String() string {

@@ -2,7 +2,7 @@ package effect
 
 import (
 	"cmp"
-	"maps"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -16,6 +16,13 @@ type Witness struct {
 	key      path
 	finished map[path]string // what the service writes into such a row later; null for any value
 	rows     rowSet
+	read     map[*row]rowState // of the rows that have not changed since they were read
+}
+
+// rowState is all that a witness needs of a row.
+type rowState struct {
+	key      string
+	finished bool
 }
 
 // Witness finds the table that an execution writes last, with a number of rows that have its key; nil if there is none.
@@ -23,6 +30,7 @@ func (m *Model) Witness(rows int) *Witness {
 	if !m.usable() {
 		return nil
 	}
+	counts := map[string][]keyCount{} // by the table and by what makes its rows finished
 	for _, r := range slices.Backward(m.fresh[0].rows) {
 		if !r.isNew() || !m.canWitness(r.table) {
 			continue
@@ -32,7 +40,7 @@ func (m *Model) Witness(rows int) *Witness {
 			if m.facts.Declared.ignores(m.place(r.store, r.table, at)) {
 				continue
 			}
-			if slices.Contains(m.usual, aspect{m.place(r.store, r.table, at), holds, c.last}) {
+			if m.isUsual(aspect{m.place(r.store, r.table, at), holds, c.last}) {
 				w.finished[at] = c.last
 			} else if c.first == null && c.last != null && at.inner == "" {
 				w.finished[at] = null
@@ -42,10 +50,19 @@ func (m *Model) Witness(rows int) *Witness {
 		shortest := func(a, b path) int {
 			return cmp.Or(cmp.Compare(len(v[a]), len(v[b])), cmp.Compare(a.column+a.inner, b.column+b.inner))
 		}
-		for _, w.key = range slices.SortedFunc(maps.Keys(v), shortest) {
-			if w.shows(m.fresh, rows) && w.shows(m.others, rows) && w.shows(m.refusals, 0) {
-				return w
+		kind := fmt.Sprint(w.Table, w.finished)
+		if counts[kind] == nil {
+			counts[kind] = slices.Concat(w.countKeys(m.fresh, rows), w.countKeys(m.others, rows), w.countKeys(m.refusals, 0))
+		}
+		var keys []path
+		for at := range v {
+			if !slices.ContainsFunc(counts[kind], func(c keyCount) bool { return c.anywhere+c.at[at] != c.want }) {
+				keys = append(keys, at)
 			}
+		}
+		if len(keys) > 0 {
+			w.key = slices.MinFunc(keys, shortest)
+			return w
 		}
 	}
 	return nil
@@ -64,38 +81,74 @@ func (m *Model) canWitness(table string) bool {
 	return !m.facts.Declared.Deferred || a.In(m.facts.Declared.Once)
 }
 
-func (w *Witness) shows(controls []*measured, rows int) bool {
-	return !slices.ContainsFunc(controls, func(c *measured) bool { return len(w.executions(c.rows, c.Key)) != rows })
+// keyCount is how many finished rows of a control have its key at each path, and how many should.
+type keyCount struct {
+	at       map[path]int
+	anywhere int // of a control without a key
+	want     int
+}
+
+func (w *Witness) countKeys(controls []*measured, want int) (list []keyCount) {
+	for _, c := range controls {
+		count := keyCount{at: map[path]int{}, want: want}
+		for _, r := range c.newRows(w.Table) {
+			switch v := flatten(r.last); {
+			case !w.isFinished(v):
+			case c.Key == "":
+				count.anywhere++
+			default:
+				for at, text := range v {
+					if strings.Contains(text, c.Key) {
+						count.at[at]++
+					}
+				}
+			}
+		}
+		list = append(list, count)
+	}
+	return list
 }
 
 // Note follows the rows of the table through more changes.
 func (w *Witness) Note(changes []Change) {
 	for _, c := range changes {
 		if c.TableName() == w.Table {
-			w.rows.apply(c, w.Table)
+			r, _ := w.rows.apply(c, w.Table)
+			delete(w.read, r)
 		}
 	}
 }
 
 // Forget drops the rows that were noted so far.
-func (w *Witness) Forget() { w.rows = rowSet{} }
+func (w *Witness) Forget() { w.rows, w.read = rowSet{}, nil }
 
 // Executions lists the noted rows of a key, or of all keys for "".
-func (w *Witness) Executions(key string) []evidence.Execution { return w.executions(w.rows.list, key) }
-
-func (w *Witness) executions(rows []*row, key string) []evidence.Execution {
+func (w *Witness) Executions(key string) []evidence.Execution {
 	list := []evidence.Execution{}
-	for n, r := range rows {
-		if r.table != w.Table || !r.isNew() {
+	for n, r := range w.rows.list {
+		if !r.isNew() {
 			continue
 		}
-		if v := flatten(r.last); strings.Contains(v[w.key], key) && w.isFinished(v) {
+		if state := w.stateOf(r); state.finished && strings.Contains(state.key, key) {
 			id := cmp.Or(r.id, strconv.Itoa(n+1))
-			columns := map[string]string{"id": id, "key": v[w.key], "table": w.Table}
-			list = append(list, evidence.Execution{ID: id, Name: strings.Trim(v[w.key], `"`), Columns: columns})
+			columns := map[string]string{"id": id, "key": state.key, "table": w.Table}
+			list = append(list, evidence.Execution{ID: id, Name: strings.Trim(state.key, `"`), Columns: columns})
 		}
 	}
 	return list
+}
+
+func (w *Witness) stateOf(r *row) rowState {
+	state, known := w.read[r]
+	if !known {
+		v := flatten(r.last)
+		state = rowState{strings.Clone(v[w.key]), w.isFinished(v)}
+		if w.read == nil {
+			w.read = map[*row]rowState{}
+		}
+		w.read[r] = state
+	}
+	return state
 }
 
 func (w *Witness) isFinished(v values) bool {

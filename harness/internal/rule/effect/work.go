@@ -1,8 +1,6 @@
 package effect
 
 import (
-	"iter"
-	"maps"
 	"math"
 	"math/big"
 	"slices"
@@ -12,32 +10,6 @@ import (
 )
 
 // This file asks what a change depends on. What follows the values of a request or names its rows is work.
-
-func (w *measured) newRows(table string) (rows []*row) {
-	for _, r := range w.rows {
-		if r.table == table && r.isNew() {
-			rows = append(rows, r)
-		}
-	}
-	return rows
-}
-
-func (w *measured) wrote(r *row) bool {
-	return slices.ContainsFunc(w.rows, func(own *row) bool { return own.table == r.table && own.id == r.id })
-}
-
-// cellsAt visits the values at a place that a window has left other than it found them.
-func (m *Model) cellsAt(w *measured, p Place) iter.Seq2[*row, *cell] {
-	return func(yield func(*row, *cell) bool) {
-		for _, r := range w.rows {
-			for at, c := range r.cells {
-				if r.table == p.Table && c.first != c.last && m.place(r.store, r.table, at) == p && !yield(r, c) {
-					return
-				}
-			}
-		}
-	}
-}
 
 // isShared reports whether several executions update a place in the same row.
 func (m *Model) isShared(p Place) bool {
@@ -53,29 +25,13 @@ func (m *Model) isShared(p Place) bool {
 	return false
 }
 
-// valueAt is the last value that a window has written to a place; "" if it has written none.
-func (m *Model) valueAt(w *measured, p Place) (value string) {
-	for _, r := range w.rows {
-		if r.table != p.Table || r.gone {
-			continue
-		}
-		v := flatten(r.last)
-		for _, at := range v.paths() {
-			if m.place(r.store, r.table, at) == p && (r.isNew() || r.cells[at] != nil) {
-				value = v[at]
-			}
-		}
-	}
-	return value
-}
-
 // mentions reports whether a document has a value: as a member, or, if it is too long for chance, within a text.
-func mentions(document, value string) bool {
+func (d *document) mentions(value string) bool {
 	const longEnough = 6
-	if len(value) >= longEnough || value == strings.TrimSpace(document) {
-		return strings.Contains(document, value)
+	if len(value) >= longEnough || value == strings.TrimSpace(d.text) {
+		return d.contains(value)
 	}
-	return slices.Contains(slices.Collect(maps.Values(flatten([]byte(document)))), value)
+	return d.hasMember(value)
 }
 
 // eachOwnValue reports whether each execution writes a value of its own to a place, and that value is what is asked for.
@@ -83,7 +39,7 @@ func (m *Model) eachOwnValue(p Place, is func(w *measured, value string) bool) b
 	seen := map[string]bool{}
 	for _, w := range m.firsts {
 		value := m.valueAt(w, p)
-		if value == "" || seen[value] || strings.Contains(w.Request, value) && len(value) > 1 || !is(w, value) {
+		if value == "" || seen[value] || w.request.contains(value) && len(value) > 1 || !is(w, value) {
 			return false
 		}
 		seen[value] = true
@@ -96,7 +52,7 @@ func (m *Model) isTold(p Place) bool {
 	told, known := m.told[p]
 	if !known {
 		told = m.eachOwnValue(p, func(w *measured, value string) bool {
-			return mentions(w.Answer, value) && !newClock(m.facts.Started, w.End).explains(scalar{}, parse(value))
+			return w.answer.mentions(value) && !newClock(m.facts.Started, w.End).explains(scalar{}, parse(value))
 		})
 		m.told[p] = told
 	}
@@ -107,7 +63,7 @@ func (m *Model) isTold(p Place) bool {
 func (m *Model) isHeldElsewhere(p Place) bool {
 	return m.eachOwnValue(p, func(w *measured, value string) bool {
 		return parse(value).n == nil && slices.ContainsFunc(w.rows, func(r *row) bool {
-			return r.table != p.Table && r.isNew() && !m.exempt(rowsOf(r.table, added)) && mentions(string(r.last), value)
+			return r.table != p.Table && r.isNew() && !m.exempt(rowsOf(r.table, added)) && r.document().mentions(value)
 		})
 	})
 }
@@ -133,11 +89,13 @@ func (m *Model) contents(rows []*row, w *measured) []string {
 	}
 	list := make([]string, len(rows))
 	for i, v := range flat {
+		var text strings.Builder
 		for _, at := range v.paths() {
 			if (id == nil || at != *id) && !now.explains(scalar{}, parse(v[at])) {
-				list[i] += at.column + at.inner + "=" + v[at] + null
+				text.WriteString(at.column + at.inner + "=" + v[at] + null)
 			}
 		}
+		list[i] = text.String()
 	}
 	return list
 }
@@ -149,7 +107,12 @@ func (m *Model) repeatsRow(table string) bool {
 		first, again := m.firstOf(w), w.newRows(table)
 		all := m.contents(append(first.newRows(table), again...), w)
 		before, now := all[:len(all)-len(again)], all[len(all)-len(again):]
-		if len(now) == 0 || slices.ContainsFunc(now, func(content string) bool { return !slices.Contains(before, content) }) {
+		slices.Sort(before)
+		isNew := func(content string) bool {
+			_, found := slices.BinarySearch(before, content)
+			return !found
+		}
+		if len(now) == 0 || slices.ContainsFunc(now, isNew) {
 			return false
 		}
 		references = append(references, m.referencesIn(again, first))
@@ -172,7 +135,10 @@ type reference struct {
 // referencesIn finds the values by which some rows name the work of an execution. A log has the key and a copy of the
 // answer as well, so these count only in a message, which is sent for someone to act on it.
 func (m *Model) referencesIn(rows []*row, of *measured) map[reference]bool {
-	out, answer := map[reference]bool{}, flatten([]byte(of.Answer))
+	out, answer := map[reference]bool{}, of.answer.values()
+	work := of.tablesByID(func(r *row) bool {
+		return !strings.Contains(r.id, of.Key) && !talliesOf(m.repetitions, rowsOf(r.table, added)).some((*tally).nonzero)
+	})
 	for _, r := range rows {
 		v := flatten(r.last)
 		if r.store != Messages && len(answer) > 1 && hasAll(v, answer) {
@@ -182,10 +148,11 @@ func (m *Model) referencesIn(rows []*row, of *measured) map[reference]bool {
 			if r.store == Messages && of.Key != "" && strings.Contains(text, of.Key) {
 				out[reference{at: at}] = true
 			}
-			for _, work := range of.rows {
-				isWork := work.isNew() && work.table != r.table && !talliesOf(m.repetitions, rowsOf(work.table, added)).some((*tally).nonzero)
-				if isWork && work.id != "" && !strings.Contains(work.id, of.Key) && hasWord(text, strings.Trim(work.id, `"`)) {
-					out[reference{at, work.table}] = true
+			for _, word := range wordsOf(text) {
+				for _, table := range work[word] {
+					if table != r.table {
+						out[reference{at, table}] = true
+					}
 				}
 			}
 		}
@@ -195,19 +162,27 @@ func (m *Model) referencesIn(rows []*row, of *measured) map[reference]bool {
 
 // hasAll reports whether a row has every member of a document, under its name.
 func hasAll(row, document values) bool {
+	named := map[[2]string]bool{} // each value with each ending of its path
+	for at, text := range row {
+		for dot := range dotsIn(at.inner) {
+			named[[2]string{at.inner[dot+1:], text}] = true
+		}
+	}
 	for member, text := range document {
-		suffix := "." + member.column + member.inner
-		if !slices.ContainsFunc(row.paths(), func(at path) bool { return row[at] == text && strings.HasSuffix(at.inner, suffix) }) {
+		if !named[[2]string{member.column + member.inner, text}] {
 			return false
 		}
 	}
 	return true
 }
 
-// hasWord reports whether a text is an id, or has it as a part, as "order:17" has 17.
-func hasWord(text, id string) bool {
-	isSeparator := func(r rune) bool { return strings.ContainsRune(` :/#,;="'`, r) }
-	return text == id || parse(text).n == nil && slices.Contains(strings.FieldsFunc(text, isSeparator), id)
+// wordsOf lists the ids that a text may name: itself, and its parts, as "order:17" names 17.
+func wordsOf(text string) []string {
+	const separators = ` :/#,;="'`
+	if !strings.ContainsAny(text, separators) || parse(text).n != nil {
+		return []string{text}
+	}
+	return append(strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(separators, r) }), text)
 }
 
 // followsRequest reports whether the amount at a place is a number of the request, its answer or its other work, or is
@@ -234,8 +209,8 @@ func (m *Model) followsRequest(a aspect) bool {
 // numbersOf lists the numbers of an execution that are not 0, apart from those at one place.
 func (m *Model) numbersOf(w *measured, except Place) map[string]*big.Rat {
 	out := map[string]*big.Rat{}
-	for in, document := range map[string]string{"request": w.Request, "answer": w.Answer} {
-		for at, text := range flatten([]byte(document)) {
+	for in, body := range map[string]*document{"request": &w.request, "answer": &w.answer} {
+		for at, text := range body.values() {
 			if s := parse(text); s.isNumber() && s.n.Sign() != 0 {
 				out[in+null+at.column+at.inner] = s.n
 			}

@@ -28,6 +28,7 @@ var layers = [][]string{
 	{"harness/internal/testbed/seal"},
 	{"harness/internal/trigger/http1", "harness/internal/testbed/launch"},
 	{"harness/history", "harness/postgres", "harness/redis", "harness/mysql", "harness/wire/postgres", "harness/wire/redis", "harness/wire/http", "harness/wire/mysql", "harness/wire/turn"},
+	{"harness/internal/result"},
 	{"harness/evidence", "harness/queue", "harness/verdict"},
 	{"harness/internal/testbed/peer"},
 	{"harness/internal/target/project"},

@@ -1,9 +1,11 @@
 package bench
 
 import (
+	"cmp"
 	"math"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/result"
 	"github.com/idemstorm/idemstorm/harness/verdict"
 )
 
@@ -106,26 +108,19 @@ func (l Latency) Unreliable() bool { return l.Failed*100 > l.Failed+l.Summary.Co
 
 // Exit is the exit code of a benchmark of services.
 func (s Service) Exit() int {
-	var violated, regressed, open bool
+	changes := s.Changes()
+	o := result.Outcome{Coverage: result.Coverage{Tested: true, Partial: len(s.Targets) > 1 && len(changes) == 0}}
 	for _, m := range s.Targets {
-		violated = violated || m.Once.Status == verdict.Violated
-		open = open || m.Once.Status != verdict.Held
+		o.Count("at-most-once", cmp.Or(m.Once.Status, verdict.Inconclusive))
 		for _, l := range m.Latency {
-			open = open || l.Unreliable() && (l.Kind == FirstRequest || l.Kind == ReplayRequest)
+			o.Coverage.Partial = o.Coverage.Partial || l.Unreliable() && (l.Kind == FirstRequest || l.Kind == ReplayRequest)
 		}
 	}
-	changes := s.Changes()
 	for _, c := range changes {
-		regressed = regressed || c.Gate.Status == verdict.Violated
-		open = open || c.Gate.Status == verdict.Inconclusive
+		o.CountLimit("regression", c.Gate.Status)
 	}
-	switch {
-	case violated:
-		return verdict.ExitViolated
-	case regressed:
-		return verdict.ExitGate
-	case open, len(s.Targets) > 1 && len(changes) == 0:
-		return verdict.ExitInconclusive
+	if len(o.Questions) > 0 { // a regression is measured against its own noise, so other doubts do not touch it
+		o.Coverage.Partial = false
 	}
-	return verdict.ExitHeld
+	return o.Exit()
 }

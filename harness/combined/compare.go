@@ -3,6 +3,7 @@ package combined
 import (
 	"slices"
 
+	"github.com/idemstorm/idemstorm/harness/internal/result"
 	"github.com/idemstorm/idemstorm/harness/verdict"
 )
 
@@ -29,7 +30,7 @@ func Compare(a, b Result) (c Comparison) {
 		change := StageChange{Name: now.Name, A: then.Status, B: now.Status, Trend: verdict.TrendOf(then.Status, now.Status)}
 		for _, f := range now.Findings {
 			known := slices.ContainsFunc(then.Findings, func(old Finding) bool { return old.Invariant == f.Invariant })
-			if f.fails() && !known {
+			if result.Fails(f) && !known {
 				change.New, change.Trend = append(change.New, f), verdict.Worse
 			}
 		}
@@ -40,14 +41,9 @@ func Compare(a, b Result) (c Comparison) {
 
 // Exit is the exit code of the comparison: 1 if a check newly fails, and 5 if a stage has no verdict any more.
 func (c Comparison) Exit() int {
-	has := func(t verdict.Trend) bool {
-		return slices.ContainsFunc(c, func(s StageChange) bool { return s.Trend == t })
+	o := result.Outcome{Coverage: result.Coverage{Tested: true}}
+	for _, s := range c {
+		o.Count(s.Name, map[verdict.Trend]verdict.Status{verdict.Worse: verdict.Violated, verdict.NoLongerJudged: verdict.Inconclusive}[s.Trend])
 	}
-	switch {
-	case has(verdict.Worse):
-		return verdict.ExitViolated
-	case has(verdict.NoLongerJudged):
-		return verdict.ExitInconclusive
-	}
-	return verdict.ExitHeld
+	return o.Exit()
 }

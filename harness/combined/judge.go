@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/idemstorm/idemstorm/harness/internal/result"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/verdict"
@@ -33,11 +34,7 @@ type StageVerdict struct {
 }
 
 // Finding is the first violation of a check in a stage.
-type Finding struct {
-	schedule.Violation
-	Stage    string `json:"stage"`
-	Accepted string `json:"accepted,omitempty"` // the reason that the target file gives
-}
+type Finding = result.Finding
 
 // Question is a question with the stages that ask it.
 type Question struct {
@@ -49,31 +46,36 @@ type Question struct {
 // open, and each finding is accepted.
 func (r Result) Judge() Verdict {
 	v := Verdict{Complete: true}
-	var covered []string
-	tried := false
+	var coverage result.Coverage
+	var covered []result.Topic
 	for _, s := range r.Stages {
-		f := s.found()
-		judged := s.judge(f, r.Accept)
+		o := s.outcome()
+		judged := s.judge(o, r.Accept)
 		v.Stages, v.Findings = append(v.Stages, judged), append(v.Findings, judged.Findings...)
 		v.ask(s.Name, judged.Questions...)
-		v.Ledger = v.Ledger.Add(slices.Concat(s.Ledger, f.ledger)...)
-		v.Assumed = schedule.AddNew(v.Assumed, f.assumed...)
-		v.NotChecked = schedule.AddNew(v.NotChecked, slices.Concat(s.NotChecked, f.notChecked)...)
-		v.Complete = v.Complete && s.finished(f)
-		if f.tried {
-			tried, covered = true, append(covered, s.Covers...)
+		v.Ledger = v.Ledger.Add(slices.Concat(s.Ledger, o.Ledger)...)
+		v.Assumed = schedule.AddNew(v.Assumed, o.Assumptions...)
+		coverage.NotChecked = slices.Concat(coverage.NotChecked, gaps(s.NotChecked), o.Coverage.NotChecked)
+		v.Complete = v.Complete && s.finished()
+		if o.Coverage.Tested {
+			coverage.Tested = true
+			for _, mark := range s.Covers {
+				covered = append(covered, savedTopics[mark])
+			}
 		}
 	}
-	v.Unnamed, v.NotChecked = splitByTopic(v.NotChecked, verdict.UnnamedUse)
-	_, v.NotChecked = splitByTopic(v.NotChecked, covered...)
-	if slices.ContainsFunc(v.Findings, Finding.fails) {
-		v.Exit = verdict.ExitViolated
-		return v
+	for _, gap := range coverage.NotChecked {
+		if gap.Topic == result.UnnamedUse {
+			v.Unnamed = schedule.AddNew(v.Unnamed, gap.Text)
+		} else if gap.Topic == "" || !slices.Contains(covered, gap.Topic) {
+			v.NotChecked = schedule.AddNew(v.NotChecked, gap.Text)
+		}
 	}
-	v.askAboutWhole(r.Stages, tried)
-	if len(v.Questions) > 0 {
-		v.Exit = verdict.ExitInconclusive
+	if !slices.ContainsFunc(v.Findings, result.Fails) {
+		v.askAboutWhole(r.Stages, coverage.Tested)
 	}
+	coverage.Partial = len(v.Questions) > 0 // also one about a latency limit
+	v.Exit = result.Outcome{Findings: v.Findings, Coverage: coverage}.Exit()
 	return v
 }
 
@@ -81,22 +83,9 @@ func (r Result) Judge() Verdict {
 // and no question or suspicion is open. Like a pass, it holds for the preemptions that the search has reached.
 func (r Result) Thorough() bool {
 	return !slices.ContainsFunc(r.Stages, func(s Stage) bool {
-		f := s.found()
-		ended := s.finished(f) || s.Orders != nil && s.Orders.Searched()
-		return !ended || s.NotRun == Skipped || len(s.Suspected)+len(s.judge(f, nil).Questions) > 0
+		ended := s.finished() || s.Orders != nil && s.Orders.Searched()
+		return !ended || s.NotRun == Skipped || len(s.Suspected)+len(s.judge(s.outcome(), nil).Questions) > 0
 	})
-}
-
-// splitByTopic parts what was not checked. A topic is a constant with which an entry begins.
-func splitByTopic(lines []string, topics ...string) (about, others []string) {
-	for _, line := range lines {
-		if slices.ContainsFunc(topics, func(topic string) bool { return strings.HasPrefix(line, topic) }) {
-			about = append(about, line)
-		} else {
-			others = append(others, line)
-		}
-	}
-	return about, others
 }
 
 // askAboutWhole adds the questions that no stage has by itself.
@@ -125,44 +114,36 @@ func (v *Verdict) ask(stage string, questions ...verdict.Question) {
 	}
 }
 
-func (f Finding) fails() bool { return f.Accepted == "" }
-
 // Exit is the exit code of this stage by itself. One that did not run is inconclusive, unless it is left out.
 func (s Stage) Exit(accepted []target.Accepted) int {
-	switch status := s.judge(s.found(), accepted).Status; {
-	case status == verdict.Violated:
-		return verdict.ExitViolated
-	case status == verdict.Inconclusive, s.NotRun != "" && !s.LeftOut:
-		return verdict.ExitInconclusive
-	}
-	return verdict.ExitHeld
+	v := s.judge(s.outcome(), accepted)
+	return result.Outcome{Findings: v.Findings, Coverage: result.Coverage{Tested: s.NotRun == "" || s.LeftOut, Partial: len(v.Questions) > 0}}.Exit()
 }
 
-func (s Stage) judge(f found, accepted []target.Accepted) StageVerdict {
-	v := StageVerdict{Name: s.Name, Kind: f.kind}
+func (s Stage) judge(o result.Outcome, accepted []target.Accepted) StageVerdict {
+	v := StageVerdict{Name: s.Name, Kind: s.Kind()}
 	if s.NotRun != "" {
 		return v
 	}
-	for _, broken := range f.violations {
-		if !slices.ContainsFunc(v.Findings, func(known Finding) bool { return known.Invariant == broken.Invariant }) {
-			v.Findings = append(v.Findings, Finding{broken, s.Name, acceptance(accepted, s.Name, broken.Invariant)})
-		}
+	for _, f := range o.Findings {
+		f.Stage, f.Accepted = s.Name, acceptance(accepted, s.Name, f.Invariant)
+		v.Findings = append(v.Findings, f)
 	}
 	v.Questions = s.Doubts().All()
-	for _, q := range f.questions {
+	for _, q := range o.Questions {
 		if q.Place != "" || !s.cutShort() { // the others follow from why it was cut short
 			v.Questions = verdict.AddQuestions(v.Questions, q)
 		}
 	}
-	if len(v.Findings)+len(v.Questions) == 0 && f.exit != verdict.ExitHeld {
+	if len(v.Findings)+len(v.Questions) == 0 && o.Coverage.Partial {
 		v.Questions = verdict.AskEach(verdict.Unfinished, "the stage did not run to its end")
 	}
 	switch {
-	case slices.ContainsFunc(v.Findings, Finding.fails):
+	case slices.ContainsFunc(v.Findings, result.Fails):
 		v.Status = verdict.Violated
 	case len(v.Questions) > 0:
 		v.Status = verdict.Inconclusive
-	case len(v.Findings) == 0 && (f.tried || s.Fits):
+	case len(v.Findings) == 0 && (o.Coverage.Tested || s.Fits):
 		v.Status = verdict.Held
 	}
 	return v
@@ -170,7 +151,7 @@ func (s Stage) judge(f found, accepted []target.Accepted) StageVerdict {
 
 // OrLeftOut returns the stage, or leaves it out if it has found only that it has no step to work on.
 func (s Stage) OrLeftOut() Stage {
-	v := s.judge(s.found(), nil)
+	v := s.judge(s.outcome(), nil)
 	if len(v.Findings) == 0 && len(v.Questions) == 1 && v.Questions[0].Kind == verdict.NoSteps {
 		return Stage{Name: s.Name, NotRun: v.Questions[0].Text, LeftOut: true}
 	}
@@ -185,7 +166,7 @@ func (s Stage) cutShort() bool {
 }
 
 // finished reports whether the stage has tried all that it would try with more time.
-func (s Stage) finished(f found) bool {
+func (s Stage) finished() bool {
 	switch {
 	case s.LeftOut:
 		return true
@@ -196,7 +177,7 @@ func (s Stage) finished(f found) bool {
 	case s.Crashes != nil:
 		return len(s.Crashes.Points) >= s.Points
 	}
-	return f.kind != "" || s.Fits
+	return s.Kind() != "" || s.Fits
 }
 
 // acceptance is why the failure of a check in a stage is accepted; "" if it is not.

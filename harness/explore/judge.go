@@ -188,12 +188,13 @@ func (j *Judge) Ledger() verdict.Ledger {
 	return j.ledger
 }
 
-// Doubts is Unsettled with its questions.
+// Doubts are the questions of Unsettled.
 func (j *Judge) Doubts() verdict.Doubts {
-	open := j.Unsettled()
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	return verdict.Doubts{Open: open, Questions: slices.Clone(j.questions)}
+	d := verdict.Ask(j.questions...)
+	slices.Sort(d.Open)
+	return d
 }
 
 // Unsettled says what is not known of some of the judged schedules, such as a key's final answer, and how many they are. They leave a claim open.

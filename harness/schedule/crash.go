@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/result"
 	"github.com/idemstorm/idemstorm/harness/verdict"
 )
 
@@ -67,13 +68,10 @@ func (r *CrashResult) SetDoubts(d verdict.Doubts) { r.Open, r.Questions = d.Open
 
 // Exit is the command's exit code.
 func (r CrashResult) Exit() int {
-	switch {
-	case r.Violating+len(r.Afterwards) > 0:
-		return verdict.ExitViolated
-	case len(r.Open) > 0 || len(r.Points) == 0:
-		return verdict.ExitInconclusive
-	}
-	return verdict.ExitHeld
+	return result.Outcome{
+		Findings: make([]result.Finding, r.Violating+len(r.Afterwards)),
+		Coverage: result.Coverage{Tested: len(r.Points) > 0, Partial: len(r.Open) > 0},
+	}.Exit()
 }
 
 // Sentence is the result in one line.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/history"
+	"github.com/idemstorm/idemstorm/harness/internal/result"
 	"github.com/idemstorm/idemstorm/harness/verdict"
 )
 
@@ -21,27 +22,10 @@ type Outcome struct {
 }
 
 // Violation is one broken invariant of contract section 8.
-type Violation struct {
-	Invariant string `json:"invariant"`
-	Sentence  string `json:"sentence"`
-	Minor     bool   `json:"minor,omitempty"`   // it costs no money
-	Lasting   bool   `json:"lasting,omitempty"` // what shows it stays in the database, so that no later schedule is judged by the same rule
-	Call      string `json:"call,omitempty"`    // to another service, if the last such call is what breaks the rule
-	Expected  string `json:"expected,omitempty"`
-	Seen      string `json:"seen,omitempty"`    // instead of Expected
-	Charged   bool   `json:"charged,omitempty"` // charges at the payment provider show it
-
-	Repeated bool        `json:"repeated,omitempty"` // a request that was repeated after its answer shows it, so it is no race
-	Offer    verdict.Fix `json:"offer,omitzero"`     // the declaration that applies if the place is no effect
-	Harm     string      `json:"harm,omitempty"`     // what it has done, as a headline
-	Witness  *Witness    `json:"witness,omitempty"`
-}
+type Violation = result.Violation
 
 // Witness is what shows a violation, beside the steps.
-type Witness struct {
-	Rows []history.Row `json:"rows,omitempty"` // the changes that are too many, with those that they repeat
-	Log  []string      `json:"log,omitempty"`  // what the service wrote while a request failed
-}
+type Witness = result.Witness
 
 // WitnessOf has the rows of a counterexample of a run, without its totals; nil if there are none.
 func WitnessOf(v verdict.Violation) *Witness {

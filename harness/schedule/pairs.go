@@ -64,12 +64,7 @@ func (p Pairs) Exit() int {
 	for _, pair := range p.Pairs {
 		exits = append(exits, pair.Result.Exit())
 	}
-	for _, exit := range []int{verdict.ExitViolated, verdict.ExitInconclusive} {
-		if slices.Contains(exits, exit) {
-			return exit
-		}
-	}
-	return verdict.ExitHeld
+	return verdict.Worst(exits...)
 }
 
 // Sentence is the result in one line.

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/result"
 	"github.com/idemstorm/idemstorm/harness/verdict"
 )
 
@@ -171,13 +172,10 @@ func AddNew[T comparable](list []T, more ...T) []T {
 
 // Exit is the command's exit code. A violation counts even if the search is incomplete.
 func (r Result) Exit() int {
-	switch {
-	case r.Violating+len(r.Afterwards) > 0:
-		return verdict.ExitViolated
-	case !r.Complete || len(r.Open)+len(r.Unseen) > 0 || r.Schedules == 0:
-		return verdict.ExitInconclusive
-	}
-	return verdict.ExitHeld
+	return result.Outcome{
+		Findings: make([]result.Finding, r.Violating+len(r.Afterwards)),
+		Coverage: result.Coverage{Tested: r.Schedules > 0, Partial: !r.Complete || len(r.Open)+len(r.Unseen) > 0},
+	}.Exit()
 }
 
 // Claim says in one sentence what was explored.

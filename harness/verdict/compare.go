@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/idemstorm/idemstorm/harness/internal/result"
 	"github.com/idemstorm/idemstorm/harness/stats"
 )
 
@@ -208,15 +209,10 @@ func (c Comparison) Count(t Trend) (invariants, latencies int) {
 func (c Comparison) Exit() int {
 	broken, slower := c.Count(Worse)
 	unknown, _ := c.Count(NoLongerJudged)
-	switch {
-	case broken > 0:
-		return ExitViolated
-	case unknown > 0 || c.B.Run.Verdict.Partial:
-		return ExitInconclusive
-	case slower > 0:
-		return ExitGate
-	}
-	return ExitHeld
+	return result.Outcome{
+		Findings: make([]result.Finding, broken), Questions: slices.Repeat([]Question{{Kind: TooSlow}}, slower),
+		Coverage: result.Coverage{Tested: true, Partial: unknown > 0 || c.B.Run.Verdict.Partial},
+	}.Exit()
 }
 
 // Sentence is the comparison in one line. It leaves out counts of 0.

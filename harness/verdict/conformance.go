@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"time"
+
+	"github.com/idemstorm/idemstorm/harness/internal/result"
 )
 
 // ConformanceSchema is the version of conformance.json.
@@ -77,20 +79,13 @@ func (c Conformance) Count(r Result) (n int) {
 
 // Exit is the exit code. Only requirements that bind change it.
 func (c Conformance) Exit() int {
-	code := ExitHeld
-	if len(c.Doubts) > 0 {
-		code = ExitInconclusive
-	}
+	o := result.Outcome{Coverage: result.Coverage{Tested: true, Partial: len(c.Doubts) > 0}}
 	for _, row := range c.Requirements {
-		switch {
-		case !row.Level.IsRequired():
-		case row.Result == Failed:
-			return ExitViolated
-		case row.Result == NotTested:
-			code = ExitInconclusive
+		if row.Level.IsRequired() {
+			o.Count(row.ID, map[Result]Status{Failed: Violated, NotTested: Inconclusive}[row.Result])
 		}
 	}
-	return code
+	return o.Exit()
 }
 
 // Summary is how many requirements have each result, such as "11 passed, 2 failed".

@@ -7,7 +7,7 @@ import (
 
 // Doubts are the reasons why a result is inconclusive, in the two forms that results save.
 type Doubts struct {
-	Open      []string   // each reason as text, perhaps with a count in brackets at its end
+	Open      []string   // each reason as text
 	Questions []Question // those of Open that are typed
 }
 
@@ -19,25 +19,10 @@ func Ask(questions ...Question) (d Doubts) {
 	return d
 }
 
-// AskEach makes a question of one kind of each text.
-func AskEach(kind QuestionKind, texts ...string) (questions []Question) {
-	for _, text := range texts {
-		questions = append(questions, Question{Kind: kind, Text: text})
-	}
-	return questions
-}
-
-// Same reports whether two questions ask the same. Questions about one place may quote different values.
-func (q Question) Same(other Question) bool {
-	return q.Kind == other.Kind && q.Place == other.Place && (q.Place != "" || q.Text == other.Text)
-}
-
-// typed is the question of a line of Open.
+// typed is the question of a line of Open, which Ask saves in both forms.
 func (d Doubts) typed(line string) (q Question, found bool) {
-	for _, q := range d.Questions {
-		if text := q.String(); line == text || strings.HasPrefix(line, text+" (") {
-			return q, true
-		}
+	if i := slices.IndexFunc(d.Questions, func(q Question) bool { return q.String() == line }); i >= 0 {
+		return d.Questions[i], true
 	}
 	return Question{Kind: Unfinished, Text: line}, false
 }

@@ -3,30 +3,30 @@ package verdict
 import (
 	"fmt"
 	"slices"
+
+	"github.com/idemstorm/idemstorm/harness/internal/result"
 )
 
 // Exit codes of every command that returns a verdict.
 const (
-	ExitHeld         = 0 // all held and all gates met
-	ExitViolated     = 1
-	ExitUsage        = 2 // usage or configuration
-	ExitUnreachable  = 3 // target or database could not be reached or started
-	ExitGate         = 4 // a latency gate failed
-	ExitInconclusive = 5
+	ExitHeld         = result.ExitPassed // all held and all gates met
+	ExitViolated     = result.ExitFailed
+	ExitUsage        = 2                  // usage or configuration
+	ExitUnreachable  = 3                  // target or database could not be reached or started
+	ExitGate         = result.ExitTooSlow // a latency gate failed
+	ExitInconclusive = result.ExitInconclusive
 )
 
 // Exit is the exit code for v: a violation comes before inconclusive, and that before a failed gate, whose figures may be doubtful.
 func (v Verdict) Exit() int {
-	doubtful := v.Interrupted || v.Partial || len(v.Doubts) > 0
-	switch {
-	case v.count(Violated) > 0:
-		return ExitViolated
-	case doubtful || v.count(Inconclusive) > 0 || v.gates(Inconclusive) > 0 || v.count(Held) == 0:
-		return ExitInconclusive
-	case v.gates(Violated) > 0:
-		return ExitGate
+	o := result.Outcome{Coverage: result.Coverage{Partial: v.Interrupted || v.Partial || len(v.Doubts) > 0}}
+	for _, f := range v.Findings {
+		o.Count(f.Invariant, f.Status)
 	}
-	return ExitHeld
+	for _, g := range v.Gates {
+		o.CountLimit(g.Name, g.Status)
+	}
+	return o.Exit()
 }
 
 // Exit is the most serious code of several verdicts, in the order violated, inconclusive, gate, held. Without a verdict it is inconclusive.

@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 
 	"github.com/idemstorm/idemstorm/harness/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/result"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 )
 
@@ -22,7 +23,7 @@ func (r ReplayResult) Exit() int {
 	if r.Around != nil {
 		return r.Around.Exit()
 	}
-	return schedule.Result{Complete: true, Schedules: 1, Violating: min(1, len(r.Schedule.Outcome.Violated))}.Exit()
+	return result.Outcome{Findings: make([]result.Finding, len(r.Schedule.Outcome.Violated)), Coverage: result.Coverage{Tested: true}}.Exit()
 }
 
 // Replay plays a saved schedule again. A service that was mended sends other statements, as a rule. Then the schedule no longer fits, and Replay plays

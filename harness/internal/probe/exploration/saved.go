@@ -152,14 +152,23 @@ func (r Rejudged) Settling(answered func(verdict.Question) bool) Rejudged {
 
 // stillOpen adds the doubts of a judgement to the saved ones that stay.
 func (r Rejudged) stillOpen(saved verdict.Doubts, j invariant.Judgement, complete bool) verdict.Doubts {
-	if complete && r.answered != nil {
+	if saved = withoutCounts(saved, j.Open); complete && r.answered != nil {
 		saved = saved.Without(func(q verdict.Question) bool { return r.answered(q) && !slices.ContainsFunc(j.Questions, q.Same) })
 	}
-	found := j.Doubts()
-	found.Open = slices.DeleteFunc(slices.Clone(found.Open), func(why string) bool { // older results have counts, and no types
-		return slices.ContainsFunc(saved.Open, func(s string) bool { return strings.HasPrefix(s, why) })
-	})
-	return saved.Add(found)
+	return saved.Add(j.Doubts())
+}
+
+// withoutCounts reads the doubts that earlier releases have saved. Some end with a count in brackets, and have no type
+// beside them. raised are the doubts that their facts show.
+func withoutCounts(saved verdict.Doubts, raised []string) verdict.Doubts {
+	known := slices.Concat(verdict.Ask(saved.Questions...).Open, raised)
+	saved.Open = slices.Clone(saved.Open)
+	for i, line := range saved.Open {
+		if at := slices.IndexFunc(known, func(text string) bool { return strings.HasPrefix(line, text+" (") }); at >= 0 {
+			saved.Open[i] = known[at]
+		}
+	}
+	return saved
 }
 
 // Orders gives the saved result of a search the verdict of the facts. What the search has covered stays as saved.

@@ -1,4 +1,4 @@
-package verdict
+package result
 
 import (
 	"fmt"
@@ -28,9 +28,6 @@ const (
 	NeedsRun          QuestionKind = "needs-run"          // the saved facts do not show what follows from an answer
 )
 
-// UnnamedUse begins each entry of a list of what was not checked that is about an unnamed connection.
-const UnnamedUse = "what the service sends to "
-
 // Question is something that keeps a result from passing until the user has answered it.
 type Question struct {
 	Kind    QuestionKind `json:"kind"`
@@ -48,6 +45,19 @@ func AddQuestions(list []Question, more ...Question) []Question {
 		}
 	}
 	return list
+}
+
+// AskEach makes a question of one kind of each text.
+func AskEach(kind QuestionKind, texts ...string) (questions []Question) {
+	for _, text := range texts {
+		questions = append(questions, Question{Kind: kind, Text: text})
+	}
+	return questions
+}
+
+// Same reports whether two questions ask the same. Questions about one place may quote different values.
+func (q Question) Same(other Question) bool {
+	return q.Kind == other.Kind && q.Place == other.Place && (q.Place != "" || q.Text == other.Text)
 }
 
 // Fix is a line of the target file that answers a question.

@@ -1,0 +1,91 @@
+// Package result holds what a probe has found, in one form for all probes, and decides the exit code.
+//
+// The packages verdict, schedule and combined keep the formats of the saved files. They forward to this one.
+package result
+
+import "slices"
+
+// Outcome is what a probe or a whole test has found. The zero value is inconclusive.
+type Outcome struct {
+	Findings    []Finding  `json:"findings,omitempty"`
+	Questions   []Question `json:"questions,omitempty"`
+	Ledger      Ledger     `json:"ledger,omitempty"`
+	Coverage    Coverage   `json:"coverage"`
+	Assumptions []string   `json:"assumptions,omitempty"` // guesses that stand in for declarations
+}
+
+// Coverage says how far a probe has looked.
+type Coverage struct {
+	Tested     bool  `json:"tested,omitempty"`      // at least one check had data
+	Partial    bool  `json:"partial,omitempty"`     // some of what it had to check is not known
+	NotChecked []Gap `json:"not_checked,omitempty"` // they do not change the exit code
+}
+
+// Gap is something that is out of reach by design.
+type Gap struct {
+	Topic Topic  `json:"topic,omitempty"`
+	Text  string `json:"text"`
+}
+
+// Topic marks the gaps that a test treats apart from the others.
+type Topic string
+
+// The topics of gaps.
+const (
+	OtherDeliveries Topic = "other-deliveries" // another stage may send them
+	UnnamedUse      Topic = "unnamed-use"      // every report shows these
+)
+
+// The exit codes of every command that gives a verdict.
+const (
+	ExitPassed       = 0
+	ExitFailed       = 1
+	ExitTooSlow      = 4
+	ExitInconclusive = 5
+)
+
+// Exit is the exit code. A finding comes before a question, and a question before a latency limit, whose figures may be
+// doubtful.
+func (o Outcome) Exit() int {
+	doubts := slices.ContainsFunc(o.Questions, func(q Question) bool { return q.Kind != TooSlow })
+	switch {
+	case slices.ContainsFunc(o.Findings, Fails):
+		return ExitFailed
+	case doubts, o.Coverage.Partial, !o.Coverage.Tested:
+		return ExitInconclusive
+	case len(o.Questions) > 0:
+		return ExitTooSlow
+	}
+	return ExitPassed
+}
+
+// Find adds the violations of checks that have no finding yet.
+func (o *Outcome) Find(violated ...Violation) {
+	for _, v := range violated {
+		if !slices.ContainsFunc(o.Findings, func(known Finding) bool { return known.Invariant == v.Invariant }) {
+			o.Findings = append(o.Findings, Finding{Violation: v})
+		}
+	}
+}
+
+// Count adds a check of which only the status is known.
+func (o *Outcome) Count(check string, s Status) {
+	switch s {
+	case Held:
+		o.Coverage.Tested = true
+	case Violated:
+		o.Coverage.Tested, o.Findings = true, append(o.Findings, Finding{Violation: Violation{Invariant: check}})
+	case Inconclusive:
+		o.Coverage.Partial = true
+	}
+}
+
+// CountLimit is Count for a latency limit. One that was met tests no check.
+func (o *Outcome) CountLimit(name string, s Status) {
+	switch s {
+	case Violated:
+		o.Questions = append(o.Questions, Question{Kind: TooSlow, Text: name})
+	case Inconclusive:
+		o.Coverage.Partial = true
+	}
+}

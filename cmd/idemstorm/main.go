@@ -3,30 +3,22 @@
 package main
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"os"
-	"os/signal"
 	"strings"
-	"syscall"
 
 	"github.com/idemstorm/idemstorm/harness/testbed"
 	"github.com/idemstorm/idemstorm/reports"
 )
 
 func main() {
-	ending := []os.Signal{os.Interrupt, syscall.SIGTERM}
-	if !signal.Ignored(syscall.SIGHUP) { // as nohup asks
-		ending = append(ending, syscall.SIGHUP)
-	}
-	ctx, stop := signal.NotifyContext(context.Background(), ending...)
+	ctx := untilSignal()
 	root := newRootCommand()
 	stopPulse := startPulse()
 	root.SetOut(screen{pulse.Follow(os.Stdout), terminal().Color})
 	err := root.ExecuteContext(testbed.WithCopies(withWaitsShown(testbed.WithPromptEnd(testbed.WithWarnings(ctx, warn)), root)))
 	stopPulse()
-	stop()
 	warnOfFoundStores()
 	os.Exit(report(err))
 }

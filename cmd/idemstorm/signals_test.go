@@ -71,3 +71,34 @@ func TestAServiceThatDiesAtItsFirstRequestShowsItsLog(t *testing.T) {
 		}
 	}
 }
+
+// The target file is a pipe that never ends. Like a computation, its reader does not look at any context.
+func TestASignalEndsACommandThatDoesNotListen(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	pipe := filepath.Join(dir, "idemstorm.yaml")
+	if err := syscall.Mkfifo(pipe, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	var output strings.Builder
+	cmd := exec.CommandContext(t.Context(), "idemstorm", "test", "idemstorm.yaml")
+	cmd.Dir, cmd.Stderr = dir, &output
+	if err := cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	await(t, "the command to read its file", time.Minute, func() bool {
+		writer, err := os.OpenFile(pipe, os.O_WRONLY|syscall.O_NONBLOCK, 0)
+		if err == nil {
+			t.Cleanup(func() { writer.Close() })
+		}
+		return err == nil
+	})
+	if err := cmd.Process.Signal(syscall.SIGTERM); err != nil {
+		t.Fatal(err)
+	}
+	defer time.AfterFunc(time.Minute, func() { _ = cmd.Process.Kill() }).Stop()
+	err := cmd.Wait()
+	if cmd.ProcessState.ExitCode() != verdict.ExitInconclusive || !strings.Contains(output.String(), "interrupted: the command did not finish") {
+		t.Errorf("%v: %s", err, &output)
+	}
+}

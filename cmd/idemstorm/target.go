@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -10,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/idemstorm/idemstorm/harness"
+	"github.com/idemstorm/idemstorm/harness/tempdir"
 	"github.com/idemstorm/idemstorm/harness/verdict"
 )
 
@@ -63,11 +65,11 @@ reached; 5 something fails, so a test run would be inconclusive.`,
 			return unreachable(err)
 		}
 		defer func() { err = errors.Join(err, postgres.Close()) }()
-		dir, err := os.MkdirTemp("", "idemstorm-target-")
+		folder, err := tempdir.New("idemstorm-target-")
 		if err != nil {
 			return fmt.Errorf("create a directory for the server's log: %w", err)
 		}
-		failed, broken := false, false
+		dir, failed, broken := folder.Path, false, false
 		say := func(r harness.CheckNote) {
 			if hasLateStore() { // the check was planned without it, so the note may be untrue
 				return
@@ -80,7 +82,7 @@ reached; 5 something fails, so a test run would be inconclusive.`,
 		proposals, err := harness.CheckAndPropose(checking, postgres, f.target, dir, say)
 		stop()
 		if hasLateStore() && ctx.Err() == nil {
-			if err := os.RemoveAll(dir); err != nil {
+			if err := folder.Remove(); err != nil {
 				return err
 			}
 			if !write {
@@ -101,23 +103,23 @@ reached; 5 something fails, so a test run would be inconclusive.`,
 		// After a failure, the directory remains if it has a log.
 		if err != nil {
 			logs, unread := os.ReadDir(dir)
-			if unread != nil || slices.ContainsFunc(logs, func(e fs.DirEntry) bool {
+			if hasLog := unread != nil || slices.ContainsFunc(logs, func(e fs.DirEntry) bool {
 				info, err := e.Info()
 				return err != nil || info.Size() > 0
-			}) {
-				return unreachable(fmt.Errorf("%w (logs: %s)", err, dir))
+			}); hasLog && ctx.Err() == nil {
+				return errors.Join(unreachable(fmt.Errorf("%w (logs: %s)", err, dir)), folder.Keep())
 			}
-			return errors.Join(unreachable(err), os.RemoveAll(dir))
+			return errors.Join(unreachable(err), folder.Remove())
 		}
 		if failed {
 			fmt.Fprintf(w, "The target file does not fit the service yet. See the service's log in %s.\n", dir)
-			return exitWith(verdict.ExitInconclusive, errShown)
+			return exitWith(verdict.ExitInconclusive, cmp.Or(folder.Keep(), errShown))
 		}
 		if len(proposals) > 0 && !write {
 			fmt.Fprintf(w, "To add the proposed lines: idemstorm target check %s --write\n", harness.Quote(f.file))
 		} else if len(proposals) > 0 {
 			if err := harness.Declare(f.file, proposals); err != nil {
-				return exitWith(verdict.ExitUsage, errors.Join(err, os.RemoveAll(dir)))
+				return exitWith(verdict.ExitUsage, errors.Join(err, folder.Remove()))
 			}
 			fmt.Fprintf(w, "Added the proposed lines to %s. They decide verdicts, so check that they are true.\n", f.file)
 		}
@@ -130,7 +132,7 @@ reached; 5 something fails, so a test run would be inconclusive.`,
 			works = "The target file works, but the service breaks a rule: see the line with an exclamation mark."
 		}
 		fmt.Fprintln(w, works, "Next:", next)
-		return os.RemoveAll(dir)
+		return folder.Remove()
 	}
 	return cmd
 }

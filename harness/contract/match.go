@@ -129,7 +129,7 @@ func endsInNumber(text string) bool { return strings.TrimRight(text, "0123456789
 
 // generalize makes a short pattern of a text, without its ids and numbers.
 func generalize(text string) string {
-	text = wordsWithDigits.ReplaceAllString(text, "*")
+	text = string(maskWordsWithDigits(text))
 	if len(text) > proposedBytes {
 		text = strings.ToValidUTF8(text[:proposedBytes], "") + "*"
 	}

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"hash/crc32"
 	"maps"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -32,15 +31,44 @@ const (
 	deepestMember = 5
 )
 
-var wordsWithDigits = regexp.MustCompile(`[A-Za-z0-9-]*[0-9][A-Za-z0-9-]*`)
-
 // fingerprint is equal for values that differ only in ids, times and amounts. Zero is kept apart, because it often is
 // the code of a success.
 func fingerprint(value string) string {
 	if isFlag(value) || value == "0" {
 		return value
 	}
-	return fmt.Sprintf("%08x", crc32.ChecksumIEEE([]byte(wordsWithDigits.ReplaceAllString(value, "*"))))
+	return fmt.Sprintf("%08x", crc32.ChecksumIEEE(maskWordsWithDigits(value)))
+}
+
+// The classes of bytes in maskWordsWithDigits.
+const inWord, digit = 1, 2
+
+var byteClasses = func() (classes [256]byte) {
+	for _, c := range "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz-" {
+		classes[c] = inWord
+	}
+	for _, c := range "0123456789" {
+		classes[c] = inWord | digit
+	}
+	return classes
+}()
+
+// maskWordsWithDigits replaces each run of letters, digits and hyphens that has a digit by *. It reads every answer of a
+// run, and a regular expression would need a second for each few megabytes.
+func maskWordsWithDigits(text string) (out []byte) {
+	for at := 0; at < len(text); {
+		end, found := at, byte(0)
+		for ; end < len(text) && byteClasses[text[end]] != 0; end++ {
+			found |= byteClasses[text[end]]
+		}
+		if end = max(end, at+1); found&digit != 0 {
+			out = append(out, '*')
+		} else {
+			out = append(out, text[at:end]...)
+		}
+		at = end
+	}
+	return out
 }
 
 func isFlag(value string) bool { return value == "true" || value == "false" }

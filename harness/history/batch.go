@@ -3,8 +3,9 @@ package history
 import "iter"
 
 const (
-	batchSize  = 256 // values
-	batchDepth = 4   // batches in all
+	batchSize  = 256     // values
+	batchBytes = 1 << 20 // of bodies, after which a batch takes no further value
+	batchDepth = 4       // batches in all
 )
 
 // batch holds some decoded values of a file. They use the memory of its arena, so they are valid until the batch is filled again.
@@ -59,7 +60,7 @@ func (b *batchDecoder[T]) run() {
 			one.err = err
 			break
 		}
-		if one.values = append(one.values, v); len(one.values) < batchSize {
+		if one.values = append(one.values, v); len(one.values) < batchSize && len(one.arena.bytes) < batchBytes {
 			continue
 		}
 		b.full <- one // never blocks: it has room for all batches

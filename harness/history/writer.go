@@ -10,6 +10,7 @@ import (
 const (
 	chunkSize  = 32 << 10               // a recorder sends its lines to the queue when it has this many bytes
 	chunkQueue = 64                     // chunks that may wait for compression; recorders block when there are more
+	largeChunk = 1 << 20                // its recorder waits until it is compressed, so that the queue never fills with such chunks
 	flushEvery = 500 * time.Millisecond // a crash loses about the events of this time
 )
 
@@ -35,6 +36,7 @@ type Writer struct {
 type chunk struct {
 	b     []byte
 	lines int64
+	taken chan struct{} // is closed when the lines are compressed; may be nil
 }
 
 // Create starts a history file and replaces an existing one. The file is called path+Suffix until Close. After a crash it can be read up to a moment
@@ -152,6 +154,10 @@ func (w *Writer) flushOne(f *frame, r *Recorder) {
 
 func (f *frame) take(c chunk) {
 	f.write(c.b, c.lines)
+	if c.taken != nil { // no idle recorder should keep such a buffer
+		close(c.taken)
+		return
+	}
 	b := c.b[:0]
 	buffers.Put(&b)
 }
@@ -173,7 +179,7 @@ type Recorder struct {
 	closed bool
 }
 
-// Attempt records a, and keeps no reference to it. It blocks only if many chunks wait for compression.
+// Attempt records a, and keeps no reference to it. It blocks only if many bytes wait for compression.
 func (r *Recorder) Attempt(a *Attempt) {
 	r.add(func(b []byte) []byte {
 		b = appendAttempt(append(b, `{"attempt":`...), a)
@@ -198,7 +204,13 @@ func (r *Recorder) add(line func([]byte) []byte) {
 }
 
 func (r *Recorder) sendChunk() {
-	r.w.chunks <- chunk{b: r.buf, lines: r.lines}
+	c := chunk{b: r.buf, lines: r.lines}
+	if len(c.b) >= largeChunk {
+		c.taken = make(chan struct{})
+	}
+	if r.w.chunks <- c; c.taken != nil {
+		<-c.taken
+	}
 	r.buf, r.lines = newBuffer(), 0
 }
 

@@ -18,6 +18,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/redis"
 	"github.com/idemstorm/idemstorm/harness/stats"
 	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/tempdir"
 	"github.com/idemstorm/idemstorm/harness/testbed"
 	"github.com/idemstorm/idemstorm/harness/verdict"
 )
@@ -98,9 +99,11 @@ func Run(ctx context.Context, o Options) (result bench.Result, err error) {
 		Schema: bench.Schema, Kind: "claim", Tool: o.Tool, Started: time.Now(), Seed: o.Seed, Grid: o.Grid, Runs: o.Runs, Warm: o.Warm,
 		Measure: o.Measure, Pool: o.Pool,
 	}
-	if b.dir, err = os.MkdirTemp("", "idemstorm-bench-"); err != nil {
+	folder, err := tempdir.New("idemstorm-bench-")
+	if err != nil {
 		return result, fmt.Errorf("make a directory for the servers' logs: %w", err)
 	}
+	b.dir = folder.Path
 	err = errors.Join(b.run(ctx), b.close(ctx))
 	b.result.Took = time.Since(b.result.Started)
 	b.result.Interrupted = ctx.Err() != nil
@@ -115,9 +118,9 @@ func Run(ctx context.Context, o Options) (result bench.Result, err error) {
 		err = nil // the interrupt has caused it
 	}
 	if logs, _ := os.ReadDir(b.dir); err != nil && len(logs) > 0 {
-		return b.result, fmt.Errorf("%w (logs in %s)", err, b.dir)
+		return b.result, errors.Join(fmt.Errorf("%w (logs in %s)", err, b.dir), folder.Keep())
 	}
-	return b.result, errors.Join(err, os.RemoveAll(b.dir))
+	return b.result, errors.Join(err, folder.Remove())
 }
 
 func (b *Bench) run(ctx context.Context) error {

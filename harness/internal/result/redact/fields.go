@@ -38,8 +38,9 @@ const (
 )
 
 func (r *Redactor) secrecyOf(field string) secrecy {
+	const longest = 256 // of a longer word, such as an encoded file, only the ending can say something
 	var buffer [32]byte
-	name := string(normalize(buffer[:0], field))
+	name := string(normalize(buffer[:0], field[max(0, len(field)-longest):]))
 	switch {
 	case name == "", field == "PWD", field == "OLDPWD": // working directories
 		return nothing

@@ -88,12 +88,24 @@ func (p pass) assignments(s string) string {
 	return e.result()
 }
 
+// alphanumerics is isAlphanumeric as a table, which is several times as fast on random text.
+var alphanumerics = func() (table [256]bool) {
+	for c := range table {
+		table[c] = isAlphanumeric(byte(c))
+	}
+	return table
+}()
+
 // words yields the beginning and the end of each run of letters, digits and the other characters.
 func words(s, others string) iter.Seq2[int, int] {
 	return func(yield func(int, int) bool) {
+		inWord := alphanumerics
+		for i := range len(others) {
+			inWord[others[i]] = true
+		}
 		from := 0
 		for to := range len(s) + 1 {
-			if to < len(s) && (isAlphanumeric(s[to]) || strings.IndexByte(others, s[to]) >= 0) {
+			if to < len(s) && inWord[s[to]] {
 				continue
 			}
 			if to > from && !yield(from, to) {

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"strconv"
@@ -14,6 +13,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/loopback"
 	"github.com/idemstorm/idemstorm/harness/process"
+	"github.com/idemstorm/idemstorm/harness/tempdir"
 )
 
 var errNotInstalled = errors.New(
@@ -23,8 +23,9 @@ const readyWithin = 20 * time.Second
 
 // program is a running nats-server.
 type program struct {
-	addr, data string
-	process    *process.Process
+	addr    string
+	data    *tempdir.Folder
+	process *process.Process
 }
 
 func startProgram(ctx context.Context, logs string) (*program, error) {
@@ -39,16 +40,16 @@ func startProgram(ctx context.Context, logs string) (*program, error) {
 		return nil, fmt.Errorf("find a port for NATS: %w", err)
 	}
 	p := &program{addr: loopback.Addr(port)}
-	if p.data, err = os.MkdirTemp("", "idemstorm-nats-"); err != nil {
+	if p.data, err = tempdir.New("idemstorm-nats-"); err != nil {
 		return nil, fmt.Errorf("make a folder for NATS: %w", err)
 	}
-	log := filepath.Join(cmp.Or(logs, p.data), "nats.log")
+	log := filepath.Join(cmp.Or(logs, p.data.Path), "nats.log")
 	p.process, err = process.Start(process.Spec{
 		Path: binary, Log: log,
-		Args: []string{"--jetstream", "--store_dir", p.data, "--addr", loopback.Host, "--port", strconv.Itoa(port)},
+		Args: []string{"--jetstream", "--store_dir", p.data.Path, "--addr", loopback.Host, "--port", strconv.Itoa(port)},
 	})
 	if err != nil {
-		return nil, errors.Join(err, os.RemoveAll(p.data))
+		return nil, errors.Join(err, p.data.Remove())
 	}
 	ctx, cancel := context.WithTimeout(ctx, readyWithin)
 	defer cancel()
@@ -62,4 +63,4 @@ func startProgram(ctx context.Context, logs string) (*program, error) {
 	return p, nil
 }
 
-func (p *program) end() error { return errors.Join(p.process.Kill(), os.RemoveAll(p.data)) }
+func (p *program) end() error { return errors.Join(p.process.Kill(), p.data.Remove()) }

@@ -113,7 +113,7 @@ func (t Target) dialledVariables(a Addresses, fields map[string]string) (env []s
 func (t Target) usesServerAlone() bool {
 	var names []string
 	for _, v := range t.projectAddresses {
-		if !v.Other && v.Kind == peer.PostgreSQL && v.Database != "" && !slices.Contains(names, v.Database) {
+		if !v.Other && v.Kind == peer.PostgreSQL && v.Database != "" && len(names) < 2 && !slices.Contains(names, v.Database) {
 			names = append(names, v.Database)
 		}
 	}

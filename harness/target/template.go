@@ -26,6 +26,7 @@ type part struct {
 	field     string
 	argument  string
 	low, span int      // number
+	repeat    int      // number: how often the same small range stands before it in the text
 	words     []string // choice
 	quoted    bool     // it stands within a string of a JSON body
 	inForm    bool     // it stands in a URL-encoded form
@@ -50,7 +51,7 @@ var numberRange = regexp.MustCompile(`^\s*(\d{1,9})\s*-\s*(\d{1,9})\s*$`)
 
 // parseTemplate parses a text. It refuses placeholders that are not among the known ones.
 func parseTemplate(text string, known []string) (t template, err error) {
-	end := 0
+	end, ranges := 0, map[string]int{}
 	for _, m := range placeholder.FindAllStringSubmatchIndex(text, -1) {
 		if m[0] > end {
 			t = append(t, part{text: text[end:m[0]]})
@@ -78,6 +79,10 @@ func parseTemplate(text string, known []string) (t template, err error) {
 			p.words = strings.Split(argument, "|")
 		case hasArgument || name == "choice" || !slices.Contains(known, name):
 			return nil, unknownField(content, known)
+		}
+		if name == "number" && p.span < manyNumbers { // a larger range may be an id, which a body may name twice
+			p.repeat = ranges[argument]
+			ranges[argument]++
 		}
 		t = append(t, p)
 	}
@@ -138,13 +143,13 @@ func (t template) fill(b []byte, v Values) []byte {
 		case "position":
 			b = append(b, v.Position...)
 		case "number":
-			n := p.low + v.choose(seed, p.argument, p.span)
+			n := p.low + v.choose(seed, p.argument, p.span, p.repeat)
 			if n == 1 && v.Alike && p.low+p.span > 2 { // a quantity of one could not be told from a count of requests
 				n = 2
 			}
 			b = strconv.AppendInt(b, int64(n), 10)
 		case "choice":
-			b = append(b, p.words[v.choose(seed, p.argument, len(p.words))]...)
+			b = append(b, p.words[v.choose(seed, p.argument, len(p.words), 0)]...)
 		case "timestamp":
 			b = v.loaded.AppendFormat(b, time.RFC3339)
 		default:
@@ -165,13 +170,16 @@ func (t template) fill(b []byte, v Values) []byte {
 	return b
 }
 
-// choose returns a number below n.
-func (v Values) choose(seed, argument string, n int) int {
+// choose returns a number below n. Each repeat of a placeholder gets one of its own.
+func (v Values) choose(seed, argument string, n, repeat int) int {
 	if turn := v.Turn - 1; turn >= 0 {
-		return (turn + turn/n) % n // two placeholders do not always have the same pairs of values
+		return (turn + turn/n + repeat*(1+turn/n)) % n // two placeholders do not always have the same pairs of values
 	}
 	if v.Alike && n < manyNumbers {
 		seed = SameForAll
+	}
+	if repeat > 0 {
+		argument = strconv.Itoa(repeat) + " " + argument
 	}
 	return hashNumber(seed, argument, n)
 }

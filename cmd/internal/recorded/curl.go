@@ -101,6 +101,9 @@ var unglob = strings.NewReplacer(`\[`, "[", `\]`, "]", `\{`, "{", `\}`, "}")
 
 // setURL sets the path, and what depends on the host: its user and its cookies.
 func (c *curlRequest) setURL() error {
+	if name := toFillIn.FindString(c.urls[0]); name != "" {
+		return fmt.Errorf("the URL has the placeholder %s; write a value in its place", name)
+	}
 	c.keepSite(c.urls[0])
 	authority, path := splitURL(c.urls[0])
 	if c.path = path; !c.globOff {

@@ -3,6 +3,7 @@ package recorded
 import (
 	"bytes"
 	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -66,6 +67,8 @@ func identityOf(body, named string) (string, error) {
 		return "", fmt.Errorf("%s is a number, and keys are texts; write {{number:1-999999999}} in its place, and --key none", member)
 	case gjson.Valid(body) && gjson.Get(body, member).Exists():
 		return member, nil
+	case strings.HasPrefix(strings.TrimSpace(body), "{") && !strings.Contains(body, "{{") && !gjson.Valid(body):
+		return "", fmt.Errorf("it is no valid JSON: %w; correct it", json.Unmarshal([]byte(body), new(any)))
 	case named != "":
 		return "", fmt.Errorf("it is no JSON object with the member %s; correct --key", named)
 	}

@@ -30,6 +30,7 @@ type shell struct {
 	getenv   func(string) string
 	taken    map[string]string // variables of the environment that the lines use
 	assigned map[string]string // variables that the lines set
+	drawn    int               // random values so far
 	saved    []string          // placeholders for values from answers
 }
 
@@ -59,7 +60,7 @@ func (s *shell) read(text string) (commands []curlCommand, err error) {
 		scripts = prompt.Split(secondPrompt.ReplaceAllString(text, ""), -1)
 	}
 	for _, script := range scripts {
-		for statement, err := range syntax.NewParser().StmtsSeq(strings.NewReader(script)) {
+		for statement, err := range syntax.NewParser().StmtsSeq(strings.NewReader(asTyped(script))) {
 			if err != nil {
 				return nil, fmt.Errorf("%w; write the line as for bash", err)
 			}
@@ -211,10 +212,23 @@ func (s *shell) config(below syntax.Node) *expand.Config {
 	}
 	return &expand.Config{
 		Env: expand.FuncEnviron(func(name string) string { return cmp.Or(s.assigned[name], s.taken[name]) }),
-		CmdSubst: func(w io.Writer, _ *syntax.CmdSubst) error {
-			_, err := io.WriteString(w, unknown)
+		CmdSubst: func(w io.Writer, c *syntax.CmdSubst) error {
+			_, err := io.WriteString(w, s.outputOf(c))
 			return err
 		},
 		ProcSubst: func(*syntax.ProcSubst) (string, error) { return "", errors.New("<(…) is never run") },
 	}
+}
+
+// drawsRandom matches the words of commands that print a new random value.
+var drawsRandom = regexp.MustCompile(`(?i)\b(uuid(gen|[47])?|(new-?)guid|openssl rand|u?random(uuid|bytes)?)\b`)
+
+// outputOf stands for the output of a command. A random value becomes a UUID that is generated for each key.
+func (s *shell) outputOf(c *syntax.CmdSubst) string {
+	var command strings.Builder
+	if syntax.NewPrinter().Print(&command, c) != nil || !drawsRandom.MatchString(command.String()) {
+		return unknown
+	}
+	s.drawn++
+	return fmt.Sprintf("00000000-%04x-4000-8000-{{unique}}", s.drawn)
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"maps"
 	"os"
@@ -14,14 +13,12 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 
+	"github.com/compose-spec/compose-go/v2/dotenv"
 	"github.com/compose-spec/compose-go/v2/loader"
 	"github.com/compose-spec/compose-go/v2/template"
 	"github.com/compose-spec/compose-go/v2/types"
-	"github.com/sirupsen/logrus"
 
-	"github.com/idemstorm/idemstorm/harness/internal/target/textfile"
 	"github.com/idemstorm/idemstorm/harness/internal/target/variables"
 )
 
@@ -32,6 +29,7 @@ type Service struct {
 	Image    string   // without its registry, owner and tag, such as postgres
 	Version  string   // the numbers with which its tag begins; may be ""
 	Own      bool     // it runs the code of the project's folder
+	Folder   string   // from which it is built, relative to the project's; may be ""
 	Optional bool     // only a profile starts it
 	Awaited  bool     // another service waits for its end
 	Command  []string // with its entrypoint; none if it has only that of its image
@@ -46,34 +44,28 @@ type Port struct {
 	Published int // 0 if it is not, or by chance
 }
 
-// composeFiles are the names that Docker Compose looks for, and then those that are usual for development.
-var composeFiles = []string{
-	"compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml",
-	"compose.dev.yaml", "compose.dev.yml", "docker-compose.dev.yml", "docker-compose.dev.yaml",
-}
-
-// silence keeps the library's warnings off the terminal.
-var silence = sync.OnceFunc(func() { logrus.SetOutput(io.Discard) })
-
 func (p *Project) readCompose(inherited map[string]string) {
-	at := slices.IndexFunc(composeFiles, func(name string) bool {
-		_, err := os.Stat(filepath.Join(p.Dir, name))
-		return err == nil
-	})
-	if at < 0 {
+	known := composeVariables(p.Dir, inherited)
+	files, above := composeFiles(p.Dir, known)
+	if len(files) == 0 {
 		return
 	}
-	p.ComposeFile = composeFiles[at]
-	known := map[string]string{}
-	dotenv, _ := variables.Skim(filepath.Join(p.Dir, ".env")) // Read reports it
-	maps.Copy(known, dotenv)
-	maps.Copy(known, inherited)
-	loaded, err := loadCompose(p.Dir, p.ComposeFile, known)
+	if dir := filepath.Dir(files[0]); dir != p.Dir { // Compose reads the .env beside the file too
+		known = composeVariables(dir, known)
+	}
+	p.ComposeFile = p.relative(files[0])
+	loaded, err := loadCompose(files, known)
 	if err != nil {
 		p.problem(p.ComposeFile, errors.New(err.Error())) // also if a file that it includes does not exist
 		return
 	}
-	var built []string // images
+	if above && !slices.ContainsFunc(slices.Collect(maps.Values(loaded.Services)), p.builds) {
+		p.note("%s is left out, because none of its services is built from this folder.", p.ComposeFile)
+		p.ComposeFile = ""
+		return
+	}
+	envFiles := map[types.EnvFile]map[string]string{} // many services share one
+	var built []string                                // images
 	awaited := map[string]bool{}
 	for _, c := range loaded.Services {
 		if p.builds(c) && c.Image != "" {
@@ -85,56 +77,88 @@ func (p *Project) readCompose(inherited map[string]string) {
 	}
 	for _, name := range slices.Sorted(maps.Keys(loaded.Services)) {
 		c := loaded.Services[name]
-		s := p.service(name, c, known)
+		s := p.service(name, c, known, envFiles)
 		s.Own, s.Awaited = p.builds(c) || slices.Contains(built, c.Image), awaited[name]
 		p.Services = append(p.Services, s)
 	}
 }
 
-func loadCompose(dir, name string, known map[string]string) (loaded *types.Project, err error) {
+// composeVariables are those that Compose fills in: some that are given, and those of the .env in a folder.
+func composeVariables(dir string, given map[string]string) map[string]string {
+	known := map[string]string{}
+	file, _ := variables.Compose.Read(filepath.Join(dir, ".env"), lookupIn(given)) // Read reports it
+	maps.Copy(known, file.Values)
+	maps.Copy(known, given)
+	return known
+}
+
+func loadCompose(files []string, known map[string]string) (*types.Project, error) {
+	var size composeSize
+	var configs []types.ConfigFile
+	for _, file := range files {
+		text, err := size.read(file)
+		if err != nil {
+			return nil, err
+		}
+		configs = append(configs, types.ConfigFile{Filename: file, Content: []byte(text + "\n")})
+	}
+	first := interpolation{unset: map[string]bool{}}
+	loaded, err := first.load(configs, known)
+	if err == nil || len(first.unset) == 0 {
+		return loaded, err
+	}
+	second := interpolation{unset: map[string]bool{}, fillsMounts: true}
+	if loaded, again := second.load(configs, known); again == nil {
+		return loaded, nil
+	}
+	return nil, fmt.Errorf("%.80s is not set, and then: %w", strings.Join(slices.Sorted(maps.Keys(first.unset)), ", "), err)
+}
+
+// interpolation fills the variables into Compose files.
+type interpolation struct {
+	budget      variables.Budget
+	unset       map[string]bool // variables without a value or a default
+	fillsMounts bool            // a mount such as ${GOPATH}:/go gets an empty source if its variable is unset
+}
+
+func (i *interpolation) load(files []types.ConfigFile, known map[string]string) (loaded *types.Project, err error) {
 	defer func() { // the library trusts its schema, which refuses files that we can use
 		if recover() != nil {
 			err = errors.New("a field has the wrong type; docker compose config shows which")
 		}
 	}()
-	silence()
-	details := types.ConfigDetails{WorkingDir: dir, Environment: known}
-	ext := filepath.Ext(name)
-	for _, name := range []string{name, strings.TrimSuffix(name, ext) + ".override" + ext} {
-		file := filepath.Join(dir, name)
-		text, err := readText(file)
-		if errors.Is(err, fs.ErrNotExist) {
-			continue
-		} else if err != nil {
-			return nil, err
-		}
-		details.ConfigFiles = append(details.ConfigFiles, types.ConfigFile{Filename: file, Content: []byte(text + "\n")})
-	}
+	variables.Silence()
+	details := types.ConfigDetails{WorkingDir: filepath.Dir(files[0].Filename), ConfigFiles: files, Environment: known}
 	return loader.LoadWithContext(context.Background(), details, func(o *loader.Options) {
 		o.SetProjectName("project", true)
 		o.SkipValidation, o.SkipConsistencyCheck, o.SkipResolveEnvironment, o.SkipResolveLabels = true, true, true, true
 		o.Profiles = []string{"*"}
-		o.Interpolate.Substitute = func(text string, lookup template.Mapping) (string, error) {
-			return template.Substitute(required.ReplaceAllString(text, "$1}"), lookup)
-		}
+		o.Interpolate.Substitute = i.substitute
 	})
+}
+
+// withoutDefault matches $NAME and ${NAME}, and also $$, which is neither.
+var withoutDefault = regexp.MustCompile(`\$\$|\$([A-Za-z_]\w*)|\$\{(\w+)\}`)
+
+func (i *interpolation) substitute(text string, lookup template.Mapping) (filled string, err error) {
+	text = required.ReplaceAllString(text, "$1}")
+	for _, m := range withoutDefault.FindAllStringSubmatch(text, -1) {
+		if value, _ := lookup(m[1] + m[2]); value == "" && m[0] != "$$" {
+			i.unset[m[1]+m[2]] = true
+		}
+	}
+	err = i.budget.Expand(text, dotenv.LookupFn(lookup), func(lookup dotenv.LookupFn) (err error) {
+		filled, err = template.Substitute(text, template.Mapping(lookup))
+		return err
+	})
+	if i.fillsMounts && filled != text && strings.HasPrefix(filled, ":/") {
+		filled = os.DevNull + filled
+	}
+	return filled, err
 }
 
 // required matches ${NAME:?message}. A missing secret must not hide the rest of the file.
 var required = regexp.MustCompile(`(\$\{\w+):?\?[^{}]*\}`)
-
-func readText(file string) (string, error) {
-	if info, err := os.Stat(file); err != nil {
-		return "", err
-	} else if !info.Mode().IsRegular() {
-		return "", errors.New("it is no plain file")
-	}
-	data, err := textfile.Read(file, textfile.Settings)
-	if err != nil {
-		return "", err
-	}
-	return textfile.Text(data)
-}
 
 // builds says whether a service is built from the project's folder, or mounts it.
 func (p *Project) builds(c types.ServiceConfig) bool {
@@ -150,7 +174,7 @@ func (p *Project) builds(c types.ServiceConfig) bool {
 // tagVersion also takes tags such as pg16 and 16.4-alpine.
 var tagVersion = regexp.MustCompile(`(?:^v?|pg)(\d+(?:\.\d+)?)`)
 
-func (p *Project) service(name string, c types.ServiceConfig, known map[string]string) Service {
+func (p *Project) service(name string, c types.ServiceConfig, known map[string]string, envFiles map[types.EnvFile]map[string]string) Service {
 	s := Service{Name: name, Optional: len(c.Profiles) > 0, Env: map[string]string{}, Init: initScripts(c)}
 	s.Hosts = []string{name, c.ContainerName, c.Hostname}
 	for _, network := range c.Networks {
@@ -168,9 +192,13 @@ func (p *Project) service(name string, c types.ServiceConfig, known map[string]s
 	}
 	s.Command = slices.Concat([]string(c.Entrypoint), []string(c.Command))
 	for _, file := range c.EnvFiles {
-		values, err := variables.Skim(file.Path)
-		p.problem(fmt.Sprintf("The env_file %s of %s", filepath.Base(file.Path), name), err)
-		maps.Copy(s.Env, values)
+		if _, read := envFiles[file]; !read {
+			envFiles[file] = p.readServiceEnvFile(file, known)
+		}
+		maps.Copy(s.Env, envFiles[file])
+	}
+	if c.Build != nil {
+		s.Folder = p.relative(c.Build.Context)
 	}
 	for variable, value := range c.Environment {
 		if value != nil {
@@ -184,6 +212,17 @@ func (p *Project) service(name string, c types.ServiceConfig, known map[string]s
 		s.Ports = append(s.Ports, Port{Inside: int(port.Target), Published: published})
 	}
 	return s
+}
+
+func (p *Project) readServiceEnvFile(file types.EnvFile, known map[string]string) map[string]string {
+	name, dialect := p.relative(file.Path), variables.Compose
+	if file.Format == "raw" {
+		dialect = variables.ComposeRaw
+	}
+	if _, err := os.Stat(file.Path); errors.Is(err, fs.ErrNotExist) && bool(file.Required) {
+		p.note("The env_file %s of %s does not exist, so its variables are left out.", name, p.ComposeFile)
+	}
+	return p.skim(name, file.Path, dialect, known)
 }
 
 // initFolder is where the images of PostgreSQL, MySQL, MariaDB and MongoDB look for scripts.

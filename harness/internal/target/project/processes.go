@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/idemstorm/idemstorm/harness/internal/target/variables"
 )
 
 // Process is a command of the Procfile or of the Compose file.
@@ -23,7 +25,7 @@ var (
 )
 
 func (p *Project) readProcfile() {
-	text, err := readText(filepath.Join(p.Dir, "Procfile"))
+	text, err := variables.ReadText(filepath.Join(p.Dir, "Procfile"))
 	p.problem("Procfile", err)
 	for line := range strings.Lines(text) {
 		if m := procfileLine.FindStringSubmatch(strings.TrimSpace(line)); m != nil {

@@ -20,7 +20,7 @@ type Project struct {
 	ComposeFile string    // its name; "" for none
 	Services    []Service // of the Compose file, by name
 	Procfile    []Process
-	Problems    []string // one line for each file that could not be read
+	Problems    []string // one line for each file, or part of one, that is left out
 }
 
 // Source is a set of variables.
@@ -70,16 +70,50 @@ func Read(dir string, environ []string) Project {
 }
 
 func (p *Project) readEnvFile(name string, other bool) {
-	values, err := variables.Skim(filepath.Join(p.Dir, name))
-	p.problem(name, err)
+	values := p.skim(name, filepath.Join(p.Dir, name), variables.Library, p.Sources[0].Values)
 	p.Sources = append(p.Sources, Source{Name: name, Values: values, Other: other})
+}
+
+// skim reads an env file, and notes what it leaves out. The lines say nothing of a value.
+func (p *Project) skim(called, path string, d variables.Dialect, outer map[string]string) map[string]string {
+	read, err := d.Read(path, lookupIn(outer))
+	p.problem(called, err)
+	switch lines := read.Skipped; {
+	case len(lines) == 1:
+		p.note("Line %d of %s is left out, because it cannot be read as NAME=value.", lines[0], called)
+	case len(lines) > 1:
+		p.note("Line %d of %s and %d more are left out, because they cannot be read as NAME=value.", lines[0], called, len(lines)-1)
+	}
+	return read.Values
+}
+
+func lookupIn(values map[string]string) func(string) (string, bool) {
+	return func(name string) (string, bool) {
+		value, found := values[name]
+		return value, found
+	}
+}
+
+// note says once what is left out.
+func (p *Project) note(format string, args ...any) {
+	if line := fmt.Sprintf(format, args...); !slices.Contains(p.Problems, line) {
+		p.Problems = append(p.Problems, line)
+	}
+}
+
+// relative is the name of a file for people.
+func (p *Project) relative(path string) string {
+	if name, err := filepath.Rel(p.Dir, path); err == nil {
+		return name
+	}
+	return path
 }
 
 // problem notes that a file is left out. A file that does not exist is no problem.
 func (p *Project) problem(file string, err error) {
 	if err != nil && !os.IsNotExist(err) {
 		why := strings.Join(strings.Fields(strings.ReplaceAll(err.Error(), p.Dir+string(filepath.Separator), "")), " ")
-		p.Problems = append(p.Problems, fmt.Sprintf("%s is left out, because it cannot be read: %.200s", file, why))
+		p.note("%s is left out, because it cannot be read: %.200s", file, why)
 	}
 }
 

@@ -32,7 +32,7 @@ const compose = `
 version: "3.8"
 x-app: &app
   build: .
-  env_file: [app.env, absent.env]
+  env_file: [app.env, {path: absent.env, required: false}]
   environment:
     DATABASE_URL: postgres://shop:${DB_PASSWORD}@db/shop
     TOKEN: ${TOKEN:?set it}
@@ -128,6 +128,8 @@ func TestAFileThatCannotBeReadGetsOneLineAndHidesNoOther(t *testing.T) {
 	for _, text := range []string{
 		"services: [", "services: 3", "services: {a: 3}", "services: {a: {ports: {b: c}}}", "", "include: [absent.yaml]",
 		"services: {a: {extends: {service: a}}}", strings.Repeat("# long\n", 1<<16),
+		"x-a: " + strings.Repeat("[", 9000) + strings.Repeat("]", 9000), "x-a: &a [*a]", aliasBomb,
+		"services: {a: {image: '" + strings.Repeat("${A:-a}", 9000) + "'}}",
 	} {
 		p := read(t, map[string]string{"compose.yaml": text, ".env": "CACHE=redis://cache\n"})
 		if len(p.Problems) != 1 || !strings.HasPrefix(p.Problems[0], "compose.yaml is left out") || strings.Contains(p.Problems[0], "\n") {

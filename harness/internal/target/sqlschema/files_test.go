@@ -43,6 +43,7 @@ func TestMigrationsRunInOrderWithoutTheirDownFiles(t *testing.T) {
 		{"", "0000_a.sql 0001_b.sql", "meta/_journal.json meta/0000_snapshot.json schema.ts"},
 		{"", "1-a-up.sql 2_scale_down.sql 3.do.a.sql 4.SQL", "1-a-down.sql 3.undo.a.sql 4.rollback.sql"},
 		{"", "up/1.sql", "down/1.sql"},
+		{"", "1_a.sql 2_b.sql 3_c.sql 4_scale_down.sql", "1_a_down.sql 2_b-rollback.sql rollback/3_c.sql"},
 		{"m/*.sql", "m/1.up.sql", "m/1.down.sql m/old/0.sql m/2.go"},
 		{"**/*.sql", "1.sql a/b/2.sql", ""},
 		{"m/*", "m/1/up.sql", "m/1/down.sql m/meta.json"},
@@ -67,10 +68,12 @@ func TestTheDownPartOfAFileIsLeftOut(t *testing.T) {
 	}
 }
 
-func TestAHeadingStartsTheDownPartOnlyBesideItsUpHeading(t *testing.T) {
+func TestAHeadingStartsTheDownPartOnlyBesideItsTwinOrBeforeWhatUndoes(t *testing.T) {
 	for sql, want := range map[string]string{
 		"-- Up Migration\na;\n-- Down Migration\nb;\n":  "a;",
 		"--- down migration\nb;\n--up migration\na;\n":  "a;",
+		"CREATE TABLE a ();\n-- Down\nDROP TABLE a;\n":  "CREATE TABLE a ();",
+		"-- Down\nDROP TABLE a;\nCREATE TABLE a ();":    "-- Down\nDROP TABLE a;\nCREATE TABLE a ();",
 		"-- Up\na;\n-- Down\nb;\n":                      "a;",
 		"-- Down migration: there is none\na;\n":        "-- Down migration: there is none\na;",
 		"-- Up\n-- down payments are stored here\na;\n": "-- down payments are stored here\na;",

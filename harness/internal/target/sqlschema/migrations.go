@@ -12,22 +12,24 @@ import (
 var (
 	programMigration = lazyRegexp(`(?:^|/)V?\d[^/]*\.(?:go|py|rb|[cm]?js|ts|php|exs|java|kt|cs|sh)$`)
 	downFile         = lazyRegexp(`(?i:(?:^|[/.])down|\.rollback|\.undo(?:\.[^/]*)?)\.(?i:sql)$|(?:^|/)U\d[\d._]*__[^/]*$`)
-	downSuffix       = lazyRegexp(`([-_])down\.sql$`)
-	downFolder       = lazyRegexp(`(^|/)down(/[^/]*)$`)
+	direction        = lazyRegexp(`(?i)(?:^|[-_./])(?:(down|downgrade|rollback|revert|undo)s?|up|upgrade|do)(?:/|\.sql$)`)
 	flywayName       = lazyRegexp(`^(?:([VB])(\d[\d._]*?)|R)__`)
 	digits           = lazyRegexp(`\d+`)
 )
 
 // upFiles sorts the SQL files, and leaves out those that undo a migration.
 func upFiles(all []string) (files []string) {
-	keys := map[string]string{}
+	keys, forward := map[string]string{}, map[string]bool{}
 	for _, file := range all {
 		keys[file] = sortKey(file)
+		if migration, back := withoutDirection(file); !back {
+			forward[migration] = true
+		}
 	}
 	for file := range keys {
-		// 007_scale_down.sql is an ordinary migration, unless there is a 007_scale_up.sql.
-		twin := downFolder().ReplaceAllString(downSuffix().ReplaceAllString(file, "${1}up.sql"), "${1}up$2")
-		undoes := downFile().MatchString(file) || twin != file && keys[twin] != ""
+		// 007_scale_down.sql is an ordinary migration, unless there is a 007_scale.sql or a 007_scale_up.sql.
+		migration, back := withoutDirection(file)
+		undoes := downFile().MatchString(file) || back && forward[migration]
 		if strings.EqualFold(filepath.Ext(file), ".sql") && !undoes {
 			files = append(files, file)
 		}
@@ -37,6 +39,19 @@ func upFiles(all []string) (files []string) {
 		return asFlyway(files)
 	}
 	return files
+}
+
+// withoutDirection takes the word for a direction off the end of a file's name, or else off that of its folder. back
+// tells that the word is one for undoing.
+func withoutDirection(file string) (migration string, back bool) {
+	dir, name := filepath.Split(file)
+	if m := direction().FindStringSubmatch(name); m != nil {
+		return dir + strings.TrimSuffix(name, m[0]) + ".sql", m[1] != ""
+	}
+	if m := direction().FindStringSubmatch(filepath.Base(dir) + "/"); m != nil {
+		return filepath.Join(strings.TrimSuffix(dir, m[0]), name), m[1] != ""
+	}
+	return file, false
 }
 
 var flywayCallback = lazyRegexp(`^((?:before|after)[A-Z][A-Za-z]*)(?:__.*)?\.sql$`)
@@ -99,8 +114,18 @@ func upPart(sql string) string {
 	if sql = directives.upPart(sql); headings.up.MatchString(sql) {
 		return headings.upPart(sql)
 	}
+	if at := undoHeading().FindStringIndex(sql); at != nil && creates().MatchString(sql[:at[0]]) && !creates().MatchString(sql[at[0]:]) {
+		return sql[:at[0]] + linesOf(sql[at[0]:])
+	}
 	return sql
 }
+
+// A heading without its twin begins the down part if the statements above it create, and those below it only remove.
+var (
+	undoHeading = lazyRegexp(`(?im)^[ \t]*--[ \t-]*(?:down|downgrade|rollback|revert|undo)(?:[ \t]+migration)?[ \t:-]*\n` +
+		`(?:\s|--.*\n|begin;)*(?:drop|delete|alter\s[^;]*\bdrop)\b`)
+	creates = lazyRegexp(`(?im)^[ \t]*(?:create|insert|alter\s[^;]*\badd)\b`)
+)
 
 func (m markers) upPart(sql string) string {
 	var out strings.Builder

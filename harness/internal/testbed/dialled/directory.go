@@ -21,11 +21,23 @@ type Directory struct {
 	project   project.Project
 	addresses []project.Address
 	drivers   []store.Driver
+	byAddr    map[string][]int // the indexes of the addresses, by the form that a target file gives them
+	silent    map[string]Kind  // what is at each of the addresses, before a client has sent anything
 }
 
 // NewDirectory recognises the stores that have one of these drivers.
 func NewDirectory(p project.Project, drivers []store.Driver) *Directory {
-	return &Directory{project: p, addresses: p.Addresses(), drivers: drivers}
+	d := &Directory{project: p, addresses: p.Addresses(), drivers: drivers, byAddr: map[string][]int{}, silent: map[string]Kind{}}
+	for i, a := range d.addresses {
+		addr := target.StoreAddress(a.Addr)
+		d.byAddr[addr] = append(d.byAddr[addr], i)
+	}
+	for _, a := range d.addresses {
+		if _, known := d.silent[a.Addr]; !known {
+			d.silent[a.Addr] = d.Identify(a.Addr, func(int) []byte { return nil })
+		}
+	}
+	return d
 }
 
 // Kind is what is at an address. The zero value is no store.
@@ -98,8 +110,16 @@ func split(addr string) (host string, port int) {
 }
 
 // holders are the variables with an address.
-func (d *Directory) holders(addr string) []project.Address {
-	return slices.DeleteFunc(slices.Clone(d.addresses), func(a project.Address) bool { return !target.LeadsTo(a.Addr, addr) })
+func (d *Directory) holders(addr string) (list []project.Address) {
+	addr = target.StoreAddress(addr)
+	near := slices.Concat(d.byAddr[addr], d.byAddr[filepath.Dir(addr)], d.byAddr[strings.TrimPrefix(addr, "db.")])
+	slices.Sort(near)
+	for _, i := range slices.Compact(near) {
+		if target.LeadsTo(d.addresses[i].Addr, addr) {
+			list = append(list, d.addresses[i])
+		}
+	}
+	return list
 }
 
 // service is the service of the Compose file at an address, and the port in its container.
@@ -165,9 +185,8 @@ func (d *Directory) HasDriver(addr string) bool {
 
 // of are the variables and the Compose services with a kind of store, the strongest first.
 func (d *Directory) of(kind Kind) (list []project.Address) {
-	silent := func(int) []byte { return nil }
 	for _, a := range d.addresses {
-		if d.Identify(a.Addr, silent) == kind {
+		if d.silent[a.Addr] == kind {
 			list = append(list, a)
 		}
 	}
@@ -204,8 +223,8 @@ func (d *Directory) Logins(title string) []project.Address { return d.of(d.named
 // MainDatabase is the one with the tables of the service; "" if the project does not tell. variable is the usual one
 // for its URL.
 func MainDatabase(logins []project.Address, variable string) string {
-	var names []string
-	var ofImage string
+	var first, ofImage string
+	names := map[string]bool{}
 	for _, a := range logins {
 		switch {
 		case a.Database == "" || a.Other:
@@ -213,14 +232,14 @@ func MainDatabase(logins []project.Address, variable string) string {
 			return a.Database
 		case a.Name == "":
 			ofImage = cmp.Or(ofImage, a.Database)
-		case !slices.Contains(names, a.Database):
-			names = append(names, a.Database)
+		default:
+			first, names[a.Database] = cmp.Or(first, a.Database), true
 		}
 	}
 	switch {
 	case len(names) == 1:
-		return names[0]
-	case slices.Contains(names, ofImage):
+		return first
+	case names[ofImage]:
 		return ofImage
 	}
 	return "" // the image's own may be unused

@@ -38,6 +38,13 @@ func (d *Directory) Survey(ctx context.Context, r target.Stated, unguarded func(
 		s.Compose = plan.Service.Name
 		s.say("The service gets the variables of %s in %s.", s.Compose, d.project.ComposeFile)
 	}
+	for _, other := range d.project.Services {
+		serves := slices.ContainsFunc(other.Ports, func(p project.Port) bool { return p.Published == r.Port && r.Port != 0 })
+		if serves && other.Folder != "" && !other.Own && plan.Service.Name == "" {
+			s.say("The variables of %s in %s are left out, because it is built from %s. If it is your service, run Idemstorm there.",
+				other.Name, d.project.ComposeFile, other.Folder)
+		}
+	}
 	unusedSQL := d.named(peer.MySQL)
 	if r.MySQL || d.prefersMySQL() {
 		unusedSQL = d.named(peer.PostgreSQL)
@@ -74,7 +81,7 @@ func (s *survey) sayProcess(p project.Process, does string) {
 // kinds are those that a URL or an image names.
 func (d *Directory) kinds() (kinds []Kind) {
 	for _, a := range d.addresses {
-		if kind := d.Identify(a.Addr, func(int) []byte { return nil }); !a.Other && !slices.Contains(kinds, kind) {
+		if kind := d.silent[a.Addr]; !a.Other && !slices.Contains(kinds, kind) {
 			kinds = append(kinds, kind)
 		}
 	}
@@ -109,14 +116,16 @@ func (d *Directory) prefersMySQL() bool {
 
 func (d *Directory) surveyStore(ctx context.Context, s *survey, kind Kind, r target.Stated) {
 	all := d.of(kind)
-	logins := slices.DeleteFunc(slices.Clone(all), func(a project.Address) bool {
-		return a.Other || slices.ContainsFunc(all, func(b project.Address) bool { return b.Addr == a.Addr && b.In(r.Allow) })
-	})
+	allowed, listed := map[string]bool{}, map[string]bool{}
+	for _, a := range all {
+		allowed[a.Addr] = allowed[a.Addr] || a.In(r.Allow)
+	}
+	logins := slices.DeleteFunc(all, func(a project.Address) bool { return a.Other || allowed[a.Addr] })
 	hasVariable := slices.ContainsFunc(logins, func(a project.Address) bool { return a.Name != "" })
 	var addrs, places []string
 	for _, a := range logins {
-		if addr := target.StoreAddress(a.Addr); (a.Name != "" || !hasVariable) && !slices.Contains(addrs, addr) {
-			addrs = append(addrs, addr)
+		if addr := target.StoreAddress(a.Addr); (a.Name != "" || !hasVariable) && !listed[addr] {
+			addrs, listed[addr] = append(addrs, addr), true
 			places = append(places, fmt.Sprintf("%s (%s)", addr, strings.TrimPrefix(a.Name+" in "+a.Source, " in ")))
 		}
 	}

@@ -53,7 +53,7 @@ var layers = [][]string{
 	{"harness"},
 	{"harness/stages"},
 	{"harness/subject", "harness/bench/claim", "harness/conformance", "harness/idemtest", "harness/trials", "harness/workers"},
-	{"cmd/idemstorm"},
+	{"cmd/idemstorm", "harness/internal/growth"},
 }
 
 // anyDriver stands for each folder below harness/internal/store that has no layer of its own. So no driver imports another.

@@ -72,9 +72,9 @@ func TestAComposeFileAboveCountsIfItBuildsTheFolder(t *testing.T) {
 
 func TestWhatAComposeFileLacksIsNamed(t *testing.T) {
 	for text, want := range map[string]string{
-		"services: {api: {build: ., env_file: api.env}}":    "env_file api.env of compose.yaml does not exist",
+		"services: {api: {build: ., env_file: api.env}}":         "env_file api.env of compose.yaml does not exist",
 		"services: {api: {build: ., volumes: ['./data:${TO}']}}": "TO is not set",
-		"include: [deep.yaml]":                              "deep.yaml: line 1 is nested deeper than the limit",
+		"include: [deep.yaml]":                                   "deep.yaml: line 1 is nested deeper than the limit",
 	} {
 		p := read(t, map[string]string{"compose.yaml": text, "deep.yaml": "x-a: " + strings.Repeat("[", 99) + strings.Repeat("]", 99)})
 		if len(p.Problems) != 1 || !strings.Contains(p.Problems[0], want) {

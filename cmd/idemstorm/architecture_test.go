@@ -15,7 +15,7 @@ const module = "github.com/idemstorm/idemstorm/"
 // layers lists the packages from the bottom to the top. A package may import only from lower layers.
 var layers = [][]string{
 	{"harness/internal/trigger/answerlimit", "harness/internal/rule/guess/names", "harness/internal/target/textfile", "harness/internal/trigger/throttle"},
-	{"harness/internal/target/sqlschema", "harness/internal/target/variables"},
+	{"harness/internal/target/variables"},
 	{"harness/internal/testbed/callkey", "harness/internal/step/durable", "harness/internal/change/notify", "harness/internal/testbed/selfsigned"},
 	{"harness/internal/trigger/browser", "harness/internal/testbed/trust", "harness/internal/trigger/webhook"},
 	{"harness/internal/store/mysql/binlog", "harness/conda", "harness/loopback"},
@@ -25,7 +25,8 @@ var layers = [][]string{
 		"harness/process", "harness/tempdir", "harness/specfile", "harness/stats", "harness/atomicfile",
 	},
 	{"harness/internal/result/redact", "harness/internal/probe/linger", "harness/internal/testbed/netwatch"},
-	{"harness/internal/testbed/seal"},
+	{"harness/internal/testbed/seal", "harness/internal/testbed/confine"},
+	{"harness/internal/target/sqlschema"},
 	{"harness/internal/trigger/http1", "harness/internal/testbed/launch"},
 	{"harness/history", "harness/postgres", "harness/redis", "harness/mysql", "harness/wire/postgres", "harness/wire/redis", "harness/wire/http", "harness/wire/mysql", "harness/wire/turn"},
 	{"harness/internal/result"},

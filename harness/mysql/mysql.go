@@ -19,6 +19,7 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/confine"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/selfsigned"
 	"github.com/idemstorm/idemstorm/harness/loopback"
 	"github.com/idemstorm/idemstorm/harness/process"
@@ -81,7 +82,7 @@ func (s *Server) run(ctx context.Context, statements string) (err error) {
 		return err
 	}
 	// Nobody keeps this data: the server does not wait for the disk. Nothing but a deadlock ends a lock's wait.
-	s.proc, err = process.Start(process.Spec{Path: s.program, Log: s.log, Args: append(s.common(),
+	s.proc, err = process.Start(process.Spec{Path: s.program, Log: s.log, Start: confine.Start(s.folder.Path), Args: append(s.common(),
 		"--port="+strconv.Itoa(s.port), "--bind-address="+loopback.Host, "--socket="+filepath.Join(s.folder.Path, "s"), "--init-file="+begin,
 		"--loose-mysqlx=OFF", // MySQL's X Plugin ignores --bind-address; "loose" lets MariaDB skip the option
 		"--character-set-server=utf8mb4", "--ssl-cert="+certificate, "--ssl-key="+certificate,

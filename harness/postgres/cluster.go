@@ -15,6 +15,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -24,6 +25,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/confine"
 	"github.com/idemstorm/idemstorm/harness/loopback"
 )
 
@@ -181,7 +183,7 @@ func (c *Cluster) run(ctx context.Context) error {
 	for _, name := range slices.Sorted(maps.Keys(c.settings)) {
 		arguments = append(arguments, "-c", name+"="+c.settings[name])
 	}
-	start := startProcess
+	start := func(cmd *exec.Cmd) (*process, error) { return startProcessBy(cmd, confine.Start(c.folder.path)) }
 	if c.disk != nil {
 		start = c.disk.namespace.start
 	}

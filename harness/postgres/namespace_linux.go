@@ -7,6 +7,8 @@ import (
 	"runtime"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/confine"
 )
 
 // newNamespace makes a mount namespace. If this program may mount, it is that of a thread of this program. Otherwise it belongs to a process
@@ -42,6 +44,8 @@ func newThreadNamespace() (*threadNamespace, error) {
 			err = fmt.Errorf("leave the shared mounts: %w", err)
 		} else if err = unix.Mount("", "/", "", unix.MS_REC|unix.MS_PRIVATE, ""); err != nil {
 			err = fmt.Errorf("keep mounts private: %w", err)
+		} else {
+			err = confine.Thread()
 		}
 		ready <- err
 		if err != nil {

@@ -13,6 +13,8 @@ import (
 	"syscall"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/confine"
 )
 
 // userNamespace is a shell with its own user namespace and mount namespace, in which an ordinary user may mount. The shell keeps the user's id,
@@ -68,7 +70,7 @@ func (n *userNamespace) start(cmd *exec.Cmd) (*process, error) {
 		n.nsenter, "--user", "--mount", "--preserve-credentials", "--target", strconv.Itoa(n.shell.Process.Pid), "--",
 	}, cmd.Args...)
 	cmd.Path = n.nsenter
-	return startProcess(cmd)
+	return startProcessBy(cmd, confine.Start(confine.Anywhere)) // Landlock would keep nsenter from the shell
 }
 
 // close ends the shell.

@@ -29,14 +29,17 @@ type process struct {
 
 // startProcess starts cmd on a thread that lives as long as the child, because the
 // kernel sends the parent-death signal when the *thread* that forked ends.
-func startProcess(cmd *exec.Cmd) (*process, error) {
+func startProcess(cmd *exec.Cmd) (*process, error) { return startProcessBy(cmd, (*exec.Cmd).Start) }
+
+// startProcessBy is startProcess with a function in place of cmd.Start.
+func startProcessBy(cmd *exec.Cmd, start func(*exec.Cmd) error) (*process, error) {
 	cmd.WaitDelay = waitDelay
 	p := &process{exited: make(chan struct{})}
 	started := make(chan error)
 	go func() {
 		runtime.LockOSThread()
 		defer runtime.UnlockOSThread()
-		err := cmd.Start()
+		err := start(cmd)
 		if err == nil {
 			p.pid = cmd.Process.Pid
 		}

@@ -89,7 +89,7 @@ func (c *Cluster) command(arguments ...string) *exec.Cmd {
 	cmd.Dir = c.folder.path
 	cmd.Env = []string{
 		"PATH=" + os.Getenv("PATH"), "LD_LIBRARY_PATH=" + os.Getenv("LD_LIBRARY_PATH"),
-		"LC_ALL=C", "TZ=UTC",
+		"LC_ALL=C", "TZ=UTC", "TMPDIR=" + c.folder.path,
 	}
 	cmd.Stdout, cmd.Stderr = c.log, c.log
 	cmd.SysProcAttr = processAttributes()

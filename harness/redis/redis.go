@@ -19,6 +19,7 @@ import (
 	goredis "github.com/redis/go-redis/v9"
 
 	"github.com/idemstorm/idemstorm/harness/conda"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/confine"
 	"github.com/idemstorm/idemstorm/harness/loopback"
 	"github.com/idemstorm/idemstorm/harness/process"
 )
@@ -74,7 +75,7 @@ func (s *Server) Start(ctx context.Context) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	proc, err := process.Start(process.Spec{
-		Path: s.binary, Log: s.log,
+		Path: s.binary, Log: s.log, Start: confine.Start(filepath.Dir(s.log)),
 		Args: []string{"--bind", loopback.Host, "--port", strconv.Itoa(s.port), "--save", "", "--appendonly", "no", "--daemonize", "no", "--dir", filepath.Dir(s.log), "--dbfilename", filepath.Base(s.saved())},
 	})
 	if err != nil {

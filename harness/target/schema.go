@@ -47,6 +47,11 @@ func (t Target) withScripts(load func([]sqlschema.Script) error) error {
 	if len(scripts) == 0 {
 		return nil
 	}
+	if t.WantsSeal() {
+		if err := sqlschema.CheckContained(scripts, t.UsesMySQL()); err != nil {
+			return fmt.Errorf("%s: %w", field, err)
+		}
+	}
 	if err := load(scripts); err != nil {
 		return schemaError(field, err)
 	}

@@ -415,7 +415,7 @@ func (b *Testbed) Close(ctx context.Context) error {
 		errs = append(errs, p.Close())
 	}
 	errs = append(errs, b.attached.Close(ctx), b.closeStores())
-	b.guard.Watch().Close()
+	b.guard.Close()
 	if b.databases.copies != nil {
 		errs = append(errs, b.databases.copies.Remove())
 	}

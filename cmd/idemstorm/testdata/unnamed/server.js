@@ -1,5 +1,6 @@
 // A correct order service with the usual ways to find its stores, and a call that the target file does not name.
 const fs = require('node:fs'), http = require('node:http'), net = require('node:net')
+const { once } = require('node:events')
 const { Pool } = require('./pg')
 
 const { env } = process
@@ -24,6 +25,7 @@ http.createServer(async (request, response) => {
   const key = request.resume().headers['idempotency-key']
   if (!key) return response.writeHead(400).end()
   try {
+    if (env.NEEDS) await once(net.connect(env.NEEDS, '127.0.0.1').end('\0'.repeat(64)), 'data')
     const made = await pool.query('INSERT INTO orders (idem_key) VALUES ($1) ON CONFLICT DO NOTHING RETURNING id', [key])
     if (env.CHARGE === 'always' || env.CHARGE === 'once' && made.length > 0) await charge()
     const [[id]] = await pool.query('SELECT id FROM orders WHERE idem_key = $1', [key])

@@ -270,6 +270,9 @@ func (c *targetCheck) sendFirst(ctx context.Context) error {
 			} else if trouble != "" {
 				why += ". Also, " + trouble
 			}
+			if refusals := c.Bed.Guard().Refusals(); refusals != "" {
+				why += ". " + refusals
+			}
 			if c.acceptsUnquotedKeys(ctx, base) {
 				why = "key.format: the service refuses a key in quotation marks, and takes one without them; write key: {format: uuid4}"
 			}

@@ -136,7 +136,7 @@ func (m MySQL) client(ctx context.Context, s Script) error {
 		"--host="+m.URL.Hostname(), "--port="+m.URL.Port(), "--user="+m.URL.User.Username(), m.database())
 	password, _ := m.URL.User.Password()
 	cmd.Env = append(os.Environ(), "MYSQL_PWD="+password, "MYSQL_TEST_LOGIN_FILE="+os.DevNull) // --no-defaults still reads .mylogin.cnf
-	output, err := runClient(cmd, s)
+	output, err := runClient(cmd, s, m.URL.Host)
 	found := clientError().FindStringSubmatch(output) // after an error in a file of SOURCE, the client may exit with 0
 	if found == nil {
 		return err

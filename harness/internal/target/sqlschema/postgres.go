@@ -15,6 +15,10 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/confine"
+	"github.com/idemstorm/idemstorm/harness/process"
+	"github.com/idemstorm/idemstorm/harness/tempdir"
 )
 
 // Postgres is an empty PostgreSQL database.
@@ -95,13 +99,14 @@ func (p Postgres) psql(ctx context.Context, s Script, args ...string) error {
 	if err != nil {
 		return s.errorAt(0, errors.New("this SQL needs psql; install it (Debian: apt-get install postgresql-client)"))
 	}
-	env, err := p.environment()
+	config, err := pgconn.ParseConfig(p.DSN)
 	if err != nil {
 		return err
 	}
 	cmd := exec.CommandContext(ctx, program, append(args, "--no-psqlrc", "--no-password", "--quiet", "--set=ON_ERROR_STOP=1", "--file=-")...)
-	cmd.Env = env
-	output, err := runClient(cmd, s)
+	cmd.Env = p.environment(config)
+	_, server := pgconn.NetworkAddress(config.Host, config.Port)
+	output, err := runClient(cmd, s, server)
 	m := psqlError().FindStringSubmatch(output)
 	if err == nil || m == nil {
 		return err
@@ -110,17 +115,17 @@ func (p Postgres) psql(ctx context.Context, s Script, args ...string) error {
 		s.File = m[1]
 	}
 	line, _ := strconv.Atoi(m[2]) // digits
+	if strings.Contains(m[3], "Permission denied") {
+		m[3] += " (the test lets no script write to your files)"
+	}
 	return s.errorAt(line, errors.New(m[3]))
 }
 
 // environment tells psql its database, so that the password is not among its arguments.
-func (p Postgres) environment() ([]string, error) {
-	c, err := pgconn.ParseConfig(p.DSN)
-	if err != nil {
-		return nil, err
-	}
-	env := slices.DeleteFunc(os.Environ(), func(v string) bool { // these would win over PGHOST
-		return strings.HasPrefix(v, "PGSERVICE=") || strings.HasPrefix(v, "PGHOSTADDR=")
+// The user's variables of libpq describe another server. Two of them would even win over PGHOST.
+func (p Postgres) environment(c *pgconn.Config) []string {
+	env := slices.DeleteFunc(os.Environ(), func(v string) bool {
+		return p.BinDir != "" && strings.HasPrefix(v, "PG") || strings.HasPrefix(v, "PGSERVICE=") || strings.HasPrefix(v, "PGHOSTADDR=")
 	})
 	env = append(env, "PGHOST="+c.Host, fmt.Sprint("PGPORT=", c.Port), "PGDATABASE="+c.Database, "PGUSER="+c.User,
 		"PGPASSWORD="+c.Password, "PGCLIENTENCODING=UTF8", "LC_ALL=C")
@@ -131,14 +136,22 @@ func (p Postgres) environment() ([]string, error) {
 			}
 		}
 	}
-	return env, nil
+	return env
 }
 
-// runClient feeds a script to a database's client, in the script's folder. It returns the client's standard error.
-func runClient(cmd *exec.Cmd, s Script) (string, error) {
+// runClient feeds a script to a database's client, in the script's folder. The client reaches only its server, and
+// writes only into a temporary folder. It returns the client's standard error.
+func runClient(cmd *exec.Cmd, s Script, server string) (_ string, err error) {
+	scratch, err := tempdir.New("idemstorm-client-")
+	if err != nil {
+		return "", err
+	}
+	defer func() { err = errors.Join(err, scratch.Remove()) }()
+	defer confine.Allow(server)()
 	var stderr strings.Builder
+	cmd.Env = append(cmd.Env, "TMPDIR="+scratch.Path)
 	cmd.Dir, cmd.Stdin, cmd.Stderr = filepath.Dir(s.File), strings.NewReader(s.SQL), &stderr
-	if err := cmd.Run(); err != nil {
+	if err := process.RunWith(cmd, confine.Start(scratch.Path)); err != nil {
 		said := cmp.Or(strings.Join(strings.Fields(stderr.String()), " "), "no output")
 		return stderr.String(), s.errorAt(0, fmt.Errorf("%s: %w: %s", filepath.Base(cmd.Path), err, said[max(0, len(said)-400):]))
 	}

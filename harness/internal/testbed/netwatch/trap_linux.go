@@ -59,13 +59,7 @@ func (t *traps) close() {
 }
 
 func (w *Watch) startTrapped(cmd *exec.Cmd) error {
-	return w.StartAnswering(cmd, func(c *Call) {
-		if w.allow(c) {
-			c.Continue()
-		} else {
-			c.Return(unix.ECONNREFUSED)
-		}
-	})
+	return w.StartAnswering(cmd, w.answer)
 }
 
 // StartAnswering starts a command from a thread that has the filter, so that the command inherits it. answer gets one

@@ -40,9 +40,10 @@ type Guard struct {
 	known      sync.Map         // identities, by address and program
 	also       func() string    // see Also
 	lacking    sync.Map         // those of RefuseStore, by address
+	endJudging func()           // see judgeServers
 }
 
-// New returns a guard for the processes that its watch starts. The caller must close the watch.
+// New returns a guard for the processes that its watch starts. The caller must Close it.
 func New(t target.Target) *Guard {
 	g := &Guard{target: t, closed: isClosed(t), sealed: whyUnsealed(t) == "", firstDown: sync.OnceValue(time.Now)}
 	g.stops = g.closed || len(t.Evidence.Sources()) == 0
@@ -58,7 +59,16 @@ func New(t target.Target) *Guard {
 	})
 	g.registries = sync.OnceValue(g.resolveRegistries)
 	g.watch = netwatch.New(g.decide)
+	g.endJudging = g.judgeServers()
 	return g
+}
+
+// Close ends the guard and its watch. Call it when the processes have ended.
+func (g *Guard) Close() {
+	if g != nil {
+		g.endJudging()
+		g.watch.Close()
+	}
 }
 
 // Sealed says whether the processes are to run in the sealed network.

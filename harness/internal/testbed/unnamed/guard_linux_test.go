@@ -96,7 +96,7 @@ func useProxy(t *testing.T, url string) {
 // startPuppet returns a function that checks the answer to a line.
 func startPuppet(t *testing.T, g *Guard) (expect func(line, want string)) {
 	useProxy(t, "http://"+serve(t, "proxy"))
-	t.Cleanup(g.watch.Close)
+	t.Cleanup(g.Close)
 	start := g.watch.Start
 	if g.Sealed() {
 		n := seal.New(g.watch, func(d *seal.Dial) {
@@ -164,7 +164,7 @@ func TestOnlyAReadWithoutCredentialsIsADownload(t *testing.T) {
 	defer proxy.Close()
 	useProxy(t, proxy.URL)
 	g := New(parse(t, "{command: [serve]}", ""))
-	defer g.watch.Close()
+	defer g.Close()
 	passes := func(method, header string) bool {
 		r := httptest.NewRequest(method, "/a", nil)
 		name, value, _ := strings.Cut(header, ": ")
@@ -206,7 +206,7 @@ func TestWithoutNamespacesOnlyRegistriesPassUnlessTheFileAsks(t *testing.T) {
 		if got := [2]bool{passes(registry), passes(other)}; got != want || passes("/var/run/docker.sock") {
 			t.Errorf("%q: got %v, want %v and no socket", start, got, want)
 		}
-		g.watch.Close()
+		g.Close()
 	}
 }
 

@@ -100,19 +100,14 @@ func (g *Guard) Explain(failure error) error {
 	if g == nil || !g.closed || failure == nil || errors.Is(failure, context.Canceled) {
 		return failure
 	}
-	refused := slices.DeleteFunc(g.Unnamed(), func(c Connection) bool { return !c.Use.Refused })
+	refused := g.refused()
 	dialled := slices.ContainsFunc(refused, func(c Connection) bool { return outsiderFailed.MatchString(c.Addr) })
 	switch {
 	case dialled || outsiderFailed.MatchString(failure.Error()):
 		return fmt.Errorf("%w; sudo, docker, podman and snaps do not work in the sealed network: start the service "+
 			"without them, or write sealed: false (--sealed=false) and set IDEMSTORM_NO_SECCOMP=1", failure)
 	case len(refused) > 0:
-		var names, entries []string
-		for _, c := range refused[:min(len(refused), mostNamed)] {
-			names, entries = append(names, c.Identity.String()), append(entries, c.Allowance())
-		}
-		failure = fmt.Errorf("%w; Idemstorm refused a connection to %s. If the test may reach it, write allow: [%s]",
-			failure, strings.Join(names, " and to "), strings.Join(entries, ", "))
+		failure = fmt.Errorf("%w; %s", failure, nameRefused(refused))
 		if !g.sealed && g.starting.Err() == nil && !g.target.AsksForDownloads() {
 			return fmt.Errorf("%w. If the start may reach any other machine, write start.downloads: true (--downloads)", failure)
 		}
@@ -123,6 +118,27 @@ func (g *Guard) Explain(failure error) error {
 		return fmt.Errorf("%w. The network is not sealed: %s", failure, whyUnsealed(g.target))
 	}
 	return failure
+}
+
+func (g *Guard) refused() []Connection {
+	return slices.DeleteFunc(g.Unnamed(), func(c Connection) bool { return !c.Use.Refused })
+}
+
+// Refusals names the connections that were refused so far, and says how to allow them; "" if there are none.
+func (g *Guard) Refusals() string {
+	if refused := g.refused(); len(refused) > 0 {
+		return nameRefused(refused)
+	}
+	return ""
+}
+
+func nameRefused(refused []Connection) string {
+	var names, entries []string
+	for _, c := range refused[:min(len(refused), mostNamed)] {
+		names, entries = append(names, c.Identity.String()), append(entries, c.Allowance())
+	}
+	return fmt.Sprintf("Idemstorm refused a connection to %s. If the test may reach it, write allow: [%s]",
+		strings.Join(names, " and to "), strings.Join(entries, ", "))
 }
 
 // mostNamed bounds the addresses in one error.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/target/project"
 	"github.com/idemstorm/idemstorm/harness/internal/target/sqlschema"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/aws"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/launch"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/peer"
 )
@@ -41,7 +42,7 @@ type Survey struct {
 type ProposedProcess = project.Process
 
 // Project is for the harness itself. It is what the folder of the service says; empty unless the service is to be sealed,
-// or the file names an address or a Compose service.
+// or the file names an address, SQS or a Compose service.
 func (t Target) Project() project.Project { return t.project }
 
 // readProject reads the folder, and checks the names of Compose services.
@@ -51,7 +52,7 @@ func (t *Target) readProject() error {
 		names[fmt.Sprintf("companions[%d].compose", i)] = c.Compose
 	}
 	maps.DeleteFunc(names, func(_, name string) bool { return name == "" })
-	if !t.WantsSeal() && len(names) == 0 && len(t.dialled) == 0 {
+	if !t.WantsSeal() && len(names) == 0 && len(t.dialled) == 0 && !t.Starts(aws.SQS) {
 		return nil
 	}
 	t.project = project.Read(t.WorkDir(), os.Environ())
@@ -94,7 +95,7 @@ func (t Target) dialledVariables(a Addresses, fields map[string]string) (env []s
 		case !listed:
 		case sealed && v.Name == t.Start.DatabaseEnv:
 			env = append(env, v.Name+"="+v.Value)
-		case sealed:
+		case sealed, s.Kind == aws.SQS && aws.HasQueue(v.Value): // see queueVariables
 		case slices.Contains([]string{kindPostgres, kindMySQL, kindRedis}, s.Kind):
 			env = append(env, v.Name+"="+fillAddresses(v.OwnURL(), fields))
 		default:

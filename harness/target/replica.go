@@ -147,7 +147,8 @@ func (t Target) processEnv(a Addresses, fields map[string]string) []string {
 	for _, name := range slices.Sorted(maps.Keys(t.Start.Env)) {
 		env = append(env, name+"="+fillAddresses(t.Start.Env[name], fields))
 	}
-	return slices.Concat(t.composeVariables(), t.envFileVariables(), env) // the last value of a name counts
+	env = slices.Concat(t.composeVariables(), t.envFileVariables(), env) // the last value of a name counts
+	return append(env, t.queueVariables(a, env)...)
 }
 
 // Replica is one server process with a fixed port. It may be killed and started again.

@@ -47,6 +47,9 @@ func (b *Testbed) answerStore(d *seal.Dial) (taken bool) {
 			return true
 		}
 	}
+	if isForAnotherService(d, kind.Driver) {
+		return false
+	}
 	if slices.ContainsFunc(drivers.All, func(driver store.Driver) bool { return driver.Name == kind.Driver && driver.Service }) {
 		b.takeCaller(d, kind.Driver)
 	} else {

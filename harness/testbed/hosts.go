@@ -59,7 +59,8 @@ func (b *Testbed) answerKnownHost(d *seal.Dial) bool {
 // answerOtherHost takes the calls to all other hosts. Those of a cloud to its own machines are none of the service.
 func (b *Testbed) answerOtherHost(d *seal.Dial) bool {
 	ip, _ := netip.ParseAddr(d.Host) // a name is no such address
-	return d.Path == "" && !ip.IsLinkLocalUnicast() && !b.guard.IsStore(d.Addr()) && greets(d) && b.serveCalls(d)
+	return d.Path == "" && !ip.IsLinkLocalUnicast() && !b.guard.IsStore(d.Addr()) && greets(d) &&
+		(b.answerSigned(d) || b.serveCalls(d))
 }
 
 func greets(d *seal.Dial) bool {

@@ -35,7 +35,7 @@ func (b *Testbed) startStores(ctx context.Context) (err error) {
 	if err := b.attachEmbedded(ctx); err != nil {
 		return err
 	}
-	b.addresses.Stores = map[string]string{}
+	b.addresses.Stores = maps.Collect(maps.All(b.addresses.Stores))
 	for _, name := range slices.Sorted(maps.Keys(b.Target.Stores)) {
 		if b.Target.Stores[name].Kind != "" {
 			if err := b.attachKind(ctx, name); err != nil {

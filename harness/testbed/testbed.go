@@ -100,6 +100,7 @@ type Testbed struct {
 	setup          setup
 	entrances      []trigger.Entrance // of the replicas
 	workDir        workDir
+	awsFiles       *tempdir.Folder // see hideAWS; may be nil
 	databases      projectDatabases
 	statements     statements
 	startTook      atomic.Int64          // see StartTook
@@ -183,6 +184,9 @@ func Prepare(ctx context.Context, o Options) (b *Testbed, err error) {
 		return b, err
 	}
 	b.openGuard()
+	if err := b.hideAWS(); err != nil {
+		return b, err
+	}
 	if err := b.trustAuthority(); err != nil {
 		return b, err
 	}
@@ -418,6 +422,9 @@ func (b *Testbed) Close(ctx context.Context) error {
 	b.guard.Close()
 	if b.databases.copies != nil {
 		errs = append(errs, b.databases.copies.Remove())
+	}
+	if b.awsFiles != nil {
+		errs = append(errs, b.awsFiles.Remove())
 	}
 	if b.certificates != nil {
 		errs = append(errs, b.certificates.Remove())

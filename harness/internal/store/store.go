@@ -20,6 +20,8 @@ type Driver struct {
 	peer.Signs
 	// Serves recognises the hosts of a store that a cloud offers. It may be nil.
 	Serves func(host string) bool
+	// SignedAs is the name of such a store in the signatures of AWS. It shows the calls for it at any address.
+	SignedAs string
 	// Speaks recognises what a client sends first. first waits for n bytes, and may return fewer. It may be nil.
 	Speaks func(first func(n int) []byte) bool
 	// Servers lists the programs that may be its server, to ask for their version. binDir is --pg-bin. It may be nil.

@@ -10,6 +10,8 @@ import (
 	"strings"
 
 	"github.com/google/uuid"
+
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/aws"
 )
 
 // largestCall bounds the body of a call. SQS takes 1 MiB of messages, which URL encoding may triple.
@@ -64,7 +66,7 @@ type outcome struct {
 
 func readCall(w http.ResponseWriter, r *http.Request) (*call, error) {
 	c := &call{origin: "http://" + r.Host}
-	if Serves(r.Host) { // its TLS has ended on the way
+	if aws.ServesSQS(r.Host) { // its TLS has ended on the way
 		c.origin = "https://" + r.Host
 	}
 	_, c.action, _ = strings.Cut(r.Header.Get("X-Amz-Target"), ".")

@@ -1,15 +1,14 @@
 package sqs
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"net/http"
-	"os"
 
 	"github.com/idemstorm/idemstorm/harness/internal/step"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/store/broker"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/aws"
 	"github.com/idemstorm/idemstorm/harness/loopback"
 	"github.com/idemstorm/idemstorm/harness/wire"
 )
@@ -48,16 +47,8 @@ func (s *server) Connect(ctx context.Context, process int) (_ store.Path, err er
 func (p *path) URL() string       { return "http://" + p.link.Addr() }
 func (p *path) Link() *wire.Proxy { return p.link }
 
-// Variables implements store.Configurer. They replace the user's credentials, and keep SDKs from asking a metadata
-// service for others.
-func (p *path) Variables() map[string]string {
-	region := cmp.Or(os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION"), "us-east-1")
-	return map[string]string{
-		"AWS_ENDPOINT_URL_SQS": p.URL(), "AWS_REGION": region, "AWS_DEFAULT_REGION": region,
-		"AWS_ACCESS_KEY_ID": "idemstorm", "AWS_SECRET_ACCESS_KEY": "idemstorm", "AWS_SESSION_TOKEN": "",
-		"AWS_EC2_METADATA_DISABLED": "true",
-	}
-}
+// Variables implements store.Configurer.
+func (p *path) Variables() map[string]string { return map[string]string{aws.SQSEndpoint: p.URL()} }
 
 // errCut ends a call without an answer.
 var errCut = errors.New("the connection is cut")

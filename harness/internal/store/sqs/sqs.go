@@ -7,7 +7,6 @@ import (
 	"errors"
 	"maps"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -16,31 +15,21 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/step"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/store/broker"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/aws"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/peer"
 )
 
 // Driver starts a simulated SQS, in which every queue exists as soon as it is named.
 var Driver = store.Driver{
-	Name: "sqs", Title: "Amazon SQS",
-	Signs: peer.Signs{Ports: []int{9324}, Programs: []string{"elasticmq", "elasticmq-native"}}, Serves: Serves,
+	Name: aws.SQS, Title: "Amazon SQS",
+	Signs:  peer.Signs{Ports: []int{9324}, Programs: []string{"elasticmq", "elasticmq-native"}},
+	Serves: aws.ServesSQS, SignedAs: aws.SQS,
 	Start: func(context.Context, store.Spec) (store.Store, error) {
 		s := &server{queues: map[string]*queue{}, paths: map[int]*path{}, changed: make(chan struct{})}
 		s.held = map[*step.Step][]*message{}
 		s.Offer = s.offer
 		return s, nil
 	},
-}
-
-// Serves reports whether a host is an endpoint of SQS, such as sqs.eu-west-1.amazonaws.com. Older SDKs use
-// eu-west-1.queue.amazonaws.com.
-func Serves(host string) bool {
-	if strings.HasSuffix("."+host, ".queue.amazonaws.com") {
-		return true
-	}
-	service, _, _ := strings.Cut(host, ".")
-	ofAWS := func(domain string) bool { return strings.HasSuffix(host, domain) }
-	return (service == "sqs" || service == "sqs-fips") &&
-		slices.ContainsFunc([]string{".amazonaws.com", ".amazonaws.com.cn", ".api.aws"}, ofAWS)
 }
 
 type server struct {

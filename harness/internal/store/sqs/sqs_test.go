@@ -16,6 +16,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/store/brokertest"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/aws"
 )
 
 // post makes a call of the JSON protocol.
@@ -225,8 +226,8 @@ func TestOnlyTheEndpointsOfSQSAreServed(t *testing.T) {
 		"sqs.eu-west-1.amazonaws.com": true, "queue.amazonaws.com": true, "eu-west-1.queue.amazonaws.com": true,
 		"s3.eu-west-1.amazonaws.com": false, "sqs.example.com": false,
 	} {
-		if Serves(host) != want {
-			t.Errorf("Serves(%s) is not %v", host, want)
+		if aws.ServesSQS(host) != want {
+			t.Errorf("ServesSQS(%s) is not %v", host, want)
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/target/project"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/aws"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/peer"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
@@ -54,6 +56,7 @@ func (d *Directory) Survey(ctx context.Context, r target.Stated, unguarded func(
 			d.surveyStore(ctx, &s, kind, r)
 		}
 	}
+	d.surveyQueues(&s, r)
 	if m := plan.Migration; m != nil && !r.HasTables && !r.Migrates {
 		s.Migration = m
 		s.sayProcess(*m, "creates the tables")
@@ -162,6 +165,15 @@ func (d *Directory) surveyStore(ctx context.Context, s *survey, kind Kind, r tar
 		if _, found := d.listens(service); found == kind && !service.Optional {
 			d.surveyImage(s, service, kind, installed, r)
 		}
+	}
+}
+
+// surveyQueues adds the simulated SQS if a variable holds the URL of a queue. Without a seal, nothing else would.
+func (d *Directory) surveyQueues(s *survey, r target.Stated) {
+	at := slices.IndexFunc(d.addresses, func(a project.Address) bool { return !a.Other && !a.In(r.Allow) && aws.HasQueue(a.Value) })
+	if at >= 0 && !slices.ContainsFunc(slices.Collect(maps.Values(s.Stores)), func(e target.Store) bool { return e.Kind == aws.SQS }) {
+		s.Stores[aws.SQSEndpoint] = target.Store{Kind: aws.SQS}
+		s.say("Amazon SQS (%s in %s): a simulation takes its place.", d.addresses[at].Name, d.addresses[at].Source)
 	}
 }
 

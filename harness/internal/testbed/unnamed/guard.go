@@ -74,6 +74,9 @@ func (g *Guard) Close() {
 // Sealed says whether the processes are to run in the sealed network.
 func (g *Guard) Sealed() bool { return g != nil && g.sealed }
 
+// LacksSeal says whether the target file asks for a seal that this system cannot give.
+func (g *Guard) LacksSeal() bool { return g != nil && g.closed && !g.sealed }
+
 // EndDownloads closes the network for good: the service is ready, or the testbed closes. It returns when all
 // downloads are cut.
 func (g *Guard) EndDownloads() {

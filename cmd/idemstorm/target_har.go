@@ -16,10 +16,13 @@ func readHAR(file, key string, notes io.Writer) (write func(io.Writer) error, er
 		d.Command = []string{"node", "server.js"}
 	}
 	draft, err := recorded.FromHAR(file, recorded.Service{
-		Command: d.Command, Env: d.Env, Schema: d.Schema, Key: key, IsCredential: isCredential,
+		Command: d.Command, Env: d.Env, Schema: d.Schema, Key: key, IsCredential: isCredential, Hides: resultsHide,
 	})
 	if err == nil {
 		_, err = fmt.Fprintln(notes, printable(draft.Note)+".")
+	}
+	if err == nil && draft.Warning != "" {
+		_, err = fmt.Fprintf(notes, "Warning: %s.\n", printable(draft.Warning))
 	}
 	return draft.Write, err
 }

@@ -70,7 +70,7 @@ func (f curlFlags) draft(s recorded.Service) (flag string, file recorded.File, e
 func (f curlFlags) saveTarget(ctx context.Context, w io.Writer, command []string, binDir string) error {
 	service := recorded.Service{
 		Command: command, Env: map[string]string{}, Key: f.key, Redis: f.redis, MySQL: f.mysql, IsCredential: isCredential,
-		Unsealed: !f.sealed,
+		Hides: resultsHide, Unsealed: !f.sealed,
 	}
 	if f.given("downloads") {
 		service.Downloads = &f.downloads
@@ -129,6 +129,9 @@ func (f curlFlags) saveTarget(ctx context.Context, w io.Writer, command []string
 	}
 	for _, line := range found.Lines {
 		fmt.Fprintln(w, printable(line))
+	}
+	if file.Warning != "" {
+		fmt.Fprintf(w, "Warning about %s: %s.\n", f.save, printable(file.Warning))
 	}
 	next := "idemstorm test " + harness.Quote(f.save)
 	if len(file.Variables) > 0 {

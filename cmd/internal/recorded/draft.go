@@ -29,6 +29,8 @@ type Service struct {
 	Redis, MySQL string // variables that get the URLs of such servers; "" for none
 	Key          string // name of the field with the idempotency key; "" looks for one, and noKey says that there is none
 	IsCredential func(name, value string) bool
+	// Hides says whether results hide a value in a header, a query, InEnv or Anywhere, whatever its name. It may be nil.
+	Hides func(in, name, value string) bool
 
 	Unsealed  bool
 	Downloads *bool // nil leaves the field out
@@ -44,6 +46,7 @@ type File struct {
 	Key       string            // where the key is, for people; "" without one
 	Variables map[string]string // the credentials, by the variables that stand for them
 	Note      string            // what was chosen and left out, for people; may be ""
+	Warning   string            // names the values that stay in the text, and may be secrets; may be ""
 
 	service  Service
 	migrates bool // the folder has proposed schema.command
@@ -65,6 +68,8 @@ type draft struct {
 	variables map[string]string
 	saved     map[string]bool // placeholders for values from answers
 	ownKeys   int             // setup requests with keys of their own
+	unplaced  []string        // see noteUnplaced
+	looks     int             // of the same
 	err       error
 }
 
@@ -114,6 +119,7 @@ func (d *draft) file(steps []*step) (File, error) {
 	if d.key.in == "header" {
 		tested.header.Del(d.key.name)
 	}
+	d.hideEnv()
 	for _, s := range steps {
 		own, hasKey := d.findKey(s.request)
 		s.request = s.rewrite(func(f field) string {
@@ -133,7 +139,7 @@ func (d *draft) file(steps []*step) (File, error) {
 		survey = d.Survey(tested.port)
 	}
 	text := d.text(setup, tested.request, survey)
-	return File{Text: text, Key: key, Variables: d.variables, service: d.Service, migrates: survey.Migration != nil}, d.err
+	return File{Text: text, Key: key, Variables: d.variables, Warning: d.warning(), service: d.Service, migrates: survey.Migration != nil}, d.err
 }
 
 func (d *draft) keyFormat() string {
@@ -169,8 +175,7 @@ func (d *draft) template(s *step, f field) string {
 	case strings.Contains(f.value, "{{"+savedPrefix):
 		return scheme + f.value
 	}
-	secret := f.in == inCookie || f.in == "header" && scheme != "" ||
-		d.IsCredential(f.word(), f.value) || d.IsCredential(f.name, f.value)
+	secret := f.in == inCookie || f.in == "header" && scheme != "" || d.isSecret(f)
 	text := strings.ReplaceAll(f.value, "${", "$${")
 	for _, name := range slices.Sorted(maps.Keys(d.taken)) {
 		if value := d.taken[name]; secret && value == f.value {
@@ -180,13 +185,10 @@ func (d *draft) template(s *step, f field) string {
 		}
 	}
 	if !secret {
+		d.noteUnplaced(field{f.in, f.name, text})
 		return scheme + text
 	}
-	name := freeName("IDEMSTORM_"+strings.ToUpper(identifier(cmp.Or(f.word(), f.in))), func(name string) bool {
-		return d.variables[name] == "" || d.variables[name] == f.value
-	})
-	d.variables[name], d.taken[name] = f.value, f.value // later fields may repeat it
-	return scheme + "${" + name + "}"
+	return scheme + d.variable(cmp.Or(f.word(), f.in), f.value)
 }
 
 // save makes the step of a value save it, and returns its placeholder.

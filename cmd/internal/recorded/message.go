@@ -35,8 +35,17 @@ func FromMessage(m Message, s Service) (File, error) {
 	if s.Survey != nil {
 		survey = s.Survey(0)
 	}
+	d := newDraft(s, map[string]string{})
+	d.hideEnv()
+	body = keepBraces(request{body: body}.rewrite(func(f field) string {
+		if f.name == member && member != "" {
+			return strings.ReplaceAll(f.value, "${", "$${")
+		}
+		return d.template(&step{}, f)
+	}).body)
 	var b bytes.Buffer
 	b.WriteString("# More fields: docs/guides/messages.md\n")
+	d.writeVariables(&b)
 	switch variable, kind, has := strings.Cut(m.Broker, "="); {
 	case has && variable != "" && kind != "":
 		stores := map[string]target.Store{variable: {Kind: kind}}
@@ -46,16 +55,16 @@ func FromMessage(m Message, s Service) (File, error) {
 	case m.Broker != "":
 		return File{}, fmt.Errorf("--broker %s: write the variable and the kind, such as AMQP_URL=rabbitmq", m.Broker)
 	}
-	s.write(&b, survey, "DATABASE_URL")
-	fmt.Fprintf(&b, "message:\n  queue: %s\n  body: %s\n", flow(m.Queue), flow(strings.ReplaceAll(keepBraces(body), "${", "$${")))
-	file := File{service: s, migrates: survey.Migration != nil}
+	d.Service.write(&b, survey, "DATABASE_URL")
+	fmt.Fprintf(&b, "message:\n  queue: %s\n  body: %s\n", flow(m.Queue), flow(body))
+	file := File{Variables: d.variables, Warning: d.warning(), service: s, migrates: survey.Migration != nil}
 	if member != "" {
 		file.Key = "body " + member
 		fmt.Fprintf(&b, "key: {in: body, name: %s}\n", flow(member))
 	}
 	b.WriteString("# publishes: {QUEUE: {may_be: repeated}}   # for each queue that an outbox publishes to\n")
 	file.Text = b.Bytes()
-	return file, nil
+	return file, d.err
 }
 
 // identityOf finds the member by which a consumer knows a message; "" if the body has a placeholder for that.

@@ -16,9 +16,7 @@ import (
 func (d *draft) text(setup []*step, r request, found target.Survey) []byte {
 	var b bytes.Buffer
 	b.WriteString("# More fields: docs/guides/target-file.md\n")
-	if len(d.variables) > 0 {
-		fmt.Fprintf(&b, "# Credentials come from the environment: %s\n", strings.Join(slices.Sorted(maps.Keys(d.variables)), ", "))
-	}
+	d.writeVariables(&b)
 	d.Service.write(&b, found, "PORT and DATABASE_URL")
 	if len(setup) > 0 {
 		b.WriteString("setup:   # for a log-in, write for: user; where a value must be new for each key, write {{unique}}\n")

@@ -12,7 +12,7 @@ var (
 		"apikey", "accesskey", "privatekey", "secretkey", "secretkeybase", "signingkey", "sessionkey", "authorization",
 		"cookie", "credential", "credentials", "signature", "cardnumber", "pwd", "passcode", "authkey", "subscriptionkey",
 	}
-	credentialNames = []string{"bearer", "jwt", "otp", "pin", "cvc", "cvv", "sig"}
+	credentialNames = []string{"bearer", "jwt", "otp", "pass", "pin", "cvc", "cvv", "sig"}
 )
 
 // normalize appends a name in lower case, without separators: apiKey, api_key and Api-Key are one name.

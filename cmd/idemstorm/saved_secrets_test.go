@@ -1,0 +1,41 @@
+package main
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/idemstorm/idemstorm/cmd/internal/recorded"
+	"github.com/idemstorm/idemstorm/harness/target"
+)
+
+func TestTheSavedFileHasNoSecretThatResultsHide(t *testing.T) {
+	const body = `{"id": "1", "pass": "FAKEa", "access_token": "FAKEb", "card": {"number": "FAKEc"}, "item": "book", "ref": "ab91xQ7cd3kk"}`
+	service := recorded.Service{
+		Command: []string{"serve", "--password=hunter22"}, IsCredential: isCredential, Hides: resultsHide,
+		Env: map[string]string{
+			"VENDOR_SECRET": "FAKEd", "MAPS_KEY": "FAKE-e-e-e", "VENDOR": "FAKEf91xQ7cd", "STORE": "redis://app:FAKEg@cache",
+			"MODE": "production", "DB_PORT": "{{database_port}}",
+		},
+	}
+	for _, flags := range []curlFlags{
+		{message: recorded.Message{Body: body, Queue: "q", Broker: "AMQP_URL=rabbitmq"}},
+		{lines: []string{"curl 'localhost/orders?key=FAKEh91xQ&page=2' -H Idempotency-Key:1 -H 'Client-Key: FAKEi91xQ' " +
+			"-H 'X-Session-Id: FAKEj91xQ' -H 'X-Region: europe' --json '" + body + "'"}},
+	} {
+		_, file, err := flags.draft(service)
+		text := string(file.Text)
+		if err != nil || strings.Contains(text, "FAKE") || !strings.Contains(text, "MODE: production") || !strings.Contains(text, `"book"`) {
+			t.Errorf("%v: %s", err, text)
+		}
+		if !strings.Contains(file.Warning, "in: a command, body ref.") {
+			t.Errorf("the warning is %q", file.Warning)
+		}
+		for name, value := range file.Variables {
+			t.Setenv(name, value)
+		}
+		read, err := target.Parse("t.yaml", file.Text)
+		if err != nil || read.Start.Env["STORE"] != service.Env["STORE"] || read.Request.Body.Text != body && read.Message.Body.Text != body {
+			t.Errorf("%v: the values do not come back from %s", err, text)
+		}
+	}
+}

@@ -33,17 +33,20 @@ func BenchmarkTenTimesTheInput(b *testing.B) {
 		b.Run(c.name, func(b *testing.B) {
 			var took, allocated [2]float64
 			work := [2]func(){c.prepare(b, c.size), c.prepare(b, 10*c.size)}
+			repeats := [2]int{10, 1} // so both turns use as much fresh memory, and last as long
 			for b.Loop() {
 				for i, do := range work {
 					runtime.GC()
 					time0, bytes0 := used(b)
-					do()
+					for range repeats[i] {
+						do()
+					}
 					time1, bytes1 := used(b)
 					took[i], allocated[i] = took[i]+time1-time0, allocated[i]+bytes1-bytes0
 				}
 			}
-			b.ReportMetric(took[1]/took[0], "time-ratio")
-			b.ReportMetric(allocated[1]/allocated[0], "memory-ratio")
+			b.ReportMetric(10*took[1]/took[0], "time-ratio")
+			b.ReportMetric(10*allocated[1]/allocated[0], "memory-ratio")
 		})
 	}
 }

@@ -247,7 +247,12 @@ func (c *targetCheck) sendFirst(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+		began := time.Now()
 		a, err := c.Ask(ctx, base, c.endpoint, target.Usual, c.Bed.Accounts.Users[0], key)
+		if err != nil && c.servesTLS(ctx, base) {
+			c.addFailure("%s", plainHTTPOnly)
+			return nil
+		}
 		if errors.Is(err, answerlimit.Err) {
 			c.addFailure("request: %v", err)
 			return nil
@@ -259,6 +264,7 @@ func (c *targetCheck) sendFirst(ctx context.Context) error {
 			return fmt.Errorf("%w: %s: %s does not answer: %w; start the service, or correct url", testbed.ErrUnreachable, c.Target.File(), base, err)
 		}
 		if why := a.Refusal(c.Target); why != "" {
+			why = c.diagnose(ctx, why, base, a, began, n > 0)
 			if c.tableless && a.Status >= http.StatusInternalServerError {
 				why = fmt.Sprintf("schema: the service failed: %s; the database lacks a table of evidence.executions, so write schema with the file or the command that creates the tables", a)
 			}

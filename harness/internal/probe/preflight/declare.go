@@ -48,7 +48,7 @@ func withFix(text string, fix verdict.Fix) string {
 	element, flow, block := fix.Value, `\[(\s*\])?`, `^( *- )`
 	isMap := !fix.List && strings.HasPrefix(fix.Value, "{")
 	if isMap {
-		element, flow, block = strings.TrimSuffix(fix.Value[1:], "}"), `\{(\s*\})?`, `^( +)\w`
+		element, flow, block = strings.TrimSuffix(fix.Value[1:], "}"), `\{(\s*\})?`, `^( +)[^\s#]`
 	}
 	const space = `(?:\s|#.*\n)*?`
 	switch inFlow, inBlock, scalar := find(space+flow), find(space+block), find(`[ \t]+([^\s#]+)`); {

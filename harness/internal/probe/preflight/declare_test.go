@@ -32,6 +32,7 @@ func TestAnAnswerIsWrittenBesideTheComments(t *testing.T) {
 		{named, `stores: {"db:3306": mysql}`, `stores: {"db:3306": {kind: mysql, database: "shop"}}`},
 		{named, "stores:\n  db:3306: mysql # why\n", "stores:\n  db:3306: {kind: mysql, database: \"shop\"} # why\n"},
 		{named, `stores: {"db:3306": redis}`, ""},
+		{named, "stores: # why\n  \"a:1\": redis\n", "stores: # why\n  \"db:3306\": {kind: mysql, database: \"shop\"}\n  \"a:1\": redis\n"},
 	} {
 		file := filepath.Join(t.TempDir(), "idemstorm.yaml")
 		if err := os.WriteFile(file, []byte(head+c.before), 0o600); err != nil {

@@ -219,7 +219,8 @@ func (a Answer) Refusal(t target.Target) string {
 	case a.Status == http.StatusNotFound || a.Status == http.StatusMethodNotAllowed:
 		return fmt.Sprintf("request.path: the service knows no such endpoint: %s; check request.method and request.path", a)
 	case a.Status/100 == 3:
-		return fmt.Sprintf("request.path: the service answered %s; write that path instead", a)
+		return fmt.Sprintf("request.path: the service answered %s; write that path instead. "+
+			"If this is its answer to a success, write answers: {success: [{status: %d}]}", a, a.Status)
 	case a.Status >= http.StatusInternalServerError:
 		return fmt.Sprintf("request: the service failed: %s; see its log, and request.body", a)
 	}

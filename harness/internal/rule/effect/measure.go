@@ -271,7 +271,8 @@ func (m *Model) addRow(w *measured, r *row) {
 	case !r.gone:
 		count(rowsOf(r.table, added))
 		for at, text := range flatten(r.last) {
-			if p := m.place(r.store, r.table, at); !at.element {
+			if !at.element {
+				p := m.place(r.store, r.table, at)
 				count(aspect{Place: p, quantity: filled})
 				countValue(p, holds, text)
 			}

@@ -128,10 +128,18 @@ func TestOneQuestionOfSeveralStagesIsSaidOnce(t *testing.T) {
 	}
 }
 
-func TestManyAmbiguousPlacesAreOneQuestionInTheTerminal(t *testing.T) {
-	got := summaryOf(t, asking("explore", "It changed.", "log", "q"), asking("race", "It changed.", "hits", "q"))
-	if !strings.Contains(strings.Join(strings.Fields(got), " "), "effects: log, q, hits.") || strings.Contains(got, "It changed") {
-		t.Error(got)
+func TestTheQuestionsOfOneOwnerAreOneGroupInTheTerminal(t *testing.T) {
+	var questions []verdict.Question
+	for _, place := range []string{"jobs.tries", "jobs.state", "jobs.owner"} {
+		questions = append(questions, verdict.Question{Place: place, Owner: "jobs", Text: "It changed.", Fixes: []verdict.Fix{
+			{If: "it only counts", Field: verdict.FieldNotCompared, Value: place, List: true, Recommended: true},
+		}})
+	}
+	got := summaryOf(t, Stage{Name: "explore", Open: verdict.Ask(questions...).Open, Questions: questions})
+	for _, want := range []string{"It changed", "[jobs.tries] (recommended)", "[jobs.state, jobs.owner]", "idemstorm check --accept out\n"} {
+		if strings.Count(got, want) != 1 {
+			t.Errorf("%q is not there once:\n%s", want, got)
+		}
 	}
 }
 

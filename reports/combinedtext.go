@@ -119,7 +119,9 @@ func (v combinedView) ending(t Terminal, headline, dir, last string) *printer {
 	if v.MoreTime != "" {
 		end.paragraph(plain, "", v.MoreTime)
 	}
-	if v.Exit == verdict.ExitInconclusive && len(v.NotRun) == 0 && answerable(v.Questions) {
+	if v.Exit == verdict.ExitInconclusive && slices.ContainsFunc(v.Questions, recommends) {
+		end.line("To accept the recommended lines: idemstorm check --accept " + shellWord(dir))
+	} else if v.Exit == verdict.ExitInconclusive && len(v.NotRun) == 0 && answerable(v.Questions) {
 		end.line("After you write once or not_compared: idemstorm check " + shellWord(dir))
 	}
 	end.line(end.styleText(exitStyle(v.Exit), headline))
@@ -148,9 +150,7 @@ func (v combinedView) summary(t Terminal, headline, dir, last string) string {
 			s.note(red, "✗ ", f.Title+": "+f.Failed())
 		}
 	}
-	for _, q := range joinPlaces(v.Questions, v.words()) {
-		s.add(func(p *printer) { p.question(q.Stages, q.Question) })
-	}
+	s.addReview(v.Questions)
 	for _, group := range v.NotRun {
 		s.note(faint, "Not run: ", group.String())
 	}

@@ -22,7 +22,14 @@ func accountStatus(a verdict.Account) verdict.Status {
 	return verdict.NotJudged
 }
 
-func entryWhy(e verdict.Entry) string { return sentence(": ", e.Rule, strings.TrimSuffix(e.Why, ".")) }
+// entryWhy names the ground, unless the account says the same.
+func entryWhy(e verdict.Entry) string {
+	why := sentence(": ", e.Rule, strings.TrimSuffix(e.Why, "."))
+	if e.Ground == "" || e.Ground == string(e.Account) {
+		return why
+	}
+	return sentence(" ", why, "("+e.Ground+")")
+}
 
 // ledgerLine counts the places of a ledger, each by its most serious entry.
 func ledgerLine(l verdict.Ledger, w contract.Words) string {

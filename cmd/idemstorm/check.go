@@ -18,20 +18,28 @@ import (
 )
 
 func newCheckCommand() *cobra.Command {
-	var asJSON bool
+	var asJSON, accept bool
 	var file string
 	cmd := &cobra.Command{
 		Use:   "check DIR…",
 		Short: "Check recorded runs again, from their files",
-		Long: `Check reads the plan, history and evidence in each run directory, and determines the verdict again. It writes no files. The exit code is
+		Long: `Check reads the plan, history and evidence in each run directory, and determines the verdict again. The exit code is
 that of the verdict. It also takes the directory of "explore --out". To write the reports again, use "idemstorm report".
 
 The directory of "idemstorm test" is judged with once and not_compared as its target file has them now. So after you
-have answered a question in the file, check gives the new verdict without a new test.`,
+have answered a question in the file, check gives the new verdict without a new test. With --accept it first writes the
+recommended answers into that file. Otherwise it writes no files.`,
 		Example: `  idemstorm check runs/nightly/duplicate-key-race
+  idemstorm check --accept runs/20260114-093000
   idemstorm check runs/20260114-093000 --target idemstorm.yaml`,
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if accept {
+				var err error
+				if file, err = acceptRecommended(cmd.ErrOrStderr(), args, file); err != nil {
+					return exitWith(exitUsage, err)
+				}
+			}
 			results, dirs, err := splitSaved(args, file)
 			if err != nil {
 				return err
@@ -64,6 +72,7 @@ have answered a question in the file, check gives the new verdict without a new 
 			return judged(runs)
 		},
 	}
+	cmd.Flags().BoolVar(&accept, "accept", false, "for the directory of a test: write the recommended answers into its target file")
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print the runs as JSON")
 	cmd.Flags().StringVar(&file, "target", "", declaringUsage)
 	return cmd

@@ -2,12 +2,14 @@ package main
 
 import (
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
 
 	"github.com/idemstorm/idemstorm/harness/combined"
 	"github.com/idemstorm/idemstorm/harness/stages"
+	"github.com/idemstorm/idemstorm/harness/verdict"
 	"github.com/idemstorm/idemstorm/reports"
 )
 
@@ -16,6 +18,28 @@ const declaringUsage = "for the directory of a test: target file with the answer
 func isTest(dir string) bool {
 	_, err := os.Stat(filepath.Join(dir, combined.File))
 	return err == nil
+}
+
+// acceptRecommended answers the open questions of a test as they recommend. It returns the target file.
+func acceptRecommended(out io.Writer, dirs []string, file string) (string, error) {
+	if len(dirs) > 1 || !isTest(dirs[0]) {
+		return "", errors.New("--accept: name one directory that idemstorm test has written")
+	}
+	test, err := stages.Rejudge(dirs[0], file)
+	if err != nil {
+		return "", err
+	}
+	if test.Unread != "" {
+		return "", errors.New("--accept: " + test.Unread + "; name the file with --target")
+	}
+	var open []verdict.Question
+	for _, q := range test.Judge().Questions {
+		open = append(open, q.Question)
+	}
+	if len(recommended(open...)) == 0 {
+		fmt.Fprintln(out, "No open question recommends a line, so nothing was written.")
+	}
+	return test.Target, writeFixes(out, test.Target, recommended(open...)...)
 }
 
 // splitTests judges the directories that `test` has written, and returns the others. file may name their target file.

@@ -47,7 +47,7 @@ Throwaway stores also answer at the addresses that it already uses. The line is 
 that service, whatever host the line names.
 
 At a terminal, it asks what it cannot tell by itself, and writes the answers into the target file. Elsewhere it prints
-the questions and goes on; after you have answered them in the file, "idemstorm check DIR" gives the new verdict.
+the questions and goes on; "idemstorm check --accept DIR" then writes the recommended lines, and gives the new verdict.
 
 Exit codes: 0 passed; 1 failed; 2 a mistake in the command or a file; 3 the server or its database did not start;
 5 no violation found, but a question is open or a stage could not finish.`,
@@ -148,7 +148,7 @@ func runTest(cmd *cobra.Command, f testFlags) error {
 	if hasUser() {
 		p := prompt{bufio.NewReader(os.Stdin), cmd.OutOrStdout(), terminal(), f.file}
 		o.Answer = func(ctx context.Context, questions []verdict.Question) (target.Target, error) {
-			if err := cmp.Or(p.ask(ctx, questions), f.loadLocal()); err != nil {
+			if err := cmp.Or(p.review(ctx, questions), f.loadLocal()); err != nil {
 				return f.target, exitWith(exitUsage, err)
 			}
 			return f.target, nil

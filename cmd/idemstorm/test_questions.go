@@ -3,9 +3,11 @@ package main
 import (
 	"bufio"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -29,6 +31,60 @@ type prompt struct {
 	file     string
 }
 
+// review shows the questions together, and takes one answer for all their recommendations. It asks the others one by one.
+func (p prompt) review(ctx context.Context, questions []verdict.Question) error {
+	fixes := recommended(questions...)
+	if len(fixes) == 0 {
+		return p.ask(ctx, questions)
+	}
+	fmt.Fprintln(p.out)
+	if err := reports.WriteQuestions(p.out, p.terminal, questions); err != nil {
+		return err
+	}
+	for range mostTries {
+		fmt.Fprint(p.out, "Type a to accept the recommended lines, o to answer one by one, or s to skip, and Enter: ")
+		switch line, typed := p.readLine(ctx); {
+		case !typed, strings.EqualFold(line, "s"):
+			_, err := fmt.Fprintln(p.out)
+			return err
+		case strings.EqualFold(line, "o"):
+			return p.ask(ctx, questions)
+		case strings.EqualFold(line, "a"):
+			if err := writeFixes(p.out, p.file, fixes...); err != nil {
+				fmt.Fprintln(p.out, printable(err.Error()))
+			}
+			return p.ask(ctx, slices.DeleteFunc(slices.Clone(questions), func(q verdict.Question) bool {
+				return len(q.Fixes) == 0 || len(recommended(q)) > 0
+			}))
+		}
+	}
+	return nil
+}
+
+// recommended lists the lines that a review recommends, each once.
+func recommended(questions ...verdict.Question) (fixes []verdict.Fix) {
+	for _, q := range questions {
+		for _, f := range q.Fixes {
+			if f.Recommended && !slices.ContainsFunc(fixes, func(old verdict.Fix) bool { return old.Line() == f.Line() }) {
+				fixes = append(fixes, f)
+			}
+		}
+	}
+	return fixes
+}
+
+// writeFixes writes each line that fits into a target file, and says so.
+func writeFixes(out io.Writer, file string, fixes ...verdict.Fix) (failed error) {
+	for _, fix := range fixes {
+		if err := harness.Answer(file, fix); err != nil {
+			failed = errors.Join(failed, err)
+			continue
+		}
+		fmt.Fprintf(out, "Wrote %s into %s.\n", printable(fix.Line()), file)
+	}
+	return failed
+}
+
 // ask asks each question that has answers to choose from, and shows the others.
 func (p prompt) ask(ctx context.Context, questions []verdict.Question) error {
 	for _, q := range questions {
@@ -42,11 +98,9 @@ func (p prompt) ask(ctx context.Context, questions []verdict.Question) error {
 		if !chosen {
 			continue
 		}
-		if err := harness.Answer(p.file, fix); err != nil {
+		if err := writeFixes(p.out, p.file, fix); err != nil {
 			fmt.Fprintln(p.out, printable(err.Error()))
-			continue
 		}
-		fmt.Fprintf(p.out, "Wrote %s into %s.\n", printable(fix.Line()), p.file)
 	}
 	_, err := fmt.Fprintln(p.out)
 	return err

@@ -30,3 +30,26 @@ func TestOnlyAChosenAnswerIsWritten(t *testing.T) {
 		}
 	}
 }
+
+func TestOneAnswerAcceptsAllRecommendedLines(t *testing.T) {
+	const before = "version: 3\nstart: {command: [serve]}\nrequest: {path: /pay}\n"
+	questions := []verdict.Question{
+		{Owner: "jobs", Text: "It counts.", Fixes: []verdict.Fix{
+			{Field: "once", Value: "jobs.n", List: true}, {Field: "not_compared", Value: "jobs.n", List: true, Recommended: true},
+		}},
+		{Owner: "m.example", Text: "It is lost.", Fixes: []verdict.Fix{{Field: "calls", Value: "{m.example: {may_be: lost}}", Recommended: true}}},
+	}
+	for typed, added := range map[string]string{
+		"a\n": "not_compared: [jobs.n]\ncalls: {m.example: {may_be: lost}}\n", "o\n1\ns\n": "once: [jobs.n]\n", "\ns\n": "", "": "",
+	} {
+		file := filepath.Join(t.TempDir(), "idemstorm.yaml")
+		if err := os.WriteFile(file, []byte(before), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		var shown strings.Builder
+		err := prompt{in: bufio.NewReader(strings.NewReader(typed)), out: &shown, file: file}.review(t.Context(), questions)
+		if got, _ := os.ReadFile(file); err != nil || string(got) != before+added {
+			t.Errorf("%q: %v\n%s\n%s", typed, err, got, &shown)
+		}
+	}
+}

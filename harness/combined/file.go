@@ -29,7 +29,8 @@ type Source struct {
 	FromProject string   `json:"from_project"` // the working directory of the test
 	Once        []string `json:"once,omitempty"`
 	NotCompared []string `json:"not_compared,omitempty"`
-	Rest        string   `json:"rest,omitempty"` // a digest of its other fields
+	MayLoseAt   []string `json:"may_lose_at,omitempty"` // the names under calls that have may_be: lost
+	Rest        string   `json:"rest,omitempty"`        // a digest of its other fields
 }
 
 // Save writes test.json into a folder that exists, completely or not at all.

@@ -141,9 +141,14 @@ func (m *Meanings) Question(a Received) string {
 		"answers: {try_again: [%s]}; otherwise write success or refusal in place of try_again", a.Status, m.propose(a))
 }
 
+// Declaration is the value of the field answers that gives an answer a meaning: success, refusal or try_again.
+func (m *Meanings) Declaration(a Received, meaning string) string {
+	return fmt.Sprintf("{%s: [%s]}", meaning, m.propose(a))
+}
+
 // Assumption names the declaration that a guess stands in for.
 func (m *Meanings) Assumption(a Received, guessed string) string {
-	return fmt.Sprintf("answers: {%s: [%s]}, guessed from the words of that answer", guessed, m.propose(a))
+	return "answers: " + m.Declaration(a, guessed) + ", guessed from the words of that answer"
 }
 
 // Accepts is Allows for an answer that was received with one status, and may be read as another. A row cannot name a

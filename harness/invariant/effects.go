@@ -87,13 +87,14 @@ func declare(d effect.Difference, when, field string) verdict.Fix {
 	return verdict.Fix{If: when, Field: field, Value: d.Declaration(), List: true}
 }
 
-// questionAbout offers the lines that answer it. None of them switches off the main effect.
+// questionAbout offers the lines that answer it, and recommends one if it can. None of them switches off the main effect.
 func questionAbout(d effect.Difference, declared effect.Declared) verdict.Question {
-	q := verdict.Question{Kind: verdict.AmbiguousPlace, Place: d.Place.String(), Text: d.Sentence}
+	q := verdict.Question{Kind: verdict.AmbiguousPlace, Place: d.Place.String(), Owner: d.Owner(), Text: d.Sentence}
 	if len(d.Example) > 0 {
 		q.Example = d.Example[len(d.Example)-1].String()
 	}
-	ignoreIf := "it only counts or logs"
+	ignoreIf, once := "it only counts or logs", declare(d, "this is an effect", "once")
+	once.Recommended = guess.Work(d)
 	switch {
 	case d.Store == effect.Unnamed:
 		q.Kind, q.Example = verdict.UnnamedConnection, ""
@@ -102,22 +103,31 @@ func questionAbout(d effect.Difference, declared effect.Declared) verdict.Questi
 		return q
 	case d.During == effect.Late:
 		q.Kind, ignoreIf = verdict.LateWork, "they do not"
-		q.Fixes = []verdict.Fix{{If: declared.Words().Requests + " cause this", Field: "effects_within", Value: "5s"}}
+		q.Fixes = []verdict.Fix{{If: declared.Words().Requests + " cause this", Field: "effects_within", Value: "5s", Recommended: true}}
 	case d.Destination() != "" && d.Class != effect.Unproven:
-		q.Fixes = []verdict.Fix{declare(d, "this is an effect", "once"), declareMessages(d)}
+		q.Fixes = []verdict.Fix{once, declareMessages(d)}
+		q.Fixes[1].Recommended = !once.Recommended
 		return q
 	case d.Class == effect.Unproven:
 		ignoreIf = declared.Words().Requests + " may change it in different ways"
+	case d.Store == effect.Calls && !d.More:
+		once.If, once.Recommended = "it must never be lost", d.Keyed && slices.Contains(declared.OnceCalls, d.Table)
+		service := effect.Place{Table: d.Owner()}.Declaration()
+		q.Fixes = []verdict.Fix{once, {
+			If: "a crash may lose this call", Field: "calls", Value: "{" + service + ": {may_be: lost}}", Recommended: !once.Recommended,
+		}}
+		return q
 	case slices.Contains(declared.OnceCalls, d.Table):
-		ignoreIf = "this call may be lost"
-		if service := d.Table[strings.LastIndex(d.Table, " ")+1:]; d.Main && !d.More {
-			q.Fixes = []verdict.Fix{{If: ignoreIf, Field: "calls", Value: fmt.Sprintf("{%s: {may_be: lost}}", service)}}
-		}
+		ignoreIf = "it may be repeated"
+	case d.Store == effect.Calls:
+		ignoreIf, q.Fixes = "the call may be repeated", []verdict.Fix{once}
 	default:
-		q.Fixes = []verdict.Fix{declare(d, "this is an effect", "once")}
+		q.Fixes = []verdict.Fix{once}
 	}
 	if !d.Main {
-		q.Fixes = append(q.Fixes, declare(d, cmp.Or(d.HarmlessIf, ignoreIf), "not_compared"))
+		ignore := declare(d, cmp.Or(d.HarmlessIf, ignoreIf), "not_compared")
+		ignore.Recommended = len(q.Fixes) > 0 && !q.Fixes[0].Recommended
+		q.Fixes = append(q.Fixes, ignore)
 	}
 	return q
 }
@@ -139,7 +149,10 @@ func effectViolation(d effect.Difference) violation {
 	switch {
 	case d.Destination() != "":
 		v.Offer = declareMessages(d)
-	case d.Table != "" && !d.Main && (d.Store != effect.Calls || d.Undeclared):
+	case d.Table == "", d.Main, d.During == effect.Refusal && d.Store == effect.Calls:
+	case d.Store == effect.Calls && d.Undeclared:
+		v.Offer = declare(d, "this call only reads or reports", "not_compared")
+	case d.Store != effect.Calls && !d.Taken: // a statistic does not fall, and a stock does
 		v.Offer = declare(d, d.Place.String()+" is only a statistic or a log", "not_compared")
 	}
 	return v

@@ -25,6 +25,8 @@ func describeHarm(d effect.Difference) (harm, expected, seen string) {
 		return "A duplicate changed " + d.Place.String(), d.Expected, d.Seen
 	case d.During == effect.AtFault:
 		return "A message was published for work that was rolled back", d.Expected, d.Seen
+	case d.During == effect.Refusal && d.Store == effect.Calls:
+		return "The client was refused, but " + d.Table + " was carried out", d.Expected, d.Seen
 	case d.During != effect.Tested:
 		return "", d.Expected, d.Seen
 	case counted && d.More:

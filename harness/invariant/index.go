@@ -70,7 +70,7 @@ func newIndex(in Input) *index {
 		missing: in.Missing, success: -1, processes: in.Processes, crashes: in.Crashes,
 		named: map[name]*scope{}, different: map[name]*scope{}, erased: map[int64]int64{}, expired: map[name]int{}, crash: crash{safe: -1, strike: -1},
 	}
-	ix.readings = readings{unsure: map[history.Ref]string{}, unclear: map[history.Ref]unclear{}, conflicts: map[uint64]conflict{}}
+	ix.readings = readings{unsure: map[history.Ref]contract.Received{}, unclear: map[history.Ref]unclear{}, conflicts: map[uint64]conflict{}}
 	ix.effects = judgeEffects(in.Effects)
 	ix.loses = sync.OnceValue(ix.lostSimilarKey)
 	for i := range in.Contract.Routes {

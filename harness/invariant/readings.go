@@ -14,9 +14,9 @@ import (
 // readings are the guesses and the open questions about the answers of a run.
 type readings struct {
 	assumed   []string
-	questions []string
-	headers   []string               // that are not compared, because of their names
-	unsure    map[history.Ref]string // the question about each answer that is a refusal only for lack of known words
+	questions []verdict.Question
+	headers   []string                          // that are not compared, because of their names
+	unsure    map[history.Ref]contract.Received // the answers that may be no refusals, although they were read as such
 	unclear   map[history.Ref]unclear
 	conflicts map[uint64]conflict // by body
 
@@ -28,8 +28,8 @@ func (a *attempt) rateLimited() bool { return contract.RateLimited(int(a.receive
 
 // unclear is an undeclared answer that does not look like a success.
 type unclear struct {
-	question string
-	isError  bool // of GraphQL or JSON-RPC
+	answer  contract.Received
+	isError bool // of GraphQL or JSON-RPC
 }
 
 // conflict is an answer whose status can mean "in progress" or "refused".
@@ -64,9 +64,9 @@ func (ix *index) readAnswer(a *attempt, e *history.Attempt) {
 	}
 	switch {
 	case read.Answer == contract.AnswerUnclear:
-		a.out, a.status, r.unclear[a.ref()] = lost, 0, unclear{meanings.Question(got), read.Error}
-	case read.Unsure:
-		r.unsure[a.ref()] = meanings.Question(got)
+		a.out, a.status, r.unclear[a.ref()] = lost, 0, unclear{got, read.Error}
+	case read.Unsure, read.Answer == contract.AnswerRejected && ix.mayMeanInProgress(e.Body):
+		r.unsure[a.ref()] = got
 	case read.Answer == contract.AnswerRefused:
 		body := ix.bodies.hash(e.Body)
 		if _, known := r.conflicts[body]; known {
@@ -80,10 +80,58 @@ func (ix *index) readAnswer(a *attempt, e *history.Attempt) {
 	}
 }
 
+// mayMeanInProgress reports whether the words of a refusal say "in progress", while the target file says nothing of
+// such answers. Words only lead to a question.
+func (ix *index) mayMeanInProgress(body []byte) bool {
+	c := ix.contract
+	return c.Meanings.Undeclared == contract.ByControls && len(c.Meanings.Refusal) == 0 &&
+		c.Promise(contract.SameInFlight).Does == contract.Unstated && contract.IsInProgress(body)
+}
+
 // setUnclear makes the rules treat an answer like a lost one: the client does not know how its request ended.
-func (ix *index) setUnclear(a *attempt, question string) {
+func (ix *index) setUnclear(a *attempt, answer contract.Received, likely string) {
 	a.out, a.means, a.status = lost, meaningOf(contract.AnswerUnclear), 0
-	ix.readings.questions = addLine(ix.readings.questions, question)
+	if r := &ix.readings; len(r.questions) < mostLines {
+		r.questions = verdict.AddQuestions(r.questions, ix.questionAboutAnswer(answer, likely))
+	}
+}
+
+// The meanings that a target file can give to an answer.
+const (
+	meansTryAgain = "try_again"
+	meansSuccess  = "success"
+	meansRefusal  = "refusal"
+)
+
+// questionAboutAnswer offers each meaning, and recommends the likely one unless that is "".
+func (ix *index) questionAboutAnswer(a contract.Received, likely string) verdict.Question {
+	m := &ix.contract.Meanings
+	q := verdict.Question{
+		Kind: verdict.UndeclaredAnswer, Place: "answers: " + m.Declaration(a, "?"), Owner: "answers",
+		Text: fmt.Sprintf("it is not known what an answer with status %d means.", a.Status),
+	}
+	for _, choice := range [][2]string{
+		{meansTryAgain, "it tells the client to try again"}, {meansSuccess, "it is a success"}, {meansRefusal, "it is a final refusal"},
+	} {
+		q.Fixes = append(q.Fixes, verdict.Fix{If: choice[1], Field: "answers", Value: m.Declaration(a, choice[0]), Recommended: choice[0] == likely})
+	}
+	return q
+}
+
+// likelyMeaning follows from what became of an unclear answer. A client retries it. If the retry got a clear success,
+// it asked for that. If it stayed while the request was executed, it is a success in other words.
+func (ix *index) likelyMeaning(sc *scope, a *attempt, u unclear) string {
+	switch {
+	case contract.IsInProgress(u.answer.Body):
+		return meansTryAgain
+	case u.isError:
+		return ""
+	case sc.find(func(b *attempt) bool { return b.op == a.op && b.sent >= a.done && b.acked() }) != nil:
+		return meansTryAgain
+	case slices.Contains(ix.executedRequests(sc), a.op.request):
+		return meansSuccess
+	}
+	return ""
 }
 
 // doubtUnsureRefusals takes back an unsure guess where the same request was executed: it may have meant "try again".
@@ -95,10 +143,10 @@ func (ix *index) doubtUnsureRefusals() {
 		executed := ix.executedRequests(sc)
 		for i := range sc.attempts {
 			a := &sc.attempts[i]
-			question, unsure := ix.readings.unsure[a.ref()]
+			answer, unsure := ix.readings.unsure[a.ref()]
 			stated := ix.contract.Refuses(contract.Repeated, int(a.status))
 			if unsure && !stated && slices.Contains(executed, a.op.request) {
-				ix.setUnclear(a, question)
+				ix.setUnclear(a, answer, meansTryAgain)
 			}
 		}
 	}
@@ -117,7 +165,7 @@ func (ix *index) doubtUnclear() {
 			case ix.mayMeanAnything(sc, a):
 				a.out, a.means, a.status = returned, meaningOf(contract.AnswerTryAgain), http.StatusConflict
 			default:
-				ix.setUnclear(a, u.question)
+				ix.setUnclear(a, u.answer, ix.likelyMeaning(sc, a, u))
 			}
 		}
 	}
@@ -170,8 +218,8 @@ func (r *readings) report(v *verdict.Verdict) {
 	if r.lateByLimit {
 		v.NotChecked = append(slices.Clip(v.NotChecked), "how soon keys get their final answers, because retries waited for the rate limit (429)")
 	}
-	v.Assumed, v.Doubts = append(v.Assumed, r.assumed...), append(v.Doubts, r.questions...)
-	v.Questions = verdict.AddQuestions(v.Questions, verdict.AskEach(verdict.UndeclaredAnswer, r.questions...)...)
+	v.Assumed, v.Doubts = append(v.Assumed, r.assumed...), append(v.Doubts, verdict.Ask(r.questions...).Open...)
+	v.Questions = verdict.AddQuestions(v.Questions, r.questions...)
 	for i := range v.Findings {
 		switch f := &v.Findings[i]; f.Invariant {
 		case ackedDurable.ID, executedNotRefused.ID:

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -17,6 +18,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/specfile"
+	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/verdict"
 )
 
@@ -44,12 +46,30 @@ func readSource(file string) (s combined.Source, err error) {
 	}
 	delete(rest, verdict.FieldOnce)
 	delete(rest, verdict.FieldNotCompared)
+	mayLoseAt := takeMayBeLost(rest)
 	text, err := json.Marshal(rest)
 	if err != nil {
 		return s, fmt.Errorf("%s: %w", file, err)
 	}
 	sum := sha256.Sum256(text) // only its beginning is kept, so that it confirms no guess of a secret
-	return combined.Source{Once: declared.Once, NotCompared: declared.NotCompared, Rest: hex.EncodeToString(sum[:3])}, nil
+	return combined.Source{Once: declared.Once, NotCompared: declared.NotCompared, MayLoseAt: mayLoseAt, Rest: hex.EncodeToString(sum[:3])}, nil
+}
+
+// takeMayBeLost removes may_be: lost from the calls of a target file, and lists the services that had it.
+func takeMayBeLost(file map[string]any) (services []string) {
+	calls, _ := file["calls"].(map[string]any)
+	for _, name := range slices.Sorted(maps.Keys(calls)) {
+		if entry, _ := calls[name].(map[string]any); entry["may_be"] == target.MayBeLost {
+			services = append(services, name)
+			if delete(entry, "may_be"); len(entry) == 0 {
+				delete(calls, name)
+			}
+		}
+	}
+	if len(services) > 0 && len(calls) == 0 {
+		delete(file, "calls")
+	}
+	return services
 }
 
 // answers are the declarations of a target file when its test ran, and now.
@@ -100,6 +120,8 @@ func (a answers) differences() (lines []string) {
 	}
 	add("with", verdict.FieldOnce, added(a.then.Once, a.now.Once))
 	add("with", verdict.FieldNotCompared, added(a.then.NotCompared, a.now.NotCompared))
+	add("with", "may_be: lost at", added(a.then.MayLoseAt, a.now.MayLoseAt))
+	add("without", "may_be: lost at", added(a.now.MayLoseAt, a.then.MayLoseAt))
 	add("without", verdict.FieldOnce, added(a.now.Once, a.then.Once))
 	add("without", verdict.FieldNotCompared, added(a.now.NotCompared, a.then.NotCompared))
 	return lines
@@ -126,12 +148,14 @@ func (a answers) declare(d *effect.Declared) {
 	d.NotCompared = append(
 		added(added(a.now.NotCompared, a.then.NotCompared), d.NotCompared), added(a.then.NotCompared, a.now.NotCompared)...,
 	)
+	d.MayLose = append(added(effect.CallsTo(a.then.MayLoseAt...), d.MayLose), effect.CallsTo(a.now.MayLoseAt...)...)
 }
 
 // answered reports whether the target file has a new declaration for the place of a question that one can answer.
 func (a answers) answered(q verdict.Question) bool {
 	declared := slices.Concat(added(a.then.Once, a.now.Once), added(a.then.NotCompared, a.now.NotCompared))
-	return slices.ContainsFunc(q.Fixes, verdict.Fix.Declares) && declares(declared, q)
+	mayLose := slices.Contains(added(a.then.MayLoseAt, a.now.MayLoseAt), q.Owner)
+	return slices.ContainsFunc(q.Fixes, verdict.Fix.Declares) && (declares(declared, q) || mayLose)
 }
 
 func declares(places []string, q verdict.Question) bool {

@@ -28,7 +28,8 @@ func (t *Test) save(result combined.Result) error {
 // Rejudged is a saved test, judged again from the facts of its stages.
 type Rejudged struct {
 	combined.Result
-	Notes []string // what was taken from the target file, and what was not
+	Notes  []string // what was taken from the target file, and what was not
+	Unread string   // why that file was not read; "" if it was
 
 	dir   string
 	saved combined.Saved
@@ -58,7 +59,7 @@ func RejudgeAsRun(dir string) (Rejudged, error) {
 }
 
 func rejudge(dir string, saved combined.Saved, a answers) Rejudged {
-	r := Rejudged{Result: saved.Result, Notes: a.notes(), dir: dir, saved: saved}
+	r := Rejudged{Result: saved.Result, Notes: a.notes(), Unread: a.missing, dir: dir, saved: saved}
 	r.Target, r.Stages = a.path(), slices.Clone(saved.Stages)
 	for i := range r.Stages {
 		s := &r.Stages[i]

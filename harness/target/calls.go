@@ -6,6 +6,7 @@ import (
 	"maps"
 	"net/http"
 	"net/url"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -18,7 +19,7 @@ type Call struct {
 	Answers []CallAnswer `yaml:"answers"` // instead of url
 	Once    []string     `yaml:"once"`    // calls that one key may make only once, such as POST /transfers; {id} in a path stands for any part; [] for none
 	Key     string       `yaml:"key"`     // header or field by which the other service tells a repeated call, such as client_ref; none if it carries out each one; default Idempotency-Key, in any spelling
-	MayBe   string       `yaml:"may_be"`  // lost: a crash may lose a call under once, which the other service would not recognise a second time
+	MayBe   string       `yaml:"may_be"`  // lost: a crash may lose a call, which the other service would not recognise a second time; a host needs no other field for this
 
 	Simulate string `yaml:"simulate"` // stripe: answers its SDKs, instead of url
 	Mismatch string `yaml:"mismatch"` // what answers does with a used key and other parameters: refuses (default for Idempotency-Key) or replays
@@ -102,11 +103,26 @@ func (t Target) OnceCalls() (kinds []string) {
 	return append(kinds, t.undeclaredPayments()...)
 }
 
-// LosableCalls names the calls that may be lost, as OnceCalls does.
-func (t Target) LosableCalls() []string {
-	return slices.DeleteFunc(t.OnceCalls(), func(kind string) bool {
-		return t.Calls[kind[strings.LastIndex(kind, " ")+1:]].MayBe != MayBeLost
-	})
+// LosableCalls names the calls that may be lost: "* at NAME" for each service with may_be.
+func (t Target) LosableCalls() (kinds []string) {
+	for _, name := range slices.Concat(slices.Sorted(maps.Keys(t.Calls)), t.losingHosts) {
+		if c, described := t.Calls[name]; !described || c.MayBe == MayBeLost {
+			kinds = append(kinds, "* at "+name)
+		}
+	}
+	return kinds
+}
+
+// takeLosingHosts takes the hosts out of Calls that have nothing but may_be. Such a line only says how their calls are
+// judged, so they answer as hosts that the file does not name.
+func (t *Target) takeLosingHosts() {
+	t.Calls = maps.Clone(t.Calls)
+	for _, name := range slices.Sorted(maps.Keys(t.Calls)) {
+		if IsHost(name) && t.WantsSeal() && reflect.DeepEqual(t.Calls[name], Call{MayBe: MayBeLost}) {
+			t.losingHosts = append(slices.Clip(t.losingHosts), name)
+			delete(t.Calls, name)
+		}
+	}
 }
 
 func (t Target) validateCalls() (err error) {

@@ -13,9 +13,10 @@ request: {path: /events}
 calls:
   BANK_URL: {answers: [{request: POST /transfers}], once: [POST /transfers]}
   CHAT_URL: {answers: [{request: POST /posts}], once: [POST /posts], may_be: lost}
+  mail.example: {may_be: lost}
 `
 	parsed, err := Parse("a.yaml", []byte(file))
-	if got := parsed.LosableCalls(); err != nil || !slices.Equal(got, []string{"POST /posts at CHAT_URL"}) {
+	if got := parsed.LosableCalls(); err != nil || !slices.Equal(got, []string{"* at CHAT_URL", "* at mail.example"}) || len(parsed.Calls) != 2 {
 		t.Errorf("got %q, %v", got, err)
 	}
 	_, err = Parse("a.yaml", []byte(strings.Replace(file, "lost", "repeated", 1)))

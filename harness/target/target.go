@@ -97,6 +97,7 @@ type Target struct {
 	bodies       []byte     // that other files hold
 	loaded       time.Time  // value of {{timestamp}}
 	endpoints    []Endpoint // all endpoints with parsed templates; the first is the default
+	losingHosts  []string   // see takeLosingHosts
 	fillsHeaders bool
 	usesSQLite   bool
 	sqliteFiles  []string // see DatabaseFiles
@@ -244,6 +245,7 @@ func (t Target) Complete(name string) (Target, error) {
 		return Target{}, err
 	}
 	t.completeSQLite()
+	t.takeLosingHosts()
 	if err := cmp.Or(t.completeDialled(), t.readProject(), t.writeForms(), t.completeMessage(), t.completeSimulated()); err != nil {
 		return Target{}, err
 	}

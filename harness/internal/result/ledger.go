@@ -23,9 +23,10 @@ var accounts = []Account{AccountViolation, AccountQuestion, AccountCompared, Acc
 type Entry struct {
 	Place   string  `json:"place"` // as a target file names it
 	Account Account `json:"account"`
-	Rule    string  `json:"rule,omitempty"` // the harmless rule, or the field that declares the place
-	Why     string  `json:"why,omitempty"`  // for people, such as "takes 25 with each execution"
-	Changes int     `json:"changes"`        // rows that came or went, or values that were updated
+	Ground  string  `json:"ground,omitempty"` // how that is known: declared, known, shown or assumed
+	Rule    string  `json:"rule,omitempty"`   // the harmless rule, or the field that declares the place
+	Why     string  `json:"why,omitempty"`    // for people, such as "takes 25 with each execution"
+	Changes int     `json:"changes"`          // rows that came or went, or values that were updated
 }
 
 // RuleDeadLetter is the Rule of the messages that a consumer gave up, and a dead-letter queue took.
@@ -34,19 +35,26 @@ const RuleDeadLetter = "dead-letter"
 // Ledger accounts for every captured change exactly once. Its most serious entries come first.
 type Ledger []Entry
 
-// Add returns a ledger with more entries. Entries with the same place, account and rule become one.
+// Add returns a ledger with more entries. A place gets one entry: its most serious one, with all its changes.
 func (l Ledger) Add(more ...Entry) Ledger {
-	l = slices.Clone(l)
-	for _, e := range more {
-		at, found := slices.BinarySearchFunc(l, e, compareEntries)
-		if !found {
-			l = slices.Insert(l, at, e)
+	var merged Ledger
+	at := map[string]int{}
+	for _, e := range slices.Concat(l, more) {
+		i, known := at[e.Place]
+		if !known {
+			at[e.Place], merged = len(merged), append(merged, e)
 			continue
 		}
-		l[at].Changes += e.Changes
-		l[at].Why = cmp.Or(l[at].Why, e.Why)
+		kept := &merged[i]
+		if compareEntries(e, *kept) < 0 {
+			*kept, e = e, *kept
+		}
+		if kept.Changes += e.Changes; kept.Why == "" && compareEntries(e, *kept) == 0 {
+			kept.Why = e.Why
+		}
 	}
-	return l
+	slices.SortFunc(merged, compareEntries)
+	return merged
 }
 
 func compareEntries(a, b Entry) int {

@@ -32,6 +32,7 @@ const (
 type Question struct {
 	Kind    QuestionKind `json:"kind"`
 	Place   string       `json:"place,omitempty"`   // as a target file names it
+	Owner   string       `json:"owner,omitempty"`   // the table, prefix of keys or host under which a review lists it
 	Text    string       `json:"text"`              // what was seen, in whole sentences
 	Example string       `json:"example,omitempty"` // a row that shows it
 	Fixes   []Fix        `json:"fixes,omitempty"`   // the possible answers
@@ -66,6 +67,8 @@ type Fix struct {
 	Field string `json:"field"`          // at the top level of the file
 	Value string `json:"value"`          // in YAML
 	List  bool   `json:"list,omitempty"` // the field is a list, and Value is one more element
+
+	Recommended bool `json:"recommended,omitempty"` // a review writes it when the user accepts; at most one fix of a question is
 }
 
 // The fields of a target file that only change how facts are judged.
@@ -75,7 +78,9 @@ const (
 )
 
 // Declares reports whether saved facts can be judged with the fix. Any other fix needs a new run.
-func (f Fix) Declares() bool { return f.Field == FieldOnce || f.Field == FieldNotCompared }
+func (f Fix) Declares() bool {
+	return f.Field == FieldOnce || f.Field == FieldNotCompared || f.Field == "calls" && strings.HasSuffix(f.Value, ": {may_be: lost}}")
+}
 
 // Line is the fix as a line of YAML.
 func (f Fix) Line() string {

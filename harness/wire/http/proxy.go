@@ -317,7 +317,7 @@ func (p *Proxy) record(r *http.Request, call *Call) (done func(carriedOut bool))
 		kind = p.options.Once(r)
 	}
 	listed := kind != ""
-	if ledger == nil || !listed && Reads(r.Method) {
+	if ledger == nil || !listed && Reads(r.Method) && !(p.options.Undeclared && r.Method == http.MethodGet) {
 		return func(bool) {}
 	}
 	if !listed {

@@ -9,7 +9,8 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/callkey"
 )
 
-// Write is a call that is no read, and that the service has carried out.
+// Write is a call that the service has carried out, and that may have an effect. At a host that nobody has described,
+// a GET may have one too.
 type Write struct {
 	Kind    string // such as "POST /transfers at BANK_URL"
 	Service string

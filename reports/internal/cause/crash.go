@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/idemstorm/idemstorm/harness/history"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 )
 
@@ -18,6 +19,8 @@ const (
 	awaitCommit    = "Answer only after the commit has returned, and check its error."
 	markLast       = "Mark the key as done only when the work is committed."
 	uniqueWork     = "No transaction spans both stores. Give the row of the work a unique key, so that a retry cannot add another."
+	callFromOutbox = "No transaction can hold a call. Commit a job with the work, and let it call under an idempotency key until it succeeds."
+	stayOpen       = "A call without an answer may have been carried out. Answer 5xx, store nothing, and let the retry call again under the same key."
 	keepKey        = "An error does not mean that nothing was committed. Keep the key unless its work was rolled back."
 )
 
@@ -75,6 +78,16 @@ type crashed struct {
 
 func succeeded(class string) bool { return slices.Contains([]string{"fresh", "done", "replay"}, class) }
 
+// showsCalls reports whether the rows of a violation are calls from the ledger.
+func showsCalls(v schedule.Violation) bool {
+	if v.Witness == nil {
+		return false
+	}
+	return slices.ContainsFunc(v.Witness.Rows, func(r history.Row) bool {
+		return r.Fields["method"] != "" && strings.HasPrefix(r.Table, r.Fields["method"]+" /")
+	})
+}
+
 // explain says what follows from the writes and the answers together.
 func (p crashed) explain() (conclusion, advice string) {
 	has := func(list []*access, wanted func(*access) bool) bool { return slices.ContainsFunc(list, wanted) }
@@ -85,7 +98,7 @@ func (p crashed) explain() (conclusion, advice string) {
 	lost := worst.Invariant == "acked-durable" && p.Outcome.Executions < 2
 	again := worst.Invariant == "at-most-once" && p.Tries > 1
 	switch {
-	case worst.Invariant == "at-most-once" && byCall(worst) && has(p.durable, (*access).isCall):
+	case worst.Invariant == "at-most-once" && (byCall(worst) || showsCalls(worst)) && has(p.durable, (*access).isCall):
 		return "The retry made the call again, and the other service carried out both.", keyForCall
 	case worst.Invariant == "recovers" && p.Final == "in-flight" && len(p.durable) > 0:
 		if has(p.missing, func(a *access) bool { return strings.Contains(a.verb, "EXPIRE") }) {
@@ -94,6 +107,10 @@ func (p crashed) explain() (conclusion, advice string) {
 		return "The claim stayed, and no retry took it over.", expireClaim
 	case worst.Invariant == "recovers" && p.Final == "failed" && p.Tries > 2:
 		return "The fault was over, so the service has kept the failure: as a stored answer, or in a broken connection.", ""
+	case worst.Invariant == "executed-not-refused" && has(p.durable, (*access).isCall):
+		return "The other service carried out the call, and the service took the fault for a refusal.", stayOpen
+	case lost && succeeded(p.Final) && has(p.durable, stored) && has(p.missing, (*access).isCall) && (split || !has(p.missing, stored)):
+		return "The retry took the durable part for the whole work, and did not make the call.", callFromOutbox
 	case lost && succeeded(p.Saw) && has(p.missing, stored):
 		return "The success did not wait for these writes, or ignored their error.", awaitCommit
 	case lost && succeeded(p.Final) && has(p.durable, stored) && split:

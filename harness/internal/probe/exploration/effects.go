@@ -18,7 +18,7 @@ import (
 
 // comparison is the state of the comparison of effects.
 type comparison struct {
-	observer  *observe.Observer // nil for requests that are compared with their serial orders
+	observer  *observe.Observer // of requests that are compared with their serial orders: nil, unless they are deliveries
 	window    *window           // nil between schedules
 	compared  int               // schedules
 	doubled   []string          // see effect.Facts
@@ -191,6 +191,9 @@ func (x *Exploration) countOperations(ctx context.Context, w *window, plays []ex
 	default:
 		n.Open += max(1, executions)
 	}
+	n.Declined = n.Failed+n.Refused > 0 && !slices.ContainsFunc(plays, func(p explore.Play) bool {
+		return len(p.Sent) > 0 && p.Sent[len(p.Sent)-1].Status/100 != 4
+	})
 	return n
 }
 

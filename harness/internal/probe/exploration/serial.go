@@ -279,6 +279,9 @@ func (c *requestGroup) fresh(ctx context.Context) (explore.Case, error) {
 			return explore.Case{}, err
 		}
 	}
+	if c.x.observer.Active() {
+		c.x.observer.Begin(ctx)
+	}
 	c.changed, c.keys = true, nil
 	for request := range c.names {
 		key := c.x.bed.Target.Key.NewKey()

@@ -11,6 +11,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/change/observe"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
+	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
 	"github.com/idemstorm/idemstorm/harness/invariant"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/serial"
@@ -52,6 +53,7 @@ func (c *requestGroup) readFacts(ctx context.Context, plays []explore.Play) (f i
 		}
 		f.Promised = c.promisesExecution(plays)
 	}
+	f.Changes = c.sent(ctx)
 	end, err := c.restore(ctx, plays)
 	end.AnyOrder = x.bed.Target.AnyOrder
 	f.End = &end
@@ -69,13 +71,30 @@ func (c *requestGroup) isOneOperation() bool {
 func (c *requestGroup) compareDeliveries(ctx context.Context) {
 	x := c.x
 	endpoints := slices.Compact(slices.Clone(c.endpoints))
+	if x.observer != nil {
+		x.observer.End(ctx)
+	}
 	if x.observer = nil; !c.isOneOperation() || len(endpoints) < 2 {
 		return
 	}
 	o := observe.Open(ctx, x.bed, x.started)
 	o.LearnDeliveries(ctx, service.NewClient(x.bed), endpoints)
-	o.End(ctx)
-	x.observer = o
+	sends := func(d effect.Deliveries) bool {
+		return slices.ContainsFunc(slices.Concat(d.First.Changes, d.Other.Changes), effect.Change.Leaves)
+	}
+	if x.observer = o; !slices.ContainsFunc(o.Facts().Deliveries, sends) {
+		o.End(ctx)
+	}
+}
+
+// sent is the window of the messages and calls of a schedule; nil if the deliveries send none.
+func (c *requestGroup) sent(ctx context.Context) *effect.Window {
+	if !c.x.observer.Active() {
+		return nil
+	}
+	w := c.x.observer.Take(ctx, effect.Tested)
+	w.Done, w.Changes = 1, slices.DeleteFunc(w.Changes, func(change effect.Change) bool { return !change.Leaves() })
+	return &w
 }
 
 // promisesExecution reports whether the evidence must show an execution. One delivery may leave the work to another,

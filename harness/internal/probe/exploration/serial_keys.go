@@ -29,7 +29,7 @@ func (x *Exploration) openKeyRows(ctx context.Context) (err error) {
 			kept = n
 		}
 	}
-	if kept != nil || len(x.bed.Notifies().Seen()) > 0 {
+	if !x.observer.Active() && (kept != nil || len(x.bed.Notifies().Seen()) > 0) {
 		x.judge.Note(invariant.Judgement{NotChecked: []string{"messages of NOTIFY and PUBLISH, which serial orders do not show"}})
 	}
 	if kept == nil {

@@ -2,7 +2,6 @@ package preflight
 
 import (
 	"fmt"
-	"maps"
 	"os"
 	"reflect"
 	"regexp"
@@ -25,6 +24,9 @@ func Declare(file string, fixes ...verdict.Fix) error {
 		edited := withFix(text, fix)
 		if longer, found := withLongForm(text, fix); found {
 			edited = longer
+		}
+		if inner, found := withInnerElement(text, fix); found && !adds(text, edited, fix) {
+			edited = inner
 		}
 		if !adds(text, edited, fix) {
 			return fmt.Errorf("%s: Idemstorm cannot edit a file of this form, and has changed nothing; add %s yourself", file, fix.Line())
@@ -85,6 +87,26 @@ func withLongForm(text string, fix verdict.Fix) (edited string, found bool) {
 	return text[:at[2]] + m[2] + text[at[3]:], true
 }
 
+// nested is a fix with one entry that is a map or a list, such as {bank.example: {may_be: lost}}.
+var nested = regexp.MustCompile(`^\{"?([^"{]+?)"?: [{\[](.*)[}\]]\}$`)
+
+// withInnerElement adds to an entry that the field of a fix has already.
+func withInnerElement(text string, fix verdict.Fix) (edited string, found bool) {
+	m := nested.FindStringSubmatch(fix.Value)
+	if m == nil {
+		return "", false
+	}
+	entry := `(?ms)^` + regexp.QuoteMeta(fix.Field) + `:.*?` + regexp.QuoteMeta(m[1]) + `["']?:`
+	at := regexp.MustCompile(entry + `(?:[ \t]*[{\[]|[ \t]*(?:#[^\n]*?)?(\r?\n +(?:- )?))`).FindStringSubmatchIndex(text)
+	switch {
+	case at == nil:
+		return "", false
+	case at[2] < 0:
+		return text[:at[1]] + m[2] + ", " + text[at[1]:], true
+	}
+	return text[:at[1]] + m[2] + text[at[2]:], true
+}
+
 // adds reports whether a YAML text says all that it said before, the fix, and nothing else.
 func adds(before, after string, fix verdict.Fix) bool {
 	var want, got, line map[string]any
@@ -96,19 +118,28 @@ func adds(before, after string, fix verdict.Fix) bool {
 	if want == nil || line == nil {
 		return false
 	}
-	switch value := line[fix.Field].(type) {
+	return reflect.DeepEqual(got, merged(want, line))
+}
+
+// merged is a value of a YAML text with that of a fix, whose elements come first.
+func merged(old, added any) any {
+	switch added := added.(type) {
 	case []any:
-		old, _ := want[fix.Field].([]any)
-		line[fix.Field] = append(value, old...)
+		list, _ := old.([]any)
+		return append(added, list...)
 	case map[string]any:
-		old, _ := want[fix.Field].(map[string]any)
-		for key, entry := range old {
-			long, _ := value[key].(map[string]any)
-			if kind, isShort := entry.(string); !isShort || long["kind"] != kind {
-				value[key] = entry
+		entries, isMap := old.(map[string]any)
+		if !isMap && old != nil && added["kind"] != old { // only the long form of a store replaces a value
+			return old
+		}
+		for key, entry := range added {
+			added[key] = merged(entries[key], entry)
+		}
+		for key, entry := range entries {
+			if _, found := added[key]; !found {
+				added[key] = entry
 			}
 		}
 	}
-	maps.Copy(want, line)
-	return reflect.DeepEqual(got, want)
+	return added
 }

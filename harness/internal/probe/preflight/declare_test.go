@@ -13,6 +13,7 @@ func TestAnAnswerIsWrittenBesideTheComments(t *testing.T) {
 	list := verdict.Fix{Field: "not_compared", Value: "log", List: true}
 	wait := verdict.Fix{Field: "effects_within", Value: "5s"}
 	row := verdict.Fix{Field: "contract", Value: "{replay: {does: refuses, status: [409]}}"}
+	lost := verdict.Fix{Field: "calls", Value: "{BANK: {may_be: lost}}"}
 	named := verdict.Fix{Field: "stores", Value: `{"db:3306": {kind: mysql, database: "shop"}}`}
 	for _, c := range []struct {
 		fix           verdict.Fix
@@ -28,7 +29,9 @@ func TestAnAnswerIsWrittenBesideTheComments(t *testing.T) {
 		{row, "", "contract: {replay: {does: refuses, status: [409]}}\n"},
 		{row, "contract: {profile: ietf}\n", "contract: {replay: {does: refuses, status: [409]}, profile: ietf}\n"},
 		{row, "contract:\n  # why\n  profile: ietf\n", "contract:\n  # why\n  replay: {does: refuses, status: [409]}\n  profile: ietf\n"},
-		{row, "contract: {replay: {marker: none}}\n", ""},
+		{row, "contract: {replay: {does: replays}}\n", ""},
+		{lost, "calls: {BANK: {url: 'http://b'}}\n", "calls: {BANK: {may_be: lost, url: 'http://b'}}\n"},
+		{lost, "calls:\n  BANK:\n    url: http://b\n", "calls:\n  BANK:\n    may_be: lost\n    url: http://b\n"},
 		{named, `stores: {"db:3306": mysql}`, `stores: {"db:3306": {kind: mysql, database: "shop"}}`},
 		{named, "stores:\n  db:3306: mysql # why\n", "stores:\n  db:3306: {kind: mysql, database: \"shop\"} # why\n"},
 		{named, `stores: {"db:3306": redis}`, ""},

@@ -106,7 +106,7 @@ func (c *targetCheck) propose(d effect.Difference) bool {
 	p, otherwise := Proposal{"once", d.Declaration()}, "If it only counts or logs, name it under not_compared instead"
 	if d.Main {
 		otherwise = "It is the main effect"
-	} else if guess.Harmless(d) || !d.Usual && d.ByOne {
+	} else if !guess.Work(d) {
 		p.Field, otherwise = "not_compared", "If it must happen only once, name it under once instead"
 	}
 	if d.During == effect.Tested {

@@ -14,12 +14,18 @@ import (
 type work struct {
 	controls *effect.Model
 	usual    []effect.Place // of each fresh request
+	main     []string       // the tables by which an execution is known
 }
 
-func learnWork(controls *effect.Model) work { return work{controls, controls.UsualWork()} }
+func learnWork(controls *effect.Model) work {
+	return work{controls, controls.UsualWork(), controls.MainTables()}
+}
 
-// some reports whether a window has any work.
-func (w work) some(changes effect.Window) bool { return len(w.controls.Work(changes)) > 0 }
+// some reports whether a window has the main effect. If the controls show none, any work counts.
+func (w work) some(changes effect.Window) bool {
+	isMain := func(p effect.Place) bool { return len(w.main) == 0 || slices.Contains(w.main, p.Table) }
+	return slices.ContainsFunc(w.controls.Work(changes), isMain)
+}
 
 // all reports whether a window has all the work of an execution.
 func (w work) all(changes effect.Window) bool {

@@ -11,25 +11,64 @@ import (
 // This file is about calls to hosts that the target file does not name. Nobody has said which of them are work, and
 // which only report on each attempt. What it does not prove to be work is a question.
 
-// callsForOperation reports whether each execution makes such a call, and says in it what its operation is about: by
-// the key or by the id of one of its new rows. A value of its request is enough only in a call that surely writes: a
-// search or a quote has such values too.
-func (m *Model) callsForOperation(table string) bool {
-	if !slices.Contains(m.facts.Declared.UndeclaredCalls, table) || m.soundsLikeBookkeeping(Place{Table: pathWords.Replace(table)}) {
-		return false
+// groundOfCall says whether a call is work if a race or a fault makes it twice. One that says when it was made may
+// report on the attempt, and one more call among queries may be a query.
+func (m *Model) groundOfCall(table string) ground {
+	mayReport := func(w *measured) bool {
+		return slices.ContainsFunc(w.newRows(table), func(call *row) bool {
+			return len(m.timesIn(call, w)) > 0 || readCall(call).isQuery()
+		})
 	}
-	return len(m.fresh) > 0 && !slices.ContainsFunc(m.fresh, func(w *measured) bool {
-		work := w.tablesByID(func(r *row) bool { return r.store.holdsRows() })
-		return !slices.ContainsFunc(w.newRows(table), func(call *row) bool { return w.isAboutOperation(call, work) })
-	})
+	g := m.purposeOfCall(table)
+	if g.proves() && slices.ContainsFunc(m.firsts, mayReport) {
+		return assumedWork("The call may only read, or report on its attempt.")
+	}
+	return g
+}
+
+// purposeOfCall is shown if each execution makes such a call, and says in it what its operation is about: by the key or
+// by the id of one of its new rows. A value of its request is enough only in a call that surely writes: a search or a
+// quote has such values too.
+func (m *Model) purposeOfCall(table string) ground {
+	inEach := func(is func(w *measured, call *row, work map[string][]string) bool) bool {
+		return m.inEachExecution(table, func(w *measured) bool {
+			work := w.tablesByID(func(r *row) bool { return r.store.holdsRows() })
+			return slices.ContainsFunc(w.newRows(table), func(call *row) bool { return is(w, call, work) })
+		})
+	}
+	switch {
+	case !slices.Contains(m.facts.Declared.UndeclaredCalls, table):
+		return assumedWork("The target file does not list the call under once.")
+	case m.followsLookup(table):
+		return assumedWork("The service asks that host first, and the test's invented answer never shows an earlier call.")
+	case isGET(table) && !m.passesOnID(table):
+		return assumedWork("A GET should only read, but some hosts act on it.")
+	case m.soundsLikeBookkeeping(Place{Table: pathWords.Replace(table)}), !inEach((*measured).isAboutOperation):
+		return assumedWork("The call may only read, or report on its attempt.")
+	case inEach((*measured).addressesDocument):
+		return assumedWork("Its path ends with the id of the operation, so the call may only replace a document.")
+	}
+	return shownWork
+}
+
+// inEachExecution reports whether something holds for each fresh control. Of different deliveries, only some may do the
+// work at a table.
+func (m *Model) inEachExecution(table string, holds func(*measured) bool) bool {
+	windows := slices.Clip(m.fresh)
+	for _, d := range m.deliveries {
+		if len(d[0].newRows(table)) > 0 {
+			windows = append(windows, d[0])
+		}
+	}
+	return len(windows) > 0 && !slices.ContainsFunc(windows, func(w *measured) bool { return !holds(w) })
 }
 
 var pathWords = strings.NewReplacer("/", " ", "-", " ")
 
 // sentCall is the part of a call that tells a read from a write.
 type sentCall struct {
-	Method, Key string
-	Body        struct{ Query string }
+	Method, Path, Key string
+	Body              struct{ Query string }
 }
 
 func readCall(call *row) (c sentCall) {
@@ -42,6 +81,11 @@ func (c sentCall) writes() bool {
 	return c.Key != "" || c.Method == "PUT" || c.Method == "PATCH" || c.Method == "DELETE"
 }
 
+// mayActTwice is true for a call whose receiver cannot recognise a repetition.
+func (c sentCall) mayActTwice() bool {
+	return c.Key == "" && c.Method != "PUT" && c.Method != "GET" && !c.isQuery()
+}
+
 var graphQuery, graphMutation = regexp.MustCompile(`(?m)^\s*(query\b[^{]*)?\{`), regexp.MustCompile(`\bmutation\b`)
 
 // isQuery is true for a document of GraphQL that can only read.
@@ -51,9 +95,18 @@ func (c sentCall) isQuery() bool {
 
 func (w *measured) isAboutOperation(call *row, work map[string][]string) bool {
 	sent := readCall(call)
-	if sent.isQuery() {
-		return false
-	}
+	return !sent.isQuery() && w.namesAny(call, work, sent.writes())
+}
+
+// addressesDocument reports whether a POST without a key goes to a path that ends with the key or the id of a new row.
+func (w *measured) addressesDocument(call *row, work map[string][]string) bool {
+	sent := readCall(call)
+	last := sent.Path[strings.LastIndex(sent.Path, "/")+1:]
+	return sent.mayActTwice() && last != "" && (last == w.Key || work[last] != nil)
+}
+
+// namesAny reports whether a call has the key or the id of some work, or with orRequest a value of the request.
+func (w *measured) namesAny(call *row, work map[string][]string, orRequest bool) bool {
 	isWork := func(id string) bool { return work[id] != nil }
 	for at, text := range flatten(call.last) {
 		if at.column == "method" || at.column == "key" {
@@ -62,21 +115,11 @@ func (w *measured) isAboutOperation(call *row, work map[string][]string) bool {
 		if w.Key != "" && strings.Contains(text, w.Key) || slices.ContainsFunc(wordsOf(text), isWork) {
 			return true
 		}
-		if sent.writes() && w.request.hasMember(text) {
+		if orRequest && w.request.hasMember(text) {
 			return true
 		}
 	}
 	return false
-}
-
-// callsForWork reports whether such a call is work if a race or a fault makes it twice. One that says when it was made
-// may report on the attempt, and one more call among queries may be a query.
-func (m *Model) callsForWork(table string) bool {
-	return m.callsForOperation(table) && !slices.ContainsFunc(m.fresh, func(w *measured) bool {
-		return slices.ContainsFunc(w.newRows(table), func(call *row) bool {
-			return len(m.timesIn(call, w)) > 0 || readCall(call).isQuery()
-		})
-	})
 }
 
 // timesIn lists the values of a call that say now.
@@ -97,7 +140,7 @@ var hasFraction = regexp.MustCompile(`\d[.,]\d|\d{13}`)
 // has its time, its outcome or an id of its own. A new idempotency key makes no difference.
 func (m *Model) repeatsCall(table string) bool {
 	own := m.repetitions[:m.ownRepetitions()]
-	return len(own) > 0 && m.callsForOperation(table) && !slices.ContainsFunc(own, func(w *measured) bool {
+	return len(own) > 0 && m.purposeOfCall(table).proves() && !slices.ContainsFunc(own, func(w *measured) bool {
 		return !slices.ContainsFunc(w.newRows(table), func(again *row) bool {
 			same := func(first *row) bool { return maps.Equal(withoutKey(first), withoutKey(again)) }
 			coarse := func(time string) bool { return !hasFraction.MatchString(time) }
@@ -111,4 +154,18 @@ func withoutKey(call *row) values {
 	v := flatten(call.last)
 	delete(v, path{column: "key"})
 	return v
+}
+
+// seemsToAct only serves a recommendation. A GET seems to act if its query has a sentence that the client did not send.
+func (m *Model) seemsToAct(call *row, w *measured) bool {
+	sent := readCall(call)
+	if sent.Method != "GET" {
+		return !sent.isQuery() && !w.addressesDocument(call, w.tablesByID(func(r *row) bool { return r.store.holdsRows() }))
+	}
+	for _, text := range call.document().values() {
+		if len(strings.Fields(text)) > 2 && !strings.ContainsAny(text, "=<>") && !w.request.hasMember(text) {
+			return true
+		}
+	}
+	return false
 }

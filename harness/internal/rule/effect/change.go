@@ -25,6 +25,9 @@ const (
 // holdsRows reports whether a store keeps data, so that a later change can take an earlier one back.
 func (s Store) holdsRows() bool { return s != Calls && s != Messages && s != Files && s != Unnamed }
 
+// Leaves reports whether a change is a message or a call, which no comparison of rows shows.
+func (c Change) Leaves() bool { return c.Store == Messages || c.Store == Calls }
+
 // HoldsKeys reports whether the rows of a store are keys with values, so that a table is only a pattern of names.
 func (s Store) HoldsKeys() bool { return s == Redis }
 

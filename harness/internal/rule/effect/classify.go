@@ -27,9 +27,11 @@ func (c *comparer) report(a aspect, found mismatch) {
 		c.result.excuse(a.Place, byEvidence)
 		return
 	}
-	if a.In(c.facts.Declared.Once) || !unfinished && c.isEffect(a, d, found) {
+	g, wrong := c.groundOf(a), !unfinished && c.isWrong(a, d, found)
+	mustArrive := !d.More && d.Usual && a.Destination() != "" && a.In(c.facts.Declared.MayRepeat) // "but never lost"
+	if a.In(c.facts.Declared.Once) || wrong && g.proves() || mustArrive && !found.suspected {
 		d.Class = Effect
-		d.Main = d.Main || a.quantity == added && d.Usual && d.Store.holdsRows() && len(inAll(c.fresh, (*measured).toldRows)) == 0
+		d.Main = d.Main || a.quantity == added && d.Usual && d.Store.holdsRows() && len(c.toldTables()) == 0
 	}
 	want, got := found.want, found.got
 	if fresh := talliesOf(c.fresh, a); c.alike && c.got.Done > 1 && fresh.constant() && !found.writes {
@@ -40,7 +42,13 @@ func (c *comparer) report(a aspect, found mismatch) {
 	if c.alike && c.got.Failed > 0 && d.More && d.Usual {
 		d.Sentence = "The " + c.words().Request + " failed, but a part of its work has stayed. " + d.Sentence
 	}
-	if !slices.ContainsFunc(c.result.Differences, func(old Difference) bool { return old.Place == d.Place && old.Class >= d.Class }) {
+	if d.Class != Effect && wrong {
+		d.doubt(g)
+	}
+	if d.Class != Effect && d.Store == Calls && !d.More {
+		d.Sentence += " No service can commit and call in one step."
+		d.Example = c.changesAt(c.fresh[0], a.Place)
+	} else if !slices.ContainsFunc(c.result.Differences, func(old Difference) bool { return old.Place == d.Place && old.Class >= d.Class }) {
 		c.addWitness(&d, a)
 	}
 	switch {
@@ -61,24 +69,19 @@ func (c *comparer) isNoteOfFailure(a aspect) bool {
 	return !c.got.of(a).existing && !c.controlsOf(a).some((*tally).nonzero)
 }
 
-// isEffect reports whether the controls show that an aspect belongs to the execution of a request.
-func (c *comparer) isEffect(a aspect, d Difference, found mismatch) bool {
-	_, isID := c.numbering[a.Place]
+// isWrong reports whether a mismatch is doubled or lost work, provided that its place holds work.
+func (c *comparer) isWrong(a aspect, d Difference, found mismatch) bool {
 	switch {
-	case found.suspected, isID:
+	case found.suspected:
 		return false
-	case c.expires[a.Table] && (a.quantity != amount || !c.followsRequest(a)), d.Store == Files:
-		return false
-	case !d.More && d.Usual && a.Destination() != "" && a.In(c.facts.Declared.MayRepeat): // "but never lost"
-		return true
-	case d.Store == Messages && (!d.More || !c.namesOperation(a.Table)): // a broker promises nothing after a commit
+	case (d.Store == Messages || d.Store == Calls) && !d.More: // no service can commit and send in one step
 		return false
 	case a.quantity == added && d.More && !d.Usual && !d.Queue && d.Store != Calls && c.twins(a.Table) != nil:
 		return true // only some executions write such a row, and none writes it twice
 	case !d.Usual && (!c.got.Mixed || found.want.Sign() == 0): // only some requests change it, or only contention does
 		return false
-	case d.Store == Calls: // another call may only read, and a mail may be lost on purpose
-		return d.More && (slices.Contains(c.facts.Declared.OnceCalls, a.Table) || c.callsForWork(a.Table))
+	case d.Store == Calls:
+		return true
 	case d.Queue && (d.More || a.quantity != inserted): // a job may be queued or tried twice, and still be done once
 		return false
 	case d.ByOne && d.More && c.copied[a.Place]: // it may hand out numbers, which may have gaps

@@ -36,8 +36,10 @@ func (m *Model) Compare(w Window) Comparison {
 		c.compare(&w, c.againstFresh)
 		c.addVoidAnswers()
 		c.addEarlyMessages(&w)
+		c.addDeclinedCalls()
 	} else {
 		c.got = m.measure(&w, w.Changes)
+		c.addSentTwice()
 	}
 	m.book(&c.result, c.got)
 	return c.result
@@ -96,6 +98,10 @@ func (c *comparer) counts(a aspect) bool {
 		c.result.excuse(a.Place, asCompared)
 		return false
 	}
+	if a.quantity == added && c.isKeyOfCount(a.Table) {
+		c.result.excuse(a.Place, asCompared)
+		return false
+	}
 	if c.drained[a.Table] && !(a.quantity.isSum() && fresh.all((*tally).exists) && fresh.accumulates()) {
 		c.result.excuse(a.Place, byTransient) // a lock is gone at the answer, and a job is still there
 		return a.quantity == inserted && talliesOf(c.fresh, a.as(added)).some((*tally).nonzero)
@@ -120,6 +126,14 @@ func (c *comparer) counts(a aspect) bool {
 		return c.alike || talliesOf(c.fresh, a.as(filled)).some((*tally).updated)
 	}
 	return true
+}
+
+// isKeyOfCount reports whether the keys of a table are counts. A new key is then the first step of its value, which is
+// compared in its place.
+func (c *comparer) isKeyOfCount(table string) bool {
+	value := valueOfKeys(table)
+	updated := append(talliesOf(c.agains, value), append(c.controlsOf(value), c.got.of(value))...).some((*tally).updated)
+	return c.stores[table].HoldsKeys() && updated && c.isStepOfOne(value) && !c.groundOf(rowsOf(table, added)).proves()
 }
 
 // doubledUnseen reports whether a number in a new row is a multiple of the usual one, in a store that hides writes.

@@ -2,6 +2,7 @@ package effect
 
 import (
 	"fmt"
+	"math/big"
 	"slices"
 	"strings"
 )
@@ -142,4 +143,34 @@ func (m *Model) contentOfNewRows(table string, w *measured) (content []string) {
 	}
 	slices.Sort(content)
 	return content
+}
+
+// addSentTwice finds the messages and calls that deliveries of one operation send more often together than in any order
+// one after the other. Their rows are compared with the serial orders, which do not show what leaves the service.
+func (c *comparer) addSentTwice() {
+	if len(c.deliveries) == 0 {
+		return
+	}
+	for _, a := range aspectsOf(c.got) {
+		most, got := new(big.Rat), &c.got.of(a).net
+		for _, d := range c.deliveries {
+			if both := new(big.Rat).Add(&d[0].of(a).net, &d[2].of(a).net); both.Cmp(most) > 0 {
+				most = both
+			}
+		}
+		c.result.excuse(a.Place, asCompared)
+		eachAttempt := talliesOf(c.agains, a).some((*tally).nonzero) // the controls report that
+		if a.quantity != added || c.exempt(a) || eachAttempt || got.Cmp(most) <= 0 {
+			continue
+		}
+		d := c.newDifference(a, Tested, c.got.of(a))
+		d.More, d.Usual, d.Expected, d.Seen, d.Example = true, most.Sign() > 0, show(most), show(got), c.changesAt(c.got, a.Place)
+		d.Sentence = c.describe(a, mismatch{got: got, want: most}, new(big.Rat).Sub(got, most))
+		if g := c.groundOf(a); g.proves() && d.Usual {
+			d.Class = Effect
+		} else {
+			d.doubt(g)
+		}
+		c.result.add(d)
+	}
 }

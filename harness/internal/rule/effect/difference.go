@@ -2,6 +2,7 @@ package effect
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/verdict"
 )
@@ -25,6 +26,7 @@ type Difference struct {
 	Sentence       string
 	Expected, Seen string
 	HarmlessIf     string // when not_compared may name the place; "" for the usual reasons
+	Doubt          string // the assumption without which it would be a violation; Sentence ends with it
 	OtherDelivery  bool   // another endpoint has done the work again, so no request was repeated
 
 	// The witness.
@@ -44,7 +46,29 @@ type Difference struct {
 	BySize   bool     // it would be work, but that it equals the size of each attempt
 	Amounts  []string // of new rows: the columns with the same number in each repetition
 
-	Undeclared bool // it is a call to a host that the target file does not name
+	// Of a call.
+	Undeclared bool // the target file does not name its host
+	Keyed      bool // its receiver recognises a repetition
+	Plain      bool // it has no sign of a look-up or of a report on an attempt
+}
+
+// doubt says that a difference rests on an assumption, if it does.
+func (d *Difference) doubt(g ground) {
+	if d.Doubt = g.doubt; g.doubt != "" {
+		d.Sentence += " " + g.doubt
+	}
+}
+
+// Owner is what a review lists the place under: its table, the prefix of its keys, or the service that is called.
+func (d Difference) Owner() string {
+	switch {
+	case d.Store == Calls:
+		return serviceOf(d.Table)
+	case d.Store.HoldsKeys():
+		prefix, _, _ := strings.Cut(d.Table, ":")
+		return prefix
+	}
+	return d.Table
 }
 
 // Comparison is what a comparison has found, and how far it reaches.
@@ -74,7 +98,8 @@ func (c Comparison) Complete() bool { return len(c.Missing)+len(c.Uncompared) ==
 
 // add keeps the first difference of each place, or the first that proves something.
 func (c *Comparison) add(d Difference) {
-	allowed := d.More && d.In(c.Declared.MayRepeat) || !d.More && d.In(c.Declared.MayLose)
+	mayLose := d.In(c.Declared.MayLose) || d.Store == Calls && slices.Contains(c.Declared.MayLose, CallsTo(d.Owner())[0])
+	allowed := d.More && d.In(c.Declared.MayRepeat) || !d.More && mayLose
 	if queue := d.Destination(); allowed && queue != "" && (d.During == Tested || d.During == Repetition) {
 		addLine(&c.NotChecked, "whether a lost and a repeated message to "+queue+" cancel out under load")
 		c.excuse(d.Place, byPublishes)
@@ -125,7 +150,7 @@ func (m *Model) newDifference(a aspect, during Kind, seen ...*tally) Difference 
 		}
 	}
 	_, numbers := m.numbering[a.Place] // the updates of executions are set aside
-	return Difference{
+	d := Difference{
 		Place: a.Place, During: during, Store: m.stores[a.Table], Sum: a.quantity.isSum(),
 		ByOne:    a.quantity.isSum() && steps.some((*tally).updated) && !steps.some(func(t *tally) bool { return t.large }),
 		Existing: all.some(func(t *tally) bool { return t.existing }),
@@ -135,6 +160,13 @@ func (m *Model) newDifference(a aspect, during Kind, seen ...*tally) Difference 
 
 		Undeclared: slices.Contains(m.facts.Declared.UndeclaredCalls, a.Table),
 	}
+	if d.Store == Calls && len(m.fresh) > 0 {
+		calls, w := m.fresh[0].newRows(a.Table), m.fresh[0]
+		d.Keyed = slices.ContainsFunc(calls, func(call *row) bool { return readCall(call).Key != "" })
+		d.Plain = !m.followsLookup(a.Table) && !m.soundsLikeBookkeeping(Place{Table: pathWords.Replace(a.Table)}) &&
+			slices.ContainsFunc(calls, func(call *row) bool { return len(m.timesIn(call, w)) == 0 && m.seemsToAct(call, w) })
+	}
+	return d
 }
 
 // rank puts first what hurts most: the main effect, then other rows, calls and messages, then amounts.

@@ -110,6 +110,10 @@ func (c *comparer) twins(table string) []*row {
 func (c *comparer) addWitness(d *Difference, a aspect) {
 	indexes, changes := c.writesTo(c.got, a.Place), c.got.Changes
 	switch {
+	case c.alike && d.Store == Calls && d.More && c.twins(a.Table) != nil: // other requests may have called meanwhile
+		indexes = slices.DeleteFunc(indexes, func(i int) bool {
+			return !c.twins(a.Table)[0].isOf(changes[i]) && !c.twins(a.Table)[1].isOf(changes[i])
+		})
 	case c.alike:
 	case !d.More:
 		return

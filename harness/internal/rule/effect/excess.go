@@ -6,11 +6,11 @@ import (
 	"slices"
 )
 
-// lookAt compares one aspect. A store may have lost what expires, and the rules about replays judge a lost answer, so
-// only an excess counts there.
+// lookAt compares one aspect. A store may have lost what expires, the rules about replays judge a lost answer, and a GET
+// promises nothing, so only an excess counts there.
 func (c *comparer) lookAt(a aspect, find func(aspect) *mismatch) *mismatch {
 	inKeys := c.stores[a.Table].HoldsKeys()
-	if !c.expires[a.Table] && !(c.keepsAnswers(a.Table) && (inKeys || a.quantity != added)) && c.stores[a.Table] != Files {
+	if !c.expires[a.Table] && !(c.keepsAnswers(a.Table) && (inKeys || a.quantity != added)) && c.stores[a.Table] != Files && !c.isUndeclaredGET(a) {
 		return find(a)
 	}
 	fresh := talliesOf(c.fresh, a)
@@ -24,6 +24,10 @@ func (c *comparer) lookAt(a aspect, find func(aspect) *mismatch) *mismatch {
 		return found
 	}
 	return nil
+}
+
+func (c *comparer) isUndeclaredGET(a aspect) bool {
+	return c.stores[a.Table] == Calls && isGET(a.Table) && c.groundOf(a) != declaredWork
 }
 
 // multipleOf finds an amount beside a stored answer that was added more often than there are operations. A status is a

@@ -138,6 +138,18 @@ func (m *Model) UsualWork() []Place {
 	return m.workAmong(m.changesOfExecutions())
 }
 
+// MainTables lists the tables by which an execution is known: those of its main effect, or else all of its usual work.
+func (m *Model) MainTables() (tables []string) {
+	usual := m.UsualWork()
+	if slices.ContainsFunc(usual, m.isMain) {
+		usual = slices.DeleteFunc(usual, func(p Place) bool { return !m.isMain(p) })
+	}
+	for _, p := range usual {
+		tables = append(tables, p.Table)
+	}
+	return slices.Compact(slices.Sorted(slices.Values(tables)))
+}
+
 // Work lists the places at which a window has changes that belong to an execution.
 func (m *Model) Work(w Window) []Place {
 	got := m.measure(&w, w.Changes)

@@ -39,6 +39,8 @@ type Operations struct {
 	// Only the changes show whether these were executed; see Model.Decide.
 	Refused int `json:"refused,omitempty"`
 	Taken   int `json:"taken,omitempty"` // were told that their key is completed or in progress
+
+	Declined bool `json:"declined,omitempty"` // of a schedule or a crash point: its operation has ended with a 4xx
 }
 
 // Window is what was committed during a span of time.
@@ -66,7 +68,7 @@ type Declared struct {
 	Once        []string `json:"once,omitempty"`         // are effects, however they behave
 	Counted     []string `json:"counted,omitempty"`      // tables of evidence.executions
 	Elsewhere   []string `json:"elsewhere,omitempty"`    // tables of stored keys and replays, which have rules of their own
-	MayLose     []string `json:"may_lose,omitempty"`     // may be lost in a test, but never repeated
+	MayLose     []string `json:"may_lose,omitempty"`     // may be lost in a test, but never repeated; see also CallsTo
 	MayRepeat   []string `json:"may_repeat,omitempty"`   // may be repeated in a test, but never lost
 	OnceCalls   []string `json:"once_calls,omitempty"`   // kinds of calls that the rule about calls counts
 	OwnQueues   []string `json:"own_queues,omitempty"`   // the tables of messages that the service consumes itself

@@ -14,46 +14,53 @@ import (
 
 // rule accounts for changes that are not compared with those of one execution. No other code may leave a change out.
 type rule struct {
-	account   verdict.Account
-	name, why string
+	account           verdict.Account
+	ground, name, why string
 }
 
-func harmless(name, why string) *rule  { return &rule{verdict.AccountHarmless, name, why} }
-func declared(field, why string) *rule { return &rule{verdict.AccountDeclared, field, why} }
+func harmless(ground, name, why string) *rule {
+	return &rule{verdict.AccountHarmless, ground, name, why}
+}
+
+func declared(field, why string) *rule {
+	return &rule{verdict.AccountDeclared, groundDeclared, field, why}
+}
 
 // The harmless rules. Each follows from values. Each comment names the mistake that the rule could hide;
 // the tests in compose_test.go show that it does not.
 var (
 	// A date that each retry moves by a little.
-	byClock = harmless("clock", "holds the time of the attempt, or that time plus a constant")
+	byClock = harmless(groundShown, "clock", "holds the time of the attempt, or that time plus a constant")
 	// A code that each retry replaces after the client was told it.
-	byOverwrite = harmless("overwrite", "each attempt overwrites it with a value of its own, which no client is told")
+	byOverwrite = harmless(groundAssumed, "overwrite", "each attempt overwrites it with a value of its own, which no client is told")
 	// A seat that each retry uses up, where the counter of seats also numbers the tickets.
-	byRowID = harmless("row-id", "holds the id of a new row, and those rows are counted")
+	byRowID = harmless(groundShown, "row-id", "holds the id of a new row, and those rows are counted")
 	// A daily sum that each retry adds to.
-	byAttemptCounter = harmless("attempt-counter", "expires, and no attempt moves it by more than one step")
+	byAttemptCounter = harmless(groundAssumed, "attempt-counter", "expires, and no attempt moves it by more than one step")
 	// A reservation that each retry makes again, and that expires.
-	byExpiry = harmless("expiry", "expires, and is a lock, a copy of another value, or gone")
+	byExpiry = harmless(groundAssumed, "expiry", "expires, and is a lock, a copy of another value, or gone")
 	// An event that each retry adds to a table which a timer also writes.
-	byTimer = harmless("timer", "the service writes the same values without a request")
+	byTimer = harmless(groundShown, "timer", "the service writes the same values without a request")
 	// A second pair of double entries, whose sum is zero too.
-	byUndone = harmless("undone", "was taken back")
+	byUndone = harmless(groundShown, "undone", "was taken back")
 	// A balance in a table from which the service also deletes rows.
-	byTransient = harmless("transient", "the service deletes such rows again, as it does with jobs and locks")
+	byTransient = harmless(groundShown, "transient", "the service deletes such rows again, as it does with jobs and locks")
 	// A doubled amount beside the stored answer, or a second row with the same key.
-	byStoredAnswer = harmless("stored-answer", "holds the key and its answer, which the checks of replays judge")
+	byStoredAnswer = harmless(groundShown, "stored-answer", "holds the key and its answer, which the checks of replays judge")
 	// A part of the work that a failed operation leaves behind.
-	byFailureNote = harmless("failure-note", "only failed or refused operations write it, into new rows")
+	byFailureNote = harmless(groundAssumed, "failure-note", "only failed or refused operations write it, into new rows")
 	// A message that names the operation, or one that each retry sends.
-	bySignal = harmless("signal", "is the same message for every operation, and no repetition sends it")
+	bySignal = harmless(groundAssumed, "signal", "is the same message for every operation, and no repetition sends it")
 	// A message whose work is missing because it was rejected. The operation then counts as refused.
-	byDeadLetter = harmless(verdict.RuleDeadLetter, "the broker keeps these messages, and nobody takes them for done")
+	byDeadLetter = harmless(groundKnown, verdict.RuleDeadLetter, "the broker keeps these messages, and nobody takes them for done")
 	// A file of orders that each retry appends to.
-	byLog = harmless("log", "also grows with requests that do nothing")
+	byLog = harmless(groundShown, "log", "also grows with requests that do nothing")
 	// A message that is queued twice and worked on twice. The changes of its consumer are compared.
-	byOwnQueue = harmless("own-queue", "the service consumes these messages itself, and their work is compared")
+	byOwnQueue = harmless(groundKnown, "own-queue", "the service consumes these messages itself, and their work is compared")
 	// Work that the service saves only when it stops.
-	byShutdown = harmless("shutdown", "the service removes or marks its own entries when it stops")
+	byShutdown = harmless(groundAssumed, "shutdown", "the service removes or marks its own entries when it stops")
+	// A message that each retry sends through a gateway that acts on GET.
+	byRead = harmless(groundAssumed, "read", "is a GET that passes on no new id, and no repetition sends it a query")
 )
 
 // The declarations.
@@ -104,6 +111,8 @@ func (e *meter) ruleForChange(c Change) *rule {
 	case e.declaresOnceIn(table):
 	case c.Store == Files && gjson.GetBytes(c.New, "log").Bool():
 		return byLog
+	case c.Store == Calls && e.isRead(table):
+		return byRead
 	case !e.expires[table]:
 	case c.New == nil:
 		return byExpiry
@@ -227,7 +236,8 @@ func (m *Model) isSignal(channel string) bool {
 		}
 		senders += min(len(rows), max(1, w.Done))
 	}
-	signal := senders >= leastFresh && len(texts) == 1 && !talliesOf(m.agains, rowsOf(channel, added)).some((*tally).nonzero)
+	signal := senders >= leastFresh && len(texts) == 1 && !talliesOf(m.agains, rowsOf(channel, added)).some((*tally).nonzero) &&
+		!m.holdsValueOfRequest(channel) // equal requests make equal messages
 	if m.learned {
 		m.signals[channel] = signal
 	}
@@ -271,7 +281,7 @@ func (m *Model) isBlindOverwrite(a aspect) bool {
 		turns := again.some(func(t *tally) bool { return t.net.Sign() > 0 }) && again.some(func(t *tally) bool { return t.net.Sign() < 0 })
 		return turns && !toggles
 	case changed:
-		return areGenerated(writes)
+		return areGenerated(writes) && !m.handsOutSecret()
 	}
 	return false
 }

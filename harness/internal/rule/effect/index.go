@@ -101,6 +101,7 @@ type document struct {
 	text     string
 	flat     values
 	members  map[string]bool
+	digests  map[string]bool // see hasDigest
 	searches int
 	suffixes *suffixarray.Index
 }

@@ -20,7 +20,7 @@ type posting struct {
 // The accounts that need no rule.
 var (
 	asViolation = &rule{account: verdict.AccountViolation}
-	asQuestion  = &rule{account: verdict.AccountQuestion}
+	asQuestion  = &rule{account: verdict.AccountQuestion, ground: groundAssumed}
 	asCompared  = &rule{account: verdict.AccountCompared}
 )
 
@@ -60,7 +60,11 @@ func (m *Model) book(c *Comparison, windows ...*measured) {
 			if r == byStoredAnswer { // one entry for all members of the answer
 				p.Column, _, _ = strings.Cut(p.Column, ".")
 			}
-			sums[verdict.Entry{Place: p.Place.String(), Account: r.account, Rule: r.name, Why: cmp.Or(why, r.why)}] += n
+			e := verdict.Entry{Place: p.Place.String(), Account: r.account, Ground: r.ground, Rule: r.name, Why: cmp.Or(why, r.why)}
+			if e.Ground == "" {
+				e.Ground = m.groundOfEntry(r, p.aspect)
+			}
+			sums[e] += n
 		}
 	}
 	entries := slices.SortedFunc(maps.Keys(sums), func(a, b verdict.Entry) int { return cmp.Compare(a.Why, b.Why) })
@@ -68,6 +72,17 @@ func (m *Model) book(c *Comparison, windows ...*measured) {
 		entries[i].Changes = sums[e]
 	}
 	c.Ledger = c.Ledger.Add(entries...)
+}
+
+// groundOfEntry is the ground of a place that is compared. A violation that the target file does not declare is shown.
+func (m *Model) groundOfEntry(r *rule, a aspect) string {
+	if a.quantity == changed && !talliesOf(m.firsts, a).some((*tally).exists) {
+		a.quantity = filled
+	}
+	if g := m.groundOf(a); g.proves() || r != asViolation {
+		return g.kind
+	}
+	return groundShown
 }
 
 func (w *measured) sortedPostings() []posting {

@@ -43,7 +43,6 @@ func (m *Model) isMain(p Place) bool {
 
 func (m *Model) mainPlaces() map[Place]bool {
 	var plain, amounts, all []Place
-	toldRows := inAll(m.fresh, (*measured).toldRows)
 	for _, a := range m.changesOfExecutions() {
 		if m.exempt(a) || m.keepsAnswers(a.Table) || m.expires[a.Table] || m.drained[a.Table] {
 			continue
@@ -51,7 +50,7 @@ func (m *Model) mainPlaces() map[Place]bool {
 		fresh := talliesOf(m.fresh, a)
 		isAmount := a.quantity.isSum() && fresh.accumulates() && fresh.some(func(t *tally) bool { return t.large })
 		switch all = append(all, a.Place); {
-		case a.quantity == added && (toldRows[a.Table] || m.isAnnounced(a.Table)), a.quantity == moved, isAmount && fresh[0].net.Sign() < 0:
+		case a.quantity == added && (m.toldTables()[a.Table] || m.isAnnounced(a.Table)), a.quantity == moved, isAmount && fresh[0].net.Sign() < 0:
 			plain = append(plain, a.Place)
 		case isAmount && !m.mayMeasureAttempts(a):
 			amounts = append(amounts, a.Place)

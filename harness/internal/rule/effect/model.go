@@ -33,8 +33,10 @@ type Model struct {
 	drained      map[string]bool // its new rows are deleted again: queues and locks
 	addedAgain   map[string]bool // it expires, and each repetition adds to it, so it is no cache
 	signals      map[string]bool // see isSignal
+	actingGETs   map[string]bool // see learnGETs
 
 	// By place.
+	grounds      map[aspect]ground
 	background   map[write]habit
 	advanced     map[Place]bool // a request moves it further than the clock explains
 	smallSteps   map[Place]bool // although each step could be that of the clock
@@ -49,10 +51,11 @@ type Model struct {
 	repeated     []string // places that cannot be compared, mostly because repetitions change them
 	usual        []aspect // of the fresh controls, sorted
 
-	learned  bool // the rules that follow from the controls are in force
-	does     func() map[Place]string
-	main     func() map[Place]bool // see isMain
-	controls Comparison            // what the controls alone show
+	learned    bool                   // the rules that follow from the controls are in force
+	toldTables func() map[string]bool // those whose new row each answer names
+	does       func() map[Place]string
+	main       func() map[Place]bool // see isMain
+	controls   Comparison            // what the controls alone show
 }
 
 // leastFresh is how many fresh controls it takes to tell generated values from others.
@@ -67,7 +70,9 @@ func Classify(f Facts) *Model {
 		inControls: map[string]bool{}, addedAgain: map[string]bool{}, signals: map[string]bool{}, background: map[write]habit{}, advanced: map[Place]bool{}, smallSteps: map[Place]bool{},
 		timed: map[Place]bool{}, numbering: map[Place]numbers{}, copied: map[Place]bool{}, overwritten: map[Place]bool{}, told: map[Place]bool{},
 		overwrites: map[overwrite]*rule{}, expiringWork: map[aspect]bool{}, signs: map[signedForm]bool{},
+		actingGETs: map[string]bool{}, grounds: map[aspect]ground{},
 	}
+	m.toldTables = sync.OnceValue(func() map[string]bool { return inAll(m.fresh, (*measured).toldRows) })
 	m.does, m.main = sync.OnceValue(m.whatExecutionsDo), sync.OnceValue(m.mainPlaces)
 	for _, w := range f.Controls {
 		for _, c := range w.Changes {
@@ -92,6 +97,7 @@ func Classify(f Facts) *Model {
 	m.learnNumbering()
 	m.learnExpiringWork()
 	m.learnSigns()
+	m.learnGETs()
 
 	m.learned = true
 	m.measureSingleRequests()

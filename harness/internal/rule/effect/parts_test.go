@@ -1,6 +1,7 @@
 package effect_test
 
 import (
+	"crypto/sha256"
 	"fmt"
 	"maps"
 	"slices"
@@ -87,6 +88,15 @@ var habits = map[string]part{
 		with:  func(s *service) { s.set("customers", "1", columns{"latest": s.op.order}) },
 		rival: func(s *service) { s.ids["orders"] += 2 },
 	},
+	"a job that counts its attempts": {asks: []string{"tasks"}, with: func(s *service) {
+		s.set("tasks", s.op.key, columns{"tries": 0})
+		s.set("tasks", s.op.key, columns{"tries": 1})
+	}, rival: func(s *service) { s.set("tasks", s.op.key, columns{"tries": 2}) }},
+	"a row for each run of the work": {asks: []string{"passes"}, with: noteRun, struck: noteRun},
+	"a generation that a duplicate raises too": {
+		asks: []string{"epochs"}, seed: seedRow("epochs", columns{"n": 0}),
+		with: func(s *service) { s.add("epochs", "n", 1) }, rival: func(s *service) { s.add("epochs", "n", 1) },
+	},
 	"a timer": {timer: heartbeat("pulses")},
 	"a saga": {
 		seed: seedRow("stock", columns{"pieces": 1_000_000}),
@@ -105,6 +115,17 @@ var habits = map[string]part{
 		rival: func(s *service) { s.emit(effect.Messages, "NOTIFY wake", columns{"payload": ""}) },
 	},
 	"a log file": {attempt: func(s *service) { s.emit(effect.Files, "file app.log", columns{"appended": s.op.key, "log": true}) }},
+}
+
+func noteRun(s *service) { s.insert("passes", columns{"key": s.op.key, "at": s.now}) }
+
+// rotate replaces the hash of a token. Only the first token is answered.
+func rotate(hash func(token string) string) part {
+	return part{
+		seed:    seedRow("users", columns{"secret": "none"}),
+		attempt: func(s *service) { s.set("users", "1", columns{"secret": hash("t" + s.trace[:20])}) },
+		with:    func(s *service) { s.op.answer["token"] = "t" + s.trace[:20] },
+	}
 }
 
 func onRetries(do func(*service)) func(*service) {
@@ -194,12 +215,22 @@ var mistakes = map[string]part{
 	"clock: a duplicate moves a date back":        twice(seedPlan, shorten, true),
 	"clock: only a duplicate moves a date back":   {seed: seedPlan, rival: shorten},
 	"overwrite: each retry replaces a code":       {attempt: newCode, with: tellCode, convicted: true},
-	"row-id: each retry uses up a seat":           {seed: seedRow("shows", columns{"sold": 0, "seats": 5000}), attempt: sellSeat, with: printTicket},
-	"attempt-counter: each retry adds to a sum":   {attempt: spend, convicted: true},
-	"attempt-counter: a duplicate adds to a sum":  twice(nil, spend, false),
-	"undone: a duplicate books double entries":    twice(nil, book, true),
-	"signal: each retry announces the order":      {after: announce, convicted: true},
-	"signal: a duplicate announces the order":     twice(nil, announce, true),
+	"overwrite: each retry replaces the hash of a token": rotate(func(token string) string {
+		return fmt.Sprintf("%x", sha256.Sum256([]byte(token)))
+	}),
+	"overwrite: each retry replaces a salted hash": rotate(func(token string) string {
+		return fmt.Sprintf("%x", sha256.Sum256([]byte("salt"+token)))
+	}),
+	"a duplicate takes one more from a stock": twice(seedRow("shelf", columns{"left": 9000}), func(s *service) { s.add("shelf", "left", -1) }, true),
+	"signal: a duplicate announces the item": twice(nil, func(s *service) {
+		s.emit(effect.Messages, "NOTIFY pick", columns{"payload": "book"})
+	}, false),
+	"row-id: each retry uses up a seat":          {seed: seedRow("shows", columns{"sold": 0, "seats": 5000}), attempt: sellSeat, with: printTicket},
+	"attempt-counter: each retry adds to a sum":  {attempt: spend, convicted: true},
+	"attempt-counter: a duplicate adds to a sum": twice(nil, spend, false),
+	"undone: a duplicate books double entries":   twice(nil, book, true),
+	"signal: each retry announces the order":     {after: announce, convicted: true},
+	"signal: a duplicate announces the order":    twice(nil, announce, true),
 	"row-id: a duplicate uses up a seat": {seed: seedRow("shows", columns{"sold": 0, "seats": 5000}), rival: sellSeat, with: func(s *service) {
 		sellSeat(s)
 		printTicket(s)

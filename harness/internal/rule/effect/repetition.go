@@ -65,6 +65,9 @@ func (m *Model) repeatedChange(a aspect) (d Difference, found bool) {
 		d.Sentence = fmt.Sprintf("A single %s was sent again, and executed again: %s.", request, what)
 	case d.Usual:
 		d.Sentence = fmt.Sprintf("A repeated %s left %s.", request, what)
+		if d.Store == Calls {
+			d.doubt(m.groundOf(a))
+		}
 	default:
 		d.Sentence = fmt.Sprintf("A repeated %s changed %s, which a first %[1]s does not.", request, a.Place)
 	}
@@ -79,7 +82,7 @@ func (m *Model) executesAgain(a aspect, d Difference, again *tally, elsewhere bo
 	if a.quantity == added && m.repeatsCall(a.Table) {
 		return true
 	}
-	onlyChange := d.Steady && d.Usual && !m.expires[a.Table] && !d.Queue && m.isUnprotected() && !m.soundsLikeBookkeeping(a.Place)
+	onlyChange := d.Steady && d.Usual && !isGET(a.Table) && !m.followsLookup(a.Table) && !m.expires[a.Table] && !d.Queue && m.isUnprotected() && !m.soundsLikeBookkeeping(a.Place)
 	switch {
 	case a.quantity.isSum() && d.ByOne && d.Steady && m.usesUpNumbers(a.Place):
 		return true
@@ -129,12 +132,12 @@ func (m *Model) isAmountOfWork(a aspect) bool {
 // the old one.
 func (m *Model) voidsAnswer(a aspect) bool {
 	own := m.repetitions[:m.ownRepetitions()]
-	if a.Column == "" || len(own) == 0 || !m.isTold(a.Place) || m.isShared(a.Place) {
+	if a.Column == "" || len(own) == 0 || !m.isTold(a.Place) || m.isShared(a.Place) && !m.holdsDigest(a.Place) {
 		return false
 	}
 	return !slices.ContainsFunc(own, func(w *measured) bool {
 		told, now := m.valueAt(m.firstOf(w), a.Place), m.valueAt(w, a.Place)
-		return now == "" || !w.answer.mentions(told) || w.answer.mentions(now)
+		return now == "" || !w.answer.tells(told) || w.answer.tells(now)
 	})
 }
 
@@ -189,5 +192,8 @@ func (m *Model) repeatedColumns(table string) (columns []string) {
 
 // namesOperation reports whether the new rows of a table name the key or the work of each execution.
 func (m *Model) namesOperation(table string) bool {
-	return len(inAll(m.fresh, func(w *measured) map[reference]bool { return m.referencesIn(w.newRows(table), w) })) > 0
+	named := inAll(m.fresh, func(w *measured) map[reference]bool { return m.referencesIn(w.newRows(table), w) })
+	return len(named) > 0 || len(m.fresh) == 0 && m.inEachExecution(table, func(w *measured) bool {
+		return len(m.referencesIn(w.newRows(table), w)) > 0
+	})
 }

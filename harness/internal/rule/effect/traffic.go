@@ -54,7 +54,7 @@ func (m *Model) Lacks(w Window) bool {
 			return c.againstFresh(a)
 		})
 	}
-	return slices.ContainsFunc(c.result.Differences, func(d Difference) bool { return d.Class == Effect && !d.More })
+	return slices.ContainsFunc(c.result.Differences, func(d Difference) bool { return (d.Class == Effect || d.Doubt != "") && !d.More })
 }
 
 // predicted reports whether the fresh controls explain an aspect of the traffic exactly.

@@ -25,19 +25,23 @@ type rowState struct {
 	finished bool
 }
 
-// Witness finds the table that an execution writes last, with a number of rows that have its key; nil if there is none.
+// Witness finds a table in which each execution leaves a number of rows with its key; nil if there is none. It prefers
+// the main effect, and then the table that an execution writes last.
 func (m *Model) Witness(rows int) *Witness {
 	if !m.usable() {
 		return nil
 	}
 	counts := map[string][]keyCount{} // by the table and by what makes its rows finished
-	for _, r := range slices.Backward(m.fresh[0].rows) {
+	isMain := func(r *row) bool { return m.isMain(Place{Table: r.table}) }
+	others := slices.DeleteFunc(slices.Clone(m.fresh[0].rows), isMain)
+	main := slices.DeleteFunc(slices.Clone(m.fresh[0].rows), func(r *row) bool { return !isMain(r) })
+	for _, r := range slices.Backward(append(others, main...)) {
 		if !r.isNew() || !m.canWitness(r.table) {
 			continue
 		}
 		w := &Witness{Table: r.table, finished: map[path]string{}}
 		for at, c := range r.cells {
-			if m.facts.Declared.ignores(m.place(r.store, r.table, at)) {
+			if p := m.place(r.store, r.table, at); m.facts.Declared.ignores(p) || !m.isFinishing(p) {
 				continue
 			}
 			if m.isUsual(aspect{m.place(r.store, r.table, at), holds, c.last}) {
@@ -68,6 +72,11 @@ func (m *Model) Witness(rows int) *Witness {
 	return nil
 }
 
+// isFinishing reports whether a value that an execution fills into its row must be there at its end.
+func (m *Model) isFinishing(p Place) bool {
+	return m.groundOf(aspect{Place: p, quantity: filled}).proves()
+}
+
 // canWitness reports whether the rows of a table are an effect, and stay.
 func (m *Model) canWitness(table string) bool {
 	a := rowsOf(table, added)
@@ -76,6 +85,9 @@ func (m *Model) canWitness(table string) bool {
 	}
 	if slices.Contains(m.repeated, table) {
 		return slices.Contains(m.controls.Effects(), a.Place)
+	}
+	if r := m.fresh[0].newRows(table)[0]; !m.groundOf(a).proves() && !strings.Contains(r.id, m.fresh[0].Key) {
+		return false // a history may have a row for each attempt, unless the key is its id
 	}
 	// With a queue, the row with the key may be the job.
 	return !m.facts.Declared.Deferred || a.In(m.facts.Declared.Once)

@@ -52,7 +52,7 @@ func (m *Model) isTold(p Place) bool {
 	told, known := m.told[p]
 	if !known {
 		told = m.eachOwnValue(p, func(w *measured, value string) bool {
-			return w.answer.mentions(value) && !newClock(m.facts.Started, w.End).explains(scalar{}, parse(value))
+			return w.answer.tells(value) && !newClock(m.facts.Started, w.End).explains(scalar{}, parse(value))
 		})
 		m.told[p] = told
 	}

@@ -16,7 +16,7 @@ func Harmless(d effect.Difference) bool {
 	isAmount := func(column string) bool { return !names.Bookkeeping("", column, d.Store == effect.Redis) }
 	inJSON := strings.Contains(d.Column, ".") && !strings.HasSuffix(d.Column, evidence.Length)
 	switch {
-	case d.Class != effect.Ambiguous:
+	case d.Class != effect.Ambiguous, d.During == effect.Tested && d.Doubt != "" && d.Store != effect.Calls && d.Store != effect.Messages:
 		return false
 	case d.During == effect.Tested && (!d.Existing || d.Queue || d.Usual):
 		return true

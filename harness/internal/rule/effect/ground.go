@@ -1,0 +1,168 @@
+package effect
+
+import (
+	"slices"
+)
+
+// The grounds of a statement about a place. Only a declared or a shown effect can fail a service.
+const (
+	groundDeclared = "declared" // the target file says it
+	groundKnown    = "known"    // it follows from what a broker or a protocol does
+	groundShown    = "shown"    // the controls show it
+	groundAssumed  = "assumed"  // nothing does
+)
+
+// ground says how it is known that a place holds the work of an operation.
+type ground struct {
+	kind  string
+	doubt string // of an assumption: why it may be wrong, in a whole sentence
+}
+
+var declaredWork, shownWork = ground{kind: groundDeclared}, ground{kind: groundShown}
+
+func assumedWork(doubt string) ground { return ground{groundAssumed, doubt} }
+
+func (g ground) proves() bool { return g.kind != groundAssumed }
+
+// groundOf classifies an aspect by the controls alone, so that every test of a service treats it in the same way.
+func (m *Model) groundOf(a aspect) ground {
+	a.value = ""
+	g, known := m.grounds[a]
+	if !known {
+		g = m.findGround(a)
+		m.grounds[a] = g
+	}
+	return g
+}
+
+func (m *Model) findGround(a aspect) ground {
+	d, store := m.facts.Declared, m.stores[a.Table]
+	_, isID := m.numbering[a.Place]
+	switch {
+	case a.In(d.Once), slices.Contains(d.OnceCalls, a.Table), a.Column == "" && slices.Contains(d.Counted, a.Table):
+		return declaredWork
+	case store == Calls:
+		return m.groundOfCall(a.Table)
+	case store == Messages && !m.namesOperation(a.Table):
+		return assumedWork("The message names no operation, so it may only wake its receivers.")
+	case store == Messages:
+		return shownWork
+	case store == Files:
+		return assumedWork("A file may be a log.")
+	case isID:
+		return assumedWork("It holds the id of a new row, and ids may have gaps.")
+	case m.expires[a.Table] && (a.quantity != amount || !m.followsRequest(a)):
+		return assumedWork("It expires, as a cache or a limit does.")
+	case m.isMain(a.Place):
+		return shownWork
+	case a.quantity == amount && m.isStepOfOne(a):
+		return m.groundOfCount(a)
+	case a.quantity == amount && len(m.fresh) > 0 && m.mayMeasureAttempts(a):
+		return assumedWork("It grows by the size of an attempt, as a meter does.")
+	case a.quantity.isSum():
+		return shownWork
+	case (a.quantity == holds || a.quantity == filled) && m.notesCall(a.Place):
+		return assumedWork("It may note the outcome of a call, which a fault can leave unknown.")
+	case a.quantity == added:
+		return m.groundOfRows(a.Table)
+	}
+	return shownWork
+}
+
+// isStepOfOne reports whether the controls move a number only by one. A new row with a one is the first step.
+func (m *Model) isStepOfOne(a aspect) bool {
+	steps := talliesOf(m.firsts, a)
+	if m.showsWrites[a.Table] { // otherwise the net change of several requests is no step
+		steps = append(steps, talliesOf(m.serial, a)...)
+	}
+	return steps.some((*tally).nonzero) && !steps.some(func(t *tally) bool { return t.large || !t.updated() && t.exceedsOne() })
+}
+
+// valueOfKeys is the number that the keys of a table hold, in a store of keys.
+func valueOfKeys(table string) aspect { return aspect{Place: Place{table, "value"}, quantity: amount} }
+
+// groundOfCount judges a step of one. It is work if it uses something up, if the client is told of it, or if nothing
+// else can be the work. Otherwise it may count attempts, versions or the generations of a cache.
+func (m *Model) groundOfCount(a aspect) ground {
+	steps := append(talliesOf(m.firsts, a), talliesOf(m.serial, a)...)
+	usesUp := steps.some(func(t *tally) bool { return t.existing && t.net.Sign() < 0 })
+	if usesUp || m.isTold(a.Place) || steps.some((*tally).exists) && !m.hasWorkBesideCounts() {
+		return shownWork
+	}
+	return assumedWork("It moves in steps of one, as a count of attempts does.")
+}
+
+// hasWorkBesideCounts reports whether an execution does more than count, and note its key.
+func (m *Model) hasWorkBesideCounts() bool {
+	return slices.ContainsFunc(m.effects(), func(a aspect) bool {
+		if a.quantity == added {
+			return m.isMain(a.Place) || !m.stores[a.Table].holdsRows() || m.holdsValueOfRequest(a.Table)
+		}
+		return a.quantity.isSum() && !m.isStepOfOne(a)
+	})
+}
+
+// groundOfRows judges new rows beside the main effect. They may be a part of the work, or the history of its attempts.
+func (m *Model) groundOfRows(table string) ground {
+	ofExecutions := talliesOf(m.fresh, rowsOf(table, added)).some((*tally).nonzero)
+	switch {
+	case m.stores[table].HoldsKeys() && m.isStepOfOne(valueOfKeys(table)):
+		return assumedWork("Its keys begin at one, as counts of attempts do.")
+	case m.keepsAnswers(table), m.holdsAmountOfRequest(table):
+		return shownWork
+	case !ofExecutions, len(m.toldTables()) == 0, m.namesToldRow(table), m.holdsValueOfRequest(table):
+		return shownWork
+	}
+	return assumedWork("Its rows hold nothing that was asked for or answered, so they may record attempts.")
+}
+
+// holdsAmountOfRequest reports whether a column of the new rows of a table follows a number of the request or the answer.
+// A document in a column does not count: a log has a copy of the request.
+func (m *Model) holdsAmountOfRequest(table string) bool {
+	return len(inAll(m.fresh, func(w *measured) map[path]bool {
+		out, ids := map[path]bool{}, w.tablesByID(func(*row) bool { return true })
+		for _, r := range w.newRows(table) {
+			for at, text := range r.document().values() {
+				if s := parse(text); at.inner == "" && s.isNumber() && ids[text] == nil {
+					size := show(s.n.Abs(s.n))
+					if size != "0" && size != "1" && (w.request.hasMember(size) || w.answer.hasMember(size)) {
+						out[at] = true
+					}
+				}
+			}
+		}
+		return out
+	})) > 0
+}
+
+// holdsValueOfRequest reports whether the new rows of a table hold a value of each request, apart from its key.
+func (m *Model) holdsValueOfRequest(table string) bool {
+	return len(inAll(m.firsts, func(w *measured) map[path]bool {
+		out := map[path]bool{}
+		for _, r := range w.newRows(table) {
+			for at, text := range r.document().values() {
+				if text != w.Key && text != r.id && text != "" && w.request.hasMember(text) {
+					out[at] = true
+				}
+			}
+		}
+		return out
+	})) > 0
+}
+
+// namesToldRow reports whether the new rows of a table name the row whose id each client is told.
+func (m *Model) namesToldRow(table string) bool {
+	for ref := range inAll(m.fresh, func(w *measured) map[reference]bool { return m.referencesIn(w.newRows(table), w) }) {
+		if m.toldTables()[ref.table] {
+			return true
+		}
+	}
+	return false
+}
+
+// notesCall reports whether an execution fills a value into its own row, and makes a call without a key. No retry can
+// find out what became of such a call, so a correct service may leave the value open.
+func (m *Model) notesCall(p Place) bool {
+	updated := talliesOf(m.fresh, aspect{Place: p, quantity: filled}).some((*tally).updated)
+	return updated && slices.ContainsFunc(m.fresh[0].rows, func(r *row) bool { return r.store == Calls && readCall(r).mayActTwice() })
+}

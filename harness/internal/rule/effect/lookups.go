@@ -1,0 +1,84 @@
+package effect
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/tidwall/gjson"
+)
+
+// This file is about calls by GET to hosts that the target file does not name. HTTP says that they only read, but some
+// gateways act on them. The test invents their answers.
+
+func isGET(table string) bool { return strings.HasPrefix(table, "GET ") }
+
+// CallsTo names all calls to some services, for Declared.MayLose.
+func CallsTo(services ...string) (kinds []string) {
+	for _, service := range services {
+		kinds = append(kinds, "* at "+service)
+	}
+	return kinds
+}
+
+// serviceOf is the host or the variable of a kind of call.
+func serviceOf(kind string) string { return kind[strings.LastIndex(kind, " ")+1:] }
+
+// learnGETs finds the calls by GET that may act: those that pass on the id of a new row, and those that a repetition
+// makes with a query. All others are taken for reads.
+func (m *Model) learnGETs() {
+	hasQuery := func(call *row) bool { return gjson.GetBytes(call.last, "body").IsObject() }
+	for _, a := range aspectsOf(slices.Concat(m.firsts, m.agains)...) {
+		if a.quantity == added && m.stores[a.Table] == Calls && isGET(a.Table) {
+			lacksQuery := func(w *measured) bool { return !slices.ContainsFunc(w.newRows(a.Table), hasQuery) }
+			m.actingGETs[a.Table] = m.passesOnID(a.Table) || len(m.agains) > 0 && !slices.ContainsFunc(m.agains, lacksQuery)
+		}
+	}
+}
+
+// isRead reports whether a kind of call is set aside because it only reads.
+func (m *Model) isRead(table string) bool {
+	return m.learned && isGET(table) && slices.Contains(m.facts.Declared.UndeclaredCalls, table) && !m.actingGETs[table]
+}
+
+// passesOnID reports whether the query of each execution's GET has an id that the service has just made, and that
+// nothing else has taken out of the service. The host cannot look up an id that it has never been told.
+func (m *Model) passesOnID(table string) bool {
+	return len(m.fresh) >= leastFresh && !slices.ContainsFunc(m.fresh, func(w *measured) bool {
+		made := w.tablesByID(func(r *row) bool {
+			return r.store.holdsRows() && !strings.Contains(r.id, w.Key) && !w.request.hasMember(r.id)
+		})
+		isMade := func(id string) bool { return made[id] != nil }
+		passes := func(call *row) bool {
+			for at, text := range call.document().values() {
+				if at.column == "body" && slices.ContainsFunc(wordsOf(text), isMade) {
+					return true
+				}
+			}
+			return false
+		}
+		tells := func(r *row) bool {
+			return r.store == Messages || r.store == Calls && !isGET(r.table) && serviceOf(r.table) == serviceOf(table)
+		}
+		return !slices.ContainsFunc(w.newRows(table), passes) || slices.ContainsFunc(w.rows, tells)
+	})
+}
+
+// followsLookup reports whether each execution asks a host about its operation before it makes a call there. The
+// invented answer never shows the earlier call, so a service that trusts it calls again.
+func (m *Model) followsLookup(table string) bool {
+	return len(m.fresh) > 0 && !slices.ContainsFunc(m.fresh, func(w *measured) bool {
+		work := w.tablesByID(func(r *row) bool { return r.store.holdsRows() })
+		for _, c := range w.Changes {
+			if c.Store != Calls || serviceOf(c.Table) != serviceOf(table) {
+				continue
+			}
+			if call := (&row{last: c.New}); (isGET(c.Table) && !isGET(table) || readCall(call).isQuery()) && w.namesAny(call, work, true) {
+				return false
+			}
+			if c.Table == table {
+				break
+			}
+		}
+		return true
+	})
+}

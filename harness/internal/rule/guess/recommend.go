@@ -1,0 +1,22 @@
+package guess
+
+import (
+	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/rule/guess/names"
+)
+
+// Work reports whether once is the likelier answer to the question about a place. It is always that for the main effect.
+// Names may help here, because the user reads the recommendation.
+func Work(d effect.Difference) bool {
+	switch {
+	case d.Main:
+		return true
+	case d.Store == effect.Calls:
+		return d.Usual && d.Plain
+	case d.Store == effect.Messages && d.More && d.Doubt != "":
+		return d.Usual
+	case d.Doubt != "":
+		return d.ByOne && d.Existing && !d.Store.HoldsKeys() && !names.Bookkeeping(d.Table, d.Column, false)
+	}
+	return !d.BySize && !Harmless(d) && (d.Usual || !d.ByOne)
+}

@@ -64,6 +64,15 @@ func TestPostgresValuesDoNotDependOnTheSession(t *testing.T) {
 		`"m":-1234.50,"n":"NaN"}`)
 }
 
+func TestPostgresTakesAValueWhoseCastToJSONFails(t *testing.T) {
+	db := connect(t, newPostgres(t)).do(`CREATE TYPE shape AS ENUM ('curve');
+		CREATE FUNCTION geojson(shape) RETURNS json LANGUAGE plpgsql AS 'BEGIN RAISE ''not supported''; END';
+		CREATE CAST (shape AS json) WITH FUNCTION geojson(shape); CREATE TABLE a (id int PRIMARY KEY, area shape, n int)`)
+	r := db.record()
+	db.do(`INSERT INTO a VALUES (1, 'curve')`).do(`TRUNCATE a`)
+	r.expect(`a[1] > {"id":1,"area":"curve","n":null}`, `a[1] {"id":1,"area":"curve","n":null} >`)
+}
+
 func TestPostgresOrdersTheWritesOfTriggersOfTheService(t *testing.T) {
 	db := connect(t, newPostgres(t)).do(`CREATE TABLE a (id int PRIMARY KEY, n int);
 		CREATE FUNCTION f() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN UPDATE a SET n = 1; RETURN NULL; END';

@@ -12,16 +12,39 @@ DO $$ BEGIN
     END IF;
 END $$;
 
+-- to_json calls the cast of a type to json, which may fail: PostGIS has no GeoJSON for a curve. That must not fail the
+-- statement of the service, so such a value is noted as its text. The blocks write nothing, and take no transaction id.
+CREATE OR REPLACE FUNCTION OWN_json(whole anyelement) RETURNS json LANGUAGE plpgsql AS $$
+DECLARE
+    name text;
+    value text;
+    members text[];
+BEGIN
+    RETURN to_json(whole);
+EXCEPTION WHEN OTHERS THEN
+    FOR name IN SELECT attname FROM pg_attribute JOIN pg_type ON typrelid = attrelid
+        WHERE pg_type.oid = pg_typeof(whole) AND attnum > 0 AND NOT attisdropped ORDER BY attnum
+    LOOP
+        BEGIN
+            EXECUTE format('SELECT to_json(($1).%I)', name) INTO value USING whole;
+        EXCEPTION WHEN OTHERS THEN
+            EXECUTE format('SELECT to_json(($1).%I::text)', name) INTO value USING whole;
+        END;
+        members := members || (to_json(name)::text || ':' || coalesce(value, 'null'));
+    END LOOP;
+    RETURN '{' || array_to_string(members, ',') || '}';
+END $$;
+
 -- Notes all rows of a table in the column old_row or new_row.
 CREATE OR REPLACE FUNCTION OWN_note_all(relation regclass, side text) RETURNS void LANGUAGE plpgsql
 SET search_path = pg_catalog FORMATS AS $$
 BEGIN
     EXECUTE format('INSERT INTO OWN_log (tx, began, at, relation, schema_name, table_name, %I)
-        SELECT txid_current(), now(), pg_current_wal_insert_lsn(), $1, $2[1], $2[2], to_json(t.*) FROM ONLY %s AS t',
+        SELECT txid_current(), now(), pg_current_wal_insert_lsn(), $1, $2[1], $2[2], OWN_json(t.*) FROM ONLY %s AS t',
         side, relation) USING relation, parse_ident(relation::text);
 END $$;
 
--- It reads no table for a row, so it adds no conflict under SERIALIZABLE. Unlike to_jsonb, to_json takes every value.
+-- It reads no table for a row, so it adds no conflict under SERIALIZABLE. Unlike to_jsonb, to_json takes every text.
 CREATE OR REPLACE FUNCTION OWN_note() RETURNS trigger LANGUAGE plpgsql SECURITY DEFINER
 SET search_path = pg_catalog FORMATS AS $$
 BEGIN
@@ -31,13 +54,13 @@ BEGIN
         PERFORM OWN_note_all(TG_RELID, 'old_row');
     ELSIF TG_OP = 'INSERT' THEN
         INSERT INTO OWN_log VALUES (txid_current(), now(), pg_current_wal_insert_lsn(), TG_RELID, TG_TABLE_SCHEMA,
-            TG_TABLE_NAME, pg_relation_filenode(TG_RELID), NULL, NEW.ctid, NULL, to_json(NEW));
+            TG_TABLE_NAME, pg_relation_filenode(TG_RELID), NULL, NEW.ctid, NULL, OWN_json(NEW));
     ELSIF TG_OP = 'DELETE' THEN
         INSERT INTO OWN_log VALUES (txid_current(), now(), pg_current_wal_insert_lsn(), TG_RELID, TG_TABLE_SCHEMA,
-            TG_TABLE_NAME, pg_relation_filenode(TG_RELID), OLD.ctid, NULL, to_json(OLD), NULL);
+            TG_TABLE_NAME, pg_relation_filenode(TG_RELID), OLD.ctid, NULL, OWN_json(OLD), NULL);
     ELSE
         INSERT INTO OWN_log VALUES (txid_current(), now(), pg_current_wal_insert_lsn(), TG_RELID, TG_TABLE_SCHEMA,
-            TG_TABLE_NAME, pg_relation_filenode(TG_RELID), OLD.ctid, NEW.ctid, to_json(OLD), to_json(NEW));
+            TG_TABLE_NAME, pg_relation_filenode(TG_RELID), OLD.ctid, NEW.ctid, OWN_json(OLD), OWN_json(NEW));
     END IF;
     RETURN NULL;
 END $$;

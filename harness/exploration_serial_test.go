@@ -201,7 +201,7 @@ func TestWhatIsNotComparedIsNotCalledHeld(t *testing.T) {
 		path, more, says string
 		exit             int
 	}{
-		"a short number that differs":      {"right/timed", "", "write in the target file: not_compared: [timings.took]", 5},
+		"a short number that differs":      {"right/timed", "", "write not_compared: [timings.took]", 5},
 		"which the target file leaves out": {"right/timed", "not_compared: [timings.took]\n", "", 0},
 		"a state in memory":                {"wrong/cached", "", "The service keeps data outside this database", 5},
 		"a request that never succeeds":    {"right/nothing", "", "always got 404, so it was not tested", 5},

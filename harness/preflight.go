@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/idemstorm/idemstorm/harness/internal/probe/preflight"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/pool"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/testbed"
 	"github.com/idemstorm/idemstorm/harness/verdict"
@@ -19,8 +20,8 @@ func CheckTarget(ctx context.Context, postgres *testbed.Postgres, t target.Targe
 
 // CheckAndPropose is CheckTarget that also returns a declaration for each place whose behaviour is ambiguous.
 func CheckAndPropose(ctx context.Context, postgres *testbed.Postgres, t target.Target, dir string, say func(CheckNote)) (list []Proposal, err error) {
-	sayRedacted := func(note CheckNote) { say(Redact(t, note)) }
-	err = preflight.CheckTarget(ctx, postgres, t, dir, preflight.Listener{Say: sayRedacted, Propose: func(p Proposal) { list = append(list, p) }})
+	l := preflight.Listener{Say: func(note CheckNote) { say(Redact(t, note)) }, Propose: func(p Proposal) { list = append(list, p) }}
+	err = preflight.CheckTarget(ctx, pool.One(postgres), nil, t, dir, l)
 	return list, t.Redactor().Error(errors.Join(err, t.Redactor().Logs(dir)))
 }
 

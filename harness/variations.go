@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/idemstorm/idemstorm/harness/internal/probe/variation"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/pool"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/testbed"
 	"github.com/idemstorm/idemstorm/harness/verdict"
@@ -16,6 +17,10 @@ func CanVary(t target.Target) bool { return variation.Applies(t) }
 // Vary sends variations of the target's request under used keys: other values, users and spellings, and long keys.
 // dir takes logs. The result is redacted.
 func Vary(ctx context.Context, postgres *testbed.Postgres, t target.Target, dir string) (verdict.Variations, error) {
-	result, err := variation.Run(ctx, postgres, t, dir)
+	var result verdict.Variations
+	facts, err := variation.Run(ctx, pool.One(postgres), pool.Traffic{Target: t, Dir: dir, Own: true}, false)
+	if facts != nil {
+		result = variation.Judge(*facts)
+	}
 	return Redact(t, result), t.Redactor().Error(errors.Join(err, t.Redactor().Logs(dir)))
 }

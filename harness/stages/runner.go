@@ -22,7 +22,8 @@ const mostMisled = 2
 type runner struct {
 	plan     []probe
 	run      func(context.Context, probe, *attempt)
-	pool     *pool.Pool // nil if the probes cannot share testbeds
+	pool     *pool.Pool
+	apart    bool // the probes cannot share testbeds
 	deadline time.Time
 	width    int
 	all      bool // begin probes after one has failed
@@ -267,7 +268,7 @@ func (r *runner) pending(k kind, n int) bool {
 }
 
 // shares reports whether probes borrow their testbeds.
-func (r *runner) shares() bool { return r.pool != nil && r.misled < mostMisled }
+func (r *runner) shares() bool { return !r.apart && r.misled < mostMisled }
 
 func (r *runner) begin(ctx context.Context, i int, alone bool) *attempt {
 	p := r.plan[i]

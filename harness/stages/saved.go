@@ -14,6 +14,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/probe/exploration"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/preflight"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/run"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/variation"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/verdict"
 	"github.com/idemstorm/idemstorm/reports"
@@ -106,7 +107,7 @@ func (a answers) rejudgeStage(s *combined.Stage, kind combined.Kind, dir string)
 	case combined.Crashes:
 		return a.rejudgeCrashes(s, dir)
 	case combined.Variations:
-		return a.keepVariations(s, dir)
+		return a.rejudgeVariations(s, dir)
 	case combined.Run:
 		judged, err := run.JudgeDeclared(dir, a.declare)
 		if err == nil {
@@ -176,7 +177,17 @@ func (a answers) askForRun(s *combined.Stage, why string) {
 	s.Ask(verdict.Question{Kind: verdict.NeedsRun, Text: why + ". Test again: " + testCommand(a.path())})
 }
 
-// keepVariations keeps the saved verdict of the variations, which save no facts. Only a question about a place that is
+func (a answers) rejudgeVariations(s *combined.Stage, dir string) error {
+	r, err := variation.Rejudge(dir, a.declare)
+	if errors.Is(err, os.ErrNotExist) {
+		return a.keepVariations(s, dir)
+	} else if err == nil {
+		s.Varied, s.Reproduce = &r, testCommand(a.path())+" --only "+s.Name
+	}
+	return err
+}
+
+// keepVariations keeps the verdict of variations that have saved no facts. Only a question about a place that is
 // no longer compared ends.
 func (a answers) keepVariations(s *combined.Stage, dir string) error {
 	r, err := readResult[verdict.Variations](dir)

@@ -86,8 +86,8 @@ func (t *Test) check(ctx context.Context, of target.Target, dir string, stage *c
 
 // calibrate runs the check on the testbed that the next probe needs.
 func (t *Test) calibrate(ctx context.Context, of target.Target, dir string, l preflight.Listener) error {
-	if t.pool == nil {
-		return preflight.CheckTarget(ctx, t.postgres, of, dir, l)
+	if !pool.Applies(of) {
+		return preflight.CheckTarget(ctx, t.pool, nil, of, dir, l)
 	}
 	settled, err := of.With(scenarios.Scenario{}.Subject, "")
 	o := pool.TrafficOptions(settled)
@@ -98,13 +98,13 @@ func (t *Test) calibrate(ctx context.Context, of target.Target, dir string, l pr
 		return err
 	}
 	o.Dir = dir
-	return preflight.Calibrate(ctx, t.pool, o, of, l)
+	return preflight.CheckTarget(ctx, t.pool, &o, of, dir, l)
 }
 
 // inSeries lets an exploration of duplicates borrow its testbed, if its probe may.
 func (t *Test) inSeries(o harness.ExploreOptions, stage *attempt) harness.ExploreOptions {
 	if !stage.borrows {
-		return o
+		return t.series.Apart(o)
 	}
 	return t.series.Join(o)
 }
@@ -126,10 +126,7 @@ func (t *Test) tryOrders(ctx context.Context, dir string, stage *attempt) error 
 
 // searchOrders is search on a testbed of its own.
 func (t *Test) searchOrders(ctx context.Context, o harness.ExploreOptions, flags string, stage *attempt) error {
-	if err := t.pool.MakeRoom(ctx); err != nil {
-		return err
-	}
-	return t.search(ctx, o, flags, stage)
+	return t.search(ctx, t.series.Apart(o), flags, stage)
 }
 
 // enoughPreemptions is the bound that a search must finish for a verdict.
@@ -212,12 +209,14 @@ func (t *Test) tryCrashPoints(ctx context.Context, dir string, stage *attempt) e
 	return errors.Join(reports.SaveResult(dir, result), reports.SaveCrashHTML(dir, result))
 }
 
-func (t *Test) tryVariations(ctx context.Context, dir string, stage *attempt) (err error) {
+func (t *Test) tryVariations(ctx context.Context, dir string, stage *attempt) error {
+	stage.reused = stage.borrows && t.pool.Calibrated()
+	traffic := pool.Traffic{Target: t.o.Target, Dir: dir, Plan: t.o.Seed - 1, Own: !stage.reused}
+	facts, err := variation.Run(ctx, t.pool, traffic, stage.reused && stage.covered)
 	var result verdict.Variations
-	if stage.reused = stage.borrows && t.pool.Calibrated(); stage.reused {
-		result, err = variation.Shared(ctx, t.pool, t.o.Target, dir, t.o.Seed-1, stage.covered)
-	} else {
-		result, err = variation.Run(ctx, t.postgres, t.o.Target, dir)
+	if err = errors.Join(err, variation.RemoveFacts(dir)); facts != nil {
+		result = variation.Judge(*facts)
+		err = errors.Join(err, variation.SaveFacts(dir, harness.Redact(t.o.Target, *facts), result))
 	}
 	secrets := t.o.Target.Redactor()
 	err = secrets.Error(errors.Join(err, secrets.Logs(dir)))
@@ -234,15 +233,11 @@ func (t *Test) scenario(s scenarios.Scenario, seed uint64) func(context.Context,
 			return nil
 		}
 		o := run.Options{Scenario: s, Ref: s.Name, Target: t.o.Target, Seed: seed, Among: true, Dir: dir, Progress: stage.show}
-		var judged verdict.Run
-		if stage.reused = stage.borrows && t.pool.Calibrated() && run.CanShare(s.Faults); stage.reused {
-			if stage.covered {
-				o.Scenario = s.WithoutCrashPoints()
-			}
-			judged, stage.struck, err = run.Shared(ctx, t.pool, stage.last, o)
-		} else if err = t.pool.MakeRoom(ctx); err == nil {
-			judged, err = run.Run(ctx, t.postgres, o)
+		if stage.reused = stage.borrows && t.pool.Calibrated() && run.CanShare(s.Faults); stage.reused && stage.covered {
+			o.Scenario = s.WithoutCrashPoints()
 		}
+		var judged verdict.Run
+		judged, stage.struck, err = run.On(ctx, run.Place{Pool: t.pool, Shares: stage.reused, Last: stage.last}, o)
 		if err != nil {
 			return err
 		}

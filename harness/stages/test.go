@@ -64,9 +64,9 @@ func measuredBudget(check time.Duration) time.Duration {
 type Test struct {
 	o        Options
 	stages   []probe
-	postgres *testbed.Postgres   // of the testbeds whose server no fault strikes
-	pool     *pool.Pool          // nil if the probes cannot share testbeds
-	series   *exploration.Series // the same
+	postgres *testbed.Postgres // of the testbeds whose server no fault strikes
+	pool     *pool.Pool
+	series   *exploration.Series
 	began    time.Time
 	deadline time.Time    // of all stages
 	checked  atomic.Int64 // how long the check took; 0 while it runs
@@ -107,7 +107,7 @@ func (t *Test) noteServing(s preflight.Serving) {
 
 // openAhead has the pool open testbeds for a number of probes that send traffic.
 func (t *Test) openAhead(ctx context.Context, probes int) {
-	if settled, err := t.o.Target.With(scenarios.Scenario{}.Subject, ""); err == nil { // otherwise the check has failed
+	if settled, err := t.o.Target.With(scenarios.Scenario{}.Subject, ""); err == nil && pool.Applies(t.o.Target) { // an error has ended the check
 		t.pool.OpenAhead(ctx, settled, probes)
 	}
 }
@@ -147,14 +147,12 @@ func (t *Test) runStages(ctx context.Context) (result combined.Result, open []ve
 	t.began, t.deadline, t.waiting, t.source = began, began.Add(result.Budget), make(chan int, 1), sourceOf(t.o)
 	t.checked.Store(0)
 	t.serving.Store(&preflight.Serving{})
-	if t.pool, t.series = nil, nil; pool.Applies(t.o.Target) {
-		t.pool = pool.New(t.postgres, pool.Limits{Most: 1})
-		t.series = exploration.NewSeries(t.pool)
-	}
+	t.pool = pool.One(t.postgres)
+	t.series = exploration.NewSeries(t.pool)
 	r := runner{
 		plan: t.stages, run: t.runStage, pool: t.pool, deadline: t.deadline, width: width(t.o.Target, t.o.Parallel), all: t.o.All,
 		attempts: make([]*attempt, len(t.stages)), endings: make(chan *attempt), waiting: t.waiting,
-		widens: t.o.Parallel == 0, wakes: make(chan struct{}, 1), openAhead: t.openAhead,
+		widens: t.o.Parallel == 0, wakes: make(chan struct{}, 1), openAhead: t.openAhead, apart: !pool.Applies(t.o.Target),
 	}
 	for i, planned := range t.stages {
 		if stopped != "" {

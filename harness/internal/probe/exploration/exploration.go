@@ -182,12 +182,7 @@ func (x *Exploration) leave(ctx context.Context) error {
 	}
 	x.observer.Close()
 	errs = append(errs, x.restorer.close(ctx), x.sideActors.close(ctx))
-	if x.lease != nil {
-		errs = append(errs, x.lease.End(ctx, state))
-	} else if x.bed != nil {
-		errs = append(errs, x.bed.Close(ctx))
-	}
-	return errors.Join(errs...)
+	return errors.Join(append(errs, x.lease.End(ctx, state))...)
 }
 
 // testbedOptions are those of the testbed that the exploration needs.
@@ -220,15 +215,11 @@ func (x *Exploration) start(ctx context.Context) error {
 	}
 	t := options.Target
 	x.contract = t.StatedContract()
-	if o.series == nil {
-		x.bed, err = testbed.Open(ctx, options)
-	} else if x.lease, err = o.series.pool.Borrow(ctx, pool.Needs{Options: options, New: o.unused}); err == nil {
-		x.bed = x.lease.Testbed
-	}
-	if err != nil {
+	needs := pool.Needs{Options: options, New: o.unused, Own: o.series == nil}
+	if x.lease, err = cmp.Or(o.pool, pool.One(o.Postgres)).Borrow(ctx, needs); err != nil {
 		return err
 	}
-	x.ready = time.Now()
+	x.bed, x.ready = x.lease.Testbed, time.Now()
 	x.endpoint, _ = x.bed.Target.Endpoint(o.Endpoint)
 	x.headers = func(user int64) map[string]string { return x.bed.Accounts.Users[user-1].Headers }
 	if err := x.learnAnswers(ctx); err != nil {

@@ -102,7 +102,7 @@ func (x *Exploration) judged(ctx context.Context, scenario explore.Scenario, sea
 	unordered := slices.Concat(x.notSeen(result), x.racingTriggers(), x.findUpsertRaces(ctx))
 	doubts := result.Doubts().Add(x.judge.Doubts()).Add(verdict.Ask(verdict.AskEach(verdict.Unordered, unordered...)...))
 	if doubts = doubts.Add(x.doubtsOfWhole(j)); x.combination != nil {
-		doubts = doubts.Add(verdict.Doubts{Open: x.combination.open()})
+		doubts = doubts.Add(x.combination.open())
 	}
 	result.SetDoubts(doubts)
 	result.Ledger, result.Network = j.Ledger, unnamed.Network(x.opts.Target)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/result/journal"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/pool"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/testbed"
@@ -50,7 +51,8 @@ type ExploreOptions struct {
 	FactsDir string
 
 	journal *journal.Writer
-	series  *Series      // lends the testbed; nil opens one for this exploration alone
+	pool    *pool.Pool   // lends the testbed; nil is a pool of one
+	series  *Series      // shares the testbed and its calibration; nil keeps them for this exploration alone
 	known   *calibration // of an earlier exploration of the service; may be nil
 	unused  bool         // a borrowed testbed must be new
 	memory  bool         // lines that use variables of all requests are steps; see hooks

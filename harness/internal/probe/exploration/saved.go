@@ -83,6 +83,8 @@ func rejudge(ctx context.Context, dir string, declare func(*effect.Declared)) (r
 		controls[id] = effect.Classify(*cmp.Or(e.Whole.Effects, &effect.Facts{}))
 	}
 	var orders serial.Orders
+	var added effect.Declared // the ends of serial comparisons were saved without the places that were excluded then
+	declare(&added)
 	accounted := map[int64]bool{}
 	r.searches = []rejudgedSearch{{}}
 	_ = journal.Read(path, func(e entry) { // it was read a moment ago
@@ -93,6 +95,7 @@ func rejudge(ctx context.Context, dir string, declare func(*effect.Declared)) (r
 		case e.Group != nil:
 			orders, r.searches = serial.Orders{}, append(r.searches, rejudgedSearch{group: e.Group})
 		case e.Serial != nil:
+			exclude(added.NotCompared, e.Serial)
 			orders.Add(*e.Serial)
 		case e.Whole != nil:
 			if e.Whole.Effects != nil {
@@ -105,6 +108,7 @@ func rejudge(ctx context.Context, dir string, declare func(*effect.Declared)) (r
 			accounted[e.Testbed] = true
 			search.add(j, e.OneProcess)
 		case e.Schedule != nil:
+			exclude(added.NotCompared, e.Schedule.End)
 			j := invariant.JudgeSchedule(whole.Whole.Contract, controls[e.Testbed], *e.Schedule)
 			if end := e.Schedule.End; end != nil {
 				_, violated := invariant.JudgeSerial(&orders, *end, search.group)

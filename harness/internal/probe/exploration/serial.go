@@ -331,12 +331,9 @@ func (c *requestGroup) restore(ctx context.Context, plays []explore.Play) (e ser
 	if e.Rows, err = c.restoreKeys(ctx, names); err != nil {
 		return e, err
 	}
-	compared := func(place string, values map[string]string) map[string]string {
-		maps.DeleteFunc(values, func(name, _ string) bool { return !x.bed.Target.InComparison(place, name) })
-		return values
-	}
+	notCompared := x.bed.Target.NotCompared
 	for _, change := range changes {
-		row := serial.Row{Table: change.Table, Added: change.Added, Values: compared(change.Table, serial.Values(change.Row, names))}
+		row := serial.Row{Table: change.Table, Added: change.Added, Values: compared(notCompared, change.Table, serial.Values(change.Row, names))}
 		var id []string
 		for _, column := range change.Key {
 			id = append(id, row.Values[column])
@@ -361,10 +358,28 @@ func (c *requestGroup) restore(ctx context.Context, plays []explore.Play) (e ser
 	}
 	for _, play := range plays {
 		e.Answers = append(e.Answers, serial.Answer{
-			Status: play.Answer.Status, Received: play.Answer.Received, Busy: isBusy(play), Values: compared(target.AnswersPlace, serial.Values([]byte(play.Answer.Body), names)),
+			Status: play.Answer.Status, Received: play.Answer.Received, Busy: isBusy(play),
+			Values: compared(notCompared, target.AnswersPlace, serial.Values([]byte(play.Answer.Body), names)),
 		})
 	}
 	return e, nil
+}
+
+// compared takes the values out of a row or an answer that a target file excludes.
+func compared(notCompared []string, place string, values map[string]string) map[string]string {
+	maps.DeleteFunc(values, func(name, _ string) bool { return evidence.Declares(notCompared, place+"."+name) })
+	return values
+}
+
+// exclude takes further places out of a saved end, which may be nil.
+func exclude(notCompared []string, e *serial.End) {
+	if e == nil || len(notCompared) == 0 {
+		return
+	}
+	e.Rows = slices.DeleteFunc(e.Rows, func(r serial.Row) bool { return len(compared(notCompared, r.Table, r.Values)) == 0 })
+	for _, a := range e.Answers {
+		compared(notCompared, target.AnswersPlace, a.Values)
+	}
 }
 
 // withoutCounterValues leaves out the values from which the service takes the ids of new rows, such as the next number in a table of counters. They may have gaps.

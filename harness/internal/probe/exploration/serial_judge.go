@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/explore"
@@ -16,6 +15,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/serial"
 	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/verdict"
 )
 
 // judge compares the end of a schedule with the serial orders. The target file's own rules hold too: all serial orders
@@ -208,7 +208,8 @@ func (c *requestGroup) learn(ctx context.Context, orders [][]int, again bool) er
 }
 
 // open says why the result is no claim about every order.
-func (c *requestGroup) open() (out []string) {
+func (c *requestGroup) open() verdict.Doubts {
+	var out []string
 	if one, other, unsteady := c.orders.FindVaryingRuns(); unsteady {
 		out = append(out, fmt.Sprintf("two identical runs of %s had different results: %s", serial.Name(one.Order, c.names), c.orders.Difference(one, other, c.names))+
 			".\nThe service keeps data outside this database (in memory or Redis), or a background job changes rows. So Idemstorm cannot compare the schedules")
@@ -219,9 +220,12 @@ func (c *requestGroup) open() (out []string) {
 				"Check its path, headers and body in the target file, and create what it needs with setup", name, status))
 		}
 	}
-	if left := c.orders.Left(); len(left) > 0 {
-		out = append(out, fmt.Sprintf("%s differed between identical runs, and was not compared.\nIf that is right, write in the target file: not_compared: [%s]",
-			strings.Join(left, ", "), strings.Join(left, ", ")))
+	var questions []verdict.Question
+	for _, place := range c.orders.Left() {
+		questions = append(questions, verdict.Question{
+			Kind: verdict.AmbiguousPlace, Place: place, Text: place + " differed between identical runs, and was not compared.",
+			Fixes: []verdict.Fix{{If: "that is right", Field: verdict.FieldNotCompared, Value: place, List: true}},
+		})
 	}
-	return out
+	return verdict.Doubts{Open: out}.Add(verdict.Ask(questions...))
 }

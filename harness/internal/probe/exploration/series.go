@@ -28,7 +28,13 @@ func NewSeries(p *pool.Pool) *Series { return &Series{pool: p} }
 
 // Join returns the options for an exploration of the series, which OpenTemporaryExploration opens.
 func (s *Series) Join(o ExploreOptions) ExploreOptions {
-	o.series = s
+	o.series, o.pool = s, s.pool
+	return o
+}
+
+// Apart is Join for an exploration that needs a testbed of its own.
+func (s *Series) Apart(o ExploreOptions) ExploreOptions {
+	o.pool = s.pool
 	return o
 }
 
@@ -101,7 +107,7 @@ func (x *system) noteResult(violations int, doubts verdict.Doubts, err error) {
 // stateOfTestbed says how the exploration leaves its testbed.
 func (x *Exploration) stateOfTestbed(ctx context.Context) pool.State {
 	switch {
-	case x.lease == nil, x.spoilt, x.hasHung, ctx.Err() != nil:
+	case x.lease == nil, x.opts.series == nil, x.spoilt, x.hasHung, ctx.Err() != nil:
 		return pool.Spoilt
 	case !x.crashing:
 		return pool.Working

@@ -18,7 +18,7 @@ import (
 type system struct {
 	opts     ExploreOptions
 	bed      *testbed.Testbed
-	lease    *pool.Lease // of the testbed; nil unless it is borrowed
+	lease    *pool.Lease // of the testbed; nil until it is open
 	spoilt   bool        // no other probe may use it
 	contract contract.Contract
 	stage    *explore.Stage
@@ -34,7 +34,7 @@ type system struct {
 // processes is the number of server processes: one for each request, so that it is known which request sent a statement, and one for retries.
 func (x *system) processes() int {
 	switch {
-	case x.lease != nil:
+	case x.lease != nil && x.opts.series != nil:
 		return len(x.bed.Replicas)
 	case x.opts.Target.Start.Replicas == 1:
 		return 1

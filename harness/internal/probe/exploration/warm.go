@@ -22,7 +22,7 @@ func (x *Exploration) warm(ctx context.Context) error {
 	if late { // the evidence is checked when no two jobs can race, and each request leaves them more to do
 		rounds, check = max(1, warmUps/len(x.clients)), x.checkAnswered
 	}
-	if x.opts.known != nil && x.lease != nil && x.lease.Used {
+	if x.opts.known != nil && x.lease.Used {
 		rounds = 1
 	}
 	for _, client := range x.clients {
@@ -45,7 +45,7 @@ func (x *Exploration) warm(ctx context.Context) error {
 			x.ask(ctx, client, c) // a duplicate; any answer will do
 		}
 	}
-	if x.inTurn && x.lease != nil && x.lease.Used { // earlier probes have taken some of the numbers
+	if x.inTurn && x.lease.Used { // earlier probes have taken some of the numbers
 		return errUsed
 	}
 	if err := x.checkTurns(ctx); err != nil {

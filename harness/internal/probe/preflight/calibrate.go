@@ -3,49 +3,27 @@ package preflight
 import (
 	"context"
 	"errors"
-	"sync/atomic"
-	"time"
 
 	"github.com/idemstorm/idemstorm/harness/fault"
-	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/pool"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/testbed"
-	"github.com/idemstorm/idemstorm/scenarios"
 )
 
-// Calibrate is CheckTarget on a testbed of a pool, which the options open. If the target file fits, the pool gets the
-// calibration for all later probes.
-func Calibrate(ctx context.Context, p *pool.Pool, o testbed.Options, t target.Target, l Listener) (err error) {
-	started := time.Now()
-	if t, err = t.With(scenarios.Scenario{}.Subject, ""); err != nil {
-		return err
+// beginFresh measures a request under a new key. Before the second one, it notes what the stores have got so far:
+// during the first, clients may still set their connections up.
+func (c *targetCheck) beginFresh() (end func()) {
+	if c.fresh.Add(1) == 2 {
+		c.sent = bytesSent(c.Bed)
 	}
-	lease, err := p.Borrow(ctx, pool.Needs{Options: o})
-	if err != nil {
-		return err
+	return c.meter.Begin()
+}
+
+func (c *targetCheck) calibration() pool.Calibration {
+	return pool.Calibration{
+		Controls: c.controls, Meanings: c.Contract.Meanings, Pace: c.meter.Pace(c.Bed), Late: c.Late, Doubled: c.Doubled,
+		Unused: unused(c.sent, bytesSent(c.Bed)),
 	}
-	c, state := newCheck(lease.Testbed, t, l, started), pool.Spoilt
-	c.calibrates = true
-	var fresh atomic.Int64
-	var sent map[fault.Target]int64
-	c.OnFresh = func() func() {
-		if fresh.Add(1) == 2 { // during the first request, clients may still set their connections up
-			sent = bytesSent(c.Bed)
-		}
-		return c.meter.Begin()
-	}
-	if err = c.run(ctx, l); err == nil && !c.failed {
-		err = c.finishCalibration(ctx)
-	}
-	if err = lease.Moved(service.WithLastWords(ctx, c.Bed, err)); err == nil && !c.failed {
-		state = pool.Working
-		p.Calibrate(pool.Calibration{
-			Controls: c.controls, Meanings: c.Contract.Meanings, Pace: c.meter.Pace(c.Bed), Late: c.Late, Doubled: c.Doubled,
-			Unused: unused(sent, bytesSent(c.Bed)),
-		})
-	}
-	return errors.Join(err, lease.End(ctx, state))
 }
 
 // bytesSent counts what the processes have sent to the stores, by the word with which a fault names them.

@@ -13,6 +13,7 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -20,8 +21,10 @@ import (
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/explore"
+	"github.com/idemstorm/idemstorm/harness/fault"
 	"github.com/idemstorm/idemstorm/harness/internal/change/observe"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/pool"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/unnamed"
 	"github.com/idemstorm/idemstorm/harness/internal/trigger/answerlimit"
 	"github.com/idemstorm/idemstorm/harness/internal/trigger/throttle"
@@ -72,23 +75,38 @@ type Serving struct {
 
 // CheckTarget starts the target or connects to it, sends a few requests, and reads the evidence. dir takes logs. An
 // error means that the target could not be started or reached, or that the target file does not fit it.
-func CheckTarget(ctx context.Context, postgres *testbed.Postgres, t target.Target, dir string, l Listener) (err error) {
+//
+// shared are the options of a testbed that later probes can use; nil if they have their own. If the target file fits,
+// the pool then gets the calibration for them.
+func CheckTarget(ctx context.Context, p *pool.Pool, shared *testbed.Options, t target.Target, dir string, l Listener) (err error) {
 	started := time.Now()
 	if t, err = t.With(scenarios.Scenario{}.Subject, ""); err != nil {
 		return err
 	}
-	bed, err := testbed.Open(ctx, testbed.Options{Target: t, Dir: dir, Postgres: postgres, Lazy: true, Population: target.UserSpec{Users: 2, Cash: "1000.00"}, Follow: true})
+	needs := ownTestbed(t, dir)
+	if shared != nil {
+		needs = pool.Needs{Options: *shared}
+	}
+	lease, err := p.Borrow(ctx, needs)
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(service.WithLastWords(ctx, bed, err), bed.Close(ctx)) }()
-	return newCheck(bed, t, l, started).run(ctx, l)
+	c := &targetCheck{Client: service.NewClient(lease.Testbed), say: l.Say, proposal: l.Propose, asks: l.Ask, controlled: l.Controlled}
+	c.Target, c.Contract, c.OnFresh, c.started, c.calibrates = t, t.StatedContract(), c.beginFresh, started, shared != nil
+	if err = c.run(ctx, l); err == nil && !c.failed && c.calibrates {
+		err = c.finishCalibration(ctx)
+	}
+	state := pool.Spoilt
+	if err = lease.Moved(service.WithLastWords(ctx, c.Bed, err)); err == nil && !c.failed && c.calibrates {
+		state = pool.Working
+		p.Calibrate(c.calibration())
+	}
+	return errors.Join(err, lease.End(ctx, state))
 }
 
-func newCheck(bed *testbed.Testbed, t target.Target, l Listener, started time.Time) *targetCheck {
-	c := &targetCheck{Client: service.NewClient(bed), say: l.Say, proposal: l.Propose, asks: l.Ask, controlled: l.Controlled, started: started}
-	c.Target, c.Contract, c.OnFresh = t, t.StatedContract(), c.meter.Begin
-	return c
+func ownTestbed(t target.Target, dir string) pool.Needs {
+	users := target.UserSpec{Users: 2, Cash: "1000.00"}
+	return pool.Needs{Options: testbed.Options{Target: t, Dir: dir, Lazy: true, Follow: true, Population: users}, Own: true}
 }
 
 // run goes through the steps, until one fails.
@@ -134,6 +152,8 @@ type targetCheck struct {
 
 	statements  explore.Observer
 	meter       service.PaceMeter
+	fresh       atomic.Int64           // requests under new keys
+	sent        map[fault.Target]int64 // see beginFresh
 	controls    observe.Controls
 	answer      service.Answer
 	calibrates  bool // the stages of a test follow, and send duplicates at once themselves

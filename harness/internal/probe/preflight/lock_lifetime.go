@@ -12,6 +12,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/history"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
 	"github.com/idemstorm/idemstorm/harness/internal/store/drivers"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/pool"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/testbed"
 	"github.com/idemstorm/idemstorm/scenarios"
@@ -43,11 +44,12 @@ func MeasureLockLifetime(ctx context.Context, postgres *testbed.Postgres, t targ
 	if t, err = t.With(scenarios.Scenario{}.Subject, ""); err != nil {
 		return remark, err
 	}
-	bed, err := testbed.Open(ctx, testbed.Options{Target: t, Dir: dir, Postgres: postgres, Lazy: true, Follow: true, Population: target.UserSpec{Users: 2, Cash: "1000.00"}})
+	lease, err := pool.One(postgres).Borrow(ctx, ownTestbed(t, dir))
 	if err != nil {
 		return remark, err
 	}
-	defer func() { err = errors.Join(err, bed.Close(ctx)) }()
+	defer func() { err = errors.Join(err, lease.End(ctx, pool.Spoilt)) }()
+	bed := lease.Testbed
 	holder, err := service.NewHolder(ctx, bed, time.Now(), noRecorder{})
 	if err != nil {
 		return remark, err

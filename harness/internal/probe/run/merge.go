@@ -114,7 +114,7 @@ func (o Options) merge(ctx context.Context, shares []verdict.Run, dirs []string)
 	if err != nil {
 		return out, err
 	}
-	r := o.newRun(nil, bed)
+	r := o.newRun(bed)
 	err = errors.Join(r.join(shares, dirs), r.takeAnswersOf(dirs[0]))
 	for _, stage := range r.finalStages() {
 		if err == nil {

@@ -63,5 +63,5 @@ func (r *run) fitScenario(measured scenarios.Pace) error {
 // namesPlan reports whether the same seed and pace give the same bytes, so that a command can name their digest.
 // On a shared testbed, the phases and the users may differ from those of the command.
 func (o Options) namesPlan() bool {
-	return o.shared == nil && !o.Target.Running() && !o.Target.UsesClock() && len(o.Target.Setup) == 0 && o.Again == ""
+	return (o.place == nil || !o.place.Shares) && !o.Target.Running() && !o.Target.UsesClock() && len(o.Target.Setup) == 0 && o.Again == ""
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/internal/result/redact"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/pool"
 	"github.com/idemstorm/idemstorm/harness/tempdir"
 	"github.com/idemstorm/idemstorm/harness/testbed"
 	"github.com/idemstorm/idemstorm/harness/verdict"
@@ -72,7 +73,8 @@ func Unredacted(ctx context.Context, postgres *testbed.Postgres, o Options) (ver
 	if err != nil {
 		return verdict.Run{}, err
 	}
-	return o.inPlace(func(o Options) (verdict.Run, error) { return o.record(ctx, postgres) })
+	o.place = &Place{Pool: pool.One(postgres)}
+	return o.inPlace(func(o Options) (verdict.Run, error) { return o.record(ctx) })
 }
 
 // judge judges the files in o.Dir, unless the run has its verdict: a share, or a scenario that could not be run.

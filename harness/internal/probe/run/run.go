@@ -39,22 +39,17 @@ import (
 // verdict. If ctx ends early, the run is judged by the facts that exist, and the verdict says that the run was interrupted. An error means that there
 // is nothing to judge.
 func Run(ctx context.Context, postgres *testbed.Postgres, o Options) (verdict.Run, error) {
-	o, err := o.prepare()
-	if err != nil {
-		return verdict.Run{}, err
-	}
-	return o.inPrivate(func(o Options) (verdict.Run, error) { return o.record(ctx, postgres) })
+	judged, _, err := On(ctx, Place{Pool: pool.One(postgres)}, o)
+	return judged, err
 }
 
 // record goes through the stages, and returns what the judge needs beside their files.
-func (o Options) record(ctx context.Context, postgres *testbed.Postgres) (verdict.Run, error) {
+func (o Options) record(ctx context.Context) (verdict.Run, error) {
 	if err := o.saveInputs(); err != nil {
 		return verdict.Run{}, err
 	}
-	r, err := o.start(ctx, postgres)
-	if o.shared != nil {
-		o.shared.run = r
-	}
+	r, err := o.start(ctx)
+	o.place.run = r
 	if i := slices.IndexFunc(unavailable, func(reason error) bool { return errors.Is(err, reason) }); i >= 0 && o.Among {
 		return notRun(o, unavailable[i])
 	}
@@ -77,10 +72,8 @@ func (o Options) record(ctx context.Context, postgres *testbed.Postgres) (verdic
 	if errors.Is(err, linger.ErrOverdue) && r.Share == nil && !r.facts.Started.IsZero() {
 		err, r.facts.Doubts = nil, append(r.facts.Doubts, linger.ErrOverdue.Error()) // the answers can still be judged
 	}
-	if r.session != nil { // Shared gives the testbed back, when the verdict is known
-		err = errors.Join(r.session.Moved(err), r.session.SaveLogs())
-	} else {
-		err = errors.Join(err, r.close(ctx))
+	if err = errors.Join(r.lease.Moved(err), r.lease.SaveLogs()); r.session == nil { // for a shared one, the verdict decides
+		err = errors.Join(err, r.giveBack(ctx, verdict.Run{}, err))
 	}
 	if err != nil {
 		return verdict.Run{}, err
@@ -169,7 +162,7 @@ type Options struct {
 	Doubts   []string        // why the caller doubts the verdict; with any, it is never held
 	Progress Progress        // nil shows nothing
 
-	shared *sharing // nil opens a testbed for this run alone
+	place *Place // nil when shares are merged
 }
 
 // Send is loadgen.Run for a plan that can be shared out.
@@ -192,7 +185,7 @@ func (noProgress) Done()               {}
 // run is one run under way.
 type run struct {
 	Options
-	postgres *testbed.Postgres
+	lease    *pool.Lease
 	bed      *testbed.Testbed
 	client   *service.Client
 	contract contract.Contract
@@ -202,7 +195,7 @@ type run struct {
 		Operations() iter.Seq[history.Operation]
 		Traffic() workload.Traffic
 	}
-	session   *pool.Session  // nil unless the testbed is borrowed
+	session   *pool.Session  // nil unless the testbed is shared
 	deadlocks int64          // before the traffic
 	pace      scenarios.Pace // that the scenario was fitted to
 	owners    service.Owners // see rowOwners
@@ -267,14 +260,14 @@ func (o Options) saveScenario() error {
 }
 
 // start starts the testbed: the database, the server processes, and what the faults need.
-func (o Options) start(ctx context.Context, postgres *testbed.Postgres) (*run, error) {
+func (o Options) start(ctx context.Context) (*run, error) {
 	o.Progress.Phase("start", 0)
 	defer o.Progress.Done()
 	open := o.open
-	if o.shared != nil {
-		open = o.borrow
+	if o.place.Shares {
+		open = o.share
 	}
-	r, err := open(ctx, postgres)
+	r, err := open(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -289,30 +282,26 @@ func (o Options) start(ctx context.Context, postgres *testbed.Postgres) (*run, e
 	return r, nil
 }
 
-func (o Options) open(ctx context.Context, postgres *testbed.Postgres) (*run, error) {
+// open borrows a testbed for this run alone.
+func (o Options) open(ctx context.Context) (*run, error) {
 	fixture, started := o.Scenario.Workload.Fixture, time.Now()
-	bed, err := testbed.Open(ctx, testbed.Options{
-		Target: o.Target, Program: o.Program, Dir: o.Dir, Postgres: postgres, Faults: o.Scenario.Faults,
+	lease, err := o.place.Pool.Borrow(ctx, pool.Needs{Own: true, Options: testbed.Options{
+		Target: o.Target, Program: o.Program, Dir: o.Dir, Faults: o.Scenario.Faults,
 		Follow: o.Scenario.NeedsHold(), Lazy: true,
 		Population: target.UserSpec{Users: cmp.Or(fixture.Users, 20), Positions: fixture.Positions, Cash: cmp.Or(fixture.Cash, "1000000.00"), Seed: o.Seed},
-	})
+	}})
 	if err != nil {
 		return nil, err
 	}
-	r := o.newRun(postgres, bed)
-	r.started = started
+	r := o.newRun(lease.Testbed)
+	r.lease, r.started = lease, started
 	return r, nil
 }
 
-func (o Options) newRun(postgres *testbed.Postgres, bed *testbed.Testbed) *run {
+func (o Options) newRun(bed *testbed.Testbed) *run {
 	client := service.NewClient(bed)
 	client.Counters = o.Counters
-	return &run{Options: o, postgres: postgres, bed: bed, client: client, contract: client.Contract, facts: o.newFacts()}
-}
-
-func (r *run) close(ctx context.Context) error {
-	r.observer.Close()
-	return r.bed.Close(ctx)
+	return &run{Options: o, bed: bed, client: client, contract: client.Contract, facts: o.newFacts()}
 }
 
 // newFacts describes a run before anything has happened.

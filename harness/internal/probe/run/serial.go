@@ -35,14 +35,12 @@ func (r *run) runSerial(ctx context.Context, operations sortedOperations, revers
 	if err := os.MkdirAll(o.Dir, 0o755); err != nil {
 		return err
 	}
-	alone, err := o.start(ctx, r.postgres)
+	alone, err := o.start(ctx)
 	if err != nil {
 		return err
 	}
-	if alone.session != nil {
-		defer func() { err = errors.Join(alone.session.Moved(err), alone.giveBack(ctx, verdict.Run{}, err)) }()
-	} else {
-		defer func() { err = errors.Join(err, alone.close(ctx)) }()
+	defer func() { err = errors.Join(alone.lease.Moved(err), alone.giveBack(ctx, verdict.Run{}, err)) }()
+	if alone.session == nil {
 		alone.client.Seed, alone.losing = r.client.Seed, r.losing
 		alone.openObserver(ctx)
 	}

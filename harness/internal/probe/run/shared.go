@@ -13,15 +13,19 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
 	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/pool"
-	"github.com/idemstorm/idemstorm/harness/testbed"
 	"github.com/idemstorm/idemstorm/harness/verdict"
 )
 
-// sharing is the state of a run on a borrowed testbed.
-type sharing struct {
-	pool *pool.Pool
-	last func() bool
-	run  *run // nil until it has its testbed
+// Place says where a run gets its testbed.
+type Place struct {
+	Pool *pool.Pool
+	// Shares lets it use one that others use too. The pool must be calibrated, and no other run of it may have the same
+	// seed. Rows and work of earlier probes may cause a violation or a doubt, so the caller must confirm those.
+	Shares bool
+	// Last reports whether no other probe needs a testbed any more. Only Shares needs it.
+	Last func() bool
+
+	run *run // nil until it has its testbed
 }
 
 // CanShare reports whether a scenario can run on a testbed that others use too.
@@ -29,32 +33,34 @@ func CanShare(faults []fault.Spec) bool {
 	return !fault.NeedsPostgres(faults) && len(fault.LoseData(faults)) == 0
 }
 
-// Shared is Run on a testbed of a calibrated pool. No other run of the pool may have its seed. last reports whether no
-// other probe needs a testbed any more. Rows and work of earlier probes may cause a violation or a doubt, so the caller
-// must confirm those with Run. struck says that their faults had struck the testbed.
-func Shared(ctx context.Context, p *pool.Pool, last func() bool, o Options) (judged verdict.Run, struck bool, err error) {
-	o.shared = &sharing{pool: p, last: last}
-	judged, err = Run(ctx, p.Postgres(), o)
-	if r := o.shared.run; r != nil {
+// On is Run on a testbed of a pool. struck says that the faults of earlier probes had struck it.
+func On(ctx context.Context, place Place, o Options) (judged verdict.Run, struck bool, err error) {
+	o.place = &place
+	if o, err = o.prepare(); err != nil {
+		return judged, false, err
+	}
+	judged, err = o.inPrivate(func(o Options) (verdict.Run, error) { return o.record(ctx) })
+	if r := place.run; r != nil && r.session != nil {
 		struck, err = r.session.Struck, errors.Join(err, r.giveBack(ctx, judged, err))
 	}
 	return judged, struck, err
 }
 
-func (o Options) borrow(ctx context.Context, postgres *testbed.Postgres) (*run, error) {
+// share borrows a testbed that others use too.
+func (o Options) share(ctx context.Context) (*run, error) {
 	traffic := pool.Traffic{Target: o.Target, Dir: o.Dir, Plan: o.Seed}
 	if !o.judgesKeyless() {
 		traffic.Without = []effect.Kind{effect.Keyless}
 	}
-	s, err := o.shared.pool.Serve(ctx, traffic)
+	s, err := o.place.Pool.Serve(ctx, traffic)
 	if err != nil {
 		return nil, err
 	}
 	if len(o.Scenario.Faults) > 0 {
 		s.ShortenTransactions(ctx)
 	}
-	r := o.newRun(postgres, s.Testbed)
-	r.session, r.client, r.contract, r.observer = s, s.Client, s.Client.Contract, s.Observer
+	r := o.newRun(s.Testbed)
+	r.lease, r.session, r.client, r.contract, r.observer = s.Lease, s, s.Client, s.Client.Contract, s.Observer
 	return r, nil
 }
 
@@ -80,7 +86,7 @@ func (r *run) urls() []string {
 
 // endWrites stops the service. One that the next probe can use only has to be quiet.
 func (r *run) endWrites(ctx context.Context) error {
-	if r.session == nil || r.shared.last() || r.hasFailedRequests() {
+	if r.session == nil || r.place.Last() || r.hasFailedRequests() {
 		return r.observer.Stopping(ctx, func() error { return r.bed.StopReplicas(ctx) })
 	}
 	r.observer.Drain(ctx, max(2*service.SampleEvery, r.pace.Request), service.AskWithin) // for requests whose clients have gone
@@ -105,22 +111,20 @@ func (r *run) hasFailedRequests() bool {
 	return false
 }
 
-// giveBack ends the lease of the testbed, if there is one.
+// giveBack ends the lease of the testbed.
 func (r *run) giveBack(ctx context.Context, judged verdict.Run, failed error) error {
-	if r.session == nil {
-		return nil
-	}
+	r.observer.Close()
 	leaves := func(f verdict.Finding) bool {
 		return f.Status == verdict.Violated || f.Status == verdict.Inconclusive && f.Invariant == "recovers"
 	}
 	state := pool.Quiet
 	switch {
-	case failed != nil, len(r.facts.Doubts)+len(r.facts.Crashes) > 0, slices.ContainsFunc(judged.Verdict.Findings, leaves):
+	case r.session == nil, failed != nil, len(r.facts.Doubts)+len(r.facts.Crashes) > 0, slices.ContainsFunc(judged.Verdict.Findings, leaves):
 		state = pool.Spoilt
 	case len(r.Scenario.Faults) > 0 && r.defersWork(): // a job may come again when its lease ends
 		state = pool.Spoilt
 	case len(r.Scenario.Faults) > 0:
 		state = pool.Struck
 	}
-	return r.session.End(ctx, state)
+	return r.lease.End(ctx, state)
 }

@@ -13,33 +13,34 @@ import (
 
 // attempt is one request with its answer, and what was committed until the next one. The zero value was not answered.
 type attempt struct {
-	status  int // as it was received
-	success bool
-	value   string // that was varied
-	changes effect.Window
+	Status  int           `json:"status,omitempty"` // as it was received
+	Success bool          `json:"success,omitempty"`
+	Value   string        `json:"value,omitempty"` // that was varied
+	Changes effect.Window `json:"changes,omitzero"`
 }
 
 // trial is one test of a variation, under keys of its own.
 type trial struct {
-	first  attempt
-	second attempt // the variation, under the same or a similar key
-	apart  attempt // the same variation, under an unrelated key
-	alone  attempt // if that was refused: the variation with its own setup and generated values
+	First        attempt `json:"first"`
+	Second       attempt `json:"second,omitzero"`        // the variation, under the same or a similar key
+	Apart        attempt `json:"apart,omitzero"`         // the same variation, under an unrelated key
+	Alone        attempt `json:"alone,omitzero"`         // if that was refused: the variation with its own setup and generated values
+	Uncontrolled bool    `json:"uncontrolled,omitempty"` // Second was executed, so no control was sent
 }
 
 // control is the variation under a key of its own.
 func (t trial) control() attempt {
-	if t.apart.success {
-		return t.apart
+	if t.Apart.Success {
+		return t.Apart
 	}
-	return t.alone
+	return t.Alone
 }
 
 // tried is a variation with its trials. Only two trials that agree accuse a service.
 type tried struct {
 	variation
-	without attempt // of a header: the usual request without it
-	trials  []trial
+	Without attempt `json:"without,omitzero"` // of a header: the usual request without it
+	Trials  []trial `json:"trials"`
 }
 
 // treatment is what a service does with a variation under a used key.
@@ -61,26 +62,26 @@ type judge struct {
 	tried    []tried
 }
 
-func (j judge) ran(a attempt) bool { return a.success && j.some(a.changes) }
+func (j judge) ran(a attempt) bool { return a.Success && j.some(a.Changes) }
 
 func (j judge) treatment(k kind, t trial) treatment {
 	same := k == otherSpelling || k == later
 	switch {
-	case !j.ran(t.first):
+	case !j.ran(t.First):
 		return notAccepted
-	case t.second.success && (j.all(t.second.changes) || !same && j.some(t.second.changes)):
+	case t.Second.Success && (j.all(t.Second.Changes) || !same && j.some(t.Second.Changes)):
 		return executed
-	case same && t.second.success:
+	case same && t.Second.Success:
 		return replayed
-	case same && t.second.status != 0:
+	case same && t.Second.Status != 0:
 		return refused
 	case !j.ran(t.control()):
 		return notAccepted
-	case t.second.status == 0, t.second.success && t.apart.success && !j.ran(t.apart):
+	case t.Second.Status == 0, t.Second.Success && t.Apart.Success && !j.ran(t.Apart):
 		return unclear
-	case t.second.success:
+	case t.Second.Success:
 		return replayed
-	case t.second.status == t.apart.status && !t.apart.success, t.second.status >= 500:
+	case t.Second.Status == t.Apart.Status && !t.Apart.Success, t.Second.Status >= 500:
 		return unclear
 	}
 	return refused
@@ -88,11 +89,11 @@ func (j judge) treatment(k kind, t trial) treatment {
 
 // usual is the treatment of all trials of a variation.
 func (j judge) usual(v tried) treatment {
-	if len(v.trials) == 0 {
+	if len(v.Trials) == 0 {
 		return notAccepted
 	}
-	first := j.treatment(v.kind, v.trials[0])
-	if slices.ContainsFunc(v.trials, func(t trial) bool { return j.treatment(v.kind, t) != first }) {
+	first := j.treatment(v.Kind, v.Trials[0])
+	if slices.ContainsFunc(v.Trials, func(t trial) bool { return j.treatment(v.Kind, t) != first }) {
 		return unclear
 	}
 	return first
@@ -100,8 +101,8 @@ func (j judge) usual(v tried) treatment {
 
 // savedIn lists the columns that follow the varied value in every trial.
 func (j judge) savedIn(v tried) (places []string) {
-	for i, t := range v.trials {
-		found := j.following(t.first, t.control())
+	for i, t := range v.Trials {
+		found := j.following(t.First, t.control())
 		if i > 0 {
 			found = slices.DeleteFunc(found, func(p string) bool { return !slices.Contains(places, p) })
 		}
@@ -113,11 +114,11 @@ func (j judge) savedIn(v tried) (places []string) {
 // situation is the row of the contract for a variation that asks for something else.
 func (v tried) situation() contract.Situation {
 	switch {
-	case v.kind == otherKey:
+	case v.Kind == otherKey:
 		return contract.SimilarKey
-	case v.in == inBody:
+	case v.In == inBody:
 		return contract.OtherRequest
-	case v.in == inHeader && namesUser(v.without.status):
+	case v.In == inHeader && namesUser(v.Without.Status):
 		return contract.OtherUser
 	}
 	return contract.DifferentRequest
@@ -140,8 +141,8 @@ func (j judge) promise(s contract.Situation) string {
 		return ""
 	}
 	for _, v := range j.tried {
-		if v.kind == otherValue && v.in != inHeader && j.usual(v) == refused {
-			return fmt.Sprintf("The service does compare requests: it answers %d if they differ in %s.", v.trials[0].second.status, v.differs())
+		if v.Kind == otherValue && v.In != inHeader && j.usual(v) == refused {
+			return fmt.Sprintf("The service does compare requests: it answers %d if they differ in %s.", v.Trials[0].Second.Status, v.differs())
 		}
 	}
 	return ""
@@ -149,13 +150,13 @@ func (j judge) promise(s contract.Situation) string {
 
 // lost reports whether a variation asks for something else, and was answered with success but not executed.
 func (j judge) lost(v tried) bool {
-	return j.usual(v) == replayed && (v.kind == otherKey || v.kind == otherValue && len(j.savedIn(v)) > 0)
+	return j.usual(v) == replayed && (v.Kind == otherKey || v.Kind == otherValue && len(j.savedIn(v)) > 0)
 }
 
 // breaks is the invariant that the trials of a variation break; "" for none.
 func (j judge) breaks(v tried) string {
 	switch {
-	case (v.kind == otherSpelling || v.kind == later) && j.usual(v) == executed:
+	case (v.Kind == otherSpelling || v.Kind == later) && j.usual(v) == executed:
 		return "at-most-once"
 	case j.lost(v) && j.promise(v.situation()) != "":
 		return v.situation().Invariant()
@@ -169,13 +170,15 @@ func (j judge) result() (r verdict.Variations) {
 		t := j.usual(v)
 		row := verdict.Variation{Differs: v.differs(), Result: string(t)}
 		switch id := j.breaks(v); {
-		case v.without.success:
+		case v.Without.Success:
 			row.Result = "not counted: the service does not need this header"
+		case slices.ContainsFunc(v.Trials, func(t trial) bool { return t.Uncontrolled && !j.ran(t.Second) }):
+			r.Open = append(r.Open, fmt.Sprintf("with the new answers, a request that differs in %s needs a control; test again", v.differs()))
 		case t == notAccepted && j.oneUser && v.situation() == contract.OtherUser:
 			r.NotChecked = schedule.AddNew(r.NotChecked, "whether a second user gets the answer of the first under the same key. "+
 				"The service refuses made-up credentials, so add two real ones to the target file, as users")
 		case t == notAccepted, t == unclear:
-		case id != "" && len(v.trials) < 2:
+		case id != "" && len(v.Trials) < 2:
 			r.Open = append(r.Open, fmt.Sprintf("a request that differs in %s was %s, and this was not confirmed", v.differs(), t))
 		case id != "":
 			row.Invariant = id
@@ -184,7 +187,7 @@ func (j judge) result() (r verdict.Variations) {
 		case j.lost(v):
 			unpromised = append(unpromised, v.differs())
 			row.Result += "; the service promises nothing else"
-		case t == replayed && v.kind == otherValue:
+		case t == replayed && v.Kind == otherValue:
 			row.Result = "not counted: no column follows this value, so the service may ignore it"
 		default:
 			r.Counted++
@@ -200,9 +203,9 @@ func (j judge) result() (r verdict.Variations) {
 
 // explain describes a variation that breaks a rule.
 func (j judge) explain(v tried) (*verdict.Violation, string) {
-	status := v.trials[0].second.status
+	status := v.Trials[0].Second.Status
 	found := &verdict.Violation{Expected: "1 execution (" + j.tables() + ")", Seen: "2 executions"}
-	switch v.kind {
+	switch v.Kind {
 	case later:
 		found.Sentence = fmt.Sprintf("The same request under the same key was executed again after %v.", laterBy)
 		return found, "A repetition at once was not executed, so the key was saved, and then forgotten. Keep keys for longer than clients retry."
@@ -213,14 +216,14 @@ func (j judge) explain(v tried) (*verdict.Violation, string) {
 	}
 	found.Expected, found.Seen = "an execution of its own, or a refusal", fmt.Sprintf("%d, and no change in %s", status, j.tables())
 	found.Sentence = fmt.Sprintf("A request that differed from an earlier one only in %s was answered %d, but not executed.", v.differs(), status)
-	if v.kind == otherKey {
+	if v.Kind == otherKey {
 		return found, fmt.Sprintf("The service accepts keys of %d characters, and does not compare their end. "+
-			"Store the whole key, or refuse keys that are too long.", v.keyLength)
+			"Store the whole key, or refuse keys that are too long.", v.KeyLength)
 	}
 	facts := fmt.Sprintf("Under a new key the service executes it, and its value decides %s.", strings.Join(j.savedIn(v), ", "))
 	if v.situation() == contract.OtherUser {
 		return found, fmt.Sprintf("Without this header the service answers %d, so it names the user. %s Make the user a part of the unique key.",
-			v.without.status, facts)
+			v.Without.Status, facts)
 	}
 	return found, facts + " " + j.promise(v.situation()) + " Compare this value too, in its whole length."
 }

@@ -13,7 +13,7 @@ import (
 	"time"
 )
 
-// kind says which rule applies to a variation.
+// kind says which rule applies to a variation. Its numbers are saved.
 type kind int
 
 const (
@@ -35,9 +35,10 @@ var keyLengths = []int{48, 64, 128, 255, 512}
 
 // variation makes two requests of the usual one.
 type variation struct {
-	kind      kind
-	in, name  string // of the value that differs
-	keyLength int
+	Kind      kind   `json:"kind,omitempty"`
+	In        string `json:"in,omitempty"` // of the value that differs
+	Name      string `json:"name"`         // the same
+	KeyLength int    `json:"key_length,omitempty"`
 	pair      func(usual request) (first, second sample)
 }
 
@@ -49,10 +50,10 @@ type sample struct {
 
 // differs names the difference for people.
 func (v variation) differs() string {
-	if v.in == inHeader {
-		return "the header " + v.name
+	if v.In == inHeader {
+		return "the header " + v.Name
 	}
-	return v.name
+	return v.Name
 }
 
 func unchanged(r request) (first, second sample) { return sample{request: r}, sample{request: r} }
@@ -74,25 +75,25 @@ func plan(usual request, key string) (list []variation, left int) {
 				continue
 			}
 		}
-		list = append(list, variation{in: p.in, name: p.name, pair: varyPart(i, func(value string) (string, string) {
+		list = append(list, variation{In: p.in, Name: p.name, pair: varyPart(i, func(value string) (string, string) {
 			return value, nearest(value)
 		})})
 		if p.text && len(long) < mostLong {
-			long = append(long, variation{in: p.in, name: "the end of a long value of " + p.name, pair: varyPart(i, func(value string) (string, string) {
+			long = append(long, variation{In: p.in, Name: "the end of a long value of " + p.name, pair: varyPart(i, func(value string) (string, string) {
 				value += strings.Repeat("x", longText)
 				return value + "a", value + "b"
 			})})
 		}
 	}
-	list = append(list, variation{in: inQuery, name: "an added query parameter", pair: addParameter})
+	list = append(list, variation{In: inQuery, Name: "an added query parameter", pair: addParameter})
 	if usual.respelled().body != usual.body {
-		list = append(list, variation{kind: otherSpelling, name: "the spelling of the body", pair: func(r request) (first, second sample) {
+		list = append(list, variation{Kind: otherSpelling, Name: "the spelling of the body", pair: func(r request) (first, second sample) {
 			return sample{request: r}, sample{request: r.respelled()}
 		}})
 	}
 	for _, n := range keyLengths {
 		name := fmt.Sprintf("the last character of a key of %d characters", n)
-		list = append(list, variation{kind: otherKey, name: name, keyLength: n, pair: unchanged})
+		list = append(list, variation{Kind: otherKey, Name: name, KeyLength: n, pair: unchanged})
 	}
 	return slices.Concat(list, long), left
 }

@@ -3,7 +3,6 @@ package variation
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -13,10 +12,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
 	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/pool"
-	"github.com/idemstorm/idemstorm/harness/invariant"
 	"github.com/idemstorm/idemstorm/harness/target"
-	"github.com/idemstorm/idemstorm/harness/testbed"
-	"github.com/idemstorm/idemstorm/harness/verdict"
 	"github.com/idemstorm/idemstorm/scenarios"
 )
 
@@ -31,72 +27,32 @@ func Applies(t target.Target) bool {
 	return !t.Running() && t.ClientsChooseKeys() && !e.NoKey && !e.NoReplay && !e.UsesPosition()
 }
 
-// Run starts the target, and tries each variation of the request to its main endpoint. dir takes logs.
-func Run(ctx context.Context, postgres *testbed.Postgres, t target.Target, dir string) (result verdict.Variations, err error) {
-	started := time.Now()
-	if t, err = t.With(scenarios.Scenario{}.Subject, ""); err != nil {
-		return result, err
+// Run tries each variation of the request to the main endpoint, on a testbed of a pool. oldKeys says that another probe
+// repeats old keys, so that this one need not wait for its own to grow old. The facts are nil if no testbed has opened.
+func Run(ctx context.Context, p *pool.Pool, traffic pool.Traffic, oldKeys bool) (f *Facts, err error) {
+	if traffic.Target, err = traffic.Target.With(scenarios.Scenario{}.Subject, ""); err != nil {
+		return nil, err
 	}
-	population := target.UserSpec{Users: 1, Cash: "1000000.00"}
-	bed, err := testbed.Open(ctx, testbed.Options{Target: t, Dir: dir, Postgres: postgres, Lazy: true, Population: population, Replicas: 1})
+	traffic.Without = []effect.Kind{effect.Refusal, effect.Other, effect.Keyless}
+	s, err := p.Serve(ctx, traffic)
 	if err != nil {
-		return result, err
-	}
-	defer func() { err = errors.Join(service.WithLastWords(ctx, bed, err), bed.Close(ctx)) }()
-	r := runner{Client: service.NewClient(bed), user: bed.Accounts.Users[0]}
-	r.endpoint, _ = r.Target.Endpoint(contract.ServiceRoute)
-	if err := r.LearnAnswers(ctx, r.endpoint); err != nil {
-		return result, err
-	}
-	r.observer = observe.Open(ctx, bed, started)
-	defer r.observer.Close()
-	r.observer.Learn(ctx, observe.WithClient(r.Client))
-	return r.run(ctx)
-}
-
-// Shared is Run on a testbed of a calibrated pool. plan must differ from those of the other probes. oldKeys says
-// that one of them repeats old keys, so that this one need not wait for its own to grow old.
-func Shared(
-	ctx context.Context, p *pool.Pool, t target.Target, dir string, plan uint64, oldKeys bool,
-) (result verdict.Variations, err error) {
-	if t, err = t.With(scenarios.Scenario{}.Subject, ""); err != nil {
-		return result, err
-	}
-	further := []effect.Kind{effect.Refusal, effect.Other, effect.Keyless}
-	s, err := p.Serve(ctx, pool.Traffic{Target: t, Dir: dir, Plan: plan, Without: further})
-	if err != nil {
-		return result, err
+		return nil, err
 	}
 	r := runner{Client: s.Client, user: s.Accounts.Users[0], observer: s.Observer, hurried: oldKeys}
-	r.endpoint, _ = t.Endpoint(contract.ServiceRoute)
-	result, err = r.run(ctx)
+	r.endpoint, _ = r.Target.Endpoint(contract.ServiceRoute)
+	r.judge = judge{work: learnWork(s.Observer.Model()), contract: r.Contract}
+	f = &Facts{Contract: r.Contract, OneUser: len(r.Target.Users) < 2 && len(r.Target.Seed.Command) == 0, NoWork: len(r.judge.work.usual) == 0}
+	if !f.NoWork && len(s.Observer.Facts().Missing) == 0 {
+		r.Patience = patience
+		f.Left, err = r.tryAll(ctx)
+	}
+	f.Tried, f.Effects = r.judge.tried, s.Observer.Facts()
 	err = s.Moved(service.WithLastWords(ctx, s.Testbed, err))
 	state := pool.Working
-	if err != nil || len(result.Open) > 0 || slices.ContainsFunc(result.Tried, func(v verdict.Variation) bool { return v.Violation != nil }) {
+	if err != nil || len(f.Effects.Missing) > 0 || slices.ContainsFunc(f.Tried, func(v tried) bool { return r.judge.breaks(v) != "" }) {
 		state = pool.Spoilt
 	}
-	return result, errors.Join(err, s.End(ctx, state))
-}
-
-// run tries the variations, once the controls are known.
-func (r *runner) run(ctx context.Context) (result verdict.Variations, err error) {
-	t := r.Target
-	r.judge = judge{work: learnWork(r.observer.Model()), contract: r.Contract, oneUser: len(t.Users) < 2 && len(t.Seed.Command) == 0}
-	left := 0
-	if len(r.judge.work.usual) > 0 && len(r.observer.Facts().Missing) == 0 {
-		r.Patience = patience
-		left, err = r.tryAll(ctx)
-	}
-	result = r.judge.result()
-	result.Open = append(result.Open, r.observer.Facts().Missing...)
-	result.Ledger = invariant.JudgeEffects(r.observer.Model().Controls()).Ledger
-	if len(r.judge.work.usual) == 0 {
-		result.NotChecked = append(result.NotChecked, "variations of the request, because no captured change tells an execution from a repetition")
-	}
-	if left > 0 {
-		result.NotChecked = append(result.NotChecked, fmt.Sprintf("variations of the last %d values of the request", left))
-	}
-	return result, err
+	return f, errors.Join(err, s.End(ctx, state))
 }
 
 type runner struct {
@@ -118,12 +74,12 @@ func (r *runner) tryAll(ctx context.Context) (left int, err error) {
 	list, left := plan(r.render(key, key), key)
 	for _, v := range list {
 		next := tried{variation: v}
-		if v.in == inHeader {
-			if next.without, err = r.sendWithout(ctx, v.name); err != nil {
+		if v.In == inHeader {
+			if next.Without, err = r.sendWithout(ctx, v.Name); err != nil {
 				return left, err
 			}
 		}
-		if !next.without.success {
+		if !next.Without.Success {
 			if err := r.addTrial(ctx, &next, 0); err != nil {
 				return left, err
 			}
@@ -148,15 +104,15 @@ func (r *runner) beginLater(ctx context.Context) (finish func() error, err error
 	if r.hurried && r.observer.Wait() > 0 { // each repetition would cost that wait
 		return func() error { return nil }, nil
 	}
-	v := tried{variation: variation{kind: later, name: "its time, a few seconds later"}, trials: make([]trial, 2)}
+	v := tried{variation: variation{Kind: later, Name: "its time, a few seconds later"}, Trials: make([]trial, 2)}
 	var requests []sample
-	for i := range v.trials {
+	for i := range v.Trials {
 		key, err := r.newKey(ctx)
 		if err != nil {
 			return nil, err
 		}
 		requests = append(requests, sample{request: r.render(key, key)})
-		if v.trials[i].first, err = r.send(ctx, requests[i], 0); err != nil {
+		if v.Trials[i].First, err = r.send(ctx, requests[i], 0); err != nil {
 			return nil, err
 		}
 	}
@@ -167,7 +123,7 @@ func (r *runner) beginLater(ctx context.Context) (finish func() error, err error
 		}
 		err = service.Pause(ctx, time.Until(due))
 		for i := 0; i < len(requests) && err == nil; i++ {
-			v.trials[i].second, err = r.send(ctx, requests[i], 0)
+			v.Trials[i].Second, err = r.send(ctx, requests[i], 0)
 		}
 		r.judge.tried = append(r.judge.tried, v)
 		return err
@@ -177,34 +133,37 @@ func (r *runner) beginLater(ctx context.Context) (finish func() error, err error
 // addTrial runs a trial as far as it can tell something. grace is more time for the changes of the second request.
 func (r *runner) addTrial(ctx context.Context, v *tried, grace time.Duration) error {
 	var t trial
-	defer func() { v.trials = append(v.trials, t) }()
+	defer func() { v.Trials = append(v.Trials, t) }()
 	key, err := r.newKey(ctx)
 	if err != nil {
 		return err
 	}
 	pair := func(key, of, last string) (first, second sample) {
-		if v.kind == otherKey {
-			key = lengthen(key, v.keyLength, last)
+		if v.Kind == otherKey {
+			key = lengthen(key, v.KeyLength, last)
 		}
 		return v.pair(r.render(key, of))
 	}
 	first, _ := pair(key, key, "a")
-	if t.first, err = r.send(ctx, first, 0); err != nil || !t.first.success {
+	if t.First, err = r.send(ctx, first, 0); err != nil || !t.First.Success {
 		return err
 	}
 	_, second := pair(key, key, "b")
-	if t.second, err = r.send(ctx, second, grace); err != nil || v.kind == otherSpelling || r.judge.ran(t.second) {
+	if t.Second, err = r.send(ctx, second, grace); err != nil || v.Kind == otherSpelling {
 		return err
 	}
+	if t.Uncontrolled = r.judge.ran(t.Second); t.Uncontrolled {
+		return nil
+	}
 	_, apart := pair(r.Target.Key.NewKey(), key, "b")
-	if t.apart, err = r.send(ctx, apart, 0); err != nil || t.apart.success {
+	if t.Apart, err = r.send(ctx, apart, 0); err != nil || t.Apart.Success {
 		return err
 	}
 	if key, err = r.newKey(ctx); err != nil {
 		return err
 	}
 	_, alone := pair(key, key, "b")
-	t.alone, err = r.send(ctx, alone, 0)
+	t.Alone, err = r.send(ctx, alone, 0)
 	return err
 }
 
@@ -245,11 +204,11 @@ func (r *runner) send(ctx context.Context, s sample, grace time.Duration) (attem
 		return attempt{}, err
 	}
 	answer.Received.Route = r.endpoint.Name()
-	a := attempt{status: answer.Received.Status, success: contract.Success(r.Contract.Read(answer.Received).Status), value: s.value}
+	a := attempt{Status: answer.Received.Status, Success: contract.Success(r.Contract.Read(answer.Received).Status), Value: s.value}
 	r.Bed.AwaitConsumers(ctx)
 	for until := time.Now().Add(max(r.observer.Wait(), moment) + grace); contract.Success(answer.Status); {
 		over := time.Now().After(until)
-		if a.changes = r.observer.Window(ctx, effect.Tested); over || r.judge.all(a.changes) {
+		if a.Changes = r.observer.Window(ctx, effect.Tested); over || r.judge.all(a.Changes) {
 			break
 		}
 		if err := service.Pause(ctx, max(moment, r.observer.Wait()/40)); err != nil {

@@ -23,7 +23,7 @@ func TestEachValueButTheKeyIsVariedAlone(t *testing.T) {
 	for _, v := range list {
 		first, second := v.pair(usual)
 		switch whole := second.path + " " + second.header.Get("Authorization") + second.body; {
-		case v.kind != otherValue:
+		case v.Kind != otherValue:
 		case len(first.value) > longText:
 			got = append(got, fmt.Sprint("long ", first.value[:4], first.value[longText+4:], second.value[longText+4:]))
 		default:
@@ -69,30 +69,30 @@ func row(table, columns string) effect.Change {
 
 // paid is an execution. Its row has the amount in cents, and a copy of the request. Each request is logged.
 func paid(value string, cents int) attempt {
-	return attempt{status: 201, success: true, value: value, changes: effect.Window{Changes: []effect.Change{
+	return attempt{Status: 201, Success: true, Value: value, Changes: effect.Window{Changes: []effect.Change{
 		row("payments", fmt.Sprintf(`{"cents": %d, "raw": {"value": %q}}`, cents, value)), row("log", fmt.Sprintf(`{"value": %q}`, value)),
 	}}}
 }
 
 func TestOnlyAControlAndAPromiseAccuseAService(t *testing.T) {
-	replay := attempt{status: 201, success: true, changes: effect.Window{Changes: []effect.Change{row("log", "{}")}}}
-	twice := func(v variation, t trial) tried { return tried{variation: v, trials: []trial{t, t}} }
-	body := variation{in: inBody}
+	replay := attempt{Status: 201, Success: true, Changes: effect.Window{Changes: []effect.Change{row("log", "{}")}}}
+	twice := func(v variation, t trial) tried { return tried{variation: v, Trials: []trial{t, t}} }
+	body := variation{In: inBody}
 	var (
-		lost      = twice(body, trial{first: paid("5", 500), second: replay, apart: paid("6", 600)})
-		ignored   = twice(body, trial{first: paid("5", 500), second: replay, apart: paid("6", 500)})
-		invalid   = twice(body, trial{first: paid("5", 500), second: replay, apart: attempt{status: 400}, alone: attempt{status: 400}})
-		deduped   = twice(body, trial{first: paid("5", 500), second: replay, apart: replay, alone: paid("6", 600)})
-		own       = twice(body, trial{first: paid("5", 500), second: paid("6", 600)})
-		compared  = twice(body, trial{first: paid("5", 500), second: attempt{status: 422}, apart: paid("6", 600)})
-		usedUp    = twice(body, trial{first: paid("5", 500), second: attempt{status: 409}, apart: attempt{status: 409}, alone: paid("6", 600)})
-		cutKey    = twice(variation{kind: otherKey}, trial{first: paid("", 500), second: replay, apart: paid("", 500)})
-		byContent = twice(variation{kind: otherKey}, trial{first: paid("", 500), second: replay, apart: replay})
-		spelled   = twice(variation{kind: otherSpelling}, trial{first: paid("", 500), second: paid("", 500)})
-		bytewise  = twice(variation{kind: otherSpelling}, trial{first: paid("", 500), second: attempt{status: 422}})
-		flaky     = tried{variation: body, trials: []trial{lost.trials[0], own.trials[0]}}
-		user      = tried{variation{in: inHeader}, attempt{status: 401}, lost.trials}
-		tenant    = tried{variation{in: inHeader}, attempt{status: 400}, lost.trials}
+		lost      = twice(body, trial{First: paid("5", 500), Second: replay, Apart: paid("6", 600)})
+		ignored   = twice(body, trial{First: paid("5", 500), Second: replay, Apart: paid("6", 500)})
+		invalid   = twice(body, trial{First: paid("5", 500), Second: replay, Apart: attempt{Status: 400}, Alone: attempt{Status: 400}})
+		deduped   = twice(body, trial{First: paid("5", 500), Second: replay, Apart: replay, Alone: paid("6", 600)})
+		own       = twice(body, trial{First: paid("5", 500), Second: paid("6", 600)})
+		compared  = twice(body, trial{First: paid("5", 500), Second: attempt{Status: 422}, Apart: paid("6", 600)})
+		usedUp    = twice(body, trial{First: paid("5", 500), Second: attempt{Status: 409}, Apart: attempt{Status: 409}, Alone: paid("6", 600)})
+		cutKey    = twice(variation{Kind: otherKey}, trial{First: paid("", 500), Second: replay, Apart: paid("", 500)})
+		byContent = twice(variation{Kind: otherKey}, trial{First: paid("", 500), Second: replay, Apart: replay})
+		spelled   = twice(variation{Kind: otherSpelling}, trial{First: paid("", 500), Second: paid("", 500)})
+		bytewise  = twice(variation{Kind: otherSpelling}, trial{First: paid("", 500), Second: attempt{Status: 422}})
+		flaky     = tried{variation: body, Trials: []trial{lost.Trials[0], own.Trials[0]}}
+		user      = tried{variation{In: inHeader}, attempt{Status: 401}, lost.Trials}
+		tenant    = tried{variation{In: inHeader}, attempt{Status: 400}, lost.Trials}
 	)
 	const ietf = "contract: {profile: ietf}"
 	for name, c := range map[string]struct {
@@ -119,8 +119,8 @@ func TestOnlyAControlAndAPromiseAccuseAService(t *testing.T) {
 		"needs a header, no promise":  {"", []tried{tenant}, ""},
 		"needs a header":              {ietf, []tried{tenant}, "answer-other_request"},
 	} {
-		fresh := effect.Window{Kind: effect.Fresh, Changes: paid("5", 500).changes.Changes}
-		controls := []effect.Window{fresh, {Kind: effect.Repetition, Changes: replay.changes.Changes}, fresh}
+		fresh := effect.Window{Kind: effect.Fresh, Changes: paid("5", 500).Changes.Changes}
+		controls := []effect.Window{fresh, {Kind: effect.Repetition, Changes: replay.Changes.Changes}, fresh}
 		result := judge{work: learnWork(effect.Classify(effect.Facts{Controls: controls})), contract: contractOf(t, c.file), tried: c.tried}.result()
 		got := ""
 		for _, v := range result.Tried {
@@ -133,8 +133,8 @@ func TestOnlyAControlAndAPromiseAccuseAService(t *testing.T) {
 }
 
 func TestAUserWhoCannotBeMadeUpIsListedAsNotChecked(t *testing.T) {
-	unknown := attempt{status: 401}
-	user := tried{variation{in: inHeader}, unknown, []trial{{first: paid("5", 500), second: unknown, apart: unknown, alone: unknown}}}
+	unknown := attempt{Status: 401}
+	user := tried{variation{In: inHeader}, unknown, []trial{{First: paid("5", 500), Second: unknown, Apart: unknown, Alone: unknown}}}
 	for oneUser, want := range map[bool]int{true: 1, false: 0} {
 		if got := (judge{work: learnWork(effect.Classify(effect.Facts{})), contract: contractOf(t, ""), oneUser: oneUser, tried: []tried{user}}).result().NotChecked; len(got) != want {
 			t.Errorf("one user %v: %q", oneUser, got)
@@ -149,4 +149,21 @@ func contractOf(t *testing.T, lines string) contract.Contract {
 		t.Fatal(err)
 	}
 	return parsed.StatedContract()
+}
+
+func TestSavedFactsGiveTheSameResultUntilAPlaceIsExcluded(t *testing.T) {
+	again := trial{First: paid("", 500), Second: paid("", 500)}
+	fresh := effect.Window{Kind: effect.Fresh, Changes: again.First.Changes.Changes}
+	f := Facts{Contract: contractOf(t, ""), Tried: []tried{{variation: variation{Kind: otherSpelling}, Trials: []trial{again, again}}}}
+	f.Effects.Controls = []effect.Window{fresh, {Kind: effect.Repetition, Changes: []effect.Change{row("log", "{}")}}, fresh}
+	dir := t.TempDir()
+	if err := SaveFacts(dir, f, Judge(f)); err != nil {
+		t.Fatal(err)
+	}
+	for excluded, want := range map[string]string{"other": "at-most-once", "payments": ""} {
+		got, err := Rejudge(dir, func(d *effect.Declared) { d.NotCompared = []string{excluded} })
+		if err != nil || len(got.Tried) != 1 || got.Tried[0].Invariant != want {
+			t.Errorf("without %s: %+v, %v", excluded, got, err)
+		}
+	}
 }

@@ -65,10 +65,10 @@ func (w work) saved(changes effect.Window) map[effect.Place][]string {
 // following lists the columns that follow the varied value from one execution to the other: they hold it, or a multiple
 // of it. A copy of the whole request does not count, because a service may store what it ignores.
 func (w work) following(a, b attempt) (places []string) {
-	other := w.saved(b.changes)
-	for p, values := range w.saved(a.changes) {
+	other := w.saved(b.Changes)
+	for p, values := range w.saved(a.Changes) {
 		for _, x := range values {
-			if slices.ContainsFunc(other[p], func(y string) bool { return follows(a.value, b.value, x, y) }) {
+			if slices.ContainsFunc(other[p], func(y string) bool { return follows(a.Value, b.Value, x, y) }) {
 				places = append(places, p.String())
 				break
 			}

@@ -24,9 +24,6 @@ type ahead struct {
 // OpenAhead opens testbeds for Serve while the check runs, so that the work of their first requests has had its time
 // when the calibration is there. They open in turn, and only while no other testbed does.
 func (p *Pool) OpenAhead(ctx context.Context, t target.Target, testbeds int) {
-	if p == nil {
-		return
-	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for range testbeds {
@@ -92,9 +89,6 @@ func (a *ahead) drop(ctx context.Context) error {
 
 // dropAhead closes the prepared sessions that no probe has taken.
 func (p *Pool) dropAhead(ctx context.Context) error {
-	if p == nil {
-		return nil
-	}
 	p.mu.Lock()
 	left := slices.Clone(p.ahead)
 	p.ahead = nil

@@ -45,14 +45,17 @@ type Lease struct {
 	ended bool
 }
 
-func (l *Lease) open(ctx context.Context, n Needs) error {
-	folder, err := tempdir.New("idemstorm-testbed-")
-	if err != nil {
-		return err
-	}
+func (l *Lease) open(ctx context.Context, n Needs) (err error) {
 	o := n.Options
-	o.Dir, o.Postgres, o.Follow, o.Lazy = folder.Path, l.pool.postgres, true, true
-	l.bed, l.saved = &bed{options: o, folder: folder, state: Working}, map[string]int64{}
+	o.Postgres = l.pool.postgres
+	var folder *tempdir.Folder
+	if !n.Own {
+		if folder, err = tempdir.New("idemstorm-testbed-"); err != nil {
+			return err
+		}
+		o.Dir, o.Follow, o.Lazy, l.saved = folder.Path, true, true, map[string]int64{}
+	}
+	l.bed = &bed{options: o, folder: folder, state: Working}
 	l.pool.opening.Add(1)
 	defer l.pool.opening.Add(-1)
 	l.bed.Testbed, err = testbed.Open(ctx, o)
@@ -67,7 +70,7 @@ func (l *Lease) End(ctx context.Context, state State) (err error) {
 	}
 	l.ended = true
 	b := l.bed
-	if b != nil && state != Spoilt && ctx.Err() == nil && b.runs() && b.ReleasePaths() == nil {
+	if b != nil && b.folder != nil && state != Spoilt && ctx.Err() == nil && b.runs() && b.ReleasePaths() == nil {
 		b.state, b.struck, err = state, b.struck || state == Struck, l.SaveLogs()
 		l.pool.put(b)
 		l.bed = nil
@@ -80,14 +83,16 @@ func (l *Lease) End(ctx context.Context, state State) (err error) {
 	if b.Testbed != nil {
 		err = b.Close(ctx)
 	}
-	err = errors.Join(err, l.SaveLogs(), b.folder.Remove())
+	if b.folder != nil {
+		err = errors.Join(err, l.SaveLogs(), b.folder.Remove())
+	}
 	l.bed = nil
 	return err
 }
 
 // Moved lets an error name the logs where the probe has them.
 func (l *Lease) Moved(err error) error {
-	if l == nil || l.bed == nil {
+	if l == nil || l.bed == nil || l.bed.folder == nil {
 		return err
 	}
 	return redact.Reword(err, strings.NewReplacer(l.bed.folder.Path, l.dir).Replace)

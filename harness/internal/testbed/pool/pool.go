@@ -23,7 +23,7 @@ func Applies(t target.Target) bool {
 	return !t.Running() && len(t.Start.Options) == 0 && !ofAll && !usesUp
 }
 
-// Pool holds the testbeds that no probe is using. A nil Pool has none. Its methods are safe for concurrent use.
+// Pool holds the testbeds that no probe is using. Its methods are safe for concurrent use.
 type Pool struct {
 	postgres *testbed.Postgres
 	opening  atomic.Int64 // testbeds
@@ -47,14 +47,14 @@ type Limits struct {
 // New returns an empty pool. Its testbeds have their databases on a server, unless they need one of their own.
 func New(postgres *testbed.Postgres, l Limits) *Pool { return &Pool{postgres: postgres, limits: l} }
 
+// One returns the pool of a single command.
+func One(postgres *testbed.Postgres) *Pool { return New(postgres, Limits{Most: 1}) }
+
 // Postgres is the server that the testbeds share.
 func (p *Pool) Postgres() *testbed.Postgres { return p.postgres }
 
 // Limit sets the limits from now on.
 func (p *Pool) Limit(l Limits) {
-	if p == nil {
-		return
-	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.limits = l
@@ -64,7 +64,7 @@ func (p *Pool) Limit(l Limits) {
 type bed struct {
 	*testbed.Testbed
 	options testbed.Options
-	folder  *tempdir.Folder // has the logs
+	folder  *tempdir.Folder // has the logs; nil if one probe has the testbed for itself
 	state   State
 	struck  bool     // by faults, at any time
 	plans   []uint64 // the seeds of the traffic that it has had
@@ -76,6 +76,8 @@ type Needs struct {
 	testbed.Options
 	// New refuses one that was used.
 	New bool
+	// Own asks for a new one with exactly these options, which no other probe gets afterwards.
+	Own bool
 
 	plan uint64 // see Serve
 }
@@ -84,7 +86,7 @@ type Needs struct {
 // its findings elsewhere. Its own gives companions paths that the faults of a scenario would strike.
 func (b *bed) fits(n Needs, l Limits) bool {
 	switch {
-	case n.New, slices.Contains(b.plans, n.plan), len(b.Replicas) < cmp.Or(n.Replicas, n.Target.Start.Replicas):
+	case n.New, n.Own, slices.Contains(b.plans, n.plan), len(b.Replicas) < cmp.Or(n.Replicas, n.Target.Start.Replicas):
 		return false
 	case len(n.Target.Seed.Command) > 0 && b.options.Population.Users < n.Population.Users:
 		return false
@@ -109,7 +111,7 @@ func (p *Pool) Borrow(ctx context.Context, n Needs) (*Lease, error) {
 		l.markLogs()
 		return l, nil
 	}
-	if err := errors.Join(p.makeRoom(ctx, 0), l.open(ctx, n)); err != nil {
+	if err := errors.Join(p.makeRoom(ctx), l.open(ctx, n)); err != nil {
 		return nil, errors.Join(l.Moved(err), l.End(ctx, Spoilt))
 	}
 	return l, nil
@@ -138,11 +140,9 @@ func (p *Pool) put(b *bed) {
 	}
 }
 
-// MakeRoom closes idle testbeds until the caller may open one of its own.
-func (p *Pool) MakeRoom(ctx context.Context) error { return p.makeRoom(ctx, 1) }
-
-func (p *Pool) makeRoom(ctx context.Context, more int) error {
-	return p.closeIdle(ctx, func() int { return len(p.idle) + p.lent + more - p.limits.Most })
+// makeRoom closes the idle testbeds beyond the limit.
+func (p *Pool) makeRoom(ctx context.Context) error {
+	return p.closeIdle(ctx, func() int { return len(p.idle) + p.lent - p.limits.Most })
 }
 
 // Empty closes all testbeds that no probe has.
@@ -152,9 +152,6 @@ func (p *Pool) Empty(ctx context.Context) error {
 
 // closeIdle closes a number of testbeds, which it asks for with mu held.
 func (p *Pool) closeIdle(ctx context.Context, number func() int) error {
-	if p == nil {
-		return nil
-	}
 	p.mu.Lock()
 	n := min(max(number(), 0), len(p.idle))
 	beds := slices.Clone(p.idle[:n])

@@ -36,8 +36,8 @@ func (p *Pool) Calibrate(c Calibration) {
 	p.calibration = &c
 }
 
-// Calibrated reports whether Serve may be called.
-func (p *Pool) Calibrated() bool { return p != nil && p.calibrated() != nil }
+// Calibrated reports whether Serve can share testbeds.
+func (p *Pool) Calibrated() bool { return p.calibrated() != nil }
 
 // Controls are those of the calibration; none before it.
 func (p *Pool) Controls() observe.Controls {
@@ -72,6 +72,8 @@ type Traffic struct {
 	Plan uint64
 	// Without lists the kinds of controls that it would not send itself.
 	Without []effect.Kind
+	// Own asks for a testbed with one process and with controls of its own. That needs no calibration.
+	Own bool
 }
 
 // Session is a quiet testbed, with a client and an observer that know the calibration.
@@ -96,6 +98,9 @@ func TrafficOptions(t target.Target) testbed.Options {
 
 // Serve lends a testbed for traffic. It replaces one that no longer serves. The caller must End the session.
 func (p *Pool) Serve(ctx context.Context, t Traffic) (*Session, error) {
+	if t.Own {
+		return p.serveOwn(ctx, t)
+	}
 	c, needs := p.calibrated(), Needs{Options: TrafficOptions(t.Target), plan: t.Plan}
 	for needs.Dir = t.Dir; ; needs.New = true {
 		s, err := p.borrowSession(ctx, needs)
@@ -115,6 +120,23 @@ func (p *Pool) Serve(ctx context.Context, t Traffic) (*Session, error) {
 			return nil, err
 		}
 	}
+}
+
+func (p *Pool) serveOwn(ctx context.Context, t Traffic) (*Session, error) {
+	started := time.Now()
+	o := testbed.Options{Target: t.Target, Dir: t.Dir, Lazy: true, Population: target.UserSpec{Users: 1, Cash: "1000000.00"}, Replicas: 1}
+	l, err := p.Borrow(ctx, Needs{Options: o, Own: true})
+	if err != nil {
+		return nil, err
+	}
+	client := service.NewClient(l.Testbed)
+	endpoint, _ := client.Target.Endpoint(contract.ServiceRoute)
+	if err := client.LearnAnswers(ctx, endpoint); err != nil {
+		return nil, errors.Join(service.WithLastWords(ctx, l.Testbed, err), l.End(ctx, Spoilt))
+	}
+	s := &Session{Lease: l, Client: client, Observer: observe.Open(ctx, l.Testbed, started)}
+	s.Observer.Learn(ctx, observe.WithClient(client))
+	return s, nil
 }
 
 func (p *Pool) borrowSession(ctx context.Context, n Needs) (*Session, error) {

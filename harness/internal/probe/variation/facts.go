@@ -1,0 +1,75 @@
+package variation
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/idemstorm/idemstorm/harness/contract"
+	"github.com/idemstorm/idemstorm/harness/internal/result/journal"
+	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
+	"github.com/idemstorm/idemstorm/harness/invariant"
+	"github.com/idemstorm/idemstorm/harness/verdict"
+)
+
+// Facts are everything that the result of the variations follows from.
+type Facts struct {
+	Contract contract.Contract `json:"contract"`
+	Effects  effect.Facts      `json:"effects"`
+	OneUser  bool              `json:"one_user,omitempty"` // the target file gives no other stage a second one
+	Tried    []tried           `json:"tried"`
+	Left     int               `json:"left,omitempty"`    // values that were not varied
+	NoWork   bool              `json:"no_work,omitempty"` // the controls showed no work, so nothing was tried
+}
+
+// Judge gives the result of the facts.
+func Judge(f Facts) verdict.Variations {
+	controls := effect.Classify(f.Effects)
+	j := judge{work: learnWork(controls), contract: f.Contract, oneUser: f.OneUser, tried: f.Tried}
+	result := j.result()
+	result.Open = append(result.Open, f.Effects.Missing...)
+	result.Ledger = invariant.JudgeEffects(controls.Controls()).Ledger
+	if len(j.work.usual) == 0 {
+		result.NotChecked = append(result.NotChecked, "variations of the request, because no captured change tells an execution from a repetition")
+	} else if f.NoWork {
+		result.Open = append(result.Open, "with the new answers, the request can be varied; test again")
+	}
+	if f.Left > 0 {
+		result.NotChecked = append(result.NotChecked, fmt.Sprintf("variations of the last %d values of the request", f.Left))
+	}
+	return result
+}
+
+const fileFacts = "facts.json.gz"
+
+// RemoveFacts removes those of an earlier test from a folder.
+func RemoveFacts(dir string) error { return os.RemoveAll(filepath.Join(dir, fileFacts)) }
+
+// SaveFacts writes redacted facts into a folder, unless they no longer give the result of the real values.
+func SaveFacts(dir string, redacted Facts, actual verdict.Variations) error {
+	same := func(a, b verdict.Variation) bool { return a.Result == b.Result && a.Invariant == b.Invariant }
+	if !slices.EqualFunc(Judge(redacted).Tried, actual.Tried, same) {
+		return nil
+	}
+	w, err := journal.Create(filepath.Join(dir, fileFacts))
+	if err != nil {
+		return err
+	}
+	w.Add(redacted)
+	return w.Close()
+}
+
+// Rejudge judges the facts in a folder with other declarations.
+func Rejudge(dir string, declare func(*effect.Declared)) (verdict.Variations, error) {
+	var saved []Facts
+	path := filepath.Join(dir, fileFacts)
+	if err := journal.Read(path, func(f Facts) { saved = append(saved, f) }); err != nil {
+		return verdict.Variations{}, err
+	}
+	if len(saved) != 1 {
+		return verdict.Variations{}, fmt.Errorf("%s is damaged", path)
+	}
+	declare(&saved[0].Effects.Declared)
+	return Judge(saved[0]), nil
+}

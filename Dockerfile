@@ -34,5 +34,7 @@ RUN apt-get update \
 COPY --from=build /idemstorm /usr/local/bin/idemstorm
 COPY cmd/scripts/demo /usr/local/share/idemstorm/demo
 COPY cmd/scripts/container /usr/local/bin/idemstorm-container
+# The file system of a container cannot hold the layers of the view that protects /work.
+VOLUME /var/tmp
 WORKDIR /work
 ENTRYPOINT ["tini", "-s", "--", "idemstorm-container"]

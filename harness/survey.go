@@ -14,5 +14,6 @@ import (
 // Survey finds the stores and the processes of a service in its folder, for a new target file. It runs nothing of the
 // project.
 func Survey(ctx context.Context, dir string, stated target.Stated) target.Survey {
-	return dialled.NewDirectory(project.Read(dir, os.Environ()), drivers.All).Survey(ctx, stated, unnamed.WhyUnguarded)
+	unprotected := func(command []string) string { return unnamed.WhyUnprotected(dir, stated.Allow, command) }
+	return dialled.NewDirectory(project.Read(dir, os.Environ()), drivers.All).Survey(ctx, stated, unprotected)
 }

@@ -21,11 +21,22 @@ func coverage(assumed, notChecked []string) (lines []string) {
 }
 
 // networkLines says whether the service was sealed, if the result knows that.
-func networkLines(n verdict.Network) []string {
+func networkLines(n verdict.Network) (lines []string) {
 	if line := n.String(); line != "" {
-		return []string{line}
+		lines = append(lines, line)
 	}
-	return nil
+	if n.View {
+		lines = append(lines, "Files: protected; the service wrote to a copy")
+	} else if n.NoView != "" {
+		lines = append(lines, "Files: not protected, because "+n.NoView)
+	}
+	const mostNamed = 10
+	if more := len(n.Changed) - mostNamed; more > 0 {
+		lines = append(lines, fmt.Sprintf("Changed files: %s, and %d more", strings.Join(n.Changed[:mostNamed], ", "), more))
+	} else if len(n.Changed) > 0 {
+		lines = append(lines, "Changed files: "+strings.Join(n.Changed, ", "))
+	}
+	return lines
 }
 
 // coverageOfRuns is coverage for several runs. Each line stands once.

@@ -77,7 +77,7 @@ func TestTheTestsStoresAnswerAtTheDevelopersAddresses(t *testing.T) {
 		},
 		"a worker without the seal": {
 			files: map[string]string{"Procfile": "worker: node server.js work\n"}, flags: schema + " --sealed=false --downloads",
-			says: []string{"worker in Procfile is not run: the network is not sealed"}, saves: []string{"# companions:"},
+			says: []string{"worker in Procfile is not run: the service is not sealed"}, saves: []string{"# companions:"},
 		},
 		"a store that the start script launches": {
 			env: "MISTAKE=points POINTS_HOST=localhost POINTS_PORT=6379 OWN_POINTS=1", flags: schema, stage: "explore",

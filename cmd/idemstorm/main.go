@@ -5,6 +5,7 @@ package main
 import (
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"strings"
 
@@ -17,7 +18,11 @@ func main() {
 	root := newRootCommand()
 	stopPulse := startPulse()
 	root.SetOut(screen{pulse.Follow(os.Stdout), terminal().Color})
-	err := root.ExecuteContext(testbed.WithCopies(withWaitsShown(testbed.WithPromptEnd(testbed.WithWarnings(ctx, warn)), root)))
+	ctx = testbed.WithCopies(withWaitsShown(testbed.WithPromptEnd(testbed.WithWarnings(ctx, warn)), root))
+	err := root.ExecuteContext(ctx)
+	if failed := ctx.(io.Closer).Close(); failed != nil {
+		warn(failed.Error())
+	}
 	stopPulse()
 	warnOfFoundStores()
 	os.Exit(report(err))

@@ -19,6 +19,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/probe/preflight"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/pool"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/unnamed"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/view"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/testbed"
 	"github.com/idemstorm/idemstorm/harness/verdict"
@@ -116,6 +117,7 @@ func (t *Test) openAhead(ctx context.Context, probes int) {
 // the test. The errors of the others are in the result.
 func (t *Test) Run(ctx context.Context) (_ reports.Combined, failed error) {
 	var result combined.Result
+	ctx = view.WithResults(ctx, t.o.Out)
 	if err := os.MkdirAll(t.o.Out, 0o755); err != nil {
 		return reports.Combined{}, err
 	}

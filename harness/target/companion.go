@@ -24,6 +24,7 @@ type Companion struct {
 	Replicas int               `yaml:"replicas"` // number of processes; default 1, or 2 with every
 	Every    string            `yaml:"every"`    // runs a command that ends, such as a cron job, again after this pause
 	Compose  string            `yaml:"compose"`  // service of the Compose file whose variables it gets; default: start.compose
+	Found    bool              `yaml:"found"`    // the command is from a file of the project, so it runs only on a copy of the user's files
 }
 
 // Processes is the number of processes. A scheduled command runs twice: on two machines, or before its last run has ended.

@@ -82,7 +82,7 @@ type Target struct {
 	Redact []string `yaml:"redact"` // more names of members, columns, headers and parameters whose values stay out of all output
 
 	Sealed *bool    `yaml:"sealed"` // the service runs in a network of its own, in which the test answers; default: true from version 3
-	Allow  []string `yaml:"allow"`  // what the service may connect to outside the test: host:port, a host, the path of a socket, or the variable that holds the address
+	Allow  []string `yaml:"allow"`  // what the service may connect to outside the test: host:port, a host, the path of a socket, a file or a folder, or the variable that holds the address
 
 	CAFiles []string `yaml:"ca_files"` // files of certificate authorities that the service reads, or folders with such, which Idemstorm does not find by itself
 
@@ -174,6 +174,8 @@ type Schema struct {
 	Command []string `yaml:"command"` // runs with the server's environment
 
 	Compose string `yaml:"compose"` // service of the Compose file whose SQL init scripts run first
+
+	Found bool `yaml:"found"` // the command is from a file of the project, so it runs only on a copy of the user's files
 
 	EachTime bool `yaml:"each_time"` // run command and seed for each database, instead of copying the first one
 }

@@ -14,7 +14,7 @@ import (
 )
 
 // guardScript waits until its input ends, as it does when the program ends, and removes the folder. One line of input tells it to keep the folder.
-const guardScript = `read -r word || rm -rf "$1"`
+const guardScript = `read -r word || rm -rf "$1" 2>/dev/null || { chmod -R u+rwx "$1"; rm -rf "$1"; }`
 
 // Folder is one temporary folder.
 type Folder struct {
@@ -24,8 +24,9 @@ type Folder struct {
 }
 
 // New makes a folder in the system's temporary folder, and starts a shell that removes it when the program ends.
+// A prefix that is an absolute path names another folder for it.
 func New(prefix string) (*Folder, error) {
-	path, err := os.MkdirTemp("", prefix)
+	path, err := os.MkdirTemp(filepath.Split(prefix))
 	if err != nil {
 		return nil, fmt.Errorf("make a temporary folder: %w", err)
 	}

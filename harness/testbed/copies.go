@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/view"
 	"github.com/idemstorm/idemstorm/harness/process"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
@@ -32,10 +33,20 @@ type keptCopy struct {
 type copiesKey struct{}
 
 // WithCopies returns a context in which testbeds share their work: schema.command and seed.command run for the first
-// one, and the others get a copy of its database. The files of the target must not change meanwhile.
+// one, and the others get a copy of its database and its files. The files of the target must not change meanwhile.
+//
+// The context is an io.Closer, which removes the copied files. Otherwise they are removed just after the program ends.
 func WithCopies(ctx context.Context) context.Context {
-	return context.WithValue(ctx, copiesKey{}, &copies{secret: newSecret(), byName: map[string]*keptCopy{}})
+	ctx, remove := view.WithBases(ctx)
+	return closable{context.WithValue(ctx, copiesKey{}, &copies{secret: newSecret(), byName: map[string]*keptCopy{}}), remove}
 }
+
+type closable struct {
+	context.Context
+	close func() error
+}
+
+func (c closable) Close() error { return c.close() }
 
 func newSecret() string {
 	secret := make([]byte, 16)
@@ -88,6 +99,7 @@ func (b *Testbed) fill(ctx context.Context, f filling) (target.Accounts, error) 
 		if err == nil {
 			k.accounts, k.made = accounts, time.Now()
 			if k.image, k.refused = b.takeImage(ctx, before, accounts); k.refused == nil {
+				err = b.view.Keep(b.databaseCopiers(ctx))
 				b.omitFromOpen(began)
 			}
 		}

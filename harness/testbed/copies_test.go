@@ -74,14 +74,14 @@ func TestCommandsRunOnceUnlessACopyWouldLackSomething(t *testing.T) {
 			text := fmt.Sprintf(counted, server.cluster.BinDir(), os.Getenv("PATH"), c.option)
 			text = strings.Replace(text, `"{{data_dir}}"`, `"{{data_dir}}"`+c.env, 1)
 			if c.sealed {
-				text += "sealed: true\n"
+				text += "sealed: true\nallow: [./ran]\n"
 				create := exec.Command("sh", "-c", inSQLite+"'CREATE TABLE t (n)'")
 				create.Dir = dir
 				if out, err := create.CombinedOutput(); err != nil {
 					t.Fatal(err, string(out))
 				}
 			}
-			for name, content := range map[string]string{"a.yaml": text, "schema.sh": "set -e\n" + c.script} {
+			for name, content := range map[string]string{"a.yaml": text, "ran": "", "schema.sh": "set -e\n" + c.script} {
 				if err := os.WriteFile(filepath.Join(dir, name), []byte(content), 0o644); err != nil {
 					t.Fatal(err)
 				}

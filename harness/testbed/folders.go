@@ -1,6 +1,7 @@
 package testbed
 
 import (
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -8,6 +9,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/change/capture"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/view"
 )
 
 // working has the testbeds of this program whose processes may be running.
@@ -53,8 +55,8 @@ func (b *Testbed) hasOwnFiles() bool {
 	return b.addresses.DataDir != ""
 }
 
-// Folders are those whose files only this testbed's service writes: {{data_dir}} unless a store has it, and the working
-// directory unless another testbed has been open there. A file does not show which process wrote it.
+// Folders are those whose files only this testbed's service writes: {{data_dir}} unless a store has it, and what its
+// view records. Without a view, that is the working directory, unless another testbed has been open there.
 func (b *Testbed) Folders() (folders []capture.Folder) {
 	t := b.Target
 	if b.hasOwnFiles() {
@@ -62,7 +64,11 @@ func (b *Testbed) Folders() (folders []capture.Folder) {
 		for _, s := range store.Having[store.Embedded](&b.attached) {
 			captured = append(captured, s.Files()...)
 		}
-		folders = append(folders, capture.Folder{Path: b.addresses.DataDir, Prefix: "{{data_dir}}", Without: captured})
+		name := func(name string) string { return filepath.Join("{{data_dir}}", name) }
+		folders = append(folders, capture.Folder{Path: b.addresses.DataDir, Name: name, Without: captured})
+	}
+	if b.view != nil {
+		return append(folders, b.viewedFolders()...)
 	}
 	working.Lock()
 	defer working.Unlock()
@@ -78,9 +84,44 @@ func (b *Testbed) Folders() (folders []capture.Folder) {
 	return append(folders, capture.Folder{Path: b.workDir.path, Without: []string{output, lines}})
 }
 
+// viewedFolders have what the service has written in its view, except for temporary files and what is read elsewhere.
+func (b *Testbed) viewedFolders() (folders []capture.Folder) {
+	var without []string
+	if a, name, found := b.view.AreaOf(view.Resolved(b.Target.LinesPath())); found && b.Target.Evidence.File.Path != "" {
+		without = append(without, filepath.Join(a.Written, name))
+	}
+	for _, db := range b.databasesInView() {
+		for _, suffix := range db.driver.Suffixes {
+			without = append(without, db.written+suffix)
+		}
+	}
+	for _, a := range b.view.Areas() {
+		if !a.Scratch {
+			folders = append(folders, capture.Folder{
+				Path: a.Written, Without: without,
+				Name:   func(name string) string { return b.fileName(filepath.Join(a.Path, name)) },
+				Origin: func(name string) string { return b.view.Origin(a, name) },
+			})
+		}
+	}
+	return folders
+}
+
+// fileName names a path without links for people: from the working directory if it is near, and from ~ if it can.
+func (b *Testbed) fileName(path string) string {
+	dir := view.Resolved(b.workDir.path)
+	if name, err := filepath.Rel(dir, path); err == nil && (view.Within(path, view.Repository(dir)) || !strings.HasPrefix(name, "../..")) {
+		return name
+	}
+	if name, found := strings.CutPrefix(path, view.Resolved(os.Getenv("HOME"))+"/"); found {
+		return "~/" + name
+	}
+	return path
+}
+
 // SharesWorkDir reports whether another testbed has been open in the working directory, so that Folders leaves it out.
 func (b *Testbed) SharesWorkDir() bool {
 	working.Lock()
 	defer working.Unlock()
-	return b.workDir.shared && len(b.Replicas) > 0 && b.Target.PathArgument() != ""
+	return b.view == nil && b.workDir.shared && len(b.Replicas) > 0 && b.Target.PathArgument() != ""
 }

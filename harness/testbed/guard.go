@@ -49,6 +49,9 @@ func (b *Testbed) guarded(ctx context.Context, part func(context.Context) error)
 	if stop := b.guard.Check(); stop != nil {
 		return stop
 	}
+	if why := cmp.Or(b.refusedWrite(fmt.Sprint(err)), b.lockedOut(fmt.Sprint(err))); why != "" {
+		return b.guard.Misfit(why)
+	}
 	return b.guard.Explain(err)
 }
 
@@ -71,7 +74,7 @@ func (b *Testbed) SchemaDoubt() string {
 
 // lacksTables is true if the service has no other place for its data than an SQL database, and that has no table.
 func (b *Testbed) lacksTables(ctx context.Context) bool {
-	if len(b.Target.Stores) > 0 || b.Target.UsesDataDir() || len(b.databases.found) > 0 {
+	if len(b.Target.Stores) > 0 || b.Target.UsesDataDir() || len(b.databases.found)+len(b.databasesInView()) > 0 {
 		return false
 	}
 	database := store.As[store.Executor](b.SQLStore())

@@ -81,10 +81,8 @@ func (b *Testbed) checkOtherStores(ctx context.Context, before []*store.Named) e
 	case provider != nil && provider.Calls() > 0:
 		return errors.New("it calls another service")
 	}
-	for _, db := range b.databases.found {
-		if db.copy != "" && db.driver.Stamp(db.copy) != db.copyStamp {
-			return fmt.Errorf("it writes to %s", db.Name)
-		}
+	if name := b.writtenDatabase(); name != "" {
+		return fmt.Errorf("it writes to %s", name)
 	}
 	for _, n := range b.attached.All() {
 		if s := store.As[store.Pristine](n); s != nil {

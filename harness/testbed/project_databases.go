@@ -14,15 +14,18 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/change/capture"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/store/drivers"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/unnamed"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/view"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/tempdir"
 )
 
-// projectDatabases are the files of embedded stores in the service's own folder, such as db.sqlite3. They belong to the
-// user, so a sealed service gets copies of them.
+// projectDatabases are the files of embedded stores in the service's own folder, such as db.sqlite3, where no view
+// protects them. A sealed service gets copies of them. Without a seal they are locked.
 type projectDatabases struct {
 	found  []projectDatabase // before the first process started
 	copies *tempdir.Folder   // nil without any
+	unlock []func()
 
 	mu       sync.Mutex        // guards the following
 	search   *capture.Search   // nil if the target file asks for no seal
@@ -53,9 +56,9 @@ const (
 	restPerLook = 50
 )
 
-// protectDatabases leads the processes to copies, and captures these. Without a seal, a write ends the test.
+// protectDatabases leads the processes to copies, and captures these. Without a seal, an attempt to write ends the test.
 func (b *Testbed) protectDatabases(ctx context.Context) error {
-	if b.guard == nil || !b.Target.WantsSeal() {
+	if !b.Target.WantsSeal() {
 		return nil
 	}
 	p := &b.databases
@@ -64,15 +67,67 @@ func (b *Testbed) protectDatabases(ctx context.Context) error {
 		return b.guard.Misfit(b.tooManyFiles())
 	}
 	p.found, p.created = p.created, nil
+	if named := b.Target.DatabaseFiles(); len(named) > 0 && !b.Sealed() {
+		d := drivers.All[slices.IndexFunc(drivers.All, func(d store.Driver) bool { return d.InFiles })]
+		return b.guard.Misfit(withoutCopy("writes to "+filepath.Clean(named[0]), d))
+	}
 	b.guard.Also(b.trespassInFolder)
 	for i, db := range p.found {
 		if !b.Sealed() {
-			warn(ctx, fmt.Sprintf("without a seal, %s gets no copy; if the service writes to it, the test ends", db.Name))
+			if err := b.lockDatabase(ctx, db); err != nil {
+				return err
+			}
 		} else if err := b.copyDatabase(ctx, &p.found[i]); err != nil {
 			return fmt.Errorf("copy the database %s for the test: %w", db.Name, err)
 		}
 	}
 	return nil
+}
+
+// lockDatabase keeps the service from writing to a database of the user.
+func (b *Testbed) lockDatabase(ctx context.Context, db projectDatabase) error {
+	if !isWritable(db.Path) {
+		return nil
+	}
+	release, err := db.driver.Lock(db.Path)
+	if err != nil {
+		return b.guard.Misfit(fmt.Sprintf("%s cannot be locked for the test (%v), so the service could change it. "+
+			"Stop the program that writes to it, or write allow: [%s]", db.Name, err, storeName(db.Name)))
+	}
+	b.databases.unlock = append(b.databases.unlock, release)
+	warn(ctx, fmt.Sprintf("without a seal, %s gets no copy; it is locked, and the test ends if the service needs it", db.Name))
+	return nil
+}
+
+func withoutCopy(does string, d store.Driver) string {
+	return fmt.Sprintf("The service %s, which is not the test's store. Without a seal it gets no copy. "+
+		"Let it take the path from a variable, and write stores: {DATABASE: %s}", does, d.Name)
+}
+
+// lockedOut names the locked databases if the output of the service says that it has met a lock; "" otherwise.
+func (b *Testbed) lockedOut(output string) string {
+	p := &b.databases
+	if len(p.unlock) == 0 || b.attached.HasFiles() { // its own databases have locks too
+		return ""
+	}
+	met := slices.DeleteFunc(slices.Clone(p.found), func(db projectDatabase) bool { return !db.driver.Locked.MatchString(output) })
+	if len(met) == 0 {
+		return ""
+	}
+	for _, other := range met[1:] {
+		met[0].Name += " or " + other.Name
+	}
+	return withoutCopy("tried to write to "+met[0].Name, met[0].driver)
+}
+
+func (p *projectDatabases) close() error {
+	for _, release := range p.unlock {
+		release()
+	}
+	if p.unlock = nil; p.copies == nil {
+		return nil
+	}
+	return p.copies.Remove()
 }
 
 // searchForDatabases covers the working directory, and the files that the target file names.
@@ -84,31 +139,22 @@ func (b *Testbed) searchForDatabases() *capture.Search {
 		}
 	}
 	var allowed []string
-	for _, entry := range b.Target.Allow {
-		if filepath.IsAbs(entry) {
-			allowed = append(allowed, resolved(entry))
-		}
+	for _, path := range unnamed.AllowedFiles(b.workDir.path, b.Target.Allow) {
+		allowed = append(allowed, view.Resolved(path))
 	}
-	temporary := filepath.Join(resolved(os.TempDir()), "idemstorm-")
-	top := resolved(b.workDir.path)
+	top := view.Resolved(b.workDir.path)
+	allowed = slices.DeleteFunc(allowed, func(path string) bool { return path == top }) // that only declines the view
 	return &capture.Search{
 		Roots: roots, Most: mostEntries,
-		Skips: func(path string) bool {
-			_, isDataDir := dataDirs.Load(path)
-			isTemporary := strings.HasPrefix(path, temporary) && filepath.Dir(path) == filepath.Dir(temporary) && path != top
-			return isDataDir || isTemporary || slices.Contains(allowed, path)
-		},
-		Fits: func(path string, size int64) bool { return driverOfFile(path, size).InFiles },
+		Skips: func(path string) bool { return path != top && isOwnFolder(path) || slices.Contains(allowed, path) },
+		Fits:  func(path string, size int64) bool { return driverOfFile(path, size).InFiles },
 	}
 }
 
-// resolved is an absolute path without links, as far as it exists.
-func resolved(path string) string {
-	path, _ = filepath.Abs(path) // "" if there is no current directory
-	if direct, err := filepath.EvalSymlinks(path); err == nil {
-		return direct
-	}
-	return path
+// isOwnFolder reports whether a folder belongs to a test.
+func isOwnFolder(path string) bool {
+	_, isDataDir := dataDirs.Load(path)
+	return isDataDir || strings.HasPrefix(filepath.Base(path), "idemstorm-") && filepath.Dir(path) == view.Resolved(os.TempDir())
 }
 
 // driverOfFile is zero if a file is no database.
@@ -167,8 +213,18 @@ func (b *Testbed) NoteDatabases() {
 
 func (b *Testbed) noteDatabase(name string, d store.Driver) {
 	if !b.Target.Starts(d.Name) {
-		b.Target.NoteFound(target.Found{Addr: "./" + name, Title: d.Title, Store: target.Store{Kind: d.Name}})
+		b.Target.NoteFound(target.Found{Addr: storeName(name), Title: d.Title, Store: target.Store{Kind: d.Name}})
 	}
+}
+
+// storeName is the key under stores for a result of fileName.
+func storeName(name string) string {
+	if inHome, found := strings.CutPrefix(name, "~/"); found {
+		return filepath.Join(os.Getenv("HOME"), inHome)
+	} else if filepath.IsAbs(name) || strings.HasPrefix(name, "../") {
+		return name
+	}
+	return "./" + name
 }
 
 // endStart reports whether the start of the service has created a database. From now on, that is a trespass.
@@ -206,10 +262,9 @@ func (b *Testbed) trespassInFolder() string {
 	case p.partial:
 		return b.tooManyFiles()
 	case len(written) == 0:
-		return ""
+		return b.lockedOut(b.lastOutput())
 	case !b.Sealed():
-		return fmt.Sprintf("The service has written to %s, which is not the test's store. Without a seal it gets no copy. "+
-			"Let it take the path from a variable, and write stores: {DATABASE: %s}", written[0].Name, written[0].driver.Name)
+		return withoutCopy("has written to "+written[0].Name, written[0].driver)
 	}
 	b.noteDatabase(written[0].Name, written[0].driver)
 	return fmt.Sprintf("The service has created the database %s during the test, so its changes were not captured. "+

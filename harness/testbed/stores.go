@@ -12,6 +12,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/store/drivers"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/view"
 	"github.com/idemstorm/idemstorm/harness/tempdir"
 )
 
@@ -22,15 +23,17 @@ func (b *Testbed) startStores(ctx context.Context) (err error) {
 			return err
 		}
 		b.addresses.FilesDir = b.files.Path
+		b.view.LetThrough(b.files.Path)
 	}
 	if b.Target.UsesDataDir() {
-		dataDirs.Store(filepath.Join(resolved(b.options.Dir), "data"), true)
+		dataDirs.Store(filepath.Join(view.Resolved(b.options.Dir), "data"), true)
 		if b.addresses.DataDir, err = filepath.Abs(filepath.Join(b.options.Dir, "data")); err == nil {
 			err = errors.Join(os.RemoveAll(b.addresses.DataDir), os.Mkdir(b.addresses.DataDir, 0o755)) // a run that was killed leaves it behind
 		}
 		if err != nil {
 			return fmt.Errorf("make the directory of {{data_dir}}: %w", err)
 		}
+		b.view.LetThrough(b.addresses.DataDir)
 	}
 	if err := b.attachEmbedded(ctx); err != nil {
 		return err

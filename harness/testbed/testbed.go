@@ -19,6 +19,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/seal"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/unnamed"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/view"
 	"github.com/idemstorm/idemstorm/harness/internal/trigger"
 	"github.com/idemstorm/idemstorm/harness/mysql"
 	"github.com/idemstorm/idemstorm/harness/payment"
@@ -82,30 +83,34 @@ type Testbed struct {
 	Companions []*target.Replica // processes that the target has beside its servers
 	Embedded   []evidence.Sum    // see evidence.Stores; known after the first requests
 
-	guests         guests
-	options        Options
-	guard          *unnamed.Guard
-	network        *seal.Network            // nil if the service is not sealed
-	tableless      bool                     // see SchemaDoubt
-	restricted     atomic.Bool              // the service is no superuser; see chooseRole
-	storeProcesses []*target.Replica        // that Target.Stores start by a command
-	created        atomic.Pointer[Database] // see database
-	consumers      consumers
-	lazy           lazyDatabase
-	attached       store.Set
-	addresses      target.Addresses // of commands; each process has its own database URLs
-	bouncerLog     *os.File
-	files          *tempdir.Folder // of start.files; nil without any
-	certificates   *tempdir.Folder // see trustAuthority; nil without a seal
-	setup          setup
-	entrances      []trigger.Entrance // of the replicas
-	workDir        workDir
-	awsFiles       *tempdir.Folder // see hideAWS; may be nil
-	databases      projectDatabases
-	statements     statements
-	startTook      atomic.Int64          // see StartTook
-	openTook       time.Duration         // see OpenTook
-	disconnect     func(context.Context) // closes the connections for evidence; nil if none are kept
+	guests           guests
+	options          Options
+	guard            *unnamed.Guard
+	network          *seal.Network            // nil if the service is not sealed
+	tableless        bool                     // see SchemaDoubt
+	restricted       atomic.Bool              // the service is no superuser; see chooseRole
+	storeProcesses   []*target.Replica        // that Target.Stores start by a command
+	created          atomic.Pointer[Database] // see database
+	consumers        consumers
+	lazy             lazyDatabase
+	attached         store.Set
+	addresses        target.Addresses // of commands; each process has its own database URLs
+	bouncerLog       *os.File
+	files            *tempdir.Folder // of start.files; nil without any
+	certificates     *tempdir.Folder // see trustAuthority; nil without a seal
+	setup            setup
+	entrances        []trigger.Entrance // of the replicas
+	workDir          workDir
+	awsFiles         *tempdir.Folder // see hideAWS; may be nil
+	view             *view.View      // nil if the service works on the real files
+	base             *view.Base      // of the view; may be nil
+	viewed           viewedDatabases
+	nameChangedFiles func(context.Context) // see listRealFiles; may be nil
+	databases        projectDatabases
+	statements       statements
+	startTook        atomic.Int64          // see StartTook
+	openTook         time.Duration         // see OpenTook
+	disconnect       func(context.Context) // closes the connections for evidence; nil if none are kept
 }
 
 // ErrBouncerNotOurs means that a scenario needs PgBouncer, but the database server was given by the user.
@@ -140,6 +145,9 @@ func open(ctx context.Context, o Options) (*Testbed, error) {
 	}
 	if err == nil {
 		err = b.guarded(ctx, b.startCompanions)
+	}
+	if err == nil {
+		err = b.keepBuild(ctx)
 	}
 	if err != nil {
 		return nil, errors.Join(unreachable(b.withCallTrouble(b.withSchemaDoubt(err))), b.Close(ctx))
@@ -184,13 +192,13 @@ func Prepare(ctx context.Context, o Options) (b *Testbed, err error) {
 		return b, err
 	}
 	b.openGuard()
+	if err := b.protectFiles(ctx); err != nil {
+		return b, err
+	}
 	if err := b.hideAWS(); err != nil {
 		return b, err
 	}
 	if err := b.trustAuthority(); err != nil {
-		return b, err
-	}
-	if err := b.protectDatabases(ctx); err != nil {
 		return b, err
 	}
 	b.addresses.Secret = newSecret()
@@ -216,6 +224,7 @@ func Prepare(ctx context.Context, o Options) (b *Testbed, err error) {
 		if b.Accounts, err = b.migrateAndSeed(ctx); err != nil {
 			return fmt.Errorf("%s: %w", b.Target.File(), err)
 		}
+		b.viewed.ofSetUp = b.writtenDatabase() != ""
 		return nil
 	})
 }
@@ -266,35 +275,6 @@ func (b *Testbed) openPaths(ctx context.Context, n int, a *target.Addresses) err
 func (b *Testbed) reset(ctx context.Context) error {
 	if err := b.Target.Restore(ctx, b.addresses, b.URLs(), b.execute(ctx)); err != nil {
 		return fmt.Errorf("%s: %w", b.Target.File(), err)
-	}
-	return nil
-}
-
-// companionActor is the actor number of the first companion, beyond those of requests.
-const companionActor = 10
-
-// startCompanions starts the companions, when the tables exist. Each process has a path of its own to the database, so that faults reach it.
-func (b *Testbed) startCompanions(ctx context.Context) error {
-	for _, c := range b.Target.Companions {
-		for n := 1; n <= c.Processes(); n++ {
-			addresses := b.addresses
-			number := -1 - len(b.Companions)
-			err := b.connectAll(ctx, number, &addresses)
-			if err == nil && b.options.Ordered {
-				err = b.openCalls(ctx, number, &addresses)
-			}
-			if err != nil {
-				return fmt.Errorf("%s %d: %w", c.Name, n, err)
-			}
-			if addresses, err = b.withRole(ctx, companionActor+len(b.Companions), addresses); err != nil {
-				return err
-			}
-			process := b.Target.Companion(c, n, addresses, b.options.Dir)
-			b.Companions = append(b.Companions, process)
-			if err := process.Start(ctx); err != nil {
-				return fmt.Errorf("%s: %w", b.Target.File(), err)
-			}
-		}
 	}
 	return nil
 }
@@ -420,8 +400,9 @@ func (b *Testbed) Close(ctx context.Context) error {
 	}
 	errs = append(errs, b.attached.Close(ctx), b.closeStores())
 	b.guard.Close()
-	if b.databases.copies != nil {
-		errs = append(errs, b.databases.copies.Remove())
+	errs = append(errs, b.view.Close(), b.databases.close())
+	if b.nameChangedFiles != nil {
+		b.nameChangedFiles(ctx)
 	}
 	if b.awsFiles != nil {
 		errs = append(errs, b.awsFiles.Remove())

@@ -27,6 +27,7 @@ func (b *Testbed) trustAuthority() (err error) {
 	if b.certificates, err = tempdir.New("idemstorm-ca-"); err != nil {
 		return fmt.Errorf("make a folder for the test's authority: %w", err)
 	}
+	b.view.LetThrough(b.certificates.Path)
 	variables, err := service.Variables(b.certificates.Path)
 	for name, value := range variables {
 		b.network.Setenv(name, value)

@@ -2,7 +2,7 @@ package verdict
 
 import "strings"
 
-// Network says whether the service ran in the sealed network. It is zero for the bundled server, and in results of
+// Network says whether the service ran in the sealed network, and on which files. It is zero for the bundled server, and in results of
 // earlier releases.
 type Network struct {
 	Sealed    bool     `json:"sealed"`
@@ -10,6 +10,10 @@ type Network struct {
 	Guarded   bool     `json:"guarded,omitempty"`   // it was not sealed, but unnamed connections were refused
 	Allowed   []string `json:"allowed,omitempty"`   // as the target file names them
 	Downloads []string `json:"downloads,omitempty"` // host:port that the service reached before it was ready
+
+	View    bool     `json:"view,omitempty"`    // the service wrote to a copy-on-write view of the user's files
+	NoView  string   `json:"no_view,omitempty"` // why it got none, although its target file asks for a seal
+	Changed []string `json:"changed,omitempty"` // files of the user that have changed meanwhile
 }
 
 // Or is n, unless that is zero.

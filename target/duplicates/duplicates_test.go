@@ -109,10 +109,17 @@ start: {command: [python3, sqlite.py], env: {DATABASE: shop.db}, downloads: fals
 request: {path: /orders, body: {item: a-planted-item}}
 `)
 	s.expect(t, "BROKEN=1", "test own.yaml --only explore", 1, "one more new row in orders")
+	if _, err := os.Stat(filepath.Join(s.dir, "shop.db")); err == nil {
+		t.Error("the database of the test has stayed in the project")
+	}
+	s.expect(t, "IDEMSTORM_NO_SECCOMP=1", "target check own.yaml", 2, "The service writes to shop.db")
+
+	// Without a view, the database that the start creates stays, and each testbed gets a copy.
+	s.write(t, "real.yaml", read(t, filepath.Join(s.dir, "own.yaml"))+"allow: [.]\n")
+	s.expect(t, "BROKEN=1", "test real.yaml --only explore", 1, "one more new row in orders")
 	if strings.Contains(read(t, filepath.Join(s.dir, "shop.db")), "a-planted-item") {
 		t.Error("a request has reached the database of the project")
 	}
-	s.expect(t, "IDEMSTORM_NO_SECCOMP=1", "target check own.yaml", 2, "The service has written to shop.db")
 }
 
 func TestADatabaseThatARequestCreatesBehindALinkIsCapturedToo(t *testing.T) {

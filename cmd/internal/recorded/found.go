@@ -35,7 +35,7 @@ func writeSchema(b *bytes.Buffer, stated map[string]any, found target.Survey) {
 		fmt.Fprintf(b, "  compose: %s   # the init scripts of this service run first\n", flow(found.Init))
 	}
 	if migrates {
-		fmt.Fprintf(b, "  command: %s   # %s in %s\n", words(m.Command), m.Name, m.Source)
+		fmt.Fprintf(b, "  command: %s   # %s in %s\n  found: true   # so it runs only on a copy of your files\n", words(m.Command), m.Name, m.Source)
 	} else if m != nil && m.Command != nil {
 		fmt.Fprintf(b, "# schema: {command: %s}   # %s in %s; %s\n", words(m.Command), m.Name, m.Source, m.Doubt)
 	}
@@ -67,7 +67,7 @@ func writeCompanions(b *bytes.Buffer, found target.Survey) {
 			entry += ", compose: " + flow(c.Service)
 		}
 		if c.Doubt == "" {
-			runs, lines = true, append(lines, fmt.Sprintf("  - {%s}   # from %s\n", entry, c.Source))
+			runs, lines = true, append(lines, fmt.Sprintf("  - {%s, found: true}   # from %s\n", entry, c.Source))
 		} else if c.Command != nil {
 			lines = append(lines, fmt.Sprintf("#  - {%s}   # from %s; %s\n", entry, c.Source, c.Doubt))
 		}
@@ -96,6 +96,7 @@ func (f File) IsSavedAs(earlier []byte) bool {
 			return !stated && strings.Contains(fmt.Sprint(value), "{{")
 		})
 		delete(schema, "compose")
+		delete(schema, "found")
 		if f.service.Schema == nil && f.migrates {
 			delete(schema, "command")
 		}

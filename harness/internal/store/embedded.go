@@ -8,11 +8,23 @@ type Embedded interface {
 	Logger
 	// Files are the absolute paths of the files whose changes it captures.
 	Files() []string
-	// Written lists the databases that the service has written since the first call of Changes, by their paths in
-	// Spec.Folder.
+	// Written lists the databases that the service has written since the first call of Changes, by their names or
+	// their paths in Spec.Folder.
 	Written() []string
 	// Unseen lists what the service may have changed in these files, and Changes does not show.
 	Unseen() []string
+}
+
+// File is a database of an embedded store.
+type File struct {
+	Name   string // for people
+	Path   string
+	Origin string // the file that it was a copy of; may not exist
+}
+
+// HasFiles reports whether an embedded store has a database.
+func (s *Set) HasFiles() bool {
+	return slices.ContainsFunc(Having[Embedded](s), func(e Embedded) bool { return len(e.Files()) > 0 })
 }
 
 // Unordered returns the titles of the embedded stores that the service has written to.

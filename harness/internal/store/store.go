@@ -4,6 +4,7 @@ package store
 
 import (
 	"context"
+	"regexp"
 
 	"github.com/idemstorm/idemstorm/harness/internal/step"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/peer"
@@ -34,6 +35,11 @@ type Driver struct {
 	Holds func(path string, size int64) bool
 	Copy  func(ctx context.Context, from, to string) error
 	Stamp func(path string) any
+	// With InFiles: Suffixes follow the path of a database in the names of its files. Lock makes its writers fail with
+	// a message that Locked matches.
+	Suffixes []string
+	Lock     func(path string) (release func(), err error)
+	Locked   *regexp.Regexp
 
 	// Start starts an empty store. If a program is missing, the error has the command that installs it.
 	Start func(context.Context, Spec) (Store, error)
@@ -96,8 +102,9 @@ type Spec struct {
 	Dir  string // takes its log
 	URL  string // what the target file wants the variable to hold, with {{address}}; "" for the driver's own form
 
-	Folder   string // {{data_dir}}, where the service keeps its files; "" if it has none
-	Database string // name of its first database; "" for the driver's own
+	Folder   string        // {{data_dir}}, where the service keeps its files; "" if it has none
+	Files    func() []File // lists the databases so far, in place of a search in Folder; may be nil
+	Database string        // name of its first database; "" for the driver's own
 
 	Unread bool // no controller will be set, so its paths may pass bytes unread
 	Whole  bool // the service may use all databases of the server

@@ -205,7 +205,7 @@ func (g *gateway) showSteps(b store.Broker) {
 	}
 	var steps *store.Activity
 	e := g.Target.Evidence
-	if len(store.Having[store.Embedded](g.Stores)) > 0 || e.File.Path != "" || e.HTTP.Path != "" || len(e.Command) > 0 {
+	if g.Stores.HasFiles() || e.File.Path != "" || e.HTTP.Path != "" || len(e.Command) > 0 {
 		g.hide = func() {}
 	} else {
 		steps, g.hide = g.Stores.Trace(g.Number)

@@ -24,8 +24,19 @@ const (
 // Folder is one in which a service may write files.
 type Folder struct {
 	Path    string   // absolute
-	Prefix  string   // of the names of its files in changes
 	Without []string // absolute paths of files and folders that are not the service's
+
+	// These may be nil. Their arguments are relative to Path, except for Skips.
+	Skips  func(path string) bool   // adds to Without
+	Name   func(name string) string // of a file in changes
+	Origin func(name string) string // the file that the service saw before this one existed
+}
+
+func (f Folder) name(name string) string {
+	if f.Name == nil {
+		return name
+	}
+	return f.Name(name)
 }
 
 // Listing is a folder at one moment.
@@ -53,6 +64,7 @@ func (f Folder) List() Listing {
 		for _, entry := range entries {
 			switch name := path.Join(queue[0], entry.Name()); {
 			case slices.Contains(toolFolders, entry.Name()), slices.Contains(f.Without, filepath.Join(f.Path, name)):
+			case entry.IsDir() && f.Skips != nil && f.Skips(filepath.Join(f.Path, name)):
 			case entry.IsDir():
 				queue = append(queue, name)
 			case entry.Type().IsRegular():
@@ -95,30 +107,75 @@ var day = regexp.MustCompile(`20\d\d[-_.]?[01]\d[-_.]?[0-3]\d`)
 // Since lists the files that were written after an earlier listing, except this program's own output.
 func (l Listing) Since(before Listing) (changes []FileChange) {
 	for _, name := range slices.Sorted(maps.Keys(l.files)) {
-		now, shown, from := l.files[name], day.ReplaceAllString(name, "*"), int64(-1)
-		if was, existed := before.files[name]; existed {
+		now, shown, from := l.files[name], day.ReplaceAllString(l.folder.name(name), "*"), int64(-1)
+		if was := before.file(name); was != nil {
 			if from = was.Size(); from == now.Size() && was.ModTime().Equal(now.ModTime()) {
 				continue
 			}
 		} else if before.Partial && !before.folders[path.Dir(name)] { // it may be old
 			continue
 		} else {
-			for shown = path.Dir(name); shown != "." && !before.folders[shown]; { // new folders may have generated names
+			for shown = path.Dir(name); shown != "." && !before.hasFolder(shown); { // new folders may have generated names
 				shown = path.Dir(shown)
 			}
-			shown = day.ReplaceAllString(shown, "*") + "/*"
+			shown = day.ReplaceAllString(path.Join(l.folder.name(shown), "*"), "*")
 		}
 		if isOwnOutput(now) {
 			continue
 		}
 		file := filepath.Join(l.folder.Path, name)
-		c := FileChange{Table: "file " + path.Join(l.folder.Prefix, shown), Grew: now.Size() > from && !isSQLite(file)}
+		c := FileChange{Table: "file " + shown, Grew: now.Size() > from && !isSQLite(file)}
 		if c.Grew {
 			c.Appended = strings.ToValidUTF8(readAt(file, max(from, 0), mostAppended), "?")
 		}
 		changes = append(changes, c)
 	}
 	return changes
+}
+
+// file is nil if the service saw no such file.
+func (l Listing) file(name string) fs.FileInfo {
+	if info := l.files[name]; info != nil {
+		return info
+	}
+	if info := l.origin(name); info != nil && info.Mode().IsRegular() {
+		return info
+	}
+	return nil
+}
+
+func (l Listing) hasFolder(name string) bool {
+	info := l.origin(name)
+	return l.folders[name] || info != nil && info.IsDir()
+}
+
+func (l Listing) origin(name string) fs.FileInfo {
+	if l.folder.Origin == nil {
+		return nil
+	}
+	info, _ := os.Lstat(l.folder.Origin(name)) // nil if it does not exist
+	return info
+}
+
+// Differences names each file that was written, created or removed after an earlier listing.
+func (l Listing) Differences(before Listing) (names []string) {
+	for name, was := range before.files {
+		switch now := l.files[name]; {
+		case now == nil && (!l.Partial || l.folders[path.Dir(name)]):
+			names = append(names, l.folder.name(name)+" (removed)")
+		case now != nil && !isOwnOutput(now) && (now.Size() != was.Size() || !now.ModTime().Equal(was.ModTime())):
+			names = append(names, l.folder.name(name))
+		}
+	}
+	var added []string
+	for name := range l.files {
+		if before.files[name] == nil && (!before.Partial || before.folders[path.Dir(name)]) {
+			added = append(added, l.folder.name(name)+" (new)")
+		}
+	}
+	slices.Sort(names)
+	slices.Sort(added)
+	return append(names, added...)
 }
 
 func isOwnOutput(info fs.FileInfo) bool {

@@ -21,7 +21,7 @@ type Search struct {
 
 	folders map[string]*searched // by path
 	waiting map[string]string    // the names of empty files and of links to nothing, by path
-	found   map[string]bool      // by path
+	decided map[string]bool      // by path: the files that fit, and old ones that do not
 	entries int
 }
 
@@ -44,7 +44,7 @@ type place struct{ name, path string }
 // Look returns the files that no earlier look has returned. whole is false if there are more than Most entries.
 func (s *Search) Look() (matches []Match, whole bool) {
 	if s.folders == nil {
-		s.folders, s.waiting, s.found = map[string]*searched{}, map[string]string{}, map[string]bool{}
+		s.folders, s.waiting, s.decided = map[string]*searched{}, map[string]string{}, map[string]bool{}
 		for name, path := range s.Roots {
 			s.waiting[path] = name
 		}
@@ -65,7 +65,7 @@ func (s *Search) Look() (matches []Match, whole bool) {
 		p := direct[0]
 		direct = direct[1:]
 		switch info, err := os.Lstat(p.path); {
-		case err != nil, s.found[p.path], s.Skips(p.path): // the service cannot reach it either, or it is gone
+		case err != nil, s.decided[p.path], s.Skips(p.path): // the service cannot reach it either, or it is gone
 		case info.IsDir():
 			direct = append(direct, s.list(p, info)...)
 		case info.Mode()&fs.ModeSymlink != 0:
@@ -74,7 +74,9 @@ func (s *Search) Look() (matches []Match, whole bool) {
 		case info.Size() == 0:
 			s.waiting[p.path] = p.name
 		case s.Fits(p.path, info.Size()):
-			s.found[p.path], matches = true, append(matches, Match{p.name, p.path, info.Size()})
+			s.decided[p.path], matches = true, append(matches, Match{p.name, p.path, info.Size()})
+		case time.Since(info.ModTime()) > CoarsestClock:
+			s.decided[p.path] = true
 		}
 	}
 	return matches, s.entries <= s.Most

@@ -40,8 +40,8 @@ func (l listings) since(before listings) (changes []capture.FileChange) {
 	return changes
 }
 
-// beforeControl looks at the files, if the control needs that. Only repetitions record files: the other windows may
-// lack the folder for themselves. The first control shows whether the service writes files at all.
+// beforeControl looks at the files, if the control needs that. Only repetitions record files: without a view, the
+// other windows may lack the folder for themselves. The first control shows whether the service writes files at all.
 func (o *Observer) beforeControl(kind effect.Kind) listings {
 	if kind != effect.Repetition && (kind != effect.Fresh || slices.Index(o.sent, effect.Fresh) < len(o.sent)-1) {
 		return nil

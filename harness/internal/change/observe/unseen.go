@@ -23,8 +23,7 @@ func (o *Observer) noteOtherStores() {
 			o.NotChecked("changes in the store " + name + " that the evidence does not show")
 		}
 	}
-	hasDatabases := func(s store.Embedded) bool { return len(s.Files()) > 0 }
-	if t.UsesDataDir() && len(t.Stores) == 0 && !slices.ContainsFunc(store.Having[store.Embedded](o.bed.Attached()), hasDatabases) {
+	if t.UsesDataDir() && len(t.Stores) == 0 && !o.bed.Attached().HasFiles() {
 		o.NotChecked("changes in the files in {{data_dir}} that the evidence does not show")
 	}
 }

@@ -83,7 +83,7 @@ func ReadListed(ctx context.Context, bed *testbed.Testbed, name, base string) ([
 		}
 		return evidence.FromHTTP(ctx, path, e.HTTP.Headers, evidence.FieldNames{List: e.HTTP.List, Name: e.HTTP.Key + e.HTTP.Token, ID: e.HTTP.ID})
 	case target.SourceFile:
-		paths := []string{bed.Target.LinesPath()}
+		paths := []string{bed.Guard().Locate(bed.Target.LinesPath())}
 		if e.File.Stdout() {
 			paths = LogFiles(bed)
 		}

@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"time"
 
@@ -62,7 +63,9 @@ func (s *supervisor) poll(ctx context.Context) {
 			continue
 		}
 		at := slices.IndexFunc(s.crashes, func(c verdict.Crash) bool { return c.Process == replica.Name() })
-		if ending.ByItself && !slices.Contains(s.seen, life) {
+		// A worker may end with 0 after some jobs, to be started again.
+		finished := ending.Code == 0 && !strings.HasPrefix(replica.Name(), "server ")
+		if ending.ByItself && !finished && !slices.Contains(s.seen, life) {
 			if at < 0 {
 				at = len(s.crashes)
 				s.crashes = append(s.crashes, NewCrash(replica, ending, time.Since(s.zero)))

@@ -20,6 +20,8 @@ const (
 	journalFile = "-journal"
 )
 
+var suffixes = []string{mainFile, walFile, journalFile, "-shm"}
+
 // header begins every database that is not encrypted.
 const header = "SQLite format 3\x00"
 

@@ -9,6 +9,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -25,11 +26,13 @@ import (
 var Driver = store.Driver{
 	Name: "sqlite", Title: "SQLite", Start: start,
 	InFiles: true, Holds: isDatabase, Copy: copyDatabase, Stamp: func(path string) any { s, _ := stampOf(path); return s },
+	Suffixes: suffixes, Lock: lockDatabase, Locked: regexp.MustCompile(`(?i)database (file )?is locked|SQLITE_BUSY`),
 }
 
 type folder struct {
-	path    string          // of the service's files
-	private *tempdir.Folder // takes the copies
+	path    string              // of the service's files
+	list    func() []store.File // see store.Spec.Files
+	private *tempdir.Folder     // takes the copies
 
 	mu        sync.Mutex
 	databases map[string]*database // by their path in the folder
@@ -39,6 +42,8 @@ type folder struct {
 
 type database struct {
 	contents
+	path    string
+	origin  string // has its first contents; "" once they are read
 	prefix  string // of its tables in changes
 	stamp   stamp
 	sure    bool // see stampOf
@@ -50,7 +55,7 @@ func start(_ context.Context, spec store.Spec) (store.Store, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &folder{path: spec.Folder, private: private, databases: map[string]*database{}, others: map[string]bool{}}, nil
+	return &folder{path: spec.Folder, list: spec.Files, private: private, databases: map[string]*database{}, others: map[string]bool{}}, nil
 }
 
 // Connect implements store.Store.
@@ -87,7 +92,7 @@ func (f *folder) Written() (names []string) {
 	defer f.mu.Unlock()
 	for _, name := range slices.Sorted(maps.Keys(f.databases)) {
 		d := f.databases[name]
-		if now, _ := stampOf(filepath.Join(f.path, name)); d.written || f.begun && now != d.stamp {
+		if now, _ := stampOf(d.path); d.written || f.begun && d.origin == "" && now != d.stamp {
 			names = append(names, name)
 		}
 	}
@@ -96,15 +101,28 @@ func (f *folder) Written() (names []string) {
 
 // findDatabases looks at the files that are new. The tables of the first database keep their plain names.
 func (f *folder) findDatabases() {
+	add := func(name, path, origin string) {
+		d := &database{path: path, origin: origin}
+		if len(f.databases) > 0 {
+			d.prefix = strings.TrimSuffix(name, filepath.Ext(name)) + "."
+		}
+		f.databases[name] = d
+	}
+	if f.list != nil {
+		for _, file := range f.list() {
+			if f.databases[file.Name] == nil {
+				add(file.Name, file.Path, file.Origin)
+			}
+		}
+		return
+	}
 	_ = fs.WalkDir(os.DirFS(f.path), ".", func(name string, entry fs.DirEntry, err error) error {
 		if err != nil || !entry.Type().IsRegular() || f.others[name] || f.databases[name] != nil {
 			return nil // the service may have removed it meanwhile
 		}
 		switch begin, _ := readFile(filepath.Join(f.path, name), int64(len(header))); {
-		case string(begin) == header && len(f.databases) == 0:
-			f.databases[name] = &database{}
 		case string(begin) == header:
-			f.databases[name] = &database{prefix: strings.TrimSuffix(name, filepath.Ext(name)) + "."}
+			add(name, filepath.Join(f.path, name), "")
 		case len(begin) == len(header) && begin[0] != 0: // SQLite may write its first page last
 			f.others[name] = true
 		}
@@ -114,16 +132,18 @@ func (f *folder) findDatabases() {
 
 // refresh reads a database again if it may have been written, and returns what has changed.
 func (f *folder) refresh(ctx context.Context, name string) (changes []effect.Change, err error) {
-	d, path := f.databases[name], filepath.Join(f.path, name)
-	stamp, sure := stampOf(path)
+	d := f.databases[name]
+	stamp, sure := stampOf(d.path)
 	if d.sure && stamp == d.stamp {
 		return nil, nil
 	}
-	copied := filepath.Join(f.private.Path, "copy")
-	if err := copyDatabase(ctx, path, copied); err != nil {
-		return nil, err
+	if f.begun && d.origin != "" { // the service has just opened it
+		if d.contents, err = f.read(ctx, d.origin); err != nil {
+			return nil, err
+		}
 	}
-	now, err := readContents(copied)
+	d.origin = ""
+	now, err := f.read(ctx, d.path)
 	if err != nil {
 		return nil, err
 	}
@@ -137,14 +157,23 @@ func (f *folder) refresh(ctx context.Context, name string) (changes []effect.Cha
 	return changes, nil
 }
 
+func (f *folder) read(ctx context.Context, path string) (contents, error) {
+	copied := filepath.Join(f.private.Path, "copy")
+	if err := copyDatabase(ctx, path, copied); err != nil {
+		return contents{}, err
+	}
+	return readContents(copied)
+}
+
 // Files implements store.Embedded.
 func (f *folder) Files() (names []string) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.findDatabases()
-	for name := range f.databases {
-		path := filepath.Join(f.path, name)
-		names = append(names, path, path+walFile, path+journalFile, path+"-shm")
+	for _, d := range f.databases {
+		for _, suffix := range suffixes {
+			names = append(names, d.path+suffix)
+		}
 	}
 	return names
 }

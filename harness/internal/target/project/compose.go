@@ -31,6 +31,7 @@ type Service struct {
 	Own      bool     // it runs the code of the project's folder
 	Folder   string   // from which it is built, relative to the project's; may be ""
 	Optional bool     // only a profile starts it
+	Idle     bool     // it has no replica
 	Awaited  bool     // another service waits for its end
 	Command  []string // with its entrypoint; none if it has only that of its image
 	Env      map[string]string
@@ -176,6 +177,7 @@ var tagVersion = regexp.MustCompile(`(?:^v?|pg)(\d+(?:\.\d+)?)`)
 
 func (p *Project) service(name string, c types.ServiceConfig, known map[string]string, envFiles map[types.EnvFile]map[string]string) Service {
 	s := Service{Name: name, Optional: len(c.Profiles) > 0, Env: map[string]string{}, Init: initScripts(c)}
+	s.Idle = c.GetScale() == 0
 	s.Hosts = []string{name, c.ContainerName, c.Hostname}
 	for _, network := range c.Networks {
 		if network != nil {

@@ -48,10 +48,15 @@ type Plan struct {
 
 var (
 	// migrates tells a command that creates tables from one that announces a release.
-	migrates   = regexp.MustCompile(`(?i)migrat|\bdb[: ](prepare|setup|schema|push|upgrade)|alembic|flyway|liquibase|\bgoose\b|dbmate|psql`)
-	startsAll  = regexp.MustCompile(`\b(foreman|honcho|overmind|hivemind|goreman|forego|nf) (start|s)\b|heroku local|bin/dev\b`)
-	namesPort  = regexp.MustCompile(`\$\{?PORT\b`)
-	holdsValue = regexp.MustCompile(`(?i)://[^/\s]*:[^/\s]*@|(password|secret|token|key)[= ]`)
+	migrates = regexp.MustCompile(`(?i)migrat|\bdb[: ](prepare|setup|schema|push|upgrade)|alembic|flyway|liquibase|\bgoose\b|dbmate|psql`)
+	// works tells a worker from a console, a backup, a linter or a test runner.
+	works = regexp.MustCompile(`(?i)work|consum|queue|job|task|sidekiq|celery|resque|\brq\b|huey|dramatiq|horizon|clock|schedul|\bbeat\b|` +
+		`cron|relay|outbox|dispatch|processor|projector|listen|subscrib|publish|sender|mailer|notifi|poll|daemon|background`)
+	checks       = regexp.MustCompile(`(?i)(^|[^a-z])(tests?|specs?|e2e|lint|jest|vitest|pytest|rspec|phpunit)([^a-z]|$)`)
+	startsAll    = regexp.MustCompile(`\b(foreman|honcho|overmind|hivemind|goreman|forego|nf) (start|s)\b|heroku local|bin/dev\b`)
+	absolutePath = regexp.MustCompile(`(^|\s)/\S*/`)
+	namesPort    = regexp.MustCompile(`\$\{?PORT\b`)
+	holdsValue   = regexp.MustCompile(`(?i)://[^/\s]*:[^/\s]*@|(password|secret|token|key)[= ]`)
 )
 
 // Plan proposes the processes beside the server that a command starts. port is where the user reaches it; may be 0.
@@ -77,6 +82,8 @@ func (p Project) Plan(server []string, port int) Plan {
 		c := Process{Name: s.Name, Source: p.ComposeFile, Command: s.Command, Service: s.Name}
 		if s.Optional {
 			c.Doubt = "only a profile starts it"
+		} else if s.Idle {
+			c.Doubt = "it has no replica"
 		}
 		switch {
 		case !s.Own || s.Name == plan.Service.Name || len(s.Command) == 0 || len(s.Ports) > 0:
@@ -96,7 +103,12 @@ func (p Project) Plan(server []string, port int) Plan {
 	}
 	for _, c := range workers {
 		if !slices.Equal(c.Command, server) && !startsAll.MatchString(strings.Join(server, " ")) {
-			plan.Companions = append(plan.Companions, p.examine(c))
+			// A folder such as /workspace says nothing about a command.
+			line := c.Name + " " + absolutePath.ReplaceAllString(strings.Join(c.Command, " "), "$1")
+			if c = p.examine(c); c.Doubt == "" && (!works.MatchString(line) || checks.MatchString(line)) {
+				c.Doubt = "it does not look like a worker"
+			}
+			plan.Companions = append(plan.Companions, c)
 		}
 	}
 	return plan

@@ -124,6 +124,24 @@ func TestAReleaseCommandRunsOnlyIfItMigrates(t *testing.T) {
 	}
 }
 
+func TestOnlyWorkersBecomeCompanions(t *testing.T) {
+	p := read(t, map[string]string{"compose.yaml": `services:
+  api: {build: ., ports: ["80:80"]}
+  backup: {build: ., command: sh /workspace/backup.sh}
+  emails: {build: ., command: sh sidekiq.sh}
+  spare: {build: ., command: sh worker.sh, deploy: {replicas: 0}}
+  unit: {build: ., command: sh test.sh jobs}
+`})
+	if diff := cmp.Diff([]string{
+		`backup ["sh" "/workspace/backup.sh"] it does not look like a worker`,
+		`emails ["sh" "sidekiq.sh"]`,
+		`spare ["sh" "worker.sh"] it has no replica`,
+		`unit ["sh" "test.sh" "jobs"] it does not look like a worker`,
+	}, describe(p.Plan([]string{"npm", "start"}, 80))); diff != "" {
+		t.Error(diff)
+	}
+}
+
 func TestAFileThatCannotBeReadGetsOneLineAndHidesNoOther(t *testing.T) {
 	for _, text := range []string{
 		"services: [", "services: 3", "services: {a: 3}", "services: {a: {ports: {b: c}}}", "", "include: [absent.yaml]",

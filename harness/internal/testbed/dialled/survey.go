@@ -27,7 +27,7 @@ func (d *Directory) Survey(ctx context.Context, r target.Stated, unguarded func(
 	doubt := func(p *project.Process) {
 		if p != nil && p.Doubt == "" {
 			if p.Doubt = cmp.Or(unguarded(p.Command), unguarded(r.Command)); r.Unsealed {
-				p.Doubt = "the network is not sealed"
+				p.Doubt = "the service is not sealed"
 			}
 		}
 	}
@@ -74,8 +74,10 @@ func (s *survey) say(format string, args ...any) {
 }
 
 func (s *survey) sayProcess(p project.Process, does string) {
-	if p.Doubt != "" {
+	if p.Command == nil {
 		s.say("%s in %s is not run: %s.", p.Name, p.Source, p.Doubt)
+	} else if p.Doubt != "" {
+		s.say("%s in %s is not run: %s. If the service needs it, remove its # in the target file.", p.Name, p.Source, p.Doubt)
 	} else {
 		s.say("%s in %s %s: %s", p.Name, p.Source, does, strings.TrimPrefix(strings.Join(p.Command, " "), "sh -c "))
 	}

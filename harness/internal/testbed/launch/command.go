@@ -10,6 +10,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/netwatch"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/seal"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/view"
 	"github.com/idemstorm/idemstorm/harness/loopback"
 	"github.com/idemstorm/idemstorm/harness/process"
 )
@@ -17,20 +18,28 @@ import (
 // Command starts child processes on the network of this machine. Each gets a free port.
 type Command struct {
 	Watch *netwatch.Watch // sees their connections; may be nil
+	View  *view.View      // has their files; may be nil
 }
 
 // Prepare implements Launcher.
 func (l Command) Prepare(s Spec) Process {
 	return newChild(s, func(port int) (site, error) {
 		l.Watch.Own(loopback.Addr(port))
-		return machine{l.Watch, s, port}, nil
+		return machine{l, s, port}, nil
 	})
 }
 
 // Run implements Launcher.
 func (l Command) Run(_ seal.Process, port int, cmd *exec.Cmd) error {
 	l.Watch.Own(loopback.Addr(port))
-	return process.RunWith(cmd, l.Watch.Start)
+	return process.RunWith(cmd, l.start)
+}
+
+func (l Command) start(cmd *exec.Cmd) error {
+	if err := l.View.Enter(cmd); err != nil {
+		return err
+	}
+	return l.Watch.Start(cmd)
 }
 
 // ErrFixedPort ends the error of a server that is not sealed, and ignores the port that it is told.
@@ -41,15 +50,14 @@ const portWithin = 10 * time.Second
 
 // machine is the site of a process that is not sealed.
 type machine struct {
-	watch *netwatch.Watch
+	Command
 	spec  Spec
 	given int
 }
 
-func (m machine) port() int                 { return m.given }
-func (m machine) start(cmd *exec.Cmd) error { return m.watch.Start(cmd) }
-func (m machine) patience() time.Duration   { return portWithin }
-func (m machine) close()                    {}
+func (m machine) port() int               { return m.given }
+func (m machine) patience() time.Duration { return portWithin }
+func (m machine) close()                  {}
 
 func (m machine) findPort(_ context.Context, p *process.Process) error {
 	ports := process.OpenPorts(p.PID())

@@ -26,7 +26,7 @@ type Sealed struct {
 // Prepare implements Launcher.
 func (l *Sealed) Prepare(s Spec) Process {
 	if s.Role == seal.Store {
-		return Command{l.Watch}.Prepare(s)
+		return Command{Watch: l.Watch, View: l.Network.View}.Prepare(s)
 	}
 	if s.Found == nil {
 		s.Found = new(atomic.Int64)

@@ -82,6 +82,16 @@ var systemSockets = []string{
 	"/lib/sss/pipes/", "/dev/log",
 }
 
+// SystemSocketFolders lists the places of those sockets.
+func SystemSocketFolders() (folders []string) {
+	for _, prefix := range systemSockets {
+		if strings.HasSuffix(prefix, "/") {
+			folders = append(folders, "/var"+prefix)
+		}
+	}
+	return folders
+}
+
 // IsSystemSocket says whether a path is one of those.
 func IsSystemSocket(path string) bool {
 	path = strings.TrimPrefix(path, "/var")

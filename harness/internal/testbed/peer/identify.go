@@ -77,6 +77,12 @@ func withPort(entry, port string) string {
 	return ""
 }
 
+// IsRelativePath says whether an entry of allow is a file or folder that begins with a dot or in the home folder.
+func IsRelativePath(entry string) bool {
+	first, _, _ := strings.Cut(entry, "/")
+	return first == "." || first == ".." || strings.HasPrefix(entry, "~/")
+}
+
 func isPath(addr string) bool { return strings.HasPrefix(addr, "/") || strings.HasPrefix(addr, "@") }
 
 func (d Directory) leadsTo(written, addr string) bool {
@@ -102,12 +108,12 @@ func CheckAllowed(entry string) error {
 	_, port, err := net.SplitHostPort(entry)
 	number, _ := strconv.Atoi(port)
 	switch {
-	case isPath(entry), net.ParseIP(strings.Trim(entry, "[]")) != nil:
+	case isPath(entry), IsRelativePath(entry), net.ParseIP(strings.Trim(entry, "[]")) != nil:
 		return nil
 	case err == nil && group(hostAndPort, entry) == entry && number > 0 && number < 1<<16:
 		return nil
 	case entry != "" && !strings.Contains(entry, ":") && hostName.MatchString(entry) && !isPort(entry):
 		return nil
 	}
-	return errors.New("it is no address; write host:port, a host, the path of a socket, or the name of a variable such as SEARCH_URL")
+	return errors.New("it is no address; write host:port, a host, a path such as ./uploads, or the name of a variable such as SEARCH_URL")
 }

@@ -5,6 +5,9 @@ import (
 	"golang.org/x/sys/unix"
 )
 
+// IsBusy says whether a process group is at work.
+func IsBusy(group int) bool { return isBusy(group, 0) }
+
 // isBusy says whether a thread of a process group runs, or waits for a processor or a disk. It leaves one process out.
 func isBusy(group, except int) bool {
 	all, _ := procfs.AllProcs() // the errors mean that a process has ended

@@ -24,7 +24,7 @@ type caller struct {
 }
 
 func (s *Space) start(cmd *exec.Cmd) error {
-	if err := s.ns.enter(cmd); err != nil {
+	if err := s.ns.holder.Enter(cmd); err != nil {
 		return err
 	}
 	return s.network.watch.StartAnswering(cmd, s.answerCall)

@@ -3,92 +3,59 @@ package seal
 import (
 	"cmp"
 	"encoding/binary"
-	"encoding/gob"
 	"errors"
 	"fmt"
 	"maps"
 	"os"
 	"slices"
-	"strconv"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/userns"
 )
 
-// The holder is a copy of this program inside a namespace. It sets the namespace up, and makes sockets there. It ends
-// when its channel is closed, and so with this program, and takes what is left in the namespace with it.
-const (
-	holderName    = "idemstorm-seal"
-	holderChannel = 3 // the first extra file
-)
+// holderKind sets up the network of a space, and makes sockets there.
+var holderKind = userns.Kind{
+	Name: "idemstorm-seal", Network: true, Rights: []uintptr{unix.CAP_SYS_ADMIN, unix.CAP_NET_ADMIN, unix.CAP_SYS_CHROOT},
+}
 
-// holderInput stands on the holder's standard input.
+func init() { userns.Serve(holderKind, setUp, makeSockets) }
+
 type holderInput struct {
-	Outside string           // the network namespace of this program
+	HasView bool             // the first file is the tree of a view
 	Files   map[string]cover // to cover
 }
 
-// socketRequest asks the holder for sockets. The answer is one byte with the descriptors, or the text of an error.
-type socketRequest struct{ Family, Type, Count uint8 }
+// makeSockets answers a request of three bytes: the family, the type and the number.
+func makeSockets(request []byte) (fds []int, err error) {
+	for len(fds) < int(request[2]) {
+		fd, err := unix.Socket(int(request[0]), int(request[1])|unix.SOCK_NONBLOCK, 0)
+		if err != nil {
+			return fds, err
+		}
+		fds = append(fds, fd)
+	}
+	return fds, nil
+}
 
-// The harness is also a library, so the holder cannot be a subcommand.
-func init() {
-	if len(os.Args) != 1 || os.Args[0] != holderName {
-		return
+// enterView mounts a view over the root. A process that enters the namespace later gets the topmost mount as its root.
+func enterView() error {
+	const tree = userns.FirstFile
+	defer unix.Close(tree)
+	if err := unix.MoveMount(tree, "", unix.AT_FDCWD, "/", unix.MOVE_MOUNT_F_EMPTY_PATH); err != nil {
+		return err
 	}
-	var input holderInput
-	if gob.NewDecoder(os.Stdin).Decode(&input) != nil || input.Outside == "" || input.Outside == networkOf("self") {
-		unix.Exit(1) // it is in no namespace of its own, and must change nothing
-	}
-	failure := setUp(input.Files)
-	for request := make([]byte, 3); ; {
-		switch n, err := unix.Read(holderChannel, request); {
-		case err == unix.EINTR:
-		case n != len(request):
-			endDaemons()
-			unix.Exit(0) // os.Exit would wait for the race detector
-		default:
-			sendSockets(socketRequest{request[0], request[1], request[2]}, failure)
+	return cmp.Or(unix.Fchdir(tree), unix.Chroot("."))
+}
+
+// setUp prepares the network and the files.
+func setUp(input holderInput) error {
+	files := input.Files
+	if input.HasView {
+		if err := enterView(); err != nil {
+			return fmt.Errorf("a user namespace may not mount the view of the files here (%w)", err)
 		}
 	}
-}
-
-func sendSockets(r socketRequest, err error) {
-	var fds []int
-	for err == nil && len(fds) < int(r.Count) {
-		var fd int
-		if fd, err = unix.Socket(int(r.Family), int(r.Type)|unix.SOCK_NONBLOCK, 0); err == nil {
-			defer unix.Close(fd)
-			fds = append(fds, fd)
-		}
-	}
-	if err == nil {
-		err = unix.Sendmsg(holderChannel, []byte{0}, unix.UnixRights(fds...), nil, 0)
-	}
-	if err != nil {
-		_, _ = unix.Write(holderChannel, []byte(err.Error())) // the next read shows a closed channel
-	}
-}
-
-// networkOf names the network namespace of a process; "" if it has ended or belongs to another user.
-func networkOf(pid string) string {
-	name, _ := os.Readlink("/proc/" + pid + "/ns/net")
-	return name
-}
-
-// endDaemons kills what the service has left in the namespace. Without a network, a daemon such as Gradle's or Spring's
-// would fail the user's next command.
-func endDaemons() {
-	own := networkOf("self")
-	entries, _ := os.ReadDir("/proc") // this program was started through it
-	for _, entry := range entries {
-		if pid, err := strconv.Atoi(entry.Name()); err == nil && pid != os.Getpid() && own != "" && networkOf(entry.Name()) == own {
-			_ = unix.Kill(pid, unix.SIGKILL) // it may have ended
-		}
-	}
-}
-
-// setUp prepares the network, and covers files.
-func setUp(files map[string]cover) error {
 	if err := setUpLoopback(); err != nil {
 		return fmt.Errorf("a user namespace may not have a network here (%w)", err)
 	}

@@ -8,6 +8,8 @@ import (
 	"net"
 	"net/netip"
 	"os/exec"
+
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/view"
 )
 
 // Only Linux has namespaces. Elsewhere no space opens, so nothing below openNamespace is called.
@@ -17,7 +19,7 @@ type (
 	caller    struct{}
 )
 
-func openNamespace(map[string]cover) (*namespace, error) {
+func openNamespace(*view.View, map[string]cover) (*namespace, error) {
 	return nil, errors.New("only Linux has network namespaces")
 }
 
@@ -33,3 +35,6 @@ func (*caller) proceed()                  {}
 func (*caller) refuse()                   {}
 func (*caller) pid() int                  { return 0 }
 func isBusy(int, int) bool                { return false }
+
+// IsBusy is false: only Linux shows whether a process group is at work.
+func IsBusy(int) bool { return false }

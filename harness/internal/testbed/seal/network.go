@@ -19,6 +19,7 @@ import (
 	"sync/atomic"
 
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/netwatch"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/view"
 )
 
 // Role is what a process does for the service.
@@ -45,6 +46,8 @@ type Network struct {
 	// Shared says whether the testbed answers at a local address even if a process of the service listens there: each
 	// replica would start a store of its own. It may be nil, and must be set before a process starts.
 	Shared func(addr string) bool
+	// View has the files that all processes see. It may be nil, and must be set before a process starts.
+	View *view.View
 
 	watch  *netwatch.Watch
 	answer func(*Dial)
@@ -140,7 +143,7 @@ func (n *Network) Open(who Process, port int) (*Space, error) {
 	n.mu.Lock()
 	maps.Copy(files, n.covers)
 	n.mu.Unlock()
-	ns, err := openNamespace(files)
+	ns, err := openNamespace(n.View, files)
 	if err != nil {
 		return nil, err
 	}
@@ -173,7 +176,7 @@ func (n *Network) openSpaces() []*Space {
 
 // noteSocket notes a Unix socket of the service. All its processes share the files.
 func (n *Network) noteSocket(path string) {
-	if file, err := os.Stat(path); err == nil && !n.hasSocket(path) {
+	if file, err := os.Stat(n.View.Locate(path)); err == nil && !n.hasSocket(path) {
 		n.mu.Lock()
 		defer n.mu.Unlock()
 		n.sockets = append(n.sockets, file)
@@ -182,7 +185,7 @@ func (n *Network) noteSocket(path string) {
 }
 
 func (n *Network) hasSocket(path string) bool {
-	file, err := os.Stat(path)
+	file, err := os.Stat(n.View.Locate(path))
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return err == nil && slices.ContainsFunc(n.sockets, func(own os.FileInfo) bool { return os.SameFile(own, file) })

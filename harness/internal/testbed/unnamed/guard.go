@@ -14,6 +14,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/netwatch"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/peer"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/view"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 
@@ -25,6 +26,8 @@ type Connection struct {
 
 // Guard belongs to one testbed. A nil guard sees nothing.
 type Guard struct {
+	View *view.View // of the files; may be nil, and must be set before a process starts
+
 	watch      *netwatch.Watch
 	target     target.Target
 	stops      bool

@@ -22,10 +22,17 @@ func Network(t target.Target) verdict.Network {
 	if t.PathArgument() == "" {
 		return verdict.Network{}
 	}
-	if why := whyUnsealed(t); why != "" {
-		return verdict.Network{Why: why, Guarded: isClosed(t) && netwatch.CanRefuse()}
+	n := verdict.Network{Why: whyUnsealed(t), Changed: changedOf(t).all()}
+	if n.Sealed = n.Why == ""; n.Sealed {
+		n.Allowed, n.Downloads = t.Allow, t.Downloads()
+	} else {
+		n.Guarded = isClosed(t) && netwatch.CanRefuse()
 	}
-	return verdict.Network{Sealed: true, Allowed: t.Allow, Downloads: t.Downloads()}
+	if t.WantsSeal() {
+		n.NoView = WhyNoView(t)
+		n.View = n.NoView == ""
+	}
+	return n
 }
 
 // isClosed says whether unnamed connections are refused. A program such as docker must reach its daemon.
@@ -59,18 +66,6 @@ func couldBeSealed(t target.Target) bool {
 	}
 	t.Sealed = new(true)
 	return whyUnsealed(t) == ""
-}
-
-// WhyUnguarded says why a command could reach the user's own stores, even if the target file asks for a seal; "" if it
-// cannot.
-func WhyUnguarded(command []string) string {
-	switch {
-	case isOutsider(command):
-		return filepath.Base(command[0]) + " starts its programs outside the test's network"
-	case !netwatch.CanRefuse():
-		return "this system cannot keep it from your own stores"
-	}
-	return ""
 }
 
 // outsiders hand their work to a daemon, or need privileges that a sealed process cannot gain.

@@ -1,0 +1,110 @@
+package unnamed
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/peer"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/seal"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/view"
+	"github.com/idemstorm/idemstorm/harness/target"
+)
+
+const notSealed = "it is not sealed"
+
+// WhyNoView says why a service gets no copy-on-write view of the user's files; "" if it gets one.
+func WhyNoView(t target.Target) string {
+	if whyUnsealed(t) != "" {
+		return notSealed
+	}
+	return whyNoViewOf(t.WorkDir(), t.Allow)
+}
+
+func whyNoViewOf(dir string, allow []string) string {
+	if err := view.Available(dir, AllowedFiles(dir, allow)); err != nil {
+		return err.Error()
+	}
+	return ""
+}
+
+// WhyUnprotected says why a command in a folder could reach the user's own stores or change their files, even if the
+// target file asks for a seal; "" if it cannot.
+func WhyUnprotected(dir string, allow, command []string) string {
+	switch {
+	case isOutsider(command):
+		return filepath.Base(command[0]) + " starts its programs outside the test's network"
+	case seal.Available() != nil, whyNoViewOf(dir, allow) != "":
+		return "this system cannot keep it from your own files"
+	}
+	return ""
+}
+
+// FoundCommand names the first command of a target file that the user has not stated; "" for none.
+func FoundCommand(t target.Target) string {
+	if t.Schema.Found && len(t.Schema.Command) > 0 {
+		return "schema.command"
+	}
+	if at := slices.IndexFunc(t.Companions, func(c target.Companion) bool { return c.Found }); at >= 0 {
+		return fmt.Sprint("the companion ", t.Companions[at].Name)
+	}
+	return ""
+}
+
+// AllowedFiles are the absolute paths among the entries of allow. Relative ones begin in dir.
+func AllowedFiles(dir string, allow []string) (paths []string) {
+	for _, entry := range allow {
+		switch inHome, found := strings.CutPrefix(entry, "~/"); {
+		case found:
+			paths = append(paths, filepath.Join(os.Getenv("HOME"), inHome))
+		case filepath.IsAbs(entry):
+			paths = append(paths, entry)
+		case peer.IsRelativePath(entry):
+			paths = append(paths, view.Resolved(filepath.Join(dir, entry)))
+		}
+	}
+	return paths
+}
+
+// Locate returns where this program reads a file as the service sees it.
+func (g *Guard) Locate(path string) string {
+	if g == nil {
+		return path
+	}
+	return g.View.Locate(path)
+}
+
+// changedFiles are the user's files that have changed during a test.
+type changedFiles struct {
+	mu    sync.Mutex
+	names map[string]bool
+	order []string
+}
+
+func changedOf(t target.Target) *changedFiles {
+	c, _ := t.Habits().LoadOrStore("changed files", &changedFiles{names: map[string]bool{}})
+	return c.(*changedFiles)
+}
+
+// NoteChanged adds files to those that Network names, and returns the new ones.
+func NoteChanged(t target.Target, names []string) (added []string) {
+	c := changedOf(t)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, name := range names {
+		if !c.names[name] {
+			c.names[name], added = true, append(added, name)
+		}
+	}
+	c.order = append(c.order, added...)
+	return added
+}
+
+func (c *changedFiles) all() []string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return slices.Clone(c.order)
+}

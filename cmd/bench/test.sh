@@ -9,6 +9,7 @@
 #
 # Usage: cmd/bench/test.sh IDEMSTORM [EXAMPLE…]       BASELINE=a49147f (a commit, or a program) ROUNDS=3
 # With BASELINE=unsealed, it compares the same program without and with the sealed network.
+# SEALED=1 seals both programs, which needs a2832979 or later. PAD=50000 adds that many files to node_modules.
 # Examples: net-http, net-http-mistake, express, express-mistake, django, rails, redis and queue (of target/services)
 # These take minutes each, and run only if they are named: large, redmine and directus (see make applications)
 # CHECK=1 measures nothing: it runs target check of both programs on each example.
@@ -64,7 +65,11 @@ prepare() { # EXAMPLE. Its start command also counts the starts.
 	sed 's|^start: {.*|start: {command: [./start]}|; s|^  command: .*|  command: [./start]|; s|^version: 3|version: 2|' \
 		"$dir/$file" >"$dir/now.yaml"
 	cp "$dir/now.yaml" "$dir/idemstorm.yaml"
-	if [ "$baseline" = unsealed ]; then echo 'sealed: true' >>"$dir/now.yaml"; fi
+	if [ "$baseline" = unsealed ] || [ -n "${SEALED:-}" ]; then printf 'sealed: true\nallow: [%s]\n' "$work/starts" >>"$dir/now.yaml"; fi
+	if [ -n "${SEALED:-}" ]; then cp "$dir/now.yaml" "$dir/idemstorm.yaml"; fi
+	for folder in $(seq $((${PAD:-0} / 100))); do
+		mkdir -p "$dir/node_modules/pad-$folder" && touch "$dir/node_modules/pad-$folder"/{1..100}.js
+	done
 }
 
 memory() { # PID -> kB of its descendants

@@ -41,8 +41,10 @@ func newRootCommand() *cobra.Command {
 		Use:   "idemstorm",
 		Short: "Test whether a service executes each operation at most once",
 		Long: `Idemstorm tests whether your service executes each operation at most once: a request with an Idempotency-Key, a
-webhook, or a form that is sent twice. It starts the service on a throwaway database, sends duplicates in every order
-of their statements, and makes each statement fail. Then it compares what was committed with one execution.
+webhook, a form, or a message that is sent twice. It starts the service on a throwaway database, sends duplicates in
+every order of their statements, and makes each statement fail. Then it compares what was committed with one execution.
+
+On Linux the service is sealed: it reaches none of your own stores and providers, and writes to a copy of your files.
 
 Exit codes: 0 passed; 1 failed; 2 a mistake in the command or a file; 3 the server or its database did not start or
 could not be reached; 4 a latency limit was exceeded; 5 no violation found, but a check could not finish.`,

@@ -140,7 +140,7 @@ func TestRedisReachesNothingOfTheUser(t *testing.T) {
 		t.Error("MIGRATE has succeeded")
 	}
 	refused := awaitRefusal(t)
-	check(t, client.SlaveOf(ctx, b.host, b.port).Err())
+	check(t, client.ReplicaOf(ctx, b.host, b.port).Err())
 	<-refused
 	b.wantUntouched(t, "MIGRATE and REPLICAOF")
 	check(t, server.Save(ctx))

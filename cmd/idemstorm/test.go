@@ -172,6 +172,11 @@ func runTest(cmd *cobra.Command, f testFlags) error {
 		}
 		return runTest(cmd, f)
 	}
+	if worked := len(result.Stages) > 0 && result.Stages[0].Fits; worked || f.curl.drafted {
+		if failed := markDraft(f.file, !worked); failed != nil {
+			warn(failed.Error())
+		}
+	}
 	if err := errors.Join(withHelp(unreachable(err)), showAlerts(result.Alerts())); err != nil {
 		return err
 	}

@@ -27,6 +27,7 @@ type curlFlags struct {
 	lines, allow, env                        []string
 	schema, migrate, key, save, redis, mysql string
 	sealed, downloads                        bool
+	drafted                                  bool // the target file is from these flags alone, and has never worked
 	given                                    func(flag string) bool
 }
 
@@ -67,7 +68,7 @@ func (f curlFlags) draft(s recorded.Service) (flag string, file recorded.File, e
 }
 
 // saveTarget writes the target file, and sets the variables that stand for its credentials.
-func (f curlFlags) saveTarget(ctx context.Context, w io.Writer, command []string, binDir string) error {
+func (f *curlFlags) saveTarget(ctx context.Context, w io.Writer, command []string, binDir string) error {
 	service := recorded.Service{
 		Command: command, Env: map[string]string{}, Key: f.key, Redis: f.redis, MySQL: f.mysql, IsCredential: isCredential,
 		Hides: resultsHide, Unsealed: !f.sealed,
@@ -117,8 +118,10 @@ func (f curlFlags) saveTarget(ctx context.Context, w io.Writer, command []string
 		return err
 	}
 	saved := "Saved " + f.save
-	switch before, err := os.ReadFile(f.save); {
-	case errors.Is(err, os.ErrNotExist):
+	before, err := os.ReadFile(f.save)
+	_, isDraft := cutDraft(before)
+	switch f.drafted = isDraft || errors.Is(err, os.ErrNotExist); {
+	case f.drafted:
 		if err := atomicfile.Write(f.save, file.Write); err != nil {
 			return err
 		}

@@ -1,0 +1,45 @@
+package main
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"fmt"
+	"io"
+	"os"
+
+	"github.com/idemstorm/idemstorm/harness/atomicfile"
+)
+
+// draftMark begins the last line of a target file that a curl line has written, and that has never passed the check.
+// A digest of the lines above follows, so any edit ends the file's time as a draft.
+const draftMark = "# This file has not worked yet. Until you edit it, another curl line replaces it. "
+
+func draftLine(text []byte) []byte {
+	return fmt.Appendf(nil, "%s%.4x\n", draftMark, sha256.Sum256(text))
+}
+
+// cutDraft returns a file without its mark, and whether it is as it was marked.
+func cutDraft(text []byte) (_ []byte, unedited bool) {
+	before, after, marked := bytes.Cut(text, []byte(draftMark))
+	if !marked {
+		return text, false
+	}
+	_, rest, _ := bytes.Cut(after, []byte("\n"))
+	return append(bytes.Clone(before), rest...), bytes.Equal(text[len(before):], draftLine(before))
+}
+
+// markDraft adds the mark to a file, or removes it.
+func markDraft(file string, isDraft bool) error {
+	before, err := os.ReadFile(file)
+	if err != nil {
+		return nil // a file that has gone needs no mark
+	}
+	text, _ := cutDraft(before)
+	if isDraft {
+		text = append(bytes.Clone(text), draftLine(text)...)
+	}
+	if bytes.Equal(text, before) {
+		return nil
+	}
+	return atomicfile.Write(file, func(w io.Writer) error { _, err := w.Write(text); return err })
+}

@@ -177,6 +177,12 @@ func TestWithoutAViewNoFoundCommandRunsAndNoDatabaseChanges(t *testing.T) {
 	}
 }
 
+func TestAServiceKeepsItsOwnURLOfADatabaseFile(t *testing.T) {
+	t.Parallel()
+	d := newDeveloper(t)
+	d.expect(t, "DATABASE_URL=sqlite:///dev.db", firstLine("--only", "race"), 0, "gets a copy of ./dev.db", "1 compared")
+}
+
 func TestACompanionThatCannotStartIsAStartUpError(t *testing.T) {
 	t.Parallel()
 	d := newDeveloper(t)

@@ -85,6 +85,10 @@ func (t Target) dialledVariables(a Addresses, fields map[string]string) (env []s
 	if sealed = sealed && !t.outsideSeal; sealed { // for clients of PostgreSQL that have a log-in or a host of their own, and take the rest from here
 		env = append(env, "PGHOST=127.0.0.1", "PGPORT=5432")
 	}
+	own := t.project.Lookup(t.Start.DatabaseEnv)
+	if sealed && slices.ContainsFunc(t.sqliteFiles, func(file string) bool { return strings.Contains(own, filepath.Base(file)) }) {
+		env = append(env, t.Start.DatabaseEnv+"="+own)
+	}
 	seen := map[string]bool{t.MySQL.Env: true, t.Redis.Env: true, t.Redis.AddressEnv: true, t.Start.StoreEnv: true}
 	for _, v := range t.projectAddresses {
 		key, s, listed := t.StoreAt(v.Addr)

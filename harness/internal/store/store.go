@@ -40,6 +40,8 @@ type Driver struct {
 	Suffixes []string
 	Lock     func(path string) (release func(), err error)
 	Locked   *regexp.Regexp
+	// With InFiles: FileIn returns the path in a URL of such a store; "" for any other text.
+	FileIn func(url string) string
 
 	// Start starts an empty store. If a program is missing, the error has the command that installs it.
 	Start func(context.Context, Spec) (Store, error)

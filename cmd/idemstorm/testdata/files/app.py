@@ -9,12 +9,14 @@ from contextlib import closing
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
+DB = os.environ.get("DB") or os.environ["DATABASE_URL"].removeprefix("sqlite:///")
+
 
 class Orders(BaseHTTPRequestHandler):
     def do_POST(self) -> None:
         self.rfile.read(int(self.headers["Content-Length"]))
         key = self.headers["Idempotency-Key"]
-        with closing(sqlite3.connect(os.environ["DB"], timeout=float(os.environ.get("WAIT", 60)), isolation_level=None)) as db:
+        with closing(sqlite3.connect(DB, timeout=float(os.environ.get("WAIT", 60)), isolation_level=None)) as db:
             db.execute("BEGIN IMMEDIATE")
             known = not os.environ.get("BROKEN") and db.execute("SELECT id FROM orders WHERE key = ?", [key]).fetchone()
             order = known[0] if known else db.execute("INSERT INTO orders (key) VALUES (?)", [key]).lastrowid

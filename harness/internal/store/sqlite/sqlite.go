@@ -26,7 +26,18 @@ import (
 var Driver = store.Driver{
 	Name: "sqlite", Title: "SQLite", Start: start,
 	InFiles: true, Holds: isDatabase, Copy: copyDatabase, Stamp: func(path string) any { s, _ := stampOf(path); return s },
-	Suffixes: suffixes, Lock: lockDatabase, Locked: regexp.MustCompile(`(?i)database (file )?is locked|SQLITE_BUSY`),
+	FileIn: fileIn, Suffixes: suffixes, Lock: lockDatabase, Locked: regexp.MustCompile(`(?i)database (file )?is locked|SQLITE_BUSY`),
+}
+
+// fileURL matches the URLs of SQLAlchemy, Django, Rails, Prisma, Sequelize and JDBC. After three slashes, most of them
+// read a relative path.
+var fileURL = regexp.MustCompile(`^(?:(?:jdbc:)?sqlite3?(?:\+\w+)?:(?:///|//)?|file:(?://)?)([^?:]+)(?:\?.*)?$`)
+
+func fileIn(url string) string {
+	if found := fileURL.FindStringSubmatch(url); found != nil {
+		return found[1]
+	}
+	return ""
 }
 
 type folder struct {

@@ -57,6 +57,9 @@ func (d *Directory) Survey(ctx context.Context, r target.Stated, unguarded func(
 		}
 	}
 	d.surveyQueues(&s, r)
+	if !r.HasTables && !r.MySQL && !r.Unsealed && unguarded(r.Command) == "" {
+		d.surveyFile(&s)
+	}
 	if m := plan.Migration; m != nil && !r.HasTables && !r.Migrates {
 		s.Migration = m
 		s.sayProcess(*m, "creates the tables")
@@ -65,6 +68,22 @@ func (d *Directory) Survey(ctx context.Context, r target.Stated, unguarded func(
 		s.sayProcess(c, "runs beside the service")
 	}
 	return target.Survey(s)
+}
+
+// surveyFile lets a service keep a DATABASE_URL that names a file.
+func (d *Directory) surveyFile(s *survey) {
+	for _, driver := range d.drivers {
+		if !driver.InFiles {
+			continue
+		}
+		if path := driver.FileIn(d.project.Lookup("DATABASE_URL")); path != "" {
+			if path = filepath.Clean(path); filepath.IsLocal(path) {
+				path = "./" + path
+			}
+			s.Stores[path] = target.Store{Kind: driver.Name}
+			s.say("The service keeps its DATABASE_URL, and gets a copy of %s.", path)
+		}
+	}
 }
 
 type survey target.Survey

@@ -16,7 +16,7 @@ const module = "github.com/idemstorm/idemstorm/"
 var layers = [][]string{
 	{"harness/internal/trigger/answerlimit", "harness/internal/rule/guess/names", "harness/internal/target/textfile", "harness/internal/trigger/throttle"},
 	{"harness/internal/target/variables"},
-	{"harness/internal/testbed/aws", "harness/internal/testbed/callkey", "harness/internal/step/durable", "harness/internal/change/notify", "harness/internal/testbed/selfsigned"},
+	{"harness/internal/store/aws", "harness/internal/testbed/callkey", "harness/internal/step/durable", "harness/internal/change/notify", "harness/internal/testbed/selfsigned"},
 	{"harness/internal/trigger/browser", "harness/internal/testbed/trust", "harness/internal/trigger/webhook"},
 	{"harness/internal/store/mysql/binlog", "harness/conda", "harness/loopback"},
 	{"harness/internal/testbed/mailbox", "harness/internal/testbed/stripe"},

@@ -30,13 +30,14 @@ func TestASignalDuringTheFirstRequestLeavesNothingBehind(t *testing.T) {
 	}{
 		{syscall.SIGHUP, "run pairs.yaml --out out", "sealed: false"},
 		{syscall.SIGKILL, "run pairs.yaml --out out", "sealed: false"},
-		{syscall.SIGKILL, "run pairs.yaml --out out", "sealed: true"},
-		{syscall.SIGINT, "explore --crash-points", "sealed: true"},
+		{syscall.SIGKILL, "run pairs.yaml --out out", "sealed: true\nallow: [./signs]"},
+		{syscall.SIGINT, "explore --crash-points", "sealed: true\nallow: [./signs]"},
 	} {
 		c, b, sent, command := newCareless(t, "hang"), newBelongings(t), test.sent, test.command
 		file := filepath.Join(c.dir, "idemstorm.yaml")
 		text, err := os.ReadFile(file)
-		if err := errors.Join(err, os.WriteFile(file, append(text, test.line+"\n"...), 0o600)); err != nil {
+		if err := errors.Join(err, os.WriteFile(file, append(text, test.line+"\n"...), 0o600),
+			os.Mkdir(filepath.Join(c.dir, "signs"), 0o755), os.Symlink("signs/hanging", filepath.Join(c.dir, "hanging"))); err != nil {
 			t.Fatal(err)
 		}
 		var output strings.Builder

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/idemstorm/idemstorm/harness/internal/store/aws"
 	"github.com/idemstorm/idemstorm/harness/internal/target/project"
 	"github.com/idemstorm/idemstorm/harness/internal/target/sqlschema"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/aws"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/launch"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/peer"
 )

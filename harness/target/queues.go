@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/aws"
+	"github.com/idemstorm/idemstorm/harness/internal/store/aws"
 )
 
 // queueVariables lead the queue URLs in all variables to the simulated SQS, as NAME=value. env is what the process gets

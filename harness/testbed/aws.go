@@ -5,7 +5,7 @@ import (
 	"maps"
 	"os"
 
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/aws"
+	"github.com/idemstorm/idemstorm/harness/internal/store/aws"
 	"github.com/idemstorm/idemstorm/harness/tempdir"
 )
 

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/internal/store"
+	"github.com/idemstorm/idemstorm/harness/internal/store/aws"
 	"github.com/idemstorm/idemstorm/harness/internal/store/drivers"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/aws"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/seal"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/selfsigned"
 	"github.com/idemstorm/idemstorm/harness/target"

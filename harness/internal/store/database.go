@@ -14,6 +14,12 @@ type Executor interface {
 	LacksTables(context.Context) bool
 }
 
+// Drafter helps a user whose request needs a row.
+type Drafter interface {
+	// EmptyTable finds the first of some tables that has no row, and drafts an INSERT for it; "" for none.
+	EmptyTable(ctx context.Context, tables []string) (table, insert string)
+}
+
 // Dumper can give its tables to a new store of its kind.
 type Dumper interface {
 	// Dump fails if the copy would lack something. The error completes "the command runs again because".

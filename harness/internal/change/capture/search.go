@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"slices"
 	"time"
+
+	"golang.org/x/sys/unix"
 )
 
 // CoarsestClock is how far apart two writes may be that a file system gives the same time.
@@ -26,9 +28,9 @@ type Search struct {
 }
 
 type searched struct {
-	name     string
-	entries  int
-	modified time.Time // zero if a later change could leave that time as it is
+	name    string
+	entries int
+	changed time.Time // zero if a later change could leave that time as it is
 }
 
 // Match is a file that fits.
@@ -67,7 +69,7 @@ func (s *Search) Look() (matches []Match, whole bool) {
 		switch info, err := os.Lstat(p.path); {
 		case err != nil, s.decided[p.path], s.Skips(p.path): // the service cannot reach it either, or it is gone
 		case info.IsDir():
-			direct = append(direct, s.list(p, info)...)
+			direct = append(direct, s.list(p)...)
 		case info.Mode()&fs.ModeSymlink != 0:
 			links = append(links, p)
 		case !info.Mode().IsRegular():
@@ -85,7 +87,7 @@ func (s *Search) Look() (matches []Match, whole bool) {
 // changed returns the folders that must be listed again, and what has got some content since the last look.
 func (s *Search) changed() (folders, filled []place) {
 	for path, f := range s.folders {
-		if info, err := os.Lstat(path); err == nil && !info.ModTime().Equal(f.modified) {
+		if at, exists := changeTime(path); exists && !at.Equal(f.changed) {
 			folders = append(folders, place{f.name, path})
 			s.entries -= f.entries
 			delete(s.folders, path)
@@ -100,14 +102,23 @@ func (s *Search) changed() (folders, filled []place) {
 	return folders, filled
 }
 
+// changeTime is when a folder has last changed. Its modification time does not tell: an overlay sets that back when it
+// adds the copy of a file.
+func changeTime(path string) (at time.Time, exists bool) {
+	var s unix.Stat_t
+	err := unix.Lstat(path, &s)
+	return time.Unix(s.Ctim.Unix()), err == nil
+}
+
 // list returns the entries of a folder, unless it is known or belongs to a tool.
-func (s *Search) list(folder place, info fs.FileInfo) (places []place) {
+func (s *Search) list(folder place) (places []place) {
 	if s.folders[folder.path] != nil {
 		return nil
 	}
 	f := &searched{name: folder.name}
-	if s.folders[folder.path] = f; time.Since(info.ModTime()) > CoarsestClock {
-		f.modified = info.ModTime()
+	s.folders[folder.path] = f
+	if at, _ := changeTime(folder.path); time.Since(at) > CoarsestClock {
+		f.changed = at
 	}
 	entries, _ := os.ReadDir(folder.path)
 	if s.Roots[folder.name] == "" && slices.ContainsFunc(entries, marksToolFolder) {

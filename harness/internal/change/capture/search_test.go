@@ -1,6 +1,7 @@
 package capture
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"slices"
@@ -58,5 +59,21 @@ func TestASearchFindsEachFileOnceWhereverAndWheneverItAppears(t *testing.T) {
 	}
 	if _, whole := s.Look(); whole {
 		t.Error("a search beyond its limit counts as whole")
+	}
+}
+
+// An overlay adds the copy of a file in that way.
+func TestASearchFindsAFileWhoseFolderKeepsItsTime(t *testing.T) {
+	dir, old := t.TempDir(), time.Now().Add(-time.Hour)
+	if err := os.Chtimes(dir, old, old); err != nil {
+		t.Fatal(err)
+	}
+	s := Search{Roots: map[string]string{".": dir}, Most: 1, Skips: func(string) bool { return false }, Fits: func(string, int64) bool { return true }}
+	s.Look()
+	if err := errors.Join(os.WriteFile(filepath.Join(dir, "db"), []byte("fits"), 0o600), os.Chtimes(dir, old, old)); err != nil {
+		t.Fatal(err)
+	}
+	if matches, _ := s.Look(); len(matches) != 1 {
+		t.Errorf("found %v", matches)
 	}
 }

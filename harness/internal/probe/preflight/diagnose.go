@@ -11,9 +11,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/jackc/pgx/v5"
-
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
+	"github.com/idemstorm/idemstorm/harness/internal/store"
 )
 
 // This file says why a first request did not get through. It only words a failure of the check, and decides nothing.
@@ -58,7 +57,13 @@ func (c *targetCheck) diagnose(ctx context.Context, why, base string, a service.
 	for _, s := range c.statements.Between(began, time.Now()) {
 		sent = append(sent, s.SQL)
 	}
-	table, insert := emptyTable(ctx, c.Bed.EvidenceDSN(), tablesRead(sent))
+	database := store.As[store.Drafter](c.Bed.SQLStore())
+	if database == nil {
+		return why
+	}
+	ctx, cancel := context.WithTimeout(ctx, diagnoseWithin)
+	defer cancel()
+	table, insert := database.EmptyTable(ctx, tablesRead(sent))
 	if table == "" {
 		return why
 	}
@@ -92,40 +97,4 @@ func tablesRead(statements []string) (tables []string) {
 		}
 	}
 	return tables
-}
-
-// neededColumns gives the name of a table, and the columns that an INSERT must name: the key and those without a default.
-const neededColumns = `SELECT c.oid::regclass::text, array(
-		SELECT quote_ident(attname) FROM pg_attribute
-		WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped AND attgenerated = '' AND attidentity <> 'a' AND (
-			attnotnull AND NOT atthasdef OR EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisprimary AND attnum = ANY(indkey)))
-		ORDER BY attnum)
-	FROM pg_class c WHERE c.oid = to_regclass($1) AND relkind IN ('r', 'p') AND relnamespace <> 'pg_catalog'::regnamespace`
-
-// emptyTable finds the first of some tables of PostgreSQL that has no row, and drafts an INSERT for it.
-func emptyTable(ctx context.Context, dsn string, tables []string) (table, insert string) {
-	if len(tables) == 0 || !strings.HasPrefix(dsn, "postgres") {
-		return "", ""
-	}
-	ctx, cancel := context.WithTimeout(ctx, diagnoseWithin)
-	defer cancel()
-	conn, err := pgx.Connect(ctx, dsn)
-	if err != nil {
-		return "", ""
-	}
-	defer conn.Close(ctx)
-	for _, written := range tables {
-		var columns []string
-		var hasRows bool
-		if conn.QueryRow(ctx, neededColumns, written).Scan(&table, &columns) != nil ||
-			conn.QueryRow(ctx, "SELECT EXISTS (SELECT FROM "+table+")").Scan(&hasRows) != nil || hasRows {
-			continue
-		}
-		if len(columns) == 0 {
-			return table, "INSERT INTO " + table + " DEFAULT VALUES"
-		}
-		values := strings.TrimSuffix(strings.Repeat("…, ", len(columns)), ", ")
-		return table, fmt.Sprintf("INSERT INTO %s (%s) VALUES (%s)", table, strings.Join(columns, ", "), values)
-	}
-	return "", ""
 }

@@ -14,8 +14,8 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/step"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
+	"github.com/idemstorm/idemstorm/harness/internal/store/aws"
 	"github.com/idemstorm/idemstorm/harness/internal/store/broker"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/aws"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/peer"
 )
 

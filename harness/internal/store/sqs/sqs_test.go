@@ -15,8 +15,8 @@ import (
 	"github.com/tidwall/gjson"
 
 	"github.com/idemstorm/idemstorm/harness/internal/store"
+	"github.com/idemstorm/idemstorm/harness/internal/store/aws"
 	"github.com/idemstorm/idemstorm/harness/internal/store/brokertest"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/aws"
 )
 
 // post makes a call of the JSON protocol.

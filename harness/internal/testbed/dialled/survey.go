@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/store"
+	"github.com/idemstorm/idemstorm/harness/internal/store/aws"
 	"github.com/idemstorm/idemstorm/harness/internal/target/project"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/aws"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/peer"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
@@ -192,8 +192,10 @@ func (d *Directory) surveyStore(ctx context.Context, s *survey, kind Kind, r tar
 // surveyQueues adds the simulated SQS if a variable holds the URL of a queue. Without a seal, nothing else would.
 func (d *Directory) surveyQueues(s *survey, r target.Stated) {
 	at := slices.IndexFunc(d.addresses, func(a project.Address) bool { return !a.Other && !a.In(r.Allow) && aws.HasQueue(a.Value) })
-	if at >= 0 && !slices.ContainsFunc(slices.Collect(maps.Values(s.Stores)), func(e target.Store) bool { return e.Kind == aws.SQS }) {
-		s.Stores[aws.SQSEndpoint] = target.Store{Kind: aws.SQS}
+	simulation := target.Store{Kind: aws.SQS}
+	sameKind := func(e target.Store) bool { return e.Kind == simulation.Kind }
+	if at >= 0 && !slices.ContainsFunc(slices.Collect(maps.Values(s.Stores)), sameKind) {
+		s.Stores[aws.SQSEndpoint] = simulation
 		s.say("Amazon SQS (%s in %s): a simulation takes its place.", d.addresses[at].Name, d.addresses[at].Source)
 	}
 }

@@ -19,7 +19,7 @@ const (
 )
 
 // alwaysWritable hold nothing of the user.
-var alwaysWritable = []string{"/dev/null", "/dev/zero", "/dev/shm"}
+var alwaysWritable = []string{"/dev/null", "/dev/zero"}
 
 // handled are the rights that this kernel can withhold; 0 for none. The first version of Landlock forbids moving a file
 // to another folder, which servers do.

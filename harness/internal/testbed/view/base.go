@@ -60,10 +60,10 @@ type merger struct {
 
 // Keep adds what has been written so far to the base.
 func (v *View) Keep(copiers Copiers) (err error) {
-	b := v.options.Base
-	if m, _ := v.state(); m == nil || b == nil {
+	if m, _ := v.state(); m == nil || v.options.Base == nil {
 		return nil
 	}
+	b := v.options.Base
 	var written []Area
 	for _, a := range v.areas {
 		if entries, _ := os.ReadDir(a.Written); len(entries) > 0 {

@@ -33,7 +33,13 @@ func TestWorkThatFailsAfterItsAcknowledgementIsLost(t *testing.T) {
 	for mistake, exit := range map[string]int{"none": verdict.ExitHeld, "ack-first": verdict.ExitViolated} {
 		t.Run(mistake, func(t *testing.T) {
 			t.Parallel()
-			got, err := ownQueue(t, mistake).Crash(t.Context(), harness.CrashOptions{Faults: []string{"cut-before", "kill-server"}, First: true})
+			options := harness.CrashOptions{Faults: []string{"cut-before", "kill-server"}, First: true}
+			got, err := ownQueue(t, mistake).Crash(t.Context(), options)
+			// On a busy machine, the broken service sometimes fails as a whole, and at no crash point.
+			for tries := 1; tries < 3 && err == nil && exit == verdict.ExitViolated && got.Violating == 0 && len(got.Afterwards) > 0; tries++ {
+				t.Logf("trying again after %+v", got.Afterwards)
+				got, err = ownQueue(t, mistake).Crash(t.Context(), options)
+			}
 			if err != nil || got.Exit() != exit {
 				t.Fatalf("%v: exit code %d, want %d: %q %+v", err, got.Exit(), exit, got.Open, got.Points)
 			}

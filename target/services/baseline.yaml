@@ -54,7 +54,7 @@ wallet-answer-saved-after-commit: failed acked-durable at-most-once
 wallet-balance-read-then-written: failed acked-durable
 wallet-body-ignored: failed answer-corrected answer-mismatch mismatch-rejected
 wallet-check-then-insert: failed acked-durable at-most-once replay-fidelity
-wallet-claim-without-unique: failed at-most-once
+wallet-claim-without-unique: failed executed-not-refused
 wallet-commit-error-ignored: failed acked-durable
 wallet-debit-before-claim: failed at-most-once
 wallet-debit-outside-transaction: failed at-most-once

@@ -11,7 +11,7 @@ import (
 )
 
 // draftMark begins the last line of a target file that a curl line has written, and that has never passed the check.
-// A digest of the lines above follows, so any edit ends the file's time as a draft.
+// A digest of the lines above follows, so an edited file is never replaced.
 const draftMark = "# This file has not worked yet. Until you edit it, another curl line replaces it. "
 
 func draftLine(text []byte) []byte {

@@ -13,7 +13,7 @@ import (
 )
 
 // listRealFiles notes the state of the repository, so that Close can name what a service without a view has changed.
-// Files of older versions never promised to protect it.
+// It does nothing for a target file of version 1 or 2 that asks for no seal.
 func (b *Testbed) listRealFiles(ctx context.Context) {
 	t := b.Target
 	if !t.WantsSeal() && t.Version < 3 {

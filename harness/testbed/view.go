@@ -86,7 +86,7 @@ func (b *Testbed) lastOutput() string {
 func isWritable(path string) bool { return unix.Access(path, unix.W_OK) == nil }
 
 var (
-	// refusedLine matches how programs report EROFS, and EOVERFLOW for the folder of another user.
+	// overflowed matches EOVERFLOW, which an overlay gives for the folder of another user. refusedLine also matches EROFS.
 	overflowed  = regexp.MustCompile(`(?i)value too large for defined data type|\bEOVERFLOW\b`)
 	refusedLine = regexp.MustCompile(`(?im)^.*(read-only file system|\bEROFS\b|` + overflowed.String() + `).*$`)
 	pathInLine  = regexp.MustCompile(`(?:^|[\s'"(‘])((?:\.{0,2}/)[^\s'":,)’]+)`)
@@ -108,7 +108,7 @@ func (b *Testbed) refusedWrite(output string) string {
 			_, _, viewed := b.view.AreaOf(view.Resolved(path))
 			refused := !isWritable(inView) || viewed && overflowed.MatchString(line)
 			if refused && (isWritable(path) || isWritable(filepath.Dir(path))) {
-				return fmt.Sprintf("The service tried to write %s, which the test cannot give it a copy of. "+
+				return fmt.Sprintf("The service tried to write %s, and the test has no copy of that file. "+
 					"If the test may change that folder, write allow: [%s]", path, filepath.Dir(path))
 			}
 		}

@@ -242,6 +242,16 @@ func (m *Model) isAwaited(a aspect) bool {
 		m.drained[a.Table] && talliesOf(m.fresh, rowsOf(a.Table, inserted)).all((*tally).nonzero)
 }
 
+// opensSharedRows reports whether several requests update each row that a window adds to a table. Such a row is the first
+// step of a sum, and its later steps are classified.
+func (m *Model) opensSharedRows(w *measured, table string) bool {
+	rows := w.newRows(table)
+	return len(rows) > 0 && !slices.ContainsFunc(rows, func(r *row) bool {
+		writers := slices.DeleteFunc(slices.Clone(m.firsts), func(first *measured) bool { return !first.wrote(r) })
+		return r.id == "" || len(writers) < leastFresh
+	})
+}
+
 // addLate finds what requests change after the time that the controls have waited. It cannot be compared.
 func (m *Model) addLate(c *Comparison) {
 	late := slices.Clone(m.late)
@@ -249,8 +259,10 @@ func (m *Model) addLate(c *Comparison) {
 		late = append(late, m.measure(&Window{Kind: Late, End: w.End, Changes: w.Changes}, w.Changes))
 	}
 	for _, a := range aspectsOf(late...) {
-		seen := talliesOf(late, a)
-		at := slices.IndexFunc(seen, func(t *tally) bool { return t.nonzero() && (t.existing || a.quantity == added) })
+		at := slices.IndexFunc(late, func(w *measured) bool {
+			t := w.of(a)
+			return t.nonzero() && (t.existing || a.quantity == added && !m.opensSharedRows(w, a.Table))
+		})
 		if at < 0 || m.isAwaited(a) || m.exempt(a) || m.facts.Declared.Shared || m.stores[a.Table] == Unnamed {
 			continue
 		}

@@ -70,7 +70,8 @@ type combinedView struct {
 	Coverage           []string
 	Optional           []leftOutGroup // checks that need more lines in the target file
 
-	dir string // of the saved test, for the commands that name it
+	dir      string // of the saved test, for the commands that name it
+	rejudged bool   // the verdict follows from saved facts
 }
 
 // stageRow is a judged stage.

@@ -33,6 +33,7 @@ func (p *printer) stage(row stageRow) {
 // WriteRejudged writes the stages and the summary of a test that was judged again from its folder. notes come first.
 func (c Combined) WriteRejudged(w io.Writer, t Terminal, dir string, notes []string) error {
 	v, p := c.viewIn(dir), t.printer()
+	v.rejudged = true
 	for _, note := range escapeResult(notes) {
 		p.paragraph(plain, "", note)
 	}

@@ -162,8 +162,13 @@ type nextStep struct{ Purpose, Command string }
 // NextStep is nil if no answer can give the test another verdict.
 func (v combinedView) NextStep() *nextStep {
 	declares := func(q combined.Question) bool { return slices.ContainsFunc(q.Fixes, verdict.Fix.Declares) }
+	decidable := func(q combined.Question) bool {
+		return slices.ContainsFunc(q.Fixes, func(f verdict.Fix) bool { return f.Recommended && f.Declares() })
+	}
 	switch {
 	case v.Exit != verdict.ExitInconclusive:
+	case v.rejudged && slices.ContainsFunc(v.Questions, recommends) && !slices.ContainsFunc(v.Questions, decidable):
+		return &nextStep{"With the recommended lines in the target file, test again", "idemstorm test " + shellWord(v.Target)}
 	case slices.ContainsFunc(v.Questions, recommends):
 		return &nextStep{"To accept the recommended lines", "idemstorm check --accept " + shellWord(v.dir)}
 	case len(v.NotRun) == 0 && slices.ContainsFunc(v.Questions, declares):

@@ -60,3 +60,19 @@ func TestAFailureNamesTheQuestionsThatItPushesAway(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestALineThatNeedsATestIsNotOfferedForAcceptanceAgain(t *testing.T) {
+	late := verdict.Ask(verdict.Question{
+		Kind: verdict.LateWork, Place: "points", Text: "points changed late.",
+		Fixes: []verdict.Fix{{If: "requests cause this", Field: "effects_within", Value: "5s", Recommended: true}},
+	})
+	test := Combined{Target: "shop.yaml", Stages: []Stage{{Name: "explore", Open: late.Open, Questions: late.Questions}}}
+	var again strings.Builder
+	if err := test.WriteRejudged(&again, Terminal{}, "out", nil); err != nil {
+		t.Fatal(err)
+	}
+	if got := again.String(); strings.Contains(got, "--accept") || !strings.Contains(got, "test again: idemstorm test shop.yaml") {
+		t.Error(got)
+	}
+	wantParts(t, summaryOf(t, test.Stages...), "idemstorm check --accept out")
+}

@@ -118,11 +118,6 @@ func failureText(l bench.Latency) string {
 	return fmt.Sprintf("%s of %s failed, and their times are left out; the first: %s", count(l.Failed), count(l.Failed+l.Summary.Count), l.Failure)
 }
 
-// differenceText is effectText for two things of which neither is the better one.
-func differenceText(e bench.Effect) string {
-	return strings.TrimSuffix(strings.TrimSuffix(effectText(e), " "+string(bench.Better)), " "+string(bench.Worse))
-}
-
 // addedText says how much longer the typical latency of some requests is than that of others; "" if either is not known.
 func addedText(m bench.Measured, kind, base bench.RequestKind) string {
 	with, _ := m.Find(kind)

@@ -150,6 +150,14 @@ func rateText(v float64) string {
 
 // effectText is the change in per cent, its interval and its verdict.
 func effectText(e bench.Effect) string {
+	if e.Ratio.Runs == 0 || e.Verdict == bench.WithinNoise || e.Verdict == bench.NoVerdict {
+		return differenceText(e)
+	}
+	return differenceText(e) + " " + string(e.Verdict)
+}
+
+// differenceText does not say which of two things is the better one.
+func differenceText(e bench.Effect) string {
 	if e.Ratio.Runs == 0 {
 		return dash
 	}
@@ -163,7 +171,7 @@ func effectText(e bench.Effect) string {
 	case bench.NoVerdict:
 		return text + " ?"
 	}
-	return text + " " + string(e.Verdict)
+	return text
 }
 
 func changeText(ratio float64) string {

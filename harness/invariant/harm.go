@@ -15,13 +15,7 @@ const lostWork = "Lost work: "
 
 // describeHarm words a difference for people: as a headline, and as what was expected and found.
 func describeHarm(d effect.Difference) (harm, expected, seen string) {
-	one, many, counted := unitOf(d)
-	amount := func(n string) string {
-		if n == "1" {
-			return "1 " + one
-		}
-		return n + " " + many
-	}
+	one, _, counted := unitOf(d)
 	switch {
 	case d.During == effect.Repetition && counted:
 		return "A duplicate caused one more " + one, d.Expected, "one more " + one
@@ -34,14 +28,23 @@ func describeHarm(d effect.Difference) (harm, expected, seen string) {
 	case d.During != effect.Tested:
 		return "", d.Expected, d.Seen
 	case counted && d.More:
-		return amount(d.Seen) + " instead of " + d.Expected, "at most " + amount(d.Expected), amount(d.Seen)
+		return amountOf(d, d.Seen) + " instead of " + d.Expected, "at most " + amountOf(d, d.Expected), amountOf(d, d.Seen)
 	case counted:
-		return lostWork + amount(d.Seen) + " instead of " + d.Expected, "at least " + amount(d.Expected), amount(d.Seen)
+		return lostWork + amountOf(d, d.Seen) + " instead of " + d.Expected, "at least " + amountOf(d, d.Expected), amountOf(d, d.Seen)
 	}
 	if harm = strings.TrimSuffix(d.Sentence, "."); !d.More {
 		harm = lostWork + harm
 	}
 	return harm, d.Expected + " for " + d.Place.String(), d.Seen
+}
+
+// amountOf is a figure of a counted difference, with its unit.
+func amountOf(d effect.Difference, n string) string {
+	one, many, _ := unitOf(d)
+	if n == "1" {
+		return "1 " + one
+	}
+	return n + " " + many
 }
 
 // harmOfAll is the headline of differences, of which the first is the worst.
@@ -67,8 +70,7 @@ func harmOfOthers(others []effect.Difference) string {
 	next := slices.MinFunc(others, func(a, b effect.Difference) int { return rank(a) - rank(b) })
 	harm := "; " + next.Place.String() + " is wrong too"
 	if _, _, counted := unitOf(next); counted && next.During == effect.Tested {
-		also, _, _ := describeHarm(next)
-		harm = "; " + strings.TrimPrefix(also, lostWork)
+		harm = "; " + amountOf(next, next.Seen) + " instead of " + next.Expected
 	}
 	switch more := len(others) - 1; more {
 	case 0:

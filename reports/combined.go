@@ -208,6 +208,9 @@ func newStageRow(s Stage, judged combined.StageVerdict, w contract.Words) stageR
 	case s.Fits:
 		row.Tried = "the target file fits the service"
 	}
+	row.Findings = slices.DeleteFunc(row.Findings, func(f stageFinding) bool { // the judge may have made it a question
+		return !slices.ContainsFunc(judged.Findings, func(g combined.Finding) bool { return slices.Contains(f.Checks, g.Invariant) })
+	})
 	for i := range row.Findings {
 		f := &row.Findings[i]
 		f.Stages, f.Accepted, f.HasReport = []string{s.Name}, acceptedReasons(judged.Findings, f.Checks), row.HasReport()

@@ -62,6 +62,10 @@ func TestTheCheckRepairsAFirstRequestOrSaysWhyItFails(t *testing.T) {
 			env: "OBSTACLE=token", files: files{"line": orders + "-H X-API-Key:hunter2 -d a=1"}, saves: []string{"VALUES ('${IDEMSTORM_X_API_KEY}');"},
 		},
 		"a foreign key": {env: "OBSTACLE=reference", stage: "explore", saves: []string{"INSERT INTO owners (id, email)", "VALUES (7, "}},
+		"a drafted row that makes a retry fail": {
+			env: "OBSTACLE=receipt", stage: "explore", exit: open, saves: []string{"drafted: true"},
+			says: []string{"The rows that Idemstorm has made up may be the cause", "Inconclusive"},
+		},
 		"a row that is not enough": {
 			env: "OBSTACLE=closed", exit: open, saves: []string{draftMark},
 			says: []string{"INSERT INTO names (name) VALUES ('ann');", "not enough", "403"},

@@ -1,6 +1,7 @@
 package combined
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -55,6 +56,9 @@ func (r Result) Judge() Verdict {
 		v.ask(s.Name, judged.Questions...)
 		v.Ledger = v.Ledger.Add(slices.Concat(s.Ledger, o.Ledger)...)
 		v.Assumed = schedule.AddNew(v.Assumed, o.Assumptions...)
+		if s.Drafted {
+			v.Assumed = schedule.AddNew(v.Assumed, result.DraftedRows)
+		}
 		v.NotChecked = schedule.AddNew(v.NotChecked, slices.Concat(s.NotChecked, o.Coverage.NotChecked)...)
 		v.Complete = v.Complete && s.finished()
 		if o.Coverage.Tested {
@@ -131,11 +135,15 @@ func (s Stage) judge(o result.Outcome, accepted []target.Accepted) StageVerdict 
 	if s.NotRun != "" {
 		return v
 	}
+	v.Questions = s.Doubts().All()
 	for _, f := range o.Findings {
 		f.Stage, f.Accepted = s.Name, acceptance(accepted, s.Name, f.Invariant)
+		if s.Drafted && result.Fails(f) && result.MayRestOnRows(f.Violation) {
+			v.Questions = verdict.AddQuestions(v.Questions, askAboutDraftedRows(f))
+			continue
+		}
 		v.Findings = append(v.Findings, f)
 	}
-	v.Questions = s.Doubts().All()
 	for _, q := range o.Questions {
 		if q.Place != "" || !s.cutShort() { // the others follow from why it was cut short
 			v.Questions = verdict.AddQuestions(v.Questions, q)
@@ -153,6 +161,12 @@ func (s Stage) judge(o result.Outcome, accepted []target.Accepted) StageVerdict 
 		v.Status = verdict.Held
 	}
 	return v
+}
+
+func askAboutDraftedRows(f Finding) verdict.Question {
+	text := cmp.Or(f.Harm, "The check "+f.Invariant+" failed") + ". The rows that Idemstorm has made up may be the cause. " +
+		"Correct reset.sql in the target file if needed, remove reset.drafted, and test again."
+	return verdict.Question{Kind: verdict.Unconfirmed, Text: text, Example: f.Sentence}
 }
 
 // OrLeftOut returns the stage, or leaves it out if it has found only that it has no step to work on.

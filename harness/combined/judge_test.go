@@ -61,6 +61,25 @@ func TestNobodyIsAskedToWaitForAPlaceThatIsBetterIgnored(t *testing.T) {
 	}
 }
 
+func TestOnlyAFindingThatDraftedRowsCanExplainBecomesAQuestion(t *testing.T) {
+	accept := []target.Accepted{{Checks: []string{"stays-up"}, Reason: "known"}}
+	for violation, want := range map[schedule.Violation]int{
+		{Invariant: "someone-succeeds"}:           verdict.ExitInconclusive,
+		{Invariant: "recovers"}:                   verdict.ExitInconclusive,
+		{Invariant: "recovers", InProgress: true}: verdict.ExitViolated,
+		{Invariant: "at-most-once"}:               verdict.ExitViolated,
+		{Invariant: "replay-fidelity"}:            verdict.ExitViolated,
+		{Invariant: "stays-up"}:                   verdict.ExitHeld,
+	} {
+		s := searched("explore")
+		s.Drafted, s.Orders.Afterwards = true, []schedule.Violation{violation}
+		v := Result{Stages: []Stage{s}, Accept: accept}.Judge()
+		if v.Exit != want || s.Exit(accept) != want || len(v.Findings)+len(v.Questions) != 1 || len(v.Assumed) != 1 {
+			t.Errorf("%+v: want exit code %d, got %+v", violation, want, v)
+		}
+	}
+}
+
 func TestAStageCoversWhatOthersHaveNotChecked(t *testing.T) {
 	single, pair := searched("explore"), searched("pair-1")
 	connection := verdict.UnnamedUse + "127.0.0.1:9"

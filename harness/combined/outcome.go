@@ -92,7 +92,7 @@ func outcomeOfVariations(r verdict.Variations) result.Outcome {
 func violationOf(invariant string, v verdict.Violation) schedule.Violation {
 	return schedule.Violation{
 		Invariant: invariant, Sentence: v.Sentence, Expected: v.Expected, Seen: v.Seen, Repeated: v.Repeated, Offer: v.Offer,
-		Harm: v.Harm, Witness: schedule.WitnessOf(v), Called: v.Called, Published: v.Published,
+		Harm: v.Harm, Witness: schedule.WitnessOf(v), Called: v.Called, Published: v.Published, InProgress: v.InProgress,
 	}
 }
 

@@ -33,6 +33,7 @@ type Stage struct {
 	LeftOut   bool          `json:"left_out,omitempty"`    // it is no part of this test, so the verdict does not need it
 	Skipped   bool          `json:"skipped,omitempty"`     // the user has left it out
 	OutOfTime bool          `json:"out_of_time,omitempty"` // more time would let it finish
+	Drafted   bool          `json:"drafted,omitempty"`     // it ran on rows that the check has made up
 	Open      []string      `json:"open,omitempty"`        // why it could not finish, and what the check asks
 
 	Questions []verdict.Question `json:"questions,omitempty"` // the first lines of Open, typed

@@ -170,6 +170,7 @@ func (ix *index) judgeSettled(sc *scope, from int64, res *result) (unknown strin
 			v := sc.violation(fmt.Sprintf("Operation %d of %s %s within %s: %s.", op.id, keyInSentence(sc), lacks, ix.limits.Recovery, seen), p.last)
 			if p.last != nil {
 				v.Sentence += ix.recoveryAdvice(sc, p.last)
+				v.InProgress = p.last.answer() == contract.AnswerInFlight
 				c := ix.readings.conflicts[p.last.body]
 				c.used = true
 				ix.readings.conflicts[p.last.body] = c

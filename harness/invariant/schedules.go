@@ -36,6 +36,7 @@ func (j *Judgement) violateAs(id string, v violation) {
 	last := &j.Violated[len(j.Violated)-1]
 	last.Expected, last.Seen, last.Repeated, last.Offer = v.Expected, v.Seen, v.Repeated, v.Offer
 	last.Harm, last.Witness, last.Called, last.Published = v.Harm, schedule.WitnessOf(v), v.Called, v.Published
+	last.InProgress = v.InProgress
 	if v.Harm == "" && len(v.Rows) > 0 && v.Rows[0].Table == evidence.DriftTable {
 		last.Expected, last.Seen = v.Rows[0].ID+": "+v.Expected, v.Rows[0].ID+": "+v.Seen
 	}

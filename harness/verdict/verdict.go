@@ -29,6 +29,8 @@ type Violation struct {
 
 	Called    bool `json:"called,omitempty"`    // calls to another service are doubled or lost
 	Published bool `json:"published,omitempty"` // messages are doubled or lost
+
+	InProgress bool `json:"in_progress,omitempty"` // the last answer said that the key is in progress
 }
 
 // Finding is the result for one invariant of contract section 8.

@@ -34,6 +34,8 @@ type Violation struct {
 
 	Called    bool `json:"called,omitempty"`    // calls to another service are doubled or lost
 	Published bool `json:"published,omitempty"` // messages are doubled or lost
+
+	InProgress bool `json:"in_progress,omitempty"` // the last answer said that the key is in progress
 }
 
 // workChecks are the invariants that compare the work with what the clients have asked for.
@@ -42,6 +44,15 @@ var workChecks = []string{"at-most-once", "acked-durable", "money-conserved", "o
 // DoublesOrLoses reports whether a violation shows doubled or lost work. Only such a violation ends a test.
 func DoublesOrLoses(violated ...Violation) bool {
 	return slices.ContainsFunc(violated, func(v Violation) bool { return slices.Contains(workChecks, v.Invariant) })
+}
+
+// successChecks are the invariants that ask for a success, or read rows with the user's own queries.
+var successChecks = []string{"someone-succeeds", "recovers", "stays-up", "fail-open", "always"}
+
+// MayRestOnRows reports whether unrealistic rows can explain a violation. They can make a correct service refuse, fail
+// or crash. They cannot make it double or lose work, contradict its own answer, or leave a key in progress.
+func MayRestOnRows(v Violation) bool {
+	return slices.Contains(successChecks, v.Invariant) && !v.InProgress
 }
 
 // Severity orders lists of violations by their worst: 0 for minor ones, 1 for others, and 2 for doubled or lost work.

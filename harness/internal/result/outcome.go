@@ -15,6 +15,9 @@ type Outcome struct {
 	Assumptions []string   `json:"assumptions,omitempty"` // guesses that stand in for declarations
 }
 
+// DraftedRows is the assumption of a target file with reset.drafted.
+const DraftedRows = "the rows of reset.sql are like real ones; Idemstorm has made up most of their values"
+
 // Coverage says how far a probe has looked.
 type Coverage struct {
 	Tested     bool     `json:"tested,omitempty"`      // at least one check had data

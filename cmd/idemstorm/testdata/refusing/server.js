@@ -41,6 +41,11 @@ const obstacles = {
   async token(request) {
     if (!await found('SELECT 1 FROM names WHERE name = $1', request.headers['x-api-key'])) return [401]
   },
+  async receipt(request, body, key) {
+    if (!await found("SELECT 1 FROM names WHERE name = 'ann'")) return [404]
+    const isRetry = await found('SELECT 1 FROM orders WHERE idem_key = $1', key ?? '')
+    if (isRetry && await found('SELECT 1 FROM names WHERE key IS NULL')) return [500] // real rows have a key
+  },
   async closed() {
     return [await found("SELECT 1 FROM names WHERE name = 'ann'") ? 403 : 404]
   },

@@ -56,7 +56,7 @@ func (r *refusal) diagnosis() string {
 	case r.missing.Table == "" || r.missing.Empty != "":
 		return why
 	}
-	found := fmt.Sprintf("the request found no row in %s. If it needs one, write reset: {sql: %q}",
+	found := fmt.Sprintf("the request found no row in %s. If it needs one, write reset: {drafted: true, sql: %q}",
 		r.missing.Table, strings.Join(r.missing.Statements, " "))
 	if a.Status == http.StatusNotFound {
 		return fmt.Sprintf("reset: the service answered %s; %s. Otherwise check request.method and request.path", a, found)

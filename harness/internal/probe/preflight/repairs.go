@@ -177,6 +177,8 @@ func loadSeed(r *refusal) (offers []Repair) {
 	return offers
 }
 
+const draftedMark = "  drafted: true   # most values are made up; remove this line once the rows are like real ones\n"
+
 // addRows takes the drafted row, unless the file would then hold a secret.
 func addRows(r *refusal) []Repair {
 	sql, before := strings.Join(r.missing.Statements, "\n"), r.target.Reset.SQL
@@ -190,7 +192,9 @@ func addRows(r *refusal) []Repair {
 	}
 	write := replacing(`(?m)^  sql: \|.*\n(?:`+indent+`.*\n)*`, hasRows, "${0}"+literal(lines))
 	if before == "" {
-		write = replacing(`\n?\z`, hasRows, "\nreset:\n  sql: |   # what the request needs; most values are made up\n"+literal(lines))
+		write = replacing(`\n?\z`, hasRows, "\nreset:\n"+draftedMark+"  sql: |\n"+literal(lines))
+	} else if !r.target.Reset.Drafted {
+		write = inTurn(write, replacing(`(?m)^  sql: \|`, func(t target.Target) bool { return t.Reset.Drafted }, draftedMark+"${0}"))
 	}
 	why := fmt.Sprintf("The request needs a row in %s.", r.missing.Table)
 	if r.missing.Empty != "" {
@@ -198,7 +202,7 @@ func addRows(r *refusal) []Repair {
 	}
 	return []Repair{{
 		Why: why, edit: write, proof: doesTheSame,
-		Line: fmt.Sprintf("reset: {sql: %q}", strings.Join(r.missing.Statements, " ")),
+		Line: fmt.Sprintf("reset: {drafted: true, sql: %q}", strings.Join(r.missing.Statements, " ")),
 	}}
 }
 

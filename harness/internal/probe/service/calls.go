@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/result"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/testbed"
 )
@@ -65,11 +66,14 @@ const callsHabit = "assumed of calls"
 // AssumeOfCalls adds a line to Assumed, for all later testbeds.
 func AssumeOfCalls(t target.Target, line string) { t.Habits().Store(callsHabit, line) }
 
-// Assumed says what a verdict takes for granted about other services, and about the addresses of stores.
+// Assumed says what a verdict takes for granted about other services, drafted rows, and the addresses of stores.
 func Assumed(bed *testbed.Testbed) []string {
 	lines := bed.Ledger.Assumed()
 	if line, found := bed.Target.Habits().Load(callsHabit); found {
 		lines = append(lines, line.(string))
+	}
+	if bed.Target.Reset.Drafted {
+		lines = append(lines, result.DraftedRows)
 	}
 	return append(lines, bed.Attached().Assumed()...)
 }

@@ -37,7 +37,7 @@ var layers = [][]string{
 	{"harness/bench", "harness/internal/rule/effect", "harness/internal/result/journal", "harness/schedule", "harness/target"},
 	{"harness/internal/step", "harness/snapshot"},
 	{"harness/internal/store"},
-	{"harness/internal/testbed/dialled", "harness/internal/store/broker", "harness/internal/trigger"},
+	{"harness/internal/testbed/dialled", "harness/internal/store/broker", "harness/internal/store/draft", "harness/internal/trigger"},
 	{"harness/combined", "harness/internal/rule/guess", "harness/serial", "harness/internal/testbed/unnamed"},
 	{"harness/invariant"},
 	{"cmd/internal/recorded", "reports/internal/cause"},

@@ -20,7 +20,7 @@ type Reset struct {
 	SQL     string   `yaml:"sql"`
 	File    string   `yaml:"file"`    // SQL file, or folder or glob of such
 	Request Request  `yaml:"request"` // is sent to each process
-	Drafted bool    `yaml:"drafted"` // the check has made up the rows of sql, so a finding that they can explain is a question
+	Drafted bool     `yaml:"drafted"` // the check has made up the rows of sql, so a finding that they can explain is a question
 }
 
 func (r Reset) stated() bool {

@@ -276,7 +276,16 @@ func (b *Testbed) openPaths(ctx context.Context, n int, a *target.Addresses) err
 
 // reset brings the service back to its first state, if the target file says how.
 func (b *Testbed) reset(ctx context.Context) error {
-	if err := b.Target.Restore(ctx, b.addresses, b.URLs(), b.execute(ctx)); err != nil {
+	if r := b.Target.Reset; r.SQL+r.File != "" || len(r.Command) > 0 {
+		b.viewed.ofSetUp = true
+	}
+	execute := func(sql string) error {
+		if to := b.attached.Seeded(ctx, b.SQLStore()); to != b.SQLStore() {
+			return store.As[store.Executor](to).Execute(ctx, sql)
+		}
+		return b.execute(ctx)(sql)
+	}
+	if err := b.Target.Restore(ctx, b.addresses, b.URLs(), execute); err != nil {
 		return fmt.Errorf("%s: %w", b.Target.File(), err)
 	}
 	return nil

@@ -21,7 +21,7 @@ type viewedDatabases struct {
 	search  *capture.Search // of what the view has recorded
 	found   []viewedDatabase
 	large   []viewedDatabase // are not captured, so the service may only read them
-	ofSetUp bool             // schema.command or seed.command has written one
+	ofSetUp bool             // schema.command or seed.command has written one, or reset may have
 }
 
 type viewedDatabase struct {

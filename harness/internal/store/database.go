@@ -26,6 +26,7 @@ type Drafter interface {
 // Refused is a request that did not get through.
 type Refused struct {
 	Steps    []EndedStep
+	Path     string
 	Fields   map[string]string     // the values of its body that are the same for all keys
 	NamesKey func(sql string) bool // such a row would fit no other request
 }

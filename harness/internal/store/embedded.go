@@ -1,6 +1,9 @@
 package store
 
-import "slices"
+import (
+	"context"
+	"slices"
+)
 
 // Embedded is a store that runs inside the service. Its steps pass no path, so nothing can order or strike them.
 type Embedded interface {
@@ -25,6 +28,19 @@ type File struct {
 // HasFiles reports whether an embedded store has a database.
 func (s *Set) HasFiles() bool {
 	return slices.ContainsFunc(Having[Embedded](s), func(e Embedded) bool { return len(e.Files()) > 0 })
+}
+
+// Seeded is the store that takes the rows of a seed: the server with SQL, unless only an embedded store has tables.
+// The server may be nil.
+func (s *Set) Seeded(ctx context.Context, server *Named) *Named {
+	for _, n := range s.All() {
+		if own := As[Executor](n); n.Driver.InFiles && own != nil && !own.LacksTables(ctx) {
+			if other := As[Executor](server); other == nil || other.LacksTables(ctx) {
+				return n
+			}
+		}
+	}
+	return server
 }
 
 // Unordered returns the titles of the embedded stores that the service has written to.

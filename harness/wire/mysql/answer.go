@@ -12,6 +12,7 @@ type answer struct {
 	after   part
 	outcome Outcome
 	stmt    uint32 // the id of a prepared statement
+	params  int    // of that statement
 	file    bool   // the server has asked for a file of the client
 
 	keepsRow  bool
@@ -86,7 +87,7 @@ func (a *answer) first(p []byte) {
 	case a.command == comPrepare && isOK(p) && len(p) >= 9:
 		a.stmt = binary.LittleEndian.Uint32(p[1:])
 		columns, params := binary.LittleEndian.Uint16(p[5:]), binary.LittleEndian.Uint16(p[7:])
-		a.part = done
+		a.part, a.params = done, int(params)
 		if params > 0 {
 			a.part, a.columns, a.after, a.outcome.Rows = definitions, int(params), done, int64(columns)
 		} else if columns > 0 {

@@ -32,9 +32,9 @@ type session struct {
 	// What follows belongs to the goroutine that takes the commands.
 	shorter    bool // see answer
 	inTx       bool
-	manual     bool              // see Step.Manual
-	statements map[uint32]string // prepared, by id
-	last       uint32            // id of the one that was prepared last
+	manual     bool                 // see Step.Manual
+	statements map[uint32]*prepared // by id
+	last       uint32               // id of the one that was prepared last
 }
 
 // message is what the client has sent in one piece, or the end of its stream.
@@ -63,7 +63,7 @@ func (e *exchange) report() {
 }
 
 func newSession(p *Proxy, c *wire.Conn) *session {
-	s := &session{proxy: p, conn: c, messages: make(chan message, readAhead), statements: map[uint32]string{}}
+	s := &session{proxy: p, conn: c, messages: make(chan message, readAhead), statements: map[uint32]*prepared{}}
 	s.ctx, s.gone = context.WithCancel(c.Context())
 	return s
 }
@@ -149,6 +149,7 @@ func (s *session) take(next message) bool {
 	e := &exchange{answer: answer{command: next.payload[0], shorter: s.shorter}, done: make(chan struct{}), file: make(chan struct{})}
 	e.answer.outcome.InTx, e.answer.outcome.manual = s.inTx, s.manual
 	sql := string(next.payload[1:])
+	var params func() []*string
 	switch e.answer.command {
 	case comQuit, comClose, comLongData: // they have no answer
 		_, _ = s.conn.Up.Write(next.raw)
@@ -167,7 +168,11 @@ func (s *session) take(next message) bool {
 			if id == lastPrepared {
 				id = s.last
 			}
-			e.step.SQL = s.statements[id]
+			if statement := s.statements[id]; statement != nil {
+				if e.step.SQL = statement.sql; e.answer.command == comExecute {
+					params = statement.execute(next.payload)
+				}
+			}
 		}
 	}
 	if e.step != nil {
@@ -176,6 +181,9 @@ func (s *session) take(next message) bool {
 		s.conn.Proxy.Count.Statements.Add(1)
 		if e.controller = s.proxy.Controller(); e.controller != nil {
 			e.answer.keepsRow = true
+			if b, binds := e.controller.(binder); binds && params != nil {
+				b.Bind(e.step, params)
+			}
 			if sent, over := s.decide(e, next.raw); sent || over {
 				return !over
 			}
@@ -204,7 +212,7 @@ func (s *session) await(e *exchange, sql string) bool {
 	}
 	s.inTx, s.manual = e.answer.outcome.InTx, e.answer.outcome.manual // a reset of the connection changes them too
 	if e.answer.command == comPrepare && e.answer.stmt != 0 {
-		s.statements[e.answer.stmt], s.last = sql, e.answer.stmt
+		s.statements[e.answer.stmt], s.last = &prepared{sql: sql, params: e.answer.params}, e.answer.stmt
 	}
 	return true
 }

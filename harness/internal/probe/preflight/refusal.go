@@ -106,13 +106,13 @@ func (c *targetCheck) examine(ctx context.Context, r *refusal, key string, sent 
 	steps := sent.steps
 	r.storeError, r.failedSQL = sent.lastError, sent.failedSQL
 	sent.mu.Unlock()
-	if database := store.As[store.Drafter](c.Bed.SQLStore()); database != nil && !r.afterSuccess {
+	if database := store.As[store.Drafter](c.Bed.Attached().Seeded(ctx, c.Bed.SQLStore())); database != nil && !r.afterSuccess {
 		looking, cancel := context.WithTimeout(ctx, examineWithin)
 		defer cancel()
 		namesKey := func(sql string) bool {
 			return key != "" && (strings.Contains(sql, key) || strings.Contains(sql, target.Token(key)))
 		}
-		r.missing = database.MissingRow(looking, store.Refused{Steps: steps, Fields: fixedFields(c.Target), NamesKey: namesKey})
+		r.missing = database.MissingRow(looking, store.Refused{Steps: steps, Path: c.Target.Request.Path, Fields: fixedFields(c.Target), NamesKey: namesKey})
 		r.missing = withReferences(c.Target, r.missing)
 	}
 	if c.Target.Running() || c.Target.Consumes() {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"sync"
 
 	"github.com/idemstorm/idemstorm/harness/internal/step"
 	"github.com/idemstorm/idemstorm/harness/internal/step/durable"
@@ -19,7 +20,26 @@ func (s *Store) Translate(c step.Controller) mysqlwire.Controller {
 	if c == nil {
 		return nil
 	}
-	return &step.Translator[mysqlwire.Step, mysqlwire.Outcome]{To: c, Describe: s.Describe, Result: s.result}
+	t := &translator{Translator: step.Translator[mysqlwire.Step, mysqlwire.Outcome]{To: c, Result: s.result}}
+	t.Describe = func(native *mysqlwire.Step) *step.Step {
+		out := s.Describe(native)
+		out.Native, _ = t.bound.LoadAndDelete(native)
+		return out
+	}
+	return t
+}
+
+// boundParams is the Native of a prepared statement. It reads the values; nil stands for NULL.
+type boundParams func() []*string
+
+type translator struct {
+	step.Translator[mysqlwire.Step, mysqlwire.Outcome]
+	bound sync.Map // the boundParams of each step, until it is described
+}
+
+// Bind is called by the proxy before Decide.
+func (t *translator) Bind(native *mysqlwire.Step, params func() []*string) {
+	t.bound.Store(native, boundParams(params))
 }
 
 // Describe returns a statement as a step.

@@ -3,8 +3,7 @@ package pgstore
 import (
 	"context"
 	"encoding/binary"
-	"regexp"
-	"slices"
+	"fmt"
 	"strconv"
 	"strings"
 
@@ -13,49 +12,36 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
+	"github.com/idemstorm/idemstorm/harness/internal/store/draft"
 	"github.com/idemstorm/idemstorm/harness/statement"
 	pgwire "github.com/idemstorm/idemstorm/harness/wire/postgres"
 )
 
-// This file finds the row that a refused request has missed. draft_row.go writes its INSERT. Both only guess: the check
-// keeps a row only if the request then gets through.
-
 // MissingRow implements store.Drafter.
 func (s *Store) MissingRow(ctx context.Context, r store.Refused) store.Draft {
+	const foreignKeyViolation = "23503"
 	conn, err := evidence.Connect(ctx, s.DSN())
 	if err != nil {
 		return store.Draft{}
 	}
 	defer evidence.Release(ctx, conn)
-	var created []string // the request adds rows to these tables itself
-	for _, ended := range slices.Backward(r.Steps) {
+	var statements []draft.Statement
+	for _, ended := range r.Steps {
 		native, is := ended.Step.Native.(*pgwire.Step)
 		if !is || len(native.Executes) != 1 {
 			continue
 		}
-		sent, outcome := native.Executes[0], ended.Outcome
-		name := firstTable(sent.SQL)
-		d := drafter{conn: conn, fields: r.Fields}
-		switch inserts := insertion.MatchString(sent.SQL); {
-		case name == "" || slices.Contains(created, name):
-		case outcome.Code == foreignKeyViolation:
-			d.addParent(ctx, name, outcome.Message, insertedValues(sent))
-		case inserts:
-			created = append(created, name)
-		case outcome.Code == "" && outcome.Rows == 0 && looksUp.MatchString(sent.SQL):
-			d.addSought(ctx, name, soughtValues(sent))
+		sent, o := native.Executes[0], ended.Outcome
+		s := draft.Statement{
+			Table: firstTable(sent.SQL), SQL: sent.SQL, FoundNothing: o.Code == "" && o.Rows == 0, LacksParent: o.Code == foreignKeyViolation,
 		}
-		if len(d.draft.Statements) == 0 && name != "" && !slices.Contains(created, name) {
-			d.fill(ctx, name)
+		for _, p := range sent.Params {
+			s.Params = append(s.Params, draftValue(p))
 		}
-		if d.err == nil && len(d.draft.Statements) > 0 && !slices.ContainsFunc(d.draft.Statements, r.NamesKey) {
-			return d.draft
-		}
+		statements = append(statements, s)
 	}
-	return store.Draft{}
+	return draft.Sought(ctx, draftDatabase{conn}, r, statements)
 }
-
-const foreignKeyViolation = "23503"
 
 // firstTable is the quoted name of the first table that a statement names; "" for none.
 func firstTable(sql string) string {
@@ -72,100 +58,89 @@ func firstTable(sql string) string {
 	return ""
 }
 
-const constant = `\$\d+|'(?:[^']|'')*'|-?\d+\b|(?:true|false)\b`
-
-var (
-	looksUp    = regexp.MustCompile(`(?i)\b(select|update)\b`)
-	where      = regexp.MustCompile(`(?is)\bwhere\b.*`)
-	comparison = regexp.MustCompile(`(?i)(\w+|"[^"]+")\s*(?:=\s*(?:cast\s*\()?(` + constant + `)|in\s*\(([^()]+)\)|=\s*any\s*\((\$\d+))`)
-	constants  = regexp.MustCompile(`(?i)^\s*(?:cast\s*\()?(` + constant + `)`)
-	insertion  = regexp.MustCompile(`(?is)\binsert\s+into\s[^(]+\(([^)]*)\)\s*values\s*\((.*)`)
-	listed     = regexp.MustCompile(`(?:[^,()']|'[^']*'|\([^()]*\))+`)
-)
-
-// value is one that a statement has. The zero value is one that the proxy has not kept.
-type value struct {
-	pgwire.Param
-	known bool
-}
-
-// soughtValues gives the values that a WHERE clause asks for, by column.
-func soughtValues(s pgwire.Statement) map[string][]value {
-	values := map[string][]value{}
-	for _, m := range comparison.FindAllStringSubmatch(where.FindString(s.SQL), -1) {
-		column := columnName(m[1])
-		for _, expression := range listed.FindAllString(m[2]+m[3]+m[4], -1) {
-			switch v, found := valueOf(s, expression); {
-			case !found:
-			case m[4] != "" && v.known && !v.Binary: // an array
-				for element := range strings.SplitSeq(strings.Trim(string(v.Value), "{}"), ",") {
-					values[column] = append(values[column], textValue(strings.Trim(element, `"`)))
-				}
-			default:
-				values[column] = append(values[column], v)
-			}
-		}
-	}
-	return values
-}
-
-// insertedValues gives the values of the first row of an INSERT, by column.
-func insertedValues(s pgwire.Statement) map[string]value {
-	values := map[string]value{}
-	m := insertion.FindStringSubmatch(s.SQL)
-	if m == nil {
-		return values
-	}
-	columns := strings.Split(m[1], ",")
-	for i, expression := range listed.FindAllString(m[2], len(columns)) {
-		if v, found := valueOf(s, expression); found {
-			values[columnName(strings.TrimSpace(columns[i]))] = v
-		}
-	}
-	return values
-}
-
-func columnName(written string) string {
-	if name, quoted := strings.CutPrefix(written, `"`); quoted {
-		return strings.TrimSuffix(name, `"`)
-	}
-	return strings.ToLower(written)
-}
-
-func textValue(text string) value { return value{pgwire.Param{Value: []byte(text)}, true} }
-
-// valueOf reads an expression that is a parameter or a literal.
-func valueOf(s pgwire.Statement, expression string) (_ value, found bool) {
-	m := constants.FindStringSubmatch(expression)
+// draftValue reads a parameter. A binary one of a rarer type stays unknown.
+func draftValue(p pgwire.Param) *draft.Value {
 	switch {
-	case m == nil:
-		return value{}, false
-	case m[1][0] == '\'':
-		return textValue(strings.ReplaceAll(m[1][1:len(m[1])-1], "''", "'")), true
-	case m[1][0] != '$':
-		return textValue(m[1]), true
+	case p.Value == nil:
+		return nil
+	case !p.Binary:
+		return &draft.Value{Text: string(p.Value), Known: true}
 	}
-	if n, _ := strconv.Atoi(m[1][1:]); n >= 1 && n <= len(s.Params) {
-		return value{s.Params[n-1], true}, s.Params[n-1].Value != nil
-	}
-	return value{}, true
+	return &draft.Value{Decode: func(c draft.Column) draft.Value {
+		text := string(p.Value)
+		switch size := len(p.Value); {
+		case c.Type == "text", c.Type == "varchar", c.Type == "bpchar", c.Type == "citext", len(c.Allowed) > 0:
+		case c.Kind == draft.UUID && size == len(uuid.UUID{}):
+			text = uuid.UUID(p.Value).String()
+		case c.Kind == draft.Boolean && size == 1:
+			text = strconv.FormatBool(p.Value[0] != 0)
+		case c.Kind == draft.Number && strings.HasPrefix(c.Type, "int") && size <= 8:
+			text = strconv.FormatUint(binary.BigEndian.Uint64(append(make([]byte, 8-size), p.Value...)), 10)
+		default:
+			return draft.Value{}
+		}
+		return draft.Value{Text: text, Known: true}
+	}}
 }
 
-// literal spells a value for a column. It is store.UnknownValue for a binary value of a rarer type.
-func (v value) literal(c column) string {
-	text := string(v.Value)
-	switch size := len(v.Value); {
-	case !v.known:
-		return store.UnknownValue
-	case !v.Binary, c.Category == textual, c.Category == enumerated:
-	case c.Type == "uuid" && size == len(uuid.UUID{}):
-		text = uuid.UUID(v.Value).String()
-	case c.Category == boolean && size == 1:
-		text = strconv.FormatBool(v.Value[0] != 0)
-	case strings.HasPrefix(c.Type, "int") && size <= 8:
-		text = strconv.FormatUint(binary.BigEndian.Uint64(append(make([]byte, 8-size), v.Value...)), 10)
-	default:
-		return store.UnknownValue
+// draftDatabase implements draft.Database.
+type draftDatabase struct{ conn *pgx.Conn }
+
+const columnsOf = `SELECT r.oid::regclass::text, a.attname::text, quote_ident(a.attname), t.typname::text, t.typcategory::text, a.atttypmod,
+		a.attnotnull AND NOT a.atthasdef AND a.attidentity = '', pg_get_serial_sequence(r.oid::regclass::text, a.attname) IS NOT NULL,
+		array(SELECT enumlabel::text FROM pg_enum WHERE enumtypid = t.oid ORDER BY enumsortorder) || array(
+			SELECT m[1] FROM pg_constraint k, regexp_matches(pg_get_constraintdef(k.oid), '''(\w+)''', 'g') m
+			WHERE k.conrelid = r.oid AND k.contype = 'c' AND k.conkey = ARRAY[a.attnum] AND t.typcategory = 'S'),
+		coalesce(f.confrelid::regclass::text, ''), coalesce(p.attname::text, '')
+	FROM pg_class r JOIN pg_attribute a ON a.attrelid = r.oid JOIN pg_type t ON t.oid = a.atttypid
+		LEFT JOIN LATERAL (SELECT * FROM pg_constraint WHERE conrelid = r.oid AND contype = 'f' AND conkey = ARRAY[a.attnum] LIMIT 1) f ON true
+		LEFT JOIN pg_attribute p ON p.attrelid = f.confrelid AND p.attnum = f.confkey[1]
+	WHERE r.oid = to_regclass($1) AND r.relkind IN ('r', 'p') AND r.relnamespace <> 'pg_catalog'::regnamespace
+		AND a.attnum > 0 AND NOT a.attisdropped AND a.attgenerated = ''
+	ORDER BY a.attnum`
+
+// draftKinds has the kinds by the name of a type, or by its category in pg_type.
+var draftKinds = map[string]draft.Kind{
+	"A": draft.Document, "B": draft.Boolean, "D": draft.Time, "N": draft.Number, "json": draft.Document, "jsonb": draft.Document, "uuid": draft.UUID,
+}
+
+func (d draftDatabase) Columns(ctx context.Context, table string) ([]draft.Column, error) {
+	const headerOfModifier = 4                     // is added to each length and precision
+	rows, _ := d.conn.Query(ctx, columnsOf, table) // the rows have its error
+	return pgx.CollectRows(rows, func(row pgx.CollectableRow) (c draft.Column, err error) {
+		var category string
+		var modifier int
+		err = row.Scan(&c.Table, &c.Name, &c.Quoted, &c.Type, &category, &modifier, &c.Required, &c.Counted, &c.Allowed, &c.Parent, &c.ParentColumn)
+		c.Kind, c.Size = max(draftKinds[c.Type], draftKinds[category]), map[string]int{"int2": 4, "int4": 9, "float4": 6}[c.Type]
+		if m := modifier - headerOfModifier; m > 0 && c.Type == "numeric" {
+			c.Size = max(m>>16-m&0xffff, 1) // the precision less the scale
+		} else if m > 0 {
+			c.Size = m
+		}
+		return c, err
+	})
+}
+
+func (d draftDatabase) Count(ctx context.Context, sql string) (n int, err error) {
+	err = d.conn.QueryRow(ctx, sql).Scan(&n)
+	return n, err
+}
+
+func (draftDatabase) Insert(table string, columns []draft.Column, literals []string) []string {
+	if len(columns) == 0 {
+		return []string{"INSERT INTO " + table + " DEFAULT VALUES;"}
 	}
-	return c.literal(text)
+	words, counters := "VALUES", []string{}
+	for _, c := range columns {
+		if c.Counted { // or the service's own rows would get the same number
+			words = "OVERRIDING SYSTEM VALUE VALUES"
+			counters = append(counters, fmt.Sprintf("SELECT setval(pg_get_serial_sequence(%s, %s), max(%s)) FROM %s;",
+				draft.Quote(table), draft.Quote(c.Name), c.Quoted, table))
+		}
+	}
+	return append([]string{"INSERT INTO " + table + " " + draft.Values(columns, words, literals) + ";"}, counters...)
+}
+
+func (draftDatabase) Fill(c draft.Column, literal string) []string {
+	return draft.FillByDefault(c, literal)
 }

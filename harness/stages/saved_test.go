@@ -62,6 +62,8 @@ func TestOnlyAnAnswerAndWholeFactsEndASavedDoubt(t *testing.T) {
 	}
 	late := orders(true)
 	late.Ask(verdict.Question{Kind: verdict.TimeOver, Text: "the time was over"})
+	repeated := combined.Stage{Orders: &schedule.Result{Complete: true, Schedules: 1}}
+	repeated.Ask(place)
 	varied := combined.Stage{Varied: &verdict.Variations{Counted: 1, Open: []string{place.String()}, Questions: []verdict.Question{place}}}
 	broken := schedule.CrashPoint{Outcome: schedule.Outcome{Violated: []schedule.Violation{{Invariant: "at-most-once"}}}}
 	stopped := combined.Stage{Crashes: &schedule.CrashResult{Points: []schedule.CrashPoint{broken}, Violating: 1}}
@@ -72,6 +74,8 @@ func TestOnlyAnAnswerAndWholeFactsEndASavedDoubt(t *testing.T) {
 		lost  bool
 		open  verdict.QuestionKind // "" if it passes
 	}{
+		"asked in a first turn":      {repeated, answer, false, ""},
+		"an effect in a first turn":  {repeated, "not_compared: [old]\nonce: [log]", false, verdict.NeedsRun},
 		"answered":                   {orders(true), answer, false, ""},
 		"not answered":               {orders(true), "not_compared: [old, other]", false, verdict.AmbiguousPlace},
 		"the facts are lost":         {orders(true), answer, true, verdict.AmbiguousPlace},

@@ -71,6 +71,19 @@ func (a Answers) settledIn(raised []verdict.Question) func(verdict.Question) boo
 	return func(q verdict.Question) bool { return a.answered(q) && !slices.ContainsFunc(raised, q.Same) }
 }
 
+// settleFirstTurn answers the questions that a stage has kept from its first turn. The facts of that turn are gone, so
+// only a new test shows what follows if the place is an effect.
+func (a Answers) settleFirstTurn(s *combined.Stage) {
+	asked := s.Doubts()
+	d := asked.Without(a.answered)
+	s.Open, s.Questions = d.Open, d.Questions
+	for _, q := range asked.Questions {
+		if a.answered(q) && declares(a.Now.Once, q) {
+			a.askForRun(s, q.Place+" is an effect now, and the facts that showed its difference were replaced by a second run")
+		}
+	}
+}
+
 // askAfterFinding keeps a search from passing that has stopped at a finding, or skipped work because of it.
 func (a Answers) askAfterFinding(s *combined.Stage, then, now int) {
 	if then == verdict.ExitViolated && now != verdict.ExitViolated {

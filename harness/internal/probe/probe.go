@@ -44,6 +44,9 @@ func Judge(kind combined.Kind, s *combined.Stage, dir string, a Answers) error {
 	if i < 0 {
 		return fmt.Errorf("this release has no probe for results of the kind %q", kind)
 	}
+	if kind != checkProbe.Kind { // the questions of the check follow from its facts
+		a.settleFirstTurn(s)
+	}
 	return All[i].Judge(s, dir, a)
 }
 

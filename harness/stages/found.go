@@ -115,7 +115,11 @@ func (t *Test) saveWait() {
 		return
 	}
 	fix, why := verdict.Fix{Field: "effects_within", Value: wait.String()}, "The service works on after its "+t.o.Target.Words().Answer+"."
+	before := sourceOf(t.o)
 	if preflight.Declare(t.o.File, fix) == nil {
+		if before.Rest == t.source.Rest { // the test has run as the file says now
+			t.source.Rest = sourceOf(t.o).Rest
+		}
 		t.tellWritten(why, fix.Line())
 	} else if t.o.Tell != nil { // this test has waited all the same
 		t.o.Tell(fmt.Sprintf("%s Add %s to %s, which could not be changed.", why, fix.Line(), t.o.File))

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/stages"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/verdict"
 )
@@ -11,7 +12,11 @@ import (
 func TestWorkThatFollowsItsAnswerIsAwaitedWithoutAQuestion(t *testing.T) {
 	t.Parallel()
 	shop := describe(t, "none-but-late", orders)
-	test(t, shop, "race").wants(t, verdict.ExitHeld)
+	tested := test(t, shop, "race")
+	tested.wants(t, verdict.ExitHeld)
+	if again := must(stages.Rejudge(tested.dir, ""))(t); again.Unread != "" {
+		t.Errorf("check --accept would refuse the file that the test has written: %s", again.Unread)
+	}
 	if saved := must(target.Load(shop.File()))(t); saved.Effects() <= time.Second {
 		t.Errorf("the file has effects_within: %q", saved.EffectsWithin)
 	}

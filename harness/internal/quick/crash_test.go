@@ -66,3 +66,17 @@ func TestTestbedsShareTheCrashPointsAndLeaveNoneOut(t *testing.T) {
 		})
 	}
 }
+
+func TestARetryDoesNotHideALostOrderWhoseKeyNoRowShows(t *testing.T) {
+	t.Parallel()
+	x := open(t, harness.ExploreOptions{Target: describe(t, "ignores-errors", orders)})
+	got := must(x.Crash(t.Context(), harness.CrashOptions{Faults: cuts}))(t)
+	if len(got.Points) != len(cuts) {
+		t.Fatalf("the crash points are %q", pointsOf(got))
+	}
+	for _, p := range got.Points {
+		if p.Outcome.Breaks("acked-durable") != (p.Fault == "cut-before") {
+			t.Errorf("%s: %+v", p.Fault, p.Outcome)
+		}
+	}
+}

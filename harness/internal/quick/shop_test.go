@@ -3,6 +3,7 @@ package quick
 import (
 	"cmp"
 	"crypto/rand"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -76,6 +77,9 @@ func (s *shop) order(r *http.Request, body []byte) (int, any, error) {
 	if key == "" || json.Unmarshal(body, &placed) != nil {
 		return http.StatusBadRequest, "no key, or no JSON", nil
 	}
+	if s.mistake == "ignores-errors" { // and no row shows the key
+		key = fmt.Sprintf("%x", sha256.Sum256([]byte(key)))
+	}
 	keep := command(memory.Insert, "keys", key, claim{fmt.Sprint(placed.Cents), placed.ID})
 	work := []memory.Command{command(memory.Insert, "orders", placed.ID, placed)}
 	if r.URL.Path == "/payouts" {
@@ -106,7 +110,7 @@ func (s *shop) order(r *http.Request, body []byte) (int, any, error) {
 		if err != nil && s.mistake == "refuses-after-error" {
 			return http.StatusBadRequest, "declined", nil
 		}
-		if err != nil {
+		if err != nil && s.mistake != "ignores-errors" {
 			return 0, nil, err
 		}
 		if s.mistake == "late-for-each-attempt" || s.mistake == "none-but-late" && reply.Found == nil {

@@ -242,7 +242,7 @@ func (x *crashRun) judgePoint(ctx context.Context, c explore.Case, plays []explo
 	if unfinished != nil && outcome.Executions <= 1 && len(facts.Calls) <= 1 {
 		return outcome, cmp.Or(err, unfinished)
 	}
-	if sent := plays[0].Sent; err == nil && !x.isCostly(facts) && !x.lacksWork(ctx) && contract.Success(sent[len(sent)-1].Status) {
+	if sent := plays[0].Sent; err == nil && !x.isCostly(facts) && contract.Success(sent[len(sent)-1].Status) && !x.lacksWork(ctx) {
 		// The key may have been lost, although its request succeeded. That is asked last: a second execution would hide
 		// that the first one is gone.
 		again := x.retryClient().Send(ctx, c, x.request(c, target.Usual))

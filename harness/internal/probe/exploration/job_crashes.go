@@ -165,12 +165,7 @@ func (x *crashRun) awaitRecovery(ctx context.Context, plays []explore.Play, faul
 // awaitRows runs the jobs until the rows show their work, and reports whether they do. A job may have sent all its usual
 // statements only to put the work off, as a relay does after a failed call.
 func (x *crashRun) awaitRows(ctx context.Context) bool {
-	for until := time.Now().Add(x.judge.Recovery); x.window != nil && x.observer.Active() && ctx.Err() == nil; {
-		changes := x.observer.Window(ctx, effect.Tested)
-		changes.Operations = x.window.others
-		if changes.Done++; !x.observer.Model().Compare(changes).OnlyUnsaved() {
-			break
-		}
+	for until := time.Now().Add(x.judge.Recovery); ctx.Err() == nil && x.compareSoFar(ctx, 1).OnlyUnsaved(); {
 		if time.Now().After(until) {
 			return false
 		}
@@ -179,10 +174,24 @@ func (x *crashRun) awaitRows(ctx context.Context) bool {
 	return true
 }
 
-// lacksWork reports whether work that follows its answer has had its time, and is not all there.
+// compareSoFar compares the open window with a number of executions of its key.
+func (x *crashRun) compareSoFar(ctx context.Context, executions int) effect.Comparison {
+	if x.window == nil || !x.observer.Active() {
+		return effect.Comparison{}
+	}
+	changes := x.observer.Window(ctx, effect.Tested)
+	changes.Operations = x.window.others
+	changes.Done += executions
+	return x.observer.Model().Compare(changes)
+}
+
+// lacksWork reports whether work that follows its answer has had its time, and is not all there. If no row shows the
+// key of an execution, it also reports whether nothing of the work was saved.
 func (x *crashRun) lacksWork(ctx context.Context) bool {
-	w := x.window
-	return w != nil && (x.stage.FollowsWork() || x.observer.Wait() > 0) && x.observer.Lacks(ctx, 1+w.others.Done)
+	if w := x.window; w != nil && (x.stage.FollowsWork() || x.observer.Wait() > 0) {
+		return x.observer.Lacks(ctx, 1+w.others.Done)
+	}
+	return x.judge.NoExecutions && x.compareSoFar(ctx, 1).OnlyUnsaved() && len(x.compareSoFar(ctx, 0).Effects()) == 0
 }
 
 // unfinishedError ends the crash points: work that comes back later would be taken for that of another key.

@@ -157,6 +157,8 @@ func (v combinedView) title() string {
 		return "No violation found"
 	case len(v.Questions) == 0, v.outOfTime():
 		return "Not every stage could finish"
+	case len(v.NotRun) > 0 && !v.Rows[0].Fits && !slices.ContainsFunc(v.Rows[1:], func(r stageRow) bool { return r.NotRun == "" }):
+		return "Nothing was tested, because the check did not pass"
 	case !slices.ContainsFunc(v.Questions, func(q combined.Question) bool { return q.Kind != verdict.Disturbed }):
 		return "No violation found, but Idemstorm could not finish a check; test again on an idle machine"
 	case len(v.Questions) == 1 && v.Questions[0].Place != "" && v.Questions[0].Kind != verdict.UndeclaredAnswer:
@@ -170,7 +172,7 @@ func (v combinedView) title() string {
 // addFinding joins findings of scenarios that say the same. A race and a crash point stay apart.
 func (v *combinedView) addFinding(f stageFinding) {
 	for i, known := range v.Findings {
-		if f.OfScenario && f.sameAs(known) {
+		if f.OfScenario && f.sameAs(known) || f.staysOpenLike(known) {
 			v.Findings[i].Stages = schedule.AddNew(known.Stages, f.Stages...)
 			return
 		}

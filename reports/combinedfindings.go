@@ -46,6 +46,12 @@ func (f stageFinding) sameAs(g stageFinding) bool {
 	return same && slices.Equal(f.Checks, g.Checks) && f.Accepted == g.Accepted
 }
 
+// staysOpenLike reports whether a key without a final answer adds nothing to a schedule that needs no fault for that.
+func (f stageFinding) staysOpenLike(g stageFinding) bool {
+	isNew := func(check string) bool { return !slices.Contains(g.Checks, check) }
+	return g.Schedule != nil && g.Checks[0] == "recovers" && f.Checks[0] == "recovers" && !slices.ContainsFunc(f.Checks, isNew) && f.Accepted == g.Accepted
+}
+
 // minor says that no work was doubled or lost by it.
 func (f stageFinding) minor() bool {
 	return !slices.ContainsFunc(f.Checks, func(id string) bool { return !invariant.Minor(id) })

@@ -83,7 +83,7 @@ func TestTheCheckRepairsAFirstRequestOrSaysWhyItFails(t *testing.T) {
 		},
 		"a missing column": {
 			env: "OBSTACLE=column", exit: open,
-			says: []string{`column "status" does not exist, in: SELECT status FROM orders`, "The log says: Error: no order was placed"},
+			says: []string{`column "status" does not exist, in: SELECT status FROM orders`, "The log says: Error: no order was placed", "Nothing was tested"},
 		},
 		"no store": {env: "OBSTACLE=memory", exit: open, says: []string{"the service uses no store", "Not run: answers"}},
 	} {

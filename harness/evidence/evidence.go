@@ -45,6 +45,8 @@ type Set struct {
 	Deadlocks int64 `json:"deadlocks,omitempty"`
 	// LeftOpen are the last statements of transactions that the service has left open, with their locks, in a run without faults.
 	LeftOpen []string `json:"left_open,omitempty"`
+	// LockedOut are the attempts that failed while their process met the lock of a database file that it shares with others.
+	LockedOut []history.Ref `json:"locked_out,omitempty"`
 	// Keyless is a successful answer to a request without a key that changed nothing; "" for none.
 	Keyless string `json:"keyless,omitempty"`
 

@@ -23,6 +23,7 @@ const (
 // someoneSucceeds judges runs without faults only. It leaves out
 //
 //   - what a client may have caused: keys of which a request was not sent whole, or whose client hung up, and malformed keys;
+//   - errors for a locked database file, which only the test may run several processes on;
 //   - keys of which a request was held for longer than locks last;
 //   - keys that another user or endpoint has too: a system behind the service, such as a payment provider, may know them from there;
 //   - requests that show how a situation is answered;
@@ -58,7 +59,7 @@ var someoneSucceeds = Invariant{
 					continue
 				}
 				res.countChecked()
-				if ix.isErrorWithoutFault(a) {
+				if ix.isErrorWithoutFault(a) && !slices.Contains(ix.set.LockedOut, a.ref()) {
 					failed = append(failed, a)
 				}
 			}

@@ -67,3 +67,27 @@ func TestTheOrdersOfARequestsOwnStatementsAreCoverage(t *testing.T) {
 		t.Errorf("not checked: %s", gaps)
 	}
 }
+
+func TestOnlyOneScheduleWaitsForADuplicateThatAlwaysFails(t *testing.T) {
+	t.Parallel()
+	got := test(t, describe(t, "fails-retries", orders+"recovers_within: 2s\n"), "explore", "race")
+	got.wants(t, verdict.ExitViolated, "recovers", "someone-succeeds")
+	waited, r := 0, got.stage(t, "explore").Orders
+	for _, c := range r.Outcomes {
+		if c.Outcome.Breaks("recovers") {
+			waited += c.Count
+		}
+	}
+	if waited != 1 || r.Schedules < 2 || !strings.Contains(got.summary, "in explore, race") {
+		t.Errorf("%d of %d schedules have waited:\n%s", waited, r.Schedules, got.summary)
+	}
+}
+
+func TestALockedFileThatOnlyTheTestSharesIsNoFinding(t *testing.T) {
+	t.Parallel()
+	got := test(t, describe(t, "locked-in {{data_dir}}", orders), "race")
+	got.wants(t, verdict.ExitHeld)
+	if gaps := strings.Join(got.Result().Judge().NotChecked, "\n"); !strings.Contains(gaps, "a locked SQLite database") {
+		t.Errorf("not checked: %s", gaps)
+	}
+}

@@ -13,7 +13,10 @@ import (
 	"os"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
+
+	"github.com/ncruces/go-sqlite3"
 
 	"github.com/idemstorm/idemstorm/harness/internal/store/memory"
 )
@@ -22,6 +25,7 @@ import (
 type shop struct {
 	rows    *memory.Client
 	mistake string
+	notes   atomic.Int64
 	lock    sync.Mutex
 }
 
@@ -79,6 +83,11 @@ func (s *shop) order(r *http.Request, body []byte) (int, any, error) {
 	}
 	if s.mistake == "ignores-errors" { // and no row shows the key
 		key = fmt.Sprintf("%x", sha256.Sum256([]byte(key)))
+	}
+	if dir, shares := strings.CutPrefix(s.mistake, "locked-in "); shares {
+		if err := s.noteInFile(dir, key); err != nil {
+			return http.StatusInternalServerError, err.Error(), nil
+		}
 	}
 	keep := command(memory.Insert, "keys", key, claim{fmt.Sprint(placed.Cents), placed.ID})
 	work := []memory.Command{command(memory.Insert, "orders", placed.ID, placed)}
@@ -138,9 +147,26 @@ func (s *shop) order(r *http.Request, body []byte) (int, any, error) {
 	return http.StatusCreated, placed, nil
 }
 
+// noteInFile saves a key in a SQLite database. After the first requests, each tenth one meets a lock.
+func (s *shop) noteInFile(dir, key string) error {
+	if n := s.notes.Add(1); n > 60 && n%10 == 0 {
+		return sqlite3.BUSY
+	}
+	db, err := sqlite3.Open(dir + "/shop.db")
+	if err != nil {
+		return err
+	}
+	defer db.Close()
+	return db.Exec("PRAGMA busy_timeout = 60000; PRAGMA synchronous = off; CREATE TABLE IF NOT EXISTS notes (key PRIMARY KEY);" +
+		"INSERT OR IGNORE INTO notes VALUES (" + sqlite3.Quote(key) + ")")
+}
+
 func (s *shop) replay(row json.RawMessage, asked order) (int, any, error) {
 	var first claim
 	err := json.Unmarshal(row, &first)
+	if s.mistake == "fails-retries" {
+		return http.StatusInternalServerError, "duplicate key", err
+	}
 	if s.mistake == "refuses-retries" {
 		return http.StatusConflict, "the order exists", err
 	}

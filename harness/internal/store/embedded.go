@@ -43,12 +43,21 @@ func (s *Set) Seeded(ctx context.Context, server *Named) *Named {
 	return server
 }
 
-// Unordered returns the titles of the embedded stores that the service has written to.
-func (s *Set) Unordered() (titles []string) {
+// WrittenInFiles returns the drivers of the embedded stores that the service has written to.
+func (s *Set) WrittenInFiles() (drivers []Driver) {
 	for _, n := range s.All() {
-		if e, ok := n.Store.(Embedded); ok && len(e.Written()) > 0 && !slices.Contains(titles, n.Driver.Title) {
-			titles = append(titles, n.Driver.Title)
+		isKnown := slices.ContainsFunc(drivers, func(d Driver) bool { return d.Name == n.Driver.Name })
+		if e, ok := n.Store.(Embedded); ok && len(e.Written()) > 0 && !isKnown {
+			drivers = append(drivers, n.Driver)
 		}
+	}
+	return drivers
+}
+
+// Unordered returns their titles.
+func (s *Set) Unordered() (titles []string) {
+	for _, d := range s.WrittenInFiles() {
+		titles = append(titles, d.Title)
 	}
 	return titles
 }

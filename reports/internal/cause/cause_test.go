@@ -77,6 +77,7 @@ func TestAdviceNeedsItsPreconditionInTheSteps(t *testing.T) {
 		"an older snapshot":       {play(twice, "2"+snapshot, "2tb SELECT pg_advisory_xact_lock(1)"), lockEarlier, []int{1, 2}},
 		"the other's snapshot":    {play(twice, "1"+snapshot, "2tb SELECT pg_advisory_xact_lock(1)"), "", nil},
 		"gives up":                {gaveUp, refuseDuplicate, nil},
+		"always fails as one":     {play("recovers", "1"+order, "2"+order+" => 23505"), answerDuplicate, []int{1, 2}},
 		"fails as a duplicate":    {play("someone-succeeds", "1"+order, "2"+order+" => 23505"), answerDuplicate, []int{1, 2}},
 		"loses an update": {
 			play("serializable", "1 SELECT n FROM accounts", "2 SELECT n FROM accounts", "1"+debit, "2"+debit), updateOnce, []int{1, 2},

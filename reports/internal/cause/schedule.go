@@ -73,6 +73,7 @@ var rules = map[string][]func(played) Cause{
 	"acked-durable":        {played.webhookTooEarly, played.answeredEarly, played.lostUpdate},
 	"someone-succeeds":     {played.refusedDuplicate, played.refusedLock, played.conflictNotRepeated},
 	"executed-not-refused": {played.refusedDuplicate, played.refusedLock, played.refusedAfterRead, played.conflictNotRepeated},
+	"recovers":             {played.refusedDuplicate},
 	"serial-answers":       {played.refusedDuplicate, played.conflictNotRepeated},
 	"replay-fidelity":      {played.otherReplay},
 	"serializable":         {played.lostUpdate, played.bothRead},

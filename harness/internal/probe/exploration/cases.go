@@ -152,7 +152,7 @@ func (x *Exploration) Scenario() (explore.Scenario, error) {
 			if err != nil {
 				return schedule.Outcome{}, err
 			}
-			beside := explore.SideEffects{Plays: first.get(cs.Key)}
+			beside, stuck := explore.SideEffects{Plays: first.get(cs.Key)}, x.stuck.Load()
 			if c.sent > 0 {
 				request := x.request(cs, target.Usual)
 				beside.Plays = append(beside.Plays, explore.Play{
@@ -166,6 +166,8 @@ func (x *Exploration) Scenario() (explore.Scenario, error) {
 			if c.command == "erase" { // the user cannot send requests any more
 				at := plays[len(plays)-1].DoneNS
 				beside.Events = []history.Event{{Note: &history.Note{AtNS: at, Kind: "erased", Text: strconv.FormatInt(cs.User, 10), User: cs.User}}}
+			} else if stuck {
+				plays = x.askUntilFinal(ctx, cs, plays, longEnough)
 			} else {
 				var late []history.Event
 				plays, late = x.settle(ctx, cs, plays)
@@ -178,12 +180,17 @@ func (x *Exploration) Scenario() (explore.Scenario, error) {
 			if err != nil {
 				return outcome, err
 			}
+			if stuck {
+				facts.Recovery = 0
+			}
 			if facts.Crashes, x.suspects = crashes, nil; c.command == "erase" {
 				x.judge.Note(invariant.Judgement{NotChecked: []string{"changes in tables that no evidence query reads, because the user is erased"}})
 			} else if !x.isCostly(facts) {
 				x.suspects = x.addChanges(ctx, &facts, slices.Concat(beside.Plays, plays), &outcome)
 			}
-			outcome.Violated = x.judgeSchedule(facts)
+			if outcome.Violated = x.judgeSchedule(facts); outcome.Breaks("recovers") {
+				x.stuck.Store(true)
+			}
 			return outcome, nil
 		},
 	})

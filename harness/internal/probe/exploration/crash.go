@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/contract"
@@ -135,7 +134,7 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 		scenario.Name += ", beside a duplicate"
 		scenario.Actors = append(scenario.Actors, request(x.attemptName(1), 1))
 	}
-	var stuck atomic.Bool // a key had no final answer in time: the verdict is known, so the other keys get less time
+	x.stuck.Store(false)
 	result, err := x.crashAll(ctx, o, scenario, explore.CrashPlan{
 		Faults: faults, First: o.First, Every: o.Every, Class: x.retryClient().Class, Progress: o.Progress, Fill: o.Fill, Claim: o.claim,
 		ByClass: o.ByClass && x.stepsShowEffects(), SlowFirst: o.slowFirst, Sample: x.opts.series != nil && o.Fill == 0,
@@ -152,7 +151,7 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 				return outcome, cmp.Or(x.giveUpSpare(), explore.ErrRepeat)
 			}
 			if outcome.Breaks("recovers") {
-				stuck.Store(true)
+				x.stuck.Store(true)
 			}
 			return outcome, err
 		},
@@ -175,7 +174,7 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 		},
 		Settle: func(ctx context.Context, c explore.Case, plays []explore.Play) []explore.Play {
 			x.stage.PauseJobs(ctx) // they have gone on if the repair took long
-			if plays = x.awaitSpareFor(ctx, c, plays); stuck.Load() {
+			if plays = x.awaitSpareFor(ctx, c, plays); x.stuck.Load() {
 				return x.askUntilFinal(ctx, c, plays, longEnough)
 			}
 			plays = x.awaitClaim(ctx, c, plays)
@@ -197,7 +196,7 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 			result.NotChecked = append(result.NotChecked, "the fault "+name+", which struck no step of the "+x.bed.Target.Words().Attempt)
 		}
 	}
-	if stuck.Load() {
+	if x.stuck.Load() {
 		result.Notes = append(result.Notes, fmt.Sprintf("a key had no final answer within %s; the keys after it were asked for only %s", max(x.judge.Recovery, x.judge.Patience), longEnough))
 	} else {
 		result.SetDoubts(result.Doubts().Add(x.judge.Doubts()))

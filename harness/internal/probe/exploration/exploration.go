@@ -123,6 +123,7 @@ type Exploration struct {
 	judge        *explore.Judge
 	awaited      atomic.Int64 // how many keys have had the time for their effects
 	crashing     bool         // faults strike at the steps; then no key expires by itself
+	stuck        atomic.Bool  // a key had no final answer in time: the verdict is known, so the other keys get less time
 	waitedInVain atomic.Bool  // see awaitClaim
 
 	calibration *calibration   // nil for requests that run together

@@ -79,6 +79,7 @@ type searchFunc func(explore.Scenario) (schedule.Result, error)
 // judged adds to the result of a search what no single schedule shows.
 func (x *Exploration) judged(ctx context.Context, scenario explore.Scenario, search searchFunc) (schedule.Result, error) {
 	x.compared, x.suspects, scenario.Confirm = 0, nil, x.confirm
+	x.stuck.Store(false)
 	result, err := search(scenario)
 	result.Compared = min(x.compared, result.Schedules)
 	result.Name, result.Actors, result.Opaque = scenario.Name, scenario.Names(), x.stage.Opaque()

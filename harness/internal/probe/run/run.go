@@ -460,6 +460,7 @@ func (r *run) storm(ctx context.Context) (failed error) {
 		return err
 	}
 	r.facts.Latency, r.facts.Logged = sent.Latency.Summaries(), r.loggedAtFailures(logs)
+	r.noteLockedOut(logs)
 	r.facts.Doubts = slices.Concat(r.facts.Doubts, r.Doubts, sent.Doubts)
 	if ctx.Err() == nil {
 		doubts, notChecked := timeline.Coverage()

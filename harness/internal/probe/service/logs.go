@@ -154,8 +154,13 @@ func (ix *LogIndex) Grew() bool {
 
 // During is Since for the lines that a server, from 1, wrote between two times.
 func (ix *LogIndex) During(replica int, from, until time.Duration) []string {
+	return process.Tail(ix.TextDuring(replica, from, until), shownLines)
+}
+
+// TextDuring is all that a server wrote between two times.
+func (ix *LogIndex) TextDuring(replica int, from, until time.Duration) string {
 	if replica < 1 || replica > len(ix.paths) {
-		return nil
+		return ""
 	}
 	sizes := ix.sizes[replica-1]
 	after := func(t time.Duration) int { return sort.Search(len(sizes), func(i int) bool { return sizes[i].at > t }) }
@@ -163,5 +168,5 @@ func (ix *LogIndex) During(replica int, from, until time.Duration) []string {
 	if i := after(until + 2*indexEvery); i < len(sizes) {
 		end = sizes[max(i-1, 0)].bytes
 	}
-	return process.Tail(mark.read(end), shownLines)
+	return mark.read(end)
 }

@@ -10,11 +10,13 @@ import (
 	"io/fs"
 	"maps"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/combined"
 	"github.com/idemstorm/idemstorm/harness/internal/probe"
+	"github.com/idemstorm/idemstorm/harness/internal/result"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/specfile"
 	"github.com/idemstorm/idemstorm/harness/target"
@@ -23,14 +25,15 @@ import (
 
 // sourceOf describes the target file of a test for its saved result.
 func sourceOf(o Options) combined.Source {
-	s, _ := readSource(o.File) // a target from memory has no digest
+	s, _ := readSource(o.File, verdict.Fix{}) // a target from memory has no digest
 	s.Once, s.NotCompared = o.Target.Once, o.Target.NotCompared
 	s.FromFolder, s.FromProject = schedule.RelativePath(o.Out, o.File), schedule.RelativePath(".", o.File)
 	return s
 }
 
-// readSource reads what a target file declares. It needs none of the variables and files that the file names.
-func readSource(file string) (s combined.Source, err error) {
+// readSource reads what a target file declares. It needs none of the variables and files that the file names. It
+// leaves out a row of the contract if it is as a fix says.
+func readSource(file string, without verdict.Fix) (s combined.Source, err error) {
 	data, err := specfile.Read(file)
 	if err != nil {
 		return s, err
@@ -45,6 +48,7 @@ func readSource(file string) (s combined.Source, err error) {
 	}
 	delete(rest, verdict.FieldOnce)
 	delete(rest, verdict.FieldNotCompared)
+	takeContractRow(rest, without)
 	mayLoseAt := takeMayBeLost(rest)
 	text, err := json.Marshal(rest)
 	if err != nil {
@@ -52,6 +56,34 @@ func readSource(file string) (s combined.Source, err error) {
 	}
 	sum := sha256.Sum256(text) // only its beginning is kept, so that it confirms no guess of a secret
 	return combined.Source{Once: declared.Once, NotCompared: declared.NotCompared, MayLoseAt: mayLoseAt, Rest: hex.EncodeToString(sum[:3])}, nil
+}
+
+// takeContractRow removes the row of a fix from the contract of a target file.
+func takeContractRow(file map[string]any, fix verdict.Fix) {
+	var rows map[string]any
+	contract, _ := file[fix.Field].(map[string]any)
+	if contract == nil || specfile.Peek("", []byte(fix.Value), &rows) != nil {
+		return
+	}
+	maps.DeleteFunc(contract, func(name string, row any) bool { return reflect.DeepEqual(row, rows[name]) })
+	if len(contract) == 0 {
+		delete(file, fix.Field)
+	}
+}
+
+// readSince reads the target file of a saved test. If it has gained the line with which the stages ran, it counts as unchanged.
+func readSince(saved combined.Saved, file string) (now combined.Source, tried verdict.Fix, err error) {
+	if now, err = readSource(file, verdict.Fix{}); err != nil || now.Rest == saved.Source.Rest {
+		return now, tried, err
+	}
+	for _, q := range saved.Result.Judge().Questions {
+		if at := slices.IndexFunc(q.Fixes, result.IsTried); at >= 0 {
+			if before, err := readSource(file, q.Fixes[at]); err == nil && before.Rest == saved.Source.Rest {
+				return before, q.Fixes[at], nil
+			}
+		}
+	}
+	return now, tried, nil
 }
 
 // takeMayBeLost removes may_be: lost from the calls of a target file, and lists the services that had it.
@@ -87,19 +119,19 @@ func asRun(saved combined.Saved) targetFile {
 func findTargetFile(dir, file string, saved combined.Saved) (f targetFile, err error) {
 	if f = asRun(saved); file != "" {
 		f.File = file
-		f.Now, err = readSource(file)
+		f.Now, f.Tried, err = readSince(saved, file)
 		return f, err
 	}
 	f.missing = f.File + " was not found"
 	for _, path := range []string{filepath.Join(dir, filepath.FromSlash(f.Then.FromFolder)), f.File} {
-		switch now, err := readSource(path); {
+		switch now, tried, err := readSince(saved, path); {
 		case errors.Is(err, fs.ErrNotExist):
 		case err != nil:
 			f.missing = err.Error()
 		case now.Rest != f.Then.Rest:
 			f.missing = path + " has changed in more than once and not_compared, which only a new test can judge"
 		default:
-			f.Now, f.File, f.missing = now, path, ""
+			f.Now, f.Tried, f.File, f.missing = now, tried, path, ""
 			return f, nil
 		}
 	}

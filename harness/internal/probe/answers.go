@@ -19,7 +19,8 @@ import (
 // Answers are the declarations of a target file when its test ran, and now.
 type Answers struct {
 	Then, Now combined.Source
-	File      string // for commands
+	Tried     verdict.Fix // the file has it now, and the stages ran as with it; zero for none
+	File      string      // for commands
 }
 
 // added lists the places that only the second list has.
@@ -33,6 +34,9 @@ func (a Answers) Differences() (lines []string) {
 		if len(places) > 0 {
 			lines = append(lines, fmt.Sprintf("%s %s: [%s]", how, field, strings.Join(places, ", ")))
 		}
+	}
+	if a.Tried != (verdict.Fix{}) {
+		lines = append(lines, "with "+a.Tried.Line())
 	}
 	add("with", verdict.FieldOnce, added(a.Then.Once, a.Now.Once))
 	add("with", verdict.FieldNotCompared, added(a.Then.NotCompared, a.Now.NotCompared))
@@ -59,7 +63,7 @@ func (a Answers) Declare(d *effect.Declared) {
 func (a Answers) answered(q verdict.Question) bool {
 	declared := slices.Concat(added(a.Then.Once, a.Now.Once), added(a.Then.NotCompared, a.Now.NotCompared))
 	mayLose := slices.Contains(added(a.Then.MayLoseAt, a.Now.MayLoseAt), q.Owner)
-	return slices.ContainsFunc(q.Fixes, verdict.Fix.Declares) && (declares(declared, q) || mayLose)
+	return slices.ContainsFunc(q.Fixes, verdict.Fix.Declares) && (declares(declared, q) || mayLose || slices.Contains(q.Fixes, a.Tried))
 }
 
 func declares(places []string, q verdict.Question) bool {

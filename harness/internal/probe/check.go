@@ -50,10 +50,10 @@ func (t *Test) check(ctx context.Context, of target.Target, dir string, stage *c
 	l.Propose = func(preflight.Proposal) {}
 	l.Ask = func(kind preflight.CheckNoteKind, q verdict.Question) {
 		stage.Ask(service.Redact(of, q))
-		if fits = fits && kind != preflight.Fails; kind == preflight.Conflicts {
-			// It is asked once: otherwise each stage would wait in vain for the final answer to each key.
-			t.Target.Contract.Replay.Does, t.Target.Contract.Replay.Status = string(contract.Refuses), contract.ConflictStatuses()
-		}
+		fits = fits && kind != preflight.Fails
+	}
+	l.RefusesRetries = func(status int) { // the stages run as with the recommended line, so that accepting it needs no new test
+		t.Target.Contract.Replay.Does, t.Target.Contract.Replay.Status = string(contract.Refuses), []int{status}
 	}
 	l.Say = func(note preflight.CheckNote) {
 		switch note.Kind {

@@ -103,7 +103,7 @@ func (s *shop) order(r *http.Request, body []byte) (int, any, error) {
 	case "look-then-insert", "slow-insert":
 		keep.Verb = memory.Put
 		steps = append(steps, []memory.Command{command(memory.Get, "keys", key, nil)}, append(work, keep))
-	case "none-after-a-look":
+	case "none-after-a-look", "fails-retries":
 		steps = append(steps, []memory.Command{command(memory.Get, "keys", key, nil)}, append(work, keep))
 	case "forgets-key":
 		steps = append(steps, work)
@@ -166,6 +166,9 @@ func (s *shop) replay(row json.RawMessage, asked order) (int, any, error) {
 	err := json.Unmarshal(row, &first)
 	if s.mistake == "fails-retries" {
 		return http.StatusInternalServerError, "duplicate key", err
+	}
+	if s.mistake == "rejects-retries" {
+		return http.StatusBadRequest, "the reference must be unique", err
 	}
 	if s.mistake == "refuses-retries" {
 		return http.StatusConflict, "the order exists", err

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/idemstorm/idemstorm/harness"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/preflight"
 	"github.com/idemstorm/idemstorm/harness/stages"
 	"github.com/idemstorm/idemstorm/harness/verdict"
 	"github.com/idemstorm/idemstorm/reports"
@@ -108,14 +109,21 @@ func TestAJobThatTwoProcessesRunNeedsAKey(t *testing.T) {
 	test(t, describe(t, "pays-without-key", lines), "explore").wants(t, verdict.ExitViolated, "at-most-once")
 }
 
-func TestAnUndeclared409IsAskedForOnceAndNeverPasses(t *testing.T) {
+func TestARefusedRetryIsAskedAboutOnceAndPassesOnlyWithItsLine(t *testing.T) {
 	t.Parallel()
-	got := test(t, describe(t, "refuses-retries", orders), "race")
-	got.wants(t, verdict.ExitInconclusive)
-	if asked := strings.Join(got.stage(t, "check").Open, ""); !strings.Contains(asked, "{does: refuses, status: [409]}") {
-		t.Errorf("the check asks %q", asked)
-	}
-	if race := got.stage(t, "race"); race.Exit(nil) != verdict.ExitHeld {
-		t.Errorf("race has a doubt of its own: %+v", race.Run.Verdict)
+	for mistake, status := range map[string]string{"refuses-retries": "409", "rejects-retries": "400"} {
+		shop := describe(t, mistake, orders)
+		got := test(t, shop, "explore", "race")
+		got.wants(t, verdict.ExitInconclusive)
+		asked := got.Result().Judge().Questions
+		if len(asked) != 1 || !strings.Contains(asked[0].String(), "{does: refuses, status: ["+status+"]}") {
+			t.Fatalf("want one question about %s:\n%s", status, got.summary)
+		}
+		if err := preflight.Declare(shop.File(), asked[0].Fixes[0]); err != nil {
+			t.Fatal(err)
+		}
+		if again := must(stages.Rejudge(got.dir, ""))(t); again.Judge().Exit != verdict.ExitHeld {
+			t.Errorf("with the line for %s: %q, %+v", status, again.Notes, again.Judge().Questions)
+		}
 	}
 }

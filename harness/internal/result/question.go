@@ -84,8 +84,11 @@ const (
 
 // Declares reports whether saved facts can be judged with the fix. Any other fix needs a new run.
 func (f Fix) Declares() bool {
-	return f.Field == FieldOnce || f.Field == FieldNotCompared || f.Field == "calls" && strings.HasSuffix(f.Value, ": {may_be: lost}}")
+	return IsTried(f) || f.Field == FieldOnce || f.Field == FieldNotCompared || f.Field == "calls" && strings.HasSuffix(f.Value, ": {may_be: lost}}")
 }
+
+// IsTried reports whether the stages of a test run as if the target file had a fix that the check asks for.
+func IsTried(f Fix) bool { return f.Field == "contract" && strings.HasPrefix(f.Value, "{replay: ") }
 
 // Line is the fix as a line of YAML.
 func (f Fix) Line() string {

@@ -47,7 +47,7 @@ const (
 	Fails                   // a run would have no result, or a wrong one
 	Unjudged                // a run works, but cannot judge something
 	Broken                  // a run works, and will find that the service breaks a rule
-	Conflicts               // a run is inconclusive, because the answer to a completed key may also mean "in progress"
+	Conflicts               // a run is inconclusive, because the target file does not say that the service refuses completed keys
 )
 
 // Listener takes what CheckTarget finds.
@@ -58,6 +58,8 @@ type Listener struct {
 	Serves func(Serving)
 	// Ask takes a note that is a question, in place of Say. It may be nil.
 	Ask func(CheckNoteKind, verdict.Question)
+	// RefusesRetries takes the status with which the service refuses a completed key, if that is asked about. It may be nil.
+	RefusesRetries func(status int)
 	// Controlled is called when the controls are done. The check ends there if it returns false. It may be nil.
 	Controlled func(Controls) (goOn bool)
 	// Repaired takes the repairs with which a refused first request gets through. If it is nil, none are tried.
@@ -92,6 +94,7 @@ func CheckTarget(ctx context.Context, p *pool.Pool, shared *testbed.Options, t t
 		return err
 	}
 	c := &targetCheck{Client: service.NewClient(lease.Testbed), say: l.Say, proposal: l.Propose, asks: l.Ask, controlled: l.Controlled}
+	c.refusesRetries = l.RefusesRetries
 	c.Target, c.Contract, c.OnFresh, c.started, c.calibrates = t, t.StatedContract(), c.beginFresh, started, lease.Shared
 	if err = c.run(ctx, l); err == nil && !c.failed && c.calibrates {
 		if err = c.finishCalibration(ctx); c.noteRefusedSetup(err) {
@@ -166,17 +169,18 @@ func (c *targetCheck) run(ctx context.Context, l Listener) error {
 // targetCheck is the state of CheckTarget.
 type targetCheck struct {
 	*service.Client
-	live       evidence.Set
-	endpoint   *target.Endpoint
-	say        func(CheckNote)
-	proposal   func(Proposal)
-	asks       func(CheckNoteKind, verdict.Question) // may be nil
-	controlled func(Controls) bool                   // may be nil
-	started    time.Time
-	failed     bool
-	key        string   // of the first request
-	refused    *refusal // nil if the first requests have got through
-	whyRefused string   // is said after the search for repairs
+	live           evidence.Set
+	endpoint       *target.Endpoint
+	say            func(CheckNote)
+	proposal       func(Proposal)
+	asks           func(CheckNoteKind, verdict.Question) // may be nil
+	controlled     func(Controls) bool                   // may be nil
+	refusesRetries func(status int)                      // may be nil
+	started        time.Time
+	failed         bool
+	key            string   // of the first request
+	refused        *refusal // nil if the first requests have got through
+	whyRefused     string   // is said after the search for repairs
 
 	meter       service.PaceMeter
 	fresh       atomic.Int64           // requests under new keys
@@ -389,6 +393,9 @@ func (c *targetCheck) measureLateness(ctx context.Context, longest time.Duration
 // sendAgain sends the first request once more, and checks whether it was executed again and whether the answer is what the contract says.
 func (c *targetCheck) sendAgain(ctx context.Context) error {
 	a, err := c.Ask(ctx, c.Bed.URLs()[0], c.endpoint, target.Usual, c.Bed.Accounts.Users[0], c.key)
+	if err == nil && c.isUndeclaredRefusal(a) && service.Pause(ctx, releasedWithin) == nil {
+		a, err = c.Ask(ctx, c.Bed.URLs()[0], c.endpoint, target.Usual, c.Bed.Accounts.Users[0], c.key)
+	}
 	if err != nil {
 		return fmt.Errorf("%w: the same request again: %w", testbed.ErrUnreachable, err)
 	}
@@ -424,16 +431,8 @@ func (c *targetCheck) sendAgain(ctx context.Context) error {
 	case c.Contract.MayRefuseDuplicates && a.Reading.Answer != contract.AnswerTryAgain:
 	case !c.Target.ClientsChooseKeys() && a.Reading.Answer == contract.AnswerTryAgain:
 		c.say(CheckNote{Broken, "recovers: the sender repeats a duplicate until it gets a 2xx. A run will report this as a violation"})
-	case row.Does == contract.Unstated && a.Reading.Answer == contract.AnswerRefused && c.Contract.Meanings.Undeclared == contract.ByControls:
-		q := verdict.Question{
-			Kind: verdict.UndeclaredAnswer,
-			Text: fmt.Sprintf("the retry of a successful request got %d, so no client can tell a finished request from one in progress.", a.Received.Status),
-			Fixes: []verdict.Fix{{
-				If: "finished keys get this answer on purpose", Field: "contract",
-				Value: fmt.Sprintf("{replay: {does: refuses, status: [%d]}}", a.Status),
-			}},
-		}
-		c.ask(CheckNote{Conflicts, q.String()}, q)
+	case c.isUndeclaredRefusal(a):
+		c.askAboutRefusedRetry(a)
 	case row.Does == contract.Unstated && a.Status/100 == 4:
 		c.say(CheckNote{Unjudged, fmt.Sprintf("contract.replay: the retry of a successful request was refused with %d. If this is intended, write contract: {replay: {does: refuses, status: [%d]}}. Otherwise a run may report that the key never got a final answer", a.Received.Status, a.Status)})
 	case row.Does == contract.Unstated:
@@ -453,6 +452,31 @@ func (c *targetCheck) sendAgain(ctx context.Context) error {
 		c.say(CheckNote{Unjudged, "replay-fidelity: the retry got another body than the first request. If more differs than white space and order, a run will report a violation"})
 	}
 	return nil
+}
+
+// releasedWithin is the time in which a service frees the lock of a key after its answer.
+const releasedWithin = time.Second
+
+// isUndeclaredRefusal reports whether a retry was refused, while the target file says nothing about retries.
+func (c *targetCheck) isUndeclaredRefusal(a service.Answer) bool {
+	isSilent := c.Contract.Promise(contract.Repeated).Does == contract.Unstated && !c.Contract.MayRefuseDuplicates
+	refuses := a.Reading.Answer == contract.AnswerRefused || a.Reading.Answer == contract.AnswerRejected
+	return isSilent && refuses && c.Contract.Meanings.Undeclared == contract.ByControls
+}
+
+func (c *targetCheck) askAboutRefusedRetry(a service.Answer) {
+	q := verdict.Question{
+		Kind: verdict.UndeclaredAnswer,
+		Text: fmt.Sprintf("the retry of a successful request got %d instead of the first answer. "+
+			"A client that has lost that answer must know that this means success.", a.Received.Status),
+		Fixes: []verdict.Fix{{
+			If: "finished keys get this answer on purpose", Field: "contract", Recommended: true,
+			Value: fmt.Sprintf("{replay: {does: refuses, status: [%d]}}", a.Status),
+		}},
+	}
+	if c.ask(CheckNote{Conflicts, q.String()}, q); c.refusesRetries != nil {
+		c.refusesRetries(a.Status)
+	}
 }
 
 // rest waits for effects_within, and notes whether the service polls meanwhile.

@@ -88,7 +88,7 @@ func judgeDeclared(dir string, run verdict.Run, declare func(*effect.Declared)) 
 		Claimed: scenario.Invariants, Limits: invariant.Limits{Recovery: cmp.Or(promised.RecoveryAfterFault(), scenario.Settle.Within), Loss: scenario.Loss()},
 	}, &run)
 	invariant.JudgeLatency(scenario.Gates, &run)
-	run.Verdict.Doubts = slices.Concat(run.Verdict.Doubts, run.Doubts, invariant.FaultsWithoutEffect(run))
+	run.Verdict.Doubts = slices.Concat(run.Verdict.Doubts, run.Doubts, faultsWithoutEffect(&run))
 
 	// A plan file that is complete may still be another plan than the one that was run.
 	unknown := run.PlanDigest == "" && len(run.Damage) > 0 || slices.Contains(run.Redacted, FilePlan)

@@ -92,11 +92,15 @@ func (t *Test) addRepairs() error {
 	if repairs == nil {
 		return nil
 	}
+	told := ""
 	for _, r := range *repairs {
 		if err := r.Write(t.o.File); err != nil {
 			return err
 		}
-		t.tellWritten(r.Why, r.Line)
+		if r.Why+r.Line != told { // two setup requests may have one path
+			t.tellWritten(r.Why, r.Line)
+		}
+		told = r.Why + r.Line
 	}
 	return nil
 }

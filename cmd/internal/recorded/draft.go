@@ -16,6 +16,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/google/uuid"
+	"github.com/tidwall/gjson"
 
 	"github.com/idemstorm/idemstorm/harness/specfile"
 	"github.com/idemstorm/idemstorm/harness/target"
@@ -64,14 +65,16 @@ const distinctive = 8
 
 type draft struct {
 	Service
-	key       field
-	taken     map[string]string // variables of the user's shell, and those below
-	variables map[string]string
-	saved     map[string]bool // placeholders for values from answers
-	ownKeys   int             // setup requests with keys of their own
-	unplaced  []string        // see noteUnplaced
-	looks     int             // of the same
-	err       error
+	key         field
+	identity    field             // names the operation in place of a key; see takeIdentity
+	newIdentity string            // its template
+	taken       map[string]string // variables of the user's shell, and those below
+	variables   map[string]string
+	saved       map[string]bool // placeholders for values from answers
+	ownKeys     int             // setup requests with keys of their own
+	unplaced    []string        // see noteUnplaced
+	looks       int             // of the same
+	err         error
 }
 
 func newDraft(s Service, taken map[string]string) *draft {
@@ -122,6 +125,7 @@ func (d *draft) file(steps []*step) (File, error) {
 	if d.key, found = d.findKey(tested.request); !found && d.Key != noKey {
 		return File{}, errNoKey
 	}
+	d.takeIdentity(tested.request)
 	size := 0
 	for _, s := range steps {
 		s.withTexts(func(text string) string {
@@ -139,7 +143,7 @@ func (d *draft) file(steps []*step) (File, error) {
 	for _, s := range steps {
 		own, hasKey := d.findKey(s.request)
 		s.request = s.rewrite(func(f field) string {
-			if hasKey && f == own && s != tested { // a UUID for this step and the key under test
+			if hasKey && f == own && s != tested && d.newIdentity == "" { // a UUID for this step and the key under test
 				d.ownKeys++
 				return fmt.Sprintf("%08x-0000-4000-8000-{{unique}}", d.ownKeys)
 			}
@@ -158,6 +162,22 @@ func (d *draft) file(steps []*step) (File, error) {
 	return File{Text: text, Key: key, Variables: d.variables, Warning: d.warning(), service: d.Service, migrates: survey.Migration != nil}, d.err
 }
 
+var mailAddress = regexp.MustCompile(`^([\w.+-]+)((?:@|%40)[\w.-]+)$`)
+
+// takeIdentity lets a key that cannot be a UUID keep its form: a mail address, or a number in JSON. The file then has no
+// key, and that value names the operation.
+func (d *draft) takeIdentity(r request) {
+	switch value := d.key.value; {
+	case mailAddress.MatchString(value):
+		d.newIdentity = mailAddress.ReplaceAllString(value, "$1{{unique}}$2")
+	case d.key.in == "body" && gjson.Get(r.body, d.key.name).Type == gjson.Number:
+		d.newIdentity = "{{number:100000000-999999999}}"
+	default:
+		return
+	}
+	d.identity, d.key = d.key, field{}
+}
+
 func (d *draft) keyFormat() string {
 	if strings.HasPrefix(d.key.value, `"`) {
 		return "quoted"
@@ -171,6 +191,8 @@ func (d *draft) keyFormat() string {
 // template is what the target file has in the place of a value.
 func (d *draft) template(s *step, f field) string {
 	switch key := strings.Trim(d.key.value, `"`); {
+	case f == d.identity && d.newIdentity != "":
+		return d.newIdentity
 	case f == d.key:
 		return "{{key}}"
 	case strings.Contains(f.value, unknown):

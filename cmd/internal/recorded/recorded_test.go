@@ -62,6 +62,21 @@ func TestACurlLineGivesItsRequestWithoutHostAndCredentials(t *testing.T) {
 	}
 }
 
+func TestAKeyThatCannotBeAUUIDKeepsItsForm(t *testing.T) {
+	const body = `{"email": "ann@example.com", "order": {"number": 7}}`
+	for key, want := range map[string]string{
+		"email":        `{"email": "ann{{unique}}@example.com", "order": {"number": 7}}`,
+		"order.number": `{"email": "ann@example.com", "order": {"number": {{number:100000000-999999999}}}}`,
+	} {
+		service := shop
+		service.Key = key
+		f, err := FromCurl([]string{"curl localhost/users --json '" + body + "'"}, os.Getenv, service)
+		if got := load(t, f, err); got.Request.Body.Text != want || got.ClientsChooseKeys() {
+			t.Errorf("--key %s:\n%s", key, f.Text)
+		}
+	}
+}
+
 func TestALineForThisMachineKeepsItsHostAndOrigin(t *testing.T) {
 	for line, want := range map[string]string{
 		"localhost:3000/a": " ",

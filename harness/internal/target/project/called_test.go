@@ -3,6 +3,7 @@ package project_test
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 )
 
@@ -23,5 +24,19 @@ services:
 	want := []string{`image in "image" runs: false`, `prices in "" runs: true`, `stock in "" runs: true`, `tax in "tax" runs: true`}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestServicesInSubfoldersAreFoundFromTheTop(t *testing.T) {
+	p := read(t, map[string]string{"compose.yaml": `
+services:
+  api: {build: ./api, ports: ["80:80"]}
+  web: {build: ./web}
+  worker: {build: ./worker}`})
+	for command, want := range map[string]string{"./api/api": "api", "npm --prefix api start": "api", "node rapid/api.js": ""} {
+		plan := p.Plan(strings.Fields(command), 80)
+		if plan.Service.Name != want || len(plan.Companions) != 1 || !strings.Contains(plan.Companions[0].Doubt, "dir: worker") {
+			t.Errorf("%s: %+v", command, plan)
+		}
 	}
 }

@@ -1,6 +1,7 @@
 package project
 
 import (
+	"fmt"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -98,8 +99,12 @@ func (p Project) Plan(server []string, port int) Plan {
 			c.Doubt = "it has no replica"
 		}
 		switch {
-		case !s.Own || s.Name == plan.Service.Name || len(s.Command) == 0 || len(s.Ports) > 0:
+		case s.Name == plan.Service.Name || len(s.Ports) > 0:
 		case slices.ContainsFunc(called, func(other Service) bool { return other.Name == s.Name }):
+		case !s.Own || len(s.Command) == 0:
+			if s.Folder != "" && !inProcfile && works.MatchString(s.Name) {
+				plan.Companions = append(plan.Companions, p.workerElsewhere(s))
+			}
 		case s.Awaited || migrates.MatchString(strings.Join(s.Command, " ")) && migrates.MatchString(s.Name):
 			migrations = append(migrations, c)
 		case !inProcfile:
@@ -145,11 +150,26 @@ func (p Project) server(command []string, port int) (best Service) {
 				fits++
 			}
 		}
-		if s.Own && fits > most {
+		if (s.Own || s.isNamedIn(command)) && fits > most {
 			best, most = s, fits
 		}
 	}
 	return best
+}
+
+// isNamedIn reports whether a command has the subfolder from which the service is built, as in node api/server.js.
+func (s Service) isNamedIn(command []string) bool {
+	inFolder := regexp.MustCompile(`(^|[\s=])(\./)?` + regexp.QuoteMeta(s.Folder) + `([/\s;]|$)`)
+	return s.Folder != "" && len(s.Init) == 0 && s.Database() == "" && inFolder.MatchString(strings.Join(command, " "))
+}
+
+// workerElsewhere proposes a worker that is built from another folder, or whose command only its image knows. Nobody
+// knows whether that is installed here.
+func (p Project) workerElsewhere(s Service) Process {
+	c := Process{Name: s.Name, Source: p.ComposeFile, Service: s.Name}
+	c.Doubt = fmt.Sprintf("it is built from %s. To test its work too, write companions: [{name: %s, compose: %[2]s, dir: %[1]s, command: [...]}]",
+		s.Folder, s.Name)
+	return c
 }
 
 // examine doubts a process that cannot run here, or whose command must not be written down.

@@ -12,13 +12,23 @@ var onlyProvider = []Target{PaymentProvider}
 
 var errNoProvider = errors.New("provider: there is none in this run")
 
+// calledByJobs is a Provider that knows whether the service has workers. They may lag behind the requests.
+type calledByJobs interface{ HasWorkers() bool }
+
+// workerCallsWithin bounds the wait for the next call of a worker.
+const workerCallsWithin = 20 * time.Second
+
 // onProvider makes the injector of a kind that changes how the provider treats calls.
 func onProvider(of func(Spec) payment.Behaviour) func(Spec, System) (Injector, error) {
 	return func(s Spec, w System) (Injector, error) {
 		if w.Provider == nil {
 			return nil, errNoProvider
 		}
-		return &providerInjector{provider: w.Provider, fault: of(s), patience: w.Target.Effects()}, nil
+		patience := w.Target.Effects()
+		if jobs, may := w.Provider.(calledByJobs); may && jobs.HasWorkers() {
+			patience = max(patience, workerCallsWithin)
+		}
+		return &providerInjector{provider: w.Provider, fault: of(s), patience: patience}, nil
 	}
 }
 

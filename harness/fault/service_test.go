@@ -203,8 +203,11 @@ func TestPostgresIsStruckAndComesBack(t *testing.T) {
 // seldomCalled gets its first call some time after it has begun to fail.
 type seldomCalled struct {
 	fakeProvider
-	first time.Time
+	first   time.Time
+	workers bool
 }
+
+func (p *seldomCalled) HasWorkers() bool { return p.workers }
 
 func (p *seldomCalled) Calls() int64 {
 	if p.now.FailRate > 0 && time.Now().After(p.first) {
@@ -214,9 +217,12 @@ func (p *seldomCalled) Calls() int64 {
 }
 
 func TestAFaultOfTheProviderWaitsForTheCallOfAJob(t *testing.T) {
-	for within, want := range map[string]int64{"": 0, "1s": 0, "3s": 1} {
+	for within, want := range map[string]int64{"": 0, "1s": 0, "3s": 1, "a worker": 1} {
 		synctest.Test(t, func(t *testing.T) {
-			w := System{Provider: &seldomCalled{first: time.Now().Add(2 * time.Second)}, Target: target.Target{EffectsWithin: within}}
+			w := System{Provider: &seldomCalled{first: time.Now().Add(2 * time.Second), workers: within == "a worker"}}
+			if within != "a worker" {
+				w.Target = target.Target{EffectsWithin: within}
+			}
 			timeline, err := NewTimeline([]Spec{{Kind: "provider-fail", For: 100 * time.Millisecond}}, w)
 			if err != nil {
 				t.Fatal(err)

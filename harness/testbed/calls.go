@@ -113,6 +113,15 @@ func (b *Testbed) ForgetCallKeys() {
 // services are the other services that the target calls. Faults strike all of them alike.
 type services []fault.Provider
 
+// calledServices also says who may call them.
+type calledServices struct {
+	services
+	hasWorkers bool
+}
+
+// HasWorkers lets a fault wait for the call of a worker that lags.
+func (s calledServices) HasWorkers() bool { return s.hasWorkers }
+
 // Behaviour implements fault.Provider.
 func (s services) Behaviour() payment.Behaviour { return s[0].Behaviour() }
 

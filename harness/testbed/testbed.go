@@ -379,7 +379,7 @@ func (b *Testbed) FaultSystem() fault.System {
 		}
 	}
 	if len(others) > 0 {
-		w.Provider = others
+		w.Provider = calledServices{others, len(companions) > 0 || b.FeedsItself()}
 	}
 	return w
 }

@@ -235,6 +235,14 @@ func TestNoAdvicePutsACallOrAMessageIntoATransaction(t *testing.T) {
 	}
 }
 
+func TestNoIndexIsAdvisedForACallBeforeItsRow(t *testing.T) {
+	s := play(twice, "1h PUT /file", "2h PUT /file", "1"+claim, "2"+claim)
+	s.Outcome.Violated[0].Called = true
+	if got := OfSchedule(s); got.Advice != keyForCall || !slices.Equal(got.Steps, []int{1, 2}) {
+		t.Error(got)
+	}
+}
+
 func TestAConflictThatBecomesAServerErrorIsItsCause(t *testing.T) {
 	for status, advice := range map[int]string{500: repeatConflict, 409: ""} {
 		s := play("someone-succeeds", "1t"+debit, "2t"+debit)

@@ -259,6 +259,13 @@ func (p played) bothClaimed() Cause {
 		return Cause{}
 	}
 	b := p.twin(a)
+	call := p.first(func(c *access) bool {
+		return c.isCall() && c.Actor == b.Actor && c.number < b.number && p.twin(c) != nil
+	})
+	if call != nil && byCall(p.Outcome.Violated[0]) { // no index takes a call back
+		return p.afterStaleRead(a.object, explain(keyForCall, []int{p.twin(call).number, call.number},
+			"Both %s made the call (%s), and inserted their row into %s only afterwards.", p.actors, both(call, p.twin(call)), a.object))
+	}
 	return p.afterStaleRead(a.object, explain(addIndex, []int{a.number, b.number},
 		"Both %s inserted a row into %s (%s) with a statement that skips duplicates.", p.actors, a.object, both(a, b)))
 }

@@ -84,7 +84,7 @@ func (j *jobs) runUntilIdle(ctx context.Context, wait Wait, before *Job) {
 	for time.Since(began) < mostWaits*wait.Within+startsWithin {
 		var w *parked
 		var c *cycle
-		prepared := false
+		prepared, retries, looked := false, false, time.Now()
 		j.await(ctx, time.Until(last.Add(wait.Within+wait.AtLeast+startsWithin)), func() bool {
 			lacks := wait.Expected && !j.isComplete() && time.Since(last) < wait.Within || time.Since(began) < wait.AtLeast
 			for _, next := range j.parked {
@@ -95,8 +95,13 @@ func (j *jobs) runUntilIdle(ctx context.Context, wait Wait, before *Job) {
 				}
 			}
 			prepared = before != nil && (before.Queue == "" || len(j.waiting(before, nil)) > 0)
-			return j.abandoned || !lacks && j.haveLooked(working, idle, last, consumed)
+			retries = lacks && !j.abandoned && j.libraries.Load() != nil && time.Since(looked) > afterLast
+			return j.abandoned || retries || !lacks && j.haveLooked(working, idle, last, consumed)
 		})
+		if w == nil && retries && ctx.Err() == nil {
+			j.backlog(ctx) // makes a retry due
+			continue
+		}
 		if w == nil {
 			if !prepared && j.awaitMessage(ctx, last) || j.forgetAbandoned() {
 				continue

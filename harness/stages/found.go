@@ -34,7 +34,10 @@ func lacksOf(t target.Target) (lacks []lack) {
 
 func (t *Test) lacksSomething() bool { return len(lacksOf(t.o.Target)) > 0 || t.repairs.Load() != nil }
 
-// untilLack ends a context when the target file lacks something. It leaves the service a moment to dial its other stores.
+// beginsAgain reports whether the results of this round will be replaced.
+func (t *Test) beginsAgain() bool { return t.lacksSomething() || t.doubting.Load() != nil }
+
+// untilLack ends a context when the test must begin again. It leaves the service a moment to dial its other stores.
 func (t *Test) untilLack(ctx context.Context) (_ context.Context, stop func()) {
 	const lookEvery = 250 * time.Millisecond
 	ctx, cancel := context.WithCancel(ctx)
@@ -42,7 +45,7 @@ func (t *Test) untilLack(ctx context.Context) (_ context.Context, stop func()) {
 	looking.Go(func() {
 		defer cancel()
 		for lacks := false; ctx.Err() == nil && !lacks; {
-			lacks = t.lacksSomething()
+			lacks = t.beginsAgain()
 			select {
 			case <-ctx.Done():
 			case <-time.After(lookEvery):

@@ -20,7 +20,7 @@ var firstOfConsumer = []string{"check", "explore", "crash-points", "webhooks", "
 // plan lists the stages of all probes, the most productive first.
 func (t *Test) plan() error {
 	o := t.o
-	t.stages, t.shared = nil, &probe.Test{Target: o.Target, File: o.File, BinDir: o.BinDir, Seed: o.Seed, All: o.All, Time: o.Time}
+	t.stages, t.shared = nil, &probe.Test{Target: t.tested(), File: o.File, BinDir: o.BinDir, Seed: o.Seed, All: o.All, Time: o.Time}
 	for _, p := range probe.All {
 		stages, err := p.Plan(t.shared)
 		if err != nil {
@@ -31,6 +31,9 @@ func (t *Test) plan() error {
 	first := firstStages
 	if o.Target.Consumes() {
 		first = firstOfConsumer
+	}
+	if likely := t.likelyStage(); likely != "" {
+		first = slices.Insert(slices.Clone(first), 1, likely)
 	}
 	slices.SortStableFunc(t.stages, func(a, b probe.Stage) int { return rankIn(first, a) - rankIn(first, b) })
 	return t.selectStages(t.stages[1:])

@@ -72,6 +72,9 @@ type Test struct {
 	waiting  chan int     // see runner
 	serving  atomic.Pointer[preflight.Serving]
 	repairs  atomic.Pointer[[]preflight.Repair] // that the target file does not have yet
+	doubting atomic.Pointer[doubtedStage]       // in this round
+	doubted  *doubtedStage                      // in an earlier one
+	spent    time.Duration                      // by that round
 	source   combined.Source
 	asked    []verdict.Question // the user has seen them
 
@@ -108,7 +111,7 @@ func (t *Test) noteServing(s preflight.Serving) {
 
 // openAhead has the pool open testbeds for a number of stages that send traffic.
 func (t *Test) openAhead(ctx context.Context, probes int) {
-	if settled, err := t.o.Target.With(scenarios.Scenario{}.Subject, ""); err == nil && pool.Applies(t.o.Target) { // an error has ended the check
+	if settled, err := t.shared.Target.With(scenarios.Scenario{}.Subject, ""); err == nil && pool.Applies(t.o.Target) { // an error has ended the check
 		t.shared.Pool.OpenAhead(ctx, settled, probes)
 	}
 }
@@ -140,7 +143,10 @@ func (t *Test) Run(ctx context.Context) (_ reports.Combined, failed error) {
 		case t.lacksSomething() && ctx.Err() != nil:
 			again, failed = false, errors.Join(failed, t.addLacks())
 		case t.lacksSomething(): // the lack may have caused the error
+			t.doubting.Store(nil)
 			failed = t.addLacks()
+		case t.doubting.Load() != nil && ctx.Err() == nil:
+			failed = t.dropGuess()
 		case len(open) > 0:
 			failed = t.ask(ctx, open)
 		default:
@@ -163,7 +169,7 @@ func (t *Test) share(deadline time.Time) {
 
 // runStages runs the stages. It ends after the check if that has questions which the user can answer.
 func (t *Test) runStages(ctx context.Context) (result combined.Result, open []verdict.Question, failed error) {
-	began, stopped := time.Now(), ""
+	began, stopped := time.Now().Add(-t.spent), ""
 	result = combined.Result{Name: t.o.Target.Name, Target: t.o.File, Accept: t.o.Target.Accept, Budget: cmp.Or(t.o.Time, mostBudget)}
 	result.Consumer = t.o.Target.Consumes()
 	t.began, t.waiting, t.source = began, make(chan int, 1), sourceOf(t.o)
@@ -174,8 +180,9 @@ func (t *Test) runStages(ctx context.Context) (result combined.Result, open []ve
 	sofar := result // in the order in which the stages have ended
 	r := t.newRunner()
 	r.announce = func(turn *turn) {
+		t.reviewGuess(turn)
 		sofar.Stages, sofar.Budget = append(sofar.Stages, turn.Stage), result.Budget
-		if turn.NotRun == "" && failed == nil && t.o.Ended != nil && !t.lacksSomething() {
+		if turn.NotRun == "" && failed == nil && t.o.Ended != nil && !t.beginsAgain() {
 			failed = t.o.Ended(reports.NewCombined(sofar))
 		}
 	}
@@ -214,7 +221,7 @@ func (t *Test) runStages(ctx context.Context) (result combined.Result, open []ve
 func (t *Test) newRunner() *runner {
 	r := newRunner(&scheduler{
 		plan: t.stages, states: make([]state, len(t.stages)), width: width(t.o.Target, t.o.Parallel), widens: t.o.Parallel == 0,
-		all: t.o.All, apart: !pool.Applies(t.o.Target),
+		all: t.o.All, apart: !pool.Applies(t.o.Target), likely: t.likelyStage(),
 	})
 	r.run, r.openAhead, r.pool, r.deadline, r.waiting = t.takeTurn, t.openAhead, t.shared.Pool, t.shared.Deadline, t.waiting
 	r.watch = func(turn *turn) {

@@ -22,7 +22,7 @@ type Companion struct {
 	Dir      string            `yaml:"dir"`      // in which the command runs, relative to start.dir; default start.dir
 	Env      map[string]string `yaml:"env"`      // added to start.env
 	Ready    string            `yaml:"ready"`    // path that answers 2xx, tcp for an open port, or none; default none
-	Replicas int               `yaml:"replicas"` // number of processes; default 1, or 2 with every
+	Replicas int               `yaml:"replicas"` // number of processes; default 1, or 2 with every. With found, idemstorm test tries 2, and asks before that fails the service
 	Every    string            `yaml:"every"`    // runs a command that ends, such as a cron job, again after this pause
 	Compose  string            `yaml:"compose"`  // service of the Compose file whose variables it gets; default: start.compose
 	Found    bool              `yaml:"found"`    // the command is from a file of the project, so it runs only on a copy of the user's files

@@ -43,17 +43,14 @@ type verdict struct {
 	texts   []string
 }
 
-var (
-	repeatedCall = verdict{"call", 1, []string{"POST /v1/payment_intents", "the same idempotency key"}}
-	correct      = verdict{"", 0, []string{"No violation found"}}
-)
+var correct = verdict{"", 0, []string{"No violation found"}}
 
-// expect runs one test, and logs its time. Idemstorm finds the worker in a Procfile.
-func expect(t *testing.T, want verdict, dir, web, worker string, flags ...string) {
+// expect runs one test, and logs its time. Idemstorm finds the workers in a Procfile, for which they are lines.
+func expect(t *testing.T, want verdict, dir, web, workers string, flags ...string) {
 	t.Helper()
 	idemstorm, err := testbinary.Build()
 	if err == nil {
-		err = os.WriteFile(dir+"/Procfile", fmt.Appendf(nil, "web: %s\nworker: %s\n", web, worker), 0o644)
+		err = os.WriteFile(dir+"/Procfile", fmt.Appendf(nil, "web: %s\n%s\n", web, workers), 0o644)
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -69,7 +66,7 @@ func expect(t *testing.T, want verdict, dir, web, worker string, flags ...string
 	t.Logf("MISTAKE=%s: %s", want.mistake, seconds.Find(out))
 }
 
-var seconds = regexp.MustCompile(`(Passed|Failed) in .*`)
+var seconds = regexp.MustCompile(`(Passed|Failed|Inconclusive) in .*`)
 
 func nodeProject(t *testing.T) (dir string) {
 	t.Helper()
@@ -78,10 +75,11 @@ func nodeProject(t *testing.T) (dir string) {
 	return dir
 }
 
-// make jobs runs all stages.
+// make jobs runs all stages. Without the crash points, only a second worker shows the mistake, and that one is a guess.
 func TestAJobOfBullMQOverlapsWithItself(t *testing.T) {
 	dir := nodeProject(t)
-	for _, want := range []verdict{repeatedCall, correct} {
-		expect(t, want, dir, "node bullmq.js web", "node bullmq.js worker", "--only", "explore")
+	overlap := verdict{"call", 5, []string{"with two processes of worker", "POST /v1/payment_intents", "write replicas: 2"}}
+	for _, want := range []verdict{overlap, correct} {
+		expect(t, want, dir, "node bullmq.js web", "worker: node bullmq.js worker", "--only", "explore")
 	}
 }

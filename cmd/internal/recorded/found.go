@@ -70,13 +70,11 @@ func writeCompanions(b *bytes.Buffer, found target.Survey) {
 		if c.Service != "" && c.Service != found.Compose {
 			entry += ", compose: " + flow(c.Service)
 		}
-		source := c.Source
-		if c.Replicas > 1 {
+		if c.Replicas > 0 {
 			entry += fmt.Sprintf(", replicas: %d", c.Replicas)
-			source += "; write replicas: 1 if two never run at once"
 		}
 		if c.Doubt == "" {
-			runs, lines = true, append(lines, fmt.Sprintf("  - {%s, found: true}   # from %s\n", entry, source))
+			runs, lines = true, append(lines, fmt.Sprintf("  - {%s, found: true}   # from %s\n", entry, c.Source))
 		} else if c.Command != nil {
 			lines = append(lines, fmt.Sprintf("#  - {%s}   # from %s; %s\n", entry, c.Source, c.Doubt))
 		}
@@ -111,7 +109,7 @@ func (f File) IsSavedAs(earlier []byte) bool {
 		}
 		for field, absent := range map[string]bool{
 			"version": true, "stores": true, "calls": true, "companions": true,
-			"contract": true, "once": true, "not_compared": true, "effects_within": true,
+			"contract": true, "once": true, "not_compared": true, "effects_within": true, "jobs": true, "job_libraries": true,
 			"answers": true, "webhook": true, "env_file": true, "reset": f.service.Reset == nil,
 			"redis": f.service.Redis == "", "schema": len(schema) == 0,
 		} {

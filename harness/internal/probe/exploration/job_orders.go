@@ -39,6 +39,9 @@ const (
 	setupLease = "lease ends in" // the job library, for the cause
 )
 
+// OverlapsJob reports whether two instances of a job meet in a schedule, which may be nil.
+func OverlapsJob(s *schedule.Schedule) bool { return s != nil && s.Setup[setupMeets] == itself }
+
 // mayWork reports whether a job may do the work that requests leave. One whose single step does it all looks idle.
 func (x *system) mayWork(job *explore.Job) bool {
 	return job.Works || x.bed.Target.Effects() > 0 && !x.stage.FollowsWork()

@@ -56,7 +56,7 @@ func (p Project) CalledBy(from Service) (called []Service) {
 
 // calledProcess proposes a service that the server calls as a companion.
 func (p Project) calledProcess(s Service) Process {
-	c := Process{Name: s.Name, Source: p.ComposeFile, Command: s.Command, Service: s.Name}
+	c := Process{Name: s.Name, Source: p.ComposeFile, Command: s.Command, Service: s.Name, Replicas: 1}
 	if !s.Own {
 		c.Dir = s.Folder
 	}

@@ -20,7 +20,7 @@ type Process struct {
 	Dir     string   // in which it runs, relative to the project's folder; "" for that one
 	Doubt   string   // why it should not run unless the user says so; may be ""
 
-	Replicas int // how many processes the test runs; 0 for one
+	Replicas int // 1 if only one process may run; 0 if nothing says how many do
 }
 
 var (
@@ -56,8 +56,6 @@ var (
 	// works tells a worker from a console, a backup, a linter or a test runner.
 	works = regexp.MustCompile(`(?i)work|consum|queue|job|task|sidekiq|celery|resque|\brq\b|huey|dramatiq|horizon|clock|schedul|\bbeat\b|` +
 		`cron|relay|outbox|dispatch|processor|projector|listen|subscrib|publish|sender|mailer|notifi|poll|daemon|background`)
-	// schedules tells a scheduler, of which a team runs one, from a worker, of which two can get the same job.
-	schedules    = regexp.MustCompile(`(?i:clock|schedul|\bbeat\b|cron)| -B\b`)
 	checks       = regexp.MustCompile(`(?i)(^|[^a-z])(tests?|specs?|e2e|lint|jest|vitest|pytest|rspec|phpunit)([^a-z]|$)`)
 	startsAll    = regexp.MustCompile(`\b(foreman|honcho|overmind|hivemind|goreman|forego|nf) (start|s)\b|heroku local|bin/dev\b`)
 	absolutePath = regexp.MustCompile(`(^|\s)/\S*/`)
@@ -125,9 +123,6 @@ func (p Project) Plan(server []string, port int) Plan {
 			line := c.Name + " " + absolutePath.ReplaceAllString(strings.Join(c.Command, " "), "$1")
 			if c = p.examine(c); c.Doubt == "" && (!works.MatchString(line) || checks.MatchString(line)) {
 				c.Doubt = "it does not look like a worker"
-			}
-			if c.Replicas == 0 && !schedules.MatchString(line) {
-				c.Replicas = 2
 			}
 			plan.Companions = append(plan.Companions, c)
 		}

@@ -142,7 +142,7 @@ func TestOnlyWorkersBecomeCompanions(t *testing.T) {
 	}
 }
 
-func TestAWorkerRunsTwiceUnlessItIsASchedulerOrComposeStatesOne(t *testing.T) {
+func TestOnlyComposeSaysHowManyProcessesAWorkerHas(t *testing.T) {
 	p := read(t, map[string]string{"compose.yaml": `services:
   api: {build: ., ports: ["80:80"]}
   beat: {build: ., command: sh celery beat}
@@ -152,9 +152,9 @@ func TestAWorkerRunsTwiceUnlessItIsASchedulerOrComposeStatesOne(t *testing.T) {
 `})
 	got := map[string]int{}
 	for _, c := range p.Plan([]string{"npm", "start"}, 80).Companions {
-		got[c.Name] = max(1, c.Replicas)
+		got[c.Name] = c.Replicas
 	}
-	if diff := cmp.Diff(map[string]int{"beat": 1, "both": 1, "relay": 1, "worker": 2}, got); diff != "" {
+	if diff := cmp.Diff(map[string]int{"beat": 0, "both": 0, "relay": 1, "worker": 0}, got); diff != "" {
 		t.Error(diff)
 	}
 }

@@ -150,7 +150,7 @@ checkouts: ## idemstorm test from a curl line on the checkouts with Stripe's SDK
 .PHONY: jobs
 jobs: ## idemstorm test from a curl line with each job library, correct and with two mistakes. One of them: make jobs ONLY=River
 	@bash cmd/scripts/need-postgres
-	@bash cmd/scripts/need node redis
+	@bash cmd/scripts/need node redis rabbitmq sidekiq celery
 	$(GO) test -count 1 -v -timeout 1h -tags jobs -run '$(ONLY)' ./target/jobs
 
 .PHONY: curl-lines

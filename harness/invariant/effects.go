@@ -56,6 +56,8 @@ func judgeEffects(c effect.Comparison) effectVerdict {
 			v.contexts[d.Sentence], proven[id] = d.Context, append(proven[id], d)
 		case c.Declared.Guess && (guess.Harmless(d) && !d.BySize || guess.Unseen(d)) && !d.In(c.Declared.Once):
 			v.assume(d)
+		case d.JobQueue != nil && !d.In(c.Declared.Once):
+			v.ask(id, questionAboutJobQueue(d))
 		default:
 			v.ask(id, questionAbout(d, c.Declared))
 		}
@@ -80,7 +82,7 @@ func (v *effectVerdict) assume(d effect.Difference) {
 }
 
 func (v *effectVerdict) ask(id string, q verdict.Question) {
-	v.doubts[id], v.questions = append(v.doubts[id], q.String()), verdict.AddQuestions(v.questions, q)
+	v.doubts[id], v.questions = schedule.AddNew(v.doubts[id], q.String()), verdict.AddQuestions(v.questions, q)
 }
 
 func declare(d effect.Difference, when, field string) verdict.Fix {
@@ -96,6 +98,9 @@ func questionAbout(d effect.Difference, declared effect.Declared) verdict.Questi
 	ignoreIf, once := "it only counts or logs", declare(d, "this is an effect", "once")
 	once.Recommended = guess.Work(d)
 	switch {
+	case d.Place == effect.LostJobs:
+		q.Fixes = []verdict.Fix{{If: "you retry such jobs by hand, or can do without them", Field: "jobs", Value: "{may_be: lost}"}}
+		return q
 	case d.Store == effect.Unnamed:
 		q.Kind, q.Example = verdict.UnnamedConnection, ""
 		q.Text += " If it must not happen twice, name that service under calls or stores."

@@ -45,6 +45,7 @@ type Target struct {
 	Commands   map[string][]string `yaml:"commands"`   // maintenance commands that may run during traffic: cleanup and erase
 	Admin      Admin               `yaml:"admin"`
 
+	Jobs         joblib.Promise   `yaml:"jobs"`          // what may happen to the jobs of a library
 	JobLibraries []joblib.Library `yaml:"job_libraries"` // descriptions of job libraries that Idemstorm does not know
 
 	Setup       []SetupStep         `yaml:"setup"`        // requests that are sent before, in this order

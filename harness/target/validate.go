@@ -42,6 +42,9 @@ func (t Target) validate() error {
 	if err := t.validateAccepted(); err != nil {
 		return err
 	}
+	if mayBe := t.Jobs.MayBe; mayBe != "" && mayBe != MayBeLost {
+		return fmt.Errorf("jobs.may_be: %q is unknown; write lost, or leave it out", mayBe)
+	}
 	for i, l := range t.JobLibraries {
 		if err := l.Validate(); err != nil {
 			return fmt.Errorf("job_libraries[%d].%w", i, err)

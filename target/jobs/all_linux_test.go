@@ -8,22 +8,25 @@ import (
 	"github.com/idemstorm/idemstorm/cmd/idemstorm/testbinary"
 )
 
-var twoCommits = verdict{"apart", 1, []string{"accounts.balance changed by"}}
+var (
+	repeatedCall = verdict{"call", 1, []string{"POST /v1/payment_intents", "the same idempotency key"}}
+	twoCommits   = verdict{"apart", 1, []string{"accounts.balance changed by"}}
+)
 
 // expectVerdicts tests the two mistakes and the correct service with all stages.
-func expectVerdicts(t *testing.T, dir, web, worker string) {
+func expectVerdicts(t *testing.T, dir, web, workers string) {
 	t.Helper()
 	for _, want := range []verdict{repeatedCall, twoCommits, correct} {
-		expect(t, want, dir, web, worker)
+		expect(t, want, dir, web, workers)
 	}
 }
 
 func TestBullMQ(t *testing.T) {
-	expectVerdicts(t, nodeProject(t), "node bullmq.js web", "node bullmq.js worker")
+	expectVerdicts(t, nodeProject(t), "node bullmq.js web", "worker: node bullmq.js worker")
 }
 
 func TestPgBoss(t *testing.T) {
-	expectVerdicts(t, nodeProject(t), "node pg-boss.js web", "node pg-boss.js worker")
+	expectVerdicts(t, nodeProject(t), "node pg-boss.js web", "worker: node pg-boss.js worker")
 }
 
 func goProject(t *testing.T) (dir string) {
@@ -36,9 +39,24 @@ func goProject(t *testing.T) (dir string) {
 }
 
 func TestAsynq(t *testing.T) {
-	expectVerdicts(t, goProject(t), "./orders asynq web", "./orders asynq worker")
+	expectVerdicts(t, goProject(t), "./orders asynq web", "worker: ./orders asynq worker")
 }
 
 func TestRiver(t *testing.T) {
-	expectVerdicts(t, goProject(t), "./orders river web", "./orders river worker")
+	expectVerdicts(t, goProject(t), "./orders river web", "worker: ./orders river worker")
+}
+
+func TestSidekiq(t *testing.T) {
+	expectVerdicts(t, project(t, "sidekiq"), "ruby orders.rb", "worker: sidekiq -c 2 -r ./orders.rb\nclock: ruby orders.rb clock")
+}
+
+// The distribution's packages are for its own Python.
+func TestCelery(t *testing.T) {
+	expectVerdicts(t, project(t, "celery"), "/usr/bin/python3 orders.py", "worker: /usr/bin/python3 -m celery -A orders worker -c 1")
+}
+
+// A task of Celery is then a message, which needs no description.
+func TestCeleryWithRabbitMQ(t *testing.T) {
+	t.Setenv("BROKER", "amqp://guest:guest@localhost:5672//")
+	TestCelery(t)
 }

@@ -9,9 +9,10 @@ import (
 
 // The advice for consumers and publishers.
 const (
-	ackLast           = "Acknowledge a message only after its work is committed."
-	ackByHand         = "Turn automatic acknowledgement off, and acknowledge a message only after its work is committed."
-	requeue           = "After an error, let the message come again, or send it to a dead-letter queue."
+	ackLast   = "Acknowledge a message only after its work is committed."
+	ackByHand = "Turn automatic acknowledgement off, and acknowledge a message only after its work is committed."
+	requeue   = "After an error, let the message come again, or send it to a dead-letter queue. " +
+		"Publish a copy before you acknowledge: a kill loses one that waits for a timer."
 	recordMessage     = "Insert the id of the message under a unique key, in the transaction of its work, and skip the work if the id is there."
 	publishLast       = "Publish after the commit, or write the message into an outbox table in the same transaction."
 	publishFromOutbox = "No transaction can hold a message. Commit it to an outbox table with the work, and publish it from there."

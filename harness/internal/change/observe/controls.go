@@ -238,7 +238,7 @@ func (o *Observer) sendOne(ctx context.Context, request Request, kind effect.Kin
 	}
 	o.awaitConsumers(ctx)
 	sleep(ctx, wait)
-	if kind == effect.Fresh && o.givenUp() > 0 {
+	if kind == effect.Fresh && o.JobsGivenUp() > 0 {
 		o.Missing("a job failed without a fault, and " + o.bed.Attached().Jobs.Names() + " gave it up. See the log of its worker")
 	}
 	w := o.Take(ctx, kind)

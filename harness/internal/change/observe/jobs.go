@@ -6,6 +6,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
 	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
+	"github.com/idemstorm/idemstorm/harness/target"
 )
 
 // noteJobs adds to the facts what is known of the job libraries of the service.
@@ -39,17 +40,17 @@ func (o *Observer) noteJobs() {
 	}
 }
 
-// givenUp counts the jobs that their library has given up since the window was opened.
-func (o *Observer) givenUp() int { return max(0, o.bed.Attached().Jobs.Failed()-o.failedJobs) }
+// JobsGivenUp counts the jobs that their library has given up since the window was opened.
+func (o *Observer) JobsGivenUp() int { return max(0, o.bed.Attached().Jobs.Failed()-o.failedJobs) }
 
-// JobsGivenUp follows a fault. It is how many operations of the open window may lack their work, because a job library
-// has given their jobs up and keeps them, as a broker keeps dead letters.
-func (o *Observer) JobsGivenUp() int {
-	if o.givenUp() > 0 {
-		o.NotChecked("the work of jobs that " + o.bed.Attached().Jobs.Names() + " gave up after a fault and keeps as failed. " +
-			"More attempts would finish them")
+// AllowForFailedJobs counts the operations of a window with faults, after which a library has given up some jobs.
+func (o *Observer) AllowForFailedJobs(w effect.Window, givenUp int) effect.Operations {
+	if givenUp == 0 || !o.Model().Lacks(w) {
+		return w.Operations
 	}
-	return o.givenUp()
+	o.NoteLostJob("After a fault, " + o.bed.Attached().Jobs.Names() + " gave up a job and keeps it as failed. " +
+		"Its request had succeeded, and its work is missing. Give the job more attempts.")
+	return w.GivingUp(givenUp)
 }
 
 // AllowForLostJobs counts the operations of traffic whose faults may have struck a library that loses jobs by design.
@@ -60,9 +61,23 @@ func (o *Observer) AllowForLostJobs(traffic effect.Window) effect.Operations {
 	}
 	lost := o.Undone(traffic)
 	if lost > 0 {
-		o.NotChecked("why work was missing after faults under load, because " + name + " itself may lose a job then")
+		o.NoteLostJob("After faults under load, the work of a job was missing. " + name + " loses a job that is only in the memory " +
+			"of its worker. " + QueueAgain)
 	}
 	return traffic.GivingUp(lost)
+}
+
+// QueueAgain is the advice for jobs that their library loses.
+const QueueAgain = "Queue unfinished work again from your database. If the service does so later, write recovers_within."
+
+// NoteLostJob asks whether jobs may be lost, unless the target file says so. It is no violation: somebody may retry such
+// jobs by hand, or a timer may queue them again after the test. why is in whole sentences.
+func (o *Observer) NoteLostJob(why string) {
+	if o.bed.Target.Jobs.MayBe == target.MayBeLost {
+		o.NotChecked("the work of jobs that were given up or lost after a fault, as jobs.may_be allows")
+		return
+	}
+	o.LeaveOpen(effect.LostJobs, why, "")
 }
 
 // Undone is the smallest number of operations that explains the missing work of traffic.

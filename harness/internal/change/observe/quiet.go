@@ -62,7 +62,7 @@ func (o *Observer) Lacks(ctx context.Context, executions int) bool {
 		return false
 	}
 	w := o.Window(ctx, effect.Tested)
-	w.Done = max(0, executions-o.givenUp())
+	w.Done = max(0, executions-o.JobsGivenUp())
 	return o.Model().Lacks(w)
 }
 

@@ -238,6 +238,12 @@ func (x *crashRun) judgePoint(ctx context.Context, c explore.Case, plays []explo
 	}
 	unfinished := x.awaitRecovery(ctx, plays, beside.Events[0].Fault.Name)
 	facts, outcome, err := read()
+	if err == nil && x.mayHoldMessage(ctx, plays[0], outcome, beside.Events[0].Fault.Name) {
+		if err := cmp.Or(x.killStruck(ctx), x.restartStruck(ctx)); err != nil {
+			return outcome, err
+		}
+		facts, outcome, err = read()
+	}
 	if unfinished != nil && outcome.Executions <= 1 && len(facts.Calls) <= 1 {
 		return outcome, cmp.Or(err, unfinished)
 	}

@@ -223,7 +223,7 @@ func (x *Exploration) addChanges(ctx context.Context, f *invariant.ScheduleFacts
 			return effect.Comparison{} // the observer says why
 		}
 		if x.crashing {
-			changes.Operations = operations.GivingUp(x.observer.JobsGivenUp())
+			changes.Operations = x.observer.AllowForFailedJobs(changes, x.observer.JobsGivenUp())
 		}
 		f.Changes, changes.Successes, changes.AtFault = &changes, x.successes(plays), w.atFault
 		return x.observer.Model().Compare(changes)

@@ -5,9 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/change/observe"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
 	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
 	"github.com/idemstorm/idemstorm/harness/schedule"
@@ -38,9 +41,10 @@ func (x *crashRun) crashAll(ctx context.Context, o CrashOptions, s explore.Scena
 		}
 		before = max(planned, len(result.Points))
 		var part schedule.CrashResult
-		part, err = x.crashJob(ctx, job, plan)
 		if x.losesWithWorker(job) {
-			part.NotChecked = append(part.NotChecked, "kills of its worker, because "+job.Queue+" gives such a job to no other worker. The job is lost then")
+			part, err = x.crashUnleasedJob(ctx, job, plan)
+		} else {
+			part, err = x.crashJob(ctx, job, plan)
 		}
 		for i, line := range part.NotChecked {
 			part.NotChecked[i] = "in the job, " + line
@@ -63,13 +67,37 @@ func (x *system) losesWithWorker(job *explore.Job) bool {
 	return hasLibrary(job) && !x.bed.Attached().Jobs.Leases()
 }
 
+// errJobLost ends the kills of a worker: a job that comes back later would be taken for that of another key.
+var errJobLost = errors.New("a job was lost with its worker")
+
+// crashUnleasedJob is crashJob for a job that its library gives to no other worker. The kills come last, since the first
+// one may end the crash points.
+func (x *crashRun) crashUnleasedJob(ctx context.Context, job *explore.Job, plan explore.CrashPlan) (schedule.CrashResult, error) {
+	kills := plan
+	kills.Faults = slices.DeleteFunc(slices.Clone(plan.Faults), func(f explore.Fault) bool { return !f.Fatal })
+	plan.Faults = slices.DeleteFunc(slices.Clone(plan.Faults), func(f explore.Fault) bool { return f.Fatal })
+	result, err := x.crashJob(ctx, job, plan)
+	switch {
+	case err != nil, len(kills.Faults) == 0, doublesOrLoses(result):
+		return result, err
+	case x.bed.Target.Jobs.MayBe == target.MayBeLost:
+		result.NotChecked = append(result.NotChecked, "kills of its worker, which lose the job, as jobs.may_be allows")
+		return result, nil
+	}
+	killed, err := x.crashJob(ctx, job, kills)
+	if errors.Is(err, errJobLost) {
+		x.observer.NoteLostJob(fmt.Sprintf("A worker was killed during a job, and the work was still missing after %v. "+
+			"%s gives such a job to no other worker. %s", x.judge.Recovery, job.Queue, observe.QueueAgain))
+		err = nil
+	}
+	return joinParts([]schedule.CrashResult{result, killed}), err
+}
+
 // crashJob lets each fault strike a job that does the work of one request.
 func (x *crashRun) crashJob(ctx context.Context, job *explore.Job, plan explore.CrashPlan) (schedule.CrashResult, error) {
 	var first setupRequests
 	settle := plan.Settle
-	if plan.Saved = nil; x.losesWithWorker(job) {
-		plan.Faults = slices.DeleteFunc(slices.Clone(plan.Faults), func(f explore.Fault) bool { return f.Fatal })
-	}
+	plan.Saved = nil
 	if claim := plan.Claim; claim != nil {
 		plan.Claim = func(point string) bool { return claim(job.ID() + " " + point) }
 	}
@@ -148,6 +176,10 @@ func (x *crashRun) awaitRecovery(ctx context.Context, plays []explore.Play, faul
 	switch work := x.runJobs(ctx, wait); {
 	case work == explore.WorkQueued:
 		return backlogError(fault)
+	case x.hasKilledUnleased(fault):
+		if !x.awaitRows(ctx) {
+			return errJobLost
+		}
 	case x.stage.OnlyConsumes() && (work == explore.WorkDone || !stated): // no message is left that could bring the work back
 	case work == explore.WorkDone:
 		unfinished = x.stage.ActingProcess() != nil && wait.Expected && !x.awaitRows(ctx)
@@ -160,6 +192,29 @@ func (x *crashRun) awaitRecovery(ctx context.Context, plays []explore.Play, faul
 			"Shorten that time for tests, and write how long it takes: recovers_within: 10s", fault, x.workWithin()+x.judge.Recovery))
 	}
 	return nil
+}
+
+func isKill(fault string) bool { return strings.HasPrefix(fault, "kill-server") }
+
+// mayHoldMessage reports whether a consumer has outlived a fault and acknowledged a message whose work is missing. A
+// timer may publish a copy at any later time, and no wait shows that none will. So the consumer is killed: what is
+// missing then is lost.
+func (x *crashRun) mayHoldMessage(ctx context.Context, play explore.Play, o schedule.Outcome, fault string) bool {
+	if !x.bed.Target.Consumes() || isKill(fault) || play.Sent[len(play.Sent)-1].Status != contract.StatusAcknowledged {
+		return false
+	}
+	if !x.judge.NoExecutions {
+		return o.Executions == 0
+	}
+	return x.window != nil && x.observer.Lacks(ctx, 1+x.window.others.Done)
+}
+
+// hasKilledUnleased reports whether a fault has killed the worker of a job that its library gives to no other worker.
+func (x *crashRun) hasKilledUnleased(fault string) bool {
+	p := x.stage.ActingProcess()
+	return p != nil && isKill(fault) && slices.ContainsFunc(x.stage.Jobs(), func(job *explore.Job) bool {
+		return job.Kind == p.Kind() && x.losesWithWorker(job)
+	})
 }
 
 // awaitRows runs the jobs until the rows show their work, and reports whether they do. A job may have sent all its usual

@@ -68,10 +68,9 @@ func (r *run) awaitEffects(ctx context.Context) error {
 		clear(missing)
 	}
 	longest := within
-	queue := len(r.bed.Companions) > 0 || r.Target.Effects() > 0
-	if r.bed.Attached().Jobs.Names() != "" && r.Target.Effects() == 0 { // awaitConsumers has seen the last job end
-		queue = false
-	} else if queue || len(r.Scenario.Faults) > 0 {
+	// With a library, awaitConsumers has seen the last job end.
+	queue := len(r.bed.Companions) > 0 && r.bed.Attached().Jobs.Names() == "" || r.Target.Effects() > 0
+	if queue || len(r.Scenario.Faults) > 0 {
 		longest += r.contract.Recovery
 	}
 	if queue && !r.contract.RecoveryStated && (again || slices.ContainsFunc(r.Scenario.Faults, func(f fault.Spec) bool { return f.Kind == "replica-kill" })) {

@@ -105,10 +105,7 @@ func (r *run) dropControls(set *evidence.Set) {
 
 // recordTraffic closes the window of the traffic, and runs the serial controls that its comparison needs.
 func (r *run) recordTraffic(ctx context.Context, set evidence.Set) error {
-	hasFaults, givenUp := len(r.Scenario.Faults) > 0, 0
-	if hasFaults && r.observer.Active() {
-		givenUp = r.observer.JobsGivenUp()
-	}
+	givenUp := r.observer.JobsGivenUp()
 	traffic := r.observer.Take(ctx, effect.Tested)
 	if !r.observer.Active() {
 		return nil
@@ -123,7 +120,8 @@ func (r *run) recordTraffic(ctx context.Context, set evidence.Set) error {
 	if err := r.checkStart(ctx, traffic.Done); err != nil {
 		return err
 	}
-	if traffic.Operations = traffic.GivingUp(givenUp); hasFaults {
+	if len(r.Scenario.Faults) > 0 {
+		traffic.Operations = r.observer.AllowForFailedJobs(traffic, givenUp)
 		traffic.Operations = r.observer.AllowForLostJobs(traffic)
 		traffic.Operations = r.allowForOpenJobs(traffic)
 	}

@@ -52,6 +52,8 @@ type Difference struct {
 	Carries  bool     // its new rows hold an amount that was asked for or answered
 	Amounts  []string // of new rows: the columns with the same number in each repetition
 
+	JobQueue *JobQueue // in which it may lie; nil for none
+
 	// Of a call.
 	Undeclared bool // the target file does not name its host
 	Keyed      bool // its receiver recognises a repetition

@@ -11,8 +11,11 @@ import (
 type JobRecord struct {
 	Library string   `json:"library"`
 	Name    string   `json:"name"`           // regular expression for a whole key, a table, or the table of messages
-	With    []string `json:"with,omitempty"` // regular expressions for members of such a key or row; none for messages
+	With    []string `json:"with,omitempty"` // regular expressions for members of such a key, row or message
 }
+
+// LostJobs is the open place for the work of jobs that their library has given up or lost.
+var LostJobs = Place{Table: "lost jobs"}
 
 // jobRecords recognises such records.
 type jobRecords []jobRecordPattern
@@ -56,16 +59,26 @@ func (j jobRecords) libraryOf(c Change) string {
 	}
 	lacks := func(member *regexp.Regexp) bool {
 		found := false
-		gjson.ParseBytes(row).ForEach(func(key, _ gjson.Result) bool { found = member.MatchString(key.Str); return !found })
+		membersOf(c.Store, row).ForEach(func(key, _ gjson.Result) bool { found = member.MatchString(key.Str); return !found })
 		return !found
 	}
-	for _, r := range j {
-		described := len(r.with) > 0 || c.Store == Messages // a name alone does not show whose key or table it is
-		if described && r.name.MatchString(name) && !slices.ContainsFunc(r.with, lacks) {
+	for _, r := range j { // a name alone does not show whose record it is
+		if len(r.with) > 0 && r.name.MatchString(name) && !slices.ContainsFunc(r.with, lacks) {
 			return r.library
 		}
 	}
 	return ""
+}
+
+// membersOf is a row, or the payload of a message. A payload that is no object has the one member "value".
+func membersOf(store Store, row []byte) gjson.Result {
+	if store != Messages {
+		return gjson.ParseBytes(row)
+	}
+	if payload := gjson.Parse(gjson.GetBytes(row, "payload").String()); payload.IsObject() {
+		return payload
+	}
+	return gjson.Parse(`{"value": null}`)
 }
 
 // setAsideJobRecords posts the records of job libraries, one place for each library, and returns the other changes.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
+	"github.com/idemstorm/idemstorm/harness/invariant"
 	"github.com/idemstorm/idemstorm/harness/verdict"
 )
 
@@ -15,10 +16,14 @@ func TestOnlyTheRecordsOfAJobLibraryAreSetAside(t *testing.T) {
 	key := func(name, value string) effect.Change {
 		return effect.Change{Store: effect.Redis, Table: "Redis", Row: name, New: []byte(value)}
 	}
+	message := func(payload string) effect.Change {
+		return effect.Change{Store: effect.Messages, Table: "PUBLISH jobs", New: fmt.Appendf(nil, `{"payload": %q}`, payload)}
+	}
 	facts := effect.Facts{Started: time.Unix(1e9, 0), Declared: effect.Declared{JobRecords: []effect.JobRecord{
 		{Library: "Jobs", Name: `jobs:.*`, With: []string{"tries"}},
 		{Library: "Jobs", Name: `retry`, With: []string{"scores"}},
 		{Library: "Jobs", Name: `sum`},
+		{Library: "Jobs", Name: `PUBLISH jobs`, With: []string{"event"}},
 	}}}
 	for n := 1; n <= 4; n++ {
 		job := key(fmt.Sprint("jobs:", n), `{"tries": "1"}`)
@@ -35,6 +40,8 @@ func TestOnlyTheRecordsOfAJobLibraryAreSetAside(t *testing.T) {
 		"another key below its prefix":   {key("jobs:sum", `{"value": "500"}`), true},
 		"a description without members":  {key("sum", `{"value": "500"}`), true},
 		"a name that only contains one":  {key("paid:jobs:11", `{"tries": "2"}`), true},
+		"a message with its members":     {message(`{"event": "done"}`), false},
+		"another on the same channel":    {message(`{"pay": 500}`), true},
 		"the work of the job done twice": {c.row(9, 11), true},
 	} {
 		got := effect.Classify(facts).Compare(c.window(effect.Tested, 9, c.row(9, 10), key("jobs:10", `{"tries": "1"}`), test.more))
@@ -44,6 +51,47 @@ func TestOnlyTheRecordsOfAJobLibraryAreSetAside(t *testing.T) {
 		if !slices.ContainsFunc(got.Ledger, func(e verdict.Entry) bool { return e.Place == "records of Jobs" && e.Ground == "known" }) {
 			t.Errorf("%s: the ledger lacks the records: %+v", name, got.Ledger)
 		}
+	}
+}
+
+func TestTheRecordsOfAnUnknownLibraryGetOneQuestion(t *testing.T) {
+	var c consumer
+	records := func(job int) []effect.Change {
+		key := func(name, format string) effect.Change {
+			return effect.Change{Store: effect.Redis, Table: "Redis", Row: name, Old: fmt.Appendf(nil, format, job-1), New: fmt.Appendf(nil, format, job)}
+		}
+		return []effect.Change{
+			key("q:pay:id", `{"value": "%d"}`), key("q:pay:done", `{"members": %d}`), key("hits", `{"value": "%d"}`),
+			{Store: effect.Messages, Table: "PUBLISH q:pay:events", New: fmt.Appendf(nil, `{"payload": "%d"}`, job)},
+		}
+	}
+	ask := func(d effect.Declared) []verdict.Question {
+		facts := effect.Facts{Started: time.Unix(1e9, 0), Declared: d}
+		for n := 1; n <= 4; n++ {
+			facts.Controls = append(facts.Controls,
+				c.window(effect.Fresh, n, append(records(2*n), c.row(n, n))...), c.window(effect.Repetition, n, records(2*n+1)...))
+		}
+		return invariant.JudgeEffects(effect.Classify(facts).Controls()).Questions
+	}
+	got := ask(effect.Declared{Deferred: true, NotCompared: []string{"Redis.hits"}})
+	if len(got) != 1 || got[0].Fixes[0].Line() != `not_compared: ["Redis.q:pay:**", "PUBLISH q:pay:**"]` {
+		t.Errorf("%+v", got)
+	}
+	got = ask(effect.Declared{Deferred: true, NotCompared: []string{"Redis.q:pay:**", "PUBLISH q:pay:**"}})
+	if len(got) != 1 || got[0].Place != "Redis.hits.value" {
+		t.Errorf("after the answer: %+v", got)
+	}
+	if got = ask(effect.Declared{}); len(got) < 3 {
+		t.Errorf("without work after the answer: %+v", got)
+	}
+}
+
+func TestLostJobsAreAQuestionThatAcceptingDoesNotAnswer(t *testing.T) {
+	facts := effect.Facts{Open: []effect.OpenPlace{{Place: effect.LostJobs, Why: "A job was lost."}}}
+	got := invariant.JudgeEffects(effect.Classify(facts).Controls()).Questions
+	at := slices.IndexFunc(got, func(q verdict.Question) bool { return q.Text == "A job was lost." })
+	if at < 0 || len(got[at].Fixes) != 1 || got[at].Fixes[0].Line() != "jobs: {may_be: lost}" || got[at].Fixes[0].Recommended {
+		t.Errorf("%+v", got)
 	}
 }
 

@@ -53,6 +53,7 @@ func (m *Model) book(c *Comparison, windows ...*measured) {
 			}
 		}
 	}
+	m.noteJobQueues(c)
 	sums := map[verdict.Entry]int{}
 	for _, w := range windows {
 		for p, n := range w.postings {

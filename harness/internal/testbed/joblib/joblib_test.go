@@ -34,6 +34,7 @@ func TestAWrongDescriptionIsRefusedByItsField(t *testing.T) {
 		"records":         func(l *Library) { l.Records = nil },
 		"records[0].name": func(l *Library) { l.Records = []Record{{Name: "["}} },
 		"records[0].with": func(l *Library) { l.Records = []Record{{Name: "a", With: []string{"["}}} },
+		"records[1].with": func(l *Library) { l.Records = []Record{l.Records[0], {Name: "a"}} },
 	} {
 		l := example
 		if spoil(&l); l.Validate() == nil || !strings.HasPrefix(l.Validate().Error(), field+": ") {

@@ -32,7 +32,12 @@ type Library struct {
 // Record describes some of the records of a library.
 type Record struct {
 	Name string   `yaml:"name"` // regular expression for a whole key, a table, or messages such as NOTIFY channel
-	With []string `yaml:"with"` // regular expressions for its columns or its fields in a hash; for other keys value, items, members or scores; none for messages
+	With []string `yaml:"with"` // regular expressions for its columns, its fields in a hash or the members of a message; for other keys value, items, members or scores; for a plain message value
+}
+
+// Promise says what may happen to the jobs of a service.
+type Promise struct {
+	MayBe string `yaml:"may_be"` // lost: after a fault, the library may give a job up or lose it, but no work is repeated
 }
 
 // placeholder stands for a name that Library.Find has returned.
@@ -90,6 +95,8 @@ func (l Library) Validate() error {
 			return fmt.Errorf("records[%d].name: %w; correct the regular expression", i, err)
 		} else if r.Name == "" {
 			return fmt.Errorf("records[%d].name: missing; write a regular expression for a key or a table", i)
+		} else if len(r.With) == 0 {
+			return fmt.Errorf("records[%d].with: missing; write its columns, fields or members, since a name alone does not show whose record it is", i)
 		}
 		for _, member := range r.With {
 			if _, err := regexp.Compile(member); err != nil {

@@ -19,7 +19,7 @@ records:
   - {name: '{{found}}:(id|pc|limiter|stalled-check|de:.+|.+:lock)', with: [value]}
   - {name: '{{found}}:metrics:\w+', with: [count]}
   - {name: '{{found}}:repeat:.+', with: [name]}
-  - {name: 'XADD {{found}}:events'}
+  - {name: 'XADD {{found}}:events', with: [event]}
 # Each script of a worker names the set of stalled jobs. No script that adds a job does.
 steps: '^EVAL.* {{found}}:stalled( |$)|^HM?SET {{found}}:meta$'
 # The score of a delayed job is its time in milliseconds, times 4096. A repeated job has the field rjk.

@@ -12,7 +12,7 @@ records:
   - {name: '({{found}}\.)?river_leader', with: [leader_id, elected_at, expires_at]}
   - {name: '({{found}}\.)?river_(queue|client)', with: [metadata, paused_at, updated_at]}
   - {name: '({{found}}\.)?river_notification', with: [topic, payload]}
-  - {name: 'NOTIFY {{found}}\.river_(insert|control|leadership)'}
+  - {name: 'NOTIFY {{found}}\.river_(insert|control|leadership)', with: [queue|action]}
 # A client notifies the workers only now and then, so that statement is no step of a request.
 steps: >-
   ^-- name: (JobGetAvailable|JobGetStuck|JobSetStateIfRunningMany|JobSchedule|JobRescueMany|JobDeleteBefore|Leader\w+|Queue\w+|Notification\w+|PGNotifyMany)\b|^(UN)?LISTEN "{{found}}\.river_

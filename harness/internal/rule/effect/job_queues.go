@@ -1,0 +1,97 @@
+package effect
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/idemstorm/idemstorm/harness/evidence"
+)
+
+// This file finds what may be the records of a job library that has no description. That only joins their questions.
+
+// JobQueue is such a table, or such a prefix of keys with its channels.
+type JobQueue struct {
+	Place          // the table, or all keys with the prefix
+	Parts  []Place // that a declaration must name: that place, and the channels
+	prefix string  // "" for a table
+}
+
+func (q JobQueue) holds(p Place, store Store) bool {
+	if q.prefix == "" {
+		return p.Table == q.Table
+	}
+	_, name, named := splitName(p.Table, store)
+	return named && strings.HasPrefix(name, q.prefix)
+}
+
+// splitName splits the table of keys or of a channel, such as "Redis." and "jobs:wait", or "PUBLISH " and "jobs:events".
+func splitName(table string, store Store) (kind, name string, named bool) {
+	if kind, name, named = strings.Cut(table, " "); store == Messages {
+		return kind + " ", name, named
+	}
+	name, named = strings.CutPrefix(table, evidence.RedisTable+".")
+	return evidence.RedisTable + ".", name, named && store.HoldsKeys()
+}
+
+// collections are the columns of the keys that can hold waiting or finished jobs.
+var collections = []string{"items", "members", "scores"}
+
+// jobQueues lists the queues of a service that works after its answers. The work itself must show in another place.
+func (m *Model) jobQueues() (queues []JobQueue) {
+	if !m.facts.Declared.Deferred || !m.usable() {
+		return nil
+	}
+	changed, effects := aspectsOf(slices.Concat(m.fresh, m.late, m.idle)...), m.effects()
+	for _, a := range changed {
+		q, found := m.jobQueueAround(a, effects)
+		inside := func(a aspect) bool { return q.holds(a.Place, m.stores[a.Table]) }
+		if !found || slices.ContainsFunc(queues, func(known JobQueue) bool { return known.Place == q.Place }) ||
+			slices.ContainsFunc(changed, func(a aspect) bool { return inside(a) && m.isMain(a.Place) }) ||
+			!slices.ContainsFunc(effects, func(a aspect) bool { return !inside(a) }) {
+			continue
+		}
+		for _, table := range slices.Sorted(maps.Keys(m.stores)) {
+			kind, _, _ := splitName(table, Messages)
+			channels := Place{Table: kind + q.prefix + "**"}
+			if m.stores[table] == Messages && q.holds(Place{Table: table}, Messages) && !slices.Contains(q.Parts, channels) {
+				q.Parts = append(q.Parts, channels)
+			}
+		}
+		queues = append(queues, q)
+	}
+	slices.SortStableFunc(queues, func(a, b JobQueue) int { return cmp.Compare(len(a.prefix), len(b.prefix)) })
+	return queues
+}
+
+// jobQueueAround returns the prefix of a collection in Redis, or the table whose rows a worker takes and removes. Rows
+// that stay are only taken for jobs if a repetition adds some too.
+func (m *Model) jobQueueAround(a aspect, effects []aspect) (q JobQueue, found bool) {
+	if kind, name, isKey := splitName(a.Table, m.stores[a.Table]); isKey && m.stores[a.Table].HoldsKeys() {
+		fixed, _, _ := strings.Cut(name, "*")
+		column, _, _ := strings.Cut(a.Column, ".")
+		q.prefix = fixed[:strings.LastIndex(fixed, ":")+1]
+		q.Table, found = kind+q.prefix+"**", q.prefix != "" && slices.Contains(collections, column)
+	} else if m.stores[a.Table].holdsRows() {
+		q.Table, found = a.Table, m.isHandedOver(a.Table) && (m.drained[a.Table] || !slices.Contains(effects, rowsOf(a.Table, added)))
+	}
+	q.Parts = []Place{q.Place}
+	return q, found
+}
+
+// noteJobQueues says which differences lie in such a queue.
+func (m *Model) noteJobQueues(c *Comparison) {
+	if len(c.Differences)+len(c.Uncompared) == 0 {
+		return
+	}
+	queues := m.jobQueues()
+	for _, list := range []*[]Difference{&c.Differences, &c.Uncompared} {
+		*list = slices.Clone(*list)
+		for i, d := range *list {
+			if at := slices.IndexFunc(queues, func(q JobQueue) bool { return q.holds(d.Place, m.stores[d.Table]) }); at >= 0 {
+				(*list)[i].JobQueue = &queues[at]
+			}
+		}
+	}
+}

@@ -1,0 +1,46 @@
+# Checked against Sidekiq 6.4: lib/sidekiq/{client,fetch,launcher,job_retry,scheduled}.rb. A found name is a queue.
+name: Sidekiq
+store: redis
+# A worker takes a job with BRPOP, and keeps it in memory only.
+loses: true
+find: |
+  local found, signed = {}, false
+  if redis.call('TYPE', 'queues').ok ~= 'set' then return found end
+  for _, process in ipairs(redis.call('TYPE', 'processes').ok == 'set' and redis.call('SMEMBERS', 'processes') or {}) do
+    signed = signed or redis.pcall('HEXISTS', process, 'beat') == 1 and redis.pcall('HEXISTS', process, 'quiet') == 1
+  end
+  for _, name in ipairs(redis.call('SMEMBERS', 'queues')) do
+    local job = redis.pcall('LINDEX', 'queue:' .. name, 0)
+    if signed or type(job) == 'string' and job:find('"jid":') and job:find('"class":') then found[#found + 1] = {name} end
+  end
+  return found
+records:
+  - {name: 'queue:{{found}}', with: [items]}
+  - {name: 'queues|processes', with: [members]}
+  - {name: 'retry|schedule|dead', with: [scores]}
+  - {name: 'stat:(processed|failed)(:[\d-]{10})?', with: [value]}
+  - {name: '[^:]+:\d+:[0-9a-f]{12}', with: [info, beat, busy]}
+  - {name: '[^:]+:\d+:[0-9a-f]{12}:work(ers)?', with: ['[0-9a-z]+']} # its fields are the ids of threads
+steps: '^\w+ (stat:(processed|failed)|(queues|processes|retry|dead)$|[^:]+:\d+:[0-9a-f]{12}\b)|^EVAL\w* schedule$'
+count: |
+  local function jobs(set, from, to)
+    local n = 0
+    for _, job in ipairs(redis.call('ZRANGEBYSCORE', set, from, to)) do
+      if cjson.decode(job).queue == ARGV[1] then n = n + 1 end
+    end
+    return n
+  end
+  if redis.call('SISMEMBER', 'queues', ARGV[1]) == 0 then return {} end
+  local soon = redis.call('TIME')[1] + 60
+  local waiting = redis.call('LLEN', 'queue:' .. ARGV[1]) + jobs('retry', '-inf', '+inf') + jobs('schedule', '-inf', soon)
+  return {{ARGV[1], waiting, 0, jobs('dead', '-inf', '+inf'), jobs('schedule', '(' .. soon, '+inf')}}
+hurry: |
+  if redis.call('SISMEMBER', 'queues', ARGV[1]) == 0 then return end
+  for set, due in pairs({retry = '+inf', schedule = redis.call('TIME')[1] + 60}) do
+    for _, job in ipairs(redis.call('ZRANGEBYSCORE', set, '-inf', due)) do
+      if cjson.decode(job).queue == ARGV[1] then
+        redis.call('ZREM', set, job)
+        redis.call('LPUSH', 'queue:' .. ARGV[1], job)
+      end
+    end
+  end

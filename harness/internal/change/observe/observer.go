@@ -65,6 +65,7 @@ func Open(ctx context.Context, bed *testbed.Testbed, started time.Time, without 
 		MayRepeat: append(t.Mail.Kinds(mailbox.Repeated), t.PublishedTo(effect.MessagesTo, target.MayBeRepeated)...),
 		Deferred:  t.Effects() > 0, Shared: t.Running(), NoEvidence: len(t.Evidence.Sources()) == 0,
 		NoKeys: t.Key.In == target.KeyInNone, OnceCalls: t.OnceCalls(), Consumer: t.Consumes(),
+		Workers: len(t.Companions) > 0,
 	}}
 	o.noteOtherStores()
 	switch {

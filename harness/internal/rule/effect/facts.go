@@ -75,6 +75,7 @@ type Declared struct {
 	OnceCalls   []string `json:"once_calls,omitempty"`   // kinds of calls that the rule about calls counts
 	OwnQueues   []string `json:"own_queues,omitempty"`   // the tables of messages that the service consumes itself
 	Deferred    bool     `json:"deferred,omitempty"`     // the service acts after it has answered
+	Workers     bool     `json:"workers,omitempty"`      // it has companions, or jobs that the test follows
 	Shared      bool     `json:"shared,omitempty"`       // others use the service at the same time
 	NoEvidence  bool     `json:"no_evidence,omitempty"`  // only the captured changes show executions
 	NoKeys      bool     `json:"no_keys,omitempty"`      // a failed operation cannot be tried again under another key

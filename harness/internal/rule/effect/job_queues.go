@@ -38,9 +38,9 @@ func splitName(table string, store Store) (kind, name string, named bool) {
 // collections are the columns of the keys that can hold waiting or finished jobs.
 var collections = []string{"items", "members", "scores"}
 
-// jobQueues lists the queues of a service that works after its answers. The work itself must show in another place.
+// jobQueues lists the queues of a service with background work. The work itself must show in another place.
 func (m *Model) jobQueues() (queues []JobQueue) {
-	if !m.facts.Declared.Deferred || !m.usable() {
+	if d := m.facts.Declared; !d.Deferred && !d.Workers || !m.usable() {
 		return nil
 	}
 	changed, effects := aspectsOf(slices.Concat(m.fresh, m.late, m.idle)...), m.effects()

@@ -77,7 +77,7 @@ func TestTheRecordsOfAnUnknownLibraryGetOneQuestion(t *testing.T) {
 	if len(got) != 1 || got[0].Fixes[0].Line() != `not_compared: ["Redis.q:pay:**", "PUBLISH q:pay:**"]` {
 		t.Errorf("%+v", got)
 	}
-	got = ask(effect.Declared{Deferred: true, NotCompared: []string{"Redis.q:pay:**", "PUBLISH q:pay:**"}})
+	got = ask(effect.Declared{Workers: true, NotCompared: []string{"Redis.q:pay:**", "PUBLISH q:pay:**"}})
 	if len(got) != 1 || got[0].Place != "Redis.hits.value" {
 		t.Errorf("after the answer: %+v", got)
 	}

@@ -286,15 +286,15 @@ func (x *crashRun) faults(names []string) (out []explore.Fault, err error) {
 		usual[i].Heal = x.notingMessages(x.warmPool)
 	}
 	killServer, restart := x.killStruck, x.notingMessages(x.restartStruck)
-	killed, gets := "the server process is killed", "the server gets"
+	killed, gets := "the server process", "the server"
 	if x.bed != nil && x.bed.Target.Consumes() {
-		killed, gets = "the consumer is killed", "it gets"
+		killed, gets = "the consumer", "it"
 	}
 	usual = append(
 		usual,
-		explore.Fault{Name: "kill-server", Story: killed + " before it has sent the statement", Fatal: true, Strike: killServer, Heal: restart},
+		explore.Fault{Name: "kill-server", Story: killStory(killed, gets, false), Fatal: true, Strike: killServer, Heal: restart},
 		explore.Fault{
-			Name: "kill-server-after", Story: killed + " after the database has answered, and before " + gets + " the answer",
+			Name: "kill-server-after", Story: killStory(killed, gets, true),
 			Action: wire.Action{Verb: wire.CutAfter}, Late: true, Fatal: true, Strike: killServer, Heal: restart,
 			Freeze: x.pauseStruck,
 		},
@@ -316,6 +316,14 @@ func (x *crashRun) faults(names []string) (out []explore.Fault, err error) {
 		out = append(out, all[at])
 	}
 	return out, nil
+}
+
+// killStory tells of the kill of a process. again is how it names that process a second time.
+func killStory(process, again string, late bool) string {
+	if late {
+		return process + " is killed after the database has answered, and before " + again + " gets the answer"
+	}
+	return process + " is killed before it has sent the statement"
 }
 
 // delayThenDrop delays a statement for longer than a request may take, and then drops it. Until then the transaction holds its locks, so Heal waits for that.

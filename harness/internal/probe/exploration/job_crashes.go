@@ -97,7 +97,12 @@ func (x *crashRun) crashUnleasedJob(ctx context.Context, job *explore.Job, plan 
 func (x *crashRun) crashJob(ctx context.Context, job *explore.Job, plan explore.CrashPlan) (schedule.CrashResult, error) {
 	var first setupRequests
 	settle := plan.Settle
-	plan.Saved = nil
+	plan.Saved, plan.Faults = nil, slices.Clone(plan.Faults)
+	for i, f := range plan.Faults {
+		if f.Fatal && job.Kind != serverKind {
+			plan.Faults[i].Story = killStory("the worker", "it", f.Late)
+		}
+	}
 	if claim := plan.Claim; claim != nil {
 		plan.Claim = func(point string) bool { return claim(job.ID() + " " + point) }
 	}

@@ -29,6 +29,7 @@ func (x *crashRun) crashAll(ctx context.Context, o CrashOptions, s explore.Scena
 		}
 	}
 	x.spareAllowed = plan.OneByOne && !o.Cross && !x.opts.OneProcess && x.processes() > 2 && !x.stage.OrdersJobs()
+	x.startSpare = func(killed *target.Replica) error { return killed.Start(ctx) }
 	result, err := x.stage.Crash(ctx, s, plan)
 	err = errors.Join(err, x.awaitSpare())
 	for _, job := range x.stage.Jobs() {

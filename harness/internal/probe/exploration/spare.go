@@ -7,6 +7,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
+	"github.com/idemstorm/idemstorm/harness/target"
 )
 
 // slowStart is the time for a start from which crash points go on in a spare process meanwhile.
@@ -16,10 +17,11 @@ const slowStart = 2 * time.Second
 type spare struct {
 	spareAllowed bool
 	spareInUse   bool
-	startChecked bool       // see observe.Observer.CheckStart
-	startFailed  error      // of that check
-	serving      int        // the server that gets the requests, from 0
-	starting     chan error // takes the result of the other's start; nil unless it is starting
+	startChecked bool                        // see observe.Observer.CheckStart
+	startFailed  error                       // of that check
+	serving      int                         // the server that gets the requests, from 0
+	startSpare   func(*target.Replica) error // lasts longer than the crash points, since the last one may be a kill
+	starting     chan error                  // takes the result of the other's start; nil unless it is starting
 }
 
 // restartServer starts the server that was killed. It waits for that start only until it knows that starts are slow,
@@ -46,7 +48,7 @@ func (x *crashRun) restartServer(ctx context.Context) error {
 	x.serving = 1 - x.serving
 	x.gated[x.serving+1].SetOwner(0)
 	starting := make(chan error, 1)
-	go func() { starting <- killed.Start(ctx) }()
+	go func() { starting <- x.startSpare(killed) }()
 	x.starting = starting
 	return nil
 }

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"net/http/httptest"
 	"os"
+	"strings"
 	"testing"
 
 	"github.com/idemstorm/idemstorm/harness/verdict"
@@ -26,6 +27,7 @@ func TestTheCheckRepairsAFirstRequestOrSaysWhyItFails(t *testing.T) {
 		t.Fatal(err)
 	}
 	const open, orders = verdict.ExitInconclusive, "curl localhost:8080/orders -H Idempotency-Key:1 "
+	signed := orders + "-d a={{unique}} -H X-Signature:sha256=" + strings.Repeat("0a", 32)
 	type files = map[string]string
 	for name, f := range map[string]folder{
 		"a value that must be unique": {
@@ -44,6 +46,13 @@ func TestTheCheckRepairsAFirstRequestOrSaysWhyItFails(t *testing.T) {
 				".env": "OTHER_WEBHOOK_SECRET=another\nSTRIPE_WEBHOOK_SECRET=hunter2\n",
 			},
 			saves: []string{`webhook: {sender: stripe, secret: "${STRIPE_WEBHOOK_SECRET}"}`, "env_file: .env"},
+		},
+		"a signature of an unknown sender": {
+			env: "OBSTACLE=hmac", files: files{"line": signed, ".env": "HMAC_SECRET=hunter2\n"},
+			saves: []string{`webhook: {sender: hmac, secret: "${HMAC_SECRET}", headers: {X-Signature: "sha256={{signature}}"}}`},
+		},
+		"a signature without its secret": {
+			env: "OBSTACLE=hmac", files: files{"line": signed}, exit: open, says: []string{`headers: {X-Signature: "sha256={{signature}}"}}`},
 		},
 		"HTTPS":                    {env: "OBSTACLE=tls", files: files{"server.pem": keyAndCertificate(t)}, saves: []string{"tls: true"}},
 		"a slow start":             {env: "OBSTACLE=loading", saves: []string{"ready: http"}},

@@ -58,6 +58,9 @@ const obstacles = {
     const [, secret] = /^STRIPE_WEBHOOK_SECRET=(.*)$/m.exec(fs.readFileSync('.env', 'utf8'))
     if (given !== crypto.createHmac('sha256', secret).update(`${time}.${body}`).digest('hex')) return [400]
   },
+  hmac(request, body) {
+    if (request.headers['x-signature'] !== 'sha256=' + crypto.createHmac('sha256', 'hunter2').update(body).digest('hex')) return [401]
+  },
   loading() {
     if (Date.now() - (firstRequest ??= Date.now()) < 3000) return [503]
   },

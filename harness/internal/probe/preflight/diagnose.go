@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"regexp"
 	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
@@ -42,7 +43,7 @@ func (c *targetCheck) explain(ctx context.Context, r *refusal) (why string, _ er
 func (r *refusal) diagnosis() string {
 	a := r.answer
 	why := a.Refusal(r.target)
-	switch sender, signatures := r.recordedSignature(); {
+	switch fields, signatures := r.recordedSignature(); {
 	case r.target.Consumes() || a.Status < http.StatusBadRequest:
 		return why
 	case r.afterSuccess && !r.mayRepeatValue():
@@ -50,9 +51,12 @@ func (r *refusal) diagnosis() string {
 	case r.afterSuccess:
 		return why + ". The same request succeeded under another key. If it names something that can be used only once, " +
 			"such as a seat or an order number, write {{unique}} in that value"
-	case sender != "":
+	case len(signatures) > 0:
 		return fmt.Sprintf("webhook: the service refused the request: %s; a recorded signature fits no other event, so remove "+
-			"the header %s, and write webhook: {sender: %s, secret: \"${WEBHOOK_SECRET}\"}", a, signatures[0], sender)
+			"the header %s, and write webhook: "+fields, a, signatures[0], "${WEBHOOK_SECRET}")
+	case fields != "" && (a.Status == http.StatusUnauthorized || a.Status == http.StatusForbidden || mentionsSignature.Match(a.Body)):
+		return fmt.Sprintf("webhook: the service refused the request: %s; a recorded signature fits no other body, so set "+
+			"WEBHOOK_SECRET to the service's secret, and write webhook: "+fields, a, "${WEBHOOK_SECRET}")
 	case r.missing.Table == "" || r.missing.Empty != "":
 		return why
 	}
@@ -63,6 +67,8 @@ func (r *refusal) diagnosis() string {
 	}
 	return why + ". Also, " + found
 }
+
+var mentionsSignature = regexp.MustCompile(`(?i)signat|hmac`)
 
 // withSurroundings adds to the diagnosis, or replaces it, if the schema, a call or a connection explains an answer.
 func (c *targetCheck) withSurroundings(r *refusal) string {

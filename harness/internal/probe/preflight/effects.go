@@ -1,6 +1,7 @@
 package preflight
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -24,6 +25,7 @@ type Proposal struct {
 func (c *targetCheck) showEffects(ctx context.Context) error {
 	o := observe.Open(ctx, c.Bed, c.started)
 	defer o.Close()
+	logs := service.MarkLogs(c.Bed)
 	o.Thorough, o.Rested = true, true // sendAgain has waited
 	if o.Learn(ctx, c.notingRefusals(observe.WithClient(c.Client)), observe.Further(c.Target, !c.requiresKey)...); c.refused != nil {
 		return nil
@@ -38,7 +40,7 @@ func (c *targetCheck) showEffects(ctx context.Context) error {
 	}
 	c.controls, c.invented = o.Controls(), inventedIn(o)
 	c.Target.Redactor().Learn(o.Facts()) // the notes quote rows
-	if why := passesAllOn(c.Target, o.Facts().Controls); why != "" {
+	if why := cmp.Or(passesAllOn(c.Target, o.Facts().Controls), dropsAll(c.Target, o.Facts(), logs.Errors())); why != "" {
 		c.addFailure("%s", why)
 		return nil
 	}

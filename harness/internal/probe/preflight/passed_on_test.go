@@ -25,3 +25,15 @@ func TestTheCheckStopsIfEachMessageIsOnlyPassedOn(t *testing.T) {
 		t.Errorf("a declared queue gets %q", why)
 	}
 }
+
+func TestTheCheckStopsIfEachMessageOnlyLogsAnError(t *testing.T) {
+	consumer, logged := target.Target{Message: target.Message{Queue: "mails"}}, []string{"failed to unmarshal", "failed to park"}
+	idle := effect.Facts{Controls: []effect.Window{{Kind: effect.Fresh}}}
+	if why := dropsAll(consumer, idle, logged); !strings.HasSuffix(why, logged[0]) {
+		t.Errorf("a consumer that drops all gets %q", why)
+	}
+	working := effect.Facts{Controls: []effect.Window{{Kind: effect.Fresh, Changes: []effect.Change{{Table: "mails"}}}}}
+	if why := dropsAll(consumer, working, logged) + dropsAll(consumer, idle, nil); why != "" {
+		t.Errorf("a consumer that works, or logs no error, gets %q", why)
+	}
+}

@@ -116,26 +116,51 @@ func acceptRedirect(r *refusal) []Repair {
 	return []Repair{repair}
 }
 
-// recordedSignature names the sender whose signature the request has as a fixed header; "" for none.
-func (r *refusal) recordedSignature() (sender string, signatures []string) {
+// recordedSignature finds a signature that the request has as a fixed header. fields are those of webhook, with %s for
+// the secret; "" for none. signatures are the headers of a known sender.
+func (r *refusal) recordedSignature() (fields string, signatures []string) {
+	headers := r.target.Request.Headers
 	if r.target.Webhook.Active() || r.answer.Status < http.StatusBadRequest {
 		return "", nil
 	}
-	signer, signatures := r.target.Webhook.Recognise(slices.Collect(maps.Keys(r.target.Request.Headers)))
-	return signer.Sender, signatures
+	names := slices.Sorted(maps.Keys(headers))
+	if signer, signatures := r.target.Webhook.Recognise(names); signer.Sender != "" {
+		return "{sender: " + signer.Sender + `, secret: "%s"}`, signatures
+	}
+	for _, name := range names {
+		m := digest.FindStringSubmatch(headers[name])
+		if m == nil || !namesSignature.MatchString(name) {
+			continue
+		}
+		if form, known := digestForms[len(m[2])]; known {
+			return fmt.Sprintf(`{sender: hmac, secret: "%%s", headers: {%s: "%s{{signature}}"}%s}`, name, m[1], form), nil
+		}
+	}
+	return "", nil
 }
 
+var (
+	namesSignature = regexp.MustCompile(`(?i)^[\w-]*(sign|hmac)[\w-]*$`)
+	// digest matches a signature, after a prefix such as sha256=.
+	digest = regexp.MustCompile(`^(\w{1,10}[=,])?([A-Za-z0-9+/]+={0,2})$`)
+	// digestForms are the fields of webhook that the length of a signature shows.
+	digestForms = map[int]string{
+		40: ", hash: sha1", 64: "", 128: ", hash: sha512",
+		28: ", hash: sha1, encoding: base64", 44: ", encoding: base64", 88: ", hash: sha512, encoding: base64",
+	}
+)
+
 // signingSecret matches the variables that may hold the secret of a webhook. The service's answer decides among them.
-var signingSecret = regexp.MustCompile(`(?i)(hook|sign|endpoint).*(secret|key)|secret.*(hook|sign)`)
+var signingSecret = regexp.MustCompile(`(?i)(hook|sign|endpoint|hmac).*(secret|key)|secret.*(hook|sign)|^secret(_key)?$`)
 
 // sign replaces a recorded signature, which fits no other event. The file gets the name of the secret, never its value.
 func sign(r *refusal) (offers []Repair) {
-	sender, signatures := r.recordedSignature()
-	if sender == "" {
+	fields, signatures := r.recordedSignature()
+	if fields == "" {
 		return nil
 	}
 	for _, v := range r.target.Project().Named(signingSecret) {
-		repair := addLine("The service checks the signature of a webhook.", "webhook", fmt.Sprintf(`{sender: %s, secret: "${%s}"}`, sender, v.Name))
+		repair := addLine("The service checks the signature of a webhook.", "webhook", fmt.Sprintf(fields, "${"+v.Name+"}"))
 		var edits []edit
 		for _, name := range signatures { // the signer replaces them, but their variables would still have to be set
 			isGone := func(t target.Target) bool { return t.Request.Headers[name] == "" }

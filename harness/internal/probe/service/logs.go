@@ -43,13 +43,18 @@ var errorLine = regexp.MustCompile(`(?i)error|exception|panic|fatal|failed|"err"
 // traceLine matches the lines of a stack trace, and the members of a printed object, which follow an error.
 var traceLine = regexp.MustCompile(`^\s`)
 
-// LastError returns the last line after the marks that reports an error; "" for none.
-func (marks LogMarks) LastError() string {
+// Errors returns the lines after the marks that report an error.
+func (marks LogMarks) Errors() []string {
 	const mostLines = 1000
-	for _, line := range slices.Backward(process.Tail(marks.Text(), mostLines)) {
-		if errorLine.MatchString(line) && !traceLine.MatchString(line) {
-			return line
-		}
+	return slices.DeleteFunc(process.Tail(marks.Text(), mostLines), func(line string) bool {
+		return !errorLine.MatchString(line) || traceLine.MatchString(line)
+	})
+}
+
+// LastError is the last of them; "" for none.
+func (marks LogMarks) LastError() string {
+	if lines := marks.Errors(); len(lines) > 0 {
+		return lines[len(lines)-1]
 	}
 	return ""
 }

@@ -10,6 +10,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"maps"
+	"regexp"
 	"strings"
 	"sync"
 )
@@ -157,10 +158,13 @@ type pass struct {
 	depth    int // of encodings inside one another
 }
 
+// signatureForm is a header under webhook, such as sha256={{signature}}.
+var signatureForm = regexp.MustCompile(`^\w{1,10}[=,]\{\{signature\}\}$`)
+
 // secret replaces a value, unless it is a pseudonym already, or a placeholder of a target file.
 func (p pass) secret(s string) string {
 	pseudonym := strings.HasPrefix(s, mark) && len(s) == len(mark)+2*markedBytes
-	placeholder := strings.HasPrefix(s, "{{") || strings.HasPrefix(s, "${")
+	placeholder := strings.HasPrefix(s, "{{") || strings.HasPrefix(s, "${") || signatureForm.MatchString(s)
 	if s == "" || pseudonym || placeholder {
 		return s
 	}

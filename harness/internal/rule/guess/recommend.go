@@ -19,7 +19,8 @@ func Work(d effect.Difference) bool {
 	case d.ByOne && d.Own && !d.Taken: // it counts the attempts at its operation
 		return false
 	case d.Doubt != "":
-		return d.ByOne && d.Existing && !d.Store.HoldsKeys() && !names.Bookkeeping(d.Table, d.Column, false)
+		isCount := d.ByOne || d.Sum && d.Usual && !d.More // lost updates make a count jump
+		return isCount && d.Existing && !d.Store.HoldsKeys() && !names.Bookkeeping(d.Table, d.Column, false)
 	}
 	return !d.BySize && !Harmless(d) && (d.Usual || !d.ByOne)
 }

@@ -226,6 +226,7 @@ func facts(c Case, route string, plays []Play) (operations []history.Operation, 
 			attempt := &history.Attempt{
 				Op: id, N: n + 1, Replica: a.Replica, IntendedNS: a.SentNS, SentNS: a.SentNS, DoneNS: a.DoneNS,
 				Outcome: history.Returned, Status: a.Shown(), Headers: a.Headers, Marked: a.Marked, Body: a.Answer, Settle: a.Settle,
+				RetryAfter: a.retryAfter,
 			}
 			if a.Status == 0 {
 				attempt.Outcome, attempt.Cause = history.Lost, history.CauseReset

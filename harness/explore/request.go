@@ -62,18 +62,17 @@ func (c *Client) Send(ctx context.Context, cs Case, r Request) Attempt {
 // sendPatiently also returns the attempts that were limited, and the wait that the last one asks for if it was.
 func (c *Client) sendPatiently(ctx context.Context, cs Case, r Request) (attempts []Attempt, asked time.Duration) {
 	c.Limit.Do(ctx, cs.Key, func() (bool, string) {
-		var retryAfter string
-		a := c.sendOnce(ctx, cs, r, &retryAfter)
+		a := c.sendOnce(ctx, cs, r)
 		limited := a.Status == http.StatusTooManyRequests && contract.RateLimited(a.Status, c.Contract.Read(c.received(a)).Answer)
 		if attempts, asked = append(attempts, a), 0; limited {
-			asked = throttle.RetryAfter(retryAfter)
+			asked = throttle.RetryAfter(a.retryAfter)
 		}
-		return limited, retryAfter
+		return limited, a.retryAfter
 	})
 	return attempts, asked
 }
 
-func (c *Client) sendOnce(ctx context.Context, cs Case, r Request, retryAfter *string) (a Attempt) {
+func (c *Client) sendOnce(ctx context.Context, cs Case, r Request) (a Attempt) {
 	a = Attempt{Method: r.Method, Path: r.Path, Body: r.Body, Request: r.Meaning, Key: cs.Key, Replica: c.Replica}
 	a.SentNS = int64(time.Since(cs.Began))
 	defer func() { a.DoneNS = int64(time.Since(cs.Began)) }()
@@ -83,7 +82,7 @@ func (c *Client) sendOnce(ctx context.Context, cs Case, r Request, retryAfter *s
 	if err != nil {
 		return a
 	}
-	*retryAfter = resp.Header.Get("Retry-After")
+	a.retryAfter = resp.Header.Get("Retry-After")
 	if c.Saw != nil {
 		c.Saw(resp.Body)
 	}

@@ -69,6 +69,8 @@ type Attempt struct {
 	Settle             bool   // sent by Client.Settle, after the fault had healed
 	Replica            int    // from 1
 	Trace              string // id of its trace
+
+	retryAfter string // the header, as received
 }
 
 // Classes are the actors' classes in order.

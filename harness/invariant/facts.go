@@ -60,6 +60,7 @@ type attempt struct {
 	safe     bool // it was answered before the time of a stated loss
 	proven   bool // it was answered in the time of a stated loss, and what it did is there
 	allowed  bool // a 5xx that the contract allows without a fault
+	putOff   bool // a 503 with Retry-After
 	unsafe   bool // it was answered in the time of a stated loss: what it did may be gone
 }
 

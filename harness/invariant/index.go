@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"hash/maphash"
+	"net/http"
 	"slices"
 	"sort"
 	"strings"
@@ -264,6 +265,7 @@ func (ix *index) addAttempt(op *operation, e *history.Attempt) {
 		ix.success = max(ix.success, a.sent)
 	}
 	a.allowed = a.status/100 == 5 && ix.contract.AllowsFailure(e.Body)
+	a.putOff = a.status == http.StatusServiceUnavailable && e.RetryAfter != ""
 	if a.acked() {
 		a.headers = ix.headers.add(e.Headers, len(ix.scopes))
 	}

@@ -27,7 +27,8 @@ const (
 //   - keys of which a request was held for longer than locks last;
 //   - keys that another user or endpoint has too: a system behind the service, such as a payment provider, may know them from there;
 //   - requests that show how a situation is answered;
-//   - a 5xx by which the contract refuses duplicates, or lets an action fail.
+//   - a 5xx by which the contract refuses duplicates, or lets an action fail;
+//   - a 503 with Retry-After while another request has the key, since the service means to put the duplicate off.
 //
 // A service may be overloaded by many requests, and then a 5xx proves nothing. Neither does one that came late, or while the machine was late.
 var someoneSucceeds = Invariant{
@@ -139,6 +140,9 @@ var someoneSucceeds = Invariant{
 // isErrorWithoutFault says whether an answer is a 5xx that the contract does not allow while nothing fails.
 func (ix *index) isErrorWithoutFault(a *attempt) bool {
 	if a.status/100 != 5 || a.allowed || !slices.Contains([]contract.Answer{contract.AnswerFailed, contract.AnswerStoreDown, contract.AnswerUnknown}, a.answer()) {
+		return false
+	}
+	if a.putOff && a.op.scope.find(func(b *attempt) bool { return !b.putOff && b.sent <= a.done && b.done >= a.sent }) != nil {
 		return false
 	}
 	return !slices.ContainsFunc([]contract.Situation{contract.Repeated, contract.SameInFlight, contract.OtherRequest, contract.OtherInFlight}, func(s contract.Situation) bool {

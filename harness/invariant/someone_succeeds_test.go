@@ -1,6 +1,7 @@
 package invariant
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"testing"
@@ -16,6 +17,8 @@ type pairs struct {
 	keys     int // 4 unless stated
 	status   int // 503 unless stated
 	body     string
+	after    string          // Retry-After of the second answer
+	first    int             // status of the first answer; 201 unless stated
 	took     int64           // milliseconds until the second answer; 5 unless stated
 	others   int             // requests under other keys that are under way all the time, and succeed
 	beside   []history.Event // whatever else happens
@@ -44,8 +47,13 @@ func (p pairs) input() Input {
 	}
 	for n := range int64(p.keys) {
 		key := fmt.Sprint("k", n)
-		send(key, 100*n, 100*n+10, 201, "")
+		send(key, 100*n, 100*n+10, cmp.Or(p.first, 201), "")
 		send(key, 100*n, 100*n+p.took, p.status, p.body)
+		for _, e := range events[len(events)-2:] {
+			if e.Attempt.Status == p.status {
+				e.Attempt.RetryAfter = p.after
+			}
+		}
 	}
 	for n := range p.others {
 		send(fmt.Sprint("other", n), 0, 100_000, 201, "")
@@ -70,6 +78,9 @@ func TestA5xxIsHeldAgainstAServiceOnlyIfNothingElseExplainsIt(t *testing.T) {
 		{"likewise, and nothing is stated", pairs{contract: oneEndpoint(contract.Spec{}).Contract()}, verdict.Violated},
 		{"the contract refuses duplicates so", pairs{contract: profile("ietf", refuses(contract.SameInFlight, 503))}, verdict.Held},
 		{"the contract lets the action fail so", pairs{contract: adr.Contract(), body: `{"error":"serialization_failure"}`}, verdict.Held},
+		{"each loser is told when to come again", pairs{after: "1"}, verdict.Held},
+		{"both requests are told so", pairs{after: "1", first: 503}, verdict.Violated},
+		{"a 500 says so", pairs{after: "1", status: 500}, verdict.Violated},
 		{"too many requests", pairs{status: 429}, verdict.Held},
 		{"a single key", pairs{keys: 1}, verdict.Inconclusive},
 		{"a single key, where nothing else happened", pairs{keys: 1, change: func(in *Input) { in.Limits.FailedKeys = 1 }}, verdict.Violated},
@@ -84,7 +95,7 @@ func TestA5xxIsHeldAgainstAServiceOnlyIfNothingElseExplainsIt(t *testing.T) {
 			t.Errorf("%s: %v %q %+v, want %v", c.name, f.Status, f.Why, f.Violations, c.want)
 		}
 		for _, v := range f.Violations {
-			if said := strings.Contains(v.Sentence, "contract: {in_flight: {does: refuses, status: [503"); said == (c.run.status == 500) {
+			if said := strings.Contains(v.Sentence, "contract: {in_flight: {does: refuses, status: [503"); said == (c.run.status == 500 || c.run.first != 0) {
 				t.Errorf("%s: how to accept a 503 is to be said, and how to accept a 500 is not: %s", c.name, v.Sentence)
 			}
 		}

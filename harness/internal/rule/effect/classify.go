@@ -28,6 +28,9 @@ func (c *comparer) report(a aspect, found mismatch) {
 		return
 	}
 	g, wrong := c.groundOf(a), !unfinished && c.isWrong(a, d, found)
+	if g == shownWork && wrong && c.mayBeLogEntry(a, d) {
+		g, d.Log = assumedLog, true
+	}
 	mustArrive := !d.More && d.Usual && a.Destination() != "" && a.In(c.facts.Declared.MayRepeat) // "but never lost"
 	if a.In(c.facts.Declared.Once) || wrong && g.proves() || mustArrive && !found.suspected {
 		d.Class = Effect

@@ -50,6 +50,8 @@ type Difference struct {
 	Asked    bool     // its rows hold a value of the request, as reservations do, and it is not named like a log
 	Claim    bool     // its rows are the stored answers, or hold nothing but the key
 	Carries  bool     // its new rows hold an amount that was asked for or answered
+	Reworded bool     // the new rows of a repetition have other words than those of its execution
+	Log      bool     // its rows name the operation, and may be a log or an outbox
 	Amounts  []string // of new rows: the columns with the same number in each repetition
 
 	JobQueue *JobQueue // in which it may lie; nil for none

@@ -18,6 +18,10 @@ func Work(d effect.Difference) bool {
 		return d.Usual
 	case d.ByOne && d.Own && !d.Taken: // it counts the attempts at its operation
 		return false
+	case d.Reworded, d.Column == "" && !d.Sum && !d.Carries && !d.Store.HoldsKeys() && names.Bookkeeping(d.Table, "", false):
+		return false
+	case d.Log:
+		return true
 	case d.Doubt != "":
 		isCount := d.ByOne || d.Sum && d.Usual && !d.More // lost updates make a count jump
 		return isCount && d.Existing && !d.Store.HoldsKeys() && !names.Bookkeeping(d.Table, d.Column, false)

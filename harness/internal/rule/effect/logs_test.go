@@ -1,0 +1,95 @@
+package effect_test
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
+	"github.com/idemstorm/idemstorm/harness/invariant"
+)
+
+// outcomeOf is "failed", "passed", or the first recommended line.
+func outcomeOf(j invariant.Judgement) string {
+	if len(j.Violated) > 0 {
+		return "failed"
+	}
+	for _, q := range j.Questions {
+		for _, fix := range q.Fixes {
+			if fix.Recommended {
+				return fix.Line()
+			}
+		}
+	}
+	if len(j.Open) > 0 {
+		return fmt.Sprint(j.Open)
+	}
+	return "passed"
+}
+
+// ordered is the window of the n-th operation, with its order.
+func ordered(kind effect.Kind, n int) effect.Window {
+	w := effect.Window{Kind: kind, Key: fmt.Sprint("operation-", n), End: time.Unix(1e9, 0)}
+	w.Request, w.Answer = `{"item": "book"}`, fmt.Sprintf(`{"id": %d}`, 70+n)
+	if kind != effect.Repetition {
+		w.Changes = []effect.Change{newRow("orders", 70+n, w.Key)}
+	}
+	return w
+}
+
+// Each execution adds a row that names its order. The tested one has lost that row.
+func TestALostRowFailsAServiceOnlyIfItIsMoreThanALog(t *testing.T) {
+	for name, c := range map[string]struct {
+		table, more    string
+		atomic, marked bool
+		want           string
+	}{
+		"a log":                      {table: "call_log", want: "not_compared: [call_log]"},
+		"a log that has the request": {table: "call_log", more: `, "item": "book"`, want: "not_compared: [call_log]"},
+		"a log or an outbox":         {table: "events", want: "once: [events]"},
+		"it has the request":         {table: "events", more: `, "item": "book"`, want: "failed"},
+		"a worker marks it":          {table: "call_log", marked: true, want: "failed"},
+		"it belongs to the order":    {table: "call_log", atomic: true, want: "failed"},
+	} {
+		f := effect.Facts{Started: time.Unix(1e9, 0)}
+		for n := range 3 {
+			w := ordered(effect.Fresh, n)
+			values := func(state string) []byte {
+				return fmt.Appendf(nil, `{"id": %d, "order": %d, "state": %q%s}`, 500+n, 70+n, state, c.more)
+			}
+			row := effect.Change{Store: effect.Postgres, Tx: w.Key, Table: c.table, Row: fmt.Sprint(500 + n), New: values("new")}
+			if c.atomic {
+				row.Tx = w.Changes[0].Tx
+			}
+			if w.Changes = append(w.Changes, row); c.marked {
+				row.Old, row.New = row.New, values("sent")
+				w.Changes = append(w.Changes, row)
+			}
+			f.Controls = append(f.Controls, w, ordered(effect.Repetition, n))
+		}
+		lost := ordered(effect.Tested, 9)
+		lost.Done = 1
+		if got := outcomeOf(invariant.JudgeEffects(effect.Classify(f).Compare(lost))); got != c.want {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+// Each attempt adds a row with a copy of a fee.
+func TestOnceIsNotRecommendedForARowThatKnowsOfTheRepetition(t *testing.T) {
+	for again, want := range map[string]string{"issued": "once: [entries]", "reissued": "not_compared: [entries]"} {
+		f := effect.Facts{Started: time.Unix(1e9, 0)}
+		for n := range 6 {
+			w, action := ordered(effect.Fresh, n/2), "issued"
+			if n%2 == 1 {
+				w, action = ordered(effect.Repetition, n/2), again
+			}
+			values := fmt.Appendf(nil, `{"id": %d, "action": %q, "detail": {"fee": 4550}}`, 500+n, action)
+			w.Changes = append(w.Changes, effect.Change{Store: effect.Postgres, Tx: fmt.Sprint(n), Table: "entries", Row: fmt.Sprint(500 + n), New: values})
+			f.Controls = append(f.Controls, w)
+		}
+		if got := outcomeOf(invariant.JudgeEffects(effect.Classify(f).Controls())); got != want {
+			t.Errorf("a repetition writes %q: got %q, want %q", again, got, want)
+		}
+	}
+}

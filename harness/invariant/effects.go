@@ -111,7 +111,7 @@ func questionAbout(d effect.Difference, declared effect.Declared) verdict.Questi
 		q.Fixes = []verdict.Fix{{If: declared.Words().Requests + " cause this", Field: "effects_within", Value: "5s", Recommended: true}}
 	case d.Destination() != "" && d.Class != effect.Unproven:
 		q.Fixes = []verdict.Fix{once, declareMessages(d)}
-		q.Fixes[1].Recommended = !once.Recommended
+		q.Fixes[1].Recommended = !once.Recommended && d.More // a lost message may be a job or a notice, so the user must choose
 		return q
 	case d.Class == effect.Unproven:
 		ignoreIf = declared.Words().Requests + " may change it in different ways"

@@ -40,3 +40,23 @@ services:
 		}
 	}
 }
+
+func TestAWorkerWithoutACommandGetsThatOfItsDockerfile(t *testing.T) {
+	p := read(t, map[string]string{
+		"compose.yaml": `
+services:
+  api: {build: ., ports: ["80:80"]}
+  jobs: {build: {context: ., target: jobs}}
+  queue: {build: .}
+  worker: {build: {context: ., dockerfile: Dockerfile.worker}}`,
+		"Dockerfile":        "FROM a AS jobs\nENTRYPOINT [\"sh\"]\nCMD [\"jobs.sh\"]\nFROM a\nCMD [\"sh\", \"api.sh\"]\n",
+		"Dockerfile.worker": "FROM a\nCMD old\nFROM b\n# CMD other\ncmd sh \\\n  work.sh\n",
+	})
+	var got []string
+	for _, c := range p.Plan([]string{"sh", "api.sh"}, 80).Companions {
+		got = append(got, fmt.Sprint(c.Name, c.Command, c.Doubt == ""))
+	}
+	if want := []string{"queue[] false", "jobs[sh jobs.sh] true", "worker[sh work.sh] true"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

@@ -35,6 +35,7 @@ type Service struct {
 	Single   bool     // the file states that it has one replica
 	Awaited  bool     // another service waits for its end
 	Command  []string // with its entrypoint; none if it has only that of its image
+	OfImage  []string // the command in its Dockerfile; may be none
 	Needs    []string // the services that start before it
 	Env      map[string]string
 	Ports    []Port
@@ -203,7 +204,7 @@ func (p *Project) service(name string, c types.ServiceConfig, known map[string]s
 		maps.Copy(s.Env, envFiles[file])
 	}
 	if c.Build != nil {
-		s.Folder = p.relative(c.Build.Context)
+		s.Folder, s.OfImage = p.relative(c.Build.Context), imageCommand(c.Build)
 	}
 	for variable, value := range c.Environment {
 		if value != nil {

@@ -1,6 +1,7 @@
 package project
 
 import (
+	"cmp"
 	"fmt"
 	"os/exec"
 	"path/filepath"
@@ -33,13 +34,17 @@ func (p *Project) readProcfile() {
 	p.problem("Procfile", err)
 	for line := range strings.Lines(text) {
 		if m := procfileLine.FindStringSubmatch(strings.TrimSpace(line)); m != nil {
-			command := []string{"sh", "-c", m[2]}
-			if plainCommand.MatchString(m[2]) {
-				command = strings.Fields(m[2])
-			}
-			p.Procfile = append(p.Procfile, Process{Name: m[1], Source: "Procfile", Command: command})
+			p.Procfile = append(p.Procfile, Process{Name: m[1], Source: "Procfile", Command: commandOf(m[2])})
 		}
 	}
+}
+
+// commandOf leaves a line to the shell, unless it has only plain words.
+func commandOf(line string) []string {
+	if plainCommand.MatchString(line) {
+		return strings.Fields(line)
+	}
+	return []string{"sh", "-c", line}
 }
 
 // Plan is what belongs to the start of a server.
@@ -87,6 +92,9 @@ func (p Project) Plan(server []string, port int) Plan {
 	}
 	inProcfile := len(workers) > 0 // the Compose file has the same ones under other names
 	for _, s := range p.Services {
+		if len(s.Command) == 0 && works.MatchString(s.Name) && !slices.Equal(s.OfImage, plan.Service.OfImage) {
+			s.Command = s.OfImage
+		}
 		c := Process{Name: s.Name, Source: p.ComposeFile, Command: s.Command, Service: s.Name}
 		if s.Single {
 			c.Replicas = 1
@@ -158,12 +166,17 @@ func (s Service) isNamedIn(command []string) bool {
 	return s.Folder != "" && len(s.Init) == 0 && s.Database() == "" && inFolder.MatchString(strings.Join(command, " "))
 }
 
-// workerElsewhere proposes a worker that is built from another folder, or whose command only its image knows. Nobody
-// knows whether that is installed here.
+// workerElsewhere proposes a worker that is built from another folder, or whose command is not known. Nobody knows
+// whether it is installed here.
 func (p Project) workerElsewhere(s Service) Process {
-	c := Process{Name: s.Name, Source: p.ComposeFile, Service: s.Name}
-	c.Doubt = fmt.Sprintf("it is built from %s. To test its work too, write companions: [{name: %s, compose: %[2]s, dir: %[1]s, command: [...]}]",
-		s.Folder, s.Name)
+	c := Process{Name: s.Name, Source: p.ComposeFile, Command: s.Command, Service: s.Name, Dir: s.Folder}
+	if len(s.Command) == 0 {
+		c.Command, c.Doubt = nil, fmt.Sprintf("its command is not known. To test its work too, write "+
+			"companions: [{name: %s, compose: %[1]s, dir: %s, command: [...]}]", s.Name, s.Folder)
+		return c
+	}
+	c = p.examine(c)
+	c.Doubt = cmp.Or(c.Doubt, "it is built from "+s.Folder)
 	return c
 }
 

@@ -10,6 +10,7 @@ import psycopg2
 from celery import Celery
 
 app = Celery("orders", broker=os.environ.get("BROKER", "redis://localhost:6379/0"))
+app.conf.broker_transport_options = {"confirm_publish": True}  # or RabbitMQ may never get a task whose order was accepted
 
 
 @contextmanager

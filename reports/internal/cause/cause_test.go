@@ -235,6 +235,17 @@ func TestNoAdvicePutsACallOrAMessageIntoATransaction(t *testing.T) {
 	}
 }
 
+func TestAJobFromRedisThatCommitsInPartsRepeatsTheFirst(t *testing.T) {
+	var steps []schedule.Step
+	for _, taken := range play(twice, "1"+order, "1r LPUSH queue …", "2"+debit, "2 UPDATE orders SET paid = true").Steps {
+		steps = append(steps, taken.Step)
+	}
+	outcome := schedule.Outcome{Violated: []schedule.Violation{{Invariant: twice}}}
+	if got := OfCrash(steps, schedule.CrashPoint{Step: 3, Fault: "cut-after", Tries: 1, Outcome: outcome}); got.Advice != finishWithWork {
+		t.Error(got)
+	}
+}
+
 func TestNoIndexIsAdvisedForACallBeforeItsRow(t *testing.T) {
 	s := play(twice, "1h PUT /file", "2h PUT /file", "1"+claim, "2"+claim)
 	s.Outcome.Violated[0].Called = true

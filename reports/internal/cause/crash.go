@@ -114,6 +114,7 @@ func (p crashed) explain() (conclusion, advice string) {
 	marks := func(a *access) bool { return a.verb != "DEL" && a.verb != "UNLINK" } // a removed key marks nothing as done
 	takesKey := func(a *access) bool { return a.claims || strings.Contains(strings.ToUpper(a.SQL), "ON CONFLICT") }
 	struckCall := func(a *access) bool { return a.isCall() && a.number == p.Step }
+	ofJob := func(a *access) bool { return a.Actor > 0 && a.isSQL() }
 	switch {
 	case worst.Invariant == "at-most-once" && byCall(worst) && p.Tries == 1 && has(p.durable, struckCall):
 		return "The service made the call again by itself, and the other service carried out both.", keyOrNoRetry
@@ -146,7 +147,7 @@ func (p crashed) explain() (conclusion, advice string) {
 		return "The retry found the saved part, and skipped the rest.", markLast
 	case again && split:
 		return "The retry repeated the part that was done.", commitTogether
-	case worst.Invariant == "at-most-once" && split && has(p.missing, func(a *access) bool { return a.Actor > 0 }):
+	case worst.Invariant == "at-most-once" && has(p.missing, ofJob) && (split || has(p.durable, ofJob)):
 		return "The job was not marked as done, so it ran again, and repeated the part that was done.", finishWithWork
 	case again && has(p.missing, func(a *access) bool { return a.isKey() && marks(a) }) && has(p.durable, func(a *access) bool { return a.isSQL() && a.verb == "INSERT" }):
 		return "The retry repeated the part that was done.", uniqueWork

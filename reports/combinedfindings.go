@@ -202,7 +202,8 @@ func orderFindings(r schedule.Result, w contract.Words) (list []stageFinding) {
 	if s := r.Schedule; s != nil && len(s.Outcome.Violated) > 0 {
 		f, c := outcomeFinding(s.Outcome, r.Reproduce, w), cause.OfSearch(r)
 		f.Cause, f.Places, f.Schedule = c.String(), c.Places, newScheduleView(s)
-		if f.Cause == "" && s.Outcome.Serial != nil && !f.minor() {
+		loserFails := f.Checks[0] == "someone-succeeds" && s.Outcome.Executions == 1 && !w.Consumer
+		if f.Cause == "" && (s.Outcome.Serial != nil && !f.minor() || loserFails) {
 			f.Cause, f.Usual = cures[f.Checks[0]], true
 		}
 		if twice := cause.Twice(s); f.Checks[0] == "at-most-once" && len(twice) > 0 {

@@ -145,6 +145,9 @@ func (s Stage) judge(o result.Outcome, accepted []target.Accepted) StageVerdict 
 		v.Findings = append(v.Findings, f)
 	}
 	for _, q := range o.Questions {
+		if q.Kind == verdict.NoSteps && len(o.Findings) > 0 { // without a finding, the stage would be left out
+			continue
+		}
 		if q.Place != "" || !s.cutShort() { // the others follow from why it was cut short
 			v.Questions = verdict.AddQuestions(v.Questions, q)
 		}

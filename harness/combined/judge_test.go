@@ -80,6 +80,14 @@ func TestOnlyAFindingThatDraftedRowsCanExplainBecomesAQuestion(t *testing.T) {
 	}
 }
 
+func TestASearchWithAFindingDoesNotAskAboutItsMissingSteps(t *testing.T) {
+	s := searched("explore", "someone-succeeds")
+	s.Orders.SetDoubts(verdict.Ask(verdict.Question{Kind: verdict.NoSteps, Text: "no statement passes a proxy"}))
+	if v := (Result{Stages: []Stage{s.OrLeftOut()}}).Judge(); v.Exit != verdict.ExitViolated || len(v.Questions) > 0 {
+		t.Errorf("%+v", v)
+	}
+}
+
 func TestAStageCoversWhatOthersHaveNotChecked(t *testing.T) {
 	single, pair := searched("explore"), searched("pair-1")
 	connection := verdict.UnnamedUse + "127.0.0.1:9"

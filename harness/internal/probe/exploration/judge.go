@@ -3,7 +3,9 @@ package exploration
 import (
 	"context"
 	"slices"
+	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/explore"
@@ -21,9 +23,13 @@ type recorder struct {
 	facts        invariant.ExplorationFacts
 	opening      []evidence.Account
 	logs         atomic.Pointer[service.LogMarks] // at the beginning of the latest schedule
+	awaitsLog    sync.Once                        // only the first finding is shown
 	testbed      int64                            // tells its facts from those of other explorations in the same file
 	closeJournal func(context.Context) error      // nil if it could not be opened
 }
+
+// loggedWithin is how long after its answer a service may log the error.
+const loggedWithin = 300 * time.Millisecond
 
 // judgeSchedule saves the facts of a schedule or a crash point, and returns the rules that they break.
 func (x *Exploration) judgeSchedule(f invariant.ScheduleFacts) []schedule.Violation {
@@ -39,6 +45,7 @@ func (x *Exploration) judgeSchedule(f invariant.ScheduleFacts) []schedule.Violat
 	}
 	for i, v := range j.Violated {
 		if marks := x.logs.Load(); v.Minor && marks != nil {
+			x.awaitsLog.Do(func() { time.Sleep(loggedWithin) })
 			j.Violated[i].Witness = &schedule.Witness{Log: marks.Since()}
 		}
 	}

@@ -51,7 +51,7 @@ func (marks LogMarks) Errors() []string {
 	})
 }
 
-// LastError is the last of them; "" for none.
+// LastError is the last of Errors; "" for none.
 func (marks LogMarks) LastError() string {
 	if lines := marks.Errors(); len(lines) > 0 {
 		return lines[len(lines)-1]

@@ -27,8 +27,9 @@ import (
 var Driver = store.Driver{
 	Name: "mongodb", Title: "MongoDB",
 	Signs: peer.SignsOf("MongoDB"), Speaks: speaks,
-	Start: start,
-	Join:  func(_ context.Context, spec store.Spec, url string) (store.Store, error) { return at(spec, url), nil },
+	Servers: func(string) []string { return []string{"mongod"} },
+	Start:   start,
+	Join:    func(_ context.Context, spec store.Spec, url string) (store.Store, error) { return at(spec, url), nil },
 }
 
 // Store is one server, with all its databases.

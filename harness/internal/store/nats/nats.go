@@ -28,7 +28,8 @@ const name = "nats"
 // Driver starts a nats-server with JetStream, which accepts any credentials.
 var Driver = store.Driver{
 	Name: name, Title: "NATS", Signs: peer.SignsOf("NATS"),
-	Start: start,
+	Servers: func(string) []string { return []string{"nats-server", "/usr/sbin/nats-server"} },
+	Start:   start,
 }
 
 type server struct {

@@ -87,3 +87,11 @@ services:
 		}
 	}
 }
+
+func TestAListedStoreNeedNotBeInstalled(t *testing.T) {
+	t.Setenv("PATH", t.TempDir())
+	s := directory(t, "", "services: {documents: {image: mongo}}").Survey(t.Context(), target.Stated{}, func([]string) string { return "" })
+	if len(s.Stores) > 0 || !strings.Contains(strings.Join(s.Lines, ""), "matters only if the service connects to it") {
+		t.Errorf("%+v", s)
+	}
+}

@@ -2,6 +2,7 @@ package exploration
 
 import (
 	"context"
+	"fmt"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/contract"
@@ -44,9 +45,20 @@ func (x *Exploration) staysUnclear(client *explore.Client, a explore.Attempt) bo
 		return true
 	case contract.AnswerRefused:
 		inProgress := x.contract.Meanings.Undeclared == contract.ByWords && contract.IsInProgress(a.Answer)
-		return x.bed.Target.StaleAfter() == 0 && !inProgress && !x.expectsExpiry()
+		return x.bed.Target.StaleAfter() == 0 && !inProgress && (!x.expectsExpiry() || x.outlastsSuccess(a))
 	}
 	return false
+}
+
+// lastingRefusal names, among the habits of a target, an answer that a key has kept after its success. The test asks
+// what it means, so waiting for it to expire would decide nothing.
+func lastingRefusal(a explore.Attempt) string {
+	return fmt.Sprintf("lasting refusal %d %s", a.Status, a.Answer)
+}
+
+func (x *Exploration) outlastsSuccess(a explore.Attempt) bool {
+	_, seen := x.bed.Target.Habits().Load(lastingRefusal(a))
+	return seen
 }
 
 // expectsExpiry reports whether waiting may end a claim whose lifetime the target file does not state.

@@ -341,7 +341,11 @@ func (x *Exploration) askUntilFinal(ctx context.Context, c explore.Case, plays [
 			return false
 		}
 		repeated := last.Status/100 == 5 && last.Status == sent[0].Status && bytes.Equal(last.Answer, sent[0].Answer)
-		return repeated && x.contract.ReplaysErrorsWithoutMarker() || x.staysUnclear(client, last)
+		unclear := x.staysUnclear(client, last)
+		if unclear && succeeded {
+			x.bed.Target.Habits().Store(lastingRefusal(last), true)
+		}
+		return repeated && x.contract.ReplaysErrorsWithoutMarker() || unclear
 	}
 	for i, play := range plays {
 		if last := len(play.Sent) - 1; last >= 0 && !client.Final(play.Sent[last]) {

@@ -35,7 +35,17 @@ func MarkLogs(bed *testbed.Testbed) (marks LogMarks) {
 }
 
 // Since returns a few lines that were written after the marks: from the last error on, or else the last ones.
-func (marks LogMarks) Since() []string { return process.Tail(marks.Text(), shownLines) }
+func (marks LogMarks) Since() []string { return explaining(marks.Text()) }
+
+// accessLine matches a line that only lists a request and its status, in the forms of Apache and of morgan.
+var accessLine = regexp.MustCompile(`(?m)^(.*"[A-Z]+ /\S* HTTP/[\d.]+" \d{3}\b.*|[A-Z]+ /\S* \d{3} [\d.]+ ms.*)$`)
+
+// explaining picks the lines of a log that may explain a finding.
+func explaining(text string) []string {
+	const all = math.MaxInt32
+	plain := strings.Join(process.Tail(text, all), "\n") // without colours
+	return process.Tail(accessLine.ReplaceAllString(plain, ""), shownLines)
+}
 
 // errorLine matches a line that reports an error, in plain words or as JSON.
 var errorLine = regexp.MustCompile(`(?i)error|exception|panic|fatal|failed|"err"`)
@@ -159,7 +169,7 @@ func (ix *LogIndex) Grew() bool {
 
 // During is Since for the lines that a server, from 1, wrote between two times.
 func (ix *LogIndex) During(replica int, from, until time.Duration) []string {
-	return process.Tail(ix.TextDuring(replica, from, until), shownLines)
+	return explaining(ix.TextDuring(replica, from, until))
 }
 
 // TextDuring is all that a server wrote between two times.

@@ -29,3 +29,10 @@ func TestALogGivesTheLinesOfAMomentAndNoHalfLine(t *testing.T) {
 		t.Errorf("an error before the mark is shown: %q", got)
 	}
 }
+
+func TestLinesThatOnlyListRequestsExplainNothing(t *testing.T) {
+	const log = "duplicate key\nINFO: 127.0.0.1:1 - \"POST /pay HTTP/1.1\" 500 Internal Server Error\n\x1b[0mPOST /pay \x1b[32m201\x1b[0m 3.1 ms - 9\n"
+	if got := explaining(log); !slices.Equal(got, []string{"duplicate key"}) {
+		t.Errorf("%q", got)
+	}
+}

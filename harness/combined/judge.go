@@ -66,6 +66,7 @@ func (r Result) Judge() Verdict {
 		}
 	}
 	v.dropLateIfIgnored()
+	v.dropConfirmed()
 	v.NotChecked = slices.DeleteFunc(v.NotChecked, func(gap string) bool { return slices.Contains(covered, gap) })
 	if !slices.ContainsFunc(v.Findings, result.Fails) {
 		v.askAboutWhole(r.Stages, coverage.Tested)
@@ -111,6 +112,13 @@ func (v *Verdict) dropLateIfIgnored() {
 		}
 	}
 	v.Questions = slices.DeleteFunc(v.Questions, func(q Question) bool { return q.Kind == verdict.LateWork && ignored[q.Place] })
+}
+
+// dropConfirmed drops the doubt about a violation if the test fails by the same check in any case.
+func (v *Verdict) dropConfirmed() {
+	v.Questions = slices.DeleteFunc(v.Questions, func(q Question) bool {
+		return q.Kind == verdict.Unconfirmed && slices.ContainsFunc(v.Findings, func(f Finding) bool { return result.Fails(f) && f.Invariant == q.Owner })
+	})
 }
 
 func (v *Verdict) ask(stage string, questions ...verdict.Question) {
@@ -169,7 +177,7 @@ func (s Stage) judge(o result.Outcome, accepted []target.Accepted) StageVerdict 
 func askAboutDraftedRows(f Finding) verdict.Question {
 	text := cmp.Or(f.Harm, "The check "+f.Invariant+" failed") + ". The rows that Idemstorm has made up may be the cause. " +
 		"Correct reset.sql in the target file if needed, remove reset.drafted, and test again."
-	return verdict.Question{Kind: verdict.Unconfirmed, Text: text, Example: f.Sentence}
+	return verdict.Question{Kind: verdict.Unconfirmed, Owner: f.Invariant, Text: text, Example: f.Sentence}
 }
 
 // OrLeftOut returns the stage, or leaves it out if it has found only that it has no step to work on.

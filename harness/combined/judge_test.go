@@ -88,6 +88,16 @@ func TestASearchWithAFindingDoesNotAskAboutItsMissingSteps(t *testing.T) {
 	}
 }
 
+func TestAnUnconfirmedViolationIsNoQuestionIfItsCheckFailsElsewhere(t *testing.T) {
+	doubting := searched("race")
+	doubting.Ask(verdict.Question{Kind: verdict.Unconfirmed, Owner: "acked-durable", Text: "it failed once"})
+	for failed, questions := range map[string]int{"acked-durable": 0, "recovers": 1} {
+		if v := (Result{Stages: []Stage{doubting, searched("explore", failed)}}).Judge(); len(v.Questions) != questions {
+			t.Errorf("beside %s: %+v", failed, v.Questions)
+		}
+	}
+}
+
 func TestAStageCoversWhatOthersHaveNotChecked(t *testing.T) {
 	single, pair := searched("explore"), searched("pair-1")
 	connection := verdict.UnnamedUse + "127.0.0.1:9"

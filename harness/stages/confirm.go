@@ -62,7 +62,7 @@ func withoutRepeat(first *turn) *turn {
 
 func unconfirmed(t *turn, why string) verdict.Question {
 	text := fmt.Sprintf("it failed %s after or beside other stages, %s", strings.Join(t.violated(), ", "), why)
-	return verdict.Question{Kind: verdict.Unconfirmed, Text: text}
+	return verdict.Question{Kind: verdict.Unconfirmed, Owner: strings.Join(t.violated(), ", "), Text: text}
 }
 
 // doubt makes a turn inconclusive.

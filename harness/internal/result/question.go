@@ -33,7 +33,7 @@ const (
 type Question struct {
 	Kind    QuestionKind `json:"kind"`
 	Place   string       `json:"place,omitempty"`   // as a target file names it
-	Owner   string       `json:"owner,omitempty"`   // the table, prefix of keys or host under which a review lists it
+	Owner   string       `json:"owner,omitempty"`   // the table, prefix of keys or host under which a review lists it; or the check of an unconfirmed violation
 	Text    string       `json:"text"`              // what was seen, in whole sentences
 	Example string       `json:"example,omitempty"` // a row that shows it
 	Fixes   []Fix        `json:"fixes,omitempty"`   // the possible answers

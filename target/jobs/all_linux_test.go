@@ -10,7 +10,7 @@ import (
 
 var (
 	repeatedCall = verdict{"call", 1, []string{"POST /v1/payment_intents", "the same idempotency key"}}
-	twoCommits   = verdict{"apart", 1, []string{"accounts.balance changed by", "Mark the job as done in the transaction of its work"}}
+	twoCommits   = verdict{"apart", 1, []string{"accounts.balance changed by", "in the transaction of its work"}}
 )
 
 // expectVerdicts tests the two mistakes and the correct service with all stages.

@@ -104,7 +104,11 @@ func (o *Observer) Learn(ctx context.Context, prepare Prepare, further ...effect
 	if late { // a worker that polls may have been early by chance
 		o.wait = max(o.wait, idleFor+service.Promptly)
 	}
-	o.send(ctx, prepare, slices.Concat(further, careful), max(o.wait, service.Promptly/2))
+	wait := max(o.wait, service.Promptly/2)
+	if awaited && hasWorker { // nothing shows the end of its work, which must not fall into the next control
+		wait = max(wait, idleFor)
+	}
+	o.send(ctx, prepare, slices.Concat(further, careful), wait)
 }
 
 // noteCalls tells the target which calls a fresh request makes. Those of the start or of a log-in do not count.

@@ -88,7 +88,8 @@ func (c *client) runHeld(ctx, more context.Context, members []history.Operation)
 		}
 	}
 	resume := func(context.Context) error { return nil }
-	if hold.Stall != "" {
+	standsStill := slices.ContainsFunc(list, func(h *held) bool { return h.from != 0 })
+	if hold.Stall == history.StallKill || hold.Stall != "" && standsStill { // otherwise a pause would meet no request
 		goOn, err := d.Holder.Stall(ctx, c.sender(0).replicaOf(list[0].op, 1)+1, hold.Stall)
 		if err != nil {
 			d.doubt("%s the process of a held request: %v", hold.Stall, err)

@@ -55,7 +55,7 @@ func (t *Test) selectStages(stages []probe.Stage) error {
 		s := &stages[i]
 		names = append(names, s.Name)
 		switch named := slices.Contains(t.o.Only, s.Name); {
-		case named && s.LeftOut != "":
+		case named && s.LeftOut != "" && !slices.Contains(t.o.Only, s.Follows):
 			return fmt.Errorf("--only %s: %s", s.Name, s.LeftOut)
 		case slices.Contains(t.o.Skip, s.Name), len(t.o.Only) > 0 && !named:
 			s.LeftOut, s.Skipped = combined.Skipped, true

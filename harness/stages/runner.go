@@ -197,6 +197,7 @@ func (r *runner) begin(ctx context.Context, n int, alone bool) *turn {
 func (r *runner) end(t *turn) {
 	t.cancel(nil)
 	r.states[t.index] = t.state()
+	r.admit(r.plan[t.index].Name)
 }
 
 // stop ends the stages that run. They count as not begun.

@@ -59,7 +59,7 @@ func (s *scheduler) mayBegin(awaited, n int) bool {
 	stage := s.plan[n]
 	mayBeNeedless := n > awaited && !s.all && (s.plan[awaited].Name == s.likely || slices.Contains(s.states, endedTest))
 	switch {
-	case s.states[n] != notBegun:
+	case s.states[n] != notBegun, s.isPending(stage.Follows):
 		return false
 	case stage.LeftOut != "":
 		return true
@@ -106,6 +106,21 @@ func (s *scheduler) pending(d probe.Demand, n int) bool {
 		}
 	}
 	return false
+}
+
+// isPending reports whether the stage of a name is still to end.
+func (s *scheduler) isPending(name string) bool {
+	i := slices.IndexFunc(s.plan, func(stage probe.Stage) bool { return stage.Name == name })
+	return name != "" && i >= 0 && !s.states[i].ended()
+}
+
+// admit lets the stages join that follow one which has ended.
+func (s *scheduler) admit(ended string) {
+	for i := range s.plan {
+		if stage := &s.plan[i]; stage.Follows == ended && stage.Joins != nil && !stage.Skipped && stage.Joins() {
+			stage.LeftOut = ""
+		}
+	}
 }
 
 // explores reports whether a stage of the explorer has not ended.

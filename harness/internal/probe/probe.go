@@ -62,6 +62,10 @@ type Stage struct {
 	Spares    float64 // share of the remaining time that it must leave to later stages
 	Long      bool    // it begins early, so that it does not run last by itself
 	CoveredBy string  // names a stage that does a part of its work too
+
+	// A stage that is left out may follow one that can find out what it lacks. Joins then says whether it runs after all.
+	Follows string
+	Joins   func() bool
 }
 
 // Demand says what a stage needs, and so which others may run beside it.

@@ -20,9 +20,12 @@ var scenariosProbe = Probe{Kind: combined.Run, Plan: planScenarios, Judge: judge
 func planScenarios(t *Test) (stages []Stage, err error) {
 	general, err := scenarios.General(t.Target)
 	for n, s := range general {
-		stage := Stage{Name: s.Name, Demand: demandOf(s), Run: t.scenario(s, t.Seed+uint64(n)), Long: takesLong(s, t.Target), CoveredBy: "crash-points"}
+		o := run.Options{Scenario: s, Ref: s.Name, Target: t.Target, Seed: t.Seed + uint64(n), Among: true} // the seed gives it keys of its own
+		stage := Stage{Name: s.Name, Demand: demandOf(s), Run: t.scenario(o), Long: takesLong(s, t.Target), CoveredBy: "crash-points"}
 		if why := s.CheckTarget(t.Target); why != nil {
-			stage.LeftOut = why.Error()
+			if stage.LeftOut = why.Error(); lacksOnlyLifetime(s, t.Target) {
+				stage.Follows, stage.Joins, stage.Run = "crash-points", t.hasSeenTakeover, t.afterTakeover(o)
+			}
 		}
 		if s.Name != "mismatch" || stage.LeftOut == "" || t.Target.ClientsChooseKeys() { // otherwise no key has two bodies
 			stages = append(stages, stage)
@@ -47,14 +50,14 @@ func takesLong(s scenarios.Scenario, t target.Target) bool {
 	return followsClock || s.NeedsHold() && t.StaleAfter() > several
 }
 
-// scenario runs a scenario. Its seed gives it keys of its own.
-func (t *Test) scenario(s scenarios.Scenario, seed uint64) func(context.Context, *Turn) error {
+func (t *Test) scenario(planned run.Options) func(context.Context, *Turn) error {
 	return func(ctx context.Context, turn *Turn) (err error) {
+		o, s := planned, planned.Scenario
 		if s.StrikesOnly(t.Pool.Unused()) {
 			turn.NotRun, turn.LeftOut = "the service has sent nothing to the store that it strikes", true
 			return nil
 		}
-		o := run.Options{Scenario: s, Ref: s.Name, Target: t.Target, Seed: seed, Among: true, Dir: turn.Dir, Progress: turn.Progress}
+		o.Dir, o.Progress = turn.Dir, turn.Progress
 		if turn.Reused = turn.MayShare && t.Pool.Calibrated() && run.CanShare(s.Faults); turn.Reused && turn.Covered {
 			o.Scenario = s.WithoutCrashPoints()
 		}

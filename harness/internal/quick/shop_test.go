@@ -47,7 +47,7 @@ func runShop() {
 	}
 	for path, handle := range map[string]func(*http.Request, []byte) (int, any, error){
 		"POST /claims": s.claimFirst, "POST /cached": s.cached, "POST /orders": s.order, "POST /payouts": s.order,
-		"POST /refunds": s.refund, "POST /refunded": s.refunded, "POST /seats": s.seat,
+		"POST /refunds": s.refund, "POST /refunded": s.refunded, "POST /seats": s.seat, "POST /leases": s.leased,
 	} {
 		http.HandleFunc(path, func(w http.ResponseWriter, r *http.Request) {
 			body, err := io.ReadAll(r.Body)
@@ -209,6 +209,29 @@ func (s *shop) claimFirst(r *http.Request, _ []byte) (int, any, error) {
 	done := claim{Order: placed.ID}
 	_, err = s.rows.Do(command(memory.Insert, "orders", placed.ID, placed), command(memory.Put, "keys", key, done), command(memory.Put, "done", key, done))
 	return http.StatusCreated, placed, err
+}
+
+// leased places an order under a claim that lasts a second. Without a mistake, only one holder of a key can commit.
+func (s *shop) leased(r *http.Request, _ []byte) (int, any, error) {
+	type lease struct{ Until time.Time }
+	key, placed, held := r.Header.Get("Idempotency-Key"), order{ID: rand.Text()}, lease{}
+	reply, err := s.rows.Do(command(memory.Get, "done", key, nil))
+	if err != nil || reply.Found != nil {
+		return http.StatusCreated, reply.Found, err
+	}
+	mine := lease{time.Now().Add(time.Second)}
+	if reply, err = s.rows.Do(command(memory.Insert, "leases", key, mine)); err != nil {
+		return 0, nil, err
+	}
+	if json.Unmarshal(reply.Found, &held) == nil && time.Now().Before(held.Until) {
+		return http.StatusConflict, "in progress", nil
+	}
+	finish := command(memory.Insert, "done", key, placed)
+	if s.mistake == "no-fence" {
+		finish.Verb = memory.Put
+	}
+	reply, err = s.rows.Do(command(memory.Insert, "orders", placed.ID, map[string]string{"id": placed.ID, "key": key}), finish)
+	return http.StatusCreated, json.RawMessage(cmp.Or(string(reply.Found), string(finish.Row))), err
 }
 
 // cached places an order once, and replays its answer from a cache. A duplicate that misses the cache succeeds in other words.

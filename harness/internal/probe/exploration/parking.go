@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
 	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
 	"github.com/idemstorm/idemstorm/harness/invariant"
 	"github.com/idemstorm/idemstorm/harness/schedule"
@@ -40,7 +41,9 @@ func (x *crashRun) noteClaim(plays []explore.Play) {
 	sent := plays[0].Sent
 	if last := len(sent) - 1; last > 2 && x.claimLasts == 0 && x.succeeded(plays[0]) {
 		if took := time.Duration(sent[last].DoneNS - sent[1].SentNS); took >= x.slowClaim() {
-			x.claimLasts = took
+			if x.claimLasts = took; sent[last-1].Status/100 == 4 {
+				service.NoteTakeover(x.bed.Target, time.Duration(sent[last].DoneNS-sent[0].SentNS))
+			}
 		}
 	}
 }

@@ -59,6 +59,16 @@ func MeasuredWait(t target.Target) time.Duration {
 	return t.Effects()
 }
 
+// NoteTakeover tells all probes of a service that a retry has taken over a key, so long after its first request.
+func NoteTakeover(t target.Target, after time.Duration) { t.Habits().Store("takeover", after) }
+
+// Takeover is the time that was noted; 0 if no claim was seen to expire.
+func Takeover(t target.Target) time.Duration {
+	noted, _ := t.Habits().Load("takeover")
+	after, _ := noted.(time.Duration)
+	return after
+}
+
 // StatesRecovery reports whether a target file says how soon work is taken up again after a fault.
 func StatesRecovery(t target.Target) bool { return t.RecoversWithin != "" || t.HasLockLifetime() }
 

@@ -1,0 +1,39 @@
+package probe
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/history"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/run"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
+	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/workload"
+	"github.com/idemstorm/idemstorm/scenarios"
+)
+
+// If a claim expires, a slow request may commit after a retry has taken over its key. The crash points see claims
+// expire, so a test can try that although the target file states no lock_lifetime.
+
+// lacksOnlyLifetime reports whether a scenario holds requests, and would fit a target with a lock_lifetime.
+func lacksOnlyLifetime(s scenarios.Scenario, t target.Target) bool {
+	unstated := t.LockLifetime == ""
+	t.LockLifetime = "1s"
+	return unstated && s.NeedsHold() && s.CheckTarget(t) == nil
+}
+
+func (t *Test) hasSeenTakeover() bool { return service.Takeover(t.Target) > 0 }
+
+// afterTakeover runs such a scenario with the time that the crash points have seen.
+func (t *Test) afterTakeover(planned run.Options) func(context.Context, *Turn) error {
+	return func(ctx context.Context, turn *Turn) error {
+		after, o := service.Takeover(t.Target), planned
+		o.Target.LockLifetime, o.Again = after.Round(100*time.Millisecond).String(), TestCommand(t.File)+" --only crash-points,"+o.Ref
+		o.Scenario.Invariants = []string{"at-most-once"} // the time is only an upper bound, so no retry has to take over
+		o.Scenario.Workload.Phases = slices.DeleteFunc(slices.Clone(o.Scenario.Workload.Phases), func(ph workload.Phase) bool {
+			return ph.Stall == history.StallKill // the crash points have done that
+		})
+		return t.scenario(o)(ctx, turn)
+	}
+}

@@ -171,6 +171,10 @@ func (ix *index) judgeSettled(sc *scope, from int64, res *result) (unknown strin
 			if p.last != nil {
 				v.Sentence += ix.recoveryAdvice(sc, p.last)
 				v.InProgress = p.last.answer() == contract.AnswerInFlight
+				finished := sc.find(func(a *attempt) bool { return a.acked() && a.op.request == op.request }) != nil
+				if finished && p.last.hasAnswer() && p.last.received/100 == 5 && len(sc.faults) == 0 {
+					v.Harm = "A duplicate of a finished " + ix.contract.Words().Request + " is always " + p.last.answered()
+				}
 				c := ix.readings.conflicts[p.last.body]
 				c.used = true
 				ix.readings.conflicts[p.last.body] = c

@@ -92,11 +92,13 @@ func (*session) Auth(mechanism string) (sasl.Server, error) {
 		return sasl.NewPlainServer(func(_, _, _ string) error { return nil }), nil
 	case sasl.Login:
 		return &login{questions: []string{"Username:", "Password:"}}, nil
+	case "CRAM-MD5": // it is not offered, but some clients are set to use it
+		return &login{questions: []string{"<1.1@localhost>"}}, nil
 	}
 	return nil, smtp.ErrAuthUnknownMechanism
 }
 
-// login is the server's side of AUTH LOGIN. The client may send the user's name with the command.
+// login is the server's side of AUTH LOGIN and CRAM-MD5. The client may send the user's name with the command.
 type login struct{ questions []string }
 
 func (l *login) Next(response []byte) (challenge []byte, done bool, err error) {

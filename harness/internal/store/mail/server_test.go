@@ -96,6 +96,22 @@ func TestAClientMayUseSTARTTLSAndLOGINAndItsHangUpEndsTheCall(t *testing.T) {
 	}
 }
 
+func TestAClientMayInsistOnCRAMMD5(t *testing.T) {
+	s, err := listen(nil, false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.Close()
+	c, err := smtp.Dial(s.Addr())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+	if err := c.Auth(smtp.CRAMMD5Auth("any", "any")); err != nil {
+		t.Error(err)
+	}
+}
+
 func TestAClientThatRefusesTheCertificateIsNamed(t *testing.T) {
 	s, err := listen(nil, true)
 	if err != nil {

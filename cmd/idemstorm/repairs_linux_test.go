@@ -94,6 +94,9 @@ func TestTheCheckRepairsAFirstRequestOrSaysWhyItFails(t *testing.T) {
 			env: "OBSTACLE=column", exit: open,
 			says: []string{`column "status" does not exist, in: SELECT status FROM orders`, "The log says: Error: no order was placed", "Nothing was tested"},
 		},
+		"a service that stops listening": {
+			env: "OBSTACLE=deaf", exit: exitUnreachable, says: []string{"has opened its port, but does not answer", "The log says: Error: no tables"},
+		},
 		"no store": {env: "OBSTACLE=memory", exit: open, says: []string{"the service uses no store", "Not run: answers"}},
 	} {
 		t.Run(name, func(t *testing.T) {

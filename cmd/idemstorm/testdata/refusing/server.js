@@ -67,6 +67,7 @@ const obstacles = {
   slash: (request) => request.url === '/orders' && [308, { Location: '/orders/' }],
   keyless: (request, body, key) => key ? undefined : process.exit(1),
   column: () => pool.query('SELECT status FROM orders'),
+  deaf: (request) => void request.socket.destroy(),
   memory: () => [201],
 }
 
@@ -82,5 +83,6 @@ const serve = async (request, response) => response.writeHead(...await answer(re
   console.error('\x1b[31mError\x1b[39m: no order was placed\n    at answer (error.js)')
   return [500]
 })).end()
+if (env.OBSTACLE === 'deaf') console.error('Error: no tables')
 const pem = env.OBSTACLE === 'tls' && fs.readFileSync('server.pem')
 require(pem ? 'node:https' : 'node:http').createServer(pem ? { key: pem, cert: pem } : {}, serve).listen(env.PORT, '127.0.0.1')

@@ -31,6 +31,13 @@ func (c *targetCheck) explain(ctx context.Context, r *refusal) (why string, _ er
 		return "", r.err
 	case r.err != nil && c.Target.Consumes():
 		return "", service.Unsettled(c.Target, r.err)
+	case r.err != nil && !c.Target.Running():
+		whole := service.MarkLogs(c.Bed) // it may have failed before the request
+		for i := range whole {
+			whole[i].Offset = 0
+		}
+		r.logged = whole.LastError()
+		return "", fmt.Errorf("%w: %s: start.command: the service has opened its port, but does not answer: %w%s", testbed.ErrUnreachable, c.Target.File(), r.err, r.quotes())
 	case r.err != nil:
 		return "", fmt.Errorf("%w: %s: %s does not answer: %w; start the service, or correct url", testbed.ErrUnreachable, c.Target.File(), r.base, r.err)
 	case c.acceptsUnquotedKeys(ctx, r.base):

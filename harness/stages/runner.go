@@ -167,7 +167,7 @@ func (r *runner) begin(ctx context.Context, n int, alone bool) *turn {
 		t.MayShare, t.waits = r.shares(), r.waits
 	}
 	r.turns[n], r.states[n] = t, running
-	r.allBegun.Store(!slices.Contains(r.states, notBegun))
+	r.allBegun.Store(r.haveAllBegun())
 	switch {
 	case stage.LeftOut != "":
 		t.NotRun, t.LeftOut, t.Skipped = stage.LeftOut, true, stage.Skipped

@@ -59,7 +59,7 @@ func (s *scheduler) mayBegin(awaited, n int) bool {
 	stage := s.plan[n]
 	mayBeNeedless := n > awaited && !s.all && (s.plan[awaited].Name == s.likely || slices.Contains(s.states, endedTest))
 	switch {
-	case s.states[n] != notBegun, s.isPending(stage.Follows):
+	case s.states[n] != notBegun, s.waitsForLeader(n):
 		return false
 	case stage.LeftOut != "":
 		return true
@@ -108,10 +108,20 @@ func (s *scheduler) pending(d probe.Demand, n int) bool {
 	return false
 }
 
-// isPending reports whether the stage of a name is still to end.
-func (s *scheduler) isPending(name string) bool {
-	i := slices.IndexFunc(s.plan, func(stage probe.Stage) bool { return stage.Name == name })
-	return name != "" && i >= 0 && !s.states[i].ended()
+// waitsForLeader reports whether the n-th stage follows an earlier one that has not ended.
+func (s *scheduler) waitsForLeader(n int) bool {
+	i := slices.IndexFunc(s.plan[:n], func(stage probe.Stage) bool { return stage.Name == s.plan[n].Follows })
+	return s.plan[n].Joins != nil && i >= 0 && !s.states[i].ended()
+}
+
+// haveAllBegun reports whether no stage that is a part of the test is still to begin.
+func (s *scheduler) haveAllBegun() bool {
+	for i, stage := range s.plan {
+		if s.states[i] == notBegun && stage.LeftOut == "" {
+			return false
+		}
+	}
+	return true
 }
 
 // admit lets the stages join that follow one which has ended.

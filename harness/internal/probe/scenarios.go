@@ -20,7 +20,7 @@ var scenariosProbe = Probe{Kind: combined.Run, Plan: planScenarios, Judge: judge
 func planScenarios(t *Test) (stages []Stage, err error) {
 	general, err := scenarios.General(t.Target)
 	for n, s := range general {
-		o := run.Options{Scenario: s, Ref: s.Name, Target: t.Target, Seed: t.Seed + uint64(n), Among: true} // the seed gives it keys of its own
+		o := run.Options{Scenario: s, Ref: s.Name, Seed: t.Seed + uint64(n), Among: true} // the seed gives it keys of its own
 		stage := Stage{Name: s.Name, Demand: demandOf(s), Run: t.scenario(o), Long: takesLong(s, t.Target), CoveredBy: "crash-points"}
 		if why := s.CheckTarget(t.Target); why != nil {
 			if stage.LeftOut = why.Error(); lacksOnlyLifetime(s, t.Target) {
@@ -50,25 +50,32 @@ func takesLong(s scenarios.Scenario, t target.Target) bool {
 	return followsClock || s.NeedsHold() && t.StaleAfter() > several
 }
 
+// scenario runs a scenario with the target as the check has left it.
 func (t *Test) scenario(planned run.Options) func(context.Context, *Turn) error {
-	return func(ctx context.Context, turn *Turn) (err error) {
-		o, s := planned, planned.Scenario
-		if s.StrikesOnly(t.Pool.Unused()) {
-			turn.NotRun, turn.LeftOut = "the service has sent nothing to the store that it strikes", true
-			return nil
-		}
-		o.Dir, o.Progress = turn.Dir, turn.Progress
-		if turn.Reused = turn.MayShare && t.Pool.Calibrated() && run.CanShare(s.Faults); turn.Reused && turn.Covered {
-			o.Scenario = s.WithoutCrashPoints()
-		}
-		var judged verdict.Run
-		judged, turn.AfterFaults, err = run.On(ctx, run.Lender{Pool: t.Pool, Shares: turn.Reused, Last: turn.Last}, o)
-		if err != nil {
-			return err
-		}
-		turn.Run = &judged
-		return reports.Save(turn.Dir, judged)
+	return func(ctx context.Context, turn *Turn) error {
+		o := planned
+		o.Target = t.Target
+		return t.runScenario(ctx, turn, o)
 	}
+}
+
+func (t *Test) runScenario(ctx context.Context, turn *Turn, o run.Options) (err error) {
+	s := o.Scenario
+	if s.StrikesOnly(t.Pool.Unused()) {
+		turn.NotRun, turn.LeftOut = "the service has sent nothing to the store that it strikes", true
+		return nil
+	}
+	o.Dir, o.Progress = turn.Dir, turn.Progress
+	if turn.Reused = turn.MayShare && t.Pool.Calibrated() && run.CanShare(s.Faults); turn.Reused && turn.Covered {
+		o.Scenario = s.WithoutCrashPoints()
+	}
+	var judged verdict.Run
+	judged, turn.AfterFaults, err = run.On(ctx, run.Lender{Pool: t.Pool, Shares: turn.Reused, Last: turn.Last}, o)
+	if err != nil {
+		return err
+	}
+	turn.Run = &judged
+	return reports.Save(turn.Dir, judged)
 }
 
 func judgeScenario(s *combined.Stage, dir string, a Answers) error {

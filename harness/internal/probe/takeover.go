@@ -29,11 +29,12 @@ func (t *Test) hasSeenTakeover() bool { return service.Takeover(t.Target) > 0 }
 func (t *Test) afterTakeover(planned run.Options) func(context.Context, *Turn) error {
 	return func(ctx context.Context, turn *Turn) error {
 		after, o := service.Takeover(t.Target), planned
+		o.Target = t.Target
 		o.Target.LockLifetime, o.Again = after.Round(100*time.Millisecond).String(), TestCommand(t.File)+" --only crash-points,"+o.Ref
 		o.Scenario.Invariants = []string{"at-most-once"} // the time is only an upper bound, so no retry has to take over
 		o.Scenario.Workload.Phases = slices.DeleteFunc(slices.Clone(o.Scenario.Workload.Phases), func(ph workload.Phase) bool {
 			return ph.Stall == history.StallKill // the crash points have done that
 		})
-		return t.scenario(o)(ctx, turn)
+		return t.runScenario(ctx, turn, o)
 	}
 }

@@ -247,7 +247,7 @@ func (m *Model) isAwaited(a aspect) bool {
 func (m *Model) opensSharedRows(w *measured, table string) bool {
 	rows := w.newRows(table)
 	return len(rows) > 0 && !slices.ContainsFunc(rows, func(r *row) bool {
-		writers := slices.DeleteFunc(slices.Clone(m.firsts), func(first *measured) bool { return !first.wrote(r) })
+		writers := slices.DeleteFunc(slices.Concat(m.firsts, m.agains), func(control *measured) bool { return !control.wrote(r) })
 		return r.id == "" || len(writers) < leastFresh
 	})
 }

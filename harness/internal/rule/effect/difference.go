@@ -36,23 +36,23 @@ type Difference struct {
 	Context string    // of a run: the rows around the first of them, which may hold the key of its operation
 
 	// How the place behaves.
-	Store    Store
-	Sum      bool     // it is a number or a time
-	ByOne    bool     // which only changes in steps of one
-	Taken    bool     // and falls
-	Existing bool     // in rows that were there before
-	Own      bool     // each of which belongs to one operation
-	Usual    bool     // each fresh request changes it
-	Steady   bool     // each repetition or refusal changes it in the same way
-	Queue    bool     // it belongs to work that is done after the answer
-	Main     bool     // it holds what the operation is for, so no hint may propose to ignore it
-	BySize   bool     // it would be work, but that it equals the size of each attempt
-	Asked    bool     // its rows hold a value of the request, as reservations do, and it is not named like a log
-	Claim    bool     // its rows are the stored answers, or hold nothing but the key
-	Carries  bool     // its new rows hold an amount that was asked for or answered
-	Reworded bool     // the new rows of a repetition have other words than those of its execution
-	Log      bool     // its rows name the operation, and may be a log or an outbox
-	Amounts  []string // of new rows: the columns with the same number in each repetition
+	Store     Store
+	Sum       bool     // it is a number or a time
+	ByOne     bool     // which only changes in steps of one
+	Taken     bool     // and falls
+	Existing  bool     // in rows that were there before
+	Own       bool     // each of which belongs to one operation
+	Usual     bool     // each fresh request changes it
+	Steady    bool     // each repetition or refusal changes it in the same way
+	Queue     bool     // it belongs to work that is done after the answer
+	Main      bool     // it holds what the operation is for, so no hint may propose to ignore it
+	BySize    bool     // it would be work, but that it equals the size of each attempt
+	Asked     bool     // its rows hold a value of the request, as reservations do, and it is not named like a log
+	Claim     bool     // its rows are the stored answers, or hold nothing but the key
+	Carries   bool     // its new rows hold an amount that was asked for or answered
+	OfAttempt bool     // the new rows of a repetition only tell of that attempt
+	Log       bool     // its rows name the operation, and may be a log or an outbox
+	Amounts   []string // of new rows: the columns with the same number in each repetition
 
 	JobQueue *JobQueue // in which it may lie; nil for none
 

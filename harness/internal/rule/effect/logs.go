@@ -15,13 +15,15 @@ func (c *comparer) mayBeLogEntry(a aspect, d Difference) bool {
 	if a.quantity != added || d.Carries || d.More && c.twins(a.Table) != nil || !c.isApart(a.Table) {
 		return false
 	}
+	if len(c.toldTables()) == 0 { // only an id in the answer shows which rows are the main effect
+		return false
+	}
 	return !c.holdsValueOfRequest(a.Table) || c.soundsLikeBookkeeping(a.Place)
 }
 
 // isApart reports whether each execution commits a row of a table without its main effect, and never changes that row.
-// Only an id in the answer shows what the main effect is.
 func (m *Model) isApart(table string) bool {
-	if len(m.toldTables()) == 0 || !m.stores[table].holdsRows() || m.drained[table] {
+	if !m.stores[table].holdsRows() || m.drained[table] {
 		return false
 	}
 	isMain := func(w write) bool { return m.isMain(w.Place) }
@@ -34,11 +36,17 @@ func (m *Model) isApart(table string) bool {
 	})
 }
 
-// rewords reports whether no new row of a repetition has the form of one of its execution. The service then knows that it
-// is a repetition.
-func (m *Model) rewords(table string, first, again *measured) bool {
+// notesAttempt reports whether the new rows of a repetition only tell of that attempt. They have other words than those of
+// its execution, so the service knows that it is a repetition. Or they copy the whole request, apart from all other work.
+func (m *Model) notesAttempt(table string, first, again *measured) bool {
 	form := func(r *row) string { return m.formOf(r.store, table, flatten(r.last)) }
-	return m.stores[table].holdsRows() && !slices.ContainsFunc(again.newRows(table), func(r *row) bool {
+	isUsual := func(r *row) bool {
 		return slices.ContainsFunc(first.newRows(table), func(old *row) bool { return form(old) == form(r) })
-	})
+	}
+	rows, request := again.newRows(table), first.request.values()
+	if !m.stores[table].holdsRows() {
+		return false
+	}
+	copies := len(request) > 1 && !slices.ContainsFunc(rows, func(r *row) bool { return !hasAll(flatten(r.last), request) })
+	return !slices.ContainsFunc(rows, isUsual) || copies && len(m.effects()) > 0 && m.isApart(table)
 }

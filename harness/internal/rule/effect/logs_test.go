@@ -76,20 +76,33 @@ func TestALostRowFailsAServiceOnlyIfItIsMoreThanALog(t *testing.T) {
 }
 
 // Each attempt adds a row with a copy of a fee.
-func TestOnceIsNotRecommendedForARowThatKnowsOfTheRepetition(t *testing.T) {
-	for again, want := range map[string]string{"issued": "once: [entries]", "reissued": "not_compared: [entries]"} {
+func TestOnceIsNotRecommendedForARowThatOnlyTellsOfItsAttempt(t *testing.T) {
+	const work, log = "once: [entries]", "not_compared: [entries]"
+	for name, c := range map[string]struct {
+		again, more string
+		apart       bool
+		want        string
+	}{
+		"the same row":               {again: "issued", apart: true, want: work},
+		"other words":                {again: "reissued", want: log},
+		"the request, on its own":    {again: "issued", more: `, "item": "book", "to": "Bonn"`, apart: true, want: log},
+		"the request, with an order": {again: "issued", more: `, "item": "book", "to": "Bonn"`, want: work},
+	} {
 		f := effect.Facts{Started: time.Unix(1e9, 0)}
 		for n := range 6 {
-			w, action := ordered(effect.Fresh, n/2), "issued"
+			w, action, tx := ordered(effect.Fresh, n/2), "issued", fmt.Sprint(n)
 			if n%2 == 1 {
-				w, action = ordered(effect.Repetition, n/2), again
+				w, action = ordered(effect.Repetition, n/2), c.again
+			} else if !c.apart {
+				tx = w.Changes[0].Tx
 			}
-			values := fmt.Appendf(nil, `{"id": %d, "action": %q, "detail": {"fee": 4550}}`, 500+n, action)
-			w.Changes = append(w.Changes, effect.Change{Store: effect.Postgres, Tx: fmt.Sprint(n), Table: "entries", Row: fmt.Sprint(500 + n), New: values})
+			w.Request = `{"item": "book", "to": "Bonn"}`
+			values := fmt.Appendf(nil, `{"id": %d, "action": %q, "detail": {"fee": 4550%s}}`, 500+n, action, c.more)
+			w.Changes = append(w.Changes, effect.Change{Store: effect.Postgres, Tx: tx, Table: "entries", Row: fmt.Sprint(500 + n), New: values})
 			f.Controls = append(f.Controls, w)
 		}
-		if got := outcomeOf(invariant.JudgeEffects(effect.Classify(f).Controls())); got != want {
-			t.Errorf("a repetition writes %q: got %q, want %q", again, got, want)
+		if got := outcomeOf(invariant.JudgeEffects(effect.Classify(f).Controls())); got != c.want {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
 	}
 }

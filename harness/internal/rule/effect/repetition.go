@@ -51,7 +51,7 @@ func (m *Model) repeatedChange(a aspect) (d Difference, found bool) {
 	request := m.words().Request
 	d.Expected, d.Seen = "no change by a repeated "+request, a.String()+" changed each time"
 	if a.quantity == added {
-		d.Amounts, d.Reworded = m.repeatedColumns(a.Table), first != nil && m.rewords(a.Table, first, w)
+		d.Amounts, d.OfAttempt = m.repeatedColumns(a.Table), first != nil && m.notesAttempt(a.Table, first, w)
 	}
 	voids := m.voidsAnswer(a)
 	if a.In(m.facts.Declared.Once) || voids || m.executesAgain(a, d, again[at], first == nil) {

@@ -18,7 +18,7 @@ func Work(d effect.Difference) bool {
 		return d.Usual
 	case d.ByOne && d.Own && !d.Taken: // it counts the attempts at its operation
 		return false
-	case d.Reworded, d.Column == "" && !d.Sum && !d.Carries && !d.Store.HoldsKeys() && names.Bookkeeping(d.Table, "", false):
+	case d.OfAttempt, d.Column == "" && !d.Sum && !d.Carries && !d.Store.HoldsKeys() && names.Bookkeeping(d.Table, "", false):
 		return false
 	case d.Log:
 		return true

@@ -80,3 +80,19 @@ func TestARetryDoesNotHideALostOrderWhoseKeyNoRowShows(t *testing.T) {
 		}
 	}
 }
+
+func TestHalfAnExecutionIsLostWorkIfItsRetryIsRefusedAsCompleted(t *testing.T) {
+	t.Parallel()
+	const refuses = "lock_lifetime: none\ncontract: {replay: {does: refuses, status: [409]}}\n"
+	for mistake, loses := range map[string]bool{"refuses-retries": false, "two-commits-and-refusals": true} {
+		t.Run(mistake, func(t *testing.T) {
+			t.Parallel()
+			x := open(t, harness.ExploreOptions{Target: describe(t, mistake, orders+refuses)})
+			got := must(x.Crash(t.Context(), harness.CrashOptions{Faults: cuts}))(t)
+			lost := slices.ContainsFunc(got.Points, func(p schedule.CrashPoint) bool { return p.Outcome.Breaks("acked-durable") })
+			if lost != loses || !loses && got.Exit() != verdict.ExitHeld {
+				t.Errorf("the crash points are %q, and open is %q", pointsOf(got), got.Open)
+			}
+		})
+	}
+}

@@ -107,6 +107,9 @@ func (s *shop) order(r *http.Request, body []byte) (int, any, error) {
 		steps = append(steps, []memory.Command{command(memory.Get, "keys", key, nil)}, append(work, keep))
 	case "forgets-key":
 		steps = append(steps, work)
+	case "two-commits-and-refusals":
+		payment := command(memory.Insert, "payments", key, map[string]any{"key": key, "cents": placed.Cents})
+		steps = append(steps, []memory.Command{payment}, []memory.Command{command(memory.Insert, "entries", rand.Text(), order{Cents: placed.Cents})})
 	case "two-commits":
 		steps = append(steps, []memory.Command{keep}, work)
 	case "counts-retries":
@@ -170,7 +173,7 @@ func (s *shop) replay(row json.RawMessage, asked order) (int, any, error) {
 	if s.mistake == "rejects-retries" {
 		return http.StatusBadRequest, "the reference must be unique", err
 	}
-	if s.mistake == "refuses-retries" {
+	if s.mistake == "refuses-retries" || s.mistake == "two-commits-and-refusals" {
 		return http.StatusConflict, "the order exists", err
 	}
 	if first.Request != fmt.Sprint(asked.Cents) && s.mistake != "ignores-body" {

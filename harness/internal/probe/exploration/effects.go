@@ -188,7 +188,7 @@ func (x *Exploration) countOperations(ctx context.Context, w *window, plays []ex
 		for _, p := range plays {
 			n.Open += len(p.Sent)
 		}
-	case success && executions <= 1:
+	case success && executions <= 1, shown && executions == 1 && slices.ContainsFunc(plays, x.endsAsCompleted):
 		n.Done++
 	case shown && executions == 0 && !slices.ContainsFunc(plays, open):
 		n.Failed++
@@ -203,6 +203,15 @@ func (x *Exploration) countOperations(ctx context.Context, w *window, plays []ex
 		return len(p.Sent) > 0 && p.Sent[len(p.Sent)-1].Status/100 != 4
 	})
 	return n
+}
+
+// endsAsCompleted reports whether the last answer to a request is the refusal that a completed key gets.
+func (x *sender) endsAsCompleted(p explore.Play) bool {
+	if len(p.Sent) == 0 {
+		return false
+	}
+	last := p.Sent[len(p.Sent)-1]
+	return x.contract.RefusesCompleted(contract.Answer(x.retryClient().Class(last)), last.Status)
 }
 
 // addChanges closes the window of a schedule, and adds it to the facts. It returns the effects that differ.

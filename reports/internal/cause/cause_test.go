@@ -111,6 +111,11 @@ func TestACrashPointSaysWhatWasDurable(t *testing.T) {
 			t.Errorf("%s: %v", fault, got)
 		}
 	}
+	lost := schedule.Outcome{Executions: 1, Violated: []schedule.Violation{{Invariant: "acked-durable"}}}
+	got := OfCrash(steps, schedule.CrashPoint{Step: 2, Fault: "cut-after", Tries: 2, Final: "refused", Outcome: lost})
+	if !strings.HasSuffix(got.String(), "skipped the rest. "+commitTogether) {
+		t.Errorf("after a refused retry: %v", got)
+	}
 }
 
 func TestACauseNamesTheValuesOfTheConflictThatLeadsToTheWork(t *testing.T) {

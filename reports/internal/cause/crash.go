@@ -110,6 +110,7 @@ func (p crashed) explain() (conclusion, advice string) {
 	worst := p.Outcome.Violated[0]
 	lost := worst.Invariant == "acked-durable" && p.Outcome.Executions < 2
 	again := worst.Invariant == "at-most-once" && p.Tries > 1
+	seemsDone := succeeded(p.Final) || p.Final == "refused" // as a completed key may be
 	inCallee := func(a *access) bool { return a.Sender != "" && showsRowsOf(worst, a.object) }
 	marks := func(a *access) bool { return a.verb != "DEL" && a.verb != "UNLINK" } // a removed key marks nothing as done
 	takesKey := func(a *access) bool { return a.claims || strings.Contains(strings.ToUpper(a.SQL), "ON CONFLICT") }
@@ -141,9 +142,9 @@ func (p crashed) explain() (conclusion, advice string) {
 		return "The retry published the message again.", declareCopies
 	case lost && succeeded(p.Saw) && has(p.missing, stored):
 		return "The service did not wait for these writes, or ignored their error.", awaitCommit
-	case lost && succeeded(p.Final) && has(p.durable, stored) && split:
+	case lost && seemsDone && has(p.durable, stored) && split:
 		return "The retry found the saved part, and skipped the rest.", commitTogether
-	case lost && succeeded(p.Final) && has(p.durable, stored) && len(p.missing) > 0:
+	case lost && seemsDone && has(p.durable, stored) && len(p.missing) > 0:
 		return "The retry found the saved part, and skipped the rest.", markLast
 	case again && split:
 		return "The retry repeated the part that was done.", commitTogether

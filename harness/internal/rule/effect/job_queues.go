@@ -5,8 +5,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-
-	"github.com/idemstorm/idemstorm/harness/evidence"
 )
 
 // This file finds what may be the records of a job library that has no description. That only joins their questions.
@@ -31,8 +29,8 @@ func splitName(table string, store Store) (kind, name string, named bool) {
 	if kind, name, named = strings.Cut(table, " "); store == Messages {
 		return kind + " ", name, named
 	}
-	name, named = strings.CutPrefix(table, evidence.RedisTable+".")
-	return evidence.RedisTable + ".", name, named && store.HoldsKeys()
+	kind, name, named = strings.Cut(table, ".")
+	return kind + ".", name, named && store.HoldsKeys()
 }
 
 // collections are the columns of the keys that can hold waiting or finished jobs.

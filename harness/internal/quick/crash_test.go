@@ -96,3 +96,18 @@ func TestHalfAnExecutionIsLostWorkIfItsRetryIsRefusedAsCompleted(t *testing.T) {
 		})
 	}
 }
+
+func TestACallCountsAgainstAKeyOnlyIfItCarriesItOrComesAgain(t *testing.T) {
+	t.Parallel()
+	for mistake, exit := range map[string]int{
+		"none-but-sweeps": verdict.ExitHeld, "sweeps-once-without-key": verdict.ExitInconclusive, "sweeps-without-key": verdict.ExitViolated,
+	} {
+		t.Run(mistake, func(t *testing.T) {
+			t.Parallel()
+			x := open(t, harness.ExploreOptions{Target: describe(t, mistake, refunds+bank)})
+			if got := must(x.Crash(t.Context(), harness.CrashOptions{Faults: cuts}))(t); got.Exit() != exit {
+				t.Errorf("exit code %d, want %d; the crash points are %q, and open is %q", got.Exit(), exit, pointsOf(got), got.Open)
+			}
+		})
+	}
+}

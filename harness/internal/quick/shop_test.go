@@ -27,6 +27,8 @@ type shop struct {
 	mistake string
 	notes   atomic.Int64
 	lock    sync.Mutex
+	older   atomic.Pointer[string] // key of a refund that is complete
+	sweeps  sync.Once
 }
 
 // claim is the row of a key.
@@ -306,8 +308,24 @@ func (s *shop) refund(r *http.Request, body []byte) (int, any, error) {
 		return 0, nil, err
 	}
 	keep := command(memory.Insert, "keys", key, map[string]string{"transfer": id})
-	reply, err = s.rows.Do(keep, command(memory.Put, "refunds", id, map[string]string{"transfer": id}))
+	if reply, err = s.rows.Do(keep, command(memory.Put, "refunds", id, map[string]string{"transfer": id})); err == nil {
+		s.older.Store(&key)
+	} else {
+		s.sweep(string(body))
+	}
 	return http.StatusCreated, json.RawMessage(cmp.Or(string(reply.Found), string(keep.Row))), err
+}
+
+// sweep stands for a timer that takes older work up while another request fails.
+func (s *shop) sweep(body string) {
+	switch s.mistake {
+	case "none-but-sweeps":
+		_, _ = call("/transfers", *s.older.Load(), body)
+	case "sweeps-once-without-key":
+		s.sweeps.Do(func() { _, _ = call("/transfers", "", body) })
+	case "sweeps-without-key":
+		_, _ = call("/transfers", "", body)
+	}
 }
 
 // refunded takes the bank's event about a transfer.

@@ -5,14 +5,18 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
 	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/stripe"
+	"github.com/idemstorm/idemstorm/harness/invariant"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/testbed"
 	"github.com/idemstorm/idemstorm/harness/verdict"
+	httpwire "github.com/idemstorm/idemstorm/harness/wire/http"
 )
 
 // countsCalls reports whether the target file names calls to other services that one key may make only once.
@@ -26,8 +30,8 @@ func (x *Exploration) callsLate() time.Duration {
 	return service.CallsLate(x.bed.Target, x.judge != nil && x.judge.Late > 0)
 }
 
-// drainCalls waits for the late calls of all keys so far, unless that was done. A call belongs to the key at whose time it
-// comes, so this must precede each key that is judged.
+// drainCalls waits for the late calls of all keys so far, unless that was done. A call that carries no key belongs to
+// the key at whose time it comes, so this must precede each key that is judged.
 func (x *Exploration) drainCalls(ctx context.Context) error {
 	if x.callsLate() == 0 || x.awaited.Load() == x.keys.Load() {
 		return nil
@@ -35,24 +39,87 @@ func (x *Exploration) drainCalls(ctx context.Context) error {
 	return x.awaitEffects(ctx, 0)
 }
 
-// onceCallsSince lists the most frequent kind of those calls since a moment, when none is at work any more.
+// madeKeys says when the time of each key has begun. All keys of a target have the same length.
+type madeKeys struct {
+	mu     sync.Mutex
+	at     map[string]time.Time
+	length int
+}
+
+// begin notes that the time of a key begins now, and returns that moment.
+func (k *madeKeys) begin(key string) time.Time {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if k.at == nil {
+		k.at = map[string]time.Time{}
+	}
+	k.at[key], k.length = time.Now(), len(key)
+	return k.at[key]
+}
+
+// findIn returns the newest key that a text contains; "" for none.
+func (k *madeKeys) findIn(text string) (key string) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	for i := 0; k.length >= service.ShortestName && i+k.length <= len(text); i++ {
+		if part := text[i : i+k.length]; k.at[part].After(k.at[key]) {
+			key = strings.Clone(part)
+		}
+	}
+	return key
+}
+
+// isOlder reports whether the time of a key has begun before a moment.
+func (k *madeKeys) isOlder(key string, than time.Time) bool {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	at, known := k.at[key]
+	return known && at.Before(than)
+}
+
+// onceCallsSince is mostCalls, as they were sent, when no call is at work any more.
 func (x *system) onceCallsSince(ctx context.Context, since time.Time) ([]string, error) {
 	ctx, cancel := context.WithTimeout(ctx, answeredWithin)
 	defer cancel()
 	if err := x.bed.Ledger.Settle(ctx); err != nil {
 		return nil, err
 	}
-	// A key may make one call of each kind, such as a charge and a mail. Both lists have the same order.
-	sent, calls := x.bed.Ledger.Since(since), x.bed.Ledger.CallsSince(since)
-	byKind := map[string][]string{}
-	var most []string
-	for i, call := range calls[:min(len(sent), len(calls))] {
-		byKind[call.Kind] = append(byKind[call.Kind], sent[i])
-		if len(byKind[call.Kind]) > len(most) && !x.bed.Target.Mail.MayRepeat(call.Kind) {
+	sent, _ := x.mostCalls(since)
+	return sent, nil
+}
+
+// mostCalls lists the most frequent kind of the counted calls since a moment: a key may make one call of each kind, such
+// as a charge and a mail. A call that carries an older key belongs to that one, as when a timer takes old work up again.
+func (x *system) mostCalls(since time.Time) (sent []string, calls []httpwire.ExecutedCall) {
+	texts, all := x.bed.Ledger.Since(since), x.bed.Ledger.CallsSince(since) // both have the same order
+	byKind := map[string][]int{}
+	var most []int
+	for i, call := range all[:min(len(texts), len(all))] {
+		if x.made.isOlder(call.Name, since) || x.bed.Target.Mail.MayRepeat(call.Kind) {
+			continue
+		}
+		if byKind[call.Kind] = append(byKind[call.Kind], i); len(byKind[call.Kind]) > len(most) {
 			most = byKind[call.Kind]
 		}
 	}
-	return most, nil
+	for _, i := range most {
+		sent, calls = append(sent, texts[i]), append(calls, all[i])
+	}
+	return sent, calls
+}
+
+// guessedCalls returns the place of the calls if costly facts rest on nothing but their time: fewer than two of them
+// carry the key. Such a finding counts only if it comes again.
+func (x *Exploration) guessedCalls(c explore.Case, f invariant.ScheduleFacts) []effect.Place {
+	if f.Calls = nil; !x.observer.Active() || x.isCostly(f) {
+		return nil
+	}
+	_, calls := x.mostCalls(c.Made)
+	own := slices.DeleteFunc(slices.Clone(calls), func(call httpwire.ExecutedCall) bool { return call.Name != c.Key })
+	if len(calls) < 2 || len(own) > 1 {
+		return nil
+	}
+	return []effect.Place{{Table: calls[0].Kind}}
 }
 
 // notCounted lists the calls to other services that may have an effect twice, unseen.

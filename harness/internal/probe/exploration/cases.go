@@ -187,6 +187,8 @@ func (x *Exploration) Scenario() (explore.Scenario, error) {
 				x.judge.Note(invariant.Judgement{NotChecked: []string{"changes in tables that no evidence query reads, because the user is erased"}})
 			} else if !x.isCostly(facts) {
 				x.suspects = x.addChanges(ctx, &facts, slices.Concat(beside.Plays, plays), &outcome)
+			} else if x.declaresWork() || x.stage.HasBackground() {
+				x.suspects = x.guessedCalls(cs, facts)
 			}
 			if outcome.Violated = x.judgeSchedule(facts); outcome.Breaks("recovers") {
 				x.stuck.Store(true)

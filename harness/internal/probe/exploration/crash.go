@@ -273,6 +273,8 @@ func (x *crashRun) judgePoint(ctx context.Context, c explore.Case, plays []explo
 		if x.repeatsPoint(wrong) {
 			return outcome, explore.ErrRepeat
 		}
+	} else if guessed := x.guessedCalls(c, facts); len(guessed) > 0 && x.repeatsPoint(guessed) {
+		return outcome, explore.ErrRepeat
 	}
 	outcome.Violated = x.judgeSchedule(facts)
 	return outcome, nil

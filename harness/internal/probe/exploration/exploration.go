@@ -299,6 +299,7 @@ func (x *Exploration) openJudge(ctx context.Context) (err error) {
 	}
 	if x.countsCalls() {
 		x.judge.Once = x.onceCallsSince
+		x.bed.Ledger.Identify(x.made.findIn)
 	}
 	if e.By == target.ByOperation {
 		if x.judge.DSN == "" { // that would lead to the user's own server
@@ -351,7 +352,7 @@ func (x *Exploration) newCase(ctx context.Context) (explore.Case, error) {
 	if err == nil && x.judge != nil {
 		err = x.judge.JudgeAgain(ctx) // the setup may have put right what an earlier schedule broke
 	}
-	c.Made = time.Now()
+	c.Made = x.made.begin(c.Key)
 	return c, err
 }
 

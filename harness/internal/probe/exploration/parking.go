@@ -80,7 +80,7 @@ func (x *crashRun) park(ctx context.Context, c explore.Case, plays []explore.Pla
 			return nil, schedule.Outcome{}, err
 		}
 		x.observer.Reopen(ctx, changes)
-		x.window, c.Made = w, time.Now() // its earlier calls are among the changes
+		x.window, c.Made = w, x.made.begin(c.Key) // its earlier calls are among the changes
 		w.began = c.Made
 		// A slow point may have used up its time. A retry that is cut off would do its work during the next point.
 		if x.parkingEnded && time.Now().After(latest) { // its point runs again, and its claim has had its time

@@ -121,7 +121,12 @@ func (x *Exploration) warmClients(ctx context.Context, clients []*explore.Client
 	send := func(client *explore.Client) (served bool, took time.Duration) {
 		c, err := x.newCase(ctx)
 		sent++
-		a := x.ask(ctx, client, c)
+		var a explore.Attempt
+		if x.stage.FollowsWork() { // a job that is left over would do its work at the time of the next key
+			a = x.served(ctx, true, func() explore.Attempt { return x.ask(ctx, client, c) })
+		} else {
+			a = x.ask(ctx, client, c)
+		}
 		x.noteWarmUp(c, client.Play(a))
 		return err == nil && contract.Success(a.Status), time.Duration(a.DoneNS - a.SentNS)
 	}

@@ -27,6 +27,7 @@ type system struct {
 	unclear  []string                 // what the explorer does not order
 	started  time.Time
 	ready    time.Time // before the first request
+	made     madeKeys
 
 	subscriptions []subscription // to the queues that the service feeds
 }

@@ -60,13 +60,13 @@ func (o Owners) Names() (out []string) {
 	return out
 }
 
-// shortestName is the length of a generated token. Shorter names would be found in texts that have nothing to do with them.
-const shortestName = 12
+// ShortestName is the length of a generated token. Shorter names would be found in texts that have nothing to do with them.
+const ShortestName = 12
 
 // lengths are the different lengths of the names, the longest first.
 func (o Owners) lengths() (out []int) {
 	for name := range o {
-		if len(name) >= shortestName && !slices.Contains(out, len(name)) {
+		if len(name) >= ShortestName && !slices.Contains(out, len(name)) {
 			out = append(out, len(name))
 		}
 	}

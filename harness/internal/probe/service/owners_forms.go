@@ -19,7 +19,7 @@ func (o Owners) newKeyMatcher() keyMatcher {
 	f := keyMatcher{names: map[string]string{}, sorted: o.Names()}
 	slices.Sort(f.sorted)
 	for _, name := range f.sorted {
-		if len(name) < shortestName {
+		if len(name) < ShortestName {
 			continue
 		}
 		long, middle, short := sha256.Sum256([]byte(name)), sha1.Sum([]byte(name)), md5.Sum([]byte(name))
@@ -32,7 +32,7 @@ func (o Owners) newKeyMatcher() keyMatcher {
 
 // find returns the name that a text is another form of; "" for none.
 func (f keyMatcher) find(text string) string {
-	if len(text) < shortestName {
+	if len(text) < ShortestName {
 		return ""
 	}
 	if name := f.names[strings.ToLower(text)]; name != "" {

@@ -65,7 +65,7 @@ func (c *cycle) leave(now time.Time, s sighting, e step.Ending, usual bool) {
 	if c == nil {
 		return
 	}
-	key := keyOf(s, e)
+	key := fmt.Sprint(keyOf(s, e), e.Open) // a schedule may hold the commit of a statement as a step of its own
 	if m, _ := s.raw.(*step.Step); m != nil && m.Role == step.Acknowledges {
 		key = fmt.Sprint(c.last, key) // it ends the work only where it follows the work
 	} else if s.neutral {

@@ -83,13 +83,14 @@ func (h habit) isRegular() bool {
 }
 
 // learnBackground notes what the service writes while it gets no request. A transaction that updates a row of a request
-// is late work of that request, and no write of its kind counts as background.
+// is late work of that request, and no write of its kind counts as background. Nor does a usual call beside it.
 func (m *Model) learnBackground() {
 	created, late := map[[2]string]bool{}, map[write]bool{}
 	for _, w := range m.facts.Controls {
 		if w.Kind != Idle && w.Kind != Late {
 			for _, c := range w.Changes {
-				if c.Old == nil && w.Kind != Serial && c.Row != "" {
+				// A serial control lasts so long that timers add rows too.
+				if c.Old == nil && c.Row != "" && (w.Kind != Serial || m.isInEachFresh(c, isNew)) {
 					created[[2]string{c.Table, c.Row}] = true
 				}
 			}
@@ -97,13 +98,14 @@ func (m *Model) learnBackground() {
 		}
 		ofRequest := map[string]bool{}
 		for i, c := range w.Changes {
-			if c.Old != nil && c.New != nil && created[[2]string{c.Table, c.Row}] && m.isInEachFresh(c) {
+			if c.Old != nil && c.New != nil && created[[2]string{c.Table, c.Row}] && m.isInEachFresh(c, isAny) {
 				ofRequest[transactionOf(w.Changes, i)] = true
 			}
 		}
 		for i, c := range w.Changes {
+			isLate := ofRequest[transactionOf(w.Changes, i)] || len(ofRequest) > 0 && c.Leaves() && m.isInEachFresh(c, isAny)
 			for _, kind := range m.writesOf(c, newClock(m.facts.Started, w.End)) {
-				if late[kind.write] = late[kind.write] || ofRequest[transactionOf(w.Changes, i)]; w.Kind == Late || c.Store == Unnamed {
+				if late[kind.write] = late[kind.write] || isLate; w.Kind == Late || c.Store == Unnamed {
 					continue
 				}
 				if m.background[kind.write].forms == nil {
@@ -117,14 +119,17 @@ func (m *Model) learnBackground() {
 	maps.DeleteFunc(m.background, func(kind write, _ habit) bool { return late[kind] })
 }
 
-// isInEachFresh reports whether each fresh control has written to the table of a change, so that no job has done it by
-// chance.
-func (m *Model) isInEachFresh(of Change) bool {
+// isInEachFresh reports whether each fresh control has made some kind of change to the table of a change, so that no job
+// has done it by chance.
+func (m *Model) isInEachFresh(of Change, kind func(Change) bool) bool {
 	table := m.table(of)
 	return !slices.ContainsFunc(m.facts.Controls, func(w Window) bool {
-		return w.Kind == Fresh && !slices.ContainsFunc(w.Changes, func(c Change) bool { return m.table(c) == table })
+		return w.Kind == Fresh && !slices.ContainsFunc(w.Changes, func(c Change) bool { return m.table(c) == table && kind(c) })
 	})
 }
+
+func isNew(c Change) bool { return c.Old == nil }
+func isAny(Change) bool   { return true }
 
 func (m *Model) isBackground(a aspect) bool {
 	return m.background[write{a.Place, changed}].forms != nil || m.background[write{a.Place, a.quantity}].forms != nil

@@ -97,6 +97,10 @@ func (m *Model) differencesOfControls() Comparison {
 		}
 		addLine(&c.Missing, why)
 	}
+	isWork := func(a aspect) bool { return !m.holdsOnlyKeys(a.Table) }
+	if seen := m.effects(); f.Declared.NoEvidence && len(seen) > 0 && !slices.ContainsFunc(seen, isWork) {
+		addLine(&c.NotChecked, fmt.Sprintf("the work itself: a %s changes nothing but its key in %s", m.words().Request, seen[0].Table))
+	}
 	return c
 }
 

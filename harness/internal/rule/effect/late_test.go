@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
+	"github.com/idemstorm/idemstorm/harness/invariant"
 )
 
 // A service adds up its requests in memory, and saves the sum later. The first sum makes the row.
@@ -25,6 +26,53 @@ func TestOnlyALateRowThatRequestsShareIsTheFirstStepOfItsSum(t *testing.T) {
 		}
 		if got := effect.Classify(f).Controls().Differences; (len(got) > 0) != asked {
 			t.Errorf("the late row %q: %+v", lateRow, got)
+		}
+	}
+}
+
+// A relay sends a row of a serial control only after that control has ended.
+func TestALateRowOfAnOutboxIsNotTakenForTheWorkOfATimer(t *testing.T) {
+	relayed := func(n int) []effect.Change {
+		row := func(sent string) []byte {
+			return fmt.Appendf(nil, `{"id": %d, "order": %d, "sent": %s}`, 500+n, 70+n, sent)
+		}
+		added := effect.Change{Store: effect.Postgres, Tx: fmt.Sprint("operation-", n), Table: "outbox", Row: fmt.Sprint(500 + n), New: row("null")}
+		sent := added
+		sent.Tx, sent.Old, sent.New = fmt.Sprint("relay-", n), added.New, row(`"yes"`)
+		call := effect.Change{Store: effect.Calls, Table: "POST /jobs at example.com", New: fmt.Appendf(nil, `{"body": {"order": %d}}`, 70+n)}
+		return []effect.Change{added, call, sent}
+	}
+	f := effect.Facts{Started: time.Unix(1e9, 0), Declared: effect.Declared{OnceCalls: []string{"POST /jobs at example.com"}}}
+	for n := range 3 {
+		w := ordered(effect.Fresh, n)
+		w.Changes = append(w.Changes, relayed(n)...)
+		f.Controls = append(f.Controls, w, ordered(effect.Repetition, n))
+	}
+	serial := ordered(effect.Serial, 3)
+	serial.Changes = append(serial.Changes, relayed(3)[0])
+	f.Controls = append(f.Controls, serial, effect.Window{Kind: effect.Idle, End: serial.End, Changes: relayed(3)[1:]})
+
+	model, tested := effect.Classify(f), ordered(effect.Tested, 4)
+	tested.Done, tested.Changes = 1, append(tested.Changes, relayed(4)...)
+	if got := outcomeOf(invariant.JudgeEffects(model.Controls())) + ", " + outcomeOf(invariant.JudgeEffects(model.Compare(tested))); got != "passed, passed" {
+		t.Errorf("the controls and one execution: %s", got)
+	}
+	tested.Changes = append(tested.Changes, relayed(4)[1])
+	if got := outcomeOf(invariant.JudgeEffects(model.Compare(tested))); got != "failed" {
+		t.Errorf("a second call: %s", got)
+	}
+}
+
+func TestAPassSaysThatItHasSeenOnlyKeys(t *testing.T) {
+	for row, says := range map[string]bool{`{"key": %q}`: true, `{"key": %q, "item": "book"}`: false} {
+		f := effect.Facts{Started: time.Unix(1e9, 0), Declared: effect.Declared{NoEvidence: true}}
+		for n := range 3 {
+			w := ordered(effect.Fresh, n)
+			w.Changes[0].New = fmt.Appendf(nil, row, w.Key)
+			f.Controls = append(f.Controls, w, ordered(effect.Repetition, n))
+		}
+		if gaps := effect.Classify(f).Controls().NotChecked; (len(gaps) > 0) != says {
+			t.Errorf("%s: not checked: %q", row, gaps)
 		}
 	}
 }

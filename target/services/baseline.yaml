@@ -1,4 +1,5 @@
 # The verdict of idemstorm test for each line of services.yaml, with the checks that failed.
+# A check with a question mark fails only if its stage ends before the test does.
 # make mistakes compares it, and make mistakes RENEW=1 writes it.
 gifts: passed
 gifts-key-ignored-for-gifts: failed at-most-once replay-fidelity
@@ -8,7 +9,7 @@ late-commit-not-awaited: failed acked-durable
 queue: passed
 queue-job-not-locked: failed at-most-once
 shop: passed
-shop-answer-saved-after-commit: failed acked-durable at-most-once
+shop-answer-saved-after-commit: failed acked-durable at-most-once replay-fidelity? zombie-fenced?
 shop-answer-saved-before-work: failed acked-durable
 shop-body-ignored: failed answer-corrected answer-mismatch mismatch-rejected
 shop-charged-before-claim: failed at-most-once
@@ -19,7 +20,7 @@ shop-error-kept: failed recovers
 shop-in-progress-for-ever: failed recovers
 shop-key-cut: failed answer-similar_key
 shop-key-deleted-on-error: failed acked-durable at-most-once
-shop-key-expires-too-soon: failed acked-durable at-most-once replay-fidelity
+shop-key-expires-too-soon: failed acked-durable answer-replay? at-most-once replay-fidelity
 shop-key-in-lower-case: failed answer-similar_key
 shop-late-worker-commits: failed acked-durable at-most-once replay-fidelity zombie-fenced
 shop-lock-in-memory: failed acked-durable at-most-once replay-fidelity

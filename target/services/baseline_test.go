@@ -18,6 +18,7 @@ import (
 const (
 	baselineFile = "baseline.yaml"
 	baselineHead = "# The verdict of idemstorm test for each line of services.yaml, with the checks that failed.\n" +
+		"# A check with a question mark fails only if its stage ends before the test does.\n" +
 		"# make mistakes compares it, and make mistakes RENEW=1 writes it.\n"
 )
 
@@ -37,6 +38,17 @@ func readBaseline(t *testing.T) baseline {
 		return baseline{}
 	}
 	return b
+}
+
+// allows reports whether a service or mistake may have a verdict.
+func (b baseline) allows(name, verdict string) bool {
+	got, wanted := strings.Fields(verdict), []string{}
+	for word := range strings.FieldsSeq(b[name]) {
+		if check, optional := strings.CutSuffix(word, "?"); !optional || slices.Contains(got, check) {
+			wanted = append(wanted, check)
+		}
+	}
+	return slices.Equal(got, wanted)
 }
 
 func (b baseline) write(t *testing.T) {

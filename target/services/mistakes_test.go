@@ -83,12 +83,14 @@ func TestTheDefaultsFindEachMistakeAndPassEachCorrectService(t *testing.T) {
 			t.Errorf("a correct service must pass, and a mistake must fail a stage; see %s", out)
 			return
 		}
-		if *renew {
+		switch {
+		case known.allows(s.name(), now):
+		case *renew:
 			known[s.name()] = now
 			known.write(t)
-		} else if then := known[s.name()]; now != then {
+		default:
 			wrong = append(wrong, s.name())
-			t.Errorf("the verdict is %q, and %s has %q; if the new one is right, add RENEW=1", now, baselineFile, then)
+			t.Errorf("the verdict is %q, and %s has %q; if the new one is right, add RENEW=1", now, baselineFile, known[s.name()])
 		}
 	}
 	each := func(list []listed, atOnce int) {

@@ -43,6 +43,9 @@ func FromMessage(m Message, s Service) (File, error) {
 		}
 		return d.template(&step{}, f)
 	}).body)
+	if id := gjson.Get(body, member); member != "" && id.Type == gjson.Number { // keys are texts
+		body, member = body[:id.Index]+"{{number:100000000-999999999}}"+body[id.Index+len(id.Raw):], ""
+	}
 	var b bytes.Buffer
 	b.WriteString("# More fields: docs/guides/messages.md\n")
 	d.writeVariables(&b)
@@ -72,8 +75,6 @@ func identityOf(body, named string) (string, error) {
 	switch member := cmp.Or(named, "id"); {
 	case named == noKey, named == "" && (strings.Contains(body, "{{key}}") || strings.Contains(body, "{{unique}}")):
 		return "", nil
-	case gjson.Valid(body) && gjson.Get(body, member).Type == gjson.Number:
-		return "", fmt.Errorf("%s is a number, and keys are texts; write {{number:1-999999999}} in its place, and --key none", member)
 	case gjson.Valid(body) && gjson.Get(body, member).Exists():
 		return member, nil
 	case strings.HasPrefix(strings.TrimSpace(body), "{") && !strings.Contains(body, "{{") && !gjson.Valid(body):

@@ -8,13 +8,20 @@ import (
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 
+func TestAMessageWithANumberAsItsIDGetsANewNumberForEachKey(t *testing.T) {
+	file, err := FromMessage(Message{Body: `{"n": 1, "id": 1}`, Queue: "q"}, Service{Command: []string{"worker"}})
+	read, unread := target.Parse("t.yaml", file.Text)
+	if err != nil || unread != nil || read.Message.Body.Text != `{"n": 1, "id": {{number:100000000-999999999}}}` || read.Key.In != target.KeyInNone {
+		t.Errorf("%v, %v:\n%s", err, unread, file.Text)
+	}
+}
+
 func TestAMessageBecomesATargetFileOrOneLine(t *testing.T) {
 	for _, c := range []struct{ body, key, broker, want string }{
 		{`{"id": "1", "note": "${HOME}"}`, "", "AMQP_URL=rabbitmq", `name: id`},
 		{`{"event": {"ref": "a"}}`, "event.ref", "", `name: event.ref`},
 		{`order {{key}}`, "", "", "order {{key}}"},
 		{`{"n": 1}`, "", "", "it has no member id"},
-		{`{"id": 1}`, "", "", "id is a number"},
 		{`{"id": "1"}`, "ref", "", "correct --key"},
 		{`{"id": "1"}`, "", "rabbitmq", "write the variable and the kind"},
 	} {

@@ -50,7 +50,7 @@ func (c *targetCheck) explain(ctx context.Context, r *refusal) (why string, _ er
 func (r *refusal) diagnosis() string {
 	a := r.answer
 	why := a.Refusal(r.target)
-	switch fields, signatures := r.recordedSignature(); {
+	switch fields, signatures, sure := r.recordedSignature(); {
 	case r.target.Consumes() || a.Status < http.StatusBadRequest:
 		return why
 	case r.afterSuccess && !r.mayRepeatValue():
@@ -58,12 +58,9 @@ func (r *refusal) diagnosis() string {
 	case r.afterSuccess:
 		return why + ". The same request succeeded under another key. If it names something that can be used only once, " +
 			"such as a seat or an order number, write {{unique}} in that value"
-	case len(signatures) > 0:
-		return fmt.Sprintf("webhook: the service refused the request: %s; a recorded signature fits no other event, so remove "+
-			"the header %s, and write webhook: "+fields, a, signatures[0], "${WEBHOOK_SECRET}")
-	case fields != "" && (a.Status == http.StatusUnauthorized || a.Status == http.StatusForbidden || mentionsSignature.Match(a.Body)):
-		return fmt.Sprintf("webhook: the service refused the request: %s; a recorded signature fits no other body, so set "+
-			"WEBHOOK_SECRET to the service's secret, and write webhook: "+fields, a, "${WEBHOOK_SECRET}")
+	case sure, fields != "" && (a.Status == http.StatusUnauthorized || a.Status == http.StatusForbidden || mentionsSignature.Match(a.Body)):
+		return fmt.Sprintf("webhook: the service refused the request: %s; a recorded signature fits no other body, so remove the header %s, "+
+			"set WEBHOOK_SECRET to the service's secret, and write webhook: "+fields, a, signatures[0], "${WEBHOOK_SECRET}")
 	case r.missing.Table == "" || r.missing.Empty != "":
 		return why
 	}

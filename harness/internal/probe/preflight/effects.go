@@ -41,7 +41,7 @@ func (c *targetCheck) showEffects(ctx context.Context) error {
 	c.controls, c.invented = o.Controls(), inventedIn(o)
 	c.Target.Redactor().Learn(o.Facts()) // the notes quote rows
 	if why := cmp.Or(passesAllOn(c.Target, o.Facts().Controls), dropsAll(c.Target, o.Facts(), logs.Errors())); why != "" {
-		c.addFailure("%s", why)
+		c.failed, c.refused, c.whyRefused = true, &refusal{target: c.Target}, why
 		return nil
 	}
 	if does := o.Model().OneRequest(); len(does) > 0 {
@@ -60,7 +60,7 @@ func (c *targetCheck) showEffects(ctx context.Context) error {
 		c.say(CheckNote{Unjudged, fmt.Sprintf("key: a request without a key was answered %s, but saved nothing. "+
 			`All requests without a key seem to get the same stored answer. The scenario "answers" tests this`, c.live.Keyless)})
 	}
-	if c.askAboutReached(o); !c.failed && c.endIfStoreless(o) {
+	if c.askAboutReached(o); !c.failed && c.endIfNothingShows(o) {
 		return nil
 	}
 	if c.controlled != nil && ctx.Err() == nil && !c.controlled(judgeControls(o.Facts())) || c.failed {

@@ -30,22 +30,34 @@ func passesAllOn(t target.Target, controls []effect.Window) string {
 	if queue == "" {
 		return ""
 	}
-	cure := "See the log of the consumer, and correct message.body"
-	if t.Message.ID == "" {
-		cure += `; if it reads the broker's id of a message, write message.id: "{{key}}"`
-	}
-	return fmt.Sprintf("message: no message does any work; the consumer only passes each one on to %s. %s. "+
-		"If that is its work, write publishes: {%[1]s: {may_be: repeated}}", queue, cure)
+	return fmt.Sprintf("message: no message does any work; the consumer only passes each one on to %s. See the log of the consumer, "+
+		"and correct message.body. If that is its work, write publishes: {%[1]s: {may_be: repeated}}", queue)
 }
 
-// dropsAll says why a consumer cannot be tested that logs errors, and changes nothing; "" for any other service.
+// dropsAll says why a consumer cannot be tested that changes nothing; "" for any other service.
 func dropsAll(t target.Target, f effect.Facts, logged []string) string {
 	const most = 200
 	changes := slices.ContainsFunc(f.Controls, func(w effect.Window) bool { return len(w.Changes) > 0 })
 	mayBeUnseen := len(f.Controls) == 0 || len(f.Missing)+len(t.Evidence.Sources())+len(t.UncapturedStores()) > 0
-	if !t.Consumes() || changes || mayBeUnseen || len(logged) == 0 {
+	if !t.Consumes() || changes || mayBeUnseen {
 		return ""
 	}
-	return fmt.Sprintf("message: the consumer acknowledges each message, but changes nothing; correct message.body, or say under "+
-		"evidence where its executions can be counted. The log says: %.*s", most, t.Redactor().Text(logged[0]))
+	why := "message: the consumer acknowledges each message, but changes nothing; correct message.body, or say under " +
+		"evidence where its executions can be counted"
+	if len(logged) > 0 {
+		why += fmt.Sprintf(". The log says: %.*s", most, t.Redactor().Text(logged[0]))
+	}
+	return why
+}
+
+// giveMessageID serves a consumer that knows a message by the id that its publisher gives the broker.
+func giveMessageID(r *refusal) []Repair {
+	if !r.target.Consumes() || r.target.Message.ID != "" || r.err != nil {
+		return nil
+	}
+	repair := addLine("The consumer needs the broker's id of a message.", "message", `{id: "{{key}}"}`)
+	repair.proof = func(_, this execution) bool {
+		return slices.ContainsFunc(this.changes, func(c effect.Change) bool { return c.Store != effect.Messages })
+	}
+	return []Repair{repair}
 }

@@ -25,7 +25,9 @@ import (
 )
 
 // repairs lists what is tried after a refusal, in this order. Each function offers alternatives, or nothing.
-var repairs = []func(*refusal) []Repair{alwaysSendKey, speakTLS, awaitAnswers, setUpOnce, followRedirect, acceptRedirect, sign, loadSeed, addRows, varyValue}
+var repairs = []func(*refusal) []Repair{
+	alwaysSendKey, speakTLS, awaitAnswers, setUpOnce, followRedirect, acceptRedirect, sign, loadSeed, addRows, varyValue, giveMessageID,
+}
 
 // addLine is a repair that adds to a field.
 func addLine(why, field, value string) Repair {
@@ -117,15 +119,15 @@ func acceptRedirect(r *refusal) []Repair {
 }
 
 // recordedSignature finds a signature that the request has as a fixed header. fields are those of webhook, with %s for
-// the secret; "" for none. signatures are the headers of a known sender.
-func (r *refusal) recordedSignature() (fields string, signatures []string) {
+// the secret; "" for none. signatures are its headers, and sure says that they are those of a known sender.
+func (r *refusal) recordedSignature() (fields string, signatures []string, sure bool) {
 	headers := r.target.Request.Headers
 	if r.target.Webhook.Active() || r.answer.Status < http.StatusBadRequest {
-		return "", nil
+		return "", nil, false
 	}
 	names := slices.Sorted(maps.Keys(headers))
 	if signer, signatures := r.target.Webhook.Recognise(names); signer.Sender != "" {
-		return "{sender: " + signer.Sender + `, secret: "%s"}`, signatures
+		return "{sender: " + signer.Sender + `, secret: "%s"}`, signatures, true
 	}
 	for _, name := range names {
 		m := digest.FindStringSubmatch(headers[name])
@@ -133,10 +135,10 @@ func (r *refusal) recordedSignature() (fields string, signatures []string) {
 			continue
 		}
 		if form, known := digestForms[len(m[2])]; known {
-			return fmt.Sprintf(`{sender: hmac, secret: "%%s", headers: {%s: "%s{{signature}}"}%s}`, name, m[1], form), nil
+			return fmt.Sprintf(`{sender: hmac, secret: "%%s", headers: {%s: "%s{{signature}}"}%s}`, name, m[1], form), []string{name}, false
 		}
 	}
-	return "", nil
+	return "", nil, false
 }
 
 var (
@@ -155,7 +157,7 @@ var signingSecret = regexp.MustCompile(`(?i)(hook|sign|endpoint|hmac).*(secret|k
 
 // sign replaces a recorded signature, which fits no other event. The file gets the name of the secret, never its value.
 func sign(r *refusal) (offers []Repair) {
-	fields, signatures := r.recordedSignature()
+	fields, signatures, _ := r.recordedSignature()
 	if fields == "" {
 		return nil
 	}

@@ -32,11 +32,15 @@ type Fault struct {
 	Late bool
 	// Fatal says that the server does not survive the fault, so that only its durable effects stay.
 	Fatal bool
+
+	inside bool // it strikes the writes to a store inside the service, which are no steps
 }
 
 // possible tells whether a fault can happen at a step: an error is answered only where its store can raise it.
 func (f Fault) possible(step schedule.Step) bool {
 	switch {
+	case f.inside:
+		return false
 	case f.Action.Verb != wire.Fail:
 		return f.Store == "" || f.Store == step.Store && step.Writes
 	case f.Store != step.Store:
@@ -51,7 +55,7 @@ func (f Fault) stopsStore() bool { return f.Strike != nil && !f.Fatal }
 // lasts is how long a fault keeps the request waiting, unless the server gives up earlier.
 func (f Fault) lasts() time.Duration { return f.Action.Delay + f.Action.Hold }
 
-// WireFaults are the faults that the proxy makes, for every statement boundary.
+// WireFaults are the faults that end no process: those of the proxy, and a failing write inside the service.
 func WireFaults() []Fault {
 	faults := []Fault{
 		{Name: "cut-before", Story: "the connection breaks; the database never saw the statement", Action: wire.Action{Verb: wire.CutBefore}},
@@ -63,7 +67,7 @@ func WireFaults() []Fault {
 			faults = append(faults, Fault{Name: f.Name, Store: d.Steps, Story: f.Story, Action: f.Action})
 		}
 	}
-	return faults
+	return append(faults, writeFails)
 }
 
 // ErrRepeat is how the Judge of a plan with OneByOne asks for the same crash point once more.
@@ -112,6 +116,9 @@ func (s *Stage) Crash(ctx context.Context, scenario Scenario, plan CrashPlan) (s
 	err := run(ctx)
 	if err == nil {
 		err = c.finishParked(ctx)
+	}
+	if err == nil {
+		err = c.inside(ctx)
 	}
 	if err != nil && ctx.Err() != nil && errors.Is(linger.Overdue(ctx), linger.ErrOverdue) {
 		err = nil
@@ -228,12 +235,7 @@ func (c *crash) point(ctx context.Context, p plannedPoint, group *errgroup.Group
 		if err != nil {
 			return err
 		}
-		event := func(phase string) history.Event {
-			return history.Event{Fault: &history.Fault{
-				ID: 1, Name: fault.Name, On: "both paths of replica 1", Phase: phase, AtNS: int64(time.Since(r.c.Began)), Hits: 1,
-				Affects: []history.Part{history.PartStore, history.PartDatabase},
-			}}
-		}
+		event := func(phase string) history.Event { return r.faultEvent(fault, phase) }
 		step, instead, err := c.reach(ctx, r, n)
 		if step != nil && fault.Fatal && c.stage.after > 0 { // an answer that does not wait for the step gets out first
 			r.answeredWithin(ctx, min(c.stage.after, actsWithin))

@@ -113,7 +113,7 @@ func TestSQLiteNeedsNoEvidence(t *testing.T) {
 	s.write(t, "sqlite.py", read(t, "testdata/sqlite.py"))
 	s.write(t, "sqlite.yaml", read(t, "testdata/sqlite.yaml"))
 	const command = "test sqlite.yaml --only crash-points,race"
-	s.expect(t, "BROKEN=", command, 0, "Not checked: the orders and crash points of the statements to SQLite")
+	s.expect(t, "BROKEN=", command, 0, "Not checked: the orders of the statements to SQLite")
 }
 
 func TestASealedServiceGetsACopyOfTheDatabaseInItsFolder(t *testing.T) {

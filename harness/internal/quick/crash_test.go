@@ -3,6 +3,7 @@ package quick
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -107,6 +108,37 @@ func TestACallCountsAgainstAKeyOnlyIfItCarriesItOrComesAgain(t *testing.T) {
 			x := open(t, harness.ExploreOptions{Target: describe(t, mistake, refunds+bank)})
 			if got := must(x.Crash(t.Context(), harness.CrashOptions{Faults: cuts}))(t); got.Exit() != exit {
 				t.Errorf("exit code %d, want %d; the crash points are %q, and open is %q", got.Exit(), exit, pointsOf(got), got.Open)
+			}
+		})
+	}
+}
+
+func TestHalfAnExecutionDoesNotPassIfNoRowShowsItsKey(t *testing.T) {
+	t.Parallel()
+	const refuses = "lock_lifetime: none\nrecovers_within: 1s\ncontract: {replay: {does: refuses, status: [409]}}\n"
+	test(t, describe(t, "hidden-half", orders+refuses), "crash-points").wants(t, verdict.ExitInconclusive) // the half may be a claim
+}
+
+func TestEachWriteToSQLiteFailsOnce(t *testing.T) {
+	t.Parallel()
+	for mistake, c := range map[string]struct {
+		points []string
+		cause  string
+	}{
+		"none":           {[]string{"write-fails INSERT keys", "write-fails INSERT orders"}, ""},
+		"ignores-errors": {[]string{"write-fails INSERT keys: acked-durable"}, "ignored its error"},
+		"key-first":      {[]string{"write-fails INSERT keys", "write-fails INSERT orders: acked-durable"}, "skipped the rest"},
+		"order-first":    {[]string{"write-fails INSERT keys: at-most-once", "write-fails INSERT orders"}, "The retry repeated"},
+	} {
+		t.Run(mistake, func(t *testing.T) {
+			t.Parallel()
+			got := test(t, describe(t, mistake+" in {{data_dir}}", "request: {path: /filed, body: '{}'}\n"), "crash-points")
+			says := strings.Join(strings.Fields(got.summary), " ")
+			if points := pointsOf(*got.stage(t, "crash-points").Crashes); !slices.Equal(points, c.points) || !strings.Contains(says, c.cause) {
+				t.Errorf("the crash points are %q, want %q and the cause %q\n%s", points, c.points, c.cause, got.summary)
+			}
+			if c.cause == "" {
+				got.wants(t, verdict.ExitHeld)
 			}
 		})
 	}

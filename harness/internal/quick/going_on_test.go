@@ -91,3 +91,11 @@ func TestALockedFileThatOnlyTheTestSharesIsNoFinding(t *testing.T) {
 		t.Errorf("not checked: %s", gaps)
 	}
 }
+
+func TestATestEndsWithItsCheckIfTheRequestChangesNothing(t *testing.T) {
+	t.Parallel()
+	got := test(t, describe(t, "", "request: {path: /looks, body: '{}'}\n"))
+	if got.wants(t, verdict.ExitInconclusive); !strings.Contains(got.summary, "the request changes nothing") || !strings.Contains(got.summary, "Nothing was tested") {
+		t.Error(got.summary)
+	}
+}

@@ -50,6 +50,7 @@ func runShop() {
 	for path, handle := range map[string]func(*http.Request, []byte) (int, any, error){
 		"POST /claims": s.claimFirst, "POST /cached": s.cached, "POST /orders": s.order, "POST /payouts": s.order,
 		"POST /refunds": s.refund, "POST /refunded": s.refunded, "POST /seats": s.seat, "POST /leases": s.leased,
+		"POST /filed": s.filed, "POST /looks": s.look,
 	} {
 		http.HandleFunc(path, func(w http.ResponseWriter, r *http.Request) {
 			body, err := io.ReadAll(r.Body)
@@ -83,7 +84,7 @@ func (s *shop) order(r *http.Request, body []byte) (int, any, error) {
 	if key == "" || json.Unmarshal(body, &placed) != nil {
 		return http.StatusBadRequest, "no key, or no JSON", nil
 	}
-	if s.mistake == "ignores-errors" { // and no row shows the key
+	if s.mistake == "ignores-errors" || s.mistake == "hidden-half" { // and no row shows the key
 		key = fmt.Sprintf("%x", sha256.Sum256([]byte(key)))
 	}
 	if dir, shares := strings.CutPrefix(s.mistake, "locked-in "); shares {
@@ -109,7 +110,7 @@ func (s *shop) order(r *http.Request, body []byte) (int, any, error) {
 		steps = append(steps, []memory.Command{command(memory.Get, "keys", key, nil)}, append(work, keep))
 	case "forgets-key":
 		steps = append(steps, work)
-	case "two-commits-and-refusals":
+	case "two-commits-and-refusals", "hidden-half":
 		payment := command(memory.Insert, "payments", key, map[string]any{"key": key, "cents": placed.Cents})
 		steps = append(steps, []memory.Command{payment}, []memory.Command{command(memory.Insert, "entries", rand.Text(), order{Cents: placed.Cents})})
 	case "two-commits":
@@ -166,6 +167,34 @@ func (s *shop) noteInFile(dir, key string) error {
 		"INSERT OR IGNORE INTO notes VALUES (" + sqlite3.Quote(key) + ")")
 }
 
+// filed keeps keys and orders in a SQLite database. Without a mistake, it commits them together.
+func (s *shop) filed(r *http.Request, _ []byte) (int, any, error) {
+	mistake, dir, _ := strings.Cut(s.mistake, " in ")
+	db, err := sqlite3.Open(dir + "/shop.db")
+	if err != nil {
+		return 0, nil, err
+	}
+	defer db.Close()
+	key := sqlite3.Quote(r.Header.Get("Idempotency-Key"))
+	keep, work := "INSERT INTO keys VALUES ("+key+");", "INSERT INTO orders (key) VALUES ("+key+");"
+	statements := map[string]string{"key-first": keep + work, "order-first": work + keep}
+	err = db.Exec("PRAGMA busy_timeout = 60000; PRAGMA synchronous = off;" +
+		"CREATE TABLE IF NOT EXISTS keys (key PRIMARY KEY); CREATE TABLE IF NOT EXISTS orders (id INTEGER PRIMARY KEY, key);" +
+		"INSERT INTO keys SELECT key FROM keys WHERE key = " + key + ";" + // a known key ends here
+		cmp.Or(statements[mistake], "BEGIN IMMEDIATE;"+keep+work+"COMMIT"))
+	if errors.Is(err, sqlite3.CONSTRAINT) || mistake == "ignores-errors" {
+		err = nil
+	}
+	return http.StatusOK, "saved", err
+}
+
+// look only reads.
+func (s *shop) look(r *http.Request, _ []byte) (int, any, error) {
+	key := r.Header.Get("Idempotency-Key")
+	_, err := s.rows.Do(command(memory.Get, "keys", key, nil))
+	return http.StatusOK, key, err
+}
+
 func (s *shop) replay(row json.RawMessage, asked order) (int, any, error) {
 	var first claim
 	err := json.Unmarshal(row, &first)
@@ -175,7 +204,7 @@ func (s *shop) replay(row json.RawMessage, asked order) (int, any, error) {
 	if s.mistake == "rejects-retries" {
 		return http.StatusBadRequest, "the reference must be unique", err
 	}
-	if s.mistake == "refuses-retries" || s.mistake == "two-commits-and-refusals" {
+	if s.mistake == "refuses-retries" || s.mistake == "two-commits-and-refusals" || s.mistake == "hidden-half" {
 		return http.StatusConflict, "the order exists", err
 	}
 	if first.Request != fmt.Sprint(asked.Cents) && s.mistake != "ignores-body" {

@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// Embedded is a store that runs inside the service. Its steps pass no path, so nothing can order or strike them.
+// Embedded is a store that runs inside the service. Its steps pass no path, so nothing can order them.
 type Embedded interface {
 	Store
 	Logger
@@ -16,7 +16,20 @@ type Embedded interface {
 	Written() []string
 	// Unseen lists what the service may have changed in these files, and Changes does not show.
 	Unseen() []string
+	// WatchWrites lists the kinds of writes that the service commits until stop is called, in their order.
+	WatchWrites(ctx context.Context) (stop func() ([]Write, error), err error)
+	// FailWrite makes each write of a kind fail until heal is called. heal is never nil.
+	FailWrite(ctx context.Context, w Write) (heal func() error, err error)
 }
+
+// Write is a kind of statement to an embedded store.
+type Write struct {
+	Database string // the path of its file
+	Verb     string // INSERT, UPDATE or DELETE
+	Table    string
+}
+
+func (w Write) String() string { return w.Verb + " " + w.Table }
 
 // File is a database of an embedded store.
 type File struct {

@@ -34,6 +34,9 @@ const duringStep = "cut-in-flight"
 
 // OfCrash says what was durable when a fault struck, and what was not. steps are those of a request without a fault.
 func OfCrash(steps []schedule.Step, point schedule.CrashPoint) (c Cause) {
+	if point.Fault == failingWrite {
+		return ofFailingWrite(point)
+	}
 	t := newTrace(false)
 	for i, step := range steps {
 		t.add(schedule.Ended{Step: step}, i+1, i+1)
@@ -69,6 +72,28 @@ func OfCrash(steps []schedule.Step, point schedule.CrashPoint) (c Cause) {
 	}
 	for _, a := range missing[:min(len(missing), 1)] {
 		c.addPlace(a.number, a.SQL)
+	}
+	return c
+}
+
+// failingWrite is the fault of a store inside the service, where nobody sees what was committed before it.
+const failingWrite = "write-fails"
+
+func ofFailingWrite(p schedule.CrashPoint) (c Cause) {
+	if len(p.Outcome.Violated) == 0 {
+		return c
+	}
+	c.Facts = "Not done: " + p.SQL + "."
+	c.addPlace(p.Step, p.SQL)
+	switch worst := p.Outcome.Violated[0].Invariant; {
+	case worst == "acked-durable" && succeeded(p.Saw):
+		c.Conclusion, c.Advice = "The service did not wait for this write, or ignored its error.", awaitCommit
+	case worst == "acked-durable":
+		c.Conclusion, c.Advice = "The retry found what was saved before it, and skipped the rest.", commitTogether
+	case worst == "at-most-once":
+		c.Conclusion, c.Advice = "The retry repeated what was done before it.", commitTogether
+	case worst == "recovers" && p.Final == "in-flight":
+		c.Conclusion, c.Advice = "The claim stayed, and no retry took it over.", expireClaim
 	}
 	return c
 }

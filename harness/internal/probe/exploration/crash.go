@@ -17,6 +17,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/invariant"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/verdict"
 	"github.com/idemstorm/idemstorm/harness/wire"
 )
 
@@ -208,7 +209,8 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 		result.NotChecked = append(result.NotChecked, "why a server answered no more "+x.bed.Target.Words().Requests+" after several faults. "+
 			"Its pool may lose a connection at each fault. Later crash points used a new process")
 	}
-	result.SetDoubts(result.Doubts().Add(x.doubtsOfWhole(j)))
+	hasSteps := func(q verdict.Question) bool { return q.Kind == verdict.NoSteps && len(result.Steps) > 0 }
+	result.SetDoubts(result.Doubts().Add(x.doubtsOfWhole(j).Without(hasSteps)))
 	result.Ledger = j.Ledger
 	x.findOtherStores()
 	if len(x.stores) > 0 {

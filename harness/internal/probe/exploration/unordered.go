@@ -20,7 +20,7 @@ func (x *system) noSteps() []verdict.Question {
 		return nil
 	}
 	return verdict.AskEach(verdict.NoSteps, "the statements to "+strings.Join(embedded, " and ")+
-		" pass no proxy, so they cannot be ordered or struck")
+		" pass no proxy, so they cannot be ordered")
 }
 
 // checkTurns fails if a store without a driver has not kept to turns, although the requests came one at a time. A search

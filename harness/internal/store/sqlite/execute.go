@@ -37,13 +37,17 @@ func (f *folder) mainPath() string {
 	return ""
 }
 
-// withMain opens the main database as one more client beside the service. All files of a folder belong to the test.
 func (f *folder) withMain(ctx context.Context, use func(*sqlite3.Conn) error) error {
-	const lockedAtMost = 10 * time.Second
 	path := f.mainPath()
 	if path == "" {
 		return errors.New("the service has opened no SQLite database")
 	}
+	return with(ctx, path, use)
+}
+
+// with opens a database as one more client beside the service. All files of a folder belong to the test.
+func with(ctx context.Context, path string, use func(*sqlite3.Conn) error) error {
+	const lockedAtMost = 10 * time.Second
 	address := url.URL{Scheme: "file", OmitHost: true, Path: path, RawQuery: "vfs=" + registerAsNamed()}
 	db, err := sqlite3.OpenFlags(address.String(), sqlite3.OPEN_READWRITE|sqlite3.OPEN_URI)
 	if err != nil {

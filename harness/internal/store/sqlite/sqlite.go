@@ -1,5 +1,5 @@
 // Package sqlite captures the SQLite databases in a folder. SQLite runs inside the service, so its statements pass no
-// proxy: they cannot be ordered or struck. Its changes are the difference between two copies of its files.
+// proxy: they cannot be ordered. Its changes are the difference between two copies of its files.
 package sqlite
 
 import (

@@ -37,7 +37,7 @@ func readContents(path string) (c contents, err error) {
 	}
 	var names []string
 	c.tables, c.virtual = map[string]table{}, map[string]string{}
-	const list = `SELECT name, rootpage = 0, sql FROM sqlite_schema WHERE type = 'table' AND substr(name, 1, 7) <> 'sqlite_'`
+	const list = `SELECT name, rootpage = 0, sql FROM sqlite_schema WHERE type = 'table' AND substr(name, 1, 7) <> 'sqlite_' AND name <> '` + ownName + `'`
 	err = query(db, list, func(row *sqlite3.Stmt) {
 		if row.ColumnBool(1) {
 			c.virtual[row.ColumnText(0)] = moduleOf(row.ColumnText(2))

@@ -113,21 +113,12 @@ func (s *Stage) FindJobs(ctx context.Context, within time.Duration, probe Probe)
 	j := &s.jobs
 	defer j.drive()()
 	j.active.Store(true)
-	j.locked(func() { j.finding, j.ordered, j.within = true, true, within })
-	first, err := j.probe(ctx, probe, nil)
-	for range libraryProbes { // the process of the request may have taken the job, whose steps then seem to be the request's
-		if err == nil && len(first.jobs) == 0 && first.tail > 0 && j.libraries.Load() != nil {
-			first, err = j.probe(ctx, probe, nil)
-		}
+	began := time.Now()
+	first, second, err := j.probeTwice(ctx, within, probe)
+	if rest := min(time.Since(began), longestTimer); err == nil && rest > within && j.findTimers(ctx, rest) {
+		s.forgetTimeoutsOf(j.idleForms)
+		first, second, err = j.probeTwice(ctx, within, probe)
 	}
-	var second workSeen
-	if err == nil && (len(first.jobs) > 0 || first.tail > 0) { // a rare job may have run by chance
-		second, err = j.probe(ctx, probe, &first)
-	}
-	j.locked(func() {
-		j.resume()
-		j.finding, j.probed, j.ordered = false, nil, err == nil
-	})
 	if err != nil {
 		j.locked(func() { j.all = nil })
 		s.keepPassing(s.onlyReads) // the request may send one of them itself
@@ -139,6 +130,49 @@ func (s *Stage) FindJobs(ctx context.Context, within time.Duration, probe Probe)
 		s.after = 2*j.tail + actsWithin
 	}
 	return nil
+}
+
+// probeTwice sends requests, and returns the work that has followed the last two.
+func (j *jobs) probeTwice(ctx context.Context, within time.Duration, probe Probe) (first, second workSeen, err error) {
+	j.locked(func() { j.finding, j.ordered, j.within = true, true, within })
+	first, err = j.probe(ctx, probe, nil)
+	for range libraryProbes { // the process of the request may have taken the job, whose steps then seem to be the request's
+		if err == nil && len(first.jobs) == 0 && first.tail > 0 && j.libraries.Load() != nil {
+			first, err = j.probe(ctx, probe, nil)
+		}
+	}
+	if err == nil && (len(first.jobs) > 0 || first.tail > 0) { // a rare job may have run by chance
+		second, err = j.probe(ctx, probe, &first)
+	}
+	j.locked(func() {
+		j.resume()
+		j.finding, j.probed, j.ordered = false, nil, err == nil
+	})
+	return first, second, err
+}
+
+// longestTimer bounds the rest in which findTimers looks for a job.
+const longestTimer = 6 * time.Second
+
+// findTimers tests whether the requests have woken the jobs that the idle service did not show: a heartbeat may be too
+// slow for RecordBackground. If one of them also runs during a rest, the steps of that rest count as idle, and all jobs
+// must be found again.
+func (j *jobs) findTimers(ctx context.Context, rest time.Duration) (found bool) {
+	var woken []*Job
+	j.locked(func() {
+		woken = slices.DeleteFunc(slices.Clone(j.all), func(job *Job) bool { return job.Polls || job.Consumes })
+		j.recording = len(woken) > 1 || len(woken) == 1 && !woken[0].hasLibrary()
+	})
+	j.await(ctx, rest, func() bool { return !j.recording })
+	j.locked(func() {
+		found = slices.ContainsFunc(j.log, func(step logged) bool { return slices.Contains(woken, j.byEntry(step.process, step.form)) })
+		if found {
+			j.learnIdle(j.log, rest)
+			j.all, j.gaps = nil, map[string]time.Duration{}
+		}
+		j.recording, j.log = false, nil
+	})
+	return found
 }
 
 // AdoptJobs takes over what another stage has found out about the same service, instead of RecordBackground and FindJobs.

@@ -80,7 +80,8 @@ func (j *jobs) runUntilIdle(ctx context.Context, wait Wait, before *Job) {
 		}
 	})
 	began, last, idle := time.Now(), time.Now(), map[*Job]bool{}
-	consumed := false // the last cycle has shown its own end
+	helped := map[*Job]bool{} // other jobs that have saved something; only the first time can bring the work nearer
+	consumed := false         // the last cycle has shown its own end
 	for time.Since(began) < mostWaits*wait.Within+startsWithin {
 		var w *parked
 		var c *cycle
@@ -111,8 +112,9 @@ func (j *jobs) runUntilIdle(ctx context.Context, wait Wait, before *Job) {
 		worked := j.finish(ctx, w.process, c)
 		j.locked(func() {
 			if consumed = w.isDelivery(); c.job != nil && (worked || c.job.Queue != "") {
-				clear(idle)
-				last = time.Now()
+				if clear(idle); !helped[c.job] {
+					last, helped[c.job] = time.Now(), !slices.Contains(working, c.job)
+				}
 			} else if c.job != nil && !c.job.isStale(w.owner.began) {
 				idle[c.job] = true
 			}

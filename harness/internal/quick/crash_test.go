@@ -143,3 +143,13 @@ func TestEachWriteToSQLiteFailsOnce(t *testing.T) {
 		})
 	}
 }
+
+func TestASlowHeartbeatIsNoPartOfTheWork(t *testing.T) {
+	t.Parallel()
+	const lines = "request: {path: /payouts, body: '{\"cents\": 5}'}\neffects_within: 500ms\nnot_compared: [beats]\n" + bank
+	x := open(t, harness.ExploreOptions{Target: describe(t, "none-but-heartbeat", lines)})
+	got := must(x.Crash(t.Context(), harness.CrashOptions{Faults: []string{"cut-before"}}))(t)
+	if struck := strings.Join(pointsOf(got), ", "); got.Violating > 0 || !strings.Contains(struck, "outbox") || strings.Contains(struck, "beats") {
+		t.Errorf("the crash points are %s", struck)
+	}
+}

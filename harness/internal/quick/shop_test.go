@@ -44,8 +44,11 @@ type order struct {
 
 func runShop() {
 	s := &shop{rows: memory.NewClient(os.Getenv("ROWS")), mistake: os.Getenv("MISTAKE")}
-	if s.mistake == "pays-without-key" {
+	if s.mistake == "pays-without-key" || s.mistake == "none-but-heartbeat" {
 		go s.payForever()
+	}
+	if s.mistake == "none-but-heartbeat" {
+		go s.beatForever()
 	}
 	for path, handle := range map[string]func(*http.Request, []byte) (int, any, error){
 		"POST /claims": s.claimFirst, "POST /cached": s.cached, "POST /orders": s.order, "POST /payouts": s.order,
@@ -308,16 +311,29 @@ func call(path, key, body string) (id string, err error) {
 	return answer.ID, err
 }
 
-// payForever is a job that each process runs. It sends the bank no key.
+// payForever is a job that each process runs. With its mistake, it sends the bank no key.
 func (s *shop) payForever() {
 	for range time.Tick(20 * time.Millisecond) {
 		var next order
 		if reply, err := s.rows.Do(command(memory.First, "outbox", "", nil)); err != nil || json.Unmarshal(reply.Found, &next) != nil {
 			continue
 		}
-		if _, err := call("/transfers", "", fmt.Sprintf(`{"order": %q}`, next.ID)); err == nil {
+		key := next.ID
+		if s.mistake == "pays-without-key" {
+			key = ""
+		}
+		if _, err := call("/transfers", key, fmt.Sprintf(`{"order": %q}`, next.ID)); err == nil {
 			_, _ = s.rows.Do(command(memory.Delete, "outbox", next.ID, nil)) // the next round tries again
 		}
+	}
+}
+
+// beatForever writes every two seconds, and in all processes at once. That is too seldom for the first look at an idle service.
+func (s *shop) beatForever() {
+	const every = 2 * time.Second
+	for {
+		time.Sleep(time.Until(time.Now().Truncate(every).Add(every)))
+		_, _ = s.rows.Do(command(memory.Put, "beats", "1", map[string]time.Time{"at": time.Now()}))
 	}
 }
 

@@ -27,11 +27,13 @@ func cookiesOfFile(name, host string) (pairs []string, err error) {
 }
 
 // leaveCookiesToSetup removes the cookies that the first request did not have yet. Answers have set them, and will set
-// new ones in the test.
+// new ones in the test. One that a line builds from a saved value stays.
 func leaveCookiesToSetup(steps []*step) {
 	before := steps[0].cookies()
 	for _, s := range steps[1:] {
-		s.header["Cookie"] = slices.DeleteFunc(s.cookies(), func(pair string) bool { return !slices.Contains(before, pair) })
+		s.header["Cookie"] = slices.DeleteFunc(s.cookies(), func(pair string) bool {
+			return !slices.Contains(before, pair) && !strings.Contains(pair, "{{"+savedPrefix)
+		})
 	}
 }
 

@@ -156,10 +156,10 @@ func TestALineFromDocumentationOrABrowserSendsWhatCurlWould(t *testing.T) {
 func TestEarlierLinesBecomeTheSetup(t *testing.T) {
 	f, err := FromCurl([]string{
 		"TOKEN=$(curl -c jar -b theme=dark shop.invalid/login -d password=hidden | jq -r '.users[0].token')",
-		`curl shop.invalid/o -b jar -b 'theme=dark; sid=stale' -H Idempotency-Key:1 -H "Authorization: Bearer $TOKEN" -d a=1`,
+		`curl shop.invalid/o -b jar -b "theme=dark; sid=stale; jwt=$TOKEN" -H Idempotency-Key:1 -H "Authorization: Bearer $TOKEN" -d a=1`,
 	}, os.Getenv, shop)
 	got := load(t, f, err)
-	want := []any{"password=hidden", map[string]string{"saved_token": "users.0.token"}, "Bearer {{saved_token}}", "theme=dark"}
+	want := []any{"password=hidden", map[string]string{"saved_token": "users.0.token"}, "Bearer {{saved_token}}", "theme=dark; jwt={{saved_token}}"}
 	login, headers := got.Setup[0], got.Request.Headers
 	if d := cmp.Diff(want, []any{login.Request.Body.Text, login.Save, headers["Authorization"], headers["Cookie"]}); d != "" {
 		t.Error(d)

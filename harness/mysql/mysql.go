@@ -81,9 +81,11 @@ func (s *Server) run(ctx context.Context, statements string) (err error) {
 	if err := selfsigned.Write(certificate); err != nil {
 		return err
 	}
+	socket := filepath.Join(s.folder.Path, "s")
+	defer confine.Allow(socket)() // MariaDB looks whether another server listens there
 	// Nobody keeps this data: the server does not wait for the disk. Nothing but a deadlock ends a lock's wait.
 	s.proc, err = process.Start(process.Spec{Path: s.program, Log: s.log, Start: confine.Start(s.folder.Path), Args: append(s.common(),
-		"--port="+strconv.Itoa(s.port), "--bind-address="+loopback.Host, "--socket="+filepath.Join(s.folder.Path, "s"), "--init-file="+begin,
+		"--port="+strconv.Itoa(s.port), "--bind-address="+loopback.Host, "--socket="+socket, "--init-file="+begin,
 		"--loose-mysqlx=OFF", // MySQL's X Plugin ignores --bind-address; "loose" lets MariaDB skip the option
 		"--character-set-server=utf8mb4", "--ssl-cert="+certificate, "--ssl-key="+certificate,
 		// The changes of the service are read from the binary log.

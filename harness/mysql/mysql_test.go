@@ -4,9 +4,12 @@ package mysql
 
 import (
 	"database/sql"
+	"errors"
 	"os"
 	"path/filepath"
 	"testing"
+
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/confine"
 )
 
 // Servers that start at the same time do not meet, and leave nothing.
@@ -28,6 +31,17 @@ func TestManyServersStartAtOnceAndLeaveNothing(t *testing.T) {
 				t.Errorf("%s is left: %v", s.folder.Path, err)
 			}
 		})
+	}
+}
+
+func TestTheStartOfAServerCountsAsNoConnectionOfTheService(t *testing.T) {
+	defer confine.Add(confine.Judge{
+		Passes:  func(string) bool { return false },
+		Refused: func(addr string) { t.Errorf("a connection to %s was refused", addr) },
+	})()
+	s, err := Start(t.Context(), filepath.Join(t.TempDir(), "log"))
+	if err = errors.Join(err, s.Stop()); err != nil {
+		t.Fatal(err)
 	}
 }
 

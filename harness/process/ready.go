@@ -40,7 +40,7 @@ func Poll(ctx context.Context, exited <-chan struct{}, ok func() bool) error {
 
 // End shows the end of a log file in one line, for an error message.
 func End(path string) string {
-	lines, err := LastLines(path, 2)
+	lines, err := LastLines(path, 4) // make, npm and go run each add a line of their own
 	switch {
 	case err != nil:
 		return "its log cannot be read: " + err.Error()

@@ -99,7 +99,10 @@ func (b *Testbed) startReplicas(ctx context.Context) error {
 
 func (b *Testbed) startReplica(ctx context.Context, replica *target.Replica) error {
 	began := time.Now()
-	if err := replica.Start(ctx); err != nil {
+	switch err, from := replica.Start(ctx), b.Target.Start.Compose; {
+	case errors.Is(err, process.ErrExited) && from != "":
+		return fmt.Errorf("%s: %w. It got the variables of the Compose service %s; if it needs none of them, remove start.compose", b.Target.File(), err, from)
+	case err != nil:
 		return fmt.Errorf("%s: %w", b.Target.File(), err)
 	}
 	b.startTook.Store(int64(time.Since(began)))

@@ -36,6 +36,9 @@ func (c Controls) Prompt() bool { return c.wait == 0 && len(c.facts.Controls) > 
 // Silent reports whether the idle service was watched, and has sent nothing to a store or another service.
 func (c Controls) Silent() bool { return c.silent }
 
+// Compared is what the controls show by themselves.
+func (c Controls) Compared() effect.Comparison { return effect.Classify(c.facts).Controls() }
+
 // Adopt takes controls in place of Learn, without those of some kinds.
 func (o *Observer) Adopt(c Controls, without ...effect.Kind) {
 	if !o.Active() {
@@ -73,7 +76,7 @@ func (o *Observer) Refer(c Controls) {
 	})
 }
 
-// LearnFrom is Learn after the controls of a service that is prompt and silent, so that it is not watched again. With
+// LearnFrom is Learn after controls that make it needless to watch the idle service again. With
 // sameRequests, prepare would make the requests of those controls, and none is sent. Otherwise only the fresh requests
 // and their repetitions are.
 func (o *Observer) LearnFrom(ctx context.Context, known Controls, prepare Prepare, sameRequests bool) {

@@ -68,13 +68,15 @@ func (x *Exploration) runControls(ctx context.Context) error {
 
 // failsInSlowControls reports whether each schedule waits for late work, and single requests have doubled work already.
 func (x *Exploration) failsInSlowControls() bool {
-	return x.observer.Active() && x.observer.Wait() > 0 && invariant.JudgeEffects(x.observer.Model().Controls()).Costly()
+	return x.observer.Active() && (x.observer.Wait() > 0 || x.stage.FollowsWork()) && invariant.JudgeEffects(x.observer.Model().Controls()).Costly()
 }
 
 func (x *Exploration) learnControls(ctx context.Context) error {
 	began := time.Now()
-	if c := x.checked(); c.Prompt() && c.Silent() && x.judge.Late == 0 && !x.declaresWork() && !x.stage.FollowsWork() {
-		x.observer.LearnFrom(ctx, c, x.prepareControl, !x.inTurn && !x.hasAmounts())
+	c, same := x.checked(), !x.inTurn && !x.hasAmounts()
+	prompt := c.Prompt() && c.Silent() && x.judge.Late == 0 && !x.declaresWork() && !x.stage.FollowsWork()
+	if prompt || same && invariant.JudgeEffects(c.Compared()).Costly() { // the check has seen such a finding twice
+		x.observer.LearnFrom(ctx, c, x.prepareControl, same)
 	} else {
 		x.observer.Learn(ctx, x.prepareControl)
 		x.observer.Refer(c)

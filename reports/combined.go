@@ -200,7 +200,7 @@ func newStageRow(s Stage, judged combined.StageVerdict, w contract.Words) stageR
 	case s.Varied != nil:
 		r := *s.Varied
 		row.Findings = variationFindings(r, s.Reproduce)
-		row.Tried = fmt.Sprintf("%d of %s counted", r.Counted, countOf(len(r.Tried), "variation", "variations"))
+		row.Tried = fmt.Sprintf("%s, %d of them judged", countOf(len(r.Tried), "variation", "variations"), r.Counted)
 	case s.Outcome != nil:
 		for _, f := range judged.Findings {
 			row.Findings = addOutcome(row.Findings, schedule.Outcome{Violated: []schedule.Violation{f.Violation}}, s.Reproduce, w)

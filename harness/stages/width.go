@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/probe/preflight"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/unnamed"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 
@@ -38,10 +39,12 @@ func moreAtOnce(t target.Target, s preflight.Serving) int {
 }
 
 // width is how many stages may run side by side. Each has its own processes and stores, but two would meet in whatever
-// the target file names outside of those.
+// the target file names outside of those. A sealed reset reaches nothing there.
 func width(t target.Target, asked int) int {
+	n := unnamed.Network(t)
+	resetsOutside := len(t.Reset.Command) > 0 && !(n.Sealed && n.View && len(n.Allowed) == 0)
 	outside := t.Running() || t.HasRunningStore() || t.Start.OneProcess || t.Start.Replicas == 1 || t.Schema.EachTime ||
-		len(t.Reset.Command) > 0 || len(t.Evidence.Command) > 0 || t.Evidence.File.Path != "" && t.Evidence.File.Path != "stdout"
+		resetsOutside || len(t.Evidence.Command) > 0 || t.Evidence.File.Path != "" && t.Evidence.File.Path != "stdout"
 	for _, call := range t.Calls {
 		outside = outside || call.URL != ""
 	}

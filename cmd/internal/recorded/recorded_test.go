@@ -85,6 +85,7 @@ func TestALineForThisMachineKeepsItsHostAndOrigin(t *testing.T) {
 		"127.0.0.1:3000/a -H Host:acme.example":               "acme.example ",
 		"acme.localhost:3000/a":                               "acme.localhost:3000 ",
 		"https://localhost/a -H Origin:https://localhost":     " ",
+		"https://localhost:1/a -H Origin:https://localhost:1": "localhost:1 https://localhost:1",
 		"shop.example/a -H Origin:http://shop.example":        " ",
 		"localhost/a -H 'Host: {{a}}' -H 'Origin: ${SECRET}'": " ",
 	} {

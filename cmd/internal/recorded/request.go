@@ -66,12 +66,15 @@ func (r *request) keepSite(address string) {
 		}
 	}
 	host, origin := cmp.Or(r.header.Get("Host"), authority), r.header.Get("Origin")
-	sameOrigin := origin == "http://"+host
+	if origin == "https://"+host && r.port == 0 { // a proxy in front of the service has ended TLS, and the test has none
+		origin = ""
+	}
+	sameOrigin := origin == "http://"+host || origin == "https://"+host
 	r.site = map[string]string{}
 	if plainSite.MatchString(host) && (sameOrigin || isTenant || host != authority) {
 		r.site["Host"] = host
 	}
-	if plainSite.MatchString(origin) && origin != "https://"+host { // the test has no TLS
+	if plainSite.MatchString(origin) {
 		r.site["Origin"] = origin
 	}
 }

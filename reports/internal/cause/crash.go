@@ -15,6 +15,7 @@ const (
 	keyInCallee    = "No transaction spans both services. Send the key with the call, and let the other service commit it with its work."
 	commitTogether = "Commit the writes to the database in one transaction."
 	finishWithWork = "Mark the job as done in the transaction of its work."
+	jobRunsTwice   = "A job may always run twice. Give its row a unique key, or make its write conditional."
 	keyForCall     = "Give each attempt the same idempotency key for the other service. If it accepts none, record the call before you make it."
 	keyOrNoRetry   = "Give each attempt the same idempotency key for the other service. If it accepts none, do not repeat a call whose outcome is unknown."
 	expireClaim    = "Free the claim after an error, and give it a lifetime, so that a retry can take over."
@@ -175,6 +176,8 @@ func (p crashed) explain() (conclusion, advice string) {
 		return "The retry repeated the part that was done.", commitTogether
 	case worst.Invariant == "at-most-once" && has(p.missing, ofJob) && (split || has(p.durable, ofJob)):
 		return "The job was not marked as done, so it ran again, and repeated the part that was done.", finishWithWork
+	case worst.Invariant == "at-most-once" && has(p.durable, ofJob):
+		return "Its queue had not learned that the job was done, so the job ran again.", jobRunsTwice
 	case again && has(p.missing, func(a *access) bool { return a.isKey() && marks(a) }) && has(p.durable, func(a *access) bool { return a.isSQL() && a.verb == "INSERT" }):
 		return "The retry repeated the part that was done.", uniqueWork
 	case again && !has(p.missing, marks) && p.Saw == "failed" && has(p.durable, takesKey):

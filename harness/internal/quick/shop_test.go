@@ -95,6 +95,10 @@ func (s *shop) order(r *http.Request, body []byte) (int, any, error) {
 			return http.StatusInternalServerError, err.Error(), nil
 		}
 	}
+	if s.mistake == "runs-out" && s.notes.Load() > 0 { // after its first error
+		_, _ = s.rows.Do(command(memory.Get, "keys", key, nil))
+		return http.StatusPaymentRequired, "no funds", nil
+	}
 	keep := command(memory.Insert, "keys", key, claim{fmt.Sprint(placed.Cents), placed.ID})
 	work := []memory.Command{command(memory.Insert, "orders", placed.ID, placed)}
 	if r.URL.Path == "/payouts" {
@@ -125,6 +129,9 @@ func (s *shop) order(r *http.Request, body []byte) (int, any, error) {
 	}
 	for _, commands := range steps {
 		reply, err := s.rows.Do(commands...)
+		if err != nil && s.mistake == "runs-out" {
+			s.notes.Add(1)
+		}
 		if err != nil && s.mistake == "refuses-after-error" {
 			return http.StatusBadRequest, "declined", nil
 		}

@@ -230,7 +230,13 @@ func (f *setupRequests) get(key string) []explore.Play {
 
 // send sends a request once.
 func (x *sender) send(ctx context.Context, client *explore.Client, c explore.Case, kind target.Kind) explore.Play {
-	return client.Play(client.Send(ctx, c, x.request(c, kind)))
+	a := client.Send(ctx, c, x.request(c, kind))
+	if a.Status/100 == 4 {
+		x.refusals.Add(1)
+	} else if contract.Success(a.Status) {
+		x.refusals.Store(0)
+	}
+	return client.Play(a)
 }
 
 // actors are the requests of a case, and what happens at the same time.

@@ -136,6 +136,9 @@ func (x *Exploration) prepareControl(ctx context.Context, _ effect.Kind, _ int) 
 
 // beginCase makes the key of a schedule or a crash point, and opens its window.
 func (x *Exploration) beginCase(ctx context.Context) (explore.Case, error) {
+	if err := x.checkStillExecutes(ctx); err != nil {
+		return explore.Case{}, err
+	}
 	if x.awaited.Load() != x.keys.Load() { // late work of an earlier key must not fall into this window
 		if err := x.awaitEffects(ctx, 0); err != nil {
 			return explore.Case{}, err

@@ -20,6 +20,7 @@ type sender struct {
 	headers  func(user int64) map[string]string
 	limit    throttle.Limit
 	keys     atomic.Int64 // how many were made
+	refusals atomic.Int64 // answers with 4xx since the last success
 	inTurn   bool         // each key gets other numbers, because the service accepts the same only once
 	alike    bool         // all keys get the same amounts, also beside {{unique}}, so that balances can be compared
 }

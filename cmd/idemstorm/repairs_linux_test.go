@@ -67,6 +67,14 @@ func TestTheCheckRepairsAFirstRequestOrSaysWhyItFails(t *testing.T) {
 			env: "OBSTACLE=funds", files: files{"line": "curl localhost:8080/users -d name=ann\n" + orders + "-d a=1"},
 			saves: []string{"ALTER TABLE accounts ALTER balance SET DEFAULT 500000000;", "- for: run"},
 		},
+		"a balance for one request": {
+			env: "OBSTACLE=scarce", files: files{"rows.sql": "INSERT INTO accounts (balance) VALUES (100);"}, flags: "--seed-with rows.sql",
+			saves: []string{"file: rows.sql", "UPDATE accounts SET balance = 5000000 WHERE balance > 0"},
+		},
+		"a balance that lasts only through the check": {
+			env: "OBSTACLE=scarce", files: files{"schema.sql": dialledTable + refusingTables + "INSERT INTO accounts (balance) VALUES (3000);"},
+			says: []string{"takes from accounts.balance, which would not last"}, saves: []string{"UPDATE accounts SET balance = 5000000 WHERE"},
+		},
 		"a row with a secret": {
 			env: "OBSTACLE=token", files: files{"line": orders + "-H X-API-Key:hunter2 -d a=1"}, saves: []string{"VALUES ('${IDEMSTORM_X_API_KEY}');"},
 		},

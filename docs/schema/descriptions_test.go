@@ -37,7 +37,7 @@ var descriptions = map[string]string{
 	"target.Target.Mail":               "the mail that the service sends",
 	"target.Admin.Headers":             "headers of these requests",
 	"target.Message.Body":              "a text, or JSON written as YAML; {{key}} is the identity",
-	"target.Reset.SQL":                 "statements",
+	"target.Reset.SQL":                 "statements. They run after the command, the file or the request",
 	"contract.Match.Status":            "the answer has this status",
 	"contract.Match.Header":            "each named header has its value",
 	"contract.Match.JSON":              "each member, such as errors.0.code, has its value",

@@ -13,7 +13,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/seal"
 )
 
-// Reset brings the service back to its first state before each scenario, in one of four ways. It runs when the servers
+// Reset brings the service back to its first state before each scenario, in one of four ways; sql may also follow another. It runs when the servers
 // are ready, so it also seeds a service that creates its tables itself.
 type Reset struct {
 	Command []string `yaml:"command"` // runs with the server's environment
@@ -34,10 +34,6 @@ func (t Target) Restore(ctx context.Context, a Addresses, bases []string, execut
 		if _, err := t.runCommand(ctx, a, t.Reset.Command, nil); err != nil {
 			return fmt.Errorf("reset.command: %w", err)
 		}
-	case t.Reset.SQL != "":
-		if err := execute(t.Reset.SQL); err != nil {
-			return fmt.Errorf("reset.sql: %w", err)
-		}
 	case t.Reset.File != "":
 		if err := t.executeFile(t.Reset.File, execute); err != nil {
 			return fileError("reset.file", err)
@@ -56,6 +52,11 @@ func (t Target) Restore(ctx context.Context, a Addresses, bases []string, execut
 			if resp.StatusCode/100 != 2 {
 				return fmt.Errorf("reset.request: %s %s was answered %s; check its method, path and headers", req.Method, t.Reset.Request.Path, resp.Status)
 			}
+		}
+	}
+	if t.Reset.SQL != "" {
+		if err := execute(t.Reset.SQL); err != nil {
+			return fmt.Errorf("reset.sql: %w", err)
 		}
 	}
 	return nil
@@ -82,10 +83,10 @@ func (t Target) validateReset() error {
 	if !r.stated() {
 		return nil
 	}
-	given := slices.DeleteFunc([]bool{len(r.Command) > 0, r.SQL != "", r.File != "", r.Request.Path != ""}, func(is bool) bool { return !is })
+	given := slices.DeleteFunc([]bool{len(r.Command) > 0, r.File != "", r.Request.Path != ""}, func(is bool) bool { return !is })
 	switch {
 	case len(given) > 1:
-		return errors.New("reset: more than one of command, sql, file and request is given; keep one")
+		return errors.New("reset: more than one of command, file and request is given; keep one")
 	case r.SQL != "" && t.Running() && t.Database.URL == "":
 		return errors.New("database.url: missing; reset.sql runs there")
 	case r.File != "" && t.Running() && t.Database.URL == "":

@@ -69,7 +69,7 @@ func TestABadTargetFileIsRefusedWithLineFieldAndExample(t *testing.T) {
 		{"unknown key format", "format: uuid4", "format: uuid9", `14:40: key.format: "uuid9"`, "uuid4, uuid7, opaque or quoted"},
 		{"a companion without a command", "request:\n", "companions: [{name: worker}]\nrequest:\n", "companions[0].command: missing", "such as [node, worker.js]"},
 		{"a companion named as the server", "request:\n", "companions: [{name: server, command: [a]}]\nrequest:\n", `companions[0].name: "server" is taken`, "write another one"},
-		{"two resets", "request:\n", "reset: {sql: SELECT 1, command: [a]}\nrequest:\n", "reset: more than one of command, sql, file and request", "keep one"},
+		{"two resets", "request:\n", "reset: {file: a.sql, command: [a]}\nrequest:\n", "reset: more than one of command, file and request", "keep one"},
 		{"setup without a slash", "request:\n", "setup: [{request: {path: login}}]\nrequest:\n", `8:26: setup[0].request.path: "login"`, "such as /login"},
 		{"setup for nobody", "request:\n", "setup: [{for: cart, request: {path: /login}}]\nrequest:\n", `8:15: setup[0].for: "cart"`, "write run, user or key"},
 		{"a value that comes later", "request:\n", "setup: [{for: user, request: {path: '/{{cart}}'}}, {request: {path: /carts}, save: {cart: id}}]\nrequest:\n", "setup[0].request.path: there is no field {{cart}}", "a request for each user can use what an earlier one has saved for the same user"},

@@ -38,6 +38,10 @@ const obstacles = {
     }
     if (!await found('SELECT 1 FROM accounts WHERE balance >= 5')) return [402]
   },
+  async scarce(request, body, key) {
+    const take = `UPDATE accounts SET balance = balance - 100 WHERE balance >= 100 RETURNING 1`
+    if (!await found('SELECT 1 FROM orders WHERE idem_key = $1', key ?? '') && !await found(take)) return [402]
+  },
   async token(request) {
     if (!await found('SELECT 1 FROM names WHERE name = $1', request.headers['x-api-key'])) return [401]
   },

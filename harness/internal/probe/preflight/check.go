@@ -110,11 +110,8 @@ func CheckTarget(ctx context.Context, p *pool.Pool, shared *testbed.Options, t t
 	if err == nil && !c.failed && c.tryUnreadable(ctx) {
 		state = pool.Spoilt
 	}
-	if err = errors.Join(err, lease.End(ctx, state)); c.refused == nil {
-		return err
-	}
-	if l.Repaired != nil {
-		trials := trials{pool: p, dir: filepath.Join(dir, "repairs"), keptValues: needs.Params}
+	if err = errors.Join(err, lease.End(ctx, state)); l.Repaired != nil && (c.refused != nil || c.raising != nil) {
+		trials := trials{pool: p, file: t.File(), dir: filepath.Join(dir, "repairs"), keptValues: needs.Params, raising: c.raising}
 		repairs, failed := trials.findRepairs(ctx, c.refused)
 		if err, c.whyRefused = errors.Join(err, failed), trials.withProgress(c.whyRefused); len(repairs) > 0 {
 			l.Repaired(repairs)
@@ -181,6 +178,7 @@ type targetCheck struct {
 	key            string   // of the first request
 	refused        *refusal // nil if the first requests have got through
 	whyRefused     string   // is said after the search for repairs
+	raising        *Repair  // of a number that the controls are using up; nil for none
 
 	meter       service.PaceMeter
 	fresh       atomic.Int64           // requests under new keys

@@ -31,6 +31,7 @@ func (c *targetCheck) showEffects(ctx context.Context) error {
 		return nil
 	}
 	o.Experiment(ctx, c.Client)
+	c.raising = raising(ctx, c.Bed, scarceInControls(o.Facts()))
 	if err := c.RateLimit(); err != nil {
 		return err
 	}

@@ -79,7 +79,8 @@ type trials struct {
 	file, dir  string
 	keptValues bool // the testbed of the check has kept the values of statements
 	opened     int
-	err        error // of closing a testbed
+	err        error   // of closing a testbed
+	raising    *Repair // of a number that executions use up; nil for none
 
 	furthest *refusal // after the most repairs that have changed the answer; nil for none
 	tried    []Repair // these repairs
@@ -89,18 +90,34 @@ type trials struct {
 	first    *execution // on that testbed; nil before it
 }
 
-// findRepairs returns the repairs that together get two fresh requests through; nil if none do.
+// findRepairs returns the repairs that together get two fresh requests through; nil if none do. The refusal is nil if
+// only a number must be raised.
 func (t *trials) findRepairs(ctx context.Context, r *refusal) (found []Repair, _ error) {
-	t.file = r.target.File()
-	text, err := os.ReadFile(t.file)
-	if err != nil || r.target.Running() {
+	data, err := os.ReadFile(t.file)
+	if err != nil || r != nil && r.target.Running() {
 		return nil, nil // the target has no file, or the requests and rows that we make up could do harm
 	}
-	if r.lacksValues() && !t.keptValues {
-		_, r = t.try(ctx, string(text), nil)
+	text, mayLack := string(data), r != nil && r.mayRepeatValue()
+	if r != nil && r.lacksValues() && !t.keptValues {
+		_, r = t.try(ctx, text, nil)
 	}
 	if r != nil {
-		found = t.search(ctx, string(text), r, nil)
+		found = t.search(ctx, text, r, nil)
+	}
+	if found == nil && mayLack && t.raising == nil { // the first request may have taken all that there was
+		if t.first == nil {
+			t.try(ctx, text, nil)
+		}
+		if t.first != nil {
+			t.raising = raising(ctx, t.lease.Testbed, scarceIn(t.first.changes))
+		}
+	}
+	if found == nil && t.raising != nil {
+		if edited, done := t.raising.edit(t.file, text); done {
+			if works, _ := t.try(ctx, edited, t.raising.proof); works {
+				found = []Repair{*t.raising}
+			}
+		}
 	}
 	t.close(ctx)
 	return found, errors.Join(t.err, os.RemoveAll(t.dir))

@@ -217,7 +217,7 @@ func addRows(r *refusal) []Repair {
 	hasRows := func(t target.Target) bool {
 		return strings.Count(t.Reset.SQL, "\n") == strings.Count(before+lines, "\n")
 	}
-	write := replacing(`(?m)^  sql: \|.*\n(?:`+indent+`.*\n)*`, hasRows, "${0}"+literal(lines))
+	write := appendingSQL(before, sql)
 	if before == "" {
 		write = replacing(`\n?\z`, hasRows, "\nreset:\n"+draftedMark+"  sql: |\n"+literal(lines))
 	} else if !r.target.Reset.Drafted {

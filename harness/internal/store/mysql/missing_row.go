@@ -80,13 +80,14 @@ const columnsOf = `SELECT c.column_name, c.data_type, c.column_type,
 	GROUP BY 1, 2, 3, 4, 5, c.ordinal_position ORDER BY c.ordinal_position`
 
 func (d draftDatabase) Columns(ctx context.Context, table string) (columns []draft.Column, _ error) {
-	rows, err := d.db.QueryContext(ctx, columnsOf, strings.Trim(table, "`"))
+	name := strings.Trim(table, "`\"")
+	rows, err := d.db.QueryContext(ctx, columnsOf, name)
 	if err != nil {
 		return nil, err
 	}
 	defer rows.Close()
 	for rows.Next() {
-		c, definition := draft.Column{Table: table}, ""
+		c, definition := draft.Column{Table: quoteName(name)}, ""
 		if err := rows.Scan(&c.Name, &c.Type, &definition, &c.Size, &c.Required, &c.Parent, &c.ParentColumn); err != nil {
 			return nil, err
 		}

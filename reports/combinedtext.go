@@ -13,9 +13,6 @@ import (
 // combinedLines bounds the lines of the stages and the summary together. The command may print one more before them.
 const combinedLines = 29
 
-// findingLines are left for the first finding of a failed test, however many stages have run.
-const findingLines = 9
-
 // passLines bounds the summary of a test that has passed.
 const passLines = 10
 
@@ -147,8 +144,6 @@ func (v combinedView) summary(t Terminal, headline, last string) string {
 	s := screenful{printer: t.printer(), terminal: t, room: combinedLines - len(ran) - end.lines() - 2}
 	if v.Exit == verdict.ExitHeld && len(v.Findings) == 0 {
 		s.room = min(s.room, max(passLines-end.lines()-2, 3))
-	} else if v.Exit == verdict.ExitViolated {
-		s.room = max(s.room, findingLines)
 	}
 	s.line("")
 	for i, f := range v.Findings {

@@ -16,6 +16,7 @@ const (
 	commitTogether = "Commit the writes to the database in one transaction."
 	finishWithWork = "Mark the job as done in the transaction of its work."
 	jobRunsTwice   = "A job may always run twice. Give its row a unique key, or make its write conditional."
+	doubtfulCommit = "An error does not mean that nothing was committed. Mark the operation as failed only if its row is still open."
 	keyForCall     = "Give each attempt the same idempotency key for the other service. If it accepts none, record the call before you make it."
 	keyOrNoRetry   = "Give each attempt the same idempotency key for the other service. If it accepts none, do not repeat a call whose outcome is unknown."
 	expireClaim    = "Free the claim after an error, and give it a lifetime, so that a retry can take over."
@@ -172,6 +173,8 @@ func (p crashed) explain() (conclusion, advice string) {
 		return "The retry found the saved part, and skipped the rest.", commitTogether
 	case lost && seemsDone && has(p.durable, stored) && len(p.missing) > 0:
 		return "The retry found the saved part, and skipped the rest.", markLast
+	case again && p.Outcome.Executions == 0 && p.Final == "rejected" && slices.Contains([]string{"cut-after", duringStep}, p.Fault):
+		return "The commit took effect, and the service took its error for a failure.", doubtfulCommit
 	case again && split:
 		return "The retry repeated the part that was done.", commitTogether
 	case worst.Invariant == "at-most-once" && has(p.missing, ofJob) && (split || has(p.durable, ofJob)):

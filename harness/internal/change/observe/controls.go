@@ -92,7 +92,8 @@ func (o *Observer) Learn(ctx context.Context, prepare Prepare, further ...effect
 	if awaited && !late {
 		o.NotChecked("work that comes more than " + watched + " after its " + o.bed.Target.Words().Answer + "; effects_within says how long to wait for it")
 	}
-	if !late && !o.Model().NeedsCare() {
+	mayPoll := !o.silent && !o.Settles && !o.bed.FeedsItself() // and nothing shows the end of its work
+	if late = late || mayPoll && hasSlipped(o.facts.Controls); !late && !o.Model().NeedsCare() {
 		return
 	}
 	o.Update(func(f *effect.Facts) {

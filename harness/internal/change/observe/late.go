@@ -56,6 +56,25 @@ func (o *Observer) findLateWork(ctx context.Context, prepare Prepare, before *ef
 	return true
 }
 
+// hasSlipped reports whether some work of a fresh request has fallen into the next control: its own window lacks a
+// kind of change that both the next one and another fresh request show.
+func hasSlipped(controls []effect.Window) bool {
+	for i := 1; i < len(controls); i++ {
+		for _, c := range controls[i].Changes {
+			shows := func(w effect.Window) bool {
+				return w.Kind == effect.Fresh && slices.ContainsFunc(w.Changes, func(d effect.Change) bool {
+					return d.Table == c.Table && (d.Old == nil) == (c.Old == nil) && (d.New == nil) == (c.New == nil)
+				})
+			}
+			others := slices.Concat(controls[:i], controls[i+1:])
+			if before := controls[i-1]; before.Kind == effect.Fresh && !shows(before) && slices.ContainsFunc(others, shows) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // lastChange waits some time for a change that a model does not explain, and then until there has been none for another
 // time. It returns when the last one came; 0 for none. It gives up at a change after the first time.
 func (o *Observer) lastChange(ctx context.Context, m *effect.Model, first, then time.Duration) (last time.Duration) {

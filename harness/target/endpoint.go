@@ -177,6 +177,11 @@ const manyNumbers = 1_000_000
 
 // UsesUnique says whether the requests of a kind differ for each key.
 func (e *Endpoint) UsesUnique(kind Kind) bool {
+	for _, value := range e.Headers {
+		if t, _ := parseTemplate(value, e.known); t.uses("unique") { // validate has parsed it before
+			return true
+		}
+	}
 	return e.ownIdentity || slices.ContainsFunc(slices.Concat(e.bodies[kind], e.path), part.isUnique)
 }
 

@@ -120,3 +120,16 @@ func TestLuckCountsTheAttemptsThatBreakAnInvariant(t *testing.T) {
 		t.Errorf("a broken service: %+v", got)
 	}
 }
+
+// The shop knows an operation by a header of the file, as a consumer knows one by message.id.
+func TestEachScheduleHasItsOwnValueInAHeader(t *testing.T) {
+	t.Parallel()
+	for _, placeholder := range []string{"{{key}}", "{{unique}}"} {
+		lines := "key: {header: Request-Id}\n" +
+			"request: {path: /orders, headers: {Idempotency-Key: '" + placeholder + "'}, body: {cents: 500}}\n"
+		x := open(t, harness.ExploreOptions{Target: describe(t, "", lines)})
+		if got := must(x.Explore(t.Context(), everyOrder))(t); got.Exit() != verdict.ExitHeld {
+			t.Errorf("%s: %s %q", placeholder, got.Sentence(), got.Open)
+		}
+	}
+}

@@ -40,7 +40,7 @@ func (x *sender) request(c explore.Case, kind target.Kind) explore.Request {
 	} else if !x.endpoint.UsesUnique(kind) {
 		seed = target.SameForAll
 	}
-	r, headers := x.bed.Target.Sent(x.endpoint, kind, c.Key, target.Values{Key: seed, Turn: turn, Alike: x.alike, Saved: x.bed.Saved(target.Sender{Key: c.Key, User: c.User})}, x.headers(c.User))
+	r, headers := x.bed.Target.Sent(x.endpoint, kind, c.Key, target.Values{Key: c.Key, Seed: seed, Turn: turn, Alike: x.alike, Saved: x.bed.Saved(target.Sender{Key: c.Key, User: c.User})}, x.headers(c.User))
 	return explore.Request{Method: x.endpoint.Method, Path: r.Path, Body: string(r.Body), Meaning: string(kind), Sign: func(h http.Header, _ explore.Case) {
 		maps.Copy(h, headers)
 		x.bed.Target.Webhook.Sign(h, r.Body, time.Now())

@@ -36,7 +36,7 @@ func (o *Observer) noteUnseen() {
 		unseen = append(unseen, s.Unseen()...)
 	}
 	for _, title := range o.bed.Attached().Unordered() {
-		unseen = append(unseen, "the orders of the statements to "+title+", and a kill between any two, since they pass no proxy")
+		unseen = append(unseen, "the orders of the statements to "+title+", and a kill between any two")
 	}
 	for _, what := range unseen {
 		if !slices.Contains(o.facts.NotChecked, what) {

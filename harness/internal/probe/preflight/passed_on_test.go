@@ -14,7 +14,7 @@ func TestTheCheckStopsIfEachMessageIsOnlyPassedOn(t *testing.T) {
 	control := func(changes ...effect.Change) []effect.Window {
 		return []effect.Window{{Kind: effect.Fresh, Request: `{"id": "key-1"}`, Changes: changes}}
 	}
-	if why := passesAllOn(consumer, control(parked)); !strings.Contains(why, "mails.dlq") || !strings.Contains(why, "message.id") {
+	if why := passesAllOn(consumer, control(parked)); !strings.Contains(why, "mails.dlq") || !strings.Contains(why, "message.body") {
 		t.Errorf("a consumer that parks all gets %q", why)
 	}
 	if why := passesAllOn(consumer, control(effect.Change{Table: "handled"}, parked)); why != "" {
@@ -26,14 +26,17 @@ func TestTheCheckStopsIfEachMessageIsOnlyPassedOn(t *testing.T) {
 	}
 }
 
-func TestTheCheckStopsIfEachMessageOnlyLogsAnError(t *testing.T) {
+func TestTheCheckStopsIfNoMessageChangesAnything(t *testing.T) {
 	consumer, logged := target.Target{Message: target.Message{Queue: "mails"}}, []string{"failed to unmarshal", "failed to park"}
 	idle := effect.Facts{Controls: []effect.Window{{Kind: effect.Fresh}}}
 	if why := dropsAll(consumer, idle, logged); !strings.HasSuffix(why, logged[0]) {
 		t.Errorf("a consumer that drops all gets %q", why)
 	}
+	if why := dropsAll(consumer, idle, nil); !strings.Contains(why, "changes nothing") {
+		t.Errorf("a consumer that drops all without a word gets %q", why)
+	}
 	working := effect.Facts{Controls: []effect.Window{{Kind: effect.Fresh, Changes: []effect.Change{{Table: "mails"}}}}}
-	if why := dropsAll(consumer, working, logged) + dropsAll(consumer, idle, nil); why != "" {
-		t.Errorf("a consumer that works, or logs no error, gets %q", why)
+	if why := dropsAll(consumer, working, logged); why != "" {
+		t.Errorf("a consumer that works gets %q", why)
 	}
 }

@@ -105,7 +105,11 @@ func (p *printer) question(q combined.Question) {
 	if q.Place == "" {
 		q.Text = sentence(": ", stageNames(q.Stages), q.Text)
 	}
-	p.paragraph(yellow, "? ", cut(q.Text, 4*p.width))
+	lines := 4
+	if q.Kind == verdict.Misfit { // nothing else was tested, and the quote from the log comes last
+		lines = 10
+	}
+	p.paragraph(yellow, "? ", cut(q.Text, lines*p.width))
 	p.field("Example", cut(q.Example, 2*(p.width-labelWidth)))
 }
 

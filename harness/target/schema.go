@@ -78,6 +78,9 @@ func schemaError(field string, err error) error {
 		return fmt.Errorf("%s: %w; the test runs the PostgreSQL of this machine, so install the extension there, "+
 			"or name a PostgreSQL that has it with --pg-bin", field, err)
 	}
+	if field == "schema.compose" {
+		return fmt.Errorf("%s: %w; correct that script, or remove this field and create the tables with schema.file or schema.command", field, err)
+	}
 	return fmt.Errorf("%s: %w; correct it, so that it creates the tables of an empty database", field, err)
 }
 

@@ -57,7 +57,7 @@ func (r *refusal) diagnosis() string {
 		return why + ". The same request succeeded under another key. If the service simulates failures, switch that off"
 	case r.afterSuccess:
 		return why + ". The same request succeeded under another key. If it names something that can be used only once, " +
-			"such as a seat or an order number, write {{unique}} in that value"
+			"such as a seat or an order number, write {{unique}} in that value, or let setup create one for each key"
 	case sure, fields != "" && (a.Status == http.StatusUnauthorized || a.Status == http.StatusForbidden || mentionsSignature.Match(a.Body)):
 		return fmt.Sprintf("webhook: the service refused the request: %s; a recorded signature fits no other body, so remove the header %s, "+
 			"set WEBHOOK_SECRET to the service's secret, and write webhook: "+fields, a, signatures[0], "${WEBHOOK_SECRET}")

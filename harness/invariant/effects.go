@@ -113,6 +113,14 @@ func questionAbout(d effect.Difference, declared effect.Declared) verdict.Questi
 		q.Fixes = []verdict.Fix{once, declareMessages(d)}
 		q.Fixes[1].Recommended = !once.Recommended && d.More // a lost message may be a job or a notice, so the user must choose
 		return q
+	case d.State && (declared.Deferred || declared.Workers): // to ignore it could hide a job that is lost or runs twice
+		q.Text += " It may be the state of work that takes longer than the test has waited. If so, write that time in effects_within."
+		q.Fixes = []verdict.Fix{declare(d, "it only moves on with time", "not_compared")}
+		return q
+	case d.OnlyTrace && d.More && d.Class == effect.Ambiguous && !once.Recommended: // to ignore it could hide all that was doubled
+		q.Text += " No other place would show whether the work was done again. Look at what the code does when it counts."
+		q.Fixes = []verdict.Fix{once, declare(d, ignoreIf, "not_compared")}
+		return q
 	case d.Class == effect.Unproven:
 		ignoreIf = declared.Words().Requests + " may change it in different ways"
 	case d.Store == effect.Calls && !d.More:

@@ -46,6 +46,8 @@ type Difference struct {
 	Steady    bool     // each repetition or refusal changes it in the same way
 	Queue     bool     // it belongs to work that is done after the answer
 	Main      bool     // it holds what the operation is for, so no hint may propose to ignore it
+	State     bool     // it is a word in rows that may be the main effect, and controls do not usually change it later
+	OnlyTrace bool     // it counts, and no other place would show that the work was done again
 	BySize    bool     // it would be work, but that it equals the size of each attempt
 	Asked     bool     // its rows hold a value of the request, as reservations do, and it is not named like a log
 	Claim     bool     // its rows are the stored answers, or hold nothing but the key
@@ -181,8 +183,13 @@ func (m *Model) newDifference(a aspect, during Kind, seen ...*tally) Difference 
 	}
 	if d.Store.holdsRows() && len(m.fresh) > 0 {
 		d.Claim = a.Column == "" && (m.keepsAnswers(a.Table) || m.holdsOnlyKeys(a.Table))
+		mayBeMain := m.isMain(Place{Table: a.Table}) || len(m.main()) == 0 && !d.Store.HoldsKeys()
+		d.State = mayBeMain && !d.Sum && !d.Usual && slices.ContainsFunc(m.usual, func(u aspect) bool {
+			return u.Place == a.Place && u.quantity == holds && wordIn(u.value) != "" && talliesOf(m.fresh, u).all((*tally).nonzero)
+		})
 		d.Asked = a.Column == "" && !m.soundsLikeBookkeeping(a.Place) && m.holdsValueOfRequest(a.Table)
 	}
+	d.OnlyTrace = d.Sum && d.Usual && len(m.fresh) > 0 && m.isOnlyTrace(a.Place, during)
 	if d.Store == Calls && len(m.fresh) > 0 {
 		calls, w := m.fresh[0].newRows(a.Table), m.fresh[0]
 		d.Keyed = slices.ContainsFunc(calls, func(call *row) bool { return readCall(call).Key != "" })

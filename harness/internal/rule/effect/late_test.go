@@ -2,6 +2,7 @@ package effect_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -73,6 +74,33 @@ func TestAPassSaysThatItHasSeenOnlyKeys(t *testing.T) {
 		}
 		if gaps := effect.Classify(f).Controls().NotChecked; (len(gaps) > 0) != says {
 			t.Errorf("%s: not checked: %q", row, gaps)
+		}
+	}
+}
+
+// A job takes so long that the controls see only its beginning. It ends during a later window.
+func TestNoRecommendationIgnoresTheStateOfASlowJob(t *testing.T) {
+	for column, want := range map[string]string{"state": "effects_within", "note": ": [orders.note]"} {
+		row := func(n int, state, note string) []byte {
+			return fmt.Appendf(nil, `{"id": %d, "key": "operation-%d", "state": %q, "note": %s}`, 70+n, n, state, note)
+		}
+		placed := func(kind effect.Kind, n int) effect.Window {
+			w := ordered(kind, n)
+			w.Changes[0].New = row(n, "working", "null")
+			return w
+		}
+		f := effect.Facts{Started: time.Unix(1e9, 0), Declared: effect.Declared{Workers: true}}
+		for n := range 3 {
+			f.Controls = append(f.Controls, placed(effect.Fresh, n), ordered(effect.Repetition, n))
+		}
+		ended := effect.Change{Store: effect.Postgres, Tx: "job", Table: "orders", Row: "70", Old: row(0, "working", "null"), New: row(0, "done", "null")}
+		if column == "note" {
+			ended.New = row(0, "working", `"seen"`)
+		}
+		tested := placed(effect.Tested, 3)
+		tested.Done, tested.Changes = 1, append(tested.Changes, ended)
+		if got := outcomeOf(invariant.JudgeEffects(effect.Classify(f).Compare(tested))); !strings.Contains(got, want) {
+			t.Errorf("%s: %s", column, got)
 		}
 	}
 }

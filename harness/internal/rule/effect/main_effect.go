@@ -32,6 +32,13 @@ func (m *Model) isUnprotected() bool {
 	})
 }
 
+// isOnlyTrace reports whether the work of a service may be out of sight, so that only a count shows how often it is
+// done: a repetition does all that an execution does, or an execution only keeps a row of which no client is told.
+func (m *Model) isOnlyTrace(count Place, during Kind) bool {
+	elsewhere := func(a aspect) bool { return during != Tested || a.Table != count.Table }
+	return len(m.toldTables()) == 0 && !slices.ContainsFunc(m.effects(), elsewhere)
+}
+
 // isMain reports whether a place holds what the operation is for, so that no hint may propose to ignore it: the rows
 // whose id the answer has, or an amount that is taken or moved. Without those it is any amount, or the only change.
 func (m *Model) isMain(p Place) bool {

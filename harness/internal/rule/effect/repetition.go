@@ -139,7 +139,7 @@ func (m *Model) usesUpNumbers(p Place) bool {
 
 // isAmountOfWork reports whether an amount cannot be the size of the attempt, or its cost in a limiter.
 func (m *Model) isAmountOfWork(a aspect) bool {
-	if m.expires[a.Table] || m.keepsAnswers(a.Table) {
+	if m.expires[a.Table] || m.keepsAnswers(a.Table) || m.stores[a.Table].HoldsKeys() && m.soundsLikeBookkeeping(a.Place) {
 		return m.followsRequest(a)
 	}
 	return !m.mayMeasureAttempts(a)

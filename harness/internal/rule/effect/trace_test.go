@@ -1,0 +1,41 @@
+package effect_test
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
+	"github.com/idemstorm/idemstorm/harness/invariant"
+	"github.com/idemstorm/idemstorm/harness/verdict"
+)
+
+// Two duplicates have both counted an attempt. If the work shows elsewhere, and only once, the count may be ignored.
+func TestNoRecommendationIgnoresTheOnlyTraceOfTheWork(t *testing.T) {
+	for _, workShows := range []bool{false, true} {
+		handled := func(kind effect.Kind, n, attempts int) effect.Window {
+			key := fmt.Sprintf("operation-%d", n)
+			row := func(attempts int) []byte { return fmt.Appendf(nil, `{"id": %q, "attempts": %d}`, key, attempts) }
+			w := effect.Window{Kind: kind, Key: key, End: time.Unix(1e9, 0)}
+			w.Changes = []effect.Change{{Store: effect.Postgres, Tx: key, Table: "notices", Row: key, New: row(0)}}
+			for i := range attempts {
+				w.Changes = append(w.Changes, effect.Change{Store: effect.Postgres, Tx: fmt.Sprint(key, i), Table: "notices", Row: key, Old: row(i), New: row(i + 1)})
+			}
+			if workShows {
+				w.Changes = append(w.Changes, effect.Change{Store: effect.Postgres, Tx: key, Table: "letters", Row: key, New: fmt.Appendf(nil, `{"id": %q, "text": "hello"}`, key)})
+			}
+			return w
+		}
+		f := effect.Facts{Started: time.Unix(1e9, 0)}
+		for n := range 3 {
+			f.Controls = append(f.Controls, handled(effect.Fresh, n, 1), effect.Window{Kind: effect.Repetition, Key: fmt.Sprintf("operation-%d", n)})
+		}
+		tested := handled(effect.Tested, 3, 2)
+		tested.Done = 1
+		questions := invariant.JudgeEffects(effect.Classify(f).Compare(tested)).Questions
+		if len(questions) != 1 || slices.ContainsFunc(questions[0].Fixes, func(f verdict.Fix) bool { return f.Recommended }) != workShows {
+			t.Errorf("the work shows elsewhere: %v; the questions are %+v", workShows, questions)
+		}
+	}
+}

@@ -59,7 +59,7 @@ func (m *Model) mainPlaces() map[Place]bool {
 		switch all = append(all, a.Place); {
 		case a.quantity == added && (m.toldTables()[a.Table] || m.isAnnounced(a.Table)), a.quantity == moved, isAmount && fresh[0].net.Sign() < 0:
 			plain = append(plain, a.Place)
-		case isAmount && !m.mayMeasureAttempts(a):
+		case isAmount && m.isAmountOfWork(a):
 			amounts = append(amounts, a.Place)
 		}
 	}

@@ -23,7 +23,7 @@ type consumers struct {
 func (b *Testbed) trackJobs() {
 	if t := b.Target; !t.Running() && !t.HasRunningStore() {
 		known, _ := t.Habits().LoadOrStore("job libraries", new(joblib.Memory))
-		b.attached.Jobs = joblib.NewTracker(joblib.With(t.JobLibraries), b.attached.Scripters, known.(*joblib.Memory))
+		b.attached.Jobs = joblib.NewTracker(joblib.With(t.JobLibraries), t.Evidence.Executions, b.attached.Scripters, known.(*joblib.Memory))
 	}
 }
 

@@ -35,6 +35,9 @@ func (o *Observer) noteJobs() {
 	for _, queue := range gaps.Later {
 		o.NotChecked("jobs of the " + queue + " that are due in more than a minute, and how many of them are queued")
 	}
+	for _, library := range gaps.Counted {
+		o.NotChecked("retries and leases of the jobs of " + library + ", because evidence.executions counts its own records as the work")
+	}
 	for _, why := range gaps.Errors {
 		o.Missing(why + ". Correct it under job_libraries")
 	}

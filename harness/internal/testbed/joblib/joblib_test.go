@@ -65,7 +65,7 @@ func (q *oneQueue) RunScript(_ context.Context, script, _ string) ([][]string, e
 }
 
 func track(t *testing.T, q *oneQueue) *Tracker {
-	tracker := NewTracker([]Library{example}, func(string) []Scripter { return []Scripter{q} }, new(Memory))
+	tracker := NewTracker([]Library{example}, "", func(string) []Scripter { return []Scripter{q} }, new(Memory))
 	tracker.Find(t.Context())
 	return tracker
 }
@@ -127,6 +127,23 @@ func TestAScriptThatHasNeverWorkedIsReported(t *testing.T) {
 	for _, q.broken = range []bool{false, true} { // the second time, the store is down
 		if tracker.Backlog(t.Context()); len(tracker.Gaps().Errors) > 0 {
 			t.Errorf("%+v", tracker.Gaps())
+		}
+	}
+}
+
+func TestALibraryWhoseTableIsTheEvidenceIsNotFollowed(t *testing.T) {
+	l := example
+	l.Store, l.Records = "postgres", []Record{{Name: `({{found}}\.)?job`, With: []string{"state"}}}
+	for evidence, followed := range map[string]bool{
+		`SELECT id, key FROM job WHERE state = 'cancelled'`:      false,
+		`SELECT o.id, j.key FROM orders o join a.b."job" j ON 1`: false,
+		`SELECT id, job AS key FROM orders`:                      true,
+		`SELECT id, key FROM job_results`:                        true,
+	} {
+		tracker := NewTracker([]Library{l}, evidence, func(string) []Scripter { return []Scripter{&oneQueue{waiting: 1}} }, new(Memory))
+		tracker.Find(t.Context())
+		if (tracker.Backlog(t.Context()) > 0) != followed || (len(tracker.Gaps().Counted) == 0) != followed {
+			t.Errorf("%s: %+v, %+v", evidence, tracker.Uses(), tracker.Gaps())
 		}
 	}
 }

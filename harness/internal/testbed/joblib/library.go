@@ -138,3 +138,13 @@ func (u Use) OwnRecords() (records []Record) {
 	}
 	return records
 }
+
+// tableOfSQL matches a table that a query reads.
+var tableOfSQL = regexp.MustCompile(`(?i)\b(?:FROM|JOIN)\s+([\w."]+)`)
+
+// isReadBy reports whether a query reads a table of the library.
+func (u Use) isReadBy(query string) bool {
+	return u.Store == "postgres" && slices.ContainsFunc(tableOfSQL.FindAllStringSubmatch(query, -1), func(match []string) bool {
+		return u.records.MatchString(strings.ReplaceAll(match[1], `"`, ""))
+	})
+}

@@ -34,6 +34,7 @@ type Memory struct {
 	mu       sync.Mutex
 	looks    int
 	uses     []Use             // only grows
+	counted  []string          // names of the libraries whose records are the evidence
 	attended map[string]bool   // by queue; false if no worker has taken its first job
 	later    map[string]bool   // queues with jobs that are due after the test
 	errors   map[string]string // by script; "" once it has worked
@@ -44,6 +45,7 @@ type Memory struct {
 // Tracker follows the jobs of one testbed. A nil Tracker has found no library.
 type Tracker struct {
 	libraries []Library
+	evidence  string
 	stores    func(driver string) []Scripter
 	known     *Memory
 
@@ -60,14 +62,15 @@ type queue struct {
 	since                           time.Time // from which the first two were seen to stay the same
 }
 
-// NewTracker makes a tracker for valid libraries. stores returns those of a driver that run now.
-func NewTracker(libraries []Library, stores func(driver string) []Scripter, known *Memory) *Tracker {
+// NewTracker makes a tracker for valid libraries. stores returns those of a driver that run now. evidence is the SQL
+// that lists the executions. A library whose table it reads is not followed: that table has the work itself.
+func NewTracker(libraries []Library, evidence string, stores func(driver string) []Scripter, known *Memory) *Tracker {
 	known.mu.Lock()
 	defer known.mu.Unlock()
 	if known.errors == nil {
 		known.attended, known.later, known.errors = map[string]bool{}, map[string]bool{}, map[string]string{}
 	}
-	return &Tracker{libraries: libraries, stores: stores, known: known, queues: map[string]queue{}}
+	return &Tracker{libraries: libraries, evidence: evidence, stores: stores, known: known, queues: map[string]queue{}}
 }
 
 // remember reads or changes the memory, if there is one.
@@ -101,8 +104,13 @@ func (t *Tracker) Find(ctx context.Context) {
 		}
 		for _, row := range t.run(ctx, Use{Library: l}, "find", l.Find) {
 			t.remember(func(m *Memory) {
-				if len(row) > 0 && !slices.ContainsFunc(m.uses, func(u Use) bool { return u.Name == l.Name && u.Found == row[0] }) {
-					m.uses = append(m.uses, newUse(l, row[0]))
+				if len(row) == 0 || slices.ContainsFunc(m.uses, func(u Use) bool { return u.Name == l.Name && u.Found == row[0] }) {
+					return
+				}
+				if u := newUse(l, row[0]); !u.isReadBy(t.evidence) {
+					m.uses = append(m.uses, u)
+				} else if !slices.Contains(m.counted, l.Name) {
+					m.counted = append(m.counted, l.Name)
 				}
 			})
 		}
@@ -321,6 +329,7 @@ func (t *Tracker) Owns(key string) bool {
 type Gaps struct {
 	Unattended []string // queues whose jobs no worker takes
 	Later      []string // queues with jobs that are due after the test
+	Counted    []string // libraries whose records are the evidence
 	Errors     []string // of scripts that have never worked
 }
 
@@ -334,6 +343,7 @@ func (t *Tracker) Gaps() (g Gaps) {
 				g.Later = append(g.Later, name)
 			}
 		}
+		g.Counted = slices.Sorted(slices.Values(m.counted))
 		g.Errors = slices.DeleteFunc(slices.Sorted(maps.Values(m.errors)), func(e string) bool { return e == "" })
 	})
 	return g

@@ -132,18 +132,22 @@ func TestAScriptThatHasNeverWorkedIsReported(t *testing.T) {
 }
 
 func TestALibraryWhoseTableIsTheEvidenceIsNotFollowed(t *testing.T) {
-	l := example
-	l.Store, l.Records = "postgres", []Record{{Name: `({{found}}\.)?job`, With: []string{"state"}}}
-	for evidence, followed := range map[string]bool{
-		`SELECT id, key FROM job WHERE state = 'cancelled'`:      false,
-		`SELECT o.id, j.key FROM orders o join a.b."job" j ON 1`: false,
-		`SELECT id, job AS key FROM orders`:                      true,
-		`SELECT id, key FROM job_results`:                        true,
+	for _, c := range []struct {
+		library, evidence string
+		followed          bool
+	}{
+		{"River", `SELECT id, key FROM river_job WHERE state = 'cancelled'`, false},
+		{"River", `SELECT o.id, j.key FROM orders o join a.b."river_job" j ON true`, false},
+		{"River", `SELECT id, river_job AS key FROM orders`, true},
+		{"River", `SELECT id, key FROM river_job_results`, true},
+		{"Sidekiq", `SELECT id, key FROM schedule`, true}, // the name of one of its keys
 	} {
-		tracker := NewTracker([]Library{l}, evidence, func(string) []Scripter { return []Scripter{&oneQueue{waiting: 1}} }, new(Memory))
+		l := Bundled()[slices.IndexFunc(Bundled(), func(l Library) bool { return l.Name == c.library })]
+		l.Find = "find"
+		tracker := NewTracker([]Library{l}, c.evidence, func(string) []Scripter { return []Scripter{&oneQueue{}} }, new(Memory))
 		tracker.Find(t.Context())
-		if (tracker.Backlog(t.Context()) > 0) != followed || (len(tracker.Gaps().Counted) == 0) != followed {
-			t.Errorf("%s: %+v, %+v", evidence, tracker.Uses(), tracker.Gaps())
+		if (len(tracker.Uses()) > 0) != c.followed || (len(tracker.Gaps().Counted) == 0) != c.followed {
+			t.Errorf("%s: %+v, %+v", c.evidence, tracker.Uses(), tracker.Gaps())
 		}
 	}
 }

@@ -142,9 +142,12 @@ func (u Use) OwnRecords() (records []Record) {
 // tableOfSQL matches a table that a query reads.
 var tableOfSQL = regexp.MustCompile(`(?i)\b(?:FROM|JOIN)\s+([\w."]+)`)
 
-// isReadBy reports whether a query reads a table of the library.
+// isReadBy reports whether a query reads a table of the library. Its records are tables if its own count reads one.
 func (u Use) isReadBy(query string) bool {
-	return u.Store == "postgres" && slices.ContainsFunc(tableOfSQL.FindAllStringSubmatch(query, -1), func(match []string) bool {
-		return u.records.MatchString(strings.ReplaceAll(match[1], `"`, ""))
-	})
+	reads := func(query string) bool {
+		return slices.ContainsFunc(tableOfSQL.FindAllStringSubmatch(query, -1), func(match []string) bool {
+			return u.records.MatchString(strings.ReplaceAll(match[1], `"`, ""))
+		})
+	}
+	return reads(query) && reads(strings.ReplaceAll(u.Count, placeholder, u.Found))
 }

@@ -89,6 +89,7 @@ func (m *Model) differencesOfControls() Comparison {
 		}
 	}
 	m.addBackground(&c)
+	m.addRefunds(&c)
 	m.addLate(&c)
 	if f.Declared.NoEvidence && len(c.Differences) == 0 && len(m.effects()) == 0 {
 		why := "a " + m.words().Request + " changes nothing that Idemstorm can compare. Say under evidence where its executions can be counted"

@@ -24,7 +24,9 @@ func (m *Model) addRefunds(c *Comparison) {
 		}
 		steps := func(w *measured) int { return w.of(a).ups + w.of(a).downs }
 		plain := slices.MinFunc(m.fresh, func(v, w *measured) int { return steps(v) - steps(w) })
-		disturbed := func(w *measured) bool { return steps(w) > steps(plain) && m.refunds(w, a.Place, plain.of(a).net.Sign()) }
+		disturbed := func(w *measured) bool {
+			return steps(w) > steps(plain) && m.refunds(w, a.Place, plain.of(a).net.Sign())
+		}
 		if slices.ContainsFunc(m.fresh, disturbed) {
 			addLine(&m.repeated, a.String())
 			c.leaveOpen(m.notAttributed(a, Idle))

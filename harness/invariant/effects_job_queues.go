@@ -16,6 +16,7 @@ func questionAboutJobQueue(d effect.Difference) verdict.Question {
 	if len(d.Example) > 0 {
 		q.Example = d.Example[len(d.Example)-1].String()
 	}
+	q.Tentative = len(d.JobQueue.Parts) == 1 // another stage may also have seen its channels
 	var parts []string
 	for _, p := range d.JobQueue.Parts {
 		parts = append(parts, p.Declaration())

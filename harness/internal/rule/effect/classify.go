@@ -21,7 +21,7 @@ func (c *comparer) report(a aspect, found mismatch) {
 	case a.quantity == holds && d.More, c.isBranchOfExecution(a):
 		return
 	}
-	d.Queue = c.isQueue(a, d)
+	d.Queue, d.State = c.isQueue(a, d), d.State || !d.Usual && !d.Sum && c.changesWithState(c.got, a.Place)
 	unfinished := a.quantity == added && d.More && c.hasUnfinishedRows(a)
 	if unfinished && slices.Contains(c.facts.Declared.Counted, a.Table) { // the query says which rows are executions
 		c.result.excuse(a.Place, byEvidence)

@@ -46,7 +46,7 @@ type Difference struct {
 	Steady    bool     // each repetition or refusal changes it in the same way
 	Queue     bool     // it belongs to work that is done after the answer
 	Main      bool     // it holds what the operation is for, so no hint may propose to ignore it
-	State     bool     // it is a word in rows that may be the main effect, and controls do not usually change it later
+	State     bool     // it is a word in rows that may be the main effect, and controls do not usually change it later; or it changes with one
 	OnlyTrace bool     // it counts, and no other place would show that the work was done again
 	BySize    bool     // it would be work, but that it equals the size of each attempt
 	Asked     bool     // its rows hold a value of the request, as reservations do, and it is not named like a log
@@ -183,10 +183,7 @@ func (m *Model) newDifference(a aspect, during Kind, seen ...*tally) Difference 
 	}
 	if d.Store.holdsRows() && len(m.fresh) > 0 {
 		d.Claim = a.Column == "" && (m.keepsAnswers(a.Table) || m.holdsOnlyKeys(a.Table))
-		mayBeMain := m.isMain(Place{Table: a.Table}) || len(m.main()) == 0 && !d.Store.HoldsKeys()
-		d.State = mayBeMain && !d.Sum && !d.Usual && slices.ContainsFunc(m.usual, func(u aspect) bool {
-			return u.Place == a.Place && u.quantity == holds && wordIn(u.value) != "" && talliesOf(m.fresh, u).all((*tally).nonzero)
-		})
+		d.State = !d.Sum && !d.Usual && m.isState(a.Place)
 		d.Asked = a.Column == "" && !m.soundsLikeBookkeeping(a.Place) && m.holdsValueOfRequest(a.Table)
 	}
 	d.OnlyTrace = d.Sum && d.Usual && len(m.fresh) > 0 && m.isOnlyTrace(a.Place, during)
@@ -197,6 +194,30 @@ func (m *Model) newDifference(a aspect, during Kind, seen ...*tally) Difference 
 			slices.ContainsFunc(calls, func(call *row) bool { return len(m.timesIn(call, w)) == 0 && m.seemsToAct(call, w) })
 	}
 	return d
+}
+
+// isState reports whether each fresh request leaves the same word at a place, in rows that may be the main effect.
+func (m *Model) isState(p Place) bool {
+	mayBeMain := m.isMain(Place{Table: p.Table}) || len(m.main()) == 0 && !m.stores[p.Table].HoldsKeys()
+	return mayBeMain && slices.ContainsFunc(m.usual, func(u aspect) bool {
+		return u.Place == p && u.quantity == holds && wordIn(u.value) != "" && talliesOf(m.fresh, u).all((*tally).nonzero)
+	})
+}
+
+// changesWithState reports whether a place is updated only in rows whose state has moved on from that of the controls.
+func (m *Model) changesWithState(w *measured, p Place) bool {
+	rows := 0
+	for r := range m.cellsAt(w, p) {
+		moved := false
+		for at, c := range r.cells {
+			state := m.place(r.store, r.table, at)
+			moved = moved || m.isState(state) && !m.isUsual(aspect{state, holds, c.last})
+		}
+		if rows++; !moved {
+			return false
+		}
+	}
+	return rows > 0
 }
 
 // rank puts first what hurts most: the main effect, then calls, amounts, rows with an amount, messages, and other rows.

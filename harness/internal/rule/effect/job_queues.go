@@ -44,6 +44,9 @@ func (m *Model) jobQueues() (queues []JobQueue) {
 	changed, effects := aspectsOf(slices.Concat(m.fresh, m.late, m.idle)...), m.effects()
 	for _, a := range changed {
 		q, found := m.jobQueueAround(a, effects)
+		if found && q.prefix != "" {
+			q = m.widen(q, a, changed)
+		}
 		inside := func(a aspect) bool { return q.holds(a.Place, m.stores[a.Table]) }
 		if !found || slices.ContainsFunc(queues, func(known JobQueue) bool { return known.Place == q.Place }) ||
 			slices.ContainsFunc(changed, func(a aspect) bool { return inside(a) && m.isMain(a.Place) }) ||
@@ -76,6 +79,31 @@ func (m *Model) jobQueueAround(a aspect, effects []aspect) (q JobQueue, found bo
 	}
 	q.Parts = []Place{q.Place}
 	return q, found
+}
+
+// widen lets a queue in Redis cover all keys that begin with the same word, since a library keeps its jobs and its workers
+// beside its queues. The queue stays as it is if one of those keys may hold the service's own work.
+func (m *Model) widen(q JobQueue, collection aspect, changed []aspect) JobQueue {
+	kind, _, _ := splitName(collection.Table, m.stores[collection.Table])
+	word, _, _ := strings.Cut(q.prefix, ":")
+	all, prefix := JobQueue{prefix: word + ":"}, q.prefix
+	for _, a := range changed {
+		store := m.stores[a.Table]
+		other, name, _ := splitName(a.Table, store)
+		if other != kind || !all.holds(a.Place, store) || q.holds(a.Place, store) {
+			continue
+		}
+		column, _, _ := strings.Cut(a.Column, ".")
+		isSum := a.quantity == amount && !slices.Contains(collections, column) && talliesOf(m.fresh, a).some((*tally).updated)
+		if isSum && !m.expires[a.Table] || m.isMain(a.Place) || m.keepsAnswers(a.Table) || m.holdsAmountOfRequest(a.Table) {
+			return q
+		}
+		for !strings.HasPrefix(name, prefix) {
+			prefix = prefix[:strings.LastIndex(prefix[:len(prefix)-1], ":")+1]
+		}
+	}
+	whole := Place{Table: kind + prefix + "**"}
+	return JobQueue{Place: whole, Parts: []Place{whole}, prefix: prefix}
 }
 
 // noteJobQueues says which differences lie in such a queue.

@@ -86,6 +86,29 @@ func TestTheRecordsOfAnUnknownLibraryGetOneQuestion(t *testing.T) {
 	}
 }
 
+func TestAnUnknownLibraryGetsItsWholePrefixUnlessTheServiceSharesIt(t *testing.T) {
+	var c consumer
+	key := func(name, format string, n int) effect.Change {
+		return effect.Change{Store: effect.Redis, Table: "Redis", Row: name, Old: fmt.Appendf(nil, format, n-1), New: fmt.Appendf(nil, format, n)}
+	}
+	for own, want := range map[string]string{"shop:orders": "Redis.q:**", "q:orders": "Redis.q:queue:**"} {
+		facts := effect.Facts{Started: time.Unix(1e9, 0), Declared: effect.Declared{Workers: true}}
+		records := func(job int) []effect.Change {
+			record := effect.Change{Store: effect.Redis, Table: "Redis", Row: fmt.Sprint("q:job:", 100+job), New: []byte(`{"status": "done"}`), Expires: true}
+			return []effect.Change{key("q:queue:pay", `{"items": %d}`, job), record}
+		}
+		for n := 1; n <= 4; n++ {
+			facts.Controls = append(facts.Controls,
+				c.window(effect.Fresh, n, append(records(2*n), c.row(n, n), key(own, `{"value": "%d"}`, n))...),
+				c.window(effect.Repetition, n, records(2*n+1)...))
+		}
+		if got := invariant.JudgeEffects(effect.Classify(facts).Controls()).Questions; len(got) == 0 || !slices.ContainsFunc(got, func(q verdict.Question) bool { return q.Place == want }) ||
+			own == "shop:orders" && len(got) > 1 {
+			t.Errorf("beside %s: %+v", own, got)
+		}
+	}
+}
+
 func TestLostJobsAreAQuestionThatAcceptingDoesNotAnswer(t *testing.T) {
 	facts := effect.Facts{Open: []effect.OpenPlace{{Place: effect.LostJobs, Why: "A job was lost."}}}
 	got := invariant.JudgeEffects(effect.Classify(facts).Controls()).Questions

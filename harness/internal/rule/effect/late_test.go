@@ -2,12 +2,14 @@ package effect_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
 	"github.com/idemstorm/idemstorm/harness/invariant"
+	"github.com/idemstorm/idemstorm/harness/verdict"
 )
 
 // A service adds up its requests in memory, and saves the sum later. The first sum makes the row.
@@ -80,7 +82,7 @@ func TestAPassSaysThatItHasSeenOnlyKeys(t *testing.T) {
 
 // A job takes so long that the controls see only its beginning. It ends during a later window.
 func TestNoRecommendationIgnoresTheStateOfASlowJob(t *testing.T) {
-	for column, want := range map[string]string{"state": "effects_within", "note": ": [orders.note]"} {
+	for column, want := range map[string]string{"state": "effects_within", "note": ": [orders.note]", "both": "effects_within"} {
 		row := func(n int, state, note string) []byte {
 			return fmt.Appendf(nil, `{"id": %d, "key": "operation-%d", "state": %q, "note": %s}`, 70+n, n, state, note)
 		}
@@ -94,13 +96,22 @@ func TestNoRecommendationIgnoresTheStateOfASlowJob(t *testing.T) {
 			f.Controls = append(f.Controls, placed(effect.Fresh, n), ordered(effect.Repetition, n))
 		}
 		ended := effect.Change{Store: effect.Postgres, Tx: "job", Table: "orders", Row: "70", Old: row(0, "working", "null"), New: row(0, "done", "null")}
-		if column == "note" {
+		switch column {
+		case "note":
 			ended.New = row(0, "working", `"seen"`)
+		case "both":
+			ended.New = row(0, "done", `"seen"`)
 		}
 		tested := placed(effect.Tested, 3)
 		tested.Done, tested.Changes = 1, append(tested.Changes, ended)
-		if got := outcomeOf(invariant.JudgeEffects(effect.Classify(f).Compare(tested))); !strings.Contains(got, want) {
+		judged := invariant.JudgeEffects(effect.Classify(f).Compare(tested))
+		if got := outcomeOf(judged); !strings.Contains(got, want) {
 			t.Errorf("%s: %s", column, got)
+		}
+		for _, q := range judged.Questions {
+			if slices.ContainsFunc(q.Fixes, func(f verdict.Fix) bool { return f.Recommended }) != (column == "note") {
+				t.Errorf("%s: %+v", column, q)
+			}
 		}
 	}
 }

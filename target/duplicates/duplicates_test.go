@@ -100,12 +100,25 @@ func TestALongBatchIsNoLostWork(t *testing.T) {
 }
 
 func TestARelayThatPausesAfterAFailedCallLosesNoWork(t *testing.T) {
+	t.Parallel()
 	s := install(t)
 	s.write(t, "relay.js", read(t, "testdata/relay.js"))
 	s.write(t, "relay.yaml", read(t, "testdata/relay.yaml"))
 	const command = "explore relay.yaml --crash-points --fault cut-after"
 	s.expect(t, "PAUSE=2 seconds", command, 0, "")
-	s.expect(t, "PAUSE=1 hour", command, 5, "a job left its work unfinished")
+	s.expect(t, "PAUSE=30 minutes", command, 0, "set the times of its open rows back")
+	s.expect(t, "PAUSE=2 hours", command, 5, "a job left its work unfinished")
+}
+
+func TestTheLeaseOfAnOutboxIsEnded(t *testing.T) {
+	t.Parallel()
+	s := install(t)
+	s.write(t, "outbox.js", read(t, "testdata/outbox.js"))
+	s.write(t, "outbox.yaml", read(t, "testdata/outbox.yaml"))
+	const command = "explore outbox.yaml --crash-points --fault "
+	s.expect(t, "MISTAKE=", command+"kill-server", 0, "set the times of its open rows back")
+	s.expect(t, "MISTAKE=no-key", command+"kill-server", 1, "at-most-once")
+	s.expect(t, "MISTAKE=only-at-start", command+"cut-before", 5, "a job left its work unfinished")
 }
 
 func TestSQLiteNeedsNoEvidence(t *testing.T) {

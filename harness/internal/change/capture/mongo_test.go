@@ -111,3 +111,13 @@ func mongoTransactionsCountAtCommit(t *testing.T, r recorder, db *mongo.Database
 	})))
 	r.expect(`accounts[9] > {"_id":9}`)
 }
+
+func TestALeaseInADocumentKeepsItsTypes(t *testing.T) {
+	db, o := newMongo(t, false)
+	r, jobs, at := record(t, o), db.Collection("jobs"), time.Date(2030, 1, 2, 12, 30, 0, 25e7, time.UTC)
+	check(t, failure(jobs.InsertOne(t.Context(), bson.M{"_id": 1, "date": at, "text": at.Format(time.RFC3339), "whole": 1900007200, "float": 1900007200.5})))
+	expectBackdated(t, r, 4, func() {
+		types := bson.M{"date": bson.M{"$type": "date"}, "text": bson.M{"$type": "string"}, "float": bson.M{"$type": "double"}}
+		check(t, jobs.FindOneAndUpdate(t.Context(), types, bson.M{"$set": bson.M{"tries": 1}}).Err())
+	})
+}

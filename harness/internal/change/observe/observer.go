@@ -51,6 +51,7 @@ type Observer struct {
 	recorder *capture.Recorder // nil if nothing is captured
 	pending  []effect.Change   // of the window that is open
 	witness  *effect.Witness
+	ended    []effect.Lease // see EndLeases
 	calls    int            // how many of Recorder.Calls are known
 	uses     map[string]int // of unnamed addresses, at the last look
 }
@@ -208,7 +209,7 @@ func (o *Observer) collect(ctx context.Context) []effect.Change {
 			o.Missing(why)
 		}
 	}
-	changes = append(changes, o.usesOfUnnamed()...)
+	changes = append(o.withoutBackdating(changes), o.usesOfUnnamed()...)
 	if o.witness != nil {
 		o.witness.Note(changes)
 	}
@@ -242,7 +243,7 @@ func (o *Observer) Begin(ctx context.Context) {
 	if o.collect(ctx); o.witness != nil {
 		o.witness.Forget()
 	}
-	o.pending, o.failedJobs = nil, o.bed.Attached().Jobs.Failed()
+	o.pending, o.ended, o.failedJobs = nil, nil, o.bed.Attached().Jobs.Failed()
 }
 
 // Reopen opens a window that begins with the changes of an earlier one.

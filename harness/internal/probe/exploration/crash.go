@@ -75,6 +75,8 @@ func (x *Exploration) Crash(ctx context.Context, o CrashOptions) (schedule.Crash
 type crashRun struct {
 	*Exploration
 	parking
+
+	leasesEnd bool // setting a lease back has brought its work back
 }
 
 // idleCrashRun has no testbed. It can only list its faults.

@@ -175,7 +175,8 @@ func (x *crashRun) awaitRecovery(ctx context.Context, plays []explore.Play, faul
 	}
 	wait := explore.Wait{Expected: slices.ContainsFunc(plays, x.succeeded)}
 	unseen := x.bed.Attached().Jobs.Losing() != "" // no store shows that a job is about to be retried
-	if x.stage.ActingProcess() != nil && (unseen || slices.Contains(leaveDoubt, fault) && !x.stage.OnlyConsumes()) {
+	known := x.knownLeases(ctx)
+	if x.stage.ActingProcess() != nil && (unseen || len(known) > 0 || slices.Contains(leaveDoubt, fault) && !x.stage.OnlyConsumes()) {
 		wait.AtLeast = x.workWithin()
 	}
 	stated, unfinished := service.StatesRecovery(x.bed.Target), false
@@ -187,10 +188,11 @@ func (x *crashRun) awaitRecovery(ctx context.Context, plays []explore.Play, faul
 			return errJobLost
 		}
 	case x.stage.OnlyConsumes() && (work == explore.WorkDone || !stated): // no message is left that could bring the work back
-	case work == explore.WorkDone:
-		unfinished = x.stage.ActingProcess() != nil && wait.Expected && !x.awaitRows(ctx)
 	default:
-		unfinished = x.runJobs(ctx, explore.Wait{Expected: true, Within: x.judge.Recovery}) == explore.WorkUnfinished
+		var err error
+		if unfinished, err = x.staysUnfinished(ctx, work, wait, known, fault); err != nil {
+			return err
+		}
 	}
 	if unfinished && !stated {
 		return unfinishedError(fmt.Sprintf("after the fault %s, a job left its work unfinished for %v. The work is lost, "+

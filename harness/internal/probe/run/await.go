@@ -3,6 +3,7 @@ package run
 import (
 	"context"
 	"fmt"
+	"maps"
 	"path/filepath"
 	"slices"
 	"time"
@@ -56,14 +57,24 @@ func (r *run) awaitEffects(ctx context.Context) error {
 	defer r.Progress.Done()
 	ctx, end := linger.Past(ctx)
 	defer end()
-	ctx, cancel := context.WithTimeout(ctx, effectsAtMost)
-	defer cancel()
-	owners := r.rowOwners()
-	missing, err := r.ackedKeys()
-	if err != nil {
+	acked, err := r.ackedKeys()
+	if err == nil {
+		err = r.awaitWork(ctx, maps.Clone(acked), within, again)
+	}
+	if err != nil || ctx.Err() != nil {
 		return err
 	}
-	acked := len(missing)
+	if ended, err := r.endLeases(ctx, len(acked)); err != nil || !ended {
+		return err
+	}
+	return r.awaitWork(ctx, acked, within, false)
+}
+
+// awaitWork is one wait of awaitEffects for the work of some keys. again says that jobs may come a second time.
+func (r *run) awaitWork(ctx context.Context, missing map[string]bool, within time.Duration, again bool) error {
+	ctx, cancel := context.WithTimeout(ctx, effectsAtMost)
+	defer cancel()
+	owners, acked := r.rowOwners(), len(missing)
 	if len(r.client.Sources()) == 0 {
 		clear(missing)
 	}
@@ -143,7 +154,7 @@ func (r *run) lacksEffects(ctx context.Context, executions int) bool {
 // allowForOpenJobs counts the operations of traffic with faults. A job whose row is still open may wait for a pause to
 // end, so its work is only lost if the target file says how long that takes, or a queue shows that nothing is left.
 func (r *run) allowForOpenJobs(traffic effect.Window) effect.Operations {
-	if service.StatesRecovery(r.Target) || r.bed.FeedsItself() || !r.observer.Model().HasOpenJobs(traffic) {
+	if !r.mayWaitForLease(traffic) {
 		return traffic.Operations
 	}
 	open := r.observer.Undone(traffic)

@@ -1,0 +1,125 @@
+package effect
+
+import (
+	"bytes"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/tidwall/gjson"
+)
+
+// This file finds the times for which a service's own job may be waiting, so that a test can let them pass.
+
+// Backdated is how far the times of a lease are set back. Providers keep their idempotency keys for much longer.
+const Backdated = time.Hour
+
+// Lease is what a job has written of times into a row whose work is still open: when it took the row, until when it
+// holds it, or when it will try again.
+type Lease struct {
+	Table string
+	Times []LeaseTime
+}
+
+// LeaseTime is a time in a column, and the same time set back. Both are in JSON, as a change has them.
+type LeaseTime struct{ Column, Is, Earlier string }
+
+// Leases lists those of the rows that a window has added.
+func (m *Model) Leases(w Window) (leases []Lease) {
+	if !m.usable() {
+		return nil
+	}
+	got, now := m.measure(&w, w.Changes), newClock(m.facts.Started, w.End)
+	updated := updatedCells(append(slices.Clip(m.fresh), got))
+	for _, r := range got.rows {
+		if !r.isNew() || !r.store.holdsRows() || r.store.HoldsKeys() || !m.isOpen(&w, r) {
+			continue
+		}
+		lease := Lease{Table: r.table}
+		gjson.ParseBytes(r.last).ForEach(func(column, value gjson.Result) bool {
+			earlier := now.backdate(value)
+			if earlier != "" && updated[Place{r.table, column.Str}] && !got.hasSent(value.String()) {
+				lease.Times = append(lease.Times, LeaseTime{column.Str, value.Raw, earlier})
+			}
+			return true
+		})
+		if len(lease.Times) > 0 {
+			leases = append(leases, lease)
+		}
+	}
+	return leases
+}
+
+// updatedCells finds the columns of new rows that were written again. The other times of such a row tell of its
+// operation, and a job may send them or make a key of them.
+func updatedCells(windows []*measured) map[Place]bool {
+	out := map[Place]bool{}
+	for _, w := range windows {
+		for _, r := range w.rows {
+			for at := range r.cells {
+				if !r.existed && at.inner == "" {
+					out[Place{r.table, at.column}] = true
+				}
+			}
+		}
+	}
+	return out
+}
+
+// isOpen reports whether a new row is not yet removed, or marked, as those of the fresh controls are.
+func (m *Model) isOpen(w *Window, r *row) bool {
+	alone, rows := &measured{Window: w, tallies: map[aspect]*tally{}}, talliesOf(m.fresh, rowsOf(r.table, added))
+	m.addRow(alone, r)
+	return m.drained[r.table] || slices.ContainsFunc(m.usual, func(a aspect) bool {
+		if a.Table != r.table || a.quantity != holds && a.quantity != filled {
+			return false
+		}
+		fresh := talliesOf(m.fresh, a)
+		return fresh.constant() && fresh[0].equal(rows[0]) && !alone.of(a).nonzero()
+	})
+}
+
+// hasSent reports whether a call or a message holds a time. A second attempt must then be able to send the same.
+func (w *measured) hasSent(text string) bool {
+	const toMillisecond = len("2006-01-02T15:04:05.000")
+	start := []byte(text[:min(len(text), toMillisecond)])
+	return slices.ContainsFunc(w.rows, func(r *row) bool { return !r.store.holdsRows() && bytes.Contains(r.last, start) })
+}
+
+var toTheHour = regexp.MustCompile(`^"(\d{4}-\d\d-\d\d)([T ])(\d\d):`)
+
+// backdate sets a time back and keeps its form. It returns "" for a value that is no time.
+func (c clock) backdate(value gjson.Result) string {
+	if found := toTheHour.FindStringSubmatch(value.Raw); found != nil {
+		layout := `"2006-01-02` + found[2] + "15:"
+		hour, err := time.Parse(layout, found[0])
+		if err != nil {
+			return ""
+		}
+		return hour.Add(-Backdated).Format(layout) + value.Raw[len(found[0]):]
+	}
+	whole, _, _ := strings.Cut(value.String(), ".")
+	n, err := strconv.ParseInt(whole, 10, 64)
+	if s := parse(whole); err == nil && s.isNumber() && c.unit(s) != 0 {
+		by := int64(Backdated.Seconds()/c.unit(s) + 0.5)
+		return strings.Replace(value.Raw, whole, strconv.FormatInt(n-by, 10), 1)
+	}
+	return ""
+}
+
+// Undo gives a change the times that it would have if the lease had not been set back.
+func (l Lease) Undo(c Change) Change {
+	if c.Table != l.Table {
+		return c
+	}
+	for _, row := range []*[]byte{(*[]byte)(&c.Old), (*[]byte)(&c.New)} {
+		for _, t := range l.Times {
+			if is := gjson.GetBytes(*row, gjson.Escape(t.Column)); is.Raw == t.Earlier {
+				*row = slices.Concat((*row)[:is.Index], []byte(t.Is), (*row)[is.Index+len(is.Raw):])
+			}
+		}
+	}
+	return c
+}

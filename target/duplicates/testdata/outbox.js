@@ -1,0 +1,26 @@
+// A relay takes an order, passes it on and marks it. Ten minutes after it was taken, another relay may take it.
+// MISTAKE=no-key: the call has no idempotency key. MISTAKE=only-at-start: only a new process gives orders back.
+const { createServer } = require('node:http');
+const { Pool } = require('pg');
+
+const { DATABASE_URL, MISTAKE, PORT, WAREHOUSE_URL } = process.env;
+const db = new Pool({ connectionString: DATABASE_URL });
+db.on('error', () => {});
+
+const lapsed = MISTAKE === 'only-at-start' ? 'false' : "status = 'taken' AND taken_at < now() - interval '10 minutes'";
+
+async function relay() {
+  const { rows } = await db.query(`UPDATE orders SET status = 'taken', taken_at = now() WHERE status = 'open' OR ${lapsed} RETURNING key`);
+  for (const { key } of rows) {
+    const headers = MISTAKE === 'no-key' ? {} : { 'idempotency-key': key };
+    const answer = await fetch(`${WAREHOUSE_URL}/parcels`, { method: 'POST', headers, body: JSON.stringify({ order: key }) });
+    await answer.text();
+    if (answer.ok) await db.query("UPDATE orders SET status = 'sent' WHERE key = $1", [key]);
+  }
+}
+const poll = () => relay().catch(() => {}).finally(() => setTimeout(poll, 200));
+const start = MISTAKE === 'only-at-start' ? db.query("UPDATE orders SET status = 'open' WHERE status = 'taken'") : Promise.resolve();
+start.finally(poll);
+
+createServer((req, res) => db.query('INSERT INTO orders (key) VALUES ($1) ON CONFLICT DO NOTHING', [req.headers['idempotency-key']])
+  .then(() => res.writeHead(201).end(), () => res.writeHead(500).end())).listen(PORT, '127.0.0.1');

@@ -158,6 +158,16 @@ func (j *jobs) byEntry(p *Process, form string) *Job {
 	return nil
 }
 
+// continues reports whether a statement belongs to a cycle that began before FindJobs paused the jobs. As the entry of
+// another job it would cut that cycle in two, and neither half would do the work each time.
+func (j *jobs) continues(p *Process, form string, now time.Time) bool {
+	if p.cycle == nil {
+		return j.followed[p.passed] && j.idleForms[form] && form != p.passed && now.Sub(p.passedAt) < afterLast
+	}
+	job := j.byEntry(p, p.cycle.entry)
+	return j.pausing && job != nil && slices.Contains(job.forms, form)
+}
+
 // parksAll reports whether a process has no request now, so that any new step of it begins a cycle.
 func (j *jobs) parksAll(p *Process) bool {
 	switch {

@@ -23,10 +23,12 @@ type Process struct {
 	called atomic.Bool // another process has called it
 
 	// The stage's jobs.mu guards the following.
-	cycle *cycle                    // the last one; nil before the first
-	conns map[connection]*ownership // of transactions that are open
-	seen  time.Time                 // when its last step came
-	calls []openCall                // from other processes
+	cycle    *cycle                    // the last one; nil before the first
+	conns    map[connection]*ownership // of transactions that are open
+	seen     time.Time                 // when its last step came
+	passed   string                    // the form of the last statement that did not wait
+	passedAt time.Time
+	calls    []openCall // from other processes
 }
 
 // Process adds a process. owner is the actor that sends requests to it, from 0, or Shared, or Unowned.
@@ -152,6 +154,8 @@ func (j *jobs) assign(p *Process, s sighting, passes bool) (*ownership, *parked)
 	case j.finding && entry && watched && c.worked && s.queues && j.idleForms[s.form] && s.form != c.entry:
 	case p.caller() != nil && !entry && !j.idleForms[s.form] && !(watched && j.jobForms[s.form]):
 		o.request, o.cycle = p.caller().request, p.caller().cycle
+	case j.finding && j.probed == nil && !entry && j.continues(p, s.form, now):
+		o.cycle = c
 	case entry && j.paused, j.paused && !watched && j.parksAll(p):
 		return o, j.addParked(p, s, o)
 	case entry && !watched:
@@ -163,6 +167,7 @@ func (j *jobs) assign(p *Process, s sighting, passes bool) (*ownership, *parked)
 	default:
 		o.request = true
 	}
+	p.passed, p.passedAt = s.form, now
 	o.cycle.enter(j, now, s)
 	return o, nil
 }

@@ -7,10 +7,11 @@ const { DATABASE_URL, MISTAKE, PORT, WAREHOUSE_URL } = process.env;
 const db = new Pool({ connectionString: DATABASE_URL });
 db.on('error', () => {});
 
-const lapsed = MISTAKE === 'only-at-start' ? 'false' : "status = 'taken' AND taken_at < now() - interval '10 minutes'";
+const giveBack = (age) => db.query("UPDATE orders SET status = 'open' WHERE status = 'taken' AND taken_at < now() - $1::interval", [age]);
 
 async function relay() {
-  const { rows } = await db.query(`UPDATE orders SET status = 'taken', taken_at = now() WHERE status = 'open' OR ${lapsed} RETURNING key`);
+  if (MISTAKE !== 'only-at-start') await giveBack('10 minutes');
+  const { rows } = await db.query("UPDATE orders SET status = 'taken', taken_at = now() WHERE status = 'open' RETURNING key");
   for (const { key } of rows) {
     const headers = MISTAKE === 'no-key' ? {} : { 'idempotency-key': key };
     const answer = await fetch(`${WAREHOUSE_URL}/parcels`, { method: 'POST', headers, body: JSON.stringify({ order: key }) });
@@ -19,7 +20,7 @@ async function relay() {
   }
 }
 const poll = () => relay().catch(() => {}).finally(() => setTimeout(poll, 200));
-const start = MISTAKE === 'only-at-start' ? db.query("UPDATE orders SET status = 'open' WHERE status = 'taken'") : Promise.resolve();
+const start = MISTAKE === 'only-at-start' ? giveBack('0') : Promise.resolve();
 start.finally(poll);
 
 createServer((req, res) => db.query('INSERT INTO orders (key) VALUES ($1) ON CONFLICT DO NOTHING', [req.headers['idempotency-key']])

@@ -17,7 +17,7 @@ import (
 const Backdated = time.Hour
 
 // Lease is what a job has written of times into a row whose work is still open: when it took the row, until when it
-// holds it, or when it will try again.
+// holds it, or when it will try again. A short-lived row that names such a row is its lock, and all its times count.
 type Lease struct {
 	Table string
 	Times []LeaseTime
@@ -33,14 +33,14 @@ func (m *Model) Leases(w Window) (leases []Lease) {
 	}
 	got, now := m.measure(&w, w.Changes), newClock(m.facts.Started, w.End)
 	updated := updatedCells(append(slices.Clip(m.fresh), got))
-	for _, r := range got.rows {
-		if !r.isNew() || !r.store.holdsRows() || r.store.HoldsKeys() || !m.isOpen(&w, r) {
-			continue
-		}
-		lease := Lease{Table: r.table}
+	open := m.openRows(got)
+	for _, r := range open {
+		lease, isLock := Lease{Table: r.table}, m.drained[r.table] && slices.ContainsFunc(open, func(job *row) bool {
+			return job.table != r.table && job.id != "" && r.document().hasMember(job.id)
+		})
 		gjson.ParseBytes(r.last).ForEach(func(column, value gjson.Result) bool {
 			earlier := now.backdate(value)
-			if earlier != "" && updated[Place{r.table, column.Str}] && !got.hasSent(value.String()) {
+			if earlier != "" && (isLock || updated[Place{r.table, column.Str}]) && !got.hasSent(value.String()) {
 				lease.Times = append(lease.Times, LeaseTime{column.Str, value.Raw, earlier})
 			}
 			return true
@@ -66,6 +66,25 @@ func updatedCells(windows []*measured) map[Place]bool {
 		}
 	}
 	return out
+}
+
+// countOpenJobs counts the open rows in the tables from which jobs take their work.
+func (m *Model) countOpenJobs(w Window) (n int) {
+	if !m.usable() || !m.facts.Declared.Deferred {
+		return 0
+	}
+	for _, r := range m.openRows(m.measure(&w, w.Changes)) {
+		if m.drained[r.table] || m.isHandedOver(r.table) {
+			n++
+		}
+	}
+	return n
+}
+
+func (m *Model) openRows(w *measured) []*row {
+	return slices.DeleteFunc(slices.Clone(w.rows), func(r *row) bool {
+		return !r.isNew() || !r.store.holdsRows() || r.store.HoldsKeys() || !m.isOpen(w.Window, r)
+	})
 }
 
 // isOpen reports whether a new row is not yet removed, or marked, as those of the fresh controls are.

@@ -68,3 +68,38 @@ func TestOnlyATimeThatAJobKeepsForItselfInAnOpenRowIsALease(t *testing.T) {
 		}
 	}
 }
+
+// The job of an order queues a second one, and holds a row in a table of locks while it works.
+func TestAJobThatQueuesTheNextExplainsItsMissingRow(t *testing.T) {
+	const lock = `{"task": %d, "since": "2001-09-09T01:46:41Z"}`
+	chain := func(kind effect.Kind, n, steps int) effect.Window {
+		var all []effect.Change
+		for _, id := range []int{10 * n, 10*n + 1} {
+			write := func(table string, was, is []byte) {
+				all = append(all, effect.Change{Store: effect.Postgres, Tx: fmt.Sprint(n, "-", len(all)), Table: table, Row: fmt.Sprint(id), Old: was, New: is})
+			}
+			task := func(state string) []byte { return fmt.Appendf(nil, `{"id": %d, "state": %q}`, id, state) }
+			write("tasks", nil, task("open"))
+			write("locks", nil, fmt.Appendf(nil, lock, id))
+			write("locks", fmt.Appendf(nil, lock, id), nil)
+			write("tasks", task("open"), task("done"))
+		}
+		w := ordered(kind, n)
+		w.Changes = append(w.Changes, all[:steps]...)
+		return w
+	}
+	f := effect.Facts{Started: time.Unix(1e9, 0), Declared: effect.Declared{Deferred: true}}
+	for n := 1; n <= 3; n++ {
+		f.Controls = append(f.Controls, chain(effect.Fresh, n, 8), ordered(effect.Repetition, n))
+	}
+	m := effect.Classify(f)
+	for steps, want := range map[int]struct {
+		open   bool
+		leases int
+	}{0: {false, 0}, 1: {true, 0}, 2: {true, 1}, 4: {false, 0}, 6: {true, 1}, 8: {false, 0}} {
+		w := chain(effect.Tested, 5, steps)
+		if w.Done = 1; m.HasOpenJobs(w) != want.open || len(m.Leases(w)) != want.leases {
+			t.Errorf("after %d writes: open is %v, with the leases %v", steps, m.HasOpenJobs(w), m.Leases(w))
+		}
+	}
+}

@@ -51,9 +51,14 @@ func (m *Model) Lacks(w Window) bool {
 }
 
 // HasOpenJobs reports whether the requests of traffic have saved the rows of their jobs, and some of these rows are not
-// yet marked or removed as usual.
+// yet marked or removed as usual. Rows may be missing if the open ones explain that: a job can queue the next.
 func (m *Model) HasOpenJobs(w Window) bool {
 	all := m.soFar(w)
+	if open := m.countOpenJobs(w); open > 0 {
+		if w.Operations = w.GivingUp(open); !m.Lacks(w) {
+			return true
+		}
+	}
 	return slices.ContainsFunc(all, func(d Difference) bool {
 		lacksRows := func(e Difference) bool { return e.Table == d.Table && e.Column == "" && !e.More }
 		unmarked, unremoved := d.Column != "" && d.Usual && !d.More, d.Column == "" && d.More && m.drained[d.Table]

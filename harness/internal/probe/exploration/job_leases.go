@@ -26,8 +26,8 @@ func (x *crashRun) knownLeases(ctx context.Context) []effect.Lease {
 	return x.leases(ctx)
 }
 
-// staysUnfinished gives work the time to come back by itself, and then lets its lease pass. That time is saved if the
-// known leases from before the last run of the jobs are still there.
+// staysUnfinished waits for work to come back by itself, and then ends its lease. It does not wait if the last run of
+// the jobs has left the known leases as they were.
 func (x *crashRun) staysUnfinished(ctx context.Context, work explore.Work, wait explore.Wait, known []effect.Lease, fault string) (bool, error) {
 	if (len(known) == 0 || !reflect.DeepEqual(known, x.leases(ctx))) && !x.awaitsInVain(ctx, work, wait) {
 		return false, nil
@@ -52,7 +52,7 @@ func (x *crashRun) staysUnfinished(ctx context.Context, work explore.Work, wait 
 	return unfinished, nil
 }
 
-// awaitsInVain waits for work that a run of the jobs has brought so far, and reports whether it is still unfinished.
+// awaitsInVain waits for the rest of the work after a run of the jobs, and reports whether it is still unfinished.
 func (x *crashRun) awaitsInVain(ctx context.Context, work explore.Work, wait explore.Wait) bool {
 	if work == explore.WorkDone {
 		return x.stage.ActingProcess() != nil && wait.Expected && !x.awaitRows(ctx)

@@ -148,15 +148,18 @@ func (m *Model) mayBeHandedOver(table string) bool {
 
 // hasUnfinishedRows reports whether the extra rows of a table lack a value that the rows of each execution have.
 func (c *comparer) hasUnfinishedRows(rows aspect) bool {
-	each := talliesOf(c.fresh, rows)
 	return slices.ContainsFunc(c.usual, func(a aspect) bool {
-		if a.Table != rows.Table || a.quantity != holds && a.quantity != filled {
-			return false
-		}
-		fresh := talliesOf(c.fresh, a)
-		inEachRow := fresh.constant() && fresh[0].equal(each[0]) && fresh[0].nonzero()
-		return inEachRow && fresh.bounds(c.got.Done, c.optional(a)).miss(c.got.of(a)) == nil
+		return c.isInEachNewRow(a, rows.Table) && talliesOf(c.fresh, a).bounds(c.got.Done, c.optional(a)).miss(c.got.of(a)) == nil
 	})
+}
+
+// isInEachNewRow reports whether an aspect is a value that all rows have which the fresh controls add to a table.
+func (m *Model) isInEachNewRow(a aspect, table string) bool {
+	if a.Table != table || a.quantity != holds && a.quantity != filled {
+		return false
+	}
+	fresh := talliesOf(m.fresh, a)
+	return fresh.constant() && fresh[0].equal(m.fresh[0].of(rowsOf(table, added))) && fresh[0].nonzero()
 }
 
 // describe says a mismatch of some executed operations for people.

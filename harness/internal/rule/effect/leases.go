@@ -16,8 +16,8 @@ import (
 // Backdated is how far the times of a lease are set back. Providers keep their idempotency keys for much longer.
 const Backdated = time.Hour
 
-// Lease is what a job has written of times into a row whose work is still open: when it took the row, until when it
-// holds it, or when it will try again. A short-lived row that names such a row is its lock, and all its times count.
+// Lease holds the times that a job has written into a row whose work is still open: when it took the row, until when it
+// holds it, or when it will try again. A short-lived row that names an open row is its lock, and all its times count.
 type Lease struct {
 	Table string
 	Times []LeaseTime
@@ -89,14 +89,10 @@ func (m *Model) openRows(w *measured) []*row {
 
 // isOpen reports whether a new row is not yet removed, or marked, as those of the fresh controls are.
 func (m *Model) isOpen(w *Window, r *row) bool {
-	alone, rows := &measured{Window: w, tallies: map[aspect]*tally{}}, talliesOf(m.fresh, rowsOf(r.table, added))
+	alone := &measured{Window: w, tallies: map[aspect]*tally{}}
 	m.addRow(alone, r)
 	return m.drained[r.table] || slices.ContainsFunc(m.usual, func(a aspect) bool {
-		if a.Table != r.table || a.quantity != holds && a.quantity != filled {
-			return false
-		}
-		fresh := talliesOf(m.fresh, a)
-		return fresh.constant() && fresh[0].equal(rows[0]) && !alone.of(a).nonzero()
+		return m.isInEachNewRow(a, r.table) && !alone.of(a).nonzero()
 	})
 }
 

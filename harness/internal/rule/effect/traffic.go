@@ -53,12 +53,13 @@ func (m *Model) Lacks(w Window) bool {
 // HasOpenJobs reports whether the requests of traffic have saved the rows of their jobs, and some of these rows are not
 // yet marked or removed as usual. Rows may be missing if the open ones explain that: a job can queue the next.
 func (m *Model) HasOpenJobs(w Window) bool {
-	all := m.soFar(w)
 	if open := m.countOpenJobs(w); open > 0 {
-		if w.Operations = w.GivingUp(open); !m.Lacks(w) {
+		rest := w
+		if rest.Operations = w.GivingUp(open); !m.Lacks(rest) {
 			return true
 		}
 	}
+	all := m.soFar(w)
 	return slices.ContainsFunc(all, func(d Difference) bool {
 		lacksRows := func(e Difference) bool { return e.Table == d.Table && e.Column == "" && !e.More }
 		unmarked, unremoved := d.Column != "" && d.Usual && !d.More, d.Column == "" && d.More && m.drained[d.Table]

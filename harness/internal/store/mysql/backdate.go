@@ -2,7 +2,6 @@ package mysqlstore
 
 import (
 	"context"
-	"database/sql/driver"
 	"errors"
 	"slices"
 	"strings"
@@ -25,15 +24,12 @@ func (s *mysqlServer) Backdate(ctx context.Context, lease effect.Lease) error {
 	}, t.schema, t.bare); err != nil {
 		return err
 	}
-	conn, err := s.db.Conn(ctx)
+	const settings = "SET time_zone = '+00:00', sql_mode = 'NO_BACKSLASH_ESCAPES', innodb_lock_wait_timeout = 1"
+	conn, discard, err := s.connectWith(ctx, settings)
 	if err != nil {
 		return err
 	}
-	defer func() { _ = conn.Raw(func(any) error { return driver.ErrBadConn }) }() // closes it, with its settings
-	const settings = "SET time_zone = '+00:00', sql_mode = 'NO_BACKSLASH_ESCAPES', innodb_lock_wait_timeout = 1"
-	if _, err := conn.ExecContext(ctx, settings); err != nil {
-		return err
-	}
+	defer discard()
 	_, err = conn.ExecContext(ctx, capture.BackdateSQL(t.quoted(), lease, func(column string, value gjson.Result) string {
 		if value.Type != gjson.String {
 			return quoted(column) + " = " + value.Raw

@@ -2,6 +2,7 @@ package mysqlstore
 
 import (
 	"context"
+	"database/sql"
 	"database/sql/driver"
 	"fmt"
 	"maps"
@@ -96,20 +97,30 @@ func (s *mysqlServer) inUse(ctx context.Context, t *mysqlTable) error {
 	}, t.schema, t.bare)
 }
 
+// connectWith returns a connection with settings of its own. discard closes it, so that the pool does not keep them.
+func (s *mysqlServer) connectWith(ctx context.Context, settings string) (conn *sql.Conn, discard func(), err error) {
+	if conn, err = s.db.Conn(ctx); err != nil {
+		return nil, nil, err
+	}
+	discard = func() { _ = conn.Raw(func(any) error { return driver.ErrBadConn }) }
+	if _, err := conn.ExecContext(ctx, settings); err != nil {
+		discard()
+		return nil, nil, err
+	}
+	return conn, discard, nil
+}
+
 func (s *mysqlServer) SkipIDs(ctx context.Context, name string, gap int) error {
 	t := s.tables[name]
 	if t == nil || t.counter == "" {
 		return nil
 	}
-	conn, err := s.db.Conn(ctx)
+	const settings = "SET foreign_key_checks = 0, innodb_lock_wait_timeout = 1 /*!80003 , information_schema_stats_expiry = 0 */"
+	conn, discard, err := s.connectWith(ctx, settings)
 	if err != nil {
 		return err
 	}
-	defer func() { _ = conn.Raw(func(any) error { return driver.ErrBadConn }) }() // closes it, with its settings
-	const settings = "SET foreign_key_checks = 0, innodb_lock_wait_timeout = 1 /*!80003 , information_schema_stats_expiry = 0 */"
-	if _, err := conn.ExecContext(ctx, settings); err != nil {
-		return err
-	}
+	defer discard()
 	return capture.WhileLocked(ctx, capture.LongPatience, isLocked, func() error {
 		var next uint64
 		if err := conn.QueryRowContext(ctx, `SELECT IFNULL(auto_increment, 1) + ? FROM information_schema.tables

@@ -13,15 +13,10 @@ import (
 )
 
 // Backdate implements capture.Backdater.
-func (l *listener) Backdate(ctx context.Context, lease effect.Lease) (err error) {
+func (l *listener) Backdate(ctx context.Context, lease effect.Lease) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for _, d := range l.server.databases() {
-		if strings.HasPrefix(lease.Table, d.prefix) {
-			err = errors.Join(err, l.server.use(ctx, d, func() error { return d.backdate(ctx, lease) }))
-		}
-	}
-	return err
+	return l.server.useDatabasesOf(ctx, lease.Table, func(d *postgresDatabase) error { return d.backdate(ctx, lease) })
 }
 
 func (d *postgresDatabase) backdate(ctx context.Context, lease effect.Lease) error {

@@ -165,10 +165,15 @@ func (d *postgresDatabase) disconnect(ctx context.Context) {
 	}
 }
 
-func (s *postgresServer) SkipIDs(ctx context.Context, table string, gap int) (err error) {
+func (s *postgresServer) SkipIDs(ctx context.Context, table string, gap int) error {
+	return s.useDatabasesOf(ctx, table, func(d *postgresDatabase) error { return d.skipIDs(ctx, table, gap) })
+}
+
+// useDatabasesOf calls f for each database that may have a table.
+func (s *postgresServer) useDatabasesOf(ctx context.Context, table string, f func(*postgresDatabase) error) (err error) {
 	for _, d := range s.databases() {
 		if strings.HasPrefix(table, d.prefix) {
-			err = errors.Join(err, s.use(ctx, d, func() error { return d.skipIDs(ctx, table, gap) }))
+			err = errors.Join(err, s.use(ctx, d, func() error { return f(d) }))
 		}
 	}
 	return err

@@ -322,10 +322,12 @@ func (j *jobs) noteRequestStep(p *Process, s sighting, now time.Time) {
 }
 
 // keepWork keeps the work that followed both requests. What the first one seemed to do after its answer may have been a
-// job that woke in its process. The caller holds mu.
+// job that woke in its process. If different jobs have followed them, the later ones count: some job does the work, and
+// it must not go untested. The caller holds mu.
 func (j *jobs) keepWork(first, second workSeen) {
+	workedTwice := func(job *Job) bool { return slices.Contains(first.jobs, job) }
 	for _, job := range second.jobs {
-		job.Works = slices.Contains(first.jobs, job) || first.tail > 0
+		job.Works = workedTwice(job) || first.tail > 0 || !slices.ContainsFunc(second.jobs, workedTwice)
 	}
 	rest := slices.DeleteFunc(j.all, func(job *Job) bool { return slices.Contains(second.jobs, job) })
 	j.all = slices.Concat(second.jobs, rest)

@@ -136,6 +136,11 @@ func TestAMigrationThatCreatesNoTableIsNamed(t *testing.T) {
 	project{ordersReset, "", "", "test", verdict.ExitInconclusive, []string{"created no table in the test's database"}}.run(t, "", "")
 }
 
+func TestAServiceWithoutTablesIsToldOfTheSchema(t *testing.T) {
+	t.Parallel()
+	project{"", "", "", "test", verdict.ExitInconclusive, []string{"its database has no table", "--schema FILE"}}.run(t, "", "")
+}
+
 func TestNoLoadGoesToAnUnnamedProviderThatRepetitionsReach(t *testing.T) {
 	t.Parallel()
 	const asked, fewRequests = "A repeated request used ADDR", 100

@@ -77,6 +77,10 @@ var mentionsSignature = regexp.MustCompile(`(?i)signat|hmac`)
 // withSurroundings adds to the diagnosis, or replaces it, if the schema, a call or a connection explains an answer.
 func (c *targetCheck) withSurroundings(r *refusal) string {
 	why, a := r.diagnosis(), r.answer
+	if r.lacksTables {
+		why = fmt.Sprintf("schema: the service failed: %s; its database has no table. Write schema with the file or the command "+
+			"that creates the tables, or add --schema FILE or --migrate COMMAND to the curl line", a)
+	}
 	if c.tableless && a.Status >= http.StatusInternalServerError {
 		why = fmt.Sprintf("schema: the service failed: %s; the database lacks a table of evidence.executions, so write schema with the file or the command that creates the tables", a)
 	}

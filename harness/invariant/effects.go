@@ -36,7 +36,7 @@ const noKeyRows = "evidence.executions: missing, and no table shows the key of e
 var effectInvariants = []string{idAtMostOnce, idAckedDurable, idExecutedNotRefused}
 
 func judgeEffects(c effect.Comparison) effectVerdict {
-	v := effectVerdict{Comparison: c, violations: map[string][]violation{}}
+	v := effectVerdict{Comparison: c, violations: map[string][]violation{}, assumed: slices.Clip(c.Assumed)}
 	v.doubts, v.contexts = map[string][]string{}, map[string]string{}
 	for _, why := range c.Missing {
 		v.ask(idAtMostOnce, verdict.Question{Kind: verdict.Unfinished, Text: why})
@@ -113,7 +113,7 @@ func questionAbout(d effect.Difference, declared effect.Declared) verdict.Questi
 		q.Fixes = []verdict.Fix{once, declareMessages(d)}
 		q.Fixes[1].Recommended = !once.Recommended && d.More // a lost message may be a job or a notice, so the user must choose
 		return q
-	case d.State && (declared.Deferred || declared.Workers): // to ignore it could hide a job that is lost or runs twice
+	case d.State && declared.MayHaveJobs(): // to ignore it could hide a job that is lost or runs twice
 		q.Text += " It may be the state of work that takes longer than the test has waited. If so, write that time in effects_within."
 		q.Fixes = []verdict.Fix{declare(d, "it only moves on with time", "not_compared")}
 		return q
@@ -126,7 +126,7 @@ func questionAbout(d effect.Difference, declared effect.Declared) verdict.Questi
 	case d.Store == effect.Calls && !d.More:
 		once.If, once.Recommended = "it must never be lost", d.Keyed && slices.Contains(declared.OnceCalls, d.Table)
 		mayLose := !once.Recommended
-		if mayLose && d.Keyed && declared.Deferred { // the job is lost or only late, and neither line is safe to recommend
+		if mayLose && d.Keyed && declared.MayHaveJobs() { // the job is lost or only late, and neither line is safe to recommend
 			mayLose = false
 			q.Text += " But this call has an idempotency key, so a job can repeat it. If yours does so later, write recovers_within."
 		}

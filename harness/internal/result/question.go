@@ -20,7 +20,7 @@ const (
 	Unordered         QuestionKind = "unordered"          // requests may meet where the explorer cannot order them
 	NoSteps           QuestionKind = "no-steps"           // the service's only store runs inside it, so nothing can be ordered
 	Misfit            QuestionKind = "misfit"             // the target file does not fit the service
-	Unconfirmed       QuestionKind = "unconfirmed"        // a violation was seen only once, or may rest on drafted rows
+	Unconfirmed       QuestionKind = "unconfirmed"        // a violation was seen only once, or the test itself may have caused it
 	TooSlow           QuestionKind = "too-slow"           // a latency limit of a scenario was passed
 	Disturbed         QuestionKind = "disturbed"          // a busy machine, or Idemstorm itself, has kept a check from looking
 	TimeOver          QuestionKind = "time-over"          // the time of the test ended a stage

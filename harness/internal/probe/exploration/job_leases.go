@@ -48,6 +48,7 @@ func (x *crashRun) staysUnfinished(ctx context.Context, work explore.Work, wait 
 	}
 	x.observer.EndLeases(ctx, leases)
 	unfinished := x.awaitsInVain(ctx, x.runJobs(ctx, wait), wait) || x.compareSoFar(ctx, 1).OnlyUnsaved()
+	x.observer.NoteKeptTimes(ctx)
 	x.leasesEnd = x.leasesEnd || !unfinished
 	return unfinished, nil
 }

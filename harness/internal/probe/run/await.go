@@ -67,6 +67,7 @@ func (r *run) awaitEffects(ctx context.Context) error {
 	if ended, err := r.endLeases(ctx, len(acked)); err != nil || !ended {
 		return err
 	}
+	defer r.observer.NoteKeptTimes(ctx)
 	return r.awaitWork(ctx, acked, within, false)
 }
 

@@ -87,6 +87,9 @@ type Declared struct {
 	JobRecords []JobRecord `json:"job_records,omitempty"` // of the job libraries that were found
 }
 
+// MayHaveJobs reports whether a job may do a part of the work. A stage that runs the jobs itself sees no late work.
+func (d Declared) MayHaveJobs() bool { return d.Deferred || d.Workers }
+
 // Words name the parts of the test.
 func (d Declared) Words() contract.Words { return contract.WordsOf(d.Consumer) }
 
@@ -113,6 +116,7 @@ type Facts struct {
 	NoTraffic   string      `json:"no_traffic,omitempty"`  // why the traffic is
 	NoSerial    string      `json:"no_serial,omitempty"`   // why serial controls are
 	NotChecked  []string    `json:"not_checked,omitempty"` // what else is
+	Assumed     []string    `json:"assumed,omitempty"`     // what the test has taken for granted
 	Missing     []string    `json:"missing,omitempty"`     // what should have been captured, and could not
 	Unconfirmed []Place     `json:"unconfirmed,omitempty"` // differed once, and not when that was tried again
 	Open        []OpenPlace `json:"open,omitempty"`

@@ -197,9 +197,13 @@ func TestNothingRecommendsLosingTheKeyedCallOfAJob(t *testing.T) {
 			labels.finish(s)
 		}
 	}))
-	questions := shop.judge(shop.record()).Questions
-	at := slices.IndexFunc(questions, func(q verdict.Question) bool { return q.Place == buyLabel })
-	if at < 0 || len(questions[at].Fixes) != 2 || slices.ContainsFunc(questions[at].Fixes, func(f verdict.Fix) bool { return f.Recommended }) {
-		t.Errorf("%+v", questions)
+	f := shop.record()
+	for _, followed := range []bool{false, true} {
+		f.Declared.Deferred, f.Declared.Workers = !followed, followed
+		questions := shop.judge(f).Questions
+		at := slices.IndexFunc(questions, func(q verdict.Question) bool { return q.Place == buyLabel })
+		if at < 0 || len(questions[at].Fixes) != 2 || slices.ContainsFunc(questions[at].Fixes, func(f verdict.Fix) bool { return f.Recommended }) {
+			t.Errorf("the stage follows the job: %v: %+v", followed, questions)
+		}
 	}
 }

@@ -38,7 +38,7 @@ var collections = []string{"items", "members", "scores"}
 
 // jobQueues lists the queues of a service with background work. The work itself must show in another place.
 func (m *Model) jobQueues() (queues []JobQueue) {
-	if d := m.facts.Declared; !d.Deferred && !d.Workers || !m.usable() {
+	if !m.facts.Declared.MayHaveJobs() || !m.usable() {
 		return nil
 	}
 	changed, effects := aspectsOf(slices.Concat(m.fresh, m.late, m.idle)...), m.effects()

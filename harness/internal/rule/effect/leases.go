@@ -52,6 +52,21 @@ func (m *Model) Leases(w Window) (leases []Lease) {
 	return leases
 }
 
+// MayKeyByLease reports whether the idempotency key of a call may depend on a time that was set back. Each execution must
+// write that time, and the job must have kept it when it took the row again. The time of a lease is written anew.
+func (m *Model) MayKeyByLease(w Window, ended []Lease) bool {
+	got, usual := m.measure(&w, w.Changes), updatedCells(m.fresh)
+	keeps := func(r *row) bool {
+		return slices.ContainsFunc(ended, func(l Lease) bool {
+			return l.Table == r.table && slices.ContainsFunc(l.Times, func(t LeaseTime) bool {
+				return usual[Place{r.table, t.Column}] && gjson.GetBytes(r.last, gjson.Escape(t.Column)).Raw == t.Is
+			})
+		}) && (r.gone || !m.isOpen(&w, r))
+	}
+	isKeyed := func(r *row) bool { return r.store == Calls && readCall(r).Key != "" }
+	return slices.ContainsFunc(got.rows, isKeyed) && slices.ContainsFunc(got.rows, keeps)
+}
+
 // updatedCells finds the columns of new rows that were written again. The other times of such a row tell of its
 // operation, and a job may send them or make a key of them.
 func updatedCells(windows []*measured) map[Place]bool {

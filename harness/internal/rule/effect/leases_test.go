@@ -69,6 +69,27 @@ func TestOnlyATimeThatAJobKeepsForItselfInAnOpenRowIsALease(t *testing.T) {
 	}
 }
 
+func TestOnlyATimeThatTheJobKeepsMayBeInTheKeyOfItsCall(t *testing.T) {
+	const lease, renewed = `"2001-09-09T01:47:40Z"`, `"2001-09-09T01:47:45Z"`
+	m := relayModel(lease)
+	ended := m.Leases(relayed(effect.Tested, 5, lease, false))
+	for name, c := range map[string]struct {
+		lease, key string
+		done, want bool
+	}{
+		"the time is kept":         {lease, "a1", true, true},
+		"the time is written anew": {renewed, "a1", true, false},
+		"the call has no key":      {lease, "", true, false},
+		"the row is still open":    {lease, "a1", false, false},
+	} {
+		w := relayed(effect.Tested, 5, c.lease, c.done)
+		w.Changes = append(w.Changes, effect.Change{Store: effect.Calls, Table: "POST /parcels", New: fmt.Appendf(nil, `{"key": %q}`, c.key)})
+		if m.MayKeyByLease(w, ended) != c.want {
+			t.Errorf("%s: want %v", name, c.want)
+		}
+	}
+}
+
 // The job of an order queues a second one, and holds a row in a table of locks while it works.
 func TestAJobThatQueuesTheNextExplainsItsMissingRow(t *testing.T) {
 	const lock = `{"task": %d, "since": "2001-09-09T01:46:41Z"}`

@@ -53,6 +53,9 @@ func (t Target) withScripts(load func([]sqlschema.Script) error) error {
 		}
 	}
 	if err := load(scripts); err != nil {
+		if field == "schema.file" && len(scripts) > 1 {
+			err = fmt.Errorf("%w (the files of a folder run in the order of their names; for another order, use schema.command or --migrate)", err)
+		}
 		return schemaError(field, err)
 	}
 	return nil

@@ -39,7 +39,7 @@ func (w System) canChange(s Spec) bool {
 	return w.Database != "" && w.Note != nil && (s.Run == "" || w.Command != nil && w.Target.HasCommand(s.Run))
 }
 
-// changedRecord is a record that an UPDATE has made older. Its fields stand in the order of returningSQL.
+// changedRecord is a record that an UPDATE has made older. Its fields stand in the order of recordColumns.
 type changedRecord struct {
 	Key      string
 	Endpoint string
@@ -47,11 +47,10 @@ type changedRecord struct {
 	Final    bool
 }
 
-const returningSQL = `
-RETURNING idem_key, scope_endpoint, COALESCE(scope_user_id, 0)::bigint, status <> 'in_flight'`
-
-// noteExpired is the kind of the note that a final record has expired.
-const noteExpired = "expired"
+const (
+	recordColumns = `idem_key, scope_endpoint, COALESCE(scope_user_id, 0)::bigint, status <> 'in_flight'`
+	returningSQL  = "\nRETURNING " + recordColumns
+)
 
 // change makes a job of an UPDATE on the key store. With expires it notes the final records that it changed: their keys may be executed once more.
 func (w System) change(sql string, expires bool, args ...any) func(context.Context) (int64, error) {
@@ -59,34 +58,39 @@ func (w System) change(sql string, expires bool, args ...any) func(context.Conte
 		list, err := w.update(ctx, sql, args...)
 		for _, r := range list {
 			if expires && r.Final {
-				w.noteExpiry(r)
+				w.noteRecord(history.NoteExpired, r)
 			}
 		}
 		return int64(len(list)), err
 	}
 }
 
-// update changes records on a connection without a proxy.
+// update makes records older.
 func (w System) update(ctx context.Context, sql string, args ...any) ([]changedRecord, error) {
-	conn, err := pgx.Connect(ctx, w.Database)
-	if err != nil {
-		return nil, fmt.Errorf("reach the key store: %w", err)
-	}
-	defer conn.Close(context.WithoutCancel(ctx))
-	rows, err := conn.Query(ctx, sql+returningSQL, args...)
-	if err != nil {
-		return nil, fmt.Errorf("make records older: %w", err)
-	}
-	list, err := pgx.CollectRows(rows, pgx.RowToStructByPos[changedRecord])
+	list, err := w.queryRecords(ctx, sql+returningSQL, args...)
 	if err != nil {
 		return nil, fmt.Errorf("make records older: %w", err)
 	}
 	return list, nil
 }
 
-func (w System) noteExpiry(r changedRecord) {
+// queryRecords sends a statement on a connection without a proxy.
+func (w System) queryRecords(ctx context.Context, sql string, args ...any) ([]changedRecord, error) {
+	conn, err := pgx.Connect(ctx, w.Database)
+	if err != nil {
+		return nil, fmt.Errorf("reach the key store: %w", err)
+	}
+	defer conn.Close(context.WithoutCancel(ctx))
+	rows, err := conn.Query(ctx, sql, args...)
+	if err != nil {
+		return nil, err
+	}
+	return pgx.CollectRows(rows, pgx.RowToStructByPos[changedRecord])
+}
+
+func (w System) noteRecord(kind string, r changedRecord) {
 	text := fmt.Sprintf("%s %d %s", r.Key, r.User, r.Endpoint)
-	w.Note(history.Note{Kind: noteExpired, Text: text, Key: r.Key, User: r.User, Endpoint: r.Endpoint})
+	w.Note(history.Note{Kind: kind, Text: text, Key: r.Key, User: r.User, Endpoint: r.Endpoint})
 }
 
 // thenRun adds the command that the spec names, if any, to a job. As two faults their order would not be certain.

@@ -1,13 +1,5 @@
 package fault
 
-import (
-	"context"
-	"fmt"
-	"slices"
-
-	"github.com/jackc/pgx/v5"
-)
-
 // Both statements move the creation and the expiry of a record by far more than any record's lifetime.
 const (
 	expireSQL = `
@@ -36,55 +28,8 @@ var recordsExpire = Kind{
 		if s.State != stateInFlight {
 			return &jobInjector{every: s.Every, do: w.thenRun(s, w.change(expireSQL, true, s.State))}, nil
 		}
-		var expired []changedRecord
-		return &jobInjector{
-			every: s.Every,
-			do: w.thenRun(s, func(ctx context.Context) (int64, error) {
-				list, err := w.update(ctx, expireSQL, s.State)
-				expired = append(expired, list...)
-				return int64(len(list)), err
-			}),
-			undo: func(ctx context.Context) (int64, error) {
-				kept, err := w.update(ctx, reviveSQL)
-				if err != nil {
-					return 0, err
-				}
-				finals := slices.DeleteFunc(slices.Clone(kept), func(r changedRecord) bool { return !r.Final })
-				deleted := slices.DeleteFunc(expired, func(r changedRecord) bool {
-					return slices.ContainsFunc(kept, func(k changedRecord) bool { return k.Key == r.Key && k.User == r.User && k.Endpoint == r.Endpoint })
-				})
-				executed, err := w.executed(ctx, deleted)
-				for _, r := range append(finals, executed...) {
-					w.noteExpiry(r)
-				}
-				return int64(len(kept)), err
-			},
-		}, nil
+		f := &expiredInFlight{w: w}
+		return &jobInjector{every: s.Every, do: f.strike(s), undo: f.revive}, nil
 	},
 	Check: checkRecords,
-}
-
-// executed returns those of some records whose requests were executed.
-func (w System) executed(ctx context.Context, records []changedRecord) ([]changedRecord, error) {
-	if len(records) == 0 {
-		return nil, nil
-	}
-	keys := make([]string, len(records))
-	for i, r := range records {
-		keys[i] = r.Key
-	}
-	conn, err := pgx.Connect(ctx, w.Database)
-	if err != nil {
-		return nil, fmt.Errorf("read the executions: %w", err)
-	}
-	defer conn.Close(context.WithoutCancel(ctx))
-	rows, err := conn.Query(ctx, fmt.Sprintf(`SELECT DISTINCT key::text FROM (%s) AS executions WHERE key::text = ANY ($1)`, w.Target.Evidence.Executions), keys)
-	if err != nil {
-		return nil, fmt.Errorf("read the executions: %w", err)
-	}
-	found, err := pgx.CollectRows(rows, pgx.RowTo[string])
-	if err != nil {
-		return nil, fmt.Errorf("read the executions: %w", err)
-	}
-	return slices.DeleteFunc(records, func(r changedRecord) bool { return !slices.Contains(found, r.Key) }), nil
 }

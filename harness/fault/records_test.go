@@ -2,6 +2,7 @@ package fault
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"testing"
 	"time"
@@ -130,4 +131,47 @@ func TestCleanupFindsTheRecordsExpired(t *testing.T) {
 	}
 	struck(t, Spec{Kind: "records-expire", State: "in_flight", Run: "cleanup"}, w, func() {})
 	check(t, read(), "k3", 24*time.Hour)
+}
+
+func TestWhatCleanupDidToARecordInFlightIsRead(t *testing.T) {
+	const (
+		remove  = `DELETE FROM idempotency_keys WHERE idem_key = 'k3';`
+		execute = `INSERT INTO orders VALUES ('k3');`
+	)
+	for _, c := range []struct {
+		name, during, after string // what happens while the command runs, and before the fault ends
+		hits                int64
+		told                []string
+	}{
+		{"it stays", "", "", 1, nil},
+		{"it is removed", remove, "", 1, []string{"removed k3 8 POST /o"}},
+		{"it is removed, and a retry is executed", remove, execute, 1, []string{"removed k3 8 POST /o"}},
+		{"the command comes after the request", execute + remove, "", 0, []string{"expired k3 8 POST /o"}},
+		{"the request ends after the command", "", execute + remove, 1, []string{"expired k3 8 POST /o"}},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			w, told, _ := recordsOf(t)
+			exec := func(ctx context.Context, sql string) error {
+				conn, err := pgx.Connect(ctx, w.Database)
+				if err != nil {
+					return err
+				}
+				defer conn.Close(ctx)
+				_, err = conn.Exec(ctx, sql)
+				return err
+			}
+			w.Target = served(t)
+			w.Target.Evidence.Executions = "SELECT key FROM orders"
+			w.Command = func(ctx context.Context, _ string, _ map[string]string) error { return exec(ctx, c.during) }
+			timeline, err := NewTimeline([]Spec{{Kind: "records-expire", State: "in_flight", Run: "cleanup", For: time.Hour}}, w)
+			if err != nil {
+				t.Fatal(err)
+			}
+			injector := timeline.faults[0].injector
+			err = errors.Join(exec(t.Context(), "CREATE TABLE orders (key text)"), injector.Inject(t.Context()), exec(t.Context(), c.after), injector.Heal(t.Context()))
+			if err != nil || injector.Hits() != c.hits || !slices.Equal(told.list, c.told) {
+				t.Errorf("%d hits, the checks are told %q, %v; want %d and %q", injector.Hits(), told.list, err, c.hits, c.told)
+			}
+		})
+	}
 }

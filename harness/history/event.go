@@ -100,9 +100,9 @@ type Note struct {
 
 	Flag     string `json:"flag,omitempty"`     // flag: the switch that was changed
 	Value    bool   `json:"value,omitempty"`    // flag: its new value
-	User     int64  `json:"user,omitempty"`     // erased, expired
-	Key      string `json:"key,omitempty"`      // expired
-	Endpoint string `json:"endpoint,omitempty"` // expired
+	User     int64  `json:"user,omitempty"`     // erased, expired, removed
+	Key      string `json:"key,omitempty"`      // expired, removed
+	Endpoint string `json:"endpoint,omitempty"` // expired, removed
 	TookNS   int64  `json:"took_ns,omitempty"`  // late: how long the machine took for what takes milliseconds
 }
 
@@ -112,6 +112,7 @@ const (
 	NoteFlag          = "flag"           // a switch has its new value on every replica
 	NoteErased        = "erased"         // the erasure of a user has returned
 	NoteExpired       = "expired"        // a final record came to the end of its life
+	NoteRemoved       = "removed"        // an expired record in flight is gone, and its request was not executed
 	NoteLate          = "late"           // the machine was late until now
 	NoteSentLate      = "sent-late"      // the requests of an open loop left too late to trust their latencies
 	NoteHeaderGuessed = "header-guessed" // the header in the text is not compared, because of a word in its name

@@ -51,6 +51,7 @@ type index struct {
 	stalls    []stall
 	erased    map[int64]int64 // when a user was erased
 	expired   map[name]int    // how often a final record came to the end of its life, as notes say
+	removed   map[name]bool   // a record in flight has gone during a fault, as notes say
 	crashes   []verdict.Crash
 	endNS     int64 // the last thing that happened
 	healedNS  int64 // the last heal; 0 without a fault
@@ -69,7 +70,8 @@ func newIndex(in Input) *index {
 		passing: map[uint64]bool{}, completed: map[uint64]bool{}, repeats: map[string]bool{},
 		contract: in.Contract, routes: map[string]*contract.Route{}, answers: answerCache{contract: in.Contract}, limits: in.Limits, set: &in.Evidence,
 		missing: in.Missing, success: -1, processes: in.Processes, crashes: in.Crashes,
-		named: map[name]*scope{}, different: map[name]*scope{}, erased: map[int64]int64{}, expired: map[name]int{}, crash: crash{safe: -1, strike: -1},
+		named: map[name]*scope{}, different: map[name]*scope{}, erased: map[int64]int64{}, expired: map[name]int{},
+		removed: map[name]bool{}, crash: crash{safe: -1, strike: -1},
 	}
 	ix.readings = readings{unsure: map[history.Ref]contract.Received{}, unclear: map[history.Ref]unclear{}, conflicts: map[uint64]conflict{}}
 	ix.effects = judgeEffects(in.Effects)

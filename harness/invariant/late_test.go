@@ -106,3 +106,20 @@ func TestARecordThatWasChangedOnALateMachineProvesNothing(t *testing.T) {
 		}
 	}
 }
+
+// The answers are legal: the third attempt may have retired a stale record. But the fault has seen the record go.
+func TestARecordThatWentInFlightIsNoPass(t *testing.T) {
+	for key, want := range map[string]verdict.Status{k1: verdict.Inconclusive, k2: verdict.Held} {
+		s := newStory()
+		op := s.order(k1, "a")
+		s.ask(op, 0, 20, "lost")
+		s.note(30, history.Note{Kind: history.NoteRemoved, Key: key, User: 4, Endpoint: "POST /api/trading/orders"})
+		s.ask(op, 40, 60, "lost")
+		s.ask(op, 100, 120, contract.AnswerFresh)
+		s.execute(op)
+		s.record(op, "completed")
+		if f := findingOf(Judge(s.input("legal-transitions")), "legal-transitions"); f.Status != want {
+			t.Errorf("a note about %s: %v %s, want %v", key, f.Status, f.Why, want)
+		}
+	}
+}

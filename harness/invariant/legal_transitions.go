@@ -15,7 +15,7 @@ var legalTransitions = Invariant{
 	Whole:   true,
 	judge: func(ix *index, res *result) {
 		cross := &crossCheck{limits: ix.limits}
-		unproven := 0
+		unproven, removed := 0, 0
 		for _, sc := range ix.lives {
 			if len(sc.attempts) == 0 || !sc.rulesApply() || sc.route.Tier == contract.TierNone {
 				continue
@@ -40,6 +40,9 @@ var legalTransitions = Invariant{
 				res.addViolation(v)
 				continue
 			}
+			if ix.removed[sc.name] { // no proof: its worker may have given up first
+				removed++
+			}
 			// A record changes in the transaction of its execution, so the record of an executed key is completed.
 			var record *evidence.Record
 			if n := len(sc.records); n > 0 {
@@ -55,6 +58,11 @@ var legalTransitions = Invariant{
 		}
 		if res.doubt = cross.doubt(); unproven > 0 && res.doubt == "" {
 			res.doubt = fmt.Sprintf("the machine was too busy to judge %d key(s) whose records a fault had changed: run it again on one that is less busy", unproven)
+			res.disturbed = true
+		}
+		if removed > 0 && res.doubt == "" {
+			res.doubt = fmt.Sprintf("the records of %d key(s) were removed before their requests had succeeded, and the retries came too late to show "+
+				"whether these were still in progress: run it again on a machine that is less busy", removed)
 			res.disturbed = true
 		}
 	},

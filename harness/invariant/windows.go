@@ -92,6 +92,8 @@ func (ix *index) addNote(n *history.Note) {
 		if n.Key != "" {
 			ix.expired[name{key: n.Key, user: n.User, endpoint: n.Endpoint}]++
 		}
+	case history.NoteRemoved:
+		ix.removed[name{key: n.Key, user: n.User, endpoint: n.Endpoint}] = true
 	case history.NoteLate:
 		if n.TookNS > 0 {
 			ix.stalls = append(ix.stalls, stall{n.AtNS - n.TookNS, n.AtNS})

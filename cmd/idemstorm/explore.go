@@ -354,9 +354,12 @@ func exploreOrders(ctx context.Context, w io.Writer, search func(context.Context
 
 func exploreCrashes(ctx context.Context, w io.Writer, x *harness.Exploration, f exploreFlags) (code int, err error) {
 	f.show.Phase("learn the statements", 0)
+	total := 0
 	f.crash.Progress = func(done, of int) {
-		if done == 1 { // the number of crash points is known from here on
+		if of != total { // it grows when the points of a job are found
+			total = of
 			f.show.Phase("crash points", int64(of))
+			f.show.Add(int64(done - 1))
 		}
 		f.show.Add(1)
 	}

@@ -53,10 +53,7 @@ func (t Target) withScripts(load func([]sqlschema.Script) error) error {
 		}
 	}
 	if err := load(scripts); err != nil {
-		if field == "schema.file" && len(scripts) > 1 {
-			err = fmt.Errorf("%w (the files of a folder run in the order of their names; for another order, use schema.command or --migrate)", err)
-		}
-		return schemaError(field, err)
+		return schemaError(field, len(scripts), err)
 	}
 	return nil
 }
@@ -76,13 +73,17 @@ func (t Target) schemaScripts() (field string, scripts []sqlschema.Script, err e
 // missingExtension is what PostgreSQL says of an extension that is not installed; the second form is that up to version 14.
 var missingExtension = regexp.MustCompile(`extension "[^"]+" is not available|could not open extension control file`)
 
-func schemaError(field string, err error) error {
+func schemaError(field string, scripts int, err error) error {
 	if missingExtension.MatchString(err.Error()) {
 		return fmt.Errorf("%s: %w; the test runs the PostgreSQL of this machine, so install the extension there, "+
 			"or name a PostgreSQL that has it with --pg-bin", field, err)
 	}
 	if field == "schema.compose" {
 		return fmt.Errorf("%s: %w; correct that script, or remove this field and create the tables with schema.file or schema.command", field, err)
+	}
+	if field == "schema.file" && scripts > 1 {
+		return fmt.Errorf("%s: %w; the files of a folder run in the order of their names. If they need another, use schema.command or --migrate; "+
+			"otherwise correct that file", field, err)
 	}
 	return fmt.Errorf("%s: %w; correct it, so that it creates the tables of an empty database", field, err)
 }

@@ -14,7 +14,7 @@ func TestAMissingExtensionIsNoMistakeInTheSchema(t *testing.T) {
 		`ERROR: could not open extension control file "/share/extension/vector.control": No such`: "install the extension",
 		`schema.sql:1: ERROR: type "vector" does not exist`:                                       "correct it",
 	} {
-		if got := schemaError("schema.file", errors.New(text)).Error(); !strings.Contains(got, text) || !strings.Contains(got, want) {
+		if got := schemaError("schema.file", 1, errors.New(text)).Error(); !strings.Contains(got, text) || !strings.Contains(got, want) {
 			t.Errorf("got %q, want %q in it", got, want)
 		}
 	}

@@ -52,7 +52,7 @@ func (t Target) Prepare(ctx context.Context, a Addresses, p UserSpec, execute fu
 	}
 	if len(t.Schema.Command) > 0 {
 		if _, err := t.runCommand(ctx, a, t.Schema.Command, nil); err != nil {
-			return Accounts{}, schemaError("schema.command", err)
+			return Accounts{}, schemaError("schema.command", 0, err)
 		}
 	}
 	if len(t.Seed.Command) == 0 {

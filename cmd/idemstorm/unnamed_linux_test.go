@@ -138,7 +138,7 @@ func TestAMigrationThatCreatesNoTableIsNamed(t *testing.T) {
 
 func TestAServiceWithoutTablesIsToldOfTheSchema(t *testing.T) {
 	t.Parallel()
-	project{"", "", "", "test", verdict.ExitInconclusive, []string{"its database has no table", "--schema FILE"}}.run(t, "", "")
+	project{"", "", "", "test", verdict.ExitInconclusive, []string{"its database lacks the tables", "--schema FILE"}}.run(t, "", "")
 }
 
 func TestNoLoadGoesToAnUnnamedProviderThatRepetitionsReach(t *testing.T) {

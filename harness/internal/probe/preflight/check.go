@@ -189,7 +189,7 @@ type targetCheck struct {
 	calibrates  bool // the stages of a test follow, and send duplicates at once themselves
 	requiresKey bool // it has refused a request without one, so the controls need none
 	polls       bool // see Serving
-	tableless   bool // a table of the evidence is missing before the first request
+	tableless   bool // the target file has no schema, and the database has no table, or not those of the evidence
 }
 
 func (c *targetCheck) addSuccess(format string, args ...any) {

@@ -77,12 +77,9 @@ var mentionsSignature = regexp.MustCompile(`(?i)signat|hmac`)
 // withSurroundings adds to the diagnosis, or replaces it, if the schema, a call or a connection explains an answer.
 func (c *targetCheck) withSurroundings(r *refusal) string {
 	why, a := r.diagnosis(), r.answer
-	if r.lacksTables {
-		why = fmt.Sprintf("schema: the service failed: %s; its database has no table. Write schema with the file or the command "+
-			"that creates the tables, or add --schema FILE or --migrate COMMAND to the curl line", a)
-	}
-	if c.tableless && a.Status >= http.StatusInternalServerError {
-		why = fmt.Sprintf("schema: the service failed: %s; the database lacks a table of evidence.executions, so write schema with the file or the command that creates the tables", a)
+	if c.tableless && (a.Status >= http.StatusInternalServerError || r.storeError != "") {
+		why = fmt.Sprintf("schema: the service failed: %s; its database lacks the tables. Write schema with the file or the command "+
+			"that creates them, or add --schema FILE or --migrate COMMAND to the curl line", a)
 	}
 	if doubt := c.Bed.SchemaDoubt(); doubt != "" && a.Status >= http.StatusInternalServerError {
 		why = fmt.Sprintf("schema: the service failed: %s; %s", a, doubt)

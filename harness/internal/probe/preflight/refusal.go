@@ -41,7 +41,6 @@ type refusal struct {
 	servesTLS             bool
 	wasLoading            bool        // the process had opened its port, and began to answer only later
 	storeError, failedSQL string      // the last error of the database, and its statement
-	lacksTables           bool        // that database has none, and the target file has no schema
 	missing               store.Draft // a row that the request has not found
 	gotInventedAnswer     bool        // from a host that the target file does not describe
 	logged                string      // the last error that the servers have logged meanwhile
@@ -119,7 +118,7 @@ func (c *targetCheck) examine(ctx context.Context, r *refusal, key string, sent 
 	if database := store.As[store.Executor](c.Bed.SQLStore()); database != nil && r.storeError != "" && !c.Target.HasSchema() {
 		looking, cancel := context.WithTimeout(ctx, examineWithin)
 		defer cancel()
-		r.lacksTables = database.LacksTables(looking)
+		c.tableless = c.tableless || database.LacksTables(looking)
 	}
 	if c.Target.Running() || c.Target.Consumes() {
 		return

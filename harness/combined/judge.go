@@ -146,9 +146,8 @@ func (s Stage) judge(o result.Outcome, accepted []target.Accepted) StageVerdict 
 	v.Questions = s.Doubts().All()
 	for _, f := range o.Findings {
 		f.Stage, f.Accepted = s.Name, acceptance(accepted, s.Name, f.Invariant)
-		if doubt := s.doubtAbout(f.Violation, o); doubt != "" && result.Fails(f) {
-			text := cmp.Or(f.Harm, "The check "+f.Invariant+" failed") + ". " + doubt
-			v.Questions = verdict.AddQuestions(v.Questions, verdict.Question{Kind: verdict.Unconfirmed, Owner: f.Invariant, Text: text, Example: f.Sentence})
+		if s.Drafted && result.Fails(f) && result.MayRestOnRows(f.Violation) {
+			v.Questions = verdict.AddQuestions(v.Questions, askAboutDraftedRows(f))
 			continue
 		}
 		v.Findings = append(v.Findings, f)
@@ -175,17 +174,10 @@ func (s Stage) judge(o result.Outcome, accepted []target.Accepted) StageVerdict 
 	return v
 }
 
-// doubtAbout says how the test itself may have caused a violation, and what to do; "" if it cannot have.
-func (s Stage) doubtAbout(v result.Violation, o result.Outcome) string {
-	switch {
-	case s.Drafted && result.MayRestOnRows(v):
-		return "The rows that Idemstorm has made up may be the cause. " +
-			"Correct reset.sql in the target file if needed, remove reset.drafted, and test again."
-	case slices.Contains(o.Assumptions, result.KeysIgnoreTimes) && result.MayRestOnKeys(v):
-		return "Idemstorm has set back the times in the row of a job to end its lease. That may have changed the idempotency key of this call. " +
-			"Shorten the lease for tests, and write how long it takes: recovers_within: 10s"
-	}
-	return ""
+func askAboutDraftedRows(f Finding) verdict.Question {
+	text := cmp.Or(f.Harm, "The check "+f.Invariant+" failed") + ". The rows that Idemstorm has made up may be the cause. " +
+		"Correct reset.sql in the target file if needed, remove reset.drafted, and test again."
+	return verdict.Question{Kind: verdict.Unconfirmed, Owner: f.Invariant, Text: text, Example: f.Sentence}
 }
 
 // OrLeftOut returns the stage, or leaves it out if it has found only that it has no step to work on.

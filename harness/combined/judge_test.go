@@ -6,7 +6,6 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/idemstorm/idemstorm/harness/internal/result"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/verdict"
@@ -77,23 +76,6 @@ func TestOnlyAFindingThatDraftedRowsCanExplainBecomesAQuestion(t *testing.T) {
 		v := Result{Stages: []Stage{s}, Accept: accept}.Judge()
 		if v.Exit != want || s.Exit(accept) != want || len(v.Findings)+len(v.Questions) != 1 || len(v.Assumed) != 1 {
 			t.Errorf("%+v: want exit code %d, got %+v", violation, want, v)
-		}
-	}
-}
-
-func TestADoubledCallIsAQuestionIfItsKeyMayHoldATimeThatWasSetBack(t *testing.T) {
-	for violation, want := range map[schedule.Violation]int{
-		{Invariant: "at-most-once", Called: true}:          verdict.ExitInconclusive,
-		{Invariant: "at-most-once", Call: "POST /parcels"}: verdict.ExitInconclusive,
-		{Invariant: "at-most-once"}:                        verdict.ExitViolated,
-		{Invariant: "acked-durable", Called: true}:         verdict.ExitViolated,
-	} {
-		s := searched("explore")
-		if s.Orders.Afterwards = []schedule.Violation{violation}; s.Exit(nil) != verdict.ExitViolated {
-			t.Errorf("%+v does not fail without the assumption", violation)
-		}
-		if s.Orders.Assumed = []string{result.KeysIgnoreTimes}; s.Exit(nil) != want {
-			t.Errorf("%+v: want exit code %d, got %d", violation, want, s.Exit(nil))
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/history"
+	"github.com/idemstorm/idemstorm/harness/verdict"
 )
 
 // atMostOnce counts each source of evidence by itself. While the key store is out, tier 2 promises no dedup by the key, but the provider still does by
@@ -56,7 +57,9 @@ var atMostOnce = Invariant{
 			v := sc.violation(fmt.Sprintf("%s was %s %d times: %s.", sc, what, len(several), listIDs(rows)), sc.attemptsOf(several)...)
 			v.Rows, v.Expected, v.Seen = rows, "at most 1 execution", fmt.Sprintf("%d executions", len(several))
 			v.Harm, v.Called = harmOfExecutions(len(several), rows[0]), called
-			res.addViolationIn(sc.faults, v)
+			if !called || !ix.asksAboutCall(res) {
+				res.addViolationIn(sc.faults, v)
+			}
 		}
 		ix.countCalls(res)
 		ix.judgeDrift(res, true)
@@ -70,6 +73,14 @@ var atMostOnce = Invariant{
 			}
 		}
 	},
+}
+
+// asksAboutCall makes a question of a doubled call, if the test itself may have changed its key.
+func (ix *index) asksAboutCall(res *result) bool {
+	if ix.effects.MayRekey {
+		res.doubt, res.asked, res.questions = rekeyed.Text, true, verdict.AddQuestions(res.questions, rekeyed)
+	}
+	return ix.effects.MayRekey
 }
 
 // judgeDrift is for runs of version 1. It looks at totals that differ from those of the same requests one after the other: those that changed more than they should (again), or less. They say

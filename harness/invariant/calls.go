@@ -45,7 +45,7 @@ func (ix *index) countCalls(res *result) {
 			}
 		}
 		rows := made[kind]
-		if len(rows) <= most {
+		if len(rows) <= most || ix.asksAboutCall(res) {
 			continue
 		}
 		res.addViolation(violation{

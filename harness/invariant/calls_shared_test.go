@@ -56,3 +56,34 @@ func TestUsersWhoShareAKeyEachNeedTheirCall(t *testing.T) {
 		}
 	}
 }
+
+func TestADoubledCallIsAQuestionIfTheTestMayHaveChangedItsKey(t *testing.T) {
+	call := evidence.Call{Kind: "POST /parcels", Key: k1, User: 4, Endpoint: "POST /api/trading/orders"}
+	for name, c := range map[string]struct {
+		calls      []evidence.Call
+		executions int
+		want       verdict.Status
+	}{
+		"one call":                   {[]evidence.Call{call}, 1, verdict.Held},
+		"two calls":                  {[]evidence.Call{call, call}, 1, verdict.Inconclusive},
+		"two calls that show no key": {[]evidence.Call{{Kind: call.Kind}, {Kind: call.Kind}}, 1, verdict.Inconclusive},
+		"two orders":                 {[]evidence.Call{call, call}, 2, verdict.Violated},
+	} {
+		s := newStory()
+		op := s.order(k1, "a")
+		s.ask(op, 0, 20, contract.AnswerFresh)
+		for range c.executions {
+			s.execute(op)
+		}
+		in := s.input("at-most-once")
+		in.Evidence.Calls = c.calls
+		if f := findingOf(Judge(in), "at-most-once"); (f.Status == verdict.Violated) != (len(c.calls) > 1) {
+			t.Errorf("%s, without a lease: %v", name, f.Status)
+		}
+		in.Effects.MayRekey = true
+		v := Judge(in)
+		if f := findingOf(v, "at-most-once"); f.Status != c.want || slices.ContainsFunc(v.Questions, rekeyed.Same) != (c.want == verdict.Inconclusive) {
+			t.Errorf("%s: %v, want %v; questions %v", name, f.Status, c.want, v.Questions)
+		}
+	}
+}

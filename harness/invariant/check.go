@@ -90,6 +90,7 @@ func judge(in Input, ix *index) verdict.Verdict {
 	v.Questions, v.Ledger = ix.effects.questions, ix.effects.Ledger
 	keys := make([][]uint64, len(results)) // that each finding accuses
 	for i, res := range results {
+		v.Questions = verdict.AddQuestions(v.Questions, res.questions...)
 		if keys[i] = res.keys; res.disturbed && v.Findings[i].Status == verdict.Inconclusive {
 			f := &v.Findings[i]
 			q := verdict.Question{Kind: verdict.Disturbed, Text: f.Invariant + " could not be judged: " + f.Why}

@@ -33,10 +33,17 @@ const (
 
 const noKeyRows = "evidence.executions: missing, and no table shows the key of each execution; write a query that does"
 
+// rekeyed takes the place of a doubled call in a window of which effect.Model.MayRekey holds.
+var rekeyed = verdict.Question{
+	Kind: verdict.Unconfirmed, Owner: idAtMostOnce,
+	Text: "A job made a call twice, after Idemstorm had set back the times in its row to end its lease. That may have changed the " +
+		"idempotency key of the call. Shorten the lease for tests, and write how long it takes: recovers_within: 10s",
+}
+
 var effectInvariants = []string{idAtMostOnce, idAckedDurable, idExecutedNotRefused}
 
 func judgeEffects(c effect.Comparison) effectVerdict {
-	v := effectVerdict{Comparison: c, violations: map[string][]violation{}, assumed: slices.Clip(c.Assumed)}
+	v := effectVerdict{Comparison: c, violations: map[string][]violation{}}
 	v.doubts, v.contexts = map[string][]string{}, map[string]string{}
 	for _, why := range c.Missing {
 		v.ask(idAtMostOnce, verdict.Question{Kind: verdict.Unfinished, Text: why})
@@ -51,6 +58,8 @@ func judgeEffects(c effect.Comparison) effectVerdict {
 			id = idAtMostOnce
 		}
 		switch {
+		case d.Rekeyed:
+			v.ask(id, rekeyed)
 		case d.Class == effect.Effect:
 			v.violations[id] = append(v.violations[id], effectViolation(d))
 			v.contexts[d.Sentence], proven[id] = d.Context, append(proven[id], d)

@@ -15,13 +15,14 @@ type violation = verdict.Violation
 type result struct {
 	looked     int64
 	count      int64
-	violations []violation // smallest first, at most MaxViolations
-	first      int64       // when the client had seen the earliest; 0 if only rows show it
-	doubt      string      // something looked at could not be decided
-	asked      bool        // that doubt only follows from a question about an answer
-	disturbed  bool        // a busy machine, or the harness, has caused it
-	skipped    string      // why nothing was looked at
-	hidden     string      // why no run of this kind can show anything: then it is not judged, and the run may hold
+	violations []violation        // smallest first, at most MaxViolations
+	first      int64              // when the client had seen the earliest; 0 if only rows show it
+	doubt      string             // something looked at could not be decided
+	asked      bool               // that doubt only follows from a question about an answer
+	questions  []verdict.Question // that doubt, if it is a question of its own
+	disturbed  bool               // a busy machine, or the harness, has caused it
+	skipped    string             // why nothing was looked at
+	hidden     string             // why no run of this kind can show anything: then it is not judged, and the run may hold
 	byFault    map[int]verdict.FaultCounts
 	keys       []uint64 // hashes of the keys that are accused
 }

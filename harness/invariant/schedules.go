@@ -84,9 +84,10 @@ type ScheduleFacts struct {
 
 // JudgeSchedule judges a schedule or a crash point by the rules of every run. controls may be nil without Changes.
 func JudgeSchedule(c contract.Contract, controls *effect.Model, f ScheduleFacts) (j Judgement) {
+	mayRekey := f.Changes != nil && controls.MayRekey(*f.Changes)
 	v := Judge(Input{
 		Contract: c, Operations: eachOf(f.Operations), Events: eachOf(f.Events), Evidence: f.withExecution(c, controls),
-		Effects: effect.Comparison{Declared: effect.Declared{NoEvidence: f.Evidence.Orders == nil}},
+		Effects: effect.Comparison{Declared: effect.Declared{NoEvidence: f.Evidence.Orders == nil}, MayRekey: mayRekey},
 		Limits:  Limits{CrossKeys: -1, Recovery: f.Recovery, FailedKeys: 1},
 	})
 	j.Assumed, j.Open = v.Assumed, v.Doubts
@@ -114,7 +115,9 @@ func JudgeSchedule(c contract.Contract, controls *effect.Model, f ScheduleFacts)
 	if c.NoKeys {
 		subject = "One operation"
 	}
-	if n := len(f.Calls); n > 1 && !(schedule.Outcome{Violated: j.Violated}).Breaks(idAtMostOnce) {
+	if n := len(f.Calls); n > 1 && mayRekey {
+		j.ask(rekeyed)
+	} else if n > 1 && !(schedule.Outcome{Violated: j.Violated}).Breaks(idAtMostOnce) {
 		kinds := strings.Join(slices.Compact(slices.Sorted(slices.Values(f.Calls))), ", ")
 		j.Violated = slices.Insert(j.Violated, 0, schedule.Violation{
 			Invariant: idAtMostOnce, Call: f.Calls[n-1], Harm: fmt.Sprintf("%d calls of %s for one operation", n, kinds),

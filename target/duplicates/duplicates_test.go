@@ -118,6 +118,7 @@ func TestTheLeaseOfAnOutboxIsEnded(t *testing.T) {
 	const command = "explore outbox.yaml --crash-points --fault "
 	s.expect(t, "MISTAKE=", command+"kill-server", 0, "set the times of its open rows back")
 	s.expect(t, "MISTAKE=no-key", command+"kill-server", 1, "at-most-once")
+	s.expect(t, "KEY=first-try", command+"kill-server", 5, "may have changed the idempotency key")
 	s.expect(t, "MISTAKE=only-at-start", command+"cut-before", 5, "a job left its work unfinished")
 }
 

@@ -55,11 +55,6 @@ func MayRestOnRows(v Violation) bool {
 	return slices.Contains(successChecks, v.Invariant) && !v.InProgress
 }
 
-// MayRestOnKeys reports whether a changed idempotency key of a call can explain a violation.
-func MayRestOnKeys(v Violation) bool {
-	return v.Invariant == "at-most-once" && (v.Called || v.Call != "")
-}
-
 // Severity orders lists of violations by their worst: 0 for minor ones, 1 for others, and 2 for doubled or lost work.
 func Severity(violated []Violation) int {
 	switch {

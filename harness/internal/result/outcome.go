@@ -18,9 +18,6 @@ type Outcome struct {
 // DraftedRows is the assumption of a target file with reset.drafted.
 const DraftedRows = "the rows of reset.sql are like real ones; Idemstorm has made up most of their values"
 
-// KeysIgnoreTimes is the assumption of a stage that has ended a lease, if the job has kept a time that was set back.
-const KeysIgnoreTimes = "the idempotency keys of a job do not depend on the times that the test has set back to end its lease"
-
 // Coverage says how far a probe has looked.
 type Coverage struct {
 	Tested     bool     `json:"tested,omitempty"`      // at least one check had data

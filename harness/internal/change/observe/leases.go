@@ -5,9 +5,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/idemstorm/idemstorm/harness/internal/result"
 	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
-	"github.com/idemstorm/idemstorm/harness/schedule"
 )
 
 // Leases lists those of the open window that EndLeases can end. It has none in a store that the test has not started.
@@ -34,13 +32,6 @@ func (o *Observer) EndLeases(ctx context.Context, leases []effect.Lease) {
 		}
 		o.NotChecked("how long a job waits for a lease or a pause in " + lease.Table + ". " +
 			"The test killed its process, and set the times of its open rows back by an hour")
-	}
-}
-
-// NoteKeptTimes follows EndLeases, when the work has had its time. It notes the assumption KeysIgnoreTimes if it applies.
-func (o *Observer) NoteKeptTimes(ctx context.Context) {
-	if o.Active() && o.Model().MayKeyByLease(o.Window(ctx, effect.Tested), o.ended) {
-		o.Update(func(f *effect.Facts) { f.Assumed = schedule.AddNew(f.Assumed, result.KeysIgnoreTimes) })
 	}
 }
 

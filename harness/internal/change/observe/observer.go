@@ -261,7 +261,7 @@ func (o *Observer) Window(ctx context.Context, kind effect.Kind) effect.Window {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	o.collect(ctx)
-	return effect.Window{Kind: kind, End: time.Now(), Changes: slices.Clip(o.pending)}
+	return effect.Window{Kind: kind, End: time.Now(), Changes: slices.Clip(o.pending), Ended: slices.Clip(o.ended)}
 }
 
 // Take returns the open window, and opens the next.

@@ -269,7 +269,7 @@ func (x *crashRun) judgePoint(ctx context.Context, c explore.Case, plays []explo
 	if x.endsParking(ctx, facts, slices.Concat(beside.Plays, plays), outcome.Executions) {
 		return outcome, explore.ErrRepeat
 	}
-	if x.observer.Active() && !x.isCostly(facts) {
+	if x.observer.Active() && (!x.isCostly(facts) || x.mayRekey(ctx)) {
 		wrong := x.addChanges(ctx, &facts, slices.Concat(beside.Plays, plays), &outcome)
 		if err := ctx.Err(); err != nil {
 			return outcome, err

@@ -48,9 +48,13 @@ func (x *crashRun) staysUnfinished(ctx context.Context, work explore.Work, wait 
 	}
 	x.observer.EndLeases(ctx, leases)
 	unfinished := x.awaitsInVain(ctx, x.runJobs(ctx, wait), wait) || x.compareSoFar(ctx, 1).OnlyUnsaved()
-	x.observer.NoteKeptTimes(ctx)
 	x.leasesEnd = x.leasesEnd || !unfinished
 	return unfinished, nil
+}
+
+// mayRekey reports whether the end of a lease may have doubled a call. Only the changes show that to the judge.
+func (x *crashRun) mayRekey(ctx context.Context) bool {
+	return x.observer.Model().MayRekey(x.observer.Window(ctx, effect.Tested))
 }
 
 // awaitsInVain waits for the rest of the work after a run of the jobs, and reports whether it is still unfinished.

@@ -67,7 +67,6 @@ func (r *run) awaitEffects(ctx context.Context) error {
 	if ended, err := r.endLeases(ctx, len(acked)); err != nil || !ended {
 		return err
 	}
-	defer r.observer.NoteKeptTimes(ctx)
 	return r.awaitWork(ctx, acked, within, false)
 }
 

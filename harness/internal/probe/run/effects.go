@@ -130,11 +130,12 @@ func (r *run) recordTraffic(ctx context.Context, set evidence.Set) error {
 			f.NoSerial = "a store runs already, and knows the keys"
 		}
 	})
-	if !r.observer.Model().CompareRun().NeedsSerial {
+	compared := r.observer.Model().CompareRun()
+	if !compared.NeedsSerial {
 		return nil
 	}
 	sofar, err := judge(r.Dir, r.facts)
-	if err == nil && isConvicted(sofar.Verdict) {
+	if err == nil && isConvicted(sofar.Verdict) && !compared.MayRekey { // the evidence alone does not show that doubt
 		r.observer.Update(func(f *effect.Facts) { f.NoTraffic = "the evidence already shows wrong executions" })
 		return nil
 	}

@@ -56,6 +56,8 @@ func (c *comparer) report(a aspect, found mismatch) {
 	}
 	switch {
 	case d.Class != Effect:
+	case c.result.MayRekey && d.Store == Calls && d.More:
+		d.Class, d.Rekeyed = Unproven, true
 	case slices.Contains(c.facts.Unconfirmed, a.Place):
 		d.Class, d.Sentence = Unproven, a.String()+" was wrong once, but not when the same was tried again."
 	case !c.alike && c.facts.NoSerial != "":

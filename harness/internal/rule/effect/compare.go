@@ -31,7 +31,7 @@ type mismatch struct {
 
 // Compare compares a schedule or a crash point with the fresh controls. It leaves out what Controls has found.
 func (m *Model) Compare(w Window) Comparison {
-	c := comparer{Model: m, alike: true, result: Comparison{Declared: m.facts.Declared}}
+	c := comparer{Model: m, alike: true, result: Comparison{Declared: m.facts.Declared, MayRekey: m.MayRekey(w)}}
 	if w, _ = m.Decide(w); m.usable() {
 		c.compare(&w, c.againstFresh)
 		c.addVoidAnswers()

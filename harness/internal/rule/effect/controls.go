@@ -56,7 +56,7 @@ func (m *Model) compareControls() Comparison {
 
 func (m *Model) differencesOfControls() Comparison {
 	f := m.facts
-	c := Comparison{Declared: f.Declared, Missing: f.Missing, NotChecked: f.NotChecked, Assumed: f.Assumed}
+	c := Comparison{Declared: f.Declared, Missing: f.Missing, NotChecked: f.NotChecked}
 	if n := len(f.Doubled); n > 0 {
 		c.add(Difference{
 			Class: Effect, During: Fresh, More: true, Expected: "1 execution", Seen: fmt.Sprintf("%d executions", n),

@@ -61,6 +61,7 @@ type Difference struct {
 	// Of a call.
 	Undeclared bool // the target file does not name its host
 	Keyed      bool // its receiver recognises a repetition
+	Rekeyed    bool // it is doubled, but see Model.MayRekey
 	Plain      bool // it has no sign of a look-up or of a report on an attempt
 }
 
@@ -89,10 +90,10 @@ type Comparison struct {
 	Uncompared  []Difference // places at which the comparison could not be made
 	Missing     []string     // other comparisons that apply, and could not be made
 	NotChecked  []string     // what is out of reach by design
-	Assumed     []string     // see Facts
 	Operations  int          // how many were compared
 	NeedsSerial bool         // another serial control would tell more
 	AllExecuted bool         // without evidence: no work is missing, also of the operations whose end is unknown
+	MayRekey    bool         // see Model.MayRekey
 	Declared    Declared
 	Ledger      verdict.Ledger
 

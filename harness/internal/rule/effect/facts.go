@@ -59,6 +59,9 @@ type Window struct {
 	// Of a crash point at which messages were published: the changes before the first retry.
 	AtFault []Change `json:"at_fault,omitempty"`
 
+	// Of work whose leases the test has ended. The changes have the times as the job wrote them.
+	Ended []Lease `json:"ended,omitempty"`
+
 	// Of a serial control: what the open and failed operations changed afterwards, and the fresh controls of its testbed.
 	Optional []Change `json:"optional,omitempty"`
 	Controls []Window `json:"controls,omitempty"`
@@ -116,7 +119,6 @@ type Facts struct {
 	NoTraffic   string      `json:"no_traffic,omitempty"`  // why the traffic is
 	NoSerial    string      `json:"no_serial,omitempty"`   // why serial controls are
 	NotChecked  []string    `json:"not_checked,omitempty"` // what else is
-	Assumed     []string    `json:"assumed,omitempty"`     // what the test has taken for granted
 	Missing     []string    `json:"missing,omitempty"`     // what should have been captured, and could not
 	Unconfirmed []Place     `json:"unconfirmed,omitempty"` // differed once, and not when that was tried again
 	Open        []OpenPlace `json:"open,omitempty"`

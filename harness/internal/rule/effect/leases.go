@@ -19,12 +19,16 @@ const Backdated = time.Hour
 // Lease holds the times that a job has written into a row whose work is still open: when it took the row, until when it
 // holds it, or when it will try again. A short-lived row that names an open row is its lock, and all its times count.
 type Lease struct {
-	Table string
-	Times []LeaseTime
+	Table string      `json:"table"`
+	Times []LeaseTime `json:"times"`
 }
 
 // LeaseTime is a time in a column, and the same time set back. Both are in JSON, as a change has them.
-type LeaseTime struct{ Column, Is, Earlier string }
+type LeaseTime struct {
+	Column  string `json:"column"`
+	Is      string `json:"is"`
+	Earlier string `json:"earlier"`
+}
 
 // Leases lists those of the rows that a window has added.
 func (m *Model) Leases(w Window) (leases []Lease) {
@@ -52,12 +56,15 @@ func (m *Model) Leases(w Window) (leases []Lease) {
 	return leases
 }
 
-// MayKeyByLease reports whether the idempotency key of a call may depend on a time that was set back. Each execution must
-// write that time, and the job must have kept it when it took the row again. The time of a lease is written anew.
-func (m *Model) MayKeyByLease(w Window, ended []Lease) bool {
+// MayRekey reports whether the test may have changed the idempotency key of a call, by setting a time back. Each execution
+// must write that time, and the job must have kept it when it took the row again. The time of a lease is written anew.
+func (m *Model) MayRekey(w Window) bool {
+	if len(w.Ended) == 0 || !m.usable() {
+		return false
+	}
 	got, usual := m.measure(&w, w.Changes), updatedCells(m.fresh)
 	keeps := func(r *row) bool {
-		return slices.ContainsFunc(ended, func(l Lease) bool {
+		return slices.ContainsFunc(w.Ended, func(l Lease) bool {
 			return l.Table == r.table && slices.ContainsFunc(l.Times, func(t LeaseTime) bool {
 				return usual[Place{r.table, t.Column}] && gjson.GetBytes(r.last, gjson.Escape(t.Column)).Raw == t.Is
 			})

@@ -84,7 +84,7 @@ func TestOnlyATimeThatTheJobKeepsMayBeInTheKeyOfItsCall(t *testing.T) {
 	} {
 		w := relayed(effect.Tested, 5, c.lease, c.done)
 		w.Changes = append(w.Changes, effect.Change{Store: effect.Calls, Table: "POST /parcels", New: fmt.Appendf(nil, `{"key": %q}`, c.key)})
-		if m.MayKeyByLease(w, ended) != c.want {
+		if w.Ended = ended; m.MayRekey(w) != c.want {
 			t.Errorf("%s: want %v", name, c.want)
 		}
 	}

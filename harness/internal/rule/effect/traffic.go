@@ -13,6 +13,7 @@ const serialControls = 2
 // CompareRun compares the controls of a run, and its traffic.
 func (m *Model) CompareRun() Comparison {
 	c, f := comparer{Model: m, result: m.Controls()}, m.facts
+	c.result.MayRekey = f.Traffic != nil && m.MayRekey(*f.Traffic)
 	switch {
 	case !m.usable():
 	case f.NoTraffic != "":

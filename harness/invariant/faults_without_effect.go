@@ -42,6 +42,8 @@ func FaultsWithoutEffect(run verdict.Run) (list []string) {
 			continue // the run has recorded why: as a doubt, or as not checked if a whole request wrote nothing
 		case w.UntilNS == 0:
 			why = "no healing was recorded"
+		case w.Hits == 0 && w.Kind == "records-expire":
+			why = "it found no such record, or their requests ended before its command did"
 		case w.Hits == 0:
 			why = "it affected no connection, statement, process or row"
 		case w.Attempts == 0 && !lasting && !called:

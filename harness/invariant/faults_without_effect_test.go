@@ -89,3 +89,10 @@ func TestADelayBesideAnotherFaultNeedNotBeFelt(t *testing.T) {
 		}
 	}
 }
+
+func TestACleanupThatCameAfterItsRequestsSaysSo(t *testing.T) {
+	got := FaultsWithoutEffect(verdict.Run{Windows: []verdict.Window{{Fault: 1, Kind: "records-expire", On: "records", UntilNS: 1}}})
+	if len(got) != 1 || !strings.Contains(got[0], "ended before its command") {
+		t.Errorf("%q", got)
+	}
+}

@@ -51,12 +51,14 @@ func TestSidekiq(t *testing.T) {
 }
 
 // The distribution's packages are for its own Python.
+const celeryWeb, celeryWorker = "/usr/bin/python3 orders.py", "worker: /usr/bin/python3 -m celery -A orders worker -c 1"
+
 func TestCelery(t *testing.T) {
-	expectVerdicts(t, project(t, "celery"), "/usr/bin/python3 orders.py", "worker: /usr/bin/python3 -m celery -A orders worker -c 1")
+	expectVerdicts(t, project(t, "celery"), celeryWeb, celeryWorker+"\nclock: "+celeryWeb+" clock")
 }
 
 // A task of Celery is then a message, which needs no description.
 func TestCeleryWithRabbitMQ(t *testing.T) {
 	t.Setenv("BROKER", "amqp://guest:guest@localhost:5672//")
-	TestCelery(t)
+	expectVerdicts(t, project(t, "celery"), celeryWeb, celeryWorker)
 }

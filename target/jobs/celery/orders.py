@@ -1,12 +1,18 @@
-"""python3 orders.py serves orders, and celery -A orders worker pays them. MISTAKE is call, apart or empty; see ../jobs_linux_test.go."""
+"""python3 orders.py serves orders, celery -A orders worker pays them, and python3 orders.py clock queues lost tasks again.
+
+MISTAKE is call, apart or empty; see ../jobs_linux_test.go.
+"""
 
 import json
 import os
+import sys
+import time
 from contextlib import closing, contextmanager
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from urllib.request import Request, urlopen
 
 import psycopg2
+import redis
 from celery import Celery
 
 app = Celery("orders", broker=os.environ.get("BROKER", "redis://localhost:6379/0"))
@@ -56,6 +62,23 @@ def accept(key, amount):
     return 202
 
 
+def sweep() -> None:
+    """Queues the orders again that stay unpaid while no task waits. On Redis, a worker that dies as it takes a task loses it."""
+    queue = redis.Redis.from_url(app.conf.broker_url)
+    unpaid: set[str] = set()
+    while True:
+        time.sleep(2)
+        try:
+            with database() as db:
+                db.execute("SELECT key FROM orders WHERE NOT paid")
+                before, unpaid = unpaid, {key for (key,) in db}
+            if before & unpaid and not queue.llen("celery"):
+                for key in before & unpaid:
+                    pay.delay(key)
+        except Exception as error:
+            print(repr(error), file=sys.stderr)
+
+
 class Orders(BaseHTTPRequestHandler):
     def do_POST(self):
         key, amount = self.headers["Idempotency-Key"], json.loads(self.rfile.read(int(self.headers["Content-Length"])))["amount"]
@@ -69,6 +92,8 @@ class Orders(BaseHTTPRequestHandler):
         self.wfile.write(json.dumps({"key": key, "amount": amount}).encode())
 
 
-if __name__ == "__main__":
+if __name__ == "__main__" and sys.argv[1:] == ["clock"]:
+    sweep()
+elif __name__ == "__main__":
     ThreadingHTTPServer.request_queue_size = 128
     ThreadingHTTPServer(("localhost", int(os.environ.get("PORT", 3000))), Orders).serve_forever()

@@ -54,7 +54,8 @@ func TestSetupRequestsCountTowardsTheLimitOfRequests(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	keys := 132 // each needs a cart; the log-ins of its two users come on top
+	race.Fit = false // or a busy machine gets fewer keys
+	keys := 132      // each needs a cart; the log-ins of its two users come on top
 	_, err = harness.Run(t.Context(), explored, harness.Options{
 		Scenario: race, Target: carts(t), Seed: 1, Dir: filepath.Join(t.TempDir(), "run"), Limits: loadgen.Limits{Total: int64(keys) + 1},
 	})

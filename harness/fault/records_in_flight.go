@@ -21,14 +21,15 @@ type expiredInFlight struct {
 
 // strike returns the job. Its hits are the records whose requests were still in progress when the command had ended.
 func (f *expiredInFlight) strike(s Spec) func(context.Context) (int64, error) {
-	return func(ctx context.Context) (int64, error) {
-		list, err := f.w.update(ctx, expireSQL, s.State)
+	var list []changedRecord // of the latest turn
+	expireAndRun := f.w.thenRun(s, func(ctx context.Context) (n int64, err error) {
+		list, err = f.w.update(ctx, expireSQL, s.State)
 		f.records = append(f.records, list...)
-		if err != nil || s.Run == "" {
-			return int64(len(list)), err
-		}
-		if err := f.w.Command(ctx, s.Run, nil); err != nil {
-			return int64(len(list)), err
+		return int64(len(list)), err
+	})
+	return func(ctx context.Context) (int64, error) {
+		if n, err := expireAndRun(ctx); err != nil || s.Run == "" {
+			return n, err
 		}
 		stored, err := f.w.queryRecords(ctx, storedSQL)
 		if err != nil {

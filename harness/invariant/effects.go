@@ -33,7 +33,7 @@ const (
 
 const noKeyRows = "evidence.executions: missing, and no table shows the key of each execution; write a query that does"
 
-// rekeyed takes the place of a doubled call in a window of which effect.Model.MayRekey holds.
+// rekeyed is the question about a doubled call whose key the test may have changed; see effect.Model.MayRekey.
 var rekeyed = verdict.Question{
 	Kind: verdict.Unconfirmed, Owner: idAtMostOnce,
 	Text: "A job made a call twice, after Idemstorm had set back the times in its row to end its lease. That may have changed the " +

@@ -1,6 +1,7 @@
 package harness_test
 
 import (
+	"context"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -170,6 +171,22 @@ func TestPairsAreRankedByDamage(t *testing.T) {
 	}
 	if diff := cmp.Diff(want, got); diff != "" || pairs.Exit() != 1 {
 		t.Errorf("%s:\n%s", pairs.Sentence(), diff)
+	}
+}
+
+func TestInterruptedPairsDoNotPass(t *testing.T) {
+	t.Parallel()
+	correct := bank(t, "reduction: true\n", "right/refund", "right/void")
+	x := open(t, harness.ExploreOptions{Target: correct, Together: []string{"right-void", "right-void"}, Quiet: quietFor})
+	ctx, interrupt := context.WithCancel(t.Context())
+	defer interrupt()
+	pairs, err := x.ExplorePairs(ctx, reduced, func(pair []string) {
+		if pair[0] != pair[1] { // the second pair
+			interrupt()
+		}
+	})
+	if err == nil || pairs.Exit() != 5 || !strings.Contains(pairs.Sentence(), "after 1 of 3 pairs") {
+		t.Errorf("%s; %v", pairs.Sentence(), err)
 	}
 }
 

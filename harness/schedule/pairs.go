@@ -12,6 +12,7 @@ import (
 type Pairs struct {
 	Name    string `json:"name"`
 	Pairs   []Pair `json:"pairs"`
+	NotRun  int    `json:"not_run,omitempty"` // how many more pairs there are: the exploration ended before it had their results
 	Command string `json:"command,omitempty"` // explores again
 }
 
@@ -61,6 +62,9 @@ func (p *Pairs) Rank() {
 // Exit is the command's exit code.
 func (p Pairs) Exit() int {
 	exits := []int{}
+	if p.NotRun > 0 {
+		exits = append(exits, verdict.ExitInconclusive)
+	}
 	for _, pair := range p.Pairs {
 		exits = append(exits, pair.Result.Exit())
 	}
@@ -81,7 +85,12 @@ func (p Pairs) Summary() string {
 			open++
 		}
 	}
+	ended := fmt.Sprintf("the exploration ended after %d of %d pairs of endpoints", len(p.Pairs), len(p.Pairs)+p.NotRun)
 	switch {
+	case p.NotRun > 0 && wrong > 0:
+		return Pairs{Pairs: p.Pairs}.Summary() + "; " + ended
+	case p.NotRun > 0:
+		return "no violation found, but " + ended
 	case wrong > 0:
 		return fmt.Sprintf("%d of %d pairs of endpoints have a result that is impossible if the requests run one after the other", wrong, len(p.Pairs))
 	case open > 0:

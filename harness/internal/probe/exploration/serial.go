@@ -439,6 +439,7 @@ func (c *requestGroup) class(request int) string {
 func (x *Exploration) ExplorePairs(ctx context.Context, o explore.Options, begin func(endpoints []string)) (out schedule.Pairs, err error) {
 	out.Name = x.bed.Target.Name + ": every pair of endpoints"
 	all := x.bed.Target.AllEndpoints()
+	out.NotRun = len(all) * (len(all) + 1) / 2
 	for i, first := range all {
 		for _, second := range all[i:] {
 			pair := schedule.Pair{Endpoints: []string{first.Name(), second.Name()}}
@@ -450,7 +451,7 @@ func (x *Exploration) ExplorePairs(ctx context.Context, o explore.Options, begin
 				out.Rank()
 				return out, fmt.Errorf("%s: %w", strings.Join(pair.Endpoints, " and "), err)
 			}
-			out.Pairs = append(out.Pairs, pair)
+			out.Pairs, out.NotRun = append(out.Pairs, pair), out.NotRun-1
 		}
 	}
 	out.Rank()

@@ -22,6 +22,7 @@ type Combined struct {
 	Accept       []target.Accepted
 	Consumer     bool // the operations are messages
 	Network      verdict.Network
+	Untested     []string // endpoints
 }
 
 // Stage is one part of a Combined.
@@ -30,6 +31,7 @@ type Stage combined.Stage
 // NewCombined prepares a result to be shown.
 func NewCombined(r combined.Result) Combined {
 	c := Combined{Name: r.Name, Target: r.Target, Budget: r.Budget, Took: r.Took, Accept: r.Accept, Consumer: r.Consumer, Network: r.Network}
+	c.Untested = r.Untested
 	for _, s := range r.Stages {
 		c.Stages = append(c.Stages, Stage(s))
 	}
@@ -39,6 +41,7 @@ func NewCombined(r combined.Result) Combined {
 // Result is what NewCombined was given.
 func (c Combined) Result() combined.Result {
 	r := combined.Result{Name: c.Name, Target: c.Target, Budget: c.Budget, Took: c.Took, Accept: c.Accept, Consumer: c.Consumer, Network: c.Network}
+	r.Untested = c.Untested
 	for _, s := range c.Stages {
 		r.Stages = append(r.Stages, combined.Stage(s))
 	}
@@ -118,7 +121,19 @@ func (c Combined) viewIn(dir string) combinedView {
 	}
 	v.Optional, v.MoreTime = notJudged(runs...), v.moreTime(judged.Complete)
 	v.Title = v.title()
+	if v.Exit == verdict.ExitHeld && len(v.Untested) > 0 {
+		v.Title += "; " + countOf(len(v.Untested), "other endpoint was left out", "other endpoints were left out")
+	}
 	return v
+}
+
+// UntestedLine names the endpoints for which the verdict does not hold. It is "" if there are none.
+func (v combinedView) UntestedLine() string {
+	if len(v.Untested) == 0 {
+		return ""
+	}
+	return "Not tested with retries and crashes: " + strings.Join(v.Untested, ", ") +
+		". To test one, write its name as main in the target file."
 }
 
 // addQuestion adds a question to the review. Nobody can answer why a stage was cut short, so that is listed as not run.
@@ -275,7 +290,7 @@ func (v combinedView) moreTime(complete bool) string {
 	switch passed := v.Exit == verdict.ExitHeld; {
 	case len(more) > 0 && (passed || v.outOfTime() && v.Exit == verdict.ExitInconclusive):
 		return fmt.Sprintf("More time would add: %s. Try --time %dm.", strings.Join(more, ", "), int(enough.Minutes())+1)
-	case passed && complete:
+	case passed && complete && len(v.Untested) == 0:
 		return "More time would add nothing."
 	}
 	return ""

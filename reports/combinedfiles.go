@@ -49,6 +49,9 @@ func (v combinedView) writeSARIF(w io.Writer) error {
 	if next := v.NextStep(); next != nil {
 		warnings = append(warnings, next.String())
 	}
+	if len(v.Untested) > 0 {
+		warnings = append(warnings, v.UntestedLine())
+	}
 	return writeSARIF(w, "test", v.alerts(), append(warnings, v.Unnamed...))
 }
 
@@ -72,6 +75,9 @@ func (v combinedView) writeJUnit(w io.Writer) error {
 			message = sentence(" ", message, f.Sentence)
 		}
 		suite.add(class, row.Name, result{row.Status, row.Word + ": " + message, findingsText(row.Findings)}, row.Took)
+	}
+	if line := v.UntestedLine(); line != "" {
+		suite.add(class, "other endpoints", result{verdict.NotJudged, line, line}, 0)
 	}
 	if unnamed := strings.Join(v.Unnamed, "\n"); unnamed != "" {
 		suite.add(class, "unnamed connections", result{verdict.NotJudged, v.Unnamed[0], unnamed}, 0)
@@ -97,7 +103,8 @@ func (v combinedView) writeMarkdown(w io.Writer) error {
 	for _, group := range v.Optional {
 		limits = append(limits, "Not checked: "+group.String())
 	}
-	if details := sentence("\n", findingsText(v.Findings), v.reviewText(), strings.Join(limits, "\n"), v.MoreTime); details != "" {
+	details := sentence("\n", findingsText(v.Findings), v.reviewText(), v.UntestedLine(), strings.Join(limits, "\n"), v.MoreTime)
+	if details != "" {
 		fmt.Fprintf(&b, "\n%s\n", codeBlock(details))
 	}
 	_, err := io.WriteString(w, b.String()+ledgerMarkdown(v.Ledger, v.Consumer))

@@ -111,6 +111,9 @@ const HelpLine = "Help: " + docsURL + "guides/troubleshooting.md"
 func (v combinedView) ending(t Terminal, headline, last string) *printer {
 	const mostUnnamed = 3
 	end := t.printer()
+	if len(v.Untested) > 0 && v.Exit != verdict.ExitViolated { // many names would push a finding away
+		end.paragraph(yellow, "", v.UntestedLine())
+	}
 	for _, line := range v.DeadLetters {
 		end.paragraph(yellow, "", line)
 	}

@@ -23,6 +23,7 @@ type Result struct {
 
 	Network  verdict.Network `json:"network,omitzero"`
 	Consumer bool            `json:"consumer,omitempty"` // the operations are messages
+	Untested []string        `json:"untested,omitempty"` // endpoints of the target file that got neither retries nor crash points
 }
 
 // Stage is one part of a test. Its own files are in the folder of its name. Without a result it is inconclusive.

@@ -171,7 +171,7 @@ func (t *Test) share(deadline time.Time) {
 func (t *Test) runStages(ctx context.Context) (result combined.Result, open []verdict.Question, failed error) {
 	began, stopped := time.Now().Add(-t.spent), ""
 	result = combined.Result{Name: t.o.Target.Name, Target: t.o.File, Accept: t.o.Target.Accept, Budget: cmp.Or(t.o.Time, mostBudget)}
-	result.Consumer = t.o.Target.Consumes()
+	result.Consumer, result.Untested = t.o.Target.Consumes(), untestedEndpoints(t.o.Target)
 	t.began, t.waiting, t.source = began, make(chan int, 1), sourceOf(t.o)
 	t.checked.Store(0)
 	t.serving.Store(&preflight.Serving{})

@@ -77,9 +77,11 @@ not be reached; 4 slower than the baseline; 5 interrupted, or a check could not 
 		if err := checkBenchMode(cmd); err != nil {
 			return exitWith(exitUsage, err)
 		}
-		if f.out == "" {
-			f.out = filepath.Join("runs", time.Now().Format("20060102-150405")+"-bench")
+		tidy, err := defaultResultsDir(&f.out, time.Now(), "-bench")
+		if err != nil {
+			return err
 		}
+		defer tidy()
 		if f.options.Seed == 0 {
 			f.options.Seed = newSeed()
 		}

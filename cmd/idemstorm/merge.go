@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -72,6 +73,11 @@ Exit codes: the same as for run.`,
 			if err := f.load(); err != nil {
 				return exitWith(verdict.ExitUsage, err)
 			}
+			tidy, err := defaultResultsDir(&f.out, time.Now(), "")
+			if err != nil {
+				return err
+			}
+			defer tidy()
 			out := newOutput(cmd.OutOrStdout(), f)
 			found, err := filepath.Glob(filepath.Join(dirs[0], "*", verdict.File))
 			if err != nil || len(found) == 0 {

@@ -27,12 +27,9 @@ type output struct {
 	events   *eventLines // nil without --json
 }
 
-// newOutput selects the directory. Progress goes to stderr, results to stdout.
+// newOutput sends progress to stderr, and results to stdout.
 func newOutput(stdout io.Writer, f runFlags) *output {
 	out := &output{stdout: stdout, flags: f, dir: f.out, terminal: terminal()}
-	if out.dir == "" {
-		out.dir = filepath.Join("runs", time.Now().Format("20060102-150405"))
-	}
 	if f.json {
 		out.events = &eventLines{w: stdout}
 		return out

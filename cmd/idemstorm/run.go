@@ -115,6 +115,11 @@ func runScenarios(ctx context.Context, stdout io.Writer, f runFlags, args []stri
 	if f.seed == 0 {
 		f.seed = newSeed()
 	}
+	tidy, err := defaultResultsDir(&f.out, time.Now(), "")
+	if err != nil {
+		return err
+	}
+	defer tidy()
 	out := newOutput(stdout, f)
 	if f.file == "" {
 		announceBundled(stdout, f.variant+f.strategy != "", f.quiet || f.json)

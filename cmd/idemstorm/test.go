@@ -97,8 +97,8 @@ func (f *testFlags) takeTarget(cmd *cobra.Command, args []string) error {
 			return err
 		}
 		f.file = f.curl.save
-	case len(command) > 0 || slices.ContainsFunc([]string{"schema", "migrate", "seed-with", "env", "key", "redis", "mysql", "allow", "sealed", "downloads", "save"}, given):
-		return errors.New("--curl: missing; a command after --, --schema, --migrate, --seed-with, --env, --key, --redis, --mysql, --allow, --sealed, --downloads and --save need it")
+	case len(command) > 0 || slices.ContainsFunc([]string{"schema", "migrate", "seed-with", "env", "key", "redis", "mysql", "allow", "sealed", "save"}, given):
+		return errors.New("--curl: missing; a command after --, --schema, --migrate, --seed-with, --env, --key, --redis, --mysql, --allow, --sealed and --save need it")
 	case len(args) > 1:
 		return fmt.Errorf("%s: name one target file; --only chooses stages", strings.Join(args, " "))
 	case len(args) == 1:
@@ -110,17 +110,28 @@ func (f *testFlags) takeTarget(cmd *cobra.Command, args []string) error {
 	return f.loadLocal()
 }
 
-// loadLocal loads the target file, and refuses one for another machine.
+// loadLocal loads the target file with --downloads, and refuses one for another machine.
 func (f *testFlags) loadLocal() error {
 	err := f.load()
 	if hosts := f.target.LoadHosts(); len(hosts) > 0 {
 		return fmt.Errorf("%s: test sends load only to this machine; for %s use idemstorm run", f.file, hosts[0])
 	}
-	return err
+	if err != nil || !f.curl.given("downloads") {
+		return err
+	}
+	if !f.curl.downloads && !f.target.WantsSeal() {
+		return fmt.Errorf("--downloads=false: only the sealed network stops downloads; write sealed: true into %s", f.file)
+	}
+	f.target.Start.Downloads = new(f.curl.downloads)
+	return nil
 }
 
 func runTest(cmd *cobra.Command, f testFlags) error {
-	f.out = cmp.Or(f.out, filepath.Join("runs", time.Now().Format("20060102-150405")))
+	tidy, err := defaultResultsDir(&f.out, time.Now(), "")
+	if err != nil {
+		return err
+	}
+	defer tidy()
 	show := newProgress(false)
 	if !term.IsTerminal(int(os.Stderr.Fd())) { // a log gets one line for each stage, and one for each long silence
 		show = progress.New(os.Stderr, progress.Options{Quiet: true, Pulse: pulse})
@@ -152,9 +163,11 @@ func runTest(cmd *cobra.Command, f testFlags) error {
 	if err != nil {
 		return exitWith(exitUsage, err)
 	}
-	if err := os.MkdirAll(f.out, 0o755); err != nil {
-		return exitWith(exitUsage, fmt.Errorf("--out: %w", err))
+	unlock, err := lockResultsDir(f.out)
+	if err != nil {
+		return exitWith(exitUsage, err)
 	}
+	defer unlock()
 	result, err := test.Run(cmd.Context())
 	if worked := len(result.Stages) > 0 && result.Stages[0].Fits; worked || f.curl.drafted {
 		if failed := markDraft(f.file, !worked); failed != nil {

@@ -49,7 +49,7 @@ func (f *curlFlags) add(cmd *cobra.Command) {
 	flags.StringVar(&f.mysql, "mysql", "", "with --curl: variable for the URL of a throwaway MySQL or MariaDB (default: the address that the service dials)")
 	flags.StringSliceVar(&f.allow, "allow", nil, "with --curl: host:port, host or variable that the service may reach (default: none)")
 	flags.BoolVar(&f.sealed, "sealed", true, "with --curl: run the service in a network of its own, in which the test answers")
-	flags.BoolVar(&f.downloads, "downloads", true, "with --curl: let the service get packages and public files until it is ready")
+	flags.BoolVar(&f.downloads, "downloads", true, "let the service get packages and public files until it is ready")
 	flags.StringVar(&f.save, "save", "idemstorm.yaml", "with --curl: name of the target file to create")
 }
 

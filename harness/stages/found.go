@@ -79,6 +79,7 @@ func (t *Test) addLacks() error {
 	if !slices.Equal(written.LoadHosts(), t.o.Target.LoadHosts()) {
 		return fmt.Errorf("%s: its hosts have changed while the test ran; run the test again", t.o.File)
 	}
+	written.Start.Downloads = t.o.Target.Start.Downloads // a flag may have set it
 	t.o.Target, t.additions = written, t.additions+1
 	return t.plan()
 }

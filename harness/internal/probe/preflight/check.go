@@ -112,6 +112,7 @@ func CheckTarget(ctx context.Context, p *pool.Pool, shared *testbed.Options, t t
 	}
 	if err = errors.Join(err, lease.End(ctx, state)); l.Repaired != nil && (c.refused != nil || c.raising != nil) {
 		trials := trials{pool: p, file: t.File(), dir: filepath.Join(dir, "repairs"), keptValues: needs.Params, raising: c.raising}
+		trials.downloads = t.Start.Downloads
 		repairs, failed := trials.findRepairs(ctx, c.refused)
 		if err, c.whyRefused = errors.Join(err, failed), trials.withProgress(c.whyRefused); len(repairs) > 0 {
 			l.Repaired(repairs)

@@ -77,7 +77,8 @@ const (
 type trials struct {
 	pool       *pool.Pool
 	file, dir  string
-	keptValues bool // the testbed of the check has kept the values of statements
+	keptValues bool  // the testbed of the check has kept the values of statements
+	downloads  *bool // start.downloads, which a flag may have set
 	opened     int
 	err        error   // of closing a testbed
 	raising    *Repair // of a number that executions use up; nil for none
@@ -171,6 +172,7 @@ func (t *trials) search(ctx context.Context, text string, r *refusal, made []Rep
 func (t *trials) try(ctx context.Context, text string, proof func(first, this execution) bool) (works bool, _ *refusal) {
 	repaired, err := target.Parse(t.file, []byte(text))
 	if err == nil {
+		repaired.Start.Downloads = t.downloads
 		repaired, err = repaired.With(scenarios.Scenario{}.Subject, "")
 	}
 	if err != nil || !t.open(ctx, repaired) {

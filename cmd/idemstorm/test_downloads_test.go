@@ -1,0 +1,31 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/spf13/cobra"
+)
+
+func TestTheFlagForDownloadsOverridesATargetFile(t *testing.T) {
+	for version, refusal := range map[string]string{"3": "", "2": "sealed: true"} {
+		file := filepath.Join(t.TempDir(), "shop.yaml")
+		text := "version: " + version + "\nstart: {command: [serve]}\nrequest: {path: /orders}\n"
+		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		f, cmd := testFlags{}, &cobra.Command{}
+		f.curl.add(cmd)
+		if err := cmd.ParseFlags([]string{"--downloads=false"}); err != nil {
+			t.Fatal(err)
+		}
+		switch err := f.takeTarget(cmd, []string{file}); {
+		case refusal == "" && (err != nil || f.target.MayDownload()):
+			t.Errorf("version %s: downloads are not stopped: %v", version, err)
+		case refusal != "" && (err == nil || !strings.Contains(err.Error(), refusal)):
+			t.Errorf("version %s: got %v, want a line with %q", version, err, refusal)
+		}
+	}
+}

@@ -94,7 +94,15 @@ func (p *Process) RedisGate() rediswire.Controller {
 // KeepRedis remembers all keys of Redis, and returns a function that puts them back.
 func (s *Stage) KeepRedis(ctx context.Context) (restore func(context.Context) error, err error) {
 	if found := store.Having[*redisstore.Store](s.stores); len(found) > 0 {
-		return found[0].Keep(ctx)
+		saved, err := found[0].Checkpoint(ctx)
+		if err != nil {
+			return nil, err
+		}
+		return func(ctx context.Context) error {
+			defer saved.Close(ctx) // the caller has nothing to close
+			_, err := saved.Rewind(ctx)
+			return err
+		}, saved.Close(ctx)
 	}
 	return func(context.Context) error { return nil }, nil
 }

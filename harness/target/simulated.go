@@ -43,6 +43,9 @@ type simulation struct {
 // Forget is called when the stores are put back.
 func (s simulation) Forget() { s.account.Forget() }
 
+// Checkpoint is called by callkey.Replayer.
+func (s simulation) Checkpoint() (rewind func()) { return s.account.Checkpoint() }
+
 // withUnanswered adds what handles the calls that no line of answers fits.
 func (c Call) withUnanswered(mux *http.ServeMux) http.Handler {
 	if c.Simulate != "" {

@@ -115,6 +115,11 @@ func (w secondWay) Connect(ctx context.Context, process int) (store.Path, error)
 }
 func (secondWay) Close(context.Context) error { return nil }
 
+// Checkpoint implements store.Rewinder. The store itself has the data.
+func (secondWay) Checkpoint(context.Context) (store.Checkpoint, error) {
+	return store.RewindFunc(func(context.Context) error { return nil }), nil
+}
+
 func (b *Testbed) startBouncer(ctx context.Context, d Database) (err error) {
 	if d.Cluster == nil {
 		return ErrBouncerNotOurs

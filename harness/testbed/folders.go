@@ -65,7 +65,9 @@ func (b *Testbed) Folders() (folders []capture.Folder) {
 			captured = append(captured, s.Files()...)
 		}
 		name := func(name string) string { return filepath.Join("{{data_dir}}", name) }
-		folders = append(folders, capture.Folder{Path: b.addresses.DataDir, Name: name, Without: captured})
+		folders = append(folders, capture.Folder{
+			Path: b.addresses.DataDir, Writable: b.addresses.DataDir, Name: name, Without: captured,
+		})
 	}
 	if b.view != nil {
 		return append(folders, b.viewedFolders()...)
@@ -97,8 +99,12 @@ func (b *Testbed) viewedFolders() (folders []capture.Folder) {
 	}
 	for _, a := range b.view.Areas() {
 		if !a.Scratch {
+			writable := b.view.Locate(a.Path)
+			if writable == a.Path { // the view is not mounted
+				writable = ""
+			}
 			folders = append(folders, capture.Folder{
-				Path: a.Written, Without: without,
+				Path: a.Written, Writable: writable, Without: without,
 				Name:   func(name string) string { return b.fileName(filepath.Join(a.Path, name)) },
 				Origin: func(name string) string { return b.view.Origin(a, name) },
 			})

@@ -8,11 +8,10 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
-	"github.com/idemstorm/idemstorm/harness/snapshot"
 	"github.com/idemstorm/idemstorm/harness/wire"
 )
 
-// A store may have these capabilities, and those of Broker, step.LockWatcher and capture.Source. See Having.
+// A store may have these capabilities, and those of Broker, Rewinder, step.LockWatcher and capture.Source. See Having.
 
 // Logger lists its changes by itself.
 type Logger interface {
@@ -24,23 +23,6 @@ type Logger interface {
 // the tables exist, before a controller is set.
 type Preparer interface {
 	Prepare(context.Context) error
-}
-
-// Restorer remembers all its data, and returns a function that puts them back.
-type Restorer interface {
-	Keep(context.Context) (restore func(context.Context) error, err error)
-}
-
-// Snapshotter can put its rows back, and tells which had changed.
-type Snapshotter interface {
-	Snapshot(context.Context) (Snapshot, error)
-}
-
-// Snapshot holds the rows of one store.
-type Snapshot interface {
-	Take(context.Context) error // makes the present rows those that Restore puts back
-	Restore(context.Context) ([]snapshot.Change, error)
-	Close(context.Context) error
 }
 
 // Upserter can tell whether two steps with the same step.Step.Upsert create only one thing, even at the same time.

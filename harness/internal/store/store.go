@@ -58,6 +58,8 @@ type Driver struct {
 	Part string
 	// SQL says that it takes SQL, and that a request has a connection to itself meanwhile.
 	SQL bool
+	// Keys says that it has keys in place of rows, so only its capture shows what a rewind undoes.
+	Keys bool
 	// Notifies says that its statements can send messages, which a capture that only reads does not show.
 	Notifies bool
 	// Service says that it is another service, which keeps nothing for this one. Its paths are Callers.

@@ -51,7 +51,10 @@ type entry struct {
 }
 
 // callKey is a key at one endpoint of one service.
-type callKey struct{ endpoint, value string }
+type callKey struct {
+	endpoint, value string
+	life            int // see callkey.Lives
+}
 
 // Unclear is a field that was equal in several calls of one request, and in no other: by it, the service may tell a repeated call.
 type Unclear struct{ Kind, Service, Field string }
@@ -71,13 +74,13 @@ func (e *entry) findKey(r *http.Request, params callkey.Params, o Options) {
 	key := callkey.Rule{Name: o.Key, Guess: !o.NoGuess}.Find(r.Header, params)
 	switch {
 	case key.Value != "":
-		e.key, e.sent = callKey{endpoint, key.Value}, true
+		e.key, e.sent = callKey{endpoint: endpoint, value: key.Value}, true
 		if o.Key == "" && !key.Standard() {
 			e.guess = fmt.Sprintf("%[1]s knows a repeated call by %[2]s. To state it, write calls: {%[1]s: {…, key: %[2]s}}", o.Service, key.Name)
 		}
 	case o.Key != "":
 	case r.Method == http.MethodPut: // the same again changes nothing
-		e.key = callKey{endpoint, r.URL.RequestURI()}
+		e.key = callKey{endpoint: endpoint, value: r.URL.RequestURI()}
 	default:
 		e.fields = map[string]string{}
 		for name, values := range params.Fields {

@@ -333,6 +333,9 @@ func (p *Proxy) record(r *http.Request, call *Call) (done func(carriedOut bool))
 	e.findKey(r, params, o)
 	ledger.begin()
 	return func(carriedOut bool) {
+		if lives, rewinds := o.Handler.(interface{ LifeOf(string, bool) int }); rewinds && e.key.value != "" {
+			e.key.life = lives.LifeOf(e.key.endpoint+" "+e.key.value, carriedOut)
+		}
 		if carriedOut {
 			e.Name = ledger.nameOf(call, params.Body)
 			ledger.addWrite(e, Write{Kind: e.Kind, Service: service, Values: values(r, e, params), Undeclared: o.Undeclared})

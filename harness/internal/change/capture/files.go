@@ -25,6 +25,8 @@ const (
 type Folder struct {
 	Path    string   // absolute
 	Without []string // absolute paths of files and folders that are not the service's
+	// Writable is where the test changes these files as the service does; "" if they are the user's real ones.
+	Writable string
 
 	// These may be nil. Their arguments are relative to Path, except for Skips.
 	Skips  func(path string) bool   // adds to Without
@@ -46,6 +48,7 @@ type Listing struct {
 	folder  Folder
 	files   map[string]fs.FileInfo // by relative path
 	folders map[string]bool        // that were listed
+	removed []string               // an overlay has a device file for each
 }
 
 // List looks at a folder, level by level. It follows no links, and leaves out what cannot be read.
@@ -67,6 +70,8 @@ func (f Folder) List() Listing {
 			case entry.IsDir() && f.Skips != nil && f.Skips(filepath.Join(f.Path, name)):
 			case entry.IsDir():
 				queue = append(queue, name)
+			case entry.Type()&fs.ModeCharDevice != 0:
+				l.removed = append(l.removed, name)
 			case entry.Type().IsRegular():
 				if info, err := entry.Info(); err == nil {
 					l.files[name] = info

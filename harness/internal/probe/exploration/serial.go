@@ -16,10 +16,9 @@ import (
 	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
-	"github.com/idemstorm/idemstorm/harness/internal/store"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/checkpoint"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/serial"
-	"github.com/idemstorm/idemstorm/harness/snapshot"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 
@@ -44,8 +43,8 @@ const (
 
 // restorer puts the stores back between the schedules of requests that run together.
 type restorer struct {
-	combination *requestGroup  // those requests; nil without ExploreOptions.Together
-	snapshot    store.Snapshot // with which each schedule begins
+	combination *requestGroup          // those requests; nil without ExploreOptions.Together
+	beginning   *checkpoint.Checkpoint // with which each schedule begins
 	keyRows     *keyRows
 }
 
@@ -53,52 +52,18 @@ func (r *restorer) close(ctx context.Context) (err error) {
 	if r.keyRows != nil {
 		err = r.keyRows.recorder.Close(ctx)
 	}
-	if r.snapshot != nil {
-		err = errors.Join(err, r.snapshot.Close(ctx))
-	}
-	return err
+	return errors.Join(err, r.beginning.Close(ctx))
 }
 
-func (x *system) openSnapshot(ctx context.Context) (store.Snapshot, error) {
-	var all savedTogether
-	for _, s := range store.Having[store.Snapshotter](x.bed.Attached()) {
-		rows, err := s.Snapshot(ctx)
-		if err != nil {
-			return nil, errors.Join(err, all.Close(ctx))
-		}
-		all = append(all, rows)
+// takeBeginning makes the present state that with which each schedule begins.
+func (x *Exploration) takeBeginning(ctx context.Context) (err error) {
+	if err := x.beginning.Close(ctx); err != nil {
+		return err
 	}
-	return all, nil
-}
-
-// savedTogether are the rows of several databases.
-type savedTogether []store.Snapshot
-
-// Take implements store.Snapshot.
-func (s savedTogether) Take(ctx context.Context) error {
-	var errs []error
-	for _, rows := range s {
-		errs = append(errs, rows.Take(ctx))
+	if x.beginning, err = checkpoint.Take(ctx, x.bed); err != nil {
+		return err
 	}
-	return errors.Join(errs...)
-}
-
-// Restore implements store.Snapshot.
-func (s savedTogether) Restore(ctx context.Context) (changes []snapshot.Change, err error) {
-	for _, rows := range s {
-		changed, failed := rows.Restore(ctx)
-		changes, err = append(changes, changed...), errors.Join(err, failed)
-	}
-	return changes, err
-}
-
-// Close implements store.Snapshot.
-func (s savedTogether) Close(ctx context.Context) error {
-	var errs []error
-	for _, rows := range s {
-		errs = append(errs, rows.Close(ctx))
-	}
-	return errors.Join(errs...)
+	return x.beginning.SpreadIDs(ctx)
 }
 
 // requestGroup is a set of requests that run together. Each schedule begins with the same rows, and is judged by how the requests end one after the other.
@@ -215,13 +180,7 @@ func (x *Exploration) prepareGroup(ctx context.Context, names []string) (err err
 		}
 	}
 	c.compareDeliveries(ctx)
-	if x.snapshot == nil {
-		saved, err := x.openSnapshot(ctx)
-		if err != nil {
-			return err
-		}
-		x.snapshot = saved
-	} else if err := x.snapshot.Take(ctx); err != nil {
+	if err := x.takeBeginning(ctx); err != nil {
 		return err
 	}
 	if err := x.openKeyRows(ctx); err != nil {
@@ -315,12 +274,6 @@ func (c *requestGroup) end(ctx context.Context, plays []explore.Play) (serial.En
 // restore puts the rows back, and returns how the requests have ended.
 func (c *requestGroup) restore(ctx context.Context, plays []explore.Play) (e serial.End, err error) {
 	x := c.x
-	changes, err := x.snapshot.Restore(ctx)
-	if err != nil {
-		return e, err
-	}
-	x.bed.ForgetCallKeys()
-	c.changed = false
 	var pairs []string
 	for request, key := range c.keys {
 		if !slices.Contains(c.keys[:request], key) {
@@ -328,11 +281,15 @@ func (c *requestGroup) restore(ctx context.Context, plays []explore.Play) (e ser
 		}
 	}
 	names := strings.NewReplacer(pairs...)
-	if e.Rows, err = c.restoreKeys(ctx, names); err != nil {
+	if e.Rows, err = c.changedKeys(ctx, names); err != nil {
 		return e, err
 	}
+	if err := errors.Join(x.beginning.Rewind(ctx), x.keyRows.skip(ctx)); err != nil {
+		return e, err
+	}
+	c.changed = false
 	notCompared := x.bed.Target.NotCompared
-	for _, change := range changes {
+	for _, change := range x.beginning.Undone() {
 		row := serial.Row{Table: change.Table, Added: change.Added, Values: compared(notCompared, change.Table, serial.Values(change.Row, names))}
 		var id []string
 		for _, column := range change.Key {

@@ -18,14 +18,13 @@ import (
 // expire are left out, and so are new keys whose names differ from one schedule to the next.
 type keyRows struct {
 	recorder *capture.Recorder
-	restore  func(context.Context) error
 	created  map[string]int // how many schedules have created a key
 }
 
 func (x *Exploration) openKeyRows(ctx context.Context) (err error) {
 	var kept *store.Named
 	for _, n := range x.bed.Attached().All() {
-		if _, ok := n.Store.(store.Restorer); ok {
+		if n.Driver.Keys {
 			kept = n
 		}
 	}
@@ -45,14 +44,19 @@ func (x *Exploration) openKeyRows(ctx context.Context) (err error) {
 	}
 	x.judge.Note(invariant.Judgement{NotChecked: []string{kept.Driver.Title + " keys that expire, and new keys with generated names"}})
 	x.keyRows.created = map[string]int{}
-	if x.keyRows.restore, err = kept.Store.(store.Restorer).Keep(ctx); err == nil {
-		_, err = x.keyRows.recorder.Read(ctx)
+	return x.keyRows.skip(ctx)
+}
+
+// skip drops the changes so far. r may be nil.
+func (r *keyRows) skip(ctx context.Context) (err error) {
+	if r != nil {
+		_, err = r.recorder.Read(ctx)
 	}
 	return err
 }
 
-// restoreKeys puts the keys back, and returns what had changed.
-func (c *requestGroup) restoreKeys(ctx context.Context, names *strings.Replacer) (rows []serial.Row, err error) {
+// changedKeys returns what a schedule has changed.
+func (c *requestGroup) changedKeys(ctx context.Context, names *strings.Replacer) (rows []serial.Row, err error) {
 	r := c.x.keyRows
 	if r == nil {
 		return nil, nil
@@ -85,10 +89,7 @@ func (c *requestGroup) restoreKeys(ctx context.Context, names *strings.Replacer)
 			}
 		}
 	}
-	if err = r.restore(ctx); err == nil {
-		_, err = r.recorder.Read(ctx)
-	}
-	return rows, err
+	return rows, nil
 }
 
 func keyValues(row []byte, names *strings.Replacer) map[string]string {

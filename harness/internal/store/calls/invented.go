@@ -12,7 +12,10 @@ import (
 )
 
 // inventor answers for the hosts that nobody has described.
-type inventor struct{ unreadable atomic.Bool }
+type inventor struct {
+	callkey.Lives
+	unreadable atomic.Bool
+}
 
 func (i *inventor) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	body, _ := io.ReadAll(r.Body) // the proxy has it in memory

@@ -38,7 +38,10 @@ func New(spec store.Spec) *Store {
 	case service.AnyHost:
 		s.options.Handler, s.options.Undeclared = &s.invented, true
 	case service.Companion:
-		s.options.Handler = toCompanion
+		s.options.Handler = &struct {
+			http.Handler
+			callkey.Lives
+		}{Handler: toCompanion}
 	case call.URL == "":
 		rule := callkey.Rule{Name: call.Key, Guess: service.Guess}
 		s.answers = &callkey.Replayer{Rule: rule, Mismatch: call.Mismatch, Account: call.Simulate != "", Next: call.Handler()}

@@ -18,7 +18,7 @@ import (
 )
 
 // Driver starts an empty store. Its variable holds the host:port for a Client.
-var Driver = store.Driver{Name: "memory", Title: "the store in memory", Start: start}
+var Driver = store.Driver{Name: "memory", Keys: true, Title: "the store in memory", Start: start}
 
 // server answers each line of a connection, which is a Transaction, with a line that is a Reply.
 type server struct {

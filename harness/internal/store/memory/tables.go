@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/store"
 )
 
 // Verb says what a Command does.
@@ -107,15 +108,15 @@ func (t *tables) Changes(context.Context) ([]effect.Change, error) {
 	return changes, nil
 }
 
-// Keep implements store.Restorer.
-func (t *tables) Keep(context.Context) (func(context.Context) error, error) {
+// Checkpoint implements store.Rewinder.
+func (t *tables) Checkpoint(context.Context) (store.Checkpoint, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	kept := maps.Clone(t.rows)
-	return func(context.Context) error {
+	return store.RewindFunc(func(context.Context) error {
 		t.mu.Lock()
 		defer t.mu.Unlock()
 		t.rows = maps.Clone(kept)
 		return nil
-	}, nil
+	}), nil
 }

@@ -19,7 +19,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/peer"
 	"github.com/idemstorm/idemstorm/harness/loopback"
 	"github.com/idemstorm/idemstorm/harness/process"
-	"github.com/idemstorm/idemstorm/harness/snapshot"
 	"github.com/idemstorm/idemstorm/harness/tempdir"
 )
 
@@ -106,11 +105,6 @@ func (s *Store) becomePrimary(ctx context.Context) error {
 
 // URL reaches the server without a proxy.
 func (s *Store) URL() string { return s.url }
-
-// Snapshot implements store.Snapshotter.
-func (s *Store) Snapshot(ctx context.Context) (store.Snapshot, error) {
-	return snapshot.OpenMongo(ctx, s.url)
-}
 
 // IsUnique implements store.Upserter: a unique index has the fields. Without an answer, none is known.
 func (s *Store) IsUnique(ctx context.Context, upsert string) bool {

@@ -17,7 +17,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/peer"
 	"github.com/idemstorm/idemstorm/harness/mysql"
 	"github.com/idemstorm/idemstorm/harness/schedule"
-	"github.com/idemstorm/idemstorm/harness/snapshot"
 	"github.com/idemstorm/idemstorm/harness/wire"
 	mysqlwire "github.com/idemstorm/idemstorm/harness/wire/mysql"
 )
@@ -76,11 +75,6 @@ func (s *Store) Prepare(ctx context.Context) error {
 	}
 	s.routines.Store(&routines)
 	return nil
-}
-
-// Snapshot implements store.Snapshotter.
-func (s *Store) Snapshot(ctx context.Context) (store.Snapshot, error) {
-	return snapshot.OpenMySQL(ctx, s.dsn)
 }
 
 // Version implements store.Versioner.

@@ -139,6 +139,9 @@ const postgresSessionSQL = `SET enable_seqscan = off; SET jit = off; SET plan_ca
 SET max_parallel_workers_per_gather = 0; SET lock_timeout = '20ms'; SET statement_timeout = 0;
 SET default_transaction_isolation = 'read committed'`
 
+// ownSchemaSQL finds the schema that postgres.CreateOnServer makes if the role may not create databases.
+const ownSchemaSQL = `SELECT coalesce(substring(current_schema()::text FROM '^idemstorm_run_[0-9a-f]+$'), '')`
+
 func (d *postgresDatabase) connect(ctx context.Context, readOnly bool) (err error) {
 	d.config.OnNotification = func(_ *pgconn.PgConn, m *pgconn.Notification) {
 		d.notifications.heard = append(d.notifications.heard, m)
@@ -153,9 +156,7 @@ func (d *postgresDatabase) connect(ctx context.Context, readOnly bool) (err erro
 	if err := d.listenAgain(ctx); err != nil {
 		return err
 	}
-	// postgres.CreateOnServer makes such a schema if the role may not create databases.
-	const ownSchema = `SELECT coalesce(substring(current_schema()::text FROM '^idemstorm_run_[0-9a-f]+$'), '')`
-	return d.conn.QueryRow(ctx, ownSchema).Scan(&d.schema)
+	return d.conn.QueryRow(ctx, ownSchemaSQL).Scan(&d.schema)
 }
 
 func (d *postgresDatabase) disconnect(ctx context.Context) {
@@ -215,6 +216,5 @@ func (s *postgresServer) Close(ctx context.Context) error {
 
 func isLocked(err error) bool {
 	const lockNotAvailable = "55P03"
-	refused, ok := errors.AsType[*pgconn.PgError](err)
-	return ok && refused.Code == lockNotAvailable
+	return hasCode(err, lockNotAvailable)
 }

@@ -48,7 +48,7 @@ END $$;
 CREATE OR REPLACE FUNCTION OWN_note() RETURNS trigger LANGUAGE plpgsql SECURITY DEFINER
 SET search_path = pg_catalog FORMATS AS $$
 BEGIN
-    IF current_setting('idemstorm.restoring', true) = 'on' THEN -- set by package snapshot
+    IF current_setting('idemstorm.restoring', true) = 'on' THEN -- set by a rewind
         NULL;
     ELSIF TG_OP = 'TRUNCATE' THEN
         PERFORM OWN_note_all(TG_RELID, 'old_row');

@@ -15,7 +15,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/peer"
 	"github.com/idemstorm/idemstorm/harness/postgres"
 	"github.com/idemstorm/idemstorm/harness/schedule"
-	saved "github.com/idemstorm/idemstorm/harness/snapshot"
 	"github.com/idemstorm/idemstorm/harness/wire"
 	pgwire "github.com/idemstorm/idemstorm/harness/wire/postgres"
 )
@@ -56,6 +55,7 @@ type Store struct {
 	shared   *Path // see Options.Proxy
 	catalogs atomic.Pointer[catalogs]
 	triggers triggerUse
+	saved    atomic.Bool // it has a checkpoint
 
 	asking sync.Mutex // guards conn
 	conn   *pgx.Conn  // that asks for locks; nil before the first question
@@ -86,11 +86,6 @@ func start(ctx context.Context, spec store.Spec) (store.Store, error) {
 
 // DSN reaches the database without a proxy.
 func (s *Store) DSN() string { return s.options.DSN }
-
-// Snapshot implements store.Snapshotter.
-func (s *Store) Snapshot(ctx context.Context) (store.Snapshot, error) {
-	return saved.Open(ctx, s.options.DSN)
-}
 
 // Connect implements store.Store.
 func (s *Store) Connect(ctx context.Context, process int) (store.Path, error) {

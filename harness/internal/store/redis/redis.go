@@ -29,7 +29,7 @@ var Driver = store.Driver{
 	Signs:   peer.SignsOf(peer.Redis),
 	Speaks:  func(first func(int) []byte) bool { return opening.Match(first(store.ShortestOpening)) },
 	Servers: func(string) []string { return []string{"redis-server"} },
-	Start:   start, OneConnection: true, EachAddress: true,
+	Start:   start, Keys: true, OneConnection: true, EachAddress: true,
 	Steps: schedule.Redis, Faults: store.Errors("Redis answers with the error", rediswire.Injectable()),
 	CanRaise: func(code string, at schedule.Step) bool { return at.Writes || !rediswire.OnWrites(code) },
 }

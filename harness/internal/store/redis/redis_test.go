@@ -61,11 +61,13 @@ func TestEveryRedisDatabaseIsPutBack(t *testing.T) {
 	s, db := started(t)
 	ctx := t.Context()
 	db.Set(ctx, "stock", 5, 0)
-	restore, err := s.Keep(ctx)
+	saved, err := s.Checkpoint(ctx)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := errors.Join(db.Move(ctx, "stock", 0).Err(), restore(ctx)); err != nil {
+	moved := db.Move(ctx, "stock", 0).Err()
+	_, err = saved.Rewind(ctx)
+	if err := errors.Join(moved, err, saved.Close(ctx)); err != nil {
 		t.Fatal(err)
 	}
 	if stock, left := db.Get(ctx, "stock").Val(), s.client.DBSize(ctx).Val(); stock != "5" || left != 0 {

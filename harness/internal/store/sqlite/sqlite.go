@@ -55,6 +55,7 @@ type database struct {
 	contents
 	path    string
 	origin  string // has its first contents; "" once they are read
+	copyOf  string // see store.File.Origin
 	prefix  string // of its tables in changes
 	stamp   stamp
 	sure    bool // see stampOf
@@ -113,7 +114,7 @@ func (f *folder) Written() (names []string) {
 // findDatabases looks at the files that are new. The tables of the first database keep their plain names.
 func (f *folder) findDatabases() {
 	add := func(name, path, origin string) {
-		d := &database{path: path, origin: origin}
+		d := &database{path: path, origin: origin, copyOf: origin}
 		if len(f.databases) > 0 {
 			d.prefix = strings.TrimSuffix(name, filepath.Ext(name)) + "."
 		}

@@ -36,6 +36,8 @@ type Replayer struct {
 	Next     http.Handler // answers at once
 	Account  bool         // a key belongs to all paths, and a call that is refused with 400 leaves it free
 
+	Lives
+
 	mu   sync.Mutex // one call at a time, so that only Trouble lets a call find its key in flight
 	keys Store[[sha256.Size]byte, result]
 }

@@ -1,4 +1,4 @@
-package snapshot
+package mysqlstore
 
 import (
 	"context"
@@ -11,6 +11,8 @@ import (
 	"strings"
 
 	"github.com/go-sql-driver/mysql"
+
+	"github.com/idemstorm/idemstorm/harness/internal/store"
 )
 
 const (
@@ -21,39 +23,41 @@ const (
 	firstNumber, numbersEach = 10_000_000, 10_000_000
 
 	mysqlDeadlock = 1213
+	tries         = 10
+	smallTable    = 500 // rows of a table that is restored as a whole
 )
 
-// MySQL saves the rows of a MySQL or MariaDB database, and puts them back. Triggers there do not see what a foreign key deletes. So all rows are copied and
+// checkpoint saves the rows of a MySQL or MariaDB database, and puts them back. Triggers there do not see what a foreign key deletes. So all rows are copied and
 // compared, which takes long if there are many.
-type MySQL struct {
+type checkpoint struct {
 	db     *sql.DB
-	tables []*mysqlTable
+	tables []*savedTable
 }
 
-type mysqlTable struct {
+type savedTable struct {
 	name    string
 	quoted  string
-	columns []mysqlColumn
+	columns []savedColumn
 	key     []string // columns of the primary key
 	indexed bool     // by others than the primary key
 	counter string   // the column whose numbers the database makes; "" for none
 	next    int64    // its next number
-	rows    map[string]mysqlRow
+	rows    map[string]savedRow
 }
 
-type mysqlColumn struct {
+type savedColumn struct {
 	name, kind string
 	generated  bool
 }
 
-type mysqlRow struct {
+type savedRow struct {
 	values []sql.NullString
 	count  int // of equal rows, in a table without a primary key
 }
 
-// OpenMySQL connects to a database by an address of Go's driver, and takes the first snapshot.
-func OpenMySQL(ctx context.Context, dsn string) (*MySQL, error) {
-	config, err := mysql.ParseDSN(dsn)
+// Checkpoint implements store.Rewinder.
+func (of *Store) Checkpoint(ctx context.Context) (store.Checkpoint, error) {
+	config, err := mysql.ParseDSN(of.dsn)
 	if err != nil {
 		return nil, fmt.Errorf("connect to save the rows: %w", err)
 	}
@@ -64,25 +68,25 @@ func OpenMySQL(ctx context.Context, dsn string) (*MySQL, error) {
 	if err != nil {
 		return nil, fmt.Errorf("connect to save the rows: %w", err)
 	}
-	s := &MySQL{db: db}
-	if err := s.Take(ctx); err != nil {
+	s := &checkpoint{db: db}
+	if err := s.save(ctx); err != nil {
 		return nil, errors.Join(err, db.Close())
 	}
 	return s, nil
 }
 
 // Close ends the connections. It leaves the rows as they are.
-func (s *MySQL) Close(context.Context) error { return s.db.Close() }
+func (s *checkpoint) Close(context.Context) error { return s.db.Close() }
 
-const mysqlTablesSQL = `
+const savedTablesSQL = `
 SELECT c.table_name, c.column_name, c.data_type, COALESCE(c.generation_expression, '') <> '', c.column_key, c.extra LIKE '%auto_increment%'
 FROM information_schema.columns c JOIN information_schema.tables t USING (table_schema, table_name)
 WHERE table_schema = database() AND t.table_type = 'BASE TABLE'
 ORDER BY c.table_name, c.ordinal_position`
 
-// Take makes the present rows those that Restore puts back.
-func (s *MySQL) Take(ctx context.Context) error {
-	rows, err := s.db.QueryContext(ctx, mysqlTablesSQL)
+// save makes the present rows those that Rewind puts back.
+func (s *checkpoint) save(ctx context.Context) error {
+	rows, err := s.db.QueryContext(ctx, savedTablesSQL)
 	if err != nil {
 		return fmt.Errorf("save the rows: %w", err)
 	}
@@ -94,13 +98,13 @@ func (s *MySQL) Take(ctx context.Context) error {
 	s.tables = nil
 	for rows.Next() {
 		var table, index string
-		var c mysqlColumn
+		var c savedColumn
 		var counts bool
 		if err := rows.Scan(&table, &c.name, &c.kind, &c.generated, &index, &counts); err != nil {
 			return fmt.Errorf("save the rows: %w", err)
 		}
 		if len(s.tables) == 0 || s.tables[len(s.tables)-1].name != table {
-			s.tables = append(s.tables, &mysqlTable{name: table, quoted: quoteName(table), next: numbers[table]})
+			s.tables = append(s.tables, &savedTable{name: table, quoted: quoteSaved(table), next: numbers[table]})
 		}
 		t := s.tables[len(s.tables)-1]
 		t.columns = append(t.columns, c)
@@ -131,25 +135,25 @@ func (s *MySQL) Take(ctx context.Context) error {
 	return nil
 }
 
-func (s *MySQL) setCounter(ctx context.Context, t *mysqlTable) error {
+func (s *checkpoint) setCounter(ctx context.Context, t *savedTable) error {
 	if _, err := s.db.ExecContext(ctx, fmt.Sprintf("ALTER TABLE %s AUTO_INCREMENT = %d", t.quoted, t.next)); err != nil {
 		return fmt.Errorf("number the rows of %s: %w", t.name, err)
 	}
 	return nil
 }
 
-func quoteName(name string) string { return "`" + strings.ReplaceAll(name, "`", "``") + "`" }
+func quoteSaved(name string) string { return "`" + strings.ReplaceAll(name, "`", "``") + "`" }
 
 // read returns the rows of a table by their contents.
-func (t *mysqlTable) read(ctx context.Context, db *sql.DB) (map[string]mysqlRow, error) {
+func (t *savedTable) read(ctx context.Context, db *sql.DB) (map[string]savedRow, error) {
 	rows, err := db.QueryContext(ctx, "SELECT * FROM "+t.quoted)
 	if err != nil {
 		return nil, fmt.Errorf("read the rows of %s: %w", t.name, err)
 	}
 	defer rows.Close()
-	out := map[string]mysqlRow{}
+	out := map[string]savedRow{}
 	for rows.Next() {
-		row := mysqlRow{values: make([]sql.NullString, len(t.columns))}
+		row := savedRow{values: make([]sql.NullString, len(t.columns))}
 		into := make([]any, len(row.values))
 		for i := range row.values {
 			into[i] = &row.values[i]
@@ -174,12 +178,12 @@ func (t *mysqlTable) read(ctx context.Context, db *sql.DB) (map[string]mysqlRow,
 	return out, nil
 }
 
-// Restore puts the rows back, and returns what had changed. Nothing else may be writing.
-func (s *MySQL) Restore(ctx context.Context) (changes []Change, err error) {
+// Rewind puts the rows back, and returns what had changed. Nothing else may be writing.
+func (s *checkpoint) Rewind(ctx context.Context) (changes []store.RowChange, err error) {
 	for round := range restoreRounds {
 		type difference struct {
-			*mysqlTable
-			added, removed []mysqlRow
+			*savedTable
+			added, removed []savedRow
 		}
 		var found []difference
 		for _, t := range s.tables {
@@ -203,7 +207,7 @@ func (s *MySQL) Restore(ctx context.Context) (changes []Change, err error) {
 					changes = append(changes, d.change(row, true))
 				}
 			}
-			if err := s.restore(ctx, d.mysqlTable, d.added, d.removed); err != nil {
+			if err := s.restore(ctx, d.savedTable, d.added, d.removed); err != nil {
 				return nil, fmt.Errorf("put the rows of %s back: %w", d.name, err)
 			}
 		}
@@ -212,7 +216,7 @@ func (s *MySQL) Restore(ctx context.Context) (changes []Change, err error) {
 }
 
 // missing are the rows of one set that another one lacks.
-func missing(in, from map[string]mysqlRow) (out []mysqlRow) {
+func missing(in, from map[string]savedRow) (out []savedRow) {
 	var order []string
 	for contents := range in {
 		order = append(order, contents)
@@ -227,7 +231,7 @@ func missing(in, from map[string]mysqlRow) (out []mysqlRow) {
 }
 
 // restore removes the added rows of a table, and brings back the removed ones.
-func (s *MySQL) restore(ctx context.Context, t *mysqlTable, added, removed []mysqlRow) error {
+func (s *checkpoint) restore(ctx context.Context, t *savedTable, added, removed []savedRow) error {
 	if len(t.rows) <= smallTable && (t.indexed || t.keysOf(added) != t.keysOf(removed)) {
 		return s.restoreWholeTable(ctx, t, added)
 	}
@@ -241,7 +245,7 @@ func (s *MySQL) restore(ctx context.Context, t *mysqlTable, added, removed []mys
 }
 
 // keysOf are the primary keys of some rows, in one text.
-func (t *mysqlTable) keysOf(rows []mysqlRow) string {
+func (t *savedTable) keysOf(rows []savedRow) string {
 	var keys []string
 	for _, row := range rows {
 		key := ""
@@ -257,7 +261,7 @@ func (t *mysqlTable) keysOf(rows []mysqlRow) string {
 }
 
 // restoreWholeTable fills a table anew. The server keeps deleted rows for a while, and locks them as if they were there: the next schedule would meet them.
-func (s *MySQL) restoreWholeTable(ctx context.Context, t *mysqlTable, added []mysqlRow) error {
+func (s *checkpoint) restoreWholeTable(ctx context.Context, t *savedTable, added []savedRow) error {
 	for i, c := range t.columns {
 		for _, row := range added {
 			if n, err := strconv.ParseInt(row.values[i].String, 10, 64); err == nil && c.name == t.counter {
@@ -274,7 +278,7 @@ func (s *MySQL) restoreWholeTable(ctx context.Context, t *mysqlTable, added []my
 	return s.setCounter(ctx, t)
 }
 
-func (s *MySQL) restoreOnce(ctx context.Context, t *mysqlTable, added, removed []mysqlRow) error {
+func (s *checkpoint) restoreOnce(ctx context.Context, t *savedTable, added, removed []savedRow) error {
 	tx, err := s.db.BeginTx(ctx, nil)
 	if err != nil {
 		return err
@@ -283,7 +287,7 @@ func (s *MySQL) restoreOnce(ctx context.Context, t *mysqlTable, added, removed [
 	var written, marks []string
 	for _, c := range t.columns {
 		if !c.generated {
-			written, marks = append(written, quoteName(c.name)), append(marks, "?")
+			written, marks = append(written, quoteSaved(c.name)), append(marks, "?")
 		}
 	}
 	for _, row := range added {
@@ -291,7 +295,7 @@ func (s *MySQL) restoreOnce(ctx context.Context, t *mysqlTable, added, removed [
 		var values []any
 		for i, c := range t.columns {
 			if len(t.key) == 0 && !c.generated || slices.Contains(t.key, c.name) {
-				equal, values = append(equal, quoteName(c.name)+" <=> ?"), append(values, row.values[i])
+				equal, values = append(equal, quoteSaved(c.name)+" <=> ?"), append(values, row.values[i])
 			}
 		}
 		if _, err := tx.ExecContext(ctx, fmt.Sprintf("DELETE FROM %s WHERE %s LIMIT 1", t.quoted, strings.Join(equal, " AND ")), values...); err != nil {
@@ -312,7 +316,7 @@ func (s *MySQL) restoreOnce(ctx context.Context, t *mysqlTable, added, removed [
 	return tx.Commit()
 }
 
-func (t *mysqlTable) change(row mysqlRow, added bool) Change {
+func (t *savedTable) change(row savedRow, added bool) store.RowChange {
 	values := map[string]any{}
 	for i, c := range t.columns {
 		switch value := row.values[i]; {
@@ -325,5 +329,5 @@ func (t *mysqlTable) change(row mysqlRow, added bool) Change {
 		}
 	}
 	object, _ := json.Marshal(values) // texts and numbers always can be
-	return Change{Table: t.name, Key: t.key, Added: added, Row: object}
+	return store.RowChange{Table: t.name, Key: t.key, Added: added, Row: object}
 }

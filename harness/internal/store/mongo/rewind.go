@@ -1,4 +1,4 @@
-package snapshot
+package mongostore
 
 import (
 	"cmp"
@@ -17,10 +17,11 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
 
 	"github.com/idemstorm/idemstorm/harness/evidence"
+	"github.com/idemstorm/idemstorm/harness/internal/store"
 )
 
-// Mongo saves the documents in a MongoDB server, and puts them back. All of them are copied and compared, which takes long if there are many.
-type Mongo struct {
+// checkpoint saves the documents in a MongoDB server, and puts them back. All of them are copied and compared, which takes long if there are many.
+type checkpoint struct {
 	client *mongo.Client
 	saved  map[documentID]bson.Raw
 }
@@ -28,29 +29,32 @@ type Mongo struct {
 // documentID is the place of a document, and the value of its _id.
 type documentID struct{ database, collection, id string }
 
-// OpenMongo connects to the server that a URL names, and takes the first snapshot.
-func OpenMongo(ctx context.Context, address string) (*Mongo, error) {
-	client, err := evidence.OpenMongo(address)
+// Checkpoint implements store.Rewinder.
+func (of *Store) Checkpoint(ctx context.Context) (store.Checkpoint, error) {
+	if of.spec.Foreign {
+		return nil, store.ErrCannotRewind
+	}
+	client, err := evidence.OpenMongo(of.url)
 	if err != nil {
 		return nil, err
 	}
-	s := &Mongo{client: client}
-	if err := s.Take(ctx); err != nil {
+	s := &checkpoint{client: client}
+	if err := s.save(ctx); err != nil {
 		return nil, errors.Join(err, s.Close(ctx))
 	}
 	return s, nil
 }
 
 // Close ends the connections. It leaves the documents as they are.
-func (s *Mongo) Close(ctx context.Context) error { return s.client.Disconnect(ctx) }
+func (s *checkpoint) Close(ctx context.Context) error { return s.client.Disconnect(ctx) }
 
-// Take makes the present documents those that Restore puts back.
-func (s *Mongo) Take(ctx context.Context) (err error) {
+// save makes the present documents those that Rewind puts back.
+func (s *checkpoint) save(ctx context.Context) (err error) {
 	s.saved, err = s.read(ctx)
 	return err
 }
 
-func (s *Mongo) read(ctx context.Context) (map[documentID]bson.Raw, error) {
+func (s *checkpoint) read(ctx context.Context) (map[documentID]bson.Raw, error) {
 	found := map[documentID]bson.Raw{}
 	err := evidence.EachDocument(ctx, s.client, func(collection *mongo.Collection, document bson.Raw) error {
 		found[documentID{collection.Database().Name(), collection.Name(), document.Lookup("_id").String()}] = slices.Clone(document)
@@ -59,8 +63,8 @@ func (s *Mongo) read(ctx context.Context) (map[documentID]bson.Raw, error) {
 	return found, err
 }
 
-// Restore puts the documents back, and returns what had changed. Nothing else may be writing.
-func (s *Mongo) Restore(ctx context.Context) (changes []Change, err error) {
+// Rewind puts the documents back, and returns what had changed. Nothing else may be writing.
+func (s *checkpoint) Rewind(ctx context.Context) (changes []store.RowChange, err error) {
 	now, err := s.read(ctx)
 	if err != nil {
 		return nil, err
@@ -105,23 +109,23 @@ func (s *Mongo) Restore(ctx context.Context) (changes []Change, err error) {
 }
 
 // documentChange describes a document as the row of a table. The members of inner documents are columns of their own.
-func documentChange(collection string, document bson.Raw, added bool) Change {
+func documentChange(collection string, document bson.Raw, added bool) store.RowChange {
 	columns := map[string]any{}
-	addColumns(columns, "", document)
+	addSaved(columns, "", document)
 	object, _ := json.Marshal(columns) // texts and numbers always can be
-	return Change{Table: collection, Key: []string{"_id"}, Added: added, Row: object}
+	return store.RowChange{Table: collection, Key: []string{"_id"}, Added: added, Row: object}
 }
 
-func addColumns(columns map[string]any, path string, document bson.Raw) {
+func addSaved(columns map[string]any, path string, document bson.Raw) {
 	elements, _ := document.Elements() // it was read from the database
 	for _, e := range elements {
 		name, value := path+e.Key(), e.Value()
 		if inner, ok := value.DocumentOK(); ok {
-			addColumns(columns, name+".", inner)
+			addSaved(columns, name+".", inner)
 			continue
 		}
 		if list, ok := value.ArrayOK(); ok {
-			addColumns(columns, name+".", bson.Raw(list))
+			addSaved(columns, name+".", bson.Raw(list))
 			continue
 		}
 		columns[name] = column(value)

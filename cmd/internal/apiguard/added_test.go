@@ -10,7 +10,7 @@ import (
 
 const (
 	module      = "github.com/idemstorm/idemstorm/"
-	lastRelease = "testdata/a2832979.txtar"
+	lastRelease = "testdata/6c1f7eb5.txtar"
 	addedFile   = "testdata/added.txt"
 )
 

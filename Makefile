@@ -62,7 +62,7 @@ every-test:
 # These wait more than they compute: they run beside the other tests, one after another.
 .PHONY: alongside
 alongside:
-	@$(MAKE) --no-print-directory staticcheck mysql-protocol mongo race-core
+	@$(MAKE) --no-print-directory staticcheck vet-macos mysql-protocol mongo race-core
 
 .PHONY: mysql
 mysql: mysql-protocol ## what the other tests do with MariaDB, with MySQL's own server
@@ -215,6 +215,10 @@ vet:
 	@unformatted=$$($(GO) tool gofumpt -l cmd docs harness reports scenarios target migrations); \
 	  if [ -n "$$unformatted" ]; then echo "not formatted (run: make format):"; echo "$$unformatted"; exit 1; fi
 	$(GO) vet ./...
+
+.PHONY: vet-macos
+vet-macos: ## compile and vet the code and its tests for macOS; part of make test
+	GOOS=darwin GOARCH=arm64 CGO_ENABLED=0 $(GO) vet ./...
 
 .PHONY: staticcheck
 staticcheck:

@@ -25,7 +25,7 @@ inputs:
     description: Directory of the reports, and name of the artifact with - for each /
     default: idemstorm
   version:
-    description: Version of idemstorm
+    description: Version of idemstorm. latest is the code of this action's own revision; write main, a tag or a commit for another
     default: latest
 
 runs:
@@ -42,11 +42,46 @@ runs:
       env: {OUT: "${{ inputs.out }}", JOB: "${{ strategy.job-index }}", JOBS: "${{ strategy.job-total }}"}
     - uses: actions/setup-go@v7
       with: {go-version: "1.26", cache: "false"}
+    - name: Name the build
+      id: build
+      shell: bash
+      run: |
+        # A branch moves, so the key is a digest of the files. hashFiles sees only those of the job's own repository.
+        cd "$GITHUB_ACTION_PATH"
+        digest=$(find go.mod go.sum cmd harness migrations reports scenarios target -type f -exec shasum -a 256 {} + |
+          LC_ALL=C sort | shasum -a 256 | cut -c1-16)
+        revision=$(printf %s "${PWD##*/}" | tr -c 'A-Za-z0-9._-' -)+$digest
+        echo "revision=$revision" >> "$GITHUB_OUTPUT"
+        echo "key=idemstorm-$RUNNER_OS-$RUNNER_ARCH-$revision" >> "$GITHUB_OUTPUT"
+        echo "bin=$RUNNER_TEMP/idemstorm-bin" >> "$GITHUB_OUTPUT"
+    - name: Look for the build of an earlier job
+      id: cache
+      if: ${{ inputs.version == 'latest' }}
+      uses: actions/cache/restore@v5
+      with: {path: "${{ steps.build.outputs.bin }}", key: "${{ steps.build.outputs.key }}"}
     - name: Install idemstorm
       id: install
       shell: bash
-      run: env -u GOROOT go install "github.com/idemstorm/idemstorm/cmd/idemstorm@$VERSION"
-      env: {VERSION: "${{ inputs.version }}"}
+      run: |
+        unset GOROOT
+        if [ "$VERSION" != latest ]; then
+          GOBIN=$BIN go install "github.com/idemstorm/idemstorm/cmd/idemstorm@$VERSION"
+        elif [ "$CACHED" != true ]; then
+          CGO_ENABLED=0 GOFLAGS= GOWORK=off go build -C "$GITHUB_ACTION_PATH" -trimpath -buildvcs=false -o "$BIN/idemstorm" \
+            -ldflags "-X github.com/idemstorm/idemstorm/harness/internal/probe/run.revision=$REVISION" ./cmd/idemstorm
+          echo built=true >> "$GITHUB_OUTPUT"
+        fi
+        echo "$BIN" >> "$GITHUB_PATH"
+      env:
+        VERSION: ${{ inputs.version }}
+        BIN: ${{ steps.build.outputs.bin }}
+        REVISION: ${{ steps.build.outputs.revision }}
+        CACHED: ${{ steps.cache.outputs.cache-hit }}
+    - name: Keep the build, also if the test fails
+      id: keep
+      if: ${{ steps.install.outputs.built == 'true' }}
+      uses: actions/cache/save@v5
+      with: {path: "${{ steps.build.outputs.bin }}", key: "${{ steps.build.outputs.key }}"}
     - name: Give the job its Go back
       id: restore
       if: ${{ !cancelled() }}

@@ -98,3 +98,34 @@ func TestTheActionAllowsNamespacesOnHostedRunnersOnly(t *testing.T) {
 		}
 	}
 }
+
+func TestTheActionBuildsItsOwnRevisionUnlessItIsCached(t *testing.T) {
+	mocks := t.TempDir()
+	if err := os.WriteFile(filepath.Join(mocks, "go"), []byte("#!/bin/sh\necho $1 $2 $3 >>\"$GITHUB_OUTPUT\""), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	for env, want := range map[string][]string{
+		"VERSION=latest CACHED=":     {"build -C /action", "built=true", "/built"},
+		"VERSION=latest CACHED=true": {"/built"},
+		"VERSION=a2832979 CACHED=":   {"install " + module + "cmd/idemstorm@a2832979", "/built"},
+	} {
+		all := append(strings.Fields(env), "GITHUB_ACTION_PATH=/action", "BIN=/built", "PATH="+mocks)
+		if got := actionStep(t, "install", all...); !slices.Equal(got, want) {
+			t.Errorf("%s: %q", env, got)
+		}
+	}
+}
+
+func TestTheKeyOfTheActionsBuildFollowsItsFiles(t *testing.T) {
+	source := runner{dir: t.TempDir(), env: os.Environ()}
+	keyAfter := func(change string) string {
+		source.run(t, change)
+		outputs := actionStep(t, "build", "GITHUB_ACTION_PATH="+source.dir)
+		return outputs[slices.IndexFunc(outputs, func(line string) bool { return strings.HasPrefix(line, "key=") })]
+	}
+	first := keyAfter("mkdir cmd harness migrations reports scenarios target; touch go.mod go.sum reports/page.css")
+	same, changed := keyAfter("touch go.mod README.md"), keyAfter("echo 'p {}' > reports/page.css")
+	if same != first || changed == first {
+		t.Errorf("at first %s, for the same code %s, and for other code %s", first, same, changed)
+	}
+}

@@ -265,7 +265,8 @@ func TestTheActionOfGitHub(t *testing.T) {
 				for _, value := range s.With {
 					a.fill(t, value)
 				}
-				if !a.runs(t, s, code != 0) || s.Run == "" || slices.Contains([]string{"job", "install", "restore"}, s.ID) { // see action_test.go
+				installs := slices.Contains([]string{"job", "build", "cache", "install", "keep", "restore"}, s.ID) // see action_test.go
+				if installs || !a.runs(t, s, code != 0) || s.Run == "" {
 					continue
 				}
 				var env []string

@@ -22,8 +22,14 @@ const serverSettings = `
 	       'full_page_writes', 'wal_level', 'wal_sync_method', 'commit_delay', 'shared_buffers', 'max_wal_size', 'checkpoint_timeout', 'max_connections',
 	       'default_transaction_isolation', 'deadlock_timeout', 'lock_timeout', 'statement_timeout', 'idle_in_transaction_session_timeout']) AS name`
 
+// revision is set by action.yml, which builds from files without their history.
+var revision string
+
 // Version names this build: module version and revision where the build knows them.
 func Version() string {
+	if revision != "" {
+		return revision
+	}
 	info, ok := debug.ReadBuildInfo()
 	if !ok {
 		return "unknown"

@@ -1,6 +1,7 @@
 package unnamed
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"runtime"
@@ -30,7 +31,8 @@ func howToSeal() string {
 	case inContainer && filtered:
 		return "start the container with " + dockerOptions
 	case setting("kernel/apparmor_restrict_unprivileged_userns") == "1":
-		return "run sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0"
+		program, _ := os.Executable() // without it, the manual has the profile
+		return howToPassAppArmor(program, inContainer)
 	case setting("kernel/unprivileged_userns_clone") == "0":
 		return "run sudo sysctl kernel.unprivileged_userns_clone=1"
 	case setting("user/max_user_namespaces") == "0":
@@ -39,4 +41,18 @@ func howToSeal() string {
 		return "start the container with " + dockerOptions
 	}
 	return "see docs/guides/connections.md"
+}
+
+// howToPassAppArmor offers a profile that gives user namespaces to one program, and then the setting for all programs.
+func howToPassAppArmor(program string, inContainer bool) string {
+	const setting, file = "sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0", "/etc/apparmor.d/idemstorm"
+	const otherwise = " (or, for all programs until the next boot: " + setting + ")"
+	switch {
+	case inContainer:
+		return "on the host, run " + setting
+	case program == "" || strings.ContainsAny(program, "'\"\\*?[]{}^,\n"): // the shell or AppArmor would interpret them
+		return "add the AppArmor profile of docs/guides/connections.md" + otherwise
+	}
+	profile := `abi <abi/4.0>, profile idemstorm "` + program + `" flags=(unconfined) { userns, }`
+	return fmt.Sprintf("allow it for this program: echo '%s' | sudo tee %s && sudo apparmor_parser -r %[2]s", profile, file) + otherwise
 }

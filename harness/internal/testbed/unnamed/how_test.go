@@ -1,0 +1,24 @@
+package unnamed
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestAProfileForOneProgramIsOfferedBeforeTheSettingForAll(t *testing.T) {
+	for _, c := range []struct {
+		program     string
+		inContainer bool
+		first       string
+	}{
+		{"/opt/my tools/idemstorm", false, `profile idemstorm "/opt/my tools/idemstorm" flags=(unconfined) { userns, }' | sudo tee`},
+		{"/opt/it's/idemstorm", false, "profile of docs/guides/connections.md"},
+		{"/opt/*/idemstorm", false, "profile of docs/guides/connections.md"},
+		{"/usr/bin/idemstorm", true, "on the host"},
+	} {
+		advice := howToPassAppArmor(c.program, c.inContainer)
+		if before, _, found := strings.Cut(advice, "sudo sysctl"); !found || !strings.Contains(before, c.first) {
+			t.Errorf("%s: %s", c.program, advice)
+		}
+	}
+}

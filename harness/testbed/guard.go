@@ -57,7 +57,7 @@ func (b *Testbed) guarded(ctx context.Context, part func(context.Context) error)
 	} else if err != nil && why != "" {
 		err = fmt.Errorf("%w; also, %s", err, why)
 	}
-	if why := cmp.Or(b.refusedWrite(fmt.Sprint(err)), b.lockedOut(fmt.Sprint(err))); why != "" {
+	if why := b.lockedOut(fmt.Sprint(err)); why != "" {
 		return b.guard.Misfit(why)
 	}
 	return b.guard.Explain(err)

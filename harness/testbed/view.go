@@ -2,10 +2,9 @@ package testbed
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -17,14 +16,18 @@ import (
 	"github.com/idemstorm/idemstorm/harness/process"
 )
 
-// protectFiles gives a sealed service a copy-on-write view of the user's files. Without one, it protects their
-// databases, and notes the state of the other files.
+// protectFiles gives a sealed service a copy-on-write view of the user's files. Where the machine has none, or the
+// user declines it, it protects their databases, and notes the state of the other files.
 func (b *Testbed) protectFiles(ctx context.Context) (err error) {
 	t := b.Target
 	if b.guard == nil {
 		return nil
 	}
+	allowed := unnamed.AllowedFiles(t.WorkDir(), t.Allow)
 	if why := unnamed.WhyNoView(t); why != "" {
+		if b.guard.Sealed() && errors.As(view.Available(t.WorkDir(), allowed), new(view.Uncovered)) {
+			return b.guard.Misfit("Your files cannot be protected, because " + why + ". Test a copy in a folder on a local disk. " + view.Decline)
+		}
 		if field := unnamed.FoundCommand(t); field != "" {
 			return b.guard.Misfit(fmt.Sprintf("%s was only found in your project, and would run on your real files here, "+
 				"because %s. If it may change them, remove its found: true", field, why))
@@ -33,7 +36,7 @@ func (b *Testbed) protectFiles(ctx context.Context) (err error) {
 		return b.protectDatabases(ctx)
 	}
 	var through []string
-	for _, path := range unnamed.AllowedFiles(t.WorkDir(), t.Allow) {
+	for _, path := range allowed {
 		switch info, err := os.Stat(path); {
 		case err != nil && !slices.Contains(t.Allow, path): // an absolute one may be a socket that comes later
 			return b.guard.Misfit(fmt.Sprintf("allow: %s does not exist, so it cannot be let through; create it", path))
@@ -69,7 +72,7 @@ func (b *Testbed) trespassInView() string {
 	if why := b.uncapturedDatabase(); why != "" {
 		return why
 	}
-	return b.refusedWrite(b.lastOutput())
+	return b.view.CausedError()
 }
 
 // lastOutput is the end of the logs of all processes.
@@ -84,34 +87,3 @@ func (b *Testbed) lastOutput() string {
 }
 
 func isWritable(path string) bool { return unix.Access(path, unix.W_OK) == nil }
-
-var (
-	// overflowed matches EOVERFLOW, which an overlay gives for the folder of another user. refusedLine also matches EROFS.
-	overflowed  = regexp.MustCompile(`(?i)value too large for defined data type|\bEOVERFLOW\b`)
-	refusedLine = regexp.MustCompile(`(?im)^.*(read-only file system|\bEROFS\b|` + overflowed.String() + `).*$`)
-	pathInLine  = regexp.MustCompile(`(?:^|[\s'"(‘])((?:\.{0,2}/)[^\s'":,)’]+)`)
-)
-
-// refusedWrite names a file that the service may write on this machine, and could not write in the view. Only its
-// output shows that.
-func (b *Testbed) refusedWrite(output string) string {
-	if b.view == nil {
-		return ""
-	}
-	for _, line := range refusedLine.FindAllString(output, -1) {
-		for _, found := range pathInLine.FindAllStringSubmatch(line, -1) {
-			path := found[1]
-			if !filepath.IsAbs(path) {
-				path = filepath.Join(b.workDir.path, path)
-			}
-			inView := b.view.Locate(filepath.Dir(path))
-			_, _, viewed := b.view.AreaOf(view.Resolved(path))
-			refused := !isWritable(inView) || viewed && overflowed.MatchString(line)
-			if refused && (isWritable(path) || isWritable(filepath.Dir(path))) {
-				return fmt.Sprintf("The service tried to write %s, and the test has no copy of that file. "+
-					"If the test may change that folder, write allow: [%s]", path, filepath.Dir(path))
-			}
-		}
-	}
-	return ""
-}

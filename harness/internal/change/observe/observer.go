@@ -140,8 +140,14 @@ func (o *Observer) Active() bool { return o != nil && o.recorder != nil }
 // Wait is how long after an answer its request may still change something.
 func (o *Observer) Wait() time.Duration { return o.wait }
 
-// Facts are what was recorded.
-func (o *Observer) Facts() effect.Facts { return o.facts }
+// Facts are what was recorded. After an error that the view has caused, they may lack work of the service.
+func (o *Observer) Facts() effect.Facts {
+	f := o.facts
+	if why := o.bed.Guard().ViewError(); why != "" {
+		f.Missing = schedule.AddNew(slices.Clip(f.Missing), why)
+	}
+	return f
+}
 
 // Update changes the facts.
 func (o *Observer) Update(change func(*effect.Facts)) {

@@ -1,6 +1,7 @@
 package netwatch
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/binary"
 	"fmt"
@@ -13,7 +14,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Call is a connect or listen call of the service. Its thread waits until Continue or Return is called.
+// Call is a connect, listen or Held call of the service. Its thread waits until Continue or Return is called.
 type Call struct {
 	PID int // of its process
 
@@ -21,11 +22,26 @@ type Call struct {
 	filter *os.File
 }
 
+// Number is that of the system call.
+func (c *Call) Number() int32 { return c.raw.number }
+
+// Thread is the id of the thread that waits.
+func (c *Call) Thread() int { return int(c.raw.thread) }
+
+// Int is an argument of the type int, counted from 0.
+func (c *Call) Int(arg int) int { return int(int32(c.raw.args[arg])) }
+
+// Path reads an argument that is a path; "" if it cannot be read.
+func (c *Call) Path(arg int) string {
+	raw, _ := c.read(arg, unix.PathMax) // it ends early at a page that is not mapped
+	return string(raw[:max(bytes.IndexByte(raw, 0), 0)])
+}
+
 // Listens tells listen from connect.
 func (c *Call) Listens() bool { return c.raw.number == unix.SYS_LISTEN }
 
 // FD is the number of the socket in its process.
-func (c *Call) FD() int { return int(int32(c.raw.args[0])) }
+func (c *Call) FD() int { return c.Int(0) }
 
 // Continue lets the kernel make the call.
 func (c *Call) Continue() { c.send(answer{flags: unix.SECCOMP_USER_NOTIF_FLAG_CONTINUE}) }
@@ -75,7 +91,7 @@ func (c *Call) Replace(fd int, closeOnExec bool) error {
 
 // Address reads where a connect call leads: to an IP address, to the path of a Unix socket, or to neither.
 func (c *Call) Address() (to netip.AddrPort, path string, err error) {
-	raw, err := c.readAddress()
+	raw, err := c.read(1, min(uint32(c.Int(2)), unix.SizeofSockaddrAny))
 	if len(raw) < 3 {
 		return to, "", err
 	}
@@ -102,15 +118,15 @@ func (c *Call) Abs(path string) string {
 	return filepath.Join(dir, path)
 }
 
-// readAddress copies the struct sockaddr of a connect call from the memory of its process.
-func (c *Call) readAddress() ([]byte, error) {
-	raw := make([]byte, min(uint32(c.raw.args[2]), unix.SizeofSockaddrAny))
+// read copies what an argument points to from the memory of the process.
+func (c *Call) read(arg int, size uint32) ([]byte, error) {
+	raw := make([]byte, size)
 	if len(raw) == 0 {
 		return nil, nil
 	}
 	local := unix.Iovec{Base: &raw[0]}
 	local.SetLen(len(raw))
-	remote := unix.RemoteIovec{Base: uintptr(c.raw.args[1]), Len: len(raw)}
+	remote := unix.RemoteIovec{Base: uintptr(c.raw.args[arg]), Len: len(raw)}
 	n, err := unix.ProcessVMReadv(int(c.raw.thread), []unix.Iovec{local}, []unix.RemoteIovec{remote}, 0)
 	return raw[:max(n, 0)], os.NewSyscallError("process_vm_readv", err)
 }

@@ -30,24 +30,37 @@ type answer struct {
 
 var architectures = map[string]uint32{"amd64": unix.AUDIT_ARCH_X86_64, "arm64": unix.AUDIT_ARCH_AARCH64}
 
+// Held is a kind of system call that waits for an answer.
+type Held struct {
+	Number int32
+	Arg    int    // counted from 0
+	Bits   uint32 // unless this is 0, a call waits only if Arg has one of them
+}
+
 // installFilter makes connect and listen calls of this thread, and of the processes that it starts, wait for an answer on
-// the returned descriptor. A thread cannot get rid of a filter.
-func installFilter() (fd int, err error) {
+// the returned descriptor. So do the given calls. A thread cannot get rid of a filter.
+func installFilter(more ...Held) (fd int, err error) {
 	architecture, known := architectures[runtime.GOARCH]
 	if !known {
 		return -1, errors.ErrUnsupported
 	}
 	const load, equals, result = unix.BPF_LD | unix.BPF_W | unix.BPF_ABS, unix.BPF_JMP | unix.BPF_JEQ, unix.BPF_RET
-	const numberAt, architectureAt = 0, 4 // in struct seccomp_data
+	const numberAt, architectureAt, argsAt = 0, 4, 16 // in struct seccomp_data
+	allow := unix.SockFilter{Code: result, K: unix.SECCOMP_RET_ALLOW}
+	hold := unix.SockFilter{Code: result, K: unix.SECCOMP_RET_USER_NOTIF}
 	filter := []unix.SockFilter{
-		{Code: load, K: architectureAt},
-		{Code: equals, K: architecture, Jf: 3},
-		{Code: load, K: numberAt},
-		{Code: equals, K: unix.SYS_CONNECT, Jt: 2},
-		{Code: equals, K: unix.SYS_LISTEN, Jt: 1},
-		{Code: result, K: unix.SECCOMP_RET_ALLOW},
-		{Code: result, K: unix.SECCOMP_RET_USER_NOTIF},
+		{Code: load, K: architectureAt}, {Code: equals, K: architecture, Jt: 1}, allow, {Code: load, K: numberAt},
 	}
+	for _, h := range append([]Held{{Number: unix.SYS_CONNECT}, {Number: unix.SYS_LISTEN}}, more...) {
+		then := []unix.SockFilter{hold}
+		if h.Bits != 0 {
+			then = []unix.SockFilter{
+				{Code: load, K: uint32(argsAt + 8*h.Arg)}, {Code: unix.BPF_JMP | unix.BPF_JSET, K: h.Bits, Jf: 1}, hold, allow,
+			}
+		}
+		filter = append(append(filter, unix.SockFilter{Code: equals, K: uint32(h.Number), Jf: uint8(len(then))}), then...)
+	}
+	filter = append(filter, allow)
 	program := unix.SockFprog{Len: uint16(len(filter)), Filter: &filter[0]}
 	install := func(flag uintptr) (int, error) {
 		flags := flag | unix.SECCOMP_FILTER_FLAG_NEW_LISTENER | unix.SECCOMP_FILTER_FLAG_SPEC_ALLOW

@@ -64,7 +64,7 @@ func (w *Watch) startTrapped(cmd *exec.Cmd) error {
 
 // StartAnswering starts a command from a thread that has the filter, so that the command inherits it. answer gets one
 // call after the other, and must not wait; it may answer later.
-func (w *Watch) StartAnswering(cmd *exec.Cmd, answer func(*Call)) error {
+func (w *Watch) StartAnswering(cmd *exec.Cmd, answer func(*Call), more ...Held) error {
 	if os.Getenv(offVariable) != "" {
 		return untrapped(offVariable + " is set")
 	}
@@ -74,7 +74,7 @@ func (w *Watch) StartAnswering(cmd *exec.Cmd, answer func(*Call)) error {
 	started := make(chan error)
 	go func() {
 		runtime.LockOSThread() // never unlocked: the thread ends with this goroutine
-		fd, err := installFilter()
+		fd, err := installFilter(more...)
 		if err != nil {
 			started <- untrapped(fmt.Sprintf("this system allows no seccomp filter (%v)", err))
 			return

@@ -3,12 +3,15 @@ package seal
 import (
 	"github.com/prometheus/procfs"
 	"golang.org/x/sys/unix"
+
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/view"
 )
 
 // IsBusy says whether a process group is at work.
 func IsBusy(group int) bool { return isBusy(group, 0) }
 
-// isBusy says whether a thread of a process group runs, or waits for a processor or a disk. It leaves one process out.
+// isBusy says whether a thread of a process group runs, or waits for a processor, a disk or the view.
+// It leaves one process out.
 func isBusy(group, except int) bool {
 	all, _ := procfs.AllProcs() // the errors mean that a process has ended
 	for _, p := range all {
@@ -17,7 +20,7 @@ func isBusy(group, except int) bool {
 		}
 		threads, _ := procfs.AllThreads(p.PID)
 		for _, thread := range threads {
-			if stat, err := thread.Stat(); err == nil && (stat.State == "R" || stat.State == "D") {
+			if stat, err := thread.Stat(); err == nil && (stat.State == "R" || stat.State == "D" || view.Holds(thread.PID)) {
 				return true
 			}
 		}

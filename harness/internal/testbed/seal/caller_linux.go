@@ -27,11 +27,14 @@ func (s *Space) start(cmd *exec.Cmd) error {
 	if err := s.ns.holder.Enter(cmd); err != nil {
 		return err
 	}
-	return s.network.watch.StartAnswering(cmd, s.answerCall)
+	return s.network.watch.StartAnswering(cmd, s.answerCall, s.network.View.Calls()...)
 }
 
 // answerCall lets the kernel make each call that cannot leave the namespace, and routes the others.
 func (s *Space) answerCall(call *netwatch.Call) {
+	if s.network.View.Answer(call, s.network.spawn) {
+		return
+	}
 	fd, err := call.Socket()
 	switch {
 	case err != nil && (call.Listens() || err == unix.EBADF):

@@ -51,6 +51,12 @@ func enterView() error {
 // setUp prepares the network and the files.
 func setUp(input holderInput) error {
 	files := input.Files
+	// The covers are made in the real temporary folder, which a view may show read-only.
+	temp, err := os.OpenFile(os.TempDir(), unix.O_PATH, 0)
+	if err != nil {
+		return fmt.Errorf("the temporary folder cannot be used (%w)", err)
+	}
+	defer temp.Close()
 	if input.HasView {
 		if err := enterView(); err != nil {
 			return fmt.Errorf("a user namespace may not mount the view of the files here (%w)", err)
@@ -63,7 +69,7 @@ func setUp(input holderInput) error {
 	_ = os.WriteFile("/proc/sys/net/ipv4/ip_unprivileged_port_start", []byte("0"), 0)
 	// The mounts of a new user namespace pass nothing back to the machine.
 	for _, path := range slices.Sorted(maps.Keys(files)) {
-		if err := files[path].mount(path); err != nil {
+		if err := files[path].mount(path, fmt.Sprint("/proc/self/fd/", temp.Fd())); err != nil {
 			return fmt.Errorf("a user namespace may not mount over %s here (%w)", path, err)
 		}
 	}
@@ -71,14 +77,14 @@ func setUp(input holderInput) error {
 }
 
 // mount leaves nothing behind: a mount keeps a file that has lost its name.
-func (c cover) mount(path string) error {
+func (c cover) mount(path, temp string) error {
 	if _, err := os.Stat(path); err != nil {
 		return nil // the service cannot read it either
 	}
 	if c.Link != "" {
-		return mountLink(path, c.Link)
+		return mountLink(path, c.Link, temp)
 	}
-	file, err := os.CreateTemp("", "idemstorm-cover-")
+	file, err := os.CreateTemp(temp, "idemstorm-cover-")
 	if err != nil {
 		return err
 	}
@@ -91,8 +97,8 @@ func (c cover) mount(path string) error {
 }
 
 // mountLink mounts a symbolic link itself, which mount(2) would follow.
-func mountLink(path, to string) error {
-	dir, err := os.MkdirTemp("", "idemstorm-cover-")
+func mountLink(path, to, temp string) error {
+	dir, err := os.MkdirTemp(temp, "idemstorm-cover-")
 	if err != nil {
 		return err
 	}

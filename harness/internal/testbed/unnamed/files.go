@@ -69,6 +69,14 @@ func AllowedFiles(dir string, allow []string) (paths []string) {
 	return paths
 }
 
+// ViewError names an error that the view has caused in the service, and its fix; "" for none.
+func (g *Guard) ViewError() string {
+	if g == nil {
+		return ""
+	}
+	return g.View.CausedError()
+}
+
 // Locate returns where this program reads a file as the service sees it.
 func (g *Guard) Locate(path string) string {
 	if g == nil {

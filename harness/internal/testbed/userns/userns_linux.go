@@ -176,20 +176,31 @@ func (h *Holder) Resolve(path string) string {
 		return path
 	}
 	defer unix.Close(root)
-	how := &unix.OpenHow{Flags: unix.O_PATH | unix.O_CLOEXEC, Resolve: unix.RESOLVE_IN_ROOT}
-	fd, err := unix.Openat2(root, path, how)
-	for tries := 0; err == unix.EAGAIN && tries < 100; tries++ { // another process has mounted or renamed something
-		fd, err = unix.Openat2(root, path, how)
-	}
+	fd, direct, err := OpenInRoot(root, path)
 	if err != nil {
 		return path
 	}
 	defer unix.Close(fd)
-	direct, _ := os.Readlink("/proc/self/fd/" + strconv.Itoa(fd))
-	if _, err := os.Lstat(h.Root() + direct); direct == "" || err != nil { // such as a covered file, which has lost its name
+	if _, err := os.Lstat(h.Root() + direct); err != nil { // such as a covered file, which has lost its name
 		return path
 	}
 	return direct
+}
+
+// OpenInRoot opens a path as a process with that root folder would, and also returns it without links.
+func OpenInRoot(root int, path string) (fd int, direct string, err error) {
+	how := &unix.OpenHow{Flags: unix.O_PATH | unix.O_CLOEXEC, Resolve: unix.RESOLVE_IN_ROOT}
+	fd, err = unix.Openat2(root, path, how)
+	for tries := 0; err == unix.EAGAIN && tries < 100; tries++ { // another process has mounted or renamed something
+		fd, err = unix.Openat2(root, path, how)
+	}
+	if err != nil {
+		return -1, "", err
+	}
+	if direct, err = os.Readlink("/proc/self/fd/" + strconv.Itoa(fd)); err != nil {
+		return -1, "", errors.Join(err, unix.Close(fd))
+	}
+	return fd, direct, nil
 }
 
 // Close ends the holder, which kills the processes that are left in its namespaces.

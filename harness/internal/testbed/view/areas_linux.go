@@ -13,9 +13,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// areasFor chooses the areas for a service in a folder, the outer ones first. Without root, an overlay cannot cover a
-// folder that has other mounts below it, nor copy a folder of another user. So the places to which a service usually
-// writes are areas of their own.
+// areasFor chooses the areas for a service in a folder, the outer ones first. Without root, an overlay cannot copy a
+// folder of another user. So the places to which a service usually writes are areas of their own.
 func areasFor(dir string) ([]Area, error) {
 	all, err := procfs.GetMounts()
 	if err != nil {
@@ -26,22 +25,14 @@ func areasFor(dir string) ([]Area, error) {
 		table[unescapeMount.Replace(m.MountPoint)] = strings.HasPrefix(m.Source, "/dev/") || m.FSType == "tmpfs"
 	}
 	project := Repository(dir)
-	if table.below(project) != "" || foreignOn(dir, project) != "" {
-		project = dir
-	}
-	if mount := table.below(project); mount != "" {
-		return nil, fmt.Errorf("%s is a mount inside the project; test a copy of the project", mount)
-	}
-	if foreign := foreignOn(dir, project); foreign != "" {
-		return nil, fmt.Errorf("%s belongs to another user or group; test a copy of the project", foreign)
+	if project == "/" {
+		return nil, Uncovered{errors.New("the project is the root folder")}
 	}
 	areas := map[string]Area{}
 	cover := func(folder string, scratch bool) {
 		if info, err := os.Stat(folder); err == nil && info.IsDir() && filepath.IsAbs(folder) {
-			for _, path := range table.divide(Resolved(folder), folder == "/") {
-				if !Within(path, project) {
-					areas[path] = Area{Path: path, Scratch: scratch}
-				}
+			for _, path := range table.divide(Resolved(folder)) {
+				areas[path] = Area{Path: path, Scratch: scratch, rebuilt: table.hasBelow(path)}
 			}
 		}
 	}
@@ -50,7 +41,13 @@ func areasFor(dir string) ([]Area, error) {
 	for _, folder := range []string{"/tmp", "/var/tmp", "/dev/shm", os.TempDir(), os.Getenv("XDG_RUNTIME_DIR")} {
 		cover(folder, true)
 	}
-	areas[project] = Area{Path: project, Project: true}
+	maps.DeleteFunc(areas, func(path string, _ Area) bool { return Within(path, project) })
+	for point := range table {
+		table[point] = table[point] || Within(point, project) // the service needs it, wherever it is
+	}
+	for _, path := range table.divide(project) {
+		areas[path] = Area{Path: path, Project: true, rebuilt: table.hasBelow(path)}
+	}
 	return slices.SortedFunc(maps.Values(areas), func(a, b Area) int { return strings.Compare(a.Path, b.Path) }), nil
 }
 
@@ -59,56 +56,35 @@ type mountTable map[string]bool
 
 var unescapeMount = strings.NewReplacer(`\040`, " ", `\011`, "\t", `\012`, "\n", `\134`, `\`)
 
-// below returns a mount point below a folder; "" for none.
-func (t mountTable) below(folder string) string {
-	for _, point := range slices.Sorted(maps.Keys(t)) {
+func (t mountTable) hasBelow(folder string) bool {
+	for point := range t {
 		if point != folder && Within(point, folder) {
-			return point
+			return true
 		}
 	}
-	return ""
+	return false
 }
 
-// divide returns a folder, or those of its folders that have no mounts below them. It leaves out network drives, which
-// may not answer.
-func (t mountTable) divide(folder string, isRoot bool) (parts []string) {
-	if t.below(folder) == "" {
+// divide returns a folder and, if it has mounts below it, the parts of its folders: a user namespace gets no overlay of
+// such a folder as a whole. It leaves out network drives, which may not answer. Of the root folder, it returns only
+// the folders that need no division.
+func (t mountTable) divide(folder string) (parts []string) {
+	if !t.hasBelow(folder) {
 		return []string{folder}
 	}
-	entries, _ := os.ReadDir(folder) // what cannot be listed stays read-only
+	entries, err := os.ReadDir(folder)
+	if err == nil && folder != "/" { // what cannot be listed stays read-only
+		parts = append(parts, folder)
+	}
 	for _, e := range entries {
 		path := filepath.Join(folder, e.Name())
 		local, isMount := t[path]
-		ofKernel := isRoot && slices.Contains([]string{"proc", "sys", "dev"}, e.Name())
-		if e.IsDir() && !ofKernel && (local || !isMount) && t.below(path) == "" {
-			parts = append(parts, path)
+		ofSystem := folder == "/" && (slices.Contains([]string{"proc", "sys", "dev"}, e.Name()) || t.hasBelow(path))
+		if e.IsDir() && !ofSystem && (local || !isMount) {
+			parts = append(parts, t.divide(path)...)
 		}
 	}
 	return parts
-}
-
-// foreignOn returns a folder that the user may write and an overlay could not copy; "" for none. It looks at the way
-// from the top of an area to a folder, and at the folders in that one.
-func foreignOn(dir, top string) string {
-	if os.Geteuid() == 0 {
-		return ""
-	}
-	isForeign := func(path string) bool {
-		var s unix.Stat_t
-		return unix.Lstat(path, &s) == nil && (int(s.Uid) != os.Geteuid() || int(s.Gid) != os.Getegid())
-	}
-	for at := dir; at != top; at = filepath.Dir(at) {
-		if isForeign(at) {
-			return at
-		}
-	}
-	entries, _ := os.ReadDir(dir) // the service cannot read it either
-	for _, e := range entries {
-		if path := filepath.Join(dir, e.Name()); e.IsDir() && isForeign(path) && unix.Access(path, unix.W_OK) == nil {
-			return path
-		}
-	}
-	return ""
 }
 
 // leastRoom is the free space that a place for the layers must have. Docker's /dev/shm has 64 MiB.

@@ -32,11 +32,15 @@ type overlay struct {
 	Lower  []string // the upper ones first
 	Upper  string
 	Work   string
-	Needed bool // otherwise the folder stays read-only if the mount fails
+	Bound  []string // names in it that show the real file or folder, read-only
+	Needed bool     // otherwise the folder stays read-only if the mount fails
 }
 
 // mounts are those of one view.
-type mounts struct{ holder *userns.Holder }
+type mounts struct {
+	holder  *userns.Holder
+	through []string
+}
 
 // openMounts mounts the view. The caller holds mu.
 func (v *View) openMounts() (*mounts, error) {
@@ -56,7 +60,7 @@ func (v *View) openMounts() (*mounts, error) {
 	if err != nil {
 		return nil, err
 	}
-	m := &mounts{holder}
+	m := &mounts{holder, p.Through}
 	tree, err := m.tree() // it fails if the plan has failed
 	if err != nil {
 		m.close()
@@ -66,13 +70,25 @@ func (v *View) openMounts() (*mounts, error) {
 }
 
 func (v *View) overlayOf(a Area) (overlay, error) {
-	o := overlay{Path: a.Path, Lower: []string{a.Path}, Upper: a.Written, Work: a.Written + ".work", Needed: a.Project}
-	if err := errors.Join(os.MkdirAll(o.Upper, 0o700), os.Mkdir(o.Work, 0o700)); err != nil {
+	o := overlay{Path: a.Path, Lower: []string{a.Path}, Upper: a.Written, Work: a.Written + ".work"}
+	o.Needed = a.Project && Within(Resolved(v.options.Dir), a.Path)
+	err := errors.Join(os.MkdirAll(o.Upper, 0o700), os.Mkdir(o.Work, 0o700))
+	switch layer := (&standIn{real: a.Path, path: a.Written + ".stand-in"}); {
+	case err != nil:
+	case a.rebuilt:
+		o.Lower = []string{layer.path}
+		o.Bound, err = layer.rebuild()
+	case a.Project && os.Geteuid() != 0:
+		if err = layer.adoptForeign(); exists(layer.path) {
+			o.Lower = []string{layer.path, a.Path}
+		}
+	}
+	if err != nil {
 		return o, err
 	}
 	if kept := filepath.Join(v.inherited, a.name()); v.inherited != "" && exists(kept) {
 		if !Within(kept, a.Path) {
-			o.Lower = []string{kept, a.Path}
+			o.Lower = slices.Insert(o.Lower, 0, kept)
 		} else if err := (merger{}).merge(kept, o.Upper); err != nil { // one lower layer may not lie inside another
 			return o, err
 		}
@@ -133,18 +149,21 @@ func (p plan) mount() error {
 	}
 	writable := []string{"/proc"}
 	for i, o := range p.Overlays {
-		if err := unix.Mount("overlay", o.Path, "overlay", 0, options[i]); err == nil {
+		if err := o.mount(options[i]); err == nil {
 			writable = append(writable, o.Path)
 		} else if o.Needed {
-			return fmt.Errorf("this system allows no overlay mount of %s (%w); it needs Linux 5.13 or later", o.Path, err)
+			return fmt.Errorf("this system allows no overlay mount of %s (%w)", o.Path, err)
 		}
 	}
 	err := unix.MountSetattr(unix.AT_FDCWD, "/", unix.AT_RECURSIVE, &unix.MountAttr{Attr_set: unix.MOUNT_ATTR_RDONLY})
 	for _, path := range writable {
-		err = errors.Join(err, unix.MountSetattr(unix.AT_FDCWD, path, 0, &unix.MountAttr{Attr_clr: unix.MOUNT_ATTR_RDONLY}))
+		failed := unix.MountSetattr(unix.AT_FDCWD, path, 0, &unix.MountAttr{Attr_clr: unix.MOUNT_ATTR_RDONLY})
+		if failed != unix.ENOENT && failed != unix.EINVAL { // otherwise the folder was removed meanwhile, with its mount
+			err = errors.Join(err, failed)
+		}
 	}
 	if err != nil {
-		return fmt.Errorf("this system allows no read-only mounts (%w); they need Linux 5.13 or later", err)
+		return fmt.Errorf("this system allows no read-only mounts (%w)", err)
 	}
 	for _, path := range p.Through {
 		if fd, found := through[path]; found {
@@ -153,6 +172,21 @@ func (p plan) mount() error {
 				return fmt.Errorf("let %s through the view: %w", path, err)
 			}
 		}
+	}
+	return nil
+}
+
+func (o overlay) mount(options string) error {
+	hidden, err := unix.Open(o.Path, unix.O_PATH, 0)
+	if err != nil {
+		return err
+	}
+	defer unix.Close(hidden)
+	if err := unix.Mount("overlay", o.Path, "overlay", 0, options); err != nil {
+		return err
+	}
+	for _, name := range o.Bound { // one that cannot be mounted has been removed, or cannot be read anyway
+		_ = unix.Mount(fmt.Sprint("/proc/self/fd/", hidden, "/", name), filepath.Join(o.Path, name), "", unix.MS_BIND|unix.MS_REC, "")
 	}
 	return nil
 }

@@ -2,8 +2,10 @@
 // files, and what they write goes to a temporary folder.
 //
 // The view is a tree of mounts in a user namespace. Each area is an overlay mount, the paths that pass through are bind
-// mounts, and all else is read-only. It works on Linux 5.13 and later, without root. It prevents accidents, and is no
-// sandbox for hostile code.
+// mounts, and all else is read-only. The view also sees the system calls that change files. It makes the moves that its
+// mounts would refuse, and notes every other call that fails because of it.
+//
+// It works on Linux 5.13 and later, without root. It prevents accidents, and is no sandbox for hostile code.
 package view
 
 import (
@@ -35,6 +37,8 @@ type View struct {
 	options Options
 	folder  *tempdir.Folder
 	areas   []Area // the outer ones first
+	errors  errorLog
+	moving  sync.Mutex // of two moves of one file, only one may succeed
 
 	mu        sync.Mutex
 	mounted   *mounts
@@ -46,26 +50,30 @@ type View struct {
 type Area struct {
 	Path    string // absolute, without links
 	Written string // has each file that was written below Path, and a device file for each one that was removed
-	Project bool   // it is the repository of the service
+	Project bool   // it is the repository of the service, or a part of it
 	Scratch bool   // it is for temporary files
+
+	rebuilt bool // it has mounts below it; see standIn.rebuild
 }
+
+// Uncovered says why a project gets no view on a machine that gives one to others.
+type Uncovered struct{ error }
 
 // name is that of the area's folder in a base.
 func (a Area) name() string { return url.PathEscape(a.Path) }
 
 // New prepares a view. The caller must Close it.
 func New(o Options) (*View, error) {
-	areas, err := areasFor(Resolved(o.Dir))
-	if err != nil {
-		return nil, err
-	}
-	project := areas[slices.IndexFunc(areas, func(a Area) bool { return a.Project })].Path
 	for _, path := range o.Through {
 		if Within(Resolved(o.Dir), Resolved(path)) {
 			return nil, fmt.Errorf("allow lists %s", path)
 		}
 	}
-	home, err := homeOfLayers(project)
+	areas, err := areasFor(Resolved(o.Dir))
+	if err != nil {
+		return nil, err
+	}
+	home, err := homeOfLayers(Repository(Resolved(o.Dir)))
 	if err != nil {
 		return nil, err
 	}
@@ -90,10 +98,26 @@ func Available(dir string, through []string) error {
 			return err
 		}
 		v.areas = slices.DeleteFunc(v.areas, func(a Area) bool { return !a.Project })
-		_, err = v.mount()
+		if _, err = v.mount(); err != nil && v.coversEmptyFolder() {
+			err = Uncovered{err}
+		} else if err != nil {
+			err = fmt.Errorf("%w; a view needs Linux 5.13 or later", err)
+		}
 		return errors.Join(err, v.Close())
 	}))
 	return try.(func() error)()
+}
+
+// coversEmptyFolder reports whether this machine can mount any view.
+func (v *View) coversEmptyFolder() bool {
+	empty := filepath.Join(v.folder.Path, "empty")
+	plain := &View{options: Options{Dir: empty}, areas: []Area{{Path: empty, Written: empty + ".written", Project: true}}}
+	_ = os.Mkdir(empty, 0o700) // then the mount fails
+	m, err := plain.mount()
+	if err == nil {
+		m.close()
+	}
+	return err == nil
 }
 
 // LetThrough adds a folder of the test to Options.Through. It must exist before the first process starts.
@@ -199,6 +223,7 @@ func (v *View) Close() error {
 	}
 	v.mu.Lock()
 	defer v.mu.Unlock()
+	v.errors.close()
 	if v.mounted != nil {
 		v.mounted.close()
 	}

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-func check(t *testing.T, err error) {
+func check(t testing.TB, err error) {
 	t.Helper()
 	if err != nil {
 		t.Fatal(err)
@@ -16,7 +16,7 @@ func check(t *testing.T, err error) {
 }
 
 // shell runs a script in a view, or on the real files for nil.
-func shell(t *testing.T, v *View, dir, script string) string {
+func shell(t testing.TB, v *View, dir, script string) string {
 	t.Helper()
 	cmd := exec.Command("/bin/sh", "-ec", script)
 	cmd.Dir = dir
@@ -28,7 +28,7 @@ func shell(t *testing.T, v *View, dir, script string) string {
 	return string(out)
 }
 
-func open(t *testing.T, o Options) *View {
+func open(t testing.TB, o Options) *View {
 	t.Helper()
 	v, err := New(o)
 	check(t, err)

@@ -25,7 +25,7 @@ var layers = [][]string{
 		"harness/process", "harness/tempdir", "harness/specfile", "harness/stats", "harness/atomicfile",
 	},
 	{"harness/internal/result/redact", "harness/internal/probe/linger", "harness/internal/testbed/netwatch", "harness/internal/testbed/userns"},
-	{"harness/internal/testbed/view", "harness/internal/testbed/joblib"},
+	{"harness/internal/testbed/view", "harness/internal/testbed/joblib", "harness/internal/testbed/install"},
 	{"harness/internal/testbed/seal", "harness/internal/testbed/confine"},
 	{"harness/internal/target/sqlschema"},
 	{"harness/internal/trigger/http1", "harness/internal/testbed/launch"},

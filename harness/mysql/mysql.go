@@ -20,6 +20,7 @@ import (
 	"github.com/go-sql-driver/mysql"
 
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/confine"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/install"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/selfsigned"
 	"github.com/idemstorm/idemstorm/harness/loopback"
 	"github.com/idemstorm/idemstorm/harness/process"
@@ -51,6 +52,9 @@ func Start(ctx context.Context, log string) (s *Server, err error) { return Star
 // StartNamed is Start with another name for the database.
 func StartNamed(ctx context.Context, log, database string) (s *Server, err error) {
 	s = &Server{password: rand.Text(), log: log, database: database}
+	if s.program, err = install.MySQL.Program(ctx); err != nil {
+		return s, install.As(ErrNotInstalled, err)
+	}
 	ctx, cancel := context.WithTimeout(ctx, readyWithin)
 	defer cancel()
 	defer func() {
@@ -64,7 +68,7 @@ func StartNamed(ctx context.Context, log, database string) (s *Server, err error
 	if s.port, err = loopback.FreePort(); err != nil {
 		return s, fmt.Errorf("find a port for mysql: %w", err)
 	}
-	if s.program, err = s.install(ctx); err != nil {
+	if err = s.createTables(ctx, s.program); err != nil {
 		return s, err
 	}
 	const begin = "CREATE DATABASE `%[3]s`;\nCREATE USER %[1]s@'%%' IDENTIFIED BY '%[2]s';\nGRANT ALL ON *.* TO %[1]s@'%%' WITH GRANT OPTION;\n"
@@ -113,33 +117,18 @@ func (s *Server) common() []string {
 	return args
 }
 
-// find returns the path of the first server program on the PATH, or "". MariaDB's package also has a mysqld, which is the same program.
-func find() string {
-	for _, folder := range append(filepath.SplitList(os.Getenv("PATH")), "/usr/sbin") {
-		for _, name := range []string{"mariadbd", "mysqld"} {
-			if server, err := exec.LookPath(filepath.Join(folder, name)); err == nil {
-				return server
-			}
-		}
-	}
-	return ""
-}
-
-// install creates the tables of the system, and returns the path of the server program. The first server leaves a copy for the next ones in the cache.
-func (s *Server) install(ctx context.Context) (server string, err error) {
-	if server = find(); server == "" {
-		return "", ErrNotInstalled
-	}
+// createTables creates the tables of the system. The first server leaves a copy for the next ones in the cache.
+func (s *Server) createTables(ctx context.Context, server string) error {
 	kept := template(server)
 	if os.CopyFS(s.data(), os.DirFS(kept)) == nil {
-		return server, nil
+		return nil
 	}
 	if err := os.RemoveAll(s.data()); err != nil { // half a copy
-		return "", err
+		return err
 	}
 	zones, script := "BEGIN;\n"+timeZonesSQL(os.DirFS(zoneFolder))+"COMMIT;\n", filepath.Join(s.folder.Path, "zones.sql")
 	if err := os.WriteFile(script, []byte(zones), 0o600); err != nil {
-		return "", err
+		return err
 	}
 	steps := []*exec.Cmd{exec.CommandContext(ctx, server, append(s.common(), "--initialize-insecure", "--init-file="+script)...)}
 	if filepath.Base(server) == "mariadbd" {
@@ -147,15 +136,19 @@ func (s *Server) install(ctx context.Context) (server string, err error) {
 		load := exec.CommandContext(ctx, server, append(slices.Clone(args), "--bootstrap")...)
 		load.Stdin = strings.NewReader(zones)
 		args = append(args, "--auth-root-authentication-method=normal", "--skip-test-db")
-		steps = []*exec.Cmd{exec.CommandContext(ctx, "mariadb-install-db", args...), load}
+		installer := "mariadb-install-db"
+		if beside, err := exec.LookPath(filepath.Join(filepath.Dir(server), installer)); err == nil {
+			installer = beside
+		}
+		steps = []*exec.Cmd{exec.CommandContext(ctx, installer, args...), load}
 	}
 	for _, cmd := range steps {
 		if out, err := cmd.CombinedOutput(); err != nil {
-			return "", fmt.Errorf("create the tables of mysql: %w: %s", err, out)
+			return fmt.Errorf("create the tables of mysql: %w: %s", err, out)
 		}
 	}
 	keep(s.data(), kept)
-	return server, nil
+	return nil
 }
 
 // template is the folder in the cache for the tables of this server program; another version has another one. It is "" without a cache.

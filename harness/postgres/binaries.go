@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/conda"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/install"
 )
 
 // ErrNoBinaries is what FindBinDir returns, wrapped, when there are none.
@@ -29,8 +30,8 @@ var installFolders = []string{
 
 // FindBinDir returns the folder that holds postgres and initdb. If a folder is given,
 // it must hold both. Otherwise FindBinDir searches PATH, the folder that pg_config
-// names, and the packages' usual folders, newest version first. The error wraps
-// ErrNoBinaries.
+// names, the packages' usual folders, newest version first, and what Idemstorm has
+// installed. The error wraps ErrNoBinaries.
 func FindBinDir(given string) (string, error) {
 	if given != "" {
 		if !complete(given) {
@@ -38,7 +39,13 @@ func FindBinDir(given string) (string, error) {
 		}
 		return filepath.Abs(given)
 	}
-	return search(installFolders)
+	dir, err := search(installFolders)
+	if err != nil {
+		if program := install.PostgreSQL.Fetched(); program != "" {
+			return filepath.Dir(program), nil
+		}
+	}
+	return dir, err
 }
 
 // findBinDir returns the folder of the server programs. It installs them if there are none on this machine.
@@ -47,15 +54,13 @@ func (o Options) findBinDir(ctx context.Context) (string, error) {
 	if err == nil || o.BinDir != "" {
 		return found, err
 	}
-	cache, cacheErr := o.cacheDir()
-	if cacheErr != nil {
-		return "", errors.Join(err, cacheErr)
+	server := install.PostgreSQL
+	server.Cache, server.Locate = o.CacheDir, func() string { return "" } // FindBinDir has looked
+	program, err := server.Program(ctx)
+	if err != nil {
+		return "", install.As(ErrNoBinaries, err)
 	}
-	bin, installErr := conda.Install(ctx, cache, "postgresql=17")
-	if installErr != nil {
-		return "", fmt.Errorf("%w, and %w; install it (Debian: apt-get install postgresql; macOS: brew install postgresql@17)", err, installErr)
-	}
-	return bin, nil
+	return filepath.Dir(program), nil
 }
 
 func (o Options) cacheDir() (string, error) {

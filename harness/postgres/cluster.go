@@ -51,7 +51,7 @@ var ErrNotRunning = errors.New("postgres is not running")
 // binaries, keeps its files in the system's temporary folder and is as durable as
 // with PostgreSQL's defaults.
 type Options struct {
-	BinDir   string            // folder of postgres and initdb; empty: FindBinDir, then conda.Install
+	BinDir   string            // folder of postgres and initdb; empty: FindBinDir, or else they are installed
 	Dir      string            // where the cluster's folder is created; empty: the temporary folder
 	User     string            // account of the server when this program runs as root; empty: postgres, then nobody
 	Fast     bool              // fsync off: survives Kill, but not a crash of the machine

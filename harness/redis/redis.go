@@ -9,7 +9,6 @@ import (
 	"io/fs"
 	"net"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -18,8 +17,8 @@ import (
 
 	goredis "github.com/redis/go-redis/v9"
 
-	"github.com/idemstorm/idemstorm/harness/conda"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/confine"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/install"
 	"github.com/idemstorm/idemstorm/harness/loopback"
 	"github.com/idemstorm/idemstorm/harness/process"
 )
@@ -40,26 +39,15 @@ type Server struct {
 
 // New finds the program, or installs it, and finds a free port. The server's output goes to the file log.
 func New(ctx context.Context, log string) (*Server, error) {
-	binary, err := exec.LookPath("redis-server")
+	binary, err := install.Redis.Program(ctx)
 	if err != nil {
-		if binary, err = install(ctx); err != nil {
-			return nil, fmt.Errorf("%w; %w", ErrNotInstalled, err)
-		}
+		return nil, install.As(ErrNotInstalled, err)
 	}
 	port, err := loopback.FreePort()
 	if err != nil {
 		return nil, fmt.Errorf("find a port for redis: %w", err)
 	}
 	return &Server{binary: binary, log: log, port: port}, nil
-}
-
-func install(ctx context.Context) (binary string, err error) {
-	cache, err := conda.CacheDir()
-	if err != nil {
-		return "", err
-	}
-	bin, err := conda.Install(ctx, cache, "redis-server")
-	return filepath.Join(bin, "redis-server"), err
 }
 
 // Addr is the server's host:port. It stays the same after Kill and Start.

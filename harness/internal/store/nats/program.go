@@ -6,18 +6,20 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"os/exec"
 	"path/filepath"
 	"strconv"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/install"
 	"github.com/idemstorm/idemstorm/harness/loopback"
 	"github.com/idemstorm/idemstorm/harness/process"
 	"github.com/idemstorm/idemstorm/harness/tempdir"
 )
 
-var errNotInstalled = errors.New(
-	"nats-server is not installed (Debian: apt-get install nats-server; macOS: brew install nats-server)")
+var packaged = install.Server{
+	Title: "NATS", Programs: []string{"nats-server"}, Brew: "nats-server",
+	Debian: []string{"nats-server"}, Unpacked: []install.Unpacked{{Pattern: "usr/*bin/nats-server"}},
+}
 
 const readyWithin = 20 * time.Second
 
@@ -29,11 +31,9 @@ type program struct {
 }
 
 func startProgram(ctx context.Context, logs string) (*program, error) {
-	binary, err := exec.LookPath("nats-server")
+	binary, err := packaged.Program(ctx)
 	if err != nil {
-		if binary, err = exec.LookPath("/usr/sbin/nats-server"); err != nil { // Debian's, outside a user's PATH
-			return nil, errNotInstalled
-		}
+		return nil, err
 	}
 	port, err := loopback.FreePort()
 	if err != nil {

@@ -12,7 +12,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/conda"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/install"
 	"github.com/idemstorm/idemstorm/harness/loopback"
 	"github.com/idemstorm/idemstorm/harness/process"
 	"github.com/idemstorm/idemstorm/harness/tempdir"
@@ -84,20 +84,19 @@ func (s *server) remove() {
 // debianProgram runs as the caller. The one in Debian's PATH changes to the user and the folders of the system's broker.
 const debianProgram = "/usr/lib/rabbitmq/bin/rabbitmq-server"
 
-func findProgram() (string, error) {
+// packaged cannot be unpacked without root: Debian's Erlang works only in its own folder.
+var packaged = install.Server{
+	Title: "RabbitMQ", Programs: []string{"rabbitmq-server"}, Locate: findProgram,
+	Conda: "rabbitmq-server", Brew: "rabbitmq", Debian: []string{"rabbitmq-server"},
+}
+
+func findProgram() string {
 	for _, name := range []string{debianProgram, "rabbitmq-server"} {
 		if path, err := exec.LookPath(name); err == nil {
-			return path, nil
+			return path
 		}
 	}
-	cache, err := conda.CacheDir()
-	if err == nil {
-		var bin string
-		if bin, err = conda.Install(context.Background(), cache, "rabbitmq-server"); err == nil {
-			return filepath.Join(bin, "rabbitmq-server"), nil
-		}
-	}
-	return "", fmt.Errorf("RabbitMQ is not installed (Debian: apt-get install rabbitmq-server; macOS: brew install rabbitmq); %w", err)
+	return ""
 }
 
 // settings take the port. An impersonator may publish with any user-id, since the proxy replaces the service's log-in.
@@ -138,7 +137,7 @@ const (
 )
 
 func (s *server) start() error {
-	program, err := findProgram()
+	program, err := packaged.Program(context.Background())
 	if err != nil {
 		return err
 	}

@@ -14,6 +14,8 @@ import (
 	"strings"
 
 	"github.com/go-sql-driver/mysql"
+
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/install"
 )
 
 // MySQL is an empty database on a throwaway MySQL or MariaDB server.
@@ -117,7 +119,11 @@ func send(ctx context.Context, db *sql.DB, s Script) error {
 
 // findClient searches in the same order as for the server, so that both come from one installation. "" is none.
 func findClient() string {
-	for _, folder := range filepath.SplitList(os.Getenv("PATH")) {
+	folders := filepath.SplitList(os.Getenv("PATH"))
+	if server := install.MySQL.Fetched(); server != "" && server == install.MySQL.Find() {
+		folders = append([]string{filepath.Dir(server)}, folders...)
+	}
+	for _, folder := range folders {
 		for _, name := range []string{"mariadb", "mysql"} {
 			if client, err := exec.LookPath(filepath.Join(folder, name)); err == nil {
 				return client

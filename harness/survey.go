@@ -15,5 +15,7 @@ import (
 // project.
 func Survey(ctx context.Context, dir string, stated target.Stated) target.Survey {
 	unprotected := func(command []string) string { return unnamed.WhyUnprotected(dir, stated.Allow, command) }
-	return dialled.NewDirectory(project.Read(dir, os.Environ()), drivers.All).Survey(ctx, stated, unprotected)
+	d := dialled.NewDirectory(project.Read(dir, os.Environ()), drivers.All)
+	d.Reach = unnamed.Reach(stated)
+	return d.Survey(ctx, stated, unprotected)
 }

@@ -157,7 +157,7 @@ func TestWithoutAViewNoFoundCommandRunsAndNoDatabaseChanges(t *testing.T) {
 	d := newDeveloper(t)
 	before := d.files(t)
 	const unsealed = "IDEMSTORM_NO_SECCOMP=1 DB=dev.db WAIT=0"
-	d.expect(t, unsealed, firstLine("--only", "race"), 2,
+	d.expect(t, unsealed, firstLine("--only", "race", "--unguarded"), 2,
 		"release in Procfile is not run", "worker in Procfile is not run", "the service can change your files",
 		"The service tried to write to dev.db", "changed during the test: old.txt (removed), built (new)")
 	after := d.files(t)

@@ -19,7 +19,7 @@ var flagGroups = map[string][]flagGroup{
 	"idemstorm test": {
 		{"Usual flags", []string{"curl", "schema", "migrate", "env", "key"}},
 		{"Test a consumer", []string{"message", "queue", "broker"}},
-		{"Stores and the network", []string{"redis", "mysql", "allow", "sealed", "downloads"}},
+		{"Stores and the network", []string{"redis", "mysql", "allow", "sealed", "unguarded", "downloads"}},
 		{"Stages", []string{"only", "skip", "all", "time", "parallel"}},
 	},
 }

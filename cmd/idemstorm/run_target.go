@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/idemstorm/idemstorm/harness"
 	"github.com/idemstorm/idemstorm/harness/specfile"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/testbed"
@@ -28,7 +29,8 @@ type targetFlags struct {
 	target  target.Target
 	skipped []reports.NotRun // scenarios that the target file does not support
 
-	restarts int // see saveStores
+	restarts int  // see saveStores
+	warned   bool // of the risk that nothing can refuse a connection
 }
 
 // Default limits on the load for other hosts.
@@ -106,7 +108,12 @@ func (t *targetFlags) load() (err error) {
 	for _, warning := range t.target.Warnings() {
 		warn(warning)
 	}
-	for _, v := range t.target.OtherStores() {
+	unguarded, kept := harness.Exposure(t.target)
+	if unguarded != "" && !t.warned {
+		t.warned = true
+		warn(risk(unguarded))
+	}
+	for _, v := range kept {
 		warn(v.Warning())
 	}
 	loadedTarget.Store(new(t.target))

@@ -26,7 +26,8 @@ type curlFlags struct {
 	message                                        recorded.Message // in place of lines
 	lines, allow, env                              []string
 	schema, migrate, seed, key, save, redis, mysql string
-	sealed, downloads                              bool
+	warned                                         bool // see agree
+	sealed, downloads, unguarded                   bool
 	drafted                                        bool // the target file is from these flags alone, and has never worked
 	given                                          func(flag string) bool
 }
@@ -49,6 +50,7 @@ func (f *curlFlags) add(cmd *cobra.Command) {
 	flags.StringVar(&f.mysql, "mysql", "", "with --curl: variable for the URL of a throwaway MySQL or MariaDB (default: the address that the service dials)")
 	flags.StringSliceVar(&f.allow, "allow", nil, "with --curl: host:port, host or variable that the service may reach (default: none)")
 	flags.BoolVar(&f.sealed, "sealed", true, "with --curl: run the service in a network of its own, in which the test answers")
+	flags.BoolVar(&f.unguarded, "unguarded", false, "agree to a first test where nothing can refuse a connection to your stores, as on macOS")
 	flags.BoolVar(&f.downloads, "downloads", true, "let the service get packages and public files until it is ready")
 	flags.StringVar(&f.save, "save", "idemstorm.yaml", "with --curl: name of the target file to create")
 }
@@ -119,17 +121,16 @@ func (f *curlFlags) saveTarget(ctx context.Context, w io.Writer, command []strin
 		}
 	}
 	file.Text = withAllowed(file.Text, f.allow)
-	if _, err := target.Parse("the target file for "+flag, file.Text); err != nil {
+	parsed, err := target.Parse("the target file for "+flag, file.Text)
+	if err != nil {
 		return err
 	}
+	unguarded, _ := harness.Exposure(parsed)
 	saved := "Saved " + f.save
 	before, err := os.ReadFile(f.save)
 	_, isDraft := cutDraft(before)
 	switch f.drafted = isDraft || errors.Is(err, os.ErrNotExist); {
 	case f.drafted:
-		if err := atomicfile.Write(f.save, file.Write); err != nil {
-			return err
-		}
 	case !file.IsSavedAs(before):
 		return fmt.Errorf("%s exists and says something else; remove it, or name another file with --save", f.save)
 	case !bytes.Equal(before, file.Text):
@@ -137,6 +138,14 @@ func (f *curlFlags) saveTarget(ctx context.Context, w io.Writer, command []strin
 	}
 	for _, line := range found.Lines {
 		fmt.Fprintln(w, printable(line))
+	}
+	if err := f.agree(ctx, w, unguarded); err != nil {
+		return err
+	}
+	if f.drafted {
+		if err := atomicfile.Write(f.save, file.Write); err != nil {
+			return err
+		}
 	}
 	if file.Warning != "" {
 		fmt.Fprintf(w, "Warning about %s: %s.\n", f.save, printable(file.Warning))

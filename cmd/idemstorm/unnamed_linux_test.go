@@ -50,6 +50,9 @@ func (p project) run(t *testing.T, addr, socket string) (dir string) {
 	if exit != p.exit || strings.Contains(output, "hunter2") {
 		t.Errorf("want exit code %d and no password, got %d: %s", p.exit, exit, output)
 	}
+	if strings.Contains(output, "not the test's store") && strings.Contains(output, "allow:") {
+		t.Errorf("allow is the advice for a store: %s", output)
+	}
 	for _, want := range p.says {
 		if !strings.Contains(output, fill(want)) {
 			t.Errorf("%q is not in: %s", fill(want), output)
@@ -84,16 +87,17 @@ func TestTheDevelopersStoresAreNotReached(t *testing.T) {
 	t.Parallel()
 	const database, usage = "=postgres://me:hunter2@ADDR/shop", verdict.ExitUsage
 	for name, p := range map[string]project{
-		"another variable": {ordersTable, "DB_URL" + database, "", "test", usage, []string{
-			"warning: DB_URL in .env names PostgreSQL at ADDR", "refused a connection to PostgreSQL at ADDR (probably from DB_URL in .env)",
-			"store. Write sealed: true", `start.env: {DB_URL: "{{database_url}}"}`,
+		"another variable": {ordersTable, "DB_URL" + database, "", "target check", 0, nil},
+		"an override": {ordersTable, "DATABASE_URL" + database, "OVERRIDE=1", "run race", usage, []string{
+			"refused a connection to PostgreSQL at ADDR (probably from DATABASE_URL in .env)", "store. Write sealed: true",
+			"do not let .env or the code override it",
 		}},
-		"an override": {ordersTable, "DATABASE_URL" + database, "OVERRIDE=1", "run race", usage, []string{"do not let .env override it. If"}},
-		"Redis in the shell": {ordersTable, "", "REDIS_URL=redis://:hunter2@ADDR", "explore", verdict.ExitUnreachable, []string{
-			"Redis at ADDR (probably from REDIS_URL in the environment)", "--redis REDIS_URL",
+		"Redis in the shell": {ordersTable, "", "REDIS_URL=redis://:hunter2@ADDR", "explore", 0, []string{"connects to Redis at localhost"}},
+		"a migration":        {ordersReset, "DIRECT_URL" + database, "OVERRIDE=1", "target check", usage, []string{"probably from DIRECT_URL in .env"}},
+		"an address under stores": {ordersTable + "stores: {'ADDR': postgres}", "", "CHARGE=always BUILT_IN=PORT", "target check", usage, []string{
+			"refused a connection to PostgreSQL at ADDR",
 		}},
-		"a migration": {ordersReset, "DIRECT_URL" + database, "", "target check", usage, []string{"probably from DIRECT_URL in .env"}},
-		"a socket":    {ordersTable, "", "SOCKET=SOCK_PATH", "target check", usage, []string{"refused a connection to MySQL at SOCK_PATH"}},
+		"a socket": {ordersTable, "", "SOCKET=SOCK_PATH", "target check", usage, []string{"refused a connection to MySQL at SOCK_PATH"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -126,7 +130,7 @@ func TestWithoutTheFilterTheFirstLookStopsTheTest(t *testing.T) {
 	t.Parallel()
 	store := httptest.NewServer(nil) // keeps a connection open
 	defer store.Close()
-	project{ordersTable, "", "REDIS_URL=redis://ADDR IDEMSTORM_NO_SECCOMP=1", "test", verdict.ExitUsage, []string{
+	project{ordersTable, "REDIS_URL=redis://ADDR", "OVERRIDE=1 IDEMSTORM_NO_SECCOMP=1", "test", verdict.ExitUsage, []string{
 		"The service connected to Redis at ADDR",
 	}}.run(t, store.Listener.Addr().String(), "")
 }

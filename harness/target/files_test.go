@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/seal"
 )
 
 func withStart(start string) (Target, error) {
@@ -19,7 +21,7 @@ func TestEachProcessGetsItsOwnFilesAndTheVariablesOfTheService(t *testing.T) {
 	a := Addresses{Database: "postgres://u@127.0.0.1:1/shop", Redis: "127.0.0.1:2", FilesDir: t.TempDir()}
 	var paths []string
 	for n, port := range []string{"7001", "7002"} {
-		spec, err := file.Replica(n+1, a, t.TempDir()).processSpec(port)
+		spec, err := file.Replica(n+1, a, t.TempDir()).processSpec(seal.Process{}, port)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -94,37 +94,24 @@ func (t Target) composeVariable(name string) string {
 	return ""
 }
 
-// dialledVariables are for the variables whose address is under stores, as NAME=value. In the sealed network they keep
-// their value. Elsewhere nothing would answer there, so they get the URL of the test's store.
-func (t Target) dialledVariables(a Addresses, fields map[string]string) (env []string) {
-	_, sealed := a.Launcher.(*launch.Sealed)
-	if sealed = sealed && !t.outsideSeal; sealed { // for clients of PostgreSQL that have a log-in or a host of their own, and take the rest from here
-		env = append(env, "PGHOST=127.0.0.1", "PGPORT=5432")
+// dialledVariables let a sealed service keep its own addresses where the test would set others, as NAME=value.
+func (t Target) dialledVariables(a Addresses) []string {
+	if _, sealed := a.Launcher.(*launch.Sealed); !sealed || t.outsideSeal {
+		return nil
 	}
-	own := t.project.Lookup(t.Start.DatabaseEnv)
-	if sealed && slices.ContainsFunc(t.sqliteFiles, func(file string) bool { return strings.Contains(own, filepath.Base(file)) }) {
-		env = append(env, t.Start.DatabaseEnv+"="+own)
+	// For clients of PostgreSQL that have a log-in or a host of their own, and take the rest from here.
+	env, name := []string{"PGHOST=127.0.0.1", "PGPORT=5432"}, t.Start.DatabaseEnv
+	own := t.project.Lookup(name)
+	if slices.ContainsFunc(t.sqliteFiles, func(file string) bool { return strings.Contains(own, filepath.Base(file)) }) {
+		env = append(env, name+"="+own)
 	}
-	seen := map[string]bool{t.MySQL.Env: true, t.Redis.Env: true, t.Redis.AddressEnv: true, t.Start.StoreEnv: true}
-	for _, v := range t.projectAddresses {
-		key, s, listed := t.StoreAt(v.Addr)
-		if _, named := t.Stores[v.Name]; named || seen[v.Name] || v.Other || v.Scheme == "" {
-			continue
-		}
-		switch seen[v.Name] = true; {
-		case !listed:
-		case sealed && v.Name == t.Start.DatabaseEnv:
-			env = append(env, v.Name+"="+cmp.Or(t.composeVariable(v.Name), v.Value))
-		case sealed, s.Kind == aws.SQS && aws.HasQueue(v.Value): // see queueVariables
-		case slices.Contains([]string{kindPostgres, kindMySQL, kindRedis}, s.Kind):
-			env = append(env, v.Name+"="+fillAddresses(v.OwnURL(), fields))
-		default:
-			for name, other := range t.Stores {
-				if url := a.Stores[name]; url != "" && (name == key || s.Kind != "" && other.Kind == s.Kind) {
-					env = append(env, v.Name+"="+url)
-				}
-			}
-		}
+	_, named := t.Stores[name]
+	at := slices.IndexFunc(t.projectAddresses, func(v project.Address) bool { return v.Name == name && !v.Other && v.Scheme != "" })
+	if at < 0 || named || slices.Contains([]string{t.MySQL.Env, t.Redis.Env, t.Redis.AddressEnv, t.Start.StoreEnv}, name) {
+		return env
+	}
+	if _, _, listed := t.StoreAt(t.projectAddresses[at].Addr); listed {
+		env = append(env, name+"="+cmp.Or(t.composeVariable(name), t.projectAddresses[at].Value))
 	}
 	return env
 }

@@ -122,7 +122,7 @@ func (t Target) usesPlaceholder(placeholder string) bool {
 }
 
 // processEnv returns the variables that a process gets in addition to those of the harness.
-func (t Target) processEnv(a Addresses, fields map[string]string) []string {
+func (t Target) processEnv(who seal.Process, a Addresses, fields map[string]string) ([]string, error) {
 	// Clients of PostgreSQL that get no URL read the variables of libpq.
 	env := []string{
 		"PGHOST=" + fields["database_host"], "PGPORT=" + fields["database_port"], "PGDATABASE=" + fields["database_name"],
@@ -145,12 +145,16 @@ func (t Target) processEnv(a Addresses, fields map[string]string) []string {
 			}
 		}
 	}
-	env = append(env, t.dialledVariables(a, fields)...)
+	redirected, err := t.redirectedVariables(who, a, fields, env)
+	if err != nil {
+		return nil, err
+	}
+	env = append(env, t.dialledVariables(a)...)
 	for _, name := range slices.Sorted(maps.Keys(t.Start.Env)) {
 		env = append(env, name+"="+fillAddresses(t.Start.Env[name], fields))
 	}
-	env = slices.Concat(t.composeVariables(), t.envFileVariables(), env) // the last value of a name counts
-	return append(env, t.queueVariables(a, env)...)
+	env = slices.Concat(t.composeVariables(), t.envFileVariables(), env, redirected) // the last value of a name counts
+	return append(env, t.queueVariables(a, env)...), nil
 }
 
 // Replica is one server process with a fixed port. It may be killed and started again.
@@ -177,7 +181,7 @@ func (t Target) newReplica(who seal.Process, field string, a Addresses, log stri
 	r := &Replica{Number: who.Number, target: t, addresses: a, log: log, field: field}
 	spec := launch.Spec{
 		Process: who, Label: r.Name(), Field: field, PortEnv: t.Start.PortEnv,
-		Command: func(port int) (process.Spec, error) { return r.processSpec(strconv.Itoa(port)) },
+		Command: func(port int) (process.Spec, error) { return r.processSpec(who, strconv.Itoa(port)) },
 		Port:    t.Start.Port, Ready: t.Start.Ready, Stop: unix.SignalNum(t.Start.Stop), Database: a.Database,
 		Readiness: func() launch.Readiness { return r.Readiness },
 	}
@@ -204,7 +208,7 @@ func (r *Replica) Name() string {
 func (r *Replica) Log() string { return r.log }
 
 // processSpec returns the command that starts the process on a port.
-func (r *Replica) processSpec(port string) (process.Spec, error) {
+func (r *Replica) processSpec(who seal.Process, port string) (process.Spec, error) {
 	fields, err := r.addresses.fields(port, r.Number)
 	if err == nil {
 		err = r.target.writeFiles(r.addresses, fields)
@@ -220,8 +224,12 @@ func (r *Replica) processSpec(port string) (process.Spec, error) {
 	if err != nil {
 		return process.Spec{}, fmt.Errorf("find the directory of the server's log: %w", err)
 	}
+	env, err := r.target.processEnv(who, r.addresses, fields)
+	if err != nil {
+		return process.Spec{}, err
+	}
 	// Rails, Puma and others read PIDFILE. A second process would refuse to start beside the file of the first.
-	env := append([]string{"PIDFILE=" + strings.TrimSuffix(log, ".log") + ".pid"}, r.target.processEnv(r.addresses, fields)...)
+	env = append([]string{"PIDFILE=" + strings.TrimSuffix(log, ".log") + ".pid"}, env...)
 	return process.Spec{Path: words[0], Args: words[1:], Dir: r.target.WorkDir(), Log: r.log, Env: env}, nil
 }
 

@@ -199,7 +199,11 @@ func (t Target) runCommand(ctx context.Context, a Addresses, words []string, val
 	}
 	cmd := exec.CommandContext(ctx, filled[0], filled[1:]...)
 	cmd.Dir = t.WorkDir()
-	cmd.Env = append(os.Environ(), t.processEnv(a, fields)...)
+	env, err := t.processEnv(seal.Process{Role: seal.Command}, a, fields)
+	if err != nil {
+		return nil, err
+	}
+	cmd.Env = append(os.Environ(), env...)
 	var stdout, stderr bytes.Buffer
 	var shown process.Output
 	cmd.Stdout, cmd.Stderr = &stdout, io.MultiWriter(&stderr, &shown)

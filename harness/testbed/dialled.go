@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"net/netip"
 	"slices"
 	"sync"
 	"time"
@@ -17,10 +18,11 @@ import (
 	"github.com/idemstorm/idemstorm/harness/wire"
 )
 
-// guests is what a testbed knows about the addresses that a sealed service brings.
+// guests is what a testbed knows about the addresses that a service brings.
 type guests struct {
-	directory *dialled.Directory
-	kinds     sync.Map // dialled.Kind, by address
+	directory   *dialled.Directory
+	redirection *redirection // nil in the sealed network
+	kinds       sync.Map     // dialled.Kind, by address
 
 	mu         sync.Mutex // guards the following
 	receptions map[*store.Named]store.Reception
@@ -141,7 +143,10 @@ func (b *Testbed) identify(d *seal.Dial) dialled.Kind {
 		silent = len(first) == 0
 		return first
 	})
-	if !silent { // it may only have been slow, or have looked whether the port is open
+	if d.HasLeft() {
+		return b.guests.directory.Identify(d.Addr(), nil)
+	}
+	if !silent { // it may only have been slow
 		b.guests.kinds.Store(d.Addr(), kind)
 	}
 	return kind
@@ -153,7 +158,11 @@ func (b *Testbed) takeCaller(d *seal.Dial, kind string) {
 	if !found {
 		b.guard.Refuse(d)
 	} else if conn, err := d.Accept(); err == nil {
-		path.Take(conn, d.Host, d.Port)
+		port := d.Port
+		if via, err := netip.ParseAddrPort(d.Via); err == nil {
+			port = int(via.Port())
+		}
+		path.Take(conn, d.Host, port)
 	}
 }
 
@@ -174,7 +183,7 @@ func (b *Testbed) takeGuest(ctx context.Context, d *seal.Dial, to *store.Named) 
 	if err != nil {
 		return err
 	}
-	guest := wire.Guest{Addr: d.Addr(), URL: route.URL()}
+	guest := wire.Guest{Addr: cmp.Or(d.Via, d.Addr()), URL: route.URL()}
 	if reception.Names != nil {
 		guest.Names = reception.Names(route.Process)
 	}
@@ -187,7 +196,7 @@ func (b *Testbed) takeGuest(ctx context.Context, d *seal.Dial, to *store.Named) 
 		conn = route.Certificate.Decrypt(conn, guest.Host())
 	}
 	if reception.Wrap != nil {
-		conn = reception.Wrap(conn, hostAndPort(d, to.Driver))
+		conn = reception.Wrap(conn, cmp.Or(d.Via, hostAndPort(d, to.Driver)))
 	}
 	d.NoteStore()
 	route.Link().Take(conn, guest)

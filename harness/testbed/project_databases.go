@@ -92,7 +92,7 @@ func (b *Testbed) lockDatabase(ctx context.Context, db projectDatabase) error {
 	release, err := db.driver.Lock(db.Path)
 	if err != nil {
 		return b.guard.Misfit(fmt.Sprintf("%s cannot be locked for the test (%v), so the service could change it. "+
-			"Stop the program that writes to it, or write allow: [%s]", db.Name, err, storeName(db.Name)))
+			"Stop the program that writes to it", db.Name, err))
 	}
 	b.databases.unlock = append(b.databases.unlock, release)
 	warn(ctx, fmt.Sprintf("without a seal, %s gets no copy; it is locked, and the test ends if the service needs it", db.Name))

@@ -195,6 +195,7 @@ func Prepare(ctx context.Context, o Options) (b *Testbed, err error) {
 		return b, err
 	}
 	b.openGuard()
+	b.openRedirection()
 	if err := b.protectFiles(ctx); err != nil {
 		return b, err
 	}
@@ -295,7 +296,7 @@ func (b *Testbed) reset(ctx context.Context) error {
 func (b *Testbed) PrintExecutions(ctx context.Context) ([]byte, error) {
 	addresses := b.addresses
 	if !b.Sealed() { // in the seal, the addresses of the project lead to the test's stores for this command too
-		addresses.Watch, addresses.Launcher = nil, nil
+		addresses.Watch, addresses.Launcher = nil, b.unwatched()
 	}
 	output, err := b.Target.PrintExecutions(ctx, addresses)
 	return output, b.guard.Explain(err)
@@ -406,6 +407,7 @@ func (b *Testbed) Close(ctx context.Context) error {
 	errs := []error{b.StopReplicas(ctx), b.closeEntrances(), b.lazy.close()}
 	b.endDownloads()
 	b.network.Close()
+	b.guests.redirection.close()
 	b.leaveWorkDir()
 	for _, p := range b.Paths { // a caller may have added some
 		errs = append(errs, p.Close())

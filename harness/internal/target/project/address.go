@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"net/url"
 	"regexp"
-	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/peer"
 )
@@ -15,6 +14,7 @@ type Address struct {
 	Other                    bool // see Source
 	Value                    string
 	User, Password, Database string
+	Driver                   string // as a variable such as DB_DIALECT names it
 	Options                  url.Values
 }
 
@@ -26,21 +26,29 @@ var logIn = regexp.MustCompile(`^[\w+.:-]+://(?:([^:/@]*)(?::([^?]*))?@)?[^/?]*/
 func (p Project) Addresses() (list []Address) {
 	for _, s := range p.Sources {
 		for _, v := range peer.Read(s.Name, s.Values) {
-			a := Address{Variable: v, Other: s.Other, Value: s.Values[v.Name]}
-			if m := logIn.FindStringSubmatch(a.Value); m != nil {
-				a.Options, _ = url.ParseQuery(m[4]) // it keeps what it can read
-				a.User = cmp.Or(unescape(m[1]), a.Options.Get("user"))
-				a.Password = cmp.Or(unescape(m[2]), a.Options.Get("password"))
-				a.Database = unescape(m[3])
-			} else if prefix, isPart := strings.CutSuffix(v.Name, "HOST"); isPart {
-				a.User = cmp.Or(s.Values[prefix+"USER"], s.Values[prefix+"USERNAME"])
-				a.Password = cmp.Or(s.Values[prefix+"PASSWORD"], s.Values[prefix+"PASS"])
-				a.Database = cmp.Or(s.Values[prefix+"DATABASE"], s.Values[prefix+"NAME"], s.Values[prefix+"DB"])
-			}
-			list = append(list, a)
+			list = append(list, s.Address(v))
 		}
 	}
 	return list
+}
+
+// AddressesIn are those that Project.Addresses finds in one variable.
+func (s Source) AddressesIn(name string) []peer.Variable { return peer.ReadOne(s.Name, s.Values, name) }
+
+// Address adds the log-in to a variable of the source: that of its URL, or of its family.
+func (s Source) Address(v peer.Variable) Address {
+	a := Address{Variable: v, Other: s.Other, Value: s.Values[v.Name]}
+	if m := logIn.FindStringSubmatch(a.Value); m != nil {
+		a.Options, _ = url.ParseQuery(m[4]) // it keeps what it can read
+		a.User = cmp.Or(unescape(m[1]), a.Options.Get("user"))
+		a.Password = cmp.Or(unescape(m[2]), a.Options.Get("password"))
+		a.Database = unescape(m[3])
+		return a
+	}
+	f, _ := FamilyOf(v.Name)
+	a.User, a.Password = f.Value("user", s.Values), f.Value("password", s.Values)
+	a.Database, a.Driver = f.Value("name", s.Values), f.Value("driver", s.Values)
+	return a
 }
 
 func unescape(text string) string {

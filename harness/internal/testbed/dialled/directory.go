@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/target/project"
@@ -18,23 +19,34 @@ import (
 
 // Directory knows the addresses of a project.
 type Directory struct {
-	project   project.Project
-	addresses []project.Address
-	drivers   []store.Driver
-	byAddr    map[string][]int // the indexes of the addresses, by the form that a target file gives them
-	silent    map[string]Kind  // what is at each of the addresses, before a client has sent anything
+	Reach Reach // for Survey
+
+	onlyClient func() string // the title of the one database for which the project has a driver
+	project    project.Project
+	addresses  []project.Address
+	drivers    []store.Driver
+	byAddr     map[string][]int // the indexes of the addresses, by the form that a target file gives them
+	silent     map[string]Kind  // what is at each of the addresses, before a client has sent anything
 }
 
 // NewDirectory recognises the stores that have one of these drivers.
 func NewDirectory(p project.Project, drivers []store.Driver) *Directory {
+	return newDirectory(p, drivers, sync.OnceValue(func() string { return peer.KindOfClients(p.Libraries()...) }))
+}
+
+func newDirectory(p project.Project, drivers []store.Driver, onlyClient func() string) *Directory {
 	d := &Directory{project: p, addresses: p.Addresses(), drivers: drivers, byAddr: map[string][]int{}, silent: map[string]Kind{}}
+	d.onlyClient = onlyClient
+	for _, s := range p.Sources {
+		d.addresses = append(d.addresses, d.hostsWithoutPort(s)...)
+	}
 	for i, a := range d.addresses {
 		addr := target.StoreAddress(a.Addr)
 		d.byAddr[addr] = append(d.byAddr[addr], i)
 	}
 	for _, a := range d.addresses {
 		if _, known := d.silent[a.Addr]; !known {
-			d.silent[a.Addr] = d.Identify(a.Addr, func(int) []byte { return nil })
+			d.silent[a.Addr] = d.Identify(a.Addr, nil)
 		}
 	}
 	return d
@@ -139,8 +151,9 @@ func (d *Directory) service(addr string) (_ project.Service, inside int) {
 }
 
 // Identify says what is at host:port, or at the path of a Unix socket. The strongest evidence decides: the scheme of a
-// URL with this address, the usual port, the client's first bytes, and at last the names. first is called only if the
-// bytes are needed. It waits for n of them, and returns none if the client waits for the server.
+// URL with this address, the usual port, the client's first bytes, the names, and the project's driver. first is called
+// only if the bytes are needed. It waits for n of them, and returns none if the client waits for the server. It is nil if
+// there is no client.
 func (d *Directory) Identify(addr string, first func(n int) []byte) Kind {
 	holders := d.holders(addr)
 	for _, a := range holders {
@@ -161,17 +174,22 @@ func (d *Directory) Identify(addr string, first func(n int) []byte) Kind {
 	} else if kind := d.named(peer.KindAt(addr)); kind.Title != "" || len(holders) == 0 {
 		return cmp.Or(kind, d.ofWords(filepath.Base(addr))) // no peek: libraries try the sockets of many agents
 	}
-	if len(first(store.ShortestOpening)) > 0 {
+	if first != nil && len(first(store.ShortestOpening)) > 0 {
 		return d.ofOpening(first)
 	}
 	var kind Kind
 	for _, a := range holders {
 		names = append(names, a.Name)
-		if a.Database != "" { // a client of PostgreSQL would have spoken
-			kind = d.named(peer.MySQL)
+		if isDatabase(a) {
+			kind = cmp.Or(kind, d.ofDriver(a))
 		}
 	}
-	return cmp.Or(d.ofWords(strings.Join(names, " ")), kind)
+	kind = cmp.Or(d.ofWords(strings.Join(names, " ")), kind)
+	hasDatabase := func(a project.Address) bool { return isDatabase(a) || a.Database != "" }
+	if kind.Title == "" && first != nil && slices.ContainsFunc(holders, hasDatabase) {
+		return d.OfDatabaseClient(func(int) []byte { return nil })
+	}
+	return kind
 }
 
 // HasDriver says whether a URL, the port or the socket shows a store with a driver at an address. Other names do not

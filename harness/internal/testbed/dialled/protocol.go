@@ -4,10 +4,20 @@ import (
 	"regexp"
 
 	"github.com/idemstorm/idemstorm/harness/internal/store"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/peer"
 )
 
 // memcachedOpening recognises a store without a driver.
 var memcachedOpening = regexp.MustCompile(`^(gets?|set|add|incr|delete|version|stats|m[gsdan])\s`)
+
+// OfDatabaseClient is the kind of database that a client has connected to. Only in MySQL's protocol does the server
+// speak first.
+func (d *Directory) OfDatabaseClient(first func(n int) []byte) Kind {
+	if len(first(store.ShortestOpening)) == 0 {
+		return d.named(peer.MySQL)
+	}
+	return d.ofOpening(first)
+}
 
 // ofOpening is the kind whose clients begin with these bytes.
 func (d *Directory) ofOpening(first func(n int) []byte) Kind {

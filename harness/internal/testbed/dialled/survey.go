@@ -56,6 +56,7 @@ func (d *Directory) Survey(ctx context.Context, r target.Stated, unguarded func(
 			d.surveyStore(ctx, &s, kind, r)
 		}
 	}
+	d.surveyUnknown(&s, r)
 	d.surveyQueues(&s, r)
 	if !r.HasTables && !r.MySQL && !r.Unsealed && unguarded(r.Command) == "" {
 		d.surveyFile(&s)
@@ -167,14 +168,7 @@ func (d *Directory) surveyStore(ctx context.Context, s *survey, kind Kind, r tar
 		s.say("%s: its server is not installed, which matters only if the service connects to it.", at)
 		return
 	}
-	switch {
-	case len(addrs) == 1:
-		s.say("%s: a throwaway server answers there.", at)
-	case driver.EachAddress:
-		s.say("%s: throwaway servers answer at these addresses.", at)
-	default:
-		s.say("%s: one throwaway server answers at all of these addresses.", at)
-	}
+	s.say("%s: %s.", at, d.promise(driver, logins, len(addrs)))
 	for i, addr := range addrs {
 		entry := target.Store{Kind: kind.Driver}
 		if i == 0 && driver.NamesDatabase {

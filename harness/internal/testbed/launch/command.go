@@ -17,8 +17,9 @@ import (
 
 // Command starts child processes on the network of this machine. Each gets a free port.
 type Command struct {
-	Watch *netwatch.Watch // sees their connections; may be nil
-	View  *view.View      // has their files; may be nil
+	Redirector Redirector      // may be nil
+	Watch      *netwatch.Watch // sees their connections; may be nil
+	View       *view.View      // has their files; may be nil
 }
 
 // Prepare implements Launcher.

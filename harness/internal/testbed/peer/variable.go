@@ -26,14 +26,19 @@ type Variable struct {
 // Read finds the addresses in some variables, in the order of their names.
 func Read(source string, values map[string]string) (list []Variable) {
 	for _, name := range slices.Sorted(maps.Keys(values)) {
-		value := values[name]
-		if port := values[strings.Replace(name, "HOST", "PORT", 1)]; strings.Contains(name, "HOST") && isPort(port) {
-			value = net.JoinHostPort(value, port)
-		}
-		for _, v := range parse(value) {
-			v.Name, v.Source = name, source
-			list = append(list, v)
-		}
+		list = append(list, ReadOne(source, values, name)...)
+	}
+	return list
+}
+
+// ReadOne finds the addresses in one of some variables.
+func ReadOne(source string, values map[string]string, name string) []Variable {
+	list := parse(values[name])
+	if port := values[strings.Replace(name, "HOST", "PORT", 1)]; list == nil && strings.Contains(name, "HOST") && isPort(port) {
+		list = parse(net.JoinHostPort(values[name], port))
+	}
+	for i := range list {
+		list[i].Name, list[i].Source = name, source
 	}
 	return list
 }

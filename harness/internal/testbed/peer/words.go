@@ -39,21 +39,21 @@ func (id Identity) Allowance() string { return cmp.Or(id.Variable.Name, strconv.
 // startedKinds are those that a sealed service gets without a line.
 var startedKinds = []string{PostgreSQL, MySQL, Redis, "MongoDB", "RabbitMQ", "Kafka", "NATS"}
 
-// Remedy says how the service gets a store of the test in place of this one.
+// Remedy says how the service gets a store of the test in place of this one. It never proposes allow.
 func (id Identity) Remedy() string {
-	v, allow := id.Variable, fmt.Sprintf("If the test may write to it, write allow: [%s]", id.Allowance())
+	v := id.Variable
 	switch {
 	case id.Sealable && slices.Contains(startedKinds, id.Kind):
 		id.Sealable = false
 		return "Write sealed: true, and a store of the test answers at that address. Or: " + id.Remedy()
 	case id.Lack != "":
-		return id.Lack + ". " + allow
+		return id.Lack
 	case v.Set:
-		return fmt.Sprintf("The test sets %s; do not let %s override it. %s", v.Name, v.Source, allow)
+		return fmt.Sprintf("The test sets %s; do not let %s or the code override it", v.Name, v.Source)
 	case v.Name == "":
-		return fmt.Sprintf("Let the service read the address from a variable, and write %s. %s", line(id.Kind, v), allow)
+		return fmt.Sprintf("Let the service read the address from a variable, and write %s", line(id.Kind, v))
 	}
-	return fmt.Sprintf("To use a store of the test, write %s. %s", line(id.Kind, v), allow)
+	return fmt.Sprintf("To use a store of the test, write %s", line(id.Kind, v))
 }
 
 // line is the line of a target file, and the flag, that give a variable a store of the test.
@@ -100,8 +100,7 @@ func (v Variable) OwnURL() string {
 // Warning says that a variable names a store that is not the test's.
 func (v Variable) Warning() string {
 	id := Identity{Addr: v.Addr, Kind: v.Kind, Variable: v}
-	remedy, _, _ := strings.Cut(id.Remedy(), ". If the test may")
-	return fmt.Sprintf("%s in %s names %s at %s, which is not the test's. %s", v.Name, v.Source, v.Kind, v.Addr, remedy)
+	return fmt.Sprintf("%s in %s names %s at %s, which is not the test's. %s", v.Name, v.Source, v.Kind, v.Addr, id.Remedy())
 }
 
 // Question asks about an address that repetitions of a request use.

@@ -23,11 +23,13 @@ type Dial struct {
 	Host string // the name that was looked up, in lower case; Localhost; or else the IP address
 	Port int
 	Path string // of a Unix socket, instead of Host and Port
+	Via  string // the host:port of a Forwarder that the process has dialled in their place; "" in the sealed network
 
 	space  *Space
 	ctx    context.Context
 	caller *caller  // nil once the call has its answer
 	conn   net.Conn // accepted, and not yet given away
+	left   bool     // see HasLeft
 }
 
 func (s *Space) newDial(c *caller) *Dial {
@@ -35,7 +37,14 @@ func (s *Space) newDial(c *caller) *Dial {
 }
 
 // NoteStore says that a store of the test answers the dial; see Listener.UsesStore.
-func (d *Dial) NoteStore() { d.space.usesStore.Store(true) }
+func (d *Dial) NoteStore() {
+	if d.space != nil {
+		d.space.usesStore.Store(true)
+	}
+}
+
+// HasLeft says whether Peek has found the connection closed. The client has then only looked whether the port is open.
+func (d *Dial) HasLeft() bool { return d.left }
 
 // Addr is host:port, with 127.0.0.1 for Localhost, or the path.
 func (d *Dial) Addr() string {
@@ -79,6 +88,7 @@ func (d *Dial) Peek(n int, within time.Duration) []byte {
 		return err != syscall.EAGAIN
 	})
 	if got <= 0 {
+		d.left = err != syscall.EAGAIN
 		return nil
 	}
 	return first[:got]

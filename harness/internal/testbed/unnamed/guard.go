@@ -43,6 +43,7 @@ type Guard struct {
 	known      sync.Map         // identities, by address and program
 	also       func() string    // see Also
 	lacking    sync.Map         // those of RefuseStore, by address
+	redirected sync.Map         // the peer.Variables of NoteRedirected
 	endJudging func()           // see judgeServers
 }
 
@@ -109,7 +110,7 @@ func (g *Guard) identify(p netwatch.Peer) peer.Identity {
 	key := [2]string{p.Addr, p.Program}
 	id, found := g.known.Load(key)
 	if !found {
-		named := g.directory().Identify(p.Addr, p.Program)
+		named := g.lookUp(p)
 		named.Sealable = couldBeSealed(g.target)
 		id, _ = g.known.LoadOrStore(key, named)
 	}

@@ -45,6 +45,9 @@ func (g *Guard) IsStore(addr string) bool { return g.identify(netwatch.Peer{Addr
 
 // RefuseStore notes a dial to a kind of store that the testbed cannot answer. lack says why, and what to do.
 func (g *Guard) RefuseStore(d *seal.Dial, kind, lack string) {
+	if g == nil {
+		return
+	}
 	id := g.identify(netwatch.Peer{Addr: d.Addr()})
 	id.Kind, id.Lack = kind, lack
 	g.lacking.Store(d.Addr(), id)
@@ -52,4 +55,8 @@ func (g *Guard) RefuseStore(d *seal.Dial, kind, lack string) {
 }
 
 // Refuse notes a dial that nobody has taken.
-func (g *Guard) Refuse(d *seal.Dial) { g.watch.Note(d.Addr(), g.refuse) }
+func (g *Guard) Refuse(d *seal.Dial) {
+	if g != nil {
+		g.watch.Note(d.Addr(), g.refuse)
+	}
+}

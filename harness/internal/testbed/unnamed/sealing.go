@@ -128,6 +128,9 @@ func (g *Guard) Refusals() string {
 }
 
 func nameRefused(refused []Connection) string {
+	if at := slices.IndexFunc(refused, func(c Connection) bool { return c.Kind != "" }); at >= 0 {
+		return refused[at].Trespass() // allow is no advice for a store
+	}
 	var names, entries []string
 	for _, c := range refused[:min(len(refused), mostNamed)] {
 		names, entries = append(names, c.Identity.String()), append(entries, c.Allowance())

@@ -11,9 +11,7 @@ import (
 	"errors"
 
 	"github.com/idemstorm/idemstorm/harness/internal/store"
-	mongostore "github.com/idemstorm/idemstorm/harness/internal/store/mongo"
-	mysqlstore "github.com/idemstorm/idemstorm/harness/internal/store/mysql"
-	pgstore "github.com/idemstorm/idemstorm/harness/internal/store/postgres"
+	"github.com/idemstorm/idemstorm/harness/internal/store/drivers"
 )
 
 // Change is a row that is there and was not in the snapshot, or the other way round. A row with new values is both.
@@ -29,7 +27,7 @@ type Snapshot struct{ saved }
 
 // Open prepares a database, whose tables must be there. The caller must Close the snapshot.
 func Open(ctx context.Context, dsn string) (*Snapshot, error) {
-	s, err := open(ctx, pgstore.At(pgstore.Options{DSN: dsn}))
+	s, err := open(ctx, drivers.PostgresAt(dsn))
 	if err != nil {
 		return nil, err
 	}
@@ -41,7 +39,7 @@ type MySQL struct{ saved }
 
 // OpenMySQL connects to a database by an address of Go's driver, and takes the first snapshot.
 func OpenMySQL(ctx context.Context, dsn string) (*MySQL, error) {
-	s, err := open(ctx, mysqlstore.At(dsn))
+	s, err := open(ctx, drivers.MySQLAt(dsn))
 	if err != nil {
 		return nil, err
 	}
@@ -53,7 +51,7 @@ type Mongo struct{ saved }
 
 // OpenMongo connects to the server that a URL names, and takes the first snapshot.
 func OpenMongo(ctx context.Context, address string) (*Mongo, error) {
-	joined, err := mongostore.Driver.Join(ctx, store.Spec{}, address)
+	joined, err := drivers.MongoAt(ctx, address)
 	if err != nil {
 		return nil, err
 	}

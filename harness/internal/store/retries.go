@@ -66,6 +66,16 @@ func (r *Retries) Follow(f *Followed) {
 	}
 }
 
+// Forget drops all that past attempts have left.
+func (r *Retries) Forget() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.recent = nil
+	clear(r.passed)
+	clear(r.copies)
+	clear(r.due)
+}
+
 // Due is when the broker would deliver an operation again; zero if it would not wait.
 func (r *Retries) Due(operation string) time.Time {
 	r.mu.Lock()

@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// Rewinder is a store that can go back to an earlier state while the service keeps its connections. Package rewindtest
-// has the test that each one must pass.
+// Rewinder is a store that can go back to an earlier state while the service keeps its connections. The conformance
+// test of package drivers checks each one.
 type Rewinder interface {
 	// Checkpoint remembers the present state. A store has one checkpoint at a time.
 	Checkpoint(context.Context) (Checkpoint, error)
@@ -19,6 +19,26 @@ var ErrCannotRewind = errors.New("the store cannot be rewound")
 
 // RewindPatience is how long a checkpoint waits for a transaction or a delivery that the service keeps open.
 const RewindPatience = 5 * time.Second
+
+// OpenTransaction is a text for AwaitRest.
+const OpenTransaction = "a transaction open"
+
+// AwaitRest asks atRest until it says yes, for at most RewindPatience. what completes "the service keeps".
+func AwaitRest(ctx context.Context, what string, atRest func() (bool, error)) error {
+	for end := time.Now().Add(RewindPatience); ; {
+		if done, err := atRest(); done || err != nil {
+			return err
+		}
+		if time.Now().After(end) {
+			return errors.New("the service keeps " + what)
+		}
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-time.After(5 * time.Millisecond):
+		}
+	}
+}
 
 // Checkpoint is a state of one store.
 type Checkpoint interface {

@@ -44,6 +44,7 @@ func Run(t *testing.T, d store.Driver, connect func(t *testing.T, url string) Cl
 		"delivery, publishing and acknowledgement are steps":                       (*bed).showsSteps,
 		"an acknowledgement that is cut does not count":                            (*bed).losesAcknowledgement,
 		"a copy is a retry in its own queue, and a dead letter in another":         (*bed).followsCopies,
+		"a rewind drops later messages, and forgets the lost ones of the test":     (*bed).rewinds,
 	} {
 		t.Run(name, func(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
@@ -197,6 +198,29 @@ func (b *bed) followsCopies() {
 	attempt("key-1 again", Output, store.Settlement{Fate: store.DeadLettered, DeadLetters: Output})
 	if changes, err := b.Changes(b.ctx); err != nil || len(changes) != 1 || changes[0].Table != effect.DeadLettersIn+Output {
 		b.Fatalf("changes are %+v, %v; want the one dead letter", changes, err)
+	}
+}
+
+func (b *bed) rewinds() {
+	first := b.consumer(1, nil)
+	saved, err := b.Broker.(store.Rewinder).Checkpoint(b.ctx)
+	b.must(err)
+	defer saved.Close(b.ctx)
+	settled := b.deliver(1, first, "a")
+	b.must(first.Publish(b.ctx, Input, "undone"))
+	first.Kill()
+	b.Revoke(1)
+	settled(lost)
+	_, err = saved.Rewind(b.ctx)
+	b.must(err)
+	if left, err := b.Backlog(b.ctx); left > 0 || err != nil {
+		b.Fatalf("%d messages are left: %v", left, err)
+	}
+	second := b.consumer(2, nil)
+	b.complete(2, second, "a", acknowledged)
+	b.must(second.Publish(b.ctx, Input, "later"))
+	if got, err := second.Receive(b.ctx); got != "later" {
+		b.Fatalf("the consumer got %q, %v", got, err)
 	}
 }
 

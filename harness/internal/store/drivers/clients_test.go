@@ -36,6 +36,7 @@ type client struct {
 	prepare func(ctx context.Context, url string) error        // creates the place; may be nil
 	write   func(ctx context.Context, url string, n int) error // adds the n-th thing to it, and waits for the answer
 	service string                                             // its variable in services, if it is one
+	repeats bool                                               // the store takes the same write twice
 }
 
 // services is a target file for the drivers that need one.
@@ -53,10 +54,10 @@ var clients = map[string]client{
 	"redis":    {write: toRedis},
 	"mongodb":  {write: toMongo},
 	"calls":    {write: call, service: "SHOP_URL"},
-	"mail":     {write: mail, service: "SMTP_URL"},
-	"rabbitmq": {write: toRabbitMQ},
-	"kafka":    {write: toKafka},
-	"nats":     {write: toNATS},
+	"mail":     {write: mail, service: "SMTP_URL", repeats: true},
+	"rabbitmq": {write: toRabbitMQ, repeats: true},
+	"kafka":    {write: toKafka, repeats: true},
+	"nats":     {write: toNATS, repeats: true},
 	"sqs":      {prepare: createQueue, write: toSQS},
 }
 
@@ -120,7 +121,7 @@ func toMongo(ctx context.Context, url string, n int) error {
 		return err
 	}
 	defer c.Disconnect(ctx)
-	_, err = c.Database("shop").Collection(place).InsertOne(ctx, bson.M{"n": n})
+	_, err = c.Database("shop").Collection(place).InsertOne(ctx, bson.M{"_id": n})
 	return err
 }
 
@@ -176,11 +177,11 @@ func toNATS(ctx context.Context, url string, n int) error {
 }
 
 func createQueue(ctx context.Context, url string) error {
-	return post(ctx, url, "AmazonSQS.CreateQueue", fmt.Sprintf(`{"QueueName": %q}`, place))
+	return post(ctx, url, "AmazonSQS.CreateQueue", fmt.Sprintf(`{"QueueName": %q}`, place+".fifo"))
 }
 
 func toSQS(ctx context.Context, url string, n int) error {
-	return post(ctx, url, "AmazonSQS.SendMessage", fmt.Sprintf(`{"QueueUrl": "%s/000000000000/%s", "MessageBody": "%d"}`, url, place, n))
+	return post(ctx, url, "AmazonSQS.SendMessage", fmt.Sprintf(`{"QueueUrl": "%s/000000000000/%s.fifo", "MessageGroupId": "g", "MessageBody": "%d"}`, url, place, n))
 }
 
 func call(ctx context.Context, url string, n int) error {
@@ -193,6 +194,7 @@ func post(ctx context.Context, url, action, body string) error {
 	if err != nil {
 		return err
 	}
+	req.Header.Set("Idempotency-Key", fmt.Sprintf("%x", body))
 	if req.Close = true; action != "" {
 		req.Header.Set("X-Amz-Target", action)
 		req.Header.Set("Content-Type", "application/x-amz-json-1.0")

@@ -40,6 +40,7 @@ func conform(t *testing.T, d store.Driver) {
 	}
 	b := open(t, d, c)
 	t.Run("each write is one change", b.eachWriteIsOneChange)
+	t.Run("a rewind makes the same write new, and keeps earlier ones", b.aRewindMakesTheSameWriteNew)
 	if d.InFiles { // it has no wire
 		return
 	}
@@ -65,7 +66,7 @@ func TestAnUnknownKindIsRefusedWithTheKnownOnes(t *testing.T) {
 	}
 }
 
-func check(t *testing.T, err error) {
+func check(t testing.TB, err error) {
 	t.Helper()
 	if err != nil {
 		t.Fatal(err)
@@ -84,7 +85,7 @@ type bed struct {
 
 const server, companion, commands = 1, -1, 0
 
-func open(t *testing.T, d store.Driver, c client) *bed {
+func open(t testing.TB, d store.Driver, c client) *bed {
 	b := &bed{client: c, routes: map[int]*store.Route{}}
 	spec := store.Spec{Name: d.Name, Dir: t.TempDir(), Folder: t.TempDir()}
 	if d.Service {
@@ -112,7 +113,7 @@ func open(t *testing.T, d store.Driver, c client) *bed {
 	return b
 }
 
-func describe(t *testing.T, d store.Driver, name string) store.Service {
+func describe(t testing.TB, d store.Driver, name string) store.Service {
 	file := filepath.Join(t.TempDir(), "idemstorm.yaml")
 	check(t, os.WriteFile(file, []byte(services), 0o600))
 	loaded, err := target.Load(file)

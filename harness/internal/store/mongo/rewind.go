@@ -1,7 +1,6 @@
 package mongostore
 
 import (
-	"cmp"
 	"context"
 	"encoding/hex"
 	"encoding/json"
@@ -20,112 +19,168 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 )
 
-// checkpoint saves the documents in a MongoDB server, and puts them back. All of them are copied and compared, which takes long if there are many.
+// checkpoint has a copy of all documents, and compares those that were written.
 type checkpoint struct {
-	client *mongo.Client
-	saved  map[documentID]bson.Raw
+	server *mongoServer         // says which these are
+	saved  map[string]documents // by namespace
 }
 
-// documentID is the place of a document, and the value of its _id.
-type documentID struct{ database, collection, id string }
+// documents are by idKey.
+type documents map[string]bson.Raw
 
 // Checkpoint implements store.Rewinder.
-func (of *Store) Checkpoint(ctx context.Context) (store.Checkpoint, error) {
-	if of.spec.Foreign {
+func (s *Store) Checkpoint(ctx context.Context) (store.Checkpoint, error) {
+	if s.spec.Foreign {
 		return nil, store.ErrCannotRewind
 	}
-	client, err := evidence.OpenMongo(of.url)
+	client, err := evidence.OpenMongo(s.url)
 	if err != nil {
 		return nil, err
 	}
-	s := &checkpoint{client: client}
-	if err := s.save(ctx); err != nil {
-		return nil, errors.Join(err, s.Close(ctx))
+	c := &checkpoint{&mongoServer{client: client, collections: map[string]*collection{}}, map[string]documents{}}
+	if err := c.eachWritten(ctx, func(namespace string, now documents) error { c.saved[namespace] = now; return nil }); err != nil {
+		return nil, errors.Join(err, c.Close(ctx))
 	}
-	return s, nil
+	return c, nil
 }
 
-// Close ends the connections. It leaves the documents as they are.
-func (s *checkpoint) Close(ctx context.Context) error { return s.client.Disconnect(ctx) }
+// Close implements store.Checkpoint.
+func (c *checkpoint) Close(ctx context.Context) error { return c.server.Close(ctx) }
 
-// save makes the present documents those that Rewind puts back.
-func (s *checkpoint) save(ctx context.Context) (err error) {
-	s.saved, err = s.read(ctx)
-	return err
+// eachWritten reads the documents that may differ from the copy; at first, all. One that is gone is nil.
+func (c *checkpoint) eachWritten(ctx context.Context, visit func(namespace string, now documents) error) error {
+	s := c.server
+	if err := store.AwaitRest(ctx, store.OpenTransaction, func() (bool, error) { return c.isAtRest(ctx) }); err != nil {
+		return err
+	}
+	writes, next, err := s.writes(ctx)
+	if err != nil {
+		return err
+	}
+	uuids, err := s.findCollections(ctx)
+	if err != nil {
+		return err
+	}
+	for _, namespace := range slices.Sorted(maps.Keys(s.collections)) {
+		in, uuid, filter, now := s.collections[namespace], uuids[namespace], bson.M{}, documents{}
+		switch ids := writes.ids[namespace]; {
+		case uuid == "" || uuid != in.uuid || writes.unknown || writes.collections[namespace]:
+			for id := range c.saved[namespace] {
+				now[id] = nil
+			}
+		case len(ids) > 0:
+			filter["_id"] = bson.M{"$in": ids}
+			for _, id := range ids {
+				now[idKey(id)] = nil
+			}
+		default:
+			continue
+		}
+		err := eachDocument(ctx, in.source, filter, func(document bson.Raw) error {
+			now[idKey(document.Lookup("_id"))] = slices.Clone(document)
+			return nil
+		})
+		if err == nil {
+			err = visit(namespace, now)
+		}
+		if err != nil {
+			return fmt.Errorf("collection %s: %w", namespace, err)
+		}
+		in.uuid = uuid
+	}
+	s.position, s.begun = next, true
+	return nil
 }
 
-func (s *checkpoint) read(ctx context.Context) (map[documentID]bson.Raw, error) {
-	found := map[documentID]bson.Raw{}
-	err := evidence.EachDocument(ctx, s.client, func(collection *mongo.Collection, document bson.Raw) error {
-		found[documentID{collection.Database().Name(), collection.Name(), document.Lookup("_id").String()}] = slices.Clone(document)
-		return nil
+// isAtRest reports whether no transaction is open. It ends those whose connection is gone, which the server would keep.
+func (c *checkpoint) isAtRest(ctx context.Context) (bool, error) {
+	var operations []struct {
+		Type        string
+		Connection  int64    `bson:"connectionId"`
+		Session     bson.Raw `bson:"lsid"`
+		Transaction struct{ Parameters struct{ Autocommit *bool } }
+	}
+	admin := c.server.client.Database("admin")
+	cursor, err := admin.Aggregate(ctx, bson.A{
+		bson.M{"$currentOp": bson.M{"allUsers": true, "idleConnections": true, "idleSessions": true}},
+		bson.M{"$project": bson.M{"type": 1, "connectionId": 1, "lsid": 1, "transaction.parameters.autocommit": 1}},
 	})
-	return found, err
-}
-
-// Rewind puts the documents back, and returns what had changed. Nothing else may be writing.
-func (s *checkpoint) Rewind(ctx context.Context) (changes []store.RowChange, err error) {
-	now, err := s.read(ctx)
-	if err != nil {
-		return nil, err
+	if _, refused := errors.AsType[mongo.ServerError](err); refused && !mongo.IsNetworkError(err) { // the server cannot tell
+		return true, nil
+	} else if err == nil {
+		err = cursor.All(ctx, &operations)
 	}
-	all := maps.Clone(now)
-	maps.Copy(all, s.saved)
-	var changed []documentID
-	for id := range all {
-		if !slices.Equal(s.saved[id], now[id]) {
-			changed = append(changed, id)
+	atRest, connected := true, map[int64]bool{}
+	for _, o := range operations {
+		connected[o.Connection] = connected[o.Connection] || o.Type != "idleSession"
+	}
+	for _, o := range operations {
+		if auto := o.Transaction.Parameters.Autocommit; auto == nil || *auto {
+			continue
+		}
+		if atRest = false; !connected[o.Connection] && err == nil {
+			err = admin.RunCommand(ctx, bson.M{"killSessions": bson.A{o.Session}}).Err()
 		}
 	}
-	slices.SortFunc(changed, func(a, b documentID) int {
-		return cmp.Or(cmp.Compare(a.database, b.database), cmp.Compare(a.collection, b.collection), cmp.Compare(a.id, b.id))
-	})
-	for _, added := range []bool{true, false} { // an added document may have what is unique in a removed one
-		for _, id := range changed {
-			before, collection := s.saved[id], s.client.Database(id.database).Collection(id.collection)
-			filter := bson.D{{Key: "_id", Value: all[id].Lookup("_id")}}
+	return atRest, err
+}
+
+// Rewind implements store.Checkpoint.
+func (c *checkpoint) Rewind(ctx context.Context) (undone []store.RowChange, err error) {
+	err = c.eachWritten(ctx, func(namespace string, now documents) error {
+		in := c.server.collections[namespace].source
+		var added, changed, restored []mongo.WriteModel
+		for _, id := range slices.Sorted(maps.Keys(now)) {
+			was, is := c.saved[namespace][id], now[id]
 			switch {
-			case added != (before == nil):
+			case slices.Equal(was, is):
 				continue
-			case added:
-				_, err = collection.DeleteOne(ctx, filter)
+			case was == nil:
+				added = append(added, mongo.NewDeleteOneModel().SetFilter(bson.M{"_id": is.Lookup("_id")}))
 			default:
-				_, err = collection.ReplaceOne(ctx, filter, before, options.Replace().SetUpsert(true))
+				filter := bson.M{"_id": was.Lookup("_id")}
+				changed = append(changed, mongo.NewDeleteOneModel().SetFilter(filter))
+				restored = append(restored, mongo.NewReplaceOneModel().SetFilter(filter).SetReplacement(was).SetUpsert(true))
+				undone = append(undone, documentChange(in.Name(), was, false))
 			}
-			if err != nil {
-				return nil, fmt.Errorf("put the documents of %s back: %w", id.collection, err)
+			if is != nil {
+				undone = append(undone, documentChange(in.Name(), is, true))
 			}
 		}
-	}
-	for _, id := range changed {
-		if before := s.saved[id]; before != nil {
-			changes = append(changes, documentChange(id.collection, before, false))
+		err := writeAll(ctx, in, slices.Concat(added, restored))
+		if mongo.IsDuplicateKeyError(err) { // a unique value has moved to another document
+			err = writeAll(ctx, in, slices.Concat(changed, restored))
 		}
-		if after := now[id]; after != nil {
-			changes = append(changes, documentChange(id.collection, after, true))
-		}
+		return err
+	})
+	return undone, err
+}
+
+func writeAll(ctx context.Context, in *mongo.Collection, writes []mongo.WriteModel) (err error) {
+	if len(writes) > 0 {
+		_, err = in.BulkWrite(ctx, writes, options.BulkWrite().SetBypassDocumentValidation(true))
 	}
-	return changes, nil
+	return err
 }
 
 // documentChange describes a document as the row of a table. The members of inner documents are columns of their own.
 func documentChange(collection string, document bson.Raw, added bool) store.RowChange {
 	columns := map[string]any{}
-	addSaved(columns, "", document)
+	addColumns(columns, "", document)
 	object, _ := json.Marshal(columns) // texts and numbers always can be
 	return store.RowChange{Table: collection, Key: []string{"_id"}, Added: added, Row: object}
 }
 
-func addSaved(columns map[string]any, path string, document bson.Raw) {
+func addColumns(columns map[string]any, path string, document bson.Raw) {
 	elements, _ := document.Elements() // it was read from the database
 	for _, e := range elements {
 		name, value := path+e.Key(), e.Value()
 		if inner, ok := value.DocumentOK(); ok {
-			addSaved(columns, name+".", inner)
+			addColumns(columns, name+".", inner)
 			continue
 		}
 		if list, ok := value.ArrayOK(); ok {
-			addSaved(columns, name+".", bson.Raw(list))
+			addColumns(columns, name+".", bson.Raw(list))
 			continue
 		}
 		columns[name] = column(value)

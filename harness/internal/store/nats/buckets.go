@@ -12,7 +12,7 @@ import (
 // buckets follows the key-value buckets. A bucket is a stream, but its messages are rows: a later one replaces an
 // earlier one. The zero value is ready.
 type buckets struct {
-	rows    map[string]json.RawMessage // by subject
+	last    map[string]*message // by subject
 	writes  int
 	changes []effect.Change
 }
@@ -24,22 +24,30 @@ func parseKey(subject string) (bucket, key string, ok bool) {
 	return bucket, key, ok && isKey
 }
 
-// write takes a message that the stream of a bucket has stored.
-func (b *buckets) write(bucket, key string, m message) {
-	var row json.RawMessage
+// rowOf is nil for a message that removes a key.
+func rowOf(key string, m message) (row json.RawMessage) {
 	if m.fields()["KV-Operation"] == "" { // otherwise it is DEL or PURGE
 		row, _ = json.Marshal(map[string]any{"key": key, "value": broker.Payload(m.body)}) // a text, or valid JSON
 	}
-	if b.rows == nil {
-		b.rows = map[string]json.RawMessage{}
+	return row
+}
+
+// write takes a message that the stream of a bucket has stored.
+func (b *buckets) write(bucket, key string, m message) {
+	if b.last == nil {
+		b.last = map[string]*message{}
 	}
-	if old := b.rows[m.subject]; old != nil || row != nil {
+	var old json.RawMessage
+	if last := b.last[m.subject]; last != nil {
+		old = rowOf(key, *last)
+	}
+	if row := rowOf(key, m); old != nil || row != nil {
 		b.writes++
 		b.changes = append(b.changes, effect.Change{
 			Store: name, Tx: "key " + strconv.Itoa(b.writes), Table: "bucket " + bucket, Row: key, Old: old, New: row,
 		})
 	}
-	b.rows[m.subject] = row
+	b.last[m.subject] = &m
 }
 
 func (b *buckets) take() []effect.Change {

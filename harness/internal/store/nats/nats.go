@@ -19,6 +19,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/store/broker"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/callkey"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/peer"
 	"github.com/idemstorm/idemstorm/harness/wire"
 )
@@ -40,7 +41,8 @@ type server struct {
 	secure  bool    // the target file asks for TLS
 	stop    context.CancelFunc
 	running sync.WaitGroup
-	held    sync.Map // each delivery by its step, while that lasts
+	ids     callkey.Lives // of the messages that the service publishes
+	held    sync.Map      // each delivery by its step, while that lasts
 
 	loading sync.Mutex // held while streams and consumers are read or supplied
 

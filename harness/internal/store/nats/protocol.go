@@ -67,7 +67,7 @@ func readOp(r *bufio.Reader) (op, error) {
 	}
 	payload := make([]byte, total+2) // and the end of its line
 	_, err = io.ReadFull(r, payload)
-	o.rest, o.header, o.body = "", payload[:header], payload[header:total]
+	o.rest, o.header, o.body = "", withoutLife(payload[:header]), payload[header:total]
 	return o, err
 }
 

@@ -70,6 +70,9 @@ func (c *session) publish(m message) error {
 		marked[testHeader] = "true" // only the next attempt delivers it
 		m.header = encodeHeader("", marked)
 	}
+	if isStored && id != "" {
+		m.header = withLife(m.header, s.ids.LifeOf(stream.Name+" "+id, true))
+	}
 	var answer message
 	answers := isStored && !stream.NoAck
 	passed := c.pass(st, func() (err error) {

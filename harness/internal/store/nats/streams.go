@@ -17,6 +17,11 @@ type streamConfig struct {
 	NoAck    bool     `json:"no_ack,omitempty"` // it does not answer publishers
 }
 
+type streamInfo struct {
+	Config streamConfig
+	State  streamState
+}
+
 type consumerInfo struct {
 	Stream         string         `json:"stream_name"`
 	Name           string         `json:"name"`
@@ -28,9 +33,9 @@ type consumerInfo struct {
 
 // page is a part of a list of streams or consumers.
 type page struct {
-	Total     int                             `json:"total"`
-	Streams   []struct{ Config streamConfig } `json:"streams"`
-	Consumers []consumerInfo                  `json:"consumers"`
+	Total     int            `json:"total"`
+	Streams   []streamInfo   `json:"streams"`
+	Consumers []consumerInfo `json:"consumers"`
 }
 
 func (c *client) list(ctx context.Context, method string) (all page, _ error) {

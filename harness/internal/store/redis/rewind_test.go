@@ -1,0 +1,55 @@
+package redisstore
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	goredis "github.com/redis/go-redis/v9"
+
+	"github.com/idemstorm/idemstorm/harness/process"
+)
+
+func TestARewindKeepsTimesToLiveAndBlockedWorkers(t *testing.T) {
+	s, db := started(t)
+	ctx := t.Context()
+	must := func(_ any, err error) {
+		if t.Helper(); err != nil {
+			t.Fatal(err)
+		}
+	}
+	do := func(commands ...string) {
+		t.Helper()
+		for _, command := range commands {
+			var args []any
+			for word := range strings.FieldsSeq(command) {
+				args = append(args, word)
+			}
+			must(db.Do(ctx, args...).Result())
+		}
+	}
+	do("SET session ann EX 3600", "SET stock 5", "XGROUP CREATE early g $ MKSTREAM", "XADD waits 1-1 n 1", "XGROUP CREATE waits g 0")
+	saved, err := s.Checkpoint(ctx)
+	must(nil, err)
+	defer saved.Close(ctx)
+	do("XGROUP CREATE late g $ MKSTREAM")
+	for _, stream := range []string{"early", "late"} {
+		add := "XADD " + stream + " 1-1 n 1"
+		do("DEL session", "EXPIRE stock 3600", add, "XREADGROUP GROUP g w STREAMS "+stream+" >", "XREADGROUP GROUP g w STREAMS waits >")
+		got := make(chan error, 1)
+		go func() {
+			got <- db.XReadGroup(ctx, &goredis.XReadGroupArgs{Group: "g", Consumer: "w", Streams: []string{stream, ">"}, Block: time.Minute}).Err()
+		}()
+		must(nil, process.Poll(ctx, nil, func() bool { return strings.Contains(db.Info(ctx, "clients").Val(), "blocked_clients:1") }))
+		must(saved.Rewind(ctx))
+		do(add)
+		must(nil, <-got)
+		if session, stock := db.TTL(ctx, "session").Val(), db.TTL(ctx, "stock").Val(); session <= 0 || stock != -1 {
+			t.Errorf("the session lives for %v, and the stock for %v", session, stock)
+		}
+	}
+	do("FLUSHALL")
+	if must(saved.Rewind(ctx)); db.DBSize(ctx).Val() != 4 {
+		t.Errorf("after a flush, the keys are %v", db.Keys(ctx, "*").Val())
+	}
+}

@@ -152,6 +152,7 @@ func runTest(cmd *cobra.Command, f testFlags) error {
 	}
 	if hasUser() {
 		p := newPrompt(cmd.OutOrStdout(), f.file)
+		o.Confirm = p.confirms
 		o.Answer = func(ctx context.Context, questions []verdict.Question) (target.Target, error) {
 			if err := cmp.Or(p.review(ctx, questions), f.loadLocal()); err != nil {
 				return f.target, exitWith(exitUsage, err)

@@ -59,6 +59,12 @@ func (p prompt) acceptAtEnd(ctx context.Context, test reports.Combined, dir stri
 	return judged[0].exit, errors.Join(judged[0].report(), judged[0].print(p.out))
 }
 
+// confirms asks a question whose answer is yes or no.
+func (p prompt) confirms(ctx context.Context, question string) bool {
+	key, _ := p.read(ctx, question+" Press y for yes, or any other key for no: ")
+	return strings.EqualFold(key, "y")
+}
+
 func openQuestions(r combined.Result) (open []verdict.Question) {
 	for _, q := range r.Judge().Questions {
 		open = append(open, q.Question)

@@ -45,6 +45,9 @@ type Options struct {
 	Ended    func(reports.Combined) error // is called when a stage has its result, which comes last
 	Asked    func([]verdict.Question)     // shows the questions of the check, as soon as its controls are done
 
+	// Confirm asks the user before a missing server is installed outside the cache.
+	Confirm func(ctx context.Context, question string) bool
+
 	// Answer lets the user answer those questions instead. It returns the target as its file is then, and the test begins again.
 	Answer func(context.Context, []verdict.Question) (target.Target, error)
 }
@@ -135,6 +138,10 @@ func (t *Test) Run(ctx context.Context) (_ reports.Combined, failed error) {
 		}
 	}
 	for again := true; again && failed == nil; {
+		if failed = t.installServers(ctx); failed != nil {
+			result = t.notBegun(failed)
+			break
+		}
 		var open []verdict.Question
 		round, stop := t.untilLack(ctx)
 		result, open, failed = t.runStages(round)

@@ -191,6 +191,9 @@ func Prepare(ctx context.Context, o Options) (b *Testbed, err error) {
 			return b, fmt.Errorf("find the path of idemstorm: %w", err)
 		}
 	}
+	if err := installServers(ctx, o); err != nil {
+		return b, err
+	}
 	if err := checkKinds(o.Target); err != nil {
 		return b, err
 	}

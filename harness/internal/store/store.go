@@ -7,6 +7,7 @@ import (
 	"regexp"
 
 	"github.com/idemstorm/idemstorm/harness/internal/step"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/install"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/peer"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/wire"
@@ -25,8 +26,8 @@ type Driver struct {
 	SignedAs string
 	// Speaks recognises what a client sends first. first waits for n bytes, and may return fewer. It may be nil.
 	Speaks func(first func(n int) []byte) bool
-	// Servers lists the programs that may be its server, to ask for their version. binDir is --pg-bin. It may be nil.
-	Servers func(binDir string) []string
+	// Server says how its program is found and installed. binDir is --pg-bin. It is nil if the store needs no program.
+	Server func(binDir string) install.Server
 
 	// InFiles says that the store runs inside the service. Each testbed with a {{data_dir}} gets one, which is Embedded.
 	InFiles bool

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -16,6 +15,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	otherstore "github.com/idemstorm/idemstorm/harness/internal/store/other"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/install"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/peer"
 	"github.com/idemstorm/idemstorm/harness/loopback"
 	"github.com/idemstorm/idemstorm/harness/process"
@@ -26,9 +26,13 @@ import (
 var Driver = store.Driver{
 	Name: "mongodb", Title: "MongoDB",
 	Signs: peer.SignsOf("MongoDB"), Speaks: speaks,
-	Servers: func(string) []string { return []string{"mongod"} },
-	Start:   start,
-	Join:    func(_ context.Context, spec store.Spec, url string) (store.Store, error) { return at(spec, url), nil },
+	Server: func(string) install.Server { return packaged },
+	Start:  start,
+	Join:   func(_ context.Context, spec store.Spec, url string) (store.Store, error) { return at(spec, url), nil },
+}
+
+var packaged = install.Server{
+	Title: "MongoDB", Programs: []string{"mongod"}, Conda: "mongodb", Brew: "mongodb/brew/mongodb-community",
 }
 
 // Store is one server, with all its databases.
@@ -49,9 +53,9 @@ func at(spec store.Spec, url string) *Store {
 const readyWithin = time.Minute
 
 func start(ctx context.Context, spec store.Spec) (_ store.Store, err error) {
-	program, err := exec.LookPath("mongod")
+	program, err := packaged.Program(ctx)
 	if err != nil {
-		return nil, errors.New("mongod is not installed (conda-forge: conda install mongodb)")
+		return nil, err
 	}
 	port, err := loopback.FreePort()
 	if err != nil {

@@ -14,6 +14,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/step"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/install"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/peer"
 	"github.com/idemstorm/idemstorm/harness/mysql"
 	"github.com/idemstorm/idemstorm/harness/schedule"
@@ -24,9 +25,9 @@ import (
 // Driver starts a server with one database.
 var Driver = store.Driver{
 	Name: "mysql", Title: "MySQL", Field: "mysql: {env: DATABASE_URL}", Part: "database", SQL: true,
-	Signs:   peer.SignsOf(peer.MySQL),
-	Servers: func(string) []string { return []string{"mysqld", "mariadbd", "/usr/sbin/mariadbd", "/usr/sbin/mysqld"} },
-	Start:   start, NamesDatabase: true,
+	Signs:  peer.SignsOf(peer.MySQL),
+	Server: func(string) install.Server { return install.MySQL },
+	Start:  start, NamesDatabase: true,
 	Steps: schedule.MySQL, Faults: store.Errors("MySQL answers with the error", mysqlwire.Injectable()),
 }
 

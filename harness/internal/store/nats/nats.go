@@ -20,6 +20,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/store/broker"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/callkey"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/install"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/peer"
 	"github.com/idemstorm/idemstorm/harness/wire"
 )
@@ -29,8 +30,8 @@ const name = "nats"
 // Driver starts a nats-server with JetStream, which accepts any credentials.
 var Driver = store.Driver{
 	Name: name, Title: "NATS", Signs: peer.SignsOf("NATS"),
-	Servers: func(string) []string { return []string{"nats-server", "/usr/sbin/nats-server"} },
-	Start:   start,
+	Server: func(string) install.Server { return packaged },
+	Start:  start,
 }
 
 type server struct {

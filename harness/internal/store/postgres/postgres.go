@@ -22,7 +22,7 @@ import (
 // Driver starts a server for one database. Most testbeds share a server instead, and use At.
 var Driver = store.Driver{
 	Name: "postgres", Title: "PostgreSQL", Field: "start: {database_env: DATABASE_URL}", Part: "database", SQL: true, Notifies: true,
-	Signs: peer.SignsOf(peer.PostgreSQL), Speaks: speaks, Servers: servers,
+	Signs: peer.SignsOf(peer.PostgreSQL), Speaks: speaks, Server: packaged,
 	Start: start, Killable: true,
 	Steps: schedule.Postgres, Faults: faults(), CanRaise: mayRaise,
 }

@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 
 	"github.com/idemstorm/idemstorm/harness/internal/store"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/install"
 	"github.com/idemstorm/idemstorm/harness/postgres"
 )
 
@@ -26,11 +27,17 @@ func speaks(first func(n int) []byte) bool {
 	return code == request || code == version && len(p) > 8 && p[8] >= 'A'
 }
 
-// servers is store.Driver.Servers.
-func servers(binDir string) []string {
-	dir, err := postgres.FindBinDir(binDir)
-	if err != nil {
-		return nil // every test says how to install it
+// packaged is store.Driver.Server. Nothing is installed in place of a wrong binDir: the start reports it.
+func packaged(binDir string) install.Server {
+	server := install.PostgreSQL
+	server.Locate = func() string {
+		if binDir != "" {
+			return filepath.Join(binDir, "postgres")
+		}
+		if dir, err := postgres.FindBinDir(""); err == nil {
+			return filepath.Join(dir, "postgres")
+		}
+		return ""
 	}
-	return []string{filepath.Join(dir, "postgres")}
+	return server
 }

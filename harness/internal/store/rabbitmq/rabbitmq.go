@@ -16,6 +16,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/store/broker"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/install"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/peer"
 	"github.com/idemstorm/idemstorm/harness/wire"
 )
@@ -27,6 +28,7 @@ var Driver = store.Driver{
 	Name: name, Title: "RabbitMQ",
 	Signs:   peer.SignsOf("RabbitMQ"),
 	Speaks:  speaks,
+	Server:  func(string) install.Server { return packaged },
 	Prepare: func() { sharedServer() },
 	Start:   start,
 	Join:    join,

@@ -16,6 +16,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/step"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/install"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/peer"
 	"github.com/idemstorm/idemstorm/harness/redis"
 	"github.com/idemstorm/idemstorm/harness/schedule"
@@ -26,10 +27,10 @@ import (
 // Driver starts an empty server.
 var Driver = store.Driver{
 	Name: "redis", Title: "Redis", Field: "redis: {env: REDIS_URL}", Part: "redis",
-	Signs:   peer.SignsOf(peer.Redis),
-	Speaks:  func(first func(int) []byte) bool { return opening.Match(first(store.ShortestOpening)) },
-	Servers: func(string) []string { return []string{"redis-server"} },
-	Start:   start, Keys: true, OneConnection: true, EachAddress: true,
+	Signs:  peer.SignsOf(peer.Redis),
+	Speaks: func(first func(int) []byte) bool { return opening.Match(first(store.ShortestOpening)) },
+	Server: func(string) install.Server { return install.Redis },
+	Start:  start, Keys: true, OneConnection: true, EachAddress: true,
 	Steps: schedule.Redis, Faults: store.Errors("Redis answers with the error", rediswire.Injectable()),
 	CanRaise: func(code string, at schedule.Step) bool { return at.Writes || !rediswire.OnWrites(code) },
 }

@@ -88,7 +88,16 @@ services:
 	}
 }
 
+func TestAMissingServerThatAVariableNamesGetsItsLine(t *testing.T) {
+	t.Setenv("PATH", t.TempDir())
+	d := directory(t, "MONGO_URL=mongodb://localhost/shop", "")
+	if s := d.Survey(t.Context(), target.Stated{}, func([]string) string { return "" }); len(s.Stores) != 1 {
+		t.Errorf("%+v", s)
+	}
+}
+
 func TestAListedStoreNeedNotBeInstalled(t *testing.T) {
+	t.Setenv("XDG_CACHE_HOME", t.TempDir())
 	t.Setenv("PATH", t.TempDir())
 	s := directory(t, "", "services: {documents: {image: mongo}}").Survey(t.Context(), target.Stated{}, func([]string) string { return "" })
 	if len(s.Stores) > 0 || !strings.Contains(strings.Join(s.Lines, ""), "matters only if the service connects to it") {

@@ -164,7 +164,7 @@ func (d *Directory) surveyStore(ctx context.Context, s *survey, kind Kind, r tar
 	case kind.Driver == "":
 		s.say("%s: Idemstorm has no such store, and refuses connections to it (docs/guides/stores.md).", at)
 		return
-	case missing:
+	case missing && !driver.SQL && !hasVariable && !driver.Server(r.BinDir).CanGet():
 		s.say("%s: its server is not installed, which matters only if the service connects to it.", at)
 		return
 	}
@@ -239,19 +239,19 @@ var versionNumber = regexp.MustCompile(`\d+\.\d+`)
 
 // installedVersion is zero for a kind that is not asked.
 func installedVersion(ctx context.Context, driver store.Driver, binDir string) (v version, missing bool) {
-	if driver.Servers == nil {
+	if driver.Server == nil {
 		return v, false
+	}
+	path := driver.Server(binDir).Find()
+	if path == "" {
+		return v, true
 	}
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
-	for _, program := range driver.Servers(binDir) {
-		if path, err := exec.LookPath(program); err == nil {
-			out, _ := exec.CommandContext(ctx, path, "--version").Output() // without it, no version is compared
-			if v = (version{driver.Title, versionNumber.FindString(strings.TrimPrefix(string(out), path))}); strings.Contains(string(out), "MariaDB") {
-				v.product = "MariaDB"
-			}
-			return v, false
-		}
+	out, _ := exec.CommandContext(ctx, path, "--version").Output() // without it, no version is compared
+	_, said, _ := strings.Cut(string(out), " ")                    // the first word may be a path with numbers
+	if v = (version{driver.Title, versionNumber.FindString(said)}); strings.Contains(said, "MariaDB") {
+		v.product = "MariaDB"
 	}
-	return v, !driver.SQL // without its SQL database, no test says anything
+	return v, false
 }

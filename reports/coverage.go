@@ -25,7 +25,9 @@ func networkLines(n verdict.Network) (lines []string) {
 	if line := n.String(); line != "" {
 		lines = append(lines, line)
 	}
-	if n.View {
+	if n.View && len(n.Writable) > 0 {
+		lines = append(lines, "Files: protected, except for "+strings.Join(n.Writable, ", "))
+	} else if n.View {
 		lines = append(lines, "Files: protected; the service wrote to a copy")
 	} else if n.NoView != "" {
 		lines = append(lines, "Files: not protected, because "+n.NoView)

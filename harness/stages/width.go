@@ -42,7 +42,7 @@ func moreAtOnce(t target.Target, s preflight.Serving) int {
 // the target file names outside of those. A sealed reset reaches nothing there.
 func width(t target.Target, asked int) int {
 	n := unnamed.Network(t)
-	resetsOutside := len(t.Reset.Command) > 0 && !(n.Sealed && n.View && len(n.Allowed) == 0)
+	resetsOutside := len(t.Reset.Command) > 0 && !(n.Sealed && n.View && len(t.Allow) == 0)
 	outside := t.Running() || t.HasRunningStore() || t.Start.OneProcess || t.Start.Replicas == 1 || t.Schema.EachTime ||
 		resetsOutside || len(t.Evidence.Command) > 0 || t.Evidence.File.Path != "" && t.Evidence.File.Path != "stdout"
 	for _, call := range t.Calls {

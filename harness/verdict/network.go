@@ -12,9 +12,10 @@ type Network struct {
 	Downloads []string `json:"downloads,omitempty"` // host:port that the service reached before it was ready
 	Unnamed   []string `json:"unnamed,omitempty"`   // what is not checked of the connections that the target file does not name
 
-	View    bool     `json:"view,omitempty"`    // the service wrote to a copy-on-write view of the user's files
-	NoView  string   `json:"no_view,omitempty"` // why it got none, although its target file asks for a seal
-	Changed []string `json:"changed,omitempty"` // files of the user that have changed meanwhile
+	View     bool     `json:"view,omitempty"`     // the service wrote to a copy-on-write view of the user's files
+	Writable []string `json:"writable,omitempty"` // files and folders under allow, whose writes are real
+	NoView   string   `json:"no_view,omitempty"`  // why it got none, although its target file asks for a seal
+	Changed  []string `json:"changed,omitempty"`  // files of the user that have changed meanwhile
 }
 
 // Or is n, unless that is zero.

@@ -69,6 +69,25 @@ func AllowedFiles(dir string, allow []string) (paths []string) {
 	return paths
 }
 
+// splitAllowed sorts the entries of allow into addresses and files. A folder with a socket in it is both.
+func splitAllowed(allow []string) (addresses, files []string) {
+	for _, entry := range allow {
+		isFile, hasSocket := peer.IsRelativePath(entry), false
+		if info, err := os.Stat(entry); err == nil && filepath.IsAbs(entry) {
+			inside, _ := os.ReadDir(entry) // it may be no folder
+			isFile = info.Mode().Type() != os.ModeSocket
+			hasSocket = slices.ContainsFunc(inside, func(e os.DirEntry) bool { return e.Type() == os.ModeSocket })
+		}
+		if isFile {
+			files = append(files, entry)
+		}
+		if !isFile || hasSocket {
+			addresses = append(addresses, entry)
+		}
+	}
+	return addresses, files
+}
+
 // ViewError names an error that the view has caused in the service, and its fix; "" for none.
 func (g *Guard) ViewError() string {
 	if g == nil {

@@ -24,7 +24,8 @@ func Network(t target.Target) verdict.Network {
 	}
 	n := verdict.Network{Why: whyUnsealed(t), Changed: changedOf(t).all(), Unnamed: usesOf(t).all()}
 	if n.Sealed = n.Why == ""; n.Sealed {
-		n.Allowed, n.Downloads = t.Allow, t.Downloads()
+		n.Allowed, n.Writable = splitAllowed(t.Allow)
+		n.Downloads = t.Downloads()
 	} else {
 		n.Guarded = isClosed(t) && netwatch.CanRefuse()
 	}

@@ -62,6 +62,14 @@ var colour = regexp.MustCompile(`\x1b\[[\d;]*m`)
 // errorLine begins or ends the report of a crash, in most languages. Ruby writes the kind of the error last, in parentheses. Node.js also names an event 'error'.
 var errorLine = regexp.MustCompile(`(?i)(^|[^'"\w])(panic|fatal|\w*error|\w*exception)\b.*:|: .*\([\w:]*(error|exception)\)$`)
 
+// detailLine matches what follows an error, and may have such a word too: a frame of its stack, in Node.js, Java, .NET,
+// Python, Ruby, PHP or Go, and a member of the printed object that has no message.
+var detailLine = regexp.MustCompile(`^\s+(at |from \S+:\d|File "|/\S+:\d)|^#\d+ |^\s+\w+: (true|false|null|undefined|\d+|\[\w*\]),?$`)
+
+func reportsError(line string) bool {
+	return errorLine.MatchString(line) && !detailLine.MatchString(line)
+}
+
 // LastLines are the last lines of a log file that are not empty. If an error stands before a long trace, they begin with the error.
 func LastLines(path string, n int) ([]string, error) {
 	file, err := os.Open(path)
@@ -84,9 +92,9 @@ func LastLines(path string, n int) ([]string, error) {
 func Tail(text string, n int) []string {
 	lines := slices.DeleteFunc(strings.Split(colour.ReplaceAllString(text, ""), "\n"), func(line string) bool { return strings.TrimSpace(line) == "" })
 	from := max(0, len(lines)-n)
-	if n > 1 && !slices.ContainsFunc(lines[from:], errorLine.MatchString) {
+	if n > 1 && !slices.ContainsFunc(lines[from:], reportsError) {
 		for i := from - 1; i >= max(0, len(lines)-longestTrace); i-- {
-			if errorLine.MatchString(lines[i]) {
+			if reportsError(lines[i]) {
 				from = i
 				break
 			}

@@ -29,6 +29,18 @@ func TestTheEndOfALogBeginsWithTheError(t *testing.T) {
 	}
 }
 
+func TestAFrameOrAMemberIsNotTakenForTheError(t *testing.T) {
+	const cause = "Error: no paper"
+	for _, detail := range []string{
+		"    at Packet.asError (/app/packet.js:7:1)", "\tat com.shop.SQLError.createSQLException(SQLError.java:120)",
+		"\tfrom /app/error.rb:3:in 'raise'", "#0 /app/Exception.php(4): run()", "\t/go/src/runtime/panic.go:770 +0x132", "  fatal: true,",
+	} {
+		if got := Tail("up\n"+cause+"\n"+strings.Repeat(detail+"\n", 9), 3); got[0] != cause {
+			t.Errorf("the end of the log is %q", got)
+		}
+	}
+}
+
 func TestAProcessThatEndsByItselfIsToldFromOneThatWasStopped(t *testing.T) {
 	launch := func(script string) *Process {
 		p, err := Start(Spec{Path: "/bin/sh", Args: []string{"-c", script}, Log: filepath.Join(t.TempDir(), "log")})

@@ -21,6 +21,7 @@ func (i *inventor) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	body, _ := io.ReadAll(r.Body) // the proxy has it in memory
 	switch {
 	case aws.AnswerQuery(w, r, callkey.Read(r, body).Fields):
+	case aws.AnswerBucket(w, r, body):
 	case i.unreadable.Load() && !strings.HasPrefix(r.Header.Get("Content-Type"), "application/grpc"):
 		w.Header().Set("Content-Type", "application/json")
 		_, _ = io.WriteString(w, "Idemstorm tests whether the service reads this answer") // the client may be gone

@@ -34,6 +34,7 @@ func TestAStatementInMySQLWorksWithTheRowsDraftedForIt(t *testing.T) {
 	defer s.Close(ctx)
 	check(t, s.(store.Executor).Execute(ctx, `CREATE TABLE users (id char(36) PRIMARY KEY, email varchar(50) NOT NULL UNIQUE, until datetime NOT NULL);
 		CREATE TABLE wallets (id int AUTO_INCREMENT PRIMARY KEY, userId char(36) NOT NULL, state enum('frozen', 'active') NOT NULL,
+			bank json NOT NULL, plan varchar(9) NOT NULL CHECK (plan IN ('free', 'paid')),
 			open boolean NOT NULL, balance decimal(10, 2) DEFAULT 0, FOREIGN KEY (userId) REFERENCES users (id));
 		CREATE TABLE notes (wallet int, FOREIGN KEY (wallet) REFERENCES wallets (id));
 		CREATE TABLE items (name varchar(9), stock smallint); INSERT INTO items VALUES ('book', 0)`))

@@ -81,6 +81,8 @@ const columnsOf = `SELECT c.column_name, c.data_type, c.column_type,
 
 func (d draftDatabase) Columns(ctx context.Context, table string) (columns []draft.Column, _ error) {
 	name := strings.Trim(table, "`\"")
+	var created string // only this shows the checks in both MySQL and MariaDB; a view has none
+	_ = d.db.QueryRowContext(ctx, "SHOW CREATE TABLE "+quoteName(name)).Scan(new(string), &created)
 	rows, err := d.db.QueryContext(ctx, columnsOf, name)
 	if err != nil {
 		return nil, err
@@ -92,6 +94,7 @@ func (d draftDatabase) Columns(ctx context.Context, table string) (columns []dra
 			return nil, err
 		}
 		c.Quoted, c.Kind, c.Allowed = quoteName(c.Name), draft.KindOf(definition), draft.Labels(definition)
+		followChecks(&c, created)
 		if strings.HasSuffix(c.Type, "int") {
 			c.Size-- // its first digit does not reach 9
 		}
@@ -101,6 +104,16 @@ func (d draftDatabase) Columns(ctx context.Context, table string) (columns []dra
 		columns = append(columns, c)
 	}
 	return columns, rows.Err()
+}
+
+// followChecks narrows a column to what the checks of its table take. In MariaDB, JSON is a text with a check.
+func followChecks(c *draft.Column, created string) {
+	if strings.Contains(created, "json_valid("+c.Quoted+")") {
+		c.Kind = draft.Document
+	}
+	if m := regexp.MustCompile(`CHECK \(+` + regexp.QuoteMeta(c.Quoted) + ` (?:in|=) ([^)]*)`).FindStringSubmatch(created); m != nil {
+		c.Allowed = append(draft.Labels(m[1]), c.Allowed...)
+	}
 }
 
 func (d draftDatabase) Count(ctx context.Context, sql string) (n int, err error) {

@@ -27,7 +27,7 @@ FROM debian:bookworm-slim
 RUN apt-get update \
     && apt-get install --yes --no-install-recommends ca-certificates postgresql-common \
     && echo "create_main_cluster = false" >> /etc/postgresql-common/createcluster.conf \
-    && apt-get install --yes --no-install-recommends mariadb-server-core mariadb-client-core pgbouncer postgresql redis-server tini util-linux \
+    && apt-get install --yes --no-install-recommends mariadb-server-core mariadb-client pgbouncer postgresql redis-server tini util-linux \
     && rm -rf /var/lib/apt/lists/* \
     && useradd --create-home --uid 1000 idemstorm \
     && install --directory --owner=idemstorm --group=idemstorm /work

@@ -45,7 +45,7 @@ var layers = [][]string{
 	{"harness/internal/store/other", "harness/internal/store/calls"},
 	{anyDriver},
 	{"harness/internal/store/drivers"},
-	{"harness/explore", "harness/fault", "harness/snapshot", "harness/workload", "reports"},
+	{"harness/internal/testbed/userdata", "harness/explore", "harness/fault", "harness/snapshot", "harness/workload", "reports"},
 	{"harness/loadgen", "harness/testbed", "scenarios"},
 	{"harness/internal/testbed/checkpoint"},
 	{"harness/internal/probe/service", "harness/bench/internal/trace"},

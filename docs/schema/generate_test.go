@@ -159,7 +159,7 @@ func withShortForms(f reflect.StructField, usual object) object {
 	asTyped := object{"type": []string{"string", "number", "boolean"}}
 	words := object{"type": []string{"string", "array"}, "items": asTyped}
 	switch {
-	case f.Type == reflect.TypeFor[[]string]() && (name == "command" || name == "url"):
+	case f.Type == reflect.TypeFor[[]string]() && (name == "command" || name == "url" || name == "data"):
 		return words
 	case name == "commands":
 		return object{"type": "object", "additionalProperties": words}

@@ -30,7 +30,7 @@ func (f fitter) fit(n ast.Node, t reflect.Type, field string) (_ ast.Node, err e
 		if isScalar(n) {
 			n = listNode(n, commandWords(textOf(n))...)
 		}
-	case t == textsType && field == "url" && isScalar(n):
+	case t == textsType && (field == "url" || field == "data") && isScalar(n):
 		n = listNode(n, textOf(n))
 	case isBody(t, field) && n.Type() != ast.NullType && !namesFile(n):
 		if n, err = f.fit(n, anyType, ""); err != nil {

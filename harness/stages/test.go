@@ -157,7 +157,7 @@ func (t *Test) Run(ctx context.Context) (_ reports.Combined, failed error) {
 		case len(open) > 0:
 			failed = t.ask(ctx, open)
 		default:
-			again = false
+			again, failed = t.offerData(ctx, result, failed)
 		}
 	}
 	result.Network = unnamed.Network(t.o.Target)

@@ -20,6 +20,7 @@ type Reset struct {
 	SQL     string   `yaml:"sql"`
 	File    string   `yaml:"file"`    // SQL file, or folder or glob of such
 	Request Request  `yaml:"request"` // is sent to each process
+	Found   bool     `yaml:"found"`   // the command is from a file of the project, so it runs only on a copy of the user's files
 	Drafted bool     `yaml:"drafted"` // the check has made up the rows of sql, so a finding that they can explain is a question
 }
 

@@ -38,6 +38,7 @@ type Target struct {
 	MySQL      MySQL               `yaml:"mysql"`
 	Stores     map[string]Store    `yaml:"stores"` // by the variable that gets the address, or by the address that the service dials
 	Schema     Schema              `yaml:"schema"`
+	Data       []string            `yaml:"data"` // the stores begin with a copy of these: dev for your own stores, the URL of a store, or a dump
 	Seed       Command             `yaml:"seed"` // prints the users that it has created, as JSON
 	Reset      Reset               `yaml:"reset"`
 	Calls      map[string]Call     `yaml:"calls"`      // other services that the servers call, by their host, or by the variable that holds the base URL

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/userdata"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/view"
 	"github.com/idemstorm/idemstorm/harness/process"
 	"github.com/idemstorm/idemstorm/harness/target"
@@ -16,6 +17,7 @@ import (
 // copies are the databases that commands of target files have filled, for later testbeds.
 type copies struct {
 	secret string // {{secret}} of all these testbeds: a command may have stored it, or signed tokens with it
+	data   *userdata.Copies
 
 	mu     sync.Mutex
 	byName map[string]*keptCopy
@@ -38,7 +40,8 @@ type copiesKey struct{}
 // The context is an io.Closer, which removes the copied files. Otherwise they are removed just after the program ends.
 func WithCopies(ctx context.Context) context.Context {
 	ctx, remove := view.WithBases(ctx)
-	return closable{context.WithValue(ctx, copiesKey{}, &copies{secret: newSecret(), byName: map[string]*keptCopy{}}), remove}
+	shared := &copies{secret: newSecret(), data: userdata.NewCopies(), byName: map[string]*keptCopy{}}
+	return closable{context.WithValue(ctx, copiesKey{}, shared), remove}
 }
 
 type closable struct {

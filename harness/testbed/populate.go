@@ -36,8 +36,8 @@ func (b *Testbed) migrateAndSeed(ctx context.Context) (target.Accounts, error) {
 	}})
 }
 
-// migrate creates the tables, and returns the users that the target file lists.
-func (b *Testbed) migrate(ctx context.Context) (target.Accounts, error) {
+// createTables runs the schema, and returns the users that the target file lists.
+func (b *Testbed) createTables(ctx context.Context) (target.Accounts, error) {
 	binDir := ""
 	if b.Database.Cluster != nil {
 		binDir = b.Database.Cluster.BinDir()

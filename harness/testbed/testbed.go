@@ -151,6 +151,9 @@ func open(ctx context.Context, o Options) (*Testbed, error) {
 	if err == nil {
 		err = b.keepBuild(ctx)
 	}
+	if err == nil {
+		err = b.guarded(ctx, b.finishOldWork)
+	}
 	if err != nil {
 		return nil, errors.Join(unreachable(b.withCallTrouble(b.withSchemaDoubt(err))), b.Close(ctx))
 	}

@@ -50,8 +50,7 @@ type File struct {
 	Note      string            // what was chosen and left out, for people; may be ""
 	Warning   string            // names the values that stay in the text, and may be secrets; may be ""
 
-	service  Service
-	migrates bool // the folder has proposed schema.command
+	service Service
 }
 
 // Write writes the text.
@@ -159,7 +158,7 @@ func (d *draft) file(steps []*step) (File, error) {
 		survey = d.Survey(tested.port)
 	}
 	text := d.text(setup, tested.request, survey)
-	return File{Text: text, Key: key, Variables: d.variables, Warning: d.warning(), service: d.Service, migrates: survey.Migration != nil}, d.err
+	return File{Text: text, Key: key, Variables: d.variables, Warning: d.warning(), service: d.Service}, d.err
 }
 
 var mailAddress = regexp.MustCompile(`^([\w.+-]+)((?:@|%40)[\w.-]+)$`)

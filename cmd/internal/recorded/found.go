@@ -104,13 +104,14 @@ func (f File) IsSavedAs(earlier []byte) bool {
 		})
 		delete(schema, "compose")
 		delete(schema, "found")
-		if f.service.Schema == nil && f.migrates {
+		if f.service.Schema == nil { // the check may have found the migrations
+			delete(schema, "file")
 			delete(schema, "command")
 		}
 		for field, absent := range map[string]bool{
 			"version": true, "stores": true, "calls": true, "companions": true,
 			"contract": true, "once": true, "not_compared": true, "effects_within": true, "jobs": true, "job_libraries": true,
-			"answers": true, "webhook": true, "env_file": true, "reset": f.service.Reset == nil,
+			"data": true, "answers": true, "webhook": true, "env_file": true, "reset": f.service.Reset == nil,
 			"redis": f.service.Redis == "", "schema": len(schema) == 0,
 		} {
 			if absent {

@@ -60,7 +60,7 @@ func FromMessage(m Message, s Service) (File, error) {
 	}
 	d.Service.write(&b, survey, "DATABASE_URL")
 	fmt.Fprintf(&b, "message:\n  queue: %s\n  body: %s\n", flow(m.Queue), flow(body))
-	file := File{Variables: d.variables, Warning: d.warning(), service: s, migrates: survey.Migration != nil}
+	file := File{Variables: d.variables, Warning: d.warning(), service: s}
 	if member != "" {
 		file.Key = "body " + member
 		fmt.Fprintf(&b, "key: {in: body, name: %s}\n", flow(member))

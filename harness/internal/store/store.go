@@ -53,6 +53,9 @@ type Driver struct {
 
 	// A driver may leave out all that follows.
 
+	// Data copies the data of a user, for the field data of a target file.
+	Data Exporter
+
 	// Field is how target files name the store, if not under stores. A testbed has at most one such store.
 	Field string
 	// Part is the word by which a fault names its paths; "" is store.

@@ -89,9 +89,10 @@ func CheckTarget(ctx context.Context, p *pool.Pool, shared *testbed.Options, t t
 	if shared != nil {
 		needs = pool.Needs{Options: *shared}
 	}
+	migrations := migrationSearch{p, t, dir, l.Repaired}
 	lease, err := p.Borrow(ctx, needs)
 	if err != nil {
-		return err
+		return migrations.afterStart(ctx, err)
 	}
 	c := &targetCheck{Client: service.NewClient(lease.Testbed), say: l.Say, proposal: l.Propose, asks: l.Ask, controlled: l.Controlled}
 	c.refusesRetries = l.RefusesRetries
@@ -110,7 +111,7 @@ func CheckTarget(ctx context.Context, p *pool.Pool, shared *testbed.Options, t t
 	if err == nil && !c.failed && c.tryUnreadable(ctx) {
 		state = pool.Spoilt
 	}
-	if err = errors.Join(err, lease.End(ctx, state)); l.Repaired != nil && (c.refused != nil || c.raising != nil) {
+	if err = migrations.afterRefusal(ctx, c, errors.Join(err, lease.End(ctx, state))); l.Repaired != nil && (c.refused != nil || c.raising != nil) {
 		trials := trials{pool: p, file: t.File(), dir: filepath.Join(dir, "repairs"), keptValues: needs.Params, raising: c.raising}
 		trials.downloads = t.Start.Downloads
 		repairs, failed := trials.findRepairs(ctx, c.refused)

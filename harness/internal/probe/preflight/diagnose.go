@@ -24,7 +24,7 @@ func (c *targetCheck) explain(ctx context.Context, r *refusal) (why string, _ er
 	case worksOnce:
 		return "", fmt.Errorf("%w. It has worked for another key: if it works only once, write for: run%s", r.err, r.quotes())
 	case r.inSetup:
-		return "", fmt.Errorf("%w%s%s", r.err, r.seedProposal(), r.quotes())
+		return "", fmt.Errorf("%w%s%s", r.err, r.seedProposal()+r.dataProposal(), r.quotes())
 	case errors.Is(r.err, answerlimit.Err):
 		return fmt.Sprintf("request: %v", r.err), nil
 	case errors.Is(r.err, target.ErrMisfit):
@@ -43,7 +43,7 @@ func (c *targetCheck) explain(ctx context.Context, r *refusal) (why string, _ er
 	case c.acceptsUnquotedKeys(ctx, r.base):
 		return "key.format: the service refuses a key in quotation marks, and takes one without them; write key: {format: uuid4}", nil
 	}
-	return c.withSurroundings(r) + r.seedProposal() + r.quotes(), nil
+	return c.withSurroundings(r) + r.seedProposal() + r.dataProposal() + r.quotes(), nil
 }
 
 // diagnosis names the field to correct, if more is known about a refusal than its status.

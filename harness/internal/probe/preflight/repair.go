@@ -133,7 +133,8 @@ func (t *trials) withProgress(why string) string {
 	for _, repair := range t.tried {
 		lines = append(lines, repair.Why+" Write "+repair.Line+".")
 	}
-	return strings.Join(lines, " ") + " That is not enough, though. " + t.furthest.diagnosis() + t.furthest.seedProposal() + t.furthest.quotes()
+	return strings.Join(lines, " ") + " That is not enough, though. " + t.furthest.diagnosis() + t.furthest.seedProposal() +
+		t.furthest.dataProposal() + t.furthest.quotes()
 }
 
 // search returns the repairs that were made before a refusal, and those that get the request through.

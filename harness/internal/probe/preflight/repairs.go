@@ -26,7 +26,7 @@ import (
 
 // repairs lists what is tried after a refusal, in this order. Each function offers alternatives, or nothing.
 var repairs = []func(*refusal) []Repair{
-	alwaysSendKey, speakTLS, awaitAnswers, setUpOnce, followRedirect, acceptRedirect, sign, loadSeed, addRows, varyValue, giveMessageID,
+	alwaysSendKey, speakTLS, awaitAnswers, setUpOnce, followRedirect, acceptRedirect, sign, loadSeed, runSeed, addRows, varyValue, giveMessageID,
 }
 
 // addLine is a repair that adds to a field.
@@ -190,7 +190,7 @@ func (r *refusal) seeds() []project.Seed {
 	return r.target.Project().Seeds()
 }
 
-// loadSeed takes an SQL file, which runs only in the test's database. A command could do more, so it is only proposed.
+// loadSeed takes an SQL file, which runs only in the test's database.
 func loadSeed(r *refusal) (offers []Repair) {
 	const mostFiles = 2
 	for _, seed := range r.seeds() {

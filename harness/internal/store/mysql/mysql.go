@@ -27,7 +27,7 @@ var Driver = store.Driver{
 	Name: "mysql", Title: "MySQL", Field: "mysql: {env: DATABASE_URL}", Part: "database", SQL: true,
 	Signs:  peer.SignsOf(peer.MySQL),
 	Server: func(string) install.Server { return install.MySQL },
-	Start:  start, NamesDatabase: true,
+	Start:  start, NamesDatabase: true, Data: exporter,
 	Steps: schedule.MySQL, Faults: store.Errors("MySQL answers with the error", mysqlwire.Injectable()),
 }
 

@@ -23,7 +23,7 @@ import (
 var Driver = store.Driver{
 	Name: "postgres", Title: "PostgreSQL", Field: "start: {database_env: DATABASE_URL}", Part: "database", SQL: true, Notifies: true,
 	Signs: peer.SignsOf(peer.PostgreSQL), Speaks: speaks, Server: packaged,
-	Start: start, Killable: true,
+	Start: start, Killable: true, Data: exporter,
 	Steps: schedule.Postgres, Faults: faults(), CanRaise: mayRaise,
 }
 

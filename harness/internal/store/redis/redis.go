@@ -30,7 +30,7 @@ var Driver = store.Driver{
 	Signs:  peer.SignsOf(peer.Redis),
 	Speaks: func(first func(int) []byte) bool { return opening.Match(first(store.ShortestOpening)) },
 	Server: func(string) install.Server { return install.Redis },
-	Start:  start, Keys: true, OneConnection: true, EachAddress: true,
+	Start:  start, Keys: true, OneConnection: true, EachAddress: true, Data: exporter,
 	Steps: schedule.Redis, Faults: store.Errors("Redis answers with the error", rediswire.Injectable()),
 	CanRaise: func(code string, at schedule.Step) bool { return at.Writes || !rediswire.OnWrites(code) },
 }

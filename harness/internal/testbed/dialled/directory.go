@@ -236,7 +236,16 @@ func (d *Directory) listens(s project.Service) (addr string, kind Kind) {
 }
 
 // Logins are what the project knows about the users and databases of a kind of store.
-func (d *Directory) Logins(title string) []project.Address { return d.of(d.named(title)) }
+func (d *Directory) Logins(title string) []project.Address {
+	logins := d.of(d.named(title))
+	for i, a := range logins {
+		replaces := func(b project.Address) bool { return b.Name == a.Name && b.Source != a.Source && !b.Other }
+		if a.Source == d.project.ComposeFile && slices.ContainsFunc(d.addresses, replaces) { // see project.Project.Variables
+			logins[i].Database = ""
+		}
+	}
+	return logins
+}
 
 // MainDatabase is the one with the tables of the service; "" if the project does not tell. variable is the usual one
 // for its URL.
@@ -250,6 +259,8 @@ func MainDatabase(logins []project.Address, variable string) string {
 			return a.Database
 		case a.Name == "":
 			ofImage = cmp.Or(ofImage, a.Database)
+		case forTests.MatchString(a.Name): // it is the main one only if the service uses it first
+			names[a.Database] = true
 		default:
 			first, names[a.Database] = cmp.Or(first, a.Database), true
 		}

@@ -26,6 +26,7 @@ type Library struct {
 	Count   string   `yaml:"count"`   // script that returns rows of a queue and its numbers of waiting, running, failed and later jobs
 	Hurry   string   `yaml:"hurry"`   // script that makes the waiting jobs due now; default: the test waits for them
 	Release string   `yaml:"release"` // script that ends the leases of the running jobs; default: workers are not killed during a job
+	Clear   string   `yaml:"clear"`   // script that removes the unfinished jobs from copied data, and returns a row if there were any; default: they run before the first request
 	Loses   bool     `yaml:"loses"`   // a job can be in no place but the memory of a worker, so a kill or an outage can lose it
 }
 

@@ -48,6 +48,9 @@ func FoundCommand(t target.Target) string {
 	if t.Schema.Found && len(t.Schema.Command) > 0 {
 		return "schema.command"
 	}
+	if t.Reset.Found && len(t.Reset.Command) > 0 {
+		return "reset.command"
+	}
 	if at := slices.IndexFunc(t.Companions, func(c target.Companion) bool { return c.Found }); at >= 0 {
 		return fmt.Sprint("the companion ", t.Companions[at].Name)
 	}

@@ -69,3 +69,13 @@ release: |
       redis.call('ZADD', q .. 'archived', redis.call('TIME')[1], id)
     end
   end
+clear: |
+  local q, had = 'asynq:{' .. ARGV[1] .. '}:', {}
+  for set, range in pairs({pending = 'LRANGE', active = 'LRANGE', scheduled = 'ZRANGE', retry = 'ZRANGE', archived = 'ZRANGE'}) do
+    for _, id in ipairs(redis.call(range, q .. set, 0, -1)) do
+      redis.call('DEL', q .. 't:' .. id, redis.call('HGET', q .. 't:' .. id, 'unique_key') or q .. set)
+      had = {1}
+    end
+    redis.call('DEL', q .. set, q .. 'lease')
+  end
+  return had

@@ -58,3 +58,16 @@ release: |
     redis.call('RPUSH', q .. 'wait', id)
     redis.call('ZADD', q .. 'marker', 0, '0')
   end
+# A repeated job stays: it schedules the next one.
+clear: |
+  local q, had = ARGV[1] .. ':', {}
+  for set, isList in pairs({wait = true, paused = true, active = true, delayed = false, prioritized = false, failed = false}) do
+    for _, id in ipairs(redis.call(isList and 'LRANGE' or 'ZRANGE', q .. set, 0, -1)) do
+      if set == 'active' or set == 'failed' or redis.call('HEXISTS', q .. id, 'rjk') == 0 then
+        if isList then redis.call('LREM', q .. set, 1, id) else redis.call('ZREM', q .. set, id) end
+        redis.call('DEL', q .. id, q .. id .. ':lock', q .. 'de:' .. (redis.call('HGET', q .. id, 'deid') or ''))
+        had = {1}
+      end
+    end
+  end
+  return had

@@ -64,3 +64,7 @@ release: |
       redis.call('RPUSH', key, message)
     end
   end
+clear: |
+  local q = ARGV[1]
+  if #redis.call('KEYS', '_kombu.binding.*') == 0 then return {} end
+  return redis.call('DEL', q, q .. '\6\0223', q .. '\6\0226', q .. '\6\0229', 'unacked', 'unacked_index') > 0 and {1} or {}

@@ -36,3 +36,5 @@ release: |
   UPDATE {{found}}.job
   SET state = (CASE WHEN retry_count < retry_limit THEN 'retry' ELSE 'failed' END)::{{found}}.job_state, start_after = now()
   WHERE id IN (SELECT id FROM {{found}}.job WHERE state = 'active' FOR UPDATE SKIP LOCKED)
+clear: |
+  DELETE FROM {{found}}.job WHERE state <> 'completed' RETURNING 1

@@ -41,3 +41,7 @@ release: |
     WHERE id IN (SELECT id FROM {{found}}.river_job WHERE state = 'running' FOR UPDATE SKIP LOCKED)
     RETURNING queue)
   SELECT pg_notify('{{found}}.river_insert', json_build_object('queue', queue)::text) FROM rescued
+# The leader was a process of the developer.
+clear: |
+  DELETE FROM {{found}}.river_leader;
+  DELETE FROM {{found}}.river_job WHERE state <> 'completed' RETURNING 1

@@ -44,3 +44,6 @@ hurry: |
       end
     end
   end
+clear: |
+  if redis.call('SISMEMBER', 'queues', ARGV[1]) == 0 then return {} end
+  return redis.call('DEL', 'queue:' .. ARGV[1], 'retry', 'schedule', 'dead') > 0 and {1} or {}

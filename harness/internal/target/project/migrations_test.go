@@ -1,0 +1,35 @@
+package project
+
+import (
+	"os"
+	"slices"
+	"testing"
+	"testing/fstest"
+)
+
+func TestMigrationsAreFoundInScriptsToolsAndFolders(t *testing.T) {
+	dir, files := t.TempDir(), fstest.MapFS{}
+	for name, text := range map[string]string{
+		"package.json": `{"scripts": {"migrate": "a", "premigrate": "a", "migrate:down": "a", "migration:generate": "a",
+			"migrate:prod": "a", "db:push": "a", "db:setup": "docker compose up", "start": "a"}}`,
+		"Makefile":  "MIGRATE:=x\nmigrate-up: build\n\ta\nmigrate:\n\ta\n\tssh there b\nmakemigrations:\n\ta\n",
+		"manage.py": "", "db/migrations/1/up.sql": "", "db/migrations/2/init.sql": "", "db/schema.sql": "", "db/report.sql": "",
+		"node_modules/a/migrations/1.sql": "",
+	} {
+		files[name] = &fstest.MapFile{Data: []byte(text)}
+	}
+	if err := os.CopyFS(dir, files); err != nil {
+		t.Fatal(err)
+	}
+	want := []Migration{
+		{Command: "npm run db:push"},
+		{Command: "npm run migrate"},
+		{Command: "make migrate-up"},
+		{Command: "uv run python manage.py migrate"},
+		{File: "db/migrations"},
+		{File: "db/schema.sql"},
+	}
+	if got := (Project{Dir: dir}).Migrations([]string{"uv", "run", "gunicorn"}); !slices.Equal(got, want) {
+		t.Errorf("%q, want %q", got, want)
+	}
+}

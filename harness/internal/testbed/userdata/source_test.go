@@ -1,0 +1,73 @@
+package userdata
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"testing/fstest"
+
+	"github.com/idemstorm/idemstorm/harness/target"
+)
+
+// The sources are only listed: nothing connects to these addresses.
+func TestSourcesFollowTheSettingsOfTheProject(t *testing.T) {
+	const compose = `services:
+  db: {image: postgres, ports: ["15432:5432"], environment: {POSTGRES_USER: me, POSTGRES_PASSWORD: hunter2, POSTGRES_DB: shop}}
+  hidden: {image: postgres}`
+	for _, c := range []struct{ data, dotenv, want string }{
+		{"[]", "DATABASE_URL=postgres://localhost/shop", ""},
+		{"dev", "", "postgres //me:hunter2@localhost:15432/shop"},
+		{"dev", "DATABASE_URL=postgres://ann@db/own", "postgres postgres://ann@localhost:15432/own"},
+		{"dev", "A_TEST_URL=postgres://localhost/a\nDB_HOST=localhost\nDB_PORT=5432\nDB_NAME=b", "postgres //localhost:5432/b"},
+		{"dev", "DATABASE_URL=postgres://localhost/a?host=far.example", "postgres postgres://localhost:5432/a"},
+		{"dev", "DATABASE_URL=postgres://me:hunter2@far.example/a", "left out"},
+		{"dev", "DATABASE_URL=postgres://hidden/a", "left out"},
+		{"[dev, dump]", "A=redis://localhost:1\nB=redis://localhost:2", "postgres <nil>, redis redis://localhost:1/, redis redis://localhost:2/"},
+		{"'jdbc:mysql://far.example/a'", "", "mysql jdbc:mysql://far.example:3306/a"},
+		{"[dump, dump]", "", "dump is the second source for PostgreSQL"},
+		{"'amqp://me:hunter2@far.example'", "", "amqp://… is no URL of a store that can be copied"},
+		{"compose.yaml", "", "compose.yaml is no dump that Idemstorm reads"},
+		{"prod", "", "prod is no file"},
+	} {
+		got := sourcesIn(t, fstest.MapFS{
+			".env": {Data: []byte(c.dotenv)}, ".env.production": {Data: []byte("MAIN=postgres://localhost/real")},
+			"compose.yaml": {Data: []byte(compose)}, "dump": {Data: []byte("PGDMP")},
+			"idemstorm.yaml": {Data: []byte("version: 3\nstart: {command: [server]}\nrequest: {path: /}\n" +
+				"stores: {'db:5432': postgres, 'cache:6379': redis}\ndata: " + c.data)},
+		})
+		if got != c.want {
+			t.Errorf("%s with %q: %q, want %q", c.data, c.dotenv, got, c.want)
+		}
+	}
+}
+
+func sourcesIn(t *testing.T, files fstest.MapFS) string {
+	t.Helper()
+	for _, variable := range os.Environ() { // the shell may name stores too
+		if name, value, _ := strings.Cut(variable, "="); strings.Contains(value, "://") || strings.Contains(name, "HOST") {
+			t.Setenv(name, "")
+		}
+	}
+	dir := t.TempDir()
+	copyErr := os.CopyFS(dir, files)
+	loaded, err := target.Load(filepath.Join(dir, "idemstorm.yaml"))
+	if err = errors.Join(copyErr, err); err != nil {
+		t.Fatal(err)
+	}
+	list, leftOut, err := Sources(loaded)
+	if strings.Contains(fmt.Sprint(leftOut, err), "hunter2") {
+		t.Errorf("a password is in %q, %v", leftOut, err)
+	}
+	if err != nil {
+		return strings.Split(err.Error(), ";")[0]
+	}
+	found := slices.Repeat([]string{"left out"}, len(leftOut))
+	for _, s := range list {
+		found = append(found, fmt.Sprint(s.Driver.Name, " ", s.url))
+	}
+	return strings.Join(found, ", ")
+}

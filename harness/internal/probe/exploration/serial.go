@@ -15,7 +15,9 @@ import (
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/change/capture"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
+	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/checkpoint"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/serial"
@@ -62,6 +64,12 @@ func (x *Exploration) takeBeginning(ctx context.Context) (err error) {
 	}
 	if x.beginning, err = checkpoint.Take(ctx, x.bed); err != nil {
 		return err
+	}
+	for _, n := range x.bed.Attached().All() {
+		hasRows := capture.Sees(n.Store) && !n.Driver.Service && store.As[store.Broker](n) == nil
+		if hasRows && slices.Contains(x.beginning.Lacks(), n.Driver.Title) {
+			return fmt.Errorf("%s cannot be put back between two orders of the requests; let the test start its own", n.Driver.Title)
+		}
 	}
 	return x.beginning.SpreadIDs(ctx)
 }

@@ -35,6 +35,12 @@ func TestKeysAndStatesLetMoneyMoveOnce(t *testing.T) {
 	post(intents.path+"/"+id+"/confirm", "b", "", needsCapture)
 	post(intents.path+"/"+id+"/capture", "c", "", succeeded)
 	post(intents.path+"/"+id+"/capture", "d", "", "payment_intent_unexpected_state")
+	rewind := account.Checkpoint()
+	for range 2 { // a rewind undoes the refund and frees its key, and keeps the payment
+		post(refunds.path, "e", "payment_intent="+id, `"amount":900`)
+		rewind()
+		post(intents.path, "a", payment, id)
+	}
 	post(refunds.path, "e", "amount=100&payment_intent="+id, `"amount":100`)
 	post(refunds.path, "f", "payment_intent="+id, `"amount":800`)
 	post(refunds.path, "g", "payment_intent="+id, "charge_already_refunded")

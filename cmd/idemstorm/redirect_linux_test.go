@@ -16,6 +16,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/postgres"
 	"github.com/idemstorm/idemstorm/harness/redis"
+	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/verdict"
 )
 
@@ -112,6 +113,36 @@ func TestADestructiveMigrationLeavesTheDevelopersRunningStoresUnchanged(t *testi
 	alone.Env = []string{} // the variables of this shell must not lead it elsewhere
 	if out, err := alone.CombinedOutput(); err != nil || content() != "none[] <nil>" {
 		t.Errorf("the migration has left %s: %v: %s", content(), err, out)
+	}
+}
+
+func TestAMigrationThroughDockerGetsNoPromiseOfASeal(t *testing.T) {
+	t.Parallel()
+	addr, reached := ownStore(t, "tcp", "127.0.0.1:0")
+	dir := partsProject(t, map[string]string{".env": "DB_URL=postgres://" + addr + "/shop"})
+	output, exit := runIn(t, dir, nil, append([]string{"test"}, curlWithMigration("./docker migrate")...)...)
+	if reached() || exit != verdict.ExitUsage || strings.Contains(output, "answers there") || !strings.Contains(output, "--unguarded") {
+		t.Errorf("exit code %d: %s", exit, output)
+	}
+}
+
+func TestANewTargetFileNeedsOneAgreementOnEachMachine(t *testing.T) {
+	t.Setenv("XDG_CACHE_HOME", t.TempDir())
+	t.Setenv("CI", "true")
+	var f testFlags
+	f.file = filepath.Join(partsProject(t, map[string]string{"a.yaml": "start: {command: [./docker]}\nrequest: {path: /a}"}), "a.yaml")
+	var err error
+	if f.target, err = target.Load(f.file); err != nil {
+		t.Fatal(err)
+	}
+	for i, c := range []struct {
+		version    int
+		flag, runs bool
+	}{{3, false, true}, {4, false, false}, {4, true, true}, {4, false, true}} {
+		f.target.Version, f.curl.unguarded = c.version, c.flag
+		if err := f.agreeToFile(t.Context(), t.Output()); (err == nil) != c.runs {
+			t.Errorf("test %d, %+v: %v", i+1, c, err)
+		}
 	}
 }
 

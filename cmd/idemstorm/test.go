@@ -107,7 +107,10 @@ func (f *testFlags) takeTarget(cmd *cobra.Command, args []string) error {
 	if f.takeDefault(); f.file == "" {
 		return errors.New(`there is no idemstorm.yaml here; name a target file, or add --curl "curl …" -- COMMAND`)
 	}
-	return f.loadLocal()
+	if err := f.loadLocal(); err != nil {
+		return err
+	}
+	return f.agreeToFile(cmd.Context(), cmd.OutOrStdout())
 }
 
 // loadLocal loads the target file with --downloads, and refuses one for another machine.

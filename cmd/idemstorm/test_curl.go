@@ -80,10 +80,11 @@ func (f *curlFlags) saveTarget(ctx context.Context, w io.Writer, command []strin
 		service.Downloads = &f.downloads
 	}
 	var found target.Survey
+	unsealed := !f.sealed
 	service.Survey = func(port int) target.Survey {
 		found = harness.Survey(ctx, ".", target.Stated{
 			Command: command, Port: port, Allow: f.allow, MySQL: f.mysql != "",
-			HasTables: f.schema != "", Migrates: f.migrate != "", Unsealed: !f.sealed, BinDir: binDir,
+			HasTables: f.schema != "", Migrates: f.migrate != "", Unsealed: unsealed, BinDir: binDir,
 		})
 		return found
 	}
@@ -126,6 +127,13 @@ func (f *curlFlags) saveTarget(ctx context.Context, w io.Writer, command []strin
 		return err
 	}
 	unguarded, _ := harness.Exposure(parsed)
+	if unguarded != "" && !unsealed && f.migrate+f.seed != "" { // one through docker rules out the seal that the survey expected
+		unsealed = true
+		if _, file, err = f.draft(service); err != nil {
+			return fmt.Errorf("%s: %w", flag, err)
+		}
+		file.Text = withAllowed(file.Text, f.allow)
+	}
 	saved := "Saved " + f.save
 	before, err := os.ReadFile(f.save)
 	_, isDraft := cutDraft(before)

@@ -15,7 +15,7 @@ const module = "github.com/idemstorm/idemstorm/"
 // layers lists the packages from the bottom to the top. A package may import only from lower layers.
 var layers = [][]string{
 	{"harness/internal/trigger/answerlimit", "harness/internal/rule/guess/names", "harness/internal/target/textfile", "harness/internal/trigger/throttle"},
-	{"harness/internal/target/openapi", "harness/internal/target/variables"},
+	{"harness/internal/target/openapi", "harness/internal/target/variables", "harness/internal/target/habit"},
 	{"harness/internal/store/aws", "harness/internal/testbed/callkey", "harness/internal/step/durable", "harness/internal/change/notify", "harness/internal/testbed/selfsigned"},
 	{"harness/internal/trigger/browser", "harness/internal/testbed/trust", "harness/internal/trigger/webhook"},
 	{"harness/internal/store/mysql/binlog", "harness/conda", "harness/loopback"},

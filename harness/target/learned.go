@@ -43,7 +43,7 @@ func (t Target) Downloads() []string {
 	return slices.Clone(t.learned.addrs)
 }
 
-// Habits is for the harness itself. There drivers and triggers keep what they learn of the service, each under its name.
+// Habits is for the harness itself. The internal package habit gives it a type.
 func (t Target) Habits() *sync.Map {
 	if t.learned == nil {
 		return &sync.Map{}

@@ -15,6 +15,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/launch"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/netwatch"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/seal"
@@ -89,7 +90,7 @@ func (t Target) UsesSQL() bool {
 	hasSchema := t.Schema.File+t.Schema.SQL+t.Schema.Compose != "" || len(t.Schema.Command) > 0 && !hasStore
 	namesServer := t.UsesMySQL() || t.dials(kindPostgres) || t.usesPlaceholder("{{database_")
 	hasQueries := t.Evidence.Executions+t.Evidence.Accounts+t.Evidence.Positions != "" || len(t.AlwaysQueries()) > 0
-	_, seen := t.Habits().Load("sql") // by the gateway of a consumer
+	seen := habit.Of(t).UsesSQL.Load() // by the gateway of a consumer
 	return seen || hasSchema || namesServer || hasQueries || !hasStore && !t.UsesRedis() && !t.UsesDataDir()
 }
 

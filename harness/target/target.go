@@ -16,6 +16,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/history"
 	"github.com/idemstorm/idemstorm/harness/internal/result/redact"
+	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
 	"github.com/idemstorm/idemstorm/harness/internal/target/project"
 	"github.com/idemstorm/idemstorm/harness/internal/target/variables"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/joblib"
@@ -380,8 +381,8 @@ func (t Target) Recovery() time.Duration {
 // Effects is the longest time from an answer to its effect; 0 if the effect is there at the answer. Without
 // effects_within, it is what a probe has measured.
 func (t Target) Effects() time.Duration {
-	if measured, found := t.Habits().Load("effects_within"); found && t.EffectsWithin == "" {
-		return measured.(time.Duration)
+	if measured := habit.Of(t).EffectsWithin.Load(); measured > 0 && t.EffectsWithin == "" {
+		return measured
 	}
 	d, _ := time.ParseDuration(t.EffectsWithin) // validate has refused any other text
 	return d

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
 	"github.com/idemstorm/idemstorm/harness/internal/target/project"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/seal"
 	"github.com/idemstorm/idemstorm/harness/process"
@@ -74,7 +75,7 @@ func (b *Testbed) startEach(ctx context.Context, companions []target.Companion) 
 				return fmt.Errorf("%s: %w", b.Target.File(), err)
 			}
 			if b.listens(who) {
-				b.Target.Habits().Store(listensHabit(c), true)
+				habit.Of(b.Target).Listens.Note(c.Name, true)
 			}
 		}
 	}
@@ -90,15 +91,13 @@ const (
 	portWithin, portAfterRest = 2 * time.Minute, 5 * time.Second
 )
 
-func listensHabit(c target.Companion) string { return "companion " + c.Name + " listens" }
-
 func (b *Testbed) listens(who seal.Process) bool {
 	return slices.ContainsFunc(b.network.Listeners(), func(l seal.Listener) bool { return l.Of == who })
 }
 
 // awaitPort waits until a companion listens, if it is called or has listened in an earlier testbed.
 func (b *Testbed) awaitPort(ctx context.Context, c target.Companion, who seal.Process, p *target.Replica) {
-	if _, did := b.Target.Habits().Load(listensHabit(c)); !did && !b.isCalled(c) {
+	if _, did := habit.Of(b.Target).Listens.Load(c.Name); !did && !b.isCalled(c) {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, portWithin)
@@ -115,9 +114,8 @@ func (b *Testbed) awaitPort(ctx context.Context, c target.Companion, who seal.Pr
 // awaitCompanion watches the first start of a companion until it rests or ends. One that ends with 0 is a one-off: it
 // is no companion any more, and later testbeds wait for it too.
 func (b *Testbed) awaitCompanion(ctx context.Context, c target.Companion, p *target.Replica) error {
-	habit := "companion " + c.Name + " stays"
-	stays, known := b.Target.Habits().Load(habit)
-	if c.Every != "" || !p.IsChild() || stays == true {
+	stays, known := habit.Of(b.Target).Stays.Load(c.Name)
+	if c.Every != "" || !p.IsChild() || stays {
 		return nil
 	}
 	waiting, cancel := context.WithTimeout(ctx, companionWithin)
@@ -140,6 +138,6 @@ func (b *Testbed) awaitCompanion(ctx context.Context, c target.Companion, p *tar
 		b.Companions = slices.DeleteFunc(b.Companions, func(other *target.Replica) bool { return other == p })
 		warn(ctx, fmt.Sprintf("the companion %s ends by itself, so it runs once in each testbed", c.Name))
 	}
-	b.Target.Habits().LoadOrStore(habit, p.Running())
+	habit.Of(b.Target).Stays.Note(c.Name, p.Running())
 	return nil
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/store"
+	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/joblib"
 	"github.com/idemstorm/idemstorm/harness/process"
 )
@@ -22,8 +23,8 @@ type consumers struct {
 // trackJobs prepares to find job libraries. Their scripts change data, so they never run in a store of the user.
 func (b *Testbed) trackJobs() {
 	if t := b.Target; !t.Running() && !t.HasRunningStore() {
-		known, _ := t.Habits().LoadOrStore("job libraries", new(joblib.Memory))
-		b.attached.Jobs = joblib.NewTracker(joblib.With(t.JobLibraries), t.Evidence.Executions, b.attached.Scripters, known.(*joblib.Memory))
+		known := habit.Own[joblib.Memory](t)
+		b.attached.Jobs = joblib.NewTracker(joblib.With(t.JobLibraries), t.Evidence.Executions, b.attached.Scripters, known)
 	}
 }
 

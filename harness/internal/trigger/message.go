@@ -15,6 +15,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
+	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
 	"github.com/idemstorm/idemstorm/harness/loopback"
 	"github.com/idemstorm/idemstorm/harness/process"
 	"github.com/idemstorm/idemstorm/harness/target"
@@ -38,9 +39,7 @@ type gateway struct {
 }
 
 func openGateway(ctx context.Context, p Process) (Entrance, error) {
-	shared, _ := p.Target.Habits().LoadOrStore("afterwork", &afterwork{})
-	usual, _ := p.Target.Habits().LoadOrStore("outputs", &outputs{})
-	g := &gateway{Process: p, afterwork: shared.(*afterwork), outputs: usual.(*outputs)}
+	g := &gateway{Process: p, afterwork: habit.Own[afterwork](p.Target), outputs: habit.Own[outputs](p.Target)}
 	g.turns.look = func() usage { return usageOf(p.Replica.Process().PID()) }
 	g.server.Handler = g
 	p.Replica.Readiness = g
@@ -208,7 +207,7 @@ func (g *gateway) noteDatabase() {
 	if !g.Target.UsesSQL() && slices.ContainsFunc(g.Stores.Routes(), func(r *store.Route) bool {
 		return r.Process == g.Number && r.To.Driver.SQL && r.Link() != nil && r.Link().Count.Accepted.Load() > 0
 	}) {
-		g.Target.Habits().Store("sql", true)
+		habit.Of(g.Target).UsesSQL.Store(true)
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
+	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
 )
 
 // answerRoute is the route whose answers are compared with controls. Requests that run together have none: their state
@@ -53,11 +54,11 @@ func (x *Exploration) staysUnclear(client *explore.Client, a explore.Attempt) bo
 // lastingRefusal names, among the habits of a target, an answer that a key has kept after its success. The test asks
 // what it means, so waiting for it to expire would decide nothing.
 func lastingRefusal(a explore.Attempt) string {
-	return fmt.Sprintf("lasting refusal %d %s", a.Status, a.Answer)
+	return fmt.Sprintf("%d %s", a.Status, a.Answer)
 }
 
 func (x *Exploration) outlastsSuccess(a explore.Attempt) bool {
-	_, seen := x.bed.Target.Habits().Load(lastingRefusal(a))
+	_, seen := habit.Of(x.bed.Target).LastingRefusals.Load(lastingRefusal(a))
 	return seen
 }
 

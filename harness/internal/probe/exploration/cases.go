@@ -18,6 +18,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/history"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
+	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
 	"github.com/idemstorm/idemstorm/harness/invariant"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/target"
@@ -351,7 +352,7 @@ func (x *Exploration) askUntilFinal(ctx context.Context, c explore.Case, plays [
 		repeated := last.Status/100 == 5 && last.Status == sent[0].Status && bytes.Equal(last.Answer, sent[0].Answer)
 		unclear := x.staysUnclear(client, last)
 		if unclear && succeeded {
-			x.bed.Target.Habits().Store(lastingRefusal(last), true)
+			habit.Of(x.bed.Target).LastingRefusals.Note(lastingRefusal(last), true)
 		}
 		return repeated && x.contract.ReplaysErrorsWithoutMarker() || unclear
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/result"
+	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/testbed"
 )
@@ -60,17 +61,14 @@ func UnjudgedCalls(bed *testbed.Testbed, comparesEffects bool) []string {
 	return bed.Ledger.Uncounted()
 }
 
-// callsHabit names what the check assumes of invented answers, among the habits of a target.
-const callsHabit = "assumed of calls"
-
 // AssumeOfCalls adds a line to Assumed, for all later testbeds.
-func AssumeOfCalls(t target.Target, line string) { t.Habits().Store(callsHabit, line) }
+func AssumeOfCalls(t target.Target, line string) { habit.Of(t).AssumedOfCalls.Store(line) }
 
 // Assumed says what a verdict takes for granted about other services, drafted rows, and the addresses of stores.
 func Assumed(bed *testbed.Testbed) []string {
 	lines := bed.Ledger.Assumed()
-	if line, found := bed.Target.Habits().Load(callsHabit); found {
-		lines = append(lines, line.(string))
+	if line := habit.Of(bed.Target).AssumedOfCalls.Load(); line != "" {
+		lines = append(lines, line)
 	}
 	if bed.Target.Reset.Drafted {
 		lines = append(lines, result.DraftedRows)

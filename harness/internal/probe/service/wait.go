@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 
@@ -47,7 +48,7 @@ const leastAwaited = 1500 * time.Millisecond
 // AwaitLateWork makes all probes of a service wait for work that was seen to come so late, as effects_within does. It
 // returns the time that they wait.
 func AwaitLateWork(t target.Target, late time.Duration) time.Duration {
-	t.Habits().Store("effects_within", max(leastAwaited, late+late/2+Promptly).Round(100*time.Millisecond))
+	habit.Of(t).EffectsWithin.Store(max(leastAwaited, late+late/2+Promptly).Round(100 * time.Millisecond))
 	return t.Effects()
 }
 
@@ -60,14 +61,10 @@ func MeasuredWait(t target.Target) time.Duration {
 }
 
 // NoteTakeover tells all probes of a service that a retry has taken over a key, so long after its first request.
-func NoteTakeover(t target.Target, after time.Duration) { t.Habits().Store("takeover", after) }
+func NoteTakeover(t target.Target, after time.Duration) { habit.Of(t).Takeover.Store(after) }
 
 // Takeover is the time that was noted; 0 if no claim was seen to expire.
-func Takeover(t target.Target) time.Duration {
-	noted, _ := t.Habits().Load("takeover")
-	after, _ := noted.(time.Duration)
-	return after
-}
+func Takeover(t target.Target) time.Duration { return habit.Of(t).Takeover.Load() }
 
 // StatesRecovery reports whether a target file says how soon work is taken up again after a fault.
 func StatesRecovery(t target.Target) bool { return t.RecoversWithin != "" || t.HasLockLifetime() }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/peer"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/seal"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/view"
@@ -114,13 +115,11 @@ type notes struct {
 	order []string
 }
 
-func notesOf(t target.Target, about string) *notes {
-	c, _ := t.Habits().LoadOrStore(about, &notes{names: map[string]bool{}})
-	return c.(*notes)
-}
+// gathered are the notes of one test.
+type gathered struct{ changed, uses notes }
 
-func changedOf(t target.Target) *notes { return notesOf(t, "changed files") }
-func usesOf(t target.Target) *notes    { return notesOf(t, "unnamed uses") }
+func changedOf(t target.Target) *notes { return &habit.Own[gathered](t).changed }
+func usesOf(t target.Target) *notes    { return &habit.Own[gathered](t).uses }
 
 // NoteChanged adds files of the user to those that Network names, and returns the new ones.
 func NoteChanged(t target.Target, names []string) (added []string) { return changedOf(t).add(names...) }
@@ -131,6 +130,9 @@ func NoteUse(t target.Target, line string) { usesOf(t).add(t.Redactor().Text(lin
 func (c *notes) add(names ...string) (added []string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if c.names == nil {
+		c.names = map[string]bool{}
+	}
 	for _, name := range names {
 		if !c.names[name] {
 			c.names[name], added = true, append(added, name)

@@ -1,10 +1,12 @@
-package scenarios
+package habit_test
 
 import (
 	"testing"
 
 	"github.com/idemstorm/idemstorm/harness/fault"
+	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
 	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/scenarios"
 )
 
 func TestTheOutageOfAConsumerStrikesItsDatabaseThroughTheRedeliveries(t *testing.T) {
@@ -13,11 +15,11 @@ func TestTheOutageOfAConsumerStrikesItsDatabaseThroughTheRedeliveries(t *testing
 	if err != nil {
 		t.Fatal(err)
 	}
-	outage, err := Find("outage")
+	outage, err := scenarios.Find("outage")
 	if err != nil {
 		t.Fatal(err)
 	}
-	consumer.Habits().Store("sql", true)
+	habit.Of(consumer).UsesSQL.Store(true)
 	if s := outage.For(consumer); s.Faults[0].On != fault.Database || s.Workload.Phases[0].Retry == "" {
 		t.Errorf("the first fault strikes %q, and its messages have the retries %q", s.Faults[0].On, s.Workload.Phases[0].Retry)
 	}

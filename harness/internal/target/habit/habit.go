@@ -1,0 +1,62 @@
+// Package habit keeps what a test learns of a service, for all its testbeds.
+package habit
+
+import (
+	"reflect"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+// Habits are safe for concurrent use.
+type Habits struct {
+	UsesSQL        atomic.Bool          // a consumer was seen to connect to such a database
+	EffectsWithin  Value[time.Duration] // how long its late work is awaited
+	Takeover       Value[time.Duration] // after which a retry has taken over a key
+	AssumedOfCalls Value[string]        // what the check assumes of invented answers
+
+	LastingRefusals Flags // the answers that a key has kept after its success
+	Listens         Flags // by the name of a companion
+	Stays           Flags // by the name of a companion; false for one that ends by itself
+}
+
+// Holder is a target. Its method is released, so it keeps its type.
+type Holder interface{ Habits() *sync.Map }
+
+// Of returns the habits of a service.
+func Of(t Holder) *Habits { return Own[Habits](t) }
+
+// Own returns the one value of a type that a package keeps for a service. It begins as the zero value.
+func Own[T any](t Holder) *T {
+	kept, found := t.Habits().Load(reflect.TypeFor[T]())
+	if !found {
+		kept, _ = t.Habits().LoadOrStore(reflect.TypeFor[T](), new(T))
+	}
+	return kept.(*T)
+}
+
+// Value is zero until it is stored.
+type Value[T any] struct{ stored atomic.Pointer[T] }
+
+// Store replaces the value.
+func (v *Value[T]) Store(value T) { v.stored.Store(&value) }
+
+// Load returns the value.
+func (v *Value[T]) Load() (value T) {
+	if stored := v.stored.Load(); stored != nil {
+		value = *stored
+	}
+	return value
+}
+
+// Flags say yes or no for each name.
+type Flags struct{ byName sync.Map }
+
+// Note sets the flag of a name, unless it is known.
+func (f *Flags) Note(name string, is bool) { f.byName.LoadOrStore(name, is) }
+
+// Load returns the flag of a name.
+func (f *Flags) Load(name string) (is, known bool) {
+	flag, known := f.byName.Load(name)
+	return flag == true, known
+}

@@ -74,7 +74,7 @@ mysql: mysql-protocol ## what the other tests do with MariaDB, with MySQL's own 
 mysql-protocol:
 	@if programs=$$($(NEED_CONDA) mysqld mysql-server mysql-client); then export PATH="$$programs:$$PATH"; \
 	  $(GO) test -vet=off ./harness/mysql ./harness/wire/mysql ./harness/snapshot ./harness/internal/change/capture ./harness/internal/store/mysql; \
-	  $(GO) test -vet=off -run 'MySQL|LoopbackOnly' ./harness/explore ./harness/testbed; \
+	  $(GO) test -vet=off -run 'MySQL|LoopbackOnly' ./harness/explore ./harness/testbed ./harness/internal/store/drivers; \
 	else $(call missing,MySQL); fi
 
 .PHONY: mongo

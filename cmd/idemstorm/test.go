@@ -30,6 +30,7 @@ type testFlags struct {
 	all        bool
 	parallel   int
 	only, skip []string
+	data       []string
 }
 
 func newTestCommand() *cobra.Command {
@@ -63,6 +64,7 @@ Exit codes: 0 passed; 1 failed; 2 a mistake in the command or a file; 3 the serv
 	}
 	flags := cmd.Flags()
 	f.curl.add(cmd)
+	flags.StringArrayVar(&f.data, "data", nil, dataUsage)
 	flags.DurationVar(&f.budget, "time", 0, "limit for all stages (default: about 2m; a slow service gets up to 15m)")
 	flags.BoolVar(&f.all, "all", false, "go on after a stage has found doubled or lost work")
 	flags.IntVar(&f.parallel, "parallel", 0, "stages at a time (default: 2, or more for a service that mostly waits)")
@@ -106,6 +108,9 @@ func (f *testFlags) takeTarget(cmd *cobra.Command, args []string) error {
 	}
 	if f.takeDefault(); f.file == "" {
 		return errors.New(`there is no idemstorm.yaml here; name a target file, or add --curl "curl …" -- COMMAND`)
+	}
+	if err := saveData(cmd.OutOrStdout(), f.file, f.data); err != nil {
+		return err
 	}
 	if err := f.loadLocal(); err != nil {
 		return err

@@ -8,7 +8,6 @@ import (
 	"net/url"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"regexp"
 
 	"github.com/idemstorm/idemstorm/harness/internal/store"
@@ -58,21 +57,9 @@ func (s *Store) fill(ctx context.Context, dump sqlschema.Script, f store.Filling
 	return err
 }
 
-// findDumper searches in the same order as for the server, so that both come from one installation. "" is none.
-func findDumper() string {
-	for _, folder := range filepath.SplitList(os.Getenv("PATH")) {
-		for _, name := range []string{"mariadb-dump", "mysqldump"} {
-			if program, err := exec.LookPath(filepath.Join(folder, name)); err == nil {
-				return program
-			}
-		}
-	}
-	return ""
-}
-
 // dumpServer reads in one transaction, and locks no table. Scheduled events are no work of a request, and stay out.
 func dumpServer(ctx context.Context, o store.Origin) ([]byte, error) {
-	program := findDumper()
+	program := sqlschema.FindMySQLProgram("mariadb-dump", "mysqldump")
 	switch {
 	case program == "":
 		return nil, errors.New("neither mariadb-dump nor mysqldump is installed (Debian: apt-get install mariadb-client)")

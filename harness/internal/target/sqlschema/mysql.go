@@ -117,14 +117,16 @@ func send(ctx context.Context, db *sql.DB, s Script) error {
 	return nil
 }
 
-// findClient searches in the same order as for the server, so that both come from one installation. "" is none.
-func findClient() string {
+func findClient() string { return FindMySQLProgram("mariadb", "mysql") }
+
+// FindMySQLProgram searches in the same order as for the server, so that both come from one installation. "" is none.
+func FindMySQLProgram(names ...string) string {
 	folders := filepath.SplitList(os.Getenv("PATH"))
 	if server := install.MySQL.Fetched(); server != "" && server == install.MySQL.Find() {
 		folders = append([]string{filepath.Dir(server)}, folders...)
 	}
 	for _, folder := range folders {
-		for _, name := range []string{"mariadb", "mysql"} {
+		for _, name := range names {
 			if client, err := exec.LookPath(filepath.Join(folder, name)); err == nil {
 				return client
 			}

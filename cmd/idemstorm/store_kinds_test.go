@@ -18,7 +18,6 @@ import (
 var mayBranchOnKinds = map[string][]string{
 	"the drivers, and the packages of one server or protocol": {
 		"harness/internal/store/", "harness/wire/", "harness/postgres/", "harness/mysql/", "harness/evidence/",
-		"harness/snapshot/",
 	},
 	"they read or write the fields that some stores have in target files, or the flags for these": {
 		"harness/target/", "harness/internal/target/", "harness/testbed/fields.go", "harness/internal/testbed/peer/words.go",

@@ -13,6 +13,7 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/store"
@@ -24,22 +25,32 @@ const mostSaved = 64 << 20
 // savedFolder is the checkpoint of a folder.
 type savedFolder struct {
 	Listing
+	drivers  []store.Driver
 	taken    time.Time
 	contents map[string][]byte
 	visible  map[string]bool // what the service saw in the listed folders; only with Folder.Origin
 }
 
-// Checkpoint implements store.Rewinder. A rewind leaves databases to their driver, and new folders in place.
-func (f Folder) Checkpoint(context.Context) (store.Checkpoint, error) {
+// PlainFiles are the files of a folder that are no database of one of the drivers.
+type PlainFiles struct {
+	In      Folder
+	Drivers []store.Driver
+}
+
+// Checkpoint implements store.Rewinder. A rewind leaves new folders in place.
+func (p PlainFiles) Checkpoint(context.Context) (store.Checkpoint, error) {
+	f := p.In
 	if f.Writable == "" {
 		return nil, store.ErrCannotRewind
 	}
 	f.Without = nil // these are the service's too, and are read in another way
-	s := &savedFolder{Listing: f.List(), taken: time.Now(), contents: map[string][]byte{}, visible: map[string]bool{}}
+	s := &savedFolder{
+		Listing: f.List(), drivers: p.Drivers, taken: time.Now(), contents: map[string][]byte{}, visible: map[string]bool{},
+	}
 	bySize := func(a, b string) int { return cmp.Compare(s.files[a].Size(), s.files[b].Size()) }
 	var size int64
 	for _, name := range slices.SortedFunc(maps.Keys(s.files), bySize) {
-		if file := filepath.Join(f.Path, name); isSQLite(file) {
+		if file := filepath.Join(f.Path, name); s.isDatabase(file) {
 			delete(s.files, name)
 		} else if size += s.files[name].Size(); size <= mostSaved {
 			s.contents[name], _ = os.ReadFile(file) // nil matters only if the file is written
@@ -72,6 +83,19 @@ func (s *savedFolder) rewind(context.Context) error {
 		}
 	}
 	return nil
+}
+
+func (s *savedFolder) isDatabase(file string) bool {
+	for _, d := range s.drivers {
+		for _, suffix := range d.Suffixes {
+			if main, fits := strings.CutSuffix(file, suffix); fits {
+				if info, err := os.Lstat(main); err == nil && info.Mode().IsRegular() && d.Holds(main, info.Size()) {
+					return true
+				}
+			}
+		}
+	}
+	return false
 }
 
 // original describes what the service saw under a name without having written it; nil for nothing.
@@ -107,7 +131,7 @@ func (s *savedFolder) restore(name string, now fs.FileInfo) error {
 	if info := s.original(name); was == nil && info != nil && info.Mode().IsRegular() {
 		was = info
 	}
-	if s.isUnchanged(name, was, now) || isSQLite(file) {
+	if s.isUnchanged(name, was, now) || s.isDatabase(file) {
 		return nil
 	}
 	root, err := s.openFor(name)

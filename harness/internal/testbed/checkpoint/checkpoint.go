@@ -9,7 +9,9 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/idemstorm/idemstorm/harness/internal/change/capture"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
+	"github.com/idemstorm/idemstorm/harness/internal/store/drivers"
 	"github.com/idemstorm/idemstorm/harness/testbed"
 )
 
@@ -38,7 +40,7 @@ func Take(ctx context.Context, bed *testbed.Testbed) (*Checkpoint, error) {
 	c := &Checkpoint{bed: bed, jobs: bed.Attached().Jobs.Checkpoint()}
 	for _, folder := range bed.Folders() {
 		if folder.Writable != "" {
-			c.add(ctx, "the files of the service", folder)
+			c.add(ctx, "the files of the service", capture.PlainFiles{In: folder, Drivers: drivers.All})
 		}
 	}
 	c.unfollow = bed.Attached().Follow(ctx, c.addStore)

@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"testing"
 	"testing/fstest"
+
+	"github.com/ncruces/go-sqlite3"
 )
 
 func TestFilesInTheViewAreRewound(t *testing.T) {
@@ -28,5 +30,18 @@ func TestFilesInTheViewAreRewound(t *testing.T) {
 		if text, _ := os.ReadFile(filepath.Join(project, name)); string(text) != "mine\n" {
 			t.Errorf("the real file %s has %q", name, text)
 		}
+	}
+}
+
+func TestADatabaseInTheDataDirIsLeftToItsDriver(t *testing.T) {
+	bed, _ := prepare(t, t.TempDir(), "version: 2")
+	c := take(t, bed)
+	db, err := sqlite3.Open(filepath.Join(bed.Folders()[0].Path, "shop.db"))
+	check(t, err)
+	defer db.Close()
+	check(t, db.Exec("PRAGMA journal_mode = wal; CREATE TABLE orders (n UNIQUE)"))
+	for range 3 {
+		check(t, db.Exec("INSERT INTO orders VALUES (1)"))
+		check(t, c.Rewind(t.Context()))
 	}
 }

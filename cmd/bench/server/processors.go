@@ -6,12 +6,11 @@ import (
 	"fmt"
 	"net/http"
 	"os"
+	"runtime"
 	"strconv"
 	"strings"
 	"syscall"
 	"time"
-
-	"golang.org/x/sys/unix"
 )
 
 // cpuTimes is the processor time of each program in seconds, and the time in which the processors were idle.
@@ -137,7 +136,5 @@ func serverTime(ctx context.Context, url string) (float64, error) {
 func machineLine() string {
 	load, _ := os.ReadFile("/proc/loadavg") // a header is no reason to fail
 	f := strings.Fields(string(load) + " ? ? ?")
-	var set unix.CPUSet
-	_ = unix.SchedGetaffinity(0, &set)
-	return fmt.Sprintf("load before: %s; %d processors", strings.Join(f[:3], " "), set.Count())
+	return fmt.Sprintf("load before: %s; %d processors", strings.Join(f[:3], " "), runtime.NumCPU())
 }

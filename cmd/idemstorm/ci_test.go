@@ -119,6 +119,7 @@ func (a action) runs(t *testing.T, s step, failed bool) bool {
 			if a.Inputs["test"].Default == "true" {
 				return false
 			}
+		case term == "inputs.version == 'latest'", term == "steps.install.outputs.built == 'true'": // as in a first job
 		case isInput:
 			if a.fill(t, "${{ "+input+" }}") != "true" {
 				return false
@@ -265,7 +266,7 @@ func TestTheActionOfGitHub(t *testing.T) {
 				for _, value := range s.With {
 					a.fill(t, value)
 				}
-				installs := slices.Contains([]string{"job", "build", "cache", "install", "keep", "restore"}, s.ID) // see action_test.go
+				installs := slices.Contains([]string{"job", "build", "install", "restore"}, s.ID) // see action_test.go
 				if installs || !a.runs(t, s, code != 0) || s.Run == "" {
 					continue
 				}

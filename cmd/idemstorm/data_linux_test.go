@@ -3,6 +3,7 @@ package main
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -100,6 +101,21 @@ func TestTheSourceOfDataIsUnchangedAlsoAfterASignal(t *testing.T) {
 	run(verdict.ExitHeld, "its reports may show real data", "--data", "dev")
 	if after := d.client("pg_dump", "--create"); after != before {
 		t.Errorf("the database was\n%s\nand is\n%s", before, after)
+	}
+}
+
+func TestADatabaseFileOfDataReplacesThatOfTheProjectOnlyInTheTest(t *testing.T) {
+	t.Parallel()
+	d := newDeveloper(t)
+	const addTable = `import sqlite3, sys; sqlite3.connect(sys.argv[1]).execute("CREATE TABLE copied (n)")`
+	if out, err := exec.Command("python3", "-c", addTable, filepath.Join(d.dir, "../data/dev.db")).CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	before := d.files(t)
+	flags := firstLine("--only", "answers", "--time", "1h", "--data", "../data/dev.db", "--seed-with", "INSERT INTO copied VALUES (1)")
+	d.expect(t, "DB=dev.db", flags, verdict.ExitHeld, "a copy of ../data/dev.db", "1 compared")
+	if !maps.Equal(before, d.files(t)) {
+		t.Error("a file of the user has changed")
 	}
 }
 

@@ -3,6 +3,8 @@ package stages
 import (
 	"context"
 	"errors"
+	"fmt"
+	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/combined"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/userdata"
@@ -19,9 +21,12 @@ func (t *Test) offerData(ctx context.Context, result combined.Result, failed err
 	if stores == "" {
 		return false, failed
 	}
-	before := t.o.Target
+	before, why := t.o.Target, strings.Join(result.Stages[0].Open, " ")
+	if failed != nil {
+		why = before.Redactor().Text(failed.Error())
+	}
 	err := t.ask(ctx, []verdict.Question{{
-		Kind: verdict.Misfit,
+		Kind: verdict.Misfit, Example: fmt.Sprintf("%.500s", why),
 		Text: "The request has not worked with empty stores. The test can start from a copy of " + stores +
 			". It only reads there. Its reports may then show real data.",
 		Fixes: []verdict.Fix{{If: "the request works with your data", Field: "data", Value: userdata.Dev, List: true}},

@@ -11,6 +11,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/joblib"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/unnamed"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/userdata"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/view"
 	"github.com/idemstorm/idemstorm/harness/target"
@@ -168,7 +169,8 @@ func (d ownData) placeOf(s userdata.Source) string {
 	if len(paths) > 1 {
 		paths = slices.DeleteFunc(paths, func(path string) bool { return path == view.Resolved(s.File) })
 	}
-	if len(paths) != 1 {
+	isThrough := func(allowed string) bool { return view.Within(paths[0], view.Resolved(allowed)) }
+	if len(paths) != 1 || slices.ContainsFunc(unnamed.AllowedFiles(b.workDir.path, b.Target.Allow), isThrough) {
 		return ""
 	}
 	if b.view != nil {
@@ -187,11 +189,18 @@ func (d ownData) placeOf(s userdata.Source) string {
 func (d ownData) writeFiles(s userdata.Source, c userdata.Copy) error {
 	path := d.placeOf(s)
 	if path == "" {
-		return fmt.Errorf("it is not known which file the service opens; name just that one, as in stores: {./app.db: %s}", s.Driver.Name)
+		return fmt.Errorf("the test has no file for it; name the one that the service opens, outside allow, as in stores: {./app.db: %s}", s.Driver.Name)
 	}
 	err := os.MkdirAll(filepath.Dir(path), 0o755)
 	for suffix, content := range c.Files { // an empty one hides the journal of the user's database
 		err = errors.Join(err, os.WriteFile(path+suffix, content, 0o600))
 	}
-	return err
+	if err != nil || d.bed.view == nil {
+		return err
+	}
+	tree, err := d.bed.view.Tree() // until the view is mounted, it locates each database at the user's own file
+	if err != nil {
+		return err
+	}
+	return tree.Close()
 }

@@ -20,6 +20,7 @@ func (b *Testbed) finishOldWork(ctx context.Context) (err error) {
 	if len(b.Target.Data) == 0 {
 		return nil
 	}
+	b.endDownloads() // that work has real data
 	recorder, err := capture.Open(ctx, &b.attached, false)
 	if err != nil {
 		return err

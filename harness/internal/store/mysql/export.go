@@ -19,7 +19,7 @@ var exporter = store.Exporter{IsDump: regexp.MustCompile(`(?m)^(-- (MySQL|MariaD
 var (
 	hasTables     = regexp.MustCompile(`(?im)^\s*CREATE\s+TABLE\s`)
 	dumpedVersion = regexp.MustCompile(`\A(?:.*\n){0,10}-- Server version\s+(\S+)`)
-	unknownOption = regexp.MustCompile(`\S+: (\[(Warning|WARNING)\] )?unknown (variable|option) '\S+'\.? ?`)
+	unknownOption = regexp.MustCompile(`(Warning: )?\S+: (\[(Warning|WARNING)\] )?unknown (variable|option) '\S+'\.? ?`)
 )
 
 func export(ctx context.Context, o store.Origin) (_ store.Data, err error) {

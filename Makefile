@@ -27,7 +27,7 @@ export GOFLAGS := $(strip $(GOFLAGS) -trimpath)
 
 # Nearly every test starts servers, and waits for them now and then. One package more than there are processors, with two tests at a time, keeps them busy.
 # Packages start in this order: the slowest ones first, so that none of them is left over at the end.
-SLOW := ./harness ./cmd/idemstorm ./target/duplicates ./target/services ./target/examples ./target/frameworks ./harness/explore ./harness/postgres ./reports
+SLOW := ./harness ./cmd/idemstorm ./target/duplicates ./target/refunds ./target/services ./target/examples ./target/frameworks ./harness/explore ./harness/postgres ./reports
 PACKAGES ?= $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 1)))
 
 # Compilers, linters and most processes of the tests live for seconds: with a larger heap, they spend a fifth less of the processors.
@@ -152,6 +152,12 @@ jobs: ## idemstorm test from a curl line with each job library, correct and with
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need node redis rabbitmq sidekiq celery
 	$(GO) test -count 1 -v -timeout 1h -tags jobs -run '$(ONLY)' ./target/jobs
+
+.PHONY: rewinds
+rewinds: ## idemstorm test on a request that works only once, beside sessions, caches, limits, jobs and Stripe: make rewinds ONLY=cache
+	@bash cmd/scripts/need-postgres
+	@bash cmd/scripts/need node redis
+	$(GO) test -tags bars -vet=off -count 1 -v -timeout 1h -run 'EachHabit/$(ONLY)' ./target/refunds
 
 .PHONY: curl-lines
 curl-lines: ## idemstorm test on each framework example, broken and correct, from a curl line and a start command

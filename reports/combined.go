@@ -127,6 +127,18 @@ func (c Combined) viewIn(dir string) combinedView {
 	return v
 }
 
+// RewindLine says that all attempts began with the same data, and what that leaves out. It is "" if they did not.
+func (v combinedView) RewindLine() string {
+	if len(v.Stages) == 0 || v.Stages[0].Rewinds == "" {
+		return ""
+	}
+	line := "Each attempt began with the same data, because " + v.Stages[0].Rewinds + "."
+	if v.Stages[0].NoLoad {
+		line += " Not tested: load, and two different " + v.words().Requests + " that compete for those data."
+	}
+	return line
+}
+
 // UntestedLine names the endpoints for which the verdict does not hold. It is "" if there are none.
 func (v combinedView) UntestedLine() string {
 	if len(v.Untested) == 0 {
@@ -203,6 +215,9 @@ func newStageRow(s Stage, judged combined.StageVerdict, w contract.Words) stageR
 	case s.Orders != nil:
 		r := *s.Orders
 		row.Findings, row.Tried = orderFindings(r, w), countOf(r.Schedules+r.OneProcess, "schedule", "schedules")
+		if r.Rounds != "" {
+			row.Tried = countOf(r.Schedules, "round", "rounds")
+		}
 		if r.Next != nil && r.Searched() {
 			row.Tried += fmt.Sprintf(", all with up to %d preemptions", r.Preemptions)
 		}
@@ -290,7 +305,7 @@ func (v combinedView) moreTime(complete bool) string {
 	switch passed := v.Exit == verdict.ExitHeld; {
 	case len(more) > 0 && (passed || v.outOfTime() && v.Exit == verdict.ExitInconclusive):
 		return fmt.Sprintf("More time would add: %s. Try --time %dm.", strings.Join(more, ", "), int(enough.Minutes())+1)
-	case passed && complete && len(v.Untested) == 0:
+	case passed && complete && len(v.Untested) == 0 && !v.Stages[0].NoLoad:
 		return "More time would add nothing."
 	}
 	return ""

@@ -103,7 +103,7 @@ func (v combinedView) writeMarkdown(w io.Writer) error {
 	for _, group := range v.Optional {
 		limits = append(limits, "Not checked: "+group.String())
 	}
-	details := sentence("\n", findingsText(v.Findings), v.reviewText(), v.UntestedLine(), strings.Join(limits, "\n"), v.MoreTime)
+	details := sentence("\n", findingsText(v.Findings), v.reviewText(), v.UntestedLine(), v.RewindLine(), strings.Join(limits, "\n"), v.MoreTime)
 	if details != "" {
 		fmt.Fprintf(&b, "\n%s\n", codeBlock(details))
 	}

@@ -214,6 +214,9 @@ func orderFindings(r schedule.Result, w contract.Words) (list []stageFinding) {
 	for _, c := range r.Outcomes {
 		list = addOutcome(list, c.Outcome, r.Command+" --all", w)
 	}
+	for i := range list {
+		list[i].Fault = cmp.Or(list[i].Fault, r.Rounds)
+	}
 	return addAfterwards(list, r.Afterwards, r.Command, w)
 }
 
@@ -223,7 +226,7 @@ func crashFindings(r schedule.CrashResult, w contract.Words) (list []stageFindin
 		if len(p.Outcome.Violated) == 0 {
 			continue
 		}
-		f, c := outcomeFinding(p.Outcome, r.Command+" --fault "+p.Fault, w), crashCause(r.Steps, p)
+		f, c := outcomeFinding(p.Outcome, cmp.Or(r.Reproduce, r.Command+" --fault "+p.Fault), w), crashCause(r.Steps, p)
 		f.Fault = fmt.Sprintf("At step %d (%s) %s.", p.Step, cut(crashText(p.Kind, p.SQL), 60), faultStory(r.Steps, p))
 		f.Cause, f.Places, f.mistake = c.String(), c.Places, f.mistake+c.Advice
 		at := slices.IndexFunc(list, func(g stageFinding) bool {

@@ -114,6 +114,9 @@ func (v combinedView) ending(t Terminal, headline, last string) *printer {
 	if len(v.Untested) > 0 && v.Exit != verdict.ExitViolated { // many names would push a finding away
 		end.paragraph(yellow, "", v.UntestedLine())
 	}
+	if line := v.RewindLine(); line != "" && v.Exit != verdict.ExitViolated {
+		end.paragraph(plain, "", line)
+	}
 	for _, line := range v.DeadLetters {
 		end.paragraph(yellow, "", line)
 	}

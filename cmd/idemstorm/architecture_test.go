@@ -15,7 +15,7 @@ const module = "github.com/idemstorm/idemstorm/"
 // layers lists the packages from the bottom to the top. A package may import only from lower layers.
 var layers = [][]string{
 	{"harness/internal/trigger/answerlimit", "harness/internal/rule/guess/names", "harness/internal/target/textfile", "harness/internal/trigger/throttle"},
-	{"harness/internal/target/openapi", "harness/internal/target/variables", "harness/internal/target/habit"},
+	{"harness/internal/target/renewal", "harness/internal/target/openapi", "harness/internal/target/variables", "harness/internal/target/habit"},
 	{"harness/internal/store/aws", "harness/internal/testbed/callkey", "harness/internal/step/durable", "harness/internal/change/notify", "harness/internal/testbed/selfsigned"},
 	{"harness/internal/trigger/browser", "harness/internal/testbed/trust", "harness/internal/trigger/webhook"},
 	{"harness/internal/store/mysql/binlog", "harness/conda", "harness/loopback"},
@@ -48,9 +48,10 @@ var layers = [][]string{
 	{"harness/internal/testbed/userdata", "harness/explore", "harness/fault", "harness/snapshot", "harness/workload", "reports"},
 	{"harness/loadgen", "harness/testbed", "scenarios"},
 	{"harness/internal/testbed/checkpoint"},
+	{"harness/internal/testbed/rewinder"},
 	{"harness/internal/probe/service", "harness/bench/internal/trace"},
 	{"harness/internal/change/observe"},
-	{"harness/internal/testbed/pool"},
+	{"harness/internal/testbed/pool", "harness/internal/probe/renew"},
 	{"harness/internal/probe/run", "harness/internal/probe/exploration", "harness/bench/internal/measure"},
 	{"harness/internal/probe/preflight", "harness/internal/probe/variation"},
 	{"harness", "harness/internal/probe"},

@@ -32,7 +32,7 @@ func TestTheCheckRepairsAFirstRequestOrSaysWhyItFails(t *testing.T) {
 	for name, f := range map[string]folder{
 		"a value that must be unique": {
 			env: "OBSTACLE=seat", files: files{"line": orders + `--json '{"kind": "booking", "seat": "A1"}'`},
-			says: []string{"takes each seat only once"}, saves: []string{`{"kind": "booking", "seat": "A1{{unique}}"}`},
+			stage: "variations", says: []string{"the request works only once"}, saves: []string{`{"kind": "booking", "seat": "A1"}`},
 		},
 		"a crash without a key": {
 			env: "OBSTACLE=keyless", files: files{"line": orders + "-d note={{unique}}"}, saves: []string{"missing_key: {does: anything}"},
@@ -69,11 +69,11 @@ func TestTheCheckRepairsAFirstRequestOrSaysWhyItFails(t *testing.T) {
 		},
 		"a balance for one request": {
 			env: "OBSTACLE=scarce", files: files{"rows.sql": "INSERT INTO accounts (balance) VALUES (100);"}, flags: "--seed-with rows.sql",
-			saves: []string{"file: rows.sql", "UPDATE accounts SET balance = 5000000 WHERE balance > 0"},
+			stage: "variations", says: []string{"the request works only once"}, saves: []string{"file: rows.sql"},
 		},
 		"a balance that lasts only through the check": {
 			env: "OBSTACLE=scarce", files: files{"schema.sql": dialledTable + refusingTables + "INSERT INTO accounts (balance) VALUES (3000);"},
-			says: []string{"takes from accounts.balance, which would not last"}, saves: []string{"UPDATE accounts SET balance = 5000000 WHERE"},
+			stage: "variations", says: []string{"because accounts.balance would run out"},
 		},
 		"a row with a secret": {
 			env: "OBSTACLE=token", files: files{"line": orders + "-H X-API-Key:hunter2 -d a=1"}, saves: []string{"VALUES ('${IDEMSTORM_X_API_KEY}');"},

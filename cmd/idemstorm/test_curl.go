@@ -45,7 +45,7 @@ func (f *curlFlags) add(cmd *cobra.Command) {
 	flags.StringVar(&f.migrate, "migrate", "", "with --curl: command that creates the tables, instead of --schema (default: none)")
 	flags.StringVar(&f.seed, "seed-with", "", "with --curl: SQL file, INSERT or command that adds the rows which the request needs (default: none)")
 	flags.StringArrayVar(&f.env, "env", nil, "with --curl: NAME=value for the service and --migrate, such as DB_PORT={{database_port}} (default: none)")
-	flags.StringVar(&f.key, "key", "", "with --curl: "+keyUsage+"; none if {{unique}} names the operation")
+	flags.StringVar(&f.key, "key", "", "with --curl: "+keyUsage+"; none if the request has no key")
 	flags.StringVar(&f.redis, "redis", "", "with --curl: variable for the URL of a throwaway Redis, such as REDIS_URL (default: the address that the service dials)")
 	flags.StringVar(&f.mysql, "mysql", "", "with --curl: variable for the URL of a throwaway MySQL or MariaDB (default: the address that the service dials)")
 	flags.StringSliceVar(&f.allow, "allow", nil, "with --curl: host:port, host or variable that the service may reach (default: none)")
@@ -143,6 +143,11 @@ func (f *curlFlags) saveTarget(ctx context.Context, w io.Writer, command []strin
 		return fmt.Errorf("%s exists and says something else; remove it, or name another file with --save", f.save)
 	case !bytes.Equal(before, file.Text):
 		saved, found.Lines = "Kept "+f.save, nil
+		if file.Text = file.WithKey(before); !bytes.Equal(before, file.Text) {
+			if err := atomicfile.Write(f.save, file.Write); err != nil {
+				return err
+			}
+		}
 	}
 	for _, line := range found.Lines {
 		fmt.Fprintln(w, printable(line))

@@ -146,7 +146,7 @@ func (s Stage) judge(o result.Outcome, accepted []target.Accepted) StageVerdict 
 	v.Questions = s.Doubts().All()
 	for _, f := range o.Findings {
 		f.Stage, f.Accepted = s.Name, acceptance(accepted, s.Name, f.Invariant)
-		if s.Drafted && result.Fails(f) && result.MayRestOnRows(f.Violation) {
+		if s.Drafted && result.Fails(f) && result.MayRestOnRows(f.Violation) && !s.needsRace(f.Invariant) {
 			v.Questions = verdict.AddQuestions(v.Questions, askAboutDraftedRows(f))
 			continue
 		}
@@ -172,6 +172,12 @@ func (s Stage) judge(o result.Outcome, accepted []target.Accepted) StageVerdict 
 		v.Status = verdict.Held
 	}
 	return v
+}
+
+// needsRace reports whether a check has held for requests in turn, and failed on the same rows when they overlapped.
+func (s Stage) needsRace(check string) bool {
+	r := s.Orders
+	return r != nil && r.First > 1 && r.Schedule != nil && r.Schedule.Preemptions > 0 && r.Schedule.Outcome.Breaks(check)
 }
 
 func askAboutDraftedRows(f Finding) verdict.Question {

@@ -49,6 +49,9 @@ type Stage struct {
 	Log        []string       `json:"log,omitempty"`         // in files of earlier releases; see verdict.Run.Logged
 	Reproduce  string         `json:"-"`                     // the command for a result that names none
 
+	Rewinds string `json:"rewinds,omitempty"` // of the check: why each attempt begins with the same data
+	NoLoad  bool   `json:"no_load,omitempty"` // of the check: no stage sends many different operations
+
 	// At most one of these is set. It is saved in the folder of the stage.
 	Orders  *schedule.Result      `json:"-"`
 	Crashes *schedule.CrashResult `json:"-"`

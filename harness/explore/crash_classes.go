@@ -113,7 +113,7 @@ func (c *crash) byClass(stopped context.Context) error {
 	r := &c.result
 	if restarts := func(p plannedPoint) bool { return p.fault.Strike != nil }; c.plan.ByClass {
 		if slices.ContainsFunc(plan[restRound], restarts) {
-			r.Notes = append(r.Notes, "PostgreSQL was killed once between any two durable effects")
+			r.Notes = append(r.Notes, "a store was taken away only once between any two durable effects")
 		}
 		plan[restRound] = spread(slices.DeleteFunc(plan[restRound], restarts))
 	}

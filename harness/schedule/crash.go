@@ -35,7 +35,8 @@ type CrashResult struct {
 	NotChecked []string      `json:"not_checked,omitempty"` // what is out of reach by design; it does not change the result
 	Notes      []string      `json:"notes,omitempty"`       // remarks that do not leave the claim open
 	Took       time.Duration `json:"took_ns"`
-	Command    string        `json:"command,omitempty"` // runs the crash points again
+	Command    string        `json:"command,omitempty"`   // runs the crash points again
+	Reproduce  string        `json:"reproduce,omitempty"` // repeats a finding, if Command cannot choose its fault
 
 	Questions []verdict.Question `json:"questions,omitempty"` // the first lines of Open, typed
 	Ledger    verdict.Ledger     `json:"ledger,omitempty"`    // how each captured change was judged

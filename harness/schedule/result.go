@@ -43,6 +43,9 @@ type Result struct {
 	Command     string         `json:"command,omitempty"`        // explores again
 	Reproduce   string         `json:"reproduce,omitempty"`      // plays the counterexample again
 
+	// Rounds says in a sentence what happens in each round, if Schedules counts rounds from a checkpoint instead of a search.
+	Rounds string `json:"rounds,omitempty"`
+
 	Doubted   bool               `json:"doubted,omitempty"`   // the search was complete, and only Open keeps Complete false
 	Questions []verdict.Question `json:"questions,omitempty"` // the first lines of Open, typed
 	Ledger    verdict.Ledger     `json:"ledger,omitempty"`    // how each captured change was judged
@@ -180,6 +183,9 @@ func (r Result) Exit() int {
 
 // Claim says in one sentence what was explored.
 func (r Result) Claim() string {
+	if r.Rounds != "" {
+		return fmt.Sprintf("%d rounds, each with the same data at its beginning", r.Schedules)
+	}
 	if r.Random != nil {
 		text := fmt.Sprintf("%d random schedules (seed %d)", r.Schedules, r.Random.Seed)
 		for depth, chance := range r.Random.Chances {
@@ -234,6 +240,8 @@ func (r Result) Sentence() string { return exitWords[r.Exit()] + ": " + r.Summar
 // Summary is Sentence without its first word.
 func (r Result) Summary() string {
 	switch {
+	case r.Rounds != "" && len(r.Afterwards) > 0:
+		return "a round breaks " + r.Afterwards[0].Invariant
 	case r.Violating > 0:
 		return fmt.Sprintf("%d of %d schedules break an invariant; the first was schedule %d", r.Violating, r.Schedules, r.First)
 	case len(r.Afterwards) > 0:

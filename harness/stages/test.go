@@ -66,20 +66,21 @@ func measuredBudget(check time.Duration) time.Duration {
 
 // Test is a test whose stages are planned.
 type Test struct {
-	o        Options
-	stages   []probe.Stage
-	shared   *probe.Test       // what the stages share
-	postgres *testbed.Postgres // of the testbeds whose server no fault strikes
-	began    time.Time
-	checked  atomic.Int64 // how long the check took; 0 while it runs
-	waiting  chan int     // see runner
-	serving  atomic.Pointer[preflight.Serving]
-	repairs  atomic.Pointer[[]preflight.Repair] // that the target file does not have yet
-	doubting atomic.Pointer[doubtedStage]       // in this round
-	doubted  *doubtedStage                      // in an earlier one
-	spent    time.Duration                      // by that round
-	source   combined.Source
-	asked    []verdict.Question // the user has seen them
+	o         Options
+	stages    []probe.Stage
+	shared    *probe.Test       // what the stages share
+	postgres  *testbed.Postgres // of the testbeds whose server no fault strikes
+	began     time.Time
+	checked   atomic.Int64 // how long the check took; 0 while it runs
+	hasFailed atomic.Bool  // in this round; a new one might not find that again
+	waiting   chan int     // see runner
+	serving   atomic.Pointer[preflight.Serving]
+	repairs   atomic.Pointer[[]preflight.Repair] // that the target file does not have yet
+	doubting  atomic.Pointer[doubtedStage]       // in this round
+	doubted   *doubtedStage                      // in an earlier one
+	spent     time.Duration                      // by that round
+	source    combined.Source
+	asked     []verdict.Question // the user has seen them
 
 	rounds    int // how often the user was asked
 	additions int // how often the target file lacked something
@@ -114,7 +115,7 @@ func (t *Test) noteServing(s preflight.Serving) {
 
 // openAhead has the pool open testbeds for a number of stages that send traffic.
 func (t *Test) openAhead(ctx context.Context, probes int) {
-	if settled, err := t.shared.Target.With(scenarios.Scenario{}.Subject, ""); err == nil && pool.Applies(t.o.Target) { // an error has ended the check
+	if settled, err := t.shared.Target.With(scenarios.Scenario{}.Subject, ""); err == nil && pool.Applies(t.o.Target) && !settled.Renewal().Way().Rewinds { // an error has ended the check
 		t.shared.Pool.OpenAhead(ctx, settled, probes)
 	}
 }
@@ -171,6 +172,11 @@ func (t *Test) share(deadline time.Time) {
 	s.Pool, s.Deadline, s.SearchTime = pool.One(t.postgres), deadline, t.searchTime
 	s.Series, s.Serves, s.WantsAnswer, s.Show = exploration.NewSeries(s.Pool), t.noteServing, t.wantsAnswer, t.show
 	s.Repaired = t.noteRepairs
+	s.Series.RanOut = func(why string) {
+		if repairs := preflight.Rewinding(s.Target, why); repairs != nil && s.Target.MayRewind() && !t.hasFailed.Load() {
+			t.noteRepairs(repairs)
+		}
+	}
 	s.Explores = slices.ContainsFunc(t.stages, func(s probe.Stage) bool { return s.Demand.Explores() && s.LeftOut == "" })
 }
 
@@ -181,6 +187,7 @@ func (t *Test) runStages(ctx context.Context) (result combined.Result, open []ve
 	result.Consumer, result.Untested = t.o.Target.Consumes(), untestedEndpoints(t.o.Target)
 	t.began, t.waiting, t.source = began, make(chan int, 1), sourceOf(t.o)
 	t.checked.Store(0)
+	t.hasFailed.Store(false)
 	t.serving.Store(&preflight.Serving{})
 	t.share(began.Add(result.Budget))
 
@@ -188,6 +195,7 @@ func (t *Test) runStages(ctx context.Context) (result combined.Result, open []ve
 	r := t.newRunner()
 	r.announce = func(turn *turn) {
 		t.reviewGuess(turn)
+		t.hasFailed.CompareAndSwap(false, turn.exit == verdict.ExitViolated)
 		sofar.Stages, sofar.Budget = append(sofar.Stages, turn.Stage), result.Budget
 		if turn.NotRun == "" && failed == nil && t.o.Ended != nil && !t.beginsAgain() {
 			failed = t.o.Ended(reports.NewCombined(sofar))

@@ -2,7 +2,7 @@
 {{- range .Notes}}
 # Check {{.}}
 {{- end}}
-version: 3
+version: 4
 name: {{yaml .Name}}
 {{- if .URL}}
 url: [{{yaml .URL}}]   # with several processes, list them all

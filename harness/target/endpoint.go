@@ -212,6 +212,7 @@ func (e *Endpoint) Render(kind Kind, v Values) FilledRequest {
 
 // Sent is a request as it is sent under a key: with the key in its place, and with all headers. "" leaves the key out.
 func (t Target) Sent(e *Endpoint, kind Kind, key string, v Values, user map[string]string) (FilledRequest, http.Header) {
+	key, v = t.asGiven(key, v)
 	r, headers, value := e.Render(kind, v), e.RequestHeaders(user), t.Key.HeaderValue(key)
 	for name, value := range e.FilledHeaders(user, v) {
 		headers.Set(name, value)

@@ -101,7 +101,7 @@ func headerOf(headers map[string]string, name string) string {
 	return ""
 }
 
-// validateIdentity refuses a file whose operations the service could not tell apart.
+// validateIdentity refuses a file whose fields disagree on how operations are known.
 func (t Target) validateIdentity() error {
 	if err := t.Webhook.Validate(); err != nil {
 		return fmt.Errorf("webhook.%w", err)
@@ -116,6 +116,14 @@ func (t Target) validateIdentity() error {
 	if field := t.withoutEventID(); t.Key.Shared && id.Header+id.Member != "" && field != "" {
 		return fmt.Errorf("%s: with key.shared each event needs an id of its own; write one such as %s: \"paid_{{key}}\"",
 			field, id.Header+id.Member)
+	}
+	return nil
+}
+
+// manyRequests is ManyOperations for HTTP.
+func (t Target) manyRequests() error {
+	if t.Key.In != KeyInNone {
+		return nil
 	}
 	endpoints := t.fileEndpoints()
 	for _, name := range slices.Sorted(maps.Keys(endpoints)) {

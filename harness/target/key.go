@@ -22,6 +22,8 @@ type Key struct {
 	Header    string    `yaml:"header"`    // default Idempotency-Key
 	Format    KeyFormat `yaml:"format"`    // default: the profile's, or uuid4
 	Malformed string    `yaml:"malformed"` // header value that is not a valid key; default: one that is invalid for the format
+
+	Value string `yaml:"value"` // the key with which the request is known to work; new keys are used only if they do the same work
 }
 
 // KeyPlace is the part of a request that holds the key.

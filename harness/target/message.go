@@ -119,21 +119,30 @@ func (t Target) validateMessage() error {
 	if err := t.validateHeaderMap("message.headers", m.Headers); err != nil {
 		return err
 	}
-	texts := map[string]string{"body": m.Body.Text, "id": m.ID, "key": m.Key}
-	texts["headers"] = strings.Join(slices.Collect(maps.Values(m.Headers)), "\n")
-	differs := t.Key.In != KeyInNone || len(t.Steps(SetupForKey)) > 0
+	texts := m.texts()
 	for _, field := range slices.Sorted(maps.Keys(texts)) {
-		parts, err := parseTemplate(texts[field], t.requestFields())
-		if err != nil {
+		if _, err := parseTemplate(texts[field], t.requestFields()); err != nil {
 			return fmt.Errorf("message.%s: %w", field, err)
 		}
-		differs = differs || slices.ContainsFunc(parts, part.isUnique)
-	}
-	if !differs {
-		return errors.New(`message: nothing tells one message from the next; write "{{key}}" where the consumer finds ` +
-			"its identity: in body, headers, id or key")
 	}
 	return nil
+}
+
+// texts are the fields that may have placeholders.
+func (m Message) texts() map[string]string {
+	return map[string]string{"body": m.Body.Text, "id": m.ID, "key": m.Key, "headers": strings.Join(slices.Collect(maps.Values(m.Headers)), "\n")}
+}
+
+// manyMessages is ManyOperations for a consumer.
+func (t Target) manyMessages() error {
+	for _, text := range t.Message.texts() {
+		parts, _ := parseTemplate(text, t.requestFields()) // validateMessage has parsed it
+		if t.Key.In != KeyInNone || len(t.Steps(SetupForKey)) > 0 || slices.ContainsFunc(parts, part.isUnique) {
+			return nil
+		}
+	}
+	return errors.New(`message: nothing tells one message from the next; write "{{key}}" where the consumer finds ` +
+		"its identity: in body, headers, id or key")
 }
 
 func (t Target) validatePublishes() error {

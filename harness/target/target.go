@@ -18,6 +18,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/result/redact"
 	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
 	"github.com/idemstorm/idemstorm/harness/internal/target/project"
+	"github.com/idemstorm/idemstorm/harness/internal/target/renewal"
 	"github.com/idemstorm/idemstorm/harness/internal/target/variables"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/joblib"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/mailbox"
@@ -85,6 +86,8 @@ type Target struct {
 	SafeTriggers   []string `yaml:"safe_triggers"` // explore: deferred triggers that are also right if two transactions commit at the same time
 	Reduction      bool     `yaml:"reduction"`     // explore: transactions are READ COMMITTED, and requests meet only in this database
 
+	Rewind string `yaml:"rewind"` // what goes back to its first state before each operation: stores, or processes too; default: from version 4, what an experiment shows to be needed
+
 	Redact []string `yaml:"redact"` // more names of members, columns, headers and parameters whose values stay out of all output
 
 	Sealed *bool    `yaml:"sealed"` // the service runs in a network of its own, in which the test answers; default: true from version 3
@@ -96,6 +99,7 @@ type Target struct {
 
 	redactor *redact.Redactor
 	learned  *learned
+	renewal  *renewal.Choice
 
 	file         string     // absolute path; relative paths in the file start in its directory
 	given        string     // path as the user wrote it
@@ -196,7 +200,7 @@ type Admin struct {
 }
 
 // Version is the newest version of the file format that this program reads.
-const Version = 3
+const Version = 4
 
 // Load reads a target file.
 func Load(file string) (Target, error) {
@@ -335,7 +339,7 @@ func (t Target) Complete(name string) (Target, error) {
 		}
 		t.endpoints = append(t.endpoints, e)
 	}
-	t.redactor, t.learned = t.newRedactor(), new(learned)
+	t.redactor, t.learned, t.renewal = t.newRedactor(), new(learned), renewal.Assume(t.statedWay())
 	return t, nil
 }
 

@@ -32,7 +32,7 @@ const longestRecovery = 5 * time.Minute
 // validate refuses a target that cannot be run. The error begins with the field and says what to write.
 func (t Target) validate() error {
 	for _, check := range []func() error{
-		t.validateStart, t.validateDatabase, t.validateSetup, t.validateCompanions, t.validateStores, t.validateCalls, t.validateReset, t.validateEndpoints, t.validateIdentity, t.validateHeaders, t.validateContract, t.validateMeanings, t.validateEvidence, t.validateAlways, t.validateComparison,
+		t.validateStart, t.validateDatabase, t.validateSetup, t.validateCompanions, t.validateStores, t.validateCalls, t.validateReset, t.validateEndpoints, t.validateIdentity, t.validateRewind, t.validateHeaders, t.validateContract, t.validateMeanings, t.validateEvidence, t.validateAlways, t.validateComparison,
 		t.validateAllow, t.validateSeal, t.validateFiles, t.validateData,
 	} {
 		if err := check(); err != nil {

@@ -44,6 +44,13 @@ func (b *Testbed) SetupTook() time.Duration {
 	return b.setup.took
 }
 
+// ForgetSetup is for the harness itself. After a rewind, all setup requests must be sent again.
+func (b *Testbed) ForgetSetup() {
+	b.setup.mu.Lock()
+	defer b.setup.mu.Unlock()
+	b.setup.run = nil
+}
+
 // Saved is what the setup requests have saved for a sender.
 func (b *Testbed) Saved(s target.Sender) map[string]string {
 	b.setup.mu.Lock()

@@ -64,16 +64,17 @@ const distinctive = 8
 
 type draft struct {
 	Service
-	key         field
-	identity    field             // names the operation in place of a key; see takeIdentity
-	newIdentity string            // its template
-	taken       map[string]string // variables of the user's shell, and those below
-	variables   map[string]string
-	saved       map[string]bool // placeholders for values from answers
-	ownKeys     int             // setup requests with keys of their own
-	unplaced    []string        // see noteUnplaced
-	looks       int             // of the same
-	err         error
+	key       field
+	givenKey  string            // the entry value of the field key, after a comma; "" for none
+	identity  field             // names the operation in place of a key; see takeIdentity
+	generates bool              // the file gets a placeholder for it, since no test follows that could find one
+	taken     map[string]string // variables of the user's shell, and those below
+	variables map[string]string
+	saved     map[string]bool // placeholders for values from answers
+	ownKeys   int             // setup requests with keys of their own
+	unplaced  []string        // see noteUnplaced
+	looks     int             // of the same
+	err       error
 }
 
 func newDraft(s Service, taken map[string]string) *draft {
@@ -121,10 +122,11 @@ const mostSent = 1 << 20
 func (d *draft) file(steps []*step) (File, error) {
 	setup, tested := steps[:len(steps)-1], steps[len(steps)-1]
 	var found bool
-	if d.key, found = d.findKey(tested.request); !found && d.Key != noKey {
-		return File{}, errNoKey
+	if d.key, found = d.findKey(tested.request); !found && d.Key != noKey && d.Key != "" {
+		return File{}, fmt.Errorf("the request has no header, query parameter, form field or JSON member %s; correct --key, or leave it out", d.Key)
 	}
 	d.takeIdentity(tested.request)
+	d.keepKey(steps)
 	size := 0
 	for _, s := range steps {
 		s.withTexts(func(text string) string {
@@ -142,7 +144,7 @@ func (d *draft) file(steps []*step) (File, error) {
 	for _, s := range steps {
 		own, hasKey := d.findKey(s.request)
 		s.request = s.rewrite(func(f field) string {
-			if hasKey && f == own && s != tested && d.newIdentity == "" { // a UUID for this step and the key under test
+			if hasKey && f == own && s != tested && d.identity == (field{}) { // a UUID for this step and the key under test
 				d.ownKeys++
 				return fmt.Sprintf("%08x-0000-4000-8000-{{unique}}", d.ownKeys)
 			}
@@ -163,18 +165,12 @@ func (d *draft) file(steps []*step) (File, error) {
 
 var mailAddress = regexp.MustCompile(`^([\w.+-]+)((?:@|%40)[\w.-]+)$`)
 
-// takeIdentity lets a key that cannot be a UUID keep its form: a mail address, or a number in JSON. The file then has no
-// key, and that value names the operation.
+// takeIdentity leaves a key as it is that cannot be a UUID: a mail address, or a number in JSON. The file then has no
+// key, and a test finds out whether that value can be new for each operation.
 func (d *draft) takeIdentity(r request) {
-	switch value := d.key.value; {
-	case mailAddress.MatchString(value):
-		d.newIdentity = mailAddress.ReplaceAllString(value, "$1{{unique}}$2")
-	case d.key.in == "body" && gjson.Get(r.body, d.key.name).Type == gjson.Number:
-		d.newIdentity = "{{number:100000000-999999999}}"
-	default:
-		return
+	if mailAddress.MatchString(d.key.value) || d.key.in == "body" && gjson.Get(r.body, d.key.name).Type == gjson.Number {
+		d.identity, d.key = d.key, field{}
 	}
-	d.identity, d.key = d.key, field{}
 }
 
 func (d *draft) keyFormat() string {
@@ -190,8 +186,11 @@ func (d *draft) keyFormat() string {
 // template is what the target file has in the place of a value.
 func (d *draft) template(s *step, f field) string {
 	switch key := strings.Trim(d.key.value, `"`); {
-	case f == d.identity && d.newIdentity != "":
-		return d.newIdentity
+
+	case f == d.identity && d.generates && mailAddress.MatchString(f.value):
+		return mailAddress.ReplaceAllString(f.value, "$1{{unique}}$2")
+	case f == d.identity && d.generates:
+		return "{{number:100000000-999999999}}"
 	case f == d.key:
 		return "{{key}}"
 	case strings.Contains(f.value, unknown):

@@ -102,6 +102,8 @@ func (f File) IsSavedAs(earlier []byte) bool {
 			_, stated := f.service.Env[name]
 			return !stated && strings.Contains(fmt.Sprint(value), "{{")
 		})
+		key, _ := file["key"].(map[string]any)
+		delete(key, "value")
 		delete(schema, "compose")
 		delete(schema, "found")
 		if f.service.Schema == nil { // the check may have found the migrations
@@ -111,7 +113,7 @@ func (f File) IsSavedAs(earlier []byte) bool {
 		for field, absent := range map[string]bool{
 			"version": true, "stores": true, "calls": true, "companions": true,
 			"contract": true, "once": true, "not_compared": true, "effects_within": true, "jobs": true, "job_libraries": true,
-			"data": true, "answers": true, "webhook": true, "env_file": true, "reset": f.service.Reset == nil,
+			"data": true, "rewind": true, "answers": true, "webhook": true, "env_file": true, "reset": f.service.Reset == nil,
 			"redis": f.service.Redis == "", "schema": len(schema) == 0,
 		} {
 			if absent {

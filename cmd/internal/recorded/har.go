@@ -61,7 +61,9 @@ func FromHAR(file string, s Service) (File, error) {
 			}
 		}
 	}
-	f, err := newDraft(s, map[string]string{}).file(trace(append(steps, tested.step())))
+	d := newDraft(s, map[string]string{})
+	d.generates = true
+	f, err := d.file(trace(append(steps, tested.step())))
 	if err != nil {
 		return File{}, fmt.Errorf("%s: %w", file, err)
 	}

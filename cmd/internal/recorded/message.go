@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"maps"
 	"strings"
@@ -43,8 +42,8 @@ func FromMessage(m Message, s Service) (File, error) {
 		}
 		return d.template(&step{}, f)
 	}).body)
-	if id := gjson.Get(body, member); member != "" && id.Type == gjson.Number { // keys are texts
-		body, member = body[:id.Index]+"{{number:100000000-999999999}}"+body[id.Index+len(id.Raw):], ""
+	if gjson.Get(body, member).Type == gjson.Number { // keys are texts; a test finds out whether the number can be new
+		member = ""
 	}
 	var b bytes.Buffer
 	b.WriteString("# More fields: docs/guides/messages.md\n")
@@ -63,14 +62,14 @@ func FromMessage(m Message, s Service) (File, error) {
 	file := File{Variables: d.variables, Warning: d.warning(), service: s}
 	if member != "" {
 		file.Key = "body " + member
-		fmt.Fprintf(&b, "key: {in: body, name: %s}\n", flow(member))
+		fmt.Fprintf(&b, "key: {in: body, name: %s%s}\n", flow(member), keyValue(gjson.Get(body, member).Str))
 	}
 	b.WriteString("# publishes: {QUEUE: {may_be: repeated}}   # for each queue that an outbox publishes to\n")
 	file.Text = b.Bytes()
 	return file, d.err
 }
 
-// identityOf finds the member by which a consumer knows a message; "" if the body has a placeholder for that.
+// identityOf finds the member by which a consumer knows a message; "" if it has none, or a placeholder for that.
 func identityOf(body, named string) (string, error) {
 	switch member := cmp.Or(named, "id"); {
 	case named == noKey, named == "" && (strings.Contains(body, "{{key}}") || strings.Contains(body, "{{unique}}")):
@@ -82,5 +81,5 @@ func identityOf(body, named string) (string, error) {
 	case named != "":
 		return "", fmt.Errorf("it is no JSON object with the member %s; correct --key", named)
 	}
-	return "", errors.New("it has no member id; name the member that identifies it with --key, or write {{key}} there")
+	return "", nil
 }

@@ -8,10 +8,10 @@ import (
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 
-func TestAMessageWithANumberAsItsIDGetsANewNumberForEachKey(t *testing.T) {
+func TestAMessageWithANumberAsItsIDStaysAsItIs(t *testing.T) {
 	file, err := FromMessage(Message{Body: `{"n": 1, "id": 1}`, Queue: "q"}, Service{Command: []string{"worker"}})
 	read, unread := target.Parse("t.yaml", file.Text)
-	if err != nil || unread != nil || read.Message.Body.Text != `{"n": 1, "id": {{number:100000000-999999999}}}` || read.Key.In != target.KeyInNone {
+	if err != nil || unread != nil || strings.Contains(read.Message.Body.Text, "{{") || !read.MayRewind() || read.Key.In != target.KeyInNone {
 		t.Errorf("%v, %v:\n%s", err, unread, file.Text)
 	}
 }
@@ -21,7 +21,7 @@ func TestAMessageBecomesATargetFileOrOneLine(t *testing.T) {
 		{`{"id": "1", "note": "${HOME}"}`, "", "AMQP_URL=rabbitmq", `name: id`},
 		{`{"event": {"ref": "a"}}`, "event.ref", "", `name: event.ref`},
 		{`order {{key}}`, "", "", "order {{key}}"},
-		{`{"n": 1}`, "", "", "it has no member id"},
+		{`{"n": 1}`, "", "", `body: '{"n": 1}'`},
 		{`{"id": "1"}`, "ref", "", "correct --key"},
 		{`{"id": "1"}`, "", "rabbitmq", "write the variable and the kind"},
 	} {

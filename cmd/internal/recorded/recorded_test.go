@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 	"unicode/utf16"
@@ -28,7 +29,7 @@ func load(t *testing.T, f File, err error) target.Target {
 		t.Setenv(name, value)
 	}
 	loaded, err := target.Parse("shop.yaml", f.Text)
-	if err != nil || loaded.Running() || loaded.Version != 3 {
+	if err != nil || loaded.Running() || loaded.Version != 4 {
 		t.Fatalf("%v:\n%s", err, f.Text)
 	}
 	return loaded
@@ -64,16 +65,36 @@ func TestACurlLineGivesItsRequestWithoutHostAndCredentials(t *testing.T) {
 
 func TestAKeyThatCannotBeAUUIDKeepsItsForm(t *testing.T) {
 	const body = `{"email": "ann@example.com", "order": {"number": 7}}`
-	for key, want := range map[string]string{
+	har := filepath.Join(t.TempDir(), "flow.har")
+	entry := `{"request": {"method": "POST", "url": "http://shop.invalid/o", "postData": {"text": ` + strconv.Quote(body) + `}}}`
+	if err := os.WriteFile(har, []byte(`{"log": {"entries": [`+entry+`]}}`), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	for key, generated := range map[string]string{
 		"email":        `{"email": "ann{{unique}}@example.com", "order": {"number": 7}}`,
 		"order.number": `{"email": "ann@example.com", "order": {"number": {{number:100000000-999999999}}}}`,
 	} {
-		service := shop
-		service.Key = key
-		f, err := FromCurl([]string{"curl localhost/users --json '" + body + "'"}, os.Getenv, service)
-		if got := load(t, f, err); got.Request.Body.Text != want || got.ClientsChooseKeys() {
+		s := shop
+		s.Key = key
+		f, err := FromCurl([]string{"curl localhost/o --json '" + body + "'"}, os.Getenv, s)
+		if got := load(t, f, err); got.Request.Body.Text != body || got.Key.In != target.KeyInNone {
 			t.Errorf("--key %s:\n%s", key, f.Text)
 		}
+		f, err = FromHAR(har, s)
+		if got := load(t, f, err); got.Request.Body.Text != generated || got.Key.In != target.KeyInNone {
+			t.Errorf("--har --key %s:\n%s", key, f.Text)
+		}
+	}
+}
+
+func TestAKeptFileGetsTheKeyOfTheNewLine(t *testing.T) {
+	first, _ := FromCurl([]string{"curl localhost/o -d idempotency_key=a"}, os.Getenv, shop)
+	second, err := FromCurl([]string{"curl localhost/o -d idempotency_key=b%2Fc"}, os.Getenv, shop)
+	if !second.IsSavedAs(first.Text) {
+		t.Error("another key makes another file")
+	}
+	if first.Text = second.WithKey(first.Text); load(t, first, err).Key.Value != "b/c" {
+		t.Errorf("got:\n%s", first.Text)
 	}
 }
 
@@ -171,9 +192,9 @@ func TestALineIsNeverRunAndItsMistakeIsNamed(t *testing.T) {
 	t.Chdir(t.TempDir())
 	const start = "curl localhost -H Idempotency-Key:1 "
 	for line, want := range map[string]string{
-		"":                                  "one curl command",
-		"touch ran":                         "begin with curl",
-		"curl localhost -d a=1":             "no idempotency key",
+		"":          "one curl command",
+		"touch ran": "begin with curl",
+
 		`curl ^"localhost^"`:                "Windows",
 		start + "; touch ran":               "one curl command",
 		start + "& touch ran":               "one curl command",

@@ -31,7 +31,7 @@ func (d *draft) text(setup []*step, r request, found target.Survey) []byte {
 		b.WriteString("key: {in: none}\n")
 		return b.Bytes()
 	}
-	fmt.Fprintf(&b, "key: {in: %s, name: %s, format: %s}\n", d.key.in, flow(d.key.name), d.keyFormat())
+	fmt.Fprintf(&b, "key: {in: %s, name: %s, format: %s%s}\n", d.key.in, flow(d.key.name), d.keyFormat(), d.givenKey)
 	b.WriteString("# other_body: ''   # a different request; it is sent under a used key\n")
 	b.WriteString("# contract: {profile: ietf}   # the answers that the service promises, see docs/reference/profiles.md\n")
 	return b.Bytes()
@@ -39,7 +39,7 @@ func (d *draft) text(setup []*step, r request, found target.Survey) []byte {
 
 // write writes how the service starts, and its stores. gets names its variables.
 func (s Service) write(b *bytes.Buffer, found target.Survey, gets string) {
-	fmt.Fprintf(b, "version: 3\nstart:\n  command: %s   # gets %s\n", flow(s.Command), gets)
+	fmt.Fprintf(b, "version: 4\nstart:\n  command: %s   # gets %s\n", flow(s.Command), gets)
 	writeStart(b, found)
 	if s.Downloads != nil {
 		fmt.Fprintf(b, "  downloads: %t\n", *s.Downloads)

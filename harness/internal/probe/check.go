@@ -30,8 +30,15 @@ func (t *Test) checkTarget(ctx context.Context, turn *Turn) error {
 		turn.Outside = s.OtherStores
 		t.Serves(s)
 	}
-	err := t.check(ctx, t.Target, turn.Dir, &turn.Stage, preflight.Listener{Serves: serves, Repaired: t.Repaired})
-	if err != nil || turn.Fits || t.Target.Contract.Profile == "" || t.WantsAnswer(turn.Questions) {
+	l, repaired := preflight.Listener{Serves: serves}, false
+	if t.Repaired != nil {
+		l.Repaired = func(repairs []preflight.Repair) {
+			repaired = true
+			t.Repaired(repairs)
+		}
+	}
+	err := t.check(ctx, t.Target, turn.Dir, &turn.Stage, l)
+	if err != nil || turn.Fits || repaired || t.Target.Contract.Profile == "" || t.WantsAnswer(turn.Questions) {
 		return err
 	}
 	// The check ends at a replay that differs from the contract. If the file fits otherwise, the service has broken a promise.
@@ -82,7 +89,10 @@ func (t *Test) check(ctx context.Context, of target.Target, dir string, stage *c
 	if err = of.Redactor().Error(err); err != nil {
 		return fmt.Errorf("%w (logs: %s)", err, dir)
 	}
-	stage.Fits = fits
+	if stage.Fits = fits; fits {
+		way := of.Renewal().Way()
+		stage.Rewinds, stage.NoLoad = service.Redact(of, way.Why), way.NoLoad
+	}
 	return nil
 }
 

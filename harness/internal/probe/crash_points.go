@@ -1,6 +1,7 @@
 package probe
 
 import (
+	"cmp"
 	"context"
 	"errors"
 
@@ -20,13 +21,17 @@ func planCrashPoints(t *Test) ([]Stage, error) {
 }
 
 func (t *Test) tryCrashPoints(ctx context.Context, turn *Turn) error {
-	found, err := exploration.CrashInParts(ctx, t.inSeries(t.exploreOptions(turn.Dir).WithCrashLimits(), turn), exploration.CrashOptions{
-		First: !t.All && !t.expectsFindings(turn.Name), ByClass: true, Fill: t.Time / 2,
-		Progress: func(_, of int) {
-			turn.Points = of
-			turn.Progress.Add(1)
-		},
-	}, turn.Testbeds)
+	return t.crash(ctx, turn, exploration.CrashOptions{}, "")
+}
+
+// crash gives a stage the result of some crash points, which reproduce repeats; "" if `explore` does.
+func (t *Test) crash(ctx context.Context, turn *Turn, o exploration.CrashOptions, reproduce string) error {
+	o.First, o.ByClass, o.Fill = !t.All && !t.expectsFindings(turn.Name), true, t.Time/2
+	o.Progress = func(_, of int) {
+		turn.Points = of
+		turn.Progress.Add(1)
+	}
+	found, err := exploration.CrashInParts(ctx, t.inSeries(t.exploreOptions(turn.Dir).WithCrashLimits(), turn), o, turn.Testbeds)
 	if found == nil {
 		return err
 	}
@@ -35,7 +40,7 @@ func (t *Test) tryCrashPoints(ctx context.Context, turn *Turn) error {
 		result.Open = append(result.Open, t.OneLine(err))
 	}
 	result = service.Redact(t.Target, result)
-	result.Command = "idemstorm explore " + run.Quote(t.File) + " --crash-points"
+	result.Command, result.Reproduce = cmp.Or(reproduce, "idemstorm explore "+run.Quote(t.File)+" --crash-points"), reproduce
 	turn.Crashes = &result
 	return errors.Join(reports.SaveResult(turn.Dir, result), reports.SaveCrashHTML(turn.Dir, result))
 }

@@ -61,10 +61,15 @@ func (t *Test) scenario(planned run.Options) func(context.Context, *Turn) error 
 
 func (t *Test) runScenario(ctx context.Context, turn *Turn, o run.Options) (err error) {
 	s := o.Scenario
-	if s.StrikesOnly(t.Pool.Unused()) {
+	if s.StrikesOnly(t.Pool.Unused()) && !t.Target.Renewal().Way().NoLoad {
 		turn.NotRun, turn.LeftOut = "the service has sent nothing to the store that it strikes", true
 		return nil
 	}
+	way := t.Target.Renewal().Way()
+	if way.NoLoad {
+		return t.withoutLoad(ctx, turn, o.Target)
+	}
+	turn.MayShare = turn.MayShare && !way.Rewinds // load needs controls whose work stays
 	o.Dir, o.Progress = turn.Dir, turn.Progress
 	if turn.Reused = turn.MayShare && t.Pool.Calibrated() && run.CanShare(s.Faults); turn.Reused && turn.Covered {
 		o.Scenario = s.WithoutCrashPoints()

@@ -25,6 +25,10 @@ func planVariations(t *Test) ([]Stage, error) {
 }
 
 func (t *Test) tryVariations(ctx context.Context, turn *Turn) error {
+	if t.Target.Renewal().Way().Identical {
+		turn.NotRun, turn.LeftOut = "the request does its work only under its own key", true
+		return nil
+	}
 	dir, traffic := turn.Dir, t.Traffic(turn, t.Seed-1)
 	facts, err := variation.Run(ctx, t.Pool, traffic, turn.Reused && turn.Covered)
 	var varied verdict.Variations

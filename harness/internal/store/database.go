@@ -29,13 +29,6 @@ type Refused struct {
 	Path     string
 	Fields   map[string]string     // the values of its body that are the same for all keys
 	NamesKey func(sql string) bool // such a row would fit no other request
-	Low      Low                   // if it is set, the draft only raises this column
-}
-
-// Low is a column that requests will soon have used up.
-type Low struct {
-	Table, Column string // as a change names them
-	Digits        int    // of a number that is enough
 }
 
 // EndedStep is a step with its outcome.

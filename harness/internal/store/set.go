@@ -34,6 +34,8 @@ type Set struct {
 	Faults Faults
 	// Jobs follows the job libraries in these stores. It is nil if they are not the test's own.
 	Jobs *joblib.Tracker
+	// Rewinder keeps a checkpoint of these stores, and ends with them. It may be nil. See package rewinder.
+	Rewinder interface{ Close(context.Context) error }
 
 	changing  sync.Mutex // held while a store starts or a path opens, and guards the following
 	closed    bool
@@ -190,6 +192,9 @@ func (s *Set) Control(choose func(*Route) step.Controller) (release func() error
 
 // Close ends all stores, the last one first.
 func (s *Set) Close(ctx context.Context) (err error) {
+	if s.Rewinder != nil {
+		_ = s.Rewinder.Close(ctx) // a fault may have left its store down
+	}
 	s.changing.Lock()
 	defer s.changing.Unlock()
 	if s.closed {

@@ -12,6 +12,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
 	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/rewinder"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
@@ -156,8 +157,8 @@ func (o *Observer) idle(ctx context.Context, d time.Duration) (windows []effect.
 		o.AddControl(windows[len(windows)-1])
 	}
 	o.Take(ctx, effect.Tested)
-	before := o.sentToStores()
-	defer func() { o.silent = o.sentToStores() == before }()
+	before := rewinder.Sent(o.bed)
+	defer func() { o.silent = rewinder.Sent(o.bed) == before }()
 	rest(effect.Late, o.wait)
 	if quiet := o.Model().Quiet(windows[0]); !quiet || d > idleFor {
 		rest(effect.Idle, d)
@@ -172,7 +173,7 @@ func (o *Observer) idle(ctx context.Context, d time.Duration) (windows []effect.
 // many requests as the service has had, within bounds, and a rest as long as the test took.
 func (o *Observer) Confirm(ctx context.Context, prepare Prepare, requests int, took time.Duration) {
 	const fewest, most, ofQueue = 32, 130, 2
-	if requests = min(max(requests, fewest), most); o.wait > 0 {
+	if requests = min(max(requests, fewest), most); o.wait > 0 || o.facts.Declared.Rewound { // then no count goes on
 		requests = ofQueue
 	}
 	o.idle(ctx, took)
@@ -249,7 +250,7 @@ func (o *Observer) sendOne(ctx context.Context, request Request, kind effect.Kin
 	w := o.Take(ctx, kind)
 	w.Changes = append(w.Changes, o.filesOfControl(ctx, kind, files)...)
 	o.accepted = o.accepted || status == http.StatusAccepted
-	w.Key, w.Request, w.Answer = request.Key, request.Body, string(answer)
+	w.Key, w.Request, w.Answer = o.keyOf(request.Key), request.Body, string(answer)
 	o.requiresKey = o.requiresKey || kind == effect.Keyless && status/100 == 4
 	switch success := contract.Success(status); {
 	case !o.Active(), !wasTaken(kind, status):
@@ -313,7 +314,7 @@ func Further(t target.Target, keyless bool) (kinds []effect.Kind) {
 	// Without a key, equal requests may mean the same payment.
 	body := func() string { return string(endpoint.Render(target.Usual, target.Values{Key: t.Key.NewKey()}).Body) }
 	one, other := body(), body()
-	keyless = keyless && t.ClientsChooseKeys() && t.Contract.MissingKey.Does != "anything"
+	keyless = keyless && !t.Renewal().Way().Rewinds && t.ClientsChooseKeys() && t.Contract.MissingKey.Does != "anything"
 	if keyless && one != other && t.Key.In != target.KeyInPath && !endpoint.NoKey {
 		kinds = append(kinds, effect.Keyless)
 	}

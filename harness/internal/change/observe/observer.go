@@ -69,6 +69,7 @@ func Open(ctx context.Context, bed *testbed.Testbed, started time.Time, without 
 		Workers: len(t.Companions) > 0,
 	}}
 	o.noteOtherStores()
+	o.followRewinds()
 	switch {
 	case t.Running() && bed.SQLStore() == nil:
 		o.facts.NoCapture = "the service runs already, and database.url is missing"
@@ -295,7 +296,7 @@ func sleep(ctx context.Context, d time.Duration) bool { return service.Pause(ctx
 // its name; "" for none. With several endpoints, each may write to another table.
 func (o *Observer) FindWitness() string {
 	t := o.bed.Target
-	if !o.Active() || !o.facts.Declared.NoEvidence || len(t.AllEndpoints()) > 1 {
+	if !o.Active() || !o.facts.Declared.NoEvidence || len(t.AllEndpoints()) > 1 || o.facts.Declared.Identical {
 		return ""
 	}
 	if o.witness = o.Model().Witness(max(1, t.AllEndpoints()[0].Effect.Rows)); o.witness == nil {

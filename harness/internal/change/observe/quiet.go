@@ -23,19 +23,6 @@ func Lag(t target.Target, o *Observer, late bool) time.Duration {
 	return lag
 }
 
-// sentToStores grows with each byte to a store, and with each call.
-func (o *Observer) sentToStores() (n int64) {
-	for _, r := range o.bed.Attached().Routes() {
-		if link := r.Link(); link != nil {
-			n += link.Stats().BytesUp
-		}
-	}
-	for _, p := range o.bed.CallPaths {
-		n += p.Proxy.Calls()
-	}
-	return n
-}
-
 // Busy reports whether requests have had an effect since the last look.
 func (o *Observer) Busy(ctx context.Context) bool {
 	o.mu.Lock()

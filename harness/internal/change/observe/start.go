@@ -3,9 +3,11 @@ package observe
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/evidence"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/rewinder"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 
@@ -34,9 +36,35 @@ func (o *Observer) CheckStart(ctx context.Context, start func(context.Context) e
 		return err
 	}
 	if after, known := o.RowsOfWork(ctx); known && after < before {
-		return fmt.Errorf("%w: %s: start: the service drops or empties its tables when it starts (%s), so no crash can be judged; "+
-			"switch that off for the test, such as by a variable under start.env",
-			target.ErrMisfit, o.bed.Target.File(), strings.Join(o.Model().LastingTables(), ", "))
+		return o.wipedAtStart(o.Model().LastingTables())
 	}
 	return nil
+}
+
+// CheckRestart is CheckStart for a testbed that rewinds, after an operation that has changed some tables. That may have
+// added no row, so it compares their sums too.
+func (o *Observer) CheckRestart(ctx context.Context, tables []string) error {
+	if o.bed.EvidenceDSN() == "" {
+		return nil
+	}
+	stores := evidence.Stores{SQL: o.bed.EvidenceDSN()}
+	before, _ := stores.ReadTotals(ctx) // as in RowsOfWork
+	if err := rewinder.Of(o.bed).RestartFirst(ctx); err != nil {
+		return err
+	}
+	after, err := stores.ReadTotals(ctx)
+	for sum, was := range before {
+		rows := evidence.Sum{Table: sum.Table}
+		holdsWork := slices.ContainsFunc(tables, func(table string) bool { return table[strings.LastIndex(table, ".")+1:] == sum.Table })
+		if err == nil && holdsWork && after[sum] != was && after[rows] <= before[rows] {
+			return o.wipedAtStart(tables)
+		}
+	}
+	return nil
+}
+
+func (o *Observer) wipedAtStart(tables []string) error {
+	return fmt.Errorf("%w: %s: start: the service drops or empties its tables when it starts (%s), so no crash can be judged; "+
+		"switch that off for the test, such as by a variable under start.env",
+		target.ErrMisfit, o.bed.Target.File(), strings.Join(tables, ", "))
 }

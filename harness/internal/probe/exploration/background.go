@@ -50,6 +50,9 @@ func (x *Exploration) findBackground(ctx context.Context) error {
 	var c explore.Case
 	err := x.stage.FindJobs(ctx, x.workWithin(), explore.Probe{
 		Prepare: func(ctx context.Context) (err error) {
+			if x.rewinds() { // the jobs run freely, and the stage has waited for their work
+				x.awaited.Store(x.keys.Load())
+			}
 			if c, err = x.newCase(ctx); err != nil || len(x.bed.Target.Setup) == 0 {
 				return err
 			}

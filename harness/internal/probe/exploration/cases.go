@@ -210,6 +210,9 @@ func (x *Exploration) restartAfterCrash(ctx context.Context) (crashes []verdict.
 		return nil, nil
 	}
 	x.crashes = append(x.crashes, crashes...)
+	if x.rewinds() { // another operation would take this one back
+		return crashes, x.restartExited(ctx)
+	}
 	return crashes, errors.Join(x.restartExited(ctx), x.warmAgain(ctx))
 }
 
@@ -335,6 +338,9 @@ func (x *Exploration) askUntilFinal(ctx context.Context, c explore.Case, plays [
 	// key with the status for keys in progress; it may repeat a stored failure without a marker; or its contract may not say what the answer means.
 	enough := func(sent []explore.Attempt) bool {
 		last := sent[len(sent)-1]
+		if last.Status == 0 && x.rewinds() { // no other request has shown that its server exits after the fault
+			_ = x.restartExited(ctx) // the next operation reports a server that does not start
+		}
 		if x.stage.FollowsWork() { // the key may be in progress until a job has done its work
 			x.runJobs(ctx, explore.Wait{})
 			x.stage.PauseJobs(ctx)

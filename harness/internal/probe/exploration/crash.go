@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/contract"
@@ -41,6 +42,8 @@ type CrashOptions struct {
 
 	claim     func(point string) bool // see explore.CrashPlan
 	slowFirst bool                    // the same
+	// choose replaces the faults, which then strike only the request. It may be nil.
+	choose func(*crashRun, []explore.Fault) []explore.Fault
 }
 
 // Validate refuses unknown faults.
@@ -76,7 +79,8 @@ type crashRun struct {
 	*Exploration
 	parking
 
-	leasesEnd bool // setting a lease back has brought its work back
+	down      atomic.Bool // a store has an outage
+	leasesEnd bool        // setting a lease back has brought its work back
 }
 
 // idleCrashRun has no testbed. It can only list its faults.
@@ -93,6 +97,13 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 	if err != nil {
 		return schedule.CrashResult{}, err
 	}
+	if o.choose != nil {
+		faults = o.choose(x, faults)
+	} else if x.rewinds() {
+		if err := x.checkRestart(ctx); err != nil {
+			return schedule.CrashResult{}, err
+		}
+	}
 	if x.crashing = true; x.opts.series != nil && x.stage.Long() {
 		o.Fill = cmp.Or(o.Fill, fillOfLong)
 	}
@@ -107,7 +118,7 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 	var first setupRequests
 	request := func(name string, n int) explore.Actor {
 		return explore.Actor{Name: name, Act: func(ctx context.Context, c explore.Case) explore.Play {
-			return x.send(ctx, x.client(n), c, target.Usual)
+			return x.sendThroughOutage(ctx, x.client(n), c)
 		}}
 	}
 	saved := x.savedAtOnce()
@@ -126,8 +137,12 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 			}
 			if o.Replayed {
 				first.put(x.send(ctx, x.retryClient(), c, target.Usual))
+				if x.rewinds() { // it is completed only with its work
+					err = x.awaitWork(ctx, first.get(c.Key))
+					x.stage.PauseJobs(ctx)
+				}
 			}
-			return c, nil
+			return c, err
 		},
 	}
 	if o.Replayed {
@@ -281,6 +296,9 @@ func (x *crashRun) judgePoint(ctx context.Context, c explore.Case, plays []explo
 		return outcome, explore.ErrRepeat
 	}
 	outcome.Violated = x.judgeSchedule(facts)
+	if repeat, err := x.provePoint(ctx, outcome.Violated); repeat || err != nil {
+		return outcome, cmp.Or(err, explore.ErrRepeat)
+	}
 	return outcome, nil
 }
 

@@ -87,7 +87,7 @@ func (x *Exploration) learnControls(ctx context.Context) error {
 	if err := x.learnHandover(ctx); err != nil {
 		return err
 	}
-	if x.bed.Target.Effects() == 0 && len(x.bed.Companions) == 0 { // a late call may belong to an earlier request
+	if x.bed.Target.Effects() == 0 && len(x.bed.Companions) == 0 && !x.rewinds() { // a late call may belong to an earlier request
 		for _, call := range x.bed.Ledger.Shared(began) {
 			x.facts.SharedCalls = append(x.facts.SharedCalls, evidence.Call{Kind: call.Kind, Key: call.Name})
 		}
@@ -144,6 +144,7 @@ func (x *Exploration) beginCase(ctx context.Context) (explore.Case, error) {
 			return explore.Case{}, err
 		}
 	}
+	x.restartNext = x.restartNext || x.restartEach
 	c, err := x.newCase(ctx)
 	if x.setupWorks {
 		x.runJobs(ctx, explore.Wait{})

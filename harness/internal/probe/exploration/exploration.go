@@ -12,6 +12,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/renew"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/pool"
 	"github.com/idemstorm/idemstorm/harness/postgres"
@@ -118,13 +119,15 @@ type Exploration struct {
 	sideActors
 	comparison
 	background
+	rewinding
 	restorer
 
-	judge        *explore.Judge
-	awaited      atomic.Int64 // how many keys have had the time for their effects
-	crashing     bool         // faults strike at the steps; then no key expires by itself
-	stuck        atomic.Bool  // a key had no final answer in time: the verdict is known, so the other keys get less time
-	waitedInVain atomic.Bool  // see awaitClaim
+	judge   *explore.Judge
+	awaited atomic.Int64 // how many keys have had the time for their effects
+
+	crashing     bool        // faults strike at the steps; then no key expires by itself
+	stuck        atomic.Bool // a key had no final answer in time: the verdict is known, so the other keys get less time
+	waitedInVain atomic.Bool // see awaitClaim
 
 	calibration *calibration   // nil for requests that run together
 	left        bool           // see leave
@@ -225,6 +228,9 @@ func (x *Exploration) start(ctx context.Context) error {
 	x.bed, x.ready = x.lease.Testbed, time.Now()
 	x.endpoint, _ = x.bed.Target.Endpoint(o.Endpoint)
 	x.headers = func(user int64) map[string]string { return x.bed.Accounts.Users[user-1].Headers }
+	if err := x.chooseWay(ctx); err != nil {
+		return err
+	}
 	if err := x.learnAnswers(ctx); err != nil {
 		return err
 	}
@@ -341,11 +347,17 @@ func (x *Exploration) openJudge(ctx context.Context) (err error) {
 	return nil
 }
 
-// newCase makes a fresh key of the first user, and sends the setup requests for it.
+// newCase begins an operation of the first user: it rewinds if needed, makes a fresh key, and sends its setup requests.
 func (x *Exploration) newCase(ctx context.Context) (explore.Case, error) {
+	if err := x.rewind(ctx); err != nil {
+		return explore.Case{}, err
+	}
 	user := x.bed.Accounts.Users[0]
 	c := explore.Case{Began: time.Now(), Key: x.bed.Target.Key.NewKey(), User: user.ID, Token: user.Token, Turn: int(x.keys.Add(1))}
 	_, _, err := x.limit.State()
+	if err != nil {
+		x.noteRanOut(renew.Limits)
+	}
 	if err == nil && len(x.bed.Target.Setup) > 0 {
 		err = x.observer.Without(ctx, func() error { return x.bed.SetUp(ctx, []target.Sender{{Key: c.Key, User: c.User}}, nil, nil) })
 	}

@@ -20,7 +20,7 @@ import (
 // crashAll runs the crash points of the request, and then those of each job that does its work.
 func (x *crashRun) crashAll(ctx context.Context, o CrashOptions, s explore.Scenario, plan explore.CrashPlan) (schedule.CrashResult, error) {
 	defer x.stage.ResumeJobs()
-	plan.OneByOne = plan.OneByOne || x.stage.OrdersJobs()
+	plan.OneByOne = plan.OneByOne || x.stage.OrdersJobs() || x.rewinds()
 	before, planned, progress := 0, 0, plan.Progress
 	if progress != nil {
 		plan.Progress = func(done, of int) {
@@ -28,12 +28,12 @@ func (x *crashRun) crashAll(ctx context.Context, o CrashOptions, s explore.Scena
 			progress(before+done, planned)
 		}
 	}
-	x.spareAllowed = plan.OneByOne && !o.Cross && !x.opts.OneProcess && x.processes() > 2 && !x.stage.OrdersJobs()
+	x.spareAllowed = plan.OneByOne && !o.Cross && !x.opts.OneProcess && x.processes() > 2 && !x.stage.OrdersJobs() && !x.rewinds()
 	x.startSpare = func(killed *target.Replica) error { return killed.Start(ctx) }
 	result, err := x.stage.Crash(ctx, s, plan)
 	err = errors.Join(err, x.awaitSpare())
 	for _, job := range x.stage.Jobs() {
-		if err != nil || o.Replayed || o.Cross || !job.Works {
+		if err != nil || o.Replayed || o.Cross || o.choose != nil || !job.Works {
 			continue
 		}
 		if doublesOrLoses(result) && (o.First || !o.Every) {
@@ -51,6 +51,9 @@ func (x *crashRun) crashAll(ctx context.Context, o CrashOptions, s explore.Scena
 			part.NotChecked[i] = "in the job, " + line
 		}
 		result.Append(part)
+	}
+	if err == nil && ctx.Err() == nil && x.rewinds() && result.Violating == 0 {
+		err = x.checkStillWorks(ctx, x.retryClient(), 2*warmUps)
 	}
 	if x.unsubscribed {
 		result.Notes = append(result.Notes, "a process did not consume again after a fault, and was restarted")

@@ -1,6 +1,7 @@
 package exploration
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"sync"
@@ -64,7 +65,7 @@ func (x *Exploration) judgeWhole() invariant.Judgement {
 		effects := x.observer.Facts()
 		f.Effects = &effects
 	}
-	x.record(entry{Testbed: x.testbed, Whole: &f, OneProcess: x.opts.memory})
+	x.record(entry{Testbed: x.testbed, Whole: &f, OneProcess: x.opts.memory, Unproved: x.unproved})
 	j := invariant.JudgeExploration(f)
 	j.Add(invariant.Judgement{Assumed: x.assumedOfAnswers(), NotChecked: x.judge.NotChecked(), Ledger: x.judge.Ledger()})
 	return j
@@ -88,6 +89,9 @@ func (x *Exploration) judged(ctx context.Context, scenario explore.Scenario, sea
 	x.compared, x.suspects, scenario.Confirm = 0, nil, x.confirm
 	x.stuck.Store(false)
 	result, err := search(scenario)
+	if x.rewinds() {
+		err = cmp.Or(err, x.proveSearch(ctx, scenario, &result))
+	}
 	result.Compared = min(x.compared, result.Schedules)
 	result.Name, result.Actors, result.Opaque = scenario.Name, scenario.Names(), x.stage.Opaque()
 	if s := result.Schedule; s != nil {
@@ -112,6 +116,9 @@ func (x *Exploration) judged(ctx context.Context, scenario explore.Scenario, sea
 	if doubts = doubts.Add(x.doubtsOfWhole(j)); x.combination != nil {
 		doubts = doubts.Add(x.combination.open())
 	}
+	if result.Rounds != "" { // they claim nothing about all orders
+		doubts = doubts.Without(func(q verdict.Question) bool { return q.Kind == verdict.NoSteps || q.Kind == verdict.Unordered })
+	}
 	result.SetDoubts(doubts)
 	result.Ledger, result.Network = j.Ledger, unnamed.Network(x.opts.Target)
 	x.noteResult(result.Violating+len(result.Afterwards), result.Doubts(), err)
@@ -121,7 +128,7 @@ func (x *Exploration) judged(ctx context.Context, scenario explore.Scenario, sea
 // doubtsOfWhole adds to the doubts of a judgement what searches and crash points both cannot see.
 func (x *Exploration) doubtsOfWhole(j invariant.Judgement) verdict.Doubts {
 	late, unclear := verdict.AskEach(verdict.LateWork, x.describeLateEffects()...), verdict.AskEach(verdict.Unordered, x.unclear...)
-	return verdict.Ask(slices.Concat(late, x.notCounted(), x.noSteps())...).Add(j.Doubts()).Add(verdict.Ask(unclear...))
+	return verdict.Ask(slices.Concat(late, x.notCounted(), x.noSteps(), x.askAboutUnproved())...).Add(j.Doubts()).Add(verdict.Ask(unclear...))
 }
 
 // readEnd reads what all schedules together have left: forgotten transactions, and the money of each user.

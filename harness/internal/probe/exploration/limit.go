@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/renew"
 	"github.com/idemstorm/idemstorm/harness/internal/trigger/throttle"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/verdict"
@@ -28,6 +29,7 @@ func (x *Exploration) searchWithinLimit(ctx context.Context, s explore.Scenario,
 			return result, err
 		}
 		if again || knew || gaveUp != nil || ctx.Err() != nil || !isInTime(o) {
+			x.noteRanOut(renew.Limits)
 			result.Unseen = slices.DeleteFunc(result.Unseen, isLimited)
 			result.Complete, result.Doubted = false, false
 			result.SetDoubts(verdict.Ask(verdict.Question{Kind: verdict.Unfinished, Text: throttle.TooLittle}))

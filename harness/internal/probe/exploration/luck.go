@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/explore"
+	"github.com/idemstorm/idemstorm/harness/schedule"
 )
 
 // Luck is how often requests break an invariant if nothing controls the order of their steps.
@@ -20,27 +21,8 @@ func (x *Exploration) Luck(ctx context.Context, invariant string, attempts int) 
 	var luck Luck
 	scenario, err := x.Scenario()
 	for err == nil && luck.Attempts < attempts {
-		var c explore.Case
-		if c, err = scenario.Fresh(ctx); err != nil {
-			break
-		}
-		c.Began = time.Now()
-		plays, start := make([]explore.Play, len(scenario.Actors)), make(chan struct{})
-		var acting sync.WaitGroup
-		for i, actor := range scenario.Actors {
-			if actor.Act == nil { // time passes by itself
-				continue
-			}
-			acting.Go(func() {
-				<-start
-				plays[i] = actor.Act(ctx, c)
-				plays[i].Answer.Actor, plays[i].DoneNS = i, int64(time.Since(c.Began))
-			})
-		}
-		close(start)
-		acting.Wait()
-		outcome, judged := scenario.Judge(ctx, c, plays)
-		if err = judged; err == nil {
+		var outcome schedule.Outcome
+		if outcome, err = playFreely(ctx, scenario); err == nil {
 			luck.Attempts++
 			if outcome.Breaks(invariant) {
 				luck.Hits++
@@ -48,4 +30,28 @@ func (x *Exploration) Luck(ctx context.Context, invariant string, attempts int) 
 		}
 	}
 	return luck, err
+}
+
+// playFreely lets the actors of a scenario begin at the same moment, and holds none of their steps.
+func playFreely(ctx context.Context, scenario explore.Scenario) (schedule.Outcome, error) {
+	c, err := scenario.Fresh(ctx)
+	if err != nil {
+		return schedule.Outcome{}, err
+	}
+	c.Began = time.Now()
+	plays, start := make([]explore.Play, len(scenario.Actors)), make(chan struct{})
+	var acting sync.WaitGroup
+	for i, actor := range scenario.Actors {
+		if actor.Act == nil { // time passes by itself
+			continue
+		}
+		acting.Go(func() {
+			<-start
+			plays[i] = actor.Act(ctx, c)
+			plays[i].Answer.Actor, plays[i].DoneNS = i, int64(time.Since(c.Began))
+		})
+	}
+	close(start)
+	acting.Wait()
+	return scenario.Judge(ctx, c, plays)
 }

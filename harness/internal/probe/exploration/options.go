@@ -51,6 +51,7 @@ type ExploreOptions struct {
 	FactsDir string
 
 	journal *journal.Writer
+	ranOut  func(string) // see Series
 	pool    *pool.Pool   // lends the testbed; nil is a pool of one
 	series  *Series      // shares the testbed and its calibration; nil keeps them for this exploration alone
 	known   *calibration // of an earlier exploration of the service; may be nil

@@ -50,7 +50,7 @@ func (x *crashRun) noteClaim(plays []explore.Play) {
 
 // park implements explore.CrashPlan.Park. Jobs would work on a parked key at the time of another one.
 func (x *crashRun) park(ctx context.Context, c explore.Case, plays []explore.Play, beside explore.SideEffects) ([]explore.Play, *explore.Parked) {
-	if x.claimLasts == 0 || x.parkingEnded || x.window == nil || x.stage.FollowsWork() || x.declaresWork() || x.observer.Wait() > 0 {
+	if x.claimLasts == 0 || x.parkingEnded || x.rewinds() || x.window == nil || x.stage.FollowsWork() || x.declaresWork() || x.observer.Wait() > 0 {
 		return plays, nil
 	}
 	healed := time.Now()

@@ -10,6 +10,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/rewinder"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/verdict"
 )
@@ -37,6 +38,10 @@ func (x *crashRun) makeReady(ctx context.Context) error {
 	if err == nil && x.needsWarmUp {
 		x.needsWarmUp, x.window = false, nil
 		err = x.warmAgain(ctx)
+	}
+	if err == nil && x.rewinds() && !rewinder.WayOf(x.bed).Restarts && x.stage.ActingProcess() == nil {
+		x.window = nil
+		err = x.warmClients(ctx, []*explore.Client{x.client(0)}, min(max(x.connections, 1), warmUps))
 	}
 	if err != nil {
 		return err
@@ -96,13 +101,21 @@ func (x *crashRun) countConnections() {
 
 // warmStruck is warmAgain after a fault of the first server, until a number of requests in a row have succeeded.
 func (x *crashRun) warmStruck(ctx context.Context, successes int) error {
-	if x.stage.FollowsWork() { // more work would hide that of the key
+	if x.stage.FollowsWork() || x.rewinds() { // more work would hide that of the key, or take it back
 		return x.restartExited(ctx)
 	}
 	return x.warmClients(ctx, []*explore.Client{x.client(0)}, successes)
 }
 
 func (x *Exploration) warmClients(ctx context.Context, clients []*explore.Client, successes int) (err error) {
+	if x.rewinds() {
+		for _, client := range slices.Repeat(clients, successes) {
+			if err := x.checkStillWorks(ctx, client, 2*warmUps); err != nil || rewinder.WayOf(x.bed).Restarts {
+				return err
+			}
+		}
+		return nil
+	}
 	tick := time.NewTicker(warmAgainEvery)
 	defer tick.Stop()
 	if err := x.drainCalls(ctx); err != nil {

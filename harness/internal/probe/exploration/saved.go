@@ -32,6 +32,8 @@ type entry struct {
 	Whole      *invariant.ExplorationFacts `json:"whole,omitempty"` // after each search
 	OneProcess bool                        `json:"one_process,omitempty"`
 
+	Unproved []string `json:"unproved,omitempty"` // with Whole: checks whose failure new processes have not confirmed
+
 	TooRedacted bool `json:"too_redacted,omitempty"` // the real values had another verdict than this file
 }
 
@@ -114,6 +116,7 @@ func rejudge(ctx context.Context, dir string, declare func(*effect.Declared)) (r
 				_, violated := invariant.JudgeSerial(&orders, *end, search.group)
 				j.Violated = append(j.Violated, violated...)
 			}
+			j.Violated = slices.DeleteFunc(j.Violated, func(v schedule.Violation) bool { return slices.Contains(whole.Unproved, v.Invariant) })
 			search.add(j, whole.OneProcess)
 			search.schedules++
 		}

@@ -19,6 +19,9 @@ import (
 // Series is the explorations of duplicates in one test: the search, the search in one process, and the crash points.
 // They borrow their testbeds, and the first one calibrates for the others.
 type Series struct {
+	// RanOut is told, in a sentence, that the service takes no more operations. It may be nil.
+	RanOut func(why string)
+
 	pool  *pool.Pool
 	known atomic.Pointer[calibration]
 }
@@ -28,13 +31,13 @@ func NewSeries(p *pool.Pool) *Series { return &Series{pool: p} }
 
 // Join returns the options for an exploration of the series, which OpenTemporaryExploration opens.
 func (s *Series) Join(o ExploreOptions) ExploreOptions {
-	o.series, o.pool = s, s.pool
+	o.series, o.pool, o.ranOut = s, s.pool, s.RanOut
 	return o
 }
 
 // Apart is Join for an exploration that needs a testbed of its own.
 func (s *Series) Apart(o ExploreOptions) ExploreOptions {
-	o.pool = s.pool
+	o.pool, o.ranOut = s.pool, s.RanOut
 	return o
 }
 

@@ -11,7 +11,9 @@ import (
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/renew"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/rewinder"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
@@ -22,7 +24,7 @@ func (x *Exploration) warm(ctx context.Context) error {
 	if late { // the evidence is checked when no two jobs can race, and each request leaves them more to do
 		rounds, check = max(1, warmUps/len(x.clients)), x.checkAnswered
 	}
-	if x.opts.known != nil && x.lease.Used {
+	if x.opts.known != nil && x.lease.Used || x.rewinds() {
 		rounds = 1
 	}
 	for _, client := range x.clients {
@@ -31,13 +33,23 @@ func (x *Exploration) warm(ctx context.Context) error {
 			if err != nil {
 				return err
 			}
-			err = check(ctx, client, c)
-			if errors.As(err, new(refusedError)) && !x.inTurn { // a seat or a coupon that the request before has taken
+			if err = check(ctx, client, c); err != nil && rewinder.WayOf(x.bed).Why != "" { // it has worked from the checkpoint
+				if err := x.checkStillWorks(ctx, client, 0); err != nil {
+					return err
+				}
+				if c, err = x.newCase(ctx); err == nil {
+					err = check(ctx, client, c)
+				}
+			}
+			if errors.As(err, new(refusedError)) && !x.inTurn && !x.rewinds() { // a seat or a coupon that the request before has taken
 				x.inTurn, x.alike = true, false
 				if c, err = x.newCase(ctx); err != nil {
 					return err
 				}
 				err = check(ctx, client, c)
+				if refused, is := errors.AsType[refusedError](err); is && !x.lease.Used && renew.MayHelp(x.bed.Target, refused.status) {
+					x.noteRanOut(renew.Refuses)
+				}
 			}
 			if err != nil {
 				return fmt.Errorf("%s: %w", x.opts.Target.File(), err)
@@ -113,7 +125,10 @@ func (x *system) listen(ctx context.Context, send func()) error {
 }
 
 // refusedError says that a request was refused under a new key.
-type refusedError struct{ error }
+type refusedError struct {
+	error
+	status int
+}
 
 // checkAnswered checks that a request under a fresh key succeeds.
 func (x *sender) checkAnswered(ctx context.Context, client *explore.Client, c explore.Case) error {
@@ -137,7 +152,7 @@ func (x *sender) checkAnswer(a explore.Attempt) error {
 				field, a.Method, a.Path, a.Shown(), bytes.Join(bytes.Fields(a.Answer), []byte(" ")), cure)
 		}
 		if a.Status/100 == 4 || x.keys.Load() > 1 {
-			return refusedError{err}
+			return refusedError{err, a.Status}
 		}
 		return err
 	}

@@ -22,6 +22,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/fault"
 	"github.com/idemstorm/idemstorm/harness/internal/change/observe"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/renew"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/pool"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/unnamed"
@@ -95,10 +96,12 @@ func CheckTarget(ctx context.Context, p *pool.Pool, shared *testbed.Options, t t
 		return migrations.afterStart(ctx, err)
 	}
 	c := &targetCheck{Client: service.NewClient(lease.Testbed), say: l.Say, proposal: l.Propose, asks: l.Ask, controlled: l.Controlled}
-	c.refusesRetries = l.RefusesRetries
+	if c.refusesRetries = l.RefusesRetries; l.Repaired != nil {
+		c.trials = &trials{pool: p, file: t.File(), dir: filepath.Join(dir, "repairs"), keptValues: needs.Params, downloads: t.Start.Downloads}
+	}
 	c.Target, c.Contract, c.OnFresh, c.started, c.calibrates = t, t.StatedContract(), c.beginFresh, started, lease.Shared
 	if err = c.run(ctx, l); err == nil && !c.failed && c.calibrates {
-		if err = c.finishCalibration(ctx); c.noteRefusedSetup(err) {
+		if err = c.finishCalibration(ctx); c.noteRefusedSetup(err) || c.noteLimit(err) {
 			err = nil
 		}
 	}
@@ -111,16 +114,29 @@ func CheckTarget(ctx context.Context, p *pool.Pool, shared *testbed.Options, t t
 	if err == nil && !c.failed && c.tryUnreadable(ctx) {
 		state = pool.Spoilt
 	}
-	if err = migrations.afterRefusal(ctx, c, errors.Join(err, lease.End(ctx, state))); l.Repaired != nil && (c.refused != nil || c.raising != nil) {
-		trials := trials{pool: p, file: t.File(), dir: filepath.Join(dir, "repairs"), keptValues: needs.Params, raising: c.raising}
-		trials.downloads = t.Start.Downloads
-		repairs, failed := trials.findRepairs(ctx, c.refused)
-		if err, c.whyRefused = errors.Join(err, failed), trials.withProgress(c.whyRefused); len(repairs) > 0 {
-			l.Repaired(repairs)
-		}
+	err = migrations.afterRefusal(ctx, c, errors.Join(err, lease.End(ctx, state)))
+	if c.trials != nil && c.refused != nil && c.repairs == nil {
+		err = errors.Join(err, c.repair(ctx))
+	}
+	if c.repairs != nil {
+		l.Repaired(c.repairs)
 	}
 	if c.whyRefused != "" {
 		c.addFailure("%s", c.whyRefused)
+	}
+	return err
+}
+
+// repair looks for the lines that get a refused request through. One that has worked before only needs its data back,
+// but released files try a new value first, which keeps all their stages.
+func (c *targetCheck) repair(ctx context.Context) (err error) {
+	ranOut := c.refused.mayRepeatValue() && renew.MayHelp(c.Target, c.refused.answer.Status)
+	if ranOut && c.Target.MayRewind() && c.noteRanOut(renew.Refuses) {
+		return nil
+	}
+	c.repairs, err = c.trials.findRepairs(ctx, c.refused)
+	if c.whyRefused = c.trials.withProgress(c.whyRefused); c.repairs == nil && ranOut {
+		c.noteRanOut(renew.Refuses)
 	}
 	return err
 }
@@ -149,9 +165,9 @@ func (c *targetCheck) run(ctx context.Context, l Listener) error {
 		}
 		return nil
 	}
-	for _, step := range []func(context.Context) error{c.checkAddress, c.readAlways, c.readEvidence, c.sendFirst, c.sendAgain, serves, c.showEffects, c.sendForEachUser, c.sendOther, c.sendWithoutKey, c.predict} {
+	for _, step := range []func(context.Context) error{c.checkAddress, c.readAlways, c.readEvidence, c.chooseWay, c.sendFirst, c.sendAgain, serves, c.showEffects, c.sendForEachUser, c.sendOther, c.sendWithoutKey, c.predict} {
 		var limit throttle.Error
-		if err := step(ctx); c.noteRefusedSetup(err) {
+		if err := step(ctx); c.noteRefusedSetup(err) || c.noteLimit(err) {
 			return nil
 		} else if errors.As(err, &limit) {
 			c.addFailure("%v", limit)
@@ -179,8 +195,10 @@ type targetCheck struct {
 	failed         bool
 	key            string   // of the first request
 	refused        *refusal // nil if the first requests have got through
+	inVain         []string // statements of the first requests that have found no row
 	whyRefused     string   // is said after the search for repairs
-	raising        *Repair  // of a number that the controls are using up; nil for none
+	trials         *trials  // nil if no repair can be written
+	repairs        []Repair // with which the test must begin again
 
 	meter       service.PaceMeter
 	fresh       atomic.Int64           // requests under new keys
@@ -299,17 +317,17 @@ func (c *targetCheck) sendFirst(ctx context.Context) error {
 	if len(bases) == 1 && !c.Target.Running() && !c.Target.Consumes() {
 		bases = append(bases, bases[0])
 	}
+	if c.rewinds() { // only the last request stays, and its repetition goes to the first process
+		slices.Reverse(bases)
+	}
 	for n, base := range bases {
 		key, a, refused := c.sendFresh(ctx, base, n > 0)
-		if c.refused = refused; refused != nil {
-			var err error
-			c.whyRefused, err = c.explain(ctx, refused)
-			c.failed = true
-			return err
+		if refused != nil {
+			return c.noteRefusal(ctx, refused)
 		}
-		if n == 0 {
+		if n == 0 || c.rewinds() {
 			c.key, c.answer = key, a
-			if steps := len(c.Target.Setup); steps > 0 {
+			if steps := len(c.Target.Setup); steps > 0 && n == 0 {
 				c.addSuccess("setup: %d request(s) were answered, and have every value that is saved", steps)
 			}
 		}
@@ -372,6 +390,9 @@ func (c *targetCheck) measureLateness(ctx context.Context, longest time.Duration
 	const requests = 5
 	late := make([]time.Duration, requests)
 	group, ctx := errgroup.WithContext(ctx)
+	if c.rewinds() {
+		group.SetLimit(1)
+	}
 	for i := range late {
 		group.Go(func() error {
 			key, err := c.NewKey(ctx, c.Bed.Accounts.Users[0])
@@ -523,7 +544,7 @@ func (c *targetCheck) sendForEachUser(ctx context.Context) error {
 // sendOther sends a different body under the used key.
 func (c *targetCheck) sendOther(ctx context.Context) error {
 	row := c.Contract.Promise(contract.OtherRequest)
-	if !c.endpoint.Has(target.Other) || row.Does != contract.Refuses {
+	if !c.endpoint.Has(target.Other) || row.Does != contract.Refuses || c.rewinds() { // then that key is gone
 		return nil
 	}
 	a, err := c.Ask(ctx, c.Bed.URLs()[0], c.endpoint, target.Other, c.Bed.Accounts.Users[0], c.key)

@@ -43,7 +43,7 @@ func (c *targetCheck) explain(ctx context.Context, r *refusal) (why string, _ er
 	case c.acceptsUnquotedKeys(ctx, r.base):
 		return "key.format: the service refuses a key in quotation marks, and takes one without them; write key: {format: uuid4}", nil
 	}
-	return c.withSurroundings(r) + r.seedProposal() + r.dataProposal() + r.quotes(), nil
+	return c.withSurroundings(r) + r.mayHaveRun() + r.seedProposal() + r.dataProposal() + r.quotes(), nil
 }
 
 // diagnosis names the field to correct, if more is known about a refusal than its status.
@@ -98,6 +98,16 @@ func (c *targetCheck) withSurroundings(r *refusal) string {
 		why += ". " + refusals
 	}
 	return why
+}
+
+// hasRun is a further sentence about a request that does no work in a copy of the user's data.
+const hasRun = ". It may have run already in your data, and no new key makes it run again. If so, name a row that it has not used yet"
+
+func (r *refusal) mayHaveRun() string {
+	if len(r.target.Data) == 0 || r.afterSuccess || r.answer.Status/100 != 4 || r.answer.Status == http.StatusUnauthorized {
+		return ""
+	}
+	return hasRun
 }
 
 // quotes are further sentences with the words of the database and of the log; "" for none.

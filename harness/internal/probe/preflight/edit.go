@@ -1,6 +1,7 @@
 package preflight
 
 import (
+	"fmt"
 	"regexp"
 	"strings"
 
@@ -53,5 +54,23 @@ func ifPossible(e edit) edit {
 			return edited, true
 		}
 		return text, true
+	}
+}
+
+// appendingSQL adds lines to reset.sql, whether that is a block or stands in quotes.
+func appendingSQL(before, sql string) edit {
+	const indent = "    "
+	lines := indent + strings.ReplaceAll(sql, "\n", "\n"+indent) + "\n"
+	inBlock := replacing(`(?m)^  sql: \|.*\n(?:`+indent+`.*\n)*`, func(t target.Target) bool {
+		return strings.Count(t.Reset.SQL, "\n") == strings.Count(before+lines, "\n")
+	}, "${0}"+literal(lines))
+	all := strings.TrimRight(before, "; \n") + "; " + sql
+	inQuotes := replacing(`\bsql: *(?:"(?:[^"\\]|\\.)*"|'(?:[^']|'')*'|[^|>'"\s].*)`, func(t target.Target) bool { return t.Reset.SQL == all },
+		literal(fmt.Sprintf("sql: %q", all)))
+	return func(file, text string) (string, bool) {
+		if edited, done := inBlock(file, text); done {
+			return edited, true
+		}
+		return inQuotes(file, text)
 	}
 }

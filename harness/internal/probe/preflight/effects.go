@@ -27,11 +27,13 @@ func (c *targetCheck) showEffects(ctx context.Context) error {
 	defer o.Close()
 	logs := service.MarkLogs(c.Bed)
 	o.Thorough, o.Rested = true, true // sendAgain has waited
-	if o.Learn(ctx, c.notingRefusals(observe.WithClient(c.Client)), observe.Further(c.Target, !c.requiresKey)...); c.refused != nil {
+	if o.Learn(ctx, c.notingRefusals(observe.WithClient(c.Client)), observe.Further(c.Target, !c.requiresKey)...); c.failed {
 		return nil
 	}
 	o.Experiment(ctx, c.Client)
-	c.raising = raising(ctx, c.Bed, scarceInControls(o.Facts()))
+	if c.noteScarce(o.Facts().Controls) {
+		return nil
+	}
 	if err := c.RateLimit(); err != nil {
 		return err
 	}
@@ -61,7 +63,7 @@ func (c *targetCheck) showEffects(ctx context.Context) error {
 		c.say(CheckNote{Unjudged, fmt.Sprintf("key: a request without a key was answered %s, but saved nothing. "+
 			`All requests without a key seem to get the same stored answer. The scenario "answers" tests this`, c.live.Keyless)})
 	}
-	if c.askAboutReached(o); !c.failed && c.endIfNothingShows(o) {
+	if c.askAboutReached(o); !c.failed && (c.endIfNothingShows(o) || c.endIfWorkLacksRows(o)) {
 		return nil
 	}
 	if c.controlled != nil && ctx.Err() == nil && !c.controlled(judgeControls(o.Facts())) || c.failed {
@@ -87,7 +89,7 @@ func (c *targetCheck) showEffects(ctx context.Context) error {
 // sendDuplicates sends some requests several times at once, and returns the places that only such contention changes.
 func (c *targetCheck) sendDuplicates(ctx context.Context, o *observe.Observer) []effect.Difference {
 	const keys, duplicates = 5, 4
-	if c.Target.Running() || !o.Active() || c.calibrates {
+	if c.Target.Running() || !o.Active() || c.calibrates || c.rewinds() {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, service.ShownWithin+o.Wait())

@@ -2,6 +2,8 @@ package preflight
 
 import (
 	"net/http"
+	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/internal/change/observe"
@@ -33,6 +35,9 @@ func (c *targetCheck) endIfNothingShows(o *observe.Observer) (ended bool) {
 			why = changeless
 		}
 	}
+	if why == changeless && len(t.Data) > 0 {
+		why += hasRun
+	}
 	answers := map[string]bool{}
 	for _, w := range o.Facts().Controls {
 		if len(w.Changes) > 0 {
@@ -46,4 +51,41 @@ func (c *targetCheck) endIfNothingShows(o *observe.Observer) (ended bool) {
 		c.ask(CheckNote{Fails, why}, verdict.Question{Kind: verdict.Unfinished, Text: why})
 	}
 	return ended
+}
+
+// looksForRows matches a statement that needs rows to be there.
+var looksForRows = regexp.MustCompile(`(?is)\bselect\b.*\bfrom\b|\bupdate\b.*\bset\b`)
+
+// noteInVain keeps the statements that have found no row for any successful request so far.
+func (c *targetCheck) noteInVain(sent *sentSQL, afterSuccess bool) {
+	sent.mu.Lock()
+	defer sent.mu.Unlock()
+	before := c.inVain
+	c.inVain = nil
+	for _, s := range sent.steps {
+		empty := s.Outcome.Rows == 0 && !s.Outcome.Found && s.Outcome.Code == "" && !s.Step.Setup && len(s.Outcome.Tags) > 0
+		again := slices.ContainsFunc(before, func(sql string) bool {
+			return variable.ReplaceAllString(sql, "") == variable.ReplaceAllString(s.Step.SQL, "")
+		})
+		if empty && looksForRows.MatchString(s.Step.SQL) && (!afterSuccess || again) {
+			c.inVain = append(c.inVain, s.Step.SQL)
+		}
+	}
+}
+
+// endIfWorkLacksRows fails the check if a request saves only its key, and looks in vain for rows of another table. Such a
+// service would pass without having done its work.
+func (c *targetCheck) endIfWorkLacksRows(o *observe.Observer) (ended bool) {
+	table := o.Model().OnlyKeyIn()
+	if table == "" || c.Target.Version < 4 || slices.Contains(c.Target.Once, table) {
+		return false
+	}
+	namesTable := regexp.MustCompile(`(?i)\b` + regexp.QuoteMeta(table[strings.LastIndex(table, ".")+1:]) + `\b`)
+	at := slices.IndexFunc(c.inVain, func(sql string) bool { return !namesTable.MatchString(sql) })
+	if at >= 0 {
+		c.addFailure("the %s saves only its key in %s, and this statement finds no row: %s. So its work may not have run. "+
+			"Give it those rows with --data dev or --seed-with. If the row in %[2]s is all its work, write once: [%[2]s]",
+			c.Target.Words().Request, table, shortStatement(c.Target.Redactor().Text(c.inVain[at])))
+	}
+	return at >= 0
 }

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/change/observe"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/renew"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
 	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/step"
@@ -61,6 +62,7 @@ func (c *targetCheck) sendFresh(ctx context.Context, base string, afterSuccess b
 	}
 	_ = release() // as above
 	if err == nil && a.Refusal(c.Target) == "" {
+		c.noteInVain(&sent, afterSuccess)
 		return key, a, nil
 	}
 	r := &refusal{target: c.Target, base: base, answer: a, err: err, inSetup: inSetup, afterSuccess: afterSuccess}
@@ -68,6 +70,13 @@ func (c *targetCheck) sendFresh(ctx context.Context, base string, afterSuccess b
 	c.examine(ctx, r, key, &sent)
 	r.logged = logs.LastError()
 	return key, a, r
+}
+
+// noteRefusal fails the check. It returns an error if the request got no answer.
+func (c *targetCheck) noteRefusal(ctx context.Context, r *refusal) (err error) {
+	c.refused, c.failed = r, true
+	c.whyRefused, err = c.explain(ctx, r)
+	return err
 }
 
 // noteRefusedSetup fails the check if an error is that of a setup request which has worked for the first key.
@@ -87,7 +96,17 @@ func (c *targetCheck) notingRefusals(prepare observe.Prepare) observe.Prepare {
 	return func(ctx context.Context, kind effect.Kind, n int) (observe.Request, error) {
 		request, err := prepare(ctx, kind, n)
 		c.noteRefusedSetup(err)
-		if send := request.Send; kind == effect.Keyless {
+		if send := request.Send; kind == effect.Fresh && !c.rewinds() {
+			repeated := false
+			request.Send = func(ctx context.Context) (int, []byte, error) {
+				status, answer, err := send(ctx)
+				if !repeated && err == nil && status/100 == 4 && renew.MayHelp(c.Target, status) {
+					c.noteRanOut(renew.Refuses)
+				}
+				repeated = true
+				return status, answer, err
+			}
+		} else if kind == effect.Keyless {
 			request.Send = func(ctx context.Context) (int, []byte, error) {
 				status, answer, err := send(ctx)
 				if errors.Is(err, io.EOF) || errors.Is(err, syscall.ECONNRESET) {

@@ -13,6 +13,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/change/observe"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
 	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/target/renewal"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/pool"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/scenarios"
@@ -80,8 +81,8 @@ type trials struct {
 	keptValues bool  // the testbed of the check has kept the values of statements
 	downloads  *bool // start.downloads, which a flag may have set
 	opened     int
-	err        error   // of closing a testbed
-	raising    *Repair // of a number that executions use up; nil for none
+	err        error // of closing a testbed
+	asGiven    bool  // one request is enough, since the test can rewind
 
 	furthest *refusal // after the most repairs that have changed the answer; nil for none
 	tried    []Repair // these repairs
@@ -91,37 +92,36 @@ type trials struct {
 	first    *execution // on that testbed; nil before it
 }
 
-// findRepairs returns the repairs that together get two fresh requests through; nil if none do. The refusal is nil if
-// only a number must be raised.
+// findRepairs returns the repairs that together get two fresh requests through; nil if none do.
 func (t *trials) findRepairs(ctx context.Context, r *refusal) (found []Repair, _ error) {
 	data, err := os.ReadFile(t.file)
-	if err != nil || r != nil && r.target.Running() {
+	if err != nil || r.target.Running() {
 		return nil, nil // the target has no file, or the requests and rows that we make up could do harm
 	}
-	text, mayLack := string(data), r != nil && r.mayRepeatValue()
-	if r != nil && r.lacksValues() && !t.keptValues {
+	text := string(data)
+	t.asGiven = r.target.MayRewind() && !r.afterSuccess
+	if r.lacksValues() && !t.keptValues {
 		_, r = t.try(ctx, text, nil)
 	}
 	if r != nil {
 		found = t.search(ctx, text, r, nil)
 	}
-	if found == nil && mayLack && t.raising == nil { // the first request may have taken all that there was
-		if t.first == nil {
-			t.try(ctx, text, nil)
-		}
-		if t.first != nil {
-			t.raising = raising(ctx, t.lease.Testbed, scarceIn(t.first.changes))
-		}
-	}
-	if found == nil && t.raising != nil {
-		if edited, done := t.raising.edit(t.file, text); done {
-			if works, _ := t.try(ctx, edited, t.raising.proof); works {
-				found = []Repair{*t.raising}
+	t.close(ctx)
+	return found, errors.Join(t.err, os.RemoveAll(t.dir))
+}
+
+// firstThatWorks returns one of some repairs with which two fresh requests get through; nil for none.
+func (t *trials) firstThatWorks(ctx context.Context, text string, offers []Repair) []Repair {
+	defer os.RemoveAll(t.dir)
+	defer t.close(ctx)
+	for _, repair := range offers {
+		if edited, done := repair.edit(t.file, text); done {
+			if works, _ := t.try(ctx, edited, repair.proof); works {
+				return []Repair{repair}
 			}
 		}
 	}
-	t.close(ctx)
-	return found, errors.Join(t.err, os.RemoveAll(t.dir))
+	return nil
 }
 
 // withProgress replaces the explanation of the first refusal, if some repairs have led to another one.
@@ -169,13 +169,19 @@ func (t *trials) search(ctx context.Context, text string, r *refusal, made []Rep
 	return nil
 }
 
+// parse reads an edited text of the target file.
+func (t *trials) parse(text string) (target.Target, error) {
+	repaired, err := target.Parse(t.file, []byte(text))
+	if err != nil {
+		return repaired, err
+	}
+	repaired.Start.Downloads = t.downloads
+	return repaired.With(scenarios.Scenario{}.Subject, "")
+}
+
 // try sends two fresh requests as the text of a target file says. The refusal is nil if neither was refused.
 func (t *trials) try(ctx context.Context, text string, proof func(first, this execution) bool) (works bool, _ *refusal) {
-	repaired, err := target.Parse(t.file, []byte(text))
-	if err == nil {
-		repaired.Start.Downloads = t.downloads
-		repaired, err = repaired.With(scenarios.Scenario{}.Subject, "")
-	}
+	repaired, err := t.parse(text)
 	if err != nil || !t.open(ctx, repaired) {
 		return false, nil
 	}
@@ -187,7 +193,16 @@ func (t *trials) try(ctx context.Context, text string, proof func(first, this ex
 		return func() {}
 	}
 	for n := range 2 {
+		if n > 0 && t.asGiven {
+			break
+		}
 		key, _, refused := c.sendFresh(ctx, c.Bed.URLs()[0], n > 0)
+		if refused != nil && refused.err == nil && t.asGiven && repaired.Key.Value != "" {
+			c.Target = repaired.RenewedBy(renewal.Way{Identical: true})
+			if _, _, again := c.sendFresh(ctx, c.Bed.URLs()[0], false); again == nil {
+				key, refused = repaired.Key.Value, nil
+			}
+		}
 		if refused != nil {
 			return false, refused
 		}

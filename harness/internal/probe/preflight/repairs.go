@@ -280,29 +280,47 @@ func (r *refusal) mayRepeatValue() bool {
 }
 
 // varyValue offers a new value for each key, in one field at a time.
-func varyValue(r *refusal) (offers []Repair) {
-	const mostValues = 20
+func varyValue(r *refusal) []Repair {
 	if !r.mayRepeatValue() {
 		return nil
+	}
+	return generateValues(r.target, "The service takes each %s only once.")
+}
+
+// generateValues lists a repair for each fixed value of a request. why has %s for the name of the value.
+func generateValues(of target.Target, why string) (offers []Repair) {
+	const mostValues = 20
+	offer := func(name, old string, fits func(t target.Target, value string) bool) {
+		value := uniqueLike(old)
+		wanted := func(t target.Target) bool { return fits(t, value) }
+		offers = append(offers, Repair{
+			Why: fmt.Sprintf(why, name), Line: name + ": " + value, varies: true, proof: doesTheSame,
+			edit: replacing(regexp.QuoteMeta(old), wanted, literal(value), literal(`"`+value+`"`)),
+		})
 	}
 	body := func(t target.Target) string { return t.Request.Body.Text }
 	query := func(t target.Target) string { return t.Request.Path }
 	for _, pattern := range fixedValues {
 		for _, textOf := range []func(target.Target) string{body, query} {
-			text := textOf(r.target)
+			text := textOf(of)
 			for _, m := range pattern.FindAllStringSubmatchIndex(text, mostValues) {
-				name, old := text[m[2]:m[3]], text[m[4]:m[5]]
-				value := uniqueLike(old)
-				fits := func(t target.Target) bool { return textOf(t) == text[:m[4]]+value+text[m[5]:] }
-				offers = append(offers, Repair{
-					Why: fmt.Sprintf("The service takes each %s only once.", name), Line: name + ": " + value, varies: true, proof: doesTheSame,
-					edit: replacing(regexp.QuoteMeta(old), fits, literal(value), literal(`"`+value+`"`)),
+				offer(text[m[2]:m[3]], text[m[4]:m[5]], func(t target.Target, value string) bool {
+					return textOf(t) == text[:m[4]]+value+text[m[5]:]
 				})
 			}
 		}
 	}
-	return offers[:min(len(offers), mostValues)]
+	offers = offers[:min(len(offers), mostValues)]
+	for _, name := range slices.Sorted(maps.Keys(of.Request.Headers)) {
+		if old := of.Request.Headers[name]; of.ManyOperations() != nil && !of.Consumes() && plainID.MatchString(old) {
+			offer(name, old, func(t target.Target, value string) bool { return t.Request.Headers[name] == value })
+		}
+	}
+	return offers
 }
+
+// plainID matches the value of a header that may be an id.
+var plainID = regexp.MustCompile(`^[\w.:-]+$`)
 
 var mailAddress = regexp.MustCompile(`^(.+?)((?:@|%40).+)$`)
 

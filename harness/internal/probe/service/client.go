@@ -20,6 +20,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/history"
 	"github.com/idemstorm/idemstorm/harness/internal/result/redact"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/rewinder"
 	"github.com/idemstorm/idemstorm/harness/internal/trigger"
 	"github.com/idemstorm/idemstorm/harness/internal/trigger/throttle"
 	"github.com/idemstorm/idemstorm/harness/target"
@@ -50,7 +51,8 @@ type Client struct {
 	used         sync.Map // keys of which OnFresh has learned
 	firstSuccess sync.Map // Answer to the usual request, by the name of the endpoint
 	limit        atomic.Pointer[throttle.Error]
-	examined     bool // ExplainExtraRows has found nothing
+	answered     atomic.Int64 // when the last request ended, in Unix nanoseconds
+	examined     bool         // ExplainExtraRows has found nothing
 
 	mu    sync.Mutex
 	asked []string // keys so far
@@ -64,6 +66,9 @@ func NewClient(bed *testbed.Testbed) *Client {
 // NewKey makes a key for a request of a user before the traffic, and sends the setup requests for it. With the same seed, a service that starts from the beginning
 // gets the same keys, and so the same requests.
 func (r *Client) NewKey(ctx context.Context, user target.Account) (string, error) {
+	if err := r.rewind(ctx); err != nil {
+		return "", err
+	}
 	r.mu.Lock()
 	sum := sha256.Sum256(fmt.Appendf(nil, "before %d %d", r.Seed, len(r.asked)))
 	key := r.Target.Key.Of(target.KeyBytes(sum[:16]))
@@ -73,6 +78,19 @@ func (r *Client) NewKey(ctx context.Context, user target.Account) (string, error
 		return "", SetupError(err)
 	}
 	return key, nil
+}
+
+// rewind waits for the work of the last operation and takes it back, if the testbed rewinds.
+func (r *Client) rewind(ctx context.Context) error {
+	way := r.Target.Renewal().Way()
+	if !way.Rewinds || rewinder.Of(r.Bed) == nil {
+		return nil
+	}
+	r.Bed.AwaitConsumers(ctx)
+	if err := Pause(ctx, time.Until(time.Unix(0, r.answered.Load()).Add(r.Target.Effects()))); err != nil {
+		return err
+	}
+	return rewinder.Of(r.Bed).Rewind(ctx, way)
 }
 
 // Asked reports whether NewKey has made a key.
@@ -162,6 +180,7 @@ func (r *Client) send(ctx context.Context, method, url string, body []byte, head
 		a, err = r.sendOnce(ctx, method, url, body, headers)
 		return err == nil && contract.RateLimited(a.Status, a.Reading.Answer), a.retryAfter
 	})
+	r.answered.Store(time.Now().UnixNano())
 	if limit := (throttle.Error{}); errors.As(gaveUp, &limit) {
 		r.limit.Store(&limit)
 	}

@@ -94,6 +94,9 @@ const singleRequests = 5
 // CheckTarget sends one request to each process before the traffic. It must succeed, and the evidence must show it: otherwise the target file is wrong, and
 // so would be any verdict. Rows that name their operation need no such check.
 func (r *Client) CheckTarget(ctx context.Context) error {
+	if err := r.Target.ManyOperations(); err != nil {
+		return fmt.Errorf("%w: %s: %w. Only idemstorm test and explore can send it as it is", ErrTargetFile, r.Target.File(), err)
+	}
 	if r.Target.Evidence.By == target.ByOperation {
 		return nil
 	}

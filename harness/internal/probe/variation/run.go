@@ -1,6 +1,7 @@
 package variation
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -105,6 +106,9 @@ func (r *runner) beginLater(ctx context.Context) (finish func() error, err error
 		return func() error { return nil }, nil
 	}
 	v := tried{variation: variation{Kind: later, Name: "its time, a few seconds later"}, Experiments: make([]experiment, 2)}
+	if r.Target.Renewal().Way().Rewinds {
+		return func() error { return r.repeatLater(ctx, v) }, nil
+	}
 	var requests []sample
 	for i := range v.Experiments {
 		key, err := r.newKey(ctx)
@@ -128,6 +132,31 @@ func (r *runner) beginLater(ctx context.Context) (finish func() error, err error
 		r.judge.tried = append(r.judge.tried, v)
 		return err
 	}, nil
+}
+
+// repeatLater is beginLater for a testbed that rewinds, so its experiments run in turn. The second one only confirms
+// the first.
+func (r *runner) repeatLater(ctx context.Context, v tried) error {
+	for v.Experiments = nil; len(v.Experiments) == 0 || len(v.Experiments) == 1 && r.judge.breaks(v) != ""; {
+		var t experiment
+		key, err := r.newKey(ctx)
+		request := sample{request: r.render(key, key)}
+		if err == nil {
+			t.First, err = r.send(ctx, request, 0)
+		}
+		if err == nil { // another operation may replace the row with the key
+			_, err = r.send(ctx, sample{request: r.render(r.Target.Key.NewKey(), key)}, 0)
+		}
+		if err = cmp.Or(err, service.Pause(ctx, laterBy)); err == nil {
+			t.Second, err = r.send(ctx, request, 0)
+		}
+		if err != nil {
+			return err
+		}
+		v.Experiments = append(v.Experiments, t)
+	}
+	r.judge.tried = append(r.judge.tried, v)
+	return nil
 }
 
 // addExperiment runs an experiment as far as it can tell something. grace is more time for the changes of the second request.

@@ -209,7 +209,11 @@ func (c *comparer) againstFresh(a aspect) *mismatch {
 		return nil
 	}
 	if fresh.constant() || !a.quantity.isSum() {
-		return c.outside(a, fresh.bounds(done, optional))
+		found := c.outside(a, fresh.bounds(done, optional))
+		if found != nil && c.mayFollowState(a) {
+			found.suspected = true
+		}
+		return found
 	}
 	if found, tied := c.againstPartner(a, c.fresh); tied {
 		return found
@@ -230,6 +234,19 @@ func (c *comparer) againstFresh(a aspect) *mismatch {
 		return nil
 	}
 	return c.irregular(a, c.outside(a, fresh.bounds(done, optional)), fresh.mostUpdates()*(done+optional))
+}
+
+// mayFollowState reports whether a value may be the same in all controls only because they began with the same data, as
+// the next number of an invoice is. The window must have written another value in its place, as often as they do.
+func (c *comparer) mayFollowState(a aspect) bool {
+	written := a.as(filled)
+	if a.quantity == became {
+		written = a.as(changed)
+	} else if a.quantity != holds {
+		return false
+	}
+	got, usual := c.got.of(written), c.fresh[0].of(written)
+	return c.facts.Declared.Rewound && hasDigit(a.value) && got.equal(usual) && got.ups == usual.ups
 }
 
 // irregular judges an aspect that equal requests change in different ways. It is right if it lies within what they do,

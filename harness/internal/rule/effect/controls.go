@@ -98,11 +98,19 @@ func (m *Model) differencesOfControls() Comparison {
 		}
 		addLine(&c.Missing, why)
 	}
-	isWork := func(a aspect) bool { return !m.holdsOnlyKeys(a.Table) }
-	if seen := m.effects(); f.Declared.NoEvidence && len(seen) > 0 && !slices.ContainsFunc(seen, isWork) {
-		addLine(&c.NotChecked, fmt.Sprintf("the work itself: a %s changes nothing but its key in %s", m.words().Request, seen[0].Table))
+	if table := m.OnlyKeyIn(); table != "" {
+		addLine(&c.NotChecked, fmt.Sprintf("the work itself: a %s changes nothing but its key in %s", m.words().Request, table))
 	}
 	return c
+}
+
+// OnlyKeyIn names the table in which an execution saves its key, if it is seen to do nothing else; otherwise "".
+func (m *Model) OnlyKeyIn() string {
+	isWork := func(a aspect) bool { return !m.holdsOnlyKeys(a.Table) }
+	if seen := m.effects(); m.facts.Declared.NoEvidence && len(seen) > 0 && !slices.ContainsFunc(seen, isWork) {
+		return seen[0].Table
+	}
+	return ""
 }
 
 // refusedChange classifies an aspect that refused requests have. New rows do not count: a refusal may be saved.

@@ -85,6 +85,9 @@ type Declared struct {
 	Guess       bool     `json:"guess,omitempty"`        // the file is of version 1
 	Consumer    bool     `json:"consumer,omitempty"`     // the operations are messages
 
+	Rewound   bool `json:"rewound,omitempty"`   // all operations begin with the same data, so equal values prove nothing
+	Identical bool `json:"identical,omitempty"` // they also have the same key
+
 	UndeclaredCalls []string `json:"undeclared_calls,omitempty"` // kinds of calls to hosts that the file does not name
 
 	JobRecords []JobRecord `json:"job_records,omitempty"` // of the job libraries that were found

@@ -263,7 +263,7 @@ func (m *Model) isSignal(channel string) bool {
 		senders += min(len(rows), max(1, w.Done))
 	}
 	signal := senders >= leastFresh && len(texts) == 1 && !talliesOf(m.agains, rowsOf(channel, added)).some((*tally).nonzero) &&
-		!m.holdsValueOfRequest(channel) // equal requests make equal messages
+		!m.facts.Declared.Rewound && !m.holdsValueOfRequest(channel) // equal requests make equal messages
 	if m.learned {
 		m.signals[channel] = signal
 	}

@@ -81,6 +81,9 @@ func membersOf(store Store, row []byte) gjson.Result {
 	return gjson.Parse(`{"value": null}`)
 }
 
+// IsJobRecord reports whether a job library has made a change for itself.
+func (m *Model) IsJobRecord(c Change) bool { return m.jobs.libraryOf(c) != "" }
+
 // setAsideJobRecords posts the records of job libraries, one place for each library, and returns the other changes.
 func (m *Model) setAsideJobRecords(w *measured, changes []Change) []Change {
 	if len(m.jobs) == 0 {

@@ -99,7 +99,7 @@ func Classify(f Facts) *Model {
 		if a.quantity.isSum() && fresh.all((*tally).updated) {
 			m.advanced[a.Place] = true
 		}
-		if a.quantity == changed && fresh.shareRows() {
+		if a.quantity == changed && fresh.shareRows() && (!f.Declared.Rewound || talliesOf(m.repetitions, a).some((*tally).nonzero)) {
 			m.overwritten[a.Place] = true
 		}
 	}

@@ -9,6 +9,13 @@ import (
 
 // firstOf finds the execution that a window repeats; nil if the controls do not have it.
 func (m *Model) firstOf(repetition *measured) *measured {
+	if m.facts.Declared.Identical { // its key does not tell
+		for _, w := range slices.Backward(m.firsts) {
+			if !w.End.After(repetition.End) {
+				return w
+			}
+		}
+	}
 	if i := slices.IndexFunc(m.firsts, func(w *measured) bool { return w.Key == repetition.Key }); i >= 0 {
 		return m.firsts[i]
 	}
@@ -183,13 +190,13 @@ func (m *Model) describeRepeated(a aspect, d Difference, again *tally, first *me
 
 // repeatsExecution reports whether the first repetition of each request has changed an aspect as the request did.
 func (m *Model) repeatsExecution(a aspect) bool {
-	seen := map[string]bool{}
+	seen := map[*measured]bool{}
 	for _, w := range m.repetitions {
 		first := m.firstOf(w)
-		if first == nil || seen[w.Key] {
+		if first == nil || seen[first] {
 			continue
 		}
-		seen[w.Key] = true
+		seen[first] = true
 		pair := tallies{first.of(a), w.of(a)}
 		if !pair.accumulates() || a.quantity != shift && !pair.constant() { // months differ in length
 			return false

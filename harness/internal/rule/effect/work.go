@@ -13,6 +13,9 @@ import (
 
 // isShared reports whether several executions update a place in the same row.
 func (m *Model) isShared(p Place) bool {
+	if m.facts.Declared.Rewound { // they are the same execution
+		return false
+	}
 	by := map[string]*measured{}
 	for _, w := range m.firsts {
 		for r := range m.cellsAt(w, p) {

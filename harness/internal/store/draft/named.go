@@ -13,9 +13,6 @@ import (
 // Named drafts the rows that a request names, for a database whose statements nobody sees. If they all exist, it fills
 // the columns that have nothing left.
 func Named(ctx context.Context, db Database, r store.Refused, tables []string) store.Draft {
-	if r.Low.Table != "" {
-		return raise(ctx, db, r.Low)
-	}
 	d := drafter{db: db, request: r}
 	var all [][]Column
 	for _, table := range tables {

@@ -125,21 +125,6 @@ func (d *drafter) fill(ctx context.Context, columns []Column) {
 	}
 }
 
-// raise gives more to each row that has a little in a column. A row with nothing may be meant to have nothing.
-func raise(ctx context.Context, db Database, low store.Low) store.Draft {
-	columns, _ := db.Columns(ctx, `"`+strings.ReplaceAll(low.Table, ".", `"."`)+`"`) // after an error, there is no draft
-	at := slices.IndexFunc(columns, func(c Column) bool { return c.Name == low.Column && c.Kind == Number && c.Parent == "" })
-	if at < 0 {
-		return store.Draft{}
-	}
-	c := columns[at]
-	enough := c.plenty()
-	enough = enough[:min(len(enough), low.Digits)]
-	return store.Draft{Table: low.Table, Empty: c.Name, Statements: []string{
-		fmt.Sprintf("UPDATE %s SET %s = %s WHERE %[2]s > 0 AND %[2]s < %[3]s;", c.Table, c.Quoted, enough),
-	}}
-}
-
 func (d *drafter) fromRequest(c Column) string {
 	for name, text := range d.request.Fields {
 		if plain(name) == plain(c.Name) && mustMatch.MatchString(name) {

@@ -29,9 +29,6 @@ type Value struct {
 
 // Sought drafts the last row that some statements have looked for or referred to in vain, or that had nothing left.
 func Sought(ctx context.Context, db Database, r store.Refused, statements []Statement) store.Draft {
-	if r.Low.Table != "" {
-		return raise(ctx, db, r.Low)
-	}
 	var created []string // the request adds rows to these tables itself
 	for i, s := range slices.Backward(statements) {
 		if s.Table == "" || slices.Contains(created, s.Table) {

@@ -15,6 +15,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/change/observe"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
 	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/rewinder"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/testbed"
 	"github.com/idemstorm/idemstorm/scenarios"
@@ -80,6 +81,7 @@ type Session struct {
 }
 
 func newSession(ctx context.Context, l *Lease) *Session {
+	rewinder.Attach(l.Testbed)
 	return &Session{Lease: l, Client: service.NewClient(l.Testbed), Observer: observe.Open(ctx, l.Testbed, time.Now())}
 }
 
@@ -100,7 +102,9 @@ func (p *Pool) Serve(ctx context.Context, t Traffic) (*Session, error) {
 			return nil, err
 		}
 		l := s.Lease
-		l.bed.plans = append(l.bed.plans, t.Plan)
+		if !rewinder.WayOf(l.Testbed).Rewinds { // otherwise its traffic leaves nothing
+			l.bed.plans = append(l.bed.plans, t.Plan)
+		}
 		s.Client.Target, s.Client.Contract = t.Target, t.Target.StatedContract()
 		s.Client.Contract.Meanings, s.Client.Late, s.Client.Doubled = c.Meanings, c.Late, c.Doubled
 		s.Observer.Adopt(c.Controls, t.Without...)
@@ -125,6 +129,7 @@ func (p *Pool) serveOwn(ctx context.Context, t Traffic) (*Session, error) {
 	if t.Options != nil {
 		return &Session{Lease: l, Client: client}, nil
 	}
+	rewinder.Attach(l.Testbed)
 	endpoint, _ := client.Target.Endpoint(contract.ServiceRoute)
 	if err := client.LearnAnswers(ctx, endpoint); err != nil {
 		return nil, errors.Join(service.WithLastWords(ctx, l.Testbed, err), l.End(ctx, Spoilt))
@@ -180,7 +185,7 @@ func (s *Session) settle(ctx context.Context) error {
 
 // sendFirst opens a window, and has each process answer requests under new keys.
 func (s *Session) sendFirst(ctx context.Context) error {
-	rounds := []int{1}
+	rounds, rewinds := []int{1}, rewinder.WayOf(s.Testbed).Rewinds
 	if s.bed.state == Struck {
 		rounds = append(rounds, atOnce)
 	}
@@ -189,6 +194,9 @@ func (s *Session) sendFirst(ctx context.Context) error {
 	for _, n := range rounds {
 		for _, url := range s.URLs() {
 			var group errgroup.Group
+			if rewinds {
+				group.SetLimit(1)
+			}
 			for range n {
 				group.Go(func() error { return s.sendFresh(ctx, url, &done) })
 			}
@@ -197,7 +205,9 @@ func (s *Session) sendFirst(ctx context.Context) error {
 			}
 		}
 	}
-	s.executions = int(done.Load())
+	if s.executions = int(done.Load()); rewinds {
+		s.executions = 1
+	}
 	return nil
 }
 

@@ -1,0 +1,77 @@
+package exploration
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
+	"github.com/idemstorm/idemstorm/harness/internal/store"
+	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/wire"
+)
+
+// These crash points stand in for the scenarios with faults, where a request makes no load.
+
+// FailingLookups strikes each step with which the duplicate of a completed request looks for its key.
+func FailingLookups() CrashOptions {
+	return CrashOptions{Replayed: true, choose: func(_ *crashRun, usual []explore.Fault) []explore.Fault {
+		return slices.DeleteFunc(usual, func(f explore.Fault) bool { return f.Strike != nil })
+	}}
+}
+
+// LastingOutages takes each store away in the middle of a request, for so long that its retries fail too.
+func LastingOutages() CrashOptions { return CrashOptions{choose: (*crashRun).outages} }
+
+const outageLasts = 2 * time.Second
+
+// outages has a fault for each store that the servers use. A consumer keeps its broker, which delivers the retries.
+func (x *crashRun) outages([]explore.Fault) (faults []explore.Fault) {
+	for _, n := range x.bed.Attached().All() {
+		var links []*wire.Proxy
+		for _, r := range x.bed.Attached().Routes() {
+			if r.To == n && r.Process > 0 && r.Link() != nil && r.Link().Stats().BytesUp > 0 {
+				links = append(links, r.Link())
+			}
+		}
+		if _, isBroker := n.Store.(store.Broker); len(links) > 0 && !n.Driver.Service && !(isBroker && x.bed.Target.Consumes()) {
+			faults = append(faults, x.outage(n, links))
+		}
+	}
+	return faults
+}
+
+func (x *crashRun) outage(of *store.Named, links []*wire.Proxy) explore.Fault {
+	set := func(l wire.Link) {
+		for _, link := range links {
+			link.SetLink(l)
+		}
+		x.down.Store(l.State == wire.Refuse)
+	}
+	end := func() {}
+	return explore.Fault{
+		Name: "outage of " + of.Name, Story: "the connection breaks, and " + of.Driver.Title + " stays out of reach while retries arrive",
+		Strike: func(context.Context) error {
+			set(wire.Link{State: wire.Refuse})
+			end = sync.OnceFunc(func() { set(wire.Link{}) })
+			time.AfterFunc(outageLasts, end) // a client may wait for its store
+			return nil
+		},
+		Heal: x.notingMessages(func(ctx context.Context) error {
+			end()
+			x.needsWarmUp = true
+			return x.restartExited(ctx)
+		}),
+	}
+}
+
+// sendThroughOutage sends a request, and retries it for as long as a store is down.
+func (x *crashRun) sendThroughOutage(ctx context.Context, client *explore.Client, c explore.Case) explore.Play {
+	play := x.send(ctx, client, c, target.Usual)
+	for x.down.Load() && !client.Final(play.Sent[len(play.Sent)-1]) && service.Pause(ctx, 2*service.SampleEvery) == nil {
+		play.Sent = append(play.Sent, x.send(ctx, client, c, target.Usual).Sent...)
+	}
+	return play
+}

@@ -1,0 +1,179 @@
+package exploration
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/result"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/rewinder"
+	"github.com/idemstorm/idemstorm/harness/schedule"
+	"github.com/idemstorm/idemstorm/harness/target"
+)
+
+// A scenario needs many operations. Where a request makes only one, this file plays it in rounds from the checkpoint.
+
+// How many rounds a race has.
+const (
+	raceRounds     = 40
+	slowRounds     = 8   // if each one waits for a job or a start
+	steplessRounds = 150 // if nothing else can show a race
+)
+
+// round plays the n-th round, from 0.
+type round func(s explore.Scenario, n int) (schedule.Outcome, error)
+
+// RaceInRounds sends duplicates at the same moment to all processes, and lets their steps pass.
+func RaceInRounds(ctx context.Context, x *Exploration) (schedule.Result, error) {
+	rounds := raceRounds
+	if len(x.bed.Attached().Unordered()) > 0 {
+		rounds = steplessRounds
+	} else if rewinder.WayOf(x.bed).Restarts || x.declaresWork() || x.stage.FollowsWork() {
+		rounds = slowRounds
+	}
+	return x.playRounds(ctx, "Duplicates arrived at the same moment.", rounds, rounds, func(s explore.Scenario, n int) (schedule.Outcome, error) {
+		s.Actors = slices.Repeat(s.Actors, 1+n%3)
+		return playFreely(ctx, s)
+	})
+}
+
+// StallInRounds holds a request at its steps until a retry has taken its key over, and then lets it go on. A claim
+// lasts for at most lifetime.
+func StallInRounds(ctx context.Context, x *Exploration, lifetime time.Duration) (schedule.Result, error) {
+	s, err := x.Scenario()
+	if err != nil {
+		return schedule.Result{}, err
+	}
+	var claimed []int // the steps before which a retry is told to wait
+	for step, more := 1, true; more; step++ {
+		run, err := x.stall(ctx, s, step, 0)
+		if err != nil {
+			return schedule.Result{}, err
+		}
+		if more = run.held; run.toldToWait {
+			claimed = append(claimed, step)
+		}
+	}
+	if len(claimed) == 0 { // a retry waits for the request itself, so one round shows it all
+		claimed = []int{1}
+	}
+	places := slices.Compact([]int{claimed[0], claimed[len(claimed)/2], claimed[len(claimed)-1]})
+	const story = "The first attempt was held until its claim had expired and a retry had taken over. Then it went on."
+	return x.playRounds(ctx, story, len(places), 1, func(s explore.Scenario, n int) (schedule.Outcome, error) {
+		run, err := x.stall(ctx, s, places[n], lifetime+recoveryBeyond)
+		if err != nil {
+			return schedule.Outcome{}, err
+		}
+		run.plays[0].Passed = true // it may give up, since it has lost its claim
+		return s.Judge(ctx, run.c, run.plays)
+	})
+}
+
+// stalled is a request that was held, and its retries.
+type stalled struct {
+	c                explore.Case
+	plays            []explore.Play
+	held, toldToWait bool
+}
+
+// stall lets a request take some steps, and retries it at another process for some time.
+func (x *Exploration) stall(ctx context.Context, s explore.Scenario, steps int, during time.Duration) (out stalled, _ error) {
+	request, cases := s.Actors[0], make(chan explore.Case, 1)
+	s.Saved, s.Actors = nil, []explore.Actor{{Name: request.Name, Act: func(ctx context.Context, c explore.Case) explore.Play {
+		cases <- c
+		return request.Act(ctx, c)
+	}}}
+	s.Judge = func(_ context.Context, c explore.Case, plays []explore.Play) (schedule.Outcome, error) {
+		out.c, out.plays = c, plays
+		return schedule.Outcome{}, nil
+	}
+	run, err := x.System(s).Begin(ctx)
+	if err != nil {
+		return out, err
+	}
+	var retries explore.Play
+	retried := make(chan struct{})
+	for step := 0; err == nil; step++ {
+		var m explore.Moment
+		if m, err = run.Settle(ctx); err != nil || m.Over {
+			break
+		}
+		if step == steps {
+			out.held = true
+			go func() {
+				defer close(retried)
+				retries = x.retryFor(ctx, <-cases, during)
+			}()
+			select { // a retry may wait for a lock of the request
+			case <-retried:
+				out.toldToWait = !x.retryClient().Final(retries.Sent[0])
+			case <-time.After(during + longEnough):
+			}
+		}
+		if err = run.Release(m.Held[0]); errors.Is(err, explore.ErrDiverged) { // the request has given that step up
+			err = nil
+		}
+	}
+	_, finishing := run.Finish(ctx)
+	if out.held {
+		<-retried
+		out.plays = append(out.plays, retries)
+	}
+	return out, errors.Join(err, finishing)
+}
+
+// retryFor repeats a request until it has a final answer, at least once.
+func (x *Exploration) retryFor(ctx context.Context, c explore.Case, d time.Duration) explore.Play {
+	client, until := x.retryClient(), time.Now().Add(d)
+	sent := client.Settle(ctx, c, x.request(c, target.Usual), d+answeredWithin, func([]explore.Attempt) bool { return time.Now().After(until) })
+	play := client.Play(sent[len(sent)-1])
+	play.Sent, play.DoneNS = sent, int64(time.Since(c.Began))
+	return play
+}
+
+// playRounds plays until work is doubled or lost. A round with a finding has some tries to show it again after a restart.
+func (x *Exploration) playRounds(ctx context.Context, story string, rounds, tries int, play round) (schedule.Result, error) {
+	scenario, err := x.Scenario()
+	if err != nil {
+		return schedule.Result{}, err
+	}
+
+	return x.judged(ctx, scenario, func(s explore.Scenario) (r schedule.Result, _ error) {
+		began := time.Now()
+		r = schedule.Result{Rounds: story, Preemptions: schedule.Unbounded, Consumer: x.bed.Target.Consumes()}
+		for ; r.Schedules < rounds && !result.DoublesOrLoses(r.Afterwards...); r.Schedules++ {
+			outcome, err := play(s, r.Schedules)
+			if checks := x.needsProof(outcome.Violated); err == nil && len(checks) > 0 {
+				err = x.proveRound(ctx, checks, tries, func() (schedule.Outcome, error) { return play(s, r.Schedules) })
+			}
+			if err != nil {
+				return r, err
+			}
+			outcome.Violated = slices.DeleteFunc(outcome.Violated, func(v schedule.Violation) bool { return !slices.Contains(x.proved, v.Invariant) })
+			r.Outcomes, r.Afterwards = schedule.CountOutcome(r.Outcomes, outcome, 1), schedule.AddViolations(r.Afterwards, outcome.Violated...)
+		}
+		r.Complete, r.Took = true, time.Since(began)
+		return r, nil
+	})
+}
+
+func (x *Exploration) proveRound(ctx context.Context, checks []string, tries int, play func() (schedule.Outcome, error)) error {
+	x.unproved = schedule.AddNew(x.unproved, checks...)
+	if err := x.checkRestart(ctx); err != nil {
+		return err
+	}
+	x.restartNext = true
+	for range tries {
+		outcome, err := play()
+		if err != nil {
+			return err
+		}
+		if slices.ContainsFunc(checks, outcome.Breaks) {
+			x.noteProved(outcome.Violated)
+			break
+		}
+	}
+	return nil
+}

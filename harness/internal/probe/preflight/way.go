@@ -1,0 +1,111 @@
+package preflight
+
+import (
+	"context"
+	"errors"
+	"os"
+	"slices"
+
+	"github.com/idemstorm/idemstorm/harness/internal/probe/renew"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
+	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/target/renewal"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/rewinder"
+	"github.com/idemstorm/idemstorm/harness/internal/trigger/throttle"
+	"github.com/idemstorm/idemstorm/harness/target"
+)
+
+func (c *targetCheck) rewinds() bool { return rewinder.WayOf(c.Bed).Rewinds }
+
+// chooseWay sends the request as the user gave it, and finds out how the next operation is made.
+func (c *targetCheck) chooseWay(ctx context.Context) error {
+	var refused *refusal
+	o := renew.Options{First: func(ctx context.Context, client *service.Client) (key string, a service.Answer, err error) {
+		first := targetCheck{Client: client, endpoint: c.endpoint, tableless: c.tableless}
+		key, a, refused = first.sendFresh(ctx, c.Bed.URLs()[0], false)
+		if c.tableless = first.tableless; refused != nil && (refused.err != nil || refused.wasLoading) {
+			err = renew.ErrRefused // another key would not help
+		}
+		return key, a, err
+	}}
+	if c.trials != nil && c.Target.MayRewind() {
+		c.offerRepairs(ctx, &o)
+	}
+	switch err := renew.Choose(ctx, c.Bed, o); {
+	case errors.Is(err, renew.ErrRefused) && refused != nil:
+		return c.noteRefusal(ctx, refused)
+	case errors.Is(err, renew.ErrEnded):
+		c.failed = true
+	case errors.Is(err, renew.ErrOnce):
+		c.addFailure("%v", err)
+	case err != nil:
+		return err
+	case c.rewinds():
+
+		c.addSuccess("rewind: each attempt begins with the same data, because %s", c.Target.Renewal().Way().Why)
+	}
+	return nil
+}
+
+// offerRepairs lets the experiment end with a line that makes any number of operations, so that all stages can run.
+func (c *targetCheck) offerRepairs(ctx context.Context, o *renew.Options) {
+	data, err := os.ReadFile(c.Target.File())
+	if err != nil {
+		return // the target has no file
+	}
+	o.Refused = func(a service.Answer, err error) bool {
+		r := &refusal{target: c.Target, answer: a, err: err, afterSuccess: true}
+		c.repairs = c.trials.firstThatWorks(ctx, string(data), slices.Concat(setUpOnce(r), sign(r)))
+		return c.repairs != nil
+	}
+	if c.Target.ManyOperations() == nil || c.Target.Rewind != "" {
+		return
+	}
+	var keys []Repair
+	for _, repair := range generateValues(c.Target, "A new %s makes the work happen again, so it names the operation.") {
+		if edited, done := repair.edit(c.Target.File(), string(data)); done {
+			if variant, err := c.trials.parse(edited); err == nil {
+				keys, o.Variants = append(keys, repair), append(o.Variants, variant)
+			}
+		}
+	}
+	o.Found = func(variant int) { c.repairs = keys[variant : variant+1] }
+}
+
+// Rewinding is the repair for a service that has stopped taking new operations: first its data go back, and if that is
+// not enough, its processes too. why is a sentence. The result is nil if nothing is left to try.
+func Rewinding(t target.Target, why string) []Repair {
+	way, what := t.Renewal().Way(), "data"
+	if t.Rewind = renewal.Stores; way.Rewinds {
+		t.Rewind, what = renewal.Processes, "data and new processes"
+	}
+	if way.Restarts || !t.MayRewind() {
+		return nil
+	}
+	return []Repair{addLine(why+" So each attempt now begins with the same "+what+".", "rewind", t.Rewind)}
+}
+
+// noteRanOut ends the check with that repair, if a test can write it.
+func (c *targetCheck) noteRanOut(why string) (noted bool) {
+	if c.trials != nil {
+		c.repairs = Rewinding(c.Target, why)
+	}
+	c.failed = c.failed || c.repairs != nil
+	return c.repairs != nil
+}
+
+// noteLimit is noteRanOut for a request that has waited for a rate limit in vain.
+func (c *targetCheck) noteLimit(err error) (noted bool) {
+	return errors.As(err, new(throttle.Error)) && c.Target.MayRewind() && c.noteRanOut(renew.Limits)
+}
+
+// noteScarce is noteRanOut for a number that the controls are using up.
+func (c *targetCheck) noteScarce(controls []effect.Window) (noted bool) {
+	var executions [][]effect.Change
+	for _, w := range controls {
+		executions = append(executions, slices.DeleteFunc(slices.Clone(w.Changes), func(c effect.Change) bool { return c.Store.HoldsKeys() }))
+	}
+	scarce := renew.Scarce(executions...)
+	keepsStages := !c.Target.MayRewind() && len(c.Target.AlwaysQueries()) > 0 // its queries may be about that limit
+	return scarce != "" && !c.rewinds() && !keepsStages && c.noteRanOut(scarce+" would not last for a test.")
+}

@@ -1,0 +1,176 @@
+// Package rewinder brings a testbed back to its state before the first request: its data, and if needed its processes.
+package rewinder
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/internal/target/renewal"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/checkpoint"
+	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/testbed"
+)
+
+const (
+	moment       = 10 * time.Millisecond  // without a byte to a store, after which a request has ended
+	afterStart   = 150 * time.Millisecond // the same for a start, since many services listen before they seed
+	mostSilences = 10                     // bounds the wait for a service that never rests
+)
+
+// Rewinder keeps the checkpoint of one testbed. One operation at a time may use it.
+type Rewinder struct {
+	// Discard is called after each rewind, whose writes are not the service's. It may be nil.
+	Discard func(context.Context)
+	// Killed is told of each server, from 1, that was killed for a restart. It may be nil.
+	Killed func(server int)
+
+	bed   *testbed.Testbed
+	point *checkpoint.Checkpoint // nil before the first operation
+	sent  map[int]int64          // by each server when a rewind had started it
+}
+
+// Attach gives a testbed its rewinder, unless it has one. A testbed for load gets none.
+func Attach(bed *testbed.Testbed) *Rewinder {
+	if Of(bed) == nil {
+		bed.Attached().Rewinder = &Rewinder{bed: bed, sent: map[int]int64{}}
+	}
+	return Of(bed)
+}
+
+// Of returns the rewinder of a testbed; nil if it has none.
+func Of(bed *testbed.Testbed) *Rewinder {
+	if bed == nil {
+		return nil
+	}
+	r, _ := bed.Attached().Rewinder.(*Rewinder)
+	return r
+}
+
+// WayOf says how the operations of a testbed are made.
+func WayOf(bed *testbed.Testbed) renewal.Way {
+	if Of(bed) == nil {
+		return renewal.Way{}
+	}
+	return bed.Target.Renewal().Way()
+}
+
+// Keep takes the checkpoint.
+func (r *Rewinder) Keep(ctx context.Context) (err error) {
+	if err := r.Close(ctx); err != nil {
+		return err
+	}
+	r.awaitSilence(ctx, afterStart)
+	r.point, err = checkpoint.Take(ctx, r.bed)
+	r.discard(ctx)
+	return err
+}
+
+// Lacks names the stores that stay as they are.
+func (r *Rewinder) Lacks() []string {
+	if r.point == nil {
+		return nil
+	}
+	return r.point.Lacks()
+}
+
+// Rewind goes back to the checkpoint; the first call takes it. The caller has awaited the jobs of the last operation.
+func (r *Rewinder) Rewind(ctx context.Context, w renewal.Way) error {
+	if r.point == nil {
+		return r.Keep(ctx)
+	}
+	defer r.discard(ctx)
+	r.bed.ForgetSetup() // each operation logs in anew, so no session is lost and no token expires
+	r.awaitSilence(ctx, moment+w.Lingers)
+	if !w.Restarts && r.point.Rewind(ctx) == nil || ctx.Err() != nil {
+		return ctx.Err()
+	}
+	used := slices.DeleteFunc(slices.Clone(r.bed.Replicas), r.isUnused)
+	err := r.restart(ctx, used, r.point.Rewind) // that also ends a transaction which has kept the data from going back
+	for _, server := range used {
+		r.sent[server.Number] = r.sentBy(server)
+	}
+	return err
+}
+
+// isUnused reports whether a server has seen no data since a rewind has started it.
+func (r *Rewinder) isUnused(server *target.Replica) bool {
+	then, started := r.sent[server.Number]
+	return started && then > 0 && then == r.sentBy(server) && server.Running() && !r.bed.Attached().HasFiles()
+}
+
+func (r *Rewinder) sentBy(server *target.Replica) (n int64) {
+	for _, route := range r.bed.Attached().Routes() {
+		if link := route.Link(); link != nil && route.Process == server.Number {
+			n += link.Stats().BytesUp
+		}
+	}
+	return n
+}
+
+// RestartFirst starts the first server again, and leaves the data.
+func (r *Rewinder) RestartFirst(ctx context.Context) error {
+	return r.restart(ctx, r.bed.Replicas[:1], func(context.Context) error { return nil })
+}
+
+func (r *Rewinder) restart(ctx context.Context, servers []*target.Replica, meanwhile func(context.Context) error) error {
+	for _, server := range servers {
+		if !server.IsChild() {
+			return errors.New("go back to the first state: the servers run in the caller's process, and cannot be restarted")
+		}
+		_ = server.Kill() // it may have ended
+		if r.Killed != nil {
+			r.Killed(server.Number)
+		}
+	}
+	failed := meanwhile(ctx)
+	for _, server := range servers {
+		if err := server.Start(ctx); err != nil {
+			return errors.Join(failed, fmt.Errorf("start %s again: %w", server.Name(), err))
+		}
+	}
+	r.awaitSilence(ctx, afterStart)
+	return failed
+}
+
+func (r *Rewinder) discard(ctx context.Context) {
+	if r.Discard != nil {
+		r.Discard(ctx)
+	}
+}
+
+// awaitSilence waits until the service has sent nothing for some time.
+func (r *Rewinder) awaitSilence(ctx context.Context, d time.Duration) {
+	for range mostSilences {
+		before := Sent(r.bed)
+		select {
+		case <-time.After(d):
+		case <-ctx.Done():
+		}
+		if Sent(r.bed) == before {
+			return
+		}
+	}
+}
+
+// Sent grows with each byte that the service sends to a store, and with each call.
+func Sent(bed *testbed.Testbed) (n int64) {
+	for _, r := range bed.Attached().Routes() {
+		if link := r.Link(); link != nil {
+			n += link.Stats().BytesUp
+		}
+	}
+	for _, p := range bed.CallPaths {
+		n += p.Proxy.Calls()
+	}
+	return n
+}
+
+// Close gives the checkpoint up. The data stay as they are.
+func (r *Rewinder) Close(ctx context.Context) error {
+	point := r.point
+	r.point = nil
+	return point.Close(ctx)
+}

@@ -41,7 +41,7 @@ func (o operation) does(wanted marks) bool { return o.succeeded() && o.marks.cov
 func (e *experiment) send(ctx context.Context, t target.Target, w renewal.Way, wanted marks) (o operation) {
 	w.Lingers = e.lag
 	c := service.NewClient(e.bed)
-	c.Target = t.RenewedBy(w)
+	c.Target, c.Alike = t.RenewedBy(w), true
 	c.OnFresh = func() func() { // what the setup changes does not count
 		e.observer.Begin(ctx)
 		return func() {}

@@ -41,6 +41,7 @@ type Client struct {
 	Seed     uint64        // of the keys. It is drawn, because a store may outlive the run
 	Patience time.Duration // bound on one request; default AskWithin
 	Late     bool          // an effect was not there at the answer
+	Alike    bool          // see target.Values
 	// Doubled are the ids of the executions of a single request, if the service has executed one several times.
 	Doubled []string
 	// Captured lists executions from the captured changes, if the target file has no evidence; it may be nil.
@@ -123,7 +124,7 @@ func (r *Client) AskAs(ctx context.Context, base string, e *target.Endpoint, kin
 	if e.UsesPosition() && len(user.Positions) > 0 {
 		position = fmt.Sprint(user.Positions[0])
 	}
-	request, headers := r.Target.Sent(e, kind, sent, target.Values{Key: key, Position: position, Saved: r.Bed.Saved(target.Sender{Key: key, User: user.ID})}, user.Headers)
+	request, headers := r.Target.Sent(e, kind, sent, target.Values{Key: key, Alike: r.Alike, Position: position, Saved: r.Bed.Saved(target.Sender{Key: key, User: user.ID})}, user.Headers)
 	succeeded := func() {}
 	if r.OnFresh != nil && kind == target.Usual && r.isFirstUse(key) {
 		succeeded = r.OnFresh()

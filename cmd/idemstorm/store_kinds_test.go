@@ -26,7 +26,7 @@ var mayBranchOnKinds = map[string][]string{
 		"harness/internal/testbed/dialled/survey_promise.go:surveyUnknown", "harness/internal/testbed/peer/rewrite.go:OwnValue",
 	},
 	"the PostgreSQL server that testbeds share, its roles, and who needs a server of their own": {
-		"harness/testbed/database.go", "harness/testbed/lazy.go", "harness/testbed/postgres.go", "harness/testbed/install.go",
+		"harness/testbed/database.go", "harness/testbed/lazy.go", "harness/testbed/postgres.go",
 		"harness/testbed/service_role.go", "harness/internal/probe/exploration/crash.go:NeedsOwnPostgres",
 		"harness/internal/probe/exploration/crash.go:run", "harness/internal/probe/exploration/exploration.go:testbedOptions",
 		"harness/internal/probe/run/lease.go:CanShare", "harness/trials/explore.go", "harness/trials/search.go",

@@ -1,4 +1,4 @@
-version: 3
+version: 4
 start: {command: [node, server.js], env: {JOB_EVERY_MS: 200}}
 schema: {file: schema.sql}
 key: {in: none}

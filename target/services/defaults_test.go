@@ -49,8 +49,8 @@ func TestTheTargetFilesAreWrittenAsUsersWriteThem(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got.Version != 3 || got.Sealed != nil || got.Evidence != nil || got.Always != nil {
-			t.Errorf("%s must be of version 3, without sealed, evidence and always", s.Target)
+		if got.Version != 4 || got.Sealed != nil || got.Evidence != nil || got.Always != nil {
+			t.Errorf("%s must be of version 4, without sealed, evidence and always", s.Target)
 		}
 	}
 }

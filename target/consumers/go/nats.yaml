@@ -1,4 +1,4 @@
-version: 3
+version: 4
 start: {command: [./consumer]}   # go build .
 schema: {file: ../schema.sql}
 stores: {NATS_URL: nats}

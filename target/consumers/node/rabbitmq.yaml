@@ -1,4 +1,4 @@
-version: 3
+version: 4
 start: {command: [node, on_rabbitmq.js]}
 schema: {file: ../schema.sql}
 stores: {AMQP_URL: rabbitmq}

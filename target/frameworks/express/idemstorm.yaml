@@ -1,4 +1,4 @@
-version: 3
+version: 4
 name: payments
 start: {command: [node, server.js]}
 schema: {file: schema.sql}

@@ -1,4 +1,4 @@
-version: 3
+version: 4
 name: payments
 start: {command: [bin/rails, server]}
 schema: {command: [bin/rails, 'db:migrate']}

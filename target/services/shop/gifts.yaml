@@ -1,4 +1,4 @@
-version: 3
+version: 4
 name: shop-gifts
 start:
   command: [node, server.js]   # npm ci

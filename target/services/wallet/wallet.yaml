@@ -1,4 +1,4 @@
-version: 3
+version: 4
 name: wallet
 start:
   command: [./wallet]   # go build

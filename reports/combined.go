@@ -23,6 +23,7 @@ type Combined struct {
 	Consumer     bool // the operations are messages
 	Network      verdict.Network
 	Untested     []string // endpoints
+	Depth        combined.Depth
 }
 
 // Stage is one part of a Combined.
@@ -31,7 +32,7 @@ type Stage combined.Stage
 // NewCombined prepares a result to be shown.
 func NewCombined(r combined.Result) Combined {
 	c := Combined{Name: r.Name, Target: r.Target, Budget: r.Budget, Took: r.Took, Accept: r.Accept, Consumer: r.Consumer, Network: r.Network}
-	c.Untested = r.Untested
+	c.Untested, c.Depth = r.Untested, r.Depth
 	for _, s := range r.Stages {
 		c.Stages = append(c.Stages, Stage(s))
 	}
@@ -41,7 +42,7 @@ func NewCombined(r combined.Result) Combined {
 // Result is what NewCombined was given.
 func (c Combined) Result() combined.Result {
 	r := combined.Result{Name: c.Name, Target: c.Target, Budget: c.Budget, Took: c.Took, Accept: c.Accept, Consumer: c.Consumer, Network: c.Network}
-	r.Untested = c.Untested
+	r.Untested, r.Depth = c.Untested, c.Depth
 	for _, s := range c.Stages {
 		r.Stages = append(r.Stages, combined.Stage(s))
 	}
@@ -120,7 +121,7 @@ func (c Combined) viewIn(dir string) combinedView {
 		v.addQuestion(q)
 	}
 	v.Optional, v.MoreTime = notJudged(runs...), v.moreTime(judged.Complete)
-	v.Title = v.title()
+	v.MoreTime, v.Title = sentence(" ", v.depthLine(), v.MoreTime), v.title()
 	if v.Exit == verdict.ExitHeld && len(v.Untested) > 0 {
 		v.Title += "; " + countOf(len(v.Untested), "other endpoint was left out", "other endpoints were left out")
 	}
@@ -137,6 +138,18 @@ func (v combinedView) RewindLine() string {
 		line += " Not tested: load, and two different " + v.words().Requests + " that compete for those data."
 	}
 	return line
+}
+
+// depthLine says which kind of test has passed.
+func (v combinedView) depthLine() string {
+	switch {
+	case v.Exit != verdict.ExitHeld:
+	case v.Depth == combined.Short:
+		return "This was the short test. --thorough adds all storms, outages and crash points."
+	case v.Depth == combined.Thorough:
+		return "This was the thorough test."
+	}
+	return ""
 }
 
 // UntestedLine names the endpoints for which the verdict does not hold. It is "" if there are none.
@@ -305,7 +318,7 @@ func (v combinedView) moreTime(complete bool) string {
 	switch passed := v.Exit == verdict.ExitHeld; {
 	case len(more) > 0 && (passed || v.outOfTime() && v.Exit == verdict.ExitInconclusive):
 		return fmt.Sprintf("More time would add: %s. Try --time %dm.", strings.Join(more, ", "), int(enough.Minutes())+1)
-	case passed && complete && len(v.Untested) == 0 && !v.Stages[0].NoLoad:
+	case passed && complete && len(v.Untested) == 0 && !v.Stages[0].NoLoad && v.Depth != combined.Short:
 		return "More time would add nothing."
 	}
 	return ""

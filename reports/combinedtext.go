@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/idemstorm/idemstorm/harness/combined"
 	"github.com/idemstorm/idemstorm/harness/verdict"
 )
 
@@ -188,8 +189,10 @@ func (v combinedView) addLimits(s *screenful) {
 		s.note(plain, "", ledgerLine(v.Ledger, v.words()))
 	}
 	var names []string
-	for _, group := range v.LeftOut {
-		names = append(names, group.Names...)
+	for _, row := range v.Rows {
+		if row.LeftOut && row.NotRun != combined.OnlyThorough { // a later line is about those
+			names = append(names, row.Name)
+		}
 	}
 	if len(names) > 0 {
 		s.note(faint, "Left out: ", stageNames(names)+"; the report says why.")

@@ -28,6 +28,7 @@ type testFlags struct {
 	curl       curlFlags
 	budget     time.Duration
 	all        bool
+	thorough   bool
 	parallel   int
 	only, skip []string
 	data       []string
@@ -37,9 +38,10 @@ func newTestCommand() *cobra.Command {
 	var f testFlags
 	cmd := &cobra.Command{
 		Use:   "test [TARGET.yaml | --curl LINE -- COMMAND…]",
-		Short: "Test your service in every way, and give one verdict",
+		Short: "Test your service, and give one verdict",
 		Long: `Test checks the target file, runs two duplicates in every order of their statements, varies the request under a used
-key, makes it fail at each of its statements, and runs the scenarios. It stops when it finds doubled or lost work (docs/guides/test.md).
+key, makes it fail at each of its statements, and races duplicates. --thorough adds the long scenarios, which target
+files before version 4 always get. It stops when it finds doubled or lost work (docs/guides/test.md).
 
 It reads idemstorm.yaml or the named target file. Without a file, give it a request as a curl line, and after -- the
 command that starts your service. The command gets a port in PORT, and a throwaway database in DATABASE_URL.
@@ -65,8 +67,9 @@ Exit codes: 0 passed; 1 failed; 2 a mistake in the command or a file; 3 the serv
 	flags := cmd.Flags()
 	f.curl.add(cmd)
 	flags.StringArrayVar(&f.data, "data", nil, dataUsage)
-	flags.DurationVar(&f.budget, "time", 0, "limit for all stages (default: about 2m; a slow service gets up to 15m)")
+	flags.DurationVar(&f.budget, "time", 0, "limit for the whole test (default: about 2m; a slow service gets up to 15m)")
 	flags.BoolVar(&f.all, "all", false, "go on after a stage has found doubled or lost work")
+	flags.BoolVar(&f.thorough, "thorough", false, "add all storms, outages and crash points, and really wait for claims to expire")
 	flags.IntVar(&f.parallel, "parallel", 0, "stages at a time (default: 2, or more for a service that mostly waits)")
 	flags.StringSliceVar(&f.only, "only", nil, "run only these stages, such as explore,crash-points,race (default: all)")
 	flags.StringSliceVar(&f.skip, "skip", nil, "leave out these stages (default: none)")
@@ -147,7 +150,7 @@ func runTest(cmd *cobra.Command, f testFlags) error {
 	lines := progressWriter(show, cmd.OutOrStdout())
 	o := stages.Options{
 		Target: f.target, File: f.file, Out: f.out, Seed: newSeed(), Time: f.budget, All: f.all, Only: f.only, Skip: f.skip,
-		BinDir: f.pgBin, Parallel: f.parallel,
+		BinDir: f.pgBin, Parallel: f.parallel, Thorough: f.thorough,
 		Progress: func(stage string) harness.Progress {
 			pulse.Enter(stage) // it may be between two phases
 			return named{show, stage}

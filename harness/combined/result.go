@@ -23,8 +23,18 @@ type Result struct {
 
 	Network  verdict.Network `json:"network,omitzero"`
 	Consumer bool            `json:"consumer,omitempty"` // the operations are messages
+	Depth    Depth           `json:"depth,omitempty"`    // "" for an earlier format of target files, or chosen stages
 	Untested []string        `json:"untested,omitempty"` // endpoints of the target file that got neither retries nor crash points
 }
+
+// Depth says how much a test does.
+type Depth string
+
+// The depths of a test.
+const (
+	Short    Depth = "short"
+	Thorough Depth = "thorough"
+)
 
 // Stage is one part of a test. Its own files are in the folder of its name. Without a result it is inconclusive.
 type Stage struct {
@@ -62,6 +72,9 @@ type Stage struct {
 
 // Skipped is the NotRun of a stage that the user has left out.
 const Skipped = "left out by --only or --skip"
+
+// OnlyThorough is the NotRun of a stage that a short test leaves out.
+const OnlyThorough = "it runs with --thorough"
 
 // Doubts are those of the stage itself, without those of its result.
 func (s Stage) Doubts() verdict.Doubts { return verdict.Doubts{Open: s.Open, Questions: s.Questions} }

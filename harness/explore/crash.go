@@ -32,14 +32,16 @@ type Fault struct {
 	Late bool
 	// Fatal says that the server does not survive the fault, so that only its durable effects stay.
 	Fatal bool
+	// AtFirst strikes only the first step, for a fault that lasts through the others.
+	AtFirst bool
 
 	inside bool // it strikes the writes to a store inside the service, which are no steps
 }
 
-// possible tells whether a fault can happen at a step: an error is answered only where its store can raise it.
-func (f Fault) possible(step schedule.Step) bool {
+// possible tells whether a fault can happen at the n-th step: an error is answered only where its store can raise it.
+func (f Fault) possible(n int, step schedule.Step) bool {
 	switch {
-	case f.inside:
+	case f.inside, f.AtFirst && n > 0:
 		return false
 	case f.Action.Verb != wire.Fail:
 		return f.Store == "" || f.Store == step.Store && step.Writes
@@ -99,6 +101,8 @@ type CrashPlan struct {
 	Claim func(point string) bool
 	// SlowFirst begins with the points that keep a request waiting, because other stages claim the rest meanwhile.
 	SlowFirst bool
+	// Short, with ByClass, breaks a connection only once between two durable effects. Errors still strike each step.
+	Short bool
 }
 
 // Crash injects every fault at every step of a scenario's first actor, each time under a new key. The other actors, if there are any, are
@@ -173,8 +177,8 @@ func (c *crash) all(stopped context.Context) error {
 	}
 	steps := c.result.Steps
 	for _, fault := range c.plan.Faults {
-		for _, step := range steps {
-			if fault.possible(step) {
+		for n, step := range steps {
+			if fault.possible(n, step) {
 				c.points++
 			}
 		}
@@ -184,7 +188,7 @@ func (c *crash) all(stopped context.Context) error {
 		var group errgroup.Group
 		group.SetLimit(settling)
 		for n, step := range steps {
-			if !fault.possible(step) {
+			if !fault.possible(n, step) {
 				continue
 			}
 			if stopped.Err() != nil {

@@ -44,7 +44,7 @@ func planRounds(steps []namedStep, faults []Fault) (plan [rounds][]plannedPoint,
 	for _, fault := range faults {
 		struck := map[int]bool{}
 		for n, step := range slices.Backward(steps) {
-			if !fault.possible(step.Step) {
+			if !fault.possible(n, step.Step) {
 				continue
 			}
 			round, state := classRound, class[n]
@@ -115,7 +115,9 @@ func (c *crash) byClass(stopped context.Context) error {
 		if slices.ContainsFunc(plan[restRound], restarts) {
 			r.Notes = append(r.Notes, "a store was taken away only once between any two durable effects")
 		}
-		plan[restRound] = spread(slices.DeleteFunc(plan[restRound], restarts))
+		plan[restRound] = spread(slices.DeleteFunc(plan[restRound], func(p plannedPoint) bool {
+			return restarts(p) || c.plan.Short && p.fault.Action.Verb != wire.Fail
+		}))
 	}
 	points := slices.Concat(plan[:]...)
 	if c.plan.SlowFirst {

@@ -34,7 +34,7 @@ func TestAnErrorIsAnsweredOnlyWhereTheDatabaseCanRaiseIt(t *testing.T) {
 		step := schedule.Step{Kind: schedule.Statement, SQL: sql, Writes: strings.Contains(want, refusesWrites)}
 		for _, fault := range WireFaults() {
 			possible := strings.HasPrefix(fault.Name, "cut-") || strings.Contains(want, fault.Name)
-			if got := fault.possible(step); got != possible {
+			if got := fault.possible(0, step); got != possible {
 				t.Errorf("%s at %q: %v", fault.Name, sql, got)
 			}
 		}

@@ -81,7 +81,7 @@ func (r *scheduleRun) Settle(ctx context.Context) (Moment, error) {
 // awaitFirstStep waits until an actor has a held step or its answer. An actor that does neither for a while counts as quiet: it may wait for
 // another one inside the server, which no statement shows.
 func (r *scheduleRun) awaitFirstStep(ctx context.Context, actor int) error {
-	within := r.stage.opts.Quiet
+	within := r.stage.quiet()
 	if r.stage.opts.Consumer && actor == 0 && r.actors[0].cycle == nil {
 		within = max(within, settlesWithin) // see awaitsDelivery
 	}
@@ -136,7 +136,7 @@ func (w *wait) poll(ctx context.Context) (m Moment, settled bool, err error) {
 	case len(s.running) > 0:
 		switch {
 		case s.awaited:
-		case unchanged > max(defaultQuiet, r.stage.opts.Quiet) && r.stage.ResumeJobs():
+		case unchanged > max(defaultQuiet, r.stage.quiet()) && r.stage.ResumeJobs():
 			r.noteWhileHolding(r.scenario.Actors[s.running[0]].Name + " may have waited for background work, so that work went on unordered")
 		case s.held == 0 && !s.delayed:
 		case s.listens && unchanged > listensFor:
@@ -146,7 +146,7 @@ func (w *wait) poll(ctx context.Context) (m Moment, settled bool, err error) {
 				r.actors[i].quiet = true
 			}
 			r.notify()
-		case unchanged > r.stage.opts.Quiet && (r.stage.sharing.Load() || unchanged > r.stage.ackPeriod()):
+		case unchanged > r.stage.quiet() && (r.stage.sharing.Load() || unchanged > r.stage.ackPeriod()):
 			r.markIdle(s.running)
 		}
 		return m, false, nil
@@ -198,7 +198,7 @@ func (w *wait) blocked(ctx context.Context, s snapshot) (out []schedule.Blocked,
 	}
 	out = nil
 	for _, h := range s.waiting {
-		if h.wait.Unseen && time.Since(w.since) > r.stage.opts.Quiet { // it cannot be asked who waits for whom
+		if h.wait.Unseen && time.Since(w.since) > r.stage.quiet() { // it cannot be asked who waits for whom
 			out = append(out, schedule.Blocked{Step: h.step, On: r.others(h.step.Actor)})
 			continue
 		}
@@ -337,7 +337,7 @@ func (r *scheduleRun) markIdle(actors []int) {
 	for _, i := range actors {
 		r.actors[i].quiet = true
 		r.note(fmt.Sprintf("%s sent no statement for %v, so the others continued. Its place in the order was not explored",
-			r.scenario.Actors[i].Name, r.stage.opts.Quiet))
+			r.scenario.Actors[i].Name, r.stage.quiet()))
 	}
 	r.notify()
 }

@@ -16,7 +16,7 @@ const (
 	gatherFor = 15 * time.Millisecond
 )
 
-// shape is how many steps one request takes, and which of them it sends at the same time.
+// shape is how many steps one request takes, which of them it sends at the same time, and how long it pauses.
 type shape struct {
 	mu        sync.Mutex
 	measuring bool
@@ -24,17 +24,21 @@ type shape struct {
 	times     map[string]int  // by form
 	underWay  []string        // forms
 	parallel  map[string]bool // forms
+	last      time.Time       // when the request or its latest step began
+	pause     time.Duration   // the longest time before a step
+	answer    time.Duration   // the time before the answer
 }
 
 // measure watches one request, whose steps the caller delays.
 func (s *shape) measure(send func()) {
 	s.mu.Lock()
 	s.measuring, s.steps, s.times, s.parallel = true, 0, map[string]int{}, map[string]bool{}
+	s.last = time.Now()
 	s.mu.Unlock()
 	send()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.measuring = false
+	s.measuring, s.answer = false, time.Since(s.last)
 }
 
 // enter counts a step, which is under way until leave is called.
@@ -44,6 +48,7 @@ func (s *shape) enter(form string) (leave func()) {
 	if !s.measuring {
 		return func() {}
 	}
+	s.pause, s.last = max(s.pause, time.Since(s.last)), time.Now()
 	if s.times[form]++; durable.Controls(form) { // a background job may have sent it
 		return func() {}
 	}
@@ -72,6 +77,18 @@ func (s *Stage) Long() bool {
 	s.shape.mu.Lock()
 	defer s.shape.mu.Unlock()
 	return s.shape.steps >= manySteps || len(s.shape.parallel) > 0
+}
+
+// quiet is how long an actor may do nothing before the others go on without it. That is well above the pauses of a
+// request that runs alone. A consumer may acknowledge on a timer; see ackPeriod.
+func (s *Stage) quiet() time.Duration {
+	s.shape.mu.Lock()
+	defer s.shape.mu.Unlock()
+	pause := s.shape.pause
+	if !s.opts.Consumer {
+		pause = max(pause, s.shape.answer)
+	}
+	return max(s.opts.Quiet, (2 * pause).Round(100*time.Millisecond))
 }
 
 // Stepless reports whether the request that FindLateSteps saw took no step.

@@ -22,6 +22,7 @@ type StageOptions struct {
 	// DSN reaches the actors' database without a proxy, to ask which sessions wait for which; "" if they use none.
 	DSN string
 	// Quiet is how long an actor may do nothing that the stage can see before the others go on without it; default 2 s.
+	// FindLateSteps raises it for a request that pauses by itself.
 	Quiet time.Duration
 	// Params shows bound parameters in schedules. They may hold secrets.
 	Params bool

@@ -11,8 +11,8 @@ import (
 )
 
 // firstStages find the most mistakes in a second, as `make mistakes` counts them. The orders come before
-// the scenarios, because their findings have the steps that conflict.
-var firstStages = []string{"check", "pair", "webhooks", "explore", "answers", "variations", "race", "crash-points"}
+// the scenarios, because their findings have the steps that conflict. fail-open leaves its testbed to the crash points.
+var firstStages = []string{"check", "pair", "webhooks", "explore", "answers", "variations", "race", "fail-open", "crash-points"}
 
 // firstOfConsumer take their place for a consumer. An early acknowledgement or publication shows only at a crash point.
 var firstOfConsumer = []string{"check", "explore", "crash-points", "webhooks", "race"}
@@ -21,6 +21,7 @@ var firstOfConsumer = []string{"check", "explore", "crash-points", "webhooks", "
 func (t *Test) plan() error {
 	o := t.o
 	t.stages, t.shared = nil, &probe.Test{Target: t.tested(), File: o.File, BinDir: o.BinDir, Seed: o.Seed, All: o.All, Time: o.Time}
+	t.shared.Short = t.depth() == combined.Short
 	for _, p := range probe.All {
 		stages, err := p.Plan(t.shared)
 		if err != nil {
@@ -31,12 +32,27 @@ func (t *Test) plan() error {
 	first := firstStages
 	if o.Target.Consumes() {
 		first = firstOfConsumer
+	} else if t.shared.Short { // its keys grow old while the explorer works
+		first = slices.Insert(slices.Clone(first), slices.Index(first, "answers"), "variations")
 	}
 	if likely := t.likelyStage(); likely != "" {
 		first = slices.Insert(slices.Clone(first), 1, likely)
 	}
 	slices.SortStableFunc(t.stages, func(a, b probe.Stage) int { return rankIn(first, a) - rankIn(first, b) })
 	return t.selectStages(t.stages[1:])
+}
+
+// depth is short only if the orders and the crash points are there to do the work of the longer scenarios.
+func (t *Test) depth() combined.Depth {
+	switch o := t.o; {
+	case len(o.Only) > 0, slices.Contains(o.Skip, "explore"), slices.Contains(o.Skip, probe.CrashPoints), o.Target.Running():
+		return ""
+	case o.Thorough:
+		return combined.Thorough
+	case o.Target.Version >= 4:
+		return combined.Short
+	}
+	return ""
 }
 
 func rankIn(first []string, s probe.Stage) int {
@@ -57,7 +73,7 @@ func (t *Test) selectStages(stages []probe.Stage) error {
 		switch named := slices.Contains(t.o.Only, s.Name); {
 		case named && s.LeftOut != "" && !slices.Contains(t.o.Only, s.Follows):
 			return fmt.Errorf("--only %s: %s", s.Name, s.LeftOut)
-		case slices.Contains(t.o.Skip, s.Name), len(t.o.Only) > 0 && !named:
+		case slices.Contains(t.o.Skip, s.Name), slices.Contains(t.o.Skip, s.Needs), len(t.o.Only) > 0 && !named:
 			s.LeftOut, s.Skipped = combined.Skipped, true
 		case s.LeftOut == "":
 			last = s

@@ -47,7 +47,7 @@ func (r *runner) result(ctx context.Context, i int) (t *turn, announced bool) {
 	if r.waiting = nil; t.startTook > 0 {
 		r.startsSlowly = !startsQuickly(t.startTook)
 	}
-	if r.widens && startsQuickly(t.startTook) {
+	if r.widens && !t.computes && startsQuickly(t.startTook) {
 		r.long, r.more = time.After(longTest), t.more
 	}
 	if t.Outside { // no result counts that another stage has got from that store

@@ -67,7 +67,11 @@ func (s *scheduler) mayBegin(awaited, n int) bool {
 		return false
 	case s.pending(probe.Checks, n):
 		return s.waits > 0 && stage.Demand.Explores()
-	case s.waits > 0, !s.pending(probe.Searches, n):
+	case s.waits > 0:
+		return true
+	case stage.Demand == probe.Crashes && s.pending(probe.Crashes, n): // it can have that testbed afterwards
+		return false
+	case !s.pending(probe.Searches, n):
 		return true
 	case s.wide:
 		return stage.Demand != probe.Searches
@@ -184,7 +188,7 @@ func (s *scheduler) widen() {
 // crashFirst lets the crash points take the place of the search, unless one of them has begun.
 func (s *scheduler) crashFirst() {
 	search := slices.IndexFunc(s.plan, func(stage probe.Stage) bool { return stage.Demand == probe.Searches })
-	crash := slices.IndexFunc(s.plan, func(stage probe.Stage) bool { return stage.Demand == probe.Crashes && stage.LeftOut == "" })
+	crash := slices.IndexFunc(s.plan, func(stage probe.Stage) bool { return stage.Name == probe.CrashPoints && stage.LeftOut == "" })
 	if search >= 0 && crash > search && s.states[search] == notBegun && s.states[crash] == notBegun {
 		s.likely = s.plan[crash].Name
 		s.plan[search], s.plan[crash] = s.plan[crash], s.plan[search]

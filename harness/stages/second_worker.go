@@ -7,7 +7,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/idemstorm/idemstorm/harness/combined"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/exploration"
@@ -93,6 +92,6 @@ func (t *Test) dropGuess() error {
 		t.o.Tell(fmt.Sprintf("%s has failed with two processes of %s. That number is a guess, so the test begins again with one.",
 			t.doubting.Load().name, t.guessedWorkers()))
 	}
-	t.doubted, t.spent = t.doubting.Swap(nil), time.Since(t.began)
+	t.doubted = t.doubting.Swap(nil)
 	return t.plan()
 }

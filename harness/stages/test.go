@@ -35,6 +35,7 @@ type Options struct {
 	Seed       uint64        // of the scenarios
 	Time       time.Duration // limit for all stages; 0 follows the speed of the service
 	All        bool          // go on after a stage has found doubled or lost work
+	Thorough   bool          // run all stages and crash points, also for a target file of version 4
 	Parallel   int           // stages at a time; 0 is two, or more for a service that mostly waits
 	Only, Skip []string      // names of stages
 	BinDir     string        // of PostgreSQL; "" detects it
@@ -70,15 +71,15 @@ type Test struct {
 	stages    []probe.Stage
 	shared    *probe.Test       // what the stages share
 	postgres  *testbed.Postgres // of the testbeds whose server no fault strikes
-	began     time.Time
-	checked   atomic.Int64 // how long the check took; 0 while it runs
-	hasFailed atomic.Bool  // in this round; a new one might not find that again
-	waiting   chan int     // see runner
+	began     time.Time         // later by the time that the test has waited for the user, or for downloads
+	round     time.Time         // when the check last began
+	checked   atomic.Int64      // how long the check took; 0 while it runs
+	hasFailed atomic.Bool       // in this round; a new one might not find that again
+	waiting   chan int          // see runner
 	serving   atomic.Pointer[preflight.Serving]
 	repairs   atomic.Pointer[[]preflight.Repair] // that the target file does not have yet
 	doubting  atomic.Pointer[doubtedStage]       // in this round
 	doubted   *doubtedStage                      // in an earlier one
-	spent     time.Duration                      // by that round
 	source    combined.Source
 	asked     []verdict.Question // the user has seen them
 
@@ -94,12 +95,12 @@ func New(o Options) (*Test, error) {
 
 // searchTime is the share of the budget for a search for orders.
 func (t *Test) searchTime() time.Duration {
-	return min(max(t.budget()-time.Since(t.began), leastBudget/2), time.Until(t.shared.Deadline)) / 3
+	return min(max(t.budget()-time.Since(t.round), leastBudget/2), time.Until(t.shared.Deadline)) / 3
 }
 
 // budget ends before the deadline, unless Options.Time is set. While the check runs, its time so far counts.
 func (t *Test) budget() time.Duration {
-	return cmp.Or(t.o.Time, measuredBudget(cmp.Or(time.Duration(t.checked.Load()), time.Since(t.began))))
+	return cmp.Or(t.o.Time, measuredBudget(cmp.Or(time.Duration(t.checked.Load()), time.Since(t.round))))
 }
 
 // noteServing lets the explorer begin beside the check, if the service mostly waits.
@@ -125,7 +126,7 @@ func (t *Test) openAhead(ctx context.Context, probes int) {
 // writes it into the file, and begins again.
 func (t *Test) Run(ctx context.Context) (_ reports.Combined, failed error) {
 	var result combined.Result
-	ctx = view.WithResults(ctx, t.o.Out)
+	ctx, t.began = view.WithResults(ctx, t.o.Out), time.Now()
 	if err := os.MkdirAll(t.o.Out, 0o755); err != nil {
 		return reports.Combined{}, err
 	}
@@ -139,7 +140,7 @@ func (t *Test) Run(ctx context.Context) (_ reports.Combined, failed error) {
 		}
 	}
 	for again := true; again && failed == nil; {
-		if failed = t.installServers(ctx); failed != nil {
+		if t.offTheClock(func() { failed = t.installServers(ctx) }); failed != nil {
 			result = t.notBegun(failed)
 			break
 		}
@@ -156,14 +157,21 @@ func (t *Test) Run(ctx context.Context) (_ reports.Combined, failed error) {
 		case t.doubting.Load() != nil && ctx.Err() == nil:
 			failed = t.dropGuess()
 		case len(open) > 0:
-			failed = t.ask(ctx, open)
+			t.offTheClock(func() { failed = t.ask(ctx, open) })
 		default:
-			again, failed = t.offerData(ctx, result, failed)
+			t.offTheClock(func() { again, failed = t.offerData(ctx, result, failed) })
 		}
 	}
 	result.Network = unnamed.Network(t.o.Target)
 	failed = errors.Join(failed, t.postgres.Close(), t.save(result))
 	return reports.NewCombined(result), t.o.Target.Redactor().Error(failed) // only the last round's target knows its tokens
+}
+
+// offTheClock runs what counts neither towards the limit nor towards the time of the test.
+func (t *Test) offTheClock(do func()) {
+	began := time.Now()
+	do()
+	t.began = t.began.Add(time.Since(began))
 }
 
 // share gives the stages their pool, their time, and the way to the user.
@@ -182,14 +190,14 @@ func (t *Test) share(deadline time.Time) {
 
 // runStages runs the stages. It ends after the check if that has questions which the user can answer.
 func (t *Test) runStages(ctx context.Context) (result combined.Result, open []verdict.Question, failed error) {
-	began, stopped := time.Now().Add(-t.spent), ""
+	stopped := ""
 	result = combined.Result{Name: t.o.Target.Name, Target: t.o.File, Accept: t.o.Target.Accept, Budget: cmp.Or(t.o.Time, mostBudget)}
-	result.Consumer, result.Untested = t.o.Target.Consumes(), untestedEndpoints(t.o.Target)
-	t.began, t.waiting, t.source = began, make(chan int, 1), sourceOf(t.o)
+	result.Consumer, result.Untested, result.Depth = t.o.Target.Consumes(), untestedEndpoints(t.o.Target), t.depth()
+	t.round, t.waiting, t.source = time.Now(), make(chan int, 1), sourceOf(t.o)
 	t.checked.Store(0)
 	t.hasFailed.Store(false)
 	t.serving.Store(&preflight.Serving{})
-	t.share(began.Add(result.Budget))
+	t.share(t.began.Add(result.Budget))
 
 	sofar := result // in the order in which the stages have ended
 	r := t.newRunner()
@@ -229,7 +237,7 @@ func (t *Test) runStages(ctx context.Context) (result combined.Result, open []ve
 		result.Stages = append(result.Stages, s)
 	}
 	failed = errors.Join(failed, r.err, t.shared.Pool.Empty(ctx))
-	result.Took = time.Since(began)
+	result.Took = time.Since(t.began)
 	return result, open, failed
 }
 

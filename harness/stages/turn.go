@@ -37,6 +37,7 @@ type turn struct {
 	premature bool          // it expects a finding at a crash point; see preflight.Serving
 	startTook time.Duration // of a testbed
 	more      int           // see moreAtOnce
+	computes  bool          // the stages hardly wait, so that more of them at a time would only add starts
 }
 
 // takeTurn runs a stage, and ends it as Ctrl-C does when its time is over. An error leaves the stage open.
@@ -55,6 +56,7 @@ func (t *Test) takeTurn(ctx context.Context, stage probe.Stage, turn *turn) {
 	}
 	if s := *t.serving.Load(); stage.Demand == probe.Checks {
 		turn.premature, turn.startTook, turn.more = s.Premature, s.StartTook, moreAtOnce(t.o.Target, s)
+		turn.computes = t.shared.Short && !waitsWhenShort(t.o.Target, s)
 	}
 	turn.show.Done()
 	turn.Took = time.Since(began)

@@ -18,6 +18,9 @@ const (
 	mostWithJobs      = 4 // the same if its jobs poll: their work is done when they look in vain, so few points wait
 )
 
+// waitsOfPoint counts the waits of a crash point: until its step, after its fault, and after its retry.
+const waitsOfPoint = 3
+
 // longTest is the time after the check from which one more testbed is worth its start and its memory.
 const longTest = 10 * time.Second
 
@@ -36,6 +39,12 @@ func moreAtOnce(t target.Target, s preflight.Serving) int {
 		more = max(more, 1)
 	}
 	return min(more, mostMore)
+}
+
+// waitsWhenShort reports whether a short test still waits much: for the outages of a consumer, or for a handler that
+// takes as long as a start.
+func waitsWhenShort(t target.Target, s preflight.Serving) bool {
+	return t.Consumes() || waitsOfPoint*s.RequestTook > s.StartTook
 }
 
 // width is how many stages may run side by side. Each has its own processes and stores, but two would meet in whatever
@@ -58,7 +67,7 @@ func width(t target.Target, asked int) int {
 // of two. Without late work, the points may still wait for locks to expire, or for a call that is held.
 func crashTestbeds(t target.Target, s preflight.Serving, turn *turn) int {
 	switch {
-	case turn.waits == 0 && turn.Wide() && (t.StaleAfter() > 0 || s.Calls):
+	case turn.waits == 0 && turn.Wide() && (t.StaleAfter() > 0 || s.Calls || s.RequestTook > s.StartTook):
 		return 2
 	case s.Polls:
 		return min(1+2*turn.waits, mostWithJobs)
@@ -72,6 +81,5 @@ func waitsPerStart(t target.Target, s preflight.Serving) int {
 	if s.OtherStores || s.StartTook <= 0 || width(t, 0) == 1 {
 		return 0
 	}
-	const waitsOfPoint = 3 // until its step, after its fault, and after its retry
 	return int(waitsOfPoint * t.Effects() / s.StartTook)
 }

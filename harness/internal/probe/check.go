@@ -28,6 +28,7 @@ var checkProbe = Probe{
 func (t *Test) checkTarget(ctx context.Context, turn *Turn) error {
 	serves := func(s preflight.Serving) {
 		turn.Outside = s.OtherStores
+		t.stepless.Store(s.Stepless)
 		t.Serves(s)
 	}
 	l, repaired := preflight.Listener{Serves: serves}, false

@@ -13,20 +13,42 @@ import (
 	"github.com/idemstorm/idemstorm/reports"
 )
 
+// CrashPoints is the name of the stage that others rely on.
+const CrashPoints = "crash-points"
+
 // crashPointsProbe makes a request fail at each of its steps.
 var crashPointsProbe = Probe{Kind: combined.Crashes, Plan: planCrashPoints, Judge: judgeCrashPoints}
 
 func planCrashPoints(t *Test) ([]Stage, error) {
-	return []Stage{{Name: "crash-points", Demand: Crashes, Run: t.tryCrashPoints, Spares: 0.25, LeftOut: t.whyNotStarted()}}, nil
+	stages := []Stage{{Name: CrashPoints, Demand: Crashes, Run: t.tryCrashPoints, Spares: 0.25, LeftOut: t.whyNotStarted()}}
+	if of := t.Target; (of.Version >= 4 || of.Rewind != "") && !of.Consumes() && !of.Running() { // a consumer gets outages
+		stages = append(stages, Stage{Name: "fail-open", Demand: Crashes, Run: t.tryFailingLookups, Needs: CrashPoints})
+	}
+	return stages, nil
+}
+
+// tryFailingLookups finds a service that executes a duplicate when it cannot look for the key.
+func (t *Test) tryFailingLookups(ctx context.Context, turn *Turn) error {
+	return t.crashAs(ctx, turn, exploration.FailingLookups())
 }
 
 func (t *Test) tryCrashPoints(ctx context.Context, turn *Turn) error {
-	return t.crash(ctx, turn, exploration.CrashOptions{}, "")
+	return t.crash(ctx, turn, exploration.CrashOptions{ReachesAll: func() { t.struckAll.Store(true) }}, "")
+}
+
+// crashAs runs crash points with faults of their own. Their stage is left out if they find nothing to strike.
+func (t *Test) crashAs(ctx context.Context, turn *Turn, o exploration.CrashOptions) error {
+	turn.Testbeds = 1
+	err := t.crash(ctx, turn, o, TestCommand(t.File)+" --only "+turn.Name)
+	if r := turn.Crashes; err == nil && r != nil && len(r.Points)+len(r.Open)+len(r.Afterwards) == 0 {
+		turn.Crashes, turn.NotRun, turn.LeftOut = nil, "the service has sent nothing to a store that it can strike", true
+	}
+	return err
 }
 
 // crash gives a stage the result of some crash points, which reproduce repeats; "" if `explore` does.
 func (t *Test) crash(ctx context.Context, turn *Turn, o exploration.CrashOptions, reproduce string) error {
-	o.First, o.ByClass, o.Fill = !t.All && !t.expectsFindings(turn.Name), true, t.Time/2
+	o.First, o.ByClass, o.Fill, o.Short = !t.All && !t.expectsFindings(turn.Name), true, t.Time/2, t.Short
 	o.Progress = func(_, of int) {
 		turn.Points = of
 		turn.Progress.Add(1)

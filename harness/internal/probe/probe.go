@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/combined"
@@ -62,6 +63,7 @@ type Stage struct {
 	Spares    float64 // share of the remaining time that it must leave to later stages
 	Long      bool    // it begins early, so that it does not run last by itself
 	CoveredBy string  // names a stage that does a part of its work too
+	Needs     string  // names a stage that works in the same way, so that skipping that one skips this one too
 
 	// A stage that is left out may follow one that can find out what it lacks. Joins then says whether it runs after all.
 	Follows string
@@ -91,6 +93,7 @@ type Test struct {
 	Seed   uint64        // of the scenarios
 	All    bool          // a stage goes on after a finding
 	Time   time.Duration // the user's limit for all stages; 0 without one
+	Short  bool          // the stages do only what finds most faults; see short.go
 
 	Pool       *pool.Pool
 	Series     *exploration.Series
@@ -103,6 +106,9 @@ type Test struct {
 	WantsAnswer func([]verdict.Question) bool // then the check ends, and the test begins again
 	Show        func([]verdict.Question)
 	Repaired    func([]preflight.Repair) // the test then writes them, and begins again
+
+	stepless  atomic.Bool // the check has seen work in a store that no proxy shows, or none in any store
+	struckAll atomic.Bool // the crash points have reached all of the work
 }
 
 // Turn is one run of a stage.

@@ -21,11 +21,14 @@ func planScenarios(t *Test) (stages []Stage, err error) {
 	general, err := scenarios.General(t.Target)
 	for n, s := range general {
 		o := run.Options{Scenario: s, Ref: s.Name, Seed: t.Seed + uint64(n), Among: true} // the seed gives it keys of its own
-		stage := Stage{Name: s.Name, Demand: demandOf(s), Run: t.scenario(o), Long: takesLong(s, t.Target), CoveredBy: "crash-points"}
+		stage := Stage{Name: s.Name, Demand: demandOf(s), Run: t.scenario(o), Long: takesLong(s, t.Target), CoveredBy: CrashPoints}
 		if why := s.CheckTarget(t.Target); why != nil {
 			if stage.LeftOut = why.Error(); lacksOnlyLifetime(s, t.Target) {
-				stage.Follows, stage.Joins, stage.Run = "crash-points", t.hasSeenTakeover, t.afterTakeover(o)
+				stage.Follows, stage.Joins, stage.Run = CrashPoints, t.hasSeenTakeover, t.afterTakeover(o)
 			}
+		}
+		if t.Short {
+			stage = t.shorten(stage, o)
 		}
 		if s.Name != "mismatch" || stage.LeftOut == "" || t.Target.ClientsChooseKeys() { // otherwise no key has two bodies
 			stages = append(stages, stage)

@@ -6,8 +6,10 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/history"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/exploration"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/run"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
+	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/workload"
 	"github.com/idemstorm/idemstorm/scenarios"
@@ -24,6 +26,13 @@ func lacksOnlyLifetime(s scenarios.Scenario, t target.Target) bool {
 }
 
 func (t *Test) hasSeenTakeover() bool { return service.Takeover(t.Target) > 0 }
+
+// stallInRounds holds one request at a time, whose claim lasts for at most lifetime.
+func (t *Test) stallInRounds(ctx context.Context, turn *Turn, lifetime time.Duration) error {
+	return t.inRounds(ctx, turn, CrashPoints+","+turn.Name, func(ctx context.Context, x *exploration.Exploration) (schedule.Result, error) {
+		return exploration.StallInRounds(ctx, x, lifetime, t.Short)
+	})
+}
 
 // afterTakeover runs such a scenario with the time that the crash points have seen.
 func (t *Test) afterTakeover(planned run.Options) func(context.Context, *Turn) error {

@@ -21,7 +21,11 @@ func planVariations(t *Test) ([]Stage, error) {
 	if !t.Target.Running() && !variation.Applies(t.Target) {
 		return nil, nil
 	}
-	return []Stage{{Name: "variations", Demand: SendsFew, Run: t.tryVariations, LeftOut: t.whyNotStarted(), CoveredBy: "in-flight"}}, nil
+	stage := Stage{Name: "variations", Demand: SendsFew, Run: t.tryVariations, LeftOut: t.whyNotStarted()}
+	if !t.Short { // then it repeats old keys too
+		stage.CoveredBy = "in-flight"
+	}
+	return []Stage{stage}, nil
 }
 
 func (t *Test) tryVariations(ctx context.Context, turn *Turn) error {

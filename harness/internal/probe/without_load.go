@@ -19,25 +19,11 @@ func (t *Test) withoutLoad(ctx context.Context, turn *Turn, of target.Target) er
 		return t.inRounds(ctx, turn, turn.Name, exploration.RaceInRounds)
 	case turn.Name == "outage":
 		return t.crashAs(ctx, turn, exploration.LastingOutages())
-	case turn.Name == "errors": // a service that fails open executes a duplicate whose look at the key fails
-		return t.crashAs(ctx, turn, exploration.FailingLookups())
 	case turn.Name == "stalled-worker" && lifetime > 0 && of.Start.Replicas != 1:
-		return t.inRounds(ctx, turn, "crash-points,"+turn.Name, func(ctx context.Context, x *exploration.Exploration) (schedule.Result, error) {
-			return exploration.StallInRounds(ctx, x, lifetime)
-		})
+		return t.stallInRounds(ctx, turn, lifetime)
 	}
 	turn.NotRun, turn.LeftOut = "it needs many different operations, and each attempt begins with the same data", true
 	return nil
-}
-
-// crashAs runs crash points in the place of a scenario. That is left out if they find nothing to strike.
-func (t *Test) crashAs(ctx context.Context, turn *Turn, o exploration.CrashOptions) error {
-	turn.Testbeds = 1
-	err := t.crash(ctx, turn, o, TestCommand(t.File)+" --only "+turn.Name)
-	if r := turn.Crashes; err == nil && r != nil && len(r.Points)+len(r.Open)+len(r.Afterwards) == 0 {
-		turn.Crashes, turn.NotRun, turn.LeftOut = nil, "the service has sent nothing to a store that it can strike", true
-	}
-	return err
 }
 
 // inRounds gives a stage the result of some rounds. only names the stages that repeat it.

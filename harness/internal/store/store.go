@@ -79,6 +79,7 @@ type Driver struct {
 
 	Steps    schedule.Store                           // the Store of its steps, if it has Faults
 	Faults   []Fault                                  // that its proxy can make, besides cutting a connection
+	Alike    []string                                 // names of Faults that clients handle as they do another one; a short test leaves them out
 	CanRaise func(code string, at schedule.Step) bool // whether an error of Faults can end a step; nil is always
 }
 

@@ -4,13 +4,16 @@ import (
 	"bytes"
 	"context"
 	"slices"
+	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/store"
+	"github.com/idemstorm/idemstorm/harness/schedule"
 )
 
 // Leases lists those of the open window that EndLeases can end. It has none in a store that the test has not started.
 func (o *Observer) Leases(ctx context.Context) []effect.Lease {
-	if t := o.bed.Target; !o.Active() || t.Running() || t.HasRunningStore() {
+	if !o.MayBackdate() {
 		return nil
 	}
 	return o.Model().Leases(o.Window(ctx, effect.Tested))
@@ -35,13 +38,43 @@ func (o *Observer) EndLeases(ctx context.Context, leases []effect.Lease) {
 	}
 }
 
-// withoutBackdating takes out of changes what EndLeases has written. The caller holds mu.
+// AgeClaims lets some more seconds pass for what the open window has written: its times go back, and its keys expire if
+// they had no more than the total to live. A store that refuses keeps its claims, which the caller then waits for.
+func (o *Observer) AgeClaims(ctx context.Context, by, total time.Duration) {
+	w := o.Window(ctx, effect.Tested)
+	claims := o.Model().Claims(w, by)
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	for _, claim := range claims {
+		if o.Active() && o.recorder.Backdate(ctx, claim) == nil {
+			o.ended = append(o.ended, claim)
+		}
+	}
+	var keys []string
+	for _, c := range w.Changes {
+		if c.Expires && c.New != nil {
+			keys = schedule.AddNew(keys, c.Row)
+		}
+	}
+	for _, s := range store.Having[store.Expirer](o.bed.Attached()) {
+		for _, key := range keys {
+			s.ExpireLocks(ctx, key, total, o.bed.Attached().Jobs.Owns)
+		}
+	}
+}
+
+// MayBackdate reports whether the test has started all stores, and captures their changes.
+func (o *Observer) MayBackdate() bool {
+	return o.Active() && !o.bed.Target.Running() && !o.bed.Target.HasRunningStore()
+}
+
+// withoutBackdating takes out of changes what the test has set back. The caller holds mu.
 func (o *Observer) withoutBackdating(changes []effect.Change) []effect.Change {
 	if len(o.ended) == 0 {
 		return changes
 	}
 	for i := range changes {
-		for _, lease := range o.ended {
+		for _, lease := range slices.Backward(o.ended) {
 			changes[i] = lease.Undo(changes[i])
 		}
 	}

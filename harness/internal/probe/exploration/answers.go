@@ -67,14 +67,19 @@ func (x *Exploration) expectsExpiry() bool {
 	return x.judge.Patience > x.judge.Recovery && !x.waitedInVain.Load()
 }
 
+// patience is how long the next key gets for its final answer after a fault.
+func (x *Exploration) patience() time.Duration {
+	if x.expectsExpiry() {
+		return x.judge.Patience
+	}
+	return x.judge.Recovery
+}
+
 // awaitClaim retries after a fault. Once a key has stayed open for all the patience, no other key is given as much.
 func (x *crashRun) awaitClaim(ctx context.Context, c explore.Case, plays []explore.Play) []explore.Play {
-	if !x.expectsExpiry() {
-		return x.askUntilFinal(ctx, c, plays, x.judge.Recovery)
-	}
 	began := time.Now()
-	plays = x.askUntilFinal(ctx, c, plays, x.judge.Patience)
-	if time.Since(began) >= x.judge.Patience {
+	plays = x.askUntilFinal(ctx, c, plays, x.patience())
+	if x.expectsExpiry() && time.Since(began) >= x.judge.Patience {
 		x.waitedInVain.Store(true)
 	}
 	return plays

@@ -184,6 +184,9 @@ func (x *Exploration) Scenario() (explore.Scenario, error) {
 			if stuck {
 				facts.Recovery = 0
 			}
+			if x.doubtsAgeing(ctx, facts, slices.Concat(beside.Plays, plays), outcome.Executions) {
+				return outcome, explore.ErrRepeat
+			}
 			if facts.Crashes, x.suspects = crashes, nil; c.command == "erase" {
 				x.judge.Note(invariant.Judgement{NotChecked: []string{"changes in tables that no evidence query reads, because the user is erased"}})
 			} else if !x.isCostly(facts) {
@@ -300,8 +303,7 @@ const sleepSQL = `SELECT pg_sleep(%f) /* time passes */`
 // late says when this machine was late meanwhile: then the time limit proves nothing.
 func (x *Exploration) settle(ctx context.Context, c explore.Case, plays []explore.Play) (_ []explore.Play, late []history.Event) {
 	x.stage.ExpireLocks(ctx, c.Key)
-	open := func(p explore.Play) bool { return len(p.Sent) > 0 && !x.retryClient().Final(p.Sent[len(p.Sent)-1]) }
-	if !slices.ContainsFunc(plays, open) {
+	if !slices.ContainsFunc(plays, x.isOpen) {
 		return plays, nil
 	}
 	if within := x.judge.Recovery; within > 0 {

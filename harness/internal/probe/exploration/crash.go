@@ -39,6 +39,10 @@ type CrashOptions struct {
 	ByClass  bool     // see explore.CrashPlan; ignored if effects may lie outside the steps
 	Progress func(done, of int)
 	Fill     time.Duration // see explore.CrashPlan
+	// Short, with ByClass, leaves out the faults that are like others, and ages claims instead of waiting for them.
+	Short bool
+	// ReachesAll is called if the points can strike all of the work, so that faults at random times add little. It may be nil.
+	ReachesAll func()
 
 	claim     func(point string) bool // see explore.CrashPlan
 	slowFirst bool                    // the same
@@ -97,6 +101,9 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 	if err != nil {
 		return schedule.CrashResult{}, err
 	}
+	if x.ages = o.Short; o.Short && x.reachesAll() {
+		faults = withoutAlike(faults)
+	}
 	if o.choose != nil {
 		faults = o.choose(x, faults)
 	} else if x.rewinds() {
@@ -104,7 +111,7 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 			return schedule.CrashResult{}, err
 		}
 	}
-	if x.crashing = true; x.opts.series != nil && x.stage.Long() {
+	if x.crashing, x.replaying = true, o.Replayed; x.opts.series != nil && x.stage.Long() {
 		o.Fill = cmp.Or(o.Fill, fillOfLong)
 	}
 	x.bed.ShortenTransactions(ctx)
@@ -118,6 +125,9 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 	var first setupRequests
 	request := func(name string, n int) explore.Actor {
 		return explore.Actor{Name: name, Act: func(ctx context.Context, c explore.Case) explore.Play {
+			if o.Replayed {
+				return x.send(ctx, x.client(n), c, target.Usual)
+			}
 			return x.sendThroughOutage(ctx, x.client(n), c)
 		}}
 	}
@@ -137,7 +147,7 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 			}
 			if o.Replayed {
 				first.put(x.send(ctx, x.retryClient(), c, target.Usual))
-				if x.rewinds() { // it is completed only with its work
+				if x.rewinds() || o.choose != nil { // it is completed only with its work
 					err = x.awaitWork(ctx, first.get(c.Key))
 					x.stage.PauseJobs(ctx)
 				}
@@ -156,6 +166,7 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 	result, err := x.crashAll(ctx, o, scenario, explore.CrashPlan{
 		Faults: faults, First: o.First, Every: o.Every, Class: x.retryClient().Class, Progress: o.Progress, Fill: o.Fill, Claim: o.claim,
 		ByClass: o.ByClass && x.stepsShowEffects(), SlowFirst: o.slowFirst, Sample: x.opts.series != nil && o.Fill == 0,
+		Short:    o.Short,
 		Starting: func() bool { return x.opts.series != nil && x.spareIsStarting() },
 		OneByOne: len(x.bed.Replicas) == 1 || len(x.judge.Always) > 0 || x.countsCalls() || x.callsCompanions() || x.observer.Active(),
 		Judge: func(ctx context.Context, c explore.Case, plays []explore.Play, beside explore.SideEffects) (schedule.Outcome, error) {
@@ -233,6 +244,9 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 	if len(x.stores) > 0 {
 		result.Notes = append(result.Notes, "the server is also connected to "+service.Listed(x.stores)+": nothing failed there")
 	}
+	if o.ReachesAll != nil && x.reachesAll() {
+		o.ReachesAll()
+	}
 	x.noteResult(result.Violating+len(result.Afterwards), result.Doubts(), err)
 	return result, err
 }
@@ -281,11 +295,12 @@ func (x *crashRun) judgePoint(ctx context.Context, c explore.Case, plays []explo
 	if err != nil {
 		return outcome, err
 	}
-	if x.endsParking(ctx, facts, slices.Concat(beside.Plays, plays), outcome.Executions) {
+	all := slices.Concat(beside.Plays, plays)
+	if x.doubtsAgeing(ctx, facts, all, outcome.Executions) || x.endsParking(ctx, facts, all, outcome.Executions) {
 		return outcome, explore.ErrRepeat
 	}
 	if x.observer.Active() && (!x.isCostly(facts) || x.mayRekey(ctx)) {
-		wrong := x.addChanges(ctx, &facts, slices.Concat(beside.Plays, plays), &outcome)
+		wrong := x.addChanges(ctx, &facts, all, &outcome)
 		if err := ctx.Err(); err != nil {
 			return outcome, err
 		}

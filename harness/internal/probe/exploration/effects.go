@@ -144,7 +144,7 @@ func (x *Exploration) beginCase(ctx context.Context) (explore.Case, error) {
 			return explore.Case{}, err
 		}
 	}
-	x.restartNext = x.restartNext || x.restartEach
+	x.restartNext, x.aged = x.restartNext || x.restartEach, false
 	c, err := x.newCase(ctx)
 	if x.setupWorks {
 		x.runJobs(ctx, explore.Wait{})
@@ -188,7 +188,6 @@ func (x *comparison) isNew(d effect.Difference) bool { return !slices.Contains(x
 func (x *Exploration) countOperations(ctx context.Context, w *window, plays []explore.Play, executions int) effect.Operations {
 	x.settleOthers(ctx, w)
 	n, shown := w.others, !x.judge.NoExecutions
-	open := func(p explore.Play) bool { return len(p.Sent) > 0 && !x.retryClient().Final(p.Sent[len(p.Sent)-1]) }
 	switch success := slices.ContainsFunc(plays, x.succeeded); {
 	case x.endpoint.Effect.None || x.endpoint.NoKey: // each attempt may be executed
 		for _, p := range plays {
@@ -196,9 +195,9 @@ func (x *Exploration) countOperations(ctx context.Context, w *window, plays []ex
 		}
 	case success && executions <= 1, shown && executions == 1 && slices.ContainsFunc(plays, x.endsAsCompleted):
 		n.Done++
-	case shown && executions == 0 && !slices.ContainsFunc(plays, open):
+	case shown && executions == 0 && !slices.ContainsFunc(plays, x.isOpen):
 		n.Failed++
-	case !shown && !slices.ContainsFunc(plays, open):
+	case !shown && !slices.ContainsFunc(plays, x.isOpen):
 		n.Refused++
 	case !shown && x.contract.MayRefuseCompleted():
 		n.Taken++
@@ -306,6 +305,11 @@ func (x *comparison) repeatsPoint(wrong []effect.Place) bool {
 	}
 	x.suspects = wrong
 	return len(wrong) > 0
+}
+
+// isOpen reports whether a request has no final answer yet.
+func (x *sender) isOpen(p explore.Play) bool {
+	return len(p.Sent) > 0 && !x.retryClient().Final(p.Sent[len(p.Sent)-1])
 }
 
 func (x *sender) succeeded(p explore.Play) bool { return slices.ContainsFunc(p.Sent, x.isSuccess) }

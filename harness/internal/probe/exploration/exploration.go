@@ -120,12 +120,14 @@ type Exploration struct {
 	comparison
 	background
 	rewinding
+	ageing
 	restorer
 
 	judge   *explore.Judge
 	awaited atomic.Int64 // how many keys have had the time for their effects
 
 	crashing     bool        // faults strike at the steps; then no key expires by itself
+	replaying    bool        // they strike only duplicates, whose work is done
 	stuck        atomic.Bool // a key had no final answer in time: the verdict is known, so the other keys get less time
 	waitedInVain atomic.Bool // see awaitClaim
 

@@ -53,6 +53,21 @@ func (x *Exploration) judgeSchedule(f invariant.ScheduleFacts) []schedule.Violat
 	return j.Violated
 }
 
+// preview judges facts with the open window, and saves nothing. isNews says that they show anything that no schedule or
+// crash point before has.
+func (x *Exploration) preview(ctx context.Context, f invariant.ScheduleFacts, plays []explore.Play, executions int) (j invariant.Judgement, isNews bool) {
+	if !x.observer.Active() || x.window == nil {
+		return j, true
+	}
+	operations := x.countOperations(ctx, x.window, plays, executions)
+	changes := x.observer.Window(ctx, effect.Tested)
+	changes.Operations, f.Changes = operations, &changes
+	model := x.observer.Model()
+	j = invariant.JudgeSchedule(x.contract, model, f)
+	isNew := func(why string) bool { return !slices.Contains(x.doubts, why) }
+	return j, len(j.Violated) > 0 || slices.ContainsFunc(j.Open, isNew) || slices.ContainsFunc(model.Compare(changes).Differences, x.isNew)
+}
+
 // isCostly reports whether facts break a rule that costs money, whatever the effects are.
 func (x *system) isCostly(f invariant.ScheduleFacts) bool {
 	return invariant.JudgeSchedule(x.contract, nil, f).Costly()

@@ -13,12 +13,17 @@ import (
 	"github.com/idemstorm/idemstorm/harness/wire"
 )
 
-// These crash points stand in for the scenarios with faults, where a request makes no load.
+// These crash points stand in for the scenarios with faults, in a short test and where a request makes no load.
 
-// FailingLookups strikes each step with which the duplicate of a completed request looks for its key.
+// FailingLookups strikes each step with which the duplicate of a completed request looks for its key. A client may hide
+// one failure by trying again, so each store also stays away for a whole duplicate.
 func FailingLookups() CrashOptions {
-	return CrashOptions{Replayed: true, choose: func(_ *crashRun, usual []explore.Fault) []explore.Fault {
-		return slices.DeleteFunc(usual, func(f explore.Fault) bool { return f.Strike != nil })
+	return CrashOptions{Replayed: true, choose: func(x *crashRun, usual []explore.Fault) []explore.Fault {
+		outages := x.outages(nil)
+		for i := range outages {
+			outages[i].AtFirst = true
+		}
+		return append(slices.DeleteFunc(usual, func(f explore.Fault) bool { return f.Strike != nil }), outages...)
 	}}
 }
 

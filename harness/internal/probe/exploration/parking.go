@@ -2,7 +2,6 @@ package exploration
 
 import (
 	"context"
-	"slices"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/explore"
@@ -48,9 +47,12 @@ func (x *crashRun) noteClaim(plays []explore.Play) {
 	}
 }
 
-// park implements explore.CrashPlan.Park. Jobs would work on a parked key at the time of another one.
+// park implements explore.CrashPlan.Park, for a claim that does not age. Jobs would work on a parked key at the time of another one.
 func (x *crashRun) park(ctx context.Context, c explore.Case, plays []explore.Play, beside explore.SideEffects) ([]explore.Play, *explore.Parked) {
-	if x.claimLasts == 0 || x.parkingEnded || x.rewinds() || x.window == nil || x.stage.FollowsWork() || x.declaresWork() || x.observer.Wait() > 0 {
+	if x.stage.ActingProcess() == nil {
+		plays[0] = x.ageClaim(ctx, c, plays[0], x.patience()-longEnough)
+	}
+	if x.aged || x.claimLasts == 0 || x.parkingEnded || x.rewinds() || x.window == nil || x.stage.FollowsWork() || x.declaresWork() || x.observer.Wait() > 0 {
 		return plays, nil
 	}
 	healed := time.Now()
@@ -115,17 +117,7 @@ func (x *crashRun) endsParking(ctx context.Context, f invariant.ScheduleFacts, p
 	if x.parked == 0 {
 		return false
 	}
-	if !x.observer.Active() || x.window == nil {
-		x.parkingEnded = true
-		return true
-	}
-	operations := x.countOperations(ctx, x.window, plays, executions)
-	changes := x.observer.Window(ctx, effect.Tested)
-	changes.Operations, f.Changes = operations, &changes
-	model := x.observer.Model()
-	j := invariant.JudgeSchedule(x.contract, model, f)
-	isNew := func(why string) bool { return !slices.Contains(x.doubts, why) }
-	ends := len(j.Violated) > 0 || slices.ContainsFunc(j.Open, isNew) || slices.ContainsFunc(model.Compare(changes).Differences, x.isNew)
-	x.parkingEnded = x.parkingEnded || ends
-	return ends
+	_, isNews := x.preview(ctx, f, plays, executions)
+	x.parkingEnded = x.parkingEnded || isNews
+	return isNews
 }

@@ -13,7 +13,8 @@ import (
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 
-// A scenario needs many operations. Where a request makes only one, this file plays it in rounds from the checkpoint.
+// A scenario needs many operations, and real time. Where a request makes only one, or its claim can be aged, this file
+// plays it in rounds.
 
 // How many rounds a race has.
 const (
@@ -21,6 +22,9 @@ const (
 	slowRounds     = 8   // if each one waits for a job or a start
 	steplessRounds = 150 // if nothing else can show a race
 )
+
+// closeSteps is how many steps in a row are tried for a stall. Later ones are tried further and further apart.
+const closeSteps = 8
 
 // round plays the n-th round, from 0.
 type round func(s explore.Scenario, n int) (schedule.Outcome, error)
@@ -40,14 +44,14 @@ func RaceInRounds(ctx context.Context, x *Exploration) (schedule.Result, error) 
 }
 
 // StallInRounds holds a request at its steps until a retry has taken its key over, and then lets it go on. A claim
-// lasts for at most lifetime.
-func StallInRounds(ctx context.Context, x *Exploration, lifetime time.Duration) (schedule.Result, error) {
+// lasts for at most lifetime. With ages, the rounds wait for that only to confirm a finding.
+func StallInRounds(ctx context.Context, x *Exploration, lifetime time.Duration, ages bool) (schedule.Result, error) {
 	s, err := x.Scenario()
 	if err != nil {
 		return schedule.Result{}, err
 	}
 	var claimed []int // the steps before which a retry is told to wait
-	for step, more := 1, true; more; step++ {
+	for step, more := 1, true; more; step += 1 + step/closeSteps {
 		run, err := x.stall(ctx, s, step, 0)
 		if err != nil {
 			return schedule.Result{}, err
@@ -61,13 +65,22 @@ func StallInRounds(ctx context.Context, x *Exploration, lifetime time.Duration) 
 	}
 	places := slices.Compact([]int{claimed[0], claimed[len(claimed)/2], claimed[len(claimed)-1]})
 	const story = "The first attempt was held until its claim had expired and a retry had taken over. Then it went on."
-	return x.playRounds(ctx, story, len(places), 1, func(s explore.Scenario, n int) (schedule.Outcome, error) {
+	x.ages = ages
+	play := func(s explore.Scenario, n int) (schedule.Outcome, error) {
 		run, err := x.stall(ctx, s, places[n], lifetime+recoveryBeyond)
 		if err != nil {
 			return schedule.Outcome{}, err
 		}
 		run.plays[0].Passed = true // it may give up, since it has lost its claim
 		return s.Judge(ctx, run.c, run.plays)
+	}
+	return x.playRounds(ctx, story, len(places), 1, func(s explore.Scenario, n int) (schedule.Outcome, error) {
+		outcome, err := play(s, n)
+		if errors.Is(err, explore.ErrRepeat) {
+			x.ages = false
+			return play(s, n)
+		}
+		return outcome, err
 	})
 }
 
@@ -127,7 +140,14 @@ func (x *Exploration) stall(ctx context.Context, s explore.Scenario, steps int, 
 // retryFor repeats a request until it has a final answer, at least once.
 func (x *Exploration) retryFor(ctx context.Context, c explore.Case, d time.Duration) explore.Play {
 	client, until := x.retryClient(), time.Now().Add(d)
-	sent := client.Settle(ctx, c, x.request(c, target.Usual), d+answeredWithin, func([]explore.Attempt) bool { return time.Now().After(until) })
+	var sent []explore.Attempt
+	if x.ages {
+		sent = x.ageClaim(ctx, c, x.send(ctx, client, c, target.Usual), d).Sent
+	}
+	if len(sent) == 0 || !client.Final(sent[len(sent)-1]) {
+		isOver := func([]explore.Attempt) bool { return time.Now().After(until) }
+		sent = append(sent, client.Settle(ctx, c, x.request(c, target.Usual), d+answeredWithin, isOver)...)
+	}
 	play := client.Play(sent[len(sent)-1])
 	play.Sent, play.DoneNS = sent, int64(time.Since(c.Began))
 	return play
@@ -151,7 +171,8 @@ func (x *Exploration) playRounds(ctx context.Context, story string, rounds, trie
 			if err != nil {
 				return r, err
 			}
-			outcome.Violated = slices.DeleteFunc(outcome.Violated, func(v schedule.Violation) bool { return !slices.Contains(x.proved, v.Invariant) })
+			unproved := x.needsProof(outcome.Violated)
+			outcome.Violated = slices.DeleteFunc(outcome.Violated, func(v schedule.Violation) bool { return slices.Contains(unproved, v.Invariant) })
 			r.Outcomes, r.Afterwards = schedule.CountOutcome(r.Outcomes, outcome, 1), schedule.AddViolations(r.Afterwards, outcome.Violated...)
 		}
 		r.Complete, r.Took = true, time.Since(began)

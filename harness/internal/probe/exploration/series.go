@@ -114,7 +114,7 @@ func (x *Exploration) stateOfTestbed(ctx context.Context) pool.State {
 		return pool.Spoilt
 	case !x.crashing:
 		return pool.Working
-	case x.declaresWork() || x.stage.FollowsWork(): // a job may come again when its lease ends
+	case !x.replaying && (x.declaresWork() || x.stage.FollowsWork()): // a job may come again when its lease ends
 		return pool.Spoilt
 	}
 	return pool.Struck

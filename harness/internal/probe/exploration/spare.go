@@ -80,7 +80,7 @@ func (x *crashRun) awaitSpareFor(ctx context.Context, c explore.Case, plays []ex
 		return plays
 	}
 	plays = x.askUntilFinal(ctx, c, plays, longEnough)
-	if slices.ContainsFunc(plays, func(p explore.Play) bool { return !x.retryClient().Final(p.Sent[len(p.Sent)-1]) }) {
+	if slices.ContainsFunc(plays, x.isOpen) {
 		x.starting <- <-x.starting // awaitSpare reports an error
 	}
 	return plays

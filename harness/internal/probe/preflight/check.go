@@ -25,6 +25,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/probe/renew"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/pool"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/rewinder"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/unnamed"
 	"github.com/idemstorm/idemstorm/harness/internal/trigger/throttle"
 	"github.com/idemstorm/idemstorm/harness/target"
@@ -70,9 +71,11 @@ type Listener struct {
 // Serving is what the first requests show of a service.
 type Serving struct {
 	StartTook   time.Duration // with its stores, and the migrations that each stage runs again
+	RequestTook time.Duration // under a new key
 	OtherStores bool          // it is connected to a store that the target file does not name
 	Premature   bool          // it has acknowledged or published before a commit
 	Calls       bool          // it has called another service
+	Stepless    bool          // it uses a store inside itself, or none
 	Polls       bool          // it has used its stores all the time while effects_within passed
 }
 
@@ -161,7 +164,11 @@ func (c *targetCheck) run(ctx context.Context, l Listener) error {
 	serves := func(context.Context) error {
 		if l.Serves != nil {
 			calls := slices.ContainsFunc(bed.CallPaths, func(p testbed.CallPath) bool { return p.Proxy.Calls() > 0 })
-			l.Serves(Serving{bed.OpenTook(), len(service.StoresInUse(bed)) > 0, bed.Premature(), calls, c.polls})
+			l.Serves(Serving{
+				StartTook: bed.OpenTook(), RequestTook: c.meter.Pace(bed).Request, OtherStores: len(service.StoresInUse(bed)) > 0,
+				Premature: bed.Premature(), Calls: calls, Polls: c.polls,
+				Stepless: len(bed.Attached().Unordered()) > 0 || rewinder.Sent(bed) == 0,
+			})
 		}
 		return nil
 	}

@@ -43,7 +43,7 @@ func (m *Model) Leases(w Window) (leases []Lease) {
 			return job.table != r.table && job.id != "" && r.document().hasMember(job.id)
 		})
 		gjson.ParseBytes(r.last).ForEach(func(column, value gjson.Result) bool {
-			earlier := now.backdate(value)
+			earlier := now.backdate(value, Backdated)
 			if earlier != "" && (isLock || updated[Place{r.table, column.Str}]) && !got.hasSent(value.String()) {
 				lease.Times = append(lease.Times, LeaseTime{column.Str, value.Raw, earlier})
 			}
@@ -125,23 +125,23 @@ func (w *measured) hasSent(text string) bool {
 	return slices.ContainsFunc(w.rows, func(r *row) bool { return !r.store.holdsRows() && bytes.Contains(r.last, start) })
 }
 
-var toTheHour = regexp.MustCompile(`^"(\d{4}-\d\d-\d\d)([T ])(\d\d):`)
+var toTheSecond = regexp.MustCompile(`^"\d{4}-\d\d-\d\d([T ])\d\d:\d\d(:\d\d)?`)
 
 // backdate sets a time back and keeps its form. It returns "" for a value that is no time.
-func (c clock) backdate(value gjson.Result) string {
-	if found := toTheHour.FindStringSubmatch(value.Raw); found != nil {
-		layout := `"2006-01-02` + found[2] + "15:"
-		hour, err := time.Parse(layout, found[0])
+func (c clock) backdate(value gjson.Result, by time.Duration) string {
+	if found := toTheSecond.FindStringSubmatch(value.Raw); found != nil {
+		layout := (`"2006-01-02` + found[1] + "15:04:05")[:len(found[0])]
+		at, err := time.Parse(layout, found[0])
 		if err != nil {
 			return ""
 		}
-		return hour.Add(-Backdated).Format(layout) + value.Raw[len(found[0]):]
+		return at.Add(-by).Format(layout) + value.Raw[len(found[0]):]
 	}
 	whole, _, _ := strings.Cut(value.String(), ".")
 	n, err := strconv.ParseInt(whole, 10, 64)
 	if s := parse(whole); err == nil && s.isNumber() && c.unit(s) != 0 {
-		by := int64(Backdated.Seconds()/c.unit(s) + 0.5)
-		return strings.Replace(value.Raw, whole, strconv.FormatInt(n-by, 10), 1)
+		units := int64(by.Seconds()/c.unit(s) + 0.5)
+		return strings.Replace(value.Raw, whole, strconv.FormatInt(n-units, 10), 1)
 	}
 	return ""
 }

@@ -21,11 +21,12 @@ func (s *mongoServer) Backdate(ctx context.Context, lease effect.Lease) (err err
 			continue
 		}
 		forms, isDate := bson.A{is.Str}, bson.M{"$eq": bson.A{bson.M{"$type": field}, "date"}}
+		then, _ := time.Parse(time.RFC3339Nano, earlier.Str) // only a date needs it
 		if date, err := time.Parse(time.RFC3339Nano, is.Str); err == nil {
 			forms = append(forms, date)
 		}
 		filter[t.Column] = bson.M{"$in": forms}
-		set[t.Column] = bson.M{"$cond": bson.A{isDate, bson.M{"$subtract": bson.A{field, effect.Backdated.Milliseconds()}}, earlier.Str}}
+		set[t.Column] = bson.M{"$cond": bson.A{isDate, then, earlier.Str}}
 	}
 	for _, c := range s.collections {
 		if c.Name == lease.Table {

@@ -28,7 +28,7 @@ var Driver = store.Driver{
 	Signs:  peer.SignsOf(peer.MySQL),
 	Server: func(string) install.Server { return install.MySQL },
 	Start:  start, NamesDatabase: true, Data: exporter,
-	Steps: schedule.MySQL, Faults: store.Errors("MySQL answers with the error", mysqlwire.Injectable()),
+	Steps: schedule.MySQL, Faults: store.Errors("MySQL answers with the error", mysqlwire.Injectable()), Alike: []string{"1290", "1317"},
 }
 
 // Store is one database.

@@ -24,7 +24,7 @@ var Driver = store.Driver{
 	Name: "postgres", Title: "PostgreSQL", Field: "start: {database_env: DATABASE_URL}", Part: "database", SQL: true, Notifies: true,
 	Signs: peer.SignsOf(peer.PostgreSQL), Speaks: speaks, Server: packaged,
 	Start: start, Killable: true, Data: exporter,
-	Steps: schedule.Postgres, Faults: faults(), CanRaise: mayRaise,
+	Steps: schedule.Postgres, Faults: faults(), CanRaise: mayRaise, Alike: []string{"08006", readOnly, deadlockDetected, "57P01"},
 }
 
 // Options describe a database. Only DSN is required.

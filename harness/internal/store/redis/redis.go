@@ -32,6 +32,7 @@ var Driver = store.Driver{
 	Server: func(string) install.Server { return install.Redis },
 	Start:  start, Keys: true, OneConnection: true, EachAddress: true, Data: exporter,
 	Steps: schedule.Redis, Faults: store.Errors("Redis answers with the error", rediswire.Injectable()),
+	Alike:    []string{"LOADING", "MISCONF", "OOM", "READONLY"},
 	CanRaise: func(code string, at schedule.Step) bool { return at.Writes || !rediswire.OnWrites(code) },
 }
 

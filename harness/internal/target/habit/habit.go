@@ -13,6 +13,7 @@ type Habits struct {
 	UsesSQL        atomic.Bool          // a consumer was seen to connect to such a database
 	EffectsWithin  Value[time.Duration] // how long its late work is awaited
 	Takeover       Value[time.Duration] // after which a retry has taken over a key
+	ClaimsAge      atomic.Bool          // a retry has taken over a key whose times the test had set back
 	AssumedOfCalls Value[string]        // what the check assumes of invented answers
 
 	LastingRefusals Flags // the answers that a key has kept after its success

@@ -1,0 +1,80 @@
+package exploration
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
+	"github.com/idemstorm/idemstorm/harness/internal/result"
+	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
+	"github.com/idemstorm/idemstorm/harness/invariant"
+)
+
+// ageing lets a claim expire at once, by setting its times back in the store. Like parking, that only ever acquits: at
+// any doubt, the same runs again and really waits.
+type ageing struct {
+	ages      bool // the test asks for it, and it has not failed
+	aged      bool // the claims of the open window were set back
+	waitsOnce bool // the next claim gets its real time
+}
+
+// firstAge is the first step. Each further one doubles the age, since a large step could also end the retention of a key.
+const firstAge = 2 * time.Second
+
+// ageClaim retries a request that has no final answer, and lets up to some time pass for its claim.
+func (x *Exploration) ageClaim(ctx context.Context, c explore.Case, play explore.Play, limit time.Duration) explore.Play {
+	client := x.retryClient()
+	waits := func() bool { return play.Sent[len(play.Sent)-1].Status != 0 && x.isOpen(play) }
+	retry := func() {
+		again := x.ask(ctx, client, c)
+		again.Settle = true
+		play.Sent = append(slices.Clip(play.Sent), again)
+	}
+	if !x.ages || !x.observer.MayBackdate() || !x.isOpen(play) {
+		return play
+	}
+	x.stage.PauseJobs(ctx)
+	if retry(); waits() && service.Pause(ctx, service.SampleEvery) == nil { // the service may be about to free the key
+		retry()
+	}
+	if !waits() {
+		return play
+	}
+	if x.waitsOnce {
+		x.waitsOnce = false
+		return play
+	}
+	told, age := play.Sent[len(play.Sent)-1], time.Duration(0)
+	for limit = limit.Truncate(time.Second); waits() && age < limit && ctx.Err() == nil; retry() {
+		by := min(max(age, firstAge), limit-age)
+		age, x.aged = age+by, true
+		x.observer.AgeClaims(ctx, by, age)
+	}
+	if x.ages = !x.isOpen(play); x.ages {
+		x.observer.NotChecked("how long a claim really lasts. The test set its times back, so that a retry could take over at once")
+		if habit.Of(x.bed.Target).ClaimsAge.Store(true); told.Status/100 == 4 {
+			service.NoteTakeover(x.bed.Target, max(age+time.Duration(told.DoneNS), service.Takeover(x.bed.Target)))
+		}
+	}
+	return play
+}
+
+// doubtsAgeing reports whether a window with aged claims must run again. A key that has also had its real time, and is
+// still open, would only stay open once more.
+func (x *Exploration) doubtsAgeing(ctx context.Context, f invariant.ScheduleFacts, plays []explore.Play, executions int) bool {
+	if !x.aged {
+		return false
+	}
+	x.aged = false
+	j, isNews := x.preview(ctx, f, plays, executions)
+	if !x.ages && slices.ContainsFunc(plays, x.isOpen) && !result.DoublesOrLoses(j.Violated...) {
+		return false
+	}
+	x.waitsOnce, x.ages = isNews, x.ages && len(j.Violated) == 0
+	return isNews
+}
+
+// ClaimsAge reports whether the crash points of a service have ended a claim by setting its times back.
+func ClaimsAge(t habit.Holder) bool { return habit.Of(t).ClaimsAge.Load() }

@@ -1,0 +1,26 @@
+package exploration
+
+import (
+	"slices"
+
+	"github.com/idemstorm/idemstorm/harness/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/store"
+	"github.com/idemstorm/idemstorm/harness/internal/store/drivers"
+	"github.com/idemstorm/idemstorm/harness/wire"
+)
+
+// reachesAll reports whether each part of the work is a step that a crash point can strike.
+func (x *Exploration) reachesAll() bool {
+	hidden := x.stage.Stepless() || len(x.bed.Attached().Unordered()) > 0 || len(x.stores) > 0
+	runsFreely := x.unordered != "" || x.declaresWork() && !x.stage.FollowsWork()
+	return x.stepsShowEffects() && !hidden && !runsFreely
+}
+
+// withoutAlike keeps one of the faults that leave the same state. A cut in flight ends as a cut before or after its step,
+// and a killed store as a broken connection.
+func withoutAlike(faults []explore.Fault) []explore.Fault {
+	return slices.DeleteFunc(faults, func(f explore.Fault) bool {
+		isAlike := func(d store.Driver) bool { return d.Steps == f.Store && slices.Contains(d.Alike, f.Name) }
+		return f.Action.Verb == wire.CutInFlight || f.Strike != nil && !f.Fatal || slices.ContainsFunc(drivers.All, isAlike)
+	})
+}

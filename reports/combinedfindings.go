@@ -215,7 +215,9 @@ func orderFindings(r schedule.Result, w contract.Words) (list []stageFinding) {
 		list = addOutcome(list, c.Outcome, r.Command+" --all", w)
 	}
 	for i := range list {
-		list[i].Fault = cmp.Or(list[i].Fault, r.Rounds)
+		if list[i].Fault = cmp.Or(list[i].Fault, r.Rounds); r.Stalled && list[i].Checks[0] == "at-most-once" {
+			list[i].Cause = cmp.Or(list[i].Cause, cures["zombie-fenced"])
+		}
 	}
 	return addAfterwards(list, r.Afterwards, r.Command, w)
 }

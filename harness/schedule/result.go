@@ -45,6 +45,8 @@ type Result struct {
 
 	// Rounds says in a sentence what happens in each round, if Schedules counts rounds from a checkpoint instead of a search.
 	Rounds string `json:"rounds,omitempty"`
+	// Stalled says that each round has held a request until a retry had taken its key over.
+	Stalled bool `json:"stalled,omitempty"`
 
 	Doubted   bool               `json:"doubted,omitempty"`   // the search was complete, and only Open keeps Complete false
 	Questions []verdict.Question `json:"questions,omitempty"` // the first lines of Open, typed

@@ -74,7 +74,7 @@ func StallInRounds(ctx context.Context, x *Exploration, lifetime time.Duration, 
 		run.plays[0].Passed = true // it may give up, since it has lost its claim
 		return s.Judge(ctx, run.c, run.plays)
 	}
-	return x.playRounds(ctx, story, len(places), 1, func(s explore.Scenario, n int) (schedule.Outcome, error) {
+	r, err := x.playRounds(ctx, story, len(places), 1, func(s explore.Scenario, n int) (schedule.Outcome, error) {
 		outcome, err := play(s, n)
 		if errors.Is(err, explore.ErrRepeat) {
 			x.ages = false
@@ -82,6 +82,8 @@ func StallInRounds(ctx context.Context, x *Exploration, lifetime time.Duration, 
 		}
 		return outcome, err
 	})
+	r.Stalled = true
+	return r, err
 }
 
 // stalled is a request that was held, and its retries.

@@ -18,7 +18,7 @@ var layers = [][]string{
 	{"harness/internal/target/renewal", "harness/internal/target/openapi", "harness/internal/target/variables", "harness/internal/target/habit"},
 	{"harness/internal/store/aws", "harness/internal/testbed/callkey", "harness/internal/step/durable", "harness/internal/change/notify", "harness/internal/testbed/selfsigned"},
 	{"harness/internal/trigger/browser", "harness/internal/testbed/trust", "harness/internal/trigger/webhook"},
-	{"harness/internal/store/mysql/binlog", "harness/conda", "harness/loopback"},
+	{"harness/internal/testbed/tracker", "harness/internal/store/mysql/binlog", "harness/conda", "harness/loopback"},
 	{"harness/internal/testbed/collector", "harness/internal/testbed/sample", "harness/internal/testbed/mailbox", "harness/internal/testbed/stripe"},
 	{
 		"harness/contract", "harness/openapi", "harness/payment", "harness/wire", "harness/pile",

@@ -1,12 +1,15 @@
 package testbed
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/change/capture"
+	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/tracker"
 )
 
 const (
@@ -26,28 +29,22 @@ func (b *Testbed) finishOldWork(ctx context.Context) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, recorder.Remove(ctx), recorder.Close(ctx)) }()
-	seen, rest := map[[2]string]bool{}, max(oldWorkRests, b.Target.Effects())
-	began := time.Now()
-	for last := began; time.Since(last) < rest; {
-		select {
-		case <-time.After(oldWorkRests / 5):
-		case <-ctx.Done():
-			return ctx.Err()
-		}
-		changes, err := recorder.Read(ctx)
+	var changes []effect.Change
+	rows := map[[2]string]bool{}
+	seen, stopped := tracker.End{Quiet: max(oldWorkRests, b.Target.Effects()), AtMost: oldWorkWithin, Changed: func() (isNew bool) {
 		if err != nil {
-			return err
+			return false
 		}
+		changes, err = recorder.Read(ctx)
 		for _, c := range changes {
-			if row := [2]string{c.Table, c.Row}; !seen[row] || c.Row == "" {
-				seen[row], last = true, time.Now()
-			}
+			row := [2]string{c.Table, c.Row}
+			isNew, rows[row] = isNew || !rows[row] || c.Row == "", true
 		}
-		if last.Sub(began) > oldWorkWithin {
-			warn(ctx, fmt.Sprintf("the service still changes %s %v after its start; if work was waiting in your data, let it finish there first",
-				changes[0].Table, oldWorkWithin))
-			break
-		}
+		return isNew
+	}}.Await(ctx)
+	if seen.Restless {
+		warn(ctx, fmt.Sprintf("the service still changes %s %v after its start; if work was waiting in your data, let it finish there first",
+			changes[0].Table, oldWorkWithin))
 	}
-	return nil
+	return cmp.Or(err, stopped)
 }

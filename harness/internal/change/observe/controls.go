@@ -13,6 +13,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
 	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/rewinder"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/tracker"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
@@ -63,7 +64,7 @@ func (o *Observer) Learn(ctx context.Context, prepare Prepare, further ...effect
 	if !o.Settles && !o.Rested {
 		sleep(ctx, o.wait) // for the jobs of earlier requests
 	}
-	if o.awaitConsumers(ctx); o.wait > 0 {
+	if o.awaitControl(ctx, 0); o.wait > 0 {
 		first = short
 	}
 	further = slices.Concat(further, further)
@@ -128,9 +129,9 @@ func (o *Observer) noteCalls() {
 	o.bed.Target.NoteCalls(executions)
 }
 
-// awaitConsumers waits for the work that the service has queued for itself.
-func (o *Observer) awaitConsumers(ctx context.Context) {
-	if left := o.bed.AwaitConsumers(ctx); left > 0 && ctx.Err() == nil {
+// awaitControl waits for the work that the service has queued for itself, and then for some time.
+func (o *Observer) awaitControl(ctx context.Context, wait time.Duration) {
+	if seen, err := (tracker.End{Queues: o.bed, AtLeast: wait}).Await(ctx); seen.Queued > 0 && err == nil {
 		o.Missing("the service has queued work for itself, and has not finished it. If that takes longer, write effects_within: 1m")
 	}
 	o.noteJobs()
@@ -227,8 +228,7 @@ func (o *Observer) send(ctx context.Context, prepare Prepare, kinds []effect.Kin
 // awaitSetup leaves the changes of setup requests out of the next window.
 func (o *Observer) awaitSetup(ctx context.Context, wait time.Duration) {
 	if len(o.bed.Target.Setup) > 0 {
-		o.awaitConsumers(ctx)
-		sleep(ctx, wait)
+		o.awaitControl(ctx, wait)
 		o.Take(ctx, effect.Tested)
 	}
 }
@@ -242,8 +242,7 @@ func (o *Observer) sendOne(ctx context.Context, request Request, kind effect.Kin
 	if o.Settles {
 		wait = moment
 	}
-	o.awaitConsumers(ctx)
-	sleep(ctx, wait)
+	o.awaitControl(ctx, wait)
 	if kind == effect.Fresh && o.JobsGivenUp() > 0 {
 		o.Missing("a job failed without a fault, and " + o.bed.Attached().Jobs.Names() + " gave it up. See the log of its worker")
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
 	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/tracker"
 )
 
 // latest is how long after an answer work is looked for that nobody has declared.
@@ -78,12 +79,7 @@ func hasSlipped(controls []effect.Window) bool {
 // lastChange waits some time for a change that a model does not explain, and then until there has been none for another
 // time. It returns when the last one came; 0 for none. It gives up at a change after the first time.
 func (o *Observer) lastChange(ctx context.Context, m *effect.Model, first, then time.Duration) (last time.Duration) {
-	began := time.Now()
-	for until := first; time.Since(began) < until && last <= first && sleep(ctx, service.SampleEvery); {
-		if !m.Quiet(o.Take(ctx, effect.Tested)) {
-			last = time.Since(began)
-			until = last + then
-		}
-	}
-	return last
+	changed := func() bool { return !m.Quiet(o.Take(ctx, effect.Tested)) }
+	seen, _ := tracker.End{Changed: changed, First: first, Quiet: then, AtMost: first}.Await(ctx) // the caller asks ctx
+	return seen.Last
 }

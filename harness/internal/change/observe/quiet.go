@@ -7,6 +7,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
 	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/tracker"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 
@@ -33,13 +34,14 @@ func (o *Observer) Busy(ctx context.Context) bool {
 
 // Drain waits until no request has had an effect for a while.
 func (o *Observer) Drain(ctx context.Context, quiet, atMost time.Duration) {
-	o.bed.AwaitConsumers(ctx)
-	o.Busy(ctx)
-	for until := time.Now().Add(atMost); sleep(ctx, quiet) && o.Busy(ctx); {
-		if time.Now().After(until) {
-			o.Missing(fmt.Sprintf("the service still changed its data %v after the last %s", atMost, o.bed.Target.Words().Request))
-			return
-		}
+	o.awaitEnd(ctx, tracker.End{Quiet: quiet, AtMost: atMost})
+}
+
+// awaitEnd adds the queues and the changes to the signs of an end, and notes if it does not come.
+func (o *Observer) awaitEnd(ctx context.Context, end tracker.End) {
+	end.Queues, end.Changed = o.bed, func() bool { return o.Busy(ctx) }
+	if seen, _ := end.Await(ctx); seen.Restless { // the caller asks ctx
+		o.Missing(fmt.Sprintf("the service still changed its data %v after the last %s", end.AtMost, o.bed.Target.Words().Request))
 	}
 }
 
@@ -61,25 +63,19 @@ func (o *Observer) AwaitWork(ctx context.Context, executions int, late bool) {
 		within += service.AskWithin
 	}
 	deferred := lag > 0 || len(o.bed.Companions) > 0
-	for until := time.Now().Add(within); deferred && o.Lacks(ctx, executions) && time.Now().Before(until); {
-		if !sleep(ctx, service.SampleEvery) {
-			return
-		}
-	}
-	o.Drain(ctx, max(lag, service.SampleEvery), within)
+	missing := func() bool { return deferred && o.Lacks(ctx, executions) }
+	o.awaitEnd(ctx, tracker.End{Missing: missing, Within: within, Quiet: max(lag, service.SampleEvery), AtMost: within})
 }
 
 // Watch returns since when nothing at all has changed, once that is long enough or ctx ends. It needs no controls.
 func (o *Observer) Watch(ctx context.Context) (stillSince time.Time) {
-	lag := Lag(o.bed.Target, o, false)
-	for stillSince = time.Now(); time.Since(stillSince) < lag && sleep(ctx, max(service.SampleEvery, lag/10)); {
+	began := time.Now()
+	seen, _ := tracker.End{Quiet: Lag(o.bed.Target, o, false), Changed: func() bool {
 		o.mu.Lock()
-		if len(o.collect(ctx)) > 0 {
-			stillSince = time.Now()
-		}
-		o.mu.Unlock()
-	}
-	return stillSince
+		defer o.mu.Unlock()
+		return len(o.collect(ctx)) > 0
+	}}.Await(ctx)
+	return began.Add(seen.Last)
 }
 
 // HasRested reports whether AwaitWork has nothing to wait for, given the result of Watch. That is zero without one.

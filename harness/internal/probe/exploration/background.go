@@ -9,6 +9,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/change/observe"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/tracker"
 )
 
 // background is what an exploration knows of the work that the service does beside its requests.
@@ -117,8 +118,8 @@ func (x *Exploration) awaitEffects(ctx context.Context, atLeast time.Duration) e
 		return ctx.Err()
 	}
 	x.stage.ResumeJobs()
-	x.bed.AwaitConsumers(ctx)
-	return service.Pause(ctx, max(atLeast, observe.Lag(x.bed.Target, x.observer, x.callsLate() > 0)))
+	_, err := tracker.End{Queues: x.bed, AtLeast: max(atLeast, observe.Lag(x.bed.Target, x.observer, x.callsLate() > 0))}.Await(ctx)
+	return err
 }
 
 // describeLateEffects says what is not explored of a service whose effects come after the answers.

@@ -11,6 +11,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/change/observe"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
 	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/tracker"
 	"github.com/idemstorm/idemstorm/harness/invariant"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/target"
@@ -273,10 +274,8 @@ func (x *Exploration) awaitRest(ctx context.Context, missing func() bool) {
 	if x.observer.Wait() > 0 && len(x.confirmed) == 0 {
 		within += x.judge.Recovery
 	}
-	for until := time.Now().Add(within); service.Pause(ctx, service.SampleEvery) == nil; {
-		if !missing() || time.Now().After(until) {
-			return
-		}
+	if service.Pause(ctx, service.SampleEvery) == nil { // a surplus may be late too
+		_, _ = tracker.End{Missing: missing, Within: within}.Await(ctx) // the caller asks ctx
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/probe/renew"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/rewinder"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/tracker"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
@@ -166,15 +167,16 @@ func (x *Exploration) checkFresh(ctx context.Context, client *explore.Client, c 
 	if err := x.checkAnswer(a); err != nil || x.judge.NoExecutions {
 		return err
 	}
-	waiting, cancel := context.WithTimeout(ctx, max(service.ShownWithin, 2*x.bed.Target.Effects()))
-	defer cancel()
-	began, late := time.Now(), time.Duration(0)
-	outcome, err := x.judge.Case(ctx, c, nil, explore.SideEffects{})
-	for err == nil && outcome.Executions == 0 && waiting.Err() == nil {
-		_ = service.Pause(waiting, service.SampleEvery) // the loop ends with the context
+	var outcome schedule.Outcome
+	var err error
+	began, late, looks := time.Now(), time.Duration(0), 0
+	_, _ = tracker.End{Within: max(service.ShownWithin, 2*x.bed.Target.Effects()), Missing: func() bool { // each look asks ctx
 		outcome, err = x.judge.Case(ctx, c, nil, explore.SideEffects{})
-		late = time.Since(began)
-	}
+		if looks++; looks > 1 {
+			late = time.Since(began)
+		}
+		return err == nil && outcome.Executions == 0
+	}}.Await(ctx)
 	if err == nil && outcome.Executions > 1 {
 		client := service.NewClient(x.bed)
 		client.Doubled = x.doubled

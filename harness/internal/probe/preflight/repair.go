@@ -15,6 +15,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/target/renewal"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/pool"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/tracker"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/scenarios"
 )
@@ -206,8 +207,7 @@ func (t *trials) try(ctx context.Context, text string, proof func(first, this ex
 		if refused != nil {
 			return false, refused
 		}
-		c.Bed.AwaitConsumers(ctx)
-		if service.Pause(ctx, repaired.Effects()+service.Promptly) != nil {
+		if _, err := (tracker.End{Queues: c.Bed, AtLeast: repaired.Effects() + service.Promptly}).Await(ctx); err != nil {
 			return false, nil
 		}
 		this := execution{key, t.observer.Take(ctx, effect.Tested).Changes}

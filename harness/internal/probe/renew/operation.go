@@ -13,11 +13,12 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
 	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/target/renewal"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/tracker"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 
 const (
-	lookEvery   = 15 * time.Millisecond
+	moment      = 15 * time.Millisecond   // in which a write arrives that nobody waits for
 	watchFor    = 1200 * time.Millisecond // after the first answer; long enough for a job that runs every second
 	promisedFor = 8 * time.Second         // the same, if that answer says that the work comes later
 )
@@ -69,8 +70,7 @@ func (e *experiment) send(ctx context.Context, t target.Target, w renewal.Way, w
 	e.observer.Begin(ctx)
 	endpoint, _ := c.Target.Endpoint(contract.ServiceRoute)
 	again, _ := c.Ask(ctx, e.bed.URLs()[0], endpoint, target.Usual, e.bed.Accounts.Users[0], key) // no answer is a mark too
-	e.bed.AwaitConsumers(ctx)
-	_ = service.Pause(ctx, e.lag) // Choose asks ctx
+	_, _ = tracker.End{Queues: e.bed, AtLeast: e.lag}.Await(ctx)                                  // Choose asks ctx
 	o.work = o.marks.places().without(marksOf(changes()))
 	for k := range o.work {
 		o.marks[mark{k.table, k.column, "once"}] = true
@@ -92,30 +92,28 @@ func askFresh(ctx context.Context, c *service.Client) (key string, a service.Ans
 // watch gives the work of a first operation its time, and notes how late the last of it came.
 func (e *experiment) watch(ctx context.Context, changes func() []effect.Change, promised bool) {
 	e.bed.AwaitConsumers(ctx)
-	seen, began := len(marksOf(changes()).places()), time.Now()
-	promised = promised && !e.bed.FeedsItself() && e.bed.Target.Effects() == 0
-	for time.Since(began) < max(watchFor, e.bed.Target.Effects()) || promised && time.Since(began) < promisedFor {
-		if service.Pause(ctx, max(lookEvery, time.Since(began)/4)) != nil {
-			return
-		}
-		if n := len(marksOf(changes()).places()); n > seen {
-			seen, promised, e.lag = n, false, time.Since(began)
-		}
+	places := len(marksOf(changes()).places())
+	end := tracker.End{AtLeast: max(watchFor, e.bed.Target.Effects()), Changed: func() bool {
+		before := places
+		places = max(places, len(marksOf(changes()).places()))
+		return places > before
+	}}
+	if promised && !e.bed.FeedsItself() && e.bed.Target.Effects() == 0 {
+		end.First = promisedFor
+	}
+	if seen, _ := end.Await(ctx); seen.Last > 0 { // Choose asks ctx
+		e.lag = seen.Last
 	}
 }
 
 // await waits until some marks are there, or should have come.
 func (e *experiment) await(ctx context.Context, changes func() []effect.Change, wanted marks) {
-	e.bed.AwaitConsumers(ctx)
 	within := max(service.Promptly, e.bed.Target.Effects())
 	if e.lag > 0 || len(e.bed.Companions) > 0 { // a worker that polls may have been early by chance
 		within = max(within, 2*watchFor, 3*e.lag)
 	}
-	for until := time.Now().Add(within); service.Pause(ctx, lookEvery) == nil; {
-		if marksOf(changes()).covers(wanted) || time.Now().After(until) {
-			return
-		}
-	}
+	missing := func() bool { return !marksOf(changes()).covers(wanted) }
+	_, _ = tracker.End{Queues: e.bed, Missing: missing, Within: within, AtLeast: moment}.Await(ctx) // Choose asks ctx
 }
 
 // ownChanges are those of the open window that may be work. Where a name has the user's key, it gets that of the

@@ -7,7 +7,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/atomicfile"
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/history"
-	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/tracker"
 )
 
 // learnAnswers adds to the contract what the successes of each endpoint look like.
@@ -22,8 +22,8 @@ func (r *run) learnAnswers(ctx context.Context) error {
 	if len(learned.Controls) == 0 {
 		return nil
 	}
-	r.bed.AwaitConsumers(ctx)
-	if err := service.Pause(ctx, r.Target.Effects()); err != nil { // their effects must not fall into the next stage
+	// Their effects must not fall into the next stage.
+	if _, err := (tracker.End{Queues: r.bed, AtLeast: r.Target.Effects()}).Await(ctx); err != nil {
 		return err
 	}
 	return r.saveMeanings(learned)

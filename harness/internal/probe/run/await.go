@@ -15,6 +15,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/probe/linger"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
 	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/tracker"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 
@@ -72,8 +73,6 @@ func (r *run) awaitEffects(ctx context.Context) error {
 
 // awaitWork is one wait of awaitEffects for the work of some keys. again says that jobs may come a second time.
 func (r *run) awaitWork(ctx context.Context, missing map[string]bool, within time.Duration, again bool) error {
-	ctx, cancel := context.WithTimeout(ctx, effectsAtMost)
-	defer cancel()
 	owners, acked := r.rowOwners(), len(missing)
 	if len(r.client.Sources()) == 0 {
 		clear(missing)
@@ -88,9 +87,8 @@ func (r *run) awaitWork(ctx context.Context, missing map[string]bool, within tim
 		longest = max(longest, redelivered)
 	}
 
-	tick := time.NewTicker(service.SampleEvery)
-	defer tick.Stop()
-	for count, last, changed := 0, time.Now(), time.Now(); ; {
+	count, last, changed := 0, time.Now(), time.Now()
+	goesOn := func() bool {
 		if r.observer.Active() && r.observer.Busy(ctx) {
 			changed = time.Now()
 		}
@@ -103,23 +101,20 @@ func (r *run) awaitWork(ctx context.Context, missing map[string]bool, within tim
 		}
 		idle := time.Since(last)
 		complete := func() bool { return idle >= within && len(missing) == 0 && !again && !r.lacksEffects(ctx, acked) }
-		if time.Since(changed) >= within && (idle >= longest || complete()) && !(queue && r.hasOpenBatch(ctx, within)) {
-			return nil
-		}
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			if linger.IsDiscarded(ctx) {
-				return linger.ErrDiscarded
-			}
-			if err := linger.Overdue(ctx); err != nil {
-				return err
-			}
-			r.facts.Doubts = append(r.facts.Doubts, fmt.Sprintf("new executions still appeared %v after the last %s, so they could not be counted",
-				effectsAtMost, r.Target.Words().Request))
-			return nil
-		}
+		return time.Since(changed) < within || idle < longest && !complete() || queue && r.hasOpenBatch(ctx, within)
 	}
+	if seen, _ := (tracker.End{Missing: goesOn, Within: effectsAtMost}).Await(ctx); !seen.Missing {
+		return nil
+	}
+	if linger.IsDiscarded(ctx) {
+		return linger.ErrDiscarded
+	}
+	if err := linger.Overdue(ctx); err != nil {
+		return err
+	}
+	r.facts.Doubts = append(r.facts.Doubts, fmt.Sprintf("new executions still appeared %v after the last %s, so they could not be counted",
+		effectsAtMost, r.Target.Words().Request))
+	return nil
 }
 
 // awaitConsumers waits until the service has settled the messages that it has queued for itself.

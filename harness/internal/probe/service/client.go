@@ -21,6 +21,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/history"
 	"github.com/idemstorm/idemstorm/harness/internal/result/redact"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/rewinder"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/tracker"
 	"github.com/idemstorm/idemstorm/harness/internal/trigger"
 	"github.com/idemstorm/idemstorm/harness/internal/trigger/throttle"
 	"github.com/idemstorm/idemstorm/harness/target"
@@ -87,8 +88,8 @@ func (r *Client) rewind(ctx context.Context) error {
 	if !way.Rewinds || rewinder.Of(r.Bed) == nil {
 		return nil
 	}
-	r.Bed.AwaitConsumers(ctx)
-	if err := Pause(ctx, time.Until(time.Unix(0, r.answered.Load()).Add(r.Target.Effects()))); err != nil {
+	due := time.Unix(0, r.answered.Load()).Add(r.Target.Effects())
+	if _, err := (tracker.End{Queues: r.Bed, AtLeast: time.Until(due)}).Await(ctx); err != nil {
 		return err
 	}
 	return rewinder.Of(r.Bed).Rewind(ctx, way)

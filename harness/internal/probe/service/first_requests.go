@@ -11,6 +11,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/evidence"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/tracker"
 	"github.com/idemstorm/idemstorm/harness/internal/trigger/answerlimit"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/testbed"
@@ -22,38 +23,32 @@ const ShownWithin = 3 * time.Second
 // CountExecutions counts the executions of a key in every source that shows the endpoint's effects. If all is true, it waits until each source shows
 // one, and returns how late the last of them was. A log that is read from a file may be late although the effect was not.
 func (r *Client) CountExecutions(ctx context.Context, e *target.Endpoint, key string, all bool) (counts map[string]int, late time.Duration, err error) {
-	r.Bed.AwaitConsumers(ctx)
-	waiting, cancel := context.WithTimeout(ctx, max(ShownWithin, 2*r.Target.Effects()))
-	defer cancel()
-	tick := time.NewTicker(SampleEvery)
-	defer tick.Stop()
-	own := ownersOfKey(e, key)
-	began, counts := time.Now(), map[string]int{}
-	for looks := 0; ; looks++ {
-		missing := false
+	own, counts := ownersOfKey(e, key), map[string]int{}
+	var began time.Time // of the first look
+	look := func() (missing bool) {
+		isFirst := began.IsZero()
+		if isFirst {
+			began = time.Now()
+		}
 		for _, name := range r.Target.Evidence.Sources() {
 			if r.Target.ExecutionsPerRequest(name, e) == 0 || all && counts[name] > 0 {
 				continue
 			}
-			list, err := r.ReadSource(ctx, name, own)
-			if err != nil {
-				return counts, late, SourceError(r.Target, "evidence."+name+": ", err)
+			list, failed := r.ReadSource(ctx, name, own)
+			if failed != nil {
+				err = SourceError(r.Target, "evidence."+name+": ", failed)
+				return false
 			}
 			counts[name] = len(own.FindOwners(list, r.Scope, r.RowsIn(name)))
 			missing = missing || counts[name] == 0
-			if counts[name] > 0 && looks > 0 && name != target.SourceFile {
+			if counts[name] > 0 && !isFirst && name != target.SourceFile {
 				late = time.Since(began)
 			}
 		}
-		if !all || !missing {
-			return counts, late, nil
-		}
-		select {
-		case <-tick.C:
-		case <-waiting.Done():
-			return counts, late, nil
-		}
+		return all && missing
 	}
+	_, _ = tracker.End{Queues: r.Bed, Missing: look, Within: max(ShownWithin, 2*r.Target.Effects())}.Await(ctx) // the caller asks ctx
+	return counts, late, err
 }
 
 // CheckCounts says which field to correct if a source does not show exactly one execution for one request; "" if all do.

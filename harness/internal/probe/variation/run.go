@@ -13,12 +13,13 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
 	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/pool"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/tracker"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/scenarios"
 )
 
 const (
-	moment   = 10 * time.Millisecond // between two looks at the changes
+	moment   = 10 * time.Millisecond // in which a write arrives that nobody waits for
 	patience = 10 * time.Second      // for a variation that the service never answers
 )
 
@@ -208,8 +209,7 @@ func (r *runner) sendWithout(ctx context.Context, header string) (attempt, error
 func (r *runner) newKey(ctx context.Context) (string, error) {
 	key, err := r.NewKey(ctx, r.user)
 	if err == nil && len(r.Target.Setup) > 0 {
-		r.Bed.AwaitConsumers(ctx)
-		err = service.Pause(ctx, max(r.observer.Wait(), moment))
+		_, err = tracker.End{Queues: r.Bed, AtLeast: max(r.observer.Wait(), moment)}.Await(ctx)
 	}
 	return key, err
 }
@@ -234,15 +234,15 @@ func (r *runner) send(ctx context.Context, s sample, grace time.Duration) (attem
 	}
 	answer.Received.Route = r.endpoint.Name()
 	a := attempt{Status: answer.Received.Status, Success: contract.Success(r.Contract.Read(answer.Received).Status), Value: s.value}
-	r.Bed.AwaitConsumers(ctx)
-	for until := time.Now().Add(max(r.observer.Wait(), moment) + grace); contract.Success(answer.Status); {
-		over := time.Now().After(until)
-		if a.Changes = r.observer.Window(ctx, effect.Tested); over || r.judge.all(a.Changes) {
-			break
+	end := tracker.End{Queues: r.Bed, Within: max(r.observer.Wait(), moment) + grace}
+	if contract.Success(answer.Status) {
+		end.Missing = func() bool {
+			a.Changes = r.observer.Window(ctx, effect.Tested)
+			return !r.judge.all(a.Changes)
 		}
-		if err := service.Pause(ctx, max(moment, r.observer.Wait()/40)); err != nil {
-			return attempt{}, err
-		}
+	}
+	if _, err := end.Await(ctx); err != nil {
+		return attempt{}, err
 	}
 	return a, nil
 }

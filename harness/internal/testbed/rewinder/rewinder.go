@@ -10,6 +10,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/target/renewal"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/checkpoint"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/tracker"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/testbed"
 )
@@ -143,16 +144,12 @@ func (r *Rewinder) discard(ctx context.Context) {
 
 // awaitSilence waits until the service has sent nothing for some time.
 func (r *Rewinder) awaitSilence(ctx context.Context, d time.Duration) {
-	for range mostSilences {
-		before := Sent(r.bed)
-		select {
-		case <-time.After(d):
-		case <-ctx.Done():
-		}
-		if Sent(r.bed) == before {
-			return
-		}
-	}
+	sent := Sent(r.bed)
+	_, _ = tracker.End{Quiet: d, AtMost: mostSilences * d, Changed: func() bool { // the caller asks ctx
+		before := sent
+		sent = Sent(r.bed)
+		return sent != before
+	}}.Await(ctx)
 }
 
 // Sent grows with each byte that the service sends to a store, and with each call.

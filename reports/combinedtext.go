@@ -128,7 +128,10 @@ func (v combinedView) ending(t Terminal, headline, last string) *printer {
 		end.line("The report has " + countOf(more, "more such connection.", "more such connections."))
 	}
 	for _, line := range networkLines(v.Network) {
-		end.paragraph(faint, "", cut(line, 3*end.width))
+		if v.Network.Command == "" { // a command must stay whole
+			line = cut(line, 3*end.width)
+		}
+		end.coverageLine(line, v.Network)
 	}
 	end.line("")
 	if v.MoreTime != "" {

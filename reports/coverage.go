@@ -3,6 +3,7 @@ package reports
 import (
 	"bytes"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/schedule"
@@ -44,24 +45,44 @@ func networkLines(n verdict.Network) (lines []string) {
 // coverageOfRuns is coverage for several runs. Each line stands once.
 func coverageOfRuns(runs ...verdict.Run) []string {
 	var assumed, notChecked []string
-	var network verdict.Network
 	for _, r := range runs {
-		network = r.Network.Or(network)
 		assumed = schedule.AddNew(assumed, r.Verdict.Assumed...)
 		notChecked = schedule.AddNew(notChecked, r.Verdict.NotChecked...)
 	}
-	return append(coverage(assumed, notChecked), networkLines(network)...)
+	return append(coverage(assumed, notChecked), networkLines(networkOfRuns(runs))...)
+}
+
+func networkOfRuns(runs []verdict.Run) (network verdict.Network) {
+	for _, r := range runs {
+		network = r.Network.Or(network)
+	}
+	return network
 }
 
 func (p *printer) coverage(runs []verdict.Run) {
 	for _, line := range coverageOfRuns(runs...) {
-		p.paragraph(faint, "", line)
+		p.coverageLine(line, networkOfRuns(runs))
 	}
+}
+
+func (p *printer) coverageLine(line string, n verdict.Network) {
+	for _, part := range wrapCoverage(line, n, p.width) {
+		p.line(p.styleText(faint, part))
+	}
+}
+
+// wrapCoverage gives the network's command lines of its own, so that what is copied still runs.
+func wrapCoverage(line string, n verdict.Network, width int) []string {
+	before, after, found := strings.Cut(line, n.Command)
+	if n.Command == "" || !found {
+		return wrap(line, width)
+	}
+	return slices.Concat(wrap(before, width), wrapCommand(n.Command, width), wrap(after, width))
 }
 
 // writeCoverage writes the coverage of an exploration.
 func writeCoverage(b *bytes.Buffer, assumed, notChecked []string, network verdict.Network) {
 	for _, line := range append(coverage(assumed, notChecked), networkLines(network)...) {
-		fmt.Fprintf(b, "  %s\n", strings.Join(wrap(line, columns-4), "\n    "))
+		fmt.Fprintf(b, "  %s\n", strings.Join(wrapCoverage(line, network, columns-4), "\n    "))
 	}
 }

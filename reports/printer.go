@@ -55,14 +55,18 @@ func (p *printer) paragraph(st style, label, text string) {
 // backslash.
 func (p *printer) command(label, text string) {
 	indent := strings.Repeat(" ", utf8.RuneCountInString(label))
-	lines := pack(shellWords(text), p.width-len(indent)-2)
-	for i, l := range lines {
-		if i < len(lines)-1 {
-			l += ` \`
-		}
+	for _, l := range wrapCommand(text, p.width-len(indent)) {
 		p.line(label + p.styleText(bold, l))
 		label = indent + "  "
 	}
+}
+
+func wrapCommand(text string, width int) []string {
+	lines := pack(shellWords(text), width-2)
+	for i := range len(lines) - 1 {
+		lines[i] += ` \`
+	}
+	return lines
 }
 
 // column is one column of a table. Where the table is too wide, the optional columns go first, the last before the others,

@@ -7,6 +7,7 @@ import "strings"
 type Network struct {
 	Sealed    bool     `json:"sealed"`
 	Why       string   `json:"why,omitempty"`       // it was not sealed, and how to change that
+	Command   string   `json:"command,omitempty"`   // the part of Why that the user must copy into a shell
 	Guarded   bool     `json:"guarded,omitempty"`   // it was not sealed, but unnamed connections were refused
 	Allowed   []string `json:"allowed,omitempty"`   // as the target file names them
 	Downloads []string `json:"downloads,omitempty"` // host:port that the service reached before it was ready

@@ -13,9 +13,6 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// offVariable turns the filter off, for commands that must gain privileges.
-const offVariable = "IDEMSTORM_NO_SECCOMP"
-
 // traps are the goroutines that answer the filters of a watch.
 type traps struct {
 	mu      sync.Mutex
@@ -66,7 +63,7 @@ func (w *Watch) startTrapped(cmd *exec.Cmd) error {
 // call after the other, and must not wait; it may answer later.
 func (w *Watch) StartAnswering(cmd *exec.Cmd, answer func(*Call), more ...Held) error {
 	if os.Getenv(offVariable) != "" {
-		return untrapped(offVariable + " is set")
+		return ErrTurnedOff
 	}
 	if os.Geteuid() != 0 && GainsPrivileges(cmd.Path) {
 		return untrapped(filepath.Base(cmd.Path) + " needs privileges")

@@ -106,6 +106,12 @@ type untrapped string
 
 func (u untrapped) Error() string { return string(u) }
 
+// offVariable turns the filter off, for commands that must gain privileges.
+const offVariable = "IDEMSTORM_NO_SECCOMP"
+
+// ErrTurnedOff says that the user has turned the filter off.
+const ErrTurnedOff = untrapped(offVariable + " is set")
+
 func (w *Watch) noteBlind(why string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

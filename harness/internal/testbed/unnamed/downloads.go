@@ -32,6 +32,10 @@ func (g *Guard) mayDownloadUnread(id peer.Identity) bool {
 	if !g.target.AsksForDownloads() {
 		return g.mayDownload(id) && g.hasPackages(id.Addr)
 	}
+	return g.mayDownloadIfAsked(id)
+}
+
+func (g *Guard) mayDownloadIfAsked(id peer.Identity) bool {
 	return g.mayDownload(id) || g.starting.Err() == nil && g.isHeldBy(id.Addr, seal.IsProxyVariable)
 }
 

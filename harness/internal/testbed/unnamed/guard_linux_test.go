@@ -258,6 +258,29 @@ func TestWithoutNamespacesUnnamedConnectionsAreStillRefused(t *testing.T) {
 	}
 }
 
+func TestWithoutNamespacesAnUnknownAddressMayBeAStore(t *testing.T) {
+	const warning, downloads = "If that is a store, do not allow it", "start.downloads: true"
+	for addr, isRemote := range map[string]bool{"127.0.0.1:5433": false, "files.test:8443": true} {
+		g := New(parse(t, "{command: [serve]}", ""))
+		defer g.Close()
+		g.sealed = false
+		g.watch.Note(addr, g.refuse)
+		got := g.Explain(errors.New("the migration failed")).Error()
+		if before, _, _ := strings.Cut(got, "allow:"); !strings.Contains(before, warning) || strings.Contains(got, downloads) != isRemote {
+			t.Errorf("%s: %s", addr, got)
+		}
+	}
+}
+
+func TestOnlyAVariableThatPreventsTheSealIsToBeUnset(t *testing.T) {
+	t.Setenv("IDEMSTORM_NO_SECCOMP", "1")
+	for cause, want := range map[error]bool{netwatch.ErrTurnedOff: true, errors.New("no user namespace"): false} {
+		if advice, _ := howToSeal(cause); (advice == "unset it") != want {
+			t.Errorf("%v; %s", cause, advice)
+		}
+	}
+}
+
 func TestProgramsThatCannotBeSealedAreNamed(t *testing.T) {
 	const want = "Network: not sealed: docker starts its programs outside"
 	if got := Network(parse(t, "{command: [docker, compose, up]}", "")).String(); !strings.HasPrefix(got, want) {

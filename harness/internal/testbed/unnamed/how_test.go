@@ -16,9 +16,12 @@ func TestAProfileForOneProgramIsOfferedBeforeTheSettingForAll(t *testing.T) {
 		{"/opt/*/idemstorm", false, "profile of docs/guides/connections.md"},
 		{"/usr/bin/idemstorm", true, "on the host"},
 	} {
-		advice := howToPassAppArmor(c.program, c.inContainer)
+		advice, command := howToPassAppArmor(c.program, c.inContainer)
 		if before, _, found := strings.Cut(advice, "sudo sysctl"); !found || !strings.Contains(before, c.first) {
 			t.Errorf("%s: %s", c.program, advice)
+		}
+		if !strings.Contains(advice, command) || strings.Contains(advice, "sudo tee") != (command != "") {
+			t.Errorf("%s: the command of %q is %q", c.program, advice, command)
 		}
 	}
 }

@@ -22,7 +22,8 @@ func Network(t target.Target) verdict.Network {
 	if t.PathArgument() == "" {
 		return verdict.Network{}
 	}
-	n := verdict.Network{Why: whyUnsealed(t), Changed: changedOf(t).all(), Unnamed: usesOf(t).all()}
+	n := verdict.Network{Changed: changedOf(t).all(), Unnamed: usesOf(t).all()}
+	n.Why, n.Command = whyUnsealedWithCommand(t)
 	if n.Sealed = n.Why == ""; n.Sealed {
 		n.Allowed, n.Writable = splitAllowed(t.Allow)
 		n.Downloads = t.Downloads()
@@ -41,6 +42,23 @@ func isClosed(t target.Target) bool { return t.WantsSeal() && outsider(t) == "" 
 
 // whyUnsealed says why a service does not run in the sealed network, and how to change that; "" if it does.
 func whyUnsealed(t target.Target) string {
+	why, _ := whyUnsealedWithCommand(t)
+	return why
+}
+
+func whyUnsealedWithCommand(t target.Target) (why, command string) {
+	if why := whyUnsealedAnywhere(t); why != "" {
+		return why, ""
+	}
+	if err := seal.Available(); err != nil {
+		advice, command := howToSeal(err)
+		return err.Error() + "; " + advice, command
+	}
+	return "", ""
+}
+
+// whyUnsealedAnywhere gives the reasons that do not depend on the machine's kernel.
+func whyUnsealedAnywhere(t target.Target) string {
 	switch {
 	case t.Running():
 		return "the service runs already"
@@ -53,9 +71,6 @@ func whyUnsealed(t target.Target) string {
 	}
 	if program := outsider(t); program != "" {
 		return program + " starts its programs outside the test's network; start the service without " + program
-	}
-	if err := seal.Available(); err != nil {
-		return err.Error() + "; " + howToSeal()
 	}
 	return ""
 }
@@ -103,8 +118,9 @@ func (g *Guard) Explain(failure error) error {
 		return fmt.Errorf("%w; sudo, docker, podman and snaps do not work in the sealed network: start the service "+
 			"without them, or write sealed: false (--sealed=false) and set IDEMSTORM_NO_SECCOMP=1", failure)
 	case len(refused) > 0:
-		failure = fmt.Errorf("%w; %s", failure, nameRefused(refused))
-		if !g.sealed && g.starting.Err() == nil && !g.target.AsksForDownloads() {
+		failure = fmt.Errorf("%w; %s", failure, g.nameRefused(refused))
+		download := slices.ContainsFunc(refused, func(c Connection) bool { return g.mayDownloadIfAsked(c.Identity) })
+		if download && !g.sealed && !g.target.AsksForDownloads() {
 			return fmt.Errorf("%w. If the start may reach any other machine, write start.downloads: true (--downloads)", failure)
 		}
 	case g.starting.Err() == nil && g.withheld.Load() != nil:
@@ -123,12 +139,12 @@ func (g *Guard) refused() []Connection {
 // Refusals names the connections that were refused so far, and says how to allow them; "" if there are none.
 func (g *Guard) Refusals() string {
 	if refused := g.refused(); len(refused) > 0 {
-		return nameRefused(refused)
+		return g.nameRefused(refused)
 	}
 	return ""
 }
 
-func nameRefused(refused []Connection) string {
+func (g *Guard) nameRefused(refused []Connection) string {
 	if at := slices.IndexFunc(refused, func(c Connection) bool { return c.Kind != "" }); at >= 0 {
 		return refused[at].Trespass() // allow is no advice for a store
 	}
@@ -136,8 +152,13 @@ func nameRefused(refused []Connection) string {
 	for _, c := range refused[:min(len(refused), mostNamed)] {
 		names, entries = append(names, c.Identity.String()), append(entries, c.Allowance())
 	}
-	return fmt.Sprintf("Idemstorm refused a connection to %s. If the test may reach it, write allow: [%s]",
-		strings.Join(names, " and to "), strings.Join(entries, ", "))
+	condition := "If the test may reach it"
+	if !g.sealed { // nothing has read the protocol, so it may be a database on an unusual port
+		condition = "If that is a store, do not allow it: let the service read its address from a variable such as DATABASE_URL. " +
+			"If it is no store and the test may reach it"
+	}
+	return fmt.Sprintf("Idemstorm refused a connection to %s. %s, write allow: [%s]",
+		strings.Join(names, " and to "), condition, strings.Join(entries, ", "))
 }
 
 // mostNamed bounds the addresses in one error.

@@ -83,21 +83,28 @@ func TestADestructiveMigrationLeavesTheDevelopersRunningStoresUnchanged(t *testi
 		untouched         = "(1,mine,f)[mine] <nil>"
 	)
 	dotenv, content := runningStores(t)
+	noNamespaces := t.TempDir()
+	if err := os.Symlink("/bin/false", filepath.Join(noNamespaces, "nsenter")); err != nil {
+		t.Fatal(err)
+	}
+	noNamespaces = "PATH=" + noNamespaces + ":" + os.Getenv("PATH")
 	for _, c := range []struct {
-		name, manifest, env string
-		args                []string
-		exit                int
-		says                string
+		name, manifest string
+		env            []string
+		args           []string
+		exit           int
+		says           string
 	}{
-		{"sealed", one, "", curlWithMigration(migrate, "--downloads=false"), 0, "(DB_HOST in .env): a throwaway server answers"},
-		{"sealed, two drivers", both, "MISTAKE=1", curlWithMigration(migrate, "--downloads=false"), 1, "will show the kind"},
-		{"unsealed", one, "", curlWithMigration(migrate, "--sealed=false"), 0, redirected},
-		{"no filter", one, noFilter, curlWithMigration(migrate, "--unguarded"), 0, redirected},
-		{"no filter, two drivers, released file", both, noFilter + " MISTAKE=1", []string{"old.yaml"}, 1, "connects to PostgreSQL at"},
+		{"sealed", one, nil, curlWithMigration(migrate, "--downloads=false"), 0, "(DB_HOST in .env): a throwaway server answers"},
+		{"sealed, two drivers", both, []string{"MISTAKE=1"}, curlWithMigration(migrate, "--downloads=false"), 1, "will show the kind"},
+		{"unsealed", one, nil, curlWithMigration(migrate, "--sealed=false"), 0, redirected},
+		{"no namespaces", one, []string{noNamespaces}, curlWithMigration(migrate, "--downloads=false"), 0, redirected},
+		{"no filter", one, []string{noFilter}, curlWithMigration(migrate, "--unguarded"), 0, redirected},
+		{"no filter, two drivers, released file", both, []string{noFilter, "MISTAKE=1"}, []string{"old.yaml"}, 1, "connects to PostgreSQL at"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			dir := partsProject(t, map[string]string{".env": dotenv, "package.json": c.manifest, "old.yaml": ordersFile + ordersReset})
-			env := append(strings.Fields(c.env), "TMPDIR="+newBelongings(t).temp)
+			env := append(slices.Clone(c.env), "TMPDIR="+newBelongings(t).temp)
 			output, exit := runIn(t, dir, env, append([]string{"test", "--only", "explore", "--time", "1h"}, c.args...)...)
 			if t.Log(output); exit != c.exit || !strings.Contains(output, c.says) {
 				t.Errorf("got exit code %d, want %d and %q", exit, c.exit, c.says)

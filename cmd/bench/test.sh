@@ -7,16 +7,16 @@
 #   starts     of the service's process
 #   memory     the highest sum of all these processes (PSS, in MB), sampled twice a second
 #
-# Usage: cmd/bench/test.sh IDEMSTORM [EXAMPLE…]       BASELINE=a49147f (a commit, or a program) ROUNDS=3
+# Usage: cmd/bench/test.sh IDEMSTORM [EXAMPLE…]       BASELINE=6c1f7eb5 (a commit, or a program) ROUNDS=3
 # With BASELINE=unsealed, it compares the same program without and with the sealed network.
-# SEALED=1 seals both programs, which needs a2832979 or later. PAD=50000 adds that many files to node_modules.
-# Examples: net-http, net-http-mistake, express, express-mistake, django, rails, redis and queue (of target/services)
-# These take minutes each, and run only if they are named: large, redmine and directus (see make applications)
-# CHECK=1 measures nothing: it runs target check of both programs on each example.
+# The release must be a2832979 or later. PAD=50000 adds that many files to node_modules.
+# Examples from a curl line: net-http, net-http-mistake, express, express-mistake, django, rails, bullmq, and lock, whose
+# claims last 30 s. These have a target file, and run only if they are named: redis and queue (of target/services), and
+# large, redmine and directus (see make applications), which take minutes each.
 set -euo pipefail
 export LC_ALL=C NO_COLOR=1 PYTHONDONTWRITEBYTECODE=1
-idemstorm=$(realpath "$1") baseline=${BASELINE:-a49147f} rounds=${ROUNDS:-3} examples=("${@:2}")
-[ $# -gt 1 ] || examples=(net-http net-http-mistake express express-mistake django rails redis queue)
+idemstorm=$(realpath "$1") baseline=${BASELINE:-6c1f7eb5} rounds=${ROUNDS:-3} examples=("${@:2}")
+[ $# -gt 1 ] || examples=(net-http net-http-mistake express express-mistake django rails bullmq lock)
 if [ -f "$baseline" ]; then released=$(realpath "$baseline"); fi
 if [ "$baseline" = unsealed ]; then released=$idemstorm; fi
 cd "$(dirname "$0")/../.."
@@ -30,12 +30,38 @@ if [ -z "${released:-}" ]; then
 	(cd "$work/source" && go build -trimpath -o "$released" ./cmd/idemstorm)
 fi
 
+curl_line() { # EXAMPLE -> its request, or nothing
+	local key="-H 'Idempotency-Key: 1b9d6bcd-bbfd-4b2d-9b5d-ab8dfbbd4bed'"
+	case $1 in
+	net-http | express | django | rails) echo "curl localhost:3000/payments $key --json '{\"cents\": 500}'" ;;
+	bullmq | lock) echo "curl localhost:3000/orders $key --json '{\"amount\": 900}'" ;;
+	esac
+}
+
+run() { # EXAMPLE baseline|now [FLAG…]. Each program gets the newest version of target files that it knows.
+	local program=$idemstorm version=4 sealed=true schema=(--schema schema.sql)
+	if [ "$2" = baseline ] && [ "$baseline" = unsealed ]; then sealed=false; elif [ "$2" = baseline ]; then program=$released version=3; fi
+	case $1 in
+	django) schema=(--migrate '/usr/bin/python3 manage.py migrate') ;;
+	rails) schema=(--migrate '/usr/bin/ruby bin/rails db:migrate') ;;
+	esac
+	rm -f idemstorm.yaml
+	if [ -f fields ]; then
+		printf 'version: %s\nsealed: %s\n' $version $sealed | cat - fields >idemstorm.yaml
+		"$program" test --out "$work/out" "${@:3}"
+	else
+		"$program" test --out "$work/out" "${@:3}" --curl "$(curl_line "$1")" "${schema[@]}" --sealed=$sealed --allow "$work/starts" -- ./start
+	fi </dev/null
+}
+
 prepare() { # EXAMPLE. Its start command also counts the starts.
 	local dir=$work/$1 from=target/frameworks/$1 file=idemstorm.yaml command=./service
 	[ ! -d "$dir" ] || return 0
 	case $1 in
 	redis) from=target/services/tickets file=tickets.yaml ;;
 	queue) from=target/services/wallet file=queue.yaml ;;
+	bullmq) from=target/jobs/node ;;
+	lock) from=target/refunds ;;
 	large) from=target/services/large file=large.yaml ;;
 	redmine | directus) from=target/applications/$1 && "install_$1" ;;
 	esac
@@ -43,30 +69,26 @@ prepare() { # EXAMPLE. Its start command also counts the starts.
 	case $1 in
 	redmine) command='ruby ./serve.rb' ;;
 	directus) command='node node_modules/@directus/api/dist/cli/run.js start' ;;
-	express | large)
+	express | large | lock | bullmq)
 		command='node server.js'
+		if [ "$1" = bullmq ]; then
+			command='node bullmq.js web'
+			cp target/jobs/schema.sql "$dir" && echo 'worker: node bullmq.js worker' >"$dir/Procfile"
+		fi
 		(cd "$dir" && rm -rf node_modules && npm ci --silent --no-audit --no-fund --ignore-scripts)
 		;;
 	# Debian's Python and Ruby have the frameworks. Other versions may come first in PATH.
-	django)
-		command='/usr/bin/python3 manage.py runserver --noreload "$PORT"'
-		sed -i 's|\[python3,|[/usr/bin/python3,|' "$dir/$file"
-		;;
-	rails)
-		command='/usr/bin/ruby bin/rails server'
-		sed -i 's|\[bin/rails,|[/usr/bin/ruby, bin/rails,|' "$dir/$file"
-		;;
+	django) command='/usr/bin/python3 manage.py runserver --noreload "$PORT"' ;;
+	rails) command='/usr/bin/ruby bin/rails server' ;;
 	*) go build -trimpath -o "$dir/service" "./$from" ;;
 	esac
 	# In a folder of its own, the count is no file of the service.
 	printf '#!/bin/sh\nmktemp -p "%s" >/dev/null\nexec %s\n' "$work/starts" "$command" >"$dir/start"
 	chmod +x "$dir/start"
-	# Version 2 is not sealed, and the last release reads no later one.
-	sed 's|^start: {.*|start: {command: [./start]}|; s|^  command: .*|  command: [./start]|; s|^version: 3|version: 2|' \
-		"$dir/$file" >"$dir/now.yaml"
-	cp "$dir/now.yaml" "$dir/idemstorm.yaml"
-	if [ "$baseline" = unsealed ] || [ -n "${SEALED:-}" ]; then printf 'sealed: true\nallow: [%s]\n' "$work/starts" >>"$dir/now.yaml"; fi
-	if [ -n "${SEALED:-}" ]; then cp "$dir/now.yaml" "$dir/idemstorm.yaml"; fi
+	if [ -z "$(curl_line "$1")" ]; then
+		sed 's|^start: {.*|start: {command: [./start]}|; s|^  command: .*|  command: [./start]|; /^version:/d' "$dir/$file" >"$dir/fields"
+		echo "allow: [$work/starts]" >>"$dir/fields"
+	fi
 	for folder in $(seq $((${PAD:-0} / 100))); do
 		mkdir -p "$dir/node_modules/pad-$folder" && touch "$dir/node_modules/pad-$folder"/{1..100}.js
 	done
@@ -83,42 +105,38 @@ memory() { # PID -> kB of its descendants
 		}' | xargs -r cat 2>/dev/null | awk '/^Pss:/ { sum += $2 } END { print sum + 0 }' || true
 }
 
-measure() { # PROGRAM EXIT FILE -> wall, cpu, starts, memory
+measure() { # EXAMPLE baseline|now EXIT -> wall, cpu, starts, memory
 	local peak=0 now code=0 wall user system
 	rm -rf "$work/starts" "$work/out" && mkdir "$work/starts"
-	(TIMEFORMAT='%R %U %S' && time "$1" test "$3" --out "$work/out" >"$work/log" 2>&1 </dev/null) 2>"$work/time" &
+	(TIMEFORMAT='%R %U %S' && time run "$1" "$2" >"$work/log" 2>&1) 2>"$work/time" &
 	while kill -0 $! 2>/dev/null; do
 		now=$(memory $!) && peak=$((now > peak ? now : peak))
 		sleep 0.5
 	done
 	wait $! || code=$?
-	if [ "$code" != "$2" ]; then cat "$work/log" >&2 && echo "$1: exit code $code, want $2" >&2 && exit 1; fi
-	if grep -q '^sealed: true' "$3" && ! grep -q 'Network: sealed' "$work/log"; then cat "$work/log" >&2 && exit 1; fi
+	if [ "$code" != "$3" ]; then cat "$work/log" >&2 && echo "$1, $2: exit code $code, want $3" >&2 && exit 1; fi
+	if [ "$2 $baseline" != 'baseline unsealed' ] && ! grep -q 'Network: sealed' "$work/log"; then cat "$work/log" >&2 && exit 1; fi
 	read -r wall user system <"$work/time"
 	echo "$wall $(awk "BEGIN { print $user + $system }") $(find "$work/starts" -type f | wc -l) $((peak / 1024))"
 }
 
-[ -n "${CHECK:-}" ] || printf '%-18s %-7s %9s %9s %6s\n' example measure baseline now ratio
+printf '%-18s %-7s %9s %9s %6s\n' example measure baseline now ratio
 for example in "${examples[@]}"; do
 	case $example in
-	net-http | express | django | rails | redis | queue | large | redmine | directus) bug='' want=0 ;;
+	net-http | express | django | rails | bullmq | lock | redis | queue | large | redmine | directus) bug='' want=0 ;;
 	net-http-mistake) bug=mutex want=1 ;;
 	express-mistake) bug=answers-in-memory want=1 ;;
 	*) echo "$example: no such example; see the top of $0" >&2 && exit 2 ;;
 	esac
 	prepare "${example%-mistake}"
 	mkdir -p "$work/starts"
-	if [ -n "${CHECK:-}" ]; then
-		(cd "$work/${example%-mistake}" && "$released" target check idemstorm.yaml && "$idemstorm" target check now.yaml)
-		continue
-	fi
 	(
 		cd "$work/${example%-mistake}"
-		export BUG=$bug
-		"$released" test --only explore --time 90s --out "$work/out" >/dev/null 2>&1 </dev/null || true # measure checks the verdict
+		export BUG=$bug CLAIM=30s
+		run "${example%-mistake}" baseline --only explore --time 90s >/dev/null 2>&1 || true # measure checks the verdict
 		for _ in $(seq "$rounds"); do
-			measure "$released" $want idemstorm.yaml
-			measure "$idemstorm" $want now.yaml
+			measure "${example%-mistake}" baseline $want
+			measure "${example%-mistake}" now $want
 		done >"$work/measured"
 	)
 	awk -v example="$example" -v rounds="$rounds" '

@@ -43,7 +43,7 @@ type Result struct {
 	Command     string         `json:"command,omitempty"`        // explores again
 	Reproduce   string         `json:"reproduce,omitempty"`      // plays the counterexample again
 
-	// Rounds says in a sentence what happens in each round, if Schedules counts rounds from a checkpoint instead of a search.
+	// Rounds says in a sentence what happens in each round, if Schedules counts rounds instead of a search.
 	Rounds string `json:"rounds,omitempty"`
 	// Stalled says that each round has held a request until a retry had taken its key over.
 	Stalled bool `json:"stalled,omitempty"`
@@ -185,6 +185,9 @@ func (r Result) Exit() int {
 
 // Claim says in one sentence what was explored.
 func (r Result) Claim() string {
+	if r.Stalled {
+		return fmt.Sprintf("%d rounds, each with a request that was held until its claim had expired", r.Schedules)
+	}
 	if r.Rounds != "" {
 		return fmt.Sprintf("%d rounds, each with the same data at its beginning", r.Schedules)
 	}

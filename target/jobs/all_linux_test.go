@@ -8,12 +8,9 @@ import (
 	"github.com/idemstorm/idemstorm/cmd/idemstorm/testbinary"
 )
 
-var (
-	repeatedCall = verdict{"call", 1, []string{"POST /v1/payment_intents", "the same idempotency key"}}
-	twoCommits   = verdict{"apart", 1, []string{"accounts.balance changed by", "in the transaction of its work"}}
-)
+var twoCommits = verdict{"apart", 1, []string{"accounts.balance changed by", "in the transaction of its work"}}
 
-// expectVerdicts tests the two mistakes and the correct service with all stages.
+// expectVerdicts tests the two mistakes and the correct service with the defaults.
 func expectVerdicts(t *testing.T, dir, web, workers string) {
 	t.Helper()
 	for _, want := range []verdict{repeatedCall, twoCommits, correct} {

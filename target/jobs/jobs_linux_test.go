@@ -43,7 +43,10 @@ type verdict struct {
 	texts   []string
 }
 
-var correct = verdict{"", 0, []string{"No violation found"}}
+var (
+	correct      = verdict{"", 0, []string{"No violation found"}}
+	repeatedCall = verdict{"call", 1, []string{"POST /v1/payment_intents", "the same idempotency key"}}
+)
 
 // expect runs one test, and logs its time. Idemstorm finds the workers in a Procfile, for which they are lines.
 func expect(t *testing.T, want verdict, dir, web, workers string, flags ...string) {
@@ -75,11 +78,15 @@ func nodeProject(t *testing.T) (dir string) {
 	return dir
 }
 
-// make jobs runs all stages. Without the crash points, only a second worker shows the mistake, and that one is a guess.
+// make jobs runs the whole test. Without the crash points, only a second worker shows the mistake, and that one is a guess.
 func TestAJobOfBullMQOverlapsWithItself(t *testing.T) {
 	dir := nodeProject(t)
 	overlap := verdict{"call", 5, []string{"with two processes of worker", "POST /v1/payment_intents", "write replicas: 2"}}
 	for _, want := range []verdict{overlap, correct} {
 		expect(t, want, dir, "node bullmq.js web", "worker: node bullmq.js worker", "--only", "explore")
 	}
+}
+
+func TestAJobOfBullMQThatChargesWithoutAKeyFails(t *testing.T) {
+	expect(t, repeatedCall, nodeProject(t), "node bullmq.js web", "worker: node bullmq.js worker", "--only", "crash-points")
 }

@@ -4,7 +4,7 @@ package refunds_test
 
 import "testing"
 
-// make rewinds runs all stages for each habit.
+// make rewinds runs a whole test for each habit.
 func TestEachHabitLeavesTheVerdictTrue(t *testing.T) {
 	const redis, payout = "--redis REDIS_URL", "curl -X POST localhost:3000/payouts -H Idempotency-Key:1"
 	for habit, c := range map[string]struct{ line, flags string }{

@@ -56,11 +56,18 @@ const credit = (event, invoice) => transaction(async (db) => {
   return [200, { received: true }];
 });
 
-/** A claim lasts for a second. The wallet has enough for two payouts. @param {string} key @returns {Promise<Answer>} */
-async function payOut(key) {
+/** The wallet has enough for two payouts, and an order needs nothing. */
+const claimed = {
+  '/payouts': 'UPDATE wallets SET cents = cents - 4000 WHERE cents >= 4000',
+  '/orders': 'INSERT INTO orders (cents) VALUES (4000)',
+};
+
+/** A claim lasts for CLAIM, or else for a second. @param {string} key @param {string} work @returns {Promise<Answer>} */
+async function claimAndDo(key, work) {
   const owner = randomUUID();
-  const claim = await pool.query(`INSERT INTO claims VALUES ($1, $2, now() + '1s') ON CONFLICT (key)
-    DO UPDATE SET owner = $2, until = excluded.until WHERE NOT claims.done AND claims.until < now()`, [key, owner]);
+  const claim = await pool.query(`INSERT INTO claims VALUES ($1, $2, now() + $3) ON CONFLICT (key)
+    DO UPDATE SET owner = $2, until = excluded.until WHERE NOT claims.done AND claims.until < now()`,
+  [key, owner, process.env.CLAIM ?? '1s']);
   if (!claim.rowCount) {
     const [{ done }] = (await pool.query('SELECT done FROM claims WHERE key = $1', [key])).rows;
     return done ? [201, { paid: 4000 }] : [409, { error: 'in progress' }];
@@ -68,7 +75,7 @@ async function payOut(key) {
   return transaction(async (db) => {
     const fence = await db.query('UPDATE claims SET done = true WHERE key = $1 AND (owner = $2 OR $3)', [key, owner, broken]);
     if (!fence.rowCount) return [409, { error: 'in progress' }];
-    const paid = await db.query('UPDATE wallets SET cents = cents - 4000 WHERE cents >= 4000');
+    const paid = await db.query(work);
     return paid.rowCount ? [201, { paid: 4000 }] : [402, { error: 'insufficient funds' }];
   });
 }
@@ -96,7 +103,7 @@ async function route({ url, headers }, body) {
   if (habit === 'limit' && ++requests > 15) return [429, { error: 'too many requests' }];
   if (habit === 'redis-limit' && (await redis.multi().incr('requests').expire('requests', 3600).exec())[0][1] > 15) return [429, {}];
   if (url === '/events') return credit(body.reference ?? body.invoice, body.invoice);
-  if (url === '/payouts') return key ? payOut(key) : [400, { error: 'no key' }];
+  if (claimed[url]) return key ? claimAndDo(key, claimed[url]) : [400, { error: 'no key' }];
   if (!invoice) return [404, {}];
   if (queue) return queue.add('refund', { invoice }, { attempts: 9 }).then(() => [202, { queued: true }]);
   const name = { keys: key && key + url, cache: invoice }[habit];

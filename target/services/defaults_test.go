@@ -58,7 +58,7 @@ func TestTheTargetFilesAreWrittenAsUsersWriteThem(t *testing.T) {
 func TestACorrectServicePassesAllStages(t *testing.T) {
 	dir, idemstorm := install(t)
 	out := t.TempDir()
-	shown, exit := testWithDefaults(t, idemstorm, dir, "wallet/wallet.yaml", "", out)
+	shown, exit := testWithDefaults(t, idemstorm, dir, "wallet/wallet.yaml", "", out, "--thorough")
 	if exit != exitPassed {
 		t.Fatalf("exit code %d:\n%s", exit, shown)
 	}
@@ -67,17 +67,25 @@ func TestACorrectServicePassesAllStages(t *testing.T) {
 			t.Errorf("check %s: %v\n%s", folder, err, again)
 		}
 	}
-	for _, stage := range []string{"explore", "answers", "variations", "race", "crash-points", "storm", "outage", "crash"} {
+	for _, stage := range []string{"explore", "answers", "variations", "race", "fail-open", "crash-points", "storm", "outage", "crash"} {
 		if !regexp.MustCompile(`(?m)^✓ ` + stage + ` +passed`).MatchString(shown) {
 			t.Errorf("%s has not passed:\n%s", stage, shown)
 		}
 	}
 }
 
+func TestTheShortTestFindsAServiceThatFailsOpen(t *testing.T) {
+	dir, idemstorm := install(t)
+	shown, exit := testWithDefaults(t, idemstorm, dir, "tickets/tickets.yaml", "fails-open", t.TempDir(), "--only", "fail-open")
+	if exit == exitPassed || !regexp.MustCompile(`(?m)^✗ fail-open +failed`).MatchString(shown) {
+		t.Errorf("exit code %d:\n%s", exit, shown)
+	}
+}
+
 // testWithDefaults runs idemstorm test on a service in dir, with a mistake or with none for "".
-func testWithDefaults(t *testing.T, idemstorm, dir, file, bug, out string) (shown string, exit int) {
+func testWithDefaults(t *testing.T, idemstorm, dir, file, bug, out string, flags ...string) (shown string, exit int) {
 	t.Helper()
-	cmd := exec.CommandContext(t.Context(), idemstorm, "test", file, "--out", out)
+	cmd := exec.CommandContext(t.Context(), idemstorm, append([]string{"test", file, "--out", out}, flags...)...)
 	cmd.Dir, cmd.Env = dir, append(os.Environ(), "NO_COLOR=1", "BUG="+bug)
 	printed, err := cmd.CombinedOutput()
 	if cmd.ProcessState == nil {

@@ -33,7 +33,7 @@ func (t *Test) tryFailingLookups(ctx context.Context, turn *Turn) error {
 }
 
 func (t *Test) tryCrashPoints(ctx context.Context, turn *Turn) error {
-	return t.crash(ctx, turn, exploration.CrashOptions{ReachesAll: func() { t.struckAll.Store(true) }}, "")
+	return t.crash(ctx, turn, exploration.CrashOptions{}, "")
 }
 
 // crashAs runs crash points with faults of their own. Their stage is left out if they find nothing to strike.
@@ -48,7 +48,9 @@ func (t *Test) crashAs(ctx context.Context, turn *Turn, o exploration.CrashOptio
 
 // crash gives a stage the result of some crash points, which reproduce repeats; "" if `explore` does.
 func (t *Test) crash(ctx context.Context, turn *Turn, o exploration.CrashOptions, reproduce string) error {
-	o.First, o.ByClass, o.Fill, o.Short = !t.All && !t.expectsFindings(turn.Name), true, t.Time/2, t.Short
+	if o.First, o.ByClass, o.Fill = !t.All && !t.expectsFindings(turn.Name), true, t.Time/2; t.Short {
+		o = exploration.Shortened(o, func() { t.struckAll.CompareAndSwap(false, turn.Name == CrashPoints) })
+	}
 	o.Progress = func(_, of int) {
 		turn.Points = of
 		turn.Progress.Add(1)

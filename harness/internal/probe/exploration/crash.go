@@ -39,13 +39,11 @@ type CrashOptions struct {
 	ByClass  bool     // see explore.CrashPlan; ignored if effects may lie outside the steps
 	Progress func(done, of int)
 	Fill     time.Duration // see explore.CrashPlan
-	// Short, with ByClass, leaves out the faults that are like others, and ages claims instead of waiting for them.
-	Short bool
-	// ReachesAll is called if the points can strike all of the work, so that faults at random times add little. It may be nil.
-	ReachesAll func()
 
 	claim     func(point string) bool // see explore.CrashPlan
 	slowFirst bool                    // the same
+	short     bool                    // see Shortened
+	reached   func()                  // the same
 	// choose replaces the faults, which then strike only the request. It may be nil.
 	choose func(*crashRun, []explore.Fault) []explore.Fault
 }
@@ -101,7 +99,7 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 	if err != nil {
 		return schedule.CrashResult{}, err
 	}
-	if x.ages = o.Short; o.Short && x.reachesAll() {
+	if x.ages = o.short; o.short && x.reachesAll() {
 		faults = withoutAlike(faults)
 	}
 	if o.choose != nil {
@@ -166,7 +164,7 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 	result, err := x.crashAll(ctx, o, scenario, explore.CrashPlan{
 		Faults: faults, First: o.First, Every: o.Every, Class: x.retryClient().Class, Progress: o.Progress, Fill: o.Fill, Claim: o.claim,
 		ByClass: o.ByClass && x.stepsShowEffects(), SlowFirst: o.slowFirst, Sample: x.opts.series != nil && o.Fill == 0,
-		Short:    o.Short,
+		Short:    o.short,
 		Starting: func() bool { return x.opts.series != nil && x.spareIsStarting() },
 		OneByOne: len(x.bed.Replicas) == 1 || len(x.judge.Always) > 0 || x.countsCalls() || x.callsCompanions() || x.observer.Active(),
 		Judge: func(ctx context.Context, c explore.Case, plays []explore.Play, beside explore.SideEffects) (schedule.Outcome, error) {
@@ -244,8 +242,8 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 	if len(x.stores) > 0 {
 		result.Notes = append(result.Notes, "the server is also connected to "+service.Listed(x.stores)+": nothing failed there")
 	}
-	if o.ReachesAll != nil && x.reachesAll() {
-		o.ReachesAll()
+	if o.reached != nil && x.reachesAll() {
+		o.reached()
 	}
 	x.noteResult(result.Violating+len(result.Afterwards), result.Doubts(), err)
 	return result, err

@@ -9,6 +9,13 @@ import (
 	"github.com/idemstorm/idemstorm/harness/wire"
 )
 
+// Shortened leaves out the faults that are like others, and ages claims instead of waiting for them. reached is called
+// if the points can strike all of the work, so that faults at random times would add little.
+func Shortened(o CrashOptions, reached func()) CrashOptions {
+	o.short, o.reached = true, reached
+	return o
+}
+
 // reachesAll reports whether each part of the work is a step that a crash point can strike.
 func (x *Exploration) reachesAll() bool {
 	hidden := x.stage.Stepless() || len(x.bed.Attached().Unordered()) > 0 || len(x.stores) > 0

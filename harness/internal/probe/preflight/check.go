@@ -138,7 +138,7 @@ func (c *targetCheck) repair(ctx context.Context) (err error) {
 		return nil
 	}
 	c.repairs, err = c.trials.findRepairs(ctx, c.refused)
-	if c.whyRefused = c.trials.withProgress(c.whyRefused); c.repairs == nil && ranOut {
+	if c.whyRefused = c.trials.withProgress(c.refused, c.whyRefused); c.repairs == nil && ranOut {
 		c.noteRanOut(renew.Refuses)
 	}
 	return err

@@ -1,6 +1,7 @@
 package preflight
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"os"
@@ -126,7 +127,7 @@ func (t *trials) firstThatWorks(ctx context.Context, text string, offers []Repai
 }
 
 // withProgress replaces the explanation of the first refusal, if some repairs have led to another one.
-func (t *trials) withProgress(why string) string {
+func (t *trials) withProgress(first *refusal, why string) string {
 	if t.furthest == nil || why == "" {
 		return why
 	}
@@ -135,7 +136,7 @@ func (t *trials) withProgress(why string) string {
 		lines = append(lines, repair.Why+" Write "+repair.Line+".")
 	}
 	return strings.Join(lines, " ") + " That is not enough, though. " + t.furthest.diagnosis() + t.furthest.seedProposal() +
-		t.furthest.dataProposal() + t.furthest.quotes()
+		cmp.Or(t.furthest.dataProposal(), first.dataProposal()) + t.furthest.quotes()
 }
 
 // search returns the repairs that were made before a refusal, and those that get the request through.

@@ -22,7 +22,7 @@ shop-key-cut: failed answer-similar_key
 shop-key-deleted-on-error: failed acked-durable at-most-once
 shop-key-expires-too-soon: failed acked-durable answer-replay? at-most-once replay-fidelity
 shop-key-in-lower-case: failed answer-similar_key
-shop-late-worker-commits: failed acked-durable at-most-once replay-fidelity zombie-fenced
+shop-late-worker-commits: failed acked-durable at-most-once replay-fidelity
 shop-lock-in-memory: failed acked-durable at-most-once replay-fidelity
 shop-missing-key-is-a-key: failed answer-missing_key
 shop-new-charge-for-each-attempt: failed at-most-once

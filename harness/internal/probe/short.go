@@ -34,7 +34,7 @@ func (t *Test) shorten(stage Stage, planned run.Options) Stage {
 		stage.Run = t.withFewerKeys(planned)
 	case name == "in-flight" && promises(contract.SameInFlight, contract.OtherInFlight):
 		planned.Scenario.Workload.Phases = planned.Scenario.Workload.Phases[:1] // the others let time pass
-		stage.Run, stage.Long = t.withFewerKeys(planned), false
+		stage.Run, stage.Long = t.scenario(planned), false
 	case name == "outage" && promises(contract.StoreUnreachable), t.Target.Consumes() && hasOutage(planned.Scenario):
 	default:
 		stage.LeftOut, stage.Follows, stage.Joins = combined.OnlyThorough, CrashPoints, func() bool { return !t.struckAll.Load() }

@@ -40,7 +40,8 @@ func (o *Observer) EndLeases(ctx context.Context, leases []effect.Lease) {
 
 // AgeClaims lets some more seconds pass for what the open window has written: its times go back, and its keys expire if
 // they had no more than the total to live. A store that refuses keeps its claims, which the caller then waits for.
-func (o *Observer) AgeClaims(ctx context.Context, by, total time.Duration) {
+// It reports whether the window has any such time or key.
+func (o *Observer) AgeClaims(ctx context.Context, by, total time.Duration) (has bool) {
 	w := o.Window(ctx, effect.Tested)
 	claims := o.Model().Claims(w, by)
 	o.mu.Lock()
@@ -61,6 +62,7 @@ func (o *Observer) AgeClaims(ctx context.Context, by, total time.Duration) {
 			s.ExpireLocks(ctx, key, total, o.bed.Attached().Jobs.Owns)
 		}
 	}
+	return len(claims)+len(keys) > 0
 }
 
 // MayBackdate reports whether the test has started all stores, and captures their changes.

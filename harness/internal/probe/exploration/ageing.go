@@ -49,8 +49,10 @@ func (x *Exploration) ageClaim(ctx context.Context, c explore.Case, play explore
 	told, age := play.Sent[len(play.Sent)-1], time.Duration(0)
 	for limit = limit.Truncate(time.Second); waits() && age < limit && ctx.Err() == nil; retry() {
 		by := min(max(age, firstAge), limit-age)
-		age, x.aged = age+by, true
-		x.observer.AgeClaims(ctx, by, age)
+		if age += by; !x.observer.AgeClaims(ctx, by, age) && !x.aged {
+			return play
+		}
+		x.aged = true
 	}
 	if x.ages = !x.isOpen(play); x.ages {
 		x.observer.NotChecked("how long a claim really lasts. The test set its times back, so that a retry could take over at once")

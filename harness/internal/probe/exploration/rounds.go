@@ -4,11 +4,14 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/result"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/rewinder"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/tracker"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
@@ -109,7 +112,9 @@ func (x *Exploration) stall(ctx context.Context, s explore.Scenario, steps int, 
 		return out, err
 	}
 	var retries explore.Play
-	retried := make(chan struct{})
+	retried, done := context.WithCancel(ctx)
+	defer done()
+	var retrying sync.WaitGroup
 	for step := 0; err == nil; step++ {
 		var m explore.Moment
 		if m, err = run.Settle(ctx); err != nil || m.Over {
@@ -117,14 +122,15 @@ func (x *Exploration) stall(ctx context.Context, s explore.Scenario, steps int, 
 		}
 		if step == steps {
 			out.held = true
-			go func() {
-				defer close(retried)
-				retries = x.retryFor(ctx, <-cases, during)
-			}()
-			select { // a retry may wait for a lock of the request
-			case <-retried:
+			var isAgeing atomic.Bool
+			isAgeing.Store(x.ages)
+			retrying.Go(func() {
+				defer done()
+				retries = x.retryFor(ctx, <-cases, during, &isAgeing)
+			})
+			if x.awaitRetries(retried, during, &isAgeing); retried.Err() != nil {
+				retrying.Wait()
 				out.toldToWait = !x.retryClient().Final(retries.Sent[0])
-			case <-time.After(during + longEnough):
 			}
 		}
 		if err = run.Release(m.Held[0]); errors.Is(err, explore.ErrDiverged) { // the request has given that step up
@@ -133,20 +139,29 @@ func (x *Exploration) stall(ctx context.Context, s explore.Scenario, steps int, 
 	}
 	_, finishing := run.Finish(ctx)
 	if out.held {
-		<-retried
+		retrying.Wait()
 		out.plays = append(out.plays, retries)
 	}
 	return out, errors.Join(err, finishing)
 }
 
-// retryFor repeats a request until it has a final answer, at least once.
-func (x *Exploration) retryFor(ctx context.Context, c explore.Case, d time.Duration) explore.Play {
+// awaitRetries returns when ctx ends, or when the retries must be waiting for a lock of the held request: their time is
+// over, or they have fallen silent while they age its claim.
+func (x *Exploration) awaitRetries(ctx context.Context, during time.Duration, isAgeing *atomic.Bool) {
+	ctx, cancel := context.WithTimeout(ctx, during+longEnough)
+	defer cancel()
+	hasSent := rewinder.HasSent(x.bed)
+	_, _ = tracker.End{Quiet: longEnough, Changed: func() bool { return hasSent() || !isAgeing.Load() }}.Await(ctx)
+}
+
+// retryFor repeats a request until it has a final answer, at least once. It clears isAgeing when it begins to really wait.
+func (x *Exploration) retryFor(ctx context.Context, c explore.Case, d time.Duration, isAgeing *atomic.Bool) explore.Play {
 	client, until := x.retryClient(), time.Now().Add(d)
 	var sent []explore.Attempt
 	if x.ages {
 		sent = x.ageClaim(ctx, c, x.send(ctx, client, c, target.Usual), d).Sent
 	}
-	if len(sent) == 0 || !client.Final(sent[len(sent)-1]) {
+	if isAgeing.Store(false); len(sent) == 0 || !client.Final(sent[len(sent)-1]) {
 		isOver := func([]explore.Attempt) bool { return time.Now().After(until) }
 		sent = append(sent, client.Settle(ctx, c, x.request(c, target.Usual), d+answeredWithin, isOver)...)
 	}

@@ -144,12 +144,17 @@ func (r *Rewinder) discard(ctx context.Context) {
 
 // awaitSilence waits until the service has sent nothing for some time.
 func (r *Rewinder) awaitSilence(ctx context.Context, d time.Duration) {
-	sent := Sent(r.bed)
-	_, _ = tracker.End{Quiet: d, AtMost: mostSilences * d, Changed: func() bool { // the caller asks ctx
+	_, _ = tracker.End{Quiet: d, AtMost: mostSilences * d, Changed: HasSent(r.bed)}.Await(ctx) // the caller asks ctx
+}
+
+// HasSent returns a function that reports whether Sent has grown since its last call.
+func HasSent(bed *testbed.Testbed) func() bool {
+	sent := Sent(bed)
+	return func() bool {
 		before := sent
-		sent = Sent(r.bed)
+		sent = Sent(bed)
 		return sent != before
-	}}.Await(ctx)
+	}
 }
 
 // Sent grows with each byte that the service sends to a store, and with each call.

@@ -27,7 +27,7 @@ export GOFLAGS := $(strip $(GOFLAGS) -trimpath)
 
 # Nearly every test starts servers, and waits for them now and then. One package more than there are processors, with two tests at a time, keeps them busy.
 # Packages start in this order: the slowest ones first, so that none of them is left over at the end.
-SLOW := ./harness ./cmd/idemstorm ./target/duplicates ./target/refunds ./target/services ./target/examples ./target/frameworks ./harness/explore ./harness/postgres ./reports
+SLOW := ./harness/internal/live ./cmd/idemstorm ./target/duplicates ./target/refunds ./target/services ./target/examples ./target/frameworks ./harness/explore ./harness/postgres ./reports
 PACKAGES ?= $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 1)))
 
 # Compilers, linters and most processes of the tests live for seconds: with a larger heap, they spend a fifth less of the processors.
@@ -67,7 +67,7 @@ alongside:
 .PHONY: mysql
 mysql: mysql-protocol ## what the other tests do with MariaDB, with MySQL's own server
 	@programs=$$($(NEED_CONDA) mysqld mysql-server mysql-client); export PATH="$$programs:$$PATH"; \
-	  $(GO) test -vet=off -run 'TheAnomaliesOfMariaDB|OnMariaDBIsStormed' ./harness
+	  $(GO) test -vet=off -run 'TheAnomaliesOfMariaDB|OnMariaDBIsStormed' ./harness/internal/live
 
 # The quick part belongs to every test where MySQL can be had: Debian has no package of it.
 .PHONY: mysql-protocol
@@ -80,7 +80,7 @@ mysql-protocol:
 .PHONY: mongo
 mongo: ## services on MongoDB, where it can be had
 	@if programs=$$($(NEED_CONDA) mongod mongodb); then export PATH="$$programs:$$PATH"; \
-	  $(GO) test -vet=off -tags mongo -run MongoDB ./harness ./harness/internal/change/capture ./harness/internal/store/drivers; \
+	  $(GO) test -vet=off -tags mongo -run MongoDB ./harness/internal/live ./harness/internal/change/capture ./harness/internal/store/drivers; \
 	else $(call missing,MongoDB); fi
 
 .PHONY: stores
@@ -176,7 +176,7 @@ large: ## explore a shop with long requests, correct and with six mistakes (docs
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need node
 	cd target/services/large && npm ci --no-audit --no-fund --ignore-scripts
-	go test ./harness -run '^$$' -bench '^BenchmarkLarge' -benchtime $(RUNS)x -timeout 0
+	go test ./harness/internal/live -run '^$$' -bench '^BenchmarkLarge' -benchtime $(RUNS)x -timeout 0
 
 .PHONY: applications
 applications: $(BIN) ## install four real applications, and test them unchanged: see docs/results/services.md

@@ -57,7 +57,7 @@ var layers = [][]string{
 	{"harness", "harness/internal/probe"},
 	{"harness/stages"},
 	{"harness/subject", "harness/bench/claim", "harness/conformance", "harness/idemtest", "harness/trials", "harness/workers"},
-	{"cmd/idemstorm", "harness/internal/growth", "harness/internal/quick"},
+	{"cmd/idemstorm", "harness/internal/growth", "harness/internal/live", "harness/internal/quick"},
 }
 
 // anyDriver stands for each folder below harness/internal/store that has no layer of its own. So no driver imports another.

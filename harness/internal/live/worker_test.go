@@ -1,4 +1,4 @@
-package harness_test
+package live
 
 import (
 	"path/filepath"

@@ -1,6 +1,6 @@
 //go:build mongo
 
-package harness_test
+package live
 
 import (
 	"path/filepath"

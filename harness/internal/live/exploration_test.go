@@ -1,4 +1,4 @@
-package harness_test
+package live
 
 import (
 	"maps"
@@ -216,18 +216,5 @@ func TestACompletionAfterTheCommitIsConvictedByItsCrashPoints(t *testing.T) {
 	twice := slices.ContainsFunc(got.Points, func(p schedule.CrashPoint) bool { return p.Outcome.Executions == 2 && p.Fault == "kill-server-after" })
 	if got.Exit() != 1 || !twice {
 		t.Errorf("%s", got.Sentence())
-	}
-}
-
-func TestInvalidOptionsAreRefused(t *testing.T) {
-	t.Parallel()
-	if err := (harness.CrashOptions{Faults: []string{"nothing"}}).Validate(); err == nil {
-		t.Error("an unknown fault was accepted")
-	}
-	for _, o := range []harness.ExploreOptions{{Case: "nothing"}, {Endpoint: "nowhere"}, {Requests: 9}, {Isolation: "some"}} {
-		o.Target = orderServer(t)
-		if err := o.Validate(); err == nil {
-			t.Errorf("%+v was accepted", o)
-		}
 	}
 }

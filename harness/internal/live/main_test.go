@@ -1,6 +1,6 @@
 //tests:need every kind of server
 
-package harness_test
+package live
 
 import (
 	"context"
@@ -51,7 +51,7 @@ func run(m *testing.M) int {
 // orderServer is the bundled order server.
 func orderServer(t testing.TB) target.Target {
 	t.Helper()
-	data, err := os.ReadFile("../target/orderserver/target.yaml")
+	data, err := os.ReadFile("../../../target/orderserver/target.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}

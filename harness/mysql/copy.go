@@ -67,7 +67,5 @@ func (s *Server) Restore(ctx context.Context, files Files) error {
 			return err
 		}
 	}
-	ctx, cancel := context.WithTimeout(ctx, readyWithin)
-	defer cancel()
 	return s.run(ctx, fmt.Sprintf("ALTER USER %s@'%%' IDENTIFIED BY '%s';\n", Name, s.password))
 }

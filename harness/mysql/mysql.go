@@ -15,6 +15,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/go-sql-driver/mysql"
@@ -30,7 +31,12 @@ import (
 // ErrNotInstalled says that there is no server program on this machine.
 var ErrNotInstalled = errors.New("neither mariadbd nor mysqld is installed (Debian: apt-get install mariadb-server-core mariadb-client-core)")
 
-const readyWithin = time.Minute
+// A start takes a second on an idle machine, and the tables of the system take several. The bounds are for a busy one:
+// a server that cannot start exits, which ends the wait at once.
+const (
+	readyWithin  = 3 * time.Minute
+	tablesWithin = 10 * time.Minute
+)
 
 // Name is the name of the user and of the database.
 const Name = "idemstorm"
@@ -55,8 +61,6 @@ func StartNamed(ctx context.Context, log, database string) (s *Server, err error
 	if s.program, err = install.MySQL.Program(ctx); err != nil {
 		return s, install.As(ErrNotInstalled, err)
 	}
-	ctx, cancel := context.WithTimeout(ctx, readyWithin)
-	defer cancel()
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, s.Stop())
@@ -77,6 +81,8 @@ func StartNamed(ctx context.Context, log, database string) (s *Server, err error
 
 // run starts the process, which executes some statements first.
 func (s *Server) run(ctx context.Context, statements string) (err error) {
+	ctx, cancel := context.WithTimeout(ctx, readyWithin)
+	defer cancel()
 	begin := filepath.Join(s.folder.Path, "begin.sql")
 	if err := os.WriteFile(begin, []byte(statements), 0o600); err != nil {
 		return err
@@ -119,7 +125,12 @@ func (s *Server) common() []string {
 
 // createTables creates the tables of the system. The first server leaves a copy for the next ones in the cache.
 func (s *Server) createTables(ctx context.Context, server string) error {
+	ctx, cancel := context.WithTimeout(ctx, tablesWithin)
+	defer cancel()
 	kept := template(server)
+	if _, err := os.Stat(kept); err != nil {
+		defer lock(ctx, kept)()
+	}
 	if os.CopyFS(s.data(), os.DirFS(kept)) == nil {
 		return nil
 	}
@@ -162,6 +173,21 @@ func template(server string) string {
 		return ""
 	}
 	return filepath.Join(cache, "idemstorm", fmt.Sprintf("%s-%d-%d-zones", filepath.Base(server), info.Size(), info.ModTime().Unix()))
+}
+
+// lock waits until no other server creates the template. If it cannot lock, each server creates its own tables.
+func lock(ctx context.Context, template string) (unlock func()) {
+	if template == "" || os.MkdirAll(filepath.Dir(template), 0o700) != nil {
+		return func() {}
+	}
+	file, err := os.OpenFile(template+".lock", os.O_CREATE|os.O_RDWR, 0o600)
+	if err != nil {
+		return func() {}
+	}
+	_ = process.Poll(ctx, nil, func() bool { // the end of ctx also ends the next command
+		return !errors.Is(syscall.Flock(int(file.Fd()), syscall.LOCK_EX|syscall.LOCK_NB), syscall.EWOULDBLOCK)
+	})
+	return func() { _ = file.Close() }
 }
 
 // keep copies data to the template. Others see the whole of it or nothing. Without it, the next server only starts later.

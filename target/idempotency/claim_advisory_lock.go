@@ -28,11 +28,11 @@ func (c *AdvisoryLockClaimer) Claim(ctx context.Context, req *Request) (*Claim, 
 	}
 	var locked bool
 	if err := tx.QueryRow(ctx, advisoryLockSQL, req.Key, req.Scope.UserID, req.Scope.Endpoint).Scan(&locked); err != nil {
-		tx.end()
+		tx.end(ctx)
 		return nil, fmt.Errorf("lock key: %w", err)
 	}
 	if !locked {
-		tx.end()
+		tx.end(ctx)
 		return nil, ErrHeld
 	}
 	b := &pgx.Batch{}

@@ -32,10 +32,10 @@ func (c *RedisClaimer) Claim(ctx context.Context, req *Request) (*Claim, error) 
 	}
 	rec, err := c.InsertClaimer.Read(ctx, req, nil)
 	if err != nil || (rec != nil && req.Scope.UserID != nil) {
-		lock.release()
+		lock.release(ctx)
 		return nil, err
 	}
-	return &Claim{LockedAt: time.Now(), Completer: redisCompleter{c.Store, req}, Release: lock.release}, nil
+	return &Claim{LockedAt: time.Now(), Completer: redisCompleter{c.Store, req}, Release: func() { lock.release(ctx) }}, nil
 }
 
 // Read implements Claimer. A claim in flight is in Redis only.
@@ -76,8 +76,8 @@ var releaseScript = redis.NewScript(`if redis.call("GET", KEYS[1]) == ARGV[1] th
 // releaseTime bounds a release. A lock that could not be released expires.
 const releaseTime = 250 * time.Millisecond
 
-func (l redisLock) release() {
-	ctx, cancel := context.WithTimeout(context.Background(), releaseTime)
+func (l redisLock) release(ctx context.Context) {
+	ctx, cancel := withCleanupTime(ctx, releaseTime)
 	defer cancel()
 	_ = releaseScript.Run(ctx, l.client, []string{l.name}, l.value).Err()
 }

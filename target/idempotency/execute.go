@@ -27,7 +27,7 @@ func (e *endpoint) execute(ctx context.Context, req *Request, claim *Claim) *Res
 	}
 
 	// The commit may have happened although its answer was lost. Fail leaves such a record completed.
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(req.HTTP.Context()), failTime)
+	ctx, cancel := withCleanupTime(ctx, failTime)
 	defer cancel()
 	if err := attempt.Completer.Fail(ctx, claim, failed); err != nil {
 		e.log(req, "record left in flight", err)

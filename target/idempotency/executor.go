@@ -38,7 +38,7 @@ type TxExecutor struct {
 type businessTx interface {
 	Tx
 	commit(ctx context.Context) error
-	rollback()
+	rollback(ctx context.Context)
 }
 
 // Execute implements Executor.
@@ -47,7 +47,7 @@ func (e *TxExecutor) Execute(ctx context.Context, a *Attempt) (Response, error) 
 	if a.Claim != nil && a.Claim.Tx != nil {
 		tx = claimTx{a.Claim.Tx}
 	}
-	defer tx.rollback() // does nothing after a commit
+	defer tx.rollback(ctx) // does nothing after a commit
 	req := a.Request
 	req.ExecutionID = uuid.New()
 	req.Later = &pgx.Batch{}

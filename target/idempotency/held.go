@@ -47,19 +47,19 @@ func (t *heldTx) Rollback(ctx context.Context) error {
 		return pgx.ErrTxClosed
 	}
 	if _, err := t.Exec(ctx, rollbackSavepointSQL); err != nil {
-		t.end()
+		t.end(ctx)
 		return fmt.Errorf("undo the action: %w", err)
 	}
 	return nil
 }
 
 // end rolls the whole transaction back and returns the connection to the pool. It does nothing after a commit.
-func (t *heldTx) end() {
+func (t *heldTx) end(ctx context.Context) {
 	if t.ended {
 		return
 	}
 	t.ended = true
-	ctx, cancel := context.WithTimeout(context.Background(), rollbackTime)
+	ctx, cancel := withCleanupTime(ctx, rollbackTime)
 	defer cancel()
 	_ = t.Tx.Rollback(ctx) // on failure the pool closes the connection
 }
@@ -72,14 +72,14 @@ func queueClaim(b *pgx.Batch, req *Request) *pgx.QueuedQuery {
 // claim sends the batch. Its statement claimed returns id and locked_at if the request has the claim, and no row otherwise. The action begins
 // after it. If there is no claim, the transaction ends.
 func (t *heldTx) claim(ctx context.Context, b *pgx.Batch, claimed *pgx.QueuedQuery, req *Request, store DB) (*Claim, error) {
-	claim := Claim{Tx: t, Completer: heldCompleter{&RowCompleter{store}, t, req}, Release: t.end}
+	claim := Claim{Tx: t, Completer: heldCompleter{&RowCompleter{store}, t, req}, Release: func() { t.end(ctx) }}
 	claimed.QueryRow(func(r pgx.Row) error { return r.Scan(&claim.ID, &claim.LockedAt) })
 	b.Queue(savepointSQL)
 	err := t.SendBatch(ctx, b).Close()
 	if err == nil {
 		return &claim, nil
 	}
-	t.end()
+	t.end(ctx)
 	switch {
 	case errors.Is(err, pgx.ErrNoRows):
 		return nil, nil

@@ -97,12 +97,12 @@ func (t *lazyTx) commit(ctx context.Context) error {
 	return nil
 }
 
-func (t *lazyTx) rollback() {
+func (t *lazyTx) rollback(ctx context.Context) {
 	if t.conn == nil {
 		return
 	}
 	if !t.conn.Conn().IsClosed() {
-		ctx, cancel := context.WithTimeout(context.Background(), rollbackTime)
+		ctx, cancel := withCleanupTime(ctx, rollbackTime)
 		defer cancel()
 		_, _ = t.conn.Exec(ctx, "rollback") // on failure the pool closes the connection
 	}
@@ -158,8 +158,8 @@ func (t claimTx) commit(ctx context.Context) error {
 	return nil
 }
 
-func (t claimTx) rollback() {
-	ctx, cancel := context.WithTimeout(context.Background(), rollbackTime)
+func (t claimTx) rollback(ctx context.Context) {
+	ctx, cancel := withCleanupTime(ctx, rollbackTime)
 	defer cancel()
 	_ = t.Rollback(ctx) // returns ErrTxClosed after a commit
 }

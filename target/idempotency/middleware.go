@@ -150,6 +150,15 @@ func (e *endpoint) withDeadline(req *Request, deadline time.Time) (context.Conte
 	return context.WithDeadline(context.WithoutCancel(req.HTTP.Context()), deadline)
 }
 
+// withCleanupTime returns a context for giving up what a request holds, which may outlast the request's deadline. It lasts
+// longer than least only if that deadline is far away, as it is for a database that is known to be slow.
+func withCleanupTime(request context.Context, least time.Duration) (context.Context, context.CancelFunc) {
+	if deadline, ok := request.Deadline(); ok {
+		least = max(least, time.Until(deadline)/20)
+	}
+	return context.WithTimeout(context.WithoutCancel(request), least)
+}
+
 func (e *endpoint) log(req *Request, what string, err error) {
 	e.opts.Log.Warn(what, "endpoint", e.route.Endpoint, "op", req.OperationID, "err", err)
 }

@@ -25,8 +25,8 @@ type Config struct {
 
 	// StaleAfter and RequestDeadline are 30 s and 2 s by default, as in the contract.
 	StaleAfter, RequestDeadline time.Duration
-	// ConnectTimeout bounds one attempt to connect to a database, 1 s by default. After an outage, a pool whose connections hang recovers within
-	// this time.
+	// ConnectTimeout bounds one attempt to connect to a database. The default is 1 s, or a twentieth of RequestDeadline if that is longer.
+	// After an outage, a pool whose connections hang recovers within this time.
 	ConnectTimeout time.Duration
 	// HandlerDelay delays the actions of all routes with keys, before their transactions. It does not count towards the deadline.
 	HandlerDelay time.Duration
@@ -74,7 +74,7 @@ func (c Config) withDefaults() (Config, error) {
 	c.StorePoolSize = cmp.Or(c.StorePoolSize, 6)
 	c.StaleAfter = cmp.Or(c.StaleAfter, idempotency.DefaultStaleAfter)
 	c.RequestDeadline = cmp.Or(c.RequestDeadline, idempotency.DefaultRequestDeadline)
-	c.ConnectTimeout = min(cmp.Or(c.ConnectTimeout, time.Second), c.RequestDeadline)
+	c.ConnectTimeout = min(cmp.Or(c.ConnectTimeout, max(time.Second, c.RequestDeadline/20)), c.RequestDeadline)
 	if c.Log == nil {
 		c.Log = slog.New(slog.DiscardHandler)
 	}

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
@@ -60,7 +61,7 @@ func TestAReleaseThatComesAfterTheRetryTakesItsKeyAway(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			var releases sync.WaitGroup
 			defer releases.Wait()
-			r := open(t, keyedSchema, explore.StageOptions{}, false, func(ctx context.Context, pool *pgxpool.Pool, key string) int {
+			r := open(t, keyedSchema, explore.StageOptions{Quiet: 3 * time.Minute}, false, func(ctx context.Context, pool *pgxpool.Pool, key string) int {
 				ctx = context.WithoutCancel(ctx)
 				tag, err := pool.Exec(ctx, `INSERT INTO keys VALUES ($1) ON CONFLICT DO NOTHING`, key)
 				if err != nil {

@@ -11,8 +11,8 @@ import (
 )
 
 const (
-	// unawaited is how long a step is held to see whether the server answers without waiting for it.
-	unawaited = 10 * time.Millisecond
+	// longestUnawaited bounds the result of unawaited.
+	longestUnawaited = time.Second
 	// landsWithin bounds the wait until a late step has ended.
 	landsWithin = 5 * time.Second
 )
@@ -23,9 +23,23 @@ type lateStep struct {
 	held *heldStep
 }
 
+// unawaited is how far apart an answer and a step that the server does not wait for may arrive. Each awaited write costs
+// that time. It grows with Quiet, and with the time that the steps of this schedule took, as they do on a busy machine.
+func (r *scheduleRun) unawaited() time.Duration {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	each := time.Since(r.c.Began) / time.Duration(max(1, r.actors[0].steps))
+	within := max(r.stage.opts.Quiet/200, 5*each)
+	if r.stage.after > 0 { // the server is known to send such steps
+		within = max(within, actsWithin)
+	}
+	return min(within, longestUnawaited)
+}
+
 // keepLate lets the first actor go on after a fault until it is answered. It keeps back the first write that the server does not wait for, such as one more release
 // of the key. It returns nil if there is none.
 func (r *scheduleRun) keepLate(ctx context.Context) (*lateStep, error) {
+	unawaited := r.unawaited()
 	for {
 		step, _, err := r.first(ctx)
 		if err != nil {

@@ -18,7 +18,10 @@ import (
 
 const (
 	document = "../../docs/results/third-party.md"
-	within   = 3 * time.Minute // for one command, also on a busy machine
+	within   = 15 * time.Minute // for one command, also on a busy machine
+
+	// patient makes the explorer wait for a statement that a busy machine delays.
+	patient = " --quiet-after 3m"
 
 	held, violated, inconclusive = 0, 1, 5 // exit codes
 )
@@ -65,10 +68,11 @@ func TestEveryVerdictOnAThirdPartyIsTheOneInTheDocument(t *testing.T) {
 		name := strings.NewReplacer("idemstorm ", "", "--target target/examples/", "", "/", ", ").Replace(r.command)
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			exit, out := b.run(t, n, r.command)
-			for tries := 1; tries < 3 && exit == inconclusive && r.verdict != "nothing broken"; tries++ {
-				exit, out = b.run(t, n, r.command) // the machine was too busy to judge the service
+			command := r.command
+			if r.verdict == "passed" && strings.HasPrefix(command, "idemstorm explore") {
+				command += patient + " --time 10m"
 			}
+			exit, out := b.run(t, n, command)
 			if want, ok := r.says(exit, out); !ok {
 				t.Errorf("exit code %d; the document says %s. %s\n%s", exit, r.verdict, want, out)
 			}
@@ -109,7 +113,7 @@ func everyTargetIsIn(t *testing.T, rows []row) {
 // After a failure, the library deletes the claim twice, and waits for one of both only.
 func TestALateDeleteTakesARetrysClaimAway(t *testing.T) {
 	t.Parallel()
-	exit, out := build(t).run(t, 1000, "idemstorm explore --crash-points --fault 57014 --target target/examples/express-idempotency/postgres.yaml")
+	exit, out := build(t).run(t, 1000, "idemstorm explore --crash-points --fault 57014"+patient+" --target target/examples/express-idempotency/postgres.yaml")
 	if exit != 1 || !strings.Contains(strings.Join(strings.Fields(out), " "), "it arrived after the retry: DELETE FROM idempotency_resources") {
 		t.Errorf("express-4 of the document is not true any more: exit code %d\n%s", exit, out)
 	}

@@ -26,34 +26,49 @@ func furtherSearch(t *testing.T, o harness.ExploreOptions) schedule.Result {
 	return result
 }
 
-// No statement separates the lines that look for a key and save it. The service in Python does both in one line.
-func TestRequestsThatMeetInMemoryAreExplored(t *testing.T) {
-	t.Parallel()
+// inMemory is a service of testdata/memory. locked is yes, no or forgets.
+func inMemory(t *testing.T, command, locked string) harness.ExploreOptions {
+	t.Helper()
 	folder, err := filepath.Abs("testdata/memory")
 	if err != nil {
 		t.Fatal(err)
 	}
+	changes := []string{"/usr/bin/python3, app.py", command, "dir: .", "dir: " + folder, `"no"`, `"` + locked + `"`}
+	return harness.ExploreOptions{Target: targetOf(t, "testdata/memory/memory.yaml", changes...)}
+}
+
+// No statement separates the lines that look for a key and save it. The service in Python does both in one line.
+func TestRequestsThatMeetInMemoryAreExplored(t *testing.T) {
+	t.Parallel()
 	for name, c := range map[string]struct{ command, line string }{
 		"Python": {"/usr/bin/python3, app.py", "(write) self.asked[key]"},
 		"Ruby":   {"/usr/bin/ruby, app.rb", "MADE << payment"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			with := func(locked string) schedule.Result {
-				described := targetOf(t, "testdata/memory/memory.yaml", "/usr/bin/python3, app.py", c.command, "dir: .", "dir: "+folder, `"no"`, `"`+locked+`"`)
-				return furtherSearch(t, harness.ExploreOptions{Target: described})
-			}
-			found := with("no")
+			// This is the search of Further, which has little time, and takes a slow request for one that waits for a lock.
+			o := inMemory(t, c.command, "no").FromSetup(map[string]string{"shared": "true", "memory": "true"})
+			o.Quiet = quietFor
+			found := search(t, open(t, o), explore.Options{Preemptions: 1, Symmetry: true, Reduce: true})
 			if found.Schedule == nil || !found.Schedule.Outcome.Breaks("at-most-once") {
 				t.Fatalf("%s: %q", found.Sentence(), found.Open)
 			}
 			if steps := strings.Join(shape(found.Schedule), "\n"); strings.Count(steps, c.line) != 2 {
 				t.Errorf("the schedule does not show %q:\n%s", c.line, steps)
 			}
-			if right := with("yes"); right.Exit() == verdict.ExitViolated || right.OneProcess == 0 {
+			if right := furtherSearch(t, inMemory(t, c.command, "yes")); right.Exit() == verdict.ExitViolated || right.OneProcess == 0 {
 				t.Errorf("with a lock: %s, %d schedules in one process", right.Sentence(), right.OneProcess)
 			}
 		})
+	}
+}
+
+// The service forgets its keys while its lines are traced. So only the search with hooks fails, in its first schedule.
+func TestFurtherLoadsTheHooksAndReturnsWhatItFinds(t *testing.T) {
+	t.Parallel()
+	found := furtherSearch(t, inMemory(t, "/usr/bin/python3, app.py", "forgets"))
+	if found.Schedule == nil || !found.Schedule.Outcome.Breaks("at-most-once") || found.Schedule.Setup["memory"] != "true" {
+		t.Errorf("%s: %q", found.Sentence(), found.Open)
 	}
 }
 

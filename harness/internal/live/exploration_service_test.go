@@ -177,18 +177,10 @@ func TestAHeartbeatDoesNotChangeTheVerdict(t *testing.T) {
 func TestACorrectServiceSurvivesEveryCrashPoint(t *testing.T) {
 	t.Parallel()
 	target := orders(t, "auth:", "answers: {in_flight: []}\nrecovers_within: 1m\nauth:")
-	const searches = 3
-	for range searches {
-		got, err := openAlone(t, harness.ExploreOptions{Target: target}).Crash(t.Context(), harness.CrashOptions{})
-		if got.Violating > 0 {
-			t.Fatalf("%s: %+v", got.Sentence(), got.Points)
-		}
-		t.Logf("%s: %d points in %v; %v; open %q", got.Name, len(got.Points), got.Took, err, got.Open)
-		if err == nil && got.Exit() == 0 && len(got.Points) == 55 {
-			return
-		}
+	got, err := openAlone(t, harness.ExploreOptions{Target: target, Quiet: quietFor}).Crash(t.Context(), harness.CrashOptions{})
+	if err != nil || got.Exit() != 0 || len(got.Points) != 55 {
+		t.Errorf("%s: %v; %d points, open %q: %+v", got.Sentence(), err, len(got.Points), got.Open, got.Points)
 	}
-	t.Errorf("none of %d searches was whole", searches)
 }
 
 // A claim that is committed first and never released is stuck after a crash. This is a violation only if the service promises recovery.

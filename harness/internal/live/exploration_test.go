@@ -79,7 +79,9 @@ func TestEveryStrategyIsClean(t *testing.T) {
 func TestReductionChangesNothingIfAClaimIsALock(t *testing.T) {
 	t.Parallel()
 	l := open(t, harness.ExploreOptions{Strategy: "in-transaction"})
-	few, all := search(t, l, reduced), search(t, l, everything)
+	fewer, every := reduced, everything
+	fewer.Hurried, every.Hurried = true, true // TestEveryStrategyIsClean waits for the lock's time-out
+	few, all := search(t, l, fewer), search(t, l, every)
 	clean(t, few)
 	clean(t, all)
 	if diff := cmp.Diff(outcomes(all), outcomes(few)); diff != "" || few.Schedules >= all.Schedules {

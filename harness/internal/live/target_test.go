@@ -58,11 +58,28 @@ func storm(t *testing.T, tested target.Target, scenario string) verdict.Run {
 	if err := s.CheckTarget(tested); err != nil {
 		t.Fatal(err)
 	}
+	if scenario == "outage" && tested.Name == "profiled" {
+		s = inTurn(t, s)
+	}
 	run, err := harness.Run(t.Context(), explored, harness.Options{Scenario: s, Target: tested, Seed: 1, Dir: filepath.Join(t.TempDir(), "run")})
 	if err != nil {
 		t.Fatal(err)
 	}
 	return run
+}
+
+// inTurn makes the first faults of the scenario outage follow its phases. By the clock, the service profiled has half a
+// second to refuse a request before it is killed, and a kill that comes late takes the keys from its memory.
+func inTurn(t *testing.T, s scenarios.Scenario) scenarios.Scenario {
+	t.Helper()
+	s.Faults, s.Workload.Phases = slices.Clone(s.Faults), slices.Clone(s.Workload.Phases)
+	refusal, kill, refused, traffic := &s.Faults[0], &s.Faults[1], &s.Workload.Phases[0], &s.Workload.Phases[1]
+	if refusal.Kind != "path-refuse" || kill.Kind != "replica-kill" {
+		t.Fatalf("the scenario begins with %s and %s", refusal.Kind, kill.Kind)
+	}
+	refusal.Phase, refusal.For = refused.Name, traffic.At.Std()-refusal.At // it lasts until that phase has ended
+	kill.Phase, kill.For = traffic.Name, traffic.At.Std()-kill.At          // it comes between the two phases
+	return s
 }
 
 func violated(run verdict.Run) (ids []string) {

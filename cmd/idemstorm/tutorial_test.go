@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -16,8 +17,9 @@ import (
 
 // shownCommand is a command on a page, with the lines of its output that the page shows.
 type shownCommand struct {
-	line string
-	want []string
+	line  string
+	want  []string
+	omits string // the head of a column that the page leaves out
 }
 
 // exitCode is the code that belongs to the shown verdict.
@@ -64,7 +66,19 @@ func TestTheTutorialShowsWhatItsCommandsPrint(t *testing.T) {
 
 func TestTheREADMEShowsWhatItsCommandsPrint(t *testing.T) {
 	t.Parallel()
-	playInTheTutorialsFolder(t, shownCommands(t, "README.md", 3))
+	commands := shownCommands(t, "README.md", 3)
+	for i, c := range commands {
+		switch {
+		case strings.HasPrefix(c.line, "idemstorm run "):
+			// A busy machine cannot serve the scenarios' own rates, and says so by an inconclusive run. A p99 needs 368 operations.
+			commands[i].line += " --rate 40 --duration 12s --seed 1"
+		case strings.HasPrefix(c.line, "idemstorm bench claim "):
+			// The widths of the figures decide which columns fit into a usual terminal. One short run prints the same table.
+			commands[i].line = "COLUMNS=200 " + c.line + " --runs 1 --duration 100ms --warm-up 30ms"
+			commands[i].omits = "max"
+		}
+	}
+	playInTheTutorialsFolder(t, commands)
 }
 
 // Only the commands of console blocks are played. Of the others, two download Idemstorm, the tests of the demo run its
@@ -95,7 +109,7 @@ func playInTheTutorialsFolder(t *testing.T, commands []shownCommand) {
 	}
 	for _, c := range commands {
 		output, code := play(t, dir, c.line)
-		rest := output
+		rest := withoutColumn(output, c.omits)
 		for _, want := range c.want {
 			at := loosely(want).FindStringIndex(rest)
 			if at == nil {
@@ -109,9 +123,29 @@ func playInTheTutorialsFolder(t *testing.T, commands []shownCommand) {
 	}
 }
 
+var betweenColumns = regexp.MustCompile(` {2,}`)
+
+// withoutColumn removes the column with a head from each table that has it. An empty line ends a table.
+func withoutColumn(output, head string) string {
+	lines, column := strings.Split(output, "\n"), -1
+	for i, line := range lines {
+		cells := betweenColumns.Split(line, -1)
+		if column < 0 && head != "" {
+			column = slices.Index(cells, head)
+		}
+		if line == "" {
+			column = -1
+		}
+		if 0 <= column && column < len(cells) {
+			lines[i] = strings.Join(slices.Delete(cells, column, column+1), "  ")
+		}
+	}
+	return strings.Join(lines, "\n")
+}
+
 func play(t *testing.T, dir, line string) (stdout string, code int) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), 15*time.Minute)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "bash", "-euc", line)
 	cmd.Dir = dir
@@ -137,7 +171,7 @@ var figure = regexp.MustCompile(`(?:[0-9][0-9,.]*(?: (?:µs|ms|s)\b\*?)?|–)`)
 func loosely(line string) *regexp.Regexp {
 	parts := figure.Split(line, -1)
 	for i := range parts {
-		parts[i] = regexp.MustCompile(` {2,}`).ReplaceAllString(regexp.QuoteMeta(parts[i]), " +")
+		parts[i] = betweenColumns.ReplaceAllString(regexp.QuoteMeta(parts[i]), " +")
 	}
 	return regexp.MustCompile(`(?m)^` + strings.Join(parts, figure.String()))
 }

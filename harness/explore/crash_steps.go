@@ -28,10 +28,11 @@ func newPointNamer() *namer {
 	return n
 }
 
-// nameSteps plays the first actor without a fault until it takes the same steps twice in a row. The first request after
-// an earlier fault may still notice a broken connection. If only its durable effects repeat, the steps of both count.
+// nameSteps plays the first actor without a fault until it takes the same steps twice. The first request after an earlier
+// fault may still notice a broken connection, and a timer may fall into any other. If only its durable effects repeat,
+// the steps of both count.
 func (c *crash) nameSteps(ctx context.Context) error {
-	var before []namedStep
+	var played [][]namedStep
 	stable, varying := false, 0
 	c.known = map[string]bool{}
 	for try := 0; try < pointTries && (!stable || varying > 0); try++ {
@@ -39,24 +40,22 @@ func (c *crash) nameSteps(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		both, count := slices.Concat(before, now), map[string]int{}
-		for _, step := range both {
-			count[step.name]++
+		for _, step := range now {
 			c.known[step.name] = true
 		}
-		once := func(s namedStep) bool { return count[s.name] == 1 }
-		repeats := try > 0 && !slices.ContainsFunc(both, func(s namedStep) bool { return s.durable && once(s) })
-		if common := slices.DeleteFunc(slices.Clone(now), once); !stable || repeats && len(common) >= len(c.named) {
-			c.named, stable, varying = common, repeats, len(both)-2*len(common)
+		for _, before := range played {
+			if common, others, repeats := compareSteps(before, now); !stable || repeats && len(common) >= len(c.named) {
+				c.named, stable, varying = common, repeats, others
+			}
 		}
-		before = now
+		played = append(played, now)
 	}
 	attempt := c.stage.words().Attempt
 	if len(c.known) == 0 {
 		c.noteNoSteps()
 	}
 	if !stable {
-		c.open("the " + attempt + " did not have the same durable effects twice in a row when nothing failed")
+		c.open("the " + attempt + " did not have the same durable effects twice when nothing failed")
 	}
 	if varying > 0 {
 		c.result.NotChecked = append(c.result.NotChecked, fmt.Sprintf("faults at %d steps that not every %s takes", varying, attempt))
@@ -65,6 +64,18 @@ func (c *crash) nameSteps(ctx context.Context) error {
 		c.result.Steps = append(c.result.Steps, step.Step)
 	}
 	return nil
+}
+
+// compareSteps returns the steps that two requests have both taken, and counts the others. repeats says that none of
+// those is durable.
+func compareSteps(before, now []namedStep) (common []namedStep, others int, repeats bool) {
+	both, count := slices.Concat(before, now), map[string]int{}
+	for _, step := range both {
+		count[step.name]++
+	}
+	once := func(s namedStep) bool { return count[s.name] == 1 }
+	common = slices.DeleteFunc(slices.Clone(now), once)
+	return common, len(both) - 2*len(common), !slices.ContainsFunc(both, func(s namedStep) bool { return s.durable && once(s) })
 }
 
 // playAlone plays the first actor once without a fault.

@@ -15,15 +15,20 @@ import (
 
 // These crash points stand in for the scenarios with faults, in a short test and where a request makes no load.
 
-// FailingLookups strikes each step with which the duplicate of a completed request looks for its key. A client may hide
-// one failure by trying again, so each store also stays away for a whole duplicate.
+// FailingLookups answers each step of the duplicate of a completed request with one error. A client may hide that by
+// trying again, so each store also stays away for a whole duplicate.
 func FailingLookups() CrashOptions {
-	return CrashOptions{Replayed: true, choose: func(x *crashRun, usual []explore.Fault) []explore.Fault {
-		outages := x.outages(nil)
-		for i := range outages {
-			outages[i].AtFirst = true
+	return CrashOptions{Replayed: true, Every: true, choose: func(x *crashRun, usual []explore.Fault) (faults []explore.Fault) {
+		for _, f := range slices.Backward(withoutAlike(usual)) {
+			if f.Action.Verb == wire.Fail && !slices.ContainsFunc(faults, func(g explore.Fault) bool { return g.Store == f.Store }) {
+				faults = append(faults, f)
+			}
 		}
-		return append(slices.DeleteFunc(usual, func(f explore.Fault) bool { return f.Strike != nil }), outages...)
+		for _, f := range x.outages(nil) {
+			f.AtFirst = true
+			faults = append(faults, f)
+		}
+		return faults
 	}}
 }
 

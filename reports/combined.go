@@ -71,7 +71,8 @@ type combinedView struct {
 	Ledger             verdict.Ledger
 	DeadLetters        []string
 	Unnamed            []string // connections that the target file does not name
-	Coverage           []string
+	Coverage           []string // the assumptions first
+	assumptions        int
 	Optional           []leftOutGroup // checks that need more lines in the target file
 
 	dir      string // of the saved test, for the commands that name it
@@ -99,7 +100,7 @@ func (c Combined) viewIn(dir string) combinedView {
 		Combined: escapeResult(c), Exit: judged.Exit, Word: exitWords[judged.Exit], Glyph: exitGlyphs[judged.Exit], dir: dir,
 		Ledger: judged.Ledger, Coverage: coverage(judged.Assumed, judged.NotChecked), Unnamed: coverage(nil, judged.Unnamed),
 	}
-	v.DeadLetters = deadLetterLines(v.Ledger)
+	v.DeadLetters, v.assumptions = deadLetterLines(v.Ledger), len(judged.Assumed)
 	var runs []verdict.Run
 	for i, s := range v.Stages {
 		row := newStageRow(s, judged.Stages[i], c.words())

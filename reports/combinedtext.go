@@ -186,10 +186,16 @@ func (v combinedView) summary(t Terminal, headline, last string) string {
 	return s.text.String() + end.text.String()
 }
 
-// addLimits adds what was compared, and what was not tested.
+// addLimits adds what was compared, and what was not tested. A pass shows each assumption on which it rests.
 func (v combinedView) addLimits(s *screenful) {
 	if len(v.Ledger) > 0 {
 		s.note(plain, "", ledgerLine(v.Ledger, v.words()))
+	}
+	if v.Exit == verdict.ExitHeld {
+		for _, line := range v.Coverage[:v.assumptions] {
+			s.force(func(p *printer) { p.paragraph(faint, "", line) })
+		}
+		v.Coverage = v.Coverage[v.assumptions:]
 	}
 	var names []string
 	for _, row := range v.Rows {

@@ -1,10 +1,6 @@
 package refunds_test
 
-import (
-	"os"
-	"strings"
-	"testing"
-)
+import "testing"
 
 const order = "curl -X POST localhost:3000/orders -H Idempotency-Key:1"
 
@@ -13,15 +9,19 @@ func TestALongClaimIsAgedInTheStore(t *testing.T) {
 	p := newProject(t, "CLAIM=30m")
 	p.write("idemstorm.yaml", "version: 4\nstart: {command: [node, server.js], downloads: false}\nschema: {file: schema.sql}\n"+
 		"request: {path: /orders}\nlock_lifetime: 30m\n")
-	p.run("test --time 20m --out out", 0, "✓ crash-points", "✓ stalled-worker", "3 rounds")
-	if summary, err := os.ReadFile(p.dir + "/out/summary.md"); !strings.Contains(string(summary), "how long a claim really lasts") {
-		t.Errorf("the result does not say that claims were aged: %v\n%s", err, summary)
-	}
-	p.run("check out", 0)
+	p.run("test --time 20m --out out", 0, "✓ crash-points", "✓ stalled-worker", "3 rounds", "Assumed: a claim ends by its times")
+	p.run("check out", 0, "Assumed: a claim ends by its times")
 }
 
 func TestALateCommitIsFoundWithAnAgedClaimAndConfirmedWithARealOne(t *testing.T) {
 	p := newProject(t, "CLAIM=3s BROKEN=1")
 	p.test(order, "", 1, "✗ stalled-worker", "2 new rows in orders", "Check in the transaction that the claim is still its own")
 	p.run("check out", 1, "2 new rows in orders")
+}
+
+func TestARateLimitDoesNotHideABlockedKey(t *testing.T) {
+	p := newProject(t, "CLAIM=1h HABIT=limit")
+	p.write("idemstorm.yaml", "version: 4\nstart: {command: [node, server.js], downloads: false}\nschema: {file: schema.sql}\n"+
+		"request: {path: /orders}\nrewind: processes\nlock_lifetime: 1s\n")
+	p.run("explore --crash-points --fault kill-server", 1, "recovers")
 }

@@ -47,6 +47,9 @@ func (o *Observer) Experiment(ctx context.Context, c *service.Client) {
 func (o *Observer) try(ctx context.Context, c *service.Client, kind effect.Kind, change func(path, body, key string) (string, string)) bool {
 	endpoint, _ := c.Target.Endpoint(contract.ServiceRoute)
 	user, wait := c.Bed.Accounts.Users[0], max(o.wait, moment)
+	if c.RateLimit() != nil { // it would wait in vain again
+		return false
+	}
 	key, err := c.NewKey(ctx, user)
 	if err != nil || !o.Active() {
 		return false

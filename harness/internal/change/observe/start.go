@@ -49,7 +49,7 @@ func (o *Observer) CheckRestart(ctx context.Context, tables []string) error {
 	}
 	stores := evidence.Stores{SQL: o.bed.EvidenceDSN()}
 	before, _ := stores.ReadTotals(ctx) // as in RowsOfWork
-	if err := rewinder.Of(o.bed).RestartFirst(ctx); err != nil {
+	if err := rewinder.Of(o.bed).Restart(ctx, o.bed.Replicas[0]); err != nil {
 		return err
 	}
 	after, err := stores.ReadTotals(ctx)

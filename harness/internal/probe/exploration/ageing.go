@@ -18,20 +18,19 @@ type ageing struct {
 	ages      bool // the test asks for it, and it has not failed
 	aged      bool // the claims of the open window were set back
 	waitsOnce bool // the next claim gets its real time
+	hasAged   bool // a retry has taken over an aged claim
 }
+
+// assumedOfAgeing is what a result rests on after that.
+const assumedOfAgeing = "a claim ends by its times in the store alone. The test set them back instead of waiting"
 
 // firstAge is the first step. Each further one doubles the age, since a large step could also end the retention of a key.
 const firstAge = 2 * time.Second
 
 // ageClaim retries a request that has no final answer, and lets up to some time pass for its claim.
 func (x *Exploration) ageClaim(ctx context.Context, c explore.Case, play explore.Play, limit time.Duration) explore.Play {
-	client := x.retryClient()
 	waits := func() bool { return play.Sent[len(play.Sent)-1].Status != 0 && x.isOpen(play) }
-	retry := func() {
-		again := x.ask(ctx, client, c)
-		again.Settle = true
-		play.Sent = append(slices.Clip(play.Sent), again)
-	}
+	retry := func() { play = x.withRetry(ctx, c, play) }
 	if !x.ages || !x.observer.MayBackdate() || !x.isOpen(play) {
 		return play
 	}
@@ -55,7 +54,7 @@ func (x *Exploration) ageClaim(ctx context.Context, c explore.Case, play explore
 		x.aged = true
 	}
 	if x.ages = !x.isOpen(play); x.ages {
-		x.observer.NotChecked("how long a claim really lasts. The test set its times back, so that a retry could take over at once")
+		x.hasAged = true
 		if habit.Of(x.bed.Target).ClaimsAge.Store(true); told.Status/100 == 4 {
 			service.NoteTakeover(x.bed.Target, max(age+time.Duration(told.DoneNS), service.Takeover(x.bed.Target)))
 		}

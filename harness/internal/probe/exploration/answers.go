@@ -82,12 +82,15 @@ func (x *crashRun) awaitClaim(ctx context.Context, c explore.Case, plays []explo
 	if x.expectsExpiry() && time.Since(began) >= x.judge.Patience {
 		x.waitedInVain.Store(true)
 	}
-	return plays
+	return x.askPastLimit(ctx, c, plays)
 }
 
 // assumedOfAnswers lists the guesses about answers and addresses that were used so far.
 func (x *Exploration) assumedOfAnswers() []string {
 	lines := append(service.Assumed(x.bed), x.judge.Assumed()...)
+	if x.hasAged {
+		lines = append(lines, assumedOfAgeing)
+	}
 	for _, client := range x.clients {
 		lines = append(lines, client.Assumed()...)
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/renew"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/rewinder"
 	"github.com/idemstorm/idemstorm/harness/internal/trigger/throttle"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/verdict"
@@ -37,6 +38,20 @@ func (x *Exploration) searchWithinLimit(ctx context.Context, s explore.Scenario,
 		}
 		x.compared = 0
 	}
+}
+
+// askPastLimit lets a new process answer, if the retries have used up a rate limit that a restart renews. Otherwise no
+// answer would show whether the key is still blocked.
+func (x *Exploration) askPastLimit(ctx context.Context, c explore.Case, plays []explore.Play) []explore.Play {
+	sent := plays[0].Sent
+	if !rewinder.WayOf(x.bed).Restarts || !x.isOpen(plays[0]) || sent[len(sent)-1].Status != http.StatusTooManyRequests {
+		return plays
+	}
+	x.retryClient().Close()
+	if rewinder.Of(x.bed).Restart(ctx, x.bed.Replicas[len(x.clients)-1]) == nil { // the next operation reports an error
+		plays[0] = x.withRetry(ctx, c, plays[0])
+	}
+	return plays
 }
 
 func isLimited(u schedule.Unseen) bool {

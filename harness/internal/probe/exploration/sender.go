@@ -4,6 +4,7 @@ import (
 	"context"
 	"maps"
 	"net/http"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -29,6 +30,14 @@ func (x *sender) ask(ctx context.Context, client *explore.Client, c explore.Case
 	ctx, cancel := context.WithTimeout(ctx, answeredWithin)
 	defer cancel()
 	return client.Send(ctx, c, x.request(c, target.Usual))
+}
+
+// withRetry sends a request once more, to the process for retries.
+func (x *sender) withRetry(ctx context.Context, c explore.Case, play explore.Play) explore.Play {
+	again := x.ask(ctx, x.retryClient(), c)
+	again.Settle = true
+	play.Sent = append(slices.Clip(play.Sent), again)
+	return play
 }
 
 // request makes the request of a kind under the key of a case. A body without {{unique}} is the same under every key, unless the service refuses that.

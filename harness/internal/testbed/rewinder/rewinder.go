@@ -111,9 +111,9 @@ func (r *Rewinder) sentBy(server *target.Replica) (n int64) {
 	return n
 }
 
-// RestartFirst starts the first server again, and leaves the data.
-func (r *Rewinder) RestartFirst(ctx context.Context) error {
-	return r.restart(ctx, r.bed.Replicas[:1], func(context.Context) error { return nil })
+// Restart starts one server again, and leaves the data.
+func (r *Rewinder) Restart(ctx context.Context, server *target.Replica) error {
+	return r.restart(ctx, []*target.Replica{server}, func(context.Context) error { return nil })
 }
 
 func (r *Rewinder) restart(ctx context.Context, servers []*target.Replica, meanwhile func(context.Context) error) error {

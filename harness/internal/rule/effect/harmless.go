@@ -217,6 +217,27 @@ func (m *Model) ruleForExpiring(a aspect) *rule {
 	return byExpiry
 }
 
+// learnExpiringLists takes a list that expires for a lasting one, if executions write nothing that lasts. Each of them
+// must add to it, and no repetition may. It is then the work, as a cart is.
+func (m *Model) learnExpiringLists() {
+	executions, repetitions := m.facts.singleRequests()
+	if slices.ContainsFunc(executions, func(w *Window) bool {
+		return slices.ContainsFunc(w.Changes, func(c Change) bool { return !c.Expires })
+	}) {
+		return
+	}
+	for table := range m.expires {
+		grows := func(w *Window) bool {
+			return slices.ContainsFunc(w.Changes, func(c Change) bool {
+				return m.table(c) == table && gjson.GetBytes(c.New, "items").Int() > gjson.GetBytes(c.Old, "items").Int()
+			})
+		}
+		if !slices.ContainsFunc(executions, func(w *Window) bool { return !grows(w) }) && !slices.ContainsFunc(repetitions, grows) {
+			m.expires[table] = false
+		}
+	}
+}
+
 // learnExpiringWork finds what may be work in rows that expire: rows that each request adds, amounts, and values that
 // the client is told.
 func (m *Model) learnExpiringWork() {

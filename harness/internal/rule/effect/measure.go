@@ -259,29 +259,38 @@ func (m *Model) addRow(w *measured, r *row) {
 			count(a)
 		}
 	}
+	countUpdate := func(p Place, c *cell) {
+		if w.tally(aspect{Place: p, quantity: changed}).ups += c.writes; c.first != c.last {
+			count(aspect{Place: p, quantity: changed})
+			countValue(p, became, c.last)
+		}
+	}
 	switch {
 	case r.gone && r.existed:
 		count(rowsOf(r.table, removed))
 	case r.existed:
 		for at, c := range r.cells {
-			if p := m.place(r.store, r.table, at); c.writes > 0 {
-				if w.tally(aspect{Place: p, quantity: changed}).ups += c.writes; c.first != c.last {
-					count(aspect{Place: p, quantity: changed})
-					countValue(p, became, c.last)
-				}
+			if c.writes > 0 {
+				countUpdate(m.place(r.store, r.table, at), c)
 			}
 		}
 	case !r.gone:
 		count(rowsOf(r.table, added))
-		for at, text := range flatten(r.last) {
-			if !at.element {
+		own := flatten(r.last)
+		for at, c := range r.cells {
+			if p := m.place(r.store, r.table, at); c.writes > 0 && m.superseded[p] { // a later operation has written it
+				countUpdate(p, c)
+				own[at] = c.first
+			} else {
+				w.tally(aspect{Place: p, quantity: filled}).ups += c.writes
+			}
+		}
+		for at, text := range own {
+			if !at.element && text != null {
 				p := m.place(r.store, r.table, at)
 				count(aspect{Place: p, quantity: filled})
 				countValue(p, holds, text)
 			}
-		}
-		for at, c := range r.cells {
-			w.tally(aspect{Place: m.place(r.store, r.table, at), quantity: filled}).ups += c.writes
 		}
 	}
 }

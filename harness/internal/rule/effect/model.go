@@ -47,6 +47,7 @@ type Model struct {
 	numbering    map[Place]numbers
 	copied       map[Place]bool // a new row has its value in another column
 	overwritten  map[Place]bool // requests give one row new values again and again
+	superseded   map[Place]bool // each execution writes it in older rows, and never in its own
 	overwrites   map[overwrite]*rule
 	told         map[Place]bool // see isTold
 	ofAttempts   map[Place]bool // see learnAttempts
@@ -76,6 +77,7 @@ func Classify(f Facts) *Model {
 		timed: map[Place]bool{}, numbering: map[Place]numbers{}, copied: map[Place]bool{}, overwritten: map[Place]bool{}, told: map[Place]bool{},
 		overwrites: map[overwrite]*rule{}, expiringWork: map[aspect]bool{}, signs: map[signedForm]bool{},
 		actingGETs: map[string]bool{}, grounds: map[aspect]ground{}, ofAttempts: map[Place]bool{}, touched: map[Place]bool{},
+		superseded: map[Place]bool{},
 	}
 	m.reference = sync.OnceValue(func() *Model {
 		return Classify(Facts{Declared: f.Declared, Started: f.Started, Controls: f.Reference})
@@ -89,6 +91,7 @@ func Classify(f Facts) *Model {
 			m.inControls[table], m.expires[table] = true, m.expires[table] && c.Expires
 		}
 	}
+	m.learnExpiringLists()
 	m.learnBackground()
 	m.learnSmallSteps()
 	m.learnTouches()
@@ -101,6 +104,9 @@ func Classify(f Facts) *Model {
 		}
 		if a.quantity == changed && fresh.shareRows() && (!f.Declared.Rewound || talliesOf(m.repetitions, a).some((*tally).nonzero)) {
 			m.overwritten[a.Place] = true
+		}
+		if a.quantity == changed && fresh.all((*tally).nonzero) && !talliesOf(m.fresh, a.as(filled)).some((*tally).updated) {
+			m.superseded[a.Place] = true
 		}
 	}
 	m.learnNumbering()

@@ -31,6 +31,7 @@ type targetFlags struct {
 
 	restarts int  // see saveStores
 	warned   bool // of the risk that nothing can refuse a connection
+	named    bool // the processes of the project that are not run
 }
 
 // Default limits on the load for other hosts.
@@ -107,6 +108,12 @@ func (t *targetFlags) load() (err error) {
 	}
 	for _, warning := range t.target.Warnings() {
 		warn(warning)
+	}
+	if !t.named {
+		t.named = true
+		for _, process := range t.target.Project().NotRun {
+			warn("not checked: " + process)
+		}
 	}
 	unguarded, kept := harness.Exposure(t.target)
 	if unguarded != "" && !t.warned {

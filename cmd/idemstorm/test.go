@@ -101,7 +101,7 @@ func (f *testFlags) takeTarget(cmd *cobra.Command, args []string) error {
 		if err := f.curl.saveTarget(cmd.Context(), cmd.OutOrStdout(), command, f.pgBin); err != nil {
 			return err
 		}
-		f.file, f.warned = f.curl.save, f.curl.warned
+		f.file, f.warned, f.named = f.curl.save, f.curl.warned, f.curl.surveyed
 	case len(command) > 0 || slices.ContainsFunc([]string{"schema", "migrate", "seed-with", "env", "key", "redis", "mysql", "allow", "sealed", "save"}, given):
 		return errors.New("--curl: missing; a command after --, --schema, --migrate, --seed-with, --env, --key, --redis, --mysql, --allow, --sealed and --save need it")
 	case len(args) > 1:

@@ -27,6 +27,7 @@ type curlFlags struct {
 	lines, allow, env                              []string
 	schema, migrate, seed, key, save, redis, mysql string
 	warned                                         bool // see agree
+	surveyed                                       bool // what was found in the project has been printed
 	sealed, downloads, unguarded                   bool
 	drafted                                        bool // the target file is from these flags alone, and has never worked
 	given                                          func(flag string) bool
@@ -149,6 +150,7 @@ func (f *curlFlags) saveTarget(ctx context.Context, w io.Writer, command []strin
 			}
 		}
 	}
+	f.surveyed = len(found.Lines) > 0
 	for _, line := range found.Lines {
 		fmt.Fprintln(w, printable(line))
 	}

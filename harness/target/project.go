@@ -54,9 +54,13 @@ func (t *Target) readProject() error {
 	}
 	maps.DeleteFunc(names, func(_, name string) bool { return name == "" })
 	if !t.WantsSeal() && len(names) == 0 && len(t.dialled) == 0 && !t.Starts(aws.SQS) {
+		if t.Version >= 3 && !t.Running() { // it has declined the seal
+			t.project.NotRun = t.notRun(project.Read(t.WorkDir(), os.Environ()))
+		}
 		return nil
 	}
 	t.project = project.Read(t.WorkDir(), os.Environ())
+	t.project.NotRun = t.notRun(t.project)
 	services := []string{t.Start.Compose}
 	for _, c := range t.Companions {
 		services = append(services, c.Compose)
@@ -76,6 +80,21 @@ func (t *Target) readProject() error {
 		}
 	}
 	return nil
+}
+
+// notRun names the processes of a project that the file does not start.
+func (t Target) notRun(p project.Project) []string {
+	if len(t.Start.Command) == 0 {
+		return nil
+	}
+	started := project.Started{
+		Server: project.Process{Command: t.Start.Command, Service: t.Start.Compose}, Port: t.Start.Port,
+		Once: [][]string{t.Schema.Command, t.Seed.Command},
+	}
+	for _, c := range t.Companions {
+		started.Companions = append(started.Companions, project.Process{Name: c.Name, Command: c.Command, Service: c.Compose})
+	}
+	return p.Gaps(started)
 }
 
 // composeVariables are what start.compose adds to the environment of a process, as NAME=value.

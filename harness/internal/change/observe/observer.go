@@ -68,6 +68,9 @@ func Open(ctx context.Context, bed *testbed.Testbed, started time.Time, without 
 		NoKeys: t.Key.In == target.KeyInNone, OnceCalls: t.OnceCalls(), Consumer: t.Consumes(),
 		Workers: len(t.Companions) > 0,
 	}}
+	for _, process := range t.Project().NotRun {
+		o.NotChecked(process)
+	}
 	o.noteOtherStores()
 	o.followRewinds()
 	switch {

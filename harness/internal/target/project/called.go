@@ -46,7 +46,7 @@ func (p Project) CalledBy(from Service) (called []Service) {
 	for i := 0; i < len(reached); i++ {
 		for _, s := range p.Services {
 			known := slices.ContainsFunc(reached, func(r Service) bool { return r.Name == s.Name })
-			if !known && (s.Own || s.Folder != "" && len(s.Init) == 0 && s.Database() == "") && p.Calls(reached[i], s) {
+			if !known && s.hasCode() && p.Calls(reached[i], s) {
 				reached = append(reached, s)
 			}
 		}
@@ -57,7 +57,7 @@ func (p Project) CalledBy(from Service) (called []Service) {
 // calledProcess proposes a service that the server calls as a companion.
 func (p Project) calledProcess(s Service) Process {
 	c := Process{Name: s.Name, Source: p.ComposeFile, Command: s.Command, Service: s.Name, Replicas: 1}
-	if !s.Own {
+	if !s.Own || s.Aside {
 		c.Dir = s.Folder
 	}
 	if len(s.Command) == 0 {

@@ -21,7 +21,10 @@ services:
 	for _, c := range p.Plan([]string{"sh", "api"}, 0).Companions {
 		got = append(got, fmt.Sprintf("%s in %q runs: %v", c.Name, c.Dir, c.Doubt == ""))
 	}
-	want := []string{`image in "image" runs: false`, `prices in "" runs: true`, `stock in "" runs: true`, `tax in "tax" runs: true`}
+	want := []string{
+		`image in "image" runs: false`, `prices in "" runs: true`, `stock in "" runs: true`, `tax in "tax" runs: true`,
+		`admin in "" runs: false`,
+	}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
@@ -35,7 +38,8 @@ services:
   worker: {build: ./worker}`})
 	for command, want := range map[string]string{"./api/api": "api", "npm --prefix api start": "api", "node rapid/api.js": ""} {
 		plan := p.Plan(strings.Fields(command), 80)
-		if plan.Service.Name != want || len(plan.Companions) != 1 || !strings.Contains(plan.Companions[0].Doubt, "dir: worker") {
+		worker := plan.Companions[len(plan.Companions)-1]
+		if plan.Service.Name != want || !strings.Contains(worker.Doubt, "dir: worker") {
 			t.Errorf("%s: %+v", command, plan)
 		}
 	}
@@ -56,7 +60,7 @@ services:
 	for _, c := range p.Plan([]string{"sh", "api.sh"}, 80).Companions {
 		got = append(got, fmt.Sprint(c.Name, c.Command, c.Doubt == ""))
 	}
-	if want := []string{"queue[] false", "jobs[sh jobs.sh] true", "worker[sh work.sh] true"}; !slices.Equal(got, want) {
+	if want := []string{"jobs[sh jobs.sh] true", "queue[sh api.sh] false", "worker[sh work.sh] true"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -1,6 +1,7 @@
 package project
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,6 +15,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/compose-spec/compose-go/v2/consts"
 	"github.com/compose-spec/compose-go/v2/dotenv"
 	"github.com/compose-spec/compose-go/v2/loader"
 	"github.com/compose-spec/compose-go/v2/template"
@@ -29,10 +31,11 @@ type Service struct {
 	Image    string   // without its registry, owner and tag, such as postgres
 	Version  string   // the numbers with which its tag begins; may be ""
 	Own      bool     // it runs the code of the project's folder
+	Aside    bool     // it is Own, but its command may be meant for another folder
 	Folder   string   // from which it is built, relative to the project's; may be ""
-	Optional bool     // only a profile starts it
+	Optional bool     // only a profile starts it that COMPOSE_PROFILES does not name
 	Idle     bool     // it has no replica
-	Single   bool     // the file states that it has one replica
+	Replicas int      // as the file states them; 0 if it does not
 	Awaited  bool     // another service waits for its end
 	Command  []string // with its entrypoint; none if it has only that of its image
 	OfImage  []string // the command in its Dockerfile; may be none
@@ -48,41 +51,48 @@ type Port struct {
 	Published int // 0 if it is not, or by chance
 }
 
+// readCompose reads the Compose file of the folder, or else the nearest one above that has a service with its code.
 func (p *Project) readCompose(inherited map[string]string) {
-	known := composeVariables(p.Dir, inherited)
-	files, above := composeFiles(p.Dir, known)
-	if len(files) == 0 {
-		return
-	}
-	if dir := filepath.Dir(files[0]); dir != p.Dir { // Compose reads the .env beside the file too
-		known = composeVariables(dir, known)
-	}
-	p.ComposeFile = p.relative(files[0])
-	loaded, err := loadCompose(files, known)
-	if err != nil {
-		p.problem(p.ComposeFile, errors.New(err.Error())) // also if a file that it includes does not exist
-		return
-	}
-	if above && !slices.ContainsFunc(slices.Collect(maps.Values(loaded.Services)), p.builds) {
-		p.note("%s is left out, because none of its services is built from this folder.", p.ComposeFile)
+	here := composeVariables(p.Dir, inherited)
+	for files, above := range composeFiles(p.Dir, here) {
+		known := here
+		if dir := filepath.Dir(files[0]); dir != p.Dir { // Compose reads the .env beside the file too
+			known = composeVariables(dir, here)
+		}
+		p.ComposeFile = p.relative(files[0])
+		loaded, err := loadCompose(files, known)
+		if err != nil {
+			p.problem(p.ComposeFile, errors.New(err.Error())) // also if a file that it includes does not exist
+			return
+		}
+		uses := map[string]use{}
+		for name, c := range loaded.Services {
+			uses[name] = p.useBy(c, readStage(c.Build))
+		}
+		if !above || slices.ContainsFunc(slices.Collect(maps.Values(uses)), func(u use) bool { return u != unused }) {
+			p.addServices(loaded.Services, uses, known)
+			return
+		}
+		p.note("%s is left out, because none of its services is built from this folder or mounts it.", p.ComposeFile)
 		p.ComposeFile = ""
-		return
 	}
+}
+
+func (p *Project) addServices(all types.Services, uses map[string]use, known map[string]string) {
 	envFiles := map[types.EnvFile]map[string]string{} // many services share one
-	var built []string                                // images
+	built := map[string]use{}                         // by image
 	awaited := map[string]bool{}
-	for _, c := range loaded.Services {
-		if p.builds(c) && c.Image != "" {
-			built = append(built, c.Image)
+	for name, c := range all {
+		if c.Image != "" {
+			built[c.Image] = max(built[c.Image], uses[name])
 		}
 		for name, d := range c.DependsOn {
 			awaited[name] = awaited[name] || d.Condition == types.ServiceConditionCompletedSuccessfully
 		}
 	}
-	for _, name := range slices.Sorted(maps.Keys(loaded.Services)) {
-		c := loaded.Services[name]
-		s := p.service(name, c, known, envFiles)
-		s.Own, s.Awaited = p.builds(c) || slices.Contains(built, c.Image), awaited[name]
+	for _, name := range slices.Sorted(maps.Keys(all)) {
+		s, u := p.service(name, all[name], known, envFiles), max(uses[name], built[all[name].Image])
+		s.Own, s.Aside, s.Awaited = u != unused, u == held, awaited[name]
 		p.Services = append(p.Services, s)
 	}
 }
@@ -164,23 +174,54 @@ func (i *interpolation) substitute(text string, lookup template.Mapping) (filled
 // required matches ${NAME:?message}. A missing secret must not hide the rest of the file.
 var required = regexp.MustCompile(`(\$\{\w+):?\?[^{}]*\}`)
 
-// builds says whether a service is built from the project's folder, or mounts it.
-func (p *Project) builds(c types.ServiceConfig) bool {
+// use is what a service has to do with the project's folder.
+type use int
+
+const (
+	unused   use = iota
+	held         // its code is in the container, but the command may be meant for another folder
+	workedIn     // the command runs in it
+)
+
+func (p *Project) useBy(c types.ServiceConfig, image stage) use {
 	if len(initScripts(c)) > 0 {
-		return false
+		return unused
 	}
-	return c.Build != nil && filepath.Clean(c.Build.Context) == p.Dir ||
-		slices.ContainsFunc(c.Volumes, func(v types.ServiceVolumeConfig) bool {
-			return filepath.Clean(v.Source) == p.Dir && v.Target == c.WorkingDir
-		})
+	var mounts []mount
+	for _, v := range c.Volumes {
+		if v.Type == types.VolumeTypeBind {
+			mounts = append(mounts, mount{filepath.Clean(v.Source), path.Clean(v.Target)})
+		}
+	}
+	workdir := path.Clean(cmp.Or(c.WorkingDir, image.workdir))
+	isWorkdir := func(m mount) bool {
+		inside, err := filepath.Rel(m.source, p.Dir)
+		return err == nil && filepath.IsLocal(inside) && path.Join(m.target, inside) == workdir
+	}
+	switch {
+	case c.Build != nil && filepath.Clean(c.Build.Context) == p.Dir, slices.ContainsFunc(slices.Concat(mounts, image.copies), isWorkdir):
+		return workedIn
+	case c.Build == nil: // such as a web server that shows the files
+		return unused
+	}
+	// A service with a folder of its own may mount this one for its files.
+	inside, err := filepath.Rel(c.Build.Context, p.Dir)
+	if err == nil && filepath.IsLocal(inside) &&
+		(filepath.Dir(dockerfileOf(c.Build)) == p.Dir || slices.ContainsFunc(mounts, func(m mount) bool { return m.source == p.Dir })) {
+		return held
+	}
+	return unused
 }
 
 // tagVersion also takes tags such as pg16 and 16.4-alpine.
 var tagVersion = regexp.MustCompile(`(?:^v?|pg)(\d+(?:\.\d+)?)`)
 
 func (p *Project) service(name string, c types.ServiceConfig, known map[string]string, envFiles map[types.EnvFile]map[string]string) Service {
-	s := Service{Name: name, Optional: len(c.Profiles) > 0, Env: map[string]string{}, Init: initScripts(c)}
-	s.Single = c.GetScale() == 1 && (c.Scale != nil || c.Deploy != nil && c.Deploy.Replicas != nil)
+	profiles := strings.Fields(strings.ReplaceAll(known[consts.ComposeProfiles], ",", " "))
+	s := Service{Name: name, Optional: !c.HasProfile(profiles), Env: map[string]string{}, Init: initScripts(c)}
+	if c.Scale != nil || c.Deploy != nil && c.Deploy.Replicas != nil {
+		s.Replicas = max(c.GetScale(), 0)
+	}
 	s.Idle, s.Needs = c.GetScale() == 0, slices.Sorted(maps.Keys(c.DependsOn))
 	s.Hosts = []string{name, c.ContainerName, c.Hostname}
 	for _, network := range c.Networks {
@@ -204,7 +245,7 @@ func (p *Project) service(name string, c types.ServiceConfig, known map[string]s
 		maps.Copy(s.Env, envFiles[file])
 	}
 	if c.Build != nil {
-		s.Folder, s.OfImage = p.relative(c.Build.Context), imageCommand(c.Build)
+		s.Folder, s.OfImage = p.relative(c.Build.Context), readStage(c.Build).command()
 	}
 	for variable, value := range c.Environment {
 		if value != nil {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"iter"
 	"os"
 	"path/filepath"
 	"slices"
@@ -19,25 +20,29 @@ import (
 // developmentFiles are usual names that Docker Compose reads only with -f.
 var developmentFiles = []string{"compose.dev.yaml", "compose.dev.yml", "docker-compose.dev.yml", "docker-compose.dev.yaml"}
 
-// composeFiles are the files that Docker Compose reads in a folder, the main one first. Like Compose it then looks in the
-// folders above, but not beyond the repository; above tells that it has found them there.
-func composeFiles(dir string, known map[string]string) (files []string, above bool) {
-	if list := known[consts.ComposeFilePath]; list != "" {
-		for name := range strings.SplitSeq(list, cmp.Or(known[consts.ComposePathSeparator], string(os.PathListSeparator))) {
-			files = append(files, below(dir, name))
+// composeFiles yields the files that Docker Compose reads in a folder, the main one first. Like Compose it then looks in
+// the folders above, but not beyond the repository; above tells that it has found them there.
+func composeFiles(dir string, known map[string]string) iter.Seq2[[]string, bool] {
+	return func(yield func(files []string, above bool) bool) {
+		if list := known[consts.ComposeFilePath]; list != "" {
+			var files []string
+			for name := range strings.SplitSeq(list, cmp.Or(known[consts.ComposePathSeparator], string(os.PathListSeparator))) {
+				files = append(files, below(dir, name))
+			}
+			yield(files, false)
+			return
 		}
-		return files, false
-	}
-	for in := dir; ; in = filepath.Dir(in) {
-		if main := firstOf(in, cli.DefaultFileNames...); main != nil {
-			return append(main, firstOf(in, cli.DefaultOverrideFileNames...)...), in != dir
-		}
-		if main := firstOf(in, developmentFiles...); main != nil && in == dir {
-			ext := filepath.Ext(main[0])
-			return append(main, firstOf(in, strings.TrimSuffix(filepath.Base(main[0]), ext)+".override"+ext)...), false
-		}
-		if firstOf(in, ".git") != nil || in == filepath.Dir(in) {
-			return nil, false
+		for in := dir; ; in = filepath.Dir(in) {
+			files := firstOf(in, cli.DefaultFileNames...)
+			if files != nil {
+				files = append(files, firstOf(in, cli.DefaultOverrideFileNames...)...)
+			} else if main := firstOf(in, developmentFiles...); main != nil && in == dir {
+				ext := filepath.Ext(main[0])
+				files = append(main, firstOf(in, strings.TrimSuffix(filepath.Base(main[0]), ext)+".override"+ext)...)
+			}
+			if files != nil && !yield(files, in != dir) || firstOf(in, ".git") != nil || in == filepath.Dir(in) {
+				return
+			}
 		}
 	}
 }

@@ -100,6 +100,7 @@ func fuzzFile(f *testing.F, name string, seeds ...string) {
 		p := project.Read(dir, nil)
 		p.Addresses()
 		p.Plan([]string{"npm", "start"}, 8080)
+		p.Gaps(project.Started{Server: project.Process{Command: []string{"npm", "start"}}})
 		for _, line := range p.Problems {
 			if strings.Contains(line, "\n") || len(line) > 400+len(data) {
 				t.Errorf("%q gives %q", data, line)

@@ -22,6 +22,7 @@ type Project struct {
 	Services    []Service // of the Compose file, by name
 	Procfile    []Process
 	Problems    []string // one line for each file, or part of one, that is left out
+	NotRun      []string // the Gaps of the target file that the project was read for
 }
 
 // Source is a set of variables.

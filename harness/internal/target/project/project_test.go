@@ -100,6 +100,7 @@ func TestOnlyProcessesThatCanRunHereAreProposedWithoutDoubt(t *testing.T) {
 		`inside ["/opt/absent/bin/jobs"] /opt/absent/bin/jobs is not on this machine`,
 		`jobs ["sh" "jobs.sh"]`,
 		`leaky [] its command may hold a secret`,
+		`pages ["sh" "serve.sh"] it is built from pages`,
 		`tool ["sh"] only a profile starts it`,
 	}, describe(plan)); diff != "" {
 		t.Error(diff)
@@ -108,13 +109,14 @@ func TestOnlyProcessesThatCanRunHereAreProposedWithoutDoubt(t *testing.T) {
 
 func TestAReleaseCommandRunsOnlyIfItMigrates(t *testing.T) {
 	const others = "web: sh web.sh\nadmin: sh admin.sh $PORT\r\n# old: x\nworker: QUEUE=* sh work.sh\n"
+	const admin = `admin ["sh" "-c" "sh admin.sh $PORT"] it does not look like a worker`
 	const worker = `worker ["sh" "-c" "QUEUE=* sh work.sh"]`
 	for _, c := range []struct {
 		release, start string
 		want           []string
 	}{
-		{"sh migrate.sh", "npm start", []string{`release ["sh" "migrate.sh"]`, worker}},
-		{"sh announce.sh", "npm start", []string{`release ["sh" "announce.sh"] it may do more than create tables`, worker}},
+		{"sh migrate.sh", "npm start", []string{`release ["sh" "migrate.sh"]`, admin, worker}},
+		{"sh announce.sh", "npm start", []string{`release ["sh" "announce.sh"] it may do more than create tables`, admin, worker}},
 		{"sh migrate.sh", "foreman start", []string{`release ["sh" "migrate.sh"]`}},
 	} {
 		p := read(t, map[string]string{"Procfile": others + "release: " + c.release})
@@ -147,6 +149,8 @@ func TestOnlyComposeSaysHowManyProcessesAWorkerHas(t *testing.T) {
   api: {build: ., ports: ["80:80"]}
   beat: {build: ., command: sh celery beat}
   both: {build: ., command: sh celery worker -B}
+  many: {build: ., command: sh jobs.sh, scale: 40}
+  pair: {build: ., command: sh queue.sh, deploy: {replicas: 2}}
   relay: {build: ., command: sh relay.sh, deploy: {replicas: 1}}
   worker: {build: ., command: sh worker.sh}
 `})
@@ -154,7 +158,7 @@ func TestOnlyComposeSaysHowManyProcessesAWorkerHas(t *testing.T) {
 	for _, c := range p.Plan([]string{"npm", "start"}, 80).Companions {
 		got[c.Name] = c.Replicas
 	}
-	if diff := cmp.Diff(map[string]int{"beat": 0, "both": 0, "relay": 1, "worker": 0}, got); diff != "" {
+	if diff := cmp.Diff(map[string]int{"beat": 0, "both": 0, "many": 2, "pair": 2, "relay": 1, "worker": 0}, got); diff != "" {
 		t.Error(diff)
 	}
 }

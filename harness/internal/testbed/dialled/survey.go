@@ -64,6 +64,8 @@ func (d *Directory) Survey(ctx context.Context, r target.Stated, unguarded func(
 	if m := plan.Migration; m != nil && !r.HasTables && !r.Migrates {
 		s.Migration = m
 		s.sayProcess(*m, "creates the tables")
+	} else if m != nil && !project.Migrates(*m) {
+		s.Companions = append(s.Companions, *m) // it has a doubt, so it is only named
 	}
 	for _, c := range s.Companions {
 		s.sayProcess(c, "runs beside the service")

@@ -1,0 +1,90 @@
+package project
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// Started is what a target file starts.
+type Started struct {
+	Server     Process
+	Port       int        // of the server; may be 0
+	Companions []Process  // with the names that the file gives them
+	Once       [][]string // commands that prepare the stores
+}
+
+// Gaps names each process of the project that a target file does not start, with the line that would add it. The
+// lines are for the list of what was not checked. The migration is not among them, since the file says how to get tables.
+func (p Project) Gaps(started Started) (lines []string) {
+	service, err := p.Service(started.Server.Service)
+	if err != nil {
+		service = p.server(started.Server.Command, started.Port)
+	}
+	plan := p.planFor(service, started.Server.Command, started.Port)
+	all := plan.Companions
+	if m := plan.Migration; m != nil && !Migrates(*m) {
+		all = append(all, *m)
+	}
+	for _, c := range all {
+		isOnce := slices.ContainsFunc(started.Once, func(command []string) bool { return c.Command != nil && slices.Equal(command, c.Command) })
+		if !isOnce && !slices.ContainsFunc(started.Companions, func(run Process) bool { return p.standsFor(run, c, all) }) {
+			lines = append(lines, fmt.Sprintf("the work of %s in %s, which is not run. To add it, write %s", c.Name, c.Source, c.line()))
+		}
+	}
+	return lines
+}
+
+// standsFor says whether a companion is one of all processes. The user may have changed its command, so its name
+// counts too, unless it has the command of another one.
+func (p Project) standsFor(companion, c Process, all []Process) bool {
+	hasCommand := func(c Process) bool { return slices.Equal(c.Command, companion.Command) }
+	isNamed := func(c Process) bool {
+		return logName(c.Name) == logName(companion.Name) || c.Source == p.ComposeFile && c.Service == companion.Service
+	}
+	if hasCommand(c) { // several services may share a command, and differ in their variables
+		return isNamed(c) || !slices.ContainsFunc(all, func(other Process) bool { return hasCommand(other) && isNamed(other) })
+	}
+	return isNamed(c) && !slices.ContainsFunc(all, hasCommand)
+}
+
+var (
+	notInName = regexp.MustCompile(`[^a-z0-9]+`)
+	plainWord = regexp.MustCompile(`^[A-Za-z./][\w./-]*$`)
+)
+
+// logName is a name that a companion may have.
+func logName(name string) string {
+	name = strings.Trim(notInName.ReplaceAllString(strings.ToLower(name), "_"), "_")
+	if name == "" || name[0] < 'a' || slices.Contains([]string{"server", "redis", "pgbouncer"}, name) { // other logs have these
+		return "worker" + name
+	}
+	return name
+}
+
+// line is what a target file needs to run the process. It leaves out a command that may hold a secret.
+func (c Process) line() string {
+	quote := func(word string) string {
+		if plainWord.MatchString(word) && !strings.EqualFold(word, "null") {
+			return word
+		}
+		return strings.ReplaceAll(strconv.Quote(word), "${", "$${")
+	}
+	entry := "name: " + logName(c.Name)
+	if c.Service == c.Name {
+		entry += ", compose: " + quote(c.Service)
+	}
+	if c.Dir != "" {
+		entry += ", dir: " + quote(c.Dir)
+	}
+	words := []string{"..."}
+	if len(c.Command) > 0 && !holdsValue.MatchString(strings.Join(c.Command, " ")) {
+		words = nil
+		for _, word := range c.Command {
+			words = append(words, quote(word))
+		}
+	}
+	return fmt.Sprintf("companions: [{%s, command: [%s]}]", entry, strings.Join(words, ", "))
+}

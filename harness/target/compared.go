@@ -40,8 +40,9 @@ func (t Target) UncapturedStores() (names []string) {
 	return names
 }
 
-// spacedPlace matches the places that are no tables, such as POST /mails at MAIL_URL, NOTIFY ship and file out/orders.
-var spacedPlace = regexp.MustCompile(` /|^(NOTIFY|PUBLISH|XADD|file|messages to|dead letters in) \S`)
+// spacedPlace matches the places that are no tables, such as POST /mails at MAIL_URL, NOTIFY ship, file out/orders and
+// BullMQ queue bull:mail.
+var spacedPlace = regexp.MustCompile(` /| queue \S|^(NOTIFY|PUBLISH|XADD|file|messages to|dead letters in) \S`)
 
 func (t Target) validateComparison() error {
 	for field, places := range [][]string{t.NotCompared, t.Once} {

@@ -234,7 +234,7 @@ func (o *Observer) awaitSetup(ctx context.Context, wait time.Duration) {
 }
 
 func (o *Observer) sendOne(ctx context.Context, request Request, kind effect.Kind, wait time.Duration) error {
-	files := o.beforeControl(kind)
+	files, compareDelayedJobs := o.beforeControl(kind), o.watchDelayedJobs(ctx, kind)
 	status, answer, err := request.Send(ctx)
 	if err != nil {
 		return err
@@ -243,6 +243,7 @@ func (o *Observer) sendOne(ctx context.Context, request Request, kind effect.Kin
 		wait = moment
 	}
 	o.awaitControl(ctx, wait)
+	compareDelayedJobs()
 	if kind == effect.Fresh && o.JobsGivenUp() > 0 {
 		o.Missing("a job failed without a fault, and " + o.bed.Attached().Jobs.Names() + " gave it up. See the log of its worker")
 	}

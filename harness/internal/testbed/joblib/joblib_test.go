@@ -46,6 +46,7 @@ func TestAWrongDescriptionIsRefusedByItsField(t *testing.T) {
 // oneQueue is a store with one queue of the example.
 type oneQueue struct {
 	waiting, running int
+	later            int
 	broken           bool
 	ran              []string
 }
@@ -59,7 +60,7 @@ func (q *oneQueue) RunScript(_ context.Context, script, _ string) ([][]string, e
 	case q.broken:
 		return nil, errors.New("syntax error")
 	case script == "count":
-		return [][]string{{"mail", strconv.Itoa(q.waiting), strconv.Itoa(q.running), "0", "0"}}, nil
+		return [][]string{{"mail", strconv.Itoa(q.waiting), strconv.Itoa(q.running), "0", strconv.Itoa(q.later)}}, nil
 	}
 	return nil, nil
 }
@@ -116,6 +117,28 @@ func TestAQueueWithoutAWorkerIsNamedAndAwaitedOnce(t *testing.T) {
 			t.Errorf("backlog %d, %+v", n, gaps)
 		}
 	})
+}
+
+func TestAQueueIsNamedIfItGetsAnotherJobThatIsDueAfterTheTest(t *testing.T) {
+	for _, c := range []struct {
+		before, after oneQueue
+		want          []string
+	}{
+		{oneQueue{later: 1}, oneQueue{later: 2}, []string{"Jobs queue mail"}},
+		{oneQueue{}, oneQueue{later: 1}, []string{"Jobs queue mail"}},
+		{oneQueue{later: 1}, oneQueue{later: 1}, nil},
+		{oneQueue{later: 2}, oneQueue{later: 1}, nil},
+		{oneQueue{later: 1}, oneQueue{later: 1, waiting: 1}, nil}, // that job runs, and its work is compared
+	} {
+		q := c.before
+		grown := track(t, &q).WatchLater(t.Context())
+		if q = c.after; !slices.Equal(grown(), c.want) {
+			t.Errorf("from %+v to %+v: %q", c.before, c.after, grown())
+		}
+	}
+	if got := (*Tracker)(nil).WatchLater(t.Context())(); len(got) > 0 {
+		t.Errorf("without a tracker: %q", got)
+	}
 }
 
 func TestAScriptThatHasNeverWorkedIsReported(t *testing.T) {

@@ -234,6 +234,29 @@ func (t *Tracker) follow(name string, q queue) (attended, stalled bool) {
 	return attended, stalled
 }
 
+// WatchLater counts the jobs that are due after the test. It returns a function that lists the queues which have more
+// of them by then.
+func (t *Tracker) WatchLater(ctx context.Context) (grown func() []string) {
+	before := t.countLater(ctx)
+	return func() []string {
+		now := t.countLater(ctx)
+		maps.DeleteFunc(now, func(name string, n int) bool { return n <= before[name] })
+		return slices.Sorted(maps.Keys(now))
+	}
+}
+
+func (t *Tracker) countLater(ctx context.Context) map[string]int {
+	later := map[string]int{}
+	for _, u := range t.Uses() {
+		t.mu.Lock()
+		for name, q := range t.count(ctx, u) {
+			later[name] += q.later
+		}
+		t.mu.Unlock()
+	}
+	return later
+}
+
 // ExpectFaults says that a job may lose its worker from now on.
 func (t *Tracker) ExpectFaults() {
 	if t != nil {

@@ -9,9 +9,15 @@ find: |
   for _, process in ipairs(redis.call('TYPE', 'processes').ok == 'set' and redis.call('SMEMBERS', 'processes') or {}) do
     signed = signed or redis.pcall('HEXISTS', process, 'beat') == 1 and redis.pcall('HEXISTS', process, 'quiet') == 1
   end
+  local function isJob(job) return type(job) == 'string' and job:find('"jid":') and job:find('"class":') end
   for _, name in ipairs(redis.call('SMEMBERS', 'queues')) do
-    local job = redis.pcall('LINDEX', 'queue:' .. name, 0)
-    if signed or type(job) == 'string' and job:find('"jid":') and job:find('"class":') then found[#found + 1] = {name} end
+    if signed or isJob(redis.pcall('LINDEX', 'queue:' .. name, 0)) then found[#found + 1] = {name} end
+  end
+  -- A queue that has only had delayed jobs is not in the set of queues.
+  local seen = {}
+  for _, job in ipairs(#found > 0 and redis.pcall('ZRANGE', 'schedule', 0, -1) or {}) do
+    local name = isJob(job) and cjson.decode(job).queue
+    if name and not seen[name] and redis.call('SISMEMBER', 'queues', name) == 0 then seen[name], found[#found + 1] = true, {name} end
   end
   return found
 records:
@@ -30,12 +36,12 @@ count: |
     end
     return n
   end
-  if redis.call('SISMEMBER', 'queues', ARGV[1]) == 0 then return {} end
+  if redis.call('TYPE', 'queues').ok ~= 'set' then return {} end
   local soon = redis.call('TIME')[1] + 60
   local waiting = redis.call('LLEN', 'queue:' .. ARGV[1]) + jobs('retry', '-inf', '+inf') + jobs('schedule', '-inf', soon)
   return {{ARGV[1], waiting, 0, jobs('dead', '-inf', '+inf'), jobs('schedule', '(' .. soon, '+inf')}}
 hurry: |
-  if redis.call('SISMEMBER', 'queues', ARGV[1]) == 0 then return end
+  if redis.call('TYPE', 'queues').ok ~= 'set' then return end
   for set, due in pairs({retry = '+inf', schedule = redis.call('TIME')[1] + 60}) do
     for _, job in ipairs(redis.call('ZRANGEBYSCORE', set, '-inf', due)) do
       if cjson.decode(job).queue == ARGV[1] then

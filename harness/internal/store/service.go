@@ -20,6 +20,9 @@ type Service struct {
 	AnyHost    bool // it stands for all hosts that nobody has described, and gives neutral answers
 	Companion  bool // it is the companion of its name
 
+	// Places are those under once and not_compared in the target file.
+	Places []string
+
 	// ShowsItsWork says whether the changes of a service are captured, so that the calls to it are none. It may be nil.
 	ShowsItsWork func(service string) bool
 }

@@ -331,6 +331,9 @@ func (p *Proxy) record(r *http.Request, call *Call) (done func(carriedOut bool))
 	o := p.options
 	o.Service = service
 	e.findKey(r, params, o)
+	if h, can := o.Handler.(actionHandler); can && h.ByAction(e.Kind) {
+		e.findAction(r, params.Fields, o)
+	}
 	ledger.begin()
 	return func(carriedOut bool) {
 		if lives, rewinds := o.Handler.(interface{ LifeOf(string, bool) int }); rewinds && e.key.value != "" {

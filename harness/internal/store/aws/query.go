@@ -17,11 +17,29 @@ import (
 
 var queryAction, queryVersion = regexp.MustCompile(`^[A-Z][A-Za-z]+$`), regexp.MustCompile(`^\d{4}-\d\d-\d\d$`)
 
-// AnswerQuery answers a signed call in that protocol with success. It reports false for any other call.
-func AnswerQuery(w http.ResponseWriter, r *http.Request, form url.Values) (answered bool) {
+// QueryAction is the action of a signed call in that protocol; "" for any other call.
+func QueryAction(r *http.Request, form url.Values) string {
 	action := form.Get("Action")
 	signed := strings.HasPrefix(r.Header.Get("Authorization"), "AWS4-")
 	if !signed || !queryAction.MatchString(action) || !queryVersion.MatchString(form.Get("Version")) {
+		return ""
+	}
+	return action
+}
+
+// CreatedTopic is the name of the topic that a call creates; "" for any other call. The SNS reference says that
+// CreateTopic only returns the ARN if a topic has that name already.
+func CreatedTopic(r *http.Request, form url.Values) string {
+	if QueryAction(r, form) != "CreateTopic" {
+		return ""
+	}
+	return form.Get("Name")
+}
+
+// AnswerQuery answers a signed call in that protocol with success. It reports false for any other call.
+func AnswerQuery(w http.ResponseWriter, r *http.Request, form url.Values) (answered bool) {
+	action := QueryAction(r, form)
+	if action == "" {
 		return false
 	}
 	w.Header().Set("Content-Type", "text/xml")

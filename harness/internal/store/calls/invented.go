@@ -3,9 +3,11 @@ package callstore
 import (
 	"io"
 	"net/http"
+	"slices"
 	"strings"
 	"sync/atomic"
 
+	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/store/aws"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/callkey"
 	httpwire "github.com/idemstorm/idemstorm/harness/wire/http"
@@ -15,6 +17,14 @@ import (
 type inventor struct {
 	callkey.Lives
 	unreadable atomic.Bool
+	places     []string // see store.Service
+}
+
+// ByAction reports whether the proxy tells the calls of one method and path apart by their action. It does not if the
+// target file names those calls, or a field of them, without an action.
+func (i *inventor) ByAction(kind string) bool {
+	isField := func(place string) bool { return strings.HasPrefix(place, kind+".") }
+	return !evidence.Declares(i.places, kind) && !slices.ContainsFunc(i.places, isField)
 }
 
 func (i *inventor) ServeHTTP(w http.ResponseWriter, r *http.Request) {

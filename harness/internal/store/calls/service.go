@@ -36,7 +36,7 @@ func New(spec store.Spec) *Store {
 	}
 	switch {
 	case service.AnyHost:
-		s.options.Handler, s.options.Undeclared = &s.invented, true
+		s.options.Handler, s.options.Undeclared, s.invented.places = &s.invented, true, service.Places
 	case service.Companion:
 		s.options.Handler = &struct {
 			http.Handler

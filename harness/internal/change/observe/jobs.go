@@ -7,21 +7,26 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
 	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/joblib"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 
-// noteJobs adds to the facts what is known of the job libraries of the service.
-func (o *Observer) noteJobs() {
-	jobs := o.bed.Attached().Jobs
-	var records []effect.JobRecord
-	for _, use := range jobs.Uses() {
+// recordsOf lists the records of some libraries, each once.
+func recordsOf(uses []joblib.Use) (records []effect.JobRecord) {
+	for _, use := range uses {
 		for _, r := range use.OwnRecords() {
 			if !slices.ContainsFunc(records, func(old effect.JobRecord) bool { return old.Name == r.Name }) {
 				records = append(records, effect.JobRecord{Library: use.Name, Name: r.Name, With: r.With})
 			}
 		}
 	}
-	if len(records) > len(o.facts.Declared.JobRecords) {
+	return records
+}
+
+// noteJobs adds to the facts what is known of the job libraries of the service.
+func (o *Observer) noteJobs() {
+	jobs := o.bed.Attached().Jobs
+	if records := recordsOf(jobs.Uses()); len(records) > len(o.facts.Declared.JobRecords) {
 		o.Update(func(f *effect.Facts) { f.Declared.Deferred, f.Declared.JobRecords = true, records })
 	}
 	if jobs.Losing() != "" { // no store shows when such a job ends

@@ -17,6 +17,7 @@ records:
   - {name: '{{found}}:(delayed|prioritized|completed|failed|waiting-children|repeat|marker|.+:unsuccessful)', with: [scores]}
   - {name: '{{found}}:(stalled|.+:dependencies)', with: [members]}
   - {name: '{{found}}:(id|pc|limiter|stalled-check|de:.+|.+:lock)', with: [value]}
+  - {name: '{{found}}:.+:(processed|failed)', with: ['.+:.+:.+']} # results of the children of a job, by their keys
   - {name: '{{found}}:metrics:\w+', with: [count]}
   - {name: '{{found}}:repeat:.+', with: [name]}
   - {name: 'XADD {{found}}:events', with: [event]}

@@ -14,9 +14,12 @@ records:
   - {name: '({{found}}\.)?schedule', with: [cron, timezone, options]}
   - {name: '({{found}}\.)?instance', with: [node_version, heartbeat_on, supervise]}
   - {name: '({{found}}\.)?queue_stats', with: [queued_count, active_count, captured_on]}
+  - {name: '({{found}}\.)?job_dependency', with: [child_name, child_id, parent_name, parent_id]}
+  - {name: '{{found}}\.warning', with: [type, message, data, created_on]} # without the schema, it may be a table of the service
+  - {name: 'NOTIFY pgboss_[0-9a-f]{24}', with: [value]} # wakes the workers of a queue
 # All that touch its schema, except the INSERT that adds a job.
 steps: >-
-  (UPDATE|DELETE FROM) {{found}}\.|INTO {{found}}\.(queue_stats|instance|warning|bam)\b|\A\s*SELECT\b[^;]*[ (']{{found}}\.|^select round\(date_part\('epoch', .*\) \* 1000\) as time
+  (UPDATE|DELETE FROM) {{found}}\.|INTO {{found}}\.(queue_stats|instance|warning|bam)\b|\A\s*SELECT\b[^;]*[ (']{{found}}\.|^select round\(date_part\('epoch', .*\) \* 1000\) as time|^LISTEN "pgboss_[0-9a-f]{24}"
 count: |
   SELECT name,
     count(*) FILTER (WHERE state = 'retry' OR state = 'created' AND start_after < now() + interval '1 minute'),

@@ -27,7 +27,12 @@ records:
   - {name: 'stat:(processed|failed)(:[\d-]{10})?', with: [value]}
   - {name: '[^:]+:\d+:[0-9a-f]{12}', with: [info, beat, busy]}
   - {name: '[^:]+:\d+:[0-9a-f]{12}:work(ers)?', with: ['[0-9a-z]+']} # its fields are the ids of threads
-steps: '^\w+ (stat:(processed|failed)|(queues|processes|retry|dead)$|[^:]+:\d+:[0-9a-f]{12}\b)|^EVAL\w* schedule$'
+  # From 7 on, a heartbeat saves counts by class of job, and a histogram for each class: lib/sidekiq/metrics.
+  - {name: 'j\|\d{6}(\d\d)?\|\d\d?:\d\d?', with: ['.+\|(p|f|ms)']}
+  - {name: '(h\|)?[A-Z][\w:]*-\d\d?-\d\d?:\d\d?', with: [value]}
+  - {name: 'it-[0-9a-f]{24}', with: [rt|cancelled]} # the state of an iterable job: lib/sidekiq/job/iterable.rb
+steps: >-
+  ^\w+ (stat:(processed|failed)|(queues|processes|retry|dead)$|[^:]+:\d+:[0-9a-f]{12}\b|j\|\d+\|\d+:\d+$|it-[0-9a-f]{24}$)|^EVAL\w* schedule$|^(BITFIELD|EXPIRE) (h\|)?(?-i:[A-Z])[\w:]*-\d\d?-\d\d?:\d\d?$
 count: |
   local function jobs(set, from, to)
     local n = 0

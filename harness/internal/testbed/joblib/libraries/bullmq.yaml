@@ -1,4 +1,5 @@
 # Checked against BullMQ 6.9: src/commands/*.lua. A found name is the prefix of one queue, such as bull:mail.
+# 5.81 has the same marker and the field atm. Not for 4, which has neither, or for PostgreSQL as the back end.
 name: BullMQ
 store: redis
 find: |

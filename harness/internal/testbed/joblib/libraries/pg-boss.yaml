@@ -1,4 +1,5 @@
-# Checked against pg-boss 10.4: src/plans.js. A found name is its schema.
+# Checked against pg-boss 10.4 and 12.40: plans.js. A found name is its schema.
+# Not for 9, whose columns have no underscores.
 name: pg-boss
 store: postgres
 find: |

@@ -1,4 +1,5 @@
 # Checked against River 0.51: riverdriver/riverpgxv5/internal/dbsqlc. A found name is its schema.
+# Not for its SQLite driver.
 name: River
 store: postgres
 find: |

@@ -1,4 +1,5 @@
 # Checked against Sidekiq 6.4: lib/sidekiq/{client,fetch,launcher,job_retry,scheduled}.rb. A found name is a queue.
+# The records of 7.3 and 8.1 are from their source; no test runs these versions.
 name: Sidekiq
 store: redis
 # A worker takes a job with BRPOP, and keeps it in memory only.

@@ -33,6 +33,7 @@ var Driver = store.Driver{
 
 var packaged = install.Server{
 	Title: "MongoDB", Programs: []string{"mongod"}, Conda: "mongodb", Brew: "mongodb/brew/mongodb-community",
+	VersionFlag: "--version",
 }
 
 // Store is one server, with all its databases.

@@ -3,18 +3,39 @@ package dialled_test
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/store/drivers"
 	"github.com/idemstorm/idemstorm/harness/internal/target/project"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/dialled"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/install"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 
 func directory(t *testing.T, dotenv, compose string) *dialled.Directory {
+	t.Helper()
+	return directoryWith(t, drivers.All, dotenv, compose)
+}
+
+// withServers returns the drivers, each with a change to how its server is found.
+func withServers(change func(*install.Server)) []store.Driver {
+	all := slices.Clone(drivers.All)
+	for i, d := range all {
+		if d.Server != nil {
+			server := d.Server("")
+			change(&server)
+			all[i].Server = func(string) install.Server { return server }
+		}
+	}
+	return all
+}
+
+func directoryWith(t *testing.T, all []store.Driver, dotenv, compose string) *dialled.Directory {
 	t.Helper()
 	dir := t.TempDir()
 	for name, text := range map[string]string{".env": dotenv, "compose.yaml": compose} {
@@ -22,7 +43,7 @@ func directory(t *testing.T, dotenv, compose string) *dialled.Directory {
 			t.Fatal(err)
 		}
 	}
-	return dialled.NewDirectory(project.Read(dir, nil), drivers.All)
+	return dialled.NewDirectory(project.Read(dir, nil), all)
 }
 
 func TestTheStrongestEvidenceSaysWhatIsAtAnAddress(t *testing.T) {
@@ -97,10 +118,26 @@ func TestAMissingServerThatAVariableNamesGetsItsLine(t *testing.T) {
 }
 
 func TestAListedStoreNeedNotBeInstalled(t *testing.T) {
-	t.Setenv("XDG_CACHE_HOME", t.TempDir())
 	t.Setenv("PATH", t.TempDir())
-	s := directory(t, "", "services: {documents: {image: mongo}}").Survey(t.Context(), target.Stated{}, func([]string) string { return "" })
+	missing := withServers(func(s *install.Server) { s.Cache = t.TempDir() })
+	s := directoryWith(t, missing, "", "services: {documents: {image: mongo}}").Survey(t.Context(), target.Stated{}, func([]string) string { return "" })
 	if len(s.Stores) > 0 || !strings.Contains(strings.Join(s.Lines, ""), "matters only if the service connects to it") {
 		t.Errorf("%+v", s)
+	}
+}
+
+// RabbitMQ's script starts the broker whatever its arguments are.
+func TestOnlyAServerThatTellsItsVersionIsRunToAskForIt(t *testing.T) {
+	for image, asked := range map[string]bool{"rabbitmq": false, "redis": true} {
+		program := filepath.Join(t.TempDir(), "server")
+		if err := os.WriteFile(program, []byte("#!/bin/sh\n: >\"$0.ran\"\n"), 0o755); err != nil {
+			t.Fatal(err)
+		}
+		installed := withServers(func(s *install.Server) { s.Locate = func() string { return program } })
+		d := directoryWith(t, installed, "", "services: {store: {image: "+image+"}}")
+		s := d.Survey(t.Context(), target.Stated{}, func([]string) string { return "" })
+		if _, err := os.Stat(program + ".ran"); (err == nil) != asked || len(s.Lines) == 0 {
+			t.Errorf("%s: %v, after %q", image, err, s.Lines)
+		}
 	}
 }

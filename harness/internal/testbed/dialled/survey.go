@@ -244,14 +244,15 @@ func installedVersion(ctx context.Context, driver store.Driver, binDir string) (
 	if driver.Server == nil {
 		return v, false
 	}
-	path := driver.Server(binDir).Find()
-	if path == "" {
-		return v, true
+	server := driver.Server(binDir)
+	path := server.Find()
+	if path == "" || server.VersionFlag == "" {
+		return v, path == ""
 	}
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
-	out, _ := exec.CommandContext(ctx, path, "--version").Output() // without it, no version is compared
-	_, said, _ := strings.Cut(string(out), " ")                    // the first word may be a path with numbers
+	out, _ := exec.CommandContext(ctx, path, server.VersionFlag).Output() // without it, no version is compared
+	_, said, _ := strings.Cut(string(out), " ")                           // the first word may be a path with numbers
 	if v = (version{driver.Title, versionNumber.FindString(said)}); strings.Contains(said, "MariaDB") {
 		v.product = "MariaDB"
 	}

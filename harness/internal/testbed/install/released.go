@@ -4,16 +4,19 @@ package install
 var (
 	PostgreSQL = Server{
 		Title: "PostgreSQL", Programs: []string{"postgres"}, Conda: "postgresql=17", Brew: "postgresql@17",
-		Debian: []string{"postgresql"}, Unpacked: []Unpacked{{Pattern: "usr/lib/postgresql/*/bin/*"}},
+		VersionFlag: "--version",
+		Debian:      []string{"postgresql"}, Unpacked: []Unpacked{{Pattern: "usr/lib/postgresql/*/bin/*"}},
 	}
 	Redis = Server{
 		Title: "Redis", Programs: []string{"redis-server"}, Conda: "redis-server", Brew: "redis",
-		Debian: []string{"redis-server"}, Unpacked: []Unpacked{{Pattern: "usr/bin/redis-server"}},
+		VersionFlag: "--version",
+		Debian:      []string{"redis-server"}, Unpacked: []Unpacked{{Pattern: "usr/bin/redis-server"}},
 	}
 	// MariaDB's package also has a mysqld, which is the same program.
 	MySQL = Server{
 		Title: "MySQL", Programs: []string{"mariadbd", "mysqld"}, Conda: "mysql", Brew: "mysql",
-		Debian: []string{"mariadb-server-core", "mariadb-client-core"},
+		VersionFlag: "--version",
+		Debian:      []string{"mariadb-server-core", "mariadb-client-core"},
 		Unpacked: []Unpacked{
 			{Pattern: "usr/sbin/mariadbd", PrefixFlag: "--basedir"},
 			{Pattern: "usr/bin/mariadb-install-db", PrefixFlag: "--basedir"},

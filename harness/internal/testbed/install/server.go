@@ -14,6 +14,8 @@ import (
 type Server struct {
 	Title    string
 	Programs []string // any one of them is the server
+	// VersionFlag makes the program print its version and end. Without it the program is never asked: it might start.
+	VersionFlag string
 
 	// Locate returns the path of the program on this machine, or "". nil searches the PATH.
 	Locate func() string

@@ -141,10 +141,11 @@ func (x *Exploration) notCounted() (out []verdict.Question) {
 }
 
 // needsNoCreation reports whether only the default of a simulated Stripe lists calls under once, and that Stripe has
-// answered the service without a refusal. Such a service has other business there, such as reading a payment.
+// answered the service without a refusal. Such a service has other business there, such as reading a payment. A mail
+// server lists nothing by method and path, and may serve only other routes.
 func needsNoCreation(t target.Target, paths []testbed.CallPath) bool {
 	for env, c := range t.Calls {
-		if len(c.Once) == 0 {
+		if len(c.Once) == 0 || env == t.Mail.Service() {
 			continue
 		}
 		called := slices.ContainsFunc(paths, func(p testbed.CallPath) bool { return p.Service == env && p.Proxy.Calls() > 0 })

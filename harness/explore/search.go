@@ -272,7 +272,7 @@ func (s *search) atLimit(within time.Duration) bool {
 func (s *search) needsBound() bool {
 	_, extra := s.strategy.(*timeoutStrategy)
 	bound := s.strategy.bound()
-	return !extra && s.found == nil && bound != schedule.Unbounded && bound <= enough
+	return !extra && s.stillLooks() && bound != schedule.Unbounded && bound <= enough
 }
 
 // StoppedAt is the reason why a result stays open when its time is over.

@@ -61,6 +61,12 @@ const (
 	budgetPerChecks = 40
 )
 
+// A short test searches for less time. Each search still goes on until it has the preemptions that a verdict needs.
+const (
+	leastShortSearch     = 10 * time.Second
+	shortSearchPerChecks = 2
+)
+
 func measuredBudget(check time.Duration) time.Duration {
 	return min(max(leastBudget, (budgetPerChecks*check).Round(time.Minute)), mostBudget)
 }
@@ -95,12 +101,19 @@ func New(o Options) (*Test, error) {
 
 // searchTime is the share of the budget for a search for orders.
 func (t *Test) searchTime() time.Duration {
-	return min(max(t.budget()-time.Since(t.round), leastBudget/2), time.Until(t.shared.Deadline)) / 3
+	share := min(max(t.budget()-time.Since(t.round), leastBudget/2), time.Until(t.shared.Deadline)) / 3
+	if t.shared.Short && t.o.Time == 0 {
+		return min(share, max(leastShortSearch, shortSearchPerChecks*t.checkTook()))
+	}
+	return share
 }
 
-// budget ends before the deadline, unless Options.Time is set. While the check runs, its time so far counts.
-func (t *Test) budget() time.Duration {
-	return cmp.Or(t.o.Time, measuredBudget(cmp.Or(time.Duration(t.checked.Load()), time.Since(t.round))))
+// budget ends before the deadline, unless Options.Time is set.
+func (t *Test) budget() time.Duration { return cmp.Or(t.o.Time, measuredBudget(t.checkTook())) }
+
+// checkTook is the time of the check, or its time so far.
+func (t *Test) checkTook() time.Duration {
+	return cmp.Or(time.Duration(t.checked.Load()), time.Since(t.round))
 }
 
 // noteServing lets the explorer begin beside the check, if the service mostly waits.

@@ -24,6 +24,9 @@ type Meanings struct {
 	// ClaimsMayExpire says that the service answers completed keys with success, and that its file does not state how
 	// long a key may stay in progress.
 	ClaimsMayExpire bool `json:"claims_may_expire,omitempty"`
+	// InProgress are the bodies of refusals that a search has seen pass: an identical request was at work, and both
+	// succeeded in the end. The facts of one crash point cannot show that.
+	InProgress []string `json:"in_progress,omitempty"`
 }
 
 // longestUnstatedClaim is how long a client waits for a claim of unknown lifetime. Many last a minute or 90 seconds.

@@ -75,6 +75,9 @@ func newIndex(in Input) *index {
 	}
 	ix.readings = readings{unsure: map[history.Ref]contract.Received{}, unclear: map[history.Ref]unclear{}, conflicts: map[uint64]conflict{}}
 	ix.effects = judgeEffects(in.Effects)
+	for _, body := range in.Contract.Meanings.InProgress {
+		ix.passing[ix.bodies.hash([]byte(body))] = true
+	}
 	ix.loses = sync.OnceValue(ix.lostSimilarKey)
 	for i := range in.Contract.Routes {
 		ix.routes[in.Contract.Routes[i].Scope()] = &in.Contract.Routes[i]

@@ -170,7 +170,7 @@ func (ix *index) judgeSettled(sc *scope, from int64, res *result) (unknown strin
 			v := sc.violation(fmt.Sprintf("Operation %d of %s %s within %s: %s.", op.id, keyInSentence(sc), lacks, ix.limits.Recovery, seen), p.last)
 			if p.last != nil {
 				v.Sentence += ix.recoveryAdvice(sc, p.last)
-				v.InProgress = p.last.answer() == contract.AnswerInFlight
+				v.InProgress = p.last.answer() == contract.AnswerInFlight || ix.passing[p.last.body]
 				finished := sc.find(func(a *attempt) bool { return a.acked() && a.op.request == op.request }) != nil
 				if finished && p.last.hasAnswer() && p.last.received/100 == 5 && len(sc.faults) == 0 {
 					v.Harm = "A duplicate of a finished " + ix.contract.Words().Request + " is always " + p.last.answered()
@@ -232,7 +232,9 @@ func (ix *index) finalByRow(sc *scope, a *attempt) (final, ambiguous bool) {
 		ambiguous = a.answer() == contract.AnswerInFlight // if a status is all that the contract states, a seat that is taken sounds like a key in progress
 		return !ambiguous, ambiguous
 	}
-	if ix.passing[a.body] && !ix.completed[a.body] && (ix.repeats[sc.endpoint] || !same && !rows) {
+	m := ix.contract.Meanings
+	repeats := ix.repeats[sc.endpoint] || m.ClaimsMayExpire && len(m.InProgress) > 0
+	if ix.passing[a.body] && !ix.completed[a.body] && (repeats || !same && !rows) {
 		return false, false // an endpoint that repeats its answers does not refuse completed keys
 	}
 	// A request without an answer may have failed.

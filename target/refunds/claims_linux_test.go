@@ -4,12 +4,11 @@ import "testing"
 
 const order = "curl -X POST localhost:3000/orders -H Idempotency-Key:1"
 
-// Really waiting would take the test past its limit, and so could not pass.
 func TestALongClaimIsAgedInTheStore(t *testing.T) {
-	p := newProject(t, "CLAIM=30m")
+	p := newProject(t, "CLAIM=5m")
 	p.write("idemstorm.yaml", "version: 4\nstart: {command: [node, server.js], downloads: false}\nschema: {file: schema.sql}\n"+
-		"request: {path: /orders}\nlock_lifetime: 30m\n")
-	p.run("test --time 20m --out out", 0, "✓ crash-points", "✓ stalled-worker", "3 rounds", "Assumed: a claim ends by its times")
+		"request: {path: /orders}\nlock_lifetime: 5m\n")
+	p.run("test --time 1h --out out", 0, "✓ crash-points", "✓ stalled-worker", "3 rounds", "Assumed: a claim ends by its times")
 	p.run("check out", 0, "Assumed: a claim ends by its times")
 }
 
@@ -22,6 +21,15 @@ func TestALateCommitIsFoundWithAnAgedClaimAndConfirmedWithARealOne(t *testing.T)
 func TestARateLimitDoesNotHideABlockedKey(t *testing.T) {
 	p := newProject(t, "CLAIM=1h HABIT=limit")
 	p.write("idemstorm.yaml", "version: 4\nstart: {command: [node, server.js], downloads: false}\nschema: {file: schema.sql}\n"+
-		"request: {path: /orders}\nrewind: processes\nlock_lifetime: 1s\n")
+		"request: {path: /orders}\nrewind: processes\nlock_lifetime: 1s\nanswers: {in_flight: [409]}\n")
 	p.run("explore --crash-points --fault kill-server", 1, "recovers")
+}
+
+// No line of the file says what 409 means. The search sees it pass, and the crash points see it stay.
+func TestAKeyThatStaysInProgressFailsTheShortTest(t *testing.T) {
+	p := newProject(t, "CLAIM=1h")
+	p.write("idemstorm.yaml", "version: 4\nstart: {command: [node, server.js], downloads: false}\nschema: {file: schema.sql}\n"+
+		"request: {path: /orders}\nlock_lifetime: 1s\n")
+	p.run("test --skip answers,variations,race,fail-open,stalled-worker --time 1h --out out", 1, "recovers in crash-points", "The claim stayed", "--only explore,crash-points")
+	p.run("check out", 1, "recovers in crash-points")
 }

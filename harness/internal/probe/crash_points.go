@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/combined"
+	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/exploration"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/run"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
@@ -63,10 +65,18 @@ func (t *Test) crash(ctx context.Context, turn *Turn, o exploration.CrashOptions
 	if err != nil {
 		result.Open = append(result.Open, t.OneLine(err))
 	}
+	if reproduce == "" && slices.ContainsFunc(result.Points, staysRefused) {
+		reproduce = TestCommand(t.File) + " --only explore," + turn.Name
+	}
 	result = service.Redact(t.Target, result)
 	result.Command, result.Reproduce = cmp.Or(reproduce, "idemstorm explore "+run.Quote(t.File)+" --crash-points"), reproduce
 	turn.Crashes = &result
 	return errors.Join(reports.SaveResult(turn.Dir, result), reports.SaveCrashHTML(turn.Dir, result))
+}
+
+// staysRefused reports whether a finding rests on the search, which has shown that a refusal means "in progress".
+func staysRefused(p schedule.CrashPoint) bool {
+	return p.Final == string(contract.AnswerRefused) && p.Outcome.Breaks("recovers")
 }
 
 func judgeCrashPoints(s *combined.Stage, dir string, a Answers) error {

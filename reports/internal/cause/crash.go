@@ -150,7 +150,7 @@ func (p crashed) explain() (conclusion, advice string) {
 		return "The retry made the call again, and the other service carried out both.", keyForCall
 	case worst.Invariant == "at-most-once" && has(p.durable, (*access).isCall) && has(slices.Concat(p.durable, p.missing), inCallee):
 		return "The call to your other service was made again, and that service did its work again.", keyInCallee
-	case worst.Invariant == "recovers" && p.Final == "in-flight" && len(p.durable) > 0:
+	case worst.Invariant == "recovers" && (p.Final == "in-flight" || worst.InProgress) && len(p.durable) > 0:
 		if has(p.missing, func(a *access) bool { return strings.Contains(a.verb, "EXPIRE") }) {
 			return "The claim stayed without a lifetime.", expireAtOnce
 		}

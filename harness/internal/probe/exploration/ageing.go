@@ -29,7 +29,10 @@ const firstAge = 2 * time.Second
 
 // ageClaim retries a request that has no final answer, and lets up to some time pass for its claim.
 func (x *Exploration) ageClaim(ctx context.Context, c explore.Case, play explore.Play, limit time.Duration) explore.Play {
-	waits := func() bool { return play.Sent[len(play.Sent)-1].Status != 0 && x.isOpen(play) }
+	waits := func() bool {
+		last := play.Sent[len(play.Sent)-1]
+		return last.Status != 0 && x.isOpen(play) && !x.staysUnclear(x.retryClient(), last)
+	}
 	retry := func() { play = x.withRetry(ctx, c, play) }
 	if !x.ages || !x.observer.MayBackdate() || !x.isOpen(play) {
 		return play

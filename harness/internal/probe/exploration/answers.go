@@ -3,12 +3,14 @@ package exploration
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
 	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
+	"github.com/idemstorm/idemstorm/harness/schedule"
 )
 
 // answerRoute is the route whose answers are compared with controls. Requests that run together have none: their state
@@ -62,6 +64,28 @@ func (x *Exploration) outlastsSuccess(a explore.Attempt) bool {
 	return seen
 }
 
+// noteInProgress tells the crash points which refusals only mean that a key is in progress: they came while another
+// request of the schedule was at work, and both requests have succeeded.
+func (x *Exploration) noteInProgress(plays []explore.Play) {
+	for _, p := range plays {
+		if len(p.Sent) == 0 || !x.succeeded(p) || x.retryClient().Class(p.Sent[0]) != string(contract.AnswerRefused) {
+			continue
+		}
+		refusal := p.Sent[0]
+		wasAtWork := func(other explore.Play) bool {
+			return slices.ContainsFunc(other.Sent, func(a explore.Attempt) bool {
+				return x.isSuccess(a) && a.Request == refusal.Request && a.SentNS < refusal.DoneNS && refusal.DoneNS < a.DoneNS
+			})
+		}
+		if seen := &habit.Of(x.bed.Target).InProgress; slices.ContainsFunc(plays, wasAtWork) && len(seen.Load()) < mostInProgress {
+			seen.Store(schedule.AddNew(slices.Clip(seen.Load()), string(refusal.Answer)))
+		}
+	}
+}
+
+// mostInProgress bounds those refusals, whose text may differ for each key.
+const mostInProgress = 8
+
 // expectsExpiry reports whether waiting may end a claim whose lifetime the target file does not state.
 func (x *Exploration) expectsExpiry() bool {
 	return x.judge.Patience > x.judge.Recovery && !x.waitedInVain.Load()
@@ -82,7 +106,11 @@ func (x *crashRun) awaitClaim(ctx context.Context, c explore.Case, plays []explo
 	if x.expectsExpiry() && time.Since(began) >= x.judge.Patience {
 		x.waitedInVain.Store(true)
 	}
-	return x.askPastLimit(ctx, c, plays)
+	plays = x.askPastLimit(ctx, c, plays)
+	if p := plays[0]; x.isOpen(p) && !x.succeeded(p) && !x.endsAsCompleted(p) {
+		x.leftOpen.Store(true)
+	}
+	return plays
 }
 
 // assumedOfAnswers lists the guesses about answers and addresses that were used so far.

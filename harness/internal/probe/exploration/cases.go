@@ -177,6 +177,7 @@ func (x *Exploration) Scenario() (explore.Scenario, error) {
 			if err := x.awaitWork(ctx, plays); err != nil {
 				return schedule.Outcome{}, err
 			}
+			x.noteInProgress(plays)
 			facts, outcome, err := x.judge.Read(ctx, cs, plays, beside)
 			if err != nil {
 				return outcome, err
@@ -354,7 +355,10 @@ func (x *Exploration) askUntilFinal(ctx context.Context, c explore.Case, plays [
 		if succeeded && (completed || x.contract.Refuses(contract.OtherRequest, last.Status)) {
 			return true
 		}
-		if time.Duration(last.DoneNS-sent[0].SentNS) < longEnough {
+		if asked := time.Duration(last.DoneNS - sent[0].SentNS); asked < longEnough {
+			if x.rewinds() && x.staysUnclear(client, last) { // a rate limit may be why it rewinds, so the pauses double
+				_ = service.Pause(ctx, min(asked, longEnough-asked))
+			}
 			return false
 		}
 		repeated := last.Status/100 == 5 && last.Status == sent[0].Status && bytes.Equal(last.Answer, sent[0].Answer)

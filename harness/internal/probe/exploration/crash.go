@@ -14,6 +14,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
 	"github.com/idemstorm/idemstorm/harness/internal/store/drivers"
+	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/unnamed"
 	"github.com/idemstorm/idemstorm/harness/invariant"
 	"github.com/idemstorm/idemstorm/harness/schedule"
@@ -82,6 +83,7 @@ type crashRun struct {
 	parking
 
 	down      atomic.Bool // a store has an outage
+	leftOpen  atomic.Bool // a key got no final answer
 	leasesEnd bool        // setting a lease back has brought its work back
 }
 
@@ -119,7 +121,8 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 	} else {
 		x.judge.Patience = x.contract.RecoveryAfterFault()
 	}
-	x.suspects = nil
+	x.contract.Meanings.InProgress = habit.Of(x.bed.Target).InProgress.Load()
+	x.suspects, x.judge.Contract = nil, x.contract
 	var first setupRequests
 	request := func(name string, n int) explore.Actor {
 		return explore.Actor{Name: name, Act: func(ctx context.Context, c explore.Case) explore.Play {
@@ -242,7 +245,7 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 	if len(x.stores) > 0 {
 		result.Notes = append(result.Notes, "the server is also connected to "+service.Listed(x.stores)+": nothing failed there")
 	}
-	if o.reached != nil && x.reachesAll() {
+	if o.reached != nil && x.reachesAll() && (x.stuck.Load() || !x.leftOpen.Load()) {
 		o.reached()
 	}
 	x.noteResult(result.Violating+len(result.Afterwards), result.Doubts(), err)

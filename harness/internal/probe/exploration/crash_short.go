@@ -10,7 +10,7 @@ import (
 )
 
 // Shortened leaves out the faults that are like others, and ages claims instead of waiting for them. reached is called
-// if the points can strike all of the work, so that faults at random times would add little.
+// if faults at random times would add little: the points can strike all of the work, and leave no open key in doubt.
 func Shortened(o CrashOptions, reached func()) CrashOptions {
 	o.short, o.reached = true, reached
 	return o

@@ -14,6 +14,7 @@ type Habits struct {
 	EffectsWithin  Value[time.Duration] // how long its late work is awaited
 	Takeover       Value[time.Duration] // after which a retry has taken over a key
 	ClaimsAge      atomic.Bool          // a retry has taken over a key whose times the test had set back
+	InProgress     Value[[]string]      // see contract.Meanings
 	AssumedOfCalls Value[string]        // what the check assumes of invented answers
 
 	LastingRefusals Flags // the answers that a key has kept after its success

@@ -33,7 +33,7 @@ func newPointNamer() *namer {
 // the steps of both count.
 func (c *crash) nameSteps(ctx context.Context) error {
 	var played [][]namedStep
-	stable, varying := false, 0
+	stable, varying, between := false, 0, 0
 	c.known = map[string]bool{}
 	for try := 0; try < pointTries && (!stable || varying > 0); try++ {
 		now, err := c.playAlone(ctx)
@@ -43,9 +43,10 @@ func (c *crash) nameSteps(ctx context.Context) error {
 		for _, step := range now {
 			c.known[step.name] = true
 		}
-		for _, before := range played {
+		for n, before := range played {
 			if common, others, repeats := compareSteps(before, now); !stable || repeats && len(common) >= len(c.named) {
 				c.named, stable, varying = common, repeats, others
+				between = countOthers(slices.Concat(played[n+1:]...), slices.Concat(before, now))
 			}
 		}
 		played = append(played, now)
@@ -57,7 +58,7 @@ func (c *crash) nameSteps(ctx context.Context) error {
 	if !stable {
 		c.open("the " + attempt + " did not have the same durable effects twice when nothing failed")
 	}
-	if varying > 0 {
+	if varying += between; varying > 0 {
 		c.result.NotChecked = append(c.result.NotChecked, fmt.Sprintf("faults at %d steps that not every %s takes", varying, attempt))
 	}
 	for _, step := range c.named {
@@ -76,6 +77,18 @@ func compareSteps(before, now []namedStep) (common []namedStep, others int, repe
 	once := func(s namedStep) bool { return count[s.name] == 1 }
 	common = slices.DeleteFunc(slices.Clone(now), once)
 	return common, len(both) - 2*len(common), !slices.ContainsFunc(both, func(s namedStep) bool { return s.durable && once(s) })
+}
+
+// countOthers counts the different steps that are none of the known ones.
+func countOthers(steps, known []namedStep) int {
+	others := map[string]bool{}
+	for _, step := range steps {
+		others[step.name] = true
+	}
+	for _, step := range known {
+		delete(others, step.name)
+	}
+	return len(others)
 }
 
 // playAlone plays the first actor once without a fault.

@@ -2,6 +2,7 @@ package explore_test
 
 import (
 	"context"
+	"fmt"
 	"net/http"
 	"strings"
 	"sync"
@@ -109,18 +110,29 @@ func TestAReleaseThatComesAfterTheRetryTakesItsKeyAway(t *testing.T) {
 }
 
 // Every other request refreshes a cache first, and each lists the columns of its order in another way than the one before.
+// The refresh is struck, or else named as not checked.
 func TestACrashPointFindsItsStepAmongOthersThatVary(t *testing.T) {
+	t.Run("a read", func(t *testing.T) {
+		strikeVaryingSteps(t, `SELECT count(*) FROM orders`, "select select begin insert commit; 0 not checked")
+	})
+	t.Run("a write", func(t *testing.T) {
+		strikeVaryingSteps(t, `INSERT INTO orders (key) VALUES (gen_random_uuid())`, "select begin insert commit; 1 not checked")
+	})
+}
+
+func strikeVaryingSteps(t *testing.T, refresh, want string) {
 	var requests atomic.Int64
 	r := open(t, ordersSchema, explore.StageOptions{}, false, func(ctx context.Context, pool *pgxpool.Pool, key string) int {
 		read := `SELECT key, id FROM orders WHERE key = $1`
 		if requests.Add(1)%2 == 0 {
 			read = `SELECT id, key FROM orders WHERE key = $1`
-			_, _ = pool.Exec(ctx, `SELECT count(*) FROM orders`)
+			_, _ = pool.Exec(ctx, refresh)
 		}
 		_, _ = pool.Exec(ctx, read, key)
 		return inTransaction(ctx, pool, key, `INSERT INTO orders (key) VALUES ($1)`)
 	})
 	r.warm()
+	requests.Store(0)
 	got, err := r.stage.Crash(t.Context(), r.scenario(""), explore.CrashPlan{
 		Faults: []explore.Fault{{Name: "cut", Action: wire.Action{Verb: wire.CutBefore}}},
 		Class:  r.clients[0].Class, OneByOne: true,
@@ -134,7 +146,7 @@ func TestACrashPointFindsItsStepAmongOthersThatVary(t *testing.T) {
 	for _, point := range got.Points {
 		struck = append(struck, strings.ToLower(strings.Fields(point.SQL)[0]))
 	}
-	if strings.Join(struck, " ") != "select begin insert commit" || len(got.Open) > 0 || len(got.NotChecked) != 1 {
+	if fmt.Sprintf("%s; %d not checked", strings.Join(struck, " "), len(got.NotChecked)) != want || len(got.Open) > 0 {
 		t.Errorf("struck %q; open %q; not checked %q", struck, got.Open, got.NotChecked)
 	}
 }

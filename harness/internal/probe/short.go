@@ -29,7 +29,8 @@ func (t *Test) shorten(stage Stage, planned run.Options) Stage {
 	switch name := stage.Name; {
 	case name == "stalled-worker":
 		return t.withAgedClaims(stage)
-	case stage.LeftOut != "", name == "answers", name == "postgres-crash":
+	case stage.LeftOut != "", name == "answers":
+	case !run.CanShare(planned.Scenario.Faults): // it harms the server of a store, which no crash point does
 	case name == "race", name == "mismatch":
 		stage.Run = t.withFewerKeys(planned)
 	case name == "in-flight" && promises(contract.SameInFlight, contract.OtherInFlight):

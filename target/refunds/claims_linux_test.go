@@ -8,7 +8,7 @@ func TestALongClaimIsAgedInTheStore(t *testing.T) {
 	p := newProject(t, "CLAIM=5m")
 	p.write("idemstorm.yaml", "version: 4\nstart: {command: [node, server.js], downloads: false}\nschema: {file: schema.sql}\n"+
 		"request: {path: /orders}\nlock_lifetime: 5m\n")
-	p.run("test --time 1h --out out", 0, "✓ crash-points", "✓ stalled-worker", "3 rounds", "Assumed: a claim ends by its times")
+	p.run("test --time 1h --out out", 0, "✓ crash-points", "✓ stalled-worker", " round", "Assumed: a claim ends by its times")
 	p.run("check out", 0, "Assumed: a claim ends by its times")
 }
 

@@ -51,7 +51,7 @@ run() { # EXAMPLE baseline|now [FLAG…]. Each program gets the newest version o
 		"$program" test --out "$work/out" "${@:3}"
 	else
 		"$program" test --out "$work/out" "${@:3}" --curl "$(curl_line "$1")" "${schema[@]}" --sealed=$sealed --allow "$work/starts" -- ./start
-	fi </dev/null
+	fi </dev/null || return # set -e would end the shell before time prints
 }
 
 prepare() { # EXAMPLE. Its start command also counts the starts.

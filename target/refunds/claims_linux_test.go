@@ -1,6 +1,10 @@
 package refunds_test
 
-import "testing"
+import (
+	"os"
+	"strings"
+	"testing"
+)
 
 const order = "curl -X POST localhost:3000/orders -H Idempotency-Key:1"
 
@@ -10,6 +14,16 @@ func TestALongClaimIsAgedInTheStore(t *testing.T) {
 		"request: {path: /orders}\nlock_lifetime: 5m\n")
 	p.run("test --time 1h --out out", 0, "✓ crash-points", "✓ stalled-worker", " round", "Assumed: a claim ends by its times")
 	p.run("check out", 0, "Assumed: a claim ends by its times")
+}
+
+// No line of the file says how long a claim lasts, or what 409 means.
+func TestAClaimOfUnknownLengthIsAgedForAStalledRequest(t *testing.T) {
+	p := newProject(t, "CLAIM=60s")
+	p.test(order, "--skip answers,variations,race,fail-open", 0, "✓ stalled-worker")
+	stalled, err := os.ReadFile(p.dir + "/out/stalled-worker/result.json")
+	if err != nil || !strings.Contains(string(stalled), "a claim ends by its times") {
+		t.Errorf("the stalled request has really waited: %v\n%s", err, stalled)
+	}
 }
 
 func TestALateCommitIsFoundWithAnAgedClaimAndConfirmedWithARealOne(t *testing.T) {

@@ -27,11 +27,12 @@ const assumedOfAgeing = "a claim ends by its times in the store alone. The test 
 // firstAge is the first step. Each further one doubles the age, since a large step could also end the retention of a key.
 const firstAge = 2 * time.Second
 
-// ageClaim retries a request that has no final answer, and lets up to some time pass for its claim.
-func (x *Exploration) ageClaim(ctx context.Context, c explore.Case, play explore.Play, limit time.Duration) explore.Play {
+// ageClaim retries a request that has no final answer, and lets up to some time pass for its claim. isHeld says that the
+// first attempt is still at work, so that any answer but a final one comes from its claim.
+func (x *Exploration) ageClaim(ctx context.Context, c explore.Case, play explore.Play, limit time.Duration, isHeld bool) explore.Play {
 	waits := func() bool {
 		last := play.Sent[len(play.Sent)-1]
-		return last.Status != 0 && x.isOpen(play) && !x.staysUnclear(x.retryClient(), last)
+		return last.Status != 0 && x.isOpen(play) && (isHeld || !x.staysUnclear(x.retryClient(), last))
 	}
 	retry := func() { play = x.withRetry(ctx, c, play) }
 	if !x.ages || !x.observer.MayBackdate() || !x.isOpen(play) {

@@ -50,7 +50,7 @@ func (x *crashRun) noteClaim(plays []explore.Play) {
 // park implements explore.CrashPlan.Park, for a claim that does not age. Jobs would work on a parked key at the time of another one.
 func (x *crashRun) park(ctx context.Context, c explore.Case, plays []explore.Play, beside explore.SideEffects) ([]explore.Play, *explore.Parked) {
 	if x.stage.ActingProcess() == nil {
-		plays[0] = x.ageClaim(ctx, c, plays[0], x.patience()-longEnough)
+		plays[0] = x.ageClaim(ctx, c, plays[0], x.patience()-longEnough, false)
 	}
 	if x.aged || x.claimLasts == 0 || x.parkingEnded || x.rewinds() || x.window == nil || x.stage.FollowsWork() || x.declaresWork() || x.observer.Wait() > 0 {
 		return plays, nil

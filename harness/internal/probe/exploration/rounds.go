@@ -159,7 +159,7 @@ func (x *Exploration) retryFor(ctx context.Context, c explore.Case, d time.Durat
 	client, until := x.retryClient(), time.Now().Add(d)
 	var sent []explore.Attempt
 	if x.ages {
-		sent = x.ageClaim(ctx, c, x.send(ctx, client, c, target.Usual), d).Sent
+		sent = x.ageClaim(ctx, c, x.send(ctx, client, c, target.Usual), d, true).Sent
 	}
 	if isAgeing.Store(false); len(sent) == 0 || !client.Final(sent[len(sent)-1]) {
 		isOver := func([]explore.Attempt) bool { return time.Now().After(until) }

@@ -50,8 +50,13 @@ func (t *Test) crashAs(ctx context.Context, turn *Turn, o exploration.CrashOptio
 
 // crash gives a stage the result of some crash points, which reproduce repeats; "" if `explore` does.
 func (t *Test) crash(ctx context.Context, turn *Turn, o exploration.CrashOptions, reproduce string) error {
-	if o.First, o.ByClass, o.Fill = !t.All && !t.expectsFindings(turn.Name), true, t.Time/2; t.Short {
-		o = exploration.Shortened(o, func() { t.struckAll.CompareAndSwap(false, turn.Name == CrashPoints) })
+	o.First, o.ByClass, o.Fill = !t.All && !t.expectsFindings(turn.Name), true, t.Time/2
+	if t.Short {
+		o = exploration.Shortened(o, func() {
+			if turn.Name == CrashPoints {
+				t.struckAll.Store(true)
+			}
+		})
 	}
 	o.Progress = func(_, of int) {
 		turn.Points = of

@@ -132,6 +132,16 @@ mistakes: ## idemstorm test with its defaults on every mistake and correct servi
 	$(GO) test -tags bars -count 1 -v -timeout 3h -run TheDefaults ./target/services -names "$(NAMES)" -keep "$(CURDIR)/runs/mistakes" \
 	  $(if $(RENEW),-renew) $(if $(RECORD),-record "$(CURDIR)/reports/testdata/mistakes")
 
+# The mistakes come from runs/mistakes, so `make mistakes` runs first. Without it: make corpus -o mistakes
+CORRECT := $(addprefix $(CURDIR)/runs/mistakes/,gifts queue shop tickets wallet)
+.PHONY: corpus
+corpus: mistakes ## record anew the facts of correct and broken services, which make check judges without a server
+	rm -rf runs/earned
+	$(GO) test -count 1 ./target/earned -keep "$(CURDIR)/runs/earned"
+	$(GO) test -count 1 ./harness/internal/rule/corpus \
+	  -correct "$(CORRECT) $$(ls -d "$(CURDIR)"/runs/earned/* | grep -v -- -broken | xargs)" \
+	  -broken "$(filter-out $(CORRECT),$(wildcard $(CURDIR)/runs/mistakes/*-*)) $$(echo "$(CURDIR)"/runs/earned/*-broken)"
+
 # A run with a wrong verdict stays in runs/consumers. For the seconds, use PARALLEL=1.
 .PHONY: consumers
 consumers: RUNS = 1

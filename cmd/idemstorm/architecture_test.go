@@ -14,7 +14,7 @@ const module = "github.com/idemstorm/idemstorm/"
 
 // layers lists the packages from the bottom to the top. A package may import only from lower layers.
 var layers = [][]string{
-	{"harness/internal/trigger/answerlimit", "harness/internal/rule/guess/names", "harness/internal/target/textfile", "harness/internal/trigger/throttle"},
+	{"harness/internal/trigger/answerlimit", "harness/internal/rule/legacy/names", "harness/internal/target/textfile", "harness/internal/trigger/throttle"},
 	{"harness/internal/target/renewal", "harness/internal/target/openapi", "harness/internal/target/variables", "harness/internal/target/habit"},
 	{"harness/internal/store/aws", "harness/internal/testbed/callkey", "harness/internal/step/durable", "harness/internal/change/notify", "harness/internal/testbed/selfsigned"},
 	{"harness/internal/trigger/browser", "harness/internal/testbed/trust", "harness/internal/trigger/webhook"},
@@ -38,7 +38,8 @@ var layers = [][]string{
 	{"harness/internal/step"},
 	{"harness/internal/store"},
 	{"harness/internal/testbed/dialled", "harness/internal/store/broker", "harness/internal/store/draft", "harness/internal/trigger"},
-	{"harness/combined", "harness/internal/rule/guess", "harness/serial", "harness/internal/testbed/unnamed"},
+	{"harness/combined", "harness/internal/rule/legacy", "harness/serial", "harness/internal/testbed/unnamed"},
+	{"harness/internal/rule/decide"},
 	{"harness/invariant"},
 	{"cmd/internal/recorded", "reports/internal/cause"},
 	{"harness/internal/change/capture", "harness/statement"},
@@ -57,7 +58,7 @@ var layers = [][]string{
 	{"harness", "harness/internal/probe"},
 	{"harness/stages"},
 	{"harness/subject", "harness/bench/claim", "harness/conformance", "harness/idemtest", "harness/trials", "harness/workers"},
-	{"cmd/idemstorm", "harness/internal/growth", "harness/internal/live", "harness/internal/quick"},
+	{"cmd/idemstorm", "harness/internal/growth", "harness/internal/rule/corpus", "harness/internal/live", "harness/internal/quick"},
 }
 
 // anyDriver stands for each folder below harness/internal/store that has no layer of its own. So no driver imports another.

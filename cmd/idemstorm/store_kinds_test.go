@@ -42,7 +42,7 @@ var mayBranchOnKinds = map[string][]string{
 	},
 	"released names, and the rules for saved files, which lie below the drivers": {
 		"harness/explore/released.go", "harness/fault/released.go", "harness/testbed/released.go",
-		"harness/history/event.go:fillMissingFields", "harness/internal/rule/guess/",
+		"harness/history/event.go:fillMissingFields", "harness/internal/rule/legacy/",
 		"harness/internal/rule/effect/change.go:HoldsKeys", "harness/internal/rule/effect/naming.go:pattern",
 	},
 	"the bundled server and its benchmarks": {

@@ -91,6 +91,8 @@ type CrashPlan struct {
 
 	// Park is called before Settle, with OneByOne and one actor. It may put the key aside, or else returns nil.
 	Park func(ctx context.Context, c Case, plays []Play, beside SideEffects) ([]Play, *Parked)
+	// Refresh is called when a request has twice left out the step of a point, and a durable effect with it. It may be nil.
+	Refresh func(context.Context) error
 	// Fill is the time in all after which the last round of a long request ends; default two minutes.
 	Fill time.Duration
 	// Starting reports whether a fault with a Strike would wait for a start. Then another point runs first. It may be nil.
@@ -233,7 +235,7 @@ func (r *scheduleRun) first(ctx context.Context) (*schedule.Step, Moment, error)
 
 // point injects a fault at its step, heals it, and judges the key, in group where nothing has to wait for that.
 func (c *crash) point(ctx context.Context, p plannedPoint, group *errgroup.Group) error {
-	n, fault, without := p.step, p.fault, 0
+	n, fault, without, missed := p.step, p.fault, 0, 0
 	for range pointTries + 1 { // one more for the end of parking
 		r, err := c.stage.begin(ctx, c.scenario)
 		if err != nil {
@@ -267,6 +269,10 @@ func (c *crash) point(ctx context.Context, p plannedPoint, group *errgroup.Group
 		if !struck {
 			if c.didWithout(instead) {
 				without++
+			} else if missed++; missed == 2 && c.plan.Refresh != nil {
+				if err := c.plan.Refresh(ctx); err != nil {
+					return err
+				}
 			}
 			continue
 		}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/history"
+	"github.com/idemstorm/idemstorm/harness/internal/rule/decide"
 	"github.com/idemstorm/idemstorm/harness/verdict"
 )
 
@@ -78,7 +79,7 @@ var atMostOnce = Invariant{
 // asksAboutCall makes a question of a doubled call, if the test itself may have changed its key.
 func (ix *index) asksAboutCall(res *result) bool {
 	if ix.effects.MayRekey {
-		res.doubt, res.asked, res.questions = rekeyed.Text, true, verdict.AddQuestions(res.questions, rekeyed)
+		res.doubt, res.asked, res.questions = decide.Rekeyed.Text, true, verdict.AddQuestions(res.questions, decide.Rekeyed)
 	}
 	return ix.effects.MayRekey
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/history"
+	"github.com/idemstorm/idemstorm/harness/internal/rule/decide"
 	"github.com/idemstorm/idemstorm/harness/verdict"
 )
 
@@ -82,7 +83,7 @@ func TestADoubledCallIsAQuestionIfTheTestMayHaveChangedItsKey(t *testing.T) {
 		}
 		in.Effects.MayRekey = true
 		v := Judge(in)
-		if f := findingOf(v, "at-most-once"); f.Status != c.want || slices.ContainsFunc(v.Questions, rekeyed.Same) != (c.want == verdict.Inconclusive) {
+		if f := findingOf(v, "at-most-once"); f.Status != c.want || slices.ContainsFunc(v.Questions, decide.Rekeyed.Same) != (c.want == verdict.Inconclusive) {
 			t.Errorf("%s: %v, want %v; questions %v", name, f.Status, c.want, v.Questions)
 		}
 	}

@@ -6,10 +6,11 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/idemstorm/idemstorm/harness/internal/rule/decide"
+
 	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/history"
 	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
-	"github.com/idemstorm/idemstorm/harness/internal/rule/guess"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/verdict"
 )
@@ -33,13 +34,6 @@ const (
 
 const noKeyRows = "evidence.executions: missing, and no table shows the key of each execution; write a query that does"
 
-// rekeyed is the question about a doubled call whose key the test may have changed; see effect.Model.MayRekey.
-var rekeyed = verdict.Question{
-	Kind: verdict.Unconfirmed, Owner: idAtMostOnce,
-	Text: "A job made a call twice, after Idemstorm had set back the times in its row to end its lease. That may have changed the " +
-		"idempotency key of the call. Shorten the lease for tests, and write how long it takes: recovers_within: 10s",
-}
-
 var effectInvariants = []string{idAtMostOnce, idAckedDurable, idExecutedNotRefused}
 
 func judgeEffects(c effect.Comparison) effectVerdict {
@@ -57,18 +51,14 @@ func judgeEffects(c effect.Comparison) effectVerdict {
 		case d.More:
 			id = idAtMostOnce
 		}
-		switch {
-		case d.Rekeyed:
-			v.ask(id, rekeyed)
-		case d.Class == effect.Effect:
+		switch decided := decide.About(d, c.Declared); decided.Account {
+		case verdict.AccountViolation:
 			v.violations[id] = append(v.violations[id], effectViolation(d))
 			v.contexts[d.Sentence], proven[id] = d.Context, append(proven[id], d)
-		case c.Declared.Guess && (guess.Harmless(d) && !d.BySize || guess.Unseen(d)) && !d.In(c.Declared.Once):
+		case verdict.AccountDeclared:
 			v.assume(d)
-		case d.JobQueue != nil && !d.In(c.Declared.Once):
-			v.ask(id, questionAboutJobQueue(d))
 		default:
-			v.ask(id, questionAbout(d, c.Declared))
+			v.ask(id, decided.Question)
 		}
 	}
 	for id, list := range proven {
@@ -94,71 +84,6 @@ func (v *effectVerdict) ask(id string, q verdict.Question) {
 	v.doubts[id], v.questions = schedule.AddNew(v.doubts[id], q.String()), verdict.AddQuestions(v.questions, q)
 }
 
-func declare(d effect.Difference, when, field string) verdict.Fix {
-	return verdict.Fix{If: when, Field: field, Value: d.Declaration(), List: true}
-}
-
-// questionAbout offers the lines that answer it, and recommends one if it can. None of them switches off the main effect.
-func questionAbout(d effect.Difference, declared effect.Declared) verdict.Question {
-	q := verdict.Question{Kind: verdict.AmbiguousPlace, Place: d.Place.String(), Owner: d.Owner(), Text: d.Sentence}
-	if len(d.Example) > 0 {
-		q.Example = d.Example[len(d.Example)-1].String()
-	}
-	ignoreIf, once := "it only counts or logs", declare(d, "this is an effect", "once")
-	once.Recommended = guess.Work(d)
-	switch {
-	case d.Place == effect.LostJobs:
-		q.Fixes = []verdict.Fix{{If: "you retry such jobs by hand, or can do without them", Field: "jobs", Value: "{may_be: lost}"}}
-		return q
-	case d.Store == effect.Unnamed:
-		q.Kind, q.Example = verdict.UnnamedConnection, ""
-		q.Text += " If it must not happen twice, name that service under calls or stores."
-		q.Fixes = []verdict.Fix{declare(d, "the service may reach it with each attempt", "allow")}
-		return q
-	case d.During == effect.Late:
-		q.Kind, ignoreIf = verdict.LateWork, "they do not"
-		q.Fixes = []verdict.Fix{{If: declared.Words().Requests + " cause this", Field: "effects_within", Value: "5s", Recommended: true}}
-	case d.Destination() != "" && d.Class != effect.Unproven:
-		q.Fixes = []verdict.Fix{once, declareMessages(d)}
-		q.Fixes[1].Recommended = !once.Recommended && d.More // a lost message may be a job or a notice, so the user must choose
-		return q
-	case d.State && declared.MayHaveJobs(): // to ignore it could hide a job that is lost or runs twice
-		q.Text += " It may be the state of work that takes longer than the test has waited. If so, write that time in effects_within."
-		q.Fixes = []verdict.Fix{declare(d, "it only moves on with time", "not_compared")}
-		return q
-	case d.OnlyTrace && d.More && d.Class == effect.Ambiguous && !once.Recommended: // to ignore it could hide all that was doubled
-		q.Text += " No other place would show whether the work was done again. Look at what the code does when it counts."
-		q.Fixes = []verdict.Fix{once, declare(d, ignoreIf, "not_compared")}
-		return q
-	case d.Class == effect.Unproven:
-		ignoreIf = declared.Words().Requests + " may change it in different ways"
-	case d.Store == effect.Calls && !d.More:
-		once.If, once.Recommended = "it must never be lost", d.Keyed && slices.Contains(declared.OnceCalls, d.Table)
-		mayLose := !once.Recommended
-		if mayLose && d.Keyed && declared.MayHaveJobs() { // the job is lost or only late, and neither line is safe to recommend
-			mayLose = false
-			q.Text += " But this call has an idempotency key, so a job can repeat it. If yours does so later, write recovers_within."
-		}
-		service := effect.Place{Table: d.Owner()}.Declaration()
-		q.Fixes = []verdict.Fix{once, {
-			If: "a crash may lose this call", Field: "calls", Value: "{" + service + ": {may_be: lost}}", Recommended: mayLose,
-		}}
-		return q
-	case slices.Contains(declared.OnceCalls, d.Table):
-		ignoreIf = "it may be repeated"
-	case d.Store == effect.Calls:
-		ignoreIf, q.Fixes = "the call may be repeated", []verdict.Fix{once}
-	default:
-		q.Fixes = []verdict.Fix{once}
-	}
-	if !d.Main {
-		ignore := declare(d, cmp.Or(d.HarmlessIf, ignoreIf), "not_compared")
-		ignore.Recommended = len(q.Fixes) > 0 && !q.Fixes[0].Recommended && !(d.Claim && d.More)
-		q.Fixes = append(q.Fixes, ignore)
-	}
-	return q
-}
-
 func effectViolation(d effect.Difference) violation {
 	v := violation{Sentence: d.Sentence, Repeated: d.During == effect.Repetition && !d.OtherDelivery}
 	v.Harm, v.Expected, v.Seen = describeHarm(d)
@@ -174,26 +99,16 @@ func effectViolation(d effect.Difference) violation {
 	v.Called, v.Published = d.Store == effect.Calls, d.Store == effect.Messages
 	switch {
 	case d.Destination() != "":
-		v.Offer = declareMessages(d)
+		v.Offer = decide.AllowMessages(d)
 	case d.Table == "", d.Main, d.During == effect.Refusal && d.Store == effect.Calls:
 	case d.Store == effect.Calls && d.Undeclared:
-		v.Offer = declare(d, "this call only reads or reports", "not_compared")
+		v.Offer = decide.Declare(d, "this call only reads or reports", "not_compared")
 	case d.Store == effect.Messages:
-		v.Offer = declare(d, "its receivers recognise a duplicate", "not_compared")
+		v.Offer = decide.Declare(d, "its receivers recognise a duplicate", "not_compared")
 	case d.Store != effect.Calls && d.Column == "" && !d.Taken && !d.Carries && !d.Asked && !d.Claim: // nothing tells a statistic from a stock
-		v.Offer = declare(d, d.Place.String()+" is only a log", "not_compared")
+		v.Offer = decide.Declare(d, d.Place.String()+" is only a log", "not_compared")
 	}
 	return v
-}
-
-// declareMessages is the line that allows what has happened to the messages of a queue.
-func declareMessages(d effect.Difference) verdict.Fix {
-	when, mayBe := "its receivers can do without a message", "lost"
-	if d.More {
-		when, mayBe = "its receivers recognise a duplicate", "repeated"
-	}
-	queue := effect.Place{Table: d.Destination()}.Declaration()
-	return verdict.Fix{If: when, Field: "publishes", Value: fmt.Sprintf("{%s: {may_be: %s}}", queue, mayBe)}
 }
 
 // withOperation adds the key and the attempts of the operation whose rows surround the changes that are too many.

@@ -21,6 +21,8 @@ func describeHarm(d effect.Difference) (harm, expected, seen string) {
 		return "A duplicate caused one more " + one, d.Expected, "one more " + one
 	case d.During == effect.Repetition:
 		return "A duplicate changed " + d.Place.String(), d.Expected, d.Seen
+	case d.During == effect.Idle && counted:
+		return "One request causes a " + one + " again and again", d.Expected, d.Seen
 	case d.During == effect.AtFault:
 		return "A message was published for work that was rolled back", d.Expected, d.Seen
 	case d.During == effect.Refusal && d.Store == effect.Calls:

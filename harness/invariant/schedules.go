@@ -10,6 +10,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/history"
+	"github.com/idemstorm/idemstorm/harness/internal/rule/decide"
 	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/serial"
@@ -116,7 +117,7 @@ func JudgeSchedule(c contract.Contract, controls *effect.Model, f ScheduleFacts)
 		subject = "One operation"
 	}
 	if n := len(f.Calls); n > 1 && mayRekey {
-		j.ask(rekeyed)
+		j.ask(decide.Rekeyed)
 	} else if n > 1 && !(schedule.Outcome{Violated: j.Violated}).Breaks(idAtMostOnce) {
 		kinds := strings.Join(slices.Compact(slices.Sorted(slices.Values(f.Calls))), ", ")
 		j.Violated = slices.Insert(j.Violated, 0, schedule.Violation{

@@ -104,6 +104,7 @@ func (o *Observer) Learn(ctx context.Context, prepare Prepare, further ...effect
 		}
 		f.Declared.Deferred = f.Declared.Deferred || late
 	})
+	o.restPrepared(ctx, prepare)
 	if late { // a worker that polls may have been early by chance
 		o.wait = max(o.wait, idleFor+service.Promptly)
 	}
@@ -112,6 +113,16 @@ func (o *Observer) Learn(ctx context.Context, prepare Prepare, further ...effect
 		wait = max(wait, idleFor)
 	}
 	o.send(ctx, prepare, slices.Concat(further, careful), wait)
+}
+
+// restPrepared shows what a timer does for an operation that has had its setup, and no request.
+func (o *Observer) restPrepared(ctx context.Context, prepare Prepare) {
+	if len(o.bed.Target.Setup) == 0 || !o.Model().NeedsPrepared() {
+		return
+	}
+	if _, err := prepare(ctx, effect.Fresh, len(o.sent)); err == nil { // otherwise the next control says why
+		o.AddControl(o.Rest(ctx, effect.Prepared, 0))
+	}
 }
 
 // noteCalls tells the target which calls a fresh request makes. Those of the start or of a log-in do not count.

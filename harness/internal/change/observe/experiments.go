@@ -19,8 +19,8 @@ const (
 	noSuchPage = "/idemstorm-no-such-page"
 )
 
-// Experiment asks what the controls of Learn have left open. It sends the request to a page that does not exist, and
-// with each of its fixed numbers changed. An experiment that the service does not take shows nothing.
+// Experiment asks what the controls of Learn have left open. It sends the request to a page that does not exist,
+// without its values, and with each of its fixed numbers changed. An experiment that the service does not take shows nothing.
 func (o *Observer) Experiment(ctx context.Context, c *service.Client) {
 	if !o.Active() || c.Target.Running() || c.Target.Consumes() {
 		return
@@ -29,6 +29,12 @@ func (o *Observer) Experiment(ctx context.Context, c *service.Client) {
 		elsewhere := func(_, body, _ string) (string, string) { return noSuchPage, body }
 		if o.try(ctx, c, effect.NoWork, elsewhere) {
 			o.try(ctx, c, effect.NoWork, elsewhere)
+		}
+	}
+	if o.Active() && o.Model().NeedsNoWork() {
+		empty := func(path, body, _ string) (string, string) { return path, emptyLike(body) }
+		if o.try(ctx, c, effect.Invalid, empty) {
+			o.try(ctx, c, effect.Invalid, empty)
 		}
 	}
 	if !o.Active() || !o.Model().NeedsVaried() {
@@ -41,6 +47,14 @@ func (o *Observer) Experiment(ctx context.Context, c *service.Client) {
 	if len(fixed) > 0 { // it puts back what the others have overwritten
 		o.try(ctx, c, effect.WarmUp, func(path, body, _ string) (string, string) { return path, body })
 	}
+}
+
+// emptyLike is a body of the same type without any value.
+func emptyLike(body string) string {
+	if strings.HasPrefix(strings.TrimSpace(body), "{") {
+		return "{}"
+	}
+	return ""
 }
 
 // try sends a changed request under a new key. It reports whether that has become a control.
@@ -75,6 +89,8 @@ func wasTaken(kind effect.Kind, status int) bool {
 	switch kind {
 	case effect.NoWork:
 		return status == http.StatusNotFound
+	case effect.Invalid:
+		return status == http.StatusBadRequest || status == http.StatusUnprocessableEntity
 	case effect.Varied, effect.WarmUp:
 		return contract.Success(status)
 	}

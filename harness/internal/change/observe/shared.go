@@ -62,7 +62,9 @@ func (o *Observer) Refer(c Controls) {
 	if !o.Active() || len(c.facts.Controls) == 0 {
 		return
 	}
-	isExperiment := func(w effect.Window) bool { return w.Kind == effect.Varied || w.Kind == effect.NoWork }
+	isExperiment := func(w effect.Window) bool {
+		return slices.Contains([]effect.Kind{effect.Varied, effect.NoWork, effect.Invalid, effect.Prepared}, w.Kind)
+	}
 	o.Update(func(f *effect.Facts) {
 		f.Reference, f.Controls = c.facts.Controls, slices.DeleteFunc(slices.Clone(f.Controls), isExperiment)
 		for _, w := range c.facts.Controls {

@@ -87,6 +87,18 @@ type crashRun struct {
 	leasesEnd bool        // setting a lease back has brought its work back
 }
 
+// restartServers brings back a connection that an earlier fault has cut, and that the service never opens again.
+func (x *crashRun) restartServers(ctx context.Context) error {
+	for _, server := range x.bed.Replicas {
+		if server.Running() {
+			if err := errors.Join(server.Kill(), server.Start(ctx)); err != nil {
+				return fmt.Errorf("start %s again: %w", server.Name(), err)
+			}
+		}
+	}
+	return nil
+}
+
 // idleCrashRun has no testbed. It can only list its faults.
 func idleCrashRun() *crashRun { return &crashRun{Exploration: &Exploration{system: &system{}}} }
 
@@ -103,6 +115,9 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 	}
 	if x.ages = o.short; o.short && x.reachesAll() {
 		faults = withoutAlike(faults)
+	}
+	if len(o.Faults) == 0 && o.choose == nil && !o.Replayed && !o.Cross && x.bed.FeedsItself() && x.observer.Active() {
+		faults = slices.Insert(faults, 0, x.slowStep(ctx))
 	}
 	if o.choose != nil {
 		faults = o.choose(x, faults)
@@ -171,7 +186,8 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 		Starting: func() bool { return x.opts.series != nil && x.spareIsStarting() },
 		OneByOne: len(x.bed.Replicas) == 1 || len(x.judge.Always) > 0 || x.countsCalls() || x.callsCompanions() || x.observer.Active(),
 		Judge: func(ctx context.Context, c explore.Case, plays []explore.Play, beside explore.SideEffects) (schedule.Outcome, error) {
-			beside.Plays = first.get(c.Key)
+			beside.Plays, x.overtaken = first.get(c.Key), isSlowStep(beside)
+			defer func() { x.overtaken = false }()
 			outcome, err := x.judgePoint(ctx, c, plays, beside)
 			if errors.Is(err, explore.ErrRepeat) && x.parked > 0 {
 				return outcome, err
@@ -185,7 +201,8 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 			}
 			return outcome, err
 		},
-		Saved: saved,
+		Saved:   saved,
+		Refresh: x.restartServers,
 		Park: func(ctx context.Context, c explore.Case, plays []explore.Play, beside explore.SideEffects) ([]explore.Play, *explore.Parked) {
 			beside.Plays = first.get(c.Key)
 			return x.park(ctx, c, plays, beside)

@@ -189,6 +189,7 @@ func (x *comparison) isNew(d effect.Difference) bool { return !slices.Contains(x
 func (x *Exploration) countOperations(ctx context.Context, w *window, plays []explore.Play, executions int) effect.Operations {
 	x.settleOthers(ctx, w)
 	n, shown := w.others, !x.judge.NoExecutions
+	n.Faultless, n.Overtaken = x.searching || x.overtaken, x.overtaken
 	switch success := slices.ContainsFunc(plays, x.succeeded); {
 	case x.endpoint.Effect.None || x.endpoint.NoKey: // each attempt may be executed
 		for _, p := range plays {

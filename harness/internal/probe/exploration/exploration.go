@@ -79,6 +79,8 @@ func (x *Exploration) Explore(ctx context.Context, o explore.Options) (schedule.
 func (x *Exploration) search(ctx context.Context, scenario explore.Scenario, o explore.Options) (schedule.Result, error) {
 	allowed, _ := x.Reducible()
 	o.Reduce, o.Classes = o.Reduce && allowed, scenario.Classes()
+	x.searching = true
+	defer func() { x.searching = false }()
 	o.Began = time.Now() // each repetition of the search has only the time that is left
 	return x.judged(ctx, scenario, func(s explore.Scenario) (schedule.Result, error) {
 		result, err := x.searchWithinLimit(ctx, s, o)
@@ -126,6 +128,8 @@ type Exploration struct {
 	judge   *explore.Judge
 	awaited atomic.Int64 // how many keys have had the time for their effects
 
+	searching    bool        // only the order of the steps varies
+	overtaken    bool        // see slowStep
 	crashing     bool        // faults strike at the steps; then no key expires by itself
 	replaying    bool        // they strike only duplicates, whose work is done
 	stuck        atomic.Bool // a key had no final answer in time: the verdict is known, so the other keys get less time

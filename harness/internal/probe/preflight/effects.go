@@ -10,9 +10,10 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/change/observe"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
+	"github.com/idemstorm/idemstorm/harness/internal/rule/decide"
 	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
-	"github.com/idemstorm/idemstorm/harness/internal/rule/guess"
 	"github.com/idemstorm/idemstorm/harness/invariant"
+	"github.com/idemstorm/idemstorm/harness/verdict"
 )
 
 // Proposal is a declaration for a place whose behaviour does not tell whether it is an effect.
@@ -116,21 +117,27 @@ func (c *targetCheck) sendDuplicates(ctx context.Context, o *observe.Observer) [
 	})
 }
 
-// propose proposes a declaration if a difference is ambiguous. Here names may help, because the user reads the proposal.
+// propose says that a difference is ambiguous, if it is. It proposes the declaration that a proof supports.
 func (c *targetCheck) propose(d effect.Difference) bool {
 	if d.Class != effect.Ambiguous || d.During == effect.Late || d.Store == effect.Unnamed {
 		return false
 	}
-	p, otherwise := Proposal{"once", d.Declaration()}, "If it only counts or logs, name it under not_compared instead"
-	if d.Main {
-		otherwise = "It is the main effect"
-	} else if !guess.Work(d) {
-		p.Field, otherwise = "not_compared", "If it must happen only once, name it under once instead"
-	}
 	if d.During == effect.Tested {
 		d.Sentence = fmt.Sprintf("Concurrent duplicates changed %s, which a single %s does not.", d.Place, c.Target.Words().Request)
 	}
-	c.proposal(p)
-	c.say(CheckNote{Unjudged, fmt.Sprintf("effects: %s Proposed: %s: [%s]. %s", d.Sentence, p.Field, p.Place, otherwise)})
+	fix, _ := decide.About(d, effect.Declared{}).Recommended()
+	otherwise := "If it must happen only once, name it under once instead"
+	switch {
+	case fix.Field != verdict.FieldOnce && fix.Field != verdict.FieldNotCompared:
+		c.say(CheckNote{Unjudged, fmt.Sprintf("effects: %s If it must happen only once, write once: [%s]. "+
+			"If it only counts or logs, write not_compared: [%[2]s]", d.Sentence, d.Declaration())})
+		return true
+	case d.Main:
+		otherwise = "It is the main effect"
+	case fix.Field == verdict.FieldOnce:
+		otherwise = "If it only counts or logs, name it under not_compared instead"
+	}
+	c.proposal(Proposal{fix.Field, d.Declaration()})
+	c.say(CheckNote{Unjudged, fmt.Sprintf("effects: %s Proposed: %s: [%s]. %s", d.Sentence, fix.Field, d.Declaration(), otherwise)})
 	return true
 }

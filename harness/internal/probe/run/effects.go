@@ -120,6 +120,7 @@ func (r *run) recordTraffic(ctx context.Context, set evidence.Set) error {
 	if err := r.checkStart(ctx, traffic.Done); err != nil {
 		return err
 	}
+	traffic.Faultless = len(r.Scenario.Faults) == 0 && !r.Scenario.NeedsHold()
 	if len(r.Scenario.Faults) > 0 {
 		traffic.Operations = r.observer.AllowForFailedJobs(traffic, givenUp)
 		traffic.Operations = r.observer.AllowForLostJobs(traffic)

@@ -194,7 +194,7 @@ func (m *Model) addBackground(c *Comparison) {
 	inFresh, inRepetitions := inAll(m.fresh, unattributed), inAll(m.repetitions, unattributed)
 	for _, a := range aspectsOf(m.idle...) {
 		changes := a.quantity == added || talliesOf(m.idle, a).some((*tally).exists)
-		if !changes || m.exempt(a) || !m.isBackground(a) || m.facts.Declared.Shared {
+		if !changes || m.exempt(a) || slices.Contains(m.repeated, a.Table) || !m.isBackground(a) || m.facts.Declared.Shared {
 			continue
 		}
 		if inFresh[a.Place] || inRepetitions[a.Place] && m.background[write{a.Place, changed}].isRegular() ||

@@ -156,16 +156,8 @@ func withoutKey(call *row) values {
 	return v
 }
 
-// seemsToAct only serves a recommendation. A GET seems to act if its query has a sentence that the client did not send.
-func (m *Model) seemsToAct(call *row, w *measured) bool {
-	sent := readCall(call)
-	if sent.Method != "GET" {
-		return !sent.isQuery() && !w.addressesDocument(call, w.tablesByID(func(r *row) bool { return r.store.holdsRows() }))
-	}
-	for _, text := range call.document().values() {
-		if len(strings.Fields(text)) > 2 && !strings.ContainsAny(text, "=<>") && !w.request.hasMember(text) {
-			return true
-		}
-	}
-	return false
+// onlyReports reports whether a call is a query, or has the time of its attempt and nothing of its operation.
+func (m *Model) onlyReports(call *row, w *measured) bool {
+	work := w.tablesByID(func(r *row) bool { return r.store.holdsRows() })
+	return readCall(call).isQuery() || len(m.timesIn(call, w)) > 0 && !w.namesAny(call, work, true)
 }

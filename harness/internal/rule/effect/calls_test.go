@@ -26,7 +26,7 @@ func TestOnlyTheSameCallAboutTheOperationIsProvenToBeWork(t *testing.T) {
 		{"it has an id of the attempt", "/in", func(key string, n int) string { return fmt.Sprintf(`"body": ["%s", "t%d"]`, key, n) }, false},
 		{"it has the time", "/in", func(key string, _ int) string { return fmt.Sprintf(`"body": ["%s", %d]`, key, now.Unix()) }, false},
 		{"it has the time of its order", "/in", func(key string, _ int) string { return fmt.Sprintf(`"body": ["%s", %d]`, key, now.UnixMilli()) }, true},
-		{"it sounds like a log", "/v1/logs", func(key string, _ int) string { return `"body": {"of": "` + key + `"}` }, false},
+		{"its name is that of a log", "/v1/logs", func(key string, _ int) string { return `"body": {"of": "` + key + `"}` }, true},
 	} {
 		kind := "POST " + c.path + " at other.example"
 		f := effect.Facts{Started: now.Add(-time.Second), Declared: effect.Declared{UndeclaredCalls: []string{kind}}}

@@ -13,7 +13,9 @@ import (
 func (c *comparer) report(a aspect, found mismatch) {
 	d := c.newDifference(a, Tested, c.got.of(a))
 	off := new(big.Rat).Sub(found.got, found.want)
-	d.More = found.isMore()
+	d.More, d.Faultless = found.isMore(), c.got.Faultless
+	d.Own = d.ByOne && !d.Existing
+	d.Carries = d.Carries || a.quantity == added && !d.Usual && c.addsAmount(c.got, a.Table)
 	switch {
 	case c.isNoteOfFailure(a):
 		c.result.excuse(a.Place, byFailureNote)
@@ -29,7 +31,7 @@ func (c *comparer) report(a aspect, found mismatch) {
 	}
 	g, wrong := c.groundOf(a), !unfinished && c.isWrong(a, d, found)
 	if g == shownWork && wrong && c.mayBeLogEntry(a, d) {
-		g, d.Log = assumedLog, true
+		g = assumedLog
 	}
 	mustArrive := !d.More && d.Usual && a.Destination() != "" && a.In(c.facts.Declared.MayRepeat) // "but never lost"
 	if a.In(c.facts.Declared.Once) || wrong && g.proves() || mustArrive && !found.suspected {
@@ -45,11 +47,13 @@ func (c *comparer) report(a aspect, found mismatch) {
 	if c.alike && c.got.Failed > 0 && d.More && d.Usual {
 		d.Sentence = "The " + c.words().Request + " failed, but a part of its work has stayed. " + d.Sentence
 	}
+	if c.got.Overtaken && !d.More {
+		d.Sentence = "A job ran before its " + c.words().Request + " had committed, and left out its work. " + d.Sentence
+	}
 	if d.Class != Effect && wrong {
 		d.doubt(g)
 	}
 	if d.Class != Effect && d.Store == Calls && !d.More {
-		d.Sentence += " No service can commit and call in one step."
 		d.Example = c.changesAt(c.fresh[0], a.Place)
 	} else if !slices.ContainsFunc(c.result.Differences, func(old Difference) bool { return old.Place == d.Place && old.Class >= d.Class }) {
 		c.addWitness(&d, a)
@@ -79,6 +83,8 @@ func (c *comparer) isWrong(a aspect, d Difference, found mismatch) bool {
 	switch {
 	case found.suspected:
 		return false
+	case c.got.Overtaken && d.Usual && !d.More && !a.quantity.isSum(): // nothing has failed, and the job has ended
+		return true
 	case (d.Store == Messages || d.Store == Calls) && !d.More: // no service can commit and send in one step
 		return false
 	case a.quantity == added && d.More && !d.Usual && !d.Queue && d.Store != Calls && c.twins(a.Table) != nil:

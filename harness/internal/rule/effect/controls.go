@@ -32,7 +32,7 @@ func (m *Model) usable() bool { return len(m.fresh) >= leastFresh && len(m.repet
 
 func (m *Model) compareControls() Comparison {
 	f := m.facts
-	windows := slices.Concat(m.idle, m.late, m.fresh, m.repetitions, m.refusals, m.keyless, m.others, m.serial, m.varied, m.noWork,
+	windows := slices.Concat(m.idle, m.late, m.fresh, m.repetitions, m.refusals, m.keyless, m.others, m.serial, m.varied, m.noWork, m.invalid,
 		m.measureAll(f.Controls, WarmUp), m.measureAll(f.Controls, Handover), m.measureAll(f.Controls, Stopping))
 	for _, w := range m.serial {
 		windows = append(append(windows, w.optional), w.controls...)
@@ -88,6 +88,7 @@ func (m *Model) differencesOfControls() Comparison {
 			c.add(d)
 		}
 	}
+	m.addEndless(&c)
 	m.addBackground(&c)
 	m.addRefunds(&c)
 	m.addLate(&c)

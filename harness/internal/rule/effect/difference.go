@@ -49,11 +49,11 @@ type Difference struct {
 	State     bool     // it is a word in rows that may be the main effect, and controls do not usually change it later; or it changes with one
 	OnlyTrace bool     // it counts, and no other place would show that the work was done again
 	BySize    bool     // it would be work, but that it equals the size of each attempt
-	Asked     bool     // its rows hold a value of the request, as reservations do, and it is not named like a log
+	Asked     bool     // its rows hold a value of the request, as reservations do
 	Claim     bool     // its rows are the stored answers, or hold nothing but the key
 	Carries   bool     // its new rows hold an amount that was asked for or answered
 	OfAttempt bool     // the new rows of a repetition only tell of that attempt
-	Log       bool     // its rows name the operation, and may be a log or an outbox
+	Faultless bool     // no fault has struck its window
 	Amounts   []string // of new rows: the columns with the same number in each repetition
 
 	JobQueue *JobQueue // in which it may lie; nil for none
@@ -62,7 +62,7 @@ type Difference struct {
 	Undeclared bool // the target file does not name its host
 	Keyed      bool // its receiver recognises a repetition
 	Rekeyed    bool // it is doubled, but see Model.MayRekey
-	Plain      bool // it has no sign of a look-up or of a report on an attempt
+	Reports    bool // it is a query, or tells the time and nothing of the operation
 }
 
 // doubt says that a difference rests on an assumption, if it does.
@@ -113,7 +113,7 @@ func (c Comparison) Complete() bool { return len(c.Missing)+len(c.Uncompared) ==
 // add keeps the first difference of each place, or the first that proves something.
 func (c *Comparison) add(d Difference) {
 	mayLose := d.In(c.Declared.MayLose) || d.Store == Calls && slices.Contains(c.Declared.MayLose, CallsTo(d.Owner())[0])
-	allowed := d.More && d.In(c.Declared.MayRepeat) || !d.More && mayLose
+	allowed := d.More && d.In(c.Declared.MayRepeat) || !d.More && mayLose && !d.Faultless
 	if queue := d.Destination(); allowed && queue != "" && (d.During == Tested || d.During == Repetition) {
 		addLine(&c.NotChecked, "whether a lost and a repeated message to "+queue+" cancel out under load")
 		c.excuse(d.Place, byPublishes)
@@ -192,8 +192,7 @@ func (m *Model) newDifference(a aspect, during Kind, seen ...*tally) Difference 
 	if d.Store == Calls && len(m.fresh) > 0 {
 		calls, w := m.fresh[0].newRows(a.Table), m.fresh[0]
 		d.Keyed = slices.ContainsFunc(calls, func(call *row) bool { return readCall(call).Key != "" })
-		d.Plain = !m.followsLookup(a.Table) && !m.soundsLikeBookkeeping(Place{Table: pathWords.Replace(a.Table)}) &&
-			slices.ContainsFunc(calls, func(call *row) bool { return len(m.timesIn(call, w)) == 0 && m.seemsToAct(call, w) })
+		d.Reports = len(calls) > 0 && !slices.ContainsFunc(calls, func(call *row) bool { return !m.onlyReports(call, w) })
 	}
 	return d
 }

@@ -14,10 +14,11 @@ func (m *Model) NeedsVaried() bool {
 	})
 }
 
-// NeedsNoWork reports whether each repetition changes something, and nothing shows what that is.
+// NeedsNoWork reports whether each repetition changes something that every request might change.
 func (m *Model) NeedsNoWork() bool {
 	return slices.ContainsFunc(m.controls.Differences, func(d Difference) bool {
-		return d.During == Repetition && d.Steady && d.Class == Ambiguous && d.Store != Unnamed && d.Store != Files
+		mayCount := d.Class == Ambiguous || !d.Carries && (!d.Sum || d.ByOne) && !m.toldTables()[d.Table]
+		return d.During == Repetition && d.Steady && mayCount && d.Store != Unnamed && d.Store != Files
 	})
 }
 
@@ -27,22 +28,31 @@ func (m *Model) withVaried(executions []*measured, a aspect) []*measured {
 	return slices.Concat(executions, slices.DeleteFunc(slices.Clone(m.varied), lacks))
 }
 
-// learnAttempts finds the numbers and rows that every request adds alike: an execution, a repetition, and one for a
-// page that does not exist.
+// learnAttempts finds the numbers and rows that every request adds alike: an execution, a repetition, and one that can
+// do no work. An invalid request reaches the code of the route, so what it takes or saves may still be work.
 func (m *Model) learnAttempts() {
-	if len(m.noWork) < leastFresh || !m.usable() {
-		return
-	}
-	for _, a := range aspectsOf(m.noWork...) {
-		each := talliesOf(slices.Concat(m.noWork, m.fresh, m.repetitions[:m.ownRepetitions()]), a)
-		switch {
-		case !each.accumulates() || !each.constant() || m.stores[a.Table] == Unnamed:
-		case a.quantity == amount && talliesOf(m.repetitions, a).all((*tally).updated):
-			m.ofAttempts[a.Place] = true
-		case a.quantity == added && !m.toldTables()[a.Table] && !m.repeatsRow(a.Table):
-			m.ofAttempts[a.Place] = true
+	for _, without := range [][]*measured{m.noWork, m.invalid} {
+		if len(without) < leastFresh || !m.usable() {
+			continue
+		}
+		inRoute := without[0].Kind == Invalid
+		for _, a := range aspectsOf(without...) {
+			each := talliesOf(slices.Concat(without, m.fresh, m.repetitions[:m.ownRepetitions()]), a)
+			switch {
+			case !each.accumulates() || !each.constant() || m.stores[a.Table] == Unnamed:
+			case inRoute && (each[0].net.Sign() < 0 || a.quantity == added && m.holdsAmountOfRequest(a.Table)):
+			case a.quantity == amount && talliesOf(m.repetitions, a).all((*tally).updated):
+				m.ofAttempts[a.Place] = true
+			case a.quantity == added && !m.toldTables()[a.Table] && !m.repeatsRow(a.Table):
+				m.ofAttempts[a.Place] = true
+			}
 		}
 	}
+}
+
+// mayLog reports whether requests without work change an aspect too. A file of version 1 goes by its name.
+func (m *Model) mayLog(a aspect) bool {
+	return talliesOf(m.noWork, a).all((*tally).nonzero) || talliesOf(m.invalid, a).all((*tally).nonzero) || m.soundsLikeBookkeeping(a.Place)
 }
 
 // countsAttempts reports whether learnAttempts has found an aspect, or the new rows that hold it.

@@ -23,7 +23,7 @@ func (c composition) experiments() (list []effect.Window) {
 	return append(list, s.take(effect.Varied))
 }
 
-// outcome is "failed", "passed", or the first recommended line.
+// outcome is "failed", "passed", the first recommended line, or the place of the first question.
 func outcome(j invariant.Judgement) string {
 	switch {
 	case len(j.Violated) > 0:
@@ -38,7 +38,7 @@ func outcome(j invariant.Judgement) string {
 			}
 		}
 	}
-	return j.Open[0]
+	return "asks about " + j.Questions[0].Place
 }
 
 func TestExperimentsDecideWhatAFixedRequestLeavesOpen(t *testing.T) {
@@ -49,17 +49,17 @@ func TestExperimentsDecideWhatAFixedRequestLeavesOpen(t *testing.T) {
 		part          part
 		without, with string
 	}{
-		"the first attempt is no quantity": {part{with: noteAttempt, struck: noteAttempt}, "failed", "not_compared: [tries]"},
+		"the first attempt is no quantity": {part{with: noteAttempt, struck: noteAttempt}, "failed", "asks about tries"},
 		"a step of one is the quantity": {
 			twice(seedRow("shelf", columns{"hits": 0}), func(s *service) { s.add("shelf", "hits", s.op.quantity) }, true),
-			"not_compared: [shelf.hits]", "failed",
+			"asks about shelf.hits", "failed",
 		},
 		"every page counts": {
 			part{seed: seedRow("usage", columns{"hits": 0}), anyPage: func(s *service) { s.add("usage", "hits", 1) }},
-			"not_compared: [usage.hits]", "passed",
+			"asks about usage.hits", "passed",
 		},
-		"every page is logged":                         {part{anyPage: logRequest}, "once: [lines]", "passed"},
-		"each retry ships, beside a log of every page": {part{anyPage: logRequest, after: ship}, "once: [lines]", "once: [lines]"},
+		"every page is logged":                         {part{anyPage: logRequest}, "asks about lines", "passed"},
+		"each retry ships, beside a log of every page": {part{anyPage: logRequest, after: ship}, "asks about lines", "asks about lines"},
 	} {
 		service := plain(0, c.part)
 		service.seed = 0 // the quantity is 1
@@ -81,7 +81,7 @@ func TestAStageCannotProveWhatTheCheckHasContradicted(t *testing.T) {
 	_, check := stage.controls(stage.started, stage.seed)
 	stage.seed = 0
 	f := stage.record()
-	if f.Reference = check; outcome(stage.judge(f)) != "not_compared: [tries]" {
+	if f.Reference = check; outcome(stage.judge(f)) != "asks about tries" {
 		t.Errorf("%+v", stage.judge(f))
 	}
 }

@@ -24,6 +24,8 @@ const (
 	Other      Kind = "other"      // one of other_requests, under a new key
 	Varied     Kind = "varied"     // one request under a new key, with another number
 	NoWork     Kind = "no-work"    // the request at a page that does not exist
+	Invalid    Kind = "invalid"    // the request without its values, which the service refuses
+	Prepared   Kind = "prepared"   // the setup of an operation, and then nothing
 	Handover   Kind = "handover"   // one request under a new key, without the work of the jobs, which are paused
 	Stopping   Kind = "stopping"   // nothing, and the service was told to stop
 	Serial     Kind = "serial"     // each operation of a run once, one after the other, on a new testbed
@@ -42,7 +44,9 @@ type Operations struct {
 	Refused int `json:"refused,omitempty"`
 	Taken   int `json:"taken,omitempty"` // were told that their key is completed or in progress
 
-	Declined bool `json:"declined,omitempty"` // of a schedule or a crash point: its operation has ended with a 4xx
+	Faultless bool `json:"faultless,omitempty"` // no fault has struck them
+	Overtaken bool `json:"overtaken,omitempty"` // the jobs of the operation have run while one of its steps waited
+	Declined  bool `json:"declined,omitempty"`  // of a schedule or a crash point: its operation has ended with a 4xx
 }
 
 // Window is what was committed during a span of time.

@@ -59,18 +59,31 @@ func (m *Model) findGround(a aspect) ground {
 		return assumedWork("It expires, as a cache or a limit does.")
 	case m.isMain(a.Place):
 		return shownWork
+	case a.quantity == added:
+		return m.groundOfRows(a.Table)
+	case !m.isOfSingleRequests(a):
+		return assumedWork("No single " + m.words().Request + " changes it.")
 	case a.quantity == amount && m.isStepOfOne(a):
 		return m.groundOfCount(a)
 	case a.quantity == amount && len(m.fresh) > 0 && m.mayMeasureAttempts(a):
 		return assumedWork("It grows by the size of an attempt, as a meter does.")
-	case a.quantity.isSum():
-		return shownWork
 	case (a.quantity == holds || a.quantity == filled) && m.notesCall(a.Place):
 		return assumedWork("It may note the outcome of a call, which a fault can leave unknown.")
-	case a.quantity == added:
-		return m.groundOfRows(a.Table)
 	}
 	return shownWork
+}
+
+// isOfSingleRequests reports whether a request without a race or a fault changes the place of an aspect.
+func (m *Model) isOfSingleRequests(a aspect) bool {
+	has := func(w *measured) bool {
+		for q := range filled + 1 {
+			if t := w.of(a.as(q)); t.nonzero() || t.updated() {
+				return true
+			}
+		}
+		return false
+	}
+	return slices.ContainsFunc(m.firsts, has) || slices.ContainsFunc(m.serial, has) || slices.ContainsFunc(m.others, has)
 }
 
 // isStepOfOne reports whether the controls move a number only by one. A new row with a one is the first step.
@@ -123,20 +136,28 @@ func (m *Model) groundOfRows(table string) ground {
 // holdsAmountOfRequest reports whether a column of the new rows of a table follows a number of the request or the answer.
 // A document in a column does not count: a log has a copy of the request.
 func (m *Model) holdsAmountOfRequest(table string) bool {
-	return len(inAll(m.withVaried(m.fresh, rowsOf(table, added)), func(w *measured) map[path]bool {
-		out, ids := map[path]bool{}, w.tablesByID(func(*row) bool { return true })
-		for _, r := range w.newRows(table) {
-			for at, text := range r.document().values() {
-				if s := parse(text); at.inner == "" && s.isNumber() && ids[text] == nil {
-					size := show(s.n.Abs(s.n))
-					if size != "0" && size != "1" && (w.request.hasMember(size) || w.answer.hasMember(size)) {
-						out[at] = true
-					}
+	return len(inAll(m.withVaried(m.fresh, rowsOf(table, added)), func(w *measured) map[path]bool { return w.amountsIn(table, w) })) > 0
+}
+
+// addsAmount reports whether a new row of a window has a number of the first execution.
+func (m *Model) addsAmount(w *measured, table string) bool {
+	return len(m.fresh) > 0 && m.stores[table].holdsRows() && len(w.amountsIn(table, m.fresh[0])) > 0
+}
+
+// amountsIn finds the columns of new rows that have a number of some request or of its answer.
+func (w *measured) amountsIn(table string, of *measured) map[path]bool {
+	out, ids := map[path]bool{}, w.tablesByID(func(*row) bool { return true })
+	for _, r := range w.newRows(table) {
+		for at, text := range r.document().values() {
+			if s := parse(text); at.inner == "" && s.isNumber() && ids[text] == nil {
+				size := show(s.n.Abs(s.n))
+				if size != "0" && size != "1" && (of.request.hasMember(size) || of.answer.hasMember(size)) {
+					out[at] = true
 				}
 			}
 		}
-		return out
-	})) > 0
+	}
+	return out
 }
 
 // holdsValueOfRequest reports whether the new rows of a table hold the same member of each request, apart from its key.

@@ -79,7 +79,7 @@ var (
 	byShutdown = harmless(groundAssumed, "shutdown", "the service removes or marks its own entries when it stops")
 	// Accepts a look-up at another service.
 	// Not: a message that each retry sends through a gateway that acts on GET.
-	byRead = harmless(groundAssumed, "read", "is a GET that passes on no new id, and no repetition sends it a query")
+	byRead = harmless(groundAssumed, "read", "is a GET that passes on nothing of the operation, and no repetition sends it a query")
 )
 
 // The declarations.

@@ -109,7 +109,7 @@ func TestNoRecommendationIgnoresTheStateOfASlowJob(t *testing.T) {
 			t.Errorf("%s: %s", column, got)
 		}
 		for _, q := range judged.Questions {
-			if slices.ContainsFunc(q.Fixes, func(f verdict.Fix) bool { return f.Recommended }) != (column == "note") {
+			if slices.ContainsFunc(q.Fixes, func(f verdict.Fix) bool { return f.Recommended }) {
 				t.Errorf("%s: %+v", column, q)
 			}
 		}

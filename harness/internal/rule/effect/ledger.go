@@ -135,7 +135,7 @@ func (m *Model) ruleForControl(w *measured, a aspect) *rule {
 	switch {
 	case m.stores[a.Table] == Unnamed: // see addConnections
 		return asCompared
-	case w.Kind == NoWork:
+	case w.Kind == NoWork, w.Kind == Invalid:
 		return byNoWork
 	case m.facts.Declared.Shared:
 		return byURL

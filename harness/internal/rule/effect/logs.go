@@ -15,10 +15,7 @@ func (c *comparer) mayBeLogEntry(a aspect, d Difference) bool {
 	if a.quantity != added || d.Carries || d.More && c.twins(a.Table) != nil || !c.isApart(a.Table) {
 		return false
 	}
-	if len(c.toldTables()) == 0 { // only an id in the answer shows which rows are the main effect
-		return false
-	}
-	return !c.holdsValueOfRequest(a.Table) || c.soundsLikeBookkeeping(a.Place)
+	return len(c.toldTables()) > 0 // only an id in the answer shows which rows are the main effect
 }
 
 // isApart reports whether each execution commits a row of a table without its main effect, and never changes that row.

@@ -2,6 +2,7 @@ package effect_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -22,7 +23,7 @@ func outcomeOf(j invariant.Judgement) string {
 		}
 	}
 	if len(j.Open) > 0 {
-		return fmt.Sprint(j.Open)
+		return "asks: " + fmt.Sprint(j.Open)
 	}
 	return "passed"
 }
@@ -44,12 +45,12 @@ func TestALostRowFailsAServiceOnlyIfItIsMoreThanALog(t *testing.T) {
 		atomic, marked bool
 		want           string
 	}{
-		"a log":                      {table: "call_log", want: "not_compared: [call_log]"},
-		"a log that has the request": {table: "call_log", more: `, "item": "book"`, want: "not_compared: [call_log]"},
-		"a log or an outbox":         {table: "events", want: "once: [events]"},
-		"it has the request":         {table: "events", more: `, "item": "book"`, want: "failed"},
-		"a worker marks it":          {table: "call_log", marked: true, want: "failed"},
-		"it belongs to the order":    {table: "call_log", atomic: true, want: "failed"},
+		"a log":                                  {table: "call_log", want: "asks"},
+		"a log that has the request":             {table: "call_log", more: `, "item": "book"`, want: "asks"},
+		"a log or an outbox":                     {table: "events", want: "asks"},
+		"it has the request, under another name": {table: "events", more: `, "item": "book"`, want: "asks"},
+		"a worker marks it":                      {table: "call_log", marked: true, want: "failed"},
+		"it belongs to the order":                {table: "call_log", atomic: true, want: "failed"},
 	} {
 		f := effect.Facts{Started: time.Unix(1e9, 0)}
 		for n := range 3 {
@@ -69,15 +70,15 @@ func TestALostRowFailsAServiceOnlyIfItIsMoreThanALog(t *testing.T) {
 		}
 		lost := ordered(effect.Tested, 9)
 		lost.Done = 1
-		if got := outcomeOf(invariant.JudgeEffects(effect.Classify(f).Compare(lost))); got != c.want {
+		if got := outcomeOf(invariant.JudgeEffects(effect.Classify(f).Compare(lost))); !strings.HasPrefix(got, c.want) {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
 	}
 }
 
 // Each attempt adds a row with a copy of a fee.
-func TestOnceIsNotRecommendedForARowThatOnlyTellsOfItsAttempt(t *testing.T) {
-	const work, log = "once: [entries]", "not_compared: [entries]"
+func TestOnlyARowThatTellsOfItsAttemptIsRecommendedAsBookkeeping(t *testing.T) {
+	const work, log = "asks", "not_compared: [entries]"
 	for name, c := range map[string]struct {
 		again, more string
 		apart       bool
@@ -101,7 +102,7 @@ func TestOnceIsNotRecommendedForARowThatOnlyTellsOfItsAttempt(t *testing.T) {
 			w.Changes = append(w.Changes, effect.Change{Store: effect.Postgres, Tx: tx, Table: "entries", Row: fmt.Sprint(500 + n), New: values})
 			f.Controls = append(f.Controls, w)
 		}
-		if got := outcomeOf(invariant.JudgeEffects(effect.Classify(f).Controls())); got != c.want {
+		if got := outcomeOf(invariant.JudgeEffects(effect.Classify(f).Controls())); !strings.HasPrefix(got, c.want) {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
 	}

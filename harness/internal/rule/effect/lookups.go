@@ -23,14 +23,14 @@ func CallsTo(services ...string) (kinds []string) {
 // serviceOf is the host or the variable of a kind of call.
 func serviceOf(kind string) string { return kind[strings.LastIndex(kind, " ")+1:] }
 
-// learnGETs finds the calls by GET that may act: those that pass on the id of a new row, and those that a repetition
-// makes with a query. All others are taken for reads.
+// learnGETs finds the calls by GET that may act: those that pass on the id of a new row, a number of the request or a
+// sentence, and those that a repetition makes with a query. All others are taken for reads.
 func (m *Model) learnGETs() {
 	hasQuery := func(call *row) bool { return gjson.GetBytes(call.last, "body").IsObject() }
 	for _, a := range aspectsOf(slices.Concat(m.firsts, m.agains)...) {
 		if a.quantity == added && m.stores[a.Table] == Calls && isGET(a.Table) {
 			lacksQuery := func(w *measured) bool { return !slices.ContainsFunc(w.newRows(a.Table), hasQuery) }
-			m.actingGETs[a.Table] = m.passesOnID(a.Table) || len(m.agains) > 0 && !slices.ContainsFunc(m.agains, lacksQuery)
+			m.actingGETs[a.Table] = m.passesOnID(a.Table) || m.passesOnContent(a.Table) || len(m.agains) > 0 && !slices.ContainsFunc(m.agains, lacksQuery)
 		}
 	}
 }
@@ -60,6 +60,21 @@ func (m *Model) passesOnID(table string) bool {
 			return r.store == Messages || r.store == Calls && !isGET(r.table) && serviceOf(r.table) == serviceOf(table)
 		}
 		return !slices.ContainsFunc(w.newRows(table), passes) || slices.ContainsFunc(w.rows, tells)
+	})
+}
+
+// passesOnContent reports whether the query of each execution's GET has a number of its request, or a sentence.
+func (m *Model) passesOnContent(table string) bool {
+	return m.inEachExecution(table, func(w *measured) bool {
+		isAmount := func(word string) bool { return parse(word).isNumber() && len(word) > 1 && w.request.hasMember(word) }
+		return slices.ContainsFunc(w.newRows(table), func(call *row) bool {
+			for at, text := range call.document().values() {
+				if at.column == "body" && (len(strings.Fields(text)) > 2 || slices.ContainsFunc(wordsOf(text), isAmount)) {
+					return true
+				}
+			}
+			return false
+		})
 	})
 }
 

@@ -22,7 +22,7 @@ type Model struct {
 	jobs jobRecords
 
 	idle, late, fresh, repetitions, refusals, keyless, others, serial []*measured
-	varied, noWork                                                    []*measured    // the experiments
+	varied, noWork, invalid                                           []*measured    // the experiments
 	deliveries                                                        [][3]*measured // first, again, other
 	firsts, agains                                                    []*measured    // fresh and repetitions, with the deliveries
 
@@ -154,6 +154,7 @@ func (m *Model) measureSingleRequests() {
 	m.fresh, m.deliveries = m.measureAll(m.facts.Controls, Fresh), nil
 	m.repetitions = m.measureAll(m.facts.Controls, Repetition)
 	m.varied, m.noWork = m.measureAll(m.facts.Controls, Varied), m.measureAll(m.facts.Controls, NoWork)
+	m.invalid = m.measureAll(m.facts.Controls, Invalid)
 	m.firsts, m.agains = slices.Clip(m.fresh), slices.Clip(m.repetitions)
 	for _, d := range m.facts.Deliveries {
 		d.Other.Kind = Fresh // it may do the rest of the work

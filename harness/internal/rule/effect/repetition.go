@@ -58,6 +58,7 @@ func (m *Model) repeatedChange(a aspect) (d Difference, found bool) {
 	request := m.words().Request
 	d.Expected, d.Seen = "no change by a repeated "+request, a.String()+" changed each time"
 	if a.quantity == added {
+		d.Carries = d.Carries || m.addsAmount(w, a.Table)
 		d.Amounts, d.OfAttempt = m.repeatedColumns(a.Table), first != nil && m.notesAttempt(a.Table, first, w)
 	}
 	voids := m.voidsAnswer(a)
@@ -106,7 +107,7 @@ func (m *Model) executesAgain(a aspect, d Difference, again *tally, elsewhere bo
 	if a.quantity == added && m.repeatsCall(a.Table) {
 		return true
 	}
-	onlyChange := d.Steady && d.Usual && !isGET(a.Table) && !m.followsLookup(a.Table) && !m.expires[a.Table] && !d.Queue && m.isUnprotected() && !m.soundsLikeBookkeeping(a.Place)
+	onlyChange := d.Steady && d.Usual && !isGET(a.Table) && !m.followsLookup(a.Table) && !m.expires[a.Table] && !d.Queue && m.isUnprotected() && !m.mayLog(a)
 	switch {
 	case a.quantity.isSum() && d.ByOne && d.Steady && m.usesUpNumbers(a.Place):
 		return true
@@ -121,7 +122,7 @@ func (m *Model) executesAgain(a aspect, d Difference, again *tally, elsewhere bo
 	}
 	// The receiver of a call may only read, a file may be a log, and a worker may do a job once that is queued twice.
 	mayBeRead := d.Store == Calls || d.Store == Files || d.Queue || m.isHandedOver(a.Table)
-	return !mayBeRead && !m.soundsLikeBookkeeping(a.Place) && m.repeatsRow(a.Table)
+	return !mayBeRead && !m.mayLog(a) && m.repeatsRow(a.Table)
 }
 
 // usesUpNumbers reports whether a counter that numbers the rows of the work runs towards a limit in its own row, as that
@@ -146,10 +147,18 @@ func (m *Model) usesUpNumbers(p Place) bool {
 
 // isAmountOfWork reports whether an amount cannot be the size of the attempt, or its cost in a limiter.
 func (m *Model) isAmountOfWork(a aspect) bool {
-	if m.expires[a.Table] || m.keepsAnswers(a.Table) || m.stores[a.Table].HoldsKeys() && m.soundsLikeBookkeeping(a.Place) {
+	if m.expires[a.Table] || m.keepsAnswers(a.Table) || m.stores[a.Table].HoldsKeys() && m.mayCountInKey(a) {
 		return m.followsRequest(a)
 	}
 	return !m.mayMeasureAttempts(a)
+}
+
+// mayCountInKey reports whether an amount in a store of keys may be a statistic, which only rises.
+func (m *Model) mayCountInKey(a aspect) bool {
+	if m.facts.Declared.Guess {
+		return m.soundsLikeBookkeeping(a.Place)
+	}
+	return talliesOf(m.fresh, a).all(func(t *tally) bool { return t.net.Sign() > 0 })
 }
 
 // voidsAnswer reports whether each repetition replaces a value in a row of its own operation, and its answer still has

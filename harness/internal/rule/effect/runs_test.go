@@ -68,7 +68,7 @@ func TestACountInTheRowOfItsOperationIsRecommendedAsBookkeeping(t *testing.T) {
 	}
 	for want, p := range map[string]part{
 		"not_compared: [forms.sent]": count("forms", func(s *service) string { return s.op.key }),
-		"once: [parcels.sent]":       count("parcels", func(*service) string { return "1" }),
+		"asks about parcels.sent":    count("parcels", func(*service) string { return "1" }),
 	} {
 		if shop := plain(0, p); outcome(shop.judge(shop.record())) != want {
 			t.Errorf("got %s, want %s", outcome(shop.judge(shop.record())), want)

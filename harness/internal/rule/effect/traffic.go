@@ -99,7 +99,7 @@ func (c *comparer) againstSerial(a aspect) *mismatch {
 		return nil
 	}
 	if d := c.facts.Declared; !c.got.Mixed && a.Destination() != "" && talliesOf(c.fresh, a).constant() {
-		if found := c.againstFresh(a); found != nil && (found.isMore() && a.In(d.MayRepeat) || !found.isMore() && a.In(d.MayLose)) {
+		if found := c.againstFresh(a); found != nil && (found.isMore() && a.In(d.MayRepeat) || !found.isMore() && a.In(d.MayLose) && !c.got.Faultless) {
 			return found // the target file allows it, so no serial control needs to confirm it
 		}
 	}

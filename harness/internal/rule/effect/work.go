@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/idemstorm/idemstorm/harness/internal/rule/guess/names"
+	"github.com/idemstorm/idemstorm/harness/internal/rule/legacy/names"
 )
 
 // This file asks what a change depends on. What follows the values of a request or names its rows is work.
@@ -237,7 +237,7 @@ func (m *Model) mayMeasureAttempts(a aspect) bool {
 	return a.quantity == amount && !slices.ContainsFunc(m.withVaried(m.fresh, a), differs) && !m.followsRequest(a)
 }
 
-// soundsLikeBookkeeping may only choose between a violation and a question.
+// soundsLikeBookkeeping serves only files of version 1.
 func (m *Model) soundsLikeBookkeeping(p Place) bool {
-	return m.stores[p.Table] != Messages && names.Bookkeeping(p.Table, p.Column, m.stores[p.Table].HoldsKeys())
+	return m.facts.Declared.Guess && m.stores[p.Table] != Messages && names.Bookkeeping(p.Table, p.Column, m.stores[p.Table].HoldsKeys())
 }

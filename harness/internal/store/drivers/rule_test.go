@@ -25,7 +25,7 @@ var mayNameKinds = []string{
 	// Released names.
 	"harness/explore/released.go", "harness/fault/released.go", "harness/fault/fault.go", "harness/testbed/released.go",
 	// The frozen rules for files of version 1.
-	"harness/internal/rule/guess/guess.go",
+	"harness/internal/rule/legacy/guess.go",
 }
 
 func TestOtherCodeAsksForCapabilitiesAndNotForAKindOfStore(t *testing.T) {

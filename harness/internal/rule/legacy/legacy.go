@@ -1,6 +1,6 @@
-// Package guess is the migration of target files of version 1. Those releases decided by names whether a place is an
+// Package legacy is the migration of target files of version 1. Those releases decided by names whether a place is an
 // effect, so the files lack the declarations. The guesses apply to ambiguous places only.
-package guess
+package legacy
 
 import (
 	"slices"
@@ -8,7 +8,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
-	"github.com/idemstorm/idemstorm/harness/internal/rule/guess/names"
+	"github.com/idemstorm/idemstorm/harness/internal/rule/legacy/names"
 )
 
 // Harmless reports whether the releases with version 1 let an ambiguous difference pass.

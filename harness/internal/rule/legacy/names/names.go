@@ -1,5 +1,4 @@
-// Package names says what the name of a place sounds like. In a current target file, that can only turn a violation into
-// a question. It never leads to a pass.
+// Package names says what the name of a place sounds like. Only target files of version 1 are judged by that.
 //
 // The lists are frozen. A wrong guess is corrected by a declaration in the target file, never by another word here.
 package names

@@ -1,0 +1,33 @@
+package exploration
+
+import (
+	"context"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/explore"
+)
+
+// A request that queues a job before its commit may be overtaken by that job.
+
+const (
+	slowStep = "slow-step"
+	// overtakesWithin bounds the wait for a job. One that needs a lock of the request cannot end before it.
+	overtakesWithin = 2 * time.Second
+)
+
+// slowStep holds a step until the jobs that were queued so far have run. Nothing fails.
+func (x *crashRun) slowStep(ctx context.Context) explore.Fault {
+	return explore.Fault{Name: slowStep, Story: "the step is slow, so a job that is already queued runs first", Freeze: func() error {
+		waiting, cancel := context.WithTimeout(ctx, overtakesWithin)
+		defer cancel()
+		if x.bed.Backlog(waiting) > 0 {
+			x.stage.ResumeJobs()
+			x.bed.AwaitConsumers(waiting)
+		}
+		return ctx.Err()
+	}}
+}
+
+func isSlowStep(beside explore.SideEffects) bool {
+	return len(beside.Events) > 0 && beside.Events[0].Fault != nil && beside.Events[0].Fault.Name == slowStep
+}

@@ -7,7 +7,7 @@ import (
 )
 
 // RunScript implements joblib.Scripter.
-func (s *Store) RunScript(ctx context.Context, script, _ string) (rows [][]string, err error) {
+func (s *Store) RunScript(ctx context.Context, script string, _ ...string) (rows [][]string, err error) {
 	if s.options.DSN == "" { // that would lead to the user's own server
 		return nil, nil
 	}

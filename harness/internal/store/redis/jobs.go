@@ -9,7 +9,7 @@ import (
 )
 
 // RunScript implements joblib.Scripter. The script runs in each database that has keys.
-func (s *Store) RunScript(ctx context.Context, script, found string) (rows [][]string, err error) {
+func (s *Store) RunScript(ctx context.Context, script string, found ...string) (rows [][]string, err error) {
 	databases, err := s.all(ctx)
 	for _, db := range databases {
 		reply, err := db.Eval(ctx, script, nil, found).Slice()

@@ -1,7 +1,9 @@
 package redisstore
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -9,6 +11,37 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/joblib"
 )
+
+// tracked looks for the bundled libraries in a store. None of their scripts may fail.
+func tracked(t *testing.T, s *Store) *joblib.Tracker {
+	jobs := joblib.NewTracker(joblib.Bundled(), "", func(driver string) []joblib.Scripter {
+		if driver != Driver.Name {
+			return nil
+		}
+		return []joblib.Scripter{s}
+	}, new(joblib.Memory))
+	jobs.Find(t.Context())
+	t.Cleanup(func() {
+		if errors := jobs.Gaps().Errors; len(errors) > 0 {
+			t.Error(errors)
+		}
+	})
+	return jobs
+}
+
+// send runs a command on each line.
+func send(t *testing.T, db *goredis.Client, lines string) {
+	t.Helper()
+	for line := range strings.Lines(lines) {
+		var words []any
+		for word := range strings.FieldsSeq(line) {
+			words = append(words, word)
+		}
+		if err := db.Do(t.Context(), words...).Err(); err != nil {
+			t.Fatalf("%s: %v", line, err)
+		}
+	}
+}
 
 func TestDelayedJobsOfSidekiqAreFollowedInAQueueThatHasHadNoOthers(t *testing.T) {
 	s, db := started(t)
@@ -26,13 +59,7 @@ func TestDelayedJobsOfSidekiqAreFollowedInAQueueThatHasHadNoOthers(t *testing.T)
 	must(db.SAdd(ctx, "queues", "mail"))
 	must(db.LPush(ctx, "queue:mail", `{"class":"Mail","queue":"mail","jid":"1"}`))
 	schedule("2", time.Hour)
-	jobs := joblib.NewTracker(joblib.Bundled(), "", func(driver string) []joblib.Scripter {
-		if driver != Driver.Name {
-			return nil
-		}
-		return []joblib.Scripter{s}
-	}, new(joblib.Memory))
-	jobs.Find(ctx)
+	jobs := tracked(t, s)
 
 	grown := jobs.WatchLater(ctx)
 	if schedule("3", time.Hour); !slices.Equal(grown(), []string{"Sidekiq queue payouts"}) {
@@ -42,5 +69,39 @@ func TestDelayedJobsOfSidekiqAreFollowedInAQueueThatHasHadNoOthers(t *testing.T)
 	jobs.Backlog(ctx)
 	if due, errors := db.LLen(ctx, "queue:payouts").Val(), jobs.Gaps().Errors; due != 1 || len(errors) > 0 {
 		t.Errorf("%d jobs were made due, want 1; errors: %q", due, errors)
+	}
+}
+
+func TestTasksOfCeleryAreFollowedWithAnyPrefixSeparatorAndRoute(t *testing.T) {
+	s, db := started(t)
+	const message = `{"body": "e30=", "headers": {%s"stamps": []}, "properties": {"delivery_info": {%[1]s"exchange": "e"}, "priority": 4}}`
+	for name, c := range map[string]struct{ prefix, sep, bound, pattern, exchange, key string }{
+		"defaults":             {"", "\x06\x16", "pay", "", "", "pay"},
+		"prefix and separator": {"{shop}:", ":", "pay", "", "", "pay"},
+		"direct exchange":      {"shop-", "||", "a__b", "", "tasks", "a__b"},
+		"topic":                {"", ":", "pay-out.#", `^pay\-out\..*?$`, "tasks", "pay-out.card.eu"},
+		"topic with one word":  {"", "\x06\x16", "*.eu", `^.*?[^\.]\.eu$`, "tasks", "card.eu"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			ctx, queue, unacked := t.Context(), c.prefix+"pay", c.prefix+"unacked"
+			entry := func(key string) string { return fmt.Sprintf("["+message+`, "%[2]s", "%[3]s"]`, "", c.exchange, key) }
+			send(t, db, "FLUSHDB")
+			db.SAdd(ctx, c.prefix+"_kombu.binding.tasks", c.bound+c.sep+c.pattern+c.sep+"pay")
+			db.LPush(ctx, queue+c.sep+"4", "{}")
+			db.HSet(ctx, unacked, "ours", entry(c.key), "other", entry("mail"))
+			jobs := tracked(t, s)
+			if n := jobs.Backlog(ctx); n != 2 {
+				t.Errorf("%d tasks, want one that waits and one that runs", n)
+			}
+			if !jobs.Owns(unacked) || !jobs.Owns(queue+c.sep+"4") || jobs.Owns("our_"+unacked) || jobs.Owns(queue+"/4") ||
+				!jobs.Sends("HDEL "+unacked+"\n") || jobs.Sends("LPUSH "+queue+"\n") {
+				t.Error("its keys or steps are not told from those of the service")
+			}
+			jobs.Release(ctx)
+			back, left := db.LRange(ctx, queue, 0, -1).Val(), db.HKeys(ctx, unacked).Val()
+			if !slices.Equal(back, []string{fmt.Sprintf(message, `"redelivered": true, `)}) || !slices.Equal(left, []string{"other"}) {
+				t.Errorf("given back: %s; left: %s", back, left)
+			}
+		})
 	}
 }

@@ -20,7 +20,7 @@ func Clear(ctx context.Context, libraries []Library, driver string, s Scripter) 
 			return nil, fmt.Errorf("the script find of %s failed: %w", l.Name, err)
 		}
 		for _, found := range slices.DeleteFunc(uses, func(row []string) bool { return len(row) == 0 }) {
-			rows, err := s.RunScript(ctx, strings.ReplaceAll(l.Clear, placeholder, found[0]), found[0])
+			rows, err := s.RunScript(ctx, strings.ReplaceAll(l.Clear, placeholder, found[0]), found...)
 			if err != nil {
 				return nil, fmt.Errorf("the script clear of %s failed: %w", l.Name, err)
 			}

@@ -53,7 +53,7 @@ type oneQueue struct {
 
 func (q *oneQueue) EndScripts(context.Context) {}
 
-func (q *oneQueue) RunScript(_ context.Context, script, _ string) ([][]string, error) {
+func (q *oneQueue) RunScript(_ context.Context, script string, _ ...string) ([][]string, error) {
 	switch q.ran = append(q.ran, script); {
 	case script == "find":
 		return [][]string{{"a.b"}}, nil
@@ -83,6 +83,12 @@ func TestAFoundNameIsNoPattern(t *testing.T) {
 	tracker := track(t, &oneQueue{})
 	if !tracker.Owns("a.b:1") || tracker.Owns("axb:1") || !tracker.Sends("rpop a.b:wait\n") || tracker.Sends("LPUSH a.b:wait\n") {
 		t.Errorf("%+v", tracker.Uses())
+	}
+}
+
+func TestRecordsAndStepsMayNameEachColumnOfAFoundRow(t *testing.T) {
+	if got, want := fill(`{{found2}}x\{{{found}}\}{{found3}}`, "a", "b."), `b\.x\{a\}`; got != want {
+		t.Errorf("got %s, want %s", got, want)
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 
@@ -43,6 +44,10 @@ type Promise struct {
 
 // placeholder stands for a name that Library.Find has returned.
 const placeholder = "{{found}}"
+
+// column matches that placeholder, and {{found2}} to {{found9}} for the further columns of the name's row. Records and
+// steps may have these. Lua gets them as ARGV[2] and so on.
+var column = regexp.MustCompile(`\{\{found[2-9]?\}\}`)
 
 // scripted names the drivers whose stores are a Scripter.
 var scripted = []string{"redis", "postgres"}
@@ -108,9 +113,15 @@ func (l Library) Validate() error {
 	return nil
 }
 
-// fill puts a found name into a regular expression.
-func fill(pattern, found string) string {
-	return strings.ReplaceAll(pattern, placeholder, regexp.QuoteMeta(found))
+// fill puts a row of Library.Find into a regular expression. A column that it lacks is empty.
+func fill(pattern string, row ...string) string {
+	return column.ReplaceAllStringFunc(pattern, func(name string) string {
+		n, _ := strconv.Atoi(strings.Trim(name, "{found}")) // the first has no number
+		if n = max(n, 1); n > len(row) {
+			return ""
+		}
+		return regexp.QuoteMeta(row[n-1])
+	})
 }
 
 // Use is a library that was found in a store, under one prefix, queue or schema.
@@ -118,12 +129,16 @@ type Use struct {
 	*Library
 	Found string
 
+	more           []string // the further columns of its row
 	steps, records *regexp.Regexp
 }
 
-// newUse needs a valid library.
-func newUse(l *Library, found string) Use {
-	u := Use{Library: l, Found: found, steps: regexp.MustCompile("(?im)" + fill(l.Steps, found))}
+// row is what Library.Find has returned for it.
+func (u Use) row() []string { return append([]string{u.Found}, u.more...) }
+
+// newUse needs a valid library, and a row of its Find that is not empty.
+func newUse(l *Library, row []string) Use {
+	u := Use{Library: l, Found: row[0], more: row[1:], steps: regexp.MustCompile("(?im)" + fill(l.Steps, row...))}
 	var names []string
 	for _, r := range u.OwnRecords() {
 		names = append(names, "(?:"+r.Name+")")
@@ -135,7 +150,7 @@ func newUse(l *Library, found string) Use {
 // OwnRecords are the records of the library, with the found name in their expressions.
 func (u Use) OwnRecords() (records []Record) {
 	for _, r := range u.Records {
-		records = append(records, Record{fill(r.Name, u.Found), r.With})
+		records = append(records, Record{fill(r.Name, u.row()...), r.With})
 	}
 	return records
 }

@@ -13,8 +13,8 @@ import (
 
 // Scripter is a store that runs the scripts of a Library. They pass no path.
 type Scripter interface {
-	// RunScript returns the rows of a script as texts. found is its argument, if its language has arguments.
-	RunScript(ctx context.Context, script, found string) ([][]string, error)
+	// RunScript returns the rows of a script as texts. found are its arguments, if its language has any.
+	RunScript(ctx context.Context, script string, found ...string) ([][]string, error)
 	// EndScripts closes what RunScript has left open. A later call opens it again.
 	EndScripts(context.Context)
 }
@@ -107,7 +107,7 @@ func (t *Tracker) Find(ctx context.Context) {
 				if len(row) == 0 || slices.ContainsFunc(m.uses, func(u Use) bool { return u.Name == l.Name && u.Found == row[0] }) {
 					return
 				}
-				if u := newUse(l, row[0]); !u.isReadBy(t.evidence) {
+				if u := newUse(l, row); !u.isReadBy(t.evidence) {
 					m.uses = append(m.uses, u)
 				} else if !slices.Contains(m.counted, l.Name) {
 					m.counted = append(m.counted, l.Name)
@@ -133,7 +133,7 @@ func (t *Tracker) run(ctx context.Context, u Use, field, script string) (rows []
 	running, cancel := context.WithTimeout(context.WithoutCancel(ctx), scriptWithin) // a cut would close the connection
 	defer cancel()
 	for _, s := range t.stores(u.Store) {
-		found, err := s.RunScript(running, strings.ReplaceAll(script, placeholder, u.Found), u.Found)
+		found, err := s.RunScript(running, strings.ReplaceAll(script, placeholder, u.Found), u.row()...)
 		if err == nil && field == "count" {
 			err = checkCounts(found)
 		}

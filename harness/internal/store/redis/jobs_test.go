@@ -105,3 +105,29 @@ func TestTasksOfCeleryAreFollowedWithAnyPrefixSeparatorAndRoute(t *testing.T) {
 		})
 	}
 }
+
+func TestBullMQ4HasRetriesAndMarkersOfItsOwnForm(t *testing.T) {
+	s, db := started(t)
+	send(t, db, `HSET bull:q:meta opts.maxLenEvents 1
+		LPUSH bull:q:wait 0:1900000000000
+		HSET bull:q:1 attemptsMade 1
+		ZADD bull:q:delayed 9e16 1`)
+	ctx, jobs := t.Context(), tracked(t, s)
+	if n := jobs.Backlog(ctx); n != 0 {
+		t.Errorf("a marker and a job that has put itself off count as %d jobs", n)
+	}
+	send(t, db, "HSET bull:q:1 failedReason down")
+	if n, first := jobs.Backlog(ctx), db.LIndex(ctx, "bull:q:wait", 0).Val(); n != 1 || first != "1" || jobs.Backlog(ctx) != 1 {
+		t.Errorf("a retry counts as %d jobs, and %q waits", n, first)
+	}
+	for step, want := range map[string]bool{
+		"EVAL bull:q:1\nevalsha bull:q:wait bull:q:active bull:q:prioritized\n": true,
+		"EVAL bull:q:1\nevalsha bull:q:active bull:q:wait\n":                    true,
+		"RPOPLPUSH bull:q:wait bull:q:active\n":                                 true,
+		"EVAL bull:q:wait bull:q:paused bull:q:meta bull:q:id bull:q:active\n":  false, // adds a job
+	} {
+		if jobs.Sends(step) != want {
+			t.Errorf("%q is sent by the library itself: want %v", step, want)
+		}
+	}
+}

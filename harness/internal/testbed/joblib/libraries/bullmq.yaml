@@ -1,5 +1,5 @@
-# Checked against BullMQ 6.9: src/commands/*.lua. A found name is the prefix of one queue, such as bull:mail.
-# 5.81 has the same marker and the field atm. Not for 4, which has neither, or for PostgreSQL as the back end.
+# Checked against BullMQ 4.18 and 6.9, and the source of 5.81: src/commands/*.lua. Not for PostgreSQL as the back end.
+# A found name is the prefix of one queue, such as bull:mail.
 name: BullMQ
 store: redis
 find: |
@@ -22,28 +22,38 @@ records:
   - {name: '{{found}}:metrics:\w+', with: [count]}
   - {name: '{{found}}:repeat:.+', with: [name]}
   - {name: 'XADD {{found}}:events', with: [event]}
-# Each script of a worker names the set of stalled jobs. No script that adds a job does.
-steps: '^EVAL.* {{found}}:stalled( |$)|^HM?SET {{found}}:meta$'
+# Each script of a worker names the set of stalled jobs, or in 4 begins with the active ones. None that adds a job does.
+steps: >-
+  ^EVAL.* {{found}}:stalled( |$)|^(EVAL\w*|RPOPLPUSH) ({{found}}:(wait|\S+:lock) )?{{found}}:active( |$)|^HM?SET {{found}}:meta$
 # The score of a delayed job is its time in milliseconds, times 4096. A repeated job has the field rjk.
+# A retry has attempts in atm. 4 counts them in attemptsMade, but also those that have not failed.
+# 4 wakes a worker with an entry 0:TIME, which is no job. It goes only into an empty list, so it is at one of its ends.
 count: |
   local q, soon = ARGV[1] .. ':', (redis.call('TIME')[1] + 60) * 1000 * 4096
-  local waiting, later = redis.call('LLEN', q .. 'wait') + redis.call('ZCARD', q .. 'prioritized'), 0
+  local function jobs(list)
+    local n = redis.call('LLEN', q .. list)
+    for at = 0, math.max(-1, 1 - n), -1 do
+      if redis.call('LINDEX', q .. list, at):find('^0:') then n = n - 1 end
+    end
+    return n
+  end
+  local waiting, later = jobs('wait') + redis.call('ZCARD', q .. 'prioritized'), 0
   local delayed = redis.call('ZRANGE', q .. 'delayed', 0, -1, 'WITHSCORES')
   for i = 1, #delayed, 2 do
-    local job = redis.call('HMGET', q .. delayed[i], 'atm', 'rjk')
-    if tonumber(job[1] or 0) > 0 or not job[2] and tonumber(delayed[i + 1]) < soon then
+    local job = redis.call('HMGET', q .. delayed[i], 'atm', 'rjk', 'attemptsMade', 'failedReason')
+    if tonumber(job[1] or 0) > 0 or job[3] and job[4] or not job[2] and tonumber(delayed[i + 1]) < soon then
       waiting = waiting + 1
     elseif not job[2] then
       later = later + 1
     end
   end
-  return {{ARGV[1], waiting, redis.call('LLEN', q .. 'active'), redis.call('ZCARD', q .. 'failed'), later}}
+  return {{ARGV[1], waiting, jobs('active'), redis.call('ZCARD', q .. 'failed'), later}}
 hurry: |
   local q, soon = ARGV[1] .. ':', (redis.call('TIME')[1] + 60) * 1000 * 4096
   local delayed = redis.call('ZRANGE', q .. 'delayed', 0, -1, 'WITHSCORES')
   for i = 1, #delayed, 2 do
-    local job = redis.call('HMGET', q .. delayed[i], 'atm', 'rjk')
-    if tonumber(job[1] or 0) > 0 or not job[2] and tonumber(delayed[i + 1]) < soon then
+    local job = redis.call('HMGET', q .. delayed[i], 'atm', 'rjk', 'attemptsMade', 'failedReason')
+    if tonumber(job[1] or 0) > 0 or job[3] and job[4] or not job[2] and tonumber(delayed[i + 1]) < soon then
       redis.call('ZREM', q .. 'delayed', delayed[i])
       redis.call('HSET', q .. delayed[i], 'delay', 0)
       redis.call('LPUSH', q .. 'wait', delayed[i])
@@ -68,7 +78,7 @@ clear: |
       if set == 'active' or set == 'failed' or redis.call('HEXISTS', q .. id, 'rjk') == 0 then
         if isList then redis.call('LREM', q .. set, 1, id) else redis.call('ZREM', q .. set, id) end
         redis.call('DEL', q .. id, q .. id .. ':lock', q .. 'de:' .. (redis.call('HGET', q .. id, 'deid') or ''))
-        had = {1}
+        if not id:find('^0:') then had = {1} end
       end
     end
   end

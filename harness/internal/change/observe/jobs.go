@@ -76,7 +76,7 @@ func (o *Observer) AllowForFailedJobs(w effect.Window, givenUp int) effect.Opera
 	if givenUp == 0 || !o.Model().Lacks(w) {
 		return w.Operations
 	}
-	o.NoteLostJob("After a fault, " + o.bed.Attached().Jobs.Names() + " gave up a job and keeps it as failed. " +
+	o.NoteLostJob("After a fault, " + o.bed.Attached().Jobs.Names() + " gave up a job. " +
 		"Its request had succeeded, and its work is missing. Give the job more attempts.")
 	return w.GivingUp(givenUp)
 }

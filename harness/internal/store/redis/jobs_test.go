@@ -131,3 +131,31 @@ func TestBullMQ4HasRetriesAndMarkersOfItsOwnForm(t *testing.T) {
 		}
 	}
 }
+
+func TestAJobThatBullMQGivesUpCountsEvenIfItIsRemoved(t *testing.T) {
+	s, db := started(t)
+	const fails = "XADD bull:q:events * event failed jobId 1\n"
+	send(t, db, "HSET bull:q:meta opts.maxLenEvents 1")
+	jobs := tracked(t, s)
+	for _, c := range []struct {
+		commands string
+		want     int
+	}{
+		{"XADD bull:q:events * event completed jobId failed", 0},
+		{fails + "ZADD bull:q:failed 1 1", 1},
+		{fails, 2},
+		{strings.Repeat(fails, 300), 302},
+		{fails, 303},
+		{"XTRIM bull:q:events MAXLEN 1", 303},
+	} {
+		send(t, db, c.commands)
+		if jobs.Backlog(t.Context()); jobs.Failed() != c.want {
+			t.Errorf("after %.60q: %d jobs were given up, want %d", c.commands, jobs.Failed(), c.want)
+		}
+	}
+	send(t, db, "HDEL bull:q:meta idemstorm.read idemstorm.failed")
+	_, err := joblib.Clear(t.Context(), joblib.Bundled(), Driver.Name, s)
+	if jobs.Backlog(t.Context()); err != nil || jobs.Failed() > 0 {
+		t.Errorf("copied data bring %d such jobs: %v", jobs.Failed(), err)
+	}
+}

@@ -283,7 +283,7 @@ func (t *Tracker) release(ctx context.Context, u Use) {
 	}
 }
 
-// Failed counts the jobs that their libraries have given up and still keep, at the last Backlog.
+// Failed counts the jobs that their libraries have given up, at the last Backlog.
 func (t *Tracker) Failed() (n int) {
 	if t == nil {
 		return 0

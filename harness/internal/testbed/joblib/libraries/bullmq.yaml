@@ -28,6 +28,8 @@ steps: >-
 # The score of a delayed job is its time in milliseconds, times 4096. A repeated job has the field rjk.
 # A retry has attempts in atm. 4 counts them in attemptsMade, but also those that have not failed.
 # 4 wakes a worker with an entry 0:TIME, which is no job. It goes only into an empty list, so it is at one of its ends.
+# removeOnFail leaves only an event of a job that is given up. The stream of events is long and gets trimmed, so the
+# script now and then notes in meta how far it has counted.
 count: |
   local q, soon = ARGV[1] .. ':', (redis.call('TIME')[1] + 60) * 1000 * 4096
   local function jobs(list)
@@ -37,6 +39,13 @@ count: |
     end
     return n
   end
+  local read, failed = unpack(redis.call('HMGET', q .. 'meta', 'idemstorm.read', 'idemstorm.failed'))
+  local events = redis.call('XRANGE', q .. 'events', read or '-', '+')
+  failed = tonumber(failed or 0)
+  for _, event in ipairs(events) do
+    if event[1] ~= read and event[2][2] == 'failed' then failed = failed + 1 end
+  end
+  if #events > 200 then redis.call('HSET', q .. 'meta', 'idemstorm.read', events[#events][1], 'idemstorm.failed', failed) end
   local waiting, later = jobs('wait') + redis.call('ZCARD', q .. 'prioritized'), 0
   local delayed = redis.call('ZRANGE', q .. 'delayed', 0, -1, 'WITHSCORES')
   for i = 1, #delayed, 2 do
@@ -47,7 +56,7 @@ count: |
       later = later + 1
     end
   end
-  return {{ARGV[1], waiting, jobs('active'), redis.call('ZCARD', q .. 'failed'), later}}
+  return {{ARGV[1], waiting, jobs('active'), math.max(failed, redis.call('ZCARD', q .. 'failed')), later}}
 hurry: |
   local q, soon = ARGV[1] .. ':', (redis.call('TIME')[1] + 60) * 1000 * 4096
   local delayed = redis.call('ZRANGE', q .. 'delayed', 0, -1, 'WITHSCORES')
@@ -70,7 +79,7 @@ release: |
     redis.call('RPUSH', q .. 'wait', id)
     redis.call('ZADD', q .. 'marker', 0, '0')
   end
-# A repeated job stays: it schedules the next one.
+# A repeated job stays: it schedules the next one. Old events would count as jobs that the test has made fail.
 clear: |
   local q, had = ARGV[1] .. ':', {}
   for set, isList in pairs({wait = true, paused = true, active = true, delayed = false, prioritized = false, failed = false}) do
@@ -82,4 +91,5 @@ clear: |
       end
     end
   end
+  if redis.call('EXISTS', q .. 'events') == 1 then redis.call('XTRIM', q .. 'events', 'MAXLEN', 0) end
   return had

@@ -159,3 +159,24 @@ func TestAJobThatBullMQGivesUpCountsEvenIfItIsRemoved(t *testing.T) {
 		t.Errorf("copied data bring %d such jobs: %v", jobs.Failed(), err)
 	}
 }
+
+func TestATaskThatWaitsInAGroupOfAsynqCountsAsLater(t *testing.T) {
+	s, db := started(t)
+	send(t, db, `SADD asynq:queues q
+		SADD asynq:{q}:groups ann
+		ZADD asynq:{q}:g:ann 1 a`)
+	ctx, jobs := t.Context(), tracked(t, s)
+	grown := jobs.WatchLater(ctx)
+	send(t, db, `HSET asynq:{q}:t:b group ann
+		ZADD asynq:{q}:scheduled 1 b`)
+	jobs.Backlog(ctx) // makes b due, so that it joins its group
+	if n, want := jobs.Backlog(ctx), []string{"asynq queue q"}; n != 0 || !slices.Equal(grown(), want) || !slices.Equal(jobs.Gaps().Later, want) {
+		t.Errorf("backlog %d, grown %q, %+v", n, grown(), jobs.Gaps())
+	}
+	if !jobs.Sends("EVAL asynq:{q}:g:ann asynq:{q}:g:ann:1\n") || jobs.Sends("EVAL asynq:{q}:t:c asynq:{q}:g:ann asynq:{q}:groups\n") {
+		t.Error("the look at a group is not told from the step that adds a task")
+	}
+	if cleared, err := joblib.Clear(ctx, joblib.Bundled(), Driver.Name, s); len(cleared) != 1 || db.Exists(ctx, "asynq:{q}:g:ann").Val() > 0 {
+		t.Errorf("copied data keep the group: %v", err)
+	}
+}

@@ -6,7 +6,7 @@ find: |
   if redis.call('TYPE', 'asynq:queues').ok ~= 'set' then return found end
   for _, name in ipairs(redis.call('SMEMBERS', 'asynq:queues')) do
     local q = 'asynq:{' .. name .. '}:'
-    if redis.call('EXISTS', q .. 'pending', q .. 'active', q .. 'scheduled', q .. 'processed') > 0 then found[#found + 1] = {name} end
+    if redis.call('EXISTS', q .. 'pending', q .. 'active', q .. 'scheduled', q .. 'groups', q .. 'processed') > 0 then found[#found + 1] = {name} end
   end
   return found
 records:
@@ -20,20 +20,29 @@ records:
   - {name: 'asynq:workers:\{.+:\d+:[0-9a-f-]{36}\}', with: [.+]} # its fields are the ids of tasks
 # A client names the set of queues only now and then. The scripts that add a task begin with its key, or a unique one.
 steps: >-
-  ^\w+ asynq:(queues|servers|workers|schedulers)|^\w+ asynq:\{[^}]*\}:(pending|active|lease|scheduled|retry|completed|groups|aggregation_sets)( |$)|^EVAL.* asynq:\{[^}]*\}:active( |$)
+  ^\w+ asynq:(queues|servers|workers|schedulers)|^\w+ asynq:\{[^}]*\}:(pending|active|lease|scheduled|retry|completed|groups|g:.+|aggregation_sets)( |$)|^EVAL.* asynq:\{[^}]*\}:active( |$)
+# A task in a group counts as later. It waits for others, by default for a minute, and the service then joins them.
 count: |
   local q, soon = 'asynq:{' .. ARGV[1] .. '}:', redis.call('TIME')[1] + 60
   local due = redis.call('ZCOUNT', q .. 'scheduled', '-inf', soon)
+  local later = redis.call('ZCARD', q .. 'scheduled') - due
+  for _, group in ipairs(redis.call('SMEMBERS', q .. 'groups')) do later = later + redis.call('ZCARD', q .. 'g:' .. group) end
   return {{ARGV[1], redis.call('LLEN', q .. 'pending') + redis.call('ZCARD', q .. 'retry') + due, redis.call('LLEN', q .. 'active'),
-    redis.call('ZCARD', q .. 'archived'), redis.call('ZCARD', q .. 'scheduled') - due}}
+    redis.call('ZCARD', q .. 'archived'), later}}
 # As forwardCmd does.
 hurry: |
   local q, now = 'asynq:{' .. ARGV[1] .. '}:', redis.call('TIME')[1]
   for set, due in pairs({retry = '+inf', scheduled = now + 60}) do
     for _, id in ipairs(redis.call('ZRANGEBYSCORE', q .. set, '-inf', due)) do
       redis.call('ZREM', q .. set, id)
-      redis.call('HSET', q .. 't:' .. id, 'state', 'pending', 'pending_since', now .. '000000000')
-      redis.call('LPUSH', q .. 'pending', id)
+      local group = redis.call('HGET', q .. 't:' .. id, 'group') or ''
+      if group == '' then
+        redis.call('HSET', q .. 't:' .. id, 'state', 'pending', 'pending_since', now .. '000000000')
+        redis.call('LPUSH', q .. 'pending', id)
+      else
+        redis.call('HSET', q .. 't:' .. id, 'state', 'aggregating')
+        redis.call('ZADD', q .. 'g:' .. group, now, id)
+      end
     end
   end
 # As the recoverer does: a task without another attempt is archived. Its message is a protocol buffer, in which
@@ -71,7 +80,9 @@ release: |
   end
 clear: |
   local q, had = 'asynq:{' .. ARGV[1] .. '}:', {}
-  for set, range in pairs({pending = 'LRANGE', active = 'LRANGE', scheduled = 'ZRANGE', retry = 'ZRANGE', archived = 'ZRANGE'}) do
+  local sets = {pending = 'LRANGE', active = 'LRANGE', scheduled = 'ZRANGE', retry = 'ZRANGE', archived = 'ZRANGE'}
+  for _, group in ipairs(redis.call('SMEMBERS', q .. 'groups')) do sets['g:' .. group] = 'ZRANGE' end
+  for set, range in pairs(sets) do
     for _, id in ipairs(redis.call(range, q .. set, 0, -1)) do
       redis.call('DEL', q .. 't:' .. id, redis.call('HGET', q .. 't:' .. id, 'unique_key') or q .. set)
       had = {1}

@@ -45,6 +45,9 @@ func (o *Observer) noteJobs() {
 	for _, library := range gaps.Counted {
 		o.NotChecked("retries and leases of the jobs of " + library + ", because evidence.executions counts its own records as the work")
 	}
+	for _, library := range gaps.Unsupported {
+		o.NotChecked("retries and leases of the jobs of " + library + ", which is not supported. You can describe it under job_libraries")
+	}
 	for _, why := range gaps.Errors {
 		o.Missing(why + ". Correct it under job_libraries")
 	}

@@ -180,3 +180,19 @@ func TestATaskThatWaitsInAGroupOfAsynqCountsAsLater(t *testing.T) {
 		t.Errorf("copied data keep the group: %v", err)
 	}
 }
+
+func TestBullIsNamedByItsStructure(t *testing.T) {
+	s, db := started(t)
+	const job = "SET bull:q:id 1\nLPUSH bull:q:wait 1\nHSET bull:q:1 data {} opts {} timestamp 1\n"
+	for commands, want := range map[string]int{
+		job: 1,
+		"SET bull:q:id 1\nSET bull:q:stalled-check 1":                               1, // it removes finished jobs
+		job + "XADD bull:q:events * event added":                                    0, // BullMQ
+		"SET bull:q:id 1\nLPUSH bull:q:wait 1\nSET bull:q:1 a\nSET bull:q:failed 2": 0,
+	} {
+		send(t, db, "FLUSHDB\n"+commands)
+		if got := tracked(t, s).Gaps().Unsupported; len(got) != want {
+			t.Errorf("%q: %q", commands, got)
+		}
+	}
+}

@@ -3,6 +3,7 @@ package joblib
 import (
 	"context"
 	"errors"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -16,6 +17,22 @@ func TestEachBundledLibraryIsValid(t *testing.T) {
 		if err := l.Validate(); err != nil {
 			t.Errorf("%s: %v", l.Name, err)
 		}
+	}
+}
+
+func TestEachBundledLibrarySaysWithWhichVersionItWasChecked(t *testing.T) {
+	entries, _ := files.ReadDir("libraries")
+	for _, e := range entries {
+		if text, _ := files.ReadFile("libraries/" + e.Name()); !regexp.MustCompile(`^# Checked against \S+ \d+\.\d+`).Match(text) {
+			t.Errorf("%s does not begin with a version", e.Name())
+		}
+	}
+}
+
+func TestAnUnsupportedLibraryIsNamedUnlessADescriptionCoversIt(t *testing.T) {
+	m := Memory{unsupported: map[string]string{"a:id": "Old", "b:id": "Old", "c:id": "Described"}, uses: []Use{newUse(&example, []string{"c"})}}
+	if got := m.namesOfUnsupported(); !slices.Equal(got, []string{"Old"}) {
+		t.Errorf("got %q", got)
 	}
 }
 
@@ -115,7 +132,7 @@ func TestAQueueWithoutAWorkerIsNamedAndAwaitedOnce(t *testing.T) {
 		q := &oneQueue{waiting: 1}
 		tracker := track(t, q)
 		if n := wait(t, tracker, takenWithin/2); n != 1 || !slices.Contains(q.ran, "hurry") {
-			t.Errorf("backlog %d after %v", n, q.ran[:3])
+			t.Errorf("backlog %d after %v", n, q.ran[:8])
 		}
 		wait(t, tracker, takenWithin)
 		q.waiting++

@@ -40,6 +40,8 @@ type Memory struct {
 	errors   map[string]string // by script; "" once it has worked
 	longest  time.Duration     // that a job has run and ended
 	unleased bool              // a job was at work, and its library did not show it
+
+	unsupported map[string]string // names of libraries, by one of their records
 }
 
 // Tracker follows the jobs of one testbed. A nil Tracker has found no library.
@@ -69,6 +71,7 @@ func NewTracker(libraries []Library, evidence string, stores func(driver string)
 	defer known.mu.Unlock()
 	if known.errors == nil {
 		known.attended, known.later, known.errors = map[string]bool{}, map[string]bool{}, map[string]string{}
+		known.unsupported = map[string]string{}
 	}
 	return &Tracker{libraries: libraries, evidence: evidence, stores: stores, known: known, queues: map[string]queue{}}
 }
@@ -115,6 +118,9 @@ func (t *Tracker) Find(ctx context.Context) {
 			})
 		}
 	}
+	if first {
+		t.findUnsupported(ctx)
+	}
 	if first && len(t.Uses()) == 0 {
 		for _, l := range t.libraries {
 			for _, s := range t.stores(l.Store) {
@@ -125,7 +131,7 @@ func (t *Tracker) Find(ctx context.Context) {
 }
 
 // run runs a script in each store of its kind. An error counts only while the script has never worked: later ones come
-// from a fault of the store, which shows in the missing work.
+// from a fault of the store, which shows in the missing work. Without a field, none counts.
 func (t *Tracker) run(ctx context.Context, u Use, field, script string) (rows [][]string) {
 	if script == "" || ctx.Err() != nil {
 		return nil
@@ -139,6 +145,9 @@ func (t *Tracker) run(ctx context.Context, u Use, field, script string) (rows []
 		}
 		if err == nil {
 			rows = append(rows, found...)
+		}
+		if field == "" {
+			continue
 		}
 		t.remember(func(m *Memory) {
 			name := "the script " + field + " of " + u.Name
@@ -350,10 +359,11 @@ func (t *Tracker) Owns(key string) bool {
 
 // Gaps are what keeps jobs from being followed.
 type Gaps struct {
-	Unattended []string // queues whose jobs no worker takes
-	Later      []string // queues with jobs that are due after the test
-	Counted    []string // libraries whose records are the evidence
-	Errors     []string // of scripts that have never worked
+	Unattended  []string // queues whose jobs no worker takes
+	Later       []string // queues with jobs that are due after the test
+	Counted     []string // libraries whose records are the evidence
+	Unsupported []string // libraries, versions or back ends that are recognised, but have no description
+	Errors      []string // of scripts that have never worked
 }
 
 // Gaps returns those so far, sorted.
@@ -366,7 +376,7 @@ func (t *Tracker) Gaps() (g Gaps) {
 				g.Later = append(g.Later, name)
 			}
 		}
-		g.Counted = slices.Sorted(slices.Values(m.counted))
+		g.Counted, g.Unsupported = slices.Sorted(slices.Values(m.counted)), m.namesOfUnsupported()
 		g.Errors = slices.DeleteFunc(slices.Sorted(maps.Values(m.errors)), func(e string) bool { return e == "" })
 	})
 	return g

@@ -1,0 +1,43 @@
+package pgstore
+
+import (
+	"context"
+	"slices"
+	"testing"
+
+	"github.com/idemstorm/idemstorm/harness/internal/store"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/joblib"
+)
+
+func TestUnsupportedJobLibrariesAreNamedByTheirColumns(t *testing.T) {
+	if testing.Short() {
+		t.Skip("needs PostgreSQL")
+	}
+	s, err := Driver.Start(t.Context(), store.Spec{Name: Driver.Name, Dir: t.TempDir(), Unread: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.Close(context.Background())
+	jobs := joblib.NewTracker(joblib.Bundled(), "", func(driver string) []joblib.Scripter {
+		if driver != Driver.Name {
+			return nil
+		}
+		return []joblib.Scripter{s.(joblib.Scripter)}
+	}, new(joblib.Memory))
+	var want []string
+	for _, c := range []struct{ table, library string }{
+		{"CREATE TABLE job (retryLimit int, attempts_made int)", ""},
+		{"CREATE SCHEMA a CREATE TABLE job (attempts_made int, lock_token text, locked_until_ms int, stalled_count int)", "BullMQ on PostgreSQL"},
+		{"CREATE SCHEMA b CREATE TABLE job (retryLimit int, startAfter date, singletonKey text, keepUntil date)", "pg-boss before 10"},
+	} {
+		if err := s.(store.Executor).Execute(t.Context(), c.table); err != nil {
+			t.Fatal(err)
+		}
+		if c.library != "" {
+			want = append(want, c.library)
+		}
+		if jobs.Find(t.Context()); !slices.Equal(jobs.Gaps().Unsupported, want) {
+			t.Errorf("after %s: %+v", c.table, jobs.Gaps())
+		}
+	}
+}

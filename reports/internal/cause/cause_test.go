@@ -170,6 +170,15 @@ func TestTwoJobsAreNotCalledRequests(t *testing.T) {
 	}
 }
 
+func TestAnOverlapSaysWhatItNeedsIfTheLibraryCancelsTheFirstJob(t *testing.T) {
+	for library, want := range map[string]bool{"River": true, "asynq": true, "BullMQ": false} {
+		got := read(&schedule.Schedule{Setup: map[string]string{"lease ends in": library}}).leaseEnded()
+		if !strings.Contains(got, library+" gave it") || strings.Contains(got, "frozen process") != want {
+			t.Error(got)
+		}
+	}
+}
+
 func TestARefusalIsExplainedOnlyByAReadThatFoundARow(t *testing.T) {
 	for result, advice := range map[string]string{"SELECT 1": answerAsFirst, "SELECT 0": ""} {
 		s := play("executed-not-refused", "2"+order, "1 SELECT 1 FROM orders => "+result)

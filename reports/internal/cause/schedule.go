@@ -133,10 +133,15 @@ func (p played) isOfRequest(number int) bool {
 
 // leaseEnded says how two workers came to have one job of a library; "" if they did not.
 func (p played) leaseEnded() string {
-	if library := p.Setup["lease ends in"]; library != "" {
-		return "The lease of a job ended while its worker was slow, so " + library + " gave it to a second worker."
+	library := p.Setup["lease ends in"]
+	if library == "" {
+		return ""
 	}
-	return ""
+	ended := "The lease of a job ended while its worker was slow, so " + library + " gave it to a second worker."
+	if library == "River" || library == "asynq" { // see their descriptions
+		ended += " " + library + " first cancels the context of the job, so this needs a frozen process or a job that ignores its context."
+	}
+	return ended
 }
 
 // byCall says that calls to another service show a violation, and not rows.

@@ -47,6 +47,7 @@ hurry: |
   end
 # As the recoverer does: a task without another attempt is archived. Its message is a protocol buffer, in which
 # field 5 is the number of retries that it may have, and field 6 the number that it has had.
+# asynq itself cancels the context when the lease ends, and recovers the task 30 s later or more: processor.go, recoverer.go.
 release: |
   local function numbers(message)
     local at, fields = 1, {[5] = 0, [6] = 0}

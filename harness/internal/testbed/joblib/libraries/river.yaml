@@ -33,7 +33,8 @@ hurry: |
       FOR UPDATE SKIP LOCKED)
     RETURNING queue)
   SELECT pg_notify('{{found}}.river_insert', json_build_object('queue', queue)::text) FROM due
-# As the rescuer does: a job without another attempt is discarded.
+# As the rescuer does: a job without another attempt is discarded. River itself first waits for the time-out of the job,
+# which cancels its context: internal/maintenance/job_rescuer.go.
 release: |
   WITH rescued AS (
     UPDATE {{found}}.river_job SET scheduled_at = now(),

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -28,5 +29,6 @@ func topicKey(p Params) Key {
 	if len(ids) == 0 {
 		return Key{}
 	}
+	slices.Sort(ids) // SNS drops each copy, wherever it stands in a batch
 	return Key{"MessageDeduplicationId", topic[strings.LastIndex(topic, ":")+1:] + " " + strings.Join(ids, " ")}
 }

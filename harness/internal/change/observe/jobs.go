@@ -45,6 +45,9 @@ func (o *Observer) noteJobs() {
 	for _, library := range gaps.Counted {
 		o.NotChecked("retries and leases of the jobs of " + library + ", because evidence.executions counts its own records as the work")
 	}
+	for _, library := range gaps.Unsupported {
+		o.NotChecked("retries and leases of the jobs of " + library + ", which is not supported. You can describe it under job_libraries")
+	}
 	for _, why := range gaps.Errors {
 		o.Missing(why + ". Correct it under job_libraries")
 	}
@@ -76,7 +79,7 @@ func (o *Observer) AllowForFailedJobs(w effect.Window, givenUp int) effect.Opera
 	if givenUp == 0 || !o.Model().Lacks(w) {
 		return w.Operations
 	}
-	o.NoteLostJob("After a fault, " + o.bed.Attached().Jobs.Names() + " gave up a job and keeps it as failed. " +
+	o.NoteLostJob("After a fault, " + o.bed.Attached().Jobs.Names() + " gave up a job. " +
 		"Its request had succeeded, and its work is missing. Give the job more attempts.")
 	return w.GivingUp(givenUp)
 }

@@ -13,8 +13,8 @@ import (
 
 // Scripter is a store that runs the scripts of a Library. They pass no path.
 type Scripter interface {
-	// RunScript returns the rows of a script as texts. found is its argument, if its language has arguments.
-	RunScript(ctx context.Context, script, found string) ([][]string, error)
+	// RunScript returns the rows of a script as texts. found are its arguments, if its language has any.
+	RunScript(ctx context.Context, script string, found ...string) ([][]string, error)
 	// EndScripts closes what RunScript has left open. A later call opens it again.
 	EndScripts(context.Context)
 }
@@ -40,6 +40,8 @@ type Memory struct {
 	errors   map[string]string // by script; "" once it has worked
 	longest  time.Duration     // that a job has run and ended
 	unleased bool              // a job was at work, and its library did not show it
+
+	unsupported map[string]string // names of libraries, by one of their records
 }
 
 // Tracker follows the jobs of one testbed. A nil Tracker has found no library.
@@ -69,6 +71,7 @@ func NewTracker(libraries []Library, evidence string, stores func(driver string)
 	defer known.mu.Unlock()
 	if known.errors == nil {
 		known.attended, known.later, known.errors = map[string]bool{}, map[string]bool{}, map[string]string{}
+		known.unsupported = map[string]string{}
 	}
 	return &Tracker{libraries: libraries, evidence: evidence, stores: stores, known: known, queues: map[string]queue{}}
 }
@@ -107,13 +110,16 @@ func (t *Tracker) Find(ctx context.Context) {
 				if len(row) == 0 || slices.ContainsFunc(m.uses, func(u Use) bool { return u.Name == l.Name && u.Found == row[0] }) {
 					return
 				}
-				if u := newUse(l, row[0]); !u.isReadBy(t.evidence) {
+				if u := newUse(l, row); !u.isReadBy(t.evidence) {
 					m.uses = append(m.uses, u)
 				} else if !slices.Contains(m.counted, l.Name) {
 					m.counted = append(m.counted, l.Name)
 				}
 			})
 		}
+	}
+	if first {
+		t.findUnsupported(ctx)
 	}
 	if first && len(t.Uses()) == 0 {
 		for _, l := range t.libraries {
@@ -125,7 +131,7 @@ func (t *Tracker) Find(ctx context.Context) {
 }
 
 // run runs a script in each store of its kind. An error counts only while the script has never worked: later ones come
-// from a fault of the store, which shows in the missing work.
+// from a fault of the store, which shows in the missing work. Without a field, none counts.
 func (t *Tracker) run(ctx context.Context, u Use, field, script string) (rows [][]string) {
 	if script == "" || ctx.Err() != nil {
 		return nil
@@ -133,12 +139,15 @@ func (t *Tracker) run(ctx context.Context, u Use, field, script string) (rows []
 	running, cancel := context.WithTimeout(context.WithoutCancel(ctx), scriptWithin) // a cut would close the connection
 	defer cancel()
 	for _, s := range t.stores(u.Store) {
-		found, err := s.RunScript(running, strings.ReplaceAll(script, placeholder, u.Found), u.Found)
+		found, err := s.RunScript(running, strings.ReplaceAll(script, placeholder, u.Found), u.row()...)
 		if err == nil && field == "count" {
 			err = checkCounts(found)
 		}
 		if err == nil {
 			rows = append(rows, found...)
+		}
+		if field == "" {
+			continue
 		}
 		t.remember(func(m *Memory) {
 			name := "the script " + field + " of " + u.Name
@@ -283,7 +292,7 @@ func (t *Tracker) release(ctx context.Context, u Use) {
 	}
 }
 
-// Failed counts the jobs that their libraries have given up and still keep, at the last Backlog.
+// Failed counts the jobs that their libraries have given up, at the last Backlog.
 func (t *Tracker) Failed() (n int) {
 	if t == nil {
 		return 0
@@ -350,10 +359,11 @@ func (t *Tracker) Owns(key string) bool {
 
 // Gaps are what keeps jobs from being followed.
 type Gaps struct {
-	Unattended []string // queues whose jobs no worker takes
-	Later      []string // queues with jobs that are due after the test
-	Counted    []string // libraries whose records are the evidence
-	Errors     []string // of scripts that have never worked
+	Unattended  []string // queues whose jobs no worker takes
+	Later       []string // queues with jobs that are due after the test
+	Counted     []string // libraries whose records are the evidence
+	Unsupported []string // libraries, versions or back ends that are recognised, but have no description
+	Errors      []string // of scripts that have never worked
 }
 
 // Gaps returns those so far, sorted.
@@ -366,7 +376,7 @@ func (t *Tracker) Gaps() (g Gaps) {
 				g.Later = append(g.Later, name)
 			}
 		}
-		g.Counted = slices.Sorted(slices.Values(m.counted))
+		g.Counted, g.Unsupported = slices.Sorted(slices.Values(m.counted)), m.namesOfUnsupported()
 		g.Errors = slices.DeleteFunc(slices.Sorted(maps.Values(m.errors)), func(e string) bool { return e == "" })
 	})
 	return g

@@ -3,7 +3,6 @@ package target
 import (
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -40,16 +39,12 @@ func (t Target) UncapturedStores() (names []string) {
 	return names
 }
 
-// spacedPlace matches the places that are no tables, such as POST /mails at MAIL_URL, NOTIFY ship, file out/orders and
-// BullMQ queue bull:mail.
-var spacedPlace = regexp.MustCompile(` /| queue \S|^(NOTIFY|PUBLISH|XADD|file|messages to|dead letters in) \S`)
-
 func (t Target) validateComparison() error {
 	for field, places := range [][]string{t.NotCompared, t.Once} {
 		for i, place := range places {
 			at := fmt.Sprintf("%s[%d]", []string{"not_compared", "once"}[field], i)
 			switch {
-			case place == "" || strings.ContainsAny(place, " \n") && !spacedPlace.MatchString(place):
+			case strings.TrimSpace(place) == "" || strings.Contains(place, "\n"): // a quoted name in SQL may have spaces
 				return fmt.Errorf("%s: %q is neither a table nor a column; write one such as payments.duration_ms, or answers.balance", at, place)
 			case field == 1 && slices.Contains(t.NotCompared, place):
 				return fmt.Errorf("%s: %s is also under not_compared; remove one of them", at, place)

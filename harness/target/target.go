@@ -255,6 +255,7 @@ func (t Target) Complete(name string) (Target, error) {
 		t.Name = nameOf(name)
 	}
 	t.file, t.given, t.loaded = name, name, time.Now().UTC().Truncate(time.Second)
+	t.upperMethods()
 	if err := t.readBodies(); err != nil {
 		return Target{}, err
 	}

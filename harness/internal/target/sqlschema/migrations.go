@@ -34,11 +34,32 @@ func upFiles(all []string) (files []string) {
 			files = append(files, file)
 		}
 	}
+	dataAfterSchema(files, keys)
 	slices.SortFunc(files, func(a, b string) int { return cmp.Or(cmp.Compare(keys[a], keys[b]), cmp.Compare(a, b)) })
 	if slices.ContainsFunc(files, func(file string) bool { return flywayName().MatchString(filepath.Base(file)) }) {
 		return asFlyway(files)
 	}
 	return files
+}
+
+var (
+	springSchema = lazyRegexp(`^schema(-\w+)?\.sql$`)
+	springData   = lazyRegexp(`^data(-\w+)?\.sql$`)
+)
+
+// dataAfterSchema changes the sort keys, so that Spring's data.sql runs after the schema.sql of its folder.
+func dataAfterSchema(files []string, keys map[string]string) {
+	last := map[string]string{} // the key of the last schema, by folder
+	for _, file := range files {
+		if dir, name := filepath.Split(file); springSchema().MatchString(name) {
+			last[dir] = max(last[dir], keys[file])
+		}
+	}
+	for _, file := range files {
+		if dir, name := filepath.Split(file); last[dir] != "" && springData().MatchString(name) {
+			keys[file] = last[dir] + " " + name
+		}
+	}
 }
 
 // withoutDirection takes the word for a direction off the end of a file's name, or else off that of its folder. back

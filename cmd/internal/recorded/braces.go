@@ -3,6 +3,7 @@ package recorded
 import (
 	"net/url"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -23,6 +24,23 @@ func keepBraces(text string) string {
 		}
 		return "{{braces:" + strings.TrimPrefix(found, "{{")
 	})
+}
+
+// warnOfBraces names the texts such as {{name}} that the file has kept from its source. Postman exports its variables so.
+func (f *File) warnOfBraces(source string) {
+	var names []string
+	for _, found := range inBraces.FindAllString(source, -1) {
+		if kept := keepBraces(found); kept != found && strings.Contains(string(f.Text), kept) && !slices.Contains(names, found) {
+			names = append(names, found)
+		}
+	}
+	if len(names) == 0 {
+		return
+	}
+	if f.Warning != "" {
+		f.Warning += ". Also, "
+	}
+	f.Warning += "it sends " + strings.Join(names, ", ") + " as text. If that stands for a variable, as in Postman, write its value"
 }
 
 // queryEscape escapes all but the placeholders.

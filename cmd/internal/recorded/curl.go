@@ -20,12 +20,14 @@ import (
 func FromCurl(lines []string, getenv func(string) string, s Service) (File, error) {
 	sh := shell{getenv: getenv, taken: map[string]string{}, assigned: map[string]string{}}
 	var steps []*step
+	var texts []string
 	jars := map[string]bool{}
 	for _, line := range lines {
 		line, err := orFile(line, "")
 		if err != nil {
 			return File{}, err
 		}
+		texts = append(texts, line)
 		commands, err := sh.read(line)
 		if err != nil {
 			return File{}, err
@@ -42,7 +44,9 @@ func FromCurl(lines []string, getenv func(string) string, s Service) (File, erro
 		return File{}, errNotOneCommand
 	}
 	leaveCookiesToSetup(steps)
-	return newDraft(s, sh.taken).file(steps)
+	file, err := newDraft(s, sh.taken).file(steps)
+	file.warnOfBraces(strings.Join(texts, "\n"))
+	return file, err
 }
 
 // Options of curl, with their short forms. The ignored ones do not change what the request says; those that choose a

@@ -43,6 +43,34 @@ func TestAPlaceholderOfAManualAndAMistakeInJSONAreNamed(t *testing.T) {
 	}
 }
 
+func TestTheOptionsOfAScriptAreSkipped(t *testing.T) {
+	want, _ := draftOf(typed)
+	if got, err := draftOf("#!/bin/sh\nset -eu\nset -o pipefail\n" + typed); err != nil || string(got.Text) != string(want.Text) {
+		t.Errorf("%v\n%s", err, got.Text)
+	}
+}
+
+func TestAnotherFormatOrCommandIsNamed(t *testing.T) {
+	for text, want := range map[string]string{
+		"POST http://localhost/orders\nIdempotency-Key: {{$guid}}\n\n{}\n":    ".http file",
+		"### Order\r\n@host = localhost\r\n\r\nPOST {{host}}/orders HTTP/1.1": ".http file",
+		`{"info": {"_postman_id": "1"}}`:                                      "Postman collection",
+		"set -e\ncd shop\n" + typed:                                           `begins with "cd"`,
+	} {
+		if _, err := draftOf(text); !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("%q: %v, want %s", text, err, want)
+		}
+	}
+}
+
+func TestAVariableOfPostmanThatStaysTextIsNamed(t *testing.T) {
+	got, err := draftOf(`curl '{{baseUrl}}/orders' -H 'Idempotency-Key: {{$guid}}' ` +
+		`--json '{"customer": "{{customerId}}", "a": "{{unique}}", "b": "{{braces:name}}", "c": "{{customerId}}"}'`)
+	if err != nil || !strings.HasPrefix(got.Warning, "it sends {{customerId}} as text") {
+		t.Errorf("%v: %q\n%s", err, got.Warning, got.Text)
+	}
+}
+
 func TestARandomValueOfTheShellIsGeneratedForEachKey(t *testing.T) {
 	got, err := draftOf(`curl localhost/pay -H "Idempotency-Key: $(uuidgen)" -H "X-Trace: $(uuidgen)" -d a=1`)
 	if err != nil || !strings.Contains(string(got.Text), "X-Trace: '00000000-0002-4000-8000-{{unique}}'") {

@@ -44,6 +44,8 @@ type curlCommand struct {
 var (
 	prompt       = regexp.MustCompile(`(?m)^[ \t]*[$%] `)
 	secondPrompt = regexp.MustCompile(`(?m)^> ?`)
+	// A .http file has a method and a URL after its comments and variables.
+	httpFile = regexp.MustCompile(`^(?:(?:#|//|@).*\n|\s)*(?:GET|POST|PUT|PATCH|DELETE) +\S`)
 )
 
 // read returns the curl commands of a text. After a prompt it reads one command; documentation shows its output below.
@@ -54,6 +56,10 @@ func (s *shell) read(text string) (commands []curlCommand, err error) {
 		return nil, errors.New("the line is longer than 256 KiB; write a target file with body: {file: FILE}")
 	case strings.Contains(text, ` ^"`):
 		return nil, errors.New(`the line is for Windows' cmd; copy it as "cURL (bash)" or "cURL (POSIX)"`)
+	case httpFile.MatchString(text):
+		return nil, errors.New("this is the format of a .http file; let your editor copy the request as a curl line, and give that")
+	case strings.HasPrefix(text, "{") && strings.Contains(text, `"_postman_id"`):
+		return nil, errors.New("this is a Postman collection; open one request in Postman, and copy its code snippet for cURL")
 	}
 	scripts, prompted := []string{text}, strings.HasPrefix(text, "$ ") || strings.HasPrefix(text, "% ")
 	if prompted {
@@ -76,7 +82,7 @@ func (s *shell) read(text string) (commands []curlCommand, err error) {
 	return commands, nil
 }
 
-// statement reads a call of curl, or an assignment.
+// statement reads a call of curl, or an assignment. It skips the options of a script, such as set -eu.
 func (s *shell) statement(statement *syntax.Stmt) ([]curlCommand, error) {
 	var assigns []*syntax.Assign
 	switch cmd := statement.Cmd.(type) {
@@ -89,6 +95,9 @@ func (s *shell) statement(statement *syntax.Stmt) ([]curlCommand, error) {
 	}
 	if statement.Background {
 		return nil, errNotOneCommand
+	}
+	if program(statement) == "set" {
+		return nil, nil
 	}
 	if len(assigns) == 1 && assigns[0].Name != nil && assigns[0].Value != nil {
 		return s.assign(assigns[0].Name.Value, assigns[0].Value)
@@ -147,12 +156,12 @@ func program(statement *syntax.Stmt) string {
 }
 
 func (s *shell) curl(statement *syntax.Stmt) (c curlCommand, err error) {
-	switch program(statement) {
+	switch name := program(statement); name {
 	case "":
 		return c, errNotOneCommand
 	case "curl":
 	default:
-		return c, fmt.Errorf("the line must begin with curl; %w", errNotOneCommand)
+		return c, fmt.Errorf("a line begins with %.24q, but must begin with curl; %w", name, errNotOneCommand)
 	}
 	words, err := s.words(statement.Cmd.(*syntax.CallExpr))
 	if err != nil {

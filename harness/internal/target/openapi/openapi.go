@@ -83,7 +83,12 @@ func open(file string, data []byte) (root part, e excerpt, err error) {
 	root = part{value, filepath.Clean(file)}
 	version := func(name string) string { return fmt.Sprint(root.member(name).value) + "." }
 	e = excerpt{files: files{root.file: value}, swagger: strings.HasPrefix(version("swagger"), "2."), names: map[string]string{}}
-	if !e.swagger && !strings.HasPrefix(version("openapi"), "3.") {
+	switch info := root.member("info"); {
+	case e.swagger || strings.HasPrefix(version("openapi"), "3."):
+	case info.member("_postman_id").value != nil || strings.Contains(asText(info.member("schema").value), "postman"):
+		err = errors.New("this is a Postman collection; open one request in Postman, copy its code snippet for cURL, " +
+			"and give that to idemstorm test --curl")
+	default:
 		err = errors.New("openapi: this is no OpenAPI 3 document, nor Swagger 2; convert it, or write the target file by hand")
 	}
 	return root, e, err

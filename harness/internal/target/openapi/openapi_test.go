@@ -69,13 +69,14 @@ func TestAnOperationIsReadWithAllThatATargetFileNeeds(t *testing.T) {
 
 func TestAnUnusableDocumentIsRefusedWithAHint(t *testing.T) {
 	for text, want := range map[string]string{
-		"":                              "no OpenAPI 3 document",
-		"- a":                           "no OpenAPI 3 document",
-		`{"openapi": "3.1.0"`:           "neither YAML nor JSON",
-		`{"swagger": "1.2"}`:            "no OpenAPI 3 document",
-		`{"openapi": "3.1.0"}`:          "no operation changes anything",
-		shop:                            "name one of createOrder, refund",
-		"openapi: 3.0.0\npaths: [a, b]": "in /paths",
+		"":                               "no OpenAPI 3 document",
+		"- a":                            "no OpenAPI 3 document",
+		`{"openapi": "3.1.0"`:            "neither YAML nor JSON",
+		`{"info": {"_postman_id": "1"}}`: "code snippet for cURL",
+		`{"swagger": "1.2"}`:             "no OpenAPI 3 document",
+		`{"openapi": "3.1.0"}`:           "no operation changes anything",
+		shop:                             "name one of createOrder, refund",
+		"openapi: 3.0.0\npaths: [a, b]":  "in /paths",
 	} {
 		if _, err := Read("api.yaml", []byte(text), ""); err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "\n") {
 			t.Errorf("%.30q: %v, want %s", text, err, want)

@@ -22,8 +22,9 @@ After SIGTERM it has four seconds for its current part. Then it gives the schedu
 
 Start one worker for each core, on any number of machines. docs/guides/scenarios.md has examples.
 
-The queue is a PostgreSQL database that all machines reach directly, without a pooler. If a worker dies, no work is lost: another worker
-does its part. All machines need the same version of Idemstorm and the same target file.
+The queue is a PostgreSQL database that all machines reach directly, without a pooler. All machines need the same version of Idemstorm
+and the same target file. If a worker dies during an exploration, another one runs its schedules. If it dies while it sends load, the run
+ends with exit code 3.
 
 Exit codes: 0 ended by a signal; 2 a mistake in the command, or another version or target file than explore has; 3 the queue was lost.`,
 		Example: `  idemstorm worker --queue postgres://idemstorm@queue.internal/idemstorm orders.yaml`,

@@ -29,6 +29,7 @@ func styleWith(file string) template.CSS {
 type benchPage struct {
 	pageHead
 	Result   bench.Result
+	Said     string // the result in one sentence
 	Head     string
 	Legend   string
 	Notes    []string
@@ -64,7 +65,9 @@ func WriteBenchHTML(w io.Writer, r bench.Result) error {
 	for _, name := range r.Grid.Series() {
 		page.Series = append(page.Series, benchKey{name, seriesClass(r.Grid, name)})
 	}
-	for _, s := range benchSettings(r) {
+	settings := benchSettings(r)
+	page.Said = benchResult(r, settings)
+	for _, s := range settings {
 		page.Settings = append(page.Settings, benchSection{s, roleCurves(r, s)})
 	}
 	if err := pages().ExecuteTemplate(w, "bench", page); err != nil {

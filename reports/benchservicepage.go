@@ -17,6 +17,7 @@ type servicePage struct {
 	pageHead
 	Result       bench.Result
 	Exit         int
+	Said         string // the result in one sentence
 	Head, Legend string
 	Figures      []serviceFigure
 	Findings     []serviceFinding
@@ -42,7 +43,7 @@ func writeServiceHTML(w io.Writer, r bench.Result) error {
 		Head: serviceHead(r), Legend: serviceLegend, Findings: serviceFindings(r.Service), Notes: serviceNotes(r),
 	}
 	if target.Once.Status != verdict.Violated {
-		page.Figures = serviceFigures(target)
+		page.Said, page.Figures = serviceSpeed(target), serviceFigures(target)
 	}
 	for _, s := range serviceSections(r) {
 		page.Sections = append(page.Sections, servicePart{s, waterfalls(s.Traces), plotRates(s.Search), plotKinds(s.Curves)})

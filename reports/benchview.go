@@ -31,6 +31,8 @@ type benchRow struct {
 	Asked  map[string]string // per request
 	Trips  string
 	Failed string
+
+	Verdicts []bench.Verdict // of KeysBy and LeadBy
 }
 
 // benchSettings formats a result. Series that were not measured in a setting are left out.
@@ -98,12 +100,19 @@ func newBenchRow(r bench.Result, s bench.Setting, c bench.Cell, lead bench.Metri
 			row.Asked[m.Name] = figureText(r.Figure(c, m), rateText)
 		}
 	}
-	if c.Series != r.Grid.Reference() {
-		row.KeysBy = effectText(r.CompareWithReference(c, s, bench.Throughput))
-		row.LeadBy = effectText(r.CompareWithReference(c, s, lead))
+	for _, role := range bench.Roles {
+		if longest := longestTime(r, c, role); longest > 0 {
+			row.Times[string(role)+"-max-ns"] = duration(longest)
+		}
 	}
-	if over := r.RatioToPgbench(c, bench.Throughput); c.Series != bench.Floor && over.Runs > 0 {
-		row.Floor = formatNumber(over.Value)
+	if c.Series != r.Grid.Reference() {
+		keys, latency := shownEffect(r, c, s, bench.Throughput), shownEffect(r, c, s, lead)
+		row.KeysBy, row.LeadBy, row.Verdicts = effectText(keys), effectText(latency), []bench.Verdict{keys.Verdict, latency.Verdict}
+	}
+	floor := bench.Cell{Series: bench.Floor, Setting: s}
+	floor.Duplicates = 1
+	if over, known := ratioOfFigures(r, c, floor, bench.Throughput); known && c.Series != bench.Floor {
+		row.Floor = formatNumber(over)
 	}
 	for _, t := range r.RoundTrips {
 		if t.Series != r.Grid.Strategy(c.Series) && t.Series != c.Series {
@@ -121,6 +130,30 @@ func newBenchRow(r bench.Result, s bench.Setting, c bench.Cell, lead bench.Metri
 	}
 	row.Failed = count(failed)
 	return row
+}
+
+// longestTime is that of all runs. A median of their maxima could lie below a percentile over all runs.
+func longestTime(r bench.Result, c bench.Cell, role bench.Role) (longest time.Duration) {
+	for _, m := range r.Find(c) {
+		longest = max(longest, m.Times(role).Max)
+	}
+	return longest
+}
+
+// ratioOfFigures is the ratio that a reader gets from two rows of a table.
+func ratioOfFigures(r bench.Result, c, base bench.Cell, m bench.Metric) (ratio float64, known bool) {
+	over, under := r.Figure(c, m).Value, r.Figure(base, m).Value
+	return over / under, over > 0 && under > 0
+}
+
+// shownEffect is the change between the figures of a cell and of the reference. The verdict and the interval come from
+// pairs of runs; the interval grows if it would not contain the change.
+func shownEffect(r bench.Result, c bench.Cell, s bench.Setting, m bench.Metric) bench.Effect {
+	e := r.CompareWithReference(c, s, m)
+	if ratio, known := ratioOfFigures(r, c, bench.Cell{Series: r.Grid.Reference(), Setting: s}, m); known {
+		e.Ratio.Value, e.Ratio.Low, e.Ratio.High = ratio, min(e.Ratio.Low, ratio), max(e.Ratio.High, ratio)
+	}
+	return e
 }
 
 // Time is a role's figure, such as "winner-p99-ns".
@@ -201,7 +234,8 @@ func benchNotes(r bench.Result) (out []string) {
 }
 
 // benchLegend explains the tables' signs.
-const benchLegend = "Figures are medians over runs; changes are against the reference, in pairs of runs, with their 95 % interval. better and worse: the whole interval lies outside the " +
+const benchLegend = "Figures are medians over runs, and max is the slowest request of all runs. A change compares a figure with that of the reference; " +
+	"its 95 % interval comes from pairs of runs. better and worse: the whole interval lies outside the " +
 	"noise floor; ≈: it does not; ?: too few runs to say. –: not measured, or too few samples (p99 takes 368 a run, p99.9 3,688); *: over the requests of all runs together. " +
 	"× pgbench: keys a second over pgbench's transactions a second, same statements, same runs: the figure to quote."
 

@@ -204,7 +204,7 @@ races: $(BIN) ## explore published races of real libraries, broken and fixed ver
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need redis
 	@bash cmd/scripts/need-races
-	$(BIN) zoo record --list target/races/races.yaml --runs $(RUNS) --parallel $(PARALLEL) > bin/races.md
+	$(BIN) zoo record --short --list target/races/races.yaml --runs $(RUNS) --parallel $(PARALLEL) > bin/races.md
 	mv bin/races.md docs/results/races.md
 
 .PHONY: analyses

@@ -5,6 +5,7 @@ import (
 	"flag"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"text/template"
@@ -48,6 +49,43 @@ func invariantEntries() (out []invariantEntry) {
 type commandEntry struct {
 	Name, Short string
 	Flags       []flagEntry
+	Shared      []string // names of its flags that commandsPage explains
+}
+
+// commandsPage is the data for the page of commands.
+type commandsPage struct {
+	Shared   []flagEntry    // flags that several commands have with one meaning
+	Commands []commandEntry // mainCommands
+	Others   []commandEntry // their flags are left to --help
+}
+
+var mainCommands = []string{"target check", "test", "bench claim", "explore", "run", "check"}
+
+func newCommandsPage(root *cobra.Command) (page commandsPage) {
+	uses := map[flagEntry]int{}
+	for _, c := range commandEntries(root) {
+		if !slices.Contains(mainCommands, c.Name) {
+			page.Others = append(page.Others, c)
+			continue
+		}
+		page.Commands = append(page.Commands, c)
+		for _, f := range c.Flags {
+			if uses[f]++; uses[f] == 2 {
+				page.Shared = append(page.Shared, f)
+			}
+		}
+	}
+	for i := range page.Commands {
+		c := &page.Commands[i]
+		c.Flags = slices.DeleteFunc(c.Flags, func(f flagEntry) bool {
+			shared := slices.Contains(page.Shared, f)
+			if shared {
+				c.Shared = append(c.Shared, f.Name)
+			}
+			return shared
+		})
+	}
+	return page
 }
 
 type flagEntry struct{ Name, Usage string }
@@ -69,7 +107,7 @@ func commandEntries(parent *cobra.Command) (out []commandEntry) {
 		if cmd.HasSubCommands() {
 			out = append(out, commandEntries(cmd)...)
 		} else if cmd.IsAvailableCommand() {
-			out = append(out, commandEntry{strings.TrimPrefix(cmd.CommandPath(), "idemstorm "), cmd.Short, flagEntries(cmd)})
+			out = append(out, commandEntry{Name: strings.TrimPrefix(cmd.CommandPath(), "idemstorm "), Short: cmd.Short, Flags: flagEntries(cmd)})
 		}
 	}
 	return out
@@ -87,6 +125,19 @@ func flagEntries(cmd *cobra.Command) (out []flagEntry) {
 	return out
 }
 
+// bySuite lists each scenario under its suites, but under full only if it has no other.
+func bySuite(all []scenarios.Scenario) map[string][]scenarios.Scenario {
+	suites := map[string][]scenarios.Scenario{}
+	for _, s := range all {
+		for _, suite := range s.Suites {
+			if suite != "full" || len(s.Suites) == 1 {
+				suites[suite] = append(suites[suite], s)
+			}
+		}
+	}
+	return suites
+}
+
 func builtIn(t *testing.T) []scenarios.Scenario {
 	t.Helper()
 	all, err := scenarios.All()
@@ -99,9 +150,9 @@ func builtIn(t *testing.T) []scenarios.Scenario {
 // The lists in the documentation are generated, so that they stay up to date.
 func TestTheGeneratedDocumentsSayWhatTheCodeSays(t *testing.T) {
 	for name, data := range map[string]any{
-		"commands.md":   commandEntries(newRootCommand()),
+		"commands.md":   newCommandsPage(newRootCommand()),
 		"invariants.md": map[string]any{"Invariants": invariantEntries(), "Situations": contract.Situations},
-		"scenarios.md":  builtIn(t),
+		"scenarios.md":  bySuite(builtIn(t)),
 	} {
 		var want bytes.Buffer
 		page := template.New(name + ".tmpl").Funcs(template.FuncMap{

@@ -66,6 +66,8 @@ type section struct {
 	shape
 }
 
+const rowLink = "[Row](#row)"
+
 func referenceOf(root shape) string {
 	r := reference{root.Defs, map[string]bool{}, []section{{"Top level", root}}}
 	var page strings.Builder
@@ -73,13 +75,21 @@ func referenceOf(root shape) string {
 	for i := 0; i < len(r.sections); i++ {
 		s := r.sections[i]
 		fmt.Fprintf(&page, "\n## %s\n\n| field | value | meaning |\n|---|---|---|\n", s.title)
+		var situations []string // the page of profiles explains them
 		for _, name := range slices.Sorted(maps.Keys(s.Properties)) {
 			field := s.Properties[name]
 			value := r.value(field, "")
+			if value == rowLink {
+				situations = append(situations, "`"+name+"`")
+				continue
+			}
 			if slices.Contains(s.Required, name) {
 				value += "; required"
 			}
 			fmt.Fprintf(&page, "| `%s` | %s | %s |\n", name, value, markdownText.Replace(field.Description))
+		}
+		if situations != nil {
+			fmt.Fprintf(&page, "| %s | %s | what the service does in [that situation](profiles.md#rows) |\n", strings.Join(situations, ", "), rowLink)
 		}
 	}
 	return page.String()

@@ -36,9 +36,6 @@ type recovery struct {
 	Faults    int           `json:"faults"`
 	Settled   time.Duration `json:"settled_ns"`
 	SettledBy time.Duration `json:"settled_worst_ns"`
-	Told      int           `json:"told"`
-	Errors    time.Duration `json:"errors_ns"`
-	ErrorsBy  time.Duration `json:"errors_worst_ns"`
 }
 
 func TestTheTableOfFaultsSaysWhatTheKindsSay(t *testing.T) {
@@ -87,35 +84,28 @@ func readMeasured(t *testing.T) map[string]recovery {
 
 func faultsTable(found map[string]recovery) string {
 	var b strings.Builder
-	b.WriteString("\n| fault | strikes | what it does | what the client may see | what must hold | keys settled within | errors over within | measured |\n" +
-		"|---|---|---|---|---|--:|--:|--:|\n")
+	b.WriteString("\n| fault | strikes | what it does | what the client may see | what must hold | keys settled within |\n" +
+		"|---|---|---|---|---|--:|\n")
 	for _, k := range Kinds {
 		var on []string
 		for _, target := range k.On {
 			on = append(on, string(target))
 		}
-		settled, over, times := found[k.Name].cells()
-		cells := []string{"`" + k.Name + "`", strings.Join(on, ", "), k.Story, k.Sees, k.Holds, settled, over, times}
+		cells := []string{"`" + k.Name + "`", strings.Join(on, ", "), k.Story, k.Sees, k.Holds, found[k.Name].settled()}
 		fmt.Fprintf(&b, "| %s |\n", strings.Join(cells, " | "))
 	}
 	b.WriteString("\n")
 	return b.String()
 }
 
-// cells are dashes for what nobody has measured.
-func (r recovery) cells() (settled, over, times string) {
+// settled is the median, with the worst time behind it if that differs. It is a dash if nothing was measured.
+func (r recovery) settled() string {
 	if r.Faults == 0 {
-		return "–", "–", "–"
+		return "–"
 	}
-	over = "–"
-	if r.Told > 0 {
-		over = spread(r.Errors, r.ErrorsBy)
-	}
-	return spread(r.Settled, r.SettledBy), over, fmt.Sprintf("%d ×", r.Faults)
-}
-
-// spread is a median with the worst behind it, to ten milliseconds.
-func spread(median, worst time.Duration) string {
 	short := func(d time.Duration) string { return fmt.Sprintf("%.2f s", d.Seconds()) }
-	return short(median) + " (" + short(worst) + ")"
+	if short(r.Settled) == short(r.SettledBy) {
+		return short(r.Settled)
+	}
+	return short(r.Settled) + " (" + short(r.SettledBy) + ")"
 }

@@ -81,10 +81,10 @@ func TestTheREADMEShowsWhatItsCommandsPrint(t *testing.T) {
 	playInTheTutorialsFolder(t, commands)
 }
 
-// Only the commands of console blocks are played. Of the others, two download Idemstorm, the tests of the demo run its
-// script, and the last one runs the tests.
+// Only the commands of console blocks are played. Of the others, two install Idemstorm, the tests of the demo run its
+// script, and one runs the tests. The line with --data needs a user's stores, which data_linux_test.go sets up.
 func TestTheREADMEHasNoOtherCommands(t *testing.T) {
-	known := regexp.MustCompile(`^(go install|git clone|make demo|make test)\b`)
+	known := regexp.MustCompile(`^(go install|git clone|make demo|make test|idemstorm test --data dev)\b`)
 	for _, block := range fenced.FindAllString(console.ReplaceAllString(markdown(t)["README.md"], ""), -1) {
 		lines := strings.Split(block, "\n")
 		for _, line := range lines[1 : len(lines)-1] {

@@ -4,7 +4,7 @@ SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
 GO ?= go
 BIN := bin/idemstorm
-SOURCES := $(shell find cmd harness reports scenarios target migrations -name node_modules -prune -o -type f -not -name '*_test.go' -not -path '*/testdata/*' -not -path 'target/examples/*' -not -path 'target/services/*' -not -path 'target/frameworks/*' -print 2>/dev/null) go.mod go.sum
+SOURCES := $(shell find cmd harness reports scenarios target migrations -name node_modules -prune -o -type f -not -name '*_test.go' -not -path '*/testdata/*' -not -path 'target/examples/*' -not -path 'target/services/*' -not -path 'target/frameworks/*' -not -path 'target/api/*' -print 2>/dev/null) go.mod go.sum
 
 .PHONY: help
 help: ## list the targets
@@ -163,6 +163,12 @@ jobs: ## idemstorm test from a curl line with each job library, correct and with
 	@bash cmd/scripts/need node redis rabbitmq sidekiq celery
 	$(GO) test -count 1 -v -timeout 1h -tags jobs -run '$(ONLY)' ./target/jobs
 
+.PHONY: api
+api: ## idemstorm test --record on a back end with 16 routes, with its five faults and without
+	@bash cmd/scripts/need-postgres
+	@bash cmd/scripts/need node
+	$(GO) test -tags bars -vet=off -count 1 -v -timeout 1h -run TheWholeAPI ./target/api
+
 .PHONY: rewinds
 rewinds: ## idemstorm test on a request that works only once, beside sessions, caches, limits, jobs and Stripe: make rewinds ONLY=cache
 	@bash cmd/scripts/need-postgres
@@ -250,6 +256,7 @@ generate: ## write the generated documents and schemas anew
 	$(GO) test ./cmd/idemstorm -run TestTheGenerated -update
 	$(GO) test ./harness/fault -run TestTheTableOfFaults -update
 	$(GO) test ./harness/contract -run TestTheDocumentOfProfiles -update
+	$(GO) test ./harness/internal/rule/decide -update
 	$(GO) test ./docs/schema -update
 
 .PHONY: man

@@ -3,6 +3,7 @@ package reports
 import (
 	"cmp"
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 	"time"
@@ -24,6 +25,10 @@ type Combined struct {
 	Network      verdict.Network
 	Untested     []string // endpoints
 	Depth        combined.Depth
+
+	Request             string // the tested one
+	Routes              []combined.Route
+	MayRepeat, Declined []string // names of routes
 }
 
 // Stage is one part of a Combined.
@@ -32,7 +37,8 @@ type Stage combined.Stage
 // NewCombined prepares a result to be shown.
 func NewCombined(r combined.Result) Combined {
 	c := Combined{Name: r.Name, Target: r.Target, Budget: r.Budget, Took: r.Took, Accept: r.Accept, Consumer: r.Consumer, Network: r.Network}
-	c.Untested, c.Depth = r.Untested, r.Depth
+	c.Untested, c.Depth, c.Request = r.Untested, r.Depth, r.Request
+	c.Routes, c.MayRepeat, c.Declined = r.Routes, r.MayRepeat, r.Declined
 	for _, s := range r.Stages {
 		c.Stages = append(c.Stages, Stage(s))
 	}
@@ -42,7 +48,8 @@ func NewCombined(r combined.Result) Combined {
 // Result is what NewCombined was given.
 func (c Combined) Result() combined.Result {
 	r := combined.Result{Name: c.Name, Target: c.Target, Budget: c.Budget, Took: c.Took, Accept: c.Accept, Consumer: c.Consumer, Network: c.Network}
-	r.Untested, r.Depth = c.Untested, c.Depth
+	r.Untested, r.Depth, r.Request = c.Untested, c.Depth, c.Request
+	r.Routes, r.MayRepeat, r.Declined = c.Routes, c.MayRepeat, c.Declined
 	for _, s := range c.Stages {
 		r.Stages = append(r.Stages, combined.Stage(s))
 	}
@@ -86,15 +93,24 @@ type stageRow struct {
 	Word, Tried string
 	Findings    []stageFinding
 	Questions   []verdict.Question
+	folder      string // of its route
 }
 
-// HasReport says whether the stage has a page of its own.
-func (r stageRow) HasReport() bool { return r.Orders != nil || r.Crashes != nil || r.Run != nil }
+// Page is that of the stage, from the folder of the test; "" if it has none.
+func (r stageRow) Page() string {
+	if r.Orders == nil && r.Crashes == nil && r.Run == nil {
+		return ""
+	}
+	return path.Join(r.folder, r.Name, HTMLFile)
+}
 
 // view is viewIn for a test whose folder is not known.
 func (c Combined) view() combinedView { return c.viewIn("DIR") }
 
-func (c Combined) viewIn(dir string) combinedView {
+func (c Combined) viewIn(dir string) combinedView { return c.viewOf(dir, "") }
+
+// viewOf is that of a test whose stages are in a folder below dir.
+func (c Combined) viewOf(dir, folder string) combinedView {
 	judged := escapeResult(c.Result().Judge())
 	v := combinedView{
 		Combined: escapeResult(c), Exit: judged.Exit, Word: exitWords[judged.Exit], Glyph: exitGlyphs[judged.Exit], dir: dir,
@@ -103,7 +119,7 @@ func (c Combined) viewIn(dir string) combinedView {
 	v.DeadLetters, v.assumptions = deadLetterLines(v.Ledger), len(judged.Assumed)
 	var runs []verdict.Run
 	for i, s := range v.Stages {
-		row := newStageRow(s, judged.Stages[i], c.words())
+		row := newStageRow(s, judged.Stages[i], c.words(), folder)
 		v.Rows = append(v.Rows, row)
 		for _, f := range row.Findings {
 			v.addFinding(f)
@@ -136,7 +152,7 @@ func (v combinedView) RewindLine() string {
 	}
 	line := "Each attempt began with the same data, because " + v.Stages[0].Rewinds + "."
 	if v.Stages[0].NoLoad {
-		line += " Not tested: load, and two different " + v.words().Requests + " that compete for those data."
+		line += " Not tested: load."
 	}
 	return line
 }
@@ -221,8 +237,8 @@ func (v *combinedView) addFinding(f stageFinding) {
 	v.Findings = append(v.Findings, f)
 }
 
-func newStageRow(s Stage, judged combined.StageVerdict, w contract.Words) stageRow {
-	row := stageRow{Stage: s, Status: judged.Status, Questions: judged.Questions}
+func newStageRow(s Stage, judged combined.StageVerdict, w contract.Words, folder string) stageRow {
+	row := stageRow{folder: folder, Stage: s, Status: judged.Status, Questions: judged.Questions}
 	switch {
 	case s.NotRun != "":
 		row.Word, row.Tried = "not run", s.NotRun
@@ -259,7 +275,7 @@ func newStageRow(s Stage, judged combined.StageVerdict, w contract.Words) stageR
 	})
 	for i := range row.Findings {
 		f := &row.Findings[i]
-		f.Stages, f.Accepted, f.HasReport = []string{s.Name}, acceptedReasons(judged.Findings, f.Checks), row.HasReport()
+		f.Stages, f.Accepted, f.Page = []string{s.Name}, acceptedReasons(judged.Findings, f.Checks), row.Page()
 		if f.Cause == "" {
 			f.Cause, f.Usual = noCause, false
 		}

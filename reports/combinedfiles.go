@@ -15,6 +15,9 @@ import (
 
 // Save writes report.html, junit.xml, results.sarif and summary.md into a folder that exists.
 func (c Combined) Save(dir string) error {
+	if len(c.Routes) > 0 {
+		return c.routesIn(dir).save(dir)
+	}
 	v := c.viewIn(dir)
 	return errors.Join(
 		atomicfile.Write(filepath.Join(dir, HTMLFile), v.writeHTML),
@@ -25,11 +28,16 @@ func (c Combined) Save(dir string) error {
 }
 
 // Alerts are the findings, the accepted ones too.
-func (c Combined) Alerts() []Alert { return c.view().alerts() }
+func (c Combined) Alerts() []Alert {
+	if len(c.Routes) > 0 {
+		return c.routesIn("DIR").alerts()
+	}
+	return c.view().alerts()
+}
 
 func (v combinedView) alerts() (alerts []Alert) {
 	for _, f := range v.Findings {
-		text := sentence("\n", f.Sentence, f.Fault, f.Cause, offerText(f.Offer))
+		text := sentence("\n", sentence(": ", v.Request, f.Sentence), f.Fault, f.Cause, offerText(f.Offer))
 		a := newAlert(f.Checks[0], text, v.Target, f.Reproduce).at(f.Places)
 		if a.Accepted = f.Accepted != ""; a.Accepted {
 			a.Text += "\nAccepted: " + f.Accepted
@@ -40,19 +48,24 @@ func (v combinedView) alerts() (alerts []Alert) {
 }
 
 func (v combinedView) writeSARIF(w io.Writer) error {
-	var warnings []string
-	for _, group := range v.Review() {
-		p := &printer{width: junitWidth}
-		group.print(p)
-		warnings = append(warnings, strings.TrimSpace(strings.TrimPrefix(p.text.String(), "? ")))
-	}
-	if next := v.NextStep(); next != nil {
-		warnings = append(warnings, next.String())
-	}
+	warnings := v.reviewLines()
 	if len(v.Untested) > 0 {
 		warnings = append(warnings, v.UntestedLine())
 	}
-	return writeSARIF(w, "test", v.alerts(), append(warnings, v.Unnamed...))
+	return writeSARIF(w, "test", v.alerts(), asWarnings(append(warnings, v.Unnamed...)))
+}
+
+// reviewLines has one text for each question, and then the next step.
+func (v combinedView) reviewLines() (lines []string) {
+	for _, group := range v.Review() {
+		p := &printer{width: junitWidth}
+		group.print(p)
+		lines = append(lines, strings.TrimSpace(strings.TrimPrefix(p.text.String(), "? ")))
+	}
+	if next := v.NextStep(); next != nil {
+		lines = append(lines, next.String())
+	}
+	return lines
 }
 
 func (v combinedView) writeHTML(w io.Writer) error {
@@ -85,6 +98,10 @@ func (v combinedView) writeJUnit(w io.Writer) error {
 	if v.Exit == verdict.ExitInconclusive {
 		suite.add(class, "all stages", result{verdict.Inconclusive, v.Title, v.reviewText() + v.MoreTime}, 0)
 	}
+	return v.writeSuite(w, suite)
+}
+
+func (v combinedView) writeSuite(w io.Writer, suite junitSuite) error {
 	suite.Time = seconds(v.Took)
 	text, err := xml.MarshalIndent(junitSuites{Name: "idemstorm", junitTotals: suite.junitTotals, Suites: []junitSuite{suite}}, "", "  ")
 	if err == nil {

@@ -25,7 +25,10 @@ type stageFinding struct {
 	Offer           verdict.Fix      // in case the place is no effect
 	Places          []cause.Location // in the code
 	OfScenario      bool
+	Repeated        bool   // a plain repetition shows it
 	Usual           bool   // the facts do not prove Cause
+	wrong           string // the end of Title, if a comparison with serial orders has made it
+	Rival           string // the other route of a pair
 	counted         bool   // Title counts calls or messages, so Expected, Found and Sentence add little
 	mistake         string // tells apart the faults that fail the same checks
 	Reproduce       string
@@ -33,7 +36,7 @@ type stageFinding struct {
 	Schedule        *scheduleView
 	Rows            *rowPair
 	Log             []string
-	HasReport       bool // its first stage has a page
+	Page            string // of its first stage, from the folder of the test; "" if that has none
 }
 
 // sameAs reports whether a finding of a scenario adds nothing to an earlier one. A minor one is told by its title,
@@ -122,6 +125,7 @@ func outcomeFinding(o schedule.Outcome, command string, w contract.Words) stageF
 		f.Checks = schedule.AddNew(f.Checks, v.Invariant)
 	}
 	f.Expected, f.Found, f.Offer, f.mistake = worst.Expected, worst.Seen, worst.Offer, worst.Call
+	f.Repeated = worst.Repeated
 	f.counted = worst.Harm != "" && (worst.Called || worst.Published)
 	switch {
 	case f.Expected != "":
@@ -144,12 +148,15 @@ func (f *stageFinding) compareSerially(c schedule.Comparison) {
 		return
 	}
 	slices.Reverse(differing) // the answers stand first
-	rank := func(l schedule.ComparisonLine) int { return slices.Index([]bool{l.Changed, l.Added, true}, true) }
+	rank := func(l schedule.ComparisonLine) int {
+		return slices.Index([]bool{l.Changed && strings.HasPrefix(l.Here, "-"), l.Changed, l.Added, true}, true) // an overdraft first
+	}
 	worst := slices.MinFunc(differing, func(a, b schedule.ComparisonLine) int { return rank(a) - rank(b) })
 	others := slices.DeleteFunc(schedule.AddNew(nil, worst.Then...), func(value string) bool { return value == worst.Here })
 	f.Expected, f.Found = worst.What+": "+strings.Join(others, " or "), worst.What+": "+worst.Here
 	if c.Damage > schedule.WrongAnswers {
 		f.Title = "Concurrent requests left a wrong result: " + f.Found + " instead of " + strings.Join(others, " or ")
+		f.wrong = f.Found + " instead of " + strings.Join(others, " or ")
 	}
 }
 
@@ -202,6 +209,9 @@ func orderFindings(r schedule.Result, w contract.Words) (list []stageFinding) {
 	if s := r.Schedule; s != nil && len(s.Outcome.Violated) > 0 {
 		f, c := outcomeFinding(s.Outcome, r.Reproduce, w), cause.OfSearch(r)
 		f.Cause, f.Places, f.Schedule = c.String(), c.Places, newScheduleView(s)
+		if len(s.Actors) == 2 && strings.Contains(s.Actors[1], " /") { // an endpoint has no such name
+			f.Rival = s.Actors[1]
+		}
 		loserFails := f.Checks[0] == "someone-succeeds" && s.Outcome.Executions == 1 && !w.Consumer
 		if f.Cause == "" && (s.Outcome.Serial != nil && !f.minor() || loserFails) {
 			f.Cause, f.Usual = cures[f.Checks[0]], true

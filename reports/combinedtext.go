@@ -26,37 +26,52 @@ func (c Combined) WriteLastStage(w io.Writer, t Terminal) error {
 }
 
 func (p *printer) stage(row stageRow) {
-	st := map[verdict.Status]style{verdict.Held: green, verdict.Violated: red, verdict.Inconclusive: yellow}[row.Status]
+	st := statusStyles[row.Status]
 	head := fmt.Sprintf("%s %-18s %-12s ", glyphs[row.Status], row.Name, row.Word)
 	p.line(p.styleText(st, head) + fmt.Sprintf("%6.1f s  %s", row.Took.Seconds(), row.Tried))
 }
 
 // WriteRejudged writes the stages and the summary of a test that was judged again from its folder. notes come first.
 func (c Combined) WriteRejudged(w io.Writer, t Terminal, dir string, notes []string) error {
-	v, p := c.viewIn(dir), t.printer()
-	v.rejudged = true
+	p, last := t.printer(), "To write the reports again: idemstorm report "+shellWord(dir)
 	for _, note := range escapeResult(notes) {
 		p.paragraph(plain, "", note)
 	}
+	if len(c.Routes) > 0 {
+		v := c.routesIn(dir)
+		v.rejudged = true
+		p.text.WriteString(v.summary(t, v.headline(""), last))
+		return p.write(w)
+	}
+	v := c.viewIn(dir)
+	v.rejudged = true
 	for _, row := range v.Rows {
 		if row.NotRun == "" {
 			p.stage(row)
 		}
 	}
-	last := "To write the reports again: idemstorm report " + shellWord(dir)
-	p.text.WriteString(v.summary(t, fmt.Sprintf("%s %s: %s", v.Glyph, capitalize(v.Word), v.Title), last))
+	p.text.WriteString(v.summary(t, v.headline(""), last))
 	return p.write(w)
 }
 
 // WriteSummary writes what follows the lines of the stages. It leaves the least important parts to the page at report.
 func (c Combined) WriteSummary(w io.Writer, t Terminal, report string) error {
-	v, p := c.view(), t.printer()
+	dir, p, took := "DIR", t.printer(), fmt.Sprintf(" in %.0f s", c.Took.Seconds())
 	if filepath.Base(report) == HTMLFile {
-		v.dir = filepath.Dir(report)
+		dir = filepath.Dir(report)
 	}
-	headline := fmt.Sprintf("%s %s in %.0f s: %s", v.Glyph, capitalize(v.Word), v.Took.Seconds(), v.Title)
-	p.text.WriteString(v.summary(t, headline, "Report: "+report))
+	if len(c.Routes) > 0 {
+		v := c.routesIn(dir)
+		p.text.WriteString(v.summary(t, v.headline(took), "Report: "+report))
+	} else {
+		v := c.viewIn(dir)
+		p.text.WriteString(v.summary(t, v.headline(took), "Report: "+report))
+	}
 	return p.write(w)
+}
+
+func (v combinedView) headline(took string) string {
+	return fmt.Sprintf("%s %s%s: %s", v.Glyph, capitalize(v.Word), took, v.Title)
 }
 
 // shellWord quotes a word that a shell would change.

@@ -91,15 +91,18 @@ func sarifMessage(text string) sarifText {
 	return sarifText{text}
 }
 
-// writeSARIF also writes warnings, which say what the results cannot show.
-func writeSARIF(w io.Writer, command string, alerts []Alert, warnings []string) error {
+func asWarnings(texts []string) (notes []sarifNotification) {
+	for _, text := range texts {
+		notes = append(notes, sarifNotification{"warning", sarifMessage(text)})
+	}
+	return notes
+}
+
+// writeSARIF also writes notes, which say what the results cannot show.
+func writeSARIF(w io.Writer, command string, alerts []Alert, notes []sarifNotification) error {
 	run := sarifRun{Results: []sarifResult{}}
-	if len(warnings) > 0 {
-		call := sarifInvocation{Successful: true}
-		for _, text := range warnings {
-			call.Notifications = append(call.Notifications, sarifNotification{"warning", sarifMessage(text)})
-		}
-		run.Invocations = []sarifInvocation{call}
+	if len(notes) > 0 {
+		run.Invocations = []sarifInvocation{{Successful: true, Notifications: notes}}
 	}
 	run.Tool.Driver = sarifDriver{Name: "Idemstorm", URI: repositoryURL, Rules: []sarifRule{}}
 	run.Details.ID = "idemstorm/" + command + "/"

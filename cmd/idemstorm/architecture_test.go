@@ -53,7 +53,7 @@ var layers = [][]string{
 	{"harness/internal/probe/service", "harness/bench/internal/trace"},
 	{"harness/internal/change/observe"},
 	{"harness/internal/testbed/pool", "harness/internal/probe/renew"},
-	{"harness/internal/probe/run", "harness/internal/probe/exploration", "harness/bench/internal/measure"},
+	{"harness/internal/record", "harness/internal/probe/run", "harness/internal/probe/exploration", "harness/bench/internal/measure"},
 	{"harness/internal/probe/preflight", "harness/internal/probe/variation"},
 	{"harness", "harness/internal/probe"},
 	{"harness/stages"},

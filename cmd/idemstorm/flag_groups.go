@@ -17,9 +17,10 @@ type flagGroup struct {
 // flagGroups lists the commands whose help groups its flags. A flag that no group names comes last.
 var flagGroups = map[string][]flagGroup{
 	"idemstorm test": {
-		{"Usual flags", []string{"curl", "schema", "migrate", "env", "key", "data"}},
+		{"Usual flags", []string{"record", "curl", "schema", "migrate", "env", "key", "data"}},
 		{"Test a consumer", []string{"message", "queue", "broker"}},
 		{"Stores and the network", []string{"redis", "mysql", "allow", "sealed", "unguarded", "downloads"}},
+		{"Routes", []string{"route", "shard"}},
 		{"Stages", []string{"only", "skip", "all", "time", "parallel"}},
 	},
 }

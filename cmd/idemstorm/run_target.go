@@ -22,12 +22,13 @@ import (
 
 // targetFlags select the server under test.
 type targetFlags struct {
-	file    string   // "" is the bundled order server
-	owned   []string // other hosts that the user owns
-	rate    float64
-	total   int64
-	target  target.Target
-	skipped []reports.NotRun // scenarios that the target file does not support
+	mayRecord bool     // the command takes a file with record
+	file      string   // "" is the bundled order server
+	owned     []string // other hosts that the user owns
+	rate      float64
+	total     int64
+	target    target.Target
+	skipped   []reports.NotRun // scenarios that the target file does not support
 
 	restarts int  // see saveStores
 	warned   bool // of the risk that nothing can refuse a connection
@@ -105,6 +106,9 @@ func (t *targetFlags) load() (err error) {
 	}
 	if err != nil {
 		return err
+	}
+	if t.target.Records() && !t.mayRecord {
+		return fmt.Errorf("%s: record: only idemstorm test records; this command needs a file with a request", t.file)
 	}
 	for _, warning := range t.target.Warnings() {
 		warn(warning)

@@ -10,6 +10,7 @@ import (
 	"net/url"
 	"os"
 	"runtime/debug"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -79,7 +80,7 @@ key and authentication, and creates a body that matches the schema. Without a do
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&document, "openapi", "", "OpenAPI 3 or Swagger 2 document, YAML or JSON (default: ask on the terminal)")
-	flags.StringVar(&operation, "operation", "", `operation in the document, by its id or as "POST /orders" (default: the only POST operation)`)
+	flags.StringVar(&operation, "operation", "", `operation in the document, by its id or as "POST /orders" (default: all that change something)`)
 	flags.StringVar(&har, "har", "", "flow that a browser has recorded, see docs/reference/files.md (default: ask on the terminal)")
 	flags.StringVar(&key, "key", "", "with --har: "+keyUsage)
 	flags.StringVar(&out, "out", "", "file to create (default: standard output)")
@@ -104,10 +105,41 @@ func endsBeforeSignal(ctx context.Context, work func()) bool {
 }
 
 func readOpenAPI(file, operation string) (target.Draft, error) {
+	if operation == "" {
+		if all, err := openapi.ReadAll(file); err == nil && len(all) > 1 {
+			return draftOfAll(all), nil
+		}
+	}
 	o, err := openapi.ReadFile(file, operation)
 	if err != nil {
 		return target.Draft{}, err
 	}
+	return draftOf(o), nil
+}
+
+// draftOfAll has an endpoint for each operation, and starts the service of the working directory.
+func draftOfAll(all []openapi.Operation) target.Draft {
+	d := target.DetectFramework(".")
+	d.Name = reportName(all[0].Title)
+	for _, o := range all {
+		e := draftOf(o)
+		if u, err := url.Parse(e.URL); err == nil {
+			e.Path = u.Path + e.Path
+		}
+		for e.Name = reportName(o.ID); slices.ContainsFunc(d.Endpoints, func(other target.Draft) bool { return other.Name == e.Name }); {
+			e.Name += "-"
+		}
+		if d.Endpoints = append(d.Endpoints, e); d.Auth == nil {
+			d.Auth = e.Auth
+		}
+		for _, note := range o.Notes {
+			d.Notes = append(d.Notes, "endpoints."+e.Name+": "+note)
+		}
+	}
+	return d
+}
+
+func draftOf(o openapi.Operation) target.Draft {
 	d := target.Draft{
 		Name: reportName(o.Title), Method: o.Method, Path: o.Path, Body: o.Body, Header: o.Header, Auth: o.Auth,
 		KeyIn: o.KeyIn, KeyName: o.KeyName,
@@ -140,7 +172,7 @@ func readOpenAPI(file, operation string) (target.Draft, error) {
 			d.Marker = o.Marker + ": true"
 		}
 	}
-	return d, nil
+	return d
 }
 
 // reportName turns a title into a name for reports.

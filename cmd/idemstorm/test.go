@@ -5,11 +5,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/idemstorm/idemstorm/cmd/internal/recorded"
 
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
@@ -32,12 +35,14 @@ type testFlags struct {
 	parallel   int
 	only, skip []string
 	data       []string
+	routes     []string
+	shard      string
 }
 
 func newTestCommand() *cobra.Command {
 	var f testFlags
 	cmd := &cobra.Command{
-		Use:   "test [TARGET.yaml | --curl LINE -- COMMAND…]",
+		Use:   "test [TARGET.yaml | --record LINE -- COMMAND… | --curl LINE -- COMMAND…]",
 		Short: "Test your service, and give one verdict",
 		Long: `Test checks the target file, runs two duplicates in every order of their statements, varies the request under a used
 key, makes it fail at each of its statements, and races duplicates. --thorough adds the long scenarios, which target
@@ -48,12 +53,16 @@ command that starts your service. The command gets a port in PORT, and a throwaw
 Throwaway stores also answer at the addresses that it already uses. The line is never run, and the request goes only to
 that service, whatever host the line names.
 
+With --record it runs your own tests once, on such stores, and gives a verdict for each route that they call
+(docs/guides/api.md). A file with several endpoints gets one for each, too.
+
 At a terminal, it asks what it cannot tell by itself, and writes the answers into the target file. Elsewhere it prints
 the questions and goes on; "idemstorm check --accept DIR" then writes the recommended lines, and gives the new verdict.
 
 Exit codes: 0 passed; 1 failed; 2 a mistake in the command or a file; 3 the server or its database did not start;
 5 no violation found, but a question is open or a stage could not finish.`,
-		Example: `  idemstorm test --curl "curl localhost/orders -H Idempotency-Key:1 -d item=book" --schema schema.sql -- npm start
+		Example: `  idemstorm test --record "npm test" -- npm start
+  idemstorm test --curl "curl localhost/orders -H Idempotency-Key:1 -d item=book" --schema schema.sql -- npm start
   idemstorm test --message '{"id": "1", "amount": 5}' --queue transfers -- node worker.js
   idemstorm test
   idemstorm test shop.yaml --all --time 10m --out found`,
@@ -70,9 +79,11 @@ Exit codes: 0 passed; 1 failed; 2 a mistake in the command or a file; 3 the serv
 	flags.DurationVar(&f.budget, "time", 0, "limit for the whole test (default: about 2m; a slow service gets up to 15m)")
 	flags.BoolVar(&f.all, "all", false, "go on after a stage has found doubled or lost work")
 	flags.BoolVar(&f.thorough, "thorough", false, "add all storms, outages and crash points, and really wait for claims to expire")
-	flags.IntVar(&f.parallel, "parallel", 0, "stages at a time (default: 2, or more for a service that mostly waits)")
+	flags.IntVar(&f.parallel, "parallel", 0, "stages at a time, or routes (default: 2 stages, or more for a service that mostly waits; 2 routes for each core)")
 	flags.StringSliceVar(&f.only, "only", nil, "run only these stages, such as explore,crash-points,race (default: all)")
 	flags.StringSliceVar(&f.skip, "skip", nil, "leave out these stages (default: none)")
+	flags.StringArrayVar(&f.routes, "route", nil, "test only this route, such as \"POST /orders\", or this endpoint (default: all)")
+	flags.StringVar(&f.shard, "shard", "", "test only a part of the routes, such as 2/4 (default: all)")
 	flags.StringVar(&f.out, "out", "", "directory for the reports (default runs/TIME)")
 	flags.StringVar(&f.pgBin, "pg-bin", "", "PostgreSQL bin directory (default: auto-detected)")
 	return cmd
@@ -89,6 +100,10 @@ func (f *testFlags) takeTarget(cmd *cobra.Command, args []string) error {
 		return fmt.Errorf("--time: %v is no time to test in; write one such as 5m", f.budget)
 	case f.parallel < 1 && given("parallel"):
 		return fmt.Errorf("--parallel: %d stages at a time test nothing; write 1 or more", f.parallel)
+	case given("record") && (given("curl") || given("message")):
+		return errors.New("--record: its command sends the requests; leave out --curl and --message")
+	case given("record") && (len(args) > 0 || len(command) == 0):
+		return errors.New(`--record: put its command in quotes, and end with the one that starts your service: --record "npm test" -- npm start`)
 	case given("curl") && (len(args) > 0 || len(command) == 0):
 		return errors.New("--curl: put the line in quotes, and end with the command that starts your service: -- npm start")
 	case given("message") && given("curl"):
@@ -97,7 +112,7 @@ func (f *testFlags) takeTarget(cmd *cobra.Command, args []string) error {
 		return errors.New("--message, --queue: a consumer needs both, the body of a message and the queue that it reads")
 	case given("message") && (len(args) > 0 || len(command) == 0):
 		return errors.New("--message: put the body in quotes, and end with the command that starts your consumer: -- node worker.js")
-	case given("curl"), given("message"):
+	case given("curl"), given("message"), given("record"):
 		if err := f.curl.saveTarget(cmd.Context(), cmd.OutOrStdout(), command, f.pgBin); err != nil {
 			return err
 		}
@@ -110,7 +125,7 @@ func (f *testFlags) takeTarget(cmd *cobra.Command, args []string) error {
 		f.file = args[0]
 	}
 	if f.takeDefault(); f.file == "" {
-		return errors.New(`there is no idemstorm.yaml here; name a target file, or add --curl "curl …" -- COMMAND`)
+		return errors.New(`there is no idemstorm.yaml here; name a target file, or add --curl "curl …" -- COMMAND, or --record "npm test" -- COMMAND`)
 	}
 	if err := saveData(cmd.OutOrStdout(), f.file, f.data); err != nil {
 		return err
@@ -123,6 +138,7 @@ func (f *testFlags) takeTarget(cmd *cobra.Command, args []string) error {
 
 // loadLocal loads the target file with --downloads, and refuses one for another machine.
 func (f *testFlags) loadLocal() error {
+	f.mayRecord = true
 	err := f.load()
 	if hosts := f.target.LoadHosts(); len(hosts) > 0 {
 		return fmt.Errorf("%s: test sends load only to this machine; for %s use idemstorm run", f.file, hosts[0])
@@ -161,10 +177,17 @@ func runTest(cmd *cobra.Command, f testFlags) error {
 			_ = reports.WriteQuestions(lines, terminal(), questions) // the summary repeats them, and reports an error
 		},
 	}
+	o.Routes, o.Describe = f.routes, func(method, path string, header http.Header, body []byte) (string, error) {
+		return recorded.Heard(f.target.KeyName, method, path, header, body)
+	}
+	if n, _ := fmt.Sscanf(f.shard+"\n", "%d/%d\n", &o.Shard, &o.Shards); f.shard != "" && (n < 2 || o.Shard < 1 || o.Shard > o.Shards) {
+		return exitWith(exitUsage, fmt.Errorf("--shard: %q is no part; write one such as 2/4, from 1/4 to 4/4", f.shard))
+	}
+	p := newPrompt(cmd.OutOrStdout(), f.file)
 	if hasUser() {
-		p := newPrompt(cmd.OutOrStdout(), f.file)
 		o.Confirm = p.confirms
 		o.Answer = func(ctx context.Context, questions []verdict.Question) (target.Target, error) {
+			p.asked = append(p.asked, questions...)
 			if err := cmp.Or(p.review(ctx, questions), f.loadLocal()); err != nil {
 				return f.target, exitWith(exitUsage, err)
 			}
@@ -181,7 +204,7 @@ func runTest(cmd *cobra.Command, f testFlags) error {
 	}
 	defer unlock()
 	result, err := test.Run(cmd.Context())
-	if worked := len(result.Stages) > 0 && result.Stages[0].Fits; worked || f.curl.drafted {
+	if worked := slices.ContainsFunc(result.Stages, func(s reports.Stage) bool { return s.Fits }); worked || f.curl.drafted {
 		if failed := markDraft(f.file, !worked); failed != nil {
 			warn(failed.Error())
 		}
@@ -194,7 +217,7 @@ func runTest(cmd *cobra.Command, f testFlags) error {
 	}
 	code := result.Exit()
 	if hasUser() {
-		if code, err = newPrompt(cmd.OutOrStdout(), f.file).acceptAtEnd(cmd.Context(), result, f.out); err != nil {
+		if code, err = p.acceptAtEnd(cmd.Context(), result, f.out); err != nil {
 			return err
 		}
 	}

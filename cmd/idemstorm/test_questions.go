@@ -2,6 +2,7 @@ package main
 
 import (
 	"bufio"
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -30,7 +31,8 @@ type prompt struct {
 	out      io.Writer
 	terminal reports.Terminal
 	file     string
-	tty      *os.File // from which in reads; nil if each answer ends with Enter
+	asked    []verdict.Question // the user has skipped them during the test
+	tty      *os.File           // from which in reads; nil if each answer ends with Enter
 }
 
 // newPrompt asks the user at the terminal.
@@ -38,19 +40,33 @@ func newPrompt(out io.Writer, file string) prompt {
 	return prompt{in: bufio.NewReader(os.Stdin), out: out, terminal: terminal(), file: file, tty: os.Stdin}
 }
 
-// acceptAtEnd offers the recommendations of a test that has ended with open questions. If the user accepts them, it
-// judges the saved facts again. It returns the exit code.
+// acceptAtEnd asks the questions that a test has left open, and that its saved facts can answer. If the target file gets
+// a line, it judges those facts again. It returns the exit code.
 func (p prompt) acceptAtEnd(ctx context.Context, test reports.Combined, dir string) (int, error) {
-	code, fixes := test.Exit(), recommended(openQuestions(test.Result())...)
-	if code != verdict.ExitInconclusive || len(fixes) == 0 || ctx.Err() != nil {
+	code, open := test.Exit(), openQuestions(test.Result())
+	before, _ := os.ReadFile(p.file) // without it, no line can be written
+	if code != verdict.ExitInconclusive || ctx.Err() != nil {
 		return code, nil
 	}
-	key, _ := p.read(ctx, "\nPress a to write the recommended lines into "+printable(p.file)+", or any other key to leave them: ")
-	if !strings.EqualFold(key, "a") {
-		return code, nil
+	if fixes := recommended(open...); len(fixes) > 0 {
+		key, _ := p.read(ctx, "\nPress a to write the recommended lines into "+printable(p.file)+", or any other key to leave them: ")
+		if !strings.EqualFold(key, "a") {
+			return code, nil
+		}
+		if err := writeFixes(p.out, p.file, fixes...); err != nil {
+			return code, exitWith(exitUsage, err)
+		}
 	}
-	if err := writeFixes(p.out, p.file, fixes...); err != nil {
-		return code, exitWith(exitUsage, err)
+	open = slices.DeleteFunc(open, func(q verdict.Question) bool {
+		return len(recommended(q)) > 0 || !slices.ContainsFunc(q.Fixes, verdict.Fix.Declares) || slices.ContainsFunc(p.asked, q.Same)
+	})
+	if len(open) > 0 {
+		if err := p.ask(ctx, open); err != nil {
+			return code, err
+		}
+	}
+	if after, _ := os.ReadFile(p.file); bytes.Equal(before, after) {
+		return code, nil
 	}
 	judged, _, err := splitTests([]string{dir}, p.file)
 	if err != nil {

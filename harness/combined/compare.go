@@ -2,6 +2,7 @@ package combined
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/internal/result"
 	"github.com/idemstorm/idemstorm/harness/verdict"
@@ -22,12 +23,12 @@ type Comparison []StageChange
 func Compare(a, b Result) (c Comparison) {
 	before := a.Judge().Stages
 	for i, now := range b.Judge().Stages {
-		at := slices.IndexFunc(a.Stages, func(s Stage) bool { return s.Name == now.Name })
+		at := slices.IndexFunc(a.Stages, func(s Stage) bool { return s.Name == now.Name && s.Route == b.Stages[i].Route })
 		if at < 0 || a.Stages[at].LeftOut || b.Stages[i].LeftOut {
 			continue
 		}
 		then := before[at]
-		change := StageChange{Name: now.Name, A: then.Status, B: now.Status, Trend: verdict.TrendOf(then.Status, now.Status)}
+		change := StageChange{Name: strings.TrimSpace(b.Stages[i].Route + " " + now.Name), A: then.Status, B: now.Status, Trend: verdict.TrendOf(then.Status, now.Status)}
 		for _, f := range now.Findings {
 			known := slices.ContainsFunc(then.Findings, func(old Finding) bool { return old.Invariant == f.Invariant })
 			if result.Fails(f) && !known {

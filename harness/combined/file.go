@@ -32,7 +32,9 @@ type Source struct {
 	Once        []string `json:"once,omitempty"`
 	NotCompared []string `json:"not_compared,omitempty"`
 	MayLoseAt   []string `json:"may_lose_at,omitempty"` // the names under calls that have may_be: lost
-	Rest        string   `json:"rest,omitempty"`        // a digest of its other fields
+	MayRepeat   []string `json:"may_repeat,omitempty"`
+	Untested    []string `json:"untested,omitempty"`
+	Rest        string   `json:"rest,omitempty"` // a digest of its other fields
 }
 
 // Save writes test.json into a folder that exists, completely or not at all.
@@ -54,12 +56,17 @@ func Load(dir string) (s Saved, err error) {
 	if err := json.Unmarshal(data, &s); err != nil {
 		return s, fmt.Errorf("%s is damaged: %w; run the test again", path, err)
 	}
-	if s.Schema < 1 || len(s.Stages) == 0 || len(s.Stages) != len(s.Verdict.Stages) {
+	if s.Schema < 1 || len(s.Stages)+len(s.Routes) == 0 || len(s.Stages) != len(s.Verdict.Stages) {
 		return s, fmt.Errorf("%s is no whole result of a test; run the test again", path)
 	}
 	for _, stage := range s.Stages {
 		if !filepath.IsLocal(stage.Name) || filepath.Base(stage.Name) != stage.Name {
 			return s, fmt.Errorf("%s: %q is no name of a stage; run the test again", path, stage.Name)
+		}
+	}
+	for _, route := range s.Routes {
+		if route.Folder != "" && !filepath.IsLocal(route.Folder) {
+			return s, fmt.Errorf("%s: %q is no folder of a route; run the test again", path, route.Folder)
 		}
 	}
 	s.upgrade()

@@ -16,6 +16,7 @@ type Verdict struct {
 	Exit       int            `json:"exit"`     // 0 passed, 1 failed, 5 inconclusive
 	Complete   bool           `json:"complete"` // each stage that is not left out has run to its end
 	Stages     []StageVerdict `json:"stages"`
+	Routes     []RouteVerdict `json:"routes,omitempty"`
 	Findings   []Finding      `json:"findings,omitempty"`
 	Questions  []Question     `json:"questions,omitempty"` // each reason why the test, or a stage of it, is inconclusive
 	Ledger     verdict.Ledger `json:"ledger,omitempty"`    // of all stages together
@@ -46,6 +47,9 @@ type Question struct {
 // Judge gives the verdict. The exit code is 0 only if each stage that is not left out has finished, no question is
 // open, and each finding is accepted.
 func (r Result) Judge() Verdict {
+	if len(r.Routes) > 0 {
+		return r.judgeRoutes()
+	}
 	v := Verdict{Complete: true, Unnamed: r.Network.Unnamed}
 	var coverage result.Coverage
 	covered := slices.Clone(v.Unnamed) // gaps that are listed there, or that a stage has checked

@@ -25,6 +25,11 @@ type Result struct {
 	Consumer bool            `json:"consumer,omitempty"` // the operations are messages
 	Depth    Depth           `json:"depth,omitempty"`    // "" for an earlier format of target files, or chosen stages
 	Untested []string        `json:"untested,omitempty"` // endpoints of the target file that got neither retries nor crash points
+
+	Request   string   `json:"request,omitempty"`    // method and path of the tested one, unless there are Routes
+	Routes    []Route  `json:"routes,omitempty"`     // of a test of several; their stages follow each other in this order
+	MayRepeat []string `json:"may_repeat,omitempty"` // names of routes, from the target file
+	Declined  []string `json:"declined,omitempty"`   // the same, from its field untested
 }
 
 // Depth says how much a test does.
@@ -39,6 +44,7 @@ const (
 // Stage is one part of a test. Its own files are in the folder of its name. Without a result it is inconclusive.
 type Stage struct {
 	Name      string        `json:"name"`
+	Route     string        `json:"route,omitempty"` // in a test of several
 	Took      time.Duration `json:"took_ns"`
 	NotRun    string        `json:"not_run,omitempty"`     // why it did not begin
 	LeftOut   bool          `json:"left_out,omitempty"`    // it is no part of this test, so the verdict does not need it
@@ -59,8 +65,9 @@ type Stage struct {
 	Log        []string       `json:"log,omitempty"`         // in files of earlier releases; see verdict.Run.Logged
 	Reproduce  string         `json:"-"`                     // the command for a result that names none
 
-	Rewinds string `json:"rewinds,omitempty"` // of the check: why each attempt begins with the same data
-	NoLoad  bool   `json:"no_load,omitempty"` // of the check: no stage sends many different operations
+	Rewinds string   `json:"rewinds,omitempty"` // of the check: why each attempt begins with the same data
+	Repeats []string `json:"repeats,omitempty"` // of the check: the work that a route without a key does again
+	NoLoad  bool     `json:"no_load,omitempty"` // of the check: no stage sends many different operations
 
 	// At most one of these is set. It is saved in the folder of the stage.
 	Orders  *schedule.Result      `json:"-"`

@@ -202,6 +202,10 @@ func JudgeSerial(orders *serial.Orders, end serial.End, names []string) (schedul
 		return schedule.Comparison{}, nil
 	}
 	sentence, comparison := orders.Explain(end, names)
+	refused := slices.ContainsFunc(end.Answers, func(a serial.Answer) bool { return !a.IsSuccess() })
+	if end.WorkOnly && (comparison.Damage == schedule.WrongAnswers || refused && orders.InOtherRows(end)) {
+		return schedule.Comparison{}, nil
+	}
 	v := schedule.Violation{Invariant: Serializable, Sentence: sentence}
 	if comparison.Damage == schedule.WrongAnswers {
 		v.Invariant, v.Minor = SerialAnswers, true

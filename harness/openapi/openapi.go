@@ -13,5 +13,8 @@ func Read(file string, data []byte, operation string) (o Operation, err error) {
 	return openapi.Read(file, data, operation)
 }
 
+// ReadAll reads each operation of a file that changes something.
+func ReadAll(file string) ([]Operation, error) { return openapi.ReadAll(file) }
+
 // ReadFile is Read for a file that has not been read yet.
 func ReadFile(file, operation string) (Operation, error) { return openapi.ReadFile(file, operation) }

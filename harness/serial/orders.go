@@ -16,6 +16,7 @@ type End struct {
 	Answers []Answer // by request
 	Rows    []Row
 
+	WorkOnly bool `json:",omitempty"` // the values in answers do not count, nor the new rows of a refused request
 	AnyOrder bool `json:",omitempty"` // all orders of the requests must leave the same rows
 }
 
@@ -199,6 +200,13 @@ func (o *Orders) Runs(order []int) (n int) {
 		}
 	}
 	return n
+}
+
+// AllSucceed reports whether each request has succeeded in each serial run.
+func (o *Orders) AllSucceed() bool {
+	return !slices.ContainsFunc(o.ends, func(e End) bool {
+		return slices.ContainsFunc(e.Order, func(request int) bool { return !e.Answers[request].IsSuccess() })
+	})
 }
 
 // Refusal is an answer to a request that has succeeded in no serial run; 0 for others.

@@ -72,7 +72,7 @@ func (t *Test) addLacks() error {
 		}
 		t.tellWritten("The service "+l.does+".", l.fix.Line())
 	}
-	written, err := target.Load(t.o.File)
+	written, err := t.route.load(t.o.File)
 	if err != nil {
 		return err
 	}
@@ -110,7 +110,7 @@ func (t *Test) addRepairs() error {
 }
 
 func (t *Test) tellWritten(why, line string) {
-	if t.o.Tell != nil {
+	if t.o.Tell != nil && (t.route == nil || t.route.file == t.o.File) {
 		t.o.Tell(service.Redact(t.o.Target, fmt.Sprintf("%s Wrote %s into %s.", why, line, t.o.File)))
 	}
 }

@@ -17,11 +17,17 @@ var firstStages = []string{"check", "pair", "webhooks", "explore", "answers", "v
 // firstOfConsumer take their place for a consumer. An early acknowledgement or publication shows only at a crash point.
 var firstOfConsumer = []string{"check", "explore", "crash-points", "webhooks", "race"}
 
+// firstOfRoute take their place if the stages of a route take turns. In this order, one testbed serves them all.
+var firstOfRoute = []string{"check", "pair", "webhooks", "explore", "fail-open", "crash-points", "stalled-worker", "answers", "variations", "race"}
+
 // plan lists the stages of all probes, the most productive first.
 func (t *Test) plan() error {
 	o := t.o
 	t.stages, t.shared = nil, &probe.Test{Target: t.tested(), File: o.File, BinDir: o.BinDir, Seed: o.Seed, All: o.All, Time: o.Time}
-	t.shared.Short = t.depth() == combined.Short
+	t.shared.Short, t.shared.Competes = t.depth() == combined.Short, o.Target.Version >= 4 || o.Thorough || hasRoutes(o.Target)
+	if t.route != nil {
+		t.shared.File, t.shared.Route, t.shared.Competes = t.route.file, t.route.Route, true
+	}
 	for _, p := range probe.All {
 		stages, err := p.Plan(t.shared)
 		if err != nil {
@@ -32,6 +38,8 @@ func (t *Test) plan() error {
 	first := firstStages
 	if o.Target.Consumes() {
 		first = firstOfConsumer
+	} else if t.route != nil && t.route.alone {
+		first = firstOfRoute
 	} else if t.shared.Short { // its keys grow old while the explorer works
 		first = slices.Insert(slices.Clone(first), slices.Index(first, "answers"), "variations")
 	}
@@ -71,7 +79,7 @@ func (t *Test) selectStages(stages []probe.Stage) error {
 		s := &stages[i]
 		names = append(names, s.Name)
 		switch named := slices.Contains(t.o.Only, s.Name); {
-		case named && s.LeftOut != "" && !slices.Contains(t.o.Only, s.Follows):
+		case named && s.LeftOut != "" && t.route == nil && !t.o.Target.Records() && !slices.Contains(t.o.Only, s.Follows):
 			return fmt.Errorf("--only %s: %s", s.Name, s.LeftOut)
 		case slices.Contains(t.o.Skip, s.Name), slices.Contains(t.o.Skip, s.Needs), len(t.o.Only) > 0 && !named:
 			s.LeftOut, s.Skipped = combined.Skipped, true
@@ -80,11 +88,13 @@ func (t *Test) selectStages(stages []probe.Stage) error {
 		}
 	}
 	for _, name := range slices.Concat(t.o.Only, t.o.Skip) {
-		if !slices.Contains(names, name) {
+		if !slices.Contains(names, name) && t.route == nil { // another route has that stage
 			return fmt.Errorf("--only, --skip: %q is none of %s", name, strings.Join(names, ", "))
 		}
 	}
-	if last == nil {
+	if last == nil && t.route != nil {
+		return nil
+	} else if last == nil {
 		return errors.New("--skip: no stage is left; skip fewer")
 	}
 	last.Spares = 0

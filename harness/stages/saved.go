@@ -53,16 +53,34 @@ func RejudgeAsRun(dir string) (Rejudged, error) {
 func rejudge(dir string, saved combined.Saved, f targetFile) Rejudged {
 	r := Rejudged{Result: saved.Result, Notes: f.notes(), Unread: f.missing, dir: dir, saved: saved}
 	r.Target, r.Stages = f.File, slices.Clone(saved.Stages)
+	r.MayRepeat, r.Declined = f.Now.MayRepeat, f.Now.Untested
 	for i := range r.Stages {
-		s := &r.Stages[i]
+		s, answers := &r.Stages[i], f.Answers
 		if s.NotRun != "" {
 			continue
 		}
-		if err := probe.Judge(saved.Verdict.Stages[i].Kind, s, filepath.Join(dir, s.Name), f.Answers); err != nil {
+		if route, found := r.routeOf(*s); found && f.missing == "" {
+			answers.Tried = triedAt(f.File, route, saved.Of(route).Stages[0])
+		}
+		if err := probe.Judge(saved.Verdict.Stages[i].Kind, s, r.folderOf(*s), answers); err != nil {
 			s.Ask(verdict.Question{Kind: verdict.Unfinished, Text: "its saved result could not be read: " + err.Error()})
 		}
 	}
 	return r
+}
+
+func (r Rejudged) routeOf(s combined.Stage) (route combined.Route, found bool) {
+	for _, route := range r.Routes {
+		if route.Name == s.Route {
+			return route, true
+		}
+	}
+	return route, false
+}
+
+func (r Rejudged) folderOf(s combined.Stage) string {
+	route, _ := r.routeOf(s)
+	return filepath.Join(r.dir, filepath.FromSlash(route.Folder), s.Name)
 }
 
 // Saved is the content of test.json with the new verdict. Its stages stay as they ran.
@@ -78,7 +96,7 @@ func (r Rejudged) SaveReports() error {
 	saved := r.Saved()
 	for i, s := range r.Stages {
 		saved.Verdict.Stages[i].Kind = r.saved.Verdict.Stages[i].Kind // a result that is missing now may come back
-		switch dir := filepath.Join(r.dir, s.Name); {
+		switch dir := r.folderOf(s); {
 		case s.Orders != nil:
 			errs = append(errs, reports.SaveExplorationHTML(dir, *s.Orders))
 		case s.Crashes != nil:

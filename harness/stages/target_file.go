@@ -16,6 +16,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/combined"
 	"github.com/idemstorm/idemstorm/harness/internal/probe"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/preflight"
 	"github.com/idemstorm/idemstorm/harness/internal/result"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/specfile"
@@ -41,13 +42,22 @@ func readSource(file string, without verdict.Fix) (s combined.Source, err error)
 	var declared struct {
 		Once        []string `yaml:"once"`
 		NotCompared []string `yaml:"not_compared"`
+		MayRepeat   []string `yaml:"may_repeat"`
+		Untested    []string `yaml:"untested"`
 	}
 	var rest map[string]any
 	if err := cmp.Or(specfile.Peek(file, data, &rest), specfile.Peek(file, data, &declared)); err != nil {
 		return s, err
 	}
-	delete(rest, verdict.FieldOnce)
-	delete(rest, verdict.FieldNotCompared)
+	for _, field := range []string{verdict.FieldOnce, verdict.FieldNotCompared, result.FieldMayRepeat, result.FieldUntested, "routes"} {
+		delete(rest, field)
+	}
+	endpoints, _ := rest["endpoints"].(map[string]any)
+	for _, e := range endpoints { // see triedAt
+		if fields, isMap := e.(map[string]any); isMap {
+			delete(fields, "contract")
+		}
+	}
 	takeContractRow(rest, without)
 	mayLoseAt := takeMayBeLost(rest)
 	text, err := json.Marshal(rest)
@@ -55,7 +65,10 @@ func readSource(file string, without verdict.Fix) (s combined.Source, err error)
 		return s, fmt.Errorf("%s: %w", file, err)
 	}
 	sum := sha256.Sum256(text) // only its beginning is kept, so that it confirms no guess of a secret
-	return combined.Source{Once: declared.Once, NotCompared: declared.NotCompared, MayLoseAt: mayLoseAt, Rest: hex.EncodeToString(sum[:3])}, nil
+	return combined.Source{
+		Once: declared.Once, NotCompared: declared.NotCompared, MayLoseAt: mayLoseAt, Rest: hex.EncodeToString(sum[:3]),
+		MayRepeat: declared.MayRepeat, Untested: declared.Untested,
+	}, nil
 }
 
 // takeContractRow removes the row of a fix from the contract of a target file.
@@ -84,6 +97,16 @@ func readSince(saved combined.Saved, file string) (now combined.Source, tried ve
 		}
 	}
 	return now, tried, nil
+}
+
+// triedAt returns the line with which the stages of a route have run, if the target file now has it for that route.
+func triedAt(file string, route combined.Route, check combined.Stage) (tried verdict.Fix) {
+	for _, q := range check.Questions {
+		if at := slices.IndexFunc(q.Fixes, result.IsTried); at >= 0 && preflight.Declares(file, route.Own(q.Fixes[at])) {
+			return q.Fixes[at]
+		}
+	}
+	return tried
 }
 
 // takeMayBeLost removes may_be: lost from the calls of a target file, and lists the services that had it.

@@ -6,6 +6,8 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
+	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
@@ -39,6 +41,12 @@ type Options struct {
 	Parallel   int           // stages at a time; 0 is two, or more for a service that mostly waits
 	Only, Skip []string      // names of stages
 	BinDir     string        // of PostgreSQL; "" detects it
+
+	Routes        []string // names of the routes to test; nil is all
+	Shard, Shards int      // test only the Shard-th of so many parts of the routes, from 1; 0 is all
+
+	// Describe writes the fields request and key for a recorded request. A target that records needs it.
+	Describe func(method, path string, header http.Header, body []byte) (fields string, err error)
 
 	// These may be nil.
 	Progress func(stage string) harness.Progress
@@ -74,6 +82,7 @@ func measuredBudget(check time.Duration) time.Duration {
 // Test is a test whose stages are planned.
 type Test struct {
 	o         Options
+	route     *routeTurn // nil unless the test is a part of one of several routes
 	stages    []probe.Stage
 	shared    *probe.Test       // what the stages share
 	postgres  *testbed.Postgres // of the testbeds whose server no fault strikes
@@ -96,6 +105,9 @@ type Test struct {
 // New plans a test. It refuses a choice of stages that does not fit the target.
 func New(o Options) (*Test, error) {
 	t := &Test{o: o}
+	if !hasRoutes(o.Target) && len(o.Routes)+o.Shards > 0 {
+		return t, fmt.Errorf("--route, --shard: %s has one request; they need endpoints or record", o.File)
+	}
 	return t, t.plan()
 }
 
@@ -138,7 +150,6 @@ func (t *Test) openAhead(ctx context.Context, probes int) {
 // errors of the others are in the result. If the service uses a store or a provider that the target file lacks, Run
 // writes it into the file, and begins again.
 func (t *Test) Run(ctx context.Context) (_ reports.Combined, failed error) {
-	var result combined.Result
 	ctx, t.began = view.WithResults(ctx, t.o.Out), time.Now()
 	if err := os.MkdirAll(t.o.Out, 0o755); err != nil {
 		return reports.Combined{}, err
@@ -152,6 +163,17 @@ func (t *Test) Run(ctx context.Context) (_ reports.Combined, failed error) {
 			return reports.Combined{}, failed
 		}
 	}
+	run := t.runRounds
+	if hasRoutes(t.o.Target) {
+		run = t.runRoutes
+	}
+	result, failed := run(ctx)
+	failed = errors.Join(failed, t.postgres.Close(), t.save(result))
+	return reports.NewCombined(result), t.o.Target.Redactor().Error(failed) // only the last round's target knows its tokens
+}
+
+// runRounds tests one route, and begins again after each change of its target file.
+func (t *Test) runRounds(ctx context.Context) (result combined.Result, failed error) {
 	for again := true; again && failed == nil; {
 		if t.offTheClock(func() { failed = t.installServers(ctx) }); failed != nil {
 			result = t.notBegun(failed)
@@ -176,8 +198,7 @@ func (t *Test) Run(ctx context.Context) (_ reports.Combined, failed error) {
 		}
 	}
 	result.Network = unnamed.Network(t.o.Target)
-	failed = errors.Join(failed, t.postgres.Close(), t.save(result))
-	return reports.NewCombined(result), t.o.Target.Redactor().Error(failed) // only the last round's target knows its tokens
+	return result, failed
 }
 
 // offTheClock runs what counts neither towards the limit nor towards the time of the test.
@@ -205,12 +226,12 @@ func (t *Test) share(deadline time.Time) {
 func (t *Test) runStages(ctx context.Context) (result combined.Result, open []verdict.Question, failed error) {
 	stopped := ""
 	result = combined.Result{Name: t.o.Target.Name, Target: t.o.File, Accept: t.o.Target.Accept, Budget: cmp.Or(t.o.Time, mostBudget)}
-	result.Consumer, result.Untested, result.Depth = t.o.Target.Consumes(), untestedEndpoints(t.o.Target), t.depth()
+	result.Consumer, result.Request, result.Depth = t.o.Target.Consumes(), titleOf(t.o.Target), t.depth()
 	t.round, t.waiting, t.source = time.Now(), make(chan int, 1), sourceOf(t.o)
 	t.checked.Store(0)
 	t.hasFailed.Store(false)
 	t.serving.Store(&preflight.Serving{})
-	t.share(t.began.Add(result.Budget))
+	t.share(t.route.limit(t.began.Add(result.Budget)))
 
 	sofar := result // in the order in which the stages have ended
 	r := t.newRunner()
@@ -239,6 +260,9 @@ func (t *Test) runStages(ctx context.Context) (result combined.Result, open []ve
 		}
 		if !announced && open == nil {
 			r.announce(turn)
+		}
+		if t.route != nil && stopped == "" {
+			t.afterStageOfRoute(ctx, r, turn)
 		}
 	}
 	r.stop()

@@ -9,6 +9,7 @@ import (
 type Accepted struct {
 	Checks []string `yaml:"checks" json:"checks"`           // that fail, such as replay-fidelity
 	Stages []string `yaml:"stages" json:"stages,omitempty"` // in which they fail, such as crash-points; default: all
+	Routes []string `yaml:"routes" json:"routes,omitempty"` // at which they fail, such as POST /orders; default: all
 	Reason string   `yaml:"reason" json:"reason"`           // why it is accepted; reports show it
 }
 

@@ -29,6 +29,7 @@ type Draft struct {
 	Executions string   // SQL
 	Listing    string   // path of a JSON array with one object for each execution
 	Database   string   // URL of a running service's database
+	Endpoints  []Draft  // instead of one request; each has its name, its request and its key
 	Notes      []string // what was guessed, for the user to check
 }
 

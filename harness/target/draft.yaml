@@ -21,6 +21,24 @@ schema: {{yaml .Schema}}   # creates the tables
 # schema: {file: schema.sql}   # creates the tables, if the service does not
 {{- end}}
 {{- end}}
+{{- if .Endpoints}}
+endpoints:   # {{"{{unique}}, {{number:1-9}} and {{choice:a|b}} are generated for each key"}}
+{{- range .Endpoints}}
+  {{yaml .Name}}:
+    method: {{.Method}}
+    path: {{yaml .Path}}
+{{- if .Body}}
+    body: {{yaml .Body}}
+{{- end}}
+{{- if .KeyName}}
+    key: {in: {{.KeyIn}}, name: {{yaml .KeyName}}}
+{{- else if .Header}}
+    key: {header: {{yaml .Header}}}
+{{- else}}
+    key: {in: none}   # the document names no key
+{{- end}}
+{{- end}}
+{{- else}}
 request:
   method: {{.Method}}
   path: {{yaml .Path}}
@@ -34,15 +52,18 @@ key: {in: {{.KeyIn}}, name: {{yaml .KeyName}}}
 {{- else if ne .Header "Idempotency-Key"}}
 key: {header: {{yaml .Header}}}
 {{- end}}
+{{- end}}
 {{- if .Auth}}
 auth: {{yaml .Auth}}   # headers of a user that exists
 {{- else}}
 # auth: {Authorization: Bearer TOKEN}
 {{- end}}
+{{- if not .Endpoints}}
 contract:
   profile: {{.Profile}}   # adr0138, ietf or stripe, see docs/reference/profiles.md
 {{- if .Marker}}
   replay: {does: replays, marker: {{yaml .Marker}}}
+{{- end}}
 {{- end}}
 {{- if not (or .URL .Executions .Listing)}}
 # Idemstorm captures what requests change. For data that it cannot capture, see docs/reference/effects.md#evidence.

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/trigger/webhook"
+
 	"github.com/idemstorm/idemstorm/harness/contract"
 )
 
@@ -49,6 +51,11 @@ type Endpoint struct {
 	NoReplay  bool     `yaml:"no_replay"`  // a repeated request is executed again
 	NoKey     bool     `yaml:"no_key"`     // the endpoint ignores keys
 	Gated     bool     `yaml:"gated"`      // the flag new_orders_disabled closes the endpoint
+
+	Key      *Key            `yaml:"key"`      // default: that of the file
+	Contract *Contract       `yaml:"contract"` // default: that of the file
+	Webhook  *webhook.Signer `yaml:"webhook"`  // default: that of the file
+	Setup    []SetupStep     `yaml:"setup"`    // default: that of the file
 
 	name   string
 	known  []string // placeholders

@@ -23,7 +23,7 @@ func (t Target) EnvironmentValues() []string {
 func (t Target) Warnings() []string { return t.warnings }
 
 // decode reads the fields of a file. Version 1 had no variables, so there ${NAME} stays as it is, unless env_file asks for them.
-func decode(name string, data []byte) (t Target, err error) {
+func decode(name, origin string, data []byte) (t Target, err error) {
 	var head struct {
 		Version int    `yaml:"version"`
 		EnvFile string `yaml:"env_file"`
@@ -36,7 +36,7 @@ func decode(name string, data []byte) (t Target, err error) {
 	}
 	var set *variables.Set
 	if head.EnvFile != "" {
-		if set, err = variables.FromFile(Target{file: name, given: name}.path(head.EnvFile)); err != nil {
+		if set, err = variables.FromFile(Target{file: origin, given: name}.path(head.EnvFile)); err != nil {
 			return t, specfile.Place(name, data, fileError("env_file", err))
 		}
 	} else if head.Version >= 2 {

@@ -167,5 +167,5 @@ func (t Target) MayLoseTables() bool { return t.schemaHas(unlogged) }
 
 // HasSchema says whether the tables exist before the first server process starts.
 func (t Target) HasSchema() bool {
-	return t.Schema.File != "" || t.Schema.SQL != "" || len(t.Schema.Command) > 0
+	return t.Schema.File != "" || t.Schema.SQL != "" || len(t.Schema.Command) > 0 || t.Record != "" && t.route != "" // its state has the tables
 }

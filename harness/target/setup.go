@@ -180,11 +180,22 @@ func (t Target) Run(ctx context.Context, a Addresses, name string, values map[st
 }
 
 // runCommand runs a command to its end, with the environment of the server, and returns its output.
-func (t Target) runCommand(ctx context.Context, a Addresses, words []string, values map[string]string) ([]byte, error) {
-	port, err := loopback.FreePort() // some programs do not load without one
+// RunRecord is for the harness itself. It runs the line of the field record, which is told a port.
+func (t Target) RunRecord(ctx context.Context, a Addresses, who seal.Process, port int, output io.Writer) error {
+	cmd, err := t.command(ctx, a, []string{"/bin/sh", "-c", t.Record}, port, nil)
 	if err != nil {
-		return nil, err
+		return err
 	}
+	cmd.Env = append(cmd.Env, "GOFLAGS="+strings.TrimSpace(os.Getenv("GOFLAGS")+" -count=1")) // or go test would print a cached result
+	var shown process.Output
+	cmd.Stdout = io.MultiWriter(output, &shown)
+	cmd.Stderr = cmd.Stdout
+	defer process.Wait{For: t.Record, LastLine: shown.LastLine}.Begin(ctx)()
+	return a.launcher().Run(who, port, cmd)
+}
+
+// command has the environment of the service.
+func (t Target) command(ctx context.Context, a Addresses, words []string, port int, values map[string]string) (*exec.Cmd, error) {
 	fields, err := a.fields(strconv.Itoa(port), 0)
 	if err != nil {
 		return nil, err
@@ -200,14 +211,23 @@ func (t Target) runCommand(ctx context.Context, a Addresses, words []string, val
 	cmd := exec.CommandContext(ctx, filled[0], filled[1:]...)
 	cmd.Dir = t.WorkDir()
 	env, err := t.processEnv(seal.Process{Role: seal.Command}, a, fields)
+	cmd.Env = append(os.Environ(), env...)
+	return cmd, err
+}
+
+func (t Target) runCommand(ctx context.Context, a Addresses, words []string, values map[string]string) ([]byte, error) {
+	port, err := loopback.FreePort() // some programs do not load without one
 	if err != nil {
 		return nil, err
 	}
-	cmd.Env = append(os.Environ(), env...)
+	cmd, err := t.command(ctx, a, words, port, values)
+	if err != nil {
+		return nil, err
+	}
 	var stdout, stderr bytes.Buffer
 	var shown process.Output
 	cmd.Stdout, cmd.Stderr = &stdout, io.MultiWriter(&stderr, &shown)
-	name := filepath.Base(filled[0])
+	name := filepath.Base(cmd.Args[0])
 	switch {
 	case slices.Equal(words, t.Schema.Command): // other commands print tokens or rows
 		name, cmd.Stdout = "schema.command", io.MultiWriter(&stdout, &shown)
@@ -218,7 +238,7 @@ func (t Target) runCommand(ctx context.Context, a Addresses, words []string, val
 	err = a.launcher().Run(seal.Process{Role: seal.Command, Name: name}, port, cmd)
 	out := stdout.Bytes()
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w: %s", filepath.Base(filled[0]), err, strings.Join(process.Tail(string(out)+"\n"+stderr.String(), 2), " / "))
+		return nil, fmt.Errorf("%s: %w: %s", filepath.Base(cmd.Args[0]), err, strings.Join(process.Tail(string(out)+"\n"+stderr.String(), 2), " / "))
 	}
 	return out, nil
 }

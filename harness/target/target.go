@@ -62,6 +62,14 @@ type Target struct {
 
 	OtherRequests []OtherRequest `yaml:"other_requests"` // requests that differ elsewhere than in their body, under the same key
 
+	Record        string                   `yaml:"record"`          // instead of request: a shell line, such as npm test, whose requests idemstorm test records
+	Routes        map[string]RouteSettings `yaml:"routes"`          // with record: settings of single routes, by their names
+	OpenAPI       string                   `yaml:"openapi"`         // with record: document that names the routes; default: openapi.yaml, .yml or .json beside this file
+	MayRepeat     []string                 `yaml:"may_repeat"`      // routes without a key that are meant to do their work again
+	MustNotRepeat []string                 `yaml:"must_not_repeat"` // routes without a key that are tested for duplicates all the same
+	Untested      []string                 `yaml:"untested"`        // routes for which the test needs no verdict
+	KeyName       string                   `yaml:"-"`               // of a file that records: what its field key has named
+
 	Message   Message              `yaml:"message"`   // instead of request, for a consumer of a broker
 	Publishes map[string]Published `yaml:"publishes"` // what may happen to the messages that the service publishes, by queue or topic
 
@@ -101,19 +109,21 @@ type Target struct {
 	learned  *learned
 	renewal  *renewal.Choice
 
-	file         string     // absolute path; relative paths in the file start in its directory
-	given        string     // path as the user wrote it
-	digest       string     // SHA-256 of the file and of the bodies in other files
-	bodies       []byte     // that other files hold
-	loaded       time.Time  // value of {{timestamp}}
-	endpoints    []Endpoint // all endpoints with parsed templates; the first is the default
-	losingHosts  []string   // see takeLosingHosts
-	fillsHeaders bool
-	usesSQLite   bool
-	sqliteFiles  []string // see DatabaseFiles
-	tracesItself bool
-	settings     Settings // what the scenario asks of the server; see With
-	variant      string
+	file          string     // absolute path; relative paths in the file start in its directory
+	given         string     // path as the user wrote it
+	digest        string     // SHA-256 of the file and of the bodies in other files
+	bodies        []byte     // that other files hold
+	loaded        time.Time  // value of {{timestamp}}
+	endpoints     []Endpoint // all endpoints with parsed templates; the first is the default
+	losingHosts   []string   // see takeLosingHosts
+	fillsHeaders  bool
+	usesSQLite    bool
+	sqliteFiles   []string // see DatabaseFiles
+	tracesItself  bool
+	route, origin string   // see ForRoute; "" for a whole file
+	declared      []string // the names of all endpoints of the file, the main one first
+	settings      Settings // what the scenario asks of the server; see With
+	variant       string
 
 	variables *variables.Set // nil if ${NAME} is plain text in this file
 	warnings  []string
@@ -229,17 +239,21 @@ func nameOf(file string) string {
 
 // Parse reads a target from data. Errors have the form "name:line:column: field: what is wrong; what to write".
 func Parse(name string, data []byte) (Target, error) {
-	read, err := decode(name, data)
+	route, origin, own := cutRouteMark(data)
+	read, err := decode(name, cmp.Or(origin, name), data)
 	if err != nil {
 		return Target{}, err
+	}
+	if err := read.narrow(route, origin); err != nil {
+		return Target{}, specfile.Place(name, data, err)
 	}
 	t, err := read.Complete(name)
 	if err = cmp.Or(err, t.validateVariables()); err != nil {
 		return Target{}, specfile.Place(name, data, read.hideValues(err))
 	}
-	sum := sha256.Sum256(slices.Concat(data, t.bodies))
+	sum := sha256.Sum256(slices.Concat(own, t.bodies))
 	t.digest = hex.EncodeToString(sum[:])
-	return t, nil
+	return t, t.validateRoutes(name, data)
 }
 
 // Embedded parses a target file that is part of this program. Commands that reproduce a run do not mention it.
@@ -252,7 +266,7 @@ func Embedded(name string, data []byte) (Target, error) {
 // Complete fills in the defaults of a target, validates it, and parses its templates. An error begins with the field. name is shown as the file name.
 func (t Target) Complete(name string) (Target, error) {
 	if t.Name == "" {
-		t.Name = nameOf(name)
+		t.Name = nameOf(cmp.Or(t.origin, name))
 	}
 	t.file, t.given, t.loaded = name, name, time.Now().UTC().Truncate(time.Second)
 	t.upperMethods()
@@ -361,7 +375,7 @@ func (t Target) path(p string) string {
 	if filepath.IsAbs(p) || t.given == "" { // an embedded file has no directory
 		return p
 	}
-	return filepath.Join(filepath.Dir(t.file), p)
+	return filepath.Join(filepath.Dir(cmp.Or(t.origin, t.file)), p)
 }
 
 // UserName is the name of a user, from 1, in the file; "" for none.

@@ -8,11 +8,13 @@ type answerer func(b *Testbed, d *seal.Dial) (taken bool)
 
 // answerers are asked in this order. The last one takes any host, and passes the downloads among its calls on.
 var answerers = []answerer{
+	(*Testbed).answerOwnListener,
 	(*Testbed).answerOwnProcess,
 	(*Testbed).answerKnownHost,
 	(*Testbed).passAllowed,
 	(*Testbed).answerHostedStore,
 	(*Testbed).answerStore,
+	(*Testbed).answerForService,
 	(*Testbed).passRegistry,
 	(*Testbed).answerOtherHost,
 }

@@ -88,7 +88,7 @@ func (b *Testbed) fill(ctx context.Context, f filling) (target.Accounts, error) 
 	if c == nil {
 		return f.run(ctx)
 	}
-	k := c.find(fmt.Sprintf("%q", []string{t.File(), t.Digest(), f.name}))
+	k := c.find(fmt.Sprintf("%q", []string{t.WorkDir(), t.Digest(), f.name}))
 	select {
 	case k.turn <- struct{}{}:
 	case <-ctx.Done():

@@ -26,7 +26,7 @@ type ownData struct {
 // migrate creates the tables, and returns the users that the target file lists. A copy of the SQL database that brings
 // its tables takes the place of the schema.
 func (b *Testbed) migrate(ctx context.Context) (target.Accounts, error) {
-	if len(b.Target.Data) == 0 {
+	if len(b.Target.Data) == 0 && userdata.StateOf(ctx) == nil {
 		return b.createTables(ctx)
 	}
 	d := ownData{b, userdata.NewCopies()}
@@ -54,7 +54,9 @@ func (d ownData) load(ctx context.Context) error {
 		} else if before = append(before, step); s.Driver.SQL || s.Driver.InFiles && d.bed.SQLStore() == nil {
 			schema = nil
 		}
-		warn(ctx, fmt.Sprintf("the test starts from a copy of %s, so its reports may show real data", s.Name))
+		if userdata.StateOf(ctx) == nil {
+			warn(ctx, fmt.Sprintf("the test starts from a copy of %s, so its reports may show real data", s.Name))
+		}
 	}
 	for _, step := range slices.Concat(before, schema, after) {
 		if err := step(); err != nil {
@@ -74,6 +76,9 @@ func notCopied(ctx context.Context, s userdata.Source, err error) error {
 // sources fails if there is nothing to copy. The databases among the files of the project need no source: the service
 // always works on copies of them.
 func (d ownData) sources(ctx context.Context) ([]userdata.Source, error) {
+	if state := userdata.StateOf(ctx); state != nil {
+		return state.Sources, nil
+	}
 	sources, leftOut, err := userdata.Sources(d.bed.Target)
 	switch {
 	case err != nil:

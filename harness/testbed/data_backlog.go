@@ -10,6 +10,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/change/capture"
 	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/tracker"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/userdata"
 )
 
 const (
@@ -20,7 +21,7 @@ const (
 // finishOldWork lets the service do what was waiting in copied data, such as the rows of an outbox, before the first
 // request. A row that changes again and again, as a heartbeat does, is no such work.
 func (b *Testbed) finishOldWork(ctx context.Context) (err error) {
-	if len(b.Target.Data) == 0 {
+	if recorded := userdata.StateOf(ctx) != nil; len(b.Target.Data) == 0 && !(recorded && len(b.Companions) > 0) {
 		return nil
 	}
 	b.endDownloads() // that work has real data

@@ -224,7 +224,7 @@ func (b *Testbed) receptionOf(ctx context.Context, to *store.Named, addr string)
 	}
 	reception, err := host.Expect(ctx, store.Guests{
 		Logins: g.directory.Logins(driver.Title), Database: t.DatabaseName(driver.Name), Variable: t.Start.DatabaseEnv,
-		Server: b.serverShare(), Superuser: t.Start.Superuser != nil && *t.Start.Superuser,
+		Server: b.serverShare(), OneDatabase: t.Record != "", Superuser: t.Start.Superuser != nil && *t.Start.Superuser,
 		Lacks: func(database string) error {
 			found := target.Found{Addr: addr, Title: driver.Title, Store: target.Store{Kind: driver.Name, Database: database}}
 			t.NoteFound(found)

@@ -85,7 +85,8 @@ type Testbed struct {
 	Embedded   []evidence.Sum    // see evidence.Stores; known after the first requests
 
 	guests           guests
-	companionNumbers sync.Map // see processOf; by seal.Process
+	hear             atomic.Pointer[Hear] // see Record
+	companionNumbers sync.Map             // see processOf; by seal.Process
 	options          Options
 	guard            *unnamed.Guard
 	network          *seal.Network            // nil if the service is not sealed

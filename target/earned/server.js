@@ -64,6 +64,20 @@ const cases = {
     return (request) => save(request, (tx) => tx.query('UPDATE wallets SET balance = balance - $1 WHERE id = $2', [request.amount, request.wallet]))
   },
 
+  // The balance is far from its limit. Broken: two different orders both pass the check.
+  balance: () => (request) => save(request, async (tx) => {
+    const { rows } = await tx.query(`SELECT balance FROM accounts WHERE id = 1 ${broken ? '' : 'FOR UPDATE'}`)
+    if (rows[0].balance < request.amount) throw Object.assign(new Error('no funds'), { status: 402 })
+    await tx.query('UPDATE accounts SET balance = balance - $1 WHERE id = 1', [request.amount])
+  }),
+
+  // No row has the balance: it is a sum. Broken in the same way.
+  sum: () => (request) => save(request, async (tx) => {
+    if (!broken) await tx.query('SELECT pg_advisory_xact_lock(2)')
+    const { rows } = await tx.query('SELECT sum(amount) > 100000000 AS over FROM orders')
+    if (rows[0].over) throw Object.assign(new Error('no funds'), { status: 402 })
+  }),
+
   // A job mails a receipt. Broken: it is queued before the commit, and may find no order.
   job: () => {
     const { Queue, Worker } = require('bullmq')
@@ -105,6 +119,6 @@ async function answer(req) {
 }
 
 http.createServer(async (req, res) => {
-  const [status, body] = await answer(req).catch(() => [503, {}])
+  const [status, body] = await answer(req).catch((err) => [err.status ?? 503, {}])
   res.writeHead(status, { 'Content-Type': 'application/json' }).end(JSON.stringify(body))
 }).listen(process.env.PORT)

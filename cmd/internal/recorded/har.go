@@ -37,7 +37,8 @@ type harEntry struct {
 }
 
 // FromHAR makes a target file of a recorded flow. It tests the last request with a key, if possible one to the site
-// that was visited. The successful requests to the same host before it become its setup.
+// that was visited. The successful requests to the same host before it become its setup. If that host has several routes with a
+// key, each becomes an endpoint.
 func FromHAR(file string, s Service) (File, error) {
 	text, err := readFile(file, 64)
 	if err != nil {
@@ -52,18 +53,12 @@ func FromHAR(file string, s Service) (File, error) {
 		return File{}, fmt.Errorf("%s: %w", file, errNoKey)
 	}
 	tested := entries[at]
-	key, found := s.findKey(tested.request())
-	var steps []*step
-	for _, e := range entries[:at] {
-		if succeeded := e.Response.Status >= 200 && e.Response.Status < 400; succeeded && e.host() == tested.host() && !e.isProbe() {
-			if own, _ := s.findKey(e.request()); !found || own != key {
-				steps = append(steps, e.step())
-			}
-		}
-	}
 	d := newDraft(s, map[string]string{})
 	d.generates = true
-	f, err := d.file(trace(append(steps, tested.step())))
+	if routes := s.keyedRoutes(entries, tested.host()); len(routes) > 1 {
+		return d.fileOfRoutes(entries, routes)
+	}
+	f, err := d.file(s.flowTo(entries, at))
 	if err != nil {
 		return File{}, fmt.Errorf("%s: %w", file, err)
 	}
@@ -74,6 +69,23 @@ func FromHAR(file string, s Service) (File, error) {
 	}
 	return f, nil
 }
+
+// flowTo is one request after the successful ones to its host.
+func (s Service) flowTo(entries []harEntry, at int) []*step {
+	tested := entries[at]
+	key, found := s.findKey(tested.request())
+	var steps []*step
+	for _, e := range entries[:at] {
+		if e.succeeded() && e.host() == tested.host() && !e.isProbe() {
+			if own, _ := s.findKey(e.request()); !found || own != key {
+				steps = append(steps, e.step())
+			}
+		}
+	}
+	return trace(append(steps, tested.step()))
+}
+
+func (e harEntry) succeeded() bool { return e.Response.Status >= 200 && e.Response.Status < 400 }
 
 // The limits that docs/reference/files.md states. An entry or a header takes far more memory than the least text for it.
 const (

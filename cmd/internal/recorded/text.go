@@ -18,23 +18,32 @@ func (d *draft) text(setup []*step, r request, found target.Survey) []byte {
 	b.WriteString("# More fields: docs/guides/target-file.md\n")
 	d.writeVariables(&b)
 	d.Service.write(&b, found, "PORT and DATABASE_URL")
+	writeSetup(&b, setup)
+	writeRequest(&b, "", r)
+	if b.WriteString(d.keyLine()); d.key.in == "" {
+		return b.Bytes()
+	}
+	b.WriteString("# other_body: ''   # a different request; it is sent under a used key\n")
+	b.WriteString("# contract: {profile: ietf}   # the answers that the service promises, see docs/reference/profiles.md\n")
+	return b.Bytes()
+}
+
+func writeSetup(b *bytes.Buffer, setup []*step) {
 	if len(setup) > 0 {
 		b.WriteString("setup:   # for a log-in, write for: user; where a value must be new for each key, write {{unique}}\n")
 	}
 	for _, step := range setup {
 		b.WriteString("  - for: key\n")
-		writeRequest(&b, "    ", step.request)
-		writeMapping(&b, "    ", "save", step.save)
+		writeRequest(b, "    ", step.request)
+		writeMapping(b, "    ", "save", step.save)
 	}
-	writeRequest(&b, "", r)
+}
+
+func (d *draft) keyLine() string {
 	if d.key.in == "" {
-		b.WriteString("key: {in: none}\n")
-		return b.Bytes()
+		return "key: {in: none}\n"
 	}
-	fmt.Fprintf(&b, "key: {in: %s, name: %s, format: %s%s}\n", d.key.in, flow(d.key.name), d.keyFormat(), d.givenKey)
-	b.WriteString("# other_body: ''   # a different request; it is sent under a used key\n")
-	b.WriteString("# contract: {profile: ietf}   # the answers that the service promises, see docs/reference/profiles.md\n")
-	return b.Bytes()
+	return fmt.Sprintf("key: {in: %s, name: %s, format: %s%s}\n", d.key.in, flow(d.key.name), d.keyFormat(), d.givenKey)
 }
 
 // write writes how the service starts, and its stores. gets names its variables.
@@ -60,16 +69,21 @@ func (s Service) write(b *bytes.Buffer, found target.Survey, gets string) {
 }
 
 func writeRequest(b *bytes.Buffer, indent string, r request) {
-	fmt.Fprintf(b, "%srequest:\n%[1]s  method: %s\n%[1]s  path: %[3]s\n", indent, flow(r.method), flow(r.path))
+	b.WriteString(indent + "request:\n")
+	writeRequestFields(b, indent+"  ", r)
+}
+
+func writeRequestFields(b *bytes.Buffer, indent string, r request) {
+	fmt.Fprintf(b, "%smethod: %s\n%[1]spath: %[3]s\n", indent, flow(r.method), flow(r.path))
 	headers := map[string]string{}
 	for name, values := range r.header {
 		headers[name] = values[0]
 	}
-	writeMapping(b, indent+"  ", "headers", headers)
-	writeMapping(b, indent+"  ", "form", r.form)
-	writeMapping(b, indent+"  ", "files", r.files)
+	writeMapping(b, indent, "headers", headers)
+	writeMapping(b, indent, "form", r.form)
+	writeMapping(b, indent, "files", r.files)
 	if r.body != "" {
-		fmt.Fprintf(b, "%s  body: %s\n", indent, flow(r.body))
+		fmt.Fprintf(b, "%sbody: %s\n", indent, flow(r.body))
 	}
 }
 

@@ -7,6 +7,8 @@ import (
 	"os"
 	"slices"
 
+	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
+
 	"github.com/idemstorm/idemstorm/harness/combined"
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/preflight"
@@ -75,6 +77,12 @@ func (t *Test) check(ctx context.Context, of target.Target, dir string, stage *c
 	}
 	l.Controlled = func(c preflight.Controls) bool {
 		controls = &c
+		if t.controls.Store(&c); t.Route.MayRepeat {
+			if stage.Repeats = effect.Classify(c.Facts).Repeats(); len(stage.Repeats) > 0 { // no duplicate is tested
+				stage.Open, stage.Questions, stage.Suspected, fits = nil, nil, nil, true
+				return false
+			}
+		}
 		stage.Ask(service.Redact(of, c.Questions)...)
 		if t.WantsAnswer(stage.Questions) {
 			return false
@@ -116,7 +124,7 @@ func (t *Test) calibrate(ctx context.Context, of target.Target, dir string, l pr
 
 // judgeCheck also gets each stage that has saved no result.
 func judgeCheck(s *combined.Stage, dir string, a Answers) error {
-	if !s.Fits || !a.Changed() {
+	if !s.Fits || !a.Changed() || len(s.Repeats) > 0 {
 		return nil
 	}
 	then, now, err := preflight.RejudgeControls(dir, a.Declare)

@@ -73,7 +73,7 @@ func (t *Test) crash(ctx context.Context, turn *Turn, o exploration.CrashOptions
 	if reproduce == "" && slices.ContainsFunc(result.Points, staysRefused) {
 		reproduce = TestCommand(t.File) + " --only explore," + turn.Name
 	}
-	result = service.Redact(t.Target, result)
+	result, reproduce = service.Redact(t.Target, result), t.again(reproduce)
 	result.Command, result.Reproduce = cmp.Or(reproduce, "idemstorm explore "+run.Quote(t.File)+" --crash-points"), reproduce
 	turn.Crashes = &result
 	return errors.Join(reports.SaveResult(turn.Dir, result), reports.SaveCrashHTML(turn.Dir, result))

@@ -131,9 +131,9 @@ func (t *Test) search(ctx context.Context, o exploration.ExploreOptions, flags s
 		result, err = x.Further(ctx, search, result)
 	}
 	result = service.Redact(t.Target, result)
-	result.Command = "idemstorm explore " + run.Quote(t.File) + flags
+	result.Command = t.again("idemstorm explore " + run.Quote(t.File) + flags)
 	if result.Schedule != nil {
-		result.Reproduce = replayCommand(dir)
+		result.Reproduce = t.again(replayCommand(dir))
 	}
 	turn.Orders, turn.Outside = &result, x.UsesOtherStores()
 	return errors.Join(err, clean(), reports.SaveExploration(dir, result))
@@ -145,7 +145,9 @@ func judgeOrders(s *combined.Stage, dir string, a Answers) error {
 		return err
 	}
 	now := exploration.RejudgeDeclared(dir, a.Declare).Settling(a.answered).Orders(saved)
-	if now.Reproduce = ""; now.Schedule != nil {
+	if now.Schedule == nil {
+		now.Reproduce = ""
+	} else if now.Reproduce != now.Command { // otherwise only a test can repeat it
 		now.Reproduce = replayCommand(dir)
 	}
 	s.Orders = &now

@@ -3,6 +3,7 @@
 package probe
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -27,6 +28,7 @@ var All = []Probe{
 	crashPointsProbe,
 	variationsProbe,
 	scenariosProbe,
+	rivalsProbe,
 }
 
 // Probe answers one question about a service.
@@ -95,6 +97,9 @@ type Test struct {
 	Time   time.Duration // the user's limit for all stages; 0 without one
 	Short  bool          // the stages do only what finds most faults; see short.go
 
+	Competes bool  // two different requests are raced too
+	Route    Route // zero unless the test has several
+
 	Pool       *pool.Pool
 	Series     *exploration.Series
 	Explores   bool // a stage that explores is a part of the test
@@ -107,9 +112,21 @@ type Test struct {
 	Show        func([]verdict.Question)
 	Repaired    func([]preflight.Repair) // the test then writes them, and begins again
 
-	stepless  atomic.Bool // the check has seen work in a store that no proxy shows, or none in any store
-	struckAll atomic.Bool // the crash points have reached all of the work
+	stepless  atomic.Bool                        // the check has seen work in a store that no proxy shows, or none in any store
+	controls  atomic.Pointer[preflight.Controls] // of the check
+	struckAll atomic.Bool                        // the crash points have reached all of the work
 }
+
+// Route is what the stages know of their place in a test of several routes.
+type Route struct {
+	Title     string
+	Again     string // the command that tests it again; "" if the commands of the stages do
+	MayRepeat bool   // nothing says that a repetition must leave the work alone
+	Rivals    []exploration.Rival
+}
+
+// again is the command that repeats a finding.
+func (t *Test) again(usual string) string { return cmp.Or(t.Route.Again, usual) }
 
 // Turn is one run of a stage.
 type Turn struct {

@@ -73,7 +73,7 @@ func (t *Test) runScenario(ctx context.Context, turn *Turn, o run.Options) (err 
 		return t.withoutLoad(ctx, turn, o.Target)
 	}
 	turn.MayShare = turn.MayShare && !way.Rewinds // load needs controls whose work stays
-	o.Dir, o.Progress = turn.Dir, turn.Progress
+	o.Dir, o.Progress, o.Again = turn.Dir, turn.Progress, t.again(o.Again)
 	if turn.Reused = turn.MayShare && t.Pool.Calibrated() && run.CanShare(s.Faults); turn.Reused && turn.Covered {
 		o.Scenario = s.WithoutCrashPoints()
 	}

@@ -43,7 +43,7 @@ func (t *Test) tryVariations(ctx context.Context, turn *Turn) error {
 	secrets := t.Target.Redactor()
 	err = secrets.Error(errors.Join(err, secrets.Logs(dir)))
 	varied = service.Redact(t.Target, varied)
-	turn.Varied, turn.Reproduce = &varied, TestCommand(t.File)+" --only "+turn.Name
+	turn.Varied, turn.Reproduce = &varied, t.again(TestCommand(t.File)+" --only "+turn.Name)
 	return errors.Join(err, reports.SaveResult(dir, varied))
 }
 

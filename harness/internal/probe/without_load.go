@@ -34,7 +34,7 @@ func (t *Test) inRounds(ctx context.Context, turn *Turn, only string, play func(
 	}
 	result, err := play(ctx, x)
 	result = service.Redact(t.Target, result)
-	result.Command = TestCommand(t.File) + " --only " + only
+	result.Command = t.again(TestCommand(t.File) + " --only " + only)
 	turn.Orders, turn.Outside = &result, x.UsesOtherStores()
 	return errors.Join(err, clean(), reports.SaveExploration(turn.Dir, result))
 }

@@ -10,6 +10,7 @@ import (
 type Finding struct {
 	Violation
 	Stage    string `json:"stage"`
+	Route    string `json:"route,omitempty"`    // in a test of several
 	Accepted string `json:"accepted,omitempty"` // the reason that the target file gives
 }
 

@@ -26,6 +26,8 @@ const (
 	TimeOver          QuestionKind = "time-over"          // the time of the test ended a stage
 	Interrupted       QuestionKind = "interrupted"        // a signal ended a stage
 	NotRun            QuestionKind = "not-run"            // a stage did not begin
+	Repeating         QuestionKind = "repeating"          // routes without a key do their work again
+	UntestedRoute     QuestionKind = "untested-route"     // routes have no request that works
 	NeedsRun          QuestionKind = "needs-run"          // the saved facts do not show what follows from an answer
 )
 
@@ -80,15 +82,20 @@ type Fix struct {
 const (
 	FieldOnce        = "once"
 	FieldNotCompared = "not_compared"
+	FieldMayRepeat   = "may_repeat"
+	FieldUntested    = "untested"
 )
 
 // Declares reports whether saved facts can be judged with the fix. Any other fix needs a new run.
 func (f Fix) Declares() bool {
-	return IsTried(f) || f.Field == FieldOnce || f.Field == FieldNotCompared || f.Field == "calls" && strings.HasSuffix(f.Value, ": {may_be: lost}}")
+	return IsTried(f) || slices.Contains([]string{FieldOnce, FieldNotCompared, FieldMayRepeat, FieldUntested}, f.Field) ||
+		f.Field == "calls" && strings.HasSuffix(f.Value, ": {may_be: lost}}")
 }
 
 // IsTried reports whether the stages of a test run as if the target file had a fix that the check asks for.
-func IsTried(f Fix) bool { return f.Field == "contract" && strings.HasPrefix(f.Value, "{replay: ") }
+func IsTried(f Fix) bool {
+	return f.Field == "contract" && strings.HasPrefix(f.Value, "{replay: ") || strings.Contains(f.Value, ": {contract: {replay: ")
+}
 
 // Line is the fix as a line of YAML.
 func (f Fix) Line() string {

@@ -16,11 +16,13 @@ type Host interface {
 
 // Guests is what is known about them.
 type Guests struct {
-	Logins    []project.Address // to this kind of store, in the project's folder
-	Database  string            // the name of the one with the tables; "" if the target file does not tell
-	Variable  string            // that usually holds the URL of that one
-	Server    Share
-	Superuser bool // they must not act as a role of their own schema
+	Logins   []project.Address // to this kind of store, in the project's folder
+	Database string            // the name of the one with the tables; "" if the target file does not tell
+	Variable string            // that usually holds the URL of that one
+	Server   Share
+	// OneDatabase leads all names to the database of the testbed, also one that a test suite creates.
+	OneDatabase bool
+	Superuser   bool // they must not act as a role of their own schema
 
 	// Lacks notes the name of a database that the target file must state, and returns the error for the guest.
 	Lacks func(database string) error

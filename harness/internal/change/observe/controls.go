@@ -94,6 +94,7 @@ func (o *Observer) Learn(ctx context.Context, prepare Prepare, further ...effect
 	if awaited && !late {
 		o.NotChecked("work that comes more than " + watched + " after its " + o.bed.Target.Words().Answer + "; effects_within says how long to wait for it")
 	}
+	rest = append(rest, o.restPrepared(ctx, prepare)...)
 	mayPoll := !o.silent && !o.Settles && !o.bed.FeedsItself() // and nothing shows the end of its work
 	if late = late || mayPoll && hasSlipped(o.facts.Controls); !late && !o.Model().NeedsCare() {
 		return
@@ -104,7 +105,6 @@ func (o *Observer) Learn(ctx context.Context, prepare Prepare, further ...effect
 		}
 		f.Declared.Deferred = f.Declared.Deferred || late
 	})
-	o.restPrepared(ctx, prepare)
 	if late { // a worker that polls may have been early by chance
 		o.wait = max(o.wait, idleFor+service.Promptly)
 	}
@@ -116,13 +116,16 @@ func (o *Observer) Learn(ctx context.Context, prepare Prepare, further ...effect
 }
 
 // restPrepared shows what a timer does for an operation that has had its setup, and no request.
-func (o *Observer) restPrepared(ctx context.Context, prepare Prepare) {
+func (o *Observer) restPrepared(ctx context.Context, prepare Prepare) []effect.Window {
 	if len(o.bed.Target.Setup) == 0 || !o.Model().NeedsPrepared() {
-		return
+		return nil
 	}
-	if _, err := prepare(ctx, effect.Fresh, len(o.sent)); err == nil { // otherwise the next control says why
-		o.AddControl(o.Rest(ctx, effect.Prepared, 0))
+	if _, err := prepare(ctx, effect.Fresh, len(o.sent)); err != nil { // the next control says why
+		return nil
 	}
+	w := o.Rest(ctx, effect.Prepared, 0)
+	o.AddControl(w)
+	return []effect.Window{w}
 }
 
 // noteCalls tells the target which calls a fresh request makes. Those of the start or of a log-in do not count.

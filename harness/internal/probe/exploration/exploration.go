@@ -227,7 +227,7 @@ func (x *Exploration) start(ctx context.Context) error {
 	}
 	t := options.Target
 	x.contract = t.StatedContract()
-	needs := pool.Needs{Options: options, New: o.unused, Own: o.series == nil}
+	needs := pool.Needs{Options: options, New: o.unused, Own: o.series == nil, AfterTraffic: o.rivals != nil}
 	if x.lease, err = cmp.Or(o.pool, pool.One(o.Postgres)).Borrow(ctx, needs); err != nil {
 		return err
 	}

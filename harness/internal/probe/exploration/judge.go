@@ -129,7 +129,7 @@ func (x *Exploration) judged(ctx context.Context, scenario explore.Scenario, sea
 	unordered := slices.Concat(x.notSeen(result), x.racingTriggers(), x.findUpsertRaces(ctx))
 	doubts := result.Doubts().Add(x.judge.Doubts()).Add(verdict.Ask(verdict.AskEach(verdict.Unordered, unordered...)...))
 	if doubts = doubts.Add(x.doubtsOfWhole(j)); x.combination != nil {
-		doubts = doubts.Add(x.combination.open())
+		doubts, result.NotChecked = doubts.Add(x.combination.open()), append(result.NotChecked, x.combination.notChecked()...)
 	}
 	if result.Rounds != "" { // they claim nothing about all orders
 		doubts = doubts.Without(func(q verdict.Question) bool { return q.Kind == verdict.NoSteps || q.Kind == verdict.Unordered })

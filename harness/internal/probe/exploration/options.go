@@ -50,6 +50,7 @@ type ExploreOptions struct {
 	// FactsDir takes the file with the facts of every schedule, from which they can be judged again; "" saves none.
 	FactsDir string
 
+	rivals  *Rivals // see WithRivals
 	journal *journal.Writer
 	ranOut  func(string) // see Series
 	pool    *pool.Pool   // lends the testbed; nil is a pool of one

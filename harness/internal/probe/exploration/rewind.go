@@ -31,7 +31,7 @@ func (x *system) rewinds() bool { return rewinder.WayOf(x.bed).Rewinds }
 // chooseWay finds out how the next operation is made, unless the check of a test has.
 func (x *Exploration) chooseWay(ctx context.Context) error {
 	if len(x.opts.Together) > 0 { // they have a checkpoint of their own, after their setup
-		return nil
+		return x.takeOver(ctx)
 	}
 	rewinder.Attach(x.bed).Killed = func(server int) {
 		if gated := x.gated[server]; gated != nil {

@@ -140,7 +140,7 @@ func (s *rejudgedSearch) add(j invariant.Judgement, oneProcess bool) {
 func (r Rejudged) of(actors []string, schedules int) (j invariant.Judgement, complete bool) {
 	found := 0
 	for _, s := range r.searches {
-		if s.group == nil || slices.Equal(s.group, actors) {
+		if s.group == nil || actors == nil || slices.Equal(s.group, actors) {
 			j.Add(s.Judgement)
 			found += s.schedules
 		}

@@ -12,6 +12,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
+
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/explore"
@@ -77,7 +79,9 @@ func (x *Exploration) takeBeginning(ctx context.Context) (err error) {
 // requestGroup is a set of requests that run together. Each schedule begins with the same rows, and is judged by how the requests end one after the other.
 type requestGroup struct {
 	x         *Exploration
-	endpoints []*target.Endpoint // one for each request
+	endpoints []*target.Endpoint       // one for each request
+	of        []target.Target          // has the key and the signature of each
+	edit      func(body string) string // changes each body; may be nil
 	names     []string
 	seeds     []string          // what {{unique}}, {{number}} and {{choice}} follow from, for each request
 	saved     map[string]string // by setup requests
@@ -126,7 +130,7 @@ func (x *Exploration) openTogether(ctx context.Context) error {
 	if err := x.openStage(ctx); err != nil {
 		return err
 	}
-	if err := x.prepareGroup(ctx, x.opts.Together); err != nil {
+	if err := x.prepareGroup(ctx, x.partiesNamed(x.opts.Together)); err != nil {
 		return err
 	}
 	if _, err := x.combination.fresh(ctx); err != nil {
@@ -143,11 +147,29 @@ func (x *Exploration) SetEndpoints(ctx context.Context, endpoints []string, keys
 		return err
 	}
 	x.opts = o
-	return x.prepareGroup(ctx, endpoints)
+	return x.prepareGroup(ctx, x.partiesNamed(endpoints))
+}
+
+// party is one of the requests that run together.
+type party struct {
+	name     string
+	of       target.Target
+	endpoint *target.Endpoint
+}
+
+func (x *Exploration) partiesNamed(endpoints []string) (parties []party) {
+	for _, name := range endpoints {
+		endpoint, _ := x.bed.Target.Endpoint(name) // validateTogether has found it
+		if name = endpoint.Name(); len(x.bed.Target.AllEndpoints()) == 1 || x.opts.rivals != nil {
+			name = "request"
+		}
+		parties = append(parties, party{name, x.bed.Target, endpoint})
+	}
+	return parties
 }
 
 // prepareGroup prepares requests to endpoints that run together: what they need exists, and the servers know their statements.
-func (x *Exploration) prepareGroup(ctx context.Context, names []string) (err error) {
+func (x *Exploration) prepareGroup(ctx context.Context, parties []party) (err error) {
 	if before := x.combination; before != nil && before.changed {
 		if _, err := before.end(ctx, nil); err != nil {
 			return err
@@ -160,15 +182,11 @@ func (x *Exploration) prepareGroup(ctx context.Context, names []string) (err err
 		return err
 	}
 	c.saved = x.bed.Saved(sender)
-	for _, name := range names {
-		endpoint, _ := x.bed.Target.Endpoint(name) // validateTogether has found it
-		c.endpoints = append(c.endpoints, endpoint)
+	for _, p := range parties {
+		c.endpoints, c.of = append(c.endpoints, p.endpoint), append(c.of, p.of)
 	}
 	for i, endpoint := range c.endpoints {
-		name := endpoint.Name()
-		if len(x.bed.Target.AllEndpoints()) == 1 {
-			name = "request"
-		}
+		name := parties[i].name
 		same, nth := 0, 0
 		for n, other := range c.endpoints {
 			if other == endpoint {
@@ -213,13 +231,16 @@ func (x *Exploration) prepareGroup(ctx context.Context, names []string) (err err
 
 // send sends a request of the current schedule.
 func (c *requestGroup) send(ctx context.Context, request int) explore.Play {
-	x, e, t := c.x, c.endpoints[request], c.x.bed.Target
+	x, e, t := c.x, c.endpoints[request], c.of[request]
 	user := x.bed.Accounts.Users[0]
 	key := c.keys[request]
 	if x.opts.Keys == NoKeys {
 		key = ""
 	}
 	r, headers := t.Sent(e, target.Usual, key, c.values(request), x.headers(user.ID))
+	if c.edit != nil {
+		r.Body = []byte(c.edit(string(r.Body)))
+	}
 	t.Webhook.Sign(headers, r.Body, time.Now())
 	client := x.client(request)
 	return client.Play(client.Send(ctx, explore.Case{Key: c.keys[request], User: user.ID}, explore.Request{
@@ -251,7 +272,7 @@ func (c *requestGroup) fresh(ctx context.Context) (explore.Case, error) {
 	}
 	c.changed, c.keys = true, nil
 	for request := range c.names {
-		key := c.x.bed.Target.Key.NewKey()
+		key := c.of[request].Key.NewKey()
 		if t := c.x.bed.Target; t.Key.In == target.KeyInNone && t.SetupUsesUnique() { // setup has named the operation
 			key = c.seeds[request]
 		}
@@ -296,8 +317,11 @@ func (c *requestGroup) restore(ctx context.Context, plays []explore.Play) (e ser
 		return e, err
 	}
 	c.changed = false
-	notCompared := x.bed.Target.NotCompared
+	notCompared := x.notCompared()
 	for _, change := range x.beginning.Undone() {
+		if x.opts.rivals.isJobRecord(effect.Change{Store: effect.Postgres, Table: change.Table, New: change.Row}) {
+			continue
+		}
 		row := serial.Row{Table: change.Table, Added: change.Added, Values: compared(notCompared, change.Table, serial.Values(change.Row, names))}
 		var id []string
 		for _, column := range change.Key {

@@ -55,7 +55,7 @@ func (c *requestGroup) readFacts(ctx context.Context, plays []explore.Play) (f i
 	}
 	f.Changes = c.sent(ctx)
 	end, err := c.restore(ctx, plays)
-	end.AnyOrder = x.bed.Target.AnyOrder
+	end.AnyOrder, end.WorkOnly = x.bed.Target.AnyOrder && x.opts.rivals == nil, x.opts.rivals != nil
 	f.End = &end
 	return f, err
 }
@@ -220,6 +220,9 @@ func (c *requestGroup) open() verdict.Doubts {
 				"Check its path, headers and body in the target file, and create what it needs with setup", name, status))
 		}
 	}
+	if c.x.opts.rivals != nil { // the check has seen which values are generated
+		return verdict.Doubts{Open: out}
+	}
 	var questions []verdict.Question
 	for _, place := range c.orders.Left() {
 		questions = append(questions, verdict.Question{
@@ -228,4 +231,16 @@ func (c *requestGroup) open() verdict.Doubts {
 		})
 	}
 	return verdict.Doubts{Open: out}.Add(verdict.Ask(questions...))
+}
+
+// NoLimit is what two requests to one endpoint leave open if both always succeed.
+const NoLimit = "two different requests at the limit of a balance, a stock or a quota: no limit was reached"
+
+// notChecked says that the requests have not competed for the last of anything.
+func (c *requestGroup) notChecked() []string {
+	alike := !slices.ContainsFunc(c.endpoints, func(e *target.Endpoint) bool { return e != c.endpoints[0] })
+	if alike && c.x.opts.Keys == DifferentKeys && c.orders.AllSucceed() {
+		return []string{NoLimit}
+	}
+	return nil
 }

@@ -65,7 +65,7 @@ func (c *requestGroup) changedKeys(ctx context.Context, names *strings.Replacer)
 	if err != nil {
 		return nil, err
 	}
-	for _, change := range changes {
+	for _, change := range slices.DeleteFunc(changes, c.x.opts.rivals.isJobRecord) {
 		if change.Old == nil && !c.warm {
 			r.created[change.Row]++
 		}
@@ -106,8 +106,8 @@ func (c *requestGroup) comparesKey(in effect.Store, p effect.Place, was, is stri
 	before, _ := strconv.Atoi(was)
 	after, err := strconv.Atoi(is)
 	counts := err == nil && after > before && after-before <= len(c.names)
-	if p.In(t.NotCompared) || !counts || t.Version >= 2 || p.In(t.Once) {
-		return !p.In(t.NotCompared)
+	if p.In(c.x.notCompared()) || !counts || t.Version >= 2 || p.In(t.Once) {
+		return !p.In(c.x.notCompared())
 	}
 	c.x.judge.Note(invariant.JudgeEffects(effect.Comparison{
 		Declared:    effect.Declared{Guess: true},

@@ -32,6 +32,24 @@ func Declare(file string, fixes ...verdict.Fix) error {
 	return save(file, text)
 }
 
+// Declares reports whether a target file has a line whose value is a map.
+func Declares(file string, fix verdict.Fix) bool {
+	data, err := os.ReadFile(file)
+	var has, line map[string]any
+	return err == nil && specfile.Peek(file, data, &has) == nil && specfile.Peek("", []byte(fix.Line()), &line) == nil && contains(has, line)
+}
+
+func contains(has, part any) bool {
+	entries, isMap := part.(map[string]any)
+	all, _ := has.(map[string]any)
+	for key, entry := range entries {
+		if !contains(all[key], entry) {
+			return false
+		}
+	}
+	return isMap || reflect.DeepEqual(has, part)
+}
+
 func cannotEdit(file, line string) error {
 	return fmt.Errorf("%s: Idemstorm cannot edit a file of this form, and has changed nothing; add %s yourself", file, line)
 }

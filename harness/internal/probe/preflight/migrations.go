@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"iter"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -85,34 +86,70 @@ func (s migrationSearch) afterRefusal(ctx context.Context, c *targetCheck, err e
 // run hands over the first migration with which the service starts and finds its tables. Otherwise hint is a further
 // sentence about the likeliest one; "" if the project has none.
 func (s migrationSearch) run(ctx context.Context) (found bool, hint string) {
-	const mostOfAKind = 2
 	t := s.target
-	text, err := os.ReadFile(t.File())
-	if err != nil || s.repaired == nil || t.Running() || t.HasSchema() || len(t.FoundStores()) > 0 {
+	if s.repaired == nil || len(t.FoundStores()) > 0 {
 		return false, ""
 	}
-	tried := map[string]int{}
-	for _, m := range t.Project().Migrations(t.Start.Command) {
-		flag, name, values := "--migrate", m.Command, []string{"found: true", fmt.Sprintf("command: %q", m.Command)}
-		if m.File != "" {
-			flag, name = "--schema", filepath.Join(t.Start.Dir, m.File)
-			values = []string{fmt.Sprintf("file: %q", name)}
-		} else if !mayRunFound(t) {
-			hint = cmp.Or(hint, fmt.Sprintf(". The project has migrations: to run them, add %s %q to the curl line", flag, name))
-			continue
-		}
-		repair := addSchema(values)
-		edited, done := repair.edit(t.File(), string(text))
-		if tried[flag]++; !done || tried[flag] > mostOfAKind || ctx.Err() != nil {
-			continue
-		}
-		if s.helps(ctx, edited) {
-			s.repaired([]Repair{repair})
+	for m := range migrationsOf(t) {
+		switch {
+		case !m.mayRun:
+			hint = cmp.Or(hint, fmt.Sprintf(". The project has migrations: to run them, add %s to the curl line", m.flag))
+		case ctx.Err() != nil:
+		case s.helps(ctx, m.with):
+			s.repaired([]Repair{m.repair})
 			return true, ""
+		default:
+			hint = cmp.Or(hint, fmt.Sprintf(". The project's migrations did not help: to see why, add %s to the curl line", m.flag))
 		}
-		hint = cmp.Or(hint, fmt.Sprintf(". The project's migrations did not help: to see why, add %s %q to the curl line", flag, name))
 	}
 	return false, hint
+}
+
+// migration is one way of a project to create its tables.
+type migration struct {
+	flag   string // that names it
+	mayRun bool
+	repair Repair
+	with   target.Target // as after the repair
+}
+
+// migrationsOf lists the likeliest commands and SQL sources for a target without a schema.
+func migrationsOf(t target.Target) iter.Seq[migration] {
+	const mostOfAKind = 2
+	return func(yield func(migration) bool) {
+		text, err := os.ReadFile(t.File())
+		if err != nil || t.Running() || t.HasSchema() {
+			return
+		}
+		tried := map[string]int{}
+		for _, found := range t.Project().Migrations(t.Start.Command) {
+			flag, name, values := "--migrate", found.Command, []string{"found: true", fmt.Sprintf("command: %q", found.Command)}
+			if found.File != "" {
+				flag, name = "--schema", filepath.Join(t.Start.Dir, found.File)
+				values = []string{fmt.Sprintf("file: %q", name)}
+			}
+			m := migration{flag: fmt.Sprintf("%s %q", flag, name), mayRun: found.File != "" || mayRunFound(t), repair: addSchema(values)}
+			edited, done := m.repair.edit(t.File(), string(text))
+			if m.with, err = target.Parse(t.File(), []byte(edited)); m.mayRun {
+				tried[flag]++
+			}
+			m.with.Start.Downloads = t.Start.Downloads
+			if (!m.mayRun || done && err == nil && tried[flag] <= mostOfAKind) && !yield(m) {
+				return
+			}
+		}
+	}
+}
+
+// Migrations lists those that may run, each as a repair and as the target that has it.
+func Migrations(t target.Target) iter.Seq2[Repair, target.Target] {
+	return func(yield func(Repair, target.Target) bool) {
+		for m := range migrationsOf(t) {
+			if m.mayRun && !yield(m.repair, m.with) {
+				return
+			}
+		}
+	}
 }
 
 // addSchema adds the members one by one, each before the last, since the field may have others.
@@ -124,12 +161,8 @@ func addSchema(members []string) Repair {
 	return Repair{Why: "The service needs its tables.", Line: "schema: {" + members[len(members)-1] + "}", edit: inTurn(edits...)}
 }
 
-func (s migrationSearch) helps(ctx context.Context, text string) (helps bool) {
-	t, err := target.Parse(s.target.File(), []byte(text))
-	if err == nil {
-		t.Start.Downloads = s.target.Start.Downloads
-		t, err = t.With(scenarios.Scenario{}.Subject, "")
-	}
+func (s migrationSearch) helps(ctx context.Context, t target.Target) (helps bool) {
+	t, err := t.With(scenarios.Scenario{}.Subject, "")
 	dir := filepath.Join(s.dir, "migrations")
 	if err != nil || os.MkdirAll(dir, 0o755) != nil {
 		return false

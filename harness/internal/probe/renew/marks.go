@@ -72,6 +72,13 @@ func marksOf(changes []effect.Change) marks {
 	return m
 }
 
+// onlyOverwrites reports whether some changes add no row and move no number. Another value then names no new operation.
+func onlyOverwrites(changes []effect.Change) bool {
+	return !slices.ContainsFunc(changes, func(c effect.Change) bool {
+		return c.Old == nil || c.New == nil || slices.ContainsFunc(updatesOf(c), func(u update) bool { return u.by != 0 })
+	})
+}
+
 // update is a changed value. by is 0 unless it is a number.
 type update struct {
 	column   string

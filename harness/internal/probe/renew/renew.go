@@ -221,7 +221,7 @@ func (e *experiment) findKey(ctx context.Context) (found bool) {
 	}
 	for i, t := range e.Variants {
 		one := e.send(ctx, t, renewal.Way{}, wanted)
-		if !one.does(wanted) || len(one.work) == 0 {
+		if !one.does(wanted) || len(one.work) == 0 || onlyOverwrites(one.changes) {
 			continue
 		}
 		if len(wanted) > 0 {

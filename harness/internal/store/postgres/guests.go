@@ -27,6 +27,7 @@ type Names struct {
 	Main      string // the service's name for it; "" takes the first one that it uses
 	Superuser bool   // the service must not act as a role of its own schema
 	Logins    []project.Address
+	One       bool // see store.Guests
 
 	mu      sync.Mutex // guards Main and what follows
 	claimed bool       // no other database has the name Main
@@ -42,7 +43,7 @@ func (s *Store) Expect(_ context.Context, g store.Guests) (store.Reception, erro
 		return store.Reception{}, err
 	}
 	names := &Names{
-		DSN: s.DSN(), Database: config.Database, Server: g.Server, Logins: g.Logins, Superuser: g.Superuser,
+		DSN: s.DSN(), Database: config.Database, Server: g.Server, Logins: g.Logins, Superuser: g.Superuser, One: g.OneDatabase,
 		Main: cmp.Or(g.Database, dialled.MainDatabase(g.Logins, g.Variable)),
 	}
 	return store.Reception{Names: names.For}, nil
@@ -79,7 +80,9 @@ type processNames struct {
 
 func isMaintenance(database string) bool { return database == "postgres" || database == "template1" }
 
-func (p *Names) isMain(database string) bool { return database == p.Main || database == p.Database }
+func (p *Names) isMain(database string) bool {
+	return database == p.Main || database == p.Database || p.One && !isMaintenance(database)
+}
 
 // execute runs a statement as the superuser. What exists already is no error.
 func (p *Names) execute(ctx context.Context, sql string) error {

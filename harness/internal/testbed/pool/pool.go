@@ -79,6 +79,9 @@ type Needs struct {
 	// Own asks for a new one with exactly these options, which no other probe gets afterwards.
 	Own bool
 
+	// AfterTraffic also takes an explored one that has had traffic, for a probe that makes its own reference.
+	AfterTraffic bool
+
 	plan uint64 // see Serve
 }
 
@@ -91,7 +94,7 @@ func (b *bed) fits(n Needs, l Limits) bool {
 	case len(n.Target.Seed.Command) > 0 && b.options.Population.Users < n.Population.Users:
 		return false
 	case n.Ordered:
-		return b.options.Ordered && len(b.plans) == 0
+		return b.options.Ordered && (len(b.plans) == 0 || n.AfterTraffic)
 	}
 	return !b.options.Ordered || !l.Reserved && len(b.Companions) == 0
 }

@@ -25,6 +25,9 @@ type Dial struct {
 	Path string // of a Unix socket, instead of Host and Port
 	Via  string // the host:port of a Forwarder that the process has dialled in their place; "" in the sealed network
 
+	// Within connects to the same address in the space of the process. It is nil unless that is Recorded.
+	Within func(context.Context) (net.Conn, error)
+
 	space  *Space
 	ctx    context.Context
 	caller *caller  // nil once the call has its answer

@@ -40,6 +40,9 @@ type Process struct {
 	Number int    // from 1; 0 for a command
 }
 
+// Recorded is the command whose requests the test listens to. The testbed answers all its dials to its own machine.
+var Recorded = Process{Role: Command, Name: "record"}
+
 // Network holds the spaces of one testbed. A nil network means that the service is not sealed: Cover, Setenv and Close
 // do nothing.
 type Network struct {

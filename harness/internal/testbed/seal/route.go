@@ -2,6 +2,7 @@ package seal
 
 import (
 	"context"
+	"net"
 	"net/netip"
 	"strings"
 	"time"
@@ -17,11 +18,14 @@ func (s *Space) routeTCP(c *caller, to netip.AddrPort) {
 	d.Host, d.Port = s.network.names.hostAt(to.Addr()), int(to.Port())
 	local := d.Host == Localhost
 	switch {
-	case local && d.Port == s.Port():
+	case local && d.Port == s.Port() && s.who != Recorded:
 		d.proceed()
 	case s.network.watch.Owns(d.Addr()):
 		d.NoteStore()
 		d.Forward(d.Addr())
+	case local && s.who == Recorded:
+		d.Within = func(ctx context.Context) (net.Conn, error) { return s.ns.dial(ctx, to) }
+		s.network.answer(d)
 	case local && s.network.shares(d):
 		s.network.answer(d)
 	case local && s.answerWithin(d):

@@ -38,6 +38,9 @@ const (
 
 // Of returns the copy of a source. For binDir, see store.Origin.
 func (c *Copies) Of(ctx context.Context, s Source, binDir string) (Copy, error) {
+	if s.copied != nil {
+		return *s.copied, nil
+	}
 	select {
 	case c.turn <- struct{}{}:
 		defer func() { <-c.turn }()

@@ -30,7 +30,8 @@ type Source struct {
 	Dialled string // the address at which the service expects it; "" for the first store of its kind
 	File    string // the path of a dump, or of the database of an embedded store
 
-	url *url.URL
+	url    *url.URL
+	copied *Copy // of a State
 }
 
 // Sources lists those of a target. A URL or a dump replaces what Dev finds of its kind. leftOut says why Dev has not

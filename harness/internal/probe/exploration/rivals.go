@@ -1,0 +1,179 @@
+package exploration
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+	"sync/atomic"
+
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/rewinder"
+
+	"github.com/idemstorm/idemstorm/harness/contract"
+	"github.com/idemstorm/idemstorm/harness/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
+	"github.com/idemstorm/idemstorm/harness/schedule"
+	"github.com/idemstorm/idemstorm/harness/serial"
+	"github.com/idemstorm/idemstorm/harness/target"
+)
+
+// This file races two different requests on one resource. Only their stored work must match a serial order.
+
+// Rivals say which requests compete with the main one.
+type Rivals struct {
+	Name    string // of the main one
+	Itself  bool   // it can be sent as another operation
+	Others  []Rival
+	NotWork []string      // places that are not compared, beside those of the target file
+	Check   *effect.Model // knows the records of job libraries
+}
+
+// Rival is another route.
+type Rival struct {
+	Name  string
+	Ways  func(yield func(target.Target) bool) // to send it; the first that succeeds counts
+	Raced *atomic.Bool                         // the test of the other route has the same one
+}
+
+// WithRivals returns the options for Compete.
+func WithRivals(o ExploreOptions, r Rivals) ExploreOptions {
+	o.rivals, o.Together = &r, []string{contract.ServiceRoute, contract.ServiceRoute}
+	return o
+}
+
+// notCompared lists the places that requests together may change in any way.
+func (x *system) notCompared() []string {
+	if x.opts.rivals == nil {
+		return x.bed.Target.NotCompared
+	}
+	return slices.Concat(x.bed.Target.NotCompared, x.opts.rivals.NotWork)
+}
+
+// takeOver ends the rewinding of a testbed that other stages have used, at its first state. None can use it afterwards.
+func (x *Exploration) takeOver(ctx context.Context) error {
+	r := rewinder.Of(x.bed)
+	if x.spoilt = true; r == nil {
+		return nil
+	}
+	var err error
+	if x.rewinds() {
+		err = r.Rewind(ctx, rewinder.WayOf(x.bed))
+	}
+	x.bed.Attached().Rewinder = nil
+	return errors.Join(err, r.Close(ctx))
+}
+
+// isJobRecord is false for nil.
+func (r *Rivals) isJobRecord(c effect.Change) bool { return r != nil && r.Check.IsJobRecord(c) }
+
+// Compete explores each pair that meets, and then two operations at the limit. It ends with the first finding.
+func Compete(ctx context.Context, x *Exploration, o explore.Options) (all schedule.Result, _ error) {
+	all = schedule.Result{Name: x.bed.Target.Name + ": two different requests", Complete: true, Reduced: true, Preemptions: schedule.Unbounded}
+	race := func() (goOn bool, err error) {
+		part, err := x.search(ctx, x.combination.scenario(), o)
+		all = all.WithJobs(part)
+		all.Actors, all.Jobs = nil, 0 // the facts of all pairs count
+		return err == nil && ctx.Err() == nil && (o.KeepGoing || all.Violating == 0), err
+	}
+	own, apart := x.partiesNamed(x.opts.Together), []string(nil)
+	defer func() {
+		if len(apart) > 0 {
+			all.NotChecked = append(all.NotChecked, x.opts.rivals.Name+" at once with these, which did not succeed from its data: "+strings.Join(apart, ", "))
+		}
+	}()
+	for _, rival := range x.opts.rivals.Others {
+		meets, err := x.aim(ctx, party{x.opts.rivals.Name, own[0].of, own[0].endpoint}, rival)
+		if errors.Is(err, errNoWay) {
+			apart, err = append(apart, rival.Name), nil
+		}
+		if err != nil {
+			return all, err
+		}
+		if meets {
+			if goOn, err := race(); !goOn {
+				return all, err
+			}
+		}
+	}
+	if !x.opts.rivals.Itself {
+		return all, nil
+	}
+	if len(x.opts.rivals.Others) > 0 {
+		if err := x.prepareGroup(ctx, own); err != nil {
+			return all, err
+		}
+	}
+	if err := x.combination.approachLimit(ctx); err != nil {
+		return all, err
+	}
+	_, err := race()
+	return all, err
+}
+
+var errNoWay = errors.New("the rival does not succeed")
+
+// aim prepares a pair, if both succeed from the beginning, and one changes what the other reads or writes.
+func (x *Exploration) aim(ctx context.Context, own party, rival Rival) (meets bool, _ error) {
+	if rival.Raced.Load() {
+		return false, nil
+	}
+	for of := range rival.Ways {
+		endpoint, _ := of.Endpoint(contract.ServiceRoute)
+		c := *x.combination
+		c.of, c.endpoints = []target.Target{own.of, of}, []*target.Endpoint{own.endpoint, endpoint}
+		alone, err := c.try(ctx, 1)
+		if x.combination.changed = false; err != nil {
+			return false, err
+		} else if !alone.Answers[1].IsSuccess() || len(alone.Rows) == 0 {
+			continue
+		}
+		if meets, err = c.meet(ctx, alone); err != nil || !meets || !rival.Raced.CompareAndSwap(false, true) {
+			return false, err
+		}
+		return true, x.prepareGroup(ctx, []party{own, {rival.Name, of, endpoint}})
+	}
+	return false, errNoWay
+}
+
+// meet reports whether two requests update one row, or one of them is refused after the other.
+func (c *requestGroup) meet(ctx context.Context, second serial.End) (bool, error) {
+	first, err := c.try(ctx, 0)
+	if err != nil || !first.Answers[0].IsSuccess() {
+		return false, err
+	}
+	if others := updatedRows(second); slices.ContainsFunc(updatedRows(first), func(row string) bool { return slices.Contains(others, row) }) {
+		return true, nil
+	}
+	for _, order := range [][]int{{0, 1}, {1, 0}} {
+		if both, err := c.try(ctx, order...); err != nil || !both.Answers[order[1]].IsSuccess() {
+			return err == nil, err
+		}
+	}
+	return false, nil
+}
+
+// updatedRows names the rows that were there before, and have other values in the compared columns now.
+func updatedRows(e serial.End) (rows []string) {
+	for _, old := range e.Rows {
+		same := func(now serial.Row) bool {
+			return now.Added && now.Table == old.Table && now.ID == old.ID && maps.Equal(now.Values, old.Values)
+		}
+		if !old.Added && !slices.ContainsFunc(e.Rows, same) {
+			rows = append(rows, old.Table+" "+old.ID)
+		}
+	}
+	return rows
+}
+
+// try sends some of the requests one after the other, and goes back to the beginning. It judges nothing.
+func (c *requestGroup) try(ctx context.Context, order ...int) (serial.End, error) {
+	if _, err := c.fresh(ctx); err != nil {
+		return serial.End{}, err
+	}
+	plays := make([]explore.Play, len(c.names))
+	for _, request := range order {
+		plays[request] = c.send(ctx, request)
+	}
+	return c.end(ctx, plays)
+}

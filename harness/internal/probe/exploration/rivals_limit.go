@@ -1,0 +1,227 @@
+package exploration
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"math"
+	"net/http"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/target"
+
+	"github.com/tidwall/gjson"
+
+	"github.com/idemstorm/idemstorm/harness/contract"
+	"github.com/idemstorm/idemstorm/harness/internal/change/capture"
+	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/store"
+)
+
+// This file finds the state in which one more operation succeeds, and a second one is refused.
+
+const (
+	mostInRow     = 16      // operations; a further limit is brought near
+	farAway       = 1 << 30 // a number that fits a column of 32 bits
+	approachedFor = 10 * time.Second
+)
+
+// approach changes the state or the request, after a rewind.
+type approach func(context.Context) error
+
+// approachLimit makes that state the beginning. It tries more operations, another value in a row that an operation
+// moves, and a larger amount. The beginning stays if none of them leads to a refusal.
+func (c *requestGroup) approachLimit(ctx context.Context) error {
+	if _, err := c.try(ctx, 0); err != nil {
+		return err
+	}
+	s := &limitSearch{requestGroup: c, undone: c.x.beginning.Undone(), until: time.Now().Add(approachedFor)}
+	for near := range s.approaches(ctx) {
+		fit := s.fit(ctx, near, mostInRow)
+		if fit == 0 || fit == mostInRow {
+			continue
+		}
+		if s.fit(ctx, near, fit-1); s.err != nil {
+			break
+		}
+		s.changed = false
+		if s.err = errors.Join(s.awaitJobs(ctx), s.closeRecorder(ctx)); s.err == nil {
+			s.err = errors.Join(s.x.takeBeginning(ctx), s.x.keyRows.skip(ctx))
+		}
+		return s.err
+	}
+	c.edit = nil
+	return errors.Join(s.err, s.closeRecorder(ctx))
+}
+
+type limitSearch struct {
+	*requestGroup
+	undone   []store.RowChange // by one operation
+	until    time.Time
+	recorder *capture.Recorder // sets values; nil until it is needed
+	err      error
+}
+
+func (s *limitSearch) closeRecorder(ctx context.Context) (err error) {
+	if r := s.recorder; r != nil {
+		s.recorder, err = nil, errors.Join(r.Remove(ctx), r.Close(ctx))
+	}
+	return err
+}
+
+// fit counts the operations that succeed in a row, up to most. What only a rate limit or the time ends counts as most.
+func (s *limitSearch) fit(ctx context.Context, near approach, most int) (n int) {
+	if _, err := s.fresh(ctx); err != nil {
+		s.err = err
+		return 0
+	}
+	if s.edit = nil; near(ctx) != nil {
+		return 0
+	}
+	keys, seeds := slices.Clone(s.keys), slices.Clone(s.seeds)
+	defer func() { s.keys, s.seeds = keys, seeds }()
+	for ; n < most; n++ {
+		if s.keys[0] = s.of[0].Key.NewKey(); !s.of[0].SetupUsesUnique() {
+			s.seeds[0] = s.keys[0]
+		}
+		switch status := s.send(ctx, 0).Answer.Status; {
+		case status == http.StatusTooManyRequests, most == mostInRow && time.Now().After(s.until):
+			return most
+		case !contract.Success(status):
+			return n
+		}
+	}
+	return n
+}
+
+func (s *limitSearch) goesOn(ctx context.Context) bool {
+	return s.err == nil && ctx.Err() == nil && time.Now().Before(s.until)
+}
+
+func (s *limitSearch) approaches(ctx context.Context) func(yield func(approach) bool) {
+	return func(yield func(approach) bool) {
+		if !yield(func(context.Context) error { return nil }) {
+			return
+		}
+		for _, n := range s.movedNumbers() {
+			set := func(value int64) approach { return func(ctx context.Context) error { return s.set(ctx, n, value) } }
+			far := int64(math.Copysign(farAway, n.step))
+			if !s.goesOn(ctx) || n.step < 0 && s.fit(ctx, set(int64(math.Ceil(-n.step))), 2) == 1 && !yield(set(int64(math.Ceil(-n.step)))) {
+				return
+			}
+			if last, found := s.bisect(ctx, int64(n.value), far, set); found && !yield(set(last)) {
+				return
+			}
+		}
+		for position, amount := range s.amounts() {
+			ask := func(value int64) approach {
+				return func(context.Context) error {
+					s.edit = func(body string) string { return withNumber(body, position, value) }
+					return nil
+				}
+			}
+			if last, found := s.bisect(ctx, amount, farAway, ask); found && !yield(ask(last)) {
+				return
+			}
+		}
+	}
+}
+
+// bisect finds the value nearest to far with which an operation still succeeds.
+func (s *limitSearch) bisect(ctx context.Context, good, far int64, with func(int64) approach) (last int64, found bool) {
+	if !s.goesOn(ctx) || s.fit(ctx, with(far), 1) == 1 {
+		return 0, false
+	}
+	for max(far-good, good-far) > 1 && s.goesOn(ctx) {
+		if middle := (good + far) / 2; s.fit(ctx, with(middle), 1) == 1 {
+			good = middle
+		} else {
+			far = middle
+		}
+	}
+	return good, s.goesOn(ctx)
+}
+
+// movedNumber is a number in a row that was there before.
+type movedNumber struct {
+	row         store.RowChange
+	column      string
+	value, step float64
+}
+
+// movedNumbers lists those that an operation moves, first what it takes from. Queries of the target file may tie them to
+// other rows, so then there are none.
+func (s *limitSearch) movedNumbers() (moved []movedNumber) {
+	t := s.x.bed.Target
+	id := func(r store.RowChange) (id string) {
+		for _, column := range r.Key {
+			id += gjson.GetBytes(r.Row, gjson.Escape(column)).Raw + " "
+		}
+		return r.Table + " " + id
+	}
+	for _, old := range s.undone {
+		at := slices.IndexFunc(s.undone, func(now store.RowChange) bool { return now.Added && id(now) == id(old) })
+		if old.Added || at < 0 || len(t.AlwaysQueries()) > 0 {
+			continue
+		}
+		before, after := gjson.ParseBytes(old.Row).Map(), gjson.ParseBytes(s.undone[at].Row).Map()
+		for _, column := range slices.Sorted(maps.Keys(before)) {
+			was, failed := strconv.ParseFloat(before[column].String(), 64)
+			is, err := strconv.ParseFloat(after[column].String(), 64)
+			if failed == nil && err == nil && was != is && math.Abs(was) < farAway && !(effect.Place{Table: old.Table, Column: column}).In(s.x.notCompared()) {
+				moved = append(moved, movedNumber{old, column, was, is - was})
+			}
+		}
+	}
+	slices.SortStableFunc(moved, func(a, b movedNumber) int { return cmp.Compare(math.Copysign(1, a.step), math.Copysign(1, b.step)) })
+	return moved
+}
+
+// set writes a value into a row, as the end of a lease does.
+func (s *limitSearch) set(ctx context.Context, n movedNumber, value int64) (err error) {
+	if s.recorder == nil {
+		inKeys := slices.DeleteFunc(s.x.bed.Attached().All(), func(n *store.Named) bool { return !n.Driver.Keys })
+		if s.recorder, err = capture.Open(ctx, s.x.bed.Attached(), false, inKeys...); err != nil {
+			return err
+		}
+	}
+	lease := effect.Lease{Table: n.row.Table}
+	for _, column := range append(slices.Clone(n.row.Key), n.column) {
+		is := gjson.GetBytes(n.row.Row, gjson.Escape(column))
+		to := is.Raw
+		if column == n.column {
+			to = strings.Replace(is.Raw, strings.Trim(is.Raw, `"`), strconv.FormatInt(value, 10), 1)
+		}
+		lease.Times = append(lease.Times, effect.LeaseTime{Column: column, Is: is.Raw, Earlier: to})
+	}
+	return s.recorder.Backdate(ctx, lease)
+}
+
+// numberInBody matches a value of JSON or of a form that is a number. Its groups are the end of its name, and its whole part.
+var numberInBody = regexp.MustCompile(`(\w\w)(?:"\s*:\s*"?|=)(\d{1,9})(?:\.\d+)?(?:["&,}\s]|$)`)
+
+// amounts lists the numbers of the request that a new row holds, by their positions. Ids are none.
+func (s *limitSearch) amounts() func(yield func(int, int64) bool) {
+	return func(yield func(int, int64) bool) {
+		body := s.endpoints[0].Render(target.Usual, s.values(0)).Body
+		for position, m := range numberInBody.FindAllStringSubmatch(string(body), -1) {
+			inRow := regexp.MustCompile(`:\s*"?-?` + m[2] + `\b`)
+			saved := slices.ContainsFunc(s.undone, func(r store.RowChange) bool { return r.Added && inRow.Match(r.Row) })
+			if amount, _ := strconv.ParseInt(m[2], 10, 64); saved && !strings.EqualFold(m[1], "id") && !yield(position, amount) {
+				return
+			}
+		}
+	}
+}
+
+func withNumber(body string, position int, value int64) string {
+	if all := numberInBody.FindAllStringSubmatchIndex(body, -1); position < len(all) {
+		return body[:all[position][4]] + strconv.FormatInt(value, 10) + body[all[position][5]:]
+	}
+	return body
+}

@@ -1,0 +1,77 @@
+package probe
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/exploration"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
+	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
+	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/reports"
+)
+
+// Compete is the stage that races two different requests on one resource.
+const Compete = "compete"
+
+// rivalsProbe saves orders, so that probe judges its facts again.
+var rivalsProbe = Probe{Kind: ordersProbe.Kind, Judge: judgeOrders, Plan: func(t *Test) ([]Stage, error) {
+	if of := t.Target; !t.Competes || of.Consumes() || of.Deliveries() != nil || of.HasRunningStore() {
+		return nil, nil
+	}
+	starts := func() bool { return t.whyNotStarted() == "" }
+	return []Stage{{Name: Compete, Demand: Crashes, Run: t.compete, LeftOut: t.whyNotStarted(), Follows: "check", Joins: starts}}, nil
+}}
+
+func (t *Test) compete(ctx context.Context, turn *Turn) error {
+	controls, way := t.controls.Load(), t.Target.Renewal().Way()
+	if controls == nil {
+		return errors.New("the check has not shown which changes are work")
+	}
+	rivals := exploration.Rivals{Name: t.Route.Title, Others: t.Route.Rivals, Check: effect.Classify(controls.Facts)}
+	rivals.NotWork = notWork(controls.Ledger)
+	repeats := t.Route.MayRepeat && len(rivals.Check.Repeats()) > 0
+	switch rivals.Itself = repeats || !way.Identical; {
+	case way.Restarts:
+		turn.NotRun, turn.LeftOut = "the service remembers requests in its memory, so two orders cannot be compared", true
+		return nil
+	case !rivals.Itself && len(rivals.Others) == 0:
+		turn.NotRun, turn.LeftOut = "the request cannot be sent as another operation", true
+		return nil
+	}
+	x, clean, err := exploration.OpenTemporaryExploration(ctx, t.inSeries(exploration.WithRivals(t.exploreOptions(turn.Dir), rivals), turn))
+	if err != nil {
+		return err
+	}
+	search := explore.Options{Reduce: true, Symmetry: true, Preemptions: explore.Rising, Time: t.SearchTime() / 3, KeepGoing: t.expectsFindings(turn.Name)}
+	search.Latest, search.Progress = time.Now().Add(time.Until(t.Deadline)/2), func(explore.Progress) { turn.Progress.Add(1) }
+	result, err := exploration.Compete(ctx, x, search)
+	if result.Schedules == 0 && err == nil {
+		turn.NotRun, turn.LeftOut, turn.NotChecked = "no other request succeeds on the same rows", true, result.NotChecked
+		return clean()
+	}
+	result = service.Redact(t.Target, result)
+	result.Command = t.again(TestCommand(t.File) + " --only " + Compete)
+	result.Reproduce, turn.Orders = result.Command, &result
+	return errors.Join(err, clean(), reports.SaveExploration(turn.Dir, result))
+}
+
+// notWork lists the places that the check has not shown to be work. A table with such work in it stays.
+func notWork(ledger verdict.Ledger) (places []string) {
+	isWork := func(e verdict.Entry) bool {
+		return e.Account == verdict.AccountCompared || e.Account == verdict.AccountViolation
+	}
+	for _, e := range ledger {
+		holdsWork := func(other verdict.Entry) bool {
+			return isWork(other) && strings.HasPrefix(other.Place+".", e.Place+".")
+		}
+		if !slices.ContainsFunc(ledger, holdsWork) {
+			places = append(places, e.Place)
+		}
+	}
+	return places
+}

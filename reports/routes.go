@@ -1,0 +1,175 @@
+package reports
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/idemstorm/idemstorm/harness/combined"
+	"github.com/idemstorm/idemstorm/harness/verdict"
+)
+
+// routesView is a test of several routes as all formats show it. Its combinedView has no rows and no findings.
+type routesView struct {
+	combinedView
+	Lines []routeLine // the worst first
+	Kinds []string    // of their cells
+}
+
+// routeLine is a judged route.
+type routeLine struct {
+	combined.Route
+	Status verdict.Status
+	Says   string        // in one clause
+	Own    *combinedView // nil if it was not tested
+	Cells  []routeCell
+}
+
+// routeCell is the result of the stages of one kind.
+type routeCell struct {
+	Status verdict.Status
+	Word   string
+}
+
+// kindsOfStages are the columns of the table of routes, with the words for their findings. Any other stage makes faults.
+var kindsOfStages = []struct {
+	column, when string
+	stages       []string
+}{
+	{"races", "two at once", []string{"explore", "race", "storm", "in-flight", "stalled-worker", "webhooks", "pair"}},
+	{"retries", "a retry", []string{"check", "answers", "variations", "mismatch"}},
+	{"crashes", "a failure, then a retry", nil},
+	{"pairs", "two different requests", []string{"compete"}},
+}
+
+const kindRetries, kindCrashes = 1, 2
+
+func kindOfStage(name string) int {
+	for i, kind := range kindsOfStages {
+		if slices.Contains(kind.stages, strings.TrimRight(name, "-0123456789")) {
+			return i
+		}
+	}
+	return kindCrashes
+}
+
+// kind is that of the stage, unless a plain repetition shows the finding.
+func (f stageFinding) kind() int {
+	if f.Repeated {
+		return kindRetries
+	}
+	return kindOfStage(f.Stages[0])
+}
+
+func (c Combined) routesIn(dir string) routesView {
+	result := c.Result()
+	judged := escapeResult(result.Judge())
+	v := routesView{combinedView: combinedView{
+		Combined: escapeResult(c), Exit: judged.Exit, Word: exitWords[judged.Exit], Glyph: exitGlyphs[judged.Exit], dir: dir,
+		Ledger: judged.Ledger, Coverage: coverage(judged.Assumed, judged.NotChecked), Unnamed: coverage(nil, judged.Unnamed),
+		assumptions: len(judged.Assumed), Questions: judged.Questions,
+	}}
+	v.Questions = slices.DeleteFunc(v.Questions, func(q combined.Question) bool { return q.Kind == verdict.NotRun }) // the lines say it
+	for _, kind := range kindsOfStages {
+		v.Kinds = append(v.Kinds, kind.column)
+	}
+	for i, route := range result.Routes {
+		line := routeLine{Route: v.Routes[i], Status: judged.Routes[i].Status}
+		if route.NotTested == "" {
+			line.Own = new(NewCombined(result.Of(route)).viewOf(dir, route.Folder))
+		}
+		line.Says, line.Cells = line.says(judged.Routes[i].Repeats), line.cells()
+		v.Lines = append(v.Lines, line)
+	}
+	slices.SortStableFunc(v.Lines, func(a, b routeLine) int { return slices.Compare(a.rank(), b.rank()) })
+	v.Title = v.counts()
+	return v
+}
+
+func (l routeLine) rank() []int {
+	rank := []int{slices.Index([]bool{l.Status == verdict.Violated, l.Own != nil && l.Status == verdict.Inconclusive, l.Status == verdict.Held, true}, true)}
+	if l.Status == verdict.Violated {
+		worst := l.Own.Findings[0]
+		rank = append(rank, worst.rank(), slices.Index([]bool{slices.Contains(worst.Checks, "serializable") || worst.order() == 0, worst.Checks[0] == "recovers", true}, true))
+	}
+	return rank
+}
+
+func (l routeLine) says(repeats []string) string {
+	switch {
+	case l.Own == nil:
+		return "not tested: " + l.NotTested
+	case l.Status == verdict.Violated:
+		f := l.Own.Findings[0]
+		harm, _, _ := strings.Cut(cmp.Or(f.wrong, uncapitalize(f.Title)), "; ")
+		if f.Rival != "" {
+			return "at once with " + f.Rival + ": " + harm
+		}
+		return kindsOfStages[f.kind()].when + ": " + harm
+	case l.Status == verdict.NotJudged:
+		return "no verdict; the target file names it under untested"
+	case len(repeats) > 0 && l.Own.Exit == verdict.ExitHeld:
+		return "has no key; a repetition changes " + strings.Join(repeats[:min(len(repeats), 2)], " and ") + " again"
+	case l.Status == verdict.Held && len(l.Own.Findings) == 0:
+		return "passed"
+	case !l.Own.Rows[0].Fits && len(l.Own.Questions) > 0:
+		return "not tested: its request did not work in the test"
+	}
+	return uncapitalize(strings.TrimPrefix(l.Own.Title, "No violation found, but "))
+}
+
+func uncapitalize(text string) string {
+	if first, _, _ := strings.Cut(text, " "); len(first) > 1 && first == strings.ToUpper(first) || text == "" {
+		return text
+	}
+	return strings.ToLower(text[:1]) + text[1:]
+}
+
+func (l routeLine) cells() []routeCell {
+	cells := slices.Repeat([]routeCell{{verdict.NotJudged, "–"}}, len(kindsOfStages))
+	if l.Own == nil {
+		return cells
+	}
+	worse := []verdict.Status{verdict.NotJudged, verdict.Held, verdict.Inconclusive, verdict.Violated}
+	note := func(kind int, s verdict.Status) {
+		if slices.Index(worse, s) > slices.Index(worse, cells[kind].Status) {
+			cells[kind] = routeCell{s, statusWords[s]}
+		}
+	}
+	for _, row := range l.Own.Rows {
+		if row.Status != verdict.Violated && len(row.Repeats) == 0 && (row.Name != "check" || len(row.Suspected) == 0) {
+			note(kindOfStage(row.Name), row.Status)
+		}
+		for _, f := range row.Findings {
+			if f.Accepted == "" {
+				note(f.kind(), verdict.Violated)
+			}
+		}
+	}
+	return cells
+}
+
+// counts is the result in one line, such as "2 routes failed, 7 passed".
+func (v routesView) counts() string {
+	count := func(is func(routeLine) bool) int {
+		return len(slices.DeleteFunc(slices.Clone(v.Lines), func(l routeLine) bool { return !is(l) }))
+	}
+	var parts []string
+	for _, part := range []struct {
+		n    int
+		what string
+	}{
+		{count(func(l routeLine) bool { return l.Status == verdict.Violated }), "failed"},
+		{count(func(l routeLine) bool { return l.Status == verdict.Inconclusive && l.Own != nil }), "with a question"},
+		{count(func(l routeLine) bool { return l.Status == verdict.Held }), "passed"},
+		{count(func(l routeLine) bool { return l.Status == verdict.NotJudged || l.Own == nil }), "not tested"},
+	} {
+		if part.n > 0 && len(parts) == 0 {
+			parts = append(parts, countOf(part.n, "route", "routes")+" "+part.what)
+		} else if part.n > 0 {
+			parts = append(parts, fmt.Sprint(part.n, " ", part.what))
+		}
+	}
+	return cmp.Or(strings.Join(parts, ", "), "no route")
+}

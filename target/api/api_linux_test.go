@@ -1,0 +1,105 @@
+//tests:need PostgreSQL, Node
+
+// Package api_test tests a whole back end with its own test suite. boxoffice has five faults, which FAULTS turns on.
+package api_test
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/idemstorm/idemstorm/cmd/idemstorm/testbinary"
+)
+
+type project struct{ dir, idemstorm string }
+
+func install(t *testing.T) project {
+	t.Helper()
+	p := project{dir: t.TempDir()}
+	err := os.CopyFS(p.dir, os.DirFS("boxoffice"))
+	if err == nil {
+		p.idemstorm, err = testbinary.Build()
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	testbinary.LinkNodeModules(t, p.dir)
+	return p
+}
+
+func (p project) expect(t *testing.T, faults string, args []string, exit int, texts ...string) {
+	t.Helper()
+	cmd := exec.CommandContext(t.Context(), p.idemstorm, args...)
+	cmd.Dir, cmd.Env = p.dir, append(os.Environ(), "FAULTS="+faults, "COLUMNS=200")
+	out, err := cmd.CombinedOutput()
+	lacks := func(text string) bool { return !strings.Contains(strings.Join(strings.Fields(string(out)), " "), text) }
+	if cmd.ProcessState.ExitCode() != exit || slices.ContainsFunc(texts, lacks) {
+		t.Errorf("%q: %v, want exit %d and %q:\n%s", args, err, exit, texts, out)
+	}
+}
+
+func record(command string, flags ...string) []string {
+	return slices.Concat([]string{"test", "--downloads=false", "--out", "out", "--record", command}, flags, []string{"--", "node", "src/server.js"})
+}
+
+func (p project) read(t *testing.T, file string) string {
+	t.Helper()
+	data, err := os.ReadFile(filepath.Join(p.dir, file))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(data)
+}
+
+func (p project) answer(t *testing.T, lines string) {
+	t.Helper()
+	if err := os.WriteFile(filepath.Join(p.dir, "idemstorm.yaml"), []byte(p.read(t, "idemstorm.yaml")+lines), 0o644); err != nil {
+		t.Fatal(err)
+	}
+}
+
+const (
+	overdraft = "✗ POST /wallet/transfers: two different requests: wallets 1: balance_cents"
+	pair      = "at once with POST /tickets/{id}/c"
+	webhook   = "✗ POST /webhooks/payments: a retry:"
+)
+
+func TestASuiteWithItsOwnServerShowsAnOverdraftAndAPair(t *testing.T) {
+	t.Parallel()
+	p := install(t)
+	routes := []string{"--only", "compete", "--route", "POST /wallet/transfers", "--route", "POST /tickets/{id}/check-in"}
+	p.expect(t, "all", record("npm test", routes...), 1, overdraft, pair, "2 routes failed")
+	p.expect(t, "", []string{"check", "out"}, 1, overdraft, pair)
+	if file := p.read(t, "idemstorm.yaml"); strings.Contains(file, "Bearer") || !strings.Contains(file, "record: 'npm test'") {
+		t.Errorf("the target file must keep the command, and no token:\n%s", file)
+	}
+	if !strings.Contains(p.read(t, "out/junit.xml"), `name="POST /wallet/transfers"`) {
+		t.Error("JUnit has no case for the route")
+	}
+}
+
+// The script creates no tables, so the migration of the project must be found.
+func TestAScriptOfCurlLinesIsRecordedAndItsSignatureIsMadeAnew(t *testing.T) {
+	t.Parallel()
+	routes := []string{"--only", "explore", "--route", "POST /webhooks/payments"}
+	install(t).expect(t, "webhook", record("bash smoke.sh", routes...), 1, webhook, "The service needs its tables")
+}
+
+func TestWithoutTheSealACommandThatCallsThePortIsHeard(t *testing.T) {
+	t.Parallel()
+	p := install(t)
+	flags := []string{"--sealed=false", "--unguarded", "--schema", "schema.sql", "--only", "explore", "--route", "POST /auth/login"}
+	const signUp = `for path in signup login; do curl -s localhost:$PORT/auth/$path --json '{"email": "a@example.com", "name": "A", "password": "made up words"}'; done`
+	args := slices.DeleteFunc(record(signUp, flags...), func(arg string) bool { return arg == "--downloads=false" })
+	p.expect(t, "", args, 5, `may_repeat: ["POST /auth/login"]`)
+	p.answer(t, "may_repeat: [POST /auth/login]\n")
+	p.expect(t, "", []string{"check", "out"}, 0, "✓ POST /auth/login")
+}
+
+func TestACommandThatSendsNothingGetsTheOtherWays(t *testing.T) {
+	t.Parallel()
+	install(t).expect(t, "", record("true", "--schema", "schema.sql"), 2, "sent no HTTP request", "--curl")
+}

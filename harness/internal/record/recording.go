@@ -6,6 +6,7 @@ import (
 	"maps"
 	"net/http"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -221,12 +222,15 @@ func (r *recorder) keep(of *route, k *Kept) {
 	r.Kept = append(r.Kept, k)
 }
 
-// marksOf names the tables that got rows, and the columns that were updated. What expires counts only by itself.
+// marksOf names the tables that got rows, the columns that were updated, and all its tables together: a request that
+// writes fewer of them takes other statements too. What expires counts only by itself.
 func marksOf(changes []effect.Change) (marks []string) {
 	lasts := slices.ContainsFunc(changes, func(c effect.Change) bool { return !c.Expires })
+	tables := map[string]bool{}
 	for _, c := range changes {
 		switch {
 		case c.Expires && lasts:
+			continue
 		case c.Old == nil || c.New == nil || c.Store.HoldsKeys():
 			marks = append(marks, fmt.Sprint(c.TableName(), c.New == nil))
 		default:
@@ -237,8 +241,9 @@ func marksOf(changes []effect.Change) (marks []string) {
 				}
 			}
 		}
+		tables[c.TableName()] = true
 	}
-	return marks
+	return append(marks, strings.Join(slices.Sorted(maps.Keys(tables)), " "))
 }
 
 // result adds the routes without a request.

@@ -321,7 +321,9 @@ func (x *Exploration) settle(ctx context.Context, c explore.Case, plays []explor
 	client := x.retryClient()
 	for i, play := range plays {
 		if len(play.Sent) == 1 && !client.Final(play.Sent[0]) {
+			ctx, cancel := context.WithTimeout(ctx, answeredWithin)
 			again := client.Send(ctx, c, x.request(c, target.Kind(play.Sent[0].Request)))
+			cancel()
 			again.Settle = true
 			plays[i].Sent = append(plays[i].Sent, again)
 			break

@@ -301,7 +301,7 @@ func (x *crashRun) judgePoint(ctx context.Context, c explore.Case, plays []explo
 	if sent := plays[0].Sent; err == nil && !x.isCostly(facts) && contract.Success(sent[len(sent)-1].Status) && !x.lacksWork(ctx) {
 		// The key may have been lost, although its request succeeded. That is asked last: a second execution would hide
 		// that the first one is gone.
-		again := x.retryClient().Send(ctx, c, x.request(c, target.Usual))
+		again := x.ask(ctx, x.retryClient(), c)
 		again.Settle = true
 		plays = slices.Clone(plays)
 		plays[0].Sent = append(slices.Clone(sent), again)

@@ -20,7 +20,7 @@ func TestARouteIsNamedWithoutItsIds(t *testing.T) {
 	n.learn([]byte(`{"slug": "jazz-night", "status": "cancel"}`))
 	for path, want := range map[string]string{
 		"/v1/invoices/7/pay?now=1":   "POST /v1/invoices/{id}/pay",
-		"/orders/ord_x9/":            "POST /orders/{id}",
+		"/orders/ord_x97/":           "POST /orders/{id}",
 		"/events/jazz-night/cancel":  "POST /events/{id}/cancel",
 		"/oauth2/token":              "POST /oauth2/token",
 		"/users/ann@example.com/ban": "POST /users/{id}/ban",

@@ -195,7 +195,7 @@ func (x *Exploration) Scenario() (explore.Scenario, error) {
 			} else if x.declaresWork() || x.stage.HasBackground() {
 				x.suspects = x.guessedCalls(cs, facts)
 			}
-			if outcome.Violated = x.judgeSchedule(facts); outcome.Breaks("recovers") {
+			if outcome.Violated = x.judgeSchedule(facts); outcome.Breaks("recovers") && !x.restartEach {
 				x.stuck.Store(true)
 			}
 			return outcome, nil

@@ -196,7 +196,7 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 				x.suspects = nil
 				return outcome, cmp.Or(x.giveUpSpare(), explore.ErrRepeat)
 			}
-			if outcome.Breaks("recovers") {
+			if outcome.Breaks("recovers") && !x.restartEach { // the proof on new processes needs the whole time again
 				x.stuck.Store(true)
 			}
 			return outcome, err

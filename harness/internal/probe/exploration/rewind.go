@@ -162,6 +162,9 @@ func (x *Exploration) proveSearch(ctx context.Context, s explore.Scenario, r *sc
 func (x *Exploration) failsOnNewProcesses(ctx context.Context, s explore.Scenario, found *schedule.Schedule) (bool, error) {
 	x.restartEach = true
 	defer func() { x.restartEach = false }()
+	if found.Outcome.Breaks("recovers") { // its key needs the whole time again
+		x.stuck.Store(false)
+	}
 	same := func(o schedule.Outcome) bool {
 		return slices.ContainsFunc(found.Outcome.Violated, func(v schedule.Violation) bool { return o.Breaks(v.Invariant) })
 	}

@@ -75,7 +75,7 @@ func loadExample(t *testing.T, text string) error {
 		return errors.Join(err, checkYAML(Scenario, text))
 	}
 	add("start", "{command: ./server}", "url")
-	add("request", "{path: /orders}", "endpoints", "message")
+	add("request", "{path: /orders}", "endpoints", "message", "record")
 	add("evidence", "{http: {path: /orders, key: key}}")
 	if start, is := fields["start"].(object); is && start["command"] == nil {
 		text = strings.NewReplacer("start:\n", "start:\n  command: ./server\n", "start: {", "start: {command: ./server, ").Replace(text)

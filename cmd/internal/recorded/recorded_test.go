@@ -225,7 +225,11 @@ func TestALineIsNeverRunAndItsMistakeIsNamed(t *testing.T) {
 
 func TestAFlowCarriesValuesFromAnswersToLaterRequests(t *testing.T) {
 	f, err := FromHAR(filepath.Join("testdata", "checkout.har"), shop)
-	got := load(t, f, err)
+	routes := load(t, f, err).Endpoints
+	if len(routes) != 2 {
+		t.Fatalf("want the two routes with a key:\n%s", f.Text)
+	}
+	got := routes["post_carts_pay"]
 	var steps []any
 	for _, s := range got.Setup {
 		steps = append(steps, s.Request.Path, s.Save)
@@ -238,7 +242,7 @@ func TestAFlowCarriesValuesFromAnswersToLaterRequests(t *testing.T) {
 		"/carts/{{saved_id}}/pay", `{"cart_id": {{saved_id}}, "quantity": 1}`,
 		map[string]string{"Authorization": "Bearer {{saved_jwt}}"},
 	}
-	if d := cmp.Diff(want, append(steps, got.Request.Path, got.Request.Body.Text, got.Request.Headers)); d != "" {
+	if d := cmp.Diff(want, append(steps, got.Path, got.Body.Text, got.Headers)); d != "" {
 		t.Error(d)
 	}
 }

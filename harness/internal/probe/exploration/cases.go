@@ -341,6 +341,7 @@ func (x *Exploration) askUntilFinal(ctx context.Context, c explore.Case, plays [
 
 	// enough reports whether another request would show nothing new although the last answer is not final by itself: a service may refuse a completed
 	// key with the status for keys in progress; it may repeat a stored failure without a marker; or its contract may not say what the answer means.
+	// After one blocked key, waiting for another that has succeeded adds nothing either.
 	enough := func(sent []explore.Attempt) bool {
 		last := sent[len(sent)-1]
 		if last.Status == 0 && x.rewinds() { // no other request has shown that its server exits after the fault
@@ -354,7 +355,7 @@ func (x *Exploration) askUntilFinal(ctx context.Context, c explore.Case, plays [
 			return slices.ContainsFunc(p.Sent, func(a explore.Attempt) bool { return contract.Success(a.Status) })
 		})
 		completed := x.contract.RefusesCompleted(contract.Answer(client.Class(last)), last.Status)
-		if succeeded && (completed || x.contract.Refuses(contract.OtherRequest, last.Status)) {
+		if succeeded && (completed || x.stuck.Load() || x.contract.Refuses(contract.OtherRequest, last.Status)) {
 			return true
 		}
 		if asked := time.Duration(last.DoneNS - sent[0].SentNS); asked < longEnough {

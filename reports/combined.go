@@ -84,6 +84,7 @@ type combinedView struct {
 
 	dir      string // of the saved test, for the commands that name it
 	rejudged bool   // the verdict follows from saved facts
+	byRoute  bool   // the terminal names the route, and neither stages nor checks
 }
 
 // stageRow is a judged stage.

@@ -157,6 +157,9 @@ func (f *stageFinding) compareSerially(c schedule.Comparison) {
 	if c.Damage > schedule.WrongAnswers {
 		f.Title = "Concurrent requests left a wrong result: " + f.Found + " instead of " + strings.Join(others, " or ")
 		f.wrong = f.Found + " instead of " + strings.Join(others, " or ")
+		if !worst.Changed && !worst.Added { // each value fits some order, and whole answers say little
+			f.wrong = uncapitalize(strings.TrimSuffix(f.Sentence, "."))
+		}
 	}
 }
 

@@ -56,15 +56,28 @@ func (c Combined) WriteRejudged(w io.Writer, t Terminal, dir string, notes []str
 
 // WriteSummary writes what follows the lines of the stages. It leaves the least important parts to the page at report.
 func (c Combined) WriteSummary(w io.Writer, t Terminal, report string) error {
+	return c.writeSummary(w, t, report, false)
+}
+
+// WriteVerdict is WriteSummary for a reader who has seen no stages. It names the routes instead of stages and checks.
+func (c Combined) WriteVerdict(w io.Writer, t Terminal, report string) error {
+	return c.writeSummary(w, t, report, true)
+}
+
+func (c Combined) writeSummary(w io.Writer, t Terminal, report string, byRoute bool) error {
 	dir, p, took := "DIR", t.printer(), fmt.Sprintf(" in %.0f s", c.Took.Seconds())
 	if filepath.Base(report) == HTMLFile {
 		dir = filepath.Dir(report)
 	}
 	if len(c.Routes) > 0 {
 		v := c.routesIn(dir)
+		if !byRoute {
+			v.printStages(p)
+		}
 		p.text.WriteString(v.summary(t, v.headline(took), "Report: "+report))
 	} else {
 		v := c.viewIn(dir)
+		v.byRoute = byRoute
 		p.text.WriteString(v.summary(t, v.headline(took), "Report: "+report))
 	}
 	return p.write(w)
@@ -167,23 +180,22 @@ func (v combinedView) summary(t Terminal, headline, last string) string {
 	end := v.ending(t, headline, last)
 	ran := slices.DeleteFunc(slices.Clone(v.Rows), func(r stageRow) bool { return r.NotRun != "" })
 	s := screenful{printer: t.printer(), terminal: t, room: combinedLines - len(ran) - end.lines() - 2}
+	if v.byRoute {
+		s.room += len(ran)
+	}
 	if v.Exit == verdict.ExitHeld && len(v.Findings) == 0 {
 		s.room = min(s.room, max(passLines-end.lines()-2, 3))
 	}
-	s.line("")
-	for i, f := range v.Findings {
-		if i == 0 && v.Exit == verdict.ExitViolated {
-			f.Title = v.Title // it also answers the main question
-		}
-		if f.Accepted != "" {
-			s.note(yellow, "Accepted: ", f.Failed()+": "+f.Accepted)
-		} else if i > 0 || !s.fitFinding(f) {
-			s.note(red, "✗ ", f.Title+": "+f.Failed())
-		}
+	if s.line(""); v.byRoute {
+		v.addRoute(&s)
+	} else {
+		v.addFindings(&s)
 	}
 	unasked := s.addReview(v)
 	for _, group := range v.NotRun {
-		s.note(faint, "Not run: ", group.String())
+		if !v.byRoute || v.Exit != verdict.ExitViolated {
+			s.note(faint, "Not run: ", group.String())
+		}
 	}
 	if v.Exit != verdict.ExitViolated { // otherwise they would push the finding away
 		v.addLimits(&s)
@@ -201,10 +213,24 @@ func (v combinedView) summary(t Terminal, headline, last string) string {
 	return s.text.String() + end.text.String()
 }
 
+// addFindings adds the worst finding in full, and the others in a line each.
+func (v combinedView) addFindings(s *screenful) {
+	for i, f := range v.Findings {
+		if i == 0 && v.Exit == verdict.ExitViolated {
+			f.Title = v.Title // it also answers the main question
+		}
+		if f.Accepted != "" {
+			s.note(yellow, "Accepted: ", f.Failed()+": "+f.Accepted)
+		} else if i > 0 || !s.fitFinding(f) {
+			s.note(red, "✗ ", f.Title+": "+f.Failed())
+		}
+	}
+}
+
 // addLimits adds what was compared, and what was not tested. A pass shows each assumption on which it rests.
 func (v combinedView) addLimits(s *screenful) {
-	if len(v.Ledger) > 0 {
-		s.note(plain, "", ledgerLine(v.Ledger, v.words()))
+	if line := ledgerLine(v.Ledger); line != "" {
+		s.note(plain, "", line)
 	}
 	if v.Exit == verdict.ExitHeld {
 		for _, line := range v.Coverage[:v.assumptions] {
@@ -218,10 +244,10 @@ func (v combinedView) addLimits(s *screenful) {
 			names = append(names, row.Name)
 		}
 	}
-	if len(names) > 0 {
+	if len(names) > 0 && !v.byRoute {
 		s.note(faint, "Left out: ", stageNames(names)+"; the report says why.")
 	}
-	if len(v.Optional) > 0 {
+	if len(v.Optional) > 0 && !v.byRoute {
 		s.note(faint, "Not checked: ", optionalChecks(v.Optional))
 	}
 	for _, line := range v.Coverage {

@@ -3,7 +3,6 @@ package reports
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/contract"
@@ -35,30 +34,31 @@ func entryWhy(e verdict.Entry) string {
 	return sentence("; ", why, cmp.Or(groundWords[e.Ground], e.Ground))
 }
 
-// ledgerLine counts the places of a ledger, each by its most serious entry.
-func ledgerLine(l verdict.Ledger, w contract.Words) string {
-	words := map[verdict.Account]string{verdict.AccountViolation: "wrong", verdict.AccountQuestion: "in question"}
-	var accounts []verdict.Account
-	counts, seen := map[verdict.Account]int{}, map[string]bool{}
+// ledgerLine names the places of a ledger that were checked and ignored, each by its most serious entry. The questions
+// name the others.
+func ledgerLine(l verdict.Ledger) string {
+	const mostNamed = 5
+	var checked, ignored []string
+	seen := map[string]bool{}
 	for _, e := range l {
-		if seen[e.Place] {
-			continue
-		}
-		if !slices.Contains(accounts, e.Account) {
-			accounts = append(accounts, e.Account)
+		switch {
+		case seen[e.Place], e.Account == verdict.AccountQuestion:
+		case e.Account == verdict.AccountCompared, e.Account == verdict.AccountViolation:
+			checked = append(checked, cut(e.Place, 40))
+		default:
+			ignored = append(ignored, cut(e.Place, 40))
 		}
 		seen[e.Place] = true
-		counts[e.Account]++
 	}
-	var parts []string
-	for _, a := range accounts {
-		word, renamed := words[a]
-		if !renamed {
-			word = string(a)
+	part := func(label string, places []string) string {
+		if more := len(places) - mostNamed; more > 0 {
+			places = append(places[:mostNamed], fmt.Sprint("and ", more, " more"))
+		} else if len(places) == 0 {
+			return ""
 		}
-		parts = append(parts, fmt.Sprintf("%d %s", counts[a], word))
+		return label + strings.Join(places, ", ") + "."
 	}
-	return fmt.Sprintf("%s change %s: %s.", w.Subject, countOf(len(seen), "place", "places"), strings.Join(parts, ", "))
+	return sentence(" ", part("Checked: ", checked), part("Ignored: ", ignored))
 }
 
 // mostEntries bounds the rows of a ledger in Markdown, and those that a page shows unfolded.

@@ -62,6 +62,23 @@ func (f stageFinding) kind() int {
 	return kindOfStage(f.Stages[0])
 }
 
+// inShort says when the harm happens, and what it is.
+func (f stageFinding) inShort() string {
+	harm, _, _ := strings.Cut(cmp.Or(f.wrong, uncapitalize(f.Title)), "; ")
+	if f.Rival != "" {
+		return "at once with " + f.Rival + ": " + harm
+	}
+	return kindsOfStages[f.kind()].when + ": " + harm
+}
+
+// Activity says in the reader's words what the stage tries.
+func (s Stage) Activity() string {
+	if s.Name == "check" {
+		return "the first requests"
+	}
+	return kindsOfStages[kindOfStage(s.Name)].column
+}
+
 func (c Combined) routesIn(dir string) routesView {
 	result := c.Result()
 	judged := escapeResult(result.Judge())
@@ -101,12 +118,7 @@ func (l routeLine) says(repeats []string) string {
 	case l.Own == nil:
 		return "not tested: " + l.NotTested
 	case l.Status == verdict.Violated:
-		f := l.Own.Findings[0]
-		harm, _, _ := strings.Cut(cmp.Or(f.wrong, uncapitalize(f.Title)), "; ")
-		if f.Rival != "" {
-			return "at once with " + f.Rival + ": " + harm
-		}
-		return kindsOfStages[f.kind()].when + ": " + harm
+		return l.Own.Findings[0].inShort()
 	case l.Status == verdict.NotJudged:
 		return "no verdict; the target file names it under untested"
 	case len(repeats) > 0 && l.Own.Exit == verdict.ExitHeld:

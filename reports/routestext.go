@@ -1,9 +1,12 @@
 package reports
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/idemstorm/idemstorm/harness/combined"
 
 	"github.com/idemstorm/idemstorm/harness/verdict"
 )
@@ -17,7 +20,9 @@ func (v routesView) summary(t Terminal, headline, last string) string {
 	for _, l := range v.Lines {
 		if l.Status == verdict.Violated {
 			p.line("")
-			l.printWorst(p)
+			if l.printWorst(p); len(l.Own.Findings) > 1 {
+				p.field("Also", countOf(len(l.Own.Findings)-1, "more finding", "more findings")+" in the report")
+			}
 		}
 	}
 	for _, group := range v.Review() {
@@ -34,6 +39,57 @@ func (v routesView) summary(t Terminal, headline, last string) string {
 	}
 	v.Stages, v.MoreTime = nil, v.depthLine()
 	return p.text.String() + v.ending(t, headline, last).text.String()
+}
+
+// printStages writes the stages that have run, route by route.
+func (v routesView) printStages(p *printer) {
+	for _, l := range v.Lines {
+		if l.Own == nil {
+			continue
+		}
+		p.line(l.Title)
+		for _, row := range l.Own.Rows {
+			if row.NotRun == "" {
+				p.stage(row)
+			}
+		}
+		p.line("")
+	}
+}
+
+// addRoute adds the line of the only route of a test, and its findings.
+func (v combinedView) addRoute(s *screenful) {
+	l := routeLine{Route: combined.Route{Title: cmp.Or(v.Request, v.Name)}, Own: &v}
+	findings := v.Findings
+	if v.Exit == verdict.ExitViolated && len(findings) > 0 {
+		l.Status, findings = verdict.Violated, findings[1:]
+		l.Says = l.says(nil)
+		s.force(l.printWorst)
+	} else {
+		s.force(func(p *printer) { p.paragraph(exitStyle(v.Exit), v.Glyph+" ", l.Title+"  "+l.tried()) })
+	}
+	for _, f := range findings {
+		if f.Accepted != "" {
+			s.note(yellow, "Accepted: ", f.Title+": "+f.Accepted)
+		} else {
+			s.note(red, "✗ ", "Also "+f.inShort())
+		}
+	}
+}
+
+// tried says which kinds of stages have passed, and which have not.
+func (l routeLine) tried() string {
+	kinds := map[verdict.Status][]string{}
+	for i, cell := range l.cells() {
+		kinds[cell.Status] = append(kinds[cell.Status], kindsOfStages[i].column)
+	}
+	part := func(label string, s verdict.Status) string {
+		if len(kinds[s]) == 0 {
+			return ""
+		}
+		return label + strings.Join(kinds[s], ", ")
+	}
+	return sentence("; ", part("passed: ", verdict.Held), part("open: ", verdict.Inconclusive), part("not tested: ", verdict.NotJudged))
 }
 
 func (v routesView) printLines(p *printer) {
@@ -56,15 +112,18 @@ func (v routesView) printLines(p *printer) {
 func (l routeLine) printWorst(p *printer) {
 	f := l.Own.Findings[0]
 	p.paragraph(red, "✗ ", l.Title+": "+l.Says)
-	p.field("Details", f.Details())
+	if f.wrong == "" && !f.counted {
+		p.field("Expected", f.Expected)
+		p.field("Found", f.Found)
+	}
+	if !strings.EqualFold(f.wrong+".", f.Details()) {
+		p.field("Details", f.Details())
+	}
 	p.field("Fault", f.Fault)
 	p.list("Steps", f.Schedule.conflictLines())
 	p.log(f.Log[:min(len(f.Log), 1)])
 	p.field(f.CauseLabel(), f.Cause)
 	p.field("Or", offerText(f.Offer))
-	if more := len(l.Own.Findings) - 1; more > 0 {
-		p.field("Also", countOf(more, "more finding", "more findings")+" in the report")
-	}
 	p.command("  Run again    ", f.Reproduce)
 }
 

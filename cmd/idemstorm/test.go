@@ -84,6 +84,7 @@ Exit codes: 0 passed; 1 failed; 2 a mistake in the command or a file; 3 the serv
 	flags.StringSliceVar(&f.skip, "skip", nil, "leave out these stages (default: none)")
 	flags.StringArrayVar(&f.routes, "route", nil, "test only this route, such as \"POST /orders\", or this endpoint (default: all)")
 	flags.StringVar(&f.shard, "shard", "", "test only a part of the routes, such as 2/4 (default: all)")
+	flags.BoolVarP(&f.verbose, "verbose", "v", false, "also print each stage, and the names of the checks that fail")
 	flags.StringVar(&f.out, "out", "", "directory for the reports (default runs/TIME)")
 	flags.StringVar(&f.pgBin, "pg-bin", "", "PostgreSQL bin directory (default: auto-detected)")
 	return cmd
@@ -159,23 +160,24 @@ func runTest(cmd *cobra.Command, f testFlags) error {
 		return err
 	}
 	defer tidy()
-	show := newProgress(false)
-	if !term.IsTerminal(int(os.Stderr.Fd())) { // a log gets one line for each stage, and one for each long silence
-		show = progress.New(os.Stderr, progress.Options{Quiet: true, Pulse: pulse})
-	}
+	atTerminal := term.IsTerminal(int(os.Stderr.Fd())) && os.Getenv("TERM") != "dumb" // a log gets only one line for each long silence
+	show := progress.New(os.Stderr, progress.Options{Terminal: atTerminal, OneBar: true, Quiet: !atTerminal, Waits: waits, Pulse: pulse})
 	lines := progressWriter(show, cmd.OutOrStdout())
 	o := stages.Options{
 		Target: f.target, File: f.file, Out: f.out, Seed: newSeed(), Time: f.budget, All: f.all, Only: f.only, Skip: f.skip,
 		BinDir: f.pgBin, Parallel: f.parallel, Thorough: f.thorough,
 		Progress: func(stage string) harness.Progress {
-			pulse.Enter(stage) // it may be between two phases
-			return named{show, stage}
+			return f.progressOf(show, stage)
 		},
-		Tell:  func(line string) { fmt.Fprintln(os.Stderr, "idemstorm:", printable(line)) },
-		Ended: func(sofar reports.Combined) error { return sofar.WriteLastStage(lines, terminal()) },
+		Tell: func(line string) { fmt.Fprintln(os.Stderr, "idemstorm:", printable(line)) },
 		Asked: func(questions []verdict.Question) {
 			_ = reports.WriteQuestions(lines, terminal(), questions) // the summary repeats them, and reports an error
 		},
+	}
+	summarize := reports.Combined.WriteVerdict
+	if f.verbose {
+		summarize = reports.Combined.WriteSummary
+		o.Ended = func(sofar reports.Combined) error { return sofar.WriteLastStage(lines, terminal()) }
 	}
 	o.Routes, o.Describe = f.routes, func(method, path string, header http.Header, body []byte) (string, error) {
 		return recorded.Heard(f.target.KeyName, method, path, header, body)
@@ -212,7 +214,7 @@ func runTest(cmd *cobra.Command, f testFlags) error {
 	if err := errors.Join(withHelp(unreachable(err)), showAlerts(result.Alerts())); err != nil {
 		return err
 	}
-	if err := result.WriteSummary(cmd.OutOrStdout(), terminal(), filepath.Join(f.out, reports.HTMLFile)); err != nil {
+	if err := summarize(result, cmd.OutOrStdout(), terminal(), filepath.Join(f.out, reports.HTMLFile)); err != nil {
 		return err
 	}
 	code := result.Exit()
@@ -226,3 +228,24 @@ func runTest(cmd *cobra.Command, f testFlags) error {
 	}
 	return nil
 }
+
+// progressOf shows the phases of a stage. Without --verbose they all have one name, in the reader's words.
+func (f testFlags) progressOf(show *progress.Progress, stage string) harness.Progress {
+	if f.verbose {
+		pulse.Enter(stage) // it may be between two phases
+		return named{show, stage}
+	}
+	if stage != "routes" {
+		stage = reports.Stage{Name: stage}.Activity()
+	}
+	pulse.Enter(stage)
+	return oneName{show, stage}
+}
+
+type oneName struct {
+	*progress.Progress
+	name string
+}
+
+// Phase implements harness.Progress.
+func (n oneName) Phase(_ string, total int64) { n.Progress.Phase(n.name, total) }

@@ -14,6 +14,8 @@ type barDisplay struct {
 	bar   *mpb.Bar
 	total int64
 	waits *Waits // may be nil
+
+	oneBar bool // see Options
 }
 
 // begin creates the container with the first bar, so that close has nothing to wait for if there were no phases.
@@ -24,6 +26,14 @@ func (b *barDisplay) begin(name string, total int64) {
 	}
 	b.total = total
 	title := mpb.PrependDecorators(decor.Name(name, decor.WCSyncSpaceR))
+	switch {
+	case b.oneBar && total <= 0:
+		b.bar = b.all.New(0, mpb.SpinnerStyle().PositionLeft(), title)
+		return
+	case b.oneBar:
+		b.bar = b.all.New(total, mpb.BarStyle(), title, mpb.AppendDecorators(decor.CountersNoUnit("%d/%d", decor.WCSyncSpace)))
+		return
+	}
 	speed := decor.AverageSpeed(0, "%.1f/s", decor.WCSyncSpace)
 	if total <= 0 {
 		b.bar = b.all.New(0, mpb.SpinnerStyle(), title,
@@ -44,10 +54,13 @@ func (b *barDisplay) update(done int64) {
 
 // end leaves the bar of an unfinished phase short.
 func (b *barDisplay) end(done int64) {
-	if b.total > 0 && done < b.total {
+	switch {
+	case b.oneBar:
+		b.bar.Abort(true)
+	case b.total > 0 && done < b.total:
 		b.bar.SetCurrent(done)
 		b.bar.Abort(false)
-	} else {
+	default:
 		b.bar.SetTotal(done, true)
 		b.bar.SetCurrent(done)
 	}

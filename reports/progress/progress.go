@@ -15,6 +15,7 @@ import (
 // Options say how progress is shown. The zero value writes plain lines every five seconds.
 type Options struct {
 	Terminal bool          // the writer is a terminal that can redraw: bars instead of lines
+	OneBar   bool          // a terminal shows only the current phase, and no rate
 	Quiet    bool          // nothing at all
 	Every    time.Duration // between plain lines; 0 is five seconds
 	Events   func(Event)   // takes everything as data instead of the writer; nil writes
@@ -50,7 +51,7 @@ func New(w io.Writer, o Options) *Progress {
 	case o.Events != nil:
 		p.show = &events{to: o.Events, now: time.Now}
 	case o.Terminal:
-		p.show, p.every = &barDisplay{w: w, waits: o.Waits}, 100*time.Millisecond
+		p.show, p.every = &barDisplay{w: w, waits: o.Waits, oneBar: o.OneBar}, 100*time.Millisecond
 	default:
 		p.show = &lines{w: w, now: time.Now}
 	}
@@ -77,6 +78,7 @@ func (p *Progress) Phase(name string, total int64) {
 				return
 			case <-tick.C:
 				p.show.update(p.done.Load())
+				p.pulse.count(p.done.Load(), total)
 			}
 		}
 	})

@@ -7,8 +7,11 @@ import (
 	"time"
 )
 
-// pulseAfter is the silence after which a Pulse writes. It looks once a second, so no silence lasts more than 10.
-const pulseAfter = 9 * time.Second
+// A Pulse writes after a first silence. Each further line waits twice as long, up to the longest.
+const (
+	firstPulse   = 9 * time.Second
+	longestPulse = time.Minute
+)
 
 // Pulse keeps a log from falling silent: it names the last phase whenever nothing was written for a while. It is safe
 // for concurrent use, and a nil Pulse does nothing.
@@ -16,11 +19,13 @@ type Pulse struct {
 	mu          sync.Mutex
 	phase       string // "" until the first one
 	began, last time.Time
+	silence     time.Duration
+	done, total int64 // of the phase; total is 0 if it is not known
 }
 
 // StartPulse writes to w until stop is called. It writes nothing before the first phase.
 func StartPulse(w io.Writer) (p *Pulse, stop func()) {
-	p = &Pulse{began: time.Now(), last: time.Now()}
+	p = &Pulse{began: time.Now(), last: time.Now(), silence: firstPulse}
 	stopped := make(chan struct{})
 	var running sync.WaitGroup
 	running.Go(func() {
@@ -44,9 +49,23 @@ func StartPulse(w io.Writer) (p *Pulse, stop func()) {
 func (p *Pulse) beat(w io.Writer) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.phase != "" && time.Since(p.last) >= pulseAfter {
-		p.last = time.Now()
-		fmt.Fprintf(w, "Still at %s (%s in all)\n", p.phase, time.Since(p.began).Round(time.Second))
+	if p.phase == "" || time.Since(p.last) < p.silence {
+		return
+	}
+	p.last, p.silence = time.Now(), min(2*p.silence, longestPulse)
+	count := ""
+	if p.total > 0 {
+		count = fmt.Sprintf(", %d of %d", min(p.done, p.total), p.total)
+	}
+	fmt.Fprintf(w, "Still at %s%s (%s in all)\n", p.phase, count, time.Since(p.began).Round(time.Second))
+}
+
+// count says how far the phase has come.
+func (p *Pulse) count(done, total int64) {
+	if p != nil {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		p.done, p.total = done, total
 	}
 }
 
@@ -55,7 +74,7 @@ func (p *Pulse) Enter(phase string) {
 	if p != nil {
 		p.mu.Lock()
 		defer p.mu.Unlock()
-		p.phase = phase
+		p.phase, p.total = phase, 0
 	}
 }
 

@@ -39,7 +39,7 @@ const givenUpAfter = 10 * time.Minute
 func (p pair) test(ctx context.Context, idemstorm, out, temporary string, flags ...string) (shown []byte, _ error) {
 	ctx, cancel := context.WithTimeout(ctx, givenUpAfter)
 	defer cancel()
-	cmd := exec.CommandContext(ctx, idemstorm, append([]string{"test", p.file, "--out", out}, flags...)...)
+	cmd := exec.CommandContext(ctx, idemstorm, append([]string{"test", "--verbose", p.file, "--out", out}, flags...)...)
 	cmd.Env = append(os.Environ(), "NO_COLOR=1", "TMPDIR="+temporary, "MISTAKE="+p.mistake, "PYTHONDONTWRITEBYTECODE=1")
 	cmd.Cancel, cmd.WaitDelay = func() error { return cmd.Process.Signal(os.Interrupt) }, time.Minute
 	shown, err := cmd.CombinedOutput()

@@ -44,7 +44,7 @@ func TestEachExampleGetsItsVerdictFromACurlLine(t *testing.T) {
 			dir, saved := filepath.Dir(e.Target), "from-curl.yaml"
 			buildExample(t, dir)
 			defer os.Remove(filepath.Join(dir, saved))
-			args := append([]string{"test", "--curl", curlLine, "--save", saved, "--out", t.TempDir()}, schemaAndCommand(t, e.Target)...)
+			args := append([]string{"test", "--verbose", "--curl", curlLine, "--save", saved, "--out", t.TempDir()}, schemaAndCommand(t, e.Target)...)
 			cmd := exec.CommandContext(t.Context(), idemstorm, args...)
 			cmd.Dir = dir
 			cmd.Env = append(os.Environ(), "NO_COLOR=1", "BUG="+e.Env.BUG, "PATH=/usr/bin:"+os.Getenv("PATH"), "PYTHONDONTWRITEBYTECODE=1")

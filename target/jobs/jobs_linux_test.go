@@ -58,7 +58,7 @@ func expect(t *testing.T, want verdict, dir, web, workers string, flags ...strin
 	if err != nil {
 		t.Fatal(err)
 	}
-	test := []string{"test", "--curl", curl, "--schema", "schema.sql", "--downloads=false", "--time", "10m", "--out", t.TempDir()}
+	test := []string{"test", "--verbose", "--curl", curl, "--schema", "schema.sql", "--downloads=false", "--time", "10m", "--out", t.TempDir()}
 	cmd := exec.CommandContext(t.Context(), idemstorm, slices.Concat(test, flags, []string{"--"}, strings.Fields(web))...)
 	cmd.Dir, cmd.Env = dir, append(os.Environ(), "MISTAKE="+want.mistake)
 	out, err := cmd.CombinedOutput()

@@ -12,7 +12,7 @@ func TestALongClaimIsAgedInTheStore(t *testing.T) {
 	p := newProject(t, "CLAIM=5m")
 	p.write("idemstorm.yaml", "version: 4\nstart: {command: [node, server.js], downloads: false}\nschema: {file: schema.sql}\n"+
 		"request: {path: /orders}\nlock_lifetime: 5m\n")
-	p.run("test --time 1h --out out", 0, "✓ crash-points", "✓ stalled-worker", " round", "Assumed: a claim ends by its times")
+	p.run("test --verbose --time 1h --out out", 0, "✓ crash-points", "✓ stalled-worker", " round", "Assumed: a claim ends by its times")
 	p.run("check out", 0, "Assumed: a claim ends by its times")
 }
 
@@ -44,6 +44,6 @@ func TestAKeyThatStaysInProgressFailsTheShortTest(t *testing.T) {
 	p := newProject(t, "CLAIM=1h")
 	p.write("idemstorm.yaml", "version: 4\nstart: {command: [node, server.js], downloads: false}\nschema: {file: schema.sql}\n"+
 		"request: {path: /orders}\nlock_lifetime: 1s\n")
-	p.run("test --skip answers,variations,race,fail-open,stalled-worker --time 1h --out out", 1, "recovers in crash-points", "The claim stayed", "--only explore,crash-points")
+	p.run("test --verbose --skip answers,variations,race,fail-open,stalled-worker --time 1h --out out", 1, "recovers in crash-points", "The claim stayed", "--only explore,crash-points")
 	p.run("check out", 1, "recovers in crash-points")
 }

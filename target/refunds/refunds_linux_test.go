@@ -62,7 +62,7 @@ func (p project) run(command string, exit int, texts ...string) {
 func (p project) test(line, flags string, exit int, texts ...string) {
 	p.Helper()
 	p.write("line", line)
-	p.run("test --curl @line --schema schema.sql --downloads=false --time 1h --out out "+flags+" -- node server.js", exit, texts...)
+	p.run("test --verbose --curl @line --schema schema.sql --downloads=false --time 1h --out out "+flags+" -- node server.js", exit, texts...)
 }
 
 func TestARefundFailsFromItsCurlLineAndItsScheduleReplays(t *testing.T) {
@@ -77,7 +77,7 @@ func TestACorrectRefundPassesAndSaysWhatWasNotTested(t *testing.T) {
 	p := newProject(t, "HABIT=session")
 	p.test(logIn, "", 0, "works only once", "Not tested: load", "40 rounds", "✓ crash-points", "✓ fail-open")
 	p.run("check out", 0, "works only once", "This was the short test")
-	p.run("test --only outage --time 1h", 0, "✓ outage")
+	p.run("test --verbose --only outage --time 1h", 0, "✓ outage")
 }
 
 func TestAKeyThatNamesARowIsSentAsItIs(t *testing.T) {
@@ -121,5 +121,5 @@ func TestALateCommitIsFoundAlthoughTheBalanceIsSmall(t *testing.T) {
 	p := newProject(t, "BROKEN=1")
 	p.write("idemstorm.yaml", "version: 4\nstart: {command: [node, server.js], downloads: false}\nschema: {file: schema.sql}\n"+
 		"request: {path: /payouts}\nlock_lifetime: 1s\n")
-	p.run("test --only stalled-worker --time 1h", 1, "changed by -8000", "held until its claim had expired")
+	p.run("test --verbose --only stalled-worker --time 1h", 1, "changed by -8000", "held until its claim had expired")
 }

@@ -85,7 +85,7 @@ func TestTheShortTestFindsAServiceThatFailsOpen(t *testing.T) {
 // testWithDefaults runs idemstorm test on a service in dir, with a mistake or with none for "".
 func testWithDefaults(t *testing.T, idemstorm, dir, file, bug, out string, flags ...string) (shown string, exit int) {
 	t.Helper()
-	cmd := exec.CommandContext(t.Context(), idemstorm, append([]string{"test", file, "--out", out}, flags...)...)
+	cmd := exec.CommandContext(t.Context(), idemstorm, append([]string{"test", "--verbose", file, "--out", out}, flags...)...)
 	cmd.Dir, cmd.Env = dir, append(os.Environ(), "NO_COLOR=1", "BUG="+bug)
 	printed, err := cmd.CombinedOutput()
 	if cmd.ProcessState == nil {

@@ -225,11 +225,11 @@ func TestALineIsNeverRunAndItsMistakeIsNamed(t *testing.T) {
 
 func TestAFlowCarriesValuesFromAnswersToLaterRequests(t *testing.T) {
 	f, err := FromHAR(filepath.Join("testdata", "checkout.har"), shop)
-	routes := load(t, f, err).Endpoints
-	if len(routes) != 2 {
-		t.Fatalf("want the two routes with a key:\n%s", f.Text)
+	if first := load(t, f, err).Endpoints["post_carts"]; len(first.Setup) != 1 {
+		t.Fatalf("want each route with a key, and the requests before it:\n%s", f.Text)
 	}
-	got := routes["post_carts_pay"]
+	f.Text = target.ForRoute(f.Text, "post_carts_pay", "shop.yaml")
+	got := load(t, f, nil).Endpoints["post_carts_pay"]
 	var steps []any
 	for _, s := range got.Setup {
 		steps = append(steps, s.Request.Path, s.Save)

@@ -18,7 +18,10 @@ func scheduleAdvice(s *schedule.Schedule) string {
 }
 
 // conflictingSteps are the numbers of the steps that scheduleAdvice is about.
-func conflictingSteps(s *schedule.Schedule) []int { return cause.OfSchedule(s).Steps }
+func conflictingSteps(s *schedule.Schedule) []int {
+	c := cause.OfSchedule(s)
+	return append(c.Steps, c.Cited...)
+}
 
 // breakingStep is the index of the step that breaks the rule, or -1.
 func breakingStep(s *schedule.Schedule) int { return cause.Breaking(s) }

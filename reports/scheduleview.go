@@ -161,12 +161,11 @@ func (s *scheduleView) fold(conflicting []int) {
 
 // conflictLines are the first steps that the cause names, for the terminal. The schedule may be nil.
 func (s *scheduleView) conflictLines() (lines []string) {
-	const most = 4
 	if s == nil {
 		return nil
 	}
 	for _, v := range s.Steps {
-		if v.Conflicts && len(lines) < most {
+		if v.Conflicts && len(lines) < mostConflicts {
 			lines = append(lines, fmt.Sprintf("%d, %s: %s", v.Number, v.Name, strings.Join(shortSQL(v.SQL), "; ")))
 		}
 	}

@@ -18,6 +18,7 @@ type Cause struct {
 	Advice     string
 	Whole      bool       // the facts say what became of the attempts, too
 	Steps      []int      // numbers of the steps that conflict
+	Cited      []int      // those of further steps that Facts names
 	Places     []Location // in the code, of those steps whose SQL names one
 
 	unguarded bool // no statement has looked for the key
@@ -207,9 +208,11 @@ func (p played) lostRow() Cause {
 	if byCall(p.Outcome.Violated[0]) { // no rollback undoes a call
 		advice = changeRowFirst
 	}
-	return explain(advice, numbers(append([]*access{late}, work...)),
+	c := explain(advice, numbers(append([]*access{late}, work...)),
 		"In step %d, %s of %s changed no row, after the same statement in step %d had. The service committed %s all the same.",
 		late.number, late.verb, late.object, p.twin(late).number, list(work))
+	c.Cited = []int{p.twin(late).number}
+	return c
 }
 
 // workDespite lists what the request of a write without effect has committed, and another one too.

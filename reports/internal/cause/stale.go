@@ -105,7 +105,11 @@ func (p played) explainStale(s staleRead, advice string) Cause {
 	default:
 		then = fmt.Sprintf("%s, and %s %s (step %d).", strings.TrimSuffix(then, "."), p.Actors[twin.Actor], did(twin), twin.number)
 	}
-	return Cause{Facts: join(s.facts(p.actors), then), Advice: advice, Steps: []int{s.read.number, s.other.number}}
+	c := Cause{Facts: join(s.facts(p.actors), then), Advice: advice, Steps: []int{s.read.number, s.other.number}, Cited: []int{s.write.number}}
+	if twin != nil {
+		c.Cited = append(c.Cited, twin.number)
+	}
+	return c
 }
 
 // guards lists the stale reads that may have decided on the work that was done twice, the likeliest first: a row that was

@@ -44,6 +44,8 @@ func TestNoHabitHidesAMistakeOrAccusesAService(t *testing.T) {
 		{"sum-broken", "compete", 1, "Both requests succeed, but in every serial order one is answered 402", true},
 		{"job", "crash-points", 0, "", false},
 		{"job-broken", "crash-points", 1, "A job ran before its request had committed", true},
+		{"reminder", "explore", 0, "", true},
+		{"reminder-broken", "explore", 5, "a duplicate added another job to the BullMQ queue", true},
 		{"lost-job-broken", "crash-points", 5, "a question about Redis.mail_jobs.items is open", true},
 	} {
 		if !c.live && *keep == "" {

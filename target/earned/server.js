@@ -95,6 +95,20 @@ const cases = {
     }
   },
 
+  // A reminder is due in an hour. Broken: two duplicates at once both queue one.
+  reminder: () => {
+    const { Queue, Worker } = require('bullmq')
+    const connection = { host: 'localhost', port: 6379 }
+    const queue = new Queue('reminders', { connection }).on('error', () => {})
+    new Worker('reminders', async () => {}, { connection }).on('error', () => {})
+    return async (request) => {
+      if (!(await find(request.key))) {
+        await queue.add('remind', { key: request.key }, { delay: 3600000, jobId: broken ? undefined : `remind-${request.key}` })
+      }
+      return save(request)
+    }
+  },
+
   // Always broken: a crash loses the job, and the connection to Redis is never opened again.
   'lost-job': () => {
     const redis = net.connect(6379, 'localhost').on('error', () => {}).resume()

@@ -1,7 +1,6 @@
 package observe
 
 import (
-	"context"
 	"slices"
 	"sort"
 
@@ -39,8 +38,8 @@ func (o *Observer) noteJobs() {
 			"these jobs need no test")
 	}
 	for _, queue := range gaps.Later {
-		o.NotChecked("the work of jobs of the " + queue + " that are due in more than a minute, and whether a race or a fault " +
-			"doubles or loses such a job")
+		o.NotChecked("the work of jobs of the " + queue + " that are due in more than a minute, and whether a fault " +
+			"loses such a job")
 	}
 	for _, library := range gaps.Counted {
 		o.NotChecked("retries and leases of the jobs of " + library + ", because evidence.executions counts its own records as the work")
@@ -50,24 +49,6 @@ func (o *Observer) noteJobs() {
 	}
 	for _, why := range gaps.Errors {
 		o.Missing(why + ". Correct it under job_libraries")
-	}
-}
-
-// watchDelayedJobs is called before a control, and its result after the work of that control. It asks about each queue
-// in which a repetition has left another job that is due after the test. Such a job is not run early: it may rightly
-// undo its operation, as when it removes an old key. So nothing shows whether a second one does harm.
-func (o *Observer) watchDelayedJobs(ctx context.Context, kind effect.Kind) (done func()) {
-	if kind != effect.Repetition {
-		return func() {}
-	}
-	grown := o.bed.Attached().Jobs.WatchLater(ctx)
-	return func() {
-		for _, queue := range grown() {
-			o.LeaveOpen(effect.Place{Table: "delayed jobs of " + queue}, "A repeated "+o.bed.Target.Words().Request+
-				" added another job to the "+queue+". It is due in more than a minute, so the test did not see whether its work "+
-				"is done twice. Queue one job for each operation, or shorten the delay for the test to less than a minute.",
-				"a second such job changes nothing")
-		}
 	}
 }
 

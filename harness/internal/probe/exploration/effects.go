@@ -31,6 +31,8 @@ type comparison struct {
 
 // window is what is known of the requests since the observer's window was opened.
 type window struct {
+	compareDelayed func(effect.Operations) // nil without delayed jobs
+
 	began     time.Time
 	others    effect.Operations // requests that made the servers ready again
 	unsettled []unsettledRequest
@@ -154,7 +156,7 @@ func (x *Exploration) beginCase(ctx context.Context) (explore.Case, error) {
 	x.logs.Store(new(service.MarkLogs(x.bed)))
 	if x.observer.Active() {
 		x.observer.Begin(ctx)
-		x.window = &window{began: time.Now()}
+		x.window = &window{began: time.Now(), compareDelayed: x.observer.WatchDelayedJobs(ctx)}
 	}
 	return c, err
 }
@@ -232,6 +234,9 @@ func (x *Exploration) addChanges(ctx context.Context, f *invariant.ScheduleFacts
 	}
 	x.window = nil
 	operations := x.countOperations(ctx, w, plays, out.Executions)
+	if w.compareDelayed != nil {
+		w.compareDelayed(operations)
+	}
 	if x.judge.NoExecutions && slices.ContainsFunc(plays, x.succeeded) {
 		out.Executions = 1 // the comparison says if its effect is there more or less often
 	}

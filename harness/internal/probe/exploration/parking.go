@@ -52,7 +52,8 @@ func (x *crashRun) park(ctx context.Context, c explore.Case, plays []explore.Pla
 	if x.stage.ActingProcess() == nil {
 		plays[0] = x.ageClaim(ctx, c, plays[0], x.patience()-longEnough, false)
 	}
-	if x.aged || x.claimLasts == 0 || x.parkingEnded || x.rewinds() || x.window == nil || x.stage.FollowsWork() || x.declaresWork() || x.observer.Wait() > 0 {
+	if x.aged || x.claimLasts == 0 || x.parkingEnded || x.rewinds() || x.window == nil || x.window.compareDelayed != nil ||
+		x.stage.FollowsWork() || x.declaresWork() || x.observer.Wait() > 0 {
 		return plays, nil
 	}
 	healed := time.Now()

@@ -2,6 +2,7 @@ package redisstore
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -62,8 +63,8 @@ func TestDelayedJobsOfSidekiqAreFollowedInAQueueThatHasHadNoOthers(t *testing.T)
 	jobs := tracked(t, s)
 
 	grown := jobs.WatchLater(ctx)
-	if schedule("3", time.Hour); !slices.Equal(grown(), []string{"Sidekiq queue payouts"}) {
-		t.Errorf("queues with another delayed job: %q", grown())
+	if schedule("3", time.Hour); !slices.Equal(slices.Sorted(maps.Keys(grown())), []string{"Sidekiq queue payouts"}) {
+		t.Errorf("queues with another delayed job: %v", grown())
 	}
 	schedule("4", 30*time.Second)
 	jobs.Backlog(ctx)
@@ -170,8 +171,8 @@ func TestATaskThatWaitsInAGroupOfAsynqCountsAsLater(t *testing.T) {
 	send(t, db, `HSET asynq:{q}:t:b group ann
 		ZADD asynq:{q}:scheduled 1 b`)
 	jobs.Backlog(ctx) // makes b due, so that it joins its group
-	if n, want := jobs.Backlog(ctx), []string{"asynq queue q"}; n != 0 || !slices.Equal(grown(), want) || !slices.Equal(jobs.Gaps().Later, want) {
-		t.Errorf("backlog %d, grown %q, %+v", n, grown(), jobs.Gaps())
+	if n, want := jobs.Backlog(ctx), []string{"asynq queue q"}; n != 0 || !slices.Equal(slices.Sorted(maps.Keys(grown())), want) || !slices.Equal(jobs.Gaps().Later, want) {
+		t.Errorf("backlog %d, grown %v, %+v", n, grown(), jobs.Gaps())
 	}
 	if !jobs.Sends("EVAL asynq:{q}:g:ann asynq:{q}:g:ann:1\n") || jobs.Sends("EVAL asynq:{q}:t:c asynq:{q}:g:ann asynq:{q}:groups\n") {
 		t.Error("the look at a group is not told from the step that adds a task")

@@ -3,6 +3,7 @@ package joblib
 import (
 	"context"
 	"errors"
+	"maps"
 	"regexp"
 	"slices"
 	"strconv"
@@ -155,8 +156,8 @@ func TestAQueueIsNamedIfItGetsAnotherJobThatIsDueAfterTheTest(t *testing.T) {
 	} {
 		q := c.before
 		grown := track(t, &q).WatchLater(t.Context())
-		if q = c.after; !slices.Equal(grown(), c.want) {
-			t.Errorf("from %+v to %+v: %q", c.before, c.after, grown())
+		if q = c.after; !slices.Equal(slices.Sorted(maps.Keys(grown())), c.want) {
+			t.Errorf("from %+v to %+v: %v", c.before, c.after, grown())
 		}
 	}
 	if got := (*Tracker)(nil).WatchLater(t.Context())(); len(got) > 0 {

@@ -243,14 +243,18 @@ func (t *Tracker) follow(name string, q queue) (attended, stalled bool) {
 	return attended, stalled
 }
 
-// WatchLater counts the jobs that are due after the test. It returns a function that lists the queues which have more
-// of them by then.
-func (t *Tracker) WatchLater(ctx context.Context) (grown func() []string) {
+// WatchLater counts the jobs that are due after the test. It returns a function that says which queues have more of
+// them by then, and how many.
+func (t *Tracker) WatchLater(ctx context.Context) (added func() map[string]int) {
 	before := t.countLater(ctx)
-	return func() []string {
-		now := t.countLater(ctx)
-		maps.DeleteFunc(now, func(name string, n int) bool { return n <= before[name] })
-		return slices.Sorted(maps.Keys(now))
+	return func() map[string]int {
+		more := map[string]int{}
+		for name, n := range t.countLater(ctx) {
+			if n > before[name] {
+				more[name] = n - before[name]
+			}
+		}
+		return more
 	}
 }
 

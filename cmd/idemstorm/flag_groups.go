@@ -21,7 +21,7 @@ var flagGroups = map[string][]flagGroup{
 		{"Test a consumer", []string{"message", "queue", "broker"}},
 		{"Stores and the network", []string{"redis", "mysql", "allow", "sealed", "unguarded", "downloads"}},
 		{"Routes", []string{"route", "shard"}},
-		{"Stages", []string{"only", "skip", "all", "time", "parallel"}},
+		{"Stages", []string{"only", "skip", "all", "time", "parallel", "verbose"}},
 	},
 }
 

@@ -99,7 +99,7 @@ func TestTheHelpOfTestBeginsWithTheUsualFlagsAndShowsEachFlagOnce(t *testing.T) 
 	if !slices.Equal(slices.Sorted(slices.Values(shown)), all) {
 		t.Fatalf("the help shows %v, and the command has %v", shown, all)
 	}
-	if usual := []string{"curl", "schema", "migrate", "env", "key"}; !slices.Equal(shown[:len(usual)], usual) {
+	if usual := []string{"record", "curl", "schema", "migrate", "env", "key"}; !slices.Equal(shown[:len(usual)], usual) {
 		t.Errorf("the help begins with %v", shown)
 	}
 }

@@ -103,7 +103,7 @@ func (f *testFlags) takeTarget(cmd *cobra.Command, args []string) error {
 		return fmt.Errorf("--parallel: %d stages at a time test nothing; write 1 or more", f.parallel)
 	case given("record") && (given("curl") || given("message")):
 		return errors.New("--record: its command sends the requests; leave out --curl and --message")
-	case given("record") && (len(args) > 0 || len(command) == 0):
+	case given("record") && (len(args) > 0 || len(command) == 0 || strings.TrimSpace(f.curl.record) == ""):
 		return errors.New(`--record: put its command in quotes, and end with the one that starts your service: --record "npm test" -- npm start`)
 	case given("curl") && (len(args) > 0 || len(command) == 0):
 		return errors.New("--curl: put the line in quotes, and end with the command that starts your service: -- npm start")
@@ -170,14 +170,14 @@ func runTest(cmd *cobra.Command, f testFlags) error {
 			return f.progressOf(show, stage)
 		},
 		Tell: func(line string) { fmt.Fprintln(os.Stderr, "idemstorm:", printable(line)) },
-		Asked: func(questions []verdict.Question) {
-			_ = reports.WriteQuestions(lines, terminal(), questions) // the summary repeats them, and reports an error
-		},
 	}
 	summarize := reports.Combined.WriteVerdict
 	if f.verbose {
 		summarize = reports.Combined.WriteSummary
 		o.Ended = func(sofar reports.Combined) error { return sofar.WriteLastStage(lines, terminal()) }
+		o.Asked = func(questions []verdict.Question) {
+			_ = reports.WriteQuestions(lines, terminal(), questions) // the summary repeats them, and reports an error
+		}
 	}
 	o.Routes, o.Describe = f.routes, func(method, path string, header http.Header, body []byte) (string, error) {
 		return recorded.Heard(f.target.KeyName, method, path, header, body)

@@ -65,7 +65,7 @@ func isCredential(name, value string) bool {
 
 // draft makes the target file, and names the flag that describes the operation.
 func (f curlFlags) draft(s recorded.Service) (flag string, file recorded.File, err error) {
-	if f.given("record") {
+	if f.record != "" {
 		file, err = recorded.FromCommand(f.record, s)
 		return "--record", file, err
 	}

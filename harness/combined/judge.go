@@ -65,7 +65,7 @@ func (r Result) Judge() Verdict {
 		}
 		v.NotChecked = schedule.AddNew(v.NotChecked, slices.Concat(s.NotChecked, o.Coverage.NotChecked)...)
 		v.Complete = v.Complete && s.finished()
-		if o.Coverage.Tested {
+		if o.Coverage.Tested || len(s.Repeats) > 0 { // for such a route, the repetition is the whole test
 			coverage.Tested, covered = true, append(covered, s.Covers...)
 		}
 	}

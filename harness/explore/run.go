@@ -56,6 +56,7 @@ type actorState struct {
 	polled    lastPoll             // see there
 	last      string               // text of the last step
 	asks      bool                 // the harness looks whether its work is saved
+	timedOut  bool                 // the others were held until a time limit of its statement was over
 	quiet     bool                 // the others go on without waiting for this actor
 	asked     map[string]pollState // the last replies, by what was asked
 	endedAt   time.Time            // its last step
@@ -105,7 +106,7 @@ func (r *scheduleRun) start(ctx context.Context, i int) {
 		if !r.open {
 			r.notePollEnd(i)
 		}
-		a.asks, a.play = false, &play
+		a.asks, a.play, play.Passed = false, &play, play.Passed || a.timedOut
 		r.events.Answers = append(r.events.Answers, play.Answer)
 		// All actors start before any step is released, so an answer without a statement was decided where nothing is held. A retry may be
 		// answered from memory: the statements of its first request were seen.

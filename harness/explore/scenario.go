@@ -52,7 +52,7 @@ type Play struct {
 	Answer schedule.Answer
 	Sent   []Attempt // its HTTP requests, in order; none for a command
 	DoneNS int64     // when it had its answer; the stage sets it
-	Passed bool      // of the actor time: a key expired while requests were in progress, see Time
+	Passed bool      // the test let time pass while requests were in progress: a key expired (see Time), or a time limit ended a wait
 }
 
 // Attempt is one HTTP request of an actor.

@@ -107,3 +107,17 @@ func (o *timeoutStrategy) choose(n int, m Moment, _ effect) (int, bool, error) {
 	}
 	return 0, true, nil
 }
+
+// noteTimeLimits tells a run that the strategy lets statements wait for their time limit. That delay is a fault of the
+// test, so a request may fail by it.
+func noteTimeLimits(run Run, policy stepPolicy, m Moment) {
+	r, isStaged := run.(*scheduleRun)
+	if _, outwaits := policy.(*timeoutStrategy); !outwaits || !isStaged {
+		return
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, step := range m.Timed {
+		r.actors[step.Actor].timedOut = true
+	}
+}

@@ -159,6 +159,7 @@ func (t *Trace) follow(ctx context.Context, run Run, c stepPolicy) error {
 		}
 		choice, more, err := c.choose(n, m, before)
 		if choice == nothing && err == nil { // until a parallel step comes, or the time limit of a statement
+			noteTimeLimits(run, c, m)
 			time.Sleep(5 * time.Millisecond)
 			n--
 			continue

@@ -174,7 +174,8 @@ func TestADoubleExecutionOfTheFirstRequestIsNoMistakeInTheTargetFile(t *testing.
 
 func TestTheCheckOfATargetProposesADeclarationAndWritesIt(t *testing.T) {
 	t.Parallel()
-	service := wallets(t, shipsAlways, "", "not_compared:   # ours\n  - stats # too")
+	const countsTries = `EACH: "INSERT INTO tries (key, n) VALUES (@key, 1) ON CONFLICT (key) DO UPDATE SET n = tries.n + 1"`
+	service := wallets(t, countsTries, "CREATE TABLE tries (key text PRIMARY KEY, n int);", "not_compared:   # ours\n  - stats # too")
 	said := ""
 	proposals, err := harness.CheckAndPropose(t.Context(), explored, service, t.TempDir(), func(n harness.CheckNote) { said += n.Text + "\n" })
 	if err != nil || !strings.Contains(said, "one request adds 2 rows to ledger, adds 1 row to payments") {
@@ -184,7 +185,7 @@ func TestTheCheckOfATargetProposesADeclarationAndWritesIt(t *testing.T) {
 		t.Fatal(err)
 	}
 	text, _ := os.ReadFile(service.File())
-	for _, want := range []string{"not_compared:   # ours\n  - shipment_requests\n  - stats # too\n", "\nonce: [b, a]\n"} {
+	for _, want := range []string{"not_compared:   # ours\n  - tries.n\n  - stats # too\n", "\nonce: [b, a]\n"} {
 		if !strings.Contains(string(text), want) {
 			t.Errorf("%q is not in\n%s", want, text)
 		}

@@ -262,11 +262,19 @@ func (r *recorder) result() Recording {
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(r.routes)) {
-		if of := r.routes[name]; of.kept == 0 {
+		if of := r.routes[name]; of.kept == 0 && !r.isWrongCall(of) {
 			out.Missed = append(out.Missed, of.Missed)
 		}
 	}
 	return out
+}
+
+// isWrongCall reports whether a path that was not found is only a known route with an id that does not exist.
+func (r *recorder) isWrongCall(of *route) bool {
+	method, path, _ := strings.Cut(of.Name, " ")
+	return of.Reads && !of.Succeeded && slices.ContainsFunc(r.Kept, func(k *Kept) bool {
+		return matches(k.Route, "", method, Request{Path: path}.segments())
+	})
 }
 
 // sendersNear lists the users that may exist in the state of a request. A test may use one only after that request.

@@ -6,6 +6,8 @@ import (
 	"net/http"
 	"slices"
 
+	"github.com/idemstorm/idemstorm/harness/contract"
+
 	"github.com/idemstorm/idemstorm/harness/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/renew"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/rewinder"
@@ -44,7 +46,13 @@ func (x *Exploration) searchWithinLimit(ctx context.Context, s explore.Scenario,
 // answer would show whether the key is still blocked.
 func (x *Exploration) askPastLimit(ctx context.Context, c explore.Case, plays []explore.Play) []explore.Play {
 	sent := plays[0].Sent
-	if !rewinder.WayOf(x.bed).Restarts || !x.isOpen(plays[0]) || sent[len(sent)-1].Status != http.StatusTooManyRequests {
+	if !x.isOpen(plays[0]) || sent[len(sent)-1].Status != http.StatusTooManyRequests {
+		return plays
+	}
+	if last := sent[len(sent)-1]; !rewinder.WayOf(x.bed).Restarts {
+		if contract.RateLimited(last.Status, contract.Answer(x.retryClient().Class(last))) {
+			x.noteRanOut(renew.Limits)
+		}
 		return plays
 	}
 	x.retryClient().Close()

@@ -9,12 +9,12 @@ import (
 	"github.com/idemstorm/idemstorm/harness/idemtest"
 )
 
-// pointsService spends points in a Redis that only its code names, also for a repeated request.
+// pointsService adds points in a Redis that only its code names, also for a repeated request.
 const pointsService = `
 require("http").createServer((request, response) => {
   if (request.method !== "POST") return response.end();
   const redis = require("net").connect(7001, "points");
-  redis.write("*3\r\n$6\r\nDECRBY\r\n$6\r\npoints\r\n$2\r\n25\r\n");
+  redis.write("*3\r\n$6\r\nINCRBY\r\n$6\r\npoints\r\n$2\r\n25\r\n");
   redis.on("data", () => { redis.destroy(); response.writeHead(201).end("{}"); });
   redis.on("error", () => response.writeHead(503).end());
 }).listen(process.env.PORT);

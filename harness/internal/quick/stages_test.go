@@ -88,8 +88,8 @@ func TestACallWithoutOnceGetsOneQuestionAndOnlyIfItIsRepeated(t *testing.T) {
 	test(t, describe(t, "", lines), "explore").wants(t, verdict.ExitHeld)
 	got := test(t, describe(t, "new-key-for-each-call", lines), "explore")
 	questions := got.Result().Judge().Questions
-	if len(questions) != 1 || questions[0].Place != "POST /transfers at BANK_URL" || !questions[0].Fixes[0].Recommended {
-		t.Errorf("want one question that recommends once:\n%s", got.summary)
+	if len(questions) != 1 || questions[0].Place != "POST /transfers at BANK_URL" || len(questions[0].Fixes) != 2 || questions[0].Fixes[0].Field != "once" {
+		t.Errorf("want one question with both answers:\n%s", got.summary)
 	}
 }
 

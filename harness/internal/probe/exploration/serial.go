@@ -319,7 +319,7 @@ func (c *requestGroup) restore(ctx context.Context, plays []explore.Play) (e ser
 	c.changed = false
 	notCompared := x.notCompared()
 	for _, change := range x.beginning.Undone() {
-		if x.opts.rivals.isJobRecord(effect.Change{Store: effect.Postgres, Table: change.Table, New: change.Row}) {
+		if x.opts.rivals.isJobRecord(effect.Change{Table: change.Table, New: change.Row}) {
 			continue
 		}
 		row := serial.Row{Table: change.Table, Added: change.Added, Values: compared(notCompared, change.Table, serial.Values(change.Row, names))}

@@ -153,12 +153,14 @@ func (m *Model) isAmountOfWork(a aspect) bool {
 	return !m.mayMeasureAttempts(a)
 }
 
-// mayCountInKey reports whether an amount in a store of keys may be a statistic, which only rises.
+// mayCountInKey reports whether an amount in a store of keys may be a statistic. That only rises, and
+// counts by one or stands beside the work.
 func (m *Model) mayCountInKey(a aspect) bool {
 	if m.facts.Declared.Guess {
 		return m.soundsLikeBookkeeping(a.Place)
 	}
-	return talliesOf(m.fresh, a).all(func(t *tally) bool { return t.net.Sign() > 0 })
+	hasOtherWork := slices.ContainsFunc(m.usual, func(other aspect) bool { return other.Table != a.Table })
+	return (hasOtherWork || m.isStepOfOne(a)) && talliesOf(m.fresh, a).all(func(t *tally) bool { return t.net.Sign() > 0 })
 }
 
 // voidsAnswer reports whether each repetition replaces a value in a row of its own operation, and its answer still has

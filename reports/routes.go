@@ -88,6 +88,11 @@ func (c Combined) routesIn(dir string) routesView {
 		assumptions: len(judged.Assumed), Questions: judged.Questions,
 	}}
 	v.Questions = slices.DeleteFunc(v.Questions, func(q combined.Question) bool { return q.Kind == verdict.NotRun }) // the lines say it
+	for i, q := range v.Questions {
+		if routes := stageNames(q.Stages); q.Place != "" && !strings.HasPrefix(q.Text, routes) {
+			v.Questions[i].Text = routes + ": " + q.Text
+		}
+	}
 	for _, kind := range kindsOfStages {
 		v.Kinds = append(v.Kinds, kind.column)
 	}

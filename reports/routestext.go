@@ -25,10 +25,7 @@ func (v routesView) summary(t Terminal, headline, last string) string {
 			}
 		}
 	}
-	for _, group := range v.Review() {
-		p.line("")
-		group.print(p)
-	}
+	v.printQuestions(p)
 	if p.line(""); v.Exit == verdict.ExitHeld {
 		for _, line := range v.Coverage[:v.assumptions] {
 			p.paragraph(faint, "", line)
@@ -39,6 +36,26 @@ func (v routesView) summary(t Terminal, headline, last string) string {
 	}
 	v.Stages, v.MoreTime = nil, v.depthLine()
 	return p.text.String() + v.ending(t, headline, last).text.String()
+}
+
+// printQuestions writes those that the user can answer. Of the others, each route gets its first: the rest often follow
+// from it.
+func (v routesView) printQuestions(p *printer) {
+	left, shown := 0, map[string]bool{}
+	for _, group := range v.Review() {
+		if route := strings.Join(group.Stages, ", "); len(group.Fixes) == 0 {
+			if shown[route] {
+				left++
+				continue
+			}
+			shown[route] = true
+		}
+		p.line("")
+		group.print(p)
+	}
+	if left > 0 {
+		p.line("The report has " + countOf(left, "more question.", "more questions."))
+	}
 }
 
 // printStages writes the stages that have run, route by route.

@@ -11,6 +11,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
+
 	"github.com/idemstorm/idemstorm/harness"
 
 	"github.com/idemstorm/idemstorm/harness/combined"
@@ -137,6 +139,7 @@ func (r *routeTurn) load(file string) (target.Target, error) {
 	own, err := target.Load(file)
 	if r != nil {
 		own.Accept, own.Start.Downloads = combined.AcceptedAt(own.Accept, r.of.Route), r.parent.o.Target.Start.Downloads
+		habit.Of(own).Port.Store(habit.Of(r.parent.o.Target).Port.Load())
 	}
 	return own, err
 }

@@ -8,9 +8,8 @@ import (
 
 // learned is what the first start of a service shows. All copies of a target share it.
 type learned struct {
-	habits sync.Map     // see Habits
-	port   atomic.Int64 // see launch.Spec.Found
-	stripe atomic.Bool  // see NoteCalls
+	habits sync.Map    // see Habits
+	stripe atomic.Bool // see NoteCalls
 
 	mu    sync.Mutex
 	addrs []string // of downloads

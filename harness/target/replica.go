@@ -187,7 +187,7 @@ func (t Target) newReplica(who seal.Process, field string, a Addresses, log stri
 		Readiness: func() launch.Readiness { return r.Readiness },
 	}
 	if t.learned != nil && who.Role == seal.Server {
-		spec.Found = &t.learned.port
+		spec.Found = &habit.Of(t).Port
 	}
 	r.launched = a.launcher().Prepare(spec)
 	r.child, _ = r.launched.(*launch.Child)

@@ -47,6 +47,9 @@ func (b *Testbed) answerOwnProcess(d *seal.Dial) bool {
 		return false
 	}
 	listeners, taken := b.calleesOf(d)
+	if len(listeners) > 0 && listeners[0].Of.Role == seal.Server && b.answerForService(d) { // the recording must hear it
+		return true
+	}
 	if n := len(listeners); n > 0 { // so duplicates at different servers reach different processes of the callee
 		first := max(d.From.Number-1, 0) % n
 		listeners = slices.Concat(listeners[first:], listeners[:first])

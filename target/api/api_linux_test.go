@@ -88,11 +88,26 @@ func TestAScriptOfCurlLinesIsRecordedAndItsSignatureIsMadeAnew(t *testing.T) {
 	install(t).expect(t, "webhook", record("bash smoke.sh", routes...), 1, webhook, "The service needs its tables")
 }
 
+const signUp = `for path in signup login; do curl -s localhost:$PORT/auth/$path --json '{"email": "a@example.com", "name": "A", "password": "made up words"}'; done`
+
+func TestACommandThatCallsThePortOfTheComposeFileIsHeard(t *testing.T) {
+	t.Parallel()
+	p := install(t)
+	const compose = `services:
+  api: {build: ., ports: ["4000:3000"], environment: {DATABASE_URL: "postgres://postgres@db/shop"}}
+  db: {image: postgres}
+`
+	if err := os.WriteFile(filepath.Join(p.dir, "compose.yaml"), []byte(compose), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	flags := []string{"--schema", "schema.sql", "--only", "explore", "--route", "POST /auth/login"}
+	p.expect(t, "", record(strings.Replace(signUp, "$PORT", "4000", 1), flags...), 5, "variables of api", `may_repeat: ["POST /auth/login"]`)
+}
+
 func TestWithoutTheSealACommandThatCallsThePortIsHeard(t *testing.T) {
 	t.Parallel()
 	p := install(t)
 	flags := []string{"--sealed=false", "--unguarded", "--schema", "schema.sql", "--only", "explore", "--route", "POST /auth/login"}
-	const signUp = `for path in signup login; do curl -s localhost:$PORT/auth/$path --json '{"email": "a@example.com", "name": "A", "password": "made up words"}'; done`
 	args := slices.DeleteFunc(record(signUp, flags...), func(arg string) bool { return arg == "--downloads=false" })
 	p.expect(t, "", args, 5, `may_repeat: ["POST /auth/login"]`)
 	p.answer(t, "may_repeat: [POST /auth/login]\n")

@@ -42,6 +42,8 @@ func TestNoHabitHidesAMistakeOrAccusesAService(t *testing.T) {
 		{"balance", "compete", 0, "", true},
 		{"balance-broken", "compete", 1, "accounts 1: balance (was 900): -900 instead of 0", true},
 		{"sum-broken", "compete", 1, "Both requests succeed, but in every serial order one is answered 402", true},
+		{"impatient", "explore", 0, "", true},
+		{"lines-broken", "explore", 5, "a question about lines is open", true},
 		{"job", "crash-points", 0, "", false},
 		{"job-broken", "crash-points", 1, "A job ran before its request had committed", true},
 		{"reminder", "explore", 0, "", true},

@@ -6,3 +6,5 @@ CREATE TABLE top_ups (id serial PRIMARY KEY, wallet_id int NOT NULL, amount int 
 INSERT INTO clients VALUES (1, 0);
 CREATE TABLE accounts (id int PRIMARY KEY, balance int NOT NULL);
 INSERT INTO accounts VALUES (1, 100000000);
+CREATE TABLE lines (id serial PRIMARY KEY, cart int NOT NULL, amount int NOT NULL);
+INSERT INTO lines (cart, amount) VALUES (1, 700), (1, 5);

@@ -12,10 +12,11 @@ const find = async (key, on = db) => (await on.query('SELECT id, amount FROM ord
 const call = async (url, options) => (await fetch(url, { ...options, signal: AbortSignal.timeout(10000) })).text()
 
 // save runs first in the transaction of a new order.
-async function save({ key, amount }, first = async () => {}) {
+async function save({ key, amount }, first = async () => {}, setting = '') {
   const tx = await db.connect()
   try {
     await tx.query('BEGIN')
+    if (setting) await tx.query(setting)
     const made = await tx.query('INSERT INTO orders (key, amount) VALUES ($1, $2) ON CONFLICT DO NOTHING RETURNING id', [key, amount])
     if (made.rowCount) await first(tx, made.rows[0].id)
     await tx.query('COMMIT')
@@ -77,6 +78,16 @@ const cases = {
     const { rows } = await tx.query('SELECT sum(amount) > 100000000 AS over FROM orders')
     if (rows[0].over) throw Object.assign(new Error('no funds'), { status: 402 })
   }),
+
+  // A duplicate that waits too long for its lock gets 503.
+  impatient: () => (request) => save(request, undefined, "SET LOCAL lock_timeout = '1500ms'"),
+
+  // Always broken: each attempt replaces the lines of its order, and two at once leave them twice.
+  lines: () => async (request) => {
+    await db.query('DELETE FROM lines WHERE cart = 1')
+    await db.query('INSERT INTO lines (cart, amount) VALUES (1, $1), (1, 5)', [request.amount])
+    return save(request)
+  },
 
   // A job mails a receipt. Broken: it is queued before the commit, and may find no order.
   job: () => {

@@ -78,7 +78,7 @@ var Table = []Row{
 	asks("no execution makes the change, which only adds a row without an amount, a call, or one to a count", notCompared,
 		isBesideExecutions, askWhat),
 	asks("a job is queued or tried twice, and its work is compared", notCompared,
-		func(c Case) bool { return c.Queue && c.More && c.Destination() == "" }, askWhat),
+		func(c Case) bool { return c.Queue && c.More && !c.Stays && c.Destination() == "" }, askWhat),
 	asks("a call is a query, or tells the time and nothing of the operation", notCompared,
 		func(c Case) bool { return c.Reports }, askWhat),
 

@@ -14,7 +14,7 @@ func (c *comparer) report(a aspect, found mismatch) {
 	d := c.newDifference(a, Tested, c.got.of(a))
 	off := new(big.Rat).Sub(found.got, found.want)
 	d.More, d.Faultless = found.isMore(), c.got.Faultless
-	d.Own = d.ByOne && !d.Existing
+	d.Own, d.Stays = d.ByOne && !d.Existing, d.More && a.quantity == added && c.drained[a.Table]
 	d.Carries = d.Carries || a.quantity == added && !d.Usual && c.addsAmount(c.got, a.Table)
 	switch {
 	case c.isNoteOfFailure(a):

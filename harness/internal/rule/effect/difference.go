@@ -51,6 +51,7 @@ type Difference struct {
 	BySize    bool     // it would be work, but that it equals the size of each attempt
 	Asked     bool     // its rows hold a value of the request, as reservations do
 	Claim     bool     // its rows are the stored answers, or hold nothing but the key
+	Stays     bool     // its surplus rows were not deleted again, as those of a queue would be
 	Carries   bool     // its new rows hold an amount that was asked for or answered
 	OfAttempt bool     // the new rows of a repetition only tell of that attempt
 	Faultless bool     // no fault has struck its window

@@ -11,6 +11,7 @@ import (
 // Habits are safe for concurrent use.
 type Habits struct {
 	UsesSQL        atomic.Bool          // a consumer was seen to connect to such a database
+	Port           atomic.Int64         // on which the servers listen in place of the given one; see launch.Spec.Found
 	EffectsWithin  Value[time.Duration] // how long its late work is awaited
 	Takeover       Value[time.Duration] // after which a retry has taken over a key
 	ClaimsAge      atomic.Bool          // a retry has taken over a key whose times the test had set back

@@ -49,7 +49,11 @@ func (s *fakeStores) send(t *testing.T, r *recorder, path, body string, status i
 	for _, table := range tables {
 		s.changes = append(s.changes, effect.Change{Table: table, New: []byte("{}")})
 	}
-	r.begin(t.Context(), Request{Method: "POST", Path: path, Body: []byte(body)})(status, nil)
+	method := "POST"
+	if rest, is := strings.CutPrefix(path, "GET "); is {
+		method, path = "GET", rest
+	}
+	r.begin(t.Context(), Request{Method: method, Path: path, Body: []byte(body)})(status, nil)
 }
 
 func outcome(r Recording) (lines []string) {
@@ -77,6 +81,21 @@ func TestOneSuccessIsKeptForEachKindOfChange(t *testing.T) {
 		`POST /events {"type": "paid", "id": 1}`, `POST /events #2 {"type": "refunded"}`,
 		"POST /never is needed: true", "POST /admin is needed: true", "POST /search is needed: false", "POST /typo is needed: false",
 	}
+	if got := outcome(r.result()); !slices.Equal(got, want) {
+		t.Errorf("got %q\nwant %q", got, want)
+	}
+}
+
+func TestFewerTablesAndAGETWithChangesOfItsOwnAreKept(t *testing.T) {
+	s := &fakeStores{}
+	r := newRecorder(s, Names{})
+	s.send(t, r, "/events/17", `{"type": "failed"}`, 200, "payouts", "ledger")
+	s.send(t, r, "/events/18", `{"type": "deposit"}`, 200, "ledger")
+	s.send(t, r, "/events/absent", `{}`, 404)
+	s.send(t, r, "GET /health", "", 200)
+	s.send(t, r, "GET /buy/cup", "", 200, "items")
+	s.send(t, r, "GET /buy/pen", "", 200, "items")
+	want := []string{`POST /events/{id} {"type": "failed"}`, `POST /events/{id} #2 {"type": "deposit"}`, "GET /buy/cup "}
 	if got := outcome(r.result()); !slices.Equal(got, want) {
 		t.Errorf("got %q\nwant %q", got, want)
 	}

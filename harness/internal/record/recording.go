@@ -24,6 +24,7 @@ const (
 	mostBytes    = 512 << 20 // of their states together
 	mostShapes   = 20        // of one route, whose changes are looked at
 	mostHeard    = 100_000   // credentials that are remembered
+	mostGETs     = 300       // whose changes are looked at
 	triesOfShape = 3         // successes of one shape that change nothing, before it is taken to only read
 )
 
@@ -77,7 +78,9 @@ type recorder struct {
 	routes  map[string]*route
 	senders []http.Header // of each request that has any
 	bytes   int
-	waiting time.Time // since when the request of this turn waits for its answer; zero if it does not
+	gets    int             // that were looked at
+	ofGETs  map[string]bool // their marks together: all of them may renew a session, and one stands for the others
+	waiting time.Time       // since when the request of this turn waits for its answer; zero if it does not
 }
 
 // route is what was heard of one route.
@@ -85,11 +88,12 @@ type route struct {
 	shapes map[string]int // how often each has succeeded
 	marks  map[string]bool
 	kept   int
+	isGET  bool
 	Missed
 }
 
 func newRecorder(s stores, names Names) *recorder {
-	return &recorder{stores: s, names: names, routes: map[string]*route{}, turn: make(chan struct{}, 1)}
+	return &recorder{stores: s, names: names, routes: map[string]*route{}, ofGETs: map[string]bool{}, turn: make(chan struct{}, 1)}
 }
 
 var changing = []string{http.MethodPost, http.MethodPut, http.MethodPatch, http.MethodDelete}
@@ -128,7 +132,7 @@ func (r *recorder) begin(ctx context.Context, req Request) (end func(int, []byte
 			r.locked(func() { of.refused(status) })
 		case state != nil:
 			changed := changes(false)
-			if len(changed) == 0 {
+			if len(changed) == 0 && !of.isGET {
 				changed = changes(true)
 			}
 			r.locked(func() { r.keep(of, &Kept{Request: req, Route: of.Name, State: state, Changes: changed}) })
@@ -143,14 +147,21 @@ func (r *recorder) note(req Request) (of *route, wanted func() bool) {
 	if r.Heard++; len(req.credentials()) > 0 && len(r.senders) < mostHeard {
 		r.senders = append(r.senders, req.credentials())
 	}
-	if !slices.Contains(changing, req.Method) {
+	isGET := req.Method == http.MethodGet
+	if !slices.Contains(changing, req.Method) && (!isGET || r.gets == mostGETs) {
 		return nil, nil
 	}
 	name := r.names.of(req)
 	if r.routes[name] == nil {
-		r.routes[name] = &route{shapes: map[string]int{}, marks: map[string]bool{}, Missed: Missed{Name: name}}
+		r.routes[name] = &route{shapes: map[string]int{}, marks: map[string]bool{}, isGET: isGET, Missed: Missed{Name: name}}
 	}
-	of = r.routes[name]
+	if of = r.routes[name]; isGET { // few of them change something, so one success decides
+		of.marks = r.ofGETs
+		if len(of.shapes) > 0 {
+			return nil, nil
+		}
+		r.gets++
+	}
 	return of, func() bool {
 		r.mu.Lock()
 		defer r.mu.Unlock()
@@ -262,7 +273,7 @@ func (r *recorder) result() Recording {
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(r.routes)) {
-		if of := r.routes[name]; of.kept == 0 && !r.isWrongCall(of) {
+		if of := r.routes[name]; of.kept == 0 && !of.isGET && !r.isWrongCall(of) {
 			out.Missed = append(out.Missed, of.Missed)
 		}
 	}

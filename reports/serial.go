@@ -53,8 +53,12 @@ func WritePairs(w io.Writer, p schedule.Pairs) error {
 	p = escapeResult(p)
 	var b bytes.Buffer
 	fmt.Fprintf(&b, "%s\n", p.Name)
+	var gaps []string // of the pairs that have passed
 	for _, pair := range p.Pairs {
 		exit := pair.Result.Exit()
+		if exit == verdict.ExitHeld {
+			gaps = schedule.AddNew(gaps, pair.Result.NotChecked...)
+		}
 		fmt.Fprintf(&b, "%s %s", exitGlyphs[exit], strings.Join(pair.Endpoints, " and "))
 		if damage := pair.Damage(); damage > 0 {
 			fmt.Fprintf(&b, ": %s", damage)
@@ -72,6 +76,9 @@ func WritePairs(w io.Writer, p schedule.Pairs) error {
 				}
 			}
 		}
+	}
+	for _, gap := range coverage(nil, gaps) {
+		fmt.Fprintln(&b, strings.Join(wrapLines(gap, columns-2, 2), "\n  "))
 	}
 	fmt.Fprintf(&b, "%s\n", p.Sentence())
 	_, err := w.Write(b.Bytes())

@@ -113,7 +113,7 @@ func TestADatabaseFileOfDataReplacesThatOfTheProjectOnlyInTheTest(t *testing.T) 
 	}
 	before := d.files(t)
 	flags := firstLine("--only", "answers", "--time", "1h", "--data", "../data/dev.db", "--seed-with", "INSERT INTO copied VALUES (1)")
-	d.expect(t, "DB=dev.db", flags, verdict.ExitHeld, "a copy of ../data/dev.db", "1 compared")
+	d.expect(t, "DB=dev.db", flags, verdict.ExitHeld, "a copy of ../data/dev.db", "Checked: orders.")
 	if !maps.Equal(before, d.files(t)) {
 		t.Error("a file of the user has changed")
 	}

@@ -180,7 +180,7 @@ func TestWithoutAViewNoFoundCommandRunsAndNoDatabaseChanges(t *testing.T) {
 func TestAServiceKeepsItsOwnURLOfADatabaseFile(t *testing.T) {
 	t.Parallel()
 	d := newDeveloper(t)
-	d.expect(t, "DATABASE_URL=sqlite:///dev.db", firstLine("--only", "race"), 0, "gets a copy of ./dev.db", "1 compared")
+	d.expect(t, "DATABASE_URL=sqlite:///dev.db", firstLine("--only", "race"), 0, "gets a copy of ./dev.db", "Checked: orders.")
 }
 
 func TestACompanionThatCannotStartIsAStartUpError(t *testing.T) {

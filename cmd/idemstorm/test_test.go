@@ -36,7 +36,7 @@ func TestTheDemoPassesACorrectServerAndCatchesTwoBrokenOnes(t *testing.T) {
 	demo := exec.CommandContext(t.Context(), "bash", filepath.Join(startedIn, repository, "cmd/scripts/demo"), program)
 	demo.Dir, demo.Env = t.TempDir(), append(os.Environ(), "NO_COLOR=1")
 	shown, err := demo.CombinedOutput()
-	if want := `(?s)✓ race +passed.*FAILED at-most-once.*Both requests read .exists = false. \(steps 3 and 4\).*✗ explore +failed`; err != nil || !regexp.MustCompile(want).Match(shown) {
+	if want := `(?s)✓ race +passed.*FAILED at-most-once.*Both requests read .exists = false. \(steps 3 and 4\).*✗ POST /payments: two at once.*✗ POST /wallet/transfers: two different requests`; err != nil || !regexp.MustCompile(want).Match(shown) {
 		t.Fatalf("%v:\n%s", err, shown)
 	}
 	for _, dir := range []string{"correct/race", "broken", "own"} {

@@ -1,6 +1,7 @@
 package target
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -55,6 +56,12 @@ func (e Endpoint) hasSettings() bool {
 	return e.Key != nil || e.Contract != nil || e.Webhook != nil || e.Setup != nil
 }
 
+// refusesWithoutKey reports whether an endpoint has no key, and still knows a repetition: by a value that is
+// new in each of its requests.
+func (e Endpoint) refusesWithoutKey(ofFile Contract) bool {
+	return e.NoKey && e.Key == nil && strings.Contains(e.Path+e.Body.Text, "{{") && cmp.Or(e.Contract, &ofFile).Replay.Does == "refuses"
+}
+
 // narrow makes a decoded file the target of one route; "" is the main one. That one keeps the endpoints which it can
 // send with its settings, for the scenarios that use several.
 func (t *Target) narrow(route, origin string) error {
@@ -82,7 +89,12 @@ func (t *Target) narrow(route, origin string) error {
 		if !found {
 			return fmt.Errorf("endpoints: there is no %q; there are: %s", route, strings.Join(t.declared, ", "))
 		}
-		t.Endpoints, settings = maps.Clone(t.Endpoints), RouteSettings{e.Key, e.Contract, e.Webhook}
+		t.Endpoints = maps.Clone(t.Endpoints)
+		if isAlone := len(t.declared) == 1 || route != t.declared[0]; isAlone && e.refusesWithoutKey(t.Contract) {
+			e.NoKey, e.Key = false, &Key{In: KeyInNone}
+			t.Endpoints[route] = e
+		}
+		settings = RouteSettings{e.Key, e.Contract, e.Webhook}
 		maps.DeleteFunc(t.Endpoints, func(name string, other Endpoint) bool {
 			return name != route && (route != t.declared[0] || e.hasSettings() || other.hasSettings())
 		})

@@ -1,6 +1,7 @@
 package target_test
 
 import (
+	"errors"
 	"slices"
 	"strings"
 	"testing"
@@ -41,5 +42,27 @@ func TestAFileWithRoutesIsRefusedWithItsField(t *testing.T) {
 		if _, err := target.Parse("idemstorm.yaml", []byte(text)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)
 		}
+	}
+}
+
+func TestAnEndpointThatRefusesARepeatWithoutAKeyIsKnownByItsRequest(t *testing.T) {
+	const file = "version: 3\nstart: {command: serve}\nendpoints: {close: {path: '/close/{{unique}}', no_key: true}}\n"
+	for lines, want := range map[string]bool{"": false, "contract: {replay: {does: refuses, status: [409]}}\n": true} {
+		got, err := target.Parse("idemstorm.yaml", []byte(file+lines))
+		if err != nil || got.Key.In == target.KeyInNone != want || got.AllEndpoints()[0].NoKey == want {
+			t.Errorf("with %q: %v, %+v", lines, err, got.Key)
+		}
+	}
+}
+
+func TestTheWordThatBeginsAPathIsNoSecret(t *testing.T) {
+	t.Setenv("ROUTE", "bookings")
+	t.Setenv("HOOK", "sesameopens")
+	got, err := target.Parse("idemstorm.yaml", []byte("version: 3\nstart: {command: serve}\nrequest: {path: '/${ROUTE}/${HOOK}'}\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if said := got.Redactor().Error(errors.New("/bookings/sesameopens")).Error(); !strings.HasPrefix(said, "/bookings/") || strings.Contains(said, "sesame") {
+		t.Error(said)
 	}
 }

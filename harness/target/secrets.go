@@ -21,7 +21,7 @@ func (t Target) Redactor() *redact.Redactor {
 
 func (t Target) newRedactor() *redact.Redactor {
 	r := redact.New(t.Redact...)
-	r.Add(t.EnvironmentValues()...)
+	r.Add(slices.DeleteFunc(slices.Clone(t.EnvironmentValues()), t.namesRoute)...)
 	r.Add(t.Webhook.Secret)
 	for _, call := range t.Calls {
 		for _, w := range call.Webhooks {
@@ -46,6 +46,18 @@ func (t Target) newRedactor() *redact.Redactor {
 
 	t.addByOrigin(r)
 	return r
+}
+
+var plainWord = regexp.MustCompile(`^[a-z][a-z_-]{0,19}$`)
+
+// namesRoute reports whether a value is a word with which the path of an endpoint begins. No credential stands there.
+func (t Target) namesRoute(value string) bool {
+	for _, e := range t.fileEndpoints() {
+		if first, _, _ := strings.Cut(strings.TrimPrefix(e.Path, "/"), "/"); first == value {
+			return plainWord.MatchString(value)
+		}
+	}
+	return false
 }
 
 // addByOrigin adds the secrets of the environment, the env file, headers and queries, whatever their names are. The

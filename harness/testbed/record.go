@@ -112,14 +112,11 @@ func (b *Testbed) State(ctx context.Context) (*userdata.State, error) {
 		if n.Driver.Data.Export == nil || n.Name == keyStore {
 			continue
 		}
-		address, dialled := b.PostgresDSN(), ""
-		if n != b.SQLStore() || address == "" {
-			route, err := b.Connect(ctx, n, 0)
-			if err != nil {
-				return nil, err
-			}
-			address = route.URL()
+		address, err := b.addressOf(ctx, n)
+		if err != nil {
+			return nil, err
 		}
+		dialled := ""
 		if target.IsStoreAddress(n.Name) {
 			dialled = n.Name
 		}

@@ -177,8 +177,14 @@ func (p played) lostClaim() Cause {
 	if len(work) == 0 {
 		return Cause{}
 	}
+	// What comes before the first look for the key is done for each attempt, as the renewal of a session is.
+	look := p.first(func(a *access) bool { return a.Actor == claim.Actor && a.object == claim.object })
+	if guarded := slices.DeleteFunc(slices.Clone(work), func(a *access) bool { return a.number < look.number }); len(guarded) > 0 && look != claim {
+		work = guarded
+	}
 	c := explain("", numbers(append([]*access{claim}, work...)), "In step %d, %s found the key taken in %s, but it committed %s.",
 		claim.number, p.Actors[claim.Actor], claim.object, list(work))
+	c.Cited = []int{p.twin(work[len(work)-1]).number}
 	switch {
 	case work[len(work)-1].number < claim.number:
 		c.Advice = claimFirst

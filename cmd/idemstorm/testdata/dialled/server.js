@@ -1,4 +1,4 @@
-// An order service with addresses of its own, its migration and its worker. MISTAKE=points counts each attempt in
+// An order service with addresses of its own, its migration and its worker. MISTAKE=points spends points at each attempt in
 // Redis, and MISTAKE=worker ships without a claim.
 const fs = require('node:fs'), http = require('node:http'), net = require('node:net')
 const { Pool } = require('./pg')
@@ -55,7 +55,7 @@ const serve = () => http.createServer(async (request, response) => {
       await redis(env.PAGES_URL, 'FLUSHALL')
       await redis(env.REDIS_URL, 'RENAME', `order:${key}`, `order:${key}`) // it fails if the key is gone
     }
-    if (env.MISTAKE === 'points') await redis(env.REDIS_URL ?? `redis://${env.POINTS_HOST ?? 'points'}:${env.POINTS_PORT}`, 'INCRBY', 'points', '25')
+    if (env.MISTAKE === 'points') await redis(env.REDIS_URL ?? `redis://${env.POINTS_HOST ?? 'points'}:${env.POINTS_PORT}`, 'DECRBY', 'points', '25')
     response.writeHead(201, { 'Content-Type': 'application/json' }).end(JSON.stringify({ id }))
   } catch {
     response.writeHead(503).end()

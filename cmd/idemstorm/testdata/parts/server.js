@@ -1,5 +1,5 @@
 // An order service that takes its addresses in parts from .env. Its migration empties both stores. With MISTAKE, each
-// attempt adds points in Redis.
+// attempt spends points in Redis.
 const fs = require('node:fs'), http = require('node:http'), net = require('node:net')
 const { Pool } = require('./pg')
 
@@ -27,7 +27,7 @@ async function order(request, response) {
   try {
     await pool.query('INSERT INTO orders (idem_key) VALUES ($1) ON CONFLICT DO NOTHING', [key])
     const [[id]] = await pool.query('SELECT id FROM orders WHERE idem_key = $1', [key])
-    await (env.MISTAKE ? redis('INCRBY', 'points', '25') : redis('SET', `order:${key}`, id))
+    await (env.MISTAKE ? redis('DECRBY', 'points', '25') : redis('SET', `order:${key}`, id))
     response.writeHead(201, { 'Content-Type': 'application/json' }).end(JSON.stringify({ id }))
   } catch {
     response.writeHead(503).end()

@@ -1,7 +1,6 @@
 package target
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -56,10 +55,11 @@ func (e Endpoint) hasSettings() bool {
 	return e.Key != nil || e.Contract != nil || e.Webhook != nil || e.Setup != nil
 }
 
-// refusesWithoutKey reports whether an endpoint has no key, and still knows a repetition: by a value that is
-// new in each of its requests.
-func (e Endpoint) refusesWithoutKey(ofFile Contract) bool {
-	return e.NoKey && e.Key == nil && strings.Contains(e.Path+e.Body.Text, "{{") && cmp.Or(e.Contract, &ofFile).Replay.Does == "refuses"
+// refusesWithoutKey reports whether an endpoint has no key, and still knows a repetition: by a value that is new in each
+// of its operations.
+func (t Target) refusesWithoutKey(e Endpoint) bool {
+	isNew := strings.Contains(e.Path+e.Body.Text, "{{unique}}") || len(t.Steps(SetupForKey)) > 0
+	return e.NoKey && isNew && !e.hasSettings() && t.Contract.Replay.Does == "refuses"
 }
 
 // narrow makes a decoded file the target of one route; "" is the main one. That one keeps the endpoints which it can
@@ -90,7 +90,7 @@ func (t *Target) narrow(route, origin string) error {
 			return fmt.Errorf("endpoints: there is no %q; there are: %s", route, strings.Join(t.declared, ", "))
 		}
 		t.Endpoints = maps.Clone(t.Endpoints)
-		if isAlone := len(t.declared) == 1 || route != t.declared[0]; isAlone && e.refusesWithoutKey(t.Contract) {
+		if isAlone := len(t.declared) == 1 || route != t.declared[0]; isAlone && t.refusesWithoutKey(e) {
 			e.NoKey, e.Key = false, &Key{In: KeyInNone}
 			t.Endpoints[route] = e
 		}

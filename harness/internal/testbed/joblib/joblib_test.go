@@ -161,7 +161,7 @@ func TestAQueueIsNamedIfItGetsAnotherJobThatIsDueAfterTheTest(t *testing.T) {
 		}
 	}
 	if got := (*Tracker)(nil).WatchLater(t.Context())(); len(got) > 0 {
-		t.Errorf("without a tracker: %q", got)
+		t.Errorf("without a tracker: %v", got)
 	}
 }
 

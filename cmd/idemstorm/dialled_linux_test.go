@@ -144,7 +144,7 @@ func TestAProjectWithComposeAndAProcfileNeedsOnlyACurlLine(t *testing.T) {
 		t.Run(mistake, func(t *testing.T) {
 			t.Parallel()
 			f := shop
-			f.env, f.exit = "MISTAKE="+mistake, exit
+			f.env, f.exit = "LAGS=1 MISTAKE="+mistake, exit
 			f.stage = "race"
 			f.test(t)
 		})

@@ -51,18 +51,22 @@ func (r *run) awaitEffects(ctx context.Context) error {
 	onlyMessages := r.bed.FeedsItself() && r.Target.Effects() == 0
 	onlyCalls := within == 0 && service.CalledCompanions(r.bed) == len(r.Target.Companions) // no work has followed an answer
 	again := r.hasWorkerKill() && !onlyMessages && !onlyCalls                               // jobs come again that may have had their effect
-	if within == 0 && !again {
-		return nil
-	}
-	r.Progress.Phase("wait for effects", 0)
-	defer r.Progress.Done()
 	ctx, end := linger.Past(ctx)
 	defer end()
 	acked, err := r.ackedKeys()
-	if err == nil {
-		err = r.awaitWork(ctx, maps.Clone(acked), within, again)
+	if err != nil {
+		return err
 	}
-	if err != nil || ctx.Err() != nil {
+	if within == 0 && !again {
+		// A worker that was prompt for single requests may fall behind under load, and so may one inside the server.
+		if hasWorker := !onlyCalls && !onlyMessages; !hasWorker && (len(r.Scenario.Faults) > 0 || !r.lacksEffects(ctx, len(acked))) {
+			return nil
+		}
+		within = service.Promptly
+	}
+	r.Progress.Phase("wait for effects", 0)
+	defer r.Progress.Done()
+	if err := r.awaitWork(ctx, maps.Clone(acked), within, again); err != nil || ctx.Err() != nil {
 		return err
 	}
 	if ended, err := r.endLeases(ctx, len(acked)); err != nil || !ended {

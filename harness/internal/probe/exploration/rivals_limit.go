@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"math"
 	"net/http"
@@ -11,7 +12,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
+
+	"github.com/idemstorm/idemstorm/harness/invariant"
 
 	"github.com/idemstorm/idemstorm/harness/target"
 
@@ -26,21 +28,20 @@ import (
 // This file finds the state in which one more operation succeeds, and a second one is refused.
 
 const (
-	mostInRow     = 16      // operations; a further limit is brought near
-	farAway       = 1 << 30 // a number that fits a column of 32 bits
-	approachedFor = 10 * time.Second
+	mostInRow = 16      // operations; a further limit is brought near
+	farAway   = 1 << 30 // a number that fits a column of 32 bits
 )
 
 // approach changes the state or the request, after a rewind.
 type approach func(context.Context) error
 
 // approachLimit makes that state the beginning. It tries more operations, another value in a row that an operation
-// moves, and a larger amount. The beginning stays if none of them leads to a refusal.
+// moves, and a larger amount. The beginning stays if none of them leads to a refusal. Only counts bound the search.
 func (c *requestGroup) approachLimit(ctx context.Context) error {
 	if _, err := c.try(ctx, 0); err != nil {
 		return err
 	}
-	s := &limitSearch{requestGroup: c, undone: c.x.beginning.Undone(), until: time.Now().Add(approachedFor)}
+	s := &limitSearch{requestGroup: c, undone: c.x.beginning.Undone()}
 	for near := range s.approaches(ctx) {
 		fit := s.fit(ctx, near, mostInRow)
 		if fit == 0 || fit == mostInRow {
@@ -49,20 +50,22 @@ func (c *requestGroup) approachLimit(ctx context.Context) error {
 		if s.fit(ctx, near, fit-1); s.err != nil {
 			break
 		}
-		s.changed = false
+		if s.changed = false; s.changes != "" {
+			s.x.judge.Note(invariant.Judgement{Assumed: []string{s.changes + ", which brings a limit near, can also come about in use"}})
+		}
 		if s.err = errors.Join(s.awaitJobs(ctx), s.closeRecorder(ctx)); s.err == nil {
 			s.err = errors.Join(s.x.takeBeginning(ctx), s.x.keyRows.skip(ctx))
 		}
 		return s.err
 	}
 	c.edit = nil
-	return errors.Join(s.err, s.closeRecorder(ctx))
+	return errors.Join(cmp.Or(s.err, ctx.Err()), s.closeRecorder(ctx))
 }
 
 type limitSearch struct {
 	*requestGroup
 	undone   []store.RowChange // by one operation
-	until    time.Time
+	changes  string            // what the last approach has set, in words; "" for nothing
 	recorder *capture.Recorder // sets values; nil until it is needed
 	err      error
 }
@@ -74,13 +77,13 @@ func (s *limitSearch) closeRecorder(ctx context.Context) (err error) {
 	return err
 }
 
-// fit counts the operations that succeed in a row, up to most. What only a rate limit or the time ends counts as most.
+// fit counts the operations that succeed in a row, up to most. What only a rate limit ends counts as most.
 func (s *limitSearch) fit(ctx context.Context, near approach, most int) (n int) {
 	if _, err := s.fresh(ctx); err != nil {
 		s.err = err
 		return 0
 	}
-	if s.edit = nil; near(ctx) != nil {
+	if s.edit, s.changes = nil, ""; near(ctx) != nil {
 		return 0
 	}
 	keys, seeds := slices.Clone(s.keys), slices.Clone(s.seeds)
@@ -90,7 +93,7 @@ func (s *limitSearch) fit(ctx context.Context, near approach, most int) (n int) 
 			s.seeds[0] = s.keys[0]
 		}
 		switch status := s.send(ctx, 0).Answer.Status; {
-		case status == http.StatusTooManyRequests, most == mostInRow && time.Now().After(s.until):
+		case status == http.StatusTooManyRequests:
 			return most
 		case !contract.Success(status):
 			return n
@@ -100,7 +103,7 @@ func (s *limitSearch) fit(ctx context.Context, near approach, most int) (n int) 
 }
 
 func (s *limitSearch) goesOn(ctx context.Context) bool {
-	return s.err == nil && ctx.Err() == nil && time.Now().Before(s.until)
+	return s.err == nil && ctx.Err() == nil
 }
 
 func (s *limitSearch) approaches(ctx context.Context) func(yield func(approach) bool) {
@@ -121,6 +124,7 @@ func (s *limitSearch) approaches(ctx context.Context) func(yield func(approach) 
 		for position, amount := range s.amounts() {
 			ask := func(value int64) approach {
 				return func(context.Context) error {
+					s.changes = fmt.Sprintf("a request with the amount %d in place of %d", value, amount)
 					s.edit = func(body string) string { return withNumber(body, position, value) }
 					return nil
 				}
@@ -190,6 +194,7 @@ func (s *limitSearch) set(ctx context.Context, n movedNumber, value int64) (err 
 			return err
 		}
 	}
+	s.changes = fmt.Sprintf("the value %d in %s.%s", value, n.row.Table, n.column)
 	lease := effect.Lease{Table: n.row.Table}
 	for _, column := range append(slices.Clone(n.row.Key), n.column) {
 		is := gjson.GetBytes(n.row.Row, gjson.Escape(column))

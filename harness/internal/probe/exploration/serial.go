@@ -250,7 +250,8 @@ func (c *requestGroup) send(ctx context.Context, request int) explore.Play {
 
 // values are what the placeholders of a request stand for. All requests use the same position.
 func (c *requestGroup) values(request int) target.Values {
-	v := target.Values{Seed: c.seeds[request], Saved: c.saved}
+	// Rivals ask for equal amounts, so that a limit which is near for one of them admits either.
+	v := target.Values{Seed: c.seeds[request], Saved: c.saved, Alike: c.x.opts.rivals != nil && !c.x.inTurn}
 	if len(c.keys) > 0 {
 		v.Key = c.keys[request]
 	}

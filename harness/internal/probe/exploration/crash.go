@@ -301,10 +301,12 @@ func (x *crashRun) judgePoint(ctx context.Context, c explore.Case, plays []explo
 	if sent := plays[0].Sent; err == nil && !x.isCostly(facts) && contract.Success(sent[len(sent)-1].Status) && !x.lacksWork(ctx) {
 		// The key may have been lost, although its request succeeded. That is asked last: a second execution would hide
 		// that the first one is gone.
-		again := x.ask(ctx, x.retryClient(), c)
-		again.Settle = true
 		plays = slices.Clone(plays)
-		plays[0].Sent = append(slices.Clone(sent), again)
+		plays[0] = x.withRetry(ctx, c, plays[0])
+		if again := plays[0].Sent[len(sent)]; again.Status == 0 && time.Duration(again.DoneNS-again.SentNS) >= answeredWithin-longEnough && ctx.Err() == nil {
+			x.judge.Note(invariant.Judgement{Open: []string{fmt.Sprintf(
+				"after a fault, a key had its success, and one more retry got no answer within %v. A lock may have stayed", answeredWithin)}})
+		}
 		if x.needsWarmUp { // the request may have met a broken connection
 			plays = x.askUntilFinal(ctx, c, plays, longEnough)
 		}

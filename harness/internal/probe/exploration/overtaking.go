@@ -2,7 +2,11 @@ package exploration
 
 import (
 	"context"
+	"fmt"
 	"time"
+
+	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
+	"github.com/idemstorm/idemstorm/harness/invariant"
 
 	"github.com/idemstorm/idemstorm/harness/explore"
 )
@@ -22,7 +26,10 @@ func (x *crashRun) slowStep(ctx context.Context) explore.Fault {
 		defer cancel()
 		if x.bed.Backlog(waiting) > 0 {
 			x.stage.ResumeJobs()
-			x.bed.AwaitConsumers(waiting)
+			if x.bed.AwaitConsumers(waiting); waiting.Err() != nil && ctx.Err() == nil && service.WaitingForLocks(ctx, x.bed) == 0 {
+				x.judge.Note(invariant.Judgement{NotChecked: []string{fmt.Sprintf(
+					"what a job does that ends before the commit of its request: it had not ended after %v", overtakesWithin)}})
+			}
 		}
 		return ctx.Err()
 	}}

@@ -8,6 +8,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
+
 	"github.com/idemstorm/idemstorm/harness/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/result"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/rewinder"
@@ -145,13 +147,14 @@ func (x *Exploration) stall(ctx context.Context, s explore.Scenario, steps int, 
 	return out, errors.Join(err, finishing)
 }
 
-// awaitRetries returns when ctx ends, or when the retries must be waiting for a lock of the held request: their time is
-// over, or they have fallen silent while they age its claim.
+// awaitRetries returns when ctx ends, when the time of the retries is over, or when the database shows that they wait for
+// a lock while they age the claim of the held request. Silence alone may be a slow handler.
 func (x *Exploration) awaitRetries(ctx context.Context, during time.Duration, isAgeing *atomic.Bool) {
 	ctx, cancel := context.WithTimeout(ctx, during+longEnough)
 	defer cancel()
 	hasSent := rewinder.HasSent(x.bed)
-	_, _ = tracker.End{Quiet: longEnough, Changed: func() bool { return hasSent() || !isAgeing.Load() }}.Await(ctx)
+	goOn := func() bool { return hasSent() || !isAgeing.Load() || service.WaitingForLocks(ctx, x.bed) == 0 }
+	_, _ = tracker.End{Quiet: longEnough, Changed: goOn}.Await(ctx)
 }
 
 // retryFor repeats a request until it has a final answer, at least once. It clears isAgeing when it begins to really wait.

@@ -207,9 +207,12 @@ func (r *hold) Release(answered bool) {
 	close(r.release)
 }
 
-// Waiting implements loadgen.Holder. Without an answer of the database, nobody is known to wait.
-func (h *Holder) Waiting(ctx context.Context) (n int) {
-	for _, locks := range store.Having[step.LockWatcher](h.bed.Attached()) {
+// Waiting implements loadgen.Holder.
+func (h *Holder) Waiting(ctx context.Context) int { return WaitingForLocks(ctx, h.bed) }
+
+// WaitingForLocks counts the sessions that do so. Without an answer of the database, nobody is known to wait.
+func WaitingForLocks(ctx context.Context, bed *testbed.Testbed) (n int) {
+	for _, locks := range store.Having[step.LockWatcher](bed.Attached()) {
 		waiting, _ := locks.Waiting(ctx)
 		n += waiting
 	}

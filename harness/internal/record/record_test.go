@@ -101,6 +101,20 @@ func TestFewerTablesAndAGETWithChangesOfItsOwnAreKept(t *testing.T) {
 	}
 }
 
+func TestARouteThatPromisesWorkIsKeptWithoutAChange(t *testing.T) {
+	s := &fakeStores{}
+	r := newRecorder(s, Names{})
+	s.send(t, r, "/exports", `{}`, 202)
+	s.send(t, r, "/imports", `{"kind": "empty"}`, 202)
+	s.send(t, r, "/imports", `{"kind": "full"}`, 202, "rows")
+	s.changes = nil
+	r.begin(t.Context(), Request{Method: "POST", Path: "/payouts", Header: http.Header{"Idempotency-Key": {"a"}}})(200, nil)
+	want := []string{`POST /imports {"kind": "full"}`, "POST /exports {}", "POST /payouts "}
+	if got := outcome(r.result()); !slices.Equal(got, want) {
+		t.Errorf("got %q\nwant %q", got, want)
+	}
+}
+
 func TestARecordingPastItsLimitSaysSo(t *testing.T) {
 	s := &fakeStores{size: mostBytes}
 	r := newRecorder(s, Names{})

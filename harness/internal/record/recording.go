@@ -10,6 +10,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/callkey"
+
 	"github.com/tidwall/gjson"
 
 	"github.com/idemstorm/idemstorm/harness/contract"
@@ -89,6 +92,8 @@ type route struct {
 	marks  map[string]bool
 	kept   int
 	isGET  bool
+	// promised is a success whose key or answer says that it has work. If none shows a change, its own test waits for that.
+	promised *Kept
 	Missed
 }
 
@@ -135,7 +140,14 @@ func (r *recorder) begin(ctx context.Context, req Request) (end func(int, []byte
 			if len(changed) == 0 && !of.isGET {
 				changed = changes(true)
 			}
-			r.locked(func() { r.keep(of, &Kept{Request: req, Route: of.Name, State: state, Changes: changed}) })
+			k := &Kept{Request: req, Route: of.Name, State: state, Changes: changed}
+			r.locked(func() {
+				if of.promised == nil && !of.isGET && (status == http.StatusAccepted || callkey.Rule{Guess: true}.Find(req.Header, callkey.Params{}).Value != "") {
+					of.promised = k
+				}
+				k.at = len(r.senders) - 1
+				r.keep(of, k)
+			})
 		}
 	}
 }
@@ -148,7 +160,7 @@ func (r *recorder) note(req Request) (of *route, wanted func() bool) {
 		r.senders = append(r.senders, req.credentials())
 	}
 	isGET := req.Method == http.MethodGet
-	if !slices.Contains(changing, req.Method) && (!isGET || r.gets == mostGETs) {
+	if !slices.Contains(changing, req.Method) && (!isGET || r.gets > mostGETs) {
 		return nil, nil
 	}
 	name := r.names.of(req)
@@ -160,7 +172,10 @@ func (r *recorder) note(req Request) (of *route, wanted func() bool) {
 		if len(of.shapes) > 0 {
 			return nil, nil
 		}
-		r.gets++
+		if r.gets++; r.gets > mostGETs {
+			r.Missed = append(r.Missed, Missed{Name: "further GETs", Why: fmt.Sprintf("only the first %d are looked at", mostGETs), Reads: true})
+			return nil, nil
+		}
 	}
 	return of, func() bool {
 		r.mu.Lock()
@@ -206,7 +221,7 @@ func (of *route) refused(status int) {
 // keep keeps a success if it has changed a table or a column that the other requests of its route have not.
 func (r *recorder) keep(of *route, k *Kept) {
 	if of.shapes[k.shape()]++; len(k.Changes) == 0 {
-		of.miss("it changed nothing in the stores of the test", true)
+		of.miss(fmt.Sprintf("it changed nothing in the stores of the test within %v of its answer", service.Promptly), true)
 		of.Succeeded = true
 		return
 	}
@@ -227,7 +242,7 @@ func (r *recorder) keep(of *route, k *Kept) {
 	for _, m := range marks {
 		of.marks[m] = true
 	}
-	if k.Name, k.at, of.kept = of.Name, len(r.senders)-1, of.kept+1; of.kept > 1 {
+	if k.Name, of.kept = of.Name, of.kept+1; of.kept > 1 {
 		k.Name += fmt.Sprintf(" #%d", of.kept)
 	}
 	r.Kept = append(r.Kept, k)
@@ -261,6 +276,11 @@ func marksOf(changes []effect.Change) (marks []string) {
 func (r *recorder) result() Recording {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	for _, name := range slices.Sorted(maps.Keys(r.routes)) {
+		if of := r.routes[name]; of.kept == 0 && of.promised != nil && r.Full == "" {
+			of.promised.Name, of.kept, r.Kept = name, 1, append(r.Kept, of.promised)
+		}
+	}
 	out := r.Recording
 	for _, k := range out.Kept {
 		k.Senders = r.sendersNear(k)

@@ -11,64 +11,15 @@ import (
 	"github.com/idemstorm/idemstorm/harness/combined"
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/schedule"
-	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/verdict"
 )
 
-// Combined is the result of `idemstorm test`, with the methods that show it. See combined.Result.
-type Combined struct {
-	Name, Target string // of the service, and its target file
-	Budget, Took time.Duration
-	Stages       []Stage
-	Accept       []target.Accepted
-	Consumer     bool // the operations are messages
-	Network      verdict.Network
-	Untested     []string // endpoints
-	Depth        combined.Depth
-
-	Request             string // the tested one
-	Routes              []combined.Route
-	MayRepeat, Declined []string // names of routes
-}
-
-// Stage is one part of a Combined.
-type Stage combined.Stage
-
-// NewCombined prepares a result to be shown.
-func NewCombined(r combined.Result) Combined {
-	c := Combined{Name: r.Name, Target: r.Target, Budget: r.Budget, Took: r.Took, Accept: r.Accept, Consumer: r.Consumer, Network: r.Network}
-	c.Untested, c.Depth, c.Request = r.Untested, r.Depth, r.Request
-	c.Routes, c.MayRepeat, c.Declined = r.Routes, r.MayRepeat, r.Declined
-	for _, s := range r.Stages {
-		c.Stages = append(c.Stages, Stage(s))
-	}
-	return c
-}
-
-// Result is what NewCombined was given.
-func (c Combined) Result() combined.Result {
-	r := combined.Result{Name: c.Name, Target: c.Target, Budget: c.Budget, Took: c.Took, Accept: c.Accept, Consumer: c.Consumer, Network: c.Network}
-	r.Untested, r.Depth, r.Request = c.Untested, c.Depth, c.Request
-	r.Routes, r.MayRepeat, r.Declined = c.Routes, c.MayRepeat, c.Declined
-	for _, s := range c.Stages {
-		r.Stages = append(r.Stages, combined.Stage(s))
-	}
-	return r
-}
-
-func (c Combined) words() contract.Words { return contract.WordsOf(c.Consumer) }
-
-// Exit is the exit code, which package combined decides.
-func (c Combined) Exit() int { return c.Result().Judge().Exit }
-
-// Exit is the exit code of this stage by itself, which package combined decides.
-func (s Stage) Exit(accepted []target.Accepted) int { return combined.Stage(s).Exit(accepted) }
-
-// combinedView is a Combined as all formats show it.
+// combinedView is the result of a test as all formats show it.
 type combinedView struct {
-	Combined
+	combined.Result
 	Exit               int
 	Word, Glyph, Title string
+	open               string // why an inconclusive test has not passed, in a clause
 	Rows               []stageRow
 	Findings           []stageFinding // accepted ones last
 	Questions          []combined.Question
@@ -89,7 +40,7 @@ type combinedView struct {
 
 // stageRow is a judged stage.
 type stageRow struct {
-	Stage
+	combined.Stage
 	Status      verdict.Status
 	Word, Tried string
 	Findings    []stageFinding
@@ -105,22 +56,23 @@ func (r stageRow) Page() string {
 	return path.Join(r.folder, r.Name, HTMLFile)
 }
 
-// view is viewIn for a test whose folder is not known.
-func (c Combined) view() combinedView { return c.viewIn("DIR") }
-
-func (c Combined) viewIn(dir string) combinedView { return c.viewOf(dir, "") }
-
-// viewOf is that of a test whose stages are in a folder below dir.
-func (c Combined) viewOf(dir, folder string) combinedView {
-	judged := escapeResult(c.Result().Judge())
-	v := combinedView{
-		Combined: escapeResult(c), Exit: judged.Exit, Word: exitWords[judged.Exit], Glyph: exitGlyphs[judged.Exit], dir: dir,
+// judgeTest begins the view of a test that is saved in dir: all but its stages and questions.
+func judgeTest(r combined.Result, dir string) (combinedView, combined.Verdict) {
+	judged := escapeResult(r.Judge())
+	return combinedView{
+		Result: escapeResult(r), Exit: judged.Exit, Word: exitWords[judged.Exit], Glyph: exitGlyphs[judged.Exit], dir: dir,
 		Ledger: judged.Ledger, Coverage: coverage(judged.Assumed, judged.NotChecked), Unnamed: coverage(nil, judged.Unnamed),
-	}
-	v.DeadLetters, v.assumptions = deadLetterLines(v.Ledger), len(judged.Assumed)
+		assumptions: len(judged.Assumed),
+	}, judged
+}
+
+// newTest is the view of a test of one route, whose stages are in a folder below dir.
+func newTest(r combined.Result, dir, folder string) combinedView {
+	v, judged := judgeTest(r, dir)
+	v.DeadLetters = deadLetterLines(v.Ledger)
 	var runs []verdict.Run
 	for i, s := range v.Stages {
-		row := newStageRow(s, judged.Stages[i], c.words(), folder)
+		row := newStageRow(s, judged.Stages[i], contract.WordsOf(r.Consumer), folder)
 		v.Rows = append(v.Rows, row)
 		for _, f := range row.Findings {
 			v.addFinding(f)
@@ -139,7 +91,8 @@ func (c Combined) viewOf(dir, folder string) combinedView {
 		v.addQuestion(q)
 	}
 	v.Optional, v.MoreTime = notJudged(runs...), v.moreTime(judged.Complete)
-	v.MoreTime, v.Title = sentence(" ", v.depthLine(), v.MoreTime), v.title()
+	v.MoreTime, v.open = sentence(" ", v.depthLine(), v.MoreTime), v.whatIsOpen()
+	v.Title = v.title()
 	if v.Exit == verdict.ExitHeld && len(v.Untested) > 0 {
 		v.Title += "; " + countOf(len(v.Untested), "other endpoint was left out", "other endpoints were left out")
 	}
@@ -201,7 +154,7 @@ func (v combinedView) outOfTime() bool {
 func (v combinedView) title() string {
 	serious := slices.ContainsFunc(v.Findings, func(f stageFinding) bool { return !f.minor() })
 	switch {
-	case v.Exit == verdict.ExitViolated && len(v.Findings) > 0 && !serious && v.Result().Thorough():
+	case v.Exit == verdict.ExitViolated && len(v.Findings) > 0 && !serious && v.Thorough():
 		return v.Findings[0].Title + "; nothing was executed twice or lost"
 	case v.Exit == verdict.ExitViolated && len(v.Findings) > 0 && !serious:
 		return v.Findings[0].Title + "; the search for doubled and lost work is not complete"
@@ -213,18 +166,29 @@ func (v combinedView) title() string {
 		return "No violation found, except for " + countOf(len(v.Findings), "accepted finding", "accepted findings")
 	case v.Exit == verdict.ExitHeld:
 		return "No violation found"
+	case v.open != "":
+		return "No violation found, but " + v.open
 	case len(v.Questions) == 0, v.outOfTime():
 		return "Not every stage could finish"
-	case len(v.NotRun) > 0 && !v.Rows[0].Fits && !slices.ContainsFunc(v.Rows[1:], func(r stageRow) bool { return r.NotRun == "" }):
-		return "Nothing was tested, because the check did not pass"
-	case !slices.ContainsFunc(v.Questions, func(q combined.Question) bool { return q.Kind != verdict.Disturbed }):
-		return "No violation found, but Idemstorm could not finish a check; test again on an idle machine"
-	case len(v.Questions) == 1 && v.Questions[0].Place != "" && v.Questions[0].Kind != verdict.UndeclaredAnswer:
-		return "No violation found, but a question about " + cut(v.Questions[0].Place, 80) + " is open"
-	case len(v.Review()) == 1 && len(v.Questions) > 1:
-		return fmt.Sprintf("No violation found, but %d questions about %s are open", len(v.Questions), cut(v.Questions[0].Owner, 80))
 	}
-	return "No violation found, but " + countOf(len(v.Questions), "question is open", "questions are open")
+	return "Nothing was tested, because the check did not pass"
+}
+
+// whatIsOpen is "" unless the stages have run, and only questions keep the test from passing.
+func (v combinedView) whatIsOpen() string {
+	switch {
+	case v.Exit == verdict.ExitViolated, v.Exit == verdict.ExitHeld, len(v.Questions) == 0, v.outOfTime():
+		return ""
+	case len(v.NotRun) > 0 && !v.Rows[0].Fits && !slices.ContainsFunc(v.Rows[1:], func(r stageRow) bool { return r.NotRun == "" }):
+		return ""
+	case !slices.ContainsFunc(v.Questions, func(q combined.Question) bool { return q.Kind != verdict.Disturbed }):
+		return "Idemstorm could not finish a check; test again on an idle machine"
+	case len(v.Questions) == 1 && v.Questions[0].Place != "" && v.Questions[0].Kind != verdict.UndeclaredAnswer:
+		return "a question about " + cut(v.Questions[0].Place, 80) + " is open"
+	case len(v.Review()) == 1 && len(v.Questions) > 1:
+		return fmt.Sprintf("%d questions about %s are open", len(v.Questions), cut(v.Questions[0].Owner, 80))
+	}
+	return countOf(len(v.Questions), "question is open", "questions are open")
 }
 
 // addFinding joins findings of scenarios that say the same. A race and a crash point stay apart.
@@ -238,7 +202,7 @@ func (v *combinedView) addFinding(f stageFinding) {
 	v.Findings = append(v.Findings, f)
 }
 
-func newStageRow(s Stage, judged combined.StageVerdict, w contract.Words, folder string) stageRow {
+func newStageRow(s combined.Stage, judged combined.StageVerdict, w contract.Words, folder string) stageRow {
 	row := stageRow{folder: folder, Stage: s, Status: judged.Status, Questions: judged.Questions}
 	switch {
 	case s.NotRun != "":
@@ -341,3 +305,6 @@ func (v combinedView) moreTime(complete bool) string {
 	}
 	return ""
 }
+
+// unknownDir stands in commands for the folder of a test that is not saved yet.
+const unknownDir = "DIR"

@@ -2,38 +2,13 @@ package reports
 
 import (
 	"encoding/xml"
-	"errors"
 	"fmt"
 	"io"
-	"path/filepath"
 	"slices"
 	"strings"
 
-	"github.com/idemstorm/idemstorm/harness/atomicfile"
 	"github.com/idemstorm/idemstorm/harness/verdict"
 )
-
-// Save writes report.html, junit.xml, results.sarif and summary.md into a folder that exists.
-func (c Combined) Save(dir string) error {
-	if len(c.Routes) > 0 {
-		return c.routesIn(dir).save(dir)
-	}
-	v := c.viewIn(dir)
-	return errors.Join(
-		atomicfile.Write(filepath.Join(dir, HTMLFile), v.writeHTML),
-		atomicfile.Write(filepath.Join(dir, JUnitFile), v.writeJUnit),
-		atomicfile.Write(filepath.Join(dir, MarkdownFile), v.writeMarkdown),
-		atomicfile.Write(filepath.Join(dir, SARIFFile), v.writeSARIF),
-	)
-}
-
-// Alerts are the findings, the accepted ones too.
-func (c Combined) Alerts() []Alert {
-	if len(c.Routes) > 0 {
-		return c.routesIn("DIR").alerts()
-	}
-	return c.view().alerts()
-}
 
 func (v combinedView) alerts() (alerts []Alert) {
 	for _, f := range v.Findings {
@@ -47,7 +22,7 @@ func (v combinedView) alerts() (alerts []Alert) {
 	return alerts
 }
 
-func (v combinedView) writeSARIF(w io.Writer) error {
+func testSARIF(w io.Writer, v combinedView) error {
 	warnings := v.reviewLines()
 	if len(v.Untested) > 0 {
 		warnings = append(warnings, v.UntestedLine())
@@ -68,15 +43,15 @@ func (v combinedView) reviewLines() (lines []string) {
 	return lines
 }
 
-func (v combinedView) writeHTML(w io.Writer) error {
+func testHTML(w io.Writer, v combinedView) error {
 	return pages().ExecuteTemplate(w, "combined", struct {
 		pageHead
 		Test combinedView
 	}{newPageHead(strings.ToUpper(v.Word)+": "+v.Name+" – Idemstorm", stylesheet), v})
 }
 
-// writeJUnit writes a case for each stage. One more keeps a test from passing whose stages did not all run.
-func (v combinedView) writeJUnit(w io.Writer) error {
+// testJUnit writes a case for each stage. One more keeps a test from passing whose stages did not all run.
+func testJUnit(w io.Writer, v combinedView) error {
 	suite := junitSuite{Name: v.Name, Properties: []junitProperty{{"exit", fmt.Sprint(v.Exit)}}}
 	class := verdict.Run{Scenario: "test"}
 	for _, row := range v.Rows {
@@ -110,7 +85,7 @@ func (v combinedView) writeSuite(w io.Writer, suite junitSuite) error {
 	return err
 }
 
-func (v combinedView) writeMarkdown(w io.Writer) error {
+func testMarkdown(w io.Writer, v combinedView) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "## %s %s: %s\n\n| stage | result | |\n|---|---|---|\n", v.Glyph, capitalize(v.Word), escapeMarkdown(v.Title))
 	for _, row := range v.Rows {

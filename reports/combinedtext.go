@@ -17,11 +17,11 @@ const combinedLines = 29
 // passLines bounds the summary of a test that has passed.
 const passLines = 10
 
-// WriteLastStage writes the result of the newest stage in one line.
-func (c Combined) WriteLastStage(w io.Writer, t Terminal) error {
-	c.Stages = c.Stages[len(c.Stages)-1:]
+// writeLastStage writes the result of the newest stage in one line.
+func writeLastStage(w io.Writer, t Terminal, r combined.Result) error {
+	r.Stages = r.Stages[len(r.Stages)-1:]
 	p := t.printer()
-	p.stage(c.view().Rows[0])
+	p.stage(newTest(r, unknownDir, "").Rows[0])
 	return p.write(w)
 }
 
@@ -31,19 +31,19 @@ func (p *printer) stage(row stageRow) {
 	p.line(p.styleText(st, head) + fmt.Sprintf("%6.1f s  %s", row.Took.Seconds(), row.Tried))
 }
 
-// WriteRejudged writes the stages and the summary of a test that was judged again from its folder. notes come first.
-func (c Combined) WriteRejudged(w io.Writer, t Terminal, dir string, notes []string) error {
+// writeRejudged writes the stages and the summary of a test that was judged again from its folder. notes come first.
+func writeRejudged(w io.Writer, t Terminal, c combined.Result, dir string, notes []string) error {
 	p, last := t.printer(), "To write the reports again: idemstorm report "+shellWord(dir)
 	for _, note := range escapeResult(notes) {
 		p.paragraph(plain, "", note)
 	}
 	if len(c.Routes) > 0 {
-		v := c.routesIn(dir)
+		v := newRoutes(c, dir)
 		v.rejudged = true
 		p.text.WriteString(v.summary(t, v.headline(""), last))
 		return p.write(w)
 	}
-	v := c.viewIn(dir)
+	v := newTest(c, dir, "")
 	v.rejudged = true
 	for _, row := range v.Rows {
 		if row.NotRun == "" {
@@ -54,29 +54,20 @@ func (c Combined) WriteRejudged(w io.Writer, t Terminal, dir string, notes []str
 	return p.write(w)
 }
 
-// WriteSummary writes what follows the lines of the stages. It leaves the least important parts to the page at report.
-func (c Combined) WriteSummary(w io.Writer, t Terminal, report string) error {
-	return c.writeSummary(w, t, report, false)
-}
-
-// WriteVerdict is WriteSummary for a reader who has seen no stages. It names the routes instead of stages and checks.
-func (c Combined) WriteVerdict(w io.Writer, t Terminal, report string) error {
-	return c.writeSummary(w, t, report, true)
-}
-
-func (c Combined) writeSummary(w io.Writer, t Terminal, report string, byRoute bool) error {
-	dir, p, took := "DIR", t.printer(), fmt.Sprintf(" in %.0f s", c.Took.Seconds())
+// writeTest writes the summary of a test. byRoute names the routes instead of stages and checks.
+func writeTest(w io.Writer, t Terminal, c combined.Result, report string, byRoute bool) error {
+	dir, p, took := unknownDir, t.printer(), fmt.Sprintf(" in %.0f s", c.Took.Seconds())
 	if filepath.Base(report) == HTMLFile {
 		dir = filepath.Dir(report)
 	}
 	if len(c.Routes) > 0 {
-		v := c.routesIn(dir)
+		v := newRoutes(c, dir)
 		if !byRoute {
 			v.printStages(p)
 		}
 		p.text.WriteString(v.summary(t, v.headline(took), "Report: "+report))
 	} else {
-		v := c.viewIn(dir)
+		v := newTest(c, dir, "")
 		v.byRoute = byRoute
 		p.text.WriteString(v.summary(t, v.headline(took), "Report: "+report))
 	}

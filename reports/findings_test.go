@@ -41,7 +41,7 @@ func TestAFindingLeadsWithItsHarmAndShowsBothRows(t *testing.T) {
 		t.Error(got)
 	}
 	var page bytes.Buffer
-	if err := (Combined{Stages: []Stage{stage}}).view().writeHTML(&page); err != nil {
+	if err := testHTML(&page, (Combined{Stages: []Stage{stage}}).view()); err != nil {
 		t.Fatal(err)
 	}
 	wantParts(t, page.String(), `<td class="mono">7</td><td class="mono">8</td>`)

@@ -71,23 +71,19 @@ func (f stageFinding) inShort() string {
 	return kindsOfStages[f.kind()].when + ": " + harm
 }
 
-// Activity says in the reader's words what the stage tries.
-func (s Stage) Activity() string {
-	if s.Name == "check" {
+// activityOf says in the reader's words what a stage tries.
+func activityOf(stage string) string {
+	if stage == "check" {
 		return "the first requests"
 	}
-	return kindsOfStages[kindOfStage(s.Name)].column
+	return kindsOfStages[kindOfStage(stage)].column
 }
 
-func (c Combined) routesIn(dir string) routesView {
-	result := c.Result()
-	judged := escapeResult(result.Judge())
-	v := routesView{combinedView: combinedView{
-		Combined: escapeResult(c), Exit: judged.Exit, Word: exitWords[judged.Exit], Glyph: exitGlyphs[judged.Exit], dir: dir,
-		Ledger: judged.Ledger, Coverage: coverage(judged.Assumed, judged.NotChecked), Unnamed: coverage(nil, judged.Unnamed),
-		assumptions: len(judged.Assumed), Questions: judged.Questions,
-	}}
-	v.Questions = slices.DeleteFunc(v.Questions, func(q combined.Question) bool { return q.Kind == verdict.NotRun }) // the lines say it
+// newRoutes is the view of a test of several routes that is saved in dir.
+func newRoutes(result combined.Result, dir string) routesView {
+	whole, judged := judgeTest(result, dir)
+	v := routesView{combinedView: whole}
+	v.Questions = slices.DeleteFunc(judged.Questions, func(q combined.Question) bool { return q.Kind == verdict.NotRun }) // the lines say it
 	for i, q := range v.Questions {
 		if routes := stageNames(q.Stages); q.Place != "" && !strings.HasPrefix(q.Text, routes) {
 			v.Questions[i].Text = routes + ": " + q.Text
@@ -99,7 +95,7 @@ func (c Combined) routesIn(dir string) routesView {
 	for i, route := range result.Routes {
 		line := routeLine{Route: v.Routes[i], Status: judged.Routes[i].Status}
 		if route.NotTested == "" {
-			line.Own = new(NewCombined(result.Of(route)).viewOf(dir, route.Folder))
+			line.Own = new(newTest(result.Of(route), dir, route.Folder))
 		}
 		line.Says, line.Cells = line.says(judged.Routes[i].Repeats), line.cells()
 		v.Lines = append(v.Lines, line)
@@ -133,7 +129,7 @@ func (l routeLine) says(repeats []string) string {
 	case !l.Own.Rows[0].Fits && len(l.Own.Questions) > 0:
 		return "not tested: its request did not work in the test"
 	}
-	return uncapitalize(strings.TrimPrefix(l.Own.Title, "No violation found, but "))
+	return cmp.Or(l.Own.open, uncapitalize(l.Own.Title))
 }
 
 func uncapitalize(text string) string {

@@ -1,27 +1,15 @@
 package reports
 
 import (
-	"errors"
 	"fmt"
 	"io"
-	"path/filepath"
 	"strings"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/atomicfile"
 	"github.com/idemstorm/idemstorm/harness/verdict"
 )
 
-func (v routesView) save(dir string) error {
-	return errors.Join(
-		atomicfile.Write(filepath.Join(dir, HTMLFile), v.writeHTML),
-		atomicfile.Write(filepath.Join(dir, JUnitFile), v.writeJUnit),
-		atomicfile.Write(filepath.Join(dir, MarkdownFile), v.writeMarkdown),
-		atomicfile.Write(filepath.Join(dir, SARIFFile), v.writeSARIF),
-	)
-}
-
-func (v routesView) writeHTML(w io.Writer) error {
+func routesHTML(w io.Writer, v routesView) error {
 	return pages().ExecuteTemplate(w, "routes", struct {
 		pageHead
 		Test routesView
@@ -37,8 +25,8 @@ func (v routesView) alerts() (alerts []Alert) {
 	return alerts
 }
 
-// writeSARIF has a result for each finding, and a notification for each route without one.
-func (v routesView) writeSARIF(w io.Writer) error {
+// routesSARIF has a result for each finding, and a notification for each route without one.
+func routesSARIF(w io.Writer, v routesView) error {
 	notes := asWarnings(append(v.reviewLines(), v.Unnamed...))
 	for _, l := range v.Lines {
 		if level := map[verdict.Status]string{verdict.Held: "note", verdict.NotJudged: "note", verdict.Inconclusive: "warning"}[l.Status]; level != "" {
@@ -48,8 +36,8 @@ func (v routesView) writeSARIF(w io.Writer) error {
 	return writeSARIF(w, "test", v.alerts(), notes)
 }
 
-// writeJUnit writes a case for each route.
-func (v routesView) writeJUnit(w io.Writer) error {
+// routesJUnit writes a case for each route.
+func routesJUnit(w io.Writer, v routesView) error {
 	suite := junitSuite{Name: v.Name, Properties: []junitProperty{{"exit", fmt.Sprint(v.Exit)}}}
 	for _, l := range v.Lines {
 		var took time.Duration
@@ -63,7 +51,7 @@ func (v routesView) writeJUnit(w io.Writer) error {
 	return v.writeSuite(w, suite)
 }
 
-func (v routesView) writeMarkdown(w io.Writer) error {
+func routesMarkdown(w io.Writer, v routesView) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "## %s %s: %s\n\n| route | result |\n|---|---|\n", v.Glyph, capitalize(v.Word), escapeMarkdown(v.Title))
 	p := &printer{width: junitWidth}

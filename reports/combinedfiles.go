@@ -34,7 +34,7 @@ func testSARIF(w io.Writer, v combinedView) error {
 func (v combinedView) reviewLines() (lines []string) {
 	for _, group := range v.Review() {
 		p := &printer{width: junitWidth}
-		group.print(p)
+		p.group(group)
 		lines = append(lines, strings.TrimSpace(strings.TrimPrefix(p.text.String(), "? ")))
 	}
 	if next := v.NextStep(); next != nil {

@@ -246,7 +246,7 @@ func (v combinedView) addLimits(s *screenful) {
 	}
 }
 
-func (f stageFinding) print(p *printer) {
+func (p *printer) finding(f stageFinding) {
 	p.paragraph(red, "✗ ", f.Title)
 	p.field("Expected", f.Expected)
 	p.field("Found", f.Found)
@@ -304,7 +304,7 @@ func (s *screenful) fitFinding(f stageFinding) bool {
 		func() { f.Expected, f.Found = "", "" },
 		func() { f.Cause = "" },
 	} {
-		if shorten(); s.fit(f.print) {
+		if shorten(); s.fit(func(p *printer) { p.finding(f) }) {
 			return true
 		}
 	}
@@ -314,7 +314,7 @@ func (s *screenful) fitFinding(f stageFinding) bool {
 func findingsText(findings []stageFinding) string {
 	p := &printer{width: junitWidth}
 	for _, f := range findings {
-		f.print(p)
+		p.finding(f)
 	}
 	return p.text.String()
 }

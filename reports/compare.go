@@ -58,10 +58,10 @@ func SaveComparison(dir string, list []verdict.Comparison) error {
 
 // WriteComparison writes the comparisons as one self-contained page.
 func WriteComparison(w io.Writer, list []verdict.Comparison) error {
-	return TestComparison{Runs: list}.writeHTML(w)
+	return writeCompared(w, comparedTests{Runs: list})
 }
 
-func (c TestComparison) writeHTML(w io.Writer) error {
+func writeCompared(w io.Writer, c comparedTests) error {
 	list, exit := c.Runs, c.Exit()
 	p := comparePage{Exit: exit, Word: compareWords[exit], Glyph: exitGlyphs[exit], Meaning: compareMeanings[exit], Sentence: plural(int64(len(list)), "scenario", "scenarios") + " compared"}
 	for _, c := range list {

@@ -3,10 +3,8 @@ package reports
 import (
 	"fmt"
 	"io"
-	"path/filepath"
 	"slices"
 
-	"github.com/idemstorm/idemstorm/harness/atomicfile"
 	"github.com/idemstorm/idemstorm/harness/combined"
 	"github.com/idemstorm/idemstorm/harness/verdict"
 )
@@ -18,7 +16,16 @@ type TestComparison struct {
 }
 
 // Exit is the worst exit code of the parts.
-func (c TestComparison) Exit() int {
+func (c TestComparison) Exit() int { return comparedTests(c).Exit() }
+
+// comparedTests is a comparison of two tests as all formats show it.
+type comparedTests struct {
+	Stages combined.Comparison // nil for directories that hold only runs
+	Runs   []verdict.Comparison
+}
+
+// Exit is the worst exit code of the parts.
+func (c comparedTests) Exit() int {
 	if len(c.Stages) == 0 {
 		return CompareExit(c.Runs)
 	}
@@ -31,11 +38,15 @@ func (c TestComparison) Exit() int {
 
 // Save writes compare.html into dir.
 func (c TestComparison) Save(dir string) error {
-	return atomicfile.Write(filepath.Join(dir, CompareFile), c.writeHTML)
+	return save(dir, CompareFile, comparedTests(c), writeCompared)
 }
 
 // WriteText writes the scenarios, and below them the stages that differ.
 func (c TestComparison) WriteText(w io.Writer, t Terminal) error {
+	return writeComparedText(w, t, comparedTests(c))
+}
+
+func writeComparedText(w io.Writer, t Terminal, c comparedTests) error {
 	if err := WriteComparisonText(w, t, c.Runs); err != nil || len(c.Stages) == 0 {
 		return err
 	}

@@ -182,7 +182,7 @@ func TestThePageSaysTheVerdictBeforeTheCommandBeforeTheCounterexample(t *testing
 func TestLabelsOfADrawingNeverOverlap(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		view := newScheduleView(escapeResult(anySchedule(rt)))
-		for _, d := range []scheduleDrawing{view.Wide(), view.Narrow()} {
+		for _, d := range []scheduleDrawing{newScheduleDrawing(view, wideWidth), newScheduleDrawing(view, narrowWidth)} {
 			boxes := labelBoxes(d)
 			for i, a := range boxes {
 				if a.X < 0 || a.X+a.W > d.Width || a.Y < 0 || a.Y+a.H > d.Height {

@@ -122,7 +122,7 @@ func TestALongScheduleIsDrawnWithTheStepsThatMatter(t *testing.T) {
 		s.Steps = append(s.Steps, idle)
 	}
 	view := newScheduleView(s)
-	drawing := view.Narrow()
+	drawing := newScheduleDrawing(view, narrowWidth)
 	drawn := func(number int) bool { return !view.Steps[number-1].Folded }
 	conflicts := conflictingSteps(s)
 	if len(conflicts) == 0 || slices.ContainsFunc(conflicts, func(n int) bool { return !drawn(n) }) || len(drawing.Boxes) > 8 {

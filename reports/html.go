@@ -2,6 +2,7 @@ package reports
 
 import (
 	"crypto/sha256"
+	"embed"
 	"encoding/base64"
 	"errors"
 	"fmt"
@@ -15,6 +16,9 @@ import (
 	"github.com/idemstorm/idemstorm/harness/stats"
 	"github.com/idemstorm/idemstorm/harness/verdict"
 )
+
+//go:embed templates
+var templates embed.FS
 
 // pages are parsed when the first one is written, since most processes of a run write none.
 var pages = sync.OnceValue(func() *template.Template {
@@ -40,6 +44,12 @@ var pageFuncs = template.FuncMap{
 	"noise":      noiseNote,
 	"trendglyph": func(t verdict.Trend) string { return trendGlyphs[t] },
 	"trendclass": trendClass,
+	// Counterexamples and schedules are drawn twice: for wide windows, and for small ones.
+	"hasbreaks":   hasBreaks,
+	"widelanes":   func(e example) lanes { return newLanes(e, wideWidth) },
+	"narrowlanes": func(e example) lanes { return newLanes(e, narrowWidth) },
+	"widesteps":   func(s *scheduleView) scheduleDrawing { return newScheduleDrawing(s, wideWidth) },
+	"narrowsteps": func(s *scheduleView) scheduleDrawing { return newScheduleDrawing(s, narrowWidth) },
 	// Percentiles that the summary lacks are not known.
 	"quantiles": func(s stats.Summary) (out []stats.Quantile) {
 		for _, q := range shownQuantiles {

@@ -206,12 +206,6 @@ func (e example) Alternative() string {
 	return cutCounted("The operations of this counterexample on a time axis. "+sentence(". ", parts...)+".", longest)
 }
 
-// Wide and Narrow are the two drawings of a counterexample.
-func (e example) Wide() lanes { return newLanes(e, wideWidth) }
-
-// Narrow is the drawing for small windows.
-func (e example) Narrow() lanes { return newLanes(e, narrowWidth) }
-
 // classKey is one entry of the legend.
 type classKey struct{ Class, Text string }
 
@@ -239,8 +233,8 @@ func (e example) Classes() []classKey {
 	return out
 }
 
-// HasBreaks says that either drawing has a stretch that is shorter than it should be.
-func (e example) HasBreaks() bool { return len(e.Wide().Breaks) > 0 }
+// hasBreaks says that either drawing has a stretch that is shorter than it should be.
+func hasBreaks(e example) bool { return len(newLanes(e, wideWidth).Breaks) > 0 }
 
 // Anchor keeps a label near an edge inside the drawing.
 func (l lanes) Anchor(x pixels) string {

@@ -2,7 +2,7 @@ package reports
 
 import (
 	"bytes"
-	"embed"
+	_ "embed"
 	"fmt"
 	"io"
 	"slices"
@@ -15,8 +15,8 @@ import (
 // mostMarkdown is the size that CI job summaries take, in bytes, with room for the line that says where it was cut.
 const mostMarkdown = 64<<10 - 400
 
-//go:embed templates
-var templates embed.FS
+//go:embed templates/summary.md.tmpl
+var summaryTemplate string
 
 var summary = template.Must(template.New("summary").Funcs(template.FuncMap{
 	"duration": duration, "count": count, "looked": countText, "remark": findingNote, "q": quantileText, "gatevalue": gateValue, "gateinterval": gateInterval, "most": formatMax,
@@ -25,7 +25,7 @@ var summary = template.Must(template.New("summary").Funcs(template.FuncMap{
 	"statusword": func(s verdict.Status) string { return statusWords[s] },
 	"ledger":     ledgerMarkdown,
 	"cell":       func(s string) string { return escapeMarkdown(cutCounted(s, 400)) }, "prose": escapeMarkdown, "code": codeSpan, "fence": codeBlock,
-}).ParseFS(templates, "templates/summary.md.tmpl"))
+}).Parse(summaryTemplate))
 
 // markdownSection is what one run's part of the summary is made from.
 type markdownSection struct {

@@ -20,7 +20,7 @@ func WriteQuestions(w io.Writer, t Terminal, questions []verdict.Question) error
 		all = append(all, combined.Question{Question: q})
 	}
 	for _, group := range byOwner(all) {
-		group.print(p)
+		p.group(group)
 	}
 	return p.write(w)
 }
@@ -124,7 +124,7 @@ func (p *printer) fix(label string, f verdict.Fix) {
 	p.paragraph(plain, labelled("")+"# ", "if "+f.If)
 }
 
-func (g questionGroup) print(p *printer) {
+func (p *printer) group(g questionGroup) {
 	p.question(g.Question)
 	p.field("Also", g.More())
 	if !recommends(g.Question) {
@@ -141,8 +141,8 @@ func (g questionGroup) print(p *printer) {
 	}
 }
 
-// printBriefly writes one example and the recommendations.
-func (g questionGroup) printBriefly(p *printer) {
+// groupBriefly writes one example and the recommendations.
+func (p *printer) groupBriefly(g questionGroup) {
 	p.paragraph(yellow, "? ", cut(cmp.Or(g.Example, g.Text), p.width-2))
 	for _, f := range g.Recommended() {
 		p.line(labelled("Recommended") + p.styleText(bold, f.Line()))
@@ -193,7 +193,7 @@ func (n *nextStep) String() string {
 func (v combinedView) reviewText() string {
 	p := &printer{width: junitWidth}
 	for _, group := range v.Review() {
-		group.print(p)
+		p.group(group)
 	}
 	if next := v.NextStep(); next != nil {
 		p.line(next.String())
@@ -209,9 +209,9 @@ const mostInFull = 3
 func (s *screenful) addReview(v combinedView) (left []string) {
 	groups := v.Review()
 	for _, group := range groups {
-		write := group.print
+		write := func(p *printer) { p.group(group) }
 		if len(groups) > mostInFull && recommends(group.Question) {
-			write = group.printBriefly
+			write = func(p *printer) { p.groupBriefly(group) }
 		}
 		switch {
 		case v.Exit == verdict.ExitInconclusive && recommends(group.Question):

@@ -97,7 +97,7 @@ func newRoutes(result combined.Result, dir string) routesView {
 		if route.NotTested == "" {
 			line.Own = new(newTest(result.Of(route), dir, route.Folder))
 		}
-		line.Says, line.Cells = line.says(judged.Routes[i].Repeats), line.cells()
+		line.Says, line.Cells = line.says(judged.Routes[i].Repeats), line.newCells()
 		v.Lines = append(v.Lines, line)
 	}
 	slices.SortStableFunc(v.Lines, func(a, b routeLine) int { return slices.Compare(a.rank(), b.rank()) })
@@ -139,7 +139,7 @@ func uncapitalize(text string) string {
 	return strings.ToLower(text[:1]) + text[1:]
 }
 
-func (l routeLine) cells() []routeCell {
+func (l routeLine) newCells() []routeCell {
 	cells := slices.Repeat([]routeCell{{verdict.NotJudged, "–"}}, len(kindsOfStages))
 	if l.Own == nil {
 		return cells

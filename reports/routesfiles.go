@@ -58,7 +58,7 @@ func routesMarkdown(w io.Writer, v routesView) error {
 	for _, l := range v.Lines {
 		fmt.Fprintf(&b, "| %s %s | %s |\n", glyphs[l.Status], escapeMarkdown(l.Title), escapeMarkdown(l.Says))
 		if l.Status == verdict.Violated {
-			l.printWorst(p)
+			p.worst(l)
 		}
 	}
 	if details := sentence("\n", p.text.String(), v.reviewText(), strings.Join(append(v.Unnamed, v.Coverage...), "\n")); details != "" {

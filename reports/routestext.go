@@ -20,7 +20,7 @@ func (v routesView) summary(t Terminal, headline, last string) string {
 	for _, l := range v.Lines {
 		if l.Status == verdict.Violated {
 			p.line("")
-			if l.printWorst(p); len(l.Own.Findings) > 1 {
+			if p.worst(l); len(l.Own.Findings) > 1 {
 				p.field("Also", countOf(len(l.Own.Findings)-1, "more finding", "more findings")+" in the report")
 			}
 		}
@@ -51,7 +51,7 @@ func (v routesView) printQuestions(p *printer) {
 			shown[route] = true
 		}
 		p.line("")
-		group.print(p)
+		p.group(group)
 	}
 	if left > 0 {
 		p.line("The report has " + countOf(left, "more question.", "more questions."))
@@ -80,8 +80,8 @@ func (v combinedView) addRoute(s *screenful) {
 	findings := v.Findings
 	if v.Exit == verdict.ExitViolated && len(findings) > 0 {
 		l.Status, findings = verdict.Violated, findings[1:]
-		l.Says = l.says(nil)
-		s.force(l.printWorst)
+		l.Says = v.Findings[0].inShort()
+		s.force(func(p *printer) { p.worst(l) })
 	} else {
 		s.force(func(p *printer) { p.paragraph(exitStyle(v.Exit), v.Glyph+" ", l.Title+"  "+l.tried()) })
 	}
@@ -97,7 +97,7 @@ func (v combinedView) addRoute(s *screenful) {
 // tried says which kinds of stages have passed, and which have not.
 func (l routeLine) tried() string {
 	kinds := map[verdict.Status][]string{}
-	for i, cell := range l.cells() {
+	for i, cell := range l.newCells() {
 		kinds[cell.Status] = append(kinds[cell.Status], kindsOfStages[i].column)
 	}
 	part := func(label string, s verdict.Status) string {
@@ -125,8 +125,8 @@ func (v routesView) printLines(p *printer) {
 	}
 }
 
-// printWorst says once what happened, why, how to mend it, and how to run it again.
-func (l routeLine) printWorst(p *printer) {
+// worst says once what happened, why, how to mend it, and how to run it again.
+func (p *printer) worst(l routeLine) {
 	f := l.Own.Findings[0]
 	p.paragraph(red, "✗ ", l.Title+": "+l.Says)
 	if f.wrong == "" && !f.counted {

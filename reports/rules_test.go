@@ -242,7 +242,7 @@ func TestALongCounterexampleIsCutAndSaysSo(t *testing.T) {
 	if len(e.Attempts) != mostAttempts || e.More != 200-mostAttempts {
 		t.Errorf("%d attempts, %d more", len(e.Attempts), e.More)
 	}
-	if l := e.Wide(); len(l.Lanes) != mostLanes || l.Undrawn != mostAttempts-mostLanes {
+	if l := newLanes(e, wideWidth); len(l.Lanes) != mostLanes || l.Undrawn != mostAttempts-mostLanes {
 		t.Errorf("%d lanes, %d undrawn", len(l.Lanes), l.Undrawn)
 	}
 	if html := rendered(t, ".html", bigRun()); !strings.Contains(html, "140 more attempts are not listed") {

@@ -325,12 +325,6 @@ func (s *scheduleView) Alternative() string {
 	return cutCounted("The steps in their order. "+strings.Join(parts, ". ")+".", longest)
 }
 
-// Wide and Narrow are the two drawings of a schedule.
-func (s *scheduleView) Wide() scheduleDrawing { return newScheduleDrawing(s, wideWidth) }
-
-// Narrow is the drawing for small windows.
-func (s *scheduleView) Narrow() scheduleDrawing { return newScheduleDrawing(s, narrowWidth) }
-
 // storeClass is the style of the steps to a store. Those without a colour of their own share one.
 func storeClass(s schedule.Store) string {
 	if t := s.Traits(); t.SQL || t.Keys || s == schedule.HTTP || s == schedule.Memory {

@@ -47,7 +47,7 @@ func TestAnyRunAtAllIsShown(t *testing.T) {
 			t.Fatalf("%s is not UTF-8", format)
 		}
 		if format == ".junit.xml" {
-			if err := xml.Unmarshal(b.Bytes(), &junit{}); err != nil {
+			if err := xml.Unmarshal(b.Bytes(), &parsedJUnit{}); err != nil {
 				t.Fatal(err)
 			}
 		}

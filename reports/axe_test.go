@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/chromedp/chromedp"
+
+	"github.com/idemstorm/idemstorm/reports/internal/model"
 )
 
 // axeFile is where cmd/scripts/need-axe puts the accessibility engine.
@@ -64,7 +66,7 @@ func TestAxeFindsNothingSeriousOrCriticalInAnyPageAndScheme(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, w := range looks {
-			unhindered(t, b, axe, filepath.Join(dir, name, HTMLFile), w)
+			unhindered(t, b, axe, filepath.Join(dir, name, model.HTMLFile), w)
 		}
 	}
 }

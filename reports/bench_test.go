@@ -13,6 +13,9 @@ import (
 	"github.com/idemstorm/idemstorm/harness/bench"
 	"github.com/idemstorm/idemstorm/harness/stats"
 	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/reports/internal/gobench"
+	"github.com/idemstorm/idemstorm/reports/internal/html"
+	"github.com/idemstorm/idemstorm/reports/internal/terminal"
 )
 
 // sampleBench is a benchmark of two strategies in which the second one is slower.
@@ -70,7 +73,7 @@ func sampleMeasurement(c bench.Cell, run, place int, all *stats.Set) bench.Measu
 
 func TestABenchmarkFitsTheTerminal(t *testing.T) {
 	var b bytes.Buffer
-	if err := WriteBench(&b, Terminal{}, sampleBench()); err != nil {
+	if err := terminal.WriteBench(&b, terminal.Terminal{}, sampleBench()); err != nil {
 		t.Fatal(err)
 	}
 	for line := range strings.Lines(b.String()) {
@@ -87,7 +90,7 @@ func TestABenchmarkFitsTheTerminal(t *testing.T) {
 
 func TestABenchmarksPageRunsNothingAndDrawsEverySeries(t *testing.T) {
 	var b bytes.Buffer
-	if err := WriteBenchHTML(&b, sampleBench()); err != nil {
+	if err := html.WriteBenchHTML(&b, sampleBench()); err != nil {
 		t.Fatal(err)
 	}
 	page := b.String()
@@ -107,9 +110,9 @@ func TestABenchmarksPageRunsNothingAndDrawsEverySeries(t *testing.T) {
 func TestABenchmarkWithoutAnythingIsShown(t *testing.T) {
 	r := bench.Result{Grid: bench.Grid{Strategies: []string{"insert-first"}}, Interrupted: true}
 	for name, write := range map[string]func(*bytes.Buffer) error{
-		"terminal":  func(b *bytes.Buffer) error { return WriteBench(b, Terminal{}, r) },
-		"page":      func(b *bytes.Buffer) error { return WriteBenchHTML(b, r) },
-		"benchstat": func(b *bytes.Buffer) error { return WriteGoBench(b, r) },
+		"terminal":  func(b *bytes.Buffer) error { return terminal.WriteBench(b, terminal.Terminal{}, r) },
+		"page":      func(b *bytes.Buffer) error { return html.WriteBenchHTML(b, r) },
+		"benchstat": func(b *bytes.Buffer) error { return gobench.WriteGoBench(b, r) },
 	} {
 		var b bytes.Buffer
 		if err := write(&b); err != nil {
@@ -121,7 +124,7 @@ func TestABenchmarkWithoutAnythingIsShown(t *testing.T) {
 func TestBenchstatReadsEveryMeasurement(t *testing.T) {
 	var b bytes.Buffer
 	r := sampleBench()
-	if err := WriteGoBench(&b, r); err != nil {
+	if err := gobench.WriteGoBench(&b, r); err != nil {
 		t.Fatal(err)
 	}
 	lines := 0
@@ -151,7 +154,7 @@ func TestAComparisonSaysWhyAGateIsNotMet(t *testing.T) {
 	}
 	limit := 0.1
 	var b bytes.Buffer
-	if err := WriteBenchComparison(&b, Terminal{}, bench.Compare(before, after, bench.Limits{P99: &limit, Throughput: &limit})); err != nil {
+	if err := terminal.WriteBenchComparison(&b, terminal.Terminal{}, bench.Compare(before, after, bench.Limits{P99: &limit, Throughput: &limit})); err != nil {
 		t.Fatal(err)
 	}
 	for _, want := range []string{"✗ a gate failed (exit 4)", "keys/s -50 %", "no run has the samples", "the machine: pgbench alone", "✓ met"} {

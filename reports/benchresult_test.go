@@ -8,6 +8,9 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/bench"
 	"github.com/idemstorm/idemstorm/harness/stats"
+	"github.com/idemstorm/idemstorm/reports/internal/html"
+	"github.com/idemstorm/idemstorm/reports/internal/model"
+	"github.com/idemstorm/idemstorm/reports/internal/wording"
 )
 
 func TestABenchmarksPageBeginsWithItsResult(t *testing.T) {
@@ -24,7 +27,7 @@ func TestABenchmarksPageBeginsWithItsResult(t *testing.T) {
 		"insert-first was not measured.":         keep(func(bench.Measurement) bool { return false }),
 	} {
 		var page strings.Builder
-		if err := WriteBenchHTML(&page, r); err != nil {
+		if err := html.WriteBenchHTML(&page, r); err != nil {
 			t.Fatal(err)
 		}
 		_, rest, _ := strings.Cut(page.String(), "</h1>")
@@ -35,7 +38,7 @@ func TestABenchmarksPageBeginsWithItsResult(t *testing.T) {
 }
 
 func TestTheResultOfAServiceNamesOnlyWhatWasMeasured(t *testing.T) {
-	if got := serviceSpeed(bench.Measured{}); got != "" {
+	if got := html.ServiceSpeed(bench.Measured{}); got != "" {
 		t.Error(got)
 	}
 }
@@ -60,11 +63,11 @@ func TestTheFiguresOfABenchmarksRowAgree(t *testing.T) {
 	for i := range r.Pooled {
 		r.Pooled[i].Summary.Quantiles = []stats.Quantile{{Q: 0.99, Known: true, Value: 117 * time.Millisecond}}
 	}
-	row, _ := benchSettings(r)[0].row("redis")
+	row, _ := html.Row(model.BenchSettings(r)[0], "redis")
 	if p99, longest := row.Time("winner-p99-ns"), row.Time("winner-max-ns"); p99 != "117 ms*" || longest != "120 ms" {
 		t.Errorf("a p99 of %s beside a maximum of %s", p99, longest)
 	}
-	if row.Keys != "100" || !strings.HasPrefix(row.KeysBy, "-50 % (-50…") || row.Floor != formatNumber(0.2) {
+	if row.Keys != "100" || !strings.HasPrefix(row.KeysBy, "-50 % (-50…") || row.Floor != wording.FormatNumber(0.2) {
 		t.Errorf("%s keys a second against 200 and pgbench's 500: %s and %s", row.Keys, row.KeysBy, row.Floor)
 	}
 }

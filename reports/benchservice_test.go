@@ -9,6 +9,8 @@ import (
 	"github.com/idemstorm/idemstorm/harness/bench"
 	"github.com/idemstorm/idemstorm/harness/stats"
 	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/reports/internal/html"
+	"github.com/idemstorm/idemstorm/reports/internal/terminal"
 )
 
 // around is 400 times between one and two times d.
@@ -80,11 +82,11 @@ func TestASavedBenchmarkOfServicesIsShownAsBefore(t *testing.T) {
 		t.Fatal(err)
 	}
 	var text, page bytes.Buffer
-	if err := WriteBench(&text, Terminal{Width: 110}, r); err != nil {
+	if err := terminal.WriteBench(&text, terminal.Terminal{Width: 110}, r); err != nil {
 		t.Fatal(err)
 	}
 	compare(t, "bench-service.txt", text.String())
-	if err := WriteBenchHTML(&page, r); err != nil {
+	if err := html.WriteBenchHTML(&page, r); err != nil {
 		t.Fatal(err)
 	}
 	for _, want := range []string{`class="bar claim"`, `class="limit"`, "&lt;script&gt;", "The load generator is the limit"} {
@@ -103,10 +105,10 @@ func TestAServiceThatExecutesTwiceGetsNoFigures(t *testing.T) {
 	m := sampleService("new.yaml", time.Millisecond)
 	m.Once = bench.Once{Status: verdict.Violated, Why: "Key k was executed 2 times"}
 	var both bytes.Buffer
-	if err := WriteBench(&both, Terminal{}, serviceResult(m)); err != nil {
+	if err := terminal.WriteBench(&both, terminal.Terminal{}, serviceResult(m)); err != nil {
 		t.Fatal(err)
 	}
-	if err := WriteBenchHTML(&both, serviceResult(m)); err != nil {
+	if err := html.WriteBenchHTML(&both, serviceResult(m)); err != nil {
 		t.Fatal(err)
 	}
 	if strings.Count(both.String(), m.Once.Why) != 2 || strings.Contains(both.String(), " ms") {

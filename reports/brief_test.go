@@ -7,17 +7,19 @@ import (
 	"testing"
 
 	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/reports/internal/model"
+	"github.com/idemstorm/idemstorm/reports/internal/terminal"
 )
 
 func summarised(t *testing.T, runs ...verdict.Run) string {
 	t.Helper()
 	var b bytes.Buffer
 	for _, run := range runs {
-		if err := WriteResult(&b, Terminal{}, run); err != nil {
+		if err := terminal.WriteResult(&b, terminal.Terminal{}, run); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if err := WriteSummary(&b, Terminal{}, runs...); err != nil {
+	if err := terminal.WriteSummary(&b, terminal.Terminal{}, runs...); err != nil {
 		t.Fatal(err)
 	}
 	return b.String()
@@ -47,7 +49,7 @@ func TestOneMistakeIsReportedOnce(t *testing.T) {
 	}
 	other := run
 	other.Scenario = "storm"
-	list := groupByMistake(run, other)
+	list := model.GroupByMistake(run, other)
 	if len(list) != 1 || len(list[0].Scenarios) != 2 || strings.Join(list[0].Also, " ") != "money-conserved" {
 		t.Errorf("%d mistakes: %+v", len(list), list)
 	}
@@ -58,7 +60,7 @@ type failingWriter struct{}
 func (failingWriter) Write([]byte) (int, error) { return 0, errors.New("full") }
 
 func TestASummaryThatCannotBeWrittenIsAnError(t *testing.T) {
-	if WriteSummary(failingWriter{}, Terminal{}, cleanRun()) == nil || WriteResult(failingWriter{}, Terminal{}, cleanRun()) == nil {
+	if terminal.WriteSummary(failingWriter{}, terminal.Terminal{}, cleanRun()) == nil || terminal.WriteResult(failingWriter{}, terminal.Terminal{}, cleanRun()) == nil {
 		t.Error("no error")
 	}
 }

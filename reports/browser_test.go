@@ -17,6 +17,9 @@ import (
 	"github.com/chromedp/cdproto/network"
 	"github.com/chromedp/cdproto/runtime"
 	"github.com/chromedp/chromedp"
+
+	"github.com/idemstorm/idemstorm/reports/internal/html"
+	"github.com/idemstorm/idemstorm/reports/internal/model"
 )
 
 // screenshots, when set, is a folder that the browser tests leave pictures of the pages in.
@@ -156,7 +159,7 @@ func TestPagesOpenWithoutComplaintOrRequestAtEveryWidth(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, w := range looks() {
-			l := ask[layout](t, b, filepath.Join(dir, name, HTMLFile), w, measure)
+			l := ask[layout](t, b, filepath.Join(dir, name, model.HTMLFile), w, measure)
 			b.keep(t, name+"-"+w.name)
 			if l.Overflow > 0 || !l.Styled || l.Charts < 2 || l.Nameless > 0 {
 				t.Errorf("%s in %s: %+v", name, w.name, l)
@@ -183,7 +186,7 @@ func TestTheFirstScreenSaysWhatBrokeForWhichKeyAndWhatWasExpected(t *testing.T) 
 	}
 	b := startBrowser(t)
 	for _, w := range looks() {
-		l := ask[layout](t, b, filepath.Join(dir, HTMLFile), w, measure)
+		l := ask[layout](t, b, filepath.Join(dir, model.HTMLFile), w, measure)
 		for _, want := range []string{"failed", "executed more than once", sampleKey, "at most 1 execution", "2 executions"} {
 			if !strings.Contains(l.FirstLines, want) {
 				t.Errorf("the first screen in %s lacks %q:\n%s", w.name, want, l.FirstLines)
@@ -194,7 +197,7 @@ func TestTheFirstScreenSaysWhatBrokeForWhichKeyAndWhatWasExpected(t *testing.T) 
 
 func TestAnIndexOpensAndLinksToEveryRun(t *testing.T) {
 	dir := t.TempDir()
-	entries := []Entry{{Dir: "1-race", Run: violatedRun()}, {Dir: "2 gate #%", Run: gateRun()}, {Dir: "3-clean", Run: cleanRun()}}
+	entries := []html.Entry{{Dir: "1-race", Run: violatedRun()}, {Dir: "2 gate #%", Run: gateRun()}, {Dir: "3-clean", Run: cleanRun()}}
 	for _, e := range entries {
 		if err := Save(filepath.Join(dir, e.Dir), e.Run); err != nil {
 			t.Fatal(err)
@@ -205,10 +208,10 @@ func TestAnIndexOpensAndLinksToEveryRun(t *testing.T) {
 	}
 	b := startBrowser(t)
 	for _, w := range looks() {
-		links := ask[[]string](t, b, filepath.Join(dir, IndexFile), w, `[...document.querySelectorAll('tbody a')].map(a => decodeURIComponent(a.pathname))`)
+		links := ask[[]string](t, b, filepath.Join(dir, model.IndexFile), w, `[...document.querySelectorAll('tbody a')].map(a => decodeURIComponent(a.pathname))`)
 		b.keep(t, "index-"+w.name)
 		for i, e := range entries {
-			if want := filepath.Join(dir, e.Dir, HTMLFile); len(links) != len(entries) || links[i] != want {
+			if want := filepath.Join(dir, e.Dir, model.HTMLFile); len(links) != len(entries) || links[i] != want {
 				t.Fatalf("links %q, want %s", links, want)
 			}
 		}

@@ -13,6 +13,8 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/idemstorm/idemstorm/harness/schedule"
+	"github.com/idemstorm/idemstorm/reports/internal/model"
+	"github.com/idemstorm/idemstorm/reports/internal/sarif"
 )
 
 // recordedStage reads the stage of `idemstorm test` that has found a mistake. `make mistakes RECORD=1` writes them.
@@ -70,7 +72,7 @@ func TestEachMistakeOfTheServicesGetsATrueCause(t *testing.T) {
 			t.Logf("%s is not explained: %q", name, findings[0].Cause)
 		}
 		for _, f := range findings {
-			if f.Cause != noCause && !regexp.MustCompile(strings.Join(causes[name], "|")).MatchString(f.Cause) {
+			if f.Cause != model.NoCause && !regexp.MustCompile(strings.Join(causes[name], "|")).MatchString(f.Cause) {
 				t.Errorf("%s got a cause that is not known to be true: %s", name, f.Cause)
 			}
 		}
@@ -98,7 +100,7 @@ func TestAnAlertPointsToThePlaceInTheCodeThatTheSQLNames(t *testing.T) {
 				t.Chdir("internal")
 			}
 			var b strings.Builder
-			err := WriteSARIF(&b, "test", Combined{Target: target, Stages: []Stage{s}}.Alerts())
+			err := sarif.WriteSARIF(&b, "test", Combined{Target: target, Stages: []Stage{s}}.Alerts())
 			if got := b.String(); err != nil || !strings.Contains(got, want) || !strings.Contains(got, "In the code: /reports/sarif.go:12 (step 1).") {
 				t.Errorf("%v:\n%s", err, got)
 			}

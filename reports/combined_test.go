@@ -15,6 +15,9 @@ import (
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/reports/internal/model"
+	"github.com/idemstorm/idemstorm/reports/internal/sarif"
+	"github.com/idemstorm/idemstorm/reports/internal/terminal"
 )
 
 func TestACombinedVerdictPassesOnlyIfEveryStageFinished(t *testing.T) {
@@ -47,7 +50,7 @@ func TestACombinedVerdictPassesOnlyIfEveryStageFinished(t *testing.T) {
 		if err := all.Save(dir); err != nil {
 			t.Fatal(err)
 		}
-		suites, err := reader.IngestFile(filepath.Join(dir, JUnitFile))
+		suites, err := reader.IngestFile(filepath.Join(dir, model.JUnitFile))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -70,7 +73,7 @@ func TestACombinedSummaryFitsOneScreen(t *testing.T) {
 	c := sampleCombined()
 	c.Stages = slices.Repeat(c.Stages, 4)
 	var b strings.Builder
-	err := c.WriteSummary(&b, Terminal{}, HTMLFile)
+	err := c.WriteSummary(&b, terminal.Terminal{}, model.HTMLFile)
 	if got := b.String(); err != nil || len(c.Stages)+strings.Count(got, "\n") >= 30 || !strings.Contains(got, "more entries") {
 		t.Errorf("%v:\n%s", err, got)
 	}
@@ -91,8 +94,8 @@ func TestACombinedPageBeginsWithTheFindingAtEveryWidth(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, w := range looks() {
-		unhindered(t, b, axeSource(t), filepath.Join(dir, HTMLFile), w)
-		l := ask[layout](t, b, filepath.Join(dir, HTMLFile), w, measure)
+		unhindered(t, b, axeSource(t), filepath.Join(dir, model.HTMLFile), w)
+		l := ask[layout](t, b, filepath.Join(dir, model.HTMLFile), w, measure)
 		b.keep(t, "combined-"+w.name)
 		if l.Overflow > 0 || !l.Styled || l.Charts != 1 || l.Nameless > 0 || !strings.Contains(l.FirstLines, "2 executions") {
 			t.Errorf("%s: %+v", w.name, l)
@@ -114,7 +117,7 @@ func asking(name, text string, places ...string) Stage {
 func summaryOf(t *testing.T, stages ...Stage) string {
 	t.Helper()
 	var b strings.Builder
-	if err := (Combined{Stages: stages}).WriteSummary(&b, Terminal{}, "out/"+HTMLFile); err != nil {
+	if err := (Combined{Stages: stages}).WriteSummary(&b, terminal.Terminal{}, "out/"+model.HTMLFile); err != nil {
 		t.Fatal(err)
 	}
 	return b.String()
@@ -165,10 +168,10 @@ func TestEveryFormatOfAFailedTestNamesAnUnnamedConnection(t *testing.T) {
 	c.Network.Unnamed = []string{verdict.UnnamedUse + "127.0.0.1:7001"}
 	c.Stages[0].Ledger = verdict.Ledger{{Place: "sessions.seen", Account: verdict.AccountHarmless, Rule: "clock"}}
 	var summary strings.Builder
-	if err := errors.Join(c.Save(dir), c.WriteSummary(&summary, Terminal{}, "")); err != nil || !strings.Contains(summary.String(), ":7001") {
+	if err := errors.Join(c.Save(dir), c.WriteSummary(&summary, terminal.Terminal{}, "")); err != nil || !strings.Contains(summary.String(), ":7001") {
 		t.Fatalf("%v:\n%s", err, &summary)
 	}
-	for file, ledger := range map[string]bool{HTMLFile: true, MarkdownFile: true, JUnitFile: false, SARIFFile: false} {
+	for file, ledger := range map[string]bool{model.HTMLFile: true, model.MarkdownFile: true, model.JUnitFile: false, SARIFFile: false} {
 		text, _ := os.ReadFile(filepath.Join(dir, file))
 		if !strings.Contains(string(text), ":7001") || ledger && !strings.Contains(string(text), "sessions.seen") {
 			t.Errorf("%s:\n%s", file, text)
@@ -177,7 +180,7 @@ func TestEveryFormatOfAFailedTestNamesAnUnnamedConnection(t *testing.T) {
 }
 
 func TestARowIsNoLinkInSARIF(t *testing.T) {
-	if got := sarifMessage(`name: \[here](https://example.com)`).Text; got != `name: \\\[here\](https://example.com)` {
+	if got := sarif.SarifMessage(`name: \[here](https://example.com)`).Text; got != `name: \\\[here\](https://example.com)` {
 		t.Error(got)
 	}
 }

@@ -11,6 +11,9 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/stats"
 	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/reports/internal/html"
+	"github.com/idemstorm/idemstorm/reports/internal/model"
+	"github.com/idemstorm/idemstorm/reports/internal/terminal"
 )
 
 // sampleComparison has a trend of every kind.
@@ -39,23 +42,23 @@ func scattered(seed uint64, medians ...float64) *stats.Set {
 }
 
 // sampleFound are runs of some days, one without a report and one that cannot be read.
-func sampleFound() []RunEntry {
-	var out []RunEntry
+func sampleFound() []html.RunEntry {
+	var out []html.RunEntry
 	for i, run := range []verdict.Run{cleanRun(), violatedRun(), cleanRun(), gateRun(), cleanRun()} {
 		run.Latency = append(run.Latency, sampleSeries(stats.All, stats.Response, 6400, 3+float64(i*i%4)))
 		run.Started = time.Date(2026, 3, 10+i, 8, 0, 0, 0, time.UTC)
-		out = append(out, RunEntry{Dir: run.Started.Format(time.DateOnly) + "/race", Run: run, Report: i != 2})
+		out = append(out, html.RunEntry{Dir: run.Started.Format(time.DateOnly) + "/race", Run: run, Report: i != 2})
 	}
-	return append(out, RunEntry{Dir: "broken <b>", Err: errors.New("read run.json: not a whole run.json")})
+	return append(out, html.RunEntry{Dir: "broken <b>", Err: errors.New("read run.json: not a whole run.json")})
 }
 
 func TestComparisonAndOverviewAreShownAsBefore(t *testing.T) {
 	list := []verdict.Comparison{sampleComparison()}
-	var html, text, overview bytes.Buffer
-	if err := errors.Join(WriteComparison(&html, list), WriteComparisonText(&text, Terminal{}, list), WriteOverview(&overview, sampleFound())); err != nil {
+	var page, text, overview bytes.Buffer
+	if err := errors.Join(html.WriteComparison(&page, list), terminal.WriteComparisonText(&text, terminal.Terminal{}, list), html.WriteOverview(&overview, sampleFound())); err != nil {
 		t.Fatal(err)
 	}
-	compare(t, "comparison.html", html.String())
+	compare(t, "comparison.html", page.String())
 	compare(t, "comparison.txt", text.String())
 	compare(t, "overview.html", overview.String())
 }
@@ -63,7 +66,7 @@ func TestComparisonAndOverviewAreShownAsBefore(t *testing.T) {
 func TestAComparisonFitsItsTerminal(t *testing.T) {
 	for _, width := range []int{60, 100} {
 		var b bytes.Buffer
-		if err := WriteComparisonText(&b, Terminal{Width: width}, []verdict.Comparison{sampleComparison()}); err != nil {
+		if err := terminal.WriteComparisonText(&b, terminal.Terminal{Width: width}, []verdict.Comparison{sampleComparison()}); err != nil {
 			t.Fatal(err)
 		}
 		for line := range strings.Lines(b.String()) {
@@ -76,7 +79,7 @@ func TestAComparisonFitsItsTerminal(t *testing.T) {
 
 func TestAnOverviewShowsTheNewestRunFirstAndWhatCouldNotBeRead(t *testing.T) {
 	var b bytes.Buffer
-	if err := WriteOverview(&b, sampleFound()); err != nil {
+	if err := html.WriteOverview(&b, sampleFound()); err != nil {
 		t.Fatal(err)
 	}
 	text := b.String()
@@ -94,11 +97,11 @@ func TestTheOtherPagesOpenCleanlyAndHinderNobody(t *testing.T) {
 	if err := errors.Join(SaveComparison(dir, []verdict.Comparison{sampleComparison()}), SaveOverview(dir, sampleFound())); err != nil {
 		t.Fatal(err)
 	}
-	if err := errors.Join(SaveConformance(filepath.Join(dir, "conformance"), sampleConformance()), SaveExplorationHTML(dir, racedResult()), SaveIndex(filepath.Join(dir, "suite"), []Entry{{"1", violatedRun()}, {"2", gateRun()}})); err != nil {
+	if err := errors.Join(SaveConformance(filepath.Join(dir, "conformance"), sampleConformance()), SaveExplorationHTML(dir, racedResult()), SaveIndex(filepath.Join(dir, "suite"), []html.Entry{{Dir: "1", Run: violatedRun()}, {Dir: "2", Run: gateRun()}})); err != nil {
 		t.Fatal(err)
 	}
 	b := startBrowser(t)
-	for name, w := range map[string]window{CompareFile: windows[0], IndexFile: windows[1], HTMLFile: windows[2], "suite/" + IndexFile: windows[3], "conformance/" + IndexFile: windows[1]} {
+	for name, w := range map[string]window{CompareFile: windows[0], model.IndexFile: windows[1], model.HTMLFile: windows[2], "suite/" + model.IndexFile: windows[3], "conformance/" + model.IndexFile: windows[1]} {
 		page := filepath.Join(dir, name)
 		for _, look := range windows[:2] {
 			if l := ask[layout](t, b, page, look, measure); l.Overflow > 0 || !l.Styled || l.Nameless > 0 {

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/reports/internal/html"
+	"github.com/idemstorm/idemstorm/reports/internal/terminal"
 )
 
 // sampleConformance has every result and every level.
@@ -34,13 +36,13 @@ func sampleConformance() verdict.Conformance {
 }
 
 func TestConformanceIsShownAsBefore(t *testing.T) {
-	var html, text, badge bytes.Buffer
+	var page, text, badge bytes.Buffer
 	c := sampleConformance()
-	if err := errors.Join(WriteConformance(&html, c), WriteConformanceText(&text, Terminal{}, c), WriteBadge(&badge, c)); err != nil {
+	if err := errors.Join(html.WriteConformance(&page, c), terminal.WriteConformanceText(&text, terminal.Terminal{}, c), html.WriteBadge(&badge, c)); err != nil {
 		t.Fatal(err)
 	}
-	s := newPageHead("", conformanceStyle)
-	compare(t, "conformance.html", strings.NewReplacer(string(s.Style), "…", escapedHash(s), "…").Replace(html.String()))
+	s := html.NewPageHead("", html.ConformanceStyle)
+	compare(t, "conformance.html", strings.NewReplacer(string(s.Style), "…", escapedHash(s), "…").Replace(page.String()))
 	compare(t, "conformance.txt", text.String())
 	compare(t, "badge.svg", badge.String())
 }

@@ -13,6 +13,8 @@ import (
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/stats"
 	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/reports/internal/model"
+	"github.com/idemstorm/idemstorm/reports/internal/terminal"
 )
 
 func TestAConsumerIsDescribedInItsOwnWordsAndKeepsItsNames(t *testing.T) {
@@ -28,13 +30,13 @@ func TestAConsumerIsDescribedInItsOwnWordsAndKeepsItsNames(t *testing.T) {
 	}
 	c, dir := Combined{Consumer: true, Stages: []Stage{{Name: "crash-points", Crashes: &crashes}}}, t.TempDir()
 	var summary strings.Builder
-	if err := c.WriteSummary(&summary, Terminal{}, HTMLFile); err != nil {
+	if err := c.WriteSummary(&summary, terminal.Terminal{}, model.HTMLFile); err != nil {
 		t.Fatal(err)
 	}
 	if err := c.Save(dir); err != nil {
 		t.Fatal(err)
 	}
-	page, err := os.ReadFile(filepath.Join(dir, HTMLFile))
+	page, err := os.ReadFile(filepath.Join(dir, model.HTMLFile))
 	if err != nil {
 		t.Fatal(err)
 	}

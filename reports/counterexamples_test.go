@@ -3,13 +3,15 @@ package reports
 import (
 	"strings"
 	"testing"
+
+	"github.com/idemstorm/idemstorm/reports/internal/terminal"
 )
 
 // A test's failure message shows what broke and how to see it again, and none of the tables that are for a run's own terminal.
 func TestAFailureMessageHasEveryCounterexampleAndNoTables(t *testing.T) {
 	run := violatedRun()
 	var b strings.Builder
-	if err := WriteTestFailure(&b, Terminal{}, run); err != nil {
+	if err := terminal.WriteTestFailure(&b, terminal.Terminal{}, run); err != nil {
 		t.Fatal(err)
 	}
 	text := b.String()

@@ -7,6 +7,8 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/reports/internal/model"
+	"github.com/idemstorm/idemstorm/reports/internal/terminal"
 )
 
 func TestTheCommandThatAllowsTheSealCanBeCopied(t *testing.T) {
@@ -19,13 +21,13 @@ func TestTheCommandThatAllowsTheSealCanBeCopied(t *testing.T) {
 	var test, exploration bytes.Buffer
 	passed := Stage{Name: "explore", Orders: &schedule.Result{Complete: true, Schedules: 9}}
 	c := NewCombined(Combined{Stages: []Stage{passed}, Network: network}.Result())
-	if err := c.WriteSummary(&test, Terminal{}, HTMLFile); err != nil {
+	if err := c.WriteSummary(&test, terminal.Terminal{}, model.HTMLFile); err != nil {
 		t.Fatal(err)
 	}
-	writeCoverage(&exploration, nil, nil, network)
-	run := Terminal{}.printer()
-	run.coverage([]verdict.Run{{Network: network}})
-	for _, text := range []string{test.String(), exploration.String(), run.text.String()} {
+	terminal.WriteCoverage(&exploration, nil, nil, network)
+	run := terminal.NewPrinter(Terminal{})
+	run.Coverage([]verdict.Run{{Network: network}})
+	for _, text := range []string{test.String(), exploration.String(), run.Text.String()} {
 		copied := strings.ReplaceAll(strings.ReplaceAll(text, "\n    ", "\n"), "\\\n", "")
 		if !strings.Contains(copied, "\n"+command+"\n(or for all)\n") {
 			t.Errorf("the command is broken:\n%s", text)

@@ -12,6 +12,10 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/atomicfile"
 	"github.com/idemstorm/idemstorm/harness/schedule"
+	"github.com/idemstorm/idemstorm/reports/internal/html"
+	"github.com/idemstorm/idemstorm/reports/internal/model"
+	"github.com/idemstorm/idemstorm/reports/internal/terminal"
+	"github.com/idemstorm/idemstorm/reports/internal/wording"
 )
 
 const (
@@ -136,18 +140,18 @@ func pairsResult() schedule.Pairs {
 
 // explorations are the pages on explorations, by the name of their golden files.
 var explorations = map[string]func(io.Writer) error{
-	"raced.html":   func(w io.Writer) error { return WriteExplorationHTML(w, racedResult()) },
-	"ordered.html": func(w io.Writer) error { return WriteExplorationHTML(w, orderedResult()) },
+	"raced.html":   func(w io.Writer) error { return html.WriteExplorationHTML(w, racedResult()) },
+	"ordered.html": func(w io.Writer) error { return html.WriteExplorationHTML(w, orderedResult()) },
 	"unplayed.html": func(w io.Writer) error {
-		return WriteExplorationHTML(w, schedule.Result{Preemptions: 2, Open: []string{"interrupted"}})
+		return html.WriteExplorationHTML(w, schedule.Result{Preemptions: 2, Open: []string{"interrupted"}})
 	},
-	"crashed.html": func(w io.Writer) error { return WriteCrashHTML(w, crashedResult()) },
-	"raced.txt":    func(w io.Writer) error { return WriteSchedule(w, racedSchedule()) },
-	"lost.html":    func(w io.Writer) error { return WriteExplorationHTML(w, lostResult()) },
-	"lost.txt":     func(w io.Writer) error { return WriteSchedule(w, lostResult().Schedule) },
-	"pairs.html":   func(w io.Writer) error { return WritePairsHTML(w, pairsResult()) },
+	"crashed.html": func(w io.Writer) error { return html.WriteCrashHTML(w, crashedResult()) },
+	"raced.txt":    func(w io.Writer) error { return terminal.WriteSchedule(w, racedSchedule()) },
+	"lost.html":    func(w io.Writer) error { return html.WriteExplorationHTML(w, lostResult()) },
+	"lost.txt":     func(w io.Writer) error { return terminal.WriteSchedule(w, lostResult().Schedule) },
+	"pairs.html":   func(w io.Writer) error { return html.WritePairsHTML(w, pairsResult()) },
 	"pairs.txt":    func(w io.Writer) error { return WritePairs(w, pairsResult()) },
-	"crashed.txt":  func(w io.Writer) error { return WriteCrashes(w, crashedResult()) },
+	"crashed.txt":  func(w io.Writer) error { return terminal.WriteCrashes(w, crashedResult()) },
 }
 
 func TestExplorationsAreShownAsBefore(t *testing.T) {
@@ -162,7 +166,7 @@ func TestExplorationsAreShownAsBefore(t *testing.T) {
 
 func TestThePageSaysTheVerdictBeforeTheCommandBeforeTheCounterexample(t *testing.T) {
 	var b bytes.Buffer
-	if err := WriteExplorationHTML(&b, racedResult()); err != nil {
+	if err := html.WriteExplorationHTML(&b, racedResult()); err != nil {
 		t.Fatal(err)
 	}
 	page := b.String()
@@ -181,8 +185,8 @@ func TestThePageSaysTheVerdictBeforeTheCommandBeforeTheCounterexample(t *testing
 // A drawing's text must be readable for any schedule: labels do not overlap or leave the drawing.
 func TestLabelsOfADrawingNeverOverlap(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
-		view := newScheduleView(escapeResult(anySchedule(rt)))
-		for _, d := range []scheduleDrawing{newScheduleDrawing(view, wideWidth), newScheduleDrawing(view, narrowWidth)} {
+		view := model.NewScheduleView(model.EscapeResult(anySchedule(rt)))
+		for _, d := range []html.ScheduleDrawing{html.NewScheduleDrawing(view, html.WideWidth), html.NewScheduleDrawing(view, html.NarrowWidth)} {
 			boxes := labelBoxes(d)
 			for i, a := range boxes {
 				if a.X < 0 || a.X+a.W > d.Width || a.Y < 0 || a.Y+a.H > d.Height {
@@ -199,10 +203,10 @@ func TestLabelsOfADrawingNeverOverlap(t *testing.T) {
 }
 
 // labelBoxes gives the room that each text takes, with the text as its class.
-func labelBoxes(d scheduleDrawing) (out []rect) {
+func labelBoxes(d html.ScheduleDrawing) (out []html.Rect) {
 	for _, l := range d.Labels {
 		text := l.Head + l.Text
-		a := rect{X: l.X, Y: l.Y - 11, W: pixels(textWidth(text)), H: 14, Class: text}
+		a := html.Rect{X: l.X, Y: l.Y - 11, W: model.Pixels(html.TextWidth(text)), H: 14, Class: text}
 		if l.Anchor == "end" {
 			a.X -= a.W
 		}
@@ -211,8 +215,8 @@ func labelBoxes(d scheduleDrawing) (out []rect) {
 		}
 	}
 	for _, b := range d.Boxes {
-		if w := pixels(textWidth(b.Number)); b.Number != "" {
-			out = append(out, rect{X: b.NumberX - w/2, Y: b.NumberY - 11, W: w, H: 14, Class: b.Number})
+		if w := model.Pixels(html.TextWidth(b.Number)); b.Number != "" {
+			out = append(out, html.Rect{X: b.NumberX - w/2, Y: b.NumberY - 11, W: w, H: 14, Class: b.Number})
 		}
 	}
 	return out
@@ -258,7 +262,7 @@ func TestLongSQLIsShortenedToItsVerbsAndTables(t *testing.T) {
 		"'":          "'",
 		"":           "",
 	} {
-		if got := strings.Join(shortSQL(sql), "|"); got != want {
+		if got := strings.Join(wording.ShortSQL(sql), "|"); got != want {
 			t.Errorf("%s\ngot  %s\nwant %s", sql, got, want)
 		}
 	}

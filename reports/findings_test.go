@@ -13,6 +13,8 @@ import (
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/reports/internal/html"
+	"github.com/idemstorm/idemstorm/reports/internal/model"
 )
 
 func wantParts(t *testing.T, text string, parts ...string) {
@@ -41,7 +43,7 @@ func TestAFindingLeadsWithItsHarmAndShowsBothRows(t *testing.T) {
 		t.Error(got)
 	}
 	var page bytes.Buffer
-	if err := testHTML(&page, (Combined{Stages: []Stage{stage}}).view()); err != nil {
+	if err := html.WriteTest(&page, (Combined{Stages: []Stage{stage}}).view()); err != nil {
 		t.Fatal(err)
 	}
 	wantParts(t, page.String(), `<td class="mono">7</td><td class="mono">8</td>`)
@@ -77,7 +79,7 @@ func TestAMinorFindingComesAfterTheMainQuestion(t *testing.T) {
 			t.Errorf("%+v: %s", other, v.Title)
 		}
 	}
-	if v := (Combined{Stages: []Stage{minor, recordedStage(t, "wallet-check-then-insert")}}).view(); v.Findings[0].minor() || v.Title != v.Findings[0].Title {
+	if v := (Combined{Stages: []Stage{minor, recordedStage(t, "wallet-check-then-insert")}}).view(); v.Findings[0].Minor() || v.Title != v.Findings[0].Title {
 		t.Error(v.Title)
 	}
 }
@@ -95,7 +97,7 @@ func TestAFailedRequestOfAScenarioHasTheLogLinesOfItsMoment(t *testing.T) {
 func TestOnlyASumIsCalledAnAmountWhateverItsColumnIsNamed(t *testing.T) {
 	for _, amount := range []bool{true, false} {
 		total := verdict.Violation{Amount: amount, Rows: []history.Row{{Table: evidence.DriftTable, ID: "halls.rows"}}}
-		m := mistake{Finding: verdict.Finding{Invariant: "at-most-once", Violations: []verdict.Violation{total}}}
+		m := model.Mistake{Finding: verdict.Finding{Invariant: "at-most-once", Violations: []verdict.Violation{total}}}
 		if strings.Contains(m.Advice(), "amount") != amount {
 			t.Errorf("%v: %s", amount, m.Advice())
 		}
@@ -121,14 +123,14 @@ func TestALongScheduleIsDrawnWithTheStepsThatMatter(t *testing.T) {
 		idle.Step.Params = []string{strings.Repeat("x", n)}
 		s.Steps = append(s.Steps, idle)
 	}
-	view := newScheduleView(s)
-	drawing := newScheduleDrawing(view, narrowWidth)
+	view := model.NewScheduleView(s)
+	drawing := html.NewScheduleDrawing(view, html.NarrowWidth)
 	drawn := func(number int) bool { return !view.Steps[number-1].Folded }
-	conflicts := conflictingSteps(s)
+	conflicts := model.ConflictingSteps(s)
 	if len(conflicts) == 0 || slices.ContainsFunc(conflicts, func(n int) bool { return !drawn(n) }) || len(drawing.Boxes) > 8 {
 		t.Errorf("%d boxes for the conflict %v", len(drawing.Boxes), conflicts)
 	}
-	if !slices.ContainsFunc(drawing.Labels, func(l textLine) bool { return strings.HasPrefix(l.Text, "… steps") }) {
+	if !slices.ContainsFunc(drawing.Labels, func(l html.TextLine) bool { return strings.HasPrefix(l.Text, "… steps") }) {
 		t.Error("nothing stands for the folded steps")
 	}
 }
@@ -143,16 +145,16 @@ func TestNoScheduleIsSaidToBeNoRace(t *testing.T) {
 
 func TestTheLabelsOfALaneDoNotOverlap(t *testing.T) {
 	for gap := int64(5); gap < 90; gap += 5 {
-		var attempts []attempt
+		var attempts []model.Attempt
 		for n, sent := range []int64{0, gap, gap + 2, 100} {
 			a := history.Attempt{N: n + 1, IntendedNS: sent, SentNS: sent, DoneNS: sent + 1}
-			attempts = append(attempts, attempt{Attempt: a, Label: "409 in progress"})
+			attempts = append(attempts, model.Attempt{Attempt: a, Label: "409 in progress"})
 		}
 		end := 0.0
-		for _, b := range newLane(attempts, newTimeAxis([]int64{0, 101}, nil, edge, 400), 0, 400).Boxes {
+		for _, b := range html.NewLane(attempts, html.NewTimeAxis([]int64{0, 101}, nil, html.Edge, 400), 0, 400).Boxes {
 			from := float64(b.TextX)
 			if b.Anchor == "end" {
-				from -= textWidth(b.Text)
+				from -= html.TextWidth(b.Text)
 			}
 			if b.Text == "" {
 				continue
@@ -160,15 +162,15 @@ func TestTheLabelsOfALaneDoNotOverlap(t *testing.T) {
 			if from < end {
 				t.Errorf("with a gap of %d, %q begins at %.0f, before %.0f", gap, b.Text, from, end)
 			}
-			end = from + textWidth(b.Text)
+			end = from + html.TextWidth(b.Text)
 		}
 	}
 }
 
 func TestATimelinePaintsARateLimitApartFromFailures(t *testing.T) {
 	slots := []verdict.Slot{{ForNS: 1, Ended: map[string]int64{"rate-limited": 7, "failed": 2}}}
-	want := []answerKey{{"rate limit (429)", "fill-limited", 7}, {"failed (5xx)", "fill-failed", 2}}
-	if got := newTimeline(verdict.Run{Timeline: slots}).Answers; !slices.Equal(got, want) {
+	want := []html.AnswerKey{{Label: "rate limit (429)", Fill: "fill-limited", Total: 7}, {Label: "failed (5xx)", Fill: "fill-failed", Total: 2}}
+	if got := html.NewTimeline(verdict.Run{Timeline: slots}).Answers; !slices.Equal(got, want) {
 		t.Errorf("%+v", got)
 	}
 }
@@ -178,8 +180,8 @@ func TestWideRowsShowWhatNamesTheirOperationAndFoldTheRest(t *testing.T) {
 	for _, flag := range strings.Fields("b c d e f g h") {
 		fields[flag] = "0"
 	}
-	pair := newRowPair(&schedule.Witness{Rows: []history.Row{{Table: "notes", ID: "7", Fields: fields}, {Table: "notes", ID: "8", Fields: fields}}})
-	if pair.Lines[0][0] != "id" || pair.Lines[1][0] != "text" || len(pair.Lines) != pairLines || len(pair.More) != 10-pairLines {
+	pair := model.NewRowPair(&schedule.Witness{Rows: []history.Row{{Table: "notes", ID: "7", Fields: fields}, {Table: "notes", ID: "8", Fields: fields}}})
+	if pair.Lines[0][0] != "id" || pair.Lines[1][0] != "text" || len(pair.Lines) != model.PairLines || len(pair.More) != 10-model.PairLines {
 		t.Errorf("%+v", pair)
 	}
 }

@@ -12,17 +12,23 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/reports/internal/html"
+	"github.com/idemstorm/idemstorm/reports/internal/junit"
+	"github.com/idemstorm/idemstorm/reports/internal/markdown"
+	"github.com/idemstorm/idemstorm/reports/internal/terminal"
 )
 
 var update = flag.Bool("update", false, "write the golden files anew")
 
 // formats are all ways to show one run, by the suffix of their golden files.
 var formats = map[string]func(io.Writer, verdict.Run) error{
-	".html":      WriteHTML,
-	".junit.xml": func(w io.Writer, r verdict.Run) error { return WriteJUnit(w, r) },
-	".md":        func(w io.Writer, r verdict.Run) error { return WriteMarkdown(w, r) },
-	".txt":       func(w io.Writer, r verdict.Run) error { return WriteTerminal(w, Terminal{}, r) },
-	".color.txt": func(w io.Writer, r verdict.Run) error { return WriteTerminal(w, Terminal{Width: 60, Color: true}, r) },
+	".html":      html.WriteHTML,
+	".junit.xml": func(w io.Writer, r verdict.Run) error { return junit.WriteJUnit(w, r) },
+	".md":        func(w io.Writer, r verdict.Run) error { return markdown.WriteMarkdown(w, r) },
+	".txt":       func(w io.Writer, r verdict.Run) error { return terminal.WriteTerminal(w, terminal.Terminal{}, r) },
+	".color.txt": func(w io.Writer, r verdict.Run) error {
+		return terminal.WriteTerminal(w, terminal.Terminal{Width: 60, Color: true}, r)
+	},
 }
 
 func rendered(t *testing.T, format string, r verdict.Run) string {
@@ -37,7 +43,7 @@ func rendered(t *testing.T, format string, r verdict.Run) string {
 // compare holds text against a golden file; the style sheet, which has a file of its own, and its hash are left out.
 func compare(t *testing.T, name, got string) {
 	t.Helper()
-	s := newPageHead("", stylesheet)
+	s := html.NewPageHead("", html.Stylesheet)
 	got = strings.NewReplacer(string(s.Style), "…", escapedHash(s), "…").Replace(got)
 	path := filepath.Join("testdata", name)
 	if *update {
@@ -56,7 +62,7 @@ func compare(t *testing.T, name, got string) {
 }
 
 // escapedHash is the style's hash as an HTML attribute spells it.
-func escapedHash(s pageHead) string {
+func escapedHash(s html.PageHead) string {
 	_, rest, _ := strings.Cut(s.Policy, "'sha256-")
 	hash, _, _ := strings.Cut(rest, "'")
 	return strings.ReplaceAll(hash, "+", "&#43;")
@@ -74,12 +80,12 @@ func TestEveryFormatShowsEveryKindOfRunAsBefore(t *testing.T) {
 
 func TestSeveralRunsAreShownTogetherAsBefore(t *testing.T) {
 	runs := []verdict.Run{violatedRun(), cleanRun(), inconclusiveRun()}
-	entries := []Entry{{"1-violated", runs[0]}, {"2-clean", runs[1]}, {"3-inconclusive", runs[2]}}
+	entries := []html.Entry{{Dir: "1-violated", Run: runs[0]}, {Dir: "2-clean", Run: runs[1]}, {Dir: "3-inconclusive", Run: runs[2]}}
 	for name, write := range map[string]func(io.Writer) error{
-		"several.html":      func(w io.Writer) error { return WriteIndex(w, entries) },
-		"several.junit.xml": func(w io.Writer) error { return WriteJUnit(w, runs...) },
-		"several.md":        func(w io.Writer) error { return WriteMarkdown(w, runs...) },
-		"several.txt":       func(w io.Writer) error { return WriteTerminal(w, Terminal{}, runs...) },
+		"several.html":      func(w io.Writer) error { return html.WriteIndex(w, entries) },
+		"several.junit.xml": func(w io.Writer) error { return junit.WriteJUnit(w, runs...) },
+		"several.md":        func(w io.Writer) error { return markdown.WriteMarkdown(w, runs...) },
+		"several.txt":       func(w io.Writer) error { return terminal.WriteTerminal(w, terminal.Terminal{}, runs...) },
 	} {
 		var b bytes.Buffer
 		if err := write(&b); err != nil {

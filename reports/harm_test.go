@@ -12,6 +12,9 @@ import (
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/verdict"
 	"github.com/idemstorm/idemstorm/reports/internal/cause"
+	"github.com/idemstorm/idemstorm/reports/internal/html"
+	"github.com/idemstorm/idemstorm/reports/internal/model"
+	"github.com/idemstorm/idemstorm/reports/internal/terminal"
 )
 
 func failedRun(invariant string, v verdict.Violation) Stage {
@@ -34,7 +37,7 @@ func TestRowsShowTheirOwnTableAndColumns(t *testing.T) {
 		"in stock (row) 3 left 9 → 7":       {row("stock", "3", "left", "9 → 7")},
 		"in evidence.executions id 7 key k": {row("", "7", "key", "k")},
 	} {
-		lines := newRowPair(&schedule.Witness{Rows: rows}).lines(80)
+		lines := model.NewRowPair(&schedule.Witness{Rows: rows}).FirstLines(80)
 		if got := strings.Join(strings.Fields(strings.Join(lines, " ")), " "); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
@@ -46,13 +49,13 @@ func TestASummaryWithLittleRoomStillShowsTheSecondCall(t *testing.T) {
 	sent := history.Row{Table: call, In: call, Fields: map[string]string{
 		"body.Body": "See you at ten", "body.To": "+15005550001", "method": "POST", "path": "/Messages.json",
 	}}
-	finding := outcomeFinding(schedule.Outcome{Violated: []schedule.Violation{{
+	finding := model.OutcomeFinding(schedule.Outcome{Violated: []schedule.Violation{{
 		Invariant: "at-most-once", Called: true, Harm: "2 calls instead of 1", Expected: "1 call of " + call, Seen: "2 calls of " + call,
 		Sentence: "The service sent 1 extra call of " + call + ".", Witness: &schedule.Witness{Rows: []history.Row{sent, sent}},
 	}}}, "", contract.WordsOf(false))
-	s := screenful{printer: Terminal{}.printer(), room: 6}
-	if !s.fitFinding(finding) || strings.Count(s.text.String(), "See you at ten") != 2 {
-		t.Error(s.text.String())
+	s := terminal.Screenful{Printer: terminal.NewPrinter(Terminal{}), Room: 6}
+	if !s.FitFinding(finding) || strings.Count(s.Text.String(), "See you at ten") != 2 {
+		t.Error(s.Text.String())
 	}
 }
 
@@ -61,7 +64,7 @@ func TestADiscardedMessageIsNotBlamedOnAnEarlyAcknowledgement(t *testing.T) {
 	run.Consumer, run.Cases = true, []verdict.Case{{
 		Operation: order(1, 0), Answers: []string{"done"}, Attempts: []history.Attempt{answered(1, 1, 1, 0, 1, contract.StatusDiscarded, "")},
 	}}
-	if got := runFindings(*run); len(got) != 1 || got[0].Cause != discardsMessage {
+	if got := model.RunFindings(*run); len(got) != 1 || got[0].Cause != model.DiscardsMessage {
 		t.Errorf("%+v", got)
 	}
 }
@@ -70,7 +73,7 @@ func TestThePageAndTheTerminalBothSayNoRow(t *testing.T) {
 	r := racedResult()
 	r.Schedule.Steps[0].Ended[0].Tags = []string{"SELECT 0"}
 	var text, page bytes.Buffer
-	if WriteSchedule(&text, r.Schedule) != nil || WriteExplorationHTML(&page, r) != nil {
+	if terminal.WriteSchedule(&text, r.Schedule) != nil || html.WriteExplorationHTML(&page, r) != nil {
 		t.Fatal("the schedule was not written")
 	}
 	for _, got := range []string{text.String(), page.String()} {
@@ -86,18 +89,18 @@ func TestEveryFindingHasACauseOrSaysThatNoneIsKnown(t *testing.T) {
 	crashes := schedule.CrashResult{Violating: 1, Points: []schedule.CrashPoint{{Step: 1, Outcome: unexplained}}}
 	run := failedRun("always", verdict.Violation{Sentence: "A row came."})
 	for _, s := range []Stage{{Orders: &orders}, {Crashes: &crashes}, {Orders: &schedule.Result{Afterwards: unexplained.Violated}}, run} {
-		wantParts(t, summaryOf(t, s), "Cause "+noCause)
+		wantParts(t, summaryOf(t, s), "Cause "+model.NoCause)
 	}
 	for name, write := range map[string]func(*bytes.Buffer) error{
-		"schedule":     func(b *bytes.Buffer) error { return WriteSchedule(b, orders.Schedule) },
-		"orders page":  func(b *bytes.Buffer) error { return WriteExplorationHTML(b, orders) },
-		"crashes":      func(b *bytes.Buffer) error { return WriteCrashes(b, crashes) },
-		"crashes page": func(b *bytes.Buffer) error { return WriteCrashHTML(b, crashes) },
-		"run":          func(b *bytes.Buffer) error { return WriteSummary(b, Terminal{}, *run.Run) },
-		"run page":     func(b *bytes.Buffer) error { return WriteHTML(b, *run.Run) },
+		"schedule":     func(b *bytes.Buffer) error { return terminal.WriteSchedule(b, orders.Schedule) },
+		"orders page":  func(b *bytes.Buffer) error { return html.WriteExplorationHTML(b, orders) },
+		"crashes":      func(b *bytes.Buffer) error { return terminal.WriteCrashes(b, crashes) },
+		"crashes page": func(b *bytes.Buffer) error { return html.WriteCrashHTML(b, crashes) },
+		"run":          func(b *bytes.Buffer) error { return terminal.WriteSummary(b, terminal.Terminal{}, *run.Run) },
+		"run page":     func(b *bytes.Buffer) error { return html.WriteHTML(b, *run.Run) },
 	} {
 		var b bytes.Buffer
-		if err := write(&b); err != nil || !strings.Contains(b.String(), noCause) {
+		if err := write(&b); err != nil || !strings.Contains(b.String(), model.NoCause) {
 			t.Errorf("%s: %v\n%s", name, err, &b)
 		}
 	}
@@ -122,7 +125,7 @@ func TestLostWorkIsNeverCalledAnExecution(t *testing.T) {
 		s.Crashes.Points[i].Outcome.Executions = 1 // as when only the key is counted
 	}
 	var text, page bytes.Buffer
-	if WriteCrashes(&text, *s.Crashes) != nil || WriteCrashHTML(&page, *s.Crashes) != nil {
+	if terminal.WriteCrashes(&text, *s.Crashes) != nil || html.WriteCrashHTML(&page, *s.Crashes) != nil {
 		t.Fatal("the crash points were not written")
 	}
 	wantParts(t, text.String(), "lost work ✗")
@@ -149,20 +152,20 @@ func TestTheAdviceOfAScenarioTellsACallFromATableOfThatName(t *testing.T) {
 }
 
 func TestAScenarioNamesAnotherProcessOnlyIfBothExecutionsAreKnown(t *testing.T) {
-	sent := func(replica int, class, body string) attempt {
-		return attempt{Attempt: history.Attempt{Replica: replica, Body: []byte(body)}, Class: class}
+	sent := func(replica int, class, body string) model.Attempt {
+		return model.Attempt{Attempt: history.Attempt{Replica: replica, Body: []byte(body)}, Class: class}
 	}
 	for name, c := range map[string]struct {
-		attempts []attempt
+		attempts []model.Attempt
 		other    bool
 	}{
-		"two processes":      {[]attempt{sent(1, "done", "ok"), sent(2, "done", "ok")}, true},
-		"one process":        {[]attempt{sent(1, "done", "7"), sent(1, "done", "8")}, false},
-		"answers of its own": {[]attempt{sent(1, "done", "7"), sent(1, "done", "7"), sent(2, "done", "8")}, true},
-		"a replay elsewhere": {[]attempt{sent(1, "fresh", "7"), sent(2, "replay", "7 again"), sent(1, "fresh", "8")}, false},
-		"equal answers":      {[]attempt{sent(1, "done", "ok"), sent(1, "done", "ok"), sent(2, "done", "ok")}, false},
+		"two processes":      {[]model.Attempt{sent(1, "done", "ok"), sent(2, "done", "ok")}, true},
+		"one process":        {[]model.Attempt{sent(1, "done", "7"), sent(1, "done", "8")}, false},
+		"answers of its own": {[]model.Attempt{sent(1, "done", "7"), sent(1, "done", "7"), sent(2, "done", "8")}, true},
+		"a replay elsewhere": {[]model.Attempt{sent(1, "fresh", "7"), sent(2, "replay", "7 again"), sent(1, "fresh", "8")}, false},
+		"equal answers":      {[]model.Attempt{sent(1, "done", "ok"), sent(1, "done", "ok"), sent(2, "done", "ok")}, false},
 	} {
-		if got := (example{Attempts: c.attempts}).otherProcess(); (got == cause.OtherProcess) != c.other {
+		if got := (model.Example{Attempts: c.attempts}).OtherProcess(); (got == cause.OtherProcess) != c.other {
 			t.Errorf("%s: %q", name, got)
 		}
 	}

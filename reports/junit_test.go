@@ -9,6 +9,7 @@ import (
 	jstemmer "github.com/jstemmer/go-junit-report/v2/junit"
 
 	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/reports/internal/junit"
 )
 
 // reading is what a parser made of a JUnit file: the status of each test case, by suite and name.
@@ -60,7 +61,7 @@ func TestTwoParsersReadEveryInvariantAndGateOfEveryScenario(t *testing.T) {
 		runs[i].Scenario = string(rune('a'+i)) + "-" + runs[i].Scenario
 	}
 	var text strings.Builder
-	if err := WriteJUnit(&text, runs...); err != nil {
+	if err := junit.WriteJUnit(&text, runs...); err != nil {
 		t.Fatal(err)
 	}
 	for name, parse := range parsers {

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/reports/internal/terminal"
 )
 
 func TestWhatNoRunHasJudgedIsSaidOnceForEachReason(t *testing.T) {
@@ -13,8 +14,8 @@ func TestWhatNoRunHasJudgedIsSaidOnceForEachReason(t *testing.T) {
 	}
 	open := func(id, why string) verdict.Finding { return verdict.Finding{Invariant: id, Why: why, Addable: true} }
 	var b strings.Builder
-	err := WriteNotJudged(
-		&b, Terminal{},
+	err := terminal.WriteNotJudged(
+		&b, terminal.Terminal{},
 		run(open("a", "slow_body: missing"), open("b", "users: missing"), verdict.Finding{Invariant: "c", Why: "nothing can be done"}),
 		run(open("a", "slow_body: missing"), open("d", "slow_body: missing"), verdict.Finding{Invariant: "b", Status: verdict.Held}),
 	)
@@ -25,7 +26,7 @@ func TestWhatNoRunHasJudgedIsSaidOnceForEachReason(t *testing.T) {
 
 func TestScenariosThatWereLeftOutForOneReasonShareALine(t *testing.T) {
 	var b strings.Builder
-	err := WriteNotRun(&b, Terminal{}, []NotRun{{"outage", "no start"}, {"mismatch", "no other_body"}, {"crash", "no start"}})
+	err := terminal.WriteNotRun(&b, terminal.Terminal{}, []terminal.NotRun{{Scenario: "outage", Why: "no start"}, {Scenario: "mismatch", Why: "no other_body"}, {Scenario: "crash", Why: "no start"}})
 	if want := "Not run: outage, crash: no start\nNot run: mismatch: no other_body\n"; err != nil || b.String() != want {
 		t.Errorf("%q, %v, want %q", b.String(), err, want)
 	}

@@ -4,17 +4,19 @@ import (
 	"strings"
 	"testing"
 	"unicode/utf8"
+
+	"github.com/idemstorm/idemstorm/reports/internal/terminal"
 )
 
 func TestAListingKeepsToItsWidthAndLosesNoWord(t *testing.T) {
-	entries := []Listed{
-		{[]string{"duplicate-key-race", "quick,race,full"}, strings.Repeat("some words of a summary ", 8)},
-		{[]string{"é", ""}, "short"},
-		{[]string{"none", "x"}, ""},
+	entries := []terminal.Listed{
+		{Cells: []string{"duplicate-key-race", "quick,race,full"}, Text: strings.Repeat("some words of a summary ", 8)},
+		{Cells: []string{"é", ""}, Text: "short"},
+		{Cells: []string{"none", "x"}, Text: ""},
 	}
 	for _, width := range []int{40, 60, 100, 160} {
 		var b strings.Builder
-		if err := WriteList(&b, Terminal{Width: width}, entries); err != nil {
+		if err := terminal.WriteList(&b, terminal.Terminal{Width: width}, entries); err != nil {
 			t.Fatal(err)
 		}
 		for line := range strings.Lines(b.String()) {
@@ -27,7 +29,7 @@ func TestAListingKeepsToItsWidthAndLosesNoWord(t *testing.T) {
 		}
 	}
 	var b strings.Builder
-	if err := WriteList(&b, Terminal{}, entries); err != nil || strings.Count(b.String(), "\n") != 3 {
+	if err := terminal.WriteList(&b, terminal.Terminal{}, entries); err != nil || strings.Count(b.String(), "\n") != 3 {
 		t.Errorf("without a width there are other than 3 lines (%v):\n%s", err, b.String())
 	}
 }

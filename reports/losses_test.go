@@ -7,6 +7,9 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/history"
 	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/reports/internal/model"
+	"github.com/idemstorm/idemstorm/reports/internal/terminal"
+	"github.com/idemstorm/idemstorm/reports/internal/wording"
 )
 
 // lossyRun held, and lost what its scenario allows.
@@ -59,9 +62,9 @@ func TestALossOfNothingIsSaid(t *testing.T) {
 }
 
 func TestALongListOfLossesIsCutAndSaysSo(t *testing.T) {
-	for format, most := range map[string]int{".txt": mostLostTerminal, ".md": mostLostMarkdown, ".html": mostLostHTML} {
+	for format, most := range map[string]int{".txt": model.MostLostTerminal, ".md": model.MostLostMarkdown, ".html": model.MostLostHTML} {
 		text := rendered(t, format, lossyRun(1500))
-		if want := count(int64(1500-most)) + " more"; !strings.Contains(text, want) {
+		if want := wording.Count(int64(1500-most)) + " more"; !strings.Contains(text, want) {
 			t.Errorf("%s does not say %q", format, want)
 		}
 		if !strings.Contains(text, "Orders that were confirmed and then lost: 1,500") {
@@ -73,7 +76,7 @@ func TestALongListOfLossesIsCutAndSaysSo(t *testing.T) {
 func TestNoLineOfTheLossesIsWiderThanTheTerminal(t *testing.T) {
 	for _, width := range []int{60, 100, 140} {
 		var b strings.Builder
-		if err := WriteTerminal(&b, Terminal{Width: width}, lossyRun(30)); err != nil {
+		if err := terminal.WriteTerminal(&b, terminal.Terminal{Width: width}, lossyRun(30)); err != nil {
 			t.Fatal(err)
 		}
 		for line := range strings.Lines(b.String()) {

@@ -10,6 +10,7 @@ import (
 	"github.com/prometheus/common/model"
 
 	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/reports/internal/metrics"
 )
 
 func savedMetrics(t *testing.T, runs ...verdict.Run) string {
@@ -45,7 +46,7 @@ func TestEachInvariantHasOneStatusInTheMetrics(t *testing.T) {
 	for _, run := range []verdict.Run{violatedRun(), inconclusiveRun()} {
 		text := savedMetrics(t, run)
 		for _, f := range run.Verdict.Findings {
-			for _, s := range statuses {
+			for _, s := range metrics.Statuses {
 				value := "0"
 				if s == f.Status {
 					value = "1"

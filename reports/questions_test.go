@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/reports/internal/model"
+	"github.com/idemstorm/idemstorm/reports/internal/terminal"
 )
 
 // reviewing is a stage that recommends a line for each place. The owner of a place is its table.
@@ -35,7 +37,7 @@ func TestEveryFormatHasTheRecommendedLinesAndTheirCommand(t *testing.T) {
 	if err := (Combined{Stages: []Stage{reviewing("jobs.tries", "visits.n", "jobs.state")}}).Save(dir); err != nil {
 		t.Fatal(err)
 	}
-	for _, file := range []string{HTMLFile, MarkdownFile, JUnitFile, SARIFFile} {
+	for _, file := range []string{model.HTMLFile, model.MarkdownFile, model.JUnitFile, SARIFFile} {
 		text, _ := os.ReadFile(filepath.Join(dir, file))
 		wantParts(t, string(text), "Recommended", "not_compared: [jobs.tries, jobs.state]", "visits {n: 4 → 5}", "--accept", dir)
 	}
@@ -68,7 +70,7 @@ func TestALineThatNeedsATestIsNotOfferedForAcceptanceAgain(t *testing.T) {
 	})
 	test := Combined{Target: "shop.yaml", Stages: []Stage{{Name: "explore", Open: late.Open, Questions: late.Questions}}}
 	var again strings.Builder
-	if err := test.WriteRejudged(&again, Terminal{}, "out", nil); err != nil {
+	if err := test.WriteRejudged(&again, terminal.Terminal{}, "out", nil); err != nil {
 		t.Fatal(err)
 	}
 	if got := again.String(); strings.Contains(got, "--accept") || !strings.Contains(got, "test again: idemstorm test shop.yaml") {

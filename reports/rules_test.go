@@ -18,6 +18,11 @@ import (
 	"github.com/idemstorm/idemstorm/harness/atomicfile"
 	"github.com/idemstorm/idemstorm/harness/history"
 	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/reports/internal/html"
+	"github.com/idemstorm/idemstorm/reports/internal/markdown"
+	"github.com/idemstorm/idemstorm/reports/internal/model"
+	"github.com/idemstorm/idemstorm/reports/internal/terminal"
+	"github.com/idemstorm/idemstorm/reports/internal/wording"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -91,8 +96,8 @@ func TestAFailedWriteLeavesTheOldFile(t *testing.T) {
 	}
 }
 
-// junit is the least that a reader of JUnit files needs, declared apart from the writer.
-type junit struct {
+// parsedJUnit is the least that a reader of JUnit files needs, declared apart from the writer.
+type parsedJUnit struct {
 	Suites []struct {
 		Tests    int `xml:"tests,attr"`
 		Failures int `xml:"failures,attr"`
@@ -109,7 +114,7 @@ type junit struct {
 
 func TestJUnitPassesExactlyWhenTheRunPassed(t *testing.T) {
 	for name, run := range samples() {
-		var got junit
+		var got parsedJUnit
 		if err := xml.Unmarshal([]byte(rendered(t, ".junit.xml", run)), &got); err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
@@ -139,7 +144,7 @@ func TestNothingInconclusiveIsEverShownAsPassed(t *testing.T) {
 	for _, name := range []string{"inconclusive", "interrupted", "empty"} {
 		run := samples()[name]
 		for format := range formats {
-			text := strings.ToLower(strings.Replace(rendered(t, format, run), string(stylesheet), "", 1))
+			text := strings.ToLower(strings.Replace(rendered(t, format, run), string(html.Stylesheet), "", 1))
 			if format != ".junit.xml" && !strings.Contains(text, "inconclusive") {
 				t.Errorf("%s%s does not say inconclusive", name, format)
 			}
@@ -171,7 +176,7 @@ func TestNoTerminalLineIsWiderThanTheTerminal(t *testing.T) {
 	for name, run := range samples() {
 		for _, width := range []int{40, 72, 100, 132} {
 			var b bytes.Buffer
-			if err := WriteTerminal(&b, Terminal{Width: width}, run, run); err != nil {
+			if err := terminal.WriteTerminal(&b, terminal.Terminal{Width: width}, run, run); err != nil {
 				t.Fatal(err)
 			}
 			for line := range strings.Lines(b.String()) {
@@ -191,23 +196,23 @@ func TestColourFollowsTheTerminalAndItsWishes(t *testing.T) {
 	}
 	defer file.Close()
 	env := map[string]string{"COLUMNS": "77"}
-	got := DetectTerminal(file, func(k string) string { return env[k] })
+	got := terminal.DetectTerminal(file, func(k string) string { return env[k] })
 	if got.Color || got.Width != 77 {
 		t.Errorf("a plain file is taken for %+v", got)
 	}
 }
 
 func TestACommandThatIsBrokenOverLinesStillRuns(t *testing.T) {
-	p := &printer{width: 40}
-	p.command("  reproduce: ", `idemstorm run 'two words' --dsn "a  b" --out /tmp/\ x --seed 18446744073709551615`)
-	joined := strings.Join(strings.Fields(strings.ReplaceAll(p.text.String(), "\\\n", "")), " ")
+	p := &terminal.Printer{Width: 40}
+	p.Command("  reproduce: ", `idemstorm run 'two words' --dsn "a  b" --out /tmp/\ x --seed 18446744073709551615`)
+	joined := strings.Join(strings.Fields(strings.ReplaceAll(p.Text.String(), "\\\n", "")), " ")
 	want := `reproduce: idemstorm run 'two words' --dsn "a b" --out /tmp/\ x --seed 18446744073709551615`
 	if joined != want {
 		t.Errorf("got  %s\nwant %s", joined, want)
 	}
 	for _, quoted := range []string{`'two words'`, `"a  b"`, `/tmp/\ x`} {
-		if !strings.Contains(p.text.String(), quoted) {
-			t.Errorf("%s was broken: %s", quoted, p.text.String())
+		if !strings.Contains(p.Text.String(), quoted) {
+			t.Errorf("%s was broken: %s", quoted, p.Text.String())
 		}
 	}
 }
@@ -220,13 +225,13 @@ func TestMarkdownStaysWithin64KBAndSaysWhereItWasCut(t *testing.T) {
 	}
 	for _, n := range []int{1, 40} {
 		var b bytes.Buffer
-		if err := WriteMarkdown(&b, runs[:n]...); err != nil {
+		if err := markdown.WriteMarkdown(&b, runs[:n]...); err != nil {
 			t.Fatal(err)
 		}
 		if b.Len() > 64<<10 {
 			t.Errorf("%d runs: %d bytes", n, b.Len())
 		}
-		if n == 40 && !strings.HasSuffix(b.String(), cutNotice) {
+		if n == 40 && !strings.HasSuffix(b.String(), markdown.CutNotice) {
 			t.Error("cut without a word about it")
 		}
 		if !strings.Contains(b.String(), sampleKey) {
@@ -236,13 +241,13 @@ func TestMarkdownStaysWithin64KBAndSaysWhereItWasCut(t *testing.T) {
 }
 
 func TestALongCounterexampleIsCutAndSaysSo(t *testing.T) {
-	r := escapeRun(bigRun())
+	r := model.EscapeRun(bigRun())
 	f := r.Verdict.Findings[0]
-	e := newExample(r, f, f.Violations[0])
-	if len(e.Attempts) != mostAttempts || e.More != 200-mostAttempts {
+	e := model.NewExample(r, f, f.Violations[0])
+	if len(e.Attempts) != model.MostAttempts || e.More != 200-model.MostAttempts {
 		t.Errorf("%d attempts, %d more", len(e.Attempts), e.More)
 	}
-	if l := newLanes(e, wideWidth); len(l.Lanes) != mostLanes || l.Undrawn != mostAttempts-mostLanes {
+	if l := html.NewLanes(e, html.WideWidth); len(l.Lanes) != html.MostLanes || l.Undrawn != model.MostAttempts-html.MostLanes {
 		t.Errorf("%d lanes, %d undrawn", len(l.Lanes), l.Undrawn)
 	}
 	if html := rendered(t, ".html", bigRun()); !strings.Contains(html, "140 more attempts are not listed") {
@@ -252,14 +257,14 @@ func TestALongCounterexampleIsCutAndSaysSo(t *testing.T) {
 
 func TestEscapingLeavesTheRunAlone(t *testing.T) {
 	run, same := nastyRun(), nastyRun()
-	escapeRun(run)
+	model.EscapeRun(run)
 	if d := cmp.Diff(same, run); d != "" {
 		t.Errorf("changed:\n%s", d)
 	}
 }
 
 func TestAFaultLastsFromBeganToHealed(t *testing.T) {
-	got := spans([]history.Fault{
+	got := model.Spans([]history.Fault{
 		{ID: 1, Name: "a", Phase: history.FaultBegan, AtNS: 5},
 		{ID: 2, Name: "b", Phase: history.FaultBegan, AtNS: 6},
 		{ID: 1, Phase: history.FaultHealing, AtNS: 7},
@@ -276,7 +281,7 @@ func TestDurationsHaveAboutThreeDigits(t *testing.T) {
 		0: "0", 850: "850 ns", 1500: "1.50 µs", 123456: "123 µs", 12345678: "12.3 ms", 1234567890: "1.23 s",
 		125 * time.Second: "2m5s", -5 * time.Millisecond: "-5.00 ms", 9_999_000: "10.0 ms",
 	} {
-		if got := duration(d); got != want {
+		if got := wording.Duration(d); got != want {
 			t.Errorf("%d ns: %q, want %q", d, got, want)
 		}
 	}
@@ -287,10 +292,10 @@ func TestEverySavedFileStandsInItsFolder(t *testing.T) {
 	if err := Save(dir, violatedRun()); err != nil {
 		t.Fatal(err)
 	}
-	if err := SaveIndex(filepath.Dir(dir), []Entry{{"b", violatedRun()}}); err != nil {
+	if err := SaveIndex(filepath.Dir(dir), []html.Entry{{Dir: "b", Run: violatedRun()}}); err != nil {
 		t.Fatal(err)
 	}
-	for _, name := range []string{"b/" + verdict.File, "b/" + HTMLFile, "b/" + JUnitFile, "b/" + MarkdownFile, IndexFile, JUnitFile, MarkdownFile} {
+	for _, name := range []string{"b/" + verdict.File, "b/" + model.HTMLFile, "b/" + model.JUnitFile, "b/" + model.MarkdownFile, model.IndexFile, model.JUnitFile, model.MarkdownFile} {
 		if info, err := os.Stat(filepath.Join(filepath.Dir(dir), name)); err != nil || info.Size() == 0 {
 			t.Errorf("%s: %v", name, err)
 		}
@@ -314,7 +319,7 @@ func FuzzEveryFormatTakesAnyRun(f *testing.F) {
 		for format := range formats {
 			text := rendered(t, format, run)
 			if format == ".junit.xml" {
-				if err := xml.Unmarshal([]byte(text), &junit{}); err != nil {
+				if err := xml.Unmarshal([]byte(text), &parsedJUnit{}); err != nil {
 					t.Fatal(err)
 				}
 			}

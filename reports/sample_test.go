@@ -9,6 +9,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/history"
 	"github.com/idemstorm/idemstorm/harness/stats"
 	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/reports/internal/model"
 )
 
 // Hand-made runs: every figure in them is fixed, so that every format can be compared with its golden file.
@@ -103,7 +104,7 @@ func sampleSeries(group string, kind stats.Kind, n int64, median float64) stats.
 		Min: value(0), Mean: dms(median * 1.3), Max: value(1 - 1/float64(n)),
 	}
 	for i, need := range []int64{10, 40, 368, 3688} {
-		q := shownQuantiles[i]
+		q := model.ShownQuantiles[i]
 		s.Quantiles = append(s.Quantiles, stats.Quantile{Q: q, Known: n >= need, Value: value(q), Low: value(q) * 9 / 10, High: value(q) * 12 / 10})
 	}
 	for x := 0.0; x <= math.Log10(float64(n))-0.5; x += 0.125 {

@@ -1,139 +1,23 @@
 package reports
 
 import (
-	"encoding/json"
-	"fmt"
 	"io"
 	"path/filepath"
-	"slices"
-	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/atomicfile"
+	"github.com/idemstorm/idemstorm/reports/internal/model"
+	"github.com/idemstorm/idemstorm/reports/internal/sarif"
 )
 
 // SARIFFile is the name of the file that SaveSARIF writes.
 const SARIFFile = "results.sarif"
 
-// The properties of SARIF 2.1.0 that code scanning reads.
-type (
-	sarifLog struct {
-		Schema  string     `json:"$schema"`
-		Version string     `json:"version"`
-		Runs    []sarifRun `json:"runs"`
-	}
-	sarifRun struct {
-		Tool struct {
-			Driver sarifDriver `json:"driver"`
-		} `json:"tool"`
-		Details struct {
-			ID string `json:"id"` // what ends with a slash is a category: a newer file replaces the alerts of its own category alone
-		} `json:"automationDetails"`
-		Results     []sarifResult     `json:"results"`
-		Invocations []sarifInvocation `json:"invocations,omitempty"`
-	}
-	sarifInvocation struct {
-		Successful    bool                `json:"executionSuccessful"`
-		Notifications []sarifNotification `json:"toolExecutionNotifications"`
-	}
-	sarifNotification struct {
-		Level   string    `json:"level"`
-		Message sarifText `json:"message"`
-	}
-	sarifDriver struct {
-		Name  string      `json:"name"`
-		URI   string      `json:"informationUri"`
-		Rules []sarifRule `json:"rules"`
-	}
-	sarifRule struct {
-		ID      string    `json:"id"`
-		Short   sarifText `json:"shortDescription"`
-		Help    sarifText `json:"help"`
-		HelpURI string    `json:"helpUri"`
-	}
-	sarifText struct {
-		Text string `json:"text"`
-	}
-	sarifResult struct {
-		Rule      string          `json:"ruleId"`
-		Level     string          `json:"level"`
-		Message   sarifText       `json:"message"`
-		Locations []sarifLocation `json:"locations,omitempty"`
-	}
-	sarifLocation struct {
-		Physical struct {
-			Artifact struct {
-				URI string `json:"uri"`
-			} `json:"artifactLocation"`
-			Region struct {
-				Line int `json:"startLine"`
-			} `json:"region"`
-		} `json:"physicalLocation"`
-	}
-)
-
-const (
-	repositoryURL = "https://github.com/idemstorm/idemstorm"
-	docsURL       = repositoryURL + "/blob/main/docs/"
-)
+// SaveSARIF writes alerts into a directory that exists.
+func SaveSARIF(dir, command string, alerts []model.Alert) error {
+	return atomicfile.Write(filepath.Join(dir, SARIFFile), func(w io.Writer) error { return sarif.WriteSARIF(w, command, alerts) })
+}
 
 // WriteSARIF writes alerts for code scanning. Each invariant is a rule. command is the command of idemstorm that has found them.
 func WriteSARIF(w io.Writer, command string, alerts []Alert) error {
-	return writeSARIF(w, command, alerts, nil)
-}
-
-var sarifEscapes = strings.NewReplacer(`\`, `\\`, "[", `\[`, "]", `\]`)
-
-// sarifMessage is a text in which no [text](url) is a link.
-func sarifMessage(text string) sarifText {
-	if strings.Contains(text, "](") {
-		text = sarifEscapes.Replace(text)
-	}
-	return sarifText{text}
-}
-
-func asWarnings(texts []string) (notes []sarifNotification) {
-	for _, text := range texts {
-		notes = append(notes, sarifNotification{"warning", sarifMessage(text)})
-	}
-	return notes
-}
-
-// writeSARIF also writes notes, which say what the results cannot show.
-func writeSARIF(w io.Writer, command string, alerts []Alert, notes []sarifNotification) error {
-	run := sarifRun{Results: []sarifResult{}}
-	if len(notes) > 0 {
-		run.Invocations = []sarifInvocation{{Successful: true, Notifications: notes}}
-	}
-	run.Tool.Driver = sarifDriver{Name: "Idemstorm", URI: repositoryURL, Rules: []sarifRule{}}
-	run.Details.ID = "idemstorm/" + command + "/"
-	for _, a := range alerts {
-		if !slices.ContainsFunc(run.Tool.Driver.Rules, func(r sarifRule) bool { return r.ID == a.Invariant }) {
-			page := docsURL + "reference/invariants.md#" + a.Invariant
-			help := cures[a.Invariant]
-			if help == "" {
-				help = "See " + page
-			}
-			run.Tool.Driver.Rules = append(run.Tool.Driver.Rules, sarifRule{
-				ID: a.Invariant, Short: sarifText{"Invariant " + a.Invariant}, Help: sarifText{help}, HelpURI: page,
-			})
-		}
-		result := sarifResult{Rule: a.Invariant, Level: a.level(), Message: sarifMessage(a.Text)}
-		if a.File != "" {
-			var at sarifLocation
-			at.Physical.Artifact.URI, at.Physical.Region.Line = a.File, max(a.Line, 1)
-			result.Locations = []sarifLocation{at}
-		}
-		run.Results = append(run.Results, result)
-	}
-	e := json.NewEncoder(w)
-	e.SetIndent("", "  ")
-	if err := e.Encode(sarifLog{"https://json.schemastore.org/sarif-2.1.0.json", "2.1.0", []sarifRun{run}}); err != nil {
-		return fmt.Errorf("write SARIF: %w", err)
-	}
-	return nil
-}
-
-// SaveSARIF writes alerts into a directory that exists.
-func SaveSARIF(dir, command string, alerts []Alert) error {
-	return atomicfile.Write(filepath.Join(dir, SARIFFile), func(w io.Writer) error { return WriteSARIF(w, command, alerts) })
+	return sarif.WriteSARIF(w, command, alerts)
 }

@@ -8,6 +8,9 @@ import (
 	"github.com/santhosh-tekuri/jsonschema/v6"
 
 	"github.com/idemstorm/idemstorm/harness/schedule"
+	"github.com/idemstorm/idemstorm/reports/internal/annotations"
+	"github.com/idemstorm/idemstorm/reports/internal/model"
+	"github.com/idemstorm/idemstorm/reports/internal/sarif"
 )
 
 func TestAlertsFollowTheSchemaOfSARIF(t *testing.T) {
@@ -15,16 +18,16 @@ func TestAlertsFollowTheSchemaOfSARIF(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	alerts := map[string][]Alert{"explore": ExplorationAlerts("./orders.yaml", schedule.Result{Violating: 1, Afterwards: []schedule.Violation{{Invariant: "at-most-once", Sentence: "2 orders"}}})}
-	if a := alerts["explore"]; len(a) != 1 || a[0].File != "orders.yaml" || a[0].Text != "2 orders\n"+noCause { // no steps, so no advice
+	alerts := map[string][]model.Alert{"explore": model.ExplorationAlerts("./orders.yaml", schedule.Result{Violating: 1, Afterwards: []schedule.Violation{{Invariant: "at-most-once", Sentence: "2 orders"}}})}
+	if a := alerts["explore"]; len(a) != 1 || a[0].File != "orders.yaml" || a[0].Text != "2 orders\n"+model.NoCause { // no steps, so no advice
 		t.Errorf("%+v", a)
 	}
 	for name, run := range samples() {
-		alerts[name] = RunAlerts(run)
+		alerts[name] = model.RunAlerts(run)
 	}
 	for name, list := range alerts {
 		var text bytes.Buffer
-		if err := WriteSARIF(&text, "run", list); err != nil {
+		if err := sarif.WriteSARIF(&text, "run", list); err != nil {
 			t.Fatal(err)
 		}
 		if name == "violated" {
@@ -42,7 +45,7 @@ func TestAlertsFollowTheSchemaOfSARIF(t *testing.T) {
 
 func TestAnAnnotationStaysOnOneLine(t *testing.T) {
 	var text strings.Builder
-	if err := WriteAnnotations(&text, []Alert{{Invariant: "at-most-once", Text: "100 %\nagain", File: "a,b.yaml"}, {Invariant: "recovers", Text: "late"}}); err != nil {
+	if err := annotations.WriteAnnotations(&text, []model.Alert{{Invariant: "at-most-once", Text: "100 %\nagain", File: "a,b.yaml"}, {Invariant: "recovers", Text: "late"}}); err != nil {
 		t.Fatal(err)
 	}
 	want := "::error file=a%2Cb.yaml,line=1,title=Idemstorm%3A at-most-once::100 %25%0Aagain\n::error title=Idemstorm%3A recovers::late\n"

@@ -9,6 +9,8 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/idemstorm/idemstorm/harness/schedule"
+	"github.com/idemstorm/idemstorm/reports/internal/model"
+	"github.com/idemstorm/idemstorm/reports/internal/terminal"
 )
 
 func drawn() *schedule.Schedule {
@@ -49,7 +51,7 @@ Cause: Idemstorm does not know the cause.
 
 func TestAScheduleIsDrawnAsLanes(t *testing.T) {
 	var b bytes.Buffer
-	if err := WriteSchedule(&b, drawn()); err != nil {
+	if err := terminal.WriteSchedule(&b, drawn()); err != nil {
 		t.Fatal(err)
 	}
 	if b.String() != drawing {
@@ -67,11 +69,11 @@ func TestNoDrawingIsWiderThanTheTerminal(t *testing.T) {
 		s.Actors = append(s.Actors, make([]string, rapid.IntRange(0, 2).Draw(rt, "more"))...)
 		s.Outcome.Violated[0].Sentence = words.Draw(rt, "sentence")
 		var b bytes.Buffer
-		if err := WriteSchedule(&b, s); err != nil {
+		if err := terminal.WriteSchedule(&b, s); err != nil {
 			rt.Fatal(err)
 		}
 		for line := range strings.Lines(b.String()) {
-			if n := utf8.RuneCountInString(strings.TrimRight(line, "\n")); n > columns {
+			if n := utf8.RuneCountInString(strings.TrimRight(line, "\n")); n > model.Columns {
 				rt.Fatalf("%d columns: %q", n, line)
 			}
 		}
@@ -85,13 +87,13 @@ func TestRepeatedStepsAreDrawnOnce(t *testing.T) {
 		s.Steps = append(s.Steps, schedule.Taken{Step: schedule.Step{Actor: 1, SQL: sql}})
 	}
 	var drawn bytes.Buffer
-	if err := WriteSchedule(&drawn, s); err != nil {
+	if err := terminal.WriteSchedule(&drawn, s); err != nil {
 		t.Fatal(err)
 	}
 	if text := drawn.String(); strings.Count(text, "SELECT status") != 1 || !strings.Contains(text, "the same 3 more times") || strings.Count(text, "INSERT") != 5 {
 		t.Error(text)
 	}
-	if steps := newScheduleView(s).Steps; len(steps) != 6 || steps[2].Number != 6 || steps[1].Again == "" {
+	if steps := model.NewScheduleView(s).Steps; len(steps) != 6 || steps[2].Number != 6 || steps[1].Again == "" {
 		t.Errorf("%+v", steps)
 	}
 }

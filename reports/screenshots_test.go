@@ -14,6 +14,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/atomicfile"
 	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/reports/internal/html"
 )
 
 // screenshot is one picture in docs: what page it is of, and in which window it was taken.
@@ -25,10 +26,10 @@ type screenshot struct {
 }
 
 var inDocs = []screenshot{
-	{"report.png", 1200, 1320, "light", func(w io.Writer) error { return WriteHTML(w, violatedRun()) }},
-	{"report-phone.png", 390, 900, "dark", func(w io.Writer) error { return WriteHTML(w, violatedRun()) }},
-	{"compare.png", 1200, 900, "light", func(w io.Writer) error { return WriteComparison(w, []verdict.Comparison{sampleComparison()}) }},
-	{"index.png", 1200, 900, "dark", func(w io.Writer) error { return WriteOverview(w, sampleFound()) }},
+	{"report.png", 1200, 1320, "light", func(w io.Writer) error { return html.WriteHTML(w, violatedRun()) }},
+	{"report-phone.png", 390, 900, "dark", func(w io.Writer) error { return html.WriteHTML(w, violatedRun()) }},
+	{"compare.png", 1200, 900, "light", func(w io.Writer) error { return html.WriteComparison(w, []verdict.Comparison{sampleComparison()}) }},
+	{"index.png", 1200, 900, "dark", func(w io.Writer) error { return html.WriteOverview(w, sampleFound()) }},
 }
 
 // takenFrom holds, beside the pictures, the SHA-256 of the page that each was taken of. Pixels are not compared: another browser's fonts are no news.

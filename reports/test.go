@@ -7,10 +7,15 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/atomicfile"
-
 	"github.com/idemstorm/idemstorm/harness/combined"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/reports/internal/html"
+	"github.com/idemstorm/idemstorm/reports/internal/junit"
+	"github.com/idemstorm/idemstorm/reports/internal/markdown"
+	"github.com/idemstorm/idemstorm/reports/internal/model"
+	"github.com/idemstorm/idemstorm/reports/internal/sarif"
+	"github.com/idemstorm/idemstorm/reports/internal/terminal"
 )
 
 // Combined is the result of `idemstorm test`, with the methods that show it. See combined.Result.
@@ -61,19 +66,19 @@ func (c Combined) Exit() int { return c.Result().Judge().Exit }
 func (s Stage) Exit(accepted []target.Accepted) int { return combined.Stage(s).Exit(accepted) }
 
 // Activity says in the reader's words what the stage tries.
-func (s Stage) Activity() string { return activityOf(s.Name) }
+func (s Stage) Activity() string { return model.ActivityOf(s.Name) }
 
 // Save writes report.html, junit.xml, results.sarif and summary.md into a folder that exists.
 func (c Combined) Save(dir string) error {
 	if len(c.Routes) > 0 {
-		v := newRoutes(c.Result(), dir)
+		v := model.NewRoutes(c.Result(), dir)
 		return errors.Join(
-			save(dir, HTMLFile, v, routesHTML), save(dir, JUnitFile, v, routesJUnit), save(dir, MarkdownFile, v, routesMarkdown), save(dir, SARIFFile, v, routesSARIF),
+			save(dir, model.HTMLFile, v, html.WriteRoutes), save(dir, model.JUnitFile, v, junit.WriteRoutes), save(dir, model.MarkdownFile, v, markdown.WriteRoutes), save(dir, SARIFFile, v, sarif.WriteRoutes),
 		)
 	}
-	v := newTest(c.Result(), dir, "")
+	v := model.NewTest(c.Result(), dir, "")
 	return errors.Join(
-		save(dir, HTMLFile, v, testHTML), save(dir, JUnitFile, v, testJUnit), save(dir, MarkdownFile, v, testMarkdown), save(dir, SARIFFile, v, testSARIF),
+		save(dir, model.HTMLFile, v, html.WriteTest), save(dir, model.JUnitFile, v, junit.WriteTest), save(dir, model.MarkdownFile, v, markdown.WriteTest), save(dir, SARIFFile, v, sarif.WriteTest),
 	)
 }
 
@@ -83,31 +88,31 @@ func save[V any](dir, file string, v V, write func(io.Writer, V) error) error {
 }
 
 // Alerts are the findings, the accepted ones too.
-func (c Combined) Alerts() []Alert {
+func (c Combined) Alerts() []model.Alert {
 	if len(c.Routes) > 0 {
-		return newRoutes(c.Result(), unknownDir).alerts()
+		return model.NewRoutes(c.Result(), model.UnknownDir).Alerts()
 	}
-	return c.view().alerts()
+	return c.view().Alerts()
 }
 
-func (c Combined) view() combinedView { return newTest(c.Result(), unknownDir, "") }
+func (c Combined) view() model.Test { return model.NewTest(c.Result(), model.UnknownDir, "") }
 
 // WriteLastStage writes the result of the newest stage in one line.
-func (c Combined) WriteLastStage(w io.Writer, t Terminal) error {
-	return writeLastStage(w, t, c.Result())
+func (c Combined) WriteLastStage(w io.Writer, t terminal.Terminal) error {
+	return terminal.WriteLastStage(w, t, c.Result())
 }
 
 // WriteRejudged writes the stages and the summary of a test that was judged again from its folder. notes come first.
-func (c Combined) WriteRejudged(w io.Writer, t Terminal, dir string, notes []string) error {
-	return writeRejudged(w, t, c.Result(), dir, notes)
+func (c Combined) WriteRejudged(w io.Writer, t terminal.Terminal, dir string, notes []string) error {
+	return terminal.WriteRejudged(w, t, c.Result(), dir, notes)
 }
 
 // WriteSummary writes what follows the lines of the stages. It leaves the least important parts to the page at report.
-func (c Combined) WriteSummary(w io.Writer, t Terminal, report string) error {
-	return writeTest(w, t, c.Result(), report, false)
+func (c Combined) WriteSummary(w io.Writer, t terminal.Terminal, report string) error {
+	return terminal.WriteTest(w, t, c.Result(), report, false)
 }
 
 // WriteVerdict is WriteSummary for a reader who has seen no stages. It names the routes instead of stages and checks.
-func (c Combined) WriteVerdict(w io.Writer, t Terminal, report string) error {
-	return writeTest(w, t, c.Result(), report, true)
+func (c Combined) WriteVerdict(w io.Writer, t terminal.Terminal, report string) error {
+	return terminal.WriteTest(w, t, c.Result(), report, true)
 }

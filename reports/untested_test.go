@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/idemstorm/idemstorm/harness/schedule"
+	"github.com/idemstorm/idemstorm/reports/internal/model"
+	"github.com/idemstorm/idemstorm/reports/internal/terminal"
 )
 
 func TestAPassNamesItsUntestedEndpointsInEachFormat(t *testing.T) {
@@ -14,7 +16,7 @@ func TestAPassNamesItsUntestedEndpointsInEachFormat(t *testing.T) {
 	passed := Stage{Name: "explore", Orders: &schedule.Result{Complete: true, Schedules: 9}}
 	c, dir := NewCombined(Combined{Stages: []Stage{passed}, Untested: []string{endpoint}}.Result()), t.TempDir()
 	var b strings.Builder
-	err := c.WriteSummary(&b, Terminal{}, HTMLFile)
+	err := c.WriteSummary(&b, terminal.Terminal{}, model.HTMLFile)
 	got := b.String()
 	if err != nil || !strings.Contains(got, endpoint) || !strings.Contains(got, "1 other endpoint was left out") ||
 		strings.Contains(got, "would add nothing") {
@@ -23,7 +25,7 @@ func TestAPassNamesItsUntestedEndpointsInEachFormat(t *testing.T) {
 	if err := c.Save(dir); err != nil {
 		t.Fatal(err)
 	}
-	for _, name := range []string{HTMLFile, JUnitFile, MarkdownFile, SARIFFile} {
+	for _, name := range []string{model.HTMLFile, model.JUnitFile, model.MarkdownFile, SARIFFile} {
 		if text, err := os.ReadFile(filepath.Join(dir, name)); !strings.Contains(string(text), endpoint) {
 			t.Errorf("%s does not name it: %v", name, err)
 		}

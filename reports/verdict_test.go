@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/idemstorm/idemstorm/reports/internal/terminal"
 )
 
 var (
@@ -23,7 +25,7 @@ func TestEachSavedFindingNamesItsRouteShowsItsStepsAndAgreesInItsCounts(t *testi
 		name := strings.TrimSuffix(filepath.Base(file), ".json.gz")
 		c := Combined{Request: "POST /the/route", Stages: []Stage{recordedStage(t, name)}}
 		var out strings.Builder
-		if err := c.WriteVerdict(&out, Terminal{Width: 80}, "report.html"); err != nil {
+		if err := c.WriteVerdict(&out, terminal.Terminal{Width: 80}, "report.html"); err != nil {
 			t.Fatal(err)
 		}
 		worst, _, _ := strings.Cut(out.String(), "Run again")

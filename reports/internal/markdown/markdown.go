@@ -1,0 +1,154 @@
+// Package markdown writes results for the job pages of CI servers.
+package markdown
+
+import (
+	"bytes"
+	_ "embed"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"text/template"
+
+	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/reports/internal/model"
+	"github.com/idemstorm/idemstorm/reports/internal/terminal"
+	"github.com/idemstorm/idemstorm/reports/internal/wording"
+)
+
+// mostMarkdown is the size that CI job summaries take, in bytes, with room for the line that says where it was cut.
+const mostMarkdown = 64<<10 - 400
+
+//go:embed summary.md.tmpl
+var summaryTemplate string
+
+var summary = template.Must(template.New("summary").Funcs(template.FuncMap{
+	"duration": wording.Duration, "count": wording.Count, "looked": model.CountText, "remark": model.FindingNote, "q": model.QuantileText, "gatevalue": model.GateValue, "gateinterval": model.GateInterval, "most": model.FormatMax,
+	"lastlines": wording.LastLines, "join": func(lines []string) string { return strings.Join(lines, "\n") },
+	"glyph":      func(s verdict.Status) string { return wording.Glyphs[s] },
+	"statusword": func(s verdict.Status) string { return wording.StatusWords[s] },
+	"ledger":     ledgerMarkdown,
+	"cell":       func(s string) string { return escapeMarkdown(wording.CutCounted(s, 400)) }, "prose": escapeMarkdown, "code": codeSpan, "fence": codeBlock,
+}).Parse(summaryTemplate))
+
+// markdownSection is what one run's part of the summary is made from.
+type markdownSection struct {
+	Run      verdict.Run
+	Lead     model.Lead
+	Findings []verdict.Finding
+	Unjudged []model.LeftOutGroup
+	Losses   *model.LossTable
+	Examples []markdownExample
+	Faults   []model.FaultRow
+	Checks   []model.FaultCheck
+	Overlap  string
+}
+
+type markdownExample struct{ Invariant, Text string }
+
+// WriteMarkdown writes a summary for CI job pages: at most 64 KB. Verdicts come first, then what broke in each run, then
+// counterexamples, then tables; what does not fit is left out from the end, and the last line says so.
+func WriteMarkdown(w io.Writer, runs ...verdict.Run) error {
+	sections := make([]markdownSection, len(runs))
+	for i, r := range model.EscapeRuns(runs) {
+		s := markdownSection{
+			Run: r, Lead: model.NewLead(r), Findings: model.SortFindings(model.Judged(r.Verdict.Findings)), Losses: model.NewLossTable(r.Verdict.Losses, model.MostLostMarkdown),
+			Faults: model.FaultRows(r), Checks: model.FaultInvariants(r), Overlap: model.SharedKeysNote(r),
+		}
+		for _, f := range r.Verdict.Findings {
+			if len(f.Violations) > 0 { // the first is the smallest; larger formats have the others
+				p := &terminal.Printer{Width: terminal.FileWidth}
+				p.Example(model.NewExample(r, f, f.Violations[0]))
+				s.Examples = append(s.Examples, markdownExample{f.Invariant, p.Text.String()})
+			}
+		}
+		sections[i] = s
+	}
+	if len(sections) > 0 { // once for all runs
+		sections[len(sections)-1].Unjudged = model.NotJudged(model.EscapeRuns(runs)...)
+	}
+	text, err := fillMarkdown(sections)
+	if err != nil {
+		return fmt.Errorf("write summary: %w", err)
+	}
+	_, err = w.Write(text)
+	return err
+}
+
+// fillMarkdown gives room first to all leads, then to the counterexamples of each run, then to its tables. The text stays in the order of the runs.
+func fillMarkdown(sections []markdownSection) ([]byte, error) {
+	head, err := render("head", sections)
+	if err != nil {
+		return nil, err
+	}
+	room := mostMarkdown - len(head)
+	if room < 0 {
+		whole := bytes.LastIndexByte(head[:mostMarkdown], '\n') + 1 // half a table row would spoil the page after it
+		return append(head[:whole], CutNotice...), nil
+	}
+	parts := make([][]byte, 3*len(sections))
+	cut := false
+	for k, name := range []string{"section", "examples", "tables"} {
+		for i := range sections {
+			part, err := render(name, sections[i])
+			if err != nil {
+				return nil, err
+			}
+			if len(part) > room {
+				cut = true
+				continue
+			}
+			room -= len(part)
+			parts[3*i+k] = part
+		}
+	}
+	out := slices.Concat(append([][]byte{head}, parts...)...)
+	if cut {
+		out = append(out, CutNotice...)
+	}
+	return out, nil
+}
+
+const CutNotice = "\n---\n**Cut here:** parts that did not fit into 64 KB were left out. " + model.HTMLFile + " has everything.\n"
+
+func render(name string, data any) ([]byte, error) {
+	var b bytes.Buffer
+	if err := summary.ExecuteTemplate(&b, name, data); err != nil {
+		return nil, err
+	}
+	return b.Bytes(), nil
+}
+
+var markdownEscapes = strings.NewReplacer(
+	`\`, `\\`, "`", "\\`", "*", `\*`, "_", `\_`, "[", `\[`, "]", `\]`, "<", "&lt;", ">", "&gt;", "&", "&amp;", "|", `\|`,
+	"#", `\#`, "~", `\~`, "@", "@\u200b", "$", `\$`, "://", ":\u200b//", "\n", " ",
+)
+
+// escapeMarkdown removes every special meaning: no markup, no HTML, no mention of a user, no link.
+func escapeMarkdown(s string) string { return markdownEscapes.Replace(s) }
+
+// codeSpan quotes text with more backticks than it holds.
+func codeSpan(s string) string {
+	fence := strings.Repeat("`", maxFenceLength(s)+1)
+	return fence + " " + strings.ReplaceAll(s, "\n", " ") + " " + fence
+}
+
+// codeBlock fences text with more backticks than it holds.
+func codeBlock(s string) string {
+	fence := strings.Repeat("`", max(3, maxFenceLength(s)+1))
+	return fence + "text\n" + strings.TrimRight(s, "\n") + "\n" + fence
+}
+
+// maxFenceLength is the length of the longest run of backticks.
+func maxFenceLength(s string) int {
+	most, run := 0, 0
+	for _, r := range s {
+		if r != '`' {
+			run = 0
+			continue
+		}
+		run++
+		most = max(most, run)
+	}
+	return most
+}

@@ -1,0 +1,50 @@
+package markdown
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/reports/internal/model"
+	"github.com/idemstorm/idemstorm/reports/internal/terminal"
+	"github.com/idemstorm/idemstorm/reports/internal/wording"
+)
+
+// WriteTest writes the test of one route.
+func WriteTest(w io.Writer, v model.Test) error {
+	var b strings.Builder
+	fmt.Fprintf(&b, "## %s %s: %s\n\n| stage | result | |\n|---|---|---|\n", v.Glyph, wording.Capitalize(v.Word), escapeMarkdown(v.Title))
+	for _, row := range v.Rows {
+		fmt.Fprintf(&b, "| %s | %s | %s |\n", row.Name, row.Word, escapeMarkdown(row.Tried))
+	}
+	limits := slices.Concat(v.DeadLetters, v.Unnamed, v.Coverage)
+	for _, group := range v.Optional {
+		limits = append(limits, "Not checked: "+group.String())
+	}
+	details := wording.Sentence("\n", terminal.FindingsText(v.Findings), terminal.ReviewText(v), v.UntestedLine(), v.RewindLine(), strings.Join(limits, "\n"), v.MoreTime)
+	if details != "" {
+		fmt.Fprintf(&b, "\n%s\n", codeBlock(details))
+	}
+	_, err := io.WriteString(w, b.String()+ledgerMarkdown(v.Ledger, v.Consumer))
+	return err
+}
+
+// WriteRoutes writes the test of several routes.
+func WriteRoutes(w io.Writer, v model.Routes) error {
+	var b strings.Builder
+	fmt.Fprintf(&b, "## %s %s: %s\n\n| route | result |\n|---|---|\n", v.Glyph, wording.Capitalize(v.Word), escapeMarkdown(v.Title))
+	p := &terminal.Printer{Width: terminal.FileWidth}
+	for _, l := range v.Lines {
+		fmt.Fprintf(&b, "| %s %s | %s |\n", wording.Glyphs[l.Status], escapeMarkdown(l.Title), escapeMarkdown(l.Says))
+		if l.Status == verdict.Violated {
+			p.Worst(l)
+		}
+	}
+	if details := wording.Sentence("\n", p.Text.String(), terminal.ReviewText(v.Test), strings.Join(append(v.Unnamed, v.Coverage...), "\n")); details != "" {
+		fmt.Fprintf(&b, "\n%s\n", codeBlock(details))
+	}
+	_, err := io.WriteString(w, b.String())
+	return err
+}

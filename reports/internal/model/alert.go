@@ -1,0 +1,100 @@
+package model
+
+import (
+	"path/filepath"
+
+	"github.com/idemstorm/idemstorm/harness/contract"
+	"github.com/idemstorm/idemstorm/harness/schedule"
+	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/reports/internal/cause"
+	"github.com/idemstorm/idemstorm/reports/internal/wording"
+)
+
+// Alert is one mistake of the server as a CI server shows it, beside a file of the repository.
+type Alert struct {
+	Invariant string
+	Text      string // what happened, how the mistake is usually made, and the command that shows it again
+	File      string // the place in the code, or else the target file, with slashes; "" for the bundled server
+	Line      int    // in File; 0 if it is not known
+	Accepted  bool   // the target file knows it, so it is only a warning
+}
+
+func LevelOf(a Alert) string {
+	if a.Accepted {
+		return "warning"
+	}
+	return "error"
+}
+
+// RunAlerts are the mistakes that runs have shown, each once, and the crashes of the server.
+func RunAlerts(runs ...verdict.Run) (alerts []Alert) {
+	runs = EscapeRuns(runs)
+	for _, run := range runs {
+		for _, crash := range run.Crashes {
+			alerts = append(alerts, newAlert("stays-up", crash.Sentence()+".", run.Target, run.Reproduce))
+		}
+	}
+	for _, m := range GroupByMistake(runs...) {
+		alerts = append(alerts, newAlert(m.Finding.Invariant, wording.Sentence("\n", m.Sentence(), m.Cause()), m.Run.Target, m.Run.Reproduce))
+	}
+	return alerts
+}
+
+// ExplorationAlerts are the invariants that an order of the statements breaks.
+func ExplorationAlerts(target string, result schedule.Result) []Alert {
+	result = EscapeResult(result)
+	alerts := leadAlerts(target, ExplorationLead(result), result.Command)
+	if len(alerts) > 0 && result.Schedule != nil {
+		alerts[0] = alerts[0].at(cause.OfSchedule(result.Schedule).Places)
+	}
+	return alerts
+}
+
+// CrashAlerts are the invariants that a failure at a statement breaks.
+func CrashAlerts(target string, result schedule.CrashResult) []Alert {
+	result = EscapeResult(result)
+	alerts := leadAlerts(target, CrashLead(result), result.Command)
+	if findings := crashFindings(result, contract.WordsOf(IsDelivered(result.Steps))); len(alerts) > 0 && len(findings) > 0 {
+		alerts[0] = alerts[0].at(findings[0].Places)
+	}
+	return alerts
+}
+
+func leadAlerts(target string, l Lead, command string) (alerts []Alert) {
+	for _, v := range l.Broken {
+		alerts = append(alerts, newAlert(v.Invariant, wording.Sentence("\n", v.Sentence, l.Advice), target, command))
+		l.Advice = "" // it explains the first one
+	}
+	return alerts
+}
+
+func newAlert(invariant, text, target, command string) Alert {
+	if target != "" {
+		target = filepath.ToSlash(filepath.Clean(target))
+	}
+	if command != "" {
+		text += "\nRun it again: " + command
+	}
+	return Alert{Invariant: invariant, Text: text, File: target}
+}
+
+func (v Test) Alerts() (alerts []Alert) {
+	for _, f := range v.Findings {
+		text := wording.Sentence("\n", wording.Sentence(": ", v.Request, f.Sentence), f.Fault, f.Cause, OfferText(f.Offer))
+		a := newAlert(f.Checks[0], text, v.Target, f.Reproduce).at(f.Places)
+		if a.Accepted = f.Accepted != ""; a.Accepted {
+			a.Text += "\nAccepted: " + f.Accepted
+		}
+		alerts = append(alerts, a)
+	}
+	return alerts
+}
+
+func (v Routes) Alerts() (alerts []Alert) {
+	for _, l := range v.Lines {
+		if l.Own != nil {
+			alerts = append(alerts, l.Own.Alerts()...)
+		}
+	}
+	return alerts
+}

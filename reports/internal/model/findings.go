@@ -1,0 +1,301 @@
+package model
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/idemstorm/idemstorm/harness/contract"
+	"github.com/idemstorm/idemstorm/harness/evidence"
+	"github.com/idemstorm/idemstorm/harness/invariant"
+	"github.com/idemstorm/idemstorm/harness/schedule"
+	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/reports/internal/cause"
+	"github.com/idemstorm/idemstorm/reports/internal/wording"
+)
+
+// Finding is one fault of the service, whichever stage has found it.
+type Finding struct {
+	Checks          []string // that fail, the worst first
+	Stages          []string
+	Title, Sentence string
+	Expected, Found string
+	Fault           string // that struck, and where
+	Cause           string
+	Offer           verdict.Fix      // in case the place is no effect
+	Places          []cause.Location // in the code
+	OfScenario      bool
+	Repeated        bool   // a plain repetition shows it
+	Usual           bool   // the facts do not prove Cause
+	Wrong           string // the end of Title, if a comparison with serial orders has made it
+	Rival           string // the other route of a pair
+	Counted         bool   // Title counts calls or messages, so Expected, Found and Sentence add little
+	mistake         string // tells apart the faults that fail the same checks
+	Reproduce       string
+	Accepted        string // the reason
+	Schedule        *ScheduleView
+	Rows            *rowPair
+	Log             []string
+	Page            string // of its first stage, from the folder of the test; "" if that has none
+}
+
+// sameAs reports whether a finding of a scenario adds nothing to an earlier one. A minor one is told by its title,
+// whose cause only a schedule can prove.
+func (f Finding) sameAs(g Finding) bool {
+	same := g.OfScenario && f.Cause == g.Cause
+	if f.Minor() {
+		same = f.Title == g.Title
+	}
+	return same && slices.Equal(f.Checks, g.Checks) && f.Accepted == g.Accepted
+}
+
+// staysOpenLike reports whether a key without a final answer adds nothing to a schedule that needs no fault for that.
+func (f Finding) staysOpenLike(g Finding) bool {
+	isNew := func(check string) bool { return !slices.Contains(g.Checks, check) }
+	return g.Schedule != nil && g.Checks[0] == "recovers" && f.Checks[0] == "recovers" && !slices.ContainsFunc(f.Checks, isNew) && f.Accepted == g.Accepted
+}
+
+// Minor says that no work was doubled or lost by it.
+func (f Finding) Minor() bool {
+	return !slices.ContainsFunc(f.Checks, func(id string) bool { return !invariant.Minor(id) })
+}
+
+// rank puts first doubled or lost work, then that at a place which may be a log, and last what is accepted.
+func (f Finding) rank() int {
+	costly := f.Accepted == "" && !f.Minor()
+	return slices.Index([]bool{costly && f.Offer == (verdict.Fix{}), costly, f.Accepted == "", true}, true)
+}
+
+// order puts doubled or lost work first among the findings of one rank. A lesser finding may come from an earlier stage.
+func (f Finding) order() int {
+	if slices.Contains(f.Checks, "at-most-once") || slices.Contains(f.Checks, "acked-durable") {
+		return 0
+	}
+	return 1
+}
+
+// acceptance is the line of the target file with which a finding no longer fails the test.
+func (f Finding) acceptance(w contract.Words) verdict.Fix {
+	reason := "clients retry"
+	if w.Consumer {
+		reason = "it is delivered again"
+	}
+	value := fmt.Sprintf("{checks: [%s], reason: %s}", strings.Join(f.Checks, ", "), reason)
+	return verdict.Fix{If: "this is acceptable", Field: "accept", Value: value, List: true}
+}
+
+// Details is the sentence, without the part that the title says.
+func (f Finding) Details() string {
+	if rest, repeats := strings.CutPrefix(f.Sentence, f.Title+"."); repeats {
+		return strings.TrimSpace(rest)
+	}
+	return f.Sentence
+}
+
+// CauseLabel tells facts from experience.
+func (f Finding) CauseLabel() string {
+	if f.Usual {
+		return "Usual cause"
+	}
+	return "Cause"
+}
+
+// OfferText is the declaration that a finding offers; "" without one.
+func OfferText(f verdict.Fix) string {
+	if f == (verdict.Fix{}) {
+		return ""
+	}
+	return f.String()
+}
+
+func WithOffer(v schedule.Violation) string {
+	return wording.Sentence(" ", v.Sentence, OfferText(v.Offer))
+}
+
+// Failed names the checks and the stages, as accept in a target file does.
+func (f Finding) Failed() string {
+	return strings.Join(f.Checks, ", ") + " in " + strings.Join(f.Stages, ", ")
+}
+
+func OutcomeFinding(o schedule.Outcome, command string, w contract.Words) Finding {
+	worst := o.Violated[0]
+	f := Finding{Title: cmp.Or(worst.Harm, titleOf(w, worst.Invariant), worst.Invariant+" failed"), Sentence: worst.Sentence, Reproduce: command}
+	if witness := worst.Witness; witness != nil {
+		f.Rows, f.Log = NewRowPair(witness), witness.Log
+	}
+	for _, v := range o.Violated {
+		f.Checks = schedule.AddNew(f.Checks, v.Invariant)
+	}
+	f.Expected, f.Found, f.Offer, f.mistake = worst.Expected, worst.Seen, worst.Offer, worst.Call
+	f.Repeated = worst.Repeated
+	f.Counted = worst.Harm != "" && (worst.Called || worst.Published)
+	switch {
+	case f.Expected != "":
+	case o.Serial != nil && (worst.Invariant == invariant.Serializable || worst.Invariant == invariant.SerialAnswers):
+		f.compareSerially(*o.Serial)
+	case worst.Invariant == "at-most-once" && o.Executions > 1:
+		f.Expected, f.Found = "at most 1 execution", wording.CountOf(o.Executions, "execution", "executions")
+	case w.Consumer && consumerExpectations[worst.Invariant][0] != "":
+		f.Expected, f.Found = consumerExpectations[worst.Invariant][0], consumerExpectations[worst.Invariant][1]
+	default:
+		f.Expected, f.Found = plainExpectations[worst.Invariant][0], plainExpectations[worst.Invariant][1]
+	}
+	return f
+}
+
+// compareSerially names the worst value that no serial order leaves: a changed value, then new rows, then an answer.
+func (f *Finding) compareSerially(c schedule.Comparison) {
+	differing := slices.DeleteFunc(slices.Clone(c.Lines), func(l schedule.ComparisonLine) bool { return !l.Differs })
+	if len(differing) == 0 {
+		return
+	}
+	slices.Reverse(differing) // the answers stand first
+	rank := func(l schedule.ComparisonLine) int {
+		return slices.Index([]bool{l.Changed && strings.HasPrefix(l.Here, "-"), l.Changed, l.Added, true}, true) // an overdraft first
+	}
+	worst := slices.MinFunc(differing, func(a, b schedule.ComparisonLine) int { return rank(a) - rank(b) })
+	others := slices.DeleteFunc(schedule.AddNew(nil, worst.Then...), func(value string) bool { return value == worst.Here })
+	f.Expected, f.Found = worst.What+": "+strings.Join(others, " or "), worst.What+": "+worst.Here
+	if c.Damage > schedule.WrongAnswers {
+		f.Title = "Concurrent requests left a wrong result: " + f.Found + " instead of " + strings.Join(others, " or ")
+		f.Wrong = f.Found + " instead of " + strings.Join(others, " or ")
+		if !worst.Changed && !worst.Added { // each value fits some order, and whole answers say little
+			f.Wrong = wording.Uncapitalize(strings.TrimSuffix(f.Sentence, "."))
+		}
+	}
+}
+
+// plainExpectations say what was expected and found, for violations that have no figures.
+var plainExpectations = map[string][2]string{
+	"at-most-once":     {"at most 1 execution", "more than 1"},
+	"acked-durable":    {"the work is saved before each success", "a success without its work"},
+	"always":           {"no row from the query", "at least 1 row"},
+	"someone-succeeds": {"no request fails without a fault", "a request that fails"},
+	"stays-up":         {"the service keeps running", "a process crashed"},
+}
+
+// addOutcome adds a finding for an outcome that fails a check which no finding has yet, or fails it by another call.
+func addOutcome(list []Finding, o schedule.Outcome, command string, w contract.Words) []Finding {
+	for _, v := range o.Violated {
+		known := func(f Finding) bool {
+			return slices.Contains(f.Checks, v.Invariant) && (v.Call == "" || v.Call == f.mistake)
+		}
+		if !slices.ContainsFunc(list, known) {
+			return append(list, OutcomeFinding(o, command, w))
+		}
+	}
+	return list
+}
+
+// addAfterwards adds what no single schedule or crash point shows. A repeated effect explains the other checks.
+func addAfterwards(list []Finding, violated []schedule.Violation, command string, w contract.Words) []Finding {
+	at := slices.IndexFunc(violated, func(v schedule.Violation) bool { return v.Repeated })
+	if at < 0 {
+		return addOutcome(list, schedule.Outcome{Violated: violated}, command, w)
+	}
+	known := len(list)
+	list = addOutcome(list, schedule.Outcome{Violated: slices.Concat(violated[at:at+1], violated)}, command, w)
+	if len(list) > known {
+		list[known].Cause = repeatedCause(violated[at], w)
+	}
+	return list
+}
+
+// repeatedCause explains work that a repetition has done again without a race; "" for another violation.
+func repeatedCause(v schedule.Violation, w contract.Words) string {
+	if !v.Repeated {
+		return ""
+	}
+	return "The " + w.Request + " was repeated after its " + w.Answer + ", with this result: " + v.Seen +
+		". Check for a duplicate first, and make this change only for a new operation."
+}
+
+func orderFindings(r schedule.Result, w contract.Words) (list []Finding) {
+	if s := r.Schedule; s != nil && len(s.Outcome.Violated) > 0 {
+		f, c := OutcomeFinding(s.Outcome, r.Reproduce, w), cause.OfSearch(r)
+		f.Cause, f.Places, f.Schedule = c.String(), c.Places, NewScheduleView(s)
+		if len(s.Actors) == 2 && strings.Contains(s.Actors[1], " /") { // an endpoint has no such name
+			f.Rival = s.Actors[1]
+		}
+		loserFails := f.Checks[0] == "someone-succeeds" && s.Outcome.Executions == 1 && !w.Consumer
+		if f.Cause == "" && (s.Outcome.Serial != nil && !f.Minor() || loserFails) {
+			f.Cause, f.Usual = Cures[f.Checks[0]], true
+		}
+		if twice := cause.Twice(s); f.Checks[0] == "at-most-once" && len(twice) > 0 {
+			f.Found += " (twice: " + wording.Cut(strings.Join(twice, ", "), 120) + ")"
+		}
+		list = append(list, f)
+	}
+	for _, c := range r.Outcomes {
+		list = addOutcome(list, c.Outcome, r.Command+" --all", w)
+	}
+	for i := range list {
+		if list[i].Fault = cmp.Or(list[i].Fault, r.Rounds); r.Stalled && list[i].Checks[0] == "at-most-once" {
+			list[i].Cause = cmp.Or(list[i].Cause, Cures["zombie-fenced"])
+		}
+	}
+	return addAfterwards(list, r.Afterwards, r.Command, w)
+}
+
+// crashFindings has one finding for each set of checks that fail together, and each cure that they need.
+func crashFindings(r schedule.CrashResult, w contract.Words) (list []Finding) {
+	for _, p := range r.Points {
+		if len(p.Outcome.Violated) == 0 {
+			continue
+		}
+		f, c := OutcomeFinding(p.Outcome, cmp.Or(r.Reproduce, r.Command+" --fault "+p.Fault), w), crashCause(r.Steps, p)
+		f.Fault = fmt.Sprintf("At step %d (%s) %s.", p.Step, wording.Cut(CrashText(p.Kind, p.SQL), 60), faultStory(r.Steps, p))
+		f.Cause, f.Places, f.mistake = c.String(), c.Places, f.mistake+c.Advice
+		at := slices.IndexFunc(list, func(g Finding) bool {
+			return slices.Equal(f.Checks, g.Checks) && (f.mistake == g.mistake || f.mistake == "" || g.mistake == "")
+		})
+		switch {
+		case at < 0:
+			list = append(list, f)
+		case list[at].mistake == "" && f.mistake != "": // it explains more
+			list[at] = f
+		}
+	}
+	return addAfterwards(list, r.Afterwards, r.Command, w)
+}
+
+func RunFindings(run verdict.Run) (list []Finding) {
+	for _, m := range GroupByMistake(run) {
+		e := m.Example()
+		if e.Harm == "" && m.inTotals() && e.Rows[0].Table == evidence.DriftTable {
+			e.Expected, e.Seen = e.Rows[0].ID+": "+e.Expected, e.Rows[0].ID+": "+e.Seen
+		}
+		list = append(list, Finding{
+			Checks: append([]string{m.Finding.Invariant}, m.Also...), Title: m.Title(), Sentence: m.Sentence(),
+			Expected: e.Expected, Found: e.Seen, Cause: m.Advice(), OfScenario: true, Usual: m.provenCause() == "",
+			Offer: e.Offer, Reproduce: run.Reproduce, Rows: NewRowPair(schedule.WitnessOf(e.Violation)), Log: e.Log,
+		})
+	}
+	for _, f := range run.Verdict.Findings { // a crash of the service is not among the mistakes
+		if f.Status == verdict.Violated {
+			v := schedule.Violation{Invariant: f.Invariant, Sentence: NewViolation(f).Sentence}
+			list = addOutcome(list, schedule.Outcome{Violated: []schedule.Violation{v}}, run.Reproduce, contract.WordsOf(run.Consumer))
+		}
+	}
+	return list
+}
+
+// variationFindings has one finding for each check that fails. Several values that are not compared are one mistake.
+func variationFindings(r verdict.Variations, command string) (list []Finding) {
+	for _, v := range r.Tried {
+		if v.Violation == nil {
+			continue
+		}
+		at := slices.IndexFunc(list, func(f Finding) bool { return f.Checks[0] == v.Invariant })
+		if at >= 0 && v.Invariant != "at-most-once" {
+			continue
+		}
+		list = append(list, Finding{
+			Checks: []string{v.Invariant}, Title: cmp.Or(v.Violation.Harm, Titles[v.Invariant]), Sentence: v.Violation.Sentence,
+			Expected: v.Violation.Expected, Found: v.Violation.Seen, Cause: v.Cause, Offer: v.Violation.Offer,
+			Reproduce: command, Rows: NewRowPair(schedule.WitnessOf(*v.Violation)),
+		})
+	}
+	return list
+}

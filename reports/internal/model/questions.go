@@ -1,0 +1,108 @@
+package model
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/idemstorm/idemstorm/harness/combined"
+	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/reports/internal/wording"
+)
+
+// QuestionGroup is the questions about one table, prefix of keys or host. One without a recommendation stands alone.
+type QuestionGroup struct {
+	combined.Question // the first one
+	Others            []combined.Question
+}
+
+func ByOwner(all []combined.Question) (groups []QuestionGroup) {
+	at := map[string]int{}
+	for _, q := range all {
+		if i, known := at[q.Owner]; known && Recommends(q) {
+			groups[i].Others = append(groups[i].Others, q)
+			continue
+		}
+		if q.Owner != "" && Recommends(q) {
+			at[q.Owner] = len(groups)
+		}
+		groups = append(groups, QuestionGroup{Question: q})
+	}
+	return groups
+}
+
+func Recommends(q combined.Question) bool {
+	return slices.ContainsFunc(q.Fixes, func(f verdict.Fix) bool { return f.Recommended })
+}
+
+// Recommended joins the recommendations of the group into one line for each list.
+func (g QuestionGroup) Recommended() (joined []verdict.Fix) {
+	var seen []string
+	for _, q := range append([]combined.Question{g.Question}, g.Others...) {
+		for _, f := range q.Fixes {
+			switch at := slices.IndexFunc(joined, func(old verdict.Fix) bool { return old.List && old.Field == f.Field }); {
+			case !f.Recommended || slices.Contains(seen, f.Line()):
+				continue
+			case at < 0:
+				joined = append(joined, f)
+			default:
+				joined[at].Value += ", " + f.Value
+			}
+			seen = append(seen, f.Line())
+		}
+	}
+	return joined
+}
+
+// Alternatives are the answers to the first question that are not recommended.
+func (g QuestionGroup) Alternatives() []verdict.Fix {
+	return slices.DeleteFunc(slices.Clone(g.Fixes), func(f verdict.Fix) bool { return f.Recommended })
+}
+
+// More counts the other questions of the group; "" if there are none.
+func (g QuestionGroup) More() string {
+	if len(g.Others) == 0 {
+		return ""
+	}
+	return wording.CountOf(len(g.Others), "more question", "more questions") + " about " + g.Owner
+}
+
+// StageNames names the first stages of a list.
+func StageNames(stages []string) string {
+	if more := len(stages) - mostUnjudged; more > 1 {
+		return fmt.Sprintf("%s and %d more", strings.Join(stages[:mostUnjudged], ", "), more)
+	}
+	return strings.Join(stages, ", ")
+}
+
+// Review is the open questions by their owners.
+func (v Test) Review() []QuestionGroup { return ByOwner(v.Questions) }
+
+// nextStep is the command that ends a review, and what it is for.
+type nextStep struct{ Purpose, Command string }
+
+// NextStep is nil if no answer can give the test another verdict.
+func (v Test) NextStep() *nextStep {
+	declares := func(q combined.Question) bool { return slices.ContainsFunc(q.Fixes, verdict.Fix.Declares) }
+	decidable := func(q combined.Question) bool {
+		return slices.ContainsFunc(q.Fixes, func(f verdict.Fix) bool { return f.Recommended && f.Declares() })
+	}
+	switch {
+	case v.Exit != verdict.ExitInconclusive:
+	case v.Rejudged && slices.ContainsFunc(v.Questions, Recommends) && !slices.ContainsFunc(v.Questions, decidable):
+		return &nextStep{"With the recommended lines in the target file, test again", "idemstorm test " + wording.ShellWord(v.Target)}
+	case slices.ContainsFunc(v.Questions, Recommends):
+		return &nextStep{"To accept the recommended lines", "idemstorm check --accept " + wording.ShellWord(v.dir)}
+	case len(v.NotRun) == 0 && slices.ContainsFunc(v.Questions, declares):
+		return &nextStep{"After you have answered in the target file", "idemstorm check " + wording.ShellWord(v.dir)}
+	}
+	return nil
+}
+
+// String is one line; "" for nil.
+func (n *nextStep) String() string {
+	if n == nil {
+		return ""
+	}
+	return n.Purpose + ": " + n.Command
+}

@@ -1,0 +1,182 @@
+package model
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/idemstorm/idemstorm/harness/combined"
+	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/reports/internal/wording"
+)
+
+// Routes is a test of several routes as all formats show it. Its Test has no rows and no findings.
+type Routes struct {
+	Test
+	Lines []Route  // the worst first
+	Kinds []string // of their cells
+}
+
+// Route is a judged route.
+type Route struct {
+	combined.Route
+	Status verdict.Status
+	Says   string // in one clause
+	Own    *Test  // nil if it was not tested
+	Cells  []routeCell
+}
+
+// routeCell is the result of the stages of one kind.
+type routeCell struct {
+	Status verdict.Status
+	Word   string
+}
+
+// KindsOfStages are the columns of the table of routes, with the words for their findings. Any other stage makes faults.
+var KindsOfStages = []struct {
+	Column, when string
+	stages       []string
+}{
+	{"races", "two at once", []string{"explore", "race", "storm", "in-flight", "stalled-worker", "webhooks", "pair"}},
+	{"retries", "a retry", []string{"check", "answers", "variations", "mismatch"}},
+	{"crashes", "a failure, then a retry", nil},
+	{"pairs", "two different requests", []string{"compete"}},
+}
+
+const kindRetries, kindCrashes = 1, 2
+
+func kindOfStage(name string) int {
+	for i, kind := range KindsOfStages {
+		if slices.Contains(kind.stages, strings.TrimRight(name, "-0123456789")) {
+			return i
+		}
+	}
+	return kindCrashes
+}
+
+// kind is that of the stage, unless a plain repetition shows the finding.
+func (f Finding) kind() int {
+	if f.Repeated {
+		return kindRetries
+	}
+	return kindOfStage(f.Stages[0])
+}
+
+// InShort says when the harm happens, and what it is.
+func (f Finding) InShort() string {
+	harm, _, _ := strings.Cut(cmp.Or(f.Wrong, wording.Uncapitalize(f.Title)), "; ")
+	if f.Rival != "" {
+		return "at once with " + f.Rival + ": " + harm
+	}
+	return KindsOfStages[f.kind()].when + ": " + harm
+}
+
+// ActivityOf says in the reader's words what a stage tries.
+func ActivityOf(stage string) string {
+	if stage == "check" {
+		return "the first requests"
+	}
+	return KindsOfStages[kindOfStage(stage)].Column
+}
+
+// NewRoutes is the view of a test of several routes that is saved in dir.
+func NewRoutes(result combined.Result, dir string) Routes {
+	whole, judged := judgeTest(result, dir)
+	v := Routes{Test: whole}
+	v.Questions = slices.DeleteFunc(judged.Questions, func(q combined.Question) bool { return q.Kind == verdict.NotRun }) // the lines say it
+	for i, q := range v.Questions {
+		if routes := StageNames(q.Stages); q.Place != "" && !strings.HasPrefix(q.Text, routes) {
+			v.Questions[i].Text = routes + ": " + q.Text
+		}
+	}
+	for _, kind := range KindsOfStages {
+		v.Kinds = append(v.Kinds, kind.Column)
+	}
+	for i, route := range result.Routes {
+		line := Route{Route: v.Routes[i], Status: judged.Routes[i].Status}
+		if route.NotTested == "" {
+			line.Own = new(NewTest(result.Of(route), dir, route.Folder))
+		}
+		line.Says, line.Cells = line.says(judged.Routes[i].Repeats), line.NewCells()
+		v.Lines = append(v.Lines, line)
+	}
+	slices.SortStableFunc(v.Lines, func(a, b Route) int { return slices.Compare(a.rank(), b.rank()) })
+	v.Title = v.counts()
+	return v
+}
+
+func (l Route) rank() []int {
+	rank := []int{slices.Index([]bool{l.Status == verdict.Violated, l.Own != nil && l.Status == verdict.Inconclusive, l.Status == verdict.Held, true}, true)}
+	if l.Status == verdict.Violated {
+		worst := l.Own.Findings[0]
+		rank = append(rank, worst.rank(), slices.Index([]bool{slices.Contains(worst.Checks, "serializable") || worst.order() == 0, worst.Checks[0] == "recovers", true}, true))
+	}
+	return rank
+}
+
+func (l Route) says(repeats []string) string {
+	switch {
+	case l.Own == nil:
+		return "not tested: " + l.NotTested
+	case l.Status == verdict.Violated:
+		return l.Own.Findings[0].InShort()
+	case l.Status == verdict.NotJudged:
+		return "no verdict; the target file names it under untested"
+	case len(repeats) > 0 && l.Own.Exit == verdict.ExitHeld:
+		return "has no key; a repetition changes " + strings.Join(repeats[:min(len(repeats), 2)], " and ") + " again"
+	case l.Status == verdict.Held && len(l.Own.Findings) == 0:
+		return "passed"
+	case !l.Own.Rows[0].Fits && len(l.Own.Questions) > 0:
+		return "not tested: its request did not work in the test"
+	}
+	return cmp.Or(l.Own.open, wording.Uncapitalize(l.Own.Title))
+}
+
+func (l Route) NewCells() []routeCell {
+	cells := slices.Repeat([]routeCell{{verdict.NotJudged, "–"}}, len(KindsOfStages))
+	if l.Own == nil {
+		return cells
+	}
+	worse := []verdict.Status{verdict.NotJudged, verdict.Held, verdict.Inconclusive, verdict.Violated}
+	note := func(kind int, s verdict.Status) {
+		if slices.Index(worse, s) > slices.Index(worse, cells[kind].Status) {
+			cells[kind] = routeCell{s, wording.StatusWords[s]}
+		}
+	}
+	for _, row := range l.Own.Rows {
+		if row.Status != verdict.Violated && len(row.Repeats) == 0 && (row.Name != "check" || len(row.Suspected) == 0) {
+			note(kindOfStage(row.Name), row.Status)
+		}
+		for _, f := range row.Findings {
+			if f.Accepted == "" {
+				note(f.kind(), verdict.Violated)
+			}
+		}
+	}
+	return cells
+}
+
+// counts is the result in one line, such as "2 routes failed, 7 passed".
+func (v Routes) counts() string {
+	count := func(is func(Route) bool) int {
+		return len(slices.DeleteFunc(slices.Clone(v.Lines), func(l Route) bool { return !is(l) }))
+	}
+	var parts []string
+	for _, part := range []struct {
+		n    int
+		what string
+	}{
+		{count(func(l Route) bool { return l.Status == verdict.Violated }), "failed"},
+		{count(func(l Route) bool { return l.Status == verdict.Inconclusive && l.Own != nil }), "with a question"},
+		{count(func(l Route) bool { return l.Status == verdict.Held }), "passed"},
+		{count(func(l Route) bool { return l.Status == verdict.NotJudged || l.Own == nil }), "not tested"},
+	} {
+		if part.n > 0 && len(parts) == 0 {
+			parts = append(parts, wording.CountOf(part.n, "route", "routes")+" "+part.what)
+		} else if part.n > 0 {
+			parts = append(parts, fmt.Sprint(part.n, " ", part.what))
+		}
+	}
+	return cmp.Or(strings.Join(parts, ", "), "no route")
+}

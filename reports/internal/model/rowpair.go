@@ -1,0 +1,92 @@
+package model
+
+import (
+	"fmt"
+	"slices"
+	"unicode/utf8"
+
+	"github.com/idemstorm/idemstorm/harness/evidence"
+	"github.com/idemstorm/idemstorm/harness/schedule"
+	"github.com/idemstorm/idemstorm/reports/internal/wording"
+)
+
+// rowPair is one or two rows of a table side by side: a line for each column, with its name first.
+type rowPair struct {
+	Table string
+	Lines [][]string // those that tell most
+	More  [][]string
+}
+
+// The numbers of columns that a page shows unfolded, and that the terminal shows.
+const PairLines, terminalLines = 6, 4
+
+// NewRowPair takes the first two rows of the first table; nil if there are none.
+func NewRowPair(w *schedule.Witness) *rowPair {
+	if w == nil || len(w.Rows) == 0 {
+		return nil
+	}
+	t := rowTables(w.Rows)[0]
+	pair, rows := &rowPair{Table: t.Name}, t.Rows[:min(len(t.Rows), 2)]
+	for i, name := range t.Columns {
+		line := []string{name}
+		for _, row := range rows {
+			line = append(line, wording.Cut(schedule.OneLine(row[i]), 120))
+		}
+		if slices.ContainsFunc(line[1:], func(value string) bool { return value != "" }) {
+			pair.Lines = append(pair.Lines, line)
+		}
+	}
+	if len(pair.Lines) == 0 {
+		return nil
+	}
+	if len(pair.Lines) > terminalLines {
+		sortByTelling(pair.Lines)
+	}
+	if len(pair.Lines) > PairLines+1 {
+		pair.Lines, pair.More = pair.Lines[:PairLines], pair.Lines[PairLines:]
+	}
+	return pair
+}
+
+// sortByTelling keeps the id first. Then come the values that both rows have, the longest first: a title or a key says
+// which operation was doubled, and a flag does not. A time of the test says little either.
+func sortByTelling(lines [][]string) {
+	weight := func(line []string) int {
+		if _, isTime, _ := evidence.AmountOrTime(line[1]); isTime || line[1] != line[len(line)-1] {
+			return 0
+		}
+		return len(line[1])
+	}
+	slices.SortStableFunc(lines[1:], func(a, b []string) int { return weight(b) - weight(a) })
+}
+
+// Brief keeps the first two columns.
+func (r *rowPair) Brief() *rowPair {
+	if r == nil {
+		return nil
+	}
+	return &rowPair{Table: r.Table, Lines: r.Lines[:min(len(r.Lines), 2)]}
+}
+
+// FirstLines are the table and its first columns, for the terminal.
+func (r *rowPair) FirstLines(width int) (out []string) {
+	if r == nil {
+		return nil
+	}
+	shown := r.Lines[:min(len(r.Lines), terminalLines)]
+	names, first := 0, 0
+	for _, line := range shown {
+		names, first = max(names, utf8.RuneCountInString(line[0])), max(first, utf8.RuneCountInString(line[1]))
+	}
+	names = min(names, 24)
+	room := max((width-names)/(len(shown[0])-1)-3, 8)
+	out = []string{"in " + r.Table}
+	for _, line := range shown {
+		text := fmt.Sprintf("%-*s   %-*s", names, wording.Cut(line[0], names), min(first, room), wording.Cut(line[1], room))
+		if len(line) > 2 {
+			text += " | " + wording.Cut(line[2], room)
+		}
+		out = append(out, text)
+	}
+	return out
+}

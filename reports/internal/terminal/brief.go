@@ -1,0 +1,172 @@
+package terminal
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/idemstorm/idemstorm/harness/stats"
+	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/reports/internal/model"
+	"github.com/idemstorm/idemstorm/reports/internal/wording"
+)
+
+// WriteResult writes the result of one run in one line.
+func WriteResult(w io.Writer, t Terminal, run verdict.Run) error {
+	p, exit := NewPrinter(t), run.Verdict.Exit()
+	details := model.KeysAndAttempts(run)
+	for _, s := range run.Latency {
+		if p99 := model.Quantile(s, 0.99); s.Group == stats.All && s.Kind == stats.Response && p99.Known {
+			details += ", p99 " + wording.Duration(p99.Value)
+			if len(run.Late) > 0 {
+				details += " (sent late)"
+			}
+		}
+	}
+	head := fmt.Sprintf("%s %-20s %-13s ", wording.ExitGlyphs[exit], run.Scenario, wording.ExitWords[exit])
+	p.Line(p.styleText(exitStyle(exit), head) + wording.CutMiddle(details, max(p.Width-len([]rune(head)), 8)))
+	return p.write(w)
+}
+
+// WriteSummary writes what the reader of one or several runs must know: crashes of the service, the worst mistake with its counterexample, the other
+// mistakes and the reasons of inconclusive runs in a sentence each, and what was checked.
+func WriteSummary(w io.Writer, t Terminal, runs ...verdict.Run) error {
+	p := NewPrinter(t)
+	runs = model.EscapeRuns(runs)
+	p.crashes(runs)
+	mistakes := model.GroupByMistake(runs...)
+	for i, m := range mistakes {
+		checks := strings.Join(append([]string{m.Finding.Invariant}, m.Also...), ", ") +
+			" (" + wording.Plural(m.Count, "time", "times") + " in " + strings.Join(m.Scenarios, ", ") + ")"
+		p.Line("")
+		p.paragraph(red, "✗ ", m.Title())
+		p.paragraph(plain, "  ", m.Sentence())
+		if i == 0 {
+			p.counterexample(m.Example())
+			p.log(m.Example().Log)
+			p.field(m.CauseLabel(), m.Cause())
+			p.offer("  Or           ", m.Example().Offer)
+		}
+		p.paragraph(plain, "  Failed       ", checks)
+		if i == 0 || m.Run.Reproduce != mistakes[0].Run.Reproduce {
+			p.Command("  Run again    ", m.Run.Reproduce)
+		}
+	}
+
+	open := false
+	for _, run := range runs {
+		for _, why := range model.NewLead(run).Reasons {
+			if !open {
+				p.Line("")
+			}
+			open = true
+			p.paragraph(yellow, "? "+run.Scenario+": ", why)
+		}
+	}
+
+	// An invariant has passed if it held in one run, and was neither violated nor left open in any.
+	var held, others []string
+	for _, run := range runs {
+		for _, f := range run.Verdict.Findings {
+			switch {
+			case f.Status == verdict.Violated, f.Status == verdict.Inconclusive:
+				others = append(others, f.Invariant)
+			case f.Status == verdict.Held && !slices.Contains(held, f.Invariant):
+				held = append(held, f.Invariant)
+			}
+		}
+	}
+	held = slices.DeleteFunc(held, func(invariant string) bool { return slices.Contains(others, invariant) })
+	p.Line("")
+	p.paragraph(plain, "Passed: ", cmp.Or(strings.Join(held, ", "), "nothing"))
+	if list := model.NotJudged(runs...); len(list) <= explained {
+		p.notJudged(runs)
+	} else {
+		p.paragraph(faint, "Not checked: ", optionalChecks(list))
+	}
+	p.Coverage(runs)
+	return p.write(w)
+}
+
+// offer prints the declaration that a finding offers, if it has one.
+func (p *Printer) offer(label string, f verdict.Fix) {
+	if text := model.OfferText(f); text != "" {
+		p.paragraph(plain, label, text)
+	}
+}
+
+// crashes prints the first crash of the service with the end of its log, and the others in a sentence each.
+func (p *Printer) crashes(runs []verdict.Run) {
+	first := true
+	for _, run := range runs {
+		for _, c := range run.Crashes {
+			if first {
+				p.Line("")
+				p.crash("! "+run.Scenario+": ", c)
+				p.Command("  Run again    ", run.Reproduce)
+			} else {
+				p.paragraph(plain, "! "+run.Scenario+": ", c.Sentence())
+			}
+			first = false
+		}
+	}
+}
+
+// crash prints one crash with the end of its log.
+func (p *Printer) crash(label string, c verdict.Crash) {
+	p.paragraph(bold, label, c.Sentence()+wording.LastLines(c))
+	for _, line := range c.Lines {
+		p.paragraph(faint, "    ", line)
+	}
+}
+
+// counterexample prints the requests and rows that show a mistake. Requests that the finding does not refer to are left out if there are many.
+func (p *Printer) counterexample(e model.Example) {
+	const few = 6
+	if len(e.Attempts) > few {
+		e.Attempts = slices.DeleteFunc(e.Attempts, func(a model.Attempt) bool { return !a.Cited })
+	}
+	p.Line("")
+	p.paragraph(plain, "  Expected     ", e.Expected)
+	p.paragraph(plain, "  Found        ", e.Seen)
+	p.Line("")
+	columns := []model.Column{
+		{Head: e.Words.Request, Right: true},
+		{Head: "sent", Right: true},
+		{Head: e.Words.Answered + " (ms)", Right: true},
+		{Head: e.AnswerHead()},
+		{Head: "", Flexible: true},
+	}
+	var rows [][]string
+	var traces []string
+	for _, a := range e.Attempts {
+		number := fmt.Sprint(a.Op)
+		if a.N > 1 {
+			number = "retry of " + number
+		}
+		rows = append(rows, []string{number, wording.Millis(a.SentNS), a.Done(), a.Label, a.Excerpt})
+		if a.Cited && a.Trace != "" && len(traces) < model.ToldMost {
+			traces = append(traces, a.Trace)
+		}
+	}
+	if len(rows) > 0 {
+		p.table(4, columns, rows, nil)
+		p.Line("")
+	}
+	for i, r := range e.Saved() {
+		p.paragraph(plain, [...]string{"  Saved        ", "               "}[min(i, 1)], wording.Sentence("  ", r.Name, r.Text))
+	}
+	if len(traces) > 0 {
+		p.paragraph(plain, "  Trace ids    ", strings.Join(traces, " "))
+	}
+}
+
+// write writes the text of the printer.
+func (p *Printer) write(w io.Writer) error {
+	if _, err := io.WriteString(w, p.Text.String()); err != nil {
+		return fmt.Errorf("write results: %w", err)
+	}
+	return nil
+}

@@ -1,0 +1,40 @@
+package terminal
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/reports/internal/model"
+	"github.com/idemstorm/idemstorm/reports/internal/wording"
+)
+
+func (p *Printer) Coverage(runs []verdict.Run) {
+	for _, line := range model.CoverageOfRuns(runs...) {
+		p.coverageLine(line, model.NetworkOfRuns(runs))
+	}
+}
+
+func (p *Printer) coverageLine(line string, n verdict.Network) {
+	for _, part := range wrapCoverage(line, n, p.Width) {
+		p.Line(p.styleText(faint, part))
+	}
+}
+
+// wrapCoverage gives the network's command lines of its own, so that what is copied still runs.
+func wrapCoverage(line string, n verdict.Network, width int) []string {
+	before, after, found := strings.Cut(line, n.Command)
+	if n.Command == "" || !found {
+		return wording.Wrap(line, width)
+	}
+	return slices.Concat(wording.Wrap(before, width), wording.WrapCommand(n.Command, width), wording.Wrap(after, width))
+}
+
+// WriteCoverage writes the coverage of an exploration.
+func WriteCoverage(b *bytes.Buffer, assumed, notChecked []string, network verdict.Network) {
+	for _, line := range append(model.Coverage(assumed, notChecked), model.NetworkLines(network)...) {
+		fmt.Fprintf(b, "  %s\n", strings.Join(wrapCoverage(line, network, model.Columns-4), "\n    "))
+	}
+}

@@ -1,0 +1,4 @@
+package terminal
+
+// FileWidth is the line width of a failure's text.
+const FileWidth = 120

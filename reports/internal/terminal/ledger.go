@@ -1,0 +1,36 @@
+package terminal
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/reports/internal/wording"
+)
+
+// ledgerLine names the places of a ledger that were checked and ignored, each by its most serious entry. The questions
+// name the others.
+func ledgerLine(l verdict.Ledger) string {
+	const mostNamed = 5
+	var checked, ignored []string
+	seen := map[string]bool{}
+	for _, e := range l {
+		switch {
+		case seen[e.Place], e.Account == verdict.AccountQuestion:
+		case e.Account == verdict.AccountCompared, e.Account == verdict.AccountViolation:
+			checked = append(checked, wording.Cut(e.Place, 40))
+		default:
+			ignored = append(ignored, wording.Cut(e.Place, 40))
+		}
+		seen[e.Place] = true
+	}
+	part := func(label string, places []string) string {
+		if more := len(places) - mostNamed; more > 0 {
+			places = append(places[:mostNamed], fmt.Sprint("and ", more, " more"))
+		} else if len(places) == 0 {
+			return ""
+		}
+		return label + strings.Join(places, ", ") + "."
+	}
+	return wording.Sentence(" ", part("Checked: ", checked), part("Ignored: ", ignored))
+}

@@ -45,6 +45,7 @@ func TestNoHabitHidesAMistakeOrAccusesAService(t *testing.T) {
 		{"impatient", "explore", 0, "", true},
 		{"lines-broken", "explore", 5, "a question about lines is open", true},
 		{"job", "crash-points", 0, "", false},
+		{"job.rivals", "compete", 0, "", true},
 		{"job-broken", "crash-points", 1, "A job ran before its request had committed", true},
 		{"reminder", "explore", 0, "", true},
 		{"reminder-broken", "explore", 5, "a duplicate added another job to the BullMQ queue", true},
@@ -56,6 +57,7 @@ func TestNoHabitHidesAMistakeOrAccusesAService(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			habit, broken := strings.CutSuffix(c.name, "-broken")
+			habit, _, _ = strings.Cut(habit, ".")
 			lines := []string{"--curl", order}
 			if habit == "timer" {
 				lines = []string{"--curl", wallet, "--curl", spend}

@@ -33,6 +33,9 @@ func (c Controls) Started() time.Time { return c.facts.Started }
 // Prompt reports whether all work of a request was there at its answer.
 func (c Controls) Prompt() bool { return c.wait == 0 && len(c.facts.Controls) > 0 }
 
+// Wait is how long after an answer its request may still change something.
+func (c Controls) Wait() time.Duration { return c.wait }
+
 // Silent reports whether the idle service was watched, and has sent nothing to a store or another service.
 func (c Controls) Silent() bool { return c.silent }
 

@@ -33,23 +33,8 @@ func (x *system) declaresWork() bool {
 
 // findBackground finds out what the service does without a request, and brings that work under control if it matters.
 func (x *Exploration) findBackground(ctx context.Context) error {
-	x.followQueues(ctx)
-	defer x.findSubscriptions(ctx)
-	if known := x.opts.known; known != nil && x.hasQueuesOf(known.stage) {
-		err := service.Pause(ctx, observe.Lag(x.bed.Target, nil, false)) // for the work of the first requests
-		if x.unordered, x.setupWorks = known.unordered, known.setupWorks; known.stage.OrdersJobs() || known.stage.HasBackground() {
-			x.stage.AdoptJobs(known.stage)
-		}
-		return err
-	}
-	if (x.bed.Target.Idle || x.checked().Silent()) && !x.declaresWork() {
-		return nil
-	}
-	if err := x.stage.RecordBackground(ctx, x.workWithin()); err != nil || !x.declaresWork() && x.stage.OnlyReadsElsewhere() {
-		return err
-	}
 	var c explore.Case
-	err := x.stage.FindJobs(ctx, x.workWithin(), explore.Probe{
+	found, err := x.findJobs(ctx, explore.Probe{
 		Prepare: func(ctx context.Context) (err error) {
 			if x.rewinds() { // the jobs run freely, and the stage has waited for their work
 				x.awaited.Store(x.keys.Load())
@@ -61,17 +46,38 @@ func (x *Exploration) findBackground(ctx context.Context) error {
 		},
 		Send: func(ctx context.Context) bool { return x.ask(ctx, x.clients[0], c).Status != 0 },
 	})
-	if errors.Is(err, explore.ErrWaitsForJobs) && ctx.Err() == nil {
-		x.unordered = err.Error() + ", so that work was not ordered. `idemstorm run race` tests it"
-		return service.Pause(ctx, x.workWithin())
-	}
-	if err != nil || len(x.bed.Target.Setup) == 0 || !x.stage.FollowsWork() {
+	if !found || len(x.bed.Target.Setup) == 0 || !x.stage.FollowsWork() {
 		return err
 	}
 	x.stage.BeginWork(ctx)
 	_, err = x.newCase(ctx)
 	x.setupWorks = x.stage.RunJobs(ctx, explore.Wait{Expected: true, Within: x.workWithin()}) != explore.WorkNotBegun
 	return err
+}
+
+// findJobs takes the jobs of an earlier exploration, or looks for them with a probe. It reports whether that has found them.
+func (x *Exploration) findJobs(ctx context.Context, probe explore.Probe) (found bool, _ error) {
+	x.followQueues(ctx)
+	defer x.findSubscriptions(ctx)
+	if known := x.opts.known; known != nil && x.hasQueuesOf(known.stage) {
+		err := service.Pause(ctx, observe.Lag(x.bed.Target, nil, false)) // for the work of the first requests
+		if x.unordered, x.setupWorks = known.unordered, known.setupWorks; known.stage.OrdersJobs() || known.stage.HasBackground() {
+			x.stage.AdoptJobs(known.stage)
+		}
+		return false, err
+	}
+	if (x.bed.Target.Idle || x.checked().Silent()) && !x.declaresWork() {
+		return false, nil
+	}
+	if err := x.stage.RecordBackground(ctx, x.workWithin()); err != nil || !x.declaresWork() && x.stage.OnlyReadsElsewhere() {
+		return false, err
+	}
+	err := x.stage.FindJobs(ctx, x.workWithin(), probe)
+	if errors.Is(err, explore.ErrWaitsForJobs) && ctx.Err() == nil {
+		x.unordered = err.Error() + ", so that work was not ordered. `idemstorm run race` tests it"
+		return false, service.Pause(ctx, x.workWithin())
+	}
+	return err == nil, err
 }
 
 // served sends a request while the jobs are paused, and then lets them do its work one at a time. So two of them do not

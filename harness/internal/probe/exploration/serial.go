@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
@@ -89,7 +90,8 @@ type requestGroup struct {
 	changed   bool              // a schedule has begun, and the rows were not put back yet
 	charges   map[string]bool   // ids of the provider's charges so far
 	orders    serial.Orders
-	warm      bool // the warm-ups are over
+	warm      bool         // the warm-ups are over
+	leftWork  *atomic.Bool // the main request has succeeded since the jobs last ran
 }
 
 // validateTogether checks the requests that run together.
@@ -133,6 +135,9 @@ func (x *Exploration) openTogether(ctx context.Context) error {
 	if err := x.prepareGroup(ctx, x.partiesNamed(x.opts.Together)); err != nil {
 		return err
 	}
+	if x.opts.rivals != nil {
+		return x.combination.followJobs(ctx)
+	}
 	if _, err := x.combination.fresh(ctx); err != nil {
 		return err
 	}
@@ -175,7 +180,7 @@ func (x *Exploration) prepareGroup(ctx context.Context, parties []party) (err er
 			return err
 		}
 	}
-	c := &requestGroup{x: x, charges: map[string]bool{}}
+	c := &requestGroup{x: x, charges: map[string]bool{}, leftWork: new(atomic.Bool)}
 	user := x.bed.Accounts.Users[0].ID
 	sender := target.Sender{Key: x.bed.Target.Key.NewKey(), User: user}
 	if err := x.bed.SetUp(ctx, []target.Sender{sender}, nil, nil); err != nil {
@@ -203,6 +208,11 @@ func (x *Exploration) prepareGroup(ctx context.Context, parties []party) (err er
 		// Where setup names something by {{unique}}, all requests mean that.
 		if c.seeds = append(c.seeds, sender.Key); i > 0 && x.opts.Keys != SameKey && !x.bed.Target.SetupUsesUnique() {
 			c.seeds[i] = x.bed.Target.Key.NewKey()
+		}
+	}
+	if len(x.bed.Target.Setup) > 0 && x.declaresWork() {
+		if err := c.awaitJobs(ctx); err != nil {
+			return err
 		}
 	}
 	c.compareDeliveries(ctx)
@@ -243,9 +253,13 @@ func (c *requestGroup) send(ctx context.Context, request int) explore.Play {
 	}
 	t.Webhook.Sign(headers, r.Body, time.Now())
 	client := x.client(request)
-	return client.Play(client.Send(ctx, explore.Case{Key: c.keys[request], User: user.ID}, explore.Request{
+	play := client.Play(client.Send(ctx, explore.Case{Key: c.keys[request], User: user.ID}, explore.Request{
 		Method: e.Method, Path: r.Path, Body: string(r.Body), Meaning: e.Name(), Sign: func(h http.Header, _ explore.Case) { maps.Copy(h, headers) },
 	}))
+	if e == c.endpoints[0] && contract.Success(play.Answer.Status) {
+		c.leftWork.Store(true)
+	}
+	return play
 }
 
 // values are what the placeholders of a request stand for. All requests use the same position.
@@ -271,6 +285,12 @@ func (c *requestGroup) fresh(ctx context.Context) (explore.Case, error) {
 	if c.x.observer.Active() {
 		c.x.observer.Begin(ctx)
 	}
+	c.x.stage.BeginWork(ctx)
+	return c.newKeys(), nil
+}
+
+// newKeys begins a schedule.
+func (c *requestGroup) newKeys() explore.Case {
 	c.changed, c.keys = true, nil
 	for request := range c.names {
 		key := c.of[request].Key.NewKey()
@@ -282,15 +302,7 @@ func (c *requestGroup) fresh(ctx context.Context) (explore.Case, error) {
 		}
 		c.keys = append(c.keys, key)
 	}
-	return explore.Case{Key: c.keys[0], User: c.x.bed.Accounts.Users[0].ID}, nil
-}
-
-// awaitJobs waits for what goes on after the answers.
-func (c *requestGroup) awaitJobs(ctx context.Context) error {
-	if len(c.x.bed.Target.Companions) > 0 {
-		return c.x.awaitEffects(ctx, service.Promptly)
-	}
-	return c.x.awaitEffects(ctx, 0)
+	return explore.Case{Key: c.keys[0], User: c.x.bed.Accounts.Users[0].ID}
 }
 
 // end waits for the requests' jobs, and restores.

@@ -62,8 +62,7 @@ func (c *requestGroup) readFacts(ctx context.Context, plays []explore.Play) (f i
 
 // isOneOperation reports whether all requests have one key, and it means the same at each of their endpoints.
 func (c *requestGroup) isOneOperation() bool {
-	other := slices.ContainsFunc(c.endpoints, func(e *target.Endpoint) bool { return e != c.endpoints[0] })
-	return c.x.opts.Keys == SameKey && (c.x.bed.Target.Key.Shared || !other)
+	return c.x.opts.Keys == SameKey && (c.x.bed.Target.Key.Shared || c.isOneEndpoint())
 }
 
 // compareDeliveries records what different deliveries of one operation do one after the other. The serial orders would
@@ -236,11 +235,13 @@ func (c *requestGroup) open() verdict.Doubts {
 // NoLimit is what two requests to one endpoint leave open if both always succeed.
 const NoLimit = "two different requests at the limit of a balance, a stock or a quota: no limit was reached"
 
-// notChecked says that the requests have not competed for the last of anything.
-func (c *requestGroup) notChecked() []string {
-	alike := !slices.ContainsFunc(c.endpoints, func(e *target.Endpoint) bool { return e != c.endpoints[0] })
-	if alike && c.x.opts.Keys == DifferentKeys && c.orders.AllSucceed() {
-		return []string{NoLimit}
+// notChecked says that the requests have not competed for the last of anything, and that their jobs have not raced.
+func (c *requestGroup) notChecked() (out []string) {
+	if c.isOneEndpoint() && c.x.opts.Keys == DifferentKeys && c.orders.AllSucceed() {
+		out = append(out, NoLimit)
 	}
-	return nil
+	if c.x.stage.FollowsWork() {
+		out = append(out, "the jobs of two different requests at once: they ran one after the other")
+	}
+	return out
 }

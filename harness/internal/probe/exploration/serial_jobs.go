@@ -1,0 +1,59 @@
+package exploration
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/idemstorm/idemstorm/harness/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/tracker"
+	"github.com/idemstorm/idemstorm/harness/target"
+)
+
+// This file is about the jobs that requests leave which run together.
+
+// followJobs makes the jobs wait during each schedule, and run one at a time after it.
+func (c *requestGroup) followJobs(ctx context.Context) error {
+	x := c.x
+	_, err := x.findJobs(ctx, explore.Probe{
+		Prepare: func(ctx context.Context) (err error) {
+			if c.changed { // the stage has waited for the work
+				_, err = c.restore(ctx, nil)
+			}
+			c.newKeys()
+			return err
+		},
+		Send: func(ctx context.Context) bool { return c.send(ctx, 0).Answer.Status != 0 },
+	})
+	if c.leftWork.Store(false); err == nil {
+		_, err = c.fresh(ctx)
+	}
+	if err != nil {
+		return err
+	}
+	err = x.stage.FindLateSteps(ctx, func() { c.send(ctx, 0) })
+	x.findOtherStores()
+	_, ending := c.end(ctx, nil)
+	return errors.Join(err, ending)
+}
+
+// awaitJobs waits for what goes on after the answers.
+func (c *requestGroup) awaitJobs(ctx context.Context) error {
+	x := c.x
+	if late := x.checked().Wait(); !x.stage.FollowsWork() {
+		if len(x.bed.Target.Companions) > 0 {
+			late = max(late, service.Promptly)
+		}
+		return x.awaitEffects(ctx, late)
+	}
+	if x.runJobs(ctx, explore.Wait{Expected: c.leftWork.Swap(false)}); c.isOneEndpoint() {
+		return ctx.Err()
+	}
+	_, err := tracker.End{Queues: x.bed, AtLeast: max(service.Promptly, x.bed.Target.Effects())}.Await(ctx) // the stage knows only the jobs of the first
+	return err
+}
+
+func (c *requestGroup) isOneEndpoint() bool {
+	return !slices.ContainsFunc(c.endpoints, func(e *target.Endpoint) bool { return e != c.endpoints[0] })
+}

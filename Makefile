@@ -213,6 +213,12 @@ bench-test: $(BIN) ## time, process starts and memory of idemstorm test beside r
 	@bash cmd/scripts/need-frameworks
 	bash cmd/bench/test.sh $(BIN) $(EXAMPLES)
 
+.PHONY: bench-routes
+bench-routes: $(BIN) ## time and memory of idemstorm test --record with ten and a hundred correct routes: make bench-routes ROUTES='10 20'
+	@bash cmd/scripts/need-postgres
+	@bash cmd/scripts/need node
+	bash cmd/bench/routes.sh $(BIN) $(ROUTES)
+
 .PHONY: races
 RUNS ?= 20
 PARALLEL ?= 4

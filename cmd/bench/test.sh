@@ -21,6 +21,7 @@ if [ -f "$baseline" ]; then released=$(realpath "$baseline"); fi
 if [ "$baseline" = unsealed ]; then released=$idemstorm; fi
 cd "$(dirname "$0")/../.."
 . target/applications/install.sh
+. cmd/bench/memory.sh
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 if [ -z "${released:-}" ]; then
@@ -94,30 +95,16 @@ prepare() { # EXAMPLE. Its start command also counts the starts.
 	done
 }
 
-memory() { # PID -> kB of its descendants
-	ps -e -o pid=,ppid= | awk -v root="$1" '
-		{ parent[$1] = $2 }
-		END {
-			for (pid in parent) {
-				for (up = parent[pid]; up > 1 && up != root; up = parent[up]);
-				if (up == root) print "/proc/" pid "/smaps_rollup"
-			}
-		}' | xargs -r cat 2>/dev/null | awk '/^Pss:/ { sum += $2 } END { print sum + 0 }' || true
-}
-
 measure() { # EXAMPLE baseline|now EXIT -> wall, cpu, starts, memory
-	local peak=0 now code=0 wall user system
+	local peak code=0 wall user system
 	rm -rf "$work/starts" "$work/out" && mkdir "$work/starts"
 	(TIMEFORMAT='%R %U %S' && time run "$1" "$2" >"$work/log" 2>&1) 2>"$work/time" &
-	while kill -0 $! 2>/dev/null; do
-		now=$(memory $!) && peak=$((now > peak ? now : peak))
-		sleep 0.5
-	done
+	peak=$(peak_memory $!)
 	wait $! || code=$?
 	if [ "$code" != "$3" ]; then cat "$work/log" >&2 && echo "$1, $2: exit code $code, want $3" >&2 && exit 1; fi
 	if [ "$2 $baseline" != 'baseline unsealed' ] && ! grep -q 'Network: sealed' "$work/log"; then cat "$work/log" >&2 && exit 1; fi
 	read -r wall user system <"$work/time"
-	echo "$wall $(awk "BEGIN { print $user + $system }") $(find "$work/starts" -type f | wc -l) $((peak / 1024))"
+	echo "$wall $(awk "BEGIN { print $user + $system }") $(find "$work/starts" -type f | wc -l) $peak"
 }
 
 printf '%-18s %-7s %9s %9s %6s\n' example measure baseline now ratio

@@ -26,7 +26,7 @@ type Result struct {
 	Depth    Depth           `json:"depth,omitempty"`    // "" for an earlier format of target files, or chosen stages
 	Untested []string        `json:"untested,omitempty"` // endpoints of the target file that got neither retries nor crash points
 
-	Request   string   `json:"request,omitempty"`    // method and path of the tested one, unless there are Routes
+	Request   string   `json:"request,omitempty"`    // method and path of the tested one, and its body on further lines; "" with Routes
 	Routes    []Route  `json:"routes,omitempty"`     // of a test of several; their stages follow each other in this order
 	MayRepeat []string `json:"may_repeat,omitempty"` // names of routes, from the target file
 	Declined  []string `json:"declined,omitempty"`   // the same, from its field untested

@@ -104,7 +104,13 @@ func (t *Test) endpointRoutes(context.Context) (routes []*route, _ error) {
 
 func requestOf(t target.Target) string {
 	e, _ := t.Endpoint(contract.ServiceRoute)
-	return service.Redact(t, strings.TrimSpace(fmt.Sprintf("%s %s\n%.2000s", e.Method, e.Path, e.Body.Text)))
+	return service.Redact(t, e.Method+" "+e.Path) + bodyOf(t)
+}
+
+// bodyOf is the beginning of the main request's body, after a line break; "" for none.
+func bodyOf(t target.Target) string {
+	e, _ := t.Endpoint(contract.ServiceRoute)
+	return strings.TrimRight(fmt.Sprintf("\n%.2000s", service.Redact(t, e.Body.Text)), " \n")
 }
 
 // parseRoute reads the target of one route from a text, as if that stood in the target file of the test.

@@ -226,7 +226,7 @@ func (t *Test) share(deadline time.Time) {
 func (t *Test) runStages(ctx context.Context) (result combined.Result, open []verdict.Question, failed error) {
 	stopped := ""
 	result = combined.Result{Name: t.o.Target.Name, Target: t.o.File, Accept: t.o.Target.Accept, Budget: cmp.Or(t.o.Time, mostBudget)}
-	result.Consumer, result.Request, result.Depth = t.o.Target.Consumes(), titleOf(t.o.Target), t.depth()
+	result.Consumer, result.Request, result.Depth = t.o.Target.Consumes(), titleOf(t.o.Target)+bodyOf(t.o.Target), t.depth()
 	t.round, t.waiting, t.source = time.Now(), make(chan int, 1), sourceOf(t.o)
 	t.checked.Store(0)
 	t.hasFailed.Store(false)

@@ -20,6 +20,7 @@ const (
 	keyForCall     = "Give each attempt the same idempotency key for the other service. If it accepts none, record the call before you make it."
 	keyOrNoRetry   = "Give each attempt the same idempotency key for the other service. If it accepts none, do not repeat a call whose outcome is unknown."
 	expireClaim    = "Free the claim after an error, and give it a lifetime, so that a retry can take over."
+	claimWithWork  = "Claim the key in the transaction of the work, so that a failure frees it. A claim that is committed first needs a lifetime."
 	expireAtOnce   = "Set the key and its lifetime in one command: SET … NX PX."
 	awaitCommit    = "Answer only after the commit has returned, and check its error."
 	markLast       = "Mark the key as done only when the work is committed."
@@ -154,6 +155,9 @@ func (p crashed) explain() (conclusion, advice string) {
 		if has(p.missing, func(a *access) bool { return strings.Contains(a.verb, "EXPIRE") }) {
 			return "The claim stayed without a lifetime.", expireAtOnce
 		}
+		if split && !has(slices.Concat(p.durable, p.missing), (*access).isCall) {
+			return "The claim stayed, and no retry took it over.", claimWithWork
+		}
 		return "The claim stayed, and no retry took it over.", expireClaim
 	case worst.Invariant == "recovers" && p.Final == "failed" && p.Tries > 2:
 		return "The fault was over, so the service has kept the failure: it stored the error as the answer, or it still uses a broken connection.", ""
@@ -168,7 +172,7 @@ func (p crashed) explain() (conclusion, advice string) {
 	case again && worst.Published:
 		return "The retry published the message again.", declareCopies
 	case lost && succeeded(p.Saw) && has(p.missing, stored):
-		return "The service did not wait for these writes, or ignored their error.", awaitCommit
+		return "The service answered before these writes were committed, or ignored their error.", awaitCommit
 	case lost && seemsDone && has(p.durable, stored) && split:
 		return "The retry found the saved part, and skipped the rest.", commitTogether
 	case lost && seemsDone && has(p.durable, stored) && len(p.missing) > 0:

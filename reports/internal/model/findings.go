@@ -245,7 +245,11 @@ func crashFindings(r schedule.CrashResult, w contract.Words) (list []Finding) {
 			continue
 		}
 		f, c := OutcomeFinding(p.Outcome, cmp.Or(r.Reproduce, r.Command+" --fault "+p.Fault), w), crashCause(r.Steps, p)
-		f.Fault = fmt.Sprintf("At step %d (%s) %s.", p.Step, wording.Cut(CrashText(p.Kind, p.SQL), 60), faultStory(r.Steps, p))
+		step := CrashText(p.Kind, p.SQL)
+		if p.Kind == schedule.Commit && p.SQL != "" { // a statement outside a transaction has two steps
+			step = "the commit of " + CrashText("", p.SQL)
+		}
+		f.Fault = fmt.Sprintf("At step %d (%s) %s.", p.Step, wording.Cut(step, 60), faultStory(r.Steps, p))
 		f.Cause, f.Places, f.mistake = c.String(), c.Places, f.mistake+c.Advice
 		at := slices.IndexFunc(list, func(g Finding) bool {
 			return slices.Equal(f.Checks, g.Checks) && (f.mistake == g.mistake || f.mistake == "" || g.mistake == "")

@@ -25,6 +25,7 @@ type Test struct {
 	combined.Result
 	Exit               int
 	Word, Glyph, Title string
+	Sent               string // the tested request with its body; Request is its first line
 	open               string // why an inconclusive test has not passed, in a clause
 	Rows               []StageRow
 	Findings           []Finding // accepted ones last
@@ -64,8 +65,10 @@ func (r StageRow) Page() string {
 
 // judgeTest begins the view of a test that is saved in dir: all but its stages and questions.
 func judgeTest(r combined.Result, dir string) (Test, combined.Verdict) {
-	judged := EscapeResult(r.Judge())
+	judged, sent := EscapeResult(r.Judge()), r.Request
+	r.Request, _, _ = strings.Cut(sent, "\n")
 	return Test{
+		Sent:   EscapeResult(sent),
 		Result: EscapeResult(r), Exit: judged.Exit, Word: wording.ExitWords[judged.Exit], Glyph: wording.ExitGlyphs[judged.Exit], dir: dir,
 		Ledger: judged.Ledger, Coverage: Coverage(judged.Assumed, judged.NotChecked), Unnamed: Coverage(nil, judged.Unnamed),
 		Assumptions: len(judged.Assumed),
@@ -76,6 +79,7 @@ func judgeTest(r combined.Result, dir string) (Test, combined.Verdict) {
 func NewTest(r combined.Result, dir, folder string) Test {
 	v, judged := judgeTest(r, dir)
 	v.DeadLetters = deadLetterLines(v.Ledger)
+	v.stressVariations()
 	var runs []verdict.Run
 	for i, s := range v.Stages {
 		row := newStageRow(s, judged.Stages[i], contract.WordsOf(r.Consumer), folder)
@@ -93,6 +97,12 @@ func NewTest(r combined.Result, dir, folder string) Test {
 		}
 	}
 	slices.SortStableFunc(v.Findings, func(a, b Finding) int { return cmp.Or(a.rank()-b.rank(), a.order()-b.order()) })
+	if len(v.Findings) > 0 && v.Findings[0].Minor() { // a wrong answer that a plain retry gets needs no race to explain it
+		plain := slices.IndexFunc(v.Findings, func(f Finding) bool {
+			return f.Title == v.Findings[0].Title && f.Accepted == v.Findings[0].Accepted && f.kind() == kindRetries
+		})
+		v.Findings[0], v.Findings[max(plain, 0)] = v.Findings[max(plain, 0)], v.Findings[0]
+	}
 	for _, q := range judged.Questions {
 		v.addQuestion(q)
 	}
@@ -103,6 +113,21 @@ func NewTest(r combined.Result, dir, folder string) Test {
 		v.Title += "; " + wording.CountOf(len(v.Untested), "other endpoint was left out", "other endpoints were left out")
 	}
 	return v
+}
+
+// stressVariations counts among the assumptions what the variations have seen and left unjudged, since a pass rests on it.
+func (v *Test) stressVariations() {
+	for _, s := range v.Stages {
+		if s.Varied == nil {
+			continue
+		}
+		for _, line := range Coverage(nil, s.Varied.NotChecked) {
+			if at := slices.Index(v.Coverage, line); at >= v.Assumptions {
+				v.Coverage = slices.Insert(slices.Delete(v.Coverage, at, at+1), v.Assumptions, line)
+				v.Assumptions++
+			}
+		}
+	}
 }
 
 // RewindLine says that all attempts began with the same data, and what that leaves out. It is "" if they did not.

@@ -3,6 +3,7 @@ package terminal
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -86,7 +87,11 @@ func addRoute(v model.Test, s *Screenful) {
 	} else {
 		s.force(func(p *Printer) { p.paragraph(exitStyle(v.Exit), v.Glyph+" ", l.Title+"  "+tried(l)) })
 	}
-	for _, f := range findings {
+	for i, f := range findings {
+		sameHarm := func(g model.Finding) bool { return g.Title == f.Title && g.Accepted == f.Accepted }
+		if f.Minor() && slices.ContainsFunc(v.Findings[:len(v.Findings)-len(findings)+i], sameHarm) {
+			continue
+		}
 		if f.Accepted != "" {
 			s.note(yellow, "Accepted: ", f.Title+": "+f.Accepted)
 		} else {

@@ -225,5 +225,11 @@ func (j judge) explain(v tried) (*verdict.Violation, string) {
 		return found, fmt.Sprintf("Without this header the service answers %d, so it names the user. %s Make the user a part of the unique key.",
 			v.Without.Status, facts)
 	}
-	return found, facts + " " + j.promise(v.situation()) + " Compare this value too, in its whole length."
+	advice := "Store a hash of the whole request with its key, and refuse a request that differs."
+	if slices.ContainsFunc(j.tried, func(other tried) bool {
+		return other.Kind == otherValue && other.In != inHeader && j.usual(other) == refused
+	}) {
+		advice = "Compare this value too, in its whole length."
+	}
+	return found, facts + " " + j.promise(v.situation()) + " " + advice
 }

@@ -15,13 +15,14 @@ import (
 )
 
 // Aim lists the ways to send a request at the resource of another one, from the state of that one: with its ids, and with
-// each of the credentials that were in use then. It returns nil if the two touch no common table.
+// each of the credentials that were in use then. It returns nil if nothing can bring the two to one row.
 func (k *Kept) Aim(at *Kept) (ways []Request) {
-	aimed, shares := k.Request, false
+	aimed, shares, sameRow := k.Request, false, false
 	for _, table := range slices.Sorted(maps.Keys(k.oldRows())) {
 		own, theirs := k.oldRows()[table], at.oldRows()[table]
 		if shares = shares || len(theirs) > 0; len(theirs) > 0 {
 			aimed = aimed.replacing(own[0], theirs[0])
+			sameRow = sameRow || slices.ContainsFunc(own, func(id string) bool { return slices.Contains(theirs, id) })
 		}
 	}
 	segments, others := aimed.segments(), at.segments()
@@ -29,7 +30,7 @@ func (k *Kept) Aim(at *Kept) (ways []Request) {
 	if len(own) == len(segments) && len(theirs) == len(others) {
 		for i := 1; i < min(len(own), len(theirs)) && (own[i] == theirs[i] || isParameter(own[i]) && isParameter(theirs[i])); i++ {
 			if isParameter(own[i]) {
-				aimed.Path, shares = replaceSegment(aimed.Path, i, others[i]), true
+				aimed.Path, shares, sameRow = replaceSegment(aimed.Path, i, others[i]), true, true
 			}
 		}
 	}
@@ -43,6 +44,9 @@ func (k *Kept) Aim(at *Kept) (ways []Request) {
 		}
 	}
 	if len(k.credentials()) == 0 {
+		if !sameRow && aimed.Path == k.Path && string(aimed.Body) == string(k.Body) {
+			return nil
+		}
 		return []Request{aimed}
 	}
 	for _, credentials := range slices.Concat(at.Senders, []http.Header{k.credentials()}) {

@@ -185,6 +185,9 @@ func TestARivalIsAimedAtTheRowAndTheUsersOfAnotherRoute(t *testing.T) {
 	if !slices.Equal(got, []string{"seller" + body, "buyer" + body, "other" + body}) {
 		t.Errorf("%q", got)
 	}
+	if ways := (&Kept{Route: "POST /close", Request: Request{Path: "/close"}, Changes: updates("invoices", "3")}).Aim(void); ways != nil {
+		t.Errorf("a request that cannot be led to the other's row is a rival: %+v", ways)
+	}
 	if ways := (&Kept{Route: "PATCH /me", Changes: updates("users", "3")}).Aim(void); ways != nil {
 		t.Errorf("routes without a common table are a pair: %+v", ways)
 	}

@@ -20,7 +20,7 @@ shop-error-kept: failed recovers
 shop-in-progress-for-ever: failed recovers
 shop-key-cut: failed answer-similar_key
 shop-key-deleted-on-error: failed acked-durable at-most-once
-shop-key-expires-too-soon: failed acked-durable answer-replay? at-most-once replay-fidelity
+shop-key-expires-too-soon: failed acked-durable answer-replay? at-most-once replay-fidelity?
 shop-key-in-lower-case: failed answer-similar_key
 shop-late-worker-commits: failed acked-durable at-most-once replay-fidelity
 shop-lock-in-memory: failed acked-durable at-most-once replay-fidelity

@@ -29,6 +29,8 @@ func (r *run) runControls(ctx context.Context) error {
 	r.observer.Learn(ctx, observe.WithClient(r.client), observe.Further(r.Target, r.judgesKeyless())...)
 	if c := r.lease.Calibration(); c != nil {
 		r.observer.Refer(c.Controls)
+	} else if r.lender.Pool.IsCalibrated() { // a stage with a testbed of its own must not ask what the check has settled
+		r.observer.Experiment(ctx, r.client)
 	}
 	return r.readControls(ctx)
 }

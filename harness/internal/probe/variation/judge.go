@@ -176,7 +176,7 @@ func (j judge) result() (r verdict.Variations) {
 			r.Open = append(r.Open, fmt.Sprintf("with the new answers, a request that differs in %s needs a control; test again", v.differs()))
 		case t == notAccepted && j.oneUser && v.situation() == contract.OtherUser:
 			r.NotChecked = schedule.AddNew(r.NotChecked, "whether a second user gets the answer of the first under the same key. "+
-				"The service refuses made-up credentials, so add two real ones to the target file, as users")
+				"The service refuses invented credentials, so add two real ones to the target file, as users")
 		case t == notAccepted, t == unclear:
 		case id != "" && len(v.Experiments) < 2:
 			r.Open = append(r.Open, fmt.Sprintf("a request that differs in %s was %s, and this was not confirmed", v.differs(), t))

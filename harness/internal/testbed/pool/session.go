@@ -49,6 +49,9 @@ func (p *Pool) Unused() []fault.Target {
 	return nil
 }
 
+// IsCalibrated reports whether a check has run on the pool.
+func (p *Pool) IsCalibrated() bool { return p.calibrated() != nil }
+
 func (p *Pool) calibrated() *Calibration {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -8,6 +8,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/idemstorm/idemstorm/harness/invariant"
+	"github.com/idemstorm/idemstorm/harness/schedule"
+
 	"github.com/idemstorm/idemstorm/harness/combined"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/exploration"
 	"github.com/idemstorm/idemstorm/harness/internal/result"
@@ -66,7 +69,7 @@ func (t *Test) reviewGuess(turn *turn) {
 	if d := t.doubted; d != nil && d.name == turn.Name && !fails {
 		turn.doubt(d.question)
 	}
-	if !fails || workers == "" {
+	if !fails || workers == "" || isAboutAnswersAlone(turn.Orders) {
 		return
 	}
 	findings := combined.Result{Stages: []combined.Stage{turn.Stage}, Accept: t.o.Target.Accept}.Judge().Findings
@@ -94,4 +97,17 @@ func (t *Test) dropGuess() error {
 	}
 	t.doubted = t.doubting.Swap(nil)
 	return t.plan()
+}
+
+// isAboutAnswersAlone reports whether a search has found only wrong answers, and these in a schedule of requests. Jobs
+// wait during such a schedule, so the number of workers cannot matter. r may be nil.
+func isAboutAnswersAlone(r *schedule.Result) bool {
+	if r == nil || r.Schedule == nil || exploration.HasJob(r.Schedule) || len(r.Afterwards) > 0 {
+		return false
+	}
+	isOther := func(q verdict.Question) bool { return q.Kind == verdict.LateWork || q.Kind == verdict.Unordered } // then they do not wait
+	costs := func(c schedule.OutcomeCount) bool {
+		return slices.ContainsFunc(c.Outcome.Violated, func(v schedule.Violation) bool { return !invariant.Minor(v.Invariant) })
+	}
+	return !slices.ContainsFunc(r.Outcomes, costs) && !slices.ContainsFunc(r.Doubts().All(), isOther)
 }

@@ -42,6 +42,9 @@ const (
 // OverlapsJob reports whether two instances of a job meet in a schedule, which may be nil.
 func OverlapsJob(s *schedule.Schedule) bool { return s != nil && s.Setup[setupMeets] == itself }
 
+// HasJob reports whether a job is an actor of a schedule.
+func HasJob(s *schedule.Schedule) bool { return s.Setup[setupJob] != "" }
+
 // mayWork reports whether a job may do the work that requests leave. One whose single step does it all looks idle.
 func (x *system) mayWork(job *explore.Job) bool {
 	return job.Works || x.bed.Target.Effects() > 0 && !x.stage.FollowsWork()

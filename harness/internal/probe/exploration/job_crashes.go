@@ -32,6 +32,7 @@ func (x *crashRun) crashAll(ctx context.Context, o CrashOptions, s explore.Scena
 	x.startSpare = func(killed *target.Replica) error { return killed.Start(ctx) }
 	result, err := x.stage.Crash(ctx, s, plan)
 	err = errors.Join(err, x.awaitSpare())
+	plan.Faults = slices.DeleteFunc(slices.Clone(plan.Faults), func(f explore.Fault) bool { return f.Name == slowStep }) // a job would wait for itself
 	for _, job := range x.stage.Jobs() {
 		if err != nil || o.Replayed || o.Cross || o.choose != nil || !job.Works {
 			continue

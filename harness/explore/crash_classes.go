@@ -18,7 +18,7 @@ import (
 
 // The crash points of a long request run in rounds. A class is the steps up to and including a durable effect.
 const (
-	killRound  = iota // a kill in each class
+	killRound  = iota // a kill in each class, and what only holds a step up
 	doubtRound        // the answer to each durable effect is lost
 	classRound        // each other fault in each class
 	restRound         // those faults at the other steps, since the service may handle an error differently at each
@@ -59,6 +59,8 @@ func planRounds(steps []namedStep, faults []Fault) (plan [rounds][]plannedPoint,
 				round, killed[state] = killRound, true
 			case struck[state]:
 				round = restRound
+			case fault.Action.Verb == wire.Forward && fault.Strike == nil:
+				round = killRound
 			case fault.Action.Verb == wire.CutAfter:
 				round = doubtRound
 			}

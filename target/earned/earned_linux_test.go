@@ -46,7 +46,7 @@ func TestNoHabitHidesAMistakeOrAccusesAService(t *testing.T) {
 		{"lines-broken", "explore", 5, "a question about lines is open", true},
 		{"job", "crash-points", 0, "", false},
 		{"job.rivals", "compete", 0, "", true},
-		{"job-broken", "crash-points", 1, "A job ran before its request had committed", true},
+		{"job-broken", "crash-points", 1, "Cause The job ran before the commit of step", true},
 		{"reminder", "explore", 0, "", true},
 		{"reminder-broken", "explore", 5, "a duplicate added another job to the BullMQ queue", true},
 		{"lost-job-broken", "crash-points", 5, "a question about Redis.mail_jobs.items is open", true},

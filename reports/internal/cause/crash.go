@@ -27,6 +27,7 @@ const (
 	uniqueWork     = "No transaction spans both stores. Give the row of the work a unique key, so that a retry cannot add another."
 	callFromOutbox = "No transaction can hold a call. Commit a job with the work, and let it call under an idempotency key until it succeeds."
 	stayOpen       = "A call without an answer may have been carried out. Answer 5xx, store nothing, and let the retry call again under the same key."
+	queueLast      = "Queue the job after the commit, and again if a retry finds its work undone. Or let the job fail until it finds the rows."
 	keepKey        = "An error does not mean that nothing was committed. Keep the key unless its work was rolled back."
 )
 
@@ -34,6 +35,9 @@ const (
 var afterStep = []string{"cut-after", "kill-server-after", "answer-too-late"}
 
 const duringStep = "cut-in-flight"
+
+// SlowStep is the fault that breaks nothing: the jobs that are queued so far run before the step.
+const SlowStep = "slow-step"
 
 // OfCrash says what was durable when a fault struck, and what was not. steps are those of a request without a fault.
 func OfCrash(steps []schedule.Step, point schedule.CrashPoint) (c Cause) {
@@ -67,7 +71,9 @@ func OfCrash(steps []schedule.Step, point schedule.CrashPoint) (c Cause) {
 		c.Facts += " Perhaps done: " + list(unsure) + "."
 	}
 	c.Conclusion, c.Advice = crashed{point, durable, missing}.explain()
-	if facts, advice := (crashed{point, durable, missing}).explainMessages(steps); facts != "" {
+	if point.Fault == SlowStep && point.Outcome.Violated[0].Invariant == "acked-durable" && len(missing) > 0 {
+		c = Cause{Facts: "The job ran before the commit of " + list(missing) + ".", Advice: queueLast}
+	} else if facts, advice := (crashed{point, durable, missing}).explainMessages(steps); facts != "" {
 		c = Cause{Facts: facts, Advice: advice, Whole: true}
 	}
 	if point.Step >= 1 && point.Step <= len(steps) {

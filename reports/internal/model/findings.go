@@ -29,6 +29,7 @@ type Finding struct {
 	Repeated        bool   // a plain repetition shows it
 	Usual           bool   // the facts do not prove Cause
 	Wrong           string // the end of Title, if a comparison with serial orders has made it
+	overtaken       bool   // a job ran before the commit of its request, and nothing failed
 	Rival           string // the other route of a pair
 	Counted         bool   // Title counts calls or messages, so Expected, Found and Sentence add little
 	mistake         string // tells apart the faults that fail the same checks
@@ -251,6 +252,7 @@ func crashFindings(r schedule.CrashResult, w contract.Words) (list []Finding) {
 		}
 		f.Fault = fmt.Sprintf("At step %d (%s) %s.", p.Step, wording.Cut(step, 60), faultStory(r.Steps, p))
 		f.Cause, f.Places, f.mistake = c.String(), c.Places, f.mistake+c.Advice
+		f.overtaken = p.Fault == cause.SlowStep
 		at := slices.IndexFunc(list, func(g Finding) bool {
 			return slices.Equal(f.Checks, g.Checks) && (f.mistake == g.mistake || f.mistake == "" || g.mistake == "")
 		})

@@ -66,6 +66,9 @@ func (f Finding) kind() int {
 // InShort says when the harm happens, and what it is.
 func (f Finding) InShort() string {
 	harm, _, _ := strings.Cut(cmp.Or(f.Wrong, wording.Uncapitalize(f.Title)), "; ")
+	if f.overtaken {
+		return "a job before the commit: " + harm
+	}
 	if f.Rival != "" {
 		return "at once with " + f.Rival + ": " + harm
 	}

@@ -153,7 +153,11 @@ func ending(v model.Test, t Terminal, headline, last string) *Printer {
 	if next := v.NextStep(); next != nil {
 		end.Line(next.String())
 	}
-	end.Line(end.styleText(exitStyle(v.Exit), headline))
+	if end.color { // a log keeps it in one line, which can be searched for
+		end.paragraph(exitStyle(v.Exit), "", headline)
+	} else {
+		end.Line(headline)
+	}
 	end.Line(last)
 	if v.Exit == verdict.ExitInconclusive {
 		end.Line(HelpLine)

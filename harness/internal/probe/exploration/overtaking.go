@@ -5,10 +5,9 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
 	"github.com/idemstorm/idemstorm/harness/invariant"
-
-	"github.com/idemstorm/idemstorm/harness/explore"
 )
 
 // A request that queues a job before its commit may be overtaken by that job.

@@ -93,6 +93,7 @@ func TestTheTestsStoresAnswerAtTheDevelopersAddresses(t *testing.T) {
 			files: dotenv("DB_URL=postgres://me@primary:5432/shop\nREAD_URL=postgres://me@copy:5432/shop\n"), flags: schema,
 			reports: []string{"copy:5432 and primary:5432 are one PostgreSQL", "read replica"},
 		},
+		"a process that exits only at the retry after an outage": {env: "EXITS=1", flags: schema, stage: "fail-open"},
 		"a start that drops the tables": {
 			env: "WIPE=1", flags: schema, stage: "crash-points", exit: verdict.ExitInconclusive,
 			says: []string{"drops or empties its tables when it starts (orders)"},

@@ -47,6 +47,7 @@ const work = () => ship().then(pause).catch(() => 100).then((ms) => setTimeout(w
 const serve = () => http.createServer(async (request, response) => {
   const key = request.resume().headers['idempotency-key']
   if (!key) return response.writeHead(400).end()
+  if (env.EXITS && pool.free.some((connection) => connection.dead)) process.exit(1) // it notices a broken connection only now
   try {
     await pool.query('INSERT INTO orders (idem_key) VALUES ($1) ON CONFLICT DO NOTHING', [key])
     const [[id]] = await reader.query('SELECT id FROM orders WHERE idem_key = $1', [key])

@@ -346,6 +346,8 @@ func (x *Exploration) askUntilFinal(ctx context.Context, c explore.Case, plays [
 		last := sent[len(sent)-1]
 		if last.Status == 0 && x.rewinds() { // no other request has shown that its server exits after the fault
 			_ = x.restartExited(ctx) // the next operation reports a server that does not start
+		} else if last.Status == 0 && x.crashing { // the process for retries may notice a fault only now. Others may be struck meanwhile
+			_ = x.restartIfExited(ctx, x.bed.Replicas[len(x.clients)-1])
 		}
 		if x.stage.FollowsWork() { // the key may be in progress until a job has done its work
 			x.runJobs(ctx, explore.Wait{})

@@ -5,7 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
+
+	"github.com/idemstorm/idemstorm/harness/target"
 
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/explore"
@@ -18,6 +21,7 @@ import (
 // supervisor keeps the processes of the service running.
 type supervisor struct {
 	*system
+	restarting sync.Mutex // keys may settle side by side
 	spare
 	crashes     []verdict.Crash // of the server processes, without a fault
 	restarts    int             // of servers that had exited by themselves
@@ -55,6 +59,12 @@ func (x *supervisor) restartExited(ctx context.Context) error {
 	if x.stage.FollowsWork() || x.callsCompanions() {
 		processes = slices.Concat(processes, x.bed.Companions)
 	}
+	return x.restartIfExited(ctx, processes...)
+}
+
+func (x *supervisor) restartIfExited(ctx context.Context, processes ...*target.Replica) error {
+	x.restarting.Lock()
+	defer x.restarting.Unlock()
 	for _, replica := range processes {
 		if x.isStarting(replica.Number) {
 			continue

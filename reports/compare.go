@@ -35,6 +35,6 @@ func (c TestComparison) Save(dir string) error {
 }
 
 // WriteText writes the scenarios, and below them the stages that differ.
-func (c TestComparison) WriteText(w io.Writer, t terminal.Terminal) error {
+func (c TestComparison) WriteText(w io.Writer, t Terminal) error {
 	return terminal.WriteCompared(w, t, model.ComparedTests(c))
 }

@@ -5,7 +5,6 @@ import (
 	"path/filepath"
 
 	"github.com/idemstorm/idemstorm/harness/atomicfile"
-	"github.com/idemstorm/idemstorm/reports/internal/model"
 	"github.com/idemstorm/idemstorm/reports/internal/sarif"
 )
 
@@ -13,7 +12,7 @@ import (
 const SARIFFile = "results.sarif"
 
 // SaveSARIF writes alerts into a directory that exists.
-func SaveSARIF(dir, command string, alerts []model.Alert) error {
+func SaveSARIF(dir, command string, alerts []Alert) error {
 	return atomicfile.Write(filepath.Join(dir, SARIFFile), func(w io.Writer) error { return sarif.WriteSARIF(w, command, alerts) })
 }
 

@@ -58,7 +58,7 @@ func SaveExplorationHTML(dir string, r schedule.Result) error {
 }
 
 // SaveOverview writes index.html into dir.
-func SaveOverview(dir string, found []html.RunEntry) error {
+func SaveOverview(dir string, found []RunEntry) error {
 	return atomicfile.Write(filepath.Join(dir, model.IndexFile), func(w io.Writer) error { return html.WriteOverview(w, found) })
 }
 
@@ -86,7 +86,7 @@ func SaveAll(dir string, run verdict.Run) error {
 
 // SaveIndex writes the reports over several runs, each of which has been saved in a directory of its own: index.html, junit.xml,
 // results.sarif and summary.md.
-func SaveIndex(dir string, entries []html.Entry) error {
+func SaveIndex(dir string, entries []Entry) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return fmt.Errorf("save index: %w", err)
 	}

@@ -88,7 +88,7 @@ func save[V any](dir, file string, v V, write func(io.Writer, V) error) error {
 }
 
 // Alerts are the findings, the accepted ones too.
-func (c Combined) Alerts() []model.Alert {
+func (c Combined) Alerts() []Alert {
 	if len(c.Routes) > 0 {
 		return model.NewRoutes(c.Result(), model.UnknownDir).Alerts()
 	}
@@ -98,21 +98,21 @@ func (c Combined) Alerts() []model.Alert {
 func (c Combined) view() model.Test { return model.NewTest(c.Result(), model.UnknownDir, "") }
 
 // WriteLastStage writes the result of the newest stage in one line.
-func (c Combined) WriteLastStage(w io.Writer, t terminal.Terminal) error {
+func (c Combined) WriteLastStage(w io.Writer, t Terminal) error {
 	return terminal.WriteLastStage(w, t, c.Result())
 }
 
 // WriteRejudged writes the stages and the summary of a test that was judged again from its folder. notes come first.
-func (c Combined) WriteRejudged(w io.Writer, t terminal.Terminal, dir string, notes []string) error {
+func (c Combined) WriteRejudged(w io.Writer, t Terminal, dir string, notes []string) error {
 	return terminal.WriteRejudged(w, t, c.Result(), dir, notes)
 }
 
 // WriteSummary writes what follows the lines of the stages. It leaves the least important parts to the page at report.
-func (c Combined) WriteSummary(w io.Writer, t terminal.Terminal, report string) error {
+func (c Combined) WriteSummary(w io.Writer, t Terminal, report string) error {
 	return terminal.WriteTest(w, t, c.Result(), report, false)
 }
 
 // WriteVerdict is WriteSummary for a reader who has seen no stages. It names the routes instead of stages and checks.
-func (c Combined) WriteVerdict(w io.Writer, t terminal.Terminal, report string) error {
+func (c Combined) WriteVerdict(w io.Writer, t Terminal, report string) error {
 	return terminal.WriteTest(w, t, c.Result(), report, true)
 }

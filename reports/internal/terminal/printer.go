@@ -157,3 +157,6 @@ func columnWidths(columns []model.Column, rows [][]string) []int {
 	}
 	return widths
 }
+
+// FileWidth is the line width of text in files, such as that of a failure in JUnit.
+const FileWidth = 120

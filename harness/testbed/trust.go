@@ -1,13 +1,14 @@
 package testbed
 
 import (
+	"encoding/json"
 	"fmt"
 	"sync"
 
 	"github.com/idemstorm/idemstorm/harness/tempdir"
 )
 
-// trusted has a function for each target file, which looks for the files of authorities only once.
+// trusted has a function for each service, whose routes share it. It looks for the files of authorities only once.
 var trusted sync.Map
 
 // trustAuthority makes the processes of a sealed testbed accept the certificates of the test.
@@ -16,7 +17,8 @@ func (b *Testbed) trustAuthority() (err error) {
 		return nil
 	}
 	service := b.Target.Trusting()
-	find, _ := trusted.LoadOrStore(b.Target.File()+b.Target.Digest(), sync.OnceValues(service.Files))
+	start, _ := json.Marshal(b.Target.Start) // it was read from YAML
+	find, _ := trusted.LoadOrStore(fmt.Sprint(service.Dir, service.Programs, service.Named, string(start)), sync.OnceValues(service.Files))
 	files, err := find.(func() (map[string][]byte, error))()
 	if err != nil {
 		return err

@@ -3,6 +3,7 @@ package userns
 import (
 	"encoding/gob"
 	"os"
+	"runtime/debug"
 	"strconv"
 
 	"golang.org/x/sys/unix"
@@ -25,6 +26,8 @@ func Serve[T any](k Kind, setUp func(T) error, answer func(request []byte) ([]in
 		unix.Exit(1) // it is in no namespace of its own, and must change nothing
 	}
 	failure := setUp(m.Input)
+	m = message[T]{} // the input may have megabytes
+	debug.FreeOSMemory()
 	for request := make([]byte, 16); ; {
 		switch n, err := unix.Read(Channel, request); {
 		case err == unix.EINTR:

@@ -6,6 +6,7 @@ import (
 	"encoding/gob"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"os"
 	"os/exec"
@@ -68,9 +69,10 @@ func Start[T any](k Kind, input T, files ...*os.File) (*Holder, error) {
 	if k.Network {
 		flags |= unix.CLONE_NEWNET
 	}
+	stdin := io.MultiReader(&encoded) // it forgets the buffer once that is read; a holder is remembered for longer
 	start := func(users, groups []syscall.SysProcIDMap, all bool) error {
 		h.cmd = &exec.Cmd{
-			Path: "/proc/self/exe", Args: []string{k.Name}, Dir: "/", Stdin: &encoded, ExtraFiles: append([]*os.File{theirs}, files...),
+			Path: "/proc/self/exe", Args: []string{k.Name}, Dir: "/", Stdin: stdin, ExtraFiles: append([]*os.File{theirs}, files...),
 			Env: []string{"GOMAXPROCS=1", "TMPDIR=" + os.TempDir()},
 			SysProcAttr: &syscall.SysProcAttr{
 				Setpgid: true, Cloneflags: flags, AmbientCaps: k.Rights,

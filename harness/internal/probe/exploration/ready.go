@@ -8,13 +8,12 @@ import (
 	"sync"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/target"
-
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/rewinder"
 	"github.com/idemstorm/idemstorm/harness/schedule"
+	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/verdict"
 )
 

@@ -11,7 +11,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 
-// This file is about the jobs that requests leave which run together.
+// Requests that run together may leave jobs. This file runs those jobs before the rows are compared.
 
 // followJobs makes the jobs wait during each schedule, and run one at a time after it.
 func (c *requestGroup) followJobs(ctx context.Context) error {

@@ -51,6 +51,10 @@ func (r *run) awaitEffects(ctx context.Context) error {
 	onlyMessages := r.bed.FeedsItself() && r.Target.Effects() == 0
 	onlyCalls := within == 0 && service.CalledCompanions(r.bed) == len(r.Target.Companions) // no work has followed an answer
 	again := r.hasWorkerKill() && !onlyMessages && !onlyCalls                               // jobs come again that may have had their effect
+	hasWorker := !onlyCalls && !onlyMessages
+	if within == 0 && !again && !hasWorker && (len(r.Scenario.Faults) > 0 || !r.observer.Active()) {
+		return nil // without reading the history, which may be long
+	}
 	ctx, end := linger.Past(ctx)
 	defer end()
 	acked, err := r.ackedKeys()
@@ -59,7 +63,7 @@ func (r *run) awaitEffects(ctx context.Context) error {
 	}
 	if within == 0 && !again {
 		// A worker that was prompt for single requests may fall behind under load, and so may one inside the server.
-		if hasWorker := !onlyCalls && !onlyMessages; !hasWorker && (len(r.Scenario.Faults) > 0 || !r.lacksEffects(ctx, len(acked))) {
+		if !hasWorker && !r.lacksEffects(ctx, len(acked)) {
 			return nil
 		}
 		within = service.Promptly

@@ -140,12 +140,16 @@ func (j judge) promise(s contract.Situation) string {
 	case hasProfile:
 		return ""
 	}
-	for _, v := range j.tried {
-		if v.Kind == otherValue && v.In != inHeader && j.usual(v) == refused {
-			return fmt.Sprintf("The service does compare requests: it answers %d if they differ in %s.", v.Experiments[0].Second.Status, v.differs())
-		}
+	if at := slices.IndexFunc(j.tried, j.isCompared); at >= 0 {
+		v := j.tried[at]
+		return fmt.Sprintf("The service does compare requests: it answers %d if they differ in %s.", v.Experiments[0].Second.Status, v.differs())
 	}
 	return ""
+}
+
+// isCompared reports whether the service refuses another value of a variation under a used key.
+func (j judge) isCompared(v tried) bool {
+	return v.Kind == otherValue && v.In != inHeader && j.usual(v) == refused
 }
 
 // lost reports whether a variation asks for something else, and was answered with success but not executed.
@@ -226,9 +230,7 @@ func (j judge) explain(v tried) (*verdict.Violation, string) {
 			v.Without.Status, facts)
 	}
 	advice := "Store a hash of the whole request with its key, and refuse a request that differs."
-	if slices.ContainsFunc(j.tried, func(other tried) bool {
-		return other.Kind == otherValue && other.In != inHeader && j.usual(other) == refused
-	}) {
+	if slices.ContainsFunc(j.tried, j.isCompared) {
 		advice = "Compare this value too, in its whole length."
 	}
 	return found, facts + " " + j.promise(v.situation()) + " " + advice

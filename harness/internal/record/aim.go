@@ -34,8 +34,8 @@ func (k *Kept) Aim(at *Kept) (ways []Request) {
 			}
 		}
 	}
-	if !shares {
-		return nil
+	if !shares || at.Route != k.Route && matches(at.Route, "", k.Method, aimed.segments()) && !matches(k.Route, "", k.Method, aimed.segments()) {
+		return nil // an id that is also a name in the path has led to the other route
 	}
 	values := serial.Values(at.Body, nil)
 	for member := range serial.Values(aimed.Body, nil) {

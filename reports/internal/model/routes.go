@@ -118,6 +118,11 @@ func (l Route) rank() []int {
 	return rank
 }
 
+// JustPassed reports whether the status says all about the route.
+func (l Route) JustPassed() bool {
+	return l.Own != nil && l.Status == verdict.Held && len(l.Own.Findings) == 0 && len(l.Own.Stages[0].Repeats) == 0
+}
+
 func (l Route) says(repeats []string) string {
 	switch {
 	case l.Own == nil:
@@ -128,7 +133,7 @@ func (l Route) says(repeats []string) string {
 		return "no verdict; the target file names it under untested"
 	case len(repeats) > 0 && l.Own.Exit == verdict.ExitHeld:
 		return "has no key; a repetition changes " + strings.Join(repeats[:min(len(repeats), 2)], " and ") + " again"
-	case l.Status == verdict.Held && len(l.Own.Findings) == 0:
+	case l.JustPassed():
 		return "passed"
 	case !l.Own.Rows[0].Fits && len(l.Own.Questions) > 0:
 		return "not tested: its request did not work in the test"

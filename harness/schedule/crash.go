@@ -8,6 +8,9 @@ import (
 	"github.com/idemstorm/idemstorm/harness/verdict"
 )
 
+// SlowStep is the fault of a point that breaks nothing: the jobs that are queued so far run before the step.
+const SlowStep = "slow-step"
+
 // CrashPoint is one fault at one step, and its outcome.
 type CrashPoint struct {
 	Step    int     `json:"step"` // of the first actor, from 1

@@ -36,9 +36,6 @@ var afterStep = []string{"cut-after", "kill-server-after", "answer-too-late"}
 
 const duringStep = "cut-in-flight"
 
-// SlowStep is the fault that breaks nothing: the jobs that are queued so far run before the step.
-const SlowStep = "slow-step"
-
 // OfCrash says what was durable when a fault struck, and what was not. steps are those of a request without a fault.
 func OfCrash(steps []schedule.Step, point schedule.CrashPoint) (c Cause) {
 	if point.Fault == failingWrite {
@@ -71,7 +68,7 @@ func OfCrash(steps []schedule.Step, point schedule.CrashPoint) (c Cause) {
 		c.Facts += " Perhaps done: " + list(unsure) + "."
 	}
 	c.Conclusion, c.Advice = crashed{point, durable, missing}.explain()
-	if point.Fault == SlowStep && point.Outcome.Violated[0].Invariant == "acked-durable" && len(missing) > 0 {
+	if point.Fault == schedule.SlowStep && point.Outcome.Violated[0].Invariant == "acked-durable" && len(missing) > 0 {
 		c = Cause{Facts: "The job ran before the commit of " + list(missing) + ".", Advice: queueLast}
 	} else if facts, advice := (crashed{point, durable, missing}).explainMessages(steps); facts != "" {
 		c = Cause{Facts: facts, Advice: advice, Whole: true}

@@ -252,7 +252,7 @@ func crashFindings(r schedule.CrashResult, w contract.Words) (list []Finding) {
 		}
 		f.Fault = fmt.Sprintf("At step %d (%s) %s.", p.Step, wording.Cut(step, 60), faultStory(r.Steps, p))
 		f.Cause, f.Places, f.mistake = c.String(), c.Places, f.mistake+c.Advice
-		f.overtaken = p.Fault == cause.SlowStep
+		f.overtaken = p.Fault == schedule.SlowStep
 		at := slices.IndexFunc(list, func(g Finding) bool {
 			return slices.Equal(f.Checks, g.Checks) && (f.mistake == g.mistake || f.mistake == "" || g.mistake == "")
 		})

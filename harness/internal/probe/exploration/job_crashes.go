@@ -8,12 +8,13 @@ import (
 	"strings"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/schedule"
+
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/change/observe"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
 	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
-	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 
@@ -32,7 +33,7 @@ func (x *crashRun) crashAll(ctx context.Context, o CrashOptions, s explore.Scena
 	x.startSpare = func(killed *target.Replica) error { return killed.Start(ctx) }
 	result, err := x.stage.Crash(ctx, s, plan)
 	err = errors.Join(err, x.awaitSpare())
-	plan.Faults = slices.DeleteFunc(slices.Clone(plan.Faults), func(f explore.Fault) bool { return f.Name == slowStep }) // a job would wait for itself
+	plan.Faults = slices.DeleteFunc(slices.Clone(plan.Faults), func(f explore.Fault) bool { return f.Name == schedule.SlowStep }) // a job would wait for itself
 	for _, job := range x.stage.Jobs() {
 		if err != nil || o.Replayed || o.Cross || o.choose != nil || !job.Works {
 			continue

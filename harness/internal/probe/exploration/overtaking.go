@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/schedule"
+
 	"github.com/idemstorm/idemstorm/harness/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
 	"github.com/idemstorm/idemstorm/harness/invariant"
@@ -12,22 +14,20 @@ import (
 
 // A request that queues a job before its commit may be overtaken by that job.
 
-const (
-	slowStep = "slow-step"
-	// overtakesWithin bounds the wait for a job. One that needs a lock of the request cannot end before it.
-	overtakesWithin = 2 * time.Second
-)
+// overtakesWithin is the time that a job gets beyond three times its usual one. If it needs more, it waits for the request.
+const overtakesWithin = 2 * time.Second
 
 // slowStep holds a step until the jobs that were queued so far have run. Nothing fails.
 func (x *crashRun) slowStep(ctx context.Context) explore.Fault {
-	return explore.Fault{Name: slowStep, Story: "the step is slow, so a job that is already queued runs first", Freeze: func() error {
-		waiting, cancel := context.WithTimeout(ctx, overtakesWithin)
+	return explore.Fault{Name: schedule.SlowStep, Story: "the step is slow, so a job that is already queued runs first", Freeze: func() error {
+		within := overtakesWithin + max(3*x.bed.Attached().Jobs.Longest(), x.bed.Target.Effects())
+		waiting, cancel := context.WithTimeout(ctx, within)
 		defer cancel()
 		if x.bed.Backlog(waiting) > 0 {
 			x.stage.ResumeJobs()
 			if x.bed.AwaitConsumers(waiting); waiting.Err() != nil && ctx.Err() == nil && service.WaitingForLocks(ctx, x.bed) == 0 {
 				x.judge.Note(invariant.Judgement{NotChecked: []string{fmt.Sprintf(
-					"what a job does that ends before the commit of its request: it had not ended after %v", overtakesWithin)}})
+					"what a job does that ends before the commit of its request: it had not ended after %v, far beyond its usual time", within.Round(time.Second))}})
 			}
 		}
 		return ctx.Err()
@@ -35,5 +35,5 @@ func (x *crashRun) slowStep(ctx context.Context) explore.Fault {
 }
 
 func isSlowStep(beside explore.SideEffects) bool {
-	return len(beside.Events) > 0 && beside.Events[0].Fault != nil && beside.Events[0].Fault.Name == slowStep
+	return len(beside.Events) > 0 && beside.Events[0].Fault != nil && beside.Events[0].Fault.Name == schedule.SlowStep
 }

@@ -296,6 +296,12 @@ func (t *Tracker) release(ctx context.Context, u Use) {
 	}
 }
 
+// Longest is the longest time that a job has run and ended without a fault.
+func (t *Tracker) Longest() (d time.Duration) {
+	t.remember(func(m *Memory) { d = m.longest })
+	return d
+}
+
 // Failed counts the jobs that their libraries have given up, at the last Backlog.
 func (t *Tracker) Failed() (n int) {
 	if t == nil {

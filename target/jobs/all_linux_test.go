@@ -22,6 +22,10 @@ func TestBullMQ(t *testing.T) {
 	expectVerdicts(t, nodeProject(t), "node bullmq.js web", "worker: node bullmq.js worker")
 }
 
+func TestBull(t *testing.T) {
+	expectVerdicts(t, nodeProject(t), "node bull.js web", "worker: node bull.js worker")
+}
+
 func TestPgBoss(t *testing.T) {
 	expectVerdicts(t, nodeProject(t), "node pg-boss.js web", "worker: node pg-boss.js worker")
 }

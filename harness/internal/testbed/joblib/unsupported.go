@@ -7,21 +7,6 @@ import (
 
 // unsupported are libraries, versions and back ends that are only named. Find returns one key or table of each use.
 var unsupported = []Library{
-	// Checked against Bull 4.16: lib/commands. It has the keys of BullMQ, but no stream of events.
-	{Name: "Bull (the predecessor of BullMQ)", Store: "redis", Find: `
-		local found = {}
-		for _, counter in ipairs(redis.call('KEYS', '*:id')) do
-			local q, signed = counter:sub(1, -3), false
-			for set, range in pairs({wait = 'LRANGE', active = 'LRANGE', delayed = 'ZRANGE', completed = 'ZRANGE', failed = 'ZRANGE'}) do
-				local id = redis.pcall(range, q .. set, 0, 0)[1]
-				local job = id and redis.pcall('HMGET', q .. id, 'data', 'opts', 'timestamp') or {}
-				signed = signed or job[1] and job[2] and job[3]
-			end
-			if (signed or redis.call('EXISTS', q .. 'stalled-check') == 1) and redis.call('EXISTS', q .. 'events') == 0 then
-				found[#found + 1] = {counter}
-			end
-		end
-		return found`},
 	// Checked against BullMQ 6.9: src/postgres.
 	{Name: "BullMQ on PostgreSQL", Store: "postgres", Find: jobTableWith(`'attempts_made', 'lock_token', 'locked_until_ms', 'stalled_count'`)},
 	// Checked against pg-boss 9.0: plans.js.

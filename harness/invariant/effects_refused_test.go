@@ -28,6 +28,9 @@ func (s *shop) issueCode() {
 	s.changes = nil
 }
 
+// besideAnOpenOne adds an operation whose end is unknown.
+const besideAnOpenOne = "# beside an open one"
+
 // judgeRedemption judges a crash point of a service whose rows show no key. Its attempts got these statuses; 0 is lost.
 func judgeRedemption(t *testing.T, lines string, work func(*shop), statuses ...int) invariant.Judgement {
 	t.Helper()
@@ -49,6 +52,9 @@ func judgeRedemption(t *testing.T, lines string, work func(*shop), statuses ...i
 		w.Done, w.Taken = 0, 1
 	} else if !slices.Contains(statuses, 200) {
 		w.Done, w.Refused = 0, 1
+	}
+	if strings.Contains(lines, besideAnOpenOne) {
+		w.Open = 1
 	}
 	c := file.StatedContract()
 	facts := invariant.ScheduleFacts{Key: s.key, Changes: &w, Recovery: time.Second, Operations: []history.Operation{{
@@ -86,6 +92,7 @@ func TestARefusedOperationIsExecutedWholeOrNotAtAll(t *testing.T) {
 		"a retry after a success":          {"", redeem, []int{200, 400}, "refused with 400, but the identical request was executed."},
 		"the line that accepts it":         {"", redeem, []int{200, 400}, "contract: {replay: {does: refuses, status: [400]}}"},
 		"with that line":                   {"contract: {replay: {does: refuses, status: [400]}}", redeem, []int{0, 400}, ""},
+		"the work may be that of another":  {besideAnOpenOne, redeem, []int{0, 400}, ""},
 		"a key has failed":                 {"", forget, []int{0, 400}, ""},
 	} {
 		j := judgeRedemption(t, c.lines, c.work, c.statuses...)

@@ -14,11 +14,15 @@ func (m *Model) Decide(w Window) (decided Window, executed bool) {
 	}
 	w.Refused, w.Taken = 0, 0
 	done := w
-	if done.Done += refused + taken; !m.Compare(done).Lacks() {
-		return done, true
+	if done.Done += refused + taken; m.Compare(done).Lacks() {
+		w.Failed, w.Open = w.Failed+refused, w.Open+taken
+		return w, false
 	}
-	w.Failed, w.Open = w.Failed+refused, w.Open+taken
-	return w, false
+	if done.Done, done.Open = done.Done+w.Open, 0; w.Open > 0 && m.Compare(done).Lacks() { // the work may be another operation's
+		w.Open += refused + taken
+		return w, false
+	}
+	return done, true
 }
 
 // transactions lists the kinds of writes in each transaction of a window. Stores without transactions are left out.

@@ -111,7 +111,7 @@ func (m *Model) noteJobQueues(c *Comparison) {
 	if len(c.Differences)+len(c.Uncompared) == 0 {
 		return
 	}
-	queues := m.jobQueues()
+	queues := m.queues()
 	for _, list := range []*[]Difference{&c.Differences, &c.Uncompared} {
 		*list = slices.Clone(*list)
 		for i, d := range *list {

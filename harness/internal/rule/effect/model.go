@@ -60,8 +60,9 @@ type Model struct {
 	toldTables func() map[string]bool // those whose new row each answer names
 	does       func() map[Place]string
 	main       func() map[Place]bool // see isMain
-	reference  func() *Model         // of Facts.Reference
-	controls   Comparison            // what the controls alone show
+	queues     func() []JobQueue
+	reference  func() *Model // of Facts.Reference
+	controls   Comparison    // what the controls alone show
 }
 
 // leastFresh is how many fresh controls it takes to tell generated values from others.
@@ -130,7 +131,9 @@ func Classify(f Facts) *Model {
 	m.findDrained()
 	m.learnOverwrites()
 	m.learnAttempts()
+	m.queues = m.jobQueues
 	m.controls = m.compareControls()
+	m.queues = sync.OnceValue(m.jobQueues) // nothing is learned any more
 	return m
 }
 

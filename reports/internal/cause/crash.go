@@ -28,6 +28,7 @@ const (
 	callFromOutbox = "No transaction can hold a call. Commit a job with the work, and let it call under an idempotency key until it succeeds."
 	stayOpen       = "A call without an answer may have been carried out. Answer 5xx, store nothing, and let the retry call again under the same key."
 	queueLast      = "Queue the job after the commit, and again if a retry finds its work undone. Or let the job fail until it finds the rows."
+	answerDoubt    = "An error does not mean that nothing was committed. Answer 5xx for an error of the database."
 	keepKey        = "An error does not mean that nothing was committed. Keep the key unless its work was rolled back."
 )
 
@@ -166,6 +167,8 @@ func (p crashed) explain() (conclusion, advice string) {
 		return "The fault was over, so the service has kept the failure: it stored the error as the answer, or it still uses a broken connection.", ""
 	case worst.Invariant == "executed-not-refused" && has(p.durable, (*access).isCall):
 		return "The other service carried out the call, and the service treated the fault as a refusal.", stayOpen
+	case worst.Invariant == "executed-not-refused" && p.Tries == 1 && slices.Contains([]string{"cut-after", duringStep}, p.Fault):
+		return "The write took effect, and the service answered its error with a refusal, which no client repeats.", answerDoubt
 	case lost && worst.Published:
 		return "The fault stopped the message, and no retry published it.", publishFromOutbox
 	case lost && succeeded(p.Final) && has(p.durable, stored) && has(p.missing, (*access).isCall) && (split || !has(p.missing, stored)):

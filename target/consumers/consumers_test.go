@@ -90,8 +90,12 @@ func TestABrokenAndACorrectConsumerGetTheirVerdicts(t *testing.T) {
 	for _, p := range []pair{{"node/sqs.yaml", lost.name, lost.cause}, {file: "node/kafka.yaml"}} {
 		t.Run(p.String(), func(t *testing.T) {
 			t.Parallel()
-			if shown, err := p.test(t.Context(), idemstorm, t.TempDir(), os.TempDir(), "--only", "explore,crash-points"); err != nil {
+			out := t.TempDir()
+			if shown, err := p.test(t.Context(), idemstorm, out, os.TempDir(), "--only", "explore,crash-points"); err != nil {
 				t.Errorf("%v:\n%s", err, shown)
+			}
+			if facts, err := exec.Command("gzip", "-dc", filepath.Join(out, "check", "effects.json.gz")).Output(); !bytes.Contains(facts, []byte(`"varied"`)) {
+				t.Errorf("the check has not tried another amount: %v", err)
 			}
 		})
 	}

@@ -22,16 +22,17 @@ const (
 // Experiment asks what the controls of Learn have left open. It sends the request to a page that does not exist,
 // without its values, and with each of its fixed numbers changed. An experiment that the service does not take shows nothing.
 func (o *Observer) Experiment(ctx context.Context, c *service.Client) {
-	if !o.Active() || c.Target.Running() || c.Target.Consumes() {
+	if !o.Active() || c.Target.Running() {
 		return
 	}
-	if o.Model().NeedsNoWork() {
+	refuses := !c.Target.Consumes() // a consumer has no pages, and may hand back a message without values for ever
+	if refuses && o.Model().NeedsNoWork() {
 		elsewhere := func(_, body, _ string) (string, string) { return noSuchPage, body }
 		if o.try(ctx, c, effect.NoWork, elsewhere) {
 			o.try(ctx, c, effect.NoWork, elsewhere)
 		}
 	}
-	if o.Active() && o.Model().NeedsNoWork() {
+	if refuses && o.Active() && o.Model().NeedsNoWork() {
 		empty := func(path, body, _ string) (string, string) { return path, emptyLike(body) }
 		if o.try(ctx, c, effect.Invalid, empty) {
 			o.try(ctx, c, effect.Invalid, empty)

@@ -2,7 +2,6 @@ package harness
 
 import (
 	"context"
-	"os"
 
 	"github.com/idemstorm/idemstorm/harness/internal/store/drivers"
 	"github.com/idemstorm/idemstorm/harness/internal/target/project"
@@ -15,7 +14,7 @@ import (
 // project.
 func Survey(ctx context.Context, dir string, stated target.Stated) target.Survey {
 	unprotected := func(command []string) string { return unnamed.WhyUnprotected(dir, stated.Allow, command) }
-	d := dialled.NewDirectory(project.Read(dir, os.Environ()), drivers.All)
+	d := dialled.NewDirectory(project.Read(dir, project.Environ(stated.Command)), drivers.All)
 	d.Reach = unnamed.Reach(stated)
 	return d.Survey(ctx, stated, unprotected)
 }

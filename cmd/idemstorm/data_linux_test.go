@@ -104,6 +104,23 @@ func TestTheSourceOfDataIsUnchangedAlsoAfterASignal(t *testing.T) {
 	}
 }
 
+func TestDevCopiesTheDatabaseThatOnlyTheCodeNames(t *testing.T) {
+	t.Parallel()
+	d := newDataOwner(t)
+	settings := fmt.Appendf(nil, "process.env.DB_URL = %q", d.dsn)
+	if err := errors.Join(
+		os.Remove(filepath.Join(d.dir, ".env")), os.Remove(filepath.Join(d.dir, "Procfile")),
+		os.WriteFile(filepath.Join(d.dir, "settings.js"), settings, 0o600),
+	); err != nil {
+		t.Fatal(err)
+	}
+	command := d.command("--data", "dev")
+	output, exit := runIn(t, d.dir, []string{"TMPDIR=" + newBelongings(t).temp}, slices.Insert(command, len(command)-1, "-r", "./settings.js")...)
+	if exit != verdict.ExitHeld || !strings.Contains(strings.Join(strings.Fields(output), " "), "copy of the database shop") {
+		t.Errorf("exit code %d:\n%s", exit, output)
+	}
+}
+
 func TestADatabaseFileOfDataReplacesThatOfTheProjectOnlyInTheTest(t *testing.T) {
 	t.Parallel()
 	d := newDeveloper(t)

@@ -3,9 +3,15 @@ package stages
 import (
 	"context"
 	"fmt"
+	"net/url"
+	"os"
 	"slices"
+	"strconv"
+	"strings"
 	"sync"
 	"time"
+
+	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
 
 	"github.com/idemstorm/idemstorm/harness/internal/probe/preflight"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
@@ -18,18 +24,39 @@ const mostAdditions = 8
 
 // lack is a store or a provider that the service uses, and without which the test was planned.
 type lack struct {
-	does string // what the service was seen to do
-	fix  verdict.Fix
+	does     string // what the service was seen to do
+	fix      verdict.Fix
+	password string // for the variable of that line; "" for none
 }
 
 func lacksOf(t target.Target) (lacks []lack) {
 	for _, found := range t.FoundStores() {
-		lacks = append(lacks, lack{fmt.Sprintf("connects to %s at %s", found.Title, found.Addr), verdict.Fix{Field: "stores", Value: found.Entry()}})
+		lacks = append(lacks, lack{does: fmt.Sprintf("connects to %s at %s", found.Title, found.Addr), fix: verdict.Fix{Field: "stores", Value: found.Entry()}})
+	}
+	if own := habit.Of(t).OwnLogin.Load(); own.Host != "" {
+		lacks = append(lacks, ownDatabase(own))
 	}
 	if title, entry := t.FoundProvider(); title != "" {
-		lacks = append(lacks, lack{"calls " + title, verdict.Fix{Field: "calls", Value: entry}})
+		lacks = append(lacks, lack{does: "calls " + title, fix: verdict.Fix{Field: "calls", Value: entry}})
 	}
 	return lacks
+}
+
+// dataPassword is the variable for the password in the field data.
+const dataPassword = "IDEMSTORM_DATA_PASSWORD"
+
+// ownDatabase is the lack of the database that data: dev has not found in the settings.
+func ownDatabase(u url.URL) lack {
+	l := lack{does: "logs in to a database that no setting names"}
+	l.password, _ = u.User.Password()
+	u.User = url.User(u.User.Username())
+	entry := u.String()
+	if l.password != "" {
+		entry = strings.Replace(entry, "@", ":${"+dataPassword+"}@", 1)
+		l.password = strings.TrimPrefix(url.UserPassword("", l.password).String(), ":")
+	}
+	l.fix = verdict.Fix{Field: "data", Value: strconv.Quote(entry), List: true}
+	return l
 }
 
 func (t *Test) lacksSomething() bool { return len(lacksOf(t.o.Target)) > 0 || t.repairs.Load() != nil }
@@ -67,6 +94,11 @@ func (t *Test) addLacks() error {
 		if t.additions == mostAdditions {
 			return fmt.Errorf("%s: the service %s, after %d other stores; write them all under stores", t.o.File, l.does, mostAdditions)
 		}
+		if l.password != "" {
+			if err := os.Setenv(dataPassword, l.password); err != nil {
+				return err
+			}
+		}
 		if err := preflight.Declare(t.o.File, l.fix); err != nil {
 			return fmt.Errorf("the service %s, so its target file needs %s: %w", l.does, l.fix.Line(), err)
 		}
@@ -80,6 +112,7 @@ func (t *Test) addLacks() error {
 		return fmt.Errorf("%s: its hosts have changed while the test ran; run the test again", t.o.File)
 	}
 	written.Start.Downloads = t.o.Target.Start.Downloads // a flag may have set it
+	habit.PassPort(t.o.Target, written)
 	t.o.Target, t.additions = written, t.additions+1
 	return t.plan()
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -55,11 +54,11 @@ func (t *Target) readProject() error {
 	maps.DeleteFunc(names, func(_, name string) bool { return name == "" })
 	if !t.WantsSeal() && len(names) == 0 && len(t.dialled) == 0 && !t.Starts(aws.SQS) {
 		if t.Version >= 3 && !t.Running() { // it has declined the seal
-			t.project.NotRun = t.notRun(project.Read(t.WorkDir(), os.Environ()))
+			t.project.NotRun = t.notRun(project.Read(t.WorkDir(), project.Environ(t.Start.Command)))
 		}
 		return nil
 	}
-	t.project = project.Read(t.WorkDir(), os.Environ())
+	t.project = project.Read(t.WorkDir(), project.Environ(t.Start.Command))
 	t.project.NotRun = t.notRun(t.project)
 	services := []string{t.Start.Compose}
 	for _, c := range t.Companions {

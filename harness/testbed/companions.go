@@ -111,6 +111,9 @@ func (b *Testbed) awaitPort(ctx context.Context, c target.Companion, who seal.Pr
 	})
 }
 
+// noSuchProgram is the exit code of a shell that cannot find one.
+const noSuchProgram = 127
+
 // awaitCompanion watches the first start of a companion until it rests or ends. One that ends with 0 is a one-off: it
 // is no companion any more, and later testbeds wait for it too.
 func (b *Testbed) awaitCompanion(ctx context.Context, c target.Companion, p *target.Replica) error {
@@ -132,8 +135,12 @@ func (b *Testbed) awaitCompanion(ctx context.Context, c target.Companion, p *tar
 		return ctx.Err()
 	case ended && (status.Code != 0 || !status.ByItself):
 		how := verdict.Crash{Code: status.Code, Signal: status.Signal}.ExitStatus()
-		return fmt.Errorf("companions.%s.command: it ended at its start (%s); correct it, or remove it if the service "+
+		err := fmt.Errorf("companions.%s.command: it ended at its start (%s); correct it, or remove it if the service "+
 			"does not need it; %s", c.Name, how, process.End(p.Log()))
+		if c.Found && status.Code == noSuchProgram {
+			habit.Of(b.Target).Absent.Store(c.Name)
+		}
+		return err
 	case ended:
 		b.Companions = slices.DeleteFunc(b.Companions, func(other *target.Replica) bool { return other == p })
 		warn(ctx, fmt.Sprintf("the companion %s ends by itself, so it runs once in each testbed", c.Name))

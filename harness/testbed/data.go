@@ -48,6 +48,11 @@ func (d ownData) load(ctx context.Context) error {
 		if err != nil {
 			return notCopied(ctx, s, err)
 		}
+		if g := &d.bed.guests; s.Driver.SQL {
+			g.mu.Lock()
+			g.copied = s.Database
+			g.mu.Unlock()
+		}
 		step := func() error { return notCopied(ctx, s, fill()) }
 		if !copied.HasTables {
 			after = append(after, step)
@@ -73,6 +78,8 @@ func notCopied(ctx context.Context, s userdata.Source, err error) error {
 	return misfit{fmt.Errorf("data: cannot copy %s: %w", s.Name, err)}
 }
 
+const notInSettings = "dev finds no store in the environment, the .env files and the Compose file"
+
 // sources fails if there is nothing to copy. The databases among the files of the project need no source: the service
 // always works on copies of them.
 func (d ownData) sources(ctx context.Context) ([]userdata.Source, error) {
@@ -80,13 +87,17 @@ func (d ownData) sources(ctx context.Context) ([]userdata.Source, error) {
 		return state.Sources, nil
 	}
 	sources, leftOut, err := userdata.Sources(d.bed.Target)
-	switch {
+	hasSQL := slices.ContainsFunc(sources, func(s userdata.Source) bool { return s.Driver.SQL || s.Driver.InFiles })
+	asks := d.bed.Sealed() && !hasSQL && len(leftOut) == 0 && slices.Contains(d.bed.Target.Data, userdata.Dev)
+	switch d.bed.guests.lacksCopy.Store(asks); {
 	case err != nil:
 		return nil, err
 	case len(sources) == 0 && len(leftOut) > 0:
 		return nil, errors.New(leftOut[0])
+	case len(sources) == 0 && len(d.projectFiles()) == 0 && !asks:
+		return nil, errors.New(notInSettings + "; give --data a URL or a dump")
 	case len(sources) == 0 && len(d.projectFiles()) == 0:
-		return nil, errors.New("dev finds no store in the environment, the .env files and the Compose file; give --data a URL or a dump")
+		warn(ctx, notInSettings+", so it waits for the service to log in to a database on this machine")
 	}
 	for _, line := range leftOut {
 		warn(ctx, line)

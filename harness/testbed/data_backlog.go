@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
+
 	"github.com/idemstorm/idemstorm/harness/internal/change/capture"
 	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/tracker"
@@ -25,6 +27,10 @@ func (b *Testbed) finishOldWork(ctx context.Context) (err error) {
 		return nil
 	}
 	b.endDownloads() // that work has real data
+	none := &habit.Of(b.Target).NoOldWork
+	if none.Load() { // all testbeds get the same copy
+		return nil
+	}
 	recorder, err := capture.Open(ctx, &b.attached, false)
 	if err != nil {
 		return err
@@ -43,6 +49,7 @@ func (b *Testbed) finishOldWork(ctx context.Context) (err error) {
 		}
 		return isNew
 	}}.Await(ctx)
+	none.Store(len(rows) == 0 && err == nil && stopped == nil)
 	if seen.Restless {
 		warn(ctx, fmt.Sprintf("the service still changes %s %v after its start; if work was waiting in your data, let it finish there first",
 			changes[0].Table, oldWorkWithin))

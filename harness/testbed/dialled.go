@@ -8,6 +8,7 @@ import (
 	"net/netip"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/store"
@@ -22,10 +23,12 @@ import (
 type guests struct {
 	directory   *dialled.Directory
 	redirection *redirection // nil in the sealed network
+	lacksCopy   atomic.Bool  // data has dev, which has found no SQL database in the settings
 	kinds       sync.Map     // dialled.Kind, by address
 
 	mu         sync.Mutex // guards the following
 	receptions map[*store.Named]store.Reception
+	copied     string            // see store.Guests
 	first      map[string]string // by kind: the server for which the first store of that kind answers
 }
 
@@ -187,6 +190,9 @@ func (b *Testbed) takeGuest(ctx context.Context, d *seal.Dial, to *store.Named) 
 	if reception.Names != nil {
 		guest.Names = reception.Names(route.Process)
 	}
+	if to.Driver.SQL {
+		guest.Names = b.witnessLogin(guest.Names, to.Driver.Name, d)
+	}
 	secure := reception.Wrap != nil && wire.IsTLS(d.Peek(1, speaksWithin)) // otherwise the proxy ends TLS by itself
 	conn, err := d.Accept()
 	if err != nil {
@@ -223,7 +229,7 @@ func (b *Testbed) receptionOf(ctx context.Context, to *store.Named, addr string)
 		addr = key
 	}
 	reception, err := host.Expect(ctx, store.Guests{
-		Logins: g.directory.Logins(driver.Title), Database: t.DatabaseName(driver.Name), Variable: t.Start.DatabaseEnv,
+		Logins: g.directory.Logins(driver.Title), Database: t.DatabaseName(driver.Name), Variable: t.Start.DatabaseEnv, Copied: g.copied,
 		Server: b.serverShare(), OneDatabase: t.Record != "", Superuser: t.Start.Superuser != nil && *t.Start.Superuser,
 		Lacks: func(database string) error {
 			found := target.Found{Addr: addr, Title: driver.Title, Store: target.Store{Kind: driver.Name, Database: database}}

@@ -20,6 +20,8 @@ type Guests struct {
 	Database string            // the name of the one with the tables; "" if the target file does not tell
 	Variable string            // that usually holds the URL of that one
 	Server   Share
+	// Copied is the database whose data the testbed's has got, if the settings of the service name it; "" otherwise.
+	Copied string
 	// OneDatabase leads all names to the database of the testbed, also one that a test suite creates.
 	OneDatabase bool
 	Superuser   bool // they must not act as a role of their own schema

@@ -29,6 +29,9 @@ func admit(c *wire.Conn, first startup, client *bufio.Reader) (startup, *bufio.R
 		return first, client, true
 	}
 	asked := wire.Login{User: first.params["user"], Database: first.database()}
+	if names, may := c.Guest.Names.(interface{ WantsPassword() bool }); may && names.WantsPassword() {
+		asked.Password = askPassword(c, client)
+	}
 	login, err := c.Guest.Admit(c.Context(), asked)
 	if err != nil {
 		refuse(c, err)
@@ -57,6 +60,17 @@ func admit(c *wire.Conn, first startup, client *bufio.Reader) (startup, *bufio.R
 		client = bufio.NewReaderSize(&adapter{client: client, adapt: adapt}, wire.ChunkSize)
 	}
 	return startup{params: params}, client, true
+}
+
+// askPassword returns "" if the client has none.
+func askPassword(c *wire.Conn, client io.Reader) string {
+	var reply pgproto3.PasswordMessage
+	if send(c.Client, &pgproto3.AuthenticationCleartextPassword{}) == nil {
+		if raw, err := readLogInMessage(client); err == nil && raw[0] == 'p' {
+			_ = reply.Decode(raw[headerLen:]) // it stays empty
+		}
+	}
+	return reply.Password
 }
 
 func refuse(c *wire.Conn, why error) {

@@ -47,7 +47,9 @@ class Connection {
   }
 
   handle(type, body) {
-    if (type === 'R' && body.readInt32BE(0) === 5) {
+    if (type === 'R' && body.readInt32BE(0) === 3) {
+      this.socket.write(message('p', text(this.password)))
+    } else if (type === 'R' && body.readInt32BE(0) === 5) {
       const salted = md5(md5(this.password, this.user), body.subarray(4, 8))
       this.socket.write(message('p', text('md5' + salted)))
     } else if (type === 'R' && body.readInt32BE(0) === 10 && !process.env.ONLY_MD5) {

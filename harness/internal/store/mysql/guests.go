@@ -20,6 +20,7 @@ type Names struct {
 	// Unknown is called for a database that does not exist, if the testbed's has not got its name from the service. Its
 	// error refuses the log-in. It is nil if that name is known: then other databases are created.
 	Unknown func(database string) error
+	One     bool // see store.Guests.OneDatabase
 
 	mu    sync.Mutex
 	exist []string
@@ -27,7 +28,7 @@ type Names struct {
 
 // Expect implements store.Host.
 func (s *Store) Expect(_ context.Context, g store.Guests) (store.Reception, error) {
-	names := &Names{Execute: s.Server.Execute}
+	names := &Names{Execute: s.Server.Execute, One: g.OneDatabase}
 	if g.Database == "" {
 		names.Unknown = g.Lacks
 	}
@@ -42,6 +43,10 @@ func (m *Names) Admit(ctx context.Context, asked, own wire.Login) (wire.Login, e
 	defer m.mu.Unlock()
 	name, main := asked.Database, own.Database
 	if own.Database = name; name == "" || name == main || slices.Contains(m.exist, name) {
+		return own, nil
+	}
+	if m.One && m.Unknown == nil && !slices.Contains([]string{"mysql", "information_schema", "performance_schema", "sys"}, name) {
+		own.Database = main
 		return own, nil
 	}
 	if m.Execute(ctx, "USE "+backquote(name)) != nil {

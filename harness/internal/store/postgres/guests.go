@@ -44,7 +44,7 @@ func (s *Store) Expect(_ context.Context, g store.Guests) (store.Reception, erro
 	}
 	names := &Names{
 		DSN: s.DSN(), Database: config.Database, Server: g.Server, Logins: g.Logins, Superuser: g.Superuser, One: g.OneDatabase,
-		Main: cmp.Or(g.Database, dialled.MainDatabase(g.Logins, g.Variable)),
+		Main: cmp.Or(g.Database, g.Copied, dialled.MainDatabase(g.Logins, g.Variable)),
 	}
 	return store.Reception{Names: names.For}, nil
 }

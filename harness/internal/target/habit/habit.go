@@ -2,6 +2,7 @@
 package habit
 
 import (
+	"net/url"
 	"reflect"
 	"sync"
 	"sync/atomic"
@@ -15,6 +16,10 @@ type Habits struct {
 	EffectsWithin  Value[time.Duration] // how long its late work is awaited
 	Takeover       Value[time.Duration] // after which a retry has taken over a key
 	ClaimsAge      atomic.Bool          // a retry has taken over a key whose times the test had set back
+	NothingFollows atomic.Bool          // its answer promises work, and the longest wait has shown none
+	NoOldWork      atomic.Bool          // a start on the copied data has changed nothing
+	OwnLogin       Value[url.URL]       // with which it logs in to a database on this machine that data has not copied
+	Absent         Value[string]        // a companion that was found in the project, and whose program is not on this machine
 	InProgress     Value[[]string]      // see contract.Meanings
 	AssumedOfCalls Value[string]        // what the check assumes of invented answers
 
@@ -28,6 +33,9 @@ type Holder interface{ Habits() *sync.Map }
 
 // Of returns the habits of a service.
 func Of(t Holder) *Habits { return Own[Habits](t) }
+
+// PassPort tells a target that is read anew on which port the same servers listen.
+func PassPort(from, to Holder) { Of(to).Port.CompareAndSwap(0, Of(from).Port.Load()) }
 
 // Own returns the one value of a type that a package keeps for a service. It begins as the zero value.
 func Own[T any](t Holder) *T {

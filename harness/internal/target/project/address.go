@@ -24,9 +24,20 @@ var logIn = regexp.MustCompile(`^[\w+.:-]+://(?:([^:/@]*)(?::([^?]*))?@)?[^/?]*/
 
 // Addresses are those in all variables, in the order of the sources.
 func (p Project) Addresses() (list []Address) {
+	stronger := map[string]string{} // a host in one source may have its database in another
 	for _, s := range p.Sources {
+		loaded := !s.Other && s.Name != p.ComposeFile
+		for name, value := range s.Values {
+			if loaded && stronger[name] == "" {
+				stronger[name] = value
+			}
+		}
 		for _, v := range peer.Read(s.Name, s.Values) {
-			list = append(list, s.Address(v))
+			a := s.Address(v)
+			if f, _ := FamilyOf(v.Name); loaded && !logIn.MatchString(a.Value) && stronger[v.Name] == a.Value {
+				a.User, a.Password, a.Database = f.Value("user", stronger), f.Value("password", stronger), f.Value("name", stronger)
+			}
+			list = append(list, a)
 		}
 	}
 	return list

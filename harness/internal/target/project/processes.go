@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/internal/target/variables"
@@ -76,8 +77,12 @@ func (p Project) Plan(server []string, port int) Plan {
 
 func (p Project) planFor(service Service, server []string, port int) Plan {
 	plan := Plan{Service: service, Port: port}
+	if _, rest := cutEnv(server); len(rest) > 0 {
+		p.programs, _ = filepath.Split(rest[0])
+	}
+	hasPort := regexp.MustCompile(`\b` + strconv.Itoa(port) + `\b`).MatchString(strings.Join(server, " ")) // it runs outside the container
 	for _, mapped := range service.Ports {
-		if mapped.Published == port && port != 0 {
+		if mapped.Published == port && port != 0 && !hasPort {
 			plan.Port = mapped.Inside
 		}
 	}
@@ -273,11 +278,17 @@ func (s Service) isNamedIn(command []string) bool {
 
 // examine doubts a process that cannot run here, or whose command must not be written down.
 func (p Project) examine(c Process) Process {
-	program := c.Command[0]
-	if strings.Contains(program, "/") && !filepath.IsAbs(program) {
-		program = filepath.Join(p.Dir, c.Dir, program)
+	find := func(program string) string {
+		if strings.Contains(program, "/") && !filepath.IsAbs(program) {
+			program = filepath.Join(p.Dir, c.Dir, program)
+		}
+		path, _ := exec.LookPath(program) // "" for none
+		return path
 	}
-	if _, err := exec.LookPath(program); err != nil {
+	usual := find(c.Command[0])
+	if beside := p.programs + c.Command[0]; !strings.Contains(c.Command[0], "/") && find(beside) != "" && find(beside) != usual {
+		c.Command = slices.Concat([]string{beside}, c.Command[1:])
+	} else if usual == "" {
 		c.Doubt = c.Command[0] + " is not on this machine"
 	}
 	if line := strings.Join(c.Command, " "); c.Source == p.ComposeFile && (holdsValue.MatchString(line) || p.quotesEnvFile(line)) {

@@ -23,6 +23,8 @@ type Project struct {
 	Procfile    []Process
 	Problems    []string // one line for each file, or part of one, that is left out
 	NotRun      []string // the Gaps of the target file that the project was read for
+
+	programs string // the folder of the program that starts the server, such as .venv/bin; "" if it has only a name
 }
 
 // Source is a set of variables.
@@ -37,6 +39,25 @@ const Environment = "the environment"
 
 // usualEnvFiles are those that a service loads on a developer's machine, the strongest first.
 var usualEnvFiles = []string{".env.development.local", ".env.local", ".env.development", ".env", "prisma/.env"}
+
+var setsVariable = regexp.MustCompile(`^[A-Za-z_]\w*=`)
+
+// Environ is the environment that a command gives its program: ours, and what it sets with env.
+func Environ(command []string) []string {
+	set, _ := cutEnv(command)
+	return append(os.Environ(), set...)
+}
+
+// cutEnv splits a command into what it sets with env, and the rest.
+func cutEnv(command []string) (set, rest []string) {
+	if len(command) == 0 || filepath.Base(command[0]) != "env" {
+		return nil, command
+	}
+	for rest = command[1:]; len(rest) > 0 && setsVariable.MatchString(rest[0]); rest = rest[1:] {
+		set = append(set, rest[0])
+	}
+	return set, rest
+}
 
 // Read reads a folder. environ is as os.Environ returns it.
 func Read(dir string, environ []string) Project {

@@ -95,6 +95,9 @@ func TestOnlyProcessesThatCanRunHereAreProposedWithoutDoubt(t *testing.T) {
 	if plan.Service.Name != "api" || plan.Port != 3000 {
 		t.Errorf("the server is %q on port %d", plan.Service.Name, plan.Port)
 	}
+	if own := read(t, shop).Plan([]string{"serve", "--port", "8080"}, 8080); own.Port != 8080 {
+		t.Errorf("a command that names its port listens on %d", own.Port)
+	}
 	if diff := cmp.Diff([]string{
 		`tables ["sh" "migrate.sh"]`,
 		`inside ["/opt/absent/bin/jobs"] /opt/absent/bin/jobs is not on this machine`,
@@ -123,6 +126,17 @@ func TestAReleaseCommandRunsOnlyIfItMigrates(t *testing.T) {
 		if diff := cmp.Diff(c.want, describe(p.Plan(strings.Fields(c.start), 0))); diff != "" {
 			t.Error(diff)
 		}
+	}
+}
+
+func TestAWorkerComesFromTheFolderOfTheServersProgram(t *testing.T) {
+	p := read(t, map[string]string{"Procfile": "worker: absent-celery worker\nclock: sh clock.sh", "venv/absent-celery": ""})
+	if err := os.Chmod(filepath.Join(p.Dir, "venv/absent-celery"), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	want := []string{`worker ["venv/absent-celery" "worker"]`, `clock ["sh" "clock.sh"]`}
+	if diff := cmp.Diff(want, describe(p.Plan([]string{"env", "A=b", "venv/python", "manage.py"}, 0))); diff != "" {
+		t.Error(diff)
 	}
 }
 

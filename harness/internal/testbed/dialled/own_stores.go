@@ -59,7 +59,8 @@ func (d *Directory) ownLogins(t target.Target, driver store.Driver) []project.Ad
 		return []project.Address{{Variable: peer.Variable{Addr: usual, Source: filepath.Base(t.File())}}}
 	}
 	rank := func(a project.Address) int {
-		return slices.Index([]bool{a.Name == t.Start.DatabaseEnv, main != "" && a.Database == main, true}, true)
+		here := d.here(a.Addr) != ""
+		return slices.Index([]bool{here && a.Name == t.Start.DatabaseEnv, here && main != "" && a.Database == main, here, true}, true)
 	}
 	slices.SortStableFunc(logins, func(a, b project.Address) int { return rank(a) - rank(b) })
 	return logins

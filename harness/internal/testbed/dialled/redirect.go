@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"maps"
 	"net"
-	"os"
 	"slices"
 	"strings"
 
@@ -28,7 +27,7 @@ type Redirector struct {
 func NewRedirector(t target.Target, drivers []store.Driver) *Redirector {
 	p := t.Project()
 	if p.Dir == "" { // no field of the file has needed it
-		p = project.Read(t.WorkDir(), os.Environ())
+		p = project.Read(t.WorkDir(), project.Environ(t.Start.Command))
 	}
 	return &Redirector{Directory: NewDirectory(p, drivers), target: t}
 }

@@ -92,7 +92,9 @@ func (d *Directory) surveyFile(s *survey) {
 type survey target.Survey
 
 func (s *survey) say(format string, args ...any) {
-	s.Lines = append(s.Lines, fmt.Sprintf(format, args...))
+	if line := fmt.Sprintf(format, args...); !slices.Contains(s.Lines, line) {
+		s.Lines = append(s.Lines, line)
+	}
 }
 
 func (s *survey) sayProcess(p project.Process, does string) {

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"maps"
 	"net/url"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -25,10 +24,11 @@ const Dev = "dev"
 
 // Source is one server or file.
 type Source struct {
-	Name    string // for people; it has no secret
-	Driver  store.Driver
-	Dialled string // the address at which the service expects it; "" for the first store of its kind
-	File    string // the path of a dump, or of the database of an embedded store
+	Name     string // for people; it has no secret
+	Driver   store.Driver
+	Dialled  string // the address at which the service expects it; "" for the first store of its kind
+	Database string // that the settings of the service name; "" for a source that the user has named
+	File     string // the path of a dump, or of the database of an embedded store
 
 	url    *url.URL
 	copied *Copy // of a State
@@ -77,11 +77,11 @@ func Offer(t target.Target) string {
 func developers(t target.Target, wanted func(store.Driver) bool) (list []Source, leftOut []string) {
 	p := t.Project()
 	if p.Dir == "" {
-		p = project.Read(t.WorkDir(), os.Environ())
+		p = project.Read(t.WorkDir(), project.Environ(t.Start.Command))
 	}
 	for _, own := range dialled.NewDirectory(p, drivers.All).OwnStores(t) {
 		s := atServer(own.Driver, own.Login, cmp.Or(own.Here, own.Login.Addr))
-		s.Dialled = own.Login.Addr
+		s.Dialled, s.Database = own.Login.Addr, own.Login.Database
 		s.Name += " (" + strings.TrimPrefix(own.Login.Name+" in "+own.Login.Source, " in ") + ")"
 		if wanted(own.Driver) && own.Here == "" {
 			leftOut = append(leftOut, s.Name+" has no address on this machine, so dev does not copy it; give --data its URL or a dump")

@@ -45,6 +45,25 @@ func TestSourcesFollowTheSettingsOfTheProject(t *testing.T) {
 	}
 }
 
+func TestTheCommandAndTheDevelopersOwnFileComeBeforeAContainer(t *testing.T) {
+	const compose = `services:
+  db: {image: postgres}
+  api: {build: ., environment: {DATABASE_URL: "postgres://db/inside"}}`
+	for command, want := range map[string]string{
+		"[server]":                     "postgres //localhost:5432/own",
+		"[env, DB_NAME=other, server]": "postgres //localhost:5432/other",
+		"[env, 'DATABASE_URL=postgres://localhost/given', server]": "postgres postgres://localhost:5432/given",
+	} {
+		got := sourcesIn(t, fstest.MapFS{
+			".env": {Data: []byte("DB_HOST=localhost\nDB_PORT=5432\nDB_NAME=own")}, "compose.yaml": {Data: []byte(compose)},
+			"idemstorm.yaml": {Data: []byte("version: 4\nstart: {command: " + command + "}\nrequest: {path: /}\nstores: {'db:5432': postgres}\ndata: dev")},
+		})
+		if got != want {
+			t.Errorf("%s: %q, want %q", command, got, want)
+		}
+	}
+}
+
 func sourcesIn(t *testing.T, files fstest.MapFS) string {
 	t.Helper()
 	for _, variable := range os.Environ() { // the shell may name stores too

@@ -42,7 +42,8 @@ func (r *scheduleRun) noteExpiring(in schedule.Store, o step.Outcome) {
 		r.note("no key expired: " + err.Error())
 	}
 	for _, key := range keys {
-		if !r.stage.jobs.libraries.Load().Owns(key.Key) { // a search of its own ends the lease of a job
+		isLease := r.stage.jobs.libraries.Load().Owns(key.Key) // a search of its own ends that of a job
+		if !isLease && !slices.Contains(r.stage.stores.Tallies, key.Key) {
 			r.mayExpire(expiryKey{key, in})
 		}
 	}

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
+
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
 	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
@@ -87,7 +89,8 @@ func (o *Observer) Learn(ctx context.Context, prepare Prepare, further ...effect
 	expected := awaited && !late && (o.accepted || hasWorker || len(before.Controls().Missing) > 0)
 	watched := "a second"
 	if o.wait == 0 && (o.Thorough && !o.bed.Target.Running() || expected && o.accepted) {
-		if late = o.findLateWork(ctx, prepare, before, rest, expected) || late; expected {
+		waits := expected && !habit.Of(o.bed.Target).NothingFollows.Load()
+		if late = o.findLateWork(ctx, prepare, before, rest, waits) || late; expected {
 			watched = latest.String()
 		}
 	}

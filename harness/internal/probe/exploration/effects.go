@@ -57,6 +57,7 @@ func (x *Exploration) runControls(ctx context.Context) error {
 	} else if err := x.learnControls(ctx); err != nil {
 		return err
 	}
+	x.bed.Attached().Tallies = tallies(x.observer.Facts().Controls)
 	if x.doubled != nil {
 		x.observer.Update(func(f *effect.Facts) { f.Doubled = x.doubled })
 	}
@@ -69,9 +70,9 @@ func (x *Exploration) runControls(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// failsInSlowControls reports whether each schedule waits for late work, and single requests have doubled work already.
-func (x *Exploration) failsInSlowControls() bool {
-	return x.observer.Active() && (x.observer.Wait() > 0 || x.stage.FollowsWork()) && invariant.JudgeEffects(x.observer.Model().Controls()).Costly()
+// failsInControls reports whether single requests have doubled work already.
+func (x *Exploration) failsInControls() bool {
+	return x.observer.Active() && invariant.JudgeEffects(x.observer.Model().Controls()).Costly()
 }
 
 func (x *Exploration) learnControls(ctx context.Context) error {
@@ -121,6 +122,9 @@ func (x *Exploration) prepareControl(ctx context.Context, _ effect.Kind, _ int) 
 		return observe.Request{}, err
 	}
 	c, err := x.newCase(ctx)
+	if err != nil {
+		return observe.Request{}, err
+	}
 	kind, client := target.Usual, x.clients[c.Turn%len(x.clients)]
 	if explored, _ := findCase(x.opts.Case); explored.others != "" && c.Turn%2 == 0 {
 		kind = explored.others
@@ -134,7 +138,7 @@ func (x *Exploration) prepareControl(ctx context.Context, _ effect.Kind, _ int) 
 		})
 		fresh = false
 		return a.Status, a.Answer, nil
-	}}), err
+	}}), nil
 }
 
 // beginCase makes the key of a schedule or a crash point, and opens its window.

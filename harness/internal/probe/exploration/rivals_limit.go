@@ -115,7 +115,7 @@ func (s *limitSearch) approaches(ctx context.Context) func(yield func(approach) 
 			if !s.goesOn(ctx) || n.step < 0 && s.fit(ctx, set(int64(math.Ceil(-n.step))), 2) == 1 && !yield(set(int64(math.Ceil(-n.step)))) {
 				return
 			}
-			if last, found := s.bisect(ctx, int64(n.value), far, set); found && !yield(set(last)) {
+			if last, found := s.bisect(ctx, int64(n.value), far, set, halfway); found && !yield(set(last)) {
 				return
 			}
 		}
@@ -127,26 +127,36 @@ func (s *limitSearch) approaches(ctx context.Context) func(yield func(approach) 
 					return nil
 				}
 			}
-			if last, found := s.bisect(ctx, amount, farAway, ask); found && !yield(ask(last)) {
+			if last, found := s.bisect(ctx, max(amount, 1), farAway, ask, byRatio); found && !yield(ask(last)) {
 				return
 			}
 		}
 	}
 }
 
-// bisect finds the value nearest to far with which an operation still succeeds.
-func (s *limitSearch) bisect(ctx context.Context, good, far int64, with func(int64) approach) (last int64, found bool) {
+// bisect finds the value nearest to far with which an operation still succeeds. between has none left if it returns good.
+func (s *limitSearch) bisect(ctx context.Context, good, far int64, with func(int64) approach, between func(good, far int64) int64) (last int64, found bool) {
 	if !s.goesOn(ctx) || s.fit(ctx, with(far), 1) == 1 {
 		return 0, false
 	}
-	for max(far-good, good-far) > 1 && s.goesOn(ctx) {
-		if middle := (good + far) / 2; s.fit(ctx, with(middle), 1) == 1 {
+	for middle := between(good, far); middle != good && s.goesOn(ctx); middle = between(good, far) {
+		if s.fit(ctx, with(middle), 1) == 1 {
 			good = middle
 		} else {
 			far = middle
 		}
 	}
 	return good, s.goesOn(ctx)
+}
+
+func halfway(good, far int64) int64 { return good + (far-good)/2 }
+
+// byRatio ends a tenth short of the largest amount. Two such amounts do not fit either.
+func byRatio(good, far int64) int64 {
+	if far-good <= good/10 {
+		return good
+	}
+	return min(max(int64(math.Sqrt(float64(good)*float64(far))), good+1), far-1)
 }
 
 // movedNumber is a number in a row that was there before.

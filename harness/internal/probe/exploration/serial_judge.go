@@ -182,13 +182,16 @@ func (c *requestGroup) play(ctx context.Context, order []int) error {
 		}
 	}
 	e, err := c.end(ctx, plays)
+	if err != nil {
+		return err
+	}
 	e.Order = slices.Clone(order)
 	if e.Order == nil {
 		e.Order = []int{}
 	}
 	c.x.record(entry{Testbed: c.x.testbed, Serial: &e})
 	c.orders.Add(e)
-	return err
+	return nil
 }
 
 // learn runs each order until it has run often enough, or once more.

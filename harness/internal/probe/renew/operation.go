@@ -5,9 +5,12 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"reflect"
 	"regexp"
 	"slices"
 	"time"
+
+	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
 
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
@@ -92,7 +95,8 @@ func askFresh(ctx context.Context, c *service.Client) (key string, a service.Ans
 // watch gives the work of a first operation its time, and notes how late the last of it came.
 func (e *experiment) watch(ctx context.Context, changes func() []effect.Change, promised bool) {
 	e.bed.AwaitConsumers(ctx)
-	places := len(marksOf(changes()).places())
+	early := changes()
+	places := len(marksOf(early).places())
 	end := tracker.End{AtLeast: max(watchFor, e.bed.Target.Effects()), Changed: func() bool {
 		before := places
 		places = max(places, len(marksOf(changes()).places()))
@@ -101,8 +105,12 @@ func (e *experiment) watch(ctx context.Context, changes func() []effect.Change, 
 	if promised && !e.bed.FeedsItself() && e.bed.Target.Effects() == 0 {
 		end.First = promisedFor
 	}
-	if seen, _ := end.Await(ctx); seen.Last > 0 { // Choose asks ctx
+	seen, err := end.Await(ctx) // Choose asks ctx
+	if seen.Last > 0 {
 		e.lag = seen.Last
+	}
+	if end.First > 0 {
+		habit.Of(e.bed.Target).NothingFollows.Store(err == nil && len(early) > 0 && reflect.DeepEqual(early, changes()))
 	}
 }
 

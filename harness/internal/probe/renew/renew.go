@@ -224,6 +224,9 @@ func (e *experiment) findKey(ctx context.Context) (found bool) {
 		if !one.does(wanted) || len(one.work) == 0 || onlyOverwrites(one.changes) {
 			continue
 		}
+		if len(wanted) == 0 && e.first.marks.covers(one.work) { // the request does all that each time
+			continue
+		}
 		if len(wanted) > 0 {
 			if two := e.send(ctx, t, renewal.Way{}, wanted); !two.does(wanted) || Scarce(one.changes, two.changes) != "" {
 				continue

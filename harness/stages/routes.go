@@ -44,6 +44,8 @@ type route struct {
 	text   func(file []byte) []byte // its target file, from that of the test
 	state  *userdata.State          // nil for an endpoint
 	signed bool
+	// mayBeIdle says that it has shown no change, and that neither a key nor its answer promises one.
+	mayBeIdle bool
 	// aimed lists the ways to send it on the resource of another route; nil if they have none in common.
 	aimed func(at *route) func(yield func(target.Target) bool)
 }

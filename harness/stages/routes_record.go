@@ -5,11 +5,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
 
 	"github.com/goccy/go-yaml"
 
@@ -39,24 +42,28 @@ func (t *Test) recordedRoutes(ctx context.Context) (routes []*route, _ error) {
 		return nil, err
 	}
 	log := filepath.Join(t.o.Out, recordLog)
-	if len(heard.Kept) == 0 {
-		return nil, nothingKept(t.o.Target, heard, log)
-	}
-	t.tell(fmt.Sprintf("Recorded %d requests, and kept %d that change something.", heard.Heard, len(heard.Kept)))
-	if heard.Ended != nil {
-		t.tell(fmt.Sprintf("%s has failed (%v), so some routes may be missing. See %s", t.o.Target.Record, heard.Ended, log))
-	}
-	if heard.Full != "" {
-		t.tell("Some routes are left out: " + heard.Full + ".")
-	}
 	file, err := os.ReadFile(t.o.File)
 	if err != nil {
 		return nil, err
 	}
 	kept := map[*route]*record.Kept{}
-	for _, k := range heard.Kept {
+	for _, k := range slices.Concat(heard.Kept, heard.Quiet) {
 		r := t.routeOf(k, file, kept)
 		routes, kept[r] = append(routes, r), k
+	}
+	if !slices.ContainsFunc(routes, func(r *route) bool { return !r.mayBeIdle }) {
+		return nil, nothingKept(t.o.Target, heard, log)
+	}
+	t.tell(fmt.Sprintf("Recorded %d requests, and kept %d that change something.", heard.Heard, len(heard.Kept)))
+	if heard.Ended != nil {
+		hint := ""
+		if len(t.o.Target.Data) == 0 {
+			hint = " If it needs data that it does not create, add --data dev."
+		}
+		t.tell(fmt.Sprintf("%s has failed (%v), so some routes may be missing.%s See %s", t.o.Target.Record, heard.Ended, hint, log))
+	}
+	if heard.Full != "" {
+		t.tell("Some routes are left out: " + heard.Full + ".")
 	}
 	for _, m := range heard.Missed {
 		routes = append(routes, &route{Route: combined.Route{Name: m.Name, Title: m.Name, NotTested: m.Why, Needless: m.Reads}})
@@ -84,6 +91,7 @@ func (t *Test) routeOf(k *record.Kept, file []byte, kept map[*route]*record.Kept
 		return r
 	}
 	r.Request = requestOf(own)
+	r.mayBeIdle = len(k.Changes) == 0 && own.Key.In == target.KeyInNone && k.Status != http.StatusAccepted
 	r.aimed = func(at *route) func(func(target.Target) bool) {
 		ways := k.Aim(kept[at])
 		if len(ways) == 0 {
@@ -158,6 +166,7 @@ func (t *Test) recordWithTables(ctx context.Context, names record.Names) (record
 		return heard, failed
 	}
 	for repair, with := range preflight.Migrations(t.o.Target) {
+		habit.PassPort(t.o.Target, with)
 		if again, _, err := t.recordOn(ctx, with, names); len(again.Kept) > 0 && err == nil {
 			t.noteRepairs([]preflight.Repair{repair})
 			return again, t.addLacks()
@@ -183,10 +192,13 @@ func (t *Test) recordOn(ctx context.Context, of target.Target, names record.Name
 	o.Dir, o.Postgres, o.Replicas, o.Lazy = filepath.Dir(path), t.postgres, 1, true
 	bed, err := testbed.Open(ctx, o)
 	if err != nil {
+		if repairs := preflight.WithoutAbsent(of); repairs != nil {
+			t.noteRepairs(repairs)
+		}
 		return heard, false, fmt.Errorf("%w (logs: %s)", err, o.Dir)
 	}
 	heard, err = record.Run(ctx, bed, names, log)
-	for _, k := range heard.Kept {
+	for _, k := range slices.Concat(heard.Kept, heard.Quiet) {
 		of.Redactor().Learn(k.Header)
 	}
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
@@ -198,7 +210,6 @@ func (t *Test) recordOn(ctx context.Context, of target.Target, names record.Name
 const otherWays = "Record a command that calls the service over HTTP, such as newman or a script of curl lines, or give one request with --curl"
 
 func nothingKept(t target.Target, heard record.Recording, log string) error {
-	changesNothing := func(m record.Missed) bool { return m.Succeeded }
 	switch {
 	case heard.Heard == 0 && heard.Ended != nil:
 		return fmt.Errorf("record: %s has failed (%w) before it sent a request: %s. See %s", t.Record, heard.Ended, process.End(log), log)
@@ -207,7 +218,7 @@ func nothingKept(t target.Target, heard record.Recording, log string) error {
 			t.Record, t.Start.PortEnv, otherWays)
 	case heard.Heard == 0:
 		return fmt.Errorf("record: %s sent no HTTP request over a socket; its tests may call the handlers directly, or come from a cache. %s", t.Record, otherWays)
-	case slices.ContainsFunc(heard.Missed, changesNothing):
+	case len(heard.Quiet) > 0:
 		return fmt.Errorf("record: no request of %s changed a store; its tests may mock the stores, or roll back. %s", t.Record, otherWays)
 	}
 	why := "they only read"

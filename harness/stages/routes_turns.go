@@ -93,6 +93,9 @@ func (r *routeTurn) run(ctx context.Context) (result combined.Result, err error)
 	if t.o.Target, err = r.prepare(); err == nil {
 		keyless := t.o.Target.Key.In == target.KeyInNone && !r.of.signed
 		r.MayRepeat = keyless && t.o.Target.Version >= 4 && !r.of.In(t.o.Target.MustNotRepeat)
+		if r.of.mayBeIdle && r.MayRepeat {
+			r.Idle = func() { r.of.NotTested, r.of.Needless = "it changes nothing that the test can see", true }
+		}
 		err = cmp.Or(t.plan(), os.MkdirAll(t.o.Out, 0o755))
 	}
 	if err != nil {
@@ -103,7 +106,9 @@ func (r *routeTurn) run(ctx context.Context) (result combined.Result, err error)
 	if r.of.state != nil {
 		ctx = userdata.WithState(ctx, r.of.state)
 	}
-	result, err = t.runRounds(ctx)
+	if result, err = t.runRounds(ctx); r.of.Needless {
+		return combined.Result{Network: result.Network}, nil
+	}
 	r.nameUsersFile(result.Stages)
 	return result, t.o.Target.Redactor().Error(err)
 }
@@ -139,7 +144,7 @@ func (r *routeTurn) load(file string) (target.Target, error) {
 	own, err := target.Load(file)
 	if r != nil {
 		own.Accept, own.Start.Downloads = combined.AcceptedAt(own.Accept, r.of.Route), r.parent.o.Target.Start.Downloads
-		habit.Of(own).Port.Store(habit.Of(r.parent.o.Target).Port.Load())
+		habit.PassPort(r.parent.o.Target, own)
 	}
 	return own, err
 }
@@ -166,12 +171,7 @@ func (t *Test) afterStageOfRoute(ctx context.Context, r *runner, ended *turn) {
 			}
 		}
 	}
-	select {
-	case <-t.route.allBegun:
-		return
-	default:
-	}
-	if ended.Name != "explore" || r.running() > 0 || !t.route.looksFirst {
+	if isClosed(t.route.allBegun) || ended.Name != "explore" || r.running() > 0 || !t.route.looksFirst {
 		return
 	}
 	r.err = errors.Join(r.err, r.pool.Empty(ctx))

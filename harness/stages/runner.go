@@ -24,11 +24,13 @@ type runner struct {
 	openAhead func(ctx context.Context, testbeds int)
 	pool      *pool.Pool
 	deadline  time.Time
+	over      <-chan struct{} // see ending; may be nil
 
-	waiting <-chan int       // takes waitsPerStart from the check, if it is above 0
-	long    <-chan time.Time // the test has explored for long
-	wakes   chan struct{}    // a search is past its first orders; with room for one
-	endings chan *turn
+	waiting    <-chan int       // takes waitsPerStart from the check, if it is above 0
+	long       <-chan time.Time // the test has explored for long
+	longSearch <-chan time.Time // the same, for a service that is worth another testbed only beside a search
+	wakes      chan struct{}    // a search is past its first orders; with room for one
+	endings    chan *turn
 
 	turns            []*turn     // by the index of the plan; nil until a stage begins
 	isWide, allBegun atomic.Bool // for the stages to read
@@ -49,6 +51,8 @@ func (r *runner) result(ctx context.Context, i int) (t *turn, announced bool) {
 	}
 	if r.widens && !t.computes && startsQuickly(t.startTook) {
 		r.long, r.more = time.After(longTest), t.more
+	} else if r.widens && t.startTook > 0 {
+		r.longSearch = time.After(max(longTest, 2*t.startTook))
 	}
 	if t.Outside { // no result counts that another stage has got from that store
 		r.stop()
@@ -89,6 +93,12 @@ func (r *runner) await(ctx context.Context, i int) *turn {
 			r.openAhead(ctx, r.firstSenders())
 		case <-r.long:
 			r.widen()
+		case <-r.longSearch:
+			if r.pending(probe.Searches, len(r.plan)) { // it has found most of what it can find
+				r.widen()
+			} else if r.explores() {
+				r.long = time.After(longTest)
+			}
 		case <-r.wakes:
 			r.noteUnderWay()
 		}
@@ -141,6 +151,8 @@ func (r *runner) repeat(ctx context.Context, i int) *turn {
 	r.watch(again)
 	r.end(<-r.endings)
 	switch {
+	case again.NotRun == hasFailed:
+		return withoutRepeat(first)
 	case again.exit != verdict.ExitHeld:
 	case first.Reused:
 		r.misled++
@@ -173,6 +185,8 @@ func (r *runner) begin(ctx context.Context, n int, alone bool) *turn {
 		t.NotRun, t.LeftOut, t.Skipped = stage.LeftOut, true, stage.Skipped
 	case ctx.Err() != nil:
 		t.NotRun = "interrupted"
+	case isClosed(r.over):
+		t.NotRun = hasFailed
 	case time.Until(r.deadline) <= 0:
 		t.NotRun, t.OutOfTime = "the time was over", true
 	}

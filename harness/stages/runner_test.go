@@ -102,8 +102,8 @@ func TestASearchHasItsFirstOrdersToItself(t *testing.T) {
 	}
 }
 
-func TestALongSearchKeepsOthersWaitingOnlyIfTheServiceStartsSlowly(t *testing.T) {
-	for start, want := range map[time.Duration]time.Duration{time.Second: 5 + 23, 5 * time.Second: 5 + 23 + 12} {
+func TestALongSearchKeepsOthersWaitingForTwoStartsOfASlowService(t *testing.T) {
+	for start, want := range map[time.Duration]time.Duration{time.Second: 5 + 23, 7 * time.Second: 5 + 14 + 12, 20 * time.Second: 5 + 23 + 12} {
 		runs, _, took := play(t, "check explore-for-a-long-time crash-points race storm", func(a *turn, _ int) {
 			if a.Name == "check" {
 				a.startTook = start

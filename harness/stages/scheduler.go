@@ -69,7 +69,7 @@ func (s *scheduler) mayBegin(awaited, n int) bool {
 		return s.waits > 0 && stage.Demand.Explores()
 	case s.waits > 0:
 		return true
-	case stage.Demand == probe.Crashes && s.pending(probe.Crashes, n): // it can have that testbed afterwards
+	case stage.Demand == probe.Crashes && s.pending(probe.Crashes, n) && !(s.wide && stage.Name == probe.Compete): // it can have that testbed afterwards
 		return false
 	case !s.pending(probe.Searches, n):
 		return true

@@ -95,6 +95,7 @@ type Test struct {
 	repairs   atomic.Pointer[[]preflight.Repair] // that the target file does not have yet
 	doubting  atomic.Pointer[doubtedStage]       // in this round
 	doubted   *doubtedStage                      // in an earlier one
+	ending    ending                             // of this round
 	source    combined.Source
 	asked     []verdict.Question // the user has seen them
 
@@ -213,7 +214,7 @@ func (t *Test) share(deadline time.Time) {
 	s := t.shared
 	s.Pool, s.Deadline, s.SearchTime = pool.One(t.postgres), deadline, t.searchTime
 	s.Series, s.Serves, s.WantsAnswer, s.Show = exploration.NewSeries(s.Pool), t.noteServing, t.wantsAnswer, t.show
-	s.Repaired = t.noteRepairs
+	s.Repaired, s.EndOfFailed = t.noteRepairs, t.endOfFailed
 	s.Series.RanOut = func(why string) {
 		if repairs := preflight.Rewinding(s.Target, why); repairs != nil && s.Target.MayRewind() && !t.hasFailed.Load() {
 			t.noteRepairs(repairs)
@@ -234,10 +235,13 @@ func (t *Test) runStages(ctx context.Context) (result combined.Result, open []ve
 	t.share(t.route.limit(t.began.Add(result.Budget)))
 
 	sofar := result // in the order in which the stages have ended
+	t.ending = newEnding()
+	defer t.ending.end()
 	r := t.newRunner()
 	r.announce = func(turn *turn) {
 		t.reviewGuess(turn)
 		t.hasFailed.CompareAndSwap(false, turn.exit == verdict.ExitViolated)
+		t.endAfter(turn, r.wide)
 		sofar.Stages, sofar.Budget = append(sofar.Stages, turn.Stage), result.Budget
 		if turn.NotRun == "" && failed == nil && t.o.Ended != nil && !t.beginsAgain() {
 			failed = t.o.Ended(reports.NewCombined(sofar))
@@ -284,6 +288,7 @@ func (t *Test) newRunner() *runner {
 		all: t.o.All, apart: !pool.Applies(t.o.Target), likely: t.likelyStage(),
 	})
 	r.run, r.openAhead, r.pool, r.deadline, r.waiting = t.takeTurn, t.openAhead, t.shared.Pool, t.shared.Deadline, t.waiting
+	r.over = t.ending.Done()
 	r.watch = func(turn *turn) {
 		if t.o.Progress != nil {
 			turn.show.showOn(t.o.Progress(turn.Name))

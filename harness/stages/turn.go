@@ -48,6 +48,7 @@ func (t *Test) takeTurn(ctx context.Context, stage probe.Stage, turn *turn) {
 	left := time.Until(t.shared.Deadline)
 	defer time.AfterFunc(left-time.Duration(stage.Spares*float64(left)), cancel).Stop()
 
+	defer context.AfterFunc(t.ending, cancel)()
 	turn.show.Phase("running", 0)
 	turn.Dir, turn.Testbeds = filepath.Join(t.o.Out, stage.Name), crashTestbeds(t.o.Target, *t.serving.Load(), turn)
 	err := os.MkdirAll(turn.Dir, 0o755)
@@ -65,6 +66,9 @@ func (t *Test) takeTurn(ctx context.Context, stage probe.Stage, turn *turn) {
 		turn.err = os.RemoveAll(turn.Dir)
 	case ctx.Err() != nil:
 		turn.cutOff(verdict.Question{Kind: verdict.Interrupted, Text: "interrupted"})
+	case t.ending.Err() != nil && turn.Exit(t.o.Target.Accept) != verdict.ExitViolated:
+		turn.Stage = combined.Stage{Name: turn.Name, NotRun: hasFailed}
+		turn.err = os.RemoveAll(turn.Dir)
 	case limited.Err() != nil:
 		turn.cutOff(verdict.Question{Kind: verdict.TimeOver, Text: "the time was over"})
 		turn.OutOfTime = true

@@ -33,7 +33,7 @@ func (t *Test) checkTarget(ctx context.Context, turn *Turn) error {
 		t.stepless.Store(s.Stepless)
 		t.Serves(s)
 	}
-	l, repaired := preflight.Listener{Serves: serves}, false
+	l, repaired := preflight.Listener{Serves: serves, Idle: t.Route.Idle}, false
 	if t.Repaired != nil {
 		l.Repaired = func(repairs []preflight.Repair) {
 			repaired = true

@@ -95,7 +95,7 @@ func (t *Test) search(ctx context.Context, o exploration.ExploreOptions, flags s
 	}
 	search := explore.Options{
 		Reduce: true, Symmetry: true, Preemptions: explore.Rising, Time: t.SearchTime(),
-		KeepGoing: t.expectsFindings(turn.Name), PastMinor: true,
+		KeepGoing: t.expectsFindings(turn.Name), PastMinor: true, MinorUntil: t.EndOfFailed(),
 	}
 	if t.Time == 0 {
 		search.Latest = time.Now().Add(search.Time + (time.Until(t.Deadline)-search.Time)/3)

@@ -100,11 +100,12 @@ type Test struct {
 	Competes bool  // two different requests are raced too
 	Route    Route // zero unless the test has several
 
-	Pool       *pool.Pool
-	Series     *exploration.Series
-	Explores   bool // a stage that explores is a part of the test
-	Deadline   time.Time
-	SearchTime func() time.Duration // the share of a search that begins now
+	Pool        *pool.Pool
+	Series      *exploration.Series
+	Explores    bool // a stage that explores is a part of the test
+	Deadline    time.Time
+	EndOfFailed func() time.Time     // when the stages stop if the test has failed; zero for never
+	SearchTime  func() time.Duration // the share of a search that begins now
 
 	// The check calls these while it runs.
 	Serves      func(preflight.Serving)
@@ -123,6 +124,7 @@ type Route struct {
 	Again     string // the command that tests it again; "" if the commands of the stages do
 	MayRepeat bool   // nothing says that a repetition must leave the work alone
 	Rivals    []exploration.Rival
+	Idle      func() // see preflight.Listener
 }
 
 // again is the command that repeats a finding.

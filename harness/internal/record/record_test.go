@@ -60,6 +60,9 @@ func outcome(r Recording) (lines []string) {
 	for _, k := range r.Kept {
 		lines = append(lines, k.Name+" "+string(k.Body))
 	}
+	for _, k := range r.Quiet {
+		lines = append(lines, fmt.Sprint(k.Name, " is quiet: ", k.Status))
+	}
 	for _, m := range r.Missed {
 		lines = append(lines, fmt.Sprint(m.Name, " is needed: ", !m.Reads))
 	}
@@ -79,7 +82,7 @@ func TestOneSuccessIsKeptForEachKindOfChange(t *testing.T) {
 	s.send(t, r, "/admin", `{}`, 401)
 	want := []string{
 		`POST /events {"type": "paid", "id": 1}`, `POST /events #2 {"type": "refunded"}`,
-		"POST /never is needed: true", "POST /admin is needed: true", "POST /search is needed: false", "POST /typo is needed: false",
+		"POST /search is quiet: 200", "POST /never is needed: true", "POST /admin is needed: true", "POST /typo is needed: false",
 	}
 	if got := outcome(r.result()); !slices.Equal(got, want) {
 		t.Errorf("got %q\nwant %q", got, want)
@@ -101,15 +104,14 @@ func TestFewerTablesAndAGETWithChangesOfItsOwnAreKept(t *testing.T) {
 	}
 }
 
-func TestARouteThatPromisesWorkIsKeptWithoutAChange(t *testing.T) {
+func TestARouteWithoutAChangeKeepsTheRequestThatPromisesMost(t *testing.T) {
 	s := &fakeStores{}
 	r := newRecorder(s, Names{})
+	s.send(t, r, "/exports", `{"dry": true}`, 200)
 	s.send(t, r, "/exports", `{}`, 202)
 	s.send(t, r, "/imports", `{"kind": "empty"}`, 202)
 	s.send(t, r, "/imports", `{"kind": "full"}`, 202, "rows")
-	s.changes = nil
-	r.begin(t.Context(), Request{Method: "POST", Path: "/payouts", Header: http.Header{"Idempotency-Key": {"a"}}})(200, nil)
-	want := []string{`POST /imports {"kind": "full"}`, "POST /exports {}", "POST /payouts "}
+	want := []string{`POST /imports {"kind": "full"}`, "POST /exports is quiet: 202"}
 	if got := outcome(r.result()); !slices.Equal(got, want) {
 		t.Errorf("got %q\nwant %q", got, want)
 	}
@@ -187,6 +189,12 @@ func TestARivalIsAimedAtTheRowAndTheUsersOfAnotherRoute(t *testing.T) {
 	}
 	if ways := (&Kept{Route: "POST /close", Request: Request{Path: "/close"}, Changes: updates("invoices", "3")}).Aim(void); ways != nil {
 		t.Errorf("a request that cannot be led to the other's row is a rival: %+v", ways)
+	}
+	book := func(name string) *Kept {
+		return &Kept{Route: "POST /" + name, Request: Request{Method: "POST", Path: "/" + name}, Changes: updates("books", name)}
+	}
+	if ways := book("sales").Aim(book("taxes")); ways != nil {
+		t.Errorf("a route is its own rival under another name: %+v", ways)
 	}
 	if ways := (&Kept{Route: "PATCH /me", Changes: updates("users", "3")}).Aim(void); ways != nil {
 		t.Errorf("routes without a common table are a pair: %+v", ways)

@@ -13,9 +13,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"github.com/idemstorm/idemstorm/harness/contract"
-	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
 	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/callkey"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/userdata"
 	"github.com/idemstorm/idemstorm/harness/internal/trigger/webhook"
 )
@@ -43,6 +41,7 @@ type Kept struct {
 	Changes []effect.Change
 	Signer  webhook.Signer // zero unless it is shown to be signed
 	Senders []http.Header  // the credentials that were used nearest to it, its own first
+	Status  int            // of its answer
 
 	at int // its place among the requests with credentials
 }
@@ -50,13 +49,13 @@ type Kept struct {
 // Missed is a route of which no request was kept.
 type Missed struct {
 	Name, Why string
-	Succeeded bool // without a change
-	Reads     bool // it has succeeded without a change, or may not exist, so the verdict does not need it
+	Reads     bool // it may not exist, so the verdict does not need it
 }
 
 // Recording is what a command has sent.
 type Recording struct {
 	Kept   []*Kept
+	Quiet  []*Kept // a success of each other route, GETs aside. It has shown no change, which may only be late
 	Missed []Missed
 	Heard  int    // requests of any kind
 	Ended  error  // of the command; nil if it has succeeded
@@ -91,8 +90,7 @@ type route struct {
 	marks  map[string]bool
 	kept   int
 	isGET  bool
-	// promised is a success whose key or answer says that it has work. If none shows a change, its own test waits for that.
-	promised *Kept
+	quiet  *Kept // see Recording
 	Missed
 }
 
@@ -139,11 +137,8 @@ func (r *recorder) begin(ctx context.Context, req Request) (end func(int, []byte
 			if len(changed) == 0 && !of.isGET {
 				changed = changes(true)
 			}
-			k := &Kept{Request: req, Route: of.Name, State: state, Changes: changed}
+			k := &Kept{Request: req, Route: of.Name, State: state, Changes: changed, Status: status}
 			r.locked(func() {
-				if of.promised == nil && !of.isGET && (status == http.StatusAccepted || callkey.Rule{Guess: true}.Find(req.Header, callkey.Params{}).Value != "") {
-					of.promised = k
-				}
 				k.at = len(r.senders) - 1
 				r.keep(of, k)
 			})
@@ -220,22 +215,16 @@ func (of *route) refused(status int) {
 // keep keeps a success if it has changed a table or a column that the other requests of its route have not.
 func (r *recorder) keep(of *route, k *Kept) {
 	if of.shapes[k.shape()]++; len(k.Changes) == 0 {
-		of.miss(fmt.Sprintf("it changed nothing in the stores of the test within %v of its answer", service.Promptly), true)
-		of.Succeeded = true
+		if of.quiet == nil || k.Status == http.StatusAccepted {
+			of.quiet = k
+		}
 		return
 	}
 	marks := marksOf(k.Changes)
 	if of.shapes[k.shape()] = triesOfShape; !slices.ContainsFunc(marks, func(m string) bool { return !of.marks[m] }) {
 		return
 	}
-	switch r.bytes += k.State.Size; {
-	case len(r.Kept) == MostRequests:
-		r.Full = fmt.Sprintf("the recording has reached its limit of %d requests; record a part of the tests", MostRequests)
-	case r.bytes > mostBytes:
-		r.Full = fmt.Sprintf("the recording has reached its limit of %d MiB of data; start it with less", mostBytes>>20)
-	}
-	if r.Full != "" {
-		of.miss(r.Full, false)
+	if !r.hasRoom(of, k) {
 		return
 	}
 	for _, m := range marks {
@@ -245,6 +234,20 @@ func (r *recorder) keep(of *route, k *Kept) {
 		k.Name += fmt.Sprintf(" #%d", of.kept)
 	}
 	r.Kept = append(r.Kept, k)
+}
+
+// hasRoom counts a request towards the limits.
+func (r *recorder) hasRoom(of *route, k *Kept) bool {
+	switch r.bytes += k.State.Size; {
+	case len(r.Kept)+len(r.Quiet) == MostRequests:
+		r.Full = fmt.Sprintf("the recording has reached its limit of %d requests; record a part of the tests", MostRequests)
+	case r.bytes > mostBytes:
+		r.Full = fmt.Sprintf("the recording has reached its limit of %d MiB of data; start it with less", mostBytes>>20)
+	}
+	if r.Full != "" {
+		of.miss(r.Full, false)
+	}
+	return r.Full == ""
 }
 
 // marksOf names the tables that got rows, the columns that were updated, and all its tables together: a request that
@@ -276,12 +279,12 @@ func (r *recorder) result() Recording {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, name := range slices.Sorted(maps.Keys(r.routes)) {
-		if of := r.routes[name]; of.kept == 0 && of.promised != nil && r.Full == "" {
-			of.promised.Name, of.kept, r.Kept = name, 1, append(r.Kept, of.promised)
+		if of := r.routes[name]; of.kept == 0 && of.quiet != nil && !of.isGET && r.hasRoom(of, of.quiet) {
+			of.quiet.Name, of.kept, r.Quiet = name, 1, append(r.Quiet, of.quiet)
 		}
 	}
 	out := r.Recording
-	for _, k := range out.Kept {
+	for _, k := range slices.Concat(out.Kept, out.Quiet) {
 		k.Senders = r.sendersNear(k)
 	}
 	for _, name := range r.names.Documented {
@@ -302,7 +305,7 @@ func (r *recorder) result() Recording {
 // isWrongCall reports whether a path that was not found is only a known route with an id that does not exist.
 func (r *recorder) isWrongCall(of *route) bool {
 	method, path, _ := strings.Cut(of.Name, " ")
-	return of.Reads && !of.Succeeded && slices.ContainsFunc(r.Kept, func(k *Kept) bool {
+	return of.Reads && slices.ContainsFunc(slices.Concat(r.Kept, r.Quiet), func(k *Kept) bool {
 		return matches(k.Route, "", method, Request{Path: path}.segments())
 	})
 }

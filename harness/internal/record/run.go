@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"os/exec"
+	"slices"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/change/capture"
@@ -26,7 +27,7 @@ func Run(ctx context.Context, bed *testbed.Testbed, names Names, log io.Writer) 
 		out.Ended, err = err, nil
 	}
 	if err == nil {
-		findSigners(ctx, bed, out.Kept)
+		findSigners(ctx, bed, slices.Concat(out.Kept, out.Quiet))
 	}
 	return out, err
 }

@@ -64,6 +64,8 @@ type Listener struct {
 	RefusesRetries func(status int)
 	// Controlled is called when the controls are done. The check ends there if it returns false. It may be nil.
 	Controlled func(Controls) (goOn bool)
+	// Idle is called if no control has changed anything, and the check ends there. If it is nil, the check goes on.
+	Idle func()
 	// Repaired takes the repairs with which a refused first request gets through. If it is nil, none are tried.
 	Repaired func([]Repair)
 }
@@ -95,10 +97,13 @@ func CheckTarget(ctx context.Context, p *pool.Pool, shared *testbed.Options, t t
 	}
 	migrations := migrationSearch{p, t, dir, l.Repaired}
 	lease, err := p.Borrow(ctx, needs)
-	if err != nil {
+	if repairs := WithoutAbsent(t); err != nil && repairs != nil && l.Repaired != nil {
+		l.Repaired(repairs)
+		return err
+	} else if err != nil {
 		return migrations.afterStart(ctx, err)
 	}
-	c := &targetCheck{Client: service.NewClient(lease.Testbed), say: l.Say, proposal: l.Propose, asks: l.Ask, controlled: l.Controlled}
+	c := &targetCheck{Client: service.NewClient(lease.Testbed), say: l.Say, proposal: l.Propose, asks: l.Ask, controlled: l.Controlled, idle: l.Idle}
 	if c.refusesRetries = l.RefusesRetries; l.Repaired != nil {
 		c.trials = &trials{pool: p, file: t.File(), dir: filepath.Join(dir, "repairs"), keptValues: needs.Params, downloads: t.Start.Downloads}
 	}
@@ -197,6 +202,7 @@ type targetCheck struct {
 	proposal       func(Proposal)
 	asks           func(CheckNoteKind, verdict.Question) // may be nil
 	controlled     func(Controls) bool                   // may be nil
+	idle           func()                                // may be nil
 	refusesRetries func(status int)                      // may be nil
 	started        time.Time
 	failed         bool

@@ -24,9 +24,18 @@ const (
 // a second execution, and a contract can be judged by answers alone.
 func (c *targetCheck) endIfNothingShows(o *observe.Observer) (ended bool) {
 	t := c.Target
+	changes := func(w effect.Window) bool { return len(w.Changes) > 0 }
+	if c.controlled == nil || !o.Active() || len(o.Facts().Missing) > 0 || slices.ContainsFunc(o.Facts().Controls, changes) {
+		return false
+	}
+	if c.idle != nil {
+		c.idle()
+		c.failed = true
+		return true
+	}
 	mayShowMore := t.Running() || t.Consumes() || len(t.Evidence.Sources()) > 0 || len(t.Companions) > 0 ||
 		t.Contract.Profile != "" && t.ClientsChooseKeys() || c.endpoint.Has(target.Other) || c.answer.Status == http.StatusAccepted
-	if c.controlled == nil || mayShowMore || !o.Active() || len(o.Facts().Missing) > 0 {
+	if mayShowMore {
 		return false
 	}
 	why := storeless
@@ -40,9 +49,6 @@ func (c *targetCheck) endIfNothingShows(o *observe.Observer) (ended bool) {
 	}
 	answers := map[string]bool{}
 	for _, w := range o.Facts().Controls {
-		if len(w.Changes) > 0 {
-			return false
-		}
 		if w.Kind == effect.Fresh || w.Kind == effect.Repetition {
 			answers[strings.NewReplacer(w.Key, "", target.Token(w.Key), "").Replace(w.Answer)] = true
 		}

@@ -1,0 +1,25 @@
+package preflight
+
+import (
+	"regexp"
+	"slices"
+
+	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
+	"github.com/idemstorm/idemstorm/harness/target"
+)
+
+// WithoutAbsent is the repair for a companion that we have proposed, and whose script lacks a program; nil for none. The
+// result then names it as a process that was left out.
+func WithoutAbsent(t target.Target) []Repair {
+	name := habit.Of(t).Absent.Load()
+	if name == "" {
+		return nil
+	}
+	isGone := func(t target.Target) bool {
+		return !slices.ContainsFunc(t.Companions, func(c target.Companion) bool { return c.Name == name })
+	}
+	return []Repair{{
+		Why: "The companion " + name + " needs a program that is not on this machine.", Line: "a # before it",
+		edit: replacing(`(?m)^  (- \{name: `+regexp.QuoteMeta(name)+`,.*)$`, isGone, "  # ${1}"),
+	}}
+}

@@ -82,6 +82,9 @@ func (c *Client) sendOnce(ctx context.Context, cs Case, r Request) (a Attempt) {
 	if err != nil {
 		return a
 	}
+	if resp.Status >= http.StatusBadRequest { // Express resets the connection a moment later if an error handler has answered and goes on
+		c.HTTP.CloseIdleConnections()
+	}
 	a.retryAfter = resp.Header.Get("Retry-After")
 	if c.Saw != nil {
 		c.Saw(resp.Body)

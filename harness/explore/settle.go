@@ -132,6 +132,9 @@ func (w *wait) poll(ctx context.Context) (m Moment, settled bool, err error) {
 		for _, i := range s.running {
 			text += "\n  runs: " + r.scenario.Actors[i].Name
 		}
+		if len(s.waiting) == 0 {
+			return m, false, fmt.Errorf("the service sent no statement and no answer for %v. Earlier errors may have used up its pool of connections%s", stuckAfter, text)
+		}
 		return m, false, fmt.Errorf("nothing happened for %v, and nothing can be released: %s", stuckAfter, text)
 	case len(s.running) > 0:
 		switch {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
@@ -43,6 +44,7 @@ func (b *Testbed) finishOldWork(ctx context.Context) (err error) {
 			return false
 		}
 		changes, err = recorder.Read(ctx)
+		changes = slices.DeleteFunc(changes, effect.Change.Leaves) // a heartbeat is a new message each time
 		for _, c := range changes {
 			row := [2]string{c.Table, c.Row}
 			isNew, rows[row] = isNew || !rows[row] || c.Row == "", true

@@ -10,6 +10,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/verdict"
+
 	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/renew"
@@ -61,14 +63,18 @@ func (x *Exploration) Explore(ctx context.Context, o explore.Options) (schedule.
 	if err != nil {
 		return schedule.Result{}, err
 	}
-	ofRequests := o
+	ofRequests, needless := o, ""
 	if all, _ := x.meetings(); len(all) > 0 {
 		ofRequests.Time = cmp.Or(o.Time, searchTime) * 2 / 3
 	}
 	if slow := x.observer.Wait() > 0 || x.stage.FollowsWork(); x.failsInControls() && !o.KeepGoing && (slow || x.bed.Target.Version >= 4) { // further schedules would only delay that finding
 		ofRequests.Time, ofRequests.Latest = x.workWithin(), time.Time{}
+		needless = explore.StoppedAt(ofRequests.Time)
 	}
 	result, err := x.search(ctx, scenario, ofRequests)
+	if result.Exit() == verdict.ExitViolated {
+		result.SetDoubts(result.Doubts().Without(func(q verdict.Question) bool { return q.Text == needless }))
+	}
 	if result.Consumer = x.bed.Target.Consumes(); err != nil {
 		return result, err
 	}

@@ -96,7 +96,7 @@ func isLostCall(c Case) bool { return c.Store == effect.Calls && !c.More }
 
 func isBesideExecutions(c Case) bool {
 	adds := !c.Existing && !c.Carries || c.ByOne && !c.Taken
-	return !c.Usual && c.More && adds && c.During != effect.Idle && c.Destination() == ""
+	return !c.Usual && !c.Renewed && c.More && adds && c.During != effect.Idle && c.Destination() == ""
 }
 
 // Decision is the row that applies to a case. Question is zero unless that row asks one.

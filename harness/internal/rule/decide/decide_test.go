@@ -37,6 +37,7 @@ func TestOnlyAProofRecommendsALine(t *testing.T) {
 	call := effect.Difference{Place: effect.Place{Table: "POST /mail at mail.example"}, Store: effect.Calls, Usual: true, During: effect.Tested}
 	message := effect.Difference{Place: effect.Place{Table: effect.MessagesTo + "payments"}, Store: effect.Messages, Usual: true}
 	count := effect.Difference{Place: effect.Place{Table: "stats", Column: "hits"}, Sum: true, ByOne: true, Existing: true, Usual: true, More: true}
+	row := effect.Difference{Place: effect.Place{Table: "lines"}, More: true, During: effect.Tested}
 	with := func(d effect.Difference, change func(*effect.Difference)) effect.Difference {
 		change(&d)
 		return d
@@ -53,6 +54,8 @@ func TestOnlyAProofRecommendsALine(t *testing.T) {
 		"a message is doubled":           {with(message, func(d *effect.Difference) { d.More = true }), ""},
 		"each attempt counts":            {count, ""},
 		"only duplicates count":          {with(count, func(d *effect.Difference) { d.Usual = false }), notCompared},
+		"only duplicates add a row":      {row, notCompared},
+		"executions replace such rows":   {with(row, func(d *effect.Difference) { d.Renewed = true }), ""},
 		"only duplicates take":           {with(count, func(d *effect.Difference) { d.Usual, d.Taken = false, true }), ""},
 		"the count is the main effect":   {with(count, func(d *effect.Difference) { d.Main = true }), once},
 	} {

@@ -53,6 +53,7 @@ type Difference struct {
 	Claim     bool     // its rows are the stored answers, or hold nothing but the key
 	Stays     bool     // its surplus rows were not deleted again, as those of a queue would be
 	Carries   bool     // its new rows hold an amount that was asked for or answered
+	Renewed   bool     // each execution inserts rows there, though it may remove as many
 	OfAttempt bool     // the new rows of a repetition only tell of that attempt
 	Faultless bool     // no fault has struck its window
 	Amounts   []string // of new rows: the columns with the same number in each repetition
@@ -181,6 +182,7 @@ func (m *Model) newDifference(a aspect, during Kind, seen ...*tally) Difference 
 		Taken:    all.some(func(t *tally) bool { return t.net.Sign() < 0 }),
 		Main:     m.isMain(a.Place),
 		Carries:  a.quantity == added && m.holdsAmountOfRequest(a.Table),
+		Renewed:  a.quantity == added && talliesOf(m.fresh, a.as(inserted)).some((*tally).nonzero),
 
 		Undeclared: slices.Contains(m.facts.Declared.UndeclaredCalls, a.Table),
 	}

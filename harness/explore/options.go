@@ -94,8 +94,12 @@ func (o Options) findLocalStep(m Moment, begun []bool) (choice int, ok bool) {
 
 // EndsAt reports whether a result has a violation after which further searches are needless.
 func (o Options) EndsAt(r schedule.Result) bool {
-	if o.PastMinor {
+	if o.PastMinor && !o.minorIsEnough() {
 		return result.DoublesOrLoses(r.Afterwards...) || r.Schedule != nil && result.DoublesOrLoses(r.Schedule.Outcome.Violated...)
 	}
 	return r.Violating+len(r.Afterwards) > 0
+}
+
+func (o Options) minorIsEnough() bool {
+	return !o.MinorUntil.IsZero() && time.Now().After(o.MinorUntil)
 }

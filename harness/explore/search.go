@@ -152,7 +152,7 @@ func (s *search) isWorst(t Trace) bool {
 
 // over tells whether the search has found what it looked for.
 func (s *search) over() bool {
-	if until := s.opts.MinorUntil; s.found != nil && !s.opts.KeepGoing && !until.IsZero() && time.Now().After(until) {
+	if s.found != nil && !s.opts.KeepGoing && s.opts.minorIsEnough() {
 		return true
 	}
 	if s.stillLooks() || s.opts.KeepGoing {

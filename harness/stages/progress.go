@@ -46,3 +46,40 @@ func (p *heldProgress) Done() {
 		p.shown.Done()
 	}
 }
+
+// routeCount shows how many routes have had their first look, if that comes first, and then how many have ended.
+type routeCount struct {
+	mu             sync.Mutex
+	shown          harness.Progress
+	all, ended     int64
+	withoutAnyLook int
+}
+
+func newRouteCount(shown harness.Progress, routes int, looksFirst bool) *routeCount {
+	c, phase := &routeCount{shown: shown, all: int64(routes)}, "running"
+	if looksFirst {
+		c.withoutAnyLook, phase = routes, "a first look at each"
+	}
+	shown.Phase(phase, c.all)
+	return c
+}
+
+func (c *routeCount) begin() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	switch c.withoutAnyLook--; {
+	case c.withoutAnyLook > 0:
+		c.shown.Add(1)
+	case c.withoutAnyLook == 0:
+		c.shown.Phase("running", c.all)
+		c.shown.Add(c.ended)
+	}
+}
+
+func (c *routeCount) end() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.ended++; c.withoutAnyLook <= 0 {
+		c.shown.Add(1)
+	}
+}

@@ -62,18 +62,19 @@ func (t *Test) takeTurns(ctx context.Context, turns []*routeTurn) {
 	if t.o.Progress != nil {
 		shown = t.o.Progress("routes")
 	}
-	shown.Phase("running", int64(len(turns)))
+	count := newRouteCount(shown, len(turns), s.looksFirst)
 	defer shown.Done()
 	var running sync.WaitGroup
 	for _, turn := range turns {
 		s.taken <- struct{}{}
+		count.begin()
 		checked := make(chan struct{})
 		turn.seats, turn.checked = s, sync.OnceFunc(func() { close(checked) })
 		running.Go(func() {
 			defer func() { <-s.taken }()
 			defer turn.checked()
 			turn.result, turn.err = turn.run(ctx)
-			shown.Add(1)
+			count.end()
 		})
 		if turn.own == turn.file { // the others get what it adds to the file
 			<-checked

@@ -49,7 +49,9 @@ func (w *Writer) Add(value any) {
 	line, err := json.Marshal(value)
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if err == nil {
+	if w.zip == nil {
+		err = os.ErrClosed
+	} else if err == nil {
 		_, err = w.zip.Write(append(line, '\n'))
 	}
 	w.err = cmp.Or(w.err, err)
@@ -57,7 +59,12 @@ func (w *Writer) Add(value any) {
 
 // Close ends the file.
 func (w *Writer) Close() error {
-	if err := errors.Join(w.err, w.zip.Close(), w.file.Close()); err != nil {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.zip != nil {
+		w.err, w.zip = errors.Join(w.err, w.zip.Close()), nil // it has a megabyte, and a writer may be remembered for long
+	}
+	if err := errors.Join(w.err, w.file.Close()); err != nil {
 		return fmt.Errorf("save the facts in %s: %w", w.file.Name(), err)
 	}
 	return nil

@@ -1,6 +1,7 @@
 package seal
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/binary"
 	"errors"
@@ -22,8 +23,21 @@ var holderKind = userns.Kind{
 func init() { userns.Serve(holderKind, setUp, makeSockets) }
 
 type holderInput struct {
-	HasView bool             // the first file is the tree of a view
-	Files   map[string]cover // to cover
+	HasView bool // the first file is the tree of a view
+	Covers  []cover
+	Files   map[string]int // to cover, with the index of the cover; many have the same certificates
+}
+
+func newHolderInput(hasView bool, covers map[string]cover) holderInput {
+	input := holderInput{HasView: hasView, Files: map[string]int{}}
+	for path, c := range covers {
+		at := slices.IndexFunc(input.Covers, func(other cover) bool { return other.Link == c.Link && bytes.Equal(other.Content, c.Content) })
+		if at < 0 {
+			at, input.Covers = len(input.Covers), append(input.Covers, c)
+		}
+		input.Files[path] = at
+	}
+	return input
 }
 
 // makeSockets answers a request of three bytes: the family, the type and the number.
@@ -69,7 +83,7 @@ func setUp(input holderInput) error {
 	_ = os.WriteFile("/proc/sys/net/ipv4/ip_unprivileged_port_start", []byte("0"), 0)
 	// The mounts of a new user namespace pass nothing back to the machine.
 	for _, path := range slices.Sorted(maps.Keys(files)) {
-		if err := files[path].mount(path, fmt.Sprint("/proc/self/fd/", temp.Fd())); err != nil {
+		if err := input.Covers[files[path]].mount(path, fmt.Sprint("/proc/self/fd/", temp.Fd())); err != nil {
 			return fmt.Errorf("a user namespace may not mount over %s here (%w)", path, err)
 		}
 	}

@@ -45,7 +45,7 @@ func openNamespace(v *view.View, covers map[string]cover) (ns *namespace, err er
 		files = append(files, tree)
 	}
 	ns = &namespace{spare: map[int][]int{}}
-	if ns.holder, err = userns.Start(holderKind, holderInput{HasView: v != nil, Files: covers}, files...); err != nil {
+	if ns.holder, err = userns.Start(holderKind, newHolderInput(v != nil, covers), files...); err != nil {
 		return nil, err
 	}
 	if err = ns.listen(); err == nil {

@@ -67,7 +67,7 @@ func (x *Exploration) Explore(ctx context.Context, o explore.Options) (schedule.
 	if all, _ := x.meetings(); len(all) > 0 {
 		ofRequests.Time = cmp.Or(o.Time, searchTime) * 2 / 3
 	}
-	if slow := x.observer.Wait() > 0 || x.stage.FollowsWork(); x.failsInControls() && !o.KeepGoing && (slow || x.bed.Target.Version >= 4) { // further schedules would only delay that finding
+	if x.failsInControls() && !o.KeepGoing && (x.bed.Target.Version >= 4 || x.observer.Wait() > 0 || x.stage.FollowsWork()) { // further schedules would only delay that finding
 		ofRequests.Time, ofRequests.Latest = x.workWithin(), time.Time{}
 		needless = explore.StoppedAt(ofRequests.Time)
 	}

@@ -11,10 +11,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
-
 	"github.com/idemstorm/idemstorm/harness/internal/probe/preflight"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
+	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/verdict"
 )

@@ -11,12 +11,10 @@ import (
 	"sync"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
-
 	"github.com/idemstorm/idemstorm/harness"
-
 	"github.com/idemstorm/idemstorm/harness/combined"
 	"github.com/idemstorm/idemstorm/harness/internal/probe"
+	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/userdata"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/verdict"
@@ -95,7 +93,11 @@ func (r *routeTurn) run(ctx context.Context) (result combined.Result, err error)
 		keyless := t.o.Target.Key.In == target.KeyInNone && !r.of.signed
 		r.MayRepeat = keyless && t.o.Target.Version >= 4 && !r.of.In(t.o.Target.MustNotRepeat)
 		if r.of.mayBeIdle && r.MayRepeat {
-			r.Idle = func() { r.of.NotTested, r.of.Needless = "it changes nothing that the test can see", true }
+			r.Idle = func() {
+				if !t.beginsAgain() { // it may write to a store that the next round has
+					r.of.NotTested, r.of.Needless = "it changes nothing that the test can see", true
+				}
+			}
 		}
 		err = cmp.Or(t.plan(), os.MkdirAll(t.o.Out, 0o755))
 	}

@@ -8,10 +8,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
-
 	"github.com/idemstorm/idemstorm/harness/internal/change/capture"
 	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/tracker"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/userdata"
 )

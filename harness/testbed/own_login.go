@@ -4,10 +4,9 @@ import (
 	"context"
 	"net/url"
 
-	"github.com/idemstorm/idemstorm/harness/target"
-
 	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/seal"
+	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/wire"
 )
 

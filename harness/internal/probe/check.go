@@ -7,12 +7,11 @@ import (
 	"os"
 	"slices"
 
-	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
-
 	"github.com/idemstorm/idemstorm/harness/combined"
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/preflight"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
+	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/pool"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/verdict"

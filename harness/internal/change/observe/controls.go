@@ -9,11 +9,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
-
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
 	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/rewinder"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/tracker"
 	"github.com/idemstorm/idemstorm/harness/schedule"

@@ -10,8 +10,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/verdict"
-
 	"github.com/idemstorm/idemstorm/harness/evidence"
 	"github.com/idemstorm/idemstorm/harness/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/renew"
@@ -21,6 +19,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/target"
 	"github.com/idemstorm/idemstorm/harness/testbed"
+	"github.com/idemstorm/idemstorm/harness/verdict"
 )
 
 // OpenExploration starts the target and brings it to where its statements can be explored. It also checks that a request succeeds and that its

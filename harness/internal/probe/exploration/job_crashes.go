@@ -8,13 +8,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/schedule"
-
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/change/observe"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
 	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
+	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 

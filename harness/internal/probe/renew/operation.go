@@ -10,11 +10,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
-
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
 	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
 	"github.com/idemstorm/idemstorm/harness/internal/target/renewal"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/tracker"
 	"github.com/idemstorm/idemstorm/harness/target"

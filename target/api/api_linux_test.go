@@ -4,6 +4,7 @@
 package api_test
 
 import (
+	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -112,6 +113,28 @@ func TestWithoutTheSealACommandThatCallsThePortIsHeard(t *testing.T) {
 	p.expect(t, "", args, 5, `may_repeat: ["POST /auth/login"]`)
 	p.answer(t, "may_repeat: [POST /auth/login]\n")
 	p.expect(t, "", []string{"check", "out"}, 0, "✓ POST /auth/login")
+}
+
+// The recording sees no change of /quote and /export.
+func TestARouteThatWritesLateIsNotTakenForOneThatReads(t *testing.T) {
+	t.Parallel()
+	p := install(t)
+	const server = `const pool = new (require('pg').Pool)({ connectionString: process.env.DATABASE_URL }).on('error', () => {})
+const add = (kind) => pool.query('INSERT INTO notes (kind) VALUES ($1)', [kind]).catch(() => {})
+require('express')()
+  .post('/note', async (_, answer) => answer.json({ saved: !!await add('note') }))
+  .post('/quote', (_, answer) => answer.json({ cents: 5 }))
+  .post('/export', (_, answer) => { setTimeout(add, 600, 'export'); answer.json({}) })
+  .listen(process.env.PORT)`
+	if err := errors.Join(
+		os.WriteFile(filepath.Join(p.dir, "src/server.js"), []byte(server), 0o644),
+		os.WriteFile(filepath.Join(p.dir, "notes.sql"), []byte("CREATE TABLE notes (id serial PRIMARY KEY, kind text)"), 0o644),
+	); err != nil {
+		t.Fatal(err)
+	}
+	const calls = `for path in note quote export; do curl -s localhost:$PORT/$path --json {}; done`
+	flags := []string{"--schema", "notes.sql", "--only", "explore", "--route", "POST /quote", "--route", "POST /export"}
+	p.expect(t, "", record(calls, flags...), 5, "POST /quote not tested: it changes nothing", "? POST /export")
 }
 
 func TestACommandThatSendsNothingGetsTheOtherWays(t *testing.T) {

@@ -182,7 +182,7 @@ func TestATaskThatWaitsInAGroupOfAsynqCountsAsLater(t *testing.T) {
 	}
 }
 
-func TestBullIsNamedByItsStructure(t *testing.T) {
+func TestBullIsFoundByItsStructure(t *testing.T) {
 	s, db := started(t)
 	const job = "SET bull:q:id 1\nLPUSH bull:q:wait 1\nHSET bull:q:1 data {} opts {} timestamp 1\n"
 	for commands, want := range map[string]int{
@@ -192,8 +192,21 @@ func TestBullIsNamedByItsStructure(t *testing.T) {
 		"SET bull:q:id 1\nLPUSH bull:q:wait 1\nSET bull:q:1 a\nSET bull:q:failed 2": 0,
 	} {
 		send(t, db, "FLUSHDB\n"+commands)
-		if got := tracked(t, s).Gaps().Unsupported; len(got) != want {
-			t.Errorf("%q: %q", commands, got)
+		if got := tracked(t, s).Uses(); len(got) != want || want > 0 && got[0].Name != "Bull" {
+			t.Errorf("%q: %v", commands, got)
 		}
+	}
+}
+
+func TestTheRetriesOfBullDoNotWait(t *testing.T) {
+	s, db := started(t)
+	const inAnAge = "9000000000000000"
+	send(t, db, "SET bull:q:id 2\nSET bull:q:stalled-check 1\nSET bull:q:limiter 5\nHSET bull:q:1 attemptsMade 1\n"+
+		"ZADD bull:q:delayed "+inAnAge+" 1 "+inAnAge+" 2 1 repeat:a:1")
+	jobs := tracked(t, s)
+	backlog := jobs.Backlog(t.Context())
+	waiting, limited := db.LRange(t.Context(), "bull:q:wait", 0, -1).Val(), db.Exists(t.Context(), "bull:q:limiter").Val()
+	if backlog != 1 || !slices.Equal(waiting, []string{"1"}) || limited > 0 || len(jobs.Gaps().Later) != 1 {
+		t.Errorf("%d jobs, of which %q wait; %+v", backlog, waiting, jobs.Gaps())
 	}
 }

@@ -41,8 +41,8 @@ func lacksOf(t target.Target) (lacks []lack) {
 	return lacks
 }
 
-// dataPassword is the variable for the password in the field data.
-const dataPassword = "IDEMSTORM_DATA_PASSWORD"
+// devPassword is the variable for the password that the service has sent. Those of --data have other names.
+const devPassword = "IDEMSTORM_DEV_PASSWORD"
 
 // ownDatabase is the lack of the database that data: dev has not found in the settings.
 func ownDatabase(u url.URL) lack {
@@ -51,7 +51,7 @@ func ownDatabase(u url.URL) lack {
 	u.User = url.User(u.User.Username())
 	entry := u.String()
 	if l.password != "" {
-		entry = strings.Replace(entry, "@", ":${"+dataPassword+"}@", 1)
+		entry = strings.Replace(entry, "@", ":${"+devPassword+"}@", 1)
 		l.password = strings.TrimPrefix(url.UserPassword("", l.password).String(), ":")
 	}
 	l.fix = verdict.Fix{Field: "data", Value: strconv.Quote(entry), List: true}
@@ -94,7 +94,7 @@ func (t *Test) addLacks() error {
 			return fmt.Errorf("%s: the service %s, after %d other stores; write them all under stores", t.o.File, l.does, mostAdditions)
 		}
 		if l.password != "" {
-			if err := os.Setenv(dataPassword, l.password); err != nil {
+			if err := os.Setenv(devPassword, l.password); err != nil {
 				return err
 			}
 		}

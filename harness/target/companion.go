@@ -11,6 +11,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/target/project"
+
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/launch"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/seal"
 )
@@ -49,7 +51,20 @@ func (t Target) Companion(c Companion, n int, a Addresses, dir string) *Replica 
 	if pause, err := time.ParseDuration(c.Every); err == nil {
 		c.Command = append([]string{"sh", "-c", repeatScript, fmt.Sprintf("%.3f", pause.Seconds())}, c.Command...)
 	}
+	if c.Found && c.Compose == "" {
+		t = t.forFound()
+	}
 	return t.process("companions."+c.Name, c, n, a, dir)
+}
+
+// forFound is the target for a command that was found in the project. The user could not write variables before it, so
+// it gets those that the start command sets with env.
+func (t Target) forFound() Target {
+	env := map[string]string{}
+	maps.Copy(env, t.Start.Env)
+	maps.Copy(env, project.SetBy(t.Start.Command))
+	t.Start.Env = env
+	return t
 }
 
 // process makes a process beside the servers. field describes it in the file.

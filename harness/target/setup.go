@@ -203,6 +203,9 @@ func (t Target) command(ctx context.Context, a Addresses, words []string, port i
 	if err := t.writeFiles(a, fields); err != nil {
 		return nil, err
 	}
+	if t.Schema.Found && slices.Equal(words, t.Schema.Command) || t.Reset.Found && slices.Equal(words, t.Reset.Command) {
+		t = t.forFound()
+	}
 	maps.Copy(fields, values)
 	filled := make([]string, len(words))
 	for i, word := range words {

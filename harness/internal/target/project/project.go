@@ -48,6 +48,21 @@ func Environ(command []string) []string {
 	return append(os.Environ(), set...)
 }
 
+// SetBy returns the variables that a command sets with env.
+func SetBy(command []string) map[string]string {
+	set, _ := cutEnv(command)
+	return byName(set)
+}
+
+func byName(assignments []string) map[string]string {
+	values := map[string]string{}
+	for _, assignment := range assignments {
+		name, value, _ := strings.Cut(assignment, "=")
+		values[name] = value
+	}
+	return values
+}
+
 // cutEnv splits a command into what it sets with env, and the rest.
 func cutEnv(command []string) (set, rest []string) {
 	if len(command) == 0 || filepath.Base(command[0]) != "env" {
@@ -65,11 +80,7 @@ func Read(dir string, environ []string) Project {
 	if whole, err := filepath.Abs(dir); err == nil {
 		p.Dir = whole
 	}
-	inherited := map[string]string{}
-	for _, assignment := range environ {
-		name, value, _ := strings.Cut(assignment, "=")
-		inherited[name] = value
-	}
+	inherited := byName(environ)
 	p.Sources = []Source{{Name: Environment, Values: inherited}}
 	files := variables.EnvFiles(p.Dir)
 	for _, name := range usualEnvFiles {

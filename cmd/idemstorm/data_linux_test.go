@@ -175,6 +175,10 @@ func TestTheMigrationsAndSeedsOfAProjectAreFound(t *testing.T) {
 				"Makefile": "db-migrate:\n\tpsql $$DATABASE_URL -f schema.sql\nseed:\n\tpsql $$DATABASE_URL -c \"INSERT INTO names VALUES ('ann')\"\n",
 			},
 		},
+		"a named seed that needs the tables": {
+			env: "OBSTACLE=row", flags: "--seed-with rows.sql", saves: []string{`schema: {file: "schema.sql"}`},
+			files: map[string]string{"server.js": string(server), "schema.sql": dialledTable + refusingTables, "rows.sql": "INSERT INTO names VALUES ('ann')"},
+		},
 		"a start that needs the tables, and a command that fails": {
 			env: "WIPE=1", files: map[string]string{"Makefile": "db-migrate:\n\tfalse\n"}, saves: []string{`schema: {file: "schema.sql"}`},
 		},

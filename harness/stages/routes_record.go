@@ -162,7 +162,7 @@ func (t *Test) recordWithTables(ctx context.Context, names record.Names) (record
 		}
 		heard, tableless, failed = t.recordOn(ctx, t.o.Target, names)
 	}
-	if len(heard.Kept) > 0 || !tableless && !errors.Is(failed, process.ErrNotReady) {
+	if len(heard.Kept) > 0 || !tableless && !preflight.MayLackTables(failed) {
 		return heard, failed
 	}
 	for repair, with := range preflight.Migrations(t.o.Target) {

@@ -55,9 +55,14 @@ type migrationSearch struct {
 	repaired func([]Repair) // see Listener
 }
 
-// afterStart is run for a service that did not start. It returns that error with the hint.
+// MayLackTables reports whether migrations may end the error of a testbed: its service did not start, or a seed has missed a table.
+func MayLackTables(err error) bool {
+	return errors.Is(err, process.ErrNotReady) || err != nil && namesMissingTable.MatchString(err.Error())
+}
+
+// afterStart is run for a testbed that did not open. It returns that error with the hint.
 func (s migrationSearch) afterStart(ctx context.Context, err error) error {
-	if !errors.Is(err, process.ErrNotReady) {
+	if !MayLackTables(err) {
 		return err
 	}
 	if _, hint := s.run(ctx); hint != "" {

@@ -16,14 +16,21 @@ func TestALongClaimIsAgedInTheStore(t *testing.T) {
 	p.run("check out", 0, "Assumed: a claim ends by its times")
 }
 
-// No line of the file says how long a claim lasts, or what 409 means.
+// No line of the file says how long a claim lasts, or what 409 means. The time that the ageing itself takes is no lifetime.
 func TestAClaimOfUnknownLengthIsAgedForAStalledRequest(t *testing.T) {
-	p := newProject(t, "CLAIM=60s")
+	p := newProject(t, "CLAIM=60s HABIT=slow-refusal")
 	p.test(order, "--skip answers,variations,race,fail-open", 0, "✓ stalled-worker")
 	stalled, err := os.ReadFile(p.dir + "/out/stalled-worker/result.json")
 	if err != nil || !strings.Contains(string(stalled), "a claim ends by its times") {
-		t.Errorf("the stalled request has really waited: %v\n%s", err, stalled)
+		t.Errorf("no retry has taken over an aged claim: %v\n%s", err, stalled)
 	}
+}
+
+func TestARetryThatNeverTakesOverIsNamed(t *testing.T) {
+	p := newProject(t, "CLAIM=1h")
+	p.write("idemstorm.yaml", "version: 4\nstart: {command: [node, server.js], downloads: false}\nschema: {file: schema.sql}\n"+
+		"request: {path: /payouts}\nlock_lifetime: 1s\nrewind: stores\n")
+	p.run("test --verbose --only stalled-worker --time 1h", 0, "Not checked: a request that goes on after its claim has expired")
 }
 
 func TestALateCommitIsFoundWithAnAgedClaimAndConfirmedWithARealOne(t *testing.T) {

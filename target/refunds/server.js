@@ -70,6 +70,7 @@ async function claimAndDo(key, work) {
   [key, owner, process.env.CLAIM ?? '1s']);
   if (!claim.rowCount) {
     const [{ done }] = (await pool.query('SELECT done FROM claims WHERE key = $1', [key])).rows;
+    if (habit === 'slow-refusal') await pool.query('SELECT pg_sleep(0.15)');
     return done ? [201, { paid: 4000 }] : [409, { error: 'in progress' }];
   }
   return transaction(async (db) => {

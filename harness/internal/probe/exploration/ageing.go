@@ -60,7 +60,7 @@ func (x *Exploration) ageClaim(ctx context.Context, c explore.Case, play explore
 	if x.ages = !x.isOpen(play); x.ages {
 		x.hasAged = true
 		if habit.Of(x.bed.Target).ClaimsAge.Store(true); told.Status/100 == 4 {
-			service.NoteTakeover(x.bed.Target, max(age+time.Duration(told.DoneNS), service.Takeover(x.bed.Target)))
+			service.NoteTakeover(x.bed.Target, age+time.Duration(told.DoneNS))
 		}
 	}
 	return play

@@ -35,10 +35,10 @@ func (x *crashRun) expectClaims(stated time.Duration) {
 	}
 }
 
-// noteClaim learns how long claims last from a key that has settled.
+// noteClaim learns how long claims last from a key that has settled in real time.
 func (x *crashRun) noteClaim(plays []explore.Play) {
 	sent := plays[0].Sent
-	if last := len(sent) - 1; last > 2 && x.claimLasts == 0 && x.succeeded(plays[0]) {
+	if last := len(sent) - 1; last > 2 && !x.aged && x.claimLasts == 0 && x.succeeded(plays[0]) {
 		if took := time.Duration(sent[last].DoneNS - sent[1].SentNS); took >= x.slowClaim() {
 			if x.claimLasts = took; sent[last-1].Status/100 == 4 {
 				service.NoteTakeover(x.bed.Target, time.Duration(sent[last].DoneNS-sent[0].SentNS))

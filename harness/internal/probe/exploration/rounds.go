@@ -3,6 +3,7 @@ package exploration
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -70,10 +71,14 @@ func StallInRounds(ctx context.Context, x *Exploration, lifetime time.Duration, 
 	places := slices.Compact([]int{claimed[0], claimed[len(claimed)/2], claimed[len(claimed)-1]})
 	const story = "The first attempt was held until its claim had expired and a retry had taken over. Then it went on."
 	x.ages = ages
+	keptOut := 0 // rounds in which the retry was still told to wait at the end
 	play := func(s explore.Scenario, n int) (schedule.Outcome, error) {
 		run, err := x.stall(ctx, s, places[n], lifetime+recoveryBeyond)
 		if err != nil {
 			return schedule.Outcome{}, err
+		}
+		if run.keptOut {
+			keptOut++
 		}
 		run.plays[0].Passed = true // it may give up, since it has lost its claim
 		return s.Judge(ctx, run.c, run.plays)
@@ -86,15 +91,19 @@ func StallInRounds(ctx context.Context, x *Exploration, lifetime time.Duration, 
 		}
 		return outcome, err
 	})
-	r.Stalled = true
+	if r.Stalled = true; keptOut > 0 {
+		r.NotChecked = append(r.NotChecked, fmt.Sprintf("a request that goes on after its claim has expired: its retry was still told to wait after %s. "+
+			"If a claim lasts longer, state that in lock_lifetime", (lifetime+recoveryBeyond).Round(time.Second)))
+	}
 	return r, err
 }
 
 // stalled is a request that was held, and its retries.
 type stalled struct {
-	c                explore.Case
-	plays            []explore.Play
-	held, toldToWait bool
+	c                   explore.Case
+	plays               []explore.Play
+	held                bool
+	toldToWait, keptOut bool // the first retry, and the last one, had no final answer while the request was held
 }
 
 // stall lets a request take some steps, and retries it at another process for some time.
@@ -132,6 +141,7 @@ func (x *Exploration) stall(ctx context.Context, s explore.Scenario, steps int, 
 			if x.awaitRetries(retried, during, &isAgeing); retried.Err() != nil {
 				retrying.Wait()
 				out.toldToWait = !x.retryClient().Final(retries.Sent[0])
+				out.keptOut = !x.retryClient().Final(retries.Sent[len(retries.Sent)-1])
 			}
 		}
 		if err = run.Release(m.Held[0]); errors.Is(err, explore.ErrDiverged) { // the request has given that step up

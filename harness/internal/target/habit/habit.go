@@ -14,7 +14,7 @@ type Habits struct {
 	UsesSQL        atomic.Bool          // a consumer was seen to connect to such a database
 	Port           atomic.Int64         // on which the servers listen in place of the given one; see launch.Spec.Found
 	EffectsWithin  Value[time.Duration] // how long its late work is awaited
-	Takeover       Value[time.Duration] // after which a retry has taken over a key
+	Takeover       atomic.Int64         // the nanoseconds after which a retry has taken over a key
 	ClaimsAge      atomic.Bool          // a retry has taken over a key whose times the test had set back
 	NothingFollows atomic.Bool          // its answer promises work, and the longest wait has shown none
 	NoOldWork      atomic.Bool          // a start on the copied data has changed nothing

@@ -71,6 +71,8 @@ func (s *scheduler) mayBegin(awaited, n int) bool {
 		return true
 	case stage.Demand == probe.Crashes && s.pending(probe.Crashes, n) && !(s.wide && stage.Name == probe.Compete): // it can have that testbed afterwards
 		return false
+	case s.startsSlowly && s.shares() && !stage.Demand.Explores() && s.runs(probe.SendsFew): // that testbed is free before another one would be open
+		return false
 	case !s.pending(probe.Searches, n):
 		return true
 	case s.wide:
@@ -100,6 +102,16 @@ func (s *scheduler) running() (n int) {
 		}
 	}
 	return n
+}
+
+// runs reports whether a stage with a demand runs.
+func (s *scheduler) runs(d probe.Demand) bool {
+	for i, stage := range s.plan {
+		if stage.Demand == d && s.states[i].runs() {
+			return true
+		}
+	}
+	return false
 }
 
 // pending reports whether a stage with a demand, before the n-th, has not ended.

@@ -31,19 +31,20 @@ func TestWhichStagesBegin(t *testing.T) {
 		given  func(*scheduler)
 		begin  string
 	}{
-		"the check runs alone":                     {"check explore race", nil, "check"},
-		"unless the service mostly waits":          {"check:running explore race crash-points", func(s *scheduler) { s.overlapWaits(3) }, "explore crash-points"},
-		"a search has its first orders to itself":  {"check:passed explore answers race", nil, "explore"},
-		"then a stage with few requests joins it":  {"check:passed explore:under-way race answers", nil, "answers"},
-		"but not if the service starts slowly":     {"explore:under-way answers", func(s *scheduler) { s.startsSlowly = true }, ""},
-		"nor if it needs a testbed of its own":     {"explore:under-way answers", func(s *scheduler) { s.misled = mostMisled }, ""},
-		"a wide test runs all but a second search": {"explore:running pair-1 race storm errors", (*scheduler).widen, "race storm"},
-		"the urgent stages begin first":            {"explore:passed storm race crash-points", nil, "crash-points race"},
-		"one at a time, the plan decides":          {"explore:passed storm race crash-points", (*scheduler).takeTurns, "storm"},
-		"early acknowledgements put crashes first": {"check:passed explore crash-points race", (*scheduler).crashFirst, "crash-points"},
-		"a lesser result keeps no stage waiting":   {"race:running storm:not-passed errors", nil, "errors"},
-		"no later stage follows the end":           {"race storm:ended-test errors", nil, "race"},
-		"unless all are to run":                    {"race storm:ended-test errors", func(s *scheduler) { s.all = true }, "race errors"},
+		"the check runs alone":                      {"check explore race", nil, "check"},
+		"unless the service mostly waits":           {"check:running explore race crash-points", func(s *scheduler) { s.overlapWaits(3) }, "explore crash-points"},
+		"a search has its first orders to itself":   {"check:passed explore answers race", nil, "explore"},
+		"then a stage with few requests joins it":   {"check:passed explore:under-way race answers", nil, "answers"},
+		"but not if the service starts slowly":      {"explore:under-way answers", func(s *scheduler) { s.startsSlowly = true }, ""},
+		"nor if it needs a testbed of its own":      {"explore:under-way answers", func(s *scheduler) { s.misled = mostMisled }, ""},
+		"a slow start is not paid for a short wait": {"explore:passed answers:running race", func(s *scheduler) { s.startsSlowly = true }, ""},
+		"a wide test runs all but a second search":  {"explore:running pair-1 race storm errors", (*scheduler).widen, "race storm"},
+		"the urgent stages begin first":             {"explore:passed storm race crash-points", nil, "crash-points race"},
+		"one at a time, the plan decides":           {"explore:passed storm race crash-points", (*scheduler).takeTurns, "storm"},
+		"early acknowledgements put crashes first":  {"check:passed explore crash-points race", (*scheduler).crashFirst, "crash-points"},
+		"a lesser result keeps no stage waiting":    {"race:running storm:not-passed errors", nil, "errors"},
+		"no later stage follows the end":            {"race storm:ended-test errors", nil, "race"},
+		"unless all are to run":                     {"race storm:ended-test errors", func(s *scheduler) { s.all = true }, "race errors"},
 	} {
 		s := planned(c.stages)
 		if c.given != nil {

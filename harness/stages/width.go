@@ -41,10 +41,10 @@ func moreAtOnce(t target.Target, s preflight.Serving) int {
 	return min(more, mostMore)
 }
 
-// waitsWhenShort reports whether a short test still waits much: for the outages of a consumer, or for a handler that
-// takes as long as a start.
+// waitsWhenShort reports whether a short test still waits much: for the outages of a consumer, for the jobs of a worker,
+// or for a handler that takes as long as a start.
 func waitsWhenShort(t target.Target, s preflight.Serving) bool {
-	return t.Consumes() || waitsOfPoint*s.RequestTook > s.StartTook
+	return t.Consumes() || len(t.Companions) > 0 || waitsOfPoint*s.RequestTook > s.StartTook
 }
 
 // width is how many stages may run side by side. Each has its own processes and stores, but two would meet in whatever

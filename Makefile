@@ -27,8 +27,12 @@ export GOFLAGS := $(strip $(GOFLAGS) -trimpath)
 
 # Nearly every test starts servers, and waits for them now and then. One package more than there are processors, with two tests at a time, keeps them busy.
 # Packages start in this order: the slowest ones first, so that none of them is left over at the end.
-SLOW := ./harness/internal/live ./cmd/idemstorm ./target/duplicates ./target/refunds ./target/services ./target/examples ./target/frameworks ./harness/explore ./harness/postgres ./reports
+SLOW := ./cmd/idemstorm ./harness/internal/live ./target/duplicates ./target/services ./harness/internal/quick ./target/refunds ./target/jobs ./target/earned \
+  ./target/frameworks ./target/api ./target/consumers ./target/examples ./harness/explore ./harness/postgres ./reports
 PACKAGES ?= $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 1)))
+
+# The limit ends a package that hangs. A busy machine must not reach it.
+TEST = $(GO) test -vet=off -timeout 3h
 
 # Compilers, linters and most processes of the tests live for seconds: with a larger heap, they spend a fifth less of the processors.
 test check mistakes consumers: export GOGC ?= 400
@@ -57,7 +61,7 @@ not-run:
 
 .PHONY: every-test
 every-test:
-	$(GO) test -vet=off -p $(PACKAGES) -parallel 2 -timeout 60m $(SLOW) ./...
+	$(TEST) -p $(PACKAGES) -parallel 2 $(SLOW) ./...
 
 # These wait more than they compute: they run beside the other tests, one after another.
 .PHONY: alongside
@@ -67,20 +71,20 @@ alongside:
 .PHONY: mysql
 mysql: mysql-protocol ## what the other tests do with MariaDB, with MySQL's own server
 	@programs=$$($(NEED_CONDA) mysqld mysql-server mysql-client); export PATH="$$programs:$$PATH"; \
-	  $(GO) test -vet=off -run 'TheAnomaliesOfMariaDB|OnMariaDBIsStormed' ./harness/internal/live
+	  $(TEST) -run 'TheAnomaliesOfMariaDB|OnMariaDBIsStormed' ./harness/internal/live
 
 # The quick part belongs to every test where MySQL can be had: Debian has no package of it.
 .PHONY: mysql-protocol
 mysql-protocol:
 	@if programs=$$($(NEED_CONDA) mysqld mysql-server mysql-client); then export PATH="$$programs:$$PATH"; \
-	  $(GO) test -vet=off ./harness/mysql ./harness/wire/mysql ./harness/snapshot ./harness/internal/change/capture ./harness/internal/store/mysql; \
-	  $(GO) test -vet=off -run 'MySQL|LoopbackOnly' ./harness/explore ./harness/testbed ./harness/internal/store/drivers; \
+	  $(TEST) ./harness/mysql ./harness/wire/mysql ./harness/snapshot ./harness/internal/change/capture ./harness/internal/store/mysql; \
+	  $(TEST) -run 'MySQL|LoopbackOnly' ./harness/explore ./harness/testbed ./harness/internal/store/drivers; \
 	else $(call missing,MySQL); fi
 
 .PHONY: mongo
 mongo: ## services on MongoDB, where it can be had
 	@if programs=$$($(NEED_CONDA) mongod mongodb); then export PATH="$$programs:$$PATH"; \
-	  $(GO) test -vet=off -tags mongo -run MongoDB ./harness/internal/live ./harness/internal/change/capture ./harness/internal/store/drivers; \
+	  $(TEST) -tags mongo -run MongoDB ./harness/internal/live ./harness/internal/change/capture ./harness/internal/store/drivers; \
 	else $(call missing,MongoDB); fi
 
 .PHONY: stores
@@ -99,8 +103,8 @@ race: ## every test under the race detector
 
 .PHONY: race-core
 race-core: ## the proxies, the load generator and the explorer's scheduler under the race detector; part of make test
-	$(GO) test -race -vet=off -skip LogInsWithAPluginSwitch ./harness/wire/... ./harness/loadgen ./harness/internal/trigger/http1 ./harness/stages ./harness/internal/testbed/pool
-	$(GO) test -race -vet=off -run 'OneStatementTransactionsAreExplored|WaitsInTheDatabase|RequestsOfOneProcess|ManyWorkersFind' ./harness/explore
+	$(TEST) -race -skip LogInsWithAPluginSwitch ./harness/wire/... ./harness/loadgen ./harness/internal/trigger/http1 ./harness/stages ./harness/internal/testbed/pool
+	$(TEST) -race -run 'OneStatementTransactionsAreExplored|WaitsInTheDatabase|RequestsOfOneProcess|ManyWorkersFind' ./harness/explore
 
 .PHONY: examples
 examples: ## test the published libraries of docs/results/third-party.md, also those that take long to install

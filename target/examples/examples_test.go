@@ -18,7 +18,7 @@ import (
 
 const (
 	document = "../../docs/results/third-party.md"
-	within   = 15 * time.Minute // for one command, also on a busy machine
+	within   = time.Hour // for one command, also on a busy machine
 
 	// patient makes the explorer wait for a statement that a busy machine delays.
 	patient = " --quiet-after 3m"

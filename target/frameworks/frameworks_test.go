@@ -18,7 +18,7 @@ import (
 
 const (
 	page   = "../../docs/guides/frameworks.md"
-	within = 15 * time.Minute // for one command, also on a busy machine
+	within = time.Hour // for one command, also on a busy machine
 )
 
 func TestEachRightEndpointIsCleanAndEachUsualMistakeIsFound(t *testing.T) {

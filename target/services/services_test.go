@@ -18,7 +18,7 @@ import (
 )
 
 // within bounds one command, also on a busy machine.
-const within = 10 * time.Minute
+const within = time.Hour
 
 // Few keys are enough here, and one mistake for each way of finding it and each invariant. make zoo tests the others.
 func TestEachMistakeIsFoundForItsReasonAndTheRightServicesAreClean(t *testing.T) {

@@ -8,11 +8,17 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync"
 	"syscall"
 )
 
 // Build returns the program's path: bin/test/idemstorm of the repository, which Git ignores. go build leaves a file alone that is up to date.
-func Build() (path string, err error) {
+func Build() (path string, err error) { return built() }
+
+// built spares all further tests of a package the second or two in which go build finds that out.
+var built = sync.OnceValues(build)
+
+func build() (path string, err error) {
 	module, err := exec.Command("go", "env", "GOMOD").Output()
 	if err != nil {
 		return "", fmt.Errorf("find the repository: %w", err)
@@ -25,9 +31,9 @@ func Build() (path string, err error) {
 	}
 	defer func() { err = errors.Join(err, lock.Close()) }()
 	path = filepath.Join(dir, "idemstorm")
-	build := exec.Command("go", "build", "-ldflags=-s -w", "-o", path, "./cmd/idemstorm") // without tables for debuggers it links faster
-	build.Dir = root
-	if out, err := build.CombinedOutput(); err != nil {
+	cmd := exec.Command("go", "build", "-ldflags=-s -w", "-o", path, "./cmd/idemstorm") // without tables for debuggers it links faster
+	cmd.Dir = root
+	if out, err := cmd.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("build idemstorm for the tests: %w\n%s", err, out)
 	}
 	return path, nil

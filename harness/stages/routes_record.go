@@ -12,13 +12,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
-
 	"github.com/goccy/go-yaml"
 
 	"github.com/idemstorm/idemstorm/harness/combined"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/preflight"
 	"github.com/idemstorm/idemstorm/harness/internal/record"
+	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
 	"github.com/idemstorm/idemstorm/harness/internal/target/openapi"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/pool"
 	"github.com/idemstorm/idemstorm/harness/process"

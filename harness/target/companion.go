@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/target/project"
-
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/launch"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/seal"
 )

@@ -26,11 +26,14 @@ func TestAClaimOfUnknownLengthIsAgedForAStalledRequest(t *testing.T) {
 	}
 }
 
-func TestARetryThatNeverTakesOverIsNamed(t *testing.T) {
+func TestAStalledRequestWithoutATakeoverIsNoPassedStage(t *testing.T) {
 	p := newProject(t, "CLAIM=1h")
 	p.write("idemstorm.yaml", "version: 4\nstart: {command: [node, server.js], downloads: false}\nschema: {file: schema.sql}\n"+
 		"request: {path: /payouts}\nlock_lifetime: 1s\nrewind: stores\n")
-	p.run("test --verbose --only stalled-worker --time 1h", 0, "Not checked: a request that goes on after its claim has expired")
+	p.run("test --only explore,stalled-worker --time 1h --out out", 0)
+	if report, err := os.ReadFile(p.dir + "/out/report.html"); !strings.Contains(string(report), "no retry took over the key of a held request") {
+		t.Errorf("the report does not leave the stage out: %v", err)
+	}
 }
 
 func TestALateCommitIsFoundWithAnAgedClaimAndConfirmedWithARealOne(t *testing.T) {

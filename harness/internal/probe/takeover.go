@@ -2,6 +2,7 @@ package probe
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"time"
 
@@ -11,6 +12,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/verdict"
 	"github.com/idemstorm/idemstorm/harness/workload"
 	"github.com/idemstorm/idemstorm/scenarios"
 )
@@ -27,11 +29,18 @@ func lacksOnlyLifetime(s scenarios.Scenario, t target.Target) bool {
 
 func (t *Test) hasSeenTakeover() bool { return service.Takeover(t.Target) > 0 }
 
-// stallInRounds holds one request at a time, whose claim lasts for at most lifetime.
+// stallInRounds holds one request at a time, whose claim lasts for at most lifetime. Without a takeover, its stage is left out.
 func (t *Test) stallInRounds(ctx context.Context, turn *Turn, lifetime time.Duration) error {
-	return t.inRounds(ctx, turn, CrashPoints+","+turn.Name, func(ctx context.Context, x *exploration.Exploration) (schedule.Result, error) {
-		return exploration.StallInRounds(ctx, x, lifetime, t.Short)
+	keptOut := false
+	err := t.inRounds(ctx, turn, CrashPoints+","+turn.Name, func(ctx context.Context, x *exploration.Exploration) (r schedule.Result, err error) {
+		r, keptOut, err = exploration.StallInRounds(ctx, x, lifetime, t.Short)
+		return r, err
 	})
+	if err == nil && keptOut && turn.Orders.Exit() == verdict.ExitHeld {
+		turn.Orders, turn.LeftOut = nil, true
+		turn.NotRun = fmt.Sprintf("no retry took over the key of a held request; if its claim lasts longer than %s, write that under lock_lifetime", lifetime.Round(time.Second))
+	}
+	return err
 }
 
 // afterTakeover runs such a scenario with the time that the crash points have seen.

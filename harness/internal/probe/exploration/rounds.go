@@ -3,7 +3,6 @@ package exploration
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -49,17 +48,18 @@ func RaceInRounds(ctx context.Context, x *Exploration) (schedule.Result, error) 
 }
 
 // StallInRounds holds a request at its steps until a retry has taken its key over, and then lets it go on. A claim
-// lasts for at most lifetime. With ages, the rounds wait for that only to confirm a finding.
-func StallInRounds(ctx context.Context, x *Exploration, lifetime time.Duration, ages bool) (schedule.Result, error) {
+// lasts for at most lifetime. With ages, the rounds wait for that only to confirm a finding. keptOut says that in each
+// round the retry was still told to wait at the end, so that no round has shown what it is for.
+func StallInRounds(ctx context.Context, x *Exploration, lifetime time.Duration, ages bool) (_ schedule.Result, keptOut bool, _ error) {
 	s, err := x.Scenario()
 	if err != nil {
-		return schedule.Result{}, err
+		return schedule.Result{}, false, err
 	}
 	var claimed []int // the steps before which a retry is told to wait
 	for step, more := 1, true; more; step += 1 + step/closeSteps {
 		run, err := x.stall(ctx, s, step, 0)
 		if err != nil {
-			return schedule.Result{}, err
+			return schedule.Result{}, false, err
 		}
 		if more = run.held; run.toldToWait {
 			claimed = append(claimed, step)
@@ -70,16 +70,13 @@ func StallInRounds(ctx context.Context, x *Exploration, lifetime time.Duration, 
 	}
 	places := slices.Compact([]int{claimed[0], claimed[len(claimed)/2], claimed[len(claimed)-1]})
 	const story = "The first attempt was held until its claim had expired and a retry had taken over. Then it went on."
-	x.ages = ages
-	keptOut := 0 // rounds in which the retry was still told to wait at the end
+	x.ages, keptOut = ages, true
 	play := func(s explore.Scenario, n int) (schedule.Outcome, error) {
 		run, err := x.stall(ctx, s, places[n], lifetime+recoveryBeyond)
 		if err != nil {
 			return schedule.Outcome{}, err
 		}
-		if run.keptOut {
-			keptOut++
-		}
+		keptOut = keptOut && run.keptOut
 		run.plays[0].Passed = true // it may give up, since it has lost its claim
 		return s.Judge(ctx, run.c, run.plays)
 	}
@@ -91,11 +88,8 @@ func StallInRounds(ctx context.Context, x *Exploration, lifetime time.Duration, 
 		}
 		return outcome, err
 	})
-	if r.Stalled = true; keptOut > 0 {
-		r.NotChecked = append(r.NotChecked, fmt.Sprintf("a request that goes on after its claim has expired: its retry was still told to wait after %s. "+
-			"If a claim lasts longer, state that in lock_lifetime", (lifetime+recoveryBeyond).Round(time.Second)))
-	}
-	return r, err
+	r.Stalled = true
+	return r, keptOut, err
 }
 
 // stalled is a request that was held, and its retries.

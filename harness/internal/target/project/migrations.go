@@ -13,7 +13,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/target/variables"
 )
 
-// Migration is a way in which the project creates its tables: SQL files, or a command. Only names suggest that.
+// Migration is a way in which the project creates its tables: SQL files, or a command. Nothing has proved that.
 type Migration struct{ File, Command string }
 
 var (
@@ -62,7 +62,8 @@ func (p Project) Migrations(server []string) (list []Migration) {
 		}
 	}
 	var schemas []Migration
-	for _, file := range p.sqlFiles() {
+	files := p.sqlFiles()
+	for _, file := range files {
 		switch m := inMigrations.FindStringSubmatch(file); {
 		case m != nil && !slices.Contains(list, Migration{File: m[1]}):
 			list = append(list, Migration{File: m[1]})
@@ -70,7 +71,21 @@ func (p Project) Migrations(server []string) (list []Migration) {
 			schemas = append(schemas, Migration{File: file})
 		}
 	}
-	return append(list, schemas...)
+	if list = append(list, schemas...); len(list) > 0 {
+		return list
+	}
+	// Among several files, we would have to guess which one has the constraints of today.
+	if files = slices.DeleteFunc(files, func(file string) bool { return !p.createsTables(file) }); len(files) == 1 {
+		return []Migration{{File: files[0]}}
+	}
+	return nil
+}
+
+var createsTable = regexp.MustCompile(`(?im)^\s*create\s+table\s`)
+
+func (p Project) createsTables(file string) bool {
+	text, _ := variables.ReadText(filepath.Join(p.Dir, file)) // a file that cannot be read proposes nothing
+	return createsTable.MatchString(text)
 }
 
 func (p Project) has(pattern string) bool {

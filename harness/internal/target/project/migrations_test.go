@@ -2,6 +2,7 @@ package project
 
 import (
 	"os"
+	"path/filepath"
 	"slices"
 	"testing"
 	"testing/fstest"
@@ -31,5 +32,24 @@ func TestMigrationsAreFoundInScriptsToolsAndFolders(t *testing.T) {
 	}
 	if got := (Project{Dir: dir}).Migrations([]string{"uv", "run", "gunicorn"}); !slices.Equal(got, want) {
 		t.Errorf("%q, want %q", got, want)
+	}
+}
+
+func TestTheOnlyFileThatCreatesTablesNeedsNoUsualName(t *testing.T) {
+	dir := t.TempDir()
+	for _, c := range []struct {
+		file, text string
+		want       []Migration
+	}{
+		{"report.sql", "SELECT 1 -- create table later", nil},
+		{"shop.sql", "CREATE TABLE orders ();", []Migration{{File: "shop.sql"}}},
+		{"old.sql", "create table orders ();", nil},
+	} {
+		if err := os.WriteFile(filepath.Join(dir, c.file), []byte(c.text), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		if got := (Project{Dir: dir}).Migrations(nil); !slices.Equal(got, c.want) {
+			t.Errorf("with %s: %q, want %q", c.file, got, c.want)
+		}
 	}
 }

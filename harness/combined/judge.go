@@ -101,7 +101,11 @@ func (v *Verdict) askAboutWhole(stages []Stage, tried bool) {
 		}
 	}
 	if !tried && len(v.Questions) == 0 {
-		v.Questions = []Question{{Question: verdict.Question{Kind: verdict.Unfinished, Text: "no stage has tested anything"}}}
+		text := "no stage has tested anything"
+		if at := slices.IndexFunc(stages, func(s Stage) bool { return s.LeftOut && !s.Skipped }); at >= 0 {
+			text += "; " + stages[at].Name + ": " + stages[at].NotRun
+		}
+		v.Questions = []Question{{Question: verdict.Question{Kind: verdict.Unfinished, Text: text}}}
 	}
 }
 

@@ -30,10 +30,7 @@ func TestAStalledRequestWithoutATakeoverIsNoPassedStage(t *testing.T) {
 	p := newProject(t, "CLAIM=1h")
 	p.write("idemstorm.yaml", "version: 4\nstart: {command: [node, server.js], downloads: false}\nschema: {file: schema.sql}\n"+
 		"request: {path: /payouts}\nlock_lifetime: 1s\nrewind: stores\n")
-	p.run("test --only explore,stalled-worker --time 1h --out out", 0)
-	if report, err := os.ReadFile(p.dir + "/out/report.html"); !strings.Contains(string(report), "no retry took over the key of a held request") {
-		t.Errorf("the report does not leave the stage out: %v", err)
-	}
+	p.run("test --only stalled-worker --time 1h", 5, "no retry took over the key of a held request")
 }
 
 func TestALateCommitIsFoundWithAnAgedClaimAndConfirmedWithARealOne(t *testing.T) {

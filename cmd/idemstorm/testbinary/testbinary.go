@@ -15,7 +15,7 @@ import (
 // Build returns the program's path: bin/test/idemstorm of the repository, which Git ignores. go build leaves a file alone that is up to date.
 func Build() (path string, err error) { return built() }
 
-// built spares all further tests of a package the second or two in which go build finds that out.
+// built runs go build once for all tests of a package. Even a build with nothing to do takes time, under a shared lock.
 var built = sync.OnceValues(build)
 
 func build() (path string, err error) {

@@ -48,8 +48,8 @@ func RaceInRounds(ctx context.Context, x *Exploration) (schedule.Result, error) 
 }
 
 // StallInRounds holds a request at its steps until a retry has taken its key over, and then lets it go on. A claim
-// lasts for at most lifetime. With ages, the rounds wait for that only to confirm a finding. keptOut says that in each
-// round the retry was still told to wait at the end, so that no round has shown what it is for.
+// lasts for at most lifetime. With ages, the rounds wait for that only to confirm a finding. keptOut is true if no retry
+// took over in any round.
 func StallInRounds(ctx context.Context, x *Exploration, lifetime time.Duration, ages bool) (_ schedule.Result, keptOut bool, _ error) {
 	s, err := x.Scenario()
 	if err != nil {

@@ -55,7 +55,7 @@ type migrationSearch struct {
 	repaired func([]Repair) // see Listener
 }
 
-// MayLackTables reports whether migrations may end the error of a testbed: its service did not start, or a seed has missed a table.
+// MayLackTables reports whether a testbed may have failed for lack of tables: its service did not start, or a seed missed one.
 func MayLackTables(err error) bool {
 	return errors.Is(err, process.ErrNotReady) || err != nil && namesMissingTable.MatchString(err.Error())
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/target/variables"
 )
 
-// Migration is a way in which the project creates its tables: SQL files, or a command. Nothing has proved that.
+// Migration is a way in which the project creates its tables: SQL files, or a command. It is a guess until it has run.
 type Migration struct{ File, Command string }
 
 var (

@@ -1,4 +1,4 @@
-# Idemstorm: `make demo` runs the main job, `make check` the quick tests, `make test` the whole test suite.
+# Idemstorm: `make demo` runs the main job, `make test` the quick tests, and `make test-all` the others.
 
 SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
@@ -25,9 +25,9 @@ build: $(BIN) ## build bin/idemstorm
 # Without the paths of this folder in them, compiled packages and the results of linters also serve other clones and worktrees.
 export GOFLAGS := $(strip $(GOFLAGS) -trimpath)
 
-# Nearly every test starts servers, and waits for them now and then. One package more than there are processors, with two tests at a time, keeps them busy.
+# Nearly every test with the tag live starts servers, and waits for them now and then. One package more than there are processors, with two tests at a time, keeps them busy.
 # Packages start in this order: the slowest ones first, so that none of them is left over at the end.
-SLOW := ./cmd/idemstorm ./harness/internal/live ./target/duplicates ./target/services ./harness/internal/quick ./target/refunds ./target/jobs ./target/earned \
+SLOW := ./cmd/idemstorm ./harness/internal/live ./target/duplicates ./target/services ./target/refunds ./target/jobs ./target/earned \
   ./target/frameworks ./target/api ./target/consumers ./target/examples ./harness/explore ./harness/postgres ./reports
 PACKAGES ?= $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 1)))
 
@@ -35,18 +35,28 @@ PACKAGES ?= $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 1)))
 TEST = $(GO) test -vet=off -timeout 3h
 
 # Compilers, linters and most processes of the tests live for seconds: with a larger heap, they spend a fifth less of the processors.
-test check mistakes consumers: export GOGC ?= 400
+test test-all check mistakes consumers: export GOGC ?= 400
 
-test mistakes consumers: export TMPDIR ?= $(shell bash cmd/scripts/temporary)
+test test-all mistakes consumers: export TMPDIR ?= $(shell bash cmd/scripts/temporary)
+
+# Every build tag of the tests. The linters read the files of all.
+TAGS := smoke,live,mongo,bars,checkouts,jobs,large
 
 .PHONY: test
-test: vet ## lint and every test (installs PostgreSQL, Redis, MariaDB, memcached, PgBouncer, web frameworks, chromium and axe-core where they are missing and it may)
+test: ## the main jobs on a real PostgreSQL, which it installs if it is missing, and the tests that need only Go
+	@bash cmd/scripts/need-postgres
+	$(TEST) -tags smoke -count 1 -v ./cmd/idemstorm/smoke
+	$(TEST) ./...
+	@echo "Passed. The linters, and the tests with other servers and languages, take half an hour: make test-all"
+
+.PHONY: test-all
+test-all: vet ## lint, and the tests with the tag live (installs PostgreSQL, Redis, MariaDB, memcached, PgBouncer, web frameworks, chromium and axe-core where they are missing and it may)
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need redis mariadb memcached pgbouncer rabbitmq nats-server node chromium
 	@bash cmd/scripts/need-frameworks
 	@bash cmd/scripts/need-axe
 	@rm -f $(NOT_RUN)
-	@$(MAKE) --no-print-directory -j2 every-test alongside
+	@$(MAKE) --no-print-directory -j2 live-tests alongside
 	@$(MAKE) --no-print-directory not-run
 
 # Debian has neither MySQL nor MongoDB. Where one cannot be installed, CI fails; elsewhere the last line names it.
@@ -59,9 +69,13 @@ missing = if [ -n "$${CI:-}" ]; then echo "CI must test $(1): install it, or mic
 not-run:
 	@if [ -s $(NOT_RUN) ]; then echo "NOT RUN: the tests with $$(xargs < $(NOT_RUN) | sed 's/ / and /g'). Install micromamba to run them."; fi
 
-.PHONY: every-test
-every-test:
-	$(TEST) -p $(PACKAGES) -parallel 2 $(SLOW) ./...
+# Runs the packages that have more test files with the tag than without it. make test covers the others.
+test-files = $(GO) list $(1) -f '{{.ImportPath}} {{.TestGoFiles}} {{.XTestGoFiles}}' ./...
+
+.PHONY: live-tests
+live-tests:
+	@live=$$($(call test-files,-tags live) | grep -vxFf <($(call test-files,)) | cut -d ' ' -f 1); \
+	  $(TEST) -tags live -p $(PACKAGES) -parallel 2 $(SLOW) $$live
 
 # These wait more than they compute: they run beside the other tests, one after another.
 .PHONY: alongside
@@ -71,20 +85,20 @@ alongside:
 .PHONY: mysql
 mysql: mysql-protocol ## what the other tests do with MariaDB, with MySQL's own server
 	@programs=$$($(NEED_CONDA) mysqld mysql-server mysql-client); export PATH="$$programs:$$PATH"; \
-	  $(TEST) -run 'TheAnomaliesOfMariaDB|OnMariaDBIsStormed' ./harness/internal/live
+	  $(TEST) -tags live -run 'TheAnomaliesOfMariaDB|OnMariaDBIsStormed' ./harness/internal/live
 
 # The quick part belongs to every test where MySQL can be had: Debian has no package of it.
 .PHONY: mysql-protocol
 mysql-protocol:
 	@if programs=$$($(NEED_CONDA) mysqld mysql-server mysql-client); then export PATH="$$programs:$$PATH"; \
-	  $(TEST) ./harness/mysql ./harness/wire/mysql ./harness/snapshot ./harness/internal/change/capture ./harness/internal/store/mysql; \
-	  $(TEST) -run 'MySQL|LoopbackOnly' ./harness/explore ./harness/testbed ./harness/internal/store/drivers; \
+	  $(TEST) -tags live ./harness/mysql ./harness/wire/mysql ./harness/snapshot ./harness/internal/change/capture ./harness/internal/store/mysql; \
+	  $(TEST) -tags live -run 'MySQL|LoopbackOnly' ./harness/explore ./harness/testbed ./harness/internal/store/drivers; \
 	else $(call missing,MySQL); fi
 
 .PHONY: mongo
 mongo: ## services on MongoDB, where it can be had
 	@if programs=$$($(NEED_CONDA) mongod mongodb); then export PATH="$$programs:$$PATH"; \
-	  $(TEST) -tags mongo -run MongoDB ./harness/internal/live ./harness/internal/change/capture ./harness/internal/store/drivers; \
+	  $(TEST) -tags live,mongo -run MongoDB ./harness/internal/live ./harness/internal/change/capture ./harness/internal/store/drivers; \
 	else $(call missing,MongoDB); fi
 
 .PHONY: stores
@@ -95,20 +109,20 @@ stores: ## a few tests with the oldest and the newest version of each store. Oth
 
 .PHONY: check
 check: lint ## lint, then the tests that need only Go: for every change
-	@GO="$(GO)" bash cmd/scripts/check
+	$(TEST) ./...
 
 .PHONY: race
 race: ## every test under the race detector
-	$(GO) test -race -timeout 30m ./...
+	$(GO) test -tags live -race -timeout 30m ./...
 
 .PHONY: race-core
-race-core: ## the proxies, the load generator and the explorer's scheduler under the race detector; part of make test
-	$(TEST) -race -skip LogInsWithAPluginSwitch ./harness/wire/... ./harness/loadgen ./harness/internal/trigger/http1 ./harness/stages ./harness/internal/testbed/pool
-	$(TEST) -race -run 'OneStatementTransactionsAreExplored|WaitsInTheDatabase|RequestsOfOneProcess|ManyWorkersFind' ./harness/explore
+race-core: ## the proxies, the load generator and the explorer's scheduler under the race detector; part of make test-all
+	$(TEST) -tags live -race -skip LogInsWithAPluginSwitch ./harness/wire/... ./harness/loadgen ./harness/internal/trigger/http1 ./harness/stages ./harness/internal/testbed/pool
+	$(TEST) -tags live -race -run 'OneStatementTransactionsAreExplored|WaitsInTheDatabase|RequestsOfOneProcess|ManyWorkersFind' ./harness/explore
 
 .PHONY: examples
 examples: ## test the published libraries of docs/results/third-party.md, also those that take long to install
-	$(GO) test -tags large -count 1 -timeout 30m ./target/examples
+	$(GO) test -tags live,large -count 1 -timeout 30m ./target/examples
 
 .PHONY: soak
 FOR ?= 10m
@@ -116,6 +130,11 @@ soak: $(BIN) ## run right servers for a stated time, none may be accused: make s
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need redis pgbouncer
 	$(BIN) soak --for $(FOR)
+
+.PHONY: verdicts
+verdicts: SETS = mistakes zoo jobs consumers rewinds api
+verdicts: ## before a release: mistakes, zoo, jobs, consumers, rewinds and api. It goes on where it stopped, and ends with one table
+	@bash cmd/scripts/verdicts $(SETS)
 
 .PHONY: zoo
 zoo: $(BIN) ## run every broken variant, and every mistake of target/services, against the scenario that must catch it
@@ -133,7 +152,7 @@ zoo: $(BIN) ## run every broken variant, and every mistake of target/services, a
 mistakes: ## idemstorm test with its defaults on every mistake and correct service of target/services. Some of them: make mistakes NAMES='wallet shop-key-cut'
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need node redis
-	$(GO) test -tags bars -count 1 -v -timeout 3h -run TheDefaults ./target/services -names "$(NAMES)" -keep "$(CURDIR)/runs/mistakes" \
+	$(GO) test -tags live,bars -count 1 -v -timeout 3h -run TheDefaults ./target/services -names "$(NAMES)" -keep "$(CURDIR)/runs/mistakes" \
 	  $(if $(RENEW),-renew) $(if $(RECORD),-record "$(CURDIR)/reports/testdata/mistakes")
 
 # The mistakes come from runs/mistakes, so `make mistakes` runs first. Without it: make corpus -o mistakes
@@ -141,7 +160,7 @@ CORRECT := $(addprefix $(CURDIR)/runs/mistakes/,gifts queue shop tickets wallet)
 .PHONY: corpus
 corpus: mistakes ## record anew the facts of correct and broken services, which make check judges without a server
 	rm -rf runs/earned
-	$(GO) test -count 1 ./target/earned -keep "$(CURDIR)/runs/earned"
+	$(GO) test -tags live -count 1 ./target/earned -keep "$(CURDIR)/runs/earned"
 	$(GO) test -count 1 ./harness/internal/rule/corpus \
 	  -correct "$(CORRECT) $$(ls -d "$(CURDIR)"/runs/earned/* | grep -v -- -broken | xargs)" \
 	  -broken "$(filter-out $(CORRECT),$(wildcard $(CURDIR)/runs/mistakes/*-*)) $$(echo "$(CURDIR)"/runs/earned/*-broken)"
@@ -152,38 +171,38 @@ consumers: RUNS = 1
 consumers: ## idemstorm test on each example of docs/guides/messages.md, correct and with four mistakes, with its seconds: make consumers RUNS=5 PARALLEL=4 ONLY=node/kafka
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need node rabbitmq nats-server python-brokers
-	$(GO) test -tags bars -vet=off -count 1 -v -timeout 0 -run EachConsumer ./target/consumers \
+	$(GO) test -tags live,bars -vet=off -count 1 -v -timeout 0 -run EachConsumer ./target/consumers \
 	  -runs $(RUNS) -at-once $(PARALLEL) -only '$(ONLY)' -keep "$(CURDIR)/runs/consumers"
 
 .PHONY: checkouts
 checkouts: ## idemstorm test from a curl line on the checkouts with Stripe's SDKs for Node, Go and Python, correct and broken
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need node python-stripe
-	$(GO) test -count 1 -tags checkouts ./target/checkouts
+	$(GO) test -count 1 -tags live,checkouts ./target/checkouts
 
 .PHONY: jobs
 jobs: ## idemstorm test from a curl line with each job library, correct and with two mistakes. One of them: make jobs ONLY=River
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need node redis rabbitmq sidekiq celery
-	$(GO) test -count 1 -v -timeout 1h -tags jobs -run '$(ONLY)' ./target/jobs
+	$(GO) test -count 1 -v -timeout 1h -tags live,jobs -run '$(ONLY)' ./target/jobs
 
 .PHONY: api
 api: ## idemstorm test --record on a back end with 16 routes, with its five faults and without
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need node
-	$(GO) test -tags bars -vet=off -count 1 -v -timeout 1h -run TheWholeAPI ./target/api
+	$(GO) test -tags live,bars -vet=off -count 1 -v -timeout 1h -run TheWholeAPI ./target/api
 
 .PHONY: rewinds
 rewinds: ## idemstorm test on a request that works only once, beside sessions, caches, limits, jobs and Stripe: make rewinds ONLY=cache
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need node redis
-	$(GO) test -tags bars -vet=off -count 1 -v -timeout 1h -run 'EachHabit/$(ONLY)' ./target/refunds
+	$(GO) test -tags live,bars -vet=off -count 1 -v -timeout 1h -run 'EachHabit/$(ONLY)' ./target/refunds
 
 .PHONY: curl-lines
 curl-lines: ## idemstorm test on each framework example, broken and correct, from a curl line and a start command
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need-frameworks
-	$(GO) test -tags bars -count 1 -v -timeout 2h -run FromACurlLine ./target/frameworks
+	$(GO) test -tags live,bars -count 1 -v -timeout 2h -run FromACurlLine ./target/frameworks
 
 .PHONY: installed
 installed: ## install the last commit from an archive and from a git URL, and run idemstorm test without root
@@ -196,7 +215,7 @@ large: ## explore a shop with long requests, correct and with six mistakes (docs
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need node
 	cd target/services/large && npm ci --no-audit --no-fund --ignore-scripts
-	go test ./harness/internal/live -run '^$$' -bench '^BenchmarkLarge' -benchtime $(RUNS)x -timeout 0
+	go test -tags live ./harness/internal/live -run '^$$' -bench '^BenchmarkLarge' -benchtime $(RUNS)x -timeout 0
 
 .PHONY: applications
 applications: $(BIN) ## install four real applications, and test them unchanged: see docs/results/services.md
@@ -246,15 +265,15 @@ lint: vet staticcheck ## gofumpt, vet, staticcheck
 vet:
 	@unformatted=$$($(GO) tool gofumpt -l cmd docs harness reports scenarios target migrations); \
 	  if [ -n "$$unformatted" ]; then echo "not formatted (run: make format):"; echo "$$unformatted"; exit 1; fi
-	$(GO) vet ./...
+	$(GO) vet -tags $(TAGS) ./...
 
 .PHONY: vet-macos
-vet-macos: ## compile and vet the code and its tests for macOS; part of make test
-	GOOS=darwin GOARCH=arm64 CGO_ENABLED=0 $(GO) vet ./...
+vet-macos: ## compile and vet the code and its tests for macOS; part of make test-all
+	GOOS=darwin GOARCH=arm64 CGO_ENABLED=0 $(GO) vet -tags $(TAGS) ./...
 
 .PHONY: staticcheck
 staticcheck:
-	$(GO) tool staticcheck ./...
+	$(GO) tool staticcheck -tags $(TAGS) ./...
 
 .PHONY: format
 format: ## format every Go file

@@ -64,7 +64,7 @@ func TestTheScreenshotsInDocsAreOfThePagesAsTheyAre(t *testing.T) {
 	}
 	for file, sum := range pages {
 		if _, err := os.Stat(filepath.Join(docs, file)); err != nil || taken[file] != sum {
-			t.Errorf("docs/images/%s is not of the page as it is (%v): go test ./reports -run Screenshots -update takes it again", file, err)
+			t.Errorf("docs/images/%s is not of the page as it is (%v): go test -tags live ./reports -run Screenshots -update takes it again", file, err)
 		}
 	}
 }

@@ -22,7 +22,7 @@ type belongings struct {
 }
 
 // newBelongings creates a mark and a temporary directory for a run. PostgreSQL's user needs access to the directory.
-// It lies in memory under make test: a recovery on a busy disk can take longer than an interrupted command has.
+// It lies in memory under make test-all: a recovery on a busy disk can take longer than an interrupted command has.
 func newBelongings(t *testing.T) *belongings {
 	t.Helper()
 	temp, err := os.MkdirTemp("", "idemstorm-ending-")

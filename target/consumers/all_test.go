@@ -59,22 +59,25 @@ func TestEachConsumerGetsItsVerdictEachTime(t *testing.T) {
 				continue
 			}
 			group.Go(func() error {
-				out := filepath.Join(*keep, fmt.Sprint(strings.ReplaceAll(each.String(), "/", "-"), "-", run))
-				took, err := each.measure(t.Context(), idemstorm, out)
-				mu.Lock()
-				defer mu.Unlock()
-				if each.took = append(each.took, took); err != nil {
-					t.Errorf("%s, run %d: %v; see %s", each.pair, run, err, out)
-					return nil
-				}
-				each.right++
-				fmt.Printf("%5.0f s: %s, run %d: right in %.0f s\n", time.Since(began).Seconds(), each.pair, run, took.Seconds())
+				name := fmt.Sprint(strings.ReplaceAll(each.String(), "/", "-"), "-", run)
+				testbinary.Case(t, name, func(t *testing.T) {
+					out := filepath.Join(*keep, name)
+					took, err := each.measure(t.Context(), idemstorm, out)
+					mu.Lock()
+					defer mu.Unlock()
+					each.took = append(each.took, took)
+					if err != nil {
+						t.Fatalf("%v; see %s", err, out)
+					}
+					each.right++
+					fmt.Printf("%5.0f s: %s, run %d: right in %.0f s\n", time.Since(began).Seconds(), each.pair, run, took.Seconds())
+				})
 				return nil
 			})
 		}
 	}
 	_ = group.Wait() // the runs report their errors themselves
-	printTallies(tallies)
+	printTallies(slices.DeleteFunc(tallies, func(each *tally) bool { return len(each.took) == 0 }))
 }
 
 // chosenPairs begins with those that take long, so that none of them runs last by itself.

@@ -13,9 +13,11 @@ var twoCommits = verdict{"apart", 1, []string{"accounts.balance changed by", "in
 // expectVerdicts tests the two mistakes and the correct service with the defaults.
 func expectVerdicts(t *testing.T, dir, web, workers string) {
 	t.Helper()
-	for _, want := range []verdict{repeatedCall, twoCommits, correct} {
-		expect(t, want, dir, web, workers)
-	}
+	testbinary.Case(t, "verdicts", func(t *testing.T) {
+		for _, want := range []verdict{repeatedCall, twoCommits, correct} {
+			expect(t, want, dir, web, workers)
+		}
+	})
 }
 
 func TestBullMQ(t *testing.T) {

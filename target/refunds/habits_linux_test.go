@@ -2,7 +2,11 @@
 
 package refunds_test
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/idemstorm/idemstorm/cmd/idemstorm/testbinary"
+)
 
 // make rewinds runs a whole test for each habit.
 func TestEachHabitLeavesTheVerdictTrue(t *testing.T) {
@@ -13,7 +17,7 @@ func TestEachHabitLeavesTheVerdictTrue(t *testing.T) {
 		"limit": {refund, ""}, "redis-limit": {refund, redis}, "job": {refund, redis}, "stripe": {refund, ""}, "claim": {payout, ""},
 	} {
 		for exit, broken := range []string{"BROKEN=0", "BROKEN=1"} {
-			t.Run(habit+"/"+broken, func(t *testing.T) {
+			testbinary.Case(t, habit+"/"+broken, func(t *testing.T) {
 				p := newProject(t, "HABIT="+habit+" "+broken)
 				if habit == "job" {
 					p.write("compose.yaml", "services:\n  worker: {build: ., command: node server.js worker, deploy: {replicas: 2}}\n")

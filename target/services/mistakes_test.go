@@ -19,6 +19,8 @@ import (
 	"time"
 
 	"golang.org/x/sync/errgroup"
+
+	"github.com/idemstorm/idemstorm/cmd/idemstorm/testbinary"
 )
 
 const exitFailed = 1
@@ -98,7 +100,7 @@ func TestTheDefaultsFindEachMistakeAndPassEachCorrectService(t *testing.T) {
 		group.SetLimit(atOnce)
 		for _, s := range list {
 			group.Go(func() error {
-				t.Run(s.name(), func(t *testing.T) { test(t, s) })
+				testbinary.Case(t, s.name(), func(t *testing.T) { test(t, s) })
 				return nil
 			})
 		}

@@ -1,3 +1,5 @@
+//go:build live
+
 package reports
 
 import (
@@ -32,9 +34,6 @@ const audit = `(async () => {
 
 func axeSource(t *testing.T) string {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("needs axe-core")
-	}
 	source, err := os.ReadFile(axeFile)
 	if err != nil {
 		t.Fatalf("axe-core is missing; bash cmd/scripts/need-axe fetches it: %v", err)

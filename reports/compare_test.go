@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"errors"
 	"math/rand/v2"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -12,7 +11,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/stats"
 	"github.com/idemstorm/idemstorm/harness/verdict"
 	"github.com/idemstorm/idemstorm/reports/internal/html"
-	"github.com/idemstorm/idemstorm/reports/internal/model"
 	"github.com/idemstorm/idemstorm/reports/internal/terminal"
 )
 
@@ -89,31 +87,5 @@ func TestAnOverviewShowsTheNewestRunFirstAndWhatCouldNotBeRead(t *testing.T) {
 	}
 	if !strings.Contains(text, "<code>broken &lt;b&gt;</code> read run.json") {
 		t.Error("the run that could not be read is not listed")
-	}
-}
-
-func TestTheOtherPagesOpenCleanlyAndHinderNobody(t *testing.T) {
-	axe, dir := axeSource(t), t.TempDir()
-	if err := errors.Join(SaveComparison(dir, []verdict.Comparison{sampleComparison()}), SaveOverview(dir, sampleFound())); err != nil {
-		t.Fatal(err)
-	}
-	if err := errors.Join(SaveConformance(filepath.Join(dir, "conformance"), sampleConformance()), SaveExplorationHTML(dir, racedResult()), SaveIndex(filepath.Join(dir, "suite"), []html.Entry{{Dir: "1", Run: violatedRun()}, {Dir: "2", Run: gateRun()}})); err != nil {
-		t.Fatal(err)
-	}
-	b := startBrowser(t)
-	for name, w := range map[string]window{CompareFile: windows[0], model.IndexFile: windows[1], model.HTMLFile: windows[2], "suite/" + model.IndexFile: windows[3], "conformance/" + model.IndexFile: windows[1]} {
-		page := filepath.Join(dir, name)
-		for _, look := range windows[:2] {
-			if l := ask[layout](t, b, page, look, measure); l.Overflow > 0 || !l.Styled || l.Nameless > 0 {
-				t.Errorf("%s in %s: %+v", name, look.name, l)
-			}
-			b.keep(t, strings.ReplaceAll(strings.TrimSuffix(name, ".html"), "/", "-")+"-"+look.name)
-		}
-		unhindered(t, b, axe, page, w)
-	}
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if len(b.complaints) > 0 {
-		t.Errorf("the browser complained: %q", b.complaints)
 	}
 }

@@ -11,7 +11,6 @@ import (
 	"testing"
 
 	"github.com/goccy/go-yaml"
-	"github.com/rogpeppe/go-internal/testscript"
 	"github.com/santhosh-tekuri/jsonschema/v6"
 
 	"github.com/idemstorm/idemstorm/docs/schema"
@@ -90,22 +89,6 @@ func asJSON(text []byte) ([]byte, error) {
 		return nil, err
 	}
 	return json.Marshal(value)
-}
-
-// fits checks a file against a schema in a script: fits SCHEMA FILE
-func fits(ts *testscript.TestScript, neg bool, args []string) {
-	if neg || len(args) != 2 {
-		ts.Fatalf("usage: fits SCHEMA FILE")
-	}
-	fit(ts.Fatalf, args[0], ts.MkAbs(args[1]))
-}
-
-// fitsRun checks all files of a run directory: fits-run DIR
-func fitsRun(ts *testscript.TestScript, neg bool, args []string) {
-	if neg || len(args) != 1 {
-		ts.Fatalf("usage: fits-run DIR")
-	}
-	fitRun(ts.Fatalf, ts.MkAbs(args[0]))
 }
 
 func TestEveryBuiltInScenarioFitsTheSchemaAsWrittenAndAsRun(t *testing.T) {

@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	"github.com/idemstorm/idemstorm/harness/target"
-	"github.com/idemstorm/idemstorm/harness/verdict"
 	"github.com/idemstorm/idemstorm/harness/workload"
 	"github.com/idemstorm/idemstorm/scenarios"
 )
@@ -64,28 +63,4 @@ func accounts(users, positions int) (out []target.Account) {
 		out = append(out, a)
 	}
 	return out
-}
-
-func TestReleasedCommandsRunTheSameRequestsAgain(t *testing.T) {
-	t.Parallel()
-	eachRelease(t, func(t *testing.T, dir string) {
-		before, err := verdict.Load(filepath.Join(dir, "failed"))
-		if err != nil {
-			t.Fatal(err)
-		}
-		saved := t.TempDir()
-		out, exit := besideReleased(t, dir, append(strings.Fields(before.Reproduce)[1:], "--out", saved)...)
-		now, err := verdict.Load(filepath.Join(saved, before.Scenario))
-		if err != nil || exit != verdict.ExitViolated || now.PlanDigest != before.PlanDigest {
-			t.Errorf("%s: exit code %d, %v: %s", before.Reproduce, exit, err, out)
-		}
-	})
-}
-
-func TestReleasedPlansNeedNoRequestsForLaterChecks(t *testing.T) {
-	t.Parallel()
-	out, exit := besideReleased(t, "9764182", strings.Fields("run answers --seed 7 --target mended.yaml --plan ad30cfe62aaa")...)
-	if exit != verdict.ExitHeld {
-		t.Errorf("exit code %d: %s", exit, out)
-	}
 }

@@ -1,4 +1,4 @@
-//tests:need every kind of server
+//go:build live
 
 package main
 
@@ -9,10 +9,6 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 )
-
-func TestMain(m *testing.M) {
-	testscript.Main(m, map[string]func(){"idemstorm": main})
-}
 
 // The scripts test the commands and their exit codes with real servers and a real PostgreSQL.
 func TestCommandLine(t *testing.T) {

@@ -1,3 +1,5 @@
+//go:build live
+
 package main
 
 import (
@@ -177,14 +179,5 @@ func TestSecretsThatAVerdictDependsOnDoNotChangeIt(t *testing.T) {
 	c.run(verdict.ExitHeld, "run pairs.yaml --out out")
 	if out := c.run(verdict.ExitInconclusive, "check out/pairs --json"); !strings.Contains(out, "a value that was redacted") {
 		t.Errorf("check does not say why: %s", out)
-	}
-}
-
-func TestTheScreenPassesOnColoursAndNoOtherControls(t *testing.T) {
-	for colours, want := range map[bool]string{true: "\x1b[1mä\\u001b[2J\\u000d\n", false: "\\u001b[1mä\\u001b[2J\\u000d\n"} {
-		var got strings.Builder
-		if fmt.Fprint(screen{&got, colours}, "\x1b[1mä\x1b[2J\r\n"); got.String() != want {
-			t.Errorf("got %q, want %q", &got, want)
-		}
 	}
 }

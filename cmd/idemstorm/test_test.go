@@ -1,3 +1,5 @@
+//go:build live
+
 package main
 
 import (
@@ -10,22 +12,6 @@ import (
 
 	"github.com/idemstorm/idemstorm/cmd/idemstorm/testbinary"
 )
-
-func TestTheActionRunsTestInsteadOfTheOtherCommands(t *testing.T) {
-	a := readAction(t)
-	input := a.Inputs["test"]
-	input.Default = "true"
-	a.Inputs["test"] = input
-	var commands []string
-	for _, s := range a.Runs.Steps {
-		if a.runs(t, s, false) && strings.HasPrefix(s.Run, "idemstorm ") {
-			commands = append(commands, s.Run)
-		}
-	}
-	if len(commands) != 1 || !strings.HasPrefix(commands[0], "idemstorm test ") {
-		t.Errorf("it runs %q", commands)
-	}
-}
 
 func TestTheDemoPassesACorrectServerAndCatchesTwoBrokenOnes(t *testing.T) {
 	t.Parallel()

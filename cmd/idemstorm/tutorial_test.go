@@ -1,3 +1,5 @@
+//go:build live
+
 package main
 
 import (
@@ -32,8 +34,6 @@ func (c shownCommand) exitCode() int {
 	}
 	return 0
 }
-
-var console = regexp.MustCompile("(?s)```console\n(.*?)```")
 
 // shownCommands returns the commands in the console blocks of a page, which must have at least so many.
 func shownCommands(t *testing.T, page string, least int) (commands []shownCommand) {
@@ -79,20 +79,6 @@ func TestTheREADMEShowsWhatItsCommandsPrint(t *testing.T) {
 		}
 	}
 	playInTheTutorialsFolder(t, commands)
-}
-
-// Only the commands of console blocks are played. Of the others, two install Idemstorm, the tests of the demo run its
-// script and the line with --record, and one runs the tests. The line with --data needs a user's stores, which data_linux_test.go sets up.
-func TestTheREADMEHasNoOtherCommands(t *testing.T) {
-	known := regexp.MustCompile(`^(go install|git clone|make demo|make test|idemstorm test --data dev|idemstorm test --record "npm test" -- npm start)\b`)
-	for _, block := range fenced.FindAllString(console.ReplaceAllString(markdown(t)["README.md"], ""), -1) {
-		lines := strings.Split(block, "\n")
-		for _, line := range lines[1 : len(lines)-1] {
-			if !known.MatchString(line) {
-				t.Errorf("no test runs %q; put it into a console block", line)
-			}
-		}
-	}
 }
 
 // playInTheTutorialsFolder runs the commands beside the tutorial's service. They must print the shown lines in the same

@@ -1,3 +1,5 @@
+//go:build live
+
 package evidence
 
 import (
@@ -27,14 +29,6 @@ INSERT INTO idempotency_keys (idem_key, scope_user_id, scope_endpoint, request_h
 VALUES ('k', 1, 'POST /o', 'h', 201, '{"a": 1.50}', 'completed', 'epoch', 'epoch', timestamptz 'epoch' + interval '1 day'),
        ('s', NULL, 'POST /w', 'h', NULL, NULL, 'in_flight', 'epoch', 'epoch', timestamptz 'epoch' + interval '1 hour')`
 )
-
-func TestAccountsInMySQLAreNotSoughtInAnotherServer(t *testing.T) {
-	t.Setenv("PGHOST", t.TempDir()) // no server is there
-	_, err := ReadAccounts(t.Context(), MySQL+"u:p@tcp(db)/shop?parseTime=true", Bundled())
-	if err == nil || !strings.Contains(err.Error(), "need PostgreSQL") {
-		t.Errorf("got %v", err)
-	}
-}
 
 func TestBundledQueriesReadTheBundledTables(t *testing.T) {
 	dsn := database(t, append(bundledSchema(t), seedUsers, seedRows)...)

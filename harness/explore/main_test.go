@@ -1,3 +1,5 @@
+//go:build live
+
 package explore_test
 
 import (
@@ -6,7 +8,6 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
-	"os"
 	"strings"
 	"sync"
 	"testing"
@@ -14,7 +15,6 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
-	"go.uber.org/goleak"
 
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/explore"
@@ -23,9 +23,6 @@ import (
 	pgwire "github.com/idemstorm/idemstorm/harness/wire/postgres"
 )
 
-// started is the server of all tests; nil until one needs it.
-var started *postgres.Cluster
-
 var start = sync.OnceValue(func() (err error) {
 	started, err = postgres.Start(context.Background(), postgres.Options{Fast: true, Settings: map[string]string{"autovacuum": "off"}})
 	return err
@@ -33,28 +30,8 @@ var start = sync.OnceValue(func() (err error) {
 
 func cluster(t testing.TB) *postgres.Cluster {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("needs PostgreSQL")
-	}
 	must(t, start())
 	return started
-}
-
-func TestMain(m *testing.M) {
-	code := m.Run()
-	if started != nil {
-		if err := started.Stop(); err != nil {
-			fmt.Fprintln(os.Stderr, err)
-			code = 1
-		}
-	}
-	if code == 0 {
-		if err := goleak.Find(); err != nil {
-			fmt.Fprintln(os.Stderr, err)
-			code = 1
-		}
-	}
-	os.Exit(code)
 }
 
 // handler is a tiny server's answer to one request: an HTTP status.

@@ -1,3 +1,5 @@
+//go:build live
+
 package explore_test
 
 import (
@@ -73,9 +75,6 @@ func database(t *testing.T) string {
 }
 
 func TestTheReductionHidesNoOutcomeOfMySQL(t *testing.T) {
-	if testing.Short() {
-		t.Skip("needs MariaDB")
-	}
 	server, err := mysql.Start(t.Context(), filepath.Join(t.TempDir(), "log"))
 	must(t, err)
 	defer server.Stop()
@@ -176,9 +175,6 @@ func inRedis(t *testing.T, expires time.Duration, db int) (*explore.Stage, *gore
 }
 
 func TestTheReductionHidesNoOutcomeOfRedis(t *testing.T) {
-	if testing.Short() {
-		t.Skip("needs Redis")
-	}
 	stage, admin, clients := inRedis(t, 0, 0)
 	fresh := func(ctx context.Context) error {
 		return admin.Eval(ctx, `redis.call("FLUSHALL"); redis.call("RPUSH", "l", 1, 2); return redis.call("MSET", "x", 1, "w_1", 1, "w_2", 2)`, nil).Err()
@@ -217,9 +213,6 @@ func TestTheReductionHidesNoOutcomeOfRedis(t *testing.T) {
 
 // A lock may expire in whichever database it is, and no lock outlives one that lives longer.
 func TestLocksExpireInTheOrderOfTheirLives(t *testing.T) {
-	if testing.Short() {
-		t.Skip("needs Redis")
-	}
 	for _, db := range []int{0, 1} {
 		stage, _, clients := inRedis(t, 10*time.Minute, db)
 		nothing := func(context.Context) error { return nil }

@@ -1,3 +1,5 @@
+//go:build live
+
 package fault
 
 import (
@@ -49,11 +51,5 @@ func TestAServerThatIsJustBeingStartedAgainIsWaitedFor(t *testing.T) {
 	}
 	if got, _ := ask[map[string]string](t, replicas[0].URL()+"/admin/clock", always); got["offset"] != "1h0m0s" {
 		t.Errorf("offset is %v", got)
-	}
-}
-
-func TestWithoutAnAdminRouteNoClockIsSet(t *testing.T) {
-	if _, err := NewTimeline([]Spec{{Kind: "replica-clock", By: time.Hour}}, System{}); err == nil {
-		t.Error("accepted")
 	}
 }

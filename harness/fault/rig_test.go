@@ -1,3 +1,5 @@
+//go:build live
+
 package fault
 
 import (
@@ -10,12 +12,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/history"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
-
-// serverEnv makes the test binary a server: what replicas run.
-const serverEnv = "FAULT_TEST_SERVER"
 
 // serveReplica is a server with switches, told its address by an argument.
 func serveReplica() {
@@ -46,23 +44,6 @@ func serveReplica() {
 	mux.HandleFunc("/admin/flags", admin(&flags))
 	mux.HandleFunc("/admin/clock", admin(&clock))
 	_ = http.Serve(listener, mux)
-}
-
-const testToken = "open sesame"
-
-// served describes this test binary as a server.
-func served(t *testing.T) target.Target {
-	t.Helper()
-	described, err := target.Target{
-		Name: "switches", Request: target.Request{Path: "/"}, Evidence: target.Evidence{Counted: []string{"none"}},
-		Start:    target.Start{Command: []string{os.Args[0], "127.0.0.1:{{port}}"}, Ready: "/readyz", Env: map[string]string{serverEnv: "1"}},
-		Admin:    target.Admin{Flags: "/admin/flags", Clock: "/admin/clock", Headers: map[string]string{"Authorization": "Bearer " + testToken}},
-		Commands: map[string][]string{"cleanup": {"true"}, "erase": {"true"}},
-	}.Complete("test")
-	if err != nil {
-		t.Fatal(err)
-	}
-	return described
 }
 
 func startReplicas(t *testing.T, n int) []*target.Replica {
@@ -104,42 +85,4 @@ func ask[T any](t *testing.T, url string, within time.Duration) (answer T, ok bo
 		t.Fatal(err)
 	}
 	return answer, true
-}
-
-// struck injects a fault, lets during look at it, heals it, and gives the last event.
-func struck(t *testing.T, s Spec, w System, during func()) history.Fault {
-	t.Helper()
-	s.For = time.Hour // healed by the end of during
-	if err := ValidateAll([]Spec{s}); err != nil {
-		t.Fatal(err)
-	}
-	timeline, err := NewTimeline([]Spec{s}, w)
-	if err != nil {
-		t.Fatal(err)
-	}
-	f := timeline.faults[0]
-	if err := f.injector.Inject(t.Context()); err != nil {
-		t.Fatal(err)
-	}
-	during()
-	if err := f.injector.Heal(t.Context()); err != nil {
-		t.Fatal(err)
-	}
-	healed := f.event(history.FaultHealed, 0)
-	if healed.Hits == 0 {
-		t.Errorf("%s struck nothing", s.Kind)
-	}
-	return healed
-}
-
-// notes keeps what a fault told the checks.
-type notes struct {
-	mu   sync.Mutex
-	list []string
-}
-
-func (n *notes) add(note history.Note) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	n.list = append(n.list, note.Kind+" "+note.Text)
 }

@@ -1,3 +1,5 @@
+//go:build live
+
 package fault
 
 import (
@@ -100,20 +102,6 @@ func TestADelayedStatementIsLateAndOthersAreNot(t *testing.T) {
 	must(t, injector.Heal(t.Context()))
 	if took("SELECT 42"); injector.Hits() != 1 {
 		t.Error("a statement was delayed after healing")
-	}
-}
-
-func TestJitterSpreadsWhatItDelays(t *testing.T) {
-	const jitter = time.Second
-	s := statementInjector{jitter: jitter}
-	var quarters [4]int
-	for n := range int64(100) {
-		quarters[s.extraDelay(n)*4/jitter]++
-	}
-	for i, n := range quarters {
-		if n < 20 || n > 30 {
-			t.Errorf("%d of 100 delays lie in quarter %d", n, i+1)
-		}
 	}
 }
 

@@ -1,5 +1,3 @@
-//tests:need PostgreSQL
-
 package idemtest_test
 
 import (

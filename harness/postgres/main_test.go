@@ -1,4 +1,4 @@
-//tests:need PostgreSQL, PgBouncer
+//go:build live
 
 package postgres
 
@@ -135,16 +135,6 @@ func startHelperProcess(t *testing.T, role string, asNobody bool) *helper {
 	return &helper{cmd: cmd, input: input, base: base, lines: bufio.NewReader(output)}
 }
 
-// openFolder is a temporary folder that every user may use.
-func openFolder(t *testing.T) string {
-	t.Helper()
-	dir, err := os.MkdirTemp("/tmp", "postgres-test-")
-	check(t, err)
-	t.Cleanup(func() { _ = os.RemoveAll(dir) })
-	check(t, os.Chmod(dir, 0o777))
-	return dir
-}
-
 func copyOfSelf(t *testing.T, dir string) string {
 	t.Helper()
 	self, err := os.Executable()
@@ -166,13 +156,6 @@ func startCluster(t *testing.T, options Options) *Cluster {
 	return cluster
 }
 
-func check(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 // eventually waits until holds returns true.
 func eventually(t *testing.T, limit time.Duration, what string, holds func() bool) {
 	t.Helper()
@@ -189,11 +172,6 @@ func eventually(t *testing.T, limit time.Duration, what string, holds func() boo
 func ended(pid int) bool {
 	state, err := exec.Command("ps", "-o", "state=", "-p", fmt.Sprint(pid)).Output()
 	return err != nil || strings.HasPrefix(strings.TrimSpace(string(state)), "Z")
-}
-
-func missing(path string) bool {
-	_, err := os.Lstat(path)
-	return os.IsNotExist(err)
 }
 
 // sqlState is the code of an error of PostgreSQL's; "" for any other.

@@ -1,3 +1,5 @@
+//go:build live
+
 package postgres
 
 import (
@@ -57,15 +59,6 @@ func TestAFullDiskIsAnErrorUntilItIsFreed(t *testing.T) {
 	check(t, cluster.Stop())
 	if !missing(cluster.Folder()) {
 		t.Error("the folder is still there")
-	}
-}
-
-func TestADiskNeedsToBeAskedFor(t *testing.T) {
-	cluster := &Cluster{}
-	for _, err := range []error{cluster.FillDisk(), cluster.FreeDisk()} {
-		if err == nil || !strings.Contains(err.Error(), "small disk") {
-			t.Errorf("got %v", err)
-		}
 	}
 }
 

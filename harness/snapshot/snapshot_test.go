@@ -1,4 +1,4 @@
-//tests:need PostgreSQL, MariaDB
+//go:build live
 
 package snapshot_test
 

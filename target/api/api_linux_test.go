@@ -1,4 +1,4 @@
-//tests:need PostgreSQL, Node
+//go:build live
 
 // Package api_test tests a whole back end with its own test suite. boxoffice has five faults, which FAULTS turns on.
 package api_test

@@ -1,4 +1,4 @@
-//tests:need PostgreSQL, Node
+//go:build live
 
 // Package checkouts_test runs checkouts that call api.stripe.com with Stripe's SDKs, from a curl line.
 package checkouts_test

@@ -1,4 +1,4 @@
-//tests:need PostgreSQL, Node, brokers
+//go:build live
 
 // Package consumers_test holds the example consumers to the verdicts that docs/guides/messages.md promises.
 package consumers_test

@@ -1,4 +1,4 @@
-//tests:need PostgreSQL, Node
+//go:build live
 
 // Package duplicates_test runs the examples of the pages on webhooks, forms and background jobs.
 package duplicates_test

@@ -1,4 +1,4 @@
-//tests:need PostgreSQL, Redis, Node
+//go:build live
 
 // Package earned_test tries services whose mistakes look like harmless habits. None of them may pass.
 package earned_test

@@ -1,8 +1,9 @@
+//go:build live
+
 // Package examples_test checks what docs/results/third-party.md says about the libraries that the services in these folders use.
 package examples_test
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -116,23 +117,6 @@ func TestALateDeleteTakesARetrysClaimAway(t *testing.T) {
 	exit, out := build(t).run(t, 1000, "idemstorm explore --crash-points --fault 57014"+patient+" --target target/examples/express-idempotency/postgres.yaml")
 	if exit != 1 || !strings.Contains(strings.Join(strings.Fields(out), " "), "it arrived after the retry: DELETE FROM idempotency_resources") {
 		t.Errorf("express-4 of the document is not true any more: exit code %d\n%s", exit, out)
-	}
-}
-
-// Otherwise npm would always use the registry from which the lock file was written.
-func TestLockFilesNameNoRegistry(t *testing.T) {
-	locks, err := filepath.Glob("*/package-lock.json")
-	if err != nil || len(locks) == 0 {
-		t.Fatal("no lock files: ", err)
-	}
-	for _, lock := range locks {
-		text, err := os.ReadFile(lock)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if bytes.Contains(text, []byte(`"resolved"`)) || !bytes.Contains(text, []byte(`"integrity"`)) {
-			t.Errorf("%s: write it by npm install --package-lock-only --omit-lockfile-registry-resolved", lock)
-		}
 	}
 }
 

@@ -1,4 +1,4 @@
-//tests:need PostgreSQL, Redis, Node
+//go:build live
 
 // Package jobs_test runs one service with each job library, from a curl line. Its job charges a card and credits an
 // account. With MISTAKE=call, the charge has no key. With MISTAKE=apart, the credit and the mark that the order is paid

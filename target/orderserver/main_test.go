@@ -1,4 +1,4 @@
-//tests:need PostgreSQL
+//go:build live
 
 package orderserver_test
 

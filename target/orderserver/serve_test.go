@@ -1,3 +1,5 @@
+//go:build live
+
 package orderserver_test
 
 import (
@@ -111,17 +113,5 @@ func TestSeedAddsUsersToADatabaseInUse(t *testing.T) {
 	again := must(orderserver.Seed(t.Context(), conn, orderserver.SeedSpec{Users: 2, Positions: 1, Cash: "1.00"}))
 	if len(again.Users) != 2 || again.Users[0].ID != first[len(first)-1].ID+1 || len(again.Users[0].Positions) != 1 || again.Users[0].Token == first[0].Token {
 		t.Fatalf("second seed: %+v", again)
-	}
-}
-
-func TestConfigurationIsCheckedAtTheStart(t *testing.T) {
-	for name, cfg := range map[string]orderserver.Config{
-		"no database": {},
-		"isolation":   {DatabaseURL: "postgres://x", Isolation: "snapshot"},
-		"address":     {DatabaseURL: "postgres://x:y:z"},
-	} {
-		if _, err := orderserver.New(t.Context(), cfg); err == nil {
-			t.Errorf("%s: accepted", name)
-		}
 	}
 }

@@ -1,4 +1,4 @@
-//tests:need PostgreSQL, Redis, Node
+//go:build live
 
 // Package refunds_test tests requests that work only once, each from its curl line.
 package refunds_test

@@ -1,4 +1,4 @@
-//tests:need every kind of server
+//go:build live
 
 package live
 

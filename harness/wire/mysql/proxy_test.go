@@ -1,4 +1,4 @@
-//tests:need MariaDB
+//go:build live
 
 package mysqlwire_test
 

@@ -1,4 +1,4 @@
-//tests:need PostgreSQL
+//go:build live
 
 package pgwire_test
 

@@ -1,5 +1,3 @@
-//tests:need Redis
-
 package rediswire
 
 import (

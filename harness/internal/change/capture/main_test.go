@@ -1,4 +1,4 @@
-//tests:need PostgreSQL, MariaDB, Redis
+//go:build live
 
 package capture_test
 
@@ -51,13 +51,6 @@ func TestMain(m *testing.M) {
 		code = 1
 	}
 	os.Exit(code)
-}
-
-func check(t testing.TB, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
 }
 
 func newName() string {

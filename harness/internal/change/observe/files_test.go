@@ -1,3 +1,5 @@
+//go:build live
+
 package observe
 
 import (
@@ -27,9 +29,6 @@ http.server.HTTPServer(("127.0.0.1", int(os.environ["PORT"])), Handler).serve_fo
 )
 
 func TestARepetitionRecordsFilesOnlyInAFolderOfItsOwn(t *testing.T) {
-	if testing.Short() {
-		t.Skip("needs python3")
-	}
 	ctx, folder := t.Context(), t.TempDir()
 	check := func(err error) {
 		t.Helper()

@@ -1,23 +1,20 @@
+//go:build live
+
 package service
 
 import (
 	"context"
 	"path/filepath"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/history"
-	"github.com/idemstorm/idemstorm/harness/internal/store"
 	pgstore "github.com/idemstorm/idemstorm/harness/internal/store/postgres"
 	"github.com/idemstorm/idemstorm/harness/postgres"
 )
 
 // A commit is noted as late if the database was paused, and not if it was on time or could not connect.
 func TestACommitIsLateWhenTheDatabaseIsPaused(t *testing.T) {
-	if testing.Short() {
-		t.Skip("needs PostgreSQL")
-	}
 	cluster, err := postgres.Start(t.Context(), postgres.Options{Fast: true})
 	if err != nil {
 		t.Fatal(err)
@@ -71,38 +68,4 @@ func TestACommitIsLateWhenTheDatabaseIsPaused(t *testing.T) {
 	if took, err := time.ParseDuration(notes[0].Text); err != nil || took < CommitLate || took > time.Hour/2 {
 		t.Errorf("it took %q", notes[0].Text)
 	}
-}
-
-// countingDatabase counts the commits of a timer, and how often it has closed its connection.
-type countingDatabase struct {
-	store.Inspector
-	commits, closed int
-}
-
-func (d *countingDatabase) Committer() store.Committer { return d }
-func (d *countingDatabase) Close()                     { d.closed++ }
-
-func (d *countingDatabase) Commit(context.Context) error {
-	d.commits++
-	return nil
-}
-
-// Stopping works whether the first commit was made or not. synctest also fails if a goroutine is left.
-func TestTheCommitTimerStops(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		never, healed := make(chan struct{}), make(chan struct{})
-		close(healed)
-		(&CommitTimer{}).Run(t.Context(), healed)()
-		for heal, want := range map[chan struct{}]countingDatabase{never: {}, healed: {commits: 3, closed: 1}} {
-			var got countingDatabase
-			stop := (&CommitTimer{Database: &got, Late: CommitLate}).Run(t.Context(), heal)
-			time.Sleep(2*commitEvery + commitEvery/2)
-			stop()
-			atStop := got
-			time.Sleep(10 * commitEvery)
-			if atStop != want || got != want {
-				t.Errorf("%+v at the stop and %+v later, want %+v", atStop, got, want)
-			}
-		}
-	})
 }

@@ -1,5 +1,3 @@
-//tests:need every kind of server
-
 package drivers
 
 import (

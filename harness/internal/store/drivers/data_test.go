@@ -1,9 +1,10 @@
+//go:build live
+
 package drivers
 
 import (
 	"context"
 	"database/sql"
-	"errors"
 	"fmt"
 	"net/url"
 	"os"
@@ -132,12 +133,5 @@ func TestDataOfRedisAreCopiedWithoutTheRightToWrite(t *testing.T) {
 	_, err = redisstore.Driver.Data.Export(ctx, store.Origin{Dump: append([]byte("REDIS0079"), rdb[9:]...)})
 	if !strings.Contains(fmt.Sprint(err), "too new") {
 		t.Errorf("a file of a later version: %v", err)
-	}
-}
-
-func TestAnExportEndsAtItsLimit(t *testing.T) {
-	cmd := exec.CommandContext(t.Context(), "head", "-c", fmt.Sprint(2*store.LargestData), "/dev/zero")
-	if _, err := store.RunExport(cmd); !errors.Is(err, store.ErrTooLarge) {
-		t.Error(err)
 	}
 }

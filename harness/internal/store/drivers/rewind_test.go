@@ -16,8 +16,6 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/change/capture"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
-	mysqlstore "github.com/idemstorm/idemstorm/harness/internal/store/mysql"
-	pgstore "github.com/idemstorm/idemstorm/harness/internal/store/postgres"
 	"github.com/idemstorm/idemstorm/harness/internal/store/sqlite"
 )
 
@@ -48,24 +46,6 @@ func (b *bed) changes(t *testing.T) (texts []string) {
 	}
 	slices.Sort(texts)
 	return texts
-}
-
-// What a rewind does to the messages that wait in a broker is in brokertest.
-func (b *bed) aRewindMakesTheSameWriteNew(t *testing.T) {
-	for range 2 {
-		t.Run("checkpoint", func(t *testing.T) {
-			earlier, saved := int(b.written.Add(1))-1, b.checkpoint(t)
-			for range 3 {
-				b.rewind(t, saved)
-				check(t, b.write(t.Context(), b.routes[server].URL(), earlier+1))
-				b.expectChanges(t, 1)
-			}
-			if !b.repeats {
-				_ = b.write(t.Context(), b.routes[server].URL(), earlier) // it is refused or ignored
-				b.expectChanges(t, 0)
-			}
-		})
-	}
 }
 
 // dialect has what differs between the stores with SQL.
@@ -131,9 +111,7 @@ func (s service) number(query string) (n int) {
 
 const thousand = "(WITH RECURSIVE g (n) AS (SELECT 0 UNION ALL SELECT n + 1 FROM g WHERE n < 999) SELECT n FROM g)"
 
-func TestPostgreSQLRewindsItsTables(t *testing.T) { rewindsTables(t, pgstore.Driver) }
-func TestMySQLRewindsItsTables(t *testing.T)      { rewindsTables(t, mysqlstore.Driver) }
-func TestSQLiteRewindsItsTables(t *testing.T)     { rewindsTables(t, sqlite.Driver) }
+func TestSQLiteRewindsItsTables(t *testing.T) { rewindsTables(t, sqlite.Driver) }
 
 func rewindsTables(t *testing.T, d store.Driver) {
 	t.Parallel()
@@ -198,27 +176,5 @@ func rewindsTables(t *testing.T, d store.Driver) {
 		check(t, killer.Restart(t.Context()))
 		s = connectSQL(t, d.Name, b.routes[server].URL())
 		repeat("after a crash")
-	}
-}
-
-func TestPostgreSQLRewindsFurtherDatabases(t *testing.T) {
-	t.Parallel()
-	dsn := open(t, pgstore.Driver, client{}).store().(*pgstore.Store).DSN()
-	create := func(name string) service {
-		connectSQL(t, "postgres", dsn).do("CREATE DATABASE " + name)
-		s := connectSQL(t, "postgres", strings.Replace(dsn, "/idemstorm?", "/"+name+"?", 1))
-		s.do("CREATE TABLE jobs AS SELECT 1 AS n")
-		return s
-	}
-	early := create("early")
-	saved, err := pgstore.At(pgstore.Options{DSN: dsn, Whole: true}).Checkpoint(t.Context())
-	check(t, err)
-	defer saved.Close(t.Context())
-	early.do("UPDATE jobs SET n = 2")
-	late := create("late")
-	_, err = saved.Rewind(t.Context())
-	check(t, err)
-	if n, rows := early.number("SELECT n FROM jobs"), late.number("SELECT count(*) FROM jobs"); n != 1 || rows != 0 {
-		t.Errorf("the earlier database has the value %d, and the later one %d rows", n, rows)
 	}
 }

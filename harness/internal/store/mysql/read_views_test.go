@@ -1,3 +1,5 @@
+//go:build live
+
 package mysqlstore
 
 import (
@@ -24,9 +26,6 @@ func (c footprints) Decide(ctx context.Context, s *step.Step) wire.Action {
 func (footprints) Ended(*step.Step, step.Outcome) {}
 
 func TestAReadCommutesWithWritesOnlyInAViewThatItsTransactionHasAlready(t *testing.T) {
-	if testing.Short() {
-		t.Skip("needs MariaDB")
-	}
 	ctx := t.Context()
 	check := func(err error) {
 		t.Helper()

@@ -1,4 +1,4 @@
-//tests:need NATS
+//go:build live
 
 package nats
 

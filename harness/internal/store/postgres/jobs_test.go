@@ -1,3 +1,5 @@
+//go:build live
+
 package pgstore
 
 import (
@@ -10,9 +12,6 @@ import (
 )
 
 func TestUnsupportedJobLibrariesAreNamedByTheirColumns(t *testing.T) {
-	if testing.Short() {
-		t.Skip("needs PostgreSQL")
-	}
 	s, err := Driver.Start(t.Context(), store.Spec{Name: Driver.Name, Dir: t.TempDir(), Unread: true})
 	if err != nil {
 		t.Fatal(err)

@@ -1,3 +1,5 @@
+//go:build live
+
 package pgstore
 
 import (
@@ -12,9 +14,6 @@ import (
 )
 
 func TestTheServerShowsItsTablesItsSessionsAndAnOpenTransaction(t *testing.T) {
-	if testing.Short() {
-		t.Skip("needs PostgreSQL")
-	}
 	ctx := t.Context()
 	must := func(err error) {
 		t.Helper()

@@ -1,4 +1,4 @@
-//tests:need RabbitMQ
+//go:build live
 
 package rabbitmq
 

@@ -1,4 +1,4 @@
-//tests:need Redis
+//go:build live
 
 package checkpoint_test
 

@@ -1,4 +1,4 @@
-//tests:need PostgreSQL, MariaDB, Redis
+//go:build live
 
 package dialled_test
 

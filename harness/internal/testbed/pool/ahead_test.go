@@ -1,3 +1,5 @@
+//go:build live
+
 package pool
 
 import (
@@ -28,9 +30,6 @@ http.server.HTTPServer(("127.0.0.1", int(os.environ["PORT"])), Handler).serve_fo
 `
 
 func TestAProbeGetsATestbedThatWasOpenedAheadAndTheOthersAreClosed(t *testing.T) {
-	if testing.Short() {
-		t.Skip("needs python3")
-	}
 	must := func(err error) {
 		t.Helper()
 		if err != nil {

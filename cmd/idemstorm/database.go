@@ -54,8 +54,8 @@ func withPool(ctx context.Context, flag string, use func(*pgxpool.Pool) error) e
 }
 
 // variantParts returns the parts of a variant; "" is the reference.
-func variantParts(name string, pool *pgxpool.Pool) (idempotency.Parts, error) {
-	parts := idempotency.Reference(pool, pool, 0)
+func variantParts(name string, pool *pgxpool.Pool, staleAfter time.Duration) (idempotency.Parts, error) {
+	parts := idempotency.Reference(pool, pool, staleAfter)
 	if name == "" {
 		return parts, nil
 	}

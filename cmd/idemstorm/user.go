@@ -6,6 +6,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/spf13/cobra"
 
+	"github.com/idemstorm/idemstorm/target/idempotency"
 	"github.com/idemstorm/idemstorm/target/orderserver"
 )
 
@@ -35,7 +36,7 @@ and cannot commit. This cannot be undone.`,
 		Example: `  idemstorm erase --user 7 --dsn postgres://localhost/orders`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return withPool(cmd.Context(), dsn, func(pool *pgxpool.Pool) error {
-				parts, err := variantParts(variant, pool)
+				parts, err := variantParts(variant, pool, idempotency.DefaultStaleAfter)
 				if err != nil {
 					return err
 				}

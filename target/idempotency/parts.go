@@ -43,7 +43,7 @@ func Reference(business, store *pgxpool.Pool, staleAfter time.Duration) Parts {
 		Replayer:  StoredReplayer{},
 		Auditor:   AuditLog{},
 		Forwarder: HeaderForwarder{},
-		Sweeper:   ExpirySweeper{},
+		Sweeper:   ExpirySweeper{StaleAfter: staleAfter},
 		Eraser:    RecordEraser{},
 		Clock:     SystemClock{},
 	}

@@ -23,14 +23,17 @@ type Eraser interface {
 // front of the index must skip all of them: removing n records then takes n² steps.
 type ResumingSweeper interface {
 	Sweeper
-	// SweepFrom removes up to limit records that expired at from or later. last is when the last removed record expired, or from if none was
-	// removed. The zero time is before all records.
+	// SweepFrom removes up to limit expired records, and may skip those that expired before from. last is the from of
+	// the next batch. The zero time is before all records.
 	SweepFrom(ctx context.Context, db DB, from time.Time, limit int) (n int64, last time.Time, err error)
 }
 
-// ExpirySweeper removes expired records by the database's clock. It keeps records in flight and skips locked ones, so it can run while the server
-// handles requests (contract section 7).
-type ExpirySweeper struct{}
+// ExpirySweeper removes expired records by the database's clock. It keeps those whose claim is live: locked, or in
+// flight and not yet stale. So it can run while the server handles requests (contract section 7).
+type ExpirySweeper struct {
+	// StaleAfter must be at least that of the claimer. 0 means DefaultStaleAfter.
+	StaleAfter time.Duration
+}
 
 // sweepSQL includes records that expired exactly at $1, because the last batch may not have removed all of them.
 const sweepSQL = `
@@ -45,18 +48,41 @@ WITH due AS (
 )
 SELECT count(*), COALESCE(max(expires_at), $1) FROM gone`
 
+// sweepAbandonedSQL scans the table, because the index of the contract leaves out records in flight. An index for them
+// would cost every claim a write. A worker that wakes after its record has gone is stopped by the fence.
+const sweepAbandonedSQL = `
+DELETE FROM idempotency_keys
+WHERE id = ANY (ARRAY(
+    SELECT id FROM idempotency_keys
+    WHERE status = 'in_flight' AND expires_at < NOW() AND NOW() - locked_at > $1::interval
+    LIMIT $2
+    FOR UPDATE SKIP LOCKED
+))`
+
 // Sweep implements Sweeper.
 func (s ExpirySweeper) Sweep(ctx context.Context, db DB, limit int) (int64, error) {
 	n, _, err := s.SweepFrom(ctx, db, time.Time{}, limit)
 	return n, err
 }
 
-// SweepFrom implements ResumingSweeper.
-func (ExpirySweeper) SweepFrom(ctx context.Context, db DB, from time.Time, limit int) (n int64, last time.Time, err error) {
+// SweepFrom implements ResumingSweeper. Abandoned records come after all that have ended, so that only the last batches
+// scan the table. They are removed whenever they expired, and do not move last.
+func (s ExpirySweeper) SweepFrom(ctx context.Context, db DB, from time.Time, limit int) (n int64, last time.Time, err error) {
 	if err := db.QueryRow(ctx, sweepSQL, from, limit).Scan(&n, &last); err != nil {
 		return 0, from, fmt.Errorf("sweep expired records: %w", err)
 	}
-	return n, last, nil
+	room := int64(limit) - n
+	if room == 0 {
+		return n, last, nil
+	}
+	if s.StaleAfter <= 0 {
+		s.StaleAfter = DefaultStaleAfter
+	}
+	tag, err := db.Exec(ctx, sweepAbandonedSQL, s.StaleAfter, room)
+	if err != nil {
+		return n, last, fmt.Errorf("sweep abandoned records: %w", err)
+	}
+	return n + tag.RowsAffected(), last, nil
 }
 
 const (

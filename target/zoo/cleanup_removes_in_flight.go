@@ -10,7 +10,7 @@ import (
 var cleanupRemovesInFlight = Variant{
 	Name:  "cleanup-removes-in-flight",
 	Class: "cleanup removes live records",
-	Story: "The nightly cleanup deletes every expired record, also those in flight. A request that is still running loses its record, " +
+	Story: "The nightly cleanup deletes every expired record, also under a live claim. A request that is still running loses its record, " +
 		"and its client's retry executes again.",
 	Seen:      "cloudfoundry/uaa#223: a cleanup that lacked one condition deleted codes that were still wanted",
 	Invariant: "legal-transitions",

@@ -10,7 +10,7 @@ var neverFreed = Variant{
 	Name:  "never-freed",
 	Class: "abandoned claim kept",
 	Story: "A record stays in flight until its request ends. If the process crashes before that, nothing ends the record. Its key is " +
-		"answered \"in flight\" for ever, and the cleanup skips records in flight.",
+		"answered \"in flight\" until the record has expired and a cleanup removes it.",
 	Seen:      "akira-io/laravel-sisp#302: a key whose request died stayed in processing, and every later request was turned away",
 	Invariant: "recovers",
 	Scenario:  "worker-crash",

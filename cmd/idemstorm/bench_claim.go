@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -92,17 +91,12 @@ not be reached; 4 slower than the baseline; 5 interrupted, or a check could not 
 		if err := f.complete(); err != nil {
 			return exitWith(exitUsage, err)
 		}
-		if err := os.MkdirAll(f.out, 0o755); err != nil {
-			return exitWith(exitUsage, fmt.Errorf("create the directory for the results: %w", err))
-		}
 		show := newProgress(f.quiet)
 		f.options.Progress = show
 		result, err := claim.Run(cmd.Context(), f.options)
 		show.Done()
 		if len(result.Measurements) > 0 {
 			err = errors.Join(err, f.report(cmd.OutOrStdout(), result))
-		} else {
-			_ = os.Remove(f.out) // fails if the directory has files
 		}
 		switch {
 		case errors.Is(err, claim.ErrViolated):

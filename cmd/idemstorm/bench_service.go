@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"time"
 
@@ -110,15 +109,11 @@ func (f *benchFlags) benchService(cmd *cobra.Command) error {
 	if err != nil {
 		return exitWith(exitUsage, err)
 	}
-	if err := os.MkdirAll(f.out, 0o755); err != nil {
-		return exitWith(exitUsage, fmt.Errorf("create the directory for the results: %w", err))
-	}
+	protectRows(f.out, o.Targets...)
 	result, err := f.measureService(ctx, o)
-	if result.Service == nil {
-		_ = os.Remove(f.out) // fails if it holds logs
-	} else if err == nil {
+	if result.Service != nil && err == nil {
 		err = f.report(cmd.OutOrStdout(), result)
-	} else {
+	} else if result.Service != nil {
 		err = errors.Join(err, bench.Save(f.out, result))
 	}
 	if err != nil {

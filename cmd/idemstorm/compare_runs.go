@@ -50,9 +50,11 @@ func compareRuns(stdout io.Writer, f compareFlags, a, b string) error {
 	}
 	all := reports.TestComparison{Stages: stages, Runs: list}
 	if f.out != "" {
-		if err := os.MkdirAll(f.out, 0o755); err != nil {
-			return fmt.Errorf("create the directory for %s: %w", reports.CompareFile, err)
+		tidy, err := makeResultsDir(f.out)
+		if err != nil {
+			return err
 		}
+		defer tidy()
 		if err := all.Save(f.out); err != nil {
 			return err
 		}

@@ -71,6 +71,11 @@ func (f runFlags) conformance(cmd *cobra.Command, request conformance.Request) (
 	if err != nil {
 		return exitWith(verdict.ExitUsage, err)
 	}
+	tidy, err := makeResultsDir(f.out, f.target)
+	if err != nil {
+		return err
+	}
+	defer tidy()
 	if request.URL+f.file == "" {
 		announceBundled(w, false, f.quiet || f.json)
 	}

@@ -198,6 +198,11 @@ func runExplore(ctx context.Context, w io.Writer, f exploreFlags, cmd *cobra.Com
 	if err := f.complete(cmd); err != nil {
 		return exitWith(exitUsage, err)
 	}
+	tidy, err := makeResultsDir(f.out, f.opts.Target)
+	if err != nil {
+		return err
+	}
+	defer tidy()
 	if saved != nil {
 		f.opts = f.opts.FromSetup(saved.Setup)
 	}

@@ -73,7 +73,7 @@ Exit codes: the same as for run.`,
 			if err := f.load(); err != nil {
 				return exitWith(verdict.ExitUsage, err)
 			}
-			tidy, err := defaultResultsDir(&f.out, time.Now(), "")
+			tidy, err := defaultResultsDir(&f.out, time.Now(), "", f.target)
 			if err != nil {
 				return err
 			}

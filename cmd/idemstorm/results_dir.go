@@ -8,16 +8,18 @@ import (
 	"path/filepath"
 	"syscall"
 	"time"
+
+	"github.com/idemstorm/idemstorm/harness/target"
 )
 
 // runsDir holds the results of commands without --out.
 const runsDir = "runs"
 
 // defaultResultsDir sets *out to a new folder that no other command has, unless --out has named one. tidy removes what
-// it has created, if that is still empty.
-func defaultResultsDir(out *string, now time.Time, suffix string) (tidy func(), err error) {
+// it has created, if that is still without results.
+func defaultResultsDir(out *string, now time.Time, suffix string, of ...target.Target) (tidy func(), err error) {
 	if *out != "" {
-		return func() {}, nil
+		return makeResultsDir(*out, of...)
 	}
 	const mostInOneSecond = 1000
 	for n, madeParent := 1, false; n <= mostInOneSecond; n++ {
@@ -28,9 +30,13 @@ func defaultResultsDir(out *string, now time.Time, suffix string) (tidy func(), 
 		}
 		dir += suffix
 		if err = os.Mkdir(dir, 0o755); err == nil {
+			if err = ignoreInGit(dir); err != nil {
+				break
+			}
+			protectRows(dir, of...)
 			*out = dir
 			return func() {
-				if os.Remove(dir) == nil && madeParent {
+				if removeUnused(dir) && madeParent {
 					_ = os.Remove(runsDir) // fails if it has other results
 				}
 			}, nil
@@ -45,11 +51,8 @@ func defaultResultsDir(out *string, now time.Time, suffix string) (tidy func(), 
 	return nil, exitWith(exitUsage, fmt.Errorf("create a folder for the results: %w; name another one with --out", err))
 }
 
-// lockResultsDir creates the folder of a test, and keeps other tests out of it until unlock.
+// lockResultsDir keeps other tests out of the folder of a test until unlock.
 func lockResultsDir(dir string) (unlock func(), err error) {
-	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return nil, fmt.Errorf("--out: %w", err)
-	}
 	folder, err := os.Open(dir)
 	if err != nil {
 		return nil, fmt.Errorf("--out: %w", err)

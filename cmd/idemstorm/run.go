@@ -115,7 +115,7 @@ func runScenarios(ctx context.Context, stdout io.Writer, f runFlags, args []stri
 	if f.seed == 0 {
 		f.seed = newSeed()
 	}
-	tidy, err := defaultResultsDir(&f.out, time.Now(), "")
+	tidy, err := defaultResultsDir(&f.out, time.Now(), "", f.target)
 	if err != nil {
 		return err
 	}

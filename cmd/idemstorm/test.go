@@ -134,6 +134,9 @@ func (f *testFlags) takeTarget(cmd *cobra.Command, args []string) error {
 	if err := f.loadLocal(); err != nil {
 		return err
 	}
+	if !f.target.MayDownload() && !f.target.WantsSeal() {
+		warn("sealed is false, so nothing stops the downloads of the service")
+	}
 	return f.agreeToFile(cmd.Context(), cmd.OutOrStdout())
 }
 
@@ -147,7 +150,7 @@ func (f *testFlags) loadLocal() error {
 	if err != nil || !f.curl.given("downloads") {
 		return err
 	}
-	if !f.curl.downloads && !f.target.WantsSeal() {
+	if !f.curl.downloads && !f.target.WantsSeal() && f.target.Sealed == nil {
 		return fmt.Errorf("--downloads=false: only the sealed network stops downloads; write sealed: true into %s", f.file)
 	}
 	f.target.Start.Downloads = new(f.curl.downloads)
@@ -155,7 +158,7 @@ func (f *testFlags) loadLocal() error {
 }
 
 func runTest(cmd *cobra.Command, f testFlags) error {
-	tidy, err := defaultResultsDir(&f.out, time.Now(), "")
+	tidy, err := defaultResultsDir(&f.out, time.Now(), "", f.target)
 	if err != nil {
 		return err
 	}

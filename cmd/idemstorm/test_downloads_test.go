@@ -10,7 +10,7 @@ import (
 )
 
 func TestTheFlagForDownloadsOverridesATargetFile(t *testing.T) {
-	for version, refusal := range map[string]string{"3": "", "2": "sealed: true"} {
+	for version, refusal := range map[string]string{"3": "", "3\nsealed: false": "", "2": "sealed: true"} {
 		file := filepath.Join(t.TempDir(), "shop.yaml")
 		text := "version: " + version + "\nstart: {command: [serve]}\nrequest: {path: /orders}\n"
 		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {

@@ -14,6 +14,11 @@ import (
 
 // withRunner opens a runner of trials while use runs. dir takes the runs that are kept; "" keeps none. The error has its exit code.
 func withRunner(ctx context.Context, dir string, parallel int, o testbed.PostgresOptions, use func(*trials.Runner) error) error {
+	tidy, err := makeResultsDir(dir)
+	if err != nil {
+		return err
+	}
+	defer tidy()
 	runner, err := trials.Open(ctx, dir, o)
 	if err != nil {
 		return unreachable(err)

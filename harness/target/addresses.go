@@ -109,7 +109,7 @@ func (t Target) validateSeal() error {
 		return errors.New("sealed: the service runs already; leave it out, or write start instead of url")
 	case t.Start.Port < 0 || t.Start.Port > math.MaxUint16:
 		return fmt.Errorf("start.port: %d is no port; write the one that the server listens on, such as 3000", t.Start.Port)
-	case !t.MayDownload() && !t.WantsSeal():
+	case !t.MayDownload() && !t.WantsSeal() && t.Sealed == nil:
 		return errors.New("start.downloads: only the sealed network stops downloads; write sealed: true, or leave it out")
 	}
 	return nil

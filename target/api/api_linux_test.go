@@ -109,8 +109,7 @@ func TestWithoutTheSealACommandThatCallsThePortIsHeard(t *testing.T) {
 	t.Parallel()
 	p := install(t)
 	flags := []string{"--sealed=false", "--unguarded", "--schema", "schema.sql", "--only", "explore", "--route", "POST /auth/login"}
-	args := slices.DeleteFunc(record(signUp, flags...), func(arg string) bool { return arg == "--downloads=false" })
-	p.expect(t, "", args, 5, `may_repeat: ["POST /auth/login"]`)
+	p.expect(t, "", record(signUp, flags...), 5, `may_repeat: ["POST /auth/login"]`)
 	p.answer(t, "may_repeat: [POST /auth/login]\n")
 	p.expect(t, "", []string{"check", "out"}, 0, "✓ POST /auth/login")
 }

@@ -45,6 +45,9 @@ func (t *Test) recordedRoutes(ctx context.Context) (routes []*route, _ error) {
 	if err != nil {
 		return nil, err
 	}
+	if heard.Heard > 0 && heard.Refused != "" {
+		t.tell(heard.Refused)
+	}
 	kept := map[*route]*record.Kept{}
 	for _, k := range slices.Concat(heard.Kept, heard.Quiet) {
 		r := t.routeOf(k, file, kept)
@@ -210,6 +213,8 @@ const otherWays = "Record a command that calls the service over HTTP, such as ne
 
 func nothingKept(t target.Target, heard record.Recording, log string) error {
 	switch {
+	case heard.Heard == 0 && heard.Refused != "":
+		return fmt.Errorf("record: no request of %s was heard (see %s). %s", t.Record, log, heard.Refused)
 	case heard.Heard == 0 && heard.Ended != nil:
 		return fmt.Errorf("record: %s has failed (%w) before it sent a request: %s. See %s", t.Record, heard.Ended, process.End(log), log)
 	case heard.Heard == 0 && !t.WantsSeal():

@@ -182,7 +182,7 @@ func (t Target) Run(ctx context.Context, a Addresses, name string, values map[st
 // runCommand runs a command to its end, with the environment of the server, and returns its output.
 // RunRecord is for the harness itself. It runs the line of the field record, which is told a port.
 func (t Target) RunRecord(ctx context.Context, a Addresses, who seal.Process, port int, output io.Writer) error {
-	cmd, err := t.command(ctx, a, []string{"/bin/sh", "-c", t.Record}, port, nil)
+	cmd, err := t.command(ctx, who, a, []string{"/bin/sh", "-c", t.Record}, port, nil)
 	if err != nil {
 		return err
 	}
@@ -195,7 +195,9 @@ func (t Target) RunRecord(ctx context.Context, a Addresses, who seal.Process, po
 }
 
 // command has the environment of the service.
-func (t Target) command(ctx context.Context, a Addresses, words []string, port int, values map[string]string) (*exec.Cmd, error) {
+func (t Target) command(
+	ctx context.Context, who seal.Process, a Addresses, words []string, port int, values map[string]string,
+) (*exec.Cmd, error) {
 	fields, err := a.fields(strconv.Itoa(port), 0)
 	if err != nil {
 		return nil, err
@@ -213,7 +215,7 @@ func (t Target) command(ctx context.Context, a Addresses, words []string, port i
 	}
 	cmd := exec.CommandContext(ctx, filled[0], filled[1:]...)
 	cmd.Dir = t.WorkDir()
-	env, err := t.processEnv(seal.Process{Role: seal.Command}, a, fields)
+	env, err := t.processEnv(who, a, fields)
 	cmd.Env = append(os.Environ(), env...)
 	return cmd, err
 }
@@ -223,7 +225,7 @@ func (t Target) runCommand(ctx context.Context, a Addresses, words []string, val
 	if err != nil {
 		return nil, err
 	}
-	cmd, err := t.command(ctx, a, words, port, values)
+	cmd, err := t.command(ctx, seal.Process{Role: seal.Command}, a, words, port, values)
 	if err != nil {
 		return nil, err
 	}

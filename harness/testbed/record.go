@@ -3,6 +3,7 @@ package testbed
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -11,7 +12,10 @@ import (
 	"sync"
 
 	"github.com/idemstorm/idemstorm/harness/internal/store"
+	"github.com/idemstorm/idemstorm/harness/internal/store/drivers"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/netwatch"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/seal"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/unnamed"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/userdata"
 	"github.com/idemstorm/idemstorm/harness/loopback"
 	"github.com/idemstorm/idemstorm/harness/target"
@@ -27,21 +31,36 @@ type Hear func(client net.Conn, server func(context.Context) (net.Conn, error))
 // Record is for the harness itself. It runs the command once.
 func (b *Testbed) Record(ctx context.Context, hear Hear, output io.Writer) error {
 	b.hear.Store(&hear)
+	if !b.Sealed() {
+		return b.recordUnsealed(ctx, hear, output)
+	}
 	port := b.Target.Start.Port
 	if usual, err := strconv.Atoi(b.Target.Project().Lookup(b.Target.Start.PortEnv)); err == nil {
 		port = cmp.Or(port, usual)
 	}
-	if b.Sealed() {
-		free, err := loopback.FreePort()
-		if err != nil {
-			return err
-		}
-		return b.runRecord(ctx, cmp.Or(port, free), output)
-	}
-	l, err := new(net.ListenConfig).Listen(ctx, "tcp", loopback.Addr(port))
+	free, err := loopback.FreePort()
 	if err != nil {
-		return misfit{fmt.Errorf("record: port %d is in use, so the command would reach that server; stop it", port)}
+		return err
 	}
+	return b.runRecord(ctx, cmp.Or(port, free), output)
+}
+
+// recordUnsealed listens in place of the developer's server, and leads the command's variables there.
+func (b *Testbed) recordUnsealed(ctx context.Context, hear Hear, output io.Writer) error {
+	r := b.guests.redirection
+	if r == nil || b.guard == nil {
+		return misfit{errors.New("record: it needs a service that a target file starts")}
+	}
+	r.suite = unnamed.Suite(b.Target, drivers.All)
+	if err := b.guard.BeginRecording(r.suite.ServerPorts()); err != nil {
+		return misfit{err}
+	}
+	l, err := listenIfFree(ctx, r.suite.UsualPort())
+	if err != nil {
+		return fmt.Errorf("record: %w", err)
+	}
+	port := l.Addr().(*net.TCPAddr).Port
+	r.toServer = r.suite.ToServer(port, portInUse)
 	var accepting sync.WaitGroup
 	defer accepting.Wait()
 	defer l.Close()
@@ -51,7 +70,23 @@ func (b *Testbed) Record(ctx context.Context, hear Hear, output io.Writer) error
 			hear(client, b.dialService)
 		}
 	})
-	return b.runRecord(ctx, l.Addr().(*net.TCPAddr).Port, output)
+	return b.runRecord(ctx, port, output)
+}
+
+// listenIfFree takes another port if this one is in use. Binding alone does not show a server on ::1.
+func listenIfFree(ctx context.Context, port int) (net.Listener, error) {
+	var config net.ListenConfig
+	if !portInUse(port) {
+		if l, err := config.Listen(ctx, "tcp", loopback.Addr(port)); err == nil {
+			return l, nil
+		}
+	}
+	return config.Listen(ctx, "tcp", loopback.Addr(0))
+}
+
+func portInUse(port int) bool {
+	_, listens := netwatch.Listening(loopback.Addr(port))
+	return listens
 }
 
 func (b *Testbed) runRecord(ctx context.Context, port int, output io.Writer) error {

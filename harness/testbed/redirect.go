@@ -22,6 +22,10 @@ type redirection struct {
 	rules     *dialled.Redirector
 	forwarder *seal.Forwarder
 	forwarded sync.Map // dialled.Redirect, by seal.Dial.Via
+
+	// These are set before a recorded command starts.
+	suite    *dialled.Suite
+	toServer map[string]string
 }
 
 // openRedirection redirects the commands of a user's service that run on the network of this machine.
@@ -47,11 +51,16 @@ func (r *redirection) close() {
 // Redirect implements launch.Redirector.
 func (r *redirection) Redirect(who seal.Process, v launch.Variables) (map[string]string, error) {
 	b, env := r.bed, map[string]string{}
-	for _, one := range r.rules.Redirects(v.Written, v.Set) {
+	redirects := r.rules.Redirects
+	if who == seal.Recorded {
+		redirects = r.suite.Redirects
+		maps.Copy(env, r.toServer)
+	}
+	for _, one := range redirects(v.Written, v.Set) {
 		b.guard.NoteRedirected(one.Variable)
 		if v.Fill(peer.OwnParts(one.Kind)["name"]) != "" {
 			maps.Copy(env, one.ToOwnDatabase())
-			if to := b.attached.Find(one.Store.Driver); to != nil {
+			if to := b.attached.Find(one.Store.Driver); to != nil && !one.Other {
 				b.attached.NoteServer(to, r.rules.Server(one.Addr))
 			}
 			continue

@@ -54,12 +54,13 @@ type Missed struct {
 
 // Recording is what a command has sent.
 type Recording struct {
-	Kept   []*Kept
-	Quiet  []*Kept // a success of each other route, GETs aside. It has shown no change, which may only be late
-	Missed []Missed
-	Heard  int    // requests of any kind
-	Ended  error  // of the command; nil if it has succeeded
-	Full   string // the limit at which it has stopped keeping requests; "" for none
+	Kept    []*Kept
+	Quiet   []*Kept // a success of each other route, GETs aside. It has shown no change, which may only be late
+	Missed  []Missed
+	Heard   int    // requests of any kind
+	Ended   error  // of the command; nil if it has succeeded
+	Refused string // names the servers of this machine from which the command was kept; "" for none
+	Full    string // the limit at which it has stopped keeping requests; "" for none
 }
 
 // stores are those of a testbed.

@@ -23,6 +23,7 @@ func Run(ctx context.Context, bed *testbed.Testbed, names Names, log io.Writer) 
 	relay.stop()
 	r.turn <- struct{}{} // the last request has ended
 	out := r.result()
+	out.Refused = bed.Guard().RefusedServers()
 	if _, exited := errors.AsType[*exec.ExitError](err); exited && ctx.Err() == nil {
 		out.Ended, err = err, nil
 	}

@@ -47,6 +47,11 @@ func (d *Directory) namesStore(f project.Family) bool {
 	return len(all) > 0 && f.Suffix == "" && (namesDatabase(all[len(all)-1]) || d.ofWords(all[len(all)-1]).Title != "")
 }
 
+// mentionsStore says whether any word of a name stands for a store, as in REDIS_PORT_TEST.
+func (d *Directory) mentionsStore(name string) bool {
+	return namesDatabase(name) || d.ofWords(name).Title != ""
+}
+
 // hostsWithoutPort are the hosts of stores whose port is in another source, or in none.
 func (d *Directory) hostsWithoutPort(s project.Source) (list []project.Address) {
 	for _, name := range slices.Sorted(maps.Keys(s.Values)) {
@@ -80,11 +85,14 @@ func (d *Directory) hostsWithoutPort(s project.Source) (list []project.Address) 
 }
 
 // addLocalHosts gives a host to each store of which the variables name only the port.
-func (d *Directory) addLocalHosts(values map[string]string) (byPort map[string]string) {
+func (r *Redirector) addLocalHosts(values map[string]string) (byPort map[string]string) {
 	byPort = map[string]string{}
 	for _, name := range slices.Sorted(maps.Keys(values)) {
 		f, part := project.FamilyOf(name)
-		if part == "port" && portAlone.MatchString(values[name]) && d.namesStore(f) && f.Value("host", values) == "" {
+		if part != "port" || !portAlone.MatchString(values[name]) || f.Value("host", values) != "" {
+			continue
+		}
+		if r.namesStore(f) || r.forSuite && r.mentionsStore(name) {
 			host := f.Names("host")[0]
 			values[host], byPort[name] = "localhost", host
 		}

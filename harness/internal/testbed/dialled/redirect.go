@@ -20,7 +20,8 @@ type Redirector struct {
 	CanRefuse bool // the system refuses connections to the user's stores
 	Contained bool // a program such as docker starts the service, and would configure the user's containers with them
 
-	target target.Target
+	target   target.Target
+	forSuite bool // see Suite
 }
 
 // NewRedirector reads the project of a target.
@@ -134,7 +135,7 @@ func (r *Redirector) takesUnlisted(kind Kind) bool {
 	switch {
 	case kind.Title == "", r.Contained:
 		return false
-	case !t.WantsSeal() && len(t.Evidence.Sources()) > 0: // its evidence may be in a store of the user
+	case !r.forSuite && !t.WantsSeal() && len(t.Evidence.Sources()) > 0: // its evidence may be in a store of the user
 		return kind.Driver != "" && t.Starts(kind.Driver) && (!driver.SQL || t.Evidence.Executions != "")
 	case driver.Service:
 		return t.WantsSeal() || t.Starts(kind.Driver)

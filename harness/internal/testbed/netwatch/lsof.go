@@ -24,3 +24,24 @@ func parseLsof(out string) map[int][]tcpSocket {
 	}
 	return sockets
 }
+
+// parseLsofProcesses reads lines such as p123, R1, cnode and n/Users/me/shop.
+func parseLsofProcesses(out string) map[int]running {
+	all, pid := map[int]running{}, 0
+	for line := range strings.Lines(out) {
+		p, value := all[pid], strings.TrimSuffix(line[1:], "\n")
+		switch line[0] {
+		case 'p':
+			pid, _ = strconv.Atoi(value)
+			continue
+		case 'R':
+			p.parent, _ = strconv.Atoi(value)
+		case 'c':
+			p.name = value
+		case 'n':
+			p.dir = value
+		}
+		all[pid] = p
+	}
+	return all
+}

@@ -15,3 +15,10 @@ func TestOnlyOutgoingConnectionsOfLsofArePeers(t *testing.T) {
 		t.Error(found)
 	}
 }
+
+func TestLsofGivesTheFolderOfEachProcess(t *testing.T) {
+	got := parseLsofProcesses("p41\nR1\ncCode Helper\nfcwd\nn/Users/me/my shop\np42\nR41\ncnode\nfcwd\nn/\n")
+	if want := (map[int]running{41: {1, "Code Helper", "/Users/me/my shop"}, 42: {41, "node", "/"}}); !maps.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}

@@ -5,6 +5,7 @@ package netwatch
 import (
 	"context"
 	"errors"
+	"net/netip"
 	"os/exec"
 	"path/filepath"
 	"runtime"
@@ -59,13 +60,24 @@ func bytesSent() (map[uint64]uint64, error) { return nil, errors.ErrUnsupported 
 
 func isOpen(string, uint64) bool { return false }
 
+func processes() map[int]running { return parseLsofProcesses(runLsof("-FpRcn", "-d", "cwd")) }
+
+func listenersOf(pid int) (list []netip.AddrPort) {
+	for _, s := range lsof("-iTCP", "-sTCP:LISTEN", "-p", strconv.Itoa(pid))[pid] {
+		list = append(list, s.local)
+	}
+	return list
+}
+
 const lsofWithin = 10 * time.Second
 
 // lsof lists the TCP sockets that some options select, by the id of a process that holds them.
-func lsof(options ...string) map[int][]tcpSocket {
+func lsof(options ...string) map[int][]tcpSocket { return parseLsof(runLsof("-Fpn", options...)) }
+
+func runLsof(fields string, options ...string) string {
 	ctx, cancel := context.WithTimeout(context.Background(), lsofWithin)
 	defer cancel()
 	// It also fails if it finds nothing. Blind says that connections may be missed.
-	out, _ := exec.CommandContext(ctx, "lsof", append([]string{"-nPw", "-Fpn", "-a"}, options...)...).Output()
-	return parseLsof(string(out))
+	out, _ := exec.CommandContext(ctx, "lsof", append([]string{"-nPw", fields, "-a"}, options...)...).Output()
+	return string(out)
 }

@@ -44,6 +44,7 @@ type Guard struct {
 	also       func() string    // see Also
 	lacking    sync.Map         // those of RefuseStore, by address
 	redirected sync.Map         // the peer.Variables of NoteRedirected
+	recording  atomic.Bool      // see BeginRecording
 	endJudging func()           // see judgeServers
 }
 

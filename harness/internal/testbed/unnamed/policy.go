@@ -10,6 +10,9 @@ import (
 // testbed may answer: PassAllowed, PassRegistry, Download and Refuse.
 func (g *Guard) decide(p netwatch.Peer) netwatch.Decision {
 	id := g.identify(p)
+	if g.recording.Load() && g.mayBeUsersServer(id) {
+		return netwatch.Refuse
+	}
 	if !g.forbids(id) && (id.Allowed || !g.closed || g.mayDownloadUnread(id)) {
 		return netwatch.Pass
 	}

@@ -10,7 +10,7 @@ import (
 
 const (
 	module      = "github.com/idemstorm/idemstorm/"
-	lastRelease = "testdata/6c1f7eb5.txtar"
+	lastRelease = "testdata/f01cea7a.txtar"
 	addedFile   = "testdata/added.txt"
 )
 

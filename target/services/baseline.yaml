@@ -1,28 +1,28 @@
-# The verdict of idemstorm test for each line of services.yaml, with the checks that failed.
-# A check with a question mark fails only if its stage ends before the test does.
+# The verdict of idemstorm test for each line of services.yaml, with the checks that must fail.
+# If the defaults do not show check@stage, that stage must show it alone. See README.md.
 # make mistakes compares it, and make mistakes RENEW=1 writes it.
 gifts: passed
 gifts-key-ignored-for-gifts: failed at-most-once replay-fidelity
 gifts-retry-charges-again: failed at-most-once
-gifts-stock-read-then-written: failed acked-durable? serializable?
+gifts-stock-read-then-written: failed acked-durable serializable@compete
 late-commit-not-awaited: failed acked-durable
 queue: passed
 queue-job-not-locked: failed at-most-once
 shop: passed
-shop-answer-saved-after-commit: failed acked-durable at-most-once replay-fidelity? zombie-fenced?
+shop-answer-saved-after-commit: failed acked-durable at-most-once replay-fidelity@stalled-worker zombie-fenced@stalled-worker
 shop-answer-saved-before-work: failed acked-durable
-shop-body-ignored: failed answer-corrected? answer-mismatch mismatch-rejected?
+shop-body-ignored: failed answer-corrected answer-mismatch mismatch-rejected
 shop-charged-before-claim: failed at-most-once
 shop-check-then-insert: failed acked-durable at-most-once replay-fidelity
-shop-duplicate-gets-500: failed answer-in_flight? someone-succeeds
-shop-duplicate-told-sold-out: failed answer-in_flight? executed-not-refused
+shop-duplicate-gets-500: failed answer-in_flight someone-succeeds
+shop-duplicate-told-sold-out: failed answer-in_flight executed-not-refused
 shop-error-kept: failed recovers
 shop-in-progress-for-ever: failed recovers
 shop-key-cut: failed answer-similar_key
 shop-key-deleted-on-error: failed acked-durable at-most-once
-shop-key-expires-too-soon: failed acked-durable answer-replay? at-most-once replay-fidelity?
+shop-key-expires-too-soon: failed acked-durable answer-replay@answers at-most-once replay-fidelity@answers
 shop-key-in-lower-case: failed answer-similar_key
-shop-late-worker-commits: failed acked-durable at-most-once replay-fidelity?
+shop-late-worker-commits: failed acked-durable at-most-once replay-fidelity@stalled-worker zombie-fenced@stalled-worker
 shop-lock-in-memory: failed acked-durable at-most-once replay-fidelity
 shop-missing-key-is-a-key: failed answer-missing_key
 shop-new-charge-for-each-attempt: failed at-most-once
@@ -59,9 +59,9 @@ wallet-claim-without-unique: failed acked-durable at-most-once executed-not-refu
 wallet-commit-error-ignored: failed acked-durable
 wallet-debit-before-claim: failed at-most-once
 wallet-debit-outside-transaction: failed at-most-once
-wallet-duplicate-gets-500: failed answer-in_flight? someone-succeeds
+wallet-duplicate-gets-500: failed answer-in_flight someone-succeeds
 wallet-duplicate-gets-503: failed someone-succeeds
-wallet-duplicate-told-insufficient-fund: failed answer-in_flight? executed-not-refused
+wallet-duplicate-told-insufficient-fund: failed answer-in_flight executed-not-refused
 wallet-error-kept: failed recovers
 wallet-key-cut: failed answer-similar_key
 wallet-key-in-lower-case: failed answer-similar_key

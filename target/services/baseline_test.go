@@ -1,13 +1,9 @@
-//go:build bars
-
 package services_test
 
 import (
-	"encoding/json"
-	"fmt"
-	"maps"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -15,15 +11,14 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-const (
-	baselineFile = "baseline.yaml"
-	baselineHead = "# The verdict of idemstorm test for each line of services.yaml, with the checks that failed.\n" +
-		"# A check with a question mark fails only if its stage ends before the test does.\n" +
-		"# make mistakes compares it, and make mistakes RENEW=1 writes it.\n"
-)
+const baselineFile = "baseline.yaml"
 
 // baseline has the verdict of each service and mistake, by its name.
 type baseline map[string]string
+
+func (s listed) name() string {
+	return strings.TrimSuffix(strings.TrimSuffix(filepath.Base(s.Target), ".yaml")+"-"+s.Env.BUG, "-")
+}
 
 func readBaseline(t *testing.T) baseline {
 	b := baseline{}
@@ -40,56 +35,75 @@ func readBaseline(t *testing.T) baseline {
 	return b
 }
 
-// allows reports whether a service or mistake may have a verdict.
-func (b baseline) allows(name, verdict string) bool {
-	got, wanted := strings.Fields(verdict), []string{}
-	for word := range strings.FieldsSeq(b[name]) {
-		if check, optional := strings.CutSuffix(word, "?"); !optional || slices.Contains(got, check) {
-			wanted = append(wanted, check)
-		}
-	}
-	return slices.Equal(got, wanted)
+// outcome is what one run of idemstorm test has shown.
+type outcome struct {
+	word   string   // passed or failed
+	checks []string // that have failed, sorted
+	cutOff []string // stages that the clock has ended, or has kept from beginning
 }
 
-func (b baseline) write(t *testing.T) {
-	text := baselineHead
-	for _, name := range slices.Sorted(maps.Keys(b)) {
-		text += name + ": " + b[name] + "\n"
+// complete returns the line of the baseline for a test with the defaults. A failed test ends early, so a known check
+// may be missing. Then finish runs the stages that owe it to their end, and returns their failed checks.
+func complete(known string, got outcome, finish func(stages []string) []string) string {
+	words := slices.Clone(got.checks)
+	finished := map[string][]string{}
+	_, checks, _ := strings.Cut(known, " ")
+	for word := range strings.FieldsSeq(checks) {
+		check, stage, hasStage := strings.Cut(word, "@")
+		if i := slices.Index(words, check); i >= 0 {
+			words[i] = word
+			continue
+		}
+		stages := got.cutOff
+		if hasStage {
+			stages = []string{stage}
+		}
+		if _, ran := finished[stage]; !ran && len(stages) > 0 {
+			finished[stage] = finish(stages)
+		}
+		if slices.Contains(finished[stage], check) {
+			words = append(words, word)
+		}
 	}
-	if err := os.WriteFile(baselineFile, []byte(text), 0o644); err != nil {
-		t.Error(err)
+	slices.Sort(words)
+	return strings.Join(append([]string{got.word}, words...), " ")
+}
+
+func TestEachMistakeRequiresTheCheckThatNamesIt(t *testing.T) {
+	known := readBaseline(t)
+	failure := regexp.MustCompile(`^failed( [\w-]+(@[\w-]+)?)+$`)
+	for _, s := range listedServices(t) {
+		switch line := known[s.name()]; {
+		case s.Expect == "":
+			if line != "passed" {
+				t.Errorf("%s is correct, and has %q", s.name(), line)
+			}
+		case !failure.MatchString(line):
+			t.Errorf("%s has %q; want a failure without an optional check", s.name(), line)
+		case !slices.Contains(strings.Fields(line), s.Expect):
+			t.Errorf("%s has %q; the defaults must fail %s", s.name(), line, s.Expect)
+		}
+		delete(known, s.name())
+	}
+	if len(known) > 0 {
+		t.Errorf("services.yaml lacks %v", known)
 	}
 }
 
-// savedVerdict describes the test in a folder, such as "failed at-most-once". It names no stage, since several stages
-// can find one mistake.
-func savedVerdict(t *testing.T, out string, exit int) string {
-	var saved struct {
-		Network struct {
-			Sealed bool
-			Why    string
+func TestOnlyTheStagesThatOweACheckMayAddIt(t *testing.T) {
+	finds := map[string][]string{"answers": {"b", "other"}, "compete": {"c"}}
+	for name, c := range map[string]struct{ known, checks, cutOff, want string }{
+		"all are shown":          {"failed a c@race", "a c", "", "failed a c@race"},
+		"a stage was cut off":    {"failed a b", "a", "answers", "failed a b"},
+		"none was cut off":       {"failed a b", "a", "", "failed a"},
+		"another was cut off":    {"failed a b", "a", "compete", "failed a"},
+		"its stage shows it":     {"failed a c@compete", "a", "", "failed a c@compete"},
+		"its stage does not":     {"failed a b@compete", "a", "answers", "failed a"},
+		"a further check failed": {"failed a", "a b", "", "failed a b"},
+	} {
+		first := outcome{"failed", strings.Fields(c.checks), strings.Fields(c.cutOff)}
+		if got := complete(c.known, first, func(stages []string) []string { return finds[stages[0]] }); got != c.want {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
-		Verdict struct{ Findings []struct{ Invariant string } }
 	}
-	text, err := os.ReadFile(filepath.Join(out, "test.json"))
-	if err == nil {
-		err = json.Unmarshal(text, &saved)
-	}
-	if err != nil {
-		t.Error(err)
-	} else if !saved.Network.Sealed {
-		t.Error("the network was not sealed:", saved.Network.Why)
-	}
-	var checks []string
-	for _, f := range saved.Verdict.Findings {
-		checks = append(checks, f.Invariant)
-	}
-	slices.Sort(checks)
-	switch exit {
-	case exitPassed:
-		return "passed"
-	case exitFailed:
-		return "failed " + strings.Join(slices.Compact(checks), " ")
-	}
-	return fmt.Sprint("exit code ", exit)
 }

@@ -34,7 +34,7 @@ func TestACorrectServicePassesAllStages(t *testing.T) {
 
 func TestTheShortTestFindsAServiceThatFailsOpen(t *testing.T) {
 	dir, idemstorm := install(t)
-	shown, exit := testWithDefaults(t, idemstorm, dir, "tickets/tickets.yaml", "fails-open", t.TempDir(), "--only", "fail-open")
+	shown, exit := testWithDefaults(t, idemstorm, dir, "tickets/tickets.yaml", "fails-open", t.TempDir())
 	if exit == exitPassed || !regexp.MustCompile(`(?m)^✗ fail-open +failed`).MatchString(shown) {
 		t.Errorf("exit code %d:\n%s", exit, shown)
 	}

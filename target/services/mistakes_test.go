@@ -8,6 +8,7 @@ import (
 	"compress/gzip"
 	"encoding/json"
 	"flag"
+	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -21,6 +22,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/idemstorm/idemstorm/cmd/idemstorm/testbinary"
+	"github.com/idemstorm/idemstorm/harness/combined"
 )
 
 const exitFailed = 1
@@ -31,10 +33,6 @@ var (
 	keep   = flag.String("keep", "", "directory that gets the reports")
 	renew  = flag.Bool("renew", false, "write the verdicts into "+baselineFile+" instead of comparing them")
 )
-
-func (s listed) name() string {
-	return strings.TrimSuffix(strings.TrimSuffix(filepath.Base(s.Target), ".yaml")+"-"+s.Env.BUG, "-")
-}
 
 // chosen returns the lines of services.yaml that the flag names.
 func chosen(t *testing.T) (correct, mistakes []listed) {
@@ -62,6 +60,7 @@ func TestTheDefaultsFindEachMistakeAndPassEachCorrectService(t *testing.T) {
 	correct, mistakes := chosen(t)
 	dir, idemstorm := install(t)
 	known := readBaseline(t)
+	renewed := maps.Clone(known)
 	var mu sync.Mutex
 	var wrong []string
 	foundBy := map[string]int{}
@@ -72,9 +71,14 @@ func TestTheDefaultsFindEachMistakeAndPassEachCorrectService(t *testing.T) {
 		}
 		shown, exit := testWithDefaults(t, idemstorm, dir, s.Target, s.Env.BUG, out)
 		t.Logf("exit code %d after %.0f s\n%s", exit, time.Since(began).Seconds(), shown)
+		now := complete(known[s.name()], savedOutcome(t, out, exit), func(stages []string) []string {
+			rest, only := t.TempDir(), strings.Join(stages, ",")
+			shown, exit := testWithDefaults(t, idemstorm, dir, s.Target, s.Env.BUG, rest, "--all", "--only", only)
+			t.Logf("exit code %d with --all --only %s\n%s", exit, only, shown)
+			return savedOutcome(t, rest, exit).checks
+		})
 		mu.Lock()
 		defer mu.Unlock()
-		now := savedVerdict(t, out, exit)
 		switch stage := failedStage.FindStringSubmatch(shown); {
 		case s.Expect == "" && exit == exitPassed:
 		case s.Expect != "" && exit == exitFailed && stage != nil:
@@ -86,10 +90,10 @@ func TestTheDefaultsFindEachMistakeAndPassEachCorrectService(t *testing.T) {
 			return
 		}
 		switch {
-		case known.allows(s.name(), now):
+		case now == known[s.name()]:
 		case *renew:
-			known[s.name()] = now
-			known.write(t)
+			renewed[s.name()] = now
+			renewed.write(t)
 		default:
 			wrong = append(wrong, s.name())
 			t.Errorf("the verdict is %q, and %s has %q; if the new one is right, add RENEW=1", now, baselineFile, known[s.name()])
@@ -114,6 +118,53 @@ func TestTheDefaultsFindEachMistakeAndPassEachCorrectService(t *testing.T) {
 	if len(wrong) > 0 {
 		t.Errorf("%d wrong results; run them again with: make mistakes NAMES='%s'", len(wrong), strings.Join(wrong, " "))
 	}
+}
+
+const baselineHead = "# The verdict of idemstorm test for each line of services.yaml, with the checks that must fail.\n" +
+	"# If the defaults do not show check@stage, that stage must show it alone. See README.md.\n" +
+	"# make mistakes compares it, and make mistakes RENEW=1 writes it.\n"
+
+func (b baseline) write(t *testing.T) {
+	text := baselineHead
+	for _, name := range slices.Sorted(maps.Keys(b)) {
+		text += name + ": " + b[name] + "\n"
+	}
+	if err := os.WriteFile(baselineFile, []byte(text), 0o644); err != nil {
+		t.Error(err)
+	}
+}
+
+// savedOutcome reads the test in a folder.
+func savedOutcome(t *testing.T, out string, exit int) outcome {
+	var saved struct {
+		Network struct {
+			Sealed bool
+			Why    string
+		}
+		Stages  []combined.Stage
+		Verdict struct{ Findings []struct{ Invariant string } }
+	}
+	text, err := os.ReadFile(filepath.Join(out, "test.json"))
+	if err == nil {
+		err = json.Unmarshal(text, &saved)
+	}
+	if err != nil {
+		t.Error(err)
+	} else if !saved.Network.Sealed {
+		t.Error("the network was not sealed:", saved.Network.Why)
+	}
+	var checks []string
+	for _, f := range saved.Verdict.Findings {
+		checks = append(checks, f.Invariant)
+	}
+	slices.Sort(checks)
+	got := outcome{word: map[int]string{exitPassed: "passed", exitFailed: "failed"}[exit], checks: slices.Compact(checks)}
+	for _, s := range saved.Stages {
+		if s.OutOfTime || strings.HasPrefix(s.NotRun, "the test has failed") {
+			got.cutOff = append(got.cutOff, s.Name)
+		}
+	}
+	return got
 }
 
 // recordFacts saves the result of a stage, without the figures that no cause needs.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"testing"
@@ -21,7 +22,8 @@ func TestMain(m *testing.M) {
 	if os.Getenv("ROWS") != "" {
 		runShop()
 	}
-	drivers.All = append(drivers.All, memory.Driver)
+	drivers.All = append(drivers.All, memory.Driver, memory.RowDriver)
+	debug.SetGCPercent(400) // many tests share this process
 	m.Run()
 }
 
@@ -40,9 +42,16 @@ const (
 // and start its field of that name.
 func describe(t *testing.T, mistake, lines string, start ...string) target.Target {
 	t.Helper()
+	return load(t, "version: 3\nstores: {ROWS: memory}\n"+lines, fmt.Sprintf("MISTAKE: %q", mistake), start...)
+}
+
+// load completes a target file with the start of the shop and its variables, and loads it.
+func load(t *testing.T, lines, env string, start ...string) target.Target {
+	t.Helper()
+	const frugal = "GOGC: '400', GOMAXPROCS: '1'" // the tests start hundreds of shops
 	file := filepath.Join(t.TempDir(), "idemstorm.yaml")
-	text := fmt.Sprintf("version: 3\nsealed: false\nstart: {command: [%q], env: {MISTAKE: %q}, %s}\nstores: {ROWS: memory}\n",
-		os.Args[0], mistake, strings.Join(start, ", "))
+	text := fmt.Sprintf("sealed: false\nstart: {command: [%q], env: {%s, %s}, %s}\n",
+		os.Args[0], frugal, env, strings.Join(start, ", "))
 	if err := os.WriteFile(file, []byte(text+lines), 0o600); err != nil {
 		t.Fatal(err)
 	}

@@ -29,6 +29,7 @@ type shop struct {
 	lock    sync.Mutex
 	older   atomic.Pointer[string] // key of a refund that is complete
 	sweeps  sync.Once
+	leases  leases
 }
 
 // claim is the row of a key.
@@ -50,10 +51,15 @@ func runShop() {
 	if s.mistake == "none-but-heartbeat" {
 		go s.beatForever()
 	}
+	billing := &invoices{rows: s.rows, handler: os.Getenv("HANDLER"), effect: os.Getenv("EFFECT")}
+	if err := billing.start(); err != nil {
+		log.Fatal(err)
+	}
 	for path, handle := range map[string]func(*http.Request, []byte) (int, any, error){
 		"POST /claims": s.claimFirst, "POST /cached": s.cached, "POST /orders": s.order, "POST /payouts": s.order,
 		"POST /refunds": s.refund, "POST /refunded": s.refunded, "POST /seats": s.seat, "POST /leases": s.leased,
 		"POST /filed": s.filed, "POST /looks": s.look,
+		"POST /invoices": billing.create, "POST /invoices/{invoice}/refund": billing.refund,
 	} {
 		http.HandleFunc(path, func(w http.ResponseWriter, r *http.Request) {
 			body, err := io.ReadAll(r.Body)
@@ -255,19 +261,18 @@ func (s *shop) claimFirst(r *http.Request, _ []byte) (int, any, error) {
 	return http.StatusCreated, placed, err
 }
 
-// leased places an order under a claim that lasts a second. Without a mistake, only one holder of a key can commit.
+// leased places an order under a claim that expires. Without a mistake, only one holder of a key can commit.
 func (s *shop) leased(r *http.Request, _ []byte) (int, any, error) {
-	type lease struct{ Until time.Time }
-	key, placed, held := r.Header.Get("Idempotency-Key"), order{ID: rand.Text()}, lease{}
+	key, placed := r.Header.Get("Idempotency-Key"), order{ID: rand.Text()}
 	reply, err := s.rows.Do(command(memory.Get, "done", key, nil))
 	if err != nil || reply.Found != nil {
 		return http.StatusCreated, reply.Found, err
 	}
-	mine := lease{time.Now().Add(time.Second)}
-	if reply, err = s.rows.Do(command(memory.Insert, "leases", key, mine)); err != nil {
+	if reply, err = s.rows.Do(command(memory.Insert, "leases", key, claim{})); err != nil {
 		return 0, nil, err
 	}
-	if json.Unmarshal(reply.Found, &held) == nil && time.Now().Before(held.Until) {
+	// Below two seconds, the measured lifetime decides at how many steps the test stalls a request.
+	if reply.Found != nil && s.leases.refuses(key, 2*time.Second) {
 		return http.StatusConflict, "in progress", nil
 	}
 	finish := command(memory.Insert, "done", key, placed)

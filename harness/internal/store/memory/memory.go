@@ -18,7 +18,13 @@ import (
 )
 
 // Driver starts an empty store. Its variable holds the host:port for a Client.
-var Driver = store.Driver{Name: "memory", Keys: true, Title: "the store in memory", Start: start}
+var Driver = store.Driver{Name: "memory", Keys: true, Title: "the store in memory", Start: startKeys}
+
+// RowDriver starts the same store, but its rewinds return the rows that they undo, as those of a database do.
+var RowDriver = store.Driver{Name: "memory-rows", Title: Driver.Title, Start: startRows}
+
+func startKeys(context.Context, store.Spec) (store.Store, error) { return start(true) }
+func startRows(context.Context, store.Spec) (store.Store, error) { return start(false) }
 
 // server answers each line of a connection, which is a Transaction, with a line that is a Reply.
 type server struct {
@@ -28,12 +34,12 @@ type server struct {
 	serving  sync.WaitGroup
 }
 
-func start(context.Context, store.Spec) (store.Store, error) {
+func start(asKeys bool) (store.Store, error) {
 	listener, err := net.Listen("tcp", net.JoinHostPort(loopback.Host, "0"))
 	if err != nil {
 		return nil, err
 	}
-	s := &server{listener: listener}
+	s := &server{tables: tables{asKeys: asKeys}, listener: listener}
 	s.serving.Go(func() {
 		for conn, err := listener.Accept(); err == nil; conn, err = listener.Accept() {
 			s.serving.Go(func() { s.serve(conn) })

@@ -3,13 +3,11 @@ package memory
 import (
 	"context"
 	"encoding/json"
-	"maps"
 	"slices"
 	"strconv"
 	"sync"
 
 	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
-	"github.com/idemstorm/idemstorm/harness/internal/store"
 )
 
 // Verb says what a Command does.
@@ -48,6 +46,7 @@ type address struct{ table, id string }
 
 // tables hold the rows. The zero value is ready.
 type tables struct {
+	asKeys  bool // see store.Driver.Keys
 	mu      sync.Mutex
 	rows    map[address]json.RawMessage
 	commits int
@@ -106,17 +105,4 @@ func (t *tables) Changes(context.Context) ([]effect.Change, error) {
 	changes := t.changes
 	t.changes = nil
 	return changes, nil
-}
-
-// Checkpoint implements store.Rewinder.
-func (t *tables) Checkpoint(context.Context) (store.Checkpoint, error) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	kept := maps.Clone(t.rows)
-	return store.RewindFunc(func(context.Context) error {
-		t.mu.Lock()
-		defer t.mu.Unlock()
-		t.rows = maps.Clone(kept)
-		return nil
-	}), nil
 }

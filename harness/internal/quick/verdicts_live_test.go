@@ -1,0 +1,11 @@
+//go:build live
+
+package quick
+
+import "testing"
+
+// These rows need only Go too, but they take minutes.
+func TestVerdictsOfCallsAndLaterWork(t *testing.T) {
+	t.Parallel()
+	runTable(t, byLateRow, byJob, byCall)
+}

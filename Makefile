@@ -28,7 +28,7 @@ export GOFLAGS := $(strip $(GOFLAGS) -trimpath)
 # Nearly every test with the tag live starts servers, and waits for them now and then. One package more than there are processors, with two tests at a time, keeps them busy.
 # Packages start in this order: the slowest ones first, so that none of them is left over at the end.
 SLOW := ./cmd/idemstorm ./harness/internal/live ./target/duplicates ./target/services ./target/refunds ./target/jobs ./target/earned \
-  ./target/frameworks ./target/api ./target/consumers ./target/examples ./harness/explore ./harness/postgres ./reports
+  ./target/frameworks ./target/api ./target/consumers ./target/examples ./harness/internal/engine/explore ./harness/internal/store/server/postgres ./reports
 PACKAGES ?= $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 1)))
 
 # The limit ends a package that hangs. A busy machine must not reach it.
@@ -91,14 +91,14 @@ mysql: mysql-protocol ## what the other tests do with MariaDB, with MySQL's own 
 .PHONY: mysql-protocol
 mysql-protocol:
 	@if programs=$$($(NEED_CONDA) mysqld mysql-server mysql-client); then export PATH="$$programs:$$PATH"; \
-	  $(TEST) -tags live ./harness/mysql ./harness/wire/mysql ./harness/snapshot ./harness/internal/change/capture ./harness/internal/store/mysql; \
-	  $(TEST) -tags live -run 'MySQL|LoopbackOnly' ./harness/explore ./harness/testbed ./harness/internal/store/drivers; \
+	  $(TEST) -tags live ./harness/internal/store/server/mysql ./harness/internal/wire/mysql ./harness/snapshot ./harness/internal/store/capture ./harness/internal/store/mysql; \
+	  $(TEST) -tags live -run 'MySQL|LoopbackOnly' ./harness/internal/engine/explore ./harness/internal/testbed ./harness/internal/store/drivers; \
 	else $(call missing,MySQL); fi
 
 .PHONY: mongo
 mongo: ## services on MongoDB, where it can be had
 	@if programs=$$($(NEED_CONDA) mongod mongodb); then export PATH="$$programs:$$PATH"; \
-	  $(TEST) -tags live,mongo -run MongoDB ./harness/internal/live ./harness/internal/change/capture ./harness/internal/store/drivers; \
+	  $(TEST) -tags live,mongo -run MongoDB ./harness/internal/live ./harness/internal/store/capture ./harness/internal/store/drivers; \
 	else $(call missing,MongoDB); fi
 
 .PHONY: stores
@@ -117,8 +117,8 @@ race: ## every test under the race detector
 
 .PHONY: race-core
 race-core: ## the proxies, the load generator and the explorer's scheduler under the race detector; part of make test-all
-	$(TEST) -tags live -race -skip LogInsWithAPluginSwitch ./harness/wire/... ./harness/loadgen ./harness/internal/trigger/http1 ./harness/stages ./harness/internal/testbed/pool
-	$(TEST) -tags live -race -run 'OneStatementTransactionsAreExplored|WaitsInTheDatabase|RequestsOfOneProcess|ManyWorkersFind' ./harness/explore
+	$(TEST) -tags live -race -skip LogInsWithAPluginSwitch ./harness/internal/wire/... ./harness/internal/engine/loadgen ./harness/internal/testbed/trigger/http1 ./harness/internal/command/stages ./harness/internal/engine/pool
+	$(TEST) -tags live -race -run 'OneStatementTransactionsAreExplored|WaitsInTheDatabase|RequestsOfOneProcess|ManyWorkersFind' ./harness/internal/engine/explore
 
 .PHONY: examples
 examples: ## test the published libraries of docs/results/third-party.md, also those that take long to install
@@ -161,7 +161,7 @@ CORRECT := $(addprefix $(CURDIR)/runs/mistakes/,gifts queue shop tickets wallet)
 corpus: mistakes ## record anew the facts of correct and broken services, which make check judges without a server
 	rm -rf runs/earned
 	$(GO) test -tags live -count 1 ./target/earned -keep "$(CURDIR)/runs/earned"
-	$(GO) test -count 1 ./harness/internal/rule/corpus \
+	$(GO) test -count 1 ./harness/internal/judge/corpus \
 	  -correct "$(CORRECT) $$(ls -d "$(CURDIR)"/runs/earned/* | grep -v -- -broken | xargs)" \
 	  -broken "$(filter-out $(CORRECT),$(wildcard $(CURDIR)/runs/mistakes/*-*)) $$(echo "$(CURDIR)"/runs/earned/*-broken)"
 
@@ -283,9 +283,9 @@ format: ## format every Go file
 generate: ## write the generated documents and schemas anew
 	@bash cmd/scripts/need-postgres
 	$(GO) test ./cmd/idemstorm -run TestTheGenerated -update
-	$(GO) test ./harness/fault -run TestTheTableOfFaults -update
-	$(GO) test ./harness/contract -run TestTheDocumentOfProfiles -update
-	$(GO) test ./harness/internal/rule/decide -update
+	$(GO) test ./harness/internal/testbed/fault -run TestTheTableOfFaults -update
+	$(GO) test ./harness/internal/facts/contract -run TestTheDocumentOfProfiles -update
+	$(GO) test ./harness/internal/judge/decide -update
 	$(GO) test ./docs/schema -update
 
 .PHONY: man

@@ -3,10 +3,10 @@ package harness
 import (
 	"context"
 
+	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/invariant"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/exploration"
-	"github.com/idemstorm/idemstorm/harness/invariant"
-	"github.com/idemstorm/idemstorm/harness/schedule"
-	"github.com/idemstorm/idemstorm/harness/testbed"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 )
 
 // OpenExploration starts the target and brings it to where its statements can be explored. It also checks that a request succeeds and that its

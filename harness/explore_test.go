@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/idemstorm/idemstorm/harness"
-	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
 func TestInvalidOptionsAreRefused(t *testing.T) {

@@ -2,8 +2,8 @@ package harness
 
 import (
 	"github.com/idemstorm/idemstorm/harness/internal/store/drivers"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/unnamed"
-	"github.com/idemstorm/idemstorm/harness/target"
 )
 
 // Exposure says how the commands of a target file could reach the user's own stores. unguarded is why nothing can refuse

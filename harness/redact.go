@@ -1,8 +1,8 @@
 package harness
 
 import (
-	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
-	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
 // Redact returns a copy of a text or of a result, with pseudonyms in the place of the target's secrets and of usual

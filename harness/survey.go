@@ -3,11 +3,11 @@ package harness
 import (
 	"context"
 
+	"github.com/idemstorm/idemstorm/harness/internal/store/dialled"
 	"github.com/idemstorm/idemstorm/harness/internal/store/drivers"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/target/project"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/dialled"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/unnamed"
-	"github.com/idemstorm/idemstorm/harness/target"
 )
 
 // Survey finds the stores and the processes of a service in its folder, for a new target file. It runs nothing of the

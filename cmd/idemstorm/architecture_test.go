@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"io"
 	"os/exec"
-	"path"
 	"slices"
 	"strings"
 	"testing"
@@ -12,85 +11,151 @@ import (
 
 const module = "github.com/idemstorm/idemstorm/"
 
-// layers lists the packages from the bottom to the top. A package may import only from lower layers.
-var layers = [][]string{
-	{"harness/internal/trigger/answerlimit", "harness/internal/rule/legacy/names", "harness/internal/target/textfile", "harness/internal/trigger/throttle"},
-	{"harness/internal/target/renewal", "harness/internal/target/openapi", "harness/internal/target/variables", "harness/internal/target/habit"},
-	{"harness/internal/store/aws", "harness/internal/testbed/callkey", "harness/internal/step/durable", "harness/internal/change/notify", "harness/internal/testbed/selfsigned"},
-	{"harness/internal/trigger/browser", "harness/internal/testbed/trust", "harness/internal/trigger/webhook"},
-	{"harness/internal/testbed/tracker", "harness/internal/store/mysql/binlog", "harness/conda", "harness/loopback"},
-	{"harness/internal/testbed/collector", "harness/internal/testbed/sample", "harness/internal/testbed/mailbox", "harness/internal/testbed/stripe"},
-	{
-		"harness/contract", "harness/openapi", "harness/payment", "harness/wire", "harness/pile",
-		"harness/process", "harness/tempdir", "harness/specfile", "harness/stats", "harness/atomicfile",
-	},
-	{"harness/internal/result/redact", "harness/internal/probe/linger", "harness/internal/testbed/netwatch", "harness/internal/testbed/userns"},
-	{"harness/internal/testbed/view", "harness/internal/testbed/joblib", "harness/internal/testbed/install"},
-	{"harness/internal/testbed/seal", "harness/internal/testbed/confine"},
-	{"harness/internal/target/sqlschema"},
-	{"harness/internal/trigger/http1", "harness/internal/testbed/launch"},
-	{"harness/history", "harness/postgres", "harness/redis", "harness/mysql", "harness/wire/postgres", "harness/wire/redis", "harness/wire/http", "harness/wire/mysql", "harness/wire/turn"},
-	{"harness/internal/result"},
-	{"harness/evidence", "harness/queue", "harness/verdict"},
-	{"harness/internal/testbed/peer"},
-	{"harness/internal/target/project"},
-	{"harness/bench", "harness/internal/rule/effect", "harness/internal/result/journal", "harness/schedule", "harness/target"},
-	{"harness/internal/step"},
-	{"harness/internal/store"},
-	{"harness/internal/testbed/dialled", "harness/internal/store/broker", "harness/internal/store/draft", "harness/internal/trigger"},
-	{"harness/combined", "harness/internal/rule/legacy", "harness/serial", "harness/internal/testbed/unnamed"},
-	{"harness/internal/rule/decide"},
-	{"harness/invariant"},
-	{"cmd/internal/recorded", "reports/internal/cause"},
-	{"harness/internal/change/capture", "harness/statement"},
-	{"harness/internal/store/other", "harness/internal/store/calls"},
-	{anyDriver},
-	{"harness/internal/store/drivers"},
-	{"harness/internal/testbed/userdata", "harness/explore", "harness/fault", "harness/snapshot", "harness/workload", "reports"},
-	{"harness/loadgen", "harness/testbed", "scenarios"},
-	{"harness/internal/testbed/checkpoint"},
-	{"harness/internal/testbed/rewinder"},
-	{"harness/internal/probe/service", "harness/bench/internal/trace"},
-	{"harness/internal/change/observe"},
-	{"harness/internal/testbed/pool", "harness/internal/probe/renew"},
-	{"harness/internal/record", "harness/internal/probe/run", "harness/internal/probe/exploration", "harness/bench/internal/measure"},
-	{"harness/internal/probe/preflight", "harness/internal/probe/variation"},
-	{"harness", "harness/internal/probe"},
-	{"harness/stages"},
-	{"harness/subject", "harness/bench/claim", "harness/conformance", "harness/idemtest", "harness/trials", "harness/workers"},
-	{"cmd/idemstorm", "harness/internal/growth", "harness/internal/rule/corpus", "harness/internal/live", "harness/internal/quick"},
+const internalFolder = "harness/internal/"
+
+// layers are the folders of harness/internal, from the bottom to the top. A package imports from its own layer and from
+// lower ones.
+var layers = []string{
+	"base", "facts", "sandbox", "provider", "wire", "target", "judge", "store", "testbed", "engine", "probe", "command",
 }
 
-// anyDriver stands for each folder below harness/internal/store that has no layer of its own. So no driver imports another.
-const anyDriver = "harness/internal/store/*"
+// suites are the other folders of harness/internal. They hold only tests.
+var suites = []string{"growth", "live", "quick"}
 
-// layerOf returns the layer of a package; ok is false if it has none.
-func layerOf(folder string) (layer int, ok bool) {
-	layer = slices.IndexFunc(layers, func(folders []string) bool { return slices.Contains(folders, folder) })
-	if layer < 0 && path.Dir(folder) == path.Dir(anyDriver) {
-		return layerOf(anyDriver)
+// layersOutside gives a layer to the packages that the layers depend on, and whose folders are fixed.
+var layersOutside = map[string]string{"harness/bench": "facts", "reports": "judge", "scenarios": "engine"}
+
+// withOwnCode are the released packages that do more than forward. Tests may import them.
+var withOwnCode = []string{"harness", "harness/bench", "harness/bench/claim", "harness/idemtest", "harness/openapi", "harness/snapshot"}
+
+// firstBelow returns the name that follows parent in a folder's path, or "".
+func firstBelow(parent, folder string) string {
+	rest, below := strings.CutPrefix(folder, parent)
+	if !below {
+		return ""
 	}
-	return layer, layer >= 0
+	name, _, _ := strings.Cut(rest, "/")
+	return name
 }
 
-// Imports point in one direction, so that each stage of a run can be used alone.
+// layerOf returns the index of a package's layer, or -1.
+func layerOf(folder string) int {
+	if strings.HasPrefix(folder, "reports/") {
+		folder = "reports"
+	}
+	if layer, ok := layersOutside[folder]; ok {
+		return slices.Index(layers, layer)
+	}
+	return slices.Index(layers, firstBelow(internalFolder, folder))
+}
+
+func onlyForwards(folder string) bool {
+	return strings.HasPrefix(folder, "harness/") && !strings.Contains(folder, "/internal/") && !slices.Contains(withOwnCode, folder)
+}
+
+// storeRank orders the folders of the layer store. A new folder counts as a driver.
+func storeRank(name string) int {
+	switch name {
+	case "", "broker", "capture", "dialled", "draft", "notify", "server", "statement", "step":
+		return 0 // what drivers share
+	case "calls", "other":
+		return 1 // general drivers, on which others build
+	case "drivers":
+		return 3 // the list of all
+	}
+	return 2
+}
+
+// importFault says why a package of a layer must not import another package of this module, or returns "".
+func importFault(from, to string) string {
+	const stores = internalFolder + "store/"
+	own, other := firstBelow(stores, from), firstBelow(stores, to)
+	switch {
+	case layerOf(to) < 0:
+		return "which is in no layer; import the package that has the code"
+	case layerOf(to) > layerOf(from):
+		return "which is in a higher layer"
+	case layerOf(to) == layerOf(from) && own != other && storeRank(other) > 0 && storeRank(other) >= storeRank(own):
+		return "which is a store driver"
+	}
+	return ""
+}
+
+// Imports point in one direction, so that each layer can be read without those above it.
 func TestImportsPointDown(t *testing.T) {
-	for _, p := range listPackages(t) {
+	packages := listPackages(t)
+	forwardsTo := map[string][]string{}
+	for _, p := range packages {
+		if folder := strings.TrimPrefix(p.ImportPath, module); onlyForwards(folder) {
+			forwardsTo[folder] = ourFolders(p.Imports)
+		}
+	}
+	for _, p := range packages {
 		from := strings.TrimPrefix(p.ImportPath, module)
-		layer, known := layerOf(from)
-		if !known {
-			if strings.HasPrefix(from, "harness") && !strings.Contains(from, "/testdata/") {
-				t.Errorf("%s is in no layer; add it to layers", from)
+		if layerOf(from) < 0 {
+			isSuite := slices.Contains(suites, firstBelow(internalFolder, from))
+			if strings.HasPrefix(from, internalFolder) && !isSuite {
+				t.Errorf("%s is in no layer; move it into one of %v", from, layers)
 			}
 			continue
 		}
-		for _, imported := range p.Imports {
-			to := strings.TrimPrefix(imported, module)
-			if below, ours := layerOf(to); ours && below >= layer {
-				t.Errorf("%s imports %s, which is not below it", from, to)
+		for _, imported := range ourFolders(p.Imports) {
+			reached := []string{imported}
+			if onlyForwards(imported) && !strings.HasPrefix(from, "harness/") { // Go forbids it the direct import
+				reached = forwardsTo[imported]
+			}
+			for _, to := range reached {
+				if fault := importFault(from, to); fault != "" {
+					t.Errorf("%s imports %s, %s", from, to, fault)
+				}
 			}
 		}
 	}
+}
+
+func TestWrongImportsAreFound(t *testing.T) {
+	for _, c := range []struct{ from, to, want string }{
+		{"engine/explore", "internal/facts/history", ""},
+		{"engine/pool", "internal/engine/observe", ""},
+		{"store/mysql", "internal/store/mysql/binlog", ""},
+		{"store/drivers", "internal/store/mysql", ""},
+		{"facts/history", "internal/engine/explore", "higher layer"},
+		{"command/stages", "internal/thirteenth/x", "no layer"},
+		{"engine/explore", "history", "no layer"},
+		{"store/mysql", "internal/store/postgres", "driver"},
+		{"store/added", "internal/store/mysql/binlog", "driver"},
+		{"store/capture", "internal/store/added", "driver"},
+		{"store", "internal/store/calls", "driver"},
+	} {
+		got := importFault(internalFolder+c.from, "harness/"+c.to)
+		if !strings.Contains(got, c.want) || c.want == "" && got != "" {
+			t.Errorf("%s imports %s: got %q, want %q", c.from, c.to, got, c.want)
+		}
+	}
+}
+
+func TestForwardersStayOutsideTheLayers(t *testing.T) {
+	for _, p := range listPackages(t) {
+		from := strings.TrimPrefix(p.ImportPath, module)
+		if onlyForwards(from) && (len(p.GoFiles) != 1 || len(p.TestImports)+len(p.XTestImports) > 0) {
+			t.Errorf("%s must hold only its file of forwarders; move code and tests below %s", from, internalFolder)
+		}
+		for _, to := range ourFolders(slices.Concat(p.Imports, p.TestImports, p.XTestImports)) {
+			if strings.HasPrefix(from, internalFolder) && onlyForwards(to) {
+				t.Errorf("%s imports %s, which only forwards; import the package that has the code", from, to)
+			}
+		}
+	}
+}
+
+// ourFolders returns the folders of the imports that are in this module.
+func ourFolders(imports []string) (folders []string) {
+	for _, imported := range imports {
+		if folder, ours := strings.CutPrefix(imported, module); ours {
+			folders = append(folders, folder)
+		}
+	}
+	return folders
 }
 
 // Shared code could hide the same mistake in the harness and the target. Tests of the target may start a database.
@@ -111,12 +176,13 @@ func TestHarnessAndTargetShareNothing(t *testing.T) {
 
 type listed struct {
 	ImportPath                         string
+	GoFiles                            []string
 	Imports, TestImports, XTestImports []string
 }
 
 func listPackages(t *testing.T) []listed {
 	t.Helper()
-	out, err := exec.Command("go", "list", "-tags=live", "-json=ImportPath,Imports,TestImports,XTestImports", module+"...").Output()
+	out, err := exec.Command("go", "list", "-tags=live", "-json=ImportPath,GoFiles,Imports,TestImports,XTestImports", module+"...").Output()
 	if err != nil {
 		t.Fatalf("go list: %v", err)
 	}

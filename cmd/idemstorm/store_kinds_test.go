@@ -17,42 +17,52 @@ import (
 // "path:function". Take entries out; do not add any.
 var mayBranchOnKinds = map[string][]string{
 	"the drivers, and the packages of one server or protocol": {
-		"harness/internal/store/", "harness/wire/", "harness/postgres/", "harness/mysql/", "harness/evidence/",
+		"harness/internal/store/", "harness/internal/provider/aws/", "harness/internal/wire/",
+		"harness/internal/facts/evidence/",
 	},
 	"they read or write the fields that some stores have in target files, or the flags for these": {
-		"harness/target/", "harness/internal/target/", "harness/testbed/fields.go", "harness/internal/testbed/peer/words.go",
-		"harness/internal/testbed/dialled/survey.go:Survey", "scenarios/target.go", "cmd/internal/recorded/found.go",
+		"harness/internal/target/", "harness/internal/testbed/fields.go", "harness/internal/target/peer/words.go",
+		"harness/internal/store/dialled/survey.go:Survey", "scenarios/target.go", "cmd/internal/recorded/found.go",
 		"cmd/idemstorm/test.go:takeTarget", "cmd/idemstorm/test_curl.go:saveTarget",
-		"harness/internal/testbed/dialled/survey_promise.go:surveyUnknown", "harness/internal/testbed/peer/rewrite.go:OwnValue",
+		"harness/internal/store/dialled/survey_promise.go:surveyUnknown",
+		"harness/internal/target/peer/rewrite.go:OwnValue",
 	},
 	"the PostgreSQL server that testbeds share, its roles, and who needs a server of their own": {
-		"harness/testbed/database.go", "harness/testbed/lazy.go", "harness/testbed/postgres.go",
-		"harness/testbed/service_role.go", "harness/internal/probe/exploration/crash.go:NeedsOwnPostgres",
-		"harness/internal/probe/exploration/crash.go:run", "harness/internal/probe/exploration/exploration.go:testbedOptions",
-		"harness/internal/probe/run/lease.go:CanShare", "harness/trials/explore.go", "harness/trials/search.go",
+		"harness/internal/testbed/database.go", "harness/internal/testbed/lazy.go", "harness/internal/testbed/postgres.go",
+		"harness/internal/testbed/service_role.go", "harness/internal/probe/exploration/crash.go:NeedsOwnPostgres",
+		"harness/internal/probe/exploration/crash.go:run",
+		"harness/internal/probe/exploration/exploration.go:testbedOptions", "harness/internal/probe/run/lease.go:CanShare",
+		"harness/internal/command/trials/explore.go", "harness/internal/command/trials/search.go",
 	},
 	"the faults of one server, and the released words redis and postgres by which scenarios and runs name them": {
-		"harness/fault/postgres", "harness/fault/running_postgres.go", "harness/fault/failover.go", "harness/fault/crash.go",
-		"harness/fault/redis_", "harness/fault/fault.go", "harness/fault/path.go", "harness/fault/spec.go",
+		"harness/internal/testbed/fault/postgres", "harness/internal/testbed/fault/running_postgres.go",
+		"harness/internal/testbed/fault/failover.go", "harness/internal/testbed/fault/crash.go",
+		"harness/internal/testbed/fault/redis_", "harness/internal/testbed/fault/fault.go",
+		"harness/internal/testbed/fault/path.go", "harness/internal/testbed/fault/spec.go",
 		"harness/internal/probe/run/effects.go:beginTraffic", "scenarios/durability.go",
 	},
 	"explore.Judge, explore.Observer and harness.Environment are released for PostgreSQL; other stores go the general way": {
 		"harness/internal/probe/exploration/exploration.go:openJudge",
-		"harness/internal/probe/preflight/predict.go:predictExploration", "harness/internal/probe/run/evidence.go:readBefore",
+		"harness/internal/probe/preflight/predict.go:predictExploration",
+		"harness/internal/probe/run/evidence.go:readBefore",
 	},
 	"released names, and the rules for saved files, which lie below the drivers": {
-		"harness/explore/released.go", "harness/fault/released.go", "harness/testbed/released.go",
-		"harness/history/event.go:fillMissingFields", "harness/internal/rule/legacy/",
-		"harness/internal/rule/effect/change.go:HoldsKeys", "harness/internal/rule/effect/naming.go:pattern",
+		"harness/internal/engine/explore/released.go", "harness/internal/testbed/fault/released.go",
+		"harness/internal/testbed/released.go", "harness/internal/facts/history/event.go:fillMissingFields",
+		"harness/internal/judge/legacy/", "harness/internal/judge/effect/change.go:HoldsKeys",
+		"harness/internal/judge/effect/naming.go:pattern",
 	},
 	"the bundled server and its benchmarks": {
 		"harness/bench/", "cmd/idemstorm/bench_explorer.go", "cmd/idemstorm/serve.go",
 	},
 	"a file header, a DNS record and the name that a server prints": {
-		"harness/internal/change/capture/files.go", "harness/internal/testbed/seal/names.go",
-		"harness/internal/testbed/dialled/survey.go:installedVersion",
+		"harness/internal/store/capture/files.go", "harness/internal/sandbox/seal/names.go",
+		"harness/internal/store/dialled/survey.go:installedVersion",
 	},
 }
+
+// generalCode matches the packages that the entry of their whole layer does not cover.
+var generalCode = regexp.MustCompile(`^harness/internal/(store/(capture|dialled|notify|statement|step|server/redis)|target/peer)/`)
 
 // A new store gets from its one folder what general code does for the stores with the same abilities. A test of
 // package drivers checks who imports a driver.
@@ -73,7 +83,9 @@ func TestGeneralCodeDoesNotBranchOnAKindOfStore(t *testing.T) {
 			return err
 		}
 		for _, b := range branchesOnKinds(file) {
-			covers := func(entry string) bool { return strings.HasPrefix(path+":"+b.function, entry) }
+			covers := func(entry string) bool {
+				return strings.HasPrefix(path+":"+b.function, entry) && strings.HasPrefix(entry, generalCode.FindString(path))
+			}
 			if unused = slices.DeleteFunc(unused, covers); !slices.ContainsFunc(allowed, covers) {
 				t.Errorf("%s: %s branches on %s; ask for a field of store.Driver or a capability", files.Position(b.at), b.function, b.name)
 			}

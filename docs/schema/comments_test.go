@@ -19,10 +19,12 @@ type source struct {
 
 // folders are the packages whose types stand in files, from the root of the repository.
 var folders = []string{
-	"harness/history", "harness/verdict", "harness/evidence", "harness/stats", "harness/schedule", "harness/workload", "harness/fault",
-	"harness/target", "harness/invariant", "harness/bench", "harness/trials", "harness/combined", "scenarios", "reports",
-	"harness/internal/result", "harness/internal/testbed/mailbox", "harness/internal/trigger/webhook",
-	"harness/internal/testbed/joblib",
+	"harness/internal/facts/history", "harness/internal/facts/verdict", "harness/internal/facts/evidence",
+	"harness/internal/base/stats", "harness/internal/facts/schedule", "harness/internal/engine/workload",
+	"harness/internal/testbed/fault", "harness/internal/target", "harness/internal/judge/invariant", "harness/bench",
+	"harness/internal/command/trials", "harness/internal/judge/combined", "scenarios", "reports",
+	"harness/internal/facts/result", "harness/internal/provider/mailbox", "harness/internal/provider/webhook",
+	"harness/internal/provider/joblib",
 }
 
 func readSource(t *testing.T) source {

@@ -3,7 +3,7 @@ package bench
 import (
 	"slices"
 
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 )
 
 // Limits are how much worse a benchmark may be than an earlier one, as a share of it. A metric with a nil limit is not judged.

@@ -10,8 +10,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/idemstorm/idemstorm/harness/stats"
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/base/stats"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 )
 
 // made is a result of ten runs; rate and p99 of a series are multiplied by what factors says, and jitter is each run's own share.

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/stats"
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/base/stats"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 )
 
 // KindService is the Kind of a result that holds a Service and no grid.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 )
 
 // StatementChange is the time that one first request spends in a statement, before and after: the sum of the medians of its executions.

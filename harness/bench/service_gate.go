@@ -5,8 +5,8 @@ import (
 	"math"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/internal/result"
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 )
 
 // pairRounds is the ratio of two lists of latencies over the rounds that have both.

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/stats"
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/base/stats"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 )
 
 // inTurns makes a target that is slower than its baseline by a factor. The machine changes its speed from round to round by far more than that.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness"
-	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/scenarios"
 )
 
@@ -41,6 +41,10 @@ type Endpoint struct {
 }
 
 // Key says how the idempotency key is sent: the header, default Idempotency-Key, and its Format.
+//
+// For all fields, see
+//
+//	go doc github.com/idemstorm/idemstorm/harness/internal/target.Key
 type Key = target.Key
 
 // Formats of keys, for Key.Format. The default is the contract's, or else UUID4.
@@ -53,13 +57,25 @@ const (
 
 // Contract is what the endpoint promises: a Profile (adr0138, ietf or stripe), and a row for each situation that differs from it. The zero value
 // promises only that a key is executed at most once, and that every 2xx answer has an execution.
+//
+// For all fields, see
+//
+//	go doc github.com/idemstorm/idemstorm/harness/internal/target.Contract
 type Contract = target.Contract
 
 // Row says how the service handles one situation. Does is executes, replays, refuses, waits, or anything, which is not judged. Status lists the
 // statuses that the answer may have.
+//
+// For all fields, see
+//
+//	go doc github.com/idemstorm/idemstorm/harness/internal/target.Row
 type Row = target.Row
 
 // Replay is the row of replays. Marker is the header that marks them, such as "Idempotency-Replayed: true", or none.
+//
+// For all fields, see
+//
+//	go doc github.com/idemstorm/idemstorm/harness/internal/target.Replay
 type Replay = target.Replay
 
 // Scenarios are the scenarios of Run: answers tests each situation of the contract by itself, race sends duplicates at one instant, mismatch sends

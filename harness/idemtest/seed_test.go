@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/idemtest"
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 )
 
 // artefacts is a test with a given name that writes its files to a given folder.

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/loopback"
+	"github.com/idemstorm/idemstorm/harness/internal/base/loopback"
 )
 
 // Server is the service under test: Handler or URL.

@@ -14,7 +14,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/idemstorm/idemstorm/harness"
-	"github.com/idemstorm/idemstorm/harness/evidence"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
 )
 
 // table collects the rows of a query whose key or token belongs to the run.

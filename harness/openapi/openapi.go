@@ -2,7 +2,7 @@
 // its key, and a body that fits its schema.
 package openapi
 
-import "github.com/idemstorm/idemstorm/harness/internal/target/openapi"
+import "github.com/idemstorm/idemstorm/harness/internal/base/openapi"
 
 // Operation is one operation of a document.
 type Operation = openapi.Operation

@@ -11,7 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/idemstorm/idemstorm/harness/mysql"
+	"github.com/idemstorm/idemstorm/harness/internal/store/server/mysql"
 	"github.com/idemstorm/idemstorm/harness/snapshot"
 )
 

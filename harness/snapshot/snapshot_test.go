@@ -13,7 +13,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/idemstorm/idemstorm/harness/postgres"
+	"github.com/idemstorm/idemstorm/harness/internal/store/server/postgres"
 	"github.com/idemstorm/idemstorm/harness/snapshot"
 )
 

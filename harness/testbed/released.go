@@ -1,89 +1,91 @@
+// Package testbed only forwards, to harness/internal/testbed, where its code lives.
+// It keeps the released names. For the fields and methods of its types, see
+// [github.com/idemstorm/idemstorm/harness/internal/testbed].
 package testbed
 
 import (
-	"github.com/idemstorm/idemstorm/harness/fault"
-	"github.com/idemstorm/idemstorm/harness/internal/store"
-	mysqlstore "github.com/idemstorm/idemstorm/harness/internal/store/mysql"
-	otherstore "github.com/idemstorm/idemstorm/harness/internal/store/other"
-	pgstore "github.com/idemstorm/idemstorm/harness/internal/store/postgres"
-	redisstore "github.com/idemstorm/idemstorm/harness/internal/store/redis"
-	"github.com/idemstorm/idemstorm/harness/redis"
-	mysqlwire "github.com/idemstorm/idemstorm/harness/wire/mysql"
-	rediswire "github.com/idemstorm/idemstorm/harness/wire/redis"
-	turnwire "github.com/idemstorm/idemstorm/harness/wire/turn"
+	"context"
+
+	"github.com/idemstorm/idemstorm/harness/internal/store/server/postgres"
+	internal "github.com/idemstorm/idemstorm/harness/internal/testbed"
 )
 
-// This file shows the attached stores in the fields of Testbed that programs know.
+// CallPath is the way of one replica to a service that it calls.
+type CallPath = internal.CallPath
+
+// WithCopies returns a context in which testbeds share their work: schema.command and seed.command run for the first
+// one, and the others get a copy of its database and its files. The files of the target must not change meanwhile.
+//
+// The context is an io.Closer, which removes the copied files. Otherwise they are removed just after the program ends.
+func WithCopies(ctx context.Context) context.Context {
+	return internal.WithCopies(ctx)
+}
+
+// ErrUnreachable means that the target or its database could not be reached or started.
+var ErrUnreachable = internal.ErrUnreachable
+
+// ErrNotOurs means that a scenario needs a PostgreSQL server of its own, but one was given by the user.
+var ErrNotOurs = internal.ErrNotOurs
+
+// PostgresOptions say where the databases of the testbeds come from.
+type PostgresOptions = internal.PostgresOptions
+
+// Postgres is a PostgreSQL server for any number of testbeds, each in a database of its own.
+type Postgres = internal.Postgres
+
+// OpenPostgres returns a server for testbeds. A throwaway one starts with its first database, since some runs have a server of their own. On a given
+// server it drops the databases that killed runs have left there.
+func OpenPostgres(ctx context.Context, o PostgresOptions) (*Postgres, error) {
+	return internal.OpenPostgres(ctx, o)
+}
+
+// Database is the database of one testbed.
+type Database = internal.Database
+
+// StartOwnDatabase starts a server for one database, and a standby if one is wanted. On an error it stops them.
+func StartOwnDatabase(ctx context.Context, o postgres.Options, standby postgres.Replication) (d Database, err error) {
+	return internal.StartOwnDatabase(ctx, o, standby)
+}
+
+// Hear is for the harness itself. It takes such a connection, with the way to the server that was meant.
+type Hear = internal.Hear
 
 // RedisPath is the way of one replica to Redis.
-type RedisPath struct {
-	Replica int // from 1
-	Proxy   *rediswire.Proxy
-}
+type RedisPath = internal.RedisPath
 
 // MySQLPath is the way of one replica to MySQL.
-type MySQLPath struct {
-	Replica int // from 1
-	Proxy   *mysqlwire.Proxy
-}
+type MySQLPath = internal.MySQLPath
 
 // StorePath is the way of one replica to a store of Target.Stores.
-type StorePath struct {
-	Replica int    // from 1; those of companions count from -1 downwards
-	Store   string // its variable
-	Addr    string // where the store listens
-	Proxy   *turnwire.Proxy
+type StorePath = internal.StorePath
+
+// WithPromptEnd returns a context after whose end a run waits only a few seconds for a start of the service or for its
+// work. If that is too short, the run is judged without its evidence.
+func WithPromptEnd(ctx context.Context) context.Context {
+	return internal.WithPromptEnd(ctx)
 }
 
-// publish fills these fields. Nobody may read them meanwhile, so they lack what starts after Open.
-func (b *Testbed) publish() {
-	b.Database = b.database()
-	b.Redis = b.redisServer()
-	for _, s := range store.Having[*mysqlstore.Store](&b.attached) {
-		b.MySQL = s.Server
-	}
-	b.Paths, b.RedisPaths, b.MySQLPaths, b.StorePaths = nil, nil, nil, nil
-	for _, r := range b.attached.Routes() {
-		switch p := r.Path.(type) {
-		case *pgstore.Path:
-			if r.Process > 0 {
-				b.Paths = append(b.Paths, faultPath(r))
-			}
-		case *mysqlstore.Path:
-			if r.Process > 0 {
-				b.MySQLPaths = append(b.MySQLPaths, MySQLPath{Replica: r.Process, Proxy: p.Proxy})
-			}
-		case *redisstore.Path:
-			b.RedisPaths = append(b.RedisPaths, RedisPath{Replica: r.Process, Proxy: p.Proxy})
-		case *otherstore.Path:
-			b.StorePaths = append(b.StorePaths, StorePath{Replica: r.Process, Store: r.To.Name, Addr: p.Upstream, Proxy: p.Proxy})
-		}
-	}
+// Options say what to start. Target and Dir are required.
+type Options = internal.Options
+
+// Testbed is a running system.
+type Testbed = internal.Testbed
+
+// ErrBouncerNotOurs means that a scenario needs PgBouncer, but the database server was given by the user.
+var ErrBouncerNotOurs = internal.ErrBouncerNotOurs
+
+// Open starts everything in the order of need. On an error, what was started is stopped.
+func Open(ctx context.Context, o Options) (*Testbed, error) {
+	return internal.Open(ctx, o)
 }
 
-// redisServer is that of the field redis; nil if the testbed has started none.
-func (b *Testbed) redisServer() (server *redis.Server) {
-	if s := store.As[*redisstore.Store](b.attached.Find(redisstore.Driver.Name)); s != nil {
-		return s.Server
-	}
-	for _, s := range store.Having[*redisstore.Store](&b.attached) {
-		server = s.Server
-	}
-	return server
+// Prepare is Open without the server processes. The database has its tables, and the users exist.
+func Prepare(ctx context.Context, o Options) (b *Testbed, err error) {
+	return internal.Prepare(ctx, o)
 }
 
-// faultPath also names the proxy by its protocol.
-func faultPath(r *store.Route) fault.Path {
-	out := fault.Path{Target: partOf(r.To), Replica: r.Process, Route: r}
-	switch p := r.Path.(type) {
-	case *pgstore.Path:
-		out.Proxy = p.Proxy
-	case *mysqlstore.Path:
-		out.MySQL = p.Proxy
-	case *redisstore.Path:
-		out.Redis = p.Proxy
-	default:
-		out.Other = r.Link()
-	}
-	return out
+// WithWarnings returns a context whose testbeds call show before they put something of the user's at risk. Each line
+// comes once.
+func WithWarnings(ctx context.Context, show func(line string)) context.Context {
+	return internal.WithWarnings(ctx, show)
 }

@@ -37,10 +37,14 @@ func TestProgramsWrittenForAReleaseStillCompile(t *testing.T) {
 	if len(files) == 0 {
 		t.Fatal("no release is saved")
 	}
+	// The first release is saved without package subject. It gets today's, with moved types under their public names.
+	today, err := Describe(current)
+	check(t, err)
+	unsaved := Parse(today, current)
 	for _, file := range files {
 		description, err := os.ReadFile(file)
 		check(t, err)
-		changes, err := Compare(Parse(description, current), current)
+		changes, err := Compare(Parse(description, unsaved), current)
 		check(t, err)
 		for _, change := range changes.Breaks {
 			if !slices.Contains(allowed, change) {

@@ -14,29 +14,20 @@ import (
 )
 
 // Describe writes an API as an archive with one Go file for each package. A type of an internal package is declared in the
-// place of its first public alias: users see no difference, but apidiff would take it for another type.
+// place of its public alias: users see no difference, but apidiff would take it for another type.
 func Describe(api API) ([]byte, error) {
 	var packages []*types.Package
-	public := map[string]types.Object{}
 	for _, path := range api.Paths {
 		p, err := api.Import(path)
 		if err != nil {
 			return nil, err
 		}
 		packages = append(packages, p)
-		for _, name := range p.Scope().Names() {
-			o, ok := p.Scope().Lookup(name).(*types.TypeName)
-			if !ok || !o.Exported() || !o.IsAlias() {
-				continue
-			}
-			if full := spell(types.Unalias(o.Type())); strings.Contains(full, "/internal/") && public[full] == nil {
-				public[full] = o
-			}
-		}
 	}
+	public := publicNames(packages)
 	var archive txtar.Archive
 	for _, p := range packages {
-		d := describer{p, public, map[string]string{}}
+		d := describer{p, homeOf(p), public, map[string]string{}}
 		archive.Files = append(archive.Files, txtar.File{Name: p.Path(), Data: []byte(d.file())})
 	}
 	return txtar.Format(&archive), nil
@@ -44,6 +35,7 @@ func Describe(api API) ([]byte, error) {
 
 type describer struct {
 	pkg     *types.Package
+	home    *types.Package          // where the code of pkg lives, with its unexported types
 	public  map[string]types.Object // aliases, by the spelling of their internal types
 	imports map[string]string       // paths by name
 }
@@ -61,14 +53,13 @@ func spell(t types.Type) string { return madeUp.ReplaceAllString(types.TypeStrin
 
 // file declares the exported names, and the unexported types that these mention.
 func (d describer) file() string {
-	scope := d.pkg.Scope()
-	names := slices.DeleteFunc(scope.Names(), func(name string) bool { return !token.IsExported(name) })
+	names := slices.DeleteFunc(d.pkg.Scope().Names(), func(name string) bool { return !token.IsExported(name) })
 	var head, body strings.Builder
 	for i := 0; i < len(names); i++ {
-		text := qualified.ReplaceAllStringFunc(d.declaration(scope.Lookup(names[i])), d.qualify)
+		text := qualified.ReplaceAllStringFunc(d.declaration(d.lookup(names[i])), d.qualify)
 		fmt.Fprintln(&body, text)
 		for _, word := range identifier.FindAllString(text, -1) {
-			if _, isType := scope.Lookup(word).(*types.TypeName); isType && !slices.Contains(names, word) {
+			if _, isType := d.lookup(word).(*types.TypeName); isType && !slices.Contains(names, word) {
 				names = append(names, word)
 			}
 		}
@@ -78,6 +69,13 @@ func (d describer) file() string {
 		fmt.Fprintf(&head, "import %s %q\n", name, d.imports[name])
 	}
 	return head.String() + body.String()
+}
+
+func (d describer) lookup(name string) types.Object {
+	if o := d.pkg.Scope().Lookup(name); o != nil || token.IsExported(name) {
+		return o
+	}
+	return d.home.Scope().Lookup(name)
 }
 
 func (d describer) declaration(object types.Object) string {
@@ -94,9 +92,12 @@ func (d describer) declaration(object types.Object) string {
 	case *types.Func:
 		return "func " + o.Name() + strings.TrimPrefix(spell(o.Type()), "func") + " {}" // a generic function needs a body
 	case *types.TypeName:
-		if named, ok := types.Unalias(o.Type()).(*types.Named); ok && (!o.IsAlias() || d.public[spell(named)] == o) {
+		declared := origin(o)
+		named, ok := types.Unalias(declared.Type()).(*types.Named)
+		if ok && (!declared.IsAlias() || d.public[spell(named)] == o) {
 			return namedType(named)
 		}
+		object = declared
 	}
 	return madeUp.ReplaceAllString(types.ObjectString(object, markPath), "")
 }
@@ -165,7 +166,7 @@ func (d describer) qualify(spelled string) string {
 	if alias := d.public[spelled]; alias != nil {
 		path, name = alias.Pkg().Path(), alias.Name()
 	}
-	if path == d.pkg.Path() {
+	if path == d.pkg.Path() || path == d.home.Path() && !token.IsExported(name) {
 		return name
 	}
 	short := identifier.FindString(path[strings.LastIndex(path, "/")+1:])

@@ -10,13 +10,13 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/bench"
-	"github.com/idemstorm/idemstorm/harness/contract"
-	"github.com/idemstorm/idemstorm/harness/history"
-	"github.com/idemstorm/idemstorm/harness/loadgen"
-	"github.com/idemstorm/idemstorm/harness/stats"
-	"github.com/idemstorm/idemstorm/harness/target"
-	"github.com/idemstorm/idemstorm/harness/testbed"
-	"github.com/idemstorm/idemstorm/harness/workload"
+	"github.com/idemstorm/idemstorm/harness/internal/base/stats"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/loadgen"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/workload"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/history"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 )
 
 const (

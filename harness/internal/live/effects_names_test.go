@@ -14,11 +14,11 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness"
-	"github.com/idemstorm/idemstorm/harness/explore"
-	"github.com/idemstorm/idemstorm/harness/schedule"
-	"github.com/idemstorm/idemstorm/harness/target"
-	"github.com/idemstorm/idemstorm/harness/verdict"
-	"github.com/idemstorm/idemstorm/harness/workload"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/workload"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
 // wallets is the service transfers, in a file of version 2. env and tables are added, and so are lines at the top level.

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness"
-	"github.com/idemstorm/idemstorm/harness/explore"
-	"github.com/idemstorm/idemstorm/harness/schedule"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 )
 
 // BenchmarkSchedule compares a schedule of two duplicates with the same two requests sent at once through the same proxies, in turns.

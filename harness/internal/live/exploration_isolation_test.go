@@ -11,9 +11,9 @@ import (
 	"testing"
 
 	"github.com/idemstorm/idemstorm/harness"
-	"github.com/idemstorm/idemstorm/harness/explore"
-	"github.com/idemstorm/idemstorm/harness/schedule"
-	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
 // anomaly is a pair of transactions of the Hermitage tests (github.com/ept/hermitage), which begin with the rows (1, 10) and (2, 20).

@@ -12,9 +12,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/idemstorm/idemstorm/harness"
-	"github.com/idemstorm/idemstorm/harness/contract"
-	"github.com/idemstorm/idemstorm/harness/explore"
-	"github.com/idemstorm/idemstorm/harness/schedule"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 )
 
 var (
@@ -66,7 +66,7 @@ func TestTheReferenceIsCleanAndReductionChangesNothing(t *testing.T) {
 // Serializable claims roll each other back many times, so preemptions are bounded.
 func TestEveryStrategyIsClean(t *testing.T) {
 	t.Parallel()
-	for _, strategy := range contract.Strategies[1:] {
+	for _, strategy := range (*contract.Strategies)[1:] {
 		t.Run(strategy.Name, func(t *testing.T) {
 			o := reduced
 			if strategy.Name == "serializable" || strategy.Name == "row-lock" {

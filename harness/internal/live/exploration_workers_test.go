@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"github.com/idemstorm/idemstorm/harness"
-	"github.com/idemstorm/idemstorm/harness/explore"
-	"github.com/idemstorm/idemstorm/harness/workers"
+	"github.com/idemstorm/idemstorm/harness/internal/command/workers"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
 )
 
 // The row of the payment is right. Only a search that compares balances sees that a duplicate has moved money again.

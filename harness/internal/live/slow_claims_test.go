@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/idemstorm/idemstorm/harness"
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 )
 
 // The answer of answer-saved-late is saved after the payment, so only a late crash point shows it. That key is parked.

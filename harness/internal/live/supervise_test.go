@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	"github.com/idemstorm/idemstorm/harness"
-	"github.com/idemstorm/idemstorm/harness/explore"
-	"github.com/idemstorm/idemstorm/harness/schedule"
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 )
 
 // The processes are started again, and keep every promise about keys. The clients of a crashed process got no answer.

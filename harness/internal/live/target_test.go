@@ -16,12 +16,12 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness"
-	"github.com/idemstorm/idemstorm/harness/contract"
-	"github.com/idemstorm/idemstorm/harness/loopback"
-	"github.com/idemstorm/idemstorm/harness/postgres"
-	"github.com/idemstorm/idemstorm/harness/process"
-	"github.com/idemstorm/idemstorm/harness/target"
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/base/loopback"
+	"github.com/idemstorm/idemstorm/harness/internal/base/process"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/store/server/postgres"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/scenarios"
 )
 
@@ -129,7 +129,7 @@ func complaints(run verdict.Run) (list []verdict.Finding) {
 
 func everyRowIsJudged(t *testing.T, run verdict.Run) {
 	t.Helper()
-	for _, s := range contract.Situations {
+	for _, s := range *contract.Situations {
 		i := slices.IndexFunc(run.Verdict.Findings, func(f verdict.Finding) bool { return f.Invariant == s.Invariant() })
 		if s == contract.StoreUnreachable {
 			continue // of another scenario
@@ -145,7 +145,7 @@ func TestAServiceThatBreaksOneRowOfItsProfileIsConvictedOfThatRow(t *testing.T) 
 	tested := map[string]bool{}                                     // a row that several profiles share is broken once
 	for _, profile := range []string{"adr0138", "ietf", "stripe"} { // target/duplicates tests the profile webhook
 		promises := profiled(t, profile, "").StatedContract()
-		for _, situation := range contract.Situations {
+		for _, situation := range *contract.Situations {
 			row := fmt.Sprint(situation, promises.Promise(situation), promises.Marker.Stated())
 			if tested[row] {
 				continue

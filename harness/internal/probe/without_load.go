@@ -4,10 +4,10 @@ import (
 	"context"
 	"errors"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/exploration"
-	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
-	"github.com/idemstorm/idemstorm/harness/schedule"
-	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/reports"
 )
 

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness"
-	"github.com/idemstorm/idemstorm/harness/explore"
-	"github.com/idemstorm/idemstorm/harness/schedule"
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 )
 
 var everyOrder = explore.Options{Preemptions: schedule.Unbounded, Symmetry: true}

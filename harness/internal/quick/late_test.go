@@ -4,9 +4,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/stages"
-	"github.com/idemstorm/idemstorm/harness/target"
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/command/stages"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
 func TestWorkThatFollowsItsAnswerIsAwaitedWithoutAQuestion(t *testing.T) {

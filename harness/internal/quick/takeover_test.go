@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 )
 
 func TestRequestsAreStalledOnceAClaimWasSeenToExpire(t *testing.T) {

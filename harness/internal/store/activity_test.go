@@ -4,9 +4,9 @@ import (
 	"context"
 	"testing"
 
-	"github.com/idemstorm/idemstorm/harness/internal/step"
-	"github.com/idemstorm/idemstorm/harness/internal/step/durable"
-	"github.com/idemstorm/idemstorm/harness/wire"
+	"github.com/idemstorm/idemstorm/harness/internal/store/step"
+	"github.com/idemstorm/idemstorm/harness/internal/store/step/durable"
+	"github.com/idemstorm/idemstorm/harness/internal/wire"
 )
 
 // pauser sets every step aside.

@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/internal/step"
+	"github.com/idemstorm/idemstorm/harness/internal/store/step"
 )
 
 // Broker is a store that delivers messages. Its Changes are the messages that the service has published, and the dead

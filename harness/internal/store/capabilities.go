@@ -6,9 +6,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/evidence"
-	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
-	"github.com/idemstorm/idemstorm/harness/wire"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/wire"
 )
 
 // A store may have these capabilities, and those of Broker, Rewinder, step.LockWatcher and capture.Source. See Having.

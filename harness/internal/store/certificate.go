@@ -6,8 +6,8 @@ import (
 	"net"
 	"sync/atomic"
 
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/selfsigned"
-	"github.com/idemstorm/idemstorm/harness/wire"
+	"github.com/idemstorm/idemstorm/harness/internal/base/selfsigned"
+	"github.com/idemstorm/idemstorm/harness/internal/wire"
 )
 
 // Certificate notes whether a process trusts the test's certificate at a store. Many clients refuse it without an alert

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/internal/step"
+	"github.com/idemstorm/idemstorm/harness/internal/store/step"
 )
 
 // A store with tables may have these capabilities.

@@ -5,7 +5,7 @@ import (
 	"net"
 
 	"github.com/idemstorm/idemstorm/harness/internal/target/project"
-	"github.com/idemstorm/idemstorm/harness/wire"
+	"github.com/idemstorm/idemstorm/harness/internal/wire"
 )
 
 // Host is a store that must be prepared for guests: clients that bring their own address, user and database.

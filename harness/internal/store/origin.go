@@ -9,7 +9,7 @@ import (
 	"os/exec"
 	"strings"
 
-	"github.com/idemstorm/idemstorm/harness/process"
+	"github.com/idemstorm/idemstorm/harness/internal/base/process"
 )
 
 // Origin is where the data of a user are: in a server, or in a dump.

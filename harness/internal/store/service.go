@@ -4,9 +4,9 @@ import (
 	"net"
 	"net/http"
 
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/mailbox"
-	"github.com/idemstorm/idemstorm/harness/target"
-	httpwire "github.com/idemstorm/idemstorm/harness/wire/http"
+	"github.com/idemstorm/idemstorm/harness/internal/provider/mailbox"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
+	httpwire "github.com/idemstorm/idemstorm/harness/internal/wire/http"
 )
 
 // Service describes another service, which the service under test calls.

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/idemstorm/idemstorm/harness/internal/step"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/joblib"
+	"github.com/idemstorm/idemstorm/harness/internal/provider/joblib"
+	"github.com/idemstorm/idemstorm/harness/internal/store/step"
 )
 
 // Named is a store of a Set.

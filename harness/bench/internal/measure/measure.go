@@ -14,11 +14,11 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/bench"
-	"github.com/idemstorm/idemstorm/harness/internal/result/redact"
-	"github.com/idemstorm/idemstorm/harness/loadgen"
-	"github.com/idemstorm/idemstorm/harness/target"
-	"github.com/idemstorm/idemstorm/harness/testbed"
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/base/redact"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/loadgen"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 )
 
 // Options say what is measured. Targets, Dir, Time and Duplicates must be set.

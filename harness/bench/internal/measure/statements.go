@@ -8,7 +8,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/bench"
 	"github.com/idemstorm/idemstorm/harness/bench/internal/trace"
-	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 )
 
 const (

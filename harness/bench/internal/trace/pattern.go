@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/bench"
-	"github.com/idemstorm/idemstorm/harness/stats"
+	"github.com/idemstorm/idemstorm/harness/internal/base/stats"
 )
 
 // Pattern is the steps that requests of one kind have in common.

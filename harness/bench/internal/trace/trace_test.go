@@ -7,7 +7,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/bench"
 	redisstore "github.com/idemstorm/idemstorm/harness/internal/store/redis"
-	rediswire "github.com/idemstorm/idemstorm/harness/wire/redis"
+	rediswire "github.com/idemstorm/idemstorm/harness/internal/wire/redis"
 )
 
 const ms = time.Millisecond

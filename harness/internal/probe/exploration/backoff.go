@@ -3,7 +3,7 @@ package exploration
 import (
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/schedule"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 )
 
 // The client of a broker may double its pause after each error, and never shorten it again, as KafkaJS does. Each crash

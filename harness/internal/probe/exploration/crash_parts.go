@@ -7,11 +7,11 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/idemstorm/idemstorm/harness/internal/probe/linger"
-	"github.com/idemstorm/idemstorm/harness/internal/result"
-	"github.com/idemstorm/idemstorm/harness/schedule"
-	"github.com/idemstorm/idemstorm/harness/statement"
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/base/linger"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/store/statement"
 )
 
 // errDecided ends the other parts once one has found a violation.

@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"github.com/idemstorm/idemstorm/harness/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 )
 

@@ -4,10 +4,10 @@ import (
 	"net/http"
 	"testing"
 
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/stripe"
-	"github.com/idemstorm/idemstorm/harness/target"
-	"github.com/idemstorm/idemstorm/harness/testbed"
-	httpwire "github.com/idemstorm/idemstorm/harness/wire/http"
+	"github.com/idemstorm/idemstorm/harness/internal/provider/stripe"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed"
+	httpwire "github.com/idemstorm/idemstorm/harness/internal/wire/http"
 )
 
 func TestAServiceMayOnlyReadFromStripe(t *testing.T) {

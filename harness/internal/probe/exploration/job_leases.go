@@ -5,9 +5,9 @@ import (
 	"context"
 	"reflect"
 
-	"github.com/idemstorm/idemstorm/harness/explore"
-	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
-	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 )
 
 // leases are what the struck job may be waiting for. If the target file says how long that takes, the test waits too.

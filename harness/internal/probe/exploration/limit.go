@@ -6,14 +6,14 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/idemstorm/idemstorm/harness/contract"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 
-	"github.com/idemstorm/idemstorm/harness/explore"
-	"github.com/idemstorm/idemstorm/harness/internal/probe/renew"
+	"github.com/idemstorm/idemstorm/harness/internal/base/throttle"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/renew"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/rewinder"
-	"github.com/idemstorm/idemstorm/harness/internal/trigger/throttle"
-	"github.com/idemstorm/idemstorm/harness/schedule"
-	"github.com/idemstorm/idemstorm/harness/verdict"
 )
 
 // searchWithinLimit searches once more if a rate limit has spoilt schedules before it was known. Requests wait for it then.

@@ -5,8 +5,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/explore"
-	"github.com/idemstorm/idemstorm/harness/schedule"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 )
 
 // Luck is how often requests break an invariant if nothing controls the order of their steps.

@@ -15,12 +15,12 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"github.com/idemstorm/idemstorm/harness/contract"
-	"github.com/idemstorm/idemstorm/harness/internal/change/capture"
-	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/invariant"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
-	"github.com/idemstorm/idemstorm/harness/invariant"
-	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/internal/store/capture"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
 // This file finds the state in which one more operation succeeds, and a second one is refused.

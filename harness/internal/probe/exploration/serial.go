@@ -13,17 +13,17 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/contract"
-	"github.com/idemstorm/idemstorm/harness/evidence"
-	"github.com/idemstorm/idemstorm/harness/explore"
-	"github.com/idemstorm/idemstorm/harness/internal/change/capture"
-	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
-	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/serial"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
+	"github.com/idemstorm/idemstorm/harness/internal/store/capture"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/checkpoint"
-	"github.com/idemstorm/idemstorm/harness/schedule"
-	"github.com/idemstorm/idemstorm/harness/serial"
-	"github.com/idemstorm/idemstorm/harness/target"
 )
 
 // KeyUse says which idempotency keys requests have that run together.

@@ -5,10 +5,10 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/idemstorm/idemstorm/harness/explore"
-	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/tracker"
-	"github.com/idemstorm/idemstorm/harness/target"
 )
 
 // Requests that run together may leave jobs. This file runs those jobs before the rows are compared.

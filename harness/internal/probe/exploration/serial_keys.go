@@ -7,11 +7,11 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/idemstorm/idemstorm/harness/internal/change/capture"
-	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/invariant"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/serial"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
-	"github.com/idemstorm/idemstorm/harness/invariant"
-	"github.com/idemstorm/idemstorm/harness/serial"
+	"github.com/idemstorm/idemstorm/harness/internal/store/capture"
 )
 
 // keyRows shows the changes in a store of keys as rows, for requests that are compared with their serial orders. Keys that

@@ -3,7 +3,7 @@ package exploration
 import (
 	"slices"
 
-	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 )
 
 // tallies lists the keys that each execution and each repetition changes and leaves behind, whatever its operation is.

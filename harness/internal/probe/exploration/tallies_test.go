@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 )
 
 func TestOnlyAKeyThatAllRequestsLeaveBehindIsNoLock(t *testing.T) {

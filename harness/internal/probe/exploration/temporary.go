@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/idemstorm/idemstorm/harness/tempdir"
+	"github.com/idemstorm/idemstorm/harness/internal/base/tempdir"
 )
 
 // OpenTemporaryExploration is OpenExploration with the logs of the servers in a temporary directory. clean closes the exploration and removes the

@@ -6,11 +6,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/idemstorm/idemstorm/harness/internal/change/capture"
-	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
-	"github.com/idemstorm/idemstorm/harness/verdict"
-	turnwire "github.com/idemstorm/idemstorm/harness/wire/turn"
+	"github.com/idemstorm/idemstorm/harness/internal/store/capture"
+	turnwire "github.com/idemstorm/idemstorm/harness/internal/wire/turn"
 )
 
 // noSteps says that nothing could be explored, if the service's only store runs inside it.

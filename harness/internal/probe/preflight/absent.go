@@ -4,8 +4,8 @@ import (
 	"regexp"
 	"slices"
 
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
-	"github.com/idemstorm/idemstorm/harness/target"
 )
 
 // WithoutAbsent is the repair for a companion that we have proposed, and whose script lacks a program; nil for none. The

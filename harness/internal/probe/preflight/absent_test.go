@@ -3,8 +3,8 @@ package preflight
 import (
 	"testing"
 
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
-	"github.com/idemstorm/idemstorm/harness/target"
 )
 
 func TestOnlyTheCompanionWithoutItsProgramIsLeftOut(t *testing.T) {

@@ -4,10 +4,10 @@ import (
 	"context"
 	"errors"
 
-	"github.com/idemstorm/idemstorm/harness/fault"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/pool"
-	"github.com/idemstorm/idemstorm/harness/target"
-	"github.com/idemstorm/idemstorm/harness/testbed"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/fault"
 )
 
 // beginFresh measures a request under a new key. Before the second one, it notes what the stores have got so far:

@@ -1,6 +1,6 @@
 package preflight
 
-import "github.com/idemstorm/idemstorm/harness/internal/change/observe"
+import "github.com/idemstorm/idemstorm/harness/internal/engine/observe"
 
 // askAboutReached fails the check if repetitions reach an address that the target file does not name.
 func (c *targetCheck) askAboutReached(o *observe.Observer) {

@@ -7,9 +7,9 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/idemstorm/idemstorm/harness/specfile"
-	"github.com/idemstorm/idemstorm/harness/target"
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/base/specfile"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
 // Declare writes fixes into a target file. It edits the text, so that comments and layout stay. If the result does not

@@ -5,8 +5,8 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/idemstorm/idemstorm/harness/target"
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
 // edit changes the text of a target file, so that its comments and its layout stay.

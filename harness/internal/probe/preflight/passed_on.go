@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
-	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
 // passesAllOn says why a consumer cannot be tested that does nothing with new messages but publish them again; "" for

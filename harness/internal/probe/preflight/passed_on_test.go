@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
-	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
 func TestTheCheckStopsIfEachMessageIsOnlyPassedOn(t *testing.T) {

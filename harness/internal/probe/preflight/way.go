@@ -6,13 +6,13 @@ import (
 	"os"
 	"slices"
 
-	"github.com/idemstorm/idemstorm/harness/internal/probe/renew"
-	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
-	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/base/throttle"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/renew"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/target/renewal"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/rewinder"
-	"github.com/idemstorm/idemstorm/harness/internal/trigger/throttle"
-	"github.com/idemstorm/idemstorm/harness/target"
 )
 
 func (c *targetCheck) rewinds() bool { return rewinder.WayOf(c.Bed).Rewinds }

@@ -1,9 +1,9 @@
 package run
 
 import (
-	"github.com/idemstorm/idemstorm/harness/fault"
-	"github.com/idemstorm/idemstorm/harness/history"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/history"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/fault"
 )
 
 // faultCounter records faults, and tells the testbed which are in force.

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 )
 
 const lookForOpen = time.Second

@@ -10,14 +10,14 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/idemstorm/idemstorm/harness/evidence"
-	"github.com/idemstorm/idemstorm/harness/history"
-	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
-	"github.com/idemstorm/idemstorm/harness/stats"
-	"github.com/idemstorm/idemstorm/harness/target"
-	"github.com/idemstorm/idemstorm/harness/testbed"
-	"github.com/idemstorm/idemstorm/harness/verdict"
-	"github.com/idemstorm/idemstorm/harness/workload"
+	"github.com/idemstorm/idemstorm/harness/internal/base/stats"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/workload"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/history"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 	"github.com/idemstorm/idemstorm/scenarios"
 )
 

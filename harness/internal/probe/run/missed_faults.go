@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/idemstorm/idemstorm/harness/invariant"
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/invariant"
 )
 
 // faultsWithoutEffect lists the faults that leave a run open because they struck nothing. A service may pause after a

@@ -3,7 +3,7 @@ package run
 import (
 	"testing"
 
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 )
 
 func TestOnlyAnEarlierFaultAtTheSamePlaceExcusesOneThatStruckNothing(t *testing.T) {

@@ -4,11 +4,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/invariant"
-	"github.com/idemstorm/idemstorm/harness/postgres"
-	"github.com/idemstorm/idemstorm/harness/redis"
-	"github.com/idemstorm/idemstorm/harness/testbed"
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/invariant"
+	"github.com/idemstorm/idemstorm/harness/internal/store/server/postgres"
+	"github.com/idemstorm/idemstorm/harness/internal/store/server/redis"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 )
 
 // unavailable are the reasons for which this machine, or the given server, cannot run one scenario but may run others.
@@ -21,7 +21,7 @@ func notRun(o Options, reason error) (verdict.Run, error) {
 	run := o.newFacts()
 	run.Started, run.Doubts = time.Now(), []string{line}
 	run.Verdict = verdict.Verdict{Scenario: o.Scenario.Name, Doubts: run.Doubts}
-	for _, inv := range invariant.Invariants {
+	for _, inv := range *invariant.Invariants {
 		if slices.Contains(o.Scenario.Invariants, inv.ID) {
 			run.Verdict.Findings = append(run.Verdict.Findings, verdict.Finding{
 				Invariant: inv.ID, Unit: inv.Unit, Claimed: true, Status: verdict.Inconclusive, Why: "the scenario was not run",

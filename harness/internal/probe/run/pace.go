@@ -7,9 +7,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/fault"
-	"github.com/idemstorm/idemstorm/harness/internal/probe/service"
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/fault"
 	"github.com/idemstorm/idemstorm/scenarios"
 )
 

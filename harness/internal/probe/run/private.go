@@ -8,11 +8,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/idemstorm/idemstorm/harness/internal/result/redact"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/pool"
-	"github.com/idemstorm/idemstorm/harness/tempdir"
-	"github.com/idemstorm/idemstorm/harness/testbed"
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/base/redact"
+	"github.com/idemstorm/idemstorm/harness/internal/base/tempdir"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 )
 
 // tooRedacted is in the damage of a run whose saved files do not lead to its verdict.

@@ -3,9 +3,9 @@ package brokertest
 import (
 	"context"
 
-	"github.com/idemstorm/idemstorm/harness/internal/step"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
-	"github.com/idemstorm/idemstorm/harness/wire"
+	"github.com/idemstorm/idemstorm/harness/internal/store/step"
+	"github.com/idemstorm/idemstorm/harness/internal/wire"
 )
 
 // Repeats is a controller for a process that gets one delivery. It holds that until a store.Repeater has repeated it.

@@ -9,8 +9,8 @@ import (
 	"github.com/tidwall/gjson"
 
 	"github.com/idemstorm/idemstorm/harness/internal/store"
-	"github.com/idemstorm/idemstorm/harness/target"
-	httpwire "github.com/idemstorm/idemstorm/harness/wire/http"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
+	httpwire "github.com/idemstorm/idemstorm/harness/internal/wire/http"
 )
 
 func TestActionsOfAWSAreToldApartUnlessTheFileNamesTheirPath(t *testing.T) {

@@ -10,12 +10,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/internal/step"
-	"github.com/idemstorm/idemstorm/harness/internal/step/durable"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
-	"github.com/idemstorm/idemstorm/harness/schedule"
-	"github.com/idemstorm/idemstorm/harness/wire"
-	httpwire "github.com/idemstorm/idemstorm/harness/wire/http"
+	"github.com/idemstorm/idemstorm/harness/internal/store/step"
+	"github.com/idemstorm/idemstorm/harness/internal/store/step/durable"
+	"github.com/idemstorm/idemstorm/harness/internal/wire"
+	httpwire "github.com/idemstorm/idemstorm/harness/internal/wire/http"
 )
 
 // longestCall is how long an answer is withheld from a server that waits for ever.

@@ -6,10 +6,10 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/idemstorm/idemstorm/harness/internal/change/capture"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
-	"github.com/idemstorm/idemstorm/harness/target"
-	httpwire "github.com/idemstorm/idemstorm/harness/wire/http"
+	"github.com/idemstorm/idemstorm/harness/internal/store/capture"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
+	httpwire "github.com/idemstorm/idemstorm/harness/internal/wire/http"
 )
 
 func TestCallsToAllServicesAreCapturedInTheirOrderAndEachKeyOnce(t *testing.T) {

@@ -3,9 +3,9 @@ package callstore
 import (
 	"context"
 
-	"github.com/idemstorm/idemstorm/harness/internal/change/capture"
-	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
-	httpwire "github.com/idemstorm/idemstorm/harness/wire/http"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/store/capture"
+	httpwire "github.com/idemstorm/idemstorm/harness/internal/wire/http"
 )
 
 // Capture implements capture.Source. Each call that writes is a change, unless it repeats a key.

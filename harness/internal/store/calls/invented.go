@@ -7,10 +7,10 @@ import (
 	"strings"
 	"sync/atomic"
 
-	"github.com/idemstorm/idemstorm/harness/evidence"
-	"github.com/idemstorm/idemstorm/harness/internal/store/aws"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/callkey"
-	httpwire "github.com/idemstorm/idemstorm/harness/wire/http"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
+	"github.com/idemstorm/idemstorm/harness/internal/provider/aws"
+	"github.com/idemstorm/idemstorm/harness/internal/provider/callkey"
+	httpwire "github.com/idemstorm/idemstorm/harness/internal/wire/http"
 )
 
 // inventor answers for the hosts that nobody has described.

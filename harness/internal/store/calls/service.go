@@ -7,9 +7,9 @@ import (
 	"net/http"
 	"sync"
 
+	"github.com/idemstorm/idemstorm/harness/internal/provider/callkey"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/callkey"
-	httpwire "github.com/idemstorm/idemstorm/harness/wire/http"
+	httpwire "github.com/idemstorm/idemstorm/harness/internal/wire/http"
 )
 
 // Store is one service that is called. All its paths share the answers, and so the keys.

@@ -13,11 +13,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/internal/step"
-	"github.com/idemstorm/idemstorm/harness/internal/step/durable"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	mongostore "github.com/idemstorm/idemstorm/harness/internal/store/mongo"
-	"github.com/idemstorm/idemstorm/harness/wire"
+	"github.com/idemstorm/idemstorm/harness/internal/store/step"
+	"github.com/idemstorm/idemstorm/harness/internal/store/step/durable"
+	"github.com/idemstorm/idemstorm/harness/internal/wire"
 )
 
 // What every driver promises. What a broker promises besides is in brokertest.

@@ -15,12 +15,12 @@ import (
 
 	goredis "github.com/redis/go-redis/v9"
 
+	"github.com/idemstorm/idemstorm/harness/internal/provider/joblib"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	mysqlstore "github.com/idemstorm/idemstorm/harness/internal/store/mysql"
 	pgstore "github.com/idemstorm/idemstorm/harness/internal/store/postgres"
 	redisstore "github.com/idemstorm/idemstorm/harness/internal/store/redis"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/joblib"
-	"github.com/idemstorm/idemstorm/harness/postgres"
+	"github.com/idemstorm/idemstorm/harness/internal/store/server/postgres"
 )
 
 // newStoreWithURL starts a store, and opens a path to it.

@@ -10,10 +10,10 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/idemstorm/idemstorm/harness/internal/step"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	mysqlstore "github.com/idemstorm/idemstorm/harness/internal/store/mysql"
-	"github.com/idemstorm/idemstorm/harness/wire"
+	"github.com/idemstorm/idemstorm/harness/internal/store/step"
+	"github.com/idemstorm/idemstorm/harness/internal/wire"
 )
 
 type stepLog struct {

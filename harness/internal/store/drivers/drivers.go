@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	callstore "github.com/idemstorm/idemstorm/harness/internal/store/calls"
 	"github.com/idemstorm/idemstorm/harness/internal/store/kafka"
@@ -20,8 +21,7 @@ import (
 	redisstore "github.com/idemstorm/idemstorm/harness/internal/store/redis"
 	"github.com/idemstorm/idemstorm/harness/internal/store/sqlite"
 	"github.com/idemstorm/idemstorm/harness/internal/store/sqs"
-	"github.com/idemstorm/idemstorm/harness/schedule"
-	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
 // All has one line for each folder beside this one.

@@ -17,15 +17,24 @@ var namesAKind = regexp.MustCompile(`internal/store/(postgres|mysql|redis|mongo|
 
 // mayNameKinds are the beginnings of paths. Take lines out; do not add any.
 var mayNameKinds = []string{
-	"harness/internal/store/", "harness/wire/",
+	"harness/internal/store/", "harness/internal/wire/",
 	// The fields of target files.
-	"harness/target/", "harness/testbed/fields.go",
+	"harness/internal/target/", "harness/internal/testbed/fields.go",
 	// The fields database and start.database_env, and the PostgreSQL server that testbeds share for them.
-	"harness/testbed/database.go", "harness/testbed/lazy.go",
+	"harness/internal/testbed/database.go", "harness/internal/testbed/lazy.go",
 	// Released names.
-	"harness/explore/released.go", "harness/fault/released.go", "harness/fault/fault.go", "harness/testbed/released.go",
+	"harness/wire/", "harness/internal/engine/explore/released.go", "harness/internal/testbed/fault/released.go",
+	"harness/internal/testbed/fault/fault.go", "harness/internal/testbed/released.go",
 	// The frozen rules for files of version 1.
-	"harness/internal/rule/legacy/guess.go",
+	"harness/internal/judge/legacy/guess.go",
+}
+
+// generalCode matches the packages that the line of their whole layer does not cover.
+var generalCode = regexp.MustCompile(`^harness/internal/(store/(capture|dialled|notify|server|statement|step)|target/\w+)/`)
+
+func mayNameAKind(path string) bool {
+	covers := func(p string) bool { return strings.HasPrefix(path, p) }
+	return slices.ContainsFunc(mayNameKinds, covers) && !generalCode.MatchString(path)
 }
 
 func TestOtherCodeAsksForCapabilitiesAndNotForAKindOfStore(t *testing.T) {
@@ -34,14 +43,14 @@ func TestOtherCodeAsksForCapabilitiesAndNotForAKindOfStore(t *testing.T) {
 		read := 0
 		check(t, fs.WalkDir(repository, folder, func(path string, _ fs.DirEntry, err error) error {
 			isCode := strings.HasSuffix(path, ".go") && !strings.HasSuffix(path, "_test.go") && !strings.Contains(path, "testdata/")
-			if err != nil || !isCode || slices.ContainsFunc(mayNameKinds, func(p string) bool { return strings.HasPrefix(path, p) }) {
+			if err != nil || !isCode || mayNameAKind(path) {
 				return err
 			}
 			code, err := fs.ReadFile(repository, path)
 			if read++; namesAKind.Match(code) {
 				t.Errorf("%s has %s; let the driver or the step state what it needs to know", path, namesAKind.Find(code))
 			}
-			if strings.HasPrefix(path, "harness/explore/") && bytes.Contains(code, []byte(`wire/postgres"`)) {
+			if strings.HasPrefix(path, "harness/internal/engine/explore/") && bytes.Contains(code, []byte(`wire/postgres"`)) {
 				t.Errorf("%s reads the protocol of PostgreSQL; ask step.Interpreter", path)
 			}
 			return err

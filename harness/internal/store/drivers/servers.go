@@ -3,8 +3,8 @@ package drivers
 import (
 	"slices"
 
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/install"
-	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/internal/base/install"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
 // Servers returns the programs that each testbed of a target starts, except for the drivers with a given name. binDir

@@ -4,7 +4,7 @@ import (
 	"crypto/tls"
 	"net"
 
-	"github.com/idemstorm/idemstorm/harness/loopback"
+	"github.com/idemstorm/idemstorm/harness/internal/base/loopback"
 )
 
 // Take serves a connection that a service has dialled to a mail server of its own. TLS is as it is usual there: from

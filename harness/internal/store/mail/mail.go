@@ -7,11 +7,11 @@ import (
 	"net"
 	"sync"
 
+	"github.com/idemstorm/idemstorm/harness/internal/provider/mailbox"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	callstore "github.com/idemstorm/idemstorm/harness/internal/store/calls"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/mailbox"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/peer"
-	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
+	"github.com/idemstorm/idemstorm/harness/internal/target/peer"
 )
 
 // Driver has the faults of calls, since its steps are calls.

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/mailbox"
+	"github.com/idemstorm/idemstorm/harness/internal/provider/mailbox"
 )
 
 func TestAMailIsOneCallAndAFailedCallLosesTheAnswer(t *testing.T) {

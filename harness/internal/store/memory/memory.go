@@ -10,11 +10,11 @@ import (
 	"net"
 	"sync"
 
-	"github.com/idemstorm/idemstorm/harness/internal/step"
+	"github.com/idemstorm/idemstorm/harness/internal/base/loopback"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
-	"github.com/idemstorm/idemstorm/harness/loopback"
-	"github.com/idemstorm/idemstorm/harness/wire"
-	turnwire "github.com/idemstorm/idemstorm/harness/wire/turn"
+	"github.com/idemstorm/idemstorm/harness/internal/store/step"
+	"github.com/idemstorm/idemstorm/harness/internal/wire"
+	turnwire "github.com/idemstorm/idemstorm/harness/internal/wire/turn"
 )
 
 // Driver starts an empty store. Its variable holds the host:port for a Client.

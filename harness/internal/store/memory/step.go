@@ -4,10 +4,10 @@ import (
 	"encoding/json"
 	"strings"
 
-	"github.com/idemstorm/idemstorm/harness/internal/step"
-	"github.com/idemstorm/idemstorm/harness/internal/step/durable"
-	"github.com/idemstorm/idemstorm/harness/schedule"
-	turnwire "github.com/idemstorm/idemstorm/harness/wire/turn"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/internal/store/step"
+	"github.com/idemstorm/idemstorm/harness/internal/store/step/durable"
+	turnwire "github.com/idemstorm/idemstorm/harness/internal/wire/turn"
 )
 
 // steps is the store of its steps and changes. schedule.Memory stands for the memory of a service.

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"sync"
 
-	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 )
 
 // Verb says what a Command does.

@@ -12,14 +12,14 @@ import (
 
 	"go.mongodb.org/mongo-driver/v2/bson"
 
-	"github.com/idemstorm/idemstorm/harness/evidence"
+	"github.com/idemstorm/idemstorm/harness/internal/base/install"
+	"github.com/idemstorm/idemstorm/harness/internal/base/loopback"
+	"github.com/idemstorm/idemstorm/harness/internal/base/process"
+	"github.com/idemstorm/idemstorm/harness/internal/base/tempdir"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	otherstore "github.com/idemstorm/idemstorm/harness/internal/store/other"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/install"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/peer"
-	"github.com/idemstorm/idemstorm/harness/loopback"
-	"github.com/idemstorm/idemstorm/harness/process"
-	"github.com/idemstorm/idemstorm/harness/tempdir"
+	"github.com/idemstorm/idemstorm/harness/internal/target/peer"
 )
 
 // Driver starts a replica set of one server, since transactions need one.

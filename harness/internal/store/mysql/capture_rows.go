@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/internal/change/capture"
+	"github.com/idemstorm/idemstorm/harness/internal/store/capture"
 )
 
 // mysqlTable is a table with the columns that it had at one time.

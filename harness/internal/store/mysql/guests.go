@@ -9,8 +9,8 @@ import (
 	"sync"
 
 	"github.com/idemstorm/idemstorm/harness/internal/store"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/dialled"
-	"github.com/idemstorm/idemstorm/harness/wire"
+	"github.com/idemstorm/idemstorm/harness/internal/store/dialled"
+	"github.com/idemstorm/idemstorm/harness/internal/wire"
 )
 
 // Names relates the names of a service to the server of one testbed. Its databases have the service's own names,

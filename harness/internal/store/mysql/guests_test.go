@@ -4,7 +4,7 @@ import (
 	"context"
 	"testing"
 
-	"github.com/idemstorm/idemstorm/harness/wire"
+	"github.com/idemstorm/idemstorm/harness/internal/wire"
 )
 
 func TestTheDatabaseOfARecordedSuiteIsThatOfTheService(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
-	"github.com/idemstorm/idemstorm/harness/internal/step"
+	"github.com/idemstorm/idemstorm/harness/internal/store/step"
 )
 
 // MySQL lists who waits in a table. MariaDB, which lacks it, shows waiting transactions in a text. Its tables of information_schema would show the same a tenth of a

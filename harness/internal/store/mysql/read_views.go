@@ -8,8 +8,8 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/idemstorm/idemstorm/harness/internal/step"
-	mysqlwire "github.com/idemstorm/idemstorm/harness/wire/mysql"
+	"github.com/idemstorm/idemstorm/harness/internal/store/step"
+	mysqlwire "github.com/idemstorm/idemstorm/harness/internal/wire/mysql"
 )
 
 // readViews knows the transactions whose plain reads no other session can affect any more.

@@ -11,8 +11,8 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
-	"github.com/idemstorm/idemstorm/harness/internal/change/capture"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
+	"github.com/idemstorm/idemstorm/harness/internal/store/capture"
 )
 
 // checkpoint has a copy of all rows. A capture of its own says which of them to compare.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	mysqlwire "github.com/idemstorm/idemstorm/harness/wire/mysql"
+	mysqlwire "github.com/idemstorm/idemstorm/harness/internal/wire/mysql"
 )
 
 var (

@@ -7,12 +7,12 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/idemstorm/idemstorm/harness/internal/step"
-	"github.com/idemstorm/idemstorm/harness/internal/step/durable"
-	"github.com/idemstorm/idemstorm/harness/schedule"
-	"github.com/idemstorm/idemstorm/harness/statement"
-	"github.com/idemstorm/idemstorm/harness/wire"
-	mysqlwire "github.com/idemstorm/idemstorm/harness/wire/mysql"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/internal/store/statement"
+	"github.com/idemstorm/idemstorm/harness/internal/store/step"
+	"github.com/idemstorm/idemstorm/harness/internal/store/step/durable"
+	"github.com/idemstorm/idemstorm/harness/internal/wire"
+	mysqlwire "github.com/idemstorm/idemstorm/harness/internal/wire/mysql"
 )
 
 // Translate returns a controller as that of a proxy to this server.

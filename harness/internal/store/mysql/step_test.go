@@ -3,9 +3,9 @@ package mysqlstore
 import (
 	"testing"
 
-	"github.com/idemstorm/idemstorm/harness/internal/step/durable"
-	"github.com/idemstorm/idemstorm/harness/wire"
-	mysqlwire "github.com/idemstorm/idemstorm/harness/wire/mysql"
+	"github.com/idemstorm/idemstorm/harness/internal/store/step/durable"
+	"github.com/idemstorm/idemstorm/harness/internal/wire"
+	mysqlwire "github.com/idemstorm/idemstorm/harness/internal/wire/mysql"
 )
 
 func TestACommitThatMySQLHasGotSavesTheWork(t *testing.T) {

@@ -16,13 +16,13 @@ import (
 	"sync"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/base/install"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/provider/callkey"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/store/broker"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/callkey"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/install"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/peer"
-	"github.com/idemstorm/idemstorm/harness/wire"
+	"github.com/idemstorm/idemstorm/harness/internal/target/peer"
+	"github.com/idemstorm/idemstorm/harness/internal/wire"
 )
 
 const name = "nats"

@@ -13,9 +13,9 @@ import (
 	gonats "github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/idemstorm/idemstorm/harness/internal/base/process"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/store/brokertest"
-	"github.com/idemstorm/idemstorm/harness/process"
 )
 
 // never is longer than any test, so a driver that waited for it would fail.

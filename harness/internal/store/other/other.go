@@ -9,10 +9,10 @@ import (
 	"sync"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/internal/step"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
-	"github.com/idemstorm/idemstorm/harness/wire"
-	turnwire "github.com/idemstorm/idemstorm/harness/wire/turn"
+	"github.com/idemstorm/idemstorm/harness/internal/store/step"
+	"github.com/idemstorm/idemstorm/harness/internal/wire"
+	turnwire "github.com/idemstorm/idemstorm/harness/internal/wire/turn"
 )
 
 // Driver joins what no other driver does.

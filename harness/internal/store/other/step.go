@@ -5,10 +5,10 @@ import (
 	"context"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/internal/step"
-	"github.com/idemstorm/idemstorm/harness/internal/step/durable"
-	"github.com/idemstorm/idemstorm/harness/schedule"
-	turnwire "github.com/idemstorm/idemstorm/harness/wire/turn"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/internal/store/step"
+	"github.com/idemstorm/idemstorm/harness/internal/store/step/durable"
+	turnwire "github.com/idemstorm/idemstorm/harness/internal/wire/turn"
 )
 
 // Translate returns a controller as that of a proxy to this server.

@@ -12,9 +12,9 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"github.com/idemstorm/idemstorm/harness/internal/change/capture"
-	"github.com/idemstorm/idemstorm/harness/internal/change/notify"
-	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/store/capture"
+	"github.com/idemstorm/idemstorm/harness/internal/store/notify"
 )
 
 // postgresServer captures the database of a service, and with Options.Whole the others beside it.

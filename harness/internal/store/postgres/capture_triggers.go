@@ -10,7 +10,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/idemstorm/idemstorm/harness/internal/change/capture"
+	"github.com/idemstorm/idemstorm/harness/internal/store/capture"
 )
 
 //go:embed capture.sql

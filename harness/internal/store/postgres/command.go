@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/idemstorm/idemstorm/harness/statement"
-	pgwire "github.com/idemstorm/idemstorm/harness/wire/postgres"
+	"github.com/idemstorm/idemstorm/harness/internal/store/statement"
+	pgwire "github.com/idemstorm/idemstorm/harness/internal/wire/postgres"
 )
 
 // Command is one statement that a step runs, with its values.

@@ -3,7 +3,7 @@ package pgstore
 import (
 	"testing"
 
-	pgwire "github.com/idemstorm/idemstorm/harness/wire/postgres"
+	pgwire "github.com/idemstorm/idemstorm/harness/internal/wire/postgres"
 )
 
 func one(kind pgwire.Kind, tx byte, sql string) *pgwire.Step {

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/idemstorm/idemstorm/harness/internal/provider/joblib"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/joblib"
 )
 
 func TestUnsupportedJobLibrariesAreNamedByTheirColumns(t *testing.T) {

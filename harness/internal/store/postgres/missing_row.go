@@ -10,11 +10,11 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/idemstorm/idemstorm/harness/evidence"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/store/draft"
-	"github.com/idemstorm/idemstorm/harness/statement"
-	pgwire "github.com/idemstorm/idemstorm/harness/wire/postgres"
+	"github.com/idemstorm/idemstorm/harness/internal/store/statement"
+	pgwire "github.com/idemstorm/idemstorm/harness/internal/wire/postgres"
 )
 
 // MissingRow implements store.Drafter.

@@ -9,14 +9,14 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/idemstorm/idemstorm/harness/internal/change/notify"
-	"github.com/idemstorm/idemstorm/harness/internal/step"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/peer"
-	"github.com/idemstorm/idemstorm/harness/postgres"
-	"github.com/idemstorm/idemstorm/harness/schedule"
-	"github.com/idemstorm/idemstorm/harness/wire"
-	pgwire "github.com/idemstorm/idemstorm/harness/wire/postgres"
+	"github.com/idemstorm/idemstorm/harness/internal/store/notify"
+	"github.com/idemstorm/idemstorm/harness/internal/store/server/postgres"
+	"github.com/idemstorm/idemstorm/harness/internal/store/step"
+	"github.com/idemstorm/idemstorm/harness/internal/target/peer"
+	"github.com/idemstorm/idemstorm/harness/internal/wire"
+	pgwire "github.com/idemstorm/idemstorm/harness/internal/wire/postgres"
 )
 
 // Driver starts a server for one database. Most testbeds share a server instead, and use At.

@@ -3,8 +3,8 @@ package pgstore
 import (
 	"testing"
 
-	"github.com/idemstorm/idemstorm/harness/statement"
-	pgwire "github.com/idemstorm/idemstorm/harness/wire/postgres"
+	"github.com/idemstorm/idemstorm/harness/internal/store/statement"
+	pgwire "github.com/idemstorm/idemstorm/harness/internal/wire/postgres"
 )
 
 func stepOf(kind pgwire.Kind, tx byte, sql string) *pgwire.Step {

@@ -5,11 +5,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/idemstorm/idemstorm/harness/internal/step"
-	"github.com/idemstorm/idemstorm/harness/schedule"
-	"github.com/idemstorm/idemstorm/harness/statement"
-	"github.com/idemstorm/idemstorm/harness/wire"
-	pgwire "github.com/idemstorm/idemstorm/harness/wire/postgres"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/internal/store/statement"
+	"github.com/idemstorm/idemstorm/harness/internal/store/step"
+	"github.com/idemstorm/idemstorm/harness/internal/wire"
+	pgwire "github.com/idemstorm/idemstorm/harness/internal/wire/postgres"
 )
 
 // session is what is known of one connection during a schedule. It implements step.Session.

@@ -4,9 +4,9 @@ import (
 	"encoding/binary"
 	"path/filepath"
 
+	"github.com/idemstorm/idemstorm/harness/internal/base/install"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/install"
-	"github.com/idemstorm/idemstorm/harness/postgres"
+	"github.com/idemstorm/idemstorm/harness/internal/store/server/postgres"
 )
 
 // speaks is store.Driver.Speaks.

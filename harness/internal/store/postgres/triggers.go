@@ -8,7 +8,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/idemstorm/idemstorm/harness/evidence"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
 )
 
 // triggerUse knows which deferred triggers may have run. The log of changes has each row that a statement has

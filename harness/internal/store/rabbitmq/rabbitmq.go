@@ -14,11 +14,11 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/idemstorm/idemstorm/harness/internal/base/install"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/store/broker"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/install"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/peer"
-	"github.com/idemstorm/idemstorm/harness/wire"
+	"github.com/idemstorm/idemstorm/harness/internal/target/peer"
+	"github.com/idemstorm/idemstorm/harness/internal/wire"
 )
 
 const name = "rabbitmq"

@@ -15,10 +15,10 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/idemstorm/idemstorm/harness/internal/step"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/store/brokertest"
-	"github.com/idemstorm/idemstorm/harness/wire"
+	"github.com/idemstorm/idemstorm/harness/internal/store/step"
+	"github.com/idemstorm/idemstorm/harness/internal/wire"
 )
 
 func must[T any](value T, err error) T {

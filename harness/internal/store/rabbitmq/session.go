@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/wire"
+	"github.com/idemstorm/idemstorm/harness/internal/wire"
 )
 
 // readAhead is how many commands of a client are read while a step is held. Reading shows that the client has left.

@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/idemstorm/idemstorm/harness/internal/change/capture"
-	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/store/capture"
 )
 
 // entryID is the id of an entry of a stream: a time and a number.

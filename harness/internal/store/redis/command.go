@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/idemstorm/idemstorm/harness/schedule"
-	rediswire "github.com/idemstorm/idemstorm/harness/wire/redis"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
+	rediswire "github.com/idemstorm/idemstorm/harness/internal/wire/redis"
 )
 
 // allKeys is the name of all keys of Redis in footprints.

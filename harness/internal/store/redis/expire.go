@@ -8,9 +8,9 @@ import (
 
 	goredis "github.com/redis/go-redis/v9"
 
-	"github.com/idemstorm/idemstorm/harness/internal/step"
-	"github.com/idemstorm/idemstorm/harness/schedule"
-	rediswire "github.com/idemstorm/idemstorm/harness/wire/redis"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/internal/store/step"
+	rediswire "github.com/idemstorm/idemstorm/harness/internal/wire/redis"
 )
 
 // ExpireLocks implements store.Expirer.

@@ -12,7 +12,7 @@ import (
 
 	goredis "github.com/redis/go-redis/v9"
 
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/joblib"
+	"github.com/idemstorm/idemstorm/harness/internal/provider/joblib"
 )
 
 // tracked looks for the bundled libraries in a store. None of their scripts may fail.

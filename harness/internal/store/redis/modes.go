@@ -5,8 +5,8 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/idemstorm/idemstorm/harness/wire"
-	rediswire "github.com/idemstorm/idemstorm/harness/wire/redis"
+	"github.com/idemstorm/idemstorm/harness/internal/wire"
+	rediswire "github.com/idemstorm/idemstorm/harness/internal/wire/redis"
 )
 
 // modes has the commands by which a client finds its servers, with the mode that it then needs.

@@ -13,15 +13,15 @@ import (
 
 	goredis "github.com/redis/go-redis/v9"
 
-	"github.com/idemstorm/idemstorm/harness/evidence"
-	"github.com/idemstorm/idemstorm/harness/internal/step"
+	"github.com/idemstorm/idemstorm/harness/internal/base/install"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/install"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/peer"
-	"github.com/idemstorm/idemstorm/harness/redis"
-	"github.com/idemstorm/idemstorm/harness/schedule"
-	"github.com/idemstorm/idemstorm/harness/wire"
-	rediswire "github.com/idemstorm/idemstorm/harness/wire/redis"
+	"github.com/idemstorm/idemstorm/harness/internal/store/server/redis"
+	"github.com/idemstorm/idemstorm/harness/internal/store/step"
+	"github.com/idemstorm/idemstorm/harness/internal/target/peer"
+	"github.com/idemstorm/idemstorm/harness/internal/wire"
+	rediswire "github.com/idemstorm/idemstorm/harness/internal/wire/redis"
 )
 
 // Driver starts an empty server.

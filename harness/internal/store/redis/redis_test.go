@@ -13,7 +13,7 @@ import (
 	goredis "github.com/redis/go-redis/v9"
 
 	"github.com/idemstorm/idemstorm/harness/internal/store"
-	rediswire "github.com/idemstorm/idemstorm/harness/wire/redis"
+	rediswire "github.com/idemstorm/idemstorm/harness/internal/wire/redis"
 )
 
 func TestARedisScriptMayUseAnyKeyUnlessItsTextShowsOtherwise(t *testing.T) {

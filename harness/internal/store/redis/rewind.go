@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/internal/change/capture"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
+	"github.com/idemstorm/idemstorm/harness/internal/store/capture"
 )
 
 // checkpoint has a dump of each key, and restores those that were written.

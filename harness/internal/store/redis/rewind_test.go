@@ -9,7 +9,7 @@ import (
 
 	goredis "github.com/redis/go-redis/v9"
 
-	"github.com/idemstorm/idemstorm/harness/process"
+	"github.com/idemstorm/idemstorm/harness/internal/base/process"
 )
 
 func TestARewindKeepsTimesToLiveAndBlockedWorkers(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	rediswire "github.com/idemstorm/idemstorm/harness/wire/redis"
+	rediswire "github.com/idemstorm/idemstorm/harness/internal/wire/redis"
 )
 
 // A single Redis server lets a script use keys that it has not declared. So a script counts as using every key, unless its

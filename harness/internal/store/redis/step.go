@@ -9,11 +9,11 @@ import (
 	"sync"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/internal/step"
-	"github.com/idemstorm/idemstorm/harness/internal/step/durable"
-	"github.com/idemstorm/idemstorm/harness/schedule"
-	"github.com/idemstorm/idemstorm/harness/wire"
-	rediswire "github.com/idemstorm/idemstorm/harness/wire/redis"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/internal/store/step"
+	"github.com/idemstorm/idemstorm/harness/internal/store/step/durable"
+	"github.com/idemstorm/idemstorm/harness/internal/wire"
+	rediswire "github.com/idemstorm/idemstorm/harness/internal/wire/redis"
 )
 
 // describer describes the commands of one proxy.

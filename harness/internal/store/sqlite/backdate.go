@@ -8,8 +8,8 @@ import (
 	"github.com/ncruces/go-sqlite3"
 	"github.com/tidwall/gjson"
 
-	"github.com/idemstorm/idemstorm/harness/internal/change/capture"
-	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/store/capture"
 )
 
 // Backdate implements capture.Backdater.

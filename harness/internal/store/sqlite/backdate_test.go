@@ -3,8 +3,8 @@ package sqlite
 import (
 	"testing"
 
-	"github.com/idemstorm/idemstorm/harness/internal/change/capture"
-	"github.com/idemstorm/idemstorm/harness/internal/rule/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/store/capture"
 )
 
 func TestALeaseIsSetBackWithoutTheTriggersOfTheService(t *testing.T) {

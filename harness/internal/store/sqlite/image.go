@@ -10,7 +10,7 @@ import (
 	"os"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/internal/change/capture"
+	"github.com/idemstorm/idemstorm/harness/internal/store/capture"
 )
 
 // The files of a database, by what follows its name.

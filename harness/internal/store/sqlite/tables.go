@@ -9,7 +9,7 @@ import (
 
 	"github.com/ncruces/go-sqlite3"
 
-	"github.com/idemstorm/idemstorm/harness/internal/change/capture"
+	"github.com/idemstorm/idemstorm/harness/internal/store/capture"
 )
 
 // table is a table at one moment.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/idemstorm/idemstorm/harness/internal/store/aws"
+	"github.com/idemstorm/idemstorm/harness/internal/provider/aws"
 )
 
 // largestCall bounds the body of a call. SQS takes 1 MiB of messages, which URL encoding may triple.

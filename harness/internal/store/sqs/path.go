@@ -5,12 +5,12 @@ import (
 	"errors"
 	"net/http"
 
-	"github.com/idemstorm/idemstorm/harness/internal/step"
+	"github.com/idemstorm/idemstorm/harness/internal/base/loopback"
+	"github.com/idemstorm/idemstorm/harness/internal/provider/aws"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
-	"github.com/idemstorm/idemstorm/harness/internal/store/aws"
 	"github.com/idemstorm/idemstorm/harness/internal/store/broker"
-	"github.com/idemstorm/idemstorm/harness/loopback"
-	"github.com/idemstorm/idemstorm/harness/wire"
+	"github.com/idemstorm/idemstorm/harness/internal/store/step"
+	"github.com/idemstorm/idemstorm/harness/internal/wire"
 )
 
 // steps describes the steps of a process. SQS has no sessions, so all its connections count as one.

@@ -12,11 +12,11 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/idemstorm/idemstorm/harness/internal/step"
+	"github.com/idemstorm/idemstorm/harness/internal/provider/aws"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
-	"github.com/idemstorm/idemstorm/harness/internal/store/aws"
 	"github.com/idemstorm/idemstorm/harness/internal/store/broker"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/peer"
+	"github.com/idemstorm/idemstorm/harness/internal/store/step"
+	"github.com/idemstorm/idemstorm/harness/internal/target/peer"
 )
 
 // Driver starts a simulated SQS, in which every queue exists as soon as it is named.

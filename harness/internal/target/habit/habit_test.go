@@ -3,9 +3,9 @@ package habit_test
 import (
 	"testing"
 
-	"github.com/idemstorm/idemstorm/harness/fault"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
-	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/fault"
 	"github.com/idemstorm/idemstorm/scenarios"
 )
 

@@ -5,7 +5,7 @@ import (
 	"net/url"
 	"regexp"
 
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/peer"
+	"github.com/idemstorm/idemstorm/harness/internal/target/peer"
 )
 
 // Address is an address in a variable, with the log-in that its URL has.

@@ -21,7 +21,7 @@ import (
 	"github.com/compose-spec/compose-go/v2/template"
 	"github.com/compose-spec/compose-go/v2/types"
 
-	"github.com/idemstorm/idemstorm/harness/internal/target/variables"
+	"github.com/idemstorm/idemstorm/harness/internal/base/variables"
 )
 
 // Service is a service of the Compose file.

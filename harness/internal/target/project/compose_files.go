@@ -14,7 +14,7 @@ import (
 	"github.com/compose-spec/compose-go/v2/consts"
 	"go.yaml.in/yaml/v4"
 
-	"github.com/idemstorm/idemstorm/harness/internal/target/variables"
+	"github.com/idemstorm/idemstorm/harness/internal/base/variables"
 )
 
 // developmentFiles are usual names that Docker Compose reads only with -f.

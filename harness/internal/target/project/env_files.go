@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/idemstorm/idemstorm/harness/internal/target/variables"
+	"github.com/idemstorm/idemstorm/harness/internal/base/variables"
 )
 
 // The search for env files ends at this depth below the project's folder, and after this number of entries.

@@ -8,7 +8,7 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/idemstorm/idemstorm/harness/internal/target/variables"
+	"github.com/idemstorm/idemstorm/harness/internal/base/variables"
 )
 
 var (

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/idemstorm/idemstorm/harness/internal/target/variables"
+	"github.com/idemstorm/idemstorm/harness/internal/base/variables"
 )
 
 // Migration is a way in which the project creates its tables: SQL files, or a command. It is a guess until it has run.

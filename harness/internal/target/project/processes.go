@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/idemstorm/idemstorm/harness/internal/target/variables"
+	"github.com/idemstorm/idemstorm/harness/internal/base/variables"
 )
 
 // Process is a command of the Procfile or of the Compose file.

@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/idemstorm/idemstorm/harness/internal/target/variables"
+	"github.com/idemstorm/idemstorm/harness/internal/base/variables"
 )
 
 // Project is what was read. It holds secrets.

@@ -13,7 +13,7 @@ import (
 
 	"github.com/bmatcuk/doublestar/v4"
 
-	"github.com/idemstorm/idemstorm/harness/internal/target/textfile"
+	"github.com/idemstorm/idemstorm/harness/internal/base/textfile"
 )
 
 // Script is the SQL of one file. Whatever is left out of it leaves its lines behind, so that errors can name them.

@@ -12,8 +12,8 @@ import (
 
 	_ "github.com/jackc/pgx/v5/stdlib"
 
-	"github.com/idemstorm/idemstorm/harness/mysql"
-	"github.com/idemstorm/idemstorm/harness/postgres"
+	"github.com/idemstorm/idemstorm/harness/internal/store/server/mysql"
+	"github.com/idemstorm/idemstorm/harness/internal/store/server/postgres"
 )
 
 func wantValue(t *testing.T, driver, dsn, query, want string) {

@@ -15,7 +15,7 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/install"
+	"github.com/idemstorm/idemstorm/harness/internal/base/install"
 )
 
 // MySQL is an empty database on a throwaway MySQL or MariaDB server.

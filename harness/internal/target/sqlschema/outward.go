@@ -4,7 +4,7 @@ import (
 	"errors"
 	"regexp"
 
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/confine"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/confine"
 )
 
 // Where this system cannot confine the test's server and its client, the scripts are read for what would leave them.

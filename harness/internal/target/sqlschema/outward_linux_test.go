@@ -14,10 +14,10 @@ import (
 
 	goredis "github.com/redis/go-redis/v9"
 
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/confine"
-	"github.com/idemstorm/idemstorm/harness/mysql"
-	"github.com/idemstorm/idemstorm/harness/postgres"
-	"github.com/idemstorm/idemstorm/harness/redis"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/confine"
+	"github.com/idemstorm/idemstorm/harness/internal/store/server/mysql"
+	"github.com/idemstorm/idemstorm/harness/internal/store/server/postgres"
+	"github.com/idemstorm/idemstorm/harness/internal/store/server/redis"
 )
 
 // belongings are a server and a folder of the user.

@@ -16,9 +16,9 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/confine"
-	"github.com/idemstorm/idemstorm/harness/process"
-	"github.com/idemstorm/idemstorm/harness/tempdir"
+	"github.com/idemstorm/idemstorm/harness/internal/base/process"
+	"github.com/idemstorm/idemstorm/harness/internal/base/tempdir"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/confine"
 )
 
 // Postgres is an empty PostgreSQL database.

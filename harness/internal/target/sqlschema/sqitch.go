@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/idemstorm/idemstorm/harness/internal/target/textfile"
+	"github.com/idemstorm/idemstorm/harness/internal/base/textfile"
 )
 
 // sqitchPlan is the plan of a Sqitch project, for its folder or its folder deploy; "" for any other folder.

@@ -9,10 +9,10 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/idemstorm/idemstorm/harness/internal/change/capture"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
+	"github.com/idemstorm/idemstorm/harness/internal/store/capture"
 	"github.com/idemstorm/idemstorm/harness/internal/store/drivers"
-	"github.com/idemstorm/idemstorm/harness/testbed"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 )
 
 // Checkpoint is the state of a testbed at one moment. It does not have the memory of the service's processes.

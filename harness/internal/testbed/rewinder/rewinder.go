@@ -8,11 +8,11 @@ import (
 	"slices"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/target/renewal"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/checkpoint"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/tracker"
-	"github.com/idemstorm/idemstorm/harness/target"
-	"github.com/idemstorm/idemstorm/harness/testbed"
 )
 
 const (

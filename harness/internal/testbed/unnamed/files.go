@@ -8,11 +8,11 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/seal"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/view"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/peer"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/seal"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/view"
-	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/internal/target/peer"
 )
 
 const notSealed = "it is not sealed"

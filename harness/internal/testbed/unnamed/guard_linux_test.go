@@ -14,8 +14,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/netwatch"
-	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/netwatch"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
 // puppetVariable makes this program a process that sends each line of its input to the address at its beginning.

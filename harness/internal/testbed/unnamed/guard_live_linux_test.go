@@ -14,8 +14,8 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/seal"
-	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/seal"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
 // serve starts a server that answers with its name and what it was asked for.

@@ -8,7 +8,7 @@ import (
 	"runtime"
 	"strings"
 
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/netwatch"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/netwatch"
 )
 
 const dockerOptions = "--security-opt seccomp=unconfined --security-opt apparmor=unconfined"

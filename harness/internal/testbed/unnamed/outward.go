@@ -17,8 +17,8 @@ import (
 
 	"golang.org/x/net/http/httpproxy"
 
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/netwatch"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/seal"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/netwatch"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/seal"
 )
 
 const dialWithin = 30 * time.Second

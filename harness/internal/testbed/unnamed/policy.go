@@ -1,9 +1,9 @@
 package unnamed
 
 import (
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/netwatch"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/peer"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/seal"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/netwatch"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/seal"
+	"github.com/idemstorm/idemstorm/harness/internal/target/peer"
 )
 
 // decide is the rule for a service on the machine's own network. The sealed network applies it in parts, between which the

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/netwatch"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/peer"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/netwatch"
+	"github.com/idemstorm/idemstorm/harness/internal/target/peer"
 )
 
 // registries hold the packages of the usual languages, and no data of a service.

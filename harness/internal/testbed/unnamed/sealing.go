@@ -10,11 +10,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/launch"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/netwatch"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/seal"
-	"github.com/idemstorm/idemstorm/harness/target"
-	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/launch"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/netwatch"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/seal"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
 // Network is what a result says about the network of a service.

@@ -3,9 +3,9 @@ package unnamed
 import (
 	"sync"
 
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/confine"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/netwatch"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/peer"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/confine"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/netwatch"
+	"github.com/idemstorm/idemstorm/harness/internal/target/peer"
 )
 
 const dialledByServer = "The test's own server, or its client, dialled it: look for a foreign table, dblink, replication " +

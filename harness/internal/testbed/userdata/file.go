@@ -11,7 +11,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/store/drivers"
-	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
 // fileIn is the path in the URL of an embedded store. Any other text stays as it is.

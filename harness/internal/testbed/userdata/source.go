@@ -13,10 +13,10 @@ import (
 	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/internal/store"
+	"github.com/idemstorm/idemstorm/harness/internal/store/dialled"
 	"github.com/idemstorm/idemstorm/harness/internal/store/drivers"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/target/project"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/dialled"
-	"github.com/idemstorm/idemstorm/harness/target"
 )
 
 // Dev stands for the stores that the settings of the project name.

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// The values of real servers are tested in harness/internal/change/capture.
+// The values of real servers are tested in harness/internal/store/capture.
 
 func TestDamagedEventsGiveErrorsAndNoPanic(t *testing.T) {
 	id := []byte{1, 0, 0, 0, 0, 0, 0, 0}

@@ -1,0 +1,76 @@
+// Package loopback finds ports for the servers that a run starts and restarts on the same port: databases, replicas, Redis.
+package loopback
+
+import (
+	"crypto/rand"
+	"fmt"
+	"io"
+	"math/big"
+	"net"
+	"runtime"
+	"strconv"
+	"sync"
+)
+
+// Host is the address that all servers of a run listen on.
+const Host = "127.0.0.1"
+
+// The range lies below the ports that kernels give to outgoing connections (32768 and up on Linux). So no connection can take the port of a
+// killed server while it is down, and no client that dials the port can connect to itself.
+const lowest, highest = 15000, 32000
+
+// attempts is how many ports are tried.
+const attempts = 100
+
+// reserved are the ports that this process gave out last, each with what keeps other harnesses from giving it out too. A server is started seconds after
+// its port was chosen, and restarted on it.
+var reserved struct {
+	sync.Mutex
+	ports []io.Closer
+}
+
+// maxReserved bounds the file descriptors.
+const maxReserved = 256
+
+// FreePort finds a port that could be bound a moment ago, and that no other harness on this machine has given out. A program that is no harness may still
+// take it first: a server that finds its port taken must try another.
+func FreePort() (int, error) {
+	var last error
+	for range attempts {
+		offset, err := rand.Int(rand.Reader, big.NewInt(highest-lowest))
+		if err != nil {
+			return 0, fmt.Errorf("choose a port: %w", err)
+		}
+		port := lowest + int(offset.Int64())
+		if last = reserve(port); last != nil {
+			continue
+		}
+		listener, err := net.Listen("tcp", Addr(port))
+		if err == nil {
+			return port, listener.Close()
+		}
+		last = err
+	}
+	return 0, fmt.Errorf("find a free loopback port: %w", last)
+}
+
+// reserve fails if another harness, or this one, has given out the port. Linux has socket names that are no files and end with their process.
+func reserve(port int) error {
+	if runtime.GOOS != "linux" {
+		return nil
+	}
+	name, err := net.Listen("unix", "@idemstorm-port-"+strconv.Itoa(port))
+	if err != nil {
+		return fmt.Errorf("reserve port %d: %w", port, err)
+	}
+	reserved.Lock()
+	defer reserved.Unlock()
+	if reserved.ports = append(reserved.ports, name); len(reserved.ports) > maxReserved {
+		_ = reserved.ports[0].Close() // its server has ended long ago
+		reserved.ports = reserved.ports[1:]
+	}
+	return nil
+}
+
+// Addr is host:port for a loopback port.
+func Addr(port int) string { return net.JoinHostPort(Host, strconv.Itoa(port)) }

@@ -1,0 +1,51 @@
+package stages
+
+import (
+	"context"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/probe"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
+)
+
+func TestAShortTestThatHasFailedEndsAfterAMinute(t *testing.T) {
+	refuses := probe.Probe{Kind: "refuses", Plan: func(*probe.Test) ([]probe.Stage, error) {
+		fails := func(_ context.Context, turn *probe.Turn) error {
+			turn.Outcome = &result.Outcome{Probe: "refuses", Coverage: result.Coverage{Tested: true}}
+			turn.Outcome.Find(result.Violation{Invariant: "someone-succeeds", Sentence: "It was answered 500."})
+			return nil
+		}
+		waits := func(ctx context.Context, turn *probe.Turn) error {
+			select {
+			case <-ctx.Done():
+			case <-time.After(5 * time.Minute):
+				turn.Outcome = &result.Outcome{Probe: "refuses", Coverage: result.Coverage{Tested: true}}
+			}
+			return nil
+		}
+		return []probe.Stage{{Name: "first", Run: fails}, {Name: "slow", Run: waits}, {Name: "last", Run: waits}}, nil
+	}}
+	onlyCheck(t, func(_ context.Context, _ *probe.Test, turn *probe.Turn) { turn.Fits = true }, refuses)
+	of, err := target.Parse("idemstorm.yaml", []byte("version: 4\nstart: {command: [serve]}\nrequest: {path: /pay}\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for all, want := range map[bool]time.Duration{false: time.Minute, true: 10 * time.Minute} {
+		synctest.Test(t, func(t *testing.T) {
+			test, err := New(Options{Target: of, Out: t.TempDir(), All: all, Parallel: 1})
+			if err != nil {
+				t.Fatal(err)
+			}
+			test.began = time.Now()
+			got, _, err := test.runStages(t.Context())
+			left := got.Stages[2].NotRun == hasFailed && got.Stages[3].NotRun == hasFailed
+			if err != nil || got.Took != want || left == all || got.Judge().Exit != verdict.ExitViolated {
+				t.Errorf("with all = %v, it took %v: %v, %+v", all, got.Took, err, got.Stages)
+			}
+		})
+	}
+}

@@ -1,0 +1,102 @@
+package stages
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
+	"github.com/idemstorm/idemstorm/harness/internal/probe"
+)
+
+// firstStages find the most mistakes in a second, as `make mistakes` counts them. The orders come before
+// the scenarios, because their findings have the steps that conflict. fail-open leaves its testbed to the crash points.
+var firstStages = []string{"check", "pair", "webhooks", "explore", "answers", "variations", "race", "fail-open", "crash-points"}
+
+// firstOfConsumer take their place for a consumer. An early acknowledgement or publication shows only at a crash point.
+var firstOfConsumer = []string{"check", "explore", "crash-points", "webhooks", "race"}
+
+// firstOfRoute take their place if the stages of a route take turns. In this order, one testbed serves them all.
+var firstOfRoute = []string{"check", "pair", "webhooks", "explore", "fail-open", "crash-points", "stalled-worker", "answers", "variations", "race"}
+
+// plan lists the stages of all probes, the most productive first.
+func (t *Test) plan() error {
+	o := t.o
+	t.stages, t.shared = nil, &probe.Test{Target: t.tested(), File: o.File, BinDir: o.BinDir, Seed: o.Seed, All: o.All, Time: o.Time}
+	t.shared.Short, t.shared.Competes = t.depth() == combined.Short, o.Target.Version >= 4 || o.Thorough || hasRoutes(o.Target)
+	if t.route != nil {
+		t.shared.File, t.shared.Route, t.shared.Competes = t.route.file, t.route.Route, true
+	}
+	for _, p := range probe.All {
+		stages, err := p.Plan(t.shared)
+		if err != nil {
+			return err
+		}
+		t.stages = append(t.stages, stages...)
+	}
+	first := firstStages
+	if o.Target.Consumes() {
+		first = firstOfConsumer
+	} else if t.route != nil && t.route.alone {
+		first = firstOfRoute
+	} else if t.shared.Short { // its keys grow old while the explorer works
+		first = slices.Insert(slices.Clone(first), slices.Index(first, "answers"), "variations")
+	}
+	if likely := t.likelyStage(); likely != "" {
+		first = slices.Insert(slices.Clone(first), 1, likely)
+	}
+	slices.SortStableFunc(t.stages, func(a, b probe.Stage) int { return rankIn(first, a) - rankIn(first, b) })
+	return t.selectStages(t.stages[1:])
+}
+
+// depth is short only if the orders and the crash points are there to do the work of the longer scenarios.
+func (t *Test) depth() combined.Depth {
+	switch o := t.o; {
+	case len(o.Only) > 0, slices.Contains(o.Skip, "explore"), slices.Contains(o.Skip, probe.CrashPoints), o.Target.Running():
+		return ""
+	case o.Thorough:
+		return combined.Thorough
+	case o.Target.Version >= 4:
+		return combined.Short
+	}
+	return ""
+}
+
+func rankIn(first []string, s probe.Stage) int {
+	at := slices.IndexFunc(first, func(name string) bool { return s.Name == name || strings.HasPrefix(s.Name, name+"-") })
+	if at < 0 {
+		return len(first)
+	}
+	return at
+}
+
+// selectStages applies --only and --skip.
+func (t *Test) selectStages(stages []probe.Stage) error {
+	var names []string
+	var last *probe.Stage
+	for i := range stages {
+		s := &stages[i]
+		names = append(names, s.Name)
+		switch named := slices.Contains(t.o.Only, s.Name); {
+		case named && s.LeftOut != "" && t.route == nil && !t.o.Target.Records() && !slices.Contains(t.o.Only, s.Follows):
+			return fmt.Errorf("--only %s: %s", s.Name, s.LeftOut)
+		case slices.Contains(t.o.Skip, s.Name), slices.Contains(t.o.Skip, s.Needs), len(t.o.Only) > 0 && !named:
+			s.LeftOut, s.Skipped = combined.Skipped, true
+		case s.LeftOut == "":
+			last = s
+		}
+	}
+	for _, name := range slices.Concat(t.o.Only, t.o.Skip) {
+		if !slices.Contains(names, name) && t.route == nil { // another route has that stage
+			return fmt.Errorf("--only, --skip: %q is none of %s", name, strings.Join(names, ", "))
+		}
+	}
+	if last == nil && t.route != nil {
+		return nil
+	} else if last == nil {
+		return errors.New("--skip: no stage is left; skip fewer")
+	}
+	last.Spares = 0
+	return nil
+}

@@ -1,0 +1,71 @@
+package stages
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
+	"github.com/idemstorm/idemstorm/harness/internal/probe"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
+)
+
+const (
+	server   = "start: {command: [serve]}\nrequest: {path: /pay}\n"
+	consumer = "start: {command: [sh]}\nschema: {command: [sh]}\nstores: {AMQP_URL: rabbitmq}\nmessage: {queue: in, body: '{{key}}'}\n"
+
+	shortStages = "check explore variations answers race fail-open crash-points"
+	longStages  = "in-flight storm errors outage crash"
+)
+
+func testOf(t *testing.T, file string, o Options) *Test {
+	t.Helper()
+	var err error
+	if o.Target, err = target.Parse("idemstorm.yaml", []byte(file)); err != nil {
+		t.Fatal(err)
+	}
+	test, err := New(o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return test
+}
+
+func partsOf(plan []probe.Stage) string {
+	var names []string
+	for _, s := range plan {
+		if s.LeftOut == "" {
+			names = append(names, s.Name)
+		}
+	}
+	return strings.Join(names, " ")
+}
+
+func TestOnlyTheDefaultOfVersion4IsShort(t *testing.T) {
+	const first = "check explore answers variations race "
+	for name, c := range map[string]struct {
+		file  string
+		o     Options
+		depth combined.Depth
+		want  string
+	}{
+		"version 4":      {"version: 4\n" + server, Options{}, combined.Short, shortStages + " compete"},
+		"--thorough":     {"version: 4\n" + server, Options{Thorough: true}, combined.Thorough, first + "fail-open crash-points " + longStages + " compete"},
+		"version 3":      {"version: 3\n" + server, Options{}, "", first + "crash-points " + longStages},
+		"--only":         {"version: 4\n" + server, Options{Only: []string{"storm"}}, "", "check storm"},
+		"--skip":         {"version: 4\n" + server, Options{Skip: []string{"crash-points"}}, "", first + longStages + " compete"},
+		"a consumer":     {"version: 4\n" + consumer, Options{}, combined.Short, "check explore crash-points race outage"},
+		"a claim":        {"version: 4\nlock_lifetime: 9s\n" + server, Options{}, combined.Short, shortStages + " stalled-worker compete"},
+		"stated answers": {"version: 4\ncontract: {profile: adr0138}\n" + server, Options{}, combined.Short, shortStages + " in-flight outage compete"},
+	} {
+		if test := testOf(t, c.file, c.o); partsOf(test.stages) != c.want || test.depth() != c.depth {
+			t.Errorf("%s: %q with %s", name, test.depth(), partsOf(test.stages))
+		}
+	}
+}
+
+func TestTheLongStagesJoinUnlessTheCrashPointsHaveReachedAllWork(t *testing.T) {
+	s := scheduler{plan: testOf(t, "version: 4\n"+server, Options{}).stages}
+	if s.admit(probe.CrashPoints); partsOf(s.plan) != shortStages+" "+longStages+" compete" {
+		t.Error(partsOf(s.plan))
+	}
+}

@@ -1,0 +1,85 @@
+package stages
+
+import (
+	"sync"
+
+	"github.com/idemstorm/idemstorm/harness/internal/probe/run"
+)
+
+// heldProgress keeps the progress of a stage until it is that stage's turn on the screen.
+type heldProgress struct {
+	mu           sync.Mutex
+	shown        run.Progress // nil until its turn
+	phase        string       // "" between phases
+	total, count int64
+}
+
+func (p *heldProgress) showOn(shown run.Progress) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.shown = shown; p.phase != "" {
+		shown.Phase(p.phase, p.total)
+		shown.Add(p.count)
+	}
+}
+
+func (p *heldProgress) Phase(name string, total int64) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.phase, p.total, p.count = name, total, 0; p.shown != nil {
+		p.shown.Phase(name, total)
+	}
+}
+
+func (p *heldProgress) Add(n int64) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.count += n; p.shown != nil {
+		p.shown.Add(n)
+	}
+}
+
+func (p *heldProgress) Done() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.phase = ""; p.shown != nil {
+		p.shown.Done()
+	}
+}
+
+// routeCount shows how many routes have had their first look, if that comes first, and then how many have ended.
+type routeCount struct {
+	mu             sync.Mutex
+	shown          run.Progress
+	all, ended     int64
+	withoutAnyLook int
+}
+
+func newRouteCount(shown run.Progress, routes int, looksFirst bool) *routeCount {
+	c, phase := &routeCount{shown: shown, all: int64(routes)}, "running"
+	if looksFirst {
+		c.withoutAnyLook, phase = routes, "a first look at each"
+	}
+	shown.Phase(phase, c.all)
+	return c
+}
+
+func (c *routeCount) begin() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	switch c.withoutAnyLook--; {
+	case c.withoutAnyLook > 0:
+		c.shown.Add(1)
+	case c.withoutAnyLook == 0:
+		c.shown.Phase("running", c.all)
+		c.shown.Add(c.ended)
+	}
+}
+
+func (c *routeCount) end() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.ended++; c.withoutAnyLook <= 0 {
+		c.shown.Add(1)
+	}
+}

@@ -1,0 +1,211 @@
+package stages
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"hash/crc32"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/internal/base/tempdir"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
+	"github.com/idemstorm/idemstorm/harness/internal/probe"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/exploration"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/run"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/unnamed"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/userdata"
+)
+
+// A test of several routes is one test for each of them. This file plans those, and joins their results.
+
+func hasRoutes(t target.Target) bool { return t.Records() || t.RouteNames() != nil }
+
+// titleOf names the main request of a target for people.
+func titleOf(t target.Target) string {
+	if e, _ := t.Endpoint(contract.ServiceRoute); !t.Consumes() {
+		path, _, _ := strings.Cut(e.Path, "?")
+		return service.Redact(t, e.Method+" "+strings.NewReplacer("{{", "{", "}}", "}").Replace(path))
+	}
+	return "queue " + t.Message.Queue
+}
+
+// route is one that may get a test.
+type route struct {
+	combined.Route
+	text   func(file []byte) []byte // its target file, from that of the test
+	state  *userdata.State          // nil for an endpoint
+	signed bool
+	// mayBeIdle says that it has shown no change, and that neither a key nor its answer promises one.
+	mayBeIdle bool
+	// aimed lists the ways to send it on the resource of another route; nil if they have none in common.
+	aimed func(at *route) func(yield func(target.Target) bool)
+}
+
+// runRoutes tests each route. It returns an error only if no route came past its check.
+func (t *Test) runRoutes(ctx context.Context) (result combined.Result, failed error) {
+	folder, err := tempdir.New("idemstorm-routes-")
+	if err != nil {
+		return t.notBegun(err), err
+	}
+	defer func() { failed = errors.Join(failed, folder.Remove()) }()
+	list := t.endpointRoutes
+	if t.o.Target.Records() {
+		list = t.recordedRoutes
+	}
+	all, err := list(ctx)
+	if err != nil {
+		return t.notBegun(err), err
+	}
+	chosen, err := t.choose(all)
+	if err != nil {
+		return t.notBegun(err), err
+	}
+	turns := t.planTurns(all, chosen, folder.Path)
+	t.takeTurns(ctx, turns)
+	return t.join(chosen, turns)
+}
+
+func (t *Test) endpointRoutes(context.Context) (routes []*route, _ error) {
+	file, err := os.ReadFile(t.o.File)
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range t.o.Target.RouteNames() {
+		own, err := t.parseRoute(file, name)
+		if err != nil {
+			return nil, err
+		}
+		e, _ := own.Endpoint(contract.ServiceRoute)
+		r := &route{text: func(file []byte) []byte { return file }, signed: own.Webhook.Active()}
+		r.Route = combined.Route{Name: name, Title: titleOf(own), Request: requestOf(own), Field: "endpoints"}
+		r.aimed = func(at *route) func(func(target.Target) bool) {
+			other, _ := t.parseRoute(file, at.Name) // it has been read before
+			if theirs, _ := other.Endpoint(contract.ServiceRoute); e.Setup != nil || theirs.Setup != nil {
+				return nil // it lacks the values that its own setup saves
+			}
+			return slices.Values([]target.Target{own})
+		}
+		routes = append(routes, r)
+	}
+	for _, r := range routes {
+		if slices.ContainsFunc(routes, func(other *route) bool { return other != r && strings.HasPrefix(other.Title+" (", r.Title+" (") }) {
+			r.Title += " (" + r.Name + ")"
+		}
+	}
+	return routes, nil
+}
+
+func requestOf(t target.Target) string {
+	e, _ := t.Endpoint(contract.ServiceRoute)
+	return service.Redact(t, e.Method+" "+e.Path) + bodyOf(t)
+}
+
+// bodyOf is the beginning of the main request's body, after a line break; "" for none.
+func bodyOf(t target.Target) string {
+	e, _ := t.Endpoint(contract.ServiceRoute)
+	return strings.TrimRight(fmt.Sprintf("\n%.2000s", service.Redact(t, e.Body.Text)), " \n")
+}
+
+// parseRoute reads the target of one route from a text, as if that stood in the target file of the test.
+func (t *Test) parseRoute(text []byte, name string) (target.Target, error) {
+	own, err := target.Parse(t.o.File, target.ForRoute(text, name, t.o.Target.File()))
+	own.Start.Downloads = t.o.Target.Start.Downloads // a flag may have set it
+	return own, err
+}
+
+// choose applies Options.Routes and the shard.
+func (t *Test) choose(all []*route) ([]*route, error) {
+	var names []string
+	for _, r := range all {
+		names = append(names, r.Name)
+	}
+	for _, name := range t.o.Routes {
+		if !slices.ContainsFunc(all, func(r *route) bool { return r.In([]string{name}) }) {
+			return nil, fmt.Errorf("--route: %q is none of %s", name, strings.Join(names, ", "))
+		}
+	}
+	chosen := slices.DeleteFunc(slices.Clone(all), func(r *route) bool {
+		// Each job of a matrix records anew, and may hear other routes. So only the name decides.
+		inShard := t.o.Shards == 0 || int(crc32.ChecksumIEEE([]byte(r.Name))%uint32(t.o.Shards)) == t.o.Shard-1
+		return len(t.o.Routes) > 0 && !r.In(t.o.Routes) || !inShard
+	})
+	if len(chosen) == 0 {
+		return nil, fmt.Errorf("--shard %d/%d: none of the routes is in this part; use fewer parts", t.o.Shard, t.o.Shards)
+	}
+	for _, r := range chosen {
+		if r.In(t.o.Target.Untested) && len(t.o.Routes) == 0 {
+			r.NotTested = "the target file names it under untested"
+		}
+	}
+	return chosen, nil
+}
+
+var notInFolders = regexp.MustCompile(`[^a-z0-9]+`)
+
+// planTurns gives each chosen route with a request its turn. The main endpoint keeps the file and the folder of the test.
+func (t *Test) planTurns(all, chosen []*route, private string) (turns []*routeTurn) {
+	raced, folders := map[[2]*route]*atomic.Bool{}, map[string]bool{}
+	for _, r := range chosen {
+		if r.NotTested != "" {
+			continue
+		}
+		turn := &routeTurn{of: r, parent: t, file: t.o.File, own: t.o.File, Route: probe.Route{Title: r.Title}}
+		if r.state != nil || r != all[0] {
+			name := fmt.Sprintf("%.80s", strings.Trim(notInFolders.ReplaceAllString(strings.ToLower(r.Name), "-"), "-"))
+			if name == "" || folders[name] {
+				name += fmt.Sprint("-", len(turns)+1)
+			}
+			folders[name], r.Folder, turn.own = true, "routes/"+name, filepath.Join(private, name+".yaml")
+			turn.Again = probe.TestCommand(t.o.File) + " --route " + run.Quote(r.Name)
+		}
+		for _, other := range all {
+			if other == r || other.aimed == nil {
+				continue
+			}
+			if raced[[2]*route{r, other}] == nil {
+				raced[[2]*route{r, other}] = new(atomic.Bool)
+				raced[[2]*route{other, r}] = raced[[2]*route{r, other}]
+			}
+			if ways := other.aimed(r); ways != nil {
+				turn.Rivals = append(turn.Rivals, exploration.Rival{Name: other.Title, Ways: ways, Raced: raced[[2]*route{r, other}]})
+			}
+		}
+		turns = append(turns, turn)
+	}
+	return turns
+}
+
+func (t *Test) join(routes []*route, turns []*routeTurn) (combined.Result, error) {
+	of := t.o.Target
+	t.source = sourceOf(t.o)
+	result := combined.Result{
+		Name: of.Name, Target: t.o.File, Accept: of.Accept, Budget: t.o.Time, Took: time.Since(t.began), Depth: t.depth(),
+		MayRepeat: of.MayRepeat, Declined: of.Untested, Network: unnamed.Network(of),
+	}
+	for _, r := range routes {
+		result.Routes = append(result.Routes, r.Route)
+	}
+	var failed []error
+	for _, turn := range turns {
+		for _, s := range turn.result.Stages {
+			s.Route = turn.of.Name
+			result.Stages = append(result.Stages, s)
+		}
+		if result.Network = result.Network.Or(turn.result.Network); turn.err != nil {
+			failed = append(failed, turn.err)
+		}
+	}
+	if len(failed) > 0 && len(failed) == len(turns) {
+		return result, failed[0]
+	}
+	return result, nil
+}

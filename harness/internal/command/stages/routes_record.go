@@ -1,0 +1,234 @@
+package stages
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/goccy/go-yaml"
+
+	"github.com/idemstorm/idemstorm/harness/internal/base/openapi"
+	"github.com/idemstorm/idemstorm/harness/internal/base/process"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/preflight"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/record"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
+	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed"
+	"github.com/idemstorm/idemstorm/scenarios"
+)
+
+// This file gets the routes of a test from the command of the field record.
+
+// recordLog has the output of that command.
+const recordLog = "record/command.log"
+
+func (t *Test) recordedRoutes(ctx context.Context) (routes []*route, _ error) {
+	names, err := documented(t.o.Target)
+	if err != nil {
+		return nil, err
+	}
+	heard, err := t.recordWithTables(ctx, names)
+	if err != nil {
+		return nil, err
+	}
+	log := filepath.Join(t.o.Out, recordLog)
+	file, err := os.ReadFile(t.o.File)
+	if err != nil {
+		return nil, err
+	}
+	if heard.Heard > 0 && heard.Refused != "" {
+		t.tell(heard.Refused)
+	}
+	kept := map[*route]*record.Kept{}
+	for _, k := range slices.Concat(heard.Kept, heard.Quiet) {
+		r := t.routeOf(k, file, kept)
+		routes, kept[r] = append(routes, r), k
+	}
+	if !slices.ContainsFunc(routes, func(r *route) bool { return !r.mayBeIdle }) {
+		return nil, nothingKept(t.o.Target, heard, log)
+	}
+	t.tell(fmt.Sprintf("Recorded %d requests, and kept %d that change something.", heard.Heard, len(heard.Kept)))
+	if heard.Ended != nil {
+		hint := ""
+		if len(t.o.Target.Data) == 0 {
+			hint = " If it needs data that it does not create, add --data dev."
+		}
+		t.tell(fmt.Sprintf("%s has failed (%v), so some routes may be missing.%s See %s", t.o.Target.Record, heard.Ended, hint, log))
+	}
+	if heard.Full != "" {
+		t.tell("Some routes are left out: " + heard.Full + ".")
+	}
+	for _, m := range heard.Missed {
+		routes = append(routes, &route{Route: combined.Route{Name: m.Name, Title: m.Name, NotTested: m.Why, Needless: m.Reads}})
+	}
+	return routes, nil
+}
+
+func (t *Test) tell(line string) {
+	if t.o.Tell != nil {
+		t.o.Tell(line)
+	}
+}
+
+// routeOf makes a route of a request. kept will have the requests of all routes.
+func (t *Test) routeOf(k *record.Kept, file []byte, kept map[*route]*record.Kept) *route {
+	r := &route{Route: combined.Route{Name: k.Name, Title: k.Name, Field: "routes"}, state: k.State, signed: k.Signer.Active()}
+	fields, err := t.describe(k, k.Request)
+	r.text = func(file []byte) []byte { return withFields(file, fields) }
+	var own target.Target
+	if err == nil {
+		own, err = t.parseRoute(r.text(file), k.Name)
+	}
+	if err != nil {
+		r.NotTested = "its request cannot be sent again: " + t.shared.OneLine(err)
+		return r
+	}
+	r.Request = requestOf(own)
+	r.mayBeIdle = len(k.Changes) == 0 && own.Key.In == target.KeyInNone && k.Status != http.StatusAccepted
+	r.aimed = func(at *route) func(func(target.Target) bool) {
+		ways := k.Aim(kept[at])
+		if len(ways) == 0 {
+			return nil
+		}
+		return func(yield func(target.Target) bool) {
+			for _, way := range ways {
+				fields, _ := t.describe(k, way) // it differs from the first only in some values
+				if aimed, err := t.parseRoute(withFields(file, fields), k.Name); err == nil && !yield(aimed) {
+					return
+				}
+			}
+		}
+	}
+	return r
+}
+
+// describe writes the fields of a target file that a request needs.
+func (t *Test) describe(k *record.Kept, r record.Request) (string, error) {
+	fields, err := t.o.Describe(r.Method, r.Path, r.Header, r.Body)
+	if err != nil || !k.Signer.Active() {
+		return fields, err
+	}
+	signer, err := yaml.MarshalWithOptions(k.Signer, yaml.JSON())
+	return fields + "webhook: " + strings.ReplaceAll(string(signer), "${", "$${"), err
+}
+
+// ofAllRoutes matches the fields of a file that a recorded request brings itself, with the lines that belong to them.
+var ofAllRoutes = regexp.MustCompile(`(?m)^(key|webhook):.*\n?(?:[ \t].*\n?)*`)
+
+func withFields(file []byte, fields string) []byte {
+	return slices.Concat(ofAllRoutes.ReplaceAll(file, nil), []byte("\n"+fields))
+}
+
+// documented reads the OpenAPI document of a target. One that is only found may be of any form.
+func documented(t target.Target) (names record.Names, err error) {
+	dir := filepath.Dir(t.File())
+	if t.OpenAPI != "" {
+		if names.Base, names.Documented, err = openapi.Routes(filepath.Join(dir, t.OpenAPI)); err != nil {
+			return names, fmt.Errorf("%s: openapi: %w", t.PathArgument(), err)
+		}
+		return names, nil
+	}
+	for _, file := range []string{"openapi.yaml", "openapi.yml", "openapi.json"} {
+		if base, routes, err := openapi.Routes(filepath.Join(dir, file)); err == nil {
+			return record.Names{Base: base, Documented: routes}, nil
+		}
+	}
+	return names, nil
+}
+
+// recordWithTables records on an empty database first, because many suites create their tables. If there are none
+// afterwards, it tries the migrations of the project.
+func (t *Test) recordWithTables(ctx context.Context, names record.Names) (record.Recording, error) {
+	var heard record.Recording
+	var failed error
+	if t.offTheClock(func() { failed = t.installServers(ctx) }); failed != nil {
+		return heard, failed
+	}
+	heard, tableless, failed := t.recordOn(ctx, t.o.Target, names)
+	for range mostAdditions {
+		if !t.lacksSomething() || ctx.Err() != nil {
+			break
+		}
+		again := len(heard.Kept) == 0 // a lack may be the reason
+		if err := t.addLacks(); err != nil || !again {
+			return heard, cmp.Or(err, failed)
+		}
+		heard, tableless, failed = t.recordOn(ctx, t.o.Target, names)
+	}
+	if len(heard.Kept) > 0 || !tableless && !preflight.MayLackTables(failed) {
+		return heard, failed
+	}
+	for repair, with := range preflight.Migrations(t.o.Target) {
+		habit.PassPort(t.o.Target, with)
+		if again, _, err := t.recordOn(ctx, with, names); len(again.Kept) > 0 && err == nil {
+			t.noteRepairs([]preflight.Repair{repair})
+			return again, t.addLacks()
+		}
+	}
+	return heard, failed
+}
+
+func (t *Test) recordOn(ctx context.Context, of target.Target, names record.Names) (heard record.Recording, tableless bool, failed error) {
+	ctx, cancel := context.WithDeadline(ctx, t.began.Add(cmp.Or(t.o.Time, mostBudget)))
+	defer cancel()
+	path := filepath.Join(t.o.Out, recordLog)
+	settled, err := of.With(scenarios.Scenario{}.Subject, "")
+	if err = cmp.Or(err, os.MkdirAll(filepath.Dir(path), 0o755)); err != nil {
+		return heard, false, err
+	}
+	log, err := os.Create(path)
+	if err != nil {
+		return heard, false, err
+	}
+	defer func() { failed = errors.Join(failed, log.Close(), of.Redactor().Logs(filepath.Dir(path))) }()
+	o := pool.TrafficOptions(settled)
+	o.Dir, o.Postgres, o.Replicas, o.Lazy = filepath.Dir(path), t.postgres, 1, true
+	bed, err := testbed.Open(ctx, o)
+	if err != nil {
+		if repairs := preflight.WithoutAbsent(of); repairs != nil {
+			t.noteRepairs(repairs)
+		}
+		return heard, false, fmt.Errorf("%w (logs: %s)", err, o.Dir)
+	}
+	heard, err = record.Run(ctx, bed, names, log)
+	for _, k := range slices.Concat(heard.Kept, heard.Quiet) {
+		of.Redactor().Learn(k.Header)
+	}
+	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
+		err = fmt.Errorf("record: %s has not ended within the time of the test; it must not watch or wait for a key. See %s", of.Record, path)
+	}
+	return heard, bed.LacksTables(ctx), errors.Join(err, bed.Close(ctx))
+}
+
+const otherWays = "Record a command that calls the service over HTTP, such as newman or a script of curl lines, or give one request with --curl"
+
+func nothingKept(t target.Target, heard record.Recording, log string) error {
+	switch {
+	case heard.Heard == 0 && heard.Refused != "":
+		return fmt.Errorf("record: no request of %s was heard (see %s). %s", t.Record, log, heard.Refused)
+	case heard.Heard == 0 && heard.Ended != nil:
+		return fmt.Errorf("record: %s has failed (%w) before it sent a request: %s. See %s", t.Record, heard.Ended, process.End(log), log)
+	case heard.Heard == 0 && !t.WantsSeal():
+		return fmt.Errorf("record: %s sent no request to the port in %s; without the seal, a server inside the tests cannot be heard. %s",
+			t.Record, t.Start.PortEnv, otherWays)
+	case heard.Heard == 0:
+		return fmt.Errorf("record: %s sent no HTTP request over a socket; its tests may call the handlers directly, or come from a cache. %s", t.Record, otherWays)
+	case len(heard.Quiet) > 0:
+		return fmt.Errorf("record: no request of %s changed a store; its tests may mock the stores, or roll back. %s", t.Record, otherWays)
+	}
+	why := "they only read"
+	if at := slices.IndexFunc(heard.Missed, func(m record.Missed) bool { return !m.Reads }); at >= 0 {
+		why = heard.Missed[at].Name + ": " + heard.Missed[at].Why
+	}
+	return fmt.Errorf("record: none of the %d requests of %s could be kept (%s). If they need tables or data, add --migrate or --data dev. See %s",
+		heard.Heard, t.Record, why, log)
+}

@@ -1,0 +1,190 @@
+package stages
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
+	"github.com/idemstorm/idemstorm/harness/internal/probe"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/run"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
+	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/userdata"
+)
+
+// This file runs the tests of several routes side by side.
+
+// routeTurn is the test of one route.
+type routeTurn struct {
+	probe.Route
+	of     *route
+	parent *Test
+	file   string // the user's
+	own    string // its target file, which takes its repairs
+
+	*seats
+	checked func() // is called when its check has ended
+	result  combined.Result
+	err     error
+}
+
+// seats bound the routes that have a testbed.
+type seats struct {
+	taken      chan struct{}
+	allBegun   chan struct{} // is closed when no route waits for its first seat
+	alone      bool          // the stages of a route take turns
+	looksFirst bool          // all routes get their check and their orders before any gets more. That costs each a further start
+}
+
+// routesAtOnce is two for each processor, since a test waits for about half of its time.
+func (t *Test) routesAtOnce() int {
+	if width(t.o.Target, 0) == 1 {
+		return 1
+	}
+	return cmp.Or(t.o.Parallel, usualWidth*runtime.NumCPU())
+}
+
+func (t *Test) takeTurns(ctx context.Context, turns []*routeTurn) {
+	s := &seats{taken: make(chan struct{}, t.routesAtOnce()), allBegun: make(chan struct{})}
+	const longWait = 4 // rounds of routes
+	s.alone, s.looksFirst = usualWidth*len(turns) > cap(s.taken), t.o.Time > 0 || len(turns) > longWait*cap(s.taken)
+	var shown run.Progress = &heldProgress{}
+	if t.o.Progress != nil {
+		shown = t.o.Progress("routes")
+	}
+	count := newRouteCount(shown, len(turns), s.looksFirst)
+	defer shown.Done()
+	var running sync.WaitGroup
+	for _, turn := range turns {
+		s.taken <- struct{}{}
+		count.begin()
+		checked := make(chan struct{})
+		turn.seats, turn.checked = s, sync.OnceFunc(func() { close(checked) })
+		running.Go(func() {
+			defer func() { <-s.taken }()
+			defer turn.checked()
+			turn.result, turn.err = turn.run(ctx)
+			count.end()
+		})
+		if turn.own == turn.file { // the others get what it adds to the file
+			<-checked
+		}
+	}
+	close(s.allBegun)
+	running.Wait()
+}
+
+func (r *routeTurn) run(ctx context.Context) (result combined.Result, err error) {
+	parent := r.parent
+	t := &Test{o: parent.o, route: r, postgres: parent.postgres, began: time.Now()}
+	t.o.File, t.o.Out, t.o.Time, t.o.Parallel = r.own, filepath.Join(parent.o.Out, r.of.Folder), 0, 0
+	if t.o.Progress, t.o.Ended, t.o.Asked, t.o.Answer = nil, nil, nil, nil; r.alone {
+		t.o.Parallel = 1
+	}
+	if t.o.Target, err = r.prepare(); err == nil {
+		keyless := t.o.Target.Key.In == target.KeyInNone && !r.of.signed
+		r.MayRepeat = keyless && t.o.Target.Version >= 4 && !r.of.In(t.o.Target.MustNotRepeat)
+		if r.of.mayBeIdle && r.MayRepeat {
+			r.Idle = func() {
+				if !t.beginsAgain() { // it may write to a store that the next round has
+					r.of.NotTested, r.of.Needless = "it changes nothing that the test can see", true
+				}
+			}
+		}
+		err = cmp.Or(t.plan(), os.MkdirAll(t.o.Out, 0o755))
+	}
+	if err != nil {
+		check := combined.Stage{Name: "check"}
+		check.Ask(verdict.Question{Kind: verdict.Unfinished, Text: parent.shared.OneLine(err)})
+		return combined.Result{Stages: []combined.Stage{check}}, err
+	}
+	if r.of.state != nil {
+		ctx = userdata.WithState(ctx, r.of.state)
+	}
+	if result, err = t.runRounds(ctx); r.of.Needless {
+		return combined.Result{Network: result.Network}, nil
+	}
+	r.nameUsersFile(result.Stages)
+	return result, t.o.Target.Redactor().Error(err)
+}
+
+// nameUsersFile takes the private file of the route out of the questions.
+func (r *routeTurn) nameUsersFile(stages []combined.Stage) {
+	for i := range stages {
+		questions := stages[i].Doubts().All()
+		for n := range questions {
+			questions[n].Text = strings.ReplaceAll(questions[n].Text, r.own, r.file)
+		}
+		stages[i].Open, stages[i].Questions = nil, nil
+		stages[i].Ask(questions...)
+	}
+}
+
+// prepare writes the target file of the route, and reads it.
+func (r *routeTurn) prepare() (target.Target, error) {
+	if r.own != r.file {
+		text, err := os.ReadFile(r.file)
+		if err == nil {
+			err = os.WriteFile(r.own, target.ForRoute(r.of.text(text), r.of.Name, r.parent.o.Target.File()), 0o600)
+		}
+		if err != nil {
+			return target.Target{}, err
+		}
+	}
+	return r.load(r.own)
+}
+
+// load reads the target file of a test. r may be nil.
+func (r *routeTurn) load(file string) (target.Target, error) {
+	own, err := target.Load(file)
+	if r != nil {
+		own.Accept, own.Start.Downloads = combined.AcceptedAt(own.Accept, r.of.Route), r.parent.o.Target.Start.Downloads
+		habit.PassPort(r.parent.o.Target, own)
+	}
+	return own, err
+}
+
+// limit keeps a deadline within the time of the whole test. r may be nil.
+func (r *routeTurn) limit(deadline time.Time) time.Time {
+	if r == nil || r.parent.o.Time == 0 {
+		return deadline
+	}
+	return r.parent.began.Add(r.parent.o.Time)
+}
+
+// afterStageOfRoute leaves out what a route that repeats its work does not need, and lets the others have their first look.
+func (t *Test) afterStageOfRoute(ctx context.Context, r *runner, ended *turn) {
+	if ended.index == 0 && !t.beginsAgain() {
+		t.route.checked()
+	}
+	if len(ended.Repeats) > 0 {
+		r.stop()
+		for i := range t.stages[1:] {
+			if s := &t.stages[i+1]; s.Name != probe.Compete {
+				s.LeftOut, s.Joins = "the route has no key, and does its work again", nil
+				r.turns[i+1], r.states[i+1] = nil, notBegun
+			}
+		}
+	}
+	if isClosed(t.route.allBegun) || ended.Name != "explore" || r.running() > 0 || !t.route.looksFirst {
+		return
+	}
+	r.err = errors.Join(r.err, r.pool.Empty(ctx))
+	began := t.began
+	t.offTheClock(func() {
+		<-t.route.taken
+		<-t.route.allBegun
+		t.route.taken <- struct{}{}
+	})
+	t.round = t.round.Add(t.began.Sub(began))
+	t.shared.Deadline = t.route.limit(t.shared.Deadline.Add(t.began.Sub(began)))
+	r.deadline = t.shared.Deadline
+}

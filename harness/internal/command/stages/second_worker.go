@@ -1,0 +1,112 @@
+package stages
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/invariant"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/exploration"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
+)
+
+// Only two processes of a worker show an overlap, so a test runs two of each that was found in the project. That is a
+// guess, and no failure may rest on it. After a finding, the test begins again with one process of each. If it then
+// finds nothing, it asks.
+
+// doubtedStage is a stage that has failed beside such a second process.
+type doubtedStage struct {
+	name     string
+	question verdict.Question
+	likely   string // the stage that most likely shows the same mistake with one process
+}
+
+func isGuessed(c target.Companion) bool { return c.Found && c.Replicas == 0 && c.Every == "" }
+
+// guessedWorkers names the companions that get a second process in this round; "" for none.
+func (t *Test) guessedWorkers() string {
+	var names []string
+	for _, c := range t.o.Target.Companions {
+		if isGuessed(c) && t.doubted == nil {
+			names = append(names, c.Name)
+		}
+	}
+	return strings.Join(names, " and ")
+}
+
+// likelyStage names the stage that runs first after the check, and alone; "" for none.
+func (t *Test) likelyStage() string {
+	if t.doubted == nil {
+		return ""
+	}
+	return t.doubted.likely
+}
+
+// tested is the target as this round runs it.
+func (t *Test) tested() target.Target {
+	tested := t.o.Target
+	tested.Companions = slices.Clone(tested.Companions)
+	for i, c := range tested.Companions {
+		if isGuessed(c) && t.doubted == nil {
+			tested.Companions[i].Replicas = 2
+		}
+	}
+	return tested
+}
+
+// reviewGuess takes the final result of a stage. It takes back a finding that may rest on a second process, which ends
+// the round. In the next one, it adds the question about that finding.
+func (t *Test) reviewGuess(turn *turn) {
+	fails, workers := turn.exit == verdict.ExitViolated, t.guessedWorkers()
+	if d := t.doubted; d != nil && d.name == turn.Name && !fails {
+		turn.doubt(d.question)
+	}
+	if !fails || workers == "" || isAboutAnswersAlone(turn.Orders) {
+		return
+	}
+	findings := combined.Result{Stages: []combined.Stage{turn.Stage}, Accept: t.o.Target.Accept}.Judge().Findings
+	worst := findings[slices.IndexFunc(findings, result.Fails)]
+	seen := fmt.Sprintf("with two processes of %s: %s", workers, strings.TrimSuffix(cmp.Or(worst.Harm, worst.Sentence), "."))
+	text := seen + ". One process has not shown that. If two ever run at once, as during a deployment, write replicas: 2 under companions. " +
+		"Otherwise write replicas: 1"
+	kept := turn.Dir + "-two-processes"
+	if os.RemoveAll(kept) == nil && os.Rename(turn.Dir, kept) == nil { // the question is complete without the files
+		text += ". See " + filepath.Join(filepath.Base(kept), "report.html")
+	}
+	d := &doubtedStage{turn.Name, verdict.Question{Kind: verdict.Unconfirmed, Text: text}, turn.Name}
+	if turn.Orders != nil && exploration.OverlapsJob(turn.Orders.Schedule) { // a job also runs twice after a crash
+		d.likely = "crash-points"
+	}
+	t.doubting.CompareAndSwap(nil, d)
+	turn.Stage = combined.Stage{Name: turn.Name, NotRun: seen + ". The test ended before it had tried one process"}
+}
+
+// dropGuess plans the test again with one process of each worker.
+func (t *Test) dropGuess() error {
+	if t.o.Tell != nil {
+		t.o.Tell(fmt.Sprintf("%s has failed with two processes of %s. That number is a guess, so the test begins again with one.",
+			t.doubting.Load().name, t.guessedWorkers()))
+	}
+	t.doubted = t.doubting.Swap(nil)
+	return t.plan()
+}
+
+// isAboutAnswersAlone reports whether a search has found only wrong answers, and these in a schedule of requests. Jobs
+// wait during such a schedule, so the number of workers cannot matter. r may be nil.
+func isAboutAnswersAlone(r *schedule.Result) bool {
+	if r == nil || r.Schedule == nil || exploration.HasJob(r.Schedule) || len(r.Afterwards) > 0 {
+		return false
+	}
+	isOther := func(q verdict.Question) bool { return q.Kind == verdict.LateWork || q.Kind == verdict.Unordered } // then they do not wait
+	costs := func(c schedule.OutcomeCount) bool {
+		return slices.ContainsFunc(c.Outcome.Violated, func(v schedule.Violation) bool { return !invariant.Minor(v.Invariant) })
+	}
+	return !slices.ContainsFunc(r.Outcomes, costs) && !slices.ContainsFunc(r.Doubts().All(), isOther)
+}

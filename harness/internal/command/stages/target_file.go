@@ -1,0 +1,175 @@
+package stages
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/idemstorm/idemstorm/harness/internal/base/specfile"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
+	"github.com/idemstorm/idemstorm/harness/internal/probe"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/preflight"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
+)
+
+// sourceOf describes the target file of a test for its saved result.
+func sourceOf(o Options) combined.Source {
+	s, _ := readSource(o.File, verdict.Fix{}) // a target from memory has no digest
+	s.Once, s.NotCompared = o.Target.Once, o.Target.NotCompared
+	s.FromFolder, s.FromProject = schedule.RelativePath(o.Out, o.File), schedule.RelativePath(".", o.File)
+	return s
+}
+
+// readSource reads what a target file declares. It needs none of the variables and files that the file names. It
+// leaves out a row of the contract if it is as a fix says.
+func readSource(file string, without verdict.Fix) (s combined.Source, err error) {
+	data, err := specfile.Read(file)
+	if err != nil {
+		return s, err
+	}
+	var declared struct {
+		Once        []string `yaml:"once"`
+		NotCompared []string `yaml:"not_compared"`
+		MayRepeat   []string `yaml:"may_repeat"`
+		Untested    []string `yaml:"untested"`
+	}
+	var rest map[string]any
+	if err := cmp.Or(specfile.Peek(file, data, &rest), specfile.Peek(file, data, &declared)); err != nil {
+		return s, err
+	}
+	for _, field := range []string{verdict.FieldOnce, verdict.FieldNotCompared, result.FieldMayRepeat, result.FieldUntested, "routes"} {
+		delete(rest, field)
+	}
+	endpoints, _ := rest["endpoints"].(map[string]any)
+	for _, e := range endpoints { // see triedAt
+		if fields, isMap := e.(map[string]any); isMap {
+			delete(fields, "contract")
+		}
+	}
+	takeContractRow(rest, without)
+	mayLoseAt := takeMayBeLost(rest)
+	text, err := json.Marshal(rest)
+	if err != nil {
+		return s, fmt.Errorf("%s: %w", file, err)
+	}
+	sum := sha256.Sum256(text) // only its beginning is kept, so that it confirms no guess of a secret
+	return combined.Source{
+		Once: declared.Once, NotCompared: declared.NotCompared, MayLoseAt: mayLoseAt, Rest: hex.EncodeToString(sum[:3]),
+		MayRepeat: declared.MayRepeat, Untested: declared.Untested,
+	}, nil
+}
+
+// takeContractRow removes the row of a fix from the contract of a target file.
+func takeContractRow(file map[string]any, fix verdict.Fix) {
+	var rows map[string]any
+	contract, _ := file[fix.Field].(map[string]any)
+	if contract == nil || specfile.Peek("", []byte(fix.Value), &rows) != nil {
+		return
+	}
+	maps.DeleteFunc(contract, func(name string, row any) bool { return reflect.DeepEqual(row, rows[name]) })
+	if len(contract) == 0 {
+		delete(file, fix.Field)
+	}
+}
+
+// readSince reads the target file of a saved test. If it has gained the line with which the stages ran, it counts as unchanged.
+func readSince(saved combined.Saved, file string) (now combined.Source, tried verdict.Fix, err error) {
+	if now, err = readSource(file, verdict.Fix{}); err != nil || now.Rest == saved.Source.Rest {
+		return now, tried, err
+	}
+	for _, q := range saved.Result.Judge().Questions {
+		if at := slices.IndexFunc(q.Fixes, result.IsTried); at >= 0 {
+			if before, err := readSource(file, q.Fixes[at]); err == nil && before.Rest == saved.Source.Rest {
+				return before, q.Fixes[at], nil
+			}
+		}
+	}
+	return now, tried, nil
+}
+
+// triedAt returns the line with which the stages of a route have run, if the target file now has it for that route.
+func triedAt(file string, route combined.Route, check combined.Stage) (tried verdict.Fix) {
+	for _, q := range check.Questions {
+		if at := slices.IndexFunc(q.Fixes, result.IsTried); at >= 0 && preflight.Declares(file, route.Own(q.Fixes[at])) {
+			return q.Fixes[at]
+		}
+	}
+	return tried
+}
+
+// takeMayBeLost removes may_be: lost from the calls of a target file, and lists the services that had it.
+func takeMayBeLost(file map[string]any) (services []string) {
+	calls, _ := file["calls"].(map[string]any)
+	for _, name := range slices.Sorted(maps.Keys(calls)) {
+		if entry, _ := calls[name].(map[string]any); entry["may_be"] == target.MayBeLost {
+			services = append(services, name)
+			if delete(entry, "may_be"); len(entry) == 0 {
+				delete(calls, name)
+			}
+		}
+	}
+	if len(services) > 0 && len(calls) == 0 {
+		delete(file, "calls")
+	}
+	return services
+}
+
+// targetFile is the target file of a saved test, as it is now.
+type targetFile struct {
+	probe.Answers
+	missing string // why it was not read, if it was looked for
+}
+
+// asRun has the answers with which a test has run.
+func asRun(saved combined.Saved) targetFile {
+	return targetFile{Answers: probe.Answers{Then: saved.Source, Now: saved.Source, File: filepath.FromSlash(saved.Source.FromProject)}}
+}
+
+// findTargetFile reads the target file of a saved test. Without a name, it looks where the file was: from the folder of
+// the test, and from the working directory. A file there may be another service's, so it must have the same other fields.
+func findTargetFile(dir, file string, saved combined.Saved) (f targetFile, err error) {
+	if f = asRun(saved); file != "" {
+		f.File = file
+		f.Now, f.Tried, err = readSince(saved, file)
+		return f, err
+	}
+	f.missing = f.File + " was not found"
+	for _, path := range []string{filepath.Join(dir, filepath.FromSlash(f.Then.FromFolder)), f.File} {
+		switch now, tried, err := readSince(saved, path); {
+		case errors.Is(err, fs.ErrNotExist):
+		case err != nil:
+			f.missing = err.Error()
+		case now.Rest != f.Then.Rest:
+			f.missing = path + " has changed in more than once and not_compared, which only a new test can judge"
+		default:
+			f.Now, f.Tried, f.File, f.missing = now, tried, path, ""
+			return f, nil
+		}
+	}
+	return f, nil
+}
+
+func (f targetFile) notes() (notes []string) {
+	if f.missing != "" {
+		return []string{"Judged as the test ran: " + f.missing + ". To take once and not_compared from a file, add --target FILE."}
+	}
+	if f.Changed() {
+		notes = append(notes, fmt.Sprintf("Judged as %s says now: %s.", f.File, strings.Join(f.Differences(), ", ")))
+	}
+	if f.Now.Rest != f.Then.Rest {
+		notes = append(notes, fmt.Sprintf("The other changes of %s need a new test: %s", f.File, probe.TestCommand(f.File)))
+	}
+	return notes
+}

@@ -1,0 +1,298 @@
+// Package stages is `idemstorm test`: it runs the check of a target file, the explorer, the variations, the crash points
+// and the scenarios, and gives one verdict. It gives the probes of internal/probe their turns. See docs/guides/test.md.
+package stages
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
+	"github.com/idemstorm/idemstorm/harness/internal/probe"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/exploration"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/preflight"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/run"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/view"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/unnamed"
+	"github.com/idemstorm/idemstorm/reports"
+	"github.com/idemstorm/idemstorm/scenarios"
+)
+
+// Options say what to test. Target, File, Out and Seed are required.
+type Options struct {
+	Target     target.Target
+	File       string        // of the target, for the commands that repeat a finding
+	Out        string        // directory of the reports
+	Seed       uint64        // of the scenarios
+	Time       time.Duration // limit for all stages; 0 follows the speed of the service
+	All        bool          // go on after a stage has found doubled or lost work
+	Thorough   bool          // run all stages and crash points, also for a target file of version 4
+	Parallel   int           // stages at a time; 0 is two, or more for a service that mostly waits
+	Only, Skip []string      // names of stages
+	BinDir     string        // of PostgreSQL; "" detects it
+
+	Routes        []string // names of the routes to test; nil is all
+	Shard, Shards int      // test only the Shard-th of so many parts of the routes, from 1; 0 is all
+
+	// Describe writes the fields request and key for a recorded request. A target that records needs it.
+	Describe func(method, path string, header http.Header, body []byte) (fields string, err error)
+
+	// These may be nil.
+	Progress func(stage string) run.Progress
+	Tell     func(line string)            // shows a message about PostgreSQL, or about a line that was written into File
+	Ended    func(reports.Combined) error // is called when a stage has its result, which comes last
+	Asked    func([]verdict.Question)     // shows the questions of the check, as soon as its controls are done
+
+	// Confirm asks the user before a missing server is installed outside the cache.
+	Confirm func(ctx context.Context, question string) bool
+
+	// Answer lets the user answer those questions instead. It returns the target as its file is then, and the test begins again.
+	Answer func(context.Context, []verdict.Question) (target.Target, error)
+}
+
+// The time of a test without --time. The searches for orders have no end of their own, so they share a budget that
+// follows from the time of the check. All other stages end by themselves, and get up to mostBudget.
+const (
+	leastBudget     = 2 * time.Minute
+	mostBudget      = 15 * time.Minute
+	budgetPerChecks = 40
+)
+
+// A short test searches for less time. Each search still goes on until it has the preemptions that a verdict needs.
+const (
+	leastShortSearch     = 10 * time.Second
+	shortSearchPerChecks = 2
+)
+
+func measuredBudget(check time.Duration) time.Duration {
+	return min(max(leastBudget, (budgetPerChecks*check).Round(time.Minute)), mostBudget)
+}
+
+// Test is a test whose stages are planned.
+type Test struct {
+	o         Options
+	route     *routeTurn // nil unless the test is a part of one of several routes
+	stages    []probe.Stage
+	shared    *probe.Test       // what the stages share
+	postgres  *testbed.Postgres // of the testbeds whose server no fault strikes
+	began     time.Time         // later by the time that the test has waited for the user, or for downloads
+	round     time.Time         // when the check last began
+	checked   atomic.Int64      // how long the check took; 0 while it runs
+	hasFailed atomic.Bool       // in this round; a new one might not find that again
+	waiting   chan int          // see runner
+	serving   atomic.Pointer[preflight.Serving]
+	repairs   atomic.Pointer[[]preflight.Repair] // that the target file does not have yet
+	doubting  atomic.Pointer[doubtedStage]       // in this round
+	doubted   *doubtedStage                      // in an earlier one
+	ending    ending                             // of this round
+	source    combined.Source
+	asked     []verdict.Question // the user has seen them
+
+	rounds    int // how often the user was asked
+	additions int // how often the target file lacked something
+}
+
+// New plans a test. It refuses a choice of stages that does not fit the target.
+func New(o Options) (*Test, error) {
+	t := &Test{o: o}
+	if !hasRoutes(o.Target) && len(o.Routes)+o.Shards > 0 {
+		return t, fmt.Errorf("--route, --shard: %s has one request; they need endpoints or record", o.File)
+	}
+	return t, t.plan()
+}
+
+// searchTime is the share of the budget for a search for orders.
+func (t *Test) searchTime() time.Duration {
+	share := min(max(t.budget()-time.Since(t.round), leastBudget/2), time.Until(t.shared.Deadline)) / 3
+	if t.shared.Short && t.o.Time == 0 {
+		return min(share, max(leastShortSearch, shortSearchPerChecks*t.checkTook()))
+	}
+	return share
+}
+
+// budget ends before the deadline, unless Options.Time is set.
+func (t *Test) budget() time.Duration { return cmp.Or(t.o.Time, measuredBudget(t.checkTook())) }
+
+// checkTook is the time of the check, or its time so far.
+func (t *Test) checkTook() time.Duration {
+	return cmp.Or(time.Duration(t.checked.Load()), time.Since(t.round))
+}
+
+// noteServing lets the explorer begin beside the check, if the service mostly waits.
+func (t *Test) noteServing(s preflight.Serving) {
+	t.serving.Store(&s)
+	if waits := waitsPerStart(t.o.Target, s); waits > 0 && t.o.Parallel == 0 {
+		select {
+		case t.waiting <- waits:
+		default: // the check runs a second time
+		}
+	}
+}
+
+// openAhead has the pool open testbeds for a number of stages that send traffic.
+func (t *Test) openAhead(ctx context.Context, probes int) {
+	if settled, err := t.shared.Target.With(scenarios.Scenario{}.Subject, ""); err == nil && pool.Applies(t.o.Target) && !settled.Renewal().Way().Rewinds { // an error has ended the check
+		t.shared.Pool.OpenAhead(ctx, settled, probes)
+	}
+}
+
+// Run runs the stages, and saves the reports. Of the stages, only the check returns its error: it ends the test. The
+// errors of the others are in the result. If the service uses a store or a provider that the target file lacks, Run
+// writes it into the file, and begins again.
+func (t *Test) Run(ctx context.Context) (_ reports.Combined, failed error) {
+	ctx, t.began = view.WithResults(ctx, t.o.Out), time.Now()
+	if err := os.MkdirAll(t.o.Out, 0o755); err != nil {
+		return reports.Combined{}, err
+	}
+	if err := os.Remove(filepath.Join(t.o.Out, combined.File)); err != nil && !errors.Is(err, os.ErrNotExist) {
+		return reports.Combined{}, err // it would describe the files of an earlier test
+	}
+	if !t.o.Target.Running() { // it starts with its first database
+		o := testbed.PostgresOptions{BinDir: t.o.BinDir, Fast: true, Tell: t.o.Tell} // no fault strikes this server
+		if t.postgres, failed = testbed.OpenPostgres(ctx, o); failed != nil {
+			return reports.Combined{}, failed
+		}
+	}
+	run := t.runRounds
+	if hasRoutes(t.o.Target) {
+		run = t.runRoutes
+	}
+	result, failed := run(ctx)
+	failed = errors.Join(failed, t.postgres.Close(), t.save(result))
+	return reports.NewCombined(result), t.o.Target.Redactor().Error(failed) // only the last round's target knows its tokens
+}
+
+// runRounds tests one route, and begins again after each change of its target file.
+func (t *Test) runRounds(ctx context.Context) (result combined.Result, failed error) {
+	for again := true; again && failed == nil; {
+		if t.offTheClock(func() { failed = t.installServers(ctx) }); failed != nil {
+			result = t.notBegun(failed)
+			break
+		}
+		var open []verdict.Question
+		round, stop := t.untilLack(ctx)
+		result, open, failed = t.runStages(round)
+		stop()
+		switch t.saveWait(); {
+		case t.lacksSomething() && ctx.Err() != nil:
+			again, failed = false, errors.Join(failed, t.addLacks())
+		case t.lacksSomething(): // the lack may have caused the error
+			t.doubting.Store(nil)
+			failed = t.addLacks()
+		case t.doubting.Load() != nil && ctx.Err() == nil:
+			failed = t.dropGuess()
+		case len(open) > 0:
+			t.offTheClock(func() { failed = t.ask(ctx, open) })
+		default:
+			t.offTheClock(func() { again, failed = t.offerData(ctx, result, failed) })
+		}
+	}
+	result.Network = unnamed.Network(t.o.Target)
+	return result, failed
+}
+
+// offTheClock runs what counts neither towards the limit nor towards the time of the test.
+func (t *Test) offTheClock(do func()) {
+	began := time.Now()
+	do()
+	t.began = t.began.Add(time.Since(began))
+}
+
+// share gives the stages their pool, their time, and the way to the user.
+func (t *Test) share(deadline time.Time) {
+	s := t.shared
+	s.Pool, s.Deadline, s.SearchTime = pool.One(t.postgres), deadline, t.searchTime
+	s.Series, s.Serves, s.WantsAnswer, s.Show = exploration.NewSeries(s.Pool), t.noteServing, t.wantsAnswer, t.show
+	s.Repaired, s.EndOfFailed = t.noteRepairs, t.endOfFailed
+	s.Series.RanOut = func(why string) {
+		if repairs := preflight.Rewinding(s.Target, why); repairs != nil && s.Target.MayRewind() && !t.hasFailed.Load() {
+			t.noteRepairs(repairs)
+		}
+	}
+	s.Explores = slices.ContainsFunc(t.stages, func(s probe.Stage) bool { return s.Demand.Explores() && s.LeftOut == "" })
+}
+
+// runStages runs the stages. It ends after the check if that has questions which the user can answer.
+func (t *Test) runStages(ctx context.Context) (result combined.Result, open []verdict.Question, failed error) {
+	stopped := ""
+	result = combined.Result{Name: t.o.Target.Name, Target: t.o.File, Accept: t.o.Target.Accept, Budget: cmp.Or(t.o.Time, mostBudget)}
+	result.Consumer, result.Request, result.Depth = t.o.Target.Consumes(), titleOf(t.o.Target)+bodyOf(t.o.Target), t.depth()
+	t.round, t.waiting, t.source = time.Now(), make(chan int, 1), sourceOf(t.o)
+	t.checked.Store(0)
+	t.hasFailed.Store(false)
+	t.serving.Store(&preflight.Serving{})
+	t.share(t.route.limit(t.began.Add(result.Budget)))
+
+	sofar := result // in the order in which the stages have ended
+	t.ending = newEnding()
+	defer t.ending.end()
+	r := t.newRunner()
+	r.announce = func(turn *turn) {
+		t.reviewGuess(turn)
+		t.hasFailed.CompareAndSwap(false, turn.exit == verdict.ExitViolated)
+		t.endAfter(turn, r.wide)
+		sofar.Stages, sofar.Budget = append(sofar.Stages, turn.Stage), result.Budget
+		if turn.NotRun == "" && failed == nil && t.o.Ended != nil && !t.beginsAgain() {
+			failed = t.o.Ended(reports.NewCombined(sofar))
+		}
+	}
+	for i := 0; i < len(t.stages) && stopped == ""; i++ {
+		turn, announced := r.result(ctx, i)
+		if i == 0 {
+			t.checked.Store(int64(turn.Took))
+			failed, result.Budget = turn.err, t.budget()
+		}
+		switch {
+		case ctx.Err() != nil:
+		case i == 0 && failed == nil && !turn.OutOfTime && t.wantsAnswer(turn.Questions):
+			open, stopped = turn.Questions, "the check has questions"
+		case i == 0 && !turn.Fits && !turn.OutOfTime:
+			stopped = "the check did not pass"
+		case turn.endsTest && !t.o.All:
+			stopped = "work was doubled or lost; --all goes on"
+		}
+		if !announced && open == nil {
+			r.announce(turn)
+		}
+		if t.route != nil && stopped == "" {
+			t.afterStageOfRoute(ctx, r, turn)
+		}
+	}
+	r.stop()
+	for i, planned := range t.stages {
+		s := combined.Stage{Name: planned.Name, NotRun: cmp.Or(planned.LeftOut, stopped), LeftOut: planned.LeftOut != "", Skipped: planned.Skipped}
+		if turn := r.turns[i]; turn != nil && turn.final {
+			s = turn.Stage
+		}
+		result.Stages = append(result.Stages, s)
+	}
+	failed = errors.Join(failed, r.err, t.shared.Pool.Empty(ctx))
+	result.Took = time.Since(t.began)
+	return result, open, failed
+}
+
+func (t *Test) newRunner() *runner {
+	r := newRunner(&scheduler{
+		plan: t.stages, states: make([]state, len(t.stages)), width: width(t.o.Target, t.o.Parallel), widens: t.o.Parallel == 0,
+		all: t.o.All, apart: !pool.Applies(t.o.Target), likely: t.likelyStage(),
+	})
+	r.run, r.openAhead, r.pool, r.deadline, r.waiting = t.takeTurn, t.openAhead, t.shared.Pool, t.shared.Deadline, t.waiting
+	r.over = t.ending.Done()
+	r.watch = func(turn *turn) {
+		if t.o.Progress != nil {
+			turn.show.showOn(t.o.Progress(turn.Name))
+		}
+	}
+	return r
+}

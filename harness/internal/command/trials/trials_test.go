@@ -1,0 +1,28 @@
+package trials
+
+import (
+	"testing"
+
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+)
+
+func TestARunThatCouldNotJudgeTheExpectedInvariantIsRepeated(t *testing.T) {
+	for status, want := range map[verdict.Status]struct {
+		right         bool
+		doubts, tries int
+	}{
+		verdict.Violated:     {true, 0, maxTries},
+		verdict.Held:         {false, 0, maxTries},
+		verdict.Inconclusive: {false, 1, maxUnjudged},
+	} {
+		var run verdict.Run
+		run.Verdict.Findings = []verdict.Finding{
+			{Invariant: "recovers", Status: status, Why: "this machine was too busy"},
+			{Invariant: "resources-return", Status: verdict.Violated},
+		}
+		got := Trial{Invariant: "recovers"}.judge(run)
+		if got.Right != want.right || len(got.Doubts) != want.doubts || got.mostTries() != want.tries {
+			t.Errorf("%v: right %v, doubts %q, at most %d tries", status, got.Right, got.Doubts, got.mostTries())
+		}
+	}
+}

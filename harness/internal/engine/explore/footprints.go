@@ -1,0 +1,55 @@
+package explore
+
+import (
+	"slices"
+
+	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/internal/store/statement"
+)
+
+// learn adds what a step touches to what requests are known to touch.
+func (s *Stage) learn(f schedule.Footprint, text string) {
+	f = f.AnyRows()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	form := statement.Form(text)
+	if known := s.touches[form]; text != "" && !known.Includes(f) {
+		s.touches[form] = known.Union(f).Union(f.End())
+	}
+	if f.All && text != "" && !slices.ContainsFunc(s.opaque, func(other string) bool { return statement.Form(other) == form }) {
+		s.opaque = append(s.opaque, schedule.OneLine(text))
+	}
+	if !s.seen.Includes(f) {
+		s.seen, s.learned = s.seen.Union(f), true
+	}
+}
+
+// revise notes that steps touch more than was known.
+func (s *Stage) revise() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.learned = true
+}
+
+// foundNewAccess tells once whether requests touched something that none had touched before.
+func (s *Stage) foundNewAccess() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	learned := s.learned
+	s.learned = false
+	return learned
+}
+
+// Opaque lists the statements of requests that may touch anything, as far as the database's catalog tells.
+func (s *Stage) Opaque() []string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.Clone(s.opaque)
+}
+
+// sharedPart leaves out of a footprint what no request notices, as far as their statements are known.
+func (s *Stage) sharedPart(f schedule.Footprint) schedule.Footprint {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return f.SharedWith(s.seen)
+}

@@ -1,0 +1,105 @@
+package explore
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/internal/provider/joblib"
+	"github.com/idemstorm/idemstorm/harness/internal/store/step"
+)
+
+// A service may queue its work through a job library. The steps that the library sends by itself pass unheld. A cycle
+// begins with the first step of the job's own code, and the library's records say whether work is left.
+
+// withLibraries is Queues of a service that has such a library.
+type withLibraries interface {
+	Libraries() *joblib.Tracker
+}
+
+// isOfLibrary reports whether a job library has sent a step by itself.
+func (j *jobs) isOfLibrary(s *step.Step) bool {
+	return j.libraries.Load().Sends(cmp.Or(s.SQL, s.Keyed))
+}
+
+// hasLibrary reports whether a job gets its work from a job library.
+func (j *Job) hasLibrary() bool { return j.Queue != "" && !j.Consumes }
+
+// passLibraryStep notes such a step. It waits while its process must take no job.
+func (j *jobs) passLibraryStep(ctx context.Context, p *Process, s sighting) {
+	for held := true; held && ctx.Err() == nil; {
+		j.mu.Lock()
+		changed := j.changed
+		if held = j.muted == p; !held {
+			p.seen, j.underWay[s.raw] = time.Now(), passage{sighting: s, process: p}
+			j.transactions = j.transactions || s.inTx
+		}
+		j.mu.Unlock()
+		if held {
+			select {
+			case <-changed:
+			case <-ctx.Done():
+			}
+		}
+	}
+}
+
+// adoptLibraryJob is called while FindJobs holds the first step of a cycle. Work that wakes a process is that of the library.
+func (j *jobs) adoptLibraryJob(ctx context.Context, w *parked) {
+	libraries := j.libraries.Load()
+	var job *Job
+	if j.locked(func() { job = j.byEntry(w.process, w.form) }); libraries == nil || job == nil || job.Polls || job.Consumes {
+		return
+	}
+	libraries.NoteHeldJob(ctx)
+	j.locked(func() { job.Queue = libraries.Names() })
+}
+
+// leaseAgain ends the lease of a job that waits in one process, and waits until another process has taken it too.
+func (j *jobs) leaseAgain(ctx context.Context, job *Job) {
+	var first *Process
+	taken := j.awaitTaken(ctx, func() bool {
+		if found := j.waiting(job, nil); len(found) > 0 {
+			first, j.muted = found[0].process, found[0].process
+		}
+		return first != nil
+	})
+	defer j.locked(func() {
+		j.muted = nil
+		j.notify()
+	})
+	if !taken {
+		return
+	}
+	j.await(ctx, afterUnknown, func() bool { // a step that is under way could take the job
+		for _, s := range j.underWay {
+			if s.library && s.process == first {
+				return false
+			}
+		}
+		return true
+	})
+	j.libraries.Load().Release(ctx)
+	j.awaitTaken(ctx, func() bool { return len(j.waiting(job, first)) > 0 })
+}
+
+// awaitTaken waits until something is true, or until the library has no job left. It calls is with mu held.
+func (j *jobs) awaitTaken(ctx context.Context, is func() bool) bool {
+	const moment = 20 * time.Millisecond
+	for until := time.Now().Add(settlesWithin); ctx.Err() == nil && time.Now().Before(until); {
+		if j.await(ctx, moment, is) {
+			return true
+		}
+		if j.backlog(ctx) == 0 {
+			break
+		}
+	}
+	return false
+}
+
+// worksForLibrary reports whether a process may have a job of a library. The caller holds mu.
+func (j *jobs) worksForLibrary(p *Process) bool {
+	held := slices.ContainsFunc(j.parked, func(w *parked) bool { return w.process == p })
+	return (held || p.cycle != nil) && slices.ContainsFunc(j.all, func(job *Job) bool { return job.hasLibrary() && job.Kind == p.kind })
+}

@@ -1,0 +1,123 @@
+package explore
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
+)
+
+// patience is how long requests may wait for others while these are held, in all schedules of outwait together. Most services give up earlier.
+const patience = 15 * time.Second
+
+// waiting is a place in a schedule where a request waited that may give up: it asks the same again and again, or its statement has a time limit.
+type waiting struct {
+	before []schedule.Taken
+	actor  int
+}
+
+// noteWaiting keeps the places of a schedule where requests waited, by the number of steps that the others still took.
+func (s *search) noteWaiting(t Trace) {
+	for _, w := range t.waits {
+		left := 0
+		for _, taken := range t.Steps[len(w.before):] {
+			if taken.Step.Actor != w.actor && taken.Step.Kind != schedule.Expire {
+				left++
+			}
+		}
+		if _, known := s.waits[left]; !known && left > 0 {
+			s.waits[left] = w
+		}
+	}
+}
+
+func (s *search) triesTimeouts() bool {
+	return len(s.waits) > 0 && s.stillLooks() && !s.share && !s.opts.Hurried
+}
+
+// reserved is the part of a time that the schedules beyond the bound for a verdict leave to exploreTimeout.
+func (s *search) reserved(of time.Duration) time.Duration {
+	if s.opts.Preemptions != Rising || s.strategy.bound() <= enough || !s.triesTimeouts() {
+		return 0
+	}
+	return min(patience-overtime, of/2)
+}
+
+// exploreTimeout plays a few more schedules, if a request has waited for another one and may give up: the others are held until it has its answer. It may do the
+// work itself. The others are held before their last step first, then before the one that precedes it, and so on.
+func (s *search) exploreTimeout(ctx context.Context) error {
+	if !s.triesTimeouts() || ctx.Err() != nil {
+		return nil
+	}
+	left := time.Until(s.end())
+	o := &timeoutStrategy{until: time.Now().Add(min(patience, left))}
+	for _, left := range slices.Sorted(maps.Keys(s.waits)) {
+		o.places = append(o.places, s.waits[left])
+	}
+	stopped, diverged := s.stopped, s.diverged
+	_, err := s.all(ctx, o, s.end().Sub(s.began))
+	if left < patience-overtime && time.Now().After(o.until) {
+		s.result.NotChecked = append(s.result.NotChecked, "some schedules in which a request waits until it gives up, since the time was over")
+	}
+	s.stopped, s.diverged = stopped, diverged // the search was complete without these schedules
+	return err
+}
+
+// timeoutStrategy is the strategy of these schedules.
+type timeoutStrategy struct {
+	places []waiting
+	until  time.Time
+	late   straggler
+}
+
+func (o *timeoutStrategy) start() stepPolicy { return o }
+func (*timeoutStrategy) restart()            {}
+func (*timeoutStrategy) bound() int          { return few }
+func (*timeoutStrategy) rest(int) []Share    { return nil }
+func (o *timeoutStrategy) next(Trace) bool   { return o.skip() }
+func (o *timeoutStrategy) skip() bool {
+	o.places, o.late = o.places[1:], straggler{}
+	return len(o.places) > 0 && time.Now().Before(o.until)
+}
+
+func (o *timeoutStrategy) choose(n int, m Moment, _ effect) (int, bool, error) {
+	place := o.places[0]
+	if n < len(place.before) {
+		want := stepID(place.before[n].Step)
+		at := m.find(func(s schedule.Step) bool { return stepID(s) == want })
+		if at < 0 && o.late.awaited(n) {
+			return nothing, true, nil
+		}
+		if at < 0 {
+			return 0, false, diverged(n, want+"\n", fmt.Sprintln(m.id()))
+		}
+		return at, true, nil
+	}
+	if time.Now().Before(o.until) {
+		its := func(s schedule.Step) bool { return s.Actor == place.actor }
+		if at := m.find(its); at >= 0 {
+			return at, true, nil
+		}
+		if slices.ContainsFunc(m.Timed, its) {
+			return nothing, true, nil
+		}
+	}
+	return 0, true, nil
+}
+
+// noteTimeLimits tells a run that the strategy lets statements wait for their time limit. That delay is a fault of the
+// test, so a request may fail by it.
+func noteTimeLimits(run Run, policy stepPolicy, m Moment) {
+	r, isStaged := run.(*scheduleRun)
+	if _, outwaits := policy.(*timeoutStrategy); !outwaits || !isStaged {
+		return
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, step := range m.Timed {
+		r.actors[step.Actor].timedOut = true
+	}
+}

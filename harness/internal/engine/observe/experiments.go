@@ -1,0 +1,147 @@
+package observe
+
+import (
+	"context"
+	"net/http"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
+)
+
+const (
+	mostVaried = 4 // numbers of a request
+	noSuchPage = "/idemstorm-no-such-page"
+)
+
+// Experiment asks what the controls of Learn have left open. It sends the request to a page that does not exist,
+// without its values, and with each of its fixed numbers changed. An experiment that the service does not take shows nothing.
+func (o *Observer) Experiment(ctx context.Context, c *service.Client) {
+	if !o.Active() || c.Target.Running() {
+		return
+	}
+	refuses := !c.Target.Consumes() // a consumer has no pages, and may hand back a message without values for ever
+	if refuses && o.Model().NeedsNoWork() {
+		elsewhere := func(_, body, _ string) (string, string) { return noSuchPage, body }
+		if o.try(ctx, c, effect.NoWork, elsewhere) {
+			o.try(ctx, c, effect.NoWork, elsewhere)
+		}
+	}
+	if refuses && o.Active() && o.Model().NeedsNoWork() {
+		empty := func(path, body, _ string) (string, string) { return path, emptyLike(body) }
+		if o.try(ctx, c, effect.Invalid, empty) {
+			o.try(ctx, c, effect.Invalid, empty)
+		}
+	}
+	if !o.Active() || !o.Model().NeedsVaried() {
+		return
+	}
+	fixed := o.fixedNumbers()
+	for _, n := range fixed[:min(len(fixed), mostVaried)] {
+		o.try(ctx, c, effect.Varied, func(path, body, key string) (string, string) { return path, raise(body, key, n) })
+	}
+	if len(fixed) > 0 { // it puts back what the others have overwritten
+		o.try(ctx, c, effect.WarmUp, func(path, body, _ string) (string, string) { return path, body })
+	}
+}
+
+// emptyLike is a body of the same type without any value.
+func emptyLike(body string) string {
+	if strings.HasPrefix(strings.TrimSpace(body), "{") {
+		return "{}"
+	}
+	return ""
+}
+
+// try sends a changed request under a new key. It reports whether that has become a control.
+func (o *Observer) try(ctx context.Context, c *service.Client, kind effect.Kind, change func(path, body, key string) (string, string)) bool {
+	endpoint, _ := c.Target.Endpoint(contract.ServiceRoute)
+	user, wait := c.Bed.Accounts.Users[0], max(o.wait, moment)
+	if c.RateLimit() != nil { // it would wait in vain again
+		return false
+	}
+	key, err := c.NewKey(ctx, user)
+	if err != nil || !o.Active() {
+		return false
+	}
+	o.awaitSetup(ctx, wait)
+	values := target.Values{Key: key, Saved: c.Bed.Saved(target.Sender{Key: key, User: user.ID})}
+	usual, headers := c.Target.Sent(endpoint, target.Usual, key, values, user.Headers)
+	path, body := change(usual.Path, string(usual.Body), key)
+	before := len(o.facts.Controls)
+	err = o.sendOne(ctx, Request{Key: key, Body: body, Send: func(ctx context.Context) (int, []byte, error) {
+		a, err := c.Send(ctx, endpoint.Method, strings.TrimSuffix(c.Bed.URLs()[0], "/")+path, []byte(body), headers)
+		return a.Status, a.Body, err
+	}}, kind, wait)
+	if err != nil && sleep(ctx, service.Promptly) { // the service may have exited over a request that it does not expect
+		_, _ = c.Bed.Replicas[0].RestartExited(ctx) // the next request fails if this does
+		o.Begin(ctx)
+	}
+	return len(o.facts.Controls) > before
+}
+
+// wasTaken reports whether the service has answered an experiment as that needs it. Any other control counts.
+func wasTaken(kind effect.Kind, status int) bool {
+	switch kind {
+	case effect.NoWork:
+		return status == http.StatusNotFound
+	case effect.Invalid:
+		return status == http.StatusBadRequest || status == http.StatusUnprocessableEntity
+	case effect.Varied, effect.WarmUp:
+		return contract.Success(status)
+	}
+	return true
+}
+
+// number matches a value of JSON or of a form that is a number. Its group is the whole part.
+var number = regexp.MustCompile(`(?:"\s*:\s*"?|=)(\d{1,9})(?:\.\d+)?(?:["&,}\s]|$)`)
+
+// numbersIn returns where the numbers of a body begin and end, apart from its key.
+func numbersIn(body, key string) (places [][]int) {
+	for _, at := range number.FindAllStringSubmatchIndex(body, -1) {
+		if body[at[2]:at[3]] != key {
+			places = append(places, at[2:])
+		}
+	}
+	return places
+}
+
+// fixedNumbers lists the numbers, by their position, that are the same in all fresh controls. The smallest come first:
+// those are most often equal to another value by chance.
+func (o *Observer) fixedNumbers() (positions []int) {
+	var first []int
+	for _, w := range o.facts.Controls {
+		if w.Kind != effect.Fresh {
+			continue
+		}
+		var values []int
+		for i, at := range numbersIn(w.Request, w.Key) {
+			n, _ := strconv.Atoi(w.Request[at[0]:at[1]]) // it has at most nine digits
+			if values = append(values, n); first == nil {
+				positions = append(positions, i)
+			}
+		}
+		if first == nil {
+			first = values
+		}
+		positions = slices.DeleteFunc(positions, func(i int) bool { return i >= len(values) || values[i] != first[i] })
+	}
+	slices.SortStableFunc(positions, func(a, b int) int { return first[a] - first[b] })
+	return positions
+}
+
+// raise adds one to a number of a body.
+func raise(body, key string, position int) string {
+	places := numbersIn(body, key)
+	if position >= len(places) {
+		return body
+	}
+	from, to := places[position][0], places[position][1]
+	n, _ := strconv.Atoi(body[from:to]) // it has at most nine digits
+	return body[:from] + strconv.Itoa(n+1) + body[to:]
+}

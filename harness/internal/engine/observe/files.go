@@ -1,0 +1,122 @@
+package observe
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/seal"
+	"github.com/idemstorm/idemstorm/harness/internal/store/capture"
+)
+
+// listings are the folders of a service at one moment, by path.
+type listings map[string]capture.Listing
+
+func (o *Observer) listFolders() listings {
+	all := listings{}
+	for _, folder := range o.bed.Folders() {
+		if all[folder.Path] = folder.List(); all[folder.Path].Partial {
+			o.NotChecked(fmt.Sprintf("the files of the service beyond the %d nearest to its folder", capture.MostFiles))
+		}
+	}
+	return all
+}
+
+// since lists the files that were written between two moments.
+func (l listings) since(before listings) (changes []capture.FileChange) {
+	for path, now := range l {
+		if earlier, listed := before[path]; listed {
+			changes = append(changes, now.Since(earlier)...)
+		}
+	}
+	slices.SortStableFunc(changes, func(a, b capture.FileChange) int { return strings.Compare(a.Table, b.Table) })
+	return changes
+}
+
+// beforeControl looks at the files, if the control needs that. Only repetitions record files: without a view, the
+// other windows may lack the folder for themselves. The first control shows whether the service writes files at all.
+func (o *Observer) beforeControl(kind effect.Kind) listings {
+	if kind != effect.Repetition && (kind != effect.Fresh || slices.Index(o.sent, effect.Fresh) < len(o.sent)-1) {
+		return nil
+	}
+	return o.listFolders()
+}
+
+// filesOfControl returns the files that have grown during a repetition. It may send a request.
+func (o *Observer) filesOfControl(ctx context.Context, kind effect.Kind, before listings) (changes []effect.Change) {
+	if len(before) == 0 {
+		return nil
+	}
+	now := o.listFolders()
+	written := now.since(before)
+	if slices.ContainsFunc(written, func(c capture.FileChange) bool { _, known := o.logs[c.Table]; return c.Grew && !known }) {
+		o.findLogs(ctx, now, written)
+	}
+	for _, c := range written {
+		if !o.logs[c.Table] {
+			o.noteFile(c.Table)
+		}
+		if c.Grew && kind == effect.Repetition {
+			changes = append(changes, c.Change(o.logs[c.Table]))
+		}
+	}
+	return changes
+}
+
+// noteFile names a file that requests write. A service without an SQL database may keep its effects in {{data_dir}}.
+func (o *Observer) noteFile(table string) {
+	t, place := o.bed.Target, effect.Place{Table: table}
+	mayBeStore := strings.HasPrefix(table, "file {{data_dir}}") && !t.UsesSQL()
+	if mayBeStore && o.facts.Declared.NoEvidence && !place.In(t.NotCompared) {
+		why := fmt.Sprintf("%s write to the %s, which is not compared. If it holds effects, write evidence that lists them.",
+			o.bed.Target.Words().Subject, table)
+		o.LeaveOpen(place, why, "it holds none")
+		return
+	}
+	o.NotChecked("what races and faults make the service write to " + table)
+}
+
+// findLogs asks for a page that does not exist. A file that then gets the name of that page is a log of requests.
+func (o *Observer) findLogs(ctx context.Context, before listings, candidates []capture.FileChange) {
+	page := "idemstorm-" + uuid.NewString()
+	for _, c := range candidates {
+		if _, known := o.logs[c.Table]; c.Grew && !known {
+			o.logs[c.Table] = false
+		}
+	}
+	undecided := func(c capture.FileChange) bool { return c.Grew && !o.logs[c.Table] }
+	_ = o.Without(ctx, func() error {
+		for _, url := range o.bed.URLs() { // each process may have a log of its own
+			get(ctx, url+"/"+page)
+		}
+		for until := time.Now().Add(service.Promptly); sleep(ctx, max(moment, service.Promptly/5)); {
+			for _, c := range o.listFolders().since(before) {
+				if strings.Contains(c.Appended, page) {
+					o.logs[c.Table] = true
+				}
+			}
+			if !slices.ContainsFunc(candidates, undecided) || time.Now().After(until) {
+				break
+			}
+		}
+		return nil
+	})
+}
+
+// get sends a request whose answer does not matter. It follows no redirect.
+func get(ctx context.Context, url string) {
+	ctx, cancel := context.WithTimeout(ctx, service.ShownWithin)
+	defer cancel()
+	if request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil); err == nil {
+		if answer, err := seal.Transport(&http.Transport{DisableKeepAlives: true}).RoundTrip(request); err == nil {
+			_ = answer.Body.Close() // it was not read
+		}
+	}
+}

@@ -1,0 +1,102 @@
+package observe
+
+import (
+	"slices"
+	"sort"
+
+	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/provider/joblib"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
+)
+
+// recordsOf lists the records of some libraries, each once.
+func recordsOf(uses []joblib.Use) (records []effect.JobRecord) {
+	for _, use := range uses {
+		for _, r := range use.OwnRecords() {
+			if !slices.ContainsFunc(records, func(old effect.JobRecord) bool { return old.Name == r.Name }) {
+				records = append(records, effect.JobRecord{Library: use.Name, Name: r.Name, With: r.With})
+			}
+		}
+	}
+	return records
+}
+
+// noteJobs adds to the facts what is known of the job libraries of the service.
+func (o *Observer) noteJobs() {
+	jobs := o.bed.Attached().Jobs
+	if records := recordsOf(jobs.Uses()); len(records) > len(o.facts.Declared.JobRecords) {
+		o.Update(func(f *effect.Facts) { f.Declared.Deferred, f.Declared.JobRecords = true, records })
+	}
+	if jobs.Losing() != "" { // no store shows when such a job ends
+		o.wait = max(o.wait, 2*service.Promptly)
+	}
+	gaps := jobs.Gaps()
+	for _, queue := range gaps.Unattended {
+		o.LeaveOpen(effect.Place{Table: queue}, "No worker took the jobs of the "+queue+", so their work was not tested. "+
+			"Add the worker to the target file, such as companions: [{name: worker, command: [node, worker.js], replicas: 2}].",
+			"these jobs need no test")
+	}
+	for _, queue := range gaps.Later {
+		o.NotChecked("the work of jobs of the " + queue + " that are due in more than a minute, and whether a fault " +
+			"loses such a job")
+	}
+	for _, library := range gaps.Counted {
+		o.NotChecked("retries and leases of the jobs of " + library + ", because evidence.executions counts its own records as the work")
+	}
+	for _, library := range gaps.Unsupported {
+		o.NotChecked("retries and leases of the jobs of " + library + ", which is not supported. You can describe it under job_libraries")
+	}
+	for _, why := range gaps.Errors {
+		o.Missing(why + ". Correct it under job_libraries")
+	}
+}
+
+// JobsGivenUp counts the jobs that their library has given up since the window was opened.
+func (o *Observer) JobsGivenUp() int { return max(0, o.bed.Attached().Jobs.Failed()-o.failedJobs) }
+
+// AllowForFailedJobs counts the operations of a window with faults, after which a library has given up some jobs.
+func (o *Observer) AllowForFailedJobs(w effect.Window, givenUp int) effect.Operations {
+	if givenUp == 0 || !o.Model().Lacks(w) {
+		return w.Operations
+	}
+	o.NoteLostJob("After a fault, " + o.bed.Attached().Jobs.Names() + " gave up a job. " +
+		"Its request had succeeded, and its work is missing. Give the job more attempts.")
+	return w.GivingUp(givenUp)
+}
+
+// AllowForLostJobs counts the operations of traffic whose faults may have struck a library that loses jobs by design.
+func (o *Observer) AllowForLostJobs(traffic effect.Window) effect.Operations {
+	name := o.bed.Attached().Jobs.Losing()
+	if name == "" {
+		return traffic.Operations
+	}
+	lost := o.Undone(traffic)
+	if lost > 0 {
+		o.NoteLostJob("After faults under load, the work of a job was missing. " + name + " loses a job that is only in the memory " +
+			"of its worker. " + QueueAgain)
+	}
+	return traffic.GivingUp(lost)
+}
+
+// QueueAgain is the advice for jobs that their library loses.
+const QueueAgain = "Queue unfinished work again from your database. If the service does so later, write recovers_within."
+
+// NoteLostJob asks whether jobs may be lost, unless the target file says so. It is no violation: somebody may retry such
+// jobs by hand, or a timer may queue them again after the test. why is in whole sentences.
+func (o *Observer) NoteLostJob(why string) {
+	if o.bed.Target.Jobs.MayBe == target.MayBeLost {
+		o.NotChecked("the work of jobs that were given up or lost after a fault, as jobs.may_be allows")
+		return
+	}
+	o.LeaveOpen(effect.LostJobs, why, "")
+}
+
+// Undone is the smallest number of operations that explains the missing work of traffic.
+func (o *Observer) Undone(traffic effect.Window) int {
+	all := traffic.Operations
+	return sort.Search(all.Done, func(undone int) bool {
+		traffic.Operations = all.GivingUp(undone)
+		return !o.Model().Lacks(traffic)
+	})
+}

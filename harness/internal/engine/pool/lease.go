@@ -1,0 +1,161 @@
+package pool
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/idemstorm/idemstorm/harness/internal/base/redact"
+	"github.com/idemstorm/idemstorm/harness/internal/base/tempdir"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed"
+)
+
+// State is how a probe has left a testbed.
+type State int
+
+// The states of a testbed.
+const (
+	Spoilt  State = iota // by a finding, an open key, a pending job or a hung process; it is closed
+	Struck               // faults may have broken connections that the service has not noticed yet
+	Working              // work of the last requests may still come
+	Quiet                // the next probe can begin at once
+)
+
+// LeaveNothing reports whether some doubts say nothing against a testbed: each is about the meaning of a place.
+func LeaveNothing(doubts []verdict.Question) bool {
+	return !slices.ContainsFunc(doubts, func(q verdict.Question) bool { return q.Place == "" })
+}
+
+// Lease is a testbed while one probe has it. The probe must not close it.
+type Lease struct {
+	*testbed.Testbed
+	Shared bool // it goes back to the pool, so the probe must leave it running
+	Used   bool // by an earlier probe
+	Struck bool // by the faults of one
+
+	pool  *Pool
+	bed   *bed             // nil if nothing was opened
+	dir   string           // of the probe; "" while none has the testbed
+	saved map[string]int64 // by the name of a log, its bytes from earlier probes; nil once the rest is saved
+	ended bool
+}
+
+func (l *Lease) open(ctx context.Context, n Needs) (err error) {
+	o := n.Options
+	o.Postgres = l.pool.postgres
+	var folder *tempdir.Folder
+	if !n.Own {
+		if folder, err = tempdir.New("idemstorm-testbed-"); err != nil {
+			return err
+		}
+		o.Dir, o.Follow, o.Lazy, l.saved = folder.Path, true, true, map[string]int64{}
+	}
+	l.bed = &bed{options: o, folder: folder, state: Working}
+	l.pool.opening.Add(1)
+	defer l.pool.opening.Add(-1)
+	l.bed.Testbed, err = testbed.Open(ctx, o)
+	l.Testbed = l.bed.Testbed
+	return err
+}
+
+// Calibration is that of the pool. It is nil before the check has ended, and for a testbed that is not shared: a probe
+// takes one of its own to be independent of the others.
+func (l *Lease) Calibration() *Calibration {
+	if l == nil || !l.Shared {
+		return nil
+	}
+	return l.pool.calibrated()
+}
+
+// End gives the testbed back, and saves its logs. Later calls do nothing.
+func (l *Lease) End(ctx context.Context, state State) (err error) {
+	if l == nil || l.ended {
+		return nil
+	}
+	l.ended = true
+	b := l.bed
+	if b != nil && b.folder != nil && state != Spoilt && ctx.Err() == nil && b.runs() && b.ReleasePaths() == nil {
+		b.state, b.struck, err = state, b.struck || state == Struck, l.SaveLogs()
+		l.pool.put(b)
+		l.bed = nil
+		return err
+	}
+	defer l.pool.put(nil)
+	if b == nil {
+		return nil
+	}
+	if b.Testbed != nil {
+		err = b.Close(ctx)
+	}
+	if b.folder != nil {
+		err = errors.Join(err, l.SaveLogs(), b.folder.Remove())
+	}
+	l.bed = nil
+	return err
+}
+
+// Moved lets an error name the logs where the probe has them.
+func (l *Lease) Moved(err error) error {
+	if l == nil || l.bed == nil || l.bed.folder == nil {
+		return err
+	}
+	return redact.Reword(err, strings.NewReplacer(l.bed.folder.Path, l.dir).Replace)
+}
+
+func (l *Lease) logs() (paths []string) {
+	entries, _ := os.ReadDir(l.bed.folder.Path) // it was made for the testbed
+	for _, e := range entries {
+		if filepath.Ext(e.Name()) == ".log" {
+			paths = append(paths, filepath.Join(l.bed.folder.Path, e.Name()))
+		}
+	}
+	return paths
+}
+
+func (l *Lease) markLogs() {
+	l.saved = map[string]int64{}
+	for _, path := range l.logs() {
+		if info, err := os.Stat(path); err == nil {
+			l.saved[filepath.Base(path)] = info.Size()
+		}
+	}
+}
+
+// SaveLogs writes what the service has logged during the lease into the folder of the probe. Only the first call does.
+func (l *Lease) SaveLogs() (err error) {
+	if l == nil || l.bed == nil || l.saved == nil || l.dir == "" {
+		return nil
+	}
+	for _, path := range l.logs() {
+		name := filepath.Base(path)
+		if failed := copyFrom(path, l.saved[name], filepath.Join(l.dir, name)); failed != nil {
+			err = errors.Join(err, fmt.Errorf("save %s: %w", name, failed))
+		}
+	}
+	l.saved = nil
+	return err
+}
+
+func copyFrom(path string, offset int64, to string) error {
+	from, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	defer from.Close()
+	info, err := from.Stat()
+	if err != nil {
+		return err
+	}
+	file, err := os.Create(to)
+	if err != nil {
+		return err
+	}
+	_, err = io.Copy(file, io.NewSectionReader(from, offset, max(0, info.Size()-offset)))
+	return errors.Join(err, file.Close())
+}

@@ -1,0 +1,175 @@
+// Package pool lends testbeds to the probes of one test, so that the service starts and is calibrated only once. The
+// probes use a testbed in turn, each with keys of its own. One that a probe has left in doubt is closed.
+package pool
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"sync"
+	"sync/atomic"
+
+	"github.com/idemstorm/idemstorm/harness/internal/base/tempdir"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed"
+)
+
+// Applies reports whether probes can share the testbeds of a target. They cannot if a scenario sets how the service
+// starts, if its evidence is of all requests together, or if each request uses up something that the seed has made.
+func Applies(t target.Target) bool {
+	usesUp := slices.ContainsFunc(t.AllEndpoints(), func(e target.Endpoint) bool { return e.UsesPosition() })
+	ofAll := t.Evidence.By == target.ByOperation || t.Evidence.Metrics != ""
+	return !t.Running() && len(t.Start.Options) == 0 && !ofAll && !usesUp
+}
+
+// Pool holds the testbeds that no probe is using. Its methods are safe for concurrent use.
+type Pool struct {
+	postgres *testbed.Postgres
+	opening  atomic.Int64 // testbeds
+
+	mu          sync.Mutex
+	limits      Limits
+	idle        []*bed // the one that has rested longest first
+	lent        int
+	ahead       []*ahead // see OpenAhead; they count as lent
+	calibration *Calibration
+}
+
+// Limits say how the testbeds are shared out.
+type Limits struct {
+	// Most testbeds are open at a time, unless all are lent.
+	Most int
+	// Reserved keeps the testbeds that can be explored from traffic.
+	Reserved bool
+}
+
+// New returns an empty pool. Its testbeds have their databases on a server, unless they need one of their own.
+func New(postgres *testbed.Postgres, l Limits) *Pool { return &Pool{postgres: postgres, limits: l} }
+
+// One returns the pool of a single command.
+func One(postgres *testbed.Postgres) *Pool { return New(postgres, Limits{Most: 1}) }
+
+// Postgres is the server that the testbeds share.
+func (p *Pool) Postgres() *testbed.Postgres { return p.postgres }
+
+// Limit sets the limits from now on.
+func (p *Pool) Limit(l Limits) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.limits = l
+}
+
+// bed is a testbed with its past.
+type bed struct {
+	*testbed.Testbed
+	options testbed.Options
+	folder  *tempdir.Folder // has the logs; nil if one probe has the testbed for itself
+	state   State
+	struck  bool     // by faults, at any time
+	plans   []uint64 // the seeds of the traffic that it has had
+}
+
+// Needs is what a probe needs of a testbed.
+type Needs struct {
+	// Options open a new one. Their Dir gets what the service logs during the lease.
+	testbed.Options
+	// New refuses one that was used.
+	New bool
+	// Own asks for a new one with exactly these options, which no other probe gets afterwards.
+	Own bool
+
+	// AfterTraffic also takes an explored one that has had traffic, for a probe that makes its own reference.
+	AfterTraffic bool
+
+	plan uint64 // see Serve
+}
+
+// fits reports whether a probe can use the testbed. The explorer gets none that has had traffic, because nothing confirms
+// its findings elsewhere. Its own gives companions paths that the faults of a scenario would strike.
+func (b *bed) fits(n Needs, l Limits) bool {
+	switch {
+	case n.New, n.Own, slices.Contains(b.plans, n.plan), len(b.Replicas) < cmp.Or(n.Replicas, n.Target.Start.Replicas):
+		return false
+	case len(n.Target.Seed.Command) > 0 && b.options.Population.Users < n.Population.Users:
+		return false
+	case n.Ordered:
+		return b.options.Ordered && (len(b.plans) == 0 || n.AfterTraffic)
+	}
+	return !b.options.Ordered || !l.Reserved && len(b.Companions) == 0
+}
+
+// runs reports whether all processes of the service are there.
+func (b *bed) runs() bool {
+	return !slices.ContainsFunc(slices.Concat(b.Replicas, b.Companions), func(r *target.Replica) bool { return !r.Running() })
+}
+
+func (b *bed) close(ctx context.Context) error { return errors.Join(b.Close(ctx), b.folder.Remove()) }
+
+// Borrow lends a testbed, and opens one if none fits. The caller must End the lease.
+func (p *Pool) Borrow(ctx context.Context, n Needs) (*Lease, error) {
+	l := &Lease{pool: p, dir: n.Dir, Shared: !n.Own}
+	if l.bed = p.take(n); l.bed != nil {
+		l.Testbed, l.Used, l.Struck = l.bed.Testbed, true, l.bed.struck
+		l.markLogs()
+		return l, nil
+	}
+	if err := errors.Join(p.makeRoom(ctx), l.open(ctx, n)); err != nil {
+		return nil, errors.Join(l.Moved(err), l.End(ctx, Spoilt))
+	}
+	return l, nil
+}
+
+// take counts a lease, and takes an idle testbed for it if one fits.
+func (p *Pool) take(n Needs) *bed {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.lent++
+	i := slices.IndexFunc(p.idle, func(b *bed) bool { return b.fits(n, p.limits) && b.runs() })
+	if i < 0 {
+		return nil
+	}
+	b := p.idle[i]
+	p.idle = slices.Delete(p.idle, i, i+1)
+	return b
+}
+
+// put ends a lease. b is nil if its testbed is closed.
+func (p *Pool) put(b *bed) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.lent--; b != nil {
+		p.idle = append(p.idle, b)
+	}
+}
+
+// makeRoom closes the idle testbeds beyond the limit.
+func (p *Pool) makeRoom(ctx context.Context) error {
+	return p.closeIdle(ctx, func() int { return len(p.idle) + p.lent - p.limits.Most })
+}
+
+// Empty closes all testbeds that no probe has.
+func (p *Pool) Empty(ctx context.Context) error {
+	return errors.Join(p.dropAhead(ctx), p.closeIdle(ctx, func() int { return len(p.idle) }))
+}
+
+// closeIdle closes a number of testbeds, which it asks for with mu held.
+func (p *Pool) closeIdle(ctx context.Context, number func() int) error {
+	p.mu.Lock()
+	n := min(max(number(), 0), len(p.idle))
+	beds := slices.Clone(p.idle[:n])
+	p.idle = p.idle[n:]
+	p.mu.Unlock()
+	return closeAll(beds, func(b *bed) error { return b.close(ctx) })
+}
+
+// closeAll closes some things side by side.
+func closeAll[T any](all []T, closeOne func(T) error) error {
+	errs := make([]error, len(all))
+	var closing sync.WaitGroup
+	for i, one := range all {
+		closing.Go(func() { errs[i] = closeOne(one) })
+	}
+	closing.Wait()
+	return errors.Join(errs...)
+}

@@ -1,0 +1,59 @@
+package pool
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/idemstorm/idemstorm/harness/internal/base/tempdir"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed"
+)
+
+func TestAProbeGetsOnlyATestbedThatFitsIt(t *testing.T) {
+	with := func(ordered bool, servers, companions int, plans ...uint64) *bed {
+		b := &testbed.Testbed{Replicas: make([]*target.Replica, servers), Companions: make([]*target.Replica, companions)}
+		return &bed{Testbed: b, options: testbed.Options{Ordered: ordered}, plans: plans}
+	}
+	explorer := Needs{Options: testbed.Options{Ordered: true, Replicas: 3}}
+	traffic := Needs{Options: testbed.Options{Replicas: 2}, plan: 7}
+	for name, c := range map[string]struct {
+		bed      *bed
+		needs    Needs
+		reserved bool
+		want     bool
+	}{
+		"the explorer after the check":    {with(true, 3, 1), explorer, true, true},
+		"the explorer after traffic":      {with(true, 3, 0, 1), explorer, false, false},
+		"the explorer without its roles":  {with(false, 3, 0), explorer, false, false},
+		"traffic after other traffic":     {with(false, 2, 1, 1), traffic, true, true},
+		"the same keys again":             {with(false, 2, 0, 7), traffic, false, false},
+		"too few processes":               {with(false, 1, 0), traffic, false, false},
+		"traffic after the explorer":      {with(true, 3, 0), traffic, false, true},
+		"traffic before the crash points": {with(true, 3, 0), traffic, true, false},
+		"companions on ordered paths":     {with(true, 3, 1), traffic, false, false},
+		"a probe that wants a new one":    {with(false, 2, 0), Needs{New: true}, false, false},
+	} {
+		if got := c.bed.fits(c.needs, Limits{Reserved: c.reserved}); got != c.want {
+			t.Errorf("%s: %v", name, got)
+		}
+	}
+}
+
+func TestAProbeGetsTheLogLinesOfItsOwnTurn(t *testing.T) {
+	l := &Lease{bed: &bed{folder: &tempdir.Folder{Path: t.TempDir()}}, dir: t.TempDir()}
+	write := func(text string) {
+		if err := os.WriteFile(target.LogPath(l.bed.folder.Path, 1), []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	write("earlier\n")
+	l.markLogs()
+	write("earlier\nown\n")
+	if err := l.SaveLogs(); err != nil {
+		t.Fatal(err)
+	}
+	if got, err := os.ReadFile(filepath.Join(l.dir, "server-1.log")); string(got) != "own\n" {
+		t.Errorf("%q, %v", got, err)
+	}
+}

@@ -1,0 +1,238 @@
+package pool
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/idemstorm/idemstorm/harness/internal/engine/observe"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/fault"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/rewinder"
+	"github.com/idemstorm/idemstorm/scenarios"
+)
+
+// Calibration is what the single requests of the check have shown. It holds for each testbed of the service.
+type Calibration struct {
+	Controls observe.Controls  // what single requests change, and what the idle service does
+	Meanings contract.Meanings // of the answers
+	Pace     scenarios.Pace
+	Late     bool           // see service.Client
+	Doubled  []string       // the same
+	Unused   []fault.Target // stores to which the service has sent nothing meanwhile
+}
+
+// Calibrate sets the calibration that Serve hands out.
+func (p *Pool) Calibrate(c Calibration) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.calibration = &c
+}
+
+// Calibrated reports whether Serve can share testbeds.
+func (p *Pool) Calibrated() bool { return p.calibrated() != nil }
+
+// Unused are the stores that the service has not used during the calibration; none before it.
+func (p *Pool) Unused() []fault.Target {
+	if p.Calibrated() {
+		return p.calibrated().Unused
+	}
+	return nil
+}
+
+// IsCalibrated reports whether a check has run on the pool.
+func (p *Pool) IsCalibrated() bool { return p.calibrated() != nil }
+
+func (p *Pool) calibrated() *Calibration {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.calibration
+}
+
+// Traffic describes a probe that sends requests as clients do.
+type Traffic struct {
+	Target target.Target // with its settings
+	Dir    string        // gets the logs
+	// Plan tells its keys from those of other probes. No testbed gets the same plan twice.
+	Plan uint64
+	// Without lists the kinds of controls that it would not send itself.
+	Without []effect.Kind
+	// Own asks for a new testbed that no other probe gets. That needs no calibration.
+	Own bool
+	// Options open that testbed, on which the probe sends its own controls. Without them it has one process, and the
+	// pool sends the controls.
+	Options *testbed.Options
+}
+
+// Session is a quiet testbed, with a client and an observer that know the calibration.
+type Session struct {
+	*Lease
+	Client   *service.Client
+	Observer *observe.Observer // nil if the probe sends its own controls
+
+	executions int       // of its first requests; 0 before them
+	stillSince time.Time // see observe.Observer.Watch; zero if nobody has watched
+}
+
+func newSession(ctx context.Context, l *Lease) *Session {
+	rewinder.Attach(l.Testbed)
+	return &Session{Lease: l, Client: service.NewClient(l.Testbed), Observer: observe.Open(ctx, l.Testbed, time.Now())}
+}
+
+// TrafficOptions open a testbed for the traffic of any probe.
+func TrafficOptions(t target.Target) testbed.Options {
+	return testbed.Options{Target: t, Population: target.UserSpec{Users: 20, Cash: "1000000.00", Seed: 1}}
+}
+
+// Serve lends a testbed for traffic. It replaces one that no longer serves. The caller must End the session.
+func (p *Pool) Serve(ctx context.Context, t Traffic) (*Session, error) {
+	if t.Own {
+		return p.serveOwn(ctx, t)
+	}
+	c, needs := p.calibrated(), Needs{Options: TrafficOptions(t.Target), plan: t.Plan}
+	for needs.Dir = t.Dir; ; needs.New = true {
+		s, err := p.borrowSession(ctx, needs)
+		if err != nil {
+			return nil, err
+		}
+		l := s.Lease
+		if !rewinder.WayOf(l.Testbed).Rewinds { // otherwise its traffic leaves nothing
+			l.bed.plans = append(l.bed.plans, t.Plan)
+		}
+		s.Client.Target, s.Client.Contract = t.Target, t.Target.StatedContract()
+		s.Client.Contract.Meanings, s.Client.Late, s.Client.Doubled = c.Meanings, c.Late, c.Doubled
+		s.Observer.Adopt(c.Controls, t.Without...)
+		if err = s.settle(ctx); err == nil {
+			return s, nil
+		}
+		err = errors.Join(l.Moved(service.WithLastWords(ctx, l.Testbed, err)), s.End(ctx, Spoilt))
+		if !l.Used || ctx.Err() != nil {
+			return nil, err
+		}
+	}
+}
+
+func (p *Pool) serveOwn(ctx context.Context, t Traffic) (*Session, error) {
+	started := time.Now()
+	o := testbed.Options{Target: t.Target, Dir: t.Dir, Lazy: true, Population: target.UserSpec{Users: 1, Cash: "1000000.00"}, Replicas: 1}
+	l, err := p.Borrow(ctx, Needs{Options: *cmp.Or(t.Options, &o), Own: true})
+	if err != nil {
+		return nil, err
+	}
+	client := service.NewClient(l.Testbed)
+	if t.Options != nil {
+		return &Session{Lease: l, Client: client}, nil
+	}
+	rewinder.Attach(l.Testbed)
+	endpoint, _ := client.Target.Endpoint(contract.ServiceRoute)
+	if err := client.LearnAnswers(ctx, endpoint); err != nil {
+		return nil, errors.Join(service.WithLastWords(ctx, l.Testbed, err), l.End(ctx, Spoilt))
+	}
+	s := &Session{Lease: l, Client: client, Observer: observe.Open(ctx, l.Testbed, started)}
+	s.Observer.Learn(ctx, observe.WithClient(client))
+	return s, nil
+}
+
+func (p *Pool) borrowSession(ctx context.Context, n Needs) (*Session, error) {
+	if s, err := p.takeAhead(ctx, n); s != nil || err != nil {
+		return s, err
+	}
+	l, err := p.Borrow(ctx, n)
+	if err != nil {
+		return nil, err
+	}
+	return newSession(ctx, l), nil
+}
+
+// End closes the observer, whose facts stay, and ends the lease.
+func (s *Session) End(ctx context.Context, state State) error {
+	if s == nil {
+		return nil
+	}
+	s.Observer.Close()
+	return s.Lease.End(ctx, state)
+}
+
+const (
+	// tries is how many requests in a row may fail: a process may just have started, or have broken connections.
+	tries = 5
+	// atOnce is how many requests a process gets at a time after faults, so that it uses more than one connection.
+	atOnce = 4
+)
+
+// settle makes sure that each process serves, and waits until the service is quiet.
+func (s *Session) settle(ctx context.Context) error {
+	if s.bed.state == Quiet {
+		return nil
+	}
+	if s.executions == 0 {
+		if err := s.sendFirst(ctx); err != nil {
+			return err
+		}
+	}
+	if !s.Observer.HasRested(ctx, s.stillSince, s.executions, s.Client.Late) {
+		s.Observer.AwaitWork(ctx, s.executions, s.Client.Late)
+	}
+	s.Observer.Begin(ctx)
+	return ctx.Err()
+}
+
+// sendFirst opens a window, and has each process answer requests under new keys.
+func (s *Session) sendFirst(ctx context.Context) error {
+	rounds, rewinds := []int{1}, rewinder.WayOf(s.Testbed).Rewinds
+	if s.bed.state == Struck {
+		rounds = append(rounds, atOnce)
+	}
+	s.Observer.Begin(ctx)
+	var done atomic.Int64
+	for _, n := range rounds {
+		for _, url := range s.URLs() {
+			var group errgroup.Group
+			if rewinds {
+				group.SetLimit(1)
+			}
+			for range n {
+				group.Go(func() error { return s.sendFresh(ctx, url, &done) })
+			}
+			if err := group.Wait(); err != nil {
+				return err
+			}
+		}
+	}
+	if s.executions = int(done.Load()); rewinds {
+		s.executions = 1
+	}
+	return nil
+}
+
+// sendFresh sends requests under new keys until one succeeds.
+func (s *Session) sendFresh(ctx context.Context, url string, done *atomic.Int64) error {
+	endpoint, _ := s.Client.Target.Endpoint(contract.ServiceRoute)
+	user := s.Accounts.Users[0]
+	for n := 1; ; n++ {
+		key, err := s.Client.NewKey(ctx, user)
+		var a service.Answer
+		if err == nil {
+			a, err = s.Client.Ask(ctx, url, endpoint, target.Usual, user, key)
+		}
+		switch {
+		case err == nil && contract.Success(a.Status):
+			done.Add(1)
+			return nil
+		case err == nil:
+			err = errors.New(a.Refusal(s.Client.Target))
+		}
+		if n == tries || errors.Is(err, context.DeadlineExceeded) || service.Pause(ctx, service.SampleEvery) != nil {
+			return fmt.Errorf("%s: a request under a new key failed: %w", s.Client.Target.File(), err)
+		}
+	}
+}

@@ -1,0 +1,77 @@
+package service
+
+import (
+	"regexp"
+	"slices"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
+	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed"
+)
+
+// word is a part of a call that may be another form of a name.
+var word = regexp.MustCompile(`[0-9A-Za-z_-]{12,}`)
+
+// Identify returns a function that finds the name of the request to which a text of a call belongs. The text contains the name as it is, hashed or without
+// hyphens.
+func (o Owners) Identify() func(text string) string {
+	lengths, other := o.lengths(), o.newKeyMatcher()
+	return func(text string) string {
+		if name := o.find(text, lengths); o[name] != nil {
+			return name
+		}
+		for _, w := range word.FindAllString(text, -1) {
+			if name := other.names[w]; name != "" {
+				return name
+			}
+		}
+		return ""
+	}
+}
+
+// CallsLate is how long after its answer a request may still make a call that is counted. late says that rows came after an answer.
+func CallsLate(t target.Target, late bool) time.Duration {
+	switch {
+	case len(t.CountedCalls()) == 0:
+		return 0
+	case late || len(t.Companions) > 0:
+		return max(Promptly, t.Effects())
+	}
+	return t.Effects()
+}
+
+// CalledCompanions counts the companions that another process has called so far.
+func CalledCompanions(bed *testbed.Testbed) (n int) {
+	for _, c := range bed.Target.Companions {
+		if slices.ContainsFunc(bed.CallPaths, func(p testbed.CallPath) bool { return p.Service == c.Name && p.Proxy.Calls() > 0 }) {
+			n++
+		}
+	}
+	return n
+}
+
+// UnjudgedCalls lists the calls that may be repeated unseen, because their service has no once. Where effects are
+// compared, the ledger asks about a repeated call by itself. It does not for a file of version 1, where it guesses.
+func UnjudgedCalls(bed *testbed.Testbed, comparesEffects bool) []string {
+	if comparesEffects && bed.Target.Version >= 2 {
+		return nil
+	}
+	return bed.Ledger.Uncounted()
+}
+
+// AssumeOfCalls adds a line to Assumed, for all later testbeds.
+func AssumeOfCalls(t target.Target, line string) { habit.Of(t).AssumedOfCalls.Store(line) }
+
+// Assumed says what a verdict takes for granted about other services, drafted rows, and the addresses of stores.
+func Assumed(bed *testbed.Testbed) []string {
+	lines := bed.Ledger.Assumed()
+	if line := habit.Of(bed.Target).AssumedOfCalls.Load(); line != "" {
+		lines = append(lines, line)
+	}
+	if bed.Target.Reset.Drafted {
+		lines = append(lines, result.DraftedRows)
+	}
+	return append(lines, bed.Attached().Assumed()...)
+}

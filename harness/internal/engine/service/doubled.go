@@ -1,0 +1,67 @@
+package service
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
+)
+
+// ExplainExtraRows finds out why the evidence shows too many rows for a single request under a key. A wrong query does
+// so however the service runs. If the rows have different ids, and a service with one process of each kind leaves the
+// right number, then the service has executed the request several times: Doubled gets the rows, and the result is true.
+func (r *Client) ExplainExtraRows(ctx context.Context, e *target.Endpoint, key string) (doubled bool, err error) {
+	if r.Doubled != nil {
+		return true, nil
+	}
+	source := r.Sources()[0]
+	ids, err := r.RowsOfKey(ctx, e, key)
+	spare, each := r.spareProcesses(), r.Target.ExecutionsPerRequest(source, e)
+	if err != nil || len(ids) <= each || len(spare) == 0 {
+		return false, err
+	}
+	for _, process := range spare {
+		if err := process.Stop(ctx); err != nil {
+			return false, err
+		}
+		defer func() { err = errors.Join(err, process.Start(ctx)) }()
+	}
+	const requests = 2
+	for range requests {
+		user := r.Bed.Accounts.Users[0]
+		again, err := r.NewKey(ctx, user)
+		if err == nil {
+			_, err = r.Ask(ctx, r.Bed.URLs()[0], e, target.Usual, user, again)
+		}
+		if err != nil {
+			return false, err
+		}
+		if counts, _, err := r.CountExecutions(ctx, e, again, true); err != nil || counts[source] != each {
+			return false, err
+		}
+	}
+	r.Doubled = ids
+	return true, nil
+}
+
+// spareProcesses are all but the first process of the server and of each companion.
+func (r *Client) spareProcesses() []*target.Replica {
+	return slices.DeleteFunc(slices.Concat(r.Bed.Replicas, r.Bed.Companions), func(p *target.Replica) bool { return p.Number == 1 })
+}
+
+func ownersOfKey(e *target.Endpoint, key string) Owners {
+	first := Requester{Key: key, User: 1, Route: e.Name()}
+	return Owners{key: {first}, target.Token(key): {first}}
+}
+
+// RowsOfKey lists the different ids that the first source shows for a key of the first user.
+func (r *Client) RowsOfKey(ctx context.Context, e *target.Endpoint, key string) (ids []string, err error) {
+	source, own := r.Sources()[0], ownersOfKey(e, key)
+	list, err := r.ReadSource(ctx, source, own)
+	for _, row := range own.FindOwners(list, r.Scope, r.RowsIn(source)) {
+		ids = schedule.AddNew(ids, row.ID)
+	}
+	return ids, err
+}

@@ -1,0 +1,88 @@
+package service
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/internal/target"
+	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
+)
+
+// SampleEvery is the time between two looks at something that is awaited.
+const SampleEvery = 50 * time.Millisecond
+
+// Promptly is the longest time from an answer to its effect that needs no line in the target file. Some services commit a moment after they answer.
+const Promptly = 250 * time.Millisecond
+
+// Pause waits for a time, or until ctx ends.
+func Pause(ctx context.Context, d time.Duration) error {
+	select {
+	case <-time.After(d):
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+// CheckLateness says which line the target file needs for executions that appeared late after the answer; "" if it needs none.
+func CheckLateness(t target.Target, late time.Duration) string {
+	if late <= max(Promptly, t.Effects()) {
+		return ""
+	}
+	if MeasuredWait(t) > 0 { // a worker that polls can be later
+		AwaitLateWork(t, late)
+		return ""
+	}
+	has := "missing"
+	if t.Effects() > 0 {
+		has = t.EffectsWithin + " is too short"
+	}
+	return fmt.Sprintf("effects_within: %s; the execution appeared %v after the answer, as with a queue; add this line to the target file: effects_within: %v",
+		has, late.Round(time.Millisecond), TimeFor(late))
+}
+
+// leastAwaited is long enough for a worker that looks for work every second.
+const leastAwaited = 1500 * time.Millisecond
+
+// AwaitLateWork makes all probes of a service wait for work that was seen to come so late, as effects_within does. It
+// returns the time that they wait.
+func AwaitLateWork(t target.Target, late time.Duration) time.Duration {
+	habit.Of(t).EffectsWithin.Store(max(leastAwaited, late+late/2+Promptly).Round(100 * time.Millisecond))
+	return t.Effects()
+}
+
+// MeasuredWait is how long probes wait for late work that the target file does not state; 0 for none.
+func MeasuredWait(t target.Target) time.Duration {
+	if t.EffectsWithin != "" {
+		return 0
+	}
+	return t.Effects()
+}
+
+// NoteTakeover tells all probes of a service that a retry has taken over a key, so long after its first request.
+func NoteTakeover(t target.Target, after time.Duration) {
+	longest := &habit.Of(t).Takeover
+	for known := longest.Load(); known < int64(after) && !longest.CompareAndSwap(known, int64(after)); {
+		known = longest.Load()
+	}
+}
+
+// Takeover is the longest time that was noted; 0 if no claim was seen to expire.
+func Takeover(t target.Target) time.Duration { return time.Duration(habit.Of(t).Takeover.Load()) }
+
+// StatesRecovery reports whether a target file says how soon work is taken up again after a fault.
+func StatesRecovery(t target.Target) bool { return t.RecoversWithin != "" || t.HasLockLifetime() }
+
+// TimeFor is a value of effects_within that is enough for executions that appear so late.
+func TimeFor(late time.Duration) time.Duration {
+	for _, d := range []time.Duration{500 * time.Millisecond, time.Second, 2 * time.Second, 5 * time.Second, 10 * time.Second, 30 * time.Second, time.Minute} {
+		if d >= 3*late {
+			return d
+		}
+	}
+	return 5 * time.Minute
+}
+
+// OpenTooLong is how long nothing happens in a transaction before it counts as forgotten.
+const OpenTooLong = 4 * time.Second

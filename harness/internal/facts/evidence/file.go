@@ -1,0 +1,57 @@
+package evidence
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"os"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/idemstorm/idemstorm/harness/internal/base/atomicfile"
+)
+
+// Save writes the set as JSON to path: whole or not at all.
+func Save(path string, set Set) error {
+	set.Schema = Schema
+	return atomicfile.WriteJSON(path, set, "")
+}
+
+// Load reads what Save wrote.
+func Load(path string) (set Set, err error) { return load(path, nil) }
+
+// LoadPacked is Load with the replays packed, and left out of the set: its list of them is empty where the file has one, and nil where it has none. They
+// are nil then too.
+func LoadPacked(path string) (set Set, replays *Replays, err error) {
+	replays = new(Replays)
+	if set, err = load(path, replays); err != nil || set.Replays == nil {
+		return set, nil, err
+	}
+	return set, replays, nil
+}
+
+// load reads the replays into pack, unless it is nil.
+func load(path string, pack *Replays) (Set, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return Set{}, fmt.Errorf("load evidence: %w", err)
+	}
+	defer file.Close()
+	info, err := file.Stat()
+	if err != nil || info.Size() == 0 {
+		return Set{}, fmt.Errorf("load evidence from %s: the file is empty: %w", path, cmp.Or(err, io.ErrUnexpectedEOF))
+	}
+	data, err := unix.Mmap(int(file.Fd()), 0, int(info.Size()), unix.PROT_READ, unix.MAP_PRIVATE)
+	if err != nil {
+		return Set{}, fmt.Errorf("load evidence from %s: %w", path, err)
+	}
+	defer func() { _ = unix.Munmap(data) }()
+	set, err := decode(path, data, pack, func(read []byte) { _ = unix.Madvise(read, unix.MADV_DONTNEED) }) // without it there is more memory in use
+	if err == nil && set.Schema != Schema {
+		err = fmt.Errorf("schema %d, this version reads %d", set.Schema, Schema)
+	}
+	if err != nil {
+		return set, fmt.Errorf("load evidence from %s: %w", path, err)
+	}
+	return set, nil
+}

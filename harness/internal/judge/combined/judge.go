@@ -1,0 +1,236 @@
+package combined
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
+)
+
+// Verdict is the judgement of a whole test.
+type Verdict struct {
+	Exit       int            `json:"exit"`     // 0 passed, 1 failed, 5 inconclusive
+	Complete   bool           `json:"complete"` // each stage that is not left out has run to its end
+	Stages     []StageVerdict `json:"stages"`
+	Routes     []RouteVerdict `json:"routes,omitempty"`
+	Findings   []Finding      `json:"findings,omitempty"`
+	Questions  []Question     `json:"questions,omitempty"` // each reason why the test, or a stage of it, is inconclusive
+	Ledger     verdict.Ledger `json:"ledger,omitempty"`    // of all stages together
+	Assumed    []string       `json:"assumed,omitempty"`
+	NotChecked []string       `json:"not_checked,omitempty"` // what is out of reach by design
+	Unnamed    []string       `json:"unnamed,omitempty"`     // the same, of connections that the target file does not name
+}
+
+// StageVerdict is the judgement of one stage.
+type StageVerdict struct {
+	Name   string         `json:"name"`
+	Kind   Kind           `json:"kind,omitempty"` // of the result in its folder
+	Status verdict.Status `json:"status"`         // not judged if it did not run, tested nothing, or has only accepted findings
+
+	Findings  []Finding          `json:"-"`
+	Questions []verdict.Question `json:"-"`
+}
+
+// Finding is the first violation of a check in a stage.
+type Finding = result.Finding
+
+// Question is a question with the stages that ask it.
+type Question struct {
+	verdict.Question
+	Stages []string `json:"stages,omitempty"`
+}
+
+// Judge gives the verdict. The exit code is 0 only if each stage that is not left out has finished, no question is
+// open, and each finding is accepted.
+func (r Result) Judge() Verdict {
+	if len(r.Routes) > 0 {
+		return r.judgeRoutes()
+	}
+	v := Verdict{Complete: true, Unnamed: r.Network.Unnamed}
+	var coverage result.Coverage
+	covered := slices.Clone(v.Unnamed) // gaps that are listed there, or that a stage has checked
+	for _, s := range r.Stages {
+		o := s.outcome()
+		judged := s.judge(o, r.Accept)
+		v.Stages, v.Findings = append(v.Stages, judged), append(v.Findings, judged.Findings...)
+		v.ask(s.Name, judged.Questions...)
+		v.Ledger = v.Ledger.Add(slices.Concat(s.Ledger, o.Ledger)...)
+		v.Assumed = schedule.AddNew(v.Assumed, o.Assumptions...)
+		if s.Drafted {
+			v.Assumed = schedule.AddNew(v.Assumed, result.DraftedRows)
+		}
+		v.NotChecked = schedule.AddNew(v.NotChecked, slices.Concat(s.NotChecked, o.Coverage.NotChecked)...)
+		v.Complete = v.Complete && s.finished()
+		if o.Coverage.Tested || len(s.Repeats) > 0 { // for such a route, the repetition is the whole test
+			coverage.Tested, covered = true, append(covered, s.Covers...)
+		}
+	}
+	v.dropLateIfIgnored()
+	v.dropConfirmed()
+	v.NotChecked = slices.DeleteFunc(v.NotChecked, func(gap string) bool { return slices.Contains(covered, gap) })
+	if !slices.ContainsFunc(v.Findings, result.Fails) {
+		v.askAboutWhole(r.Stages, coverage.Tested)
+	}
+	coverage.Partial = len(v.Questions) > 0 // also one about a latency limit
+	v.Exit = result.Outcome{Findings: v.Findings, Coverage: coverage}.Exit()
+	return v
+}
+
+// Thorough reports whether the test has looked for doubled and lost work to the end: no stage was skipped or cut short,
+// and no question or suspicion is open. Like a pass, it holds for the preemptions that the search has reached.
+func (r Result) Thorough() bool {
+	return !slices.ContainsFunc(r.Stages, func(s Stage) bool {
+		ended := s.finished() || s.Orders != nil && s.Orders.Searched()
+		return !ended || s.Skipped || len(s.Suspected)+len(s.judge(s.outcome(), nil).Questions) > 0
+	})
+}
+
+// askAboutWhole adds the questions that no stage has by itself.
+func (v *Verdict) askAboutWhole(stages []Stage, tried bool) {
+	for _, s := range stages {
+		if s.NotRun != "" && !s.LeftOut {
+			v.ask(s.Name, verdict.Question{Kind: verdict.NotRun, Text: s.NotRun})
+		}
+		if len(v.Findings) == 0 && len(s.Suspected) > 0 {
+			text := "no stage confirmed this: " + strings.Join(s.Suspected, "; ")
+			v.ask(s.Name, verdict.Question{Kind: verdict.Unconfirmed, Text: text})
+		}
+	}
+	if !tried && len(v.Questions) == 0 {
+		text := "no stage has tested anything"
+		if at := slices.IndexFunc(stages, func(s Stage) bool { return s.LeftOut && !s.Skipped }); at >= 0 {
+			text += "; " + stages[at].Name + ": " + stages[at].NotRun
+		}
+		v.Questions = []Question{{Question: verdict.Question{Kind: verdict.Unfinished, Text: text}}}
+	}
+}
+
+// dropLateIfIgnored asks once about a place that one stage has seen change late, and another with each attempt. If
+// not_compared is recommended for it, nobody needs to wait for it.
+func (v *Verdict) dropLateIfIgnored() {
+	ignored := map[string]bool{}
+	for _, q := range v.Questions {
+		ignores := func(f verdict.Fix) bool { return f.Recommended && f.Field == result.FieldNotCompared }
+		if q.Kind == verdict.AmbiguousPlace && slices.ContainsFunc(q.Fixes, ignores) {
+			ignored[q.Place] = true
+		}
+	}
+	v.Questions = slices.DeleteFunc(v.Questions, func(q Question) bool { return q.Kind == verdict.LateWork && ignored[q.Place] })
+}
+
+// dropConfirmed drops the doubt about a violation if the test fails by the same check in any case.
+func (v *Verdict) dropConfirmed() {
+	v.Questions = slices.DeleteFunc(v.Questions, func(q Question) bool {
+		return q.Kind == verdict.Unconfirmed && slices.ContainsFunc(v.Findings, func(f Finding) bool { return result.Fails(f) && f.Invariant == q.Owner })
+	})
+}
+
+func (v *Verdict) ask(stage string, questions ...verdict.Question) {
+	for _, q := range questions {
+		at := slices.IndexFunc(v.Questions, func(known Question) bool { return known.Same(q) })
+		if at < 0 {
+			at, v.Questions = len(v.Questions), append(v.Questions, Question{Question: q})
+		}
+		v.Questions[at].Question = verdict.AddQuestions([]verdict.Question{v.Questions[at].Question}, q)[0]
+		v.Questions[at].Stages = schedule.AddNew(v.Questions[at].Stages, stage)
+	}
+}
+
+// Exit is the exit code of this stage by itself. One that did not run is inconclusive, unless it is left out.
+func (s Stage) Exit(accepted []target.Accepted) int {
+	v := s.judge(s.outcome(), accepted)
+	return result.Outcome{Findings: v.Findings, Coverage: result.Coverage{Tested: s.NotRun == "" || s.LeftOut, Partial: len(v.Questions) > 0}}.Exit()
+}
+
+func (s Stage) judge(o result.Outcome, accepted []target.Accepted) StageVerdict {
+	v := StageVerdict{Name: s.Name, Kind: s.Kind()}
+	if s.NotRun != "" {
+		return v
+	}
+	v.Questions = s.Doubts().All()
+	for _, f := range o.Findings {
+		f.Stage, f.Accepted = s.Name, acceptance(accepted, s.Name, f.Invariant)
+		if s.Drafted && result.Fails(f) && result.MayRestOnRows(f.Violation) && !s.needsRace(f.Invariant) {
+			v.Questions = verdict.AddQuestions(v.Questions, askAboutDraftedRows(f))
+			continue
+		}
+		v.Findings = append(v.Findings, f)
+	}
+	for _, q := range o.Questions {
+		if q.Kind == verdict.NoSteps && len(o.Findings) > 0 { // without a finding, the stage would be left out
+			continue
+		}
+		if q.Place != "" || !s.cutShort() { // the others follow from why it was cut short
+			v.Questions = verdict.AddQuestions(v.Questions, q)
+		}
+	}
+	if len(v.Findings)+len(v.Questions) == 0 && o.Coverage.Partial {
+		v.Questions = verdict.AskEach(verdict.Unfinished, "the stage did not run to its end")
+	}
+	switch {
+	case slices.ContainsFunc(v.Findings, result.Fails):
+		v.Status = verdict.Violated
+	case len(v.Questions) > 0:
+		v.Status = verdict.Inconclusive
+	case len(v.Findings) == 0 && (o.Coverage.Tested || s.Fits):
+		v.Status = verdict.Held
+	}
+	return v
+}
+
+// needsRace reports whether a check has held for requests in turn, and failed on the same rows when they overlapped.
+func (s Stage) needsRace(check string) bool {
+	r := s.Orders
+	return r != nil && r.First > 1 && r.Schedule != nil && r.Schedule.Preemptions > 0 && r.Schedule.Outcome.Breaks(check)
+}
+
+func askAboutDraftedRows(f Finding) verdict.Question {
+	text := cmp.Or(f.Harm, "The check "+f.Invariant+" failed") + ". The rows that Idemstorm has made up may be the cause. " +
+		"Correct reset.sql in the target file if needed, remove reset.drafted, and test again."
+	return verdict.Question{Kind: verdict.Unconfirmed, Owner: f.Invariant, Text: text, Example: f.Sentence}
+}
+
+// OrLeftOut returns the stage, or leaves it out if it has found only that it has no step to work on.
+func (s Stage) OrLeftOut() Stage {
+	v := s.judge(s.outcome(), nil)
+	if len(v.Findings) == 0 && len(v.Questions) == 1 && v.Questions[0].Kind == verdict.NoSteps {
+		return Stage{Name: s.Name, NotRun: v.Questions[0].Text, LeftOut: true}
+	}
+	return s
+}
+
+// cutShort reports whether the time, a signal or an error has ended the stage.
+func (s Stage) cutShort() bool {
+	return slices.ContainsFunc(s.Doubts().All(), func(q verdict.Question) bool {
+		return q.Kind == verdict.TimeOver || q.Kind == verdict.Interrupted || q.Kind == verdict.Unfinished
+	})
+}
+
+// finished reports whether the stage has tried all that it would try with more time.
+func (s Stage) finished() bool {
+	switch {
+	case s.LeftOut:
+		return true
+	case s.NotRun != "", s.OutOfTime, s.cutShort():
+		return false
+	case s.Orders != nil:
+		return s.Orders.Searched() && s.Orders.Next == nil
+	case s.Crashes != nil:
+		return len(s.Crashes.Points) >= s.Points
+	}
+	return s.Kind() != "" || s.Fits
+}
+
+// acceptance is why the failure of a check in a stage is accepted; "" if it is not.
+func acceptance(accepted []target.Accepted, stage, check string) string {
+	for _, a := range accepted {
+		if slices.Contains(a.Checks, check) && (len(a.Stages) == 0 || slices.Contains(a.Stages, stage)) {
+			return a.Reason
+		}
+	}
+	return ""
+}

@@ -1,0 +1,144 @@
+package combined
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
+)
+
+// Route is one of several routes of a test.
+type Route struct {
+	Name    string `json:"name"`              // as the target file and --route name it
+	Title   string `json:"title"`             // for people, such as POST /invoices/{id}/pay
+	Request string `json:"request,omitempty"` // the one that was tested, with its body
+	Folder  string `json:"folder,omitempty"`  // has the folders of its stages; "" is that of the test
+	Field   string `json:"field,omitempty"`   // of the target file, below which it has its settings
+
+	NotTested string `json:"not_tested,omitempty"` // why it has no stages
+	Needless  bool   `json:"needless,omitempty"`   // then: the verdict does not need it
+}
+
+// RouteVerdict is the judgement of one route.
+type RouteVerdict struct {
+	Name    string         `json:"name"`
+	Status  verdict.Status `json:"status"`            // not judged if the verdict does not need it
+	Repeats []string       `json:"repeats,omitempty"` // see Stage
+}
+
+// Of is the result of one route by itself.
+func (r Result) Of(route Route) Result {
+	r.Routes, r.Request = nil, route.Title
+	r.Stages = slices.DeleteFunc(slices.Clone(r.Stages), func(s Stage) bool { return s.Route != route.Name })
+	r.Accept = AcceptedAt(r.Accept, route)
+	return r
+}
+
+// AcceptedAt leaves out what is accepted only at other routes.
+func AcceptedAt(all []target.Accepted, route Route) []target.Accepted {
+	return slices.DeleteFunc(slices.Clone(all), func(a target.Accepted) bool { return len(a.Routes) > 0 && !route.In(a.Routes) })
+}
+
+// In reports whether a list names the route. The name of a recorded route also stands for its further requests.
+func (r Route) In(names []string) bool {
+	first, _, _ := strings.Cut(r.Name, " #")
+	return slices.ContainsFunc(names, func(name string) bool { return name == r.Name || name == r.Title || name == first })
+}
+
+// Own turns a line about the answers of a service into one about those of the route.
+func (r Route) Own(f verdict.Fix) verdict.Fix {
+	if f.Field == "contract" {
+		f.Field, f.Value = r.Field, fmt.Sprintf("{%q: {contract: %s}}", r.Name, f.Value)
+	}
+	return f
+}
+
+// judgeRoutes joins the verdicts of the routes. Its questions list routes in place of stages.
+func (r Result) judgeRoutes() Verdict {
+	v := Verdict{Complete: true, Unnamed: r.Network.Unnamed}
+	var repeating, untested []Route
+	tested := false
+	for _, route := range r.Routes {
+		own, judged := r.Of(route), RouteVerdict{Name: route.Name}
+		part := own.Judge()
+		v.Stages = append(v.Stages, part.Stages...)
+		switch {
+		case route.Needless, route.In(r.Declined) && part.Exit != verdict.ExitViolated:
+		case route.NotTested != "":
+			judged.Status, untested = verdict.Inconclusive, append(untested, route)
+		default:
+			v.add(route, part)
+			judged.Status, judged.Repeats = statusOfExit[part.Exit], own.Stages[0].Repeats
+			if tested = true; len(judged.Repeats) > 0 && !route.In(r.MayRepeat) {
+				if repeating = append(repeating, route); judged.Status == verdict.Held {
+					judged.Status = verdict.Inconclusive
+				}
+			}
+		}
+		v.Routes = append(v.Routes, judged)
+	}
+	v.askAboutRoutes(repeating, untested)
+	v.Exit = result.Outcome{Findings: v.Findings, Coverage: result.Coverage{Tested: tested, Partial: len(v.Questions) > 0}}.Exit()
+	return v
+}
+
+var statusOfExit = map[int]verdict.Status{
+	verdict.ExitHeld: verdict.Held, verdict.ExitViolated: verdict.Violated, verdict.ExitInconclusive: verdict.Inconclusive,
+}
+
+func (v *Verdict) add(route Route, part Verdict) {
+	for _, f := range part.Findings {
+		f.Route = route.Name
+		v.Findings = append(v.Findings, f)
+	}
+	for _, q := range part.Questions {
+		if part.Exit == verdict.ExitViolated { // the finding may explain it
+			break
+		}
+		if slices.ContainsFunc(q.Fixes, func(f verdict.Fix) bool { return f != route.Own(f) }) {
+			q.Place, q.Owner, q.Fixes = route.Title+" "+q.Place, route.Title, slices.Clone(q.Fixes)
+			q.Text = route.Title + ": " + q.Text
+			for i, f := range q.Fixes {
+				q.Fixes[i] = route.Own(f)
+			}
+		}
+		v.ask(route.Title, q.Question)
+	}
+	v.Complete, v.Ledger = v.Complete && part.Complete, v.Ledger.Add(part.Ledger...)
+	v.Assumed, v.NotChecked = schedule.AddNew(v.Assumed, part.Assumed...), schedule.AddNew(v.NotChecked, part.NotChecked...)
+}
+
+// askAboutRoutes asks once about all routes of each kind. No run can show what a team means, so no line is recommended.
+func (v *Verdict) askAboutRoutes(repeating, untested []Route) {
+	line := func(when, field string, routes []Route) verdict.Fix {
+		var names []string
+		for _, route := range routes {
+			names = append(names, strconv.Quote(route.Name))
+		}
+		return verdict.Fix{If: when, Field: field, Value: strings.Join(names, ", "), List: true}
+	}
+	some := func(routes []Route, one, many string) string {
+		if len(routes) == 1 {
+			return routes[0].Title + " " + one
+		}
+		return fmt.Sprintf("%d routes %s", len(routes), many)
+	}
+	if len(repeating) > 0 {
+		v.Questions = append(v.Questions, Question{Question: verdict.Question{
+			Kind: result.Repeating, Text: some(repeating, "has no key, and does its", "have no key, and do their") +
+				" work again when a request is repeated. Name under must_not_repeat each route at which a retry must be safe.",
+			Fixes: []verdict.Fix{line("that is meant", result.FieldMayRepeat, repeating)},
+		}})
+	}
+	if len(untested) > 0 {
+		v.Questions = append(v.Questions, Question{Question: verdict.Question{
+			Kind: result.UntestedRoute, Text: some(untested, "was", "were") + " not tested. Let the command send a request that succeeds.",
+			Fixes: []verdict.Fix{line("no verdict is needed", result.FieldUntested, untested)},
+		}})
+	}
+}

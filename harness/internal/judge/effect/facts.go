@@ -1,0 +1,173 @@
+package effect
+
+import (
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
+)
+
+// Kind says what the service was sent during a window.
+type Kind string
+
+// The kinds of windows. All but Tested are controls.
+const (
+	Idle       Kind = "idle"       // nothing
+	Late       Kind = "late"       // nothing, but earlier requests may still be at work
+	WarmUp     Kind = "warm-up"    // a control that was run again with more time
+	Fresh      Kind = "fresh"      // one request under a new key
+	Repetition Kind = "repetition" // a request that was answered before
+	Refusal    Kind = "refusal"    // a request that the service refuses
+	Keyless    Kind = "keyless"    // a request without a key
+	Other      Kind = "other"      // one of other_requests, under a new key
+	Varied     Kind = "varied"     // one request under a new key, with another number
+	NoWork     Kind = "no-work"    // the request at a page that does not exist
+	Invalid    Kind = "invalid"    // the request without its values, which the service refuses
+	Prepared   Kind = "prepared"   // the setup of an operation, and then nothing
+	Handover   Kind = "handover"   // one request under a new key, without the work of the jobs, which are paused
+	Stopping   Kind = "stopping"   // nothing, and the service was told to stop
+	Serial     Kind = "serial"     // each operation of a run once, one after the other, on a new testbed
+	Tested     Kind = "tested"     // the traffic of a run, a schedule, or a crash point with its retries
+	AtFault    Kind = "at-fault"   // the part of a crash point before its first retry
+)
+
+// Operations counts the operations of a window by what is known of them.
+type Operations struct {
+	Done   int  `json:"done,omitempty"`   // must have been executed once
+	Open   int  `json:"open,omitempty"`   // may have been executed
+	Failed int  `json:"failed,omitempty"` // were not executed, but may have left new rows that say so
+	Mixed  bool `json:"mixed,omitempty"`  // some go to other endpoints than the controls do
+
+	// Only the changes show whether these were executed; see Model.Decide.
+	Refused int `json:"refused,omitempty"`
+	Taken   int `json:"taken,omitempty"` // were told that their key is completed or in progress
+
+	Faultless bool `json:"faultless,omitempty"` // no fault has struck them
+	Overtaken bool `json:"overtaken,omitempty"` // the jobs of the operation have run while one of its steps waited
+	Declined  bool `json:"declined,omitempty"`  // of a schedule or a crash point: its operation has ended with a 4xx
+}
+
+// Window is what was committed during a span of time.
+type Window struct {
+	Kind      Kind      `json:"kind"`
+	Key       string    `json:"key,omitempty"`       // of a single request
+	Request   string    `json:"request,omitempty"`   // its body
+	Answer    string    `json:"answer,omitempty"`    // the body of its answer
+	Successes []string  `json:"successes,omitempty"` // of a schedule or a crash point: the bodies of such answers
+	End       time.Time `json:"end"`
+	Operations
+	Changes []Change `json:"changes"`
+
+	// Of a crash point at which messages were published: the changes before the first retry.
+	AtFault []Change `json:"at_fault,omitempty"`
+
+	// Of work whose leases the test has ended. The changes have the times as the job wrote them.
+	Ended []Lease `json:"ended,omitempty"`
+
+	// Of a serial control: what the open and failed operations changed afterwards, and the fresh controls of its testbed.
+	Optional []Change `json:"optional,omitempty"`
+	Controls []Window `json:"controls,omitempty"`
+}
+
+// Declared is what the target file says about the places of a service.
+type Declared struct {
+	NotCompared []string `json:"not_compared,omitempty"` // may change with each attempt
+	Once        []string `json:"once,omitempty"`         // are effects, however they behave
+	Counted     []string `json:"counted,omitempty"`      // tables of evidence.executions
+	Elsewhere   []string `json:"elsewhere,omitempty"`    // tables of stored keys and replays, which have rules of their own
+	MayLose     []string `json:"may_lose,omitempty"`     // may be lost in a test, but never repeated; see also CallsTo
+	MayRepeat   []string `json:"may_repeat,omitempty"`   // may be repeated in a test, but never lost
+	OnceCalls   []string `json:"once_calls,omitempty"`   // kinds of calls that the rule about calls counts
+	OwnQueues   []string `json:"own_queues,omitempty"`   // the tables of messages that the service consumes itself
+	Deferred    bool     `json:"deferred,omitempty"`     // the service acts after it has answered
+	Workers     bool     `json:"workers,omitempty"`      // it has companions, or jobs that the test follows
+	Shared      bool     `json:"shared,omitempty"`       // others use the service at the same time
+	NoEvidence  bool     `json:"no_evidence,omitempty"`  // only the captured changes show executions
+	NoKeys      bool     `json:"no_keys,omitempty"`      // a failed operation cannot be tried again under another key
+	Guess       bool     `json:"guess,omitempty"`        // the file is of version 1
+	Consumer    bool     `json:"consumer,omitempty"`     // the operations are messages
+
+	Rewound   bool `json:"rewound,omitempty"`   // all operations begin with the same data, so equal values prove nothing
+	Identical bool `json:"identical,omitempty"` // they also have the same key
+
+	UndeclaredCalls []string `json:"undeclared_calls,omitempty"` // kinds of calls to hosts that the file does not name
+
+	JobRecords []JobRecord `json:"job_records,omitempty"` // of the job libraries that were found
+}
+
+// MayHaveJobs reports whether a job may do a part of the work. A stage that runs the jobs itself sees no late work.
+func (d Declared) MayHaveJobs() bool { return d.Deferred || d.Workers }
+
+// Words name the parts of the test.
+func (d Declared) Words() contract.Words { return contract.WordsOf(d.Consumer) }
+
+// Facts are everything that the comparison of effects follows from.
+type Facts struct {
+	Declared Declared  `json:"declared"`
+	Started  time.Time `json:"started"` // of the testbed
+	Controls []Window  `json:"controls"`
+	Traffic  *Window   `json:"traffic,omitempty"`
+
+	// Reference are the controls of the check, if a later stage of its test has sent its own; see Model.groundOf.
+	Reference []Window `json:"reference,omitempty"`
+
+	// Deliveries stand in place of the fresh controls, if the requests are different deliveries of one operation.
+	Deliveries []Deliveries `json:"deliveries,omitempty"`
+
+	// Addresses say what is known of the tables of the store Unnamed, such as "probably from WAREHOUSE_URL".
+	Addresses map[string]string `json:"addresses,omitempty"`
+
+	// Doubled are the ids of the executions of a single request, if it had several and another one had one.
+	Doubled []string `json:"doubled,omitempty"`
+
+	NoCapture   string      `json:"no_capture,omitempty"`  // why the stores are out of reach by design
+	NoTraffic   string      `json:"no_traffic,omitempty"`  // why the traffic is
+	NoSerial    string      `json:"no_serial,omitempty"`   // why serial controls are
+	NotChecked  []string    `json:"not_checked,omitempty"` // what else is
+	Missing     []string    `json:"missing,omitempty"`     // what should have been captured, and could not
+	Unconfirmed []Place     `json:"unconfirmed,omitempty"` // differed once, and not when that was tried again
+	Open        []OpenPlace `json:"open,omitempty"`
+}
+
+// OpenPlace is a place that could not be compared, until the target file says that it need not be.
+type OpenPlace struct {
+	Place
+	Why        string `json:"why"`         // in whole sentences
+	HarmlessIf string `json:"harmless_if"` // when not_compared may name it
+}
+
+// Place is a column of a table, or a path into it. Without a column it is the rows of the table.
+type Place struct {
+	Table  string `json:"table"`
+	Column string `json:"column,omitempty"`
+}
+
+// String is how a target file names the place.
+func (p Place) String() string { return strings.TrimSuffix(p.Table+"."+p.Column, ".") }
+
+// In reports whether a declaration names the place, or one that contains it.
+func (p Place) In(declared []string) bool { return p.namedBy(declared) > 0 }
+
+// namedBy is the length of the longest declaration that names the place or its pattern; 0 if none does.
+func (p Place) namedBy(declared []string) (longest int) {
+	for i, entry := range declared {
+		one := declared[i : i+1]
+		if evidence.Declares(one, p.String()) || strings.Contains(entry, "*") && evidence.Declares(one, p.pattern()) {
+			longest = max(longest, len(entry))
+		}
+	}
+	return longest
+}
+
+// ignores reports whether not_compared names a place. once wins, unless not_compared names a part of what it names.
+func (d Declared) ignores(p Place) bool { return p.namedBy(d.NotCompared) > p.namedBy(d.Once) }
+
+// Declaration is the place as an element of a list in YAML.
+func (p Place) Declaration() string {
+	if name := p.String(); strings.ContainsAny(name, ":,[]{}#&*!|>'\"%@`") {
+		return strconv.Quote(name)
+	}
+	return p.String()
+}

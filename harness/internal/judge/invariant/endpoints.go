@@ -1,0 +1,67 @@
+package invariant
+
+import (
+	"github.com/idemstorm/idemstorm/harness/internal/base/stats"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/history"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+)
+
+// endpoints sums a run up by what was asked. The zero value is empty and ready.
+type endpoints struct {
+	list  []verdict.Endpoint
+	named map[string]int32 // places in list, by route, or by method and path where the contract has none
+	ofOp  keyIndex
+}
+
+// add counts an operation for its endpoint. A route of the contract is one endpoint, whatever ids are in the path.
+func (e *endpoints) add(c contract.Contract, o *history.Operation) {
+	if e.named == nil {
+		e.named = map[string]int32{}
+	}
+	place, known := e.named[o.Route]
+	if !known {
+		id := o.Method + " " + o.Path
+		name := id
+		if route, stated := c.Route(o.Route); stated {
+			id, name = o.Route, route.Scope()
+		}
+		if place, known = e.named[id]; !known {
+			place = int32(len(e.list))
+			e.named[id] = place
+			e.list = append(e.list, verdict.Endpoint{Route: o.Route, Endpoint: name, Ended: map[string]int64{}})
+		}
+	}
+	e.list[place].Operations++
+	e.ofOp.put(o.ID, place)
+}
+
+// table counts the attempts. Only answered attempts say how fast the server is.
+func (e *endpoints) table(marks []mark, names *outcomeNames) []verdict.Endpoint {
+	n, took := make([]int, len(e.list)), make([][]int64, len(e.list))
+	for i := range marks {
+		if at := marks[i].endpoint; at >= 0 {
+			n[at]++
+		}
+	}
+	for i := range took {
+		took[i] = make([]int64, 0, n[i])
+	}
+	for i := range marks {
+		m := &marks[i]
+		if m.endpoint < 0 { // of an operation that was not planned
+			continue
+		}
+		row := &e.list[m.endpoint]
+		row.Attempts++
+		row.Ended[(*names)[m.ended]]++
+		if m.status != 0 {
+			took[m.endpoint] = append(took[m.endpoint], m.took)
+		}
+	}
+	for i := range e.list {
+		row := &e.list[i]
+		row.P50, row.P99, row.Max = stats.Exact(took[i])
+	}
+	return e.list
+}

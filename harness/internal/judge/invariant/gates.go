@@ -1,0 +1,74 @@
+package invariant
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/internal/base/stats"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+)
+
+// Gate is a latency limit as a scenario file writes it.
+type Gate struct {
+	Group    string        `yaml:"group"`    // series, such as "order fresh" or "all"
+	Kind     stats.Kind    `yaml:"kind"`     // response or service; default response
+	Quantile float64       `yaml:"quantile"` // 0.5, 0.9, 0.99 or 0.999
+	Limit    time.Duration `yaml:"limit"`
+}
+
+// Validate refuses a gate that cannot be judged; the error begins with the field's name.
+func (g Gate) Validate() error {
+	switch {
+	case g.Group == "":
+		return errors.New("group: it is missing; name a latency series such as \"order fresh\"")
+	case g.Kind != "" && g.Kind != stats.Response && g.Kind != stats.Service:
+		return fmt.Errorf("kind: %q is neither response nor service", g.Kind)
+	case g.Quantile != 0.5 && g.Quantile != 0.9 && g.Quantile != 0.99 && g.Quantile != 0.999:
+		return fmt.Errorf("quantile: %g is none of 0.5, 0.9, 0.99, 0.999", g.Quantile)
+	case g.Limit <= 0:
+		return fmt.Errorf("limit: %v is no latency", g.Limit)
+	}
+	return nil
+}
+
+// JudgeGates compares summaries with limits. A gate fails when the whole 95 % interval lies above its limit, holds when the whole interval
+// lies within it, and is inconclusive in between or without the samples.
+func JudgeGates(gates []Gate, summaries []stats.Summary) (list []verdict.Gate) {
+	for _, g := range gates {
+		kind := cmp.Or(g.Kind, stats.Response)
+		var q stats.Quantile
+		v := verdict.Gate{Name: fmt.Sprintf("%s %s p%g", g.Group, kind, g.Quantile*100), Status: verdict.Inconclusive, Limit: g.Limit}
+		for _, s := range summaries {
+			at := slices.IndexFunc(s.Quantiles, func(q stats.Quantile) bool { return q.Q == g.Quantile })
+			if s.Group == g.Group && s.Kind == kind && at >= 0 {
+				q, v.Samples = s.Quantiles[at], s.Count
+				break
+			}
+		}
+		v.Value, v.Low, v.High = q.Value, q.Low, q.High
+		switch {
+		case !q.Known:
+			v.Why = fmt.Sprintf("%d samples are too few for this percentile", v.Samples)
+		case q.High <= g.Limit:
+			v.Status = verdict.Held
+		case q.Low > g.Limit:
+			v.Status = verdict.Violated
+		default:
+			v.Why = "the limit lies inside the interval: more samples would decide"
+		}
+		list = append(list, v)
+	}
+	return list
+}
+
+// JudgeLatency sets the gates of a run that JudgeRun has judged. If requests left late, the service did not get the
+// planned load, so no gate passes or fails.
+func JudgeLatency(gates []Gate, run *verdict.Run) {
+	run.Verdict.Gates = JudgeGates(gates, run.Latency)
+	if len(run.Late) > 0 {
+		run.Verdict.DistrustGates(run.Late[0])
+	}
+}

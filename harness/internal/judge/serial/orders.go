@@ -1,0 +1,296 @@
+package serial
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
+)
+
+// End is how a run of requests ended.
+type End struct {
+	// Order lists the requests of a serial run in the order in which they ran. Other requests did not run. A schedule has none.
+	Order   []int
+	Answers []Answer // by request
+	Rows    []Row
+
+	WorkOnly bool `json:",omitempty"` // the values in answers do not count, nor the new rows of a refused request
+	AnyOrder bool `json:",omitempty"` // all orders of the requests must leave the same rows
+}
+
+// Answer is what a request was answered.
+type Answer struct {
+	Status int // 0 for none
+	Values map[string]string
+	Busy   bool // the contract says that it tells the client to try again
+
+	Received int // the status that the service sent, if it differs from Status
+}
+
+// shown is the status that the service sent.
+func (a Answer) shown() int {
+	if a.Received != 0 {
+		return a.Received
+	}
+	return a.Status
+}
+
+// Row is a row that the requests have added or removed. A row with new values is both.
+type Row struct {
+	Table  string
+	ID     string // primary key; "" without one
+	Added  bool
+	Values map[string]string
+}
+
+// Refused says whether an answer tells the client to try again. Such a request may have lost against another one; then it must have left nothing.
+func (a Answer) Refused() bool {
+	return a.Busy || a.Status == 0 || a.Status >= 500 || slices.Contains([]int{409, 412, 423, 425, 429}, a.Status)
+}
+
+// IsSuccess says whether the request did what it was asked for.
+func (a Answer) IsSuccess() bool { return contract.Success(a.Status) }
+
+// Orders are the ends of serial runs.
+type Orders struct {
+	ends   []End
+	places map[string]*place
+}
+
+// place is a column of a table or a member of an answer.
+type place struct {
+	varies map[kind]bool   // between two runs of one order
+	fixed  map[string]bool // identities that two runs of one order share
+}
+
+// remembered is the number of runs of one order that are kept.
+const remembered = 6
+
+// Add adds the end of a serial run.
+func (o *Orders) Add(e End) {
+	if o.Runs(e.Order) == remembered {
+		oldest := slices.IndexFunc(o.ends, func(old End) bool { return slices.Equal(old.Order, e.Order) })
+		o.ends = slices.Delete(o.ends, oldest, oldest+1)
+	}
+	o.ends = append(o.ends, e)
+	o.places = map[string]*place{}
+	for i, a := range o.ends {
+		for _, b := range o.ends[:i] {
+			if slices.Equal(a.Order, b.Order) {
+				o.compare(a.byPlace(), b.byPlace())
+			}
+		}
+	}
+}
+
+// byPlace are the values in each place.
+func (e End) byPlace() map[string][]string {
+	out := map[string][]string{}
+	for _, row := range e.Rows {
+		if row.Added {
+			for column, value := range row.Values {
+				out[row.Table+"."+column] = append(out[row.Table+"."+column], value)
+			}
+		}
+	}
+	for request, answer := range e.Answers {
+		for member, value := range answer.Values {
+			name := answerPlace(request, member)
+			out[name] = append(out[name], value)
+		}
+	}
+	return out
+}
+
+func answerPlace(request int, member string) string {
+	return fmt.Sprintf("answer %d.%s", request+1, member)
+}
+
+func (o *Orders) compare(a, b map[string][]string) {
+	for name := range maps.Keys(a) {
+		p := o.places[name]
+		if p == nil {
+			p = &place{map[kind]bool{}, map[string]bool{}}
+			o.places[name] = p
+		}
+		for _, values := range [2][2][]string{{a[name], b[name]}, {b[name], a[name]}} {
+			for _, value := range values[0] {
+				switch k := kindOf(value); {
+				case value == Null:
+				case !slices.Contains(values[1], value):
+					p.varies[k] = true
+				case k == identity:
+					p.fixed[value] = true
+				}
+			}
+		}
+	}
+}
+
+// Left names the columns, and as answers.… the members of answers, that are not compared because short values differ there between two runs of one order. The rows were the same at the beginning.
+func (o *Orders) Left() (out []string) {
+	for _, name := range slices.Sorted(maps.Keys(o.places)) {
+		if o.places[name].varies[small] {
+			if table, member, _ := strings.Cut(name, "."); strings.HasPrefix(table, "answer ") {
+				name = "answers." + member
+			}
+			out = append(out, name)
+		}
+	}
+	return slices.Compact(out)
+}
+
+// FindVaryingRuns returns two serial runs of one order that ended differently although they began with the same rows. The service keeps something elsewhere.
+func (o *Orders) FindVaryingRuns() (one, other End, found bool) {
+	for i, a := range o.ends {
+		for _, b := range o.ends[:i] {
+			if slices.Equal(a.Order, b.Order) && !isomorphic(o.facts(a, a.Order), o.facts(b, b.Order)) {
+				return b, a, true
+			}
+		}
+	}
+	return End{}, End{}, false
+}
+
+// Match finds a serial run that ended as the requests of a schedule did. Requests that were refused may be missing in it.
+func (o *Orders) Match(e End) (order []int, found bool) {
+	for _, serial := range o.ends {
+		if e.without(serial.Order) && isomorphic(o.facts(e, serial.Order), o.facts(serial, serial.Order)) {
+			return serial.Order, true
+		}
+	}
+	return nil, false
+}
+
+// without says whether all requests that an order leaves out were refused.
+func (e End) without(order []int) bool {
+	for request, answer := range e.Answers {
+		if !slices.Contains(order, request) && !answer.Refused() {
+			return false
+		}
+	}
+	return true
+}
+
+// OrdersToCompare are the serial orders that a schedule has to be compared with: those of all requests, and those without some of the refused ones.
+func (e End) OrdersToCompare() (orders [][]int) {
+	var extend func(order []int)
+	extend = func(order []int) {
+		if e.without(order) {
+			orders = append(orders, slices.Clone(order))
+		}
+		for request := range e.Answers {
+			if !slices.Contains(order, request) {
+				extend(append(order, request))
+			}
+		}
+	}
+	extend(nil)
+	slices.SortStableFunc(orders, func(a, b []int) int { return len(b) - len(a) })
+	return orders
+}
+
+// Runs is the number of runs of an order so far.
+func (o *Orders) Runs(order []int) (n int) {
+	for _, e := range o.ends {
+		if slices.Equal(e.Order, order) {
+			n++
+		}
+	}
+	return n
+}
+
+// AllSucceed reports whether each request has succeeded in each serial run.
+func (o *Orders) AllSucceed() bool {
+	return !slices.ContainsFunc(o.ends, func(e End) bool {
+		return slices.ContainsFunc(e.Order, func(request int) bool { return !e.Answers[request].IsSuccess() })
+	})
+}
+
+// Refusal is an answer to a request that has succeeded in no serial run; 0 for others.
+func (o *Orders) Refusal(request int) (status int) {
+	for _, e := range o.ends {
+		switch {
+		case !slices.Contains(e.Order, request):
+		case e.Answers[request].IsSuccess():
+			return 0
+		default:
+			status = e.Answers[request].Status
+		}
+	}
+	return status
+}
+
+// facts are the rows and the answers to some of the requests. A row that was changed and changed back is none.
+func (o *Orders) facts(e End, requests []int) (out []fact) {
+	var removed []fact
+	for _, row := range e.Rows {
+		f := o.fact(row.Table, row.Table+".", row.Values, row.Added)
+		if row.Added {
+			out = append(out, f)
+		} else {
+			removed = append(removed, f)
+		}
+	}
+	for _, f := range removed {
+		same := slices.IndexFunc(out, func(g fact) bool { return f.label == g.label && len(g.values) == 0 })
+		if same >= 0 {
+			out = slices.Delete(out, same, same+1)
+			continue
+		}
+		f.label = "without " + f.label
+		out = append(out, f)
+	}
+	for _, request := range requests {
+		name := answerPlace(request, "")
+		out = append(out, o.fact(fmt.Sprint(name, e.Answers[request].Status), name, e.Answers[request].Values, true))
+	}
+	return out
+}
+
+// fact states the values of a row or an answer. generated says that some of them may have been generated in this run.
+func (o *Orders) fact(name, prefix string, values map[string]string, generated bool) fact {
+	var label strings.Builder
+	label.WriteString(name)
+	f := fact{}
+	for _, column := range slices.Sorted(maps.Keys(values)) {
+		value, k := values[column], kindOf(values[column])
+		p := o.places[prefix+column]
+		switch {
+		case value == Null || p == nil || !p.varies[k] || k == identity && (p.fixed[value] || !generated):
+			fmt.Fprintf(&label, "\n%s=%s", column, value)
+		case k == identity:
+			fmt.Fprintf(&label, "\n%s", column)
+			f.values = append(f.values, value)
+		default:
+			fmt.Fprintf(&label, "\n%s~", column)
+		}
+	}
+	f.label = label.String()
+	return f
+}
+
+// InOtherRows tells whether the rows that were there before have changed as in a serial order, but perhaps others of them: a request may take any free seat, or the
+// courier whose turn it is.
+func (o *Orders) InOtherRows(e End) bool {
+	changes := o.changes(e)
+	return slices.ContainsFunc(o.ends, func(serial End) bool { return e.without(serial.Order) && slices.Equal(changes, o.changes(serial)) })
+}
+
+// changes lists how values of rows have changed, without the rows.
+func (o *Orders) changes(e End) (list []string) {
+	s := o.state(e)
+	for at, after := range s.after {
+		before := s.before[at]
+		change := before + " became " + after
+		was, ok := o.amount(at.table, at.column, before)
+		if is, too := o.amount(at.table, at.column, after); ok && too {
+			change = fmt.Sprintf("%+.6f", is-was)
+		}
+		list = append(list, at.table+"."+at.column+" "+change)
+	}
+	slices.Sort(list)
+	return list
+}

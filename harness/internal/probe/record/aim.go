@@ -1,0 +1,119 @@
+package record
+
+import (
+	"maps"
+	"net/http"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/tidwall/gjson"
+
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/serial"
+)
+
+// Aim lists the ways to send a request at the resource of another one, from the state of that one: with its ids, and with
+// each of the credentials that were in use then. It returns nil if nothing can bring the two to one row.
+func (k *Kept) Aim(at *Kept) (ways []Request) {
+	aimed, shares, sameRow := k.Request, false, false
+	for _, table := range slices.Sorted(maps.Keys(k.oldRows())) {
+		own, theirs := k.oldRows()[table], at.oldRows()[table]
+		if shares = shares || len(theirs) > 0; len(theirs) > 0 {
+			aimed = aimed.replacing(own[0], theirs[0])
+			sameRow = sameRow || slices.ContainsFunc(own, func(id string) bool { return slices.Contains(theirs, id) })
+		}
+	}
+	segments, others := aimed.segments(), at.segments()
+	own, theirs := Request{Path: routePath(k.Route)}.segments(), Request{Path: routePath(at.Route)}.segments()
+	if len(own) == len(segments) && len(theirs) == len(others) {
+		for i := 1; i < min(len(own), len(theirs)) && (own[i] == theirs[i] || isParameter(own[i]) && isParameter(theirs[i])); i++ {
+			if isParameter(own[i]) {
+				aimed.Path, shares, sameRow = replaceSegment(aimed.Path, i, others[i]), true, true
+			}
+		}
+	}
+	if !shares || at.Route != k.Route && matches(at.Route, "", k.Method, aimed.segments()) && !matches(k.Route, "", k.Method, aimed.segments()) {
+		return nil // an id that is also a name in the path has led to the other route
+	}
+	values := serial.Values(at.Body, nil)
+	for member := range serial.Values(aimed.Body, nil) {
+		if other, found := values[member]; found && namesRow.MatchString(member) {
+			aimed.Body = withMember(aimed.Body, member, other)
+		}
+	}
+	if len(k.credentials()) == 0 {
+		if !sameRow && aimed.Path == k.Path && string(aimed.Body) == string(k.Body) {
+			return nil
+		}
+		return []Request{aimed}
+	}
+	for _, credentials := range slices.Concat(at.Senders, []http.Header{k.credentials()}) {
+		way := aimed
+		way.Header = aimed.Header.Clone()
+		maps.Copy(way.Header, credentials)
+		ways = append(ways, way)
+	}
+	return ways
+}
+
+var namesRow = regexp.MustCompile(`_id$|[a-z]Id$`)
+
+func routePath(route string) string { return route[strings.Index(route, " ")+1:] }
+
+func isParameter(segment string) bool { return strings.HasPrefix(segment, "{") }
+
+// oldRows has the ids of the rows that a request has updated or deleted, by table.
+func (k *Kept) oldRows() map[string][]string {
+	rows := map[string][]string{}
+	for _, c := range k.Changes {
+		if c.Old != nil && !c.Expires {
+			rows[c.TableName()] = append(rows[c.TableName()], idOf(c))
+		}
+	}
+	return rows
+}
+
+func idOf(c effect.Change) string {
+	if id := gjson.Parse(c.Row); id.Type == gjson.String {
+		return id.Str
+	}
+	return c.Row
+}
+
+// replacing returns the request with another id in its path, and in the members of its body that name a row.
+func (r Request) replacing(old, id string) Request {
+	for i, segment := range r.segments() {
+		if segment == old && old != "" {
+			r.Path = replaceSegment(r.Path, i, id)
+		}
+	}
+	for member, value := range serial.Values(r.Body, nil) {
+		if value == old && (namesRow.MatchString(member) || len(old) >= len("12345678")) {
+			r.Body = withMember(r.Body, member, id)
+		}
+	}
+	return r
+}
+
+func replaceSegment(path string, n int, value string) string {
+	path, query, hasQuery := strings.Cut(path, "?")
+	segments := strings.Split(path, "/")
+	if segments[n] = value; hasQuery {
+		return strings.Join(segments, "/") + "?" + query
+	}
+	return strings.Join(segments, "/")
+}
+
+// withMember gives a member of a JSON text another value of the same type.
+func withMember(body []byte, member, value string) []byte {
+	old := gjson.GetBytes(body, member)
+	if old.Index == 0 {
+		return body
+	}
+	if old.Type == gjson.String {
+		value = strconv.Quote(value)
+	}
+	return slices.Concat(body[:old.Index], []byte(value), body[old.Index+len(old.Raw):])
+}

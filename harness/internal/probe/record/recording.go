@@ -1,0 +1,332 @@
+package record
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/tidwall/gjson"
+
+	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/provider/webhook"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/userdata"
+)
+
+// The limits of a recording. docs/guides/api.md states them.
+const (
+	MostRequests = 300       // that are kept
+	mostBytes    = 512 << 20 // of their states together
+	mostShapes   = 20        // of one route, whose changes are looked at
+	mostHeard    = 100_000   // credentials that are remembered
+	mostGETs     = 300       // whose changes are looked at
+	triesOfShape = 3         // successes of one shape that change nothing, before it is taken to only read
+)
+
+// nestedAfter is how long a request may keep the others waiting. It may itself wait for one of them, such as its call
+// to a mock in the same process.
+const nestedAfter = 500 * time.Millisecond
+
+// Kept is a request that has succeeded, and has changed something.
+type Kept struct {
+	Request
+	Name    string // of its route; a further request of that route has a number after it
+	Route   string
+	State   *userdata.State // before it
+	Changes []effect.Change
+	Signer  webhook.Signer // zero unless it is shown to be signed
+	Senders []http.Header  // the credentials that were used nearest to it, its own first
+	Status  int            // of its answer
+
+	at int // its place among the requests with credentials
+}
+
+// Missed is a route of which no request was kept.
+type Missed struct {
+	Name, Why string
+	Reads     bool // it may not exist, so the verdict does not need it
+}
+
+// Recording is what a command has sent.
+type Recording struct {
+	Kept    []*Kept
+	Quiet   []*Kept // a success of each other route, GETs aside. It has shown no change, which may only be late
+	Missed  []Missed
+	Heard   int    // requests of any kind
+	Ended   error  // of the command; nil if it has succeeded
+	Refused string // names the servers of this machine from which the command was kept; "" for none
+	Full    string // the limit at which it has stopped keeping requests; "" for none
+}
+
+// stores are those of a testbed.
+type stores interface {
+	// watch saves their state. changes then returns what has changed since; wait gives a late write its time.
+	watch(ctx context.Context) (state *userdata.State, changes func(wait bool) []effect.Change, end func(), err error)
+}
+
+// recorder decides which requests are kept. One of them runs at a time.
+type recorder struct {
+	stores stores
+	turn   chan struct{} // holds a value during a request that may be kept
+
+	mu sync.Mutex // guards the following
+	Recording
+	names   Names
+	routes  map[string]*route
+	senders []http.Header // of each request that has any
+	bytes   int
+	gets    int             // that were looked at
+	ofGETs  map[string]bool // their marks together: all of them may renew a session, and one stands for the others
+	waiting time.Time       // since when the request of this turn waits for its answer; zero if it does not
+}
+
+// route is what was heard of one route.
+type route struct {
+	shapes map[string]int // how often each has succeeded
+	marks  map[string]bool
+	kept   int
+	isGET  bool
+	quiet  *Kept // see Recording
+	Missed
+}
+
+func newRecorder(s stores, names Names) *recorder {
+	return &recorder{stores: s, names: names, routes: map[string]*route{}, ofGETs: map[string]bool{}, turn: make(chan struct{}, 1)}
+}
+
+var changing = []string{http.MethodPost, http.MethodPut, http.MethodPatch, http.MethodDelete}
+
+func (r *recorder) locked(do func()) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	do()
+}
+
+// begin implements relay.begin.
+func (r *recorder) begin(ctx context.Context, req Request) (end func(int, []byte)) {
+	learn := func(_ int, answer []byte) { r.locked(func() { r.names.learn(answer) }) }
+	of, wanted := r.note(req)
+	if of == nil {
+		return learn
+	}
+	if !r.awaitTurn(ctx) {
+		r.locked(func() { of.miss("it was only called while another request was open", of.Why == "" || of.Reads) })
+		return learn
+	}
+	state, changes, release, err := (*userdata.State)(nil), (func(bool) []effect.Change)(nil), func() {}, error(nil)
+	if wanted() {
+		state, changes, release, err = r.stores.watch(context.WithoutCancel(ctx))
+	}
+	r.locked(func() { r.waiting = time.Now() })
+	return func(status int, answer []byte) {
+		r.locked(func() { r.waiting = time.Time{} })
+		defer func() { <-r.turn }()
+		defer release()
+		learn(status, answer)
+		switch {
+		case err != nil:
+			r.locked(func() { of.miss(err.Error(), false) })
+		case !contract.Success(status) && status/100 != 3:
+			r.locked(func() { of.refused(status) })
+		case state != nil:
+			changed := changes(false)
+			if len(changed) == 0 && !of.isGET {
+				changed = changes(true)
+			}
+			k := &Kept{Request: req, Route: of.Name, State: state, Changes: changed, Status: status}
+			r.locked(func() {
+				k.at = len(r.senders) - 1
+				r.keep(of, k)
+			})
+		}
+	}
+}
+
+// note returns the route of a request that may change something; nil for any other. wanted says whether it may be kept.
+func (r *recorder) note(req Request) (of *route, wanted func() bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.Heard++; len(req.credentials()) > 0 && len(r.senders) < mostHeard {
+		r.senders = append(r.senders, req.credentials())
+	}
+	isGET := req.Method == http.MethodGet
+	if !slices.Contains(changing, req.Method) && (!isGET || r.gets > mostGETs) {
+		return nil, nil
+	}
+	name := r.names.of(req)
+	if r.routes[name] == nil {
+		r.routes[name] = &route{shapes: map[string]int{}, marks: map[string]bool{}, isGET: isGET, Missed: Missed{Name: name}}
+	}
+	if of = r.routes[name]; isGET { // few of them change something, so one success decides
+		of.marks = r.ofGETs
+		if len(of.shapes) > 0 {
+			return nil, nil
+		}
+		if r.gets++; r.gets > mostGETs {
+			r.Missed = append(r.Missed, Missed{Name: "further GETs", Why: fmt.Sprintf("only the first %d are looked at", mostGETs), Reads: true})
+			return nil, nil
+		}
+	}
+	return of, func() bool {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		tries, known := of.shapes[req.shape()]
+		switch {
+		case len(req.Body) > largestBody:
+			of.miss("its requests have more than 1 MiB", false)
+		case r.Full != "":
+			of.miss(r.Full, false)
+		default:
+			return tries < triesOfShape && (known || len(of.shapes) < mostShapes)
+		}
+		return false
+	}
+}
+
+// awaitTurn reports false if the request must pass without one.
+func (r *recorder) awaitTurn(ctx context.Context) bool {
+	look := time.NewTicker(nestedAfter / 5)
+	defer look.Stop()
+	for isNested := false; !isNested; {
+		select {
+		case r.turn <- struct{}{}:
+			return true
+		case <-ctx.Done():
+			return false
+		case <-look.C:
+			r.locked(func() { isNested = !r.waiting.IsZero() && time.Since(r.waiting) > nestedAfter })
+		}
+	}
+	return false
+}
+
+func (of *route) miss(why string, reads bool) { of.Why, of.Reads = why, reads }
+
+func (of *route) refused(status int) {
+	if unknown := status == http.StatusNotFound || status == http.StatusMethodNotAllowed; len(of.shapes) == 0 && (of.Why == "" || !unknown) {
+		of.miss("no request succeeded; one was "+contract.Answered(status), unknown)
+	}
+}
+
+// keep keeps a success if it has changed a table or a column that the other requests of its route have not.
+func (r *recorder) keep(of *route, k *Kept) {
+	if of.shapes[k.shape()]++; len(k.Changes) == 0 {
+		if of.quiet == nil || k.Status == http.StatusAccepted {
+			of.quiet = k
+		}
+		return
+	}
+	marks := marksOf(k.Changes)
+	if of.shapes[k.shape()] = triesOfShape; !slices.ContainsFunc(marks, func(m string) bool { return !of.marks[m] }) {
+		return
+	}
+	if !r.hasRoom(of, k) {
+		return
+	}
+	for _, m := range marks {
+		of.marks[m] = true
+	}
+	if k.Name, of.kept = of.Name, of.kept+1; of.kept > 1 {
+		k.Name += fmt.Sprintf(" #%d", of.kept)
+	}
+	r.Kept = append(r.Kept, k)
+}
+
+// hasRoom counts a request towards the limits.
+func (r *recorder) hasRoom(of *route, k *Kept) bool {
+	switch r.bytes += k.State.Size; {
+	case len(r.Kept)+len(r.Quiet) == MostRequests:
+		r.Full = fmt.Sprintf("the recording has reached its limit of %d requests; record a part of the tests", MostRequests)
+	case r.bytes > mostBytes:
+		r.Full = fmt.Sprintf("the recording has reached its limit of %d MiB of data; start it with less", mostBytes>>20)
+	}
+	if r.Full != "" {
+		of.miss(r.Full, false)
+	}
+	return r.Full == ""
+}
+
+// marksOf names the tables that got rows, the columns that were updated, and all its tables together: a request that
+// writes fewer of them takes other statements too. What expires counts only by itself.
+func marksOf(changes []effect.Change) (marks []string) {
+	lasts := slices.ContainsFunc(changes, func(c effect.Change) bool { return !c.Expires })
+	tables := map[string]bool{}
+	for _, c := range changes {
+		switch {
+		case c.Expires && lasts:
+			continue
+		case c.Old == nil || c.New == nil || c.Store.HoldsKeys():
+			marks = append(marks, fmt.Sprint(c.TableName(), c.New == nil))
+		default:
+			old := gjson.ParseBytes(c.Old).Map()
+			for column, value := range gjson.ParseBytes(c.New).Map() {
+				if value.Raw != old[column].Raw {
+					marks = append(marks, c.TableName()+"."+column)
+				}
+			}
+		}
+		tables[c.TableName()] = true
+	}
+	return append(marks, strings.Join(slices.Sorted(maps.Keys(tables)), " "))
+}
+
+// result adds the routes without a request.
+func (r *recorder) result() Recording {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, name := range slices.Sorted(maps.Keys(r.routes)) {
+		if of := r.routes[name]; of.kept == 0 && of.quiet != nil && !of.isGET && r.hasRoom(of, of.quiet) {
+			of.quiet.Name, of.kept, r.Quiet = name, 1, append(r.Quiet, of.quiet)
+		}
+	}
+	out := r.Recording
+	for _, k := range slices.Concat(out.Kept, out.Quiet) {
+		k.Senders = r.sendersNear(k)
+	}
+	for _, name := range r.names.Documented {
+		if of := r.routes[name]; of == nil {
+			out.Missed = append(out.Missed, Missed{Name: name, Why: "the command never calls it"})
+		} else if len(of.shapes) == 0 {
+			of.Reads = false // it exists
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(r.routes)) {
+		if of := r.routes[name]; of.kept == 0 && !of.isGET && !r.isWrongCall(of) {
+			out.Missed = append(out.Missed, of.Missed)
+		}
+	}
+	return out
+}
+
+// isWrongCall reports whether a path that was not found is only a known route with an id that does not exist.
+func (r *recorder) isWrongCall(of *route) bool {
+	method, path, _ := strings.Cut(of.Name, " ")
+	return of.Reads && slices.ContainsFunc(slices.Concat(r.Kept, r.Quiet), func(k *Kept) bool {
+		return matches(k.Route, "", method, Request{Path: path}.segments())
+	})
+}
+
+// sendersNear lists the users that may exist in the state of a request. A test may use one only after that request.
+func (r *recorder) sendersNear(k *Kept) (near []http.Header) {
+	const mostSenders, farthest = 8, 200
+	add := func(h http.Header) {
+		same := func(known http.Header) bool { return maps.EqualFunc(known, h, slices.Equal) }
+		if len(h) > 0 && len(near) < mostSenders && !slices.ContainsFunc(near, same) {
+			near = append(near, h)
+		}
+	}
+	add(k.credentials())
+	for distance := range farthest {
+		for _, at := range []int{k.at - distance, k.at + distance} {
+			if at >= 0 && at < len(r.senders) {
+				add(r.senders[at])
+			}
+		}
+	}
+	return near
+}

@@ -1,0 +1,55 @@
+// Package record runs a project's own tests, and keeps a successful request of each route that changes something,
+// with the state of the stores before it.
+package record
+
+import (
+	"maps"
+	"net/http"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/idemstorm/idemstorm/harness/internal/judge/serial"
+)
+
+// Request is one that was heard. Its path has the query.
+type Request struct {
+	Method, Path string
+	Header       http.Header
+	Body         []byte
+}
+
+func (r Request) segments() []string {
+	path, _, _ := strings.Cut(r.Path, "?")
+	return strings.Split(strings.TrimSuffix(path, "/"), "/")
+}
+
+// shape is equal for requests that differ only in values with digits, such as ids and amounts. A further request of a
+// route may take other statements only if its shape differs.
+func (r Request) shape() string {
+	var parts []string
+	values := serial.Values(r.Body, nil)
+	for _, name := range slices.Sorted(maps.Keys(values)) {
+		parts = append(parts, name+"="+withDigit.ReplaceAllString(values[name], ""))
+	}
+	_, query, _ := strings.Cut(r.Path, "?")
+	for _, name := range slices.Sorted(maps.Keys(r.Header)) {
+		parts = append(parts, name+"="+withDigit.ReplaceAllString(r.Header.Get(name), ""))
+	}
+	return strings.Join(parts, "\n") + withDigit.ReplaceAllString(query, "")
+}
+
+var withDigit = regexp.MustCompile(`[\w-]*\d[\w-]*`)
+
+// credentialHeaders say who sends a request.
+var credentialHeaders = regexp.MustCompile(`(?i)^(authorization|cookie)$|api-?key|token|user|tenant`)
+
+func (r Request) credentials() http.Header {
+	h := http.Header{}
+	for name, values := range r.Header {
+		if credentialHeaders.MatchString(name) {
+			h[name] = values
+		}
+	}
+	return h
+}

@@ -1,0 +1,174 @@
+package launch
+
+import (
+	"context"
+	"fmt"
+	"os/exec"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/internal/base/linger"
+	"github.com/idemstorm/idemstorm/harness/internal/base/loopback"
+	"github.com/idemstorm/idemstorm/harness/internal/base/process"
+)
+
+// site is the network in which a child runs, each time that it is started.
+type site interface {
+	port() int // that the child is told
+	start(*exec.Cmd) error
+	// findPort is called after each patience in which the child has not become ready. Its error ends the wait.
+	findPort(context.Context, *process.Process) error
+	patience() time.Duration
+	close()
+}
+
+// Child is a process that this program starts. It may be ended, and started again at the same URL.
+type Child struct {
+	spec Spec
+	open func(port int) (site, error) // makes a port of this machine lead to the child
+
+	starting sync.Mutex // held while the process is started
+	site     site
+
+	mu     sync.Mutex // guards what follows
+	proc   *process.Process
+	addr   string // host:port, fixed by the first start
+	starts int
+}
+
+func newChild(s Spec, open func(port int) (site, error)) *Child { return &Child{spec: s, open: open} }
+
+// portAttempts is the number of ports that a first start tries, because another process may take a free port first.
+const portAttempts = 3
+
+// Start implements Process.
+func (c *Child) Start(ctx context.Context) (err error) {
+	c.starting.Lock()
+	defer c.starting.Unlock()
+	if c.Running() {
+		return nil
+	}
+	if err := linger.Overdue(ctx); err != nil {
+		return err
+	}
+	ctx, end := linger.Limited(ctx)
+	defer end()
+	if c.site != nil {
+		return c.startProcess(ctx)
+	}
+	for range portAttempts {
+		if err = c.openSite(); err == nil {
+			err = c.startProcess(ctx)
+		}
+		if err == nil || !strings.Contains(strings.ToLower(err.Error()), "address already in use") {
+			return err
+		}
+	}
+	return fmt.Errorf("%w; if the command names a port, write {{port}} instead; %w", err, ErrFixedPort)
+}
+
+func (c *Child) openSite() error {
+	port, err := loopback.FreePort()
+	if err != nil {
+		return fmt.Errorf("replica %d: %w", c.spec.Number, err)
+	}
+	if c.site != nil {
+		c.site.close()
+	}
+	c.site, err = c.open(port)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.addr = loopback.Addr(port)
+	return err
+}
+
+func (c *Child) startProcess(ctx context.Context) error {
+	program, err := c.spec.Command(c.site.port())
+	if err != nil {
+		return err
+	}
+	program.Start = c.site.start
+	lastLine := process.LastLineOf(program.Log)
+	proc, err := process.Start(program)
+	if err != nil {
+		return fmt.Errorf("%s.command: %w; check the program's name and start.dir", c.spec.Field, err)
+	}
+	c.mu.Lock()
+	c.proc = proc
+	c.starts++
+	c.mu.Unlock()
+	if c.spec.Ready == ReadyAtOnce {
+		return nil
+	}
+	defer process.Wait{For: "the start of " + c.spec.Label, LastLine: lastLine}.Begin(ctx)()
+	if err = c.awaitReady(ctx, proc, program.Log); err != nil {
+		_ = proc.Kill() // the first error says more
+		return fmt.Errorf("%s.command: %w", c.spec.Field, err)
+	}
+	return nil
+}
+
+// URL implements Process.
+func (c *Child) URL() string { return "http://" + c.address() }
+
+func (c *Child) address() string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.addr
+}
+
+// Current is the operating system's process of the last start; nil before the first.
+func (c *Child) Current() *process.Process {
+	if c == nil {
+		return nil
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.proc
+}
+
+// Restarted says whether the process was started more than once.
+func (c *Child) Restarted() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.starts > 1
+}
+
+// Running says whether the process was started and has not ended.
+func (c *Child) Running() bool {
+	p := c.Current()
+	if p == nil {
+		return false
+	}
+	_, ended := p.ExitStatus()
+	return !ended
+}
+
+// stopWithin is the grace of the stop signal before SIGKILL.
+const stopWithin = 5 * time.Second
+
+// Stop asks the process to end, and kills it if it does not. It does nothing if the process does not run.
+func (c *Child) Stop(ctx context.Context) error {
+	p := c.Current()
+	if p == nil {
+		return nil
+	}
+	return p.StopBy(ctx, c.spec.Stop, stopWithin)
+}
+
+// Kill ends the process at once, and waits for that. It does nothing if the process does not run.
+func (c *Child) Kill() error { return c.signal((*process.Process).Kill) }
+
+// Pause suspends the process, and returns when it stands still.
+func (c *Child) Pause() error { return c.signal((*process.Process).Pause) }
+
+// Resume continues a paused process.
+func (c *Child) Resume() error { return c.signal((*process.Process).Resume) }
+
+func (c *Child) signal(send func(*process.Process) error) error {
+	if p := c.Current(); p != nil {
+		return send(p)
+	}
+	return nil
+}

@@ -1,0 +1,89 @@
+package launch
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/internal/base/process"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/seal"
+)
+
+// readyWithin bounds one start. Large frameworks take long on a busy machine.
+const readyWithin = 2 * time.Minute
+
+func (c *Child) awaitReady(ctx context.Context, proc *process.Process, log string) error {
+	ctx, cancel := context.WithTimeout(ctx, readyWithin)
+	defer cancel()
+	if c.spec.Readiness != nil && c.spec.Readiness() != nil {
+		return c.await(ctx, c.spec.Readiness(), proc, log)
+	}
+	for s := c.spec; ; {
+		soon, stop := context.WithTimeout(ctx, c.site.patience())
+		err := process.Poll(soon, proc.Exited(), func() bool { return c.answers(ctx) })
+		if stop(); err == nil {
+			return nil
+		}
+		if errors.Is(err, process.ErrExited) || ctx.Err() != nil {
+			return fmt.Errorf("replica %d: %w: nothing answered %s on port %d, which it got as %s; %s",
+				s.Number, err, s.Ready, c.site.port(), s.PortEnv, process.End(log))
+		}
+		if err := c.site.findPort(ctx, proc); err != nil {
+			return err
+		}
+	}
+}
+
+func (c *Child) await(ctx context.Context, r Readiness, proc *process.Process, log string) error {
+	for wasHopeless := false; ; {
+		soon, stop := context.WithTimeout(ctx, portWithin/2)
+		err := process.Poll(soon, proc.Exited(), r.Ready)
+		if stop(); err == nil {
+			return nil
+		}
+		why, hopeless := r.Missing()
+		if errors.Is(err, process.ErrExited) {
+			return fmt.Errorf("replica %d: %w; %s", c.spec.Number, err, process.End(log))
+		}
+		if hopeless && wasHopeless || ctx.Err() != nil {
+			return fmt.Errorf("replica %d: %w: %s; %s", c.spec.Number, process.ErrNotReady, why, process.End(log))
+		}
+		wasHopeless = hopeless
+	}
+}
+
+func (c *Child) answers(ctx context.Context) bool {
+	switch c.spec.Ready {
+	case ReadyByPort:
+		conn, err := seal.DialContext(ctx, "tcp", c.address())
+		return err == nil && conn.Close() == nil
+	case ReadyByAnswer:
+		return Answers(ctx, c.URL())
+	}
+	return statusOf(ctx, seal.Client, c.URL()+c.spec.Ready)/100 == 2
+}
+
+// Answers reports whether a server handles requests. It need not have a page at its base URL.
+func Answers(ctx context.Context, base string) bool {
+	client := *seal.Client
+	client.CheckRedirect = contract.NoRedirects
+	status := statusOf(ctx, &client, base+"/")
+	return status != 0 && status != http.StatusServiceUnavailable
+}
+
+// statusOf is that of the answer to a GET; 0 for none.
+func statusOf(ctx context.Context, client *http.Client, url string) int {
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
+	if err != nil {
+		return 0
+	}
+	resp, err := client.Do(req)
+	if err != nil {
+		return 0
+	}
+	resp.Body.Close()
+	return resp.StatusCode
+}

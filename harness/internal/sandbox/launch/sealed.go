@@ -1,0 +1,101 @@
+package launch
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os/exec"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/internal/base/loopback"
+	"github.com/idemstorm/idemstorm/harness/internal/base/process"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/netwatch"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/seal"
+)
+
+// Sealed starts each child process in a network of its own. So all replicas may listen on the same port.
+type Sealed struct {
+	Network *seal.Network
+	Watch   *netwatch.Watch // of the network
+
+	portWithin time.Duration // 0 is the constant of that name
+}
+
+// Prepare implements Launcher.
+func (l *Sealed) Prepare(s Spec) Process {
+	if s.Role == seal.Store {
+		return Command{Watch: l.Watch, View: l.Network.View}.Prepare(s)
+	}
+	if s.Found == nil {
+		s.Found = new(atomic.Int64)
+	}
+	return newChild(s, func(port int) (site, error) {
+		here := &enclosure{launcher: l, spec: s, given: port}
+		if s.Role == seal.Server {
+			here.given = cmp.Or(int(s.Found.Load()), s.Port, port)
+		}
+		var err error
+		if here.space, err = l.Network.Open(s.Process, here.given); err != nil {
+			return nil, fmt.Errorf("seal %s: %w", s.Label, err)
+		}
+		if err := here.space.Publish(loopback.Addr(port)); err != nil {
+			here.close()
+			return nil, err
+		}
+		l.Watch.Own(loopback.Addr(port))
+		return here, nil
+	})
+}
+
+// Run implements Launcher.
+func (l *Sealed) Run(who seal.Process, port int, cmd *exec.Cmd) error {
+	space, err := l.Network.Open(who, port)
+	if err != nil {
+		return fmt.Errorf("seal it: %w", err)
+	}
+	defer space.Close()
+	return process.RunWith(cmd, space.Start)
+}
+
+// enclosure is the site of a sealed process.
+type enclosure struct {
+	launcher *Sealed
+	spec     Spec
+	space    *seal.Space
+	given    int
+	others   time.Time // since when only other ports are open
+}
+
+func (e *enclosure) port() int                 { return e.given }
+func (e *enclosure) start(cmd *exec.Cmd) error { return e.space.Start(cmd) }
+func (e *enclosure) patience() time.Duration   { return lookForPortEvery }
+func (e *enclosure) close()                    { e.space.Close() }
+
+const lookForPortEvery = 100 * time.Millisecond
+
+// findPort sends the requests to the port that the process has opened in place of the given one. It waits first: a port
+// for metrics or for a helper may be open long before the one for requests.
+func (e *enclosure) findPort(ctx context.Context, _ *process.Process) error {
+	ports := e.space.Ports()
+	if len(ports) == 0 || slices.Contains(ports, e.space.Port()) {
+		e.others = time.Time{}
+		return nil
+	}
+	if e.others.IsZero() {
+		e.others = time.Now()
+	}
+	if time.Since(e.others) < cmp.Or(e.launcher.portWithin, portWithin) {
+		return nil
+	}
+	switch ports = slices.DeleteFunc(ports, func(port int) bool { return !e.space.Accepts(ctx, port) }); {
+	case len(ports) == 1:
+		e.space.SetPort(ports[0])
+		e.spec.Found.Store(int64(ports[0]))
+	case len(ports) > 1:
+		return fmt.Errorf("the server listens on the ports %v, and not on port %d, which it got as %s; "+
+			"write the one for requests as start.port, or in the URL of a curl line", ports, e.given, e.spec.PortEnv)
+	}
+	return nil
+}

@@ -1,0 +1,29 @@
+package seal
+
+import (
+	"github.com/prometheus/procfs"
+	"golang.org/x/sys/unix"
+
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/view"
+)
+
+// IsBusy says whether a process group is at work.
+func IsBusy(group int) bool { return isBusy(group, 0) }
+
+// isBusy says whether a thread of a process group runs, or waits for a processor, a disk or the view.
+// It leaves one process out.
+func isBusy(group, except int) bool {
+	all, _ := procfs.AllProcs() // the errors mean that a process has ended
+	for _, p := range all {
+		if of, _ := unix.Getpgid(p.PID); of != group || p.PID == except {
+			continue
+		}
+		threads, _ := procfs.AllThreads(p.PID)
+		for _, thread := range threads {
+			if stat, err := thread.Stat(); err == nil && (stat.State == "R" || stat.State == "D" || view.Holds(thread.PID)) {
+				return true
+			}
+		}
+	}
+	return false
+}

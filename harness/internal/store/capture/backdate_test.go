@@ -1,0 +1,92 @@
+//go:build live
+
+package capture_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/tidwall/gjson"
+
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+)
+
+// leaseOf takes all times of a new row for a lease. They must lie in the hour from 12:00, or be seconds that end in 7200.
+func leaseOf(c effect.Change) effect.Lease {
+	lease, back := effect.Lease{Table: c.Table}, strings.NewReplacer("12:", "11:", "7200", "3600")
+	gjson.ParseBytes(c.New).ForEach(func(column, value gjson.Result) bool {
+		if earlier := back.Replace(value.Raw); earlier != value.Raw {
+			lease.Times = append(lease.Times, effect.LeaseTime{Column: column.Str, Is: value.Raw, Earlier: earlier})
+		}
+		return true
+	})
+	return lease
+}
+
+// expectBackdated sets back the times of a new row, and then lets the service touch that row.
+func expectBackdated(t *testing.T, r recorder, times int, touch func()) {
+	t.Helper()
+	lease := leaseOf(r.read()[0])
+	check(t, r.Backdate(t.Context(), lease))
+	touch()
+	changes := r.read()
+	for _, c := range changes {
+		if c.Table != lease.Table || c.Row != "1" {
+			t.Errorf("another row has changed: %+v", c)
+		}
+	}
+	for _, time := range lease.Times {
+		if got := gjson.GetBytes(changes[len(changes)-1].New, time.Column).Raw; got != time.Earlier {
+			t.Errorf("%s is %s, want %s", time.Column, got, time.Earlier)
+		}
+	}
+	if len(lease.Times) != times {
+		t.Errorf("the row has these times: %v", lease.Times)
+	}
+}
+
+func TestALeaseIsSetBackInEachKindOfColumn(t *testing.T) {
+	inSQL(t, func(t *testing.T, db session, o setup, kind effect.Store) {
+		if o.ReadOnly {
+			db.do(`CREATE TABLE jobs (id int PRIMARY KEY, seconds bigint)`)
+			r := record(t, o)
+			db.do(`INSERT INTO jobs VALUES (1, 1900007200)`)
+			check(t, r.Backdate(t.Context(), leaseOf(r.read()[0])))
+			r.expect()
+			return
+		}
+		types, zone := "zoned timestamptz, plain timestamp", "SET timezone = 'UTC'"
+		if kind == effect.MySQL {
+			types, zone = "zoned timestamp(6) NULL, plain datetime(6)", "SET time_zone = '+00:00'"
+		}
+		db.do(zone)
+		db.do(`CREATE TABLE jobs (id int PRIMARY KEY, ` + types + `, written varchar(40), seconds bigint, tries int)`)
+		r := record(t, o)
+		const at = `'2030-01-02 12:30:00.25', `
+		db.do(`INSERT INTO jobs VALUES (1, ` + at + at + at + `1900007200, 0), (2, ` + at + at + at + `1900007201, 0)`)
+		expectBackdated(t, r, 4, func() { db.do(`UPDATE jobs SET tries = 1 WHERE id = 1`) })
+	})
+}
+
+func TestSettingALeaseBackRunsNoTriggerOfTheService(t *testing.T) {
+	inSQL(t, func(t *testing.T, db session, o setup, kind effect.Store) {
+		db.do(`CREATE TABLE jobs (id int PRIMARY KEY, seconds bigint)`)
+		db.do(`CREATE TABLE history (id int)`)
+		trigger := `INSERT INTO history VALUES (1)`
+		if kind == effect.Postgres {
+			db.do(`CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN ` + trigger + `; RETURN NULL; END'`)
+			trigger = `EXECUTE FUNCTION note()`
+		}
+		db.do(`CREATE TRIGGER noted AFTER UPDATE ON jobs FOR EACH ROW ` + trigger)
+		r := record(t, o)
+		db.do(`INSERT INTO jobs VALUES (1, 1900007200)`)
+		if err := r.Backdate(t.Context(), leaseOf(r.read()[0])); (err != nil) != (kind == effect.MySQL && !o.ReadOnly) {
+			t.Errorf("the error is %v", err)
+		}
+		for _, c := range r.read() {
+			if c.Table != "jobs" {
+				t.Errorf("the trigger has written %+v", c)
+			}
+		}
+	})
+}

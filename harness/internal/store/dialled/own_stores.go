@@ -1,0 +1,81 @@
+package dialled
+
+import (
+	"cmp"
+	"net"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+
+	"github.com/idemstorm/idemstorm/harness/internal/store"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
+	"github.com/idemstorm/idemstorm/harness/internal/target/peer"
+	"github.com/idemstorm/idemstorm/harness/internal/target/project"
+)
+
+// OwnStore is a server of the developer, as the settings of the project name it.
+type OwnStore struct {
+	Driver store.Driver
+	Login  project.Address // with the address that the service dials
+	Here   string          // its address on this machine; "" if it has none
+}
+
+// forTests matches the variables of databases that test suites and migration tools fill and empty.
+var forTests = regexp.MustCompile(`(?i)(^|_)(test|testing|e2e|shadow)(_|$)`)
+
+// OwnStores lists the servers whose data can be copied for a target: one of each kind that it uses, or each one of a
+// kind with store.Driver.EachAddress. It connects to nothing.
+func (d *Directory) OwnStores(t target.Target) (list []OwnStore) {
+	for _, driver := range d.drivers {
+		if driver.Data.Export == nil {
+			continue
+		}
+		seen := map[string]bool{}
+		for _, a := range d.ownLogins(t, driver) {
+			if server := d.Server(a.Addr); !seen[server] && (driver.EachAddress || len(seen) == 0) {
+				seen[server], list = true, append(list, OwnStore{driver, a, d.here(a.Addr)})
+			}
+		}
+	}
+	return list
+}
+
+// ownLogins begins with that of the main database.
+func (d *Directory) ownLogins(t target.Target, driver store.Driver) []project.Address {
+	all := d.Logins(driver.Title)
+	main := cmp.Or(t.DatabaseName(driver.Name), MainDatabase(all, t.Start.DatabaseEnv))
+	logins := slices.DeleteFunc(all, func(a project.Address) bool {
+		overridden := a.Name != "" && a.Value != d.project.Lookup(a.Name)
+		used := t.Starts(driver.Name) || a.Name == t.Start.DatabaseEnv
+		return a.Other || overridden || !used || a.In(t.Allow) || forTests.MatchString(a.Name)
+	})
+	ofImage := func(a project.Address) bool { return a.Name == "" }
+	if named := slices.DeleteFunc(slices.Clone(logins), ofImage); len(named) > 0 {
+		logins = named
+	}
+	usual := net.JoinHostPort("localhost", strconv.Itoa(driver.Ports[0])) // clients dial it without any setting
+	if _, s, _ := t.StoreAt(usual); len(logins) == 0 && s.Kind == driver.Name && !driver.SQL {
+		return []project.Address{{Variable: peer.Variable{Addr: usual, Source: filepath.Base(t.File())}}}
+	}
+	rank := func(a project.Address) int {
+		here := d.here(a.Addr) != ""
+		return slices.Index([]bool{here && a.Name == t.Start.DatabaseEnv, here && main != "" && a.Database == main, here, true}, true)
+	}
+	slices.SortStableFunc(logins, func(a, b project.Address) int { return rank(a) - rank(b) })
+	return logins
+}
+
+// here resolves no name. A service of the Compose file is at the port that it publishes.
+func (d *Directory) here(addr string) string {
+	if host, _ := split(addr); host == "localhost" || filepath.IsAbs(addr) {
+		return addr
+	}
+	s, inside := d.service(addr)
+	for _, mapped := range s.Ports {
+		if mapped.Inside == inside && mapped.Published != 0 {
+			return net.JoinHostPort("localhost", strconv.Itoa(mapped.Published))
+		}
+	}
+	return ""
+}

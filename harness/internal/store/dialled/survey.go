@@ -1,0 +1,262 @@
+package dialled
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/internal/provider/aws"
+	"github.com/idemstorm/idemstorm/harness/internal/store"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
+	"github.com/idemstorm/idemstorm/harness/internal/target/peer"
+	"github.com/idemstorm/idemstorm/harness/internal/target/project"
+)
+
+// Survey finds the stores and the processes of a service. It asks the installed servers for their versions, and runs
+// nothing of the project. unguarded says why a command could do harm: then it is only proposed, since the user has not
+// asked for it.
+func (d *Directory) Survey(ctx context.Context, r target.Stated, unguarded func(command []string) string) target.Survey {
+	plan := d.project.Plan(r.Command, r.Port)
+	doubt := func(p *project.Process) {
+		if p != nil && p.Doubt == "" {
+			if p.Doubt = cmp.Or(unguarded(p.Command), unguarded(r.Command)); r.Unsealed {
+				p.Doubt = "the service is not sealed"
+			}
+		}
+	}
+	doubt(plan.Migration)
+	for i := range plan.Companions {
+		doubt(&plan.Companions[i])
+	}
+	s := survey{Stores: map[string]target.Store{}, Port: plan.Port, Companions: plan.Companions, Lines: slices.Clone(d.project.Problems)}
+	if len(plan.Service.Env) > 0 {
+		s.Compose = plan.Service.Name
+		s.say("The service gets the variables of %s in %s.", s.Compose, d.project.ComposeFile)
+	}
+	for _, other := range d.project.Services {
+		serves := slices.ContainsFunc(other.Ports, func(p project.Port) bool { return p.Published == r.Port && r.Port != 0 })
+		if serves && other.Folder != "" && !other.Own && plan.Service.Name == "" {
+			s.say("The variables of %s in %s are left out, because it is built from %s. If it is your service, run Idemstorm there.",
+				other.Name, d.project.ComposeFile, other.Folder)
+		}
+	}
+	unusedSQL := d.named(peer.MySQL)
+	if r.MySQL || d.prefersMySQL() {
+		unusedSQL = d.named(peer.PostgreSQL)
+	}
+	for _, kind := range d.kinds() {
+		if kind != unusedSQL {
+			d.surveyStore(ctx, &s, kind, r)
+		}
+	}
+	d.surveyUnknown(&s, r)
+	d.surveyQueues(&s, r)
+	if !r.HasTables && !r.MySQL && !r.Unsealed && unguarded(r.Command) == "" {
+		d.surveyFile(&s)
+	}
+	if m := plan.Migration; m != nil && !r.HasTables && !r.Migrates {
+		s.Migration = m
+		s.sayProcess(*m, "creates the tables")
+	} else if m != nil && !project.Migrates(*m) {
+		s.Companions = append(s.Companions, *m) // it has a doubt, so it is only named
+	}
+	for _, c := range s.Companions {
+		s.sayProcess(c, "runs beside the service")
+	}
+	return target.Survey(s)
+}
+
+// surveyFile lets a service keep a DATABASE_URL that names a file.
+func (d *Directory) surveyFile(s *survey) {
+	for _, driver := range d.drivers {
+		if !driver.InFiles {
+			continue
+		}
+		if path := driver.FileIn(d.project.Lookup("DATABASE_URL")); path != "" {
+			if path = filepath.Clean(path); filepath.IsLocal(path) {
+				path = "./" + path
+			}
+			s.Stores[path] = target.Store{Kind: driver.Name}
+			s.say("The service keeps its DATABASE_URL, and gets a copy of %s.", path)
+		}
+	}
+}
+
+type survey target.Survey
+
+func (s *survey) say(format string, args ...any) {
+	if line := fmt.Sprintf(format, args...); !slices.Contains(s.Lines, line) {
+		s.Lines = append(s.Lines, line)
+	}
+}
+
+func (s *survey) sayProcess(p project.Process, does string) {
+	if p.Command == nil {
+		s.say("%s in %s is not run: %s.", p.Name, p.Source, p.Doubt)
+	} else if p.Doubt != "" {
+		s.say("%s in %s is not run: %s. If the service needs it, remove its # in the target file.", p.Name, p.Source, p.Doubt)
+	} else {
+		s.say("%s in %s %s: %s", p.Name, p.Source, does, strings.TrimPrefix(strings.Join(p.Command, " "), "sh -c "))
+	}
+}
+
+// kinds are those that a URL or an image names.
+func (d *Directory) kinds() (kinds []Kind) {
+	for _, a := range d.addresses {
+		if kind := d.silent[a.Addr]; !a.Other && !slices.Contains(kinds, kind) {
+			kinds = append(kinds, kind)
+		}
+	}
+	for _, s := range d.project.Services {
+		if _, kind := d.listens(s); !s.Optional && !slices.Contains(kinds, kind) {
+			kinds = append(kinds, kind)
+		}
+	}
+	return slices.DeleteFunc(kinds, func(kind Kind) bool { return kind.Title == "" })
+}
+
+// prefersMySQL is true if the strongest source with an SQL database names MySQL. The shell may be that of another project.
+func (d *Directory) prefersMySQL() bool {
+	strength := func(title string) (most int) {
+		for _, a := range d.Logins(title) {
+			switch {
+			case a.Other:
+			case a.Name == "DATABASE_URL" && a.Value == d.project.Lookup(a.Name):
+				most = max(most, 4)
+			case a.Source == project.Environment:
+				most = max(most, 1)
+			case a.Name == "":
+				most = max(most, 2)
+			default:
+				most = max(most, 3)
+			}
+		}
+		return most
+	}
+	return strength(peer.MySQL) > strength(peer.PostgreSQL)
+}
+
+func (d *Directory) surveyStore(ctx context.Context, s *survey, kind Kind, r target.Stated) {
+	all := d.of(kind)
+	allowed, listed := map[string]bool{}, map[string]bool{}
+	for _, a := range all {
+		allowed[a.Addr] = allowed[a.Addr] || a.In(r.Allow)
+	}
+	logins := slices.DeleteFunc(all, func(a project.Address) bool { return a.Other || allowed[a.Addr] })
+	hasVariable := slices.ContainsFunc(logins, func(a project.Address) bool { return a.Name != "" })
+	var addrs, places []string
+	for _, a := range logins {
+		if addr := target.StoreAddress(a.Addr); (a.Name != "" || !hasVariable) && !listed[addr] {
+			addrs, listed[addr] = append(addrs, addr), true
+			places = append(places, fmt.Sprintf("%s (%s)", addr, strings.TrimPrefix(a.Name+" in "+a.Source, " in ")))
+		}
+	}
+	if len(addrs) == 0 {
+		return
+	}
+	at := kind.Title + " at " + strings.Join(places, " and ")
+	driver := d.driverOf(kind)
+	installed, missing := installedVersion(ctx, driver, r.BinDir)
+	switch {
+	case kind.Driver == "":
+		s.say("%s: Idemstorm has no such store, and refuses connections to it (docs/guides/stores.md).", at)
+		return
+	case missing && !driver.SQL && !hasVariable && !driver.Server(r.BinDir).CanGet():
+		s.say("%s: its server is not installed, which matters only if the service connects to it.", at)
+		return
+	}
+	s.say("%s: %s.", at, d.promise(driver, logins, len(addrs)))
+	for i, addr := range addrs {
+		entry := target.Store{Kind: kind.Driver}
+		if i == 0 && driver.NamesDatabase {
+			entry.Database = MainDatabase(logins, "DATABASE_URL")
+			if at := slices.IndexFunc(logins, func(a project.Address) bool { return a.Name == "" }); at >= 0 {
+				entry.Database = cmp.Or(entry.Database, logins[at].Database) // the init scripts expect it
+			}
+		}
+		s.Stores[addr] = entry
+	}
+	for _, service := range d.project.Services {
+		if _, found := d.listens(service); found == kind && !service.Optional {
+			d.surveyImage(s, service, kind, installed, r)
+		}
+	}
+}
+
+// surveyQueues adds the simulated SQS if a variable holds the URL of a queue. Without a seal, nothing else would.
+func (d *Directory) surveyQueues(s *survey, r target.Stated) {
+	at := slices.IndexFunc(d.addresses, func(a project.Address) bool { return !a.Other && !a.In(r.Allow) && aws.HasQueue(a.Value) })
+	simulation := target.Store{Kind: aws.SQS}
+	sameKind := func(e target.Store) bool { return e.Kind == simulation.Kind }
+	if at >= 0 && !slices.ContainsFunc(slices.Collect(maps.Values(s.Stores)), sameKind) {
+		s.Stores[aws.SQSEndpoint] = simulation
+		s.say("Amazon SQS (%s in %s): a simulation takes its place.", d.addresses[at].Name, d.addresses[at].Source)
+	}
+}
+
+func (d *Directory) surveyImage(s *survey, service project.Service, kind Kind, installed version, r target.Stated) {
+	if installed.differs(service) {
+		s.say("%s has %s; the test uses the installed %s.", d.project.ComposeFile,
+			strings.TrimSpace(service.Image+" "+service.Version), installed.product+" "+installed.number)
+	}
+	isSQL := d.driverOf(kind).SQL
+	if r.HasTables && isSQL {
+		return
+	}
+	var run, left []string
+	for _, file := range service.Init {
+		if isSQL && cmp.Or(s.Init, service.Name) == service.Name && filepath.Ext(file) == ".sql" {
+			s.Init, run = service.Name, append(run, filepath.Base(file))
+		} else {
+			left = append(left, filepath.Base(file))
+		}
+	}
+	if len(run) > 0 {
+		s.say("Init scripts of %s: %s.", service.Name, strings.Join(run, ", "))
+	}
+	if len(left) > 0 {
+		s.say("Not run: %s of %s. If the service needs it, name a command that does the same with --migrate.", strings.Join(left, ", "), service.Name)
+	}
+}
+
+// version is that of an installed server.
+type version struct{ product, number string }
+
+// differs is true if an image has another major version, or is the other one of MySQL and MariaDB.
+func (v version) differs(image project.Service) bool {
+	if other := map[string]string{"MariaDB": "mysql", "MySQL": "mariadb"}[v.product]; other != "" && image.Image == other {
+		return true
+	}
+	major, _, _ := strings.Cut(v.number, ".")
+	wanted, _, _ := strings.Cut(image.Version, ".")
+	return major != "" && wanted != "" && major != wanted
+}
+
+var versionNumber = regexp.MustCompile(`\d+\.\d+`)
+
+// installedVersion is zero for a kind that is not asked.
+func installedVersion(ctx context.Context, driver store.Driver, binDir string) (v version, missing bool) {
+	if driver.Server == nil {
+		return v, false
+	}
+	server := driver.Server(binDir)
+	path := server.Find()
+	if path == "" || server.VersionFlag == "" {
+		return v, path == ""
+	}
+	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
+	defer cancel()
+	out, _ := exec.CommandContext(ctx, path, server.VersionFlag).Output() // without it, no version is compared
+	_, said, _ := strings.Cut(string(out), " ")                           // the first word may be a path with numbers
+	if v = (version{driver.Title, versionNumber.FindString(said)}); strings.Contains(said, "MariaDB") {
+		v.product = "MariaDB"
+	}
+	return v, false
+}

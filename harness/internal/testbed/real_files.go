@@ -1,0 +1,40 @@
+package testbed
+
+import (
+	"context"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/view"
+	"github.com/idemstorm/idemstorm/harness/internal/store/capture"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/unnamed"
+)
+
+// listRealFiles notes the state of the repository, so that Close can name what a service without a view has changed.
+// It does nothing for a target file of version 1 or 2 that asks for no seal.
+func (b *Testbed) listRealFiles(ctx context.Context) {
+	t := b.Target
+	if !t.WantsSeal() && t.Version < 3 {
+		return
+	}
+	if t.WantsSeal() {
+		warn(ctx, "the service can change your files, because "+unnamed.WhyNoView(t))
+	}
+	top := view.Repository(view.Resolved(b.workDir.path))
+	folder := capture.Folder{
+		Path: top, Name: func(name string) string { return b.fileName(filepath.Join(top, name)) },
+		Without: []string{view.Results(ctx), view.Resolved(b.options.Dir), view.Resolved(t.File())}, Skips: isOwnFolder,
+	}
+	before := folder.List()
+	b.nameChangedFiles = func(ctx context.Context) {
+		if before.Partial {
+			warn(ctx, fmt.Sprintf("of the files in %s, only the %d nearest were checked for changes", top, capture.MostFiles))
+		}
+		const mostInALine = 20
+		for names := range slices.Chunk(unnamed.NoteChanged(t, folder.List().Differences(before)), mostInALine) {
+			warn(ctx, "files that have changed during the test: "+strings.Join(names, ", "))
+		}
+	}
+}

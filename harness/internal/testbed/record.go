@@ -1,0 +1,169 @@
+package testbed
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"strconv"
+	"strings"
+	"sync"
+
+	"github.com/idemstorm/idemstorm/harness/internal/base/loopback"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/netwatch"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/seal"
+	"github.com/idemstorm/idemstorm/harness/internal/store"
+	"github.com/idemstorm/idemstorm/harness/internal/store/drivers"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/unnamed"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/userdata"
+	"github.com/idemstorm/idemstorm/harness/internal/wire"
+	httpwire "github.com/idemstorm/idemstorm/harness/internal/wire/http"
+)
+
+// This file runs the command of the field record, and hands over the connections on which it sends requests.
+
+// Hear is for the harness itself. It takes such a connection, with the way to the server that was meant.
+type Hear func(client net.Conn, server func(context.Context) (net.Conn, error))
+
+// Record is for the harness itself. It runs the command once.
+func (b *Testbed) Record(ctx context.Context, hear Hear, output io.Writer) error {
+	b.hear.Store(&hear)
+	if !b.Sealed() {
+		return b.recordUnsealed(ctx, hear, output)
+	}
+	port := b.Target.Start.Port
+	if usual, err := strconv.Atoi(b.Target.Project().Lookup(b.Target.Start.PortEnv)); err == nil {
+		port = cmp.Or(port, usual)
+	}
+	free, err := loopback.FreePort()
+	if err != nil {
+		return err
+	}
+	return b.runRecord(ctx, cmp.Or(port, free), output)
+}
+
+// recordUnsealed listens in place of the developer's server, and leads the command's variables there.
+func (b *Testbed) recordUnsealed(ctx context.Context, hear Hear, output io.Writer) error {
+	r := b.guests.redirection
+	if r == nil || b.guard == nil {
+		return misfit{errors.New("record: it needs a service that a target file starts")}
+	}
+	r.suite = unnamed.Suite(b.Target, drivers.All)
+	if err := b.guard.BeginRecording(r.suite.ServerPorts()); err != nil {
+		return misfit{err}
+	}
+	l, err := listenIfFree(ctx, r.suite.UsualPort())
+	if err != nil {
+		return fmt.Errorf("record: %w", err)
+	}
+	port := l.Addr().(*net.TCPAddr).Port
+	r.toServer = r.suite.ToServer(port, portInUse)
+	var accepting sync.WaitGroup
+	defer accepting.Wait()
+	defer l.Close()
+	b.guard.Watch().Own(l.Addr().String())
+	accepting.Go(func() {
+		for client, err := l.Accept(); err == nil; client, err = l.Accept() {
+			hear(client, b.dialService)
+		}
+	})
+	return b.runRecord(ctx, port, output)
+}
+
+// listenIfFree takes another port if this one is in use. Binding alone does not show a server on ::1.
+func listenIfFree(ctx context.Context, port int) (net.Listener, error) {
+	var config net.ListenConfig
+	if !portInUse(port) {
+		if l, err := config.Listen(ctx, "tcp", loopback.Addr(port)); err == nil {
+			return l, nil
+		}
+	}
+	return config.Listen(ctx, "tcp", loopback.Addr(0))
+}
+
+func portInUse(port int) bool {
+	_, listens := netwatch.Listening(loopback.Addr(port))
+	return listens
+}
+
+func (b *Testbed) runRecord(ctx context.Context, port int, output io.Writer) error {
+	return b.guarded(ctx, func(ctx context.Context) error {
+		return b.Target.RunRecord(ctx, b.addresses, seal.Recorded, port, output)
+	})
+}
+
+func (b *Testbed) dialService(ctx context.Context) (net.Conn, error) {
+	return seal.DialContext(ctx, "tcp", strings.TrimPrefix(b.URLs()[0], "http://"))
+}
+
+// answerOwnListener takes a dial of the command to a server that it has started itself.
+func (b *Testbed) answerOwnListener(d *seal.Dial) bool {
+	if d.Within == nil || b.hasStoreFor(d.Addr()) {
+		return false
+	}
+	conn, err := d.Within(d.Context())
+	if err != nil {
+		return false
+	}
+	if !sendsRequest(d) {
+		d.Relay(d.Context(), conn)
+		return true
+	}
+	_ = conn.Close() // each request gets a connection of its own
+	b.handOver(d, d.Within)
+	return true
+}
+
+// answerForService leads the other requests of the command for its own machine to the service, whatever port they name.
+func (b *Testbed) answerForService(d *seal.Dial) bool {
+	if d.Within == nil || !sendsRequest(d) {
+		return false
+	}
+	b.handOver(d, b.dialService)
+	return true
+}
+
+func sendsRequest(d *seal.Dial) bool {
+	head := d.Peek(longestHead, speaksWithin)
+	return httpwire.Greets(head) && !wire.IsTLS(head)
+}
+
+func (b *Testbed) handOver(d *seal.Dial, server func(context.Context) (net.Conn, error)) {
+	if client, err := d.Accept(); err == nil {
+		(*b.hear.Load())(client, server)
+	}
+}
+
+// State is for the harness itself. It reads all stores that another testbed can be filled from.
+func (b *Testbed) State(ctx context.Context) (*userdata.State, error) {
+	state, binDir := &userdata.State{}, ""
+	if cluster := b.database().Cluster; cluster != nil {
+		binDir = cluster.BinDir()
+	}
+	for _, n := range b.attached.All() {
+		if n.Driver.Data.Export == nil || n.Name == keyStore {
+			continue
+		}
+		address, err := b.addressOf(ctx, n)
+		if err != nil {
+			return nil, err
+		}
+		dialled := ""
+		if target.IsStoreAddress(n.Name) {
+			dialled = n.Name
+		}
+		if err := state.Add(ctx, n.Driver, address, dialled, binDir); err != nil {
+			return nil, err
+		}
+	}
+	return state, nil
+}
+
+// LacksTables is for the harness itself. It is true if the service has an SQL database without a table.
+func (b *Testbed) LacksTables(ctx context.Context) bool {
+	database := store.As[store.Executor](b.SQLStore())
+	return database != nil && database.LacksTables(ctx)
+}

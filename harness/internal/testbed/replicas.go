@@ -1,0 +1,116 @@
+package testbed
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/idemstorm/idemstorm/harness/internal/base/process"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/launch"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
+)
+
+// launcher chooses among the four ways to have the processes of a service.
+func (b *Testbed) launcher() launch.Launcher {
+	switch {
+	case b.Target.Running():
+		return launch.Running{URLs: b.Target.URL}
+	case b.options.Serve != nil:
+		return launch.InProcess{Serve: b.options.Serve}
+	case b.Sealed():
+		return &launch.Sealed{Network: b.network, Watch: b.guard.Watch()}
+	}
+	return launch.Command{Watch: b.guard.Watch()}
+}
+
+// enterRunning opens the entrances of a service that runs already.
+func (b *Testbed) enterRunning(ctx context.Context) error {
+	for n := range b.Target.URL {
+		if _, err := b.newReplica(ctx, n+1, b.addresses); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// startReplicas starts the server processes: all at once, or the first before the others if it has to create the tables.
+// Beside a schema, a library may still create its own tables at the start, and fail if two processes do so together. So
+// a process that exits is started once more, by itself.
+func (b *Testbed) startReplicas(ctx context.Context) error {
+	if err := b.chooseRole(ctx); err != nil {
+		return err
+	}
+	replicas := cmp.Or(b.options.Replicas, b.Target.Start.Replicas)
+	firstAlone := !b.Target.HasSchema()
+	together := replicas > 2 || replicas == 2 && !firstAlone
+	group, starting := errgroup.WithContext(ctx)
+	exited := make(chan *target.Replica, replicas)
+	var given []target.Addresses
+	for n := 1; n <= replicas; n++ {
+		addresses := b.addresses
+		if err := b.openPaths(ctx, n, &addresses); err != nil {
+			return errors.Join(err, group.Wait())
+		}
+		addresses, err := b.withRole(ctx, n, addresses)
+		if err != nil {
+			return errors.Join(err, group.Wait())
+		}
+		given = append(given, addresses)
+		replica, err := b.newReplica(ctx, n, addresses)
+		if err != nil {
+			return errors.Join(err, group.Wait())
+		}
+		if !replica.IsChild() {
+			if err := replica.Start(ctx); err != nil {
+				return err
+			}
+			continue
+		}
+		b.Replicas = append(b.Replicas, replica)
+		if n == 1 && firstAlone {
+			if err := b.startReplica(ctx, replica); err != nil {
+				return errors.Join(err, group.Wait())
+			}
+			continue
+		}
+		group.Go(func() error {
+			err := b.startReplica(starting, replica)
+			if together && errors.Is(err, process.ErrExited) {
+				exited <- replica
+				return nil
+			}
+			return err
+		})
+	}
+	err := group.Wait()
+	for err == nil && len(exited) > 0 {
+		err = b.startReplica(ctx, <-exited)
+	}
+	if err != nil {
+		return err
+	}
+	return b.restartIfRestricted(ctx, given)
+}
+
+func (b *Testbed) startReplica(ctx context.Context, replica *target.Replica) error {
+	began := time.Now()
+	switch err, from := replica.Start(ctx), b.Target.Start.Compose; {
+	case errors.Is(err, process.ErrExited) && from != "":
+		return fmt.Errorf("%s: %w. It got the variables of the Compose service %s; if it needs none of them, remove start.compose", b.Target.File(), err, from)
+	case err != nil:
+		return fmt.Errorf("%s: %w", b.Target.File(), err)
+	}
+	b.startTook.Store(int64(time.Since(began)))
+	if !b.Sealed() && !b.Target.Consumes() { // a consumer need not listen
+		b.guard.Watch().Expect(strings.TrimPrefix(replica.URL(), "http://"))
+	}
+	return nil
+}
+
+// StartTook is the time that the last server process needed for its first start; 0 if none was started.
+func (b *Testbed) StartTook() time.Duration { return time.Duration(b.startTook.Load()) }

@@ -21,6 +21,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/idemstorm/idemstorm/cmd/idemstorm/testbinary"
+	"github.com/idemstorm/idemstorm/target/internal/resume"
 )
 
 var (
@@ -60,7 +61,7 @@ func TestEachConsumerGetsItsVerdictEachTime(t *testing.T) {
 			}
 			group.Go(func() error {
 				name := fmt.Sprint(strings.ReplaceAll(each.String(), "/", "-"), "-", run)
-				testbinary.Case(t, name, func(t *testing.T) {
+				resume.Case(t, name, func(t *testing.T) {
 					out := filepath.Join(*keep, name)
 					took, err := each.measure(t.Context(), idemstorm, out)
 					mu.Lock()

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/idemstorm/idemstorm/cmd/idemstorm/testbinary"
+	"github.com/idemstorm/idemstorm/target/internal/resume"
 )
 
 var twoCommits = verdict{"apart", 1, []string{"accounts.balance changed by", "in the transaction of its work"}}
@@ -13,7 +14,7 @@ var twoCommits = verdict{"apart", 1, []string{"accounts.balance changed by", "in
 // expectVerdicts tests the two mistakes and the correct service with the defaults.
 func expectVerdicts(t *testing.T, dir, web, workers string) {
 	t.Helper()
-	testbinary.Case(t, "verdicts", func(t *testing.T) {
+	resume.Case(t, "verdicts", func(t *testing.T) {
 		for _, want := range []verdict{repeatedCall, twoCommits, correct} {
 			expect(t, want, dir, web, workers)
 		}

@@ -5,7 +5,7 @@ package refunds_test
 import (
 	"testing"
 
-	"github.com/idemstorm/idemstorm/cmd/idemstorm/testbinary"
+	"github.com/idemstorm/idemstorm/target/internal/resume"
 )
 
 // make rewinds runs a whole test for each habit.
@@ -17,7 +17,7 @@ func TestEachHabitLeavesTheVerdictTrue(t *testing.T) {
 		"limit": {refund, ""}, "redis-limit": {refund, redis}, "job": {refund, redis}, "stripe": {refund, ""}, "claim": {payout, ""},
 	} {
 		for exit, broken := range []string{"BROKEN=0", "BROKEN=1"} {
-			testbinary.Case(t, habit+"/"+broken, func(t *testing.T) {
+			resume.Case(t, habit+"/"+broken, func(t *testing.T) {
 				p := newProject(t, "HABIT="+habit+" "+broken)
 				if habit == "job" {
 					p.write("compose.yaml", "services:\n  worker: {build: ., command: node server.js worker, deploy: {replicas: 2}}\n")

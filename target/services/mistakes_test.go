@@ -21,8 +21,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/idemstorm/idemstorm/cmd/idemstorm/testbinary"
 	"github.com/idemstorm/idemstorm/harness/combined"
+	"github.com/idemstorm/idemstorm/target/internal/resume"
 )
 
 const exitFailed = 1
@@ -104,7 +104,7 @@ func TestTheDefaultsFindEachMistakeAndPassEachCorrectService(t *testing.T) {
 		group.SetLimit(atOnce)
 		for _, s := range list {
 			group.Go(func() error {
-				testbinary.Case(t, s.name(), func(t *testing.T) { test(t, s) })
+				resume.Case(t, s.name(), func(t *testing.T) { test(t, s) })
 				return nil
 			})
 		}

@@ -1,4 +1,5 @@
-package testbinary
+// Package resume lets make verdicts go on after the cases that have passed.
+package resume
 
 import (
 	"net/url"

@@ -1,4 +1,4 @@
-package testbinary
+package resume
 
 import (
 	"fmt"

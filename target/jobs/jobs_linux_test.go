@@ -2,7 +2,7 @@
 
 // Package jobs_test runs one service with each job library, from a curl line. Its job charges a card and credits an
 // account. With MISTAKE=call, the charge has no key. With MISTAKE=apart, the credit and the mark that the order is paid
-// commit apart.
+// commit apart. With MISTAKE=slow, a job for Node is silent for a while, and then credits without looking again.
 package jobs_test
 
 import (
@@ -89,4 +89,28 @@ func TestAJobOfBullMQOverlapsWithItself(t *testing.T) {
 
 func TestAJobOfBullMQThatChargesWithoutAKeyFails(t *testing.T) {
 	expect(t, repeatedCall, nodeProject(t), "node bullmq.js web", "worker: node bullmq.js worker", "--only", "crash-points")
+}
+
+// The library shows that the job still runs, so its silence does not cut it in two.
+func TestASlowJobOverlapsWithItself(t *testing.T) {
+	const file = `version: 4
+start: {command: [node, bullmq.js, web], downloads: false}
+companions: [{name: worker, command: [node, bullmq.js, worker], replicas: 2}]
+schema: {file: schema.sql}
+request: {path: /orders, body: '{"amount": {{number:100-900}}}'}
+`
+	dir := nodeProject(t)
+	idemstorm, err := testbinary.Build()
+	if err == nil {
+		err = os.WriteFile(dir+"/idemstorm.yaml", []byte(file), 0o644)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	cmd := exec.CommandContext(t.Context(), idemstorm, "test", "--out", t.TempDir())
+	cmd.Dir, cmd.Env = dir, append(os.Environ(), "MISTAKE=slow")
+	out, err := cmd.CombinedOutput()
+	if cmd.ProcessState.ExitCode() != 1 || !strings.Contains(string(out), "accounts.balance") {
+		t.Errorf("%v, want exit 1 for accounts.balance:\n%s", err, out)
+	}
 }

@@ -1,4 +1,4 @@
-// What the services for BullMQ and pg-boss have in common. MISTAKE is call, apart or empty; see ../jobs_linux_test.go.
+// What the services for BullMQ and pg-boss have in common. MISTAKE is call, apart, slow or empty; see ../jobs_linux_test.go.
 const http = require('node:http')
 const { json } = require('node:stream/consumers')
 const { Pool } = require('pg')
@@ -27,6 +27,12 @@ function serve(accept) {
 async function pay(key) {
   const { rows: [order] } = await pool.query('SELECT amount, paid FROM orders WHERE key = $1', [key])
   if (order.paid) return
+  if (process.env.MISTAKE === 'slow') {
+    await new Promise((done) => setTimeout(done, 1600))
+    await pool.query(`WITH paid AS (UPDATE orders SET paid = true WHERE key = $1 RETURNING amount)
+      UPDATE accounts SET balance = balance + paid.amount FROM paid WHERE id = 1`, [key])
+    return
+  }
   const headers = { Authorization: 'Bearer sk_test_example' }
   if (process.env.MISTAKE !== 'call') headers['Idempotency-Key'] = key
   const body = new URLSearchParams({ amount: order.amount, currency: 'usd' })

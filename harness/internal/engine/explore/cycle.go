@@ -10,8 +10,8 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/store/step"
 )
 
-// Only an acknowledgement says that a cycle is over. Any other is when nothing follows for a time, which depends on what
-// has followed the same step before.
+// A cycle is not over while its message is unsettled, or while its job library shows it at work. Apart from that, it is
+// over when nothing follows for a time, which depends on what has followed the same step before.
 const (
 	afterLast    = 30 * time.Millisecond  // nothing has ever followed
 	afterUnknown = 300 * time.Millisecond // the step is new
@@ -121,7 +121,13 @@ func (j *jobs) start(w *parked, actor int) *cycle {
 
 // finish waits until a cycle is over, and reports whether it has saved work.
 func (j *jobs) finish(ctx context.Context, p *Process, c *cycle) (worked bool) {
-	j.await(ctx, longestCycle, func() bool { return p.cycle != c || j.rests(p) })
+	for until := time.Now().Add(longestCycle); ctx.Err() == nil && time.Now().Before(until); {
+		j.await(ctx, time.Until(until), func() bool { return p.cycle != c || j.rests(p) })
+		if !j.isRunning(ctx, p, c) {
+			break
+		}
+		j.await(ctx, afterLast, func() bool { return c.underWay > 0 })
+	}
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	if _, known := j.gaps[c.last]; !known && !c.dead {

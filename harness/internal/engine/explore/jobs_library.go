@@ -3,6 +3,7 @@ package explore
 import (
 	"cmp"
 	"context"
+	"math"
 	"slices"
 	"time"
 
@@ -54,6 +55,39 @@ func (j *jobs) adoptLibraryJob(ctx context.Context, w *parked) {
 	}
 	libraries.NoteHeldJob(ctx)
 	j.locked(func() { job.Queue = libraries.Names() })
+}
+
+// isRunning reports whether the job of a silent cycle goes on: its library shows more jobs at work than the other
+// cycles explain. After a fault, the records may keep a job that no worker has. The caller does not hold mu.
+func (j *jobs) isRunning(ctx context.Context, p *Process, c *cycle) (running bool) {
+	recorded := false
+	j.locked(func() {
+		recorded = p.cycle == c && c.job != nil && c.job.hasLibrary() && !c.dead && !c.troubled && !j.abandoned
+	})
+	if !recorded {
+		return false
+	}
+	atWork := j.libraries.Load().Running(ctx)
+	j.locked(func() { running = atWork > j.otherJobs(p) || !j.rests(p) })
+	return running
+}
+
+// otherJobs counts the jobs of a library that the stage holds, or follows in other processes than one. The caller holds mu.
+func (j *jobs) otherJobs(than *Process) (n int) {
+	for _, w := range j.parked {
+		if w.process == than && w.queues { // the library may wait behind this step to record the end
+			return math.MaxInt
+		}
+		if job := j.byEntry(w.process, w.form); job == nil || !job.Polls {
+			n++
+		}
+	}
+	for _, p := range j.processes {
+		if p != than && p.cycle != nil && p.cycle.watched {
+			n++
+		}
+	}
+	return n
 }
 
 // leaseAgain ends the lease of a job that waits in one process, and waits until another process has taken it too.

@@ -243,6 +243,18 @@ func (t *Tracker) follow(name string, q queue) (attended, stalled bool) {
 	return attended, stalled
 }
 
+// Running counts the jobs that their libraries show to be at work. Unlike Backlog, it changes nothing.
+func (t *Tracker) Running(ctx context.Context) (n int) {
+	for _, u := range t.Uses() {
+		t.mu.Lock()
+		for _, q := range t.count(ctx, u) {
+			n += q.running
+		}
+		t.mu.Unlock()
+	}
+	return n
+}
+
 // WatchLater counts the jobs that are due after the test. It returns a function that says which queues have more of
 // them by then, and how many.
 func (t *Tracker) WatchLater(ctx context.Context) (added func() map[string]int) {

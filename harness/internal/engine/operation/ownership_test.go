@@ -1,0 +1,168 @@
+package operation_test
+
+import (
+	"fmt"
+	"go/types"
+	"maps"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"golang.org/x/tools/go/packages"
+)
+
+const harness = "github.com/idemstorm/idemstorm/harness/"
+
+// owned lists what only this package may use, among the engine, the probes and the benchmarks. A name stands for all
+// that begin with it. The package that declares a name may use it too.
+var owned = []struct {
+	job   string
+	names []string
+	also  []string // packages or files whose job needs the names as well
+}{
+	{job: "wait for the end of work", names: []string{"tracker", "testbed.Testbed.AwaitConsumers", "target.Target.Effects"}},
+	{job: "open or read a window", names: []string{
+		"observe.Open", "observe.Observer.Begin", "observe.Observer.Reopen", "observe.Observer.Take", "observe.Observer.Window",
+	}},
+	{job: "decide how jobs run", names: []string{
+		"explore.Stage.FollowsWork", "explore.Stage.BeginWork", "explore.Stage.RunJobs", "explore.Stage.FindJobs",
+	}},
+	{job: "put data back", names: []string{"rewinder", "checkpoint"}},
+	{job: "give a client its operations", names: []string{"service.NewClient"}},
+	{
+		job:   "ask whether operations rewind",
+		names: []string{"target.Target.Renewal", "renewal.Way.Rewinds", "effect.Declared.Rewound"},
+		also:  []string{"renew", "preflight/way.go", "probe"}, // they choose that, and plan the stages from it
+	},
+}
+
+// unconverted are the files that still do such a job themselves. The list may only shrink.
+var unconverted = []string{
+	"exploration/answers.go",
+	"exploration/background.go",
+	"exploration/cases.go",
+	"exploration/crash.go",
+	"exploration/crash_short.go",
+	"exploration/crash_store.go",
+	"exploration/effects.go",
+	"exploration/exploration.go",
+	"exploration/job_crashes.go",
+	"exploration/job_leases.go",
+	"exploration/job_orders.go",
+	"exploration/job_queues.go",
+	"exploration/judge.go",
+	"exploration/limit.go",
+	"exploration/overtaking.go",
+	"exploration/parking.go",
+	"exploration/published.go",
+	"exploration/ready.go",
+	"exploration/rewind.go",
+	"exploration/rivals.go",
+	"exploration/rivals_limit.go",
+	"exploration/rounds.go",
+	"exploration/serial.go",
+	"exploration/serial_jobs.go",
+	"exploration/serial_judge.go",
+	"exploration/series.go",
+	"exploration/spare.go",
+	"exploration/warm.go",
+	"measure/instance.go",
+	"measure/once.go",
+	"observe/controls.go",
+	"observe/late.go",
+	"observe/observer.go",
+	"observe/quiet.go",
+	"observe/rewind.go",
+	"observe/start.go",
+	"pool/session.go",
+	"preflight/check.go",
+	"preflight/effects.go",
+	"preflight/invented.go",
+	"preflight/lock_lifetime.go",
+	"preflight/migrations.go",
+	"preflight/repair.go",
+	"preflight/way.go",
+	"renew/operation.go",
+	"renew/renew.go",
+	"run/answers.go",
+	"run/await.go",
+	"run/effects.go",
+	"run/leases.go",
+	"run/merge.go",
+	"run/serial.go",
+	"service/calls.go",
+	"service/client.go",
+	"service/first_requests.go",
+	"service/wait.go",
+	"variation/run.go",
+}
+
+func TestOnlyTheRunnerBeginsAndEndsOperations(t *testing.T) {
+	config := &packages.Config{Mode: packages.NeedName | packages.NeedSyntax | packages.NeedTypes | packages.NeedTypesInfo}
+	loaded, err := packages.Load(config, harness+"internal/engine/...", harness+"internal/probe/...", harness+"bench/...")
+	if err != nil || packages.PrintErrors(loaded) > 0 {
+		t.Fatalf("load the packages: %v", err)
+	}
+	seen, wrong := map[string]bool{}, map[string]string{}
+	for _, p := range loaded {
+		for _, u := range usesIn(p) {
+			for _, rule := range owned {
+				at := slices.IndexFunc(rule.names, func(name string) bool { return strings.HasPrefix(u.name+".", name+".") })
+				if at < 0 {
+					continue
+				}
+				seen[rule.names[at]] = true
+				if p.Name != "operation" && !slices.Contains(rule.also, p.Name) && !slices.Contains(rule.also, u.file) {
+					wrong[u.file] = fmt.Sprintf("%s uses %s; let operation.Runner %s", u.file, u.name, rule.job)
+				}
+			}
+		}
+	}
+	for _, file := range unconverted {
+		if wrong[file] == "" {
+			t.Errorf("%s is converted; take it off the list", file)
+		}
+		delete(wrong, file)
+	}
+	for _, line := range slices.Sorted(maps.Values(wrong)) {
+		t.Error(line)
+	}
+	for _, rule := range owned {
+		for _, name := range rule.names {
+			if !seen[name] {
+				t.Errorf("nothing uses %s; if it has a new name, write that here", name)
+			}
+		}
+	}
+}
+
+// use is a name of another package in a file, such as observe.Observer.Take in run/serial.go.
+type use struct{ file, name string }
+
+func usesIn(p *packages.Package) (uses []use) {
+	for id, object := range p.TypesInfo.Uses {
+		if from := object.Pkg(); from != nil && from != p.Types && strings.HasPrefix(from.Path(), harness) {
+			file := path.Join(p.Name, filepath.Base(p.Fset.Position(id.Pos()).Filename))
+			uses = append(uses, use{file, from.Name() + "." + typeOf(object) + object.Name()})
+		}
+	}
+	return uses
+}
+
+// typeOf names the type that declares a method or a field, with a dot; "" for anything else.
+func typeOf(member types.Object) string {
+	scope := member.Pkg().Scope()
+	if member.Parent() == scope {
+		return ""
+	}
+	for _, name := range scope.Names() {
+		if declared, isType := scope.Lookup(name).(*types.TypeName); isType {
+			if found, index, _ := types.LookupFieldOrMethod(declared.Type(), true, member.Pkg(), member.Name()); found == member && len(index) == 1 {
+				return name + "."
+			}
+		}
+	}
+	return ""
+}

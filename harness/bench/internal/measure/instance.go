@@ -18,6 +18,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/base/tempdir"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/loadgen"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/observe"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
@@ -33,6 +34,7 @@ type instance struct {
 	target   target.Target
 	bed      *testbed.Testbed
 	client   *service.Client
+	ops      *operation.Runner
 	observer *observe.Observer
 	recorder *trace.Recorder // nil without proxies
 	limits   loadgen.Limits
@@ -162,7 +164,8 @@ func (in *instance) start(ctx context.Context, o Options) (err error) {
 	if err != nil {
 		return err
 	}
-	in.client = service.NewClient(in.bed)
+	in.ops = operation.New(in.bed)
+	in.client = in.ops.Client(operation.WarmUp)
 	if t.Running() || t.HasRunningStore() {
 		in.seed ^= in.client.Seed // the store may know the keys of this seed
 	}

@@ -3,7 +3,6 @@ package observe
 import (
 	"context"
 	"errors"
-	"maps"
 	"net/http"
 	"slices"
 	"strings"
@@ -150,14 +149,7 @@ func (o *Observer) awaitControl(ctx context.Context, wait time.Duration) {
 	if seen, err := (tracker.End{Queues: o.bed, AtLeast: wait}).Await(ctx); seen.Queued > 0 && err == nil {
 		o.Missing("the service has queued work for itself, and has not finished it. If that takes longer, write effects_within: 1m")
 	}
-	o.noteJobs()
-	for _, queue := range slices.Sorted(maps.Keys(o.bed.OwnQueues())) {
-		if table := effect.MessagesTo + queue; !slices.Contains(o.facts.Declared.OwnQueues, table) {
-			o.Update(func(f *effect.Facts) {
-				f.Declared.Deferred, f.Declared.OwnQueues = true, append(slices.Clip(f.Declared.OwnQueues), table)
-			})
-		}
-	}
+	o.NoteQueues()
 }
 
 // Rest returns what changes while the service gets no request for about some time.

@@ -1,6 +1,7 @@
 package observe
 
 import (
+	"maps"
 	"slices"
 	"sort"
 
@@ -99,4 +100,16 @@ func (o *Observer) Undone(traffic effect.Window) int {
 		traffic.Operations = all.GivingUp(undone)
 		return !o.Model().Lacks(traffic)
 	})
+}
+
+// NoteQueues adds to the facts what is known of the job libraries and the queues that the service feeds.
+func (o *Observer) NoteQueues() {
+	o.noteJobs()
+	for _, queue := range slices.Sorted(maps.Keys(o.bed.OwnQueues())) {
+		if table := effect.MessagesTo + queue; !slices.Contains(o.facts.Declared.OwnQueues, table) {
+			o.Update(func(f *effect.Facts) {
+				f.Declared.Deferred, f.Declared.OwnQueues = true, append(slices.Clip(f.Declared.OwnQueues), table)
+			})
+		}
+	}
 }

@@ -8,7 +8,6 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/rewinder"
 )
 
 // RowsOfWork counts the rows in the tables by which an execution is known. It asks the database, because no capture
@@ -43,13 +42,13 @@ func (o *Observer) CheckStart(ctx context.Context, start func(context.Context) e
 
 // CheckRestart is CheckStart for a testbed that rewinds, after an operation that has changed some tables. That may have
 // added no row, so it compares their sums too.
-func (o *Observer) CheckRestart(ctx context.Context, tables []string) error {
+func (o *Observer) CheckRestart(ctx context.Context, tables []string, restart func(context.Context) error) error {
 	if o.bed.EvidenceDSN() == "" {
 		return nil
 	}
 	stores := evidence.Stores{SQL: o.bed.EvidenceDSN()}
 	before, _ := stores.ReadTotals(ctx) // as in RowsOfWork
-	if err := rewinder.Of(o.bed).Restart(ctx, o.bed.Replicas[0]); err != nil {
+	if err := restart(ctx); err != nil {
 		return err
 	}
 	after, err := stores.ReadTotals(ctx)

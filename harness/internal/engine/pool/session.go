@@ -11,6 +11,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/observe"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
@@ -76,16 +77,22 @@ type Traffic struct {
 // Session is a quiet testbed, with a client and an observer that know the calibration.
 type Session struct {
 	*Lease
-	Client   *service.Client
-	Observer *observe.Observer // nil if the probe sends its own controls
+	Operations *operation.Runner
+	Client     *service.Client
+	Observer   *observe.Observer // nil if the probe sends its own controls
 
 	executions int       // of its first requests; 0 before them
 	stillSince time.Time // see observe.Observer.Watch; zero if nobody has watched
 }
 
 func newSession(ctx context.Context, l *Lease) *Session {
-	rewinder.Attach(l.Testbed)
-	return &Session{Lease: l, Client: service.NewClient(l.Testbed), Observer: observe.Open(ctx, l.Testbed, time.Now())}
+	s := sessionOf(l, operation.NewRewindable(l.Testbed))
+	s.Observer = s.Operations.Observe(ctx, time.Now())
+	return s
+}
+
+func sessionOf(l *Lease, ops *operation.Runner) *Session {
+	return &Session{Lease: l, Operations: ops, Client: ops.Client(operation.WarmUp)}
 }
 
 // TrafficOptions open a testbed for the traffic of any probe.
@@ -128,16 +135,16 @@ func (p *Pool) serveOwn(ctx context.Context, t Traffic) (*Session, error) {
 	if err != nil {
 		return nil, err
 	}
-	client := service.NewClient(l.Testbed)
 	if t.Options != nil {
-		return &Session{Lease: l, Client: client}, nil
+		return sessionOf(l, operation.New(l.Testbed)), nil
 	}
-	rewinder.Attach(l.Testbed)
+	s := sessionOf(l, operation.NewRewindable(l.Testbed))
+	client := s.Client
 	endpoint, _ := client.Target.Endpoint(contract.ServiceRoute)
 	if err := client.LearnAnswers(ctx, endpoint); err != nil {
 		return nil, errors.Join(service.WithLastWords(ctx, l.Testbed, err), l.End(ctx, Spoilt))
 	}
-	s := &Session{Lease: l, Client: client, Observer: observe.Open(ctx, l.Testbed, started)}
+	s.Observer = s.Operations.Observe(ctx, started)
 	s.Observer.Learn(ctx, observe.WithClient(client))
 	return s, nil
 }

@@ -11,12 +11,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/internal/engine/observe"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/target/renewal"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/rewinder"
 )
 
 // Options may all be left out.
@@ -54,20 +53,16 @@ func Choose(ctx context.Context, bed *testbed.Testbed, o Options) error {
 	if !bed.Target.MayRewind() {
 		return nil
 	}
-	e := experiment{Options: o, bed: bed, rewinder: rewinder.Attach(bed)}
+	e := experiment{Options: o, bed: bed, ops: operation.NewRewindable(bed)}
 	return bed.Target.Renewal().Choose(func() (renewal.Way, error) {
-		e.noCheckpoint = e.rewinder.Keep(ctx) // that matters only if the test must rewind
-		e.observer = observe.Open(ctx, bed, time.Now())
-		defer e.observer.Close()
+		e.noCheckpoint = e.ops.Checkpoint(ctx) // that matters only if the test must rewind
+		defer e.ops.Observe(ctx, time.Now()).Close()
 		w, err := e.choose(ctx)
-		if e.lag <= service.Promptly { // the controls measure later work
-			w.Lingers = e.lag
-		}
 		if err == nil {
 			_, err = bed.Replicas[0].RestartExited(ctx)
 		}
-		if err == nil && !w.Rewinds {
-			err = e.rewinder.Close(ctx)
+		if err == nil {
+			w, err = e.ops.Choose(ctx, w)
 		}
 		return w, cmp.Or(ctx.Err(), err)
 	})
@@ -76,13 +71,11 @@ func Choose(ctx context.Context, bed *testbed.Testbed, o Options) error {
 type experiment struct {
 	Options
 	bed          *testbed.Testbed
-	rewinder     *rewinder.Rewinder
-	observer     *observe.Observer
+	ops          *operation.Runner
 	noCheckpoint error
-	lag          time.Duration // from the first answer to the last of its work
 
-	first operation // the reference
-	given bool      // it was the user's request, with its key
+	first sample // the reference
+	given bool   // it was the user's request, with its key
 }
 
 func (e *experiment) choose(ctx context.Context) (renewal.Way, error) {
@@ -140,7 +133,7 @@ func (e *experiment) tryNewKeys(ctx context.Context) (renewal.Way, error) {
 
 // isOnceForProcess reports whether the data do not explain what a second operation has left out. A process fetches a
 // token only once, and a timer may have run during the first request.
-func (e *experiment) isOnceForProcess(ctx context.Context, next operation) bool {
+func (e *experiment) isOnceForProcess(ctx context.Context, next sample) bool {
 	if e.noCheckpoint != nil {
 		return false
 	}
@@ -157,10 +150,10 @@ func (e *experiment) proveRewind(ctx context.Context, w renewal.Way) (renewal.Wa
 	}
 	t, wanted := e.bed.Target, e.first.marks
 	ways := candidates(w, e.given)
-	tried := make([]operation, len(ways))
+	tried := make([]sample, len(ways))
 	for i, way := range ways {
 		if way.Restarts && (i == 0 || !ways[i-1].Restarts) {
-			if err := e.observer.CheckRestart(ctx, wanted.tables()); err != nil {
+			if err := e.ops.CheckRestart(ctx, wanted.tables()); err != nil {
 				return w, err
 			}
 		}
@@ -195,7 +188,7 @@ func candidates(least renewal.Way, given bool) (ways []renewal.Way) {
 	return ways
 }
 
-func (e *experiment) explain(last operation) error {
+func (e *experiment) explain(last sample) error {
 	then := "left out its work"
 	if last.err != nil {
 		then = "failed: " + last.err.Error()
@@ -203,7 +196,7 @@ func (e *experiment) explain(last operation) error {
 		then = "got " + last.answer.String()
 	}
 	where := "A worker may remember it, or a token may have expired"
-	if lacks := e.rewinder.Lacks(); len(lacks) > 0 {
+	if lacks := e.ops.NotRewound(); len(lacks) > 0 {
 		where = "The test cannot rewind " + strings.Join(lacks, " and ")
 	}
 	return fmt.Errorf("%w: with the same data and new server processes it %s. %s. "+

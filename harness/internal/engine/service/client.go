@@ -23,8 +23,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/facts/history"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/rewinder"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/tracker"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/trigger"
 )
 
@@ -50,27 +48,42 @@ type Client struct {
 	// OnFresh is called before the first usual request of a key, and its result if that succeeds. It may be nil.
 	OnFresh func() (succeeded func())
 
+	operations   Operations
 	used         sync.Map // keys of which OnFresh has learned
 	firstSuccess sync.Map // Answer to the usual request, by the name of the endpoint
 	limit        atomic.Pointer[throttle.Error]
-	answered     atomic.Int64 // when the last request ended, in Unix nanoseconds
-	examined     bool         // ExplainExtraRows has found nothing
+	examined     bool // ExplainExtraRows has found nothing
 
 	mu    sync.Mutex
 	asked []string // keys so far
 }
 
-// NewClient returns a client for the service of a testbed.
-func NewClient(bed *testbed.Testbed) *Client {
-	return &Client{Bed: bed, Target: bed.Target, Contract: bed.Target.StatedContract(), Seed: rand.Uint64()}
+// Operations is what a client needs from package operation, which decides on each rewind and each wait.
+type Operations interface {
+	Begin(ctx context.Context, prepare func(context.Context) error) error
+	NoteAnswer()
+	AwaitEvidence(ctx context.Context, missing func() bool)
+	NoteLate()
+	CheckLateness(Lateness) string
 }
 
-// NewKey makes a key for a request of a user before the traffic, and sends the setup requests for it. With the same seed, a service that starts from the beginning
-// gets the same keys, and so the same requests.
-func (r *Client) NewKey(ctx context.Context, user target.Account) (string, error) {
-	if err := r.rewind(ctx); err != nil {
-		return "", err
-	}
+// NewClient returns a client for the service of a testbed. Probes get theirs from operation.Runner.Client.
+func NewClient(bed *testbed.Testbed, o Operations) *Client {
+	return &Client{Bed: bed, Target: bed.Target, Contract: bed.Target.StatedContract(), Seed: rand.Uint64(), operations: o}
+}
+
+// NewKey begins an operation of a user, and returns its key.
+func (r *Client) NewKey(ctx context.Context, user target.Account) (key string, err error) {
+	err = r.operations.Begin(ctx, func(ctx context.Context) (err error) {
+		key, err = r.PrepareKey(ctx, user)
+		return err
+	})
+	return key, err
+}
+
+// PrepareKey makes the key of an operation that is beginning, and sends its setup requests. With the same seed, a
+// service that starts from the beginning gets the same keys, and so the same requests.
+func (r *Client) PrepareKey(ctx context.Context, user target.Account) (string, error) {
 	r.mu.Lock()
 	sum := sha256.Sum256(fmt.Appendf(nil, "before %d %d", r.Seed, len(r.asked)))
 	key := r.Target.Key.Of(target.KeyBytes(sum[:16]))
@@ -80,19 +93,6 @@ func (r *Client) NewKey(ctx context.Context, user target.Account) (string, error
 		return "", SetupError(err)
 	}
 	return key, nil
-}
-
-// rewind waits for the work of the last operation and takes it back, if the testbed rewinds.
-func (r *Client) rewind(ctx context.Context) error {
-	way := r.Target.Renewal().Way()
-	if !way.Rewinds || rewinder.Of(r.Bed) == nil {
-		return nil
-	}
-	due := time.Unix(0, r.answered.Load()).Add(r.Target.Effects())
-	if _, err := (tracker.End{Queues: r.Bed, AtLeast: time.Until(due)}).Await(ctx); err != nil {
-		return err
-	}
-	return rewinder.Of(r.Bed).Rewind(ctx, way)
 }
 
 // Asked reports whether NewKey has made a key.
@@ -171,6 +171,7 @@ func (r *Client) Send(ctx context.Context, method, url string, body []byte, head
 	ctx, stop := r.Bed.Attached().UntilUnsupported(ctx)
 	defer stop()
 	a, err := r.send(ctx, method, url, body, headers)
+	r.operations.NoteAnswer()
 	if why, sure := r.Bed.Attached().Unsupported(); sure && err != nil {
 		return a, fmt.Errorf("%w: %s: %s", target.ErrMisfit, r.Target.File(), why)
 	}
@@ -182,7 +183,6 @@ func (r *Client) send(ctx context.Context, method, url string, body []byte, head
 		a, err = r.sendOnce(ctx, method, url, body, headers)
 		return err == nil && contract.RateLimited(a.Status, a.Reading.Answer), a.retryAfter
 	})
-	r.answered.Store(time.Now().UnixNano())
 	if limit := (throttle.Error{}); errors.As(gaveUp, &limit) {
 		r.limit.Store(&limit)
 	}

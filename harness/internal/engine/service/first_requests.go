@@ -14,7 +14,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/tracker"
 )
 
 // ShownWithin bounds the wait until a source shows an execution; a log may be late.
@@ -22,7 +21,7 @@ const ShownWithin = 3 * time.Second
 
 // CountExecutions counts the executions of a key in every source that shows the endpoint's effects. If all is true, it waits until each source shows
 // one, and returns how late the last of them was. A log that is read from a file may be late although the effect was not.
-func (r *Client) CountExecutions(ctx context.Context, e *target.Endpoint, key string, all bool) (counts map[string]int, late time.Duration, err error) {
+func (r *Client) CountExecutions(ctx context.Context, e *target.Endpoint, key string, all bool) (counts map[string]int, late Lateness, err error) {
 	own, counts := ownersOfKey(e, key), map[string]int{}
 	var began time.Time // of the first look
 	look := func() (missing bool) {
@@ -42,12 +41,12 @@ func (r *Client) CountExecutions(ctx context.Context, e *target.Endpoint, key st
 			counts[name] = len(own.FindOwners(list, r.Scope, r.RowsIn(name)))
 			missing = missing || counts[name] == 0
 			if counts[name] > 0 && !isFirst && name != target.SourceFile {
-				late = time.Since(began)
+				late = Lateness(time.Since(began))
 			}
 		}
 		return all && missing
 	}
-	_, _ = tracker.End{Queues: r.Bed, Missing: look, Within: max(ShownWithin, 2*r.Target.Effects())}.Await(ctx) // the caller asks ctx
+	r.operations.AwaitEvidence(ctx, look)
 	return counts, late, err
 }
 
@@ -161,14 +160,17 @@ func (r *Client) checkRequest(ctx context.Context, base string) (why string, aga
 	for name, n := range counts {
 		again = again || n > r.Target.ExecutionsPerRequest(name, endpoint)
 	}
-	r.Late = r.Late || late > 0
+	if late > 0 {
+		r.Late = true
+		r.operations.NoteLate()
+	}
 	if again && err == nil && !r.examined {
 		doubled, err := r.ExplainExtraRows(ctx, endpoint, key)
 		if r.examined = !doubled; doubled || err != nil {
 			return "", false, err
 		}
 	}
-	return cmp.Or(r.CheckCounts(ctx, endpoint, counts, key), CheckLateness(r.Target, late)), again, err
+	return cmp.Or(r.CheckCounts(ctx, endpoint, counts, key), r.operations.CheckLateness(late)), again, err
 }
 
 // Unsettled is the error about a first message that its consumer has neither acknowledged nor rejected.

@@ -2,7 +2,6 @@ package service
 
 import (
 	"context"
-	"fmt"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/target"
@@ -25,23 +24,6 @@ func Pause(ctx context.Context, d time.Duration) error {
 	}
 }
 
-// CheckLateness says which line the target file needs for executions that appeared late after the answer; "" if it needs none.
-func CheckLateness(t target.Target, late time.Duration) string {
-	if late <= max(Promptly, t.Effects()) {
-		return ""
-	}
-	if MeasuredWait(t) > 0 { // a worker that polls can be later
-		AwaitLateWork(t, late)
-		return ""
-	}
-	has := "missing"
-	if t.Effects() > 0 {
-		has = t.EffectsWithin + " is too short"
-	}
-	return fmt.Sprintf("effects_within: %s; the execution appeared %v after the answer, as with a queue; add this line to the target file: effects_within: %v",
-		has, late.Round(time.Millisecond), TimeFor(late))
-}
-
 // leastAwaited is long enough for a worker that looks for work every second.
 const leastAwaited = 1500 * time.Millisecond
 
@@ -49,14 +31,6 @@ const leastAwaited = 1500 * time.Millisecond
 // returns the time that they wait.
 func AwaitLateWork(t target.Target, late time.Duration) time.Duration {
 	habit.Of(t).EffectsWithin.Store(max(leastAwaited, late+late/2+Promptly).Round(100 * time.Millisecond))
-	return t.Effects()
-}
-
-// MeasuredWait is how long probes wait for late work that the target file does not state; 0 for none.
-func MeasuredWait(t target.Target) time.Duration {
-	if t.EffectsWithin != "" {
-		return 0
-	}
 	return t.Effects()
 }
 
@@ -74,10 +48,15 @@ func Takeover(t target.Target) time.Duration { return time.Duration(habit.Of(t).
 // StatesRecovery reports whether a target file says how soon work is taken up again after a fault.
 func StatesRecovery(t target.Target) bool { return t.RecoversWithin != "" || t.HasLockLifetime() }
 
-// TimeFor is a value of effects_within that is enough for executions that appear so late.
-func TimeFor(late time.Duration) time.Duration {
+// Lateness is how long after its answer the evidence has shown an execution.
+type Lateness time.Duration
+
+func (l Lateness) String() string { return time.Duration(l).Round(time.Millisecond).String() }
+
+// Enough is a value of effects_within for executions that appear so late.
+func (l Lateness) Enough() time.Duration {
 	for _, d := range []time.Duration{500 * time.Millisecond, time.Second, 2 * time.Second, 5 * time.Second, 10 * time.Second, 30 * time.Second, time.Minute} {
-		if d >= 3*late {
+		if d >= 3*time.Duration(l) {
 			return d
 		}
 	}

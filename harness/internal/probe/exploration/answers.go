@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
@@ -35,7 +36,7 @@ func (x *sender) learnAnswers(ctx context.Context) error {
 		x.contract.Meanings = c.Meanings
 		return nil
 	}
-	client := service.NewClient(x.bed)
+	client := x.ops.Client(operation.WarmUp)
 	err := client.LearnAnswers(ctx, x.endpoint)
 	x.contract.Meanings = client.Contract.Meanings
 	return err

@@ -47,7 +47,7 @@ type unsettledRequest struct {
 
 // runControls begins to capture changes, and finds out what single requests do.
 func (x *Exploration) runControls(ctx context.Context) error {
-	x.observer = observe.Open(ctx, x.bed, x.started)
+	x.observer = x.ops.Observe(ctx, x.started)
 	if x.observer.Settles = x.stage.FollowsWork(); x.observer.Settles {
 		x.observer.Update(func(f *effect.Facts) { f.Declared.Workers = true })
 	}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/renew"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
@@ -237,6 +238,8 @@ func (x *Exploration) start(ctx context.Context) error {
 		return err
 	}
 	x.bed, x.ready = x.lease.Testbed, time.Now()
+	x.ops = operation.NewRewindable(x.bed)
+	x.ops.Killed = x.forget
 	x.endpoint, _ = x.bed.Target.Endpoint(o.Endpoint)
 	x.headers = func(user int64) map[string]string { return x.bed.Accounts.Users[user-1].Headers }
 	if err := x.chooseWay(ctx); err != nil {

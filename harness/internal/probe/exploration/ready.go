@@ -205,3 +205,13 @@ func (x *crashRun) reviveHung(ctx context.Context) error {
 	}
 	return nil
 }
+
+// forget drops the transactions and the connections of a server, from 1, that was killed.
+func (x *Exploration) forget(server int) {
+	if gated := x.gated[server]; gated != nil {
+		gated.Forget()
+	}
+	if server <= len(x.clients) {
+		x.clients[server-1].Close()
+	}
+}

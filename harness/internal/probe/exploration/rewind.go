@@ -33,11 +33,7 @@ func (x *Exploration) chooseWay(ctx context.Context) error {
 	if len(x.opts.Together) > 0 { // they have a checkpoint of their own, after their setup
 		return x.takeOver(ctx)
 	}
-	rewinder.Attach(x.bed).Killed = func(server int) {
-		if gated := x.gated[server]; gated != nil {
-			gated.Forget()
-		}
-	}
+	defer func() { rewinder.Of(x.bed).Killed = x.forget }()
 	if err := renew.Choose(ctx, x.bed, renew.Options{}); !errors.Is(err, renew.ErrRefused) { // warm explains that
 		return err
 	}
@@ -108,7 +104,7 @@ func (x *Exploration) checkRestart(ctx context.Context) error {
 	}
 	x.startChecked = true
 	defer x.clients[0].Close()
-	return x.observer.CheckRestart(ctx, x.observer.Model().LastingTables())
+	return x.ops.CheckRestart(ctx, x.observer.Model().LastingTables())
 }
 
 // needsProof lists the failed checks that new processes have not shown yet.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/observe"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
@@ -77,7 +78,7 @@ func (c *requestGroup) compareDeliveries(ctx context.Context) {
 		return
 	}
 	o := observe.Open(ctx, x.bed, x.started)
-	o.LearnDeliveries(ctx, service.NewClient(x.bed), endpoints)
+	o.LearnDeliveries(ctx, x.ops.Client(operation.WarmUp), endpoints)
 	sends := func(d effect.Deliveries) bool {
 		return slices.ContainsFunc(slices.Concat(d.First.Changes, d.Other.Changes), effect.Change.Leaves)
 	}
@@ -110,7 +111,7 @@ func (c *requestGroup) promisesExecution(plays []explore.Play) bool {
 
 // executions lists the executions of that key, each by its first row.
 func (c *requestGroup) executions(ctx context.Context) (first []string, err error) {
-	client := service.NewClient(c.x.bed)
+	client := c.x.ops.Client(operation.WarmUp)
 	if len(client.Sources()) == 0 {
 		if c.x.observer == nil { // compareDeliveries has not looked either
 			c.x.judge.Note(invariant.Judgement{Open: []string{"the executions of the shared key were not counted: write evidence.executions"}})

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
@@ -18,8 +19,9 @@ import (
 type system struct {
 	opts     ExploreOptions
 	bed      *testbed.Testbed
-	lease    *pool.Lease // of the testbed; nil until it is open
-	spoilt   bool        // no other probe may use it
+	ops      *operation.Runner // nil until the testbed is open
+	lease    *pool.Lease       // of the testbed; nil until it is open
+	spoilt   bool              // no other probe may use it
 	contract contract.Contract
 	stage    *explore.Stage
 	gated    map[int]*explore.Process // see addProcesses

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/renew"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
@@ -169,16 +170,16 @@ func (x *Exploration) checkFresh(ctx context.Context, client *explore.Client, c 
 	}
 	var outcome schedule.Outcome
 	var err error
-	began, late, looks := time.Now(), time.Duration(0), 0
+	began, late, looks := time.Now(), service.Lateness(0), 0
 	_, _ = tracker.End{Within: max(service.ShownWithin, 2*x.bed.Target.Effects()), Missing: func() bool { // each look asks ctx
 		outcome, err = x.judge.Case(ctx, c, nil, explore.SideEffects{})
 		if looks++; looks > 1 {
-			late = time.Since(began)
+			late = service.Lateness(time.Since(began))
 		}
 		return err == nil && outcome.Executions == 0
 	}}.Await(ctx)
 	if err == nil && outcome.Executions > 1 {
-		client := service.NewClient(x.bed)
+		client := x.ops.Client(operation.WarmUp)
 		client.Doubled = x.doubled
 		if doubled, err := client.ExplainExtraRows(ctx, x.endpoint, c.Key); doubled || err != nil {
 			x.doubled = client.Doubled
@@ -186,7 +187,7 @@ func (x *Exploration) checkFresh(ctx context.Context, client *explore.Client, c 
 		}
 	}
 	source := x.bed.Target.Evidence.Sources()[0]
-	switch why := service.CheckLateness(x.bed.Target, late); {
+	switch why := x.ops.CheckLateness(late); {
 	case err != nil:
 		return fmt.Errorf("evidence.%s: %w", source, err)
 	case outcome.Executions == 1 && why != "":

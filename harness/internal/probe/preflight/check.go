@@ -20,6 +20,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/throttle"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/observe"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/renew"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
@@ -103,7 +104,8 @@ func CheckTarget(ctx context.Context, p *pool.Pool, shared *testbed.Options, t t
 	} else if err != nil {
 		return migrations.afterStart(ctx, err)
 	}
-	c := &targetCheck{Client: service.NewClient(lease.Testbed), say: l.Say, proposal: l.Propose, asks: l.Ask, controlled: l.Controlled, idle: l.Idle}
+	c := newCheck(operation.New(lease.Testbed), operation.WarmUp)
+	c.say, c.proposal, c.asks, c.controlled, c.idle = l.Say, l.Propose, l.Ask, l.Controlled, l.Idle
 	if c.refusesRetries = l.RefusesRetries; l.Repaired != nil {
 		c.trials = &trials{pool: p, file: t.File(), dir: filepath.Join(dir, "repairs"), keptValues: needs.Params, downloads: t.Start.Downloads}
 	}
@@ -196,6 +198,7 @@ func (c *targetCheck) run(ctx context.Context, l Listener) error {
 // targetCheck is the state of CheckTarget.
 type targetCheck struct {
 	*service.Client
+	ops            *operation.Runner
 	live           evidence.Set
 	endpoint       *target.Endpoint
 	say            func(CheckNote)
@@ -223,6 +226,10 @@ type targetCheck struct {
 	requiresKey bool // it has refused a request without one, so the controls need none
 	polls       bool // see Serving
 	tableless   bool // the target file has no schema, and the database has no table, or not those of the evidence
+}
+
+func newCheck(ops *operation.Runner, p operation.Purpose) *targetCheck {
+	return &targetCheck{Client: ops.Client(p), ops: ops}
 }
 
 func (c *targetCheck) addSuccess(format string, args ...any) {
@@ -361,21 +368,23 @@ func (c *targetCheck) sendFirst(ctx context.Context) error {
 		}
 		return err
 	}
-	if c.Late = late > 0; c.Late {
+	if late > 0 {
+		c.Late = true
+		c.ops.NoteLate()
 		if late, err = c.measureLateness(ctx, late); err != nil {
 			return err
 		}
-		if c.calibrates && c.Target.EffectsWithin == "" && late > service.Promptly {
-			service.AwaitLateWork(c.Target, late)
+		if c.calibrates {
+			c.ops.AcceptLateness(late)
 		}
-		if why := service.CheckLateness(c.Target, late); why != "" {
+		if why := c.ops.CheckLateness(late); why != "" {
 			c.ask(CheckNote{Fails, why}, verdict.Question{
-				Kind: verdict.LateWork, Text: fmt.Sprintf("The execution appeared %v after the %s.", late.Round(time.Millisecond), c.Target.Words().Answer),
-				Fixes: []verdict.Fix{{If: "a queue or a job does the work", Field: "effects_within", Value: service.TimeFor(late).String()}},
+				Kind: verdict.LateWork, Text: fmt.Sprintf("The execution appeared %v after the %s.", late, c.Target.Words().Answer),
+				Fixes: []verdict.Fix{{If: "a queue or a job does the work", Field: "effects_within", Value: late.Enough().String()}},
 			})
 			return nil
 		}
-		c.addSuccess("effects_within: the executions of several requests appeared up to %v after their answers", late.Round(time.Millisecond))
+		c.addSuccess("effects_within: the executions of several requests appeared up to %v after their answers", late)
 	}
 	for _, name := range c.Target.Evidence.Sources() {
 		c.addSuccess("evidence.%s: shows the one execution", name)
@@ -399,9 +408,9 @@ func (c *targetCheck) acceptsUnquotedKeys(ctx context.Context, base string) bool
 }
 
 // measureLateness sends more requests at once, and returns how late the latest execution was.
-func (c *targetCheck) measureLateness(ctx context.Context, longest time.Duration) (time.Duration, error) {
+func (c *targetCheck) measureLateness(ctx context.Context, longest service.Lateness) (service.Lateness, error) {
 	const requests = 5
-	late := make([]time.Duration, requests)
+	late := make([]service.Lateness, requests)
 	group, ctx := errgroup.WithContext(ctx)
 	if c.rewinds() {
 		group.SetLimit(1)

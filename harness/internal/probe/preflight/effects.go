@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/observe"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/decide"
@@ -24,7 +25,7 @@ type Proposal struct {
 
 // showEffects runs the controls. It says what one request does, and proposes a declaration for each ambiguous place.
 func (c *targetCheck) showEffects(ctx context.Context) error {
-	o := observe.Open(ctx, c.Bed, c.started)
+	o := c.ops.Observe(ctx, c.started)
 	defer o.Close()
 	logs := service.MarkLogs(c.Bed)
 	o.Thorough, o.Rested = true, true // sendAgain has waited
@@ -51,7 +52,7 @@ func (c *targetCheck) showEffects(ctx context.Context) error {
 	if does := o.Model().OneRequest(); len(does) > 0 {
 		c.addSuccess("effects: one %s %s", c.Target.Words().Request, strings.Join(does, ", "))
 	}
-	if wait := service.MeasuredWait(c.Target); wait > 0 {
+	if wait := operation.MeasuredEffects(c.Target); wait > 0 {
 		c.addSuccess("effects_within: work follows the %s. idemstorm test waits for it, and writes the line effects_within: %v",
 			c.Target.Words().Answer, wait)
 	}

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
@@ -56,7 +57,8 @@ func MeasureLockLifetime(ctx context.Context, postgres *testbed.Postgres, t targ
 	}
 	defer func() { err = errors.Join(err, holder.Close(ctx)) }()
 
-	r, patient := service.NewClient(bed), service.NewClient(bed)
+	ops := operation.New(bed)
+	r, patient := ops.Client(operation.WarmUp), ops.Client(operation.WarmUp)
 	patient.Patience = locksWithin // its client does not give up while it is held
 	endpoint, _ := t.Endpoint(contract.ServiceRoute)
 	urls, user := bed.URLs(), bed.Accounts.Users[0]

@@ -11,8 +11,8 @@ import (
 	"regexp"
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/process"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
-	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
@@ -179,7 +179,7 @@ func (s migrationSearch) helps(ctx context.Context, t target.Target) (helps bool
 	if err != nil {
 		return false
 	}
-	c := targetCheck{Client: service.NewClient(lease.Testbed)}
+	c := newCheck(operation.New(lease.Testbed), operation.WarmUp)
 	c.Target, c.Contract = t, t.StatedContract()
 	c.endpoint, _ = t.Endpoint(contract.ServiceRoute)
 	_, _, refused := c.sendFresh(ctx, c.Bed.URLs()[0], false)

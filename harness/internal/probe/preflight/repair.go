@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/observe"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
@@ -187,7 +188,7 @@ func (t *trials) try(ctx context.Context, text string, proof func(first, this ex
 	if err != nil || !t.open(ctx, repaired) {
 		return false, nil
 	}
-	c := targetCheck{Client: service.NewClient(t.lease.Testbed)}
+	c := newCheck(operation.New(t.lease.Testbed), operation.WarmUp)
 	c.Target, c.Contract = repaired, repaired.StatedContract()
 	c.endpoint, _ = repaired.Endpoint(contract.ServiceRoute)
 	c.OnFresh = func() func() { // what the setup changes does not count

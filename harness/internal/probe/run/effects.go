@@ -67,7 +67,7 @@ func (r *run) openObserver(ctx context.Context) {
 	lost := slices.DeleteFunc(r.bed.Attached().All(), func(n *store.Named) bool {
 		return !slices.Contains(r.losing, fault.Target(n.Driver.Part))
 	})
-	r.observer = observe.Open(ctx, r.bed, r.started, lost...)
+	r.observer = r.ops.Observe(ctx, r.started, lost...)
 	for _, n := range lost {
 		r.observer.NotChecked("changes in " + n.Driver.Title + ", because the scenario makes it lose data")
 	}

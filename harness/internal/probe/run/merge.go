@@ -11,7 +11,7 @@ import (
 	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/stats"
-	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/workload"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/history"
@@ -115,7 +115,8 @@ func (o Options) merge(ctx context.Context, shares []verdict.Run, dirs []string)
 	if err != nil {
 		return out, err
 	}
-	r := o.newRun(service.NewClient(bed))
+	ops := operation.New(bed)
+	r := o.newRun(ops, ops.Client(operation.WarmUp))
 	err = errors.Join(r.join(shares, dirs), r.takeAnswersOf(dirs[0]))
 	for _, stage := range r.finalStages() {
 		if err == nil {

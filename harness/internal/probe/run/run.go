@@ -22,6 +22,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/base/stats"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/loadgen"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/observe"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/workload"
@@ -200,7 +201,8 @@ type run struct {
 	pace      scenarios.Pace // that the scenario was fitted to
 	owners    service.Owners // see rowOwners
 	facts     verdict.Run
-	started   time.Time          // of the testbed
+	started   time.Time // of the testbed
+	ops       *operation.Runner
 	observer  *observe.Observer  // nil when shares are merged
 	onEvents  bool               // the phases and the faults follow each other, and no clock
 	losing    []fault.Target     // the parts that faults make lose data
@@ -268,7 +270,7 @@ func (o Options) start(ctx context.Context) (*run, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := o.newRun(s.Client)
+	r := o.newRun(s.Operations, s.Client)
 	r.lease, r.shared, r.observer, r.started = s, s.Shared, s.Observer, started
 	if r.shared && len(o.Scenario.Faults) > 0 {
 		s.ShortenTransactions(ctx)
@@ -284,9 +286,10 @@ func (o Options) start(ctx context.Context) (*run, error) {
 	return r, nil
 }
 
-func (o Options) newRun(client *service.Client) *run {
+func (o Options) newRun(ops *operation.Runner, client *service.Client) *run {
 	client.Counters = o.Counters
-	return &run{Options: o, bed: client.Bed, client: client, contract: client.Contract, facts: o.newFacts()}
+	ops.Contract = client.Contract
+	return &run{Options: o, bed: client.Bed, ops: ops, client: client, contract: client.Contract, facts: o.newFacts()}
 }
 
 // newFacts describes a run before anything has happened.

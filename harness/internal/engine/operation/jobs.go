@@ -1,0 +1,138 @@
+package operation
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
+)
+
+// Jobs run freely, or a stage pauses them during each operation and End runs them one at a time.
+
+// Jobs is what FindJobs has found out. It holds for each testbed of the service.
+type Jobs struct {
+	stage      *explore.Stage // knows their steps
+	unordered  string         // why they cannot be paused; "" if they can
+	setupWorks bool           // setup requests leave work to them
+}
+
+// Hold tells the runner which stage decides on the steps of the service.
+func (r *Runner) Hold(s *explore.Stage) { r.stage, r.jobs.stage = s, s }
+
+// Jobs returns what FindJobs or AdoptJobs has found.
+func (r *Runner) Jobs() Jobs { return r.jobs }
+
+// holdsJobs reports whether the stage sees the work that follows a request, and can take it to its end.
+func (r *Runner) holdsJobs() bool { return r.stage != nil && r.stage.FollowsWork() }
+
+// DeclaresWork reports whether the target file or a queue shows that work goes on beside the requests.
+func (r *Runner) DeclaresWork() bool {
+	return r.AwaitsEffects() || len(r.bed.Companions) > 0 || len(r.bed.OwnQueues()) > 0 || r.bed.FeedsItself()
+}
+
+// HasBackgroundWork reports whether such work is declared, or was found.
+func (r *Runner) HasBackgroundWork() bool { return r.DeclaresWork() || r.holdsJobs() }
+
+// ReachesJobs reports whether a fault can strike each step of the background work.
+func (r *Runner) ReachesJobs() bool {
+	return r.jobs.unordered == "" && (r.holdsJobs() || !r.DeclaresWork())
+}
+
+// Processes lists those whose steps are part of an operation.
+func (r *Runner) Processes() []*target.Replica {
+	if r.holdsJobs() || service.CalledCompanions(r.bed) > 0 {
+		return slices.Concat(r.bed.Replicas, r.bed.Companions)
+	}
+	return r.bed.Replicas
+}
+
+// AdoptJobs takes the place of FindJobs.
+func (r *Runner) AdoptJobs(ctx context.Context, known Jobs) error {
+	err := r.Settle(ctx)
+	r.jobs.unordered, r.jobs.setupWorks = known.unordered, known.setupWorks
+	if known.stage.OrdersJobs() || known.stage.HasBackground() {
+		r.stage.AdoptJobs(known.stage)
+	}
+	return err
+}
+
+// FindJobs finds out what the service does without a request, and lets the stage hold that work if it matters.
+func (r *Runner) FindJobs(ctx context.Context, probe explore.Probe) error {
+	within := r.WorkWithin()
+	if err := r.stage.RecordBackground(ctx, within); err != nil || !r.DeclaresWork() && r.stage.OnlyReadsElsewhere() {
+		return err
+	}
+	err := r.stage.FindJobs(ctx, within, explore.Probe{Send: probe.Send, Prepare: func(ctx context.Context) error {
+		r.enter(finished) // the stage has waited for the work
+		if err := r.next(ctx, probe.Prepare); err != nil || !r.sendsSetup() {
+			return err
+		}
+		return service.Pause(ctx, within) // the setup may leave work too
+	}})
+	if errors.Is(err, explore.ErrWaitsForJobs) && ctx.Err() == nil {
+		r.jobs.unordered = err.Error() + ", so that work was not ordered. `idemstorm run race` tests it"
+		return service.Pause(ctx, within)
+	}
+	if err != nil || !r.sendsSetup() || !r.holdsJobs() {
+		return err
+	}
+	r.finish(ctx)
+	r.stage.BeginWork(ctx)
+	err = r.next(ctx, probe.Prepare)
+	r.jobs.setupWorks = r.runJobs(ctx, explore.Wait{Expected: true}) != explore.WorkNotBegun
+	return err
+}
+
+func (r *Runner) runJobs(ctx context.Context, wait explore.Wait) explore.Work {
+	wait.Within = max(wait.Within, r.WorkWithin())
+	return r.stage.RunJobs(ctx, wait)
+}
+
+// Yield lets paused jobs run between two attempts. A key may be in progress until a job has done its work.
+func (r *Runner) Yield(ctx context.Context) {
+	if r.holdsJobs() {
+		r.runJobs(ctx, explore.Wait{})
+		r.stage.PauseJobs(ctx)
+	}
+}
+
+// overtakesWithin is the time that a job gets beyond three times its usual one. If it needs more, it waits for the request.
+const overtakesWithin = 2 * time.Second
+
+// LetJobsOvertake runs the queued jobs while a request is held. It says what stays unchecked; "" for nothing.
+func (r *Runner) LetJobsOvertake(ctx context.Context) (notChecked string) {
+	within := overtakesWithin + max(3*r.bed.Attached().Jobs.Longest(), r.bed.Target.Effects())
+	waiting, cancel := context.WithTimeout(ctx, within)
+	defer cancel()
+	if r.bed.Backlog(waiting) == 0 {
+		return ""
+	}
+	r.AwaitQueues(waiting)
+	if waiting.Err() == nil || ctx.Err() != nil || service.WaitingForLocks(ctx, r.bed) > 0 {
+		return ""
+	}
+	return fmt.Sprintf("what a job does that ends before the commit of its request: "+
+		"it had not ended after %v, far beyond its usual time", within.Round(time.Second))
+}
+
+// LearnHandover adds a control with what a request leaves for paused jobs. In a store that shows only net changes, no
+// other control tells a queue from what its jobs write.
+func (r *Runner) LearnHandover(ctx context.Context, o Operation) error {
+	if !r.observer.Active() || !r.holdsJobs() || len(r.bed.Target.Stores) == 0 {
+		return nil
+	}
+	_, err := r.Run(ctx, Operation{Purpose: Trial, Prepare: o.Prepare, Send: func(ctx context.Context) (Sent, error) {
+		sent, err := o.Send(ctx)
+		if sent.Executed {
+			r.observer.AddControl(r.take(ctx, effect.Handover))
+		}
+		return sent, err
+	}})
+	return err
+}

@@ -1,0 +1,101 @@
+package operation
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/internal/store"
+	"github.com/idemstorm/idemstorm/harness/internal/store/capture"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/checkpoint"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/rewinder"
+)
+
+// Different requests are compared with their serial orders, so all their trials must begin with the same rows.
+
+// pinning is the state of a runner whose operations are Together.
+type pinning struct {
+	pin   *checkpoint.Checkpoint // nil unless Pin has taken it
+	dirty bool                   // an operation has begun, and its rows have not gone back
+}
+
+// TakeOver brings a testbed that other probes have used to its first state, and keeps all later changes until Pin.
+// No other probe can use it afterwards.
+func (r *Runner) TakeOver(ctx context.Context) error {
+	if rewinder.Of(r.bed) == nil {
+		return nil
+	}
+	err := errors.Join(r.reset(ctx), r.rewinder().Close(ctx))
+	r.bed.Attached().Rewinder = nil
+	return err
+}
+
+// Pin makes the present state that with which each operation begins. The service must be at rest.
+func (r *Runner) Pin(ctx context.Context) (err error) {
+	if err := r.Unpin(ctx); err != nil {
+		return err
+	}
+	if r.pin, err = checkpoint.Take(ctx, r.bed); err != nil {
+		return err
+	}
+	var withRows []*store.Named
+	for _, n := range r.bed.Attached().All() {
+		if keepsData(n) && slices.Contains(r.pin.Lacks(), n.Driver.Title) {
+			return fmt.Errorf("%s cannot be put back between two orders of the requests; let the test start its own", n.Driver.Title)
+		}
+		if HoldsRows(n) {
+			withRows = append(withRows, n)
+		}
+	}
+	if !r.observer.Active() { // the checkpoint lists the rows
+		r.Observe(ctx, time.Now(), withRows...)
+	}
+	r.enter(finished)
+	return r.pin.SpreadIDs(ctx)
+}
+
+// Unpin keeps the changes from now on.
+func (r *Runner) Unpin(ctx context.Context) error {
+	pin := r.pin
+	r.pinning = pinning{}
+	return pin.Close(ctx)
+}
+
+func keepsData(n *store.Named) bool {
+	return capture.Sees(n.Store) && !n.Driver.Service && store.As[store.Broker](n) == nil
+}
+
+// HoldsRows reports whether Result.Rows has the changes of a store.
+func HoldsRows(n *store.Named) bool { return keepsData(n) && !n.Driver.Keys }
+
+func (r *Runner) resetToPin(ctx context.Context) (err error) {
+	if r.dirty {
+		r.finish(ctx)
+		_, err = r.undo(ctx, nil)
+	}
+	r.dirty = true
+	return err
+}
+
+// undo goes back to the pinned state, and returns the rows that had changed. inspect runs first, and may be nil.
+func (r *Runner) undo(ctx context.Context, inspect func(context.Context) error) ([]store.RowChange, error) {
+	if r.pin == nil {
+		return nil, nil
+	}
+	if !r.observer.Active() {
+		return nil, errors.New(strings.Join(r.observer.Facts().Missing, "; "))
+	}
+	if inspect != nil {
+		if err := inspect(ctx); err != nil {
+			return nil, err
+		}
+	}
+	if err := r.pin.Rewind(ctx); err != nil {
+		return nil, err
+	}
+	r.dirty = false
+	return r.pin.Undone(), nil
+}

@@ -1,0 +1,60 @@
+package operation
+
+import "github.com/idemstorm/idemstorm/harness/internal/engine/explore"
+
+// This file says which background work no schedule has ordered.
+
+// UnorderedWork describes the work after the answers whose order was not explored.
+func (r *Runner) UnorderedWork() (lines []string) {
+	switch ordered := r.stage.OrdersJobs(); {
+	case r.jobs.unordered != "":
+		return []string{r.jobs.unordered}
+	case ordered && !r.holdsJobs() && len(r.stage.Jobs()) == 0 && r.late.Load() && r.pin == nil:
+		return []string{"the service acts after it has answered, but not through a store that the target file names, so that work was not ordered"}
+	case ordered:
+		return r.idleConsumers()
+	}
+	for _, c := range r.bed.Target.Companions {
+		lines = append(lines, "the companion "+c.Name+" works beside the requests, and the order of its statements was not explored")
+	}
+	if !r.AwaitsEffects() {
+		return lines
+	}
+	return append(lines, "the service acts after it has answered (effects_within), and not every order of the statements that it sends then was explored.\n"+
+		"The rows were read after each schedule, when the stated time was over")
+}
+
+// idleConsumers names the consumers whose work was not seen. It may come after the acknowledgement.
+func (r *Runner) idleConsumers() (lines []string) {
+	if r.AwaitsEffects() || len(r.bed.Attached().Unordered()) > 0 {
+		return nil
+	}
+	for _, job := range r.stage.Jobs() {
+		if job.Consumes && job.Works && !job.Saves {
+			lines = append(lines, "no work followed a message of "+job.Queue+" within a second of its acknowledgement. "+
+				"Write how long it takes, such as effects_within: 5s")
+		}
+	}
+	return lines
+}
+
+// UnseenJobs says if the jobs of a library touch nothing that the test follows. A second run of one would not show.
+func (r *Runner) UnseenJobs() []string {
+	if name := r.bed.Attached().Jobs.Names(); name != "" && !r.holdsJobs() {
+		return []string{"whether a job of " + name + " runs twice, since no job changed a store or called another service"}
+	}
+	return nil
+}
+
+// SerialJobs says if the jobs of requests that ran Together could not race.
+func (r *Runner) SerialJobs() []string {
+	if r.holdsJobs() {
+		return []string{"the jobs of two different requests at once: they ran one after the other"}
+	}
+	return nil
+}
+
+// MayWork reports whether a job may do the work that requests leave. One whose single step does it all looks idle.
+func (r *Runner) MayWork(job *explore.Job) bool {
+	return job.Works || r.AwaitsEffects() && !r.holdsJobs()
+}

@@ -1,0 +1,123 @@
+package renew
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"net/http"
+	"regexp"
+	"slices"
+
+	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
+	"github.com/idemstorm/idemstorm/harness/internal/target/renewal"
+)
+
+// sample is what a request and its repetition have done.
+type sample struct {
+	answer  service.Answer
+	err     error // the request, or its setup, got no usable answer
+	changes []effect.Change
+	marks   marks // none unless it has succeeded
+	work    marks // the places that its repetition has left alone
+}
+
+func (o sample) succeeded() bool { return o.marks != nil }
+
+// does reports whether the operation has succeeded, and has some marks.
+func (o sample) does(wanted marks) bool { return o.succeeded() && o.marks.covers(wanted) }
+
+// send sends the request of a target to the first process, and repeats it. It waits for the wanted marks; for nil, it
+// watches what comes.
+func (e *experiment) send(ctx context.Context, t target.Target, w renewal.Way, wanted marks) (o sample) {
+	purpose := operation.Candidate
+	if wanted == nil {
+		purpose = operation.Reference
+	}
+	e.ops.Try(w)
+	c := e.ops.Client(purpose)
+	c.Target, c.Alike = t.RenewedBy(w), true
+	ask := e.First
+	if wanted != nil || ask == nil {
+		ask = askFresh
+	}
+	if _, o.err = e.bed.Replicas[0].RestartExited(ctx); o.err != nil { // it may have exited over the last request
+		return o
+	}
+	var key string
+	if key, o.answer, o.err = ask(ctx, c); o.err != nil || o.answer.Refusal(t) != "" {
+		return o
+	}
+	marksIn := func(window effect.Window) marks { return marksOf(e.ownChanges(window, w, key)) }
+	ended, err := e.ops.End(ctx, purpose, expect(o.answer, wanted, marksIn))
+	if err != nil {
+		return sample{err: err}
+	}
+	var again service.Answer
+	repeated, err := e.ops.Run(ctx, operation.Operation{Purpose: operation.Candidate, Send: func(ctx context.Context) (operation.Sent, error) {
+		endpoint, _ := c.Target.Endpoint(contract.ServiceRoute)
+		again, _ = c.Ask(ctx, e.bed.URLs()[0], endpoint, target.Usual, e.bed.Accounts.Users[0], key) // no answer is a mark too
+		return operation.Sent{}, nil
+	}})
+	if err != nil {
+		return sample{err: err}
+	}
+	o.changes = e.ownChanges(ended.Window, w, key)
+	o.marks = marksOf(o.changes)
+	o.work = o.marks.places().without(marksIn(repeated.Window))
+	for k := range o.work {
+		o.marks[mark{k.table, k.column, "once"}] = true
+	}
+	o.marks[mark{detail: fmt.Sprint("answer ", o.answer.Status)}] = true
+	o.marks[mark{detail: fmt.Sprint("repetition ", again.Status, bytes.Equal(again.Body, o.answer.Body))}] = true
+	return o
+}
+
+func askFresh(ctx context.Context, c *service.Client) (key string, a service.Answer, err error) {
+	endpoint, _ := c.Target.Endpoint(contract.ServiceRoute)
+	user := c.Bed.Accounts.Users[0]
+	if key, err = c.NewKey(ctx, user); err == nil {
+		a, err = c.Ask(ctx, c.Bed.URLs()[0], endpoint, target.Usual, user, key)
+	}
+	return key, a, err
+}
+
+// expect describes a success whose work must have the wanted marks. For nil, each new place counts as work.
+func expect(a service.Answer, wanted marks, marksIn func(effect.Window) marks) operation.Sent {
+	sent := operation.Sent{Executed: true, Promised: a.Status == http.StatusAccepted}
+	if wanted != nil {
+		sent.Enough = func(w effect.Window) bool { return marksIn(w).covers(wanted.places()) }
+		return sent
+	}
+	places := 0
+	sent.Grew = func(w effect.Window) bool {
+		before := places
+		places = max(places, len(marksIn(w).places()))
+		return places > before
+	}
+	return sent
+}
+
+// ownChanges are those of a window that may be work. Where a name has the user's key, it gets that of the
+// operation, so that it has the same pattern as under any other key.
+func (e *experiment) ownChanges(window effect.Window, w renewal.Way, key string) []effect.Change {
+	t := e.bed.Target
+	changes := e.ops.Observer().WithoutJobRecords(window.Changes)
+	if w.Identical && t.Key.Value != "" {
+		given := regexp.MustCompile(`(^|[^\pL\d])` + regexp.QuoteMeta(t.Key.Value) + `($|[^\pL\d])`)
+		for i, c := range changes {
+			if c.Store.HoldsKeys() {
+				renamed := c
+				if renamed.Row = given.ReplaceAllString(c.Row, "${1}"+key+"${2}"); renamed.TableName() != c.TableName() {
+					changes[i] = renamed
+				}
+			}
+		}
+	}
+	return slices.DeleteFunc(changes, func(c effect.Change) bool {
+		return c.Store == effect.Unnamed || effect.Place{Table: c.TableName()}.In(t.NotCompared)
+	})
+}

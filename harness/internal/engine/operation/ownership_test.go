@@ -86,7 +86,6 @@ var unconverted = []string{
 	"run/serial.go",
 	"service/calls.go",
 	"service/wait.go",
-	"variation/run.go",
 }
 
 func TestOnlyTheRunnerBeginsAndEndsOperations(t *testing.T) {

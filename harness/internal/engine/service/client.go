@@ -189,6 +189,15 @@ func (r *Client) send(ctx context.Context, method, url string, body []byte, head
 	return a, cmp.Or(err, gaveUp)
 }
 
+// ReviveFirst follows a request without an answer. The first server may have exited over a value that it does not expect.
+func (r *Client) ReviveFirst(ctx context.Context) error {
+	if err := Pause(ctx, Promptly); err != nil {
+		return err
+	}
+	_, err := r.Bed.Replicas[0].RestartExited(ctx)
+	return err
+}
+
 // RateLimit is the error of a request that has waited for the rate limit in vain; nil if none has.
 func (r *Client) RateLimit() error {
 	if limit := r.limit.Load(); limit != nil {

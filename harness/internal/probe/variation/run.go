@@ -5,23 +5,20 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/internal/engine/observe"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/tracker"
 	"github.com/idemstorm/idemstorm/scenarios"
 )
 
-const (
-	moment   = 10 * time.Millisecond // in which a write arrives that nobody waits for
-	patience = 10 * time.Second      // for a variation that the service never answers
-)
+// patience bounds a variation that the service never answers.
+const patience = 10 * time.Second
 
 // Applies reports whether the requests of a target can be varied. Those to a running service could reach other people's data.
 func Applies(t target.Target) bool {
@@ -40,7 +37,8 @@ func Run(ctx context.Context, p *pool.Pool, traffic pool.Traffic, oldKeys bool) 
 	if err != nil {
 		return nil, err
 	}
-	r := runner{Client: s.Client, user: s.Accounts.Users[0], observer: s.Observer, hurried: oldKeys}
+	r := runner{Client: s.Client, user: s.Accounts.Users[0], ops: s.Operations, hurried: oldKeys}
+	r.ops.Plain = r.plain
 	r.endpoint, _ = r.Target.Endpoint(contract.ServiceRoute)
 	r.judge = judge{work: learnWork(s.Observer.Model()), contract: r.Contract}
 	f = &Facts{Contract: r.Contract, OneUser: len(r.Target.Users) < 2 && len(r.Target.Seed.Command) == 0, NoWork: len(r.judge.work.usual) == 0}
@@ -61,7 +59,7 @@ type runner struct {
 	*service.Client
 	endpoint *target.Endpoint
 	user     target.Account
-	observer *observe.Observer
+	ops      *operation.Runner
 	judge    judge
 	hurried  bool // it repeats its first requests only if that costs no wait
 }
@@ -82,20 +80,35 @@ func (r *runner) tryAll(ctx context.Context) (left int, err error) {
 			}
 		}
 		if !next.Without.Success {
-			if err := r.addExperiment(ctx, &next, 0); err != nil {
+			if err := r.addExperiment(ctx, &next); err != nil {
 				return left, err
 			}
 		}
 		r.judge.tried = append(r.judge.tried, next)
 	}
 	for i := range r.judge.tried {
-		if v := &r.judge.tried[i]; r.judge.breaks(*v) != "" {
-			if err := r.addExperiment(ctx, v, service.Promptly); err != nil {
-				return left, err
-			}
+		if err := r.confirm(ctx, &r.judge.tried[i]); err != nil {
+			return left, err
 		}
 	}
 	return left, repeatLater()
+}
+
+// finding is what the experiments with a variation show.
+func (r *runner) finding(v tried) operation.Finding {
+	if check := r.judge.breaks(v); check != "" {
+		return operation.Finding{Violated: []schedule.Violation{{Invariant: check}}, Tentative: true}
+	}
+	return operation.Finding{}
+}
+
+// confirm repeats the experiment of a variation that breaks a rule. The judge then has both.
+func (r *runner) confirm(ctx context.Context, v *tried) error {
+	_, err := r.ops.ConfirmBy(ctx, r.finding(*v), func() (bool, error) {
+		err := r.addExperiment(ctx, v)
+		return r.judge.breaks(*v) != "", err
+	})
+	return err
 }
 
 // beginLater sends two first requests. finish repeats them, once they are old enough.
@@ -103,11 +116,11 @@ func (r *runner) beginLater(ctx context.Context) (finish func() error, err error
 	if ttl, err := time.ParseDuration(r.endpoint.TTL); err == nil && ttl < time.Hour { // they may expire by design
 		return func() error { return nil }, nil
 	}
-	if r.hurried && r.observer.Wait() > 0 { // each repetition would cost that wait
+	if r.hurried && r.ops.Lags() { // each repetition would cost that wait
 		return func() error { return nil }, nil
 	}
 	v := tried{variation: variation{Kind: later, Name: "its time, a few seconds later"}, Experiments: make([]experiment, 2)}
-	if r.Target.Renewal().Way().Rewinds {
+	if r.ops.Exclusive() {
 		return func() error { return r.repeatLater(ctx, v) }, nil
 	}
 	var requests []sample
@@ -117,7 +130,7 @@ func (r *runner) beginLater(ctx context.Context) (finish func() error, err error
 			return nil, err
 		}
 		requests = append(requests, sample{request: r.render(key, key)})
-		if v.Experiments[i].First, err = r.send(ctx, requests[i], 0); err != nil {
+		if v.Experiments[i].First, err = r.send(ctx, requests[i]); err != nil {
 			return nil, err
 		}
 	}
@@ -128,40 +141,47 @@ func (r *runner) beginLater(ctx context.Context) (finish func() error, err error
 		}
 		err = service.Pause(ctx, time.Until(due))
 		for i := 0; i < len(requests) && err == nil; i++ {
-			v.Experiments[i].Second, err = r.send(ctx, requests[i], 0)
+			v.Experiments[i].Second, err = r.send(ctx, requests[i])
 		}
 		r.judge.tried = append(r.judge.tried, v)
 		return err
 	}, nil
 }
 
-// repeatLater is beginLater for a testbed that rewinds, so its experiments run in turn. The second one only confirms
-// the first.
+// repeatLater is beginLater for operations that cannot overlap.
 func (r *runner) repeatLater(ctx context.Context, v tried) error {
-	for v.Experiments = nil; len(v.Experiments) == 0 || len(v.Experiments) == 1 && r.judge.breaks(v) != ""; {
-		var t experiment
-		key, err := r.newKey(ctx)
-		request := sample{request: r.render(key, key)}
-		if err == nil {
-			t.First, err = r.send(ctx, request, 0)
-		}
-		if err == nil { // another operation may replace the row with the key
-			_, err = r.send(ctx, sample{request: r.render(r.Target.Key.NewKey(), key)}, 0)
-		}
-		if err = cmp.Or(err, service.Pause(ctx, laterBy)); err == nil {
-			t.Second, err = r.send(ctx, request, 0)
-		}
-		if err != nil {
-			return err
-		}
-		v.Experiments = append(v.Experiments, t)
+	var key string
+	var t experiment
+	v.Experiments = nil
+	_, err := r.ops.Run(ctx, operation.Operation{
+		Purpose: operation.Trial,
+		Prepare: r.prepare(&key),
+		Send: func(ctx context.Context) (sent operation.Sent, err error) {
+			request := sample{request: r.render(key, key)}
+			t.First, err = r.send(ctx, request)
+			if err == nil { // another operation may replace the row with the key
+				_, err = r.send(ctx, sample{request: r.render(r.Target.Key.NewKey(), key)})
+			}
+			err = cmp.Or(err, service.Pause(ctx, laterBy), r.ops.Begin(ctx, operation.Trial, nil))
+			if err == nil {
+				t.Second, sent, err = r.ask(ctx, request)
+			}
+			return sent, err
+		},
+		Judge: func(ended operation.Result) operation.Finding {
+			t.Second.Changes = ended.Window
+			v.Experiments = append(v.Experiments, t)
+			return r.finding(v)
+		},
+	})
+	if err == nil {
+		r.judge.tried = append(r.judge.tried, v)
 	}
-	r.judge.tried = append(r.judge.tried, v)
-	return nil
+	return err
 }
 
-// addExperiment runs an experiment as far as it can tell something. grace is more time for the changes of the second request.
-func (r *runner) addExperiment(ctx context.Context, v *tried, grace time.Duration) error {
+// addExperiment runs an experiment as far as it can tell something.
+func (r *runner) addExperiment(ctx context.Context, v *tried) error {
 	var t experiment
 	defer func() { v.Experiments = append(v.Experiments, t) }()
 	key, err := r.newKey(ctx)
@@ -175,25 +195,25 @@ func (r *runner) addExperiment(ctx context.Context, v *tried, grace time.Duratio
 		return v.pair(r.render(key, of))
 	}
 	first, _ := pair(key, key, "a")
-	if t.First, err = r.send(ctx, first, 0); err != nil || !t.First.Success {
+	if t.First, err = r.send(ctx, first); err != nil || !t.First.Success {
 		return err
 	}
 	_, second := pair(key, key, "b")
-	if t.Second, err = r.send(ctx, second, grace); err != nil || v.Kind == otherSpelling {
+	if t.Second, err = r.send(ctx, second); err != nil || v.Kind == otherSpelling {
 		return err
 	}
 	if t.Uncontrolled = r.judge.ran(t.Second); t.Uncontrolled {
 		return nil
 	}
 	_, apart := pair(r.Target.Key.NewKey(), key, "b")
-	if t.Apart, err = r.send(ctx, apart, 0); err != nil || t.Apart.Success {
+	if t.Apart, err = r.send(ctx, apart); err != nil || t.Apart.Success {
 		return err
 	}
 	if key, err = r.newKey(ctx); err != nil {
 		return err
 	}
 	_, alone := pair(key, key, "b")
-	t.Alone, err = r.send(ctx, alone, 0)
+	t.Alone, err = r.send(ctx, alone)
 	return err
 }
 
@@ -202,47 +222,5 @@ func (r *runner) sendWithout(ctx context.Context, header string) (attempt, error
 	if err != nil {
 		return attempt{}, err
 	}
-	return r.send(ctx, sample{request: r.render(key, key).without(header)}, 0)
-}
-
-// newKey makes a key, and waits for the changes of its setup.
-func (r *runner) newKey(ctx context.Context) (string, error) {
-	key, err := r.NewKey(ctx, r.user)
-	if err == nil && len(r.Target.Setup) > 0 {
-		_, err = tracker.End{Queues: r.Bed, AtLeast: max(r.observer.Wait(), moment)}.Await(ctx)
-	}
-	return key, err
-}
-
-// render makes the request under a key, with the generated and saved values of the key of.
-func (r *runner) render(key, of string) request {
-	values := target.Values{Key: key, Seed: of, Saved: r.Bed.Saved(target.Sender{Key: of, User: r.user.ID})}
-	filled, header := r.Target.Sent(r.endpoint, target.Usual, key, values, r.user.Headers)
-	return request{filled.Path, header, string(filled.Body)}
-}
-
-// send sends a request. After a success it waits until all its work is there, or until none can come any more.
-func (r *runner) send(ctx context.Context, s sample, grace time.Duration) (attempt, error) {
-	r.observer.Begin(ctx)
-	url := strings.TrimSuffix(r.Bed.URLs()[0], "/") + s.path
-	answer, err := r.Send(ctx, r.endpoint.Method, url, []byte(s.body), s.header.Clone())
-	if err != nil { // the service may have exited over a value that it does not expect
-		if err = service.Pause(ctx, service.Promptly); err == nil {
-			_, err = r.Bed.Replicas[0].RestartExited(ctx)
-		}
-		return attempt{}, err
-	}
-	answer.Received.Route = r.endpoint.Name()
-	a := attempt{Status: answer.Received.Status, Success: contract.Success(r.Contract.Read(answer.Received).Status), Value: s.value}
-	end := tracker.End{Queues: r.Bed, Within: max(r.observer.Wait(), moment) + grace}
-	if contract.Success(answer.Status) {
-		end.Missing = func() bool {
-			a.Changes = r.observer.Window(ctx, effect.Tested)
-			return !r.judge.all(a.Changes)
-		}
-	}
-	if _, err := end.Await(ctx); err != nil {
-		return attempt{}, err
-	}
-	return a, nil
+	return r.send(ctx, sample{request: r.render(key, key).without(header)})
 }

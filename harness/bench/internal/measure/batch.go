@@ -180,13 +180,10 @@ func (in *instance) setUp(ctx context.Context, input *workload.Input) error {
 		if perKey && len(senders) >= in.setupKeys { // a small batch sends them one at a time
 			in.setup, in.setupKeys = time.Since(began)/time.Duration(len(senders)), len(senders)
 		}
-		return service.Pause(ctx, in.observer.Wait())
+		return nil
 	}
 	if perKey || in.meetsNewUser(senders) {
-		if wait := in.observer.Wait(); wait > 0 && in.tally.repeats { // late effects of duplicates must not be left out
-			in.observer.Drain(ctx, wait, effectsAtMost)
-		}
-		err = in.observer.Without(ctx, send)
+		err = in.ops.SetUpAside(ctx, in.tally.repeats, send)
 	} else if err = in.bed.SetUp(ctx, senders, limit, nil); err != nil { // it sends nothing
 		err = service.SetupError(err)
 	}

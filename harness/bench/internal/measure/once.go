@@ -10,24 +10,24 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/observe"
-	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/invariant"
 )
 
-// effectsAtMost bounds the wait for a queue after a stage.
-const effectsAtMost = 30 * time.Second
+// checkWithin bounds the check after a stage.
+const checkWithin = 2 * time.Minute
 
 // byTotals names the comparison of all changes with the controls.
 const byTotals = "the totals of all changes"
 
 // learnEffects runs the controls, and then ends the capture of single writes, which would slow the service down.
 func (in *instance) learnEffects(ctx context.Context, started time.Time) {
-	_ = service.Pause(ctx, in.target.Effects()) // the caller looks at ctx
-	in.observer = observe.Open(ctx, in.bed, started)
+	in.observer = in.ops.Observe(ctx, started)
 	in.observer.Learn(ctx, observe.WithClient(in.client))
 	in.observer.Update(func(f *effect.Facts) { f.Doubled = in.client.Doubled })
 	if judged := invariant.JudgeEffects(in.observer.Model().Controls()); len(judged.Violated) > 0 {
@@ -37,7 +37,7 @@ func (in *instance) learnEffects(ctx context.Context, started time.Time) {
 		in.client.Captured = in.observer.Executions
 	}
 	in.observer.KeepNetChanges(ctx)
-	in.observer.Begin(ctx)
+	_ = in.ops.Begin(ctx, operation.Load, nil) // only a new key can fail
 }
 
 // severity orders the results of checks.
@@ -53,7 +53,7 @@ func (l *tally) raise(status verdict.Status, why string) {
 // check looks for second executions in all instances, also after an interrupt.
 func (b *benchmark) check(ctx context.Context) (took time.Duration, violated bool) {
 	began := time.Now()
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 4*effectsAtMost)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), checkWithin)
 	defer cancel()
 	_ = each(b.instances(), func(in *instance) error { in.check(ctx); return nil })
 	for _, s := range b.subjects {
@@ -78,18 +78,12 @@ func (in *instance) check(ctx context.Context) {
 		return
 	}
 	l.once.Keys += ops.Done
-	if wait := in.observer.Wait(); wait > 0 {
-		in.observer.Drain(ctx, wait, effectsAtMost)
-	}
 	byKey := false
-	endpoint, _ := in.target.Endpoint(contract.ServiceRoute)
-	for _, source := range in.client.Sources() {
-		if rows := in.client.RowsIn(source)(endpoint.Name()); rows > 0 {
-			in.checkKeys(ctx, source, rows)
-			byKey = true
-		}
-	}
-	open := in.checkTotals(ctx, ops, repeats)
+	ended, _ := in.ops.End(ctx, operation.Load, operation.Sent{Inspect: func(ctx context.Context) error { // it gives no error
+		byKey = in.checkSources(ctx)
+		return nil
+	}})
+	open := in.checkTotals(ended.Window, ops, repeats)
 	if !byKey && len(open) > 0 {
 		l.raise(verdict.Inconclusive, "the target file has no evidence, and this was not compared: "+strings.Join(open, "; "))
 	} else {
@@ -98,39 +92,48 @@ func (in *instance) check(ctx context.Context) {
 	l.raise(verdict.Held, "")
 }
 
+// checkSources reads all evidence, and reports whether any of it shows keys.
+func (in *instance) checkSources(ctx context.Context) (byKey bool) {
+	endpoint, _ := in.target.Endpoint(contract.ServiceRoute)
+	for _, source := range in.client.Sources() {
+		if rows := in.client.RowsIn(source)(endpoint.Name()); rows > 0 {
+			in.checkKeys(ctx, source, rows)
+			byKey = true
+		}
+	}
+	return byKey
+}
+
 // checkKeys reads one source of executions. It waits for as long as more of the answered keys appear in it.
 func (in *instance) checkKeys(ctx context.Context, source string, rows int) {
-	l, until, name := &in.tally, time.Now().Add(effectsAtMost), "evidence."+source
+	l, name := &in.tally, "evidence."+source
 	if in.client.Captured != nil {
 		name = "the rows that hold the key"
 	}
-	for before, changed := 0, time.Now(); ; {
-		list, err := in.client.ReadSource(ctx, source, l.owners)
-		if err != nil {
-			l.raise(verdict.Inconclusive, fmt.Sprintf("the executions could not be read (%s): %v", name, err))
-			return
-		}
-		counts := map[string]int{}
+	var counts map[string]int
+	var twice []string
+	var missing int
+	var err error
+	in.ops.AwaitEvidenceOfLoad(ctx, func() (shown int, complete bool) {
+		var list []evidence.Execution
+		list, err = in.client.ReadSource(ctx, source, l.owners)
+		counts = map[string]int{}
 		for _, e := range l.owners.FindOwners(list, in.client.Scope, in.client.RowsIn(source)) {
 			counts[e.Key]++
 		}
-		twice, missing := compareCounts(counts, l.acked, rows)
-		if len(counts) != before {
-			before, changed = len(counts), time.Now()
-		}
-		switch {
-		case len(twice) > 0:
-			executions := (counts[twice[0]] + rows - 1) / rows
-			l.raise(verdict.Violated, fmt.Sprintf("Key %s was executed %d times; keys with a second execution: %d", twice[0], executions, len(twice)))
-		case missing == 0:
-			l.once.By = schedule.AddNew(l.once.By, "the executions of each key ("+name+")")
-		case time.Since(changed) < max(service.ShownWithin, in.target.Effects()) && time.Now().Before(until) &&
-			service.Pause(ctx, service.Promptly) == nil:
-			continue
-		default:
-			l.raise(verdict.Inconclusive, fmt.Sprintf("%d keys were answered with success, and have no execution (%s)", missing, name))
-		}
-		return
+		twice, missing = compareCounts(counts, l.acked, rows)
+		return len(counts), err != nil || len(twice) > 0 || missing == 0
+	})
+	switch {
+	case err != nil:
+		l.raise(verdict.Inconclusive, fmt.Sprintf("the executions could not be read (%s): %v", name, err))
+	case len(twice) > 0:
+		executions := (counts[twice[0]] + rows - 1) / rows
+		l.raise(verdict.Violated, fmt.Sprintf("Key %s was executed %d times; keys with a second execution: %d", twice[0], executions, len(twice)))
+	case missing == 0:
+		l.once.By = schedule.AddNew(l.once.By, "the executions of each key ("+name+")")
+	default:
+		l.raise(verdict.Inconclusive, fmt.Sprintf("%d keys were answered with success, and have no execution (%s)", missing, name))
 	}
 }
 
@@ -148,8 +151,8 @@ func compareCounts(counts map[string]int, acked map[string]bool, rows int) (twic
 
 // checkTotals compares the changes of a stage with what the controls predict, and returns what it could not compare. A stage without a repeated
 // key is another control. A difference never convicts, because no serial run confirms it here.
-func (in *instance) checkTotals(ctx context.Context, ops effect.Operations, repeats bool) (open []string) {
-	l, window := &in.tally, in.observer.Take(ctx, effect.Tested)
+func (in *instance) checkTotals(window effect.Window, ops effect.Operations, repeats bool) (open []string) {
+	l := &in.tally
 	facts := in.observer.Facts()
 	switch {
 	case in.target.Running() || in.target.HasRunningStore():

@@ -15,6 +15,7 @@ func (o *Observer) KeepNetChanges(ctx context.Context) {
 		return
 	}
 	earlier := o.recorder
+	o.net = true
 	err := earlier.Remove(ctx)
 	if o.Close(); err == nil {
 		o.recorder, err = capture.Open(ctx, o.bed.Attached(), true)
@@ -36,6 +37,9 @@ func (o *Observer) KeepNetChanges(ctx context.Context) {
 		}
 	})
 }
+
+// ReadsInFull reports whether each window compares the whole stores.
+func (o *Observer) ReadsInFull() bool { return o.net || o.bed.Target.Running() }
 
 func leavesNoState(c effect.Change) bool {
 	return c.Store == effect.Messages || c.Store == effect.Files

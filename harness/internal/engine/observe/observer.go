@@ -45,6 +45,7 @@ type Observer struct {
 	silent   bool            // the idle service has sent nothing to its stores
 
 	requiresKey bool // a control without one was refused
+	net         bool // see KeepNetChanges
 	failedJobs  int  // when the window was opened
 
 	mu       sync.Mutex        // guards the following

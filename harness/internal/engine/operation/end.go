@@ -15,8 +15,8 @@ import (
 const errQueued = UnfinishedError("the service has queued work for itself, and has not finished it. " +
 	"If that takes longer, write effects_within: 1m")
 
-// End waits for the work of the open operation, and reads its changes. The window of a trial stays open, so further
-// attempts and another End may follow. A trial or a control with a job left in its queue cannot pass.
+// End waits for the work of the open operation, and reads its changes. The window of a trial or of Traffic stays
+// open, so further attempts may follow. A trial or a control with a job left in its queue cannot pass.
 func (r *Runner) End(ctx context.Context, p Purpose, sent Sent) (ended Result, err error) {
 	r.note(func(p *progress) { ended.took = time.Since(p.opened) })
 	if p == WarmUp {
@@ -38,17 +38,20 @@ func (r *Runner) End(ctx context.Context, p Purpose, sent Sent) (ended Result, e
 		err = ctx.Err()
 		ended.took += time.Since(began)
 	}
+	if err == nil && sent.Inspect != nil {
+		err = sent.Inspect(ctx)
+	}
 	if err != nil {
 		return ended, err
 	}
 	r.noteEnd(p, sent, ended.Unfinished)
-	if p.isControl() {
+	if p.isControl() || p == Load && sent.Traffic == nil { // the next window follows without a gap
 		ended.Window = r.take(ctx, effect.Tested)
 	} else {
 		ended.Window = r.Changes(ctx)
 	}
 	if p == Together {
-		ended.Rows, err = r.undo(ctx, sent.Inspect)
+		ended.Rows, err = r.undo(ctx)
 	}
 	return ended, err
 }

@@ -25,6 +25,7 @@ func (r *Runner) awaitLoad(ctx context.Context, sent Sent) (unfinished, err erro
 		return r.awaitTraffic(ctx, sent.Traffic)
 	case sent.Executions > 0:
 		r.awaitExecutions(ctx, sent.Executions)
+	case !r.Lags() && r.observer.ReadsInFull(): // a look costs more than the wait that it would end
 	default:
 		r.awaitQuiet(ctx, tracker.End{Quiet: max(r.silence(Load), service.SampleEvery), AtMost: effectsAtMost})
 	}
@@ -68,6 +69,20 @@ func (r *Runner) WaitAhead(ctx context.Context) {
 		return known > before
 	}}.Await(ctx)
 	r.stillSince = began.Add(seen.Last)
+}
+
+// SetUpAside sends setup requests in the middle of load, and leaves their work out of the open window. duplicates says
+// that the window has some, whose late effects must stay in it.
+func (r *Runner) SetUpAside(ctx context.Context, duplicates bool, setUp func() error) error {
+	if duplicates && r.Lags() {
+		r.awaitQuiet(ctx, tracker.End{Quiet: r.lag(), AtMost: effectsAtMost})
+	}
+	return r.observer.Without(ctx, func() error {
+		if err := setUp(); err != nil {
+			return err
+		}
+		return service.Pause(ctx, r.lag())
+	})
 }
 
 // AwaitAbandoned waits for requests whose clients have gone, at the measured pace of the service.

@@ -91,7 +91,7 @@ type Sent struct {
 	Enough func(effect.Window) bool
 	// Grew reports whether the window of a Reference has new work since the last call.
 	Grew func(effect.Window) bool
-	// Inspect reads the stores after the work of Together has ended, and before its rows go back.
+	// Inspect reads the evidence after the work has ended, and before the window closes or any row goes back.
 	Inspect func(context.Context) error
 
 	Fault      *Fault   // has struck a Trial

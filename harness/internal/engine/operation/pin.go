@@ -74,24 +74,19 @@ func HoldsRows(n *store.Named) bool { return keepsData(n) && !n.Driver.Keys }
 func (r *Runner) resetToPin(ctx context.Context) (err error) {
 	if r.dirty {
 		r.finish(ctx)
-		_, err = r.undo(ctx, nil)
+		_, err = r.undo(ctx)
 	}
 	r.dirty = true
 	return err
 }
 
-// undo goes back to the pinned state, and returns the rows that had changed. inspect runs first, and may be nil.
-func (r *Runner) undo(ctx context.Context, inspect func(context.Context) error) ([]store.RowChange, error) {
+// undo goes back to the pinned state, and returns the rows that had changed.
+func (r *Runner) undo(ctx context.Context) ([]store.RowChange, error) {
 	if r.pin == nil {
 		return nil, nil
 	}
 	if !r.observer.Active() {
 		return nil, errors.New(strings.Join(r.observer.Facts().Missing, "; "))
-	}
-	if inspect != nil {
-		if err := inspect(ctx); err != nil {
-			return nil, err
-		}
 	}
 	if err := r.pin.Rewind(ctx); err != nil {
 		return nil, err

@@ -57,7 +57,7 @@ func (p *Pool) prepare(ctx, unwanted context.Context, t target.Target) (*Session
 	if s.sendFirst(ctx) != nil {
 		return nil, s.End(ctx, Spoilt)
 	}
-	s.stillSince = s.Observer.Watch(unwanted)
+	s.Operations.WaitAhead(unwanted)
 	return s, nil
 }
 

@@ -18,7 +18,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/fault"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/rewinder"
 	"github.com/idemstorm/idemstorm/scenarios"
 )
 
@@ -27,8 +26,8 @@ type Calibration struct {
 	Controls observe.Controls  // what single requests change, and what the idle service does
 	Meanings contract.Meanings // of the answers
 	Pace     scenarios.Pace
-	Late     bool           // see service.Client
-	Doubled  []string       // the same
+	Timing   operation.Timing
+	Doubled  []string       // see service.Client
 	Unused   []fault.Target // stores to which the service has sent nothing meanwhile
 }
 
@@ -81,8 +80,7 @@ type Session struct {
 	Client     *service.Client
 	Observer   *observe.Observer // nil if the probe sends its own controls
 
-	executions int       // of its first requests; 0 before them
-	stillSince time.Time // see observe.Observer.Watch; zero if nobody has watched
+	executions int // of its first requests; 0 before them
 }
 
 func newSession(ctx context.Context, l *Lease) *Session {
@@ -112,11 +110,12 @@ func (p *Pool) Serve(ctx context.Context, t Traffic) (*Session, error) {
 			return nil, err
 		}
 		l := s.Lease
-		if !rewinder.WayOf(l.Testbed).Rewinds { // otherwise its traffic leaves nothing
+		if !s.Operations.Exclusive() { // otherwise its traffic leaves nothing
 			l.bed.plans = append(l.bed.plans, t.Plan)
 		}
 		s.Client.Target, s.Client.Contract = t.Target, t.Target.StatedContract()
-		s.Client.Contract.Meanings, s.Client.Late, s.Client.Doubled = c.Meanings, c.Late, c.Doubled
+		s.Client.Contract.Meanings, s.Client.Doubled = c.Meanings, c.Doubled
+		s.Operations.Adopt(c.Timing)
 		s.Observer.Adopt(c.Controls, t.Without...)
 		if err = s.settle(ctx); err == nil {
 			return s, nil
@@ -186,25 +185,24 @@ func (s *Session) settle(ctx context.Context) error {
 			return err
 		}
 	}
-	if !s.Observer.HasRested(ctx, s.stillSince, s.executions, s.Client.Late) {
-		s.Observer.AwaitWork(ctx, s.executions, s.Client.Late)
-	}
-	s.Observer.Begin(ctx)
-	return ctx.Err()
+	_, err := s.Operations.End(ctx, operation.Load, operation.Sent{Executions: s.executions})
+	return cmp.Or(err, ctx.Err())
 }
 
 // sendFirst opens a window, and has each process answer requests under new keys.
 func (s *Session) sendFirst(ctx context.Context) error {
-	rounds, rewinds := []int{1}, rewinder.WayOf(s.Testbed).Rewinds
+	rounds := []int{1}
 	if s.bed.state == Struck {
 		rounds = append(rounds, atOnce)
 	}
-	s.Observer.Begin(ctx)
+	if err := s.Operations.Begin(ctx, operation.Load, nil); err != nil {
+		return err
+	}
 	var done atomic.Int64
 	for _, n := range rounds {
 		for _, url := range s.URLs() {
 			var group errgroup.Group
-			if rewinds {
+			if s.Operations.Exclusive() {
 				group.SetLimit(1)
 			}
 			for range n {
@@ -215,9 +213,7 @@ func (s *Session) sendFirst(ctx context.Context) error {
 			}
 		}
 	}
-	if s.executions = int(done.Load()); rewinds {
-		s.executions = 1
-	}
+	s.executions = int(done.Load())
 	return nil
 }
 

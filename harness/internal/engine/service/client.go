@@ -39,7 +39,6 @@ type Client struct {
 	Counters []Counter
 	Seed     uint64        // of the keys. It is drawn, because a store may outlive the run
 	Patience time.Duration // bound on one request; default AskWithin
-	Late     bool          // an effect was not there at the answer
 	Alike    bool          // see target.Values
 	// Doubled are the ids of the executions of a single request, if the service has executed one several times.
 	Doubled []string

@@ -161,7 +161,6 @@ func (r *Client) checkRequest(ctx context.Context, base string) (why string, aga
 		again = again || n > r.Target.ExecutionsPerRequest(name, endpoint)
 	}
 	if late > 0 {
-		r.Late = true
 		r.operations.NoteLate()
 	}
 	if again && err == nil && !r.examined {

@@ -369,7 +369,6 @@ func (c *targetCheck) sendFirst(ctx context.Context) error {
 		return err
 	}
 	if late > 0 {
-		c.Late = true
 		c.ops.NoteLate()
 		if late, err = c.measureLateness(ctx, late); err != nil {
 			return err

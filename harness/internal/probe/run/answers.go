@@ -7,7 +7,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/base/atomicfile"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/history"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/tracker"
 )
 
 // learnAnswers adds to the contract what the successes of each endpoint look like.
@@ -23,7 +22,7 @@ func (r *run) learnAnswers(ctx context.Context) error {
 		return nil
 	}
 	// Their effects must not fall into the next stage.
-	if _, err := (tracker.End{Queues: r.bed, AtLeast: r.Target.Effects()}).Await(ctx); err != nil {
+	if err := r.ops.Settle(ctx); err != nil {
 		return err
 	}
 	return r.saveMeanings(learned)

@@ -18,7 +18,7 @@ func (r *run) watchCalls(ctx context.Context) {
 	if len(r.Target.CountedCalls()) == 0 {
 		return
 	}
-	_ = service.Pause(ctx, service.CallsLate(r.Target, r.client.Late)) // the traffic reports an interruption
+	_ = r.ops.SettleCalls(ctx) // the traffic reports an interruption
 	r.bed.Ledger.Identify(r.rowOwners().Identify())
 }
 

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/observe"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/journal"
@@ -80,14 +81,13 @@ func (r *run) beginTraffic(ctx context.Context) error {
 		r.observer.SkipTraffic(ctx, "Idemstorm did not start the service")
 	case e.By == target.ByOperation && e.Accounts != "":
 		r.observer.SkipTraffic(ctx, "the queries cover orders and balances")
-	case len(r.Target.Setup) > 0 && r.observer.Wait() > 0:
-		r.observer.Drain(ctx, r.observer.Wait(), effectsAtMost)
+	case len(r.Target.Setup) > 0 && r.ops.Lags():
+		r.settle(ctx)
 	}
 	if slices.ContainsFunc(r.Scenario.Faults, func(f fault.Spec) bool { return strings.HasPrefix(f.Kind, "postgres-") }) {
 		r.observer.NoteDatabaseCrash()
 	}
-	r.observer.Begin(ctx)
-	return nil
+	return r.ops.Begin(ctx, operation.Load, nil)
 }
 
 // dropControls removes the rows and counts of the controls from evidence that names operations, since they belong to none.
@@ -105,10 +105,10 @@ func (r *run) dropControls(set *evidence.Set) {
 	set.Charges = slices.DeleteFunc(set.Charges, func(c evidence.Charge) bool { return control(c.Key) })
 }
 
-// recordTraffic closes the window of the traffic, and runs the serial controls that its comparison needs.
+// recordTraffic reads the window of the traffic, and runs the serial controls that its comparison needs.
 func (r *run) recordTraffic(ctx context.Context, set evidence.Set) error {
 	givenUp := r.observer.JobsGivenUp()
-	traffic := r.observer.Take(ctx, effect.Tested)
+	traffic := r.ops.Changes(ctx)
 	if !r.observer.Active() {
 		return nil
 	}

@@ -87,7 +87,7 @@ func (r *run) endWrites(ctx context.Context) error {
 	if !r.shared || r.lender.Last() || r.hasFailedRequests() {
 		return r.observer.Stopping(ctx, func() error { return r.bed.StopReplicas(ctx) })
 	}
-	r.observer.Drain(ctx, max(2*service.SampleEvery, r.pace.Request), service.AskWithin) // for requests whose clients have gone
+	r.ops.AwaitAbandoned(ctx, r.pace)
 	return nil
 }
 
@@ -119,7 +119,7 @@ func (r *run) giveBack(ctx context.Context, judged verdict.Run, failed error) er
 	switch {
 	case failed != nil, len(r.facts.Doubts)+len(r.facts.Crashes) > 0, slices.ContainsFunc(judged.Verdict.Findings, leaves):
 		state = pool.Spoilt
-	case len(r.Scenario.Faults) > 0 && r.defersWork(): // a job may come again when its lease ends
+	case len(r.Scenario.Faults) > 0 && r.ops.DefersWork(): // a job may come again when its lease ends
 		state = pool.Spoilt
 	case len(r.Scenario.Faults) > 0:
 		state = pool.Struck

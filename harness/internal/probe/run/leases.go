@@ -25,7 +25,7 @@ func (r *run) endLeases(ctx context.Context, acked int) (ended bool, err error) 
 	if len(r.Scenario.Faults) == 0 || !r.observer.Active() || foreign || r.Target.Evidence.HTTP.Path != "" || r.live.Before != nil {
 		return false, nil
 	}
-	traffic := r.observer.Window(ctx, effect.Tested)
+	traffic := r.ops.Changes(ctx)
 	if traffic.Done = acked; !r.mayWaitForLease(traffic) || len(r.observer.Leases(ctx)) == 0 {
 		return false, nil
 	}

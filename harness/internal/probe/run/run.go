@@ -203,6 +203,7 @@ type run struct {
 	facts     verdict.Run
 	started   time.Time // of the testbed
 	ops       *operation.Runner
+	ended     operation.Result   // the traffic
 	observer  *observe.Observer  // nil when shares are merged
 	onEvents  bool               // the phases and the faults follow each other, and no clock
 	losing    []fault.Target     // the parts that faults make lose data

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/observe"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/workload"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
@@ -45,7 +46,7 @@ func (r *run) runSerial(ctx context.Context, operations sortedOperations, revers
 		alone.openObserver(ctx)
 	}
 	if reverse { // before any request, so that no work of one is taken for a job
-		r.observer.AddControl(alone.observer.Rest(ctx, effect.Idle, r.facts.Took))
+		r.observer.AddControl(alone.ops.Rest(ctx, effect.Idle, r.ended))
 	}
 	controls, err := alone.mirror(ctx, r)
 	if err != nil {
@@ -82,7 +83,7 @@ func (r *run) runSerial(ctx context.Context, operations sortedOperations, revers
 		r.observer.AddControl(control)
 	}
 	if !reverse && r.isUnexplained() {
-		r.observer.AddControl(alone.observer.Rest(ctx, effect.Late, 0))
+		r.observer.AddControl(alone.ops.Rest(ctx, effect.Late, operation.Result{}))
 	}
 	return nil
 }
@@ -109,13 +110,13 @@ func (r *run) mirror(ctx context.Context, of *run) (controls []effect.Window, er
 	if err = r.setUp(ctx); !r.shared || len(r.Target.Setup) > 0 {
 		r.settle(ctx)
 	}
-	r.observer.Begin(ctx)
-	return controls, err
+	return controls, cmp.Or(err, r.ops.Begin(ctx, operation.Load, nil))
 }
 
-// settle waits for what the service writes after its answers.
-func (r *run) settle(ctx context.Context) {
-	r.observer.Drain(ctx, max(r.lag(), service.SampleEvery), effectsAtMost)
+// settle waits for what the service writes after its answers. It returns the open window, and opens the next.
+func (r *run) settle(ctx context.Context) effect.Window {
+	ended, _ := r.ops.End(ctx, operation.Load, operation.Sent{}) // only the traffic of a scenario gives an error
+	return ended.Window
 }
 
 // serialSender sends operations of a plan one after the other.
@@ -126,13 +127,14 @@ type serialSender struct {
 }
 
 func (s serialSender) take(ctx context.Context, kind effect.Kind) effect.Window {
-	s.settle(ctx)
-	return s.observer.Take(ctx, kind)
+	w := s.settle(ctx)
+	w.Kind = kind
+	return w
 }
 
 func (s serialSender) sendDone(ctx context.Context, id int64) error {
 	a, err := s.send(ctx, s.plan[id], s.plan[id].Key)
-	s.bed.AwaitConsumers(ctx)
+	s.ops.AwaitQueues(ctx)
 	if err == nil && !contract.Success(a.Status) {
 		err = fmt.Errorf("request %d was answered %s", id, a)
 	}

@@ -4,23 +4,8 @@ import (
 	"context"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
-	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
-
-// Lag is how long after its answer a request may still change something. The service is quiet when nothing has changed
-// for so long. late says that an effect was not there at its answer. o may be nil.
-func Lag(t target.Target, o *Observer, late bool) time.Duration {
-	lag := t.Effects()
-	if o != nil {
-		lag = max(lag, o.wait)
-	}
-	if late {
-		lag = max(lag, service.Promptly)
-	}
-	return lag
-}
 
 // Busy reports whether requests have had an effect since the last look.
 func (o *Observer) Busy(ctx context.Context) bool {

@@ -3,7 +3,6 @@ package service
 import (
 	"regexp"
 	"slices"
-	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
@@ -29,17 +28,6 @@ func (o Owners) Identify() func(text string) string {
 		}
 		return ""
 	}
-}
-
-// CallsLate is how long after its answer a request may still make a call that is counted. late says that rows came after an answer.
-func CallsLate(t target.Target, late bool) time.Duration {
-	switch {
-	case len(t.CountedCalls()) == 0:
-		return 0
-	case late || len(t.Companions) > 0:
-		return max(Promptly, t.Effects())
-	}
-	return t.Effects()
 }
 
 // CalledCompanions counts the companions that another process has called so far.

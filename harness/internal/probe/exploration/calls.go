@@ -25,20 +25,6 @@ func (x *system) countsCalls() bool { return len(x.bed.Target.CountedCalls()) > 
 // callsCompanions reports whether a process has called a companion.
 func (x *system) callsCompanions() bool { return service.CalledCompanions(x.bed) > 0 }
 
-// callsLate is how long after its answer a request may still make such a call.
-func (x *Exploration) callsLate() time.Duration {
-	return service.CallsLate(x.bed.Target, x.judge != nil && x.judge.Late > 0)
-}
-
-// drainCalls waits for the late calls of all keys so far, unless that was done. A call that carries no key belongs to
-// the key at whose time it comes, so this must precede each key that is judged.
-func (x *Exploration) drainCalls(ctx context.Context) error {
-	if x.callsLate() == 0 || x.awaited.Load() == x.keys.Load() {
-		return nil
-	}
-	return x.awaitEffects(ctx, 0)
-}
-
 // madeKeys says when the time of each key has begun. All keys of a target have the same length.
 type madeKeys struct {
 	mu     sync.Mutex

@@ -98,7 +98,7 @@ func findCase(name string) (Case, error) {
 
 // savedAtOnce returns the function that tells whether the work of a key is saved; nil if it may be saved later than the answer.
 func (x *Exploration) savedAtOnce() func(context.Context, explore.Case) bool {
-	if t := x.bed.Target; t.Evidence.Executions == "" && len(t.Evidence.Sources()) > 0 || x.judge.NoExecutions || t.Effects() > 0 {
+	if t := x.bed.Target; t.Evidence.Executions == "" && len(t.Evidence.Sources()) > 0 || x.judge.NoExecutions || x.ops.AwaitsEffects() {
 		return nil
 	}
 	return x.judge.Saved
@@ -125,7 +125,7 @@ func (x *Exploration) Scenario() (explore.Scenario, error) {
 		Name:   fmt.Sprintf("%s: %d × %s, %s", name, x.opts.Requests, x.endpoint.Scope, c.Name),
 		Actors: x.actors(c),
 		Fresh: func(ctx context.Context) (explore.Case, error) {
-			out, err := x.beginCase(ctx)
+			out, err := x.beginTrial(ctx)
 			if err != nil {
 				return out, err
 			}
@@ -174,7 +174,8 @@ func (x *Exploration) Scenario() (explore.Scenario, error) {
 				plays, late = x.settle(ctx, cs, plays)
 				beside.Events = append(beside.Events, late...)
 			}
-			if err := x.awaitWork(ctx, plays); err != nil {
+			ended, err := x.endTrial(ctx, plays, nil)
+			if err != nil {
 				return schedule.Outcome{}, err
 			}
 			x.noteInProgress(plays)
@@ -188,14 +189,16 @@ func (x *Exploration) Scenario() (explore.Scenario, error) {
 			if x.doubtsAgeing(ctx, facts, slices.Concat(beside.Plays, plays), outcome.Executions) {
 				return outcome, explore.ErrRepeat
 			}
-			if facts.Crashes, x.suspects = crashes, nil; c.command == "erase" {
+			facts.Crashes, x.differing = crashes, nil
+			if c.command == "erase" {
 				x.judge.Note(invariant.Judgement{NotChecked: []string{"changes in tables that no evidence query reads, because the user is erased"}})
 			} else if !x.isCostly(facts) {
-				x.suspects = x.addChanges(ctx, &facts, slices.Concat(beside.Plays, plays), &outcome)
-			} else if x.declaresWork() || x.stage.HasBackground() {
-				x.suspects = x.guessedCalls(cs, facts)
+				x.differing = x.addChanges(ctx, ended, &facts, slices.Concat(beside.Plays, plays), &outcome)
+			} else if x.ops.DeclaresWork() || x.stage.HasBackground() {
+				x.differing = x.guessedCalls(cs, facts)
 			}
-			if outcome.Violated = x.judgeSchedule(facts); outcome.Breaks("recovers") && !x.restartEach {
+			outcome.Violated = x.judgeSchedule(facts)
+			if outcome.Breaks("recovers") && !x.ops.Confirming() {
 				x.stuck.Store(true)
 			}
 			return outcome, nil
@@ -214,10 +217,7 @@ func (x *Exploration) restartAfterCrash(ctx context.Context) (crashes []verdict.
 		return nil, nil
 	}
 	x.crashes = append(x.crashes, crashes...)
-	if x.rewinds() { // another operation would take this one back
-		return crashes, x.restartExited(ctx)
-	}
-	return crashes, errors.Join(x.restartExited(ctx), x.warmAgain(ctx))
+	return crashes, x.reconnect(ctx)
 }
 
 // setupRequests holds the requests that were sent before a schedule, by their key. Schedules may be judged concurrently.
@@ -344,15 +344,12 @@ func (x *Exploration) askUntilFinal(ctx context.Context, c explore.Case, plays [
 	// After one blocked key, waiting for another that has succeeded adds nothing either.
 	enough := func(sent []explore.Attempt) bool {
 		last := sent[len(sent)-1]
-		if last.Status == 0 && x.rewinds() { // no other request has shown that its server exits after the fault
+		if last.Status == 0 && x.ops.Exclusive() { // no other request has shown that its server exits after the fault
 			_ = x.restartExited(ctx) // the next operation reports a server that does not start
 		} else if last.Status == 0 && x.crashing { // the process for retries may notice a fault only now. Others may be struck meanwhile
 			_ = x.restartIfExited(ctx, x.bed.Replicas[len(x.clients)-1])
 		}
-		if x.stage.FollowsWork() { // the key may be in progress until a job has done its work
-			x.runJobs(ctx, explore.Wait{})
-			x.stage.PauseJobs(ctx)
-		}
+		x.ops.Yield(ctx)
 		succeeded := slices.ContainsFunc(plays, func(p explore.Play) bool {
 			return slices.ContainsFunc(p.Sent, func(a explore.Attempt) bool { return contract.Success(a.Status) })
 		})
@@ -361,7 +358,7 @@ func (x *Exploration) askUntilFinal(ctx context.Context, c explore.Case, plays [
 			return true
 		}
 		if asked := time.Duration(last.DoneNS - sent[0].SentNS); asked < longEnough {
-			if x.rewinds() && x.staysUnclear(client, last) { // a rate limit may be why it rewinds, so the pauses double
+			if x.staysUnclear(client, last) { // the service may have a rate limit, so the pauses double
 				_ = service.Pause(ctx, min(asked, longEnough-asked))
 			}
 			return false

@@ -12,19 +12,14 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
-	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
-	"github.com/idemstorm/idemstorm/harness/internal/judge/invariant"
 	"github.com/idemstorm/idemstorm/harness/internal/store/drivers"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/unnamed"
 	"github.com/idemstorm/idemstorm/harness/internal/wire"
 )
-
-// recoveryBeyond is the time that a key has for its final answer after its claim has gone stale.
-const recoveryBeyond = 5 * time.Second
 
 // fillOfLong is how long a test goes on with the crash points of a long request, once each fault has struck between any
 // two durable effects. Such a request has too many for all of them to run.
@@ -82,9 +77,8 @@ type crashRun struct {
 	*Exploration
 	parking
 
-	down      atomic.Bool // a store has an outage
-	leftOpen  atomic.Bool // a key got no final answer
-	leasesEnd bool        // setting a lease back has brought its work back
+	down     atomic.Bool // a store has an outage
+	leftOpen atomic.Bool // a key got no final answer
 }
 
 // restartServers brings back a connection that an earlier fault has cut, and that the service never opens again.
@@ -121,23 +115,22 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 	}
 	if o.choose != nil {
 		faults = o.choose(x, faults)
-	} else if x.rewinds() {
-		if err := x.checkRestart(ctx); err != nil {
-			return schedule.CrashResult{}, err
-		}
+	} else if err := x.ops.VerifyRestart(ctx); err != nil {
+		return schedule.CrashResult{}, err
 	}
+	x.ops.ExpectCrashes()
 	if x.crashing, x.replaying = true, o.Replayed; x.opts.series != nil && x.stage.Long() {
 		o.Fill = cmp.Or(o.Fill, fillOfLong)
 	}
 	x.bed.ShortenTransactions(ctx)
 	if stale := x.bed.Target.StaleAfter(); stale > 0 {
-		x.judge.Recovery = stale + recoveryBeyond
+		x.judge.Recovery = x.ops.Recovery()
 		x.expectClaims(stale)
 	} else {
 		x.judge.Patience = x.contract.RecoveryAfterFault()
 	}
 	x.contract.Meanings.InProgress = habit.Of(x.bed.Target).InProgress.Load()
-	x.suspects, x.judge.Contract = nil, x.contract
+	x.judge.Contract = x.contract
 	var first setupRequests
 	request := func(name string, n int) explore.Actor {
 		return explore.Actor{Name: name, Act: func(ctx context.Context, c explore.Case) explore.Play {
@@ -148,7 +141,7 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 		}}
 	}
 	saved := x.savedAtOnce()
-	if x.judge.Late > 0 || len(x.bed.Companions) > 0 || x.stage.FollowsWork() { // a job may do the work a moment later
+	if x.judge.Late > 0 || x.ops.HasBackgroundWork() { // a job may do the work a moment later
 		saved = nil
 	}
 	scenario := explore.Scenario{
@@ -157,14 +150,14 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 			if err := x.makeReady(ctx); err != nil {
 				return explore.Case{}, err
 			}
-			c, err := x.beginCase(ctx)
+			c, err := x.beginTrial(ctx)
 			if err != nil {
 				return c, err
 			}
 			if o.Replayed {
 				first.put(x.send(ctx, x.retryClient(), c, target.Usual))
-				if x.rewinds() || o.choose != nil { // it is completed only with its work
-					err = x.awaitWork(ctx, first.get(c.Key))
+				if x.ops.Exclusive() || o.choose != nil { // it is completed only with its work
+					_, err = x.endTrial(ctx, first.get(c.Key), nil)
 					x.stage.PauseJobs(ctx)
 				}
 			}
@@ -193,10 +186,10 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 				return outcome, err
 			}
 			if x.spareInUse && (len(outcome.Violated) > 0 || errors.Is(err, explore.ErrRepeat)) {
-				x.suspects = nil
+				x.ops.Withdraw()
 				return outcome, cmp.Or(x.giveUpSpare(), explore.ErrRepeat)
 			}
-			if outcome.Breaks("recovers") && !x.restartEach { // the proof on new processes needs the whole time again
+			if outcome.Breaks("recovers") {
 				x.stuck.Store(true)
 			}
 			return outcome, err
@@ -277,64 +270,6 @@ func (x *system) stepsShowEffects() bool {
 	}
 	filesRest := len(t.Stores) == 0 && !x.bed.FilesChangedSince(x.ready)
 	return (len(t.UncapturedStores()) == 0 || filesRest) && !slices.ContainsFunc(t.Evidence.Sources(), outside)
-}
-
-// judgePoint judges a crash point whose key has settled. It returns explore.ErrRepeat to have a difference confirmed.
-func (x *crashRun) judgePoint(ctx context.Context, c explore.Case, plays []explore.Play, beside explore.SideEffects) (schedule.Outcome, error) {
-	read := func() (invariant.ScheduleFacts, schedule.Outcome, error) {
-		if err := x.awaitEffects(ctx, 0); err != nil { // what an interruption has cut short is not judged
-			return invariant.ScheduleFacts{}, schedule.Outcome{}, err
-		}
-		return x.judge.Read(ctx, c, plays, beside)
-	}
-	unfinished := x.awaitRecovery(ctx, plays, beside.Events[0].Fault.Name)
-	facts, outcome, err := read()
-	if err == nil && x.mayHoldMessage(ctx, plays[0], outcome, beside.Events[0].Fault.Name) {
-		if err := cmp.Or(x.killStruck(ctx), x.restartStruck(ctx)); err != nil {
-			return outcome, err
-		}
-		facts, outcome, err = read()
-	}
-	if unfinished != nil && outcome.Executions <= 1 && len(facts.Calls) <= 1 {
-		return outcome, cmp.Or(err, unfinished)
-	}
-	if sent := plays[0].Sent; err == nil && !x.isCostly(facts) && contract.Success(sent[len(sent)-1].Status) && !x.lacksWork(ctx) {
-		// The key may have been lost, although its request succeeded. That is asked last: a second execution would hide
-		// that the first one is gone.
-		plays = slices.Clone(plays)
-		plays[0] = x.withRetry(ctx, c, plays[0])
-		if again := plays[0].Sent[len(sent)]; again.Status == 0 && time.Duration(again.DoneNS-again.SentNS) >= answeredWithin-longEnough && ctx.Err() == nil {
-			x.judge.Note(invariant.Judgement{Open: []string{fmt.Sprintf(
-				"after a fault, a key had its success, and one more retry got no answer within %v. A lock may have stayed", answeredWithin)}})
-		}
-		if x.needsWarmUp { // the request may have met a broken connection
-			plays = x.askUntilFinal(ctx, c, plays, longEnough)
-		}
-		facts, outcome, err = read()
-	}
-	if err != nil {
-		return outcome, err
-	}
-	all := slices.Concat(beside.Plays, plays)
-	if x.doubtsAgeing(ctx, facts, all, outcome.Executions) || x.endsParking(ctx, facts, all, outcome.Executions) {
-		return outcome, explore.ErrRepeat
-	}
-	if x.observer.Active() && (!x.isCostly(facts) || x.mayRekey(ctx)) {
-		wrong := x.addChanges(ctx, &facts, all, &outcome)
-		if err := ctx.Err(); err != nil {
-			return outcome, err
-		}
-		if x.repeatsPoint(wrong) {
-			return outcome, explore.ErrRepeat
-		}
-	} else if guessed := x.guessedCalls(c, facts); len(guessed) > 0 && x.repeatsPoint(guessed) {
-		return outcome, explore.ErrRepeat
-	}
-	outcome.Violated = x.judgeSchedule(facts)
-	if repeat, err := x.provePoint(ctx, outcome.Violated); repeat || err != nil {
-		return outcome, cmp.Or(err, explore.ErrRepeat)
-	}
-	return outcome, nil
 }
 
 // faults are the named faults, or all but hang. After each fault the servers are made ready again: some exit when a connection breaks, shortly after

@@ -19,8 +19,7 @@ func Shortened(o CrashOptions, reached func()) CrashOptions {
 // reachesAll reports whether each part of the work is a step that a crash point can strike.
 func (x *Exploration) reachesAll() bool {
 	hidden := x.stage.Stepless() || len(x.bed.Attached().Unordered()) > 0 || len(x.stores) > 0
-	runsFreely := x.unordered != "" || x.declaresWork() && !x.stage.FollowsWork()
-	return x.stepsShowEffects() && !hidden && !runsFreely
+	return x.stepsShowEffects() && !hidden && x.ops.ReachesJobs()
 }
 
 // withoutAlike keeps one of the faults that leave the same state. A cut in flight ends as a cut before or after its step,

@@ -35,10 +35,7 @@ func (x *crashRun) killStore(d store.Driver) explore.Fault {
 			if err := errors.Join(x.judge.Close(ctx), killed.Restart(ctx)); err != nil {
 				return err
 			}
-			if x.needsWarmUp = x.stage.FollowsWork() || x.rewinds(); x.needsWarmUp { // more work would hide that of the key
-				return x.restartExited(ctx)
-			}
-			return errors.Join(x.restartExited(ctx), x.warmAgain(ctx))
+			return x.reconnect(ctx)
 		},
 	}
 }

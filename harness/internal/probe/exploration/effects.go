@@ -7,14 +7,12 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/observe"
-	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
-	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/invariant"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/tracker"
 )
 
 // comparison is the state of the comparison of effects.
@@ -24,8 +22,7 @@ type comparison struct {
 	compared  int               // schedules
 	doubled   []string          // see effect.Facts
 	examined  []effect.Place    // have differed, and had more controls
-	suspects  []effect.Place    // have differed, and the same must be tried again
-	confirmed []effect.Place    // have differed again
+	differing []effect.Place    // in the last schedule
 	doubts    []string          // of the schedules so far
 }
 
@@ -48,9 +45,7 @@ type unsettledRequest struct {
 // runControls begins to capture changes, and finds out what single requests do.
 func (x *Exploration) runControls(ctx context.Context) error {
 	x.observer = x.ops.Observe(ctx, x.started)
-	if x.observer.Settles = x.stage.FollowsWork(); x.observer.Settles {
-		x.observer.Update(func(f *effect.Facts) { f.Declared.Workers = true })
-	}
+	x.observer.Settles = x.stage.FollowsWork()
 	if known := x.opts.known; known != nil {
 		x.observer.Adopt(known.controls)
 		x.facts.SharedCalls = known.sharedCalls
@@ -63,8 +58,8 @@ func (x *Exploration) runControls(ctx context.Context) error {
 	}
 	if x.observer.FindWitness() != "" {
 		x.judge.Named, x.judge.NoExecutions = x.observer.Executions, false
-		if x.observer.Wait() > 0 {
-			x.judge.Late = service.Promptly
+		if x.ops.Lags() {
+			x.noteLate()
 		}
 	}
 	return ctx.Err()
@@ -78,7 +73,7 @@ func (x *Exploration) failsInControls() bool {
 func (x *Exploration) learnControls(ctx context.Context) error {
 	began := time.Now()
 	c, same := x.checked(), !x.inTurn && !x.hasAmounts()
-	prompt := c.Prompt() && c.Silent() && x.judge.Late == 0 && !x.declaresWork() && !x.stage.FollowsWork()
+	prompt := c.Prompt() && c.Silent() && x.judge.Late == 0 && !x.ops.HasBackgroundWork()
 	if prompt || same && invariant.JudgeEffects(c.Compared()).Costly() { // the check has seen such a finding twice
 		x.observer.LearnFrom(ctx, c, x.prepareControl, same)
 	} else {
@@ -88,32 +83,11 @@ func (x *Exploration) learnControls(ctx context.Context) error {
 	if err := x.observer.CheckReached(); err != nil {
 		return err
 	}
-	if err := x.learnHandover(ctx); err != nil {
+	if err := x.ops.LearnHandover(ctx, x.plain(x.clients[0], nil)); err != nil {
 		return err
 	}
-	if x.bed.Target.Effects() == 0 && len(x.bed.Companions) == 0 && !x.rewinds() { // a late call may belong to an earlier request
-		for _, call := range x.bed.Ledger.Shared(began) {
-			x.facts.SharedCalls = append(x.facts.SharedCalls, evidence.Call{Kind: call.Kind, Key: call.Name})
-		}
-	}
+	x.facts.SharedCalls = x.ops.SharedCalls(began)
 	return ctx.Err()
-}
-
-// learnHandover records what a request leaves for the jobs. In a store that shows only net changes, no other control
-// tells a queue from what its jobs write.
-func (x *Exploration) learnHandover(ctx context.Context) error {
-	if !x.observer.Active() || !x.stage.FollowsWork() || len(x.bed.Target.Stores) == 0 {
-		return nil
-	}
-	c, err := x.beginCase(ctx)
-	if x.window = nil; err != nil {
-		return err
-	}
-	if x.succeeded(x.send(ctx, x.clients[0], c, target.Usual)) {
-		x.observer.AddControl(x.observer.Take(ctx, effect.Handover))
-	}
-	x.runJobs(ctx, explore.Wait{Expected: true})
-	return nil
 }
 
 // prepareControl implements observe.Prepare. The server processes take turns, and so do the requests of the case.
@@ -131,38 +105,13 @@ func (x *Exploration) prepareControl(ctx context.Context, _ effect.Kind, _ int) 
 	}
 	fresh := true
 	return x.withWebhooks(c, observe.Request{Key: c.Key, Body: x.request(c, kind).Body, Send: func(ctx context.Context) (int, []byte, error) {
-		a := x.served(ctx, fresh, func() explore.Attempt {
-			ctx, cancel := context.WithTimeout(ctx, answeredWithin)
-			defer cancel()
-			return client.Send(ctx, c, x.request(c, kind))
-		})
+		asking, cancel := context.WithTimeout(ctx, answeredWithin)
+		defer cancel()
+		a := client.Send(asking, c, x.request(c, kind))
+		_, err := x.ops.End(ctx, operation.WarmUp, operation.Sent{Executed: fresh && x.isSuccess(a)})
 		fresh = false
-		return a.Status, a.Answer, nil
+		return a.Status, a.Answer, err
 	}}), nil
-}
-
-// beginCase makes the key of a schedule or a crash point, and opens its window.
-func (x *Exploration) beginCase(ctx context.Context) (explore.Case, error) {
-	if err := x.checkStillExecutes(ctx); err != nil {
-		return explore.Case{}, err
-	}
-	if x.awaited.Load() != x.keys.Load() { // late work of an earlier key must not fall into this window
-		if err := x.awaitEffects(ctx, 0); err != nil {
-			return explore.Case{}, err
-		}
-	}
-	x.restartNext, x.aged = x.restartNext || x.restartEach, false
-	c, err := x.newCase(ctx)
-	if x.setupWorks {
-		x.runJobs(ctx, explore.Wait{})
-	}
-	x.stage.BeginWork(ctx)
-	x.logs.Store(new(service.MarkLogs(x.bed)))
-	if x.observer.Active() {
-		x.observer.Begin(ctx)
-		x.window = &window{began: time.Now(), compareDelayed: x.observer.WatchDelayedJobs(ctx)}
-	}
-	return c, err
 }
 
 // noteWarmUp counts a request that was sent while the servers recovered.
@@ -231,22 +180,26 @@ func (x *sender) endsAsCompleted(p explore.Play) bool {
 //
 // A place may also change for other reasons, such as a bonus for every tenth payment, or a job. So the first difference
 // at a place leads to more controls.
-func (x *Exploration) addChanges(ctx context.Context, f *invariant.ScheduleFacts, plays []explore.Play, out *schedule.Outcome) []effect.Place {
+func (x *Exploration) addChanges(ctx context.Context, ended operation.Result, f *invariant.ScheduleFacts, plays []explore.Play, out *schedule.Outcome) []effect.Place {
 	w := x.window
 	if w == nil {
 		return nil
 	}
 	x.window = nil
+	outdated := len(w.unsettled) > 0 || x.judge.Late > 0 || x.countsCalls() // retries or the judge have waited since the end
 	operations := x.countOperations(ctx, w, plays, out.Executions)
+	if outdated {
+		ended.Window = x.ops.Changes(ctx)
+	}
 	if w.compareDelayed != nil {
 		w.compareDelayed(operations)
 	}
 	if x.judge.NoExecutions && slices.ContainsFunc(plays, x.succeeded) {
 		out.Executions = 1 // the comparison says if its effect is there more or less often
 	}
-	compare := func() effect.Comparison {
-		changes := x.observer.Window(ctx, effect.Tested)
-		if changes.Operations, f.Changes = operations, nil; !x.observer.Active() {
+	compare := func(changes effect.Window) effect.Comparison {
+		changes.Operations, f.Changes = operations, nil
+		if !x.observer.Active() {
 			return effect.Comparison{} // the observer says why
 		}
 		if x.crashing {
@@ -255,9 +208,12 @@ func (x *Exploration) addChanges(ctx context.Context, f *invariant.ScheduleFacts
 		f.Changes, changes.Successes, changes.AtFault = &changes, x.successes(plays), w.atFault
 		return x.observer.Model().Compare(changes)
 	}
-	c, took := compare(), time.Since(w.began)
+	c, took := compare(ended.Window), time.Since(w.began)
 	if len(c.Effects()) > 0 || slices.ContainsFunc(c.Differences, x.isNew) { // some of the work may be late
-		x.awaitRest(ctx, func() bool { c = compare(); return c.Lacks() })
+		x.ops.LookAgain(ctx, func(changes effect.Window) bool {
+			c = compare(changes)
+			return c.Lacks()
+		})
 	}
 	if slices.ContainsFunc(c.Differences, x.isNew) {
 		for _, d := range c.Differences {
@@ -277,44 +233,6 @@ func (x *Exploration) addChanges(ctx context.Context, f *invariant.ScheduleFacts
 
 // mayBeOfTimer reports whether a longer rest could explain a difference. No timer takes a call back.
 func mayBeOfTimer(d effect.Difference) bool { return d.Store != effect.Calls || d.More }
-
-// awaitRest waits while work is missing: for a moment, or with a queue for as long as its jobs may take after a fault.
-func (x *Exploration) awaitRest(ctx context.Context, missing func() bool) {
-	within := service.Promptly
-	if x.observer.Wait() > 0 && len(x.confirmed) == 0 {
-		within += x.judge.Recovery
-	}
-	if service.Pause(ctx, service.SampleEvery) == nil { // a surplus may be late too
-		_, _ = tracker.End{Missing: missing, Within: within}.Await(ctx) // the caller asks ctx
-	}
-}
-
-// doubt notes places whose difference did not come again.
-func (x *comparison) doubt(places []effect.Place) {
-	x.observer.Update(func(f *effect.Facts) { f.Unconfirmed = schedule.AddNew(f.Unconfirmed, places...) })
-}
-
-// doubtOnce asks about a place whose difference did not come again.
-func (x *comparison) doubtOnce(p effect.Place) {
-	x.observer.LeaveOpen(p, p.String()+" was wrong once, but not when the same was tried again.", "the service may change it in different ways")
-}
-
-// repeatsPoint reports whether a crash point must be run once more, because effects differ for the first time.
-func (x *comparison) repeatsPoint(wrong []effect.Place) bool {
-	suspects := x.suspects
-	x.suspects = nil
-	for _, p := range wrong {
-		if slices.Contains(suspects, p) || slices.Contains(x.confirmed, p) {
-			x.confirmed = schedule.AddNew(x.confirmed, p)
-			return false
-		}
-	}
-	if len(suspects) > 0 {
-		x.doubtOnce(suspects[0])
-	}
-	x.suspects = wrong
-	return len(wrong) > 0
-}
 
 // isOpen reports whether a request has no final answer yet.
 func (x *sender) isOpen(p explore.Play) bool {

@@ -67,8 +67,8 @@ func (x *Exploration) Explore(ctx context.Context, o explore.Options) (schedule.
 	if all, _ := x.meetings(); len(all) > 0 {
 		ofRequests.Time = cmp.Or(o.Time, searchTime) * 2 / 3
 	}
-	if x.failsInControls() && !o.KeepGoing && (x.bed.Target.Version >= 4 || x.observer.Wait() > 0 || x.stage.FollowsWork()) { // further schedules would only delay that finding
-		ofRequests.Time, ofRequests.Latest = x.workWithin(), time.Time{}
+	if x.failsInControls() && !o.KeepGoing && (x.bed.Target.Version >= 4 || x.ops.WorksLate()) { // further schedules would only delay that finding
+		ofRequests.Time, ofRequests.Latest = x.ops.WorkWithin(), time.Time{}
 		needless = explore.StoppedAt(ofRequests.Time)
 	}
 	result, err := x.search(ctx, scenario, ofRequests)
@@ -127,12 +127,10 @@ type Exploration struct {
 	sideActors
 	comparison
 	background
-	rewinding
 	ageing
 	restorer
 
-	judge   *explore.Judge
-	awaited atomic.Int64 // how many keys have had the time for their effects
+	judge *explore.Judge
 
 	searching    bool        // only the order of the steps varies
 	overtaken    bool        // see slowStep
@@ -198,8 +196,7 @@ func (x *Exploration) leave(ctx context.Context) error {
 	if x.stage != nil {
 		errs = append(errs, x.stage.Close(ctx))
 	}
-	x.observer.Close()
-	errs = append(errs, x.restorer.close(ctx), x.sideActors.close(ctx))
+	errs = append(errs, x.ops.Close(ctx), x.restorer.close(ctx), x.sideActors.close(ctx))
 	return errors.Join(append(errs, x.lease.End(ctx, state))...)
 }
 
@@ -239,7 +236,8 @@ func (x *Exploration) start(ctx context.Context) error {
 	}
 	x.bed, x.ready = x.lease.Testbed, time.Now()
 	x.ops = operation.NewRewindable(x.bed)
-	x.ops.Killed = x.forget
+	x.ops.Contract, x.ops.Killed, x.ops.Revive = x.contract, x.forget, x.restartExited
+	x.ops.Plain = func() operation.Operation { return x.plain(x.retryClient(), nil) }
 	x.endpoint, _ = x.bed.Target.Endpoint(o.Endpoint)
 	x.headers = func(user int64) map[string]string { return x.bed.Accounts.Users[user-1].Headers }
 	if err := x.chooseWay(ctx); err != nil {
@@ -252,6 +250,19 @@ func (x *Exploration) start(ctx context.Context) error {
 		x.opening, err = evidence.ReadAccounts(ctx, x.bed.EvidenceDSN(), t.Evidence.Queries())
 	}
 	return err
+}
+
+// chooseWay finds out how the next operation is made, unless the check of a test has.
+func (x *Exploration) chooseWay(ctx context.Context) error {
+	if len(x.opts.Together) > 0 { // they have a checkpoint of their own, after their setup
+		x.spoilt = true
+		x.ops.Adopt(x.checkedTiming())
+		return x.ops.TakeOver(ctx)
+	}
+	if err := renew.Choose(ctx, x.bed, renew.Options{}); !errors.Is(err, renew.ErrRefused) { // warm explains that
+		return err
+	}
+	return nil
 }
 
 // prepare runs the queries that must never return a row, and lets a service create its tables that does so at the first request.
@@ -275,10 +286,7 @@ func (x *Exploration) prepare(ctx context.Context) error {
 func (x *Exploration) askOnce(ctx context.Context) error {
 	client := x.newClient(0)
 	defer client.Close()
-	c, err := x.newCase(ctx)
-	if err == nil {
-		x.ask(ctx, client, c) // warm reports a request that fails
-	}
+	_, err := x.ops.Run(ctx, x.plain(client, nil)) // warm reports a request that fails
 	return err
 }
 
@@ -290,6 +298,7 @@ func (x *Exploration) openStage(ctx context.Context) (err error) {
 	if x.stage, err = explore.NewStage(ctx, options); err != nil {
 		return err
 	}
+	x.ops.Hold(x.stage)
 	if err := x.installGates(); err != nil {
 		return err
 	}
@@ -359,27 +368,6 @@ func (x *Exploration) openJudge(ctx context.Context) (err error) {
 	}
 	x.judge.Queries.Orders = fmt.Sprintf(namedRowsSQL, strings.ReplaceAll(x.endpoint.Scope, "'", "''"), query.Named(string(e.By)))
 	return nil
-}
-
-// newCase begins an operation of the first user: it rewinds if needed, makes a fresh key, and sends its setup requests.
-func (x *Exploration) newCase(ctx context.Context) (explore.Case, error) {
-	if err := x.rewind(ctx); err != nil {
-		return explore.Case{}, err
-	}
-	user := x.bed.Accounts.Users[0]
-	c := explore.Case{Began: time.Now(), Key: x.bed.Target.Key.NewKey(), User: user.ID, Token: user.Token, Turn: int(x.keys.Add(1))}
-	_, _, err := x.limit.State()
-	if err != nil {
-		x.noteRanOut(renew.Limits)
-	}
-	if err == nil && len(x.bed.Target.Setup) > 0 {
-		err = x.observer.Without(ctx, func() error { return x.bed.SetUp(ctx, []target.Sender{{Key: c.Key, User: c.User}}, nil, nil) })
-	}
-	if err == nil && x.judge != nil {
-		err = x.judge.JudgeAgain(ctx) // the setup may have put right what an earlier schedule broke
-	}
-	c.Made = x.made.begin(c.Key)
-	return c, err
 }
 
 // client is the client of the n-th request.

@@ -52,9 +52,8 @@ func (x *Exploration) Further(ctx context.Context, o explore.Options, result sch
 	case err != nil:
 		result.Open, result.Complete = append(result.Open, x.bed.Target.Words().Attempts+" to one process could not be explored: "+err.Error()), false
 	case found.Exit() != verdict.ExitViolated, result.Exit() == verdict.ExitViolated && !o.EndsAt(found):
-		if x.rewinds() { // a finding that was taken back must not lead to a pass
-			result.SetDoubts(result.Doubts().Add(found.Doubts().Without(func(q verdict.Question) bool { return q.Kind != verdict.Unconfirmed })))
-		}
+		takenBack := found.Doubts().Without(func(q verdict.Question) bool { return q.Kind != verdict.Unconfirmed })
+		result.SetDoubts(result.Doubts().Add(takenBack)) // such a finding must not lead to a pass
 		result.OneProcess, result.Assumed = found.Schedules, schedule.AddNew(result.Assumed, found.Assumed...)
 	case broken == nil, slices.ContainsFunc(broken.Outcome.Violated, countsInOneProcess):
 		return found, nil

@@ -45,30 +45,25 @@ func OverlapsJob(s *schedule.Schedule) bool { return s != nil && s.Setup[setupMe
 // HasJob reports whether a job is an actor of a schedule.
 func HasJob(s *schedule.Schedule) bool { return s.Setup[setupJob] != "" }
 
-// mayWork reports whether a job may do the work that requests leave. One whose single step does it all looks idle.
-func (x *system) mayWork(job *explore.Job) bool {
-	return job.Works || x.bed.Target.Effects() > 0 && !x.stage.FollowsWork()
-}
-
 // meetings lists the searches with jobs, and what they leave out.
 func (x *system) meetings() (all []meeting, notChecked []string) {
 	if x.opts.memory || x.opts.Case != Cases[0].Name {
 		return nil, nil
 	}
 	var beside []meeting
-	notChecked = x.describeUnseenJobs()
+	notChecked = x.ops.UnseenJobs()
 	for _, job := range x.stage.Jobs() {
 		if job.Free {
 			notChecked = append(notChecked, "the place in a schedule of this command, which does no work for "+x.bed.Target.Words().Requests+": "+shortEntry(job))
 			continue
 		}
 		switch name := shortEntry(job); {
-		case !x.mayWork(job):
+		case !x.ops.MayWork(job):
 		case job.Consumes && x.whyNoOverlap(job) != "":
 			notChecked = append(notChecked, "two consumers with the same message of "+job.Queue+", since "+x.whyNoOverlap(job))
 		case job.Consumes, job.Instances > 1:
 			all = append(all, meeting{job, itself})
-		case x.losesWithWorker(job):
+		case x.ops.LosesWithWorker(job):
 			notChecked = append(notChecked, "two workers with the same job, since "+job.Queue+" gives a running job to no other worker")
 		case !job.Polls && job.Queue == "":
 			notChecked = append(notChecked, "two workers with the same work, since it woke only one: "+name)
@@ -113,7 +108,7 @@ func jobActor(job *explore.Job, n int) explore.Actor {
 
 // leaveWork begins a case whose request is answered before the schedule, and whose work waits for a job.
 func (x *Exploration) leaveWork(ctx context.Context, job *explore.Job, into *setupRequests) (explore.Case, error) {
-	c, err := x.beginCase(ctx)
+	c, err := x.beginTrial(ctx)
 	if err != nil {
 		return c, err
 	}
@@ -213,7 +208,7 @@ func (x *Exploration) exploreJobs(ctx context.Context, o explore.Options, result
 		if err != nil {
 			return result, err
 		}
-		o.Time = max(time.Until(until)/time.Duration(min(2, len(all)-i)), x.workWithin())
+		o.Time = max(time.Until(until)/time.Duration(min(2, len(all)-i)), x.ops.WorkWithin())
 		part, err := x.search(ctx, scenario, o)
 		if s := part.Schedule; s != nil {
 			s.Setup[setupJob], s.Setup[setupMeets] = m.job.ID(), m.with

@@ -50,7 +50,8 @@ func (x *Exploration) followQueues(ctx context.Context) {
 	if x.opts.known != nil {
 		x.stage.AdoptTimer(x.opts.known.stage)
 	}
-	if x.bed.AwaitConsumers(ctx); len(store.Having[store.Broker](x.bed.Attached())) > 0 || x.bed.FeedsItself() {
+	x.ops.AwaitQueues(ctx)
+	if len(store.Having[store.Broker](x.bed.Attached())) > 0 || x.bed.FeedsItself() {
 		x.stage.FollowQueues(ownQueues{x, slices.Collect(maps.Keys(x.bed.OwnQueues()))})
 	}
 }
@@ -173,33 +174,4 @@ func (x *crashRun) lostBroker() bool {
 // isConsumer reports whether a process takes the work of the service from a queue.
 func (x *crashRun) isConsumer(p *explore.Process) bool {
 	return slices.ContainsFunc(x.subscriptions, func(s subscription) bool { return x.gated[s.process] == p })
-}
-
-// backlogError ends the crash points: a message that comes later would be taken for that of another key.
-func backlogError(fault string) error {
-	return unfinishedError(fmt.Sprintf("after the fault %s, a message stayed in its queue or was never acknowledged, "+
-		"so no further crash point was run.\nLet the consumer connect again or exit when it loses its broker, "+
-		"and acknowledge or reject each message", fault))
-}
-
-// describeIdleConsumers names the consumers whose work was not seen. It may come after the acknowledgement.
-func (x *system) describeIdleConsumers() (out []string) {
-	if x.bed.Target.Effects() > 0 || len(x.bed.Attached().Unordered()) > 0 {
-		return nil
-	}
-	for _, job := range x.stage.Jobs() {
-		if job.Consumes && job.Works && !job.Saves {
-			out = append(out, "no work followed a message of "+job.Queue+" within a second of its acknowledgement. "+
-				"Write how long it takes, such as effects_within: 5s")
-		}
-	}
-	return out
-}
-
-// describeUnseenJobs says if the jobs of a library touch nothing that the test follows. A second run of one would not show.
-func (x *system) describeUnseenJobs() []string {
-	if name := x.bed.Attached().Jobs.Names(); name != "" && !x.stage.FollowsWork() {
-		return []string{"whether a job of " + name + " runs twice, since no job changed a store or called another service"}
-	}
-	return nil
 }

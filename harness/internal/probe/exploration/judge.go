@@ -34,12 +34,21 @@ const loggedWithin = 300 * time.Millisecond
 
 // judgeSchedule saves the facts of a schedule or a crash point, and returns the rules that they break.
 func (x *Exploration) judgeSchedule(f invariant.ScheduleFacts) []schedule.Violation {
-	x.record(entry{Testbed: x.testbed, Schedule: &f})
-	var controls *effect.Model
+	return x.keepSchedule(f, x.judgeFacts(f))
+}
+
+// judgeFacts saves nothing.
+func (x *Exploration) judgeFacts(f invariant.ScheduleFacts) invariant.Judgement {
+	var model *effect.Model
 	if f.Changes != nil {
-		controls = x.observer.Model()
+		model = x.observer.Model()
 	}
-	j := invariant.JudgeSchedule(x.contract, controls, f)
+	return invariant.JudgeSchedule(x.contract, model, f)
+}
+
+// keepSchedule saves facts with their judgement, and returns its violations.
+func (x *Exploration) keepSchedule(f invariant.ScheduleFacts, j invariant.Judgement) []schedule.Violation {
+	x.record(entry{Testbed: x.testbed, Schedule: &f})
 	x.judge.Note(j)
 	if f.Changes != nil { // then schedules are judged one at a time
 		x.doubts = schedule.AddNew(x.doubts, j.Open...)
@@ -60,7 +69,7 @@ func (x *Exploration) preview(ctx context.Context, f invariant.ScheduleFacts, pl
 		return j, true
 	}
 	operations := x.countOperations(ctx, x.window, plays, executions)
-	changes := x.observer.Window(ctx, effect.Tested)
+	changes := x.ops.Changes(ctx)
 	changes.Operations, f.Changes = operations, &changes
 	model := x.observer.Model()
 	j = invariant.JudgeSchedule(x.contract, model, f)
@@ -80,33 +89,21 @@ func (x *Exploration) judgeWhole() invariant.Judgement {
 		effects := x.observer.Facts()
 		f.Effects = &effects
 	}
-	x.record(entry{Testbed: x.testbed, Whole: &f, OneProcess: x.opts.memory, Unproved: x.unproved})
+	x.record(entry{Testbed: x.testbed, Whole: &f, OneProcess: x.opts.memory, Unproved: x.ops.Unproved()})
 	j := invariant.JudgeExploration(f)
 	j.Add(invariant.Judgement{Assumed: x.assumedOfAnswers(), NotChecked: x.judge.NotChecked(), Ledger: x.judge.Ledger()})
 	return j
-}
-
-// confirm implements explore.Scenario.Confirm. If effects differ only once, a rare job may have changed them.
-func (x *comparison) confirm(reproduces func() bool) bool {
-	suspects, compared := x.suspects, x.compared
-	confirmed := len(suspects) == 0 || reproduces()
-	if x.compared = compared; !confirmed {
-		x.doubt(suspects)
-		x.doubtOnce(suspects[0])
-	}
-	return confirmed
 }
 
 type searchFunc func(explore.Scenario) (schedule.Result, error)
 
 // judged adds to the result of a search what no single schedule shows.
 func (x *Exploration) judged(ctx context.Context, scenario explore.Scenario, search searchFunc) (schedule.Result, error) {
-	x.compared, x.suspects, scenario.Confirm = 0, nil, x.confirm
+	x.compared, x.differing = 0, nil
+	scenario.Confirm = func(reproduces func() bool) bool { return x.confirmPlaces(ctx, reproduces) }
 	x.stuck.Store(false)
 	result, err := search(scenario)
-	if x.rewinds() {
-		err = cmp.Or(err, x.proveSearch(ctx, scenario, &result))
-	}
+	err = cmp.Or(err, x.confirmSearch(ctx, scenario, &result))
 	result.Compared = min(x.compared, result.Schedules)
 	result.Name, result.Actors, result.Opaque = scenario.Name, scenario.Names(), x.stage.Opaque()
 	if s := result.Schedule; s != nil {
@@ -142,8 +139,8 @@ func (x *Exploration) judged(ctx context.Context, scenario explore.Scenario, sea
 
 // doubtsOfWhole adds to the doubts of a judgement what searches and crash points both cannot see.
 func (x *Exploration) doubtsOfWhole(j invariant.Judgement) verdict.Doubts {
-	late, unclear := verdict.AskEach(verdict.LateWork, x.describeLateEffects()...), verdict.AskEach(verdict.Unordered, x.unclear...)
-	return verdict.Ask(slices.Concat(late, x.notCounted(), x.noSteps(), x.askAboutUnproved())...).Add(j.Doubts()).Add(verdict.Ask(unclear...))
+	late, unclear := verdict.AskEach(verdict.LateWork, x.ops.UnorderedWork()...), verdict.AskEach(verdict.Unordered, x.unclear...)
+	return verdict.Ask(slices.Concat(late, x.notCounted(), x.noSteps(), x.ops.AskAboutUnproved())...).Add(j.Doubts()).Add(verdict.Ask(unclear...))
 }
 
 // readEnd reads what all schedules together have left: forgotten transactions, and the money of each user.

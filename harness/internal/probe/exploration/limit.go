@@ -6,14 +6,12 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
-
 	"github.com/idemstorm/idemstorm/harness/internal/base/throttle"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/renew"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/rewinder"
 )
 
 // searchWithinLimit searches once more if a rate limit has spoilt schedules before it was known. Requests wait for it then.
@@ -49,15 +47,11 @@ func (x *Exploration) askPastLimit(ctx context.Context, c explore.Case, plays []
 	if !x.isOpen(plays[0]) || sent[len(sent)-1].Status != http.StatusTooManyRequests {
 		return plays
 	}
-	if last := sent[len(sent)-1]; !rewinder.WayOf(x.bed).Restarts {
-		if contract.RateLimited(last.Status, contract.Answer(x.retryClient().Class(last))) {
-			x.noteRanOut(renew.Limits)
-		}
-		return plays
-	}
-	x.retryClient().Close()
-	if rewinder.Of(x.bed).Restart(ctx, x.bed.Replicas[len(x.clients)-1]) == nil { // the next operation reports an error
+	last := sent[len(sent)-1]
+	if x.ops.RenewLimit(ctx, x.bed.Replicas[len(x.clients)-1]) {
 		plays[0] = x.withRetry(ctx, c, plays[0])
+	} else if contract.RateLimited(last.Status, contract.Answer(x.retryClient().Class(last))) {
+		x.noteRanOut(renew.Limits)
 	}
 	return plays
 }

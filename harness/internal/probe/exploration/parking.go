@@ -7,7 +7,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
-	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/invariant"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
@@ -52,8 +51,7 @@ func (x *crashRun) park(ctx context.Context, c explore.Case, plays []explore.Pla
 	if x.stage.ActingProcess() == nil {
 		plays[0] = x.ageClaim(ctx, c, plays[0], x.patience()-longEnough, false)
 	}
-	if x.aged || x.claimLasts == 0 || x.parkingEnded || x.rewinds() || x.window == nil || x.window.compareDelayed != nil ||
-		x.stage.FollowsWork() || x.declaresWork() || x.observer.Wait() > 0 {
+	if x.aged || x.claimLasts == 0 || x.parkingEnded || x.window == nil || x.window.compareDelayed != nil || !x.ops.MaySuspend() {
 		return plays, nil
 	}
 	healed := time.Now()
@@ -68,7 +66,7 @@ func (x *crashRun) park(ctx context.Context, c explore.Case, plays []explore.Pla
 	if _, err := x.onceCallsSince(ctx, w.began); err != nil { // a call that is at work belongs among the changes
 		return plays, nil
 	}
-	changes := x.observer.Take(ctx, effect.Tested).Changes
+	suspended := x.ops.Suspend(ctx)
 	x.window = nil
 	x.parked++
 	due := healed.Add(x.claimLasts)
@@ -82,7 +80,7 @@ func (x *crashRun) park(ctx context.Context, c explore.Case, plays []explore.Pla
 		if err := x.restartExited(ctx); err != nil {
 			return nil, schedule.Outcome{}, err
 		}
-		x.observer.Reopen(ctx, changes)
+		x.ops.Resume(ctx, suspended)
 		x.window, c.Made = w, x.made.begin(c.Key) // its earlier calls are among the changes
 		w.began = c.Made
 		// A slow point may have used up its time. A retry that is cut off would do its work during the next point.

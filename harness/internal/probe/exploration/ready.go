@@ -10,11 +10,9 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
-	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/rewinder"
 )
 
 // supervisor keeps the processes of the service running.
@@ -38,13 +36,11 @@ func (x *crashRun) makeReady(ctx context.Context) error {
 	if x.needsWarmUp = x.lostBroker() || x.needsWarmUp; err == nil {
 		err = x.awaitSubscriptions(ctx)
 	}
-	if err == nil && x.needsWarmUp {
-		x.needsWarmUp, x.window = false, nil
-		err = x.warmAgain(ctx)
+	if err == nil {
+		err = x.warmIfNeeded(ctx)
 	}
-	if err == nil && x.rewinds() && !rewinder.WayOf(x.bed).Restarts && x.stage.ActingProcess() == nil {
-		x.window = nil
-		err = x.warmClients(ctx, []*explore.Client{x.client(0)}, min(max(x.connections, 1), warmUps))
+	for n := min(max(x.connections, 1), warmUps); n > 0 && err == nil && x.stage.ActingProcess() == nil; n-- {
+		err = x.ops.Refresh(ctx, x.plain(x.client(0), nil))
 	}
 	if err != nil {
 		return err
@@ -54,11 +50,7 @@ func (x *crashRun) makeReady(ctx context.Context) error {
 
 // restartExited restarts servers that have exited by themselves, as a supervisor does.
 func (x *supervisor) restartExited(ctx context.Context) error {
-	processes := x.bed.Replicas
-	if x.stage.FollowsWork() || x.callsCompanions() {
-		processes = slices.Concat(processes, x.bed.Companions)
-	}
-	return x.restartIfExited(ctx, processes...)
+	return x.restartIfExited(ctx, x.ops.Processes()...)
 }
 
 func (x *supervisor) restartIfExited(ctx context.Context, processes ...*target.Replica) error {
@@ -90,6 +82,24 @@ func (x *Exploration) warmAgain(ctx context.Context) error {
 	return x.warmClients(ctx, x.clients, warmUps)
 }
 
+// reconnect follows a failure that has broken all connections. The warm-up waits if it would disturb the open trial.
+func (x *Exploration) reconnect(ctx context.Context) error {
+	x.needsWarmUp = x.ops.Exclusive()
+	if x.needsWarmUp {
+		return x.restartExited(ctx)
+	}
+	return errors.Join(x.restartExited(ctx), x.warmAgain(ctx))
+}
+
+// warmIfNeeded does a warm-up that has waited for the end of a trial.
+func (x *Exploration) warmIfNeeded(ctx context.Context) error {
+	if !x.needsWarmUp {
+		return nil
+	}
+	x.needsWarmUp, x.window = false, nil
+	return x.warmAgain(ctx)
+}
+
 // warmPool is warmStruck after a fault of one connection. That may stay in the pool, broken or with an open transaction.
 // So a test sends as many requests as there are connections, up to the usual number.
 func (x *crashRun) warmPool(ctx context.Context) error {
@@ -110,30 +120,22 @@ func (x *crashRun) countConnections() {
 
 // warmStruck is warmAgain after a fault of the first server, until a number of requests in a row have succeeded.
 func (x *crashRun) warmStruck(ctx context.Context, successes int) error {
-	if x.stage.FollowsWork() || x.rewinds() { // more work would hide that of the key, or take it back
+	if x.ops.Exclusive() {
 		return x.restartExited(ctx)
 	}
 	return x.warmClients(ctx, []*explore.Client{x.client(0)}, successes)
 }
 
 func (x *Exploration) warmClients(ctx context.Context, clients []*explore.Client, successes int) (err error) {
-	if x.rewinds() {
-		for _, client := range slices.Repeat(clients, successes) {
-			if err := x.checkStillWorks(ctx, client, 2*warmUps); err != nil || rewinder.WayOf(x.bed).Restarts {
-				return err
-			}
-		}
-		return nil
-	}
 	tick := time.NewTicker(warmAgainEvery)
 	defer tick.Stop()
-	if err := x.drainCalls(ctx); err != nil {
+	if err := x.ops.SettleCalls(ctx); err != nil {
 		return err
 	}
 	began, sent := time.Now(), 0
 	defer func() {
 		if err == nil {
-			err = x.drainCalls(ctx)
+			err = x.ops.SettleCalls(ctx)
 		}
 		if err == nil && x.countsCalls() {
 			_, err = x.onceCallsSince(ctx, began) // waits for all calls
@@ -141,21 +143,20 @@ func (x *Exploration) warmClients(ctx context.Context, clients []*explore.Client
 		}
 	}()
 	send := func(client *explore.Client) (served bool, took time.Duration) {
-		c, err := x.newCase(ctx)
-		sent++
-		var a explore.Attempt
-		if x.stage.FollowsWork() { // a job that is left over would do its work at the time of the next key
-			a = x.served(ctx, true, func() explore.Attempt { return x.ask(ctx, client, c) })
-		} else {
-			a = x.ask(ctx, client, c)
-		}
-		x.noteWarmUp(c, client.Play(a))
-		return err == nil && contract.Success(a.Status), time.Duration(a.DoneNS - a.SentNS)
+		served, err = x.ops.Warm(ctx, x.plain(client, func(c explore.Case, a explore.Attempt) {
+			sent++
+			took = time.Duration(a.DoneNS - a.SentNS)
+			x.noteWarmUp(c, client.Play(a))
+		}))
+		return served, took
 	}
 	for _, client := range clients {
 		well, since := 0, time.Now()
 		for range warmAgainTries {
 			served, took := send(client)
+			if err != nil {
+				return err
+			}
 			if served {
 				// A slow request has given a server that exits after a fault the time to do so.
 				if well++; well == successes || len(clients) == 1 && took > service.Promptly {

@@ -8,8 +8,6 @@ import (
 	"strings"
 	"sync/atomic"
 
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/rewinder"
-
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
@@ -48,20 +46,6 @@ func (x *system) notCompared() []string {
 		return x.bed.Target.NotCompared
 	}
 	return slices.Concat(x.bed.Target.NotCompared, x.opts.rivals.NotWork)
-}
-
-// takeOver ends the rewinding of a testbed that other stages have used, at its first state. None can use it afterwards.
-func (x *Exploration) takeOver(ctx context.Context) error {
-	r := rewinder.Of(x.bed)
-	if x.spoilt = true; r == nil {
-		return nil
-	}
-	var err error
-	if x.rewinds() {
-		err = r.Rewind(ctx, rewinder.WayOf(x.bed))
-	}
-	x.bed.Attached().Rewinder = nil
-	return errors.Join(err, r.Close(ctx))
 }
 
 // isJobRecord is false for nil.

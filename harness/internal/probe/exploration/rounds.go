@@ -1,6 +1,7 @@
 package exploration
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -9,12 +10,10 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
-	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/rewinder"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/tracker"
 )
 
 // A scenario needs many operations, and real time. Where a request makes only one, or its claim can be aged, this file
@@ -38,7 +37,7 @@ func RaceInRounds(ctx context.Context, x *Exploration) (schedule.Result, error) 
 	rounds := raceRounds
 	if len(x.bed.Attached().Unordered()) > 0 {
 		rounds = steplessRounds
-	} else if rewinder.WayOf(x.bed).Restarts || x.declaresWork() || x.stage.FollowsWork() {
+	} else if x.ops.Slow() {
 		rounds = slowRounds
 	}
 	return x.playRounds(ctx, "Duplicates arrived at the same moment.", rounds, rounds, func(s explore.Scenario, n int) (schedule.Outcome, error) {
@@ -72,7 +71,7 @@ func StallInRounds(ctx context.Context, x *Exploration, lifetime time.Duration, 
 	const story = "The first attempt was held until its claim had expired and a retry had taken over. Then it went on."
 	x.ages, keptOut = ages, true
 	play := func(s explore.Scenario, n int) (schedule.Outcome, error) {
-		run, err := x.stall(ctx, s, places[n], lifetime+recoveryBeyond)
+		run, err := x.stall(ctx, s, places[n], lifetime+operation.RecoveryBeyond)
 		if err != nil {
 			return schedule.Outcome{}, err
 		}
@@ -151,13 +150,11 @@ func (x *Exploration) stall(ctx context.Context, s explore.Scenario, steps int, 
 }
 
 // awaitRetries returns when ctx ends, when the time of the retries is over, or when the database shows that they wait for
-// a lock while they age the claim of the held request. Silence alone may be a slow handler.
+// a lock while they age the claim of the held request.
 func (x *Exploration) awaitRetries(ctx context.Context, during time.Duration, isAgeing *atomic.Bool) {
 	ctx, cancel := context.WithTimeout(ctx, during+longEnough)
 	defer cancel()
-	hasSent := rewinder.HasSent(x.bed)
-	goOn := func() bool { return hasSent() || !isAgeing.Load() || service.WaitingForLocks(ctx, x.bed) == 0 }
-	_, _ = tracker.End{Quiet: longEnough, Changed: goOn}.Await(ctx)
+	x.ops.AwaitBlocked(ctx, isAgeing.Load)
 }
 
 // retryFor repeats a request until it has a final answer, at least once. It clears isAgeing when it begins to really wait.
@@ -188,14 +185,12 @@ func (x *Exploration) playRounds(ctx context.Context, story string, rounds, trie
 		r = schedule.Result{Rounds: story, Preemptions: schedule.Unbounded, Consumer: x.bed.Target.Consumes()}
 		for ; r.Schedules < rounds && !result.DoublesOrLoses(r.Afterwards...); r.Schedules++ {
 			outcome, err := play(s, r.Schedules)
-			if checks := x.needsProof(outcome.Violated); err == nil && len(checks) > 0 {
-				err = x.proveRound(ctx, checks, tries, func() (schedule.Outcome, error) { return play(s, r.Schedules) })
+			if err == nil {
+				err = x.confirmRound(ctx, &outcome, tries, func() (schedule.Outcome, error) { return play(s, r.Schedules) })
 			}
 			if err != nil {
 				return r, err
 			}
-			unproved := x.needsProof(outcome.Violated)
-			outcome.Violated = slices.DeleteFunc(outcome.Violated, func(v schedule.Violation) bool { return slices.Contains(unproved, v.Invariant) })
 			r.Outcomes, r.Afterwards = schedule.CountOutcome(r.Outcomes, outcome, 1), schedule.AddViolations(r.Afterwards, outcome.Violated...)
 		}
 		r.Complete, r.Took = true, time.Since(began)
@@ -203,21 +198,22 @@ func (x *Exploration) playRounds(ctx context.Context, story string, rounds, trie
 	})
 }
 
-func (x *Exploration) proveRound(ctx context.Context, checks []string, tries int, play func() (schedule.Outcome, error)) error {
-	x.unproved = schedule.AddNew(x.unproved, checks...)
-	if err := x.checkRestart(ctx); err != nil {
-		return err
-	}
-	x.restartNext = true
-	for range tries {
-		outcome, err := play()
-		if err != nil {
-			return err
+// confirmRound takes the violations out of an outcome that do not come again within some tries.
+func (x *Exploration) confirmRound(ctx context.Context, found *schedule.Outcome, tries int, play func() (schedule.Outcome, error)) error {
+	doubtful := slices.DeleteFunc(slices.Clone(found.Violated), x.ops.Counts)
+	again, err := x.ops.Confirm(ctx, operation.Finding{Violated: doubtful, ByChance: true})
+	if again {
+		var shown operation.Finding
+		for try := 0; try < tries && err == nil && shown.Violated == nil; try++ {
+			var outcome schedule.Outcome
+			outcome, err = play()
+			if err == nil && slices.ContainsFunc(doubtful, func(v schedule.Violation) bool { return outcome.Breaks(v.Invariant) }) {
+				shown.Violated = outcome.Violated
+			}
 		}
-		if slices.ContainsFunc(checks, outcome.Breaks) {
-			x.noteProved(outcome.Violated)
-			break
-		}
+		_, ending := x.ops.Confirm(ctx, shown)
+		err = cmp.Or(err, ending)
 	}
-	return nil
+	found.Violated = slices.DeleteFunc(found.Violated, func(v schedule.Violation) bool { return !x.ops.Counts(v) })
+	return err
 }

@@ -209,7 +209,7 @@ func (x *Exploration) prepareGroup(ctx context.Context, parties []party) (err er
 			c.seeds[i] = x.bed.Target.Key.NewKey()
 		}
 	}
-	if len(x.bed.Target.Setup) > 0 && x.declaresWork() {
+	if len(x.bed.Target.Setup) > 0 && x.ops.DeclaresWork() {
 		if err := c.awaitJobs(ctx); err != nil {
 			return err
 		}

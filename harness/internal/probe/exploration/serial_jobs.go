@@ -6,9 +6,8 @@ import (
 	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
-	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/tracker"
 )
 
 // Requests that run together may leave jobs. This file runs those jobs before the rows are compared.
@@ -16,7 +15,7 @@ import (
 // followJobs makes the jobs wait during each schedule, and run one at a time after it.
 func (c *requestGroup) followJobs(ctx context.Context) error {
 	x := c.x
-	_, err := x.findJobs(ctx, explore.Probe{
+	err := x.findJobs(ctx, explore.Probe{
 		Prepare: func(ctx context.Context) (err error) {
 			if c.changed { // the stage has waited for the work
 				_, err = c.restore(ctx, nil)
@@ -40,17 +39,7 @@ func (c *requestGroup) followJobs(ctx context.Context) error {
 
 // awaitJobs waits for what goes on after the answers.
 func (c *requestGroup) awaitJobs(ctx context.Context) error {
-	x := c.x
-	if late := x.checked().Wait(); !x.stage.FollowsWork() {
-		if len(x.bed.Target.Companions) > 0 {
-			late = max(late, service.Promptly)
-		}
-		return x.awaitEffects(ctx, late)
-	}
-	if x.runJobs(ctx, explore.Wait{Expected: c.leftWork.Swap(false)}); c.isOneEndpoint() {
-		return ctx.Err()
-	}
-	_, err := tracker.End{Queues: x.bed, AtLeast: max(service.Promptly, x.bed.Target.Effects())}.Await(ctx) // the stage knows only the jobs of the first
+	_, err := c.x.ops.End(ctx, operation.Together, operation.Sent{Executed: c.leftWork.Swap(false), OtherRoutes: !c.isOneEndpoint()})
 	return err
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/observe"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
@@ -50,9 +51,8 @@ func (s *Series) TestbedOptions(o ExploreOptions) (testbed.Options, error) {
 // except where its own differ: all their keys have the same amounts, and jobs work one at a time.
 type calibration struct {
 	stage       *explore.Stage // knows the jobs
-	unordered   string         // see background
-	setupWorks  bool           // the same
-	inTurn      bool           // see sender
+	jobs        operation.Jobs
+	inTurn      bool // see sender
 	meanings    contract.Meanings
 	controls    observe.Controls
 	sharedCalls []evidence.Call
@@ -60,7 +60,7 @@ type calibration struct {
 
 func (x *Exploration) keepCalibration() {
 	x.calibration = &calibration{
-		stage: x.stage, unordered: x.unordered, setupWorks: x.setupWorks, inTurn: x.inTurn,
+		stage: x.stage, jobs: x.ops.Jobs(), inTurn: x.inTurn,
 		meanings: x.contract.Meanings, controls: x.observer.Controls(), sharedCalls: x.facts.SharedCalls,
 	}
 	if s := x.opts.series; s != nil && !x.opts.memory && x.opts.Requests > 1 { // fewer processes show fewer instances of a job
@@ -74,6 +74,13 @@ func (x *system) checked() observe.Controls {
 		return c.Controls
 	}
 	return observe.Controls{}
+}
+
+func (x *system) checkedTiming() operation.Timing {
+	if c := x.lease.Calibration(); c != nil {
+		return c.Timing
+	}
+	return operation.Timing{}
 }
 
 // hasAmounts reports whether the request has numbers or choices. The check varies them, and an exploration does not.
@@ -114,7 +121,7 @@ func (x *Exploration) stateOfTestbed(ctx context.Context) pool.State {
 		return pool.Spoilt
 	case !x.crashing:
 		return pool.Working
-	case !x.replaying && (x.declaresWork() || x.stage.FollowsWork()): // a job may come again when its lease ends
+	case !x.replaying && x.ops.HasBackgroundWork(): // a job may come again when its lease ends
 		return pool.Spoilt
 	}
 	return pool.Struck

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
-	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
@@ -86,9 +85,4 @@ func (x *crashRun) awaitSpareFor(ctx context.Context, c explore.Case, plays []ex
 	return plays
 }
 
-func (x *comparison) changesSoFar(ctx context.Context) int {
-	if !x.observer.Active() {
-		return 0
-	}
-	return len(x.observer.Window(ctx, effect.Tested).Changes)
-}
+func (x *system) changesSoFar(ctx context.Context) int { return len(x.ops.Changes(ctx).Changes) }

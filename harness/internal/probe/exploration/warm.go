@@ -2,6 +2,7 @@ package exploration
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,47 +17,22 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/rewinder"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/tracker"
 )
 
 // warm sends requests to every server until its connections are open and its statements prepared, and checks that the target file is right.
 func (x *Exploration) warm(ctx context.Context) error {
-	late, rounds, check := x.bed.Target.Effects() > 0, warmUps, x.checkFresh
+	late, rounds, check := x.ops.AwaitsEffects(), warmUps, x.checkFresh
 	if late { // the evidence is checked when no two jobs can race, and each request leaves them more to do
 		rounds, check = max(1, warmUps/len(x.clients)), x.checkAnswered
 	}
-	if x.opts.known != nil && x.lease.Used || x.rewinds() {
+	if x.opts.known != nil && x.lease.Used || x.ops.Exclusive() {
 		rounds = 1
 	}
 	for _, client := range x.clients {
 		for range rounds {
-			c, err := x.newCase(ctx)
-			if err != nil {
+			if err := x.warmOnce(ctx, client, check); err != nil {
 				return err
 			}
-			if err = check(ctx, client, c); err != nil && rewinder.WayOf(x.bed).Why != "" { // it has worked from the checkpoint
-				if err := x.checkStillWorks(ctx, client, 0); err != nil {
-					return err
-				}
-				if c, err = x.newCase(ctx); err == nil {
-					err = check(ctx, client, c)
-				}
-			}
-			if errors.As(err, new(refusedError)) && !x.inTurn && !x.rewinds() { // a seat or a coupon that the request before has taken
-				x.inTurn, x.alike = true, false
-				if c, err = x.newCase(ctx); err != nil {
-					return err
-				}
-				err = check(ctx, client, c)
-				if refused, is := errors.AsType[refusedError](err); is && !x.lease.Used && renew.MayHelp(x.bed.Target, refused.status) {
-					x.noteRanOut(renew.Refuses)
-				}
-			}
-			if err != nil {
-				return fmt.Errorf("%s: %w", x.opts.Target.File(), err)
-			}
-			x.ask(ctx, client, c) // a duplicate; any answer will do
 		}
 	}
 	if x.inTurn && x.lease.Used { // earlier probes have taken some of the numbers
@@ -72,12 +48,12 @@ func (x *Exploration) warm(ctx context.Context) error {
 	if err := errors.Join(service.Pause(ctx, rest), x.findBackground(ctx)); err != nil {
 		return err
 	}
-	if worked := x.opts.known == nil && x.stage.FollowsWork(); late && !(worked && x.judge.NoExecutions) { // else nothing is left to check
+	if worked := x.opts.known == nil && x.ops.ReachesJobs(); late && !(worked && x.judge.NoExecutions) { // else nothing is left to check
 		c, err := x.newCase(ctx)
 		if err != nil {
 			return err
 		}
-		if err := errors.Join(x.checkFresh(ctx, x.clients[0], c), x.awaitEffects(ctx, 0)); err != nil {
+		if err := errors.Join(x.checkFresh(ctx, x.clients[0], c), x.ops.Settle(ctx)); err != nil {
 			return fmt.Errorf("%s: %w", x.opts.Target.File(), err)
 		}
 	}
@@ -100,16 +76,56 @@ func (x *Exploration) warm(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	x.stage.BeginWork(ctx)
+	x.stage.PauseJobs(ctx)
 	defer x.stage.ResumeJobs()
 	err = x.stage.FindLateSteps(ctx, func() { x.ask(ctx, x.clients[0], another) })
-	if x.findOtherStores(); err == nil && x.stage.FollowsWork() {
-		err = x.awaitEffects(ctx, 0)
+	x.findOtherStores()
+	if err == nil {
+		_, err = x.ops.End(ctx, operation.WarmUp, operation.Sent{})
 	}
 	if x.bed.Attached().Jobs.ExpectFaults(); err == nil {
 		x.keepCalibration()
 	}
 	return err
+}
+
+// warmOnce checks one request under a new key, and sends its duplicate.
+func (x *Exploration) warmOnce(ctx context.Context, client *explore.Client, check func(context.Context, *explore.Client, explore.Case) error) error {
+	c, err := x.newCase(ctx)
+	if err != nil {
+		return err
+	}
+	failed := check(ctx, client, c)
+	if failed != nil {
+		recovered, err := x.ops.Recover(ctx, x.plain(client, nil))
+		if err != nil {
+			return err
+		}
+		taken := errors.As(failed, new(refusedError)) && !x.inTurn && !x.ops.Exclusive() // such as a seat, by the request before
+		if taken {
+			x.inTurn, x.alike = true, false
+		}
+		if recovered || taken {
+			if c, err = x.newCase(ctx); err != nil {
+				return err
+			}
+			failed = check(ctx, client, c)
+		}
+		if refused, is := errors.AsType[refusedError](failed); is && taken && !x.lease.Used && renew.MayHelp(x.bed.Target, refused.status) {
+			x.noteRanOut(renew.Refuses)
+		}
+	}
+	if failed != nil {
+		return fmt.Errorf("%s: %w", x.opts.Target.File(), failed)
+	}
+	x.ask(ctx, client, c) // any answer will do
+	return nil
+}
+
+// noteLate says that the evidence of an execution may come a moment after its answer.
+func (x *Exploration) noteLate() {
+	x.judge.Late = service.Promptly
+	x.ops.NoteLate()
 }
 
 // listen finds out which statements the servers send without a request, and after their answers, and which stores they use. send sends one request.
@@ -164,20 +180,22 @@ func (x *sender) checkAnswer(a explore.Attempt) error {
 // checkFresh checks that a request under a fresh key succeeds, and that the evidence shows one execution as soon as it is answered, or within the time
 // that the target file states.
 func (x *Exploration) checkFresh(ctx context.Context, client *explore.Client, c explore.Case) error {
-	a := x.served(ctx, true, func() explore.Attempt { return x.ask(ctx, client, c) })
-	if err := x.checkAnswer(a); err != nil || x.judge.NoExecutions {
+	a := x.ask(ctx, client, c)
+	_, err := x.ops.End(ctx, operation.WarmUp, operation.Sent{Executed: x.isSuccess(a)})
+	x.ops.AwaitQueues(ctx)
+	if err := cmp.Or(x.checkAnswer(a), err); err != nil || x.judge.NoExecutions {
 		return err
 	}
 	var outcome schedule.Outcome
-	var err error
 	began, late, looks := time.Now(), service.Lateness(0), 0
-	_, _ = tracker.End{Within: max(service.ShownWithin, 2*x.bed.Target.Effects()), Missing: func() bool { // each look asks ctx
+	x.ops.AwaitEvidence(ctx, func() bool {
 		outcome, err = x.judge.Case(ctx, c, nil, explore.SideEffects{})
-		if looks++; looks > 1 {
+		if looks > 0 {
 			late = service.Lateness(time.Since(began))
 		}
+		looks++
 		return err == nil && outcome.Executions == 0
-	}}.Await(ctx)
+	})
 	if err == nil && outcome.Executions > 1 {
 		client := x.ops.Client(operation.WarmUp)
 		client.Doubled = x.doubled
@@ -193,7 +211,7 @@ func (x *Exploration) checkFresh(ctx context.Context, client *explore.Client, c 
 	case outcome.Executions == 1 && why != "":
 		return errors.New(why)
 	case outcome.Executions == 1 && late > 0:
-		x.judge.Late = service.Promptly
+		x.noteLate()
 	case outcome.Executions != 1:
 		return fmt.Errorf("evidence.%s: shows %d rows for a single %s, under %s %q, that was %s; there must be one row for each execution",
 			source, outcome.Executions, x.opts.Target.Words().Request, x.opts.Target.Evidence.By, x.opts.Target.RowName(c.Key),

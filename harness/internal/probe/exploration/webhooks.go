@@ -133,16 +133,13 @@ func (x *Exploration) withWebhooks(c explore.Case, r observe.Request) observe.Re
 	a.begin(c)
 	r.Send = func(ctx context.Context) (int, []byte, error) {
 		status, answer, err := send(ctx)
-		x.served(ctx, false, func() explore.Attempt {
-			for _, e := range a.events {
-				a.deliver(ctx, x.clients[c.Turn%len(x.clients)], c, e)
-			}
-			if e := a.deliverRest(ctx, c, contract.Success(status)); e != nil {
-				a.err = fmt.Errorf("%s: the webhook %s was answered %d %.160s; check path and signature, or list under events "+
-					"what the endpoint takes", e.Field, e.Name, e.last.Shown(), bytes.Join(bytes.Fields(e.last.Answer), []byte(" ")))
-			}
-			return explore.Attempt{}
-		})
+		for _, e := range a.events {
+			a.deliver(ctx, x.clients[c.Turn%len(x.clients)], c, e)
+		}
+		if e := a.deliverRest(ctx, c, contract.Success(status)); e != nil {
+			a.err = fmt.Errorf("%s: the webhook %s was answered %d %.160s; check path and signature, or list under events "+
+				"what the endpoint takes", e.Field, e.Name, e.last.Shown(), bytes.Join(bytes.Fields(e.last.Answer), []byte(" ")))
+		}
 		return status, answer, errors.Join(err, a.err)
 	}
 	return r
@@ -182,7 +179,7 @@ func (x *Exploration) withWebhookActors(s explore.Scenario) (explore.Scenario, e
 			return schedule.Outcome{}, err
 		}
 		plays, _ = x.settle(ctx, c, plays) // a retry may make further calls
-		if err := x.awaitEffects(ctx, 0); err != nil {
+		if _, err := x.endTrial(ctx, nil, nil); err != nil {
 			return schedule.Outcome{}, err
 		}
 		if e := a.deliverRest(ctx, c, x.succeeded(plays[0])); e != nil {

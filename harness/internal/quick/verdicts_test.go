@@ -17,15 +17,6 @@ var rowsAtOnce = flag.Int("rows", 8, "how many rows of the table of verdicts run
 
 // wrongToday lists the rows that get a wrong verdict, with that verdict. Remove a row when it is right; never add one.
 var wrongToday = map[string]string{
-	// compete compares no calls.
-	"overwrites-invoice/call/new-key": "passed",
-
-	// Without a schema, compete sends a request before it takes its checkpoint. That uses up the only invoice.
-	"overwrites-invoice/row/rewind":      "passed",
-	"overwrites-invoice/call/rewind":     "passed",
-	"overwrites-invoice/job/rewind":      "passed",
-	"overwrites-invoice/late-row/rewind": "passed",
-
 	// stalled-worker runs, and shows no second payment.
 	"pays-after-takeover/job/new-key":     "passed",
 	"pays-after-takeover/job/rewind":      "passed",

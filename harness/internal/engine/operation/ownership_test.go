@@ -41,9 +41,6 @@ var owned = []struct {
 // unconverted are the files that still do such a job themselves. The list may only shrink.
 var unconverted = []string{
 	"exploration/effects.go",
-	"exploration/rivals_limit.go",
-	"exploration/serial.go",
-	"exploration/serial_judge.go",
 	"observe/controls.go",
 	"observe/late.go",
 	"observe/observer.go",

@@ -27,6 +27,9 @@ type state struct {
 // newRows begins the text of rows that were not there before.
 const newRows = "new rows in "
 
+// sends begins the text of calls and messages.
+const sends = "sends of "
+
 // gone is the value of a deleted row.
 const gone = "deleted"
 
@@ -67,7 +70,9 @@ func (o *Orders) state(e End) state {
 		}
 		if !known {
 			what := newRows + row.Table
-			if !row.Added {
+			if row.Added && len(row.Values) == 0 {
+				what = sends + row.Table
+			} else if !row.Added {
 				what = "deleted rows of " + row.Table
 			}
 			if len(text) > 0 {

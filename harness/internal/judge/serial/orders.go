@@ -38,6 +38,7 @@ func (a Answer) shown() int {
 }
 
 // Row is a row that the requests have added or removed. A row with new values is both.
+// One without any values stands for a call or a message.
 type Row struct {
 	Table  string
 	ID     string // primary key; "" without one

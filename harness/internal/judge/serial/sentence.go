@@ -27,6 +27,9 @@ func (x *explanation) sentence(damage schedule.Damage) string {
 	case len(cells) > 0:
 		what := fmt.Sprintf("%s ends with %s %s", cells[0].cell.row(), cells[0].cell.column, cells[0].Here)
 		effect, instead = what+", but every serial order with "+listValues(cells[0].Then), what+" instead of "+listValues(cells[0].Then)
+	case len(rows) > 0 && strings.HasPrefix(rows[0].What, sends):
+		effect = "the service sent " + rows[0].number() + ", but " + listValues(rows[0].Then) + " in every serial order"
+		instead = rows[0].number() + " instead of " + listValues(rows[0].Then)
 	case len(rows) > 0:
 		what, are := rows[0].number(), "are "
 		if rows[0].Here == "1" {
@@ -117,6 +120,9 @@ func (x *explanation) effectsOfRefused() string {
 
 // number says how many rows are new or deleted.
 func (l line) number() string {
+	if what, isSent := strings.CutPrefix(l.What, sends); isSent {
+		return l.Here + " × " + what
+	}
 	if l.Here == "1" {
 		return "1 " + strings.Replace(l.What, "rows", "row", 1)
 	}

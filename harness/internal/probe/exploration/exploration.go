@@ -128,9 +128,9 @@ type Exploration struct {
 	comparison
 	background
 	ageing
-	restorer
 
-	judge *explore.Judge
+	judge       *explore.Judge
+	combination *requestGroup // the requests that run together; nil without ExploreOptions.Together
 
 	searching    bool        // only the order of the steps varies
 	overtaken    bool        // see slowStep
@@ -196,7 +196,7 @@ func (x *Exploration) leave(ctx context.Context) error {
 	if x.stage != nil {
 		errs = append(errs, x.stage.Close(ctx))
 	}
-	errs = append(errs, x.ops.Close(ctx), x.restorer.close(ctx), x.sideActors.close(ctx))
+	errs = append(errs, x.ops.Close(ctx), x.sideActors.close(ctx))
 	return errors.Join(append(errs, x.lease.End(ctx, state))...)
 }
 
@@ -257,7 +257,7 @@ func (x *Exploration) chooseWay(ctx context.Context) error {
 	if len(x.opts.Together) > 0 { // they have a checkpoint of their own, after their setup
 		x.spoilt = true
 		x.ops.Adopt(x.checkedTiming())
-		return x.ops.TakeOver(ctx)
+		return nil
 	}
 	if err := renew.Choose(ctx, x.bed, renew.Options{}); !errors.Is(err, renew.ErrRefused) { // warm explains that
 		return err

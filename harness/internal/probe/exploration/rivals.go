@@ -51,6 +51,15 @@ func (x *system) notCompared() []string {
 // isJobRecord is false for nil.
 func (r *Rivals) isJobRecord(c effect.Change) bool { return r != nil && r.Check.IsJobRecord(c) }
 
+// isWork reports whether the check has seen each execution send a call or a message, and no repetition. A message to a
+// queue of the service is none: the work of its consumer counts. It is false for nil.
+func (r *Rivals) isWork(p effect.Place) bool {
+	if r == nil || p.In(r.NotWork) || slices.Contains(r.Check.Controls().Declared.OwnQueues, p.Table) {
+		return false
+	}
+	return slices.ContainsFunc(r.Check.UsualWork(), func(work effect.Place) bool { return work.Table == p.Table })
+}
+
 // Compete explores each pair that meets, and then two operations at the limit. It ends with the first finding.
 func Compete(ctx context.Context, x *Exploration, o explore.Options) (all schedule.Result, _ error) {
 	all = schedule.Result{Name: x.bed.Target.Name + ": two different requests", Complete: true, Reduced: true, Preemptions: schedule.Unbounded}

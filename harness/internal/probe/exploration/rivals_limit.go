@@ -15,6 +15,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/invariant"
@@ -39,7 +40,7 @@ func (c *requestGroup) approachLimit(ctx context.Context) error {
 	if _, err := c.try(ctx, 0); err != nil {
 		return err
 	}
-	s := &limitSearch{requestGroup: c, undone: c.x.beginning.Undone()}
+	s := &limitSearch{requestGroup: c, undone: c.undone}
 	for near := range s.approaches(ctx) {
 		fit := s.fit(ctx, near, mostInRow)
 		if fit == 0 || fit == mostInRow {
@@ -51,10 +52,7 @@ func (c *requestGroup) approachLimit(ctx context.Context) error {
 		if s.changed = false; s.changes != "" {
 			s.x.judge.Note(invariant.Judgement{Assumed: []string{s.changes + ", which brings a limit near, can also come about in use"}})
 		}
-		if s.err = errors.Join(s.awaitJobs(ctx), s.closeRecorder(ctx)); s.err == nil {
-			s.err = errors.Join(s.x.takeBeginning(ctx), s.x.keyRows.skip(ctx))
-		}
-		return s.err
+		return s.pinHere(ctx)
 	}
 	c.edit = nil
 	return errors.Join(cmp.Or(s.err, ctx.Err()), s.closeRecorder(ctx))
@@ -66,6 +64,18 @@ type limitSearch struct {
 	changes  string            // what the last approach has set, in words; "" for nothing
 	recorder *capture.Recorder // sets values; nil until it is needed
 	err      error
+}
+
+// pinHere keeps what the open operation has done, and lets all later ones begin there.
+func (s *limitSearch) pinHere(ctx context.Context) error {
+	err := s.x.ops.Unpin(ctx)
+	if err == nil {
+		_, err = s.x.ops.End(ctx, operation.Together, s.sentSoFar())
+	}
+	if err := errors.Join(err, s.closeRecorder(ctx)); err != nil {
+		return err
+	}
+	return s.x.ops.Pin(ctx)
 }
 
 func (s *limitSearch) closeRecorder(ctx context.Context) (err error) {
@@ -197,8 +207,8 @@ func (s *limitSearch) movedNumbers() (moved []movedNumber) {
 // set writes a value into a row, as the end of a lease does.
 func (s *limitSearch) set(ctx context.Context, n movedNumber, value int64) (err error) {
 	if s.recorder == nil {
-		inKeys := slices.DeleteFunc(s.x.bed.Attached().All(), func(n *store.Named) bool { return !n.Driver.Keys })
-		if s.recorder, err = capture.Open(ctx, s.x.bed.Attached(), false, inKeys...); err != nil {
+		withoutRows := slices.DeleteFunc(s.x.bed.Attached().All(), operation.HoldsRows)
+		if s.recorder, err = capture.Open(ctx, s.x.bed.Attached(), false, withoutRows...); err != nil {
 			return err
 		}
 	}

@@ -3,7 +3,6 @@ package exploration
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"net/http"
@@ -14,16 +13,13 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
-	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
-	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/serial"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
-	"github.com/idemstorm/idemstorm/harness/internal/store/capture"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/checkpoint"
 )
 
 // KeyUse says which idempotency keys requests have that run together.
@@ -45,37 +41,6 @@ const (
 	secondLooks = 2 // before a schedule is accused, all orders run again: what is generated may change slowly, such as a date
 )
 
-// restorer puts the stores back between the schedules of requests that run together.
-type restorer struct {
-	combination *requestGroup          // those requests; nil without ExploreOptions.Together
-	beginning   *checkpoint.Checkpoint // with which each schedule begins
-	keyRows     *keyRows
-}
-
-func (r *restorer) close(ctx context.Context) (err error) {
-	if r.keyRows != nil {
-		err = r.keyRows.recorder.Close(ctx)
-	}
-	return errors.Join(err, r.beginning.Close(ctx))
-}
-
-// takeBeginning makes the present state that with which each schedule begins.
-func (x *Exploration) takeBeginning(ctx context.Context) (err error) {
-	if err := x.beginning.Close(ctx); err != nil {
-		return err
-	}
-	if x.beginning, err = checkpoint.Take(ctx, x.bed); err != nil {
-		return err
-	}
-	for _, n := range x.bed.Attached().All() {
-		hasRows := capture.Sees(n.Store) && !n.Driver.Service && store.As[store.Broker](n) == nil
-		if hasRows && slices.Contains(x.beginning.Lacks(), n.Driver.Title) {
-			return fmt.Errorf("%s cannot be put back between two orders of the requests; let the test start its own", n.Driver.Title)
-		}
-	}
-	return x.beginning.SpreadIDs(ctx)
-}
-
 // requestGroup is a set of requests that run together. Each schedule begins with the same rows, and is judged by how the requests end one after the other.
 type requestGroup struct {
 	x         *Exploration
@@ -88,6 +53,8 @@ type requestGroup struct {
 	keys      []string          // of the current schedule, for each request
 	changed   bool              // a schedule has begun, and the rows were not put back yet
 	charges   map[string]bool   // ids of the provider's charges so far
+	created   map[string]int    // by a key in a store of keys, how many warm-ups have created it
+	undone    []store.RowChange // at the last end
 	orders    serial.Orders
 	warm      bool         // the warm-ups are over
 	leftWork  *atomic.Bool // the main request has succeeded since the jobs last ran
@@ -127,6 +94,9 @@ func (x *Exploration) openTogether(ctx context.Context) error {
 		if err := x.askOnce(ctx); err != nil {
 			return err
 		}
+	}
+	if err := x.ops.TakeOver(ctx); err != nil { // only now, since that request may work only once
+		return err
 	}
 	if err := x.openStage(ctx); err != nil {
 		return err
@@ -179,7 +149,10 @@ func (x *Exploration) prepareGroup(ctx context.Context, parties []party) (err er
 			return err
 		}
 	}
-	c := &requestGroup{x: x, charges: map[string]bool{}, leftWork: new(atomic.Bool)}
+	if err := x.ops.Unpin(ctx); err != nil {
+		return err
+	}
+	c := &requestGroup{x: x, charges: map[string]bool{}, created: map[string]int{}, leftWork: new(atomic.Bool)}
 	user := x.bed.Accounts.Users[0].ID
 	sender := target.Sender{Key: x.bed.Target.Key.NewKey(), User: user}
 	if err := x.bed.SetUp(ctx, []target.Sender{sender}, nil, nil); err != nil {
@@ -210,19 +183,23 @@ func (x *Exploration) prepareGroup(ctx context.Context, parties []party) (err er
 		}
 	}
 	if len(x.bed.Target.Setup) > 0 && x.ops.DeclaresWork() {
-		if err := c.awaitJobs(ctx); err != nil {
+		if _, err := x.ops.End(ctx, operation.Together, c.sentSoFar()); err != nil {
 			return err
 		}
 	}
 	c.compareDeliveries(ctx)
-	if err := x.takeBeginning(ctx); err != nil {
+	if err := x.ops.Pin(ctx); err != nil {
 		return err
 	}
-	if err := x.openKeyRows(ctx); err != nil {
-		return err
-	}
+	x.noteUncomparedKeys()
 	x.record(entry{Testbed: x.testbed, Group: c.names})
 	x.combination, x.endpoint = c, c.endpoints[0]
+	return c.warmUp(ctx)
+}
+
+// warmUp lets the servers open their connections, and prepare their statements.
+func (c *requestGroup) warmUp(ctx context.Context) error {
+	c.x.needsWarmUp = false
 	for range warmUps {
 		if _, err := c.fresh(ctx); err != nil {
 			return err
@@ -281,15 +258,19 @@ func (c *requestGroup) fresh(ctx context.Context) (explore.Case, error) {
 			return explore.Case{}, err
 		}
 	}
-	if c.x.observer.Active() {
-		c.x.observer.Begin(ctx)
+	if c.x.needsWarmUp {
+		if err := c.warmUp(ctx); err != nil {
+			return explore.Case{}, err
+		}
 	}
-	c.x.stage.BeginWork(ctx)
-	return c.newKeys(), nil
+	if err := c.x.ops.Begin(ctx, operation.Together, c.newKeys); err != nil {
+		return explore.Case{}, err
+	}
+	return explore.Case{Key: c.keys[0], User: c.x.bed.Accounts.Users[0].ID}, nil
 }
 
-// newKeys begins a schedule.
-func (c *requestGroup) newKeys() explore.Case {
+// newKeys prepares a schedule.
+func (c *requestGroup) newKeys(context.Context) error {
 	c.changed, c.keys = true, nil
 	for request := range c.names {
 		key := c.of[request].Key.NewKey()
@@ -301,119 +282,7 @@ func (c *requestGroup) newKeys() explore.Case {
 		}
 		c.keys = append(c.keys, key)
 	}
-	return explore.Case{Key: c.keys[0], User: c.x.bed.Accounts.Users[0].ID}
-}
-
-// end waits for the requests' jobs, and restores.
-func (c *requestGroup) end(ctx context.Context, plays []explore.Play) (serial.End, error) {
-	if err := c.awaitJobs(ctx); err != nil {
-		return serial.End{}, err
-	}
-	return c.restore(ctx, plays)
-}
-
-// restore puts the rows back, and returns how the requests have ended.
-func (c *requestGroup) restore(ctx context.Context, plays []explore.Play) (e serial.End, err error) {
-	x := c.x
-	var pairs []string
-	for request, key := range c.keys {
-		if !slices.Contains(c.keys[:request], key) {
-			pairs = append(pairs, key, "(key of "+c.names[request]+")")
-		}
-	}
-	names := strings.NewReplacer(pairs...)
-	if e.Rows, err = c.changedKeys(ctx, names); err != nil {
-		return e, err
-	}
-	if err := errors.Join(x.beginning.Rewind(ctx), x.keyRows.skip(ctx)); err != nil {
-		return e, err
-	}
-	c.changed = false
-	notCompared := x.notCompared()
-	for _, change := range x.beginning.Undone() {
-		if x.opts.rivals.isJobRecord(effect.Change{Table: change.Table, New: change.Row}) {
-			continue
-		}
-		row := serial.Row{Table: change.Table, Added: change.Added, Values: compared(notCompared, change.Table, serial.Values(change.Row, names))}
-		var id []string
-		for _, column := range change.Key {
-			id = append(id, row.Values[column])
-		}
-		if row.ID = strings.Join(id, " "); len(row.Values) > 0 {
-			e.Rows = append(e.Rows, row)
-		}
-	}
-	withoutCounterValues(e.Rows)
-	if x.bed.Provider != nil {
-		ledger, err := evidence.FromProvider(ctx, x.bed.Provider.URL())
-		if err != nil {
-			return e, err
-		}
-		for _, charge := range ledger {
-			if !c.charges[charge.ID] {
-				c.charges[charge.ID] = true
-				values := map[string]string{"key": names.Replace(charge.Key), "amount_cents": fmt.Sprint(charge.AmountCents)}
-				e.Rows = append(e.Rows, serial.Row{Table: "charges at the provider", Added: true, Values: values})
-			}
-		}
-	}
-	for _, play := range plays {
-		e.Answers = append(e.Answers, serial.Answer{
-			Status: play.Answer.Status, Received: play.Answer.Received, Busy: isBusy(play),
-			Values: compared(notCompared, target.AnswersPlace, serial.Values([]byte(play.Answer.Body), names)),
-		})
-	}
-	return e, nil
-}
-
-// compared takes the values out of a row or an answer that a target file excludes.
-func compared(notCompared []string, place string, values map[string]string) map[string]string {
-	maps.DeleteFunc(values, func(name, _ string) bool { return evidence.Declares(notCompared, place+"."+name) })
-	return values
-}
-
-// exclude takes further places out of a saved end, which may be nil.
-func exclude(notCompared []string, e *serial.End) {
-	if e == nil || len(notCompared) == 0 {
-		return
-	}
-	e.Rows = slices.DeleteFunc(e.Rows, func(r serial.Row) bool { return len(compared(notCompared, r.Table, r.Values)) == 0 })
-	for _, a := range e.Answers {
-		compared(notCompared, target.AnswersPlace, a.Values)
-	}
-}
-
-// withoutCounterValues leaves out the values from which the service takes the ids of new rows, such as the next number in a table of counters. They may have gaps.
-func withoutCounterValues(rows []serial.Row) {
-	type place struct{ table, id string }
-	before := map[place]serial.Row{}
-	var ids []int64
-	for _, row := range rows {
-		if !row.Added {
-			before[place{row.Table, row.ID}] = row
-		}
-	}
-	for _, row := range rows {
-		_, changed := before[place{row.Table, row.ID}]
-		if id, err := strconv.ParseInt(row.ID, 10, 64); row.Added && !changed && err == nil {
-			ids = append(ids, id)
-		}
-	}
-	for _, row := range rows {
-		old, changed := before[place{row.Table, row.ID}]
-		if !row.Added || !changed {
-			continue
-		}
-		for column, value := range row.Values {
-			was, err := strconv.ParseInt(old.Values[column], 10, 64)
-			now, failed := strconv.ParseInt(value, 10, 64)
-			taken := func(id int64) bool { return was <= id && id <= now }
-			if errors.Join(err, failed) == nil && now-was <= idsEach && slices.ContainsFunc(ids, taken) {
-				delete(old.Values, column)
-				delete(row.Values, column)
-			}
-		}
-	}
+	return nil
 }
 
 // scenario runs the requests together.

@@ -6,24 +6,17 @@ import (
 	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
-	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
-// Requests that run together may leave jobs. This file runs those jobs before the rows are compared.
+// Requests that run together may leave jobs. This file finds them.
 
 // followJobs makes the jobs wait during each schedule, and run one at a time after it.
 func (c *requestGroup) followJobs(ctx context.Context) error {
 	x := c.x
 	err := x.findJobs(ctx, explore.Probe{
-		Prepare: func(ctx context.Context) (err error) {
-			if c.changed { // the stage has waited for the work
-				_, err = c.restore(ctx, nil)
-			}
-			c.newKeys()
-			return err
-		},
-		Send: func(ctx context.Context) bool { return c.send(ctx, 0).Answer.Status != 0 },
+		Prepare: c.newKeys,
+		Send:    func(ctx context.Context) bool { return c.send(ctx, 0).Answer.Status != 0 },
 	})
 	if c.leftWork.Store(false); err == nil {
 		_, err = c.fresh(ctx)
@@ -35,12 +28,6 @@ func (c *requestGroup) followJobs(ctx context.Context) error {
 	x.findOtherStores()
 	_, ending := c.end(ctx, nil)
 	return errors.Join(err, ending)
-}
-
-// awaitJobs waits for what goes on after the answers.
-func (c *requestGroup) awaitJobs(ctx context.Context) error {
-	_, err := c.x.ops.End(ctx, operation.Together, operation.Sent{Executed: c.leftWork.Swap(false), OtherRoutes: !c.isOneEndpoint()})
-	return err
 }
 
 func (c *requestGroup) isOneEndpoint() bool {

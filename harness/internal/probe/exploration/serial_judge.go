@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
-	"github.com/idemstorm/idemstorm/harness/internal/engine/observe"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
@@ -42,23 +41,31 @@ func (c *requestGroup) readFacts(ctx context.Context, plays []explore.Play) (f i
 	if f.Crashes, err = x.restartAfterCrash(ctx); err != nil {
 		return f, err
 	}
-	if err := c.awaitJobs(ctx); err != nil {
+	sent := c.sentSoFar()
+	sent.Inspect = func(ctx context.Context) error { return c.readEvidence(ctx, plays, &f) }
+	ended, err := x.ops.End(ctx, operation.Together, sent)
+	if err != nil {
 		return f, err
 	}
-	if f.Evidence.Always, err = evidence.ReadAlways(ctx, x.bed.EvidenceDSN(), x.bed.Target.AlwaysQueries()); err != nil {
-		return f, service.SourceError(x.bed.Target, "", err)
-	}
-	if f.Key = c.keys[0]; c.isOneOperation() {
-		if f.SharedKey, err = c.executions(ctx); err != nil {
-			return f, err
-		}
-		f.Promised = c.promisesExecution(plays)
-	}
-	f.Changes = c.sent(ctx)
-	end, err := c.restore(ctx, plays)
+	f.Changes = c.sentByDeliveries(ended.Window)
+	end, err := c.describe(ctx, ended, plays)
 	end.AnyOrder, end.WorkOnly = x.bed.Target.AnyOrder && x.opts.rivals == nil, x.opts.rivals != nil
 	f.End = &end
 	return f, err
+}
+
+// readEvidence adds what the queries of the target file show.
+func (c *requestGroup) readEvidence(ctx context.Context, plays []explore.Play, f *invariant.ScheduleFacts) (err error) {
+	bed := c.x.bed
+	if f.Evidence.Always, err = evidence.ReadAlways(ctx, bed.EvidenceDSN(), bed.Target.AlwaysQueries()); err != nil {
+		return service.SourceError(bed.Target, "", err)
+	}
+	f.Key = c.keys[0]
+	if c.isOneOperation() {
+		f.Promised = c.promisesExecution(plays)
+		f.SharedKey, err = c.executions(ctx)
+	}
+	return err
 }
 
 // isOneOperation reports whether all requests have one key, and it means the same at each of their endpoints.
@@ -77,7 +84,7 @@ func (c *requestGroup) compareDeliveries(ctx context.Context) {
 	if x.observer = nil; !c.isOneOperation() || len(endpoints) < 2 {
 		return
 	}
-	o := observe.Open(ctx, x.bed, x.started)
+	o := x.ops.Observe(ctx, x.started)
 	o.LearnDeliveries(ctx, x.ops.Client(operation.WarmUp), endpoints)
 	sends := func(d effect.Deliveries) bool {
 		return slices.ContainsFunc(slices.Concat(d.First.Changes, d.Other.Changes), effect.Change.Leaves)
@@ -87,13 +94,12 @@ func (c *requestGroup) compareDeliveries(ctx context.Context) {
 	}
 }
 
-// sent is the window of the messages and calls of a schedule; nil if the deliveries send none.
-func (c *requestGroup) sent(ctx context.Context) *effect.Window {
+// sentByDeliveries is the window of the messages and calls of a schedule; nil if the deliveries send none.
+func (c *requestGroup) sentByDeliveries(w effect.Window) *effect.Window {
 	if !c.x.observer.Active() {
 		return nil
 	}
-	w := c.x.observer.Take(ctx, effect.Tested)
-	w.Done, w.Changes = 1, slices.DeleteFunc(w.Changes, func(change effect.Change) bool { return !change.Leaves() })
+	w.Done, w.Changes = 1, slices.DeleteFunc(slices.Clone(w.Changes), func(change effect.Change) bool { return !change.Leaves() })
 	return &w
 }
 
@@ -244,8 +250,5 @@ func (c *requestGroup) notChecked() (out []string) {
 	if c.isOneEndpoint() && c.x.opts.Keys == DifferentKeys && c.orders.AllSucceed() {
 		out = append(out, NoLimit)
 	}
-	if c.x.stage.FollowsWork() {
-		out = append(out, "the jobs of two different requests at once: they ran one after the other")
-	}
-	return out
+	return append(out, c.x.ops.SerialJobs()...)
 }

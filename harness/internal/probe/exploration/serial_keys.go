@@ -1,75 +1,58 @@
 package exploration
 
 import (
+	"bytes"
 	"cmp"
-	"context"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/invariant"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/serial"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
-	"github.com/idemstorm/idemstorm/harness/internal/store/capture"
 )
 
-// keyRows shows the changes in a store of keys as rows, for requests that are compared with their serial orders. Keys that
-// expire are left out, and so are new keys whose names differ from one schedule to the next.
-type keyRows struct {
-	recorder *capture.Recorder
-	created  map[string]int // how many schedules have created a key
-}
+// This file shows the changes in a store of keys as rows, for requests that are compared with their serial orders. Keys
+// that expire are left out, and so are new keys whose names differ from one schedule to the next.
 
-func (x *Exploration) openKeyRows(ctx context.Context) (err error) {
-	var kept *store.Named
+// noteUncomparedKeys says what that comparison leaves out.
+func (x *Exploration) noteUncomparedKeys() {
+	if !x.observer.Active() && len(x.bed.Notifies().Seen()) > 0 {
+		x.judge.Note(invariant.Judgement{NotChecked: []string{"messages of NOTIFY, which serial orders do not show"}})
+	}
 	for _, n := range x.bed.Attached().All() {
 		if n.Driver.Keys {
-			kept = n
+			x.judge.Note(invariant.Judgement{NotChecked: []string{n.Driver.Title + " keys that expire, and new keys with generated names"}})
 		}
 	}
-	if !x.observer.Active() && (kept != nil || len(x.bed.Notifies().Seen()) > 0) {
-		x.judge.Note(invariant.Judgement{NotChecked: []string{"messages of NOTIFY and PUBLISH, which serial orders do not show"}})
-	}
-	if kept == nil {
-		return nil
-	}
-	if x.keyRows == nil {
-		others := slices.DeleteFunc(x.bed.Attached().All(), func(n *store.Named) bool { return n == kept })
-		recorder, err := capture.Open(ctx, x.bed.Attached(), true, others...)
-		if err != nil {
-			return err
-		}
-		x.keyRows = &keyRows{recorder: recorder}
-	}
-	x.judge.Note(invariant.Judgement{NotChecked: []string{kept.Driver.Title + " keys that expire, and new keys with generated names"}})
-	x.keyRows.created = map[string]int{}
-	return x.keyRows.skip(ctx)
 }
 
-// skip drops the changes so far. r may be nil.
-func (r *keyRows) skip(ctx context.Context) (err error) {
-	if r != nil {
-		_, err = r.recorder.Read(ctx)
+// netKeys lists what has changed in the stores beside the rows: each key once, with its first and its last value.
+func netKeys(ended operation.Result) (net []effect.Change) {
+	for _, change := range ended.Window.Changes {
+		isRow := slices.ContainsFunc(ended.Rows, func(r store.RowChange) bool { return r.Table == change.Table })
+		if isRow || change.Leaves() || change.Store == effect.Unnamed {
+			continue
+		}
+		at := slices.IndexFunc(net, func(c effect.Change) bool { return c.Table == change.Table && c.Row == change.Row })
+		if at < 0 {
+			net = append(net, change)
+		} else {
+			net[at].New, net[at].Expires = change.New, change.Expires
+		}
 	}
-	return err
+	return slices.DeleteFunc(net, func(c effect.Change) bool { return bytes.Equal(c.Old, c.New) })
 }
 
 // changedKeys returns what a schedule has changed.
-func (c *requestGroup) changedKeys(ctx context.Context, names *strings.Replacer) (rows []serial.Row, err error) {
-	r := c.x.keyRows
-	if r == nil {
-		return nil, nil
-	}
-	changes, err := r.recorder.Read(ctx)
-	if err != nil {
-		return nil, err
-	}
-	for _, change := range slices.DeleteFunc(changes, c.x.opts.rivals.isJobRecord) {
+func (c *requestGroup) changedKeys(ended operation.Result, names *strings.Replacer) (rows []serial.Row) {
+	for _, change := range slices.DeleteFunc(netKeys(ended), c.x.opts.rivals.isJobRecord) {
 		if change.Old == nil && !c.warm {
-			r.created[change.Row]++
+			c.created[change.Row]++
 		}
-		if change.Expires || change.Old == nil && r.created[change.Row] < warmUps {
+		if change.Expires || change.Old == nil && c.created[change.Row] < warmUps {
 			if c.warm {
 				what := change.TableName() + " against the serial orders, because such keys expire or have new names"
 				c.x.judge.Note(invariant.Judgement{NotChecked: []string{what}})
@@ -89,7 +72,7 @@ func (c *requestGroup) changedKeys(ctx context.Context, names *strings.Replacer)
 			}
 		}
 	}
-	return rows, nil
+	return rows
 }
 
 func keyValues(row []byte, names *strings.Replacer) map[string]string {

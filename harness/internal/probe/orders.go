@@ -10,8 +10,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/controls"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
-	"github.com/idemstorm/idemstorm/harness/internal/engine/observe"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
@@ -46,7 +46,7 @@ func (t *Test) pairStages() (stages []Stage) {
 			flags := fmt.Sprintf(" --requests %s --keys %s", run.Quote(strings.Join(pair, ",")), keys)
 			send := func(ctx context.Context, turn *Turn) error {
 				o := t.exploreOptions(turn.Dir)
-				o.Together, o.Keys, turn.Covers = pair, keys, []string{observe.OtherDeliveries(t.Target)}
+				o.Together, o.Keys, turn.Covers = pair, keys, []string{controls.OtherDeliveries(t.Target)}
 				return t.search(ctx, t.Series.Apart(o), flags, turn)
 			}
 			stages = append(stages, Stage{Name: fmt.Sprint("pair-", len(stages)+1), Demand: Searches, Run: send, LeftOut: t.whyNotStarted()})

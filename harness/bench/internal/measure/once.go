@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/internal/engine/observe"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/controls"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
@@ -28,7 +28,7 @@ const byTotals = "the totals of all changes"
 // learnEffects runs the controls, and then ends the capture of single writes, which would slow the service down.
 func (in *instance) learnEffects(ctx context.Context, started time.Time) {
 	in.observer = in.ops.Observe(ctx, started)
-	in.observer.Learn(ctx, observe.WithClient(in.client))
+	controls.New(in.ops).Learn(ctx, controls.WithClient(in.client))
 	in.observer.Update(func(f *effect.Facts) { f.Doubled = in.client.Doubled })
 	if judged := invariant.JudgeEffects(in.observer.Model().Controls()); len(judged.Violated) > 0 {
 		in.tally.raise(verdict.Violated, judged.Violated[0].Sentence)

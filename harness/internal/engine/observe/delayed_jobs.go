@@ -15,8 +15,8 @@ import (
 // delayedJobs is the most that one execution has added to each queue.
 type delayedJobs struct{ habit.Value[map[string]int] }
 
-// watchDelayedJobs is called before a control, and its result after the work of that control.
-func (o *Observer) watchDelayedJobs(ctx context.Context, kind effect.Kind) (done func()) {
+// CountDelayedJobs is called before a control, and its result after the work of that control.
+func (o *Observer) CountDelayedJobs(ctx context.Context, kind effect.Kind) (done func()) {
 	if kind != effect.Repetition && kind != effect.Fresh {
 		return func() {}
 	}

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"sort"
 
-	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/provider/joblib"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
@@ -28,9 +27,6 @@ func (o *Observer) noteJobs() {
 	jobs := o.bed.Attached().Jobs
 	if records := recordsOf(jobs.Uses()); len(records) > len(o.facts.Declared.JobRecords) {
 		o.Update(func(f *effect.Facts) { f.Declared.Deferred, f.Declared.JobRecords = true, records })
-	}
-	if jobs.Losing() != "" { // no store shows when such a job ends
-		o.wait = max(o.wait, 2*service.Promptly)
 	}
 	gaps := jobs.Gaps()
 	for _, queue := range gaps.Unattended {
@@ -112,4 +108,10 @@ func (o *Observer) NoteQueues() {
 			})
 		}
 	}
+}
+
+// WithoutJobRecords returns a copy of some changes, without what job libraries keep for themselves.
+func (o *Observer) WithoutJobRecords(changes []effect.Change) []effect.Change {
+	o.noteJobs()
+	return slices.DeleteFunc(slices.Clone(changes), o.Model().IsJobRecord)
 }

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/linger"
-	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
@@ -27,26 +26,13 @@ const readOnlyWithin = 2 * time.Second
 // Observer divides the changes in a testbed into windows. It returns no errors: what it could not record becomes a fact,
 // which the judge reports. Only Executions may be called beside other methods.
 type Observer struct {
-	// Settles says that sending a control returns only when its work has had its time.
-	Settles bool
-	// Thorough makes Learn watch the idle service, also if nothing so far suggests late work.
-	Thorough bool
-	// Rested says that earlier requests have had the time for their work before Learn.
-	Rested bool
+	bed    *testbed.Testbed
+	opened time.Time
+	facts  effect.Facts
+	model  *effect.Model
 
-	bed      *testbed.Testbed
-	opened   time.Time
-	facts    effect.Facts
-	model    *effect.Model
-	wait     time.Duration   // from an answer to the last change of its request
-	sent     []effect.Kind   // all controls so far
-	logs     map[string]bool // by table, for the files that have grown: whether it is a log of requests
-	accepted bool            // an answer has said that its work comes later
-	silent   bool            // the idle service has sent nothing to its stores
-
-	requiresKey bool // a control without one was refused
-	net         bool // see KeepNetChanges
-	failedJobs  int  // when the window was opened
+	net        bool // see KeepNetChanges
+	failedJobs int  // when the window was opened
 
 	mu       sync.Mutex        // guards the following
 	recorder *capture.Recorder // nil if nothing is captured
@@ -60,12 +46,12 @@ type Observer struct {
 // Open begins to capture the stores of a testbed, except those that the caller names. The caller must Close the observer.
 func Open(ctx context.Context, bed *testbed.Testbed, started time.Time, without ...*store.Named) *Observer {
 	t := bed.Target
-	o := &Observer{bed: bed, opened: time.Now(), wait: t.Effects(), logs: map[string]bool{}}
+	o := &Observer{bed: bed, opened: time.Now()}
 	o.facts = effect.Facts{Started: started, Declared: effect.Declared{
 		NotCompared: t.NotCompared, Once: append(t.Mail.Kinds(mailbox.Repeated), t.Once...), Guess: t.Version < 2,
 		MayLose:   slices.Concat(t.Mail.Kinds(mailbox.Lost), t.LosableCalls(), t.PublishedTo(effect.MessagesTo, target.MayBeLost)),
 		MayRepeat: append(t.Mail.Kinds(mailbox.Repeated), t.PublishedTo(effect.MessagesTo, target.MayBeRepeated)...),
-		Deferred:  t.Effects() > 0, Shared: t.Running(), NoEvidence: len(t.Evidence.Sources()) == 0,
+		Shared:    t.Running(), NoEvidence: len(t.Evidence.Sources()) == 0,
 		NoKeys: t.Key.In == target.KeyInNone, OnceCalls: t.OnceCalls(), Consumer: t.Consumes(),
 		Workers: len(t.Companions) > 0,
 	}}
@@ -73,7 +59,6 @@ func Open(ctx context.Context, bed *testbed.Testbed, started time.Time, without 
 		o.NotChecked(process)
 	}
 	o.noteOtherStores()
-	o.followRewinds()
 	switch {
 	case t.Running() && bed.SQLStore() == nil:
 		o.facts.NoCapture = "the service runs already, and database.url is missing"
@@ -141,9 +126,6 @@ func (o *Observer) Close() {
 
 // Active reports whether changes are captured.
 func (o *Observer) Active() bool { return o != nil && o.recorder != nil }
-
-// Wait is how long after an answer its request may still change something.
-func (o *Observer) Wait() time.Duration { return o.wait }
 
 // Facts are what was recorded. After an error that the view has caused, they may lack work of the service.
 func (o *Observer) Facts() effect.Facts {
@@ -294,8 +276,6 @@ func (o *Observer) Without(ctx context.Context, do func() error) error {
 	return err
 }
 
-func sleep(ctx context.Context, d time.Duration) bool { return service.Pause(ctx, d) == nil }
-
 // FindWitness looks for a table that shows the executions of each key, if the target file has no evidence. It returns
 // its name; "" for none. With several endpoints, each may write to another table.
 func (o *Observer) FindWitness() string {
@@ -329,4 +309,9 @@ func (o *Observer) NoteDatabaseCrash() {
 	default:
 		o.NotChecked(what + ", unless the evidence shows them")
 	}
+}
+
+// SkipIDs leaves a gap in the ids of the tables that some changes have numbered, so that no counter runs in step with them.
+func (o *Observer) SkipIDs(ctx context.Context, changes []effect.Change) {
+	o.fail(o.recorder.SkipIDs(ctx, effect.Numbered(changes)))
 }

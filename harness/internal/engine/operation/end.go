@@ -29,6 +29,8 @@ func (r *Runner) End(ctx context.Context, p Purpose, sent Sent) (ended Result, e
 		ended.Unfinished, err = r.awaitLoad(ctx, sent)
 	case p == Reference:
 		r.watchReference(ctx, sent)
+	case sent.MayNeverEnd:
+		r.awaitFailing(ctx, p)
 	case sent.Fault != nil && r.holdsJobs():
 		ended.Unfinished = r.awaitRecovery(ctx, sent)
 	default:
@@ -86,6 +88,14 @@ func (r *Runner) awaitWork(ctx context.Context, p Purpose, sent Sent) (unfinishe
 		return r.awaitFreely(ctx, tracker.End{})
 	}
 	return nil
+}
+
+// awaitFailing gives jobs that may fail for ever only as long as the latest work takes.
+func (r *Runner) awaitFailing(ctx context.Context, p Purpose) {
+	waiting, cancel := context.WithTimeout(ctx, latest)
+	defer cancel()
+	r.AwaitQueues(waiting)
+	_ = service.Pause(ctx, r.silence(p)) // End asks ctx
 }
 
 // awaitFreely lets the jobs run by themselves, and waits for their queues and for the other signs of an end.

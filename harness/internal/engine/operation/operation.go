@@ -85,6 +85,7 @@ type Sent struct {
 	Executed    bool   // an answer says that the operation was executed, so its work must come
 	Promised    bool   // that answer says that the work comes later
 	OtherRoutes bool   // some requests went to routes whose jobs no control has shown
+	MayNeverEnd bool   // an invented answer may make a job fail again and again
 	Answer      string // describes the answer in an error
 
 	// Enough ends the wait as soon as the window shows all that the caller looks for.

@@ -38,21 +38,6 @@ var owned = []struct {
 	},
 }
 
-// unconverted are the files that still do such a job themselves. The list may only shrink.
-var unconverted = []string{
-	"exploration/effects.go",
-	"observe/controls.go",
-	"observe/late.go",
-	"observe/observer.go",
-	"observe/rewind.go",
-	"preflight/check.go",
-	"preflight/effects.go",
-	"preflight/invented.go",
-	"preflight/repair.go",
-	"preflight/way.go",
-	"service/wait.go",
-}
-
 func TestOnlyTheRunnerBeginsAndEndsOperations(t *testing.T) {
 	config := &packages.Config{Mode: packages.NeedName | packages.NeedSyntax | packages.NeedTypes | packages.NeedTypesInfo}
 	loaded, err := packages.Load(config, harness+"internal/engine/...", harness+"internal/probe/...", harness+"bench/...")
@@ -73,12 +58,6 @@ func TestOnlyTheRunnerBeginsAndEndsOperations(t *testing.T) {
 				}
 			}
 		}
-	}
-	for _, file := range unconverted {
-		if wrong[file] == "" {
-			t.Errorf("%s is converted; take it off the list", file)
-		}
-		delete(wrong, file)
 	}
 	for _, line := range slices.Sorted(maps.Values(wrong)) {
 		t.Error(line)

@@ -127,3 +127,15 @@ func (r *Runner) SharedCalls(since time.Time) (calls []evidence.Call) {
 	}
 	return calls
 }
+
+// NameOf is the key by which the changes of an operation may name it. A short one would be found everywhere.
+func (r *Runner) NameOf(key string) string {
+	const distinctive = 5
+	if given := r.bed.Target.Key.Value; r.way().Identical && len(given) >= distinctive {
+		return given
+	}
+	return key
+}
+
+// ShowsCounts reports whether many operations in a row would soon show what recurs by count, such as a tenth order.
+func (r *Runner) ShowsCounts() bool { return !r.Lags() && !r.way().Rewinds }

@@ -70,9 +70,10 @@ func (r *Runner) Observe(ctx context.Context, started time.Time, without ...*sto
 	r.observer = observe.Open(ctx, r.bed, started, without...)
 	r.note(func(p *progress) { p.contiguous = false })
 	r.declareReset()
-	if r.holdsJobs() {
-		r.observer.Update(func(f *effect.Facts) { f.Declared.Workers = true })
-	}
+	r.observer.Update(func(f *effect.Facts) {
+		f.Declared.Deferred = r.AwaitsEffects()
+		f.Declared.Workers = f.Declared.Workers || r.holdsJobs()
+	})
 	return r.observer
 }
 

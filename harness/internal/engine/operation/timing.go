@@ -53,9 +53,6 @@ func (r *Runner) NoteLate() { r.late.Store(true) }
 // lag is how long after its answer a request may still change something.
 func (r *Runner) lag() time.Duration {
 	lag := max(r.bed.Target.Effects(), r.measured)
-	if r.observer != nil {
-		lag = max(lag, r.observer.Wait())
-	}
 	if r.bed.Attached().Jobs.Losing() != "" { // no store shows when such a job ends
 		return max(lag, 2*service.Promptly)
 	}

@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/controls"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/observe"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
@@ -23,10 +24,9 @@ import (
 
 // Calibration is what the single requests of the check have shown. It holds for each testbed of the service.
 type Calibration struct {
-	Controls observe.Controls  // what single requests change, and what the idle service does
+	Controls controls.Set      // what single requests change, and what the idle service does
 	Meanings contract.Meanings // of the answers
 	Pace     scenarios.Pace
-	Timing   operation.Timing
 	Doubled  []string       // see service.Client
 	Unused   []fault.Target // stores to which the service has sent nothing meanwhile
 }
@@ -79,14 +79,20 @@ type Session struct {
 	Operations *operation.Runner
 	Client     *service.Client
 	Observer   *observe.Observer // nil if the probe sends its own controls
+	Controls   *controls.Learner // the same
 
 	executions int // of its first requests; 0 before them
 }
 
 func newSession(ctx context.Context, l *Lease) *Session {
 	s := sessionOf(l, operation.NewRewindable(l.Testbed))
-	s.Observer = s.Operations.Observe(ctx, time.Now())
+	s.observe(ctx, time.Now())
 	return s
+}
+
+func (s *Session) observe(ctx context.Context, started time.Time) {
+	s.Observer = s.Operations.Observe(ctx, started)
+	s.Controls = controls.New(s.Operations)
 }
 
 func sessionOf(l *Lease, ops *operation.Runner) *Session {
@@ -115,8 +121,7 @@ func (p *Pool) Serve(ctx context.Context, t Traffic) (*Session, error) {
 		}
 		s.Client.Target, s.Client.Contract = t.Target, t.Target.StatedContract()
 		s.Client.Contract.Meanings, s.Client.Doubled = c.Meanings, c.Doubled
-		s.Operations.Adopt(c.Timing)
-		s.Observer.Adopt(c.Controls, t.Without...)
+		s.Controls.Adopt(c.Controls, t.Without...)
 		if err = s.settle(ctx); err == nil {
 			return s, nil
 		}
@@ -143,8 +148,8 @@ func (p *Pool) serveOwn(ctx context.Context, t Traffic) (*Session, error) {
 	if err := client.LearnAnswers(ctx, endpoint); err != nil {
 		return nil, errors.Join(service.WithLastWords(ctx, l.Testbed, err), l.End(ctx, Spoilt))
 	}
-	s.Observer = s.Operations.Observe(ctx, started)
-	s.Observer.Learn(ctx, observe.WithClient(client))
+	s.observe(ctx, started)
+	s.Controls.Learn(ctx, controls.WithClient(client))
 	return s, nil
 }
 

@@ -24,16 +24,6 @@ func Pause(ctx context.Context, d time.Duration) error {
 	}
 }
 
-// leastAwaited is long enough for a worker that looks for work every second.
-const leastAwaited = 1500 * time.Millisecond
-
-// AwaitLateWork makes all probes of a service wait for work that was seen to come so late, as effects_within does. It
-// returns the time that they wait.
-func AwaitLateWork(t target.Target, late time.Duration) time.Duration {
-	habit.Of(t).EffectsWithin.Store(max(leastAwaited, late+late/2+Promptly).Round(100 * time.Millisecond))
-	return t.Effects()
-}
-
 // NoteTakeover tells all probes of a service that a retry has taken over a key, so long after its first request.
 func NoteTakeover(t target.Target, after time.Duration) {
 	longest := &habit.Of(t).Takeover

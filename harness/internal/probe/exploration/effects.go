@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/controls"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/observe"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
@@ -18,12 +19,13 @@ import (
 // comparison is the state of the comparison of effects.
 type comparison struct {
 	observer  *observe.Observer // of requests that are compared with their serial orders: nil, unless they are deliveries
-	window    *window           // nil between schedules
-	compared  int               // schedules
-	doubled   []string          // see effect.Facts
-	examined  []effect.Place    // have differed, and had more controls
-	differing []effect.Place    // in the last schedule
-	doubts    []string          // of the schedules so far
+	controls  *controls.Learner
+	window    *window        // nil between schedules
+	compared  int            // schedules
+	doubled   []string       // see effect.Facts
+	examined  []effect.Place // have differed, and had more controls
+	differing []effect.Place // in the last schedule
+	doubts    []string       // of the schedules so far
 }
 
 // window is what is known of the requests since the observer's window was opened.
@@ -45,9 +47,9 @@ type unsettledRequest struct {
 // runControls begins to capture changes, and finds out what single requests do.
 func (x *Exploration) runControls(ctx context.Context) error {
 	x.observer = x.ops.Observe(ctx, x.started)
-	x.observer.Settles = x.stage.FollowsWork()
+	x.controls = controls.New(x.ops)
 	if known := x.opts.known; known != nil {
-		x.observer.Adopt(known.controls)
+		x.controls.Adopt(known.controls)
 		x.facts.SharedCalls = known.sharedCalls
 	} else if err := x.learnControls(ctx); err != nil {
 		return err
@@ -75,10 +77,10 @@ func (x *Exploration) learnControls(ctx context.Context) error {
 	c, same := x.checked(), !x.inTurn && !x.hasAmounts()
 	prompt := c.Prompt() && c.Silent() && x.judge.Late == 0 && !x.ops.HasBackgroundWork()
 	if prompt || same && invariant.JudgeEffects(c.Compared()).Costly() { // the check has seen such a finding twice
-		x.observer.LearnFrom(ctx, c, x.prepareControl, same)
+		x.controls.LearnFrom(ctx, c, x.prepareControl, same)
 	} else {
-		x.observer.Learn(ctx, x.prepareControl)
-		x.observer.Refer(c)
+		x.controls.Learn(ctx, x.prepareControl)
+		x.controls.Refer(c)
 	}
 	if err := x.observer.CheckReached(); err != nil {
 		return err
@@ -90,27 +92,24 @@ func (x *Exploration) learnControls(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// prepareControl implements observe.Prepare. The server processes take turns, and so do the requests of the case.
-func (x *Exploration) prepareControl(ctx context.Context, _ effect.Kind, _ int) (observe.Request, error) {
+// prepareControl implements controls.Prepare. The server processes take turns, and so do the requests of the case.
+func (x *Exploration) prepareControl(ctx context.Context, _ effect.Kind, _ int) (controls.Request, error) {
 	if err := x.awaitSpare(); err != nil {
-		return observe.Request{}, err
+		return controls.Request{}, err
 	}
-	c, err := x.newCase(ctx)
-	if err != nil {
-		return observe.Request{}, err
+	var c explore.Case
+	if err := x.prepareCase(&c)(ctx); err != nil {
+		return controls.Request{}, err
 	}
 	kind, client := target.Usual, x.clients[c.Turn%len(x.clients)]
 	if explored, _ := findCase(x.opts.Case); explored.others != "" && c.Turn%2 == 0 {
 		kind = explored.others
 	}
-	fresh := true
-	return x.withWebhooks(c, observe.Request{Key: c.Key, Body: x.request(c, kind).Body, Send: func(ctx context.Context) (int, []byte, error) {
+	return x.withWebhooks(c, controls.Request{Key: c.Key, Body: x.request(c, kind).Body, Send: func(ctx context.Context) (int, []byte, error) {
 		asking, cancel := context.WithTimeout(ctx, answeredWithin)
 		defer cancel()
 		a := client.Send(asking, c, x.request(c, kind))
-		_, err := x.ops.End(ctx, operation.WarmUp, operation.Sent{Executed: fresh && x.isSuccess(a)})
-		fresh = false
-		return a.Status, a.Answer, err
+		return a.Status, a.Answer, nil
 	}}), nil
 }
 
@@ -208,7 +207,7 @@ func (x *Exploration) addChanges(ctx context.Context, ended operation.Result, f 
 		f.Changes, changes.Successes, changes.AtFault = &changes, x.successes(plays), w.atFault
 		return x.observer.Model().Compare(changes)
 	}
-	c, took := compare(ended.Window), time.Since(w.began)
+	c := compare(ended.Window)
 	if len(c.Effects()) > 0 || slices.ContainsFunc(c.Differences, x.isNew) { // some of the work may be late
 		x.ops.LookAgain(ctx, func(changes effect.Window) bool {
 			c = compare(changes)
@@ -220,9 +219,9 @@ func (x *Exploration) addChanges(ctx context.Context, ended operation.Result, f 
 			x.examined = append(x.examined, d.Place)
 		}
 		if !slices.ContainsFunc(c.Differences, mayBeOfTimer) {
-			took = 0
+			ended = operation.Result{} // the shortest rest will do
 		}
-		x.observer.Confirm(ctx, x.prepareControl, int(x.keys.Load()), took)
+		x.controls.Extend(ctx, x.prepareControl, int(x.keys.Load()), ended)
 		c = x.observer.Model().Compare(*f.Changes)
 	}
 	if f.Changes != nil && c.Complete() {

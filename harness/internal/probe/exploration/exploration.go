@@ -256,7 +256,7 @@ func (x *Exploration) start(ctx context.Context) error {
 func (x *Exploration) chooseWay(ctx context.Context) error {
 	if len(x.opts.Together) > 0 { // they have a checkpoint of their own, after their setup
 		x.spoilt = true
-		x.ops.Adopt(x.checkedTiming())
+		x.ops.Adopt(x.checked().Timing())
 		return nil
 	}
 	if err := renew.Choose(ctx, x.bed, renew.Options{}); !errors.Is(err, renew.ErrRefused) { // warm explains that

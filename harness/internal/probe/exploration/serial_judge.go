@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/controls"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
@@ -85,7 +86,7 @@ func (c *requestGroup) compareDeliveries(ctx context.Context) {
 		return
 	}
 	o := x.ops.Observe(ctx, x.started)
-	o.LearnDeliveries(ctx, x.ops.Client(operation.WarmUp), endpoints)
+	controls.New(x.ops).LearnDeliveries(ctx, x.ops.Client(operation.WarmUp), endpoints)
 	sends := func(d effect.Deliveries) bool {
 		return slices.ContainsFunc(slices.Concat(d.First.Changes, d.Other.Changes), effect.Change.Leaves)
 	}

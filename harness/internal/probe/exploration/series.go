@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"sync/atomic"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/controls"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
-	"github.com/idemstorm/idemstorm/harness/internal/engine/observe"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
@@ -54,14 +54,14 @@ type calibration struct {
 	jobs        operation.Jobs
 	inTurn      bool // see sender
 	meanings    contract.Meanings
-	controls    observe.Controls
+	controls    controls.Set
 	sharedCalls []evidence.Call
 }
 
 func (x *Exploration) keepCalibration() {
 	x.calibration = &calibration{
 		stage: x.stage, jobs: x.ops.Jobs(), inTurn: x.inTurn,
-		meanings: x.contract.Meanings, controls: x.observer.Controls(), sharedCalls: x.facts.SharedCalls,
+		meanings: x.contract.Meanings, controls: x.controls.Set(), sharedCalls: x.facts.SharedCalls,
 	}
 	if s := x.opts.series; s != nil && !x.opts.memory && x.opts.Requests > 1 { // fewer processes show fewer instances of a job
 		s.known.CompareAndSwap(nil, x.calibration)
@@ -69,18 +69,11 @@ func (x *Exploration) keepCalibration() {
 }
 
 // checked are the controls of the check, if one has calibrated the pool of the exploration.
-func (x *system) checked() observe.Controls {
+func (x *system) checked() controls.Set {
 	if c := x.lease.Calibration(); c != nil {
 		return c.Controls
 	}
-	return observe.Controls{}
-}
-
-func (x *system) checkedTiming() operation.Timing {
-	if c := x.lease.Calibration(); c != nil {
-		return c.Timing
-	}
-	return operation.Timing{}
+	return controls.Set{}
 }
 
 // hasAmounts reports whether the request has numbers or choices. The check varies them, and an exploration does not.

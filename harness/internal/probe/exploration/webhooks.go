@@ -11,8 +11,9 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/controls"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
-	"github.com/idemstorm/idemstorm/harness/internal/engine/observe"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
@@ -125,14 +126,21 @@ func (a *announcements) deliverRest(ctx context.Context, c explore.Case, answere
 }
 
 // withWebhooks lets the webhooks follow the request of a control. Its repetition delivers each of them again.
-func (x *Exploration) withWebhooks(c explore.Case, r observe.Request) observe.Request {
+func (x *Exploration) withWebhooks(c explore.Case, r controls.Request) controls.Request {
 	a, send := x.webhooks(), r.Send
 	if a == nil {
 		return r
 	}
 	a.begin(c)
+	r.OtherRoutes = true
+	fresh := true
 	r.Send = func(ctx context.Context) (int, []byte, error) {
 		status, answer, err := send(ctx)
+		if err == nil { // a job may make the calls
+			_, err = x.ops.End(ctx, operation.Trial, operation.Sent{Executed: fresh && contract.Success(status)})
+		}
+		fresh = false
+		x.stage.PauseJobs(ctx)
 		for _, e := range a.events {
 			a.deliver(ctx, x.clients[c.Turn%len(x.clients)], c, e)
 		}

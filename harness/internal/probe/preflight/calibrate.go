@@ -21,7 +21,7 @@ func (c *targetCheck) beginFresh() (end func()) {
 
 func (c *targetCheck) calibration() pool.Calibration {
 	return pool.Calibration{
-		Controls: c.controls, Meanings: c.Contract.Meanings, Pace: c.meter.Pace(c.Bed), Timing: c.ops.Timing(), Doubled: c.Doubled,
+		Controls: c.controls, Meanings: c.Contract.Meanings, Pace: c.meter.Pace(c.Bed), Doubled: c.Doubled,
 		Unused: unused(c.sent, bytesSent(c.Bed)),
 	}
 }

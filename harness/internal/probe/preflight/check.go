@@ -7,7 +7,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"net"
 	"net/url"
 	"path/filepath"
@@ -19,7 +18,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/throttle"
-	"github.com/idemstorm/idemstorm/harness/internal/engine/observe"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/controls"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/renew"
@@ -30,7 +29,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/fault"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/rewinder"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/unnamed"
 	"github.com/idemstorm/idemstorm/scenarios"
 )
@@ -174,7 +172,7 @@ func (c *targetCheck) run(ctx context.Context, l Listener) error {
 			l.Serves(Serving{
 				StartTook: bed.OpenTook(), RequestTook: c.meter.Pace(bed).Request, OtherStores: len(service.StoresInUse(bed)) > 0,
 				Premature: bed.Premature(), Calls: calls, Polls: c.polls,
-				Stepless: len(bed.Attached().Unordered()) > 0 || rewinder.Sent(bed) == 0,
+				Stepless: len(bed.Attached().Unordered()) > 0 || !c.ops.HasSteps(),
 			})
 		}
 		return nil
@@ -219,7 +217,7 @@ type targetCheck struct {
 	meter       service.PaceMeter
 	fresh       atomic.Int64           // requests under new keys
 	sent        map[fault.Target]int64 // see beginFresh
-	controls    observe.Controls
+	controls    controls.Set
 	invented    invented
 	answer      service.Answer
 	calibrates  bool // the stages of a test follow, and send duplicates at once themselves
@@ -337,7 +335,7 @@ func (c *targetCheck) sendFirst(ctx context.Context) error {
 	if len(bases) == 1 && !c.Target.Running() && !c.Target.Consumes() {
 		bases = append(bases, bases[0])
 	}
-	if c.rewinds() { // only the last request stays, and its repetition goes to the first process
+	if c.ops.Exclusive() { // only the last request stays, and its repetition goes to the first process
 		slices.Reverse(bases)
 	}
 	for n, base := range bases {
@@ -345,7 +343,7 @@ func (c *targetCheck) sendFirst(ctx context.Context) error {
 		if refused != nil {
 			return c.noteRefusal(ctx, refused)
 		}
-		if n == 0 || c.rewinds() {
+		if n == 0 || c.ops.Exclusive() {
 			c.key, c.answer = key, a
 			if steps := len(c.Target.Setup); steps > 0 && n == 0 {
 				c.addSuccess("setup: %d request(s) were answered, and have every value that is saved", steps)
@@ -411,7 +409,7 @@ func (c *targetCheck) measureLateness(ctx context.Context, longest service.Laten
 	const requests = 5
 	late := make([]service.Lateness, requests)
 	group, ctx := errgroup.WithContext(ctx)
-	if c.rewinds() {
+	if c.ops.Exclusive() {
 		group.SetLimit(1)
 	}
 	for i := range late {
@@ -441,9 +439,8 @@ func (c *targetCheck) sendAgain(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("%w: the same request again: %w", testbed.ErrUnreachable, err)
 	}
-	c.requiresKey = c.Target.Effects() > 0 && c.refusesWithoutKey(ctx) // it shares the wait that follows
-	c.Bed.AwaitConsumers(ctx)
-	if err := c.rest(ctx); err != nil { // a worker may execute it again later
+	c.requiresKey = c.ops.AwaitsEffects() && c.refusesWithoutKey(ctx) // it shares the wait that follows
+	if c.polls, err = c.ops.Polls(ctx); err != nil {                  // a worker may execute it again later
 		return err
 	}
 	counts, _, err := c.CountExecutions(ctx, c.endpoint, c.key, false)
@@ -521,20 +518,6 @@ func (c *targetCheck) askAboutRefusedRetry(a service.Answer) {
 	}
 }
 
-// rest waits for effects_within, and notes whether the service polls meanwhile.
-func (c *targetCheck) rest(ctx context.Context) error {
-	const parts = 4
-	c.polls = c.Target.Effects() > 0
-	for range parts {
-		before := bytesSent(c.Bed)
-		if err := service.Pause(ctx, c.Target.Effects()/parts); err != nil {
-			return err
-		}
-		c.polls = c.polls && !maps.Equal(before, bytesSent(c.Bed))
-	}
-	return nil
-}
-
 // sendForEachUser sends one request for each user but the first.
 func (c *targetCheck) sendForEachUser(ctx context.Context) error {
 	for n, user := range c.Bed.Accounts.Users {
@@ -565,7 +548,7 @@ func (c *targetCheck) sendForEachUser(ctx context.Context) error {
 // sendOther sends a different body under the used key.
 func (c *targetCheck) sendOther(ctx context.Context) error {
 	row := c.Contract.Promise(contract.OtherRequest)
-	if !c.endpoint.Has(target.Other) || row.Does != contract.Refuses || c.rewinds() { // then that key is gone
+	if !c.endpoint.Has(target.Other) || row.Does != contract.Refuses || c.ops.Exclusive() { // then that key is gone
 		return nil
 	}
 	a, err := c.Ask(ctx, c.Bed.URLs()[0], c.endpoint, target.Other, c.Bed.Accounts.Users[0], c.key)

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/controls"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/observe"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
@@ -28,11 +29,13 @@ func (c *targetCheck) showEffects(ctx context.Context) error {
 	o := c.ops.Observe(ctx, c.started)
 	defer o.Close()
 	logs := service.MarkLogs(c.Bed)
-	o.Thorough, o.Rested = true, true // sendAgain has waited
-	if o.Learn(ctx, c.notingRefusals(observe.WithClient(c.Client)), observe.Further(c.Target, !c.requiresKey)...); c.failed {
+	learner := controls.New(c.ops)
+	learner.Thorough = true
+	learner.Learn(ctx, c.notingRefusals(controls.WithClient(c.Client)), controls.Further(c.ops, c.Target, !c.requiresKey)...)
+	if c.failed {
 		return nil
 	}
-	o.Experiment(ctx, c.Client)
+	learner.Experiment(ctx, c.Client)
 	if c.noteScarce(o.Facts().Controls) {
 		return nil
 	}
@@ -43,7 +46,7 @@ func (c *targetCheck) showEffects(ctx context.Context) error {
 	if c.Bed.SharesWorkDir() {
 		o.NotChecked("files in the working directory, because other stages ran there at the same time; --parallel 1 looks at them")
 	}
-	c.controls, c.invented = o.Controls(), inventedIn(o)
+	c.controls, c.invented = learner.Set(), inventedIn(o)
 	c.Target.Redactor().Learn(o.Facts()) // the notes quote rows
 	if why := cmp.Or(passesAllOn(c.Target, o.Facts().Controls), dropsAll(c.Target, o.Facts(), logs.Errors())); why != "" {
 		c.failed, c.refused, c.whyRefused = true, &refusal{target: c.Target}, why
@@ -91,27 +94,31 @@ func (c *targetCheck) showEffects(ctx context.Context) error {
 // sendDuplicates sends some requests several times at once, and returns the places that only such contention changes.
 func (c *targetCheck) sendDuplicates(ctx context.Context, o *observe.Observer) []effect.Difference {
 	const keys, duplicates = 5, 4
-	if c.Target.Running() || !o.Active() || c.calibrates || c.rewinds() {
+	if c.Target.Running() || !o.Active() || c.calibrates || c.ops.Exclusive() {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, service.ShownWithin+o.Wait())
-	defer cancel()
-	var requests []observe.Request
+	var all []operation.Operation
 	for n := range keys {
-		if request, err := observe.WithClient(c.Client)(ctx, effect.Fresh, n); err == nil {
-			requests = append(requests, request)
+		if fresh := controls.Fresh(controls.WithClient(c.Client), n); c.ops.Begin(ctx, operation.WarmUp, fresh.Prepare) == nil {
+			all = append(all, fresh)
 		}
 	}
-	o.Begin(ctx)
-	for _, request := range requests {
-		var sending sync.WaitGroup
-		for range duplicates {
-			sending.Go(func() { _, _, _ = request.Send(ctx) }) // a run judges the answers
+	ended, err := c.ops.Run(ctx, operation.Operation{Purpose: operation.Experiment, Send: func(ctx context.Context) (operation.Sent, error) {
+		ctx, cancel := context.WithTimeout(ctx, service.ShownWithin)
+		defer cancel()
+		for _, fresh := range all {
+			var sending sync.WaitGroup
+			for range duplicates {
+				sending.Go(func() { _, _ = fresh.Send(ctx) }) // a run judges the answers
+			}
+			sending.Wait()
 		}
-		sending.Wait()
+		return operation.Sent{}, nil
+	}})
+	if err != nil { // the caller asks ctx
+		return nil
 	}
-	_ = service.Pause(ctx, o.Wait()) // what is missing then is only no proposal
-	w := o.Take(ctx, effect.Tested)
+	w := ended.Window
 	w.Open = keys * duplicates
 	return slices.DeleteFunc(o.Model().Compare(w).Differences, func(d effect.Difference) bool {
 		return d.Usual || d.Class != effect.Ambiguous

@@ -10,7 +10,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/controls"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/observe"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
@@ -26,11 +28,10 @@ type invented struct {
 	calls       []string        // of fresh requests
 	tables      map[string]bool // that these change
 	worksBeside bool            // see effect.Model.WorksBesideCalls
-	wait        time.Duration   // for work after an answer
 }
 
 func inventedIn(o *observe.Observer) invented {
-	facts, found := o.Facts(), invented{tables: map[string]bool{}, wait: o.Wait()}
+	facts, found := o.Facts(), invented{tables: map[string]bool{}}
 	for _, w := range facts.Controls {
 		for _, change := range w.Changes {
 			if w.Kind == effect.Fresh {
@@ -59,9 +60,8 @@ func (c *targetCheck) tryUnreadable(ctx context.Context) (reads bool) {
 	if len(c.invented.calls) == 0 {
 		return false
 	}
-	o := observe.Open(ctx, c.Bed, c.started)
-	defer o.Close()
-	usual, unreadable := c.react(ctx, o, false), c.react(ctx, o, true)
+	defer c.ops.Observe(ctx, c.started).Close()
+	usual, unreadable := c.react(ctx, false), c.react(ctx, true)
 	reads, doubt := judgeReactions(usual, unreadable, c.invented.worksBeside)
 	if !reads || ctx.Err() != nil {
 		return reads
@@ -134,9 +134,13 @@ var (
 )
 
 // react sends a fresh request. An error counts as a reaction without a status.
-func (c *targetCheck) react(ctx context.Context, o *observe.Observer, unreadable bool) reaction {
+func (c *targetCheck) react(ctx context.Context, unreadable bool) reaction {
 	r := reaction{tables: map[string]bool{}, errors: map[string]string{}}
-	request, err := observe.WithClient(c.Client)(ctx, effect.Fresh, 0)
+	var request controls.Request
+	err := c.ops.Begin(ctx, operation.Experiment, func(ctx context.Context) (err error) {
+		request, err = controls.WithClient(c.Client)(ctx, effect.Fresh, 0)
+		return err
+	})
 	if err != nil {
 		return r
 	}
@@ -144,14 +148,12 @@ func (c *targetCheck) react(ctx context.Context, o *observe.Observer, unreadable
 		inventor.MakeUnreadable(unreadable)
 		defer inventor.MakeUnreadable(false)
 	}
-	o.Begin(ctx)
 	marks := service.MarkLogs(c.Bed)
-	asking, cancel := context.WithTimeout(ctx, reactsWithin+c.invented.wait)
+	asking, cancel := context.WithTimeout(ctx, reactsWithin)
 	defer cancel()
 	r.status, _, _ = request.Send(asking)
-	c.Bed.AwaitConsumers(asking)
-	_ = service.Pause(ctx, max(c.invented.wait, service.Promptly)) // the caller asks ctx
-	for _, change := range o.Take(ctx, effect.Tested).Changes {
+	ended, _ := c.ops.End(ctx, operation.Experiment, operation.Sent{MayNeverEnd: true}) // the caller asks ctx
+	for _, change := range ended.Window.Changes {
 		if c.invented.tables[change.Table] {
 			r.tables[change.Table] = true
 		}

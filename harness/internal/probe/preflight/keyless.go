@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/idemstorm/idemstorm/harness/internal/engine/observe"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/controls"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
@@ -16,7 +16,7 @@ import (
 // refusesWithoutKey sends a request without a key, if the contract says that it is refused.
 func (c *targetCheck) refusesWithoutKey(ctx context.Context) bool {
 	promised := c.Contract.Promise(contract.KeyMissing).Does == contract.Refuses
-	if !promised || !slices.Contains(observe.Further(c.Target, true), effect.Keyless) {
+	if !promised || !slices.Contains(controls.Further(c.ops, c.Target, true), effect.Keyless) {
 		return false
 	}
 	a, err := c.askWithoutKey(ctx)

@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/process"
-	"github.com/idemstorm/idemstorm/harness/internal/engine/observe"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/controls"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/renew"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
@@ -92,11 +92,11 @@ func (c *targetCheck) noteRefusedSetup(err error) (noted bool) {
 
 // notingRefusals fails the check if the setup of a control is refused, as by a rate limit, or if the control without a
 // key gets no answer. Such a request ends some services.
-func (c *targetCheck) notingRefusals(prepare observe.Prepare) observe.Prepare {
-	return func(ctx context.Context, kind effect.Kind, n int) (observe.Request, error) {
+func (c *targetCheck) notingRefusals(prepare controls.Prepare) controls.Prepare {
+	return func(ctx context.Context, kind effect.Kind, n int) (controls.Request, error) {
 		request, err := prepare(ctx, kind, n)
 		c.noteRefusedSetup(err)
-		if send := request.Send; kind == effect.Fresh && !c.rewinds() {
+		if send := request.Send; kind == effect.Fresh && !c.ops.Exclusive() {
 			repeated := false
 			request.Send = func(ctx context.Context) (int, []byte, error) {
 				status, answer, err := send(ctx)

@@ -10,15 +10,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/internal/engine/observe"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
-	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/target/renewal"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/tracker"
 	"github.com/idemstorm/idemstorm/scenarios"
 )
 
@@ -90,9 +87,9 @@ type trials struct {
 	furthest *refusal // after the most repairs that have changed the answer; nil for none
 	tried    []Repair // these repairs
 
-	lease    *pool.Lease // nil if none is open
-	observer *observe.Observer
-	first    *execution // on that testbed; nil before it
+	lease *pool.Lease // nil if none is open
+	ops   *operation.Runner
+	first *execution // on that testbed; nil before it
 }
 
 // findRepairs returns the repairs that together get two fresh requests through; nil if none do.
@@ -188,13 +185,9 @@ func (t *trials) try(ctx context.Context, text string, proof func(first, this ex
 	if err != nil || !t.open(ctx, repaired) {
 		return false, nil
 	}
-	c := newCheck(operation.New(t.lease.Testbed), operation.WarmUp)
+	c := newCheck(t.ops, operation.Experiment)
 	c.Target, c.Contract = repaired, repaired.StatedContract()
 	c.endpoint, _ = repaired.Endpoint(contract.ServiceRoute)
-	c.OnFresh = func() func() { // what the setup changes does not count
-		t.observer.Begin(ctx)
-		return func() {}
-	}
 	for n := range 2 {
 		if n > 0 && t.asGiven {
 			break
@@ -209,10 +202,11 @@ func (t *trials) try(ctx context.Context, text string, proof func(first, this ex
 		if refused != nil {
 			return false, refused
 		}
-		if _, err := (tracker.End{Queues: c.Bed, AtLeast: repaired.Effects() + service.Promptly}).Await(ctx); err != nil {
+		ended, err := t.ops.End(ctx, operation.Experiment, operation.Sent{Executed: true})
+		if err != nil {
 			return false, nil
 		}
-		this := execution{key, t.observer.Take(ctx, effect.Tested).Changes}
+		this := execution{key, ended.Window.Changes}
 		if t.first == nil {
 			t.first = &this
 		}
@@ -240,14 +234,14 @@ func (t *trials) open(ctx context.Context, repaired target.Target) bool {
 	if err != nil {
 		return false
 	}
-	t.lease, t.observer = lease, observe.Open(ctx, lease.Testbed, started)
+	t.lease, t.ops = lease, operation.New(lease.Testbed)
+	t.ops.Observe(ctx, started)
 	return true
 }
 
 func (t *trials) close(ctx context.Context) {
 	if t.lease != nil {
-		t.observer.Close()
-		t.err = errors.Join(t.err, t.lease.End(ctx, pool.Spoilt))
+		t.err = errors.Join(t.err, t.ops.Close(ctx), t.lease.End(ctx, pool.Spoilt))
 	}
-	t.lease, t.observer, t.first = nil, nil, nil
+	t.lease, t.ops, t.first = nil, nil, nil
 }

@@ -12,10 +12,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/target/renewal"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/rewinder"
 )
-
-func (c *targetCheck) rewinds() bool { return rewinder.WayOf(c.Bed).Rewinds }
 
 // chooseWay sends the request as the user gave it, and finds out how the next operation is made.
 func (c *targetCheck) chooseWay(ctx context.Context) error {
@@ -40,7 +37,7 @@ func (c *targetCheck) chooseWay(ctx context.Context) error {
 		c.addFailure("%v", err)
 	case err != nil:
 		return err
-	case c.rewinds():
+	case c.Target.Renewal().Way().Rewinds:
 
 		c.addSuccess("rewind: each attempt begins with the same data, because %s", c.Target.Renewal().Way().Why)
 	}
@@ -107,5 +104,5 @@ func (c *targetCheck) noteScarce(controls []effect.Window) (noted bool) {
 	}
 	scarce := renew.Scarce(executions...)
 	keepsStages := !c.Target.MayRewind() && len(c.Target.AlwaysQueries()) > 0 // its queries may be about that limit
-	return scarce != "" && !c.rewinds() && !keepsStages && c.noteRanOut(scarce+" would not last for a test.")
+	return scarce != "" && !c.Target.Renewal().Way().Rewinds && !keepsStages && c.noteRanOut(scarce+" would not last for a test.")
 }

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/idemstorm/idemstorm/harness/internal/engine/observe"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/controls"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
@@ -27,11 +27,11 @@ const fileEffects = "effects.json.gz"
 // runControls begins to capture changes, and finds out what single requests do.
 func (r *run) runControls(ctx context.Context) error {
 	r.openObserver(ctx)
-	r.observer.Learn(ctx, observe.WithClient(r.client), observe.Further(r.Target, r.judgesKeyless())...)
+	r.controls.Learn(ctx, controls.WithClient(r.client), controls.Further(r.ops, r.Target, r.judgesKeyless())...)
 	if c := r.lease.Calibration(); c != nil {
-		r.observer.Refer(c.Controls)
+		r.controls.Refer(c.Controls)
 	} else if r.lender.Pool.IsCalibrated() { // a stage with a testbed of its own must not ask what the check has settled
-		r.observer.Experiment(ctx, r.client)
+		r.controls.Experiment(ctx, r.client)
 	}
 	return r.readControls(ctx)
 }
@@ -69,6 +69,7 @@ func (r *run) openObserver(ctx context.Context) {
 		return !slices.Contains(r.losing, fault.Target(n.Driver.Part))
 	})
 	r.observer = r.ops.Observe(ctx, r.started, lost...)
+	r.controls = controls.New(r.ops)
 	for _, n := range lost {
 		r.observer.NotChecked("changes in " + n.Driver.Title + ", because the scenario makes it lose data")
 	}
@@ -176,9 +177,7 @@ func (r *run) checkStart(ctx context.Context, executions int) error {
 	if !server.Running() && server.Start(ctx) != nil {
 		return nil // the facts are judged as they are
 	}
-	if request, err := observe.WithClient(r.client)(ctx, effect.Fresh, 0); err == nil {
-		_, _, _ = request.Send(ctx) // only its rows matter
-	}
+	_, _ = r.ops.Run(ctx, controls.Fresh(controls.WithClient(r.client), 0)) // only its rows matter
 	if err := server.Kill(); err != nil {
 		return err
 	}

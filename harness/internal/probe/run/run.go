@@ -20,6 +20,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/base/atomicfile"
 	"github.com/idemstorm/idemstorm/harness/internal/base/linger"
 	"github.com/idemstorm/idemstorm/harness/internal/base/stats"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/controls"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/loadgen"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/observe"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
@@ -203,6 +204,7 @@ type run struct {
 	facts     verdict.Run
 	started   time.Time // of the testbed
 	ops       *operation.Runner
+	controls  *controls.Learner
 	ended     operation.Result   // the traffic
 	observer  *observe.Observer  // nil when shares are merged
 	onEvents  bool               // the phases and the faults follow each other, and no clock
@@ -272,7 +274,7 @@ func (o Options) start(ctx context.Context) (*run, error) {
 		return nil, err
 	}
 	r := o.newRun(s.Operations, s.Client)
-	r.lease, r.shared, r.observer, r.started = s, s.Shared, s.Observer, started
+	r.lease, r.shared, r.observer, r.controls, r.started = s, s.Shared, s.Observer, s.Controls, started
 	if r.shared && len(o.Scenario.Faults) > 0 {
 		s.ShortenTransactions(ctx)
 	}

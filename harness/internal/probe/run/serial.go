@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/internal/engine/observe"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/controls"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/workload"
@@ -48,7 +48,7 @@ func (r *run) runSerial(ctx context.Context, operations sortedOperations, revers
 	if reverse { // before any request, so that no work of one is taken for a job
 		r.observer.AddControl(alone.ops.Rest(ctx, effect.Idle, r.ended))
 	}
-	controls, err := alone.mirror(ctx, r)
+	mirrored, err := alone.mirror(ctx, r)
 	if err != nil {
 		return err
 	}
@@ -78,7 +78,7 @@ func (r *run) runSerial(ctx context.Context, operations sortedOperations, revers
 	if missing := alone.observer.Facts().Missing; len(missing) > 0 || ctx.Err() != nil {
 		return cmp.Or(ctx.Err(), errors.New(strings.Join(missing, "; ")))
 	}
-	w.Controls, w.Done = controls, len(done)
+	w.Controls, w.Done = mirrored, len(done)
 	for _, control := range append(repetitions, w) {
 		r.observer.AddControl(control)
 	}
@@ -97,7 +97,7 @@ func (r *run) isUnexplained() bool {
 }
 
 // mirror sends what another run has sent before its traffic. On a shared testbed that is only the setup.
-func (r *run) mirror(ctx context.Context, of *run) (controls []effect.Window, err error) {
+func (r *run) mirror(ctx context.Context, of *run) (mirrored []effect.Window, err error) {
 	if !r.shared {
 		if err := r.client.CheckTarget(ctx); err != nil {
 			return nil, err
@@ -105,12 +105,12 @@ func (r *run) mirror(ctx context.Context, of *run) (controls []effect.Window, er
 		if err := r.learnAnswers(ctx); err != nil {
 			return nil, err
 		}
-		controls = r.observer.Mirror(ctx, observe.WithClient(r.client), of.observer)
+		mirrored = r.controls.Mirror(ctx, controls.WithClient(r.client), of.controls)
 	}
 	if err = r.setUp(ctx); !r.shared || len(r.Target.Setup) > 0 {
 		r.settle(ctx)
 	}
-	return controls, cmp.Or(err, r.ops.Begin(ctx, operation.Load, nil))
+	return mirrored, cmp.Or(err, r.ops.Begin(ctx, operation.Load, nil))
 }
 
 // settle waits for what the service writes after its answers. It returns the open window, and opens the next.

@@ -23,8 +23,6 @@ const (
 
 // Rewinder keeps the checkpoint of one testbed. One operation at a time may use it.
 type Rewinder struct {
-	// Discard is called after each rewind, whose writes are not the service's. It may be nil.
-	Discard func(context.Context)
 	// Killed is told of each server, from 1, that was killed for a restart. It may be nil.
 	Killed func(server int)
 
@@ -65,7 +63,6 @@ func (r *Rewinder) Keep(ctx context.Context) (err error) {
 	}
 	r.awaitSilence(ctx, afterStart)
 	r.point, err = checkpoint.Take(ctx, r.bed)
-	r.discard(ctx)
 	return err
 }
 
@@ -82,7 +79,6 @@ func (r *Rewinder) Rewind(ctx context.Context, w renewal.Way) error {
 	if r.point == nil {
 		return r.Keep(ctx)
 	}
-	defer r.discard(ctx)
 	r.bed.ForgetSetup() // each operation logs in anew, so no session is lost and no token expires
 	r.awaitSilence(ctx, moment+w.Lingers)
 	if !w.Restarts && r.point.Rewind(ctx) == nil || ctx.Err() != nil {
@@ -134,12 +130,6 @@ func (r *Rewinder) restart(ctx context.Context, servers []*target.Replica, meanw
 	}
 	r.awaitSilence(ctx, afterStart)
 	return failed
-}
-
-func (r *Rewinder) discard(ctx context.Context) {
-	if r.Discard != nil {
-		r.Discard(ctx)
-	}
 }
 
 // awaitSilence waits until the service has sent nothing for some time.

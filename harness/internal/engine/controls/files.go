@@ -1,4 +1,4 @@
-package observe
+package controls
 
 import (
 	"context"
@@ -19,11 +19,11 @@ import (
 // listings are the folders of a service at one moment, by path.
 type listings map[string]capture.Listing
 
-func (o *Observer) listFolders() listings {
+func (l *Learner) listFolders() listings {
 	all := listings{}
-	for _, folder := range o.bed.Folders() {
+	for _, folder := range l.bed.Folders() {
 		if all[folder.Path] = folder.List(); all[folder.Path].Partial {
-			o.NotChecked(fmt.Sprintf("the files of the service beyond the %d nearest to its folder", capture.MostFiles))
+			l.observer.NotChecked(fmt.Sprintf("the files of the service beyond the %d nearest to its folder", capture.MostFiles))
 		}
 	}
 	return all
@@ -42,64 +42,64 @@ func (l listings) since(before listings) (changes []capture.FileChange) {
 
 // beforeControl looks at the files, if the control needs that. Only repetitions record files: without a view, the
 // other windows may lack the folder for themselves. The first control shows whether the service writes files at all.
-func (o *Observer) beforeControl(kind effect.Kind) listings {
-	if kind != effect.Repetition && (kind != effect.Fresh || slices.Index(o.sent, effect.Fresh) < len(o.sent)-1) {
+func (l *Learner) beforeControl(kind effect.Kind) listings {
+	if kind != effect.Repetition && (kind != effect.Fresh || slices.Index(l.sent, effect.Fresh) < len(l.sent)-1) {
 		return nil
 	}
-	return o.listFolders()
+	return l.listFolders()
 }
 
 // filesOfControl returns the files that have grown during a repetition. It may send a request.
-func (o *Observer) filesOfControl(ctx context.Context, kind effect.Kind, before listings) (changes []effect.Change) {
+func (l *Learner) filesOfControl(ctx context.Context, kind effect.Kind, before listings) (changes []effect.Change) {
 	if len(before) == 0 {
 		return nil
 	}
-	now := o.listFolders()
+	now := l.listFolders()
 	written := now.since(before)
-	if slices.ContainsFunc(written, func(c capture.FileChange) bool { _, known := o.logs[c.Table]; return c.Grew && !known }) {
-		o.findLogs(ctx, now, written)
+	if slices.ContainsFunc(written, func(c capture.FileChange) bool { _, known := l.logs[c.Table]; return c.Grew && !known }) {
+		l.findLogs(ctx, now, written)
 	}
 	for _, c := range written {
-		if !o.logs[c.Table] {
-			o.noteFile(c.Table)
+		if !l.logs[c.Table] {
+			l.noteFile(c.Table)
 		}
 		if c.Grew && kind == effect.Repetition {
-			changes = append(changes, c.Change(o.logs[c.Table]))
+			changes = append(changes, c.Change(l.logs[c.Table]))
 		}
 	}
 	return changes
 }
 
 // noteFile names a file that requests write. A service without an SQL database may keep its effects in {{data_dir}}.
-func (o *Observer) noteFile(table string) {
-	t, place := o.bed.Target, effect.Place{Table: table}
+func (l *Learner) noteFile(table string) {
+	t, place := l.bed.Target, effect.Place{Table: table}
 	mayBeStore := strings.HasPrefix(table, "file {{data_dir}}") && !t.UsesSQL()
-	if mayBeStore && o.facts.Declared.NoEvidence && !place.In(t.NotCompared) {
+	if mayBeStore && l.observer.Facts().Declared.NoEvidence && !place.In(t.NotCompared) {
 		why := fmt.Sprintf("%s write to the %s, which is not compared. If it holds effects, write evidence that lists them.",
-			o.bed.Target.Words().Subject, table)
-		o.LeaveOpen(place, why, "it holds none")
+			l.bed.Target.Words().Subject, table)
+		l.observer.LeaveOpen(place, why, "it holds none")
 		return
 	}
-	o.NotChecked("what races and faults make the service write to " + table)
+	l.observer.NotChecked("what races and faults make the service write to " + table)
 }
 
 // findLogs asks for a page that does not exist. A file that then gets the name of that page is a log of requests.
-func (o *Observer) findLogs(ctx context.Context, before listings, candidates []capture.FileChange) {
+func (l *Learner) findLogs(ctx context.Context, before listings, candidates []capture.FileChange) {
 	page := "idemstorm-" + uuid.NewString()
 	for _, c := range candidates {
-		if _, known := o.logs[c.Table]; c.Grew && !known {
-			o.logs[c.Table] = false
+		if _, known := l.logs[c.Table]; c.Grew && !known {
+			l.logs[c.Table] = false
 		}
 	}
-	undecided := func(c capture.FileChange) bool { return c.Grew && !o.logs[c.Table] }
-	_ = o.Without(ctx, func() error {
-		for _, url := range o.bed.URLs() { // each process may have a log of its own
+	undecided := func(c capture.FileChange) bool { return c.Grew && !l.logs[c.Table] }
+	_ = l.observer.Without(ctx, func() error {
+		for _, url := range l.bed.URLs() { // each process may have a log of its own
 			get(ctx, url+"/"+page)
 		}
-		for until := time.Now().Add(service.Promptly); sleep(ctx, max(moment, service.Promptly/5)); {
-			for _, c := range o.listFolders().since(before) {
+		for until := time.Now().Add(service.Promptly); service.Pause(ctx, service.SampleEvery) == nil; {
+			for _, c := range l.listFolders().since(before) {
 				if strings.Contains(c.Appended, page) {
-					o.logs[c.Table] = true
+					l.logs[c.Table] = true
 				}
 			}
 			if !slices.ContainsFunc(candidates, undecided) || time.Now().After(until) {

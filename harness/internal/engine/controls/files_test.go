@@ -1,6 +1,6 @@
 //go:build live
 
-package observe
+package controls
 
 import (
 	"context"
@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
@@ -47,7 +48,9 @@ func TestARepetitionRecordsFilesOnlyInAFolderOfItsOwn(t *testing.T) {
 	bed, err := testbed.Open(ctx, options)
 	check(err)
 	defer func() { check(bed.Close(context.Background())) }()
-	o := Open(ctx, bed, time.Now(), bed.Attached().All()...)
+	ops := operation.New(bed)
+	ops.Observe(ctx, time.Now(), bed.Attached().All()...)
+	o := New(ops)
 	repeat := func() (rows []string) {
 		before := o.beforeControl(effect.Repetition)
 		get(ctx, bed.URLs()[0]+"/orders")

@@ -1,4 +1,4 @@
-package observe
+package controls
 
 import (
 	"context"
@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
@@ -21,32 +22,32 @@ const (
 
 // Experiment asks what the controls of Learn have left open. It sends the request to a page that does not exist,
 // without its values, and with each of its fixed numbers changed. An experiment that the service does not take shows nothing.
-func (o *Observer) Experiment(ctx context.Context, c *service.Client) {
-	if !o.Active() || c.Target.Running() {
+func (l *Learner) Experiment(ctx context.Context, c *service.Client) {
+	if !l.observer.Active() || c.Target.Running() {
 		return
 	}
 	refuses := !c.Target.Consumes() // a consumer has no pages, and may hand back a message without values for ever
-	if refuses && o.Model().NeedsNoWork() {
+	if refuses && l.observer.Model().NeedsNoWork() {
 		elsewhere := func(_, body, _ string) (string, string) { return noSuchPage, body }
-		if o.try(ctx, c, effect.NoWork, elsewhere) {
-			o.try(ctx, c, effect.NoWork, elsewhere)
+		if l.try(ctx, c, effect.NoWork, elsewhere) {
+			l.try(ctx, c, effect.NoWork, elsewhere)
 		}
 	}
-	if refuses && o.Active() && o.Model().NeedsNoWork() {
+	if refuses && l.observer.Active() && l.observer.Model().NeedsNoWork() {
 		empty := func(path, body, _ string) (string, string) { return path, emptyLike(body) }
-		if o.try(ctx, c, effect.Invalid, empty) {
-			o.try(ctx, c, effect.Invalid, empty)
+		if l.try(ctx, c, effect.Invalid, empty) {
+			l.try(ctx, c, effect.Invalid, empty)
 		}
 	}
-	if !o.Active() || !o.Model().NeedsVaried() {
+	if !l.observer.Active() || !l.observer.Model().NeedsVaried() {
 		return
 	}
-	fixed := o.fixedNumbers()
+	fixed := fixedNumbers(l.observer.Facts().Controls)
 	for _, n := range fixed[:min(len(fixed), mostVaried)] {
-		o.try(ctx, c, effect.Varied, func(path, body, key string) (string, string) { return path, raise(body, key, n) })
+		l.try(ctx, c, effect.Varied, func(path, body, key string) (string, string) { return path, raise(body, key, n) })
 	}
 	if len(fixed) > 0 { // it puts back what the others have overwritten
-		o.try(ctx, c, effect.WarmUp, func(path, body, _ string) (string, string) { return path, body })
+		l.try(ctx, c, effect.WarmUp, func(path, body, _ string) (string, string) { return path, body })
 	}
 }
 
@@ -59,30 +60,32 @@ func emptyLike(body string) string {
 }
 
 // try sends a changed request under a new key. It reports whether that has become a control.
-func (o *Observer) try(ctx context.Context, c *service.Client, kind effect.Kind, change func(path, body, key string) (string, string)) bool {
+func (l *Learner) try(ctx context.Context, c *service.Client, kind effect.Kind, change func(path, body, key string) (string, string)) bool {
 	endpoint, _ := c.Target.Endpoint(contract.ServiceRoute)
-	user, wait := c.Bed.Accounts.Users[0], max(o.wait, moment)
-	if c.RateLimit() != nil { // it would wait in vain again
+	user := c.Bed.Accounts.Users[0]
+	if c.RateLimit() != nil || !l.observer.Active() { // it would wait in vain again
 		return false
 	}
-	key, err := c.NewKey(ctx, user)
-	if err != nil || !o.Active() {
-		return false
+	var request Request
+	prepare := func(ctx context.Context) error {
+		key, err := c.PrepareKey(ctx, user)
+		if err != nil {
+			return err
+		}
+		values := target.Values{Key: key, Saved: c.Bed.Saved(target.Sender{Key: key, User: user.ID})}
+		usual, headers := c.Target.Sent(endpoint, target.Usual, key, values, user.Headers)
+		path, body := change(usual.Path, string(usual.Body), key)
+		request = Request{Key: key, Body: body, Send: func(ctx context.Context) (int, []byte, error) {
+			a, err := c.Send(ctx, endpoint.Method, strings.TrimSuffix(c.Bed.URLs()[0], "/")+path, []byte(body), headers)
+			return a.Status, a.Body, err
+		}}
+		return nil
 	}
-	o.awaitSetup(ctx, wait)
-	values := target.Values{Key: key, Saved: c.Bed.Saved(target.Sender{Key: key, User: user.ID})}
-	usual, headers := c.Target.Sent(endpoint, target.Usual, key, values, user.Headers)
-	path, body := change(usual.Path, string(usual.Body), key)
-	before := len(o.facts.Controls)
-	err = o.sendOne(ctx, Request{Key: key, Body: body, Send: func(ctx context.Context) (int, []byte, error) {
-		a, err := c.Send(ctx, endpoint.Method, strings.TrimSuffix(c.Bed.URLs()[0], "/")+path, []byte(body), headers)
-		return a.Status, a.Body, err
-	}}, kind, wait)
-	if err != nil && sleep(ctx, service.Promptly) { // the service may have exited over a request that it does not expect
-		_, _ = c.Bed.Replicas[0].RestartExited(ctx) // the next request fails if this does
-		o.Begin(ctx)
+	before := len(l.observer.Facts().Controls)
+	if l.sendOne(ctx, operation.Operation{Purpose: operation.Control, Prepare: prepare}, &request, kind) != nil {
+		_ = c.ReviveFirst(ctx) // the next request fails if this does
 	}
-	return len(o.facts.Controls) > before
+	return len(l.observer.Facts().Controls) > before
 }
 
 // wasTaken reports whether the service has answered an experiment as that needs it. Any other control counts.
@@ -113,9 +116,9 @@ func numbersIn(body, key string) (places [][]int) {
 
 // fixedNumbers lists the numbers, by their position, that are the same in all fresh controls. The smallest come first:
 // those are most often equal to another value by chance.
-func (o *Observer) fixedNumbers() (positions []int) {
+func fixedNumbers(controls []effect.Window) (positions []int) {
 	var first []int
-	for _, w := range o.facts.Controls {
+	for _, w := range controls {
 		if w.Kind != effect.Fresh {
 			continue
 		}

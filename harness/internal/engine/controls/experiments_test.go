@@ -1,4 +1,4 @@
-package observe
+package controls
 
 import (
 	"slices"
@@ -16,13 +16,13 @@ func TestOnlyTheFixedNumbersOfABodyAreVaried(t *testing.T) {
 		"a=5&b=x1&c=DRAWN": {"a=6&b=x1&c=3"},
 		"{}":               nil,
 	} {
-		var o Observer
+		var sent []effect.Window
 		for _, drawn := range []string{"3", "4"} {
-			o.AddControl(effect.Window{Kind: effect.Fresh, Key: "77", Request: strings.Replace(body, "DRAWN", drawn, 1)})
+			sent = append(sent, effect.Window{Kind: effect.Fresh, Key: "77", Request: strings.Replace(body, "DRAWN", drawn, 1)})
 		}
 		var got []string
-		for _, n := range o.fixedNumbers() {
-			got = append(got, raise(o.facts.Controls[0].Request, "77", n))
+		for _, n := range fixedNumbers(sent) {
+			got = append(got, raise(sent[0].Request, "77", n))
 		}
 		if !slices.Equal(got, want) {
 			t.Errorf("%s: %q", body, got)

@@ -1,0 +1,163 @@
+// Package controls sends requests without a race or a fault. Their changes show what is usual for a service.
+package controls
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/internal/engine/observe"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed"
+)
+
+// Learner sends controls, and adds their windows to the facts of an observer.
+type Learner struct {
+	// Thorough makes Learn watch the idle service, also if nothing so far suggests late work.
+	Thorough bool
+
+	ops      *operation.Runner
+	observer *observe.Observer
+	bed      *testbed.Testbed
+
+	sent        []effect.Kind   // all controls so far
+	logs        map[string]bool // by table, for the files that have grown: whether it is a log of requests
+	accepted    bool            // an answer has said that its work comes later
+	silent      bool            // the idle service has sent nothing to its stores
+	requiresKey bool            // a control without one was refused
+	overlapping bool            // see Mirror
+}
+
+// New returns a learner for a runner that observes its testbed.
+func New(ops *operation.Runner) *Learner {
+	return &Learner{ops: ops, observer: ops.Observer(), bed: ops.Testbed(), logs: map[string]bool{}}
+}
+
+// Request is the request of a control, with its setup done.
+type Request struct {
+	Key  string
+	Body string
+	Send func(context.Context) (status int, answer []byte, err error)
+
+	OtherRoutes bool // see operation.Sent
+}
+
+// Prepare makes the n-th request of the controls, under a new key. Its kind is Fresh, Refusal, Keyless or Other.
+// It runs while its operation begins.
+type Prepare func(ctx context.Context, kind effect.Kind, n int) (Request, error)
+
+// The sequences of controls. A repetition belongs to the fresh request before it.
+var (
+	short   = []effect.Kind{effect.Fresh, effect.Repetition, effect.Fresh} // if each one takes the time of a queue
+	quick   = []effect.Kind{effect.Fresh, effect.Repetition, effect.Repetition, effect.Fresh, effect.Fresh}
+	careful = []effect.Kind{
+		effect.Fresh, effect.Repetition, effect.Repetition, effect.Fresh, effect.Repetition, effect.Repetition, effect.Fresh,
+	}
+)
+
+// OtherDeliveries is what a probe does not check if it sends only one of the deliveries of an operation.
+func OtherDeliveries(t target.Target) string {
+	return schedule.OtherDeliveries + ". They are sent by idemstorm test, and by explore --keys same --requests " + strings.Join(t.Deliveries(), ",")
+}
+
+// Learn runs the controls that classify the places of the service, and further ones twice each. If they show anything
+// unusual, it finds out what changes without a request and what changes late, and runs them again with more time.
+func (l *Learner) Learn(ctx context.Context, prepare Prepare, further ...effect.Kind) {
+	if !l.observer.Active() {
+		return
+	}
+	defer l.noteCalls()
+	if l.bed.Target.Deliveries() != nil {
+		l.observer.NotChecked(OtherDeliveries(l.bed.Target))
+	}
+	l.ops.AwaitQueues(ctx)
+	first := quick
+	if l.ops.Lags() {
+		first = short
+	}
+	further = slices.Concat(further, further)
+	if !l.send(ctx, prepare, slices.Concat(further, first), operation.Control) {
+		return
+	}
+	hasty := len(l.observer.Facts().Controls)
+	late := l.ops.MeasureLateWork(ctx, operation.Suspicion{
+		Promised: l.accepted,
+		Thorough: l.Thorough,
+		Fresh:    func() operation.Operation { return Fresh(prepare, len(l.sent)) },
+	})
+	if !late.Watched {
+		return
+	}
+	l.silent = late.Silent
+	l.restPrepared(ctx, prepare)
+	if !late.Found && !l.observer.Model().NeedsCare() {
+		return
+	}
+	l.observer.Update(func(f *effect.Facts) {
+		for i := range min(hasty, len(f.Controls)) {
+			f.Controls[i].Kind = effect.WarmUp
+		}
+		f.Declared.Deferred = f.Declared.Deferred || late.Found
+	})
+	l.send(ctx, prepare, slices.Concat(further, careful), operation.CarefulControl)
+}
+
+// restPrepared shows what a timer does for an operation that has had its setup, and no request.
+func (l *Learner) restPrepared(ctx context.Context, prepare Prepare) {
+	if len(l.bed.Target.Setup) == 0 || !l.observer.Model().NeedsPrepared() {
+		return
+	}
+	if l.ops.Begin(ctx, operation.WarmUp, Fresh(prepare, len(l.sent)).Prepare) == nil { // the next control says why not
+		l.observer.AddControl(l.ops.Rest(ctx, effect.Prepared, operation.Result{}))
+	}
+}
+
+// noteCalls tells the target which calls a fresh request makes. Those of the start or of a log-in do not count.
+func (l *Learner) noteCalls() {
+	var executions [][]string
+	for _, w := range l.observer.Facts().Controls {
+		var calls []string
+		for _, c := range w.Changes {
+			if w.Kind == effect.Fresh && c.Store == effect.Calls {
+				calls = append(calls, c.Table)
+			}
+		}
+		executions = append(executions, calls)
+	}
+	l.bed.Target.NoteCalls(executions)
+}
+
+// Extend runs more controls after a difference, so that whatever recurs by count or by time shows in them too: as many
+// requests as the service has had, within bounds, and a rest as long as the trial with the difference.
+func (l *Learner) Extend(ctx context.Context, prepare Prepare, requests int, trial operation.Result) {
+	const fewest, most, ofQueue = 32, 130, 2
+	requests = min(max(requests, fewest), most)
+	if !l.ops.ShowsCounts() {
+		requests = ofQueue
+	}
+	_, l.silent = l.ops.Idle(ctx, trial)
+	fresh, began := slices.Repeat([]effect.Kind{effect.Fresh}, requests), time.Now()
+	if !l.send(ctx, prepare, fresh[:ofQueue], operation.Control) {
+		return
+	}
+	if slowQueue := l.observer.Facts().Declared.Deferred && time.Since(began) > ofQueue*time.Second; !slowQueue {
+		l.send(ctx, prepare, fresh[ofQueue:], operation.Control)
+	}
+}
+
+// Mirror sends the controls of another testbed, so that this one comes to the same state and knows the same. It returns
+// their windows, unless they overlap.
+func (l *Learner) Mirror(ctx context.Context, prepare Prepare, of *Learner) (controls []effect.Window) {
+	l.overlapping = of.ops.Lags()
+	l.send(ctx, prepare, of.sent, operation.Control)
+	if !l.overlapping {
+		controls = l.observer.Facts().Controls
+	}
+	l.ops.Adopt(of.ops.Timing())
+	l.observer.Update(func(f *effect.Facts) { f.Controls = slices.Clone(of.observer.Facts().Controls) })
+	return controls
+}

@@ -16,12 +16,7 @@ import (
 var rowsAtOnce = flag.Int("rows", 8, "how many rows of the table of verdicts run at a time")
 
 // wrongToday lists the rows that get a wrong verdict, with that verdict. Remove a row when it is right; never add one.
-var wrongToday = map[string]string{
-	// stalled-worker runs, and shows no second payment.
-	"pays-after-takeover/job/new-key":     "passed",
-	"pays-after-takeover/job/rewind":      "passed",
-	"pays-after-takeover/late-row/rewind": "passed",
-}
+var wrongToday = map[string]string{}
 
 // mistakes has a broken handler for each stage, with the check that names its mistake, and the correct handler that
 // must pass the same stage.

@@ -38,7 +38,9 @@ func (x *Exploration) ageClaim(ctx context.Context, c explore.Case, play explore
 	if !x.ages || !x.observer.MayBackdate() || !x.isOpen(play) {
 		return play
 	}
-	x.stage.PauseJobs(ctx)
+	if !isHeld { // see stall
+		x.stage.PauseJobs(ctx)
+	}
 	if retry(); waits() && service.Pause(ctx, service.SampleEvery) == nil { // the service may be about to free the key
 		retry()
 	}

@@ -125,6 +125,7 @@ func (x *Exploration) stall(ctx context.Context, s explore.Scenario, steps int, 
 		}
 		if step == steps {
 			out.held = true
+			x.stage.ResumeJobs() // otherwise the stage would pause the retries too, since it takes their steps for jobs
 			var isAgeing atomic.Bool
 			isAgeing.Store(x.ages)
 			retrying.Go(func() {

@@ -109,7 +109,7 @@ func (r *Runner) awaitEffects(ctx context.Context, t *Traffic, missing map[strin
 		longest = max(longest, redelivered)
 	}
 	count, last, changed := 0, time.Now(), time.Now()
-	goesOn := func() bool {
+	isPending := func() bool {
 		if r.observer.Active() && r.observer.Busy(ctx) {
 			changed = time.Now()
 		}
@@ -122,8 +122,10 @@ func (r *Runner) awaitEffects(ctx context.Context, t *Traffic, missing map[strin
 		}
 		idle := time.Since(last)
 		complete := func() bool { return idle >= within && len(missing) == 0 && !again && !r.lacksEffects(ctx, acked) }
-		return time.Since(changed) < within || idle < longest && !complete() || queue && r.hasOpenBatch(ctx, within)
+		return time.Since(changed) < within || idle < longest && !complete()
 	}
+	// A batch may commit between a look and the question whether one is open, so another look follows that question.
+	goesOn := func() bool { return isPending() || queue && (r.hasOpenBatch(ctx, within) || isPending()) }
 	seen, _ := tracker.End{Missing: goesOn, Within: effectsAtMost}.Await(ctx) // the caller asks ctx
 	return !seen.Missing
 }

@@ -32,9 +32,10 @@ func TestACorrectServicePassesAllStages(t *testing.T) {
 	}
 }
 
-func TestTheShortTestFindsAServiceThatFailsOpen(t *testing.T) {
+// The lock of this service also expires. A whole test ends at that race, before it comes to this stage.
+func TestTheStageFailOpenFindsAServiceThatFailsOpen(t *testing.T) {
 	dir, idemstorm := install(t)
-	shown, exit := testWithDefaults(t, idemstorm, dir, "tickets/tickets.yaml", "fails-open", t.TempDir())
+	shown, exit := testWithDefaults(t, idemstorm, dir, "tickets/tickets.yaml", "fails-open", t.TempDir(), "--only", "fail-open")
 	if exit == exitPassed || !regexp.MustCompile(`(?m)^✗ fail-open +failed`).MatchString(shown) {
 		t.Errorf("exit code %d:\n%s", exit, shown)
 	}

@@ -1,9 +1,11 @@
 package quick
 
 import (
+	"flag"
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 	"runtime/debug"
 	"slices"
 	"strings"
@@ -24,6 +26,10 @@ func TestMain(m *testing.M) {
 	}
 	drivers.All = append(drivers.All, memory.Driver, memory.RowDriver)
 	debug.SetGCPercent(400) // many tests share this process
+	// The tests mostly wait, so two run for each core. A -parallel on the command line is read later, and wins.
+	if err := flag.Set("test.parallel", fmt.Sprint(2*runtime.GOMAXPROCS(0))); err != nil {
+		panic(err)
+	}
 	m.Run()
 }
 

@@ -47,7 +47,7 @@ test: ## the main jobs on a real PostgreSQL, which it installs if it is missing,
 	@bash cmd/scripts/need-postgres
 	$(TEST) -tags smoke -count 1 -v ./cmd/idemstorm/smoke
 	$(TEST) ./...
-	@echo "Passed. The linters, and the tests with other servers and languages, take half an hour: make test-all"
+	@echo "Passed. The linters, and the tests with other servers and languages, take up to an hour: make test-all"
 
 .PHONY: test-all
 test-all: vet ## lint, and the tests with the tag live (installs PostgreSQL, Redis, MariaDB, memcached, PgBouncer, web frameworks, chromium and axe-core where they are missing and it may)

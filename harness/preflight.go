@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/preflight"
@@ -21,7 +22,7 @@ func CheckTarget(ctx context.Context, postgres *testbed.Postgres, t target.Targe
 // CheckAndPropose is CheckTarget that also returns a declaration for each place whose behaviour is ambiguous.
 func CheckAndPropose(ctx context.Context, postgres *testbed.Postgres, t target.Target, dir string, say func(CheckNote)) (list []Proposal, err error) {
 	l := preflight.Listener{Say: func(note CheckNote) { say(Redact(t, note)) }, Propose: func(p Proposal) { list = append(list, p) }}
-	err = preflight.CheckTarget(ctx, pool.One(postgres), nil, t, dir, l)
+	err = preflight.CheckTarget(ctx, pool.One(postgres), nil, t, operation.Waits{}, dir, l)
 	return list, t.Redactor().Error(errors.Join(err, t.Redactor().Logs(dir)))
 }
 

@@ -7,9 +7,9 @@ import (
 	"os"
 	"slices"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
-	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
@@ -26,99 +26,100 @@ var checkProbe = Probe{
 	Judge: judgeCheck,
 }
 
-func (t *Test) checkTarget(ctx context.Context, turn *Turn) error {
-	serves := func(s preflight.Serving) {
-		turn.Outside = s.OtherStores
-		t.stepless.Store(s.Stepless)
-		t.Serves(s)
-	}
-	l, repaired := preflight.Listener{Serves: serves, Idle: t.Route.Idle}, false
+func (t *Test) checkTarget(ctx context.Context, turn Turn) (Outcome, error) {
+	l, repaired := preflight.Listener{Idle: t.Route.Idle}, false
 	if t.Repaired != nil {
 		l.Repaired = func(repairs []preflight.Repair) {
 			repaired = true
 			t.Repaired(repairs)
 		}
 	}
-	err := t.check(ctx, t.Target, turn.Dir, &turn.Stage, l)
-	if err != nil || turn.Fits || repaired || t.Target.Contract.Profile == "" || t.WantsAnswer(turn.Questions) {
-		return err
+	out, err := t.check(ctx, turn, l)
+	if err != nil || out.Fits || repaired || t.Target.Contract.Profile == "" || t.WantsAnswer(out.Questions) {
+		return out, err
 	}
 	// The check ends at a replay that differs from the contract. If the file fits otherwise, the service has broken a promise.
-	lenient, again := t.Target, combined.Stage{Name: turn.Name}
-	lenient.Contract.Replay = target.Replay{Does: "anything", Marker: "none"}
-	if t.check(ctx, lenient, turn.Dir, &again, preflight.Listener{}) == nil && again.Fits {
-		again.Suspected = slices.Concat(turn.Open, again.Suspected)
-		turn.Stage = again
+	turn.Target.Contract.Replay = target.Replay{Does: "anything", Marker: "none"}
+	if again, err := t.check(ctx, turn, preflight.Listener{}); err == nil && again.Fits {
+		again.Suspected = slices.Concat(out.Open, again.Suspected)
+		return again, nil
 	}
-	return nil
+	return out, nil
 }
 
-func (t *Test) check(ctx context.Context, of target.Target, dir string, stage *combined.Stage, l preflight.Listener) error {
+func (t *Test) check(ctx context.Context, turn Turn, l preflight.Listener) (out Outcome, _ error) {
+	of, dir, known := turn.Target, turn.Dir, turn.Known
 	var controls *preflight.Controls
 	fits := true
 	l.Propose = func(preflight.Proposal) {}
 	l.Ask = func(kind preflight.CheckNoteKind, q verdict.Question) {
-		stage.Ask(service.Redact(of, q))
+		out.Ask(service.Redact(of, q))
 		fits = fits && kind != preflight.Fails
 	}
-	l.RefusesRetries = func(status int) { // the stages run as with the recommended line, so that accepting it needs no new test
-		t.Target.Contract.Replay.Does, t.Target.Contract.Replay.Status = string(contract.Refuses), []int{status}
+	l.Learn = func(news calibration.Calibration) {
+		known = known.With(news)
+		turn.Learn(news)
 	}
 	l.Say = func(note preflight.CheckNote) {
 		switch note.Kind {
 		case preflight.Fails, preflight.Conflicts:
 			l.Ask(note.Kind, verdict.Question{Kind: verdict.Misfit, Text: note.Text})
 		case preflight.Broken:
-			stage.Suspected = append(stage.Suspected, service.Redact(of, note.Text))
+			out.Suspected = append(out.Suspected, service.Redact(of, note.Text))
 		default:
-			stage.Notes = append(stage.Notes, service.Redact(of, note.Text))
+			out.Notes = append(out.Notes, service.Redact(of, note.Text))
 		}
 	}
 	l.Controlled = func(c preflight.Controls) bool {
 		controls = &c
-		if t.controls.Store(&c); t.Route.MayRepeat {
-			if stage.Repeats = effect.Classify(c.Facts).Repeats(); len(stage.Repeats) > 0 { // no duplicate is tested
-				stage.Open, stage.Questions, stage.Suspected, fits = nil, nil, nil, true
+		l.Learn(calibration.Calibration{Work: &calibration.Work{Facts: c.Facts, Ledger: c.Ledger}})
+		if t.Route.MayRepeat {
+			if out.Repeats = effect.Classify(c.Facts).Repeats(); len(out.Repeats) > 0 { // no duplicate is tested
+				out.Open, out.Questions, out.Suspected, fits = nil, nil, nil, true
 				return false
 			}
 		}
-		stage.Ask(service.Redact(of, c.Questions)...)
-		if t.WantsAnswer(stage.Questions) {
+		out.Ask(service.Redact(of, c.Questions)...)
+		if t.WantsAnswer(out.Questions) {
 			return false
 		}
-		t.Show(stage.Questions)
+		t.Show(out.Questions)
 		return true
 	}
-	err := t.calibrate(ctx, of, dir, l)
+	err := t.calibrate(ctx, turn, l)
+	out.Outside = known.Serving.OtherStores
 	if err = errors.Join(err, of.Redactor().Logs(dir)); controls != nil {
 		c := service.Redact(of, *controls)
-		stage.Ledger, stage.NotChecked, err = c.Ledger, c.NotChecked, errors.Join(err, c.Save(dir))
+		out.Ledger, out.NotChecked, err = c.Ledger, c.NotChecked, errors.Join(err, c.Save(dir))
 	}
 	if err = of.Redactor().Error(err); err != nil {
-		return fmt.Errorf("%w (logs: %s)", err, dir)
+		return out, fmt.Errorf("%w (logs: %s)", err, dir)
 	}
-	if stage.Fits = fits; fits {
-		way := of.Renewal().Way()
-		stage.Rewinds, stage.NoLoad = service.Redact(of, way.Why), way.NoLoad
+	out.Fits = fits
+	if fits {
+		way := known.Renewal()
+		out.Rewinds, out.NoLoad = service.Redact(of, way.Why), way.NoLoad
 	}
-	return nil
+	return out, nil
 }
 
 // calibrate runs the check on the testbed that the next probe needs.
-func (t *Test) calibrate(ctx context.Context, of target.Target, dir string, l preflight.Listener) error {
+func (t *Test) calibrate(ctx context.Context, turn Turn, l preflight.Listener) error {
+	of, dir := turn.Target, turn.Dir
 	if !pool.Applies(of) {
-		return preflight.CheckTarget(ctx, t.Pool, nil, of, dir, l)
+		return preflight.CheckTarget(ctx, t.Pool, nil, of, turn.Known.Waits, dir, l)
 	}
 	settled, err := of.With(scenarios.Scenario{}.Subject, "")
 	o := pool.TrafficOptions(settled)
 	if t.Explores {
-		o, err = t.Series.TestbedOptions(t.exploreOptions(dir))
+		turn.Target = turn.Known.Complete(t.Target) // later stages get this testbed, so it has their contract
+		o, err = t.series(turn).TestbedOptions(t.exploreOptions(turn))
 	}
 	if err != nil {
 		return err
 	}
 	o.Dir = dir
-	return preflight.CheckTarget(ctx, t.Pool, &o, of, dir, l)
+	return preflight.CheckTarget(ctx, t.Pool, &o, of, turn.Known.Waits, dir, l)
 }
 
 // judgeCheck also gets each stage that has saved no result.

@@ -30,53 +30,50 @@ func planCrashPoints(t *Test) ([]Stage, error) {
 }
 
 // tryFailingLookups finds a service that executes a duplicate when it cannot look for the key.
-func (t *Test) tryFailingLookups(ctx context.Context, turn *Turn) error {
+func (t *Test) tryFailingLookups(ctx context.Context, turn Turn) (Outcome, error) {
 	return t.crashAs(ctx, turn, exploration.FailingLookups())
 }
 
-func (t *Test) tryCrashPoints(ctx context.Context, turn *Turn) error {
+func (t *Test) tryCrashPoints(ctx context.Context, turn Turn) (Outcome, error) {
 	return t.crash(ctx, turn, exploration.CrashOptions{}, "")
 }
 
 // crashAs runs crash points with faults of their own. Their stage is left out if they find nothing to strike.
-func (t *Test) crashAs(ctx context.Context, turn *Turn, o exploration.CrashOptions) error {
+func (t *Test) crashAs(ctx context.Context, turn Turn, o exploration.CrashOptions) (Outcome, error) {
 	turn.Testbeds = 1
-	err := t.crash(ctx, turn, o, TestCommand(t.File)+" --only "+turn.Name)
-	if r := turn.Crashes; err == nil && r != nil && len(r.Points)+len(r.Open)+len(r.Afterwards) == 0 {
-		turn.Crashes, turn.NotRun, turn.LeftOut = nil, "the service has sent nothing to a store that it can strike", true
+	out, err := t.crash(ctx, turn, o, TestCommand(t.File)+" --only "+turn.StageName)
+	if r := out.Crashes; err == nil && r != nil && len(r.Points)+len(r.Open)+len(r.Afterwards) == 0 {
+		return leftOut("the service has sent nothing to a store that it can strike"), nil
 	}
-	return err
+	return out, err
 }
 
-// crash gives a stage the result of some crash points, which reproduce repeats; "" if `explore` does.
-func (t *Test) crash(ctx context.Context, turn *Turn, o exploration.CrashOptions, reproduce string) error {
-	o.First, o.ByClass, o.Fill = !t.All && !t.expectsFindings(turn.Name), true, t.Time/2
+// crash runs some crash points, which reproduce repeats; "" if `explore` does.
+func (t *Test) crash(ctx context.Context, turn Turn, o exploration.CrashOptions, reproduce string) (Outcome, error) {
+	o.First, o.ByClass, o.Fill = !t.All && !t.expectsFindings(turn.StageName), true, t.Time/2
 	if t.Short {
-		o = exploration.Shortened(o, func() {
-			if turn.Name == CrashPoints {
-				t.struckAll.Store(true)
-			}
-		})
+		o = exploration.Shortened(o)
 	}
+	var out Outcome
 	o.Progress = func(_, of int) {
-		turn.Points = of
+		out.Points = of
 		turn.Progress.Add(1)
 	}
-	found, err := exploration.CrashInParts(ctx, t.inSeries(t.exploreOptions(turn.Dir).WithCrashLimits(), turn), o, turn.Testbeds)
+	found, err := exploration.CrashInParts(ctx, t.inSeries(t.exploreOptions(turn).WithCrashLimits(), turn), o, turn.Testbeds)
 	if found == nil {
-		return err
+		return out, err
 	}
 	result := *found
 	if err != nil {
 		result.Open = append(result.Open, t.OneLine(err))
 	}
 	if reproduce == "" && slices.ContainsFunc(result.Points, staysRefused) {
-		reproduce = TestCommand(t.File) + " --only explore," + turn.Name
+		reproduce = TestCommand(t.File) + " --only explore," + turn.StageName
 	}
 	result, reproduce = service.Redact(t.Target, result), t.again(reproduce)
 	result.Command, result.Reproduce = cmp.Or(reproduce, "idemstorm explore "+run.Quote(t.File)+" --crash-points"), reproduce
-	turn.Crashes = &result
-	return errors.Join(reports.SaveResult(turn.Dir, result), reports.SaveCrashHTML(turn.Dir, result))
+	out.Crashes = &result
+	return out, errors.Join(reports.SaveResult(turn.Dir, result), reports.SaveCrashHTML(turn.Dir, result))
 }
 
 // staysRefused reports whether a finding rests on the search, which has shown that a refusal means "in progress".

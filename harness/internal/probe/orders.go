@@ -24,8 +24,8 @@ import (
 var ordersProbe = Probe{Kind: combined.Orders, Plan: planOrders, Judge: judgeOrders}
 
 func planOrders(t *Test) ([]Stage, error) {
-	duplicates := Stage{Name: "explore", Demand: Searches, LeftOut: t.whyNotStarted(), Run: func(ctx context.Context, turn *Turn) error {
-		return t.search(ctx, t.inSeries(t.exploreOptions(turn.Dir), turn), "", turn)
+	duplicates := Stage{Name: "explore", Demand: Searches, LeftOut: t.whyNotStarted(), Run: func(ctx context.Context, turn Turn) (Outcome, error) {
+		return t.search(ctx, t.inSeries(t.exploreOptions(turn), turn), "", turn)
 	}}
 	return slices.Concat([]Stage{duplicates}, t.pairStages(), t.webhookStages()), nil
 }
@@ -44,10 +44,12 @@ func (t *Test) pairStages() (stages []Stage) {
 		for _, second := range all[i+1:] {
 			pair := []string{first.Name(), second.Name()}
 			flags := fmt.Sprintf(" --requests %s --keys %s", run.Quote(strings.Join(pair, ",")), keys)
-			send := func(ctx context.Context, turn *Turn) error {
-				o := t.exploreOptions(turn.Dir)
-				o.Together, o.Keys, turn.Covers = pair, keys, []string{controls.OtherDeliveries(t.Target)}
-				return t.search(ctx, t.Series.Apart(o), flags, turn)
+			send := func(ctx context.Context, turn Turn) (Outcome, error) {
+				o := t.exploreOptions(turn)
+				o.Together, o.Keys = pair, keys
+				out, err := t.search(ctx, t.series(turn).Apart(o), flags, turn)
+				out.Covers = []string{controls.OtherDeliveries(t.Target)}
+				return out, err
 			}
 			stages = append(stages, Stage{Name: fmt.Sprint("pair-", len(stages)+1), Demand: Searches, Run: send, LeftOut: t.whyNotStarted()})
 		}
@@ -61,23 +63,27 @@ func (t *Test) webhookStages() []Stage {
 		return nil
 	}
 	name := exploration.WebhookCase.Name
-	return []Stage{{Name: name, Demand: Searches, Run: func(ctx context.Context, turn *Turn) error {
-		o := t.exploreOptions(turn.Dir)
+	return []Stage{{Name: name, Demand: Searches, Run: func(ctx context.Context, turn Turn) (Outcome, error) {
+		o := t.exploreOptions(turn)
 		o.Case = name
-		return t.search(ctx, t.Series.Apart(o), " --case "+name, turn)
+		return t.search(ctx, t.series(turn).Apart(o), " --case "+name, turn)
 	}}}
 }
 
 // inSeries lets an exploration of duplicates borrow its testbed, if its stage may.
-func (t *Test) inSeries(o exploration.ExploreOptions, turn *Turn) exploration.ExploreOptions {
+func (t *Test) inSeries(o exploration.ExploreOptions, turn Turn) exploration.ExploreOptions {
 	if !turn.MayShare {
-		return t.Series.Apart(o)
+		return t.series(turn).Apart(o)
 	}
-	return t.Series.Join(o)
+	return t.series(turn).Join(o)
 }
 
-func (t *Test) exploreOptions(dir string) exploration.ExploreOptions {
-	return exploration.ExploreOptions{Target: t.Target, BinDir: t.BinDir, FactsDir: dir, Quiet: 2 * time.Second}
+func (t *Test) series(turn Turn) *exploration.Series {
+	return &exploration.Series{Pool: t.Pool, Known: turn.Known, AfterCheck: turn.AfterCheck, Learn: turn.Learn, RanOut: t.RanOut}
+}
+
+func (t *Test) exploreOptions(turn Turn) exploration.ExploreOptions {
+	return exploration.ExploreOptions{Target: turn.Target, BinDir: t.BinDir, FactsDir: turn.Dir, Quiet: 2 * time.Second}
 }
 
 // enoughPreemptions is the bound that a search must finish for a verdict.
@@ -87,15 +93,15 @@ const enoughPreemptions = 2
 const firstOrders = 30
 
 // search explores. flags are those with which `explore` does the same.
-func (t *Test) search(ctx context.Context, o exploration.ExploreOptions, flags string, turn *Turn) error {
+func (t *Test) search(ctx context.Context, o exploration.ExploreOptions, flags string, turn Turn) (Outcome, error) {
 	dir := o.FactsDir
 	x, clean, err := exploration.OpenTemporaryExploration(ctx, o)
 	if err != nil {
-		return err
+		return Outcome{}, err
 	}
 	search := explore.Options{
 		Reduce: true, Symmetry: true, Preemptions: explore.Rising, Time: t.SearchTime(),
-		KeepGoing: t.expectsFindings(turn.Name), PastMinor: true, MinorUntil: t.EndOfFailed(),
+		KeepGoing: t.expectsFindings(turn.StageName), PastMinor: true, MinorUntil: t.EndOfFailed(),
 	}
 	if t.Time == 0 {
 		search.Latest = time.Now().Add(search.Time + (time.Until(t.Deadline)-search.Time)/3)
@@ -118,8 +124,10 @@ func (t *Test) search(ctx context.Context, o exploration.ExploreOptions, flags s
 		beginFurther()
 	}
 	result, err := x.Explore(ctx, search)
-	if turn.OutOfTime = result.Took > search.Time && result.Next == nil; t.Time == 0 {
-		turn.OutOfTime = time.Now().After(search.Latest)
+	var out Outcome
+	out.OutOfTime = result.Took > search.Time && result.Next == nil
+	if t.Time == 0 {
+		out.OutOfTime = time.Now().After(search.Latest)
 	}
 	if search.KeepGoing && search.EndsAt(result) {
 		result.NotChecked = append(result.NotChecked, "two "+t.Target.Words().Attempts+" to one process, since the search before it has a finding")
@@ -135,8 +143,8 @@ func (t *Test) search(ctx context.Context, o exploration.ExploreOptions, flags s
 	if result.Schedule != nil {
 		result.Reproduce = t.again(replayCommand(dir))
 	}
-	turn.Orders, turn.Outside = &result, x.UsesOtherStores()
-	return errors.Join(err, clean(), reports.SaveExploration(dir, result))
+	out.Orders, out.Outside = &result, x.UsesOtherStores()
+	return out, errors.Join(err, clean(), reports.SaveExploration(dir, result))
 }
 
 func judgeOrders(s *combined.Stage, dir string, a Answers) error {

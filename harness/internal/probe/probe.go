@@ -8,16 +8,15 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/exploration"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/preflight"
-	"github.com/idemstorm/idemstorm/harness/internal/probe/run"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
@@ -57,8 +56,7 @@ func Judge(kind combined.Kind, s *combined.Stage, dir string, a Answers) error {
 type Stage struct {
 	Name   string
 	Demand Demand
-	// Run borrows a testbed from the pool of the test, saves its facts in the folder of the turn, and sets the result.
-	Run func(context.Context, *Turn) error
+	Run    Run
 
 	LeftOut   string  // why it is no part of this test
 	Skipped   bool    // the user has left it out
@@ -69,8 +67,12 @@ type Stage struct {
 
 	// A stage that is left out may follow one that can find out what it lacks. Joins then says whether it runs after all.
 	Follows string
-	Joins   func() bool
+	Joins   func(calibration.Calibration) bool
 }
+
+// Run borrows a testbed from the pool of the test, and saves its facts in the folder of the turn. The outcome counts
+// also with an error.
+type Run func(context.Context, Turn) (Outcome, error)
 
 // Demand says what a stage needs, and so which others may run beside it.
 type Demand int
@@ -89,7 +91,7 @@ func (d Demand) Explores() bool { return d == Searches || d == Crashes }
 
 // Test is what the stages of one test share. Plan may use only the first group of fields.
 type Test struct {
-	Target target.Target
+	Target target.Target // as its file has it; a stage runs Turn.Target
 	File   string        // of the target, for the commands that repeat a finding
 	BinDir string        // of PostgreSQL
 	Seed   uint64        // of the scenarios
@@ -101,21 +103,16 @@ type Test struct {
 	Route    Route // zero unless the test has several
 
 	Pool        *pool.Pool
-	Series      *exploration.Series
 	Explores    bool // a stage that explores is a part of the test
 	Deadline    time.Time
 	EndOfFailed func() time.Time     // when the stages stop if the test has failed; zero for never
 	SearchTime  func() time.Duration // the share of a search that begins now
+	RanOut      func(why string)     // see exploration.Series
 
 	// The check calls these while it runs.
-	Serves      func(preflight.Serving)
 	WantsAnswer func([]verdict.Question) bool // then the check ends, and the test begins again
 	Show        func([]verdict.Question)
 	Repaired    func([]preflight.Repair) // the test then writes them, and begins again
-
-	stepless  atomic.Bool                        // the check has seen work in a store that no proxy shows, or none in any store
-	controls  atomic.Pointer[preflight.Controls] // of the check
-	struckAll atomic.Bool                        // the crash points have reached all of the work
 }
 
 // Route is what the stages know of their place in a test of several routes.
@@ -129,32 +126,6 @@ type Route struct {
 
 // again is the command that repeats a finding.
 func (t *Test) again(usual string) string { return cmp.Or(t.Route.Again, usual) }
-
-// Turn is one run of a stage.
-type Turn struct {
-	combined.Stage // the result
-
-	// The runner sets these.
-	Dir      string
-	Progress run.Progress
-	MayShare bool        // it may borrow a testbed that other stages use too
-	Covered  bool        // the stage that CoveredBy names is a part of the test, and has left no doubt so far
-	Testbeds int         // how many may share the crash points
-	Wide     func() bool // a search may open a second testbed
-	Last     func() bool // no other stage is still to begin
-	UnderWay func()      // tells the runner that a search is past its first orders
-
-	// The stage sets these, so that the runner knows what to confirm.
-	Reused      bool // its result rests on the controls of the check, or on a testbed that others had used
-	AfterFaults bool // the faults of other stages had hit that testbed
-	Outside     bool // the service uses a store that all testbeds would share
-}
-
-// Traffic is the lease that a stage asks for to send requests. plan tells its keys from those of other stages.
-func (t *Test) Traffic(turn *Turn, plan uint64) pool.Traffic {
-	turn.Reused = turn.MayShare && t.Pool.Calibrated()
-	return pool.Traffic{Target: t.Target, Dir: turn.Dir, Plan: plan, Own: !turn.Reused}
-}
 
 // OneLine is the message of an error, without secrets.
 func (t *Test) OneLine(err error) string {

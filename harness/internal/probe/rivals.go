@@ -7,9 +7,11 @@ import (
 	"strings"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/exploration"
 	"github.com/idemstorm/idemstorm/reports"
@@ -23,41 +25,41 @@ var rivalsProbe = Probe{Kind: ordersProbe.Kind, Judge: judgeOrders, Plan: func(t
 	if of := t.Target; !t.Competes || of.Consumes() || of.Deliveries() != nil || of.HasRunningStore() {
 		return nil, nil
 	}
-	starts := func() bool { return t.whyNotStarted() == "" }
+	starts := func(calibration.Calibration) bool { return t.whyNotStarted() == "" }
 	return []Stage{{Name: Compete, Demand: Crashes, Run: t.compete, LeftOut: t.whyNotStarted(), Follows: "check", Joins: starts}}, nil
 }}
 
-func (t *Test) compete(ctx context.Context, turn *Turn) error {
-	controls, way := t.controls.Load(), t.Target.Renewal().Way()
-	if controls == nil {
-		return errors.New("the check has not shown which changes are work")
+func (t *Test) compete(ctx context.Context, turn Turn) (Outcome, error) {
+	work, way := turn.Known.Work, turn.Known.Renewal()
+	if work == nil {
+		return Outcome{}, errors.New("the check has not shown which changes are work")
 	}
-	rivals := exploration.Rivals{Name: t.Route.Title, Others: t.Route.Rivals, Check: effect.Classify(controls.Facts)}
-	rivals.NotWork = notWork(controls.Ledger)
+	rivals := exploration.Rivals{Name: t.Route.Title, Others: t.Route.Rivals, Check: effect.Classify(work.Facts)}
+	rivals.NotWork = notWork(work.Ledger)
 	repeats := t.Route.MayRepeat && len(rivals.Check.Repeats()) > 0
 	switch rivals.Itself = repeats || !way.Identical; {
 	case way.Restarts:
-		turn.NotRun, turn.LeftOut = "the service remembers requests in its memory, so two orders cannot be compared", true
-		return nil
+		return leftOut("the service remembers requests in its memory, so two orders cannot be compared"), nil
 	case !rivals.Itself && len(rivals.Others) == 0:
-		turn.NotRun, turn.LeftOut = "the request cannot be sent as another operation", true
-		return nil
+		return leftOut("the request cannot be sent as another operation"), nil
 	}
-	x, clean, err := exploration.OpenTemporaryExploration(ctx, t.inSeries(exploration.WithRivals(t.exploreOptions(turn.Dir), rivals), turn))
+	x, clean, err := exploration.OpenTemporaryExploration(ctx, t.inSeries(exploration.WithRivals(t.exploreOptions(turn), rivals), turn))
 	if err != nil {
-		return err
+		return Outcome{}, err
 	}
-	search := explore.Options{Reduce: true, Symmetry: true, Preemptions: explore.Rising, Time: t.SearchTime() / 3, KeepGoing: t.expectsFindings(turn.Name)}
+	search := explore.Options{Reduce: true, Symmetry: true, Preemptions: explore.Rising, Time: t.SearchTime() / 3, KeepGoing: t.expectsFindings(turn.StageName)}
 	search.Latest, search.Progress = time.Now().Add(time.Until(t.Deadline)/2), func(explore.Progress) { turn.Progress.Add(1) }
 	result, err := exploration.Compete(ctx, x, search)
 	if result.Schedules == 0 && err == nil {
-		turn.NotRun, turn.LeftOut, turn.NotChecked = "no other request succeeds on the same rows", true, result.NotChecked
-		return clean()
+		out := leftOut("no other request succeeds on the same rows")
+		out.NotChecked = result.NotChecked
+		return out, clean()
 	}
 	result = service.Redact(t.Target, result)
 	result.Command = t.again(TestCommand(t.File) + " --only " + Compete)
-	result.Reproduce, turn.Orders = result.Command, &result
-	return errors.Join(err, clean(), reports.SaveExploration(turn.Dir, result))
+	result.Reproduce = result.Command
+	out := Outcome{Stage: combined.Stage{Orders: &result}}
+	return out, errors.Join(err, clean(), reports.SaveExploration(turn.Dir, result))
 }
 
 // notWork lists the places that the check has not shown to be work. A table with such work in it stays.

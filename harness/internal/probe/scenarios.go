@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/workload"
-	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/run"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
@@ -24,7 +23,7 @@ func planScenarios(t *Test) (stages []Stage, err error) {
 		stage := Stage{Name: s.Name, Demand: demandOf(s), Run: t.scenario(o), Long: takesLong(s, t.Target), CoveredBy: CrashPoints}
 		if why := s.CheckTarget(t.Target); why != nil {
 			if stage.LeftOut = why.Error(); lacksOnlyLifetime(s, t.Target) {
-				stage.Follows, stage.Joins, stage.Run = CrashPoints, t.hasSeenTakeover, t.afterTakeover(o)
+				stage.Follows, stage.Joins, stage.Run = CrashPoints, hasSeenTakeover, t.afterTakeover(o)
 			}
 		}
 		if t.Short {
@@ -54,36 +53,34 @@ func takesLong(s scenarios.Scenario, t target.Target) bool {
 }
 
 // scenario runs a scenario with the target as the check has left it.
-func (t *Test) scenario(planned run.Options) func(context.Context, *Turn) error {
-	return func(ctx context.Context, turn *Turn) error {
+func (t *Test) scenario(planned run.Options) Run {
+	return func(ctx context.Context, turn Turn) (Outcome, error) {
 		o := planned
-		o.Target = t.Target
+		o.Target = turn.Target
 		return t.runScenario(ctx, turn, o)
 	}
 }
 
-func (t *Test) runScenario(ctx context.Context, turn *Turn, o run.Options) (err error) {
-	s := o.Scenario
-	if s.StrikesOnly(t.Pool.Unused()) && !t.Target.Renewal().Way().NoLoad {
-		turn.NotRun, turn.LeftOut = "the service has sent nothing to the store that it strikes", true
-		return nil
-	}
-	way := t.Target.Renewal().Way()
+func (t *Test) runScenario(ctx context.Context, turn Turn, o run.Options) (Outcome, error) {
+	s, way := o.Scenario, turn.Known.Renewal()
 	if way.NoLoad {
 		return t.withoutLoad(ctx, turn, o.Target)
 	}
-	turn.MayShare = turn.MayShare && !way.Rewinds // load needs controls whose work stays
+	if check := turn.Known.Check; check != nil && s.StrikesOnly(check.Unused) {
+		return leftOut("the service has sent nothing to the store that it strikes"), nil
+	}
 	o.Dir, o.Progress, o.Again = turn.Dir, turn.Progress, t.again(o.Again)
-	if turn.Reused = turn.MayShare && t.Pool.Calibrated() && run.CanShare(s.Faults); turn.Reused && turn.Covered {
+	shares := turn.reuses() && !way.Rewinds && run.CanShare(s.Faults) // load needs controls whose work stays
+	if shares && turn.Covered {
 		o.Scenario = s.WithoutCrashPoints()
 	}
-	var judged verdict.Run
-	judged, turn.AfterFaults, err = run.On(ctx, run.Lender{Pool: t.Pool, Shares: turn.Reused, Last: turn.Last}, o)
+	judged, struck, err := run.On(ctx, run.Lender{Pool: t.Pool, Known: turn.Known, Shares: shares, Last: turn.Last}, o)
+	out := Outcome{Reused: shares, AfterFaults: struck}
 	if err != nil {
-		return err
+		return out, err
 	}
-	turn.Run = &judged
-	return reports.Save(turn.Dir, judged)
+	out.Run = &judged
+	return out, reports.Save(turn.Dir, judged)
 }
 
 func judgeScenario(s *combined.Stage, dir string, a Answers) error {

@@ -5,10 +5,9 @@ import (
 	"context"
 	"slices"
 
-	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
-	"github.com/idemstorm/idemstorm/harness/internal/probe/exploration"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/run"
 	"github.com/idemstorm/idemstorm/scenarios"
 )
@@ -38,7 +37,8 @@ func (t *Test) shorten(stage Stage, planned run.Options) Stage {
 		stage.Run, stage.Long = t.scenario(planned), false
 	case name == "outage" && promises(contract.StoreUnreachable), t.Target.Consumes() && hasOutage(planned.Scenario):
 	default:
-		stage.LeftOut, stage.Follows, stage.Joins = combined.OnlyThorough, CrashPoints, func() bool { return !t.struckAll.Load() }
+		stage.LeftOut, stage.Follows = combined.OnlyThorough, CrashPoints
+		stage.Joins = func(known calibration.Calibration) bool { return !known.StruckAll }
 	}
 	return stage
 }
@@ -54,15 +54,15 @@ func hasOutage(s scenarios.Scenario) bool {
 }
 
 // withFewerKeys runs a part of a scenario, unless the explorer cannot order the steps of the service.
-func (t *Test) withFewerKeys(planned run.Options) func(context.Context, *Turn) error {
+func (t *Test) withFewerKeys(planned run.Options) Run {
 	fewer := planned
 	fewer.Scenario.Workload.Phases = nil
 	for _, ph := range planned.Scenario.Workload.Phases {
 		ph.Keys = (ph.Keys + shortShare - 1) / shortShare
 		fewer.Scenario.Workload.Phases = append(fewer.Scenario.Workload.Phases, ph)
 	}
-	return func(ctx context.Context, turn *Turn) error {
-		if t.stepless.Load() {
+	return func(ctx context.Context, turn Turn) (Outcome, error) {
+		if turn.Known.Serving.Stepless {
 			return t.scenario(planned)(ctx, turn)
 		}
 		return t.scenario(fewer)(ctx, turn)
@@ -76,11 +76,11 @@ func (t *Test) withAgedClaims(stage Stage) Stage {
 	}
 	waiting := stage.Run
 	stage.Demand, stage.Long = Crashes, false
-	stage.Run = func(ctx context.Context, turn *Turn) error {
-		if !exploration.ClaimsAge(t.Target) {
+	stage.Run = func(ctx context.Context, turn Turn) (Outcome, error) {
+		if !turn.Known.ClaimsAge {
 			return waiting(ctx, turn)
 		}
-		return t.stallInRounds(ctx, turn, cmp.Or(t.Target.StaleAfter(), service.Takeover(t.Target)))
+		return t.stallInRounds(ctx, turn, cmp.Or(t.Target.StaleAfter(), turn.Known.Takeover))
 	}
 	return stage
 }

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/workload"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/history"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
@@ -27,27 +27,27 @@ func lacksOnlyLifetime(s scenarios.Scenario, t target.Target) bool {
 	return unstated && s.NeedsHold() && s.CheckTarget(t) == nil
 }
 
-func (t *Test) hasSeenTakeover() bool { return service.Takeover(t.Target) > 0 }
+func hasSeenTakeover(known calibration.Calibration) bool { return known.Takeover > 0 }
 
 // stallInRounds holds one request at a time, whose claim lasts for at most lifetime. Without a takeover, its stage is left out.
-func (t *Test) stallInRounds(ctx context.Context, turn *Turn, lifetime time.Duration) error {
+func (t *Test) stallInRounds(ctx context.Context, turn Turn, lifetime time.Duration) (Outcome, error) {
 	keptOut := false
-	err := t.inRounds(ctx, turn, CrashPoints+","+turn.Name, func(ctx context.Context, x *exploration.Exploration) (r schedule.Result, err error) {
+	out, err := t.inRounds(ctx, turn, CrashPoints+","+turn.StageName, func(ctx context.Context, x *exploration.Exploration) (r schedule.Result, err error) {
 		r, keptOut, err = exploration.StallInRounds(ctx, x, lifetime, t.Short)
 		return r, err
 	})
-	if err == nil && keptOut && turn.Orders.Exit() == verdict.ExitHeld {
-		turn.Orders, turn.LeftOut = nil, true
-		turn.NotRun = fmt.Sprintf("no retry took over the key of a held request; if its claim lasts longer than %s, write that under lock_lifetime", lifetime.Round(time.Second))
+	if err == nil && keptOut && out.Orders.Exit() == verdict.ExitHeld {
+		out.Orders, out.LeftOut = nil, true
+		out.NotRun = fmt.Sprintf("no retry took over the key of a held request; if its claim lasts longer than %s, write that under lock_lifetime", lifetime.Round(time.Second))
 	}
-	return err
+	return out, err
 }
 
 // afterTakeover runs such a scenario with the time that the crash points have seen.
-func (t *Test) afterTakeover(planned run.Options) func(context.Context, *Turn) error {
-	return func(ctx context.Context, turn *Turn) error {
-		after, o := service.Takeover(t.Target), planned
-		o.Target = t.Target
+func (t *Test) afterTakeover(planned run.Options) Run {
+	return func(ctx context.Context, turn Turn) (Outcome, error) {
+		after, o := turn.Known.Takeover, planned
+		o.Target = turn.Target
 		o.Target.LockLifetime, o.Again = after.Round(100*time.Millisecond).String(), TestCommand(t.File)+" --only crash-points,"+o.Ref
 		o.Scenario.Invariants = []string{"at-most-once"} // the time is only an upper bound, so no retry has to take over
 		o.Scenario.Workload.Phases = slices.DeleteFunc(slices.Clone(o.Scenario.Workload.Phases), func(ph workload.Phase) bool {

@@ -28,13 +28,13 @@ func planVariations(t *Test) ([]Stage, error) {
 	return []Stage{stage}, nil
 }
 
-func (t *Test) tryVariations(ctx context.Context, turn *Turn) error {
-	if t.Target.Renewal().Way().Identical {
-		turn.NotRun, turn.LeftOut = "the request does its work only under its own key", true
-		return nil
+func (t *Test) tryVariations(ctx context.Context, turn Turn) (Outcome, error) {
+	if turn.Known.Renewal().Identical {
+		return leftOut("the request does its work only under its own key"), nil
 	}
-	dir, traffic := turn.Dir, t.Traffic(turn, t.Seed-1)
-	facts, err := variation.Run(ctx, t.Pool, traffic, turn.Reused && turn.Covered)
+	dir, traffic := turn.Dir, turn.Traffic(t.Seed-1)
+	out := Outcome{Reused: !traffic.Own}
+	facts, err := variation.Run(ctx, t.Pool, traffic, out.Reused && turn.Covered)
 	var varied verdict.Variations
 	if err = errors.Join(err, variation.RemoveFacts(dir)); facts != nil {
 		varied = variation.Judge(*facts)
@@ -43,8 +43,8 @@ func (t *Test) tryVariations(ctx context.Context, turn *Turn) error {
 	secrets := t.Target.Redactor()
 	err = secrets.Error(errors.Join(err, secrets.Logs(dir)))
 	varied = service.Redact(t.Target, varied)
-	turn.Varied, turn.Reproduce = &varied, t.again(TestCommand(t.File)+" --only "+turn.Name)
-	return errors.Join(err, reports.SaveResult(dir, varied))
+	out.Varied, out.Reproduce = &varied, t.again(TestCommand(t.File)+" --only "+turn.StageName)
+	return out, errors.Join(err, reports.SaveResult(dir, varied))
 }
 
 func judgeVariations(s *combined.Stage, dir string, a Answers) error {

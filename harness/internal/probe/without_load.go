@@ -6,6 +6,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/exploration"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/reports"
@@ -13,28 +14,27 @@ import (
 
 // withoutLoad stands in for a scenario if the request cannot be multiplied. It plays from the checkpoint what neither
 // the orders nor the crash points show, and leaves the other scenarios out.
-func (t *Test) withoutLoad(ctx context.Context, turn *Turn, of target.Target) error {
+func (t *Test) withoutLoad(ctx context.Context, turn Turn, of target.Target) (Outcome, error) {
 	switch lifetime := of.StaleAfter(); {
-	case turn.Name == "race":
-		return t.inRounds(ctx, turn, turn.Name, exploration.RaceInRounds)
-	case turn.Name == "outage":
+	case turn.StageName == "race":
+		return t.inRounds(ctx, turn, turn.StageName, exploration.RaceInRounds)
+	case turn.StageName == "outage":
 		return t.crashAs(ctx, turn, exploration.LastingOutages())
-	case turn.Name == "stalled-worker" && lifetime > 0 && of.Start.Replicas != 1:
+	case turn.StageName == "stalled-worker" && lifetime > 0 && of.Start.Replicas != 1:
 		return t.stallInRounds(ctx, turn, lifetime)
 	}
-	turn.NotRun, turn.LeftOut = "it needs many different operations, and each attempt begins with the same data", true
-	return nil
+	return leftOut("it needs many different operations, and each attempt begins with the same data"), nil
 }
 
-// inRounds gives a stage the result of some rounds. only names the stages that repeat it.
-func (t *Test) inRounds(ctx context.Context, turn *Turn, only string, play func(context.Context, *exploration.Exploration) (schedule.Result, error)) error {
-	x, clean, err := exploration.OpenTemporaryExploration(ctx, t.inSeries(t.exploreOptions(turn.Dir), turn))
+// inRounds plays some rounds. only names the stages that repeat them.
+func (t *Test) inRounds(ctx context.Context, turn Turn, only string, play func(context.Context, *exploration.Exploration) (schedule.Result, error)) (Outcome, error) {
+	x, clean, err := exploration.OpenTemporaryExploration(ctx, t.inSeries(t.exploreOptions(turn), turn))
 	if err != nil {
-		return err
+		return Outcome{}, err
 	}
 	result, err := play(ctx, x)
 	result = service.Redact(t.Target, result)
 	result.Command = t.again(TestCommand(t.File) + " --only " + only)
-	turn.Orders, turn.Outside = &result, x.UsesOtherStores()
-	return errors.Join(err, clean(), reports.SaveExploration(turn.Dir, result))
+	out := Outcome{Stage: combined.Stage{Orders: &result}, Outside: x.UsesOtherStores()}
+	return out, errors.Join(err, clean(), reports.SaveExploration(turn.Dir, result))
 }

@@ -34,8 +34,6 @@ type Set struct {
 	Faults Faults
 	// Jobs follows the job libraries in these stores. It is nil if they are not the test's own.
 	Jobs *joblib.Tracker
-	// Tallies names the keys that all requests add to and leave behind, as those of a rate limit. They lock nothing.
-	Tallies []string
 	// Rewinder keeps a checkpoint of these stores, and ends with them. It may be nil. See package rewinder.
 	Rewinder interface{ Close(context.Context) error }
 

@@ -21,7 +21,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/provider/joblib"
 	"github.com/idemstorm/idemstorm/harness/internal/provider/mailbox"
 	"github.com/idemstorm/idemstorm/harness/internal/provider/webhook"
-	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
 	"github.com/idemstorm/idemstorm/harness/internal/target/project"
 	"github.com/idemstorm/idemstorm/harness/internal/target/renewal"
 )
@@ -105,9 +104,10 @@ type Target struct {
 
 	Accept []Accepted `yaml:"accept"` // known findings, for which idemstorm test does not fail
 
-	redactor *redact.Redactor
-	learned  *learned
-	renewal  *renewal.Choice
+	redactor        *redact.Redactor
+	learned         *learned
+	renewal         *renewal.Choice
+	measuredEffects time.Duration // see WithEffects
 
 	file          string     // absolute path; relative paths in the file start in its directory
 	given         string     // path as the user wrote it
@@ -400,11 +400,17 @@ func (t Target) Recovery() time.Duration {
 // Effects is the longest time from an answer to its effect; 0 if the effect is there at the answer. Without
 // effects_within, it is what a probe has measured.
 func (t Target) Effects() time.Duration {
-	if measured := habit.Of(t).EffectsWithin.Load(); measured > 0 && t.EffectsWithin == "" {
-		return measured
+	if t.EffectsWithin == "" {
+		return t.measuredEffects
 	}
 	d, _ := time.ParseDuration(t.EffectsWithin) // validate has refused any other text
 	return d
+}
+
+// WithEffects returns a copy of a target whose Effects are at least a measured time, unless its file states them.
+func WithEffects(t Target, measured time.Duration) Target {
+	t.measuredEffects = max(t.measuredEffects, measured)
+	return t
 }
 
 // StaleAfter is how long a claim is respected after its worker has stopped; 0 if that is not known.

@@ -138,7 +138,7 @@ func (b *Testbed) awaitCompanion(ctx context.Context, c target.Companion, p *tar
 		err := fmt.Errorf("companions.%s.command: it ended at its start (%s); correct it, or remove it if the service "+
 			"does not need it; %s", c.Name, how, process.End(p.Log()))
 		if c.Found && status.Code == noSuchProgram {
-			habit.Of(b.Target).Absent.Store(c.Name)
+			return AbsentError{err, c.Name}
 		}
 		return err
 	case ended:
@@ -147,4 +147,10 @@ func (b *Testbed) awaitCompanion(ctx context.Context, c target.Companion, p *tar
 	}
 	habit.Of(b.Target).Stays.Note(c.Name, p.Running())
 	return nil
+}
+
+// AbsentError says that a companion was found in the project, and that its program is not on this machine.
+type AbsentError struct {
+	error
+	Companion string
 }

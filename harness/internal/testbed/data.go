@@ -26,7 +26,7 @@ type ownData struct {
 // migrate creates the tables, and returns the users that the target file lists. A copy of the SQL database that brings
 // its tables takes the place of the schema.
 func (b *Testbed) migrate(ctx context.Context) (target.Accounts, error) {
-	if len(b.Target.Data) == 0 && userdata.StateOf(ctx) == nil {
+	if len(b.Target.Data) == 0 && b.options.recorded == nil {
 		return b.createTables(ctx)
 	}
 	d := ownData{b, userdata.NewCopies()}
@@ -59,7 +59,7 @@ func (d ownData) load(ctx context.Context) error {
 		} else if before = append(before, step); s.Driver.SQL || s.Driver.InFiles && d.bed.SQLStore() == nil {
 			schema = nil
 		}
-		if userdata.StateOf(ctx) == nil {
+		if d.bed.options.recorded == nil {
 			warn(ctx, fmt.Sprintf("the test starts from a copy of %s, so its reports may show real data", s.Name))
 		}
 	}
@@ -83,7 +83,7 @@ const notInSettings = "dev finds no store in the environment, the .env files and
 // sources fails if there is nothing to copy. The databases among the files of the project need no source: the service
 // always works on copies of them.
 func (d ownData) sources(ctx context.Context) ([]userdata.Source, error) {
-	if state := userdata.StateOf(ctx); state != nil {
+	if state := d.bed.options.recorded; state != nil {
 		return state.Sources, nil
 	}
 	sources, leftOut, err := userdata.Sources(d.bed.Target)

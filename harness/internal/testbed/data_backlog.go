@@ -12,7 +12,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/store/capture"
 	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/tracker"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/userdata"
 )
 
 const (
@@ -23,7 +22,7 @@ const (
 // finishOldWork lets the service do what was waiting in copied data, such as the rows of an outbox, before the first
 // request. A row that changes again and again, as a heartbeat does, is no such work.
 func (b *Testbed) finishOldWork(ctx context.Context) (err error) {
-	if recorded := userdata.StateOf(ctx) != nil; len(b.Target.Data) == 0 && !(recorded && len(b.Companions) > 0) {
+	if recorded := b.options.recorded != nil; len(b.Target.Data) == 0 && !(recorded && len(b.Companions) > 0) {
 		return nil
 	}
 	b.endDownloads() // that work has real data

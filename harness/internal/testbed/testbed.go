@@ -28,6 +28,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/fault"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/trigger"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/unnamed"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/userdata"
 	httpwire "github.com/idemstorm/idemstorm/harness/internal/wire/http"
 )
 
@@ -63,6 +64,8 @@ type Options struct {
 	// Serve starts the n-th server, from 1, in the caller's own process, on a database URL, and returns the server's base URL. nil starts the
 	// target's command.
 	Serve func(n int, dsn string) (baseURL string, err error)
+
+	recorded *userdata.State // see OpenRecorded
 }
 
 // Testbed is a running system.
@@ -132,6 +135,12 @@ func Open(ctx context.Context, o Options) (*Testbed, error) {
 		b.databases.endStart()
 	}
 	return b, err
+}
+
+// OpenRecorded is Open with a recorded state in place of the field data. That state may be nil.
+func OpenRecorded(ctx context.Context, o Options, recorded *userdata.State) (*Testbed, error) {
+	o.recorded = recorded
+	return Open(ctx, o)
 }
 
 func open(ctx context.Context, o Options) (*Testbed, error) {

@@ -14,7 +14,7 @@ const (
 	afterWorst        = 5 * time.Second // in which a running search may explain doubled or lost work by its steps
 )
 
-// ending says when the stages of a failed test stop.
+// ending tells the stages of an event, such as the end of a failed test.
 type ending struct {
 	context.Context
 	end func()

@@ -14,22 +14,22 @@ import (
 
 func TestAShortTestThatHasFailedEndsAfterAMinute(t *testing.T) {
 	refuses := probe.Probe{Kind: "refuses", Plan: func(*probe.Test) ([]probe.Stage, error) {
-		fails := func(_ context.Context, turn *probe.Turn) error {
-			turn.Outcome = &result.Outcome{Probe: "refuses", Coverage: result.Coverage{Tested: true}}
-			turn.Outcome.Find(result.Violation{Invariant: "someone-succeeds", Sentence: "It was answered 500."})
-			return nil
+		fails := func(_ context.Context, _ probe.Turn) (out probe.Outcome, _ error) {
+			out.Outcome = &result.Outcome{Probe: "refuses", Coverage: result.Coverage{Tested: true}}
+			out.Outcome.Find(result.Violation{Invariant: "someone-succeeds", Sentence: "It was answered 500."})
+			return out, nil
 		}
-		waits := func(ctx context.Context, turn *probe.Turn) error {
+		waits := func(ctx context.Context, _ probe.Turn) (out probe.Outcome, _ error) {
 			select {
 			case <-ctx.Done():
 			case <-time.After(5 * time.Minute):
-				turn.Outcome = &result.Outcome{Probe: "refuses", Coverage: result.Coverage{Tested: true}}
+				out.Outcome = &result.Outcome{Probe: "refuses", Coverage: result.Coverage{Tested: true}}
 			}
-			return nil
+			return out, nil
 		}
 		return []probe.Stage{{Name: "first", Run: fails}, {Name: "slow", Run: waits}, {Name: "last", Run: waits}}, nil
 	}}
-	onlyCheck(t, func(_ context.Context, _ *probe.Test, turn *probe.Turn) { turn.Fits = true }, refuses)
+	onlyCheck(t, func(_ context.Context, _ *probe.Test, out *probe.Outcome) { out.Fits = true }, refuses)
 	of, err := target.Parse("idemstorm.yaml", []byte("version: 4\nstart: {command: [serve]}\nrequest: {path: /pay}\n"))
 	if err != nil {
 		t.Fatal(err)

@@ -22,7 +22,7 @@ func needsRepeat(t *turn, finals []*turn) bool {
 	case !t.Reused && !t.beside:
 		return false
 	case t.exit == verdict.ExitViolated:
-		return !t.isSure() && slices.ContainsFunc(t.violated(), func(check string) bool { return !anyFails(finals, check) })
+		return !t.IsSure() && slices.ContainsFunc(t.violated(), func(check string) bool { return !anyFails(finals, check) })
 	case t.exit != verdict.ExitInconclusive, t.OutOfTime, t.Fits:
 		return false
 	case t.Reused:
@@ -55,7 +55,7 @@ func confirm(first, again *turn) *turn {
 func withoutRepeat(first *turn) *turn {
 	if first.failsScenario() && first.Reused {
 		first.doubt(unconfirmed(first, "and no time was left for a new testbed"))
-		first.Run = nil
+		first.DropLoad()
 	}
 	return first
 }
@@ -79,19 +79,7 @@ func anyAsks(turns []*turn, q verdict.Question) bool {
 	return slices.ContainsFunc(turns, func(t *turn) bool { return slices.ContainsFunc(t.judged().Questions, q.Same) })
 }
 
-func (t *turn) failsScenario() bool { return t.exit == verdict.ExitViolated && t.Run != nil }
-
-// isSure reports whether a violation stands, whatever other stages have done before or beside it. Nothing excuses a
-// second execution of a key, or a row of an always query. Stages that are no scenarios confirm their findings themselves.
-func (t *turn) isSure() bool {
-	return t.Run == nil || slices.ContainsFunc(t.Run.Verdict.Findings, func(f verdict.Finding) bool {
-		return f.Status == verdict.Violated && (f.Invariant == "always" || f.Invariant == "at-most-once" && (!t.Reused || namesKey(f)))
-	})
-}
-
-func namesKey(f verdict.Finding) bool {
-	return slices.ContainsFunc(f.Violations, func(v verdict.Violation) bool { return v.Key != "" })
-}
+func (t *turn) failsScenario() bool { return t.exit == verdict.ExitViolated && t.IsOfLoad() }
 
 // isLeftover reports whether connections that earlier faults have broken explain all violations of a scenario. They
 // explain an error, and nothing worse.
@@ -101,7 +89,7 @@ func (t *turn) isLeftover() bool {
 
 // rulesOutPass reports whether the test cannot pass with a final result, whatever the repetition of another stage shows.
 func (t *turn) rulesOutPass() bool {
-	return t.exit == verdict.ExitViolated && t.isSure() || t.exit == verdict.ExitInconclusive && !t.onlyAsks()
+	return t.exit == verdict.ExitViolated && t.IsSure() || t.exit == verdict.ExitInconclusive && !t.onlyAsks()
 }
 
 // onlyAsks reports whether a stage is inconclusive only until the target file declares some places.

@@ -11,7 +11,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/preflight"
@@ -151,7 +150,7 @@ func (t *Test) tellWritten(why, line string) {
 // saveWait writes the wait for late work that the test has measured into the target file. Later tests need not measure
 // it, and the commands that repeat a stage wait as long.
 func (t *Test) saveWait() {
-	wait := operation.MeasuredEffects(t.o.Target)
+	wait := t.known.Snapshot().Waits.Effects
 	if wait == 0 || t.o.File == "" {
 		return
 	}

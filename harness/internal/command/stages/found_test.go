@@ -20,9 +20,9 @@ import (
 )
 
 var passingProbe = probe.Probe{Kind: "pass", Plan: func(*probe.Test) ([]probe.Stage, error) {
-	return []probe.Stage{{Name: "pass", Run: func(_ context.Context, turn *probe.Turn) error {
-		turn.Outcome = &result.Outcome{Probe: "pass", Coverage: result.Coverage{Tested: true}}
-		return nil
+	return []probe.Stage{{Name: "pass", Run: func(_ context.Context, _ probe.Turn) (out probe.Outcome, _ error) {
+		out.Outcome = &result.Outcome{Probe: "pass", Coverage: result.Coverage{Tested: true}}
+		return out, nil
 	}}}, nil
 }}
 
@@ -36,12 +36,12 @@ func TestATestBeginsAgainWithAStoreThatIsFoundLate(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			rounds := 0
-			onlyCheck(t, func(ctx context.Context, test *probe.Test, turn *probe.Turn) {
+			onlyCheck(t, func(ctx context.Context, test *probe.Test, out *probe.Outcome) {
 				if rounds++; rounds <= c.stores {
 					test.Target.NoteFound(target.Found{Addr: fmt.Sprint("cache:", 6999+rounds), Title: "Redis", Store: target.Store{Kind: "redis"}})
 					<-ctx.Done()
 				}
-				turn.Fits = true
+				out.Fits = true
 			}, passingProbe)
 			dir := t.TempDir()
 			file := filepath.Join(dir, "idemstorm.yaml")

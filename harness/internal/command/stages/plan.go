@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/internal/probe"
 )
@@ -23,6 +24,7 @@ var firstOfRoute = []string{"check", "pair", "webhooks", "explore", "fail-open",
 // plan lists the stages of all probes, the most productive first.
 func (t *Test) plan() error {
 	o := t.o
+	t.known = new(calibration.Collector)
 	t.stages, t.shared = nil, &probe.Test{Target: t.tested(), File: o.File, BinDir: o.BinDir, Seed: o.Seed, All: o.All, Time: o.Time}
 	t.shared.Short, t.shared.Competes = t.depth() == combined.Short, o.Target.Version >= 4 || o.Thorough || hasRoutes(o.Target)
 	if t.route != nil {

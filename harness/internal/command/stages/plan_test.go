@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/internal/probe"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
@@ -65,7 +66,7 @@ func TestOnlyTheDefaultOfVersion4IsShort(t *testing.T) {
 
 func TestTheLongStagesJoinUnlessTheCrashPointsHaveReachedAllWork(t *testing.T) {
 	s := scheduler{plan: testOf(t, "version: 4\n"+server, Options{}).stages}
-	if s.admit(probe.CrashPoints); partsOf(s.plan) != shortStages+" "+longStages+" compete" {
+	if s.admit(probe.CrashPoints, calibration.Calibration{}); partsOf(s.plan) != shortStages+" "+longStages+" compete" {
 		t.Error(partsOf(s.plan))
 	}
 }

@@ -194,7 +194,7 @@ func (t *Test) recordOn(ctx context.Context, of target.Target, names record.Name
 	o.Dir, o.Postgres, o.Replicas, o.Lazy = filepath.Dir(path), t.postgres, 1, true
 	bed, err := testbed.Open(ctx, o)
 	if err != nil {
-		if repairs := preflight.WithoutAbsent(of); repairs != nil {
+		if repairs := preflight.WithoutAbsent(err); repairs != nil {
 			t.noteRepairs(repairs)
 		}
 		return heard, false, fmt.Errorf("%w (logs: %s)", err, o.Dir)

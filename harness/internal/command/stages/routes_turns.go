@@ -106,9 +106,6 @@ func (r *routeTurn) run(ctx context.Context) (result combined.Result, err error)
 		check.Ask(verdict.Question{Kind: verdict.Unfinished, Text: parent.shared.OneLine(err)})
 		return combined.Result{Stages: []combined.Stage{check}}, err
 	}
-	if r.of.state != nil {
-		ctx = userdata.WithState(ctx, r.of.state)
-	}
 	if result, err = t.runRounds(ctx); r.of.Needless {
 		return combined.Result{Network: result.Network}, nil
 	}
@@ -150,6 +147,14 @@ func (r *routeTurn) load(file string) (target.Target, error) {
 		habit.PassPort(r.parent.o.Target, own)
 	}
 	return own, err
+}
+
+// recorded is the state before the request of the route; nil for none. r may be nil.
+func (r *routeTurn) recorded() *userdata.State {
+	if r == nil {
+		return nil
+	}
+	return r.of.state
 }
 
 // limit keeps a deadline within the time of the whole test. r may be nil.

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/linger"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/probe"
@@ -23,6 +24,7 @@ type runner struct {
 	announce  func(*turn) // takes the final result of a stage that ends before the awaited one
 	openAhead func(ctx context.Context, testbeds int)
 	pool      *pool.Pool
+	known     *calibration.Collector
 	deadline  time.Time
 	over      <-chan struct{} // see ending; may be nil
 
@@ -38,7 +40,10 @@ type runner struct {
 }
 
 func newRunner(s *scheduler) *runner {
-	return &runner{scheduler: s, turns: make([]*turn, len(s.plan)), wakes: make(chan struct{}, 1), endings: make(chan *turn)}
+	return &runner{
+		scheduler: s, known: new(calibration.Collector), turns: make([]*turn, len(s.plan)),
+		wakes: make(chan struct{}, 1), endings: make(chan *turn),
+	}
 }
 
 // result waits for the final result of the i-th stage, and begins others meanwhile.
@@ -137,7 +142,7 @@ func (r *runner) finals() []*turn {
 // repeat runs the i-th stage alone, on a new testbed and with controls of its own.
 func (r *runner) repeat(ctx context.Context, i int) *turn {
 	first := r.turns[i]
-	if first.Run != nil && first.endsTest && !r.all { // the test will probably end
+	if first.IsOfLoad() && first.endsTest && !r.all { // the test will probably end
 		r.stop()
 	}
 	for r.announceAfter(i); r.running() > 0; r.announceAfter(i) {
@@ -166,7 +171,8 @@ func (r *runner) repeat(ctx context.Context, i int) *turn {
 func (r *runner) begin(ctx context.Context, n int, alone bool) *turn {
 	stage := r.plan[n]
 	t := &turn{index: n, show: &heldProgress{}}
-	t.Name, t.Progress, t.Covered, t.Last = stage.Name, t.show, r.covers(stage.CoveredBy), r.allBegun.Load
+	t.Name, t.StageName = stage.Name, stage.Name
+	t.Progress, t.Covered, t.Last = t.show, r.covers(stage.CoveredBy), r.allBegun.Load
 	t.Wide = func() bool { return t.waits > 0 || !alone && r.isWide.Load() }
 	t.UnderWay = sync.OnceFunc(func() {
 		t.underWay.Store(true)
@@ -211,7 +217,7 @@ func (r *runner) begin(ctx context.Context, n int, alone bool) *turn {
 func (r *runner) end(t *turn) {
 	t.cancel(nil)
 	r.states[t.index] = t.state()
-	r.admit(r.plan[t.index].Name)
+	r.admit(r.plan[t.index].Name, r.known.Snapshot())
 }
 
 // stop ends the stages that run. They count as not begun.

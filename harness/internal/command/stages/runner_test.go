@@ -10,10 +10,10 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/probe"
-	"github.com/idemstorm/idemstorm/harness/internal/probe/preflight"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
@@ -129,15 +129,15 @@ func TestOnlyAServiceThatStartsQuicklyGetsMoreTestbedsForItsWaits(t *testing.T) 
 	wide := &turn{Turn: probe.Turn{Wide: func() bool { return true }}}
 	for _, c := range []struct {
 		lifetime     string
-		seen         preflight.Serving
+		seen         calibration.Serving
 		more, shared int
 	}{
-		{"none", preflight.Serving{StartTook: time.Millisecond}, 0, 1},
-		{"none", preflight.Serving{StartTook: time.Millisecond, Calls: true}, 1, 2},
-		{"5s", preflight.Serving{StartTook: time.Millisecond}, mostMore, 2},
-		{"5s", preflight.Serving{StartTook: 2 * time.Second}, 0, 2},
-		{"5m", preflight.Serving{StartTook: 2 * time.Second}, 1, 2},
-		{"5m", preflight.Serving{StartTook: 5 * time.Second, Calls: true}, 0, 2},
+		{"none", calibration.Serving{StartTook: time.Millisecond}, 0, 1},
+		{"none", calibration.Serving{StartTook: time.Millisecond, Calls: true}, 1, 2},
+		{"5s", calibration.Serving{StartTook: time.Millisecond}, mostMore, 2},
+		{"5s", calibration.Serving{StartTook: 2 * time.Second}, 0, 2},
+		{"5m", calibration.Serving{StartTook: 2 * time.Second}, 1, 2},
+		{"5m", calibration.Serving{StartTook: 5 * time.Second, Calls: true}, 0, 2},
 	} {
 		parsed, err := target.Parse("idemstorm.yaml", []byte(file+"lock_lifetime: "+c.lifetime))
 		more, shared := moreAtOnce(parsed, c.seen), crashTestbeds(parsed, c.seen, wide)
@@ -226,15 +226,15 @@ func TestAServiceWaitsOnlyIfACrashPointTakesLongerThanItsStart(t *testing.T) {
 	const file = "version: 2\nrequest: {path: /pay}\nstart: {command: [serve]}\n"
 	for _, c := range []struct {
 		more string
-		seen preflight.Serving
+		seen calibration.Serving
 		want int
 	}{
-		{"effects_within: 3s", preflight.Serving{StartTook: time.Second}, 9},
-		{"effects_within: 3s", preflight.Serving{StartTook: 5 * time.Second}, 1},
-		{"effects_within: 3s", preflight.Serving{StartTook: 10 * time.Second}, 0},
-		{"effects_within: 3s", preflight.Serving{StartTook: time.Second, OtherStores: true}, 0},
-		{"effects_within: 3s\nreset: {command: [wipe]}", preflight.Serving{StartTook: time.Second}, 0},
-		{"", preflight.Serving{StartTook: time.Millisecond}, 0},
+		{"effects_within: 3s", calibration.Serving{StartTook: time.Second}, 9},
+		{"effects_within: 3s", calibration.Serving{StartTook: 5 * time.Second}, 1},
+		{"effects_within: 3s", calibration.Serving{StartTook: 10 * time.Second}, 0},
+		{"effects_within: 3s", calibration.Serving{StartTook: time.Second, OtherStores: true}, 0},
+		{"effects_within: 3s\nreset: {command: [wipe]}", calibration.Serving{StartTook: time.Second}, 0},
+		{"", calibration.Serving{StartTook: time.Millisecond}, 0},
 	} {
 		parsed, err := target.Parse("idemstorm.yaml", []byte(file+c.more))
 		if got := waitsPerStart(parsed, c.seen); err != nil || got != c.want {

@@ -96,14 +96,7 @@ func (r Rejudged) SaveReports() error {
 	saved := r.Saved()
 	for i, s := range r.Stages {
 		saved.Verdict.Stages[i].Kind = r.saved.Verdict.Stages[i].Kind // a result that is missing now may come back
-		switch dir := r.folderOf(s); {
-		case s.Orders != nil:
-			errs = append(errs, reports.SaveExplorationHTML(dir, *s.Orders))
-		case s.Crashes != nil:
-			errs = append(errs, reports.SaveCrashHTML(dir, *s.Crashes))
-		case s.Run != nil:
-			errs = append(errs, reports.SaveAll(dir, *s.Run))
-		}
+		errs = append(errs, probe.SaveReports(s, r.folderOf(s)))
 	}
 	return errors.Join(append(errs, saved.Save(r.dir), reports.NewCombined(r.Result).Save(r.dir))...)
 }

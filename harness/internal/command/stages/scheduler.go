@@ -3,6 +3,7 @@ package stages
 import (
 	"slices"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
 	"github.com/idemstorm/idemstorm/harness/internal/probe"
 )
@@ -141,9 +142,9 @@ func (s *scheduler) haveAllBegun() bool {
 }
 
 // admit lets the stages join that follow one which has ended.
-func (s *scheduler) admit(ended string) {
+func (s *scheduler) admit(ended string, known calibration.Calibration) {
 	for i := range s.plan {
-		if stage := &s.plan[i]; stage.Follows == ended && stage.Joins != nil && !stage.Skipped && stage.Joins() {
+		if stage := &s.plan[i]; stage.Follows == ended && stage.Joins != nil && !stage.Skipped && stage.Joins(known) {
 			stage.LeftOut = ""
 		}
 	}

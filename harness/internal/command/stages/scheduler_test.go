@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/probe"
 )
 
@@ -64,12 +65,12 @@ func TestWhichStagesBegin(t *testing.T) {
 func TestAStageThatIsLeftOutMayJoinAfterTheOneThatItFollows(t *testing.T) {
 	for _, joins := range []bool{false, true} {
 		s := planned("crash-points:running storm")
-		s.plan[1].LeftOut, s.plan[1].Follows, s.plan[1].Joins = "it lacks a time", "crash-points", func() bool { return joins }
+		s.plan[1].LeftOut, s.plan[1].Follows, s.plan[1].Joins = "it lacks a time", "crash-points", func(calibration.Calibration) bool { return joins }
 		if _, begins := s.next(0); begins || !s.haveAllBegun() {
 			t.Errorf("it does not wait, or other stages wait for it")
 		}
 		s.states[0] = passed
-		s.admit("crash-points")
+		s.admit("crash-points", calibration.Calibration{})
 		if n, begins := s.next(1); !begins || n != 1 || (s.plan[1].LeftOut == "") != joins {
 			t.Errorf("joins %v: stage %d, %v, left out because %q", joins, n, begins, s.plan[1].LeftOut)
 		}

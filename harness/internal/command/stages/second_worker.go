@@ -8,12 +8,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
-	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
-	"github.com/idemstorm/idemstorm/harness/internal/judge/invariant"
-	"github.com/idemstorm/idemstorm/harness/internal/probe/exploration"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
@@ -68,7 +66,7 @@ func (t *Test) reviewGuess(turn *turn) {
 	if d := t.doubted; d != nil && d.name == turn.Name && !fails {
 		turn.doubt(d.question)
 	}
-	if !fails || workers == "" || isAboutAnswersAlone(turn.Orders) {
+	if !fails || workers == "" || turn.IsAboutAnswersAlone() {
 		return
 	}
 	findings := combined.Result{Stages: []combined.Stage{turn.Stage}, Accept: t.o.Target.Accept}.Judge().Findings
@@ -81,7 +79,7 @@ func (t *Test) reviewGuess(turn *turn) {
 		text += ". See " + filepath.Join(filepath.Base(kept), "report.html")
 	}
 	d := &doubtedStage{turn.Name, verdict.Question{Kind: verdict.Unconfirmed, Text: text}, turn.Name}
-	if turn.Orders != nil && exploration.OverlapsJob(turn.Orders.Schedule) { // a job also runs twice after a crash
+	if turn.OverlapsJob() { // a job also runs twice after a crash
 		d.likely = "crash-points"
 	}
 	t.doubting.CompareAndSwap(nil, d)
@@ -95,18 +93,8 @@ func (t *Test) dropGuess() error {
 			t.doubting.Load().name, t.guessedWorkers()))
 	}
 	t.doubted = t.doubting.Swap(nil)
-	return t.plan()
-}
-
-// isAboutAnswersAlone reports whether a search has found only wrong answers, and these in a schedule of requests. Jobs
-// wait during such a schedule, so the number of workers cannot matter. r may be nil.
-func isAboutAnswersAlone(r *schedule.Result) bool {
-	if r == nil || r.Schedule == nil || exploration.HasJob(r.Schedule) || len(r.Afterwards) > 0 {
-		return false
-	}
-	isOther := func(q verdict.Question) bool { return q.Kind == verdict.LateWork || q.Kind == verdict.Unordered } // then they do not wait
-	costs := func(c schedule.OutcomeCount) bool {
-		return slices.ContainsFunc(c.Outcome.Violated, func(v schedule.Violation) bool { return !invariant.Minor(v.Invariant) })
-	}
-	return !slices.ContainsFunc(r.Outcomes, costs) && !slices.ContainsFunc(r.Doubts().All(), isOther)
+	waits := t.known.Snapshot().Waits // the target file was not read again
+	err := t.plan()
+	t.known.Add(calibration.Calibration{Waits: waits})
+	return err
 }

@@ -32,16 +32,16 @@ func TestNoFailureRestsOnAGuessedSecondWorker(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			var ran []int
 			overlap := probe.Probe{Kind: "overlap", Plan: func(test *probe.Test) ([]probe.Stage, error) {
-				return []probe.Stage{{Name: "overlap", Run: func(_ context.Context, turn *probe.Turn) error {
+				return []probe.Stage{{Name: "overlap", Run: func(_ context.Context, _ probe.Turn) (out probe.Outcome, _ error) {
 					processes := test.Target.Companions[0].Processes()
-					ran, turn.Outcome = append(ran, processes), &result.Outcome{Probe: "overlap", Coverage: result.Coverage{Tested: true}}
+					ran, out.Outcome = append(ran, processes), &result.Outcome{Probe: "overlap", Coverage: result.Coverage{Tested: true}}
 					if processes >= c.failsFrom {
-						turn.Outcome.Find(result.Violation{Invariant: "at-most-once", Sentence: "2 mails were sent."})
+						out.Outcome.Find(result.Violation{Invariant: "at-most-once", Sentence: "2 mails were sent."})
 					}
-					return nil
+					return out, nil
 				}}}, nil
 			}}
-			onlyCheck(t, func(_ context.Context, _ *probe.Test, turn *probe.Turn) { turn.Fits = true }, overlap)
+			onlyCheck(t, func(_ context.Context, _ *probe.Test, out *probe.Outcome) { out.Fits = true }, overlap)
 			described, err := target.Parse("idemstorm.yaml", []byte("version: 3\nstart: {command: [serve]}\nrequest: {path: /pay}\n"+
 				"companions: [{name: clock, command: [tick], "+c.fields+"}]\n"))
 			if err != nil {

@@ -5,6 +5,8 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
+	"github.com/idemstorm/idemstorm/harness/internal/probe"
 )
 
 func TestAWrongAnswerInARaceOfRequestsDoesNotRestOnTheWorkers(t *testing.T) {
@@ -18,7 +20,7 @@ func TestAWrongAnswerInARaceOfRequestsDoesNotRestOnTheWorkers(t *testing.T) {
 		found("someone-succeeds", nil): true, found("at-most-once", nil): false, unordered: false, nil: false,
 		found("someone-succeeds", map[string]string{"job": "mail"}): false,
 	} {
-		if isAboutAnswersAlone(r) != want {
+		if (probe.Outcome{Stage: combined.Stage{Orders: r}}).IsAboutAnswersAlone() != want {
 			t.Errorf("%+v: want %v", r, want)
 		}
 	}

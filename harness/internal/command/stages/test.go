@@ -14,11 +14,11 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/internal/probe"
-	"github.com/idemstorm/idemstorm/harness/internal/probe/exploration"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/preflight"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/run"
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/view"
@@ -26,7 +26,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/unnamed"
 	"github.com/idemstorm/idemstorm/reports"
-	"github.com/idemstorm/idemstorm/scenarios"
 )
 
 // Options say what to test. Target, File, Out and Seed are required.
@@ -84,14 +83,15 @@ type Test struct {
 	o         Options
 	route     *routeTurn // nil unless the test is a part of one of several routes
 	stages    []probe.Stage
-	shared    *probe.Test       // what the stages share
-	postgres  *testbed.Postgres // of the testbeds whose server no fault strikes
-	began     time.Time         // later by the time that the test has waited for the user, or for downloads
-	round     time.Time         // when the check last began
-	checked   atomic.Int64      // how long the check took; 0 while it runs
-	hasFailed atomic.Bool       // in this round; a new one might not find that again
-	waiting   chan int          // see runner
-	serving   atomic.Pointer[preflight.Serving]
+	shared    *probe.Test                        // what the stages share
+	postgres  *testbed.Postgres                  // of the testbeds whose server no fault strikes
+	began     time.Time                          // later by the time that the test has waited for the user, or for downloads
+	round     time.Time                          // when the check last began
+	checked   atomic.Int64                       // how long the check took; 0 while it runs
+	hasFailed atomic.Bool                        // in this round; a new one might not find that again
+	waiting   chan int                           // see runner
+	known     *calibration.Collector             // what the stages of this round have found out
+	checking  ending                             // ends with the first turn of the check
 	repairs   atomic.Pointer[[]preflight.Repair] // that the target file does not have yet
 	doubting  atomic.Pointer[doubtedStage]       // in this round
 	doubted   *doubtedStage                      // in an earlier one
@@ -127,24 +127,6 @@ func (t *Test) budget() time.Duration { return cmp.Or(t.o.Time, measuredBudget(t
 // checkTook is the time of the check, or its time so far.
 func (t *Test) checkTook() time.Duration {
 	return cmp.Or(time.Duration(t.checked.Load()), time.Since(t.round))
-}
-
-// noteServing lets the explorer begin beside the check, if the service mostly waits.
-func (t *Test) noteServing(s preflight.Serving) {
-	t.serving.Store(&s)
-	if waits := waitsPerStart(t.o.Target, s); waits > 0 && t.o.Parallel == 0 {
-		select {
-		case t.waiting <- waits:
-		default: // the check runs a second time
-		}
-	}
-}
-
-// openAhead has the pool open testbeds for a number of stages that send traffic.
-func (t *Test) openAhead(ctx context.Context, probes int) {
-	if settled, err := t.shared.Target.With(scenarios.Scenario{}.Subject, ""); err == nil && pool.Applies(t.o.Target) && !settled.Renewal().Way().Rewinds { // an error has ended the check
-		t.shared.Pool.OpenAhead(ctx, settled, probes)
-	}
 }
 
 // Run runs the stages, and saves the reports. Of the stages, only the check returns its error: it ends the test. The
@@ -212,10 +194,10 @@ func (t *Test) offTheClock(do func()) {
 // share gives the stages their pool, their time, and the way to the user.
 func (t *Test) share(deadline time.Time) {
 	s := t.shared
-	s.Pool, s.Deadline, s.SearchTime = pool.One(t.postgres), deadline, t.searchTime
-	s.Series, s.Serves, s.WantsAnswer, s.Show = exploration.NewSeries(s.Pool), t.noteServing, t.wantsAnswer, t.show
+	s.Pool, s.Deadline, s.SearchTime = pool.OfRecorded(t.postgres, t.route.recorded()), deadline, t.searchTime
+	s.WantsAnswer, s.Show = t.wantsAnswer, t.show
 	s.Repaired, s.EndOfFailed = t.noteRepairs, t.endOfFailed
-	s.Series.RanOut = func(why string) {
+	s.RanOut = func(why string) {
 		if repairs := preflight.Rewinding(s.Target, why); repairs != nil && s.Target.MayRewind() && !t.hasFailed.Load() {
 			t.noteRepairs(repairs)
 		}
@@ -231,7 +213,8 @@ func (t *Test) runStages(ctx context.Context) (result combined.Result, open []ve
 	t.round, t.waiting, t.source = time.Now(), make(chan int, 1), sourceOf(t.o)
 	t.checked.Store(0)
 	t.hasFailed.Store(false)
-	t.serving.Store(&preflight.Serving{})
+	t.checking = newEnding()
+	defer t.checking.end()
 	t.share(t.route.limit(t.began.Add(result.Budget)))
 
 	sofar := result // in the order in which the stages have ended
@@ -288,10 +271,10 @@ func (t *Test) newRunner() *runner {
 		all: t.o.All, apart: !pool.Applies(t.o.Target), likely: t.likelyStage(),
 	})
 	r.run, r.openAhead, r.pool, r.deadline, r.waiting = t.takeTurn, t.openAhead, t.shared.Pool, t.shared.Deadline, t.waiting
-	r.over = t.ending.Done()
+	r.over, r.known = t.ending.Done(), t.known
 	r.watch = func(turn *turn) {
 		if t.o.Progress != nil {
-			turn.show.showOn(t.o.Progress(turn.Name))
+			turn.show.showOn(t.o.Progress(turn.StageName))
 		}
 	}
 	return r

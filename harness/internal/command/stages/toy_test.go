@@ -30,18 +30,18 @@ const toyFile = "facts.json.gz"
 var toyProbe = probe.Probe{
 	Kind: "toy",
 	Plan: func(t *probe.Test) ([]probe.Stage, error) {
-		return []probe.Stage{{Name: "toy", Run: func(ctx context.Context, turn *probe.Turn) error {
-			s, err := t.Pool.Serve(ctx, t.Traffic(turn, 1))
+		return []probe.Stage{{Name: "toy", Run: func(ctx context.Context, turn probe.Turn) (out probe.Outcome, _ error) {
+			s, err := t.Pool.Serve(ctx, turn.Traffic(1))
 			if err != nil {
-				return err
+				return out, err
 			}
 			endpoint, _ := t.Target.Endpoint(contract.ServiceRoute)
 			key := t.Target.Key.NewKey()
 			first, errFirst := s.Client.Ask(ctx, s.URLs()[0], endpoint, target.Usual, s.Accounts.Users[0], key)
 			again, errAgain := s.Client.Ask(ctx, s.URLs()[0], endpoint, target.Usual, s.Accounts.Users[0], key)
 			facts := toyFacts{first.Status, again.Status}
-			turn.Outcome = facts.judge()
-			return errors.Join(errFirst, errAgain, journal.Save(filepath.Join(turn.Dir, toyFile), facts), s.End(ctx, pool.Quiet))
+			out.Outcome = facts.judge()
+			return out, errors.Join(errFirst, errAgain, journal.Save(filepath.Join(turn.Dir, toyFile), facts), s.End(ctx, pool.Quiet))
 		}}}, nil
 	},
 	Judge: func(s *combined.Stage, dir string, _ probe.Answers) error {
@@ -62,7 +62,7 @@ func (f toyFacts) judge() *result.Outcome {
 }
 
 func TestANewProbeRunsInATestAndIsJudgedAgainFromItsFacts(t *testing.T) {
-	onlyCheck(t, func(_ context.Context, _ *probe.Test, turn *probe.Turn) { turn.Fits = true }, toyProbe)
+	onlyCheck(t, func(_ context.Context, _ *probe.Test, out *probe.Outcome) { out.Fits = true }, toyProbe)
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusCreated) }))
 	defer server.Close()
 	running, err := target.Parse("idemstorm.yaml", []byte("version: 2\nrequest: {path: /pay}\nevidence: {command: [\"true\"]}\nurl: "+server.URL))

@@ -19,6 +19,7 @@ import (
 // turn is one run of a stage, with what the runner knows about it.
 type turn struct {
 	probe.Turn
+	probe.Outcome
 
 	index    int // in the plan
 	waits    int // see waitsPerStart
@@ -34,7 +35,7 @@ type turn struct {
 	endsTest bool
 
 	// The same, for the check.
-	premature bool          // it expects a finding at a crash point; see preflight.Serving
+	premature bool          // it expects a finding at a crash point; see calibration.Serving
 	startTook time.Duration // of a testbed
 	more      int           // see moreAtOnce
 	computes  bool          // the stages hardly wait, so that more of them at a time would only add starts
@@ -50,12 +51,16 @@ func (t *Test) takeTurn(ctx context.Context, stage probe.Stage, turn *turn) {
 
 	defer context.AfterFunc(t.ending, cancel)()
 	turn.show.Phase("running", 0)
-	turn.Dir, turn.Testbeds = filepath.Join(t.o.Out, stage.Name), crashTestbeds(t.o.Target, *t.serving.Load(), turn)
+	t.calibrate(turn)
+	turn.Dir, turn.Testbeds = filepath.Join(t.o.Out, stage.Name), crashTestbeds(t.o.Target, turn.Known.Serving, turn)
 	err := os.MkdirAll(turn.Dir, 0o755)
 	if err == nil {
-		err = stage.Run(linger.WithLimit(limited), &turn.Turn)
+		turn.Outcome, err = stage.Run(linger.WithLimit(limited), turn.Turn)
+		turn.Name = stage.Name
 	}
-	if s := *t.serving.Load(); stage.Demand == probe.Checks {
+	if stage.Demand == probe.Checks {
+		t.checking.end()
+		s := t.known.Snapshot().Serving
 		turn.premature, turn.startTook, turn.more = s.Premature, s.StartTook, moreAtOnce(t.o.Target, s)
 		turn.computes = t.shared.Short && !waitsWhenShort(t.o.Target, s)
 	}

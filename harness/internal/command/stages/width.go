@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/internal/probe/preflight"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/unnamed"
 )
@@ -30,7 +30,7 @@ func startsQuickly(took time.Duration) bool { return took > 0 && 3*took <= longT
 
 // moreAtOnce is how many more stages run as soon as a search is past its first orders. Most stages wait for claims to
 // expire, and a crash point may hold a call for long. As in startsQuickly, each testbed must cost a small part of that.
-func moreAtOnce(t target.Target, s preflight.Serving) int {
+func moreAtOnce(t target.Target, s calibration.Serving) int {
 	if !startsQuickly(s.StartTook) {
 		return 0
 	}
@@ -43,7 +43,7 @@ func moreAtOnce(t target.Target, s preflight.Serving) int {
 
 // waitsWhenShort reports whether a short test still waits much: for the outages of a consumer, for the jobs of a worker,
 // or for a handler that takes as long as a start.
-func waitsWhenShort(t target.Target, s preflight.Serving) bool {
+func waitsWhenShort(t target.Target, s calibration.Serving) bool {
 	return t.Consumes() || len(t.Companions) > 0 || waitsOfPoint*s.RequestTook > s.StartTook
 }
 
@@ -65,7 +65,7 @@ func width(t target.Target, asked int) int {
 
 // crashTestbeds is how many testbeds share the crash points. Each takes at least two of them, so it may cost the waits
 // of two. Without late work, the points may still wait for locks to expire, or for a call that is held.
-func crashTestbeds(t target.Target, s preflight.Serving, turn *turn) int {
+func crashTestbeds(t target.Target, s calibration.Serving, turn *turn) int {
 	switch {
 	case turn.waits == 0 && turn.Wide() && (t.StaleAfter() > 0 || s.Calls || s.RequestTook > s.StartTook):
 		return 2
@@ -77,7 +77,7 @@ func crashTestbeds(t target.Target, s preflight.Serving, turn *turn) int {
 
 // waitsPerStart is how many starts of a service fit into the time that one crash point waits for work. With one
 // or more, another testbed is cheaper than waiting. It is 0 if the testbeds would meet in a store.
-func waitsPerStart(t target.Target, s preflight.Serving) int {
+func waitsPerStart(t target.Target, s calibration.Serving) int {
 	if s.OtherStores || s.StartTook <= 0 || width(t, 0) == 1 {
 		return 0
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/observe"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
@@ -16,6 +17,7 @@ import (
 type Set struct {
 	facts    effect.Facts
 	timing   operation.Timing
+	delayed  observe.DelayedJobs
 	sent     []effect.Kind
 	logs     map[string]bool
 	accepted bool
@@ -24,7 +26,10 @@ type Set struct {
 
 // Set returns what the learner has found so far.
 func (l *Learner) Set() Set {
-	return Set{cloneFacts(l.observer.Facts()), l.ops.Timing(), slices.Clone(l.sent), maps.Clone(l.logs), l.accepted, l.silent}
+	return Set{
+		facts: cloneFacts(l.observer.Facts()), timing: l.ops.Timing(), delayed: l.observer.DelayedJobs(),
+		sent: slices.Clone(l.sent), logs: maps.Clone(l.logs), accepted: l.accepted, silent: l.silent,
+	}
 }
 
 // Started is when the testbed of the controls started.
@@ -48,6 +53,7 @@ func (l *Learner) Adopt(c Set, without ...effect.Kind) {
 	if !l.observer.Active() {
 		return
 	}
+	l.observer.ExpectDelayedJobs(c.delayed)
 	l.sent, l.logs, l.accepted = slices.Clone(c.sent), maps.Clone(c.logs), c.accepted
 	l.observer.Update(func(f *effect.Facts) {
 		own := *f

@@ -30,6 +30,10 @@ func (r *scheduleRun) time() int {
 	return slices.IndexFunc(r.scenario.Actors, Actor.isTime)
 }
 
+// KeepTallies names the keys that all requests add to and leave behind, as those of a rate limit. They lock nothing, so
+// no schedule lets them expire.
+func KeepTallies(s *Stage, keys []string) { s.tallies = keys }
+
 // noteExpiring lets the keys that a step has written expire in a later one. The caller holds mu.
 func (r *scheduleRun) noteExpiring(in schedule.Store, o step.Outcome) {
 	if r.time() < 0 {
@@ -43,7 +47,7 @@ func (r *scheduleRun) noteExpiring(in schedule.Store, o step.Outcome) {
 	}
 	for _, key := range keys {
 		isLease := r.stage.jobs.libraries.Load().Owns(key.Key) // a search of its own ends that of a job
-		if !isLease && !slices.Contains(r.stage.stores.Tallies, key.Key) {
+		if !isLease && !slices.Contains(r.stage.tallies, key.Key) {
 			r.mayExpire(expiryKey{key, in})
 		}
 	}

@@ -53,8 +53,9 @@ const (
 // Stage holds the statements of a system under exploration. Each proxy has one of its gates, which lets every statement pass while no schedule is
 // being played. Only one schedule is played at a time.
 type Stage struct {
-	opts   StageOptions
-	stores *store.Set
+	opts    StageOptions
+	stores  *store.Set
+	tallies []string // see KeepTallies
 
 	interpreter  atomic.Pointer[step.Interpreter] // nil while the actors use no store that needs one
 	interpreting sync.Once

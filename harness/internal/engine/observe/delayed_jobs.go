@@ -6,14 +6,26 @@ import (
 	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
-	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
 )
 
 // A job that is due after the test is not run early: it may rightly undo its operation, as when it removes an old key.
 // So nothing shows whether a second one does harm. This file counts such jobs, and asks about each surplus.
 
-// delayedJobs is the most that one execution has added to each queue.
-type delayedJobs struct{ habit.Value[map[string]int] }
+// DelayedJobs is the most that one execution has added to each queue. Nobody changes such a map.
+type DelayedJobs map[string]int
+
+// DelayedJobs returns what the controls have shown so far.
+func (o *Observer) DelayedJobs() DelayedJobs { return o.delayedJobs }
+
+// ExpectDelayedJobs adds what a further control has shown.
+func (o *Observer) ExpectDelayedJobs(more DelayedJobs) {
+	most := DelayedJobs{}
+	maps.Copy(most, o.delayedJobs)
+	for queue, n := range more {
+		most[queue] = max(most[queue], n)
+	}
+	o.delayedJobs = most
+}
 
 // CountDelayedJobs is called before a control, and its result after the work of that control.
 func (o *Observer) CountDelayedJobs(ctx context.Context, kind effect.Kind) (done func()) {
@@ -27,18 +39,14 @@ func (o *Observer) CountDelayedJobs(ctx context.Context, kind effect.Kind) (done
 			o.askAboutDelayed(more, "A repeated "+o.bed.Target.Words().Request)
 			return
 		}
-		usual := habit.Own[delayedJobs](o.bed.Target)
-		for queue, n := range usual.Load() {
-			more[queue] = max(more[queue], n)
-		}
-		usual.Store(more)
+		o.ExpectDelayedJobs(more)
 	}
 }
 
 // WatchDelayedJobs is called before a race or a fault, and its result with the operations that it has had.
 // That is nil if the service queues no such job.
 func (o *Observer) WatchDelayedJobs(ctx context.Context) (compare func(effect.Operations)) {
-	usual := habit.Own[delayedJobs](o.bed.Target).Load()
+	usual := o.delayedJobs
 	if len(usual) == 0 {
 		return nil
 	}

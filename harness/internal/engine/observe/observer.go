@@ -31,8 +31,9 @@ type Observer struct {
 	facts  effect.Facts
 	model  *effect.Model
 
-	net        bool // see KeepNetChanges
-	failedJobs int  // when the window was opened
+	net         bool // see KeepNetChanges
+	delayedJobs DelayedJobs
+	failedJobs  int // when the window was opened
 
 	mu       sync.Mutex        // guards the following
 	recorder *capture.Recorder // nil if nothing is captured

@@ -194,7 +194,7 @@ func (r *Runner) LookAgain(ctx context.Context, missing func(effect.Window) bool
 
 // AwaitEvidence waits until the evidence of the target file shows an execution, or should have. A log may be late.
 func (r *Runner) AwaitEvidence(ctx context.Context, missing func() bool) {
-	r.awaitFreely(ctx, tracker.End{Missing: missing, Within: max(service.ShownWithin, 2*r.bed.Target.Effects())})
+	r.awaitFreely(ctx, tracker.End{Missing: missing, Within: max(service.ShownWithin, 2*r.effects())})
 }
 
 // AwaitQueues waits only for the jobs and messages that the service has queued for itself.

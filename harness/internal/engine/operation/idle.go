@@ -56,7 +56,7 @@ func (r *Runner) Polls(ctx context.Context) (polls bool, _ error) {
 	polls = r.AwaitsEffects()
 	hasSent := rewinder.HasSent(r.bed)
 	for range parts {
-		if err := service.Pause(ctx, r.bed.Target.Effects()/parts); err != nil {
+		if err := service.Pause(ctx, r.effects()/parts); err != nil {
 			return false, err
 		}
 		polls = hasSent() && polls

@@ -107,7 +107,7 @@ const overtakesWithin = 2 * time.Second
 
 // LetJobsOvertake runs the queued jobs while a request is held. It says what stays unchecked; "" for nothing.
 func (r *Runner) LetJobsOvertake(ctx context.Context) (notChecked string) {
-	within := overtakesWithin + max(3*r.bed.Attached().Jobs.Longest(), r.bed.Target.Effects())
+	within := overtakesWithin + max(3*r.bed.Attached().Jobs.Longest(), r.effects())
 	waiting, cancel := context.WithTimeout(ctx, within)
 	defer cancel()
 	if r.bed.Backlog(waiting) == 0 {

@@ -7,7 +7,6 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
-	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/tracker"
 )
 
@@ -28,7 +27,7 @@ func (r *Runner) watchReference(ctx context.Context, sent Sent) {
 	}
 	if end.First > 0 {
 		same := len(r.Changes(ctx).Changes) == len(early.Changes)
-		habit.Of(r.bed.Target).NothingFollows.Store(err == nil && worked && same)
+		r.waits.NothingFollows = err == nil && worked && same
 	}
 }
 
@@ -68,7 +67,7 @@ func (r *Runner) MeasureLateWork(ctx context.Context, s Suspicion) (seen LateWor
 	expected := awaited && !late && (s.Promised || hasWorker || lacksWork)
 	watched := "a second"
 	if !r.Lags() && (s.Thorough && !t.Running() || expected && s.Promised) {
-		waits := expected && !habit.Of(t).NothingFollows.Load()
+		waits := expected && !r.waits.NothingFollows
 		late = r.findLateWork(ctx, s.Fresh, before, rests, waits) || late
 		if expected {
 			watched = latest.String()

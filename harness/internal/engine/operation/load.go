@@ -93,7 +93,7 @@ func (r *Runner) AwaitAbandoned(ctx context.Context, pace scenarios.Pace) {
 // AwaitEvidenceOfLoad waits for as long as the evidence lacks executions, and shows more and more of them.
 func (r *Runner) AwaitEvidenceOfLoad(ctx context.Context, look func() (shown int, complete bool)) {
 	const atMost = 30 * time.Second
-	until, patience := time.Now().Add(atMost), max(service.ShownWithin, r.bed.Target.Effects())
+	until, patience := time.Now().Add(atMost), max(service.ShownWithin, r.effects())
 	for before, changed := 0, time.Now(); ; {
 		shown, complete := look()
 		if shown != before {

@@ -31,19 +31,28 @@ var owned = []struct {
 	}},
 	{job: "put data back", names: []string{"rewinder", "checkpoint"}},
 	{job: "give a client its operations", names: []string{"service.NewClient"}},
+	{job: "read the choice between keys and rewinds", names: []string{"target.Target.Renewal"}, also: []string{"renew", "preflight/way.go"}},
 	{
 		job:   "ask whether operations rewind",
-		names: []string{"target.Target.Renewal", "renewal.Way.Rewinds", "effect.Declared.Rewound"},
+		names: []string{"renewal.Way.Rewinds", "effect.Declared.Rewound"},
 		also:  []string{"renew", "preflight/way.go", "probe"}, // they choose that, and plan the stages from it
 	},
 }
 
-func TestOnlyTheRunnerBeginsAndEndsOperations(t *testing.T) {
+func load(t *testing.T, folders ...string) []*packages.Package {
+	for i := range folders {
+		folders[i] = harness + folders[i] + "/..."
+	}
 	config := &packages.Config{Mode: packages.NeedName | packages.NeedSyntax | packages.NeedTypes | packages.NeedTypesInfo}
-	loaded, err := packages.Load(config, harness+"internal/engine/...", harness+"internal/probe/...", harness+"bench/...")
+	loaded, err := packages.Load(config, folders...)
 	if err != nil || packages.PrintErrors(loaded) > 0 {
 		t.Fatalf("load the packages: %v", err)
 	}
+	return loaded
+}
+
+func TestOnlyTheRunnerBeginsAndEndsOperations(t *testing.T) {
+	loaded := load(t, "internal/engine", "internal/probe", "bench")
 	seen, wrong := map[string]bool{}, map[string]string{}
 	for _, p := range loaded {
 		for _, u := range usesIn(p) {
@@ -68,6 +77,31 @@ func TestOnlyTheRunnerBeginsAndEndsOperations(t *testing.T) {
 				t.Errorf("nothing uses %s; if it has a new name, write that here", name)
 			}
 		}
+	}
+}
+
+func TestStagesShareOnlyCalibrationsAndOutcomes(t *testing.T) {
+	formats := []string{"combined.Stage.Orders", "combined.Stage.Crashes", "combined.Stage.Run", "combined.Stage.Varied"}
+	written := map[string]bool{}
+	for _, p := range load(t, "internal/engine", "internal/probe", "internal/command/stages") {
+		for _, u := range usesIn(p) {
+			switch isFormat := slices.Contains(formats, u.name); {
+			case isFormat && p.Name == "stages":
+				t.Errorf("%s reads the file format %s; ask probe.Outcome", u.file, u.name)
+			case isFormat:
+				written[u.name] = true
+			case p.Name != "stages" && (strings.HasPrefix(u.name, "habit.") || u.name == "target.Target.Habits"):
+				t.Errorf("%s uses %s; add a field to calibration.Calibration", u.file, u.name)
+			}
+		}
+		for _, object := range p.TypesInfo.Uses {
+			if f, is := object.(*types.Func); is && f.FullName() == "context.WithValue" && p.Name != "record" { // its HTTP server names a connection so
+				t.Errorf("%s puts a value into a context; pass it as an argument", p.Name)
+			}
+		}
+	}
+	if len(written) != len(formats) {
+		t.Errorf("probes write only %v; if a format has a new name, write that here", written)
 	}
 }
 

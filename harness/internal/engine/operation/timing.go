@@ -7,7 +7,6 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
-	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/tracker"
 )
 
@@ -21,11 +20,35 @@ const (
 
 // timing is what a runner has measured.
 type timing struct {
+	waits        Waits
 	measured     time.Duration // from an answer to the last change of its request
 	hiddenWorker bool          // nothing shows the end of a worker's work
 	stillSince   time.Time     // see WaitAhead; zero without it
 	late         atomic.Bool   // the evidence of an execution was not there at its answer
 }
+
+// Waits is what holds for all runners of a service, also for those that send their own controls.
+type Waits struct {
+	Effects        time.Duration // the value of effects_within that the target file lacks; 0 if it lacks none
+	NothingFollows bool          // an answer promises work, and the longest wait has shown none
+}
+
+// With joins two measurements.
+func (w Waits) With(other Waits) Waits {
+	return Waits{max(w.Effects, other.Effects), w.NothingFollows || other.NothingFollows}
+}
+
+// Complete returns a target as if its file stated the wait.
+func (w Waits) Complete(t target.Target) target.Target { return target.WithEffects(t, w.Effects) }
+
+// Waits returns those that were measured or expected so far.
+func (r *Runner) Waits() Waits { return r.waits }
+
+// Expect adds the waits that another runner has measured.
+func (r *Runner) Expect(w Waits) { r.waits = r.waits.With(w) }
+
+// effects is the stated or the measured value of effects_within.
+func (r *Runner) effects() time.Duration { return r.waits.Complete(r.bed.Target).Effects() }
 
 // Timing is what a runner has measured, for the runners of other testbeds of the service.
 type Timing struct {
@@ -52,7 +75,7 @@ func (r *Runner) NoteLate() { r.late.Store(true) }
 
 // lag is how long after its answer a request may still change something.
 func (r *Runner) lag() time.Duration {
-	lag := max(r.bed.Target.Effects(), r.measured)
+	lag := max(r.effects(), r.measured)
 	if r.bed.Attached().Jobs.Losing() != "" { // no store shows when such a job ends
 		return max(lag, 2*service.Promptly)
 	}
@@ -93,7 +116,7 @@ func (r *Runner) untilEnough(p Purpose, missing func() bool) tracker.End {
 	}
 	if p == Candidate {
 		end.AtLeast = moment
-		end.Within = max(service.Promptly, r.bed.Target.Effects())
+		end.Within = max(service.Promptly, r.effects())
 		if r.measured > 0 || len(r.bed.Companions) > 0 { // a worker that polls may have been early by chance
 			end.Within = max(end.Within, 2*tick, 3*r.measured)
 		}
@@ -108,10 +131,10 @@ func (r *Runner) callsLate() bool {
 }
 
 // WorkWithin is how long a job may take to follow its request. A search with jobs needs at least so long.
-func (r *Runner) WorkWithin() time.Duration { return max(tick, r.bed.Target.Effects()) }
+func (r *Runner) WorkWithin() time.Duration { return max(tick, r.effects()) }
 
 // AwaitsEffects reports whether the target file has effects_within, or will get that line.
-func (r *Runner) AwaitsEffects() bool { return r.bed.Target.Effects() > 0 }
+func (r *Runner) AwaitsEffects() bool { return r.effects() > 0 }
 
 // Lags reports whether only time tells that the work of a request has ended.
 func (r *Runner) Lags() bool { return r.lag() > 0 }
@@ -122,23 +145,17 @@ func (r *Runner) WorksLate() bool { return r.Lags() || r.holdsJobs() }
 // leastAwaited is long enough for a worker that looks for work every second.
 const leastAwaited = 1500 * time.Millisecond
 
-// awaitFromNowOn makes all probes of a service wait for work that has come so late, as effects_within does.
+// awaitFromNowOn makes later operations wait for work that has come so late, as effects_within does.
 func (r *Runner) awaitFromNowOn(late time.Duration) {
 	wait := max(leastAwaited, late+late/2+service.Promptly).Round(100 * time.Millisecond)
-	habit.Of(r.bed.Target).EffectsWithin.Store(wait)
-}
-
-// MeasuredEffects is the value of effects_within that a target file lacks; 0 if it lacks none.
-func MeasuredEffects(t target.Target) time.Duration {
-	if t.EffectsWithin != "" {
-		return 0
+	if r.bed.Target.EffectsWithin == "" {
+		r.Expect(Waits{Effects: wait})
 	}
-	return t.Effects()
 }
 
-// AcceptLateness makes the probes wait for executions that were seen so late, unless the target file states a time.
+// AcceptLateness makes later operations wait for executions that were seen so late, unless the target file states a time.
 func (r *Runner) AcceptLateness(seen service.Lateness) {
-	if late := time.Duration(seen); r.bed.Target.EffectsWithin == "" && late > service.Promptly {
+	if late := time.Duration(seen); late > service.Promptly {
 		r.awaitFromNowOn(late)
 	}
 }
@@ -146,10 +163,10 @@ func (r *Runner) AcceptLateness(seen service.Lateness) {
 // CheckLateness says which line the target file needs for executions that were seen so late; "" if it needs none.
 func (r *Runner) CheckLateness(seen service.Lateness) string {
 	t := r.bed.Target
-	if time.Duration(seen) <= max(service.Promptly, t.Effects()) {
+	if time.Duration(seen) <= max(service.Promptly, r.effects()) {
 		return ""
 	}
-	if MeasuredEffects(t) > 0 { // a worker that polls can be later
+	if t.EffectsWithin == "" && r.AwaitsEffects() { // a worker that polls can be later
 		r.AcceptLateness(seen)
 		return ""
 	}

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 	"github.com/idemstorm/idemstorm/scenarios"
@@ -60,8 +61,8 @@ func TestAProbeGetsATestbedThatWasOpenedAheadAndTheOthersAreClosed(t *testing.T)
 			t.Fatalf("only the processes %v got a request", asked())
 		}
 	}
-	p.Calibrate(Calibration{})
-	s, err := p.Serve(t.Context(), Traffic{Target: service, Dir: logs, Plan: 1})
+	known := calibration.Calibration{Check: &calibration.Check{}}
+	s, err := p.Serve(t.Context(), Traffic{Target: service, Dir: logs, Plan: 1, Known: known})
 	must(err)
 	must(s.End(t.Context(), Quiet))
 	must(p.Empty(t.Context()))

@@ -59,18 +59,9 @@ func (l *Lease) open(ctx context.Context, n Needs) (err error) {
 	l.bed = &bed{options: o, folder: folder, state: Working}
 	l.pool.opening.Add(1)
 	defer l.pool.opening.Add(-1)
-	l.bed.Testbed, err = testbed.Open(ctx, o)
+	l.bed.Testbed, err = testbed.OpenRecorded(ctx, o, l.pool.recorded)
 	l.Testbed = l.bed.Testbed
 	return err
-}
-
-// Calibration is that of the pool. It is nil before the check has ended, and for a testbed that is not shared: a probe
-// takes one of its own to be independent of the others.
-func (l *Lease) Calibration() *Calibration {
-	if l == nil || !l.Shared {
-		return nil
-	}
-	return l.pool.calibrated()
 }
 
 // End gives the testbed back, and saves its logs. Later calls do nothing.

@@ -1,4 +1,4 @@
-// Package pool lends testbeds to the probes of one test, so that the service starts and is calibrated only once. The
+// Package pool lends testbeds to the probes of one test, so that the service starts only once. The
 // probes use a testbed in turn, each with keys of its own. One that a probe has left in doubt is closed.
 package pool
 
@@ -13,6 +13,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/base/tempdir"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/userdata"
 )
 
 // Applies reports whether probes can share the testbeds of a target. They cannot if a scenario sets how the service
@@ -26,14 +27,14 @@ func Applies(t target.Target) bool {
 // Pool holds the testbeds that no probe is using. Its methods are safe for concurrent use.
 type Pool struct {
 	postgres *testbed.Postgres
-	opening  atomic.Int64 // testbeds
+	recorded *userdata.State // with which each testbed begins; nil for the data of its target file
+	opening  atomic.Int64    // testbeds
 
-	mu          sync.Mutex
-	limits      Limits
-	idle        []*bed // the one that has rested longest first
-	lent        int
-	ahead       []*ahead // see OpenAhead; they count as lent
-	calibration *Calibration
+	mu     sync.Mutex
+	limits Limits
+	idle   []*bed // the one that has rested longest first
+	lent   int
+	ahead  []*ahead // see OpenAhead; they count as lent
 }
 
 // Limits say how the testbeds are shared out.
@@ -49,6 +50,16 @@ func New(postgres *testbed.Postgres, l Limits) *Pool { return &Pool{postgres: po
 
 // One returns the pool of a single command.
 func One(postgres *testbed.Postgres) *Pool { return New(postgres, Limits{Most: 1}) }
+
+// OfRecorded is One for testbeds that begin with a recorded state, which may be nil.
+func OfRecorded(postgres *testbed.Postgres, recorded *userdata.State) *Pool {
+	p := One(postgres)
+	p.recorded = recorded
+	return p
+}
+
+// Another returns an empty pool for the same kind of testbeds.
+func (p *Pool) Another() *Pool { return OfRecorded(p.postgres, p.recorded) }
 
 // Postgres is the server that the testbeds share.
 func (p *Pool) Postgres() *testbed.Postgres { return p.postgres }

@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/controls"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/observe"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
@@ -18,55 +19,19 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/fault"
-	"github.com/idemstorm/idemstorm/scenarios"
 )
-
-// Calibration is what the single requests of the check have shown. It holds for each testbed of the service.
-type Calibration struct {
-	Controls controls.Set      // what single requests change, and what the idle service does
-	Meanings contract.Meanings // of the answers
-	Pace     scenarios.Pace
-	Doubled  []string       // see service.Client
-	Unused   []fault.Target // stores to which the service has sent nothing meanwhile
-}
-
-// Calibrate sets the calibration that Serve hands out.
-func (p *Pool) Calibrate(c Calibration) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.calibration = &c
-}
-
-// Calibrated reports whether Serve can share testbeds.
-func (p *Pool) Calibrated() bool { return p.calibrated() != nil }
-
-// Unused are the stores that the service has not used during the calibration; none before it.
-func (p *Pool) Unused() []fault.Target {
-	if p.Calibrated() {
-		return p.calibrated().Unused
-	}
-	return nil
-}
-
-// IsCalibrated reports whether a check has run on the pool.
-func (p *Pool) IsCalibrated() bool { return p.calibrated() != nil }
-
-func (p *Pool) calibrated() *Calibration {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return p.calibration
-}
 
 // Traffic describes a probe that sends requests as clients do.
 type Traffic struct {
 	Target target.Target // with its settings
 	Dir    string        // gets the logs
+	// Known must have a Check, unless Own is set.
+	Known calibration.Calibration
 	// Plan tells its keys from those of other probes. No testbed gets the same plan twice.
 	Plan uint64
 	// Without lists the kinds of controls that it would not send itself.
 	Without []effect.Kind
-	// Own asks for a new testbed that no other probe gets. That needs no calibration.
+	// Own asks for a new testbed that no other probe gets.
 	Own bool
 	// Options open that testbed, on which the probe sends its own controls. Without them it has one process, and the
 	// pool sends the controls.
@@ -109,13 +74,14 @@ func (p *Pool) Serve(ctx context.Context, t Traffic) (*Session, error) {
 	if t.Own {
 		return p.serveOwn(ctx, t)
 	}
-	c, needs := p.calibrated(), Needs{Options: TrafficOptions(t.Target), plan: t.Plan}
+	c, needs := t.Known.Check, Needs{Options: TrafficOptions(t.Target), plan: t.Plan}
 	for needs.Dir = t.Dir; ; needs.New = true {
 		s, err := p.borrowSession(ctx, needs)
 		if err != nil {
 			return nil, err
 		}
 		l := s.Lease
+		s.Operations.Expect(t.Known.Waits)
 		if !s.Operations.Exclusive() { // otherwise its traffic leaves nothing
 			l.bed.plans = append(l.bed.plans, t.Plan)
 		}
@@ -140,9 +106,12 @@ func (p *Pool) serveOwn(ctx context.Context, t Traffic) (*Session, error) {
 		return nil, err
 	}
 	if t.Options != nil {
-		return sessionOf(l, operation.New(l.Testbed)), nil
+		s := sessionOf(l, operation.New(l.Testbed))
+		s.Operations.Expect(t.Known.Waits)
+		return s, nil
 	}
 	s := sessionOf(l, operation.NewRewindable(l.Testbed))
+	s.Operations.Expect(t.Known.Waits)
 	client := s.Client
 	endpoint, _ := client.Target.Endpoint(contract.ServiceRoute)
 	if err := client.LearnAnswers(ctx, endpoint); err != nil {

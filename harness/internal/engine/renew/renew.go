@@ -48,12 +48,14 @@ func MayHelp(t target.Target, status int) bool {
 	return status != http.StatusUnauthorized || len(t.Setup) > 0
 }
 
-// Choose sets the way of a target, on a testbed that has had no request. It does nothing if the way is known.
-func Choose(ctx context.Context, bed *testbed.Testbed, o Options) error {
+// Choose sets the way of a target, before a runner has sent any request. It does nothing if the way is known.
+func Choose(ctx context.Context, ops *operation.Runner, o Options) error {
+	bed := ops.Testbed()
 	if !bed.Target.MayRewind() {
 		return nil
 	}
 	e := experiment{Options: o, bed: bed, ops: operation.NewRewindable(bed)}
+	defer func() { ops.Expect(e.ops.Waits()) }()
 	return bed.Target.Renewal().Choose(func() (renewal.Way, error) {
 		e.noCheckpoint = e.ops.Checkpoint(ctx) // that matters only if the test must rewind
 		defer e.ops.Observe(ctx, time.Now()).Close()

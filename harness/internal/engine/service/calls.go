@@ -5,8 +5,6 @@ import (
 	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
-	"github.com/idemstorm/idemstorm/harness/internal/target"
-	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 )
 
@@ -49,15 +47,9 @@ func UnjudgedCalls(bed *testbed.Testbed, comparesEffects bool) []string {
 	return bed.Ledger.Uncounted()
 }
 
-// AssumeOfCalls adds a line to Assumed, for all later testbeds.
-func AssumeOfCalls(t target.Target, line string) { habit.Of(t).AssumedOfCalls.Store(line) }
-
 // Assumed says what a verdict takes for granted about other services, drafted rows, and the addresses of stores.
 func Assumed(bed *testbed.Testbed) []string {
 	lines := bed.Ledger.Assumed()
-	if line := habit.Of(bed.Target).AssumedOfCalls.Load(); line != "" {
-		lines = append(lines, line)
-	}
 	if bed.Target.Reset.Drafted {
 		lines = append(lines, result.DraftedRows)
 	}

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/target"
-	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
 )
 
 // SampleEvery is the time between two looks at something that is awaited.
@@ -23,17 +22,6 @@ func Pause(ctx context.Context, d time.Duration) error {
 		return ctx.Err()
 	}
 }
-
-// NoteTakeover tells all probes of a service that a retry has taken over a key, so long after its first request.
-func NoteTakeover(t target.Target, after time.Duration) {
-	longest := &habit.Of(t).Takeover
-	for known := longest.Load(); known < int64(after) && !longest.CompareAndSwap(known, int64(after)); {
-		known = longest.Load()
-	}
-}
-
-// Takeover is the longest time that was noted; 0 if no claim was seen to expire.
-func Takeover(t target.Target) time.Duration { return time.Duration(habit.Of(t).Takeover.Load()) }
 
 // StatesRecovery reports whether a target file says how soon work is taken up again after a fault.
 func StatesRecovery(t target.Target) bool { return t.RecoversWithin != "" || t.HasLockLifetime() }

@@ -5,11 +5,11 @@ import (
 	"slices"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/invariant"
-	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
 )
 
 // ageing lets a claim expire at once, by setting its times back in the store. Like parking, that only ever acquits: at
@@ -61,9 +61,11 @@ func (x *Exploration) ageClaim(ctx context.Context, c explore.Case, play explore
 	}
 	if x.ages = !x.isOpen(play); x.ages {
 		x.hasAged = true
-		if habit.Of(x.bed.Target).ClaimsAge.Store(true); told.Status/100 == 4 {
-			service.NoteTakeover(x.bed.Target, age+time.Duration(told.DoneNS))
+		news := calibration.Calibration{ClaimsAge: true}
+		if told.Status/100 == 4 {
+			news.Takeover = age + time.Duration(told.DoneNS)
 		}
+		x.learn(news)
 	}
 	return play
 }
@@ -82,6 +84,3 @@ func (x *Exploration) doubtsAgeing(ctx context.Context, f invariant.ScheduleFact
 	x.waitsOnce, x.ages = isNews, x.ages && len(j.Violated) == 0
 	return isNews
 }
-
-// ClaimsAge reports whether the crash points of a service have ended a claim by setting its times back.
-func ClaimsAge(t habit.Holder) bool { return habit.Of(t).ClaimsAge.Load() }

@@ -6,12 +6,11 @@ import (
 	"slices"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
-	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
-	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
 )
 
 // answerRoute is the route whose answers are compared with controls. Requests that run together have none: their state
@@ -28,11 +27,11 @@ func (x *sender) learnAnswers(ctx context.Context) error {
 	if x.answerRoute() == "" {
 		return nil
 	}
-	if known := x.opts.known; known != nil {
-		x.contract.Meanings = known.meanings
+	if known := x.opts.explored; known != nil {
+		x.contract.Meanings = known.Meanings
 		return nil
 	}
-	if c := x.lease.Calibration(); c != nil {
+	if c := x.check(); c != nil {
 		x.contract.Meanings = c.Meanings
 		return nil
 	}
@@ -54,15 +53,14 @@ func (x *Exploration) staysUnclear(client *explore.Client, a explore.Attempt) bo
 	return false
 }
 
-// lastingRefusal names, among the habits of a target, an answer that a key has kept after its success. The test asks
+// lastingRefusal names an answer that a key has kept after its success. The test asks
 // what it means, so waiting for it to expire would decide nothing.
 func lastingRefusal(a explore.Attempt) string {
 	return fmt.Sprintf("%d %s", a.Status, a.Answer)
 }
 
 func (x *Exploration) outlastsSuccess(a explore.Attempt) bool {
-	_, seen := habit.Of(x.bed.Target).LastingRefusals.Load(lastingRefusal(a))
-	return seen
+	return slices.Contains(x.known.Snapshot().LastingRefusals, lastingRefusal(a))
 }
 
 // noteInProgress tells the crash points which refusals only mean that a key is in progress: they came while another
@@ -78,8 +76,8 @@ func (x *Exploration) noteInProgress(plays []explore.Play) {
 				return x.isSuccess(a) && a.Request == refusal.Request && a.SentNS < refusal.DoneNS && refusal.DoneNS < a.DoneNS
 			})
 		}
-		if seen := &habit.Of(x.bed.Target).InProgress; slices.ContainsFunc(plays, wasAtWork) && len(seen.Load()) < mostInProgress {
-			seen.Store(schedule.AddNew(slices.Clip(seen.Load()), string(refusal.Answer)))
+		if slices.ContainsFunc(plays, wasAtWork) && len(x.known.Snapshot().InProgress) < mostInProgress {
+			x.learn(calibration.Calibration{InProgress: []string{string(refusal.Answer)}})
 		}
 	}
 }
@@ -116,7 +114,7 @@ func (x *crashRun) awaitClaim(ctx context.Context, c explore.Case, plays []explo
 
 // assumedOfAnswers lists the guesses about answers and addresses that were used so far.
 func (x *Exploration) assumedOfAnswers() []string {
-	lines := append(service.Assumed(x.bed), x.judge.Assumed()...)
+	lines := slices.Concat(service.Assumed(x.bed), x.known.Snapshot().Assumed, x.judge.Assumed())
 	if x.hasAged {
 		lines = append(lines, assumedOfAgeing)
 	}

@@ -28,8 +28,8 @@ func (x *Exploration) findBackground(ctx context.Context) error {
 func (x *Exploration) findJobs(ctx context.Context, probe explore.Probe) error {
 	x.followQueues(ctx)
 	defer x.findSubscriptions(ctx)
-	if known := x.opts.known; known != nil && x.hasQueuesOf(known.stage) {
-		return x.ops.AdoptJobs(ctx, known.jobs)
+	if known := x.opts.explored; known != nil && x.hasQueuesOf(known.Stage) {
+		return x.ops.AdoptJobs(ctx, known.Jobs)
 	}
 	if (x.bed.Target.Idle || x.checked().Silent()) && !x.ops.DeclaresWork() {
 		return nil

@@ -13,6 +13,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
@@ -22,7 +23,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/judge/invariant"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
-	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
 )
 
 // Case says which requests meet under one key, and what else happens at the same time.
@@ -366,7 +366,7 @@ func (x *Exploration) askUntilFinal(ctx context.Context, c explore.Case, plays [
 		repeated := last.Status/100 == 5 && last.Status == sent[0].Status && bytes.Equal(last.Answer, sent[0].Answer)
 		unclear := x.staysUnclear(client, last)
 		if unclear && succeeded {
-			habit.Of(x.bed.Target).LastingRefusals.Note(lastingRefusal(last), true)
+			x.learn(calibration.Calibration{LastingRefusals: []string{lastingRefusal(last)}})
 		}
 		return repeated && x.contract.ReplaysErrorsWithoutMarker() || unclear
 	}

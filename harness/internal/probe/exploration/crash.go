@@ -10,13 +10,13 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/store/drivers"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
-	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/unnamed"
 	"github.com/idemstorm/idemstorm/harness/internal/wire"
 )
@@ -39,7 +39,6 @@ type CrashOptions struct {
 	claim     func(point string) bool // see explore.CrashPlan
 	slowFirst bool                    // the same
 	short     bool                    // see Shortened
-	reached   func()                  // the same
 	// choose replaces the faults, which then strike only the request. It may be nil.
 	choose func(*crashRun, []explore.Fault) []explore.Fault
 }
@@ -129,7 +128,7 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 	} else {
 		x.judge.Patience = x.contract.RecoveryAfterFault()
 	}
-	x.contract.Meanings.InProgress = habit.Of(x.bed.Target).InProgress.Load()
+	x.contract.Meanings.InProgress = x.known.Snapshot().InProgress
 	x.judge.Contract = x.contract
 	var first setupRequests
 	request := func(name string, n int) explore.Actor {
@@ -255,8 +254,8 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 	if len(x.stores) > 0 {
 		result.Notes = append(result.Notes, "the server is also connected to "+service.Listed(x.stores)+": nothing failed there")
 	}
-	if o.reached != nil && x.reachesAll() && (x.stuck.Load() || !x.leftOpen.Load()) {
-		o.reached()
+	if o.short && o.choose == nil && x.reachesAll() && (x.stuck.Load() || !x.leftOpen.Load()) {
+		x.learn(calibration.Calibration{StruckAll: true})
 	}
 	x.noteResult(result.Violating+len(result.Afterwards), result.Doubts(), err)
 	return result, err

@@ -9,10 +9,9 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/wire"
 )
 
-// Shortened leaves out the faults that are like others, and ages claims instead of waiting for them. reached is called
-// if faults at random times would add little: the points can strike all of the work, and leave no open key in doubt.
-func Shortened(o CrashOptions, reached func()) CrashOptions {
-	o.short, o.reached = true, reached
+// Shortened leaves out the faults that are like others, and ages claims instead of waiting for them.
+func Shortened(o CrashOptions) CrashOptions {
+	o.short = true
 	return o
 }
 

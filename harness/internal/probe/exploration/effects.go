@@ -48,13 +48,13 @@ type unsettledRequest struct {
 func (x *Exploration) runControls(ctx context.Context) error {
 	x.observer = x.ops.Observe(ctx, x.started)
 	x.controls = controls.New(x.ops)
-	if known := x.opts.known; known != nil {
-		x.controls.Adopt(known.controls)
-		x.facts.SharedCalls = known.sharedCalls
+	if known := x.opts.explored; known != nil {
+		x.controls.Adopt(known.Controls)
+		x.facts.SharedCalls = known.SharedCalls
 	} else if err := x.learnControls(ctx); err != nil {
 		return err
 	}
-	x.bed.Attached().Tallies = tallies(x.observer.Facts().Controls)
+	explore.KeepTallies(x.stage, tallies(x.observer.Facts().Controls))
 	if x.doubled != nil {
 		x.observer.Update(func(f *effect.Facts) { f.Doubled = x.doubled })
 	}
@@ -80,7 +80,8 @@ func (x *Exploration) learnControls(ctx context.Context) error {
 		x.controls.LearnFrom(ctx, c, x.prepareControl, same)
 	} else {
 		x.controls.Learn(ctx, x.prepareControl)
-		x.controls.Refer(c)
+		x.awaitCheck(ctx)
+		x.controls.Refer(x.checked())
 	}
 	if err := x.observer.CheckReached(); err != nil {
 		return err

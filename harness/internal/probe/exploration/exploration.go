@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
@@ -139,15 +140,16 @@ type Exploration struct {
 	stuck        atomic.Bool // a key had no final answer in time: the verdict is known, so the other keys get less time
 	waitedInVain atomic.Bool // see awaitClaim
 
-	calibration *calibration   // nil for requests that run together
-	left        bool           // see leave
-	further     *furtherSearch // nil unless BeginFurther has begun it
+	explored *calibration.Explored // nil for requests that run together
+	left     bool                  // see leave
+	further  *furtherSearch        // nil unless BeginFurther has begun it
 
 	announced *announcements // see webhooks
 }
 
 func newExploration(o ExploreOptions) *Exploration {
 	s := &system{opts: o.WithDefaults(), started: time.Now()}
+	s.known.Add(o.known)
 	return &Exploration{
 		system: s, sender: sender{system: s, alike: true}, supervisor: supervisor{system: s},
 		recorder: recorder{system: s, testbed: testbeds.Add(1)},
@@ -236,6 +238,7 @@ func (x *Exploration) start(ctx context.Context) error {
 	}
 	x.bed, x.ready = x.lease.Testbed, time.Now()
 	x.ops = operation.NewRewindable(x.bed)
+	x.ops.Expect(o.known.Waits)
 	x.ops.Contract, x.ops.Killed, x.ops.Revive = x.contract, x.forget, x.restartExited
 	x.ops.Plain = func() operation.Operation { return x.plain(x.retryClient(), nil) }
 	x.endpoint, _ = x.bed.Target.Endpoint(o.Endpoint)
@@ -259,7 +262,7 @@ func (x *Exploration) chooseWay(ctx context.Context) error {
 		x.ops.Adopt(x.checked().Timing())
 		return nil
 	}
-	if err := renew.Choose(ctx, x.bed, renew.Options{}); !errors.Is(err, renew.ErrRefused) { // warm explains that
+	if err := renew.Choose(ctx, x.ops, renew.Options{}); !errors.Is(err, renew.ErrRefused) { // warm explains that
 		return err
 	}
 	return nil

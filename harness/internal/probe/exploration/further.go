@@ -84,10 +84,11 @@ func BeginFurther(ctx context.Context, x *Exploration, o explore.Options) {
 // oneProcessOptions are those of the search of Further. Hooks are loaded at the start, so it borrows no testbed for them.
 func (x *Exploration) oneProcessOptions() ExploreOptions {
 	o := x.opts
-	o.known, o.memory, o.Quiet = x.calibration, true, lockedWithin
+	o.known, o.explored = x.known.Snapshot(), x.explored
+	o.memory, o.Quiet = true, lockedWithin
 	o.OneProcess, o.Requests = true, 2 // two are enough to take each other's connection
 	if x.lease.Shared && takesHooks(x.bed.Replicas[0]) {
-		o.series, o.pool, o.Postgres = nil, nil, o.series.pool.Postgres()
+		o.series, o.pool, o.Postgres = nil, o.pool.Another(), o.pool.Postgres()
 	}
 	return o
 }

@@ -47,8 +47,8 @@ func (s subscription) isActive() bool { return s.broker.Consumes(s.process, s.qu
 
 // followQueues waits for the work that the first requests have queued, and lets the stage tell its deliveries.
 func (x *Exploration) followQueues(ctx context.Context) {
-	if x.opts.known != nil {
-		x.stage.AdoptTimer(x.opts.known.stage)
+	if x.opts.explored != nil {
+		x.stage.AdoptTimer(x.opts.explored.Stage)
 	}
 	x.ops.AwaitQueues(ctx)
 	if len(store.Having[store.Broker](x.bed.Attached())) > 0 || x.bed.FeedsItself() {

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/journal"
@@ -50,14 +51,16 @@ type ExploreOptions struct {
 	// FactsDir takes the file with the facts of every schedule, from which they can be judged again; "" saves none.
 	FactsDir string
 
-	rivals  *Rivals // see WithRivals
-	journal *journal.Writer
-	ranOut  func(string) // see Series
-	pool    *pool.Pool   // lends the testbed; nil is a pool of one
-	series  *Series      // shares the testbed and its calibration; nil keeps them for this exploration alone
-	known   *calibration // of an earlier exploration of the service; may be nil
-	unused  bool         // a borrowed testbed must be new
-	memory  bool         // lines that use variables of all requests are steps; see hooks
+	rivals   *Rivals // see WithRivals
+	journal  *journal.Writer
+	ranOut   func(string)                  // see Series
+	pool     *pool.Pool                    // lends the testbed; nil is a pool of one
+	series   *Series                       // shares the testbed and its calibration; nil keeps them for this exploration alone
+	known    calibration.Calibration       // see Series
+	learn    func(calibration.Calibration) // the same; may be nil
+	explored *calibration.Explored         // by an earlier exploration of the service; may be nil
+	unused   bool                          // a borrowed testbed must be new
+	memory   bool                          // lines that use variables of all requests are steps; see hooks
 }
 
 const (

@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
-	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/invariant"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
@@ -39,8 +39,9 @@ func (x *crashRun) noteClaim(plays []explore.Play) {
 	sent := plays[0].Sent
 	if last := len(sent) - 1; last > 2 && !x.aged && x.claimLasts == 0 && x.succeeded(plays[0]) {
 		if took := time.Duration(sent[last].DoneNS - sent[1].SentNS); took >= x.slowClaim() {
-			if x.claimLasts = took; sent[last-1].Status/100 == 4 {
-				service.NoteTakeover(x.bed.Target, time.Duration(sent[last].DoneNS-sent[0].SentNS))
+			x.claimLasts = took
+			if sent[last-1].Status/100 == 4 {
+				x.learn(calibration.Calibration{Takeover: time.Duration(sent[last].DoneNS - sent[0].SentNS)})
 			}
 		}
 	}

@@ -4,41 +4,38 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync/atomic"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/controls"
-	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
-	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
-	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
-	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 )
 
-// Series is the explorations of duplicates in one test: the search, the search in one process, and the crash points.
-// They borrow their testbeds, and the first one calibrates for the others.
+// Series is what a stage of a test gives to its explorations. Those of duplicates borrow their testbeds, and the first
+// one calibrates for the others.
 type Series struct {
-	// RanOut is told, in a sentence, that the service takes no more operations. It may be nil.
+	Pool  *pool.Pool
+	Known calibration.Calibration
+	// AfterCheck waits for the end of a check that still runs, and returns the calibration then.
+	AfterCheck func(context.Context) calibration.Calibration
+	// Learn takes what the explorations find out for later stages.
+	Learn func(calibration.Calibration)
+	// RanOut is told, in a sentence, that the service takes no more operations.
 	RanOut func(why string)
-
-	pool  *pool.Pool
-	known atomic.Pointer[calibration]
 }
-
-// NewSeries returns a series that borrows from a pool.
-func NewSeries(p *pool.Pool) *Series { return &Series{pool: p} }
 
 // Join returns the options for an exploration of the series, which OpenTemporaryExploration opens.
 func (s *Series) Join(o ExploreOptions) ExploreOptions {
-	o.series, o.pool, o.ranOut = s, s.pool, s.RanOut
+	o = s.Apart(o)
+	o.series, o.explored = s, s.Known.Explored
 	return o
 }
 
 // Apart is Join for an exploration that needs a testbed of its own.
 func (s *Series) Apart(o ExploreOptions) ExploreOptions {
-	o.pool, o.ranOut = s.pool, s.RanOut
+	o.pool, o.known, o.learn, o.ranOut = s.Pool, s.Known, s.Learn, s.RanOut
 	return o
 }
 
@@ -47,30 +44,45 @@ func (s *Series) TestbedOptions(o ExploreOptions) (testbed.Options, error) {
 	return newExploration(s.Join(o)).testbedOptions()
 }
 
-// calibration is what an exploration finds out before its first schedule. It takes the controls of the check,
-// except where its own differ: all their keys have the same amounts, and jobs work one at a time.
-type calibration struct {
-	stage       *explore.Stage // knows the jobs
-	jobs        operation.Jobs
-	inTurn      bool // see sender
-	meanings    contract.Meanings
-	controls    controls.Set
-	sharedCalls []evidence.Call
+// learn keeps something for the rest of the exploration, and for later stages.
+func (x *system) learn(news calibration.Calibration) {
+	x.known.Add(news)
+	if x.opts.learn != nil {
+		x.opts.learn(news)
+	}
+}
+
+// awaitCheck completes the calibration of an exploration that has begun beside the check.
+func (x *system) awaitCheck(ctx context.Context) {
+	if s := x.opts.series; s != nil && x.check() == nil {
+		x.known.Add(s.AfterCheck(ctx))
+		x.ops.Expect(x.known.Snapshot().Waits)
+	}
 }
 
 func (x *Exploration) keepCalibration() {
-	x.calibration = &calibration{
-		stage: x.stage, jobs: x.ops.Jobs(), inTurn: x.inTurn,
-		meanings: x.contract.Meanings, controls: x.controls.Set(), sharedCalls: x.facts.SharedCalls,
+	x.explored = &calibration.Explored{
+		Stage: x.stage, Jobs: x.ops.Jobs(), InTurn: x.inTurn,
+		Meanings: x.contract.Meanings, Controls: x.controls.Set(), SharedCalls: x.facts.SharedCalls,
 	}
-	if s := x.opts.series; s != nil && !x.opts.memory && x.opts.Requests > 1 { // fewer processes show fewer instances of a job
-		s.known.CompareAndSwap(nil, x.calibration)
+	news := calibration.Calibration{Waits: x.ops.Waits()}
+	if x.opts.series != nil && !x.opts.memory && x.opts.Requests > 1 { // fewer processes show fewer instances of a job
+		news.Explored = x.explored
 	}
+	x.learn(news)
 }
 
-// checked are the controls of the check, if one has calibrated the pool of the exploration.
+// check is nil before the check has ended, and on a testbed of its own, which makes a stage independent of the others.
+func (x *system) check() *calibration.Check {
+	if x.opts.series == nil {
+		return nil
+	}
+	return x.known.Snapshot().Check
+}
+
+// checked are the controls of the check; none without one.
 func (x *system) checked() controls.Set {
-	if c := x.lease.Calibration(); c != nil {
+	if c := x.check(); c != nil {
 		return c.Controls
 	}
 	return controls.Set{}
@@ -88,12 +100,9 @@ func (x *sender) hasAmounts() bool {
 // errUsed says that an exploration could not begin on a testbed that another probe has used.
 var errUsed = errors.New("the testbed was used before")
 
-// openInSeries is OpenExploration with what the series knows so far. It tries a new testbed if a used one does not do.
+// openInSeries is OpenExploration, which tries a new testbed if a used one does not do.
 func openInSeries(ctx context.Context, o ExploreOptions) (*Exploration, error) {
-	if o.series != nil && o.known == nil {
-		o.known = o.series.known.Load()
-	}
-	o.unused = o.known != nil && o.known.inTurn
+	o.unused = o.explored != nil && o.explored.InTurn
 	x, err := OpenExploration(ctx, o)
 	if errors.Is(err, errUsed) {
 		o.unused = true

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
@@ -18,6 +19,7 @@ import (
 // system is a testbed whose steps a stage decides on.
 type system struct {
 	opts     ExploreOptions
+	known    calibration.Collector // that of the options, and what this exploration has found out
 	bed      *testbed.Testbed
 	ops      *operation.Runner // nil until the testbed is open
 	lease    *pool.Lease       // of the testbed; nil until it is open

@@ -25,7 +25,7 @@ func (x *Exploration) warm(ctx context.Context) error {
 	if late { // the evidence is checked when no two jobs can race, and each request leaves them more to do
 		rounds, check = max(1, warmUps/len(x.clients)), x.checkAnswered
 	}
-	if x.opts.known != nil && x.lease.Used || x.ops.Exclusive() {
+	if x.opts.explored != nil && x.lease.Used || x.ops.Exclusive() {
 		rounds = 1
 	}
 	for _, client := range x.clients {
@@ -48,7 +48,7 @@ func (x *Exploration) warm(ctx context.Context) error {
 	if err := errors.Join(service.Pause(ctx, rest), x.findBackground(ctx)); err != nil {
 		return err
 	}
-	if worked := x.opts.known == nil && x.ops.ReachesJobs(); late && !(worked && x.judge.NoExecutions) { // else nothing is left to check
+	if worked := x.opts.explored == nil && x.ops.ReachesJobs(); late && !(worked && x.judge.NoExecutions) { // else nothing is left to check
 		c, err := x.newCase(ctx)
 		if err != nil {
 			return err

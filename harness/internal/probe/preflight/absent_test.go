@@ -1,10 +1,11 @@
 package preflight
 
 import (
+	"errors"
 	"testing"
 
 	"github.com/idemstorm/idemstorm/harness/internal/target"
-	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 )
 
 func TestOnlyTheCompanionWithoutItsProgramIsLeftOut(t *testing.T) {
@@ -15,12 +16,10 @@ companions:
   - {name: webhooks, command: [deliver], found: true}
 request: {path: /pay}
 `
-	of, err := target.Parse("idemstorm.yaml", []byte(text))
-	if err != nil || WithoutAbsent(of) != nil {
-		t.Fatalf("%v, or a repair without a reason", err)
+	if WithoutAbsent(errors.New("the port is taken")) != nil {
+		t.Fatal("a repair without a reason")
 	}
-	habit.Of(of).Absent.Store("web")
-	edited, _ := WithoutAbsent(of)[0].edit("idemstorm.yaml", text)
+	edited, _ := WithoutAbsent(errors.Join(testbed.AbsentError{Companion: "web"}))[0].edit("idemstorm.yaml", text)
 	if now, err := target.Parse("idemstorm.yaml", []byte(edited)); err != nil || len(now.Companions) != 1 || now.Companions[0].Name != "webhooks" {
 		t.Errorf("%v:\n%s", err, edited)
 	}

@@ -3,8 +3,10 @@ package preflight
 import (
 	"context"
 	"errors"
+	"slices"
 
-	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/fault"
@@ -19,11 +21,33 @@ func (c *targetCheck) beginFresh() (end func()) {
 	return c.meter.Begin()
 }
 
-func (c *targetCheck) calibration() pool.Calibration {
-	return pool.Calibration{
+// learn passes something on to later probes, with the waits that were measured so far.
+func (c *targetCheck) learn(news calibration.Calibration) {
+	if c.learned != nil {
+		news.Waits = c.ops.Waits()
+		c.learned(news)
+	}
+}
+
+func (c *targetCheck) noteServing(context.Context) error {
+	bed := c.Bed
+	c.learn(calibration.Calibration{Serving: calibration.Serving{
+		StartTook:   bed.OpenTook(),
+		RequestTook: c.meter.Pace(bed).Request,
+		OtherStores: len(service.StoresInUse(bed)) > 0,
+		Premature:   bed.Premature(),
+		Calls:       slices.ContainsFunc(bed.CallPaths, func(p testbed.CallPath) bool { return p.Proxy.Calls() > 0 }),
+		Stepless:    len(bed.Attached().Unordered()) > 0 || !c.ops.HasSteps(),
+		Polls:       c.polls,
+	}})
+	return nil
+}
+
+func (c *targetCheck) noteCalibration() {
+	c.learn(calibration.Calibration{Check: &calibration.Check{
 		Controls: c.controls, Meanings: c.Contract.Meanings, Pace: c.meter.Pace(c.Bed), Doubled: c.Doubled,
 		Unused: unused(c.sent, bytesSent(c.Bed)),
-	}
+	}})
 }
 
 // bytesSent counts what the processes have sent to the stores, by the word with which a fault names them.

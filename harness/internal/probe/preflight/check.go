@@ -18,6 +18,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/throttle"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/controls"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
@@ -55,12 +56,11 @@ const (
 type Listener struct {
 	Say     func(CheckNote) // everything that works or fails
 	Propose func(Proposal)
-	// Serves is called once a request and its repetition were answered as the target file says. It may be nil.
-	Serves func(Serving)
+	// Learn takes what later probes need. It gets Serving as soon as a request and its repetition were answered as the
+	// target file says. It may be nil.
+	Learn func(calibration.Calibration)
 	// Ask takes a note that is a question, in place of Say. It may be nil.
 	Ask func(CheckNoteKind, verdict.Question)
-	// RefusesRetries takes the status with which the service refuses a completed key, if that is asked about. It may be nil.
-	RefusesRetries func(status int)
 	// Controlled is called when the controls are done. The check ends there if it returns false. It may be nil.
 	Controlled func(Controls) (goOn bool)
 	// Idle is called if no control has changed anything, and the check ends there. If it is nil, the check goes on.
@@ -69,23 +69,12 @@ type Listener struct {
 	Repaired func([]Repair)
 }
 
-// Serving is what the first requests show of a service.
-type Serving struct {
-	StartTook   time.Duration // with its stores, and the migrations that each stage runs again
-	RequestTook time.Duration // under a new key
-	OtherStores bool          // it is connected to a store that the target file does not name
-	Premature   bool          // it has acknowledged or published before a commit
-	Calls       bool          // it has called another service
-	Stepless    bool          // it uses a store inside itself, or none
-	Polls       bool          // it has used its stores all the time while effects_within passed
-}
-
 // CheckTarget starts the target or connects to it, sends a few requests, and reads the evidence. dir takes logs. An
 // error means that the target could not be started or reached, or that the target file does not fit it.
 //
-// shared are the options of a testbed that later probes can use; nil if they have their own. If the target file fits,
-// the pool then gets the calibration for them.
-func CheckTarget(ctx context.Context, p *pool.Pool, shared *testbed.Options, t target.Target, dir string, l Listener) (err error) {
+// shared are the options of a testbed that later probes can use; nil if they have their own. waits are those that
+// an earlier check has measured.
+func CheckTarget(ctx context.Context, p *pool.Pool, shared *testbed.Options, t target.Target, waits operation.Waits, dir string, l Listener) (err error) {
 	started := time.Now()
 	if t, err = t.With(scenarios.Scenario{}.Subject, ""); err != nil {
 		return err
@@ -96,7 +85,7 @@ func CheckTarget(ctx context.Context, p *pool.Pool, shared *testbed.Options, t t
 	}
 	migrations := migrationSearch{p, t, dir, l.Repaired}
 	lease, err := p.Borrow(ctx, needs)
-	if repairs := WithoutAbsent(t); err != nil && repairs != nil && l.Repaired != nil {
+	if repairs := WithoutAbsent(err); repairs != nil && l.Repaired != nil {
 		l.Repaired(repairs)
 		return err
 	} else if err != nil {
@@ -104,11 +93,14 @@ func CheckTarget(ctx context.Context, p *pool.Pool, shared *testbed.Options, t t
 	}
 	c := newCheck(operation.New(lease.Testbed), operation.WarmUp)
 	c.say, c.proposal, c.asks, c.controlled, c.idle = l.Say, l.Propose, l.Ask, l.Controlled, l.Idle
-	if c.refusesRetries = l.RefusesRetries; l.Repaired != nil {
+	c.learned = l.Learn
+	c.ops.Expect(waits)
+	defer c.learn(calibration.Calibration{}) // for the last waits
+	if l.Repaired != nil {
 		c.trials = &trials{pool: p, file: t.File(), dir: filepath.Join(dir, "repairs"), keptValues: needs.Params, downloads: t.Start.Downloads}
 	}
 	c.Target, c.Contract, c.OnFresh, c.started, c.calibrates = t, t.StatedContract(), c.beginFresh, started, lease.Shared
-	if err = c.run(ctx, l); err == nil && !c.failed && c.calibrates {
+	if err = c.run(ctx); err == nil && !c.failed && c.calibrates {
 		if err = c.finishCalibration(ctx); c.noteRefusedSetup(err) || c.noteLimit(err) {
 			err = nil
 		}
@@ -117,7 +109,7 @@ func CheckTarget(ctx context.Context, p *pool.Pool, shared *testbed.Options, t t
 	state := pool.Spoilt
 	if err = lease.Moved(service.WithLastWords(ctx, c.Bed, err)); err == nil && !c.failed && c.calibrates {
 		state = pool.Working
-		p.Calibrate(c.calibration())
+		c.noteCalibration()
 	}
 	if err == nil && !c.failed && c.tryUnreadable(ctx) {
 		state = pool.Spoilt
@@ -163,21 +155,9 @@ func ownTestbed(t target.Target, dir string) pool.Needs {
 }
 
 // run goes through the steps, until one fails.
-func (c *targetCheck) run(ctx context.Context, l Listener) error {
-	bed := c.Bed
+func (c *targetCheck) run(ctx context.Context) error {
 	c.endpoint, _ = c.Target.Endpoint(contract.ServiceRoute)
-	serves := func(context.Context) error {
-		if l.Serves != nil {
-			calls := slices.ContainsFunc(bed.CallPaths, func(p testbed.CallPath) bool { return p.Proxy.Calls() > 0 })
-			l.Serves(Serving{
-				StartTook: bed.OpenTook(), RequestTook: c.meter.Pace(bed).Request, OtherStores: len(service.StoresInUse(bed)) > 0,
-				Premature: bed.Premature(), Calls: calls, Polls: c.polls,
-				Stepless: len(bed.Attached().Unordered()) > 0 || !c.ops.HasSteps(),
-			})
-		}
-		return nil
-	}
-	for _, step := range []func(context.Context) error{c.checkAddress, c.readAlways, c.readEvidence, c.chooseWay, c.sendFirst, c.sendAgain, serves, c.showEffects, c.sendForEachUser, c.sendOther, c.sendWithoutKey, c.predict} {
+	for _, step := range []func(context.Context) error{c.checkAddress, c.readAlways, c.readEvidence, c.chooseWay, c.sendFirst, c.sendAgain, c.noteServing, c.showEffects, c.sendForEachUser, c.sendOther, c.sendWithoutKey, c.predict} {
 		var limit throttle.Error
 		if err := step(ctx); c.noteRefusedSetup(err) || c.noteLimit(err) {
 			return nil
@@ -196,23 +176,23 @@ func (c *targetCheck) run(ctx context.Context, l Listener) error {
 // targetCheck is the state of CheckTarget.
 type targetCheck struct {
 	*service.Client
-	ops            *operation.Runner
-	live           evidence.Set
-	endpoint       *target.Endpoint
-	say            func(CheckNote)
-	proposal       func(Proposal)
-	asks           func(CheckNoteKind, verdict.Question) // may be nil
-	controlled     func(Controls) bool                   // may be nil
-	idle           func()                                // may be nil
-	refusesRetries func(status int)                      // may be nil
-	started        time.Time
-	failed         bool
-	key            string   // of the first request
-	refused        *refusal // nil if the first requests have got through
-	inVain         []string // statements of the first requests that have found no row
-	whyRefused     string   // is said after the search for repairs
-	trials         *trials  // nil if no repair can be written
-	repairs        []Repair // with which the test must begin again
+	ops        *operation.Runner
+	live       evidence.Set
+	endpoint   *target.Endpoint
+	say        func(CheckNote)
+	proposal   func(Proposal)
+	asks       func(CheckNoteKind, verdict.Question) // may be nil
+	controlled func(Controls) bool                   // may be nil
+	idle       func()                                // may be nil
+	learned    func(calibration.Calibration)         // may be nil
+	started    time.Time
+	failed     bool
+	key        string   // of the first request
+	refused    *refusal // nil if the first requests have got through
+	inVain     []string // statements of the first requests that have found no row
+	whyRefused string   // is said after the search for repairs
+	trials     *trials  // nil if no repair can be written
+	repairs    []Repair // with which the test must begin again
 
 	meter       service.PaceMeter
 	fresh       atomic.Int64           // requests under new keys
@@ -513,9 +493,8 @@ func (c *targetCheck) askAboutRefusedRetry(a service.Answer) {
 			Value: fmt.Sprintf("{replay: {does: refuses, status: [%d]}}", a.Status),
 		}},
 	}
-	if c.ask(CheckNote{Conflicts, q.String()}, q); c.refusesRetries != nil {
-		c.refusesRetries(a.Status)
-	}
+	c.ask(CheckNote{Conflicts, q.String()}, q)
+	c.learn(calibration.Calibration{RefusesReplay: a.Status})
 }
 
 // sendForEachUser sends one request for each user but the first.

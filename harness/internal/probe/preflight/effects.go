@@ -55,7 +55,7 @@ func (c *targetCheck) showEffects(ctx context.Context) error {
 	if does := o.Model().OneRequest(); len(does) > 0 {
 		c.addSuccess("effects: one %s %s", c.Target.Words().Request, strings.Join(does, ", "))
 	}
-	if wait := operation.MeasuredEffects(c.Target); wait > 0 {
+	if wait := c.ops.Waits().Effects; wait > 0 {
 		c.addSuccess("effects_within: work follows the %s. idemstorm test waits for it, and writes the line effects_within: %v",
 			c.Target.Words().Answer, wait)
 	}

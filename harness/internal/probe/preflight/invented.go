@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/controls"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/observe"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
@@ -69,7 +70,7 @@ func (c *targetCheck) tryUnreadable(ctx context.Context) (reads bool) {
 	if doubt == (stopSign{}) {
 		assumed := fmt.Sprintf("the service reads the answer to %s, and does all its work with the {} that the test invents",
 			strings.Join(c.invented.calls, " and "))
-		service.AssumeOfCalls(c.Target, assumed)
+		c.learn(calibration.Calibration{Assumed: []string{assumed}})
 		c.say(CheckNote{Unjudged, "calls: it is assumed that " + assumed + ". " + c.Bed.Ledger.NeutralHint()})
 		return true
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/throttle"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/renew"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
@@ -28,7 +29,7 @@ func (c *targetCheck) chooseWay(ctx context.Context) error {
 	if c.trials != nil && c.Target.MayRewind() {
 		c.offerRepairs(ctx, &o)
 	}
-	switch err := renew.Choose(ctx, c.Bed, o); {
+	switch err := renew.Choose(ctx, c.ops, o); {
 	case errors.Is(err, renew.ErrRefused) && refused != nil:
 		return c.noteRefusal(ctx, refused)
 	case errors.Is(err, renew.ErrEnded):
@@ -41,6 +42,7 @@ func (c *targetCheck) chooseWay(ctx context.Context) error {
 
 		c.addSuccess("rewind: each attempt begins with the same data, because %s", c.Target.Renewal().Way().Why)
 	}
+	c.learn(calibration.Calibration{Way: new(c.Target.Renewal().Way())})
 	return nil
 }
 

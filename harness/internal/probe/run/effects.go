@@ -28,9 +28,8 @@ const fileEffects = "effects.json.gz"
 func (r *run) runControls(ctx context.Context) error {
 	r.openObserver(ctx)
 	r.controls.Learn(ctx, controls.WithClient(r.client), controls.Further(r.ops, r.Target, r.judgesKeyless())...)
-	if c := r.lease.Calibration(); c != nil {
-		r.controls.Refer(c.Controls)
-	} else if r.lender.Pool.IsCalibrated() { // a stage with a testbed of its own must not ask what the check has settled
+	r.Target = r.ops.Waits().Complete(r.Target) // for the testbed of a serial control
+	if r.lender.Known.Check != nil {            // a stage with a testbed of its own must not ask what the check has settled
 		r.controls.Experiment(ctx, r.client)
 	}
 	return r.readControls(ctx)

@@ -179,7 +179,7 @@ func (r *run) saveEvidence(running context.Context) (err error) {
 		return err
 	}
 	set.Calls, set.Opening, set.Counters, set.Before, set.After = calls, r.live.Opening, r.live.Counters, r.live.Before, r.live.After
-	set.Assumed = service.Assumed(r.bed)
+	set.Assumed = r.assumed()
 	set.LeftOpen, set.LockedOut = r.live.LeftOpen, r.live.LockedOut
 	set.Repeated, set.Refused, set.Keyless = r.live.Repeated, r.live.Refused, r.live.Keyless
 	for _, name := range named {

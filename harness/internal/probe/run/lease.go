@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/history"
@@ -21,8 +22,9 @@ import (
 
 // Lender says where a run gets its testbed.
 type Lender struct {
-	Pool *pool.Pool
-	// Shares lets it use one that others use too. The pool must be calibrated, and no other run of it may have the same
+	Pool  *pool.Pool
+	Known calibration.Calibration
+	// Shares lets it use one that others use too. Known must have a Check, and no other run of the pool may have the same
 	// seed. Rows and work of earlier probes may cause a violation or a doubt, so the caller must confirm those.
 	Shares bool
 	// Last reports whether no other probe needs a testbed any more. Only Shares needs it.
@@ -56,10 +58,19 @@ func (o Options) traffic() pool.Traffic {
 		Target: o.Target, Program: o.Program, Dir: o.Dir, Faults: o.Scenario.Faults, Follow: o.Scenario.NeedsHold(), Lazy: true,
 		Population: target.UserSpec{Users: cmp.Or(fixture.Users, 20), Positions: fixture.Positions, Cash: cmp.Or(fixture.Cash, "1000000.00"), Seed: o.Seed},
 	}}
+	t.Known = o.lender.Known
 	if !o.judgesKeyless() {
 		t.Without = []effect.Kind{effect.Keyless}
 	}
 	return t
+}
+
+// assumed lists what the verdict takes for granted.
+func (r *run) assumed() []string {
+	if r.lender == nil {
+		return service.Assumed(r.bed)
+	}
+	return append(service.Assumed(r.bed), r.lender.Known.Assumed...)
 }
 
 // takeCalibration saves the calibration as if the run had made it, so that its files can be judged alone.
@@ -67,7 +78,7 @@ func (r *run) takeCalibration(ctx context.Context) (err error) {
 	if r.deadlocks, err = r.newDeadlocks(ctx); err != nil {
 		return err
 	}
-	pace := r.lease.Calibration().Pace
+	pace := r.lender.Known.Check.Pace
 	if !slices.ContainsFunc(r.Scenario.Faults, fault.Spec.Sweeps) {
 		pace.Effects = 0
 	}

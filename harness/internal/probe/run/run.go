@@ -394,6 +394,7 @@ func (r *run) storm(ctx context.Context) (failed error) {
 		writer.Note(history.Note{AtNS: int64(time.Since(zero)), Kind: kind, Text: text})
 	}
 	system := r.bed.FaultSystem()
+	system.Target = r.ops.Waits().Complete(system.Target)
 	system.Note = func(n history.Note) {
 		n.AtNS = int64(time.Since(zero))
 		writer.Note(n)

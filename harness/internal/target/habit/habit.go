@@ -1,4 +1,5 @@
-// Package habit keeps what a test learns of a service, for all its testbeds.
+// Package habit keeps what one start of a service shows, so that its next testbed starts faster. Probes do not use it:
+// what they find out is a calibration.Calibration.
 package habit
 
 import (
@@ -6,26 +7,17 @@ import (
 	"reflect"
 	"sync"
 	"sync/atomic"
-	"time"
 )
 
 // Habits are safe for concurrent use.
 type Habits struct {
-	UsesSQL        atomic.Bool          // a consumer was seen to connect to such a database
-	Port           atomic.Int64         // on which the servers listen in place of the given one; see launch.Spec.Found
-	EffectsWithin  Value[time.Duration] // how long its late work is awaited
-	Takeover       atomic.Int64         // the nanoseconds after which a retry has taken over a key
-	ClaimsAge      atomic.Bool          // a retry has taken over a key whose times the test had set back
-	NothingFollows atomic.Bool          // its answer promises work, and the longest wait has shown none
-	NoOldWork      atomic.Bool          // a start on the copied data has changed nothing
-	OwnLogin       Value[url.URL]       // with which it logs in to a database on this machine that data has not copied
-	Absent         Value[string]        // a companion that was found in the project, and whose program is not on this machine
-	InProgress     Value[[]string]      // see contract.Meanings
-	AssumedOfCalls Value[string]        // what the check assumes of invented answers
+	UsesSQL   atomic.Bool    // a consumer was seen to connect to such a database
+	Port      atomic.Int64   // on which the servers listen in place of the given one; see launch.Spec.Found
+	NoOldWork atomic.Bool    // a start on the copied data has changed nothing
+	OwnLogin  Value[url.URL] // with which it logs in to a database on this machine that data has not copied
 
-	LastingRefusals Flags // the answers that a key has kept after its success
-	Listens         Flags // by the name of a companion
-	Stays           Flags // by the name of a companion; false for one that ends by itself
+	Listens Flags // by the name of a companion
+	Stays   Flags // by the name of a companion; false for one that ends by itself
 }
 
 // Holder is a target. Its method is released, so it keeps its type.

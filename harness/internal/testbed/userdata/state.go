@@ -27,16 +27,3 @@ func (s *State) Add(ctx context.Context, d store.Driver, address, dialled, binDi
 	s.Sources, s.Size = append(s.Sources, Source{Name: d.Title, Driver: d, Dialled: dialled, copied: &Copy{Data: data}}), s.Size+data.Size
 	return nil
 }
-
-type stateKey struct{}
-
-// WithState returns a context whose testbeds begin with a state, in place of the field data.
-func WithState(ctx context.Context, s *State) context.Context {
-	return context.WithValue(ctx, stateKey{}, s)
-}
-
-// StateOf is that of a context; nil for none.
-func StateOf(ctx context.Context) *State {
-	s, _ := ctx.Value(stateKey{}).(*State)
-	return s
-}

@@ -1,0 +1,119 @@
+// Package calibration holds what the stages of a test have found out about a service.
+//
+// A stage begins with one Calibration, which does not change while it runs. What the stage finds out goes into the
+// calibration of later stages.
+package calibration
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/internal/engine/controls"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
+	"github.com/idemstorm/idemstorm/harness/internal/target/renewal"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/fault"
+	"github.com/idemstorm/idemstorm/scenarios"
+)
+
+// Calibration holds for each testbed of a service. Nobody may change what it points to. The zero value knows nothing.
+type Calibration struct {
+	// The check finds these.
+	Serving       Serving
+	Way           *renewal.Way    // nil before the first requests
+	Waits         operation.Waits // a later stage may lengthen them
+	RefusesReplay int             // the status for a completed key, if the target file does not state it; 0 for none
+	Work          *Work           // nil before the controls
+	Check         *Check          // nil before its end, and if the stages cannot share testbeds
+	Assumed       []string        // of invented answers
+
+	// The searches for orders find these.
+	Explored        *Explored // nil before the first schedule
+	InProgress      []string  // see contract.Meanings
+	LastingRefusals []string  // answers that a key has kept after its success
+
+	// The crash points find these.
+	Takeover  time.Duration // from a request until a retry took over its key; 0 if no claim has expired
+	ClaimsAge bool          // a retry has taken over a key whose times the test had set back
+	StruckAll bool          // they have reached all of the work, and left no open key in doubt
+}
+
+// Serving is what the first requests show of a service.
+type Serving struct {
+	StartTook   time.Duration // with its stores, and the migrations that each stage runs again
+	RequestTook time.Duration // under a new key
+	OtherStores bool          // it is connected to a store that the target file does not name
+	Premature   bool          // it has acknowledged or published before a commit
+	Calls       bool          // it has called another service
+	Stepless    bool          // it uses a store inside itself, or none
+	Polls       bool          // it has used its stores all the time while effects_within passed
+}
+
+// Work is what the controls of the check have changed, and how each change was judged.
+type Work struct {
+	Facts  effect.Facts
+	Ledger verdict.Ledger
+}
+
+// Check lets a stage use a testbed without controls of its own.
+type Check struct {
+	Controls controls.Set      // what single requests change, and what the idle service does
+	Meanings contract.Meanings // of the answers
+	Pace     scenarios.Pace
+	Doubled  []string       // see service.Client
+	Unused   []fault.Target // stores to which the service has sent nothing meanwhile
+}
+
+// Explored is what an exploration finds out before its first schedule. Its controls differ from those of the check: all
+// their keys have the same amounts, and jobs work one at a time.
+type Explored struct {
+	Stage       *explore.Stage // knows the jobs
+	Jobs        operation.Jobs
+	InTurn      bool // each key needs other numbers, because the service accepts the same only once
+	Meanings    contract.Meanings
+	Controls    controls.Set
+	SharedCalls []evidence.Call
+}
+
+// With returns the calibration with what a stage has found out. A repeated check replaces the first one.
+func (c Calibration) With(news Calibration) Calibration {
+	return Calibration{
+		Serving:       cmp.Or(news.Serving, c.Serving),
+		Way:           cmp.Or(news.Way, c.Way),
+		Waits:         c.Waits.With(news.Waits),
+		RefusesReplay: cmp.Or(news.RefusesReplay, c.RefusesReplay),
+		Work:          cmp.Or(news.Work, c.Work),
+		Check:         cmp.Or(news.Check, c.Check),
+		Assumed:       union(c.Assumed, news.Assumed),
+
+		Explored:        cmp.Or(c.Explored, news.Explored),
+		InProgress:      union(c.InProgress, news.InProgress),
+		LastingRefusals: union(c.LastingRefusals, news.LastingRefusals),
+
+		Takeover:  max(c.Takeover, news.Takeover),
+		ClaimsAge: c.ClaimsAge || news.ClaimsAge,
+		StruckAll: c.StruckAll || news.StruckAll,
+	}
+}
+
+func union(known, news []string) []string { return schedule.AddNew(slices.Clip(known), news...) }
+
+// Complete returns a target as if its file had the lines that the check has measured or recommends. So accepting them
+// needs no new test.
+func (c Calibration) Complete(t target.Target) target.Target {
+	if c.RefusesReplay != 0 {
+		t.Contract.Replay.Does = string(contract.Refuses)
+		t.Contract.Replay.Status = []int{c.RefusesReplay}
+	}
+	return c.Waits.Complete(t)
+}
+
+// Renewal says how the operations are made.
+func (c Calibration) Renewal() renewal.Way { return *cmp.Or(c.Way, &renewal.Way{}) }

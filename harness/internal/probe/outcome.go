@@ -1,0 +1,75 @@
+package probe
+
+import (
+	"slices"
+
+	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/invariant"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/exploration"
+	"github.com/idemstorm/idemstorm/reports"
+)
+
+// Outcome is what each probe returns. Only probes and reports read the file formats in it.
+type Outcome struct {
+	combined.Stage
+
+	// These tell the runner what to confirm.
+	Reused      bool // it rests on the controls of the check, or on a testbed that others had used
+	AfterFaults bool // the faults of other stages had hit that testbed
+	Outside     bool // the service uses a store that all testbeds would share
+}
+
+// leftOut is the outcome of a stage that does not apply to the service.
+func leftOut(why string) Outcome { return Outcome{Stage: combined.Stage{NotRun: why, LeftOut: true}} }
+
+// IsOfLoad reports whether the stage has sent a scenario. The others confirm their findings themselves.
+func (o Outcome) IsOfLoad() bool { return o.Run != nil }
+
+// DropLoad takes back all that a scenario has shown.
+func (o *Outcome) DropLoad() { o.Run = nil }
+
+// IsSure reports whether a violation stands, whatever other stages have done before or beside it. Nothing excuses a
+// second execution of a key, or a row of an always query.
+func (o Outcome) IsSure() bool {
+	return o.Run == nil || slices.ContainsFunc(o.Run.Verdict.Findings, func(f verdict.Finding) bool {
+		return f.Status == verdict.Violated && (f.Invariant == "always" || f.Invariant == "at-most-once" && (!o.Reused || namesKey(f)))
+	})
+}
+
+func namesKey(f verdict.Finding) bool {
+	return slices.ContainsFunc(f.Violations, func(v verdict.Violation) bool { return v.Key != "" })
+}
+
+// OverlapsJob reports whether two instances of a job meet in the schedule of a finding.
+func (o Outcome) OverlapsJob() bool {
+	return o.Orders != nil && exploration.OverlapsJob(o.Orders.Schedule)
+}
+
+// IsAboutAnswersAlone reports whether a search has found only wrong answers, and these in a schedule of requests. Jobs
+// wait during such a schedule, so the number of workers cannot matter.
+func (o Outcome) IsAboutAnswersAlone() bool {
+	r := o.Orders
+	if r == nil || r.Schedule == nil || exploration.HasJob(r.Schedule) || len(r.Afterwards) > 0 {
+		return false
+	}
+	isOther := func(q verdict.Question) bool { return q.Kind == verdict.LateWork || q.Kind == verdict.Unordered } // then they do not wait
+	costs := func(c schedule.OutcomeCount) bool {
+		return slices.ContainsFunc(c.Outcome.Violated, func(v schedule.Violation) bool { return !invariant.Minor(v.Invariant) })
+	}
+	return !slices.ContainsFunc(r.Outcomes, costs) && !slices.ContainsFunc(r.Doubts().All(), isOther)
+}
+
+// SaveReports writes the reports in the folder of a stage again.
+func SaveReports(s combined.Stage, dir string) error {
+	switch {
+	case s.Orders != nil:
+		return reports.SaveExplorationHTML(dir, *s.Orders)
+	case s.Crashes != nil:
+		return reports.SaveCrashHTML(dir, *s.Crashes)
+	case s.Run != nil:
+		return reports.SaveAll(dir, *s.Run)
+	}
+	return nil
+}

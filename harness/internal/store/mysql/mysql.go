@@ -29,6 +29,7 @@ var Driver = store.Driver{
 	Server: func(string) install.Server { return install.MySQL },
 	Start:  start, NamesDatabase: true, Data: exporter,
 	Steps: schedule.MySQL, Faults: store.Errors("MySQL answers with the error", mysqlwire.Injectable()), Alike: []string{"1290", "1317"},
+	CanRaise: func(code string, at schedule.Step) bool { return mayRaise(code, at.SQL, at.Writes) },
 }
 
 // Store is one database.

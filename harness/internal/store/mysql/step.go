@@ -50,13 +50,28 @@ func (s *Store) Describe(native *mysqlwire.Step) *step.Step {
 		Analysis: func(ctx context.Context, out *step.Step) { s.analyse(ctx, native, out) },
 	}
 	if native.SQL != "" {
-		out.Raises = func(sqlstate string) string { return cmp.Or(codes[sqlstate], sqlstate) }
+		out.Raises = func(sqlstate string) string {
+			code := cmp.Or(codes[sqlstate], sqlstate)
+			if _, reads, _ := read(native); !mayRaise(code, native.SQL, !reads) {
+				return ""
+			}
+			return code
+		}
 	}
 	return out
 }
 
 // codes are the errors of MySQL that mean the same as an SQLSTATE of PostgreSQL.
 var codes = map[string]string{"25006": "1290", "40001": "1213", "40P01": "1213", "55P03": "1205", "57014": "1317"}
+
+// mayRaise reports whether the server can answer a statement with an error. One that begins or undoes a transaction
+// waits for no lock, and a read-only server refuses only writes.
+func mayRaise(code, sql string, writes bool) bool {
+	if form := formOf(sql); durable.AbortForm.MatchString(form) || durable.BeginForm.MatchString(form) && !strings.Contains(form, ";") {
+		return false
+	}
+	return writes || code != "1290"
+}
 
 // analyse lets two statements commute only if both are plain reads: a view, a trigger, a foreign key or a function may
 // lead to any table, and MySQL's usual level, REPEATABLE READ, shows a transaction all tables as they were at its first

@@ -7,6 +7,7 @@ package mysqlwire
 
 import (
 	"context"
+	"regexp"
 
 	"github.com/idemstorm/idemstorm/harness/internal/wire"
 )
@@ -63,3 +64,11 @@ var errorTexts = map[string]struct {
 
 // Injectable lists the codes that Fail can answer.
 func Injectable() []string { return []string{"1205", "1213", "1290", "1317"} }
+
+var commitOrRollback = regexp.MustCompile(`(?is)^(\s|/\*.*?\*/)*(commit|rollback)(\s+work)?(\s|;|/\*.*?\*/)*$`)
+
+// endsTransaction reports whether the server rolls the whole transaction back with an error. Otherwise it only undoes
+// the statement.
+func endsTransaction(code, sql string) bool {
+	return code == "1213" || commitOrRollback.MatchString(sql)
+}

@@ -263,7 +263,7 @@ func (s *session) decide(e *exchange, raw []byte) (sent, over bool) {
 		packet := errorPacket(action.Code)
 		outcome.End = wire.Injected
 		outcome.Code, outcome.SQLState = readError(packet[headerLen:])
-		if action.Code == "1213" && s.inTx { // a deadlock ends the transaction
+		if s.inTx && endsTransaction(action.Code, e.step.SQL) {
 			e.replacement = packet
 			s.current.Store(e)
 			_, _ = s.conn.Up.Write(append([]byte{9, 0, 0, 0, comQuery}, "ROLLBACK"...))

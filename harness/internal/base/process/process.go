@@ -32,12 +32,14 @@ type Process struct {
 	done chan struct{} // closed when the child was reaped, and its process group is gone
 	err  error         // of Wait; read after done
 	sent atomic.Bool   // this program has told the child to end
+
+	lostServer atomic.Bool // see EndWithServer
 }
 
 // ExitStatus is how a child ended.
 type ExitStatus struct {
 	ByItself bool   // this program did not tell it to end
-	Code     int    // exit code; -1 after a signal
+	Code     int    // exit code; -1 after a signal, and if only a watcher knows it
 	Signal   string // such as "killed"; "" without one
 }
 
@@ -49,7 +51,7 @@ func (p *Process) ExitStatus() (e ExitStatus, ended bool) {
 		return ExitStatus{}, false
 	}
 	e = ExitStatus{ByItself: !p.sent.Load(), Code: p.cmd.ProcessState.ExitCode()}
-	if status, ok := p.cmd.ProcessState.Sys().(syscall.WaitStatus); ok && status.Signaled() {
+	if status, ok := p.cmd.ProcessState.Sys().(syscall.WaitStatus); ok && status.Signaled() && !p.lostServer.Load() {
 		e.Signal = status.Signal().String()
 	}
 	return e, true

@@ -22,6 +22,9 @@ func (c Crash) ExitStatus() string {
 	if c.Signal != "" {
 		return "signal: " + c.Signal
 	}
+	if c.Code < 0 {
+		return "below a watcher that lived on"
+	}
 	return fmt.Sprintf("exit code %d", c.Code)
 }
 

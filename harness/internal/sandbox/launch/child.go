@@ -11,6 +11,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/base/linger"
 	"github.com/idemstorm/idemstorm/harness/internal/base/loopback"
 	"github.com/idemstorm/idemstorm/harness/internal/base/process"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/seal"
 )
 
 // site is the network in which a child runs, each time that it is started.
@@ -105,6 +106,9 @@ func (c *Child) startProcess(ctx context.Context) error {
 	if err = c.awaitReady(ctx, proc, program.Log); err != nil {
 		_ = proc.Kill() // the first error says more
 		return fmt.Errorf("%s.command: %w", c.spec.Field, err)
+	}
+	if c.spec.Role == seal.Server {
+		process.EndWithServer(proc, c.serves)
 	}
 	return nil
 }

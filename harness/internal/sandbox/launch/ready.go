@@ -58,12 +58,26 @@ func (c *Child) await(ctx context.Context, r Readiness, proc *process.Process, l
 func (c *Child) answers(ctx context.Context) bool {
 	switch c.spec.Ready {
 	case ReadyByPort:
-		conn, err := seal.DialContext(ctx, "tcp", c.address())
-		return err == nil && conn.Close() == nil
+		return c.listens(ctx)
 	case ReadyByAnswer:
 		return Answers(ctx, c.URL())
 	}
 	return statusOf(ctx, seal.Client, c.URL()+c.spec.Ready)/100 == 2
+}
+
+func (c *Child) listens(ctx context.Context) bool {
+	conn, err := seal.DialContext(ctx, "tcp", c.address())
+	return err == nil && conn.Close() == nil
+}
+
+// serves reports whether a server that was ready still has its port, or a consumer its queue. It sends no request.
+func (c *Child) serves() bool {
+	if c.spec.Readiness != nil && c.spec.Readiness() != nil {
+		return c.spec.Readiness().Ready()
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), portWithin)
+	defer cancel()
+	return c.listens(ctx) || ctx.Err() != nil
 }
 
 // Answers reports whether a server handles requests. It need not have a page at its base URL.

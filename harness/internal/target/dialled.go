@@ -96,7 +96,9 @@ func (t *Target) completeDialled() error {
 	}
 	if t.dials(KindMail) {
 		t.Mail = t.Mail.Dialled()
-		t.Mail.MayBe = cmp.Or(t.Mail.MayBe, mailbox.Lost)
+		if t.Version < 4 || t.Mail.Service() != mailbox.Nameless { // otherwise the test asks when a mail is lost
+			t.Mail.MayBe = cmp.Or(t.Mail.MayBe, mailbox.Lost)
+		}
 	}
 	return nil
 }

@@ -36,7 +36,7 @@ func (t Target) validateMail() error {
 		return errors.New("mail.env: missing; write the variable for the URL, such as SMTP_URL, or host_env and port_env")
 	case m.Env == "" && m.HostEnv == "" && !t.dials(KindMail):
 		return errors.New("mail.host_env: missing; write the variable for the host, so that no mail goes to a real server")
-	case m.MayBe != mailbox.Lost && m.MayBe != mailbox.Repeated:
+	case m.MayBe != mailbox.Lost && m.MayBe != mailbox.Repeated && (m.MayBe != "" || !t.dials(KindMail)):
 		return errors.New("mail.may_be: no service can send exactly once if the mail server's answer is lost; write lost or repeated")
 	case taken && !slices.Equal(call.Once, m.Counted()):
 		return fmt.Errorf("mail: %s is under calls too; keep one of them", m.Service())

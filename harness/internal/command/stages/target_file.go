@@ -21,6 +21,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/internal/probe"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/preflight"
+	"github.com/idemstorm/idemstorm/harness/internal/provider/mailbox"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
@@ -109,7 +110,7 @@ func triedAt(file string, route combined.Route, check combined.Stage) (tried ver
 	return tried
 }
 
-// takeMayBeLost removes may_be: lost from the calls of a target file, and lists the services that had it.
+// takeMayBeLost removes may_be: lost from the calls and the mail of a target file, and lists the services that had it.
 func takeMayBeLost(file map[string]any) (services []string) {
 	calls, _ := file["calls"].(map[string]any)
 	for _, name := range slices.Sorted(maps.Keys(calls)) {
@@ -122,6 +123,10 @@ func takeMayBeLost(file map[string]any) (services []string) {
 	}
 	if len(services) > 0 && len(calls) == 0 {
 		delete(file, "calls")
+	}
+	if mail, _ := file["mail"].(map[string]any); len(mail) == 1 && mail["may_be"] == target.MayBeLost {
+		delete(file, "mail")
+		services = append(services, mailbox.Nameless)
 	}
 	return services
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 )
 
@@ -45,6 +46,17 @@ func (r *Runner) Recover(ctx context.Context, o Operation) (recovered bool, err 
 	}
 	err = r.verify(ctx, o, 0)
 	return err == nil, err
+}
+
+// LeavesWorkOut reports whether an operation succeeds without something that each control has done.
+func (r *Runner) LeavesWorkOut(ctx context.Context, o Operation) bool {
+	var sent Sent
+	_, err := r.Run(ctx, Operation{Purpose: Trial, Prepare: o.Prepare, Send: func(ctx context.Context) (_ Sent, err error) {
+		sent, err = o.Send(ctx)
+		return sent, err
+	}})
+	lacks := func() bool { return r.CompareSoFar(ctx, effect.Operations{Done: 1}).Lacks() }
+	return err == nil && sent.Executed && lacks() && service.Pause(ctx, service.Promptly) == nil && lacks()
 }
 
 func (r *Runner) sendPlain(ctx context.Context, o Operation) (sent Sent, err error) {

@@ -89,7 +89,7 @@ const (
 // Declares reports whether saved facts can be judged with the fix. Any other fix needs a new run.
 func (f Fix) Declares() bool {
 	return IsTried(f) || slices.Contains([]string{FieldOnce, FieldNotCompared, FieldMayRepeat, FieldUntested}, f.Field) ||
-		f.Field == "calls" && strings.HasSuffix(f.Value, ": {may_be: lost}}")
+		f.Field == "calls" && strings.HasSuffix(f.Value, ": {may_be: lost}}") || f.Line() == "mail: {may_be: lost}"
 }
 
 // IsTried reports whether the stages of a test run as if the target file had a fix that the check asks for.

@@ -85,6 +85,19 @@ func askAboutLoss(c Case, q *result.Question) {
 	q.Fixes = append([]result.Fix{Declare(c.Difference, "each operation must send it", once)}, c.ignore("only some operations send it")...)
 }
 
+func askAboutLostChange(c Case, q *result.Question) {
+	q.Text += " A failure has lost that change, and no retry made up for it."
+	q.Fixes = append([]result.Fix{Declare(c.Difference, "it must never be lost", once)}, c.ignore("it may be lost or repeated")...)
+}
+
+func askAboutLostMail(_ Case, q *result.Question) {
+	q.Text += " No service can commit and send a mail in one step."
+	q.Fixes = []result.Fix{
+		{If: "a crash may lose a mail", Field: "mail", Value: "{may_be: lost}"},
+		{If: "a mail must never be lost", Field: "mail", Value: "{may_be: repeated}"},
+	}
+}
+
 func askAboutLostCall(c Case, q *result.Question) {
 	q.Text += " No service can commit and call in one step."
 	service := effect.Place{Table: c.Owner()}.Declaration()

@@ -4,10 +4,12 @@ package decide
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/legacy"
+	"github.com/idemstorm/idemstorm/harness/internal/provider/mailbox"
 )
 
 // Case is a difference, with what the target file says.
@@ -59,6 +61,8 @@ var Table = []Row{
 	// What was lost.
 	asks("a call or a message is lost without a fault", "",
 		func(c Case) bool { return isLost(c) && c.Faultless }, askAboutLoss),
+	asks("a fault loses a mail, and the file does not say which risk the service takes", "mail",
+		func(c Case) bool { return isLostCall(c) && strings.HasPrefix(c.Table, mailbox.Method+" ") }, askAboutLostMail),
 	asks("a fault loses a call that has a key, and is declared under `once`", once,
 		func(c Case) bool { return isLostCall(c) && c.Keyed && slices.Contains(c.File.OnceCalls, c.Table) }, askAboutLostCall),
 	asks("a fault loses a call that has a key, so a job could repeat it", "",
@@ -81,6 +85,11 @@ var Table = []Row{
 		func(c Case) bool { return c.Queue && c.More && !c.Stays && c.Destination() == "" }, askWhat),
 	asks("a call is a query, or tells the time and nothing of the operation", notCompared,
 		func(c Case) bool { return c.Reports }, askWhat),
+
+	asks("a fault loses a change that each execution makes", "",
+		func(c Case) bool {
+			return c.Usual && !c.More && !c.Faultless && c.During == effect.Tested && c.Destination() == ""
+		}, askAboutLostChange),
 
 	asks("anything else", "", func(Case) bool { return true }, askWhat),
 }

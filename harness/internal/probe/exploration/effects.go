@@ -222,6 +222,11 @@ func (x *Exploration) addChanges(ctx context.Context, ended operation.Result, f 
 		if !slices.ContainsFunc(c.Differences, mayBeOfTimer) {
 			ended = operation.Result{} // the shortest rest will do
 		}
+		if x.crashing && c.Lacks() {
+			if err := x.reviveDamaged(ctx); err != nil && ctx.Err() == nil {
+				x.observer.Missing(err.Error())
+			}
+		}
 		x.controls.Extend(ctx, x.prepareControl, int(x.keys.Load()), ended)
 		c = x.observer.Model().Compare(*f.Changes)
 	}

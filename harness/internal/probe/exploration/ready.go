@@ -188,7 +188,7 @@ func (x *Exploration) warmClients(ctx context.Context, clients []*explore.Client
 
 // reviveHung starts the servers again that serve no more. It runs only after the key of their crash point was judged,
 // because the kill also ends a forgotten transaction.
-func (x *crashRun) reviveHung(ctx context.Context) error {
+func (x *Exploration) reviveHung(ctx context.Context) error {
 	hung := x.hung
 	x.hung = nil
 	for _, n := range hung {
@@ -205,6 +205,20 @@ func (x *crashRun) reviveHung(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// reviveDamaged starts the servers again that succeed without a part of their work, as one does that never reconnects
+// to its queue. Controls on such a server would make the loss look usual.
+func (x *Exploration) reviveDamaged(ctx context.Context) error {
+	if err := x.awaitSpare(); err != nil || !x.observer.Active() {
+		return err
+	}
+	for n, client := range x.clients {
+		if x.ops.LeavesWorkOut(ctx, x.plain(client, nil)) {
+			x.hung = schedule.AddNew(x.hung, n)
+		}
+	}
+	return x.reviveHung(ctx)
 }
 
 // forget drops the transactions and the connections of a server, from 1, that was killed.

@@ -72,6 +72,11 @@ func (x *Exploration) warm(ctx context.Context) error {
 	if err := x.runControls(ctx); err != nil {
 		return err
 	}
+	if x.lease.Struck {
+		if err := x.reviveDamaged(ctx); err != nil {
+			return err
+		}
+	}
 	another, err := x.newCase(ctx)
 	if err != nil {
 		return err

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"net/http"
 	"slices"
+	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/internal/provider/stripe"
 )
@@ -67,4 +68,19 @@ func (c Call) otherPayments() []string {
 		return nil
 	}
 	return stripe.Payments()
+}
+
+// Drafts finds, among the calls of an execution, those that only prepare a payment at a simulated Stripe, and those
+// that then make it. A file with its own list under once has none.
+func Drafts(t Target, calls []string) (drafts, payments []string) {
+	draft, confirmation := stripe.TwoSteps()
+	for _, call := range calls {
+		request, service, _ := strings.Cut(call, " at ")
+		_, declared := t.Calls[service]
+		byDefault := t.Calls[service].otherPayments() != nil || !declared && service == stripe.Host
+		if request == confirmation && byDefault && !slices.Contains(t.Once, draft+" at "+service) {
+			drafts, payments = append(drafts, draft+" at "+service), append(payments, call)
+		}
+	}
+	return drafts, payments
 }

@@ -129,6 +129,12 @@ func (l *Learner) noteCalls() {
 		executions = append(executions, calls)
 	}
 	l.bed.Target.NoteCalls(executions)
+	if drafts, payments := target.Drafts(l.bed.Target, slices.Concat(executions...)); len(drafts) > 0 {
+		l.observer.Update(func(f *effect.Facts) {
+			f.Declared.Drafts = schedule.AddNew(f.Declared.Drafts, drafts...)
+			f.Declared.OnceCalls = schedule.AddNew(f.Declared.OnceCalls, payments...)
+		})
+	}
 }
 
 // Extend runs more controls after a difference, so that whatever recurs by count or by time shows in them too: as many

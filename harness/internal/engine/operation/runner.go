@@ -2,6 +2,7 @@ package operation
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"time"
 
@@ -92,6 +93,11 @@ func (r *Runner) Close(ctx context.Context) error {
 // Exclusive reports whether an operation must end before the next one begins. Otherwise the next one would take its
 // changes back, or do its jobs.
 func (r *Runner) Exclusive() bool { return r.way().Rewinds || r.pin != nil || r.holdsJobs() }
+
+// MayRepeat reports whether a kind of call under once is no execution: a mail that may be repeated, or a draft.
+func (r *Runner) MayRepeat(call string) bool {
+	return r.bed.Target.Mail.MayRepeat(call) || r.observer != nil && slices.Contains(r.observer.Facts().Declared.Drafts, call)
+}
 
 // Slow reports whether each operation waits for a job, or for the start of a process.
 func (r *Runner) Slow() bool { return r.way().Restarts || r.HasBackgroundWork() }

@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/tidwall/gjson"
 )
 
 // This file is about calls to hosts that the target file does not name. Nobody has said which of them are work, and
@@ -160,4 +162,10 @@ func withoutKey(call *row) values {
 func (m *Model) onlyReports(call *row, w *measured) bool {
 	work := w.tablesByID(func(r *row) bool { return r.store.holdsRows() })
 	return readCall(call).isQuery() || len(m.timesIn(call, w)) > 0 && !w.namesAny(call, work, true)
+}
+
+// hasOnlyDrafts reports whether no call of a kind has moved money by itself.
+func (c *comparer) hasOnlyDrafts(table string) bool {
+	confirms := func(call *row) bool { return gjson.GetBytes(call.last, "body.confirm").Bool() }
+	return slices.Contains(c.facts.Declared.Drafts, table) && !slices.ContainsFunc(c.got.newRows(table), confirms)
 }

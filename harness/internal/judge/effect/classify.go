@@ -20,6 +20,9 @@ func (c *comparer) report(a aspect, found mismatch) {
 	case c.isNoteOfFailure(a):
 		c.result.excuse(a.Place, byFailureNote)
 		return
+	case d.More && c.hasOnlyDrafts(a.Table):
+		addLine(&c.result.NotChecked, "what becomes of a spare draft ("+a.Table+"). It moves no money unless it is confirmed")
+		return
 	case a.quantity == holds && d.More, c.isBranchOfExecution(a):
 		return
 	}

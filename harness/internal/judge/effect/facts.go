@@ -92,6 +92,7 @@ type Declared struct {
 	Rewound   bool `json:"rewound,omitempty"`   // all operations begin with the same data, so equal values prove nothing
 	Identical bool `json:"identical,omitempty"` // they also have the same key
 
+	Drafts          []string `json:"drafts,omitempty"`           // kinds of calls that move no money until another call confirms them
 	UndeclaredCalls []string `json:"undeclared_calls,omitempty"` // kinds of calls to hosts that the file does not name
 
 	JobRecords []JobRecord `json:"job_records,omitempty"` // of the job libraries that were found

@@ -81,7 +81,7 @@ func (x *system) mostCalls(since time.Time) (sent []string, calls []httpwire.Exe
 	byKind := map[string][]int{}
 	var most []int
 	for i, call := range all[:min(len(texts), len(all))] {
-		if x.made.isOlder(call.Name, since) || x.bed.Target.Mail.MayRepeat(call.Kind) {
+		if x.made.isOlder(call.Name, since) || x.ops.MayRepeat(call.Kind) {
 			continue
 		}
 		if byKind[call.Kind] = append(byKind[call.Kind], i); len(byKind[call.Kind]) > len(most) {

@@ -85,9 +85,10 @@ func (c *requestGroup) changedRows(changes []store.RowChange, names *strings.Rep
 // the request has read.
 func (c *requestGroup) callsAndMessages(w effect.Window) (rows []serial.Row) {
 	declared := c.x.ops.Observer().Facts().Declared
+	mayRepeat := slices.Concat(declared.MayRepeat, declared.Drafts)
 	for _, change := range w.Changes {
 		place := effect.Place{Table: change.TableName()}
-		if !change.Leaves() || place.In(declared.NotCompared) || place.In(declared.MayRepeat) || c.x.opts.rivals.isJobRecord(change) {
+		if !change.Leaves() || place.In(declared.NotCompared) || place.In(mayRepeat) || c.x.opts.rivals.isJobRecord(change) {
 			continue
 		}
 		if slices.Contains(declared.OnceCalls, place.Table) || place.In(declared.Once) || c.x.opts.rivals.isWork(place) {

@@ -47,7 +47,7 @@ func (r *run) readCalls(ctx context.Context) (calls []evidence.Call, err error) 
 	made := r.bed.Ledger.CallsSince(r.facts.Started)
 	named := map[string][]evidence.Execution{} // by kind: a request may make one call of each
 	for _, m := range made {
-		if r.Target.Mail.MayRepeat(m.Kind) {
+		if r.ops.MayRepeat(m.Kind) {
 			continue
 		}
 		if m.Name != "" {

@@ -30,6 +30,11 @@ func Payments() []string {
 	return []string{"POST " + transfers.path, "POST " + payouts.path, "POST " + subscriptions.path, "POST " + invoiceItems.path}
 }
 
+// TwoSteps are the calls of a payment that the service confirms itself. Only the second one moves money.
+func TwoSteps() (draft, confirmation string) {
+	return "POST " + intents.path, "POST " + intents.path + "/{id1}/confirm"
+}
+
 // refusal is the member "error" of an answer.
 type refusal struct {
 	status int // default 400
@@ -175,7 +180,7 @@ func (a *Account) create(r resource, p object) (object, *refusal) {
 	if refused := checkAmount(r, p, "amount"); refused != nil {
 		return nil, refused
 	}
-	o := newObject(r, cmp.Or(p.text("id"), r.prefix+rand.Text()))
+	o := newObject(r, cmp.Or(p.text("id"), r.newID()))
 	if a.objects[o.id()] != nil {
 		return nil, &refusal{Code: "resource_already_exists", Message: "the id " + o.id() + " is taken"}
 	}
@@ -195,7 +200,7 @@ func (a *Account) create(r resource, p object) (object, *refusal) {
 
 // add makes an object that belongs to another one, such as the charge of a payment intent.
 func (a *Account) add(r resource, members object) object {
-	o := newObject(r, r.prefix+rand.Text())
+	o := newObject(r, r.newID())
 	maps.Copy(o, members)
 	a.keep(o)
 	a.listed[r.name] = append(a.listed[r.name], o)
@@ -252,3 +257,6 @@ func (a *Account) findIn(r resource, id string, states []string) (object, *refus
 	}
 	return o, nil
 }
+
+// newID has a digit, by which the ledger tells an id from a name in a path.
+func (r resource) newID() string { return r.prefix + "1" + rand.Text() }

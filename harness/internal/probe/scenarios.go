@@ -7,8 +7,10 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/workload"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/run"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/fault"
 	"github.com/idemstorm/idemstorm/reports"
 	"github.com/idemstorm/idemstorm/scenarios"
 )
@@ -69,6 +71,9 @@ func (t *Test) runScenario(ctx context.Context, turn Turn, o run.Options) (Outco
 	if check := turn.Known.Check; check != nil && s.StrikesOnly(check.Unused) {
 		return leftOut("the service has sent nothing to the store that it strikes"), nil
 	}
+	if kills(s) && keepsAllInMemory(turn) {
+		return leftOut("the service keeps all its state in memory, so a kill ends its work together with its keys"), nil
+	}
 	o.Dir, o.Progress, o.Again = turn.Dir, turn.Progress, t.again(o.Again)
 	shares := turn.reuses() && !way.Rewinds && run.CanShare(s.Faults) // load needs controls whose work stays
 	if shares && turn.Covered {
@@ -81,6 +86,19 @@ func (t *Test) runScenario(ctx context.Context, turn Turn, o run.Options) (Outco
 	}
 	out.Run = &judged
 	return out, reports.Save(turn.Dir, judged)
+}
+
+func kills(s scenarios.Scenario) bool {
+	return slices.ContainsFunc(s.Faults, func(f fault.Spec) bool { return f.Kind == "replica-kill" })
+}
+
+// keepsAllInMemory reports whether an execution leaves nothing outside its process: no change, no call and no evidence.
+func keepsAllInMemory(turn Turn) bool {
+	work, serving := turn.Known.Work, turn.Known.Serving
+	if work == nil || !serving.Stepless || serving.OtherStores || len(turn.Target.Evidence.Sources()) > 0 {
+		return false
+	}
+	return !slices.ContainsFunc(work.Facts.Controls, func(w effect.Window) bool { return len(w.Changes) > 0 })
 }
 
 func judgeScenario(s *combined.Stage, dir string, a Answers) error {

@@ -71,6 +71,7 @@ func (r Result) Judge() Verdict {
 	}
 	v.dropLateIfIgnored()
 	v.dropConfirmed()
+	v.keepSuspectsCompared()
 	v.NotChecked = slices.DeleteFunc(v.NotChecked, func(gap string) bool { return slices.Contains(covered, gap) })
 	if !slices.ContainsFunc(v.Findings, result.Fails) {
 		v.askAboutWhole(r.Stages, coverage.Tested)
@@ -120,6 +121,22 @@ func (v *Verdict) dropLateIfIgnored() {
 		}
 	}
 	v.Questions = slices.DeleteFunc(v.Questions, func(q Question) bool { return q.Kind == verdict.LateWork && ignored[q.Place] })
+}
+
+// keepSuspectsCompared recommends no line that would ignore a part of a table with a violation. That part may be its cause.
+func (v *Verdict) keepSuspectsCompared() {
+	for i := range v.Questions {
+		q := &v.Questions[i]
+		isWrong := func(e verdict.Entry) bool {
+			return e.Account == verdict.AccountViolation && strings.HasPrefix(e.Place+".", q.Owner+".")
+		}
+		if slices.ContainsFunc(v.Ledger, isWrong) {
+			q.Fixes = slices.Clone(q.Fixes)
+			for n, f := range q.Fixes {
+				q.Fixes[n].Recommended = f.Recommended && f.Field != result.FieldNotCompared
+			}
+		}
+	}
 }
 
 // dropConfirmed drops the doubt about a violation if the test fails by the same check in any case.

@@ -47,6 +47,10 @@ func (c *comparer) report(a aspect, found mismatch) {
 		found.want, found.got, done = new(big.Rat).Sub(found.want, others), new(big.Rat).Sub(found.got, others), 1
 	}
 	d.Expected, d.Seen, d.Sentence = show(found.want), show(found.got), c.describe(a, found, off, done)
+	if instead := c.valueInstead(a); instead != "" && !d.More {
+		d.Expected, d.Seen = quote(a.value), quote(instead)
+		d.Sentence = fmt.Sprintf("%s is %s instead of %s.", a.Place, d.Seen, d.Expected)
+	}
 	if c.alike && c.got.Failed > 0 && d.More && d.Usual {
 		d.Sentence = "The " + c.words().Request + " failed, but a part of its work has stayed. " + d.Sentence
 	}
@@ -71,6 +75,16 @@ func (c *comparer) report(a aspect, found mismatch) {
 		d.Class, d.Sentence = Unproven, d.Sentence+" This could not be confirmed, because "+c.facts.NoSerial+"."
 	}
 	c.result.add(d)
+}
+
+// valueInstead is a value that a place has got, and that no execution gives it; "" for none.
+func (c *comparer) valueInstead(usual aspect) string {
+	for _, a := range aspectsOf(c.got) {
+		if usual.quantity == became && a.quantity == became && a.Place == usual.Place && !c.controlsOf(a).some((*tally).nonzero) {
+			return a.value
+		}
+	}
+	return ""
 }
 
 // isNoteOfFailure reports whether an aspect is in new rows that no execution leaves, while operations have failed.

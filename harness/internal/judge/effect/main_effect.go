@@ -36,7 +36,7 @@ func (m *Model) isUnprotected() bool {
 // execution does nothing more.
 func (m *Model) Repeats() (places []string) {
 	for _, d := range m.controls.Differences {
-		if d.During == Repetition && (d.Class == Effect || d.Usual && d.Steady && len(m.effects()) == 0) {
+		if d.During == Repetition && (d.Class == Effect || d.Usual && (d.Main || d.Steady && len(m.effects()) == 0)) {
 			places = append(places, d.Place.String())
 		}
 	}

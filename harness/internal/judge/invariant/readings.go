@@ -1,6 +1,8 @@
 package invariant
 
 import (
+	"bytes"
+	"cmp"
 	"fmt"
 	"net/http"
 	"slices"
@@ -169,6 +171,8 @@ func (ix *index) doubtUnclear() {
 			a := &sc.attempts[i]
 			switch u, is := ix.readings.unclear[a.ref()]; {
 			case !is, u.isError && ix.isLikeFailure(sc, a):
+			case ix.repeatsRefusal(sc, u.answer):
+				a.out, a.means, a.status = returned, meaningOf(contract.AnswerRejected), http.StatusUnprocessableEntity
 			case ix.mayMeanAnything(sc, a):
 				a.out, a.means, a.status = returned, meaningOf(contract.AnswerTryAgain), http.StatusConflict
 			default:
@@ -177,6 +181,13 @@ func (ix *index) doubtUnclear() {
 			}
 		}
 	}
+}
+
+// repeatsRefusal reports whether a key ends with the body of one of its refusals, under the status of a success.
+func (ix *index) repeatsRefusal(sc *scope, answer contract.Received) bool {
+	body, last := ix.bodies.hash(answer.Body), slices.MaxFunc(sc.attempts, func(a, b attempt) int { return cmp.Compare(a.sent, b.sent) })
+	stays := last.settle && bytes.Equal(ix.readings.unclear[last.ref()].answer.Body, answer.Body)
+	return stays && len(answer.Body) > 0 && sc.find(func(b *attempt) bool { return b.received/100 == 4 && b.body == body }) != nil
 }
 
 // isLikeFailure says that an error is like a 500: it came after a fault had begun, and a later attempt at the same

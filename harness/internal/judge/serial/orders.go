@@ -147,12 +147,23 @@ func (o *Orders) Left() (out []string) {
 func (o *Orders) FindVaryingRuns() (one, other End, found bool) {
 	for i, a := range o.ends {
 		for _, b := range o.ends[:i] {
-			if slices.Equal(a.Order, b.Order) && !isomorphic(o.facts(a, a.Order), o.facts(b, b.Order)) {
+			if slices.Equal(a.Order, b.Order) && !isomorphic(o.facts(a.counted(), a.Order), o.facts(b.counted(), b.Order)) {
 				return b, a, true
 			}
 		}
 	}
 	return End{}, End{}, false
+}
+
+// counted returns the end without the values of its answers, if only its work counts.
+func (e End) counted() End {
+	if e.WorkOnly {
+		e.Answers = slices.Clone(e.Answers)
+		for i := range e.Answers {
+			e.Answers[i].Values = nil
+		}
+	}
+	return e
 }
 
 // Match finds a serial run that ended as the requests of a schedule did. Requests that were refused may be missing in it.
@@ -262,7 +273,7 @@ func (o *Orders) fact(name, prefix string, values map[string]string, generated b
 		switch {
 		case value == Null || p == nil || !p.varies[k] || k == identity && (p.fixed[value] || !generated):
 			fmt.Fprintf(&label, "\n%s=%s", column, value)
-		case k == identity:
+		case k == identity && !p.varies[small]: // otherwise its length decides nothing
 			fmt.Fprintf(&label, "\n%s", column)
 			f.values = append(f.values, value)
 		default:

@@ -40,6 +40,7 @@ func (c *requestGroup) describe(ctx context.Context, ended operation.Result, pla
 	if ended.Unfinished != nil {
 		c.x.judge.Note(invariant.Judgement{Open: []string{ended.Unfinished.Error()}})
 	}
+	e.WorkOnly = c.x.opts.rivals != nil
 	names := c.namesOfKeys()
 	e.Rows = append(c.changedKeys(ended, names), c.changedRows(ended.Rows, names)...)
 	withoutCounterValues(e.Rows)

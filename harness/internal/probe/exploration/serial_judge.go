@@ -50,7 +50,7 @@ func (c *requestGroup) readFacts(ctx context.Context, plays []explore.Play) (f i
 	}
 	f.Changes = c.sentByDeliveries(ended.Window)
 	end, err := c.describe(ctx, ended, plays)
-	end.AnyOrder, end.WorkOnly = x.bed.Target.AnyOrder && x.opts.rivals == nil, x.opts.rivals != nil
+	end.AnyOrder = x.bed.Target.AnyOrder && x.opts.rivals == nil
 	f.End = &end
 	return f, err
 }

@@ -69,7 +69,7 @@ func (j judge) treatment(k kind, t experiment) treatment {
 	switch {
 	case !j.ran(t.First):
 		return notAccepted
-	case t.Second.Success && (j.all(t.Second.Changes) || !same && j.some(t.Second.Changes)):
+	case t.Second.Success && (j.all(t.Second.Changes) || same && j.declared(t.Second.Changes) || !same && j.some(t.Second.Changes)):
 		return executed
 	case same && t.Second.Success:
 		return replayed

@@ -33,6 +33,14 @@ func (w work) all(changes effect.Window) bool {
 	return len(w.usual) > 0 && !slices.ContainsFunc(w.usual, func(p effect.Place) bool { return !slices.Contains(seen, p) })
 }
 
+// declared reports whether a window has usual work that the target file allows only once, such as a payment.
+func (w work) declared(changes effect.Window) bool {
+	file := w.controls.Controls().Declared
+	return slices.ContainsFunc(w.controls.Work(changes), func(p effect.Place) bool {
+		return slices.Contains(w.usual, p) && p.In(slices.Concat(file.Once, file.OnceCalls)) && !p.In(slices.Concat(file.MayRepeat, file.Drafts))
+	})
+}
+
 // tables names the tables of the usual work.
 func (w work) tables() string {
 	var names []string

@@ -106,6 +106,7 @@ func (t *Test) search(ctx context.Context, o exploration.ExploreOptions, flags s
 	if t.Time == 0 {
 		search.Latest = time.Now().Add(search.Time + (time.Until(t.Deadline)-search.Time)/3)
 	}
+	search = t.counted(search, shortBudget)
 	beginFurther := sync.OnceFunc(func() {
 		if !search.KeepGoing {
 			exploration.BeginFurther(ctx, x, search)

@@ -68,12 +68,6 @@ const (
 	budgetPerChecks = 40
 )
 
-// A short test searches for less time. Each search still goes on until it has the preemptions that a verdict needs.
-const (
-	leastShortSearch     = 10 * time.Second
-	shortSearchPerChecks = 2
-)
-
 func measuredBudget(check time.Duration) time.Duration {
 	return min(max(leastBudget, (budgetPerChecks*check).Round(time.Minute)), mostBudget)
 }
@@ -114,11 +108,7 @@ func New(o Options) (*Test, error) {
 
 // searchTime is the share of the budget for a search for orders.
 func (t *Test) searchTime() time.Duration {
-	share := min(max(t.budget()-time.Since(t.round), leastBudget/2), time.Until(t.shared.Deadline)) / 3
-	if t.shared.Short && t.o.Time == 0 {
-		return min(share, max(leastShortSearch, shortSearchPerChecks*t.checkTook()))
-	}
-	return share
+	return min(max(t.budget()-time.Since(t.round), leastBudget/2), time.Until(t.shared.Deadline)) / 3
 }
 
 // budget ends before the deadline, unless Options.Time is set.

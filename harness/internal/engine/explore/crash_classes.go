@@ -25,6 +25,9 @@ const (
 	rounds
 )
 
+// shortRest is how many points of the last round a short test runs, however long they take.
+const shortRest = 48
+
 // plannedPoint is a fault at a step, from 0.
 type plannedPoint struct {
 	fault    Fault
@@ -144,7 +147,11 @@ func (c *crash) byClass(stopped context.Context) error {
 		if left == len(plan[restRound]) {
 			restBegan = time.Now()
 		}
-		sampled := fills && c.plan.Sample && c.isSampled(time.Since(began), time.Since(restBegan), len(plan[restRound])-left, left)
+		done := len(plan[restRound]) - left
+		enough := done >= shortRest
+		if !c.plan.Short {
+			enough = c.plan.Sample && c.isSampled(time.Since(began), time.Since(restBegan), done, left) || !c.hasTime(stopped, began, i)
+		}
 		switch {
 		case stopped.Err() != nil && !(fills && errors.Is(stopped.Err(), context.DeadlineExceeded)):
 			c.open(fmt.Sprintf("the exploration was stopped after %d of %d crash points", i, len(points)))
@@ -152,7 +159,7 @@ func (c *crash) byClass(stopped context.Context) error {
 		case c.isOver():
 			r.NotChecked = append(r.NotChecked, fmt.Sprintf("%d crash points after the violation; explore --crash-points --time runs them", left))
 			return nil
-		case sampled, fills && (!c.hasTime(stopped, began, i) || c.stage.FollowsWork()):
+		case fills && (enough || c.stage.FollowsWork()):
 			r.NotChecked = append(r.NotChecked, fmt.Sprintf("%d of %d crash points; explore --crash-points --time runs them. "+
 				"Each fault struck at least once between any two durable effects where it can occur", left, len(points)))
 			return nil

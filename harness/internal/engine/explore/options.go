@@ -41,6 +41,8 @@ type Options struct {
 	MinorUntil time.Time `json:"-"`
 	// Progress is called after each schedule, if it is set.
 	Progress func(Progress) `json:"-"`
+
+	budget int // see WithBudget
 }
 
 // Progress counts the schedules so far.

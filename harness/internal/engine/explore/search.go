@@ -114,6 +114,7 @@ type search struct {
 	strategy strategy
 	began    time.Time
 	extended time.Duration // the limit, if it has passed that of the options; see Options.Latest
+	spent    int           // of the budget
 	result   schedule.Result
 	found    *Trace          // the first violating schedule, among those of the highest severity
 	gaveUp   bool            // in that schedule, a request was made to wait until it gave up
@@ -260,6 +261,8 @@ func (s *search) atLimit(within time.Duration) bool {
 	switch {
 	case s.result.Schedules+s.result.Redundant >= s.opts.Schedules:
 		s.stopped = fmt.Sprintf("stopped at the limit of %d schedules", s.opts.Schedules)
+	case s.opts.budget > 0:
+		s.checkBudget(within)
 	case time.Since(s.began) <= within:
 	case s.opts.Preemptions == Rising && s.opts.Latest.After(s.began.Add(within)) && s.needsBound():
 		if s.extended = min(time.Since(s.began)+patience, s.opts.Latest.Sub(s.began)); time.Now().After(s.opts.Latest) {
@@ -300,6 +303,7 @@ func (s *search) one(ctx context.Context) (trace Trace, err error) {
 			break
 		}
 	}
+	s.spent += scheduleCosts + len(trace.Steps)
 	r := &s.result
 	err = cmp.Or(err, ctx.Err()) // a schedule that was cut off shows nothing
 	for _, answer := range trace.Unseen {

@@ -40,7 +40,7 @@ func (s *search) triesTimeouts() bool {
 
 // reserved is the part of a time that the schedules beyond the bound for a verdict leave to exploreTimeout.
 func (s *search) reserved(of time.Duration) time.Duration {
-	if s.opts.Preemptions != Rising || s.strategy.bound() <= enough || !s.triesTimeouts() {
+	if s.opts.budget > 0 || s.opts.Preemptions != Rising || s.strategy.bound() <= enough || !s.triesTimeouts() {
 		return 0
 	}
 	return min(patience-overtime, of/2)
@@ -53,6 +53,9 @@ func (s *search) exploreTimeout(ctx context.Context) error {
 		return nil
 	}
 	left := time.Until(s.end())
+	if s.opts.budget > 0 {
+		left = patience
+	}
 	o := &timeoutStrategy{until: time.Now().Add(min(patience, left))}
 	for _, left := range slices.Sorted(maps.Keys(s.waits)) {
 		o.places = append(o.places, s.waits[left])

@@ -70,6 +70,7 @@ func (x *Exploration) Explore(ctx context.Context, o explore.Options) (schedule.
 	}
 	if x.failsInControls() && !o.KeepGoing && (x.bed.Target.Version >= 4 || x.ops.WorksLate()) { // further schedules would only delay that finding
 		ofRequests.Time, ofRequests.Latest = x.ops.WorkWithin(), time.Time{}
+		ofRequests = explore.WithBudget(ofRequests, 0)
 		needless = explore.StoppedAt(ofRequests.Time)
 	}
 	result, err := x.search(ctx, scenario, ofRequests)
@@ -82,10 +83,16 @@ func (x *Exploration) Explore(ctx context.Context, o explore.Options) (schedule.
 	return x.exploreJobs(ctx, o, result)
 }
 
+// slowerBy divides the budget of a search whose schedules each wait for a job or a start.
+const slowerBy = 5
+
 // search runs and judges the schedules of one scenario.
 func (x *Exploration) search(ctx context.Context, scenario explore.Scenario, o explore.Options) (schedule.Result, error) {
 	allowed, _ := x.Reducible()
 	o.Reduce, o.Classes = o.Reduce && allowed, scenario.Classes()
+	if x.ops.Slow() {
+		o = explore.WithBudget(o, explore.Budget(o)/slowerBy)
+	}
 	x.searching = true
 	defer func() { x.searching = false }()
 	o.Began = time.Now() // each repetition of the search has only the time that is left

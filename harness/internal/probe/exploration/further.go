@@ -11,7 +11,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 )
 
-// oneProcessTime bounds the search with all requests in one process.
+// oneProcessTime bounds the search with all requests in one process, unless it has a budget.
 const oneProcessTime = 10 * time.Second
 
 // lockedWithin is how long a request may do nothing before it counts as waiting for a lock in the memory that it shares.
@@ -51,6 +51,8 @@ func (x *Exploration) Further(ctx context.Context, o explore.Options, result sch
 		result.Open, result.Complete = schedule.AddNew(result.Open, "interrupted"), false
 	case err != nil:
 		result.Open, result.Complete = append(result.Open, x.bed.Target.Words().Attempts+" to one process could not be explored: "+err.Error()), false
+	case found.Exit() == verdict.ExitInconclusive && explore.Budget(o) > 0 && time.Now().After(o.Latest):
+		result.Open, result.Complete = append(result.Open, "the time was over before all orders in one process had run"), false
 	case found.Exit() != verdict.ExitViolated, result.Exit() == verdict.ExitViolated && !o.EndsAt(found):
 		takenBack := found.Doubts().Without(func(q verdict.Question) bool { return q.Kind != verdict.Unconfirmed })
 		result.SetDoubts(result.Doubts().Add(takenBack)) // such a finding must not lead to a pass
@@ -124,7 +126,10 @@ func exploreOneProcess(ctx context.Context, opts ExploreOptions, o explore.Optio
 	began := time.Now()
 	o.Preemptions, o.Time, o.Progress, o.Hurried = 1, oneProcessTime, nil, true
 	found, err := shared.Explore(ctx, o)
-	left := oneProcessTime - time.Since(began)
+	left := oneProcessTime
+	if explore.Budget(o) == 0 {
+		left -= time.Since(began)
+	}
 	if err != nil || found.Exit() == verdict.ExitViolated || left <= 0 || !shared.stage.SharesMemory() {
 		return found, err
 	}

@@ -1,0 +1,39 @@
+package explore
+
+import (
+	"math"
+	"time"
+)
+
+// A search with a budget plays the same schedules on each machine. Its Time only says how its parts share that budget.
+
+// WithBudget returns options whose search ends after a number of steps; 0 leaves it to Time. A Rising search still
+// finishes the bound that a verdict needs. Only Latest ends it earlier, and then its result is open.
+func WithBudget(o Options, steps int) Options {
+	o.budget = steps
+	return o
+}
+
+// Budget is what WithBudget has set.
+func Budget(o Options) int { return o.budget }
+
+// scheduleCosts is what the beginning and the end of a schedule count, in steps.
+const scheduleCosts = 10
+
+// budgetUsed is why such a search has ended.
+const budgetUsed = "stopped at the limit of its steps"
+
+// checkBudget notes if the search has used the share of its budget that a part of its Time stands for.
+func (s *search) checkBudget(within time.Duration) {
+	s.extended = time.Since(s.began)
+	_, outwaits := s.strategy.(*timeoutStrategy)
+	switch {
+	case outwaits: // it has a schedule for each place, and ends by itself
+	case !s.opts.Latest.IsZero() && time.Now().After(s.opts.Latest):
+		s.stopped = StoppedAt(s.extended.Round(time.Second))
+		s.open(s.stopped)
+	case s.opts.Preemptions == Rising && s.needsBound():
+	case s.spent >= int(math.Round(float64(s.opts.budget)*within.Seconds()/s.opts.Time.Seconds())):
+		s.stopped = budgetUsed
+	}
+}

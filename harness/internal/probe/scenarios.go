@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/workload"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
@@ -24,8 +25,10 @@ func planScenarios(t *Test) (stages []Stage, err error) {
 		o := run.Options{Scenario: s, Ref: s.Name, Seed: t.Seed + uint64(n), Among: true} // the seed gives it keys of its own
 		stage := Stage{Name: s.Name, Demand: demandOf(s), Run: t.scenario(o), Long: takesLong(s, t.Target), CoveredBy: CrashPoints}
 		if why := s.CheckTarget(t.Target); why != nil {
-			if stage.LeftOut = why.Error(); lacksOnlyLifetime(s, t.Target) {
-				stage.Follows, stage.Joins, stage.Run = CrashPoints, hasSeenTakeover, t.afterTakeover(o)
+			stage.LeftOut = why.Error()
+			if lacksOnlyLifetime(s, t.Target) {
+				stage.Follows, stage.Joins = CrashPoints, calibration.Calibration.ClaimEnds
+				stage.Demand, stage.Run = Crashes, t.stallInRounds
 			}
 		}
 		if t.Short {
@@ -66,7 +69,7 @@ func (t *Test) scenario(planned run.Options) Run {
 func (t *Test) runScenario(ctx context.Context, turn Turn, o run.Options) (Outcome, error) {
 	s, way := o.Scenario, turn.Known.Renewal()
 	if way.NoLoad {
-		return t.withoutLoad(ctx, turn, o.Target)
+		return t.withoutLoad(ctx, turn)
 	}
 	if check := turn.Known.Check; check != nil && s.StrikesOnly(check.Unused) {
 		return leftOut("the service has sent nothing to the store that it strikes"), nil

@@ -1,7 +1,6 @@
 package probe
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
@@ -83,7 +82,7 @@ func (t *Test) withFewerKeys(planned run.Options) Run {
 
 // withAgedClaims lets the stage of stalled requests follow the crash points. If those could age a claim, so does it.
 func (t *Test) withAgedClaims(stage Stage) Stage {
-	if stage.LeftOut != "" && stage.Joins == nil || t.Target.Start.Replicas == 1 {
+	if stage.LeftOut != "" || t.Target.Start.Replicas == 1 {
 		return stage
 	}
 	waiting := stage.Run
@@ -92,7 +91,7 @@ func (t *Test) withAgedClaims(stage Stage) Stage {
 		if !turn.Known.ClaimsAge {
 			return waiting(ctx, turn)
 		}
-		return t.stallInRounds(ctx, turn, cmp.Or(t.Target.StaleAfter(), turn.Known.Takeover))
+		return t.stallInRounds(ctx, turn)
 	}
 	return stage
 }

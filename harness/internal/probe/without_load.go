@@ -8,20 +8,19 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/exploration"
-	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/reports"
 )
 
 // withoutLoad stands in for a scenario if the request cannot be multiplied. It plays from the checkpoint what neither
 // the orders nor the crash points show, and leaves the other scenarios out.
-func (t *Test) withoutLoad(ctx context.Context, turn Turn, of target.Target) (Outcome, error) {
-	switch lifetime := of.StaleAfter(); {
+func (t *Test) withoutLoad(ctx context.Context, turn Turn) (Outcome, error) {
+	switch of := turn.Target; {
 	case turn.StageName == "race":
 		return t.inRounds(ctx, turn, turn.StageName, exploration.RaceInRounds)
 	case turn.StageName == "outage":
 		return t.crashAs(ctx, turn, exploration.LastingOutages())
-	case turn.StageName == "stalled-worker" && lifetime > 0 && of.Start.Replicas != 1:
-		return t.stallInRounds(ctx, turn, lifetime)
+	case turn.StageName == "stalled-worker" && of.StaleAfter() > 0 && of.Start.Replicas != 1:
+		return t.stallInRounds(ctx, turn)
 	}
 	return leftOut("it needs many different operations, and each attempt begins with the same data"), nil
 }

@@ -26,7 +26,7 @@ func TestRequestsAreStalledOnceAClaimWasSeenToExpire(t *testing.T) {
 				t.Errorf("exit %d, want %d:\n%s", got.Exit(), c.exit, got.summary)
 			}
 			for _, s := range got.Result().Stages {
-				if s.Name == "stalled-worker" && (s.LeftOut == c.runs || (s.Run != nil) != c.runs) {
+				if s.Name == "stalled-worker" && (s.LeftOut == c.runs || (s.Orders != nil) != c.runs) {
 					t.Errorf("the stage is %+v", s)
 				}
 			}

@@ -37,10 +37,12 @@ type Calibration struct {
 	// The searches for orders find these.
 	Explored        *Explored // nil before the first schedule
 	InProgress      []string  // see contract.Meanings
+	KeepsWaiting    bool      // a duplicate was told to wait
 	LastingRefusals []string  // answers that a key has kept after its success
 
 	// The crash points find these.
 	Takeover  time.Duration // from a request until a retry took over its key; 0 if no claim has expired
+	Recovered time.Duration // the longest from a killed request with several commits until the success of its retry
 	ClaimsAge bool          // a retry has taken over a key whose times the test had set back
 	StruckAll bool          // they have reached all of the work, and left no open key in doubt
 }
@@ -95,9 +97,11 @@ func (c Calibration) With(news Calibration) Calibration {
 
 		Explored:        cmp.Or(c.Explored, news.Explored),
 		InProgress:      union(c.InProgress, news.InProgress),
+		KeepsWaiting:    c.KeepsWaiting || news.KeepsWaiting,
 		LastingRefusals: union(c.LastingRefusals, news.LastingRefusals),
 
 		Takeover:  max(c.Takeover, news.Takeover),
+		Recovered: max(c.Recovered, news.Recovered),
 		ClaimsAge: c.ClaimsAge || news.ClaimsAge,
 		StruckAll: c.StruckAll || news.StruckAll,
 	}
@@ -117,3 +121,7 @@ func (c Calibration) Complete(t target.Target) target.Target {
 
 // Renewal says how the operations are made.
 func (c Calibration) Renewal() renewal.Way { return *cmp.Or(c.Way, &renewal.Way{}) }
+
+// ClaimEnds reports whether a claim was seen to keep duplicates out, and to let a retry in after a crash. On a busy
+// machine it may have ended before the first retry came.
+func (c Calibration) ClaimEnds() bool { return c.Takeover > 0 || c.KeepsWaiting && c.Recovered > 0 }

@@ -81,6 +81,17 @@ func (n *namer) take(s schedule.Step) namedStep {
 	return out
 }
 
+// CountDurable counts the steps of a request that may leave something in a store which outlives its process.
+func CountDurable(steps []schedule.Step) (n int) {
+	names := newNamer()
+	for _, s := range steps {
+		if names.take(s).durable && s.Store != schedule.HTTP && s.Role == "" {
+			n++
+		}
+	}
+	return n
+}
+
 // heldBy lists the held steps of a thread in an order that does not depend on their arrival. Those that nobody can
 // notice come first, because more steps may follow them.
 func heldBy(m Moment, of int) []schedule.Step {

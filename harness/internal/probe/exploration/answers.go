@@ -67,6 +67,9 @@ func (x *Exploration) outlastsSuccess(a explore.Attempt) bool {
 // request of the schedule was at work, and both requests have succeeded.
 func (x *Exploration) noteInProgress(plays []explore.Play) {
 	for _, p := range plays {
+		if len(p.Sent) > 0 && p.Sent[0].Status/100 == 4 && !x.retryClient().Final(p.Sent[0]) && x.succeeded(p) {
+			x.learn(calibration.Calibration{KeepsWaiting: true})
+		}
 		if len(p.Sent) == 0 || !x.succeeded(p) || x.retryClient().Class(p.Sent[0]) != string(contract.AnswerRefused) {
 			continue
 		}

@@ -76,8 +76,9 @@ type crashRun struct {
 	*Exploration
 	parking
 
-	down     atomic.Bool // a store has an outage
-	leftOpen atomic.Bool // a key got no final answer
+	down      atomic.Bool   // a store has an outage
+	leftOpen  atomic.Bool   // a key got no final answer
+	recovered time.Duration // see noteRecovery
 }
 
 // restartServers brings back a connection that an earlier fault has cut, and that the service never opens again.
@@ -180,6 +181,7 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 		Judge: func(ctx context.Context, c explore.Case, plays []explore.Play, beside explore.SideEffects) (schedule.Outcome, error) {
 			beside.Plays, x.overtaken = first.get(c.Key), isSlowStep(beside)
 			defer func() { x.overtaken = false }()
+			x.noteRecovery(plays[0], beside)
 			outcome, err := x.judgePoint(ctx, c, plays, beside)
 			if errors.Is(err, explore.ErrRepeat) && x.parked > 0 {
 				return outcome, err

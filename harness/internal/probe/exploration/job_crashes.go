@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/observe"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
@@ -29,6 +30,9 @@ func (x *crashRun) crashAll(ctx context.Context, o CrashOptions, s explore.Scena
 	x.startSpare = func(killed *target.Replica) error { return killed.Start(ctx) }
 	result, err := x.stage.Crash(ctx, s, plan)
 	err = errors.Join(err, x.awaitSpare())
+	if explore.CountDurable(result.Steps) > 1 { // otherwise no claim outlives its process
+		x.learn(calibration.Calibration{Recovered: x.recovered})
+	}
 	plan.Faults = slices.DeleteFunc(slices.Clone(plan.Faults), func(f explore.Fault) bool { return f.Name == schedule.SlowStep }) // a job would wait for itself
 	for _, job := range x.stage.Jobs() {
 		if err != nil || o.Replayed || o.Cross || o.choose != nil || !job.Works {

@@ -2,6 +2,7 @@ package exploration
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
@@ -44,6 +45,13 @@ func (x *crashRun) noteClaim(plays []explore.Play) {
 				x.learn(calibration.Calibration{Takeover: time.Duration(sent[last].DoneNS - sent[0].SentNS)})
 			}
 		}
+	}
+}
+
+// noteRecovery keeps the longest time from a killed request to the success of its retry. Kills are judged one at a time.
+func (x *crashRun) noteRecovery(play explore.Play, beside explore.SideEffects) {
+	if at := slices.IndexFunc(play.Sent, x.isSuccess); at > 0 && isKill(beside.Events[0].Fault.Name) && !x.aged {
+		x.recovered = max(x.recovered, time.Duration(play.Sent[at].DoneNS-play.Sent[0].SentNS))
 	}
 }
 

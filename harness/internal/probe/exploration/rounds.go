@@ -46,10 +46,9 @@ func RaceInRounds(ctx context.Context, x *Exploration) (schedule.Result, error) 
 	})
 }
 
-// StallInRounds holds a request at its steps until a retry has taken its key over, and then lets it go on. A claim
-// lasts for at most lifetime. With ages, the rounds wait for that only to confirm a finding. keptOut is true if no retry
-// took over in any round.
-func StallInRounds(ctx context.Context, x *Exploration, lifetime time.Duration, ages bool) (_ schedule.Result, keptOut bool, _ error) {
+// StallInRounds holds a request at its steps until a retry has taken its key over, and then lets it go on. With ages,
+// the rounds wait for a claim only to confirm a finding. keptOut is true if no retry took over in any round.
+func StallInRounds(ctx context.Context, x *Exploration, ages bool) (_ schedule.Result, keptOut bool, _ error) {
 	s, err := x.Scenario()
 	if err != nil {
 		return schedule.Result{}, false, err
@@ -71,7 +70,7 @@ func StallInRounds(ctx context.Context, x *Exploration, lifetime time.Duration, 
 	const story = "The first attempt was held until its claim had expired and a retry had taken over. Then it went on."
 	x.ages, keptOut = ages, true
 	play := func(s explore.Scenario, n int) (schedule.Outcome, error) {
-		run, err := x.stall(ctx, s, places[n], lifetime+operation.RecoveryBeyond)
+		run, err := x.stall(ctx, s, places[n], x.claimEndsWithin())
 		if err != nil {
 			return schedule.Outcome{}, err
 		}
@@ -89,6 +88,15 @@ func StallInRounds(ctx context.Context, x *Exploration, lifetime time.Duration, 
 	})
 	r.Stalled = true
 	return r, keptOut, err
+}
+
+// claimEndsWithin is how long a held request gets retries.
+func (x *Exploration) claimEndsWithin() time.Duration {
+	known := x.known.Snapshot()
+	if lifetime := cmp.Or(x.bed.Target.StaleAfter(), known.Takeover); lifetime > 0 {
+		return lifetime + operation.RecoveryBeyond
+	}
+	return max(known.Recovered+longEnough, firstAge)
 }
 
 // stalled is a request that was held, and its retries.

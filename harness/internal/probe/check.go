@@ -12,6 +12,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/preflight"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
@@ -72,7 +73,9 @@ func (t *Test) check(ctx context.Context, turn Turn, l preflight.Listener) (out 
 	}
 	l.Controlled = func(c preflight.Controls) bool {
 		controls = &c
-		l.Learn(calibration.Calibration{Work: &calibration.Work{Facts: c.Facts, Ledger: c.Ledger}})
+		work := calibration.Work{Facts: c.Facts, Ledger: c.Ledger, Effects: duty.Effects(c.Facts, c.Ledger)}
+		l.Learn(calibration.Calibration{Work: &work})
+		out.tick(duty.Retry, slices.ContainsFunc(c.Facts.Controls, func(w effect.Window) bool { return w.Kind == effect.Repetition }))
 		if t.Route.MayRepeat {
 			if out.Repeats = effect.Classify(c.Facts).Repeats(); len(out.Repeats) > 0 { // no duplicate is tested
 				out.Open, out.Questions, out.Suspected, fits = nil, nil, nil, true

@@ -10,6 +10,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/exploration"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/run"
 	"github.com/idemstorm/idemstorm/reports"
@@ -35,7 +36,16 @@ func (t *Test) tryFailingLookups(ctx context.Context, turn Turn) (Outcome, error
 }
 
 func (t *Test) tryCrashPoints(ctx context.Context, turn Turn) (Outcome, error) {
-	return t.crash(ctx, turn, exploration.CrashOptions{}, "")
+	out, err := t.crash(ctx, turn, exploration.CrashOptions{}, "")
+	if r := out.Crashes; r != nil {
+		var struck []schedule.Step
+		for _, p := range r.Points {
+			struck = append(struck, r.Steps[p.Step-1])
+		}
+		out.tick(duty.Failure, duty.Reaches(struck, turn.AfterCheck(ctx).Effects()))
+		out.tick(duty.Job, slices.ContainsFunc(struck, func(s schedule.Step) bool { return s.Actor > 0 }))
+	}
+	return out, err
 }
 
 // crashAs runs crash points with faults of their own. Their stage is left out if they find nothing to strike.

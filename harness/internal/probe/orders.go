@@ -15,6 +15,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/exploration"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/run"
 	"github.com/idemstorm/idemstorm/reports"
@@ -25,7 +26,9 @@ var ordersProbe = Probe{Kind: combined.Orders, Plan: planOrders, Judge: judgeOrd
 
 func planOrders(t *Test) ([]Stage, error) {
 	duplicates := Stage{Name: "explore", Demand: Searches, LeftOut: t.whyNotStarted(), Run: func(ctx context.Context, turn Turn) (Outcome, error) {
-		return t.search(ctx, t.inSeries(t.exploreOptions(turn), turn), "", turn)
+		out, err := t.search(ctx, t.inSeries(t.exploreOptions(turn), turn), "", turn)
+		out.tick(duty.Race, out.hasPlayed())
+		return out, err
 	}}
 	return slices.Concat([]Stage{duplicates}, t.pairStages(), t.webhookStages()), nil
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/exploration"
 	"github.com/idemstorm/idemstorm/reports"
@@ -22,12 +23,18 @@ const Compete = "compete"
 
 // rivalsProbe saves orders, so that probe judges its facts again.
 var rivalsProbe = Probe{Kind: ordersProbe.Kind, Judge: judgeOrders, Plan: func(t *Test) ([]Stage, error) {
-	if of := t.Target; !t.Competes || of.Consumes() || of.Deliveries() != nil || of.HasRunningStore() {
+	if !t.competes() {
 		return nil, nil
 	}
 	starts := func(calibration.Calibration) bool { return t.whyNotStarted() == "" }
 	return []Stage{{Name: Compete, Demand: Crashes, Run: t.compete, LeftOut: t.whyNotStarted(), Follows: "check", Joins: starts}}, nil
 }}
+
+func (t *Test) competes() bool {
+	return t.Competes && !t.Target.Consumes() && t.Target.Deliveries() == nil && !t.Target.HasRunningStore()
+}
+
+const remembersRequests = "the service remembers requests in its memory, so two orders cannot be compared"
 
 func (t *Test) compete(ctx context.Context, turn Turn) (Outcome, error) {
 	work, way := turn.Known.Work, turn.Known.Renewal()
@@ -37,9 +44,10 @@ func (t *Test) compete(ctx context.Context, turn Turn) (Outcome, error) {
 	rivals := exploration.Rivals{Name: t.Route.Title, Others: t.Route.Rivals, Check: effect.Classify(work.Facts)}
 	rivals.NotWork = notWork(work.Ledger)
 	repeats := t.Route.MayRepeat && len(rivals.Check.Repeats()) > 0
-	switch rivals.Itself = repeats || !way.Identical; {
+	rivals.Itself = repeats || !way.Identical
+	switch {
 	case way.Restarts:
-		return leftOut("the service remembers requests in its memory, so two orders cannot be compared"), nil
+		return leftOut(remembersRequests), nil
 	case !rivals.Itself && len(rivals.Others) == 0:
 		return leftOut("the request cannot be sent as another operation"), nil
 	}
@@ -59,6 +67,7 @@ func (t *Test) compete(ctx context.Context, turn Turn) (Outcome, error) {
 	result.Command = t.again(TestCommand(t.File) + " --only " + Compete)
 	result.Reproduce = result.Command
 	out := Outcome{Stage: combined.Stage{Orders: &result}}
+	out.tick(duty.Pair, out.hasPlayed())
 	return out, errors.Join(err, clean(), reports.SaveExploration(turn.Dir, result))
 }
 

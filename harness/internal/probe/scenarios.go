@@ -88,6 +88,7 @@ func (t *Test) runScenario(ctx context.Context, turn Turn, o run.Options) (Outco
 		return out, err
 	}
 	out.Run = &judged
+	out.tickScenario(s)
 	return out, reports.Save(turn.Dir, judged)
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/exploration"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/scenarios"
@@ -30,6 +31,7 @@ func (t *Test) stallInRounds(ctx context.Context, turn Turn) (Outcome, error) {
 		r, keptOut, err = exploration.StallInRounds(ctx, x, t.Short)
 		return r, err
 	})
+	out.tick(duty.Takeover, out.hasPlayed())
 	if err == nil && keptOut && out.Orders.Exit() == verdict.ExitHeld {
 		out.Orders, out.LeftOut = nil, true
 		lifetime := cmp.Or(turn.Target.StaleAfter(), turn.Known.Takeover, turn.Known.Recovered)

@@ -7,6 +7,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/exploration"
 	"github.com/idemstorm/idemstorm/reports"
 )
@@ -16,7 +17,9 @@ import (
 func (t *Test) withoutLoad(ctx context.Context, turn Turn) (Outcome, error) {
 	switch of := turn.Target; {
 	case turn.StageName == "race":
-		return t.inRounds(ctx, turn, turn.StageName, exploration.RaceInRounds)
+		out, err := t.inRounds(ctx, turn, turn.StageName, exploration.RaceInRounds)
+		out.tick(duty.Race, out.hasPlayed())
+		return out, err
 	case turn.StageName == "outage":
 		return t.crashAs(ctx, turn, exploration.LastingOutages())
 	case turn.StageName == "stalled-worker" && of.StaleAfter() > 0 && of.Start.Replicas != 1:

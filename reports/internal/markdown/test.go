@@ -19,7 +19,7 @@ func WriteTest(w io.Writer, v model.Test) error {
 	for _, row := range v.Rows {
 		fmt.Fprintf(&b, "| %s | %s | %s |\n", row.Name, row.Word, escapeMarkdown(row.Tried))
 	}
-	limits := slices.Concat(v.DeadLetters, v.Unnamed, v.Coverage)
+	limits := slices.Concat(v.Duties, v.DeadLetters, v.Unnamed, v.Coverage)
 	for _, group := range v.Optional {
 		limits = append(limits, "Not checked: "+group.String())
 	}

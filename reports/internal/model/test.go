@@ -38,6 +38,7 @@ type Test struct {
 	Unnamed            []string // connections that the target file does not name
 	Coverage           []string // the assumptions first
 	Assumptions        int
+	Duties             []string       // what was done, and what was not
 	Optional           []LeftOutGroup // checks that need more lines in the target file
 
 	dir      string // of the saved test, for the commands that name it
@@ -71,7 +72,7 @@ func judgeTest(r combined.Result, dir string) (Test, combined.Verdict) {
 		Sent:   EscapeResult(sent),
 		Result: EscapeResult(r), Exit: judged.Exit, Word: wording.ExitWords[judged.Exit], Glyph: wording.ExitGlyphs[judged.Exit], dir: dir,
 		Ledger: judged.Ledger, Coverage: Coverage(judged.Assumed, judged.NotChecked), Unnamed: Coverage(nil, judged.Unnamed),
-		Assumptions: len(judged.Assumed),
+		Assumptions: len(judged.Assumed), Duties: dutyLines(judged),
 	}, judged
 }
 

@@ -16,7 +16,7 @@ import (
 // combinedLines bounds the lines of the stages and the summary together. The command may print one more before them.
 const combinedLines = 29
 
-// passLines bounds the summary of a test that has passed.
+// passLines bounds the summary of a test that has passed, apart from its duties.
 const passLines = 10
 
 // WriteLastStage writes the result of the newest stage in one line.
@@ -173,7 +173,7 @@ func testSummary(v model.Test, t Terminal, headline, last string) string {
 		s.Room += len(ran)
 	}
 	if v.Exit == verdict.ExitHeld && len(v.Findings) == 0 {
-		s.Room = min(s.Room, max(passLines-end.lines()-2, 3))
+		s.Room = min(s.Room, max(passLines-end.lines()-2, 3)+2*len(v.Duties))
 	}
 	if s.Line(""); v.ByRoute {
 		addRoute(v, &s)
@@ -218,6 +218,11 @@ func addFindings(v model.Test, s *Screenful) {
 
 // addLimits adds what was compared, and what was not tested. A pass shows each assumption on which it rests.
 func addLimits(v model.Test, s *Screenful) {
+	if v.Exit == verdict.ExitHeld {
+		for _, line := range v.Duties {
+			s.force(func(p *Printer) { p.paragraph(plain, "", line) })
+		}
+	}
 	if line := ledgerLine(v.Ledger); line != "" {
 		s.note(plain, "", line)
 	}

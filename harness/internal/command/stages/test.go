@@ -250,6 +250,10 @@ func (t *Test) runStages(ctx context.Context) (result combined.Result, open []ve
 		}
 		result.Stages = append(result.Stages, s)
 	}
+	result.Declined = t.o.Target.Untested
+	if check := &result.Stages[0]; check.Fits && result.Depth != "" {
+		check.Execution = t.shared.Execution(t.known.Snapshot(), len(check.Repeats) > 0)
+	}
 	failed = errors.Join(failed, r.err, t.shared.Pool.Empty(ctx))
 	result.Took = time.Since(t.began)
 	return result, open, failed

@@ -16,6 +16,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/target/renewal"
@@ -60,8 +61,9 @@ type Serving struct {
 
 // Work is what the controls of the check have changed, and how each change was judged.
 type Work struct {
-	Facts  effect.Facts
-	Ledger verdict.Ledger
+	Facts   effect.Facts
+	Ledger  verdict.Ledger
+	Effects []duty.Effect
 }
 
 // Check lets a stage use a testbed without controls of its own.
@@ -125,3 +127,6 @@ func (c Calibration) Renewal() renewal.Way { return *cmp.Or(c.Way, &renewal.Way{
 // ClaimEnds reports whether a claim was seen to keep duplicates out, and to let a retry in after a crash. On a busy
 // machine it may have ended before the first retry came.
 func (c Calibration) ClaimEnds() bool { return c.Takeover > 0 || c.KeepsWaiting && c.Recovered > 0 }
+
+// Effects are those of one execution; none before the controls.
+func (c Calibration) Effects() []duty.Effect { return cmp.Or(c.Work, &Work{}).Effects }

@@ -28,6 +28,7 @@ const (
 	NotRun            QuestionKind = "not-run"            // a stage did not begin
 	Repeating         QuestionKind = "repeating"          // routes without a key do their work again
 	UntestedRoute     QuestionKind = "untested-route"     // routes have no request that works
+	OpenDuty          QuestionKind = "open-duty"          // no stage has done something that the route needs
 	NeedsRun          QuestionKind = "needs-run"          // the saved facts do not show what follows from an answer
 )
 

@@ -8,6 +8,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
@@ -19,6 +20,7 @@ type Verdict struct {
 	Routes     []RouteVerdict `json:"routes,omitempty"`
 	Findings   []Finding      `json:"findings,omitempty"`
 	Questions  []Question     `json:"questions,omitempty"` // each reason why the test, or a stage of it, is inconclusive
+	Duties     []duty.Duty    `json:"duties,omitempty"`    // of a test of one route
 	Ledger     verdict.Ledger `json:"ledger,omitempty"`    // of all stages together
 	Assumed    []string       `json:"assumed,omitempty"`
 	NotChecked []string       `json:"not_checked,omitempty"` // what is out of reach by design
@@ -50,7 +52,7 @@ func (r Result) Judge() Verdict {
 	if len(r.Routes) > 0 {
 		return r.judgeRoutes()
 	}
-	v := Verdict{Complete: true, Unnamed: r.Network.Unnamed}
+	v := Verdict{Complete: true, Unnamed: r.Network.Unnamed, Duties: r.duties()}
 	var coverage result.Coverage
 	covered := slices.Clone(v.Unnamed) // gaps that are listed there, or that a stage has checked
 	for _, s := range r.Stages {
@@ -75,6 +77,7 @@ func (r Result) Judge() Verdict {
 	v.NotChecked = slices.DeleteFunc(v.NotChecked, func(gap string) bool { return slices.Contains(covered, gap) })
 	if !slices.ContainsFunc(v.Findings, result.Fails) {
 		v.askAboutWhole(r.Stages, coverage.Tested)
+		v.askAboutDuties()
 	}
 	coverage.Partial = len(v.Questions) > 0 // also one about a latency limit
 	v.Exit = result.Outcome{Findings: v.Findings, Coverage: coverage}.Exit()

@@ -9,6 +9,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
@@ -68,6 +69,9 @@ type Stage struct {
 	Rewinds string   `json:"rewinds,omitempty"` // of the check: why each attempt begins with the same data
 	Repeats []string `json:"repeats,omitempty"` // of the check: the work that a route without a key does again
 	NoLoad  bool     `json:"no_load,omitempty"` // of the check: no stage sends many different operations
+
+	Execution *duty.Execution `json:"execution,omitempty"` // of the check, in a short or a thorough test
+	Did       []duty.Kind     `json:"did,omitempty"`       // the duties that its facts show as done
 
 	// At most one of these is set. It is saved in the folder of the stage.
 	Orders  *schedule.Result      `json:"-"`

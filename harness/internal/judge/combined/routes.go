@@ -9,6 +9,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
@@ -29,6 +30,7 @@ type RouteVerdict struct {
 	Name    string         `json:"name"`
 	Status  verdict.Status `json:"status"`            // not judged if the verdict does not need it
 	Repeats []string       `json:"repeats,omitempty"` // see Stage
+	Duties  []duty.Duty    `json:"duties,omitempty"`
 }
 
 // Of is the result of one route by itself.
@@ -73,6 +75,7 @@ func (r Result) judgeRoutes() Verdict {
 			judged.Status, untested = verdict.Inconclusive, append(untested, route)
 		default:
 			v.add(route, part)
+			judged.Duties = part.Duties
 			judged.Status, judged.Repeats = statusOfExit[part.Exit], own.Stages[0].Repeats
 			if tested = true; len(judged.Repeats) > 0 && !route.In(r.MayRepeat) {
 				if repeating = append(repeating, route); judged.Status == verdict.Held {

@@ -1,0 +1,46 @@
+package combined
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
+)
+
+// duties lists those of one route, each with what has become of it.
+func (r Result) duties() []duty.Duty {
+	if len(r.Stages) == 0 || r.Stages[0].Execution == nil {
+		return nil
+	}
+	duties := duty.Of(*r.Stages[0].Execution)
+	for i := range duties {
+		d := &duties[i]
+		var usual Stage
+		if at := slices.IndexFunc(r.Stages, func(s Stage) bool { return s.Name == d.Stage }); at >= 0 {
+			usual = r.Stages[at]
+		}
+		switch {
+		case slices.ContainsFunc(r.Stages, func(s Stage) bool { return slices.Contains(s.Did, d.Kind) && !s.cutShort() }):
+			d.Status, d.Why = duty.Done, ""
+		case usual.Skipped:
+			d.Status, d.Why = duty.Declined, "--skip leaves it out"
+		case slices.Contains(r.Declined, string(d.Kind)):
+			d.Status, d.Why = duty.Declined, "the target file names it under untested"
+		case d.Status == duty.Open:
+			d.Why = cmp.Or(usual.NotRun, "it has not reached that part of the work")
+		}
+	}
+	return duties
+}
+
+// askAboutDuties keeps a route with an open duty from passing. Any other question comes first, since it may be the reason.
+func (v *Verdict) askAboutDuties() {
+	if len(v.Questions) > 0 {
+		return
+	}
+	for _, d := range v.Duties {
+		if d.Status == duty.Open {
+			v.ask(d.Stage, d.Question())
+		}
+	}
+}

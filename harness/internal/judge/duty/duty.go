@@ -1,0 +1,85 @@
+// Package duty derives, from what one execution does, what a test must do before a route can pass. It is pure.
+package duty
+
+import (
+	"fmt"
+
+	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
+)
+
+// Kind names a duty, as the field untested of a target file does.
+type Kind string
+
+// The duties.
+const (
+	Retry     Kind = "retry"
+	Race      Kind = "race"
+	Failure   Kind = "failure"
+	Job       Kind = "job"
+	Takeover  Kind = "takeover"
+	Pair      Kind = "pair"
+	Neighbour Kind = "neighbour"
+)
+
+// Execution is what the stages have seen one execution do.
+type Execution struct {
+	Effects   []string `json:"effects,omitempty"`    // one for each commit, call and message with work in it
+	Repeats   bool     `json:"repeats,omitempty"`    // the route has no key, and may do its work again
+	HasJob    bool     `json:"has_job,omitempty"`    // that does a part of the work
+	ClaimEnds bool     `json:"claim_ends,omitempty"` // by itself, after a crash
+	Shared    string   `json:"shared,omitempty"`     // a table in which it changes a row that another request can change too
+	Consumes  bool     `json:"consumes,omitempty"`   // it begins with a message
+
+	OutOfReach map[Kind]string `json:"out_of_reach,omitempty"` // why no stage can do a duty for such a service
+}
+
+// Duty is something that a test must do.
+type Duty struct {
+	Kind   Kind   `json:"kind"`
+	Text   string `json:"text"`
+	Stage  string `json:"stage"` // that usually does it
+	Status Status `json:"status"`
+	Why    string `json:"why,omitempty"` // it is not done
+}
+
+// Status says what has become of a duty.
+type Status string
+
+// Only an open duty keeps a route from passing.
+const (
+	Open       Status = "open"
+	Done       Status = "done"
+	Declined   Status = "declined"
+	OutOfReach Status = "out-of-reach"
+)
+
+// Of lists the duties that apply to an execution.
+func Of(e Execution) (duties []Duty) {
+	add := func(applies bool, kind Kind, stage, text string) {
+		d := Duty{Kind: kind, Text: text, Stage: stage, Status: Open, Why: e.OutOfReach[kind]}
+		if d.Why != "" {
+			d.Status = OutOfReach
+		}
+		if applies {
+			duties = append(duties, d)
+		}
+	}
+	once := len(e.Effects) > 0 && !e.Repeats
+	add(once, Retry, "check", "a retry")
+	add(once, Race, "explore", "two at once")
+	add(once && len(e.Effects) > 1, Failure, "crash-points", fmt.Sprintf("failures between its %d effects", len(e.Effects)))
+	add(once && e.HasJob, Job, "crash-points", "failures in its job")
+	add(once && e.ClaimEnds, Takeover, "stalled-worker", "a request that outlives its claim")
+	add(once && e.Consumes, Neighbour, "errors", "a failure beside other messages")
+	add(e.Shared != "", Pair, "compete", "another request on its row of "+e.Shared)
+	return duties
+}
+
+// Question says what would close an open duty.
+func (d Duty) Question() result.Question {
+	return result.Question{
+		Kind:  result.OpenDuty,
+		Text:  fmt.Sprintf("The test has not tried %s. That needs the stage %s, but %s.", d.Text, d.Stage, d.Why),
+		Fixes: []result.Fix{{If: "you need no verdict on that", Field: result.FieldUntested, Value: string(d.Kind), List: true}},
+	}
+}

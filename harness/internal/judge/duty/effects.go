@@ -1,0 +1,72 @@
+package duty
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+)
+
+// Effect is a part of the work that takes effect by itself: a commit, a call or a message.
+type Effect struct {
+	Store   effect.Store
+	Table   string // the first one that it changes
+	Updated string // a table in which it changes a row that was there before; "" for none
+}
+
+// Effects lists those of the last fresh control. It leaves out what the ledger calls harmless, and what another fresh
+// control lacks.
+func Effects(facts effect.Facts, ledger result.Ledger) (effects []Effect) {
+	fresh := slices.DeleteFunc(slices.Clone(facts.Controls), func(w effect.Window) bool { return w.Kind != effect.Fresh })
+	if len(fresh) == 0 {
+		return nil
+	}
+	model := effect.Classify(facts)
+	tableOf := func(c effect.Change) string {
+		place, _ := model.PlaceOf(c, "")
+		return place.Table
+	}
+	var commits []string
+	created := map[[2]string]bool{}
+	for _, c := range fresh[len(fresh)-1].Changes {
+		table, row := tableOf(c), [2]string{c.Table, c.Row}
+		lacks := func(w effect.Window) bool {
+			return !slices.ContainsFunc(w.Changes, func(other effect.Change) bool { return other.Table == c.Table || tableOf(other) == table })
+		}
+		if !holdsWork(ledger, table) || slices.ContainsFunc(fresh, lacks) {
+			continue
+		}
+		commit := cmp.Or(c.Tx, table)
+		if !slices.Contains(commits, commit) {
+			commits, effects = append(commits, commit), append(effects, Effect{Store: c.Store, Table: table})
+		}
+		created[row] = created[row] || c.Old == nil
+		if e := &effects[slices.Index(commits, commit)]; !created[row] && !c.Expires {
+			e.Updated = cmp.Or(e.Updated, table)
+		}
+	}
+	return effects
+}
+
+func holdsWork(ledger result.Ledger, table string) bool {
+	return slices.ContainsFunc(ledger, func(e result.Entry) bool {
+		counts := e.Account == result.AccountCompared || e.Account == result.AccountQuestion || e.Account == result.AccountViolation
+		return counts && strings.HasPrefix(e.Place+".", table+".")
+	})
+}
+
+// stepsOf has the stores whose steps have a name of their own.
+var stepsOf = map[effect.Store]schedule.Store{
+	effect.Postgres: schedule.Postgres, effect.MySQL: schedule.MySQL, effect.Redis: schedule.Redis, effect.Calls: schedule.HTTP,
+}
+
+// Reaches reports whether faults at some steps can part all effects: each of those stores has a step among them.
+func Reaches(steps []schedule.Step, effects []Effect) bool {
+	return len(steps) > 0 && !slices.ContainsFunc(effects, func(e Effect) bool {
+		store, named := stepsOf[e.Store]
+		return named && !slices.ContainsFunc(steps, func(s schedule.Step) bool { return s.Store == store })
+	})
+}

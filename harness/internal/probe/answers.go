@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
@@ -63,7 +64,10 @@ func (a Answers) Declare(d *effect.Declared) {
 func (a Answers) answered(q verdict.Question) bool {
 	declared := slices.Concat(added(a.Then.Once, a.Now.Once), added(a.Then.NotCompared, a.Now.NotCompared))
 	mayLose := slices.Contains(added(a.Then.MayLoseAt, a.Now.MayLoseAt), q.Owner)
-	return slices.ContainsFunc(q.Fixes, verdict.Fix.Declares) && (declares(declared, q) || mayLose || slices.Contains(q.Fixes, a.Tried))
+	declined := slices.ContainsFunc(q.Fixes, func(f verdict.Fix) bool {
+		return f.Field == result.FieldUntested && slices.Contains(a.Now.Untested, f.Value)
+	})
+	return slices.ContainsFunc(q.Fixes, verdict.Fix.Declares) && (declares(declared, q) || mayLose || declined || slices.Contains(q.Fixes, a.Tried))
 }
 
 func declares(places []string, q verdict.Question) bool {
@@ -105,16 +109,16 @@ func (a Answers) askForRun(s *combined.Stage, why string) {
 	s.Ask(verdict.Question{Kind: verdict.NeedsRun, Text: why + ". Test again: " + TestCommand(a.File)})
 }
 
-func readResult[T any](dir string) (result T, err error) {
+func readResult[T any](dir string) (saved T, err error) {
 	path := filepath.Join(dir, reports.ExplorationFile)
 	data, err := os.ReadFile(path)
 	if err != nil {
-		return result, err
+		return saved, err
 	}
-	if err := json.Unmarshal(data, &result); err != nil {
-		return result, fmt.Errorf("%s: %w", path, err)
+	if err := json.Unmarshal(data, &saved); err != nil {
+		return saved, fmt.Errorf("%s: %w", path, err)
 	}
-	return result, nil
+	return saved, nil
 }
 
 // TestCommand is the command that tests the service of a target file.

@@ -15,6 +15,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/flow"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/exploration"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/preflight"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
@@ -28,6 +29,7 @@ var All = []Probe{
 	variationsProbe,
 	scenariosProbe,
 	rivalsProbe,
+	flowProbe,
 }
 
 // Probe answers one question about a service.
@@ -121,7 +123,9 @@ type Route struct {
 	Again     string // the command that tests it again; "" if the commands of the stages do
 	MayRepeat bool   // nothing says that a repetition must leave the work alone
 	Rivals    []exploration.Rival
-	Idle      func() // see preflight.Listener
+	Another   *exploration.Rival // other recorded requests of the route itself; nil for none
+	Twice     []flow.Twice       // what it has done again after an earlier step
+	Idle      func()             // see preflight.Listener
 }
 
 // again is the command that repeats a finding.

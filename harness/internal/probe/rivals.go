@@ -34,17 +34,22 @@ func (t *Test) competes() bool {
 	return t.Competes && !t.Target.Consumes() && t.Target.Deliveries() == nil && !t.Target.HasRunningStore()
 }
 
+var errNoWork = errors.New("the check has not shown which changes are work")
+
 const remembersRequests = "the service remembers requests in its memory, so two orders cannot be compared"
 
 func (t *Test) compete(ctx context.Context, turn Turn) (Outcome, error) {
 	work, way := turn.Known.Work, turn.Known.Renewal()
 	if work == nil {
-		return Outcome{}, errors.New("the check has not shown which changes are work")
+		return Outcome{}, errNoWork
 	}
 	rivals := exploration.Rivals{Name: t.Route.Title, Others: t.Route.Rivals, Check: effect.Classify(work.Facts)}
 	rivals.NotWork = notWork(work.Ledger)
 	repeats := t.Route.MayRepeat && len(rivals.Check.Repeats()) > 0
 	rivals.Itself = repeats || !way.Identical
+	if !rivals.Itself && t.Route.Another != nil {
+		rivals.Others = append(slices.Clip(rivals.Others), *t.Route.Another)
+	}
 	switch {
 	case way.Restarts:
 		return leftOut(remembersRequests), nil

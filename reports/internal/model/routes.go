@@ -41,7 +41,7 @@ var KindsOfStages = []struct {
 	{"races", "two at once", []string{"explore", "race", "storm", "in-flight", "stalled-worker", "webhooks", "pair"}},
 	{"retries", "a retry", []string{"check", "answers", "variations", "mismatch"}},
 	{"crashes", "a failure, then a retry", nil},
-	{"pairs", "two different requests", []string{"compete"}},
+	{"pairs", "two different requests", []string{"compete", "flow"}},
 }
 
 const kindRetries, kindCrashes = 1, 2

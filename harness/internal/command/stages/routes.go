@@ -17,6 +17,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/flow"
 	"github.com/idemstorm/idemstorm/harness/internal/probe"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/exploration"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/run"
@@ -44,6 +45,8 @@ type route struct {
 	text   func(file []byte) []byte // its target file, from that of the test
 	state  *userdata.State          // nil for an endpoint
 	signed bool
+	twice  []flow.Twice                         // see probe.Route
+	others func(yield func(target.Target) bool) // further recorded requests; nil for none
 	// mayBeIdle says that it has shown no change, and that neither a key nor its answer promises one.
 	mayBeIdle bool
 	// aimed lists the ways to send it on the resource of another route; nil if they have none in common.
@@ -158,7 +161,10 @@ func (t *Test) planTurns(all, chosen []*route, private string) (turns []*routeTu
 		if r.NotTested != "" {
 			continue
 		}
-		turn := &routeTurn{of: r, parent: t, file: t.o.File, own: t.o.File, Route: probe.Route{Title: r.Title}}
+		turn := &routeTurn{of: r, parent: t, file: t.o.File, own: t.o.File, Route: probe.Route{Title: r.Title, Twice: r.twice}}
+		if r.others != nil {
+			turn.Another = &exploration.Rival{Name: "another " + r.Title, Ways: r.others, Events: r.signed, Raced: new(atomic.Bool)}
+		}
 		if r.state != nil || r != all[0] {
 			name := fmt.Sprintf("%.80s", strings.Trim(notInFolders.ReplaceAllString(strings.ToLower(r.Name), "-"), "-"))
 			if name == "" || folders[name] {
@@ -176,7 +182,9 @@ func (t *Test) planTurns(all, chosen []*route, private string) (turns []*routeTu
 				raced[[2]*route{other, r}] = raced[[2]*route{r, other}]
 			}
 			if ways := other.aimed(r); ways != nil {
-				turn.Rivals = append(turn.Rivals, exploration.Rival{Name: other.Title, Ways: ways, Raced: raced[[2]*route{r, other}]})
+				turn.Rivals = append(turn.Rivals, exploration.Rival{
+					Name: other.Title, Ways: ways, Events: r.signed && other.signed, Raced: raced[[2]*route{r, other}],
+				})
 			}
 		}
 		turns = append(turns, turn)

@@ -18,6 +18,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/base/process"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/flow"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/preflight"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/record"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
@@ -48,9 +49,10 @@ func (t *Test) recordedRoutes(ctx context.Context) (routes []*route, _ error) {
 	if heard.Heard > 0 && heard.Refused != "" {
 		t.tell(heard.Refused)
 	}
-	kept := map[*route]*record.Kept{}
+	kept, twice := map[*route]*record.Kept{}, flow.Find(heard.Steps)
 	for _, k := range slices.Concat(heard.Kept, heard.Quiet) {
 		r := t.routeOf(k, file, kept)
+		r.twice = slices.DeleteFunc(slices.Clone(twice), func(t flow.Twice) bool { return t.Route != k.Route })
 		routes, kept[r] = append(routes, r), k
 	}
 	if !slices.ContainsFunc(routes, func(r *route) bool { return !r.mayBeIdle }) {
@@ -94,8 +96,7 @@ func (t *Test) routeOf(k *record.Kept, file []byte, kept map[*route]*record.Kept
 	}
 	r.Request = requestOf(own)
 	r.mayBeIdle = len(k.Changes) == 0 && own.Key.In == target.KeyInNone && k.Status != http.StatusAccepted
-	r.aimed = func(at *route) func(func(target.Target) bool) {
-		ways := k.Aim(kept[at])
+	targets := func(ways []record.Request) func(func(target.Target) bool) {
 		if len(ways) == 0 {
 			return nil
 		}
@@ -107,6 +108,14 @@ func (t *Test) routeOf(k *record.Kept, file []byte, kept map[*route]*record.Kept
 				}
 			}
 		}
+	}
+	r.others = targets(k.Others)
+	r.aimed = func(at *route) func(func(target.Target) bool) {
+		ways := k.Aim(kept[at])
+		if kept[at].Route == k.Route { // as it was sent, it may need a row that the other one creates
+			ways = append(ways, k.Request)
+		}
+		return targets(ways)
 	}
 	return r
 }

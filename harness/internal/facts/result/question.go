@@ -29,6 +29,7 @@ const (
 	Repeating         QuestionKind = "repeating"          // routes without a key do their work again
 	UntestedRoute     QuestionKind = "untested-route"     // routes have no request that works
 	OpenDuty          QuestionKind = "open-duty"          // no stage has done something that the route needs
+	InFlow            QuestionKind = "in-flow"            // two recorded steps do the same work, or their order matters
 	NeedsRun          QuestionKind = "needs-run"          // the saved facts do not show what follows from an answer
 )
 

@@ -25,3 +25,16 @@ func (o *Orders) Dependence(e End, names []string) string {
 	}
 	return ""
 }
+
+// StateDependence is Dependence for the rows that were there before. A history may rightly show the order.
+func StateDependence(o *Orders, names []string) string {
+	var states Orders
+	for _, e := range o.ends {
+		all := e.Rows
+		e.Rows = slices.DeleteFunc(slices.Clone(all), func(row Row) bool {
+			return !slices.ContainsFunc(all, func(old Row) bool { return !old.Added && old.Table == row.Table && old.ID == row.ID })
+		})
+		states.Add(e)
+	}
+	return states.Dependence(End{AnyOrder: true}, names)
+}

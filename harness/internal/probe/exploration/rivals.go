@@ -10,7 +10,9 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/serial"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
@@ -29,9 +31,10 @@ type Rivals struct {
 
 // Rival is another route.
 type Rival struct {
-	Name  string
-	Ways  func(yield func(target.Target) bool) // to send it; the first that succeeds counts
-	Raced *atomic.Bool                         // the test of the other route has the same one
+	Name   string
+	Ways   func(yield func(target.Target) bool) // to send it; the first that succeeds counts
+	Events bool                                 // both are webhooks, which their provider delivers in any order
+	Raced  *atomic.Bool                         // the test of the other route has the same one
 }
 
 // WithRivals returns the options for Compete.
@@ -124,12 +127,14 @@ func (x *Exploration) aim(ctx context.Context, own party, rival Rival) (meets bo
 		if meets, err = c.meet(ctx, alone); err != nil || !meets || !rival.Raced.CompareAndSwap(false, true) {
 			return false, err
 		}
-		return true, x.prepareGroup(ctx, []party{own, {rival.Name, of, endpoint}})
+		err = x.prepareGroup(ctx, []party{own, {rival.Name, of, endpoint}})
+		x.combination.events = rival.Events
+		return true, err
 	}
 	return false, errNoWay
 }
 
-// meet reports whether two requests update one row, or one of them is refused after the other.
+// meet reports whether two requests update one row, or one of them is refused or does other work after the other.
 func (c *requestGroup) meet(ctx context.Context, second serial.End) (bool, error) {
 	first, err := c.try(ctx, 0)
 	if err != nil || !first.Answers[0].IsSuccess() {
@@ -139,11 +144,45 @@ func (c *requestGroup) meet(ctx context.Context, second serial.End) (bool, error
 		return true, nil
 	}
 	for _, order := range [][]int{{0, 1}, {1, 0}} {
-		if both, err := c.try(ctx, order...); err != nil || !both.Answers[order[1]].IsSuccess() {
+		both, err := c.try(ctx, order...)
+		if err != nil || !both.Answers[order[1]].IsSuccess() || countNew(both) != countNew(first)+countNew(second) {
 			return err == nil, err
 		}
 	}
 	return false, nil
+}
+
+// countNew is by how many the rows, calls and messages have grown.
+func countNew(e serial.End) (n int) {
+	for _, row := range e.Rows {
+		if row.Added {
+			n++
+		} else {
+			n--
+		}
+	}
+	return n
+}
+
+// eventOrder is how untested names the question about it.
+const eventOrder = "event-order"
+
+// askAboutOrder asks about two webhooks that leave one row in different states when they are swapped.
+func (c *requestGroup) askAboutOrder() []verdict.Question {
+	if t := c.x.bed.Target; !c.events || t.AnyOrder || slices.Contains(t.Untested, eventOrder) {
+		return nil
+	}
+	difference := serial.StateDependence(&c.orders, c.names)
+	if difference == "" {
+		return nil
+	}
+	return []verdict.Question{{
+		Kind: result.InFlow, Place: "the order of events", Text: "A provider delivers its events in any order, and " + difference,
+		Fixes: []verdict.Fix{
+			{If: "each order must end the same", Field: "any_order", Value: "true"},
+			{If: "the order may matter", Field: result.FieldUntested, Value: eventOrder, List: true},
+		},
+	}}
 }
 
 // updatedRows names the rows that were there before, and have other values in the compared columns now.

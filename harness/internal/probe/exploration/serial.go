@@ -56,6 +56,7 @@ type requestGroup struct {
 	created   map[string]int    // by a key in a store of keys, how many warm-ups have created it
 	undone    []store.RowChange // at the last end
 	orders    serial.Orders
+	events    bool         // see Rival
 	warm      bool         // the warm-ups are over
 	leftWork  *atomic.Bool // the main request has succeeded since the jobs last ran
 }

@@ -50,7 +50,7 @@ func (c *requestGroup) readFacts(ctx context.Context, plays []explore.Play) (f i
 	}
 	f.Changes = c.sentByDeliveries(ended.Window)
 	end, err := c.describe(ctx, ended, plays)
-	end.AnyOrder = x.bed.Target.AnyOrder && x.opts.rivals == nil
+	end.AnyOrder = x.bed.Target.AnyOrder && (x.opts.rivals == nil || c.events)
 	f.End = &end
 	return f, err
 }
@@ -231,7 +231,7 @@ func (c *requestGroup) open() verdict.Doubts {
 		}
 	}
 	if c.x.opts.rivals != nil { // the check has seen which values are generated
-		return verdict.Doubts{Open: out}
+		return verdict.Doubts{Open: out}.Add(verdict.Ask(c.askAboutOrder()...))
 	}
 	var questions []verdict.Question
 	for _, place := range c.orders.Left() {

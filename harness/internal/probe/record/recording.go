@@ -14,6 +14,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/flow"
 	"github.com/idemstorm/idemstorm/harness/internal/provider/webhook"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/userdata"
 )
@@ -24,6 +25,8 @@ const (
 	mostBytes    = 512 << 20 // of their states together
 	mostShapes   = 20        // of one route, whose changes are looked at
 	mostHeard    = 100_000   // credentials that are remembered
+	mostOthers   = 3         // see Kept.Others
+	mostSteps    = 2000      // see Recording.Steps
 	mostGETs     = 300       // whose changes are looked at
 	triesOfShape = 3         // successes of one shape that change nothing, before it is taken to only read
 )
@@ -42,6 +45,7 @@ type Kept struct {
 	Signer  webhook.Signer // zero unless it is shown to be signed
 	Senders []http.Header  // the credentials that were used nearest to it, its own first
 	Status  int            // of its answer
+	Others  []Request      // further successes of its route, which were not kept
 
 	at int // its place among the requests with credentials
 }
@@ -57,10 +61,11 @@ type Recording struct {
 	Kept    []*Kept
 	Quiet   []*Kept // a success of each other route, GETs aside. It has shown no change, which may only be late
 	Missed  []Missed
-	Heard   int    // requests of any kind
-	Ended   error  // of the command; nil if it has succeeded
-	Refused string // names the servers of this machine from which the command was kept; "" for none
-	Full    string // the limit at which it has stopped keeping requests; "" for none
+	Steps   []flow.Step // each success whose changes were looked at
+	Heard   int         // requests of any kind
+	Ended   error       // of the command; nil if it has succeeded
+	Refused string      // names the servers of this machine from which the command was kept; "" for none
+	Full    string      // the limit at which it has stopped keeping requests; "" for none
 }
 
 // stores are those of a testbed.
@@ -92,6 +97,7 @@ type route struct {
 	kept   int
 	isGET  bool
 	quiet  *Kept // see Recording
+	last   *Kept // that was kept
 	Missed
 }
 
@@ -142,7 +148,11 @@ func (r *recorder) begin(ctx context.Context, req Request) (end func(int, []byte
 			r.locked(func() {
 				k.at = len(r.senders) - 1
 				r.keep(of, k)
+				r.noteStep(k)
+				of.noteOther(req)
 			})
+		default:
+			r.locked(func() { of.noteOther(req) })
 		}
 	}
 }
@@ -234,7 +244,7 @@ func (r *recorder) keep(of *route, k *Kept) {
 	if k.Name, of.kept = of.Name, of.kept+1; of.kept > 1 {
 		k.Name += fmt.Sprintf(" #%d", of.kept)
 	}
-	r.Kept = append(r.Kept, k)
+	r.Kept, of.last = append(r.Kept, k), k
 }
 
 // hasRoom counts a request towards the limits.

@@ -20,7 +20,7 @@ shop-error-kept: failed recovers
 shop-in-progress-for-ever: failed recovers
 shop-key-cut: failed answer-similar_key
 shop-key-deleted-on-error: failed acked-durable at-most-once
-shop-key-expires-too-soon: failed acked-durable answer-replay@answers at-most-once replay-fidelity@answers
+shop-key-expires-too-soon: failed acked-durable@in-flight at-most-once replay-fidelity@in-flight
 shop-key-in-lower-case: failed answer-similar_key
 shop-late-worker-commits: failed acked-durable at-most-once replay-fidelity@stalled-worker zombie-fenced@stalled-worker
 shop-lock-in-memory: failed acked-durable at-most-once replay-fidelity
@@ -52,7 +52,7 @@ tickets-lock-outlived: failed acked-durable at-most-once
 tickets-new-key-for-charge: failed at-most-once
 wallet: passed
 wallet-answer-saved-after-commit: failed acked-durable at-most-once
-wallet-balance-read-then-written: failed acked-durable
+wallet-balance-read-then-written: failed acked-durable serializable@compete
 wallet-body-ignored: failed answer-corrected answer-mismatch mismatch-rejected
 wallet-check-then-insert: failed acked-durable at-most-once replay-fidelity
 wallet-claim-without-unique: failed acked-durable at-most-once executed-not-refused replay-fidelity

@@ -4,7 +4,7 @@ SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
 GO ?= go
 BIN := bin/idemstorm
-SOURCES := $(shell find cmd harness reports scenarios target migrations -name node_modules -prune -o -type f -not -name '*_test.go' -not -path '*/testdata/*' -not -path 'target/examples/*' -not -path 'target/services/*' -not -path 'target/frameworks/*' -not -path 'target/api/*' -print 2>/dev/null) go.mod go.sum
+SOURCES := $(shell find cmd harness reports scenarios target migrations -name node_modules -prune -o -type f -not -name '*_test.go' -not -path '*/testdata/*' -not -path 'target/examples/*' -not -path 'target/services/*' -not -path 'target/frameworks/*' -not -path 'target/api/*' -not -path 'target/mutants/*' -print 2>/dev/null) go.mod go.sum
 
 .PHONY: help
 help: ## list the targets
@@ -28,7 +28,7 @@ export GOFLAGS := $(strip $(GOFLAGS) -trimpath)
 # Nearly every test with the tag live starts servers, and waits for them now and then. One package more than there are processors, with two tests at a time, keeps them busy.
 # Packages start in this order: the slowest ones first, so that none of them is left over at the end.
 SLOW := ./cmd/idemstorm ./harness/internal/live ./target/duplicates ./target/services ./target/refunds ./target/jobs ./target/earned \
-  ./target/frameworks ./target/api ./target/consumers ./target/examples ./harness/internal/engine/explore ./harness/internal/store/server/postgres ./reports
+  ./target/duties ./target/frameworks ./target/api ./target/consumers ./target/examples ./harness/internal/engine/explore ./harness/internal/store/server/postgres ./reports
 PACKAGES ?= $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 1)))
 
 # The limit ends a package that hangs. A busy machine must not reach it.
@@ -197,6 +197,12 @@ rewinds: ## idemstorm test on a request that works only once, beside sessions, c
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need node redis
 	$(GO) test -tags live,bars -vet=off -count 1 -v -timeout 1h -run 'EachHabit/$(ONLY)' ./target/refunds
+
+.PHONY: mutants
+mutants: ## idemstorm test on five correct services, and on each without one of its protections: make mutants ONLY=wallet
+	@bash cmd/scripts/need-postgres
+	@bash cmd/scripts/need node redis rabbitmq
+	$(GO) test -tags live,bars -vet=off -count 1 -v -timeout 3h -run '/$(ONLY)' ./target/mutants
 
 .PHONY: curl-lines
 curl-lines: ## idemstorm test on each framework example, broken and correct, from a curl line and a start command

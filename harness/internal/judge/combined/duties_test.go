@@ -1,0 +1,36 @@
+package combined
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
+)
+
+func TestAnOpenDutyKeepsARouteFromPassing(t *testing.T) {
+	tested := &result.Outcome{Probe: "any", Coverage: result.Coverage{Tested: true}}
+	leftOut := Stage{Name: "stalled-worker", NotRun: "it lacks a time", LeftOut: true}
+	for name, c := range map[string]struct {
+		claimEnds bool
+		stage     Stage
+		declined  []string
+		exit      int
+	}{
+		"it does not apply":       {false, leftOut, nil, 0},
+		"its stage is left out":   {true, leftOut, nil, 5},
+		"its stage has missed it": {true, Stage{Name: leftOut.Name, Outcome: tested}, nil, 5},
+		"any stage has done it":   {true, Stage{Name: "other", Outcome: tested, Did: []duty.Kind{duty.Takeover}}, nil, 0},
+		"the file declines it":    {true, leftOut, []string{"takeover"}, 0},
+		"a flag declines it":      {true, Stage{Name: leftOut.Name, NotRun: Skipped, LeftOut: true, Skipped: true}, nil, 0},
+	} {
+		v := Result{Declined: c.declined, Stages: []Stage{
+			{Name: "check", Fits: true, Did: []duty.Kind{duty.Retry}, Execution: &duty.Execution{Effects: []string{"orders"}, ClaimEnds: c.claimEnds}},
+			{Name: "explore", Outcome: tested, Did: []duty.Kind{duty.Race}},
+			c.stage,
+		}}.Judge()
+		if v.Exit != c.exit || c.exit == 5 && !strings.Contains(v.Questions[0].String(), "untested: [takeover]") {
+			t.Errorf("%s: exit code %d, with %v", name, v.Exit, v.Questions)
+		}
+	}
+}

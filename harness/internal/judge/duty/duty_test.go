@@ -1,0 +1,53 @@
+package duty
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+)
+
+func TestDutiesFollowFromWhatAnExecutionDoes(t *testing.T) {
+	one, two := []string{"orders"}, []string{"orders", "mails"}
+	for want, e := range map[string]Execution{
+		"[]":                       {},
+		"[retry race]":             {Effects: one},
+		"[retry race failure job]": {Effects: two, HasJob: true},
+		"[retry race takeover]":    {Effects: one, ClaimEnds: true},
+		"[retry race neighbour]":   {Effects: one, Consumes: true},
+		"[pair]":                   {Effects: two, Repeats: true, Shared: "stock"},
+	} {
+		var kinds []Kind
+		for _, d := range Of(e) {
+			kinds = append(kinds, d.Kind)
+		}
+		if fmt.Sprint(kinds) != want {
+			t.Errorf("%+v has %v, want %s", e, kinds, want)
+		}
+	}
+}
+
+func TestATransactionJoinsEffectsAndEachStoreNeedsAStep(t *testing.T) {
+	row := []byte(`{"n": 1}`)
+	fresh := effect.Window{Kind: effect.Fresh, Changes: []effect.Change{
+		{Store: effect.Postgres, Tx: "1", Table: "log", Row: "1", New: row},
+		{Store: effect.Postgres, Tx: "2", Table: "orders", Row: "1", New: row},
+		{Store: effect.Postgres, Tx: "2", Table: "stock", Row: "1", Old: []byte(`{"n": 2}`), New: row},
+		{Store: effect.Calls, Table: "POST /pay at BANK", New: row},
+	}}
+	ledger := result.Ledger{{Place: "log", Account: result.AccountDeclared}}
+	for _, place := range []string{"orders", "stock.n", "POST /pay at BANK"} {
+		ledger = append(ledger, result.Entry{Place: place, Account: result.AccountCompared})
+	}
+	got := Effects(effect.Facts{Controls: []effect.Window{fresh}}, ledger)
+	if !slices.Equal(got, []Effect{{effect.Postgres, "orders", "stock"}, {effect.Calls, "POST /pay at BANK", ""}}) {
+		t.Fatalf("got %v", got)
+	}
+	steps := []schedule.Step{{Store: schedule.Postgres}, {Store: schedule.HTTP}}
+	if Reaches(steps[:1], got) || !Reaches(steps, got) {
+		t.Error("only steps in both stores reach these effects")
+	}
+}

@@ -1,0 +1,113 @@
+//go:build live
+
+// Package duties_test gives the default test services whose harm lies between two effects, or between two requests.
+package duties_test
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/idemstorm/idemstorm/cmd/idemstorm/testbinary"
+)
+
+const (
+	buyPass = "--curl=curl localhost:3000/passes -H Idempotency-Key:1 --json {}"
+	payLoan = "--curl=curl -X POST localhost:3000/loans/4/pay"
+	secret  = "WEBHOOK_SECRET=made-up-secret"
+)
+
+// project is a copy of this folder, with one variable of its service.
+type project struct {
+	*testing.T
+	dir, variable string
+}
+
+func newProject(t *testing.T, variable string) project {
+	t.Parallel()
+	p := project{t, t.TempDir(), variable}
+	if err := os.CopyFS(p.dir, os.DirFS(".")); err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range []string{"package.json", "package-lock.json"} {
+		text, err := os.ReadFile(filepath.Join("..", "refunds", name))
+		if err != nil {
+			t.Fatal(err)
+		}
+		p.add(name, string(text))
+	}
+	p.add(".env", variable)
+	testbinary.LinkNodeModules(t, p.dir)
+	return p
+}
+
+func (p project) add(name, text string) {
+	before, _ := os.ReadFile(filepath.Join(p.dir, name)) // it may be new
+	if err := os.WriteFile(filepath.Join(p.dir, name), append(before, text...), 0o644); err != nil {
+		p.Fatal(err)
+	}
+}
+
+func (p project) run(exit int, says string, args ...string) {
+	p.Helper()
+	idemstorm, err := testbinary.Build()
+	if err != nil {
+		p.Fatal(err)
+	}
+	cmd := exec.CommandContext(p.Context(), idemstorm, args...)
+	cmd.Dir, cmd.Env = p.dir, append(os.Environ(), p.variable)
+	out, err := cmd.CombinedOutput()
+	if cmd.ProcessState.ExitCode() != exit || !strings.Contains(strings.Join(strings.Fields(string(out)), " "), says) {
+		p.Fatalf("idemstorm %s: %v, want exit code %d and %q:\n%s", args, err, exit, says, out)
+	}
+	p.Logf("%s", out)
+}
+
+func (p project) test(source string, exit int, says string) {
+	p.Helper()
+	p.run(exit, says, "test", source, "--schema=schema.sql", "--downloads=false", "--out=out", "--", "node", "server.js")
+}
+
+func TestAJobThatFollowsItsCommitDoesNotPass(t *testing.T) {
+	p := newProject(t, "REDIS_URL=redis://127.0.0.1:14777")
+	p.test(buyPass, 5, "A failure has lost that change")
+	p.add("idemstorm.yaml", "once: [Redis.to_print.items]\n")
+	p.run(1, "Redis.to_print.items", "check", "out")
+}
+
+func TestAMailMayBeLostOnlyIfTheFileSaysSo(t *testing.T) {
+	p := newProject(t, "SMTP_URL=smtp://localhost:1025")
+	p.test(buyPass, 5, "mail: {may_be: lost}")
+	p.run(0, "Tried: a retry; two at once; failures between its 2 effects.", "check", "--accept", "out")
+}
+
+func TestASpareDraftOfAPaymentIsNoExecution(t *testing.T) {
+	newProject(t, "BROKEN=").test(payLoan, 0, "Tried: a retry")
+}
+
+func TestASecondConfirmedPaymentIsOne(t *testing.T) {
+	newProject(t, "BROKEN=1").test(payLoan, 1, "/confirm")
+}
+
+func TestTwoStepsThatTakeTheSameBooksAreAskedAbout(t *testing.T) {
+	const name = `["shelves.books for one row of loans"]`
+	p := newProject(t, "BROKEN=")
+	p.test("--record=node flows.js loan", 5, "Two steps each changed shelves.books by -3")
+	p.add("idemstorm.yaml", "may_repeat: "+name+"\n")
+	p.run(0, "Passed", "check", "out")
+	p.add("idemstorm.yaml", "must_not_repeat: "+name+"\n")
+	p.run(1, "1 change of shelves.books", "test")
+}
+
+func TestTwoRecordedRequestsOfOneRouteMeet(t *testing.T) {
+	newProject(t, secret).test("--record=node flows.js notes", 1, "threads")
+}
+
+func TestWebhooksWhoseOrderMattersAreAskedAbout(t *testing.T) {
+	p := newProject(t, secret)
+	p.test("--record=node flows.js states", 5, "A provider delivers its events in any order")
+	p.add("idemstorm.yaml", "untested: [event-order]\n")
+	p.run(0, "Passed", "check", "out")
+}

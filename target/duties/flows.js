@@ -1,0 +1,16 @@
+// Sends the requests of one flow: node flows.js loan
+const { createHmac } = require('node:crypto');
+
+const [path, ...bodies] = {
+  loan: ['/loans/4', { from: 'open', to: 'reserved' }, { from: 'reserved', to: 'lent' }],
+  notes: ['/events', { id: 'n1', reader: 'r1' }, { id: 'n2', reader: 'r1' }],
+  states: ['/events', { id: 'n1', reader: 'r1', state: 'lent' }, { id: 'n2', reader: 'r1', state: 'returned' }],
+}[process.argv[2]];
+
+(async () => {
+  for (const body of bodies.map((b) => JSON.stringify(b))) {
+    const headers = { 'Content-Type': 'application/json' };
+    if (path === '/events') headers['X-Hub-Signature-256'] = `sha256=${createHmac('sha256', process.env.WEBHOOK_SECRET).update(body).digest('hex')}`;
+    await fetch(`http://127.0.0.1:${process.env.PORT}${path}`, { method: 'POST', headers, body });
+  }
+})();

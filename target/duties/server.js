@@ -1,0 +1,87 @@
+// A library whose routes each need one more thing from a test. BROKEN=1 adds the mistake that a comment names.
+const { createHmac } = require('node:crypto');
+const { once } = require('node:events');
+const net = require('node:net');
+const { text } = require('node:stream/consumers');
+const { Pool } = require('pg');
+
+const { BROKEN, REDIS_URL, WEBHOOK_SECRET } = process.env;
+const ignore = () => {};
+const pool = new Pool({ connectionString: process.env.DATABASE_URL });
+pool.on('error', ignore).on('connect', (client) => client.on('error', ignore));
+const queue = REDIS_URL && net.connect(new URL(REDIS_URL).port, '127.0.0.1').on('error', ignore).resume(); // it never reconnects
+
+async function stripe(path, fields) {
+  const answer = await fetch(`https://api.stripe.com/v1/payment_intents${path}`, {
+    method: fields ? 'POST' : 'GET', body: fields && new URLSearchParams(fields), headers: { Authorization: 'Bearer sk_test_madeup' },
+  });
+  if (!answer.ok) throw new Error(await answer.text());
+  return answer.json();
+}
+
+async function mail(subject) {
+  const server = net.connect(new URL(process.env.SMTP_URL).port, '127.0.0.1');
+  const lines = ['HELO library', 'MAIL FROM:<a@example.com>', 'RCPT TO:<b@example.com>', 'DATA', `Subject: ${subject}\r\n\r\n.`];
+  server.on('data', () => (lines.length ? server.write(`${lines.shift()}\r\n`) : server.destroy()));
+  await once(server, 'close');
+}
+
+const routes = {
+  // The job or the mail follows the commit, so a failure loses it.
+  async '/passes'(db, body, key) {
+    if (!key) return null;
+    const { rowCount } = await db.query('INSERT INTO passes (token) VALUES ($1) ON CONFLICT DO NOTHING', [key]);
+    if (rowCount) await (queue ? queue.write(`RPUSH to_print ${key}\r\n`) : mail('Your pass'));
+    return (await db.query('SELECT id FROM passes WHERE token = $1', [key])).rows[0];
+  },
+
+  // Broken: a retry forgets the intent of the first attempt.
+  async '/loans/4/pay'(db) {
+    await db.query('SELECT pg_advisory_lock(4)');
+    const { rows: [loan] } = await db.query('SELECT * FROM loans');
+    if (loan.state === 'open') {
+      const intent = await (loan.intent && !BROKEN ? stripe(`/${loan.intent}`) : stripe('', { amount: 300, currency: 'eur' }));
+      await db.query('UPDATE loans SET intent = $1', [intent.id]);
+      if (intent.status !== 'succeeded') await stripe(`/${intent.id}/confirm`, { payment_method: 'pm_card_visa' });
+      await db.query("UPDATE loans SET state = 'paid'");
+    }
+    await db.query('SELECT pg_advisory_unlock(4)');
+    return { paid: true };
+  },
+
+  // Each step takes the books from the shelf.
+  async '/loans/4'(db, { from, to }) {
+    await db.query('BEGIN');
+    const { rowCount } = await db.query('UPDATE loans SET state = $2 WHERE state = $1', [from, to]);
+    if (rowCount) await db.query('UPDATE shelves SET books = books - 3');
+    await db.query('COMMIT');
+    return { to };
+  },
+
+  // Two different notes of a reader may each open a thread. The last event wins.
+  async '/events'(db, { id, reader, state }) {
+    await db.query('BEGIN');
+    const { rowCount } = await db.query('INSERT INTO notes VALUES ($1, $2) ON CONFLICT DO NOTHING', [id, reader]);
+    if (rowCount && state) await db.query('UPDATE loans SET state = $1', [state]);
+    if (rowCount && !state) await db.query('INSERT INTO threads (reader) SELECT $1 WHERE NOT EXISTS (TABLE threads)', [reader]);
+    await db.query('COMMIT');
+    return { id };
+  },
+};
+
+require('node:http').createServer(async (request, response) => {
+  let db;
+  try {
+    const body = await text(request);
+    if (!routes[request.url]) return response.writeHead(404).end();
+    const signature = () => `sha256=${createHmac('sha256', WEBHOOK_SECRET).update(body).digest('hex')}`;
+    if (request.url === '/events' && request.headers['x-hub-signature-256'] !== signature()) return response.writeHead(401).end();
+    db = await pool.connect();
+    const answer = await routes[request.url](db, JSON.parse(body || '{}'), request.headers['idempotency-key']);
+    db.release();
+    response.writeHead(answer ? 200 : 400, { 'Content-Type': 'application/json' }).end(JSON.stringify(answer));
+  } catch (error) {
+    db?.release(error);
+    response.writeHead(500).end();
+  }
+}).listen(process.env.PORT, '127.0.0.1');

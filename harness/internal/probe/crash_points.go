@@ -43,6 +43,7 @@ func (t *Test) tryCrashPoints(ctx context.Context, turn Turn) (Outcome, error) {
 			struck = append(struck, r.Steps[p.Step-1])
 		}
 		out.tick(duty.Failure, duty.Reaches(struck, turn.AfterCheck(ctx).Effects()))
+		out.tick(duty.Neighbour, slices.ContainsFunc(r.Points, isBesideMessage))
 		out.tick(duty.Job, slices.ContainsFunc(struck, func(s schedule.Step) bool { return s.Actor > 0 }))
 	}
 	return out, err
@@ -80,11 +81,16 @@ func (t *Test) crash(ctx context.Context, turn Turn, o exploration.CrashOptions,
 	if reproduce == "" && slices.ContainsFunc(result.Points, staysRefused) {
 		reproduce = TestCommand(t.File) + " --only explore," + turn.StageName
 	}
+	if slices.ContainsFunc(result.Points, func(p schedule.CrashPoint) bool { return isBesideMessage(p) && len(p.Outcome.Violated) > 0 }) {
+		reproduce = cmp.Or(reproduce, TestCommand(t.File)+" --only "+turn.StageName)
+	}
 	result, reproduce = service.Redact(t.Target, result), t.again(reproduce)
 	result.Command, result.Reproduce = cmp.Or(reproduce, "idemstorm explore "+run.Quote(t.File)+" --crash-points"), reproduce
 	out.Crashes = &result
 	return out, errors.Join(reports.SaveResult(turn.Dir, result), reports.SaveCrashHTML(turn.Dir, result))
 }
+
+func isBesideMessage(p schedule.CrashPoint) bool { return p.Fault == exploration.BesideMessage }
 
 // staysRefused reports whether a finding rests on the search, which has shown that a refusal means "in progress".
 func staysRefused(p schedule.CrashPoint) bool {

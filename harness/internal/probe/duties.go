@@ -15,7 +15,8 @@ import (
 
 // Execution describes the route by all that its stages have found out. repeats says that it may do its work again.
 func (t *Test) Execution(known calibration.Calibration, repeats bool) *duty.Execution {
-	e := duty.Execution{Repeats: repeats, ClaimEnds: known.ClaimEnds(), Consumes: t.Target.Consumes(), OutOfReach: t.outOfReach(known)}
+	e := duty.Execution{Repeats: repeats, Consumes: t.Target.Consumes(), OutOfReach: t.outOfReach(known)}
+	e.ClaimEnds = known.ClaimEnds()
 	hasRival := t.competes() && (repeats || !known.Renewal().Identical)
 	for _, effect := range known.Effects() {
 		e.Effects = append(e.Effects, effect.Table)
@@ -33,6 +34,9 @@ func (t *Test) outOfReach(known calibration.Calibration) map[duty.Kind]string {
 	why := map[duty.Kind]string{}
 	if t.Target.Start.Replicas == 1 {
 		why[duty.Takeover] = "the target file allows only one process"
+	}
+	if t.Target.Consumes() {
+		why[duty.Takeover] = "no stage holds a delivery for so long"
 	}
 	if known.Serving.Stepless {
 		why[duty.Pair] = "its statements pass no proxy"
@@ -65,5 +69,5 @@ func (o *Outcome) tickScenario(s scenarios.Scenario) {
 	o.tick(duty.Race, s.Name == "race")
 	o.tick(duty.Failure, kills(s))
 	o.tick(duty.Takeover, s.Name == "stalled-worker")
-	o.tick(duty.Neighbour, o.Run.Consumer && len(s.Faults) > 0 && s.Name != "race")
+	o.tick(duty.Neighbour, o.Run.Consumer && s.Name == "outage")
 }

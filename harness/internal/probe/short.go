@@ -47,7 +47,6 @@ func (t *Test) shorten(stage Stage, planned run.Options) Stage {
 		planned.Scenario.Workload.Phases = planned.Scenario.Workload.Phases[:1] // the others let time pass
 		stage.Run, stage.Long = t.scenario(planned), false
 	case name == "outage" && promises(contract.StoreUnreachable), t.Target.Consumes() && hasOutage(planned.Scenario):
-	case name == "errors" && t.Target.Consumes(): // a crash point has only one message at a time
 	default:
 		stage.LeftOut, stage.Follows = combined.OnlyThorough, CrashPoints
 		stage.Joins = func(known calibration.Calibration) bool { return !known.StruckAll }

@@ -52,6 +52,9 @@ func (p crashed) explainMessages(steps []schedule.Step) (facts, advice string) {
 		return fmt.Sprintf("The message was acknowledged automatically with its delivery in step %d. %s", ack, neverAgain(unsaved)), ackByHand
 	case lost && acknowledged && len(unsaved) > 0:
 		return fmt.Sprintf("The consumer acknowledged the message in step %d. %s", ack, neverAgain(unsaved)), ackLast
+	case lost && p.Fault == "cut-beside-message" && succeeded(p.Saw) && len(unsaved) > 0:
+		return "The consumer settled the message despite the fault, beside a later one. " + neverAgain(unsaved),
+			"Acknowledge each message by itself, and not all up to one. " + requeue
 	case lost && delivery == 1 && succeeded(p.Saw) && len(unsaved) > 0:
 		return "The consumer settled the message despite the fault. " + neverAgain(unsaved), requeue
 	case twice && !acknowledged && len(work) > 0 && (delivery > 1 || p.Tries > 1):

@@ -36,12 +36,20 @@ type Fault struct {
 	AtFirst bool
 
 	inside bool // it strikes the writes to a store inside the service, which are no steps
+	atWork bool // see AtFirstWork
+	work   int  // the step that it then strikes
+}
+
+// AtFirstWork returns a fault that strikes only the first step after a delivery, before which no lock is held.
+func AtFirstWork(f Fault) Fault {
+	f.atWork = true
+	return f
 }
 
 // possible tells whether a fault can happen at the n-th step: an error is answered only where its store can raise it.
 func (f Fault) possible(n int, step schedule.Step) bool {
 	switch {
-	case f.inside, f.AtFirst && n > 0:
+	case f.inside, f.AtFirst && n > 0, f.atWork && n != f.work:
 		return false
 	case f.Action.Verb != wire.Fail:
 		return f.Store == "" || f.Store == step.Store && step.Writes
@@ -345,6 +353,9 @@ func (c *crash) inject(ctx context.Context, r *scheduleRun, step schedule.Step, 
 		r.mu.Unlock()
 	}
 	err := fault.injectAt(ctx, r, step)
+	if errors.Is(err, ErrDiverged) && fault.atWork { // its own time-out has failed the step
+		return true, nil
+	}
 	if errors.Is(err, ErrDiverged) && fault.Freeze == nil {
 		return false, nil
 	}

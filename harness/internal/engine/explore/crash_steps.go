@@ -64,6 +64,10 @@ func (c *crash) nameSteps(ctx context.Context) error {
 	for _, step := range c.named {
 		c.result.Steps = append(c.result.Steps, step.Step)
 	}
+	c.plan.Faults = slices.Clone(c.plan.Faults)
+	for i := range c.plan.Faults {
+		c.plan.Faults[i].work = slices.IndexFunc(c.named, func(s namedStep) bool { return s.Role == "" })
+	}
 	return nil
 }
 

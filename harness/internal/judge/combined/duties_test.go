@@ -34,3 +34,16 @@ func TestAnOpenDutyKeepsARouteFromPassing(t *testing.T) {
 		}
 	}
 }
+
+func TestNoLineIsRecommendedThatIgnoresAPartOfAWrongTable(t *testing.T) {
+	for table, recommended := range map[string]bool{"labels": false, "visits": true} {
+		ignore := result.Fix{Field: result.FieldNotCompared, Recommended: true}
+		v := Result{Stages: []Stage{{Name: "race", Outcome: &result.Outcome{
+			Ledger:    result.Ledger{{Place: "labels.state", Account: result.AccountViolation}},
+			Questions: []result.Question{{Kind: result.AmbiguousPlace, Place: table + ".n", Owner: table, Fixes: []result.Fix{ignore}}},
+		}}}}.Judge()
+		if v.Questions[0].Fixes[0].Recommended != recommended {
+			t.Errorf("%s: %+v", table, v.Questions)
+		}
+	}
+}

@@ -70,7 +70,7 @@ func Of(e Execution) (duties []Duty) {
 	add(once && len(e.Effects) > 1, Failure, "crash-points", fmt.Sprintf("failures between its %d effects", len(e.Effects)))
 	add(once && e.HasJob, Job, "crash-points", "failures in its job")
 	add(once && e.ClaimEnds, Takeover, "stalled-worker", "a request that outlives its claim")
-	add(once && e.Consumes, Neighbour, "errors", "a failure beside other messages")
+	add(once && e.Consumes, Neighbour, "crash-points", "a failure beside other messages")
 	add(e.Shared != "", Pair, "compete", "another request on its row of "+e.Shared)
 	return duties
 }

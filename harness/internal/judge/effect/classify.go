@@ -43,8 +43,10 @@ func (c *comparer) report(a aspect, found mismatch) {
 	}
 	done := c.got.Done
 	if fresh := talliesOf(c.fresh, a); c.alike && done > 1 && fresh.constant() && !found.writes {
-		others := times(&fresh[0].net, done-1) // of the requests that made the servers ready again
-		found.want, found.got, done = new(big.Rat).Sub(found.want, others), new(big.Rat).Sub(found.got, others), 1
+		others := times(&fresh[0].net, done-1)                                         // of the requests that made the servers ready again
+		if own := new(big.Rat).Sub(found.got, others); own.Sign()*others.Sign() >= 0 { // otherwise they lack it too
+			found.want, found.got, done = new(big.Rat).Sub(found.want, others), own, 1
+		}
 	}
 	d.Expected, d.Seen, d.Sentence = show(found.want), show(found.got), c.describe(a, found, off, done)
 	if instead := c.valueInstead(a); instead != "" && !d.More {
@@ -77,14 +79,12 @@ func (c *comparer) report(a aspect, found mismatch) {
 	c.result.add(d)
 }
 
-// valueInstead is a value that a place has got, and that no execution gives it; "" for none.
+// valueInstead is the value that a place has in place of its usual one; "" for none.
 func (c *comparer) valueInstead(usual aspect) string {
-	for _, a := range aspectsOf(c.got) {
-		if usual.quantity == became && a.quantity == became && a.Place == usual.Place && !c.controlsOf(a).some((*tally).nonzero) {
-			return a.value
-		}
+	if usual.quantity != became || !c.alike || c.valueAt(c.got, usual.Place) == usual.value {
+		return ""
 	}
-	return ""
+	return c.valueAt(c.got, usual.Place)
 }
 
 // isNoteOfFailure reports whether an aspect is in new rows that no execution leaves, while operations have failed.

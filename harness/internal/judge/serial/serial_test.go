@@ -243,3 +243,13 @@ func TestTheSentenceSaysWhatAPersonWould(t *testing.T) {
 		t.Error(diff)
 	}
 }
+
+func TestGeneratedValuesMayHaveAnyLength(t *testing.T) {
+	var o Orders
+	for _, id := range []string{"req-y", "req-z", "req-10"} {
+		o.Add(End{Order: []int{0}, Answers: []Answer{{Status: 422, Values: map[string]string{"request": id}}}})
+	}
+	if _, _, unsteady := o.FindVaryingRuns(); unsteady {
+		t.Error("equal runs are taken for different ones")
+	}
+}

@@ -111,7 +111,11 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 	if x.ages = o.short; o.short && x.reachesAll() {
 		faults = withoutAlike(faults)
 	}
-	if len(o.Faults) == 0 && o.choose == nil && !o.Replayed && !o.Cross && x.bed.FeedsItself() && x.observer.Active() {
+	usual := len(o.Faults) == 0 && o.choose == nil && !o.Replayed && !o.Cross && x.observer.Active()
+	if usual && x.takesNeighbours() {
+		faults = append(faults, x.besideMessage(ctx))
+	}
+	if usual && x.bed.FeedsItself() {
 		faults = slices.Insert(faults, 0, x.slowStep(ctx))
 	}
 	if o.choose != nil {
@@ -245,6 +249,9 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 	}
 	if x.restarts > 0 {
 		result.Notes = append(result.Notes, fmt.Sprintf("the server ended by itself %d times, and was started again as a supervisor does", x.restarts))
+	}
+	if x.belowWatcher {
+		result.Assumed = append(result.Assumed, "a supervisor restarts the server. It crashed after a fault, and its watcher did not start it again")
 	}
 	if x.hasHung {
 		result.NotChecked = append(result.NotChecked, "why a server answered no more "+x.bed.Target.Words().Requests+" after several faults. "+

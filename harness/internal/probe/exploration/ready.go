@@ -20,12 +20,13 @@ type supervisor struct {
 	*system
 	restarting sync.Mutex // keys may settle side by side
 	spare
-	crashes     []verdict.Crash // of the server processes, without a fault
-	restarts    int             // of servers that had exited by themselves
-	hung        []int           // servers, from 0, that serve no more after a fault
-	backoff     backoff
-	hasHung     bool // there was such a server
-	connections int  // the most that the struck server has had to one store
+	crashes      []verdict.Crash // of the server processes, without a fault
+	restarts     int             // of servers that had exited by themselves
+	hung         []int           // servers, from 0, that serve no more after a fault
+	backoff      backoff
+	belowWatcher bool // a server has crashed, and its watcher lived on
+	hasHung      bool // a server has served no more
+	connections  int  // the most that the struck server has had to one store
 }
 
 // makeReady brings the processes back into service before a crash point.
@@ -59,6 +60,10 @@ func (x *supervisor) restartIfExited(ctx context.Context, processes ...*target.R
 	for _, replica := range processes {
 		if x.isStarting(replica.Number) {
 			continue
+		}
+		if replica.IsChild() {
+			status, _ := replica.ExitStatus()
+			x.belowWatcher = x.belowWatcher || status.Code < 0 && status.Signal == ""
 		}
 		restarted, err := replica.RestartExited(ctx)
 		if err != nil {

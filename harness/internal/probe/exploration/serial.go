@@ -56,9 +56,10 @@ type requestGroup struct {
 	created   map[string]int    // by a key in a store of keys, how many warm-ups have created it
 	undone    []store.RowChange // at the last end
 	orders    serial.Orders
-	events    bool         // see Rival
-	warm      bool         // the warm-ups are over
-	leftWork  *atomic.Bool // the main request has succeeded since the jobs last ran
+	mostSent  map[string]int // of each call and message, in a serial order
+	events    bool           // see Rival
+	warm      bool           // the warm-ups are over
+	leftWork  *atomic.Bool   // the main request has succeeded since the jobs last ran
 }
 
 // validateTogether checks the requests that run together.
@@ -154,6 +155,7 @@ func (x *Exploration) prepareGroup(ctx context.Context, parties []party) (err er
 		return err
 	}
 	c := &requestGroup{x: x, charges: map[string]bool{}, created: map[string]int{}, leftWork: new(atomic.Bool)}
+	c.mostSent = map[string]int{}
 	user := x.bed.Accounts.Users[0].ID
 	sender := target.Sender{Key: x.bed.Target.Key.NewKey(), User: user}
 	if err := x.bed.SetUp(ctx, []target.Sender{sender}, nil, nil); err != nil {

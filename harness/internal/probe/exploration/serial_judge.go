@@ -33,6 +33,10 @@ func (c *requestGroup) judge(ctx context.Context, _ explore.Case, plays []explor
 		out.Answers = append(out.Answers, fmt.Sprint(play.Answer.Shown()))
 	}
 	comparison, violated := invariant.JudgeSerial(&c.orders, *facts.End, c.names)
+	if len(violated) == 0 {
+		d := verdict.Ask(askAboutRefused(*facts.End, c.mostSent)...)
+		c.x.judge.Note(invariant.Judgement{Open: d.Open, Questions: d.Questions})
+	}
 	out.Serial, out.Violated = &comparison, append(violated, c.x.judgeSchedule(facts)...)
 	return out, nil
 }
@@ -199,6 +203,9 @@ func (c *requestGroup) play(ctx context.Context, order []int) error {
 	}
 	c.x.record(entry{Testbed: c.x.testbed, Serial: &e})
 	c.orders.Add(e)
+	for kind, n := range countSent(e) {
+		c.mostSent[kind] = max(c.mostSent[kind], n)
+	}
 	return nil
 }
 

@@ -36,17 +36,22 @@ func (t *Test) tryFailingLookups(ctx context.Context, turn Turn) (Outcome, error
 }
 
 func (t *Test) tryCrashPoints(ctx context.Context, turn Turn) (Outcome, error) {
-	out, err := t.crash(ctx, turn, exploration.CrashOptions{}, "")
-	if r := out.Crashes; r != nil {
-		var struck []schedule.Step
-		for _, p := range r.Points {
-			struck = append(struck, r.Steps[p.Step-1])
-		}
-		out.tick(duty.Failure, duty.Reaches(struck, turn.AfterCheck(ctx).Effects()))
-		out.tick(duty.Neighbour, slices.ContainsFunc(r.Points, isBesideMessage))
-		out.tick(duty.Job, slices.ContainsFunc(struck, func(s schedule.Step) bool { return s.Actor > 0 }))
-	}
-	return out, err
+	return t.crash(ctx, turn, exploration.CrashOptions{}, "")
+}
+
+// tickFailures notes the duties that the usual crash points have done. An effect that comes from none of the steps of
+// the struck actors is made by work that no fault has met.
+func (o *Outcome) tickFailures(r schedule.CrashResult, effects []duty.Effect) {
+	steps := slices.DeleteFunc(slices.Clone(r.Steps), func(s schedule.Step) bool {
+		return !slices.ContainsFunc(r.Points, func(p schedule.CrashPoint) bool {
+			struck := r.Steps[p.Step-1]
+			return struck.Actor == s.Actor && struck.Store == s.Store
+		})
+	})
+	reached := duty.Reaches(steps, effects)
+	o.tick(duty.Failure, reached)
+	o.tick(duty.Neighbour, slices.ContainsFunc(r.Points, isBesideMessage))
+	o.tick(duty.Job, reached && slices.ContainsFunc(steps, func(s schedule.Step) bool { return s.Actor > 0 }))
 }
 
 // crashAs runs crash points with faults of their own. Their stage is left out if they find nothing to strike.
@@ -75,6 +80,9 @@ func (t *Test) crash(ctx context.Context, turn Turn, o exploration.CrashOptions,
 		return out, err
 	}
 	result := *found
+	if turn.StageName == CrashPoints {
+		out.tickFailures(result, turn.AfterCheck(ctx).Effects())
+	}
 	if err != nil {
 		result.Open = append(result.Open, t.OneLine(err))
 	}

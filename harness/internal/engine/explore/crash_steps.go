@@ -62,7 +62,7 @@ func (c *crash) nameSteps(ctx context.Context) error {
 		c.result.NotChecked = append(c.result.NotChecked, fmt.Sprintf("faults at %d steps that not every %s takes", varying, attempt))
 	}
 	for _, step := range c.named {
-		c.result.Steps = append(c.result.Steps, step.Step)
+		c.result.Steps = append(c.result.Steps, c.stage.withWholeFootprint(step.Step))
 	}
 	c.plan.Faults = slices.Clone(c.plan.Faults)
 	for i := range c.plan.Faults {

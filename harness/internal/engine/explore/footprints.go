@@ -53,3 +53,11 @@ func (s *Stage) sharedPart(f schedule.Footprint) schedule.Footprint {
 	defer s.mu.Unlock()
 	return f.SharedWith(s.seen)
 }
+
+// withWholeFootprint adds to a step what sharedPart has left out.
+func (s *Stage) withWholeFootprint(step schedule.Step) schedule.Step {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	step.Footprint = step.Footprint.Union(s.touches[statement.Form(step.SQL)])
+	return step
+}

@@ -63,10 +63,28 @@ var stepsOf = map[effect.Store]schedule.Store{
 	effect.Postgres: schedule.Postgres, effect.MySQL: schedule.MySQL, effect.Redis: schedule.Redis, effect.Calls: schedule.HTTP,
 }
 
-// Reaches reports whether faults at some steps can part all effects: each of those stores has a step among them.
+// Reaches reports whether faults at some steps can part all effects: each can come from one of these steps.
 func Reaches(steps []schedule.Step, effects []Effect) bool {
-	return len(steps) > 0 && !slices.ContainsFunc(effects, func(e Effect) bool {
-		store, named := stepsOf[e.Store]
-		return named && !slices.ContainsFunc(steps, func(s schedule.Step) bool { return s.Store == store })
+	return len(steps) > 0 && !slices.ContainsFunc(effects, func(e Effect) bool { return !slices.ContainsFunc(steps, e.canComeFrom) })
+}
+
+func (e Effect) canComeFrom(s schedule.Step) bool {
+	store, named := stepsOf[e.Store]
+	switch {
+	case !named:
+		return true
+	case s.Store != store:
+		return false
+	case store != schedule.Postgres: // whose steps alone name their tables
+		return true
+	}
+	return s.Footprint.All || slices.ContainsFunc(s.Footprint.Uses, func(u schedule.Use) bool {
+		name := words(u.Of) // with its schema first
+		return u.As&(schedule.Inserts|schedule.Locks|schedule.Deletes) != 0 && len(name) > 0 && slices.Contains(words(e.Table), name[len(name)-1])
 	})
+}
+
+// words splits the name of a table, however it is quoted and qualified.
+func words(table string) []string {
+	return strings.FieldsFunc(strings.ToLower(table), func(r rune) bool { return strings.ContainsRune("\"`.:() ", r) })
 }

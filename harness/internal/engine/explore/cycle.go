@@ -135,6 +135,7 @@ func (j *jobs) finish(ctx context.Context, p *Process, c *cycle) (worked bool) {
 	}
 	c.watched, c.actor, j.abandoned = false, -1, j.abandoned || c.unsettled
 	j.started = j.started || c.worked
+	j.notify()
 	return c.saved
 }
 

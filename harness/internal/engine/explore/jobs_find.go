@@ -257,6 +257,9 @@ func (j *jobs) probe(ctx context.Context, probe Probe, before *workSeen) (seen w
 			continue
 		}
 		worked := j.finish(ctx, w.process, c)
+		if worked {
+			j.awaitRelayed(ctx, c.job)
+		}
 		j.locked(func() {
 			job, began := c.job, w.owner.began
 			job.forms, job.Saves = schedule.AddNew(job.forms, c.forms...), job.Saves || worked

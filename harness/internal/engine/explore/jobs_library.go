@@ -32,7 +32,7 @@ func (j *jobs) passLibraryStep(ctx context.Context, p *Process, s sighting) {
 	for held := true; held && ctx.Err() == nil; {
 		j.mu.Lock()
 		changed := j.changed
-		if held = j.muted == p; !held {
+		if held = j.muted == p || j.wouldJoinCycle(p, s); !held {
 			p.seen, j.underWay[s.raw] = time.Now(), passage{sighting: s, process: p}
 			j.transactions = j.transactions || s.inTx
 		}
@@ -44,6 +44,24 @@ func (j *jobs) passLibraryStep(ctx context.Context, p *Process, s sighting) {
 			}
 		}
 	}
+}
+
+// wouldJoinCycle reports whether the steps of a job that a process takes now would seem to be those of another job,
+// which FindJobs watches there. An outbox relay often feeds a worker in its own process. The caller holds mu.
+func (j *jobs) wouldJoinCycle(p *Process, s sighting) bool {
+	c := p.cycle
+	return j.finding && !s.inTx && c != nil && c.watched && c.worked && c.job != nil && !c.job.hasLibrary()
+}
+
+// awaitRelayed waits until what a job has queued in a library is held at its first step. Otherwise it would join the
+// next cycle of its process.
+func (j *jobs) awaitRelayed(ctx context.Context, relay *Job) {
+	if j.libraries.Load() == nil || relay.hasLibrary() {
+		return
+	}
+	j.awaitTaken(ctx, func() bool {
+		return slices.ContainsFunc(j.parked, func(w *parked) bool { return !j.idleForms[w.form] })
+	})
 }
 
 // adoptLibraryJob is called while FindJobs holds the first step of a cycle. Work that wakes a process is that of the library.

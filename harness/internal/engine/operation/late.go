@@ -25,6 +25,9 @@ func (r *Runner) watchReference(ctx context.Context, sent Sent) {
 	if seen.Last > 0 {
 		r.measured = seen.Last
 	}
+	if seen.Last > 0 && r.bed.FeedsItself() && r.bed.Attached().Jobs.Losing() == "" {
+		r.measured = max(r.measured, tick) // the queues were empty, so a relay feeds them; it may have been early by chance
+	}
 	if end.First > 0 {
 		same := len(r.Changes(ctx).Changes) == len(early.Changes)
 		r.waits.NothingFollows = err == nil && worked && same

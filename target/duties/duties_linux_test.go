@@ -91,6 +91,10 @@ func TestASecondConfirmedPaymentIsOne(t *testing.T) {
 	newProject(t, "BROKEN=1").test(payLoan, 1, "/confirm")
 }
 
+func TestRetriesOfACallDoNotHideALostAnswer(t *testing.T) {
+	newProject(t, "BROKEN=").test(strings.Replace(buyPass, "passes", "fees", 1), 1, "three retries are lost")
+}
+
 func TestTwoStepsThatTakeTheSameBooksAreAskedAbout(t *testing.T) {
 	const name = `["shelves.books for one row of loans"]`
 	p := newProject(t, "BROKEN=")

@@ -1,3 +1,4 @@
+CREATE TABLE fees (token text PRIMARY KEY, paid boolean NOT NULL);
 CREATE TABLE passes (id serial PRIMARY KEY, token text UNIQUE NOT NULL);
 CREATE TABLE loans (id int PRIMARY KEY, state text NOT NULL, intent text);
 CREATE TABLE shelves (id int PRIMARY KEY, books int NOT NULL);

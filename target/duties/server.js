@@ -11,9 +11,10 @@ const pool = new Pool({ connectionString: process.env.DATABASE_URL });
 pool.on('error', ignore).on('connect', (client) => client.on('error', ignore));
 const queue = REDIS_URL && net.connect(new URL(REDIS_URL).port, '127.0.0.1').on('error', ignore).resume(); // it never reconnects
 
-async function stripe(path, fields) {
+async function stripe(path, fields, key) {
   const answer = await fetch(`https://api.stripe.com/v1/payment_intents${path}`, {
-    method: fields ? 'POST' : 'GET', body: fields && new URLSearchParams(fields), headers: { Authorization: 'Bearer sk_test_madeup' },
+    method: fields ? 'POST' : 'GET', body: fields && new URLSearchParams(fields),
+    headers: { Authorization: 'Bearer sk_test_madeup', ...(key && { 'Idempotency-Key': key }) },
   });
   if (!answer.ok) throw new Error(await answer.text());
   return answer.json();
@@ -47,6 +48,17 @@ const routes = {
     }
     await db.query('SELECT pg_advisory_unlock(4)');
     return { paid: true };
+  },
+
+  // The call is repeated as an SDK does. If that fails too, the fee counts as declined, although it may be paid.
+  async '/fees'(db, body, key) {
+    if (!key) return null;
+    const pay = () => stripe('', { amount: 300, currency: 'eur', payment_method: 'pm_card_visa', confirm: true }, key);
+    const find = async () => (await db.query('SELECT paid FROM fees WHERE token = $1', [key])).rows[0];
+    await db.query('SELECT pg_advisory_lock(5)');
+    if (!await find()) await db.query('INSERT INTO fees VALUES ($1, $2)', [key, Boolean(await pay().catch(pay).catch(ignore))]);
+    await db.query('SELECT pg_advisory_unlock(5)');
+    return (await find()).paid ? {} : null;
   },
 
   // Each step takes the books from the shelf.

@@ -94,9 +94,10 @@ func (d Driver) Running(s Store) Driver {
 
 // Fault is something that happens to one step.
 type Fault struct {
-	Name   string
-	Story  string // what the server sees
-	Action wire.Action
+	Name    string
+	Story   string // what the server sees
+	Action  wire.Action
+	Repeats int // how often the action also happens when the server sends the step again, before it answers
 }
 
 // Errors makes a fault for each error that a store answers. The code ends the story.

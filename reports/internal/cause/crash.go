@@ -33,7 +33,7 @@ const (
 )
 
 // Faults that let their step happen, and the one that leaves it open. All others keep the step from its store.
-var afterStep = []string{"cut-after", "kill-server-after", "answer-too-late"}
+var afterStep = []string{"cut-after", "kill-server-after", "answer-too-late", "answers-lost"}
 
 const duringStep = "cut-in-flight"
 

@@ -38,6 +38,8 @@ type Fault struct {
 	inside bool // it strikes the writes to a store inside the service, which are no steps
 	atWork bool // see AtFirstWork
 	work   int  // the step that it then strikes
+
+	repeats int // see store.Fault
 }
 
 // AtFirstWork returns a fault that strikes only the first step after a delivery, before which no lock is held.
@@ -74,7 +76,7 @@ func WireFaults() []Fault {
 	}
 	for _, d := range drivers.All {
 		for _, f := range d.Faults {
-			faults = append(faults, Fault{Name: f.Name, Store: d.Steps, Story: f.Story, Action: f.Action})
+			faults = append(faults, Fault{Name: f.Name, Store: d.Steps, Story: f.Story, Action: f.Action, repeats: f.Repeats})
 		}
 	}
 	return append(faults, writeFails)
@@ -382,6 +384,7 @@ func (f Fault) injectAt(ctx context.Context, r *scheduleRun, step schedule.Step)
 			return err
 		}
 	}
+	r.strikeRepeats(step, f)
 	if err := r.releaseWith(step, f.Action); err != nil || f.Strike == nil {
 		return err
 	}

@@ -80,6 +80,9 @@ func (g *stepGate) decide(ctx context.Context, s *step.Step) (*gate, wire.Action
 		g.stage.delay(ctx, cmp.Or(s.Keyed, h.step.Form))
 		return through, wire.Action{}
 	}
+	if action, struck := r.strikesAgain(through, h.step); struck {
+		return through, action
+	}
 	return through, r.await(ctx, r.holdOther(through, h))
 }
 

@@ -36,6 +36,7 @@ type scheduleRun struct {
 	changes  int             // counts changes
 	expiring []expiryKey     // keys that have expired in this schedule or may do so
 	took     []schedule.Step // those that have ended
+	lasting  lastingFault
 	// saved tells whether the work of the first actor is there, once a fault has struck it that its server survives; nil if that cannot be told.
 	saved func(context.Context, Case) bool
 	// blocked caches which statements wait for which actors. A statement waits until a transaction ends, and asking the database takes longer

@@ -110,7 +110,7 @@ func (x *crashRun) describeFault(name string) *operation.Fault {
 }
 
 // leaveDoubt are the faults after which a job cannot know whether its step was carried out, and may repeat it later.
-var leaveDoubt = []string{"cut-after", "cut-in-flight", "answer-too-late"}
+var leaveDoubt = []string{"cut-after", "cut-in-flight", "answer-too-late", "answers-lost"}
 
 func isKill(fault string) bool { return strings.HasPrefix(fault, "kill-server") }
 

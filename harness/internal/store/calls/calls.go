@@ -31,6 +31,10 @@ var Driver = store.Driver{
 			Name: "answer-too-late", Story: "the service that is called has acted, and its answer takes longer than the server waits",
 			Action: wire.Action{Verb: wire.CutAfter, Hold: longestCall},
 		},
+		{
+			Name: "answers-lost", Story: "the service that is called has acted, and its answers to the call and to three retries are lost",
+			Action: wire.Action{Verb: wire.CutAfter}, Repeats: 3, // an SDK hides a single loss from the code that must handle it
+		},
 		{Name: "503", Story: "the service that is called answers 503 and does nothing", Action: wire.Action{Verb: wire.Fail, Code: "503"}},
 	},
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/exploration"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/run"
+	"github.com/idemstorm/idemstorm/harness/internal/store/drivers"
 	"github.com/idemstorm/idemstorm/reports"
 )
 
@@ -48,7 +49,7 @@ func (o *Outcome) tickFailures(r schedule.CrashResult, effects []duty.Effect) {
 			return struck.Actor == s.Actor && struck.Store == s.Store
 		})
 	})
-	reached := duty.Reaches(steps, effects)
+	reached := drivers.Sources().Reaches(steps, effects)
 	o.tick(duty.Failure, reached)
 	o.tick(duty.Neighbour, slices.ContainsFunc(r.Points, isBesideMessage))
 	o.tick(duty.Job, reached && slices.ContainsFunc(steps, func(s schedule.Step) bool { return s.Actor > 0 }))

@@ -8,6 +8,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/install"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/store/step"
 	"github.com/idemstorm/idemstorm/harness/internal/target/peer"
 	"github.com/idemstorm/idemstorm/harness/internal/wire"
@@ -76,6 +77,10 @@ type Driver struct {
 	NamesDatabase bool
 	// Killable says that its stores are Killers. Crash points then have the fault kill-NAME.
 	Killable bool
+	// Changes is the Store of the changes that only its Steps can make. A pass then needs a fault at one of these.
+	Changes effect.Store
+	// NamesTables says that the footprint of a step names each table that it may write, as its capture does.
+	NamesTables bool
 
 	Steps    schedule.Store                           // the Store of its steps, if it has Faults
 	Faults   []Fault                                  // that its proxy can make, besides cutting a connection

@@ -46,12 +46,13 @@ func TestATransactionJoinsEffectsAndEachStoreNeedsAStep(t *testing.T) {
 	if !slices.Equal(got, []Effect{{effect.Postgres, "orders", "stock"}, {effect.Calls, "POST /pay at BANK", ""}}) {
 		t.Fatalf("got %v", got)
 	}
+	sources := Sources{effect.Postgres: {schedule.Postgres, true}, effect.Calls: {Steps: schedule.HTTP}}
 	steps := []schedule.Step{{Store: schedule.Postgres, Footprint: schedule.WriteFootprint("public.orders")}, {Store: schedule.HTTP}}
-	if Reaches(steps[:1], got) || !Reaches(steps, got) {
+	if sources.Reaches(steps[:1], got) || !sources.Reaches(steps, got) {
 		t.Error("only steps in both stores reach these effects")
 	}
 	steps[0].Footprint = schedule.WriteFootprint("public.outbox").Union(schedule.Reading("public.orders"))
-	if Reaches(steps, got) {
+	if sources.Reaches(steps, got) {
 		t.Error("no step writes orders")
 	}
 }

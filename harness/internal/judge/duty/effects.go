@@ -58,26 +58,30 @@ func holdsWork(ledger result.Ledger, table string) bool {
 	})
 }
 
-// stepsOf has the stores whose steps have a name of their own.
-var stepsOf = map[effect.Store]schedule.Store{
-	effect.Postgres: schedule.Postgres, effect.MySQL: schedule.MySQL, effect.Redis: schedule.Redis, effect.Calls: schedule.HTTP,
+// Source says which steps make the changes of a store.
+type Source struct {
+	Steps       schedule.Store
+	NamesTables bool // their footprints name the tables that they write
 }
+
+// Sources has the stores whose drivers state that. The changes of any other store can come from any step.
+type Sources map[effect.Store]Source
 
 // Reaches reports whether faults at some steps can part all effects: each can come from one of these steps.
-func Reaches(steps []schedule.Step, effects []Effect) bool {
-	return len(steps) > 0 && !slices.ContainsFunc(effects, func(e Effect) bool { return !slices.ContainsFunc(steps, e.canComeFrom) })
+func (sources Sources) Reaches(steps []schedule.Step, effects []Effect) bool {
+	for _, e := range effects {
+		source, known := sources[e.Store]
+		makes := func(s schedule.Step) bool {
+			return s.Store == source.Steps && (!source.NamesTables || e.isWrittenBy(s))
+		}
+		if known && !slices.ContainsFunc(steps, makes) {
+			return false
+		}
+	}
+	return len(steps) > 0
 }
 
-func (e Effect) canComeFrom(s schedule.Step) bool {
-	store, named := stepsOf[e.Store]
-	switch {
-	case !named:
-		return true
-	case s.Store != store:
-		return false
-	case store != schedule.Postgres: // whose steps alone name their tables
-		return true
-	}
+func (e Effect) isWrittenBy(s schedule.Step) bool {
 	return s.Footprint.All || slices.ContainsFunc(s.Footprint.Uses, func(u schedule.Use) bool {
 		name := words(u.Of) // with its schema first
 		return u.As&(schedule.Inserts|schedule.Locks|schedule.Deletes) != 0 && len(name) > 0 && slices.Contains(words(e.Table), name[len(name)-1])

@@ -15,7 +15,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
-	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
 	"github.com/idemstorm/idemstorm/harness/internal/store/drivers"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/unnamed"
@@ -264,7 +263,7 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 	if len(x.stores) > 0 {
 		result.Notes = append(result.Notes, "the server is also connected to "+service.Listed(x.stores)+": nothing failed there")
 	}
-	reached := x.reachesAll() && duty.Reaches(result.Steps, x.known.Snapshot().Effects())
+	reached := x.reachesAll() && drivers.Sources().Reaches(result.Steps, x.known.Snapshot().Effects())
 	if o.short && o.choose == nil && reached && (x.stuck.Load() || !x.leftOpen.Load()) {
 		x.learn(calibration.Calibration{StruckAll: true})
 	}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/store/step"
 	"github.com/idemstorm/idemstorm/harness/internal/store/step/durable"
@@ -24,8 +25,9 @@ const longestCall = 15 * time.Second
 // Driver starts what Spec.Service describes.
 var Driver = store.Driver{
 	Name: "calls", Title: "another service", Field: "calls: {PAYMENTS_URL: …}", Service: true,
-	Start: func(_ context.Context, spec store.Spec) (store.Store, error) { return New(spec), nil },
-	Steps: schedule.HTTP,
+	Start:   func(_ context.Context, spec store.Spec) (store.Store, error) { return New(spec), nil },
+	Changes: effect.Calls,
+	Steps:   schedule.HTTP,
 	Faults: []store.Fault{
 		{
 			Name: "answer-too-late", Story: "the service that is called has acted, and its answer takes longer than the server waits",

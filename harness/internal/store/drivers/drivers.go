@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	callstore "github.com/idemstorm/idemstorm/harness/internal/store/calls"
 	"github.com/idemstorm/idemstorm/harness/internal/store/kafka"
@@ -95,4 +96,15 @@ func CanRaise(code string, at schedule.Step) bool {
 	return !slices.ContainsFunc(All, func(d store.Driver) bool {
 		return d.CanRaise != nil && d.Steps == at.Store && !d.CanRaise(code, at)
 	})
+}
+
+// Sources says which steps make the changes of each store.
+func Sources() duty.Sources {
+	sources := duty.Sources{}
+	for _, d := range All {
+		if d.Changes != "" {
+			sources[d.Changes] = duty.Source{Steps: d.Steps, NamesTables: d.NamesTables}
+		}
+	}
+	return sources
 }

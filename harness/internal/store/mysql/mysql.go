@@ -14,6 +14,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/base/install"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/store/server/mysql"
 	"github.com/idemstorm/idemstorm/harness/internal/store/step"
@@ -28,7 +29,8 @@ var Driver = store.Driver{
 	Signs:  peer.SignsOf(peer.MySQL),
 	Server: func(string) install.Server { return install.MySQL },
 	Start:  start, NamesDatabase: true, Data: exporter,
-	Steps: schedule.MySQL, Faults: store.Errors("MySQL answers with the error", mysqlwire.Injectable()), Alike: []string{"1290", "1317"},
+	Changes: effect.MySQL,
+	Steps:   schedule.MySQL, Faults: store.Errors("MySQL answers with the error", mysqlwire.Injectable()), Alike: []string{"1290", "1317"},
 	CanRaise: func(code string, at schedule.Step) bool { return mayRaise(code, at.SQL, at.Writes) },
 }
 

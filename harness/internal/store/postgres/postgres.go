@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/store/notify"
 	"github.com/idemstorm/idemstorm/harness/internal/store/server/postgres"
@@ -24,6 +25,7 @@ var Driver = store.Driver{
 	Name: "postgres", Title: "PostgreSQL", Field: "start: {database_env: DATABASE_URL}", Part: "database", SQL: true, Notifies: true,
 	Signs: peer.SignsOf(peer.PostgreSQL), Speaks: speaks, Server: packaged,
 	Start: start, Killable: true, Data: exporter,
+	Changes: effect.Postgres, NamesTables: true,
 	Steps: schedule.Postgres, Faults: faults(), CanRaise: mayRaise, Alike: []string{"08006", readOnly, deadlockDetected, "57P01"},
 }
 

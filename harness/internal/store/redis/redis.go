@@ -16,6 +16,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/base/install"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/store/server/redis"
 	"github.com/idemstorm/idemstorm/harness/internal/store/step"
@@ -31,7 +32,8 @@ var Driver = store.Driver{
 	Speaks: func(first func(int) []byte) bool { return opening.Match(first(store.ShortestOpening)) },
 	Server: func(string) install.Server { return install.Redis },
 	Start:  start, Keys: true, OneConnection: true, EachAddress: true, Data: exporter,
-	Steps: schedule.Redis, Faults: store.Errors("Redis answers with the error", rediswire.Injectable()),
+	Changes: effect.Redis,
+	Steps:   schedule.Redis, Faults: store.Errors("Redis answers with the error", rediswire.Injectable()),
 	Alike:    []string{"LOADING", "MISCONF", "OOM", "READONLY"},
 	CanRaise: func(code string, at schedule.Step) bool { return at.Writes || !rediswire.OnWrites(code) },
 }

@@ -71,6 +71,7 @@ type jobs struct {
 	paused, pausing bool
 	drivers         int // callers that decide when jobs run
 	parked          []*parked
+	asking          *asking // nil outside JobsAskAgain
 
 	lastForm    string    // of the last step of the request of FindJobs
 	busyUntil   time.Time // until which a request may still send a step

@@ -216,6 +216,9 @@ func (j *jobs) left(raw any, describe func() step.Ending) (ofJob bool) {
 	}
 	o, now := s.owner, time.Now()
 	usual := s.neutral || j.idleKeys[keyOf(s.sighting, e)]
+	if !usual {
+		j.asking.note(s.sighting, e)
+	}
 	if j.recording {
 		j.log = append(j.log, logged{s.sighting, s.process, e, now})
 	}

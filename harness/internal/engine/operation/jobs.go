@@ -3,7 +3,6 @@ package operation
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"time"
 
@@ -102,23 +101,26 @@ func (r *Runner) Yield(ctx context.Context) {
 	}
 }
 
-// overtakesWithin is the time that a job gets beyond three times its usual one. If it needs more, it waits for the request.
+// overtakesWithin is the time that a job gets beyond three times its usual one.
 const overtakesWithin = 2 * time.Second
 
-// LetJobsOvertake runs the queued jobs while a request is held. It says what stays unchecked; "" for nothing.
-func (r *Runner) LetJobsOvertake(ctx context.Context) (notChecked string) {
+var errNotOvertaken = errors.New("a job did not end while its request was held, so the test has not seen what it " +
+	"does if it ends first. Give it more time with effects_within")
+
+// LetJobsOvertake runs the queued jobs while a request is held. A job that neither ends nor shows that it waits
+// for the request is unfinished.
+func (r *Runner) LetJobsOvertake(ctx context.Context) (unfinished error) {
 	within := overtakesWithin + max(3*r.bed.Attached().Jobs.Longest(), r.effects())
 	waiting, cancel := context.WithTimeout(ctx, within)
 	defer cancel()
 	if r.bed.Backlog(waiting) == 0 {
-		return ""
+		return nil
 	}
-	r.AwaitQueues(waiting)
-	if waiting.Err() == nil || ctx.Err() != nil || service.WaitingForLocks(ctx, r.bed) > 0 {
-		return ""
+	waits := explore.JobsAskAgain(r.stage, func() { r.AwaitQueues(waiting) })
+	if waits || waiting.Err() == nil || ctx.Err() != nil || service.WaitingForLocks(ctx, r.bed) > 0 {
+		return nil
 	}
-	return fmt.Sprintf("what a job does that ends before the commit of its request: "+
-		"it had not ended after %v, far beyond its usual time", within.Round(time.Second))
+	return errNotOvertaken
 }
 
 // LearnHandover adds a control with what a request leaves for paused jobs. In a store that shows only net changes, no

@@ -13,8 +13,8 @@ import (
 // slowStep holds a step until the jobs that were queued so far have run. Nothing fails.
 func (x *crashRun) slowStep(ctx context.Context) explore.Fault {
 	return explore.Fault{Name: schedule.SlowStep, Story: "the step is slow, so a job that is already queued runs first", Freeze: func() error {
-		if line := x.ops.LetJobsOvertake(ctx); line != "" {
-			x.judge.Note(invariant.Judgement{NotChecked: []string{line}})
+		if unfinished := x.ops.LetJobsOvertake(ctx); unfinished != nil {
+			x.judge.Note(invariant.Judgement{Open: []string{unfinished.Error()}})
 		}
 		return ctx.Err()
 	}}

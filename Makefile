@@ -202,7 +202,7 @@ rewinds: ## idemstorm test on a request that works only once, beside sessions, c
 mutants: ## idemstorm test on five correct services, and on each without one of its protections: make mutants ONLY=wallet
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need node redis rabbitmq
-	$(GO) test -tags live,bars -vet=off -count 1 -v -timeout 3h -run '/$(ONLY)' ./target/mutants
+	$(GO) test -tags live,bars -vet=off -count 1 -v -timeout 3h -run 'OnlyTheCorrect/$(ONLY)' ./target/mutants
 
 .PHONY: curl-lines
 curl-lines: ## idemstorm test on each framework example, broken and correct, from a curl line and a start command

@@ -50,7 +50,7 @@ func (p project) add(name, text string) {
 	}
 }
 
-func (p project) run(exit int, says string, args ...string) {
+func (p project) run(exit int, says string, args ...string) (output string) {
 	p.Helper()
 	idemstorm, err := testbinary.Build()
 	if err != nil {
@@ -63,11 +63,12 @@ func (p project) run(exit int, says string, args ...string) {
 		p.Fatalf("idemstorm %s: %v, want exit code %d and %q:\n%s", args, err, exit, says, out)
 	}
 	p.Logf("%s", out)
+	return string(out)
 }
 
-func (p project) test(source string, exit int, says string) {
+func (p project) test(source string, exit int, says string) (output string) {
 	p.Helper()
-	p.run(exit, says, "test", source, "--schema=schema.sql", "--downloads=false", "--out=out", "--", "node", "server.js")
+	return p.run(exit, says, "test", source, "--schema=schema.sql", "--downloads=false", "--out=out", "--", "node", "server.js")
 }
 
 func TestAJobThatFollowsItsCommitDoesNotPass(t *testing.T) {

@@ -28,6 +28,13 @@ async function mail(subject) {
 }
 
 const routes = {
+  ...require('./desks'),
+
+  // It has no key, and each request is meant to open a thread.
+  async '/threads'(db, { reader }) {
+    return (await db.query('INSERT INTO threads (reader) VALUES ($1) RETURNING id', [reader])).rows[0];
+  },
+
   // The job or the mail follows the commit, so a failure loses it.
   async '/passes'(db, body, key) {
     if (!key) return null;
@@ -91,7 +98,8 @@ require('node:http').createServer(async (request, response) => {
     db = await pool.connect();
     const answer = await routes[request.url](db, JSON.parse(body || '{}'), request.headers['idempotency-key']);
     db.release();
-    response.writeHead(answer ? 200 : 400, { 'Content-Type': 'application/json' }).end(JSON.stringify(answer));
+    const { status = 200, ...fields } = answer ?? { status: 400 };
+    response.writeHead(status, { 'Content-Type': 'application/json' }).end(JSON.stringify(fields));
   } catch (error) {
     db?.release(error);
     response.writeHead(500).end();

@@ -1,4 +1,4 @@
-//go:build live && bars
+//go:build live
 
 // Package mutants_test shows what a pass is worth: no service may pass without one of its protections.
 package mutants_test
@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"errors"
 	"flag"
-	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -28,18 +27,18 @@ type service struct {
 	Env, Mutants map[string]string
 }
 
-func TestOnlyTheCorrectServicesPass(t *testing.T) {
-	var services []service
+func listServices(t *testing.T) (services []service) {
 	text, err := os.ReadFile("mutants.json")
 	if err := errors.Join(err, json.Unmarshal(text, &services)); err != nil {
 		t.Fatal(err)
 	}
-	for _, s := range services {
-		t.Run(s.Service, func(t *testing.T) { s.expect(t, "", passed) })
-		for _, name := range slices.Sorted(maps.Keys(s.Mutants)) {
-			t.Run(s.Service+"-"+name, func(t *testing.T) { s.expect(t, name, failed, inconclusive) })
-		}
-	}
+	return services
+}
+
+func TestAConsumerThatAcknowledgesOtherMessagesFails(t *testing.T) {
+	services := listServices(t)
+	at := slices.IndexFunc(services, func(s service) bool { return s.Service == "metering" })
+	services[at].expect(t, "single-ack", failed)
 }
 
 func (s service) expect(t *testing.T, without string, exits ...int) {

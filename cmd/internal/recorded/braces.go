@@ -1,10 +1,12 @@
 package recorded
 
 import (
+	"encoding/base64"
 	"net/url"
 	"regexp"
 	"slices"
 	"strings"
+	"unicode/utf8"
 )
 
 // savedPrefix begins the placeholders for values from answers.
@@ -24,6 +26,20 @@ func keepBraces(text string) string {
 		}
 		return "{{braces:" + strings.TrimPrefix(found, "{{")
 	})
+}
+
+// literal makes the target file send any bytes as they are. Lines of text stay readable, so that their secrets are found.
+func literal(text string) string {
+	var out strings.Builder
+	for line := range strings.Lines(text) {
+		if !utf8.ValidString(line) || strings.ContainsAny(line, "\x00\ufeff") {
+			out.WriteString("{{bytes:" + base64.StdEncoding.EncodeToString([]byte(line)) + "}}")
+			continue
+		}
+		line = inBraces.ReplaceAllStringFunc(line, func(found string) string { return "{{braces:" + found[len("{{"):] })
+		out.WriteString(strings.ReplaceAll(line, "${", "$${"))
+	}
+	return out.String()
 }
 
 // warnOfBraces names the texts such as {{name}} that the file has kept from its source. Postman exports its variables so.

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/idemstorm/idemstorm/harness/loopback"
 	"github.com/idemstorm/idemstorm/harness/specfile"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
@@ -151,7 +152,21 @@ func isRepairedAs(written, repaired any) bool {
 			delete(entries, name)
 			delete(repaired, name)
 		}
+		dropNewHeaders(entries, repaired)
 		return maps.EqualFunc(entries, repaired, isRepairedAs)
 	}
 	return reflect.DeepEqual(written, repaired)
+}
+
+// dropNewHeaders takes the headers out of a request that earlier releases did not write, if the earlier file lacks them.
+func dropNewHeaders(request, earlier map[string]any) {
+	headers, isRequest := request["headers"].(map[string]any)
+	before, _ := earlier["headers"].(map[string]any)
+	maps.DeleteFunc(headers, func(name string, value any) bool {
+		isNew := ofTheCache.MatchString(name) || name == "Host" && loopback.Is(hostname(fmt.Sprint(value)))
+		return isNew && before[name] == nil
+	})
+	if isRequest && len(headers)+len(before) == 0 {
+		delete(request, "headers")
+	}
 }

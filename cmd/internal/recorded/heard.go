@@ -2,11 +2,11 @@ package recorded
 
 import (
 	"bytes"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"net/http"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/idemstorm/idemstorm/harness/target"
 )
@@ -36,10 +36,7 @@ func FromCommand(line string, s Service) (File, error) {
 // Heard writes the fields request and key for a request that such a command has sent. Its values stay as they are, so
 // the text belongs in no file of the user. keyName names a further field that may hold the key.
 func Heard(keyName, method, path string, header http.Header, body []byte) (string, error) {
-	if !utf8.Valid(body) {
-		return "", errors.New("its body is not text")
-	}
-	r := request{method: method, path: path, header: header.Clone(), body: string(body)}
+	r := request{method: method, path: path, header: header.Clone(), body: string(body), heard: true}
 	d := newDraft(Service{Key: keyName}, nil)
 	var found bool
 	if d.key, found = d.findKey(r); !found {
@@ -49,13 +46,19 @@ func Heard(keyName, method, path string, header http.Header, body []byte) (strin
 	if d.keepKey([]*step{{request: r}}); d.key.in == "header" {
 		r.header.Del(d.key.name)
 	}
-	const key = "\x00key"
+	key := rand.Text() // a mark that no request has
 	r = r.rewrite(func(f field) string {
 		if own := strings.Trim(d.key.value, `"`); f == d.key && d.key.in != "" || f.value == own && len(own) >= distinctive {
 			return key
 		}
 		return f.value
-	}).withTexts(strings.NewReplacer("${", "$${", "{{", "{{braces:", key, "{{key}}").Replace)
+	}).withTexts(func(text string) string {
+		parts := strings.Split(text, key)
+		for i, part := range parts {
+			parts[i] = literal(part)
+		}
+		return strings.Join(parts, "{{key}}")
+	})
 	var b bytes.Buffer
 	writeRequest(&b, "", r)
 	return b.String() + d.keyLine(), nil

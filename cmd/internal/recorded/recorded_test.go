@@ -104,6 +104,8 @@ func TestALineForThisMachineKeepsItsHostAndOrigin(t *testing.T) {
 		"localhost:3000/a -H Origin:http://localhost:3000":    "localhost:3000 http://localhost:3000",
 		"localhost:3000/a -H Origin:http://localhost:5173":    " http://localhost:5173",
 		"127.0.0.1:3000/a -H Host:acme.example":               "acme.example ",
+		"127.0.0.1:3000/a":                                    "127.0.0.1:3000 ",
+		"[::1]:3000/a":                                        "[::1]:3000 ",
 		"acme.localhost:3000/a":                               "acme.localhost:3000 ",
 		"https://localhost/a -H Origin:https://localhost":     " ",
 		"https://localhost:1/a -H Origin:https://localhost:1": "localhost:1 https://localhost:1",
@@ -113,6 +115,25 @@ func TestALineForThisMachineKeepsItsHostAndOrigin(t *testing.T) {
 		f, err := FromCurl([]string{"curl -H Idempotency-Key:1 -d a=1 " + line}, os.Getenv, shop)
 		if h := load(t, f, err).Request.Headers; h["Host"]+" "+h["Origin"] != want {
 			t.Errorf("%s: %v", line, h)
+		}
+	}
+}
+
+func TestOnlyAWriteKeepsItsPrecondition(t *testing.T) {
+	for method, want := range map[string]string{"PUT": "*", "GET": ""} {
+		f, err := FromCurl([]string{"curl localhost:3000/a -H 'If-None-Match: *' -X " + method}, os.Getenv, shop)
+		if got := load(t, f, err).Request.Headers["If-None-Match"]; got != want {
+			t.Errorf("%s sends %q, want %q", method, got, want)
+		}
+	}
+}
+
+func TestAFileOfAReleaseThatDroppedTheHostIsKept(t *testing.T) {
+	earlier, _ := FromCurl([]string{"curl -X PUT localhost:3000/a"}, os.Getenv, shop)
+	for host, want := range map[string]bool{"127.0.0.1": true, "acme.localhost": false} {
+		now, err := FromCurl([]string{"curl -X PUT " + host + ":3000/a"}, os.Getenv, shop)
+		if err != nil || now.IsSavedAs(earlier.Text) != want {
+			t.Errorf("%s: want %t (%v)", host, want, err)
 		}
 	}
 }

@@ -23,6 +23,7 @@ type request struct {
 	form, files        map[string]string // of a multipart body
 	site               map[string]string // see keepSite
 	port               int               // of a URL on the developer's machine; 0 for none
+	heard              bool              // it went to the service under test, so the headers of its site fit
 }
 
 const formType = "application/x-www-form-urlencoded"
@@ -43,9 +44,26 @@ func hostname(authority string) string {
 	return authority
 }
 
-// ofTheConnection matches the headers that belong to the recorded host, connection or trace.
-var ofTheConnection = regexp.MustCompile(`(?i)^(host|origin|referer|connection|content-length|transfer-encoding|te|` +
-	`accept-encoding|expect|priority|traceparent|tracestate|if-none-match|if-modified-since|(sec-|proxy-|:).*)$`)
+var (
+	// ofTheConnection matches the headers that belong to the recorded connection or trace.
+	ofTheConnection = regexp.MustCompile(`(?i)^(connection|upgrade|http2-settings|content-length|` +
+		`transfer-encoding|te|accept-encoding|expect|priority|traceparent|tracestate|(proxy-|:).*)$`)
+	// ofTheSite matches those that say where a request goes, and where it comes from.
+	ofTheSite = regexp.MustCompile(`(?i)^(host|origin|referer|sec-.*)$`)
+	// ofTheCache matches those by which a GET asks whether a cached answer is still good. On a write they are a guard.
+	ofTheCache = regexp.MustCompile(`(?i)^(if-none-match|if-modified-since)$`)
+)
+
+// keeps reports whether a header is sent again.
+func (r request) keeps(name string) bool {
+	switch {
+	case ofTheSite.MatchString(name):
+		return r.heard
+	case ofTheCache.MatchString(name):
+		return r.method != http.MethodGet
+	}
+	return !ofTheConnection.MatchString(name)
+}
 
 // plainSite is a host or an origin that has no placeholder and no variable.
 var plainSite = regexp.MustCompile(`^(https?://)?[\w.:\[\]-]+$`)
@@ -71,7 +89,8 @@ func (r *request) keepSite(address string) {
 	}
 	sameOrigin := origin == "http://"+host || origin == "https://"+host
 	r.site = map[string]string{}
-	if plainSite.MatchString(host) && (sameOrigin || isTenant || host != authority) {
+	isUsual := host == authority && name == "localhost" // the test sends that name by itself, with the port of the service
+	if plainSite.MatchString(host) && (sameOrigin || !isUsual) {
 		r.site["Host"] = host
 	}
 	if plainSite.MatchString(origin) {
@@ -114,7 +133,8 @@ func (f field) word() string {
 // rewrite returns the request with other values. It leaves out the headers of the connection, and a cookie that changes
 // to "".
 func (r request) rewrite(change func(field) string) request {
-	out := request{method: r.method, header: http.Header{}, form: map[string]string{}, files: r.files, site: r.site, port: r.port}
+	out := r
+	out.header, out.form = http.Header{}, map[string]string{}
 	for name, value := range r.site {
 		out.header.Set(name, value)
 	}
@@ -130,7 +150,7 @@ func (r request) rewrite(change func(field) string) request {
 			if len(cookies) > 0 {
 				out.header.Set(name, strings.Join(cookies, "; "))
 			}
-		} else if !ofTheConnection.MatchString(name) {
+		} else if r.keeps(name) {
 			out.header.Set(name, change(field{"header", name, strings.Join(r.header[name], ", ")}))
 		}
 	}

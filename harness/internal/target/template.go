@@ -2,6 +2,7 @@ package target
 
 import (
 	"cmp"
+	"encoding/base64"
 	"encoding/json"
 	"fmt"
 	"net/url"
@@ -75,6 +76,12 @@ func parseTemplate(text string, known []string) (t template, err error) {
 		case name == "braces" && hasArgument: // {{braces:name}} is the text {{name}}
 			_, rest, _ := strings.Cut(text[m[0]:m[1]], ":")
 			p.text = "{{" + rest
+		case name == "bytes" && hasArgument:
+			decoded, err := base64.StdEncoding.DecodeString(argument)
+			if err != nil {
+				return nil, fmt.Errorf("{{%.40s}} is not in Base64; write one such as {{bytes:iVBORw==}}", content)
+			}
+			p.text = string(decoded)
 		case name == "choice" && argument != "":
 			p.words = strings.Split(argument, "|")
 		case hasArgument || name == "choice" || !slices.Contains(known, name):
@@ -134,7 +141,7 @@ func (t template) fill(b []byte, v Values) []byte {
 	for i := range t {
 		p, start := &t[i], len(b)
 		switch p.field {
-		case "", "braces":
+		case "", "braces", "bytes":
 			b = append(b, p.text...)
 		case "unique":
 			b = append(b, Token(seed)...)

@@ -115,8 +115,12 @@ func requestOf(t target.Target) string {
 // bodyOf is the beginning of the main request's body, after a line break; "" for none.
 func bodyOf(t target.Target) string {
 	e, _ := t.Endpoint(contract.ServiceRoute)
-	return strings.TrimRight(fmt.Sprintf("\n%.2000s", service.Redact(t, e.Body.Text)), " \n")
+	text := binaryData.ReplaceAllString(e.Body.Text, "(binary data)")
+	return strings.TrimRight(fmt.Sprintf("\n%.2000s", service.Redact(t, text)), " \n")
 }
+
+// binaryData may hold a secret that no redactor can find.
+var binaryData = regexp.MustCompile(`(\{\{bytes:[^{}]*\}\})+`)
 
 // parseRoute reads the target of one route from a text, as if that stood in the target file of the test.
 func (t *Test) parseRoute(text []byte, name string) (target.Target, error) {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"slices"
@@ -53,7 +52,7 @@ func (s *fakeStores) send(t *testing.T, r *recorder, path, body string, status i
 	if rest, is := strings.CutPrefix(path, "GET "); is {
 		method, path = "GET", rest
 	}
-	r.begin(t.Context(), Request{Method: method, Path: path, Body: []byte(body)})(status, nil)
+	r.begin(t.Context(), Request{Method: method, Path: path, Body: []byte(body)})(answer{status: status})
 }
 
 func outcome(r Recording) (lines []string) {
@@ -133,11 +132,7 @@ func TestARequestThatAnotherOneWaitsForPassesUnchanged(t *testing.T) {
 	relay := newRelay(r.begin)
 	defer relay.stop()
 	var server *httptest.Server
-	client := &http.Client{Transport: &http.Transport{DisableKeepAlives: true, DialContext: func(context.Context, string, string) (net.Conn, error) {
-		near, far := net.Pipe()
-		relay.hear(far, func(context.Context) (net.Conn, error) { return net.Dial("tcp", server.Listener.Addr().String()) })
-		return near, nil
-	}}}
+	client := clientOf(relay, func() string { return server.Listener.Addr().String() })
 	post := func(path string) string {
 		req, _ := http.NewRequest("POST", "http://shop.test"+path, strings.NewReader("body"))
 		req.Header.Set("X-Forwarded-For", "192.0.2.1")

@@ -114,8 +114,8 @@ func (r *recorder) locked(do func()) {
 }
 
 // begin implements relay.begin.
-func (r *recorder) begin(ctx context.Context, req Request) (end func(int, []byte)) {
-	learn := func(_ int, answer []byte) { r.locked(func() { r.names.learn(answer) }) }
+func (r *recorder) begin(ctx context.Context, req Request) (end func(answer)) {
+	learn := func(a answer) { r.locked(func() { r.names.learn(a.body) }) }
 	of, wanted := r.note(req)
 	if of == nil {
 		return learn
@@ -129,22 +129,22 @@ func (r *recorder) begin(ctx context.Context, req Request) (end func(int, []byte
 		state, changes, release, err = r.stores.watch(context.WithoutCancel(ctx))
 	}
 	r.locked(func() { r.waiting = time.Now() })
-	return func(status int, answer []byte) {
+	return func(a answer) {
 		r.locked(func() { r.waiting = time.Time{} })
 		defer func() { <-r.turn }()
 		defer release()
-		learn(status, answer)
+		learn(a)
 		switch {
 		case err != nil:
 			r.locked(func() { of.miss(err.Error(), false) })
-		case !contract.Success(status) && status/100 != 3:
-			r.locked(func() { of.refused(status) })
+		case !a.succeeded():
+			r.locked(func() { of.refused(a.status) })
 		case state != nil:
 			changed := changes(false)
 			if len(changed) == 0 && !of.isGET {
 				changed = changes(true)
 			}
-			k := &Kept{Request: req, Route: of.Name, State: state, Changes: changed, Status: status}
+			k := &Kept{Request: req, Route: of.Name, State: state, Changes: changed, Status: a.status}
 			r.locked(func() {
 				k.at = len(r.senders) - 1
 				r.keep(of, k)

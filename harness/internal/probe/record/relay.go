@@ -17,8 +17,8 @@ const largestBody = 1 << 20
 
 // relay passes the requests of its connections on. It is their listener, too.
 type relay struct {
-	// begin is called before a request is passed on, and end before its client gets the answer; status is 0 for none.
-	begin func(context.Context, Request) (end func(status int, answer []byte))
+	// begin is called before a request is passed on, and end before its client gets the answer.
+	begin func(context.Context, Request) (end func(answer))
 
 	server  *http.Server
 	serving sync.WaitGroup
@@ -32,7 +32,7 @@ type heard struct {
 	dial func(context.Context) (net.Conn, error)
 }
 
-func newRelay(begin func(context.Context, Request) func(int, []byte)) *relay {
+func newRelay(begin func(context.Context, Request) func(answer)) *relay {
 	r := &relay{begin: begin, conns: make(chan heard), closed: make(chan struct{})}
 	r.server = &http.Server{Handler: r, ErrorLog: silent, ConnContext: func(ctx context.Context, c net.Conn) context.Context {
 		return context.WithValue(ctx, heardKey{}, c)
@@ -76,14 +76,19 @@ func (*relay) Close() error { return nil }
 func (*relay) Addr() net.Addr { return &net.TCPAddr{} }
 
 func (r *relay) ServeHTTP(w http.ResponseWriter, in *http.Request) {
-	body := readAhead(&in.Body)
-	end, status, answer := r.begin(in.Context(), Request{in.Method, in.RequestURI, in.Header.Clone(), body}), 0, []byte(nil)
-	ended := sync.OnceFunc(func() { end(status, answer) })
+	req := Request{in.Method, in.RequestURI, in.Header.Clone(), readAhead(&in.Body)}
+	if in.Host != "" {
+		req.Header.Set("Host", in.Host)
+	}
+	var got answer
+	end := r.begin(in.Context(), req)
+	ended := sync.OnceFunc(func() { end(got) })
 	defer ended()
 	dial := in.Context().Value(heardKey{}).(heard).dial
 	(&httputil.ReverseProxy{
 		Rewrite: func(p *httputil.ProxyRequest) {
 			p.Out.URL.Scheme, p.Out.URL.Host, p.Out.URL.RawQuery = "http", "service", in.URL.RawQuery
+			preferReadable(p.Out.Header)
 			for name, values := range in.Header { // the proxy has removed these
 				if strings.Contains(name, "Forwarded") {
 					p.Out.Header[name] = values
@@ -95,9 +100,9 @@ func (r *relay) ServeHTTP(w http.ResponseWriter, in *http.Request) {
 			DisableKeepAlives: true, DisableCompression: true,
 		},
 		ModifyResponse: func(out *http.Response) error {
-			status = out.StatusCode
-			if status != http.StatusSwitchingProtocols && !strings.HasPrefix(out.Header.Get("Content-Type"), "text/event-stream") {
-				answer = readAhead(&out.Body)
+			got.status, got.header = out.StatusCode, out.Header.Clone()
+			if got.status != http.StatusSwitchingProtocols && !strings.HasPrefix(out.Header.Get("Content-Type"), "text/event-stream") {
+				got.body = unpack(out.Header, readAhead(&out.Body))
 			}
 			ended()
 			return nil

@@ -12,7 +12,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/judge/serial"
 )
 
-// Request is one that was heard. Its path has the query.
+// Request is one that was heard. Its path has the query, and its header has the Host.
 type Request struct {
 	Method, Path string
 	Header       http.Header

@@ -48,7 +48,7 @@ func secretOfService(ctx context.Context, bed *testbed.Testbed, k Kept, secrets 
 		if signer.Secret = secret; err != nil || signer.Validate() != nil {
 			return 0
 		}
-		req.Header = k.Header.Clone()
+		req.Header, req.Host = k.Header.Clone(), k.Header.Get("Host")
 		signer.Sign(req.Header, k.Body, time.Now())
 		answer, err := seal.Client.Do(req)
 		if err != nil {

@@ -52,6 +52,7 @@ func (t *Test) check(ctx context.Context, turn Turn, l preflight.Listener) (out 
 	of, dir, known := turn.Target, turn.Dir, turn.Known
 	var controls *preflight.Controls
 	fits := true
+	l.Replay = t.Route.Replay
 	l.Propose = func(preflight.Proposal) {}
 	l.Ask = func(kind preflight.CheckNoteKind, q verdict.Question) {
 		out.Ask(service.Redact(of, q))

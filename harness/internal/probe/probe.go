@@ -126,6 +126,7 @@ type Route struct {
 	Another   *exploration.Rival // other recorded requests of the route itself; nil for none
 	Twice     []flow.Twice       // what it has done again after an earlier step
 	Idle      func()             // see preflight.Listener
+	Replay    *preflight.Replay  // the same
 }
 
 // again is the command that repeats a finding.

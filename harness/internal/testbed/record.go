@@ -42,6 +42,7 @@ func (b *Testbed) Record(ctx context.Context, hear Hear, output io.Writer) error
 	if err != nil {
 		return err
 	}
+	b.commandPorts.noteService(cmp.Or(port, free))
 	return b.runRecord(ctx, cmp.Or(port, free), output)
 }
 
@@ -113,15 +114,21 @@ func (b *Testbed) answerOwnListener(d *seal.Dial) bool {
 		return true
 	}
 	_ = conn.Close() // each request gets a connection of its own
+	b.commandPorts.noteOwnServer(d.Port)
 	b.handOver(d, d.Within)
 	return true
 }
 
 // answerForService leads the other requests of the command for its own machine to the service, whatever port they name.
+// A client may open a connection long before its request, or only to see whether the port is open.
 func (b *Testbed) answerForService(d *seal.Dial) bool {
-	if d.Within == nil || !sendsRequest(d) {
+	if d.Within == nil {
 		return false
 	}
+	if !b.commandPorts.leadsToService(d.Port) && !sendsRequest(d) {
+		return d.HasLeft()
+	}
+	b.commandPorts.noteService(d.Port)
 	b.handOver(d, b.dialService)
 	return true
 }

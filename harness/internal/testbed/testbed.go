@@ -89,7 +89,8 @@ type Testbed struct {
 
 	guests           guests
 	hear             atomic.Pointer[Hear] // see Record
-	companionNumbers sync.Map             // see processOf; by seal.Process
+	commandPorts     commandPorts
+	companionNumbers sync.Map // see processOf; by seal.Process
 	options          Options
 	guard            *unnamed.Guard
 	network          *seal.Network            // nil if the service is not sealed

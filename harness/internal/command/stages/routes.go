@@ -20,6 +20,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/judge/flow"
 	"github.com/idemstorm/idemstorm/harness/internal/probe"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/exploration"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/record"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/run"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/unnamed"
@@ -42,11 +43,12 @@ func titleOf(t target.Target) string {
 // route is one that may get a test.
 type route struct {
 	combined.Route
-	text   func(file []byte) []byte // its target file, from that of the test
-	state  *userdata.State          // nil for an endpoint
-	signed bool
-	twice  []flow.Twice                         // see probe.Route
-	others func(yield func(target.Target) bool) // further recorded requests; nil for none
+	kept    *record.Kept    // nil for an endpoint
+	replays []replayWay     // the ways to send that request, the plain one first
+	state   *userdata.State // nil for an endpoint
+	signed  bool
+	twice   []flow.Twice                         // see probe.Route
+	others  func(yield func(target.Target) bool) // further recorded requests; nil for none
 	// mayBeIdle says that it has shown no change, and that neither a key nor its answer promises one.
 	mayBeIdle bool
 	// aimed lists the ways to send it on the resource of another route; nil if they have none in common.
@@ -64,7 +66,7 @@ func (t *Test) runRoutes(ctx context.Context) (result combined.Result, failed er
 	if t.o.Target.Records() {
 		list = t.recordedRoutes
 	}
-	all, err := list(ctx)
+	all, err := list(ctx, folder.Path)
 	if err != nil {
 		return t.notBegun(err), err
 	}
@@ -74,10 +76,14 @@ func (t *Test) runRoutes(ctx context.Context) (result combined.Result, failed er
 	}
 	turns := t.planTurns(all, chosen, folder.Path)
 	t.takeTurns(ctx, turns)
+	if cleared := t.lookAgain(ctx, turns); len(cleared) > 0 {
+		t.takeTurns(ctx, cleared)
+	}
+	t.tellWays(turns)
 	return t.join(chosen, turns)
 }
 
-func (t *Test) endpointRoutes(context.Context) (routes []*route, _ error) {
+func (t *Test) endpointRoutes(context.Context, string) (routes []*route, _ error) {
 	file, err := os.ReadFile(t.o.File)
 	if err != nil {
 		return nil, err
@@ -88,7 +94,7 @@ func (t *Test) endpointRoutes(context.Context) (routes []*route, _ error) {
 			return nil, err
 		}
 		e, _ := own.Endpoint(contract.ServiceRoute)
-		r := &route{text: func(file []byte) []byte { return file }, signed: own.Webhook.Active()}
+		r := &route{signed: own.Webhook.Active()}
 		r.Route = combined.Route{Name: name, Title: titleOf(own), Request: requestOf(own), Field: "endpoints"}
 		r.aimed = func(at *route) func(func(target.Target) bool) {
 			other, _ := t.parseRoute(file, at.Name) // it has been read before

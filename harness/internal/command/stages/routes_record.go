@@ -5,14 +5,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
-	"strings"
-
-	"github.com/goccy/go-yaml"
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/openapi"
 	"github.com/idemstorm/idemstorm/harness/internal/base/process"
@@ -32,7 +29,7 @@ import (
 // recordLog has the output of that command.
 const recordLog = "record/command.log"
 
-func (t *Test) recordedRoutes(ctx context.Context) (routes []*route, _ error) {
+func (t *Test) recordedRoutes(ctx context.Context, private string) (routes []*route, _ error) {
 	names, err := documented(t.o.Target)
 	if err != nil {
 		return nil, err
@@ -49,11 +46,14 @@ func (t *Test) recordedRoutes(ctx context.Context) (routes []*route, _ error) {
 	if heard.Heard > 0 && heard.Refused != "" {
 		t.tell(heard.Refused)
 	}
-	kept, twice := map[*route]*record.Kept{}, flow.Find(heard.Steps)
+	for _, note := range heard.Notes {
+		t.tell(t.o.Target.Redactor().Text(note))
+	}
+	twice := flow.Find(heard.Steps)
 	for _, k := range slices.Concat(heard.Kept, heard.Quiet) {
-		r := t.routeOf(k, file, kept)
+		r := t.routeOf(requestWriter{k, t.o.Describe, private}, file, heard.Settings)
 		r.twice = slices.DeleteFunc(slices.Clone(twice), func(t flow.Twice) bool { return t.Route != k.Route })
-		routes, kept[r] = append(routes, r), k
+		routes = append(routes, r)
 	}
 	if !slices.ContainsFunc(routes, func(r *route) bool { return !r.mayBeIdle }) {
 		return nil, nothingKept(t.o.Target, heard, log)
@@ -81,14 +81,15 @@ func (t *Test) tell(line string) {
 	}
 }
 
-// routeOf makes a route of a request. kept will have the requests of all routes.
-func (t *Test) routeOf(k *record.Kept, file []byte, kept map[*route]*record.Kept) *route {
+// routeOf makes a route of a request.
+func (t *Test) routeOf(w requestWriter, file []byte, settings record.Settings) *route {
+	k := w.kept
 	r := &route{Route: combined.Route{Name: k.Name, Title: k.Name, Field: "routes"}, state: k.State, signed: k.Signer.Active()}
-	fields, err := t.describe(k, k.Request)
-	r.text = func(file []byte) []byte { return withFields(file, fields) }
+	fields, err := w.fields(k.Request, nil)
+	r.kept, r.replays = k, replaysOf(w, fields, settings)
 	var own target.Target
 	if err == nil {
-		own, err = t.parseRoute(r.text(file), k.Name)
+		own, err = t.parseRoute(withFields(file, fields), k.Name)
 	}
 	if err != nil {
 		r.NotTested = "its request cannot be sent again: " + t.shared.OneLine(err)
@@ -102,7 +103,7 @@ func (t *Test) routeOf(k *record.Kept, file []byte, kept map[*route]*record.Kept
 		}
 		return func(yield func(target.Target) bool) {
 			for _, way := range ways {
-				fields, _ := t.describe(k, way) // it differs from the first only in some values
+				fields, _ := w.fields(way, nil) // it differs from the first only in some values
 				if aimed, err := t.parseRoute(withFields(file, fields), k.Name); err == nil && !yield(aimed) {
 					return
 				}
@@ -111,30 +112,13 @@ func (t *Test) routeOf(k *record.Kept, file []byte, kept map[*route]*record.Kept
 	}
 	r.others = targets(k.Others)
 	r.aimed = func(at *route) func(func(target.Target) bool) {
-		ways := k.Aim(kept[at])
-		if kept[at].Route == k.Route { // as it was sent, it may need a row that the other one creates
+		ways := k.Aim(at.kept)
+		if at.kept.Route == k.Route { // as it was sent, it may need a row that the other one creates
 			ways = append(ways, k.Request)
 		}
 		return targets(ways)
 	}
 	return r
-}
-
-// describe writes the fields of a target file that a request needs.
-func (t *Test) describe(k *record.Kept, r record.Request) (string, error) {
-	fields, err := t.o.Describe(r.Method, r.Path, r.Header, r.Body)
-	if err != nil || !k.Signer.Active() {
-		return fields, err
-	}
-	signer, err := yaml.MarshalWithOptions(k.Signer, yaml.JSON())
-	return fields + "webhook: " + strings.ReplaceAll(string(signer), "${", "$${"), err
-}
-
-// ofAllRoutes matches the fields of a file that a recorded request brings itself, with the lines that belong to them.
-var ofAllRoutes = regexp.MustCompile(`(?m)^(key|webhook):.*\n?(?:[ \t].*\n?)*`)
-
-func withFields(file []byte, fields string) []byte {
-	return slices.Concat(ofAllRoutes.ReplaceAll(file, nil), []byte("\n"+fields))
 }
 
 // documented reads the OpenAPI document of a target. One that is only found may be of any form.
@@ -187,16 +171,30 @@ func (t *Test) recordWithTables(ctx context.Context, names record.Names) (record
 }
 
 func (t *Test) recordOn(ctx context.Context, of target.Target, names record.Names) (heard record.Recording, tableless bool, failed error) {
+	failed = t.forCommand(ctx, of, filepath.Join(t.o.Out, recordLog), func(ctx context.Context, bed *testbed.Testbed, log io.Writer) (err error) {
+		heard, err = record.Run(ctx, bed, names, log)
+		for _, k := range slices.Concat(heard.Kept, heard.Quiet) {
+			of.Redactor().Learn(k.Header)
+		}
+		tableless = bed.LacksTables(ctx)
+		return err
+	})
+	return heard, tableless, failed
+}
+
+// forCommand opens a testbed for one run of the command, and a log at path.
+func (t *Test) forCommand(
+	ctx context.Context, of target.Target, path string, run func(context.Context, *testbed.Testbed, io.Writer) error,
+) (failed error) {
 	ctx, cancel := context.WithDeadline(ctx, t.began.Add(cmp.Or(t.o.Time, mostBudget)))
 	defer cancel()
-	path := filepath.Join(t.o.Out, recordLog)
 	settled, err := of.With(scenarios.Scenario{}.Subject, "")
 	if err = cmp.Or(err, os.MkdirAll(filepath.Dir(path), 0o755)); err != nil {
-		return heard, false, err
+		return err
 	}
 	log, err := os.Create(path)
 	if err != nil {
-		return heard, false, err
+		return err
 	}
 	defer func() { failed = errors.Join(failed, log.Close(), of.Redactor().Logs(filepath.Dir(path))) }()
 	o := pool.TrafficOptions(settled)
@@ -206,16 +204,13 @@ func (t *Test) recordOn(ctx context.Context, of target.Target, names record.Name
 		if repairs := preflight.WithoutAbsent(err); repairs != nil {
 			t.noteRepairs(repairs)
 		}
-		return heard, false, fmt.Errorf("%w (logs: %s)", err, o.Dir)
+		return fmt.Errorf("%w (logs: %s)", err, o.Dir)
 	}
-	heard, err = record.Run(ctx, bed, names, log)
-	for _, k := range slices.Concat(heard.Kept, heard.Quiet) {
-		of.Redactor().Learn(k.Header)
-	}
+	err = run(ctx, bed, log)
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		err = fmt.Errorf("record: %s has not ended within the time of the test; it must not watch or wait for a key. See %s", of.Record, path)
 	}
-	return heard, bed.LacksTables(ctx), errors.Join(err, bed.Close(ctx))
+	return errors.Join(err, bed.Close(ctx))
 }
 
 const otherWays = "Record a command that calls the service over HTTP, such as newman or a script of curl lines, or give one request with --curl"

@@ -13,7 +13,9 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/replay"
 	"github.com/idemstorm/idemstorm/harness/internal/probe"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/preflight"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/run"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
@@ -25,10 +27,12 @@ import (
 // routeTurn is the test of one route.
 type routeTurn struct {
 	probe.Route
-	of     *route
-	parent *Test
-	file   string // the user's
-	own    string // its target file, which takes its repairs
+	of      *route
+	parent  *Test
+	file    string         // the user's
+	own     string         // its target file, which takes its repairs
+	way     replayWay      // zero for an endpoint
+	foreign []replay.Place // see lookAgain
 
 	*seats
 	checked func() // is called when its check has ended
@@ -71,7 +75,7 @@ func (t *Test) takeTurns(ctx context.Context, turns []*routeTurn) {
 		running.Go(func() {
 			defer func() { <-s.taken }()
 			defer turn.checked()
-			turn.result, turn.err = turn.run(ctx)
+			turn.result, turn.err = turn.runNearest(ctx)
 			count.end()
 		})
 		if turn.own == turn.file { // the others get what it adds to the file
@@ -128,15 +132,27 @@ func (r *routeTurn) nameUsersFile(stages []combined.Stage) {
 // prepare writes the target file of the route, and reads it.
 func (r *routeTurn) prepare() (target.Target, error) {
 	if r.own != r.file {
-		text, err := os.ReadFile(r.file)
-		if err == nil {
-			err = os.WriteFile(r.own, target.ForRoute(r.of.text(text), r.of.Name, r.parent.o.Target.File()), 0o600)
-		}
-		if err != nil {
+		if err := r.write(); err != nil {
 			return target.Target{}, err
 		}
 	}
 	return r.load(r.own)
+}
+
+func (r *routeTurn) write() error {
+	text, err := os.ReadFile(r.file)
+	if err != nil {
+		return err
+	}
+	if r.of.kept != nil {
+		text = withFields(text, r.way.fields)
+	}
+	err = os.WriteFile(r.own, target.ForRoute(text, r.of.Name, r.parent.o.Target.File()), 0o600)
+	if lines := r.way.lines(); err == nil && len(lines) > 0 {
+		// The error would quote a secret. Without these lines, the replay differs and says so.
+		_ = preflight.Declare(r.own, lines...)
+	}
+	return err
 }
 
 // load reads the target file of a test. r may be nil.

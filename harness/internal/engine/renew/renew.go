@@ -22,6 +22,8 @@ import (
 type Options struct {
 	// First makes a key and sends the request, until one has succeeded. An error ends the experiment.
 	First func(context.Context, *service.Client) (key string, a service.Answer, err error)
+	// Succeeded sees the open window of the first success, before its repetition. An error ends the experiment.
+	Succeeded func(context.Context, *operation.Runner, service.Answer) error
 	// Variants are the target with one value generated for each operation. One of them may name the key.
 	Variants []target.Target
 	// Refused is told why the service has refused a second operation. If it returns true, the experiment ends.

@@ -53,6 +53,10 @@ func (e *experiment) send(ctx context.Context, t target.Target, w renewal.Way, w
 	}
 	marksIn := func(window effect.Window) marks { return marksOf(e.ownChanges(window, w, key)) }
 	ended, err := e.ops.End(ctx, purpose, expect(o.answer, wanted, marksIn))
+	if err == nil && wanted == nil && e.Succeeded != nil {
+		err = e.Succeeded(ctx, e.ops, o.answer)
+		e.Succeeded = nil
+	}
 	if err != nil {
 		return sample{err: err}
 	}

@@ -67,6 +67,8 @@ type Listener struct {
 	Idle func()
 	// Repaired takes the repairs with which a refused first request gets through. If it is nil, none are tried.
 	Repaired func([]Repair)
+	// Replay is compared with the first request. It is nil unless that was recorded.
+	Replay *Replay
 }
 
 // CheckTarget starts the target or connects to it, sends a few requests, and reads the evidence. dir takes logs. An
@@ -93,7 +95,7 @@ func CheckTarget(ctx context.Context, p *pool.Pool, shared *testbed.Options, t t
 	}
 	c := newCheck(operation.New(lease.Testbed), operation.WarmUp)
 	c.say, c.proposal, c.asks, c.controlled, c.idle = l.Say, l.Propose, l.Ask, l.Controlled, l.Idle
-	c.learned = l.Learn
+	c.learned, c.replay = l.Learn, l.Replay
 	c.ops.Expect(waits)
 	defer c.learn(calibration.Calibration{}) // for the last waits
 	if l.Repaired != nil {
@@ -185,6 +187,7 @@ type targetCheck struct {
 	controlled func(Controls) bool                   // may be nil
 	idle       func()                                // may be nil
 	learned    func(calibration.Calibration)         // may be nil
+	replay     *Replay                               // may be nil
 	started    time.Time
 	failed     bool
 	key        string   // of the first request

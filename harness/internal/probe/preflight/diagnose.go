@@ -43,7 +43,7 @@ func (c *targetCheck) explain(ctx context.Context, r *refusal) (why string, _ er
 	case c.acceptsUnquotedKeys(ctx, r.base):
 		return "key.format: the service refuses a key in quotation marks, and takes one without them; write key: {format: uuid4}", nil
 	}
-	return c.withSurroundings(r) + r.mayHaveRun() + r.seedProposal() + r.dataProposal() + r.quotes(), nil
+	return c.withSurroundings(r, r.diagnosis()) + r.mayHaveRun() + r.seedProposal() + r.dataProposal() + r.quotes(), nil
 }
 
 // diagnosis names the field to correct, if more is known about a refusal than its status.
@@ -74,9 +74,9 @@ func (r *refusal) diagnosis() string {
 
 var mentionsSignature = regexp.MustCompile(`(?i)signat|hmac`)
 
-// withSurroundings adds to the diagnosis, or replaces it, if the schema, a call or a connection explains an answer.
-func (c *targetCheck) withSurroundings(r *refusal) string {
-	why, a := r.diagnosis(), r.answer
+// withSurroundings adds to a diagnosis, or replaces it, if the schema, a call or a connection explains an answer.
+func (c *targetCheck) withSurroundings(r *refusal, why string) string {
+	a := r.answer
 	if c.tableless && (a.Status >= http.StatusInternalServerError || r.storeError != "") {
 		why = fmt.Sprintf("schema: the service failed: %s; its database lacks the tables. Write schema with the file or the command "+
 			"that creates them, or add --schema FILE or --migrate COMMAND to the curl line", a)

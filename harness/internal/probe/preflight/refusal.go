@@ -76,6 +76,7 @@ func (c *targetCheck) sendFresh(ctx context.Context, base string, afterSuccess b
 func (c *targetCheck) noteRefusal(ctx context.Context, r *refusal) (err error) {
 	c.refused, c.failed = r, true
 	c.whyRefused, err = c.explain(ctx, r)
+	c.compareRefusal(r)
 	return err
 }
 

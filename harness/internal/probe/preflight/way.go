@@ -17,6 +17,11 @@ import (
 
 // chooseWay sends the request as the user gave it, and finds out how the next operation is made.
 func (c *targetCheck) chooseWay(ctx context.Context) error {
+	if c.replay.isOpen() && !c.Target.MayRewind() {
+		if err := c.replayOnce(ctx); err != nil || c.failed {
+			return err
+		}
+	}
 	var refused *refusal
 	o := renew.Options{First: func(ctx context.Context, client *service.Client) (key string, a service.Answer, err error) {
 		first := targetCheck{Client: client, endpoint: c.endpoint, tableless: c.tableless}
@@ -26,10 +31,13 @@ func (c *targetCheck) chooseWay(ctx context.Context) error {
 		}
 		return key, a, err
 	}}
+	o.Succeeded = c.compareSuccess
 	if c.trials != nil && c.Target.MayRewind() {
 		c.offerRepairs(ctx, &o)
 	}
 	switch err := renew.Choose(ctx, c.ops, o); {
+	case c.failed: // the replay differs
+		return nil
 	case errors.Is(err, renew.ErrRefused) && refused != nil:
 		return c.noteRefusal(ctx, refused)
 	case errors.Is(err, renew.ErrEnded):

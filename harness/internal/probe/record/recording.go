@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"time"
 
 	"github.com/tidwall/gjson"
 
@@ -31,10 +30,6 @@ const (
 	triesOfShape = 3         // successes of one shape that change nothing, before it is taken to only read
 )
 
-// nestedAfter is how long a request may keep the others waiting. It may itself wait for one of them, such as its call
-// to a mock in the same process.
-const nestedAfter = 500 * time.Millisecond
-
 // Kept is a request that has succeeded, and has changed something.
 type Kept struct {
 	Request
@@ -47,7 +42,12 @@ type Kept struct {
 	Status  int            // of its answer
 	Others  []Request      // further successes of its route, which were not kept
 
-	at int // its place among the requests with credentials
+	Session   Session // how it got its credentials
+	OwnServer bool    // it may have gone to a server that the command has started itself
+
+	at      int // its place among the requests with credentials
+	ordinal int // and among those of its route, from 1
+	heard   *exchange
 }
 
 // Missed is a route of which no request was kept.
@@ -66,6 +66,10 @@ type Recording struct {
 	Ended   error       // of the command; nil if it has succeeded
 	Refused string      // names the servers of this machine from which the command was kept; "" for none
 	Full    string      // the limit at which it has stopped keeping requests; "" for none
+
+	Failed   bool     // a server has answered with 5xx
+	Notes    []string // sentences about requests that belong to no route
+	Settings Settings
 }
 
 // stores are those of a testbed.
@@ -77,32 +81,35 @@ type stores interface {
 // recorder decides which requests are kept. One of them runs at a time.
 type recorder struct {
 	stores stores
-	turn   chan struct{} // holds a value during a request that may be kept
+	turns  *turns
 
 	mu sync.Mutex // guards the following
 	Recording
-	names   Names
-	routes  map[string]*route
-	senders []http.Header // of each request that has any
-	bytes   int
-	gets    int             // that were looked at
-	ofGETs  map[string]bool // their marks together: all of them may renew a session, and one stands for the others
-	waiting time.Time       // since when the request of this turn waits for its answer; zero if it does not
+	names    Names
+	routes   map[string]*route
+	senders  []http.Header // of each request that has any
+	bytes    int
+	gets     int             // that were looked at
+	ofGETs   map[string]bool // their marks together: all of them may renew a session, and one stands for the others
+	sessions sessions
+	ports    ports
 }
 
 // route is what was heard of one route.
 type route struct {
-	shapes map[string]int // how often each has succeeded
-	marks  map[string]bool
-	kept   int
-	isGET  bool
-	quiet  *Kept // see Recording
-	last   *Kept // that was kept
+	shapes   map[string]int // how often each has succeeded
+	marks    map[string]bool
+	kept     int
+	calls    int
+	refusals []int // statuses, each once
+	isGET    bool
+	quiet    *Kept // see Recording
+	last     *Kept // that was kept
 	Missed
 }
 
 func newRecorder(s stores, names Names) *recorder {
-	return &recorder{stores: s, names: names, routes: map[string]*route{}, ofGETs: map[string]bool{}, turn: make(chan struct{}, 1)}
+	return &recorder{stores: s, names: names, routes: map[string]*route{}, ofGETs: map[string]bool{}, turns: newTurns(), ports: ports{}}
 }
 
 var changing = []string{http.MethodPost, http.MethodPut, http.MethodPatch, http.MethodDelete}
@@ -115,12 +122,20 @@ func (r *recorder) locked(do func()) {
 
 // begin implements relay.begin.
 func (r *recorder) begin(ctx context.Context, req Request) (end func(answer)) {
-	learn := func(a answer) { r.locked(func() { r.names.learn(a.body) }) }
+	var heard *exchange
+	learn := func(a answer) {
+		r.locked(func() {
+			heard = r.sessions.note(r.names.of(req), req, a)
+			r.names.learn(a.body)
+			r.ports.note(req, a)
+			r.Failed = r.Failed || a.status >= http.StatusInternalServerError
+		})
+	}
 	of, wanted := r.note(req)
 	if of == nil {
 		return learn
 	}
-	if !r.awaitTurn(ctx) {
+	if !r.turns.await(ctx) {
 		r.locked(func() { of.miss("it was only called while another request was open", of.Why == "" || of.Reads) })
 		return learn
 	}
@@ -128,10 +143,15 @@ func (r *recorder) begin(ctx context.Context, req Request) (end func(answer)) {
 	if wanted() {
 		state, changes, release, err = r.stores.watch(context.WithoutCancel(ctx))
 	}
-	r.locked(func() { r.waiting = time.Now() })
+	var ordinal int
+	r.locked(func() {
+		of.calls++
+		ordinal = of.calls
+	})
+	r.turns.noteSent()
 	return func(a answer) {
-		r.locked(func() { r.waiting = time.Time{} })
-		defer func() { <-r.turn }()
+		r.turns.noteAnswered()
+		defer r.turns.end()
 		defer release()
 		learn(a)
 		switch {
@@ -144,7 +164,7 @@ func (r *recorder) begin(ctx context.Context, req Request) (end func(answer)) {
 			if len(changed) == 0 && !of.isGET {
 				changed = changes(true)
 			}
-			k := &Kept{Request: req, Route: of.Name, State: state, Changes: changed, Status: a.status}
+			k := &Kept{Request: req, Route: of.Name, State: state, Changes: changed, Status: a.status, ordinal: ordinal, heard: heard}
 			r.locked(func() {
 				k.at = len(r.senders) - 1
 				r.keep(of, k)
@@ -198,26 +218,12 @@ func (r *recorder) note(req Request) (of *route, wanted func() bool) {
 	}
 }
 
-// awaitTurn reports false if the request must pass without one.
-func (r *recorder) awaitTurn(ctx context.Context) bool {
-	look := time.NewTicker(nestedAfter / 5)
-	defer look.Stop()
-	for isNested := false; !isNested; {
-		select {
-		case r.turn <- struct{}{}:
-			return true
-		case <-ctx.Done():
-			return false
-		case <-look.C:
-			r.locked(func() { isNested = !r.waiting.IsZero() && time.Since(r.waiting) > nestedAfter })
-		}
-	}
-	return false
-}
-
 func (of *route) miss(why string, reads bool) { of.Why, of.Reads = why, reads }
 
 func (of *route) refused(status int) {
+	if !slices.Contains(of.refusals, status) {
+		of.refusals = append(of.refusals, status)
+	}
 	if unknown := status == http.StatusNotFound || status == http.StatusMethodNotAllowed; len(of.shapes) == 0 && (of.Why == "" || !unknown) {
 		of.miss("no request succeeded; one was "+contract.Answered(status), unknown)
 	}
@@ -297,6 +303,7 @@ func (r *recorder) result() Recording {
 	out := r.Recording
 	for _, k := range slices.Concat(out.Kept, out.Quiet) {
 		k.Senders = r.sendersNear(k)
+		k.Session = r.sessions.of(k.heard, r.changesStores)
 	}
 	for _, name := range r.names.Documented {
 		if of := r.routes[name]; of == nil {
@@ -306,19 +313,22 @@ func (r *recorder) result() Recording {
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(r.routes)) {
-		if of := r.routes[name]; of.kept == 0 && !of.isGET && !r.isWrongCall(of) {
+		of := r.routes[name]
+		if of.kept > 0 || of.isGET {
+			continue
+		}
+		switch meant := r.meantBy(of); {
+		case meant == "":
 			out.Missed = append(out.Missed, of.Missed)
+		case !of.Reads:
+			out.Notes = append(out.Notes, fmt.Sprintf("%s never succeeded, and is taken for %s with a wrong id.", name, meant))
 		}
 	}
 	return out
 }
 
-// isWrongCall reports whether a path that was not found is only a known route with an id that does not exist.
-func (r *recorder) isWrongCall(of *route) bool {
-	method, path, _ := strings.Cut(of.Name, " ")
-	return of.Reads && slices.ContainsFunc(slices.Concat(r.Kept, r.Quiet), func(k *Kept) bool {
-		return matches(k.Route, "", method, Request{Path: path}.segments())
-	})
+func (r *recorder) changesStores(route string) bool {
+	return slices.ContainsFunc(r.Kept, func(k *Kept) bool { return k.Route == route })
 }
 
 // sendersNear lists the users that may exist in the state of a request. A test may use one only after that request.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/replay"
 	"github.com/idemstorm/idemstorm/harness/internal/store/capture"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/userdata"
@@ -18,19 +19,40 @@ import (
 // Run runs the command of a testbed's target, and writes its output to a log. That its tests fail is no error.
 func Run(ctx context.Context, bed *testbed.Testbed, names Names, log io.Writer) (Recording, error) {
 	r := newRecorder(bedStores{bed}, names)
-	relay := newRelay(r.begin)
-	err := bed.Record(ctx, relay.hear, log)
-	relay.stop()
-	r.turn <- struct{}{} // the last request has ended
+	ended, err := runCommand(ctx, bed, r.begin, log)
+	r.turns.close()
 	out := r.result()
-	out.Refused = bed.Guard().RefusedServers()
+	out.Ended, out.Refused = ended, bed.Guard().RefusedServers()
+	if err != nil {
+		return out, err
+	}
+	all, dialled := slices.Concat(out.Kept, out.Quiet), testbed.DialledByCommand(bed)
+	for _, k := range all {
+		k.OwnServer = dialled.OwnServer && !slices.Contains(dialled.Service, k.port())
+	}
+	r.locked(func() { out.Notes = append(out.Notes, r.ports.ofOtherServers(dialled.Service)...) })
+	out.Settings = findSettings(bed.Target, all)
+	findSigners(ctx, bed, all)
+	return out, nil
+}
+
+// runCommand passes the requests of the command through a relay. ended is the error of a command that has failed.
+func runCommand(ctx context.Context, bed *testbed.Testbed, begin func(context.Context, Request) func(answer), log io.Writer) (ended, err error) {
+	relay := newRelay(begin)
+	defer relay.stop()
+	err = bed.Record(ctx, relay.hear, log)
 	if _, exited := errors.AsType[*exec.ExitError](err); exited && ctx.Err() == nil {
-		out.Ended, err = err, nil
+		return err, nil
 	}
-	if err == nil {
-		findSigners(ctx, bed, slices.Concat(out.Kept, out.Quiet))
+	return nil, err
+}
+
+func changesOf(ctx context.Context, recorder *capture.Recorder) []effect.Change {
+	changed, err := recorder.Read(ctx)
+	if err != nil { // the request is kept, and gets a second look
+		return []effect.Change{{Store: replay.Unread, Table: err.Error()}}
 	}
-	return out, err
+	return changed
 }
 
 type bedStores struct{ *testbed.Testbed }
@@ -51,11 +73,7 @@ func (b bedStores) watch(ctx context.Context) (state *userdata.State, changes fu
 		if wait {
 			time.Sleep(service.Promptly)
 		}
-		changed, err := recorder.Read(ctx)
-		if err != nil { // the request is kept, and its own test looks again
-			return []effect.Change{{Table: err.Error()}}
-		}
-		return changed
+		return changesOf(ctx, recorder)
 	}
 	return state, changes, func() { _ = recorder.Close(ctx) }, nil
 }

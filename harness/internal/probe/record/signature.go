@@ -3,11 +3,8 @@ package record
 import (
 	"bytes"
 	"context"
-	"io/fs"
 	"maps"
 	"net/http"
-	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -72,37 +69,20 @@ var literal = regexp.MustCompile("[\"'`]([^\\s\"'`]{3,128})[\"'`]|(?::-|=)([\\w.
 // secretsOf lists the values of the service's variables, and then the texts in its project. Those of lines that speak
 // of a secret come first.
 func secretsOf(bed *testbed.Testbed) []string {
-	const mostFiles, largestFile = 5000, 256 << 10
 	var likely, others []string
 	for _, source := range bed.Target.Project().Sources {
 		likely = append(likely, slices.Sorted(maps.Values(source.Values))...)
 	}
 	likely = append(slices.Sorted(maps.Values(bed.Target.Start.Env)), likely...)
-	files, root := 0, bed.Target.WorkDir()
-	_ = filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error { // what cannot be read has no secret
-		switch files++; {
-		case err != nil:
-		case files > mostFiles:
-			return fs.SkipAll
-		case d.IsDir() && path != root && (strings.HasPrefix(d.Name(), ".") || slices.Contains(notOwn, d.Name())):
-			return fs.SkipDir
-		case d.Type().IsRegular():
-			if info, err := d.Info(); err != nil || info.Size() > largestFile {
-				return nil
-			}
-			text, _ := os.ReadFile(path)
-			for line := range strings.Lines(string(text)) {
-				for _, m := range literal.FindAllStringSubmatch(line, -1) {
-					if strings.Contains(strings.ToLower(line), "secret") {
-						likely = append(likely, m[1]+m[2])
-					} else {
-						others = append(others, m[1]+m[2])
-					}
-				}
+	for _, line := range projectLines(bed.Target.WorkDir()) {
+		for _, m := range literal.FindAllStringSubmatch(line, -1) {
+			if strings.Contains(strings.ToLower(line), "secret") {
+				likely = append(likely, m[1]+m[2])
+			} else {
+				others = append(others, m[1]+m[2])
 			}
 		}
-		return nil
-	})
+	}
 	seen := map[string]bool{"": true}
 	return slices.DeleteFunc(append(likely, others...), func(s string) bool {
 		known := seen[s]
@@ -110,5 +90,3 @@ func secretsOf(bed *testbed.Testbed) []string {
 		return known
 	})
 }
-
-var notOwn = []string{"node_modules", "vendor", "venv", "runs"}

@@ -69,3 +69,25 @@ func textOf(element *html.Node) string {
 	}
 	return strings.Join(strings.Fields(text.String()), " ")
 }
+
+// HiddenValues returns the values of a page that a browser sends back by itself, each by its selector.
+func HiddenValues(page []byte) map[string]string {
+	values := map[string]string{}
+	root, err := html.Parse(bytes.NewReader(page))
+	if err != nil {
+		return values
+	}
+	for _, element := range hidden.MatchAll(root) {
+		attributes := map[string]string{}
+		for _, a := range element.Attr {
+			attributes[a.Key] = a.Val
+		}
+		selector := fmt.Sprintf("%s[name=%q]", element.Data, attributes["name"])
+		if _, known := values[selector]; !known { // Find takes the first
+			values[selector] = attributes[valueAttributes[element.Data]]
+		}
+	}
+	return values
+}
+
+var hidden = cascadia.MustCompile("input[type=hidden][name], meta[name]")

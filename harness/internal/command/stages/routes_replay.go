@@ -1,0 +1,160 @@
+package stages
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/replay"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/preflight"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/record"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed"
+)
+
+// This file looks for the way in which a recorded request does again what it did. The check of its route compares them.
+
+// replayWay is one way to send a recorded request.
+type replayWay struct {
+	fields   string // of the request
+	settings []record.Setting
+	logsIn   bool // the fields make a new session, which only one process knows
+}
+
+// replaysOf lists the ways for a request whose plain fields are given.
+func replaysOf(w requestWriter, fields string, settings record.Settings) []replayWay {
+	k := w.kept
+	if !k.OwnServer { // the started service has taken its tokens
+		settings = record.Settings{}
+	}
+	ways := []replayWay{{fields: fields, settings: settings.Proven}}
+	if len(settings.Likely) > 0 {
+		ways = append(ways, replayWay{fields: fields, settings: slices.Concat(settings.Proven, settings.Likely)})
+	}
+	// The recorded address may have a port that the service no longer has, or a name that only the tests allow.
+	if moved, err := w.fields(withoutSite(k.Request), nil); err == nil && moved != fields {
+		ways = append(ways, replayWay{fields: moved, settings: settings.Proven})
+	}
+	if loggingIn, err := w.fields(k.Request, k.Session); err == nil && len(k.Session) > 0 {
+		ways = append(ways, replayWay{fields: loggingIn, settings: settings.Proven, logsIn: true})
+	}
+	return ways
+}
+
+func withoutSite(r record.Request) record.Request {
+	r.Header = r.Header.Clone()
+	maps.DeleteFunc(r.Header, func(name string, _ []string) bool { return name == "Host" || name == "Origin" || name == "Referer" })
+	return r
+}
+
+// lines are what the target file of the route needs beside the fields.
+func (w replayWay) lines() (lines []verdict.Fix) {
+	for _, s := range w.settings {
+		value := strings.ReplaceAll(s.Value, "${", "$${")
+		lines = append(lines, verdict.Fix{Field: "start", Value: fmt.Sprintf("{env: {%s: %q}}", s.Name, value)})
+	}
+	if w.logsIn {
+		lines = append(lines, verdict.Fix{Field: "start", Value: "{one_process: true}"})
+	}
+	return lines
+}
+
+// runNearest tests the route in the first way that does what was recorded. Without one, its result is that of the nearest.
+func (r *routeTurn) runNearest(ctx context.Context) (combined.Result, error) {
+	if r.of.kept == nil {
+		return r.run(ctx)
+	}
+	ways := r.of.replays
+	if r.foreign != nil {
+		ways = []replayWay{r.way}
+	}
+	result, err := r.runIn(ctx, ways[0])
+	for _, way := range ways[1:] {
+		if r.Replay.Difference == nil || r.Replay.IsFaithful() || ctx.Err() != nil {
+			break
+		}
+		nearestWay, nearest := r.way, r.Replay
+		again, failed := r.runIn(ctx, way)
+		if d := r.Replay.Difference; d != nil && d.Less(*nearest.Difference) {
+			result, err = again, failed
+		} else {
+			r.way, r.Replay = nearestWay, nearest
+		}
+	}
+	return result, err
+}
+
+func (r *routeTurn) runIn(ctx context.Context, way replayWay) (combined.Result, error) {
+	k := r.of.kept
+	r.way = way
+	r.Replay = &preflight.Replay{Recorded: replay.Recorded{Status: k.Status, Changes: k.Changes, Foreign: r.foreign}, Advice: adviceFor(k)}
+	return r.run(ctx)
+}
+
+// adviceFor says what a replay may lack.
+func adviceFor(k *record.Kept) string {
+	advice := "It may need something that earlier requests left in the memory of the service"
+	if len(k.Session) > 0 {
+		var routes []string
+		for _, step := range k.Session {
+			routes = append(routes, step.Route)
+		}
+		advice += ", such as its session from " + strings.Join(slices.Compact(routes), " and ")
+	}
+	if k.OwnServer {
+		advice += ". If the tests give their own server other secrets or settings, pass those with --env"
+	}
+	return fmt.Sprintf("%s. If it needs no verdict, write untested: [%q]", advice, k.Name)
+}
+
+// lookAgain records once more if some replays lack changes. It returns the turns whose requests have not made those.
+func (t *Test) lookAgain(ctx context.Context, turns []*routeTurn) (cleared []*routeTurn) {
+	turns = slices.DeleteFunc(slices.Clone(turns), func(r *routeTurn) bool {
+		return r.Replay == nil || r.Replay.Difference == nil || len(r.Replay.Difference.Missing) == 0
+	})
+	if len(turns) == 0 || ctx.Err() != nil {
+		return nil
+	}
+	var kept []*record.Kept
+	for _, r := range turns {
+		kept = append(kept, r.of.kept)
+	}
+	t.tell("A replay changes less than its recording. Recording again, to see whether other work made those changes.")
+	names, _ := documented(t.o.Target) // it has been read before
+	var looks map[*record.Kept][]replay.Look
+	log := filepath.Join(t.o.Out, filepath.Dir(recordLog), "again", filepath.Base(recordLog))
+	err := t.forCommand(ctx, t.o.Target, log, func(ctx context.Context, bed *testbed.Testbed, log io.Writer) (err error) {
+		looks, err = record.LookAgain(ctx, bed, names, kept, log)
+		return err
+	})
+	if err != nil {
+		t.tell("That has failed: " + t.shared.OneLine(err))
+		return nil
+	}
+	for _, r := range turns {
+		if d := r.Replay.Difference; len(d.Foreign(looks[r.of.kept])) == len(d.Missing) {
+			r.foreign = d.Missing
+			cleared = append(cleared, r)
+		}
+	}
+	return cleared
+}
+
+// tellWays says what the service has got beside its own settings.
+func (t *Test) tellWays(turns []*routeTurn) {
+	var names []string
+	for _, r := range turns {
+		for _, s := range r.way.settings {
+			names = append(names, s.Name+" of "+s.Source)
+		}
+	}
+	slices.Sort(names)
+	if len(names) > 0 {
+		t.tell("To accept the tokens of the tests, the service got " + strings.Join(slices.Compact(names), ", ") + ".")
+	}
+}

@@ -31,7 +31,7 @@ func (o *Observer) noteJobs() {
 	gaps := jobs.Gaps()
 	for _, queue := range gaps.Unattended {
 		o.LeaveOpen(effect.Place{Table: queue}, "No worker took the jobs of the "+queue+", so their work was not tested. "+
-			"Add the worker to the target file, such as companions: [{name: worker, command: [node, worker.js], replicas: 2}].",
+			"Add the worker to the target file, such as "+o.workerLine()+". With replicas: 2, its jobs can overlap.",
 			"these jobs need no test")
 	}
 	for _, queue := range gaps.Later {

@@ -42,12 +42,15 @@ type Observer struct {
 	ended    []effect.Lease // see EndLeases
 	calls    int            // how many of Recorder.Calls are known
 	uses     map[string]int // of unnamed addresses, at the last look
+
+	workerLine func() string // that would start the worker of the project
 }
 
 // Open begins to capture the stores of a testbed, except those that the caller names. The caller must Close the observer.
 func Open(ctx context.Context, bed *testbed.Testbed, started time.Time, without ...*store.Named) *Observer {
 	t := bed.Target
 	o := &Observer{bed: bed, opened: time.Now()}
+	o.workerLine = sync.OnceValue(func() string { return t.Project().WorkerLine(t.Start.Command) })
 	o.facts = effect.Facts{Started: started, Declared: effect.Declared{
 		NotCompared: t.NotCompared, Once: append(t.Mail.Kinds(mailbox.Repeated), t.Once...), Guess: t.Version < 2,
 		MayLose:   slices.Concat(t.Mail.Kinds(mailbox.Lost), t.LosableCalls(), t.PublishedTo(effect.MessagesTo, target.MayBeLost)),

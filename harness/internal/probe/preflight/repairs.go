@@ -187,7 +187,7 @@ func (r *refusal) seeds() []project.Seed {
 	if !mayLackRow || r.afterSuccess || r.target.Running() || !reflect.DeepEqual(r.target.Reset, target.Reset{}) {
 		return nil
 	}
-	return r.target.Project().Seeds()
+	return r.target.Project().Seeds(r.target.Start.Command)
 }
 
 // loadSeed takes an SQL file, which runs only in the test's database.

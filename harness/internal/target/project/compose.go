@@ -43,6 +43,8 @@ type Service struct {
 	Env      map[string]string
 	Ports    []Port
 	Init     []string // the files that its image runs in an empty database, in their order
+
+	dockerfile string // relative to the project's folder; may be ""
 }
 
 // Port is a port of a container.
@@ -246,6 +248,7 @@ func (p *Project) service(name string, c types.ServiceConfig, known map[string]s
 	}
 	if c.Build != nil {
 		s.Folder, s.OfImage = p.relative(c.Build.Context), readStage(c.Build).command()
+		s.dockerfile = p.relative(dockerfileOf(c.Build))
 	}
 	for variable, value := range c.Environment {
 		if value != nil {

@@ -1,16 +1,10 @@
 package project
 
 import (
-	"encoding/json"
-	"io/fs"
-	"maps"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
-
-	"github.com/idemstorm/idemstorm/harness/internal/base/variables"
 )
 
 // Migration is a way in which the project creates its tables: SQL files, or a command. It is a guess until it has run.
@@ -21,9 +15,8 @@ var (
 		`^(setup|init)[:_-]?(db|database)$`)
 	doesNotMigrate = regexp.MustCompile(`(?i)^(pre|post)(migrat|db)|(^|[^a-z])(undo|down|revert|rollback|redo|drop|make\w*|create|generate|gen|new|` +
 		`add|status|show|list|check|diff|version|force|test|prod|production|staging|remote)([^a-z]|$)`)
-	// runsElsewhere matches the programs that hand a command to another machine or a container, beyond the seal.
-	runsElsewhere = regexp.MustCompile(`(?i)(^|[^a-z])(docker|podman|compose|ssh|kubectl|heroku|flyctl|railway|sudo)([^a-z]|$)`)
-	makeRule      = regexp.MustCompile(`(?m)^([\w-]+):(?:[^=\n].*)?((?:\n\t.*)*)$`)
+	// pushesModels matches a command that derives the tables from the models. It skips SQL that only a migration has.
+	pushesModels = regexp.MustCompile(`(?i)\b(db|drizzle-kit|schema)[ :_-]+(push|sync)\b`)
 
 	inMigrations = regexp.MustCompile(`(?i)^((?:.*?/)??(?:migrations?|migrate|drizzle))/`)
 	isSchemaFile = regexp.MustCompile(`(?i)(^|/)(schema|structure|init|tables|database|db)\.sql$`)
@@ -34,6 +27,7 @@ var migrationTools = [][2]string{
 	{"prisma/migrations", "npx --no-install prisma migrate deploy"},
 	{"prisma/schema*", "npx --no-install prisma db push"},
 	{"knexfile.*", "npx --no-install knex migrate:latest"},
+	{"drizzle.config.*", "npx --no-install drizzle-kit migrate"},
 	{"drizzle.config.*", "npx --no-install drizzle-kit push --force"},
 	{"node_modules/.bin/sequelize", "npx --no-install sequelize db:migrate"},
 	{"node_modules/.bin/node-pg-migrate", "npx --no-install node-pg-migrate up"},
@@ -47,50 +41,83 @@ var migrationTools = [][2]string{
 	{"cmd/migrate/main.go", "go run ./cmd/migrate up"},
 }
 
-// Migrations lists the scripts of the project, then the usual tools, then the SQL files. A command comes first because
-// it also notes what it has applied. server is the command of the service. Migrations runs nothing.
+// Migrations lists the scripts of the project, the usual tools, and the folders of SQL migrations. A command comes first
+// because it also notes what it has applied. Pushes and schema files come last, since they may lack a constraint that
+// a migration adds. server is the command of the service. Migrations runs nothing.
 func (p Project) Migrations(server []string) (list []Migration) {
 	if p.Dir == "" {
 		return nil
 	}
-	for _, command := range p.scripts(func(name string) bool { return namesMigration.MatchString(name) && !doesNotMigrate.MatchString(name) }) {
-		list = append(list, Migration{Command: command})
+	var last []Migration
+	add := func(command, runs string) {
+		if pushesModels.MatchString(command + "\n" + runs) {
+			last = append(last, Migration{Command: command})
+		} else {
+			list = append(list, Migration{Command: command})
+		}
+	}
+	for _, s := range p.scripts(func(name string) bool { return namesMigration.MatchString(name) && !doesNotMigrate.MatchString(name) }) {
+		add(s.command(), s.text)
 	}
 	for _, tool := range migrationTools {
 		if p.has(tool[0]) {
-			list = append(list, Migration{Command: strings.Replace(tool[1], "python3", p.python(server), 1)})
+			add(strings.Replace(tool[1], "python3", p.python(server), 1), "")
 		}
 	}
-	var schemas []Migration
+	list = append(list, p.ofTypeORM()...)
+	var ofTests []Migration
 	files := p.sqlFiles()
 	for _, file := range files {
-		switch m := inMigrations.FindStringSubmatch(file); {
-		case m != nil && !slices.Contains(list, Migration{File: m[1]}):
-			list = append(list, Migration{File: m[1]})
-		case m == nil && isSchemaFile.MatchString(file):
-			schemas = append(schemas, Migration{File: file})
+		into := &list
+		if m := inMigrations.FindStringSubmatch(file); m != nil {
+			file = m[1]
+		} else if isSchemaFile.MatchString(file) {
+			into = &last
+		} else {
+			continue
+		}
+		if isSecondary.MatchString(file) {
+			into = &ofTests
+		}
+		if !slices.Contains(*into, Migration{File: file}) {
+			*into = append(*into, Migration{File: file})
 		}
 	}
-	if list = append(list, schemas...); len(list) > 0 {
+	list = slices.Concat(list, last, ofTests)
+	if len(list) > 0 {
 		return list
 	}
 	// Among several files, we would have to guess which one has the constraints of today.
-	if files = slices.DeleteFunc(files, func(file string) bool { return !p.createsTables(file) }); len(files) == 1 {
+	files = slices.DeleteFunc(files, func(file string) bool { return !createsTable.MatchString(p.text(file)) })
+	if len(files) == 1 {
 		return []Migration{{File: files[0]}}
 	}
 	return nil
 }
 
-var createsTable = regexp.MustCompile(`(?im)^\s*create\s+table\s`)
+var (
+	createsTable = regexp.MustCompile(`(?im)^\s*create\s+table\s`)
 
-func (p Project) createsTables(file string) bool {
-	text, _ := variables.ReadText(filepath.Join(p.Dir, file)) // a file that cannot be read proposes nothing
-	return createsTable.MatchString(text)
-}
+	mayHaveDataSource = regexp.MustCompile(`(?i)(source|orm|db|database|config).*\.[cm]?[jt]s$`)
+	makesDataSource   = regexp.MustCompile(`\bnew (\w+\.)?DataSource\(`)
+)
 
-func (p Project) has(pattern string) bool {
-	found, _ := fs.Glob(os.DirFS(p.Dir), pattern) // the patterns are valid
-	return len(found) > 0
+// ofTypeORM has its command, which needs the file with the data source.
+func (p Project) ofTypeORM() []Migration {
+	if !slices.Contains(p.Libraries(), "typeorm") {
+		return nil
+	}
+	files := sourcesFirst(p.filesWith(mayHaveDataSource, makesDataSource))
+	if len(files) == 0 {
+		return nil
+	}
+	program := "typeorm-ts-node-commonjs"
+	if strings.HasSuffix(files[0], "js") {
+		program = "typeorm"
+	} else if p.packageJSON().Type == "module" {
+		program = "typeorm-ts-node-esm"
+	}
+	return []Migration{{Command: "npx --no-install " + program + " migration:run -d " + files[0]}}
 }
 
 // python is the one that has the packages of the service.
@@ -107,33 +134,4 @@ func (p Project) python(server []string) string {
 		}
 	}
 	return "python3"
-}
-
-// packageJSON is what matters of package.json.
-type packageJSON struct {
-	Scripts map[string]string
-	Prisma  struct{ Seed string }
-}
-
-func (p Project) packageJSON() (m packageJSON) {
-	text, _ := variables.ReadText(filepath.Join(p.Dir, "package.json")) // a file that cannot be read proposes nothing
-	_ = json.Unmarshal([]byte(text), &m)
-	return m
-}
-
-// scripts are the commands for those of package.json and of the Makefile whose names fit.
-func (p Project) scripts(fits func(name string) bool) (commands []string) {
-	scripts := p.packageJSON().Scripts
-	for _, name := range slices.Sorted(maps.Keys(scripts)) {
-		if fits(name) && plainCommand.MatchString(name) && !runsElsewhere.MatchString(scripts[name]) {
-			commands = append(commands, "npm run "+name)
-		}
-	}
-	makefile, _ := variables.ReadText(filepath.Join(p.Dir, "Makefile")) // as above
-	for _, rule := range makeRule.FindAllStringSubmatch(makefile, -1) {
-		if fits(rule[1]) && !runsElsewhere.MatchString(rule[2]) {
-			commands = append(commands, "make "+rule[1])
-		}
-	}
-	return commands
 }

@@ -23,11 +23,11 @@ func TestMigrationsAreFoundInScriptsToolsAndFolders(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := []Migration{
-		{Command: "npm run db:push"},
 		{Command: "npm run migrate"},
 		{Command: "make migrate-up"},
 		{Command: "uv run python manage.py migrate"},
 		{File: "db/migrations"},
+		{Command: "npm run db:push"},
 		{File: "db/schema.sql"},
 	}
 	if got := (Project{Dir: dir}).Migrations([]string{"uv", "run", "gunicorn"}); !slices.Equal(got, want) {

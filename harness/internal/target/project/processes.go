@@ -285,6 +285,11 @@ func (p Project) examine(c Process) Process {
 		path, _ := exec.LookPath(program) // "" for none
 		return path
 	}
+	if find(c.Command[0]) == "" {
+		if source := p.fromSource(c); source != nil {
+			c.Command = source
+		}
+	}
 	usual := find(c.Command[0])
 	if beside := p.programs + c.Command[0]; !strings.Contains(c.Command[0], "/") && find(beside) != "" && find(beside) != usual {
 		c.Command = slices.Concat([]string{beside}, c.Command[1:])

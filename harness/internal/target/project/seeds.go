@@ -1,37 +1,38 @@
 package project
 
 import (
-	"io/fs"
-	"os"
-	"path/filepath"
+	"path"
 	"regexp"
+	"slices"
 	"strings"
 )
 
-// Seed is a way in which the project fills its tables: an SQL file, or a command. Only its name suggests that.
+// Seed is a way in which the project fills its tables: an SQL file, a folder of such, or a command. Only its name suggests that.
 type Seed struct{ File, Command string }
 
 var (
 	namesSeed  = regexp.MustCompile(`(?i)(^|[^a-z])(seeds?|seeders?|fixtures?)([^a-z]|$)`)
 	undoesSeed = regexp.MustCompile(`(?i)(^|[^a-z])(undo|down|revert|make|create|generate|prod|production)([^a-z]|$)`)
+
+	isPrismaConfig  = regexp.MustCompile(`^prisma\.config\.[cm]?[jt]s$`)
+	statesSeed      = regexp.MustCompile(`\bseed["']?\s*:`)
+	isFixture       = regexp.MustCompile(`(^|/)fixtures/.*\.(jsonl?|ya?ml|xml)$`)
+	namesModel      = regexp.MustCompile(`\bmodel"?\s*[:=]\s*["']?\w+\.\w+`)
+	isDjangoCommand = regexp.MustCompile(`/management/commands/\w+\.py$`)
 )
 
 func isSeed(name string) bool { return namesSeed.MatchString(name) && !undoesSeed.MatchString(name) }
 
-// Seeds lists the SQL files first. It reads the folder, and runs nothing.
-func (p Project) Seeds() (seeds []Seed) {
+// Seeds lists the commands first, since a file may be only a part of what they load. server is the command of the
+// service. Seeds runs nothing.
+func (p Project) Seeds(server []string) (seeds []Seed) {
 	if p.Dir == "" {
 		return nil
 	}
-	for _, file := range p.sqlFiles() {
-		if isSeed(file) {
-			seeds = append(seeds, Seed{File: file})
-		}
+	for _, s := range p.scripts(isSeed) {
+		seeds = append(seeds, Seed{Command: s.command()})
 	}
-	for _, command := range p.scripts(isSeed) {
-		seeds = append(seeds, Seed{Command: command})
-	}
-	if p.packageJSON().Prisma.Seed != "" {
+	if p.packageJSON().Prisma.Seed != "" || len(p.filesWith(isPrismaConfig, statesSeed)) > 0 {
 		seeds = append(seeds, Seed{Command: "npx --no-install prisma db seed"})
 	}
 	for _, known := range [][2]string{
@@ -46,23 +47,36 @@ func (p Project) Seeds() (seeds []Seed) {
 			seeds = append(seeds, Seed{Command: known[1]})
 		}
 	}
+	return slices.Concat(seeds, p.djangoSeeds(server), p.sqlSeeds())
+}
+
+// djangoSeeds loads all fixtures with one command, because they may refer to each other.
+func (p Project) djangoSeeds(server []string) (seeds []Seed) {
+	if !p.has("manage.py") {
+		return nil
+	}
+	manage := p.python(server) + " manage.py "
+	for _, file := range p.files(isDjangoCommand) {
+		if name := strings.TrimSuffix(path.Base(file), ".py"); isSeed(name) {
+			seeds = append(seeds, Seed{Command: manage + name})
+		}
+	}
+	if fixtures := p.filesWith(isFixture, namesModel); len(fixtures) > 0 {
+		seeds = append(seeds, Seed{Command: manage + "loaddata " + strings.Join(fixtures, " ")})
+	}
 	return seeds
 }
 
-func (p Project) sqlFiles() (files []string) {
-	const deepest, mostEntries = 3, 20_000
-	seen := 0
-	_ = fs.WalkDir(os.DirFS(p.Dir), ".", func(path string, e fs.DirEntry, err error) error { // it returns no error
-		switch seen++; {
-		case seen > mostEntries:
-			return fs.SkipAll
-		case err != nil || path == ".":
-		case e.IsDir() && (strings.Count(path, "/") >= deepest || e.Name()[0] == '.' || e.Name() == "node_modules" || e.Name() == "vendor"):
-			return fs.SkipDir
-		case e.Type().IsRegular() && filepath.Ext(path) == ".sql":
-			files = append(files, path)
+// sqlSeeds lists a folder of several seeds before its files.
+func (p Project) sqlSeeds() (seeds []Seed) {
+	files := slices.DeleteFunc(p.sqlFiles(), func(file string) bool { return !isSeed(file) })
+	for i, file := range files {
+		folder := Seed{File: path.Dir(file)}
+		hasMore := i+1 < len(files) && path.Dir(files[i+1]) == folder.File
+		if hasMore && isSeed(folder.File) && !slices.Contains(seeds, folder) {
+			seeds = append(seeds, folder)
 		}
-		return nil
-	})
-	return files
+		seeds = append(seeds, Seed{File: file})
+	}
+	return seeds
 }

@@ -21,8 +21,8 @@ func TestSeedsAreFoundByTheirNames(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	want := []Seed{{File: "db/seeds/wallets.sql"}, {Command: "npm run db:seed"}, {Command: "make seed"}}
-	if got := (Project{Dir: dir}).Seeds(); !slices.Equal(got, want) {
+	want := []Seed{{Command: "npm run db:seed"}, {Command: "make seed"}, {File: "db/seeds/wallets.sql"}}
+	if got := (Project{Dir: dir}).Seeds(nil); !slices.Equal(got, want) {
 		t.Errorf("%q, want %q", got, want)
 	}
 }

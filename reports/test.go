@@ -32,6 +32,7 @@ type Combined struct {
 	Request             string // the tested one
 	Routes              []combined.Route
 	MayRepeat, Declined []string // names of routes
+	Guessed             string   // about the schema
 }
 
 // Stage is one part of a Combined.
@@ -41,7 +42,7 @@ type Stage combined.Stage
 func NewCombined(r combined.Result) Combined {
 	c := Combined{Name: r.Name, Target: r.Target, Budget: r.Budget, Took: r.Took, Accept: r.Accept, Consumer: r.Consumer, Network: r.Network}
 	c.Untested, c.Depth, c.Request = r.Untested, r.Depth, r.Request
-	c.Routes, c.MayRepeat, c.Declined = r.Routes, r.MayRepeat, r.Declined
+	c.Routes, c.MayRepeat, c.Declined, c.Guessed = r.Routes, r.MayRepeat, r.Declined, r.Guessed
 	for _, s := range r.Stages {
 		c.Stages = append(c.Stages, Stage(s))
 	}
@@ -52,7 +53,7 @@ func NewCombined(r combined.Result) Combined {
 func (c Combined) Result() combined.Result {
 	r := combined.Result{Name: c.Name, Target: c.Target, Budget: c.Budget, Took: c.Took, Accept: c.Accept, Consumer: c.Consumer, Network: c.Network}
 	r.Untested, r.Depth, r.Request = c.Untested, c.Depth, c.Request
-	r.Routes, r.MayRepeat, r.Declined = c.Routes, c.MayRepeat, c.Declined
+	r.Routes, r.MayRepeat, r.Declined, r.Guessed = c.Routes, c.MayRepeat, c.Declined, c.Guessed
 	for _, s := range c.Stages {
 		r.Stages = append(r.Stages, combined.Stage(s))
 	}

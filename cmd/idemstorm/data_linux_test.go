@@ -152,11 +152,11 @@ func TestTheMigrationsAndSeedsOfAProjectAreFound(t *testing.T) {
 			},
 		},
 		"a named seed that needs the tables": {
-			env: "OBSTACLE=row", flags: "--seed-with rows.sql", saves: []string{`schema: {file: "schema.sql"}`},
+			env: "OBSTACLE=row", flags: "--seed-with rows.sql", saves: []string{`schema: {file: "schema.sql", found: true}`},
 			files: map[string]string{"server.js": string(server), "schema.sql": dialledTable + refusingTables, "rows.sql": "INSERT INTO names VALUES ('ann')"},
 		},
 		"a start that needs the tables, and a command that fails": {
-			env: "WIPE=1", files: map[string]string{"Makefile": "db-migrate:\n\tfalse\n"}, saves: []string{`schema: {file: "schema.sql"}`},
+			env: "WIPE=1", files: map[string]string{"Makefile": "db-migrate:\n\tfalse\n"}, saves: []string{`schema: {file: "schema.sql", found: true}`},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

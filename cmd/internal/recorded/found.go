@@ -122,7 +122,7 @@ func (f File) IsSavedAs(earlier []byte) bool {
 			}
 		}
 		maps.DeleteFunc(start, func(field string, _ any) bool {
-			return slices.Contains([]string{"port", "compose", "ready", "tls"}, field) || field == "env" && len(env) == 0
+			return slices.Contains([]string{"port", "compose", "ready", "tls", "one_process", "database_env"}, field) || field == "env" && len(env) == 0
 		})
 	}
 	return isRepairedAs(now, before)

@@ -135,7 +135,7 @@ func (t Target) processEnv(who seal.Process, a Addresses, fields map[string]stri
 		t.Start.StoreEnv:    cmp.Or(a.Store, a.Database), t.Start.RedisEnv: a.Redis, t.Redis.AddressEnv: a.Redis, t.MySQL.Env: a.MySQL, t.Redis.Env: a.redisURL(),
 		t.Start.PortEnv: fields["port"], t.Evidence.Provider.Env: a.Provider,
 	} {
-		if name != "" && value != "" {
+		if name != "" && name != NoVariable && value != "" {
 			env = append(env, name+"="+value)
 		}
 	}

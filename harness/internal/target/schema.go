@@ -73,7 +73,13 @@ func (t Target) schemaScripts() (field string, scripts []sqlschema.Script, err e
 // missingExtension is what PostgreSQL says of an extension that is not installed; the second form is that up to version 14.
 var missingExtension = regexp.MustCompile(`extension "[^"]+" is not available|could not open extension control file`)
 
+// SchemaError says that the file or the command of the schema has failed.
+type SchemaError struct{ error }
+
+func (e SchemaError) Unwrap() error { return e.error }
+
 func schemaError(field string, scripts int, err error) error {
+	err = SchemaError{err}
 	if missingExtension.MatchString(err.Error()) {
 		return fmt.Errorf("%s: %w; the test runs the PostgreSQL of this machine, so install the extension there, "+
 			"or name a PostgreSQL that has it with --pg-bin", field, err)

@@ -143,7 +143,7 @@ type Start struct {
 	Dir         string              `yaml:"dir"`          // working directory; default: the directory of the file
 	Ready       string              `yaml:"ready"`        // path that answers 2xx once the server is ready, "http" for any answer but 503 to GET /, or "tcp" for an open port; default tcp
 	Stop        string              `yaml:"stop"`         // signal that stops the server; default SIGTERM
-	DatabaseEnv string              `yaml:"database_env"` // variable for the database URL; default DATABASE_URL
+	DatabaseEnv string              `yaml:"database_env"` // variable for the database URL, or none to set no variable; default DATABASE_URL
 	StoreEnv    string              `yaml:"store_env"`    // variable for a separate URL of the database that stores the keys, so that it can fail alone
 	RedisEnv    string              `yaml:"redis_env"`    // variable for the address (host:port) of a Redis server
 	PortEnv     string              `yaml:"port_env"`     // variable for the port to listen on; default PORT
@@ -159,6 +159,9 @@ type Start struct {
 
 	Superuser *bool `yaml:"superuser"` // the service's role in PostgreSQL is a superuser; default: unless a table forces row-level security
 }
+
+// NoVariable is the Start.DatabaseEnv of a service that gets no URL.
+const NoVariable = "none"
 
 // Command is a command line.
 type Command struct {
@@ -197,7 +200,7 @@ type Schema struct {
 
 	Compose string `yaml:"compose"` // service of the Compose file whose SQL init scripts run first
 
-	Found bool `yaml:"found"` // the command is from a file of the project, so it runs only on a copy of the user's files
+	Found bool `yaml:"found"` // the command or the file is a guess, which a test may replace; a command runs only on a copy of the user's files
 
 	EachTime bool `yaml:"each_time"` // run command and seed for each database, instead of copying the first one
 }

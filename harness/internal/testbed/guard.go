@@ -82,6 +82,9 @@ func (b *Testbed) SchemaDoubt() string {
 
 // lacksTables is true if the service has no other place for its data than an SQL database, and that has no table.
 func (b *Testbed) lacksTables(ctx context.Context) bool {
+	if b.Target.Start.DatabaseEnv == target.NoVariable {
+		return false
+	}
 	if len(b.Target.Stores) > 0 || b.Target.UsesDataDir() || len(b.databases.found)+len(b.databasesInView()) > 0 {
 		return false
 	}

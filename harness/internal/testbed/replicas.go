@@ -91,11 +91,19 @@ func (b *Testbed) startReplicas(ctx context.Context) error {
 	for err == nil && len(exited) > 0 {
 		err = b.startReplica(ctx, <-exited)
 	}
+	if err != nil && b.StartTook() > 0 {
+		return FurtherProcessError{err}
+	}
 	if err != nil {
 		return err
 	}
 	return b.restartIfRestricted(ctx, given)
 }
+
+// FurtherProcessError says that a server process did not start, although another one did.
+type FurtherProcessError struct{ error }
+
+func (e FurtherProcessError) Unwrap() error { return e.error }
 
 func (b *Testbed) startReplica(ctx context.Context, replica *target.Replica) error {
 	began := time.Now()

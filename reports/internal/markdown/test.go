@@ -20,6 +20,9 @@ func WriteTest(w io.Writer, v model.Test) error {
 		fmt.Fprintf(&b, "| %s | %s | %s |\n", row.Name, row.Word, escapeMarkdown(row.Tried))
 	}
 	limits := slices.Concat(v.Duties, v.DeadLetters, v.Unnamed, v.Coverage)
+	if v.Guessed != "" {
+		limits = slices.Insert(limits, 0, v.Guessed)
+	}
 	for _, group := range v.Optional {
 		limits = append(limits, "Not checked: "+group.String())
 	}

@@ -131,6 +131,9 @@ func ending(v model.Test, t Terminal, headline, last string) *Printer {
 	if line := v.RewindLine(); line != "" && v.Exit != verdict.ExitViolated {
 		end.paragraph(plain, "", line)
 	}
+	if v.Guessed != "" && v.Exit == verdict.ExitViolated {
+		end.paragraph(yellow, "", v.Guessed)
+	}
 	for _, line := range v.DeadLetters {
 		end.paragraph(yellow, "", line)
 	}

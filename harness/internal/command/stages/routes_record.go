@@ -19,7 +19,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/probe/preflight"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/record"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
-	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 	"github.com/idemstorm/idemstorm/scenarios"
 )
@@ -138,48 +137,22 @@ func documented(t target.Target) (names record.Names, err error) {
 	return names, nil
 }
 
-// recordWithTables records on an empty database first, because many suites create their tables. If there are none
-// afterwards, it tries the migrations of the project.
-func (t *Test) recordWithTables(ctx context.Context, names record.Names) (record.Recording, error) {
-	var heard record.Recording
-	var failed error
-	if t.offTheClock(func() { failed = t.installServers(ctx) }); failed != nil {
-		return heard, failed
-	}
-	heard, tableless, failed := t.recordOn(ctx, t.o.Target, names)
-	for range mostAdditions {
-		if !t.lacksSomething() || ctx.Err() != nil {
-			break
-		}
-		again := len(heard.Kept) == 0 // a lack may be the reason
-		if err := t.addLacks(); err != nil || !again {
-			return heard, cmp.Or(err, failed)
-		}
-		heard, tableless, failed = t.recordOn(ctx, t.o.Target, names)
-	}
-	if len(heard.Kept) > 0 || !tableless && !preflight.MayLackTables(failed) {
-		return heard, failed
-	}
-	for repair, with := range preflight.Migrations(t.o.Target) {
-		habit.PassPort(t.o.Target, with)
-		if again, _, err := t.recordOn(ctx, with, names); len(again.Kept) > 0 && err == nil {
-			t.noteRepairs([]preflight.Repair{repair})
-			return again, t.addLacks()
-		}
-	}
-	return heard, failed
-}
-
-func (t *Test) recordOn(ctx context.Context, of target.Target, names record.Names) (heard record.Recording, tableless bool, failed error) {
-	failed = t.forCommand(ctx, of, filepath.Join(t.o.Out, recordLog), func(ctx context.Context, bed *testbed.Testbed, log io.Writer) (err error) {
+// recordOn runs the command once, with its output in path.
+func (t *Test) recordOn(
+	ctx context.Context, of target.Target, names record.Names, path string,
+) (heard record.Recording, reached preflight.Reached, failed error) {
+	failed = t.forCommand(ctx, of, path, func(ctx context.Context, bed *testbed.Testbed, log io.Writer) (err error) {
 		heard, err = record.Run(ctx, bed, names, log)
 		for _, k := range slices.Concat(heard.Kept, heard.Quiet) {
 			of.Redactor().Learn(k.Header)
 		}
-		tableless = bed.LacksTables(ctx)
+		reached = reachedBy(ctx, heard, bed, path)
 		return err
 	})
-	return heard, tableless, failed
+	if failed != nil {
+		reached = preflight.Unopened(failed)
+	}
+	return heard, reached, failed
 }
 
 // forCommand opens a testbed for one run of the command, and a log at path.

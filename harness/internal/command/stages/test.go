@@ -16,6 +16,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/internal/probe"
@@ -141,6 +142,9 @@ func (t *Test) Run(ctx context.Context) (_ reports.Combined, failed error) {
 		run = t.runRoutes
 	}
 	result, failed := run(ctx)
+	if len(result.Judge().Findings) > 0 {
+		result.Guessed = service.Redact(t.o.Target, preflight.GuessedSchema(t.o.Target))
+	}
 	failed = errors.Join(failed, t.postgres.Close(), t.save(result))
 	return reports.NewCombined(result), t.o.Target.Redactor().Error(failed) // only the last round's target knows its tokens
 }

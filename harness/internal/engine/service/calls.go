@@ -47,11 +47,14 @@ func UnjudgedCalls(bed *testbed.Testbed, comparesEffects bool) []string {
 	return bed.Ledger.Uncounted()
 }
 
-// Assumed says what a verdict takes for granted about other services, drafted rows, and the addresses of stores.
+// Assumed says what a verdict takes for granted about other services, drafted rows, processes, and the addresses of stores.
 func Assumed(bed *testbed.Testbed) []string {
 	lines := bed.Ledger.Assumed()
 	if bed.Target.Reset.Drafted {
 		lines = append(lines, result.DraftedRows)
+	}
+	if bed.Target.Start.OneProcess {
+		lines = append(lines, "the service runs as one process (start.one_process); duplicates at two processes are not tested")
 	}
 	return append(lines, bed.Attached().Assumed()...)
 }

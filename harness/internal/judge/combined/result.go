@@ -31,6 +31,8 @@ type Result struct {
 	Routes    []Route  `json:"routes,omitempty"`     // of a test of several; their stages follow each other in this order
 	MayRepeat []string `json:"may_repeat,omitempty"` // names of routes, from the target file
 	Declined  []string `json:"declined,omitempty"`   // the same, from its field untested
+
+	Guessed string `json:"guessed,omitempty"` // sentences about a guessed schema, on which a failure may rest
 }
 
 // Depth says how much a test does.

@@ -78,6 +78,7 @@ type Listener struct {
 // an earlier check has measured.
 func CheckTarget(ctx context.Context, p *pool.Pool, shared *testbed.Options, t target.Target, waits operation.Waits, dir string, l Listener) (err error) {
 	started := time.Now()
+	starts := starts{p, t, dir, l.Repaired}
 	if t, err = t.With(scenarios.Scenario{}.Subject, ""); err != nil {
 		return err
 	}
@@ -85,17 +86,16 @@ func CheckTarget(ctx context.Context, p *pool.Pool, shared *testbed.Options, t t
 	if shared != nil {
 		needs = pool.Needs{Options: *shared}
 	}
-	migrations := migrationSearch{p, t, dir, l.Repaired}
 	lease, err := p.Borrow(ctx, needs)
 	if repairs := WithoutAbsent(err); repairs != nil && l.Repaired != nil {
 		l.Repaired(repairs)
 		return err
 	} else if err != nil {
-		return migrations.afterStart(ctx, err)
+		return starts.afterStart(ctx, err)
 	}
 	c := newCheck(operation.New(lease.Testbed), operation.WarmUp)
 	c.say, c.proposal, c.asks, c.controlled, c.idle = l.Say, l.Propose, l.Ask, l.Controlled, l.Idle
-	c.learned, c.replay = l.Learn, l.Replay
+	c.learned, c.replay, c.starts = l.Learn, l.Replay, starts
 	c.ops.Expect(waits)
 	defer c.learn(calibration.Calibration{}) // for the last waits
 	if l.Repaired != nil {
@@ -116,7 +116,8 @@ func CheckTarget(ctx context.Context, p *pool.Pool, shared *testbed.Options, t t
 	if err == nil && !c.failed && c.tryUnreadable(ctx) {
 		state = pool.Spoilt
 	}
-	err = migrations.afterRefusal(ctx, c, errors.Join(err, lease.End(ctx, state)))
+	difference := c.compareProcesses(ctx)
+	err = starts.afterRefusal(ctx, c, difference, errors.Join(err, lease.End(ctx, state)))
 	if c.trials != nil && c.refused != nil && c.repairs == nil {
 		err = errors.Join(err, c.repair(ctx))
 	}
@@ -159,7 +160,7 @@ func ownTestbed(t target.Target, dir string) pool.Needs {
 // run goes through the steps, until one fails.
 func (c *targetCheck) run(ctx context.Context) error {
 	c.endpoint, _ = c.Target.Endpoint(contract.ServiceRoute)
-	for _, step := range []func(context.Context) error{c.checkAddress, c.readAlways, c.readEvidence, c.chooseWay, c.sendFirst, c.sendAgain, c.noteServing, c.showEffects, c.sendForEachUser, c.sendOther, c.sendWithoutKey, c.predict} {
+	for _, step := range []func(context.Context) error{c.checkAddress, c.readAlways, c.readEvidence, c.chooseWay, c.sendFirst, c.checkDatabase, c.sendAgain, c.noteServing, c.showEffects, c.sendForEachUser, c.sendOther, c.sendWithoutKey, c.predict} {
 		var limit throttle.Error
 		if err := step(ctx); c.noteRefusedSetup(err) || c.noteLimit(err) {
 			return nil
@@ -194,6 +195,8 @@ type targetCheck struct {
 	refused    *refusal // nil if the first requests have got through
 	inVain     []string // statements of the first requests that have found no row
 	whyRefused string   // is said after the search for repairs
+	reached    Reached  // by the last request under a new key
+	starts     starts
 	trials     *trials  // nil if no repair can be written
 	repairs    []Repair // with which the test must begin again
 

@@ -2,32 +2,36 @@ package preflight
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
-	"iter"
-	"os"
 	"path/filepath"
 	"regexp"
+	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/process"
-	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
-	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
-	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/unnamed"
-	"github.com/idemstorm/idemstorm/scenarios"
 )
 
-// This file tries the migrations and seeds of a project. They run only after the service has failed without them,
-// because many services create their tables themselves.
+// This file tries the migrations of a project. They run only after the service has failed without them, because many
+// services create their tables themselves.
 
-// namesMissingTable matches the words of the databases, and those of Prisma.
-var namesMissingTable = regexp.MustCompile(`(?i)\b(relation|table) \S+ (does not|doesn't) exist|no such table`)
+// namesMissingTable matches the words of the databases and of Prisma for a missing table or column.
+var namesMissingTable = regexp.MustCompile(`(?i)\b(relation|table|column) \S+ (does not|doesn't) exist|no such (table|column)|` +
+	`unknown column|has no column named`)
+
+// NamesMissingTable reports whether an error or a log says that a table or a column is missing.
+func NamesMissingTable(text string) bool { return namesMissingTable.MatchString(text) }
 
 func (r *refusal) lacksTable() bool {
-	return r != nil && !r.afterSuccess && namesMissingTable.MatchString(fmt.Sprint(r.storeError, " ", r.logged, " ", string(r.answer.Body), r.err))
+	return r != nil && !r.afterSuccess && NamesMissingTable(fmt.Sprint(r.storeError, " ", r.logged, " ", string(r.answer.Body), r.err))
+}
+
+// MayLackTables reports whether a testbed may have failed for lack of tables: its schema has failed, its service did not
+// start, or a seed missed one.
+func MayLackTables(err error) bool {
+	return errors.Is(err, process.ErrNotReady) || errors.As(err, new(target.SchemaError)) || err != nil && NamesMissingTable(err.Error())
 }
 
 // mayRunFound reports whether a command that the user has not named can reach nothing of theirs.
@@ -35,154 +39,76 @@ func mayRunFound(t target.Target) bool {
 	return unnamed.WhyNoView(t) == "" && len(t.Allow) == 0 && !t.HasRunningStore()
 }
 
-// runSeed offers the first command with which the project fills its tables.
-func runSeed(r *refusal) []Repair {
-	for _, seed := range r.seeds() {
-		if seed.Command != "" && mayRunFound(r.target) {
-			repair := addLine("The request needs the rows of the project's seed.", "reset", fmt.Sprintf("{command: %q, found: true}", seed.Command))
-			repair.proof = doesTheSame
-			return []Repair{repair}
-		}
-	}
-	return nil
-}
+// mostWays bounds the commands that are tried for the tables or for the rows, and also the SQL sources.
+const mostWays = 5
 
-// migrationSearch looks for the schema of a target file that has none.
-type migrationSearch struct {
-	pool     *pool.Pool
-	target   target.Target
-	dir      string
-	repaired func([]Repair) // see Listener
-}
-
-// MayLackTables reports whether a testbed may have failed for lack of tables: its service did not start, or a seed missed one.
-func MayLackTables(err error) bool {
-	return errors.Is(err, process.ErrNotReady) || err != nil && namesMissingTable.MatchString(err.Error())
-}
-
-// afterStart is run for a testbed that did not open. It returns that error with the hint.
-func (s migrationSearch) afterStart(ctx context.Context, err error) error {
-	if !MayLackTables(err) {
-		return err
-	}
-	if _, hint := s.run(ctx); hint != "" {
-		return fmt.Errorf("%w%s", err, hint)
-	}
-	return err
-}
-
-// afterRefusal is run when the check has ended with an error, or none. If the request has missed a table, a migration
-// takes the place of all other repairs.
-func (s migrationSearch) afterRefusal(ctx context.Context, c *targetCheck, err error) error {
-	if c.refused == nil || !c.tableless && !c.refused.lacksTable() {
-		return err
-	}
-	switch found, hint := s.run(ctx); {
-	case found:
-		c.refused = nil
-	case err != nil:
-		return fmt.Errorf("%w%s", err, hint)
-	default:
-		c.whyRefused += hint
-	}
-	return err
-}
-
-// run hands over the first migration with which the service starts and finds its tables. Otherwise hint is a further
-// sentence about the likeliest one; "" if the project has none.
-func (s migrationSearch) run(ctx context.Context) (found bool, hint string) {
-	t := s.target
-	if s.repaired == nil || len(t.FoundStores()) > 0 {
-		return false, ""
-	}
-	for m := range migrationsOf(t) {
-		switch {
-		case !m.mayRun:
-			hint = cmp.Or(hint, fmt.Sprintf(". The project has migrations: to run them, add %s to the curl line", m.flag))
-		case ctx.Err() != nil:
-		case s.helps(ctx, m.with):
-			s.repaired([]Repair{m.repair})
-			return true, ""
-		default:
-			hint = cmp.Or(hint, fmt.Sprintf(". The project's migrations did not help: to see why, add %s to the curl line", m.flag))
-		}
-	}
-	return false, hint
-}
-
-// migration is one way of a project to create its tables.
-type migration struct {
-	flag   string // that names it
-	mayRun bool
-	repair Repair
-	with   target.Target // as after the repair
-}
-
-// migrationsOf lists the likeliest commands and SQL sources for a target without a schema.
-func migrationsOf(t target.Target) iter.Seq[migration] {
-	const mostOfAKind = 2
-	return func(yield func(migration) bool) {
-		text, err := os.ReadFile(t.File())
-		if err != nil || t.Running() || t.HasSchema() {
-			return
-		}
-		tried := map[string]int{}
-		for _, found := range t.Project().Migrations(t.Start.Command) {
-			flag, name, values := "--migrate", found.Command, []string{"found: true", fmt.Sprintf("command: %q", found.Command)}
-			if found.File != "" {
-				flag, name = "--schema", filepath.Join(t.Start.Dir, found.File)
-				values = []string{fmt.Sprintf("file: %q", name)}
-			}
-			m := migration{flag: fmt.Sprintf("%s %q", flag, name), mayRun: found.File != "" || mayRunFound(t), repair: addSchema(values)}
-			edited, done := m.repair.edit(t.File(), string(text))
-			if m.with, err = target.Parse(t.File(), []byte(edited)); m.mayRun {
-				tried[flag]++
-			}
-			m.with.Start.Downloads = t.Start.Downloads
-			if (!m.mayRun || done && err == nil && tried[flag] <= mostOfAKind) && !yield(m) {
-				return
-			}
-		}
-	}
-}
-
-// Migrations lists those that may run, each as a repair and as the target that has it.
-func Migrations(t target.Target) iter.Seq2[Repair, target.Target] {
-	return func(yield func(Repair, target.Target) bool) {
-		for m := range migrationsOf(t) {
-			if m.mayRun && !yield(m.repair, m.with) {
-				return
-			}
-		}
-	}
-}
-
-// addSchema adds the members one by one, each before the last, since the field may have others.
-func addSchema(members []string) Repair {
-	var edits []edit
-	for _, member := range members {
-		edits = append(edits, adding(verdict.Fix{Field: "schema", Value: "{" + member + "}"}))
-	}
-	return Repair{Why: "The service needs its tables.", Line: "schema: {" + members[len(members)-1] + "}", edit: inTurn(edits...)}
-}
-
-func (s migrationSearch) helps(ctx context.Context, t target.Target) (helps bool) {
-	t, err := t.With(scenarios.Scenario{}.Subject, "")
-	dir := filepath.Join(s.dir, "migrations")
-	if err != nil || os.MkdirAll(dir, 0o755) != nil {
+// findMigration tries the ways of the project until the service finds its tables. It replaces a schema that was only found.
+func (s *Search) findMigration() (found bool) {
+	base, t := s.Best, s.Best.Target
+	if t.Running() || isRecordedRoute(t) || t.HasSchema() && !t.Schema.Found {
 		return false
 	}
-	defer os.RemoveAll(dir)
-	needs := ownTestbed(t, dir)
-	needs.Replicas = 1
-	lease, err := s.pool.Borrow(ctx, needs)
-	if err != nil {
-		return false
+	tried := map[string]int{}
+	for _, m := range t.Project().Migrations(t.Start.Command) {
+		flag, field, name := "--migrate", "command", m.Command
+		if m.File != "" {
+			flag, field, name = "--schema", "file", filepath.Join(t.Start.Dir, m.File)
+		} else if !mayRunFound(t) {
+			s.Hint = cmp.Or(s.Hint, fmt.Sprintf(". The project has migrations: to run them, add %s %q to the curl line", flag, name))
+			continue
+		}
+		if name == schemaSource(t) || tried[field] == mostWays {
+			continue
+		}
+		migrated, done := base.with(setSchema(t, field, name))
+		if !done {
+			continue
+		}
+		tried[field]++
+		reached := s.Try(migrated)
+		if reached.beats(s.Reached) && (reached.Progress > LacksTables || reached.Routes > 0) {
+			s.Best, s.Reached, found = migrated, reached, true
+		}
+		if reached.Progress > LacksTables {
+			break
+		}
+		s.Hint = cmp.Or(s.Hint, fmt.Sprintf(". The project's migrations did not help: to see why, add %s %q to the curl line", flag, name))
 	}
-	c := newCheck(operation.New(lease.Testbed), operation.WarmUp)
-	c.Target, c.Contract = t, t.StatedContract()
-	c.endpoint, _ = t.Endpoint(contract.ServiceRoute)
-	_, _, refused := c.sendFresh(ctx, c.Bed.URLs()[0], false)
-	helps = !refused.lacksTable() && c.Bed.SchemaDoubt() == "" && ctx.Err() == nil
-	return lease.End(ctx, pool.Spoilt) == nil && helps
+	return found
+}
+
+// schemaSource is the file or the command line that creates the tables; "" for none.
+func schemaSource(t target.Target) string {
+	return t.Schema.File + strings.TrimPrefix(strings.Join(t.Schema.Command, " "), "sh -c ")
+}
+
+// setSchema writes the command or the file of the schema.
+func setSchema(t target.Target, field, name string) Repair {
+	member := fmt.Sprintf("%s: %q", field, name)
+	repair := addLine("The service needs its tables.", "schema", "{"+member+"}")
+	if !t.HasSchema() {
+		repair.edit = inTurn(adding(verdict.Fix{Field: "schema", Value: "{found: true}"}), repair.edit)
+		return repair
+	}
+	isSet := func(t target.Target) bool { return schemaSource(t) == name && t.Schema.Found }
+	repair.Why = fmt.Sprintf("The service did not get its tables from %q.", schemaSource(t))
+	repair.edit = replacing(`\b(?:command|file): (?:"(?:[^"\\]|\\.)*"|.*)`, isSet, literal(member))
+	return repair
+}
+
+// GuessedSchema says what the test has guessed about the tables, and how to correct that; "" for nothing.
+func GuessedSchema(t target.Target) string {
+	const advice = " If your own database has other constraints, test with --migrate, --schema or --data dev."
+	switch {
+	case len(t.Data) > 0, t.HasSchema() && !t.Schema.Found:
+		return ""
+	case t.HasSchema():
+		return fmt.Sprintf("The tables are from %q, which is a guess.", schemaSource(t)) + advice
+	case t.Schema.Compose != "":
+		return "The tables are from the init scripts of " + t.Schema.Compose + ", which is a guess." + advice
+	}
+	if ways := t.Project().Migrations(t.Start.Command); len(ways) > 0 && ways[0].Command != "" {
+		return fmt.Sprintf("The test did not run %q, because the service worked without it.", ways[0].Command) + advice
+	}
+	return ""
 }

@@ -25,6 +25,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/store/step"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
+	"github.com/idemstorm/idemstorm/harness/internal/target/renewal"
 	"github.com/idemstorm/idemstorm/harness/internal/wire"
 	httpwire "github.com/idemstorm/idemstorm/harness/internal/wire/http"
 )
@@ -63,13 +64,34 @@ func (c *targetCheck) sendFresh(ctx context.Context, base string, afterSuccess b
 	_ = release() // as above
 	if err == nil && a.Refusal(c.Target) == "" {
 		c.noteInVain(&sent, afterSuccess)
+		c.noteReached(nil, &sent)
 		return key, a, nil
 	}
 	r := &refusal{target: c.Target, base: base, answer: a, err: err, inSetup: inSetup, afterSuccess: afterSuccess}
 	r.gotInventedAnswer = slices.ContainsFunc(calls(), func(call httpwire.Write) bool { return call.Undeclared })
 	c.examine(ctx, r, key, &sent)
 	r.logged = logs.LastError()
+	c.noteReached(r, &sent)
 	return key, a, r
+}
+
+// sendPlain sends the request under a new key. If that is refused, it tries the user's own key.
+func (c *targetCheck) sendPlain(ctx context.Context, base string) (key string, _ *refusal) {
+	key, _, refused := c.sendFresh(ctx, base, false)
+	if refused == nil || refused.err != nil || c.Target.Key.Value == "" || !c.Target.MayRewind() {
+		return key, refused
+	}
+	defer func(usual target.Target) { c.Target = usual }(c.Target)
+	c.Target = c.Target.RenewedBy(renewal.Way{Identical: true})
+	if _, _, again := c.sendFresh(ctx, base, false); again == nil {
+		return c.Target.Key.Value, nil
+	}
+	return key, refused
+}
+
+// isUnanswered reports whether a request or its setup got no answer. r may be nil.
+func (r *refusal) isUnanswered() bool {
+	return r != nil && r.err != nil && !errors.As(r.err, new(interface{ SetupStep() int }))
 }
 
 // noteRefusal fails the check. It returns an error if the request got no answer.

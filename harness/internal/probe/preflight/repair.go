@@ -15,7 +15,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
-	"github.com/idemstorm/idemstorm/harness/internal/target/renewal"
 	"github.com/idemstorm/idemstorm/scenarios"
 )
 
@@ -71,7 +70,7 @@ func savesItsKey(_, this execution) bool {
 // Bounds of the search for repairs.
 const (
 	mostRepairs  = 4 // of one file
-	mostTestbeds = 6
+	mostTestbeds = 2*mostWays + mostRepairs
 )
 
 // trials try repairs on testbeds of their own. Repairs that change only the request share one.
@@ -192,12 +191,12 @@ func (t *trials) try(ctx context.Context, text string, proof func(first, this ex
 		if n > 0 && t.asGiven {
 			break
 		}
-		key, _, refused := c.sendFresh(ctx, c.Bed.URLs()[0], n > 0)
-		if refused != nil && refused.err == nil && t.asGiven && repaired.Key.Value != "" {
-			c.Target = repaired.RenewedBy(renewal.Way{Identical: true})
-			if _, _, again := c.sendFresh(ctx, c.Bed.URLs()[0], false); again == nil {
-				key, refused = repaired.Key.Value, nil
-			}
+		var key string
+		var refused *refusal
+		if t.asGiven {
+			key, refused = c.sendPlain(ctx, c.Bed.URLs()[0])
+		} else {
+			key, _, refused = c.sendFresh(ctx, c.Bed.URLs()[0], n > 0)
 		}
 		if refused != nil {
 			return false, refused

@@ -9,8 +9,6 @@ import (
 	"net/url"
 	"os"
 	"path"
-	"path/filepath"
-	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -26,7 +24,7 @@ import (
 
 // repairs lists what is tried after a refusal, in this order. Each function offers alternatives, or nothing.
 var repairs = []func(*refusal) []Repair{
-	alwaysSendKey, speakTLS, awaitAnswers, setUpOnce, followRedirect, acceptRedirect, sign, loadSeed, runSeed, addRows, varyValue, giveMessageID,
+	alwaysSendKey, speakTLS, awaitAnswers, setUpOnce, followRedirect, acceptRedirect, sign, loadSeed, addRows, varyValue, giveMessageID,
 }
 
 // addLine is a repair that adds to a field.
@@ -177,29 +175,6 @@ func sign(r *refusal) (offers []Repair) {
 		}
 		repair.edit = inTurn(append(edits, repair.edit)...)
 		offers = append(offers, repair)
-	}
-	return offers
-}
-
-// seeds are those of the project, if the request may lack a row.
-func (r *refusal) seeds() []project.Seed {
-	mayLackRow := r.missing.Table != "" || r.storeError != "" || r.answer.Status == http.StatusNotFound
-	if !mayLackRow || r.afterSuccess || r.target.Running() || !reflect.DeepEqual(r.target.Reset, target.Reset{}) {
-		return nil
-	}
-	return r.target.Project().Seeds(r.target.Start.Command)
-}
-
-// loadSeed takes an SQL file, which runs only in the test's database.
-func loadSeed(r *refusal) (offers []Repair) {
-	const mostFiles = 2
-	for _, seed := range r.seeds() {
-		if seed.File != "" && len(offers) < mostFiles {
-			file := filepath.Join(r.target.Start.Dir, seed.File)
-			repair := addLine("The request needs the rows of "+file+".", "reset", fmt.Sprintf("{file: %q}", file))
-			repair.proof = doesTheSame
-			offers = append(offers, repair)
-		}
 	}
 	return offers
 }

@@ -26,7 +26,8 @@ func (c *targetCheck) chooseWay(ctx context.Context) error {
 	o := renew.Options{First: func(ctx context.Context, client *service.Client) (key string, a service.Answer, err error) {
 		first := targetCheck{Client: client, endpoint: c.endpoint, tableless: c.tableless}
 		key, a, refused = first.sendFresh(ctx, c.Bed.URLs()[0], false)
-		if c.tableless = first.tableless; refused != nil && (refused.err != nil || refused.wasLoading) {
+		c.tableless, c.reached = first.tableless, first.reached
+		if refused != nil && (refused.err != nil || refused.wasLoading) {
 			err = renew.ErrRefused // another key would not help
 		}
 		return key, a, err

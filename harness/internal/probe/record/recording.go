@@ -54,6 +54,7 @@ type Kept struct {
 type Missed struct {
 	Name, Why string
 	Reads     bool // it may not exist, so the verdict does not need it
+	Failed    bool // it was called, and refused
 }
 
 // Recording is what a command has sent.
@@ -226,6 +227,7 @@ func (of *route) refused(status int) {
 	}
 	if unknown := status == http.StatusNotFound || status == http.StatusMethodNotAllowed; len(of.shapes) == 0 && (of.Why == "" || !unknown) {
 		of.miss("no request succeeded; one was "+contract.Answered(status), unknown)
+		of.Failed = true
 	}
 }
 

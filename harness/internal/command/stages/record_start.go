@@ -1,0 +1,110 @@
+package stages
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/preflight"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/record"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed"
+)
+
+// This file finds the database, the tables and the rows that a recorded command needs.
+
+// recordWithTables records on an empty database first, because many suites create their tables. If the command or one
+// of its routes fails, it tries the migrations of the project, and then its seeds.
+func (t *Test) recordWithTables(ctx context.Context, names record.Names) (record.Recording, error) {
+	var failed error
+	t.offTheClock(func() { failed = t.installServers(ctx) })
+	if failed != nil {
+		return record.Recording{}, failed
+	}
+	log := filepath.Join(t.o.Out, recordLog)
+	heard, reached, failed := t.recordOn(ctx, t.o.Target, names, log)
+	for range mostAdditions {
+		if !t.lacksSomething() || ctx.Err() != nil {
+			break
+		}
+		if err := t.addLacks(); err != nil {
+			return heard, err
+		}
+		if len(heard.Kept) == 0 { // a lack may be the reason
+			heard, reached, failed = t.recordOn(ctx, t.o.Target, names, log)
+		}
+	}
+	if failed != nil && !preflight.MayLackTables(failed) {
+		return heard, failed
+	}
+	better, err := t.recordBetter(ctx, names, reached)
+	if better == nil {
+		return heard, cmp.Or(failed, err)
+	}
+	return *better, err
+}
+
+// recordBetter returns a recording that gets further than the first, and writes its repairs; nil for none.
+func (t *Test) recordBetter(ctx context.Context, names record.Names, first preflight.Reached) (*record.Recording, error) {
+	type trial struct {
+		heard record.Recording
+		dir   string
+	}
+	trials := map[string]trial{} // by the digest of the target
+	logs := filepath.Join(t.o.Out, filepath.Dir(recordLog))
+	search, n := preflight.Search{Best: preflight.AsWritten(t.o.Target), Reached: first}, 0
+	search.Try = func(c preflight.Candidate) preflight.Reached {
+		if ctx.Err() != nil {
+			return preflight.Reached{}
+		}
+		if len(c.Repairs) > 0 {
+			t.tell(service.Redact(c.Target, "Recording again with "+c.Repairs[len(c.Repairs)-1].Line+"."))
+		}
+		n++
+		dir := fmt.Sprint(logs, "-", n)
+		heard, reached, _ := t.recordOn(ctx, c.Target, names, filepath.Join(dir, filepath.Base(recordLog))) // reached says enough
+		trials[c.Target.Digest()] = trial{heard, dir}
+		return reached
+	}
+	isEmpty := len(t.o.Target.Data) == 0
+	search.FindDatabase(first.Progress <= preflight.LacksTables || first.Progress < preflight.Served && isEmpty && !t.o.Target.HasSchema())
+	if isEmpty {
+		search.FindSeed()
+	}
+	if search.Best.Repairs == nil {
+		return nil, ctx.Err()
+	}
+	best := trials[search.Best.Target.Digest()]
+	t.noteRepairs(search.Best.Repairs)
+	err := errors.Join(os.RemoveAll(logs), os.Rename(best.dir, logs), t.addLacks())
+	for _, k := range slices.Concat(best.heard.Kept, best.heard.Quiet) {
+		t.o.Target.Redactor().Learn(k.Header)
+	}
+	return &best.heard, err
+}
+
+// reachedBy says how far a recording has got. log has the output of its command.
+func reachedBy(ctx context.Context, heard record.Recording, bed *testbed.Testbed, log string) preflight.Reached {
+	tableless := bed.LacksTables(ctx)
+	r := preflight.Reached{
+		Progress: preflight.Refused, Routes: len(heard.Kept) + len(heard.Quiet),
+		UsesServer: bed.SQLStore() != nil && !tableless, UsesFile: testbed.UsesDatabaseFile(bed),
+	}
+	namesMissingTable := func(file string) bool {
+		text, _ := os.ReadFile(file) // what cannot be read names none
+		return preflight.NamesMissingTable(string(text))
+	}
+	hasFailed := heard.Ended != nil || slices.ContainsFunc(heard.Missed, func(m record.Missed) bool { return m.Failed })
+	switch {
+	case !hasFailed && (len(heard.Kept) > 0 || heard.Heard == 0):
+		r.Progress = preflight.Served
+	case tableless && !r.UsesFile && len(heard.Kept) == 0, namesMissingTable(log), namesMissingTable(target.LogPath(filepath.Dir(log), 1)):
+		r.Progress = preflight.LacksTables
+	}
+	return r
+}

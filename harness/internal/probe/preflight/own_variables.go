@@ -1,0 +1,65 @@
+package preflight
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/idemstorm/idemstorm/harness/internal/target"
+	"github.com/idemstorm/idemstorm/harness/internal/target/project"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed"
+)
+
+// Each service gets the URL of a throwaway database, and many rely on that. But the variable may also lead a service
+// away from the database that the user runs it with. This file takes it back then.
+
+// mayTakeBackVariable reports whether nothing that the user has written asks for the variable.
+func mayTakeBackVariable(c Candidate) bool {
+	t, name := c.Target, c.Target.Start.DatabaseEnv
+	hasServer := slices.ContainsFunc(t.Project().Addresses(), func(a project.Address) bool { return a.Name == name && !a.Other })
+	hasSQL := t.Schema.File+t.Schema.SQL+t.Schema.Compose+t.Evidence.Executions != "" || len(t.AlwaysQueries()) > 0
+	isStated := strings.Contains(c.text, "database_env") || t.Start.Env[name] != "" || t.MySQL.Env == name || t.Stores[name].Kind != ""
+	return !hasServer && !hasSQL && !isStated && !isRecordedRoute(t) && mayRunFound(t)
+}
+
+// isRecordedRoute is true for a target whose stores and tables are those of its recording.
+func isRecordedRoute(t target.Target) bool { return t.Record != "" && !t.Records() }
+
+// mayPreferFile reports whether the project has a database file, which the service may use without the variable.
+func mayPreferFile(c Candidate) bool {
+	return c.Target.Version >= 4 && !c.Target.HasSchema() && mayTakeBackVariable(c) && testbed.HasDatabaseFile(c.Target)
+}
+
+// takeBackVariable reports whether the service is better off without the variable. One that can use our server leaves it
+// only for a database file: its other fallback may be a stand-in in memory.
+func (s *Search) takeBackVariable() bool {
+	before := s.Reached
+	hasFailed := before.Progress < Refused || before.Progress == Refused && !before.UsesServer && !before.UsesFile && before.Routes == 0
+	isSuspect := hasFailed && mayTakeBackVariable(s.Best) || before.UsesServer && mayPreferFile(s.Best)
+	if !isSuspect {
+		return false
+	}
+	why := "The service has a database of its own unless the test sets " + s.Best.Target.Start.DatabaseEnv + "."
+	without, done := s.Best.with(addLine(why, "start", "{database_env: "+target.NoVariable+"}"))
+	if !done {
+		return false
+	}
+	own := Search{Try: s.Try, Best: without, Reached: s.Try(without)}
+	canUseServer := before.UsesServer || before.Progress == LacksTables
+	if own.Reached.Progress == LacksTables && (own.Reached.UsesFile || !canUseServer) {
+		own.findMigration()
+	}
+	helps := false
+	switch after := own.Reached; {
+	case after.Progress < Refused:
+	case canUseServer:
+		helps = after.UsesFile && !after.UsesServer && !before.beats(after) && !before.UsesFile
+	case before.Progress == NotStarted:
+		helps = true
+	default: // the first request may have failed by chance
+		helps = after.beats(before) && after.beats(s.Try(s.Best))
+	}
+	if helps {
+		s.Best, s.Reached = own.Best, own.Reached
+	}
+	return helps
+}

@@ -1,0 +1,68 @@
+package preflight
+
+import (
+	"fmt"
+	"net/http"
+	"path/filepath"
+	"reflect"
+	"slices"
+
+	"github.com/idemstorm/idemstorm/harness/internal/target"
+	"github.com/idemstorm/idemstorm/harness/internal/target/project"
+)
+
+// seedsOf lists those of the project, unless the target file says where the rows come from.
+func seedsOf(t target.Target) []project.Seed {
+	if t.Running() || isRecordedRoute(t) || !reflect.DeepEqual(t.Reset, target.Reset{}) {
+		return nil
+	}
+	return t.Project().Seeds(t.Start.Command)
+}
+
+// seeds are those of the project, if the request may lack a row.
+func (r *refusal) seeds() []project.Seed {
+	mayLackRow := r.missing.Table != "" || r.storeError != "" || r.answer.Status == http.StatusNotFound
+	if !mayLackRow || r.afterSuccess {
+		return nil
+	}
+	return seedsOf(r.target)
+}
+
+func loadSeed(r *refusal) []Repair { return seedRepairs(r.target, r.seeds(), "The request") }
+
+// seedRepairs has one for each seed that may run. An SQL file runs only in the test's database.
+func seedRepairs(t target.Target, seeds []project.Seed, who string) []Repair {
+	var commands, files []Repair
+	repair := func(source, value string) Repair {
+		r := addLine(who+" needs the rows of "+source+".", "reset", value)
+		r.proof = doesTheSame
+		return r
+	}
+	for _, seed := range seeds {
+		switch {
+		case seed.File != "" && len(files) < mostWays:
+			file := filepath.Join(t.Start.Dir, seed.File)
+			files = append(files, repair(file, fmt.Sprintf("{file: %q}", file)))
+		case seed.Command != "" && len(commands) < mostWays && mayRunFound(t):
+			commands = append(commands, repair("the project's seed", fmt.Sprintf("{command: %q, found: true}", seed.Command)))
+		}
+	}
+	return slices.Concat(commands, files)
+}
+
+// FindSeed takes the seed with which a recording gets furthest.
+func (s *Search) FindSeed() {
+	base := s.Best
+	for _, repair := range seedRepairs(base.Target, seedsOf(base.Target), "The recorded command") {
+		if s.Reached.Progress == Served || s.Reached.Progress == NotStarted {
+			return
+		}
+		seeded, done := base.with(repair)
+		if !done {
+			continue
+		}
+		if reached := s.Try(seeded); reached.beats(s.Reached) {
+			s.Best, s.Reached = seeded, reached
+		}
+	}
+}

@@ -119,6 +119,8 @@ type Spec struct {
 	Dir  string // takes its log
 	URL  string // what the target file wants the variable to hold, with {{address}}; "" for the driver's own form
 
+	BinDir string // has the program of its server; "" for the usual one
+
 	Folder   string        // {{data_dir}}, where the service keeps its files; "" if it has none
 	Files    func() []File // lists the databases so far, in place of a search in Folder; may be nil
 	Database string        // name of its first database; "" for the driver's own

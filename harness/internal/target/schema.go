@@ -11,7 +11,7 @@ import (
 )
 
 // LoadSchema creates the tables of schema.file or schema.sql, also from a dump. binDir holds the programs of a throwaway
-// PostgreSQL server, and is "" for a server of the user. Errors begin with the field.
+// SQL server, and is "" for a server of the user. Errors begin with the field.
 func (t Target) LoadSchema(ctx context.Context, a Addresses, binDir string) error {
 	return t.withScripts(func(scripts []sqlschema.Script) error {
 		if a.MySQL == "" {
@@ -22,7 +22,7 @@ func (t Target) LoadSchema(ctx context.Context, a Addresses, binDir string) erro
 			return err
 		}
 		toldName := t.MySQL.Env != "" || t.DatabaseName(kindMySQL) != "" || t.usesPlaceholder("{{mysql_url") || t.usesPlaceholder("{{mysql_name")
-		return sqlschema.MySQL{URL: address, OwnName: !toldName}.Load(ctx, scripts)
+		return sqlschema.MySQL{URL: address, OwnName: !toldName, BinDir: binDir}.Load(ctx, scripts)
 	})
 }
 

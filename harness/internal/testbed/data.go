@@ -29,10 +29,7 @@ func (b *Testbed) migrate(ctx context.Context) (target.Accounts, error) {
 	if len(b.Target.Data) == 0 && b.options.recorded == nil {
 		return b.createTables(ctx)
 	}
-	d := ownData{b, userdata.NewCopies()}
-	if c, shared := ctx.Value(copiesKey{}).(*copies); shared {
-		d.copies = c.data
-	}
+	d := ownData{b, dataCopies(ctx)}
 	return b.Target.ListedAccounts(), d.load(ctx)
 }
 
@@ -46,21 +43,21 @@ func (d ownData) load(ctx context.Context) error {
 	for _, s := range sources {
 		copied, fill, err := d.read(ctx, s)
 		if err != nil {
-			return notCopied(ctx, s, err)
+			return d.notCopied(ctx, s, err)
 		}
 		if g := &d.bed.guests; s.Driver.SQL {
 			g.mu.Lock()
 			g.copied = s.Database
 			g.mu.Unlock()
 		}
-		step := func() error { return notCopied(ctx, s, fill()) }
+		step := func() error { return d.notCopied(ctx, s, fill()) }
 		if !copied.HasTables {
 			after = append(after, step)
 		} else if before = append(before, step); s.Driver.SQL || s.Driver.InFiles && d.bed.SQLStore() == nil {
 			schema = nil
 		}
 		if d.bed.options.recorded == nil {
-			warn(ctx, fmt.Sprintf("the test starts from a copy of %s, so its reports may show real data", s.Name))
+			warn(ctx, fmt.Sprintf("the test starts from a copy of %s, so its reports may show real data", copied.Describe(s)))
 		}
 	}
 	for _, step := range slices.Concat(before, schema, after) {
@@ -71,9 +68,12 @@ func (d ownData) load(ctx context.Context) error {
 	return nil
 }
 
-func notCopied(ctx context.Context, s userdata.Source, err error) error {
+func (d ownData) notCopied(ctx context.Context, s userdata.Source, err error) error {
 	if err == nil || ctx.Err() != nil {
 		return ctx.Err()
+	}
+	if tooNew, is := errors.AsType[store.TooNewError](err); is && d.bed.servers[s.Driver.Name].Unfit != nil {
+		err = fmt.Errorf("%s. %w", tooNew.What, d.bed.servers[s.Driver.Name].Unfit)
 	}
 	return misfit{fmt.Errorf("data: cannot copy %s: %w", s.Name, err)}
 }
@@ -86,7 +86,7 @@ func (d ownData) sources(ctx context.Context) ([]userdata.Source, error) {
 	if state := d.bed.options.recorded; state != nil {
 		return state.Sources, nil
 	}
-	sources, leftOut, err := userdata.Sources(d.bed.Target)
+	sources, leftOut, err := d.copies.Sources(ctx, d.bed.Target)
 	hasSQL := slices.ContainsFunc(sources, func(s userdata.Source) bool { return s.Driver.SQL || s.Driver.InFiles })
 	asks := d.bed.Sealed() && !hasSQL && len(leftOut) == 0 && slices.Contains(d.bed.Target.Data, userdata.Dev)
 	switch d.bed.guests.lacksCopy.Store(asks); {
@@ -123,7 +123,7 @@ func (d ownData) read(ctx context.Context, s userdata.Source) (c userdata.Copy, 
 	b := d.bed
 	if s.Driver.InFiles {
 		if err = checkSize(s.File); err == nil {
-			c, err = d.copies.Of(ctx, s, "")
+			c, err = d.copies.Of(ctx, s, userdata.Server{})
 		}
 		return c, func() error { return d.writeFiles(s, c) }, err
 	}
@@ -136,18 +136,20 @@ func (d ownData) read(ctx context.Context, s userdata.Source) (c userdata.Copy, 
 	if err != nil {
 		return c, nil, err
 	}
-	binDir := ""
-	if cluster := b.database().Cluster; cluster != nil {
-		binDir = cluster.BinDir()
-	}
+	server := b.servers[s.Driver.Name]
+	server.BinDir = b.binDirOf(to)
 	defer b.omitFromOpen(time.Now())
-	c, err = d.copies.Of(ctx, s, binDir)
-	return c, func() error { return d.fill(ctx, to, c) }, err
+	c, err = d.copies.Of(ctx, s, server)
+	return c, func() error { return d.fill(ctx, to, s, c) }, err
 }
 
-func (d ownData) fill(ctx context.Context, to *store.Named, c userdata.Copy) error {
+func (d ownData) fill(ctx context.Context, to *store.Named, s userdata.Source, c userdata.Copy) error {
 	t := d.bed.Target
 	how := store.Filling{Contained: t.WantsSeal(), OwnURL: d.bed.Sealed() && target.IsStoreAddress(to.Name)}
+	how.User, how.OwnLogin = s.User, d.bed.Sealed()
+	if d.bed.options.recorded == nil {
+		how.Tell = func(line string) { warn(ctx, line) }
+	}
 	err := c.Fill(ctx, to.Store, how)
 	scripter := store.As[joblib.Scripter](to)
 	if err != nil || scripter == nil {

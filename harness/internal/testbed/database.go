@@ -1,6 +1,7 @@
 package testbed
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,9 +10,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/idemstorm/idemstorm/harness/internal/base/install"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
-	"github.com/idemstorm/idemstorm/harness/internal/store/drivers"
 	pgstore "github.com/idemstorm/idemstorm/harness/internal/store/postgres"
 	"github.com/idemstorm/idemstorm/harness/internal/store/server/postgres"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/fault"
@@ -57,9 +56,11 @@ func (b *Testbed) createDatabase(ctx context.Context, spec store.Spec) (_ store.
 	case o.Database != nil:
 		d = *o.Database
 	case o.Own != nil:
-		d, err = StartOwnDatabase(ctx, *o.Own, "")
+		own := *o.Own
+		own.BinDir = cmp.Or(own.BinDir, spec.BinDir)
+		d, err = StartOwnDatabase(ctx, own, "")
 	default:
-		d, err = o.Postgres.databaseFor(ctx, b.Target, o.Faults)
+		d, err = o.Postgres.from(spec.BinDir).databaseFor(ctx, b.Target, o.Faults)
 	}
 	if err != nil {
 		return nil, err
@@ -245,11 +246,28 @@ func (b *Testbed) OpenPath(ctx context.Context, actor int) (proxy *pgwire.Proxy,
 	return proxy, dsn, nil
 }
 
-// installServers gets all missing servers before the first one starts, so that one error names them all.
-func installServers(ctx context.Context, o Options) error {
-	user := install.User{Tell: func(line string) { warn(ctx, line) }}
-	if o.Database != nil || o.Postgres == nil || o.Postgres.dsn != "" {
-		return install.Get(ctx, user, drivers.Servers(o.Target, "", pgstore.Driver.Name)...)
+// statedServer returns --pg-bin. chosen has the name of PostgreSQL's driver if the options say which server it is, and
+// present if that need not be installed now.
+func (o Options) statedServer() (binDir string, chosen, present []string) {
+	name := []string{pgstore.Driver.Name}
+	switch {
+	case o.Database == nil && o.Own != nil && o.Own.BinDir == "":
+		return "", nil, name
+	case o.Database != nil || o.Postgres == nil || o.Postgres.dsn != "":
+		return "", name, name
+	case o.Postgres.own.BinDir != "":
+		return o.Postgres.own.BinDir, name, nil
 	}
-	return install.Get(ctx, user, drivers.Servers(o.Target, o.Postgres.own.BinDir)...)
+	return "", nil, nil
+}
+
+// binDirOf has the programs of a store's server. It is "" for a server of the user, and may be for the usual one.
+func (b *Testbed) binDirOf(n *store.Named) string {
+	switch cluster := b.database().Cluster; {
+	case n == nil:
+		return ""
+	case n.Driver.Name == pgstore.Driver.Name && cluster != nil:
+		return cluster.BinDir()
+	}
+	return b.servers[n.Driver.Name].BinDir
 }

@@ -18,7 +18,9 @@ func (b *Testbed) Attached() *store.Set { return &b.attached }
 
 // Attach is for the harness itself. It starts a store, unless one of that name runs. Processes may run meanwhile.
 func (b *Testbed) Attach(ctx context.Context, name string, d store.Driver) (*store.Named, error) {
-	return b.attached.Attach(ctx, d, b.specOf(name))
+	spec := b.specOf(name)
+	spec.BinDir = b.servers[d.Name].BinDir
+	return b.attached.Attach(ctx, d, spec)
 }
 
 func (b *Testbed) specOf(name string) store.Spec {

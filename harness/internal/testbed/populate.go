@@ -38,10 +38,7 @@ func (b *Testbed) migrateAndSeed(ctx context.Context) (target.Accounts, error) {
 
 // createTables runs the schema, and returns the users that the target file lists.
 func (b *Testbed) createTables(ctx context.Context) (target.Accounts, error) {
-	binDir := ""
-	if b.Database.Cluster != nil {
-		binDir = b.Database.Cluster.BinDir()
-	}
+	binDir := b.binDirOf(b.SQLStore())
 	if len(b.Target.Schema.Command) == 0 {
 		return b.Target.ListedAccounts(), b.Target.LoadSchema(ctx, b.addresses, binDir)
 	}

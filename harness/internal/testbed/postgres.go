@@ -50,7 +50,8 @@ type Postgres struct {
 	roles   actorRoles
 
 	starting sync.Mutex
-	cluster  *postgres.Cluster // the throwaway server; nil until it is started
+	cluster  *postgres.Cluster    // the throwaway server; nil until it is started
+	others   map[string]*Postgres // throwaway servers of other versions, by the folder of their programs
 }
 
 // settings of a throwaway server. Durability keeps its defaults, because crashes are tested.
@@ -89,12 +90,35 @@ func (p *Postgres) Start(ctx context.Context) (err error) {
 	return nil
 }
 
+// from is the server with the programs in a folder; p for "". A test may learn the user's version after p has started.
+func (p *Postgres) from(binDir string) *Postgres {
+	if binDir == "" {
+		return p
+	}
+	p.starting.Lock()
+	defer p.starting.Unlock()
+	if p.others == nil {
+		p.others = map[string]*Postgres{}
+	}
+	if p.others[binDir] == nil {
+		p.others[binDir] = &Postgres{own: p.own}
+		p.others[binDir].own.BinDir = binDir
+	}
+	return p.others[binDir]
+}
+
 // Close stops and removes a throwaway server.
-func (p *Postgres) Close() error {
-	if p == nil || p.cluster == nil {
+func (p *Postgres) Close() (err error) {
+	if p == nil {
 		return nil
 	}
-	return p.cluster.Stop()
+	if p.cluster != nil {
+		err = p.cluster.Stop()
+	}
+	for _, other := range p.others {
+		err = errors.Join(err, other.Close())
+	}
+	return err
 }
 
 // Database is the database of one testbed.

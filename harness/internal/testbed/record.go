@@ -146,10 +146,7 @@ func (b *Testbed) handOver(d *seal.Dial, server func(context.Context) (net.Conn,
 
 // State is for the harness itself. It reads all stores that another testbed can be filled from.
 func (b *Testbed) State(ctx context.Context) (*userdata.State, error) {
-	state, binDir := &userdata.State{}, ""
-	if cluster := b.database().Cluster; cluster != nil {
-		binDir = cluster.BinDir()
-	}
+	state := &userdata.State{}
 	for _, n := range b.attached.All() {
 		if n.Driver.Data.Export == nil || n.Name == keyStore {
 			continue
@@ -162,7 +159,7 @@ func (b *Testbed) State(ctx context.Context) (*userdata.State, error) {
 		if target.IsStoreAddress(n.Name) {
 			dialled = n.Name
 		}
-		if err := state.Add(ctx, n.Driver, address, dialled, binDir); err != nil {
+		if err := state.Add(ctx, n.Driver, address, dialled, b.binDirOf(n)); err != nil {
 			return nil, err
 		}
 	}

@@ -92,6 +92,7 @@ type Testbed struct {
 	commandPorts     commandPorts
 	companionNumbers sync.Map // see processOf; by seal.Process
 	options          Options
+	servers          userdata.Servers
 	guard            *unnamed.Guard
 	network          *seal.Network            // nil if the service is not sealed
 	tableless        bool                     // see SchemaDoubt
@@ -205,7 +206,7 @@ func Prepare(ctx context.Context, o Options) (b *Testbed, err error) {
 			return b, fmt.Errorf("find the path of idemstorm: %w", err)
 		}
 	}
-	if err := installServers(ctx, o); err != nil {
+	if err := b.installServers(ctx); err != nil {
 		return b, err
 	}
 	if err := checkKinds(o.Target); err != nil {

@@ -33,10 +33,15 @@ func CacheDir() (string, error) {
 	return dir, os.MkdirAll(dir, 0o755)
 }
 
+// Home is the folder of a package, or of several with spaces between their names.
+func Home(cache, name string) string {
+	return filepath.Join(cache, strings.NewReplacer("=", "-", " ", "-").Replace(name))
+}
+
 // Install returns the folder with the programs of a package, such as postgresql=17. It installs the package into the cache if it is not there yet.
 func Install(ctx context.Context, cache, name string) (bin string, err error) {
-	home := filepath.Join(cache, strings.ReplaceAll(name, "=", "-")) // the programs contain this path, so it cannot be changed afterwards
-	whole := filepath.Join(home, "whole")                            // exists after a complete installation
+	home := Home(cache, name)             // the programs contain this path, so it cannot be changed afterwards
+	whole := filepath.Join(home, "whole") // exists after a complete installation
 	lock, err := os.OpenFile(filepath.Join(cache, "lock"), os.O_CREATE|os.O_RDWR, 0o600)
 	if err != nil {
 		return "", fmt.Errorf("lock the cache of programs: %w", err)
@@ -63,7 +68,8 @@ func Install(ctx context.Context, cache, name string) (bin string, err error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	cmd := exec.CommandContext(ctx, program, "create", "--yes", "--quiet", "--prefix", home, "--channel", "conda-forge", "--override-channels", name)
+	cmd := exec.CommandContext(ctx, program, "create", "--yes", "--quiet", "--prefix", home, "--channel", "conda-forge", "--override-channels")
+	cmd.Args = append(cmd.Args, strings.Fields(name)...)
 	cmd.WaitDelay = time.Second // its own children may keep the output open
 	if out, err := cmd.CombinedOutput(); err != nil {
 		if ctx.Err() != nil {

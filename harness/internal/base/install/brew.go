@@ -24,14 +24,14 @@ func brewFolders(s Server) []string {
 	if err != nil {
 		return nil
 	}
-	home := filepath.Join(filepath.Dir(program), "..", "opt", path.Base(s.Brew))
+	home := filepath.Join(filepath.Dir(program), "..", "opt", path.Base(strings.Fields(s.Brew)[0]))
 	return []string{filepath.Join(home, "bin"), filepath.Join(home, "sbin")}
 }
 
 func brewCommand(servers []Server) []string {
 	command := []string{brew, "install"}
 	for _, s := range servers {
-		command = append(command, s.Brew)
+		command = append(command, strings.Fields(s.Brew)...)
 	}
 	return command
 }

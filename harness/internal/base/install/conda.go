@@ -5,7 +5,6 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
-	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/conda"
 )
@@ -21,7 +20,7 @@ var condaSource = source{
 // condaFolders finds what conda.Install has completed.
 func condaFolders(s Server) []string {
 	cache, err := s.cache()
-	home := filepath.Join(cache, strings.ReplaceAll(s.Conda, "=", "-"))
+	home := conda.Home(cache, s.Conda)
 	if _, partial := os.Stat(filepath.Join(home, "whole")); err != nil || partial != nil {
 		return nil
 	}

@@ -21,11 +21,19 @@ type Server struct {
 	Locate func() string
 	Cache  string // takes what is fetched; "" is conda.CacheDir
 
-	// A package manager that has no package of it gets no name.
+	// A package manager that has no package of it gets no name. Spaces separate several; the first is the server.
 	Conda, Brew string
 	Debian      []string
 	// Unpacked lists the programs of the Debian packages that work in any folder. Without any, the packages need root.
 	Unpacked []Unpacked
+
+	// A server may leave out all that follows. It then has one version for all projects.
+
+	Forks     []string           // other products that take its place, as their versions name them
+	MajorOnly bool               // a second number brings only fixes
+	Images    map[string]Version // without a number, by the name of a container's image
+	// Packages names those that come nearest to a version. Both are "" for one that is not supported.
+	Packages func(Version) (conda, brew string)
 }
 
 // Unpacked are programs of a Debian package.

@@ -6,14 +6,13 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/base/install"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
-	"github.com/idemstorm/idemstorm/harness/internal/store/drivers"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 )
 
 // installServers gets the missing servers before a round, where the user can be asked and no time of the test runs.
 func (t *Test) installServers(ctx context.Context) error {
 	user := install.User{Tell: t.o.Tell, Confirm: t.o.Confirm}
-	if err := install.Get(ctx, user, drivers.Servers(t.o.Target, t.o.BinDir)...); err != nil {
+	if _, err := testbed.InstallServers(ctx, user, testbed.Options{Target: t.o.Target, Postgres: t.postgres}); err != nil {
 		return install.As(testbed.ErrUnreachable, err)
 	}
 	return nil

@@ -5,13 +5,11 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
-	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/base/install"
 	"github.com/idemstorm/idemstorm/harness/internal/provider/aws"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
@@ -201,10 +199,10 @@ func (d *Directory) surveyQueues(s *survey, r target.Stated) {
 	}
 }
 
-func (d *Directory) surveyImage(s *survey, service project.Service, kind Kind, installed version, r target.Stated) {
-	if installed.differs(service) {
+func (d *Directory) surveyImage(s *survey, service project.Service, kind Kind, installed install.Version, r target.Stated) {
+	if d.staysUnlike(service, d.driverOf(kind), installed, r.BinDir) {
 		s.say("%s has %s; the test uses the installed %s.", d.project.ComposeFile,
-			strings.TrimSpace(service.Image+" "+service.Version), installed.product+" "+installed.number)
+			strings.TrimSpace(service.Image+" "+service.Version), installed)
 	}
 	isSQL := d.driverOf(kind).SQL
 	if r.HasTables && isSQL {
@@ -226,37 +224,31 @@ func (d *Directory) surveyImage(s *survey, service project.Service, kind Kind, i
 	}
 }
 
-// version is that of an installed server.
-type version struct{ product, number string }
-
-// differs is true if an image has another major version, or is the other one of MySQL and MariaDB.
-func (v version) differs(image project.Service) bool {
-	if other := map[string]string{"MariaDB": "mysql", "MySQL": "mariadb"}[v.product]; other != "" && image.Image == other {
-		return true
+// staysUnlike is true if an image has another product or major version than the installed server, and the test will not
+// try to get it.
+func (d *Directory) staysUnlike(image project.Service, driver store.Driver, installed install.Version, binDir string) bool {
+	if installed.Product == "" {
+		return false
 	}
-	major, _, _ := strings.Cut(v.number, ".")
-	wanted, _, _ := strings.Cut(image.Version, ".")
-	return major != "" && wanted != "" && major != wanted
+	server := driver.Server(binDir)
+	isStated := binDir != "" && filepath.Dir(server.Find()) == filepath.Clean(binDir)
+	if !isStated && !installed.Covers(ImageVersion(d.project, server)) {
+		return false
+	}
+	for _, product := range append([]string{server.Title}, server.Forks...) {
+		if strings.EqualFold(product, image.Image) && product != installed.Product {
+			return true
+		}
+	}
+	return image.Version != "" && server.VersionIn(image.Version).Major() != installed.Major()
 }
 
-var versionNumber = regexp.MustCompile(`\d+\.\d+`)
-
 // installedVersion is zero for a kind that is not asked.
-func installedVersion(ctx context.Context, driver store.Driver, binDir string) (v version, missing bool) {
+func installedVersion(ctx context.Context, driver store.Driver, binDir string) (v install.Version, missing bool) {
 	if driver.Server == nil {
 		return v, false
 	}
 	server := driver.Server(binDir)
 	path := server.Find()
-	if path == "" || server.VersionFlag == "" {
-		return v, path == ""
-	}
-	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
-	defer cancel()
-	out, _ := exec.CommandContext(ctx, path, server.VersionFlag).Output() // without it, no version is compared
-	_, said, _ := strings.Cut(string(out), " ")                           // the first word may be a path with numbers
-	if v = (version{driver.Title, versionNumber.FindString(said)}); strings.Contains(said, "MariaDB") {
-		v.product = "MariaDB"
-	}
-	return v, false
+	return server.VersionOf(ctx, path), path == ""
 }

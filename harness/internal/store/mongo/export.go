@@ -1,12 +1,10 @@
 package mongostore
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"os/exec"
 	"regexp"
 	"slices"
 	"strings"
@@ -15,15 +13,12 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo"
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
 
-	"github.com/idemstorm/idemstorm/harness/internal/base/tempdir"
+	"github.com/idemstorm/idemstorm/harness/internal/base/install"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 )
 
-// archiveMark begins what mongodump --archive writes.
-const archiveMark = "\x6d\xe2\x99\x81"
-
-var exporter = store.Exporter{IsDump: func(head []byte) bool { return bytes.HasPrefix(head, []byte(archiveMark)) }, Export: export}
+var exporter = store.Exporter{IsDump: isArchive, InDump: inFolder, Version: versionOf, Export: export}
 
 // exported are the databases of a server.
 type exported struct {
@@ -47,38 +42,31 @@ var errNotOurs = errors.New("its store in the target file is not one that Idemst
 // export reads a server through the driver of MongoDB, because mongodump does not come with the server.
 func export(ctx context.Context, o store.Origin) (store.Data, error) {
 	if o.URL == nil {
-		return exportArchive(ctx, o.Dump)
+		return exportDump(ctx, o)
 	}
+	return exportServer(ctx, sourceURL(o), o.Database())
+}
+
+func sourceURL(o store.Origin) string {
 	u, query := *o.URL, o.URL.Query()
 	query.Del("replicaSet") // its other members may be on other machines
 	query.Set("serverSelectionTimeoutMS", "10000")
 	u.Scheme, u.Host, u.RawQuery = "mongodb", cmp.Or(u.Host, o.Socket()), query.Encode()
-	return exportServer(ctx, u.String(), o.Database())
+	return u.String()
 }
 
-// exportArchive lets a throwaway server take the archive.
-func exportArchive(ctx context.Context, archive []byte) (_ store.Data, err error) {
-	program, err := exec.LookPath("mongorestore")
-	if err != nil {
-		return store.Data{}, errors.New("mongorestore is not installed; install the MongoDB Database Tools, or give --data a URL")
+func versionOf(ctx context.Context, o store.Origin) install.Version {
+	if o.URL == nil {
+		return versionOfDump(o)
 	}
-	folder, err := tempdir.New("idemstorm-data-")
-	if err != nil {
-		return store.Data{}, err
+	var build struct {
+		Version string `bson:"version"`
 	}
-	defer func() { err = errors.Join(err, folder.Remove()) }()
-	started, err := start(ctx, store.Spec{Name: "mongodb", Dir: folder.Path})
-	if err != nil {
-		return store.Data{}, err
+	if client, err := evidence.OpenMongo(sourceURL(o)); err == nil {
+		defer client.Disconnect(ctx)
+		_ = client.Database("admin").RunCommand(ctx, bson.M{"buildInfo": 1}).Decode(&build) // it stays unknown
 	}
-	defer func() { err = errors.Join(err, started.Close(ctx)) }()
-	s := started.(*Store)
-	cmd := exec.CommandContext(ctx, program, "--host="+s.spec.Addr, "--archive", "--stopOnError", "--nsExclude=admin.*")
-	cmd.Stdin = bytes.NewReader(archive)
-	if _, err := store.RunExport(cmd); err != nil {
-		return store.Data{}, err
-	}
-	return exportServer(ctx, s.url, "")
+	return packaged.VersionIn(build.Version)
 }
 
 func exportServer(ctx context.Context, address, database string) (store.Data, error) {
@@ -98,7 +86,8 @@ func exportServer(ctx context.Context, address, database string) (store.Data, er
 	for i := 0; i < len(names) && err == nil; i++ {
 		err = e.readDatabase(ctx, client.Database(names[i]))
 	}
-	return store.Data{Size: e.size, HasTables: len(e.collections) > 0, Fill: e.fill}, err
+	content := store.Content{"collection": len(e.collections)}
+	return store.Data{Size: e.size, HasTables: len(e.collections) > 0, Content: content, Fill: e.fill}, err
 }
 
 func (e *exported) readDatabase(ctx context.Context, db *mongo.Database) error {

@@ -31,9 +31,22 @@ var Driver = store.Driver{
 	Join:   func(_ context.Context, spec store.Spec, url string) (store.Store, error) { return at(spec, url), nil },
 }
 
+// Homebrew trusts a formula of a tap only if the command names it in full. That holds for dependencies too.
+const (
+	serverFormula = "mongodb/brew/mongodb-community"
+	toolsFormula  = "mongodb/brew/mongodb-database-tools"
+)
+
 var packaged = install.Server{
-	Title: "MongoDB", Programs: []string{"mongod"}, Conda: "mongodb", Brew: "mongodb/brew/mongodb-community",
-	VersionFlag: "--version",
+	Title: "MongoDB", Programs: []string{"mongod"}, Conda: "mongodb", Brew: serverFormula + " " + toolsFormula,
+	VersionFlag: "--version", Packages: packages, Images: map[string]install.Version{"mongo": {Product: "MongoDB"}},
+}
+
+func packages(v install.Version) (conda, brew string) {
+	if v.Major() < 5 {
+		return "", ""
+	}
+	return fmt.Sprint("mongodb=", v.Major()), serverFormula + " " + toolsFormula
 }
 
 // Store is one server, with all its databases.
@@ -54,7 +67,7 @@ func at(spec store.Spec, url string) *Store {
 const readyWithin = time.Minute
 
 func start(ctx context.Context, spec store.Spec) (_ store.Store, err error) {
-	program, err := packaged.Program(ctx)
+	program, err := packaged.From(spec.BinDir).Program(ctx)
 	if err != nil {
 		return nil, err
 	}

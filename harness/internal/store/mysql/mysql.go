@@ -55,7 +55,7 @@ func At(dsn string) *Store {
 }
 
 func start(ctx context.Context, spec store.Spec) (store.Store, error) {
-	server, err := mysql.StartNamed(ctx, filepath.Join(spec.Dir, spec.Name+".log"), cmp.Or(spec.Database, mysql.Name))
+	server, err := mysql.StartFrom(ctx, spec.BinDir, filepath.Join(spec.Dir, spec.Name+".log"), cmp.Or(spec.Database, mysql.Name))
 	if err != nil {
 		return nil, err
 	}

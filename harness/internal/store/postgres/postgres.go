@@ -72,7 +72,7 @@ func At(o Options) *Store {
 
 func start(ctx context.Context, spec store.Spec) (store.Store, error) {
 	const name = "idemstorm"
-	cluster, err := postgres.Start(ctx, postgres.Options{Fast: true})
+	cluster, err := postgres.Start(ctx, postgres.Options{BinDir: spec.BinDir, Fast: true})
 	if err != nil {
 		return nil, err
 	}

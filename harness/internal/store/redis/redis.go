@@ -73,7 +73,7 @@ func At(addr string) *Store {
 }
 
 func start(ctx context.Context, spec store.Spec) (store.Store, error) {
-	server, err := redis.New(ctx, filepath.Join(spec.Dir, filepath.Base(spec.Name)+".log"))
+	server, err := redis.NewFrom(ctx, spec.BinDir, filepath.Join(spec.Dir, filepath.Base(spec.Name)+".log"))
 	if err == nil {
 		err = server.Start(ctx)
 	}

@@ -24,7 +24,7 @@ import (
 
 // Driver is SQLite.
 var Driver = store.Driver{
-	Name: "sqlite", Title: "SQLite", Start: start,
+	Name: "sqlite", Title: "SQLite", Start: start, Data: exporter,
 	InFiles: true, Holds: isDatabase, Copy: copyDatabase, Stamp: func(path string) any { s, _ := stampOf(path); return s },
 	FileIn: fileIn, Suffixes: suffixes, Lock: lockDatabase, Locked: regexp.MustCompile(`(?i)database (file )?is locked|SQLITE_BUSY`),
 }

@@ -60,7 +60,7 @@ func Read(path string) (scripts []Script, err error) {
 		if err != nil {
 			return nil, err
 		}
-		sql, err := decode(data)
+		sql, err := Decode(data)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", file, err)
 		}
@@ -69,7 +69,8 @@ func Read(path string) (scripts []Script, err error) {
 	return scripts, nil
 }
 
-func decode(data []byte) (string, error) {
+// Decode returns the SQL of a file, whatever encoding and line ends it was saved with.
+func Decode(data []byte) (string, error) {
 	switch {
 	case bytes.HasPrefix(data, []byte("PGDMP")):
 		return "", errors.New("this dump is in the custom format; convert it with pg_restore --file schema.sql")

@@ -22,6 +22,7 @@ import (
 type MySQL struct {
 	URL     *url.URL // mysql://user:password@host:port/name
 	OwnName bool     // the service is not told this database's name, so a dump keeps its own
+	BinDir  string   // has the program of the server; "" for the usual one
 }
 
 var (
@@ -58,7 +59,7 @@ func (m MySQL) Load(ctx context.Context, scripts []Script) error {
 		if isDump {
 			s = withoutItsServer(s)
 		}
-		if isDump && findClient() != "" || mySQL.find(s.SQL, forClient()) >= 0 {
+		if isDump && m.findClient() != "" || mySQL.find(s.SQL, forClient()) >= 0 {
 			err = m.client(ctx, s)
 		} else {
 			err = send(ctx, db, s)
@@ -117,13 +118,16 @@ func send(ctx context.Context, db *sql.DB, s Script) error {
 	return nil
 }
 
-func findClient() string { return FindMySQLProgram("mariadb", "mysql") }
+func (m MySQL) findClient() string { return FindMySQLProgram(m.BinDir, "mariadb", "mysql") }
 
 // FindMySQLProgram searches in the same order as for the server, so that both come from one installation. "" is none.
-func FindMySQLProgram(names ...string) string {
+func FindMySQLProgram(binDir string, names ...string) string {
 	folders := filepath.SplitList(os.Getenv("PATH"))
 	if server := install.MySQL.Fetched(); server != "" && server == install.MySQL.Find() {
 		folders = append([]string{filepath.Dir(server)}, folders...)
+	}
+	if binDir != "" {
+		folders = append([]string{binDir}, folders...)
 	}
 	for _, folder := range folders {
 		for _, name := range names {
@@ -136,7 +140,7 @@ func FindMySQLProgram(names ...string) string {
 }
 
 func (m MySQL) client(ctx context.Context, s Script) error {
-	program := findClient()
+	program := m.findClient()
 	if program == "" {
 		return s.errorAt(0, errors.New("this SQL needs the client mariadb or mysql; install it (Debian: apt-get install mariadb-client-core)"))
 	}

@@ -24,7 +24,8 @@ import (
 // Postgres is an empty PostgreSQL database.
 type Postgres struct {
 	DSN    string
-	BinDir string // programs of the throwaway server; "" on a server of the user, where no role or database is added
+	BinDir string   // programs of the throwaway server; "" on a server of the user, where no role or database is added
+	Owners []string // roles that exist, and keep what the scripts give them
 }
 
 var (

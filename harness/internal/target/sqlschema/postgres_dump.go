@@ -31,7 +31,7 @@ var (
 
 // adapt fits scripts from another server to this one, which has neither their database nor their roles.
 func (p Postgres) adapt(ctx context.Context, conn *pgx.Conn, scripts []Script) ([]Script, error) {
-	known := []string{"public", "current_user", "current_role", "session_user"}
+	known := append([]string{"public", "current_user", "current_role", "session_user"}, p.Owners...)
 	for _, s := range scripts {
 		for _, statement := range postgreSQL.statements(s.SQL) {
 			known = append(known, roles(createsRole(), statement)...)

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/base/install"
 	"github.com/idemstorm/idemstorm/harness/internal/base/process"
 	"github.com/idemstorm/idemstorm/harness/internal/base/tempdir"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
@@ -22,66 +23,94 @@ type Copy struct {
 	Files map[string][]byte // of an embedded store, by suffix; then there is no Fill
 }
 
+// Describe names the source of a copy, and what it holds.
+func (c Copy) Describe(s Source) string {
+	if len(c.Content) == 0 {
+		return s.Name
+	}
+	return fmt.Sprintf("%s with %s", s.Name, c.Content)
+}
+
 // Copies reads each source once, so that all testbeds of a command begin with the same data.
 type Copies struct {
-	turn chan struct{} // holds a value while read is in use
-	read map[string]Copy
+	turn       chan struct{} // holds a value while the following are in use
+	read       map[string]Copy
+	dumps      map[string]store.Origin // by path
+	versions   map[string]install.Version
+	fitted     map[wish]Server
+	recordedOn map[string]Servers // by the folder of the service
 }
 
 // NewCopies has read nothing yet.
-func NewCopies() *Copies { return &Copies{turn: make(chan struct{}, 1), read: map[string]Copy{}} }
+func NewCopies() *Copies {
+	return &Copies{
+		turn: make(chan struct{}, 1), read: map[string]Copy{}, dumps: map[string]store.Origin{},
+		versions: map[string]install.Version{}, fitted: map[wish]Server{}, recordedOn: map[string]Servers{},
+	}
+}
 
 const (
 	reachWithin = 5 * time.Second
+	askWithin   = 20 * time.Second
 	readWithin  = 5 * time.Minute
 )
 
-// Of returns the copy of a source. For binDir, see store.Origin.
-func (c *Copies) Of(ctx context.Context, s Source, binDir string) (Copy, error) {
+func (c *Copies) takeTurn(ctx context.Context) (end func(), _ error) {
+	select {
+	case c.turn <- struct{}{}:
+		return func() { <-c.turn }, nil
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+}
+
+func (s Source) key() string { return fmt.Sprint(s.Driver.Name, s.File, s.origin.URL) }
+
+// Of returns the copy of a source, for a server of the test.
+func (c *Copies) Of(ctx context.Context, s Source, to Server) (Copy, error) {
 	if s.copied != nil {
 		return *s.copied, nil
 	}
-	select {
-	case c.turn <- struct{}{}:
-		defer func() { <-c.turn }()
-	case <-ctx.Done():
-		return Copy{}, ctx.Err()
+	end, err := c.takeTurn(ctx)
+	if err != nil {
+		return Copy{}, err
 	}
-	key := fmt.Sprint(s.Driver.Name, s.File, s.url)
-	if known, found := c.read[key]; found {
+	defer end()
+	if known, found := c.read[s.key()]; found {
 		return known, nil
 	}
 	defer process.Wait{For: "the copy of " + s.Name, LastLine: func() string { return "" }}.Begin(ctx)()
 	ctx, cancel := context.WithTimeout(ctx, readWithin)
 	defer cancel()
-	copied, err := s.read(ctx, binDir)
+	copied, err := s.read(ctx, to)
 	if err != nil {
 		return Copy{}, cmp.Or(ctx.Err(), err)
 	}
-	c.read[key] = copied
+	c.read[s.key()] = copied
 	return copied, nil
 }
 
-func (s Source) read(ctx context.Context, binDir string) (c Copy, err error) {
-	o := store.Origin{URL: s.url, File: s.File, BinDir: binDir}
-	switch {
-	case s.Driver.InFiles:
+func (s Source) read(ctx context.Context, to Server) (c Copy, err error) {
+	if s.Driver.InFiles {
 		return s.readEmbedded(ctx)
-	case s.url == nil:
-		o.Dump, err = readDump(s.File, store.LargestData+1)
-	case s.url.Host != "":
-		err = reach(ctx, s.url.Host)
 	}
-	if err == nil {
-		c.Data, err = s.Driver.Data.Export(ctx, o)
+	if err := s.reach(ctx); err != nil {
+		return c, err
 	}
+	s.origin.BinDir, s.origin.Unfit = to.BinDir, to.Unfit != nil
+	c.Data, err = s.Driver.Data.Export(ctx, s.origin)
 	return c, err
 }
 
-func reach(ctx context.Context, addr string) error {
-	conn, err := (&net.Dialer{Timeout: reachWithin}).DialContext(ctx, "tcp", addr)
+var errNoAnswer = errors.New("nothing answers there; start it, or give --data another URL or a dump")
+
+func (s Source) reach(ctx context.Context) error {
+	if s.origin.URL == nil || s.origin.URL.Host == "" {
+		return nil
+	}
+	conn, err := (&net.Dialer{Timeout: reachWithin}).DialContext(ctx, "tcp", s.origin.URL.Host)
 	if err != nil {
-		return errors.New("nothing answers there; start it, or give --data another URL or a dump")
+		return errNoAnswer
 	}
 	return conn.Close()
 }
@@ -93,7 +122,12 @@ func (s Source) readEmbedded(ctx context.Context) (_ Copy, err error) {
 	}
 	defer func() { err = errors.Join(err, folder.Remove()) }()
 	c, path := Copy{Data: store.Data{HasTables: true}, Files: map[string][]byte{}}, filepath.Join(folder.Path, "copy")
-	if err := s.Driver.Copy(ctx, s.File, path); err != nil {
+	if s.origin.Dump != nil {
+		err = s.Driver.Data.Build(ctx, s.origin.Dump, path)
+	} else {
+		err = s.Driver.Copy(ctx, s.File, path)
+	}
+	if err != nil {
 		return c, err
 	}
 	for _, suffix := range s.Driver.Suffixes {

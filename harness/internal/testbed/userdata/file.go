@@ -1,9 +1,9 @@
 package userdata
 
 import (
-	"compress/gzip"
+	"context"
 	"fmt"
-	"io"
+	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -45,21 +45,27 @@ func embedded(path string) store.Driver {
 var plainSQL = regexp.MustCompile(`(?im)^\s*(CREATE|INSERT|COPY)\s`)
 
 // inFile tells the kind of a dump by its content. SQL without a heading is for the database of the service.
-func inFile(t target.Target, name string) (Source, error) {
-	const headSize = 64 << 10
-	s := Source{Name: name, File: inFolder(filepath.Dir(t.File()), name)}
-	if info, err := os.Stat(s.File); err != nil || !info.Mode().IsRegular() {
+func (c *Copies) inFile(ctx context.Context, t target.Target, name string) (Source, error) {
+	s := Source{Name: name, File: filepath.Clean(inFolder(filepath.Dir(t.File()), name))}
+	info, err := os.Stat(s.File)
+	if err != nil || !info.Mode().IsRegular() && !info.IsDir() {
 		return s, fmt.Errorf("%s is no file; write dev, the URL of a store, or the path of a dump", name)
 	}
-	if s.Driver = embedded(s.File); s.Driver.InFiles {
+	s.Driver = embedded(s.File)
+	if s.Driver.InFiles {
 		return s, nil
 	}
-	head, err := readDump(s.File, headSize)
+	s.origin, err = c.dumpAt(ctx, s.File)
 	if err != nil {
-		return s, fmt.Errorf("read %s: %w", name, err)
+		return s, fmt.Errorf("cannot copy %s: %w", name, err)
+	}
+	head, files := s.origin.Head(), slices.Collect(maps.Keys(s.origin.Files))
+	if len(files) < 2 && len(head) == 0 {
+		return s, fmt.Errorf("%s is empty; make the dump again", name)
 	}
 	for _, fits := range []func(store.Driver) bool{
 		func(d store.Driver) bool { return d.Data.IsDump != nil && d.Data.IsDump(head) },
+		func(d store.Driver) bool { return d.Data.InDump != nil && slices.ContainsFunc(files, d.Data.InDump) },
 		func(d store.Driver) bool { return d.SQL && t.Starts(d.Name) && plainSQL.Match(head) },
 	} {
 		if at := slices.IndexFunc(drivers.All, fits); at >= 0 {
@@ -70,20 +76,18 @@ func inFile(t target.Target, name string) (Source, error) {
 	return s, fmt.Errorf("%s is no dump that Idemstorm reads; docs/guides/data.md lists the formats", name)
 }
 
-// readDump returns the first bytes of a file, which may be packed with gzip.
-func readDump(path string, most int64) ([]byte, error) {
-	file, err := os.Open(path)
+func (c *Copies) dumpAt(ctx context.Context, path string) (store.Origin, error) {
+	end, err := c.takeTurn(ctx)
 	if err != nil {
-		return nil, err
+		return store.Origin{}, err
 	}
-	defer file.Close()
-	var content io.Reader = io.NewSectionReader(file, 0, most)
-	if unpacked, err := gzip.NewReader(file); err == nil {
-		content = io.LimitReader(unpacked, most)
+	defer end()
+	if known, found := c.dumps[path]; found {
+		return known, nil
 	}
-	data, err := io.ReadAll(content)
-	if len(data) > store.LargestData {
-		return nil, store.ErrTooLarge
+	o, err := readDump(ctx, path)
+	if err == nil {
+		c.dumps[path] = o
 	}
-	return data, err
+	return o, err
 }

@@ -4,6 +4,7 @@ package userdata
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"maps"
 	"net/url"
@@ -28,15 +29,16 @@ type Source struct {
 	Driver   store.Driver
 	Dialled  string // the address at which the service expects it; "" for the first store of its kind
 	Database string // that the settings of the service name; "" for a source that the user has named
+	User     string // as whom the service logs in, if its settings tell
 	File     string // the path of a dump, or of the database of an embedded store
 
-	url    *url.URL
+	origin store.Origin
 	copied *Copy // of a State
 }
 
 // Sources lists those of a target. A URL or a dump replaces what Dev finds of its kind. leftOut says why Dev has not
 // taken a store.
-func Sources(t target.Target) (list []Source, leftOut []string, _ error) {
+func (c *Copies) Sources(ctx context.Context, t target.Target) (list []Source, leftOut []string, _ error) {
 	has := func(list []Source, d store.Driver) bool {
 		return slices.ContainsFunc(list, func(s Source) bool { return s.Driver.Name == d.Name })
 	}
@@ -44,14 +46,14 @@ func Sources(t target.Target) (list []Source, leftOut []string, _ error) {
 		if entry == Dev {
 			continue
 		}
-		s, err := named(t, entry)
+		s, err := c.named(ctx, t, entry)
 		if err != nil {
 			return nil, nil, err
 		}
 		if has(list, s.Driver) {
 			return nil, nil, fmt.Errorf("%s is the second source for %s; keep one", s.Name, s.Driver.Title)
 		}
-		list = append(list, s)
+		list = append(list, s.forService(t))
 	}
 	if stated := list; slices.Contains(t.Data, Dev) {
 		var own []Source
@@ -74,14 +76,28 @@ func Offer(t target.Target) string {
 	return strings.Join(names, " and ")
 }
 
-func developers(t target.Target, wanted func(store.Driver) bool) (list []Source, leftOut []string) {
-	p := t.Project()
-	if p.Dir == "" {
-		p = project.Read(t.WorkDir(), project.Environ(t.Start.Command))
+func projectOf(t target.Target) project.Project {
+	if p := t.Project(); p.Dir != "" {
+		return p
 	}
+	return project.Read(t.WorkDir(), project.Environ(t.Start.Command))
+}
+
+// forService adds what the settings of the service say to a source that the user has named.
+func (s Source) forService(t target.Target) Source {
+	for _, own := range dialled.NewDirectory(projectOf(t), drivers.All).OwnStores(t) {
+		if own.Driver.Name == s.Driver.Name {
+			s.User, s.origin.Wanted = own.Login.User, own.Login.Database
+		}
+	}
+	return s
+}
+
+func developers(t target.Target, wanted func(store.Driver) bool) (list []Source, leftOut []string) {
+	p := projectOf(t)
 	for _, own := range dialled.NewDirectory(p, drivers.All).OwnStores(t) {
 		s := atServer(own.Driver, own.Login, cmp.Or(own.Here, own.Login.Addr))
-		s.Dialled, s.Database = own.Login.Addr, own.Login.Database
+		s.Dialled, s.Database, s.User = own.Login.Addr, own.Login.Database, own.Login.User
 		s.Name += " (" + strings.TrimPrefix(own.Login.Name+" in "+own.Login.Source, " in ") + ")"
 		if wanted(own.Driver) && own.Here == "" {
 			leftOut = append(leftOut, s.Name+" has no address on this machine, so dev does not copy it; give --data its URL or a dump")
@@ -111,9 +127,10 @@ func GivenFiles(t target.Target) map[string]string {
 	return files
 }
 
-func named(t target.Target, entry string) (Source, error) {
-	if entry = fileIn(entry); !strings.Contains(entry, "://") {
-		return inFile(t, entry)
+func (c *Copies) named(ctx context.Context, t target.Target, entry string) (Source, error) {
+	entry = fileIn(entry)
+	if !strings.Contains(entry, "://") {
+		return c.inFile(ctx, t, entry)
 	}
 	var one project.Project
 	one.AddSource("data", map[string]string{"URL": entry})
@@ -146,7 +163,7 @@ func atServer(d store.Driver, a project.Address, addr string) Source {
 	} else if a.User != "" {
 		u.User = url.User(a.User)
 	}
-	s := Source{Name: d.Title + " at " + addr, Driver: d, url: u}
+	s := Source{Name: d.Title + " at " + addr, Driver: d, origin: store.Origin{URL: u}}
 	if a.Database != "" && !d.EachAddress {
 		s.Name = "the database " + a.Database + " of " + s.Name
 	}

@@ -64,7 +64,7 @@ func TestTheCommandAndTheDevelopersOwnFileComeBeforeAContainer(t *testing.T) {
 	}
 }
 
-func sourcesIn(t *testing.T, files fstest.MapFS) string {
+func targetIn(t *testing.T, files fstest.MapFS) target.Target {
 	t.Helper()
 	for _, variable := range os.Environ() { // the shell may name stores too
 		if name, value, _ := strings.Cut(variable, "="); strings.Contains(value, "://") || strings.Contains(name, "HOST") {
@@ -77,7 +77,12 @@ func sourcesIn(t *testing.T, files fstest.MapFS) string {
 	if err = errors.Join(copyErr, err); err != nil {
 		t.Fatal(err)
 	}
-	list, leftOut, err := Sources(loaded)
+	return loaded
+}
+
+func sourcesIn(t *testing.T, files fstest.MapFS) string {
+	t.Helper()
+	list, leftOut, err := NewCopies().Sources(t.Context(), targetIn(t, files))
 	if strings.Contains(fmt.Sprint(leftOut, err), "hunter2") {
 		t.Errorf("a password is in %q, %v", leftOut, err)
 	}
@@ -86,7 +91,7 @@ func sourcesIn(t *testing.T, files fstest.MapFS) string {
 	}
 	found := slices.Repeat([]string{"left out"}, len(leftOut))
 	for _, s := range list {
-		found = append(found, fmt.Sprint(s.Driver.Name, " ", s.url))
+		found = append(found, fmt.Sprint(s.Driver.Name, " ", s.origin.URL))
 	}
 	return strings.Join(found, ", ")
 }

@@ -57,8 +57,13 @@ func Start(ctx context.Context, log string) (s *Server, err error) { return Star
 
 // StartNamed is Start with another name for the database.
 func StartNamed(ctx context.Context, log, database string) (s *Server, err error) {
+	return StartFrom(ctx, "", log, database)
+}
+
+// StartFrom is StartNamed with the programs in a folder; "" searches for them.
+func StartFrom(ctx context.Context, binDir, log, database string) (s *Server, err error) {
 	s = &Server{password: rand.Text(), log: log, database: database}
-	if s.program, err = install.MySQL.Program(ctx); err != nil {
+	if s.program, err = install.MySQL.From(binDir).Program(ctx); err != nil {
 		return s, install.As(ErrNotInstalled, err)
 	}
 	defer func() {
@@ -84,7 +89,8 @@ func (s *Server) run(ctx context.Context, statements string) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, readyWithin)
 	defer cancel()
 	begin := filepath.Join(s.folder.Path, "begin.sql")
-	if err := os.WriteFile(begin, []byte(statements), 0o600); err != nil {
+	kept, _ := os.ReadFile(s.settingsFile()) // most servers have none
+	if err := os.WriteFile(begin, append([]byte(statements), kept...), 0o600); err != nil {
 		return err
 	}
 	certificate := filepath.Join(s.folder.Path, "tls.pem") // clients may require TLS

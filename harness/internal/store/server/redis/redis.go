@@ -39,7 +39,12 @@ type Server struct {
 
 // New finds the program, or installs it, and finds a free port. The server's output goes to the file log.
 func New(ctx context.Context, log string) (*Server, error) {
-	binary, err := install.Redis.Program(ctx)
+	return NewFrom(ctx, "", log)
+}
+
+// NewFrom is New with the program in a folder; "" searches for it.
+func NewFrom(ctx context.Context, binDir, log string) (*Server, error) {
+	binary, err := install.Redis.From(binDir).Program(ctx)
 	if err != nil {
 		return nil, install.As(ErrNotInstalled, err)
 	}

@@ -1,0 +1,105 @@
+package mysqlstore
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"regexp"
+	"slices"
+	"time"
+
+	"github.com/go-sql-driver/mysql"
+
+	"github.com/idemstorm/idemstorm/harness/internal/base/install"
+	"github.com/idemstorm/idemstorm/harness/internal/store"
+	"github.com/idemstorm/idemstorm/harness/internal/target/sqlschema"
+)
+
+func openSource(o store.Origin) (*sql.DB, error) {
+	config := mysql.NewConfig()
+	config.User, config.DBName = cmp.Or(o.URL.User.Username(), "root"), o.Database()
+	config.Passwd, _ = o.URL.User.Password()
+	config.Net, config.Addr, config.TLSConfig = "tcp", o.URL.Host, "preferred"
+	if o.URL.Host == "" {
+		config.Net, config.Addr, config.TLSConfig = "unix", o.Socket(), ""
+	}
+	config.Logger, config.Timeout, config.ReadTimeout = &mysql.NopLogger{}, 10*time.Second, 20*time.Second
+	connector, err := mysql.NewConnector(config)
+	if err != nil {
+		return nil, err
+	}
+	return sql.OpenDB(connector), nil
+}
+
+func versionOfServer(ctx context.Context, o store.Origin) install.Version {
+	var version string
+	if db, err := openSource(o); err == nil {
+		defer db.Close()
+		_ = db.QueryRowContext(ctx, "SELECT version()").Scan(&version) // it stays unknown
+	}
+	return install.MySQL.VersionIn(version)
+}
+
+var (
+	seesTriggers  = regexp.MustCompile(`^GRANT [A-Z, ]*\b(?:ALL PRIVILEGES|TRIGGER)\b`)
+	unknownOption = regexp.MustCompile(`(Warning: )?\S+: (\[(Warning|WARNING)\] )?unknown (variable|option) '\S+'\.? ?`)
+)
+
+func (e *exported) readServer(ctx context.Context, o store.Origin) error {
+	if o.Database() == "" {
+		return fmt.Errorf("its database has no name; %w", store.ErrLogin)
+	}
+	db, err := openSource(o)
+	if err != nil {
+		return err
+	}
+	defer db.Close()
+	var collation string
+	err = db.QueryRowContext(ctx, "SELECT @@collation_database").Scan(&collation)
+	if refused, is := errors.AsType[*mysql.MySQLError](err); is {
+		return fmt.Errorf("%s; %w", refused.Message, store.ErrLogin)
+	}
+	if err == nil {
+		e.settings, err = readSettings(ctx, db)
+	}
+	if err != nil {
+		return err
+	}
+	grants, _ := firstColumn(ctx, db, "SHOW GRANTS", func(map[string]string) bool { return true }) // none gives the warning
+	if !slices.ContainsFunc(grants, seesTriggers.MatchString) {
+		e.lacks = "the copy has no triggers, because its user may not see them; if there are any, give --data the URL of root"
+	}
+	dump, err := dumpServer(ctx, o)
+	e.script.SQL = string(dump) + "\nALTER DATABASE COLLATE " + backquote(collation) + ";\n" // for tables that come later
+	return err
+}
+
+// dumpServer reads in one transaction, and locks no table. Scheduled events are no work of a request, and stay out.
+func dumpServer(ctx context.Context, o store.Origin) ([]byte, error) {
+	program := sqlschema.FindMySQLProgram(o.BinDir, "mariadb-dump", "mysqldump")
+	if program == "" {
+		return nil, errors.New("neither mariadb-dump nor mysqldump is installed (Debian: apt-get install mariadb-client)")
+	}
+	args := []string{
+		"--no-defaults", "--single-transaction", "--skip-lock-tables", "--no-tablespaces", "--routines", "--hex-blob",
+		"--loose-set-gtid-purged=OFF", "--loose-column-statistics=0", // "loose" lets MariaDB skip them
+		"--default-character-set=utf8mb4", "--user=" + cmp.Or(o.URL.User.Username(), "root"),
+	}
+	if o.URL.Host == "" {
+		args = append(args, "--protocol=socket", "--socket="+o.Socket())
+	} else {
+		args = append(args, "--protocol=tcp", "--host="+o.URL.Hostname(), "--port="+o.URL.Port())
+	}
+	cmd := exec.CommandContext(ctx, program, append(args, "--", o.Database())...)
+	password, _ := o.URL.User.Password()
+	cmd.Env = append(os.Environ(), "MYSQL_PWD="+password, "MYSQL_TEST_LOGIN_FILE="+os.DevNull)
+	dump, err := store.RunExport(cmd)
+	if err != nil && !errors.Is(err, store.ErrTooLarge) {
+		err = fmt.Errorf("%s; give --data a URL whose user may read the database", unknownOption.ReplaceAllString(err.Error(), ""))
+	}
+	return dump, err
+}

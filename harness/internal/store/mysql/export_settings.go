@@ -1,0 +1,77 @@
+package mysqlstore
+
+import (
+	"context"
+	"database/sql"
+	"maps"
+	"regexp"
+	"slices"
+	"strconv"
+
+	"github.com/idemstorm/idemstorm/harness/internal/store"
+	"github.com/idemstorm/idemstorm/harness/internal/store/server/mysql"
+)
+
+// Older servers know the isolation level by its second name.
+const isolation, oldIsolation = "transaction_isolation", "tx_isolation"
+
+// settingsSQL lists the variables that decide what a request does. The others size the server.
+const settingsSQL = `SHOW GLOBAL VARIABLES WHERE Variable_name IN ('` + isolation + `', '` + oldIsolation + `',
+	'innodb_snapshot_isolation', 'innodb_rollback_on_timeout', 'sql_mode', 'time_zone', 'explicit_defaults_for_timestamp',
+	'group_concat_max_len', 'div_precision_increment', 'lower_case_table_names')`
+
+func readSettings(ctx context.Context, db *sql.DB) (map[string]string, error) {
+	rows, err := db.QueryContext(ctx, settingsSQL)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	settings := map[string]string{}
+	for rows.Next() {
+		var name, value string
+		if err := rows.Scan(&name, &value); err != nil {
+			return nil, err
+		}
+		if name == oldIsolation {
+			name = isolation
+		}
+		settings[name] = value
+	}
+	return settings, rows.Err()
+}
+
+var plainValue = regexp.MustCompile(`^[\w,:+/-]*$`)
+
+func (s *Store) applySettings(ctx context.Context, settings map[string]string, f store.Filling) error {
+	db, err := sql.Open("mysql", s.dsn) // no session with the old settings may stay
+	if err != nil {
+		return err
+	}
+	defer db.Close()
+	own, err := readSettings(ctx, db)
+	if err != nil {
+		return err
+	}
+	var kept, lost []string
+	for _, name := range slices.Sorted(maps.Keys(settings)) {
+		switch value := settings[name]; {
+		case value == own[name]:
+		case s.set(ctx, name, value), name == isolation && s.set(ctx, oldIsolation, value):
+			kept = append(kept, name)
+		default:
+			lost = append(lost, name)
+		}
+	}
+	f.NoteSettings(kept, lost)
+	return ctx.Err()
+}
+
+func (s *Store) set(ctx context.Context, name, value string) (taken bool) {
+	if !plainValue.MatchString(name + value) {
+		return false
+	}
+	if _, err := strconv.ParseUint(value, 10, 64); err != nil {
+		value = "'" + value + "'"
+	}
+	return mysql.Set(ctx, s.Server, name, value) == nil
+}

@@ -1,0 +1,82 @@
+package pgstore
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/url"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/idemstorm/idemstorm/harness/internal/base/install"
+	"github.com/idemstorm/idemstorm/harness/internal/store"
+)
+
+// sourceURL has only the parameters that libpq knows. ORMs add their own.
+func sourceURL(o store.Origin) *url.URL {
+	u, known := *o.URL, url.Values{"connect_timeout": {"10"}}
+	for _, name := range []string{"host", "port", "sslmode", "sslrootcert", "sslcert", "sslkey"} {
+		if value := u.Query().Get(name); value != "" && value != "no-verify" {
+			known.Set(name, value)
+		}
+	}
+	u.Scheme, u.RawQuery = "postgres", known.Encode()
+	return &u
+}
+
+// connectToSource prepares no statements, because a pooler may answer there.
+func connectToSource(ctx context.Context, o store.Origin) (*pgx.Conn, error) {
+	conn, err := pgx.Connect(ctx, sourceURL(o).String()+"&default_query_exec_mode=exec")
+	if refused, is := errors.AsType[*pgconn.PgError](err); is {
+		return nil, fmt.Errorf("%s; %w", refused.Message, store.ErrLogin)
+	}
+	return conn, err
+}
+
+func versionOfServer(ctx context.Context, o store.Origin) install.Version {
+	conn, err := connectToSource(ctx, o)
+	if err != nil {
+		return install.Version{}
+	}
+	defer conn.Close(ctx)
+	rows, _ := conn.Query(ctx, "SELECT extname::text FROM pg_catalog.pg_extension")
+	extensions, _ := pgx.CollectRows(rows, pgx.RowTo[string]) // the copy names one that is missing
+	return withExtensions(conn.PgConn().ParameterStatus("server_version"), extensions)
+}
+
+func exportServer(ctx context.Context, o store.Origin) (*exported, error) {
+	conn, err := connectToSource(ctx, o)
+	if err != nil {
+		return nil, err
+	}
+	settings, failed := readSettings(ctx, conn)
+	all, err := readRoles(ctx, conn)
+	if err := errors.Join(failed, err, conn.Close(ctx)); err != nil {
+		return nil, err
+	}
+	dump, err := dumpServer(ctx, o)
+	if err != nil {
+		return nil, err
+	}
+	e, err := readScript(o, string(dump))
+	if err != nil {
+		return nil, err
+	}
+	e.settings, e.roles, e.reader, e.bare = settings, all, conn.Config().User, false
+	return e, nil
+}
+
+// dumpServer runs pg_dump, which reads in one transaction that cannot write.
+func dumpServer(ctx context.Context, o store.Origin) ([]byte, error) {
+	u := sourceURL(o)
+	password, hasPassword := u.User.Password()
+	if hasPassword {
+		u.User = url.User(u.User.Username()) // other users can read the arguments
+	}
+	cmd := dumpProgram(ctx, o, "pg_dump", "--no-password", "--encoding=UTF8", "--lock-wait-timeout=20s", "--dbname="+u.String())
+	if hasPassword {
+		cmd.Env = append(cmd.Env, "PGPASSWORD="+password)
+	}
+	return store.RunExport(cmd)
+}

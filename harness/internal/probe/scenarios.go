@@ -79,6 +79,13 @@ func (t *Test) runScenario(ctx context.Context, turn Turn, o run.Options) (Outco
 		out.NotChecked = []string{"kills, since " + out.NotRun}
 		return out, nil
 	}
+	if turn.Known.LosesSetup {
+		s.Faults = slices.DeleteFunc(slices.Clone(s.Faults), func(f fault.Spec) bool { return endsServer(f) && f.Optional })
+		o.Scenario = s
+		if slices.ContainsFunc(s.Faults, endsServer) {
+			return leftOut("a kill ends what the setup has made, such as a session"), nil
+		}
+	}
 	o.Dir, o.Progress, o.Again = turn.Dir, turn.Progress, t.again(o.Again)
 	shares := turn.reuses() && !way.Rewinds && run.CanShare(s.Faults) // load needs controls whose work stays
 	if shares && turn.Covered {
@@ -96,6 +103,10 @@ func (t *Test) runScenario(ctx context.Context, turn Turn, o run.Options) (Outco
 
 func kills(s scenarios.Scenario) bool {
 	return slices.ContainsFunc(s.Faults, func(f fault.Spec) bool { return f.Kind == "replica-kill" })
+}
+
+func endsServer(f fault.Spec) bool {
+	return f.Kind == "replica-kill" || f.Kind == "replica-kill-after-effects" || f.Kind == "replica-restart"
 }
 
 // keepsAllInMemory reports whether an execution leaves nothing outside its process: no change, no call and no evidence.

@@ -76,7 +76,7 @@ func runShop() {
 			_ = json.NewEncoder(w).Encode(answer)
 		})
 	}
-	log.Fatal(http.ListenAndServe("127.0.0.1:"+os.Getenv("PORT"), nil))
+	log.Fatal(http.ListenAndServe("127.0.0.1:"+os.Getenv("PORT"), withHabits(os.Getenv("HABITS"), http.DefaultServeMux)))
 }
 
 func command(verb memory.Verb, table, id string, row any) memory.Command {

@@ -67,10 +67,7 @@ func (b *Testbed) SetUp(ctx context.Context, senders []target.Sender, limit *rat
 	s := &b.setup
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	client := &http.Client{
-		Transport:     seal.Transport(&http.Transport{MaxIdleConnsPerHost: setupClients}),
-		CheckRedirect: contract.NoRedirects,
-	}
+	client := newSetupClient()
 	defer client.CloseIdleConnections()
 	users := map[int64]target.Account{}
 	for _, user := range b.Accounts.Users {
@@ -170,6 +167,32 @@ func (b *Testbed) SetUp(ctx context.Context, senders []target.Sender, limit *rat
 		group.Go(func() error { return forKey(sending, sender) })
 	}
 	return group.Wait()
+}
+
+func newSetupClient() *http.Client {
+	return &http.Client{Transport: seal.Transport(&http.Transport{MaxIdleConnsPerHost: setupClients}), CheckRedirect: contract.NoRedirects}
+}
+
+// SetUpAgain repeats all setup requests of a key. A request that is refused now, such as a sign-up, leaves its earlier
+// values. keeps names further values that stay.
+func SetUpAgain(ctx context.Context, b *Testbed, key string, user target.Account, keeps func(name string) bool) error {
+	b.setup.mu.Lock()
+	defer b.setup.mu.Unlock()
+	client := newSetupClient()
+	defer client.CloseIdleConnections()
+	client.Timeout = setupWithin
+	sender, t := target.Sender{Key: key, User: user.ID}, b.Target
+	values := maps.Clone(b.setup.keys[sender])
+	for _, place := range slices.Concat(t.Steps(target.SetupForRun), t.Steps(target.SetupForUser), t.Steps(target.SetupForKey)) {
+		saved, err := b.sendSetup(ctx, client, place, user.Headers, target.Values{Key: key, Saved: values})
+		if errors.Is(err, ErrUnreachable) {
+			return err
+		}
+		maps.DeleteFunc(saved, func(name, _ string) bool { return keeps(name) })
+		maps.Copy(values, saved)
+		b.setup.keys[sender] = values
+	}
+	return nil
 }
 
 // fitClients is how many setup requests to send at a time, after some took so long one after the other. Their queue

@@ -45,7 +45,7 @@ func WriteRoutes(w io.Writer, v model.Routes) error {
 			p.Worst(l)
 		}
 	}
-	if details := wording.Sentence("\n", p.Text.String(), terminal.ReviewText(v.Test), strings.Join(append(v.Unnamed, v.Coverage...), "\n")); details != "" {
+	if details := wording.Sentence("\n", p.Text.String(), v.Guessed, terminal.ReviewText(v.Test), strings.Join(append(v.Unnamed, v.Coverage...), "\n")); details != "" {
 		fmt.Fprintf(&b, "\n%s\n", codeBlock(details))
 	}
 	_, err := io.WriteString(w, b.String())

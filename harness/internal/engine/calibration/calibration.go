@@ -34,6 +34,7 @@ type Calibration struct {
 	Work          *Work           // nil before the controls
 	Check         *Check          // nil before its end, and if the stages cannot share testbeds
 	Assumed       []string        // of invented answers
+	LosesSetup    bool            // after a restart, a request works only with a new setup. So no stage kills the server
 
 	// The searches for orders find these.
 	Explored        *Explored // nil before the first schedule
@@ -96,6 +97,7 @@ func (c Calibration) With(news Calibration) Calibration {
 		Work:          cmp.Or(news.Work, c.Work),
 		Check:         cmp.Or(news.Check, c.Check),
 		Assumed:       union(c.Assumed, news.Assumed),
+		LosesSetup:    c.LosesSetup || news.LosesSetup,
 
 		Explored:        cmp.Or(c.Explored, news.Explored),
 		InProgress:      union(c.InProgress, news.InProgress),

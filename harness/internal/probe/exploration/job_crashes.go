@@ -28,7 +28,14 @@ func (x *crashRun) crashAll(ctx context.Context, o CrashOptions, s explore.Scena
 	}
 	x.spareAllowed = plan.OneByOne && !o.Cross && !x.opts.OneProcess && x.processes() > 2 && !x.stage.OrdersJobs() && !x.ops.Exclusive()
 	x.startSpare = func(killed *target.Replica) error { return killed.Start(ctx) }
-	result, err := x.stage.Crash(ctx, s, plan)
+	ofServer := plan
+	if x.known.Snapshot().LosesSetup {
+		ofServer.Faults = slices.DeleteFunc(slices.Clone(plan.Faults), func(f explore.Fault) bool { return f.Fatal })
+	}
+	if len(x.bed.Companions) == 0 { // it runs the jobs too
+		plan = ofServer
+	}
+	result, err := x.stage.Crash(ctx, s, ofServer)
 	err = errors.Join(err, x.awaitSpare())
 	if explore.CountDurable(result.Steps) > 1 { // otherwise no claim outlives its process
 		x.learn(calibration.Calibration{Recovered: x.recovered})

@@ -27,6 +27,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/fault"
@@ -116,6 +117,13 @@ func CheckTarget(ctx context.Context, p *pool.Pool, shared *testbed.Options, t t
 	if err == nil && !c.failed && c.tryUnreadable(ctx) {
 		state = pool.Spoilt
 	}
+	if err == nil && !c.failed && c.trials != nil {
+		var restarted bool
+		restarted, err = c.tryRestart(ctx)
+		if restarted {
+			state = pool.Spoilt
+		}
+	}
 	difference := c.compareProcesses(ctx)
 	err = starts.afterRefusal(ctx, c, difference, errors.Join(err, lease.End(ctx, state)))
 	if c.trials != nil && c.refused != nil && c.repairs == nil {
@@ -204,6 +212,7 @@ type targetCheck struct {
 	fresh       atomic.Int64           // requests under new keys
 	sent        map[fault.Target]int64 // see beginFresh
 	controls    controls.Set
+	model       *effect.Model // of the controls; nil before them
 	invented    invented
 	answer      service.Answer
 	calibrates  bool // the stages of a test follow, and send duplicates at once themselves

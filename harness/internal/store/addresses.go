@@ -20,6 +20,13 @@ func (s *Set) NoteServer(to *Named, server string) {
 	}
 }
 
+// ServersOf lists the servers in whose place a store has answered.
+func (s *Set) ServersOf(n *Named) []string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.Clone(s.servers[n])
+}
+
 // Assumed names each store that answers in place of several servers.
 func (s *Set) Assumed() (lines []string) {
 	s.mu.Lock()

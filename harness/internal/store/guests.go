@@ -45,5 +45,6 @@ type Reception struct {
 	// Names are those for a process; see Store.Connect.
 	Names func(process int) wire.Names
 	// Wrap changes what a guest that has dialled host:port is told. It gets the connection after TLS has ended.
-	Wrap func(conn net.Conn, addr string) net.Conn
+	// byTests says that the guest is the command which is recorded.
+	Wrap func(conn net.Conn, addr string, byTests bool) net.Conn
 }

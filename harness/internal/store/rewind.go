@@ -49,6 +49,20 @@ type Checkpoint interface {
 	Close(context.Context) error
 }
 
+// Restorer is a Rewinder whose checkpoints can leave the store: each of them is an Advancer. Brokers are none.
+type Restorer interface {
+	Rewinder
+	// Restore gives the store a state that one of its kind has had, with its schema. The service has not started yet.
+	Restore(context.Context, State) error
+}
+
+// Advancer is the Checkpoint of a Restorer.
+type Advancer interface {
+	// Advance moves the checkpoint to what is committed now, and returns that state. The state shares with the last one
+	// what has not changed. The schema may have changed, and transactions may be open. After an error, only Close works.
+	Advance(context.Context) (State, error)
+}
+
 // Spreader is a Checkpoint of a store that numbers its rows.
 type Spreader interface {
 	// SpreadIDs gives each table numbers of its own, so that equal numbers in two rows mean the same thing.

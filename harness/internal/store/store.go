@@ -124,6 +124,8 @@ type Spec struct {
 	Folder   string        // {{data_dir}}, where the service keeps its files; "" if it has none
 	Files    func() []File // lists the databases so far, in place of a search in Folder; may be nil
 	Database string        // name of its first database; "" for the driver's own
+	// Place goes with Files. It returns a folder of the test, and the path in it of the database with a File.Name.
+	Place func(name string) (folder, within string, err error)
 
 	Unread bool // no controller will be set, so its paths may pass bytes unread
 	Whole  bool // the service may use all databases of the server

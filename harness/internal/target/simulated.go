@@ -47,6 +47,10 @@ func (s simulation) Forget() { s.account.Forget() }
 // Checkpoint is called by callkey.Replayer.
 func (s simulation) Checkpoint() (rewind func()) { return s.account.Checkpoint() }
 
+// SaveObjects and LoadObjects carry the account to another testbed.
+func (s simulation) SaveObjects() ([]byte, error)   { return s.account.SaveObjects() }
+func (s simulation) LoadObjects(saved []byte) error { return s.account.LoadObjects(saved) }
+
 // withUnanswered adds what handles the calls that no line of answers fits.
 func (c Call) withUnanswered(mux *http.ServeMux) http.Handler {
 	if c.Simulate != "" {

@@ -26,7 +26,7 @@ type ownData struct {
 // migrate creates the tables, and returns the users that the target file lists. A copy of the SQL database that brings
 // its tables takes the place of the schema.
 func (b *Testbed) migrate(ctx context.Context) (target.Accounts, error) {
-	if len(b.Target.Data) == 0 && b.options.recorded == nil {
+	if len(b.Target.Data) == 0 {
 		return b.createTables(ctx)
 	}
 	d := ownData{b, dataCopies(ctx)}
@@ -56,9 +56,7 @@ func (d ownData) load(ctx context.Context) error {
 		} else if before = append(before, step); s.Driver.SQL || s.Driver.InFiles && d.bed.SQLStore() == nil {
 			schema = nil
 		}
-		if d.bed.options.recorded == nil {
-			warn(ctx, fmt.Sprintf("the test starts from a copy of %s, so its reports may show real data", copied.Describe(s)))
-		}
+		warn(ctx, fmt.Sprintf("the test starts from a copy of %s, so its reports may show real data", copied.Describe(s)))
 	}
 	for _, step := range slices.Concat(before, schema, after) {
 		if err := step(); err != nil {
@@ -83,9 +81,6 @@ const notInSettings = "dev finds no store in the environment, the .env files and
 // sources fails if there is nothing to copy. The databases among the files of the project need no source: the service
 // always works on copies of them.
 func (d ownData) sources(ctx context.Context) ([]userdata.Source, error) {
-	if state := d.bed.options.recorded; state != nil {
-		return state.Sources, nil
-	}
 	sources, leftOut, err := d.copies.Sources(ctx, d.bed.Target)
 	hasSQL := slices.ContainsFunc(sources, func(s userdata.Source) bool { return s.Driver.SQL || s.Driver.InFiles })
 	asks := d.bed.Sealed() && !hasSQL && len(leftOut) == 0 && slices.Contains(d.bed.Target.Data, userdata.Dev)
@@ -147,9 +142,7 @@ func (d ownData) fill(ctx context.Context, to *store.Named, s userdata.Source, c
 	t := d.bed.Target
 	how := store.Filling{Contained: t.WantsSeal(), OwnURL: d.bed.Sealed() && target.IsStoreAddress(to.Name)}
 	how.User, how.OwnLogin = s.User, d.bed.Sealed()
-	if d.bed.options.recorded == nil {
-		how.Tell = func(line string) { warn(ctx, line) }
-	}
+	how.Tell = func(line string) { warn(ctx, line) }
 	err := c.Fill(ctx, to.Store, how)
 	scripter := store.As[joblib.Scripter](to)
 	if err != nil || scripter == nil {

@@ -108,18 +108,6 @@ func (b *Testbed) PostgresDSN() string {
 	return b.database().DSN
 }
 
-// addressOf reaches a store for the test itself. The server that testbeds share needs no proxy for that.
-func (b *Testbed) addressOf(ctx context.Context, n *store.Named) (string, error) {
-	if dsn := b.PostgresDSN(); n == b.SQLStore() && dsn != "" {
-		return dsn, nil
-	}
-	route, err := b.Connect(ctx, n, 0)
-	if err != nil {
-		return "", err
-	}
-	return route.URL(), nil
-}
-
 // secondWay opens further paths to a store.
 type secondWay struct {
 	s store.Store

@@ -202,7 +202,7 @@ func (b *Testbed) takeGuest(ctx context.Context, d *seal.Dial, to *store.Named) 
 		conn = route.Certificate.Decrypt(conn, guest.Host())
 	}
 	if reception.Wrap != nil {
-		conn = reception.Wrap(conn, cmp.Or(d.Via, hostAndPort(d, to.Driver)))
+		conn = reception.Wrap(conn, cmp.Or(d.Via, hostAndPort(d, to.Driver)), d.From == seal.Recorded)
 	}
 	d.NoteStore()
 	route.Link().Take(conn, guest)

@@ -18,6 +18,9 @@ const tokensLast = 5 * time.Minute
 
 // migrateAndSeed creates the tables and the users.
 func (b *Testbed) migrateAndSeed(ctx context.Context) (target.Accounts, error) {
+	if state := b.options.recorded; state != nil {
+		return b.Target.ListedAccounts(), b.restore(ctx, state)
+	}
 	seed := b.Target.Seed.Command
 	if len(seed) == 0 {
 		return b.migrate(ctx)

@@ -16,9 +16,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/seal"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/store/drivers"
-	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/unnamed"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/userdata"
 	"github.com/idemstorm/idemstorm/harness/internal/wire"
 	httpwire "github.com/idemstorm/idemstorm/harness/internal/wire/http"
 )
@@ -142,28 +140,6 @@ func (b *Testbed) handOver(d *seal.Dial, server func(context.Context) (net.Conn,
 	if client, err := d.Accept(); err == nil {
 		(*b.hear.Load())(client, server)
 	}
-}
-
-// State is for the harness itself. It reads all stores that another testbed can be filled from.
-func (b *Testbed) State(ctx context.Context) (*userdata.State, error) {
-	state := &userdata.State{}
-	for _, n := range b.attached.All() {
-		if n.Driver.Data.Export == nil || n.Name == keyStore {
-			continue
-		}
-		address, err := b.addressOf(ctx, n)
-		if err != nil {
-			return nil, err
-		}
-		dialled := ""
-		if target.IsStoreAddress(n.Name) {
-			dialled = n.Name
-		}
-		if err := state.Add(ctx, n.Driver, address, dialled, b.binDirOf(n)); err != nil {
-			return nil, err
-		}
-	}
-	return state, nil
 }
 
 // LacksTables is for the harness itself. It is true if the service has an SQL database without a table.

@@ -295,6 +295,9 @@ func (b *Testbed) openPaths(ctx context.Context, n int, a *target.Addresses) err
 
 // reset brings the service back to its first state, if the target file says how.
 func (b *Testbed) reset(ctx context.Context) error {
+	if state := b.options.recorded; state != nil && !state.NeedsReset {
+		return nil
+	}
 	if r := b.Target.Reset; r.SQL+r.File != "" || len(r.Command) > 0 {
 		b.viewed.ofSetUp = true
 	}

@@ -66,7 +66,8 @@ func (b *Testbed) captureViewedDatabases(ctx context.Context) error {
 			}
 			return own
 		}
-		if _, err := b.attached.Attach(ctx, d, store.Spec{Name: projectFolder, Dir: b.options.Dir, Files: files}); err != nil {
+		spec := store.Spec{Name: projectFolder, Dir: b.options.Dir, Files: files, Place: b.placeInView}
+		if _, err := b.attached.Attach(ctx, d, spec); err != nil {
 			return err
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/userdata"
 )
 
@@ -39,8 +40,11 @@ type fakeStores struct {
 	size    int
 }
 
-func (s *fakeStores) watch(context.Context) (*userdata.State, func(bool) []effect.Change, func(), error) {
-	return &userdata.State{Size: s.size}, func(bool) []effect.Change { return s.changes }, func() {}, nil
+func (s *fakeStores) watch(context.Context) (*userdata.State, func(bool) []effect.Change, error) {
+	const mebibyte = 1 << 20
+	files := store.State{}
+	files.Change("file", slices.Repeat([]store.Entry{{Value: strings.Repeat(" ", min(s.size, mebibyte))}}, s.size/mebibyte))
+	return &userdata.State{Folders: map[string]store.State{".": files}}, func(bool) []effect.Change { return s.changes }, nil
 }
 
 func (s *fakeStores) send(t *testing.T, r *recorder, path, body string, status int, tables ...string) {
@@ -117,7 +121,7 @@ func TestARouteWithoutAChangeKeepsTheRequestThatPromisesMost(t *testing.T) {
 }
 
 func TestARecordingPastItsLimitSaysSo(t *testing.T) {
-	s := &fakeStores{size: mostBytes}
+	s := &fakeStores{size: mostBytes * 3 / 4}
 	r := newRecorder(s, Names{})
 	s.send(t, r, "/first", "", 200, "a")
 	s.send(t, r, "/second", "", 200, "b")

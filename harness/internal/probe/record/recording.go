@@ -15,6 +15,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/flow"
 	"github.com/idemstorm/idemstorm/harness/internal/provider/webhook"
+	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/userdata"
 )
 
@@ -76,7 +77,7 @@ type Recording struct {
 // stores are those of a testbed.
 type stores interface {
 	// watch saves their state. changes then returns what has changed since; wait gives a late write its time.
-	watch(ctx context.Context) (state *userdata.State, changes func(wait bool) []effect.Change, end func(), err error)
+	watch(ctx context.Context) (state *userdata.State, changes func(wait bool) []effect.Change, err error)
 }
 
 // recorder decides which requests are kept. One of them runs at a time.
@@ -89,7 +90,7 @@ type recorder struct {
 	names    Names
 	routes   map[string]*route
 	senders  []http.Header // of each request that has any
-	bytes    int
+	sizes    store.StateSizes
 	gets     int             // that were looked at
 	ofGETs   map[string]bool // their marks together: all of them may renew a session, and one stands for the others
 	sessions sessions
@@ -140,9 +141,11 @@ func (r *recorder) begin(ctx context.Context, req Request) (end func(answer)) {
 		r.locked(func() { of.miss("it was only called while another request was open", of.Why == "" || of.Reads) })
 		return learn
 	}
-	state, changes, release, err := (*userdata.State)(nil), (func(bool) []effect.Change)(nil), func() {}, error(nil)
+	var state *userdata.State
+	var changes func(bool) []effect.Change
+	var err error
 	if wanted() {
-		state, changes, release, err = r.stores.watch(context.WithoutCancel(ctx))
+		state, changes, err = r.stores.watch(context.WithoutCancel(ctx))
 	}
 	var ordinal int
 	r.locked(func() {
@@ -153,7 +156,6 @@ func (r *recorder) begin(ctx context.Context, req Request) (end func(answer)) {
 	return func(a answer) {
 		r.turns.noteAnswered()
 		defer r.turns.end()
-		defer release()
 		learn(a)
 		switch {
 		case err != nil:
@@ -257,10 +259,11 @@ func (r *recorder) keep(of *route, k *Kept) {
 
 // hasRoom counts a request towards the limits.
 func (r *recorder) hasRoom(of *route, k *Kept) bool {
-	switch r.bytes += k.State.Size; {
+	k.State.AddTo(&r.sizes)
+	switch {
 	case len(r.Kept)+len(r.Quiet) == MostRequests:
 		r.Full = fmt.Sprintf("the recording has reached its limit of %d requests; record a part of the tests", MostRequests)
-	case r.bytes > mostBytes:
+	case r.sizes.Bytes > mostBytes:
 		r.Full = fmt.Sprintf("the recording has reached its limit of %d MiB of data; start it with less", mostBytes>>20)
 	}
 	if r.Full != "" {

@@ -6,21 +6,20 @@ import (
 	"io"
 	"os/exec"
 	"slices"
-	"time"
 
-	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/replay"
 	"github.com/idemstorm/idemstorm/harness/internal/store/capture"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/userdata"
 )
 
 // Run runs the command of a testbed's target, and writes its output to a log. That its tests fail is no error.
 func Run(ctx context.Context, bed *testbed.Testbed, names Names, log io.Writer) (Recording, error) {
-	r := newRecorder(bedStores{bed}, names)
+	followed := followStores(ctx, bed)
+	r := newRecorder(followed, names)
 	ended, err := runCommand(ctx, bed, r.begin, log)
 	r.turns.close()
+	followed.close(ctx)
 	out := r.result()
 	out.Ended, out.Refused = ended, bed.Guard().RefusedServers()
 	if err != nil {
@@ -53,27 +52,4 @@ func changesOf(ctx context.Context, recorder *capture.Recorder) []effect.Change 
 		return []effect.Change{{Store: replay.Unread, Table: err.Error()}}
 	}
 	return changed
-}
-
-type bedStores struct{ *testbed.Testbed }
-
-// watch only reads. A capture with triggers would be in the state, and in the way of the suite's migrations.
-func (b bedStores) watch(ctx context.Context) (state *userdata.State, changes func(bool) []effect.Change, end func(), err error) {
-	const tries = 2 // a test beside this one may be emptying the tables
-	var recorder *capture.Recorder
-	for try := 0; try < tries && recorder == nil; try++ {
-		if state, err = b.State(ctx); err == nil {
-			recorder, err = capture.Open(ctx, b.Attached(), true)
-		}
-	}
-	if err != nil {
-		return nil, nil, func() {}, err
-	}
-	changes = func(wait bool) []effect.Change {
-		if wait {
-			time.Sleep(service.Promptly)
-		}
-		return changesOf(ctx, recorder)
-	}
-	return state, changes, func() { _ = recorder.Close(ctx) }, nil
 }

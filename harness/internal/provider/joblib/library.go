@@ -29,6 +29,8 @@ type Library struct {
 	Release string   `yaml:"release"` // script that ends the leases of the running jobs; default: workers are not killed during a job
 	Clear   string   `yaml:"clear"`   // script that removes the unfinished jobs from copied data, and returns a row if there were any; default: they run before the first request
 	Loses   bool     `yaml:"loses"`   // a job can be in no place but the memory of a worker, so a kill or an outage can lose it
+
+	Postpone string `yaml:"postpone"` // script that turns the waiting jobs of a recorded state into later ones, due in a day; default: clear removes them
 }
 
 // Record describes some of the records of a library.

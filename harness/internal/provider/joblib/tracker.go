@@ -56,6 +56,8 @@ type Tracker struct {
 	queues  map[string]queue // at the last count
 	counted time.Time
 	busy    time.Time // when a library that may lose jobs last had one
+
+	inherited map[string]queue // see Inherit
 }
 
 // queue has the numbers of one row of Library.Count.
@@ -182,6 +184,9 @@ func (t *Tracker) count(ctx context.Context, u Use) map[string]queue {
 			*sum += n
 		}
 		queues[name] = q
+	}
+	for name, q := range queues {
+		queues[name] = q.without(t.inherited[name])
 	}
 	return queues
 }

@@ -66,8 +66,11 @@ func (c copies) value(v any) any {
 }
 
 // copyEach keeps nil and an empty list apart, as JSON does.
-func copyEach[T any](list []T, copyOf func(T) T) []T {
-	out := list[:0:0]
+func copyEach[From, To any](list []From, copyOf func(From) To) []To {
+	if list == nil {
+		return nil
+	}
+	out := []To{}
 	for _, element := range list {
 		out = append(out, copyOf(element))
 	}

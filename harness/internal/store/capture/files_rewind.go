@@ -29,6 +29,7 @@ type savedFolder struct {
 	taken    time.Time
 	contents map[string][]byte
 	visible  map[string]bool // what the service saw in the listed folders; only with Folder.Origin
+	state    store.State     // see Advance
 }
 
 // PlainFiles are the files of a folder that are no database of one of the drivers.
@@ -44,16 +45,32 @@ func (p PlainFiles) Checkpoint(context.Context) (store.Checkpoint, error) {
 		return nil, store.ErrCannotRewind
 	}
 	f.Without = nil // these are the service's too, and are read in another way
-	s := &savedFolder{
-		Listing: f.List(), drivers: p.Drivers, taken: time.Now(), contents: map[string][]byte{}, visible: map[string]bool{},
-	}
+	s := &savedFolder{drivers: p.Drivers, state: store.State{}}
+	s.save(f)
+	return s, nil
+}
+
+// save makes the present files those of the checkpoint. It reads those that it does not have yet.
+func (s *savedFolder) save(f Folder) {
+	before := *s
+	s.Listing, s.taken = f.List(), time.Now()
+	s.contents, s.visible = map[string][]byte{}, map[string]bool{}
 	bySize := func(a, b string) int { return cmp.Compare(s.files[a].Size(), s.files[b].Size()) }
 	var size int64
 	for _, name := range slices.SortedFunc(maps.Keys(s.files), bySize) {
-		if file := filepath.Join(f.Path, name); s.isDatabase(file) {
+		file := filepath.Join(f.Path, name)
+		if s.isDatabase(file) {
 			delete(s.files, name)
-		} else if size += s.files[name].Size(); size <= mostSaved {
-			s.contents[name], _ = os.ReadFile(file) // nil matters only if the file is written
+			continue
+		}
+		size += s.files[name].Size()
+		if size > mostSaved {
+			continue
+		}
+		if before.contents[name] != nil && before.isUnchanged(name, before.files[name], s.files[name]) {
+			s.contents[name] = before.contents[name]
+		} else if content, err := os.ReadFile(file); err == nil { // otherwise it matters only if the file is written
+			s.contents[name] = content
 		}
 	}
 	if f.Origin != nil {
@@ -64,10 +81,13 @@ func (p PlainFiles) Checkpoint(context.Context) (store.Checkpoint, error) {
 			}
 		}
 	}
-	return store.RewindFunc(s.rewind), nil
 }
 
-func (s *savedFolder) rewind(context.Context) error {
+// Close implements store.Checkpoint.
+func (*savedFolder) Close(context.Context) error { return nil }
+
+// Rewind implements store.Checkpoint.
+func (s *savedFolder) Rewind(context.Context) ([]store.RowChange, error) {
 	now := s.folder.List()
 	names := slices.Concat(slices.Collect(maps.Keys(s.files)), slices.Collect(maps.Keys(now.files)))
 	for _, removed := range now.removed {
@@ -79,10 +99,10 @@ func (s *savedFolder) rewind(context.Context) error {
 			continue
 		}
 		if err := s.restore(name, now.files[name]); err != nil {
-			return fmt.Errorf("%s: %w", s.folder.name(name), err)
+			return nil, fmt.Errorf("%s: %w", s.folder.name(name), err)
 		}
 	}
-	return nil
+	return nil, nil
 }
 
 func (s *savedFolder) isDatabase(file string) bool {
@@ -134,30 +154,30 @@ func (s *savedFolder) restore(name string, now fs.FileInfo) error {
 	if s.isUnchanged(name, was, now) || s.isDatabase(file) {
 		return nil
 	}
-	root, err := s.openFor(name)
+	root, err := s.folder.openFor(name)
 	if err != nil {
 		return err
 	}
 	defer root.Close()
 	switch {
 	case was == nil && isBeingWritten(file): // the service would go on with a file that has no name
-		return overwrite(root, name, now, 0, bytes.NewReader(nil))
+		return overwrite(root, name, attributesOf(now), 0, bytes.NewReader(nil))
 	case was == nil:
 		if err := root.Remove(name); !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
 		return nil
 	case content != nil:
-		return overwrite(root, name, was, 0, bytes.NewReader(content))
+		return overwrite(root, name, attributesOf(was), 0, bytes.NewReader(content))
 	case s.files[name] == nil:
 		original, err := os.Open(s.folder.Origin(name))
 		if err != nil {
 			return err
 		}
 		defer original.Close()
-		return overwrite(root, name, was, 0, original)
+		return overwrite(root, name, attributesOf(was), 0, original)
 	case now != nil && now.Size() > was.Size() && os.SameFile(was, now): // such as a long log
-		return overwrite(root, name, was, was.Size(), bytes.NewReader(nil))
+		return overwrite(root, name, attributesOf(was), was.Size(), bytes.NewReader(nil))
 	}
 	return fmt.Errorf("a checkpoint keeps only %d MiB of files, and the service has changed a further one", mostSaved>>20)
 }
@@ -171,24 +191,24 @@ func (s *savedFolder) isUnchanged(name string, was, now fs.FileInfo) bool {
 }
 
 // openFor opens the folder to write a file. It refuses links, which may lead to a real file of the user.
-func (s *savedFolder) openFor(name string) (*os.Root, error) {
+func (f Folder) openFor(name string) (*os.Root, error) {
 	for at := name; at != "."; at = path.Dir(at) {
-		if info, err := os.Lstat(filepath.Join(s.folder.Writable, at)); err == nil && !info.IsDir() && !info.Mode().IsRegular() {
-			return nil, fmt.Errorf("the service has replaced %s by a link or a special file", s.folder.name(at))
+		if info, err := os.Lstat(filepath.Join(f.Writable, at)); err == nil && !info.IsDir() && !info.Mode().IsRegular() {
+			return nil, fmt.Errorf("the service has replaced %s by a link or a special file", f.name(at))
 		}
 	}
-	return os.OpenRoot(s.folder.Writable)
+	return os.OpenRoot(f.Writable)
 }
 
 // overwrite cuts a file to a size and adds a content. It stays the same file for a process that has it open.
-func overwrite(root *os.Root, name string, like fs.FileInfo, size int64, content io.Reader) error {
+func overwrite(root *os.Root, name string, like attributes, size int64, content io.Reader) error {
 	if err := root.MkdirAll(path.Dir(name), 0o755); err != nil {
 		return err
 	}
-	f, err := root.OpenFile(name, os.O_WRONLY|os.O_CREATE, like.Mode().Perm())
+	f, err := root.OpenFile(name, os.O_WRONLY|os.O_CREATE, like.mode)
 	if err != nil {
 		return err
 	}
 	written, err := io.Copy(io.NewOffsetWriter(f, size), content)
-	return errors.Join(err, f.Truncate(size+written), f.Close(), root.Chtimes(name, time.Time{}, like.ModTime()))
+	return errors.Join(err, f.Truncate(size+written), f.Close(), root.Chtimes(name, time.Time{}, time.Unix(0, like.modified)))
 }

@@ -38,6 +38,7 @@ func conform(t *testing.T, d store.Driver) {
 	b := open(t, d, c)
 	t.Run("each write is one change", b.eachWriteIsOneChange)
 	t.Run("a rewind makes the same write new, and keeps earlier ones", b.aRewindMakesTheSameWriteNew)
+	t.Run("another store takes the state of a checkpoint", b.anotherStoreTakesAState)
 	if d.InFiles { // it has no wire
 		return
 	}

@@ -51,6 +51,11 @@ type bed struct {
 const server, companion, commands = 1, -1, 0
 
 func open(t testing.TB, d store.Driver, c client) *bed {
+	return openWith(t, d, c, func(store.Store) {})
+}
+
+// openWith calls fill for the new store.
+func openWith(t testing.TB, d store.Driver, c client, fill func(store.Store)) *bed {
 	b := &bed{client: c, routes: map[int]*store.Route{}}
 	spec := store.Spec{Name: d.Name, Dir: t.TempDir(), Folder: t.TempDir()}
 	if d.Service {
@@ -60,6 +65,7 @@ func open(t testing.TB, d store.Driver, c client) *bed {
 	named, err := b.set.Attach(ctx, d, spec)
 	check(t, err)
 	t.Cleanup(func() { check(t, b.set.Close(context.Background())) })
+	fill(named.Store)
 	for _, process := range []int{server, companion, commands} {
 		b.routes[process], err = b.set.Connect(ctx, named, process)
 		check(t, err)

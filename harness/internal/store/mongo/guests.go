@@ -15,6 +15,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
+	"github.com/idemstorm/idemstorm/harness/internal/store/dialled"
 	"github.com/idemstorm/idemstorm/harness/internal/target/project"
 )
 
@@ -23,8 +24,13 @@ func (s *Store) Expect(ctx context.Context, g store.Guests) (r store.Reception, 
 	if !s.spec.Foreign { // a server that ran before has its own users
 		err = createUsers(ctx, s.URL(), g.Logins)
 	}
-	r.Wrap = func(conn net.Conn, addr string) net.Conn {
-		return &guestConn{Conn: conn, Addr: addr, ReplicaSet: replicaSet(g.Logins)}
+	s.names.expect(dialled.MainDatabase(g.Logins, g.Variable))
+	r.Wrap = func(conn net.Conn, addr string, byTests bool) net.Conn {
+		guest := &guestConn{Conn: conn, Addr: addr, ReplicaSet: replicaSet(g.Logins)}
+		if s.spec.Foreign || !g.OneDatabase && !s.names.differ() {
+			return guest
+		}
+		return &ledConn{guestConn: guest, lead: func(database string) string { return s.names.lead(database, byTests) }}
 	}
 	return r, err
 }

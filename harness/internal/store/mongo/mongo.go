@@ -52,8 +52,9 @@ func packages(v install.Version) (conda, brew string) {
 // Store is one server, with all its databases.
 type Store struct {
 	*otherstore.Store
-	spec store.Spec
-	url  string
+	spec  store.Spec
+	url   string
+	names databaseNames
 
 	// Both are nil if the server was started elsewhere.
 	folder *tempdir.Folder

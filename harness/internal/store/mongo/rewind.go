@@ -23,6 +23,8 @@ import (
 type checkpoint struct {
 	server *mongoServer         // says which these are
 	saved  map[string]documents // by namespace
+	names  *databaseNames
+	state  store.State // nil before Advance
 }
 
 // documents are by idKey.
@@ -37,7 +39,8 @@ func (s *Store) Checkpoint(ctx context.Context) (store.Checkpoint, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &checkpoint{&mongoServer{client: client, collections: map[string]*collection{}}, map[string]documents{}}
+	server := &mongoServer{client: client, collections: map[string]*collection{}}
+	c := &checkpoint{server: server, saved: map[string]documents{}, names: &s.names}
 	if err := c.eachWritten(ctx, func(namespace string, now documents) error { c.saved[namespace] = now; return nil }); err != nil {
 		return nil, errors.Join(err, c.Close(ctx))
 	}
@@ -49,10 +52,15 @@ func (c *checkpoint) Close(ctx context.Context) error { return c.server.Close(ct
 
 // eachWritten reads the documents that may differ from the copy; at first, all. One that is gone is nil.
 func (c *checkpoint) eachWritten(ctx context.Context, visit func(namespace string, now documents) error) error {
-	s := c.server
 	if err := store.AwaitRest(ctx, store.OpenTransaction, func() (bool, error) { return c.isAtRest(ctx) }); err != nil {
 		return err
 	}
+	return c.eachCommitted(ctx, visit)
+}
+
+// eachCommitted is eachWritten without the wait for open transactions.
+func (c *checkpoint) eachCommitted(ctx context.Context, visit func(namespace string, now documents) error) error {
+	s := c.server
 	writes, next, err := s.writes(ctx)
 	if err != nil {
 		return err

@@ -24,6 +24,7 @@ type mysqlServer struct {
 	database string
 	mariaDB  bool
 	begun    bool
+	listings int // of the tables so far; each statement that may define something brings one
 
 	log       *logReader             // nil if all tables are compared
 	tables    map[string]*mysqlTable // by name
@@ -114,6 +115,7 @@ func (s *mysqlServer) followTables(ctx context.Context) error {
 		}
 	}
 	s.tables = tables
+	s.listings++
 	return nil
 }
 

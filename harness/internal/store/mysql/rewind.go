@@ -20,10 +20,24 @@ type checkpoint struct {
 	written *mysqlServer
 	db      *sql.DB // its sessions check no foreign keys
 	tables  map[string]*savedTable
+
+	state    store.State // see Advance
+	listings int         // those of the capture when the schema was saved
 }
 
 // Checkpoint implements store.Rewinder.
 func (s *Store) Checkpoint(ctx context.Context) (store.Checkpoint, error) {
+	c, err := s.emptyCheckpoint()
+	if err != nil {
+		return nil, err
+	}
+	if err := c.save(ctx); err != nil {
+		return nil, errors.Join(err, c.Close(ctx))
+	}
+	return c, nil
+}
+
+func (s *Store) emptyCheckpoint() (*checkpoint, error) {
 	config, err := mysql.ParseDSN(s.dsn)
 	if err != nil {
 		return nil, err
@@ -41,11 +55,9 @@ func (s *Store) Checkpoint(ctx context.Context) (store.Checkpoint, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &checkpoint{written: written.(*mysqlServer), db: sql.OpenDB(connector), tables: map[string]*savedTable{}}
-	if err := c.save(ctx); err != nil {
-		return nil, errors.Join(err, c.Close(ctx))
-	}
-	return c, nil
+	return &checkpoint{
+		written: written.(*mysqlServer), db: sql.OpenDB(connector), tables: map[string]*savedTable{}, state: store.State{},
+	}, nil
 }
 
 const rewindMode = "'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES'"
@@ -69,6 +81,11 @@ func (c *checkpoint) follow(ctx context.Context) error {
 	if err := store.AwaitRest(ctx, store.OpenTransaction, func() (bool, error) { return c.isAtRest(ctx) }); err != nil {
 		return err
 	}
+	return c.followCommitted(ctx, true)
+}
+
+// followCommitted is follow without the wait. goesBack says that the copy of a dropped table would be needed.
+func (c *checkpoint) followCommitted(ctx context.Context, goesBack bool) error {
 	changes, err := c.written.Read(ctx)
 	for _, change := range changes {
 		if t := c.tables[change.Table]; t != nil {
@@ -80,12 +97,13 @@ func (c *checkpoint) follow(ctx context.Context) error {
 		return err
 	}
 	for name, t := range c.tables {
-		if now := c.written.tables[name]; now != nil && slices.Equal(now.columns, t.columns) {
+		if now := c.written.tables[name]; now != nil && slices.Equal(now.columns, t.columns) && slices.Equal(now.Key, t.Key) {
 			continue
-		} else if len(t.saved) > 0 {
+		} else if goesBack && len(t.saved) > 0 {
 			return fmt.Errorf("the service has dropped or altered the table %s", name)
 		}
 		delete(c.tables, name)
+		delete(c.state, rowsOf+name)
 	}
 	for name, now := range c.written.tables {
 		switch t := c.tables[name]; {

@@ -186,12 +186,14 @@ func (s *session) rebuild(t *savedTable) {
 	t.anyRow = t.anyRow || s.err != nil
 }
 
+const freshStatisticsSQL = "SET autocommit = 1 /*!80003 , information_schema_stats_expiry = 0 */"
+
 // nextID is 0 for a table without AUTO_INCREMENT.
 func (s *session) nextID(t *savedTable) (next uint64) {
 	if t.counter == "" {
 		return 0
 	}
-	s.execute("SET autocommit = 1 /*!80003 , information_schema_stats_expiry = 0 */")
+	s.execute(freshStatisticsSQL)
 	const sql = "SELECT auto_increment FROM information_schema.tables WHERE table_schema = ? AND table_name = ?"
 	for _, v := range s.query(sql, t.schema, t.bare) {
 		next, _ = strconv.ParseUint(v[0], 10, 64) // NULL before the first row

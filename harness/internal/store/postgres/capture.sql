@@ -88,6 +88,9 @@ SET search_path = pg_catalog AS $$
 DECLARE
     changed oid;
 BEGIN
+    IF to_regclass('OWN_log') IS NULL THEN -- a test suite has dropped all tables
+        RETURN;
+    END IF;
     FOR changed IN SELECT u.oid FROM (UNWATCHED) AS u
         WHERE u.oid IN (SELECT objid FROM pg_event_trigger_ddl_commands() WHERE object_type = 'table')
     LOOP

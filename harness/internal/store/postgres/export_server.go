@@ -45,7 +45,10 @@ func versionOfServer(ctx context.Context, o store.Origin) install.Version {
 	return withExtensions(conn.PgConn().ParameterStatus("server_version"), extensions)
 }
 
-func exportServer(ctx context.Context, o store.Origin) (*exported, error) {
+func exportServer(ctx context.Context, o store.Origin) (*exported, error) { return exportPart(ctx, o) }
+
+// exportPart takes options of pg_dump.
+func exportPart(ctx context.Context, o store.Origin, options ...string) (*exported, error) {
 	conn, err := connectToSource(ctx, o)
 	if err != nil {
 		return nil, err
@@ -55,7 +58,7 @@ func exportServer(ctx context.Context, o store.Origin) (*exported, error) {
 	if err := errors.Join(failed, err, conn.Close(ctx)); err != nil {
 		return nil, err
 	}
-	dump, err := dumpServer(ctx, o)
+	dump, err := dumpServer(ctx, o, options)
 	if err != nil {
 		return nil, err
 	}
@@ -68,13 +71,14 @@ func exportServer(ctx context.Context, o store.Origin) (*exported, error) {
 }
 
 // dumpServer runs pg_dump, which reads in one transaction that cannot write.
-func dumpServer(ctx context.Context, o store.Origin) ([]byte, error) {
+func dumpServer(ctx context.Context, o store.Origin, options []string) ([]byte, error) {
 	u := sourceURL(o)
 	password, hasPassword := u.User.Password()
 	if hasPassword {
 		u.User = url.User(u.User.Username()) // other users can read the arguments
 	}
 	cmd := dumpProgram(ctx, o, "pg_dump", "--no-password", "--encoding=UTF8", "--lock-wait-timeout=20s", "--dbname="+u.String())
+	cmd.Args = append(cmd.Args, options...)
 	if hasPassword {
 		cmd.Env = append(cmd.Env, "PGPASSWORD="+password)
 	}

@@ -6,7 +6,11 @@ CREATE SCHEMA IF NOT EXISTS idemstorm_snapshot;
 -- It is logged, so that it survives a crash exactly as the rows do. A publication of all tables needs the identity.
 CREATE TABLE IF NOT EXISTS idemstorm_snapshot.log (relation oid NOT NULL, old text, new text, old_at tid, new_at tid)
 WITH (autovacuum_enabled = off);
-ALTER TABLE idemstorm_snapshot.log REPLICA IDENTITY FULL;
+DO $$ BEGIN -- only once, since it waits for each transaction that has written
+    IF (SELECT relreplident FROM pg_class WHERE oid = 'idemstorm_snapshot.log'::regclass) <> 'f' THEN
+        ALTER TABLE idemstorm_snapshot.log REPLICA IDENTITY FULL;
+    END IF;
+END $$;
 
 -- to_json calls the cast of a type to json, which may fail: PostGIS has no GeoJSON for a curve. Such a value is given
 -- as its text.

@@ -33,6 +33,7 @@ type savedDatabase struct {
 	tables      map[uint32]*savedTable // nil until the log exists
 	rewinds     int
 	reconnected bool // a crash may have emptied the unlogged tables
+	followed    followedDatabase
 }
 
 // savedTable is a table or partition with triggers.

@@ -28,7 +28,7 @@ func (s *Store) Execute(ctx context.Context, sql string) error {
 }
 
 const tablesSQL = `SELECT count(*) FROM information_schema.tables
-WHERE table_schema NOT IN ('information_schema', 'pg_catalog')`
+WHERE table_schema NOT IN ('information_schema', 'pg_catalog', 'idemstorm_capture', 'idemstorm_snapshot')`
 
 // LacksTables implements store.Executor. Another database of the service counts as one with tables.
 func (s *Store) LacksTables(ctx context.Context) bool {

@@ -20,12 +20,15 @@ type checkpoint struct {
 
 	expiring []*savedKey // the shortest life first
 	unread   []string    // streams with work for a group; reading and acknowledging count as no writes
+
+	state store.State // nil before Advance
 }
 
 type savedKey struct {
 	name, dump string
 	lives      time.Duration // 0 for ever
 	restored   time.Duration // when, since the checkpoint
+	replaced   bool          // by Advance
 }
 
 // groupsScript lists the consumer groups of a key, which may be no stream.
@@ -73,8 +76,16 @@ func (s *Store) Checkpoint(ctx context.Context) (store.Checkpoint, error) {
 	if err := c.eachWritten(ctx, func(db int, keys []string) error { return c.save(ctx, db, keys) }); err != nil {
 		return nil, errors.Join(err, c.Close(ctx))
 	}
-	slices.SortFunc(c.expiring, func(a, b *savedKey) int { return cmp.Compare(a.lives, b.lives) })
+	c.tidy()
 	return c, nil
+}
+
+// tidy puts the lists in order to which save has added.
+func (c *checkpoint) tidy() {
+	c.expiring = slices.DeleteFunc(c.expiring, func(k *savedKey) bool { return k.replaced })
+	slices.SortFunc(c.expiring, func(a, b *savedKey) int { return cmp.Compare(a.lives, b.lives) })
+	slices.Sort(c.unread)
+	c.unread = slices.Compact(c.unread)
 }
 
 func (c *checkpoint) save(ctx context.Context, db int, keys []string) error {
@@ -87,7 +98,7 @@ func (c *checkpoint) save(ctx context.Context, db int, keys []string) error {
 	}
 	for i, name := range keys {
 		dump, _ := reply[3*i].(string)
-		k := &savedKey{name: name, dump: dump}
+		k := &savedKey{name: name, dump: dump, restored: time.Since(c.taken)}
 		if lives, _ := reply[3*i+1].(int64); lives >= 0 {
 			k.lives, c.expiring = time.Duration(max(lives, 1))*time.Millisecond, append(c.expiring, k)
 		}

@@ -22,6 +22,7 @@ type checkpoint struct {
 	of     *folder
 	dir    string
 	copies map[string]*savedCopy // by the name of the database
+	state  store.State           // see Advance
 }
 
 type savedCopy struct {
@@ -36,7 +37,7 @@ func (f *folder) Checkpoint(ctx context.Context) (store.Checkpoint, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &checkpoint{of: f, dir: dir, copies: map[string]*savedCopy{}}
+	c := &checkpoint{of: f, dir: dir, copies: map[string]*savedCopy{}, state: store.State{}}
 	if err := c.copyNew(ctx, false); err != nil {
 		return nil, errors.Join(err, c.Close(ctx))
 	}

@@ -45,6 +45,8 @@ type folder struct {
 	list    func() []store.File // see store.Spec.Files
 	private *tempdir.Folder     // takes the copies
 
+	place func(name string) (folder, within string, err error) // see store.Spec.Place
+
 	mu        sync.Mutex
 	databases map[string]*database // by their path in the folder
 	others    map[string]bool      // files that are no databases
@@ -67,7 +69,10 @@ func start(_ context.Context, spec store.Spec) (store.Store, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &folder{path: spec.Folder, list: spec.Files, private: private, databases: map[string]*database{}, others: map[string]bool{}}, nil
+	return &folder{
+		path: spec.Folder, list: spec.Files, place: spec.Place, private: private,
+		databases: map[string]*database{}, others: map[string]bool{},
+	}, nil
 }
 
 // Connect implements store.Store.

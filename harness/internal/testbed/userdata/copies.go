@@ -68,9 +68,6 @@ func (s Source) key() string { return fmt.Sprint(s.Driver.Name, s.File, s.origin
 
 // Of returns the copy of a source, for a server of the test.
 func (c *Copies) Of(ctx context.Context, s Source, to Server) (Copy, error) {
-	if s.copied != nil {
-		return *s.copied, nil
-	}
 	end, err := c.takeTurn(ctx)
 	if err != nil {
 		return Copy{}, err

@@ -33,7 +33,6 @@ type Source struct {
 	File     string // the path of a dump, or of the database of an embedded store
 
 	origin store.Origin
-	copied *Copy // of a State
 }
 
 // Sources lists those of a target. A URL or a dump replaces what Dev finds of its kind. leftOut says why Dev has not

@@ -1,29 +1,28 @@
 package userdata
 
-import (
-	"context"
-	"fmt"
-	"net/url"
+import "github.com/idemstorm/idemstorm/harness/internal/store"
 
-	"github.com/idemstorm/idemstorm/harness/internal/store"
-)
-
-// State is what the stores of a testbed held at one moment. Other testbeds can begin with it.
+// State is what the checkpoints of a testbed held at one moment. Other testbeds can begin with it. It is plain data.
 type State struct {
-	Sources []Source
-	Size    int // bytes
+	Stores  []StoreState           // in the order of their start
+	Folders map[string]store.State // by the names that people see
+	// These say that the field schema, or reset, may have prepared a store which has no state here.
+	NeedsSchema, NeedsReset bool
 }
 
-// Add reads a store of the test at a URL. dialled is the address at which the service expects it, or "".
-func (s *State) Add(ctx context.Context, d store.Driver, address, dialled, binDir string) error {
-	u, err := url.Parse(address)
-	if err != nil {
-		return fmt.Errorf("save the state of %s: it has no URL", d.Title)
+// StoreState is the state of one store.
+type StoreState struct {
+	Kind, Name string   // of its driver, and in its testbed
+	Servers    []string // for which it has answered
+	State      store.State
+}
+
+// AddTo counts the memory of the state.
+func (s *State) AddTo(sizes *store.StateSizes) {
+	for _, one := range s.Stores {
+		sizes.Add(one.State)
 	}
-	data, err := d.Data.Export(ctx, store.Origin{URL: u, BinDir: binDir})
-	if err != nil {
-		return fmt.Errorf("save the state of %s: %w", d.Title, err)
+	for _, folder := range s.Folders {
+		sizes.Add(folder)
 	}
-	s.Sources, s.Size = append(s.Sources, Source{Name: d.Title, Driver: d, Dialled: dialled, copied: &Copy{Data: data}}), s.Size+data.Size
-	return nil
 }

@@ -91,3 +91,18 @@ clear: |
     redis.call('DEL', q .. set, q .. 'lease')
   end
   return had
+postpone: |
+  local q, due = 'asynq:{' .. ARGV[1] .. '}:', redis.call('TIME')[1] + 86400
+  local function postpone(ids)
+    for _, id in ipairs(ids) do
+      redis.call('ZADD', q .. 'scheduled', due, id)
+      redis.call('HSET', q .. 't:' .. id, 'state', 'scheduled')
+    end
+  end
+  postpone(redis.call('ZRANGEBYSCORE', q .. 'scheduled', '-inf', due))
+  local sets = {pending = 'LRANGE', retry = 'ZRANGE'}
+  for _, group in ipairs(redis.call('SMEMBERS', q .. 'groups')) do sets['g:' .. group] = 'ZRANGE' end
+  for set, range in pairs(sets) do
+    postpone(redis.call(range, q .. set, 0, -1))
+    redis.call('DEL', q .. set)
+  end

@@ -72,9 +72,22 @@ clear: |
       if set == 'active' or set == 'failed' or not id:find('^repeat:') then
         if isList then redis.call('LREM', q .. set, 1, id) else redis.call('ZREM', q .. set, id) end
         redis.call('ZREM', q .. 'priority', id)
-        redis.call('DEL', q .. id, q .. id .. ':lock')
+        redis.call('DEL', q .. id, q .. id .. ':lock', q .. 'de:' .. (redis.call('HGET', q .. id, 'deid') or ''))
         had = {1}
       end
     end
   end
   return had
+# A job that has had attempts would count as a retry, which does not wait.
+postpone: |
+  local q, due = ARGV[1] .. ':', (redis.call('TIME')[1] + 86400) * 1000 * 4096
+  for set, range in pairs({wait = 'LRANGE', delayed = 'ZRANGE'}) do
+    for _, id in ipairs(redis.call(range, q .. set, 0, -1)) do
+      if not id:find('^repeat:') then
+        redis.call('LREM', q .. 'wait', 1, id)
+        redis.call('ZREM', q .. 'priority', id)
+        redis.call('ZADD', q .. 'delayed', math.max(due, tonumber(redis.call('ZSCORE', q .. 'delayed', id) or 0)), id)
+        redis.call('HDEL', q .. id, 'attemptsMade')
+      end
+    end
+  end

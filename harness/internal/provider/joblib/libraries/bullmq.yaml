@@ -82,14 +82,29 @@ release: |
 # A repeated job stays: it schedules the next one. Old events would count as jobs that the test has made fail.
 clear: |
   local q, had = ARGV[1] .. ':', {}
-  for set, isList in pairs({wait = true, paused = true, active = true, delayed = false, prioritized = false, failed = false}) do
+  local sets = {wait = true, paused = true, active = true, delayed = false, prioritized = false, failed = false, ['waiting-children'] = false}
+  for set, isList in pairs(sets) do
     for _, id in ipairs(redis.call(isList and 'LRANGE' or 'ZRANGE', q .. set, 0, -1)) do
       if set == 'active' or set == 'failed' or redis.call('HEXISTS', q .. id, 'rjk') == 0 then
         if isList then redis.call('LREM', q .. set, 1, id) else redis.call('ZREM', q .. set, id) end
         redis.call('DEL', q .. id, q .. id .. ':lock', q .. 'de:' .. (redis.call('HGET', q .. id, 'deid') or ''))
+        for _, part in ipairs({'dependencies', 'processed', 'failed', 'unsuccessful'}) do redis.call('DEL', q .. id .. ':' .. part) end
         if not id:find('^0:') then had = {1} end
       end
     end
   end
   if redis.call('EXISTS', q .. 'events') == 1 then redis.call('XTRIM', q .. 'events', 'MAXLEN', 0) end
   return had
+# A job that has had attempts would count as a retry, which does not wait.
+postpone: |
+  local q, due = ARGV[1] .. ':', (redis.call('TIME')[1] + 86400) * 1000 * 4096
+  for set, isList in pairs({wait = true, prioritized = false, delayed = false}) do
+    for _, id in ipairs(redis.call(isList and 'LRANGE' or 'ZRANGE', q .. set, 0, -1)) do
+      if not id:find('^0:') and redis.call('HEXISTS', q .. id, 'rjk') == 0 then
+        local at = math.max(due, tonumber(redis.call('ZSCORE', q .. 'delayed', id) or 0))
+        if isList then redis.call('LREM', q .. set, 1, id) else redis.call('ZREM', q .. set, id) end
+        redis.call('ZADD', q .. 'delayed', at, id)
+        redis.call('HDEL', q .. id, 'atm', 'attemptsMade')
+      end
+    end
+  end

@@ -42,3 +42,15 @@ release: |
   WHERE id IN (SELECT id FROM {{found}}.job WHERE state = 'active' FOR UPDATE SKIP LOCKED)
 clear: |
   DELETE FROM {{found}}.job WHERE state <> 'completed' RETURNING 1
+# A retry would not wait, so it becomes a new job. The policy of its queue may allow only one of those.
+postpone: |
+  DO $$ DECLARE retry uuid; BEGIN
+    FOR retry IN SELECT id FROM {{found}}.job WHERE state = 'retry' LOOP
+      BEGIN
+        UPDATE {{found}}.job SET state = 'created' WHERE id = retry;
+      EXCEPTION WHEN unique_violation THEN
+        UPDATE {{found}}.job SET state = 'cancelled' WHERE id = retry;
+      END;
+    END LOOP;
+    UPDATE {{found}}.job SET start_after = greatest(start_after, now() + interval '1 day') WHERE state = 'created';
+  END $$

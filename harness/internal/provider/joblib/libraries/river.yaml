@@ -47,3 +47,7 @@ release: |
 clear: |
   DELETE FROM {{found}}.river_leader;
   DELETE FROM {{found}}.river_job WHERE state <> 'completed' RETURNING 1
+postpone: |
+  DELETE FROM {{found}}.river_leader;
+  UPDATE {{found}}.river_job SET state = 'scheduled', scheduled_at = greatest(scheduled_at, now() + interval '1 day')
+  WHERE state IN ('available', 'retryable', 'scheduled')

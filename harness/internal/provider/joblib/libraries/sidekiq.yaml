@@ -59,3 +59,13 @@ hurry: |
 clear: |
   if redis.call('SISMEMBER', 'queues', ARGV[1]) == 0 then return {} end
   return redis.call('DEL', 'queue:' .. ARGV[1], 'retry', 'schedule', 'dead') > 0 and {1} or {}
+postpone: |
+  if redis.call('TYPE', 'queues').ok ~= 'set' then return end
+  local due = redis.call('TIME')[1] + 86400
+  local function postpone(jobs)
+    for _, job in ipairs(jobs) do redis.call('ZADD', 'schedule', due, job) end
+  end
+  postpone(redis.call('ZRANGEBYSCORE', 'schedule', '-inf', due))
+  postpone(redis.call('ZRANGE', 'retry', 0, -1))
+  postpone(redis.call('LRANGE', 'queue:' .. ARGV[1], 0, -1))
+  redis.call('DEL', 'retry', 'queue:' .. ARGV[1])

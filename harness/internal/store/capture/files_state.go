@@ -1,0 +1,118 @@
+package capture
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/idemstorm/idemstorm/harness/internal/store"
+)
+
+// The parts of the state of a folder.
+const (
+	listed    = "listing"  // an entry for each path: one of the two words below, or the attributes of a file
+	contentOf = "content " // and the path
+
+	aFolder = "folder"
+	gone    = "removed"
+)
+
+// attributes are those that a restored file gets back.
+type attributes struct {
+	mode           fs.FileMode
+	size, modified int64
+}
+
+func attributesOf(info fs.FileInfo) attributes {
+	return attributes{info.Mode().Perm(), info.Size(), info.ModTime().UnixNano()}
+}
+
+func (a attributes) String() string { return fmt.Sprintf("%d %d %d", a.mode, a.size, a.modified) }
+
+// Advance implements store.Advancer. It lists all files, and reads those that were written.
+func (s *savedFolder) Advance(context.Context) (store.State, error) {
+	before := s.contents
+	s.save(s.folder)
+	was, now := map[string]string{}, map[string]string{}
+	for _, e := range s.state.Entries(listed) {
+		was[e.Key] = e.Value
+	}
+	for _, name := range slices.AppendSeq(slices.Clone(s.removed), maps.Keys(was)) {
+		now[name] = "" // it has become a database, or too large
+		if _, err := os.Lstat(filepath.Join(s.folder.Writable, name)); err != nil {
+			now[name] = gone
+		}
+	}
+	for name := range s.folders {
+		now[name] = aFolder
+	}
+	for name, content := range s.contents {
+		now[name] = attributesOf(s.files[name]).String()
+		if now[name] != was[name] || !bytes.Equal(content, before[name]) {
+			s.state.SetText(contentOf+name, string(content))
+		}
+	}
+	var changes []store.Entry
+	for name, value := range now {
+		if value != was[name] {
+			changes = append(changes, store.Entry{Key: name, Value: value})
+		}
+		if s.contents[name] == nil {
+			delete(s.state, contentOf+name)
+		}
+	}
+	s.state.Change(listed, changes)
+	return maps.Clone(s.state), nil
+}
+
+// Restore implements store.Restorer.
+func (p PlainFiles) Restore(_ context.Context, state store.State) error {
+	if p.In.Writable == "" {
+		return store.ErrCannotRewind
+	}
+	entries := state.Entries(listed)
+	slices.SortFunc(entries, func(a, b store.Entry) int { return cmp.Compare(a.Key, b.Key) }) // a folder before its files
+	for _, e := range entries {
+		if err := p.restore(state, e.Key, e.Value); err != nil {
+			return fmt.Errorf("%s: %w", p.In.name(e.Key), err)
+		}
+	}
+	return nil
+}
+
+func (p PlainFiles) restore(state store.State, name, listedAs string) error {
+	present := gone
+	info, err := os.Lstat(filepath.Join(p.In.Writable, name))
+	if err == nil && info.IsDir() {
+		present = aFolder
+	} else if err == nil {
+		present = attributesOf(info).String()
+	}
+	if present == listedAs { // such as the result of the build
+		return nil
+	}
+	root, err := p.In.openFor(path.Dir(name))
+	if err != nil {
+		return err
+	}
+	defer root.Close()
+	if err := root.RemoveAll(name); err != nil || listedAs == gone {
+		return err
+	}
+	if listedAs == aFolder {
+		return root.MkdirAll(name, 0o755)
+	}
+	var like attributes
+	if _, err := fmt.Sscan(listedAs, &like.mode, &like.size, &like.modified); err != nil {
+		return err
+	}
+	return overwrite(root, name, like, 0, strings.NewReader(state.Text(contentOf+name)))
+}

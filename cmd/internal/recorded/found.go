@@ -112,7 +112,7 @@ func (f File) IsSavedAs(earlier []byte) bool {
 			delete(schema, "command")
 		}
 		for field, absent := range map[string]bool{
-			"version": true, "stores": true, "calls": true, "companions": true,
+			"version": true, "stores": true, "calls": true, "companions": true, "mail": true,
 			"contract": true, "once": true, "not_compared": true, "effects_within": true, "jobs": true, "job_libraries": true,
 			"data": true, "rewind": true, "answers": true, "webhook": true, "env_file": true, "reset": f.service.Reset == nil,
 			"redis": f.service.Redis == "", "schema": len(schema) == 0,

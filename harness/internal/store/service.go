@@ -11,9 +11,10 @@ import (
 
 // Service describes another service, which the service under test calls.
 type Service struct {
-	Call   target.Call      // says what answers, and which calls count
-	Mail   mailbox.Mail     // of a mail server
-	Ledger *httpwire.Ledger // of all services of a testbed; nil if this one keeps its own evidence
+	Call        target.Call      // says what answers, and which calls count
+	Mail        mailbox.Mail     // of a mail server
+	MailClients *mailbox.Clients // takes what they show; may be nil
+	Ledger      *httpwire.Ledger // of all services of a testbed; nil if this one keeps its own evidence
 
 	Guess      bool // a header or field counts as its key if the name is like that of one
 	Undeclared bool // the target file does not name it, so no list says which of its calls count

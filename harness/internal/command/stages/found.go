@@ -14,6 +14,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/preflight"
+	"github.com/idemstorm/idemstorm/harness/internal/provider/mailbox"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
 )
@@ -37,6 +38,9 @@ func lacksOf(t target.Target) (lacks []lack) {
 	}
 	if title, entry := t.FoundProvider(); title != "" {
 		lacks = append(lacks, lack{does: "calls " + title, fix: verdict.Fix{Field: "calls", Value: entry}})
+	}
+	if habit.Own[mailbox.Clients](t).NeedsNoLogin(t.Mail) {
+		lacks = append(lacks, lack{does: "hangs up when the mail server offers a log-in", fix: verdict.Fix{Field: "mail", Value: "{login: false}"}})
 	}
 	return lacks
 }

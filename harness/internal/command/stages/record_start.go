@@ -35,7 +35,7 @@ func (t *Test) recordWithTables(ctx context.Context, names record.Names) (record
 		if err := t.addLacks(); err != nil {
 			return heard, err
 		}
-		if len(heard.Kept) == 0 { // a lack may be the reason
+		if len(heard.Kept) == 0 || heard.Failed { // a lack may be the reason
 			heard, reached, failed = t.recordOn(ctx, t.o.Target, names, log)
 		}
 	}

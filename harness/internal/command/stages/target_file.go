@@ -124,8 +124,11 @@ func takeMayBeLost(file map[string]any) (services []string) {
 	if len(services) > 0 && len(calls) == 0 {
 		delete(file, "calls")
 	}
-	if mail, _ := file["mail"].(map[string]any); len(mail) == 1 && mail["may_be"] == target.MayBeLost {
-		delete(file, "mail")
+	if mail, _ := file["mail"].(map[string]any); mail["may_be"] == target.MayBeLost && (len(mail) == 1 || len(mail) == 2 && mail["login"] != nil) {
+		delete(mail, "may_be")
+		if len(mail) == 0 {
+			delete(file, "mail")
+		}
 		services = append(services, mailbox.Nameless)
 	}
 	return services

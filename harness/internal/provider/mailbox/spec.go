@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync/atomic"
 )
 
 // Method is the method of the call that stands for a mail.
@@ -27,9 +28,22 @@ type Mail struct {
 	MayBe   string   `yaml:"may_be"`   // lost: but never repeated; repeated: but never lost
 	Once    []string `yaml:"once"`     // a part of the subject of each mail that an operation sends; default: it sends one mail
 
-	StartTLS bool `yaml:"starttls"` // offer STARTTLS, with a certificate of the test; without it, only clients that insist get TLS
+	StartTLS bool  `yaml:"starttls"` // offer STARTTLS, with a certificate of the test; without it, only clients that insist get TLS
+	Login    *bool `yaml:"login"`    // offer a log-in without TLS; default true, until a client hangs up at that offer
 
 	dialled bool // the service has an address of its own for the server
+}
+
+// Clients is what the clients of a service have shown to its mail servers. It is safe for concurrent use.
+type Clients struct {
+	LeftAtLogin atomic.Bool // one has hung up when it was offered a log-in
+	WentOn      atomic.Bool // one has logged in, or has begun a mail
+}
+
+// NeedsNoLogin reports whether the offer of a log-in keeps the service from sending. A client with empty credentials
+// works only without that offer, and others work only with it.
+func (c *Clients) NeedsNoLogin(m Mail) bool {
+	return m.Login == nil && c.LeftAtLogin.Load() && !c.WentOn.Load()
 }
 
 // Dialled returns the settings for a server that needs no variable.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
+	"github.com/idemstorm/idemstorm/harness/internal/provider/mailbox"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	callstore "github.com/idemstorm/idemstorm/harness/internal/store/calls"
 	"github.com/idemstorm/idemstorm/harness/internal/store/kafka"
@@ -23,6 +24,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/store/sqlite"
 	"github.com/idemstorm/idemstorm/harness/internal/store/sqs"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
+	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
 )
 
 // All has one line for each folder beside this one.
@@ -77,7 +79,7 @@ func Calling(t target.Target, name string) (store.Driver, store.Service) {
 	if name != t.Mail.Service() {
 		return callstore.Driver, service
 	}
-	service.Mail = t.Mail
+	service.Mail, service.MailClients = t.Mail, habit.Own[mailbox.Clients](t)
 	return mailstore.Driver, service
 }
 

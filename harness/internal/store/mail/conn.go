@@ -7,6 +7,7 @@ import (
 	"io"
 	"net"
 	"os"
+	"sync/atomic"
 	"time"
 )
 
@@ -29,6 +30,8 @@ type client struct {
 	net.Conn
 	offerTLS bool
 	ahead    bytes.Buffer // what onHangUp has read
+
+	leftAtOffer *atomic.Bool // is set if the next read finds the connection closed; nil unless the offers are the last reply
 }
 
 func clientOf(conn net.Conn) *client {
@@ -42,7 +45,12 @@ func (c *client) Read(p []byte) (int, error) {
 	if c.ahead.Len() > 0 {
 		return c.ahead.Read(p)
 	}
-	return c.Conn.Read(p)
+	n, err := c.Conn.Read(p)
+	if c.leftAtOffer != nil && errors.Is(err, io.EOF) {
+		c.leftAtOffer.Store(true)
+	}
+	c.leftAtOffer = nil
+	return n, err
 }
 
 // Write may leave out the offer of STARTTLS, which the library makes whenever it accepts the command. Many clients take

@@ -3,6 +3,7 @@
 package mailstore
 
 import (
+	"cmp"
 	"context"
 	"net"
 	"sync"
@@ -23,14 +24,16 @@ var Driver = store.Driver{
 		Programs: []string{"mailhog", "mailpit", "maildev", "mailcatcher", "smtp4dev", "mail", "email", "mailer"},
 	},
 	Start: func(_ context.Context, spec store.Spec) (store.Store, error) {
-		return &Store{Store: callstore.New(spec), mail: spec.Service.Mail}, nil
+		clients := cmp.Or(spec.Service.MailClients, new(mailbox.Clients))
+		return &Store{Store: callstore.New(spec), mail: spec.Service.Mail, clients: clients}, nil
 	},
 }
 
 // Store has one server for each process.
 type Store struct {
 	*callstore.Store
-	mail mailbox.Mail
+	mail    mailbox.Mail
+	clients *mailbox.Clients
 
 	mu      sync.Mutex
 	servers []*server
@@ -43,7 +46,7 @@ func (s *Store) Connect(context.Context, int) (store.Path, error) {
 		return nil, err
 	}
 	base := calls.URL()
-	front, err := listen(func(subject string) string { return base + s.mail.Path(subject) }, s.mail.StartTLS)
+	front, err := listen(func(subject string) string { return base + s.mail.Path(subject) }, s.mail, s.clients)
 	if err != nil {
 		return nil, err
 	}

@@ -37,20 +37,25 @@ type server struct {
 	certificate store.Certificate
 }
 
-// listen starts a server. urlOf is where the call for a mail with a subject goes. It accepts STARTTLS, and offerTLS
-// makes it say so. The caller must Close it.
-func listen(urlOf func(subject string) string, offerTLS bool) (*server, error) {
+// listen starts a server. urlOf is where the call for a mail with a subject goes. It accepts STARTTLS and any log-in,
+// also if its settings do not offer them. The caller must Close it.
+func listen(urlOf func(subject string) string, m mailbox.Mail, clients *mailbox.Clients) (*server, error) {
 	socket, err := net.Listen("tcp", loopback.Addr(0))
 	if err != nil {
 		return nil, fmt.Errorf("listen for mails: %w", err)
 	}
 	ctx, cancel := context.WithCancel(context.Background())
-	s := &server{listener: listener{socket, offerTLS}, cancel: cancel, guests: guests{make(chan net.Conn), ctx.Done(), socket.Addr()}}
+	s := &server{listener: listener{socket, m.StartTLS}, cancel: cancel, guests: guests{make(chan net.Conn), ctx.Done(), socket.Addr()}}
 	s.smtp = smtp.NewServer(smtp.BackendFunc(func(c *smtp.Conn) (smtp.Session, error) {
-		if _, secure := c.TLSConnectionState(); secure {
+		_, secure := c.TLSConnectionState()
+		if secure {
 			s.certificate.NoteTrust()
 		}
-		return &session{ctx: ctx, conn: clientOf(c.Conn()), urlOf: urlOf}, nil
+		conn := clientOf(c.Conn())
+		if !secure && !conn.offerTLS {
+			conn.leftAtOffer = &clients.LeftAtLogin
+		}
+		return &session{ctx: ctx, conn: conn, urlOf: urlOf, clients: clients, offersLogin: secure || m.Login == nil || *m.Login}, nil
 	}))
 	s.smtp.Domain, s.smtp.AllowInsecureAuth, s.smtp.EnableSMTPUTF8 = "localhost", true, true
 	s.smtp.MaxMessageBytes, s.smtp.MaxLineLength, s.smtp.MaxRecipients = maxMail, maxMail, maxRecipients
@@ -79,14 +84,28 @@ type session struct {
 	conn  *client
 	urlOf func(subject string) string
 	to    []string
+
+	clients     *mailbox.Clients
+	offersLogin bool
 }
 
-func (*session) AuthMechanisms() []string             { return []string{sasl.Plain, sasl.Login} }
-func (*session) Mail(string, *smtp.MailOptions) error { return nil }
-func (*session) Logout() error                        { return nil }
-func (s *session) Reset()                             { s.to = nil }
+func (*session) Logout() error { return nil }
+func (s *session) Reset()      { s.to = nil }
 
-func (*session) Auth(mechanism string) (sasl.Server, error) {
+func (s *session) Mail(string, *smtp.MailOptions) error {
+	s.clients.WentOn.Store(true)
+	return nil
+}
+
+func (s *session) AuthMechanisms() []string {
+	if !s.offersLogin {
+		return nil
+	}
+	return []string{sasl.Plain, sasl.Login}
+}
+
+func (s *session) Auth(mechanism string) (sasl.Server, error) {
+	s.clients.WentOn.Store(true)
 	switch mechanism {
 	case sasl.Plain:
 		return sasl.NewPlainServer(func(_, _, _ string) error { return nil }), nil

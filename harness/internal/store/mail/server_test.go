@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"errors"
 	"io"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/smtp"
@@ -25,7 +26,7 @@ func TestAMailIsOneCallAndAFailedCallLosesTheAnswer(t *testing.T) {
 	}))
 	defer proxy.Close()
 	m := mailbox.Mail{Once: []string{"New order", "Größe"}}
-	s, err := listen(func(subject string) string { return proxy.URL + m.Path(subject) }, false)
+	s, err := listen(func(subject string) string { return proxy.URL + m.Path(subject) }, m, new(mailbox.Clients))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -74,7 +75,7 @@ func TestAClientMayUseSTARTTLSAndLOGINAndItsHangUpEndsTheCall(t *testing.T) {
 		}
 	}
 	for offer, name := range map[bool][]byte{false: nil, true: []byte("any")} {
-		s, err := listen(func(string) string { return proxy.URL }, offer)
+		s, err := listen(func(string) string { return proxy.URL }, mailbox.Mail{StartTLS: offer}, new(mailbox.Clients))
 		must(err)
 		defer s.Close()
 		c, err := smtp.Dial(s.Addr())
@@ -97,7 +98,7 @@ func TestAClientMayUseSTARTTLSAndLOGINAndItsHangUpEndsTheCall(t *testing.T) {
 }
 
 func TestAClientMayInsistOnCRAMMD5(t *testing.T) {
-	s, err := listen(nil, false)
+	s, err := listen(nil, mailbox.Mail{}, new(mailbox.Clients))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -113,7 +114,7 @@ func TestAClientMayInsistOnCRAMMD5(t *testing.T) {
 }
 
 func TestAClientThatRefusesTheCertificateIsNamed(t *testing.T) {
-	s, err := listen(nil, true)
+	s, err := listen(nil, mailbox.Mail{StartTLS: true}, new(mailbox.Clients))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -129,4 +130,58 @@ func TestAClientThatRefusesTheCertificateIsNamed(t *testing.T) {
 			t.Errorf("a client with trust %t gets %v, and the test says %q", trusts, err, why)
 		}
 	}
+}
+
+func TestOnlyAClientThatHangsUpAtTheOfferNeedsAServerWithoutALogin(t *testing.T) {
+	for name, c := range map[string]struct {
+		login          *bool
+		visits         [][]string // what each connection sends after EHLO
+		offered, needs bool
+	}{
+		"it hangs up":                   {nil, [][]string{{}}, true, true},
+		"it only checks the server":     {nil, [][]string{{"NOOP"}}, true, false},
+		"it is killed after a mail":     {nil, [][]string{{"MAIL FROM:<a@example.test>"}, {}}, true, false},
+		"the file asks for the offer":   {new(true), [][]string{{}}, true, false},
+		"a log-in works without offers": {new(false), [][]string{{"AUTH PLAIN AGEAYg=="}}, false, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m, clients := mailbox.Mail{Login: c.login}, new(mailbox.Clients)
+			s, err := listen(nil, m, clients)
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer s.Close()
+			for _, commands := range c.visits {
+				if offered := visit(t, s, commands); offered != c.offered {
+					t.Errorf("a log-in is offered: %t", offered)
+				}
+			}
+			if clients.NeedsNoLogin(m) != c.needs {
+				t.Errorf("want %t", c.needs)
+			}
+		})
+	}
+}
+
+// visit sends commands, hangs up, and waits until the server has noticed that.
+func visit(t *testing.T, s *server, commands []string) (offersLogin bool) {
+	conn, err := net.Dial("tcp", s.Addr())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+	c, err := smtp.NewClient(conn, "localhost")
+	if err != nil {
+		t.Fatal(err)
+	}
+	offersLogin, _ = c.Extension("AUTH")
+	for _, command := range commands {
+		_ = c.Text.PrintfLine("%s", command) // then the answer is missing too
+		if _, _, err := c.Text.ReadResponse(2); err != nil {
+			t.Fatal(command, err)
+		}
+	}
+	_ = conn.(*net.TCPConn).CloseWrite()
+	_, _ = io.Copy(io.Discard, conn)
+	return offersLogin
 }

@@ -96,26 +96,26 @@ func (t *Test) routeOf(w requestWriter, file []byte, settings record.Settings) *
 	}
 	r.Request = requestOf(own)
 	r.mayBeIdle = len(k.Changes) == 0 && own.Key.In == target.KeyInNone && k.Status != http.StatusAccepted
-	targets := func(ways []record.Request) func(func(target.Target) bool) {
+	targets := func(at *route, ways []record.Request) func(func(target.Target) bool) {
 		if len(ways) == 0 {
 			return nil
 		}
 		return func(yield func(target.Target) bool) {
 			for _, way := range ways {
-				fields, _ := w.fields(way, nil) // it differs from the first only in some values
+				fields, _ := w.fields(way, at.session) // it differs from the first only in some values
 				if aimed, err := t.parseRoute(withFields(file, fields), k.Name); err == nil && !yield(aimed) {
 					return
 				}
 			}
 		}
 	}
-	r.others = targets(k.Others)
+	r.others = targets(r, k.Others)
 	r.aimed = func(at *route) func(func(target.Target) bool) {
 		ways := k.Aim(at.kept)
 		if at.kept.Route == k.Route { // as it was sent, it may need a row that the other one creates
 			ways = append(ways, k.Request)
 		}
-		return targets(ways)
+		return targets(at, ways)
 	}
 	return r
 }

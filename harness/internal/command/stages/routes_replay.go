@@ -23,7 +23,8 @@ import (
 type replayWay struct {
 	fields   string // of the request
 	settings []record.Setting
-	logsIn   bool // the fields make a new session, which only one process knows
+	session  record.Session // that the fields make anew; nil for none
+	inMemory bool           // only one process knows it
 }
 
 // replaysOf lists the ways for a request whose plain fields are given.
@@ -41,7 +42,10 @@ func replaysOf(w requestWriter, fields string, settings record.Settings) []repla
 		ways = append(ways, replayWay{fields: moved, settings: settings.Proven})
 	}
 	if loggingIn, err := w.fields(k.Request, k.Session); err == nil && len(k.Session) > 0 {
-		ways = append(ways, replayWay{fields: loggingIn, settings: settings.Proven, logsIn: true})
+		// The log-in goes to the last process, and the replay to the first. So the first way needs a shared session.
+		for _, inMemory := range []bool{false, true} {
+			ways = append(ways, replayWay{fields: loggingIn, settings: settings.Proven, session: k.Session, inMemory: inMemory})
+		}
 	}
 	return ways
 }
@@ -58,7 +62,7 @@ func (w replayWay) lines() (lines []verdict.Fix) {
 		value := strings.ReplaceAll(s.Value, "${", "$${")
 		lines = append(lines, verdict.Fix{Field: "start", Value: fmt.Sprintf("{env: {%s: %q}}", s.Name, value)})
 	}
-	if w.logsIn {
+	if w.inMemory {
 		lines = append(lines, verdict.Fix{Field: "start", Value: "{one_process: true}"})
 	}
 	return lines
@@ -91,7 +95,8 @@ func (r *routeTurn) runNearest(ctx context.Context) (combined.Result, error) {
 
 func (r *routeTurn) runIn(ctx context.Context, way replayWay) (combined.Result, error) {
 	k := r.of.kept
-	r.way = way
+	way.inMemory = way.inMemory || way.session != nil && r.parent.o.Target.Start.Replicas == 1
+	r.way, r.of.session = way, way.session
 	r.Replay = &preflight.Replay{Recorded: replay.Recorded{Status: k.Status, Changes: k.Changes, Foreign: r.foreign}, Advice: adviceFor(k)}
 	return r.run(ctx)
 }
@@ -137,7 +142,7 @@ func (t *Test) lookAgain(ctx context.Context, turns []*routeTurn) (cleared []*ro
 		return nil
 	}
 	for _, r := range turns {
-		if d := r.Replay.Difference; len(d.Foreign(looks[r.of.kept])) == len(d.Missing) {
+		if d := r.Replay.Difference; d.IsForeign(looks[r.of.kept]) {
 			r.foreign = d.Missing
 			cleared = append(cleared, r)
 		}
@@ -145,13 +150,17 @@ func (t *Test) lookAgain(ctx context.Context, turns []*routeTurn) (cleared []*ro
 	return cleared
 }
 
-// tellWays says what the service has got beside its own settings.
+// tellWays says what the service has got beside its own settings and the recorded requests.
 func (t *Test) tellWays(turns []*routeTurn) {
 	var names []string
 	for _, r := range turns {
 		for _, s := range r.way.settings {
 			names = append(names, s.Name+" of "+s.Source)
 		}
+	}
+	if slices.ContainsFunc(turns, func(r *routeTurn) bool { return r.way.session != nil }) {
+		t.tell("A new process does not know the recorded session, so the test logged in again. " +
+			"If sessions are in memory, a second process and kills of the server are not tested.")
 	}
 	slices.Sort(names)
 	if len(names) > 0 {

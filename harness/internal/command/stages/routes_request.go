@@ -84,16 +84,13 @@ func (w requestWriter) rewrite(fields string, session record.Session) (string, e
 
 // renewed has the recorded values that setup requests get anew.
 type renewed struct {
-	cookies []string // their names
+	cookies []string // each as name=value
 	values  []string // pairs of a spelling and its placeholder
 }
 
 // add returns the field save of a step.
 func (n *renewed) add(step record.SessionStep) map[string]string {
-	for _, cookie := range step.Cookies {
-		name, _, _ := strings.Cut(cookie, "=")
-		n.cookies = append(n.cookies, name)
-	}
+	n.cookies = append(n.cookies, step.Cookies...)
 	save := map[string]string{}
 	for _, place := range slices.Sorted(maps.Keys(step.Values)) {
 		name, value := fmt.Sprintf("saved_%d_token", len(n.values)), step.Values[place]
@@ -109,8 +106,7 @@ func (n *renewed) request(fields string) (writtenRequest, error) {
 	err := yaml.Unmarshal([]byte(fields), &read)
 	r, replace := read.Request, strings.NewReplacer(n.values...).Replace
 	cookies := slices.DeleteFunc(strings.Split(r.Headers["Cookie"], "; "), func(cookie string) bool {
-		name, _, _ := strings.Cut(cookie, "=")
-		return name == "" || slices.Contains(n.cookies, name)
+		return cookie == "" || slices.Contains(n.cookies, cookie)
 	})
 	delete(r.Headers, "Cookie")
 	if len(cookies) > 0 {

@@ -13,7 +13,7 @@ import (
 type Recorded struct {
 	Status  int
 	Changes []effect.Change // while it was open
-	Foreign []Place         // of those changes, the ones that were not its own; see Difference.Foreign
+	Foreign []Place         // of those changes, the ones that were not its own; see Difference.IsForeign
 }
 
 // Replayed is what it has done when it was sent again.
@@ -76,11 +76,13 @@ func (d Difference) Describe(answer string) string {
 	}
 	const mostNamed = 3
 	var did []string
-	for _, p := range d.Missing[:min(len(d.Missing), mostNamed)] {
-		did = append(did, string(p.verb)+" "+p.String())
+	for _, p := range d.Missing {
+		if !slices.ContainsFunc(d.Missing, func(part Place) bool { return p.Store.HoldsKeys() && strings.HasPrefix(part.Table, p.Table+".") }) {
+			did = append(did, string(p.verb)+" "+p.String())
+		}
 	}
-	if more := len(d.Missing) - mostNamed; more > 0 {
-		did = append(did, fmt.Sprintf("and made %d more changes", more))
+	if more := len(did) - mostNamed; more > 0 {
+		did = append(did[:mostNamed], fmt.Sprintf("and %d more", more))
 	}
 	return fmt.Sprintf("the replay does less than the recorded request, which also %s. The replay got %s", strings.Join(did, ", "), answer)
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -79,6 +80,7 @@ type crashRun struct {
 	down      atomic.Bool   // a store has an outage
 	leftOpen  atomic.Bool   // a key got no final answer
 	recovered time.Duration // see noteRecovery
+	sessions  sync.Map      // the process that has the session, by key; see noteSession
 }
 
 // restartServers brings back a connection that an earlier fault has cut, and that the service never opens again.
@@ -158,6 +160,7 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 			if err != nil {
 				return c, err
 			}
+			x.noteSession(c)
 			if o.Replayed {
 				first.put(x.send(ctx, x.retryClient(), c, target.Usual))
 				if x.ops.Exclusive() || o.choose != nil { // it is completed only with its work

@@ -18,6 +18,9 @@ import (
 // judgePoint ends and judges a crash point whose key has settled. It returns explore.ErrRepeat if it must run again.
 func (x *crashRun) judgePoint(ctx context.Context, c explore.Case, plays []explore.Play, beside explore.SideEffects) (schedule.Outcome, error) {
 	p, err := x.endPoint(ctx, c, plays, beside)
+	if x.askIfSessionIsLost(c) {
+		return schedule.Outcome{}, ctx.Err()
+	}
 	if err != nil {
 		return p.outcome, err
 	}

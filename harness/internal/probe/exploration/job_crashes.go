@@ -121,7 +121,9 @@ func (x *crashRun) crashJob(ctx context.Context, job *explore.Job, plan explore.
 			if err := x.makeReady(ctx); err != nil {
 				return explore.Case{}, err
 			}
-			return x.leaveWork(ctx, job, &first)
+			c, err := x.leaveWork(ctx, job, &first)
+			x.noteSession(c)
+			return c, err
 		},
 	}, plan)
 }

@@ -72,7 +72,7 @@ func withDeclaration(text string, fix verdict.Fix) (edited string, done bool) {
 	}
 	path, value := `(?ms)^`+regexp.QuoteMeta(fix.Field)+`:`, fix.Value
 	for m := nested.FindStringSubmatch(value); m != nil && !adds(text, edited, fix); m = nested.FindStringSubmatch(value) {
-		path, value = path+`.*?`+regexp.QuoteMeta(m[1])+`["']?:`, "{"+m[2]+"}"
+		path, value = path+`.*?[\s{,"']`+regexp.QuoteMeta(m[1])+`["']?:`, "{"+m[2]+"}"
 		edited = withInnerElement(text, path, m[2])
 	}
 	return edited, adds(text, edited, fix)

@@ -1,0 +1,2 @@
+CREATE TABLE notes (key text PRIMARY KEY, bytes int NOT NULL);
+CREATE TABLE bonuses (id serial PRIMARY KEY);

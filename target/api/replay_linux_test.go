@@ -26,7 +26,7 @@ func TestOnlyARouteThatReplaysAsRecordedGetsAVerdict(t *testing.T) {
 	t.Parallel()
 	flags := []string{"--schema", "src/schema.sql", "--only", "explore", "--route", "POST /guarded", "--route", "POST /bonus", "--route", "POST /photo"}
 	installDesk(t).expect(t, "", record("node src/suite.js", flags...), 5,
-		"POST /guarded: the recorded request got 201, but its replay got 409",
+		"POST /guarded: the recorded request got 200, but its replay got 409",
 		"POST /bonus: the replay does less than the recorded request, which also added a row to bonuses",
 		"✓ POST /photo")
 }

@@ -59,12 +59,17 @@ func (r *restart) execute(ctx context.Context) (served bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	a, _, err := r.attempt(ctx)
-	if err != nil || a.Refusal(r.Target) == "" || a.Status == http.StatusServiceUnavailable { // it may be loading
-		return err == nil && a.Refusal(r.Target) == "", err
+	a, works, err := r.attempt(ctx)
+	succeeded := a.Refusal(r.Target) == ""
+	if err != nil || succeeded && (works || len(r.Target.Setup) == 0) || a.Status == http.StatusServiceUnavailable { // it may be loading
+		return err == nil && succeeded, err
 	}
 	r.refusal = a.Status
-	a, _, err = r.attemptAfterSetup(ctx, keepsNone)
+	a, works, err = r.attemptAfterSetup(ctx, keepsNone)
+	if succeeded && !works { // otherwise that success was a refusal, such as a redirect to the log-in
+		r.refusal = 0
+		return err == nil, err
+	}
 	return a.Refusal(r.Target) == "", err
 }
 

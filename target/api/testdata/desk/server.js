@@ -10,7 +10,7 @@ function save(request, answer) {
   const key = request.get('Idempotency-Key')
   if (!key) return answer.sendStatus(400)
   pool.query('INSERT INTO notes VALUES ($1, $2) ON CONFLICT DO NOTHING', [key, request.body.length ?? 0])
-    .then(() => answer.status(201).json({ key }), () => answer.sendStatus(503))
+    .then(() => answer.json({ key }), () => answer.sendStatus(503))
 }
 
 express()
@@ -27,6 +27,7 @@ express()
     answer.cookie('sid', id).sendStatus(204)
   })
   .get('/form', (request, answer) => answer.send(`<input type="hidden" name="proof" value="${csrfOf(request)}">`))
-  .post('/private', (request, answer) => csrfOf(request) === request.body.proof ? save(request, answer) : answer.sendStatus(401))
+  // Without a session it shows the log-in, with the status of a success.
+  .post('/private', (request, answer) => csrfOf(request) === request.body.proof ? save(request, answer) : answer.send('Log in'))
   .post('/photo', (request, answer) => request.body.every((byte, at) => byte === at % 251) ? save(request, answer) : answer.sendStatus(422))
   .listen(process.env.PORT)

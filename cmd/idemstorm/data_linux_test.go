@@ -122,6 +122,24 @@ func TestDevCopiesTheDatabaseThatOnlyTheCodeNames(t *testing.T) {
 	}
 }
 
+func TestDevCopiesTheDatabaseOfTheEnvFileThatTheServiceLoads(t *testing.T) {
+	t.Parallel()
+	d := newDataOwner(t)
+	d.client("psql", "-c", "CREATE DATABASE old")
+	const loader = `process.env.DB_URL = process.env.DATABASE_URL || require("fs").readFileSync(".env", "utf8").replace(/^\w+=/, "")`
+	if err := errors.Join(
+		os.Remove(filepath.Join(d.dir, "Procfile")), os.WriteFile(filepath.Join(d.dir, "dotenv.js"), []byte(loader), 0o600),
+		os.WriteFile(filepath.Join(d.dir, ".env.local"), []byte("DATABASE_URL="+strings.Replace(d.dsn, "/shop", "/old", 1)), 0o600),
+	); err != nil {
+		t.Fatal(err)
+	}
+	command := d.command("--data", "dev")
+	output, exit := runIn(t, d.dir, []string{"TMPDIR=" + newBelongings(t).temp}, slices.Insert(command, len(command)-1, "-r", "./dotenv.js")...)
+	if exit != verdict.ExitHeld || !strings.Contains(strings.Join(strings.Fields(output), " "), "copy of the database shop") {
+		t.Errorf("exit code %d:\n%s", exit, output)
+	}
+}
+
 func TestADatabaseFileOfDataReplacesThatOfTheProjectOnlyInTheTest(t *testing.T) {
 	t.Parallel()
 	d := newDeveloper(t)

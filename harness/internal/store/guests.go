@@ -22,6 +22,8 @@ type Guests struct {
 	Server   Share
 	// Copied is the database whose data the testbed's has got, if the settings of the service name it; "" otherwise.
 	Copied string
+	// Source is the name of that database on its own server, whatever the settings say. It leads to the copy too.
+	Source string
 	// OneDatabase leads all names to the database of the testbed, also one that a test suite creates.
 	OneDatabase bool
 	Superuser   bool // they must not act as a role of their own schema

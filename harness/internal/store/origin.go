@@ -92,6 +92,7 @@ type Data struct {
 	Size      int  // bytes
 	HasTables bool // it creates them itself
 	Content   Content
+	Chosen    string // the database that was read, where the origin has left a choice; may be ""
 	// Fill fills a new store of the kind that has exported them.
 	Fill func(context.Context, Store, Filling) error
 }

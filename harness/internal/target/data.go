@@ -3,9 +3,11 @@ package target
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/variables"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/seal"
 )
 
 func (t Target) validateData() error {
@@ -21,4 +23,16 @@ func (t Target) validateData() error {
 		}
 	}
 	return nil
+}
+
+// leaveToLoader takes the URL of the database out of some variables, if the env files disagree about it and the service
+// loads them itself. Its log-in then shows which database dev must copy.
+func (t Target) leaveToLoader(who seal.Process, a Addresses, env []string) []string {
+	name := t.Start.DatabaseEnv
+	isOwn := slices.Contains(t.dialledVariables(a), name+"="+t.project.Lookup(name))
+	isDisputed := isOwn && slices.Contains(t.Data, "dev") && t.project.Rival(name) != ""
+	if !isDisputed || who.Role == seal.Command || t.Record != "" || !t.project.LoadsEnvFiles(t.Start.Command) {
+		return env
+	}
+	return slices.DeleteFunc(env, func(assignment string) bool { return strings.HasPrefix(assignment, name+"=") })
 }

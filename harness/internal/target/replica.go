@@ -150,7 +150,7 @@ func (t Target) processEnv(who seal.Process, a Addresses, fields map[string]stri
 	if err != nil {
 		return nil, err
 	}
-	env = append(env, t.dialledVariables(a)...)
+	env = t.leaveToLoader(who, a, append(env, t.dialledVariables(a)...))
 	for _, name := range slices.Sorted(maps.Keys(t.Start.Env)) {
 		env = append(env, name+"="+fillAddresses(t.Start.Env[name], fields))
 	}

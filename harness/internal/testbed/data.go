@@ -42,13 +42,13 @@ func (d ownData) load(ctx context.Context) error {
 	schema := []func() error{func() error { _, err := d.bed.createTables(ctx); return err }}
 	for _, s := range sources {
 		copied, fill, err := d.read(ctx, s)
-		if err != nil {
-			return d.notCopied(ctx, s, err)
+		err = d.notCopied(ctx, s, err)
+		if err != nil && userdata.LoginsOf(d.bed.Target).Excuses(s, err) {
+			warn(ctx, fmt.Sprintf("dev cannot read %s, so it waits for the service's own log-in", s.Name))
+			continue
 		}
-		if g := &d.bed.guests; s.Driver.SQL {
-			g.mu.Lock()
-			g.copied = s.Database
-			g.mu.Unlock()
+		if err != nil {
+			return err
 		}
 		step := func() error { return d.notCopied(ctx, s, fill()) }
 		if !copied.HasTables {
@@ -84,7 +84,8 @@ func (d ownData) sources(ctx context.Context) ([]userdata.Source, error) {
 	sources, leftOut, err := d.copies.Sources(ctx, d.bed.Target)
 	hasSQL := slices.ContainsFunc(sources, func(s userdata.Source) bool { return s.Driver.SQL || s.Driver.InFiles })
 	asks := d.bed.Sealed() && !hasSQL && len(leftOut) == 0 && slices.Contains(d.bed.Target.Data, userdata.Dev)
-	switch d.bed.guests.lacksCopy.Store(asks); {
+	d.watchLogins(ctx, sources, asks)
+	switch {
 	case err != nil:
 		return nil, err
 	case len(sources) == 0 && len(leftOut) > 0:
@@ -104,6 +105,21 @@ func (d ownData) sources(ctx context.Context) ([]userdata.Source, error) {
 		}
 	}
 	return sources, nil
+}
+
+// watchLogins lets the log-ins of the service correct what dev has found. A test suite logs in to a database of its own.
+func (d ownData) watchLogins(ctx context.Context, sources []userdata.Source, lacksSQL bool) {
+	t, main := d.bed.Target, userdata.Source{}
+	for _, s := range sources {
+		if s.Driver.SQL {
+			main = s
+		}
+		if s.Rival != "" {
+			warn(ctx, fmt.Sprintf("%s names another store than %s; if the wrong one is copied, give --data the right URL", s.Rival, s.Name))
+		}
+	}
+	_, _, keepsLogin := t.StoreAt(main.Dialled)
+	userdata.LoginsOf(t).Begin(main, lacksSQL || main.Dialled != "" && keepsLogin && d.bed.Sealed() && t.Record == "")
 }
 
 func checkSize(database string) error {

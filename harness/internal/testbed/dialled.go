@@ -8,7 +8,6 @@ import (
 	"net/netip"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/seal"
@@ -16,6 +15,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/store/dialled"
 	"github.com/idemstorm/idemstorm/harness/internal/store/drivers"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/userdata"
 	"github.com/idemstorm/idemstorm/harness/internal/wire"
 )
 
@@ -23,12 +23,10 @@ import (
 type guests struct {
 	directory   *dialled.Directory
 	redirection *redirection // nil in the sealed network
-	lacksCopy   atomic.Bool  // data has dev, which has found no SQL database in the settings
 	kinds       sync.Map     // dialled.Kind, by address
 
 	mu         sync.Mutex // guards the following
 	receptions map[*store.Named]store.Reception
-	copied     string            // see store.Guests
 	first      map[string]string // by kind: the server for which the first store of that kind answers
 }
 
@@ -191,7 +189,7 @@ func (b *Testbed) takeGuest(ctx context.Context, d *seal.Dial, to *store.Named) 
 		guest.Names = reception.Names(route.Process)
 	}
 	if to.Driver.SQL {
-		guest.Names = b.witnessLogin(guest.Names, to.Driver.Name, d)
+		guest.Names = b.witnessLogin(guest.Names, to.Driver, d)
 	}
 	secure := reception.Wrap != nil && wire.IsTLS(d.Peek(1, speaksWithin)) // otherwise the proxy ends TLS by itself
 	conn, err := d.Accept()
@@ -228,8 +226,10 @@ func (b *Testbed) receptionOf(ctx context.Context, to *store.Named, addr string)
 	if key, _, listed := t.StoreAt(addr); listed {
 		addr = key
 	}
+	source := userdata.LoginsOf(t).Source()
 	reception, err := host.Expect(ctx, store.Guests{
-		Logins: g.directory.Logins(driver.Title), Database: t.DatabaseName(driver.Name), Variable: t.Start.DatabaseEnv, Copied: g.copied,
+		Logins: g.directory.Logins(driver.Title), Database: t.DatabaseName(driver.Name), Variable: t.Start.DatabaseEnv,
+		Copied: source.Database, Source: source.Login().Database,
 		Server: b.serverShare(), OneDatabase: t.Record != "", Superuser: t.Start.Superuser != nil && *t.Start.Superuser,
 		Lacks: func(database string) error {
 			found := target.Found{Addr: addr, Title: driver.Title, Store: target.Store{Kind: driver.Name, Database: database}}

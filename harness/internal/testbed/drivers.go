@@ -63,6 +63,7 @@ func checkKinds(t target.Target) error {
 type misfit struct{ error }
 
 func (misfit) Is(err error) bool { return err == target.ErrMisfit }
+func (m misfit) Unwrap() error   { return m.error }
 
 // attachKind starts a store that the target file names by its kind.
 func (b *Testbed) attachKind(ctx context.Context, name string) error {

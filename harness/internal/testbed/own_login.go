@@ -2,47 +2,72 @@ package testbed
 
 import (
 	"context"
-	"net/url"
+	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/seal"
+	"github.com/idemstorm/idemstorm/harness/internal/store"
+	"github.com/idemstorm/idemstorm/harness/internal/store/dialled"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
-	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/userdata"
 	"github.com/idemstorm/idemstorm/harness/internal/wire"
 )
 
-// loginWitness notes how the service logs in. That names the developer's database where no setting does, as with
-// settings.py or database.yml.
+// loginWitness tells userdata.Logins how the service logs in.
 type loginWitness struct {
 	wire.Names
-	server url.URL
-	seen   *habit.Value[url.URL]
+	driver   store.Driver
+	addr     string // of the developer's server on this machine
+	settings *dialled.Directory
+	logins   *userdata.Logins
+	hasAsked bool // for the password
 }
 
-// witnessLogin returns the names for a guest of a kind of SQL database.
-func (b *Testbed) witnessLogin(names wire.Names, kind string, d *seal.Dial) wire.Names {
-	if !b.guests.lacksCopy.Load() || names == nil || d.Host != seal.Localhost || d.Path != "" {
+// witnessLogin returns the names for one guest of an SQL database.
+func (b *Testbed) witnessLogin(names wire.Names, driver store.Driver, d *seal.Dial) wire.Names {
+	here := b.guests.directory.Here(d.Addr())
+	if names == nil || here == "" || d.Path != "" || !slices.Contains(b.Target.Data, userdata.Dev) {
 		return names
 	}
-	return loginWitness{names, url.URL{Scheme: kind, Host: target.StoreAddress(d.Addr())}, &habit.Of(b.Target).OwnLogin}
+	return &loginWitness{
+		Names: names, driver: driver, addr: target.StoreAddress(here), settings: b.guests.directory, logins: userdata.LoginsOf(b.Target),
+	}
 }
 
-// WantsPassword lets a proxy ask for it, once: a client without one cannot log in then.
-func (w loginWitness) WantsPassword() bool { return w.seen.Load().Host == "" }
+// read leaves out a password that the settings have, so that the target file needs no variable for it.
+func (w *loginWitness) read(asked wire.Login) (seen userdata.Login, isInSettings bool) {
+	seen = userdata.Login{Kind: w.driver.Name, Addr: w.addr, User: asked.User, Database: asked.Database}
+	password, isInSettings := w.settings.PasswordOf(w.driver.Title, w.addr, asked.User)
+	if asked.Password != password {
+		seen.Password = asked.Password
+	}
+	return seen, isInSettings
+}
+
+// WantsPassword lets a proxy ask for it.
+func (w *loginWitness) WantsPassword(asked wire.Login) bool {
+	w.hasAsked = w.logins.WantsPassword(w.read(asked))
+	return w.hasAsked
+}
 
 // Password implements wire.Names. No client can be asked twice.
-func (w loginWitness) Password(string) string { return "" }
+func (w *loginWitness) Password(user string) string {
+	if w.hasAsked {
+		return ""
+	}
+	return w.Names.Password(user)
+}
 
-// Admit implements wire.Names. A service may first ask a database with the name of the server for its own.
-func (w loginWitness) Admit(ctx context.Context, asked, own wire.Login) (wire.Login, error) {
-	if u := w.seen.Load(); asked.Database != "" && (u.Host == "" || u.Path == "/"+u.Scheme) {
-		if u.Host == "" {
-			u = w.server
-			if u.User = url.User(asked.User); asked.Password != "" {
-				u.User = url.UserPassword(asked.User, asked.Password)
-			}
-		}
-		u.Path = "/" + asked.Database
-		w.seen.Store(u)
+// Admit implements wire.Names. What the service takes from the variables of the test says nothing about its own server.
+func (w *loginWitness) Admit(ctx context.Context, asked, own wire.Login) (wire.Login, error) {
+	seen, isInSettings := w.read(asked)
+	if asked.Password == own.Password {
+		seen.Password = ""
+	}
+	if asked.User == own.User && seen.Password == "" && !isInSettings {
+		seen.User = ""
+	}
+	if asked.User != own.User || asked.Database != own.Database {
+		w.logins.Note(seen)
 	}
 	asked.Password = ""
 	return w.Names.Admit(ctx, asked, own)

@@ -37,3 +37,10 @@ func (t *Test) offerData(ctx context.Context, result combined.Result, failed err
 	}
 	return true, err
 }
+
+// settleLogins is called after the check. One that was cut off has not shown which databases the service uses.
+func (t *Test) settleLogins(ctx context.Context) {
+	if ctx.Err() == nil {
+		userdata.LoginsOf(t.o.Target).Settle()
+	}
+}

@@ -17,6 +17,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/provider/mailbox"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/userdata"
 )
 
 // mostAdditions bounds how often a test begins again for a store or a provider. A service may dial them one by one.
@@ -27,14 +28,17 @@ type lack struct {
 	does     string // what the service was seen to do
 	fix      verdict.Fix
 	password string // for the variable of that line; "" for none
+	fatal    error  // no line helps
 }
 
 func lacksOf(t target.Target) (lacks []lack) {
 	for _, found := range t.FoundStores() {
 		lacks = append(lacks, lack{does: fmt.Sprintf("connects to %s at %s", found.Title, found.Addr), fix: verdict.Fix{Field: "stores", Value: found.Entry()}})
 	}
-	if own := habit.Of(t).OwnLogin.Load(); own.Host != "" {
-		lacks = append(lacks, ownDatabase(own))
+	if own, err := userdata.LoginsOf(t).Instead(); err != nil {
+		lacks = append(lacks, lack{fatal: fmt.Errorf("%s: %w", t.File(), err)})
+	} else if own.Addr != "" {
+		lacks = append(lacks, ownDatabase(own.URL()))
 	}
 	if title, entry := t.FoundProvider(); title != "" {
 		lacks = append(lacks, lack{does: "calls " + title, fix: verdict.Fix{Field: "calls", Value: entry}})
@@ -50,9 +54,11 @@ const devPassword = "IDEMSTORM_DEV_PASSWORD"
 
 // ownDatabase is the lack of the database that data: dev has not found in the settings.
 func ownDatabase(u url.URL) lack {
-	l := lack{does: "logs in to a database that no setting names"}
+	l := lack{does: "logs in to a database that dev has not copied"}
 	l.password, _ = u.User.Password()
-	u.User = url.User(u.User.Username())
+	if l.password != "" {
+		u.User = url.User(u.User.Username())
+	}
 	entry := u.String()
 	if l.password != "" {
 		entry = strings.Replace(entry, "@", ":${"+devPassword+"}@", 1)
@@ -94,6 +100,9 @@ func (t *Test) addLacks() error {
 		return err
 	}
 	for _, l := range lacksOf(t.o.Target) {
+		if l.fatal != nil {
+			return l.fatal
+		}
 		if t.additions == mostAdditions {
 			return fmt.Errorf("%s: the service %s, after %d other stores; write them all under stores", t.o.File, l.does, mostAdditions)
 		}

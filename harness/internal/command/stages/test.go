@@ -26,6 +26,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/unnamed"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/userdata"
 	"github.com/idemstorm/idemstorm/reports"
 )
 
@@ -157,6 +158,7 @@ func (t *Test) runRounds(ctx context.Context) (result combined.Result, failed er
 			break
 		}
 		var open []verdict.Question
+		userdata.LoginsOf(t.o.Target).Follow()
 		round, stop := t.untilLack(ctx)
 		result, open, failed = t.runStages(round)
 		stop()

@@ -59,6 +59,7 @@ func (t *Test) takeTurn(ctx context.Context, stage probe.Stage, turn *turn) {
 		turn.Name = stage.Name
 	}
 	if stage.Demand == probe.Checks {
+		t.settleLogins(ctx)
 		t.checking.end()
 		s := t.known.Snapshot().Serving
 		turn.premature, turn.startTook, turn.more = s.Premature, s.StartTook, moreAtOnce(t.o.Target, s)

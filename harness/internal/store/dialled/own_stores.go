@@ -34,7 +34,7 @@ func (d *Directory) OwnStores(t target.Target) (list []OwnStore) {
 		seen := map[string]bool{}
 		for _, a := range d.ownLogins(t, driver) {
 			if server := d.Server(a.Addr); !seen[server] && (driver.EachAddress || len(seen) == 0) {
-				seen[server], list = true, append(list, OwnStore{driver, a, d.here(a.Addr)})
+				seen[server], list = true, append(list, OwnStore{driver, d.withFamily(a), d.Here(a.Addr)})
 			}
 		}
 	}
@@ -59,15 +59,16 @@ func (d *Directory) ownLogins(t target.Target, driver store.Driver) []project.Ad
 		return []project.Address{{Variable: peer.Variable{Addr: usual, Source: filepath.Base(t.File())}}}
 	}
 	rank := func(a project.Address) int {
-		here := d.here(a.Addr) != ""
+		here := d.Here(a.Addr) != ""
 		return slices.Index([]bool{here && a.Name == t.Start.DatabaseEnv, here && main != "" && a.Database == main, here, true}, true)
 	}
 	slices.SortStableFunc(logins, func(a, b project.Address) int { return rank(a) - rank(b) })
 	return logins
 }
 
-// here resolves no name. A service of the Compose file is at the port that it publishes.
-func (d *Directory) here(addr string) string {
+// Here is the address of a server on this machine; "" for none. It resolves no name.
+// A service of the Compose file is at the port that it publishes.
+func (d *Directory) Here(addr string) string {
 	if host, _ := split(addr); host == "localhost" || filepath.IsAbs(addr) {
 		return addr
 	}
@@ -78,4 +79,33 @@ func (d *Directory) here(addr string) string {
 		}
 	}
 	return ""
+}
+
+// withFamily adds the user and the password that stand beside a URL, as Spring has them.
+func (d *Directory) withFamily(a project.Address) project.Address {
+	family, part := project.FamilyOf(a.Name)
+	driver := d.driverOf(d.silent[a.Addr])
+	if part != "url" || !driver.SQL && !driver.Keys || a.User != "" || a.Password != "" { // others refuse a needless log-in
+		return a
+	}
+	beside := func(part string) (value string) {
+		for _, name := range family.Names(part) {
+			value = cmp.Or(value, d.project.Lookup(name))
+		}
+		return value
+	}
+	a.User, a.Password = beside("user"), beside("password")
+	return a
+}
+
+// PasswordOf is the one that the settings have for a user of a server on this machine. It may be "" for a known user.
+func (d *Directory) PasswordOf(title, addr, user string) (password string, known bool) {
+	for _, a := range slices.Concat(d.Logins(title), d.addresses) { // the kind of some shows only with a client
+		a = d.withFamily(a)
+		here := d.Here(a.Addr)
+		if !a.Other && a.User == user && here != "" && target.StoreAddress(here) == target.StoreAddress(addr) {
+			password, known = cmp.Or(password, a.Password), true
+		}
+	}
+	return password, known
 }

@@ -20,7 +20,8 @@ type Names struct {
 	// Unknown is called for a database that does not exist, if the testbed's has not got its name from the service. Its
 	// error refuses the log-in. It is nil if that name is known: then other databases are created.
 	Unknown func(database string) error
-	One     bool // see store.Guests.OneDatabase
+	One     bool   // see store.Guests.OneDatabase
+	Source  string // see store.Guests
 
 	mu    sync.Mutex
 	exist []string
@@ -28,7 +29,7 @@ type Names struct {
 
 // Expect implements store.Host.
 func (s *Store) Expect(_ context.Context, g store.Guests) (store.Reception, error) {
-	names := &Names{Execute: s.Server.Execute, One: g.OneDatabase}
+	names := &Names{Execute: s.Server.Execute, One: g.OneDatabase, Source: g.Source}
 	if g.Database == "" {
 		names.Unknown = g.Lacks
 	}
@@ -45,7 +46,7 @@ func (m *Names) Admit(ctx context.Context, asked, own wire.Login) (wire.Login, e
 	if own.Database = name; name == "" || name == main || slices.Contains(m.exist, name) {
 		return own, nil
 	}
-	if m.One && m.Unknown == nil && !slices.Contains([]string{"mysql", "information_schema", "performance_schema", "sys"}, name) {
+	if (m.One || name == m.Source) && m.Unknown == nil && !slices.Contains([]string{"mysql", "information_schema", "performance_schema", "sys"}, name) {
 		own.Database = main
 		return own, nil
 	}

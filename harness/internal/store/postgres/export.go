@@ -29,6 +29,7 @@ type exported struct {
 	content  store.Content
 	settings []setting
 	roles    roles
+	chosen   string // see store.Data
 	reader   string // the user who has read it; "" for a dump
 	bare     bool   // it is from a dump of a form that has no settings
 }
@@ -62,7 +63,9 @@ func export(ctx context.Context, o store.Origin) (store.Data, error) {
 	if err != nil {
 		return store.Data{}, explainExport(err)
 	}
-	return store.Data{Size: len(e.script.SQL), HasTables: e.content["table"] > 0, Content: e.content, Fill: e.fill}, nil
+	return store.Data{
+		Size: len(e.script.SQL), HasTables: e.content["table"] > 0, Content: e.content, Chosen: e.chosen, Fill: e.fill,
+	}, nil
 }
 
 func (e *exported) fill(ctx context.Context, to store.Store, f store.Filling) error {
@@ -85,6 +88,9 @@ func (e *exported) fill(ctx context.Context, to store.Store, f store.Filling) er
 		database.Owners, err = e.roles.create(ctx, conn, s.options.Ours)
 		if err != nil {
 			return fmt.Errorf("create its roles: %w", err)
+		}
+		if e.roles.implied {
+			f.Note("this dump has policies, but does not say what its roles may do; pg_dumpall or a URL keeps that")
 		}
 		if !f.OwnLogin {
 			f.Note("the copy has row-level security, but the service gets the test's log-in, so only forced policies bind it")

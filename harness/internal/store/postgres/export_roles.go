@@ -21,6 +21,7 @@ type roles struct {
 	attributes map[string]string // by name, such as "LOGIN BYPASSRLS"
 	members    []membership
 	owner      string // of the database
+	implied    bool   // only grants have shown them
 }
 
 type membership struct {
@@ -79,7 +80,7 @@ func (r *roles) readStated(statement, database string) {
 // readImplied reads a statement of pg_dump, which describes no roles. One that needs a grant is no superuser.
 func (r *roles) readImplied(statement string) {
 	if m := grantsTable.FindStringSubmatch(statement); m != nil && m[1] != "PUBLIC" {
-		r.attributes[unquote(m[1])] = "LOGIN"
+		r.attributes[unquote(m[1])], r.implied = "LOGIN", true
 	}
 }
 

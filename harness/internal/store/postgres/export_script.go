@@ -24,9 +24,9 @@ var (
 // scriptReader takes one database from what pg_dump, pg_dumpall or pg_restore has printed.
 type scriptReader struct {
 	*exported
-	ofCluster       bool
-	chosen, current string // databases
-	begun           bool   // the chosen one has its first object
+	ofCluster bool
+	current   string // database
+	begun     bool   // the chosen one has its first object
 }
 
 func readScript(o store.Origin, sql string) (_ *exported, err error) {

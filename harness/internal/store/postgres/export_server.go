@@ -1,6 +1,7 @@
 package pgstore
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -67,6 +68,9 @@ func exportPart(ctx context.Context, o store.Origin, options ...string) (*export
 		return nil, err
 	}
 	e.settings, e.roles, e.reader, e.bare = settings, all, conn.Config().User, false
+	if o.Database() == "" {
+		e.chosen = cmp.Or(conn.Config().Database, e.reader)
+	}
 	return e, nil
 }
 

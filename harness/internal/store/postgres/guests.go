@@ -27,7 +27,8 @@ type Names struct {
 	Main      string // the service's name for it; "" takes the first one that it uses
 	Superuser bool   // the service must not act as a role of its own schema
 	Logins    []project.Address
-	One       bool // see store.Guests
+	One       bool   // see store.Guests
+	Source    string // see store.Guests
 
 	mu      sync.Mutex // guards Main and what follows
 	claimed bool       // no other database has the name Main
@@ -44,7 +45,7 @@ func (s *Store) Expect(_ context.Context, g store.Guests) (store.Reception, erro
 	}
 	names := &Names{
 		DSN: s.DSN(), Database: config.Database, Server: g.Server, Logins: g.Logins, Superuser: g.Superuser, One: g.OneDatabase,
-		Main: cmp.Or(g.Database, g.Copied, dialled.MainDatabase(g.Logins, g.Variable)),
+		Main: cmp.Or(g.Database, g.Copied, dialled.MainDatabase(g.Logins, g.Variable)), Source: g.Source,
 	}
 	return store.Reception{Names: names.For}, nil
 }
@@ -81,7 +82,7 @@ type processNames struct {
 func isMaintenance(database string) bool { return database == "postgres" || database == "template1" }
 
 func (p *Names) isMain(database string) bool {
-	return database == p.Main || database == p.Database || p.One && !isMaintenance(database)
+	return database == p.Main || database == p.Database || database == p.Source || p.One && !isMaintenance(database)
 }
 
 // execute runs a statement as the superuser. What exists already is no error.

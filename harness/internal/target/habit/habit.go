@@ -3,7 +3,6 @@
 package habit
 
 import (
-	"net/url"
 	"reflect"
 	"sync"
 	"sync/atomic"
@@ -11,10 +10,9 @@ import (
 
 // Habits are safe for concurrent use.
 type Habits struct {
-	UsesSQL   atomic.Bool    // a consumer was seen to connect to such a database
-	Port      atomic.Int64   // on which the servers listen in place of the given one; see launch.Spec.Found
-	NoOldWork atomic.Bool    // a start on the copied data has changed nothing
-	OwnLogin  Value[url.URL] // with which it logs in to a database on this machine that data has not copied
+	UsesSQL   atomic.Bool  // a consumer was seen to connect to such a database
+	Port      atomic.Int64 // on which the servers listen in place of the given one; see launch.Spec.Found
+	NoOldWork atomic.Bool  // a start on the copied data has changed nothing
 
 	Listens Flags // by the name of a companion
 	Stays   Flags // by the name of a companion; false for one that ends by itself

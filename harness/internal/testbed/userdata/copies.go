@@ -25,6 +25,9 @@ type Copy struct {
 
 // Describe names the source of a copy, and what it holds.
 func (c Copy) Describe(s Source) string {
+	if c.Chosen != "" {
+		s.Name = "the database " + c.Chosen + " of " + s.Name
+	}
 	if len(c.Content) == 0 {
 		return s.Name
 	}

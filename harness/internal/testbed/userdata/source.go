@@ -30,9 +30,11 @@ type Source struct {
 	Dialled  string // the address at which the service expects it; "" for the first store of its kind
 	Database string // that the settings of the service name; "" for a source that the user has named
 	User     string // as whom the service logs in, if its settings tell
+	Rival    string // an env file that names another one; "" for none
 	File     string // the path of a dump, or of the database of an embedded store
 
-	origin store.Origin
+	isWhole bool // one URL has its user, password and database
+	origin  store.Origin
 }
 
 // Sources lists those of a target. A URL or a dump replaces what Dev finds of its kind. leftOut says why Dev has not
@@ -84,7 +86,12 @@ func projectOf(t target.Target) project.Project {
 
 // forService adds what the settings of the service say to a source that the user has named.
 func (s Source) forService(t target.Target) Source {
-	for _, own := range dialled.NewDirectory(projectOf(t), drivers.All).OwnStores(t) {
+	settings, login := dialled.NewDirectory(projectOf(t), drivers.All), s.Login()
+	password, _ := settings.PasswordOf(s.Driver.Title, login.Addr, login.User)
+	if password != "" && login.Password == "" && slices.Contains(t.Data, Dev) {
+		s.origin.URL.User = url.UserPassword(login.User, password)
+	}
+	for _, own := range settings.OwnStores(t) {
 		if own.Driver.Name == s.Driver.Name {
 			s.User, s.origin.Wanted = own.Login.User, own.Login.Database
 		}
@@ -97,6 +104,8 @@ func developers(t target.Target, wanted func(store.Driver) bool) (list []Source,
 	for _, own := range dialled.NewDirectory(p, drivers.All).OwnStores(t) {
 		s := atServer(own.Driver, own.Login, cmp.Or(own.Here, own.Login.Addr))
 		s.Dialled, s.Database, s.User = own.Login.Addr, own.Login.Database, own.Login.User
+		s.Rival = p.Rival(own.Login.Name)
+		s.isWhole = strings.Contains(own.Login.Value, "@") && own.Login.Password != "" && own.Login.Database != ""
 		s.Name += " (" + strings.TrimPrefix(own.Login.Name+" in "+own.Login.Source, " in ") + ")"
 		if wanted(own.Driver) && own.Here == "" {
 			leftOut = append(leftOut, s.Name+" has no address on this machine, so dev does not copy it; give --data its URL or a dump")

@@ -29,7 +29,7 @@ func admit(c *wire.Conn, first startup, client *bufio.Reader) (startup, *bufio.R
 		return first, client, true
 	}
 	asked := wire.Login{User: first.params["user"], Database: first.database()}
-	if names, may := c.Guest.Names.(interface{ WantsPassword() bool }); may && names.WantsPassword() {
+	if names, may := c.Guest.Names.(interface{ WantsPassword(wire.Login) bool }); may && names.WantsPassword(asked) {
 		asked.Password = askPassword(c, client)
 	}
 	login, err := c.Guest.Admit(c.Context(), asked)

@@ -64,7 +64,7 @@ func dataEntry(file, value string, passwords map[string]string) (string, error) 
 		return value, nil
 	}
 	if !strings.Contains(value, "://") {
-		if info, err := os.Stat(value); err != nil || info.IsDir() { // it may be a log-in in another form, so it is not shown
+		if _, err := os.Stat(value); err != nil { // it may be a log-in in another form, so it is not shown
 			return "", errors.New("there is no such file; write dev, a URL such as postgres://localhost/shop, or the path of a dump")
 		}
 		if filepath.IsAbs(value) || filepath.Dir(file) == "." {

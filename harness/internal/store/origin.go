@@ -77,8 +77,8 @@ func (o Origin) Database() string { return strings.TrimPrefix(o.URL.Path, "/") }
 type Exporter struct {
 	// IsDump recognises a dump by its first bytes.
 	IsDump func(head []byte) bool
-	// InDump recognises a dump of several files by the name of one. It may be nil.
-	InDump func(name string) bool
+	// InDump recognises a dump of several files by the name and the first bytes of one. It may be nil.
+	InDump func(name string, head []byte) bool
 	// Version is that of the server which has the data, or had them; zero if it does not tell. It may be nil.
 	Version func(context.Context, Origin) install.Version
 	// Export only reads. Its error says what to do.

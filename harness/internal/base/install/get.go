@@ -94,6 +94,9 @@ func advice(servers []Server) string {
 		return "run: " + strings.Join(brewCommand(servers), " ")
 	}
 	byHand := "put " + list(servers, func(s Server) string { return strings.Join(s.Programs, " or ") }) + " on the PATH"
+	if servers[0].isVersion {
+		byHand = "put the programs of " + titles(servers) + " on the PATH"
+	}
 	if onPath(condaSource.programs...) || len(only(servers, condaSource.has)) < len(servers) {
 		return byHand
 	}

@@ -34,6 +34,8 @@ type Server struct {
 	Images    map[string]Version // without a number, by the name of a container's image
 	// Packages names those that come nearest to a version. Both are "" for one that is not supported.
 	Packages func(Version) (conda, brew string)
+
+	isVersion bool // see Packaged
 }
 
 // Unpacked are programs of a Debian package.

@@ -92,7 +92,7 @@ func (s Server) From(folder string) Server {
 
 // Packaged returns the server with the packages of a version. found is false if none has it.
 func (s Server) Packaged(v Version) (_ Server, found bool) {
-	p := Server{Title: v.String(), Programs: s.Programs, Cache: s.Cache, Locate: func() string { return "" }}
+	p := Server{Title: v.String(), Programs: s.Programs, Cache: s.Cache, Locate: func() string { return "" }, isVersion: true}
 	if s.Packages != nil && v.Product != "" {
 		p.Conda, p.Brew = s.Packages(v)
 	}

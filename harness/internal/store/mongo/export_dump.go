@@ -27,7 +27,7 @@ const archiveMark, archiveEnd = "\x6d\xe2\x99\x81", "\xff\xff\xff\xff"
 func isArchive(head []byte) bool { return bytes.HasPrefix(head, []byte(archiveMark)) }
 
 // inFolder is true for the files that mongodump writes for a collection.
-func inFolder(name string) bool {
+func inFolder(name string, _ []byte) bool {
 	name = strings.TrimSuffix(name, ".gz")
 	return strings.HasSuffix(name, ".bson") || strings.HasSuffix(name, ".metadata.json")
 }
@@ -96,7 +96,7 @@ func restoreDump(o store.Origin, cmd *exec.Cmd) error {
 	}
 	var packed []string
 	byDatabase := func(name string) string { // whatever folders are above that of the database
-		if !inFolder(name) || path.Base(strings.TrimSuffix(name, ".gz")) == "oplog.bson" {
+		if !inFolder(name, nil) || path.Base(strings.TrimSuffix(name, ".gz")) == "oplog.bson" {
 			return ""
 		}
 		if strings.HasSuffix(name, ".gz") {

@@ -14,13 +14,14 @@ import (
 
 var (
 	exporterMark = regexp.MustCompile(`(?m)^(-- (MySQL|MariaDB) dump|/\*!40101 SET )`)
-	exporter     = store.Exporter{IsDump: exporterMark.Match, Version: versionOf, Export: export}
+	exporter     = store.Exporter{IsDump: exporterMark.Match, InDump: inFolder, Version: versionOf, Export: export}
 )
 
 // exported is one database, with what its server keeps about it.
 type exported struct {
 	script   sqlschema.Script
 	settings map[string]string // of the server
+	ofMySQL  bool              // and not of MariaDB
 	lacks    string            // tells the user what could not be read; may be ""
 }
 
@@ -32,7 +33,7 @@ func versionOf(ctx context.Context, o store.Origin) install.Version {
 }
 
 func export(ctx context.Context, o store.Origin) (_ store.Data, err error) {
-	e := &exported{script: sqlschema.Script{File: o.File}}
+	e := &exported{script: sqlschema.Script{File: o.File}, ofMySQL: versionOf(ctx, o).Product == install.MySQL.Title}
 	if o.URL != nil {
 		err = e.readServer(ctx, o)
 	} else {
@@ -71,6 +72,9 @@ func (e *exported) fill(ctx context.Context, to store.Store, f store.Filling) er
 	}
 	if e.lacks != "" {
 		f.Note("%s", e.lacks)
+	}
+	if strings.Contains(version, "MariaDB") && e.ofMySQL {
+		return s.applySettings(ctx, asInMySQL(e.settings), f)
 	}
 	return s.applySettings(ctx, e.settings, f)
 }

@@ -13,6 +13,11 @@ import (
 var dumpedVersion = regexp.MustCompile(`(?m)^-- Server version:?\s+(?:5\.5\.5-)?(\S+)`)
 
 func versionOfDump(o store.Origin) install.Version {
+	for name, content := range o.Files {
+		if o.Dump == nil && strings.HasSuffix(name, ".sql") {
+			o.Dump = content
+		}
+	}
 	if m := dumpedVersion.FindSubmatch(o.Head()); m != nil {
 		return install.MySQL.VersionIn(string(m[1]))
 	}
@@ -31,6 +36,13 @@ var (
 )
 
 func sqlOf(o store.Origin) (string, error) {
+	if len(o.Files) > 1 {
+		return sqlOfFolder(o)
+	}
+	return sqlOfFile(o)
+}
+
+func sqlOfFile(o store.Origin) (string, error) {
 	sql, err := sqlschema.Decode(o.Dump)
 	if err != nil {
 		return "", err

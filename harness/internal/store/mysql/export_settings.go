@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/store/server/mysql"
@@ -40,6 +41,19 @@ func readSettings(ctx context.Context, db *sql.DB) (map[string]string, error) {
 	return settings, rows.Err()
 }
 
+const snapshotIsolation = "innodb_snapshot_isolation"
+
+// asInMySQL are the settings with which MariaDB comes nearest to a MySQL. Its snapshot isolation would hide lost updates,
+// and its ONLY_FULL_GROUP_BY also refuses a column that depends on the grouped key.
+func asInMySQL(settings map[string]string) map[string]string {
+	same := map[string]string{snapshotIsolation: "OFF"}
+	for name, value := range settings {
+		modes := slices.DeleteFunc(strings.Split(value, ","), func(mode string) bool { return mode == "ONLY_FULL_GROUP_BY" })
+		same[name] = strings.Join(modes, ",")
+	}
+	return same
+}
+
 var plainValue = regexp.MustCompile(`^[\w,:+/-]*$`)
 
 func (s *Store) applySettings(ctx context.Context, settings map[string]string, f store.Filling) error {
@@ -55,7 +69,7 @@ func (s *Store) applySettings(ctx context.Context, settings map[string]string, f
 	var kept, lost []string
 	for _, name := range slices.Sorted(maps.Keys(settings)) {
 		switch value := settings[name]; {
-		case value == own[name]:
+		case value == own[name], value == "OFF" && own[name] == "":
 		case s.set(ctx, name, value), name == isolation && s.set(ctx, oldIsolation, value):
 			kept = append(kept, name)
 		default:

@@ -16,13 +16,15 @@ import (
 // archiveMark begins the custom format, and the table of contents of the formats directory and tar.
 const archiveMark = "PGDMP"
 
-func isContents(name string) bool { return path.Base(name) == "toc.dat" }
+func isContents(name string, head []byte) bool {
+	return path.Base(name) == "toc.dat" && bytes.HasPrefix(head, []byte(archiveMark))
+}
 
 // contentsOf returns the file that describes a dump, and the folders with such a file if the dump has several files.
 func contentsOf(o store.Origin) (contents []byte, folders []string) {
 	contents = o.Dump
 	for name, file := range o.Files {
-		if isContents(name) {
+		if isContents(name, file) {
 			contents, folders = file, append(folders, path.Dir(name))
 		}
 	}

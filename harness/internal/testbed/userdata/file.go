@@ -3,7 +3,6 @@ package userdata
 import (
 	"context"
 	"fmt"
-	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -59,13 +58,13 @@ func (c *Copies) inFile(ctx context.Context, t target.Target, name string) (Sour
 	if err != nil {
 		return s, fmt.Errorf("cannot copy %s: %w", name, err)
 	}
-	head, files := s.origin.Head(), slices.Collect(maps.Keys(s.origin.Files))
-	if len(files) < 2 && len(head) == 0 {
+	head := s.origin.Head()
+	if len(s.origin.Files) < 2 && len(head) == 0 {
 		return s, fmt.Errorf("%s is empty; make the dump again", name)
 	}
 	for _, fits := range []func(store.Driver) bool{
 		func(d store.Driver) bool { return d.Data.IsDump != nil && d.Data.IsDump(head) },
-		func(d store.Driver) bool { return d.Data.InDump != nil && slices.ContainsFunc(files, d.Data.InDump) },
+		func(d store.Driver) bool { return hasFileOf(d, s.origin) },
 		func(d store.Driver) bool { return d.SQL && t.Starts(d.Name) && plainSQL.Match(head) },
 	} {
 		if at := slices.IndexFunc(drivers.All, fits); at >= 0 {
@@ -74,6 +73,15 @@ func (c *Copies) inFile(ctx context.Context, t target.Target, name string) (Sour
 		}
 	}
 	return s, fmt.Errorf("%s is no dump that Idemstorm reads; docs/guides/data.md lists the formats", name)
+}
+
+func hasFileOf(d store.Driver, o store.Origin) bool {
+	for name, content := range o.Files {
+		if d.Data.InDump != nil && d.Data.InDump(name, store.Origin{Dump: content}.Head()) {
+			return true
+		}
+	}
+	return false
 }
 
 func (c *Copies) dumpAt(ctx context.Context, path string) (store.Origin, error) {

@@ -1,6 +1,7 @@
 package userdata
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"path/filepath"
@@ -119,9 +120,9 @@ func (w wish) fit(ctx context.Context, user install.User, server install.Server)
 	}
 	line := fmt.Sprintf("The test uses %s, like %s.", used, w.place)
 	if s.Unfit != nil {
-		line = fmt.Sprintf("The test uses %s, unlike %s. %v.", used, w.place, s.Unfit)
+		line = fmt.Sprintf("The test uses %s, unlike %s. %v.", cmp.Or(used.String(), "its usual server"), w.place, s.Unfit)
 	}
-	if user.Tell != nil && used.Product != "" && ctx.Err() == nil {
+	if user.Tell != nil && ctx.Err() == nil {
 		user.Tell(line)
 	}
 	return s

@@ -63,7 +63,20 @@ type Advancer interface {
 	Advance(context.Context) (State, error)
 }
 
-// Spreader is a Checkpoint of a store that numbers its rows.
+// Numberer is a Checkpoint of a store that numbers its rows.
+type Numberer interface {
+	// Sequences only reads. It returns those that count upwards, by their names.
+	Sequences(context.Context) (map[string]Sequence, error)
+}
+
+// Sequence is a source of numbers that a rewind leaves alone.
+type Sequence struct {
+	Last    int64    // that it has given out
+	Columns []string // that it fills, as table.column with the table of a RowChange
+}
+
+// Spreader serves only the released package snapshot. A test must not use it: a service may depend on the size of its
+// numbers.
 type Spreader interface {
 	// SpreadIDs gives each table numbers of its own, so that equal numbers in two rows mean the same thing.
 	SpreadIDs(context.Context) error

@@ -53,7 +53,7 @@ func (r *Runner) End(ctx context.Context, p Purpose, sent Sent) (ended Result, e
 		ended.Window = r.Changes(ctx)
 	}
 	if p == Together {
-		ended.Rows, err = r.undo(ctx)
+		ended.Rows, ended.Drawn, err = r.undo(ctx)
 	}
 	return ended, err
 }

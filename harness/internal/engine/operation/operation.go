@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/serial"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 )
 
@@ -106,6 +107,8 @@ type Result struct {
 	Window effect.Window
 	// Rows are the net changes of Together in the stores that hold rows or documents.
 	Rows []store.RowChange
+	// Drawn are the numbers that their sequences have given out meanwhile.
+	Drawn []serial.Drawn
 	// Unfinished says which work has not ended; nil if all has.
 	Unfinished error
 

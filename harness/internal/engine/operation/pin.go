@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/judge/serial"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/store/capture"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/checkpoint"
@@ -20,6 +21,8 @@ import (
 type pinning struct {
 	pin   *checkpoint.Checkpoint // nil unless Pin has taken it
 	dirty bool                   // an operation has begun, and its rows have not gone back
+
+	sequences map[string]store.Sequence // see drawn
 }
 
 // TakeOver brings a testbed that other probes have used to its first state, and keeps all later changes until Pin.
@@ -54,7 +57,8 @@ func (r *Runner) Pin(ctx context.Context) (err error) {
 		r.Observe(ctx, time.Now(), withRows...)
 	}
 	r.enter(finished)
-	return r.pin.SpreadIDs(ctx)
+	_, err = r.drawn(ctx)
+	return err
 }
 
 // Unpin keeps the changes from now on.
@@ -74,23 +78,24 @@ func HoldsRows(n *store.Named) bool { return keepsData(n) && !n.Driver.Keys }
 func (r *Runner) resetToPin(ctx context.Context) (err error) {
 	if r.dirty {
 		r.finish(ctx)
-		_, err = r.undo(ctx)
+		_, _, err = r.undo(ctx)
 	}
 	r.dirty = true
 	return err
 }
 
-// undo goes back to the pinned state, and returns the rows that had changed.
-func (r *Runner) undo(ctx context.Context) ([]store.RowChange, error) {
+// undo goes back to the pinned state, and returns the rows that had changed and the numbers that were drawn.
+func (r *Runner) undo(ctx context.Context) ([]store.RowChange, []serial.Drawn, error) {
 	if r.pin == nil {
-		return nil, nil
+		return nil, nil, nil
 	}
 	if !r.observer.Active() {
-		return nil, errors.New(strings.Join(r.observer.Facts().Missing, "; "))
+		return nil, nil, errors.New(strings.Join(r.observer.Facts().Missing, "; "))
 	}
 	if err := r.pin.Rewind(ctx); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	r.dirty = false
-	return r.pin.Undone(), nil
+	drawn, err := r.drawn(ctx)
+	return r.pin.Undone(), drawn, err
 }

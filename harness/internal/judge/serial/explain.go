@@ -94,7 +94,10 @@ func (o *Orders) amount(table, column, value string) (n float64, ok bool) {
 // generated says whether a value is not compared literally.
 func (o *Orders) generated(name, value string) bool {
 	p, k := o.places[name], kindOf(value)
-	return p != nil && value != Null && p.varies[k] && !p.fixed[value]
+	if p.isNumbered() {
+		return value != Null && !p.fixed[value]
+	}
+	return p != nil && value != Null && p.varies[k] && (k != identity || !p.fixed[value])
 }
 
 // answer is the answer to a request for people.

@@ -9,12 +9,13 @@ import (
 
 // fact is a row or an answer: a label with what is compared literally, and the generated values in their places.
 type fact struct {
-	label  string
-	values []string
+	label   string
+	values  []string
+	numbers []numbered
 }
 
-// isomorphic tells whether two lists of facts are the same up to their order and other names for the generated values.
-func isomorphic(a, b []fact) bool {
+// sameStructure is isomorphic for facts without numbers.
+func sameStructure(a, b []fact) bool {
 	return len(a) == len(b) && match(a, b, map[string]int{}, map[string]int{})
 }
 

@@ -15,6 +15,7 @@ type End struct {
 	Order   []int
 	Answers []Answer // by request
 	Rows    []Row
+	Drawn   []Drawn `json:",omitempty"`
 
 	WorkOnly bool `json:",omitempty"` // the values in answers do not count, nor the new rows of a refused request
 	AnyOrder bool `json:",omitempty"` // all orders of the requests must leave the same rows
@@ -62,8 +63,9 @@ type Orders struct {
 
 // place is a column of a table or a member of an answer.
 type place struct {
-	varies map[kind]bool   // between two runs of one order
-	fixed  map[string]bool // identities that two runs of one order share
+	varies  map[kind]bool   // between two runs of one order
+	fixed   map[string]bool // values that two runs of one order share
+	undrawn bool            // a value that varies is from no sequence
 }
 
 // remembered is the number of runs of one order that are kept.
@@ -80,7 +82,7 @@ func (o *Orders) Add(e End) {
 	for i, a := range o.ends {
 		for _, b := range o.ends[:i] {
 			if slices.Equal(a.Order, b.Order) {
-				o.compare(a.byPlace(), b.byPlace())
+				o.compare(a, b)
 			}
 		}
 	}
@@ -109,20 +111,22 @@ func answerPlace(request int, member string) string {
 	return fmt.Sprintf("answer %d.%s", request+1, member)
 }
 
-func (o *Orders) compare(a, b map[string][]string) {
+func (o *Orders) compare(one, other End) {
+	ends, a, b := [2]End{one, other}, one.byPlace(), other.byPlace()
 	for name := range maps.Keys(a) {
 		p := o.places[name]
 		if p == nil {
-			p = &place{map[kind]bool{}, map[string]bool{}}
+			p = &place{varies: map[kind]bool{}, fixed: map[string]bool{}}
 			o.places[name] = p
 		}
-		for _, values := range [2][2][]string{{a[name], b[name]}, {b[name], a[name]}} {
+		for i, values := range [2][2][]string{{a[name], b[name]}, {b[name], a[name]}} {
 			for _, value := range values[0] {
 				switch k := kindOf(value); {
 				case value == Null:
 				case !slices.Contains(values[1], value):
 					p.varies[k] = true
-				case k == identity:
+					p.noteVarying(ends[i], name, value, values[1])
+				default:
 					p.fixed[value] = true
 				}
 			}
@@ -133,7 +137,7 @@ func (o *Orders) compare(a, b map[string][]string) {
 // Left names the columns, and as answers.… the members of answers, that are not compared because short values differ there between two runs of one order. The rows were the same at the beginning.
 func (o *Orders) Left() (out []string) {
 	for _, name := range slices.Sorted(maps.Keys(o.places)) {
-		if o.places[name].varies[small] {
+		if p := o.places[name]; p.varies[small] && !p.isNumbered() {
 			if table, member, _ := strings.Cut(name, "."); strings.HasPrefix(table, "answer ") {
 				name = "answers." + member
 			}
@@ -239,7 +243,7 @@ func (o *Orders) Refusal(request int) (status int) {
 func (o *Orders) facts(e End, requests []int) (out []fact) {
 	var removed []fact
 	for _, row := range e.Rows {
-		f := o.fact(row.Table, row.Table+".", row.Values, row.Added)
+		f := o.fact(e, row.Table, row.Table+".", row.Values, row.Added)
 		if row.Added {
 			out = append(out, f)
 		} else {
@@ -247,7 +251,9 @@ func (o *Orders) facts(e End, requests []int) (out []fact) {
 		}
 	}
 	for _, f := range removed {
-		same := slices.IndexFunc(out, func(g fact) bool { return f.label == g.label && len(g.values) == 0 })
+		same := slices.IndexFunc(out, func(g fact) bool {
+			return f.label == g.label && len(g.values) == 0 && sameNumbers(f.numbers, g.numbers)
+		})
 		if same >= 0 {
 			out = slices.Delete(out, same, same+1)
 			continue
@@ -257,13 +263,13 @@ func (o *Orders) facts(e End, requests []int) (out []fact) {
 	}
 	for _, request := range requests {
 		name := answerPlace(request, "")
-		out = append(out, o.fact(fmt.Sprint(name, e.Answers[request].Status), name, e.Answers[request].Values, true))
+		out = append(out, o.fact(e, fmt.Sprint(name, e.Answers[request].Status), name, e.Answers[request].Values, true))
 	}
 	return out
 }
 
 // fact states the values of a row or an answer. generated says that some of them may have been generated in this run.
-func (o *Orders) fact(name, prefix string, values map[string]string, generated bool) fact {
+func (o *Orders) fact(e End, name, prefix string, values map[string]string, generated bool) fact {
 	var label strings.Builder
 	label.WriteString(name)
 	f := fact{}
@@ -271,6 +277,9 @@ func (o *Orders) fact(name, prefix string, values map[string]string, generated b
 		value, k := values[column], kindOf(values[column])
 		p := o.places[prefix+column]
 		switch {
+		case value != Null && p.isNumbered():
+			fmt.Fprintf(&label, "\n%s#", column)
+			f.numbers = append(f.numbers, numbered{value, e.sequencesOf(prefix+column, value)})
 		case value == Null || p == nil || !p.varies[k] || k == identity && (p.fixed[value] || !generated):
 			fmt.Fprintf(&label, "\n%s=%s", column, value)
 		case k == identity && !p.varies[small]: // otherwise its length decides nothing

@@ -85,7 +85,7 @@ func TestFactsAreEqualIfARenamingMakesThemSo(t *testing.T) {
 func TestRingsOfTwoLengthsAreNotEqual(t *testing.T) {
 	ring := func(names string) (out []fact) {
 		for i := range names {
-			out = append(out, fact{"next", []string{names[i : i+1], names[(i+1)%len(names) : (i+1)%len(names)+1]}})
+			out = append(out, fact{label: "next", values: []string{names[i : i+1], names[(i+1)%len(names) : (i+1)%len(names)+1]}})
 		}
 		return out
 	}

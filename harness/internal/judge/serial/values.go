@@ -84,7 +84,7 @@ var (
 	number = regexp.MustCompile(`^-?\d+(\.\d+)?([eE][+-]?\d+)?$`)
 )
 
-// shortest is the number of characters from which on a value identifies something. Generated row numbers are made so long; see package snapshot.
+// shortest is the number of characters from which on a value identifies something. For the numbers of sequences, see Drawn.
 const shortest = 6
 
 func kindOf(value string) kind {

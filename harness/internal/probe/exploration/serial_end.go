@@ -43,7 +43,8 @@ func (c *requestGroup) describe(ctx context.Context, ended operation.Result, pla
 	e.WorkOnly = c.x.opts.rivals != nil
 	names := c.namesOfKeys()
 	e.Rows = append(c.changedKeys(ended, names), c.changedRows(ended.Rows, names)...)
-	withoutCounterValues(e.Rows)
+	e.Drawn = ended.Drawn
+	withoutCounterValues(e.Rows, e.Drawn)
 	charges, err := c.newCharges(ctx, names)
 	e.Rows = slices.Concat(e.Rows, c.callsAndMessages(ended.Window), charges)
 	for _, play := range plays {
@@ -140,7 +141,7 @@ func exclude(notCompared []string, e *serial.End) {
 }
 
 // withoutCounterValues leaves out the values from which the service takes the ids of new rows, such as the next number in a table of counters. They may have gaps.
-func withoutCounterValues(rows []serial.Row) {
+func withoutCounterValues(rows []serial.Row, drawn []serial.Drawn) {
 	type place struct{ table, id string }
 	before := map[place]serial.Row{}
 	var ids []int64
@@ -151,7 +152,7 @@ func withoutCounterValues(rows []serial.Row) {
 	}
 	for _, row := range rows {
 		_, changed := before[place{row.Table, row.ID}]
-		if id, err := strconv.ParseInt(row.ID, 10, 64); row.Added && !changed && err == nil {
+		if id, err := strconv.ParseInt(row.ID, 10, 64); row.Added && !changed && err == nil && !hasDrawnID(row, drawn) {
 			ids = append(ids, id)
 		}
 	}
@@ -170,4 +171,12 @@ func withoutCounterValues(rows []serial.Row) {
 			}
 		}
 	}
+}
+
+// hasDrawnID reports whether a sequence has numbered a row: one of its table, or one that belongs to no table.
+func hasDrawnID(row serial.Row, drawn []serial.Drawn) bool {
+	inTable := func(column string) bool { return strings.HasPrefix(column, row.Table+".") }
+	return slices.ContainsFunc(drawn, func(d serial.Drawn) bool {
+		return d.Has(row.ID) && (len(d.Columns) == 0 || slices.ContainsFunc(d.Columns, inTable))
+	})
 }

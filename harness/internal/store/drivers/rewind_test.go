@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"fmt"
+	"maps"
 	"net/url"
 	"path/filepath"
 	"slices"
@@ -151,6 +152,14 @@ func rewindsTables(t *testing.T, d store.Driver) {
 			t.Fatalf("%s: the id %d follows %d, and the trigger says %v", when, id, lastID, refused)
 		}
 		lastID = id
+		if numberer, numbers := saved.(store.Numberer); numbers {
+			all, err := numberer.Sequences(t.Context())
+			check(t, err)
+			want := []store.Sequence{{Last: int64(id), Columns: []string{"entries.id"}}}
+			if diff := cmp.Diff(want, slices.Collect(maps.Values(all))); diff != "" {
+				t.Fatalf("%s, the sequences differ:\n%s", when, diff)
+			}
+		}
 	}
 	repeat("at first")
 	repeat("again")

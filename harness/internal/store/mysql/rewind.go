@@ -149,6 +149,17 @@ func (c *checkpoint) Rewind(ctx context.Context) (undone []store.RowChange, err 
 	return undone, nil
 }
 
+// Sequences implements store.Numberer.
+func (c *checkpoint) Sequences(ctx context.Context) (map[string]store.Sequence, error) {
+	all := map[string]store.Sequence{}
+	err := inSession(ctx, c.db, func(s *session) {
+		for name, next := range s.nextIDs(c.written) {
+			all[name] = store.Sequence{Last: int64(next) - 1, Columns: []string{name + "." + c.written.tables[name].counter}}
+		}
+	})
+	return all, err
+}
+
 // SpreadIDs implements store.Spreader.
 func (c *checkpoint) SpreadIDs(ctx context.Context) error {
 	const numbersEach, mostRanges = 10_000_000, 200 // that fit into an int

@@ -46,6 +46,31 @@ func (c *checkpoint) Rewind(ctx context.Context) (undone []store.RowChange, err 
 	return undone, err
 }
 
+// sequencesSQL finds the columns of a sequence by their identity or their default.
+const sequencesSQL = `SELECT seqrelid::regclass::text, coalesce(pg_sequence_last_value(seqrelid), greatest(seqstart, 0) - 1), ARRAY(
+	SELECT $1::text || attrelid::regclass::text || '.' || attname FROM pg_attribute WHERE (attrelid, attnum) IN (
+		SELECT refobjid, refobjsubid FROM pg_depend
+		WHERE classid = 'pg_class'::regclass AND objid = seqrelid AND deptype = 'i'
+		UNION ALL SELECT adrelid, adnum FROM pg_depend JOIN pg_attrdef a ON a.oid = objid
+		WHERE classid = 'pg_attrdef'::regclass AND refclassid = 'pg_class'::regclass AND refobjid = seqrelid))
+FROM pg_sequence JOIN pg_class c ON c.oid = seqrelid WHERE seqincrement > 0 AND c.relpersistence <> 't'`
+
+// Sequences implements store.Numberer.
+func (c *checkpoint) Sequences(ctx context.Context) (map[string]store.Sequence, error) {
+	all := map[string]store.Sequence{}
+	err := c.each(ctx, func(d *savedDatabase) error {
+		var name string
+		var s store.Sequence
+		rows, _ := d.conn.Query(ctx, sequencesSQL, d.prefix)
+		_, err := pgx.ForEachRow(rows, []any{&name, &s.Last, &s.Columns}, func() error {
+			all[d.prefix+name] = s
+			return nil
+		})
+		return err
+	})
+	return all, err
+}
+
 const spreadSQL = `SELECT setval(s.seqrelid::regclass, s.start)
 FROM (SELECT seqrelid, seqmax, seqincrement, 1000000 * row_number() OVER (ORDER BY seqrelid) AS start FROM pg_sequence) AS s
 WHERE s.seqincrement > 0 AND s.start + 1000000 <= least(s.seqmax, 2147483647)

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"sync"
 
@@ -116,18 +117,21 @@ func (c *Checkpoint) Undone() []store.RowChange {
 	return c.undone
 }
 
-// SpreadIDs gives each table numbers of its own; see store.Spreader.
-func (c *Checkpoint) SpreadIDs(ctx context.Context) error {
+// Sequences reads those of all stores; see store.Numberer.
+func (c *Checkpoint) Sequences(ctx context.Context) (map[string]store.Sequence, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	all := map[string]store.Sequence{}
 	for _, p := range c.parts {
-		if numbered, ok := p.Checkpoint.(store.Spreader); ok {
-			if err := numbered.SpreadIDs(ctx); err != nil {
-				return fmt.Errorf("number the rows of %s: %w", p.title, err)
+		if numberer, ok := p.Checkpoint.(store.Numberer); ok {
+			sequences, err := numberer.Sequences(ctx)
+			if err != nil {
+				return nil, fmt.Errorf("read the sequences of %s: %w", p.title, err)
 			}
+			maps.Copy(all, sequences)
 		}
 	}
-	return nil
+	return all, nil
 }
 
 // Lacks lists the stores that Rewind leaves alone, by their titles. A real service that is called has its name.

@@ -49,7 +49,7 @@ func (l *Learner) sendOne(ctx context.Context, o operation.Operation, request *R
 		}
 		sent.Inspect = func(context.Context) error {
 			compareDelayedJobs()
-			if kind == effect.Fresh && l.observer.JobsGivenUp() > 0 {
+			if kind == effect.Fresh && l.observer.JobsGivenUp(ctx) > 0 {
 				l.observer.Missing("a job failed without a fault, and " + l.bed.Attached().Jobs.Names() + " gave it up. See the log of its worker")
 			}
 			return nil

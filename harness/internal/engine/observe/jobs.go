@@ -1,6 +1,7 @@
 package observe
 
 import (
+	"context"
 	"maps"
 	"slices"
 	"sort"
@@ -50,7 +51,17 @@ func (o *Observer) noteJobs() {
 }
 
 // JobsGivenUp counts the jobs that their library has given up since the window was opened.
-func (o *Observer) JobsGivenUp() int { return max(0, o.bed.Attached().Jobs.Failed()-o.failedJobs) }
+func (o *Observer) JobsGivenUp(ctx context.Context) int {
+	jobs, announced := o.bed.Attached().Jobs, 0
+	if messages := jobs.FailureMessages(); len(messages) > 0 {
+		for _, c := range o.Window(ctx, effect.Tested).Changes {
+			if slices.Contains(messages, c.Table) {
+				announced++
+			}
+		}
+	}
+	return max(announced, jobs.Failed()-o.failedJobs)
+}
 
 // AllowForFailedJobs counts the operations of a window with faults, after which a library has given up some jobs.
 func (o *Observer) AllowForFailedJobs(w effect.Window, givenUp int) effect.Operations {

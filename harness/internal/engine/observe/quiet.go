@@ -21,6 +21,6 @@ func (o *Observer) Lacks(ctx context.Context, executions int) bool {
 		return false
 	}
 	w := o.Window(ctx, effect.Tested)
-	w.Done = max(0, executions-o.JobsGivenUp())
+	w.Done = max(0, executions-o.JobsGivenUp(ctx))
 	return o.Model().Lacks(w)
 }

@@ -203,7 +203,7 @@ func (x *Exploration) addChanges(ctx context.Context, ended operation.Result, f 
 			return effect.Comparison{} // the observer says why
 		}
 		if x.crashing {
-			changes.Operations = x.observer.AllowForFailedJobs(changes, x.observer.JobsGivenUp())
+			changes.Operations = x.observer.AllowForFailedJobs(changes, x.observer.JobsGivenUp(ctx))
 		}
 		f.Changes, changes.Successes, changes.AtFault = &changes, x.successes(plays), w.atFault
 		return x.observer.Model().Compare(changes)

@@ -107,7 +107,7 @@ func (r *run) dropControls(set *evidence.Set) {
 
 // recordTraffic reads the window of the traffic, and runs the serial controls that its comparison needs.
 func (r *run) recordTraffic(ctx context.Context, set evidence.Set) error {
-	givenUp := r.observer.JobsGivenUp()
+	givenUp := r.observer.JobsGivenUp(ctx)
 	traffic := r.ops.Changes(ctx)
 	if !r.observer.Active() {
 		return nil

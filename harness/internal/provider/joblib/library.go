@@ -31,6 +31,7 @@ type Library struct {
 	Loses   bool     `yaml:"loses"`   // a job can be in no place but the memory of a worker, so a kill or an outage can lose it
 
 	Postpone string `yaml:"postpone"` // script that turns the waiting jobs of a recorded state into later ones, due in a day; default: clear removes them
+	GivenUp  string `yaml:"given_up"` // message by which it announces a job that it gives up, such as PUBLISH {{found}}:failed; needed if count may miss such a job
 }
 
 // Record describes some of the records of a library.

@@ -332,6 +332,16 @@ func (t *Tracker) Failed() (n int) {
 	return n
 }
 
+// FailureMessages names the messages by which libraries announce a job that they give up. Such a job may leave no record.
+func (t *Tracker) FailureMessages() (names []string) {
+	for _, u := range t.Uses() {
+		if u.GivenUp != "" {
+			names = append(names, strings.ReplaceAll(u.GivenUp, placeholder, u.Found))
+		}
+	}
+	return names
+}
+
 // NoteHeldJob is called while the test holds a step of a job. If no library shows that job, none could give it to
 // another worker.
 func (t *Tracker) NoteHeldJob(ctx context.Context) {

@@ -13,6 +13,7 @@ import (
 	goredis "github.com/redis/go-redis/v9"
 
 	"github.com/idemstorm/idemstorm/harness/internal/provider/joblib"
+	"github.com/idemstorm/idemstorm/harness/internal/store/capture"
 )
 
 // tracked looks for the bundled libraries in a store. None of their scripts may fail.
@@ -210,5 +211,72 @@ func TestTheRetriesOfBullDoNotWait(t *testing.T) {
 	waiting, limited := db.LRange(t.Context(), "bull:q:wait", 0, -1).Val(), db.Exists(t.Context(), "bull:q:limiter").Val()
 	if backlog != 1 || !slices.Equal(waiting, []string{"1"}) || limited > 0 || len(jobs.Gaps().Later) != 1 {
 		t.Errorf("%d jobs, of which %q wait; %+v", backlog, waiting, jobs.Gaps())
+	}
+}
+
+func TestTheJobsOfARecordedStateStayButAreNoWork(t *testing.T) {
+	s, db := started(t)
+	const bullJobs = `HSET bull:q:1 data {}
+		HSET bull:q:2 atm 1 attemptsMade 1
+		HSET bull:q:3 data {}
+		LPUSH bull:q:wait 1
+		ZADD bull:q:delayed 1 2
+		LPUSH bull:q:active 3
+		ZADD bull:q:failed 1 4`
+	sidekiqJob := func(id string) string { return ` {"class":"Pay","queue":"q","jid":"` + id + `"}` + "\n" }
+	for library, c := range map[string]struct{ state, later, next string }{
+		"BullMQ": {"HSET bull:q:meta opts.maxLenEvents 1\n" + bullJobs, "bull:q:delayed", "LPUSH bull:q:wait 5"},
+		"Bull":   {"MSET bull:q:id 4 bull:q:stalled-check 1\n" + bullJobs, "bull:q:delayed", "LPUSH bull:q:wait 5"},
+		"Sidekiq": {
+			"SADD queues q\nLPUSH queue:q" + sidekiqJob("a") + "ZADD retry 1" + sidekiqJob("b") + "ZADD schedule 1" + sidekiqJob("c"),
+			"schedule", "LPUSH queue:q" + sidekiqJob("d"),
+		},
+		"asynq": {
+			"SADD asynq:queues q\nLPUSH asynq:{q}:pending a\nZADD asynq:{q}:retry 1 b\nZADD asynq:{q}:scheduled 1 c",
+			"asynq:{q}:scheduled", "LPUSH asynq:{q}:pending d",
+		},
+	} {
+		send(t, db, "FLUSHDB\n"+c.state)
+		ctx, jobs := t.Context(), tracked(t, s)
+		if cleared, err := jobs.Inherit(ctx); err != nil || len(cleared) > 0 {
+			t.Fatalf("%s: cleared %q: %v", library, cleared, err)
+		}
+		backlog, kept := jobs.Backlog(ctx), db.ZCard(ctx, c.later).Val()
+		if backlog != 0 || kept != 3 || jobs.Failed() != 0 || len(jobs.Gaps().Later) > 0 {
+			t.Errorf("%s: %d jobs are kept, %d are awaited, and %d have failed; %+v", library, kept, backlog, jobs.Failed(), jobs.Gaps())
+		}
+		send(t, db, c.next)
+		if n := jobs.Backlog(ctx); n != 1 {
+			t.Errorf("%s: with a new job, %d are awaited", library, n)
+		}
+	}
+}
+
+func TestAClearedJobLeavesNothingThatHoldsOthersUp(t *testing.T) {
+	s, db := started(t)
+	send(t, db, `MSET bull:old:id 1 bull:old:stalled-check 1 bull:old:de:ann 1
+		HSET bull:old:1 deid ann
+		LPUSH bull:old:wait 1
+		HSET bull:q:meta opts.maxLenEvents 1
+		HSET bull:q:parent data {}
+		SADD bull:q:parent:dependencies bull:q:child
+		ZADD bull:q:waiting-children 1 parent`)
+	_, err := joblib.Clear(t.Context(), joblib.Bundled(), Driver.Name, s)
+	left := slices.Sorted(slices.Values(db.Keys(t.Context(), "*").Val()))
+	if err != nil || !slices.Equal(left, []string{"bull:old:id", "bull:old:stalled-check", "bull:q:meta"}) {
+		t.Errorf("these keys are left: %q; %v", left, err)
+	}
+}
+
+func TestAJobThatBullGivesUpAndRemovesIsKnownByItsMessage(t *testing.T) {
+	s, db := started(t)
+	send(t, db, "MSET bull:q:id 1 bull:q:stalled-check 1")
+	reader, _ := s.Capture(capture.Options{})
+	defer reader.Close(t.Context())
+	_, _ = reader.Read(t.Context()) // an error would come again
+	db.Eval(t.Context(), `redis.call('PUBLISH', 'bull:q:failed', '{"jobId":"1"}')`, nil)
+	changes, err := reader.Read(t.Context())
+	if names := tracked(t, s).FailureMessages(); err != nil || len(changes) != 1 || !slices.Contains(names, changes[0].Table) {
+		t.Errorf("%q does not name %+v: %v", names, changes, err)
 	}
 }

@@ -42,6 +42,8 @@ count: |
     end
   end
   return {{ARGV[1], waiting, redis.call('LLEN', q .. 'active'), redis.call('ZCARD', q .. 'failed'), later}}
+# removeOnFail leaves only this message of a job.
+given_up: 'PUBLISH {{found}}:failed'
 # A limiter would put the jobs back.
 hurry: |
   local q, soon = ARGV[1] .. ':', (redis.call('TIME')[1] + 60) * 1000 * 4096

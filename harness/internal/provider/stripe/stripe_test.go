@@ -41,6 +41,15 @@ func TestKeysAndStatesLetMoneyMoveOnce(t *testing.T) {
 		rewind()
 		post(intents.path, "a", payment, id)
 	}
+	saved, err := account.Next.(*Account).SaveObjects()
+	other := new(Account)
+	if err != nil || other.LoadObjects(saved) != nil {
+		t.Fatalf("the account cannot be carried over: %v", err)
+	}
+	if again, _ := other.SaveObjects(); string(again) != string(saved) {
+		t.Fatalf("saved %s, and loaded %s", saved, again)
+	}
+	account.Next = other // it refunds the same payment
 	post(refunds.path, "e", "amount=100&payment_intent="+id, `"amount":100`)
 	post(refunds.path, "f", "payment_intent="+id, `"amount":800`)
 	post(refunds.path, "g", "payment_intent="+id, "charge_already_refunded")

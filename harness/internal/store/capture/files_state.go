@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 )
@@ -45,7 +46,7 @@ func (s *savedFolder) Advance(context.Context) (store.State, error) {
 	for _, e := range s.state.Entries(listed) {
 		was[e.Key] = e.Value
 	}
-	for _, name := range slices.AppendSeq(slices.Clone(s.removed), maps.Keys(was)) {
+	for _, name := range slices.AppendSeq(s.hidden(), maps.Keys(was)) {
 		now[name] = "" // it has become a database, or too large
 		if _, err := os.Lstat(filepath.Join(s.folder.Writable, name)); err != nil {
 			now[name] = gone
@@ -73,6 +74,26 @@ func (s *savedFolder) Advance(context.Context) (store.State, error) {
 	return maps.Clone(s.state), nil
 }
 
+// hidden lists what the service has removed of the originals, also by making their folder anew.
+func (s *savedFolder) hidden() []string {
+	names := slices.Clone(s.removed)
+	if s.folder.Origin == nil {
+		return names
+	}
+	for folder := range s.folders {
+		if folder == "." { // it cannot be made anew, and a view leaves some of its entries out
+			continue
+		}
+		entries, _ := os.ReadDir(s.folder.Origin(folder)) // none for a new folder
+		for _, e := range entries {
+			if name := path.Join(folder, e.Name()); !s.visible[name] {
+				names = append(names, name)
+			}
+		}
+	}
+	return names
+}
+
 // Restore implements store.Restorer.
 func (p PlainFiles) Restore(_ context.Context, state store.State) error {
 	if p.In.Writable == "" {
@@ -96,7 +117,7 @@ func (p PlainFiles) restore(state store.State, name, listedAs string) error {
 	} else if err == nil {
 		present = attributesOf(info).String()
 	}
-	if present == listedAs { // such as the result of the build
+	if present == listedAs || p.In.isMountedOver(name) {
 		return nil
 	}
 	root, err := p.In.openFor(path.Dir(name))
@@ -115,4 +136,18 @@ func (p PlainFiles) restore(state store.State, name, listedAs string) error {
 		return err
 	}
 	return overwrite(root, name, like, 0, strings.NewReader(state.Text(contentOf+name)))
+}
+
+// isMountedOver reports whether a name lies in another file system, such as a real folder that the view lets through.
+func (f Folder) isMountedOver(name string) bool {
+	var top, inner syscall.Stat_t
+	if syscall.Stat(f.Writable, &top) != nil {
+		return false
+	}
+	for at := name; at != "."; at = path.Dir(at) {
+		if syscall.Lstat(filepath.Join(f.Writable, at), &inner) == nil && inner.Mode&syscall.S_IFMT == syscall.S_IFDIR {
+			return inner.Dev != top.Dev
+		}
+	}
+	return false
 }

@@ -159,8 +159,7 @@ func (t *Test) tellWays(turns []*routeTurn) {
 		}
 	}
 	if slices.ContainsFunc(turns, func(r *routeTurn) bool { return r.way.session != nil }) {
-		t.tell("A new process does not know the recorded session, so the test logged in again. " +
-			"If sessions are in memory, a second process and kills of the server are not tested.")
+		t.tell("A new process does not know the recorded session, so the test logged in again.")
 	}
 	slices.Sort(names)
 	if len(names) > 0 {

@@ -169,6 +169,11 @@ func TestTheMigrationsAndSeedsOfAProjectAreFound(t *testing.T) {
 				"Makefile": "db-migrate:\n\tpsql $$DATABASE_URL -f schema.sql\nseed:\n\tpsql $$DATABASE_URL -c \"INSERT INTO names VALUES ('ann')\"\n",
 			},
 		},
+		"a release that fails, and a failure on the next guess": {
+			env: "MISTAKE=points POINTS_PORT=7001", files: map[string]string{"Procfile": "release: false migrate\n"},
+			stage: "explore", exit: verdict.ExitViolated, says: []string{`The tables are from "schema.sql", which is a guess`},
+			reports: []string{"which is a guess"},
+		},
 		"a named seed that needs the tables": {
 			env: "OBSTACLE=row", flags: "--seed-with rows.sql", saves: []string{`schema: {file: "schema.sql", found: true}`},
 			files: map[string]string{"server.js": string(server), "schema.sql": dialledTable + refusingTables, "rows.sql": "INSERT INTO names VALUES ('ann')"},

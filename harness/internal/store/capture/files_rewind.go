@@ -38,6 +38,10 @@ type PlainFiles struct {
 	Drivers []store.Driver
 }
 
+// compiledFolders have the code that a development server compiles while it runs. It fails if that is taken away.
+// Their changes are still listed.
+var compiledFolders = []string{".next", ".nuxt", ".svelte-kit"}
+
 // Checkpoint implements store.Rewinder. A rewind leaves new folders in place.
 func (p PlainFiles) Checkpoint(context.Context) (store.Checkpoint, error) {
 	f := p.In
@@ -45,6 +49,9 @@ func (p PlainFiles) Checkpoint(context.Context) (store.Checkpoint, error) {
 		return nil, store.ErrCannotRewind
 	}
 	f.Without = nil // these are the service's too, and are read in another way
+	f.Skips = func(path string) bool {
+		return slices.Contains(compiledFolders, filepath.Base(path)) || p.In.Skips != nil && p.In.Skips(path)
+	}
 	s := &savedFolder{drivers: p.Drivers, state: store.State{}}
 	s.save(f)
 	return s, nil

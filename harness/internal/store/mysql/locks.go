@@ -3,22 +3,13 @@ package mysqlstore
 import (
 	"context"
 	"database/sql"
-	"errors"
 	"fmt"
 	"regexp"
 	"strconv"
 	"strings"
 
-	"github.com/go-sql-driver/mysql"
-
 	"github.com/idemstorm/idemstorm/harness/internal/store/step"
 )
-
-// MySQL lists who waits in a table. MariaDB, which lacks it, shows waiting transactions in a text. Its tables of information_schema would show the same a tenth of a
-// second later.
-const waitingForRows = `SELECT DISTINCT t.processlist_id FROM performance_schema.data_lock_waits w JOIN performance_schema.threads t ON t.thread_id = w.requesting_thread_id`
-
-const noSuchTable = 1146
 
 var (
 	transactions = regexp.MustCompile(`(?m)^---TRANSACTION `)
@@ -48,10 +39,9 @@ func (s *Store) waiting(ctx context.Context) (waiting []int32, err error) {
 	if err != nil {
 		return nil, err
 	}
-	ids, err := firstColumn(ctx, db, waitingForRows, func(map[string]string) bool { return true })
-	if refused := (*mysql.MySQLError)(nil); errors.As(err, &refused) && refused.Number == noSuchTable {
-		ids, err = threadsWhere(ctx, db, waitingTx)
-	}
+	// information_schema shows the same a tenth of a second later. MySQL's data_lock_waits names the holder of a row in
+	// place of the waiter once the holder has changed the size of that row.
+	ids, err := threadsWhere(ctx, db, waitingTx)
 	if err != nil {
 		return nil, fmt.Errorf("ask which transactions wait: %w", err)
 	}

@@ -55,9 +55,8 @@ var mayBranchOnKinds = map[string][]string{
 	"the bundled server and its benchmarks": {
 		"harness/bench/", "cmd/idemstorm/bench_explorer.go", "cmd/idemstorm/serve.go",
 	},
-	"a file header, a DNS record and the name that a server prints": {
+	"a file header and a DNS record": {
 		"harness/internal/store/capture/files.go", "harness/internal/sandbox/seal/names.go",
-		"harness/internal/store/dialled/survey.go:installedVersion",
 	},
 }
 

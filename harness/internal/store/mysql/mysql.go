@@ -11,7 +11,6 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/idemstorm/idemstorm/harness/internal/base/install"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
@@ -27,7 +26,7 @@ import (
 var Driver = store.Driver{
 	Name: "mysql", Title: "MySQL", Field: "mysql: {env: DATABASE_URL}", Part: "database", SQL: true,
 	Signs:  peer.SignsOf(peer.MySQL),
-	Server: func(string) install.Server { return install.MySQL },
+	Server: packaged,
 	Start:  start, NamesDatabase: true, Data: exporter,
 	Changes: effect.MySQL,
 	Steps:   schedule.MySQL, Faults: store.Errors("MySQL answers with the error", mysqlwire.Injectable()), Alike: []string{"1290", "1317"},

@@ -30,6 +30,7 @@ func speaks(first func(n int) []byte) bool {
 // packaged is store.Driver.Server. Nothing is installed in place of a wrong binDir: the start reports it.
 func packaged(binDir string) install.Server {
 	server := install.PostgreSQL
+	server.Packages = packages
 	server.Locate = func() string {
 		if binDir != "" {
 			return filepath.Join(binDir, "postgres")
@@ -40,4 +41,12 @@ func packaged(binDir string) install.Server {
 		return ""
 	}
 	return server
+}
+
+// packages is install.Server.Packages.
+func packages(v install.Version) (conda, brew string) {
+	if v.Major() < 13 {
+		return "", ""
+	}
+	return "postgresql=" + v.Number, "postgresql@" + v.Number
 }

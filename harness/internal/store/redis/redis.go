@@ -13,7 +13,6 @@ import (
 
 	goredis "github.com/redis/go-redis/v9"
 
-	"github.com/idemstorm/idemstorm/harness/internal/base/install"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
@@ -30,7 +29,7 @@ var Driver = store.Driver{
 	Name: "redis", Title: "Redis", Field: "redis: {env: REDIS_URL}", Part: "redis",
 	Signs:  peer.SignsOf(peer.Redis),
 	Speaks: func(first func(int) []byte) bool { return opening.Match(first(store.ShortestOpening)) },
-	Server: func(string) install.Server { return install.Redis },
+	Server: packaged,
 	Start:  start, Keys: true, OneConnection: true, EachAddress: true, Data: exporter,
 	Changes: effect.Redis,
 	Steps:   schedule.Redis, Faults: store.Errors("Redis answers with the error", rediswire.Injectable()),

@@ -1,8 +1,8 @@
 package preflight
 
 import (
+	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/target/project"
@@ -17,7 +17,7 @@ func mayTakeBackVariable(c Candidate) bool {
 	t, name := c.Target, c.Target.Start.DatabaseEnv
 	hasServer := slices.ContainsFunc(t.Project().Addresses(), func(a project.Address) bool { return a.Name == name && !a.Other })
 	hasSQL := t.Schema.File+t.Schema.SQL+t.Schema.Compose+t.Evidence.Executions != "" || len(t.AlwaysQueries()) > 0
-	isStated := strings.Contains(c.text, "database_env") || t.Start.Env[name] != "" || t.MySQL.Env == name || t.Stores[name].Kind != ""
+	isStated := regexp.MustCompile(`(?m)^[^#\n]*\b(database_env|` + regexp.QuoteMeta(name) + `)\b`).MatchString(c.text)
 	return !hasServer && !hasSQL && !isStated && !isRecordedRoute(t) && mayRunFound(t)
 }
 

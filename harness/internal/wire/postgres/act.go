@@ -96,8 +96,7 @@ func (s *session) forward(e *exchange, bytes []byte) {
 
 // fail answers a step with an error instead of forwarding it. If a transaction is
 // open, or statements wait for their Sync, the database is made to fail first, and
-// the client gets the transaction status that the database reports. A COMMIT that
-// fails ends its transaction; any other statement leaves a failed one open.
+// the client gets the transaction status that the database reports.
 func (s *session) fail(e *exchange, code string) {
 	e.rollback()
 	e.ops = nil
@@ -106,6 +105,7 @@ func (s *session) fail(e *exchange, code string) {
 	e.outcome = Outcome{End: wire.Injected, Code: response.Code, Message: response.Message}
 	s.conn.Proxy.Count.Injected.Add(1)
 	flushed := e.step.Kind == Flushed
+	instead := failing(e.step, s.tx != 'I' || s.dirty)
 	switch {
 	case response.Severity == fatal: // the session ends, as it does when a backend is terminated
 		e.report()
@@ -114,16 +114,12 @@ func (s *session) fail(e *exchange, code string) {
 		s.answers.writing.Lock()
 		s.conn.Down.Finish(io.EOF)
 		s.answers.writing.Unlock()
-	case s.tx != 'I' || s.dirty:
+	case instead != nil:
 		e.withhold, e.replacement, e.dropReady = true, message, flushed
 		e.ready.Store(true)
 		s.ignoring = flushed
 		s.expect(e)
-		if isCommit(e.step) {
-			s.send(rollback)
-		} else {
-			s.send(abort)
-		}
+		s.send(instead)
 	default:
 		s.ignoring = flushed
 		if !flushed {

@@ -3,6 +3,7 @@ package pgwire
 import (
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -54,21 +55,38 @@ var (
 		encode(&pgproto3.Parse{Name: "idemstorm_abort", Query: "transaction aborted by an injected error"}),
 		syncBytes...)
 
-	// rollback ends an open transaction. Its statement and portal have names for the same reason.
-	rollback = slices.Concat(
-		encode(&pgproto3.Parse{Name: "idemstorm_rollback", Query: "ROLLBACK"}),
-		encode(&pgproto3.Bind{DestinationPortal: "idemstorm_rollback", PreparedStatement: "idemstorm_rollback"}),
-		encode(&pgproto3.Execute{Portal: "idemstorm_rollback"}),
-		encode(&pgproto3.Close{ObjectType: 'S', Name: "idemstorm_rollback"}),
-		syncBytes)
+	rollback      = slices.Concat(named("ROLLBACK"), syncBytes)
+	beginAndAbort = slices.Concat(named("BEGIN"), abort)
 )
 
-// isCommit reports whether a step is a COMMIT and nothing else.
-func isCommit(step *Step) bool {
-	words := strings.Fields(strings.ToLower(strings.TrimRight(strings.TrimSpace(step.SQL()), ";")))
-	return len(words) > 0 && (words[0] == "commit" || words[0] == "end") && !slices.ContainsFunc(words, func(word string) bool {
-		return word == "prepared" || strings.Contains(word, ";")
-	})
+// named executes a statement without touching the client's unnamed statement and portal.
+func named(sql string) []byte {
+	name := "idemstorm_" + strings.ToLower(sql)
+	return slices.Concat(
+		encode(&pgproto3.Parse{Name: name, Query: sql}),
+		encode(&pgproto3.Bind{DestinationPortal: name, PreparedStatement: name}),
+		encode(&pgproto3.Execute{Portal: name}),
+		encode(&pgproto3.Close{ObjectType: 'S', Name: name}))
+}
+
+var (
+	commitFirst = regexp.MustCompile(`(?i)^[\s;]*(commit|end)(\s+(work|transaction|and|no|chain))*\s*(;|$)`)
+	beginFirst  = regexp.MustCompile(`(?i)^[\s;]*(begin|start)\b[^;]*;[\s;]*[^\s;]`)
+)
+
+// failing returns the messages that leave the database as its own error at the step would; nil if it needs none.
+// A COMMIT that fails ends its transaction. Any other statement leaves a failed one open, also if its BEGIN came with it.
+func failing(step *Step, open bool) []byte {
+	sql := comment.ReplaceAllString(step.SQL(), " ")
+	switch {
+	case open && commitFirst.MatchString(sql):
+		return rollback
+	case open:
+		return abort
+	case beginFirst.MatchString(sql):
+		return beginAndAbort
+	}
+	return nil
 }
 
 // encode cannot fail: the messages of this package are far below any size limit.

@@ -227,7 +227,7 @@ func (s *session) take(next clientInput) bool {
 		s.conn.Proxy.Count.Injected.Add(1)
 		e.outcome = Outcome{End: wire.Injected, Error: action.Code, Reply: describe(errorReply(action.Code))}
 		if name == "EXEC" { // the commands that wait in the server must not run
-			e.replacement = errorReply(action.Code)
+			e.replacement = append([]byte("-EXECABORT Transaction discarded because of: "), errorReply(action.Code)[1:]...)
 			s.send(e, []byte("DISCARD\r\n"))
 		} else {
 			e.report()

@@ -17,6 +17,7 @@ import (
 func (t *Test) Execution(known calibration.Calibration, repeats bool) *duty.Execution {
 	e := duty.Execution{Repeats: repeats, Consumes: t.Target.Consumes(), OutOfReach: t.outOfReach(known)}
 	e.ClaimEnds = known.ClaimEnds()
+	e.HasTimers = t.hasTimers()
 	hasRival := t.competes() && (repeats || !known.Renewal().Identical)
 	for _, effect := range known.Effects() {
 		e.Effects = append(e.Effects, effect.Table)
@@ -34,6 +35,9 @@ func (t *Test) outOfReach(known calibration.Calibration) map[duty.Kind]string {
 	why := map[duty.Kind]string{}
 	if t.Target.Start.Replicas == 1 {
 		why[duty.Takeover] = "the target file allows only one process"
+	}
+	if t.hasTimers() && t.WhyNoWait != "" {
+		why[duty.Timer] = t.WhyNoWait
 	}
 	if t.Target.Consumes() {
 		why[duty.Takeover] = "no stage holds a delivery for so long"

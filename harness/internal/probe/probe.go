@@ -30,6 +30,7 @@ var All = []Probe{
 	scenariosProbe,
 	rivalsProbe,
 	flowProbe,
+	timersProbe,
 }
 
 // Probe answers one question about a service.
@@ -86,6 +87,7 @@ const (
 	Checks                  // and calibrates, so that the others follow it
 	Searches                // for orders, which takes a processor for as long as there is time
 	Crashes                 // on the testbed of the search
+	Waits                   // on testbeds of its own, and hardly uses a processor
 )
 
 // Explores reports whether the stage holds the steps of the service.
@@ -101,8 +103,10 @@ type Test struct {
 	Time   time.Duration // the user's limit for all stages; 0 without one
 	Short  bool          // the stages do only what finds most faults; see short.go
 
-	Competes bool  // two different requests are raced too
-	Route    Route // zero unless the test has several
+	Thorough  bool   // the user has asked for all stages
+	WhyNoWait string // why no stage can wait on testbeds of its own; "" if one can
+	Competes  bool   // two different requests are raced too
+	Route     Route  // zero unless the test has several
 
 	Pool        *pool.Pool
 	Explores    bool // a stage that explores is a part of the test

@@ -51,6 +51,9 @@ func runShop() {
 	if s.mistake == "none-but-heartbeat" {
 		go s.beatForever()
 	}
+	if strings.HasSuffix(s.mistake, "each-minute") {
+		go s.creditEachMinute()
+	}
 	billing := &invoices{rows: s.rows, handler: os.Getenv("HANDLER"), effect: os.Getenv("EFFECT")}
 	if err := billing.start(); err != nil {
 		log.Fatal(err)
@@ -337,6 +340,23 @@ func (s *shop) payForever() {
 		if _, err := call("/transfers", key, fmt.Sprintf(`{"order": %q}`, next.ID)); err == nil {
 			_, _ = s.rows.Do(command(memory.Delete, "outbox", next.ID, nil)) // the next round tries again
 		}
+	}
+}
+
+// creditEachMinute turns the outbox into credits. Without a mistake, only the process that removes an entry adds one.
+func (s *shop) creditEachMinute() {
+	for range time.Tick(time.Minute) {
+		var next order
+		if reply, err := s.rows.Do(command(memory.First, "outbox", "", nil)); err != nil || json.Unmarshal(reply.Found, &next) != nil {
+			continue
+		}
+		credit, done := command(memory.Insert, "credits", rand.Text(), next), command(memory.Delete, "outbox", next.ID, nil)
+		if s.mistake == "none-each-minute" {
+			_, _ = s.rows.Do(done, credit)
+			continue
+		}
+		_, _ = s.rows.Do(credit)
+		_, _ = s.rows.Do(done)
 	}
 }
 

@@ -130,6 +130,7 @@ func OutcomeFinding(o schedule.Outcome, command string, w contract.Words) Findin
 	}
 	f.Expected, f.Found, f.Offer, f.mistake = worst.Expected, worst.Seen, worst.Offer, worst.Call
 	f.Repeated = worst.Repeated
+	f.Cause = worst.Cause
 	f.Counted = worst.Harm != "" && (worst.Called || worst.Published)
 	switch {
 	case f.Expected != "":

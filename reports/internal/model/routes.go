@@ -38,7 +38,7 @@ var KindsOfStages = []struct {
 	Column, when string
 	stages       []string
 }{
-	{"races", "two at once", []string{"explore", "race", "storm", "in-flight", "stalled-worker", "webhooks", "pair"}},
+	{"races", "two at once", []string{"explore", "race", "storm", "in-flight", "stalled-worker", "webhooks", "pair", "timers"}},
 	{"retries", "a retry", []string{"check", "answers", "variations", "mismatch"}},
 	{"crashes", "a failure, then a retry", nil},
 	{"pairs", "two different requests", []string{"compete", "flow"}},
@@ -69,6 +69,9 @@ func (f Finding) InShort() string {
 	if f.overtaken {
 		return "a job before the commit: " + harm
 	}
+	if f.Stages[0] == "timers" {
+		return harm
+	}
 	if f.Rival != "" {
 		return "at once with " + f.Rival + ": " + harm
 	}
@@ -77,8 +80,11 @@ func (f Finding) InShort() string {
 
 // ActivityOf says in the reader's words what a stage tries.
 func ActivityOf(stage string) string {
-	if stage == "check" {
+	switch stage {
+	case "check":
 		return "the first requests"
+	case "timers":
+		return "the wait for timers"
 	}
 	return KindsOfStages[kindOfStage(stage)].Column
 }

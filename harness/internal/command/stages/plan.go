@@ -30,6 +30,8 @@ func (t *Test) plan() error {
 	if t.route != nil {
 		t.shared.File, t.shared.Route, t.shared.Competes = t.route.file, t.route.Route, true
 	}
+	t.shared.Thorough = o.Thorough
+	t.shared.WhyNoWait = t.whyNoWait()
 	for _, p := range probe.All {
 		stages, err := p.Plan(t.shared)
 		if err != nil {
@@ -50,6 +52,16 @@ func (t *Test) plan() error {
 	}
 	slices.SortStableFunc(t.stages, func(a, b probe.Stage) int { return rankIn(first, a) - rankIn(first, b) })
 	return t.selectStages(t.stages[1:])
+}
+
+func (t *Test) whyNoWait() string {
+	switch {
+	case width(t.o.Target, 0) == 1:
+		return "the service cannot run twice side by side"
+	case t.route != nil && len(t.o.Routes) != 1:
+		return "the test has several routes; choose one with --route"
+	}
+	return ""
 }
 
 // depth is short only if the orders and the crash points are there to do the work of the longer scenarios.
@@ -85,7 +97,7 @@ func (t *Test) selectStages(stages []probe.Stage) error {
 			return fmt.Errorf("--only %s: %s", s.Name, s.LeftOut)
 		case slices.Contains(t.o.Skip, s.Name), slices.Contains(t.o.Skip, s.Needs), len(t.o.Only) > 0 && !named:
 			s.LeftOut, s.Skipped = combined.Skipped, true
-		case s.LeftOut == "":
+		case s.LeftOut == "" && (last == nil || s.Demand != probe.Waits):
 			last = s
 		}
 	}

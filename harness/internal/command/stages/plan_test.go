@@ -50,7 +50,7 @@ func TestOnlyTheDefaultOfVersion4IsShort(t *testing.T) {
 		want  string
 	}{
 		"version 4":      {"version: 4\n" + server, Options{}, combined.Short, shortStages + " compete"},
-		"--thorough":     {"version: 4\n" + server, Options{Thorough: true}, combined.Thorough, first + "fail-open crash-points " + longStages + " compete"},
+		"--thorough":     {"version: 4\n" + server, Options{Thorough: true}, combined.Thorough, first + "fail-open crash-points " + longStages + " compete timers"},
 		"version 3":      {"version: 3\n" + server, Options{}, "", first + "crash-points " + longStages},
 		"--only":         {"version: 4\n" + server, Options{Only: []string{"storm"}}, "", "check storm"},
 		"--skip":         {"version: 4\n" + server, Options{Skip: []string{"crash-points"}}, "", first + longStages + " compete"},

@@ -189,7 +189,7 @@ func (t *Test) afterStageOfRoute(ctx context.Context, r *runner, ended *turn) {
 	if len(ended.Repeats) > 0 {
 		r.stop()
 		for i := range t.stages[1:] {
-			if s := &t.stages[i+1]; s.Name != probe.Compete && s.Name != probe.Flow {
+			if s := &t.stages[i+1]; s.Name != probe.Compete && s.Name != probe.Flow && s.Name != probe.Timers {
 				s.LeftOut, s.Joins = "the route has no key, and does its work again", nil
 				r.turns[i+1], r.states[i+1] = nil, notBegun
 			}

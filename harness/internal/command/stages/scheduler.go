@@ -64,7 +64,9 @@ func (s *scheduler) mayBegin(awaited, n int) bool {
 		return false
 	case stage.LeftOut != "":
 		return true
-	case s.running() >= s.width, mayBeNeedless:
+	case stage.Demand == probe.Waits && s.width > 1:
+		return !s.pending(probe.Checks, n) && !mayBeNeedless
+	case s.working() >= s.width, mayBeNeedless:
 		return false
 	case s.pending(probe.Checks, n):
 		return s.waits > 0 && stage.Demand.Explores()
@@ -103,6 +105,14 @@ func (s *scheduler) running() (n int) {
 		}
 	}
 	return n
+}
+
+// working counts the stages that take up the width.
+func (s *scheduler) working() int {
+	if s.runs(probe.Waits) {
+		return s.running() - 1
+	}
+	return s.running()
 }
 
 // runs reports whether a stage with a demand runs.

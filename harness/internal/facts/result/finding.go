@@ -31,6 +31,7 @@ type Violation struct {
 	Repeated bool     `json:"repeated,omitempty"` // a request that was repeated after its answer shows it, so it is no race
 	Offer    Fix      `json:"offer,omitzero"`     // the declaration that applies if the place is no effect
 	Harm     string   `json:"harm,omitempty"`     // what it has done, as a headline
+	Cause    string   `json:"cause,omitempty"`    // if the probe knows it, and no schedule shows it
 	Witness  *Witness `json:"witness,omitempty"`
 
 	Called    bool `json:"called,omitempty"`    // calls to another service are doubled or lost

@@ -19,6 +19,7 @@ const (
 	Takeover  Kind = "takeover"
 	Pair      Kind = "pair"
 	Neighbour Kind = "neighbour"
+	Timer     Kind = "timer"
 )
 
 // Execution is what the stages have seen one execution do.
@@ -29,6 +30,7 @@ type Execution struct {
 	ClaimEnds bool     `json:"claim_ends,omitempty"` // by itself, after a crash
 	Shared    string   `json:"shared,omitempty"`     // a table in which it changes a row that another request can change too
 	Consumes  bool     `json:"consumes,omitempty"`   // it begins with a message
+	HasTimers bool     `json:"has_timers,omitempty"` // the project shows a scheduler, or the user has asked for all stages
 
 	OutOfReach map[Kind]string `json:"out_of_reach,omitempty"` // why no stage can do a duty for such a service
 }
@@ -72,6 +74,7 @@ func Of(e Execution) (duties []Duty) {
 	add(once && e.ClaimEnds, Takeover, "stalled-worker", "a request that outlives its claim")
 	add(once && e.Consumes, Neighbour, "crash-points", "a failure beside other messages")
 	add(e.Shared != "", Pair, "compete", "another request on its row of "+e.Shared)
+	add(len(e.Effects) > 0 && e.HasTimers, Timer, "timers", "a minute and a half of its timers")
 	return duties
 }
 

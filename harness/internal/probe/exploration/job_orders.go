@@ -217,7 +217,7 @@ func (x *Exploration) exploreJobs(ctx context.Context, o explore.Options, result
 			}
 		}
 		switch late := errors.Is(err, explore.ErrNoCycle) && ctx.Err() == nil; {
-		case late && m.job.Works && (m.job.Polls || m.job.Consumes):
+		case late && m.job.Works:
 			result.Open, result.Complete = append(result.Open, explore.ErrNoCycle.Error()+": "+m.job.Entry), false
 		case late:
 			result.NotChecked = append(result.NotChecked, "schedules with a job that did not run in time: "+shortEntry(m.job))

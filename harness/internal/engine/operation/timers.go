@@ -1,0 +1,39 @@
+package operation
+
+import (
+	"context"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+)
+
+// A watch for timers is cut into slices. It lasts until a timer that ticks each minute has seen data half a minute old.
+const (
+	watchSlice  = 5 * time.Second
+	watchSlices = 19
+)
+
+// AvoidTick waits if a full minute is near. The work of a cron job would count as that of the next operation.
+func AvoidTick(ctx context.Context) error {
+	next := time.Now().Truncate(time.Minute).Add(time.Minute)
+	if time.Until(next) > watchSlice {
+		return nil
+	}
+	return service.Pause(ctx, time.Until(next)+tick)
+}
+
+// AwaitTimers lets real time pass after an operation has ended, and returns what has changed in each part of it.
+func (r *Runner) AwaitTimers(ctx context.Context) (windows []effect.Window, watched time.Duration, _ error) {
+	r.take(ctx, effect.Tested)
+	for len(windows) < watchSlices && ctx.Err() == nil {
+		windows = append(windows, r.rest(ctx, effect.Tested, watchSlice))
+	}
+	return windows, watchSlices * watchSlice, ctx.Err()
+}
+
+// AwaitLastTick follows AwaitTimers, and returns the rest of the work of a tick that had begun.
+func (r *Runner) AwaitLastTick(ctx context.Context) effect.Window {
+	r.AwaitQueues(ctx)
+	return r.rest(ctx, effect.Tested, tick)
+}

@@ -1,0 +1,146 @@
+package timer
+
+import (
+	"fmt"
+	"maps"
+	"math/big"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/tidwall/gjson"
+
+	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+)
+
+// tally adds up the new rows of a table, or the changes of a number. Any other write is the same when it is repeated.
+type tally struct {
+	place   effect.Place
+	sum     big.Rat
+	changes []effect.Change
+}
+
+type tallies []*tally
+
+// of returns an empty tally for a place without changes.
+func (all tallies) of(p effect.Place) *tally {
+	for _, t := range all {
+		if t.place == p {
+			return t
+		}
+	}
+	return &tally{place: p}
+}
+
+// talliesOf leaves out what the controls or the target file show to be no work.
+func talliesOf(controls *effect.Model, windows []effect.Window) (all tallies) {
+	add := func(p effect.Place, c effect.Change, by *big.Rat) {
+		t := all.of(p)
+		if len(t.changes) == 0 {
+			all = append(all, t)
+		}
+		t.sum.Add(&t.sum, by)
+		t.changes = append(t.changes, c)
+	}
+	for _, w := range windows {
+		for _, c := range w.Changes {
+			work := controls.Work(effect.Window{Kind: w.Kind, End: w.End, Changes: []effect.Change{c}})
+			if len(work) == 0 || c.New == nil {
+				continue
+			}
+			if c.Old == nil {
+				add(effect.Place{Table: work[0].Table}, c, big.NewRat(1, 1))
+				continue
+			}
+			before, after := numbersIn(string(c.Old)), numbersIn(string(c.New))
+			for _, path := range slices.Sorted(maps.Keys(after)) {
+				p, _ := controls.PlaceOf(c, path)
+				if was := before[path]; was != nil && was.Cmp(after[path]) != 0 && slices.Contains(work, p) {
+					add(p, c, new(big.Rat).Sub(after[path], was))
+				}
+			}
+		}
+	}
+	return all
+}
+
+func (t *tally) isNumber() bool { return len(t.changes) > 0 && t.changes[0].Old != nil }
+
+func (t *tally) isMultipleOf(other *tally) bool {
+	times := new(big.Rat).Quo(&t.sum, &other.sum)
+	return times.IsInt() && times.Cmp(big.NewRat(1, 1)) > 0
+}
+
+// carries reports whether a number has moved twice by one of some amounts, or two new rows hold one.
+func (t *tally) carries(amounts []*big.Rat) bool {
+	isAmount := func(n *big.Rat) bool {
+		return slices.ContainsFunc(amounts, func(a *big.Rat) bool { return a.Cmp(new(big.Rat).Abs(n)) == 0 })
+	}
+	if t.isNumber() {
+		return isAmount(new(big.Rat).Quo(&t.sum, big.NewRat(2, 1)))
+	}
+	holders := 0
+	for _, c := range t.changes {
+		if slices.ContainsFunc(slices.Collect(maps.Values(numbersIn(string(c.New)))), isAmount) {
+			holders++
+		}
+	}
+	return holders > 1
+}
+
+func (t *tally) entry(account result.Account) result.Entry {
+	return result.Entry{Place: t.place.String(), Account: account, Why: "a timer changes it", Changes: len(t.changes)}
+}
+
+func (t *tally) figure() string {
+	digits, _ := t.sum.FloatPrec()
+	return t.sum.FloatString(digits)
+}
+
+func (t *tally) String() string {
+	switch {
+	case len(t.changes) == 0:
+		return "none"
+	case t.isNumber():
+		return fmt.Sprintf("a change of %s by %s", t.place, t.figure())
+	case t.changes[0].Leaves():
+		return fmt.Sprintf("%s × %s", t.figure(), t.place)
+	case len(t.changes) == 1:
+		return "1 new row in " + t.place.String()
+	}
+	return fmt.Sprintf("%s new rows in %s", t.figure(), t.place)
+}
+
+// amounts are the numbers of the request for which a control has sent another one. A fixed number may be an id.
+func (f Facts) amounts() (list []*big.Rat) {
+	for path, n := range numbersIn(f.Request) {
+		differs := func(w effect.Window) bool {
+			other := numbersIn(w.Request)[path]
+			return (w.Kind == effect.Fresh || w.Kind == effect.Varied) && other != nil && other.Cmp(n) != 0
+		}
+		if slices.ContainsFunc(f.Effects.Controls, differs) && n.Cmp(big.NewRat(1, 1)) > 0 { // any count rises by one
+			list = append(list, n)
+		}
+	}
+	return list
+}
+
+var decimal = regexp.MustCompile(`^-?\d+(\.\d+)?$`)
+
+// numbersIn lists the numbers of a JSON object by their paths.
+func numbersIn(object string) map[string]*big.Rat {
+	found := map[string]*big.Rat{}
+	var visit func(path string, value gjson.Result)
+	visit = func(path string, value gjson.Result) {
+		if value.Type == gjson.JSON {
+			for name, member := range value.ForEach {
+				visit(strings.TrimPrefix(path+"."+name.String(), "."), member)
+			}
+		} else if decimal.MatchString(value.String()) {
+			found[path], _ = new(big.Rat).SetString(value.String())
+		}
+	}
+	visit("", gjson.Parse(object))
+	return found
+}

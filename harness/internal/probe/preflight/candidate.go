@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/internal/target"
-	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
 )
 
 // Candidate is a target with some repairs that its file does not have yet.
@@ -27,12 +26,10 @@ func (c Candidate) with(r Repair) (_ Candidate, done bool) {
 	if !done {
 		return c, false
 	}
-	t, err := target.Parse(c.Target.File(), []byte(text))
+	t, err := target.ParseEdited(c.Target, []byte(text))
 	if err != nil {
 		return c, false
 	}
-	t.Start.Downloads = c.Target.Start.Downloads // a flag may have set it
-	habit.PassPort(c.Target, t)
 	return Candidate{t, append(slices.Clone(c.Repairs), r), text}, true
 }
 

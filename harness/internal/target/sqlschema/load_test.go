@@ -36,7 +36,7 @@ func TestPostgreSQL(t *testing.T) {
 	empty := func(t *testing.T, binDir string) Postgres {
 		count++
 		check(t, cluster.CreateDatabase(ctx, fmt.Sprint("d", count)))
-		return Postgres{cluster.DSN(fmt.Sprint("d", count)), binDir}
+		return Postgres{DSN: cluster.DSN(fmt.Sprint("d", count)), BinDir: binDir}
 	}
 	own := cluster.BinDir()
 

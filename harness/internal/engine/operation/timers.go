@@ -24,9 +24,10 @@ func AvoidTick(ctx context.Context) error {
 }
 
 // AwaitTimers lets real time pass after an operation has ended, and returns what has changed in each part of it.
+// The first window is that of the operation, during which a timer may have ticked.
 func (r *Runner) AwaitTimers(ctx context.Context) (windows []effect.Window, watched time.Duration, _ error) {
-	r.take(ctx, effect.Tested)
-	for len(windows) < watchSlices && ctx.Err() == nil {
+	windows = append(windows, r.take(ctx, effect.Tested))
+	for len(windows) <= watchSlices && ctx.Err() == nil {
 		windows = append(windows, r.rest(ctx, effect.Tested, watchSlice))
 	}
 	return windows, watchSlices * watchSlice, ctx.Err()

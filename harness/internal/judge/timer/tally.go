@@ -17,8 +17,31 @@ import (
 // tally adds up the new rows of a table, or the changes of a number. Any other write is the same when it is repeated.
 type tally struct {
 	place   effect.Place
-	sum     big.Rat
-	changes []effect.Change
+	changes []counted
+}
+
+type counted struct {
+	effect.Change
+	by     *big.Rat // 1 for a new row
+	window int
+}
+
+func (t *tally) sum() *big.Rat {
+	sum := new(big.Rat)
+	for _, c := range t.changes {
+		sum.Add(sum, c.by)
+	}
+	return sum
+}
+
+func (t *tally) between(from, until int) *tally {
+	outside := func(c counted) bool { return c.window < from || c.window >= until }
+	return &tally{t.place, slices.DeleteFunc(slices.Clone(t.changes), outside)}
+}
+
+// lasts reports whether the first and the last change are at least some windows apart.
+func (t *tally) lasts(windows int) bool {
+	return len(t.changes) > 0 && t.changes[len(t.changes)-1].window-t.changes[0].window >= windows
 }
 
 type tallies []*tally
@@ -35,29 +58,28 @@ func (all tallies) of(p effect.Place) *tally {
 
 // talliesOf leaves out what the controls or the target file show to be no work.
 func talliesOf(controls *effect.Model, windows []effect.Window) (all tallies) {
-	add := func(p effect.Place, c effect.Change, by *big.Rat) {
+	add := func(p effect.Place, c counted) {
 		t := all.of(p)
 		if len(t.changes) == 0 {
 			all = append(all, t)
 		}
-		t.sum.Add(&t.sum, by)
 		t.changes = append(t.changes, c)
 	}
-	for _, w := range windows {
+	for n, w := range windows {
 		for _, c := range w.Changes {
 			work := controls.Work(effect.Window{Kind: w.Kind, End: w.End, Changes: []effect.Change{c}})
 			if len(work) == 0 || c.New == nil {
 				continue
 			}
 			if c.Old == nil {
-				add(effect.Place{Table: work[0].Table}, c, big.NewRat(1, 1))
+				add(effect.Place{Table: work[0].Table}, counted{c, big.NewRat(1, 1), n})
 				continue
 			}
 			before, after := numbersIn(string(c.Old)), numbersIn(string(c.New))
 			for _, path := range slices.Sorted(maps.Keys(after)) {
 				p, _ := controls.PlaceOf(c, path)
 				if was := before[path]; was != nil && was.Cmp(after[path]) != 0 && slices.Contains(work, p) {
-					add(p, c, new(big.Rat).Sub(after[path], was))
+					add(p, counted{c, new(big.Rat).Sub(after[path], was), n})
 				}
 			}
 		}
@@ -67,22 +89,17 @@ func talliesOf(controls *effect.Model, windows []effect.Window) (all tallies) {
 
 func (t *tally) isNumber() bool { return len(t.changes) > 0 && t.changes[0].Old != nil }
 
-func (t *tally) isMultipleOf(other *tally) bool {
-	times := new(big.Rat).Quo(&t.sum, &other.sum)
-	return times.IsInt() && times.Cmp(big.NewRat(1, 1)) > 0
-}
-
 // carries reports whether a number has moved twice by one of some amounts, or two new rows hold one.
 func (t *tally) carries(amounts []*big.Rat) bool {
 	isAmount := func(n *big.Rat) bool {
 		return slices.ContainsFunc(amounts, func(a *big.Rat) bool { return a.Cmp(new(big.Rat).Abs(n)) == 0 })
 	}
-	if t.isNumber() {
-		return isAmount(new(big.Rat).Quo(&t.sum, big.NewRat(2, 1)))
+	if t.isNumber() && isAmount(new(big.Rat).Quo(t.sum(), big.NewRat(2, 1))) {
+		return true
 	}
 	holders := 0
 	for _, c := range t.changes {
-		if slices.ContainsFunc(slices.Collect(maps.Values(numbersIn(string(c.New)))), isAmount) {
+		if isAmount(c.by) || c.Old == nil && slices.ContainsFunc(slices.Collect(maps.Values(numbersIn(string(c.New)))), isAmount) {
 			holders++
 		}
 	}
@@ -94,14 +111,20 @@ func (t *tally) entry(account result.Account) result.Entry {
 }
 
 func (t *tally) figure() string {
-	digits, _ := t.sum.FloatPrec()
-	return t.sum.FloatString(digits)
+	sum := t.sum()
+	if sum.Sign() == 0 {
+		return fmt.Sprint(len(t.changes))
+	}
+	digits, _ := sum.FloatPrec()
+	return sum.FloatString(digits)
 }
 
 func (t *tally) String() string {
 	switch {
 	case len(t.changes) == 0:
 		return "none"
+	case t.sum().Sign() == 0:
+		return fmt.Sprintf("%s changes of %s", t.figure(), t.place)
 	case t.isNumber():
 		return fmt.Sprintf("a change of %s by %s", t.place, t.figure())
 	case t.changes[0].Leaves():

@@ -4,6 +4,7 @@ package timer
 
 import (
 	"fmt"
+	"math/big"
 	"slices"
 	"strings"
 	"time"
@@ -29,8 +30,7 @@ type Write struct {
 	Processes []string `json:"processes"`
 }
 
-// Judge looks for places that the usual processes have changed more often. Their timers may have ticked once more, so
-// any third of their time is compared with the whole time of the single process.
+// Judge looks for places that the usual processes have changed more often.
 func (f Facts) Judge() (o result.Outcome) {
 	o.Coverage.Tested = true
 	o.Coverage.NotChecked = []string{fmt.Sprintf("timers that act later than %.0f s after the %s", f.Watched.Seconds(), f.Effects.Declared.Words().Request)}
@@ -42,36 +42,72 @@ func (f Facts) Judge() (o result.Outcome) {
 	}
 	controls := effect.Classify(f.Effects)
 	single := talliesOf(controls, f.Single)
-	judged := map[effect.Place]bool{}
-	for from := range f.Usual {
-		until := min(from+max(len(f.Usual)/3, 1), len(f.Usual))
-		for _, t := range talliesOf(controls, f.Usual[from:until]) {
-			if !judged[t.place] && f.exceeds(t, single.of(t.place)) {
-				judged[t.place] = true
-				f.decide(&o, t, single.of(t.place))
-			}
-		}
-	}
-	for _, t := range talliesOf(controls, f.Usual) {
-		if !judged[t.place] && len(single.of(t.place).changes) > 0 {
-			o.Ledger = o.Ledger.Add(t.entry(result.AccountCompared))
+	for _, whole := range talliesOf(controls, f.Usual) {
+		reference := single.of(whole.place)
+		switch t := f.surplus(whole, reference); {
+		case t != nil:
+			f.decide(&o, t, reference)
+		case len(reference.changes) > 0:
+			o.Ledger = o.Ledger.Add(whole.entry(result.AccountCompared))
 		}
 	}
 	return o
 }
 
-// exceeds reports whether a tally may hold repeated work. A number that is no multiple was set, and not added to.
-func (f Facts) exceeds(t, single *tally) bool {
+// surplus returns the part of a tally that may hold repeated work; nil for none. The usual processes may have had one
+// tick more, so any third of their time is compared with the whole time of the single one.
+func (f Facts) surplus(whole, single *tally) *tally {
 	file := f.Effects.Declared
-	switch {
-	case t.place.In(slices.Concat(file.MayRepeat, file.Drafts)):
-		return false
-	case single.sum.Sign() == 0: // the single process has missed that tick
-		return len(t.changes) > 1 && len(f.Shared) > 0
-	case t.isNumber():
-		return t.isMultipleOf(single)
+	if whole.place.In(slices.Concat(file.MayRepeat, file.Drafts)) {
+		return nil
 	}
-	return len(t.changes) > len(single.changes)
+	third := max(len(f.Usual)/3, 1)
+	for from := range f.Usual {
+		if part := whole.between(from, from+third); f.exceeds(part, single) {
+			return part
+		}
+	}
+	isDoubled := len(whole.changes) >= 2*len(single.changes) && f.exceeds(whole, single)
+	if isDoubled && single.lasts(third) && f.isWork(whole) { // one more tick cannot double the work of several
+		return whole
+	}
+	return nil
+}
+
+func (f Facts) exceeds(t, single *tally) bool {
+	more := len(t.changes) > len(single.changes)
+	switch {
+	case len(single.changes) == 0: // the single process has missed that tick
+		return len(t.changes) > 1 && len(f.Shared) > 0
+	case t.isNumber() && single.sum().Sign() != 0: // a store may show two writes as one change
+		times := new(big.Rat).Quo(t.sum(), single.sum())
+		return times.Cmp(big.NewRat(1, 1)) > 0 && (more || times.IsInt())
+	}
+	return more
+}
+
+func (f Facts) isDeclared(t *tally) bool {
+	file := f.Effects.Declared
+	return t.place.In(slices.Concat(file.Once, file.OnceCalls, file.Counted))
+}
+
+func (f Facts) isWork(t *tally) bool { return f.isDeclared(t) || t.carries(f.amounts()) }
+
+// tookMore reports whether the usual processes have changed more of the existing rows. Each may have taken its own
+// part of a backlog.
+func (f Facts) tookMore() bool {
+	touched := func(windows []effect.Window) int {
+		rows := map[[2]string]bool{}
+		for _, w := range windows {
+			for _, c := range w.Changes {
+				if c.Old != nil && !c.Expires {
+					rows[[2]string{c.Table, c.Row}] = true
+				}
+			}
+		}
+		return len(rows)
+	}
+	return touched(f.Usual) > touched(f.Single)
 }
 
 func (f Facts) decide(o *result.Outcome, t, single *tally) {
@@ -79,8 +115,10 @@ func (f Facts) decide(o *result.Outcome, t, single *tally) {
 	d := effect.Difference{Place: t.place, Store: t.changes[0].Store, During: effect.Tested, More: true, Usual: true, Class: effect.Ambiguous}
 	d.Sentence = fmt.Sprintf("While time passed after one %s, timers made %s. In a single process, and without a retry, they made %s.",
 		file.Words().Request, t, single)
-	declared := t.place.In(slices.Concat(file.Once, file.OnceCalls, file.Counted))
-	if single.sum.Sign() != 0 && len(f.Shared) > 0 && (declared || t.carries(f.amounts())) {
+	switch {
+	case f.tookMore():
+		d.Sentence += " Each process may have taken other rows; test with data in which no work is waiting."
+	case len(single.changes) > 0 && len(f.Shared) > 0 && f.isWork(t):
 		d.Class = effect.Effect
 	}
 	decision := decide.About(d, file)
@@ -93,7 +131,7 @@ func (f Facts) decide(o *result.Outcome, t, single *tally) {
 			Invariant: "at-most-once", Harm: fmt.Sprintf("A timer made %s instead of %s", t, single.figure()), Sentence: d.Sentence,
 			Expected: single.String(), Seen: t.String(), Cause: f.cause(t.place),
 		}
-		if !declared {
+		if !f.isDeclared(t) {
 			v.Offer = decide.Declare(d, "it only counts or logs", result.FieldNotCompared)
 		}
 		o.Find(v)

@@ -38,6 +38,8 @@ func TestOnlyWorkThatTwoProcessesHaveBothDoneFails(t *testing.T) {
 	)
 	balance := func(from, to int) effect.Change { return updated("accounts", `{"balance": %d}`, from, to) }
 	nested := func(from, to int) effect.Change { return updated("users", `{"wallet": {"cents": %d}}`, from, to) }
+	twice, out, in, other := []effect.Change{credit, credit}, balance(900, 450), balance(0, 450), paid
+	other.Row = "8"
 	for name, c := range map[string]struct {
 		single, usual []effect.Window
 		change        func(*Facts)
@@ -52,6 +54,11 @@ func TestOnlyWorkThatTwoProcessesHaveBothDoneFails(t *testing.T) {
 		"two credits":            {tick(credit), tick(credit, credit), nil, result.ExitFailed},
 		"a balance rises twice":  {tick(balance(0, 450)), tick(balance(0, 450), balance(450, 900)), nil, result.ExitFailed},
 		"a document falls twice": {tick(nested(1000, 550)), tick(nested(1000, 100)), nil, result.ExitFailed},
+		"doubled at each tick":   {ticks(once, once), ticks(twice, twice), nil, result.ExitFailed},
+		"one of two is doubled":  {tick(balance(0, 450), balance(450, 550)), tick(balance(0, 450), balance(450, 900), balance(900, 1000)), nil, result.ExitFailed},
+		"one transfer":           {tick(out, in), tick(out, in), nil, result.ExitPassed},
+		"two transfers":          {tick(out, in), tick(out, in, out, in), nil, result.ExitFailed},
+		"parts of a backlog":     {tick(paid, credit), tick(paid, credit, other, credit), nil, result.ExitInconclusive},
 		"rows without an amount": {tick(note), tick(note, note), nil, result.ExitInconclusive},
 		"no reference":           {tick(), tick(credit, credit), nil, result.ExitInconclusive},
 		"no write of both":       {tick(credit), tick(credit, credit), func(f *Facts) { f.Shared = nil }, result.ExitInconclusive},

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -16,6 +17,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/timer"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/store/step"
@@ -81,6 +83,8 @@ func Run(ctx context.Context, p *pool.Pool, traffic pool.Traffic, retries bool) 
 	f.Shared = m.shared()
 	f.Effects = traffic.Known.Work.Facts
 	f.Effects.Missing = nil
+	dropUsualWork(&f.Single[0], f.Effects.Controls)
+	dropUsualWork(&f.Usual[0], f.Effects.Controls)
 	for _, s := range []*pool.Session{single, usual} {
 		seen := s.Observer.Facts()
 		f.Effects.Missing = slices.Concat(f.Effects.Missing, seen.Missing, exited(s))
@@ -88,6 +92,17 @@ func Run(ctx context.Context, p *pool.Pool, traffic pool.Traffic, retries bool) 
 		f.Effects.Declared.OnceCalls = slices.Concat(f.Effects.Declared.OnceCalls, seen.Declared.OnceCalls)
 	}
 	return f, ctx.Err()
+}
+
+// dropUsualWork takes the tables out of a window that requests change by themselves. The other stages judge those.
+func dropUsualWork(w *effect.Window, controls []effect.Window) {
+	usual := map[string]bool{}
+	for _, control := range controls {
+		for _, c := range control.Changes {
+			usual[c.TableName()] = true
+		}
+	}
+	w.Changes = slices.DeleteFunc(w.Changes, func(c effect.Change) bool { return usual[c.TableName()] })
 }
 
 func withOneProcess(t pool.Traffic) pool.Traffic {
@@ -150,13 +165,18 @@ func send(ctx context.Context, s *pool.Session, retries bool) (body string, err 
 	return string(request.Body), nil
 }
 
-// control lasts until the testbed closes.
+// control lasts until the testbed closes. It leaves a process without a twin alone, whose own ticks would pile up.
 func control(s *pool.Session, m *meeting) error {
+	hasTwin := func(process *target.Replica) bool {
+		return slices.ContainsFunc(s.Target.Companions, func(c target.Companion) bool {
+			return c.Processes() > 1 && strings.HasPrefix(process.Name(), c.Name+" ")
+		})
+	}
 	_, err := s.Attached().Control(func(r *store.Route) step.Controller {
 		switch n := r.Process; {
 		case n > 0 && n <= len(s.Replicas):
 			return member{m, s.Replicas[n-1].Name()}
-		case n < 0 && -n <= len(s.Companions):
+		case n < 0 && -n <= len(s.Companions) && hasTwin(s.Companions[-n-1]):
 			return member{m, s.Companions[-n-1].Name()}
 		}
 		return nil

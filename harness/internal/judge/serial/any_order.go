@@ -19,7 +19,8 @@ func (o *Orders) Dependence(e End, names []string) string {
 	})
 	for _, other := range whole {
 		first := whole[0]
-		if other.Answers = first.Answers; !isomorphic(o.facts(first, nil), o.facts(other, nil)) {
+		other.Answers = first.Answers
+		if !o.sameEnds(first, other, nil) {
 			return fmt.Sprintf("%q and %q differ in %s.", Name(first.Order, names), Name(other.Order, names), o.Difference(first, other, names))
 		}
 	}

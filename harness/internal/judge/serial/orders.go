@@ -59,6 +59,8 @@ func (a Answer) IsSuccess() bool { return contract.Success(a.Status) }
 type Orders struct {
 	ends   []End
 	places map[string]*place
+
+	unlinked map[string]bool // places whose generated values link no other place; see sameEnds
 }
 
 // place is a column of a table or a member of an answer.
@@ -151,7 +153,7 @@ func (o *Orders) Left() (out []string) {
 func (o *Orders) FindVaryingRuns() (one, other End, found bool) {
 	for i, a := range o.ends {
 		for _, b := range o.ends[:i] {
-			if slices.Equal(a.Order, b.Order) && !isomorphic(o.facts(a.counted(), a.Order), o.facts(b.counted(), b.Order)) {
+			if slices.Equal(a.Order, b.Order) && !o.sameEnds(a.counted(), b.counted(), a.Order) {
 				return b, a, true
 			}
 		}
@@ -173,7 +175,7 @@ func (e End) counted() End {
 // Match finds a serial run that ended as the requests of a schedule did. Requests that were refused may be missing in it.
 func (o *Orders) Match(e End) (order []int, found bool) {
 	for _, serial := range o.ends {
-		if e.without(serial.Order) && isomorphic(o.facts(e, serial.Order), o.facts(serial, serial.Order)) {
+		if e.without(serial.Order) && o.sameEnds(e, serial, serial.Order) {
 			return serial.Order, true
 		}
 	}
@@ -284,6 +286,9 @@ func (o *Orders) fact(e End, name, prefix string, values map[string]string, gene
 			fmt.Fprintf(&label, "\n%s=%s", column, value)
 		case k == identity && !p.varies[small]: // otherwise its length decides nothing
 			fmt.Fprintf(&label, "\n%s", column)
+			if o.unlinked[prefix+column] {
+				value = prefix + column + "\n" + value
+			}
 			f.values = append(f.values, value)
 		default:
 			fmt.Fprintf(&label, "\n%s~", column)

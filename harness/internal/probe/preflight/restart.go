@@ -9,6 +9,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 )
@@ -84,9 +85,19 @@ func (r *restart) forgetsKey(ctx context.Context) (bool, error) {
 	}
 	a, works, err := r.attemptAfterSetup(ctx, r.namesOperation)
 	if err == nil && !works && a.Refusal(r.Target) != "" && r.Target.ClientsChooseKeys() { // its body may have a token of the session
-		_, works, err = r.attemptAfterSetup(ctx, r.isInPath)
+		a, works, err = r.attemptAfterSetup(ctx, r.isInPath)
+	}
+	if err == nil && !works && r.refusal != 0 && keptOut(a.Status, r.refusal) {
+		q := verdict.Question{Kind: verdict.Unfinished, Text: "a retry after a restart and a new setup got " + a.String() +
+			", so nothing shows that the service still knows its key. Let the setup work twice, or keep sessions in a store"}
+		r.ask(CheckNote{Conflicts, q.Text}, q)
 	}
 	return works, err
+}
+
+// keptOut reports whether an answer is an error of the server, or the refusal of a request without its setup.
+func keptOut(status, withoutSetup int) bool {
+	return status >= http.StatusInternalServerError || status == http.StatusTooManyRequests || status == withoutSetup && status >= http.StatusBadRequest
 }
 
 func keepsNone(string) bool { return false }

@@ -39,7 +39,7 @@ func (t *Test) recordWithTables(ctx context.Context, names record.Names) (record
 			heard, reached, failed = t.recordOn(ctx, t.o.Target, names, log)
 		}
 	}
-	if failed != nil && !preflight.MayLackTables(failed) {
+	if failed != nil && !preflight.MayLackTables(failed) || len(heard.Kept) > 0 && reachesOutside(t.o.Target) {
 		return heard, failed
 	}
 	better, err := t.recordBetter(ctx, names, reached)
@@ -81,12 +81,28 @@ func (t *Test) recordBetter(ctx context.Context, names record.Names, first prefl
 	}
 	best := trials[search.Best.Target.Digest()]
 	t.noteRepairs(search.Best.Repairs)
-	err := errors.Join(os.RemoveAll(logs), os.Rename(best.dir, logs), t.addLacks())
+	err := errors.Join(moveLogs(best.dir, logs), t.addLacks())
 	for _, k := range slices.Concat(best.heard.Kept, best.heard.Quiet) {
 		t.o.Target.Redactor().Learn(k.Header)
 	}
 	return &best.heard, err
 }
+
+// moveLogs leaves all other files alone, since --out may name a folder of the user.
+func moveLogs(from, to string) error {
+	entries, err := os.ReadDir(from)
+	for _, e := range entries {
+		if filepath.Ext(e.Name()) == ".log" {
+			err = errors.Join(err, os.Rename(filepath.Join(from, e.Name()), filepath.Join(to, e.Name())))
+		}
+	}
+	_ = os.Remove(from) // only if it is empty
+	return err
+}
+
+// reachesOutside reports whether the target file lets the command reach something of the user. A recording that has
+// routes is then not repeated.
+func reachesOutside(t target.Target) bool { return len(t.Allow) > 0 || t.HasRunningStore() }
 
 // reachedBy says how far a recording has got. log has the output of its command.
 func reachedBy(ctx context.Context, heard record.Recording, bed *testbed.Testbed, log string) preflight.Reached {

@@ -122,7 +122,7 @@ func (t *Test) lookAgain(ctx context.Context, turns []*routeTurn) (cleared []*ro
 	turns = slices.DeleteFunc(slices.Clone(turns), func(r *routeTurn) bool {
 		return r.Replay == nil || r.Replay.Difference == nil || len(r.Replay.Difference.Missing) == 0
 	})
-	if len(turns) == 0 || ctx.Err() != nil {
+	if len(turns) == 0 || ctx.Err() != nil || reachesOutside(t.o.Target) {
 		return nil
 	}
 	var kept []*record.Kept

@@ -48,7 +48,7 @@ func (p ports) note(req Request, a answer) {
 	if _, known := p[req.port()]; a.status != http.StatusNotFound {
 		p[req.port()] = ""
 	} else if !known {
-		p[req.port()] = fmt.Sprintf("%s %.60s", req.Method, strings.Join(req.segments(), "/"))
+		p[req.port()] = fmt.Sprintf("%s %s", req.Method, strings.Join(req.segments(), "/"))
 	}
 }
 

@@ -120,7 +120,7 @@ func definitionsIn(ctx context.Context, db *mongo.Database) (all []definition, _
 
 // Restore implements store.Restorer.
 func (s *Store) Restore(ctx context.Context, state store.State) error {
-	if s.spec.Foreign {
+	if s.server == nil { // one that a command of the user starts may have lasting data
 		return store.ErrCannotRewind
 	}
 	client, err := evidence.OpenMongo(s.url)

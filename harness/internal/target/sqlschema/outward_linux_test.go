@@ -65,7 +65,7 @@ func TestPostgreSQLAndPsqlReachNothingOfTheUser(t *testing.T) {
 	check(t, err)
 	defer func() { check(t, cluster.Stop()) }()
 	check(t, cluster.CreateDatabase(ctx, "shop"))
-	p := Postgres{cluster.DSN("shop"), cluster.BinDir()}
+	p := Postgres{DSN: cluster.DSN("shop"), BinDir: cluster.BinDir()}
 	home := t.TempDir()
 	check(t, os.WriteFile(filepath.Join(home, ".psqlrc"), []byte("DROP TABLE t;"), 0o600))
 	check(t, os.WriteFile(filepath.Join(home, "connect.sql"), []byte(b.fill(`\connect shop dev $HOST $PORT`)), 0o600))

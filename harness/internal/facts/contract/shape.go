@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"hash/crc32"
 	"maps"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -107,6 +108,9 @@ func addMembers(parts map[string]string, prefix string, of gjson.Result, depth i
 	})
 }
 
+// webToken matches a JSON Web Token. It holds its time, so only two controls within one second have the same.
+var webToken = regexp.MustCompile(`^(\w+ )?eyJ[\w-]+\.eyJ[\w-]+\.[\w-]*$`)
+
 func newShape(first, second Received) shape {
 	a, b, s := partsOf(first), partsOf(second), shape{}
 	for _, name := range slices.AppendSeq(slices.Collect(maps.Keys(a)), maps.Keys(b)) {
@@ -115,7 +119,7 @@ func newShape(first, second Received) shape {
 		p := part{Value: fingerprint(one), Generated: one != other, Optional: inFirst != inSecond}
 		// A random id of letters and digits may have no digit next time.
 		_, err := strconv.ParseUint(one, 10, 64)
-		if p.Generated && (err != nil || !p.allows(other)) {
+		if p.Generated && (err != nil || !p.allows(other)) || webToken.MatchString(one) {
 			p.Value = anyValue
 		}
 		s[name] = p

@@ -1,10 +1,15 @@
 package stages
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"testing/fstest"
+
+	"github.com/idemstorm/idemstorm/harness/internal/probe/record"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
 func TestTheLogsOfABetterRecordingReplaceNoOtherFile(t *testing.T) {
@@ -22,5 +27,15 @@ func TestTheLogsOfABetterRecordingReplaceNoOtherFile(t *testing.T) {
 		if got, err := os.ReadFile(filepath.Join(out, "record", name)); string(got) != want {
 			t.Errorf("%s holds %q: %v", name, got, err)
 		}
+	}
+}
+
+func TestRefusedRequestsAreNamedBeforeMocksAreSuspected(t *testing.T) {
+	heard := record.Recording{
+		Heard: 2, Ended: errors.New("exit status 1"), Quiet: []*record.Kept{{}},
+		Missed: []record.Missed{{Name: "POST /users", Why: "it got 500", Failed: true}},
+	}
+	if err := nothingKept(target.Target{}, heard, "log"); !strings.Contains(err.Error(), "POST /users: it got 500") {
+		t.Error(err)
 	}
 }

@@ -199,7 +199,7 @@ func nothingKept(t target.Target, heard record.Recording, log string) error {
 			t.Record, t.Start.PortEnv, otherWays)
 	case heard.Heard == 0:
 		return fmt.Errorf("record: %s sent no HTTP request over a socket; its tests may call the handlers directly, or come from a cache. %s", t.Record, otherWays)
-	case len(heard.Quiet) > 0:
+	case len(heard.Quiet) > 0 && (heard.Ended == nil || !slices.ContainsFunc(heard.Missed, func(m record.Missed) bool { return m.Failed })):
 		return fmt.Errorf("record: no request of %s changed a store; its tests may mock the stores, or roll back. %s", t.Record, otherWays)
 	}
 	why := "they only read"

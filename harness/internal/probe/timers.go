@@ -13,6 +13,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/timer"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/timers"
+	"github.com/idemstorm/idemstorm/harness/internal/target/project"
 )
 
 // Timers is the stage that lets real time pass after an operation.
@@ -23,7 +24,9 @@ var timersProbe = Probe{Kind: Timers, Plan: planTimers, Judge: judgeTimers}
 const timersFile = "timers.json.gz"
 
 func (t *Test) hasTimers() bool {
-	return !t.Target.Running() && (t.Thorough || t.Target.Version >= 4 && t.Target.Project().Scheduler() != "")
+	dir, _ := filepath.Abs(t.Target.WorkDir()) // without a working directory, the service does not start
+	folder := project.Project{Dir: dir}        // an unsealed target has not read its project
+	return !t.Target.Running() && (t.Thorough || t.Target.Version >= 4 && folder.Scheduler() != "")
 }
 
 func planTimers(t *Test) ([]Stage, error) {

@@ -114,6 +114,7 @@ type Test struct {
 	EndOfFailed func() time.Time     // when the stages stop if the test has failed; zero for never
 	SearchTime  func() time.Duration // the share of a search that begins now
 	RanOut      func(why string)     // see exploration.Series
+	Tell        func(line string)    // shows a line at once, without secrets and with the name of its route
 
 	// The check calls these while it runs.
 	WantsAnswer func([]verdict.Question) bool // then the check ends, and the test begins again

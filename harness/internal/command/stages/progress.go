@@ -83,3 +83,10 @@ func (c *routeCount) end() {
 		c.shown.Add(1)
 	}
 }
+
+func (t *Test) tellOfRoute(line string) {
+	if t.route != nil {
+		line = t.route.Title + ": " + line
+	}
+	t.tell(t.o.Target.Redactor().Text(line))
+}

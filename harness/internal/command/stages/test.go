@@ -191,6 +191,7 @@ func (t *Test) offTheClock(do func()) {
 func (t *Test) share(deadline time.Time) {
 	s := t.shared
 	s.Pool, s.Deadline, s.SearchTime = pool.OfRecorded(t.postgres, t.route.recorded()), deadline, t.searchTime
+	s.Tell = t.tellOfRoute
 	s.WantsAnswer, s.Show = t.wantsAnswer, t.show
 	s.Repaired, s.EndOfFailed = t.noteRepairs, t.endOfFailed
 	s.RanOut = func(why string) {

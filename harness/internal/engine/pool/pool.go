@@ -24,11 +24,17 @@ func Applies(t target.Target) bool {
 	return !t.Running() && len(t.Start.Options) == 0 && !ofAll && !usesUp
 }
 
-// Pool holds the testbeds that no probe is using. Its methods are safe for concurrent use.
+// Pool lends testbeds that begin with the same data. Its methods are safe for concurrent use.
 type Pool struct {
-	postgres *testbed.Postgres
+	*stock
 	recorded *userdata.State // with which each testbed begins; nil for the data of its target file
-	opening  atomic.Int64    // testbeds
+	isView   bool            // see For
+}
+
+// stock holds the testbeds that no probe is using.
+type stock struct {
+	postgres *testbed.Postgres
+	opening  atomic.Int64 // testbeds
 
 	mu     sync.Mutex
 	limits Limits
@@ -46,7 +52,14 @@ type Limits struct {
 }
 
 // New returns an empty pool. Its testbeds have their databases on a server, unless they need one of their own.
-func New(postgres *testbed.Postgres, l Limits) *Pool { return &Pool{postgres: postgres, limits: l} }
+func New(postgres *testbed.Postgres, l Limits) *Pool {
+	return &Pool{stock: &stock{postgres: postgres, limits: l}}
+}
+
+// For returns the view of one route, whose recorded state may be nil. All views share the limits of their pool.
+func (p *Pool) For(recorded *userdata.State) *Pool {
+	return &Pool{stock: p.stock, recorded: recorded, isView: true}
+}
 
 // One returns the pool of a single command.
 func One(postgres *testbed.Postgres) *Pool { return New(postgres, Limits{Most: 1}) }
@@ -74,6 +87,7 @@ func (p *Pool) Limit(l Limits) {
 // bed is a testbed with its past.
 type bed struct {
 	*testbed.Testbed
+	user    *Pool // that had it last
 	options testbed.Options
 	folder  *tempdir.Folder // has the logs; nil if one probe has the testbed for itself
 	state   State
@@ -136,7 +150,7 @@ func (p *Pool) take(n Needs) *bed {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.lent++
-	i := slices.IndexFunc(p.idle, func(b *bed) bool { return b.fits(n, p.limits) && b.runs() })
+	i := slices.IndexFunc(p.idle, func(b *bed) bool { return b.user == p && b.fits(n, p.limits) && b.runs() })
 	if i < 0 {
 		return nil
 	}
@@ -150,26 +164,33 @@ func (p *Pool) put(b *bed) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.lent--; b != nil {
+		b.user = p
 		p.idle = append(p.idle, b)
 	}
 }
 
 // makeRoom closes the idle testbeds beyond the limit.
 func (p *Pool) makeRoom(ctx context.Context) error {
-	return p.closeIdle(ctx, func() int { return len(p.idle) + p.lent - p.limits.Most })
+	return p.closeIdle(ctx, func(_ *bed, open int) bool { return open > p.limits.Most })
 }
 
-// Empty closes all testbeds that no probe has.
+// Empty closes the testbeds that no probe has. A view closes only those that it has used.
 func (p *Pool) Empty(ctx context.Context) error {
-	return errors.Join(p.dropAhead(ctx), p.closeIdle(ctx, func() int { return len(p.idle) }))
+	return errors.Join(p.dropAhead(ctx), p.closeIdle(ctx, func(b *bed, _ int) bool { return !p.isView || b.user == p }))
 }
 
-// closeIdle closes a number of testbeds, which it asks for with mu held.
-func (p *Pool) closeIdle(ctx context.Context, number func() int) error {
+// closeIdle asks for each idle testbed whether it closes, with mu held and the number of those that are left.
+func (p *Pool) closeIdle(ctx context.Context, closes func(b *bed, open int) bool) error {
 	p.mu.Lock()
-	n := min(max(number(), 0), len(p.idle))
-	beds := slices.Clone(p.idle[:n])
-	p.idle = p.idle[n:]
+	var beds, kept []*bed
+	for _, b := range p.idle {
+		if closes(b, len(p.idle)+p.lent-len(beds)) {
+			beds = append(beds, b)
+		} else {
+			kept = append(kept, b)
+		}
+	}
+	p.idle = kept
 	p.mu.Unlock()
 	return closeAll(beds, func(b *bed) error { return b.close(ctx) })
 }

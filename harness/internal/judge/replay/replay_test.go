@@ -86,7 +86,7 @@ func TestAnotherSuccessIsADifferenceAndTheWorstOne(t *testing.T) {
 }
 
 func TestOnlyASecondRecordingOfTheSameWorkClearsADifference(t *testing.T) {
-	look := func(own, unrest string) Look { return Look{changes(own), changes(unrest)} }
+	look := func(own, unrest string) Look { return Look{changes(own), changes(unrest), changes("+mails")} }
 	for why, c := range map[string]struct {
 		recorded string
 		looks    []Look
@@ -94,6 +94,8 @@ func TestOnlyASecondRecordingOfTheSameWorkClearsADifference(t *testing.T) {
 	}{
 		"an earlier job wrote it":   {"+orders +mails", []Look{look("+orders", "")}, true},
 		"another test goes on":      {"+orders +mails", []Look{look("+orders +mails", "+mails")}, true},
+		"its own write is late":     {"+orders +refunds", []Look{look("+orders", "")}, false},
+		"one of two is late":        {"+orders +mails +refunds", []Look{look("+orders", "")}, false},
 		"it comes again":            {"+orders +mails", []Look{look("+orders", ""), look("+orders +mails", "")}, false},
 		"it has a drawn name":       {"+orders key=ab", []Look{look("+orders key=cd", "")}, false},
 		"the request was not sent":  {"+orders +mails", nil, false},

@@ -7,9 +7,6 @@ import (
 	"os/exec"
 	"slices"
 
-	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
-	"github.com/idemstorm/idemstorm/harness/internal/judge/replay"
-	"github.com/idemstorm/idemstorm/harness/internal/store/capture"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 )
 
@@ -44,12 +41,4 @@ func runCommand(ctx context.Context, bed *testbed.Testbed, begin func(context.Co
 		return err, nil
 	}
 	return nil, err
-}
-
-func changesOf(ctx context.Context, recorder *capture.Recorder) []effect.Change {
-	changed, err := recorder.Read(ctx)
-	if err != nil { // the request is kept, and gets a second look
-		return []effect.Change{{Store: replay.Unread, Table: err.Error()}}
-	}
-	return changed
 }

@@ -6,34 +6,24 @@ import (
 	"net/http"
 	"slices"
 	"sync"
-	"time"
 
-	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/replay"
-	"github.com/idemstorm/idemstorm/harness/internal/store/capture"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 )
 
 // A recording counts all that changes while a request is open, also what an earlier job or another test writes. This
 // file records some requests once more, and holds each back until the stores are at rest.
 
-const (
-	restFor   = 500 * time.Millisecond
-	mostRests = 3 // the tests have time limits
-	mostLooks = 3 // at requests of the same shape
-)
+const mostLooks = 3 // at requests of the same shape
 
 // LookAgain runs the command again, and returns what the requests that are like some kept ones have changed.
 func LookAgain(ctx context.Context, bed *testbed.Testbed, names Names, at []*Kept, log io.Writer) (map[*Kept][]replay.Look, error) {
-	l := newLooker(names, at, func(ctx context.Context) (func(time.Duration) []effect.Change, func(), error) {
-		recorder, err := capture.Open(ctx, bed.Attached(), true)
-		after := func(wait time.Duration) []effect.Change {
-			time.Sleep(wait)
-			return changesOf(ctx, recorder)
-		}
-		return after, func() { _ = recorder.Close(ctx) }, err
-	})
+	ops := operation.New(bed).Bystander()
+	defer ops.Close(ctx)
+	_ = ops.Begin(ctx) // so that a look begins at once; that one tries again
+	l := newLooker(names, at, ops)
 	_, err := runCommand(ctx, bed, func(ctx context.Context, req Request) func(answer) {
 		bed.Target.Redactor().Learn(req.Header) // the logs may show the new tokens
 		return l.begin(ctx, req)
@@ -42,23 +32,31 @@ func LookAgain(ctx context.Context, bed *testbed.Testbed, names Names, at []*Kep
 	return l.looks, err
 }
 
-// follow begins to capture the stores. after waits, and returns what has changed since its last call.
-type follow func(context.Context) (after func(time.Duration) []effect.Change, end func(), err error)
+// bystander is an operation.Bystander.
+type bystander interface {
+	Begin(context.Context) error
+	Rest(context.Context) (all, unrest []effect.Change)
+	End(context.Context) []effect.Change
+}
 
 type looker struct {
-	at     []*Kept
-	follow follow
+	at []*Kept
 
-	turns *turns // a turn guards the following two
+	turns *turns // a turn guards the following three
+	ops   bystander
 	calls map[string]int
 	looks map[*Kept][]replay.Look
 
-	mu    sync.Mutex // guards names
-	names Names
+	mu     sync.Mutex // guards the following
+	names  Names
+	worked map[string]bool // routes with a success, whose work may still come
 }
 
-func newLooker(names Names, at []*Kept, f follow) *looker {
-	return &looker{at: at, follow: f, turns: newTurns(), calls: map[string]int{}, looks: map[*Kept][]replay.Look{}, names: names}
+func newLooker(names Names, at []*Kept, ops bystander) *looker {
+	return &looker{
+		at: at, ops: ops, turns: newTurns(), names: names,
+		calls: map[string]int{}, looks: map[*Kept][]replay.Look{}, worked: map[string]bool{},
+	}
 }
 
 // begin implements relay.begin.
@@ -70,6 +68,7 @@ func (l *looker) begin(ctx context.Context, req Request) (end func(answer)) {
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		l.names.learn(a.body)
+		l.worked[route] = l.worked[route] || a.succeeded()
 	}
 	isWanted := slices.ContainsFunc(l.at, func(k *Kept) bool { return k.Route == route })
 	if req.Method == http.MethodGet && !isWanted || !l.turns.await(ctx) {
@@ -94,20 +93,21 @@ func (l *looker) hold(ctx context.Context, like []*Kept) (look func(answer)) {
 	if len(like) == 0 {
 		return func(answer) {}
 	}
-	after, end, err := l.follow(ctx)
-	if err != nil { // without a look, the difference stays
+	if l.ops.Begin(ctx) != nil { // without a look, the difference stays
 		return func(answer) {}
 	}
-	unrest := after(restFor)
-	for rests := 1; rests < mostRests && len(unrest) > 0; rests++ {
-		unrest = after(restFor)
+	var seen replay.Look
+	others, unrest := l.ops.Rest(ctx)
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if !l.worked[like[0].Route] {
+		seen.Others = netChanges(others)
 	}
 	return func(a answer) {
-		defer end()
-		changes := after(service.Promptly)
+		seen.Changes, seen.Unrest = netChanges(l.ops.End(ctx)), netChanges(unrest)
 		for _, k := range like {
 			if a.status == k.Status {
-				l.looks[k] = append(l.looks[k], replay.Look{Changes: changes, Unrest: unrest})
+				l.looks[k] = append(l.looks[k], seen)
 			}
 		}
 	}

@@ -4,34 +4,32 @@ import (
 	"context"
 	"reflect"
 	"testing"
-	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/replay"
 )
 
-func TestASecondLookHoldsItsRequestUntilEarlierWorkHasEnded(t *testing.T) {
+// busyStores show the same changes around each request.
+type busyStores struct{ before, after []effect.Change }
+
+func (busyStores) Begin(context.Context) error                   { return nil }
+func (s busyStores) Rest(context.Context) (_, _ []effect.Change) { return s.before, nil }
+func (s busyStores) End(context.Context) []effect.Change         { return s.after }
+
+func TestASecondLookTakesNoLateWorkOfItsRouteForThatOfOthers(t *testing.T) {
 	job, own := []effect.Change{{Table: "mails"}}, []effect.Change{{Table: "orders"}}
-	for _, c := range []struct {
-		reads  [][]effect.Change
-		unrest []effect.Change
-	}{
-		{[][]effect.Change{job, nil, own}, nil},
-		{[][]effect.Change{job, job, job, own}, job},
-	} {
+	for earlier, others := range map[int][]effect.Change{400: job, 201: nil} {
 		k := &Kept{Route: "POST /orders", Request: Request{Body: []byte(`{"name": "Ann"}`)}, Status: 201, ordinal: 2}
-		after := func(time.Duration) (changes []effect.Change) {
-			changes, c.reads = c.reads[0], c.reads[1:]
-			return changes
+		l := newLooker(Names{}, []*Kept{k}, busyStores{job, own})
+		send := func(path string, status int) {
+			l.begin(t.Context(), Request{Method: "POST", Path: path, Body: []byte(`{"name": "Bob"}`)})(answer{status: status})
 		}
-		l := newLooker(Names{}, []*Kept{k}, func(context.Context) (func(time.Duration) []effect.Change, func(), error) {
-			return after, func() {}, nil
-		})
-		for _, path := range []string{"/orders", "/users", "/orders", "/orders"} {
-			l.begin(t.Context(), Request{Method: "POST", Path: path, Body: []byte(`{"name": "Bob"}`)})(answer{status: 201})
+		send("/orders", earlier)
+		for _, path := range []string{"/users", "/orders", "/orders"} {
+			send(path, 201)
 		}
-		if want := []replay.Look{{Changes: own, Unrest: c.unrest}}; !reflect.DeepEqual(l.looks[k], want) {
-			t.Errorf("got %+v, want %+v", l.looks[k], want)
+		if want := []replay.Look{{Changes: own, Others: others}}; !reflect.DeepEqual(l.looks[k], want) {
+			t.Errorf("after %d: got %+v, want %+v", earlier, l.looks[k], want)
 		}
 	}
 }

@@ -104,7 +104,7 @@ func (t *Test) search(ctx context.Context, o exploration.ExploreOptions, flags s
 	}
 	search := explore.Options{
 		Reduce: true, Symmetry: true, Preemptions: explore.Rising, Time: t.SearchTime(),
-		KeepGoing: t.expectsFindings(turn.StageName), PastMinor: true, MinorUntil: t.EndOfFailed(),
+		KeepGoing: t.expectsFindings(turn.StageName), PastMinor: true,
 	}
 	if t.Time == 0 {
 		search.Latest = time.Now().Add(search.Time + (time.Until(t.Deadline)-search.Time)/3)

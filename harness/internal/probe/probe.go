@@ -108,13 +108,12 @@ type Test struct {
 	Competes  bool   // two different requests are raced too
 	Route     Route  // zero unless the test has several
 
-	Pool        *pool.Pool
-	Explores    bool // a stage that explores is a part of the test
-	Deadline    time.Time
-	EndOfFailed func() time.Time     // when the stages stop if the test has failed; zero for never
-	SearchTime  func() time.Duration // the share of a search that begins now
-	RanOut      func(why string)     // see exploration.Series
-	Tell        func(line string)    // shows a line at once, without secrets and with the name of its route
+	Pool       *pool.Pool
+	Explores   bool // a stage that explores is a part of the test
+	Deadline   time.Time
+	SearchTime func() time.Duration // the share of a search that begins now
+	RanOut     func(why string)     // see exploration.Series
+	Tell       func(line string)    // shows a line at once, without secrets and with the name of its route
 
 	// The check calls these while it runs.
 	WantsAnswer func([]verdict.Question) bool // then the check ends, and the test begins again

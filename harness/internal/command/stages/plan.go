@@ -13,13 +13,13 @@ import (
 
 // firstStages find the most mistakes in a second, as `make mistakes` counts them. The orders come before
 // the scenarios, because their findings have the steps that conflict. fail-open leaves its testbed to the crash points.
-var firstStages = []string{"check", "pair", "webhooks", "explore", "answers", "variations", "race", "fail-open", "crash-points"}
+var firstStages = []string{"check", "pair", "webhooks", "explore", "answers", "variations", "race", "compete", "fail-open", "crash-points"}
 
 // firstOfConsumer take their place for a consumer. An early acknowledgement or publication shows only at a crash point.
 var firstOfConsumer = []string{"check", "explore", "crash-points", "webhooks", "race"}
 
 // firstOfRoute take their place if the stages of a route take turns. In this order, one testbed serves them all.
-var firstOfRoute = []string{"check", "pair", "webhooks", "explore", "fail-open", "crash-points", "stalled-worker", "answers", "variations", "race"}
+var firstOfRoute = []string{"check", "pair", "webhooks", "explore", "flow", "compete", "fail-open", "crash-points", "stalled-worker", "answers", "variations", "race"}
 
 // plan lists the stages of all probes, the most productive first.
 func (t *Test) plan() error {

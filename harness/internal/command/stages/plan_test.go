@@ -14,7 +14,7 @@ const (
 	server   = "start: {command: [serve]}\nrequest: {path: /pay}\n"
 	consumer = "start: {command: [sh]}\nschema: {command: [sh]}\nstores: {AMQP_URL: rabbitmq}\nmessage: {queue: in, body: '{{key}}'}\n"
 
-	shortStages = "check explore variations answers race fail-open crash-points"
+	shortStages = "check explore variations answers race compete fail-open crash-points"
 	longStages  = "in-flight storm errors outage crash"
 )
 
@@ -49,14 +49,14 @@ func TestOnlyTheDefaultOfVersion4IsShort(t *testing.T) {
 		depth combined.Depth
 		want  string
 	}{
-		"version 4":      {"version: 4\n" + server, Options{}, combined.Short, shortStages + " compete"},
-		"--thorough":     {"version: 4\n" + server, Options{Thorough: true}, combined.Thorough, first + "fail-open crash-points " + longStages + " compete timers"},
+		"version 4":      {"version: 4\n" + server, Options{}, combined.Short, shortStages},
+		"--thorough":     {"version: 4\n" + server, Options{Thorough: true}, combined.Thorough, first + "compete fail-open crash-points " + longStages + " timers"},
 		"version 3":      {"version: 3\n" + server, Options{}, "", first + "crash-points " + longStages},
 		"--only":         {"version: 4\n" + server, Options{Only: []string{"storm"}}, "", "check storm"},
-		"--skip":         {"version: 4\n" + server, Options{Skip: []string{"crash-points"}}, "", first + longStages + " compete"},
+		"--skip":         {"version: 4\n" + server, Options{Skip: []string{"crash-points"}}, "", first + "compete " + longStages},
 		"a consumer":     {"version: 4\n" + consumer, Options{}, combined.Short, "check explore crash-points race outage"},
-		"a claim":        {"version: 4\nlock_lifetime: 9s\n" + server, Options{}, combined.Short, shortStages + " stalled-worker compete"},
-		"stated answers": {"version: 4\ncontract: {profile: adr0138}\n" + server, Options{}, combined.Short, shortStages + " in-flight outage compete"},
+		"a claim":        {"version: 4\nlock_lifetime: 9s\n" + server, Options{}, combined.Short, shortStages + " stalled-worker"},
+		"stated answers": {"version: 4\ncontract: {profile: adr0138}\n" + server, Options{}, combined.Short, shortStages + " in-flight outage"},
 	} {
 		if test := testOf(t, c.file, c.o); partsOf(test.stages) != c.want || test.depth() != c.depth {
 			t.Errorf("%s: %q with %s", name, test.depth(), partsOf(test.stages))
@@ -65,8 +65,8 @@ func TestOnlyTheDefaultOfVersion4IsShort(t *testing.T) {
 }
 
 func TestTheLongStagesJoinUnlessTheCrashPointsHaveReachedAllWork(t *testing.T) {
-	s := scheduler{plan: testOf(t, "version: 4\n"+server, Options{}).stages}
-	if s.admit(probe.CrashPoints, calibration.Calibration{}); partsOf(s.plan) != shortStages+" "+longStages+" compete" {
+	s := agenda{plan: testOf(t, "version: 4\n"+server, Options{}).stages}
+	if s.admit(probe.CrashPoints, calibration.Calibration{}); partsOf(s.plan) != shortStages+" "+longStages {
 		t.Error(partsOf(s.plan))
 	}
 }

@@ -1,8 +1,12 @@
 package stages
 
 import (
+	"cmp"
+	"slices"
 	"sync"
 
+	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/run"
 )
 
@@ -84,9 +88,21 @@ func (c *routeCount) end() {
 	}
 }
 
+// tellOfRoute shows a line once.
 func (t *Test) tellOfRoute(line string) {
 	if t.route != nil {
 		line = t.route.Title + ": " + line
 	}
-	t.tell(t.o.Target.Redactor().Text(line))
+	_, known := t.told.LoadOrStore(line, true)
+	if !known {
+		t.tell(t.o.Target.Redactor().Text(line))
+	}
+}
+
+// tellFinding shows the failure of a stage while the test goes on.
+func (t *Test) tellFinding(turn *turn) {
+	findings := combined.Result{Stages: []combined.Stage{turn.Stage}, Accept: t.o.Target.Accept}.Judge().Findings
+	if at := slices.IndexFunc(findings, result.Fails); at >= 0 {
+		t.tellOfRoute("Found: " + cmp.Or(findings[at].Harm, findings[at].Sentence))
+	}
 }

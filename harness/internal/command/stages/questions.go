@@ -32,6 +32,7 @@ const mostRounds = 5
 func (t *Test) ask(ctx context.Context, questions []verdict.Question) (err error) {
 	questions = t.unasked(questions)
 	t.asked = append(t.asked, questions...)
+	t.finished = finished{} // the answers change how they are judged
 	if t.o.Target, err = t.o.Answer(ctx, questions); err != nil {
 		return err
 	}

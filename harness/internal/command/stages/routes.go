@@ -11,7 +11,6 @@ import (
 	"slices"
 	"strings"
 	"sync/atomic"
-	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/tempdir"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
@@ -23,11 +22,10 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/probe/record"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/run"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed/unnamed"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/userdata"
 )
 
-// A test of several routes is one test for each of them. This file plans those, and joins their results.
+// A test of several routes is one test for each of them. This file plans those.
 
 func hasRoutes(t target.Target) bool { return t.Records() || t.RouteNames() != nil }
 
@@ -63,6 +61,7 @@ func (t *Test) runRoutes(ctx context.Context) (result combined.Result, failed er
 		return t.notBegun(err), err
 	}
 	defer func() { failed = errors.Join(failed, folder.Remove()) }()
+	t.publish(t.notBegun(errors.New(interrupted)))
 	list := t.endpointRoutes
 	if t.o.Target.Records() {
 		list = t.recordedRoutes
@@ -76,12 +75,16 @@ func (t *Test) runRoutes(ctx context.Context) (result combined.Result, failed er
 		return t.notBegun(err), err
 	}
 	turns := t.planTurns(all, chosen, folder.Path)
-	t.takeTurns(ctx, turns)
+	t.source = sourceOf(t.o)
+	results := t.newBoard(chosen)
+	t.takeTurns(ctx, turns, results)
+	failed = t.pool.Empty(ctx)
 	if cleared := t.lookAgain(ctx, turns); len(cleared) > 0 {
-		t.takeTurns(ctx, cleared)
+		t.takeTurns(ctx, cleared, results)
 	}
 	t.tellWays(turns)
-	return t.join(chosen, turns)
+	t.source = sourceOf(t.o) // the main endpoint may have added to the file
+	return results.whole(), errors.Join(failed, errorOfAll(turns))
 }
 
 func (t *Test) endpointRoutes(context.Context, string) (routes []*route, _ error) {
@@ -201,30 +204,4 @@ func (t *Test) planTurns(all, chosen []*route, private string) (turns []*routeTu
 		turns = append(turns, turn)
 	}
 	return turns
-}
-
-func (t *Test) join(routes []*route, turns []*routeTurn) (combined.Result, error) {
-	of := t.o.Target
-	t.source = sourceOf(t.o)
-	result := combined.Result{
-		Name: of.Name, Target: t.o.File, Accept: of.Accept, Budget: t.o.Time, Took: time.Since(t.began), Depth: t.depth(),
-		MayRepeat: of.MayRepeat, Declined: of.Untested, Network: unnamed.Network(of),
-	}
-	for _, r := range routes {
-		result.Routes = append(result.Routes, r.Route)
-	}
-	var failed []error
-	for _, turn := range turns {
-		for _, s := range turn.result.Stages {
-			s.Route = turn.of.Name
-			result.Stages = append(result.Stages, s)
-		}
-		if result.Network = result.Network.Or(turn.result.Network); turn.err != nil {
-			failed = append(failed, turn.err)
-		}
-	}
-	if len(failed) > 0 && len(failed) == len(turns) {
-		return result, failed[0]
-	}
-	return result, nil
 }

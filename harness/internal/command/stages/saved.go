@@ -12,9 +12,9 @@ import (
 )
 
 // save writes test.json and the reports of the whole test.
-func (t *Test) save(result combined.Result) error {
-	saved := combined.Saved{Result: result, Source: t.source, Verdict: result.Judge()}
-	return errors.Join(saved.Save(t.o.Out), reports.NewCombined(result).Save(t.o.Out))
+func (t *Test) save(saved combined.Saved) error {
+	saved.Verdict = saved.Judge()
+	return errors.Join(saved.Save(t.o.Out), reports.NewCombined(saved.Result).Save(t.o.Out))
 }
 
 // Rejudged is a saved test, judged again from the facts of its stages.

@@ -93,6 +93,7 @@ func (t *Test) dropGuess() error {
 			t.doubting.Load().name, t.guessedWorkers()))
 	}
 	t.doubted = t.doubting.Swap(nil)
+	t.finished = finished{}           // the second process may have covered for the first
 	waits := t.known.Snapshot().Waits // the target file was not read again
 	err := t.plan()
 	t.known.Add(calibration.Calibration{Waits: waits})

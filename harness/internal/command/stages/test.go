@@ -7,10 +7,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -79,19 +81,23 @@ type Test struct {
 	o         Options
 	route     *routeTurn // nil unless the test is a part of one of several routes
 	stages    []probe.Stage
-	shared    *probe.Test                        // what the stages share
-	postgres  *testbed.Postgres                  // of the testbeds whose server no fault strikes
-	began     time.Time                          // later by the time that the test has waited for the user, or for downloads
-	round     time.Time                          // when the check last began
-	checked   atomic.Int64                       // how long the check took; 0 while it runs
-	hasFailed atomic.Bool                        // in this round; a new one might not find that again
-	waiting   chan int                           // see runner
-	known     *calibration.Collector             // what the stages of this round have found out
-	checking  ending                             // ends with the first turn of the check
+	shared    *probe.Test            // what the stages share
+	postgres  *testbed.Postgres      // of the testbeds whose server no fault strikes
+	pool      *pool.Pool             // of all routes
+	ticket    *ticket                // nil for the test that has the routes
+	publish   func(combined.Result)  // takes the result so far
+	told      sync.Map               // the lines about findings that the user has seen
+	began     time.Time              // later by the time that the test has waited for the user, or for downloads
+	round     time.Time              // when the check last began
+	checked   atomic.Int64           // how long the check took; 0 while it runs
+	hasFailed atomic.Bool            // in this round; a new one might not find that again
+	known     *calibration.Collector // what the stages of this round have found out
+	checking  context.Context        // ends with the first turn of the check
+	endCheck  func()
+	finished  finished
 	repairs   atomic.Pointer[[]preflight.Repair] // that the target file does not have yet
 	doubting  atomic.Pointer[doubtedStage]       // in this round
 	doubted   *doubtedStage                      // in an earlier one
-	ending    ending                             // of this round
 	source    combined.Source
 	asked     []verdict.Question // the user has seen them
 
@@ -113,6 +119,8 @@ func (t *Test) searchTime() time.Duration {
 	return min(max(t.budget()-time.Since(t.round), leastBudget/2), time.Until(t.shared.Deadline)) / 3
 }
 
+func (t *Test) deadline() time.Time { return t.route.limit(t.began.Add(cmp.Or(t.o.Time, mostBudget))) }
+
 // budget ends before the deadline, unless Options.Time is set.
 func (t *Test) budget() time.Duration { return cmp.Or(t.o.Time, measuredBudget(t.checkTook())) }
 
@@ -123,7 +131,7 @@ func (t *Test) checkTook() time.Duration {
 
 // Run runs the stages, and saves the reports. Of the stages, only the check returns its error: it ends the test. The
 // errors of the others are in the result. If the service uses a store or a provider that the target file lacks, Run
-// writes it into the file, and begins again.
+// writes it into the file, and goes on.
 func (t *Test) Run(ctx context.Context) (_ reports.Combined, failed error) {
 	ctx, t.began = view.WithResults(ctx, t.o.Out), time.Now()
 	if err := os.MkdirAll(t.o.Out, 0o755); err != nil {
@@ -138,7 +146,10 @@ func (t *Test) Run(ctx context.Context) (_ reports.Combined, failed error) {
 			return reports.Combined{}, failed
 		}
 	}
-	run := t.runRounds
+	t.pool = pool.One(t.postgres)
+	sofar := saveInterim(ctx, t.save)
+	t.publish = func(r combined.Result) { sofar.set(combined.Saved{Result: r, Source: t.source}) }
+	run := t.runOne
 	if hasRoutes(t.o.Target) {
 		run = t.runRoutes
 	}
@@ -146,11 +157,20 @@ func (t *Test) Run(ctx context.Context) (_ reports.Combined, failed error) {
 	if len(result.Judge().Findings) > 0 {
 		result.Guessed = service.Redact(t.o.Target, preflight.GuessedSchema(t.o.Target))
 	}
-	failed = errors.Join(failed, t.postgres.Close(), t.save(result))
+	sofar.stop()
+	failed = errors.Join(failed, t.save(combined.Saved{Result: result, Source: t.source}), t.pool.Empty(ctx), t.postgres.Close())
 	return reports.NewCombined(result), t.o.Target.Redactor().Error(failed) // only the last round's target knows its tokens
 }
 
-// runRounds tests one route, and begins again after each change of its target file.
+// runOne tests a target with one route, whose room bounds its stages.
+func (t *Test) runOne(ctx context.Context) (combined.Result, error) {
+	q := &queue{pool: t.pool, seats: math.MaxInt}
+	t.ticket = q.join()
+	defer t.ticket.leave()
+	return t.runRounds(ctx)
+}
+
+// runRounds tests one route. After a change of its target file it checks again, and goes on with the open stages.
 func (t *Test) runRounds(ctx context.Context) (result combined.Result, failed error) {
 	for again := true; again && failed == nil; {
 		if t.offTheClock(func() { failed = t.installServers(ctx) }); failed != nil {
@@ -188,95 +208,16 @@ func (t *Test) offTheClock(do func()) {
 }
 
 // share gives the stages their pool, their time, and the way to the user.
-func (t *Test) share(deadline time.Time) {
+func (t *Test) share() {
 	s := t.shared
-	s.Pool, s.Deadline, s.SearchTime = pool.OfRecorded(t.postgres, t.route.recorded()), deadline, t.searchTime
+	s.Pool, s.Deadline, s.SearchTime = t.pool.For(t.route.recorded()), t.deadline(), t.searchTime
 	s.Tell = t.tellOfRoute
 	s.WantsAnswer, s.Show = t.wantsAnswer, t.show
-	s.Repaired, s.EndOfFailed = t.noteRepairs, t.endOfFailed
+	s.Repaired = t.noteRepairs
 	s.RanOut = func(why string) {
 		if repairs := preflight.Rewinding(s.Target, why); repairs != nil && s.Target.MayRewind() && !t.hasFailed.Load() {
 			t.noteRepairs(repairs)
 		}
 	}
 	s.Explores = slices.ContainsFunc(t.stages, func(s probe.Stage) bool { return s.Demand.Explores() && s.LeftOut == "" })
-}
-
-// runStages runs the stages. It ends after the check if that has questions which the user can answer.
-func (t *Test) runStages(ctx context.Context) (result combined.Result, open []verdict.Question, failed error) {
-	stopped := ""
-	result = combined.Result{Name: t.o.Target.Name, Target: t.o.File, Accept: t.o.Target.Accept, Budget: cmp.Or(t.o.Time, mostBudget)}
-	result.Consumer, result.Request, result.Depth = t.o.Target.Consumes(), titleOf(t.o.Target)+bodyOf(t.o.Target), t.depth()
-	t.round, t.waiting, t.source = time.Now(), make(chan int, 1), sourceOf(t.o)
-	t.checked.Store(0)
-	t.hasFailed.Store(false)
-	t.checking = newEnding()
-	defer t.checking.end()
-	t.share(t.route.limit(t.began.Add(result.Budget)))
-
-	sofar := result // in the order in which the stages have ended
-	t.ending = newEnding()
-	defer t.ending.end()
-	r := t.newRunner()
-	r.announce = func(turn *turn) {
-		t.reviewGuess(turn)
-		t.hasFailed.CompareAndSwap(false, turn.exit == verdict.ExitViolated)
-		t.endAfter(turn, r.wide)
-		sofar.Stages, sofar.Budget = append(sofar.Stages, turn.Stage), result.Budget
-		if turn.NotRun == "" && failed == nil && t.o.Ended != nil && !t.beginsAgain() {
-			failed = t.o.Ended(reports.NewCombined(sofar))
-		}
-	}
-	for i := 0; i < len(t.stages) && stopped == ""; i++ {
-		turn, announced := r.result(ctx, i)
-		if i == 0 {
-			t.checked.Store(int64(turn.Took))
-			failed, result.Budget = turn.err, t.budget()
-		}
-		switch {
-		case ctx.Err() != nil:
-		case i == 0 && failed == nil && !turn.OutOfTime && t.wantsAnswer(turn.Questions):
-			open, stopped = turn.Questions, "the check has questions"
-		case i == 0 && !turn.Fits && !turn.OutOfTime:
-			stopped = "the check did not pass"
-		case turn.endsTest && !t.o.All:
-			stopped = "work was doubled or lost; --all goes on"
-		}
-		if !announced && open == nil {
-			r.announce(turn)
-		}
-		if t.route != nil && stopped == "" {
-			t.afterStageOfRoute(ctx, r, turn)
-		}
-	}
-	r.stop()
-	for i, planned := range t.stages {
-		s := combined.Stage{Name: planned.Name, NotRun: cmp.Or(planned.LeftOut, stopped), LeftOut: planned.LeftOut != "", Skipped: planned.Skipped}
-		if turn := r.turns[i]; turn != nil && turn.final {
-			s = turn.Stage
-		}
-		result.Stages = append(result.Stages, s)
-	}
-	result.Declined = t.o.Target.Untested
-	if check := &result.Stages[0]; check.Fits && result.Depth != "" {
-		check.Execution = t.shared.Execution(t.known.Snapshot(), len(check.Repeats) > 0)
-	}
-	failed = errors.Join(failed, r.err, t.shared.Pool.Empty(ctx))
-	result.Took = time.Since(t.began)
-	return result, open, failed
-}
-
-func (t *Test) newRunner() *runner {
-	r := newRunner(&scheduler{
-		plan: t.stages, states: make([]state, len(t.stages)), width: width(t.o.Target, t.o.Parallel), widens: t.o.Parallel == 0,
-		all: t.o.All, apart: !pool.Applies(t.o.Target), likely: t.likelyStage(),
-	})
-	r.run, r.openAhead, r.pool, r.deadline, r.waiting = t.takeTurn, t.openAhead, t.shared.Pool, t.shared.Deadline, t.waiting
-	r.over, r.known = t.ending.Done(), t.known
-	r.watch = func(turn *turn) {
-		if t.o.Progress != nil {
-			turn.show.showOn(t.o.Progress(turn.StageName))
-		}
-	}
-	return r
 }

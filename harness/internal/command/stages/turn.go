@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/linger"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
@@ -16,30 +17,42 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
-// turn is one run of a stage, with what the runner knows about it.
+// state is how far a turn has come.
+type state int
+
+const (
+	running   state = iota
+	ended           // its result has not been looked at
+	suspected       // the stage needs a second turn
+	confirmed       // it gets no further one
+	final           // its result is that of the stage
+)
+
+// turn is one run of a stage, with what its lane knows about it.
 type turn struct {
 	probe.Turn
 	probe.Outcome
 
 	index    int // in the plan
-	waits    int // see waitsPerStart
+	state    state
+	first    *turn // whose result this one confirms; nil for none
+	waits    int   // see waitsPerStart
 	show     *heldProgress
+	news     chan<- struct{} // see lane
 	cancel   context.CancelCauseFunc
 	underWay atomic.Bool
-	beside   bool // another stage has run beside it
-	final    bool // its result is that of the stage
+	beside   bool   // another stage has run beside it
+	stops    string // why the later stages are needless; "" if they are not
 
 	// takeTurn sets these.
+	learned  calibration.Collector
 	err      error
 	exit     int // of the stage by itself
 	endsTest bool
-
-	// The same, for the check.
-	premature bool          // it expects a finding at a crash point; see calibration.Serving
-	startTook time.Duration // of a testbed
-	more      int           // see moreAtOnce
-	computes  bool          // the stages hardly wait, so that more of them at a time would only add starts
 }
+
+func (t *turn) runs() bool    { return t != nil && t.state == running }
+func (t *turn) isFinal() bool { return t != nil && t.state == final }
 
 // takeTurn runs a stage, and ends it as Ctrl-C does when its time is over. An error leaves the stage open.
 func (t *Test) takeTurn(ctx context.Context, stage probe.Stage, turn *turn) {
@@ -49,7 +62,6 @@ func (t *Test) takeTurn(ctx context.Context, stage probe.Stage, turn *turn) {
 	left := time.Until(t.shared.Deadline)
 	defer time.AfterFunc(left-time.Duration(stage.Spares*float64(left)), cancel).Stop()
 
-	defer context.AfterFunc(t.ending, cancel)()
 	turn.show.Phase("running", 0)
 	t.calibrate(turn)
 	turn.Dir, turn.Testbeds = filepath.Join(t.o.Out, stage.Name), crashTestbeds(t.o.Target, turn.Known.Serving, turn)
@@ -60,10 +72,7 @@ func (t *Test) takeTurn(ctx context.Context, stage probe.Stage, turn *turn) {
 	}
 	if stage.Demand == probe.Checks {
 		t.settleLogins(ctx)
-		t.checking.end()
-		s := t.known.Snapshot().Serving
-		turn.premature, turn.startTook, turn.more = s.Premature, s.StartTook, moreAtOnce(t.o.Target, s)
-		turn.computes = t.shared.Short && !waitsWhenShort(t.o.Target, s)
+		t.endCheck()
 	}
 	turn.show.Done()
 	turn.Took = time.Since(began)
@@ -71,10 +80,7 @@ func (t *Test) takeTurn(ctx context.Context, stage probe.Stage, turn *turn) {
 	case linger.IsDiscarded(ctx): // it was cut off anywhere, so its files mean nothing
 		turn.err = os.RemoveAll(turn.Dir)
 	case ctx.Err() != nil:
-		turn.cutOff(verdict.Question{Kind: verdict.Interrupted, Text: "interrupted"})
-	case t.ending.Err() != nil && turn.Exit(t.o.Target.Accept) != verdict.ExitViolated:
-		turn.Stage = combined.Stage{Name: turn.Name, NotRun: hasFailed}
-		turn.err = os.RemoveAll(turn.Dir)
+		turn.cutOff(verdict.Question{Kind: verdict.Interrupted, Text: interrupted})
 	case limited.Err() != nil:
 		turn.cutOff(verdict.Question{Kind: verdict.TimeOver, Text: "the time was over"})
 		turn.OutOfTime = true
@@ -100,17 +106,6 @@ func endsTest(accepted []target.Accepted, s combined.Stage) bool {
 	return slices.ContainsFunc(combined.Result{Stages: []combined.Stage{s}, Accept: accepted}.Judge().Findings, func(f combined.Finding) bool {
 		return result.Fails(f) && result.DoublesOrLoses(f.Violation)
 	})
-}
-
-// state is that of a turn that has ended.
-func (t *turn) state() state {
-	switch {
-	case t.endsTest:
-		return endedTest
-	case t.exit == verdict.ExitHeld:
-		return passed
-	}
-	return notPassed
 }
 
 // judged is the verdict of the stage by itself.

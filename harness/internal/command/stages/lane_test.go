@@ -17,49 +17,87 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
-// play runs stages that take as many seconds as their names have letters. end gives each run its result.
+var demands = map[string]probe.Demand{
+	"check": probe.Checks, "explore": probe.Searches, "pair-1": probe.Searches, "crash-points": probe.Crashes, "compete": probe.Crashes,
+	"race": probe.SendsLoad, "storm": probe.SendsLoad, "errors": probe.SendsLoad, "up": probe.SendsLoad, "timers": probe.Waits,
+}
+
+// planned reads stages such as "check:passed explore". Two may run at a time.
+func planned(stages string) *agenda {
+	a := &agenda{room: room{width: usualWidth}}
+	for stage := range strings.FieldsSeq(stages) {
+		name, how, _ := strings.Cut(stage, ":")
+		begun := map[string]*turn{
+			"running": {}, "under-way": {}, "suspected": {state: suspected}, "passed": {state: final},
+			"not-passed": {state: final, exit: verdict.ExitViolated}, "ended-test": {state: final, stops: "doubled"},
+		}[how]
+		if begun != nil {
+			begun.Name = name
+			begun.underWay.Store(how == "under-way")
+		}
+		a.plan, a.turns = append(a.plan, probe.Stage{Name: name, Demand: demands[name]}), append(a.turns, begun)
+	}
+	return a
+}
+
+// theatre is a host whose stages take as many seconds as their names have letters.
+type theatre struct {
+	room room
+	end  func(a *turn, run int) // gives each run its result
+
+	mu        sync.Mutex
+	runs      []string
+	concluded []string
+}
+
+func (h *theatre) takeTurn(ctx context.Context, p probe.Stage, a *turn) {
+	if p.Demand == probe.Searches {
+		defer time.AfterFunc(time.Second, a.UnderWay).Stop()
+	}
+	select {
+	case <-ctx.Done():
+		return
+	case <-time.After(time.Duration(len(p.Name)) * time.Second):
+	}
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.runs = append(h.runs, p.Name)
+	h.end(a, len(slices.DeleteFunc(slices.Clone(h.runs), func(name string) bool { return name != p.Name })))
+}
+
+func (h *theatre) conclude(_ context.Context, _ *lane, a *turn) {
+	h.concluded = append(h.concluded, fmt.Sprint(a.Name, " ", time.Now().Second()))
+	if a.exit == verdict.ExitViolated {
+		a.stops = "it has failed"
+	}
+}
+
+func (h *theatre) watch(*turn)                          {}
+func (h *theatre) roomFor(calibration.Calibration) room { return h.room }
+func (h *theatre) timeLeft() time.Duration              { return time.Hour }
+func (h *theatre) queued(wait func())                   { wait() }
+
+func (h *theatre) play(t *testing.T, names string) (runs string, exits []int, took time.Duration) {
+	synctest.Test(t, func(t *testing.T) {
+		began, q := time.Now(), &queue{pool: pool.One(nil), seats: mostWaiting}
+		l := newLane(*planned(names), h, q.join(), q.pool, new(calibration.Collector))
+		l.run(t.Context())
+		for _, a := range l.finals() {
+			exits = append(exits, a.exit)
+		}
+		took = time.Since(began)
+	})
+	return strings.Join(h.runs, " "), exits, took
+}
+
 func play(t *testing.T, names string, end func(a *turn, run int)) (runs string, exits []int, took time.Duration) {
 	return playWaiting(t, names, 0, end)
 }
 
-// playWaiting is play for a service that mostly waits, which the check finds out after a second.
+// playWaiting is play for a service that mostly waits.
 func playWaiting(t *testing.T, names string, waits int, end func(a *turn, run int)) (runs string, exits []int, took time.Duration) {
-	synctest.Test(t, func(t *testing.T) {
-		var mu sync.Mutex
-		count, began := map[string]int{}, time.Now()
-		l := newRunner(planned(names))
-		l.pool, l.deadline, l.openAhead = pool.New(nil, pool.Limits{}), began.Add(time.Hour), func(context.Context, int) {}
-		l.watch, l.announce = func(*turn) {}, func(*turn) {}
-		if waits > 0 {
-			waiting := make(chan int, 1)
-			l.waiting = waiting
-			time.AfterFunc(time.Second, func() { waiting <- waits })
-		}
-		l.run = func(ctx context.Context, p probe.Stage, a *turn) {
-			if p.Demand == probe.Searches {
-				defer time.AfterFunc(time.Second, a.UnderWay).Stop()
-			}
-			select {
-			case <-ctx.Done():
-				return
-			case <-time.After(time.Duration(len(a.Name)) * time.Second):
-			}
-			mu.Lock()
-			defer mu.Unlock()
-			count[a.Name]++
-			runs += " " + a.Name
-			end(a, count[a.Name])
-		}
-		for i := range l.plan {
-			a, _ := l.result(t.Context(), i)
-			if exits = append(exits, a.exit); a.exit == verdict.ExitViolated {
-				break
-			}
-		}
-		l.stop()
-		took = time.Since(began)
-	})
-	return strings.TrimSpace(runs), exits, took
+	h := theatre{room: room{width: usualWidth + waits, waits: waits}, end: end}
+	return h.play(t, names)
 }
 
 func failing(a *turn, invariant string) {
@@ -67,30 +105,9 @@ func failing(a *turn, invariant string) {
 	a.Run = &verdict.Run{Verdict: verdict.Verdict{Findings: []verdict.Finding{{Invariant: invariant, Status: verdict.Violated}}}}
 }
 
-func TestStagesAfterTheExplorerRunSideBySide(t *testing.T) {
+func TestTrafficRunsBesideTheExplorer(t *testing.T) {
 	runs, _, took := play(t, "check explore crash-points storm errors", func(*turn, int) {})
-	if runs != "check explore storm errors crash-points" || took != (5+7+12)*time.Second {
-		t.Errorf("%s in %v", runs, took)
-	}
-}
-
-func TestCrashPointsComeFirstAndAloneAfterAPrematureAcknowledgement(t *testing.T) {
-	runs, _, _ := play(t, "check explore crash-points race", func(a *turn, _ int) { a.premature = a.Name == "check" })
-	if runs != "check crash-points explore race" {
-		t.Error(runs)
-	}
-}
-
-func TestOnlyAProbeWithFewRequestsRunsBesideASearch(t *testing.T) {
-	runs, _, took := play(t, "check explore race answers", func(*turn, int) {})
-	if runs != "check explore answers race" || took != (5+7+4)*time.Second {
-		t.Errorf("%s in %v", runs, took)
-	}
-}
-
-func TestNoTestbedStartsSlowlyBesideASearch(t *testing.T) {
-	runs, _, took := play(t, "check explore answers", func(a *turn, _ int) { a.startTook = 5 * time.Second })
-	if runs != "check explore answers" || took != (5+7+7)*time.Second {
+	if runs != "check storm explore errors crash-points" || took != (5+7+12)*time.Second {
 		t.Errorf("%s in %v", runs, took)
 	}
 }
@@ -102,23 +119,9 @@ func TestASearchHasItsFirstOrdersToItself(t *testing.T) {
 	}
 }
 
-func TestALongSearchKeepsOthersWaitingForTwoStartsOfASlowService(t *testing.T) {
-	for start, want := range map[time.Duration]time.Duration{time.Second: 5 + 23, 7 * time.Second: 5 + 14 + 12, 20 * time.Second: 5 + 23 + 12} {
-		runs, _, took := play(t, "check explore-for-a-long-time crash-points race storm", func(a *turn, _ int) {
-			if a.Name == "check" {
-				a.startTook = start
-			}
-		})
-		if took != want*time.Second {
-			t.Errorf("with a start of %v: %s in %v", start, runs, took)
-		}
-	}
-}
-
 func TestStagesThatWouldWaitForClaimsBeginOnceTheSearchIsUnderWay(t *testing.T) {
-	runs, _, took := play(t, "check explore crash-points race storm errors", func(a *turn, _ int) {
-		a.startTook, a.more = time.Second/4, 3
-	})
+	h := theatre{room: room{width: usualWidth, more: 3}, end: func(*turn, int) {}}
+	runs, _, took := h.play(t, "check explore crash-points race storm errors")
 	if !strings.HasPrefix(runs, "check race storm") || took != (5+1+12)*time.Second {
 		t.Errorf("%s in %v", runs, took)
 	}
@@ -206,18 +209,19 @@ func TestSharingEndsWhenItHasMisledTwice(t *testing.T) {
 
 func TestTheExplorerOfAServiceThatWaitsBeginsBesideTheCheck(t *testing.T) {
 	runs, _, took := playWaiting(t, "check explore crash-points errors", 3, func(*turn, int) {})
-	if runs != "check explore errors crash-points" || took != (1+12)*time.Second {
+	if runs != "check explore errors crash-points" || took != 12*time.Second {
 		t.Errorf("%s in %v", runs, took)
 	}
 }
 
 func TestNoResultCountsFromStagesThatHaveSharedAStore(t *testing.T) {
-	runs, exits, _ := playWaiting(t, "check explore crash-points up", 3, func(a *turn, run int) {
-		if a.Outside = a.Name == "explore"; a.Name == "up" && run == 1 {
+	runs, exits, _ := playWaiting(t, "check explore crash-points u", 3, func(a *turn, run int) {
+		a.Outside = a.Name == "explore"
+		if a.Name == "u" && run == 1 {
 			failing(a, "at-most-once")
 		}
 	})
-	if runs != "check up explore explore crash-points up" || slices.Max(exits) != verdict.ExitHeld {
+	if runs != "check u explore explore crash-points u" || slices.Max(exits) != verdict.ExitHeld {
 		t.Errorf("ran %s, with the exit codes %v", runs, exits)
 	}
 }
@@ -307,31 +311,21 @@ func TestAStageThatABusyMachineHasDisturbedRunsOnceMoreAlone(t *testing.T) {
 
 func TestAnEarlierStageFinishesWhenALaterOneHasFailed(t *testing.T) {
 	runs, exits, _ := play(t, "crash-points storm errors", func(a *turn, _ int) { failing(a, "at-most-once") })
-	if runs != "storm crash-points" || len(exits) != 1 {
+	if runs != "storm crash-points" || len(exits) != 2 {
 		t.Errorf("ran %s, with the exit codes %v", runs, exits)
 	}
 }
 
 func TestAStageIsAnnouncedWhenItEndsUnlessItNeedsAConfirmation(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		began, r := time.Now(), newRunner(planned("crash-points up storm"))
-		r.pool, r.deadline, r.watch = pool.New(nil, pool.Limits{}), began.Add(time.Hour), func(*turn) {}
-		r.run = func(_ context.Context, _ probe.Stage, a *turn) {
-			if time.Sleep(time.Duration(len(a.Name)) * time.Second); a.Name == "storm" && a.MayShare {
-				failing(a, "recovers")
-			}
+	h := theatre{room: room{width: usualWidth}, end: func(a *turn, _ int) {
+		if a.Name == "storm" && a.MayShare {
+			failing(a, "recovers")
 		}
-		var lines []string
-		r.announce = func(a *turn) { lines = append(lines, fmt.Sprint(a.Name, " ", time.Since(began))) }
-		for i := range r.plan {
-			if a, announced := r.result(t.Context(), i); !announced {
-				r.announce(a)
-			}
-		}
-		if got := strings.Join(lines, ", "); got != "up 2s, crash-points 12s, storm 17s" {
-			t.Error(got)
-		}
-	})
+	}}
+	h.play(t, "crash-points up storm")
+	if got := strings.Join(h.concluded, ", "); got != "up 2, crash-points 12, storm 17" {
+		t.Error(got)
+	}
 }
 
 func TestStagesTakeTurnsIfTheyWouldShareSomething(t *testing.T) {

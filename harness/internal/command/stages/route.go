@@ -3,12 +3,9 @@ package stages
 import (
 	"cmp"
 	"context"
-	"errors"
 	"os"
 	"path/filepath"
-	"runtime"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
@@ -16,13 +13,10 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/judge/replay"
 	"github.com/idemstorm/idemstorm/harness/internal/probe"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/preflight"
-	"github.com/idemstorm/idemstorm/harness/internal/probe/run"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/userdata"
 )
-
-// This file runs the tests of several routes side by side.
 
 // routeTurn is the test of one route.
 type routeTurn struct {
@@ -34,61 +28,24 @@ type routeTurn struct {
 	way     replayWay      // zero for an endpoint
 	foreign []replay.Place // see lookAgain
 
-	*seats
+	ticket  *ticket
+	board   *board
+	alone   bool   // its stages take turns
 	checked func() // is called when its check has ended
-	result  combined.Result
 	err     error
 }
 
-// seats bound the routes that have a testbed.
-type seats struct {
-	taken      chan struct{}
-	allBegun   chan struct{} // is closed when no route waits for its first seat
-	alone      bool          // the stages of a route take turns
-	looksFirst bool          // all routes get their check and their orders before any gets more. That costs each a further start
-}
-
-// routesAtOnce is two for each processor, since a test waits for about half of its time.
-func (t *Test) routesAtOnce() int {
-	if width(t.o.Target, 0) == 1 {
-		return 1
-	}
-	return cmp.Or(t.o.Parallel, usualWidth*runtime.NumCPU())
-}
-
-func (t *Test) takeTurns(ctx context.Context, turns []*routeTurn) {
-	s := &seats{taken: make(chan struct{}, t.routesAtOnce()), allBegun: make(chan struct{})}
-	const longWait = 4 // rounds of routes
-	s.alone, s.looksFirst = usualWidth*len(turns) > cap(s.taken), t.o.Time > 0 || len(turns) > longWait*cap(s.taken)
-	var shown run.Progress = &heldProgress{}
-	if t.o.Progress != nil {
-		shown = t.o.Progress("routes")
-	}
-	count := newRouteCount(shown, len(turns), s.looksFirst)
-	defer shown.Done()
-	var running sync.WaitGroup
-	for _, turn := range turns {
-		s.taken <- struct{}{}
-		count.begin()
-		checked := make(chan struct{})
-		turn.seats, turn.checked = s, sync.OnceFunc(func() { close(checked) })
-		running.Go(func() {
-			defer func() { <-s.taken }()
-			defer turn.checked()
-			turn.result, turn.err = turn.runNearest(ctx)
-			count.end()
-		})
-		if turn.own == turn.file { // the others get what it adds to the file
-			<-checked
-		}
-	}
-	close(s.allBegun)
-	running.Wait()
-}
-
 func (r *routeTurn) run(ctx context.Context) (result combined.Result, err error) {
+	if ctx.Err() != nil {
+		return notReached(), nil
+	}
 	parent := r.parent
-	t := &Test{o: parent.o, route: r, postgres: parent.postgres, began: time.Now()}
+	t := &Test{o: parent.o, route: r, postgres: parent.postgres, pool: parent.pool, ticket: r.ticket, began: time.Now()}
+	planned := r.of.Route
+	t.publish = func(sofar combined.Result) {
+		r.nameUsersFile(sofar.Stages)
+		r.board.set(planned, sofar)
+	}
 	t.o.File, t.o.Out, t.o.Time, t.o.Parallel = r.own, filepath.Join(parent.o.Out, r.of.Folder), 0, 0
 	if t.o.Progress, t.o.Ended, t.o.Asked, t.o.Answer = nil, nil, nil, nil; r.alone {
 		t.o.Parallel = 1
@@ -179,33 +136,4 @@ func (r *routeTurn) limit(deadline time.Time) time.Time {
 		return deadline
 	}
 	return r.parent.began.Add(r.parent.o.Time)
-}
-
-// afterStageOfRoute leaves out what a route that repeats its work does not need, and lets the others have their first look.
-func (t *Test) afterStageOfRoute(ctx context.Context, r *runner, ended *turn) {
-	if ended.index == 0 && !t.beginsAgain() {
-		t.route.checked()
-	}
-	if len(ended.Repeats) > 0 {
-		r.stop()
-		for i := range t.stages[1:] {
-			if s := &t.stages[i+1]; s.Name != probe.Compete && s.Name != probe.Flow && s.Name != probe.Timers {
-				s.LeftOut, s.Joins = "the route has no key, and does its work again", nil
-				r.turns[i+1], r.states[i+1] = nil, notBegun
-			}
-		}
-	}
-	if isClosed(t.route.allBegun) || ended.Name != "explore" || r.running() > 0 || !t.route.looksFirst {
-		return
-	}
-	r.err = errors.Join(r.err, r.pool.Empty(ctx))
-	began := t.began
-	t.offTheClock(func() {
-		<-t.route.taken
-		<-t.route.allBegun
-		t.route.taken <- struct{}{}
-	})
-	t.round = t.round.Add(t.began.Sub(began))
-	t.shared.Deadline = t.route.limit(t.shared.Deadline.Add(t.began.Sub(began)))
-	r.deadline = t.shared.Deadline
 }

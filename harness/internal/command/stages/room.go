@@ -21,12 +21,37 @@ const (
 // waitsOfPoint counts the waits of a crash point: until its step, after its fault, and after its retry.
 const waitsOfPoint = 3
 
-// longTest is the time after the check from which one more testbed is worth its start and its memory.
-const longTest = 10 * time.Second
+// longWait is one that is worth another testbed, with its start and its memory.
+const longWait = 10 * time.Second
 
 // startsQuickly reports whether a testbed opens in a small part of that time. A larger service needs the processors for
 // its search.
-func startsQuickly(took time.Duration) bool { return took > 0 && 3*took <= longTest }
+func startsQuickly(took time.Duration) bool { return took > 0 && 3*took <= longWait }
+
+// room is how many testbeds the stages of a route are worth. It changes when they run, and never what they send.
+type room struct {
+	width int // stages at a time
+	more  int // see moreAtOnce
+	waits int // see waitsPerStart; above 0, the explorer does not wait for the end of the check
+}
+
+func (t *Test) roomFor(known calibration.Calibration) room {
+	of, s := known.Complete(t.o.Target), known.Serving
+	r := room{width: width(of, t.o.Parallel)}
+	mayRestore := len(t.finished.turns) > 0 && t.checked.Load() == 0
+	if t.o.Parallel > 0 || r.width == 1 || mayRestore {
+		return r
+	}
+	r.waits = waitsPerStart(of, s)
+	r.width = min(r.width+r.waits, mostWaiting)
+	switch {
+	case waitsWhenShort(of, s) && startsQuickly(s.StartTook):
+		r.more = max(moreAtOnce(of, s), 1)
+	case !t.shared.Short:
+		r.more = moreAtOnce(of, s)
+	}
+	return r
+}
 
 // moreAtOnce is how many more stages run as soon as a search is past its first orders. Most stages wait for claims to
 // expire, and a crash point may hold a call for long. As in startsQuickly, each testbed must cost a small part of that.
@@ -34,7 +59,7 @@ func moreAtOnce(t target.Target, s calibration.Serving) int {
 	if !startsQuickly(s.StartTook) {
 		return 0
 	}
-	more := int(min(t.StaleAfter(), longTest) / (3 * s.StartTook))
+	more := int(min(t.StaleAfter(), longWait) / (3 * s.StartTook))
 	if s.Calls {
 		more = max(more, 1)
 	}

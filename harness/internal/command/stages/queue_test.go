@@ -1,0 +1,72 @@
+package stages
+
+import (
+	"context"
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
+)
+
+// playRoutes gives each letter a route with the same stages, and lists these as they end.
+func playRoutes(ctx context.Context, seats int, routes, stages string, end func(route rune, a *turn)) string {
+	q := &queue{pool: pool.One(nil), seats: seats}
+	var mu sync.Mutex
+	var runs []string
+	var lanes sync.WaitGroup
+	for _, route := range routes {
+		h := &theatre{room: room{width: 1}, end: func(a *turn, _ int) {
+			mu.Lock()
+			defer mu.Unlock()
+			runs = append(runs, string(route)+":"+a.Name)
+			end(route, a)
+		}}
+		ticket := q.join()
+		lanes.Go(func() {
+			defer ticket.leave()
+			ticket.awaitFirst(ctx)
+			newLane(*planned(stages), h, ticket, q.pool, new(calibration.Collector)).run(ctx)
+		})
+	}
+	lanes.Wait()
+	return strings.Join(runs, " ")
+}
+
+func TestEveryRouteHasItsRaceBeforeAnyHasPairsOrCrashes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		got := playRoutes(t.Context(), 1, "abc", "check explore compete crash-points", func(route rune, a *turn) {
+			if route == 'b' && a.Name == "explore" {
+				a.Reused = a.MayShare
+				failing(a, "recovers")
+			}
+		})
+		const want = "a:check a:explore b:check b:explore b:explore c:check c:explore a:compete c:compete a:crash-points c:crash-points"
+		if got != want {
+			t.Error(got)
+		}
+	})
+}
+
+func TestTheQueueFillsItsSeatsAndNoMore(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		began := time.Now()
+		playRoutes(t.Context(), 3, "abcdefghi", "check explore crash-points", func(rune, *turn) {})
+		if took := time.Since(began); took != 3*(5+7+12)*time.Second {
+			t.Error(took)
+		}
+	})
+}
+
+func TestAnInterruptionEndsTheRoutesThatWait(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithTimeout(t.Context(), 6*time.Second)
+		defer cancel()
+		if got := playRoutes(ctx, 1, "abc", "check crash-points", func(rune, *turn) {}); got != "a:check" {
+			t.Error(got)
+		}
+	})
+}

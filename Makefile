@@ -236,7 +236,7 @@ bench-bars: $(BIN) ## plant a delay and a regression in the framework examples; 
 	bash cmd/bench/service.sh $(BIN)
 
 .PHONY: bench-test
-bench-test: $(BIN) ## time, process starts and memory of idemstorm test beside release 6c1f7eb5: make bench-test EXAMPLES=net-http ROUNDS=1
+bench-test: $(BIN) ## time, process starts and memory of idemstorm test beside release f01cea7a: make bench-test EXAMPLES=net-http ROUNDS=1
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need node redis
 	@bash cmd/scripts/need-frameworks

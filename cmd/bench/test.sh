@@ -7,15 +7,15 @@
 #   starts     of the service's process
 #   memory     the highest sum of all these processes (PSS, in MB), sampled twice a second
 #
-# Usage: cmd/bench/test.sh IDEMSTORM [EXAMPLE…]       BASELINE=6c1f7eb5 (a commit, or a program) ROUNDS=3
+# Usage: cmd/bench/test.sh IDEMSTORM [EXAMPLE…]       BASELINE=f01cea7a (a commit, or a program) ROUNDS=3
 # With BASELINE=unsealed, it compares the same program without and with the sealed network.
 # The release must be a2832979 or later. PAD=50000 adds that many files to node_modules.
 # Examples from a curl line: net-http, net-http-mistake, express, express-mistake, django, rails, bullmq, and lock, whose
 # claims last 30 s. These have a target file, and run only if they are named: redis and queue (of target/services), and
-# large, redmine and directus (see make applications), which take minutes each.
+# large, redmine and directus (see make applications), which take minutes each, as does boxoffice with its 15 recorded routes.
 set -euo pipefail
 export LC_ALL=C NO_COLOR=1 PYTHONDONTWRITEBYTECODE=1
-idemstorm=$(realpath "$1") baseline=${BASELINE:-6c1f7eb5} rounds=${ROUNDS:-3} examples=("${@:2}")
+idemstorm=$(realpath "$1") baseline=${BASELINE:-f01cea7a} rounds=${ROUNDS:-3} examples=("${@:2}")
 [ $# -gt 1 ] || examples=(net-http net-http-mistake express express-mistake django rails bullmq lock)
 if [ -f "$baseline" ]; then released=$(realpath "$baseline"); fi
 if [ "$baseline" = unsealed ]; then released=$idemstorm; fi
@@ -41,7 +41,8 @@ curl_line() { # EXAMPLE -> its request, or nothing
 
 run() { # EXAMPLE baseline|now [FLAG…]. Each program gets the newest version of target files that it knows.
 	local program=$idemstorm version=4 sealed=true schema=(--schema schema.sql)
-	if [ "$2" = baseline ] && [ "$baseline" = unsealed ]; then sealed=false; elif [ "$2" = baseline ]; then program=$released version=3; fi
+	if [ "$2" = baseline ] && [ "$baseline" = unsealed ]; then sealed=false; elif [ "$2" = baseline ]; then program=$released; fi
+	[[ $("$program" test --help) == *--thorough* ]] || version=3
 	case $1 in
 	django) schema=(--migrate '/usr/bin/python3 manage.py migrate') ;;
 	rails) schema=(--migrate '/usr/bin/ruby bin/rails db:migrate') ;;
@@ -62,6 +63,7 @@ prepare() { # EXAMPLE. Its start command also counts the starts.
 	redis) from=target/services/tickets file=tickets.yaml ;;
 	queue) from=target/services/wallet file=queue.yaml ;;
 	bullmq) from=target/jobs/node ;;
+	boxoffice) from=target/api/boxoffice ;;
 	lock) from=target/refunds ;;
 	large) from=target/services/large file=large.yaml ;;
 	redmine | directus) from=target/applications/$1 && "install_$1" ;;
@@ -70,8 +72,12 @@ prepare() { # EXAMPLE. Its start command also counts the starts.
 	case $1 in
 	redmine) command='ruby ./serve.rb' ;;
 	directus) command='node node_modules/@directus/api/dist/cli/run.js start' ;;
-	express | large | lock | bullmq)
+	express | large | lock | bullmq | boxoffice)
 		command='node server.js'
+		if [ "$1" = boxoffice ]; then
+			command='npm start'
+			cp cmd/bench/testdata/boxoffice.yaml "$dir/$file"
+		fi
 		if [ "$1" = bullmq ]; then
 			command='node bullmq.js web'
 			cp target/jobs/schema.sql "$dir" && echo 'worker: node bullmq.js worker' >"$dir/Procfile"
@@ -110,7 +116,7 @@ measure() { # EXAMPLE baseline|now EXIT -> wall, cpu, starts, memory
 printf '%-18s %-7s %9s %9s %6s\n' example measure baseline now ratio
 for example in "${examples[@]}"; do
 	case $example in
-	net-http | express | django | rails | bullmq | lock | redis | queue | large | redmine | directus) bug='' want=0 ;;
+	net-http | express | django | rails | bullmq | lock | redis | queue | large | redmine | directus | boxoffice) bug='' want=0 ;;
 	net-http-mistake) bug=mutex want=1 ;;
 	express-mistake) bug=answers-in-memory want=1 ;;
 	*) echo "$example: no such example; see the top of $0" >&2 && exit 2 ;;
@@ -120,7 +126,7 @@ for example in "${examples[@]}"; do
 	(
 		cd "$work/${example%-mistake}"
 		export BUG=$bug CLAIM=30s
-		run "${example%-mistake}" baseline --only explore --time 90s >/dev/null 2>&1 || true # measure checks the verdict
+		run "${example%-mistake}" baseline --only explore --time 20s >/dev/null 2>&1 || true # measure checks the verdict
 		for _ in $(seq "$rounds"); do
 			measure "${example%-mistake}" baseline $want
 			measure "${example%-mistake}" now $want

@@ -1,0 +1,5 @@
+version: 4
+start: {command: [npm, start]}
+record: npm test
+may_repeat: [POST /auth/login, 'POST /events/{id}/comments']
+untested: ['DELETE /comments/{id}']

@@ -42,7 +42,7 @@ type testFlags struct {
 func newTestCommand() *cobra.Command {
 	var f testFlags
 	cmd := &cobra.Command{
-		Use:   "test [TARGET.yaml | --record LINE -- COMMAND… | --curl LINE -- COMMAND…]",
+		Use:   "test [TARGET.yaml | --listen -- COMMAND… | --record LINE -- COMMAND… | --curl LINE -- COMMAND…]",
 		Short: "Test your service, and give one verdict",
 		Long: `Test checks the target file, runs two duplicates in every order of their statements, varies the request under a used
 key, makes it fail at each of its statements, and races duplicates. --thorough adds the long scenarios, which target
@@ -56,12 +56,15 @@ that service, whatever host the line names.
 With --record it runs your own tests once, on such stores, and gives a verdict for each route that they call
 (docs/guides/api.md). A file with several endpoints gets one for each, too.
 
+With --listen you use the application yourself, in a browser or Postman, and press Enter. Later tests play those clicks.
+
 At a terminal, it asks what it cannot tell by itself, and writes the answers into the target file. Elsewhere it prints
 the questions and goes on; "idemstorm check --accept DIR" then writes the recommended lines, and gives the new verdict.
 
 Exit codes: 0 passed; 1 failed; 2 a mistake in the command or a file; 3 the server or its database did not start;
 5 no violation found, but a question is open or a stage could not finish.`,
-		Example: `  idemstorm test --record "npm test" -- npm start
+		Example: `  idemstorm test --listen --data dev -- python manage.py runserver
+  idemstorm test --record "npm test" -- npm start
   idemstorm test --curl "curl localhost/orders -H Idempotency-Key:1 -d item=book" --schema schema.sql -- npm start
   idemstorm test --message '{"id": "1", "amount": 5}' --queue transfers -- node worker.js
   idemstorm test
@@ -90,6 +93,11 @@ Exit codes: 0 passed; 1 failed; 2 a mistake in the command or a file; 3 the serv
 	return cmd
 }
 
+// draftFlags describe a service for a new target file.
+var draftFlags = []string{"schema", "migrate", "seed-with", "env", "key", "redis", "mysql", "allow", "sealed", "save"}
+
+var errListenNeedsCommand = errors.New("--listen: it takes no value, and needs the command that starts your service: --listen -- npm start")
+
 // takeTarget loads the target file that the arguments name or describe.
 func (f *testFlags) takeTarget(cmd *cobra.Command, args []string) error {
 	var command []string
@@ -101,6 +109,10 @@ func (f *testFlags) takeTarget(cmd *cobra.Command, args []string) error {
 		return fmt.Errorf("--time: %v is no time to test in; write one such as 5m", f.budget)
 	case f.parallel < 1 && given("parallel"):
 		return fmt.Errorf("--parallel: %d stages at a time test nothing; write 1 or more", f.parallel)
+	case f.curl.listen && slices.ContainsFunc([]string{"record", "curl", "message"}, given):
+		return errors.New("--listen: your clicks are the requests; leave out --record, --curl and --message")
+	case f.curl.listen && (len(args) > 0 && len(command) > 0 || len(command) == 0 && slices.ContainsFunc(draftFlags, given)):
+		return errListenNeedsCommand
 	case given("record") && (given("curl") || given("message")):
 		return errors.New("--record: its command sends the requests; leave out --curl and --message")
 	case given("record") && (len(args) > 0 || len(command) == 0 || strings.TrimSpace(f.curl.record) == ""):
@@ -113,26 +125,33 @@ func (f *testFlags) takeTarget(cmd *cobra.Command, args []string) error {
 		return errors.New("--message, --queue: a consumer needs both, the body of a message and the queue that it reads")
 	case given("message") && (len(args) > 0 || len(command) == 0):
 		return errors.New("--message: put the body in quotes, and end with the command that starts your consumer: -- node worker.js")
-	case given("curl"), given("message"), given("record"):
+	case given("curl"), given("message"), given("record"), f.curl.listen && len(command) > 0:
 		if err := f.curl.saveTarget(cmd.Context(), cmd.OutOrStdout(), command, f.pgBin); err != nil {
 			return err
 		}
 		f.file, f.warned, f.named = f.curl.save, f.curl.warned, f.curl.surveyed
-	case len(command) > 0 || slices.ContainsFunc([]string{"schema", "migrate", "seed-with", "env", "key", "redis", "mysql", "allow", "sealed", "save"}, given):
+	case len(command) > 0 || slices.ContainsFunc(draftFlags, given):
 		return errors.New("--curl: missing; a command after --, --schema, --migrate, --seed-with, --env, --key, --redis, --mysql, --allow, --sealed and --save need it")
 	case len(args) > 1:
 		return fmt.Errorf("%s: name one target file; --only chooses stages", strings.Join(args, " "))
 	case len(args) == 1:
 		f.file = args[0]
 	}
-	if f.takeDefault(); f.file == "" {
-		return errors.New(`there is no idemstorm.yaml here; name a target file, or add --curl "curl …" -- COMMAND, or --record "npm test" -- COMMAND`)
+	f.takeDefault()
+	if f.file == "" && f.curl.listen {
+		return errListenNeedsCommand
+	}
+	if f.file == "" {
+		return errors.New(`there is no idemstorm.yaml here; name a target file, or add --listen -- COMMAND, --curl "curl …" -- COMMAND, or --record "npm test" -- COMMAND`)
 	}
 	if err := saveData(cmd.OutOrStdout(), f.file, f.data); err != nil {
 		return err
 	}
 	if err := f.loadLocal(); err != nil {
 		return err
+	}
+	if f.curl.listen && !f.target.Listen {
+		return fmt.Errorf("--listen: %s has other requests; make a second file with --listen --save clicks.yaml -- COMMAND", f.file)
 	}
 	if !f.target.MayDownload() && !f.target.WantsSeal() {
 		warn("sealed is false, so nothing stops the downloads of the service")
@@ -173,6 +192,9 @@ func runTest(cmd *cobra.Command, f testFlags) error {
 			return f.progressOf(show, stage)
 		},
 		Tell: func(line string) { fmt.Fprintln(os.Stderr, "idemstorm:", printable(line)) },
+	}
+	if f.curl.listen {
+		o.Listen = os.Stdin
 	}
 	summarize := reports.Combined.WriteVerdict
 	if f.verbose {

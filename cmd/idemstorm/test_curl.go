@@ -26,6 +26,7 @@ type curlFlags struct {
 	message                                        recorded.Message // in place of lines
 	lines, allow, env                              []string
 	record                                         string // in place of lines
+	listen                                         bool   // in place of lines
 	schema, migrate, seed, key, save, redis, mysql string
 	warned                                         bool // see agree
 	surveyed                                       bool // what was found in the project has been printed
@@ -41,6 +42,7 @@ func (f *curlFlags) add(cmd *cobra.Command) {
 	f.given = flags.Changed
 	flags.StringArrayVar(&f.lines, "curl", nil, "the request as a curl line, or @FILE with one; earlier ones log in (default: read a target file)")
 	flags.StringVar(&f.record, "record", "", "command that sends requests, such as \"npm test\"; each route gets a verdict. It takes the flags of --curl (default: test one request)")
+	flags.BoolVar(&f.listen, "listen", false, "serve your application at its usual port, and test each route that you click. It takes the flags of --curl")
 	flags.StringVar(&f.message.Body, "message", "", "body of a message for a consumer, or @FILE; it takes the flags of --curl (default: test a request)")
 	flags.StringVar(&f.message.Queue, "queue", "", "with --message: the queue, topic or subject that the service consumes (default: none)")
 	flags.StringVar(&f.message.Broker, "broker", "", "with --message: VARIABLE=rabbitmq, kafka, sqs or nats (default: the address that the service dials)")
@@ -65,6 +67,10 @@ func isCredential(name, value string) bool {
 
 // draft makes the target file, and names the flag that describes the operation.
 func (f curlFlags) draft(s recorded.Service) (flag string, file recorded.File, err error) {
+	if f.listen {
+		file, err = recorded.FromClicks(s)
+		return "--listen", file, err
+	}
 	if f.record != "" {
 		file, err = recorded.FromCommand(f.record, s)
 		return "--record", file, err

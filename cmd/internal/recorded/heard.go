@@ -16,6 +16,16 @@ func FromCommand(line string, s Service) (File, error) {
 	if strings.TrimSpace(line) == "" {
 		return File{}, errors.New(`it is empty; write the command that sends the requests, such as "npm test"`)
 	}
+	return withoutRequests(fmt.Sprintf("record: %s   # runs anew in each test\n", flow(strings.ReplaceAll(line, "${", "$${"))), s)
+}
+
+// FromClicks makes a target file whose requests a person sends. It holds none of them.
+func FromClicks(s Service) (File, error) {
+	return withoutRequests("listen: true   # each test plays your saved clicks; --listen takes new ones\n", s)
+}
+
+// withoutRequests has a line that says where they come from.
+func withoutRequests(source string, s Service) (File, error) {
 	d := newDraft(s, map[string]string{})
 	d.hideEnv()
 	var survey target.Survey
@@ -26,7 +36,7 @@ func FromCommand(line string, s Service) (File, error) {
 	b.WriteString("# More fields: docs/guides/api.md\n")
 	d.writeVariables(&b)
 	d.Service.write(&b, survey, "PORT and DATABASE_URL")
-	fmt.Fprintf(&b, "record: %s   # runs anew in each test\n", flow(strings.ReplaceAll(line, "${", "$${")))
+	b.WriteString(source)
 	if s.Key != "" && s.Key != noKey {
 		fmt.Fprintf(&b, "key: {name: %s}\n", flow(s.Key))
 	}

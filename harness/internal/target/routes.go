@@ -69,11 +69,17 @@ func (t *Target) narrow(route, origin string) error {
 	if at := slices.Index(t.declared, t.Main); at > 0 {
 		t.declared = slices.Insert(slices.Delete(t.declared, at, at+1), 0, t.Main)
 	}
+	if t.Listen {
+		if route == "" && (t.Record != "" || t.Running() || t.hasOwnRequests()) {
+			return errors.New("listen: your clicks are the requests; leave out record, request, endpoints, message, setup and url")
+		}
+		t.Record = "--listen" // all that holds for a recording holds for clicks. It is never run
+	}
 	settings := t.Routes[route]
 	switch {
 	case t.Record == "" && len(t.Routes) > 0:
 		return errors.New("routes: it is for recorded routes; write these settings under endpoints")
-	case t.Records() && (t.Request.Path != "" || len(t.Endpoints)+len(t.Setup) > 0 || t.Message.Queue != ""):
+	case t.Records() && t.hasOwnRequests():
 		return errors.New("record: its command sends the requests; leave out request, endpoints, message and setup")
 	case t.Record != "" && t.Running():
 		return errors.New("record: it needs stores of the test's own; write start instead of url")
@@ -107,6 +113,10 @@ func (t *Target) narrow(route, origin string) error {
 	}
 	t.take(settings)
 	return nil
+}
+
+func (t Target) hasOwnRequests() bool {
+	return t.Request.Path != "" || len(t.Endpoints)+len(t.Setup) > 0 || t.Message.Queue != ""
 }
 
 func (t *Target) take(s RouteSettings) {

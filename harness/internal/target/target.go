@@ -62,6 +62,7 @@ type Target struct {
 	OtherRequests []OtherRequest `yaml:"other_requests"` // requests that differ elsewhere than in their body, under the same key
 
 	Record        string                   `yaml:"record"`          // instead of request: a shell line, such as npm test, whose requests idemstorm test records
+	Listen        bool                     `yaml:"listen"`          // instead of record: the requests are the clicks that idemstorm test --listen has saved
 	Routes        map[string]RouteSettings `yaml:"routes"`          // with record: settings of single routes, by their names
 	OpenAPI       string                   `yaml:"openapi"`         // with record: document that names the routes; default: openapi.yaml, .yml or .json beside this file
 	MayRepeat     []string                 `yaml:"may_repeat"`      // routes without a key that are meant to do their work again

@@ -58,12 +58,16 @@ func (t *Test) recordBetter(ctx context.Context, names record.Names, first prefl
 	trials := map[string]trial{} // by the digest of the target
 	logs := filepath.Join(t.o.Out, filepath.Dir(recordLog))
 	search, n := preflight.Search{Best: preflight.AsWritten(t.o.Target), Reached: first}, 0
+	again := "Recording again"
+	if t.o.Target.Listen {
+		again = "Starting again"
+	}
 	search.Try = func(c preflight.Candidate) preflight.Reached {
 		if ctx.Err() != nil {
 			return preflight.Reached{}
 		}
 		if len(c.Repairs) > 0 {
-			t.tell(service.Redact(c.Target, "Recording again with "+c.Repairs[len(c.Repairs)-1].Line+"."))
+			t.tell(service.Redact(c.Target, again+" with "+c.Repairs[len(c.Repairs)-1].Line+"."))
 		}
 		n++
 		dir := fmt.Sprint(logs, "-", n)
@@ -105,7 +109,7 @@ func moveLogs(from, to string) error {
 func reachesOutside(t target.Target) bool { return len(t.Allow) > 0 || t.HasRunningStore() }
 
 // reachedBy says how far a recording has got. log has the output of its command.
-func reachedBy(ctx context.Context, heard record.Recording, bed *testbed.Testbed, log string) preflight.Reached {
+func reachedBy(ctx context.Context, from record.Source, heard record.Recording, bed *testbed.Testbed, log string) preflight.Reached {
 	tableless := bed.LacksTables(ctx)
 	r := preflight.Reached{
 		Progress: preflight.Refused, Routes: len(heard.Kept) + len(heard.Quiet),
@@ -115,11 +119,14 @@ func reachedBy(ctx context.Context, heard record.Recording, bed *testbed.Testbed
 		text, _ := os.ReadFile(file) // what cannot be read names none
 		return preflight.NamesMissingTable(string(text))
 	}
+	lacksTables := tableless && !r.UsesFile && len(heard.Kept) == 0 || namesMissingTable(log) || namesMissingTable(target.LogPath(filepath.Dir(log), 1))
 	hasFailed := heard.Ended != nil || slices.ContainsFunc(heard.Missed, func(m record.Missed) bool { return m.Failed })
 	switch {
+	case from == record.FirstPage{}:
+		r.Progress = beforeClicks(bed.Target, r, lacksTables)
 	case !hasFailed && (len(heard.Kept) > 0 || heard.Heard == 0):
 		r.Progress = preflight.Served
-	case tableless && !r.UsesFile && len(heard.Kept) == 0, namesMissingTable(log), namesMissingTable(target.LogPath(filepath.Dir(log), 1)):
+	case lacksTables:
 		r.Progress = preflight.LacksTables
 	}
 	return r

@@ -23,9 +23,9 @@ import (
 	"github.com/idemstorm/idemstorm/scenarios"
 )
 
-// This file gets the routes of a test from the command of the field record.
+// This file gets the routes of a test from a recording.
 
-// recordLog has the output of that command.
+// recordLog has the output of its source.
 const recordLog = "record/command.log"
 
 func (t *Test) recordedRoutes(ctx context.Context, private string) (routes []*route, _ error) {
@@ -33,7 +33,7 @@ func (t *Test) recordedRoutes(ctx context.Context, private string) (routes []*ro
 	if err != nil {
 		return nil, err
 	}
-	heard, err := t.recordWithTables(ctx, names)
+	heard, err := t.record(ctx, names)
 	if err != nil {
 		return nil, err
 	}
@@ -55,7 +55,13 @@ func (t *Test) recordedRoutes(ctx context.Context, private string) (routes []*ro
 		routes = append(routes, r)
 	}
 	if !slices.ContainsFunc(routes, func(r *route) bool { return !r.mayBeIdle }) {
+		if t.o.Target.Listen {
+			return nil, t.noClickKept(heard)
+		}
 		return nil, nothingKept(t.o.Target, heard, log)
+	}
+	if heard.Stale != "" {
+		t.tell("Some of " + t.staleClicks(heard))
 	}
 	t.tell(fmt.Sprintf("Recorded %d requests, and kept %d that change something.", heard.Heard, len(heard.Kept)))
 	if heard.Ended != nil {
@@ -72,6 +78,14 @@ func (t *Test) recordedRoutes(ctx context.Context, private string) (routes []*ro
 		routes = append(routes, &route{Route: combined.Route{Name: m.Name, Title: m.Name, NotTested: m.Why, Needless: m.Reads}})
 	}
 	return routes, nil
+}
+
+func (t *Test) record(ctx context.Context, names record.Names) (record.Recording, error) {
+	if t.o.Target.Listen {
+		return t.recordClicks(ctx, names)
+	}
+	t.sources = func() record.Source { return record.Command{} }
+	return t.recordWithTables(ctx, names)
 }
 
 func (t *Test) tell(line string) {
@@ -137,16 +151,17 @@ func documented(t target.Target) (names record.Names, err error) {
 	return names, nil
 }
 
-// recordOn runs the command once, with its output in path.
+// recordOn records once, with the output of the source in path.
 func (t *Test) recordOn(
 	ctx context.Context, of target.Target, names record.Names, path string,
 ) (heard record.Recording, reached preflight.Reached, failed error) {
-	failed = t.forCommand(ctx, of, path, func(ctx context.Context, bed *testbed.Testbed, log io.Writer) (err error) {
-		heard, err = record.Run(ctx, bed, names, log)
+	from := t.sources()
+	failed = t.forSource(ctx, from, of, path, func(ctx context.Context, bed *testbed.Testbed, log io.Writer) (err error) {
+		heard, err = record.Run(ctx, bed, from, names, log)
 		for _, k := range slices.Concat(heard.Kept, heard.Quiet) {
 			of.Redactor().Learn(k.Header)
 		}
-		reached = reachedBy(ctx, heard, bed, path)
+		reached = reachedBy(ctx, from, heard, bed, path)
 		return err
 	})
 	if failed != nil {
@@ -155,12 +170,22 @@ func (t *Test) recordOn(
 	return heard, reached, failed
 }
 
-// forCommand opens a testbed for one run of the command, and a log at path.
-func (t *Test) forCommand(
-	ctx context.Context, of target.Target, path string, run func(context.Context, *testbed.Testbed, io.Writer) error,
-) (failed error) {
+// recordFunc records on a testbed, with a log.
+type recordFunc func(context.Context, *testbed.Testbed, io.Writer) error
+
+// forSource is withTestbed within the time of the test, in which that of a person does not count.
+func (t *Test) forSource(ctx context.Context, from record.Source, of target.Target, path string, run recordFunc) (err error) {
+	if _, isPerson := from.(*record.Person); isPerson {
+		t.offTheClock(func() { err = t.withTestbed(ctx, of, path, run) })
+		return err
+	}
 	ctx, cancel := context.WithDeadline(ctx, t.began.Add(cmp.Or(t.o.Time, mostBudget)))
 	defer cancel()
+	return t.withTestbed(ctx, of, path, run)
+}
+
+// withTestbed opens a testbed for one recording, and a log at path.
+func (t *Test) withTestbed(ctx context.Context, of target.Target, path string, run recordFunc) (failed error) {
 	settled, err := of.With(scenarios.Scenario{}.Subject, "")
 	if err = cmp.Or(err, os.MkdirAll(filepath.Dir(path), 0o755)); err != nil {
 		return err
@@ -180,7 +205,10 @@ func (t *Test) forCommand(
 		return fmt.Errorf("%w (logs: %s)", err, o.Dir)
 	}
 	err = run(ctx, bed, log)
-	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
+	switch isLate := errors.Is(ctx.Err(), context.DeadlineExceeded); {
+	case isLate && of.Listen:
+		err = fmt.Errorf("the clicks were not played within the time of the test; raise --time. See %s", path)
+	case isLate:
 		err = fmt.Errorf("record: %s has not ended within the time of the test; it must not watch or wait for a key. See %s", of.Record, path)
 	}
 	return errors.Join(err, bed.Close(ctx))

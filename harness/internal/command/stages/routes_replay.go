@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"net/http"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -133,8 +134,9 @@ func (t *Test) lookAgain(ctx context.Context, turns []*routeTurn) (cleared []*ro
 	names, _ := documented(t.o.Target) // it has been read before
 	var looks map[*record.Kept][]replay.Look
 	log := filepath.Join(t.o.Out, filepath.Dir(recordLog), "again", filepath.Base(recordLog))
-	err := t.forCommand(ctx, t.o.Target, log, func(ctx context.Context, bed *testbed.Testbed, log io.Writer) (err error) {
-		looks, err = record.LookAgain(ctx, bed, names, kept, log)
+	from := t.sources()
+	err := t.forSource(ctx, from, t.o.Target, log, func(ctx context.Context, bed *testbed.Testbed, log io.Writer) (err error) {
+		looks, err = record.LookAgain(ctx, bed, from, names, kept, log)
 		return err
 	})
 	if err != nil {
@@ -142,7 +144,10 @@ func (t *Test) lookAgain(ctx context.Context, turns []*routeTurn) (cleared []*ro
 		return nil
 	}
 	for _, r := range turns {
-		if d := r.Replay.Difference; d.IsForeign(looks[r.of.kept]) {
+		k := r.of.kept
+		whole := slices.DeleteFunc(looks[k], func(l replay.Look) bool { return k.LacksWork(l.Changes) })
+		if d := r.Replay.Difference; d.IsForeign(whole) {
+			r.of.mayBeIdle = r.of.mayBeIdle || k.Method == http.MethodGet // it may have no change of its own
 			r.foreign = d.Missing
 			cleared = append(cleared, r)
 		}

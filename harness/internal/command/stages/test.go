@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"math"
 	"net/http"
 	"os"
@@ -23,6 +24,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/internal/probe"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/preflight"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/record"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/run"
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/view"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
@@ -50,6 +52,9 @@ type Options struct {
 
 	// Describe writes the fields request and key for a recorded request. A target that records needs it.
 	Describe func(method, path string, header http.Header, body []byte) (fields string, err error)
+
+	// Listen lets a person click anew for a target that listens, until a line comes. nil plays the saved clicks.
+	Listen io.Reader
 
 	// These may be nil.
 	Progress func(stage string) run.Progress
@@ -100,6 +105,8 @@ type Test struct {
 	doubted   *doubtedStage                      // in an earlier one
 	source    combined.Source
 	asked     []verdict.Question // the user has seen them
+
+	sources func() record.Source // gives that of each recording
 
 	rounds    int // how often the user was asked
 	additions int // how often the target file lacked something

@@ -53,7 +53,7 @@ func seedRepairs(t target.Target, seeds []project.Seed, who string) []Repair {
 // FindSeed takes the seed with which a recording gets furthest.
 func (s *Search) FindSeed() {
 	base := s.Best
-	for _, repair := range seedRepairs(base.Target, seedsOf(base.Target), "The recorded command") {
+	for _, repair := range seedRepairs(base.Target, seedsOf(base.Target), "The recording") {
 		if s.Reached.Progress == Served || s.Reached.Progress == NotStarted {
 			return
 		}

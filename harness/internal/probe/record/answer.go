@@ -6,7 +6,9 @@ import (
 	"compress/zlib"
 	"io"
 	"net/http"
+	"net/url"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
@@ -51,4 +53,47 @@ func preferReadable(header http.Header) {
 	if len(readable) > 0 {
 		header.Set("Accept-Encoding", strings.TrimSpace(strings.Join(readable, ",")))
 	}
+}
+
+// readAnswer leaves the whole body to be read.
+func readAnswer(got *http.Response) answer {
+	a := answer{status: got.StatusCode, header: got.Header.Clone()}
+	if !a.isStream() {
+		a.body = unpack(got.Header, readAhead(&got.Body))
+	}
+	return a
+}
+
+func (a answer) isStream() bool {
+	return a.status == http.StatusSwitchingProtocols || strings.HasPrefix(a.header.Get("Content-Type"), "text/event-stream")
+}
+
+// cookies are those that it sets, as they are written.
+func (a answer) cookies() map[string]string {
+	set := map[string]string{}
+	for _, line := range a.header.Values("Set-Cookie") {
+		if m := cookiePair.FindStringSubmatch(line); m != nil {
+			set[m[1]] = m[2]
+		}
+	}
+	return set
+}
+
+// leadsTo is the path of a redirect, without its ids; "" for another answer.
+func (a answer) leadsTo() string {
+	to, err := url.Parse(a.header.Get("Location"))
+	if err != nil || a.status/100 != 3 {
+		return ""
+	}
+	return patternOf(to.Path)
+}
+
+func describeAnswer(status int, leadsTo string) string {
+	switch {
+	case status == 0:
+		return "no answer"
+	case leadsTo != "":
+		return "a redirect to " + leadsTo
+	}
+	return strconv.Itoa(status)
 }

@@ -1,6 +1,7 @@
 package record
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -31,6 +32,8 @@ const (
 	triesOfShape = 3         // successes of one shape that change nothing, before it is taken to only read
 )
 
+const tooLarge = "its requests have more than 1 MiB"
+
 // Kept is a request that has succeeded, and has changed something.
 type Kept struct {
 	Request
@@ -58,7 +61,7 @@ type Missed struct {
 	Failed    bool // it was called, and refused
 }
 
-// Recording is what a command has sent.
+// Recording is what a source has sent.
 type Recording struct {
 	Kept    []*Kept
 	Quiet   []*Kept // a success of each other route, GETs aside. It has shown no change, which may only be late
@@ -72,6 +75,9 @@ type Recording struct {
 	Failed   bool     // a server has answered with 5xx
 	Notes    []string // sentences about requests that belong to no route
 	Settings Settings
+
+	Crowded bool   // a click has written while another request was open
+	Stale   string // the first saved click that no longer does what it did, and how; "" for none
 }
 
 // stores are those of a testbed.
@@ -95,6 +101,8 @@ type recorder struct {
 	ofGETs   map[string]bool // their marks together: all of them may renew a session, and one stands for the others
 	sessions sessions
 	ports    ports
+	upkeep   upkeep
+	unseen   int // writes that have passed without a turn
 }
 
 // route is what was heard of one route.
@@ -111,7 +119,10 @@ type route struct {
 }
 
 func newRecorder(s stores, names Names) *recorder {
-	return &recorder{stores: s, names: names, routes: map[string]*route{}, ofGETs: map[string]bool{}, turns: newTurns(), ports: ports{}}
+	return &recorder{
+		stores: s, names: names, routes: map[string]*route{}, ofGETs: map[string]bool{}, turns: newTurns(), ports: ports{},
+		upkeep: upkeep{sessions: map[string]bool{}},
+	}
 }
 
 var changing = []string{http.MethodPost, http.MethodPut, http.MethodPatch, http.MethodDelete}
@@ -137,8 +148,11 @@ func (r *recorder) begin(ctx context.Context, req Request) (end func(answer)) {
 	if of == nil {
 		return learn
 	}
+	clicked := cmp.Or(req.click, &click{})
+	clicked.route = of.Name
 	if !r.turns.await(ctx) {
-		r.locked(func() { of.miss("it was only called while another request was open", of.Why == "" || of.Reads) })
+		clicked.crowded = true
+		r.locked(func() { r.noteUnseen(of, req) })
 		return learn
 	}
 	var state *userdata.State
@@ -147,10 +161,10 @@ func (r *recorder) begin(ctx context.Context, req Request) (end func(answer)) {
 	if wanted() {
 		state, changes, err = r.stores.watch(context.WithoutCancel(ctx))
 	}
-	var ordinal int
+	var ordinal, unseen int
 	r.locked(func() {
 		of.calls++
-		ordinal = of.calls
+		ordinal, unseen = of.calls, r.unseen
 	})
 	r.turns.noteSent()
 	return func(a answer) {
@@ -164,19 +178,32 @@ func (r *recorder) begin(ctx context.Context, req Request) (end func(answer)) {
 			r.locked(func() { of.refused(a.status) })
 		case state != nil:
 			changed := changes(false)
-			if len(changed) == 0 && !of.isGET {
-				changed = changes(true)
+			if len(changed) == 0 && !of.isGET || len(clicked.lacks(workOf(changed))) > 0 {
+				changed = slices.Concat(changed, changes(true))
 			}
 			k := &Kept{Request: req, Route: of.Name, State: state, Changes: changed, Status: a.status, ordinal: ordinal, heard: heard}
 			r.locked(func() {
 				k.at = len(r.senders) - 1
+				if of.isGET && r.upkeep.isAll(k, a) {
+					k.Changes = nil
+				}
 				r.keep(of, k)
+				clicked.kept, clicked.crowded = k.Name, r.unseen > unseen
+				clicked.work, clicked.mainWork = workOf(k.Changes), mainWorkOf(k.Changes)
 				r.noteStep(k)
 				of.noteOther(req)
 			})
 		default:
 			r.locked(func() { of.noteOther(req) })
 		}
+	}
+}
+
+// noteUnseen takes a request that has passed without a turn. That of a command may be a call to its own mock.
+func (r *recorder) noteUnseen(of *route, req Request) {
+	of.miss("it was only called while another request was open", req.click == nil && (of.Why == "" || of.Reads))
+	if req.writes() {
+		r.unseen++
 	}
 }
 
@@ -188,7 +215,7 @@ func (r *recorder) note(req Request) (of *route, wanted func() bool) {
 		r.senders = append(r.senders, req.credentials())
 	}
 	isGET := req.Method == http.MethodGet
-	if !slices.Contains(changing, req.Method) && (!isGET || r.gets > mostGETs) {
+	if !req.writes() && (!isGET || r.gets > mostGETs) || req.click != nil && req.click.passes {
 		return nil, nil
 	}
 	name := r.names.of(req)
@@ -211,9 +238,11 @@ func (r *recorder) note(req Request) (of *route, wanted func() bool) {
 		tries, known := of.shapes[req.shape()]
 		switch {
 		case len(req.Body) > largestBody:
-			of.miss("its requests have more than 1 MiB", false)
+			of.miss(tooLarge, false)
 		case r.Full != "":
 			of.miss(r.Full, false)
+		case req.click != nil: // a form may come back with its errors any number of times
+			return true
 		default:
 			return tries < triesOfShape && (known || len(of.shapes) < mostShapes)
 		}
@@ -306,13 +335,14 @@ func (r *recorder) result() Recording {
 		}
 	}
 	out := r.Recording
+	out.Notes = r.upkeep.notes()
 	for _, k := range slices.Concat(out.Kept, out.Quiet) {
 		k.Senders = r.sendersNear(k)
 		k.Session = r.sessions.of(k.heard, r.changesStores)
 	}
 	for _, name := range r.names.Documented {
 		if of := r.routes[name]; of == nil {
-			out.Missed = append(out.Missed, Missed{Name: name, Why: "the command never calls it"})
+			out.Missed = append(out.Missed, Missed{Name: name, Why: "it was never called"})
 		} else if len(of.shapes) == 0 {
 			of.Reads = false // it exists
 		}

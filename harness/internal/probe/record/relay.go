@@ -5,11 +5,15 @@ import (
 	"context"
 	"io"
 	"log"
+	"math"
 	"net"
 	"net/http"
 	"net/http/httputil"
 	"strings"
 	"sync"
+	"time"
+
+	"golang.org/x/sync/semaphore"
 )
 
 // largestBody bounds a request that is kept, and what is read of its answer.
@@ -17,13 +21,17 @@ const largestBody = 1 << 20
 
 // relay passes the requests of its connections on. It is their listener, too.
 type relay struct {
-	// begin is called before a request is passed on, and end before its client gets the answer.
-	begin func(context.Context, Request) (end func(answer))
+	begin beginFunc
+	adapt func(answer http.Header) // may be nil
+	// finishesWrites awaits the answer to a write whose client has left, as a browser does at a double click.
+	finishesWrites bool
+	writing        *semaphore.Weighted // each of those holds one
 
 	server  *http.Server
 	serving sync.WaitGroup
 	conns   chan heard
-	closed  chan struct{}
+	running context.Context
+	end     context.CancelFunc
 }
 
 // heard is a connection with the way to its server.
@@ -32,12 +40,14 @@ type heard struct {
 	dial func(context.Context) (net.Conn, error)
 }
 
-func newRelay(begin func(context.Context, Request) func(answer)) *relay {
-	r := &relay{begin: begin, conns: make(chan heard), closed: make(chan struct{})}
+func newRelay(begin beginFunc) *relay {
+	r := &relay{begin: begin, conns: make(chan heard), writing: semaphore.NewWeighted(math.MaxInt64)}
+	r.running, r.end = context.WithCancel(context.Background())
 	r.server = &http.Server{Handler: r, ErrorLog: silent, ConnContext: func(ctx context.Context, c net.Conn) context.Context {
 		return context.WithValue(ctx, heardKey{}, c)
 	}}
-	r.serving.Go(func() { _ = r.server.Serve(r) }) // it ends with stop
+	r.server.BaseContext = func(net.Listener) context.Context { return r.running } // its end also closes WebSockets
+	r.serving.Go(func() { _ = r.server.Serve(r) })                                 // it ends with stop
 	return r
 }
 
@@ -48,13 +58,20 @@ var silent = log.New(io.Discard, "", 0)
 func (r *relay) hear(client net.Conn, server func(context.Context) (net.Conn, error)) {
 	select {
 	case r.conns <- heard{client, server}:
-	case <-r.closed:
+	case <-r.running.Done():
 		_ = client.Close()
 	}
 }
 
+// awaitWrites lets the open writes end, and no further one begin.
+func (r *relay) awaitWrites(ctx context.Context, within time.Duration) {
+	ctx, cancel := context.WithTimeout(ctx, within)
+	defer cancel()
+	_ = r.writing.Acquire(ctx, math.MaxInt64) // the route of a write without an answer is named as not tested
+}
+
 func (r *relay) stop() {
-	close(r.closed)
+	r.end()
 	_ = r.server.Close() // its listener cannot fail
 	r.serving.Wait()
 }
@@ -64,7 +81,7 @@ func (r *relay) Accept() (net.Conn, error) {
 	select {
 	case c := <-r.conns:
 		return c, nil
-	case <-r.closed:
+	case <-r.running.Done():
 		return nil, net.ErrClosed
 	}
 }
@@ -76,15 +93,22 @@ func (*relay) Close() error { return nil }
 func (*relay) Addr() net.Addr { return &net.TCPAddr{} }
 
 func (r *relay) ServeHTTP(w http.ResponseWriter, in *http.Request) {
-	req := Request{in.Method, in.RequestURI, in.Header.Clone(), readAhead(&in.Body)}
+	req := Request{Method: in.Method, Path: in.RequestURI, Header: in.Header.Clone(), Body: readAhead(&in.Body)}
 	if in.Host != "" {
 		req.Header.Set("Host", in.Host)
+	}
+	dial := in.Context().Value(heardKey{}).(heard).dial
+	if r.finishesWrites && req.writes() {
+		if err := r.writing.Acquire(r.running, 1); err != nil {
+			panic(http.ErrAbortHandler)
+		}
+		defer r.writing.Release(1)
+		in = in.WithContext(r.running)
 	}
 	var got answer
 	end := r.begin(in.Context(), req)
 	ended := sync.OnceFunc(func() { end(got) })
 	defer ended()
-	dial := in.Context().Value(heardKey{}).(heard).dial
 	(&httputil.ReverseProxy{
 		Rewrite: func(p *httputil.ProxyRequest) {
 			p.Out.URL.Scheme, p.Out.URL.Host, p.Out.URL.RawQuery = "http", "service", in.URL.RawQuery
@@ -95,15 +119,12 @@ func (r *relay) ServeHTTP(w http.ResponseWriter, in *http.Request) {
 				}
 			}
 		},
-		Transport: &http.Transport{
-			DialContext:       func(ctx context.Context, _, _ string) (net.Conn, error) { return dial(ctx) },
-			DisableKeepAlives: true, DisableCompression: true,
-		},
+		Transport: transportTo(dial),
 		ModifyResponse: func(out *http.Response) error {
-			got.status, got.header = out.StatusCode, out.Header.Clone()
-			if got.status != http.StatusSwitchingProtocols && !strings.HasPrefix(out.Header.Get("Content-Type"), "text/event-stream") {
-				got.body = unpack(out.Header, readAhead(&out.Body))
+			if r.adapt != nil {
+				r.adapt(out.Header)
 			}
+			got = readAnswer(out)
 			ended()
 			return nil
 		},

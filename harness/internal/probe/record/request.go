@@ -1,5 +1,5 @@
-// Package record runs a project's own tests, and keeps a successful request of each route that changes something,
-// with the state of the stores before it.
+// Package record hears a project's own tests or the clicks of a person. It keeps a successful request of each route that
+// changes something, with the state of the stores before it.
 package record
 
 import (
@@ -17,6 +17,8 @@ type Request struct {
 	Method, Path string
 	Header       http.Header
 	Body         []byte
+
+	click *click // nil for that of a command
 }
 
 func (r Request) segments() []string {
@@ -52,4 +54,23 @@ func (r Request) credentials() http.Header {
 		}
 	}
 	return h
+}
+
+func (r Request) writes() bool { return slices.Contains(changing, r.Method) }
+
+// asksForPage is true for a GET of a page or of data. A browser says if it loads an asset, or opens a stream.
+func (r Request) asksForPage() bool {
+	isStream := r.Header.Get("Upgrade") != "" || r.Header.Get("Accept") == "text/event-stream"
+	isPage := slices.Contains([]string{"", "empty", "document", "iframe", "frame"}, r.Header.Get("Sec-Fetch-Dest"))
+	return r.Method == http.MethodGet && isPage && !isStream
+}
+
+var cookiePair = regexp.MustCompile(`([^=;\s]+)=([^;]*)`)
+
+func (r Request) cookies() map[string]string {
+	sent := map[string]string{}
+	for _, m := range cookiePair.FindAllStringSubmatch(r.Header.Get("Cookie"), -1) {
+		sent[m[1]] = m[2]
+	}
+	return sent
 }

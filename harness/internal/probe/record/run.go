@@ -2,22 +2,21 @@ package record
 
 import (
 	"context"
-	"errors"
 	"io"
-	"os/exec"
 	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 )
 
-// Run runs the command of a testbed's target, and writes its output to a log. That its tests fail is no error.
-func Run(ctx context.Context, bed *testbed.Testbed, names Names, log io.Writer) (Recording, error) {
+// Run records what a source sends, and writes its output to a log. That the tests of a command fail is no error.
+func Run(ctx context.Context, bed *testbed.Testbed, from Source, names Names, log io.Writer) (Recording, error) {
 	followed := followStores(ctx, bed)
 	r := newRecorder(followed, names)
-	ended, err := runCommand(ctx, bed, r.begin, log)
+	ended, err := from.send(ctx, bed, r.begin, log)
 	r.turns.close()
-	followed.close(ctx)
 	out := r.result()
+	from.complete(&out)
+	followed.close(ctx)
 	out.Ended, out.Refused = ended, bed.Guard().RefusedServers()
 	if err != nil {
 		return out, err
@@ -30,15 +29,4 @@ func Run(ctx context.Context, bed *testbed.Testbed, names Names, log io.Writer) 
 	out.Settings = findSettings(bed.Target, all)
 	findSigners(ctx, bed, all)
 	return out, nil
-}
-
-// runCommand passes the requests of the command through a relay. ended is the error of a command that has failed.
-func runCommand(ctx context.Context, bed *testbed.Testbed, begin func(context.Context, Request) func(answer), log io.Writer) (ended, err error) {
-	relay := newRelay(begin)
-	defer relay.stop()
-	err = bed.Record(ctx, relay.hear, log)
-	if _, exited := errors.AsType[*exec.ExitError](err); exited && ctx.Err() == nil {
-		return err, nil
-	}
-	return nil, err
 }

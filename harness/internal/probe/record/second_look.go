@@ -19,12 +19,12 @@ import (
 const mostLooks = 3 // at requests of the same shape
 
 // LookAgain runs the command again, and returns what the requests that are like some kept ones have changed.
-func LookAgain(ctx context.Context, bed *testbed.Testbed, names Names, at []*Kept, log io.Writer) (map[*Kept][]replay.Look, error) {
+func LookAgain(ctx context.Context, bed *testbed.Testbed, from Source, names Names, at []*Kept, log io.Writer) (map[*Kept][]replay.Look, error) {
 	ops := operation.New(bed).Bystander()
 	defer ops.Close(ctx)
 	_ = ops.Begin(ctx) // so that a look begins at once; that one tries again
 	l := newLooker(names, at, ops)
-	_, err := runCommand(ctx, bed, func(ctx context.Context, req Request) func(answer) {
+	_, err := from.send(ctx, bed, func(ctx context.Context, req Request) func(answer) {
 		bed.Target.Redactor().Learn(req.Header) // the logs may show the new tokens
 		return l.begin(ctx, req)
 	}, log)

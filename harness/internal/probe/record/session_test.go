@@ -12,7 +12,7 @@ func TestASessionHasTheRequestsThatNoStateReplaces(t *testing.T) {
 	var s sessions
 	send := func(route string, header http.Header, body string, got http.Header, text string) *exchange {
 		method, path, _ := strings.Cut(route, " ")
-		return s.note(route, Request{method, path, header, []byte(body)}, answer{200, got, []byte(text)})
+		return s.note(route, Request{method, path, header, []byte(body), nil}, answer{200, got, []byte(text)})
 	}
 	ann, page := http.Header{"Cookie": {"theme=dark; sid=ann"}}, http.Header{"Content-Type": {"text/html"}}
 	send("GET /", nil, "", http.Header{"Set-Cookie": {"sid=ann; Path=/"}}, "")

@@ -1,0 +1,114 @@
+package record
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"math"
+	"net/http"
+	"net/url"
+	"os"
+	"path/filepath"
+	"time"
+
+	"golang.org/x/net/http/httpguts"
+)
+
+// This file has the format in which clicks are saved. It holds no data of the stores: those would keep the schema, the
+// sessions and the built files from before a fix.
+
+const clicksVersion = 1
+
+// Clicks are the requests of a person, in the order of their answers.
+type Clicks struct {
+	Schema   int       `json:"schema"`
+	Time     time.Time `json:"time"`
+	Port     int       `json:"port"` // on which the service has listened
+	Requests []*Click  `json:"requests"`
+	Full     bool      `json:"full,omitempty"` // later ones were not saved
+}
+
+// Click is one request, with what is needed of its answer.
+type Click struct {
+	Method   string      `json:"method"`
+	Path     string      `json:"path"`
+	Header   http.Header `json:"header"`
+	Body     []byte      `json:"body,omitempty"`
+	TooLarge bool        `json:"too_large,omitempty"` // so its body is missing
+	AtMS     int64       `json:"at_ms"`               // since Clicks.Time
+
+	Status  int               `json:"status"`
+	LeadsTo string            `json:"leads_to,omitempty"` // the path of a redirect
+	Cookies map[string]string `json:"cookies,omitempty"`  // that the answer has set
+	Gives   []Value           `json:"gives,omitempty"`    // what later requests use of the answer
+
+	Route string   `json:"route,omitempty"` // for which it stands; "" if it only leads to others
+	Work  []string `json:"work,omitempty"`  // what it must change again; see mainWorkOf
+}
+
+func (c *Click) request() Request {
+	return Request{Method: c.Method, Path: c.Path, Header: c.Header, Body: c.Body}
+}
+
+// ClicksFile is where the clicks for a target file are saved. It is outside the results of any one test, which get shared.
+func ClicksFile(targetFile string) string {
+	return filepath.Join(filepath.Dir(targetFile), "runs", ".clicks", filepath.Base(targetFile)+".clicks")
+}
+
+// LoadClicks reads such a file.
+func LoadClicks(file string) (c Clicks, _ error) {
+	text, err := os.ReadFile(file)
+	if errors.Is(err, fs.ErrNotExist) {
+		return c, fmt.Errorf("no clicks are saved in %s", file)
+	}
+	if err != nil {
+		return c, err
+	}
+	var head struct{ Schema int }
+	err = errors.Join(json.Unmarshal(text, &head), json.Unmarshal(text, &c))
+	if head.Schema > clicksVersion {
+		return c, fmt.Errorf("%s has version %d, and this Idemstorm reads only version %d; upgrade it", file, head.Schema, clicksVersion)
+	}
+	if err != nil || !c.isWhole() {
+		return c, fmt.Errorf("%s is damaged", file)
+	}
+	return c, nil
+}
+
+func (c Clicks) isWhole() bool {
+	for _, r := range c.Requests {
+		if r == nil || r.Header == nil || !httpguts.ValidHeaderFieldName(r.Method) {
+			return false
+		}
+		for _, values := range r.Header {
+			if len(values) == 0 {
+				return false
+			}
+		}
+		if _, err := url.ParseRequestURI(r.Path); err != nil {
+			return false
+		}
+	}
+	return c.Schema > 0 && len(c.Requests) > 0 && c.Port > 0 && c.Port <= math.MaxUint16
+}
+
+// save replaces the file at once. Only its owner can read it at any moment, since it has what was typed into a log-in.
+func (c Clicks) save(file string) error {
+	dir := filepath.Dir(file)
+	if err := errors.Join(os.MkdirAll(filepath.Dir(dir), 0o755), os.MkdirAll(dir, 0o700)); err != nil {
+		return err
+	}
+	if err := os.WriteFile(filepath.Join(dir, ".gitignore"), []byte("# Your clicks, with passwords and cookies.\n*\n"), 0o600); err != nil {
+		return err
+	}
+	f, err := os.CreateTemp(dir, ".new-*")
+	if err != nil {
+		return err
+	}
+	defer os.Remove(f.Name())
+	if err := errors.Join(json.NewEncoder(f).Encode(c), f.Sync(), f.Close()); err != nil {
+		return err
+	}
+	return os.Rename(f.Name(), file)
+}

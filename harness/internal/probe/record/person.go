@@ -1,0 +1,182 @@
+package record
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"sync"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/internal/testbed"
+)
+
+const (
+	mostListening = 4 * time.Hour
+	lastWithin    = 30 * time.Second // after Enter, for the writes that are still open
+)
+
+// Person uses the application from outside the test, until they press Enter. Their clicks are saved as they come.
+type Person struct {
+	Keyboard io.Reader
+	Tell     func(line string)
+	File     string // takes the clicks
+	Again    string // the command that tests those
+
+	mu         sync.Mutex // guards the following
+	transcript *transcript
+	crowded    bool
+	upgraded   bool
+	hasRoute   bool
+	told       map[string]bool
+}
+
+// WasAsked is false until the service has started for them.
+func (p *Person) WasAsked() bool { return p.transcript != nil }
+
+// Clicks are those so far.
+func (p *Person) Clicks() Clicks {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.transcript.clicks()
+}
+
+func (p *Person) send(ctx context.Context, bed *testbed.Testbed, begin beginFunc, _ io.Writer) (ended, err error) {
+	inside, outside := testbed.PortsOf(bed)
+	return nil, testbed.Visit(ctx, bed, func(ctx context.Context, service testbed.Dial) error {
+		relay := p.relay(inside, func(ctx context.Context, req Request) func(answer) {
+			bed.Target.Redactor().Learn(req.credentials()) // the logs may show them
+			return begin(ctx, req)
+		})
+		defer relay.stop()
+		relay.adapt = backTo(outside, bed.URLs()[0])
+		stop, err := listenAt(ctx, outside, relay, service)
+		if err != nil {
+			return err
+		}
+		defer stop()
+		p.Tell(fmt.Sprintf("Open http://localhost:%d and use your application. Then press Enter here.", outside))
+		err = p.awaitEnter(ctx)
+		relay.awaitWrites(ctx, lastWithin)
+		return err
+	})
+}
+
+// relay writes down what passes.
+func (p *Person) relay(port int, begin beginFunc) *relay {
+	p.transcript, p.told = newTranscript(port, time.Now()), map[string]bool{}
+	r := newRelay(func(ctx context.Context, req Request) func(answer) {
+		sent := time.Now()
+		req.click = &click{passes: !req.writes() && !req.asksForPage()}
+		end := begin(ctx, req)
+		return func(a answer) {
+			p.noteAnswer(req, sent, a) // within its turn, so that the order is that of the service
+			end(a)
+			p.noteWork(req, a)
+		}
+	})
+	r.finishesWrites = true
+	return r
+}
+
+func (p *Person) noteAnswer(req Request, sent time.Time, a answer) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.upgraded = p.upgraded || a.status == http.StatusSwitchingProtocols
+	req.click.saved = p.transcript.note(req, sent, a)
+}
+
+func (p *Person) noteWork(req Request, a answer) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	c := req.click
+	isUnseen := req.writes() && a.succeeded() && (c.crowded || len(req.Body) > largestBody)
+	p.crowded = p.crowded || isUnseen && c.crowded
+	if c.saved != nil && (c.kept != "" || isUnseen) {
+		c.saved.Route, p.hasRoute = c.route, true
+		if req.writes() && !c.crowded { // the page after a redirect may show the work of a job
+			c.wanted, c.saved.Work = c.mainWork, c.mainWork
+		}
+		p.save()
+	}
+	switch {
+	case c.kept != "":
+		p.tellOnce("Kept " + c.kept)
+	case req.writes() && !a.succeeded():
+		p.tellOnce(fmt.Sprintf("Not kept: %s got %s", c.route, describeAnswer(a.status, "")))
+	case req.writes() && !p.told["Kept "+c.route]:
+		p.tellOnce("Heard " + c.route + ", but saw no change yet")
+	}
+}
+
+func (p *Person) tellOnce(line string) {
+	if !p.told[line] {
+		p.told[line] = true
+		p.Tell(line)
+	}
+}
+
+// save replaces earlier clicks only with some that have a route.
+func (p *Person) save() (saved bool) {
+	clicks := p.transcript.clicks()
+	_, err := os.Stat(p.File)
+	if len(clicks.Requests) == 0 || err == nil && !p.hasRoute {
+		return false
+	}
+	if err := clicks.save(p.File); err != nil {
+		p.tellOnce(fmt.Sprintf("Your clicks serve only this test, since %s cannot be written.", p.File))
+		return false
+	}
+	return true
+}
+
+// awaitEnter also takes the end of the input, if there is something to test by then.
+func (p *Person) awaitEnter(ctx context.Context) error {
+	typed := make(chan error, 1)
+	go func() { typed <- skipLine(p.Keyboard) }() // without a line, it ends with the process
+	tooLong := time.After(mostListening)
+	for {
+		select {
+		case err := <-typed:
+			if err == nil || len(p.Clicks().Requests) > 0 {
+				return nil
+			}
+			p.Tell("The input is closed, so Enter cannot come. End with Ctrl-C, and then run: " + p.Again)
+		case <-tooLong:
+			return errors.New("--listen: nobody has pressed Enter for four hours")
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+}
+
+// skipLine reads no further, since later lines may answer questions.
+func skipLine(in io.Reader) error {
+	var key [1]byte
+	for key[0] != '\n' && key[0] != '\r' {
+		if _, err := io.ReadFull(in, key[:]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (p *Person) complete(r *Recording) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, k := range r.Quiet {
+		if saved := k.click.saved; saved != nil {
+			saved.Route = k.Route
+			p.hasRoute = p.hasRoute || k.Status == http.StatusAccepted
+		}
+	}
+	r.Crowded = p.crowded
+	if p.upgraded {
+		r.Notes = append(r.Notes, "What was sent through a WebSocket is not tested.")
+	}
+	if p.save() {
+		p.Tell("Saved your clicks. To test them again: " + p.Again)
+	}
+}

@@ -1,0 +1,190 @@
+package record
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed"
+)
+
+const (
+	answerWithin = time.Minute
+	pageWithin   = 10 * time.Second // for a read of which nothing is needed. It may be a long poll
+	longestPause = 5 * time.Second
+)
+
+// Player sends saved clicks again, one after the other, with the cookies, tokens and ids that the service gives now.
+// It serves one recording.
+type Player struct {
+	Clicks      Clicks
+	Pauses      bool     // it takes its time as the person did, in which a job may have ended
+	NotCompared []string // of the target file
+
+	values  map[string]string    // the new texts, by Value.key
+	cookies map[[2]string]string // the new values, by name and old value
+	missed  []Missed
+	lost    []string // the routes of those, as they are named now
+	stale   string   // see Recording
+}
+
+func (p *Player) send(ctx context.Context, bed *testbed.Testbed, begin beginFunc, log io.Writer) (ended, err error) {
+	return nil, testbed.Visit(ctx, bed, func(ctx context.Context, to testbed.Dial) error {
+		return p.play(ctx, to, log, func(ctx context.Context, req Request) func(answer) {
+			bed.Target.Redactor().Learn(req.credentials()) // the logs may show them
+			return begin(ctx, req)
+		})
+	})
+}
+
+func (p *Player) play(ctx context.Context, to testbed.Dial, log io.Writer, begin beginFunc) error {
+	p.values, p.cookies = map[string]string{}, map[[2]string]string{}
+	for i, c := range p.Clicks.Requests {
+		var pause time.Duration
+		if p.Pauses && i > 0 {
+			pause = min(time.Duration(c.AtMS-p.Clicks.Requests[i-1].AtMS)*time.Millisecond, longestPause)
+		}
+		if err := service.Pause(ctx, pause); err != nil {
+			return err
+		}
+		if c.TooLarge {
+			continue
+		}
+		req, within := p.renew(c), answerWithin
+		if req.click.passes && len(c.Gives)+len(c.Cookies) == 0 {
+			within = pageWithin
+		}
+		end := begin(ctx, req)
+		a := ask(ctx, to, req, within)
+		end(a)
+		p.learn(c, req, a)
+		p.compare(c, req, a)
+		fmt.Fprintf(log, "%s %s: %s; when clicked: %s\n", c.Method, patternOf(strings.Join(req.segments(), "/")),
+			describeAnswer(a.status, a.leadsTo()), describeAnswer(c.Status, c.LeadsTo))
+	}
+	return ctx.Err()
+}
+
+// renew returns the request of a click as a browser would send it now.
+func (p *Player) renew(c *Click) Request {
+	req := walkerFor(c.request(), func(v Value) string { return cmp.Or(p.values[v.key()], v.Text) }).request(c.request())
+	for i, line := range req.Header["Cookie"] {
+		req.Header["Cookie"][i] = replacePairs(cookiePair, line, func(name, value string) string {
+			return cmp.Or(p.cookies[[2]string{name, value}], value)
+		})
+	}
+	if req.Header.Get("Content-Length") != "" {
+		req.Header.Set("Content-Length", fmt.Sprint(len(req.Body)))
+	}
+	wanted := slices.DeleteFunc(slices.Clone(c.Work), func(table string) bool { return effect.Place{Table: table}.In(p.NotCompared) })
+	req.click = &click{passes: c.Route == "" && !req.writes(), wanted: wanted}
+	return req
+}
+
+// learn takes what an answer has in the places of the old values.
+func (p *Player) learn(c *Click, req Request, a answer) {
+	for name, old := range c.Cookies { // unless it is set again, the browser keeps what it has
+		p.cookies[[2]string{name, old}] = req.cookies()[name]
+	}
+	for name, now := range a.cookies() {
+		old := cmp.Or(c.Cookies[name], c.request().cookies()[name])
+		p.cookies[[2]string{name, old}] = now
+	}
+	if len(c.Gives) == 0 {
+		return
+	}
+	values := valuesOf(req, a)
+	for _, old := range c.Gives {
+		hasMoved := slices.ContainsFunc(values, func(v Value) bool { return v.key() == old.key() && v.list() == old.list() })
+		at := slices.IndexFunc(values, func(v Value) bool { return v.Place == old.Place })
+		if at >= 0 && !hasMoved {
+			p.values[old.key()] = values[at].Text
+		}
+	}
+}
+
+// compare notes a click that no longer does what it did.
+func (p *Player) compare(c *Click, req Request, a answer) {
+	then, now := describeAnswer(c.Status, c.LeadsTo), describeAnswer(a.status, a.leadsTo())
+	lacking := req.click.lacks(req.click.work)
+	isSameKind := a.status/100 == c.Status/100 && a.leadsTo() == c.LeadsTo
+	why := ""
+	switch {
+	case c.Route == "":
+		return
+	case !isSameKind:
+		why = fmt.Sprintf("gets %s instead of %s", now, then)
+	case len(lacking) > 0:
+		why = "no longer changes " + strings.Join(lacking, ", ")
+	case !req.writes() && len(req.click.work) == 0:
+		p.missed = append(p.missed, Missed{Name: c.Route, Why: "it has changed nothing this time", Reads: true})
+		return
+	default:
+		return
+	}
+	p.missed = append(p.missed, Missed{Name: c.Route, Why: "its saved click is stale: it " + why, Failed: true})
+	p.lost = append(p.lost, c.Route, req.click.route)
+	p.stale = cmp.Or(p.stale, c.Route+" "+why)
+}
+
+// complete takes the routes of stale clicks out. A refusal may look like a success that changes little, and would pass.
+func (p *Player) complete(r *Recording) {
+	isLost := func(k *Kept) bool { return slices.Contains(p.lost, k.Route) }
+	r.Kept, r.Quiet = slices.DeleteFunc(r.Kept, isLost), slices.DeleteFunc(r.Quiet, isLost)
+	r.Missed = slices.DeleteFunc(r.Missed, func(m Missed) bool { return slices.Contains(p.lost, m.Name) })
+	r.Stale = p.stale
+	for _, c := range p.Clicks.Requests {
+		if c.TooLarge && c.Route != "" {
+			p.missed = append(p.missed, Missed{Name: c.Route, Why: tooLarge})
+		}
+	}
+	if p.Clicks.Full {
+		p.missed = append(p.missed, Missed{Name: "further clicks", Why: "there were too many to save"})
+	}
+	for _, m := range p.missed {
+		r.Missed = slices.DeleteFunc(r.Missed, func(other Missed) bool { return other.Name == m.Name })
+		r.Quiet = slices.DeleteFunc(r.Quiet, func(k *Kept) bool { return k.Name == m.Name })
+		if !slices.ContainsFunc(r.Kept, func(k *Kept) bool { return k.Name == m.Name }) {
+			r.Missed = append(r.Missed, m)
+		}
+	}
+}
+
+// ask sends a request to the service, whatever host it names, and follows no redirect.
+func ask(ctx context.Context, to testbed.Dial, r Request, within time.Duration) answer {
+	ctx, cancel := context.WithTimeout(ctx, within)
+	defer cancel()
+	path, err := url.ParseRequestURI(r.Path)
+	if err != nil {
+		return answer{}
+	}
+	req, err := http.NewRequestWithContext(ctx, r.Method, "http://localhost"+path.RequestURI(), bytes.NewReader(r.Body))
+	if err != nil {
+		return answer{}
+	}
+	req.Header, req.Host = r.Header.Clone(), r.Header.Get("Host")
+	preferReadable(req.Header)
+	got, err := transportTo(to).RoundTrip(req)
+	if err != nil {
+		return answer{}
+	}
+	defer got.Body.Close()
+	return readAnswer(got)
+}
+
+func transportTo(server testbed.Dial) *http.Transport {
+	return &http.Transport{
+		DialContext:       func(ctx context.Context, _, _ string) (net.Conn, error) { return server(ctx) },
+		DisableKeepAlives: true, DisableCompression: true,
+	}
+}

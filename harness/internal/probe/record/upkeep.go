@@ -1,0 +1,148 @@
+package record
+
+import (
+	"fmt"
+	"maps"
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/tidwall/gjson"
+
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/replay"
+)
+
+// This file tells the work of a request from what any page may do: renew its session, fill a cache, or note the visit.
+
+// upkeep finds the GETs that do nothing else.
+type upkeep struct {
+	sessions map[string]bool // the tables that hold them
+	routes   []string
+}
+
+// isAll reports whether a GET has done only upkeep, and then notes its route.
+func (u *upkeep) isAll(k *Kept, a answer) bool {
+	sent, set := k.cookies(), a.cookies()
+	rest := slices.DeleteFunc(slices.Clone(k.Changes), func(c effect.Change) bool {
+		return c.Expires && c.New != nil || notesTime(c) || isNamedBy(c, sent) || isNamedBy(c, set)
+	})
+	// A cookie may be encrypted. But a new visitor who asks for nothing gets one row with it.
+	asksNothing := !strings.Contains(k.Path, "?") && !strings.Contains(k.Route, "{") && len(k.credentials()) == 0
+	if asksNothing && len(set) > 0 && len(k.Changes) == 1 && k.Changes[0].Old == nil && !k.Changes[0].Leaves() {
+		u.sessions[k.Changes[0].TableName()] = true
+	}
+	isWork := func(c effect.Change) bool { return !u.sessions[c.TableName()] || counts(c) }
+	if len(k.Changes) == 0 || slices.ContainsFunc(rest, isWork) {
+		return false
+	}
+	u.routes = append(u.routes, k.Route)
+	return true
+}
+
+func (u *upkeep) notes() []string {
+	const mostNamed = 3
+	if len(u.routes) == 0 {
+		return nil
+	}
+	names := strings.Join(u.routes[:min(len(u.routes), mostNamed)], ", ")
+	if more := len(u.routes) - mostNamed; more > 0 {
+		names += fmt.Sprintf(" and %d more", more)
+	}
+	return []string{"Not tested, since only a session, a cache or the time of a visit changed: " + names + "."}
+}
+
+// isNamedBy reports whether a cookie has the id of a row, in which no number has changed.
+func isNamedBy(c effect.Change, cookies map[string]string) bool {
+	if c.Leaves() || counts(c) {
+		return false
+	}
+	for _, value := range cookies {
+		plain, _ := url.PathUnescape(value) // what cannot be read names nothing
+		for _, word := range longWord.FindAllString(plain, -1) {
+			if drawn.MatchString(word) && strings.Contains(c.Row, word) && !strings.Contains(c.Row, ",") {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// counts reports whether an update has changed a number that is no time.
+func counts(c effect.Change) bool {
+	return c.Store != effect.Files && slices.ContainsFunc(updated(c), func(v [2]gjson.Result) bool {
+		return v[1].Type == gjson.Number && timeIn(v[1]).IsZero()
+	})
+}
+
+// notesTime reports whether an update has only moved times to the present. A first time, as in paid_at, is work.
+func notesTime(c effect.Change) bool {
+	const farthestZone = 15 * time.Hour
+	return c.Old != nil && c.New != nil && !slices.ContainsFunc(updated(c), func(v [2]gjson.Result) bool {
+		ago := time.Since(timeIn(v[1])).Abs()
+		isNow := ago < farthestZone && (ago-ago.Round(15*time.Minute)).Abs() < time.Minute // in some zone
+		return timeIn(v[0]).IsZero() || !isNow
+	})
+}
+
+// updated has the old and the new value of each column that an update has changed.
+func updated(c effect.Change) (values [][2]gjson.Result) {
+	if c.Old == nil || c.New == nil {
+		return nil
+	}
+	before, after := gjson.ParseBytes(c.Old).Map(), gjson.ParseBytes(c.New).Map()
+	all := maps.Clone(before)
+	maps.Copy(all, after)
+	for column := range all {
+		if before[column].Raw != after[column].Raw {
+			values = append(values, [2]gjson.Result{before[column], after[column]})
+		}
+	}
+	return values
+}
+
+// timeIn ignores a zone. It is zero for a value that is no time.
+func timeIn(v gjson.Result) time.Time {
+	switch {
+	case v.IsObject():
+		return timeIn(v.Get("$date"))
+	case v.Num > 1.5e9 && v.Num < 4e9:
+		return time.Unix(v.Int(), 0)
+	case v.Num > 1.5e12 && v.Num < 4e12:
+		return time.UnixMilli(v.Int())
+	}
+	at, _ := time.Parse(time.DateTime, strings.Replace(fmt.Sprintf("%.19s", v.Str), "T", " ", 1))
+	return at
+}
+
+// workOf names the tables, stores and calls that some changes show, without any name that may be drawn.
+func workOf(changes []effect.Change) []string {
+	names := map[string]bool{}
+	for _, c := range changes {
+		switch {
+		case c.Store == replay.Unread:
+		case c.Store == effect.Files, c.Store.HoldsKeys():
+			names[string(c.Store)] = true
+		case c.Leaves():
+			names[withDigit.ReplaceAllString(c.TableName(), "*")] = true
+		default:
+			names[digits.ReplaceAllString(c.TableName(), "*")] = true // a partition may have its month
+		}
+	}
+	return slices.Sorted(maps.Keys(names))
+}
+
+var digits = regexp.MustCompile(`\d{2,}`)
+
+// mainWorkOf leaves out what a request may do only now and then, unless it has done nothing else.
+func mainWorkOf(changes []effect.Change) []string {
+	main := slices.DeleteFunc(slices.Clone(changes), func(c effect.Change) bool {
+		return c.Expires || c.Store == effect.Files || notesTime(c)
+	})
+	if len(main) == 0 {
+		return workOf(changes)
+	}
+	return workOf(main)
+}

@@ -1,0 +1,106 @@
+//go:build live
+
+package api_test
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/chromedp/chromedp"
+)
+
+const typedPassword = "made-up-password-7"
+
+// enrolInChromium logs in and sends the form. The last page stays open, with its event stream.
+func enrolInChromium(t *testing.T, address string) {
+	t.Helper()
+	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.Flag("no-sandbox", os.Geteuid() == 0), chromedp.DisableGPU)
+	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
+	t.Cleanup(cancel)
+	ctx, cancel = chromedp.NewExecAllocator(ctx, append(options, chromedp.WSURLReadTimeout(time.Minute))...)
+	t.Cleanup(cancel)
+	ctx, cancel = chromedp.NewContext(ctx)
+	t.Cleanup(cancel)
+	err := chromedp.Do(ctx, chromedp.Navigate(address),
+		chromedp.SendKeys("input[name=password]", typedPassword+"\r"),
+		chromedp.SendKeys("input[name=name]", "a student\r"),
+		chromedp.WaitVisible("#done"))
+	if err != nil {
+		t.Fatalf("click in chromium (it must be installed): %v", err)
+	}
+}
+
+// listen clicks when it is asked to, and then presses Enter.
+func (p project) listen(t *testing.T, exit int, text string, args ...string) {
+	t.Helper()
+	cmd := exec.CommandContext(t.Context(), p.idemstorm, append([]string{"test", "--listen", "--downloads=false"}, args...)...)
+	cmd.Dir, cmd.Env = p.dir, append(os.Environ(), "COLUMNS=200")
+	keyboard, noInput := cmd.StdinPipe()
+	screen, noOutput := cmd.StdoutPipe()
+	cmd.Stderr = cmd.Stdout
+	if err := errors.Join(noInput, noOutput, cmd.Start()); err != nil {
+		t.Fatal(err)
+	}
+	var out strings.Builder
+	invitation := regexp.MustCompile(`Open (http://localhost:\d+)`)
+	for lines := bufio.NewScanner(io.TeeReader(screen, &out)); lines.Scan(); {
+		if m := invitation.FindStringSubmatch(lines.Text()); m != nil {
+			enrolInChromium(t, m[1])
+			fmt.Fprintln(keyboard)
+		}
+	}
+	err := cmd.Wait()
+	t.Log(out.String())
+	if cmd.ProcessState.ExitCode() != exit || !strings.Contains(out.String(), text) || len(invitation.FindAllString(out.String(), -1)) != 1 {
+		t.Fatalf("%v, want exit %d, one invitation and %q", err, exit, text)
+	}
+}
+
+// unusedPort lies below those that the system and the tests hand out.
+func unusedPort(t *testing.T) int {
+	for port := 12000; port < 12100; port++ {
+		if l, err := net.Listen("tcp", fmt.Sprint("127.0.0.1:", port)); err == nil {
+			l.Close()
+			return port
+		}
+	}
+	t.Fatal("no port is free")
+	return 0
+}
+
+func TestClicksInABrowserShowARaceAndThenItsFix(t *testing.T) {
+	t.Parallel()
+	p := install(t)
+	p.dir = filepath.Join(p.dir, "forms") // it finds the packages above it
+	err := errors.Join(os.CopyFS(p.dir, os.DirFS("testdata/forms")),
+		os.WriteFile(filepath.Join(p.dir, ".env"), fmt.Appendln(nil, fmt.Sprint("PORT=", unusedPort(t))), 0o644))
+	if err != nil {
+		t.Fatal(err)
+	}
+	const route = "POST /courses/{id}/enrol"
+	p.listen(t, 1, "✗ "+route, "--out", "out", "--", "node", "server.js")
+	for _, file := range []string{"idemstorm.yaml", "out/test.json", "out/report.html"} {
+		if strings.Contains(p.read(t, file), typedPassword) {
+			t.Errorf("%s has the password", file)
+		}
+	}
+
+	fixed := p.read(t, "schema.sql") + "CREATE UNIQUE INDEX ON enrolments (course, name);\n"
+	if err := os.WriteFile(filepath.Join(p.dir, "schema.sql"), []byte(fixed), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	p.answer(t, "may_repeat: [POST /login]\n")
+	p.expect(t, "", []string{"test", "--route", route}, 0, "Playing your clicks", "✓ "+route)
+	p.listen(t, 0, "✓ "+route, "--", "node", "server.js")
+}

@@ -19,6 +19,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/launch"
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/netwatch"
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/seal"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/sleeps"
 	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
 )
 
@@ -38,6 +39,8 @@ type Addresses struct {
 
 	Watch    *netwatch.Watch // for the harness itself: sees the connections of the processes; may be nil
 	Launcher launch.Launcher // for the harness itself; nil starts commands on the network of this machine
+
+	preloads *sleeps.Preloads // may be nil
 }
 
 // addressFields are the placeholders of commands and environment variables.
@@ -231,7 +234,11 @@ func (r *Replica) processSpec(who seal.Process, port string) (process.Spec, erro
 	}
 	// Rails, Puma and others read PIDFILE. A second process would refuse to start beside the file of the first.
 	env = append([]string{"PIDFILE=" + strings.TrimSuffix(log, ".log") + ".pid"}, env...)
-	return process.Spec{Path: words[0], Args: words[1:], Dir: r.target.WorkDir(), Log: r.log, Env: env}, nil
+	spec := process.Spec{Path: words[0], Args: words[1:], Dir: r.target.WorkDir(), Log: r.log, Env: env}
+	if who.Role != seal.Store {
+		spec.Env = append(env, r.addresses.preloads.Variables(spec)...)
+	}
+	return spec, nil
 }
 
 // Start launches the process and waits until it is ready. A restart keeps the port.

@@ -108,6 +108,7 @@ type Target struct {
 	redactor        *redact.Redactor
 	learned         *learned
 	renewal         *renewal.Choice
+	wantsPreloads   bool          // see WithPreloads
 	measuredEffects time.Duration // see WithEffects
 
 	file          string     // absolute path; relative paths in the file start in its directory

@@ -19,6 +19,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/provider/payment"
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/seal"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/sleeps"
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/view"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/store/server/mysql"
@@ -118,6 +119,7 @@ type Testbed struct {
 	statements       statements
 	startTook        atomic.Int64          // see StartTook
 	openTook         time.Duration         // see OpenTook
+	preloads         *sleeps.Preloads      // may be nil
 	disconnect       func(context.Context) // closes the connections for evidence; nil if none are kept
 }
 
@@ -221,6 +223,9 @@ func Prepare(ctx context.Context, o Options) (b *Testbed, err error) {
 		return b, err
 	}
 	if err := b.trustAuthority(); err != nil {
+		return b, err
+	}
+	if err := b.writePreloads(); err != nil {
 		return b, err
 	}
 	b.addresses.Secret = newSecret()
@@ -435,7 +440,7 @@ func (b *Testbed) Close(ctx context.Context) error {
 	}
 	errs = append(errs, b.attached.Close(ctx), b.closeStores())
 	b.guard.Close()
-	errs = append(errs, b.view.Close(), b.databases.close())
+	errs = append(errs, b.view.Close(), b.databases.close(), b.preloads.Close())
 	if b.nameChangedFiles != nil {
 		b.nameChangedFiles(ctx)
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/internal/probe"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
 // firstStages find the most mistakes in a second, as `make mistakes` counts them. The orders come before
@@ -31,6 +32,9 @@ func (t *Test) plan() error {
 		t.shared.File, t.shared.Route, t.shared.Competes = t.route.file, t.route.Route, true
 	}
 	t.shared.Thorough = o.Thorough
+	if t.mayShortenSleeps() {
+		t.shared.Target = target.WithPreloads(t.shared.Target)
+	}
 	t.shared.WhyNoWait = t.whyNoWait()
 	for _, p := range probe.All {
 		stages, err := p.Plan(t.shared)
@@ -62,6 +66,13 @@ func (t *Test) whyNoWait() string {
 		return "the test has several routes; choose one with --route"
 	}
 	return ""
+}
+
+// mayShortenSleeps needs the search, which ends with the race at the real speed.
+func (t *Test) mayShortenSleeps() bool {
+	o := t.o
+	explores := !slices.Contains(o.Skip, "explore") && (len(o.Only) == 0 || slices.Contains(o.Only, "explore"))
+	return explores && !o.Thorough && o.Target.Version >= 3 && !o.Target.Running()
 }
 
 // depth is short only if the orders and the crash points are there to do the work of the longer scenarios.

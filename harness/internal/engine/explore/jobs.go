@@ -223,7 +223,7 @@ func (s *Stage) park(ctx context.Context, w *parked) (alive bool) {
 			return errors.Is(context.Cause(ctx), wire.ErrCanceled)
 		case <-tick.C:
 			j.locked(func() {
-				if j.drivers == 0 && !s.holding.Load() && time.Since(j.lastRequest) > defaultQuiet {
+				if j.drivers == 0 && !s.holding.Load() && time.Since(j.lastRequest) > defaultQuiet+s.asleep() {
 					j.resume()
 				}
 			})

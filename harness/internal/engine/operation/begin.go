@@ -11,6 +11,9 @@ import (
 
 // Begin starts an operation, and opens its window. See Operation.Prepare for prepare, whose changes stay outside.
 func (r *Runner) Begin(ctx context.Context, p Purpose, prepare func(context.Context) error) error {
+	if err := r.setSpeed(p); err != nil {
+		return err
+	}
 	if prepare != nil {
 		if err := r.prepare(ctx, p, prepare); err != nil {
 			return err

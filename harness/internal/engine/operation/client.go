@@ -20,6 +20,9 @@ type clientOperations struct {
 
 func (c clientOperations) Begin(ctx context.Context, prepare func(context.Context) error) error {
 	if c.purpose == WarmUp { // a client does not end its warm-ups, so no job may be paused for them
+		if err := c.setSpeed(WarmUp); err != nil {
+			return err
+		}
 		return c.next(ctx, prepare)
 	}
 	return c.Runner.Begin(ctx, c.purpose, prepare)

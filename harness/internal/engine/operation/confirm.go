@@ -17,7 +17,7 @@ import (
 
 // Finding is what a trial has shown. The zero value is a trial without one.
 type Finding struct {
-	// Violated are the failed checks. After a rewind, the memory of a process may explain them.
+	// Violated are the failed checks. After a rewind, the memory of a process may explain them. So may a short sleep.
 	Violated []schedule.Violation
 	// Places have other changes than in the controls. A rare job may explain them.
 	Places []effect.Place
@@ -30,7 +30,7 @@ type Finding struct {
 // confirmation is what is known of the findings so far.
 type confirmation struct {
 	repeating atomic.Bool    // Confirm has asked for the trial that runs
-	onNew     bool           // that trial runs on new processes
+	onNew     bool           // that trial runs on new processes, and at the real speed
 	suspects  []effect.Place // have differed once
 	confirmed []effect.Place // have differed again
 	proved    []string       // checks that have failed on new processes
@@ -97,13 +97,13 @@ func (r *Runner) differsFirst(f Finding) bool {
 	return len(f.Places) > 0
 }
 
-// needsNewProcesses reports whether checks have failed only on processes that remember earlier operations. If so, the
-// next trial gets new ones.
+// needsNewProcesses reports whether checks have failed only on processes that remember earlier operations, or whose
+// sleeps are short. If so, the next trial gets new ones after its rewind, and the real speed.
 func (r *Runner) needsNewProcesses(ctx context.Context, f Finding) (bool, error) {
-	if !r.way().Rewinds {
+	if !r.way().Rewinds && !r.shortens() {
 		return false, nil
 	}
-	onNew := r.onNew || r.way().Restarts
+	onNew := r.onNew || r.way().Restarts && !r.shortens()
 	r.onNew, r.restartEach = false, false
 	var checks []string
 	for _, v := range f.Violated {
@@ -120,18 +120,18 @@ func (r *Runner) needsNewProcesses(ctx context.Context, f Finding) (bool, error)
 	if err != nil && !noStart {
 		return false, err
 	}
-	if onNew || noStart {
+	if onNew || noStart && !r.shortens() {
 		r.proved = append(r.proved, checks...)
 		r.unproved = slices.DeleteFunc(r.unproved, func(check string) bool { return slices.Contains(checks, check) })
 		return false, nil
 	}
-	r.onNew, r.restartNext, r.restartEach = true, true, !f.ByChance
+	r.onNew, r.restartNext, r.restartEach = true, !noStart, !noStart && !f.ByChance
 	return true, nil
 }
 
 // Counts reports whether a violation needs no further trial on new processes.
 func (r *Runner) Counts(v schedule.Violation) bool {
-	return !r.way().Rewinds || slices.Contains(r.proved, v.Invariant)
+	return !r.way().Rewinds && !r.shortens() || slices.Contains(r.proved, v.Invariant)
 }
 
 // Unproved lists the checks whose failure has not come again.
@@ -143,6 +143,9 @@ func (r *Runner) AskAboutUnproved() []verdict.Question {
 		return nil
 	}
 	checks := strings.Join(r.unproved, ", ")
+	if r.shortens() {
+		return []verdict.Question{{Kind: verdict.Unconfirmed, Owner: checks, Text: r.waits.Sleeps.Unconfirmed(checks)}}
+	}
 	return []verdict.Question{{Kind: verdict.Unconfirmed, Owner: checks, Text: checks + " failed after the data were put back, " +
 		"but new processes did not confirm that. If the service keeps a cache in memory, write rewind: processes"}}
 }

@@ -30,6 +30,7 @@ var owned = []struct {
 	{job: "decide how jobs run", names: []string{
 		"explore.Stage.FollowsWork", "explore.Stage.BeginWork", "explore.Stage.RunJobs", "explore.Stage.FindJobs",
 	}},
+	{job: "shorten sleeps", names: []string{"sleeps", "testbed.Preloads"}},
 	{job: "put data back", names: []string{"rewinder", "checkpoint"}},
 	{job: "give a client its operations", names: []string{"service.NewClient"}},
 	{job: "read the choice between keys and rewinds", names: []string{"target.Target.Renewal"}, also: []string{"renew", "preflight/way.go"}},

@@ -32,6 +32,7 @@ type Runner struct {
 	jobs     Jobs
 
 	timing
+	speed
 	progress
 	resetting
 	pinning
@@ -59,7 +60,7 @@ const (
 
 // New returns the runner for a testbed. The caller must Close it after Observe or Pin.
 func New(bed *testbed.Testbed) *Runner {
-	return &Runner{bed: bed, Contract: bed.Target.StatedContract()}
+	return &Runner{bed: bed, Contract: bed.Target.StatedContract(), speed: speed{taken: testbed.Preloads(bed).Mark()}}
 }
 
 // Testbed is where the operations run.

@@ -31,11 +31,15 @@ type timing struct {
 type Waits struct {
 	Effects        time.Duration // the value of effects_within that the target file lacks; 0 if it lacks none
 	NothingFollows bool          // an answer promises work, and the longest wait has shown none
+	Sleeps         Sleeps        // that are shortened
 }
 
 // With joins two measurements.
 func (w Waits) With(other Waits) Waits {
-	return Waits{max(w.Effects, other.Effects), w.NothingFollows || other.NothingFollows}
+	if len(other.Sleeps) > 0 {
+		w.Sleeps = other.Sleeps
+	}
+	return Waits{max(w.Effects, other.Effects), w.NothingFollows || other.NothingFollows, w.Sleeps}
 }
 
 // Complete returns a target as if its file stated the wait.

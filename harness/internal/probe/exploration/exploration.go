@@ -80,7 +80,11 @@ func (x *Exploration) Explore(ctx context.Context, o explore.Options) (schedule.
 	if result.Consumer = x.bed.Target.Consumes(); err != nil {
 		return result, err
 	}
-	return x.exploreJobs(ctx, o, result)
+	result, err = x.exploreJobs(ctx, o, result)
+	if err != nil {
+		return result, err
+	}
+	return x.raceAtRealSpeed(ctx, o, result)
 }
 
 // slowerBy divides the budget of a search whose schedules each wait for a job or a start.

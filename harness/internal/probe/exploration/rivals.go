@@ -68,6 +68,9 @@ func Compete(ctx context.Context, x *Exploration, o explore.Options) (all schedu
 	all = schedule.Result{Name: x.bed.Target.Name + ": two different requests", Complete: true, Reduced: true, Preemptions: schedule.Unbounded}
 	race := func() (goOn bool, err error) {
 		part, err := x.search(ctx, x.combination.scenario(), o)
+		if err == nil {
+			part, err = x.raceAtRealSpeed(ctx, o, part)
+		}
 		all = all.WithJobs(part)
 		all.Actors, all.Jobs = nil, 0 // the facts of all pairs count
 		return err == nil && ctx.Err() == nil && (o.KeepGoing || all.Violating == 0), err

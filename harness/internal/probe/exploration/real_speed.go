@@ -1,0 +1,92 @@
+package exploration
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
+)
+
+// A lock can expire during a sleep. So a search with shortened sleeps ends with one race at the real speed.
+
+// raceAtRealSpeed adds that race to the result of a search.
+func (x *Exploration) raceAtRealSpeed(ctx context.Context, o explore.Options, r schedule.Result) (_ schedule.Result, err error) {
+	const tries = 2
+	sleeps := slices.Clone(x.ops.Waits().Sleeps)
+	if x.combination != nil { // their jobs run one after the other
+		sleeps = slices.DeleteFunc(sleeps, func(s operation.Sleep) bool { return !s.InRequest })
+	}
+	isOver := o.EndsAt(r) && !o.KeepGoing || ctx.Err() != nil
+	if len(sleeps) == 0 || isOver || x.opts.memory || x.opts.Case != Cases[0].Name {
+		return r, nil
+	}
+	story := "The race ran at the real speed, and an attempt came while the first one slept (" + sleeps.String() + ")."
+	var race schedule.Result
+	x.ops.AtRealSpeed(func() {
+		if x.combination != nil {
+			race, err = x.playRounds(ctx, story, len(sleeps), tries, func(s explore.Scenario, n int) (schedule.Outcome, error) {
+				return x.playDuring(ctx, s, sleeps[n:n+1])
+			})
+			return
+		}
+		race, err = x.playRounds(ctx, story, 1, tries, func(s explore.Scenario, _ int) (schedule.Outcome, error) {
+			first, second := s.Actors[0], s.Actors[1]
+			s.Actors = append([]explore.Actor{first, first}, slices.Repeat([]explore.Actor{second}, len(sleeps))...)
+			return x.playDuring(ctx, s, sleeps)
+		})
+	})
+	for _, v := range race.Afterwards {
+		if result.DoublesOrLoses(v) {
+			v.Cause = cmp.Or(v.Cause, story+" If a lock protects the work, let it last longer than the work, and check it in the write.")
+		}
+		r.Afterwards = schedule.AddViolations(r.Afterwards, v)
+	}
+	r.SetDoubts(r.Doubts().Add(race.Doubts()))
+	return r, err
+}
+
+// playDuring lets each of the last actors begin shortly before one sleep ends. The others begin at once.
+func (x *Exploration) playDuring(ctx context.Context, s explore.Scenario, sleeps operation.Sleeps) (schedule.Outcome, error) {
+	var awaitEnd func(context.Context, operation.Sleep)
+	fresh, judge, freesJobs := s.Fresh, s.Judge, x.combination == nil
+	s.Fresh = func(ctx context.Context) (explore.Case, error) {
+		c, err := fresh(ctx)
+		awaitEnd = x.ops.WatchSleeps()
+		if freesJobs {
+			x.stage.ResumeJobs()
+		}
+		return c, err
+	}
+	s.Judge = func(ctx context.Context, c explore.Case, plays []explore.Play) (schedule.Outcome, error) {
+		if freesJobs {
+			x.ops.AwaitQueues(ctx)
+		}
+		return judge(ctx, c, plays)
+	}
+	s.Actors = slices.Clone(s.Actors)
+	late := s.Actors[len(s.Actors)-len(sleeps):]
+	for i, sleep := range sleeps {
+		act := late[i].Act
+		late[i].Act = func(ctx context.Context, c explore.Case) explore.Play {
+			awaitEnd(ctx, sleep)
+			if !sleep.InRequest {
+				x.handJobOver(ctx)
+			}
+			return act(ctx, c)
+		}
+	}
+	return playFreely(ctx, s)
+}
+
+// handJobOver gives a running job to a second worker, if it may hold a lock of its own. Without one, the search has
+// shown all that two workers can do.
+func (x *Exploration) handJobOver(ctx context.Context) {
+	all, _ := x.meetings()
+	if slices.ContainsFunc(all, meeting.endsLease) && explore.JobsMayClaim(x.stage) {
+		x.bed.Attached().Jobs.Release(ctx)
+	}
+}

@@ -1,0 +1,18 @@
+package preflight
+
+import (
+	"context"
+
+	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/controls"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
+)
+
+// measureSleeps follows each step that may have sent the first request.
+func (c *targetCheck) measureSleeps(ctx context.Context) error {
+	err := c.ops.MeasureSleeps(ctx, func() operation.Operation { return controls.Fresh(controls.WithClient(c.Client), 0) })
+	if sleeps := c.ops.Waits().Sleeps; len(sleeps) > 0 {
+		c.learn(calibration.Calibration{Assumed: []string{sleeps.Assumption()}})
+	}
+	return err
+}

@@ -1,0 +1,118 @@
+"""Idemstorm loads this file into each Python process of a test.
+
+It logs the long sleeps of the project's own code, and shortens those that the file "short" lists. No clock moves.
+"""
+
+import functools
+import os
+import sys
+import time
+
+LEAST_SECONDS = 0.5
+FASTER_BY = 250
+HERE = os.path.dirname(os.path.abspath(__file__))
+FOLDER = os.path.dirname(HERE)
+STANDARD_LIBRARY = os.path.dirname(os.__file__) + os.sep
+
+
+def site_of(frame):
+    """Names the line of a sleep with its callers, since one function often serves sleeps, loops and time-outs."""
+    lines = []
+    while frame and len(lines) < 3:
+        path = frame.f_code.co_filename
+        if path.startswith((STANDARD_LIBRARY, "<")) or "-packages" + os.sep in path:
+            break
+        lines.append("%s:%d" % (os.path.relpath(path), frame.f_lineno))
+        frame = frame.f_back
+    return " from ".join(lines)
+
+
+def log(event, seconds, site):
+    if not site:
+        return
+    try:
+        with open(os.path.join(FOLDER, "log"), "a", encoding="utf-8") as file:
+            file.write("%s\t%d\t%d\t%s\n" % (event, time.time() * 1000, seconds * 1000, site))
+    except Exception:  # the test then shortens nothing
+        pass
+
+
+def begin(seconds):
+    """Returns how long to sleep, and the site. That is empty for a sleep that is to be left alone."""
+    try:
+        site = seconds >= LEAST_SECONDS and site_of(sys._getframe(2))
+        if not site:
+            return seconds, ""
+        with open(os.path.join(FOLDER, "short"), encoding="utf-8") as file:
+            short = site in file.read().split("\n")
+    except Exception:
+        return seconds, ""
+    log("begin", seconds, site)
+    return seconds / FASTER_BY if short else seconds, site
+
+
+class Sleep:
+    """Takes the place of time.sleep. Like a built-in function, it binds to no instance, and is pickled by its name."""
+
+    def __init__(self, real):
+        functools.update_wrapper(self, real)
+
+    def __call__(self, seconds):
+        lasts, site = begin(seconds)
+        self.__wrapped__(lasts)
+        log("end", seconds, site)
+
+    def __reduce__(self):
+        return "sleep"
+
+
+def wrap_asyncio(asyncio):
+    real = asyncio.sleep
+
+    @functools.wraps(real)
+    async def sleep(delay, *args, **named):
+        lasts, site = begin(delay)
+        result = await real(lasts, *args, **named)
+        log("end", delay, site)
+        return result
+
+    asyncio.sleep = sleep
+
+
+class AsyncioFinder:
+    """Waits until the service imports asyncio. An import here would slow each start, and precede gevent's patches."""
+
+    def find_spec(self, name, path=None, target=None):
+        if name != "asyncio":
+            return None
+        from importlib.machinery import PathFinder, SourceFileLoader
+
+        spec = PathFinder.find_spec(name, path)
+        if spec is None or not isinstance(spec.loader, SourceFileLoader):
+            return None
+        execute = spec.loader.exec_module
+
+        def exec_module(module):
+            execute(module)
+            wrap_asyncio(module)
+
+        spec.loader.exec_module = exec_module
+        return spec
+
+
+time.sleep = Sleep(time.sleep)
+if "asyncio" in sys.modules:
+    wrap_asyncio(sys.modules["asyncio"])
+else:
+    sys.meta_path.insert(0, AsyncioFinder())
+
+# The service may have a sitecustomize of its own.
+me = sys.modules.pop(__name__)
+sys.path[:] = [folder for folder in sys.path if os.path.abspath(folder) != HERE]
+try:
+    import sitecustomize  # noqa: F401
+except ImportError as error:
+    if error.name != __name__:
+        raise
+finally:
+    sys.modules.setdefault(__name__, me)

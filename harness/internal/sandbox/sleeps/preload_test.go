@@ -1,0 +1,89 @@
+//go:build live
+
+package sleeps
+
+import (
+	"bufio"
+	"fmt"
+	"os"
+	"os/exec"
+	"slices"
+	"testing"
+
+	"github.com/idemstorm/idemstorm/harness/internal/base/process"
+)
+
+// For each line of its input, a program prints the length of the timers that its runtime gets. The user's own preload
+// has set a variable.
+var programs = map[string]struct {
+	main, env string
+	files     map[string]string
+	sites     []string
+}{
+	"node": {"main.mjs", "NODE_OPTIONS=--require ./own.cjs", map[string]string{
+		"own.cjs":                   "globalThis.seen = []",
+		"node_modules/lib/index.js": "module.exports = (ms) => new Promise((done) => setTimeout(done, ms))",
+		"main.mjs": `import { setTimeout as wait } from 'node:timers/promises'; import { createHook } from 'node:async_hooks'; import lib from 'lib'
+const sleep = (ms) => new Promise((done) => setTimeout(() => done(), ms))
+createHook({ init: (id, type, by, timer) => type === 'Timeout' && seen.push(timer._idleTimeout) }).enable()
+process.stdin.on('data', async () => {
+  await sleep(500)
+  await wait(500)
+  await Promise.all([sleep(500), lib(500)])
+  console.log(seen.splice(0).join(' '))
+})`,
+	}, []string{"main.mjs:2 from main.mjs:5", "main.mjs:6", "main.mjs:2 from main.mjs:7"}},
+	"python3": {"main.py", "PYTHONPATH=site-packages", map[string]string{
+		"site-packages/sitecustomize.py": "import builtins\nbuiltins.seen = []",
+		"site-packages/lib.py":           "import time\ndef wait(): time.sleep(0.5)",
+		"main.py": `import asyncio, lib, sys, time
+def sleep(): time.sleep(0.5)
+async def handle():
+    sleep()
+    await asyncio.sleep(0.5)
+    sleep(), lib.wait()
+note = time.sleep.__wrapped__ = lambda seconds: seen.append(round(seconds * 1000))
+loop = asyncio.new_event_loop()
+loop.call_later = lambda seconds, *call: note(seconds) or loop.call_soon(*call)
+for _ in sys.stdin:
+    loop.run_until_complete(handle())
+    print(*seen, flush=True)
+    seen.clear()`,
+	}, []string{"main.py:2 from main.py:4", "main.py:5", "main.py:2 from main.py:6"}},
+}
+
+func TestARunningProcessShortensOnlyTheListedSleeps(t *testing.T) {
+	for runtime, program := range programs {
+		t.Run(runtime, func(t *testing.T) {
+			t.Parallel()
+			p := written(t)
+			cmd := exec.CommandContext(t.Context(), runtime, program.main)
+			cmd.Dir, cmd.Stderr = projectWith(t, program.files), os.Stderr
+			cmd.Env = append(os.Environ(), p.Variables(process.Spec{Dir: cmd.Dir, Env: []string{program.env}})...)
+			in, _ := cmd.StdinPipe()
+			out, _ := cmd.StdoutPipe()
+			if err := cmd.Start(); err != nil {
+				t.Fatal(err)
+			}
+			t.Cleanup(func() { _ = cmd.Wait() })
+			lines := bufio.NewScanner(out)
+			expect := func(short []string, want string) {
+				if err := p.Shorten(short); err != nil {
+					t.Fatal(err)
+				}
+				mark := p.Mark()
+				fmt.Fprintln(in)
+				lines.Scan()
+				var logged []string
+				for _, e := range p.Since(mark).Plain() {
+					logged = append(logged, e.Site)
+				}
+				if lines.Text() != want || !slices.Equal(logged, program.sites) {
+					t.Errorf("slept %q at %q, want %q at %q", lines.Text(), logged, want, program.sites)
+				}
+			}
+			expect(program.sites[:2], "2 2 500 500")
+			expect(nil, "500 500 500 500")
+		})
+	}
+}

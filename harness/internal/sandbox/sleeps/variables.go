@@ -1,0 +1,81 @@
+package sleeps
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/idemstorm/idemstorm/harness/internal/base/process"
+	"github.com/idemstorm/idemstorm/harness/internal/base/variables"
+)
+
+const nodeFile = "node.cjs"
+
+// Variables returns those that load the preloads into a process, before whatever the user loads.
+func (p *Preloads) Variables(spec process.Spec) (added []string) {
+	if p == nil {
+		return nil
+	}
+	env, start := slices.Concat(os.Environ(), spec.Env), startTexts(spec)
+	add := func(name, value, separator string) {
+		switch own := lastValue(env, name); {
+		case own != "":
+			added = append(added, name+"="+value+separator+own)
+		case !strings.Contains(start, name): // an env file or a script sets a variable only if it has no value yet
+			added = append(added, name+"="+value)
+		}
+	}
+	add("PYTHONPATH", p.path("python"), string(filepath.ListSeparator))
+	needsQuotes := strings.ContainsAny(p.Dir(), ` "\`) // which not every program that passes the options on keeps
+	if !needsQuotes && !restrictsNode.MatchString(start+lastValue(env, "NODE_OPTIONS")) {
+		add("NODE_OPTIONS", "--require="+p.path(nodeFile), " ")
+	}
+	return added
+}
+
+// restrictsNode matches what would forbid a preload outside the project.
+var restrictsNode = regexp.MustCompile(`--(experimental-)?(permission|policy)\b|\bdeno\b`)
+
+func lastValue(env []string, name string) string {
+	for _, assignment := range slices.Backward(env) {
+		if value, is := strings.CutPrefix(assignment, name+"="); is {
+			return value
+		}
+	}
+	return ""
+}
+
+var (
+	startFile = regexp.MustCompile(`^(\.env.*|.*\.env|package\.json|Makefile|Procfile.*)$`)
+	pathWord  = regexp.MustCompile(`[\w./-]+`)
+)
+
+// startTexts joins a command, the usual files that take part in a start, and the files that those name.
+func startTexts(spec process.Spec) string {
+	const largest = 64 << 10
+	read := func(path string) string {
+		if !filepath.IsAbs(path) {
+			path = filepath.Join(spec.Dir, path)
+		}
+		info, err := os.Stat(path)
+		if err != nil || !info.Mode().IsRegular() || info.Size() > largest {
+			return ""
+		}
+		text, _ := variables.ReadText(path) // the process cannot read it either
+		return text
+	}
+	texts := append([]string{spec.Path}, spec.Args...)
+	entries, _ := os.ReadDir(filepath.Clean(spec.Dir)) // the start reports a missing folder
+	for _, e := range entries {
+		if startFile.MatchString(e.Name()) {
+			texts = append(texts, read(e.Name()))
+		}
+	}
+	words := pathWord.FindAllString(strings.Join(texts, "\n"), -1)
+	for _, word := range slices.Compact(slices.Sorted(slices.Values(words))) {
+		texts = append(texts, read(word))
+	}
+	return strings.Join(texts, "\n")
+}

@@ -1,0 +1,18 @@
+package target
+
+import "github.com/idemstorm/idemstorm/harness/internal/sandbox/sleeps"
+
+// WithPreloads returns a copy of a target whose testbeds can shorten its sleeps.
+func WithPreloads(t Target) Target {
+	t.wantsPreloads = true
+	return t
+}
+
+// WantsPreloads reports whether a target comes from WithPreloads.
+func WantsPreloads(t Target) bool { return t.wantsPreloads }
+
+// Preloading returns a copy of some addresses that gives preloads to the servers and the companions.
+func Preloading(a Addresses, p *sleeps.Preloads) Addresses {
+	a.preloads = p
+	return a
+}

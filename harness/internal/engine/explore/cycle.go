@@ -53,7 +53,7 @@ func (c *cycle) enter(j *jobs, now time.Time, s sighting) {
 		return
 	}
 	if c.watched && c.underWay == 0 && c.last != "" {
-		j.gaps[c.last] = max(j.gaps[c.last], now.Sub(c.at), 1)
+		j.gaps[c.last] = max(j.gaps[c.last], now.Sub(c.at)-j.asleep(), 1)
 	}
 	c.underWay, c.settled = c.underWay+1, false
 	if !s.neutral {
@@ -90,7 +90,7 @@ func (j *jobs) rests(p *Process) bool {
 	case known && gap == 0 && c.settled:
 		wait = 0
 	case gap > 0:
-		wait = max(afterInner, 3*gap)
+		wait = max(afterInner, 3*gap) + j.asleep()
 	case known:
 		wait = afterLast
 	case j.finding && c.worked: // the work may take long between two steps

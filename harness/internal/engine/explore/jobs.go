@@ -51,6 +51,7 @@ func (j *Job) isStale(began time.Time) bool { return j.Timed && began.Before(j.f
 type jobs struct {
 	active    atomic.Bool                    // there are such steps, or they are looked for
 	libraries atomic.Pointer[joblib.Tracker] // nil unless the service has a job library
+	sleeps    atomic.Int64                   // see ExpectSleeps
 
 	mu        sync.Mutex // guards the following, and parts of each Process
 	changed   chan struct{}
@@ -223,7 +224,7 @@ func (s *Stage) park(ctx context.Context, w *parked) (alive bool) {
 			return errors.Is(context.Cause(ctx), wire.ErrCanceled)
 		case <-tick.C:
 			j.locked(func() {
-				if j.drivers == 0 && !s.holding.Load() && time.Since(j.lastRequest) > defaultQuiet+s.asleep() {
+				if j.drivers == 0 && !s.holding.Load() && time.Since(j.lastRequest) > defaultQuiet+j.asleep() {
 					j.resume()
 				}
 			})

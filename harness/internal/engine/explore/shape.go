@@ -88,7 +88,7 @@ func (s *Stage) quiet() time.Duration {
 	if !s.opts.Consumer {
 		pause = max(pause, s.shape.answer)
 	}
-	return max(s.opts.Quiet, (2*pause).Round(100*time.Millisecond)) + 2*s.asleep()
+	return max(s.opts.Quiet, (2*pause).Round(100*time.Millisecond)) + s.jobs.asleep()
 }
 
 // Stepless reports whether the request that FindLateSteps saw took no step.

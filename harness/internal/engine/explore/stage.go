@@ -53,8 +53,6 @@ const (
 // Stage holds the statements of a system under exploration. Each proxy has one of its gates, which lets every statement pass while no schedule is
 // being played. Only one schedule is played at a time.
 type Stage struct {
-	sleeps atomic.Int64 // see ExpectSleeps
-
 	opts    StageOptions
 	stores  *store.Set
 	tallies []string // see KeepTallies

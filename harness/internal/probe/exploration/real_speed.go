@@ -24,7 +24,7 @@ func (x *Exploration) raceAtRealSpeed(ctx context.Context, o explore.Options, r 
 	if len(sleeps) == 0 || isOver || x.opts.memory || x.opts.Case != Cases[0].Name {
 		return r, nil
 	}
-	story := "The race ran at the real speed, and an attempt came while the first one slept (" + sleeps.String() + ")."
+	story := "A second attempt began while the first one slept (" + sleeps.String() + ")."
 	var race schedule.Result
 	x.ops.AtRealSpeed(func() {
 		if x.combination != nil {
@@ -41,7 +41,7 @@ func (x *Exploration) raceAtRealSpeed(ctx context.Context, o explore.Options, r 
 	})
 	for _, v := range race.Afterwards {
 		if result.DoublesOrLoses(v) {
-			v.Cause = cmp.Or(v.Cause, story+" If a lock protects the work, let it last longer than the work, and check it in the write.")
+			v.Cause = cmp.Or(v.Cause, story+" A lock can expire in that time, so let the write check that the work is still open.")
 		}
 		r.Afterwards = schedule.AddViolations(r.Afterwards, v)
 	}

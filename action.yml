@@ -7,8 +7,11 @@ inputs:
     description: The target file that describes your service (docs/guides/target-file.md)
     default: idemstorm.yaml
   test:
-    description: Run idemstorm test, with crash points and accepted findings, instead of scenarios and explore (docs/guides/test.md)
+    description: Run idemstorm test, with crash points and accepted findings, instead of scenarios and explore (docs/guides/test.md). A file with record or accept implies it
     default: "false"
+  shard:
+    description: Test only a part of the routes, such as 2/4. It implies test
+    default: ""
   scenarios:
     description: Names of scenarios, separated by spaces (default, every scenario that the target file has enough information for)
     default: ""
@@ -38,8 +41,9 @@ runs:
         if root=$(go env GOROOT 2>/dev/null); then echo "go=$root/bin" >> "$GITHUB_OUTPUT"; fi
         echo "toolchain=${GOTOOLCHAIN:-}" >> "$GITHUB_OUTPUT"
         if [ "$OUT" = idemstorm ] && [ "${JOBS:-1}" -gt 1 ]; then OUT="$OUT-$JOB"; fi
+        if [ "$OUT" = idemstorm ] && [ -n "${SHARD:-}" ]; then OUT="$OUT-$SHARD"; fi
         echo "artifact=$(printf %s "$OUT" | tr '/\\":<>|*?\r\n' -)" >> "$GITHUB_OUTPUT"
-      env: {OUT: "${{ inputs.out }}", JOB: "${{ strategy.job-index }}", JOBS: "${{ strategy.job-total }}"}
+      env: {OUT: "${{ inputs.out }}", SHARD: "${{ inputs.shard }}", JOB: "${{ strategy.job-index }}", JOBS: "${{ strategy.job-total }}"}
     - uses: actions/setup-go@v7
       with: {go-version: "1.26", cache: "false"}
     - name: Name the build
@@ -100,19 +104,29 @@ runs:
         if [ "${RUNNER_ENVIRONMENT:-}" = github-hosted ] && [ "$(sysctl -n $setting 2>/dev/null)" = 1 ]; then
           sudo -n sysctl -w $setting=0 || true # otherwise the result says that it was not sealed
         fi
+    - name: Choose the command
+      id: choose
+      shell: bash
+      run: |
+        # run and explore cannot record, and ignore accepted findings. Chosen scenarios still get them.
+        fields='record|accept'
+        if [ -n "$SCENARIOS" ]; then fields=record; fi
+        if [ -n "$SHARD" ] || LC_ALL=C tr -d '\000\357\273\277\376\377' < "$TARGET" | grep -E "^[\"']?($fields)[\"']? *:" > /dev/null; then TEST=true; fi
+        echo "test=$TEST" >> "$GITHUB_OUTPUT"
+      env: {TARGET: "${{ inputs.target }}", TEST: "${{ inputs.test }}", SHARD: "${{ inputs.shard }}", SCENARIOS: "${{ inputs.scenarios }}"}
     - name: Test the service
       id: test
-      if: ${{ inputs.test == 'true' }}
+      if: ${{ steps.choose.outputs.test == 'true' }}
       shell: bash
-      run: idemstorm test "$TARGET" --out "$OUT"
-      env: {TARGET: "${{ inputs.target }}", OUT: "${{ inputs.out }}"}
+      run: idemstorm test "$TARGET" --out "$OUT" ${SHARD:+--shard "$SHARD"}
+      env: {SHARD: "${{ inputs.shard }}", TARGET: "${{ inputs.target }}", OUT: "${{ inputs.out }}"}
     - name: Send duplicate requests
-      if: ${{ inputs.test != 'true' }}
+      if: ${{ steps.choose.outputs.test != 'true' }}
       shell: bash
       run: idemstorm run $SCENARIOS "$TARGET" --out "$OUT"
       env: {SCENARIOS: "${{ inputs.scenarios }}", TARGET: "${{ inputs.target }}", OUT: "${{ inputs.out }}"}
     - name: Try every order of the SQL statements
-      if: ${{ !cancelled() && steps.install.outcome == 'success' && inputs.explore == 'true' && inputs.test != 'true' }}
+      if: ${{ !cancelled() && steps.install.outcome == 'success' && inputs.explore == 'true' && steps.choose.outputs.test != 'true' }}
       shell: bash
       run: idemstorm explore "$TARGET" --out "$OUT/explore"
       env: {TARGET: "${{ inputs.target }}", OUT: "${{ inputs.out }}"}
@@ -129,12 +143,13 @@ runs:
         # An upload replaces the alerts of its category, and the one in the file wins over that of the upload.
         own=
         if [ "$TARGET" != idemstorm.yaml ]; then own="$TARGET/"; fi
-        if [ "${JOBS:-1}" -gt 1 ]; then own="$own$JOB/"; fi
+        if [ "${JOBS:-1}" -gt 1 ]; then own="$own$JOB/"; elif [ -n "${SHARD:-}" ]; then own="$own$SHARD/"; fi
         own=$(printf %s "$own" | tr -c 'A-Za-z0-9./_-' -)
         find "$OUT" -name results.sarif -exec perl -pi -e "s|(\"id\": \"idemstorm/[a-z-]+/)\"|\${1}$own\"|" {} +
       env:
         OUT: ${{ inputs.out }}
         TARGET: ${{ inputs.target }}
+        SHARD: ${{ inputs.shard }}
         JOB: ${{ strategy.job-index }}
         JOBS: ${{ strategy.job-total }}
     - name: Keep the reports

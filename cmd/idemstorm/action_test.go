@@ -65,6 +65,37 @@ func TestTargetsAndJobsHaveCategoriesOfTheirOwn(t *testing.T) {
 	}
 }
 
+func TestTheActionTestsAFileThatRunCannotTake(t *testing.T) {
+	for _, c := range []struct{ text, env, want string }{
+		{"version: 4\n# record: npm test\nrequest:\n  headers:\n    accept: a\n", "SHARD=", "false"},
+		{"version: 4\n", "TEST=true", "true"},
+		{"version: 4\n", "SHARD=1/2", "true"},
+		{"\uFEFFrecord: npm test\r\n", "SCENARIOS=race", "true"},
+		{"version: 4\naccept:\n", "SCENARIOS=", "true"},
+		{"version: 4\naccept:\n", "SCENARIOS=race", "false"},
+	} {
+		file := filepath.Join(t.TempDir(), "a b.yaml")
+		if err := os.WriteFile(file, []byte(c.text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if got := actionStep(t, "choose", "TEST=false", "TARGET="+file, c.env); !slices.Equal(got, []string{"test=" + c.want}) {
+			t.Errorf("%q with %s: %q", c.text, c.env, got)
+		}
+	}
+}
+
+func TestTheActionPassesItsShardOn(t *testing.T) {
+	mocks := t.TempDir()
+	if err := os.WriteFile(filepath.Join(mocks, "idemstorm"), []byte("#!/bin/sh\necho $# \"$@\" >>\"$GITHUB_OUTPUT\""), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	for shard, want := range map[string]string{"": "4 test a --out b", "2/4": "6 test a --out b --shard 2/4"} {
+		if got := actionStep(t, "test", "TARGET=a", "OUT=b", "SHARD="+shard, "PATH="+mocks); got[0] != want {
+			t.Errorf("shard %q: %q", shard, got)
+		}
+	}
+}
+
 func TestTheActionGivesTheJobItsGoBack(t *testing.T) {
 	root, err := exec.Command("go", "env", "GOROOT").Output()
 	if err != nil {

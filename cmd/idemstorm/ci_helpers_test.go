@@ -66,6 +66,7 @@ func (a action) runs(t *testing.T, s step, failed bool) bool {
 		return !failed
 	}
 	for term := range strings.SplitSeq(strings.TrimSuffix(strings.TrimPrefix(s.If, "${{ "), " }}"), " && ") {
+		term = strings.Replace(term, "steps.choose.outputs.", "inputs.", 1) // as for a file with one request
 		input, isInput := strings.CutSuffix(term, " == 'true'")
 		switch {
 		case term == "inputs.test != 'true'":

@@ -193,7 +193,7 @@ func TestTheActionOfGitHub(t *testing.T) {
 				for _, value := range s.With {
 					a.fill(t, value)
 				}
-				installs := slices.Contains([]string{"job", "build", "install", "restore"}, s.ID) // see action_test.go
+				installs := slices.Contains([]string{"job", "build", "install", "restore", "choose"}, s.ID) // see action_test.go
 				if installs || !a.runs(t, s, code != 0) || s.Run == "" {
 					continue
 				}

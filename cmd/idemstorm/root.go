@@ -61,7 +61,7 @@ could not be reached; 4 a latency limit was exceeded; 5 no violation found, but 
 		id, title string
 		commands  []*cobra.Command
 	}{
-		{"own", "Test your service:", []*cobra.Command{newTestCommand(), newTargetCommand()}},
+		{"own", "Test your service:", []*cobra.Command{newTestCommand(), newAcceptCommand(), newTargetCommand()}},
 		{"test", "Run one kind of test:", []*cobra.Command{
 			newRunCommand(), newExploreCommand(), newBenchCommand(), newWorkerCommand(), newConformanceCommand(), newScenariosCommand(),
 		}},

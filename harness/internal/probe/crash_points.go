@@ -67,7 +67,10 @@ func (t *Test) crashAs(ctx context.Context, turn Turn, o exploration.CrashOption
 
 // crash runs some crash points, which reproduce repeats; "" if `explore` does.
 func (t *Test) crash(ctx context.Context, turn Turn, o exploration.CrashOptions, reproduce string) (Outcome, error) {
-	o.First, o.ByClass, o.Fill = !t.All && !t.expectsFindings(turn.StageName), true, t.Time/2
+	o.First, o.ByClass, o.Fill = !t.All, true, t.Time/2
+	if t.expectsFindings(turn.StageName) {
+		o = exploration.PastFindings(o)
+	}
 	if t.Short {
 		o = exploration.Shortened(o)
 	}

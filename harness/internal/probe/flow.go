@@ -60,7 +60,7 @@ func (f flowFacts) judge(mayRepeat []string) *result.Outcome {
 		case slices.Contains(f.MustNotRepeat, name):
 			o.Find(result.Violation{
 				Invariant: "at-most-once", Harm: "Two steps each " + twice.Change, Sentence: twice.Sentence(),
-				Expected: "1 change of " + name, Seen: "2 changes",
+				Expected: "1 change of " + name, Seen: "2 changes", Harms: result.Doubled(name),
 			})
 		case !slices.Contains(mayRepeat, name):
 			o.Questions = append(o.Questions, result.Question{Kind: result.InFlow, Place: name, Text: twice.Sentence(), Fixes: []result.Fix{

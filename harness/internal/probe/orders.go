@@ -110,11 +110,7 @@ func (t *Test) search(ctx context.Context, o exploration.ExploreOptions, flags s
 		search.Latest = time.Now().Add(search.Time + (time.Until(t.Deadline)-search.Time)/3)
 	}
 	search = t.counted(search, shortBudget)
-	beginFurther := sync.OnceFunc(func() {
-		if !search.KeepGoing {
-			exploration.BeginFurther(ctx, x, search)
-		}
-	})
+	beginFurther := sync.OnceFunc(func() { exploration.BeginFurther(ctx, x, search) })
 	search.Progress = func(p explore.Progress) {
 		turn.Progress.Add(1)
 		if p.Preemptions >= enoughPreemptions || p.Schedules >= firstOrders {
@@ -132,9 +128,6 @@ func (t *Test) search(ctx context.Context, o exploration.ExploreOptions, flags s
 	out.OutOfTime = result.Took > search.Time && result.Next == nil
 	if t.Time == 0 {
 		out.OutOfTime = time.Now().After(search.Latest)
-	}
-	if search.KeepGoing && search.EndsAt(result) {
-		result.NotChecked = append(result.NotChecked, "two "+t.Target.Words().Attempts+" to one process, since the search before it has a finding")
 	}
 	if err == nil && !search.EndsAt(result) {
 		turn.UnderWay()

@@ -151,7 +151,5 @@ func (t *Test) whyNotStarted() string {
 
 // expectsFindings says that a stage must not stop at its first violation: an accepted one would hide the others.
 func (t *Test) expectsFindings(stage string) bool {
-	return slices.ContainsFunc(t.Target.Accept, func(a target.Accepted) bool {
-		return len(a.Stages) == 0 || slices.Contains(a.Stages, stage)
-	})
+	return target.AcceptsIn(t.Target.Accept, stage)
 }

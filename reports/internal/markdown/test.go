@@ -19,7 +19,7 @@ func WriteTest(w io.Writer, v model.Test) error {
 	for _, row := range v.Rows {
 		fmt.Fprintf(&b, "| %s | %s | %s |\n", row.Name, row.Word, escapeMarkdown(row.Tried))
 	}
-	limits := slices.Concat(v.Duties, v.DeadLetters, v.Unnamed, v.Coverage)
+	limits := slices.Concat(v.SinceAccepted, v.Duties, v.DeadLetters, v.Unnamed, v.Coverage)
 	if v.Guessed != "" {
 		limits = slices.Insert(limits, 0, v.Guessed)
 	}
@@ -45,7 +45,7 @@ func WriteRoutes(w io.Writer, v model.Routes) error {
 			p.Worst(l)
 		}
 	}
-	if details := wording.Sentence("\n", p.Text.String(), v.Guessed, terminal.ReviewText(v.Test), strings.Join(append(v.Unnamed, v.Coverage...), "\n")); details != "" {
+	if details := wording.Sentence("\n", p.Text.String(), v.Guessed, terminal.ReviewText(v.Test), strings.Join(slices.Concat(v.SinceAccepted, v.Unnamed, v.Coverage), "\n")); details != "" {
 		fmt.Fprintf(&b, "\n%s\n", codeBlock(details))
 	}
 	_, err := io.WriteString(w, b.String())

@@ -1,7 +1,11 @@
 package model
 
 import (
+	"os"
 	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/contract"
 	"github.com/idemstorm/idemstorm/harness/schedule"
@@ -17,6 +21,8 @@ type Alert struct {
 	File      string // the place in the code, or else the target file, with slashes; "" for the bundled server
 	Line      int    // in File; 0 if it is not known
 	Accepted  bool   // the target file knows it, so it is only a warning
+	Route     string // of a test
+	Harms     string // tells apart the alerts of one invariant and route, and is the same in each test
 }
 
 func LevelOf(a Alert) string {
@@ -81,13 +87,30 @@ func newAlert(invariant, text, target, command string) Alert {
 func (v Test) Alerts() (alerts []Alert) {
 	for _, f := range v.Findings {
 		text := wording.Sentence("\n", wording.Sentence(": ", v.Request, f.Sentence), f.Fault, f.Cause, OfferText(f.Offer))
-		a := newAlert(f.Checks[0], text, v.Target, f.Reproduce).at(f.Places)
-		if a.Accepted = f.Accepted != ""; a.Accepted {
+		a := newAlert(f.Checks[0], text, v.Target, f.Reproduce)
+		a.Route, a.Harms, a.Line = v.Request, f.harms, lineOfRoute(v.Target, v.Request)
+		a = a.at(f.Places)
+		a.Accepted = f.Accepted != ""
+		if a.Accepted {
 			a.Text += "\nAccepted: " + f.Accepted
 		}
 		alerts = append(alerts, a)
 	}
 	return alerts
+}
+
+// lineOfRoute is the first line of a target file that names a route or its path; 0 if none does.
+func lineOfRoute(file, route string) int {
+	text, err := os.ReadFile(file)
+	_, path, found := strings.Cut(route, " ")
+	if err != nil || !found {
+		return 0
+	}
+	named, err := regexp.Compile(`^[^#]*(` + regexp.QuoteMeta(route) + `|path: *["']?` + regexp.QuoteMeta(path) + `)(["',:?\]}]|\s*$)`)
+	if err != nil {
+		return 0
+	}
+	return slices.IndexFunc(strings.Split(string(text), "\n"), named.MatchString) + 1
 }
 
 func (v Routes) Alerts() (alerts []Alert) {

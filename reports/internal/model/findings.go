@@ -33,6 +33,7 @@ type Finding struct {
 	Rival           string // the other route of a pair
 	Counted         bool   // Title counts calls or messages, so Expected, Found and Sentence add little
 	mistake         string // tells apart the faults that fail the same checks
+	harms           string // see Alert
 	Reproduce       string
 	Accepted        string // the reason
 	Schedule        *ScheduleView
@@ -130,6 +131,7 @@ func OutcomeFinding(o schedule.Outcome, command string, w contract.Words) Findin
 	}
 	f.Expected, f.Found, f.Offer, f.mistake = worst.Expected, worst.Seen, worst.Offer, worst.Call
 	f.Repeated = worst.Repeated
+	f.harms = wording.Sentence(": ", worst.Pair, worst.Harms)
 	f.Cause = worst.Cause
 	f.Counted = worst.Harm != "" && (worst.Called || worst.Published)
 	switch {
@@ -276,7 +278,7 @@ func RunFindings(run verdict.Run) (list []Finding) {
 		list = append(list, Finding{
 			Checks: append([]string{m.Finding.Invariant}, m.Also...), Title: m.Title(), Sentence: m.Sentence(),
 			Expected: e.Expected, Found: e.Seen, Cause: m.Advice(), OfScenario: true, Usual: m.provenCause() == "",
-			Offer: e.Offer, Reproduce: run.Reproduce, Rows: NewRowPair(schedule.WitnessOf(e.Violation)), Log: e.Log,
+			Offer: e.Offer, Reproduce: run.Reproduce, Rows: NewRowPair(schedule.WitnessOf(e.Violation)), Log: e.Log, harms: e.Harms,
 		})
 	}
 	for _, f := range run.Verdict.Findings { // a crash of the service is not among the mistakes
@@ -301,7 +303,7 @@ func variationFindings(r verdict.Variations, command string) (list []Finding) {
 		list = append(list, Finding{
 			Checks: []string{v.Invariant}, Title: cmp.Or(v.Violation.Harm, Titles[v.Invariant]), Sentence: v.Violation.Sentence,
 			Expected: v.Violation.Expected, Found: v.Violation.Seen, Cause: v.Cause, Offer: v.Violation.Offer,
-			Reproduce: command, Rows: NewRowPair(schedule.WitnessOf(*v.Violation)),
+			Reproduce: command, Rows: NewRowPair(schedule.WitnessOf(*v.Violation)), harms: v.Violation.Harms,
 		})
 	}
 	return list

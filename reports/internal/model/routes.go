@@ -168,6 +168,7 @@ func (l Route) NewCells() []routeCell {
 			}
 		}
 	}
+	l.markAccepted(cells)
 	return cells
 }
 

@@ -35,6 +35,7 @@ type Test struct {
 	MoreTime           string
 	Ledger             verdict.Ledger
 	DeadLetters        []string
+	SinceAccepted      []string // the new harms, and those that are gone
 	Unnamed            []string // connections that the target file does not name
 	Coverage           []string // the assumptions first
 	Assumptions        int
@@ -69,6 +70,8 @@ func judgeTest(r combined.Result, dir string) (Test, combined.Verdict) {
 	judged, sent := EscapeResult(r.Judge()), r.Request
 	r.Request, _, _ = strings.Cut(sent, "\n")
 	return Test{
+		SinceAccepted: sinceAccepted(r.Accept, judged),
+
 		Sent:   EscapeResult(sent),
 		Result: EscapeResult(r), Exit: judged.Exit, Word: wording.ExitWords[judged.Exit], Glyph: wording.ExitGlyphs[judged.Exit], dir: dir,
 		Ledger: judged.Ledger, Coverage: Coverage(judged.Assumed, judged.NotChecked), Unnamed: Coverage(nil, judged.Unnamed),
@@ -83,7 +86,7 @@ func NewTest(r combined.Result, dir, folder string) Test {
 	v.stressVariations()
 	var runs []verdict.Run
 	for i, s := range v.Stages {
-		row := newStageRow(s, judged.Stages[i], contract.WordsOf(r.Consumer), folder)
+		row := newJudgedRow(s, judged.Stages[i], contract.WordsOf(r.Consumer), folder)
 		v.Rows = append(v.Rows, row)
 		for _, f := range row.Findings {
 			v.addFinding(f)
@@ -284,7 +287,7 @@ func newStageRow(s combined.Stage, judged combined.StageVerdict, w contract.Word
 		}
 	}
 	if row.Status == verdict.NotJudged && len(judged.Findings) > 0 {
-		row.Word = "accepted"
+		row.Word = WordAccepted
 	}
 	row.Word = cmp.Or(row.Word, wording.StatusWords[row.Status])
 	return row

@@ -56,6 +56,11 @@ type (
 		Level     string          `json:"level"`
 		Message   sarifText       `json:"message"`
 		Locations []sarifLocation `json:"locations,omitempty"`
+
+		Fingerprints map[string]string `json:"partialFingerprints"`
+	}
+	sarifName struct {
+		Name string `json:"name"`
 	}
 	sarifLocation struct {
 		Physical struct {
@@ -66,6 +71,7 @@ type (
 				Line int `json:"startLine"`
 			} `json:"region"`
 		} `json:"physicalLocation"`
+		Logical []sarifName `json:"logicalLocations,omitempty"`
 	}
 )
 
@@ -99,6 +105,7 @@ func writeReport(w io.Writer, command string, alerts []model.Alert, notes []sari
 	}
 	run.Tool.Driver = sarifDriver{Name: "Idemstorm", URI: wording.RepositoryURL, Rules: []sarifRule{}}
 	run.Details.ID = "idemstorm/" + command + "/"
+	seen := fingerprints{}
 	for _, a := range alerts {
 		if !slices.ContainsFunc(run.Tool.Driver.Rules, func(r sarifRule) bool { return r.ID == a.Invariant }) {
 			page := wording.DocsURL + "reference/invariants.md#" + a.Invariant
@@ -110,10 +117,13 @@ func writeReport(w io.Writer, command string, alerts []model.Alert, notes []sari
 				ID: a.Invariant, Short: sarifText{"Invariant " + a.Invariant}, Help: sarifText{help}, HelpURI: page,
 			})
 		}
-		result := sarifResult{Rule: a.Invariant, Level: model.LevelOf(a), Message: SarifMessage(a.Text)}
+		result := sarifResult{Rule: a.Invariant, Level: model.LevelOf(a), Message: SarifMessage(a.Text), Fingerprints: seen.next(a)}
 		if a.File != "" {
 			var at sarifLocation
 			at.Physical.Artifact.URI, at.Physical.Region.Line = a.File, max(a.Line, 1)
+			if a.Route != "" {
+				at.Logical = []sarifName{{a.Route}}
+			}
 			result.Locations = []sarifLocation{at}
 		}
 		run.Results = append(run.Results, result)

@@ -104,7 +104,9 @@ func addRoute(v model.Test, s *Screenful) {
 func tried(l model.Route) string {
 	kinds := map[verdict.Status][]string{}
 	for i, cell := range l.NewCells() {
-		kinds[cell.Status] = append(kinds[cell.Status], model.KindsOfStages[i].Column)
+		if cell.Word != model.WordAccepted { // those findings follow
+			kinds[cell.Status] = append(kinds[cell.Status], model.KindsOfStages[i].Column)
+		}
 	}
 	part := func(label string, s verdict.Status) string {
 		if len(kinds[s]) == 0 {

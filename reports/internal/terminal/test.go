@@ -134,7 +134,7 @@ func ending(v model.Test, t Terminal, headline, last string) *Printer {
 	if v.Guessed != "" && v.Exit == verdict.ExitViolated {
 		end.paragraph(yellow, "", v.Guessed)
 	}
-	for _, line := range v.DeadLetters {
+	for _, line := range slices.Concat(v.SinceAccepted, v.DeadLetters) {
 		end.paragraph(yellow, "", line)
 	}
 	for _, line := range v.Unnamed[:min(len(v.Unnamed), mostUnnamed)] {

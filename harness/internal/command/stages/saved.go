@@ -38,7 +38,11 @@ func Rejudge(dir, file string) (Rejudged, error) {
 	if err != nil {
 		return Rejudged{}, err
 	}
-	return rejudge(dir, saved, now), nil
+	r := rejudge(dir, saved, now)
+	if now.missing == "" {
+		err = r.acceptAs(now.File)
+	}
+	return r, err
 }
 
 // RejudgeAsRun is Rejudge with what the target file said when the test ran.

@@ -60,6 +60,7 @@ func readSource(file string, without verdict.Fix) (s combined.Source, err error)
 		}
 	}
 	takeContractRow(rest, without)
+	takeHarms(rest)
 	mayLoseAt := takeMayBeLost(rest)
 	text, err := json.Marshal(rest)
 	if err != nil {

@@ -116,7 +116,9 @@ func (t *turn) judged() combined.StageVerdict {
 // violated lists the checks that the stage has failed.
 func (t *turn) violated() (checks []string) {
 	for _, f := range t.judged().Findings {
-		checks = append(checks, f.Invariant)
+		if !slices.Contains(checks, f.Invariant) {
+			checks = append(checks, f.Invariant)
+		}
 	}
 	return checks
 }

@@ -22,7 +22,7 @@ func (s stageSystem) confirm(reproduces func() bool) bool {
 func (s *search) confirmed(ctx context.Context, t Trace) schedule.Outcome {
 	costly := slices.IndexFunc(t.Outcome.Violated, func(v schedule.Violation) bool { return !v.Minor })
 	system, asks := s.system.(confirmer)
-	if !asks || costly < 0 || !s.isWorst(t) {
+	if !asks || costly < 0 || !s.isWorst(t) && s.knowsHarms(t.Outcome.Violated[costly]) {
 		return t.Outcome
 	}
 	reproduces := func() bool {
@@ -36,6 +36,13 @@ func (s *search) confirmed(ctx context.Context, t Trace) schedule.Outcome {
 		t.Outcome.Violated = slices.DeleteFunc(slices.Clone(t.Outcome.Violated), func(v schedule.Violation) bool { return !v.Minor })
 	}
 	return t.Outcome
+}
+
+// knowsHarms reports whether an earlier schedule has done the same harms. Others count even if those are accepted.
+func (s *search) knowsHarms(v schedule.Violation) bool {
+	return slices.ContainsFunc(s.result.Outcomes, func(c schedule.OutcomeCount) bool {
+		return slices.ContainsFunc(c.Outcome.Violated, func(known schedule.Violation) bool { return result.SameHarms(known, v) })
+	})
 }
 
 // reproduces reports whether a schedule has as severe a violation twice more.

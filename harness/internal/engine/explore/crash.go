@@ -111,6 +111,9 @@ type CrashPlan struct {
 	Sample bool
 	// Claim says whether to run a point, whose name is the same in each start of the service. nil runs all.
 	Claim func(point string) bool
+
+	pastFindings bool // see PastFindings
+
 	// SlowFirst begins with the points that keep a request waiting, because other stages claim the rest meanwhile.
 	SlowFirst bool
 	// Short, with ByClass, breaks a connection only once between two durable effects. Errors still strike each step.

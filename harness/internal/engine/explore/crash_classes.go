@@ -172,6 +172,12 @@ func (c *crash) byClass(stopped context.Context) error {
 	return nil
 }
 
+// PastFindings returns a plan that runs as many points as without a violation.
+func PastFindings(p CrashPlan) CrashPlan {
+	p.pastFindings = true
+	return p
+}
+
 // isOver reports whether a violation ends the search. Only doubled or lost work ends the rounds.
 func (c *crash) isOver() bool {
 	c.mu.Lock()
@@ -180,7 +186,7 @@ func (c *crash) isOver() bool {
 		return c.plan.First && c.result.Violating > 0
 	}
 	ofWork := func(p schedule.CrashPoint) bool { return result.DoublesOrLoses(p.Outcome.Violated...) }
-	return (c.plan.First || !c.plan.Every) && slices.ContainsFunc(c.result.Points, ofWork)
+	return (c.plan.First || !c.plan.Every && !c.plan.pastFindings) && slices.ContainsFunc(c.result.Points, ofWork)
 }
 
 // hasTime reports whether another crash point of the last round fits, after a number of points since some time.

@@ -143,7 +143,7 @@ const (
 
 // stillLooks reports whether the search has no violation that could end it.
 func (s *search) stillLooks() bool {
-	return s.found == nil || s.opts.PastMinor && !result.DoublesOrLoses(s.found.Outcome.Violated...)
+	return s.found == nil || s.opts.KeepGoing || s.opts.PastMinor && !result.DoublesOrLoses(s.found.Outcome.Violated...)
 }
 
 // isWorst reports whether a schedule breaks more than the counterexample so far.
@@ -156,7 +156,7 @@ func (s *search) over() bool {
 	if s.found != nil && !s.opts.KeepGoing && s.opts.minorIsEnough() {
 		return true
 	}
-	if s.stillLooks() || s.opts.KeepGoing {
+	if s.stillLooks() {
 		return false
 	}
 	more := afterMinor

@@ -6,7 +6,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/facts/history"
 )
 
-// Finding is the first violation of a check in a stage.
+// Finding is the first violation of a check in a stage, among those with the same harms.
 type Finding struct {
 	Violation
 	Stage    string `json:"stage"`
@@ -38,6 +38,9 @@ type Violation struct {
 	Published bool `json:"published,omitempty"` // messages are doubled or lost
 
 	InProgress bool `json:"in_progress,omitempty"` // the last answer said that the key is in progress
+
+	Harms string `json:"harms,omitempty"` // their names for accept, separated by semicolons; default: the invariant
+	Pair  string `json:"pair,omitempty"`  // the two routes that do them together, in the same form
 }
 
 // workChecks are the invariants that compare the work with what the clients have asked for.

@@ -48,10 +48,10 @@ func (o Outcome) Exit() int {
 	return ExitPassed
 }
 
-// Find adds the violations of checks that have no finding yet.
+// Find adds the violations whose check has no finding with their harms yet.
 func (o *Outcome) Find(violated ...Violation) {
 	for _, v := range violated {
-		if !slices.ContainsFunc(o.Findings, func(known Finding) bool { return known.Invariant == v.Invariant }) {
+		if !slices.ContainsFunc(o.Findings, func(known Finding) bool { return SameHarms(known.Violation, v) }) {
 			o.Findings = append(o.Findings, Finding{Violation: v})
 		}
 	}

@@ -98,7 +98,9 @@ type OutcomeCount struct {
 // CountOutcome adds n schedules with an outcome to a list.
 func CountOutcome(list []OutcomeCount, o Outcome, n int) []OutcomeCount {
 	signature := o.Fingerprint()
-	at := slices.IndexFunc(list, func(c OutcomeCount) bool { return c.Outcome.Fingerprint() == signature })
+	at := slices.IndexFunc(list, func(c OutcomeCount) bool {
+		return c.Outcome.Fingerprint() == signature && slices.EqualFunc(c.Outcome.Violated, o.Violated, result.SameHarms)
+	})
 	if at < 0 {
 		return append(list, OutcomeCount{o, n})
 	}

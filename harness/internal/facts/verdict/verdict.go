@@ -31,6 +31,8 @@ type Violation struct {
 	Published bool `json:"published,omitempty"` // messages are doubled or lost
 
 	InProgress bool `json:"in_progress,omitempty"` // the last answer said that the key is in progress
+
+	Harms string `json:"harms,omitempty"` // their names for accept, separated by semicolons; the first violation has those of all
 }
 
 // Finding is the result for one invariant of contract section 8.

@@ -30,7 +30,7 @@ func Compare(a, b Result) (c Comparison) {
 		then := before[at]
 		change := StageChange{Name: strings.TrimSpace(b.Stages[i].Route + " " + now.Name), A: then.Status, B: now.Status, Trend: verdict.TrendOf(then.Status, now.Status)}
 		for _, f := range now.Findings {
-			known := slices.ContainsFunc(then.Findings, func(old Finding) bool { return old.Invariant == f.Invariant })
+			known := slices.ContainsFunc(slices.Concat(then.Findings, change.New), func(old Finding) bool { return old.Invariant == f.Invariant })
 			if result.Fails(f) && !known {
 				change.New, change.Trend = append(change.New, f), verdict.Worse
 			}

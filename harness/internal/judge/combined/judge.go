@@ -25,6 +25,9 @@ type Verdict struct {
 	Assumed    []string       `json:"assumed,omitempty"`
 	NotChecked []string       `json:"not_checked,omitempty"` // what is out of reach by design
 	Unnamed    []string       `json:"unnamed,omitempty"`     // the same, of connections that the target file does not name
+
+	New  []target.Accepted `json:"new,omitempty"`  // the harms that the target file does not accept
+	Gone []target.Accepted `json:"gone,omitempty"` // accepted harms that their stage no longer finds
 }
 
 // StageVerdict is the judgement of one stage.
@@ -49,9 +52,17 @@ type Question struct {
 // Judge gives the verdict. The exit code is 0 only if each stage that is not left out has finished, no question is
 // open, and each finding is accepted.
 func (r Result) Judge() Verdict {
+	judge := r.judgeStages
 	if len(r.Routes) > 0 {
-		return r.judgeRoutes()
+		judge = r.judgeRoutes
 	}
+	v := judge()
+	v.New, v.Gone = r.newHarms(v.Findings), r.goneHarms(v.Findings)
+	return v
+}
+
+// judgeStages is the verdict of one route.
+func (r Result) judgeStages() Verdict {
 	v := Verdict{Complete: true, Unnamed: r.Network.Unnamed, Duties: r.duties()}
 	var coverage result.Coverage
 	covered := slices.Clone(v.Unnamed) // gaps that are listed there, or that a stage has checked
@@ -173,7 +184,8 @@ func (s Stage) judge(o result.Outcome, accepted []target.Accepted) StageVerdict 
 	}
 	v.Questions = s.Doubts().All()
 	for _, f := range o.Findings {
-		f.Stage, f.Accepted = s.Name, acceptance(accepted, s.Name, f.Invariant)
+		f.Stage = s.Name
+		f.Accepted, _ = acceptance(accepted, f)
 		if s.Drafted && result.Fails(f) && result.MayRestOnRows(f.Violation) && !s.needsRace(f.Invariant) {
 			v.Questions = verdict.AddQuestions(v.Questions, askAboutDraftedRows(f))
 			continue
@@ -243,14 +255,4 @@ func (s Stage) finished() bool {
 		return len(s.Crashes.Points) >= s.Points
 	}
 	return s.Kind() != "" || s.Fits
-}
-
-// acceptance is why the failure of a check in a stage is accepted; "" if it is not.
-func acceptance(accepted []target.Accepted, stage, check string) string {
-	for _, a := range accepted {
-		if slices.Contains(a.Checks, check) && (len(a.Stages) == 0 || slices.Contains(a.Stages, stage)) {
-			return a.Reason
-		}
-	}
-	return ""
 }

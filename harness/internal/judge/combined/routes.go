@@ -10,7 +10,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
-	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
 // Route is one of several routes of a test.
@@ -41,11 +40,6 @@ func (r Result) Of(route Route) Result {
 	return r
 }
 
-// AcceptedAt leaves out what is accepted only at other routes.
-func AcceptedAt(all []target.Accepted, route Route) []target.Accepted {
-	return slices.DeleteFunc(slices.Clone(all), func(a target.Accepted) bool { return len(a.Routes) > 0 && !route.In(a.Routes) })
-}
-
 // In reports whether a list names the route. The name of a recorded route also stands for its further requests.
 func (r Route) In(names []string) bool {
 	first, _, _ := strings.Cut(r.Name, " #")
@@ -67,7 +61,7 @@ func (r Result) judgeRoutes() Verdict {
 	tested := false
 	for _, route := range r.Routes {
 		own, judged := r.Of(route), RouteVerdict{Name: route.Name}
-		part := own.Judge()
+		part := own.judgeStages()
 		v.Stages = append(v.Stages, part.Stages...)
 		switch {
 		case route.Needless, route.In(r.Declined) && part.Exit != verdict.ExitViolated:

@@ -48,7 +48,7 @@ var ackedDurable = Invariant{
 				case foreign >= 0:
 					res.addViolationIn(sc.faults, sc.ackedWithWrongRows(list, "an order of another user, "+sc.orders[foreign].SavedFor))
 				case sc.rulesApply() && len(list) > 1:
-					res.addViolationIn(sc.faults, sc.ackedWithWrongRows(list, fmt.Sprintf("%d executions", len(list))))
+					res.addViolationIn(sc.faults, sc.ackedWithSeveral(list, fmt.Sprintf("%d executions", len(list))))
 				}
 			}
 			if sc.route.Evidence.Charge && ix.set.Charges != nil {
@@ -57,7 +57,7 @@ var ackedDurable = Invariant{
 				case n == 0:
 					sc.missing(nil, "no charge in the provider's ledger", res)
 				case n > 1 && sc.mustExecuteOnce() && !sc.off && !sc.expiring && !sc.erased:
-					res.addViolationIn(sc.faults, sc.ackedWithWrongRows(chargeExecutions(sc.charges), fmt.Sprintf("%d charges", n)))
+					res.addViolationIn(sc.faults, sc.ackedWithSeveral(chargeExecutions(sc.charges), fmt.Sprintf("%d charges", n)))
 				}
 			}
 		}
@@ -99,8 +99,16 @@ func (s *scope) missing(list []execution, seen string, res *result) {
 	v := s.ackedWithWrongRows(list, seen)
 	v.Harm = harmOfLoss(s.any(contract.AnswerFresh, contract.AnswerReplay, contract.AnswerDone), len(list) > 0 || len(s.orders) > 0)
 	v.Called = len(list) == 0 && len(s.orders) > 0 // the rows are there, so the charge is missing
+	v.Harms = nameOfLoss(v.Called)
 	res.addViolationIn(s.faults, v)
 	res.countPerFault(s.faults, func(t *verdict.FaultCounts) { t.Missing++ })
+}
+
+// ackedWithSeveral is ackedWithWrongRows for doubled work.
+func (s *scope) ackedWithSeveral(list []execution, seen string) violation {
+	v := s.ackedWithWrongRows(list, seen)
+	v.Harms = nameOfExecutions(exampleRows(list)[0])
+	return v
 }
 
 // ackedWithWrongRows is the counterexample of an acknowledged request whose rows are not those of one execution.

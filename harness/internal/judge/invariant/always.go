@@ -27,6 +27,7 @@ var always = Invariant{
 				res.addViolation(violation{
 					Sentence: fmt.Sprintf("The query %s returned %s, such as %s.", q.Name, rowCount(q.Count), q.First()),
 					Expected: "no row from " + q.SQL, Seen: rowCount(q.Count), Rows: rows,
+					Harms: nameOfFailure("always", q.Name),
 				})
 			}
 		}

@@ -58,6 +58,7 @@ var atMostOnce = Invariant{
 			v := sc.violation(fmt.Sprintf("%s was %s %d times: %s.", sc, what, len(several), listIDs(rows)), sc.attemptsOf(several)...)
 			v.Rows, v.Expected, v.Seen = rows, "at most 1 execution", fmt.Sprintf("%d executions", len(several))
 			v.Harm, v.Called = harmOfExecutions(len(several), rows[0]), called
+			v.Harms = nameOfExecutions(rows[0])
 			if !called || !ix.asksAboutCall(res) {
 				res.addViolationIn(sc.faults, v)
 			}

@@ -87,6 +87,7 @@ func (v *effectVerdict) ask(id string, q verdict.Question) {
 func effectViolation(d effect.Difference) violation {
 	v := violation{Sentence: d.Sentence, Repeated: d.During == effect.Repetition && !d.OtherDelivery}
 	v.Harm, v.Expected, v.Seen = describeHarm(d)
+	v.Harms = nameOfDifference(d)
 	if d.During == effect.Tested {
 		fields := map[string]string{"changed by": d.Seen, "expected": d.Expected}
 		v.Rows = []history.Row{{Table: evidence.DriftTable, ID: d.Table + "." + cmp.Or(d.Column, "rows"), Fields: fields}}
@@ -168,6 +169,7 @@ func JudgeEffects(c effect.Comparison) Judgement {
 	j.ask(v.questions...)
 	for _, id := range effectInvariants {
 		if list := v.violations[id]; len(list) > 0 {
+			list[0].Harms = v.namesOf(id)
 			j.violateAs(id, list[0])
 		}
 	}

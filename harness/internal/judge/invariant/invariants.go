@@ -100,6 +100,7 @@ func (inv Invariant) find(ix *index, claimed bool) (f verdict.Finding, res *resu
 	}
 	sure := res.doubt == "" || res.asked
 	ix.effects.addTo(ix, inv.ID, res)
+	res.nameAll(inv.ID, ix.effects)
 	res.finish(&f, ix.partial)
 	f.Asked = sure && res.doubt != "" && f.Status == verdict.Inconclusive
 	if never := ix.contract.Claims.Excludes(inv.ID); never != "" && res.looked == 0 && res.doubt == "" && ix.partial == "" {

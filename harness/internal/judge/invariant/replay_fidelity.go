@@ -21,6 +21,7 @@ var replayFidelity = Invariant{
 				v = sc.violation(fmt.Sprintf("%s: operation %d got the answer that user %d got.", sc, got.op.id, of.op.scope.user), o.attempt, a, of)
 				v.Harm = "A user got the answer to the request of another user"
 				v.Expected, v.Seen = "the answer to the user's own request", fmt.Sprintf("the answer of user %d", of.op.scope.user)
+				v.Harms = nameOfFailure("replay-fidelity", "another user")
 			} else if otherStatus {
 				v.Sentence += accept(contract.Promise{Situation: contract.Repeated, Does: anything})
 			}

@@ -13,6 +13,8 @@ type violation = verdict.Violation
 
 // result is what one invariant has looked at and found.
 type result struct {
+	harms []string // of all violations, each once
+
 	looked     int64
 	count      int64
 	violations []violation        // smallest first, at most MaxViolations
@@ -60,6 +62,9 @@ func (r *result) countPerFault(faults []int, add func(*verdict.FaultCounts)) {
 // addViolation counts a counterexample. The smallest are kept, and of equal ones the first.
 func (r *result) addViolation(v violation) {
 	r.count++
+	if !slices.Contains(r.harms, v.Harms) {
+		r.harms = append(r.harms, v.Harms)
+	}
 	if v.Key != "" {
 		r.keys = append(r.keys, maphash.Comparable(keySeed, name{key: v.Key, user: v.User, endpoint: v.Endpoint}))
 	}

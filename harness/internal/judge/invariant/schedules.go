@@ -37,7 +37,7 @@ func (j *Judgement) violateAs(id string, v violation) {
 	last := &j.Violated[len(j.Violated)-1]
 	last.Expected, last.Seen, last.Repeated, last.Offer = v.Expected, v.Seen, v.Repeated, v.Offer
 	last.Harm, last.Witness, last.Called, last.Published = v.Harm, schedule.WitnessOf(v), v.Called, v.Published
-	last.InProgress = v.InProgress
+	last.InProgress, last.Harms = v.InProgress, v.Harms
 	if v.Harm == "" && len(v.Rows) > 0 && v.Rows[0].Table == evidence.DriftTable {
 		last.Expected, last.Seen = v.Rows[0].ID+": "+v.Expected, v.Rows[0].ID+": "+v.Seen
 	}
@@ -100,7 +100,7 @@ func JudgeSchedule(c contract.Contract, controls *effect.Model, f ScheduleFacts)
 		switch id := found.Invariant; {
 		case id == always.ID && found.Status == verdict.Violated:
 			for _, broken := range found.Violations { // the rows stay, unless they are put back for the serial orders
-				j.Violated = append(j.Violated, schedule.Violation{Invariant: id, Sentence: broken.Sentence, Lasting: f.End == nil})
+				j.Violated = append(j.Violated, schedule.Violation{Invariant: id, Sentence: broken.Sentence, Harms: broken.Harms, Lasting: f.End == nil})
 			}
 		case id == recovers.ID && f.Recovery <= 0:
 		case id == idAtMostOnce && found.Status == verdict.Violated && f.Changes != nil:
@@ -124,7 +124,10 @@ func JudgeSchedule(c contract.Contract, controls *effect.Model, f ScheduleFacts)
 			Invariant: idAtMostOnce, Call: f.Calls[n-1], Harm: fmt.Sprintf("%d calls of %s for one operation", n, kinds),
 			Sentence: fmt.Sprintf("%s was executed %d times at another service: %s.", subject, n, kinds),
 			Expected: "at most 1 call that takes effect", Seen: fmt.Sprintf("%d calls: %s", n, kinds),
+			Harms: nameOfCalls(f.Calls...),
 		})
+	} else if n > 1 {
+		j.nameAlso(nameOfCalls(f.Calls...))
 	}
 	if n := len(f.SharedKey); n > 1 {
 		j.violate(idAtMostOnce, fmt.Sprintf("%s was executed %d times: rows %s.", subject, n, strings.Join(f.SharedKey, ", ")))
@@ -140,7 +143,11 @@ func JudgeSchedule(c contract.Contract, controls *effect.Model, f ScheduleFacts)
 		j.Violated = append(j.Violated, AnsweredUnsaved(status))
 	}
 	j.addCrashes(f.Crashes)
-	if f.Changes == nil || j.Costly() {
+	if f.Changes == nil {
+		return j
+	}
+	if j.Costly() {
+		j.nameAlso(judgeEffects(controls.Compare(*f.Changes)).namesOf(effectInvariants...))
 		return j
 	}
 	effects := JudgeEffects(controls.Compare(*f.Changes))
@@ -209,6 +216,8 @@ func JudgeSerial(orders *serial.Orders, end serial.End, names []string) (schedul
 	v := schedule.Violation{Invariant: Serializable, Sentence: sentence}
 	if comparison.Damage == schedule.WrongAnswers {
 		v.Invariant, v.Minor = SerialAnswers, true
+	} else {
+		v.Harms = serial.Harms(orders, end)
 	}
 	return comparison, []schedule.Violation{v}
 }
@@ -230,6 +239,7 @@ func JudgeExploration(f ExplorationFacts) (j Judgement) {
 	for _, q := range f.Always {
 		j.violate(always.ID, fmt.Sprintf(
 			"The query %s returned %s after %s that were sent one after the other, before the first schedule.", q.Name, q.First(), w.Requests))
+		j.Violated[len(j.Violated)-1].Harms = nameOfFailure(always.ID, q.Name)
 	}
 	if f.Effects != nil {
 		j.Add(JudgeEffects(effect.Classify(*f.Effects).Controls()))

@@ -210,6 +210,7 @@ func (ix *index) failure(a *attempt) violation {
 	default:
 		v.Harm = "A valid " + request + " was " + a.answered()
 	}
+	v.Harms = nameOfFailure("someone-succeeds", "server error")
 	v.Rows = exampleRows(sc.orderExecutions())
 	v.Expected, v.Seen = "no 5xx without a fault", number(a.received)
 	if ix.contract.Consumer {

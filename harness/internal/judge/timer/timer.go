@@ -130,6 +130,7 @@ func (f Facts) decide(o *result.Outcome, t, single *tally) {
 		v := result.Violation{
 			Invariant: "at-most-once", Harm: fmt.Sprintf("A timer made %s instead of %s", t, single.figure()), Sentence: d.Sentence,
 			Expected: single.String(), Seen: t.String(), Cause: f.cause(t.place),
+			Harms: result.Doubled(t.place.String() + " by a timer"),
 		}
 		if !f.isDeclared(t) {
 			v.Offer = decide.Declare(d, "it only counts or logs", result.FieldNotCompared)

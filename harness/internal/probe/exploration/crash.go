@@ -40,8 +40,15 @@ type CrashOptions struct {
 	claim     func(point string) bool // see explore.CrashPlan
 	slowFirst bool                    // the same
 	short     bool                    // see Shortened
+	goesOn    bool                    // see PastFindings
 	// choose replaces the faults, which then strike only the request. It may be nil.
 	choose func(*crashRun, []explore.Fault) []explore.Fault
+}
+
+// PastFindings returns options with which no violation ends the crash points.
+func PastFindings(o CrashOptions) CrashOptions {
+	o.First, o.goesOn = false, true
+	return o
 }
 
 // Validate refuses unknown faults.

@@ -26,7 +26,8 @@ func (x *Exploration) ExploreAmounts(ctx context.Context, o explore.Options) (sc
 // of connections, and may take each other's locks. It returns what breaks a rule, or else the result of the search with
 // the number of further schedules.
 func (x *Exploration) Further(ctx context.Context, o explore.Options, result schedule.Result) (schedule.Result, error) {
-	if !x.goesFurther(o) || o.EndsAt(result) {
+	addsHarms := o.KeepGoing && o.PastMinor // a test with accepted findings
+	if !x.goesFurther(o) || o.EndsAt(result) && !addsHarms {
 		return result, nil
 	}
 	if !x.jobsTried { // other machines have played the schedules of the requests
@@ -53,6 +54,12 @@ func (x *Exploration) Further(ctx context.Context, o explore.Options, result sch
 		result.Open, result.Complete = append(result.Open, x.bed.Target.Words().Attempts+" to one process could not be explored: "+err.Error()), false
 	case found.Exit() == verdict.ExitInconclusive && explore.Budget(o) > 0 && time.Now().After(o.Latest):
 		result.Open, result.Complete = append(result.Open, "the time was over before all orders in one process had run"), false
+	case addsHarms && result.Exit() == verdict.ExitViolated && found.Exit() == verdict.ExitViolated:
+		result.OneProcess = found.Schedules
+		for _, c := range found.Outcomes {
+			counted := slices.DeleteFunc(slices.Clone(c.Outcome.Violated), func(v schedule.Violation) bool { return !countsInOneProcess(v) })
+			result.Afterwards = schedule.AddViolations(result.Afterwards, counted...)
+		}
 	case found.Exit() != verdict.ExitViolated, result.Exit() == verdict.ExitViolated && !o.EndsAt(found):
 		takenBack := found.Doubts().Without(func(q verdict.Question) bool { return q.Kind != verdict.Unconfirmed })
 		result.SetDoubts(result.Doubts().Add(takenBack)) // such a finding must not lead to a pass

@@ -17,6 +17,9 @@ import (
 
 // crashAll runs the crash points of the request, and then those of each job that does its work.
 func (x *crashRun) crashAll(ctx context.Context, o CrashOptions, s explore.Scenario, plan explore.CrashPlan) (schedule.CrashResult, error) {
+	if o.goesOn {
+		plan = explore.PastFindings(plan)
+	}
 	defer x.stage.ResumeJobs()
 	plan.OneByOne = plan.OneByOne || x.stage.OrdersJobs() || x.ops.Exclusive()
 	before, planned, progress := 0, 0, plan.Progress
@@ -45,7 +48,7 @@ func (x *crashRun) crashAll(ctx context.Context, o CrashOptions, s explore.Scena
 		if err != nil || o.Replayed || o.Cross || o.choose != nil || !job.Works {
 			continue
 		}
-		if doublesOrLoses(result) && (o.First || !o.Every) {
+		if doublesOrLoses(result) && (o.First || !o.Every && !o.goesOn) {
 			result.NotChecked = append(result.NotChecked, "crash points in the job "+shortEntry(job)+", since an earlier one has a finding")
 			continue
 		}

@@ -110,6 +110,14 @@ func Compete(ctx context.Context, x *Exploration, o explore.Options) (all schedu
 	return all, err
 }
 
+// pair names the routes of the requests, whichever of them is being tested; "" unless they are two.
+func (c *requestGroup) pair() string {
+	if c.x.opts.rivals == nil || c.isOneEndpoint() || c.names[1] == "another "+c.names[0] {
+		return ""
+	}
+	return result.JoinNames(c.names...)
+}
+
 var errNoWay = errors.New("the rival does not succeed")
 
 // aim prepares a pair, if both succeed from the beginning, and one changes what the other reads or writes.

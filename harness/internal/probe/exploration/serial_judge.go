@@ -38,6 +38,9 @@ func (c *requestGroup) judge(ctx context.Context, _ explore.Case, plays []explor
 		c.x.judge.Note(invariant.Judgement{Open: d.Open, Questions: d.Questions})
 	}
 	out.Serial, out.Violated = &comparison, append(violated, c.x.judgeSchedule(facts)...)
+	for i := range out.Violated {
+		out.Violated[i].Pair = c.pair()
+	}
 	return out, nil
 }
 

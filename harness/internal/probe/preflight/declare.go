@@ -84,6 +84,11 @@ func withFix(text string, fix verdict.Fix) string {
 	if strings.Contains(text, "\r\n") {
 		newline = "\r\n"
 	}
+	if fix.Field == fieldAccept {
+		if edited, found := withAccepted(text, fix.Value, newline); found && adds(text, edited, fix) {
+			return edited
+		}
+	}
 	key := `(?m)^\x{FEFF}?` + regexp.QuoteMeta(fix.Field) + `:`
 	find := func(pattern string) []int { return regexp.MustCompile(key + pattern).FindStringSubmatchIndex(text) }
 	element, flow, block := fix.Value, `\[(\s*\])?`, `^( *- )`

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
@@ -187,6 +188,7 @@ func (j judge) result() (r verdict.Variations) {
 		case id != "":
 			row.Invariant = id
 			row.Violation, row.Cause = j.explain(v)
+			row.Violation.Harms = result.Failing(row.Invariant, v.harm())
 			r.Counted++
 		case j.lost(v):
 			unpromised = append(unpromised, v.differs())
@@ -203,6 +205,11 @@ func (j judge) result() (r verdict.Variations) {
 			"If the service must refuse it, write its status, such as answers: {mismatch: [422]}", unpromised[0]))
 	}
 	return r
+}
+
+// harm names a variation for accept, so these words must not change.
+func (v variation) harm() string {
+	return map[kind]string{otherValue: v.Name, otherSpelling: "other spelling", otherKey: "long key", later: "late retry"}[v.Kind]
 }
 
 // explain describes a variation that breaks a rule.

@@ -1,0 +1,95 @@
+package model
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/idemstorm/idemstorm/harness/combined"
+	"github.com/idemstorm/idemstorm/harness/contract"
+	"github.com/idemstorm/idemstorm/harness/schedule"
+	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/reports/internal/wording"
+)
+
+// sinceAccepted names the harms that are new, and those that are gone, if the target file accepts any.
+func sinceAccepted(accepted []target.Accepted, judged combined.Verdict) (lines []string) {
+	if !slices.ContainsFunc(accepted, func(a target.Accepted) bool { return len(a.Harms) > 0 }) {
+		return nil
+	}
+	describe := func(a target.Accepted) string {
+		return wording.Sentence(": ", strings.Join(a.Routes, ", "), strings.Join(a.Pair, " with "), strings.Join(a.Harms, ", "))
+	}
+	for _, a := range judged.New {
+		lines = append(lines, "New: "+describe(a))
+	}
+	for _, a := range judged.Gone {
+		lines = append(lines, "Gone: "+describe(a)+". Remove that from accept.")
+	}
+	return lines
+}
+
+// newJudgedRow shows the accepted findings of a stage apart from the others, which may fail the same checks.
+func newJudgedRow(s combined.Stage, judged combined.StageVerdict, w contract.Words, folder string) StageRow {
+	row := newStageRow(s, judged, w, folder)
+	failing, accepted := judged, judged
+	failing.Findings = slices.DeleteFunc(slices.Clone(judged.Findings), func(f combined.Finding) bool { return f.Accepted != "" })
+	accepted.Findings = slices.DeleteFunc(slices.Clone(judged.Findings), func(f combined.Finding) bool { return f.Accepted == "" })
+	if len(failing.Findings) == 0 || len(accepted.Findings) == 0 || s.Run != nil { // a run has one finding for each check
+		return row
+	}
+	row.Findings = nil
+	for _, part := range []combined.StageVerdict{failing, accepted} {
+		row.Findings = append(row.Findings, newStageRow(withOnly(s, part.Findings), part, w, folder).Findings...)
+	}
+	return row
+}
+
+// withOnly is a copy of a stage without the violations that are none of some findings.
+func withOnly(s combined.Stage, findings []combined.Finding) combined.Stage {
+	isOther := func(v schedule.Violation) bool {
+		return !slices.ContainsFunc(findings, func(f combined.Finding) bool {
+			return f.Invariant == v.Invariant && f.Harms == v.Harms && f.Pair == v.Pair
+		})
+	}
+	filter := func(list *[]schedule.Violation) { *list = slices.DeleteFunc(slices.Clone(*list), isOther) }
+	switch {
+	case s.Orders != nil:
+		r := *s.Orders
+		s.Orders, r.Outcomes = &r, slices.Clone(r.Outcomes)
+		if r.Schedule != nil {
+			r.Schedule = new(*r.Schedule)
+			filter(&r.Schedule.Outcome.Violated)
+		}
+		for i := range r.Outcomes {
+			filter(&r.Outcomes[i].Outcome.Violated)
+		}
+		filter(&r.Afterwards)
+	case s.Crashes != nil:
+		r := *s.Crashes
+		s.Crashes, r.Points = &r, slices.Clone(r.Points)
+		for i := range r.Points {
+			filter(&r.Points[i].Outcome.Violated)
+		}
+		filter(&r.Afterwards)
+	case s.Varied != nil:
+		s.Varied = new(*s.Varied)
+		s.Varied.Tried = slices.DeleteFunc(slices.Clone(s.Varied.Tried), func(v verdict.Variation) bool {
+			return v.Violation != nil && isOther(schedule.Violation{Invariant: v.Invariant, Harms: v.Violation.Harms})
+		})
+	}
+	return s
+}
+
+// WordAccepted is the result of stages whose findings are all accepted.
+const WordAccepted = "accepted"
+
+// markAccepted keeps such stages from counting as passed, or as not tested.
+func (l Route) markAccepted(cells []routeCell) {
+	for _, row := range l.Own.Rows {
+		cell := &cells[kindOfStage(row.Name)]
+		if row.Word == WordAccepted && (cell.Status == verdict.NotJudged || cell.Status == verdict.Held) {
+			*cell = routeCell{verdict.NotJudged, WordAccepted}
+		}
+	}
+}

@@ -7,6 +7,9 @@ import (
 	"strings"
 )
 
+// WebToken is the pattern of a JSON web token. It has no groups.
+const WebToken = `eyJ[\w-]{8,}\.[\w-]{8,}\.[\w-]*`
+
 // deepest bounds encodings inside one another, such as JSON in base64 in a member of JSON.
 const deepest = 8
 
@@ -32,7 +35,7 @@ var forms = []struct {
 	{"@", regexp.MustCompile(`://[^\s:/?#"]*:([^\s/"]+)@`)},
 	{"@", regexp.MustCompile(`https?://([^\s:/?#@"]{12,})(?::\*{0,3})?@`)}, // a token as the user
 	{"@tcp(", regexp.MustCompile(`\w:([^\s"]+)@tcp\(`)},
-	{"eyJ", regexp.MustCompile(`\b(eyJ[\w-]{8,}\.[\w-]{8,}\.[\w-]*)`)},
+	{"eyJ", regexp.MustCompile(`\b(` + WebToken + `)`)},
 	{"k_", regexp.MustCompile(`\b([sr]k_(?:live|test)_\w{8,})`)},
 	{"PRIVATE KEY", regexp.MustCompile(`(?s)-----BEGIN [A-Z ]*PRIVATE KEY-----(.*?)-----END`)},
 }

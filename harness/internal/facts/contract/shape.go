@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/idemstorm/idemstorm/harness/internal/base/redact"
 	"github.com/tidwall/gjson"
 )
 
@@ -109,7 +110,7 @@ func addMembers(parts map[string]string, prefix string, of gjson.Result, depth i
 }
 
 // webToken matches a JSON Web Token. It holds its time, so only two controls within one second have the same.
-var webToken = regexp.MustCompile(`^(\w+ )?eyJ[\w-]+\.eyJ[\w-]+\.[\w-]*$`)
+var webToken = regexp.MustCompile(`^(\w+ )?` + redact.WebToken + `$`)
 
 func newShape(first, second Received) shape {
 	a, b, s := partsOf(first), partsOf(second), shape{}

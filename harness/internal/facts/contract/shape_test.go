@@ -27,10 +27,10 @@ func TestAnErrorWithStatus200ContradictsTheFirstSuccess(t *testing.T) {
 func TestATokenMayChangeAlthoughBothControlsHadTheSame(t *testing.T) {
 	t.Parallel()
 	answer := func(body string) Received { return Received{Status: 200, Body: []byte(body)} }
-	control := answer(`{"name": "ann", "token": "eyJhbGci1.eyJleHAi1.a1b2"}`)
+	control := answer(`{"name": "ann", "token": "eyJhbGciOiJI.eyJleHAi1.a1b2"}`)
 	for body, want := range map[string]bool{
-		`{"name": "ann", "token": "eyJhbGci1.eyJleHAi2.c3_de_f4"}`: true,
-		`{"name": "ann", "error": "busy"}`:                         false,
+		`{"name": "ann", "token": "eyJhbGciOiJI.eyJleHAi2.c3_de_f4"}`: true,
+		`{"name": "ann", "error": "busy"}`:                            false,
 	} {
 		if got := newShape(control, control).fits(partsOf(answer(body))); got != want {
 			t.Errorf("%s: got %v", body, got)

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/idemstorm/idemstorm/harness/internal/base/redact"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/history"
 )
 
@@ -38,7 +39,7 @@ var Patterns = &[]Pattern{
 	{"token", "token", regexp.MustCompile(`(?i)(access|refresh|session|auth|id)[_-]?token` + shownValue)},
 	{"password in a URL", "://", regexp.MustCompile(`(?i)[a-z]+://[^\s:/@"]*:[^\s@/"*]+@`)},
 	{"provider key", "sk_", regexp.MustCompile(`\b[sr]k_(live|test)_[A-Za-z0-9]{8,}`)},
-	{"JSON web token", "eyj", regexp.MustCompile(`\beyJ[A-Za-z0-9_-]{8,}\.[A-Za-z0-9_-]{8,}\.`)},
+	{"JSON web token", "eyj", regexp.MustCompile(`\b` + redact.WebToken)},
 	{"private key", "private key-", regexp.MustCompile(`-----BEGIN [A-Z ]*PRIVATE KEY-----`)},
 }
 

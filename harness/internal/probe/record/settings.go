@@ -15,6 +15,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"github.com/idemstorm/idemstorm/harness/internal/base/redact"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
@@ -106,14 +107,15 @@ type token struct {
 	claims, signature []byte
 }
 
-var webToken = regexp.MustCompile(`(eyJ[\w-]+\.([\w-]+))\.([\w-]+)`)
+var webToken = regexp.MustCompile(redact.WebToken)
 
 func tokensIn(kept []*Kept) (tokens []token) {
 	for _, k := range kept {
-		for _, m := range webToken.FindAllStringSubmatch(fmt.Sprintf("%s %s %s", k.Path, k.Header, k.Body), 4) {
-			claims, _ := base64.RawURLEncoding.DecodeString(m[2]) // a broken token fits no setting
-			signature, _ := base64.RawURLEncoding.DecodeString(m[3])
-			tokens = append(tokens, token{m[1], claims, signature})
+		for _, text := range webToken.FindAllString(fmt.Sprintf("%s %s %s", k.Path, k.Header, k.Body), 4) {
+			parts := strings.Split(text, ".")
+			claims, _ := base64.RawURLEncoding.DecodeString(parts[1]) // a broken token fits no setting
+			signature, _ := base64.RawURLEncoding.DecodeString(parts[2])
+			tokens = append(tokens, token{parts[0] + "." + parts[1], claims, signature})
 		}
 	}
 	return tokens

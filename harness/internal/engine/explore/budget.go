@@ -26,9 +26,7 @@ const budgetUsed = "stopped at the limit of its steps"
 // checkBudget notes if the search has used the share of its budget that a part of its Time stands for.
 func (s *search) checkBudget(within time.Duration) {
 	s.extended = time.Since(s.began)
-	_, outwaits := s.strategy.(*timeoutStrategy)
 	switch {
-	case outwaits: // it has a schedule for each place, and ends by itself
 	case !s.opts.Latest.IsZero() && time.Now().After(s.opts.Latest):
 		s.stopped = StoppedAt(s.extended.Round(time.Second))
 		s.open(s.stopped)

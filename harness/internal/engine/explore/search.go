@@ -258,9 +258,11 @@ func (s *search) all(ctx context.Context, with strategy, within time.Duration) (
 
 // atLimit tells whether the search has reached a limit, and notes which.
 func (s *search) atLimit(within time.Duration) bool {
+	_, outwaits := s.strategy.(*timeoutStrategy)
 	switch {
 	case s.result.Schedules+s.result.Redundant >= s.opts.Schedules:
 		s.stopped = fmt.Sprintf("stopped at the limit of %d schedules", s.opts.Schedules)
+	case outwaits: // it has a schedule for each place, and ends by itself
 	case s.opts.budget > 0:
 		s.checkBudget(within)
 	case time.Since(s.began) <= within:
@@ -276,9 +278,8 @@ func (s *search) atLimit(within time.Duration) bool {
 
 // needsBound reports whether a verdict needs the bound that is being explored.
 func (s *search) needsBound() bool {
-	_, extra := s.strategy.(*timeoutStrategy)
 	bound := s.strategy.bound()
-	return !extra && s.stillLooks() && bound != schedule.Unbounded && bound <= enough
+	return s.stillLooks() && bound != schedule.Unbounded && bound <= enough
 }
 
 // StoppedAt is the reason why a result stays open when its time is over.

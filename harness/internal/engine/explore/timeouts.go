@@ -10,7 +10,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 )
 
-// patience is how long requests may wait for others while these are held, in all schedules of outwait together. Most services give up earlier.
+// patience is how long a request may wait for others while these are held. Most services give up earlier.
 const patience = 15 * time.Second
 
 // waiting is a place in a schedule where a request waited that may give up: it asks the same again and again, or its statement has a time limit.
@@ -46,24 +46,49 @@ func (s *search) reserved(of time.Duration) time.Duration {
 	return min(patience-overtime, of/2)
 }
 
-// exploreTimeout plays a few more schedules, if a request has waited for another one and may give up: the others are held until it has its answer. It may do the
-// work itself. The others are held before their last step first, then before the one that precedes it, and so on.
+// places lists where requests waited, the latest first. Between two durable effects of the others, a request that gives up
+// finds the same state. So a verdict needs only the last such place, at which the others have read the most.
+func (s *search) places() (needed, further []waiting) {
+	known := map[int]bool{}
+	for _, left := range slices.Sorted(maps.Keys(s.waits)) {
+		w, names, effects := s.waits[left], newNamer(), 0
+		for _, taken := range w.before {
+			if taken.Step.Actor != w.actor && names.take(taken.Step).durable {
+				effects++
+			}
+		}
+		if known[effects] {
+			further = append(further, w)
+		} else {
+			needed = append(needed, w)
+		}
+		known[effects] = true
+	}
+	return needed, further
+}
+
+// exploreTimeout plays a few more schedules, if a request has waited for another one and may give up: the others are
+// held until it has its answer. It may do the work itself. Only a Time that the user has chosen ends the needed ones.
 func (s *search) exploreTimeout(ctx context.Context) error {
 	if !s.triesTimeouts() || ctx.Err() != nil {
 		return nil
 	}
-	left := time.Until(s.end())
-	if s.opts.budget > 0 {
-		left = patience
-	}
-	o := &timeoutStrategy{until: time.Now().Add(min(patience, left))}
-	for _, left := range slices.Sorted(maps.Keys(s.waits)) {
-		o.places = append(o.places, s.waits[left])
+	needed, further := s.places()
+	spare := time.Now().Add(min(patience, time.Until(s.end())))
+	o := &timeoutStrategy{places: needed}
+	if s.opts.budget == 0 && s.opts.Latest.IsZero() {
+		o.end = s.end()
 	}
 	stopped, diverged := s.stopped, s.diverged
-	_, err := s.all(ctx, o, s.end().Sub(s.began))
-	if left < patience-overtime && time.Now().After(o.until) {
+	_, err := s.all(ctx, o, s.opts.Time)
+	switch {
+	case err != nil, !s.stillLooks():
+	case o.isOver() && (o.outlasted || len(o.places) > 0):
 		s.result.NotChecked = append(s.result.NotChecked, "some schedules in which a request waits until it gives up, since the time was over")
+	case o.outlasted:
+		s.result.NotChecked = append(s.result.NotChecked, fmt.Sprintf("what a request does when it has waited over %v for another one", patience))
+	case s.opts.budget == 0 && len(further) > 0 && time.Now().Before(spare):
+		_, err = s.all(ctx, &timeoutStrategy{places: further, end: spare}, s.opts.Time)
 	}
 	s.stopped, s.diverged = stopped, diverged // the search was complete without these schedules
 	return err
@@ -71,19 +96,25 @@ func (s *search) exploreTimeout(ctx context.Context) error {
 
 // timeoutStrategy is the strategy of these schedules.
 type timeoutStrategy struct {
-	places []waiting
-	until  time.Time
-	late   straggler
+	places    []waiting
+	end       time.Time // of all of them; zero for none
+	since     time.Time // when the schedule reached its place
+	outlasted bool      // the request did not give up, so it would not at another place
+	late      straggler
 }
 
-func (o *timeoutStrategy) start() stepPolicy { return o }
-func (*timeoutStrategy) restart()            {}
-func (*timeoutStrategy) bound() int          { return few }
-func (*timeoutStrategy) rest(int) []Share    { return nil }
-func (o *timeoutStrategy) next(Trace) bool   { return o.skip() }
+func (o *timeoutStrategy) start() stepPolicy {
+	o.since, o.outlasted = time.Time{}, false
+	return o
+}
+func (*timeoutStrategy) restart()          {}
+func (*timeoutStrategy) bound() int        { return few }
+func (*timeoutStrategy) rest(int) []Share  { return nil }
+func (o *timeoutStrategy) isOver() bool    { return !o.end.IsZero() && time.Now().After(o.end) }
+func (o *timeoutStrategy) next(Trace) bool { return o.skip() }
 func (o *timeoutStrategy) skip() bool {
 	o.places, o.late = o.places[1:], straggler{}
-	return len(o.places) > 0 && time.Now().Before(o.until)
+	return len(o.places) > 0 && !o.outlasted && !o.isOver()
 }
 
 func (o *timeoutStrategy) choose(n int, m Moment, _ effect) (int, bool, error) {
@@ -99,14 +130,19 @@ func (o *timeoutStrategy) choose(n int, m Moment, _ effect) (int, bool, error) {
 		}
 		return at, true, nil
 	}
-	if time.Now().Before(o.until) {
-		its := func(s schedule.Step) bool { return s.Actor == place.actor }
-		if at := m.find(its); at >= 0 {
-			return at, true, nil
-		}
-		if slices.ContainsFunc(m.Timed, its) {
-			return nothing, true, nil
-		}
+	if o.since.IsZero() {
+		o.since = time.Now()
+	}
+	its := func(s schedule.Step) bool { return s.Actor == place.actor }
+	at := m.find(its)
+	switch {
+	case o.outlasted, at < 0 && !slices.ContainsFunc(m.Timed, its):
+	case o.isOver(), time.Since(o.since) > patience:
+		o.outlasted = true
+	case at >= 0:
+		return at, true, nil
+	default:
+		return nothing, true, nil
 	}
 	return 0, true, nil
 }

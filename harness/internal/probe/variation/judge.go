@@ -70,7 +70,7 @@ func (j judge) treatment(k kind, t experiment) treatment {
 	switch {
 	case !j.ran(t.First):
 		return notAccepted
-	case t.Second.Success && (j.all(t.Second.Changes) || same && j.declared(t.Second.Changes) || !same && j.some(t.Second.Changes)):
+	case t.Second.Success && (same && j.again(t.Second.Changes) || !same && j.some(t.Second.Changes)):
 		return executed
 	case same && t.Second.Success:
 		return replayed
@@ -170,7 +170,7 @@ func (j judge) breaks(v tried) string {
 }
 
 func (j judge) result() (r verdict.Variations) {
-	var unpromised []string
+	var unpromised []tried
 	for _, v := range j.tried {
 		t := j.usual(v)
 		row := verdict.Variation{Differs: v.differs(), Result: string(t)}
@@ -191,7 +191,7 @@ func (j judge) result() (r verdict.Variations) {
 			row.Violation.Harms = result.Failing(row.Invariant, v.harm())
 			r.Counted++
 		case j.lost(v):
-			unpromised = append(unpromised, v.differs())
+			unpromised = append(unpromised, v)
 			row.Result += "; the service promises nothing else"
 		case t == replayed && v.Kind == otherValue:
 			row.Result = "not counted: no column follows this value, so the service may ignore it"
@@ -201,8 +201,9 @@ func (j judge) result() (r verdict.Variations) {
 		r.Tried = append(r.Tried, row)
 	}
 	if len(unpromised) > 0 && j.contract.Promise(contract.OtherRequest).Does == contract.Unstated {
-		r.NotChecked = append(r.NotChecked, fmt.Sprintf("a different request under a used key (%s) gets a success and is not executed. "+
-			"If the service must refuse it, write its status, such as answers: {mismatch: [422]}", unpromised[0]))
+		v := unpromised[0]
+		r.NotChecked = append(r.NotChecked, fmt.Sprintf("whether a reused key may lose a request. One that differed in %s got %d, "+
+			"and was not executed. If it must be refused, write answers: {mismatch: [422]}", v.differs(), v.Experiments[0].Second.Status))
 	}
 	return r
 }

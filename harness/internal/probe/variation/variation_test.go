@@ -126,7 +126,7 @@ func TestOnlyAControlAndAPromiseAccuseAService(t *testing.T) {
 		for _, v := range result.Tried {
 			got += v.Invariant
 		}
-		if got != c.want || name == "promises nothing" && len(result.NotChecked) != 1 {
+		if got != c.want || name == "promises nothing" && !strings.Contains(fmt.Sprint(result.NotChecked), "got 201, and was not executed") {
 			t.Errorf("%s: %q, want %q: %+v", name, got, c.want, result)
 		}
 	}
@@ -177,6 +177,23 @@ func TestSavedFactsGiveTheSameResultUntilAPlaceIsExcluded(t *testing.T) {
 		got, err := Rejudge(dir, func(d *effect.Declared) { d.NotCompared = []string{excluded} })
 		if err != nil || len(got.Tried) != 1 || got.Tried[0].Invariant != want {
 			t.Errorf("without %s: %+v, %v", excluded, got, err)
+		}
+	}
+}
+
+func TestALateRetryIsExecutedAlthoughItsProviderKnowsTheKey(t *testing.T) {
+	order := effect.Change{Store: effect.Postgres, Table: "orders", Row: "7", New: []byte(`{"id": 7}`)}
+	visit := effect.Change{Store: effect.Postgres, Table: "visits", Row: "3", New: []byte(`{"id": 3}`)}
+	charge := effect.Change{Store: effect.Calls, Table: "POST /charges at BANK", New: []byte(`{}`)}
+	success := func(changes ...effect.Change) attempt {
+		return attempt{Status: 201, Success: true, Changes: effect.Window{Kind: effect.Fresh, Answer: `{"id": 7}`, Changes: changes}}
+	}
+	first := success(order, visit, charge)
+	controls := []effect.Window{first.Changes, {Kind: effect.Repetition}, first.Changes}
+	j := judge{work: learnWork(effect.Classify(effect.Facts{Controls: controls}))}
+	for want, second := range map[treatment]attempt{executed: success(order), replayed: success(visit)} {
+		if got := j.treatment(later, experiment{First: first, Second: second}); got != want {
+			t.Errorf("%s, want %s", got, want)
 		}
 	}
 }

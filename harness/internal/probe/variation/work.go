@@ -33,6 +33,19 @@ func (w work) all(changes effect.Window) bool {
 	return len(w.usual) > 0 && !slices.ContainsFunc(w.usual, func(p effect.Place) bool { return !slices.Contains(seen, p) })
 }
 
+// lasting reports whether a window has all the usual work in the rows of the main effect. A second execution may lack the
+// rest: a provider knows the key of its call, and the row of its own key is only replaced.
+func (w work) lasting(changes effect.Window) bool {
+	tables := w.controls.LastingTables()
+	w.usual = slices.DeleteFunc(slices.Clone(w.usual), func(p effect.Place) bool { return !slices.Contains(tables, p.Table) })
+	return w.all(changes)
+}
+
+// again reports whether the window of a repetition has a second execution.
+func (w work) again(changes effect.Window) bool {
+	return w.all(changes) || w.lasting(changes) || w.declared(changes)
+}
+
 // declared reports whether a window has usual work that the target file allows only once, such as a payment.
 func (w work) declared(changes effect.Window) bool {
 	file := w.controls.Controls().Declared

@@ -116,3 +116,18 @@ func TestWebhooksWhoseOrderMattersAreAskedAbout(t *testing.T) {
 	p.add("idemstorm.yaml", "untested: [event-order]\n")
 	p.run(0, "Passed", "check", "out")
 }
+
+func TestTwoRequestsMeetInAStoreWithoutAProxy(t *testing.T) {
+	for exit, variable := range []string{"BROKEN=", "BROKEN=1"} {
+		t.Run(variable, func(t *testing.T) {
+			p := newProject(t, variable)
+			p.add("idemstorm.yaml", `version: 4
+start: {command: [python3, lockers.py], downloads: false}
+stores: {DATABASE: sqlite}
+request: {path: /rentals, body: {lockers: 3}}
+`)
+			p.run(exit, "halls", "test", "--only=compete", "--out=out")
+			p.run(exit, "halls", "check", "out")
+		})
+	}
+}

@@ -4,8 +4,12 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strconv"
+
+	"github.com/tidwall/gjson"
 
 	"github.com/idemstorm/idemstorm/harness/internal/judge/serial"
+	"github.com/idemstorm/idemstorm/harness/internal/store"
 )
 
 // drawn returns the numbers that the sequences of the pinned stores have given out since the last call.
@@ -21,5 +25,38 @@ func (r *Runner) drawn(ctx context.Context) (drawn []serial.Drawn, _ error) {
 		}
 	}
 	r.sequences = now
+	if len(r.bed.Attached().Unordered()) > 0 { // such a store has no sequences
+		drawn = append(drawn, newIDs(r.pin.Undone(), drawn)...)
+	}
 	return drawn, nil
+}
+
+// newIDs lists the numbers of new rows that no sequence has given out. A rewind may make them free again.
+func newIDs(rows []store.RowChange, known []serial.Drawn) (drawn []serial.Drawn) {
+	added := map[string]map[int64]int{} // an update is an added and a removed row
+	for _, row := range rows {
+		if len(row.Key) != 1 {
+			continue
+		}
+		column := row.Table + "." + row.Key[0]
+		id, err := strconv.ParseInt(gjson.GetBytes(row.Row, gjson.Escape(row.Key[0])).Raw, 10, 64)
+		if err != nil || slices.ContainsFunc(known, func(d serial.Drawn) bool { return slices.Contains(d.Columns, column) }) {
+			continue
+		}
+		if added[column] == nil {
+			added[column] = map[int64]int{}
+		}
+		if row.Added {
+			added[column][id]++
+		} else {
+			added[column][id]--
+		}
+	}
+	for _, column := range slices.Sorted(maps.Keys(added)) {
+		maps.DeleteFunc(added[column], func(_ int64, n int) bool { return n <= 0 })
+		if ids := slices.Sorted(maps.Keys(added[column])); len(ids) > 0 {
+			drawn = append(drawn, serial.Drawn{Sequence: column, Columns: []string{column}, First: ids[0], Last: ids[len(ids)-1], Reused: true})
+		}
+	}
+	return drawn
 }

@@ -16,6 +16,7 @@ type Drawn struct {
 	Sequence    string
 	Columns     []string `json:",omitempty"` // that it fills, as table.column
 	First, Last int64
+	Reused      bool `json:",omitempty"` // the next run may get the same ones
 }
 
 var digits = regexp.MustCompile(`\d+`)
@@ -42,6 +43,11 @@ func (e End) sequencesOf(place, value string) (names []string) {
 		}
 	}
 	return names
+}
+
+// mayBeReused reports whether a value that two runs share may still be made from a drawn number.
+func (e End) mayBeReused(value string) bool {
+	return kindOf(value) != instant && slices.ContainsFunc(e.Drawn, func(d Drawn) bool { return d.Reused && d.Has(value) })
 }
 
 // noteVarying takes a value that one run of an order has in the place, and another one lacks. A random text may hold a

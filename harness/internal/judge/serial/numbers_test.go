@@ -16,7 +16,7 @@ type shop struct {
 
 func (s *shop) run(order []int, purchases ...purchase) End {
 	e := End{Order: order, Drawn: []Drawn{
-		{"a", []string{"orders.id"}, s.orders, s.orders + 1}, {"b", []string{"payments.id"}, s.payments, s.payments + 1},
+		{"a", []string{"orders.id"}, s.orders, s.orders + 1, false}, {"b", []string{"payments.id"}, s.payments, s.payments + 1, false},
 	}}
 	for user, p := range purchases {
 		text := func(n int64) string { return fmt.Sprintf(s.format, n) }
@@ -64,5 +64,24 @@ func TestNumbersOfSequencesAreComparedByStructureWhateverTheirSize(t *testing.T)
 				}
 			}
 		})
+	}
+}
+
+func TestNumbersThatEachRunGetsAgainAreComparedByStructure(t *testing.T) {
+	run := func(order []int, purchases ...purchase) End {
+		e := (&shop{20, 30, "%d"}).run(order, purchases...)
+		e.Drawn[0].Reused, e.Drawn[1].Reused = true, true
+		return e
+	}
+	first, second := purchase{0, 0, 0, 0}, purchase{1, 1, 1, 1}
+	var o Orders
+	for range 2 {
+		o.Add(run([]int{0, 1}, first, second))
+		o.Add(run([]int{1, 0}, second, first))
+	}
+	_, crossed := o.Match(run(nil, purchase{0, 1, 0, 0}, purchase{1, 0, 1, 1}))
+	_, old := o.Match(run(nil, purchase{0, 0, -3, 0}, second))
+	if !crossed || old {
+		t.Errorf("the later order may be paid first: %t; an old one may be paid: %t", crossed, old)
 	}
 }

@@ -125,7 +125,7 @@ func (o *Orders) compare(one, other End) {
 			for _, value := range values[0] {
 				switch k := kindOf(value); {
 				case value == Null:
-				case !slices.Contains(values[1], value):
+				case !slices.Contains(values[1], value), one.mayBeReused(value) && other.mayBeReused(value):
 					p.varies[k] = true
 					p.noteVarying(ends[i], name, value, values[1])
 				default:

@@ -67,13 +67,11 @@ func (r *Rivals) isWork(p effect.Place) bool {
 func Compete(ctx context.Context, x *Exploration, o explore.Options) (all schedule.Result, _ error) {
 	all = schedule.Result{Name: x.bed.Target.Name + ": two different requests", Complete: true, Reduced: true, Preemptions: schedule.Unbounded}
 	race := func() (goOn bool, err error) {
-		part, err := x.search(ctx, x.combination.scenario(), o)
-		if err == nil {
-			part, err = x.raceAtRealSpeed(ctx, o, part)
-		}
+		part, err := x.meet(ctx, o)
 		all = all.WithJobs(part)
+		all.Rounds = part.Rounds
 		all.Actors, all.Jobs = nil, 0 // the facts of all pairs count
-		return err == nil && ctx.Err() == nil && (o.KeepGoing || all.Violating == 0), err
+		return err == nil && ctx.Err() == nil && (o.KeepGoing || all.Violating+len(all.Afterwards) == 0), err
 	}
 	own, apart := x.partiesNamed(x.opts.Together), []string(nil)
 	defer func() {

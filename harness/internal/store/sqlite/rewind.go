@@ -27,8 +27,9 @@ type checkpoint struct {
 
 type savedCopy struct {
 	of, path string
-	stamp    stamp // of the database when it was equal to the copy
-	sure     bool  // see stampOf
+	prefix   string // of its tables in changes
+	stamp    stamp  // of the database when it was equal to the copy
+	sure     bool   // see stampOf
 }
 
 // Checkpoint implements store.Rewinder.
@@ -53,7 +54,7 @@ func (c *checkpoint) copyNew(ctx context.Context, late bool) error {
 		if c.copies[name] != nil {
 			continue
 		}
-		saved, from := &savedCopy{of: d.path, path: filepath.Join(c.dir, strconv.Itoa(len(c.copies)))}, d.copyOf
+		saved, from := &savedCopy{of: d.path, prefix: d.prefix, path: filepath.Join(c.dir, strconv.Itoa(len(c.copies)))}, d.copyOf
 		if !late {
 			from = d.path
 			saved.stamp, saved.sure = stampOf(d.path)
@@ -66,8 +67,8 @@ func (c *checkpoint) copyNew(ctx context.Context, late bool) error {
 	return nil
 }
 
-// Rewind implements store.Checkpoint. It tells no rows, since no schedule can order their writes.
-func (c *checkpoint) Rewind(ctx context.Context) ([]store.RowChange, error) {
+// Rewind implements store.Checkpoint.
+func (c *checkpoint) Rewind(ctx context.Context) (rows []store.RowChange, _ error) {
 	if err := c.copyNew(ctx, true); err != nil {
 		return nil, err
 	}
@@ -76,19 +77,21 @@ func (c *checkpoint) Rewind(ctx context.Context) ([]store.RowChange, error) {
 		if _, err := os.Stat(saved.of); errors.Is(err, fs.ErrNotExist) && !isDatabase(saved.path, 0) { // a temporary one
 			continue
 		}
-		if err := with(ctx, saved.of, saved.restore); errors.Is(err, sqlite3.BUSY) {
+		restore := func(db *sqlite3.Conn) error { return saved.restore(db, &rows) }
+		if err := with(ctx, saved.of, restore); errors.Is(err, sqlite3.BUSY) {
 			return nil, fmt.Errorf("the service keeps a transaction open in %s", name)
 		} else if err != nil {
 			return nil, fmt.Errorf("%s: %w", name, err)
 		}
 	}
-	return nil, nil
+	return rows, nil
 }
 
 // Close implements store.Checkpoint.
 func (c *checkpoint) Close(context.Context) error { return os.RemoveAll(c.dir) }
 
-func (s *savedCopy) restore(db *sqlite3.Conn) error {
+// restore adds the rows that it changes to a list.
+func (s *savedCopy) restore(db *sqlite3.Conn, rows *[]store.RowChange) error {
 	_, noTriggers := db.Config(sqlite3.DBCONFIG_ENABLE_TRIGGER, false)
 	_, shadowsToo := db.Config(sqlite3.DBCONFIG_DEFENSIVE, false)
 	if err := errors.Join(noTriggers, shadowsToo, db.BusyTimeout(store.RewindPatience)); err != nil {
@@ -119,11 +122,20 @@ func (s *savedCopy) restore(db *sqlite3.Conn) error {
 	if err = errors.Join(err, dropped); err != nil {
 		return err
 	}
-	for name, old := range existed {
-		if old {
-			err = restoreTable(db, name)
-		} else {
-			err = emptyTable(db, name, virtual)
+	for _, name := range slices.Sorted(maps.Keys(existed)) {
+		columns, key, err := columnsOf(db, name)
+		if err != nil {
+			return err
+		}
+		u := undoing{db: db, table: s.prefix + name, columns: columns, key: key, rows: rows}
+		shadow := isShadow(name, columns, virtual)
+		if shadow {
+			u.rows = new([]store.RowChange)
+		}
+		if existed[name] {
+			err = restoreTable(u, name)
+		} else if !shadow { // its module would take an empty one for corrupt
+			err = u.run("DELETE FROM main."+sqlite3.QuoteIdentifier(name), true)
 		}
 		if err != nil {
 			return fmt.Errorf("table %s: %w", name, err)
@@ -132,16 +144,24 @@ func (s *savedCopy) restore(db *sqlite3.Conn) error {
 	return db.Exec("COMMIT")
 }
 
-// emptyTable leaves a shadow table alone. Its module would take an empty one for corrupt.
-func emptyTable(db *sqlite3.Conn, name string, virtual map[string]string) error {
-	if columns, _, err := columnsOf(db, name); err != nil || isShadow(name, columns, virtual) {
-		return err
-	}
-	return db.Exec("DELETE FROM main." + sqlite3.QuoteIdentifier(name))
+// undoing is the rewind of one table.
+type undoing struct {
+	db           *sqlite3.Conn
+	table        string
+	columns, key []string
+	rows         *[]store.RowChange
+}
+
+// run lists the rows of a statement. added says that it deletes what the service has added.
+func (u undoing) run(statement string, added bool) error {
+	return query(u.db, statement+" RETURNING "+quoteAll(u.columns), func(row *sqlite3.Stmt) {
+		*u.rows = append(*u.rows, store.RowChange{Table: u.table, Key: u.key, Added: added, Row: encode(row, u.columns)})
+	})
 }
 
 // restoreTable replaces the rows that differ from the copy.
-func restoreTable(db *sqlite3.Conn, name string) error {
+func restoreTable(u undoing, name string) error {
+	db := u.db
 	var columns, sameKey, sameValues []string
 	err := query(db, "SELECT name, pk FROM pragma_table_info("+sqlite3.Quote(name)+", 'saved')", func(row *sqlite3.Stmt) {
 		column := sqlite3.QuoteIdentifier(row.ColumnText(0))
@@ -157,8 +177,10 @@ func restoreTable(db *sqlite3.Conn, name string) error {
 	if hasRowID := db.Exec("SELECT _rowid_ FROM main."+table+" LIMIT 0") == nil; hasRowID {
 		columns, sameKey = append(columns, "_rowid_"), []string{"a._rowid_ = b._rowid_"}
 	}
-	return db.Exec(fmt.Sprintf(`
-		DELETE FROM main.%[1]s AS a WHERE NOT EXISTS (SELECT 1 FROM saved.%[1]s AS b WHERE %[3]s AND %[4]s);
-		INSERT INTO main.%[1]s (%[2]s) SELECT %[2]s FROM saved.%[1]s AS b WHERE NOT EXISTS (SELECT 1 FROM main.%[1]s AS a WHERE %[3]s)`,
-		table, strings.Join(columns, ", "), strings.Join(sameKey, " AND "), strings.Join(sameValues, " AND ")))
+	const remove = "DELETE FROM main.%[1]s AS a WHERE NOT EXISTS (SELECT 1 FROM saved.%[1]s AS b WHERE %[2]s)"
+	if err := u.run(fmt.Sprintf(remove, table, strings.Join(slices.Concat(sameKey, sameValues), " AND ")), true); err != nil {
+		return err
+	}
+	const add = "INSERT INTO main.%[1]s (%[2]s) SELECT %[2]s FROM saved.%[1]s AS b WHERE NOT EXISTS (SELECT 1 FROM main.%[1]s AS a WHERE %[3]s)"
+	return u.run(fmt.Sprintf(add, table, strings.Join(columns, ", "), strings.Join(sameKey, " AND ")), false)
 }

@@ -78,19 +78,28 @@ func readTable(db *sqlite3.Conn, name string, columns, key []string) (table, err
 	if t.key == nil {
 		t.key, columns = []string{"_rowid_"}, append(columns, "_rowid_")
 	}
+	t.rows = map[string]int{}
+	return t, query(db, "SELECT "+quoteAll(columns)+" FROM "+sqlite3.QuoteIdentifier(name), func(row *sqlite3.Stmt) {
+		t.rows[string(encode(row, columns))]++
+	})
+}
+
+func quoteAll(columns []string) string {
 	var quoted []string
 	for _, column := range columns {
 		quoted = append(quoted, sqlite3.QuoteIdentifier(column))
 	}
-	t.rows = map[string]int{}
-	values := map[string]any{}
-	return t, query(db, "SELECT "+strings.Join(quoted, ", ")+" FROM "+sqlite3.QuoteIdentifier(name), func(row *sqlite3.Stmt) {
-		for i, column := range columns {
-			values[column] = value(row, i)
-		}
-		encoded, _ := json.Marshal(values) // it has only plain values
-		t.rows[string(encoded)]++
-	})
+	return strings.Join(quoted, ", ")
+}
+
+// encode returns a row as a JSON object.
+func encode(row *sqlite3.Stmt, columns []string) []byte {
+	values := make(map[string]any, len(columns))
+	for i, column := range columns {
+		values[column] = value(row, i)
+	}
+	encoded, _ := json.Marshal(values) // it has only plain values
+	return encoded
 }
 
 func value(row *sqlite3.Stmt, column int) any {

@@ -42,3 +42,10 @@ key: {in: header, name: Idempotency-Key}
 `)
 	p.run(5, "keeps all its state in memory", "test", "--only=crash")
 }
+
+func TestAFailureOnADumpWithoutSettingsNamesThatGuess(t *testing.T) {
+	p := newProject(t, "BROKEN=")
+	p.add("schema.sql", "\nSET check_function_bodies = false;\n-- PostgreSQL database dump complete\n")
+	p.run(1, "is partly a guess: this dump lacks the settings", "test", atDesk+"take", "--data=schema.sql", "--only=explore",
+		"--downloads=false", "--", "node", "server.js")
+}

@@ -93,6 +93,7 @@ type Data struct {
 	HasTables bool // it creates them itself
 	Content   Content
 	Chosen    string // the database that was read, where the origin has left a choice; may be ""
+	Lacks     string // what the origin does not tell, and how to get it. A failure may rest on that; "" for nothing
 	// Fill fills a new store of the kind that has exported them.
 	Fill func(context.Context, Store, Filling) error
 }

@@ -160,6 +160,9 @@ func (d ownData) fill(ctx context.Context, to *store.Named, s userdata.Source, c
 	how.User, how.OwnLogin = s.User, d.bed.Sealed()
 	how.Tell = func(line string) { warn(ctx, line) }
 	err := c.Fill(ctx, to.Store, how)
+	if err == nil && c.Lacks != "" {
+		warn(ctx, c.Lacks)
+	}
 	scripter := store.As[joblib.Scripter](to)
 	if err != nil || scripter == nil {
 		return err

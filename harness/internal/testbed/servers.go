@@ -36,3 +36,6 @@ func dataCopies(ctx context.Context) *userdata.Copies {
 	}
 	return userdata.NewCopies()
 }
+
+// GuessedData says in sentences where the copies of a command may differ from the user's data.
+func GuessedData(ctx context.Context) []string { return dataCopies(ctx).Guesses() }

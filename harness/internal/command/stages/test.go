@@ -13,6 +13,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -162,7 +163,8 @@ func (t *Test) Run(ctx context.Context) (_ reports.Combined, failed error) {
 	}
 	result, failed := run(ctx)
 	if len(result.Judge().Findings) > 0 {
-		result.Guessed = service.Redact(t.o.Target, preflight.GuessedSchema(t.o.Target))
+		guesses := append(testbed.GuessedData(ctx), preflight.GuessedSchema(t.o.Target))
+		result.Guessed = service.Redact(t.o.Target, strings.TrimSpace(strings.Join(guesses, " ")))
 	}
 	sofar.stop()
 	failed = errors.Join(failed, t.save(combined.Saved{Result: result, Source: t.source}), t.pool.Empty(ctx), t.postgres.Close())

@@ -44,7 +44,7 @@ func export(ctx context.Context, o store.Origin) (_ store.Data, err error) {
 		return store.Data{}, err
 	}
 	content := contentOf(e.script.SQL)
-	return store.Data{Size: len(e.script.SQL), HasTables: content["table"] > 0, Content: content, Fill: e.fill}, nil
+	return store.Data{Size: len(e.script.SQL), HasTables: content["table"] > 0, Content: content, Lacks: e.lacks, Fill: e.fill}, nil
 }
 
 func (e *exported) fill(ctx context.Context, to store.Store, f store.Filling) error {
@@ -69,9 +69,6 @@ func (e *exported) fill(ctx context.Context, to store.Store, f store.Filling) er
 	}
 	if err := (sqlschema.MySQL{URL: address, BinDir: mysql.BinDir(s.Server)}).Load(ctx, scripts); err != nil {
 		return err
-	}
-	if e.lacks != "" {
-		f.Note("%s", e.lacks)
 	}
 	if strings.Contains(version, "MariaDB") && e.ofMySQL {
 		return s.applySettings(ctx, asInMySQL(e.settings), f)

@@ -63,9 +63,13 @@ func export(ctx context.Context, o store.Origin) (store.Data, error) {
 	if err != nil {
 		return store.Data{}, explainExport(err)
 	}
-	return store.Data{
+	data := store.Data{
 		Size: len(e.script.SQL), HasTables: e.content["table"] > 0, Content: e.content, Chosen: e.chosen, Fill: e.fill,
-	}, nil
+	}
+	if e.bare {
+		data.Lacks = "this dump lacks the settings of its database, such as the isolation level; pg_dump --create keeps them"
+	}
+	return data, nil
 }
 
 func (e *exported) fill(ctx context.Context, to store.Store, f store.Filling) error {
@@ -98,9 +102,6 @@ func (e *exported) fill(ctx context.Context, to store.Store, f store.Filling) er
 	}
 	if err := database.Load(ctx, scripts); err != nil {
 		return fmt.Errorf("%w; if it needs another PostgreSQL or an extension, name such a server with --pg-bin", err)
-	}
-	if e.bare {
-		f.Note("this dump lacks the settings of its database, such as the isolation level; pg_dump --create keeps them")
 	}
 	return e.applySettings(ctx, conn, f)
 }

@@ -9,6 +9,8 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/install"
@@ -36,6 +38,8 @@ func (c Copy) Describe(s Source) string {
 
 // Copies reads each source once, so that all testbeds of a command begin with the same data.
 type Copies struct {
+	guesses atomic.Pointer[[]string]
+
 	turn       chan struct{} // holds a value while the following are in use
 	read       map[string]Copy
 	dumps      map[string]store.Origin // by path
@@ -87,7 +91,16 @@ func (c *Copies) Of(ctx context.Context, s Source, to Server) (Copy, error) {
 		return Copy{}, cmp.Or(ctx.Err(), err)
 	}
 	c.read[s.key()] = copied
+	if copied.Lacks != "" {
+		guess := fmt.Sprintf("The copy of %s is partly a guess: %s.", s.Name, copied.Lacks)
+		c.guesses.Store(new(append(c.Guesses(), guess)))
+	}
 	return copied, nil
+}
+
+// Guesses has a sentence for each copy so far that lacks something of its source.
+func (c *Copies) Guesses() []string {
+	return slices.Clone(*cmp.Or(c.guesses.Load(), new([]string)))
 }
 
 func (s Source) read(ctx context.Context, to Server) (c Copy, err error) {

@@ -114,7 +114,7 @@ func TestWithoutTheSealACommandThatCallsThePortIsHeard(t *testing.T) {
 	p.expect(t, "", []string{"check", "out"}, 0, "✓ POST /auth/login")
 }
 
-// The recording sees no change of /quote and /export.
+// The recording sees no change of /quote, /export and /archive.
 func TestARouteThatWritesLateIsNotTakenForOneThatReads(t *testing.T) {
 	t.Parallel()
 	p := install(t)
@@ -124,6 +124,7 @@ require('express')()
   .post('/note', async (_, answer) => answer.json({ saved: !!await add('note') }))
   .post('/quote', (_, answer) => answer.json({ cents: 5 }))
   .post('/export', (_, answer) => { setTimeout(add, 600, 'export'); answer.json({}) })
+  .post('/archive', (_, answer) => { setTimeout(add, 8000, 'archive'); answer.json({}) })
   .listen(process.env.PORT)`
 	if err := errors.Join(
 		os.WriteFile(filepath.Join(p.dir, "src/server.js"), []byte(server), 0o644),
@@ -131,9 +132,9 @@ require('express')()
 	); err != nil {
 		t.Fatal(err)
 	}
-	const calls = `for path in note quote export; do curl -s localhost:$PORT/$path --json {}; done`
-	flags := []string{"--schema", "notes.sql", "--only", "explore", "--route", "POST /quote", "--route", "POST /export"}
-	p.expect(t, "", record(calls, flags...), 5, "POST /quote not tested: it changes nothing", "? POST /export")
+	const calls = `for path in note quote export archive; do curl -s localhost:$PORT/$path --json {}; done`
+	flags := []string{"--schema", "notes.sql", "--only", "explore", "--route", "POST /quote", "--route", "POST /export", "--route", "POST /archive"}
+	p.expect(t, "", record(calls, flags...), 5, "POST /quote not tested: it changes nothing", "? POST /export", "? POST /archive")
 }
 
 func TestACommandThatSendsNothingGetsTheOtherWays(t *testing.T) {

@@ -2,10 +2,8 @@ package probe
 
 import (
 	"cmp"
-	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
-	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
 	"github.com/idemstorm/idemstorm/scenarios"
@@ -25,8 +23,12 @@ func (t *Test) Execution(known calibration.Calibration, repeats bool) *duty.Exec
 			e.Shared = cmp.Or(e.Shared, effect.Updated)
 		}
 	}
+	e.EndsInSilence = known.Check != nil && !known.Check.Controls.Timing().Prompt()
 	if known.Explored != nil {
-		e.HasJob = slices.ContainsFunc(known.Explored.Stage.Jobs(), func(job *explore.Job) bool { return job.Works })
+		for _, job := range known.Explored.Stage.Jobs() {
+			e.HasJob = e.HasJob || job.Works
+			e.EndsInSilence = e.EndsInSilence || job.Works && job.Queue == ""
+		}
 	}
 	return new(service.Redact(t.Target, e))
 }
@@ -34,7 +36,7 @@ func (t *Test) Execution(known calibration.Calibration, repeats bool) *duty.Exec
 func (t *Test) outOfReach(known calibration.Calibration) map[duty.Kind]string {
 	why := map[duty.Kind]string{}
 	if t.Target.Start.Replicas == 1 {
-		why[duty.Takeover] = "the target file allows only one process"
+		why[duty.Takeover] = "the target file allows only one process; start.replicas: 2 tries it"
 	}
 	if t.hasTimers() && t.WhyNoWait != "" {
 		why[duty.Timer] = t.WhyNoWait
@@ -49,7 +51,7 @@ func (t *Test) outOfReach(known calibration.Calibration) map[duty.Kind]string {
 		why[duty.Pair] = remembersRequests
 	}
 	if known.Renewal().NoLoad {
-		why[duty.Neighbour] = "the test has only one message that works"
+		why[duty.Neighbour] = "the test has only one message that works; write {{unique}} in the value that names its operation"
 	}
 	return why
 }

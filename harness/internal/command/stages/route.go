@@ -56,7 +56,7 @@ func (r *routeTurn) run(ctx context.Context) (result combined.Result, err error)
 		if r.of.mayBeIdle && r.MayRepeat {
 			r.Idle = func() {
 				if !t.beginsAgain() { // it may write to a store that the next round has
-					r.of.NotTested, r.of.Needless = "it changes nothing that the test can see", true
+					r.of.NotTested, r.of.Needless = "it changes nothing that the test can see; effects_within waits for later work", true
 				}
 			}
 		}

@@ -19,6 +19,8 @@ import (
 type Learner struct {
 	// Thorough makes Learn watch the idle service, also if nothing so far suggests late work.
 	Thorough bool
+	// MayBeIdle gives a route that shows no change the longest wait.
+	MayBeIdle bool
 
 	ops      *operation.Runner
 	observer *observe.Observer
@@ -85,9 +87,10 @@ func (l *Learner) Learn(ctx context.Context, prepare Prepare, further ...effect.
 	}
 	hasty := len(l.observer.Facts().Controls)
 	late := l.ops.MeasureLateWork(ctx, operation.Suspicion{
-		Promised: l.accepted,
-		Thorough: l.Thorough,
-		Fresh:    func() operation.Operation { return Fresh(prepare, len(l.sent)) },
+		Promised:  l.accepted,
+		Thorough:  l.Thorough,
+		MayBeIdle: l.MayBeIdle,
+		Fresh:     func() operation.Operation { return Fresh(prepare, len(l.sent)) },
 	})
 	if !late.Watched {
 		return

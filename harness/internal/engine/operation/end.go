@@ -61,7 +61,7 @@ func (r *Runner) End(ctx context.Context, p Purpose, sent Sent) (ended Result, e
 // endWarmUp runs the jobs that Begin has paused. Other work gets its time before the next window opens.
 func (r *Runner) endWarmUp(ctx context.Context, sent Sent) {
 	if r.holdsJobs() {
-		r.runJobs(ctx, explore.Wait{Expected: sent.Executed})
+		r.runUsualJobs(ctx, sent)
 	}
 	r.note(func(p *progress) { p.contiguous = false })
 }
@@ -76,7 +76,7 @@ func (r *Runner) awaitWork(ctx context.Context, p Purpose, sent Sent) (unfinishe
 		}
 		return r.awaitFreely(ctx, end)
 	}
-	work := r.runJobs(ctx, explore.Wait{Expected: sent.Executed})
+	work := r.runUsualJobs(ctx, sent)
 	switch {
 	case sent.OtherRoutes:
 		return r.awaitFreely(ctx, tracker.End{AtLeast: max(silence, service.Promptly)})

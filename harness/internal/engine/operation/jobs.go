@@ -19,6 +19,7 @@ type Jobs struct {
 	stage      *explore.Stage // knows their steps
 	unordered  string         // why they cannot be paused; "" if they can
 	setupWorks bool           // setup requests leave work to them
+	varies     bool           // see runUsualJobs
 }
 
 // Hold tells the runner which stage decides on the steps of the service.
@@ -91,6 +92,22 @@ func (r *Runner) FindJobs(ctx context.Context, probe explore.Probe) error {
 func (r *Runner) runJobs(ctx context.Context, wait explore.Wait) explore.Work {
 	wait.Within = max(wait.Within, r.WorkWithin())
 	return r.stage.RunJobs(ctx, wait)
+}
+
+// runUsualJobs is runJobs after an operation without a fault. A job that no store shows may be slow to take its next
+// step, and would then count for the next operation. So its usual writes end the wait, until they have once stayed away.
+func (r *Runner) runUsualJobs(ctx context.Context, sent Sent) explore.Work {
+	work := r.runJobs(ctx, explore.Wait{Expected: sent.Executed})
+	isUnseen := func(job *explore.Job) bool {
+		return job.Works && (r.LosesWithWorker(job) || job.Queue == "" && !job.Polls)
+	}
+	mayCome := work == explore.WorkNotBegun || work == explore.WorkUnfinished
+	if !mayCome || r.jobs.varies || r.pin != nil || !slices.ContainsFunc(r.stage.Jobs(), isUnseen) {
+		return work
+	}
+	work = r.runJobs(ctx, explore.Wait{Expected: true, Within: latest})
+	r.jobs.varies = work != explore.WorkDone
+	return work
 }
 
 // Yield lets paused jobs run between two attempts. A key may be in progress until a job has done its work.

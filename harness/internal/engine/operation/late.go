@@ -2,6 +2,7 @@ package operation
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"time"
 
@@ -36,8 +37,9 @@ func (r *Runner) watchReference(ctx context.Context, sent Sent) {
 
 // Suspicion is what the first controls suggest about late work.
 type Suspicion struct {
-	Promised bool // an answer has said that its work comes later
-	Thorough bool // the idle service is watched, also if nothing suggests late work
+	Promised  bool // an answer has said that its work comes later
+	Thorough  bool // the idle service is watched, also if nothing suggests late work
+	MayBeIdle bool // if the route changes nothing, it needs no verdict
 
 	// Fresh returns an operation under a new key.
 	Fresh func() Operation
@@ -68,6 +70,11 @@ func (r *Runner) MeasureLateWork(ctx context.Context, s Suspicion) (seen LateWor
 	awaited = awaited && !r.bed.FeedsItself()
 	hasWorker := service.CalledCompanions(r.bed) < len(t.Companions)
 	expected := awaited && !late && (s.Promised || hasWorker || lacksWork)
+	if s.MayBeIdle && !late && !slices.ContainsFunc(o.Facts().Controls, hasChanges) && r.lastChange(ctx, before, latest, 0) > 0 {
+		o.Missing(fmt.Sprintf("the %s changes nothing at first, but the stores changed some seconds later. "+
+			"If that is its work, write effects_within: %v", t.Words().Request, 2*latest))
+		return LateWork{}
+	}
 	watched := "a second"
 	if !r.Lags() && (s.Thorough && !t.Running() || expected && s.Promised) {
 		waits := expected && !r.waits.NothingFollows
@@ -87,6 +94,8 @@ func (r *Runner) MeasureLateWork(ctx context.Context, s Suspicion) (seen LateWor
 	r.hiddenWorker = awaited && hasWorker
 	return LateWork{Watched: true, Found: late, Silent: silent}
 }
+
+func hasChanges(w effect.Window) bool { return len(w.Changes) > 0 }
 
 // findLateWork follows the rests after the first controls, which before has classified. It reports whether it has seen
 // work come after an answer. With expected, it also waits for work that the rests have not shown.

@@ -47,3 +47,12 @@ func TestNoLineIsRecommendedThatIgnoresAPartOfAWrongTable(t *testing.T) {
 		}
 	}
 }
+
+func TestAResultSaysIfOnlySilenceEndedTheWork(t *testing.T) {
+	for _, silent := range []bool{false, true} {
+		v := Result{Stages: []Stage{{Name: "check", Fits: true, Execution: &duty.Execution{EndsInSilence: silent}}}}.Judge()
+		if strings.Contains(strings.Join(v.Assumed, ""), "silent") != silent {
+			t.Errorf("silent %t: assumed %q", silent, v.Assumed)
+		}
+	}
+}

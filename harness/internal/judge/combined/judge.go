@@ -72,7 +72,7 @@ func (r Result) judgeStages() Verdict {
 		v.Stages, v.Findings = append(v.Stages, judged), append(v.Findings, judged.Findings...)
 		v.ask(s.Name, judged.Questions...)
 		v.Ledger = v.Ledger.Add(slices.Concat(s.Ledger, o.Ledger)...)
-		v.Assumed = schedule.AddNew(v.Assumed, o.Assumptions...)
+		v.Assumed = schedule.AddNew(v.Assumed, slices.Concat(s.Execution.Assumptions(), o.Assumptions)...)
 		if s.Drafted {
 			v.Assumed = schedule.AddNew(v.Assumed, result.DraftedRows)
 		}

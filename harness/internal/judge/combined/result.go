@@ -32,7 +32,7 @@ type Result struct {
 	MayRepeat []string `json:"may_repeat,omitempty"` // names of routes, from the target file
 	Declined  []string `json:"declined,omitempty"`   // the same, from its field untested
 
-	Guessed string `json:"guessed,omitempty"` // sentences about a guessed schema, on which a failure may rest
+	Guessed string `json:"guessed,omitempty"` // sentences about a guessed schema or settings, on which a failure may rest
 }
 
 // Depth says how much a test does.

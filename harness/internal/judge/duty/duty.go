@@ -32,7 +32,17 @@ type Execution struct {
 	Consumes  bool     `json:"consumes,omitempty"`   // it begins with a message
 	HasTimers bool     `json:"has_timers,omitempty"` // the project shows a scheduler, or the user has asked for all stages
 
+	EndsInSilence bool `json:"ends_in_silence,omitempty"` // work follows the answer, and no queue shows its end
+
 	OutOfReach map[Kind]string `json:"out_of_reach,omitempty"` // why no stage can do a duty for such a service
+}
+
+// Assumptions lists what all duties of an execution rest on. e may be nil.
+func (e *Execution) Assumptions() []string {
+	if e == nil || !e.EndsInSilence {
+		return nil
+	}
+	return []string{"background work has ended when the service is silent; effects_within waits longer"}
 }
 
 // Duty is something that a test must do.

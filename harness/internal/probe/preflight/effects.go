@@ -30,7 +30,7 @@ func (c *targetCheck) showEffects(ctx context.Context) error {
 	defer o.Close()
 	logs := service.MarkLogs(c.Bed)
 	learner := controls.New(c.ops)
-	learner.Thorough = true
+	learner.Thorough, learner.MayBeIdle = true, c.idle != nil
 	learner.Learn(ctx, c.notingRefusals(controls.WithClient(c.Client)), controls.Further(c.ops, c.Target, !c.requiresKey)...)
 	if c.failed {
 		return nil

@@ -82,7 +82,35 @@ func (t *Test) inSeries(o exploration.ExploreOptions, turn Turn) exploration.Exp
 }
 
 func (t *Test) series(turn Turn) *exploration.Series {
-	return &exploration.Series{Pool: t.Pool, Known: turn.Known, AfterCheck: turn.AfterCheck, Learn: turn.Learn, RanOut: t.RanOut}
+	s := &exploration.Series{Pool: t.Pool, Known: turn.Known, AfterCheck: turn.AfterCheck, Learn: turn.Learn, RanOut: t.RanOut}
+	s.FindsAll = t.All
+	if !t.expectsFindings(turn.StageName) {
+		s.Tell = t.tellOnce
+	}
+	return s
+}
+
+// tellOnce shows the first line about something, of whichever stage.
+func (t *Test) tellOnce(about, line string) {
+	_, told := t.told.LoadOrStore(about, true)
+	if !told && t.Tell != nil {
+		t.Tell(line)
+	}
+}
+
+// Without a budget or a time of the user, a search looks beyond the bound of its verdict for as long as so many
+// requests take, and at least for some time.
+const (
+	searchRequests = 400
+	leastSearch    = 40 * time.Second
+)
+
+// searchTime is the Time of a search that begins now.
+func (t *Test) searchTime(turn Turn) time.Duration {
+	if t.Time > 0 {
+		return t.SearchTime()
+	}
+	return min(max(leastSearch, searchRequests*turn.Known.Serving.RequestTook), time.Until(t.Deadline)/3)
 }
 
 func (t *Test) exploreOptions(turn Turn) exploration.ExploreOptions {
@@ -103,7 +131,7 @@ func (t *Test) search(ctx context.Context, o exploration.ExploreOptions, flags s
 		return Outcome{}, err
 	}
 	search := explore.Options{
-		Reduce: true, Symmetry: true, Preemptions: explore.Rising, Time: t.SearchTime(),
+		Reduce: true, Symmetry: true, Preemptions: explore.Rising, Time: t.searchTime(turn),
 		KeepGoing: t.expectsFindings(turn.StageName), PastMinor: true,
 	}
 	if t.Time == 0 {

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
@@ -119,6 +120,8 @@ type Test struct {
 	WantsAnswer func([]verdict.Question) bool // then the check ends, and the test begins again
 	Show        func([]verdict.Question)
 	Repaired    func([]preflight.Repair) // the test then writes them, and begins again
+
+	told sync.Map // see tellOnce
 }
 
 // Route is what the stages know of their place in a test of several routes.

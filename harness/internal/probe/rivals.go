@@ -60,7 +60,7 @@ func (t *Test) compete(ctx context.Context, turn Turn) (Outcome, error) {
 	if err != nil {
 		return Outcome{}, err
 	}
-	search := explore.Options{Reduce: true, Symmetry: true, Preemptions: explore.Rising, Time: t.SearchTime() / 3, KeepGoing: t.expectsFindings(turn.StageName)}
+	search := explore.Options{Reduce: true, Symmetry: true, Preemptions: explore.Rising, Time: t.searchTime(turn) / 3, KeepGoing: t.expectsFindings(turn.StageName)}
 	search.Latest, search.Progress = time.Now().Add(time.Until(t.Deadline)/2), func(explore.Progress) { turn.Progress.Add(1) }
 	result, err := exploration.Compete(ctx, x, t.counted(search, shortBudget/3))
 	if result.Schedules == 0 && err == nil {

@@ -37,12 +37,13 @@ type Options struct {
 	KeepGoing bool
 	// PastMinor lets a search go on until it finds doubled or lost work, as far as one without a violation.
 	PastMinor bool `json:"-"`
-	// MinorUntil is for the harness itself. From then on, any violation ends a search with PastMinor. Zero is never.
+	// MinorUntil is the time from which any violation ends a search with PastMinor. Zero is never.
 	MinorUntil time.Time `json:"-"`
 	// Progress is called after each schedule, if it is set.
 	Progress func(Progress) `json:"-"`
 
-	budget int // see WithBudget
+	budget int                           // see WithBudget
+	proves func(*schedule.Schedule) bool // see WithProof
 }
 
 // Progress counts the schedules so far.

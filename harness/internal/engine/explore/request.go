@@ -132,12 +132,15 @@ const Lost = "lost"
 // retryPause is how long Settle waits between two attempts.
 const retryPause = 20 * time.Millisecond
 
+// lastAnswer bounds the wait of Settle for an attempt that is under way when its time is over.
+const lastAnswer = 10 * time.Second
+
 // Settle retries a request until its key has a final answer. It stops after give, or when known says that further attempts tell nothing new. It never
 // stops during an attempt, so that the result does not depend on timing.
 func (c *Client) Settle(ctx context.Context, cs Case, r Request, give time.Duration, known func([]Attempt) bool) (attempts []Attempt) {
 	enough := time.NewTimer(give)
 	defer enough.Stop()
-	ctx, cancel := context.WithTimeout(ctx, 2*give) // for a server that never answers
+	ctx, cancel := context.WithTimeout(ctx, give+min(give, lastAnswer)) // for a server that never answers
 	defer cancel()
 	began, ticker := time.Now(), time.NewTicker(retryPause)
 	defer ticker.Stop()
@@ -150,7 +153,8 @@ func (c *Client) Settle(ctx context.Context, cs Case, r Request, give time.Durat
 		if c.Final(attempts[len(attempts)-1]) || known(attempts) {
 			return attempts
 		}
-		ticker.Reset(max(retryPause, asked, time.Since(began)/50)) // a claim may last for minutes
+		// A claim may last for minutes, and each attempt counts towards a rate limit.
+		ticker.Reset(max(retryPause, asked, min(time.Since(began)/10, give/50)))
 		select {
 		case <-enough.C:
 			return attempts

@@ -115,6 +115,7 @@ type search struct {
 	began    time.Time
 	extended time.Duration // the limit, if it has passed that of the options; see Options.Latest
 	spent    int           // of the budget
+	lastStep int           // the value of spent at which it ends after a proof; 0 without one
 	result   schedule.Result
 	found    *Trace          // the first violating schedule, among those of the highest severity
 	gaveUp   bool            // in that schedule, a request was made to wait until it gave up
@@ -153,7 +154,7 @@ func (s *search) isWorst(t Trace) bool {
 
 // over tells whether the search has found what it looked for.
 func (s *search) over() bool {
-	if s.found != nil && !s.opts.KeepGoing && s.opts.minorIsEnough() {
+	if s.found != nil && !s.opts.KeepGoing && (s.hasLookedEnough() || s.opts.minorIsEnough()) {
 		return true
 	}
 	if s.stillLooks() {
@@ -349,6 +350,7 @@ func (s *search) one(ctx context.Context) (trace Trace, err error) {
 			r.First, r.FirstAfter = r.Schedules, time.Since(s.began)
 			s.found = &trace
 			_, s.gaveUp = s.strategy.(*timeoutStrategy)
+			s.prove()
 		}
 	}
 	if s.opts.Progress != nil {

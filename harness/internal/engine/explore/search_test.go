@@ -407,3 +407,22 @@ func TestASearchThatReachesALimitIsNotComplete(t *testing.T) {
 		t.Errorf("got %+v", got)
 	}
 }
+
+func TestASearchLooksOnlyForSomeStepsAfterAProof(t *testing.T) {
+	const budget, costs = 1980, scheduleCosts + 12
+	for proved, want := range map[bool]int{false: budget / costs, true: 1 + budget/afterProof/costs} {
+		system := &sim{
+			programs: [][]op{program("write", "a", 6), program("write", "a", 6)},
+			violated: func(schedule.Outcome) bool { return true },
+			minor:    func(schedule.Outcome) bool { return true },
+		}
+		asked := 0
+		o := WithProof(WithBudget(Options{Preemptions: schedule.Unbounded, PastMinor: true}, budget), func(*schedule.Schedule) bool {
+			asked++
+			return proved
+		})
+		if got := searched(t, system, o); got.Schedules != want || got.Exit() != 1 || asked != 1 {
+			t.Errorf("proved: %v; %d schedules, want %d; exit code %d; asked %d times", proved, got.Schedules, want, got.Exit(), asked)
+		}
+	}
+}

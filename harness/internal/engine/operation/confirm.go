@@ -35,6 +35,7 @@ type confirmation struct {
 	confirmed []effect.Place // have differed again
 	proved    []string       // checks that have failed on new processes
 	unproved  []string       // checks that have failed only on used ones
+	awaited   string         // the violation whose trial on new processes has not ended
 }
 
 // Confirm reports whether a trial must run again before its finding counts. The caller then repeats the trial, and
@@ -105,10 +106,14 @@ func (r *Runner) needsNewProcesses(ctx context.Context, f Finding) (bool, error)
 	}
 	onNew := r.onNew || r.way().Restarts && !r.shortens()
 	r.onNew, r.restartEach = false, false
+	if ctx.Err() == nil {
+		r.awaited = ""
+	}
 	var checks []string
 	for _, v := range f.Violated {
 		if !r.Counts(v) {
 			checks = schedule.AddNew(checks, v.Invariant)
+			r.awaited = cmp.Or(r.awaited, v.Sentence)
 		}
 	}
 	if len(checks) == 0 {
@@ -121,6 +126,7 @@ func (r *Runner) needsNewProcesses(ctx context.Context, f Finding) (bool, error)
 		return false, err
 	}
 	if onNew || noStart && !r.shortens() {
+		r.awaited = ""
 		r.proved = append(r.proved, checks...)
 		r.unproved = slices.DeleteFunc(r.unproved, func(check string) bool { return slices.Contains(checks, check) })
 		return false, nil
@@ -128,6 +134,15 @@ func (r *Runner) needsNewProcesses(ctx context.Context, f Finding) (bool, error)
 	r.onNew, r.restartNext, r.restartEach = true, !noStart, !noStart && !f.ByChance
 	return true, nil
 }
+
+// NeedsNewProcesses reports whether the open trial would have to run again on new processes, if it failed a check.
+func (r *Runner) NeedsNewProcesses(check string) bool {
+	mayRestart := r.startChecked && r.startWipes == nil
+	return mayRestart && !r.onNew && !r.way().Restarts && !r.Counts(schedule.Violation{Invariant: check})
+}
+
+// UseNewProcesses gives them to the next trial, so that its finding counts at once. That pays before a long wait.
+func (r *Runner) UseNewProcesses() { r.onNew, r.restartEach = true, true }
 
 // Counts reports whether a violation needs no further trial on new processes.
 func (r *Runner) Counts(v schedule.Violation) bool {
@@ -143,6 +158,10 @@ func (r *Runner) AskAboutUnproved() []verdict.Question {
 		return nil
 	}
 	checks := strings.Join(r.unproved, ", ")
+	if r.awaited != "" {
+		text := r.awaited + " The test ended before it could confirm that; run it again"
+		return []verdict.Question{{Kind: verdict.Unconfirmed, Owner: checks, Text: text}}
+	}
 	if r.shortens() {
 		return []verdict.Question{{Kind: verdict.Unconfirmed, Owner: checks, Text: r.waits.Sleeps.Unconfirmed(checks)}}
 	}

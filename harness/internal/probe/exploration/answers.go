@@ -101,20 +101,6 @@ func (x *Exploration) patience() time.Duration {
 	return x.judge.Recovery
 }
 
-// awaitClaim retries after a fault. Once a key has stayed open for all the patience, no other key is given as much.
-func (x *crashRun) awaitClaim(ctx context.Context, c explore.Case, plays []explore.Play) []explore.Play {
-	began := time.Now()
-	plays = x.askUntilFinal(ctx, c, plays, x.patience())
-	if x.expectsExpiry() && time.Since(began) >= x.judge.Patience {
-		x.waitedInVain.Store(true)
-	}
-	plays = x.askPastLimit(ctx, c, plays)
-	if p := plays[0]; x.isOpen(p) && !x.succeeded(p) && !x.endsAsCompleted(p) {
-		x.leftOpen.Store(true)
-	}
-	return plays
-}
-
 // assumedOfAnswers lists the guesses about answers and addresses that were used so far.
 func (x *Exploration) assumedOfAnswers() []string {
 	lines := slices.Concat(service.Assumed(x.bed), x.known.Snapshot().Assumed, x.judge.Assumed())

@@ -83,6 +83,7 @@ func (x *Exploration) Crash(ctx context.Context, o CrashOptions) (schedule.Crash
 type crashRun struct {
 	*Exploration
 	parking
+	claims
 
 	down      atomic.Bool   // a store has an outage
 	leftOpen  atomic.Bool   // a key got no final answer
@@ -193,6 +194,9 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 		Starting: func() bool { return x.opts.series != nil && x.spareIsStarting() },
 		OneByOne: len(x.bed.Replicas) == 1 || len(x.judge.Always) > 0 || x.countsCalls() || x.callsCompanions() || x.observer.Active(),
 		Judge: func(ctx context.Context, c explore.Case, plays []explore.Play, beside explore.SideEffects) (schedule.Outcome, error) {
+			if x.repeatsForWait() {
+				return schedule.Outcome{}, explore.ErrRepeat
+			}
 			beside.Plays, x.overtaken = first.get(c.Key), isSlowStep(beside)
 			defer func() { x.overtaken = false }()
 			x.noteRecovery(plays[0], beside)
@@ -206,6 +210,10 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 			}
 			if outcome.Breaks("recovers") {
 				x.stuck.Store(true)
+			}
+			if err == nil {
+				x.suspected.Store(false)
+				x.tellFound(outcome.Violated)
 			}
 			return outcome, err
 		},
@@ -267,7 +275,7 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 			"Its pool may lose a connection at each fault. Later crash points used a new process")
 	}
 	hasSteps := func(q verdict.Question) bool { return q.Kind == verdict.NoSteps && len(result.Steps) > 0 }
-	result.SetDoubts(result.Doubts().Add(x.doubtsOfWhole(j).Without(hasSteps)))
+	result.SetDoubts(result.Doubts().Add(x.doubtsOfWhole(j).Without(hasSteps)).Add(x.askAboutBlocked(ctx)))
 	result.Ledger = j.Ledger
 	x.findOtherStores()
 	if len(x.stores) > 0 {

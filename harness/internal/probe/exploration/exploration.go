@@ -101,6 +101,9 @@ func (x *Exploration) search(ctx context.Context, scenario explore.Scenario, o e
 	defer func() { x.searching = false }()
 	o.Began = time.Now() // each repetition of the search has only the time that is left
 	return x.judged(ctx, scenario, func(s explore.Scenario) (schedule.Result, error) {
+		if o.PastMinor {
+			o = explore.WithProof(o, func(found *schedule.Schedule) bool { return x.confirmAtOnce(ctx, s, found) })
+		}
 		result, err := x.searchWithinLimit(ctx, s, o)
 		onlyOpen := len(result.Open) > 0 && result.Violating+len(result.Afterwards)+len(result.Unseen) == 0
 		if err == nil && ctx.Err() == nil && onlyOpen && isInTime(o) && x.stage.OrdersJobs() {
@@ -155,7 +158,8 @@ type Exploration struct {
 	left     bool                  // see leave
 	further  *furtherSearch        // nil unless BeginFurther has begun it
 
-	announced *announcements // see webhooks
+	announced *announcements     // see webhooks
+	confirmed *schedule.Schedule // by the search so far; see confirmAtOnce
 }
 
 func newExploration(o ExploreOptions) *Exploration {

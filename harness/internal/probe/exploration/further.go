@@ -30,6 +30,9 @@ func (x *Exploration) Further(ctx context.Context, o explore.Options, result sch
 	if !x.goesFurther(o) || o.EndsAt(result) && !addsHarms {
 		return result, nil
 	}
+	if result.Violating > 0 && !o.KeepGoing && !x.opts.findsAll {
+		o = explore.AfterProof(o)
+	}
 	if !x.jobsTried { // other machines have played the schedules of the requests
 		var err error
 		if result, err = x.exploreJobs(ctx, o, result); err != nil || o.EndsAt(result) {
@@ -47,25 +50,26 @@ func (x *Exploration) Further(ctx context.Context, o explore.Options, result sch
 	}
 	found, err := x.further.wait()
 	x.further = nil
+	isWorse := found.Exit() == verdict.ExitViolated && (result.Exit() != verdict.ExitViolated || o.EndsAt(found))
+	takenBack := found.Doubts().Without(func(q verdict.Question) bool { return q.Kind != verdict.Unconfirmed })
+	result.SetDoubts(result.Doubts().Add(takenBack)) // such a finding must not lead to a pass
 	switch broken := found.Schedule; {
-	case ctx.Err() != nil:
-		result.Open, result.Complete = schedule.AddNew(result.Open, "interrupted"), false
-	case err != nil:
-		result.Open, result.Complete = append(result.Open, x.bed.Target.Words().Attempts+" to one process could not be explored: "+err.Error()), false
-	case found.Exit() == verdict.ExitInconclusive && explore.Budget(o) > 0 && time.Now().After(o.Latest):
-		result.Open, result.Complete = append(result.Open, "the time was over before all orders in one process had run"), false
 	case addsHarms && result.Exit() == verdict.ExitViolated && found.Exit() == verdict.ExitViolated:
 		result.OneProcess = found.Schedules
 		for _, c := range found.Outcomes {
 			counted := slices.DeleteFunc(slices.Clone(c.Outcome.Violated), func(v schedule.Violation) bool { return !countsInOneProcess(v) })
 			result.Afterwards = schedule.AddViolations(result.Afterwards, counted...)
 		}
-	case found.Exit() != verdict.ExitViolated, result.Exit() == verdict.ExitViolated && !o.EndsAt(found):
-		takenBack := found.Doubts().Without(func(q verdict.Question) bool { return q.Kind != verdict.Unconfirmed })
-		result.SetDoubts(result.Doubts().Add(takenBack)) // such a finding must not lead to a pass
-		result.OneProcess, result.Assumed = found.Schedules, schedule.AddNew(result.Assumed, found.Assumed...)
-	case broken == nil, slices.ContainsFunc(broken.Outcome.Violated, countsInOneProcess):
+	case isWorse && (broken == nil || slices.ContainsFunc(broken.Outcome.Violated, countsInOneProcess)):
 		return found, nil
+	case ctx.Err() != nil:
+		result.Open, result.Complete = schedule.AddNew(result.Open, "interrupted"), false
+	case err != nil:
+		result.Open, result.Complete = append(result.Open, x.bed.Target.Words().Attempts+" to one process could not be explored: "+err.Error()), false
+	case found.Exit() == verdict.ExitInconclusive && explore.Budget(o) > 0 && time.Now().After(o.Latest):
+		result.Open, result.Complete = append(result.Open, "the time was over before all orders in one process had run"), false
+	case !isWorse:
+		result.OneProcess, result.Assumed = found.Schedules, schedule.AddNew(result.Assumed, found.Assumed...)
 	default:
 		result.NotChecked = append(result.NotChecked, "further orders of "+x.bed.Target.Words().Attempts+" to one process. That search ended at an answer "+
 			"which its own pauses may have caused: "+broken.Outcome.Violated[0].Sentence)

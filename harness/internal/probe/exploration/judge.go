@@ -99,7 +99,7 @@ type searchFunc func(explore.Scenario) (schedule.Result, error)
 
 // judged adds to the result of a search what no single schedule shows.
 func (x *Exploration) judged(ctx context.Context, scenario explore.Scenario, search searchFunc) (schedule.Result, error) {
-	x.compared, x.differing = 0, nil
+	x.compared, x.differing, x.confirmed = 0, nil, nil
 	scenario.Confirm = func(reproduces func() bool) bool { return x.confirmPlaces(ctx, reproduces) }
 	x.stuck.Store(false)
 	result, err := search(scenario)

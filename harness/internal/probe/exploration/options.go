@@ -54,6 +54,8 @@ type ExploreOptions struct {
 	rivals   *Rivals // see WithRivals
 	journal  *journal.Writer
 	ranOut   func(string)                  // see Series
+	tell     func(about, line string)      // the same; may be nil
+	findsAll bool                          // the same
 	pool     *pool.Pool                    // lends the testbed; nil is a pool of one
 	series   *Series                       // shares the testbed and its calibration; nil keeps them for this exploration alone
 	known    calibration.Calibration       // see Series

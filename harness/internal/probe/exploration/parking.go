@@ -57,9 +57,10 @@ func (x *crashRun) noteRecovery(play explore.Play, beside explore.SideEffects) {
 
 // park implements explore.CrashPlan.Park, for a claim that does not age. Jobs would work on a parked key at the time of another one.
 func (x *crashRun) park(ctx context.Context, c explore.Case, plays []explore.Play, beside explore.SideEffects) ([]explore.Play, *explore.Parked) {
-	if x.stage.ActingProcess() == nil {
+	if x.stage.ActingProcess() == nil && !x.skipsAgeing && !x.stuck.Load() {
 		plays[0] = x.ageClaim(ctx, c, plays[0], x.patience()-longEnough, false)
 	}
+	x.skipsAgeing = false
 	if x.aged || x.claimLasts == 0 || x.parkingEnded || x.window == nil || x.window.compareDelayed != nil || !x.ops.MaySuspend() {
 		return plays, nil
 	}

@@ -22,25 +22,52 @@ func (x *Exploration) confirmPlaces(ctx context.Context, reproduces func() bool)
 	return counts
 }
 
-// confirmSearch ends a search. It takes back a finding that does not come again.
+// confirmAtOnce confirms and shows a counterexample after which its search goes on. It reports whether that search may
+// end early. confirmSearch takes up what has failed here.
+func (x *Exploration) confirmAtOnce(ctx context.Context, s explore.Scenario, found *schedule.Schedule) bool {
+	compared, stuck := x.compared, x.stuck.Load()
+	counts, _ := x.ops.ConfirmBy(ctx, operation.Finding{Violated: found.Outcome.Violated}, func() (bool, error) {
+		return x.failsAgain(ctx, s, found)
+	})
+	x.compared = compared
+	x.stuck.Store(stuck)
+	if counts {
+		x.confirmed = found
+		x.tellFound(found.Outcome.Violated)
+	}
+	return counts && !x.opts.findsAll
+}
+
+// confirmSearch ends a search. It takes back a finding that does not come again, and keeps those that have.
 func (x *Exploration) confirmSearch(ctx context.Context, s explore.Scenario, r *schedule.Result) error {
-	var found operation.Finding
+	isDoubtful := func(v schedule.Violation) bool { return !x.ops.Counts(v) }
+	if r.Schedule == nil && ctx.Err() == nil { // otherwise the result says that it was cut short
+		return x.ops.Verify(ctx)
+	}
+	if r.Schedule == nil || !slices.ContainsFunc(r.Schedule.Outcome.Violated, isDoubtful) {
+		return nil
+	}
+	found := operation.Finding{Violated: slices.Clone(r.Schedule.Outcome.Violated)}
 	for _, c := range r.Outcomes {
 		found.Violated = append(found.Violated, c.Outcome.Violated...)
 	}
-	found.Violated = slices.DeleteFunc(found.Violated, x.ops.Counts)
-	if r.Schedule == nil || len(found.Violated) == 0 {
-		if ctx.Err() != nil { // the result says that it was cut short
-			return nil
-		}
-		return x.ops.Verify(ctx)
-	}
 	counts, err := x.ops.ConfirmBy(ctx, found, func() (bool, error) { return x.failsAgain(ctx, s, r.Schedule) })
-	if !counts {
-		r.Violating, r.First, r.Schedule = 0, 0, nil
-		for i := range r.Outcomes {
-			r.Outcomes[i].Outcome.Violated = nil
+	if counts {
+		return err
+	}
+	r.Violating, r.Schedule = 0, x.confirmed
+	for i := range r.Outcomes {
+		c := &r.Outcomes[i]
+		c.Outcome.Violated = slices.DeleteFunc(slices.Clone(c.Outcome.Violated), isDoubtful)
+		if r.Schedule == nil {
+			c.Outcome.Violated = nil
 		}
+		if len(c.Outcome.Violated) > 0 {
+			r.Violating += c.Count
+		}
+	}
+	if r.Schedule == nil {
+		r.First = 0
 	}
 	return err
 }
@@ -50,7 +77,9 @@ func (x *Exploration) failsAgain(ctx context.Context, s explore.Scenario, found 
 		x.stuck.Store(false)
 	}
 	same := func(o schedule.Outcome) bool {
-		return slices.ContainsFunc(found.Outcome.Violated, func(v schedule.Violation) bool { return o.Breaks(v.Invariant) })
+		return slices.ContainsFunc(found.Outcome.Violated, func(v schedule.Violation) bool {
+			return o.Breaks(v.Invariant) && !x.ops.Counts(v)
+		})
 	}
 	if again, err := explore.Replay(ctx, x.System(s), found); err == nil && same(again.Outcome) {
 		return true, nil

@@ -200,6 +200,7 @@ func (x *Exploration) playRounds(ctx context.Context, story string, rounds, trie
 			if err != nil {
 				return r, err
 			}
+			x.tellFound(outcome.Violated)
 			r.Outcomes, r.Afterwards = schedule.CountOutcome(r.Outcomes, outcome, 1), schedule.AddViolations(r.Afterwards, outcome.Violated...)
 		}
 		r.Complete, r.Took = true, time.Since(began)

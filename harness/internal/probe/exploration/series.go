@@ -24,6 +24,10 @@ type Series struct {
 	Learn func(calibration.Calibration)
 	// RanOut is told, in a sentence, that the service takes no more operations.
 	RanOut func(why string)
+	// Tell shows a line while the exploration goes on, unless one about the same was shown. It may be nil.
+	Tell func(about, line string)
+	// FindsAll lets a search keep its whole budget after a finding.
+	FindsAll bool
 }
 
 // Join returns the options for an exploration of the series, which OpenTemporaryExploration opens.
@@ -36,6 +40,7 @@ func (s *Series) Join(o ExploreOptions) ExploreOptions {
 // Apart is Join for an exploration that needs a testbed of its own.
 func (s *Series) Apart(o ExploreOptions) ExploreOptions {
 	o.pool, o.known, o.learn, o.ranOut = s.Pool, s.Known, s.Learn, s.RanOut
+	o.tell, o.findsAll = s.Tell, s.FindsAll
 	return o
 }
 

@@ -1,0 +1,90 @@
+package exploration
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+)
+
+// This file waits for a key that a fault has left blocked. No short wait tells a claim that expires from one that
+// stays, so the key is shown at once, and the long wait happens only where its end counts.
+
+const (
+	// blockedAfter is by how much a key must outlast all earlier claims to be suspected. That decides no verdict.
+	blockedAfter = 3 * time.Second
+	// longWait is the patience from which a second wait costs more than new processes do.
+	longWait = 20 * time.Second
+)
+
+// claims is what the crash points have seen of blocked keys.
+type claims struct {
+	longestClaim atomic.Int64 // the time.Duration of the longest wait that a final answer has ended
+	suspected    atomic.Bool  // a key has outlasted that, and its point is not judged yet
+	waitsAnew    bool         // the open point was given up, and runs again on new processes
+	skipsAgeing  bool         // for that run
+}
+
+// awaitClaim retries after a fault. Once a key has stayed open for all the patience, no other key is given as much.
+func (x *crashRun) awaitClaim(ctx context.Context, c explore.Case, plays []explore.Play) []explore.Play {
+	began, patience := time.Now(), x.patience()
+	usual := time.Duration(x.longestClaim.Load()) + blockedAfter
+	waiting, giveUp := context.WithCancel(ctx)
+	defer giveUp()
+	repeats := x.observer.Active() && x.ops.NeedsNewProcesses("recovers")
+	if patience >= longWait {
+		defer time.AfterFunc(usual, func() {
+			x.suspected.Store(true)
+			x.tell("blocked", fmt.Sprintf("%s Waiting up to %v for its claim to expire.", x.describeBlocked(), patience))
+			if repeats {
+				giveUp()
+			}
+		}).Stop()
+	}
+	plays = x.askUntilFinal(waiting, c, plays, patience)
+	switch took := time.Since(began); {
+	case !slices.ContainsFunc(plays, x.isOpen):
+		x.longestClaim.Store(max(x.longestClaim.Load(), int64(took)))
+		return plays
+	case ctx.Err() != nil:
+		return plays
+	case waiting.Err() != nil:
+		x.waitsAnew = true
+		return plays
+	}
+	plays = x.askPastLimit(ctx, c, plays)
+	if x.expectsExpiry() && time.Since(began) >= x.judge.Patience {
+		x.waitedInVain.Store(true)
+	}
+	if p := plays[0]; x.isOpen(p) && !x.succeeded(p) && !x.endsAsCompleted(p) {
+		x.leftOpen.Store(true)
+	}
+	return plays
+}
+
+// repeatsForWait reports whether awaitClaim has given the open point up, and prepares its next run.
+func (x *crashRun) repeatsForWait() bool {
+	if !x.waitsAnew {
+		return false
+	}
+	x.waitsAnew, x.skipsAgeing = false, true
+	x.ops.UseNewProcesses()
+	return true
+}
+
+func (x *crashRun) describeBlocked() string {
+	return "After a fault, a key is blocked: its retries get no final " + x.bed.Target.Words().Answer + "."
+}
+
+// askAboutBlocked keeps what an interrupted wait has shown.
+func (x *crashRun) askAboutBlocked(ctx context.Context) verdict.Doubts {
+	if !x.suspected.Load() || ctx.Err() == nil {
+		return verdict.Doubts{}
+	}
+	return verdict.Ask(verdict.Question{Kind: verdict.Unconfirmed, Owner: "recovers", Text: x.describeBlocked() +
+		" The test ended before its claim could expire. If claims never expire, write lock_lifetime: none, which shortens the wait"})
+}

@@ -83,7 +83,7 @@ func (t *Test) inSeries(o exploration.ExploreOptions, turn Turn) exploration.Exp
 
 func (t *Test) series(turn Turn) *exploration.Series {
 	s := &exploration.Series{Pool: t.Pool, Known: turn.Known, AfterCheck: turn.AfterCheck, Learn: turn.Learn, RanOut: t.RanOut}
-	s.FindsAll = t.All
+	s.FindsAll = t.All || !t.Short || t.expectsFindings(turn.StageName)
 	if !t.expectsFindings(turn.StageName) {
 		s.Tell = t.tellOnce
 	}

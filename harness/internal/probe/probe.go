@@ -23,7 +23,7 @@ import (
 )
 
 // All lists the probes, the check first. To add one, write its file, and add its line here.
-var All = []Probe{
+var All = withinLimits([]Probe{
 	checkProbe,
 	ordersProbe,
 	crashPointsProbe,
@@ -32,7 +32,7 @@ var All = []Probe{
 	rivalsProbe,
 	flowProbe,
 	timersProbe,
-}
+})
 
 // Probe answers one question about a service.
 type Probe struct {

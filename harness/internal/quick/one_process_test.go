@@ -23,6 +23,7 @@ func withHabits(habits string, shop http.Handler) http.Handler {
 			log.Fatal("another process has the lock")
 		}
 	}
+	shop = withLimit(os.Getenv("LIMIT"), shop)
 	own := rand.Text()
 	var requests atomic.Int64
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

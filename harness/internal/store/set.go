@@ -7,6 +7,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/idemstorm/idemstorm/harness/internal/base/throttle"
 	"github.com/idemstorm/idemstorm/harness/internal/provider/joblib"
 	"github.com/idemstorm/idemstorm/harness/internal/store/step"
 )
@@ -32,6 +33,8 @@ type Route struct {
 // Set has the stores of one testbed, and the paths to them. It may grow while processes run. The zero value is ready.
 type Set struct {
 	Faults Faults
+	// Served counts the requests of each server process that uses these stores, for its rate limit.
+	Served throttle.Counts
 	// Jobs follows the job libraries in these stores. It is nil if they are not the test's own.
 	Jobs *joblib.Tracker
 	// Rewinder keeps a checkpoint of these stores, and ends with them. It may be nil. See package rewinder.

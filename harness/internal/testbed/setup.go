@@ -91,6 +91,9 @@ func (b *Testbed) SetUp(ctx context.Context, senders []target.Sender, limit *rat
 				within, cancel := context.WithTimeout(ctx, time.Duration(clients)*setupWithin)
 				defer cancel()
 				saved, err = b.sendSetup(within, client, place, users[user].Headers, target.Values{Key: key, Saved: values})
+				if err == nil && len(b.Replicas) > 0 {
+					b.Attached().Served.Add(b.Replicas[len(b.Replicas)-1].Process())
+				}
 				var limited limitedError
 				return errors.As(err, &limited), limited.retryAfter
 			})

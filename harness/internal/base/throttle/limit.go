@@ -9,6 +9,9 @@ import (
 // Limit is Do for duplicates. Some services answer 429 to a request whose key is in use, and that answer must be judged.
 // So it waits only once a 429 has come under a key that nobody held. The zero value is ready, and safe for concurrent use.
 type Limit struct {
+	// Gauge returns that of a server, from 1. It may be nil.
+	Gauge func(server int) Gauge
+
 	mu      sync.Mutex
 	holders map[string]int // requests that are under way or were let in, by key
 	known   bool           // the service has a rate limit
@@ -17,18 +20,28 @@ type Limit struct {
 }
 
 // Do sends a request under a key. Its last attempt may still be limited. A nil Limit sends once.
-func (l *Limit) Do(ctx context.Context, key string, send Send) {
+func (l *Limit) Do(ctx context.Context, key string, send Send) { l.DoAt(ctx, 1, key, send) }
+
+// DoAt is Do for one of several servers, from 1.
+func (l *Limit) DoAt(ctx context.Context, server int, key string, send Send) {
 	if l == nil {
 		send()
 		return
 	}
 	limited := false
-	err := Do(ctx, func() (again bool, retryAfter string) {
+	gauge := Gauge(NoGauge{})
+	if l.Gauge != nil {
+		gauge = l.Gauge(server)
+	}
+	err := waitAt(ctx, gauge, func() (again bool, retryAfter string) {
 		l.update(func() { l.holders[key]++ })
-		if limited, retryAfter = send(); limited {
+		answered := gauge.Sending()
+		limited, retryAfter = send()
+		sure := answered(limited)
+		if limited {
 			l.update(func() {
 				l.holders[key]--
-				l.known = l.known || l.holders[key] == 0
+				l.known = l.known || sure || l.holders[key] == 0
 				again = l.known && l.err == nil
 			})
 		}
@@ -55,6 +68,9 @@ func (l *Limit) update(change func()) {
 
 // Confirm notes that the service has a rate limit.
 func (l *Limit) Confirm() { l.update(func() { l.known = true }) }
+
+// Renew says that the service takes requests again.
+func (l *Limit) Renew() { l.update(func() { l.err = nil }) }
 
 // State says whether the service has a rate limit, how many requests have ended with a 429, and why waiting was given up.
 func (l *Limit) State() (known bool, refused int, err error) {

@@ -44,7 +44,9 @@ func RetryAfter(header string) time.Duration {
 type Send func() (limited bool, retryAfter string)
 
 // Do repeats a request while it is limited. It returns an Error, or that of the context.
-func Do(ctx context.Context, send Send) error {
+func Do(ctx context.Context, send Send) error { return within(ctx, Patience, send) }
+
+func within(ctx context.Context, patience time.Duration, send Send) error {
 	var waited time.Duration
 	for pause := firstPause; ; pause *= 2 {
 		limited, header := send()
@@ -56,7 +58,8 @@ func Do(ctx context.Context, send Send) error {
 		if asked > 0 {
 			wait = max(asked, firstPause)
 		}
-		if waited += wait; waited > Patience {
+		waited += wait
+		if waited > patience {
 			return Error{asked}
 		}
 		if deadline, has := ctx.Deadline(); has && time.Until(deadline) < wait {

@@ -61,7 +61,7 @@ func (c *Client) Send(ctx context.Context, cs Case, r Request) Attempt {
 
 // sendPatiently also returns the attempts that were limited, and the wait that the last one asks for if it was.
 func (c *Client) sendPatiently(ctx context.Context, cs Case, r Request) (attempts []Attempt, asked time.Duration) {
-	c.Limit.Do(ctx, cs.Key, func() (bool, string) {
+	c.Limit.DoAt(ctx, c.Replica, cs.Key, func() (bool, string) {
 		a := c.sendOnce(ctx, cs, r)
 		limited := a.Status == http.StatusTooManyRequests && contract.RateLimited(a.Status, c.Contract.Read(c.received(a)).Answer)
 		if attempts, asked = append(attempts, a), 0; limited {

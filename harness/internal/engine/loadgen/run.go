@@ -55,6 +55,14 @@ type Config struct {
 	Admit func(ctx context.Context, phase string) (ended func(succeeded bool), wanted bool)
 
 	Request time.Duration // how long one request takes alone; 0 if it is quick
+
+	answered func(key string, a *history.Attempt, limited bool) // see Observing
+}
+
+// Observing returns a configuration that passes on each attempt when it has ended, from several goroutines.
+func Observing(c Config, answered func(key string, a *history.Attempt, limited bool)) Config {
+	c.answered = answered
+	return c
 }
 
 // Settle says for how long keys without a final answer are retried after the phases. With Within 0 they are not.

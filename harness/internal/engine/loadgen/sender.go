@@ -264,6 +264,9 @@ func (s *sender) finish(t *attemptPlan, a *history.Attempt) contract.Answer {
 			s.d.meter.slowDown(retryAfter(a))
 		}
 	}
+	if s.d.answered != nil {
+		s.d.answered(t.op.Key, a, contract.RateLimited(a.Status, meaning))
+	}
 	s.history.Attempt(a)
 
 	// Retries after the workload are not part of its latencies. Lost attempts have their own group: they show only how long the client waited.

@@ -48,9 +48,13 @@ func (r *Runner) prepare(ctx context.Context, p Purpose, prepare func(context.Co
 
 // next gives the next operation its data and its key.
 func (r *Runner) next(ctx context.Context, prepare func(context.Context) error) error {
+	if err := r.renewIfAlone(ctx); err != nil {
+		return err
+	}
 	if err := r.reset(ctx); err != nil {
 		return err
 	}
+	prepare = r.notingLimit(prepare)
 	r.note(func(p *progress) {
 		p.phase = underWay
 		p.answered = time.Time{}

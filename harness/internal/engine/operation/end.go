@@ -19,6 +19,9 @@ const errQueued = UnfinishedError("the service has queued work for itself, and h
 // open, so further attempts may follow. A trial or a control with a job left in its queue cannot pass.
 func (r *Runner) End(ctx context.Context, p Purpose, sent Sent) (ended Result, err error) {
 	r.note(func(p *progress) { ended.took = time.Since(p.opened) })
+	if err := r.Limited(); err != nil && p != Load { // nobody may judge what a limit has cut short
+		return ended, err
+	}
 	if p == WarmUp {
 		r.endWarmUp(ctx, sent)
 		return ended, ctx.Err()

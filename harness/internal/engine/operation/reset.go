@@ -8,7 +8,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
-	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/target/renewal"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/rewinder"
@@ -108,12 +107,6 @@ func (r *Runner) Choose(ctx context.Context, w renewal.Way) (renewal.Way, error)
 		return w, nil
 	}
 	return w, r.rewinder().Close(ctx)
-}
-
-// RenewLimit restarts a server whose rate limit is used up, if each operation gets new processes anyway. It reports
-// whether the server takes requests again.
-func (r *Runner) RenewLimit(ctx context.Context, server *target.Replica) bool {
-	return r.way().Restarts && r.rewinder().Restart(ctx, server) == nil // the next operation reports an error
 }
 
 // SharedCalls lists the calls that different operations have made under one key of the provider. It lists none if a

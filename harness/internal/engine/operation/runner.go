@@ -38,6 +38,7 @@ type Runner struct {
 	pinning
 	confirmation
 	recovery
+	limiting
 }
 
 // progress is how far the latest operation has come.
@@ -100,8 +101,10 @@ func (r *Runner) MayRepeat(call string) bool {
 	return r.bed.Target.Mail.MayRepeat(call) || r.observer != nil && slices.Contains(r.observer.Facts().Declared.Drafts, call)
 }
 
-// Slow reports whether each operation waits for a job, or for the start of a process.
-func (r *Runner) Slow() bool { return r.way().Restarts || r.HasBackgroundWork() }
+// Slow reports whether operations wait for jobs, or for starts of processes.
+func (r *Runner) Slow() bool {
+	return r.way().Restarts || r.waits.Allowance > 0 || r.HasBackgroundWork()
+}
 
 func (p *progress) note(change func(*progress)) {
 	p.mu.Lock()

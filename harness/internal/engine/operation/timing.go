@@ -1,6 +1,7 @@
 package operation
 
 import (
+	"cmp"
 	"fmt"
 	"sync/atomic"
 	"time"
@@ -32,6 +33,9 @@ type Waits struct {
 	Effects        time.Duration // the value of effects_within that the target file lacks; 0 if it lacks none
 	NothingFollows bool          // an answer promises work, and the longest wait has shown none
 	Sleeps         Sleeps        // that are shortened
+
+	Allowance int         // the requests that a server process takes until its rate limit; 0 if none was met
+	Limits    *LimitWatch // of the stage; nil if its requests can only wait for a limit
 }
 
 // With joins two measurements.
@@ -39,7 +43,11 @@ func (w Waits) With(other Waits) Waits {
 	if len(other.Sleeps) > 0 {
 		w.Sleeps = other.Sleeps
 	}
-	return Waits{max(w.Effects, other.Effects), w.NothingFollows || other.NothingFollows, w.Sleeps}
+	w.Effects = max(w.Effects, other.Effects)
+	w.NothingFollows = w.NothingFollows || other.NothingFollows
+	w.Allowance = min(cmp.Or(w.Allowance, other.Allowance), cmp.Or(other.Allowance, w.Allowance))
+	w.Limits = cmp.Or(w.Limits, other.Limits)
+	return w
 }
 
 // Complete returns a target as if its file stated the wait.

@@ -1,11 +1,13 @@
 package operation
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/rewinder"
 )
 
 // A process remembers what a rewind has taken back. This file shows that an operation still does its work.
@@ -28,7 +30,7 @@ func (r *Runner) Warm(ctx context.Context, o Operation) (served bool, err error)
 		return err == nil, err
 	}
 	sent, _ := r.sendPlain(ctx, o) // its setup may meet a broken connection too
-	return sent.Executed, ctx.Err()
+	return sent.Executed, cmp.Or(ctx.Err(), r.Limited())
 }
 
 // Refresh precedes a trial. It makes up for the warm-up after the last fault, if that would have undone the last trial.
@@ -120,6 +122,6 @@ func (r *Runner) VerifyRestart(ctx context.Context) error {
 // CheckRestart restarts a server, and fails if that undoes what the last operation has written to some tables.
 func (r *Runner) CheckRestart(ctx context.Context, tables []string) error {
 	return r.observer.CheckRestart(ctx, tables, func(ctx context.Context) error {
-		return r.rewinder().Restart(ctx, r.bed.Replicas[0])
+		return rewinder.Restart(ctx, r.bed, r.Killed, r.bed.Replicas[0])
 	})
 }

@@ -92,7 +92,7 @@ func (p *Pool) Serve(ctx context.Context, t Traffic) (*Session, error) {
 			return s, nil
 		}
 		err = errors.Join(l.Moved(service.WithLastWords(ctx, l.Testbed, err)), s.End(ctx, Spoilt))
-		if !l.Used || ctx.Err() != nil {
+		if !l.Used || ctx.Err() != nil || s.Operations.Limited() != nil {
 			return nil, err
 		}
 	}

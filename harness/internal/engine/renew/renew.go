@@ -57,6 +57,7 @@ func Choose(ctx context.Context, ops *operation.Runner, o Options) error {
 		return nil
 	}
 	e := experiment{Options: o, bed: bed, ops: operation.NewRewindable(bed)}
+	e.ops.Expect(operation.Waits{Allowance: ops.Waits().Allowance, Limits: ops.Waits().Limits})
 	defer func() { ops.Expect(e.ops.Waits()) }()
 	return bed.Target.Renewal().Choose(func() (renewal.Way, error) {
 		e.noCheckpoint = e.ops.Checkpoint(ctx) // that matters only if the test must rewind
@@ -68,7 +69,7 @@ func Choose(ctx context.Context, ops *operation.Runner, o Options) error {
 		if err == nil {
 			w, err = e.ops.Choose(ctx, w)
 		}
-		return w, cmp.Or(ctx.Err(), err)
+		return w, cmp.Or(ctx.Err(), e.ops.Limited(), err)
 	})
 }
 
@@ -115,6 +116,8 @@ func (e *experiment) tryNewKeys(ctx context.Context) (renewal.Way, error) {
 	next := e.send(ctx, t, renewal.Way{}, work)
 	w := renewal.Way{Rewinds: true, NoLoad: true}
 	switch scarce := Scarce(e.first.changes, next.changes); {
+	case e.ops.Limited() != nil:
+		return w, e.ops.Limited()
 	case !next.succeeded() && e.Refused != nil && e.Refused(next.answer, next.err):
 		return w, ErrEnded
 	case !next.succeeded():

@@ -61,6 +61,7 @@ type Client struct {
 type Operations interface {
 	Begin(ctx context.Context, prepare func(context.Context) error) error
 	NoteAnswer()
+	Gauge(server int) throttle.Gauge
 	AwaitEvidence(ctx context.Context, missing func() bool)
 	NoteLate()
 	CheckLateness(Lateness) string
@@ -178,7 +179,7 @@ func (r *Client) Send(ctx context.Context, method, url string, body []byte, head
 }
 
 func (r *Client) send(ctx context.Context, method, url string, body []byte, headers http.Header) (a Answer, err error) {
-	gaveUp := throttle.Do(ctx, func() (bool, string) {
+	gaveUp := throttle.At(ctx, r.gaugeOf(url), func() (bool, string) {
 		a, err = r.sendOnce(ctx, method, url, body, headers)
 		return err == nil && contract.RateLimited(a.Status, a.Reading.Answer), a.retryAfter
 	})
@@ -186,6 +187,15 @@ func (r *Client) send(ctx context.Context, method, url string, body []byte, head
 		r.limit.Store(&limit)
 	}
 	return a, cmp.Or(err, gaveUp)
+}
+
+// gaugeOf returns that of the server which gets a URL.
+func (r *Client) gaugeOf(url string) throttle.Gauge {
+	if r.Bed == nil {
+		return throttle.NoGauge{}
+	}
+	gets := func(base string) bool { return strings.HasPrefix(url, strings.TrimSuffix(base, "/")+"/") }
+	return r.operations.Gauge(1 + slices.IndexFunc(r.Bed.URLs(), gets))
 }
 
 // ReviveFirst follows a request without an answer. The first server may have exited over a value that it does not expect.

@@ -32,7 +32,7 @@ const firstAge = 2 * time.Second
 func (x *Exploration) ageClaim(ctx context.Context, c explore.Case, play explore.Play, limit time.Duration, isHeld bool) explore.Play {
 	waits := func() bool {
 		last := play.Sent[len(play.Sent)-1]
-		return last.Status != 0 && x.isOpen(play) && (isHeld || !x.staysUnclear(x.retryClient(), last))
+		return last.Status != 0 && x.ops.Limited() == nil && x.isOpen(play) && (isHeld || !x.staysUnclear(x.retryClient(), last))
 	}
 	retry := func() { play = x.withRetry(ctx, c, play) }
 	if !x.ages || !x.observer.MayBackdate() || !x.isOpen(play) {

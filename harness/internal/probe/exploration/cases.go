@@ -337,6 +337,11 @@ const longEnough = time.Second
 
 // askUntilFinal repeats every request that has no final answer yet, one after the other, all within a time limit. Each is repeated at least once.
 func (x *Exploration) askUntilFinal(ctx context.Context, c explore.Case, plays []explore.Play, within time.Duration) []explore.Play {
+	return x.askUntil(ctx, c, plays, within, func(explore.Attempt) bool { return false })
+}
+
+// askUntil is askUntilFinal, which also ends at some answers.
+func (x *Exploration) askUntil(ctx context.Context, c explore.Case, plays []explore.Play, within time.Duration, ends func(explore.Attempt) bool) []explore.Play {
 	client, until := x.retryClient(), time.Now().Add(within)
 
 	// enough reports whether another request would show nothing new although the last answer is not final by itself: a service may refuse a completed
@@ -344,6 +349,9 @@ func (x *Exploration) askUntilFinal(ctx context.Context, c explore.Case, plays [
 	// After one blocked key, waiting for another that has succeeded adds nothing either.
 	enough := func(sent []explore.Attempt) bool {
 		last := sent[len(sent)-1]
+		if ends(last) || x.ops.Limited() != nil {
+			return true
+		}
 		if last.Status == 0 && x.ops.Exclusive() { // no other request has shown that its server exits after the fault
 			_ = x.restartExited(ctx) // the next operation reports a server that does not start
 		} else if last.Status == 0 && x.crashing { // the process for retries may notice a fault only now. Others may be struck meanwhile

@@ -45,7 +45,7 @@ func (x *crashRun) awaitClaim(ctx context.Context, c explore.Case, plays []explo
 			}
 		}).Stop()
 	}
-	plays = x.askUntilFinal(waiting, c, plays, patience)
+	plays = x.askPastLimit(ctx, waiting, c, plays, patience)
 	switch took := time.Since(began); {
 	case !slices.ContainsFunc(plays, x.isOpen):
 		x.longestClaim.Store(max(x.longestClaim.Load(), int64(took)))
@@ -56,7 +56,6 @@ func (x *crashRun) awaitClaim(ctx context.Context, c explore.Case, plays []explo
 		x.waitsAnew = true
 		return plays
 	}
-	plays = x.askPastLimit(ctx, c, plays)
 	if x.expectsExpiry() && time.Since(began) >= x.judge.Patience {
 		x.waitedInVain.Store(true)
 	}

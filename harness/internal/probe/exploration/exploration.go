@@ -49,7 +49,9 @@ func OpenExploration(ctx context.Context, o ExploreOptions) (*Exploration, error
 	}
 	for _, stage := range stages {
 		if err := service.WithLastWords(ctx, x.bed, stage(ctx)); err != nil {
-			if x.spoilt = true; x.lease != nil && x.lease.Used && ctx.Err() == nil {
+			x.spoilt = true
+			_, isLimited := o.known.Waits.Limits.Met()
+			if x.lease != nil && x.lease.Used && ctx.Err() == nil && !isLimited {
 				err = errUsed
 			}
 			return nil, errors.Join(x.lease.Moved(err), x.Close(ctx))
@@ -254,6 +256,7 @@ func (x *Exploration) start(ctx context.Context) error {
 	x.bed, x.ready = x.lease.Testbed, time.Now()
 	x.ops = operation.NewRewindable(x.bed)
 	x.ops.Expect(o.known.Waits)
+	x.limit.Gauge = x.ops.Gauge
 	x.ops.Contract, x.ops.Killed, x.ops.Revive = x.contract, x.forget, x.restartExited
 	x.ops.Plain = func() operation.Operation { return x.plain(x.retryClient(), nil) }
 	x.endpoint, _ = x.bed.Target.Endpoint(o.Endpoint)

@@ -5,9 +5,11 @@ import (
 	"errors"
 	"net/http"
 	"slices"
+	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/throttle"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/renew"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
@@ -30,7 +32,9 @@ func (x *Exploration) searchWithinLimit(ctx context.Context, s explore.Scenario,
 			return result, err
 		}
 		if again || knew || gaveUp != nil || ctx.Err() != nil || !isInTime(o) {
-			x.noteRanOut(renew.Limits)
+			if gaveUp == nil && ctx.Err() == nil { // otherwise the runner has told the stage
+				x.noteRanOut(renew.Limits)
+			}
 			result.Unseen = slices.DeleteFunc(result.Unseen, isLimited)
 			result.Complete, result.Doubted = false, false
 			result.SetDoubts(verdict.Ask(verdict.Question{Kind: verdict.Unfinished, Text: throttle.TooLittle}))
@@ -40,20 +44,69 @@ func (x *Exploration) searchWithinLimit(ctx context.Context, s explore.Scenario,
 	}
 }
 
-// askPastLimit lets a new process answer, if the retries have used up a rate limit that a restart renews. Otherwise no
-// answer would show whether the key is still blocked.
-func (x *Exploration) askPastLimit(ctx context.Context, c explore.Case, plays []explore.Play) []explore.Play {
-	sent := plays[0].Sent
-	if !x.isOpen(plays[0]) || sent[len(sent)-1].Status != http.StatusTooManyRequests {
-		return plays
+// renewLimits precedes a trial. A new process gets one request, so that it takes the same steps as the old one.
+func (x *Exploration) renewLimits(ctx context.Context) error {
+	if !x.observer.Active() { // earlier keys may still settle
+		return nil
 	}
-	last := sent[len(sent)-1]
-	if x.ops.RenewLimit(ctx, x.bed.Replicas[len(x.clients)-1]) {
-		plays[0] = x.withRetry(ctx, c, plays[0])
-	} else if contract.RateLimited(last.Status, contract.Answer(x.retryClient().Class(last))) {
-		x.noteRanOut(renew.Limits)
+	renewed, err := x.ops.Renew(ctx)
+	for i := 0; i < len(renewed) && err == nil; i++ {
+		_, err = x.ops.Warm(ctx, x.plain(x.clients[renewed[i]-1], nil))
 	}
-	return plays
+	return err
+}
+
+// renewLimits is the same for requests that run together.
+func (c *requestGroup) renewLimits(ctx context.Context) error {
+	renewed, err := c.x.ops.Renew(ctx)
+	if err == nil && len(renewed) > 0 {
+		err = c.x.ops.Begin(ctx, operation.Together, c.newKeys)
+	}
+	if err != nil || len(renewed) == 0 {
+		return err
+	}
+	for request := range c.names {
+		c.send(ctx, request)
+	}
+	_, err = c.end(ctx, nil)
+	return err
+}
+
+// askPastLimit is askUntilFinal, which lets a new process answer if the retries have used up a rate limit. Otherwise no
+// answer would show whether the key is still blocked. The end of waiting cuts no restart short.
+func (x *Exploration) askPastLimit(ctx, waiting context.Context, c explore.Case, plays []explore.Play, within time.Duration) []explore.Play {
+	until, server := time.Now().Add(within), x.bed.Replicas[len(x.clients)-1]
+	last := func() explore.Attempt { return plays[0].Sent[len(plays[0].Sent)-1] }
+	stops := x.ops.WatchesLimits() && x.observer.Active()
+	for {
+		plays = x.askUntil(waiting, c, plays, within, func(a explore.Attempt) bool { return stops && x.meetsLimit(a) })
+		if !x.isOpen(plays[0]) || last().Status != http.StatusTooManyRequests || waiting.Err() != nil {
+			return plays
+		}
+		switch {
+		case x.ops.RenewForRetries(ctx, server):
+			x.limit.Renew()
+			plays[0] = x.withRetry(ctx, c, plays[0])
+		case x.ops.Limited() != nil, !x.meetsLimit(last()):
+			return plays
+		case !stops:
+			x.noteRanOut(renew.Limits)
+			return plays
+		default: // another key tells a limit from a key that is in use
+			stops = false
+			if !x.ops.Exclusive() && x.warmClients(ctx, []*explore.Client{x.retryClient()}, 1) != nil {
+				return plays // the end of the trial has the error
+			}
+		}
+		within = time.Until(until)
+		if within < longEnough {
+			return plays
+		}
+	}
+}
+
+func (x *sender) meetsLimit(a explore.Attempt) bool {
+	return contract.RateLimited(a.Status, contract.Answer(x.retryClient().Class(a)))
 }
 
 func isLimited(u schedule.Unseen) bool {

@@ -86,13 +86,29 @@ func (s *limitSearch) closeRecorder(ctx context.Context) (err error) {
 }
 
 // fit counts the operations that succeed in a row, up to most. What only a rate limit ends counts as most.
-func (s *limitSearch) fit(ctx context.Context, near approach, most int) (n int) {
+func (s *limitSearch) fit(ctx context.Context, near approach, most int) int {
+	for range 2 { // the second time, the process may be new
+		n, limited := s.countFit(ctx, near, most)
+		if !limited {
+			return n
+		}
+		s.x.ops.PassLimit()
+		s.x.limit.Renew()
+		if s.x.ops.Waits().Allowance == 0 {
+			break
+		}
+	}
+	return most
+}
+
+func (s *limitSearch) countFit(ctx context.Context, near approach, most int) (n int, limited bool) {
 	if _, err := s.fresh(ctx); err != nil {
 		s.err = err
-		return 0
+		return 0, false
 	}
-	if s.edit, s.changes = nil, ""; near(ctx) != nil {
-		return 0
+	s.edit, s.changes = nil, ""
+	if near(ctx) != nil {
+		return 0, false
 	}
 	keys, seeds := slices.Clone(s.keys), slices.Clone(s.seeds)
 	defer func() { s.keys, s.seeds = keys, seeds }()
@@ -102,12 +118,12 @@ func (s *limitSearch) fit(ctx context.Context, near approach, most int) (n int) 
 		}
 		switch status := s.send(ctx, 0).Answer.Status; {
 		case status == http.StatusTooManyRequests:
-			return most
+			return n, true
 		case !contract.Success(status):
-			return n
+			return n, false
 		}
 	}
-	return n
+	return n, false
 }
 
 func (s *limitSearch) goesOn(ctx context.Context) bool {

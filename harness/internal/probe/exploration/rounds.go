@@ -26,6 +26,9 @@ const (
 	steplessRounds = 150 // if nothing else can show a race
 )
 
+// afterFinding divides them into those that may still look for a worse finding.
+const afterFinding = 3
+
 // closeSteps is how many steps in a row are tried for a stall. Later ones are tried further and further apart.
 const closeSteps = 8
 
@@ -201,6 +204,9 @@ func (x *Exploration) playRounds(ctx context.Context, story string, rounds, trie
 				return r, err
 			}
 			x.tellFound(outcome.Violated)
+			if len(outcome.Violated) > 0 && len(r.Afterwards) == 0 && !x.opts.findsAll {
+				rounds = min(rounds, r.Schedules+1+max(rounds/afterFinding, slowRounds))
+			}
 			r.Outcomes, r.Afterwards = schedule.CountOutcome(r.Outcomes, outcome, 1), schedule.AddViolations(r.Afterwards, outcome.Violated...)
 		}
 		r.Complete, r.Took = true, time.Since(began)

@@ -261,6 +261,9 @@ func (c *requestGroup) fresh(ctx context.Context) (explore.Case, error) {
 			return explore.Case{}, err
 		}
 	}
+	if err := c.renewLimits(ctx); err != nil {
+		return explore.Case{}, err
+	}
 	if c.x.needsWarmUp {
 		if err := c.warmUp(ctx); err != nil {
 			return explore.Case{}, err

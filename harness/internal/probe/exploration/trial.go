@@ -9,7 +9,6 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
-	"github.com/idemstorm/idemstorm/harness/internal/engine/renew"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
@@ -23,9 +22,6 @@ func (x *Exploration) prepareCase(c *explore.Case) func(context.Context) error {
 		user := x.bed.Accounts.Users[0]
 		*c = explore.Case{Began: time.Now(), Key: x.bed.Target.Key.NewKey(), User: user.ID, Token: user.Token, Turn: int(x.keys.Add(1))}
 		_, _, err := x.limit.State()
-		if err != nil {
-			x.noteRanOut(renew.Limits)
-		}
 		if err == nil && len(x.bed.Target.Setup) > 0 {
 			err = x.bed.SetUp(ctx, []target.Sender{{Key: c.Key, User: c.User}}, nil, nil)
 		}
@@ -63,6 +59,9 @@ func describeAnswer(a explore.Attempt) string {
 func (x *Exploration) beginTrial(ctx context.Context) (c explore.Case, err error) {
 	if x.observer.Active() { // otherwise earlier trials may still be judged
 		x.window, x.aged = nil, false
+	}
+	if err := x.renewLimits(ctx); err != nil {
+		return c, err
 	}
 	if err := x.warmIfNeeded(ctx); err != nil {
 		return c, err

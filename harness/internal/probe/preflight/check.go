@@ -108,6 +108,9 @@ func CheckTarget(ctx context.Context, p *pool.Pool, shared *testbed.Options, t t
 			err = nil
 		}
 	}
+	if limit, met := waits.Limits.Met(); met && !limit.OfSetup { // it explains each refusal, and the caller has the cure
+		return errors.Join(service.WithLastWords(ctx, c.Bed, throttle.Error{}), lease.End(ctx, pool.Spoilt))
+	}
 	c.noteReplicas(ctx)
 	state := pool.Spoilt
 	if err = lease.Moved(service.WithLastWords(ctx, c.Bed, err)); err == nil && !c.failed && c.calibrates {

@@ -128,7 +128,7 @@ func (r *run) giveBack(ctx context.Context, judged verdict.Run, failed error) er
 	}
 	state := pool.Quiet
 	switch {
-	case failed != nil, len(r.facts.Doubts)+len(r.facts.Crashes) > 0, slices.ContainsFunc(judged.Verdict.Findings, leaves):
+	case failed != nil, r.ops.Limited() != nil, len(r.facts.Doubts)+len(r.facts.Crashes) > 0, slices.ContainsFunc(judged.Verdict.Findings, leaves):
 		state = pool.Spoilt
 	case len(r.Scenario.Faults) > 0 && r.ops.DefersWork(): // a job may come again when its lease ends
 		state = pool.Spoilt

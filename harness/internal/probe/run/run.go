@@ -388,6 +388,8 @@ func (r *run) storm(ctx context.Context) (failed error) {
 		return err
 	}
 	r.watchCalls(ctx)
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
 	zero := time.Now()
 	r.facts.Started = zero
 	note := func(kind, text string) {
@@ -448,7 +450,7 @@ func (r *run) storm(ctx context.Context) (failed error) {
 		sent, err = r.Send(ctx, config, r.whole)
 	} else {
 		config.Enter, config.Admit = timeline.Enter, timeline.Admit
-		sent, err = loadgen.Run(ctx, config)
+		sent, err = loadgen.Run(ctx, r.stoppingAtLimit(config, stop))
 	}
 	if err != nil {
 		stopFaults() // they may wait for a phase
@@ -459,7 +461,11 @@ func (r *run) storm(ctx context.Context) (failed error) {
 	logs := stopIndex()
 	r.facts.Processes, r.facts.Crashes = len(watched), stopSupervisor()
 	if ctx.Err() != nil {
-		note("interrupted", "the run was stopped by a signal")
+		why := "a signal"
+		if r.ops.Limited() != nil {
+			why = "the rate limit of the service"
+		}
+		note("interrupted", "the run was stopped by "+why)
 		faults = nil
 	}
 	r.facts.Took = time.Since(zero)

@@ -6,8 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/base/process"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/target/renewal"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
@@ -87,7 +89,7 @@ func (r *Rewinder) Rewind(ctx context.Context, w renewal.Way) error {
 	used := slices.DeleteFunc(slices.Clone(r.bed.Replicas), r.isUnused)
 	err := r.restart(ctx, used, r.point.Rewind) // that also ends a transaction which has kept the data from going back
 	for _, server := range used {
-		r.sent[server.Number] = r.sentBy(server)
+		r.sent[server.Number] = SentBy(r.bed, server)
 	}
 	return err
 }
@@ -95,11 +97,12 @@ func (r *Rewinder) Rewind(ctx context.Context, w renewal.Way) error {
 // isUnused reports whether a server has seen no data since a rewind has started it.
 func (r *Rewinder) isUnused(server *target.Replica) bool {
 	then, started := r.sent[server.Number]
-	return started && then > 0 && then == r.sentBy(server) && server.Running() && !r.bed.Attached().HasFiles()
+	return started && then > 0 && then == SentBy(r.bed, server) && server.Running() && !r.bed.Attached().HasFiles()
 }
 
-func (r *Rewinder) sentBy(server *target.Replica) (n int64) {
-	for _, route := range r.bed.Attached().Routes() {
+// SentBy counts the bytes that a server has sent to the stores.
+func SentBy(bed *testbed.Testbed, server *target.Replica) (n int64) {
+	for _, route := range bed.Attached().Routes() {
 		if link := route.Link(); link != nil && route.Process == server.Number {
 			n += link.Stats().BytesUp
 		}
@@ -107,9 +110,10 @@ func (r *Rewinder) sentBy(server *target.Replica) (n int64) {
 	return n
 }
 
-// Restart starts one server again, and leaves the data.
-func (r *Rewinder) Restart(ctx context.Context, server *target.Replica) error {
-	return r.restart(ctx, []*target.Replica{server}, func(context.Context) error { return nil })
+// Restart starts some servers again, and leaves the data. See Rewinder.Killed for killed.
+func Restart(ctx context.Context, bed *testbed.Testbed, killed func(server int), servers ...*target.Replica) error {
+	r := Rewinder{Killed: killed, bed: bed}
+	return r.restart(ctx, servers, func(context.Context) error { return nil })
 }
 
 func (r *Rewinder) restart(ctx context.Context, servers []*target.Replica, meanwhile func(context.Context) error) error {
@@ -123,13 +127,30 @@ func (r *Rewinder) restart(ctx context.Context, servers []*target.Replica, meanw
 		}
 	}
 	failed := meanwhile(ctx)
-	for _, server := range servers {
-		if err := server.Start(ctx); err != nil {
-			return errors.Join(failed, fmt.Errorf("start %s again: %w", server.Name(), err))
-		}
+	if err := startAll(ctx, servers); err != nil {
+		return errors.Join(failed, err)
 	}
 	r.awaitSilence(ctx, afterStart)
 	return failed
+}
+
+// startAll starts servers side by side. One that exits over that gets another start by itself.
+func startAll(ctx context.Context, servers []*target.Replica) error {
+	errs := make([]error, len(servers))
+	var starting sync.WaitGroup
+	for i, server := range servers {
+		starting.Go(func() { errs[i] = server.Start(ctx) })
+	}
+	starting.Wait()
+	for i, server := range servers {
+		if len(servers) > 1 && errors.Is(errs[i], process.ErrExited) {
+			errs[i] = server.Start(ctx)
+		}
+		if errs[i] != nil {
+			return fmt.Errorf("start %s again: %w", server.Name(), errs[i])
+		}
+	}
+	return nil
 }
 
 // awaitSilence waits until the service has sent nothing for some time.

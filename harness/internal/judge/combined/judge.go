@@ -196,7 +196,8 @@ func (s Stage) judge(o result.Outcome, accepted []target.Accepted) StageVerdict 
 		if q.Kind == verdict.NoSteps && len(o.Findings) > 0 { // without a finding, the stage would be left out
 			continue
 		}
-		if q.Place != "" || !s.cutShort() { // the others follow from why it was cut short
+		suspects := q.Kind == verdict.Unconfirmed && q.Owner != ""
+		if q.Place != "" || suspects || !s.cutShort() { // the others follow from why it was cut short
 			v.Questions = verdict.AddQuestions(v.Questions, q)
 		}
 	}

@@ -46,7 +46,8 @@ func (b *Testbed) startReplicas(ctx context.Context) error {
 		return err
 	}
 	replicas := cmp.Or(b.options.Replicas, b.Target.Start.Replicas)
-	firstAlone := !b.Target.HasSchema()
+	hasCopiedTables := len(b.Target.Data) > 0 && b.Inspector() != nil && !b.LacksTables(ctx)
+	firstAlone := !b.Target.HasSchema() && !hasCopiedTables
 	together := replicas > 2 || replicas == 2 && !firstAlone
 	group, starting := errgroup.WithContext(ctx)
 	exited := make(chan *target.Replica, replicas)

@@ -15,6 +15,8 @@ type lines struct {
 	total   int64
 	started time.Time
 	updated bool
+	done    int64 // at the last line
+	took    time.Duration
 }
 
 func (l *lines) begin(name string, total int64) {
@@ -23,8 +25,11 @@ func (l *lines) begin(name string, total int64) {
 
 // update estimates the time left from the average rate of the phase.
 func (l *lines) update(done int64) {
-	l.updated = true
 	took := l.now().Sub(l.started)
+	if stands := l.total <= 0 || done == l.done; l.updated && stands && took < l.took+longestSilence {
+		return
+	}
+	l.updated, l.done, l.took = true, done, took
 	switch {
 	case l.total <= 0:
 		fmt.Fprintf(l.w, "%s: %s so far\n", l.name, took.Round(time.Second))

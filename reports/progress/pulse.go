@@ -11,6 +11,7 @@ import (
 const (
 	firstPulse   = 9 * time.Second
 	longestPulse = time.Minute
+	samePulse    = 3 * time.Minute // before a line without news; CI servers end a job that stays silent
 )
 
 // Pulse keeps a log from falling silent: it names the last phase whenever nothing was written for a while. It is safe
@@ -18,6 +19,7 @@ const (
 type Pulse struct {
 	mu          sync.Mutex
 	phase       string // "" until the first one
+	said        string // by the last line
 	began, last time.Time
 	silence     time.Duration
 	done, total int64 // of the phase; total is 0 if it is not known
@@ -52,12 +54,15 @@ func (p *Pulse) beat(w io.Writer) {
 	if p.phase == "" || time.Since(p.last) < p.silence {
 		return
 	}
-	p.last, p.silence = time.Now(), min(2*p.silence, longestPulse)
-	count := ""
-	if p.total > 0 {
-		count = fmt.Sprintf(", %d of %d", min(p.done, p.total), p.total)
+	state := p.phase
+	if p.total > 0 && p.done > 0 {
+		state += fmt.Sprintf(", %d of %d", min(p.done, p.total), p.total)
 	}
-	fmt.Fprintf(w, "Still at %s%s (%s in all)\n", p.phase, count, time.Since(p.began).Round(time.Second))
+	if state == p.said && time.Since(p.last) < samePulse {
+		return
+	}
+	p.said, p.last, p.silence = state, time.Now(), min(2*p.silence, longestPulse)
+	fmt.Fprintf(w, "Still at %s (%s in all)\n", state, time.Since(p.began).Round(time.Second))
 }
 
 // count says how far the phase has come.

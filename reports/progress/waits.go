@@ -19,8 +19,14 @@ type Waits struct {
 	Clean func(string) string // removes secrets and control characters
 
 	mu      sync.Mutex
-	written time.Time     // the last line
-	bars    *mpb.Progress // lines go above them; nil while none are drawn
+	written time.Time           // the last line
+	said    map[string]waitLine // the last one about each kind of wait
+	bars    *mpb.Progress       // lines go above them; nil while none are drawn
+}
+
+type waitLine struct {
+	took  time.Duration
+	quote string
 }
 
 const (
@@ -29,7 +35,10 @@ const (
 	longestQuote   = 160         // characters of a program's output
 )
 
-var style = regexp.MustCompile(`\x1b\[[0-9;?]*[A-Za-z]`)
+var (
+	style   = regexp.MustCompile(`\x1b\[[0-9;?]*[A-Za-z]`)
+	figures = regexp.MustCompile(`\d+`)
+)
 
 // Begin follows a wait until end is called.
 func (w *Waits) Begin(name string, lastLine func() string) (end func()) {
@@ -43,8 +52,7 @@ func (w *Waits) Begin(name string, lastLine func() string) (end func()) {
 			case <-stop:
 				return
 			case <-tick.C:
-				took := time.Since(began)
-				w.write(took, fmt.Sprintf("Waiting for %s (%s): %s\n", w.Clean(name), took.Round(time.Second), w.quote(lastLine())))
+				w.write(w.Clean(name), waitLine{time.Since(began).Round(time.Second), w.quote(lastLine())})
 			}
 		}
 	})
@@ -64,20 +72,30 @@ func (w *Waits) quote(line string) string {
 	return cmp.Or(string(shown), "no output so far")
 }
 
-// write writes the line of a wait that has taken some time, unless there is a recent one of any wait. It ignores
-// errors: a run does not fail because of its progress.
-func (w *Waits) write(took time.Duration, line string) {
+// isNewsAfter reports whether a wait has lasted longer than any of its kind, and has other output or seems to hang.
+func (l waitLine) isNewsAfter(last waitLine) bool {
+	longer := l.took - last.took
+	return longer > shortWait/2 && l.quote != last.quote || longer >= max(last.took, longestSilence)
+}
+
+// write writes the line of a wait if it is news, and there is no recent one of any wait. It ignores errors: a run does
+// not fail because of its progress.
+func (w *Waits) write(name string, line waitLine) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if time.Since(w.written) < min(took/2, longestSilence) {
+	kind := figures.ReplaceAllString(name, "") // server 2 starts as server 1 does
+	if !line.isNewsAfter(w.said[kind]) || time.Since(w.written) < min(line.took/2, longestSilence) {
 		return
 	}
-	w.written = time.Now()
+	if w.said == nil {
+		w.said = map[string]waitLine{}
+	}
+	w.said[kind], w.written = line, time.Now()
 	to := w.To
 	if w.bars != nil {
 		to = w.bars
 	}
-	_, _ = io.WriteString(to, line)
+	_, _ = fmt.Fprintf(to, "Waiting for %s (%s): %s\n", name, line.took, line.quote)
 }
 
 // showAbove sets the bars that are being drawn. w may be nil.

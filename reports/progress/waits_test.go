@@ -27,3 +27,18 @@ func TestOnlyALongWaitIsShownWithTheLastLineOfItsProgram(t *testing.T) {
 		}
 	})
 }
+
+func TestASlowStartIsMentionedOnceUnlessALaterOneHangs(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var out strings.Builder
+		waits := &Waits{To: &out, Clean: strings.TrimSpace}
+		for i, seconds := range []time.Duration{15, 25, 15, 75} {
+			end := waits.Begin([]string{"server 1", "server 2"}[i%2], func() string { return "compiling" })
+			time.Sleep(seconds * time.Second)
+			end()
+		}
+		if want := "Waiting for server 1 (10s): compiling\nWaiting for server 2 (1m10s): compiling\n"; out.String() != want {
+			t.Errorf("got\n%swant\n%s", &out, want)
+		}
+	})
+}

@@ -74,7 +74,7 @@ func TestACombinedSummaryFitsOneScreen(t *testing.T) {
 	c.Stages = slices.Repeat(c.Stages, 4)
 	var b strings.Builder
 	err := c.WriteSummary(&b, terminal.Terminal{}, model.HTMLFile)
-	if got := b.String(); err != nil || len(c.Stages)+strings.Count(got, "\n") >= 30 || !strings.Contains(got, "more entries") {
+	if got := b.String(); err != nil || len(c.Stages)+strings.Count(got, "\n") >= 30 || !strings.Contains(got, "more findings or open points") {
 		t.Errorf("%v:\n%s", err, got)
 	}
 }

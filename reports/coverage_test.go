@@ -24,7 +24,9 @@ func TestTheCommandThatAllowsTheSealCanBeCopied(t *testing.T) {
 	if err := c.WriteSummary(&test, terminal.Terminal{}, model.HTMLFile); err != nil {
 		t.Fatal(err)
 	}
-	terminal.WriteCoverage(&exploration, nil, nil, network)
+	if err := WriteExploration(&exploration, schedule.Result{Network: network}); err != nil {
+		t.Fatal(err)
+	}
 	run := terminal.NewPrinter(Terminal{})
 	run.Coverage([]verdict.Run{{Network: network}})
 	for _, text := range []string{test.String(), exploration.String(), run.Text.String()} {

@@ -38,7 +38,7 @@ func TestAFindingLeadsWithItsHarmAndShowsBothRows(t *testing.T) {
 	}}}}
 	stage := Stage{Name: "race", Run: &run}
 	got := summaryOf(t, stage)
-	wantParts(t, got, "s: 20 new rows in orders instead of 16", "Found 20 new rows", "Rows in orders id 7 | 8 cart 3 | 3")
+	wantParts(t, got, "✗ 20 new rows in orders instead of 16 Rows", "s: 1 finding", "Rows in orders id 7 | 8 cart 3 | 3")
 	if strings.Contains(got, "amount") || strings.Contains(got, "orders.rows") {
 		t.Error(got)
 	}
@@ -91,7 +91,7 @@ func TestAFailedRequestOfAScenarioHasTheLogLinesOfItsMoment(t *testing.T) {
 	}}}}
 	run.Logged = []verdict.Logged{{Attempt: history.Ref{Op: 3, N: 1}, Lines: []string{"other"}}, {Attempt: failed, Lines: []string{"duplicate key"}}}
 	wantParts(t, summaryOf(t, Stage{Name: "race", Run: &run}, Stage{Name: "in-flight", Run: &run}),
-		"✗ The loser of a race between duplicates was answered 500; nothing was executed twice or lost", "Log duplicate key", "in race, in-flight")
+		"✗ The loser of a race between duplicates was answered 500", "1 finding; nothing was executed twice or lost", "Log duplicate key", "in race, in-flight")
 }
 
 func TestOnlyASumIsCalledAnAmountWhateverItsColumnIsNamed(t *testing.T) {

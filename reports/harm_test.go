@@ -51,7 +51,7 @@ func TestASummaryWithLittleRoomStillShowsTheSecondCall(t *testing.T) {
 	}}
 	finding := model.OutcomeFinding(schedule.Outcome{Violated: []schedule.Violation{{
 		Invariant: "at-most-once", Called: true, Harm: "2 calls instead of 1", Expected: "1 call of " + call, Seen: "2 calls of " + call,
-		Sentence: "The service sent 1 extra call of " + call + ".", Witness: &schedule.Witness{Rows: []history.Row{sent, sent}},
+		Sentence: "2 calls instead of 1.", Witness: &schedule.Witness{Rows: []history.Row{sent, sent}},
 	}}}, "", contract.WordsOf(false))
 	s := terminal.Screenful{Printer: terminal.NewPrinter(Terminal{}), Room: 6}
 	if !s.FitFinding(finding) || strings.Count(s.Text.String(), "See you at ten") != 2 {
@@ -106,17 +106,10 @@ func TestEveryFindingHasACauseOrSaysThatNoneIsKnown(t *testing.T) {
 	}
 }
 
-func TestAResultOfNoSerialOrderNamesItsWorstValue(t *testing.T) {
-	outcome := schedule.Outcome{
-		Violated: []schedule.Violation{{Invariant: "serializable", Sentence: "Both succeed."}},
-		Serial: &schedule.Comparison{Damage: schedule.WrongAmounts, Lines: []schedule.ComparisonLine{
-			{What: "answer to buy 2", Here: "200", Then: []string{"422", "422"}, Differs: true},
-			{What: "goods lamp: stock (was 1)", Here: "-1", Then: []string{"0", "0"}, Differs: true, Changed: true},
-			{What: "new rows in notes", Here: "2", Then: []string{"1", "1"}, Differs: true},
-		}},
-	}
-	got := summaryOf(t, Stage{Orders: &schedule.Result{Violating: 1, Schedule: &schedule.Schedule{Outcome: outcome}}})
-	wantParts(t, got, "wrong result: goods lamp: stock (was 1): -1 instead of 0", "Found goods lamp: stock (was 1): -1", "Usual cause A request reads")
+func TestAResultOfNoSerialOrderGetsItsUsualCause(t *testing.T) {
+	r := violating(schedule.Violation{Invariant: "serializable", Sentence: "Both succeed."})
+	r.Schedule.Outcome.Serial = &schedule.Comparison{Damage: schedule.WrongAmounts}
+	wantParts(t, summaryOf(t, Stage{Orders: r}), "Details Both succeed.", "Usual cause A request reads")
 }
 
 func TestLostWorkIsNeverCalledAnExecution(t *testing.T) {

@@ -44,6 +44,9 @@ type screen struct {
 	colours bool
 }
 
+// Columns lets the drawing of a schedule fit the terminal.
+func (screen) Columns() int { return terminal().Width }
+
 func (s screen) Write(p []byte) (int, error) {
 	escaped := control
 	if s.colours {

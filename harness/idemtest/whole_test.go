@@ -15,6 +15,6 @@ func TestTestFailsWithTheFindingOfATargetFile(t *testing.T) {
 	if !r.failed || r.fatal {
 		t.Fatalf("failed %v, fatal %v: %s", r.failed, r.fatal, r.said.String())
 	}
-	r.mustSay(t, "✓ check", "✗ explore", "2 executions", "Cause")
+	r.mustSay(t, "✓ check", "✗ explore", "in payments", "Cause")
 	record(t, func(t testing.TB) { idemtest.Test(t, file, "order") }).mustSay(t, `"order" is none of explore`)
 }

@@ -63,8 +63,8 @@ func (p project) answer(t *testing.T, lines string) {
 }
 
 const (
-	overdraft = "✗ POST /wallet/transfers: two different requests: wallets 1: balance_cents"
-	pair      = "at once with POST /tickets/{id}/c"
+	overdraft = "✗ POST /wallet/transfers: two different requests: wallets.balance_cents is -"
+	pair      = "✗ POST /tickets/{id}/cancel: at once with POST /tickets/{id}/check-in: tickets.status became both"
 	webhook   = "✗ POST /webhooks/payments: a retry:"
 )
 

@@ -5,7 +5,7 @@ package api_test
 import "testing"
 
 func TestTheWholeAPIShowsItsFiveFaults(t *testing.T) {
-	install(t).expect(t, "all", record("npm test"), 1, overdraft, pair, webhook, "5 routes failed",
+	install(t).expect(t, "all", record("npm test"), 1, overdraft, pair, webhook, "6 routes failed",
 		"✗ POST /events/{id}/tickets: two at once:", "✗ POST /wallet/withdrawals: a failure, then a retry:")
 }
 

@@ -103,7 +103,7 @@ func TestTwoStepsThatTakeTheSameBooksAreAskedAbout(t *testing.T) {
 	p.add("idemstorm.yaml", "may_repeat: "+name+"\n")
 	p.run(0, "Passed", "check", "out")
 	p.add("idemstorm.yaml", "must_not_repeat: "+name+"\n")
-	p.run(1, "1 change of shelves.books", "test")
+	p.run(1, "two steps each changed shelves.books", "test")
 }
 
 func TestTwoRecordedRequestsOfOneRouteMeet(t *testing.T) {

@@ -22,8 +22,8 @@ const (
 
 func TestACurlLineFindsARace(t *testing.T) {
 	dir := project(t, "mutex")
-	expect(t, dir, test("--curl", curlLine), 1, `✗ POST /payments: two at once`, `Found +2 executions`)
-	expect(t, dir, []string{"check", "out"}, 1, `✗ Failed: One operation was saved 2 times in payments`)
+	expect(t, dir, test("--curl", curlLine), 1, `✗ POST /payments: two at once`, `Data +payments \d+ and \d+`)
+	expect(t, dir, []string{"check", "out"}, 1, `✗ One operation was saved 2 times in payments`)
 }
 
 func TestACurlLinePassesACorrectService(t *testing.T) {

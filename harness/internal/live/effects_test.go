@@ -109,7 +109,7 @@ func TestRowsThatNoRetryWritesAreMissedAtACrashPoint(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if last := got.Points[len(got.Points)-1].Outcome; len(last.Violated) == 0 || !strings.Contains(last.Violated[0].Sentence, "ledger got 2 fewer rows") {
+	if last := got.Points[len(got.Points)-1].Outcome; len(last.Violated) == 0 || !strings.Contains(last.Violated[0].Sentence, "0 new rows in ledger instead of 2") {
 		t.Errorf("%s: %+v", got.Sentence(), last)
 	}
 }

@@ -73,7 +73,7 @@ func explorePairs(t *testing.T, pairs []pair) {
 			clean(t, got)
 			continue
 		}
-		if got.Schedule == nil || len(got.Schedule.Outcome.Violated) != 1 || got.Schedule.Outcome.Violated[0].Sentence != p.says {
+		if got.Schedule == nil || len(got.Schedule.Outcome.Violated) != 1 || got.Schedule.Outcome.Violated[0].Harm != p.says {
 			t.Errorf("%s: %s, open %q", p.paths, got.Sentence(), got.Open)
 			if got.Schedule != nil {
 				t.Errorf("got  %+v\nwant %s", got.Schedule.Outcome.Violated, p.says)
@@ -86,19 +86,19 @@ func TestRequestsThatEndLikeNoSerialOrderAreConvictedWithoutARule(t *testing.T) 
 	t.Parallel()
 	explorePairs(t, []pair{
 		// A lost update, by two equal requests and by different ones.
-		{"wrong/withdraw wrong/withdraw", "", "Both withdraw requests saw a balance of 100: accounts 1 ends at 50, but every serial order ends at 0."},
-		{"wrong/withdraw right/deposit", "", "Withdraw and right-deposit saw a balance of 100: accounts 1 ends at 50, but every serial order ends at 80."},
+		{"wrong/withdraw wrong/withdraw", "", "accounts.balance is 50 instead of 0"},
+		{"wrong/withdraw right/deposit", "", "accounts.balance is 50 instead of 80"},
 		// A write skew: each takes from another account.
-		{"wrong/checking wrong/savings", "", "Checking and savings succeed, but in every serial order one is answered 402."},
-		{"wrong/redeem wrong/redeem", "", "Both redeem requests succeed, but in every serial order one is answered 422: 2 new rows in payouts (amount 20, voucher SPRING) instead of 1."}, // a double spend
-		{"wrong/book wrong/book", "", "Both book requests succeed, but in every serial order one is answered 422: 2 new rows in bookings (room 1) instead of 1."},                         // a phantom
-		{"wrong/signup wrong/signup", "", "Both signup requests succeed, but in every serial order one is answered 422: 2 new rows in mails instead of 1."},                               // a unique check by SELECT
-		{"wrong/buy wrong/buy", "", "Both buy requests succeed, but in every serial order one is answered 422: goods lamp ends with stock -1 instead of 0."},                              // stock below zero
-		{"wrong/refund right/void", "", "Refund and right-void succeed, but in every serial order one is answered 422."},                                                                  // a lost status transition
-		{"wrong/invoice wrong/invoice", "", "There are 2 new rows in invoices (number 1), but every serial order leaves 1."},                                                              // a counter by read-modify-write
-		{"wrong/there wrong/back", "", "Back was answered 503, but left something behind: accounts 2 ends with balance 100 instead of 120."},                                              // a transfer with a partial effect
-		{"wrong/order right/price", "", "There is 1 new row in payouts (amount 90, voucher order), but every serial order leaves 0."},                                                     // a decision by a value that is read again
-		{"wrong/once wrong/once", harness.SameKey, "Accounts 1 ends with balance 80, but every serial order with 90."},                                                                    // a duplicate that is executed
+		{"wrong/checking wrong/savings", "", "accounts.balance is -50, while it is -50 in another row"},
+		{"wrong/redeem wrong/redeem", "", "2 new rows in payouts instead of 1"},              // a double spend
+		{"wrong/book wrong/book", "", "2 new rows in bookings instead of 1"},                 // a phantom
+		{"wrong/signup wrong/signup", "", "2 new rows in members instead of 1"},              // a unique check by SELECT
+		{"wrong/buy wrong/buy", "", "goods.stock is -1 instead of 0"},                        // stock below zero
+		{"wrong/refund right/void", "", "payments.status became both refunded and voided"},   // a lost status transition
+		{"wrong/invoice wrong/invoice", "", "invoices.number is 1 and 1 instead of 1 and 2"}, // a counter by read-modify-write
+		{"wrong/there wrong/back", "", "accounts.balance is 100 again"},                      // a transfer with a partial effect
+		{"wrong/order right/price", "", "payouts.amount is 90 instead of 50"},                // a decision by a value that is read again
+		{"wrong/once wrong/once", harness.SameKey, "accounts.balance is 80 instead of 90"},   // a duplicate that is executed
 	})
 }
 
@@ -153,7 +153,7 @@ func TestStricterIsolationMakesWrongRequestsRight(t *testing.T) {
 	}
 	explorePairs(t, append(pairs,
 		pair{"wrong/checking?isolation=serializable wrong/savings?isolation=serializable", "", ""},
-		pair{"wrong/checking?isolation=repeatable-read wrong/savings?isolation=repeatable-read", "", "Checking-repeatable-read and savings-repeatable-read succeed, but in every serial order one is answered 402."}, // it does not help against write skew
+		pair{"wrong/checking?isolation=repeatable-read wrong/savings?isolation=repeatable-read", "", "accounts.balance is -50, while it is -50 in another row"}, // it does not help against write skew
 	))
 }
 

@@ -18,6 +18,7 @@ type access struct {
 	object        string // table, key in Redis, or call
 	verb          string // of a write, such as INSERT; "" for a read
 	claims        bool   // it writes only if nothing is there yet
+	rows          int64  // that it found
 	none          bool   // it found or changed nothing
 	duplicate     bool   // a unique index refused it
 	durable       int    // number of the step that committed it; 0 if none did
@@ -41,6 +42,12 @@ var (
 	duplicate = []string{"23505", "1062"} // the errors of PostgreSQL and MySQL
 )
 
+// A command on documents names their collection.
+var (
+	onDocuments = regexp.MustCompile(`^(?:find|insert|update|findAndModify) (\S+) `)
+	noDocuments = regexp.MustCompile(`"firstBatch":\[\]|^n 0 `)
+)
+
 // trace lists accesses in the order in which they ended.
 type trace struct {
 	all  []*access
@@ -59,7 +66,7 @@ func newTrace(results bool) *trace { return &trace{results: results, open: map[c
 
 // add takes a step that has ended.
 func (t *trace) add(e schedule.Ended, number, ended int) {
-	a := access{Step: e.Step, number: number, ended: ended, read: valuesOf(e.Read), wrote: valuesOf(e.Wrote)}
+	a := access{Step: e.Step, number: number, ended: ended, rows: e.Rows, read: valuesOf(e.Read), wrote: valuesOf(e.Wrote)}
 	switch {
 	case a.Role != "" && !a.isMessage(): // a delivery and its settlement are no work
 	case a.isSQL():
@@ -80,6 +87,10 @@ func (t *trace) addCommand(e schedule.Ended, a access) {
 		}
 		reply := strings.TrimPrefix(strings.Join(e.Tags, ""), "(integer) ")
 		a.none = (!a.Writes || a.claims) && reply == "(nil)" || (a.claims || verb == "EXISTS") && reply == "0"
+	}
+	if m := onDocuments.FindStringSubmatch(a.SQL); m != nil && !a.isMessage() {
+		a.object = m[1]
+		a.none = slices.ContainsFunc(e.Tags, noDocuments.MatchString)
 	}
 	if a.Writes {
 		if a.verb = verb; !a.none {
@@ -134,13 +145,21 @@ func (t *trace) addStatement(on connection, sql string, base access) {
 			t.all = append(t.all, &a)
 		}
 	}
-	for _, m := range writes {
-		// The result does not tell what a part of a WITH has changed. Older schedules do not say what was committed.
-		if !base.Writes || m[0] > 0 && t.results {
-			t.partial = true
+	for i, m := range writes {
+		a := base
+		// The result counts only the rows of the main statement. A part of a WITH is taken to have written if that has any.
+		isPart := t.results && sql[m[0]] == '('
+		if t.results && m[0] > 0 {
+			end := len(sql)
+			if i+1 < len(writes) {
+				end = writes[i+1][0]
+			}
+			a.claims = claiming.MatchString(sql[m[2]:end])
+		}
+		t.partial = t.partial || isPart || !a.Writes // older schedules do not say what was committed
+		if !a.Writes || isPart && (a.none || a.claims || a.read.sayNo()) {
 			continue
 		}
-		a := base
 		a.verb, a.object = strings.ToUpper(sql[m[2]:m[3]]), sql[m[4]:m[5]]
 		if t.all = append(t.all, &a); !a.none {
 			t.open[on] = append(t.open[on], &a)

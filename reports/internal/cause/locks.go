@@ -31,20 +31,52 @@ func (p played) tookLock(actor int) int {
 	})
 }
 
-func (p played) lockExpired() Cause {
-	at := 1 + slices.IndexFunc(p.Steps, func(t schedule.Taken) bool { return t.Step.Kind == schedule.Expire })
+// takeover finds a key that expired in a step while its holder was at work, and that another request then wrote.
+func (p played) takeover() (held, taken *access, at int) {
+	at = 1 + slices.IndexFunc(p.Steps, func(t schedule.Taken) bool { return t.Step.Kind == schedule.Expire })
 	for _, a := range p.where(func(a *access) bool { return !a.isSQL() && !a.isCall() && a.durable > at }) {
 		b := p.twin(a)
 		if b != nil && b.number < at && p.first(func(c *access) bool { return c.Actor == b.Actor && c.number > at }) != nil {
-			advice := fence
-			if byCall(p.Outcome.Violated[0]) { // no index stops a call
-				advice = keyForCall
-			}
-			return explain(advice, []int{b.number, at, a.number},
-				"A key expired (step %d) while %s was still at work, and both %s wrote %s (%s).", at, p.Actors[b.Actor], p.actors, a.object, both(b, a))
+			return b, a, at
 		}
 	}
-	return Cause{}
+	return nil, nil, 0
+}
+
+func (p played) lockExpired() Cause {
+	held, taken, at := p.takeover()
+	if held == nil {
+		return Cause{}
+	}
+	advice := fence
+	if byCall(p.Outcome.Violated[0]) { // no index stops a call
+		advice = keyForCall
+	}
+	c := explain(advice, []int{held.number, at, taken.number}, "A key expired (step %d) while %s was still at work, and both %s wrote %s (%s).",
+		at, p.Actors[held.Actor], p.actors, taken.object, both(held, taken))
+	c.Outlived = true
+	return c
+}
+
+// outlivedClaim explains a takeover that has doubled no work.
+func (p played) outlivedClaim() Cause {
+	held, taken, at := p.takeover()
+	if held == nil {
+		return Cause{}
+	}
+	c := explain("", []int{held.number, at, taken.number}, "The claim of %s expired while it was still at work (step %d), and %s took over (step %d).",
+		p.Actors[held.Actor], at, p.Actors[taken.Actor], taken.number)
+	c.Outlived = true
+	if refused := p.first(func(a *access) bool { return a.duplicate && a.number > at }); refused != nil {
+		c.add(takeAsDone, refused, "A unique index of %s refused the row of %s", refused.object, p.Actors[refused.Actor])
+	}
+	deleted := p.first(func(a *access) bool {
+		return a.Actor == held.Actor && a.object == held.object && a.number > taken.number && (a.verb == "DEL" || a.verb == "UNLINK")
+	})
+	if deleted != nil {
+		c.add(releaseOwn, deleted, "The key was no longer its own when %s deleted it", p.Actors[held.Actor])
+	}
+	return c
 }
 
 // releasedEarly finds a request that let another one in before its own writes were committed.

@@ -20,6 +20,8 @@ type Cause struct {
 	Steps      []int      // numbers of the steps that conflict
 	Cited      []int      // those of further steps that Facts names
 	Places     []Location // in the code, of those steps whose SQL names one
+	Culprit    string     // of two different requests, the one that lacks a lock
+	Outlived   bool       // a request must be slower than its claim lasts
 
 	unguarded bool // no statement has looked for the key
 }
@@ -44,6 +46,8 @@ const (
 	lockRow         = "Lock the row before the work, or roll back if this statement changes no row."
 	changeRowFirst  = "Change the row before the call, and skip the call if the statement changes no row."
 	repeatConflict  = "Repeat a transaction that ends with this error."
+	releaseOwn      = "Store a token with the claim, and change or delete the key only while it holds that token."
+	takeAsDone      = "Catch the error of the index, and answer as for finished work."
 	releaseLater    = "Release the lock only after the commit."
 	readAgain       = "Look for the result again after taking the lock."
 	skipConflict    = "An upsert returns a row to every request, so it is no claim. Use ON CONFLICT DO NOTHING, and check the row count."
@@ -71,13 +75,13 @@ var rules = map[string][]func(played) Cause{
 		played.keptAfterRollback, played.lostClaim, played.oldSnapshot, played.bothClaimed, played.bothRead,
 		played.lostRow, played.bothWrote,
 	},
-	"acked-durable":        {played.webhookTooEarly, played.answeredEarly, played.lostUpdate},
-	"someone-succeeds":     {played.refusedDuplicate, played.refusedLock, played.conflictNotRepeated},
-	"executed-not-refused": {played.refusedDuplicate, played.refusedLock, played.refusedAfterRead, played.conflictNotRepeated},
-	"recovers":             {played.refusedDuplicate},
+	"acked-durable":        {played.webhookTooEarly, played.answeredEarly, played.lostUpdate, played.outlivedClaim},
+	"someone-succeeds":     {played.outlivedClaim, played.refusedDuplicate, played.refusedLock, played.conflictNotRepeated},
+	"executed-not-refused": {played.outlivedClaim, played.refusedDuplicate, played.refusedLock, played.refusedAfterRead, played.conflictNotRepeated},
+	"recovers":             {played.outlivedClaim, played.refusedDuplicate},
 	"serial-answers":       {played.refusedDuplicate, played.conflictNotRepeated},
 	"replay-fidelity":      {played.otherReplay},
-	"serializable":         {played.lostUpdate, played.bothRead},
+	"serializable":         {played.unlockedInPair, played.lostUpdate, played.unlockedRead, played.bothRead},
 	"money-conserved":      {played.keptAfterRollback, played.lostUpdate},
 	"always":               {played.keptAfterRollback, played.lostUpdate},
 }
@@ -148,18 +152,15 @@ func (p played) leaseEnded() string {
 // byCall says that calls to another service show a violation, and not rows.
 func byCall(v schedule.Violation) bool { return v.Call != "" || v.Charged || v.Called }
 
-// Twice names the writes that two requests of a schedule have both committed, such as INSERT payments.
-func Twice(s *schedule.Schedule) (names []string) {
-	for _, a := range read(s).doubled() {
-		if a.isSQL() {
-			names = schedule.AddNew(names, a.verb+" "+a.object)
-		}
-	}
-	return names
-}
-
 func explain(advice string, steps []int, format string, args ...any) Cause {
 	return Cause{Facts: fmt.Sprintf(format, args...), Advice: advice, Steps: steps}
+}
+
+// add states a fact about one more step.
+func (c *Cause) add(advice string, a *access, format string, args ...any) {
+	c.Facts = join(c.Facts, fmt.Sprintf(format, args...), fmt.Sprintf("(step %d).", a.number))
+	c.Advice = join(c.Advice, advice)
+	c.Cited = append(c.Cited, a.number)
 }
 
 func (p played) gaveUp() Cause {

@@ -76,14 +76,21 @@ func (s staleRead) overwrites() bool {
 	})
 }
 
-func (s staleRead) facts(actors string) string {
-	did := "read " + s.read.object
-	if read := s.values(); s.read.none {
-		did = "found nothing in " + s.read.object
-	} else if len(read) > 0 {
-		did = "read `" + read.String() + "`"
+// did says what the first read has found.
+func (s staleRead) did() string {
+	switch read := s.values(); {
+	case s.read.none:
+		return "found nothing in " + s.read.object
+	case read.String() == "1" && !aggregating.MatchString(s.read.SQL):
+		return "found a row in " + s.read.object
+	case len(read) > 0:
+		return "read `" + read.String() + "`"
 	}
-	return fmt.Sprintf("Both %s %s (%s) before either committed.", actors, did, both(s.read, s.other))
+	return "read " + s.read.object
+}
+
+func (s staleRead) facts(actors string) string {
+	return fmt.Sprintf("Both %s %s (%s) before either committed.", actors, s.did(), both(s.read, s.other))
 }
 
 // explainStale adds what the requests wrote after their reads.
@@ -124,9 +131,8 @@ func (p played) guards() []staleRead {
 		began, ended = p.twin(twice[at]).number, twice[len(twice)-1].number
 	}
 	rank := func(s staleRead) []int {
-		no := func(yes bool) int { return map[bool]int{false: 1}[yes] }
 		missingRow := s.absent() && s.write.verb == "INSERT"
-		return []int{no(missingRow), no(s.write.durable >= began), s.write.durable, no(s.absent()), no(s.write.verb == "INSERT")}
+		return []int{unless(missingRow), unless(s.write.durable >= began), s.write.durable, unless(s.absent()), unless(s.write.verb == "INSERT")}
 	}
 	found := slices.DeleteFunc(p.staleReads(), func(s staleRead) bool { return s.other.number > ended })
 	slices.SortStableFunc(found, func(a, b staleRead) int {
@@ -153,7 +159,7 @@ func (p played) bothRead() Cause {
 	case p.first(func(a *access) bool { return a.claims || a.duplicate }) != nil, p.sends(locking) != 0: // it has a guard already
 	case s.write.verb == "INSERT" && s.absent() && upserting.MatchString(s.write.SQL):
 		advice = skipConflict
-	case s.write.verb == "INSERT" && s.absent():
+	case strings.EqualFold(s.write.verb, "INSERT") && s.absent():
 		advice = insertFirst
 	case rivals: // the steps do not tell which of several tables decides
 	case s.write.verb == "INSERT":

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/idemstorm/idemstorm/harness/verdict"
 	"github.com/idemstorm/idemstorm/reports/internal/model"
 	"github.com/idemstorm/idemstorm/reports/internal/terminal"
 	"github.com/idemstorm/idemstorm/reports/internal/wording"
@@ -41,9 +40,7 @@ func WriteRoutes(w io.Writer, v model.Routes) error {
 	p := &terminal.Printer{Width: terminal.FileWidth}
 	for _, l := range v.Lines {
 		fmt.Fprintf(&b, "| %s %s | %s |\n", wording.Glyphs[l.Status], escapeMarkdown(l.Title), escapeMarkdown(l.Says))
-		if l.Status == verdict.Violated {
-			p.Worst(l)
-		}
+		p.Failures(l)
 	}
 	if details := wording.Sentence("\n", p.Text.String(), v.Guessed, terminal.ReviewText(v.Test), strings.Join(slices.Concat(v.SinceAccepted, v.Unnamed, v.Coverage), "\n")); details != "" {
 		fmt.Fprintf(&b, "\n%s\n", codeBlock(details))

@@ -28,10 +28,13 @@ type Finding struct {
 	OfScenario      bool
 	Repeated        bool   // a plain repetition shows it
 	Usual           bool   // the facts do not prove Cause
-	Wrong           string // the end of Title, if a comparison with serial orders has made it
+	outlived        bool   // a request must be slower than its claim lasts
+	pair            string // both routes, as a violation names them
+	culprit         string // of a pair, the route that lacks the lock
 	overtaken       bool   // a job ran before the commit of its request, and nothing failed
 	Rival           string // the other route of a pair
-	Counted         bool   // Title counts calls or messages, so Expected, Found and Sentence add little
+	hasHarm         bool   // Title is not just that of its check
+	ofKey           bool   // Sentence only adds the key to Title and Rows
 	mistake         string // tells apart the faults that fail the same checks
 	harms           string // see Alert
 	Reproduce       string
@@ -87,14 +90,6 @@ func (f Finding) acceptance(w contract.Words) verdict.Fix {
 	return verdict.Fix{If: "this is acceptable", Field: "accept", Value: value, List: true}
 }
 
-// Details is the sentence, without the part that the title says.
-func (f Finding) Details() string {
-	if rest, repeats := strings.CutPrefix(f.Sentence, f.Title+"."); repeats {
-		return strings.TrimSpace(rest)
-	}
-	return f.Sentence
-}
-
 // CauseLabel tells facts from experience.
 func (f Finding) CauseLabel() string {
 	if f.Usual {
@@ -132,12 +127,11 @@ func OutcomeFinding(o schedule.Outcome, command string, w contract.Words) Findin
 	f.Expected, f.Found, f.Offer, f.mistake = worst.Expected, worst.Seen, worst.Offer, worst.Call
 	f.Repeated = worst.Repeated
 	f.harms = wording.Sentence(": ", worst.Pair, worst.Harms)
-	f.Cause = worst.Cause
-	f.Counted = worst.Harm != "" && (worst.Called || worst.Published)
+	f.Cause, f.pair = worst.Cause, worst.Pair
+	f.hasHarm = worst.Harm != ""
+	f.ofKey = f.hasHarm && worst.Invariant == "at-most-once" && (worst.Call != "" || o.Executions > 1 && f.Rows != nil)
 	switch {
 	case f.Expected != "":
-	case o.Serial != nil && (worst.Invariant == invariant.Serializable || worst.Invariant == invariant.SerialAnswers):
-		f.compareSerially(*o.Serial)
 	case worst.Invariant == "at-most-once" && o.Executions > 1:
 		f.Expected, f.Found = "at most 1 execution", wording.CountOf(o.Executions, "execution", "executions")
 	case w.Consumer && consumerExpectations[worst.Invariant][0] != "":
@@ -146,28 +140,6 @@ func OutcomeFinding(o schedule.Outcome, command string, w contract.Words) Findin
 		f.Expected, f.Found = plainExpectations[worst.Invariant][0], plainExpectations[worst.Invariant][1]
 	}
 	return f
-}
-
-// compareSerially names the worst value that no serial order leaves: a changed value, then new rows, then an answer.
-func (f *Finding) compareSerially(c schedule.Comparison) {
-	differing := slices.DeleteFunc(slices.Clone(c.Lines), func(l schedule.ComparisonLine) bool { return !l.Differs })
-	if len(differing) == 0 {
-		return
-	}
-	slices.Reverse(differing) // the answers stand first
-	rank := func(l schedule.ComparisonLine) int {
-		return slices.Index([]bool{l.Changed && strings.HasPrefix(l.Here, "-"), l.Changed, l.Added, true}, true) // an overdraft first
-	}
-	worst := slices.MinFunc(differing, func(a, b schedule.ComparisonLine) int { return rank(a) - rank(b) })
-	others := slices.DeleteFunc(schedule.AddNew(nil, worst.Then...), func(value string) bool { return value == worst.Here })
-	f.Expected, f.Found = worst.What+": "+strings.Join(others, " or "), worst.What+": "+worst.Here
-	if c.Damage > schedule.WrongAnswers {
-		f.Title = "Concurrent requests left a wrong result: " + f.Found + " instead of " + strings.Join(others, " or ")
-		f.Wrong = f.Found + " instead of " + strings.Join(others, " or ")
-		if !worst.Changed && !worst.Added { // each value fits some order, and whole answers say little
-			f.Wrong = wording.Uncapitalize(strings.TrimSuffix(f.Sentence, "."))
-		}
-	}
 }
 
 // plainExpectations say what was expected and found, for violations that have no figures.
@@ -211,23 +183,21 @@ func repeatedCause(v schedule.Violation, w contract.Words) string {
 	if !v.Repeated {
 		return ""
 	}
-	return "The " + w.Request + " was repeated after its " + w.Answer + ", with this result: " + v.Seen +
-		". Check for a duplicate first, and make this change only for a new operation."
+	return "The " + w.Request + " was repeated after its " + w.Answer + ", and did this work again. " +
+		"Check for a duplicate first, and make this change only for a new operation."
 }
 
 func orderFindings(r schedule.Result, w contract.Words) (list []Finding) {
 	if s := r.Schedule; s != nil && len(s.Outcome.Violated) > 0 {
 		f, c := OutcomeFinding(s.Outcome, r.Reproduce, w), cause.OfSearch(r)
 		f.Cause, f.Places, f.Schedule = c.String(), c.Places, NewScheduleView(s)
+		f.outlived, f.culprit = c.Outlived, c.Culprit
 		if len(s.Actors) == 2 && strings.Contains(s.Actors[1], " /") { // an endpoint has no such name
 			f.Rival = s.Actors[1]
 		}
 		loserFails := f.Checks[0] == "someone-succeeds" && s.Outcome.Executions == 1 && !w.Consumer
 		if f.Cause == "" && (s.Outcome.Serial != nil && !f.Minor() || loserFails) {
 			f.Cause, f.Usual = Cures[f.Checks[0]], true
-		}
-		if twice := cause.Twice(s); f.Checks[0] == "at-most-once" && len(twice) > 0 {
-			f.Found += " (twice: " + wording.Cut(strings.Join(twice, ", "), 120) + ")"
 		}
 		list = append(list, f)
 	}
@@ -238,8 +208,23 @@ func orderFindings(r schedule.Result, w contract.Words) (list []Finding) {
 		if list[i].Fault = cmp.Or(list[i].Fault, r.Rounds); r.Stalled && list[i].Checks[0] == "at-most-once" {
 			list[i].Cause = cmp.Or(list[i].Cause, Cures["zombie-fenced"])
 		}
+		if stepless := r.Rounds != "" || r.Steps == 0; stepless && !r.Stalled && list[i].Cause == "" {
+			list[i].Cause, list[i].Usual = list[i].usualInRace(), true
+		}
 	}
 	return addAfterwards(list, r.Afterwards, r.Command, w)
+}
+
+// usualInRace is the usual cause of a race whose steps are not known; "" if it has none.
+func (f Finding) usualInRace() string {
+	switch {
+	case f.Checks[0] == "at-most-once":
+		return "Both duplicates check before either has written. Begin with a write that only one of them can make: " +
+			"a row with a unique key, or a conditional UPDATE. Do the work only if that succeeds."
+	case f.Checks[0] == "acked-durable" && f.Rows.hasUpdates():
+		return "A duplicate that has lost the race still writes to the row of the winner. Let it change nothing."
+	}
+	return ""
 }
 
 // crashFindings has one finding for each set of checks that fail together, and each cure that they need.
@@ -280,6 +265,9 @@ func RunFindings(run verdict.Run) (list []Finding) {
 			Expected: e.Expected, Found: e.Seen, Cause: m.Advice(), OfScenario: true, Usual: m.provenCause() == "",
 			Offer: e.Offer, Reproduce: run.Reproduce, Rows: NewRowPair(schedule.WitnessOf(e.Violation)), Log: e.Log, harms: e.Harms,
 		})
+		f := &list[len(list)-1]
+		f.hasHarm = e.Harm != ""
+		f.ofKey = f.hasHarm && f.Checks[0] == "at-most-once" && e.Key != "" && !m.inTotals() && f.Rows != nil
 	}
 	for _, f := range run.Verdict.Findings { // a crash of the service is not among the mistakes
 		if f.Status == verdict.Violated {

@@ -106,3 +106,13 @@ func (n *nextStep) String() string {
 	}
 	return n.Purpose + ": " + n.Command
 }
+
+// isCutShort reports whether a question only says that the test ended before a stage did.
+func isCutShort(q combined.Question) bool {
+	return q.Kind == verdict.NotRun || q.Kind == verdict.Interrupted || q.Kind == verdict.TimeOver
+}
+
+// asksUser is false if a question only says why a check could not finish.
+func asksUser(q combined.Question) bool {
+	return len(q.Fixes) > 0 || q.Kind != verdict.Unfinished && q.Kind != verdict.Disturbed
+}

@@ -25,7 +25,23 @@ type Route struct {
 	Says   string // in one clause
 	Own    *Test  // nil if it was not tested
 	Cells  []routeCell
+
+	Shared   []Finding // of pairs; the test of their Rival has found them
+	standing standing
 }
+
+// standing is how a route is counted, the worst first.
+type standing int
+
+const (
+	failed standing = iota
+	asking
+	unfinished
+	passed
+	untested
+)
+
+var standingWords = []string{failed: "failed", asking: "with a question", unfinished: "unfinished", passed: "passed", untested: "not tested"}
 
 // routeCell is the result of the stages of one kind.
 type routeCell struct {
@@ -65,7 +81,10 @@ func (f Finding) kind() int {
 
 // InShort says when the harm happens, and what it is.
 func (f Finding) InShort() string {
-	harm, _, _ := strings.Cut(cmp.Or(f.Wrong, wording.Uncapitalize(f.Title)), "; ")
+	harm := wording.Uncapitalize(f.Harm())
+	if f.outlived {
+		return "a request that outlives its claim: " + harm
+	}
 	if f.overtaken {
 		return "a job before the commit: " + harm
 	}
@@ -93,7 +112,7 @@ func ActivityOf(stage string) string {
 func NewRoutes(result combined.Result, dir string) Routes {
 	whole, judged := judgeTest(result, dir)
 	v := Routes{Test: whole}
-	v.Questions = slices.DeleteFunc(judged.Questions, func(q combined.Question) bool { return q.Kind == verdict.NotRun }) // the lines say it
+	v.Questions = slices.DeleteFunc(judged.Questions, isCutShort) // the lines say it
 	for i, q := range v.Questions {
 		if routes := StageNames(q.Stages); q.Place != "" && !strings.HasPrefix(q.Text, routes) {
 			v.Questions[i].Text = routes + ": " + q.Text
@@ -107,18 +126,23 @@ func NewRoutes(result combined.Result, dir string) Routes {
 		if route.NotTested == "" {
 			line.Own = new(NewTest(result.Of(route), dir, route.Folder))
 		}
-		line.Says, line.Cells = line.says(judged.Routes[i].Repeats), line.NewCells()
 		v.Lines = append(v.Lines, line)
 	}
+	v.sharePairs()
+	for i := range v.Lines {
+		l := &v.Lines[i]
+		l.standing, l.Says = l.says(judged.Routes[i].Repeats)
+		l.Cells = l.NewCells()
+	}
+	v.Duties = dutyLinesOfRoutes(v, judged)
 	slices.SortStableFunc(v.Lines, func(a, b Route) int { return slices.Compare(a.rank(), b.rank()) })
 	v.Title = v.counts()
 	return v
 }
 
 func (l Route) rank() []int {
-	rank := []int{slices.Index([]bool{l.Status == verdict.Violated, l.Own != nil && l.Status == verdict.Inconclusive, l.Status == verdict.Held, true}, true)}
-	if l.Status == verdict.Violated {
-		worst := l.Own.Findings[0]
+	rank := []int{int(l.standing)}
+	if worst, fails := l.Worst(); fails {
 		rank = append(rank, worst.rank(), slices.Index([]bool{slices.Contains(worst.Checks, "serializable") || worst.order() == 0, worst.Checks[0] == "recovers", true}, true))
 	}
 	return rank
@@ -129,22 +153,35 @@ func (l Route) JustPassed() bool {
 	return l.Own != nil && l.Status == verdict.Held && len(l.Own.Findings) == 0 && len(l.Own.Stages[0].Repeats) == 0
 }
 
-func (l Route) says(repeats []string) string {
+func (l Route) says(repeats []string) (standing, string) {
+	worst, fails := l.Worst()
 	switch {
 	case l.Own == nil:
-		return "not tested: " + l.NotTested
+		return untested, "not tested: " + l.NotTested
+	case fails:
+		return failed, worst.InShort()
 	case l.Status == verdict.Violated:
-		return l.Own.Findings[0].InShort()
+		return failed, "fails at once with another route"
 	case l.Status == verdict.NotJudged:
-		return "no verdict; the target file names it under untested"
-	case len(repeats) > 0 && l.Own.Exit == verdict.ExitHeld:
-		return "has no key; a repetition changes " + strings.Join(repeats[:min(len(repeats), 2)], " and ") + " again"
+		return untested, "no verdict; the target file names it under untested"
 	case l.JustPassed():
-		return "passed"
-	case !l.Own.Rows[0].Fits && len(l.Own.Questions) > 0:
-		return "not tested: its request did not work in the test"
+		return passed, "passed"
 	}
-	return cmp.Or(l.Own.open, wording.Uncapitalize(l.Own.Title))
+	says := cmp.Or(l.Own.open, wording.Uncapitalize(l.Own.Title))
+	if len(repeats) > 0 && l.Own.Exit == verdict.ExitHeld {
+		says = "has no key; a repetition changes " + strings.Join(repeats[:min(len(repeats), 2)], " and ") + " again"
+	}
+	switch {
+	case l.Status == verdict.Held:
+		return passed, says
+	case !l.Own.Rows[0].Fits && len(l.Own.Questions) > 0:
+		return untested, "not tested: its request did not work in the test"
+	case l.Own.Exit == verdict.ExitHeld, slices.ContainsFunc(l.Own.Questions, asksUser):
+		return asking, says
+	case len(l.Own.NotRun) > 0:
+		return unfinished, "unfinished: " + l.Own.NotRun[0].Why
+	}
+	return unfinished, "unfinished; see below"
 }
 
 func (l Route) NewCells() []routeCell {
@@ -157,6 +194,9 @@ func (l Route) NewCells() []routeCell {
 		if slices.Index(worse, s) > slices.Index(worse, cells[kind].Status) {
 			cells[kind] = routeCell{s, wording.StatusWords[s]}
 		}
+	}
+	for _, f := range l.Shared {
+		note(f.kind(), verdict.Violated)
 	}
 	for _, row := range l.Own.Rows {
 		if row.Status != verdict.Violated && len(row.Repeats) == 0 && (row.Name != "check" || len(row.Suspected) == 0) {
@@ -174,23 +214,16 @@ func (l Route) NewCells() []routeCell {
 
 // counts is the result in one line, such as "2 routes failed, 7 passed".
 func (v Routes) counts() string {
-	count := func(is func(Route) bool) int {
-		return len(slices.DeleteFunc(slices.Clone(v.Lines), func(l Route) bool { return !is(l) }))
+	counts := make([]int, len(standingWords))
+	for _, l := range v.Lines {
+		counts[l.standing]++
 	}
 	var parts []string
-	for _, part := range []struct {
-		n    int
-		what string
-	}{
-		{count(func(l Route) bool { return l.Status == verdict.Violated }), "failed"},
-		{count(func(l Route) bool { return l.Status == verdict.Inconclusive && l.Own != nil }), "with a question"},
-		{count(func(l Route) bool { return l.Status == verdict.Held }), "passed"},
-		{count(func(l Route) bool { return l.Status == verdict.NotJudged || l.Own == nil }), "not tested"},
-	} {
-		if part.n > 0 && len(parts) == 0 {
-			parts = append(parts, wording.CountOf(part.n, "route", "routes")+" "+part.what)
-		} else if part.n > 0 {
-			parts = append(parts, fmt.Sprint(part.n, " ", part.what))
+	for i, n := range counts {
+		if n > 0 && len(parts) == 0 {
+			parts = append(parts, wording.CountOf(n, "route", "routes")+" "+standingWords[i])
+		} else if n > 0 {
+			parts = append(parts, fmt.Sprint(n, " ", standingWords[i]))
 		}
 	}
 	return cmp.Or(strings.Join(parts, ", "), "no route")

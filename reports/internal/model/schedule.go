@@ -165,17 +165,34 @@ func (s *ScheduleView) fold(conflicting []int) {
 	}
 }
 
-// ConflictLines are the first steps that the cause names, for the terminal. The schedule may be nil.
+// ConflictLines are the first steps that the cause names, or else those that write. The schedule may be nil.
 func (s *ScheduleView) ConflictLines() (lines []string) {
 	if s == nil {
 		return nil
 	}
+	named := slices.ContainsFunc(s.Steps, func(v StepView) bool { return v.Conflicts })
 	for _, v := range s.Steps {
-		if v.Conflicts && len(lines) < mostConflicts {
-			lines = append(lines, fmt.Sprintf("%d, %s: %s", v.Number, v.Name, strings.Join(wording.ShortSQL(v.SQL), "; ")))
+		writes := v.Writes && v.Kind != schedule.Commit && !s.Outcome.Breaks("replay-fidelity")
+		if (v.Conflicts || !named && writes) && len(lines) < mostConflicts {
+			lines = append(lines, fmt.Sprintf("%d, %s: %s", v.Number, s.ShortName(v.Actor), strings.Join(wording.ShortSQL(v.SQL), "; ")))
 		}
 	}
 	return lines
+}
+
+// ShortName is the last word of a route that the other route of its pair lacks. Any other actor keeps its name.
+func (s *ScheduleView) ShortName(actor int) string {
+	name := s.Actors[actor]
+	if len(s.Actors) != 2 || !strings.Contains(name, " /") {
+		return name
+	}
+	words := func(route string) []string { return strings.Fields(strings.ReplaceAll(route, "/", " ")) }
+	for _, word := range slices.Backward(words(name)) {
+		if !strings.HasPrefix(word, "{") && !slices.Contains(words(s.Actors[1-actor]), word) {
+			return word
+		}
+	}
+	return name
 }
 
 // A request may ask the same many times. If the last one to four steps came again at least three times, again says how many steps that were, and how to say it.

@@ -75,7 +75,7 @@ func judgeTest(r combined.Result, dir string) (Test, combined.Verdict) {
 		Sent:   EscapeResult(sent),
 		Result: EscapeResult(r), Exit: judged.Exit, Word: wording.ExitWords[judged.Exit], Glyph: wording.ExitGlyphs[judged.Exit], dir: dir,
 		Ledger: judged.Ledger, Coverage: Coverage(judged.Assumed, judged.NotChecked), Unnamed: Coverage(nil, judged.Unnamed),
-		Assumptions: len(judged.Assumed), Duties: dutyLines(judged),
+		Assumptions: len(judged.Assumed), Duties: dutyLines(judged, r.Stages),
 	}, judged
 }
 
@@ -89,6 +89,7 @@ func NewTest(r combined.Result, dir, folder string) Test {
 		row := newJudgedRow(s, judged.Stages[i], contract.WordsOf(r.Consumer), folder)
 		v.Rows = append(v.Rows, row)
 		for _, f := range row.Findings {
+			f.Rival = cmp.Or(f.Rival, f.rivalOf(v.Request))
 			v.addFinding(f)
 		}
 		switch {
@@ -186,15 +187,30 @@ func (v Test) outOfTime() bool {
 	return slices.ContainsFunc(v.Rows, func(r StageRow) bool { return r.OutOfTime })
 }
 
-func (v Test) title() string {
-	serious := slices.ContainsFunc(v.Findings, func(f Finding) bool { return !f.Minor() })
+// aboutWork answers the main question of a failed test whose findings are all minor; "" for any other.
+func (v Test) aboutWork() string {
 	switch {
-	case v.Exit == verdict.ExitViolated && len(v.Findings) > 0 && !serious && v.Thorough():
-		return v.Findings[0].Title + "; nothing was executed twice or lost"
-	case v.Exit == verdict.ExitViolated && len(v.Findings) > 0 && !serious:
-		return v.Findings[0].Title + "; the search for doubled and lost work is not complete"
+	case slices.ContainsFunc(v.Findings, func(f Finding) bool { return !f.Minor() }):
+		return ""
+	case v.Thorough():
+		return "nothing was executed twice or lost"
+	}
+	return "the search for doubled and lost work is not complete"
+}
+
+// Closing is the title for a reader who has just read the findings.
+func (v Test) Closing() string {
+	failures := Route{Own: &v}.OwnFailures()
+	if len(failures) == 0 {
+		return v.Title
+	}
+	return wording.Sentence("; ", wording.CountOf(len(failures), "finding", "findings"), v.aboutWork())
+}
+
+func (v Test) title() string {
+	switch {
 	case v.Exit == verdict.ExitViolated && len(v.Findings) > 0:
-		return v.Findings[0].Title
+		return wording.Sentence("; ", v.Findings[0].Title, v.aboutWork())
 	case v.Exit == verdict.ExitViolated:
 		return "A check failed"
 	case v.Exit == verdict.ExitHeld && len(v.Findings) > 0:
@@ -211,6 +227,7 @@ func (v Test) title() string {
 
 // whatIsOpen is "" unless the stages have run, and only questions keep the test from passing.
 func (v Test) whatIsOpen() string {
+	asked := slices.DeleteFunc(slices.Clone(v.Questions), func(q combined.Question) bool { return !asksUser(q) })
 	switch {
 	case v.Exit == verdict.ExitViolated, v.Exit == verdict.ExitHeld, len(v.Questions) == 0, v.outOfTime():
 		return ""
@@ -218,12 +235,14 @@ func (v Test) whatIsOpen() string {
 		return ""
 	case !slices.ContainsFunc(v.Questions, func(q combined.Question) bool { return q.Kind != verdict.Disturbed }):
 		return "Idemstorm could not finish a check; test again on an idle machine"
+	case len(asked) == 0:
+		return "a check could not finish"
 	case len(v.Questions) == 1 && v.Questions[0].Place != "" && v.Questions[0].Kind != verdict.UndeclaredAnswer:
 		return "a question about " + wording.Cut(v.Questions[0].Place, 80) + " is open"
 	case len(v.Review()) == 1 && len(v.Questions) > 1:
 		return fmt.Sprintf("%d questions about %s are open", len(v.Questions), wording.Cut(v.Questions[0].Owner, 80))
 	}
-	return wording.CountOf(len(v.Questions), "question is open", "questions are open")
+	return wording.CountOf(len(asked), "question is open", "questions are open")
 }
 
 // addFinding joins findings of scenarios that say the same. A race and a crash point stay apart.
@@ -332,10 +351,10 @@ func (v Test) moreTime(complete bool) string {
 			more = append(more, "the rest of "+row.Name)
 		}
 	}
-	switch passed := v.Exit == verdict.ExitHeld; {
-	case len(more) > 0 && (passed || v.outOfTime() && v.Exit == verdict.ExitInconclusive):
+	switch held := v.Exit == verdict.ExitHeld; {
+	case len(more) > 0 && (held || v.outOfTime() && v.Exit == verdict.ExitInconclusive):
 		return fmt.Sprintf("More time would add: %s. Try --time %dm.", strings.Join(more, ", "), int(enough.Minutes())+1)
-	case passed && complete && len(v.Untested) == 0 && !v.Stages[0].NoLoad && v.Depth != combined.Short:
+	case held && complete && len(v.Untested) == 0 && !v.Stages[0].NoLoad && v.Depth != combined.Short:
 		return "More time would add nothing."
 	}
 	return ""

@@ -1,7 +1,6 @@
 package terminal
 
 import (
-	"bytes"
 	"fmt"
 	"slices"
 	"strings"
@@ -32,9 +31,9 @@ func wrapCoverage(line string, n verdict.Network, width int) []string {
 	return slices.Concat(wording.Wrap(before, width), wording.WrapCommand(n.Command, width), wording.Wrap(after, width))
 }
 
-// WriteCoverage writes the coverage of an exploration.
-func WriteCoverage(b *bytes.Buffer, assumed, notChecked []string, network verdict.Network) {
+// writeCoverage writes the coverage of an exploration.
+func writeCoverage(b *sheet, assumed, notChecked []string, network verdict.Network) {
 	for _, line := range append(model.Coverage(assumed, notChecked), model.NetworkLines(network)...) {
-		fmt.Fprintf(b, "  %s\n", strings.Join(wrapCoverage(line, network, model.Columns-4), "\n    "))
+		fmt.Fprintf(b, "  %s\n", strings.Join(wrapCoverage(line, network, b.columns-4), "\n    "))
 	}
 }

@@ -1,7 +1,6 @@
 package terminal
 
 import (
-	"bytes"
 	"fmt"
 	"io"
 	"slices"
@@ -13,24 +12,24 @@ import (
 	"github.com/idemstorm/idemstorm/reports/internal/wording"
 )
 
-// WriteCrashes shows a crash table for the terminal, in 100 columns: a block for each step, a line for each fault.
+// WriteCrashes shows a crash table for the terminal, in at most 100 columns: a block for each step, a line for each fault.
 func WriteCrashes(w io.Writer, r schedule.CrashResult) error {
 	r = model.EscapeResult(r)
-	var b bytes.Buffer
-	fmt.Fprintf(&b, "%s: %d faults at %d steps, %v\n", r.Name, len(r.Points), len(r.Steps), r.Took.Round(1e6))
+	b := newSheet(w)
+	fmt.Fprintf(b, "%s: %d faults at %d steps, %v\n", r.Name, len(r.Points), len(r.Steps), r.Took.Round(1e6))
 	step := 0
 	for i, p := range r.Points {
 		if p.Step != step {
 			if actor := crashActor(r, p.Step); actor != crashActor(r, step) {
-				fmt.Fprintf(&b, "  After the answer, in the background (%s):\n", r.Actors[actor])
+				fmt.Fprintf(b, "  After the answer, in the background (%s):\n", r.Actors[actor])
 			}
 			step = p.Step
 			text, number := schedule.OneLine(p.SQL), strconv.Itoa(p.Step)
 			if p.Kind == schedule.Commit {
 				text = "commits " + text
 			}
-			for _, line := range wording.WrapLines(text, model.Columns-4, 2) {
-				fmt.Fprintf(&b, "%3s %s\n", number, line)
+			for _, line := range wording.WrapLines(text, b.columns-4, 2) {
+				fmt.Fprintf(b, "%3s %s\n", number, line)
 				number = ""
 			}
 		}
@@ -48,36 +47,36 @@ func WriteCrashes(w io.Writer, r schedule.CrashResult) error {
 				names = append(names, other.Fault)
 			}
 		}
-		for _, line := range wording.WrapLines(strings.Join(names, ", ")+": "+describeOutcome(p), model.Columns-5, 4) {
-			fmt.Fprintf(&b, "     %s\n", line)
+		for _, line := range wording.WrapLines(strings.Join(names, ", ")+": "+describeOutcome(p), b.columns-5, 4) {
+			fmt.Fprintf(b, "     %s\n", line)
 		}
 		if p.Late != "" && !clean {
-			for _, line := range wording.WrapLines(lateText(p), model.Columns-5, 4) {
-				fmt.Fprintf(&b, "     %s\n", line)
+			for _, line := range wording.WrapLines(lateText(p), b.columns-5, 4) {
+				fmt.Fprintf(b, "     %s\n", line)
 			}
 		}
 		for _, v := range p.Outcome.Violated {
-			for i, line := range wording.WrapLines("FAILED "+v.Invariant+": "+model.WithOffer(v), model.Columns-9, 4) {
-				fmt.Fprintf(&b, "       %s%s\n", strings.Repeat(" ", 2*min(i, 1)), line)
+			for i, line := range wording.WrapLines("FAILED "+v.Invariant+": "+model.WithOffer(v), b.columns-9, 4) {
+				fmt.Fprintf(b, "       %s%s\n", strings.Repeat(" ", 2*min(i, 1)), line)
 			}
 		}
 		if cause := model.CrashAdvice(r.Steps, p); cause != "" {
-			fmt.Fprintf(&b, "       %s\n", strings.Join(wording.Wrap("Cause: "+cause, model.Columns-9), "\n         "))
+			fmt.Fprintf(b, "       %s\n", strings.Join(wording.Wrap("Cause: "+cause, b.columns-9), "\n         "))
 		}
 	}
 	for _, why := range r.Open {
-		for _, line := range wording.WrapLines("open: "+why, model.Columns-2, 4) {
-			fmt.Fprintf(&b, "  %s\n", line)
+		for _, line := range wording.WrapLines("open: "+why, b.columns-2, 4) {
+			fmt.Fprintf(b, "  %s\n", line)
 		}
 	}
 	for _, note := range r.Notes {
-		for _, line := range wording.WrapLines("note: "+note, model.Columns-2, 4) {
-			fmt.Fprintf(&b, "  %s\n", line)
+		for _, line := range wording.WrapLines("note: "+note, b.columns-2, 4) {
+			fmt.Fprintf(b, "  %s\n", line)
 		}
 	}
-	WriteCoverage(&b, r.Assumed, r.NotChecked, r.Network)
-	writeFinalState(&b, r.Afterwards)
-	fmt.Fprintf(&b, "%s\n", r.Sentence())
+	writeCoverage(b, r.Assumed, r.NotChecked, r.Network)
+	writeFinalState(b, r.Afterwards)
+	fmt.Fprintf(b, "%s\n", r.Sentence())
 	_, err := w.Write(b.Bytes())
 	return err
 }

@@ -18,23 +18,28 @@ var statusStyles = map[verdict.Status]style{verdict.Held: green, verdict.Violate
 // routesSummary has one line for each route, the worst finding of each that has failed, and the questions.
 func routesSummary(v model.Routes, t Terminal, headline, last string) string {
 	p := NewPrinter(t)
-	printLines(v, p)
+	if len(v.Lines) > 1 || v.Exit != verdict.ExitViolated {
+		printLines(v, p)
+	}
 	for _, l := range v.Lines {
-		if l.Status == verdict.Violated {
+		if len(l.OwnFailures()) > 0 {
 			p.Line("")
-			if p.Worst(l); len(l.Own.Findings) > 1 {
-				p.field("Also", wording.CountOf(len(l.Own.Findings)-1, "more finding", "more findings")+" in the report")
-			}
+			p.Failures(l)
 		}
 	}
 	printQuestions(v, p)
-	if p.Line(""); v.Exit == verdict.ExitHeld {
+	p.Line("")
+	if v.Exit == verdict.ExitHeld {
+		for _, line := range v.Duties {
+			p.paragraph(plain, "", line)
+		}
+		if line := ledgerLine(v.Ledger); line != "" {
+			p.paragraph(plain, "", line)
+		}
 		for _, line := range v.Coverage[:v.Assumptions] {
 			p.paragraph(faint, "", line)
 		}
-		if n := len(v.Coverage) - v.Assumptions; n > 0 {
-			p.paragraph(faint, "", "The report lists "+wording.CountOf(n, "thing", "things")+" that the test did not check.")
-		}
+		p.gaps(v.Coverage[v.Assumptions:], mostGaps)
 	}
 	v.Stages, v.MoreTime = nil, v.DepthLine()
 	return p.Text.String() + ending(v.Test, t, headline, last).Text.String()
@@ -56,7 +61,7 @@ func printQuestions(v model.Routes, p *Printer) {
 		p.group(group)
 	}
 	if left > 0 {
-		p.Line("The report has " + wording.CountOf(left, "more question.", "more questions."))
+		p.Line("The report has " + wording.CountOf(left, "more open point of these routes.", "more open points of these routes."))
 	}
 }
 
@@ -79,29 +84,25 @@ func printStages(v model.Routes, p *Printer) {
 // addRoute adds the line of the only route of a test, and its findings.
 func addRoute(v model.Test, s *Screenful) {
 	l := model.Route{Route: combined.Route{Title: cmp.Or(v.Request, v.Name)}, Own: &v}
-	findings := v.Findings
-	if v.Exit == verdict.ExitViolated && len(findings) > 0 {
-		l.Status, findings = verdict.Violated, findings[1:]
-		l.Says = v.Findings[0].InShort()
-		s.force(func(p *Printer) { p.Worst(l) })
+	if len(l.OwnFailures()) > 0 {
+		s.force(func(p *Printer) { p.Failures(l) })
 	} else {
 		s.force(func(p *Printer) { p.paragraph(exitStyle(v.Exit), v.Glyph+" ", l.Title+"  "+tried(l)) })
 	}
-	for i, f := range findings {
-		sameHarm := func(g model.Finding) bool { return g.Title == f.Title && g.Accepted == f.Accepted }
-		if f.Minor() && slices.ContainsFunc(v.Findings[:len(v.Findings)-len(findings)+i], sameHarm) {
-			continue
-		}
-		if f.Accepted != "" {
-			s.note(yellow, "Accepted: ", f.Title+": "+f.Accepted)
-		} else {
-			s.note(red, "✗ ", "Also "+f.InShort())
+	var accepted []string
+	for _, f := range v.Findings {
+		if line := f.Title + ": " + f.Accepted; f.Accepted != "" && !slices.Contains(accepted, line) {
+			accepted = append(accepted, line)
+			s.note(yellow, "Accepted: ", line)
 		}
 	}
 }
 
-// tried says which kinds of stages have passed, and which have not.
+// tried says which kinds of stages have passed, and which have not. The duties of a pass say that better.
 func tried(l model.Route) string {
+	if v := l.Own; v.Exit == verdict.ExitHeld && len(v.Duties) > 0 && len(v.Findings)+len(v.Stages[0].Repeats) == 0 {
+		return "did its work at most once in all that was tried"
+	}
 	kinds := map[verdict.Status][]string{}
 	for i, cell := range l.NewCells() {
 		if cell.Word != model.WordAccepted { // those findings follow
@@ -129,23 +130,42 @@ func printLines(v model.Routes, p *Printer) {
 			status = verdict.NotJudged
 		}
 		head := fmt.Sprintf("%s %-*s  ", wording.Glyphs[status], widest, l.Title)
-		p.Line(p.styleText(statusStyles[status], head) + wording.Cut(l.Says, max(p.Width-utf8.RuneCountInString(head), 20)))
+		says := l.Says
+		if f, fails := l.Worst(); fails { // the finding below says when it happens
+			says = wording.Uncapitalize(f.Harm())
+		}
+		indent := strings.Repeat(" ", widest+4)
+		if utf8.RuneCountInString(head) > len(indent) {
+			p.Line(p.styleText(statusStyles[status], strings.TrimSpace(head)))
+			head = indent
+		}
+		for _, line := range wording.WrapLines(says, p.Width-len(indent), 4) {
+			p.Line(p.styleText(statusStyles[status], head) + line)
+			head = indent
+		}
 	}
 }
 
-// Worst says once what happened, why, how to mend it, and how to run it again.
-func (p *Printer) Worst(l model.Route) {
-	f := l.Own.Findings[0]
-	p.paragraph(red, "✗ ", l.Title+": "+l.Says)
-	if f.Wrong == "" && !f.Counted {
-		p.field("Expected", f.Expected)
-		p.field("Found", f.Found)
+// Failures writes the worst finding of a route's own test, and each that it shares with another route. Any other harm
+// gets one line.
+func (p *Printer) Failures(l model.Route) {
+	for i, f := range l.OwnFailures() {
+		if i == 0 || f.Rival != "" {
+			p.failure(l.Title, f)
+		} else {
+			p.paragraph(red, "✗ ", "Also "+f.InShort())
+		}
 	}
-	if !strings.EqualFold(f.Wrong+".", f.Details()) {
-		p.field("Details", f.Details())
-	}
+}
+
+// failure says once what happened, why, how to mend it, and how to run it again.
+func (p *Printer) failure(route string, f model.Finding) {
+	p.paragraph(red, "✗ ", f.Heading(route))
+	p.told(f.Told())
+	p.field("Data", wording.Cut(f.Data(), 3*(p.Width-labelWidth)))
+	p.field("Also", f.FurtherHarm())
 	p.field("Fault", f.Fault)
-	p.list("Steps", f.Schedule.ConflictLines())
+	p.steps(f)
 	p.log(f.Log[:min(len(f.Log), 1)])
 	p.field(f.CauseLabel(), f.Cause)
 	p.field("Or", model.OfferText(f.Offer))
@@ -157,5 +177,5 @@ func Details(l model.Route) string {
 	if l.Own == nil {
 		return l.Says
 	}
-	return strings.TrimSpace(FindingsText(l.Own.Findings) + ReviewText(*l.Own))
+	return strings.TrimSpace(FindingsText(slices.Concat(l.Own.Findings, l.Shared)) + ReviewText(*l.Own))
 }

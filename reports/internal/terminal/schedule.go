@@ -1,7 +1,6 @@
 package terminal
 
 import (
-	"bytes"
 	"cmp"
 	"fmt"
 	"io"
@@ -22,12 +21,12 @@ func scheduleAdvice(s *schedule.Schedule) string {
 // mostUnfolded bounds the steps of a cause that a long schedule shows. The cause names the others.
 const mostUnfolded = 2
 
-// WriteSchedule draws a schedule as lanes, one an actor, time running down, in 100 columns: each statement where it was released, and below it what it
+// WriteSchedule draws a schedule as lanes, one an actor, time running down, in at most 100 columns: each statement where it was released, and below it what it
 // brought about. The statements are shortened; the page and the file have them whole.
 func WriteSchedule(w io.Writer, s *schedule.Schedule) error {
 	s = model.EscapeResult(s)
-	var b bytes.Buffer
-	l := laneText{out: &b, names: s.Actors, width: (model.Columns - model.NumberCols) / max(1, len(s.Actors)), ran: map[[2]int]int{}}
+	b := newSheet(w)
+	l := laneText{out: b, names: s.Actors, width: (b.columns - model.NumberCols) / max(1, len(s.Actors)), ran: map[[2]int]int{}}
 	heads := make([][]string, len(s.Actors))
 	for i, name := range s.Actors {
 		heads[i] = []string{strings.ToUpper(name)}
@@ -57,16 +56,16 @@ func WriteSchedule(w io.Writer, s *schedule.Schedule) error {
 		}
 	}
 	if s.Outcome.Serial != nil {
-		writeComparison(&b, *s.Outcome.Serial)
+		writeComparison(b, *s.Outcome.Serial)
 	}
 	b.WriteString("\n")
 	if marked >= 0 {
-		fmt.Fprintf(&b, "✗ Step %d breaks the rule%s:\n", marked+1, whole)
+		fmt.Fprintf(b, "✗ Step %d breaks the rule%s:\n", marked+1, whole)
 	}
-	writeViolations(&b, s.Outcome.Violated)
+	writeViolations(b, s.Outcome)
 	if cure := scheduleAdvice(s); len(s.Outcome.Violated) > 0 {
-		for _, line := range wording.Wrap("Cause: "+cure, model.Columns) {
-			fmt.Fprintln(&b, line)
+		for _, line := range wording.Wrap("Cause: "+cure, b.columns) {
+			fmt.Fprintln(b, line)
 		}
 	}
 	var traces []string
@@ -77,18 +76,21 @@ func WriteSchedule(w io.Writer, s *schedule.Schedule) error {
 			}
 		}
 	}
-	for _, line := range wording.WrapLines(wording.Sentence(" ", "Trace ids:", strings.Join(traces, ", ")), model.Columns, 4) {
+	for _, line := range wording.WrapLines(wording.Sentence(" ", "Trace ids:", strings.Join(traces, ", ")), b.columns, 4) {
 		if len(traces) > 0 {
-			fmt.Fprintln(&b, line)
+			fmt.Fprintln(b, line)
 		}
 	}
 	_, err := w.Write(b.Bytes())
 	return err
 }
 
-func writeViolations(b *bytes.Buffer, violated []schedule.Violation) {
-	for _, v := range violated {
-		for i, line := range wording.WrapLines("FAILED "+v.Invariant+": "+model.WithOffer(v), model.Columns-2, 6) {
+func writeViolations(b *sheet, o schedule.Outcome) {
+	for _, v := range o.Violated {
+		if o.Executions > 1 && o.Violated[0].Invariant == "at-most-once" && (v.Invariant == "acked-durable" || v.Invariant == "legal-transitions") {
+			v.Sentence = "for the same reason."
+		}
+		for i, line := range wording.WrapLines("FAILED "+v.Invariant+": "+model.WithOffer(v), b.columns-2, 6) {
 			fmt.Fprintf(b, "%s%s\n", strings.Repeat(" ", 2*min(i, 1)), line)
 		}
 	}
@@ -96,7 +98,7 @@ func writeViolations(b *bytes.Buffer, violated []schedule.Violation) {
 
 // laneText writes rows of one cell a lane.
 type laneText struct {
-	out   *bytes.Buffer
+	out   *sheet
 	names []string
 	width int
 	ran   map[[2]int]int // by actor and connection, the step that ran and is not committed
@@ -185,44 +187,44 @@ func endText(e schedule.Ended, released schedule.Step) string {
 	return "-> " + how
 }
 
-// WriteExploration sums a search up for the terminal, in 100 columns.
+// WriteExploration sums a search up for the terminal, in at most 100 columns.
 func WriteExploration(w io.Writer, r schedule.Result) error {
 	r = model.EscapeResult(r)
-	var b bytes.Buffer
-	fmt.Fprintf(&b, "%s\n", r.Name)
+	b := newSheet(w)
+	fmt.Fprintf(b, "%s\n", r.Name)
 	if r.Violating != 1 || r.First != r.Schedules { // a search that ended at its first violation has nothing to sum up
-		for _, line := range wording.WrapLines(r.Claim()+"; longest "+fmt.Sprint(r.Steps)+" steps; "+wording.Duration(r.Took), model.Columns-2, 3) {
-			fmt.Fprintf(&b, "  %s\n", line)
+		for _, line := range wording.WrapLines(r.Claim()+"; longest "+fmt.Sprint(r.Steps)+" steps; "+wording.Duration(r.Took), b.columns-2, 3) {
+			fmt.Fprintf(b, "  %s\n", line)
 		}
 		for _, c := range r.Outcomes {
-			for i, line := range wording.WrapLines(fmt.Sprintf("%6d × %s", c.Count, c.Outcome.Fingerprint()), model.Columns-4, 4) {
-				fmt.Fprintf(&b, "  %s%s\n", strings.Repeat(" ", 9*min(i, 1)), line)
+			for i, line := range wording.WrapLines(fmt.Sprintf("%6d × %s", c.Count, c.Outcome.Fingerprint()), b.columns-4, 4) {
+				fmt.Fprintf(b, "  %s%s\n", strings.Repeat(" ", 9*min(i, 1)), line)
 			}
 		}
 	}
 	if r.Compared > 0 && r.Exit() == 0 {
-		fmt.Fprintf(&b, "  effects: those of one execution in %d schedules\n", r.Compared)
+		fmt.Fprintf(b, "  effects: those of one execution in %d schedules\n", r.Compared)
 	}
 	if r.OneProcess > 0 {
-		fmt.Fprintf(&b, "  both requests to one process: no violation in %d more schedules\n", r.OneProcess)
+		fmt.Fprintf(b, "  both requests to one process: no violation in %d more schedules\n", r.OneProcess)
 	}
 	for _, why := range r.Open {
 		for i, line := range strings.Split(why, "\n") {
-			for _, part := range wording.WrapLines(line, model.Columns-10, 3) {
-				fmt.Fprintf(&b, "  %s%s\n", [...]string{"open: ", "      "}[min(i, 1)], part)
+			for _, part := range wording.WrapLines(line, b.columns-10, 3) {
+				fmt.Fprintf(b, "  %s%s\n", [...]string{"open: ", "      "}[min(i, 1)], part)
 			}
 		}
 	}
-	WriteCoverage(&b, r.Assumed, r.NotChecked, r.Network)
-	writeFinalState(&b, r.Afterwards)
-	fmt.Fprintf(&b, "%s\n", r.Sentence())
+	writeCoverage(b, r.Assumed, r.NotChecked, r.Network)
+	writeFinalState(b, r.Afterwards)
+	fmt.Fprintf(b, "%s\n", r.Sentence())
 	_, err := w.Write(b.Bytes())
 	return err
 }
 
-func writeFinalState(b *bytes.Buffer, violated []schedule.Violation) {
+func writeFinalState(b *sheet, violated []schedule.Violation) {
 	for _, v := range violated {
-		for _, line := range wording.WrapLines("FAILED "+v.Invariant+" by all requests together: "+model.WithOffer(v), model.Columns-2, 4) {
+		for _, line := range wording.WrapLines("FAILED "+v.Invariant+" by all requests together: "+model.WithOffer(v), b.columns-2, 4) {
 			fmt.Fprintf(b, "  %s\n", line)
 		}
 	}
@@ -234,7 +236,7 @@ func WriteReplay(w io.Writer, again *schedule.Schedule, changed string, around *
 	if around == nil {
 		return WriteSchedule(w, again)
 	}
-	for _, line := range wording.WrapLines("The server now sends other statements: "+model.Escape(changed)+".", model.Columns, 4) {
+	for _, line := range wording.WrapLines("The server now sends other statements: "+model.Escape(changed)+".", newSheet(w).columns, 4) {
 		if _, err := fmt.Fprintln(w, line); err != nil {
 			return err
 		}

@@ -1,7 +1,6 @@
 package terminal
 
 import (
-	"bytes"
 	"fmt"
 	"io"
 	"strings"
@@ -18,7 +17,7 @@ const (
 )
 
 // writeComparison writes how a schedule ended beside the ends of the serial orders. What differs from all of them is marked.
-func writeComparison(b *bytes.Buffer, c schedule.Comparison) {
+func writeComparison(b *sheet, c schedule.Comparison) {
 	if len(c.Lines) == 0 {
 		if c.As != "" {
 			fmt.Fprintf(b, "\nIn the end everything is as after %s.\n", c.As)
@@ -26,7 +25,7 @@ func writeComparison(b *bytes.Buffer, c schedule.Comparison) {
 		return
 	}
 	orders := c.Orders[:min(len(c.Orders), shownOrders)]
-	l := laneText{out: b, width: (model.Columns - model.NumberCols) / (len(orders) + 2)}
+	l := laneText{out: b, width: (b.columns - model.NumberCols) / (len(orders) + 2)}
 	row := func(mark string, texts ...string) {
 		cells := make([][]string, len(texts))
 		for i, text := range texts {
@@ -51,36 +50,36 @@ func writeComparison(b *bytes.Buffer, c schedule.Comparison) {
 // WritePairs lists the pairs of endpoints, the worst first.
 func WritePairs(w io.Writer, p schedule.Pairs) error {
 	p = model.EscapeResult(p)
-	var b bytes.Buffer
-	fmt.Fprintf(&b, "%s\n", p.Name)
+	b := newSheet(w)
+	fmt.Fprintf(b, "%s\n", p.Name)
 	var gaps []string // of the pairs that have passed
 	for _, pair := range p.Pairs {
 		exit := pair.Result.Exit()
 		if exit == verdict.ExitHeld {
 			gaps = schedule.AddNew(gaps, pair.Result.NotChecked...)
 		}
-		fmt.Fprintf(&b, "%s %s", wording.ExitGlyphs[exit], strings.Join(pair.Endpoints, " and "))
+		fmt.Fprintf(b, "%s %s", wording.ExitGlyphs[exit], strings.Join(pair.Endpoints, " and "))
 		if damage := pair.Damage(); damage > 0 {
-			fmt.Fprintf(&b, ": %s", damage)
+			fmt.Fprintf(b, ": %s", damage)
 		}
 		b.WriteByte('\n')
 		if exit != verdict.ExitHeld {
-			for _, line := range wording.WrapLines(pair.Sentence(), model.Columns-4, 4) {
-				fmt.Fprintf(&b, "    %s\n", line)
+			for _, line := range wording.WrapLines(pair.Sentence(), b.columns-4, 4) {
+				fmt.Fprintf(b, "    %s\n", line)
 			}
 		}
 		if exit == verdict.ExitInconclusive {
 			for _, why := range pair.Result.Open {
-				for _, line := range wording.WrapLines("open: "+schedule.OneLine(why), model.Columns-4, 4) {
-					fmt.Fprintf(&b, "    %s\n", line)
+				for _, line := range wording.WrapLines("open: "+schedule.OneLine(why), b.columns-4, 4) {
+					fmt.Fprintf(b, "    %s\n", line)
 				}
 			}
 		}
 	}
 	for _, gap := range model.Coverage(nil, gaps) {
-		fmt.Fprintln(&b, strings.Join(wording.WrapLines(gap, model.Columns-2, 2), "\n  "))
+		fmt.Fprintln(b, strings.Join(wording.WrapLines(gap, b.columns-2, 2), "\n  "))
 	}
-	fmt.Fprintf(&b, "%s\n", p.Sentence())
+	fmt.Fprintf(b, "%s\n", p.Sentence())
 	_, err := w.Write(b.Bytes())
 	return err
 }

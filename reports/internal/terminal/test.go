@@ -77,7 +77,7 @@ func WriteTest(w io.Writer, t Terminal, c combined.Result, report string, byRout
 }
 
 func headline(v model.Test, took string) string {
-	return fmt.Sprintf("%s %s%s: %s", v.Glyph, wording.Capitalize(v.Word), took, v.Title)
+	return fmt.Sprintf("%s %s%s: %s", v.Glyph, wording.Capitalize(v.Word), took, v.Closing())
 }
 
 // Screenful takes parts of a text while they fit into a number of lines.
@@ -197,7 +197,7 @@ func testSummary(v model.Test, t Terminal, headline, last string) string {
 		more = append(more, "open questions about "+wording.Cut(model.StageNames(unasked), max(s.Width-60, 20)))
 	}
 	if s.omitted > 0 {
-		more = append(more, wording.CountOf(s.omitted, "more entry", "more entries"))
+		more = append(more, wording.CountOf(s.omitted, "more finding or open point", "more findings or open points"))
 	}
 	if len(more) > 0 {
 		s.Line("The report has " + strings.Join(more, ", and ") + ".")
@@ -208,13 +208,12 @@ func testSummary(v model.Test, t Terminal, headline, last string) string {
 // addFindings adds the worst finding in full, and the others in a line each.
 func addFindings(v model.Test, s *Screenful) {
 	for i, f := range v.Findings {
-		if i == 0 && v.Exit == verdict.ExitViolated {
-			f.Title = v.Title // it also answers the main question
-		}
 		if f.Accepted != "" {
 			s.note(yellow, "Accepted: ", f.Failed()+": "+f.Accepted)
-		} else if i > 0 || !s.FitFinding(f) {
+		} else if i > 0 {
 			s.note(red, "✗ ", f.Title+": "+f.Failed())
+		} else if !s.FitFinding(f) {
+			s.force(func(p *Printer) { p.paragraph(red, "✗ ", wording.Cut(f.Title+": "+f.Failed(), 4*p.Width)) })
 		}
 	}
 }
@@ -226,7 +225,9 @@ func addLimits(v model.Test, s *Screenful) {
 			s.force(func(p *Printer) { p.paragraph(plain, "", line) })
 		}
 	}
-	if line := ledgerLine(v.Ledger); line != "" {
+	if line := ledgerLine(v.Ledger); line != "" && v.Exit == verdict.ExitHeld {
+		s.force(func(p *Printer) { p.paragraph(plain, "", line) })
+	} else if line != "" {
 		s.note(plain, "", line)
 	}
 	if v.Exit == verdict.ExitHeld {
@@ -241,31 +242,71 @@ func addLimits(v model.Test, s *Screenful) {
 			names = append(names, row.Name)
 		}
 	}
+	var gaps []string
 	if len(names) > 0 && !v.ByRoute {
-		s.note(faint, "Left out: ", model.StageNames(names)+"; the report says why.")
+		gaps = append(gaps, "Left out: "+model.StageNames(names)+"; the report says why.")
 	}
 	if len(v.Optional) > 0 && !v.ByRoute {
-		s.note(faint, "Not checked: ", optionalChecks(v.Optional))
+		gaps = append(gaps, "Not checked: "+optionalChecks(v.Optional))
 	}
-	for _, line := range v.Coverage {
-		s.note(faint, "", line)
+	var rest []string
+	for _, line := range append(gaps, v.Coverage...) {
+		if !s.fit(func(p *Printer) { p.paragraph(faint, "", wording.Cut(line, 4*p.Width)) }) {
+			rest = append(rest, line)
+		}
+	}
+	s.force(func(p *Printer) { p.gaps(rest, min(1+2*len(v.Duties), mostGaps)) })
+}
+
+// mostGaps bounds what a summary names of the things that were not checked, once its room is used up.
+const mostGaps = 3
+
+// gaps names the first things that were not checked, each by its first sentence, and counts the others.
+func (p *Printer) gaps(lines []string, most int) {
+	for i, line := range lines[:min(len(lines), most)] {
+		line, _, _ = strings.Cut(line, ". ")
+		line = wording.Cut(line, min(most, 2)*p.Width-10)
+		if i == most-1 && len(lines) > most {
+			line += fmt.Sprintf(" (and %d more in the report)", len(lines)-most)
+		}
+		p.paragraph(faint, "", line)
 	}
 }
 
 func (p *Printer) finding(f model.Finding) {
 	p.paragraph(red, "✗ ", f.Title)
-	p.field("Expected", f.Expected)
-	p.field("Found", f.Found)
-	p.field("Details", f.Details())
+	p.told(f.Told())
 	p.list("Rows", f.Rows.FirstLines(p.Width-labelWidth))
 	p.field("Fault", f.Fault)
-	p.list("Steps", f.Schedule.ConflictLines())
+	p.steps(f)
 	p.log(f.Log)
 	p.field(f.CauseLabel(), f.Cause)
 	p.field("Or", model.OfferText(f.Offer))
 	p.field("Failed", f.Failed())
 	p.field("Accepted", f.Accepted)
 	p.Command("  Run again    ", f.Reproduce)
+}
+
+func (p *Printer) told(t model.Told) {
+	p.field("Expected", t.Expected)
+	p.field("Found", t.Found)
+	p.field("Details", t.Details)
+}
+
+// steps gives each statement of a pair two lines and keeps its end, where its lock or its condition stands.
+func (p *Printer) steps(f model.Finding) {
+	if f.Rival == "" {
+		p.list("Steps", f.Schedule.ConflictLines())
+		return
+	}
+	var lines []string
+	room := p.Width - labelWidth - 3
+	for _, step := range f.Schedule.ConflictLines() {
+		for i, line := range wording.Wrap(wording.CutMiddle(step, 2*room-10), room) {
+			lines = append(lines, strings.Repeat("   ", min(i, 1))+line)
+		}
+	}
+	p.list("Steps", lines)
 }
 
 // labelWidth is the column at which the texts of a finding begin.
@@ -301,11 +342,7 @@ func (s *Screenful) FitFinding(f model.Finding) bool {
 	for _, shorten := range []func(){
 		func() {},
 		func() { f.Schedule = nil },
-		func() {
-			if f.Counted {
-				f.Expected, f.Found, f.Sentence, f.Rows = "", "", "", f.Rows.Brief()
-			}
-		},
+		func() { f.Rows = f.Rows.Brief() },
 		func() { f.Rows, f.Log = nil, f.Log[:min(len(f.Log), 1)] },
 		func() { f.Expected, f.Found = "", "" },
 		func() { f.Cause = "" },

@@ -28,7 +28,7 @@ func CountOf(n any, one, many string) string {
 }
 
 func Uncapitalize(text string) string {
-	if first, _, _ := strings.Cut(text, " "); len(first) > 1 && first == strings.ToUpper(first) || text == "" {
+	if first, _, _ := strings.Cut(text, " "); len(first) > 1 && first == strings.ToUpper(first) || strings.ContainsAny(first, "._") || text == "" {
 		return text
 	}
 	return strings.ToLower(text[:1]) + text[1:]

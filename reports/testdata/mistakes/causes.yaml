@@ -27,7 +27,7 @@ shop-answer-saved-before-work: ['UPDATE idempotency_keys\).* Not done: .* found 
 shop-key-deleted-on-error: ['deleted the key after the error']
 wallet-balance-read-then-written: ['is read, changed in the program and written back']
 gifts-stock-read-then-written: ['is read, changed in the program and written back']
-wallet-debit-before-claim: ['^The request was repeated after its answer.* accounts.cents changed each time. Check for a duplicate first']
+wallet-debit-before-claim: ['^The request was repeated after its answer.* did this work again. Check for a duplicate first']
 wallet-debit-outside-transaction: ['\(UPDATE accounts\) on another connection. That stayed after the rollback']
 
 # Charges

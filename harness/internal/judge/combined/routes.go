@@ -59,10 +59,14 @@ func (r Result) judgeRoutes() Verdict {
 	v := Verdict{Complete: true, Unnamed: r.Network.Unnamed}
 	var repeating, untested []Route
 	tested := false
+	rivals := r.inFailedPairs()
 	for _, route := range r.Routes {
 		own, judged := r.Of(route), RouteVerdict{Name: route.Name}
 		part := own.judgeStages()
 		v.Stages = append(v.Stages, part.Stages...)
+		if slices.Contains(rivals, route.Title) && !route.In(r.Declined) {
+			part.Exit = verdict.ExitViolated
+		}
 		switch {
 		case route.Needless, route.In(r.Declined) && part.Exit != verdict.ExitViolated:
 		case route.NotTested != "":
@@ -82,6 +86,18 @@ func (r Result) judgeRoutes() Verdict {
 	v.askAboutRoutes(repeating, untested)
 	v.Exit = result.Outcome{Findings: v.Findings, Coverage: result.Coverage{Tested: tested, Partial: len(v.Questions) > 0}}.Exit()
 	return v
+}
+
+// inFailedPairs lists both routes of each pair that has failed. Only the test of one of them races it.
+func (r Result) inFailedPairs() (titles []string) {
+	for _, route := range r.Routes {
+		for _, f := range r.Of(route).judgeStages().Findings {
+			if result.Fails(f) {
+				titles = append(titles, result.SplitNames(f.Pair)...)
+			}
+		}
+	}
+	return titles
 }
 
 var statusOfExit = map[int]verdict.Status{

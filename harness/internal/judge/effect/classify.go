@@ -51,14 +51,16 @@ func (c *comparer) report(a aspect, found mismatch) {
 	d.Expected, d.Seen, d.Sentence = show(found.want), show(found.got), c.describe(a, found, off, done)
 	if instead := c.valueInstead(a); instead != "" && !d.More {
 		d.Expected, d.Seen = quote(a.value), quote(instead)
-		d.Sentence = fmt.Sprintf("%s is %s instead of %s.", a.Place, d.Seen, d.Expected)
+		d.Headline = fmt.Sprintf("%s is %s instead of %s", a.Place, d.Seen, d.Expected)
+		d.Sentence = d.Headline + "."
 	}
 	if c.alike && c.got.Failed > 0 && d.More && d.Usual {
-		d.Sentence = "The " + c.words().Request + " failed, but a part of its work has stayed. " + d.Sentence
+		d.Occasion = "The " + c.words().Request + " failed, but a part of its work has stayed. "
 	}
 	if c.got.Overtaken && !d.More {
-		d.Sentence = "A job ran before its " + c.words().Request + " had committed, and left out its work. " + d.Sentence
+		d.Occasion = "A job ran before its " + c.words().Request + " had committed, and left out its work. "
 	}
+	d.Sentence = d.Occasion + d.Sentence
 	if d.Class != Effect && wrong {
 		d.doubt(g)
 	}

@@ -25,6 +25,8 @@ type Difference struct {
 	More           bool // more was done than one execution does, and not less
 	Sentence       string
 	Expected, Seen string
+	Headline       string // the part of Sentence that names a wrong value; "" for others
+	Occasion       string // the sentence with which Sentence begins, if it says how the difference came about
 	HarmlessIf     string // when not_compared may name the place; "" for the usual reasons
 	Doubt          string // the assumption without which it would be a violation; Sentence ends with it
 	OtherDelivery  bool   // another endpoint has done the work again, so no request was repeated

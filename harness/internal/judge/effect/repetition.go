@@ -3,6 +3,7 @@ package effect
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
 )
@@ -72,6 +73,9 @@ func (m *Model) repeatedChange(a aspect) (d Difference, found bool) {
 		d.Sentence = fmt.Sprintf("A single request was sent again, and replaced the value of %s that its client was told.", a.Place)
 	case d.Class == Effect:
 		d.Sentence = fmt.Sprintf("A single %s was sent again, and executed again: %s.", request, what)
+		if a.quantity == amount {
+			d.Headline = strings.TrimSuffix(what, ", as the first time")
+		}
 	case d.Usual:
 		d.Sentence = fmt.Sprintf("When a %s was repeated, %s.", request, what)
 		if a.quantity == added {

@@ -53,8 +53,9 @@ func judgeEffects(c effect.Comparison) effectVerdict {
 		}
 		switch decided := decide.About(d, c.Declared); decided.Account {
 		case verdict.AccountViolation:
-			v.violations[id] = append(v.violations[id], effectViolation(d))
-			v.contexts[d.Sentence], proven[id] = d.Context, append(proven[id], d)
+			found := effectViolation(d)
+			v.violations[id] = append(v.violations[id], found)
+			v.contexts[found.Sentence], proven[id] = d.Context, append(proven[id], d)
 		case verdict.AccountDeclared:
 			v.assume(d)
 		default:
@@ -93,7 +94,11 @@ func effectViolation(d effect.Difference) violation {
 		v.Rows = []history.Row{{Table: evidence.DriftTable, ID: d.Table + "." + cmp.Or(d.Column, "rows"), Fields: fields}}
 		v.Amount = d.Sum
 	}
-	if _, _, counted := unitOf(d); counted && d.Seen == "0" { // the rows at that place are those of other requests
+	_, _, counted := unitOf(d)
+	if counted && d.During == effect.Tested {
+		v.Sentence = d.Occasion + v.Harm + "."
+	}
+	if counted && d.Seen == "0" { // the rows at that place are those of other requests
 		d.Example = nil
 	}
 	v.Rows = append(v.Rows, changedRows(d)...)

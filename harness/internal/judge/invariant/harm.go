@@ -17,6 +17,8 @@ const lostWork = "Lost work: "
 func describeHarm(d effect.Difference) (harm, expected, seen string) {
 	one, _, counted := unitOf(d)
 	switch {
+	case d.Headline != "":
+		return d.Headline, d.Expected, d.Seen
 	case d.During == effect.Repetition && counted:
 		return "A duplicate caused one more " + one, d.Expected, "one more " + one
 	case d.During == effect.Repetition:
@@ -34,7 +36,8 @@ func describeHarm(d effect.Difference) (harm, expected, seen string) {
 	case counted:
 		return lostWork + amountOf(d, d.Seen) + " instead of " + d.Expected, "at least " + amountOf(d, d.Expected), amountOf(d, d.Seen)
 	}
-	if harm = strings.TrimSuffix(d.Sentence, "."); !d.More {
+	harm = strings.TrimSuffix(strings.TrimPrefix(d.Sentence, d.Occasion), ".")
+	if !d.More {
 		harm = lostWork + harm
 	}
 	return harm, d.Expected + " for " + d.Place.String(), d.Seen

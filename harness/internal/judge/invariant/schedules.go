@@ -201,6 +201,7 @@ func JudgeSerial(orders *serial.Orders, end serial.End, names []string) (schedul
 	if order, found := orders.Match(end); found {
 		if difference := orders.Dependence(end, names); difference != "" {
 			v := schedule.Violation{Invariant: Serializable, Sentence: "The result depends on the order (any_order). " + difference}
+			v.Harm = "The result depends on the order (any_order)"
 			return schedule.Comparison{As: serial.Name(order, names)}, []schedule.Violation{v}
 		}
 		return schedule.Comparison{As: serial.Name(order, names)}, nil
@@ -208,12 +209,12 @@ func JudgeSerial(orders *serial.Orders, end serial.End, names []string) (schedul
 	if _, _, unsteady := orders.FindVaryingRuns(); unsteady { // the exploration says that it could not compare
 		return schedule.Comparison{}, nil
 	}
-	sentence, comparison := orders.Explain(end, names)
+	harm, sentence, comparison := serial.Describe(orders, end, names)
 	refused := slices.ContainsFunc(end.Answers, func(a serial.Answer) bool { return !a.IsSuccess() })
 	if end.WorkOnly && (comparison.Damage == schedule.WrongAnswers || refused && orders.InOtherRows(end)) {
 		return schedule.Comparison{}, nil
 	}
-	v := schedule.Violation{Invariant: Serializable, Sentence: sentence}
+	v := schedule.Violation{Invariant: Serializable, Harm: harm, Sentence: sentence}
 	if comparison.Damage == schedule.WrongAnswers {
 		v.Invariant, v.Minor = SerialAnswers, true
 	} else {

@@ -1,6 +1,7 @@
 package serial
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"math"
@@ -14,27 +15,25 @@ import (
 // cell is a value of a row that was there before.
 type cell struct{ table, id, column string }
 
-func (c cell) row() string { return c.table + " " + c.id }
+func (c cell) place() string { return c.table + "." + c.column }
 
 // state is how a run left the rows.
 type state struct {
 	before, after map[cell]string    // of rows that were there; after has only what is different
-	rows          map[string]int     // new and deleted rows by their text
+	renewed       map[cell]string    // those that got a generated value, with a word for it
+	counted       []Row              // new ones, and deleted ones without an id; all without their generated values
 	sums          map[string]float64 // by column, against the beginning
-	amounts       map[string]bool    // the new rows, by their text, that have a number which is no id
 }
 
-// newRows begins the text of rows that were not there before.
-const newRows = "new rows in "
-
-// sends begins the text of calls and messages.
-const sends = "sends of "
-
-// gone is the value of a deleted row.
-const gone = "deleted"
+// The words that stand for values.
+const (
+	gone     = "deleted"
+	filled   = "set"
+	replaced = "a new value"
+)
 
 func (o *Orders) state(e End) state {
-	s := state{map[cell]string{}, map[cell]string{}, map[string]int{}, map[string]float64{}, map[string]bool{}}
+	s := state{before: map[cell]string{}, after: map[cell]string{}, renewed: map[cell]string{}, sums: map[string]float64{}}
 	for _, row := range e.Rows {
 		for column, value := range row.Values {
 			if !row.Added && row.ID != "" {
@@ -51,38 +50,37 @@ func (o *Orders) state(e End) state {
 		}
 	}
 	for _, row := range e.Rows {
-		var text []string
-		known, amount := !row.Added && row.ID != "", false
-		for _, column := range slices.Sorted(maps.Keys(row.Values)) {
-			value, at := row.Values[column], cell{row.Table, row.ID, column}
-			before, was := s.before[at]
-			if was && row.Added {
-				known, s.after[at] = true, value
-				if value == before || o.generated(row.Table+"."+column, value) {
-					delete(s.after, at)
-				}
+		known := !row.Added && row.ID != ""
+		literal := maps.Clone(row.Values)
+		for column, value := range row.Values {
+			at := cell{row.Table, row.ID, column}
+			generated := o.generated(at.place(), value)
+			if _, was := s.before[at]; was && row.Added {
+				known = true
+				s.update(at, value, generated)
 			}
-			if value != Null && !o.generated(row.Table+"."+column, value) {
-				text = append(text, column+" "+value)
+			if generated {
+				literal[column] = filled
 			}
-			_, isAmount := o.amount(row.Table, column, value)
-			amount = amount || isAmount
 		}
 		if !known {
-			what := newRows + row.Table
-			if row.Added && len(row.Values) == 0 {
-				what = sends + row.Table
-			} else if !row.Added {
-				what = "deleted rows of " + row.Table
-			}
-			if len(text) > 0 {
-				what += " (" + strings.Join(text, ", ") + ")"
-			}
-			s.rows[what]++
-			s.amounts[what] = row.Added && amount
+			s.counted = append(s.counted, Row{Table: row.Table, Added: row.Added, Values: literal})
 		}
 	}
 	return s
+}
+
+func (s state) update(at cell, value string, generated bool) {
+	delete(s.after, at)
+	switch before := s.before[at]; {
+	case value == before:
+	case !generated:
+		s.after[at] = value
+	case before == Null:
+		s.renewed[at] = filled
+	case kindOf(value) == identity:
+		s.renewed[at] = replaced
+	}
 }
 
 // amount is the number that a value is; ok is false if it is none, or an id.
@@ -100,19 +98,29 @@ func (o *Orders) generated(name, value string) bool {
 	return p != nil && value != Null && p.varies[k] && (k != identity || !p.fixed[value])
 }
 
-// answer is the answer to a request for people.
-func (o *Orders) answer(e End, request int) string {
-	if e.Order != nil && !slices.Contains(e.Order, request) {
+// answer is the status of a request, with the members in which answers of that status differ.
+func (x *explanation) answer(e End, request int) string {
+	if !e.sent(request) {
 		return notSent
 	}
+	own := e.Answers[request]
 	var text []string
-	for _, member := range slices.Sorted(maps.Keys(e.Answers[request].Values)) {
-		if value := e.Answers[request].Values[member]; value != "" && !o.generated(answerPlace(request, member), value) {
+	for _, member := range slices.Sorted(maps.Keys(own.Values)) {
+		value := own.Values[member]
+		differs := func(other End) bool {
+			return other.sent(request) && other.Answers[request].shown() == own.shown() && other.Answers[request].Values[member] != value
+		}
+		if value != "" && !x.orders.generated(answerPlace(request, member), value) && (differs(x.end) || slices.ContainsFunc(x.serial, differs)) {
 			text = append(text, strings.TrimSpace(member+" "+value))
 		}
 	}
-	return strings.TrimSpace(fmt.Sprint(e.Answers[request].shown(), " ", strings.Join(text, ", ")))
+	if len(text) == 0 {
+		return fmt.Sprint(own.shown())
+	}
+	return fmt.Sprintf("%d (%s)", own.shown(), strings.Join(text, ", "))
 }
+
+func (e End) sent(request int) bool { return e.Order == nil || slices.Contains(e.Order, request) }
 
 // explanation compares the end of a schedule with the serial runs that it could have ended like.
 type explanation struct {
@@ -130,6 +138,7 @@ type line struct {
 	schedule.ComparisonLine
 	cell    cell
 	was     string
+	row     Row  // one of those that it counts
 	refused bool // it is the answer to a request that may as well not have run
 }
 
@@ -140,6 +149,12 @@ const notSent = "not sent"
 
 // Explain says how a schedule that no serial run matches differs from them. names are those of the requests.
 func (o *Orders) Explain(e End, names []string) (sentence string, c schedule.Comparison) {
+	_, sentence, c = Describe(o, e, names)
+	return sentence, c
+}
+
+// Describe is Explain with the harm as a headline. The sentence begins with it.
+func Describe(o *Orders, e End, names []string) (harm, sentence string, c schedule.Comparison) {
 	x := explanation{orders: o, names: names, end: e, here: o.state(e)}
 	seen := map[string]bool{}
 	for _, s := range o.ends {
@@ -162,7 +177,8 @@ func (o *Orders) Explain(e End, names []string) (sentence string, c schedule.Com
 		c.Lines = append(c.Lines, l.ComparisonLine)
 	}
 	c.Damage, c.Amount = x.damage()
-	return x.sentence(c.Damage), c
+	harm, sentence = x.sentence(c.Damage)
+	return harm, sentence, c
 }
 
 // Name names a serial order by its requests.
@@ -186,43 +202,20 @@ func (o *Orders) Difference(a, b End, names []string) string {
 			return fmt.Sprintf("%s: %s, and then %s", l.What, l.Here, l.Then[0])
 		}
 	}
-	return "generated values stand in other places"
+	return "the generated values of " + x.mislinked()
 }
 
 // compare lists the answers, and everything in the rows that is not the same after all runs.
 func (x *explanation) compare() {
 	for request, name := range x.names {
-		l := line{refused: x.end.Answers[request].Refused(), ComparisonLine: schedule.ComparisonLine{What: "answer to " + name, Here: x.orders.answer(x.end, request)}}
+		l := line{refused: x.end.Answers[request].Refused(), ComparisonLine: schedule.ComparisonLine{What: "answer to " + name, Here: x.answer(x.end, request)}}
 		for _, s := range x.serial {
-			l.Then = append(l.Then, x.orders.answer(s, request))
+			l.Then = append(l.Then, x.answer(s, request))
 		}
 		x.lines = append(x.lines, l)
 	}
-	before, rows := map[cell]string{}, map[string]bool{}
-	for _, s := range append(slices.Clone(x.then), x.here) {
-		for at := range s.after {
-			before[at] = s.before[at]
-		}
-		for text := range s.rows {
-			rows[text] = true
-		}
-	}
-	var more []line
-	for at, was := range before {
-		l := line{cell: at, was: was, ComparisonLine: schedule.ComparisonLine{What: fmt.Sprintf("%s %s: %s (was %s)", at.table, at.id, at.column, was), Here: x.here.value(at, was), Changed: true}}
-		for _, s := range x.then {
-			l.Then = append(l.Then, s.value(at, was))
-		}
-		more = append(more, l)
-	}
-	for text := range rows {
-		l := line{ComparisonLine: schedule.ComparisonLine{What: text, Here: strconv.Itoa(x.here.rows[text]), Added: x.amounts(text)}}
-		for _, s := range x.then {
-			l.Then = append(l.Then, strconv.Itoa(s.rows[text]))
-		}
-		more = append(more, l)
-	}
-	slices.SortFunc(more, func(a, b line) int { return strings.Compare(a.What, b.What) })
+	more := append(x.cellLines(), x.countLines(x.kindOfRow)...)
+	slices.SortFunc(more, byWhat)
 	for _, l := range more {
 		if slices.ContainsFunc(l.Then, func(then string) bool { return then != l.Here }) {
 			x.lines = append(x.lines, l)
@@ -254,16 +247,106 @@ func (x *explanation) compare() {
 	}
 }
 
-// amounts tells whether a text is of new rows that have an amount. Others may be notes, such as that a duplicate came.
-func (x *explanation) amounts(text string) bool {
-	return x.here.amounts[text] || slices.ContainsFunc(x.then, func(s state) bool { return s.amounts[text] })
+func byWhat(a, b line) int { return strings.Compare(a.What, b.What) }
+
+func (x *explanation) states() []state { return append([]state{x.here}, x.then...) }
+
+// newLine reads one thing from the state of each run.
+func (x *explanation) newLine(what string, read func(state) string) line {
+	l := line{ComparisonLine: schedule.ComparisonLine{What: what, Here: read(x.here)}}
+	for _, s := range x.then {
+		l.Then = append(l.Then, read(s))
+	}
+	return l
+}
+
+// cellLines has a line for each value that any run has changed.
+func (x *explanation) cellLines() (lines []line) {
+	before := map[cell]string{}
+	for _, s := range x.states() {
+		for at, was := range s.before {
+			if s.value(at, was) != was {
+				before[at] = was
+			}
+		}
+	}
+	for at, was := range before {
+		l := x.newLine(fmt.Sprintf("%s %s: %s (was %s)", at.table, at.id, at.column, was), func(s state) string { return s.value(at, was) })
+		l.cell, l.was, l.Changed = at, was, true
+		lines = append(lines, l)
+	}
+	slices.SortFunc(lines, byWhat)
+	return lines
+}
+
+// countLines counts the new and deleted rows of each run by their names.
+func (x *explanation) countLines(name func(Row) string) (lines []line) {
+	states, at := x.states(), map[string]int{}
+	var counts [][]int // by line and run
+	for run, s := range states {
+		for _, row := range s.counted {
+			what := name(row)
+			if _, known := at[what]; !known {
+				at[what] = len(lines)
+				lines = append(lines, line{row: row, ComparisonLine: schedule.ComparisonLine{What: what, Added: x.hasAmount(row)}})
+				counts = append(counts, make([]int, len(states)))
+			}
+			counts[at[what]][run]++
+		}
+	}
+	for i := range lines {
+		lines[i].Here = strconv.Itoa(counts[i][0])
+		for _, n := range counts[i][1:] {
+			lines[i].Then = append(lines[i].Then, strconv.Itoa(n))
+		}
+	}
+	slices.SortFunc(lines, byWhat)
+	return lines
+}
+
+func (r Row) isSent() bool { return r.Added && len(r.Values) == 0 }
+
+// tableOfRow names all rows that have come to a table, or have left it.
+func tableOfRow(r Row) string {
+	switch {
+	case r.isSent():
+		return "sends of " + r.Table
+	case r.Added:
+		return "new rows in " + r.Table
+	}
+	return "deleted rows of " + r.Table
+}
+
+// kindOfRow adds the values that tell a row from others of its table.
+func (x *explanation) kindOfRow(r Row) string {
+	var text []string
+	for _, column := range slices.Sorted(maps.Keys(r.Values)) {
+		differs := func(other Row) bool { return other.Table == r.Table && other.Values[column] != r.Values[column] }
+		if slices.ContainsFunc(x.states(), func(s state) bool { return slices.ContainsFunc(s.counted, differs) }) {
+			text = append(text, column+" "+r.Values[column])
+		}
+	}
+	if len(text) == 0 {
+		return tableOfRow(r)
+	}
+	return tableOfRow(r) + " (" + strings.Join(text, ", ") + ")"
+}
+
+// hasAmount tells whether a new row has a number that is no id. Others may be notes, such as that a duplicate came.
+func (x *explanation) hasAmount(r Row) bool {
+	for column, value := range r.Values {
+		if _, isAmount := x.orders.amount(r.Table, column, value); isAmount {
+			return r.Added
+		}
+	}
+	return false
 }
 
 func (s state) value(at cell, was string) string {
 	if value, changed := s.after[at]; changed {
 		return value
 	}
-	return was
+	return cmp.Or(s.renewed[at], was)
 }
 
 func (x *explanation) damage() (d schedule.Damage, amount float64) {

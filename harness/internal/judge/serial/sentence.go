@@ -1,180 +1,106 @@
 package serial
 
 import (
+	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 )
 
-// sentence says what went wrong as a person would.
-func (x *explanation) sentence(damage schedule.Damage) string {
-	var cells, rows []line // that differ from all orders
-	for _, l := range x.lines[len(x.names):] {
-		switch {
-		case !l.Differs || slices.ContainsFunc(l.Then, l.matches):
-		case l.cell != cell{}:
-			cells = append(cells, l)
-		default:
-			rows = append(rows, l)
-		}
-	}
-	slices.SortStableFunc(cells, func(a, b line) int { return boolInt(number.MatchString(b.Here)) - boolInt(number.MatchString(a.Here)) })
-	effect, instead := "", "" // what is wrong with the rows, as a sentence and as the end of one
-	switch {
-	case len(cells) > 0:
-		what := fmt.Sprintf("%s ends with %s %s", cells[0].cell.row(), cells[0].cell.column, cells[0].Here)
-		effect, instead = what+", but every serial order with "+listValues(cells[0].Then), what+" instead of "+listValues(cells[0].Then)
-	case len(rows) > 0 && strings.HasPrefix(rows[0].What, sends):
-		effect = "the service sent " + rows[0].number() + ", but " + listValues(rows[0].Then) + " in every serial order"
-		instead = rows[0].number() + " instead of " + listValues(rows[0].Then)
-	case len(rows) > 0:
-		what, are := rows[0].number(), "are "
-		if rows[0].Here == "1" {
-			are = "is "
-		}
-		effect, instead = "there "+are+what+", but every serial order leaves "+listValues(rows[0].Then), what+" instead of "+listValues(rows[0].Then)
-	}
+// sentence says what went wrong: the harm first, and then what that leaves out.
+func (x *explanation) sentence(damage schedule.Damage) (headline, whole string) {
+	var h harm
+	answers := x.tooManySuccesses()
 	if damage > schedule.WrongAnswers {
-		if text := x.effectsOfRefused(); text != "" {
-			return text
+		h = x.harmToData()
+		if rest, refusal := x.withoutRefused(); len(rest.serial) > 0 {
+			h, answers = cmp.Or(rest.harmToData(), h), refusal
 		}
 	}
-	most, refusal := 0, ""
+	if h == (harm{}) {
+		h = x.wrongAnswers()
+	}
+	if h == (harm{}) {
+		h = harm{"Generated values are mixed up in " + x.mislinked(), "Values that are equal after requests in turn differ here, or the reverse."}
+	}
+	return h.headline, strings.Join(strings.Fields(h.headline+". "+h.details+" "+answers), " ")
+}
+
+// tooManySuccesses is "" unless all requests have succeeded, which they do in no serial order.
+func (x *explanation) tooManySuccesses() string {
+	failed := func(a Answer) bool { return !a.IsSuccess() }
+	if len(x.serial) == 0 || slices.ContainsFunc(x.end.Answers, failed) {
+		return ""
+	}
+	var refusals []string
 	for _, s := range x.serial {
-		succeeded := 0
-		for _, answer := range s.Answers {
-			if answer.IsSuccess() {
-				succeeded++
-			} else if refusal == "" {
-				refusal = fmt.Sprint(answer.shown())
-			}
+		at := slices.IndexFunc(s.Answers, failed)
+		if at < 0 {
+			return ""
 		}
-		most = max(most, succeeded)
+		refusals = append(refusals, fmt.Sprint(s.Answers[at].shown()))
 	}
-	all := !slices.ContainsFunc(x.end.Answers, func(a Answer) bool { return !a.IsSuccess() })
-	switch {
-	case all && most < len(x.names):
-		text := fmt.Sprintf("%s succeed, but in every serial order one is answered %s", x.all(), refusal)
-		if instead != "" {
-			text += ": " + instead
-		}
-		return text + "."
-	case all && len(cells) > 0 && x.lost(cells[0]):
-		c := cells[0]
-		return fmt.Sprintf("%s saw %s: %s ends at %s, but every serial order ends at %s.", x.all(), sharedRead(c.cell.column, c.was), c.cell.row(), c.Here, listValues(c.Then))
-	case effect != "":
-		return capitalize(effect) + "."
+	all := "Both"
+	if len(x.names) > 2 {
+		all = "All"
 	}
-
-	// Each line alone is as after some order.
-	var together []string
-	for i, l := range x.lines {
-		switch {
-		case !l.Differs:
-		case i < len(x.names) && !slices.ContainsFunc(l.Then, l.matches):
-			return fmt.Sprintf("%s was answered %s, but in every serial order %s.", capitalize(x.names[i]), l.Here, listValues(l.Then))
-		case i < len(x.names):
-			together = append(together, fmt.Sprintf("%s answered %s", x.names[i], l.Here))
-		case l.cell != cell{}:
-			together = append(together, fmt.Sprintf("%s %s of %s", l.cell.column, l.Here, l.cell.row()))
-		default:
-			together = append(together, l.number())
-		}
-	}
-	if len(together) == 0 {
-		return "Generated values stand in other places than after every serial order."
-	}
-	return "No serial order ends with all of this: " + strings.Join(together, "; ") + "."
+	return fmt.Sprintf("%s requests succeeded; sent in turn, one gets %s.", all, anyOf(refusals))
 }
 
-// effectsOfRefused says what a request did that was refused. It returns "" if none was refused, or none left anything.
-func (x *explanation) effectsOfRefused() string {
-	var done []int
-	refused := ""
-	for request, answer := range x.end.Answers {
-		if !answer.Refused() {
-			done = append(done, request)
-		} else if refused == "" {
-			refused = fmt.Sprintf("%s was answered %d", capitalize(x.names[request]), answer.shown())
-		}
+// withoutRefused keeps the serial orders that leave out all refused requests. There are none if no request was refused.
+func (x *explanation) withoutRefused() (rest explanation, refusal string) {
+	first := slices.IndexFunc(x.end.Answers, Answer.Refused)
+	if first < 0 {
+		return rest, ""
 	}
+	rest = explanation{orders: x.orders, names: x.names, end: x.end, here: x.here}
 	for i, s := range x.serial {
-		if refused == "" || len(s.Order) != len(done) || slices.ContainsFunc(done, func(request int) bool { return !slices.Contains(s.Order, request) }) {
-			continue
-		}
-		for _, l := range x.lines[len(x.names):] {
-			switch {
-			case l.Then[i] == l.Here:
-			case l.cell != cell{}:
-				return fmt.Sprintf("%s, but left something behind: %s ends with %s %s instead of %s.", refused, l.cell.row(), l.cell.column, l.Here, l.Then[i])
-			default:
-				return fmt.Sprintf("%s, but left something behind: %s instead of %s.", refused, l.number(), l.Then[i])
-			}
+		if !slices.ContainsFunc(s.Order, func(request int) bool { return x.end.Answers[request].Refused() }) {
+			rest.serial, rest.then = append(rest.serial, s), append(rest.then, x.then[i])
 		}
 	}
-	return ""
+	return rest, fmt.Sprintf("%s was answered %d, so it must change nothing.", capitalize(x.names[first]), x.end.Answers[first].shown())
 }
 
-// number says how many rows are new or deleted.
-func (l line) number() string {
-	if what, isSent := strings.CutPrefix(l.What, sends); isSent {
-		return l.Here + " × " + what
+// wrongAnswers names an answer that no order gives, or else all of them if they do not fit together.
+func (x *explanation) wrongAnswers() harm {
+	var all []string
+	for i, l := range x.lines[:len(x.names)] {
+		if l.isWrong() {
+			return harm{headline: fmt.Sprintf("%s was answered %s instead of %s", capitalize(x.names[i]), short(l.Here), anyOf(l.Then))}
+		}
+		all = append(all, short(l.Here))
 	}
-	if l.Here == "1" {
-		return "1 " + strings.Replace(l.What, "rows", "row", 1)
+	if !slices.ContainsFunc(x.lines, func(l line) bool { return l.Differs }) {
+		return harm{}
 	}
-	return l.Here + " " + l.What
+	return harm{"The requests were answered " + strings.Join(all, " and "), "No order of the requests gives these answers with these rows."}
 }
 
-// lost says whether a value is as if one request had run alone: the other has overwritten it, or was overwritten.
-func (x *explanation) lost(l line) bool {
-	return slices.ContainsFunc(x.orders.ends, func(e End) bool {
-		return len(e.Order) == 1 && x.orders.state(e).value(l.cell, l.was) == l.Here && l.Here != l.was
-	})
+// short is a value in a sentence.
+func short(value string) string {
+	const longest = 48
+	switch letters := []rune(value); {
+	case value == Null:
+		return "empty"
+	case value == "":
+		return `""`
+	case len(letters) > longest:
+		return string(letters[:longest-1]) + "…"
+	}
+	return value
 }
 
-// all names the requests, which have ended in the same way.
-func (x *explanation) all() string {
-	kinds := map[string]bool{}
-	for _, name := range x.names {
-		kind, _, _ := strings.Cut(name, " ")
-		kinds[kind] = true
+// distinct lists values for a sentence, each once.
+func distinct(values []string) (list []string) {
+	for _, value := range slices.Compact(slices.Sorted(slices.Values(values))) {
+		list = append(list, short(value))
 	}
-	switch {
-	case len(kinds) > 1:
-		return capitalize(strings.Join(x.names[:len(x.names)-1], ", ") + " and " + x.names[len(x.names)-1])
-	case len(x.names) == 2:
-		return strings.Replace("Both "+slices.Collect(maps.Keys(kinds))[0]+" requests", "request requests", "requests", 1)
-	}
-	return fmt.Sprintf("All %d %s requests", len(x.names), slices.Collect(maps.Keys(kinds))[0])
+	return list
 }
 
-// listValues lists what a value is after the serial orders.
-func listValues(then []string) string {
-	return strings.Join(slices.Compact(slices.Sorted(slices.Values(then))), " or ")
-}
-
-// sharedRead names a value that several requests have read.
-func sharedRead(column, value string) string {
-	switch {
-	case !number.MatchString(value):
-		return column + " " + value
-	case strings.HasSuffix(column, "s") && !strings.HasSuffix(column, "ss"):
-		return value + " " + column
-	case strings.ContainsRune("aeiou", rune(column[0])):
-		return "an " + column + " of " + value
-	}
-	return "a " + column + " of " + value
-}
+func anyOf(values []string) string { return strings.Join(distinct(values), " or ") }
 
 func capitalize(text string) string { return strings.ToUpper(text[:1]) + text[1:] }
-
-func boolInt(b bool) int {
-	if b {
-		return 1
-	}
-	return 0
-}

@@ -228,7 +228,7 @@ func TestTheSentenceSaysWhatAPersonWould(t *testing.T) {
 		o.Add(End{Order: []int{0}, Answers: []Answer{ok, {}}, Rows: balance("100", "50")})
 	}
 	got, c := o.Explain(End{Answers: []Answer{ok, ok}, Rows: balance("100", "50")}, []string{"withdraw 1", "withdraw 2"})
-	if want := "Both withdraw requests saw a balance of 100: accounts 1 ends at 50, but every serial order ends at 0."; got != want {
+	if want := "accounts.balance is 50 instead of 0. In row 1, it was 100 before the requests."; got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
 	want := schedule.Comparison{

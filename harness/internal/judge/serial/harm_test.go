@@ -1,0 +1,66 @@
+package serial
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// ended reads changes such as "seats 4 state free>held", and new rows such as "fees + cents 5". now stands for a time.
+func ended(run int, order []int, statuses [2]int, changes ...string) End {
+	e := End{Order: order}
+	for _, status := range statuses {
+		e.Answers = append(e.Answers, Answer{Status: status, Values: map[string]string{"shop": "north"}})
+	}
+	for _, change := range changes {
+		f := strings.Fields(strings.ReplaceAll(change, "now", fmt.Sprintf("2026-01-01T10:00:%02dZ", run)))
+		was, is, updated := strings.Cut(f[3], ">")
+		if !updated {
+			e.Rows = append(e.Rows, Row{f[0], "", true, map[string]string{f[2]: was, "shop": "north"}})
+			continue
+		}
+		e.Rows = append(e.Rows, Row{f[0], f[1], false, map[string]string{"id": f[1], f[2]: was}})
+		if is != "" {
+			e.Rows = append(e.Rows, Row{f[0], f[1], true, map[string]string{"id": f[1], f[2]: is}})
+		}
+	}
+	return e
+}
+
+func TestTheHarmIsTheWorstValueAndNoLineShowsWhatAllRunsShare(t *testing.T) {
+	for want, c := range map[string]struct{ first, second, here string }{
+		"purses.cents is -20 instead of 10": {
+			"purses 1 cents 0>30, purses 2 cents 40>10", "purses 1 cents 0>30, purses 2 cents 40>10", "purses 1 cents 0>60, purses 2 cents 40>-20",
+		},
+		"users.banned_at is empty again":                             {"users 1 banned_at null>now", "users 1 banned_at null>now", "users 1 banned_at null>null"},
+		"seats.state became both held and sold":                      {"seats 4 state free>held", "seats 4 state free>sold", "seats 4 state free>sold, fees + cents 5"},
+		"2 new rows in fees instead of 1":                            {"fees + cents 5", "fees + cents 7", "fees + cents 5, fees + cents 7"},
+		"fees.cents is 6 instead of 5 or 7":                          {"fees + cents 5", "fees + cents 7", "fees + cents 6"},
+		"A row of carts is still there":                              {"carts 1 n 1>", "carts 1 n 1>", "carts 1 n 1>2"},
+		"posts.state is deleted instead of live":                     {"posts 1 state new>live", "posts 1 state new>live", "posts 1 state new>deleted"},
+		"staff.awake is no, while it is no in another row":           {"staff 1 awake yes>no", "staff 2 awake yes>no", "staff 1 awake yes>no, staff 2 awake yes>no"},
+		"bars.open is no, while the requests left 1 new row in tabs": {"bars 1 open yes>no", "tabs + n 1", "bars 1 open yes>no, tabs + n 1"},
+	} {
+		var o Orders
+		for run := range 2 {
+			o.Add(ended(run, []int{0, 1}, [2]int{200, 400}, strings.Split(c.first, ", ")...))
+			o.Add(ended(run, []int{1, 0}, [2]int{400, 200}, strings.Split(c.second, ", ")...))
+			o.Add(ended(run, []int{0}, [2]int{200, 0}, strings.Split(c.first, ", ")...))
+		}
+		got, sentence, compared := Describe(&o, ended(9, nil, [2]int{200, 200}, strings.Split(c.here, ", ")...), []string{"a", "b"})
+		if got != want || !strings.HasSuffix(sentence, "one gets 400.") || strings.Contains(fmt.Sprint(compared.Lines), "north") {
+			t.Errorf("want %s\ngot  %s\n%v", want, sentence, compared.Lines)
+		}
+	}
+}
+
+func TestAWrongReferenceNamesItsColumn(t *testing.T) {
+	e := order(0, 1, 60)
+	e.Order = nil
+	e.Rows[1].Values["order"] = e.Rows[2].Values["id"]
+	got, _, _ := Describe(learned(), e, []string{"a", "b"})
+	if !slices.Contains(strings.Fields(got), "lines.order") {
+		t.Error(got)
+	}
+}

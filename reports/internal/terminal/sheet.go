@@ -1,0 +1,25 @@
+package terminal
+
+import (
+	"bytes"
+	"io"
+
+	"github.com/idemstorm/idemstorm/reports/internal/model"
+)
+
+// sheet takes the text about an exploration.
+type sheet struct {
+	bytes.Buffer
+	columns int
+}
+
+// narrowest is the width below which lanes would say nothing.
+const narrowest = 72
+
+// newSheet is narrower than usual for a writer that knows its width. The released functions take no Terminal.
+func newSheet(w io.Writer) *sheet {
+	if screen, knows := w.(interface{ Columns() int }); knows && screen.Columns() > 0 {
+		return &sheet{columns: min(max(screen.Columns(), narrowest), model.Columns)}
+	}
+	return &sheet{columns: model.Columns}
+}

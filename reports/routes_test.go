@@ -1,0 +1,106 @@
+package reports
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"unicode/utf8"
+
+	"github.com/idemstorm/idemstorm/harness/combined"
+	"github.com/idemstorm/idemstorm/harness/history"
+	"github.com/idemstorm/idemstorm/harness/schedule"
+	"github.com/idemstorm/idemstorm/harness/target"
+	"github.com/idemstorm/idemstorm/harness/verdict"
+)
+
+// ofRoutes gives each stage a route of its own, after a check that has passed.
+func ofRoutes(stages ...Stage) (c Combined) {
+	for _, s := range stages {
+		c.Routes = append(c.Routes, combined.Route{Name: s.Route, Title: s.Route})
+		c.Stages = append(c.Stages, Stage{Name: "check", Route: s.Route, Fits: true}, s)
+	}
+	return c
+}
+
+func verdictOf(t *testing.T, c Combined) string {
+	t.Helper()
+	var b strings.Builder
+	if err := c.WriteVerdict(&b, Terminal{Width: 80}, HTMLFile); err != nil {
+		t.Fatal(err)
+	}
+	return b.String()
+}
+
+func violating(v schedule.Violation, actors ...string) *schedule.Result {
+	outcome := schedule.Outcome{Violated: []schedule.Violation{v}}
+	return &schedule.Result{Violating: 1, Schedules: 1, Schedule: &schedule.Schedule{Actors: actors, Outcome: outcome}}
+}
+
+func TestTheFindingOfAPairStandsAtBothRoutesUnlessItIsAccepted(t *testing.T) {
+	const hold, sell, harm = "POST /hold", "POST /sell", "seats.state became both held and sold"
+	pair := violating(schedule.Violation{Invariant: "serializable", Pair: hold + "; " + sell, Harm: harm, Sentence: harm + ". In row 4."}, hold, sell)
+	c := ofRoutes(Stage{Name: "compete", Route: hold, Orders: pair}, Stage{Name: "explore", Route: sell, Orders: new(orderedResult())})
+	got := verdictOf(t, c)
+	wantParts(t, got, "✗ "+hold+" "+harm, "✗ "+sell+" "+harm, "Details In row 4.", "2 routes failed")
+	if strings.Count(got, "Details") != 1 {
+		t.Error(got)
+	}
+	dir := t.TempDir()
+	if err := c.Save(dir); err != nil {
+		t.Fatal(err)
+	}
+	page, _ := os.ReadFile(filepath.Join(dir, HTMLFile))
+	wantParts(t, string(page), "At once with "+hold, "At once with "+sell)
+
+	c.Accept = []target.Accepted{{Checks: []string{"serializable"}, Routes: []string{hold}, Reason: "known"}}
+	wantParts(t, verdictOf(t, c), "✓ "+sell+" passed")
+}
+
+func TestAnUnfinishedRouteIsNoQuestion(t *testing.T) {
+	open := asking("race", "It changed by 2.", "visits.n")
+	open.Route = "POST /a"
+	stopped := combined.Stage{Name: "explore", Route: "POST /b"}
+	stopped.Ask(verdict.Question{Kind: verdict.Interrupted, Text: "interrupted"})
+	got := verdictOf(t, ofRoutes(open, Stage(stopped), Stage{Name: "explore", Route: "POST /c", NotRun: "the time was over"}))
+	wantParts(t, got, "1 route with a question, 2 unfinished", "POST /b unfinished: interrupted", "POST /c unfinished: the time was over")
+	if strings.Count(got, "interrupted") != 1 {
+		t.Error(got)
+	}
+}
+
+func TestAFindingSaysItsHarmOnceAndFollowsItsRow(t *testing.T) {
+	const harm = "Purses.cents changed by 5 once more"
+	update := func(change string) history.Row {
+		return history.Row{In: "Purses", ID: "7", Fields: map[string]string{"cents": change}}
+	}
+	got := verdictOf(t, Combined{Stages: []Stage{{Name: "explore", Orders: violating(schedule.Violation{
+		Invariant: "at-most-once", Harm: harm, Sentence: "It came late. So " + harm + ", as before.", Expected: "no change", Seen: harm,
+		Witness: &schedule.Witness{Rows: []history.Row{update("0 → 5"), update("5 → 10")}},
+	})}}})
+	wantParts(t, got, "Details It came late. Data Purses 7: cents 0 → 5 → 10", ": 1 finding")
+	if strings.Count(got, "Purses.cents") != 1 {
+		t.Error(got)
+	}
+}
+
+func TestTwoAnswersShowOnlyWhatDiffers(t *testing.T) {
+	v := schedule.Violation{Invariant: "replay-fidelity", Expected: `201 {"id":1,"a":2,"b":3,"n":4}`, Seen: `201 {"id":1,"a":2,"b":3,"n":5}`}
+	wantParts(t, summaryOf(t, Stage{Orders: violating(v)}), `Expected 201 {"id":1, …,"n":4}`, `Found 201 {"id":1, …,"n":5}`)
+}
+
+type narrowScreen struct{ strings.Builder }
+
+func (*narrowScreen) Columns() int { return 80 }
+
+func TestAScheduleFitsANarrowTerminal(t *testing.T) {
+	var screen narrowScreen
+	if err := WriteSchedule(&screen, racedResult().Schedule); err != nil {
+		t.Fatal(err)
+	}
+	for line := range strings.SplitSeq(screen.String(), "\n") {
+		if utf8.RuneCountInString(line) > 80 {
+			t.Error(line)
+		}
+	}
+}

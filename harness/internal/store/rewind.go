@@ -56,6 +56,17 @@ type Restorer interface {
 	Restore(context.Context, State) error
 }
 
+// Reloader is a Restorer that takes another state while the service keeps its connections.
+type Reloader interface {
+	// Reload replaces all data of a store that began with one state by those of another. Either may be nil. As in a
+	// rewind, the schema stays, a table that the state lacks becomes empty, and generated numbers go on. The store
+	// must have no checkpoint. After an error, its data are of no use.
+	Reload(ctx context.Context, first, next State) error
+}
+
+// ErrOtherSchema is the error of Reload for a state that only a new store can take.
+var ErrOtherSchema = errors.New("the state has another schema")
+
 // Advancer is the Checkpoint of a Restorer.
 type Advancer interface {
 	// Advance moves the checkpoint to what is committed now, and returns that state. The state shares with the last one

@@ -38,14 +38,16 @@ func attributesOf(info fs.FileInfo) attributes {
 
 func (a attributes) String() string { return fmt.Sprintf("%d %d %d", a.mode, a.size, a.modified) }
 
+func parseAttributes(text string) (a attributes, err error) {
+	_, err = fmt.Sscan(text, &a.mode, &a.size, &a.modified)
+	return a, err
+}
+
 // Advance implements store.Advancer. It lists all files, and reads those that were written.
 func (s *savedFolder) Advance(context.Context) (store.State, error) {
 	before := s.contents
 	s.save(s.folder)
-	was, now := map[string]string{}, map[string]string{}
-	for _, e := range s.state.Entries(listed) {
-		was[e.Key] = e.Value
-	}
+	was, now := listingOf(s.state), map[string]string{}
 	for _, name := range slices.AppendSeq(s.hidden(), maps.Keys(was)) {
 		now[name] = "" // it has become a database, or too large
 		if _, err := os.Lstat(filepath.Join(s.folder.Writable, name)); err != nil {
@@ -131,8 +133,8 @@ func (p PlainFiles) restore(state store.State, name, listedAs string) error {
 	if listedAs == aFolder {
 		return root.MkdirAll(name, 0o755)
 	}
-	var like attributes
-	if _, err := fmt.Sscan(listedAs, &like.mode, &like.size, &like.modified); err != nil {
+	like, err := parseAttributes(listedAs)
+	if err != nil {
 		return err
 	}
 	return overwrite(root, name, like, 0, strings.NewReader(state.Text(contentOf+name)))

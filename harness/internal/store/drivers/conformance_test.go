@@ -39,6 +39,7 @@ func conform(t *testing.T, d store.Driver) {
 	t.Run("each write is one change", b.eachWriteIsOneChange)
 	t.Run("a rewind makes the same write new, and keeps earlier ones", b.aRewindMakesTheSameWriteNew)
 	t.Run("another store takes the state of a checkpoint", b.anotherStoreTakesAState)
+	t.Run("a running store takes an earlier and a later state", b.aRunningStoreLoadsAState)
 	if d.InFiles { // it has no wire
 		return
 	}

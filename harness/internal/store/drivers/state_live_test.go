@@ -42,6 +42,30 @@ func (b *bed) anotherStoreTakesAState(t *testing.T) {
 	other.expectChanges(t, 1)
 }
 
+func (b *bed) aRunningStoreLoadsAState(t *testing.T) {
+	_, isBroker := b.store().(store.Broker)
+	reloader, loads := b.store().(store.Reloader)
+	if loads == (isBroker || b.routes[server].To.Driver.Service) {
+		t.Fatal("each store that is neither a broker nor a service must be a store.Reloader")
+	}
+	if !loads {
+		return
+	}
+	saved := b.checkpoint(t)
+	earlier := advance(t, saved)
+	check(t, b.send(t.Context(), server))
+	later, written := advance(t, saved), int(b.written.Load())
+	check(t, saved.Close(t.Context()))
+	for wanted, states := range [][]store.State{{earlier, later}, {earlier}} {
+		for _, state := range states {
+			check(t, reloader.Reload(t.Context(), earlier, state))
+		}
+		b.changes(t)
+		_ = b.write(t.Context(), b.routes[server].URL(), written) // the later state refuses or ignores it
+		b.expectChanges(t, wanted)
+	}
+}
+
 func TestPostgreSQLSavesItsTables(t *testing.T) { savesTables(t, pgstore.Driver) }
 func TestMySQLSavesItsTables(t *testing.T)      { savesTables(t, mysqlstore.Driver) }
 

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"database/sql"
 	"encoding/gob"
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -72,7 +73,8 @@ func savesTables(t *testing.T, d store.Driver) {
 		"INSERT INTO entries (n) VALUES (1), (2), (3)", "DELETE FROM entries WHERE n > 1")
 	s.do(in.setup...)
 	var sizes store.StateSizes
-	sizes.Add(advance(t, saved))
+	ofOldSchema := advance(t, saved)
+	sizes.Add(ofOldSchema)
 	whole := sizes.Bytes
 
 	s.do("DELETE FROM accounts WHERE id = 1", "UPDATE large SET t = 'y' WHERE id = 7", "INSERT INTO no_key VALUES ('twin')")
@@ -99,7 +101,8 @@ func savesTables(t *testing.T, d store.Driver) {
 		t.Errorf("after a rewind, %d rows; the checkpoint has not moved", n)
 	}
 
-	other := connectSQL(t, d.Name, restored(t, d, state).routes[server].URL())
+	second := restored(t, d, state)
+	other := connectSQL(t, d.Name, second.routes[server].URL())
 	if diff := cmp.Diff(want, other.rows(all...)); diff != "" {
 		t.Errorf("the rows differ:\n%s", diff)
 	}
@@ -109,5 +112,19 @@ func savesTables(t *testing.T, d store.Driver) {
 	}
 	if _, err := other.conn.ExecContext(t.Context(), "DELETE FROM entries"); err == nil {
 		t.Error("the trigger is lost")
+	}
+
+	reloader := second.store().(store.Reloader)
+	other.do("DROP TABLE orders", "DELETE FROM accounts WHERE id = 2", "UPDATE large SET t = 'z' WHERE id = 3", "INSERT INTO no_key VALUES ('twin')")
+	check(t, reloader.Reload(t.Context(), state, state))
+	if diff := cmp.Diff(want, other.rows(all...)); diff != "" {
+		t.Errorf("after a load, the rows differ:\n%s", diff)
+	}
+	other.do("INSERT INTO entries (n) VALUES (5)")
+	if id := other.number("SELECT max(id) FROM entries"); id != 5 {
+		t.Errorf("after a load, the next id is %d, want 5", id)
+	}
+	if err := reloader.Reload(t.Context(), state, ofOldSchema); !errors.Is(err, store.ErrOtherSchema) {
+		t.Errorf("the load of another schema: %v", err)
 	}
 }

@@ -23,7 +23,7 @@ type checkpoint struct {
 func (t *tables) Checkpoint(context.Context) (store.Checkpoint, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return checkpoint{t, maps.Clone(t.rows)}, nil
+	return checkpoint{t, maps.Collect(maps.All(t.rows))}, nil
 }
 
 // Rewind implements store.Checkpoint.
@@ -39,6 +39,35 @@ func (c checkpoint) Rewind(context.Context) ([]store.RowChange, error) {
 	added, errNew := onlyIn(last, c.kept, true)
 	return append(removed, added...), errors.Join(errOld, errNew)
 }
+
+// Advance implements store.Advancer. A state has a part for each table.
+func (c checkpoint) Advance(context.Context) (store.State, error) {
+	c.of.mu.Lock()
+	defer c.of.mu.Unlock()
+	clear(c.kept)
+	state := store.State{}
+	for at, row := range c.of.rows {
+		c.kept[at] = row
+		state.Change(at.table, []store.Entry{{Key: at.id, Value: string(row)}})
+	}
+	return state, nil
+}
+
+// Restore implements store.Restorer.
+func (t *tables) Restore(_ context.Context, state store.State) error {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.rows = map[address]json.RawMessage{}
+	for table := range state {
+		for _, e := range state.Entries(table) {
+			t.rows[address{table, e.Key}] = json.RawMessage(e.Value)
+		}
+	}
+	return nil
+}
+
+// Reload implements store.Reloader.
+func (t *tables) Reload(ctx context.Context, _, next store.State) error { return t.Restore(ctx, next) }
 
 // Close implements store.Checkpoint.
 func (checkpoint) Close(context.Context) error { return nil }

@@ -35,16 +35,23 @@ func (s *Store) Checkpoint(ctx context.Context) (store.Checkpoint, error) {
 	if s.spec.Foreign {
 		return nil, store.ErrCannotRewind
 	}
+	c, err := s.emptyCheckpoint()
+	if err != nil {
+		return nil, err
+	}
+	if err := c.eachWritten(ctx, func(namespace string, now documents) error { c.saved[namespace] = now; return nil }); err != nil {
+		return nil, errors.Join(err, c.Close(ctx))
+	}
+	return c, nil
+}
+
+func (s *Store) emptyCheckpoint() (*checkpoint, error) {
 	client, err := evidence.OpenMongo(s.url)
 	if err != nil {
 		return nil, err
 	}
 	server := &mongoServer{client: client, collections: map[string]*collection{}}
-	c := &checkpoint{server: server, saved: map[string]documents{}, names: &s.names}
-	if err := c.eachWritten(ctx, func(namespace string, now documents) error { c.saved[namespace] = now; return nil }); err != nil {
-		return nil, errors.Join(err, c.Close(ctx))
-	}
-	return c, nil
+	return &checkpoint{server: server, saved: map[string]documents{}, names: &s.names}, nil
 }
 
 // Close implements store.Checkpoint.

@@ -21,6 +21,17 @@ type checkpoint struct {
 
 // Checkpoint implements store.Rewinder. Triggers note each changed row from now on.
 func (s *Store) Checkpoint(ctx context.Context) (store.Checkpoint, error) {
+	c, err := s.emptyCheckpoint()
+	if err != nil {
+		return nil, err
+	}
+	if err := c.each(ctx, func(d *savedDatabase) error { return d.save(ctx) }); err != nil {
+		return nil, errors.Join(err, c.Close(ctx))
+	}
+	return c, nil
+}
+
+func (s *Store) emptyCheckpoint() (*checkpoint, error) {
 	config, err := pgx.ParseConfig(s.DSN())
 	if err != nil {
 		return nil, err
@@ -29,11 +40,7 @@ func (s *Store) Checkpoint(ctx context.Context) (store.Checkpoint, error) {
 		return nil, errors.New("the database has a checkpoint already")
 	}
 	config.RuntimeParams["client_encoding"] = "UTF8"
-	c := &checkpoint{store: s, main: &savedDatabase{config: config}, others: map[string]*savedDatabase{}}
-	if err := c.each(ctx, func(d *savedDatabase) error { return d.save(ctx) }); err != nil {
-		return nil, errors.Join(err, c.Close(ctx))
-	}
-	return c, nil
+	return &checkpoint{store: s, main: &savedDatabase{config: config}, others: map[string]*savedDatabase{}}, nil
 }
 
 // Rewind implements store.Checkpoint.

@@ -54,11 +54,16 @@ func (s *Store) restore(ctx context.Context, state store.State, database string)
 		return err
 	}
 	defer d.close(ctx)
+	return pgx.BeginFunc(ctx, d.conn, func(pgx.Tx) error { return d.fill(ctx, state, database, "SET lock_timeout = 0;") })
+}
+
+// fill gives the tables the rows of a state, after some statements. It runs in a transaction.
+func (d *savedDatabase) fill(ctx context.Context, state store.State, database, before string) error {
 	var dropUnchecked, addUnchecked string
 	if err := d.conn.QueryRow(ctx, uncheckedSQL).Scan(&dropUnchecked, &addUnchecked); err != nil {
 		return err
 	}
-	if err := d.execute(ctx, "BEGIN; SET lock_timeout = 0; SET enable_seqscan = on;"+dropUnchecked); err != nil {
+	if err := d.execute(ctx, "SET enable_seqscan = on;"+before+dropUnchecked); err != nil {
 		return err
 	}
 	for _, table := range state.Names(rowsOf + tableIn(database, "")) {
@@ -68,7 +73,7 @@ func (s *Store) restore(ctx context.Context, state store.State, database string)
 			return fmt.Errorf("fill %s: %w", table, err)
 		}
 	}
-	return d.execute(ctx, addUnchecked+state.Text(finishOf+database)+"COMMIT")
+	return d.execute(ctx, addUnchecked+state.Text(finishOf+database))
 }
 
 // replaceRows keeps the physical order. The table of an extension may have rows already.

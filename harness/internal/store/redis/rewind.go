@@ -69,15 +69,19 @@ return 0`
 
 // Checkpoint implements store.Rewinder. After Close it can still Rewind, and then restores all keys.
 func (s *Store) Checkpoint(ctx context.Context) (store.Checkpoint, error) {
-	c := &checkpoint{
-		server: &redisServer{client: s.client.WithTimeout(capture.LongPatience), databases: map[int]map[string]redisValue{}},
-		taken:  time.Now(), keys: map[int]map[string]*savedKey{},
-	}
+	c := s.emptyCheckpoint()
 	if err := c.eachWritten(ctx, func(db int, keys []string) error { return c.save(ctx, db, keys) }); err != nil {
 		return nil, errors.Join(err, c.Close(ctx))
 	}
 	c.tidy()
 	return c, nil
+}
+
+func (s *Store) emptyCheckpoint() *checkpoint {
+	return &checkpoint{
+		server: &redisServer{client: s.client.WithTimeout(capture.LongPatience), databases: map[int]map[string]redisValue{}},
+		taken:  time.Now(), keys: map[int]map[string]*savedKey{},
+	}
 }
 
 // tidy puts the lists in order to which save has added.

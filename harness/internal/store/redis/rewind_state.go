@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/store/capture"
@@ -86,4 +87,24 @@ func (s *Store) Restore(ctx context.Context, state store.State) error {
 		}
 	}
 	return nil
+}
+
+// Reload implements store.Reloader. It rewinds to a checkpoint that has the keys of the state.
+func (s *Store) Reload(ctx context.Context, _, next store.State) error {
+	if s.Server == nil {
+		return store.ErrCannotRewind
+	}
+	c := s.emptyCheckpoint()
+	defer c.Close(ctx)
+	for part := range next {
+		db, _ := strconv.Atoi(part) // Advance has written these numbers
+		c.server.databases[db], c.keys[db] = map[string]redisValue{}, map[string]*savedKey{}
+		for _, e := range next.Entries(part) {
+			lives, dump, _ := strings.Cut(e.Value, " ")
+			milliseconds, _ := strconv.Atoi(lives)
+			c.keys[db][e.Key] = &savedKey{name: e.Key, dump: dump, lives: time.Duration(milliseconds) * time.Millisecond}
+		}
+	}
+	_, err := c.Rewind(ctx)
+	return err
 }

@@ -34,12 +34,21 @@ type savedCopy struct {
 
 // Checkpoint implements store.Rewinder.
 func (f *folder) Checkpoint(ctx context.Context) (store.Checkpoint, error) {
+	c, err := f.copyAll(ctx, false)
+	if err != nil {
+		return nil, err
+	}
+	return c, nil
+}
+
+// copyAll begins a checkpoint; see copyNew.
+func (f *folder) copyAll(ctx context.Context, late bool) (*checkpoint, error) {
 	dir, err := os.MkdirTemp(f.private.Path, "checkpoint-")
 	if err != nil {
 		return nil, err
 	}
 	c := &checkpoint{of: f, dir: dir, copies: map[string]*savedCopy{}, state: store.State{}}
-	if err := c.copyNew(ctx, false); err != nil {
+	if err := c.copyNew(ctx, late); err != nil {
 		return nil, errors.Join(err, c.Close(ctx))
 	}
 	return c, nil

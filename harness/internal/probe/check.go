@@ -111,7 +111,7 @@ func (t *Test) check(ctx context.Context, turn Turn, l preflight.Listener) (out 
 func (t *Test) calibrate(ctx context.Context, turn Turn, l preflight.Listener) error {
 	of, dir := turn.Target, turn.Dir
 	if !pool.Applies(of) {
-		return preflight.CheckTarget(ctx, t.Pool, nil, of, turn.Known.Waits, dir, l)
+		return preflight.CheckTarget(ctx, turn.Pool, nil, of, turn.Known.Waits, dir, l)
 	}
 	settled, err := of.With(scenarios.Scenario{}.Subject, "")
 	o := pool.TrafficOptions(settled)
@@ -123,7 +123,7 @@ func (t *Test) calibrate(ctx context.Context, turn Turn, l preflight.Listener) e
 		return err
 	}
 	o.Dir = dir
-	return preflight.CheckTarget(ctx, t.Pool, &o, of, turn.Known.Waits, dir, l)
+	return preflight.CheckTarget(ctx, turn.Pool, &o, of, turn.Known.Waits, dir, l)
 }
 
 // judgeCheck also gets each stage that has saved no result.

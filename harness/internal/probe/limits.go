@@ -43,6 +43,9 @@ func (t *Test) runWithinLimit(ctx context.Context, stage Stage, turn Turn) (Outc
 		if !met || ctx.Err() != nil || limit.OfSetup && stage.Demand == Checks { // the check repairs a setup itself
 			return out, err
 		}
+		if stage.Demand == Checks && turn.Pool.Reloaded() { // Run takes back what it has chosen
+			return out, throttle.Error{}
+		}
 		known := turn.Known.Waits.Allowance
 		if limit.InProcess && !out.IsOfLoad() { // load does not show where a limit is kept
 			news := calibration.Calibration{Waits: operation.Waits{Allowance: limit.Served}}
@@ -52,7 +55,7 @@ func (t *Test) runWithinLimit(ctx context.Context, stage Stage, turn Turn) (Outc
 		hasFailed := out.Exit(t.Target.Accept) == verdict.ExitViolated
 		if hasFailed || try == limitTries || !restartHelps(stage.Demand, limit, turn.Known.Waits.Allowance != known) {
 			if !hasFailed {
-				t.RanOut(renew.Limits)
+				turn.ranOut(renew.Limits)
 			}
 			out.Ask(verdict.Question{Kind: verdict.Unfinished, Text: throttle.TooLittle})
 			return out, err

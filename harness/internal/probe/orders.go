@@ -82,7 +82,7 @@ func (t *Test) inSeries(o exploration.ExploreOptions, turn Turn) exploration.Exp
 }
 
 func (t *Test) series(turn Turn) *exploration.Series {
-	s := &exploration.Series{Pool: t.Pool, Known: turn.Known, AfterCheck: turn.AfterCheck, Learn: turn.Learn, RanOut: t.RanOut}
+	s := &exploration.Series{Pool: turn.Pool, Known: turn.Known, AfterCheck: turn.AfterCheck, Learn: turn.Learn, RanOut: turn.ranOut}
 	s.FindsAll = t.All || !t.Short || t.expectsFindings(turn.StageName)
 	if !t.expectsFindings(turn.StageName) {
 		s.Tell = t.tellOnce

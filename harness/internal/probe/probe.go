@@ -116,6 +116,8 @@ type Test struct {
 	RanOut     func(why string)     // see exploration.Series
 	Tell       func(line string)    // shows a line at once, without secrets and with the name of its route
 
+	asked askedOnNew // see Run
+
 	// The check calls these while it runs.
 	WantsAnswer func([]verdict.Question) bool // then the check ends, and the test begins again
 	Show        func([]verdict.Question)

@@ -91,7 +91,7 @@ func (t *Test) runScenario(ctx context.Context, turn Turn, o run.Options) (Outco
 	if shares && turn.Covered {
 		o.Scenario = s.WithoutCrashPoints()
 	}
-	judged, struck, err := run.On(ctx, run.Lender{Pool: t.Pool, Known: turn.Known, Shares: shares, Last: turn.Last}, o)
+	judged, struck, err := run.On(ctx, run.Lender{Pool: turn.Pool, Known: turn.Known, Shares: shares, Last: turn.Last}, o)
 	out := Outcome{Reused: shares, AfterFaults: struck}
 	if err != nil {
 		return out, err

@@ -46,7 +46,7 @@ func (t *Test) awaitTimers(ctx context.Context, turn Turn) (out Outcome, _ error
 	}
 	turn.Progress.Phase("waiting for the timers of the service", 0)
 	retries := len(effect.Classify(turn.Known.Work.Facts).Repeats()) == 0
-	facts, err := timers.Run(ctx, t.Pool, turn.Traffic(0), retries)
+	facts, err := timers.Run(ctx, turn.Pool, turn.Traffic(0), retries)
 	if err != nil {
 		return out, err
 	}

@@ -20,6 +20,10 @@ type Turn struct {
 	// AfterCheck is for a stage that explores, which may begin beside the check. See exploration.Series.
 	AfterCheck func(context.Context) calibration.Calibration
 
+	// Test.Run sets these.
+	Pool   *pool.Pool
+	ranOut func(why string)
+
 	StageName string
 	Dir       string
 	Progress  run.Progress

@@ -34,7 +34,7 @@ func (t *Test) tryVariations(ctx context.Context, turn Turn) (Outcome, error) {
 	}
 	dir, traffic := turn.Dir, turn.Traffic(t.Seed-1)
 	out := Outcome{Reused: !traffic.Own}
-	facts, err := variation.Run(ctx, t.Pool, traffic, out.Reused && turn.Covered)
+	facts, err := variation.Run(ctx, turn.Pool, traffic, out.Reused && turn.Covered)
 	var varied verdict.Variations
 	if err = errors.Join(err, variation.RemoveFacts(dir)); facts != nil {
 		varied = variation.Judge(*facts)

@@ -79,7 +79,7 @@ func runShop() {
 			_ = json.NewEncoder(w).Encode(answer)
 		})
 	}
-	log.Fatal(http.ListenAndServe("127.0.0.1:"+os.Getenv("PORT"), withHabits(os.Getenv("HABITS"), http.DefaultServeMux)))
+	log.Fatal(http.ListenAndServe("127.0.0.1:"+os.Getenv("PORT"), withHabits(os.Getenv("HABITS"), withMemory(os.Getenv("MEMORY"), http.DefaultServeMux))))
 }
 
 func command(verb memory.Verb, table, id string, row any) memory.Command {

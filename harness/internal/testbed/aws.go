@@ -12,7 +12,7 @@ import (
 // hideAWS gives made-up credentials to a service that uses the simulated SQS. So it does to one that lacks the seal
 // that it asks for, and may reach nothing outside.
 func (b *Testbed) hideAWS() (err error) {
-	t := b.Target
+	t := b.served()
 	simulated := t.Starts(aws.SQS)
 	if t.Running() || !simulated && (!b.guard.LacksSeal() || len(t.Allow) > 0) {
 		return nil

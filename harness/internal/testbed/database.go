@@ -38,7 +38,7 @@ func (b *Testbed) startPostgres(ctx context.Context) (err error) {
 	if !b.Database.Exclusive {
 		b.omitFromOpen(began) // the shared server may have started
 	}
-	if b.addresses.Database = b.Database.DSN; b.Target.Start.StoreEnv == "" {
+	if b.addresses.Database = b.Database.DSN; b.served().Start.StoreEnv == "" {
 		return nil
 	}
 	second := pgstore.Driver.Running(secondWay{s: to.Store})
@@ -60,19 +60,19 @@ func (b *Testbed) createDatabase(ctx context.Context, spec store.Spec) (_ store.
 		own.BinDir = cmp.Or(own.BinDir, spec.BinDir)
 		d, err = StartOwnDatabase(ctx, own, "")
 	default:
-		d, err = o.Postgres.from(spec.BinDir).databaseFor(ctx, b.Target, o.Faults)
+		d, err = o.Postgres.from(spec.BinDir).databaseFor(ctx, b.served(), o.Faults)
 	}
 	if err != nil {
 		return nil, err
 	}
 	b.created.Store(&d)
-	if d.Cluster != nil && b.Target.WantsSCRAM() {
+	if d.Cluster != nil && b.served().WantsSCRAM() {
 		if err := d.Cluster.UseSCRAM(ctx); err != nil {
 			return nil, err
 		}
 	}
 	upstream := d.Addr
-	if b.Target.Settings().PgBouncer {
+	if b.served().Settings().PgBouncer {
 		if err := b.startBouncer(ctx, d); err != nil {
 			return nil, err
 		}
@@ -131,7 +131,7 @@ func (b *Testbed) startBouncer(ctx context.Context, d Database) (err error) {
 		return fmt.Errorf("open the log of pgbouncer: %w", err)
 	}
 	// There are fewer sessions than clients, so that a client gets sessions that others have used.
-	clients := b.Target.Settings().Connections()
+	clients := b.served().Settings().Connections()
 	b.Bouncer, err = d.Cluster.StartBouncer(ctx, postgres.BouncerOptions{
 		Database: d.Name, Clients: clients + spareConnections, Sessions: max(clients/4, 4), Log: b.bouncerLog,
 	})
@@ -141,7 +141,7 @@ func (b *Testbed) startBouncer(ctx context.Context, d Database) (err error) {
 // joinPostgres attaches the database of a running service, and opens the proxy that it uses, if the target file names
 // them.
 func (b *Testbed) joinPostgres(ctx context.Context) error {
-	d := b.Target.Database
+	d := b.served().Database
 	if d.URL == "" {
 		return nil
 	}
@@ -159,9 +159,9 @@ func (b *Testbed) joinPostgres(ctx context.Context) error {
 	if err != nil || d.Listen == "" {
 		return err
 	}
-	for n := range b.Target.URL {
+	for n := range b.served().URL {
 		if _, err := b.Connect(ctx, to, n+1); err != nil {
-			return fmt.Errorf("%s: database.listen: %w; choose another port, and point the service there", b.Target.File(), errors.Unwrap(err))
+			return fmt.Errorf("%s: database.listen: %w; choose another port, and point the service there", b.served().File(), errors.Unwrap(err))
 		}
 	}
 	return nil
@@ -216,7 +216,7 @@ func passwordOf(dsn string) (password string) {
 // OpenPath opens a proxy to the database for an actor, from 1, and returns the URL that leads through it. The caller closes the proxy, unless it
 // is added to Paths.
 func (b *Testbed) OpenPath(ctx context.Context, actor int) (proxy *pgwire.Proxy, dsn string, err error) {
-	if !b.Target.Running() {
+	if !b.served().Running() {
 		if _, err := b.NeedDatabase(ctx); err != nil {
 			return nil, "", err
 		}

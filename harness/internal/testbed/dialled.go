@@ -36,7 +36,7 @@ const speaksWithin = time.Second
 // answerStore takes a dial to a store.
 func (b *Testbed) answerStore(d *seal.Dial) (taken bool) {
 	ctx := d.Context()
-	key, entry, listed := b.Target.StoreAt(d.Addr())
+	key, entry, listed := b.served().StoreAt(d.Addr())
 	kind := dialled.Kind{Driver: entry.Kind}
 	if !listed {
 		if kind = b.identify(d); kind.Title == "" {
@@ -64,20 +64,20 @@ func (b *Testbed) answerStore(d *seal.Dial) (taken bool) {
 			}
 			return true
 		}
-		if named, found := b.Target.Stores[to.Name]; found && named.Kind == "" { // the file says how to start it
+		if named, found := b.served().Stores[to.Name]; found && named.Kind == "" { // the file says how to start it
 			return true
 		}
 	}
-	if !listed && !b.Target.Starts(kind.Driver) {
+	if !listed && !b.served().Starts(kind.Driver) {
 		entry = target.Store{Kind: kind.Driver}
-		b.Target.NoteFound(target.Found{Addr: d.Addr(), Title: kind.Title, Store: entry})
+		b.served().NoteFound(target.Found{Addr: d.Addr(), Title: kind.Title, Store: entry})
 	}
 	return true
 }
 
 // hasStoreFor says whether the testbed answers at an address, whatever its client will send.
 func (b *Testbed) hasStoreFor(addr string) bool {
-	_, _, listed := b.Target.StoreAt(addr)
+	_, _, listed := b.served().StoreAt(addr)
 	return (listed || b.guests.directory.HasDriver(addr)) && !b.guard.Allows(addr)
 }
 
@@ -112,7 +112,7 @@ func (b *Testbed) storeFor(ctx context.Context, addr, key, kind string) (to *sto
 
 // primaryOf is the server of which the target file says that an address is its replica; "" for none.
 func (b *Testbed) primaryOf(addr string) string {
-	_, entry, _ := b.Target.StoreAt(addr)
+	_, entry, _ := b.served().StoreAt(addr)
 	return entry.ReplicaOf
 }
 
@@ -216,7 +216,7 @@ func hostAndPort(d *seal.Dial, driver store.Driver) string {
 
 // receptionOf prepares a store for the users and databases of the service, when the first guest dials an address.
 func (b *Testbed) receptionOf(ctx context.Context, to *store.Named, addr string) (store.Reception, error) {
-	g, t, driver := &b.guests, b.Target, to.Driver
+	g, t, driver := &b.guests, b.served(), to.Driver
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	host, isHost := to.Store.(store.Host)

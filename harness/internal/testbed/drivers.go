@@ -25,13 +25,13 @@ func (b *Testbed) Attach(ctx context.Context, name string, d store.Driver) (*sto
 
 func (b *Testbed) specOf(name string) store.Spec {
 	return store.Spec{
-		Name: name, Dir: b.options.Dir, URL: b.Target.Stores[name].URL, Folder: b.addresses.DataDir, Unread: !b.follows(),
-		Database: b.Target.DatabaseName(name), Whole: b.ownsServers() || b.Sealed(),
+		Name: name, Dir: b.options.Dir, URL: b.served().Stores[name].URL, Folder: b.addresses.DataDir, Unread: !b.follows(),
+		Database: b.served().DatabaseName(name), Whole: b.ownsServers() || b.Sealed(),
 	}
 }
 
 // ownsServers reports whether the service may use all databases of its SQL server.
-func (b *Testbed) ownsServers() bool { return b.database().Exclusive && b.Target.NeedsServer() }
+func (b *Testbed) ownsServers() bool { return b.database().Exclusive && b.served().NeedsServer() }
 
 // Connect is for the harness itself. It returns the path of a process to a store; see store.Store. Processes may run
 // meanwhile.
@@ -67,12 +67,12 @@ func (m misfit) Unwrap() error   { return m.error }
 
 // attachKind starts a store that the target file names by its kind.
 func (b *Testbed) attachKind(ctx context.Context, name string) error {
-	d, err := drivers.Find(b.Target.Stores[name].Kind)
+	d, err := drivers.Find(b.served().Stores[name].Kind)
 	if err == nil {
 		_, err = b.Attach(ctx, name, d)
 	}
 	if err != nil {
-		return fmt.Errorf("%s: stores.%s: %w", b.Target.File(), name, err)
+		return fmt.Errorf("%s: stores.%s: %w", b.served().File(), name, err)
 	}
 	return nil
 }
@@ -93,14 +93,14 @@ func (b *Testbed) attachEmbedded(ctx context.Context) error {
 // connectAll opens the paths of a process to the stores that the target file names, and gives it their variables.
 func (b *Testbed) connectAll(ctx context.Context, process int, a *target.Addresses) error {
 	a.Stores = maps.Collect(maps.All(a.Stores))
-	if process > 0 && b.Target.Start.StoreEnv != "" {
+	if process > 0 && b.served().Start.StoreEnv != "" {
 		a.Store = a.Database
 	}
 	if err := b.connectLazily(ctx, process, a); err != nil {
 		return err
 	}
 	for _, to := range b.attached.All() {
-		named, listed := b.Target.Stores[to.Name]
+		named, listed := b.served().Stores[to.Name]
 		if to.Driver.Service || !listed && fields[to.Name] == nil || b.goesDirect(to, process) {
 			continue
 		}
@@ -124,7 +124,7 @@ func (b *Testbed) connectAll(ctx context.Context, process int, a *target.Address
 
 // goesDirect reports whether a process reaches a store without a path.
 func (b *Testbed) goesDirect(to *store.Named, process int) bool {
-	named, listed := b.Target.Stores[to.Name]
+	named, listed := b.served().Stores[to.Name]
 	part := partOf(to)
 	switch _, isBroker := to.Store.(store.Broker); {
 	case named.Kind != "" || isBroker: // it has no other address, or its paths show its changes

@@ -26,7 +26,7 @@ var fields = map[string]func(*target.Addresses, *store.Route){
 // variableOf is the variable in which the target file hands out the store of a kind with store.Driver.EachAddress.
 func (b *Testbed) variableOf(kind string) string {
 	if kind == redisstore.Driver.Name {
-		return cmp.Or(b.Target.Redis.Env, b.Target.Redis.AddressEnv)
+		return cmp.Or(b.served().Redis.Env, b.served().Redis.AddressEnv)
 	}
 	return ""
 }
@@ -42,7 +42,7 @@ func (b *Testbed) StoreOf(ctx context.Context, d store.Driver) (*store.Named, er
 
 // startMySQL starts the store of the field mysql.
 func (b *Testbed) startMySQL(ctx context.Context) error {
-	if !b.Target.UsesMySQL() {
+	if !b.served().UsesMySQL() {
 		return nil
 	}
 	if _, err := b.StoreOf(ctx, mysqlstore.Driver); err != nil {
@@ -55,7 +55,7 @@ func (b *Testbed) startMySQL(ctx context.Context) error {
 
 // startRedis starts the store of the field redis, which a scenario may want too.
 func (b *Testbed) startRedis(ctx context.Context) error {
-	if !b.Target.Settings().Redis && !b.Target.UsesRedis() {
+	if !b.served().Settings().Redis && !b.served().UsesRedis() {
 		return nil
 	}
 	if _, err := b.StoreOf(ctx, redisstore.Driver); err != nil {
@@ -68,7 +68,7 @@ func (b *Testbed) startRedis(ctx context.Context) error {
 
 // joinDatabase attaches the store of the field database.url.
 func (b *Testbed) joinDatabase(ctx context.Context) error {
-	if dsn, isMySQL := strings.CutPrefix(b.Target.Database.URL, evidence.MySQL); isMySQL {
+	if dsn, isMySQL := strings.CutPrefix(b.served().Database.URL, evidence.MySQL); isMySQL {
 		_, err := b.StoreOf(ctx, mysqlstore.Driver.Running(mysqlstore.At(dsn)))
 		return err
 	}
@@ -82,7 +82,7 @@ func (b *Testbed) SQLStore() *store.Named {
 
 // Inspector is for the harness itself. It is SQLStore if that has this capability, and no running service owns it.
 func (b *Testbed) Inspector() store.Inspector {
-	if b.Target.Running() || b.EvidenceDSN() == "" { // that would lead to the user's own server
+	if b.served().Running() || b.EvidenceDSN() == "" { // that would lead to the user's own server
 		return nil
 	}
 	return store.As[store.Inspector](b.SQLStore())
@@ -90,7 +90,7 @@ func (b *Testbed) Inspector() store.Inspector {
 
 // needSQLStore is SQLStore. If none has started, it starts that of start.database_env.
 func (b *Testbed) needSQLStore(ctx context.Context) (*store.Named, error) {
-	if to := b.SQLStore(); to != nil || b.Target.Running() {
+	if to := b.SQLStore(); to != nil || b.served().Running() {
 		return to, nil
 	}
 	return b.StoreOf(ctx, pgstore.Driver)

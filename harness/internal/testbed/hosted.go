@@ -50,8 +50,8 @@ func (b *Testbed) takeHosted(d *seal.Dial, driver store.Driver) (taken bool) {
 	if err != nil {
 		return false
 	}
-	if _, named := b.Target.Stores[to.Name]; !named {
-		b.Target.NoteFound(target.Found{Addr: d.Addr(), Title: driver.Title, Store: target.Store{Kind: driver.Name}})
+	if _, named := b.served().Stores[to.Name]; !named {
+		b.served().NoteFound(target.Found{Addr: d.Addr(), Title: driver.Title, Store: target.Store{Kind: driver.Name}})
 	}
 	secure := wire.IsTLS(d.Peek(1, speaksWithin))
 	if conn, err := d.Accept(); err == nil {

@@ -31,7 +31,7 @@ func (b *Testbed) connectUndeclared(ctx context.Context, process int) (err error
 	if !b.Sealed() {
 		return nil
 	}
-	if call, needed := b.Target.UndeclaredStripe(); needed {
+	if call, needed := b.served().UndeclaredStripe(); needed {
 		_, err = b.connectService(ctx, stripe.Host, process, func(s *store.Service) { s.Call, s.Undeclared = call, true })
 	}
 	if err == nil {
@@ -54,7 +54,7 @@ func (b *Testbed) pathToService(d *seal.Dial, is func(*store.Named) bool) (found
 // answerKnownHost takes the calls to the hosts under calls, and to those of Stripe.
 func (b *Testbed) answerKnownHost(d *seal.Dial) bool {
 	host := httpwire.HostName(d.Addr())
-	service := b.Target.ServiceAt(host)
+	service := b.served().ServiceAt(host)
 	return d.Path == "" && service != "" && (httpwire.HostName(service) == host || greets(d)) && b.serveCalls(d)
 }
 
@@ -100,7 +100,7 @@ func (b *Testbed) serveCalls(d *seal.Dial) (taken bool) {
 		return false
 	}
 	if conn, err := d.Accept(); err == nil {
-		route := func(host string) *httpwire.Proxy { return b.proxyTo(d, cmp.Or(b.Target.ServiceAt(host), otherHosts)) }
+		route := func(host string) *httpwire.Proxy { return b.proxyTo(d, cmp.Or(b.served().ServiceAt(host), otherHosts)) }
 		front := httpwire.Front{Route: route, Ledger: &b.Ledger, Pass: b.guard.Download}
 		front.Serve(d.Context(), conn, net.JoinHostPort(d.Host, strconv.Itoa(d.Port)))
 	}

@@ -19,7 +19,7 @@ import (
 
 // connectCompanions opens the paths of a sealed process to the companions that may listen.
 func (b *Testbed) connectCompanions(ctx context.Context, process int) error {
-	for _, c := range b.Target.Companions {
+	for _, c := range b.served().Companions {
 		if !b.Sealed() || c.Every != "" {
 			continue
 		}
@@ -65,7 +65,7 @@ func (b *Testbed) answerOwnProcess(d *seal.Dial) bool {
 
 // calleesOf finds the listeners that a dial means. There are none if its process does not listen on that port.
 func (b *Testbed) calleesOf(d *seal.Dial) (_ []seal.Listener, isOwn bool) {
-	t := b.Target
+	t := b.served()
 	for _, c := range t.Companions {
 		if found := onPort(b.listenersOf(seal.Companion, c.Name), d.Port); d.Host == seal.Localhost && len(found) > 0 {
 			return found, true

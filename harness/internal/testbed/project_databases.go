@@ -58,7 +58,7 @@ const (
 
 // protectDatabases leads the processes to copies, and captures these. Without a seal, an attempt to write ends the test.
 func (b *Testbed) protectDatabases(ctx context.Context) error {
-	if !b.Target.WantsSeal() {
+	if !b.served().WantsSeal() {
 		return nil
 	}
 	p := &b.databases
@@ -67,7 +67,7 @@ func (b *Testbed) protectDatabases(ctx context.Context) error {
 		return b.guard.Misfit(b.tooManyFiles())
 	}
 	p.found, p.created = p.created, nil
-	if named := b.Target.DatabaseFiles(); len(named) > 0 && !b.Sealed() {
+	if named := b.served().DatabaseFiles(); len(named) > 0 && !b.Sealed() {
 		d := drivers.All[slices.IndexFunc(drivers.All, func(d store.Driver) bool { return d.InFiles })]
 		return b.guard.Misfit(withoutCopy("writes to "+filepath.Clean(named[0]), d))
 	}
@@ -133,13 +133,13 @@ func (p *projectDatabases) close() error {
 // searchForDatabases covers the working directory, and the files that the target file names.
 func (b *Testbed) searchForDatabases() *capture.Search {
 	roots := map[string]string{".": b.workDir.path}
-	for _, name := range b.Target.DatabaseFiles() {
+	for _, name := range b.served().DatabaseFiles() {
 		if roots[filepath.Clean(name)] = name; !filepath.IsAbs(name) {
 			roots[filepath.Clean(name)] = filepath.Join(b.workDir.path, name)
 		}
 	}
 	var allowed []string
-	for _, path := range unnamed.AllowedFiles(b.workDir.path, b.Target.Allow) {
+	for _, path := range unnamed.AllowedFiles(b.workDir.path, b.served().Allow) {
 		allowed = append(allowed, view.Resolved(path))
 	}
 	top := view.Resolved(b.workDir.path)
@@ -212,8 +212,8 @@ func (b *Testbed) NoteDatabases() {
 }
 
 func (b *Testbed) noteDatabase(name string, d store.Driver) {
-	if !b.Target.Starts(d.Name) {
-		b.Target.NoteFound(target.Found{Addr: storeName(name), Title: d.Title, Store: target.Store{Kind: d.Name}})
+	if !b.served().Starts(d.Name) {
+		b.served().NoteFound(target.Found{Addr: storeName(name), Title: d.Title, Store: target.Store{Kind: d.Name}})
 	}
 }
 

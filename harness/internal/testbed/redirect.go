@@ -31,10 +31,10 @@ type redirection struct {
 // openRedirection redirects the commands of a user's service that run on the network of this machine.
 func (b *Testbed) openRedirection() {
 	command, isUnsealed := b.addresses.Launcher.(launch.Command)
-	if !isUnsealed || b.Target.PathArgument() == "" {
+	if !isUnsealed || b.served().PathArgument() == "" {
 		return
 	}
-	r, g := &redirection{bed: b, rules: unnamed.Redirector(b.Target, drivers.All)}, &b.guests
+	r, g := &redirection{bed: b, rules: unnamed.Redirector(b.served(), drivers.All)}, &b.guests
 	r.forwarder = seal.NewForwarder(r.answer)
 	g.redirection, g.directory = r, r.rules.Directory
 	g.receptions, g.first = map[*store.Named]store.Reception{}, map[string]string{}
@@ -96,7 +96,7 @@ func (r *redirection) answer(d *seal.Dial) {
 		if drivers.All[at].NamesDatabase {
 			lack.Store.Database = one.Database
 		}
-		b.Target.NoteFound(lack)
+		b.served().NoteFound(lack)
 		b.guard.RefuseStore(d, kind.Title, "Write stores: "+lack.Entry()+", or let idemstorm test do it")
 		return
 	}

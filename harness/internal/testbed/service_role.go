@@ -39,7 +39,7 @@ const forcedSQL = `SELECT
 
 // chooseRole decides by the tables that exist now whether the service must be no superuser.
 func (b *Testbed) chooseRole(ctx context.Context) error {
-	t := b.Target
+	t := b.served()
 	switch {
 	case b.restricted.Load(), b.database().roles == nil, b.Bouncer != nil, b.PostgresDSN() == "":
 		return nil

@@ -24,7 +24,7 @@ func TestAStateCarriesFilesDatabasesAndObjectsToAnotherTestbed(t *testing.T) {
 		}
 	}
 	ctx, project, own := t.Context(), t.TempDir(), &fstest.MapFile{Data: []byte("mine\n")}
-	must(os.CopyFS(project, fstest.MapFS{"changed": own, "gone": own, "inbox/a": own, "outbox/a": own, "idemstorm.yaml": {Data: []byte(`version: 3
+	must(os.CopyFS(project, fstest.MapFS{"changed": own, "gone": own, "inbox/a": own, "outbox/a": own, "idemstorm.yaml": {Data: []byte(`version: 4
 start: {command: ['true', '{{data_dir}}']}
 request: {path: /pay}
 calls: {STRIPE_URL: {simulate: stripe}}
@@ -54,7 +54,7 @@ calls: {STRIPE_URL: {simulate: stripe}}
 	saver := NewSaver(first)
 	defer saver.Close(ctx)
 	run(first, `echo a >early; echo one >same-size; mkdir db; sql 'CREATE TABLE orders (n)'`)
-	_, err = saver.Save(ctx)
+	early, err := saver.Save(ctx)
 	must(err)
 	run(first, `rm -r early gone inbox outbox; mkdir outbox empty; echo two >same-size; echo more >>changed; touch lock
 		echo kept >"$1/file"; sql 'INSERT INTO orders VALUES (7)'`)
@@ -70,6 +70,25 @@ calls: {STRIPE_URL: {simulate: stripe}}
 	if got := customers(second, "GET"); !strings.Contains(got, "cus_") || got != customers(first, "GET") {
 		t.Errorf("the customers are %s", got)
 	}
+
+	running := prepare(early)
+	reloader, err := NewReloader(ctx, running)
+	must(err)
+	run(running, `touch left-over; sql 'INSERT INTO orders VALUES (1)'`)
+	must(reloader.Reload(ctx, service, state))
+	run(running, `for name in left-over early gone outbox/a inbox/a; do test ! -e $name; done
+		test "$(cat changed same-size "$1/file" | xargs)" = "mine more two kept"
+		test "$(sql 'SELECT n FROM orders')" = "(7,)"`)
+	if got := customers(running, "GET"); got != customers(first, "GET") {
+		t.Errorf("after a load, the customers are %s", got)
+	}
+	must(reloader.Reload(ctx, service, early))
+	run(running, `test ! -e lock; test "$(cat changed same-size early gone inbox/a | xargs)" = "mine one a mine mine"
+		test -z "$(sql 'SELECT n FROM orders')"`)
+	if got := customers(running, "GET"); strings.Contains(got, "cus_") {
+		t.Errorf("the earlier state has the customers %s", got)
+	}
+
 	service.Allow = []string{"./inbox", "./outbox"}
 	prepare(state)
 	for _, name := range []string{"inbox/a", "outbox/a"} { // these folders are real now

@@ -52,12 +52,21 @@ func (b *Testbed) restoreFiles(ctx context.Context, state *userdata.State) error
 	return nil
 }
 
-func (b *Testbed) restoreStore(ctx context.Context, saved userdata.StoreState) (err error) {
+func (b *Testbed) restoreStore(ctx context.Context, saved userdata.StoreState) error {
+	to, err := b.storeOfState(ctx, saved)
+	restorer := store.As[store.Restorer](to)
+	if err != nil || restorer == nil {
+		return err
+	}
+	return restorer.Restore(ctx, saved.State)
+}
+
+// storeOfState starts the store if needed. It is nil if the target file no longer leads the service there.
+func (b *Testbed) storeOfState(ctx context.Context, saved userdata.StoreState) (to *store.Named, err error) {
 	at := slices.IndexFunc(drivers.All, func(d store.Driver) bool { return d.Name == saved.Kind })
 	if at < 0 {
-		return fmt.Errorf("no driver has the name %s", saved.Kind)
+		return nil, fmt.Errorf("no driver has the name %s", saved.Kind)
 	}
-	var to *store.Named
 	switch d := drivers.All[at]; {
 	case d.Service:
 		to = b.attached.FindService(saved.Name)
@@ -69,11 +78,7 @@ func (b *Testbed) restoreStore(ctx context.Context, saved userdata.StoreState) (
 	default:
 		to, err = b.storeAt(ctx, saved.Name, d.Name)
 	}
-	restorer := store.As[store.Restorer](to)
-	if err != nil || restorer == nil { // the target file no longer leads the service there
-		return err
-	}
-	return restorer.Restore(ctx, saved.State)
+	return to, err
 }
 
 // placeInView implements store.Spec.Place. It never leads to a real file of the user.

@@ -88,6 +88,7 @@ type Testbed struct {
 	Companions []*target.Replica // processes that the target has beside its servers
 	Embedded   []evidence.Sum    // see evidence.Stores; known after the first requests
 
+	bound            atomic.Pointer[target.Target] // see served
 	guests           guests
 	hear             atomic.Pointer[Hear] // see Record
 	commandPorts     commandPorts

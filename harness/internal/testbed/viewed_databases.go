@@ -76,7 +76,7 @@ func (b *Testbed) captureViewedDatabases(ctx context.Context) error {
 
 // namedDatabases are the files under stores, without links.
 func (b *Testbed) namedDatabases() (paths []string) {
-	for _, name := range b.Target.DatabaseFiles() {
+	for _, name := range b.served().DatabaseFiles() {
 		if !filepath.IsAbs(name) {
 			name = filepath.Join(b.workDir.path, name)
 		}
@@ -143,7 +143,7 @@ func (b *Testbed) uncapturedDatabase() string {
 		return ""
 	}
 	db := b.viewed.large[at]
-	b.Target.NoteFound(target.Found{Addr: storeName(db.Name), Title: db.driver.Title, Store: target.Store{Kind: db.driver.Name}})
+	b.served().NoteFound(target.Found{Addr: storeName(db.Name), Title: db.driver.Title, Store: target.Store{Kind: db.driver.Name}})
 	return fmt.Sprintf("The service writes to %s, which has more than %d MiB and is too large to compare. "+
 		"Name it under stores; the service then gets an empty one", db.Name, largestCopy>>20)
 }

@@ -40,7 +40,7 @@ func (t *Test) runStages(ctx context.Context) (result combined.Result, open []ve
 	l := newLane(a, r, t.ticket, t.shared.Pool, t.known)
 	t.publish(r.result(l))
 	l.run(ctx)
-	if t.route == nil || t.beginsAgain() { // otherwise the next route can have the testbeds
+	if t.route == nil { // otherwise the next route can have the testbeds
 		failed = t.shared.Pool.Empty(ctx)
 	}
 	return r.result(l), r.open, errors.Join(r.err, l.err, failed)
@@ -88,6 +88,8 @@ func (r *round) concludeCheck(ctx context.Context, l *lane, check *turn) {
 		r.open, check.stops = check.Questions, "the check has questions"
 	case !check.Fits:
 		check.stops = "the check did not pass"
+	case r.beginsAgain():
+		check.stops = interrupted
 	case len(check.Repeats) > 0:
 		r.finished = finished{}
 		leaveOutDuplicates(l)

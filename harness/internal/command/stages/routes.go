@@ -10,7 +10,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"sync/atomic"
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/tempdir"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
@@ -170,14 +169,14 @@ var notInFolders = regexp.MustCompile(`[^a-z0-9]+`)
 
 // planTurns gives each chosen route with a request its turn. The main endpoint keeps the file and the folder of the test.
 func (t *Test) planTurns(all, chosen []*route, private string) (turns []*routeTurn) {
-	raced, folders := map[[2]*route]*atomic.Bool{}, map[string]bool{}
+	raced, folders := map[[2]*route]*exploration.Raced{}, map[string]bool{}
 	for _, r := range chosen {
 		if r.NotTested != "" {
 			continue
 		}
 		turn := &routeTurn{of: r, parent: t, file: t.o.File, own: t.o.File, Route: probe.Route{Title: r.Title, Twice: r.twice}}
 		if r.others != nil {
-			turn.Another = &exploration.Rival{Name: "another " + r.Title, Ways: r.others, Events: r.signed, Raced: new(atomic.Bool)}
+			turn.Another = &exploration.Rival{Name: "another " + r.Title, Ways: r.others, Events: r.signed, Raced: new(exploration.Raced)}
 		}
 		if r.state != nil || r != all[0] {
 			name := fmt.Sprintf("%.80s", strings.Trim(notInFolders.ReplaceAllString(strings.ToLower(r.Name), "-"), "-"))
@@ -192,7 +191,7 @@ func (t *Test) planTurns(all, chosen []*route, private string) (turns []*routeTu
 				continue
 			}
 			if raced[[2]*route{r, other}] == nil {
-				raced[[2]*route{r, other}] = new(atomic.Bool)
+				raced[[2]*route{r, other}] = new(exploration.Raced)
 				raced[[2]*route{other, r}] = raced[[2]*route{r, other}]
 			}
 			if ways := other.aimed(r); ways != nil {

@@ -36,11 +36,13 @@ func (t *Test) takeTurns(ctx context.Context, turns []*routeTurn, b *board) {
 	}
 	count := newRouteCount(shown, len(turns), len(turns) > q.seats)
 	defer shown.Done()
+	for _, turn := range turns {
+		turn.ticket, turn.alone, turn.board = q.join(), alone, b
+	}
 	var running sync.WaitGroup
 	for _, turn := range turns {
 		checked := make(chan struct{})
 		turn.checked = sync.OnceFunc(func() { close(checked) })
-		turn.ticket, turn.alone, turn.board = q.join(), alone, b
 		running.Go(func() {
 			defer turn.ticket.leave()
 			defer turn.checked()

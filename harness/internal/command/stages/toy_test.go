@@ -31,7 +31,7 @@ var toyProbe = probe.Probe{
 	Kind: "toy",
 	Plan: func(t *probe.Test) ([]probe.Stage, error) {
 		return []probe.Stage{{Name: "toy", Run: func(ctx context.Context, turn probe.Turn) (out probe.Outcome, _ error) {
-			s, err := t.Pool.Serve(ctx, turn.Traffic(1))
+			s, err := turn.Pool.Serve(ctx, turn.Traffic(1))
 			if err != nil {
 				return out, err
 			}

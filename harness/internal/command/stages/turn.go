@@ -67,7 +67,7 @@ func (t *Test) takeTurn(ctx context.Context, stage probe.Stage, turn *turn) {
 	turn.Dir, turn.Testbeds = filepath.Join(t.o.Out, stage.Name), crashTestbeds(t.o.Target, turn.Known.Serving, turn)
 	err := os.MkdirAll(turn.Dir, 0o755)
 	if err == nil {
-		turn.Outcome, err = stage.Run(linger.WithLimit(limited), turn.Turn)
+		turn.Outcome, err = t.shared.Run(linger.WithLimit(limited), stage, turn.Turn)
 		turn.Name = stage.Name
 	}
 	if stage.Demand == probe.Checks {

@@ -38,10 +38,6 @@ func (r *Runner) awaitExecutions(ctx context.Context, executions int) {
 		executions = 1
 	}
 	lag := r.silence(Load)
-	rested := !r.stillSince.IsZero() && time.Since(r.stillSince) >= lag
-	if rested && r.bed.Backlog(ctx) == 0 && !r.observer.Busy(ctx) && !r.observer.Lacks(ctx, executions) {
-		return
-	}
 	within := service.ShownWithin + lag*time.Duration(1+executions)
 	if len(r.bed.Companions) > 0 { // one may still be starting
 		within += service.AskWithin
@@ -58,17 +54,6 @@ func (r *Runner) awaitQuiet(ctx context.Context, end tracker.End) {
 	if seen, _ := end.Await(ctx); seen.Restless { // the caller asks ctx
 		r.observer.Missing(fmt.Sprintf("the service still changed its data %v after the last %s", end.AtMost, r.bed.Target.Words().Request))
 	}
-}
-
-// WaitAhead begins the wait of End before the controls are known. It returns early when ctx ends.
-func (r *Runner) WaitAhead(ctx context.Context) {
-	began, known := time.Now(), 0
-	seen, _ := tracker.End{Quiet: r.lag(), Changed: func() bool { // End does the rest
-		before := known
-		known = len(r.Changes(ctx).Changes)
-		return known > before
-	}}.Await(ctx)
-	r.stillSince = began.Add(seen.Last)
 }
 
 // SetUpAside sends setup requests in the middle of load, and leaves their work out of the open window. duplicates says

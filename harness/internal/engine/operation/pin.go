@@ -22,18 +22,22 @@ type pinning struct {
 	pin   *checkpoint.Checkpoint // nil unless Pin has taken it
 	dirty bool                   // an operation has begun, and its rows have not gone back
 
+	keptWork  bool                      // Unpin has left the changes of an operation
 	sequences map[string]store.Sequence // see drawn
 }
 
 // TakeOver brings a testbed that other probes have used to its first state, and keeps all later changes until Pin.
-// No other probe can use it afterwards.
 func (r *Runner) TakeOver(ctx context.Context) error {
-	if rewinder.Of(r.bed) == nil {
-		return nil
+	return errors.Join(r.reset(ctx), r.dropCheckpoint(ctx))
+}
+
+// HandBack ends TakeOver. It reports whether other probes can begin with the data that are left.
+func (r *Runner) HandBack(ctx context.Context) bool {
+	if r.pin == nil || r.keptWork || r.resetToPin(ctx) != nil || r.Unpin(ctx) != nil {
+		return false
 	}
-	err := errors.Join(r.reset(ctx), r.rewinder().Close(ctx))
-	r.bed.Attached().Rewinder = nil
-	return err
+	rewinder.Attach(r.bed)
+	return !r.way().Rewinds || len(r.bed.Target.Setup) == 0 // each rewind sends the setup again
 }
 
 // Pin makes the present state that with which each operation begins. The service must be at rest.
@@ -64,7 +68,7 @@ func (r *Runner) Pin(ctx context.Context) (err error) {
 // Unpin keeps the changes from now on.
 func (r *Runner) Unpin(ctx context.Context) error {
 	pin := r.pin
-	r.pinning = pinning{}
+	r.pinning = pinning{keptWork: r.keptWork || r.dirty}
 	return pin.Close(ctx)
 }
 

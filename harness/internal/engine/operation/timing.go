@@ -24,7 +24,6 @@ type timing struct {
 	waits        Waits
 	measured     time.Duration // from an answer to the last change of its request
 	hiddenWorker bool          // nothing shows the end of a worker's work
-	stillSince   time.Time     // see WaitAhead; zero without it
 	late         atomic.Bool   // the evidence of an execution was not there at its answer
 }
 

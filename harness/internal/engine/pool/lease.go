@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/idemstorm/idemstorm/harness/internal/base/process"
 	"github.com/idemstorm/idemstorm/harness/internal/base/redact"
 	"github.com/idemstorm/idemstorm/harness/internal/base/tempdir"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
@@ -22,6 +23,8 @@ type State int
 // The states of a testbed.
 const (
 	Spoilt  State = iota // by a finding, an open key, a pending job or a hung process; it is closed
+	Changed              // only a reload makes its data usable
+	Rewound              // its data went back, although operations have new keys; that counts as a reload
 	Struck               // faults may have broken connections that the service has not noticed yet
 	Working              // work of the last requests may still come
 	Quiet                // the next probe can begin at once
@@ -38,12 +41,15 @@ type Lease struct {
 	Shared bool // it goes back to the pool, so the probe must leave it running
 	Used   bool // by an earlier probe
 	Struck bool // by the faults of one
+	// Reloaded says that its processes have seen other data; see Pool.ForTurn.
+	Reloaded bool
 
 	pool  *Pool
 	bed   *bed             // nil if nothing was opened
 	dir   string           // of the probe; "" while none has the testbed
 	saved map[string]int64 // by the name of a log, its bytes from earlier probes; nil once the rest is saved
 	ended bool
+	began []*process.Process // of a reloaded testbed
 }
 
 func (l *Lease) open(ctx context.Context, n Needs) (err error) {
@@ -57,11 +63,22 @@ func (l *Lease) open(ctx context.Context, n Needs) (err error) {
 		o.Dir, o.Follow, o.Lazy, l.saved = folder.Path, true, true, map[string]int64{}
 	}
 	l.bed = &bed{options: o, folder: folder, state: Working}
-	l.pool.opening.Add(1)
-	defer l.pool.opening.Add(-1)
-	l.bed.Testbed, err = testbed.OpenRecorded(ctx, o, l.pool.recorded)
+	l.bed.Testbed, err = testbed.OpenRecorded(ctx, o, l.pool.route.recorded)
 	l.Testbed = l.bed.Testbed
+	if err == nil && !n.Own && l.pool.expectsReloads(o.Target) {
+		l.bed.reloader, _ = testbed.NewReloader(ctx, l.Testbed) // without one, the next route gets a new testbed
+	}
 	return err
+}
+
+func (l *Lease) reuse(b *bed) {
+	l.bed, l.Testbed = b, b.Testbed
+	l.Used, l.Struck, l.Reloaded = true, b.struck, b.reloaded
+	if l.Reloaded {
+		l.pool.turn.reloaded.Store(true)
+		l.began = b.processes()
+	}
+	l.markLogs()
 }
 
 // End gives the testbed back, and saves its logs. Later calls do nothing.
@@ -71,8 +88,11 @@ func (l *Lease) End(ctx context.Context, state State) (err error) {
 	}
 	l.ended = true
 	b := l.bed
-	if b != nil && b.folder != nil && state != Spoilt && ctx.Err() == nil && b.runs() && b.ReleasePaths() == nil {
-		b.state, b.struck, err = state, b.struck || state == Struck, l.SaveLogs()
+	if l.Reloaded && slices.ContainsFunc(b.processes(), func(p *process.Process) bool { return slices.Contains(l.began, p) }) {
+		l.pool.turn.remembers.Store(true)
+	}
+	if b != nil && ctx.Err() == nil && b.keep(state) {
+		err = l.SaveLogs()
 		l.pool.put(b)
 		l.bed = nil
 		return err
@@ -89,6 +109,21 @@ func (l *Lease) End(ctx context.Context, state State) (err error) {
 	}
 	l.bed = nil
 	return err
+}
+
+// keep notes how a probe has left the testbed, and reports whether another one can have it.
+func (b *bed) keep(state State) bool {
+	if b.folder == nil || state == Spoilt || !b.runs() || b.ReleasePaths() != nil {
+		return false
+	}
+	if !b.reloader.Usable() {
+		b.reloader = nil
+	}
+	if state == Rewound {
+		b.reloaded, b.unproved = true, true
+	}
+	b.state, b.struck = state, b.struck || state == Struck
+	return state != Changed || b.reloader != nil
 }
 
 // Moved lets an error name the logs where the probe has them.

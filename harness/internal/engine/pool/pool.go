@@ -8,8 +8,9 @@ import (
 	"errors"
 	"slices"
 	"sync"
-	"sync/atomic"
+	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/base/process"
 	"github.com/idemstorm/idemstorm/harness/internal/base/tempdir"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
@@ -27,20 +28,27 @@ func Applies(t target.Target) bool {
 // Pool lends testbeds that begin with the same data. Its methods are safe for concurrent use.
 type Pool struct {
 	*stock
-	recorded *userdata.State // with which each testbed begins; nil for the data of its target file
-	isView   bool            // see For
+	route *route
+	turn  *turn // see ForTurn
 }
 
 // stock holds the testbeds that no probe is using.
 type stock struct {
 	postgres *testbed.Postgres
-	opening  atomic.Int64 // testbeds
 
-	mu     sync.Mutex
-	limits Limits
-	idle   []*bed // the one that has rested longest first
-	lent   int
-	ahead  []*ahead // see OpenAhead; they count as lent
+	mu      sync.Mutex // guards the following, and the routes
+	limits  Limits
+	idle    []*bed // the one that has rested longest first
+	lent    int
+	reloads reloads
+}
+
+// route is what the probes of one route have in common.
+type route struct {
+	recorded *userdata.State // with which each testbed begins; nil for the data of its target file
+	isView   bool            // see For
+	checked  *target.Target  // of the first testbed that it has asked for
+	misled   bool            // by a reload, so it gets no further one
 }
 
 // Limits say how the testbeds are shared out.
@@ -53,26 +61,19 @@ type Limits struct {
 
 // New returns an empty pool. Its testbeds have their databases on a server, unless they need one of their own.
 func New(postgres *testbed.Postgres, l Limits) *Pool {
-	return &Pool{stock: &stock{postgres: postgres, limits: l}}
+	return &Pool{stock: &stock{postgres: postgres, limits: l}, route: &route{}, turn: &turn{}}
 }
 
-// For returns the view of one route, whose recorded state may be nil. All views share the limits of their pool.
+// For returns the view of one route, whose recorded state may be nil. All views share the testbeds and the limits.
 func (p *Pool) For(recorded *userdata.State) *Pool {
-	return &Pool{stock: p.stock, recorded: recorded, isView: true}
+	return &Pool{stock: p.stock, route: &route{recorded: recorded, isView: true}, turn: &turn{}}
 }
 
 // One returns the pool of a single command.
 func One(postgres *testbed.Postgres) *Pool { return New(postgres, Limits{Most: 1}) }
 
-// OfRecorded is One for testbeds that begin with a recorded state, which may be nil.
-func OfRecorded(postgres *testbed.Postgres, recorded *userdata.State) *Pool {
-	p := One(postgres)
-	p.recorded = recorded
-	return p
-}
-
 // Another returns an empty pool for the same kind of testbeds.
-func (p *Pool) Another() *Pool { return OfRecorded(p.postgres, p.recorded) }
+func (p *Pool) Another() *Pool { return One(p.postgres).For(p.route.recorded) }
 
 // Postgres is the server that the testbeds share.
 func (p *Pool) Postgres() *testbed.Postgres { return p.postgres }
@@ -87,12 +88,18 @@ func (p *Pool) Limit(l Limits) {
 // bed is a testbed with its past.
 type bed struct {
 	*testbed.Testbed
-	user    *Pool // that had it last
 	options testbed.Options
 	folder  *tempdir.Folder // has the logs; nil if one probe has the testbed for itself
 	state   State
 	struck  bool     // by faults, at any time
 	plans   []uint64 // the seeds of the traffic that it has had
+
+	user *Pool     // that had it last
+	left time.Time // by that user
+
+	reloader *testbed.Reloader // nil if it can take no other data
+	reloaded bool              // at any time
+	unproved bool              // see prove
 }
 
 // Needs is what a probe needs of a testbed.
@@ -106,6 +113,9 @@ type Needs struct {
 
 	// AfterTraffic also takes an explored one that has had traffic, for a probe that makes its own reference.
 	AfterTraffic bool
+
+	// Replays says that the probe compares its first request with a recording, which proves a reload.
+	Replays bool
 
 	plan uint64 // see Serve
 }
@@ -129,15 +139,26 @@ func (b *bed) runs() bool {
 	return !slices.ContainsFunc(slices.Concat(b.Replicas, b.Companions), func(r *target.Replica) bool { return !r.Running() })
 }
 
+func (b *bed) processes() (all []*process.Process) {
+	for _, r := range slices.Concat(b.Replicas, b.Companions) {
+		all = append(all, r.Process())
+	}
+	return all
+}
+
 func (b *bed) close(ctx context.Context) error { return errors.Join(b.Close(ctx), b.folder.Remove()) }
 
 // Borrow lends a testbed, and opens one if none fits. The caller must End the lease.
 func (p *Pool) Borrow(ctx context.Context, n Needs) (*Lease, error) {
 	l := &Lease{pool: p, dir: n.Dir, Shared: !n.Own}
-	if l.bed = p.take(n); l.bed != nil {
-		l.Testbed, l.Used, l.Struck = l.bed.Testbed, true, l.bed.struck
-		l.markLogs()
-		return l, nil
+	if b, as := p.take(n); b != nil {
+		if p.prepare(ctx, b, as, n) {
+			l.reuse(b)
+			return l, nil
+		}
+		if err := errors.Join(b.close(ctx), ctx.Err()); err != nil {
+			return nil, errors.Join(err, l.End(ctx, Spoilt))
+		}
 	}
 	if err := errors.Join(p.makeRoom(ctx), l.open(ctx, n)); err != nil {
 		return nil, errors.Join(l.Moved(err), l.End(ctx, Spoilt))
@@ -145,26 +166,37 @@ func (p *Pool) Borrow(ctx context.Context, n Needs) (*Lease, error) {
 	return l, nil
 }
 
-// take counts a lease, and takes an idle testbed for it if one fits.
-func (p *Pool) take(n Needs) *bed {
+// take counts a lease, and takes an idle testbed for it if one fits. as is the target for which it must be reloaded;
+// nil if it has the data of the route.
+func (p *Pool) take(n Needs) (b *bed, as *target.Target) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.lent++
-	i := slices.IndexFunc(p.idle, func(b *bed) bool { return b.user == p && b.fits(n, p.limits) && b.runs() })
-	if i < 0 {
-		return nil
+	if p.route.checked == nil && !n.Own {
+		p.route.checked = &n.Target
 	}
-	b := p.idle[i]
+	i := slices.IndexFunc(p.idle, func(b *bed) bool {
+		hasData := b.user.route == p.route && b.state != Changed
+		return hasData && (!b.reloaded || p.takesReloaded(n)) && b.fits(n, p.limits) && b.runs()
+	})
+	if i < 0 {
+		i, as = p.findToReload(n)
+	}
+	if i < 0 {
+		return nil, nil
+	}
+	b = p.idle[i]
 	p.idle = slices.Delete(p.idle, i, i+1)
-	return b
+	return b, as
 }
 
 // put ends a lease. b is nil if its testbed is closed.
 func (p *Pool) put(b *bed) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.lent--; b != nil {
-		b.user = p
+	p.lent--
+	if b != nil {
+		b.user, b.left = p, time.Now()
 		p.idle = append(p.idle, b)
 	}
 }
@@ -176,7 +208,7 @@ func (p *Pool) makeRoom(ctx context.Context) error {
 
 // Empty closes the testbeds that no probe has. A view closes only those that it has used.
 func (p *Pool) Empty(ctx context.Context) error {
-	return errors.Join(p.dropAhead(ctx), p.closeIdle(ctx, func(b *bed, _ int) bool { return !p.isView || b.user == p }))
+	return p.closeIdle(ctx, func(b *bed, _ int) bool { return !p.route.isView || b.user.route == p.route })
 }
 
 // closeIdle asks for each idle testbed whether it closes, with mu held and the number of those that are left.
@@ -192,15 +224,10 @@ func (p *Pool) closeIdle(ctx context.Context, closes func(b *bed, open int) bool
 	}
 	p.idle = kept
 	p.mu.Unlock()
-	return closeAll(beds, func(b *bed) error { return b.close(ctx) })
-}
-
-// closeAll closes some things side by side.
-func closeAll[T any](all []T, closeOne func(T) error) error {
-	errs := make([]error, len(all))
+	errs := make([]error, len(beds))
 	var closing sync.WaitGroup
-	for i, one := range all {
-		closing.Go(func() { errs[i] = closeOne(one) })
+	for i, b := range beds {
+		closing.Go(func() { errs[i] = b.close(ctx) })
 	}
 	closing.Wait()
 	return errors.Join(errs...)

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -45,8 +44,6 @@ type Session struct {
 	Client     *service.Client
 	Observer   *observe.Observer // nil if the probe sends its own controls
 	Controls   *controls.Learner // the same
-
-	executions int // of its first requests; 0 before them
 }
 
 func newSession(ctx context.Context, l *Lease) *Session {
@@ -76,11 +73,11 @@ func (p *Pool) Serve(ctx context.Context, t Traffic) (*Session, error) {
 	}
 	c, needs := t.Known.Check, Needs{Options: TrafficOptions(t.Target), plan: t.Plan}
 	for needs.Dir = t.Dir; ; needs.New = true {
-		s, err := p.borrowSession(ctx, needs)
+		l, err := p.Borrow(ctx, needs)
 		if err != nil {
 			return nil, err
 		}
-		l := s.Lease
+		s := newSession(ctx, l)
 		s.Operations.Expect(t.Known.Waits)
 		if !s.Operations.Exclusive() { // otherwise its traffic leaves nothing
 			l.bed.plans = append(l.bed.plans, t.Plan)
@@ -122,17 +119,6 @@ func (p *Pool) serveOwn(ctx context.Context, t Traffic) (*Session, error) {
 	return s, nil
 }
 
-func (p *Pool) borrowSession(ctx context.Context, n Needs) (*Session, error) {
-	if s, err := p.takeAhead(ctx, n); s != nil || err != nil {
-		return s, err
-	}
-	l, err := p.Borrow(ctx, n)
-	if err != nil {
-		return nil, err
-	}
-	return newSession(ctx, l), nil
-}
-
 // End closes the observer, whose facts stay, and ends the lease.
 func (s *Session) End(ctx context.Context, state State) error {
 	if s == nil {
@@ -154,17 +140,6 @@ func (s *Session) settle(ctx context.Context) error {
 	if s.bed.state == Quiet {
 		return nil
 	}
-	if s.executions == 0 {
-		if err := s.sendFirst(ctx); err != nil {
-			return err
-		}
-	}
-	_, err := s.Operations.End(ctx, operation.Load, operation.Sent{Executions: s.executions})
-	return cmp.Or(err, ctx.Err())
-}
-
-// sendFirst opens a window, and has each process answer requests under new keys.
-func (s *Session) sendFirst(ctx context.Context) error {
 	rounds := []int{1}
 	if s.bed.state == Struck {
 		rounds = append(rounds, atOnce)
@@ -172,7 +147,7 @@ func (s *Session) sendFirst(ctx context.Context) error {
 	if err := s.Operations.Begin(ctx, operation.Load, nil); err != nil {
 		return err
 	}
-	var done atomic.Int64
+	done := 0
 	for _, n := range rounds {
 		for _, url := range s.URLs() {
 			var group errgroup.Group
@@ -180,36 +155,36 @@ func (s *Session) sendFirst(ctx context.Context) error {
 				group.SetLimit(1)
 			}
 			for range n {
-				group.Go(func() error { return s.sendFresh(ctx, url, &done) })
+				group.Go(func() error { return sendFresh(ctx, s.Client, url, tries) })
+				done++
 			}
 			if err := group.Wait(); err != nil {
 				return err
 			}
 		}
 	}
-	s.executions = int(done.Load())
-	return nil
+	_, err := s.Operations.End(ctx, operation.Load, operation.Sent{Executions: done})
+	return cmp.Or(err, ctx.Err())
 }
 
 // sendFresh sends requests under new keys until one succeeds.
-func (s *Session) sendFresh(ctx context.Context, url string, done *atomic.Int64) error {
-	endpoint, _ := s.Client.Target.Endpoint(contract.ServiceRoute)
-	user := s.Accounts.Users[0]
+func sendFresh(ctx context.Context, c *service.Client, url string, attempts int) error {
+	endpoint, _ := c.Target.Endpoint(contract.ServiceRoute)
+	user := c.Bed.Accounts.Users[0]
 	for n := 1; ; n++ {
-		key, err := s.Client.NewKey(ctx, user)
+		key, err := c.NewKey(ctx, user)
 		var a service.Answer
 		if err == nil {
-			a, err = s.Client.Ask(ctx, url, endpoint, target.Usual, user, key)
+			a, err = c.Ask(ctx, url, endpoint, target.Usual, user, key)
 		}
 		switch {
 		case err == nil && contract.Success(a.Status):
-			done.Add(1)
 			return nil
 		case err == nil:
-			err = errors.New(a.Refusal(s.Client.Target))
+			err = errors.New(a.Refusal(c.Target))
 		}
-		if n == tries || errors.Is(err, context.DeadlineExceeded) || service.Pause(ctx, service.SampleEvery) != nil {
-			return fmt.Errorf("%s: a request under a new key failed: %w", s.Client.Target.File(), err)
+		if n == attempts || errors.Is(err, context.DeadlineExceeded) || service.Pause(ctx, service.SampleEvery) != nil {
+			return fmt.Errorf("%s: a request under a new key failed: %w", c.Target.File(), err)
 		}
 	}
 }

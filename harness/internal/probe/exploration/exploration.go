@@ -276,7 +276,6 @@ func (x *Exploration) start(ctx context.Context) error {
 // chooseWay finds out how the next operation is made, unless the check of a test has.
 func (x *Exploration) chooseWay(ctx context.Context) error {
 	if len(x.opts.Together) > 0 { // they have a checkpoint of their own, after their setup
-		x.spoilt = true
 		x.ops.Adopt(x.checked().Timing())
 		return nil
 	}

@@ -133,7 +133,10 @@ func (x *Exploration) judged(ctx context.Context, scenario explore.Scenario, sea
 	}
 	result.SetDoubts(doubts)
 	result.Ledger, result.Network = j.Ledger, unnamed.Network(x.opts.Target)
-	x.noteResult(result.Violating+len(result.Afterwards), result.Doubts(), err)
+	if x.opts.memory { // that search is brief, and goes on past requests that wait. Its own doubts leave nothing behind
+		doubts = x.judge.Doubts().Add(x.doubtsOfWhole(j))
+	}
+	x.noteResult(result.Violating+len(result.Afterwards), doubts, err)
 	return result, err
 }
 

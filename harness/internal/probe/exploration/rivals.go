@@ -34,7 +34,20 @@ type Rival struct {
 	Name   string
 	Ways   func(yield func(target.Target) bool) // to send it; the first that succeeds counts
 	Events bool                                 // both are webhooks, which their provider delivers in any order
-	Raced  *atomic.Bool                         // the test of the other route has the same one
+	Raced  *Raced                               // the test of the other route has the same one
+}
+
+// Raced says which of two routes races their pair. That route does so each time that its stage runs.
+type Raced struct{ by atomic.Pointer[string] }
+
+func (r *Raced) byOtherThan(route string) bool {
+	by := r.by.Load()
+	return by != nil && *by != route
+}
+
+func (r *Raced) take(route string) (taken bool) {
+	r.by.CompareAndSwap(nil, &route)
+	return !r.byOtherThan(route)
 }
 
 // WithRivals returns the options for Compete.
@@ -120,7 +133,7 @@ var errNoWay = errors.New("the rival does not succeed")
 
 // aim prepares a pair, if both succeed from the beginning, and one changes what the other reads or writes.
 func (x *Exploration) aim(ctx context.Context, own party, rival Rival) (meets bool, _ error) {
-	if rival.Raced.Load() {
+	if rival.Raced.byOtherThan(own.name) {
 		return false, nil
 	}
 	for of := range rival.Ways {
@@ -133,7 +146,7 @@ func (x *Exploration) aim(ctx context.Context, own party, rival Rival) (meets bo
 		} else if !alone.Answers[1].IsSuccess() || len(alone.Rows) == 0 {
 			continue
 		}
-		if meets, err = c.meet(ctx, alone); err != nil || !meets || !rival.Raced.CompareAndSwap(false, true) {
+		if meets, err = c.meet(ctx, alone); err != nil || !meets || !rival.Raced.take(own.name) {
 			return false, err
 		}
 		err = x.prepareGroup(ctx, []party{own, {rival.Name, of, endpoint}})

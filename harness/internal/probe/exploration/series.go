@@ -126,10 +126,27 @@ func (x *Exploration) stateOfTestbed(ctx context.Context) pool.State {
 	switch {
 	case x.lease == nil, !x.lease.Shared, x.spoilt, x.hasHung, ctx.Err() != nil:
 		return pool.Spoilt
+	case len(x.opts.Together) > 0:
+		return x.stateAfterPairs(ctx)
 	case !x.crashing:
 		return pool.Working
 	case !x.replaying && x.ops.HasBackgroundWork(): // a job may come again when its lease ends
 		return pool.Spoilt
 	}
 	return pool.Struck
+}
+
+// stateAfterPairs puts the data back if it can. Under new keys, a later finding then costs its whole stage again. That
+// pays if starts are slow, or if a request has only one durable effect, so that no crash can leave it half done.
+func (x *Exploration) stateAfterPairs(ctx context.Context) pool.State {
+	rivals, check := x.opts.rivals, x.check()
+	switch {
+	case rivals == nil, len(rivals.Others) > 0, check == nil, x.ops.HasBackgroundWork(), !x.ops.HandBack(ctx):
+		return pool.Changed
+	case x.ops.Exclusive():
+		return pool.Working
+	case check.Pace.Effects <= 1, x.bed.StartTook() >= slowStart:
+		return pool.Rewound
+	}
+	return pool.Changed
 }

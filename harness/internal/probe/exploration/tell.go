@@ -19,6 +19,9 @@ func (x *system) tellFound(violated []schedule.Violation) {
 	if len(violated) == 0 || result.DoublesOrLoses(violated...) || x.opts.memory { // see countsInOneProcess
 		return
 	}
+	if x.lease.Reloaded { // its stage runs again first
+		return
+	}
 	v := violated[0]
 	x.tell(v.Invariant, "Found: "+strings.TrimSuffix(cmp.Or(v.Harm, v.Sentence), ".")+". Looking for doubled or lost work too.")
 }

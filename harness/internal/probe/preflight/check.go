@@ -85,7 +85,7 @@ func CheckTarget(ctx context.Context, p *pool.Pool, shared *testbed.Options, t t
 	}
 	needs := ownTestbed(t, dir)
 	if shared != nil {
-		needs = pool.Needs{Options: *shared}
+		needs = pool.Needs{Options: *shared, Replays: l.Replay != nil}
 	}
 	lease, err := p.Borrow(ctx, needs)
 	if repairs := WithoutAbsent(err); repairs != nil && l.Repaired != nil {
@@ -97,6 +97,9 @@ func CheckTarget(ctx context.Context, p *pool.Pool, shared *testbed.Options, t t
 	c := newCheck(operation.New(lease.Testbed), operation.WarmUp)
 	c.say, c.proposal, c.asks, c.controlled, c.idle = l.Say, l.Propose, l.Ask, l.Controlled, l.Idle
 	c.learned, c.replay, c.starts = l.Learn, l.Replay, starts
+	if lease.Reloaded {
+		c.beginReloaded()
+	}
 	c.ops.Expect(waits)
 	defer c.learn(calibration.Calibration{}) // for the last waits
 	if l.Repaired != nil {
@@ -112,7 +115,13 @@ func CheckTarget(ctx context.Context, p *pool.Pool, shared *testbed.Options, t t
 		return errors.Join(service.WithLastWords(ctx, c.Bed, throttle.Error{}), lease.End(ctx, pool.Spoilt))
 	}
 	c.noteReplicas(ctx)
+	if lease.Reloaded && (err != nil || c.needsNewProcesses()) {
+		return errors.Join(cmp.Or(err, errReloaded), lease.End(ctx, pool.Spoilt))
+	}
 	state := pool.Spoilt
+	if err == nil && c.hasEnough {
+		state = pool.Changed
+	}
 	if err = lease.Moved(service.WithLastWords(ctx, c.Bed, err)); err == nil && !c.failed && c.calibrates {
 		state = pool.Working
 		c.noteCalibration()
@@ -202,6 +211,7 @@ type targetCheck struct {
 	replay     *Replay                               // may be nil
 	started    time.Time
 	failed     bool
+	hasEnough  bool     // it has ended early, although each request did its work
 	key        string   // of the first request
 	refused    *refusal // nil if the first requests have got through
 	inVain     []string // statements of the first requests that have found no row

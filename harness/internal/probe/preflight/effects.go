@@ -72,6 +72,7 @@ func (c *targetCheck) showEffects(ctx context.Context) error {
 		return nil
 	}
 	if c.controlled != nil && ctx.Err() == nil && !c.controlled(judgeControls(o.Facts())) || c.failed {
+		c.hasEnough = !c.failed
 		c.failed = true
 		return nil
 	}

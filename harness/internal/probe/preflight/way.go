@@ -55,6 +55,14 @@ func (c *targetCheck) chooseWay(ctx context.Context) error {
 	return nil
 }
 
+// showsMemory reports whether a rewind of the data was not enough to make the request do the same again.
+func (c *targetCheck) showsMemory() bool {
+	way := c.Target.Renewal().Way()
+	return way.Restarts || len(way.Unseen) > 0
+}
+
+func forgetWay(t target.Target) { t.Renewal().Forget() }
+
 // offerRepairs lets the experiment end with a line that makes any number of operations, so that all stages can run.
 func (c *targetCheck) offerRepairs(ctx context.Context, o *renew.Options) {
 	data, err := os.ReadFile(c.Target.File())
@@ -77,7 +85,7 @@ func (c *targetCheck) offerRepairs(ctx context.Context, o *renew.Options) {
 			}
 		}
 	}
-	o.Found = func(variant int) { c.repairs = keys[variant : variant+1] }
+	o.Found = func(variant int) { c.repairs, c.hasEnough = keys[variant:variant+1], true }
 }
 
 // Rewinding is the repair for a service that has stopped taking new operations: first its data go back, and if that is

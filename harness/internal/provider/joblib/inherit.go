@@ -56,3 +56,23 @@ func (q queue) without(inherited queue) queue {
 	q.later -= inherited.later // it is negative if a request has removed one
 	return q
 }
+
+// Unfinished counts the jobs of all libraries that wait or run. It changes nothing.
+func Unfinished(ctx context.Context, t *Tracker) (n int, _ error) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for _, l := range t.libraries {
+		for _, s := range t.stores(l.Store) {
+			uses, err := findIn(ctx, s, &l)
+			if err != nil {
+				return 0, err
+			}
+			for _, u := range uses {
+				for _, q := range t.count(ctx, u) {
+					n += q.waiting + q.running
+				}
+			}
+		}
+	}
+	return n, nil
+}

@@ -36,6 +36,9 @@ func Own[T any](t Holder) *T {
 	return kept.(*T)
 }
 
+// Share gives a target the very value that Own returns for another one.
+func Share[T any](from, to Holder) { to.Habits().Store(reflect.TypeFor[T](), Own[T](from)) }
+
 // Value is zero until it is stored.
 type Value[T any] struct{ stored atomic.Pointer[T] }
 

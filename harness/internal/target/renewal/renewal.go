@@ -31,11 +31,12 @@ type Choice struct {
 	way      atomic.Pointer[Way]
 	choosing sync.Mutex // guards chosen
 	chosen   bool
+	assumed  Way
 }
 
 // Assume returns a choice that has a way until an experiment finds a better one.
 func Assume(w Way) *Choice {
-	c := new(Choice)
+	c := &Choice{assumed: w}
 	c.way.Store(&w)
 	return c
 }
@@ -60,4 +61,12 @@ func (c *Choice) Choose(experiment func() (Way, error)) error {
 		c.way.Store(&w)
 	}
 	return err
+}
+
+// Forget takes the result of an experiment back.
+func (c *Choice) Forget() {
+	c.choosing.Lock()
+	defer c.choosing.Unlock()
+	c.chosen = false
+	c.way.Store(&c.assumed)
 }

@@ -334,3 +334,11 @@ func (l *Ledger) Empty() bool {
 	defer l.mu.Unlock()
 	return !slices.ContainsFunc(l.entries, func(e entry) bool { return !e.refused })
 }
+
+// Forget takes the calls so far out of the counts and the hints of a ledger.
+func Forget(l *Ledger) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.identify, l.entries, l.open, l.unclear, l.guessed = nil, nil, nil, nil, nil
+	l.neutral, l.unread = nil, nil
+}

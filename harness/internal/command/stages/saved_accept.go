@@ -46,7 +46,8 @@ func (r *Rejudged) acceptAs(file string) error {
 		if route, found := r.routeOf(*s); found {
 			before, after = combined.AcceptedAt(before, route), combined.AcceptedAt(after, route)
 		}
-		stopped := (s.Orders != nil || s.Crashes != nil) && !target.AcceptsIn(before, s.Name) && s.Exit(before) == verdict.ExitViolated
+		wentOn := target.AcceptsIn(before, s.Name) && slices.ContainsFunc(before, combined.HasHarms)
+		stopped := (s.Orders != nil || s.Crashes != nil) && !wentOn && s.Exit(before) == verdict.ExitViolated
 		if stopped && s.Exit(after) != verdict.ExitViolated {
 			text := "its finding is accepted, but the stage had stopped there. Test again: " + probe.TestCommand(file)
 			s.Ask(verdict.Question{Kind: verdict.NeedsRun, Text: text})

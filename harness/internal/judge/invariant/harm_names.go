@@ -5,6 +5,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/facts/history"
 	harms "github.com/idemstorm/idemstorm/harness/internal/facts/result"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 )
 
@@ -69,6 +70,14 @@ func (r *result) nameAll(id string, effects effectVerdict) {
 	if names != id {
 		r.violations[0].Harms = names
 	}
+}
+
+// nameEffects adds the harms in the changes of a schedule whose verdict is decided without them.
+func (j *Judgement) nameEffects(controls *effect.Model, w effect.Window) {
+	if w.Open == 2 && (schedule.Outcome{Violated: j.Violated}).Breaks(idAtMostOnce) { // the window allows for both executions
+		w.Open = 1
+	}
+	j.nameAlso(judgeEffects(controls.Compare(w)).namesOf(effectInvariants...))
 }
 
 // nameAlso adds harms to the first costly violation, which stands for them.

@@ -147,7 +147,7 @@ func JudgeSchedule(c contract.Contract, controls *effect.Model, f ScheduleFacts)
 		return j
 	}
 	if j.Costly() {
-		j.nameAlso(judgeEffects(controls.Compare(*f.Changes)).namesOf(effectInvariants...))
+		j.nameEffects(controls, *f.Changes)
 		return j
 	}
 	effects := JudgeEffects(controls.Compare(*f.Changes))

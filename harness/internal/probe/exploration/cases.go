@@ -192,7 +192,7 @@ func (x *Exploration) Scenario() (explore.Scenario, error) {
 			facts.Crashes, x.differing = crashes, nil
 			if c.command == "erase" {
 				x.judge.Note(invariant.Judgement{NotChecked: []string{"changes in tables that no evidence query reads, because the user is erased"}})
-			} else if !x.isCostly(facts) {
+			} else if x.needsChanges(facts) {
 				x.differing = x.addChanges(ctx, ended, &facts, slices.Concat(beside.Plays, plays), &outcome)
 			} else if x.ops.DeclaresWork() || x.stage.HasBackground() {
 				x.differing = x.guessedCalls(cs, facts)

@@ -30,7 +30,7 @@ func (x *crashRun) judgePoint(ctx context.Context, c explore.Case, plays []explo
 	}
 	var found operation.Finding
 	// Only the changes show that the end of a lease may have doubled a call.
-	if x.observer.Active() && (!x.isCostly(p.facts) || x.observer.Model().MayRekey(x.ops.Changes(ctx))) {
+	if x.observer.Active() && (x.needsChanges(p.facts) || x.observer.Model().MayRekey(x.ops.Changes(ctx))) {
 		found.Places = x.addChanges(ctx, p.ended, &p.facts, all, &p.outcome)
 	} else {
 		found.Places = x.guessedCalls(c, p.facts)

@@ -13,6 +13,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/invariant"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/unnamed"
@@ -80,6 +81,11 @@ func (x *Exploration) preview(ctx context.Context, f invariant.ScheduleFacts, pl
 // isCostly reports whether facts break a rule that costs money, whatever the effects are.
 func (x *system) isCostly(f invariant.ScheduleFacts) bool {
 	return invariant.JudgeSchedule(x.contract, nil, f).Costly()
+}
+
+// needsChanges reports whether the effects can change the verdict. Beside an accepted harm, they may show a new one.
+func (x *system) needsChanges(f invariant.ScheduleFacts) bool {
+	return slices.ContainsFunc(x.opts.Target.Accept, combined.HasHarms) || !x.isCostly(f)
 }
 
 // judgeWhole saves and judges what no single schedule shows, and adds the coverage of all schedules.

@@ -48,7 +48,7 @@ func (t *Test) runWithinLimit(ctx context.Context, stage Stage, turn Turn) (Outc
 		}
 		known := turn.Known.Waits.Allowance
 		if limit.InProcess && !out.IsOfLoad() { // load does not show where a limit is kept
-			news := calibration.Calibration{Waits: operation.Waits{Allowance: limit.Served}}
+			news := calibration.Calibration{Waits: operation.Waits{Allowance: allowanceAfter(limit, known)}}
 			turn.Known = turn.Known.With(news)
 			turn.Learn(news)
 		}
@@ -66,6 +66,14 @@ func (t *Test) runWithinLimit(ctx context.Context, stage Stage, turn Turn) (Outc
 			return Outcome{}, err
 		}
 	}
+}
+
+// allowanceAfter leaves more room if a limit was met although its size was known.
+func allowanceAfter(limit operation.Limit, known int) int {
+	if known == 0 || limit.Served < known || limit.Inherited {
+		return limit.Served
+	}
+	return known - known/3
 }
 
 // restartHelps reports whether a stage may get further if it runs again. isSmaller says that the limit is new, or

@@ -44,11 +44,11 @@ func (r *Runner) gaugeOf(server *target.Replica) *gauge {
 func (g *gauge) served() int { return g.r.bed.Attached().Served.Of(g.server.Process()) }
 
 func (g *gauge) Sending() func(limited bool) (sure bool) {
-	bed, watch, process := g.r.bed, g.r.limits(), g.server.Process()
+	bed, watch := g.r.bed, g.r.limits()
 	if watch == nil {
 		return throttle.NoGauge{}.Sending()
 	}
-	number, before := g.begun.Add(1), rewinder.SentBy(bed, g.server)
+	process, number, before := g.server.Process(), g.begun.Add(1), rewinder.SentBy(bed, g.server)
 	wasAlone := g.ended.Load() == number-1
 	return func(limited bool) bool {
 		g.ended.Add(1)

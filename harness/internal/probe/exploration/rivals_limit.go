@@ -94,7 +94,7 @@ func (s *limitSearch) fit(ctx context.Context, near approach, most int) int {
 		}
 		s.x.ops.PassLimit()
 		s.x.limit.Renew()
-		if s.x.ops.Waits().Allowance == 0 {
+		if s.x.ops.Waits().Allowance <= most {
 			break
 		}
 	}

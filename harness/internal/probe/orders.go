@@ -85,7 +85,11 @@ func (t *Test) series(turn Turn) *exploration.Series {
 	s := &exploration.Series{Pool: turn.Pool, Known: turn.Known, AfterCheck: turn.AfterCheck, Learn: turn.Learn, RanOut: turn.ranOut}
 	s.FindsAll = t.All || !t.Short || t.expectsFindings(turn.StageName)
 	if !t.expectsFindings(turn.StageName) {
-		s.Tell = t.tellOnce
+		s.Tell = func(about, line string) {
+			if !turn.Pool.Reloaded() || turn.Known.Renewal().Rewinds { // otherwise only the next run of the stage counts
+				t.tellOnce(about, line)
+			}
+		}
 	}
 	return s
 }

@@ -51,7 +51,8 @@ func (b *bed) aRunningStoreLoadsAState(t *testing.T) {
 	if !loads {
 		return
 	}
-	saved := b.checkpoint(t)
+	saved, err := b.store().(store.Rewinder).Checkpoint(t.Context())
+	check(t, err)
 	earlier := advance(t, saved)
 	check(t, b.send(t.Context(), server))
 	later, written := advance(t, saved), int(b.written.Load())

@@ -19,6 +19,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/judge/flow"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/exploration"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/preflight"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/timers"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
@@ -105,6 +106,7 @@ type Test struct {
 	Short  bool          // the stages do only what finds most faults; see short.go
 
 	Thorough  bool   // the user has asked for all stages
+	Scheduler bool   // see HasScheduler
 	WhyNoWait string // why no stage can wait on testbeds of its own; "" if one can
 	Competes  bool   // two different requests are raced too
 	Route     Route  // zero unless the test has several
@@ -123,7 +125,8 @@ type Test struct {
 	Show        func([]verdict.Question)
 	Repaired    func([]preflight.Repair) // the test then writes them, and begins again
 
-	told sync.Map // see tellOnce
+	told    sync.Map      // see tellOnce
+	offered *timers.Route // see OfferTimers; nil for none
 }
 
 // Route is what the stages know of their place in a test of several routes.
@@ -134,6 +137,7 @@ type Route struct {
 	Rivals    []exploration.Rival
 	Another   *exploration.Rival // other recorded requests of the route itself; nil for none
 	Twice     []flow.Twice       // what it has done again after an earlier step
+	Timers    *timers.Place      // nil if time passes for this route alone
 	Idle      func()             // see preflight.Listener
 	Replay    *preflight.Replay  // the same
 }

@@ -5,15 +5,18 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/journal"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
-	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/timer"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/timers"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/target/project"
+	"github.com/idemstorm/idemstorm/scenarios"
 )
 
 // Timers is the stage that lets real time pass after an operation.
@@ -23,11 +26,14 @@ var timersProbe = Probe{Kind: Timers, Plan: planTimers, Judge: judgeTimers}
 
 const timersFile = "timers.json.gz"
 
-func (t *Test) hasTimers() bool {
-	dir, _ := filepath.Abs(t.Target.WorkDir()) // without a working directory, the service does not start
-	folder := project.Project{Dir: dir}        // an unsealed target has not read its project
-	return !t.Target.Running() && (t.Thorough || t.Target.Version >= 4 && folder.Scheduler() != "")
+// HasScheduler reads the manifests of a project.
+func HasScheduler(t target.Target) bool {
+	dir, _ := filepath.Abs(t.WorkDir()) // without a working directory, the service does not start
+	folder := project.Project{Dir: dir} // an unsealed target has not read its project
+	return t.Version >= 4 && folder.Scheduler() != ""
 }
+
+func (t *Test) hasTimers() bool { return !t.Target.Running() && (t.Thorough || t.Scheduler) }
 
 func planTimers(t *Test) ([]Stage, error) {
 	if !t.hasTimers() {
@@ -40,17 +46,52 @@ func planTimers(t *Test) ([]Stage, error) {
 	return []Stage{stage}, nil
 }
 
-func (t *Test) awaitTimers(ctx context.Context, turn Turn) (out Outcome, _ error) {
-	if turn.Known.Work == nil {
-		return out, errNoWork
+// OfferTimers follows the check of a route among several, whose stage then only fetches the result. dir takes logs.
+func (t *Test) OfferTimers(known calibration.Calibration, dir string) {
+	t.offered, _ = t.timersRoute(known, dir) // the stage reports the error
+	if known.Serving.OtherStores {
+		t.offered = nil
 	}
-	turn.Progress.Phase("waiting for the timers of the service", 0)
-	retries := len(effect.Classify(turn.Known.Work.Facts).Repeats()) == 0
-	facts, err := timers.Run(ctx, turn.Pool, turn.Traffic(0), retries)
+	t.Route.Timers.Offer(t.offered)
+}
+
+func (t *Test) timersRoute(known calibration.Calibration, dir string) (*timers.Route, error) {
+	if known.Work == nil {
+		return nil, errNoWork
+	}
+	settled, err := known.Complete(t.Target).With(scenarios.Scenario{}.Subject, "")
+	if err != nil {
+		return nil, err
+	}
+	return timers.NewRoute(t.Pool, pool.Traffic{Target: settled, Known: known, Dir: dir}), nil
+}
+
+const apartFromTimers = "time passed without the rows of this route, and no timer named its tables; --route watches them"
+
+func (t *Test) awaitTimers(ctx context.Context, turn Turn) (out Outcome, _ error) {
+	route, err := t.timersRoute(turn.Known, turn.Dir)
 	if err != nil {
 		return out, err
 	}
-	facts = service.Redact(t.Target, facts)
+	turn.Progress.Phase("waiting for the timers of the service", 0)
+	var seen timers.Result
+	switch {
+	case t.Route.Timers == nil:
+		seen = timers.Run(ctx, route)
+	case t.offered == nil:
+		return leftOut("the other routes use the same store meanwhile; choose one with --route"), nil
+	default:
+		seen = t.offered.Await(ctx)
+	}
+	switch {
+	case seen.Err != nil:
+		return out, seen.Err
+	case seen.Facts == nil && seen.Used == "":
+		return leftOut(apartFromTimers), nil
+	case seen.Facts == nil:
+		return leftOut("time passed without the rows of this route, and a timer uses " + service.Redact(t.Target, seen.Used) + "; test it with --route"), nil
+	}
+	facts := service.Redact(t.Target, *seen.Facts)
 	command := TestCommand(t.File)
 	if t.Thorough {
 		command += " --thorough"

@@ -54,5 +54,4 @@ func TestAClaimThatExpiresDuringAShortenedSleepIsFound(t *testing.T) {
 	}
 	got := test(t, must(target.Load(filepath.Join(dir, "idemstorm.yaml")))(t), "explore")
 	got.wants(t, verdict.ExitViolated, "at-most-once")
-	t.Log(got.summary)
 }

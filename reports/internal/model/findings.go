@@ -30,6 +30,7 @@ type Finding struct {
 	Usual           bool   // the facts do not prove Cause
 	outlived        bool   // a request must be slower than its claim lasts
 	pair            string // both routes, as a violation names them
+	ofTimer         bool   // a timer repeats the work, whatever the requests do
 	culprit         string // of a pair, the route that lacks the lock
 	overtaken       bool   // a job ran before the commit of its request, and nothing failed
 	Rival           string // the other route of a pair
@@ -192,6 +193,10 @@ func orderFindings(r schedule.Result, w contract.Words) (list []Finding) {
 		f, c := OutcomeFinding(s.Outcome, r.Reproduce, w), cause.OfSearch(r)
 		f.Cause, f.Places, f.Schedule = c.String(), c.Places, NewScheduleView(s)
 		f.outlived, f.culprit = c.Outlived, c.Culprit
+		if s.Setup["a timer repeats"] != "" { // the steps of the requests explain nothing
+			f = OutcomeFinding(s.Outcome, r.Reproduce, w)
+			f.ofTimer = true
+		}
 		if len(s.Actors) == 2 && strings.Contains(s.Actors[1], " /") { // an endpoint has no such name
 			f.Rival = s.Actors[1]
 		}

@@ -88,7 +88,7 @@ func (f Finding) InShort() string {
 	if f.overtaken {
 		return "a job before the commit: " + harm
 	}
-	if f.Stages[0] == "timers" {
+	if f.ofTimer || f.Stages[0] == "timers" {
 		return harm
 	}
 	if f.Rival != "" {

@@ -26,6 +26,8 @@ type agenda struct {
 	likely  string   // names a stage that will probably end the test, so that no later one begins beside it
 	misled  int      // results of shared testbeds that a new one did not confirm
 	standIn []string // the stages that have joined a short test in place of the crash points
+
+	sharesWait bool // time passes for all routes together, so the stage that waits only fetches its result
 }
 
 func (a *agenda) next() (next int, found bool) {
@@ -46,6 +48,8 @@ func (a *agenda) mayBegin(n int) bool {
 		return false
 	case a.pending(probe.Checks, n):
 		return a.waits() > 0 && stage.Demand.Explores() && a.working() < a.width()
+	case stage.LeftOut == "" && stage.Demand == probe.Waits && a.sharesWait:
+		return a.areFinalBefore(n)
 	case stage.LeftOut != "", !a.needsSeat(n):
 		return true
 	case a.working() >= a.width():
@@ -103,7 +107,9 @@ func (a *agenda) claim(n int, ready bool) claim {
 }
 
 // needsSeat is false for a stage that only waits beside the others.
-func (a *agenda) needsSeat(n int) bool { return a.plan[n].Demand != probe.Waits || a.width() == 1 }
+func (a *agenda) needsSeat(n int) bool {
+	return a.plan[n].Demand != probe.Waits || a.width() == 1 && !a.sharesWait
+}
 
 // width is how many stages may run at a time.
 func (a *agenda) width() int {

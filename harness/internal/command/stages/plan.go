@@ -35,7 +35,10 @@ func (t *Test) plan() error {
 	if t.mayShortenSleeps() {
 		t.shared.Target = target.WithPreloads(t.shared.Target)
 	}
-	t.shared.WhyNoWait = t.whyNoWait()
+	t.shared.Scheduler = t.scheduler
+	if width(o.Target, 0) == 1 {
+		t.shared.WhyNoWait = "the service cannot run twice side by side"
+	}
 	for _, p := range probe.All {
 		stages, err := p.Plan(t.shared)
 		if err != nil {
@@ -56,16 +59,6 @@ func (t *Test) plan() error {
 	}
 	slices.SortStableFunc(t.stages, func(a, b probe.Stage) int { return rankIn(first, a) - rankIn(first, b) })
 	return t.selectStages(t.stages[1:])
-}
-
-func (t *Test) whyNoWait() string {
-	switch {
-	case width(t.o.Target, 0) == 1:
-		return "the service cannot run twice side by side"
-	case t.route != nil && len(t.o.Routes) != 1:
-		return "the test has several routes; choose one with --route"
-	}
-	return ""
 }
 
 // mayShortenSleeps needs the search, which ends with the race at the real speed.

@@ -37,6 +37,7 @@ func (t *Test) runStages(ctx context.Context) (result combined.Result, open []ve
 
 	r := &round{Test: t}
 	a := agenda{plan: t.stages, all: t.o.All, apart: !pool.Applies(t.o.Target), amongst: t.route != nil, likely: t.likelyStage()}
+	a.sharesWait = t.shared.Route.Timers != nil
 	l := newLane(a, r, t.ticket, t.shared.Pool, t.known)
 	t.publish(r.result(l))
 	l.run(ctx)
@@ -49,6 +50,7 @@ func (t *Test) runStages(ctx context.Context) (result combined.Result, open []ve
 func (r *round) conclude(ctx context.Context, l *lane, turn *turn) {
 	if turn.index == 0 {
 		r.concludeCheck(ctx, l, turn)
+		r.offerTimers(l, turn)
 	}
 	if turn.endsTest && !r.o.All && ctx.Err() == nil {
 		turn.stops = cmp.Or(turn.stops, "work was doubled or lost; --all goes on")

@@ -41,6 +41,7 @@ func (r *routeTurn) run(ctx context.Context) (result combined.Result, err error)
 	}
 	parent := r.parent
 	t := &Test{o: parent.o, route: r, postgres: parent.postgres, pool: parent.pool, ticket: r.ticket, began: time.Now()}
+	t.scheduler = parent.scheduler
 	planned := r.of.Route
 	t.publish = func(sofar combined.Result) {
 		r.nameUsersFile(sofar.Stages)

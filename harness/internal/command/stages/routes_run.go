@@ -39,6 +39,7 @@ func (t *Test) takeTurns(ctx context.Context, turns []*routeTurn, b *board) {
 	for _, turn := range turns {
 		turn.ticket, turn.alone, turn.board = q.join(), alone, b
 	}
+	defer watchTimers(ctx, turns)()
 	var running sync.WaitGroup
 	for _, turn := range turns {
 		checked := make(chan struct{})
@@ -46,6 +47,7 @@ func (t *Test) takeTurns(ctx context.Context, turns []*routeTurn, b *board) {
 		running.Go(func() {
 			defer turn.ticket.leave()
 			defer turn.checked()
+			defer turn.Timers.Leave()
 			turn.ticket.awaitFirst(ctx)
 			count.begin()
 			result, err := turn.runNearest(ctx)

@@ -86,6 +86,7 @@ func measuredBudget(check time.Duration) time.Duration {
 type Test struct {
 	o         Options
 	route     *routeTurn // nil unless the test is a part of one of several routes
+	scheduler bool       // the project shows one
 	stages    []probe.Stage
 	shared    *probe.Test            // what the stages share
 	postgres  *testbed.Postgres      // of the testbeds whose server no fault strikes
@@ -115,7 +116,7 @@ type Test struct {
 
 // New plans a test. It refuses a choice of stages that does not fit the target.
 func New(o Options) (*Test, error) {
-	t := &Test{o: o}
+	t := &Test{o: o, scheduler: probe.HasScheduler(o.Target)}
 	if !hasRoutes(o.Target) && len(o.Routes)+o.Shards > 0 {
 		return t, fmt.Errorf("--route, --shard: %s has one request; they need endpoints or record", o.File)
 	}

@@ -14,17 +14,20 @@ const (
 	watchSlices = 19
 )
 
-// AvoidTick waits if a full minute is near. The work of a cron job would count as that of the next operation.
-func AvoidTick(ctx context.Context) error {
+// AvoidTick waits if a full minute is near. The work of a cron job would count as that of the next operations.
+func AvoidTick(ctx context.Context, operations int) error {
 	next := time.Now().Truncate(time.Minute).Add(time.Minute)
-	if time.Until(next) > watchSlice {
+	if time.Until(next) > min(watchSlice+time.Duration(operations)*2*service.Promptly, time.Minute/2) {
 		return nil
 	}
 	return service.Pause(ctx, time.Until(next)+tick)
 }
 
+// EndWindow returns the open window, also after an operation that has failed, and opens the next.
+func (r *Runner) EndWindow(ctx context.Context) effect.Window { return r.take(ctx, effect.Tested) }
+
 // AwaitTimers lets real time pass after an operation has ended, and returns what has changed in each part of it.
-// The first window is that of the operation, during which a timer may have ticked.
+// The first window is the open one.
 func (r *Runner) AwaitTimers(ctx context.Context) (windows []effect.Window, watched time.Duration, _ error) {
 	windows = append(windows, r.take(ctx, effect.Tested))
 	for len(windows) <= watchSlices && ctx.Err() == nil {

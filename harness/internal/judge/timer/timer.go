@@ -146,6 +146,7 @@ func (f Facts) cause(p effect.Place) string {
 		at = len(f.Shared) - 1
 	}
 	w := f.Shared[at]
-	return fmt.Sprintf("A timer runs in %s, and each has sent: %.240s. Let the timer claim each piece of work first, "+
-		"with a conditional update or a unique index, and skip what it did not get.", strings.Join(w.Processes, " and "), w.Text)
+	return fmt.Sprintf("A timer runs in %s, and each has sent: %.240s. %s", strings.Join(w.Processes, " and "), w.Text, cure)
 }
+
+const cure = "Let the timer claim each piece of work first, with a conditional update or a unique index, and skip what it did not get."

@@ -114,6 +114,7 @@ func (x *Exploration) judged(ctx context.Context, scenario explore.Scenario, sea
 	result.Name, result.Actors, result.Opaque = scenario.Name, scenario.Names(), x.stage.Opaque()
 	if s := result.Schedule; s != nil {
 		s.Name, s.Actors, s.Setup = scenario.Name, scenario.Names(), x.opts.Setup()
+		x.nameTimer(s)
 	}
 	// A schedule that a crash has cut short is played again, and then no outcome shows the crash.
 	shown := slices.ContainsFunc(result.Outcomes, func(c schedule.OutcomeCount) bool { return c.Outcome.Breaks("stays-up") })

@@ -2,6 +2,7 @@ package timers
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -17,7 +18,8 @@ type meeting struct {
 	patience time.Duration // for the other process
 
 	mu     sync.Mutex
-	writes []*write // in the order of their first use
+	writes []*write          // in the order of their first use
+	texts  map[string]string // of all steps, by their form
 }
 
 // write is what a meeting knows of the steps of one form.
@@ -88,6 +90,33 @@ func (m *meeting) shared() (list []timer.Write) {
 	return list
 }
 
+func (m *meeting) hear(ctx context.Context, s *step.Step) {
+	s.Analyse(ctx)
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.texts == nil {
+		m.texts = map[string]string{}
+	}
+	m.texts[s.Form] = s.Text
+}
+
+// steps lists one step of each form that a timer has sent.
+func (m *meeting) steps() []string {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return slices.Collect(maps.Values(m.texts))
+}
+
+// listener is the step.Controller of a process that meets no other.
+type listener struct{ *meeting }
+
+func (l listener) Decide(ctx context.Context, s *step.Step) wire.Action {
+	l.hear(ctx, s)
+	return wire.Action{}
+}
+
+func (listener) Ended(*step.Step, step.Outcome) {}
+
 // member is a meeting as the step.Controller of one process.
 type member struct {
 	*meeting
@@ -95,7 +124,7 @@ type member struct {
 }
 
 func (m member) Decide(ctx context.Context, s *step.Step) wire.Action {
-	s.Analyse(ctx)
+	m.hear(ctx, s)
 	if !isWrite(s) {
 		return wire.Action{}
 	}

@@ -1,0 +1,27 @@
+package exploration
+
+import (
+	"slices"
+
+	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/timer"
+)
+
+// setupTimer, in the setup of a schedule, holds a call that a timer repeats whatever the order is.
+const setupTimer = "a timer repeats"
+
+// nameTimer gives a doubled call its cause, if no step of its schedule has made it, and the idle service does.
+func (x *Exploration) nameTimer(s *schedule.Schedule) {
+	calls := func(t schedule.Taken) bool { return t.Step.Store == schedule.HTTP }
+	if x.observer == nil || len(s.Outcome.Violated) == 0 || slices.ContainsFunc(s.Steps, calls) {
+		return
+	}
+	name := "A timer"
+	if kinds := explore.CallingTimers(x.stage); len(kinds) == 1 {
+		name += " in " + kinds[0]
+	}
+	if v := &s.Outcome.Violated[0]; timer.Explain(v, name, x.observer.Facts().Controls) {
+		s.Setup[setupTimer] = v.Call
+	}
+}

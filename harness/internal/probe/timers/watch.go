@@ -1,0 +1,109 @@
+package timers
+
+import (
+	"context"
+	"slices"
+	"sync"
+)
+
+// Watch lets time pass for all routes of a test together. It begins when each of them is checked, or has ended.
+type Watch struct {
+	wave func(context.Context, []*Route)
+	news chan struct{} // with room for one
+
+	mu     sync.Mutex
+	places []*Place
+}
+
+// Place is that of one route in a watch.
+type Place struct {
+	watch    *Watch
+	expected bool   // the watch waits for it
+	route    *Route // nil unless it is offered
+}
+
+// NewWatch returns a watch with its places. The caller must Run it, and Leave each place.
+func NewWatch(routes int) (*Watch, []*Place) {
+	w := &Watch{wave: wave, news: make(chan struct{}, 1)}
+	for range routes {
+		w.places = append(w.places, &Place{watch: w, expected: true})
+	}
+	return w, w.places
+}
+
+// Offer replaces an earlier offer, since the target file of a route may change.
+func (p *Place) Offer(r *Route) {
+	p.watch.mu.Lock()
+	defer p.watch.mu.Unlock()
+	p.route, p.expected = r, false
+	select {
+	case p.watch.news <- struct{}{}:
+	default: // it is about to look
+	}
+}
+
+// Leave says that the route needs no wait. p may be nil.
+func (p *Place) Leave() {
+	if p != nil {
+		p.Offer(nil)
+	}
+}
+
+// Run returns when ctx has ended, and its testbeds are closed.
+func (w *Watch) Run(ctx context.Context) {
+	for ctx.Err() == nil {
+		routes := w.due()
+		if len(routes) == 0 {
+			select {
+			case <-w.news:
+			case <-ctx.Done():
+			}
+			continue
+		}
+		w.wave(ctx, routes)
+		for _, r := range routes {
+			r.waves++
+			// Only the first wave shows which routes matter to the timers.
+			isMissed := r.result.Facts == nil && r.result.Err == nil && r.result.Used != ""
+			if !isMissed || r.waves > 1 {
+				close(r.done)
+			}
+		}
+	}
+}
+
+func (w *Watch) due() (routes []*Route) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if slices.ContainsFunc(w.places, func(p *Place) bool { return p.expected }) {
+		return nil
+	}
+	for _, p := range w.places {
+		if p.route != nil && !p.route.isDone() {
+			routes = append(routes, p.route)
+		}
+	}
+	return routes
+}
+
+func (r *Route) isDone() bool {
+	select {
+	case <-r.done:
+		return true
+	default:
+		return false
+	}
+}
+
+// Await returns the result of a route that was offered.
+func (r *Route) Await(ctx context.Context) Result {
+	select {
+	case <-r.done:
+		return r.result
+	case <-ctx.Done():
+		return Result{Err: ctx.Err()}
+	}
+}
+
+// IsApart reports whether time has passed without the route, and no timer has named one of its tables. r may be nil.
+func (r *Route) IsApart() bool { return r != nil && r.isDone() && r.result == Result{} }

@@ -161,7 +161,7 @@ func (e *meter) ruleForNumber(r *row, p Place, u update) *rule {
 	overtaken := e.learned && e.out.Kind == Tested && e.timed[p] && e.now.overtakes(was, is)
 	switch {
 	case slices.Contains(e.facts.Declared.Once, p.String()):
-	case !e.advanced[p] && (e.now.explains(was, is) || cleared || deadline || overtaken):
+	case !e.advanced[p] && (e.now.explains(was, is) || cleared || deadline || overtaken || e.sliding[p] == u.was):
 		return byClock
 	case e.isCached(r, u.is):
 		return byExpiry

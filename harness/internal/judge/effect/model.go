@@ -40,10 +40,11 @@ type Model struct {
 	// By place.
 	grounds      map[aspect]ground
 	background   map[write]habit
-	advanced     map[Place]bool // a request moves it further than the clock explains
-	smallSteps   map[Place]bool // although each step could be that of the clock
-	timed        map[Place]bool // the controls write a time there
-	touched      map[Place]bool // see learnTouches
+	advanced     map[Place]bool   // a request moves it further than the clock explains
+	smallSteps   map[Place]bool   // although each step could be that of the clock
+	timed        map[Place]bool   // the controls write a time there
+	touched      map[Place]bool   // see learnTouches
+	sliding      map[Place]string // the first value of a deadline; see learnSliding
 	numbering    map[Place]numbers
 	copied       map[Place]bool // a new row has its value in another column
 	overwritten  map[Place]bool // requests give one row new values again and again
@@ -96,6 +97,7 @@ func Classify(f Facts) *Model {
 	m.learnBackground()
 	m.learnSmallSteps()
 	m.learnTouches()
+	m.learnSliding()
 	m.measureSingleRequests()
 	m.answerStores = inAll(m.fresh, (*measured).answerStores)
 	for _, a := range aspectsOf(m.fresh...) {
@@ -130,6 +132,7 @@ func Classify(f Facts) *Model {
 	}
 	m.findDrained()
 	m.learnOverwrites()
+	m.learnRestamped()
 	m.learnAttempts()
 	m.queues = m.jobQueues
 	m.controls = m.compareControls()

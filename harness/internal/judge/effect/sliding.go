@@ -1,0 +1,80 @@
+package effect
+
+import "slices"
+
+// A request may set a deadline to now plus a constant, as at a session. If the old one was set before the testbed began,
+// as in recorded or copied data, the first step is longer than the clock explains. Controls from the same data show it.
+
+// origin is a value from which controls have begun.
+type origin struct {
+	Place
+	row, was string
+}
+
+// rewrite is what one control has put there, during a span of time.
+type rewrite struct {
+	is     string
+	during clock
+}
+
+// rewrites lists the updates of the fresh controls.
+func (m *Model) rewrites() map[origin][]rewrite {
+	all, from := map[origin][]rewrite{}, m.facts.Started
+	for _, w := range m.facts.Controls {
+		for _, c := range w.Changes {
+			if w.Kind != Fresh || c.Old == nil || c.New == nil {
+				continue
+			}
+			for at, u := range updates(flatten(c.Old), flatten(c.New)) {
+				o := origin{m.place(c.Store, m.table(c), at), c.Row, u.was}
+				all[o] = append(all[o], rewrite{u.is, newClock(from, w.End)})
+			}
+		}
+		from = w.End
+	}
+	return all
+}
+
+func differ(list []rewrite) bool {
+	return slices.ContainsFunc(list, func(r rewrite) bool { return r.is != list[0].is })
+}
+
+// learnSliding finds the running deadlines that get another value each time, which has moved on with the clock.
+func (m *Model) learnSliding() {
+	m.sliding = map[Place]string{}
+	for o, list := range m.rewrites() {
+		first, was := list[0], parse(o.was)
+		unit := first.during.unit(was)
+		if unit == 0 || float(was.n)*unit < first.during.to || !differ(list) {
+			continue
+		}
+		strays := func(r rewrite) bool {
+			return !clock{first.during.from, r.during.to}.explains(parse(first.is), parse(r.is))
+		}
+		if !slices.ContainsFunc(list, strays) {
+			m.sliding[o.Place] = o.was
+		}
+	}
+}
+
+// learnRestamped finds the texts that are signed anew beside a deadline which each attempt renews. They have the time in
+// whole seconds, so a prompt repetition leaves them as they are.
+func (m *Model) learnRestamped() {
+	renewed := map[[2]string]bool{}
+	_, repetitions := m.facts.singleRequests()
+	for _, w := range repetitions {
+		for _, c := range w.Changes {
+			for at := range updates(flatten(c.Old), flatten(c.New)) {
+				if p := m.place(c.Store, m.table(c), at); m.sliding[p] != "" {
+					renewed[[2]string{p.Table, c.Row}] = true
+				}
+			}
+		}
+	}
+	for o, list := range m.rewrites() {
+		hasOtherForm := slices.ContainsFunc(list, func(r rewrite) bool { return len(r.is) != len(o.was) || parse(r.is).n != nil })
+		if renewed[[2]string{o.Table, o.row}] && differ(list) && !hasOtherForm && !m.isTold(o.Place) && !m.isHeldElsewhere(o.Place) {
+			m.overwrites[overwrite{Place: o.Place}] = byOverwrite
+		}
+	}
+}

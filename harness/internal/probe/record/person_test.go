@@ -18,6 +18,7 @@ import (
 	"testing"
 
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/userdata"
 )
 
@@ -171,6 +172,40 @@ func TestAWriteBesideALongPollIsNeededAndGetsPlayed(t *testing.T) {
 	}
 	if played := playAt(t, s, at.File); !slices.Equal(namesOf(played.Kept), []string{"POST /payments"}) {
 		t.Errorf("%+v", played)
+	}
+}
+
+func TestALinkThatWorksOnlyAfterTheLogInIsKept(t *testing.T) {
+	s := newSite(t, 7)
+	at := sitAt(t, s)
+	link := Request{Method: "GET", Path: "/accept"}
+	at.relay.begin(t.Context(), link)(answer{status: http.StatusFound})
+	end := at.relay.begin(t.Context(), link)
+	s.write("members")
+	end(answer{status: http.StatusOK})
+	if got := namesOf(at.recorder.result().Kept); !slices.Equal(got, []string{"GET /accept"}) {
+		t.Error(got)
+	}
+}
+
+func TestTheUsualPortIsThatOfTheProject(t *testing.T) {
+	t.Setenv("PORT", "")
+	for _, c := range []struct {
+		command, code string
+		want          int
+	}{
+		{"node app.js", "connect(process.env.DB_PORT || 5432)\nlisten(process.env.PORT ?? 5050)", 5050},
+		{"node app.js", `settings = {"PORT": 5432}`, 3000},
+		{"python manage.py runserver", "", 8000},
+	} {
+		dir := t.TempDir()
+		service, err := target.Parse(filepath.Join(dir, "a.yaml"), fmt.Appendf(nil, "version: 4\nlisten: true\nstart: {command: %s}\n", c.command))
+		if err := errors.Join(err, os.WriteFile(filepath.Join(dir, "app.js"), []byte(c.code), 0o644)); err != nil {
+			t.Fatal(err)
+		}
+		if got := UsualPort(service); got != c.want {
+			t.Errorf("%+v: got %d", c, got)
+		}
 	}
 }
 

@@ -224,7 +224,7 @@ func (r *recorder) note(req Request) (of *route, wanted func() bool) {
 	}
 	if of = r.routes[name]; isGET { // few of them change something, so one success decides
 		of.marks = r.ofGETs
-		if len(of.shapes) > 0 {
+		if len(of.shapes) > 0 && (req.click == nil || of.calls >= triesOfShape) { // a link may lead to the log-in first
 			return nil, nil
 		}
 		if r.gets++; r.gets > mostGETs {

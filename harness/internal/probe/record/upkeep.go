@@ -38,7 +38,9 @@ func (u *upkeep) isAll(k *Kept, a answer) bool {
 	if len(k.Changes) == 0 || slices.ContainsFunc(rest, isWork) {
 		return false
 	}
-	u.routes = append(u.routes, k.Route)
+	if !slices.Contains(u.routes, k.Route) {
+		u.routes = append(u.routes, k.Route)
+	}
 	return true
 }
 

@@ -1,6 +1,9 @@
 package effect
 
-import "slices"
+import (
+	"math"
+	"slices"
+)
 
 // A request may set a deadline to now plus a constant, as at a session. If the old one was set before the testbed began,
 // as in recorded or copied data, the first step is longer than the clock explains. Controls from the same data show it.
@@ -39,22 +42,32 @@ func differ(list []rewrite) bool {
 	return slices.ContainsFunc(list, func(r rewrite) bool { return r.is != list[0].is })
 }
 
-// learnSliding finds the running deadlines that get another value each time, which has moved on with the clock.
+// learnSliding finds the running deadlines whose new values follow the clock, and not the old one.
 func (m *Model) learnSliding() {
 	m.sliding = map[Place]string{}
 	for o, list := range m.rewrites() {
 		first, was := list[0], parse(o.was)
 		unit := first.during.unit(was)
-		if unit == 0 || float(was.n)*unit < first.during.to || !differ(list) {
+		if unit == 0 || float(was.n)*unit < first.during.to {
 			continue
 		}
 		strays := func(r rewrite) bool {
 			return !clock{first.during.from, r.during.to}.explains(parse(first.is), parse(r.is))
 		}
-		if !slices.ContainsFunc(list, strays) {
+		if !slices.ContainsFunc(list, strays) && (differ(list) || countFromNow(list, was, unit)) {
 			m.sliding[o.Place] = o.was
 		}
 	}
+}
+
+// countFromNow serves a deadline in whole seconds, which quick controls all set alike. It reports whether that lies a
+// round time after each of them, and no round time after the old one.
+func countFromNow(list []rewrite, was scalar, unit float64) bool {
+	const minute, round = 60, 5 * 60
+	is := math.Round(float(parse(list[0].is).n) * unit)
+	isOdd := func(r rewrite) bool { return math.Mod(is-r.during.from, round) > r.during.to-r.during.from }
+	step := is - math.Round(float(was.n)*unit)
+	return len(list) >= leastFresh && step > 0 && math.Mod(step, minute) != 0 && !slices.ContainsFunc(list, isOdd)
 }
 
 // learnRestamped finds the texts that are signed anew beside a deadline which each attempt renews. They have the time in
@@ -72,8 +85,10 @@ func (m *Model) learnRestamped() {
 		}
 	}
 	for o, list := range m.rewrites() {
-		hasOtherForm := slices.ContainsFunc(list, func(r rewrite) bool { return len(r.is) != len(o.was) || parse(r.is).n != nil })
-		if renewed[[2]string{o.Table, o.row}] && differ(list) && !hasOtherForm && !m.isTold(o.Place) && !m.isHeldElsewhere(o.Place) {
+		hasOtherForm := slices.ContainsFunc(list, func(r rewrite) bool {
+			return len(r.is) != len(o.was) || parse(r.is).n != nil || !areGenerated([]update{{o.was, r.is}})
+		})
+		if renewed[[2]string{o.Table, o.row}] && !hasOtherForm && !m.isTold(o.Place) && !m.isHeldElsewhere(o.Place) {
 			m.overwrites[overwrite{Place: o.Place}] = byOverwrite
 		}
 	}

@@ -9,9 +9,12 @@ import (
 
 func TestASessionFromBeforeTheTestbedIsRenewedByTheClock(t *testing.T) {
 	const lifetime = 14 * 24 * time.Hour
-	start := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
+	start := time.Date(2026, 3, 1, 12, 0, 0, 5e6, time.UTC)
 	row := func(until time.Time) []byte {
 		signed := sha256.Sum256(fmt.Append(nil, until.Unix()))
+		if until.Nanosecond() == 0 { // such a store signs nothing
+			clear(signed[:])
+		}
 		return fmt.Appendf(nil, `{"id": "s", "data": "x%x", "until": %q}`, signed, until.Format(time.RFC3339Nano))
 	}
 	for name, c := range map[string]struct {
@@ -19,13 +22,14 @@ func TestASessionFromBeforeTheTestbedIsRenewedByTheClock(t *testing.T) {
 		fails bool
 	}{
 		"from now":           {func(now, _ time.Time) time.Time { return now.Add(lifetime) }, false},
+		"in whole seconds":   {func(now, _ time.Time) time.Time { return now.Add(lifetime).Truncate(time.Second) }, false},
 		"from its old value": {func(_, until time.Time) time.Time { return until.Add(time.Hour) }, true},
 	} {
 		var until time.Time
 		window := func(kind Kind, ms ...time.Duration) Window {
 			w := Window{Kind: kind}
 			if kind != Repetition {
-				until, w.Done = start.Add(lifetime-time.Hour), 1
+				until, w.Done = c.next(start.Add(-1234*time.Second), start.Add(lifetime)), 1
 				w.Changes = []Change{{Store: Postgres, Tx: "1", Table: "orders", Row: "1", New: []byte(`{"id": 1, "cents": 500}`)}}
 			}
 			for _, at := range ms {
@@ -37,7 +41,7 @@ func TestASessionFromBeforeTheTestbedIsRenewedByTheClock(t *testing.T) {
 			return w
 		}
 		m := Classify(Facts{Declared: Declared{Rewound: true}, Started: start, Controls: []Window{
-			window(Fresh, 1000), window(Repetition, 1200), window(Repetition, 1500), window(Fresh, 2000), window(Fresh, 2400),
+			window(Fresh, 1000), window(Repetition, 1200), window(Repetition, 1500), window(Fresh, 1700), window(Fresh, 1900),
 		}})
 		got := m.Compare(window(Tested, 8000, 9500))
 		if len(got.Differences)+len(m.controls.Differences) > 0 != c.fails {

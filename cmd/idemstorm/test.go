@@ -236,6 +236,9 @@ func runTest(cmd *cobra.Command, f testFlags) error {
 			warn(failed.Error())
 		}
 	}
+	if errors.Is(err, context.Canceled) && f.target.Listen { // Ctrl-C is one way to end the clicking
+		return stoppedOr(cmd.Context(), err)
+	}
 	if err := errors.Join(withHelp(unreachable(err)), showAlerts(result.Alerts())); err != nil {
 		return err
 	}

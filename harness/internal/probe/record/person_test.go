@@ -189,18 +189,21 @@ func TestALinkThatWorksOnlyAfterTheLogInIsKept(t *testing.T) {
 }
 
 func TestTheUsualPortIsThatOfTheProject(t *testing.T) {
-	t.Setenv("PORT", "")
+	t.Setenv("PORT", "") // it comes back after the test
+	os.Unsetenv("PORT")
 	for _, c := range []struct {
-		command, code string
-		want          int
+		command, file, code string
+		want                int
 	}{
-		{"node app.js", "connect(process.env.DB_PORT || 5432)\nlisten(process.env.PORT ?? 5050)", 5050},
-		{"node app.js", `settings = {"PORT": 5432}`, 3000},
-		{"python manage.py runserver", "", 8000},
+		{"node app.js", ".env", "PORT=4040", 4040},
+		{"node app.js", "app.js", "connect(process.env.DB_PORT || 5432)\nlisten(process.env.PORT ?? 5050)", 5050},
+		{"node app.js", "app.js", `settings = {"PORT": 5432}`, 3000},
+		{"python manage.py runserver", "manage.py", "", 8000},
 	} {
 		dir := t.TempDir()
-		service, err := target.Parse(filepath.Join(dir, "a.yaml"), fmt.Appendf(nil, "version: 4\nlisten: true\nstart: {command: %s}\n", c.command))
-		if err := errors.Join(err, os.WriteFile(filepath.Join(dir, "app.js"), []byte(c.code), 0o644)); err != nil {
+		written := os.WriteFile(filepath.Join(dir, c.file), []byte(c.code), 0o644)
+		service, err := target.Parse(filepath.Join(dir, "a.yaml"), fmt.Appendf(nil, "version: 4\nsealed: false\nlisten: true\nstart: {command: %s}\n", c.command))
+		if err := errors.Join(err, written); err != nil {
 			t.Fatal(err)
 		}
 		if got := UsualPort(service); got != c.want {

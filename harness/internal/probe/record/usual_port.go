@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/internal/target"
+	"github.com/idemstorm/idemstorm/harness/internal/target/project"
 )
 
 // usualPorts are those of development servers, by a part of their command.
@@ -22,8 +23,11 @@ var usualPorts = []struct {
 // UsualPort is the one on which the developer runs the service, as far as the project tells before its start.
 func UsualPort(t target.Target) int {
 	const ofMostServers = 3000
-	name := t.Start.PortEnv
-	if port := cmp.Or(t.Start.Port, portIn(t.Start.Env[name]), portIn(t.Project().Lookup(name))); port != 0 {
+	name, settings := t.Start.PortEnv, t.Project()
+	if settings.Dir == "" { // a service without the seal has not needed them
+		settings = project.Read(t.WorkDir(), project.Environ(t.Start.Command))
+	}
+	if port := cmp.Or(t.Start.Port, portIn(t.Start.Env[name]), portIn(settings.Lookup(name))); port != 0 {
 		return port
 	}
 	for _, usual := range usualPorts {

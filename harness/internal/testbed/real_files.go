@@ -25,7 +25,8 @@ func (b *Testbed) listRealFiles(ctx context.Context) {
 	top := view.Repository(view.Resolved(b.workDir.path))
 	folder := capture.Folder{
 		Path: top, Name: func(name string) string { return b.fileName(filepath.Join(top, name)) },
-		Without: []string{view.Results(ctx), view.Resolved(b.options.Dir), view.Resolved(t.File())}, Skips: isOwnFolder,
+		Without: []string{view.Results(ctx), view.Resolved(b.options.Dir), view.Resolved(t.File()), ClicksDir(view.Resolved(t.File()))},
+		Skips:   isOwnFolder,
 	}
 	before := folder.List()
 	b.nameChangedFiles = func(ctx context.Context) {

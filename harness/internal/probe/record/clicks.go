@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"golang.org/x/net/http/httpguts"
+
+	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 )
 
 // This file has the format in which clicks are saved. It holds no data of the stores: those would keep the schema, the
@@ -51,9 +53,9 @@ func (c *Click) request() Request {
 	return Request{Method: c.Method, Path: c.Path, Header: c.Header, Body: c.Body}
 }
 
-// ClicksFile is where the clicks for a target file are saved. It is outside the results of any one test, which get shared.
+// ClicksFile is where the clicks for a target file are saved.
 func ClicksFile(targetFile string) string {
-	return filepath.Join(filepath.Dir(targetFile), "runs", ".clicks", filepath.Base(targetFile)+".clicks")
+	return filepath.Join(testbed.ClicksDir(targetFile), filepath.Base(targetFile)+".clicks")
 }
 
 // LoadClicks reads such a file.

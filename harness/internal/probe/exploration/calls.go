@@ -55,12 +55,27 @@ func (k *madeKeys) findIn(text string) (key string) {
 	return key
 }
 
-// isOlder reports whether the time of a key has begun before a moment.
-func (k *madeKeys) isOlder(key string, than time.Time) bool {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	at, known := k.at[key]
-	return known && at.Before(than)
+// mostOfOne returns the positions of the most calls of one kind and one key. A call without a key belongs to the one whose
+// time began at a moment. Those of older keys do not count, and a newer key, as of a warm-up, has its own.
+func (k *madeKeys) mostOfOne(calls []httpwire.ExecutedCall, since time.Time, mayRepeat func(kind string) bool) (most []int) {
+	groups := map[[2]string][]int{}
+	for i, call := range calls {
+		k.mu.Lock()
+		made, known := k.at[call.Name]
+		k.mu.Unlock()
+		if known && made.Before(since) || mayRepeat(call.Kind) {
+			continue
+		}
+		group := [2]string{call.Kind}
+		if made.After(since) {
+			group[1] = call.Name
+		}
+		groups[group] = append(groups[group], i)
+		if len(groups[group]) > len(most) {
+			most = groups[group]
+		}
+	}
+	return most
 }
 
 // onceCallsSince is mostCalls, as they were sent, when no call is at work any more.
@@ -75,20 +90,10 @@ func (x *system) onceCallsSince(ctx context.Context, since time.Time) ([]string,
 }
 
 // mostCalls lists the most frequent kind of the counted calls since a moment: a key may make one call of each kind, such
-// as a charge and a mail. A call that carries an older key belongs to that one, as when a timer takes old work up again.
+// as a charge and a mail. A call that carries another key belongs to that one, as when a timer takes old work up again.
 func (x *system) mostCalls(since time.Time) (sent []string, calls []httpwire.ExecutedCall) {
 	texts, all := x.bed.Ledger.Since(since), x.bed.Ledger.CallsSince(since) // both have the same order
-	byKind := map[string][]int{}
-	var most []int
-	for i, call := range all[:min(len(texts), len(all))] {
-		if x.made.isOlder(call.Name, since) || x.ops.MayRepeat(call.Kind) {
-			continue
-		}
-		if byKind[call.Kind] = append(byKind[call.Kind], i); len(byKind[call.Kind]) > len(most) {
-			most = byKind[call.Kind]
-		}
-	}
-	for _, i := range most {
+	for _, i := range x.made.mostOfOne(all[:min(len(texts), len(all))], since, x.ops.MayRepeat) {
 		sent, calls = append(sent, texts[i]), append(calls, all[i])
 	}
 	return sent, calls

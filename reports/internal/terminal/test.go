@@ -243,7 +243,7 @@ func addLimits(v model.Test, s *Screenful) {
 		}
 	}
 	var gaps []string
-	if len(names) > 0 && !v.ByRoute {
+	if len(names) > 0 && !v.ByRoute && len(v.Duties) == 0 { // duties name all that the route needs
 		gaps = append(gaps, "Left out: "+model.StageNames(names)+"; the report says why.")
 	}
 	if len(v.Optional) > 0 && !v.ByRoute {

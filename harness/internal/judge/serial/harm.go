@@ -143,7 +143,7 @@ func (s state) newValues(table, column string) string {
 	var values []string
 	for _, row := range s.counted {
 		if row.Table == table && row.Added {
-			values = append(values, short(row.Values[column]))
+			values = append(values, row.Values[column])
 		}
 	}
 	slices.Sort(values)

@@ -35,6 +35,7 @@ func TestTheHarmIsTheWorstValueAndNoLineShowsWhatAllRunsShare(t *testing.T) {
 		},
 		"users.banned_at is empty again":                             {"users 1 banned_at null>now", "users 1 banned_at null>now", "users 1 banned_at null>null"},
 		"seats.state became both held and sold":                      {"seats 4 state free>held", "seats 4 state free>sold", "seats 4 state free>sold, fees + cents 5"},
+		"keys.text is a text of 60 characters instead of b":          {"keys 1 text a>b", "keys 1 text a>b", "keys 1 text a>" + strings.Repeat("s", 60)},
 		"2 new rows in fees instead of 1":                            {"fees + cents 5", "fees + cents 7", "fees + cents 5, fees + cents 7"},
 		"fees.cents is 6 instead of 5 or 7":                          {"fees + cents 5", "fees + cents 7", "fees + cents 6"},
 		"A row of carts is still there":                              {"carts 1 n 1>", "carts 1 n 1>", "carts 1 n 1>2"},

@@ -69,9 +69,9 @@ func (x *explanation) wrongAnswers() harm {
 	var all []string
 	for i, l := range x.lines[:len(x.names)] {
 		if l.isWrong() {
-			return harm{headline: fmt.Sprintf("%s was answered %s instead of %s", capitalize(x.names[i]), short(l.Here), anyOf(l.Then))}
+			return harm{headline: fmt.Sprintf("%s was answered %s instead of %s", capitalize(x.names[i]), l.Here, strings.Join(schedule.AddNew(nil, l.Then...), " or "))}
 		}
-		all = append(all, short(l.Here))
+		all = append(all, l.Here)
 	}
 	if !slices.ContainsFunc(x.lines, func(l line) bool { return l.Differs }) {
 		return harm{}
@@ -79,7 +79,7 @@ func (x *explanation) wrongAnswers() harm {
 	return harm{"The requests were answered " + strings.Join(all, " and "), "No order of the requests gives these answers with these rows."}
 }
 
-// short is a value in a sentence.
+// short is a value in a sentence. It cuts none, since a part of a secret would not be redacted.
 func short(value string) string {
 	const longest = 48
 	switch letters := []rune(value); {
@@ -88,7 +88,7 @@ func short(value string) string {
 	case value == "":
 		return `""`
 	case len(letters) > longest:
-		return string(letters[:longest-1]) + "…"
+		return fmt.Sprintf("a text of %d characters", len(letters))
 	}
 	return value
 }

@@ -13,7 +13,7 @@ type Told struct{ Expected, Found, Details string }
 
 // Told leaves out what the title or an earlier part has said.
 func (f Finding) Told() Told {
-	t := Told{f.Expected, f.Found, withoutSentenceOf(f.Sentence, strings.TrimPrefix(f.Harm(), "Lost work: "))}
+	t := Told{f.Expected, f.Found, besideTitle(f.Title, f.Sentence)}
 	switch check := f.Checks[0]; {
 	case f.ofKey, f.titleCounts() && f.Repeated && f.Rows != nil && !f.Rows.hasUpdates():
 		return Told{}
@@ -48,6 +48,18 @@ func (f Finding) Harm() string {
 func (f Finding) FurtherHarm() string {
 	_, further, _ := strings.Cut(f.Title, "; ")
 	return further
+}
+
+// Details is the sentence without what the title says.
+func (m Mistake) Details() string { return besideTitle(m.Title(), m.Sentence()) }
+
+// Details is the sentence of a violation without the title, if it begins with that.
+func (l Lead) Details(sentence string) string {
+	return strings.TrimSpace(strings.TrimPrefix(sentence, l.Title+"."))
+}
+
+func besideTitle(title, sentence string) string {
+	return withoutSentenceOf(sentence, strings.TrimPrefix(Finding{Title: title}.Harm(), "Lost work: "))
 }
 
 // withoutSentenceOf removes the sentence that ends with a clause, or only adds a comparison to it.

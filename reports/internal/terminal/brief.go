@@ -42,7 +42,9 @@ func WriteSummary(w io.Writer, t Terminal, runs ...verdict.Run) error {
 			" (" + wording.Plural(m.Count, "time", "times") + " in " + strings.Join(m.Scenarios, ", ") + ")"
 		p.Line("")
 		p.paragraph(red, "✗ ", m.Title())
-		p.paragraph(plain, "  ", m.Sentence())
+		if details := m.Details(); details != "" {
+			p.paragraph(plain, "  ", details)
+		}
 		if i == 0 {
 			p.counterexample(m.Example())
 			p.log(m.Example().Log)

@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"encoding/json"
 	"os"
 	"path/filepath"
 	"strings"
@@ -103,4 +104,15 @@ func TestAScheduleFitsANarrowTerminal(t *testing.T) {
 			t.Error(line)
 		}
 	}
+}
+
+func TestAPassOfSeveralRoutesSaysWhatWasDone(t *testing.T) {
+	raced := &schedule.Result{Complete: true, Schedules: 9}
+	c := ofRoutes(Stage{Name: "explore", Route: "POST /a", Orders: raced}, Stage{Name: "explore", Route: "POST /b", Orders: raced})
+	for i := range c.Stages {
+		if err := json.Unmarshal([]byte(`{"execution": {"effects": ["orders"]}, "did": ["retry", "race"]}`), &c.Stages[i]); err != nil {
+			t.Fatal(err)
+		}
+	}
+	wantParts(t, verdictOf(t, c), "Tried: a retry (2 routes); two at once (2 routes). In all: 18 races.", "2 routes passed")
 }

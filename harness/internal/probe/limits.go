@@ -18,20 +18,6 @@ import (
 // limitTries bounds the runs of one stage.
 const limitTries = 3
 
-// withinLimits does that for the stages of some probes.
-func withinLimits(probes []Probe) []Probe {
-	for i, p := range probes {
-		probes[i].Plan = func(t *Test) ([]Stage, error) {
-			stages, err := p.Plan(t)
-			for n, stage := range stages {
-				stages[n].Run = func(ctx context.Context, turn Turn) (Outcome, error) { return t.runWithinLimit(ctx, stage, turn) }
-			}
-			return stages, err
-		}
-	}
-	return probes
-}
-
 func (t *Test) runWithinLimit(ctx context.Context, stage Stage, turn Turn) (Outcome, error) {
 	if !t.Target.MayRewind() || t.RanOut == nil {
 		return stage.Run(ctx, turn)
@@ -60,7 +46,7 @@ func (t *Test) runWithinLimit(ctx context.Context, stage Stage, turn Turn) (Outc
 			out.Ask(verdict.Question{Kind: verdict.Unfinished, Text: throttle.TooLittle})
 			return out, err
 		}
-		t.tellOnce("limit", "The service has a rate limit (429), so the test goes on with new processes. "+
+		t.TellOnce("limit", "The service has a rate limit (429), so the test goes on with new processes. "+
 			"Raise the limit for a faster test, such as in start.env.")
 		if err := errors.Join(os.RemoveAll(turn.Dir), os.MkdirAll(turn.Dir, 0o755)); err != nil {
 			return Outcome{}, err

@@ -87,15 +87,15 @@ func (t *Test) series(turn Turn) *exploration.Series {
 	if !t.expectsFindings(turn.StageName) {
 		s.Tell = func(about, line string) {
 			if !turn.Pool.Reloaded() || turn.Known.Renewal().Rewinds { // otherwise only the next run of the stage counts
-				t.tellOnce(about, line)
+				t.TellOnce(about, line)
 			}
 		}
 	}
 	return s
 }
 
-// tellOnce shows the first line about something, of whichever stage.
-func (t *Test) tellOnce(about, line string) {
+// TellOnce shows the first line about something, of whichever stage.
+func (t *Test) TellOnce(about, line string) {
 	_, told := t.told.LoadOrStore(about, true)
 	if !told && t.Tell != nil {
 		t.Tell(line)

@@ -24,7 +24,7 @@ import (
 )
 
 // All lists the probes, the check first. To add one, write its file, and add its line here.
-var All = withinLimits([]Probe{
+var All = []Probe{
 	checkProbe,
 	ordersProbe,
 	crashPointsProbe,
@@ -33,7 +33,7 @@ var All = withinLimits([]Probe{
 	rivalsProbe,
 	flowProbe,
 	timersProbe,
-})
+}
 
 // Probe answers one question about a service.
 type Probe struct {
@@ -125,7 +125,7 @@ type Test struct {
 	Show        func([]verdict.Question)
 	Repaired    func([]preflight.Repair) // the test then writes them, and begins again
 
-	told    sync.Map      // see tellOnce
+	told    sync.Map      // see TellOnce
 	offered *timers.Route // see OfferTimers; nil for none
 }
 

@@ -80,7 +80,7 @@ func (t *Test) play(ctx context.Context, stage Stage, turn Turn, mayReload bool)
 			t.RanOut(why)
 		}
 	}
-	p.Outcome, p.err = stage.Run(ctx, p.turn)
+	p.Outcome, p.err = t.runWithinLimit(ctx, stage, p.turn)
 	p.Name = stage.Name
 	if !view.Reloaded() {
 		t.asked.add(p.judged().Questions)

@@ -59,11 +59,11 @@ func takesLong(s scenarios.Scenario, t target.Target) bool {
 
 // scenario runs a scenario with the target as the check has left it.
 func (t *Test) scenario(planned run.Options) Run {
-	return t.confirmingAtRealSpeed(func(ctx context.Context, turn Turn) (Outcome, error) {
+	return func(ctx context.Context, turn Turn) (Outcome, error) {
 		o := planned
 		o.Target = turn.Target
 		return t.runScenario(ctx, turn, o)
-	})
+	}
 }
 
 func (t *Test) runScenario(ctx context.Context, turn Turn, o run.Options) (Outcome, error) {

@@ -2,6 +2,7 @@ package stages
 
 import (
 	"context"
+	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 )
@@ -11,6 +12,9 @@ import (
 // calibrate gives a turn what is known when it begins.
 func (t *Test) calibrate(turn *turn) {
 	turn.Known = t.known.Snapshot()
+	if turn.first != nil && !t.stages[turn.index].Demand.Explores() { // it gets no third turn
+		turn.Known = atRealSpeed(turn.Known)
+	}
 	turn.Target = turn.Known.Complete(t.shared.Target)
 	turn.AfterCheck = t.afterCheck
 	turn.Learn = func(news calibration.Calibration) {
@@ -18,6 +22,13 @@ func (t *Test) calibrate(turn *turn) {
 		turn.learned.Add(news)
 		signal(turn.news)
 	}
+}
+
+func atRealSpeed(known calibration.Calibration) calibration.Calibration {
+	shortened := known.Waits.Sleeps.Assumption()
+	known.Assumed = slices.DeleteFunc(slices.Clone(known.Assumed), func(line string) bool { return line == shortened })
+	known.Waits.Sleeps = nil
+	return known
 }
 
 func (t *Test) afterCheck(ctx context.Context) calibration.Calibration {

@@ -15,7 +15,7 @@ import (
 // have left, by their load, or by a port or a file that they share. What the final results of other stages show needs no confirmation.
 func needsRepeat(t *turn, finals []*turn) bool {
 	switch {
-	case t.Outside && t.beside:
+	case t.Outside && t.beside, t.failsWithShortSleeps():
 		return true
 	case t.exit == verdict.ExitInconclusive && !t.OutOfTime && slices.ContainsFunc(t.judged().Questions, isDisturbance):
 		return !slices.ContainsFunc(finals, (*turn).rulesOutPass)
@@ -37,6 +37,8 @@ func confirm(first, again *turn) *turn {
 	case again.exit == verdict.ExitViolated:
 		return again
 	case !first.failsScenario():
+	case first.failsWithShortSleeps():
+		again.doubt(verdict.Question{Kind: verdict.Unconfirmed, Text: first.Known.Waits.Sleeps.Unconfirmed("it")})
 	case first.isLeftover() && again.exit == verdict.ExitHeld:
 		again.NotChecked = append(again.NotChecked, fmt.Sprintf("why %s failed %s after the faults of other stages. It passed on a new testbed",
 			again.Name, strings.Join(first.violated(), ", ")))
@@ -53,7 +55,7 @@ func confirm(first, again *turn) *turn {
 
 // withoutRepeat is the result of a stage whose second turn could not begin.
 func withoutRepeat(first *turn) *turn {
-	if first.failsScenario() && first.Reused {
+	if first.failsScenario() && first.Reused || first.failsWithShortSleeps() {
 		first.doubt(unconfirmed(first, "and no time was left for a new testbed"))
 		first.DropLoad()
 	}
@@ -80,6 +82,9 @@ func anyAsks(turns []*turn, q verdict.Question) bool {
 }
 
 func (t *turn) failsScenario() bool { return t.exit == verdict.ExitViolated && t.IsOfLoad() }
+
+// failsWithShortSleeps reports whether a scenario needs its second turn at the real speed.
+func (t *turn) failsWithShortSleeps() bool { return t.failsScenario() && len(t.Known.Waits.Sleeps) > 0 }
 
 // isLeftover reports whether connections that earlier faults have broken explain all violations of a scenario. They
 // explain an error, and nothing worse.

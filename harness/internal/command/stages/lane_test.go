@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/probe"
@@ -191,6 +192,22 @@ func TestAResultOfAUsedTestbedCountsOnlyIfItPassesOrNamesADoubledKey(t *testing.
 		})
 		if runs != c.runs || exits[0] != c.exit {
 			t.Errorf("%s: ran %s, with the exit codes %v", name, runs, exits)
+		}
+	}
+}
+
+func TestAScenarioThatFailsWithShortSleepsCountsOnlyAtTheRealSpeed(t *testing.T) {
+	for always, want := range map[bool]int{true: verdict.ExitViolated, false: verdict.ExitInconclusive} {
+		test := &Test{known: new(calibration.Collector), shared: &probe.Test{}, stages: planned("race").plan}
+		test.known.Add(calibration.Calibration{Waits: operation.Waits{Sleeps: operation.Sleeps{{Site: "pay.js:3", Lasts: time.Second}}}})
+		runs, exits, _ := play(t, "race", func(a *turn, _ int) {
+			test.calibrate(a)
+			if always || len(a.Known.Waits.Sleeps) > 0 {
+				failing(a, "at-most-once")
+			}
+		})
+		if runs != "race race" || exits[0] != want {
+			t.Errorf("always = %v: ran %s, with the exit codes %v", always, runs, exits)
 		}
 	}
 }

@@ -88,21 +88,17 @@ func (c *routeCount) end() {
 	}
 }
 
-// tellOfRoute shows a line once.
 func (t *Test) tellOfRoute(line string) {
 	if t.route != nil {
 		line = t.route.Title + ": " + line
 	}
-	_, known := t.told.LoadOrStore(line, true)
-	if !known {
-		t.tell(t.o.Target.Redactor().Text(line))
-	}
+	t.tell(t.o.Target.Redactor().Text(line))
 }
 
 // tellFinding shows the failure of a stage while the test goes on.
 func (t *Test) tellFinding(turn *turn) {
 	findings := combined.Result{Stages: []combined.Stage{turn.Stage}, Accept: t.o.Target.Accept}.Judge().Findings
 	if at := slices.IndexFunc(findings, result.Fails); at >= 0 {
-		t.tellOfRoute("Found: " + cmp.Or(findings[at].Harm, findings[at].Sentence))
+		t.shared.TellOnce(findings[at].Invariant, "Found: "+cmp.Or(findings[at].Harm, findings[at].Sentence))
 	}
 }

@@ -14,7 +14,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -93,7 +92,6 @@ type Test struct {
 	pool      *pool.Pool             // of all routes
 	ticket    *ticket                // nil for the test that has the routes
 	publish   func(combined.Result)  // takes the result so far
-	told      sync.Map               // the lines about findings that the user has seen
 	began     time.Time              // later by the time that the test has waited for the user, or for downloads
 	round     time.Time              // when the check last began
 	checked   atomic.Int64           // how long the check took; 0 while it runs

@@ -184,7 +184,7 @@ func (f *curlFlags) saveTarget(ctx context.Context, w io.Writer, command []strin
 	if file.Key != "" {
 		saved += "; the key is in the " + file.Key
 	}
-	_, err = fmt.Fprintf(w, "%s. Next time: %s\n", saved, next)
+	_, err = fmt.Fprintf(w, "%s.\nNext time: %s\n", saved, next)
 	return err
 }
 

@@ -2,8 +2,6 @@ package probe
 
 import (
 	"context"
-	"errors"
-	"os"
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/throttle"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
@@ -22,6 +20,7 @@ func (t *Test) runWithinLimit(ctx context.Context, stage Stage, turn Turn) (Outc
 	if !t.Target.MayRewind() || t.RanOut == nil {
 		return stage.Run(ctx, turn)
 	}
+	takeBack := MarkFolder(turn.Dir)
 	for try := 1; ; try++ {
 		turn.Known.Waits.Limits = new(operation.LimitWatch)
 		out, err := stage.Run(ctx, turn)
@@ -48,7 +47,7 @@ func (t *Test) runWithinLimit(ctx context.Context, stage Stage, turn Turn) (Outc
 		}
 		t.TellOnce("limit", "The service has a rate limit (429), so the test goes on with new processes. "+
 			"Raise the limit for a faster test, such as in start.env.")
-		if err := errors.Join(os.RemoveAll(turn.Dir), os.MkdirAll(turn.Dir, 0o755)); err != nil {
+		if err := takeBack(); err != nil {
 			return Outcome{}, err
 		}
 	}

@@ -27,6 +27,9 @@ func leftOut(why string) Outcome { return Outcome{Stage: combined.Stage{NotRun: 
 // IsOfLoad reports whether the stage has sent a scenario. The others confirm their findings themselves.
 func (o Outcome) IsOfLoad() bool { return o.Run != nil }
 
+// StopsAtFinding reports whether the stage is of a kind that a finding ends, unless one is expected.
+func (o Outcome) StopsAtFinding() bool { return o.Orders != nil || o.Crashes != nil }
+
 // DropLoad takes back all that a scenario has shown.
 func (o *Outcome) DropLoad() { o.Run = nil }
 

@@ -3,7 +3,6 @@ package probe
 import (
 	"context"
 	"errors"
-	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -25,6 +24,7 @@ func (t *Test) Run(ctx context.Context, stage Stage, turn Turn) (Outcome, error)
 	if stage.Demand == Checks {
 		forget = preflight.Forgetting(turn.Target, t.Route.Replay)
 	}
+	takeBack := MarkFolder(turn.Dir)
 	first := t.play(ctx, stage, turn, turn.MayShare)
 	if !first.turn.Pool.Reloaded() {
 		return first.Outcome, first.err
@@ -34,7 +34,7 @@ func (t *Test) Run(ctx context.Context, stage Stage, turn Turn) (Outcome, error)
 		return first.Outcome, first.err
 	}
 	forget()
-	again := &played{err: errors.Join(os.RemoveAll(turn.Dir), os.MkdirAll(turn.Dir, 0o755), ctx.Err())}
+	again := &played{err: errors.Join(takeBack(), ctx.Err())}
 	if again.err == nil {
 		again = t.play(ctx, stage, turn, false)
 	}
@@ -42,7 +42,8 @@ func (t *Test) Run(ctx context.Context, stage Stage, turn Turn) (Outcome, error)
 		t.Pool.Misled()
 	}
 	checks := strings.Join(first.failed(), ", ")
-	if checks != "" && len(again.failed()) == 0 && (first.harmsByChance() || ctx.Err() != nil) {
+	isGone := first.Exit(t.Target.Accept) == verdict.ExitViolated && again.Exit(t.Target.Accept) != verdict.ExitViolated
+	if isGone && (first.harmsByChance() || ctx.Err() != nil) {
 		again.Ask(verdict.Question{Kind: verdict.Unconfirmed, Owner: checks, Text: "it failed " + checks +
 			" once, and new processes have not confirmed that. The fault may be rare, or the service may keep data in its memory"})
 	}

@@ -8,13 +8,15 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
 	"github.com/idemstorm/idemstorm/harness/internal/probe"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
 // finished has the stages that had a verdict before the service showed a further store, a quota or a rate limit. They
 // stand if the next check sees the same execution.
 type finished struct {
-	turns []*turn
-	known calibration.Calibration // when the last of them ended
+	turns  []*turn
+	failed []combined.Stage        // also those that do not stand, and so run again
+	known  calibration.Calibration // when the last of them ended
 }
 
 // add takes a final result, and reports whether it is new.
@@ -25,13 +27,16 @@ func (f *finished) add(t *turn, known calibration.Calibration) bool {
 	if t.index > 0 && t.exit != verdict.ExitInconclusive && !t.Outside {
 		f.turns, f.known = append(f.turns, t), known
 	}
+	if t.exit == verdict.ExitViolated {
+		f.failed = append(f.failed, t.Stage)
+	}
 	return true
 }
 
 // restore gives a lane those results after its check, or forgets them.
 func (f *finished) restore(l *lane, now calibration.Calibration) {
 	if !sameExecution(f.known, now) {
-		*f = finished{}
+		f.turns = nil
 	}
 	for _, t := range f.turns {
 		n := slices.IndexFunc(l.plan, func(s probe.Stage) bool { return s.Name == t.Name })
@@ -52,12 +57,15 @@ func sameExecution(then, now calibration.Calibration) bool {
 	return then.Work != nil && now.Work != nil && now.Waits.Effects <= then.Waits.Effects && !slices.ContainsFunc(now.Effects(), isNew)
 }
 
-// orFinding keeps the failure of a stage that has no newer result, because the next check has not ended.
-func (f *finished) orFinding(s combined.Stage) combined.Stage {
-	for _, t := range f.turns {
-		if s.NotRun != "" && t.Name == s.Name && t.exit == verdict.ExitViolated {
-			return t.Stage
-		}
+// orFinding keeps the earlier failure of a stage that has no newer result. Beside a pass, that failure is a question.
+func (f *finished) orFinding(s combined.Stage, accepted []target.Accepted) combined.Stage {
+	at := slices.IndexFunc(f.failed, func(old combined.Stage) bool { return old.Name == s.Name })
+	switch {
+	case at < 0:
+	case s.NotRun != "":
+		return f.failed[at]
+	case s.Exit(accepted) != verdict.ExitViolated:
+		s.Ask(verdict.Question{Kind: verdict.Unconfirmed, Text: "it failed before the target file got a further line, but not afterwards; test again"})
 	}
 	return s
 }

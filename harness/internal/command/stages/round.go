@@ -127,7 +127,7 @@ func (r *round) result(l *lane) combined.Result {
 		if turn := l.turns[n]; turn.isFinal() {
 			s, stopped = turn.Stage, cmp.Or(turn.stops, stopped)
 		}
-		result.Stages = append(result.Stages, r.finished.orFinding(s))
+		result.Stages = append(result.Stages, r.finished.orFinding(s, of.Accept))
 	}
 	if check := &result.Stages[0]; check.Fits && result.Depth != "" {
 		check.Execution = r.shared.Execution(r.known.Snapshot(), len(check.Repeats) > 0)

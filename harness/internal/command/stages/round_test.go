@@ -77,6 +77,23 @@ func TestAFinishedStageStandsUnlessTheLateStoreHasWork(t *testing.T) {
 	}
 }
 
+func TestAFailureThatDoesNotComeAgainAfterALateStoreIsNoPass(t *testing.T) {
+	runs := 0
+	got := scripted(t, Options{}, func(ctx context.Context, test *probe.Test, _ probe.Turn, out *result.Outcome) {
+		runs++
+		switch runs {
+		case 2:
+			out.Find(result.Violation{Invariant: "someone-succeeds", Sentence: "It was answered 500."})
+		case 3:
+			test.Target.NoteFound(target.Found{Addr: "cache:7000", Title: "Redis", Store: target.Store{Kind: "redis"}})
+			<-ctx.Done()
+		}
+	})
+	if runs != 6 || got.Exit() != verdict.ExitInconclusive {
+		t.Errorf("%d runs, exit code %d", runs, got.Exit())
+	}
+}
+
 func TestAFindingIsSavedAndShownWhileTheTestGoesOn(t *testing.T) {
 	var told []string
 	var exits []int

@@ -47,7 +47,7 @@ func (r *Rejudged) acceptAs(file string) error {
 			before, after = combined.AcceptedAt(before, route), combined.AcceptedAt(after, route)
 		}
 		wentOn := target.AcceptsIn(before, s.Name) && slices.ContainsFunc(before, combined.HasHarms)
-		stopped := (s.Orders != nil || s.Crashes != nil) && !wentOn && s.Exit(before) == verdict.ExitViolated
+		stopped := probe.Outcome{Stage: *s}.StopsAtFinding() && !wentOn && s.Exit(before) == verdict.ExitViolated
 		if stopped && s.Exit(after) != verdict.ExitViolated {
 			text := "its finding is accepted, but the stage had stopped there. Test again: " + probe.TestCommand(file)
 			s.Ask(verdict.Question{Kind: verdict.NeedsRun, Text: text})

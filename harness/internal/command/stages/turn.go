@@ -66,6 +66,7 @@ func (t *Test) takeTurn(ctx context.Context, stage probe.Stage, turn *turn) {
 	t.calibrate(turn)
 	turn.Dir, turn.Testbeds = filepath.Join(t.o.Out, stage.Name), crashTestbeds(t.o.Target, turn.Known.Serving, turn)
 	err := os.MkdirAll(turn.Dir, 0o755)
+	takeBack := probe.MarkFolder(turn.Dir)
 	if err == nil {
 		turn.Outcome, err = t.shared.Run(linger.WithLimit(limited), stage, turn.Turn)
 		turn.Name = stage.Name
@@ -78,7 +79,8 @@ func (t *Test) takeTurn(ctx context.Context, stage probe.Stage, turn *turn) {
 	turn.Took = time.Since(began)
 	switch {
 	case linger.IsDiscarded(ctx): // it was cut off anywhere, so its files mean nothing
-		turn.err = os.RemoveAll(turn.Dir)
+		turn.err = takeBack()
+		_ = os.Remove(turn.Dir) // only if it is empty
 	case ctx.Err() != nil:
 		turn.cutOff(verdict.Question{Kind: verdict.Interrupted, Text: interrupted})
 	case limited.Err() != nil:

@@ -56,10 +56,13 @@ func (x *Exploration) Further(ctx context.Context, o explore.Options, result sch
 	switch broken := found.Schedule; {
 	case addsHarms && result.Exit() == verdict.ExitViolated && found.Exit() == verdict.ExitViolated:
 		result.OneProcess = found.Schedules
+		violated := slices.Clone(found.Afterwards)
 		for _, c := range found.Outcomes {
-			counted := slices.DeleteFunc(slices.Clone(c.Outcome.Violated), func(v schedule.Violation) bool { return !countsInOneProcess(v) })
-			result.Afterwards = schedule.AddViolations(result.Afterwards, counted...)
+			violated = append(violated, c.Outcome.Violated...)
 		}
+		violated = slices.DeleteFunc(violated, func(v schedule.Violation) bool { return !countsInOneProcess(v) })
+		result.Afterwards = schedule.AddViolations(result.Afterwards, violated...)
+		return result, err
 	case isWorse && (broken == nil || slices.ContainsFunc(broken.Outcome.Violated, countsInOneProcess)):
 		return found, nil
 	case ctx.Err() != nil:
@@ -141,9 +144,13 @@ func exploreOneProcess(ctx context.Context, opts ExploreOptions, o explore.Optio
 	if explore.Budget(o) == 0 {
 		left -= time.Since(began)
 	}
-	if err != nil || found.Exit() == verdict.ExitViolated || left <= 0 || !shared.stage.SharesMemory() {
+	if err != nil || found.Exit() == verdict.ExitViolated && !o.KeepGoing || left <= 0 || !shared.stage.SharesMemory() {
 		return found, err
 	}
 	o.Preemptions, o.Time = schedule.Unbounded, left
-	return shared.Explore(ctx, o)
+	deeper, err := shared.Explore(ctx, o)
+	if found.Exit() == verdict.ExitViolated && deeper.Exit() != verdict.ExitViolated {
+		return found, err
+	}
+	return deeper, err
 }

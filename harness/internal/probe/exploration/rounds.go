@@ -195,7 +195,8 @@ func (x *Exploration) playRounds(ctx context.Context, story string, rounds, trie
 	return x.judged(ctx, scenario, func(s explore.Scenario) (r schedule.Result, _ error) {
 		began := time.Now()
 		r = schedule.Result{Rounds: story, Preemptions: schedule.Unbounded, Consumer: x.bed.Target.Consumes()}
-		for ; r.Schedules < rounds && !result.DoublesOrLoses(r.Afterwards...); r.Schedules++ {
+		mayBeKnown := len(x.opts.Target.Accept) > 0 // a later round may show a new harm
+		for ; r.Schedules < rounds && (mayBeKnown || !result.DoublesOrLoses(r.Afterwards...)); r.Schedules++ {
 			outcome, err := play(s, r.Schedules)
 			if err == nil {
 				err = x.confirmRound(ctx, &outcome, tries, func() (schedule.Outcome, error) { return play(s, r.Schedules) })

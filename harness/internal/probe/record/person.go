@@ -47,7 +47,7 @@ func (p *Person) send(ctx context.Context, bed *testbed.Testbed, begin beginFunc
 	inside, outside := testbed.PortsOf(bed)
 	return nil, testbed.Visit(ctx, bed, func(ctx context.Context, service testbed.Dial) error {
 		relay := p.relay(inside, func(ctx context.Context, req Request) func(answer) {
-			bed.Target.Redactor().Learn(req.credentials()) // the logs may show them
+			bed.Target.Redactor().Learn(req.secrets()) // the logs may show them
 			return begin(ctx, req)
 		})
 		defer relay.stop()

@@ -41,7 +41,7 @@ type Player struct {
 func (p *Player) send(ctx context.Context, bed *testbed.Testbed, begin beginFunc, log io.Writer) (ended, err error) {
 	return nil, testbed.Visit(ctx, bed, func(ctx context.Context, to testbed.Dial) error {
 		return p.play(ctx, to, log, func(ctx context.Context, req Request) func(answer) {
-			bed.Target.Redactor().Learn(req.credentials()) // the logs may show them
+			bed.Target.Redactor().Learn(req.secrets()) // the logs may show them
 			return begin(ctx, req)
 		})
 	})

@@ -56,6 +56,11 @@ func (r Request) credentials() http.Header {
 	return h
 }
 
+// secrets has the parts in which a token or a typed password may stand.
+func (r Request) secrets() Request {
+	return Request{Path: r.Path, Header: r.credentials(), Body: r.Body}
+}
+
 func (r Request) writes() bool { return slices.Contains(changing, r.Method) }
 
 // asksForPage is true for a GET of a page or of data. A browser says if it loads an asset, or opens a stream.

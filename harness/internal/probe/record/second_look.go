@@ -25,7 +25,7 @@ func LookAgain(ctx context.Context, bed *testbed.Testbed, from Source, names Nam
 	_ = ops.Begin(ctx) // so that a look begins at once; that one tries again
 	l := newLooker(names, at, ops)
 	_, err := from.send(ctx, bed, func(ctx context.Context, req Request) func(answer) {
-		bed.Target.Redactor().Learn(req.Header) // the logs may show the new tokens
+		bed.Target.Redactor().Learn(req) // the logs may show the new tokens
 		return l.begin(ctx, req)
 	}, log)
 	l.turns.close()

@@ -2,6 +2,7 @@ package progress
 
 import (
 	"io"
+	"sync"
 
 	"github.com/vbauerster/mpb/v8"
 	"github.com/vbauerster/mpb/v8/decor"
@@ -10,6 +11,7 @@ import (
 // barDisplay draws one bar a phase on a terminal; those of ended phases stay above the current one.
 type barDisplay struct {
 	w     io.Writer
+	mu    sync.Mutex // guards all against the writers of lines
 	all   *mpb.Progress
 	bar   *mpb.Bar
 	total int64
@@ -20,6 +22,8 @@ type barDisplay struct {
 
 // begin creates the container with the first bar, so that close has nothing to wait for if there were no phases.
 func (b *barDisplay) begin(name string, total int64) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
 	if b.all == nil {
 		b.all = mpb.New(mpb.WithOutput(b.w), mpb.WithAutoRefresh())
 		b.waits.showAbove(b.all)
@@ -69,6 +73,8 @@ func (b *barDisplay) end(done int64) {
 
 // close waits for the last drawing; the next phase begins a container of its own.
 func (b *barDisplay) close() {
+	b.mu.Lock()
+	defer b.mu.Unlock()
 	if b.all != nil {
 		b.waits.showAbove(nil)
 		b.all.Wait()
@@ -83,6 +89,8 @@ type lineWriter struct {
 }
 
 func (a lineWriter) Write(line []byte) (int, error) {
+	a.bars.mu.Lock()
+	defer a.bars.mu.Unlock()
 	if a.bars.all == nil {
 		return a.w.Write(line)
 	}

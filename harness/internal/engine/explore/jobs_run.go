@@ -190,7 +190,7 @@ func (r *scheduleRun) startJobs(ctx context.Context) error {
 		return nil
 	}
 	job, within := actors[first].Job, 2*j.within
-	if job.Works && job.Polls {
+	if job.Works && (job.Polls || first == 0 && len(actors) == 1) { // its cycle must come
 		within += startsWithin
 	}
 	if job.hasLibrary() && len(actors)-first > 1 {

@@ -155,8 +155,8 @@ func (r *Runner) finish(ctx context.Context) {
 	case at == finished:
 	case at == unused:
 		r.AwaitQueues(ctx)
-	case r.holdsJobs():
-		r.runJobs(ctx, explore.Wait{})
+	case r.holdsJobs(): // among the crash points, an operation that nobody ends has met no fault
+		r.runUsualJobs(ctx, Sent{Executed: r.crashing && r.awaitsUsualWork()})
 	default:
 		r.awaitFreely(ctx, tracker.End{AtLeast: r.silence(WarmUp) - sinceAnswer})
 	}

@@ -98,16 +98,20 @@ func (r *Runner) runJobs(ctx context.Context, wait explore.Wait) explore.Work {
 // step, and would then count for the next operation. So its usual writes end the wait, until they have once stayed away.
 func (r *Runner) runUsualJobs(ctx context.Context, sent Sent) explore.Work {
 	work := r.runJobs(ctx, explore.Wait{Expected: sent.Executed})
-	isUnseen := func(job *explore.Job) bool {
-		return job.Works && (r.LosesWithWorker(job) || job.Queue == "" && !job.Polls)
-	}
 	mayCome := work == explore.WorkNotBegun || work == explore.WorkUnfinished
-	if !mayCome || r.jobs.varies || r.pin != nil || !slices.ContainsFunc(r.stage.Jobs(), isUnseen) {
+	if !mayCome || !r.awaitsUsualWork() {
 		return work
 	}
 	work = r.runJobs(ctx, explore.Wait{Expected: true, Within: latest})
 	r.jobs.varies = work != explore.WorkDone
 	return work
+}
+
+// awaitsUsualWork reports whether only its writes show that a job has run.
+func (r *Runner) awaitsUsualWork() bool {
+	return !r.jobs.varies && r.pin == nil && slices.ContainsFunc(r.stage.Jobs(), func(job *explore.Job) bool {
+		return job.Works && (r.LosesWithWorker(job) || job.Queue == "" && !job.Polls)
+	})
 }
 
 // Yield lets paused jobs run between two attempts. A key may be in progress until a job has done its work.

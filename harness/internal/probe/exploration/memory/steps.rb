@@ -22,7 +22,7 @@ module IdemstormSteps
   end
 
   def self.changes?(trace, constant)
-    value = trace.binding.eval(constant)
+    value = trace.binding.eval("defined?(#{constant}) && #{constant}") # Rails would load a file for an unknown one
     !value.frozen? && !value.is_a?(Module)
   rescue NameError # the word is part of a text
     false

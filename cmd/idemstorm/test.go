@@ -230,6 +230,7 @@ func runTest(cmd *cobra.Command, f testFlags) error {
 		return exitWith(exitUsage, err)
 	}
 	defer unlock()
+	interimReport.Store(new(filepath.Join(f.out, reports.HTMLFile)))
 	result, err := test.Run(cmd.Context())
 	if worked := slices.ContainsFunc(result.Stages, func(s reports.Stage) bool { return s.Fits }); worked || f.curl.drafted {
 		if failed := markDraft(f.file, !worked); failed != nil {

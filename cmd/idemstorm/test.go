@@ -260,13 +260,15 @@ func runTest(cmd *cobra.Command, f testFlags) error {
 
 // progressOf shows the phases of a stage. Without --verbose they all have one name, in the reader's words.
 func (f testFlags) progressOf(show *progress.Progress, stage string) harness.Progress {
+	if stage == "routes" { // its phases count different things
+		pulse.Enter(stage)
+		return show
+	}
 	if f.verbose {
 		pulse.Enter(stage) // it may be between two phases
 		return named{show, stage}
 	}
-	if stage != "routes" {
-		stage = reports.Stage{Name: stage}.Activity()
-	}
+	stage = reports.Stage{Name: stage}.Activity()
 	pulse.Enter(stage)
 	return oneName{show, stage}
 }

@@ -353,7 +353,7 @@ func (v Test) moreTime(complete bool) string {
 	}
 	switch held := v.Exit == verdict.ExitHeld; {
 	case len(more) > 0 && (held || v.outOfTime() && v.Exit == verdict.ExitInconclusive):
-		return fmt.Sprintf("More time would add: %s. Try --time %dm.", strings.Join(more, ", "), int(enough.Minutes())+1)
+		return fmt.Sprintf("More time would add: %s. Try --time %dm.", strings.Join(slices.Compact(more), ", "), int(enough.Minutes())+1)
 	case held && complete && len(v.Untested) == 0 && !v.Stages[0].NoLoad && v.Depth != combined.Short:
 		return "More time would add nothing."
 	}

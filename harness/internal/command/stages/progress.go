@@ -61,9 +61,9 @@ type routeCount struct {
 }
 
 func newRouteCount(shown run.Progress, routes int, looksFirst bool) *routeCount {
-	c, phase := &routeCount{shown: shown, all: int64(routes)}, "running"
+	c, phase := &routeCount{shown: shown, all: int64(routes)}, "routes"
 	if looksFirst {
-		c.withoutAnyLook, phase = routes, "a first look at each"
+		c.withoutAnyLook, phase = routes, "a first look at each route"
 	}
 	shown.Phase(phase, c.all)
 	return c
@@ -76,7 +76,7 @@ func (c *routeCount) begin() {
 	case c.withoutAnyLook > 0:
 		c.shown.Add(1)
 	case c.withoutAnyLook == 0:
-		c.shown.Phase("running", c.all)
+		c.shown.Phase("routes", c.all)
 		c.shown.Add(c.ended)
 	}
 }

@@ -185,3 +185,9 @@ func TestWideRowsShowWhatNamesTheirOperationAndFoldTheRest(t *testing.T) {
 		t.Errorf("%+v", pair)
 	}
 }
+
+func TestADuplicateThatAlwaysGetsAnErrorHasAUsualCause(t *testing.T) {
+	outcome := schedule.Outcome{Violated: []schedule.Violation{{Invariant: "recovers", Harm: "A duplicate of a finished request is always answered 500"}}}
+	found := &schedule.Result{Schedules: 1, Steps: 2, Violating: 1, Schedule: &schedule.Schedule{Outcome: outcome}}
+	wantParts(t, summaryOf(t, Stage{Name: "explore", Orders: found}), "The service finds the work done")
+}

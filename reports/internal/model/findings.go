@@ -204,7 +204,7 @@ func orderFindings(r schedule.Result, w contract.Words) (list []Finding) {
 		if f.Cause == "" && (s.Outcome.Serial != nil && !f.Minor() || loserFails) {
 			f.Cause, f.Usual = Cures[f.Checks[0]], true
 		}
-		if f.Cause == "" && f.Checks[0] == "recovers" && f.hasHarm && s.Outcome.Executions == 1 && !w.Consumer { // it always gets a 5xx
+		if f.Cause == "" && f.Checks[0] == "recovers" && f.hasHarm && !w.Consumer { // it always gets a 5xx
 			f.Cause, f.Usual = "The service finds the work done, and treats that as an error. Send the first answer again, or a 4xx such as 409.", true
 		}
 		list = append(list, f)

@@ -86,14 +86,27 @@ func (c *checkpoint) Rewind(ctx context.Context) (rows []store.RowChange, _ erro
 		if _, err := os.Stat(saved.of); errors.Is(err, fs.ErrNotExist) && !isDatabase(saved.path, 0) { // a temporary one
 			continue
 		}
+		before := len(rows)
 		restore := func(db *sqlite3.Conn) error { return saved.restore(db, &rows) }
 		if err := with(ctx, saved.of, restore); errors.Is(err, sqlite3.BUSY) {
 			return nil, fmt.Errorf("the service keeps a transaction open in %s", name)
 		} else if err != nil {
 			return nil, fmt.Errorf("%s: %w", name, err)
 		}
+		if len(rows) > before {
+			c.of.noteWritten(name)
+		}
 	}
 	return rows, nil
+}
+
+// noteWritten keeps the fact of writes that were undone before Changes saw them.
+func (f *folder) noteWritten(name string) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if d := f.databases[name]; d != nil {
+		d.written = true
+	}
 }
 
 // Close implements store.Checkpoint.

@@ -23,4 +23,7 @@ func TestARewindTellsItsRows(t *testing.T) {
 	if err != nil || got != `halls [id] true {"free":4,"id":2};halls [id] false {"free":5,"id":2};notes [] true {"text":"a"};` {
 		t.Error(got, err)
 	}
+	if len(s.Written()) != 1 {
+		t.Error("the database does not count as written")
+	}
 }

@@ -65,3 +65,14 @@ func (r *run) fitScenario(measured scenarios.Pace) error {
 func (r *run) namesPlan() bool {
 	return !r.shared && !r.Target.Running() && !r.Target.UsesClock() && len(r.Target.Setup) == 0 && r.Again == ""
 }
+
+// operationsBeforeFaults is how many of the first phase are sent until its faults strike at the latest. A kill by
+// itself follows the first answer, since nothing keeps the later requests in progress.
+func operationsBeforeFaults(s scenarios.Scenario) int {
+	first := s.Workload.Phases[0]
+	most := first.Keys * 2 / 3 // a third of the requests is still to come
+	if len(s.Faults) == 1 && s.Faults[0].Kind == "replica-kill" {
+		return min(most, first.Clients+1)
+	}
+	return most
+}

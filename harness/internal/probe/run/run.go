@@ -422,7 +422,7 @@ func (r *run) storm(ctx context.Context) (failed error) {
 		timeline.Tie(r.Scenario.Workload.Starts())
 	}
 	if first := r.Scenario.Workload.Phases[0]; r.onEvents {
-		timeline.FollowEvents(first.Name, first.Keys*2/3) // a third of the requests is still to come
+		timeline.FollowEvents(first.Name, operationsBeforeFaults(r.Scenario))
 	}
 	striking, stopFaults := context.WithCancel(ctx)
 	defer stopFaults()

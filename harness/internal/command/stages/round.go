@@ -48,6 +48,9 @@ func (t *Test) runStages(ctx context.Context) (result combined.Result, open []ve
 }
 
 func (r *round) conclude(ctx context.Context, l *lane, turn *turn) {
+	if first := cmp.Or(turn.first, turn); first.Outside && first.beside { // see lane.settle
+		r.finished = finished{}
+	}
 	if turn.index == 0 {
 		r.concludeCheck(ctx, l, turn)
 		r.offerTimers(l, turn)

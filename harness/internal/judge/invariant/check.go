@@ -46,6 +46,7 @@ type Input struct {
 	Limits  Limits
 
 	retriesGuesses bool // the client has asked again after a guessed success without its work
+	racesErasure   bool // see RaceErasure
 }
 
 // Limits are the bounds that a scenario may choose. Zero values take the defaults.

@@ -63,6 +63,8 @@ type index struct {
 	missing     string // why there is no evidence at all
 	interrupted bool
 	doubts      []string
+
+	racesErasure bool // see RaceErasure
 }
 
 func newIndex(in Input) *index {
@@ -71,7 +73,8 @@ func newIndex(in Input) *index {
 		contract: in.Contract, routes: map[string]*contract.Route{}, answers: answerCache{contract: in.Contract}, limits: in.Limits, set: &in.Evidence,
 		missing: in.Missing, success: -1, processes: in.Processes, crashes: in.Crashes,
 		named: map[name]*scope{}, different: map[name]*scope{}, erased: map[int64]int64{}, expired: map[name]int{},
-		removed: map[name]bool{}, crash: crash{safe: -1, strike: -1},
+		racesErasure: in.racesErasure,
+		removed:      map[name]bool{}, crash: crash{safe: -1, strike: -1},
 	}
 	ix.readings = readings{unsure: map[history.Ref]contract.Received{}, unclear: map[history.Ref]unclear{}, conflicts: map[uint64]conflict{}}
 	ix.effects = judgeEffects(in.Effects)

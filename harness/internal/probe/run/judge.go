@@ -20,6 +20,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/invariant"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/fault"
 )
 
 // Judge judges a run directory from its files alone, and returns the run with its verdict. It writes nothing. Damaged files are judged as far as
@@ -74,7 +75,7 @@ func judgeDeclared(dir string, run verdict.Run, declare func(*effect.Declared)) 
 	}
 	run.Scenario = scenario.Name
 	planDigest := ""
-	invariant.JudgeRun(invariant.Input{
+	in := invariant.Input{
 		Scenario: scenario.Name, Contract: promised,
 		Operations: withDigest(withReadError(history.ScanOperations(filepath.Join(dir, FilePlan)), &damage.unread), &planDigest),
 		Events:     withReadError(history.Scan(filepath.Join(dir, FileHistory)), &damage.unread),
@@ -86,7 +87,11 @@ func judgeDeclared(dir string, run verdict.Run, declare func(*effect.Declared)) 
 		},
 		Effects: compareEffects(dir, run, declare), Processes: run.Processes, Crashes: run.Crashes,
 		Claimed: scenario.Invariants, Limits: invariant.Limits{Recovery: cmp.Or(promised.RecoveryAfterFault(), scenario.Settle.Within), Loss: scenario.Loss()},
-	}, &run)
+	}
+	if slices.ContainsFunc(scenario.Faults, fault.ErasesInPhase) {
+		invariant.RaceErasure(&in)
+	}
+	invariant.JudgeRun(in, &run)
 	invariant.JudgeLatency(scenario.Gates, &run)
 	run.Verdict.Doubts = slices.Concat(run.Verdict.Doubts, run.Doubts, faultsWithoutEffect(&run))
 

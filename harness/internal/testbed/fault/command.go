@@ -56,6 +56,9 @@ var command = Kind{
 	},
 }
 
+// ErasesInPhase reports whether a fault erases users beside the requests of a phase that it names.
+func ErasesInPhase(s Spec) bool { return s.Run == runErase && s.Phase != "" }
+
 // eraser erases users 1 to last, in order.
 type eraser struct {
 	system       System

@@ -184,7 +184,7 @@ checkouts: ## idemstorm test from a curl line on the checkouts with Stripe's SDK
 jobs: ## idemstorm test from a curl line with each job library, correct and with two mistakes. One of them: make jobs ONLY=River
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need node redis rabbitmq sidekiq celery
-	$(GO) test -count 1 -v -timeout 1h -tags live,jobs -run '$(ONLY)' ./target/jobs
+	$(GO) test -count 1 -v -timeout 3h -tags live,jobs -run '$(ONLY)' ./target/jobs
 
 .PHONY: api
 api: ## idemstorm test --record on a back end with 16 routes, with its five faults and without

@@ -50,8 +50,17 @@ func TestRiver(t *testing.T) {
 	expectVerdicts(t, goProject(t), "./orders river web", "worker: ./orders river worker")
 }
 
+// Each duplicate queues a job, and the worker has two threads. So a race shows the two commits before a crash does.
 func TestSidekiq(t *testing.T) {
-	expectVerdicts(t, project(t, "sidekiq"), "ruby orders.rb", "worker: sidekiq -c 2 -r ./orders.rb\nclock: ruby orders.rb clock")
+	const web, workers = "ruby orders.rb", "worker: sidekiq -c 2 -r ./orders.rb\nclock: ruby orders.rb clock"
+	dir := project(t, "sidekiq")
+	inRace := verdict{"apart", 1, []string{"changed accounts.balance by", "at-most-once in race"}}
+	resume.Case(t, "verdicts", func(t *testing.T) {
+		for _, want := range []verdict{repeatedCall, inRace, correct} {
+			expect(t, want, dir, web, workers)
+		}
+		expect(t, twoCommits, dir, web, workers, "--only", "crash-points")
+	})
 }
 
 // The distribution's packages are for its own Python.

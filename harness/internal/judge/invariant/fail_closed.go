@@ -17,6 +17,7 @@ var failClosed = Invariant{
 	judge: func(ix *index, res *result) {
 		res.skipped = "no request that needs the key store was sent while it was down"
 		var late []*attempt
+		reached := false // a request has met the outage, and not only a time limit before its claim
 		for _, sc := range ix.scopes {
 			if sc.key == "" || sc.user <= 0 || !sc.hasTier(contract.TierClosed) || sc.off {
 				continue
@@ -37,6 +38,7 @@ var failClosed = Invariant{
 					v.Expected, v.Seen = "503, the key store is out", a.describe()
 					res.addViolationIn(ix.outagesOver(a), v)
 				}
+				reached = reached || w.database || a.answer() == contract.AnswerStoreDown || !ix.slow(a)
 				if ix.late(a) {
 					late = append(late, a)
 				}
@@ -66,6 +68,9 @@ var failClosed = Invariant{
 			v := a.op.scope.violation(fmt.Sprintf("%s kept operation %d waiting for %s in an outage.", a.op.scope, a.op.id, took), a)
 			v.Expected, v.Seen = "an answer within "+bound.String(), fmt.Sprintf("%s after %s", a.describe(), took)
 			res.addViolationIn(ix.outagesOver(a), v)
+		}
+		if res.looked > 0 && res.count == 0 && !reached {
+			res.doubt = "all requests in the outage were slow, and none was refused for its key store: they may have run out of time before their claim. Run it on a less busy machine"
 		}
 	},
 }

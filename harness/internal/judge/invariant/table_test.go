@@ -206,6 +206,11 @@ var verdicts = []struct {
 		s.ask(s.order(k1, "a"), 10, 20, contract.AnswerFailed)
 		s.attempt(3).Status = 503
 	}},
+	{"fail-closed", "only a slow 503 in other words", verdict.Inconclusive, func(s *story) {
+		s.fault(storePath, 0, 9000)
+		s.ask(s.order(k1, "a"), 10, 1010, contract.AnswerFailed)
+		s.attempt(3).Status = 503
+	}},
 	{"fail-closed", "a failure past the claim", verdict.Violated, func(s *story) {
 		s.fault(storePath, 0, 100)
 		s.ask(s.order(k1, "a"), 10, 20, contract.AnswerFailed)

@@ -3,21 +3,30 @@ package main
 import (
 	"context"
 	"fmt"
+	"io"
 	"os"
 	"os/signal"
+	"path/filepath"
 	"sync/atomic"
 	"syscall"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/verdict"
+	"github.com/idemstorm/idemstorm/reports"
 )
 
 // endWithin is how long a command has after a signal to save its results. It lies after linger.LastRead, and so far
 // below the promised 10 seconds that the system can end the program.
 const endWithin = 9500 * time.Millisecond
 
-// interimReport is the report of a command that saves its results as they come; nil for none.
-var interimReport atomic.Pointer[string]
+// interimDir is the folder of a command that saves its results as they come; nil for none.
+var interimDir atomic.Pointer[string]
+
+// showInterim prints the summary that was last saved, since no time is left to make another.
+func showInterim(w io.Writer, dir string) {
+	summary, _ := os.ReadFile(filepath.Join(dir, reports.MarkdownFile)) // the report may exist without it
+	fmt.Fprintf(w, "%sReport so far: %s\n", summary, filepath.Join(dir, reports.HTMLFile))
+}
 
 // untilSignal returns a context that ends at Ctrl-C, SIGTERM or SIGHUP. If the command is still busy endWithin later,
 // as in a long computation, the program exits. That leaves nothing behind: each process and each temporary folder has
@@ -34,8 +43,8 @@ func untilSignal() context.Context {
 		exit := func() { os.Exit(verdict.ExitInconclusive) }
 		time.AfterFunc(100*time.Millisecond, exit) // the line may wait for a full pipe
 		fmt.Fprintln(os.Stderr, "idemstorm: interrupted: the command did not finish in time, so its results may be incomplete")
-		if report := interimReport.Load(); report != nil {
-			fmt.Fprintln(os.Stderr, "Report so far:", *report)
+		if dir := interimDir.Load(); dir != nil {
+			showInterim(os.Stderr, *dir)
 		}
 		exit()
 	})

@@ -230,7 +230,7 @@ func runTest(cmd *cobra.Command, f testFlags) error {
 		return exitWith(exitUsage, err)
 	}
 	defer unlock()
-	interimReport.Store(new(filepath.Join(f.out, reports.HTMLFile)))
+	interimDir.Store(&f.out)
 	result, err := test.Run(cmd.Context())
 	if worked := slices.ContainsFunc(result.Stages, func(s reports.Stage) bool { return s.Fits }); worked || f.curl.drafted {
 		if failed := markDraft(f.file, !worked); failed != nil {
@@ -246,6 +246,7 @@ func runTest(cmd *cobra.Command, f testFlags) error {
 	if err := summarize(result, cmd.OutOrStdout(), terminal(), filepath.Join(f.out, reports.HTMLFile)); err != nil {
 		return err
 	}
+	interimDir.Store(nil)
 	code := result.Exit()
 	if hasUser() {
 		if code, err = p.acceptAtEnd(cmd.Context(), result, f.out); err != nil {

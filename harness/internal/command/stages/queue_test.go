@@ -82,3 +82,23 @@ func TestTheLastRoutesTakeTheFreeSeats(t *testing.T) {
 		}
 	}
 }
+
+func TestIdleTestbedsCloseAsSoonAsATestIsInterrupted(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, interrupt := context.WithCancel(t.Context())
+		closed := 0
+		closeIdle := func(ctx context.Context) error {
+			closed++
+			return ctx.Err()
+		}
+		if err := closeAtInterruption(ctx, closeIdle)(); err != nil {
+			t.Error(err)
+		}
+		await := closeAtInterruption(ctx, closeIdle)
+		interrupt()
+		synctest.Wait()
+		if closed != 1 || await() == nil {
+			t.Errorf("they were closed %d times, or the error is lost", closed)
+		}
+	})
+}

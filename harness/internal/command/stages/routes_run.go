@@ -107,6 +107,11 @@ func (b *board) join() combined.Result {
 		Name: of.Name, Target: t.o.File, Accept: of.Accept, Budget: t.o.Time, Took: time.Since(t.began), Depth: t.depth(),
 		MayRepeat: of.MayRepeat, Declined: of.Untested, Network: unnamed.Network(of), Routes: slices.Clone(b.routes),
 	}
+	stages := 0
+	for _, own := range b.results {
+		stages += len(own.Stages)
+	}
+	result.Stages = slices.Grow(result.Stages, stages)
 	for i, own := range b.results {
 		for _, s := range own.Stages {
 			s.Route = b.routes[i].Name

@@ -157,14 +157,28 @@ func (t *Test) Run(ctx context.Context) (_ reports.Combined, failed error) {
 	if hasRoutes(t.o.Target) {
 		run = t.runRoutes
 	}
+	awaitClosed := closeAtInterruption(ctx, t.pool.Empty)
 	result, failed := run(ctx)
 	if len(result.Judge().Findings) > 0 {
 		guesses := append(testbed.GuessedData(ctx), preflight.GuessedSchema(t.o.Target))
 		result.Guessed = service.Redact(t.o.Target, strings.TrimSpace(strings.Join(guesses, " ")))
 	}
 	sofar.stop()
-	failed = errors.Join(failed, t.save(combined.Saved{Result: result, Source: t.source}), t.pool.Empty(ctx), t.postgres.Close())
+	failed = errors.Join(failed, t.save(combined.Saved{Result: result, Source: t.source}), t.pool.Empty(ctx), awaitClosed(), t.postgres.Close())
 	return reports.NewCombined(result), t.o.Target.Redactor().Error(failed) // only the last round's target knows its tokens
+}
+
+// closeAtInterruption lets idle testbeds stop beside those of the stages. One after the other, they would leave no time
+// for the summary.
+func closeAtInterruption(ctx context.Context, closeIdle func(context.Context) error) (await func() error) {
+	closed := make(chan error, 1)
+	stop := context.AfterFunc(ctx, func() { closed <- closeIdle(ctx) })
+	return func() error {
+		if stop() {
+			return nil
+		}
+		return <-closed
+	}
 }
 
 // runOne tests a target with one route, whose room bounds its stages.

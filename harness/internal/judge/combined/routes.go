@@ -35,7 +35,13 @@ type RouteVerdict struct {
 // Of is the result of one route by itself.
 func (r Result) Of(route Route) Result {
 	r.Routes, r.Request = nil, route.Title
-	r.Stages = slices.DeleteFunc(slices.Clone(r.Stages), func(s Stage) bool { return s.Route != route.Name })
+	all := r.Stages
+	r.Stages = nil
+	for i := range all {
+		if all[i].Route == route.Name {
+			r.Stages = append(r.Stages, all[i])
+		}
+	}
 	r.Accept = AcceptedAt(r.Accept, route)
 	return r
 }

@@ -146,6 +146,7 @@ func (t *Test) Run(ctx context.Context) (_ reports.Combined, failed error) {
 	}
 	if !t.o.Target.Running() { // it starts with its first database
 		o := testbed.PostgresOptions{BinDir: t.o.BinDir, Fast: true, Tell: t.o.Tell} // no fault strikes this server
+		o.Settings = map[string]string{"shared_buffers": "32MB"}                     // many routes fill a cache of any size
 		if t.postgres, failed = testbed.OpenPostgres(ctx, o); failed != nil {
 			return reports.Combined{}, failed
 		}

@@ -82,6 +82,7 @@ const (
 var exploreSettings = map[string]string{
 	"autovacuum": "off", "lock_timeout": "0", "statement_timeout": "0", "idle_in_transaction_session_timeout": "0", "max_connections": "100",
 	"checkpoint_timeout": "1d",
+	"shared_buffers":     "16MB", "wal_buffers": "1MB", // each testbed has a server, and reloads fill any cache with dead rows
 }
 
 // OpenExplorationPostgres starts a PostgreSQL server for any number of explorations.

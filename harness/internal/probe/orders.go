@@ -84,6 +84,7 @@ func (t *Test) inSeries(o exploration.ExploreOptions, turn Turn) exploration.Exp
 
 func (t *Test) series(turn Turn) *exploration.Series {
 	s := &exploration.Series{Pool: turn.Pool, Known: turn.Known, AfterCheck: turn.AfterCheck, Learn: turn.Learn, RanOut: turn.ranOut}
+	s.Rests = turn.Rests
 	s.FindsAll = t.All || !t.Short || t.expectsFindings(turn.StageName)
 	if !t.expectsFindings(turn.StageName) {
 		s.Tell = func(about, line string) {

@@ -34,6 +34,9 @@ type Turn struct {
 	Wide      func() bool // a search may open a second testbed
 	Last      func() bool // no other stage is still to begin
 	UnderWay  func()      // tells the runner that a search is past its first orders
+
+	// Rests is that of exploration.Series.
+	Rests func(wait context.Context)
 }
 
 // reuses reports whether traffic can rely on the controls of the check.

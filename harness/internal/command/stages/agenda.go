@@ -93,6 +93,11 @@ func (a *agenda) urgency(n int) int {
 // claim is that of the route in the queue, with the n-th stage if it is ready.
 func (a *agenda) claim(n int, ready bool) claim {
 	c := claim{seats: a.working(), next: nothing, testbeds: pool.Limits{Most: 1}}
+	for _, t := range a.turns {
+		if t.runs() && t.rests.Load() > 0 {
+			c.resting++
+		}
+	}
 	if a.width() > 1 { // a serial control may need one more
 		c.testbeds = pool.Limits{Most: a.width() + 1, Reserved: a.explores()}
 	}

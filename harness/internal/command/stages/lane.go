@@ -128,6 +128,7 @@ func (l *lane) begin(ctx context.Context, n int) {
 	t.Name, t.StageName = stage.Name, stage.Name
 	t.Progress, t.Covered, t.Last = t.show, l.covers(stage.CoveredBy), l.allBegun.Load
 	t.Wide = func() bool { return t.first == nil && l.isWide.Load() }
+	t.Rests = t.rest
 	t.UnderWay = func() {
 		if !t.underWay.Swap(true) {
 			signal(l.news)

@@ -34,6 +34,7 @@ func rankOf(s probe.Stage) rank {
 type queue struct {
 	pool  *pool.Pool
 	seats int // how many stages may run at a time
+	spare int // how many more, in the place of stages that rest
 
 	mu      sync.Mutex
 	tickets []*ticket // among stages of one rank, the earlier ticket comes first
@@ -49,6 +50,7 @@ type ticket struct {
 // claim is what a route has and wants.
 type claim struct {
 	seats    int // that its stages take up
+	resting  int // of those stages; see turn.rest
 	next     rank
 	testbeds pool.Limits
 }
@@ -109,6 +111,15 @@ func (t *ticket) share() int {
 	return max(1, q.seats/len(q.tickets))
 }
 
+// capacity is how many stages may run now.
+func (q *queue) capacity() int {
+	resting := 0
+	for _, t := range q.tickets {
+		resting += t.claim.resting
+	}
+	return q.seats + min(resting, q.spare)
+}
+
 // head is the route that gets the next seat; nil if none is free or wanted.
 func (q *queue) head() (head *ticket) {
 	taken, best := 0, nothing
@@ -118,7 +129,7 @@ func (q *queue) head() (head *ticket) {
 			head, best = t, t.claim.next
 		}
 	}
-	if taken >= q.seats {
+	if taken >= q.capacity() {
 		return nil
 	}
 	return head
@@ -131,8 +142,9 @@ func (q *queue) call() {
 }
 
 func (q *queue) testbeds() (all pool.Limits) {
+	most := q.capacity()
 	for _, t := range q.tickets {
-		all.Most = min(all.Most+t.claim.testbeds.Most, q.seats)
+		all.Most = min(all.Most+t.claim.testbeds.Most, most)
 		all.Reserved = all.Reserved || t.claim.testbeds.Reserved
 	}
 	return all

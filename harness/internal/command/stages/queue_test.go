@@ -102,3 +102,34 @@ func TestIdleTestbedsCloseAsSoonAsATestIsInterrupted(t *testing.T) {
 		}
 	})
 }
+
+func TestAStageThatWaitsForABlockedKeyLetsAnotherRouteRun(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		q := &queue{pool: pool.One(nil), seats: 1, spare: 1}
+		first, second, third := q.join(), q.join(), q.join()
+		waiting := &turn{}
+		a := planned("crash-points")
+		a.turns = []*turn{waiting}
+		first.take(a.claim(0, false))
+		if second.take(beforeCheck) {
+			t.Fatal("a stage at work has lost its seat")
+		}
+		wait, end := context.WithCancel(t.Context())
+		waiting.rest(wait)
+		first.take(a.claim(0, false))
+		if !second.take(beforeCheck) || q.testbeds().Most != 2 {
+			t.Error("the second route has no seat, or no testbed")
+		}
+		second.take(a.claim(0, false))
+		if third.take(beforeCheck) {
+			t.Error("more stages run than there are spare seats")
+		}
+		end()
+		synctest.Wait()
+		second.leave()
+		first.take(a.claim(0, false))
+		if third.take(beforeCheck) {
+			t.Error("the spare seat outlasts the wait")
+		}
+	})
+}

@@ -29,6 +29,8 @@ func (t *Test) takeTurns(ctx context.Context, turns []*routeTurn, b *board) {
 	alone := usualWidth*len(turns) > q.seats
 	if !alone { // the room of each route bounds its stages
 		q.seats = math.MaxInt
+	} else if q.seats > 1 && t.o.Parallel == 0 {
+		q.spare = q.seats
 	}
 	var shown run.Progress = &heldProgress{}
 	if t.o.Progress != nil {

@@ -45,8 +45,9 @@ type turn struct {
 	news     chan<- struct{} // see lane
 	cancel   context.CancelCauseFunc
 	underWay atomic.Bool
-	beside   bool   // another stage has run beside it
-	stops    string // why the later stages are needless; "" if they are not
+	rests    atomic.Int32 // its waits that need no processor
+	beside   bool         // another stage has run beside it
+	stops    string       // why the later stages are needless; "" if they are not
 
 	// takeTurn sets these.
 	learned  calibration.Collector
@@ -59,6 +60,16 @@ type turn struct {
 
 func (t *turn) runs() bool    { return t != nil && t.state == running }
 func (t *turn) isFinal() bool { return t != nil && t.state == final }
+
+// rest lets the stage of another route run until a long wait ends.
+func (t *turn) rest(wait context.Context) {
+	t.rests.Add(1)
+	signal(t.news)
+	context.AfterFunc(wait, func() {
+		t.rests.Add(-1)
+		signal(t.news)
+	})
+}
 
 // takeTurn runs a stage, and ends it as Ctrl-C does when its time is over. An error leaves the stage open.
 func (t *Test) takeTurn(ctx context.Context, stage probe.Stage, turn *turn) {

@@ -42,6 +42,8 @@ func (x *crashRun) awaitClaim(ctx context.Context, c explore.Case, plays []explo
 			x.tell("blocked", fmt.Sprintf("%s Waiting up to %v for its claim to expire.", x.describeBlocked(), patience))
 			if repeats {
 				giveUp()
+			} else if s := x.opts.series; s != nil && s.Rests != nil {
+				s.Rests(waiting)
 			}
 		}).Stop()
 	}

@@ -28,6 +28,8 @@ type Series struct {
 	RanOut func(why string)
 	// Tell shows a line while the exploration goes on, unless one about the same was shown. It may be nil.
 	Tell func(about, line string)
+	// Rests is told that the exploration only waits until a context ends. It may be nil.
+	Rests func(wait context.Context)
 	// FindsAll lets a search keep its whole budget after a finding.
 	FindsAll bool
 }

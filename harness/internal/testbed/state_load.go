@@ -20,14 +20,21 @@ import (
 type Reloader struct {
 	bed   *Testbed
 	first *userdata.State
-	// opened has the files and the simulated services as the start has left them. These checkpoints hold nothing open.
-	opened []store.Checkpoint
+	// opened has the files, the simulated services and the brokers as the start has left them. These checkpoints hold
+	// nothing open.
+	opened  []store.Checkpoint
+	brokers []*store.Named // no state has their messages
 }
 
 // NewReloader is for a testbed that has had no request yet. Without a recorded state, it reads all data.
 func NewReloader(ctx context.Context, b *Testbed) (_ *Reloader, err error) {
 	l := &Reloader{bed: b, first: b.options.recorded}
-	if !b.Target.MayRewind() || b.Target.Consumes() || slices.ContainsFunc(b.attached.All(), cannotReload) {
+	for _, n := range b.attached.All() {
+		if store.As[store.Broker](n) != nil && store.As[store.Rewinder](n) != nil && l.cannotReload(n) {
+			l.brokers = append(l.brokers, n)
+		}
+	}
+	if !b.Target.MayRewind() || b.Target.Consumes() || slices.ContainsFunc(b.attached.All(), l.cannotReload) {
 		return nil, store.ErrCannotRewind
 	}
 	if l.first == nil {
@@ -35,6 +42,16 @@ func NewReloader(ctx context.Context, b *Testbed) (_ *Reloader, err error) {
 	}
 	if err != nil {
 		return nil, err
+	}
+	if l.first.NeedsSchema {
+		return nil, store.ErrCannotRewind
+	}
+	for _, n := range l.brokers {
+		point, err := store.As[store.Rewinder](n).Checkpoint(ctx)
+		if err != nil {
+			return nil, err
+		}
+		l.opened = append(l.opened, point)
 	}
 	var parts []store.Rewinder
 	for _, files := range b.plainFiles() {
@@ -60,8 +77,8 @@ func NewReloader(ctx context.Context, b *Testbed) (_ *Reloader, err error) {
 // served is Target for what answers the processes at any time, also while a Reloader replaces that field.
 func (b *Testbed) served() target.Target { return *cmp.Or(b.bound.Load(), &b.Target) }
 
-func cannotReload(n *store.Named) bool {
-	return !n.Driver.Service && n.Name != keyStore && store.As[store.Reloader](n) == nil
+func (l *Reloader) cannotReload(n *store.Named) bool {
+	return !n.Driver.Service && n.Name != keyStore && store.As[store.Reloader](n) == nil && !slices.Contains(l.brokers, n)
 }
 
 // Usable is false if the service has done something that the next route must see for itself, such as to dial a store
@@ -72,7 +89,7 @@ func (l *Reloader) Usable() bool {
 	}
 	b := l.bed
 	return len(b.Target.FoundStores()) == 0 && b.guard.ViewError() == "" && b.attached.Jobs.Losing() == "" &&
-		!slices.ContainsFunc(b.attached.All(), cannotReload)
+		!slices.ContainsFunc(b.attached.All(), l.cannotReload)
 }
 
 // Reload takes a target of the same service, and its recorded state; nil is the data of the start. The service must be at
@@ -159,7 +176,7 @@ func (l *Reloader) loadStores(ctx context.Context, state *userdata.State, isReco
 		switch reloader := store.As[store.Reloader](n); {
 		case reloader != nil:
 			err = reloader.Reload(ctx, first[n], next[n])
-		case cannotReload(n):
+		case l.cannotReload(n):
 			err = store.ErrCannotRewind
 		case next[n] != nil: // a simulation takes its objects at any time
 			err = store.As[store.Restorer](n).Restore(ctx, next[n])

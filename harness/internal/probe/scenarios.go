@@ -8,6 +8,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/workload"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/run"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
@@ -91,7 +92,9 @@ func (t *Test) runScenario(ctx context.Context, turn Turn, o run.Options) (Outco
 	if shares && turn.Covered {
 		o.Scenario = s.WithoutCrashPoints()
 	}
-	judged, struck, err := run.On(ctx, run.Lender{Pool: turn.Pool, Known: turn.Known, Shares: shares, Last: turn.Last}, o)
+	lender := run.Lender{Pool: turn.Pool, Known: turn.Known, Shares: shares, Last: turn.Last}
+	lender.AllKeys = s.Name == "race" && t.owes(duty.Race) && hasUnorderedWork(turn.Known.Serving)
+	judged, struck, err := run.On(ctx, lender, o)
 	out := Outcome{Reused: shares, AfterFaults: struck}
 	if err != nil {
 		return out, err
@@ -100,6 +103,9 @@ func (t *Test) runScenario(ctx context.Context, turn Turn, o run.Options) (Outco
 	out.tickScenario(s)
 	return out, reports.Save(turn.Dir, judged)
 }
+
+// hasUnorderedWork reports whether only load can show some races of a service.
+func hasUnorderedWork(s calibration.Serving) bool { return s.Stepless || s.OtherStores }
 
 func kills(s scenarios.Scenario) bool {
 	return slices.ContainsFunc(s.Faults, func(f fault.Spec) bool { return f.Kind == "replica-kill" })

@@ -29,6 +29,8 @@ type Lender struct {
 	Shares bool
 	// Last reports whether no other probe needs a testbed any more. Only Shares needs it.
 	Last func() bool
+	// AllKeys keeps the number of keys at any pace, for a run that no search backs up.
+	AllKeys bool
 
 	run *run // nil until it has its testbed
 }

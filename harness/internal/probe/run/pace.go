@@ -53,7 +53,13 @@ func (r *run) fitScenario(measured scenarios.Pace) error {
 		value := fmt.Sprintf("%s; a start took %v", r.pace, r.bed.StartTook().Round(100*time.Millisecond))
 		r.Facts = append(slices.Clip(r.Facts), verdict.Fact{Name: "fitted to", Value: value})
 	}
+	written := r.Scenario.Workload.Phases
 	r.Scenario = r.Scenario.Fitted(r.pace).AfterRestarts(r.bed.StartTook())
+	if r.keepsKeys() {
+		for i, ph := range written {
+			r.Scenario.Workload.Phases[i].Keys = ph.Keys
+		}
+	}
 	// With work after the answers, the faults are for the jobs too, which no phase waits for.
 	if r.onEvents = r.shared && !r.ops.DefersWork() && r.Scenario.FollowsEvents(); r.onEvents {
 		r.Scenario = r.Scenario.OnEvents()
@@ -62,9 +68,17 @@ func (r *run) fitScenario(measured scenarios.Pace) error {
 	return r.saveScenario()
 }
 
+// keepsKeys reports whether the run sends more keys than its pace would give.
+func (r *run) keepsKeys() bool {
+	return r.lender != nil && r.lender.AllKeys && r.pace != (scenarios.Pace{})
+}
+
 // namesPlan reports whether the same seed and pace give the same bytes, so that a command can name their digest.
 // On a shared testbed, the phases and the users may differ from those of the command.
 func (r *run) namesPlan() bool {
+	if r.keepsKeys() {
+		return false
+	}
 	return !r.shared && !r.Target.Running() && !r.Target.UsesClock() && len(r.Target.Setup) == 0 && r.Again == ""
 }
 

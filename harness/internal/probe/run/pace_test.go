@@ -33,4 +33,15 @@ func TestASlowRouteAmongSeveralGetsFewerKeysAndKeepsItsCommand(t *testing.T) {
 			t.Errorf("route = %v: fewer keys = %v, %q, %v", isRoute, hasFewer, r.facts.Reproduce, err)
 		}
 	}
+	t.Run("unless a pass rests on them", func(t *testing.T) {
+		o := Options{Scenario: race, Target: service, Dir: t.TempDir(), Among: true, lender: &Lender{AllKeys: true}}
+		r := run{Options: o, bed: &testbed.Testbed{}, facts: o.newFacts()}
+		err := r.fitScenario(scenarios.Pace{Request: time.Second})
+		for i, written := range race.Workload.Phases {
+			got := r.input.Spec.Phases[i]
+			if err != nil || got.Keys != written.Keys || got.Bound <= written.Bound || r.namesPlan() {
+				t.Errorf("%+v, %v", got, err)
+			}
+		}
+	})
 }

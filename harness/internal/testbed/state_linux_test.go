@@ -16,6 +16,31 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/userdata"
 )
 
+func TestAReloadTakesAStateThatWasSavedBesideABroker(t *testing.T) {
+	must := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	ctx, file := t.Context(), filepath.Join(t.TempDir(), "idemstorm.yaml")
+	const text = "version: 4\nstart: {command: ['true']}\nrequest: {path: /pay}\nstores: {'localhost:9092': kafka}\n"
+	must(os.WriteFile(file, []byte(text), 0o600))
+	service, err := target.Load(file)
+	must(err)
+	b, err := Prepare(ctx, Options{Target: service, Dir: t.TempDir(), Lazy: true})
+	must(err)
+	defer func() { must(b.Close(ctx)) }()
+	state, err := b.State(ctx)
+	must(err)
+	reloader, err := NewReloader(ctx, b)
+	must(err)
+	must(reloader.Reload(ctx, service, state))
+	if len(reloader.brokers) != 1 || !reloader.Usable() {
+		t.Errorf("%d brokers go back, usable = %v", len(reloader.brokers), reloader.Usable())
+	}
+}
+
 func TestAStateCarriesFilesDatabasesAndObjectsToAnotherTestbed(t *testing.T) {
 	must := func(err error) {
 		t.Helper()

@@ -43,9 +43,6 @@ func NewReloader(ctx context.Context, b *Testbed) (_ *Reloader, err error) {
 	if err != nil {
 		return nil, err
 	}
-	if l.first.NeedsSchema {
-		return nil, store.ErrCannotRewind
-	}
 	for _, n := range l.brokers {
 		point, err := store.As[store.Rewinder](n).Checkpoint(ctx)
 		if err != nil {
@@ -96,7 +93,8 @@ func (l *Reloader) Usable() bool {
 // rest, and the testbed without a checkpoint. After an error, it can only be closed.
 func (l *Reloader) Reload(ctx context.Context, t target.Target, recorded *userdata.State) error {
 	b, next := l.bed, cmp.Or(recorded, l.first)
-	if next.NeedsSchema || next.NeedsReset {
+	hasSchema := l.first.NeedsSchema && len(l.brokers) > 0 // its command has run here, and the brokers keep their queues
+	if next.NeedsSchema && !hasSchema || next.NeedsReset {
 		return store.ErrCannotRewind
 	}
 	settling, cancel := context.WithTimeout(ctx, store.RewindPatience)

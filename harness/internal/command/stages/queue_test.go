@@ -2,6 +2,7 @@ package stages
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/record"
 )
 
 // playRoutes gives each letter a route with the same stages, and lists these as they end.
@@ -132,4 +134,16 @@ func TestAStageThatWaitsForABlockedKeyLetsAnotherRouteRun(t *testing.T) {
 			t.Error("the spare seat outlasts the wait")
 		}
 	})
+}
+
+func TestRecordedReadsQueueBehindWrites(t *testing.T) {
+	var turns []*routeTurn
+	for _, method := range []string{"GET", "POST", "DELETE"} {
+		kept := &record.Kept{}
+		kept.Method = method
+		turns = append(turns, &routeTurn{of: &route{kept: kept}})
+	}
+	if got := readsLast(turns); !slices.Equal(got, []*routeTurn{turns[1], turns[2], turns[0]}) {
+		t.Errorf("got %v of %v", got, turns)
+	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"math"
+	"net/http"
 	"runtime"
 	"slices"
 	"sync"
@@ -25,6 +26,7 @@ func (t *Test) routesAtOnce() int {
 }
 
 func (t *Test) takeTurns(ctx context.Context, turns []*routeTurn, b *board) {
+	turns = readsLast(turns)
 	q := &queue{pool: t.pool, seats: t.routesAtOnce()}
 	alone := usualWidth*len(turns) > q.seats
 	if !alone { // the room of each route bounds its stages
@@ -62,6 +64,20 @@ func (t *Test) takeTurns(ctx context.Context, turns []*routeTurn, b *board) {
 		}
 	}
 	running.Wait()
+}
+
+// readsLast puts recorded GET requests behind the others. They mostly fill caches, which is seldom a harm, and may need
+// new processes for each attempt.
+func readsLast(turns []*routeTurn) []*routeTurn {
+	var writes, reads []*routeTurn
+	for _, turn := range turns {
+		if k := turn.of.kept; k != nil && k.Method == http.MethodGet {
+			reads = append(reads, turn)
+		} else {
+			writes = append(writes, turn)
+		}
+	}
+	return append(writes, reads...)
 }
 
 // board has the latest result of each route. Its methods are safe for concurrent use.

@@ -68,6 +68,7 @@ func (c *comparer) compare(w *Window, find func(aspect) *mismatch) {
 	for _, a := range all {
 		if found[a] != nil {
 			c.report(a, *found[a])
+			c.noteUndone(a, found[a])
 		}
 	}
 	for _, p := range slices.SortedFunc(maps.Keys(c.got.unattributed), func(a, b Place) int { return strings.Compare(a.String(), b.String()) }) {

@@ -31,7 +31,8 @@ type Difference struct {
 	Doubt          string // the assumption without which it would be a violation; Sentence ends with it
 	OtherDelivery  bool   // another endpoint has done the work again, so no request was repeated
 
-	Rank int // of the harm; the lowest hurts most
+	Rank   int // of the harm; the lowest hurts most
+	Undone int // so many operations at least lack their work here; 0 if that is not known
 
 	// The witness.
 	Example []Example // the changes that are too many, or all at the place

@@ -24,6 +24,7 @@ type effectVerdict struct {
 	contexts   map[string]string  // see effect.Difference, by the sentence of a violation
 	questions  []verdict.Question // the doubts, typed
 	assumed    []string
+	lost       []effect.Difference // behind the violations of acked-durable
 }
 
 const (
@@ -62,6 +63,7 @@ func judgeEffects(c effect.Comparison) effectVerdict {
 			v.ask(id, decided.Question)
 		}
 	}
+	v.lost = proven[idAckedDurable]
 	for id, list := range proven {
 		nameHarm(&v.violations[id][0], list)
 	}

@@ -225,3 +225,27 @@ func TestWhatOnlySomeExecutionsDoIsNoDifference(t *testing.T) {
 		}
 	}
 }
+
+func TestALossCountsItsOperations(t *testing.T) {
+	shipTwo := func(s *shop) {
+		ship(s)
+		ship(s)
+	}
+	for name, work := range map[string]func(*shop){"rows": shipTwo, "a sum": useQuota} {
+		for _, undone := range []int{1, 3} {
+			s := newShop(asItIs, 0)
+			f := effect.Facts{Started: shopOpens, Controls: s.controls(habit{first: work}, true), NoSerial: "none"}
+			for range 5 {
+				s.execute(true, work)
+			}
+			for range undone {
+				s.execute(true, forget)
+			}
+			f.Traffic = new(s.take(effect.Tested, 5+undone))
+			got := effect.Classify(f).CompareRun().Differences
+			if len(got) != 1 || got[0].Undone != undone {
+				t.Errorf("%s of %d operations: %+v", name, undone, got)
+			}
+		}
+	}
+}

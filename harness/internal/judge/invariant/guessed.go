@@ -8,6 +8,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/history"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 )
 
 // After a fault, an answer that is only guessed to be a success proves neither lost work nor a wrong replay.
@@ -73,10 +74,10 @@ func (ix *index) doubtGuesses(in Input) {
 				a.out, a.means, a.status = lost, meaningOf(contract.AnswerUnclear), 0
 			case !in.retriesGuesses && sc.find(isKnown) == nil:
 				ix.readings.guessed[sc] = g
-				ix.doubtLostEffects(g)
 			}
 		}
 	}
+	ix.doubtLostEffects()
 }
 
 // Faults are those of a run.
@@ -124,15 +125,31 @@ func (ix *index) findGuesses(in Input) map[history.Ref]*Guess {
 	return guesses
 }
 
-// doubtLostEffects turns work that is missing in the totals of a run into the question about a guess.
-func (ix *index) doubtLostEffects(g *Guess) {
-	if g.Doubt == contract.PageForRedirect {
-		ix.readings.assumed = addLine(ix.readings.assumed, contract.AssumedOfPages)
+// doubtLostEffects lets each guess explain the missing work of one operation in the totals of a run.
+func (ix *index) doubtLostEffects() {
+	var guesses []*Guess
+	for _, sc := range ix.scopes {
+		switch g := ix.readings.guessed[sc]; {
+		case g == nil:
+		case g.Doubt == contract.PageForRedirect:
+			ix.readings.assumed = addLine(ix.readings.assumed, contract.AssumedOfPages)
+		case ix.set.Orders != nil && sc.route.Evidence.Orders > 0 && len(sc.orders) == 0: // the totals expect nothing of it
+		case g.Doubt.AsksUser():
+			guesses = append(guesses, g)
+		}
 	}
-	if g.Doubt.AsksUser() && len(ix.effects.violations[idAckedDurable]) > 0 {
-		delete(ix.effects.violations, idAckedDurable)
-		ix.effects.ask(idAckedDurable, g.question())
+	ix.effects.doubtLosses(guesses)
+}
+
+// doubtLosses turns the losses that some guesses can explain into a question. Larger ones remain violations.
+func (v *effectVerdict) doubtLosses(guesses []*Guess) {
+	left := slices.DeleteFunc(slices.Clone(v.lost), func(d effect.Difference) bool { return d.Undone <= len(guesses) })
+	if len(guesses) == 0 || len(left) == len(v.lost) {
+		return
 	}
+	v.lost = left
+	v.violations[idAckedDurable] = judgeEffects(effect.Comparison{Differences: left, Declared: v.Declared}).violations[idAckedDurable]
+	v.ask(idAckedDurable, guesses[0].question())
 }
 
 // askAboutGuess follows a key that has a guessed success, and no execution.

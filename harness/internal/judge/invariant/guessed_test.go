@@ -6,6 +6,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/history"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 )
 
 func TestAGuessedSuccessProvesNoLossInARun(t *testing.T) {
@@ -21,6 +22,13 @@ func TestAGuessedSuccessProvesNoLossInARun(t *testing.T) {
 	wantVerdict(t, "without a session", run(false, 0, home), verdict.ExitViolated, "no execution")
 	wantVerdict(t, "after a retry", run(true, 0, home, home.then(0, 60)), verdict.ExitViolated, "no execution")
 	wantVerdict(t, "an error page", run(true, 1, page, home.then(0, 60)), verdict.ExitHeld, contract.AssumedOfPages)
+	for undone, exit := range map[int]int{1: verdict.ExitInconclusive, 2: verdict.ExitViolated} {
+		in := run(true, 1, home)
+		in.Effects.Differences = []effect.Difference{{
+			Place: effect.Place{Table: "parcels"}, Class: effect.Effect, During: effect.Tested, Usual: true, Undone: undone,
+		}}
+		wantVerdict(t, "one guess beside losses in the totals", in, exit, "")
+	}
 	flash := redirectTo("/").then(0, 60)
 	flash.headers = append(flash.headers, "Set-Cookie: (not recorded)")
 	wantVerdict(t, "only one answer sets a cookie", run(true, 1, flash, home.then(1, 80), home.then(2, 100)), verdict.ExitHeld, "")

@@ -193,3 +193,24 @@ func TestAFoundCompanionThatCannotStartIsAQuestion(t *testing.T) {
 	}
 	d.expect(t, "DB=dev.db", firstLine("--only", "answers", "--time", "1h"), 5, "no module", "Wrote broken: true", "its work was not tested")
 }
+
+func TestExploreExcusesOnlyTheLockBetweenItsOwnProcesses(t *testing.T) {
+	t.Parallel()
+	d := newDeveloper(t)
+	app, err := os.ReadFile("testdata/files/locked.py")
+	if err != nil {
+		t.Fatal(err)
+	}
+	d.write(t, "app.py", string(app))
+	d.write(t, "Procfile", "")
+	d.expect(t, "ERROR=no_such_column", firstLine("--only", "explore"), 1, "was answered 500")
+	d.expect(t, "ERROR=database_is_locked", []string{"idemstorm.yaml", "--only", "explore"}, 5, "no stage has tested anything")
+}
+
+func (d developer) write(t *testing.T, name, text string) {
+	t.Helper()
+	err := os.WriteFile(filepath.Join(d.dir, name), []byte(text), 0o644)
+	if err != nil {
+		t.Fatal(err)
+	}
+}

@@ -36,29 +36,27 @@ func (r *run) loggedAtFailures(logs *service.LogIndex) (list []verdict.Logged) {
 	return list
 }
 
-// noteLockedOut finds the 5xx answers that a locked database file explains, if several processes share one. That is the
-// test's choice, and most such services run alone.
+// noteLockedOut finds the 5xx answers that service.SharedFiles excuses.
 func (r *run) noteLockedOut(logs *service.LogIndex) {
 	const mostAttempts = 200 // more are a fault of the service
-	if len(r.Scenario.Faults) > 0 || len(r.bed.Replicas) < 2 {
+	files := service.SharedFilesOf(r.bed)
+	if len(r.Scenario.Faults) > 0 || len(files) == 0 {
 		return
 	}
-	for _, driver := range r.bed.Attached().WrittenInFiles() {
-		tried, before := 0, len(r.live.LockedOut)
-		for e, err := range history.Scan(filepath.Join(r.Dir, FileHistory)) {
-			if err != nil || tried == mostAttempts { // the judge reports a damaged history
-				break
-			}
-			if a := e.Attempt; a != nil && a.Status/100 == 5 {
-				tried++
-				if driver.Locked.Match(a.Body) || driver.Locked.MatchString(logs.TextDuring(a.Replica, time.Duration(a.SentNS), time.Duration(a.DoneNS))) {
-					r.live.LockedOut = append(r.live.LockedOut, history.Ref{Op: a.Op, N: a.N})
-				}
-			}
+	tried := 0
+	for e, err := range history.Scan(filepath.Join(r.Dir, FileHistory)) {
+		if err != nil || tried == mostAttempts { // the judge reports a damaged history
+			break
 		}
-		if len(r.live.LockedOut) > before {
-			r.observer.NotChecked("the 5xx answers for a locked " + driver.Title + " database, which the processes of the test share. " +
-				"If you run several processes too, let them wait longer for the lock")
+		a := e.Attempt
+		if a == nil || a.Status/100 != 5 {
+			continue
+		}
+		tried++
+		gap := files.Excuse(a, logs.TextDuring(a.Replica, time.Duration(a.SentNS), time.Duration(a.DoneNS)))
+		if gap != "" {
+			r.live.LockedOut = append(r.live.LockedOut, history.Ref{Op: a.Op, N: a.N})
+			r.observer.NotChecked(gap)
 		}
 	}
 }

@@ -45,13 +45,6 @@ var (
 	duplicate = []string{"23505", "1062"} // the errors of PostgreSQL and MySQL
 )
 
-// A command on documents names their collection.
-var (
-	onDocuments = regexp.MustCompile(`^(?:find|count|distinct|aggregate|insert|update|delete|findAndModify) (\S+) `)
-	takenIndex  = regexp.MustCompile(`^n 0 .*\bE11000 `)
-	noDocuments = regexp.MustCompile(`"firstBatch":\[\]|^n 0 `)
-)
-
 // trace lists accesses in the order in which they ended.
 type trace struct {
 	all  []*access
@@ -92,9 +85,8 @@ func (t *trace) addCommand(e schedule.Ended, a access) {
 		reply := strings.TrimPrefix(strings.Join(e.Tags, ""), "(integer) ")
 		a.none = (!a.Writes || a.claims) && reply == "(nil)" || (a.claims || verb == "EXISTS") && reply == "0"
 	}
-	if m := onDocuments.FindStringSubmatch(a.SQL); m != nil && !a.isMessage() {
-		a.object = m[1]
-		a.none, a.duplicate = slices.ContainsFunc(e.Tags, noDocuments.MatchString), slices.ContainsFunc(e.Tags, takenIndex.MatchString)
+	if a.Object != "" {
+		a.object, a.none, a.duplicate = a.Object, e.None, e.Duplicate
 	}
 	if a.Writes {
 		if a.verb = verb; !a.none {

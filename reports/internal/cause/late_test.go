@@ -24,7 +24,9 @@ func TestARefusalIsExplainedByTheUpdateThatItMet(t *testing.T) {
 
 func withDocuments(s *schedule.Schedule) *schedule.Schedule {
 	for i := range s.Steps {
-		step := &s.Steps[i].Ended[0].Step
+		e := &s.Steps[i].Ended[0]
+		step := &e.Step
+		step.Object, e.None, e.Duplicate = strings.Fields(step.SQL)[1], e.Tags[0] != "", e.Tags[0] == "duplicate"
 		step.Store, step.Writes = "other", !strings.HasPrefix(step.SQL, "find") && !strings.HasPrefix(step.SQL, "aggregate")
 	}
 	return s
@@ -33,17 +35,17 @@ func withDocuments(s *schedule.Schedule) *schedule.Schedule {
 func TestTheCauseIsInTheDocumentsThatGuardTheWork(t *testing.T) {
 	const (
 		visit, leave = " find visits filter", " update visits updates"
-		count, add   = ` aggregate pets pipeline => cursor {"firstBatch":[]}`, " insert pets documents"
+		count, add   = " aggregate pets pipeline => none", " insert pets documents"
 		find, use    = " find codes filter", " delete codes deletes"
 	)
-	refused := play("someone-succeeds", "1"+add, "2"+add+` => n 0 writeErrors [{"errmsg":"E11000 duplicate key"}]`)
+	refused := play("someone-succeeds", "1"+add, "2"+add+" => duplicate")
 	refused.Steps[1].Answers = []schedule.Answer{{Actor: 1, Status: 500}}
 	for advice, c := range map[string]struct {
 		schedule *schedule.Schedule
 		steps    []int
 	}{
 		insertFirst:     {play(twice, "1"+visit, "2"+visit, "1"+count, "2"+count, "1"+leave, "2"+leave, "1"+add, "2"+add), []int{3, 4}},
-		deleteFirst:     {play(twice, "1"+find, "2"+find, "1"+use, "2"+use+" => n 0 ok", "1"+add, "2"+add), []int{1, 2}},
+		deleteFirst:     {play(twice, "1"+find, "2"+find, "1"+use, "2"+use+" => none", "1"+add, "2"+add), []int{1, 2}},
 		answerDuplicate: {refused, []int{1, 2}},
 	} {
 		if got := OfSchedule(withDocuments(c.schedule)); got.Advice != advice || !slices.Equal(got.Steps, c.steps) {

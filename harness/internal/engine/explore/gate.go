@@ -39,7 +39,7 @@ func (s *Stage) describe(from *step.Step) schedule.Step {
 	}
 	return schedule.Step{
 		Kind: schedule.Statement, Store: from.Store, SQL: text, Form: cmp.Or(from.Form, from.Text),
-		Footprint: s.sharedPart(f), Writes: from.Writes, InTransaction: from.InTransaction, Role: from.Role,
+		Footprint: s.sharedPart(f), Writes: from.Writes, InTransaction: from.InTransaction, Role: from.Role, Object: from.Object,
 	}
 }
 
@@ -142,7 +142,7 @@ func (r *scheduleRun) stepEnded(w connection, s *step.Step, o step.Outcome) (res
 		r.noteExpiring(s.Store, o)
 	}
 	r.noteReply(h, fmt.Sprint(o.Tags, o.Code))
-	ended := schedule.Ended{End: o.End.String(), Tags: o.Tags, Rows: o.Rows, Code: o.Code}
+	ended := schedule.Ended{End: o.End.String(), Tags: o.Tags, Rows: o.Rows, Code: o.Code, None: o.None, Duplicate: o.Duplicate}
 	return r.end(h, withValues(ended, s.SQL, o.Row, nil))
 }
 

@@ -20,6 +20,7 @@ type Step struct {
 	InTransaction bool `json:"in_transaction,omitempty"` // it is part of a transaction that does not end by itself
 	Role          Role `json:"role,omitempty"`
 
+	Object string `json:"object,omitempty"` // what it works on, such as a collection, if its driver names that
 	Sender string `json:"sender,omitempty"` // the companion that has sent it, while it worked on a call
 }
 
@@ -78,6 +79,9 @@ type Ended struct {
 	Code string   `json:"code,omitempty"` // SQLSTATE
 
 	InFunction bool `json:"in_function,omitempty"` // it may have written, which only the code of a function shows
+
+	None      bool `json:"none,omitempty"`      // it has found or changed nothing in its object
+	Duplicate bool `json:"duplicate,omitempty"` // a unique index of its object has refused it
 
 	Read  *Values `json:"read,omitempty"`  // of the first row that it returned
 	Wrote *Values `json:"wrote,omitempty"` // what an UPDATE has set to a constant or a parameter

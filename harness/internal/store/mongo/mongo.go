@@ -62,7 +62,9 @@ type Store struct {
 }
 
 func at(spec store.Spec, url string) *Store {
-	return &Store{Store: otherstore.At(spec, url), spec: spec, url: url}
+	general := otherstore.At(spec, url)
+	general.CompleteStep, general.CompleteOutcome = nameCollection, readAnswer
+	return &Store{Store: general, spec: spec, url: url}
 }
 
 const readyWithin = time.Minute

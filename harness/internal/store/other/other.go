@@ -23,6 +23,10 @@ var Driver = store.Driver{
 
 // Store is one server.
 type Store struct {
+	// A driver that builds on this one may add what it knows to each step and outcome.
+	CompleteStep    func(*step.Step)
+	CompleteOutcome func(*step.Outcome)
+
 	spec  store.Spec
 	url   string
 	links store.Links

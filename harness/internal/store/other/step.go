@@ -19,12 +19,16 @@ func (s *Store) Translate(c step.Controller) turnwire.Controller {
 // describe lets two requests commute only if both read.
 func (s *Store) describe(r *turnwire.Request) *step.Step {
 	in := " in " + s.spec.Name
-	return &step.Step{
+	described := &step.Step{
 		Store: schedule.Other, Conn: r.Conn, Setup: r.Setup, Writes: !r.Reads && !r.Setup,
 		Text: cmp.Or(r.Form, "a request") + in, Full: cmp.Or(r.Text, "a request") + in, Form: r.Form, Brief: r.Form,
 		Asks: s.spec.Name + r.Text, Footprint: s.footprint(!r.Reads), Upsert: r.Upsert, Wait: step.Wait{Unseen: true},
 		Analysis: func(context.Context, *step.Step) { s.remember(r) },
 	}
+	if s.CompleteStep != nil {
+		s.CompleteStep(described)
+	}
+	return described
 }
 
 func (s *Store) footprint(writes bool) schedule.Footprint {
@@ -64,6 +68,9 @@ func (s *Store) result(r *turnwire.Request, _ *step.Step, a step.Turn) step.Outc
 			}
 			return []step.Expiring{s.expiring(r)}, nil
 		}
+	}
+	if s.CompleteOutcome != nil {
+		s.CompleteOutcome(&out)
 	}
 	return out
 }

@@ -44,6 +44,7 @@ type Step struct {
 	Brief  string // Text for traces, known without analysis
 	Name   string // tells the durable effects of a request apart, if Form may hold an id or needs analysis
 	Keyed  string // the command with the names of its keys, if Form has none
+	Object string // what it works on, such as a collection
 	Caveat string // what a schedule with this step leaves unexplored
 	Upsert string // where it creates what it does not find, and by which fields it looks, as in shop.payments(key)
 	Callee string // the kind of process that works on it, if that belongs to the service too
@@ -130,12 +131,14 @@ type Outcome struct {
 	After durable.State // of its connection's transaction; Committed outside of one
 
 	// A driver may leave out all that follows.
-	Message string       // of the store's error; it may hold secrets
-	Perhaps bool         // Wrote is only possible, because the answer does not tell
-	Found   bool         // it has found or changed something that Rows does not count
-	Brief   string       // the answer without values, if Tags has some
-	Row     []wire.Value // the first that was returned; it may hold secrets
-	Native  any          // see Step
+	Message   string       // of the store's error; it may hold secrets
+	Perhaps   bool         // Wrote is only possible, because the answer does not tell
+	Found     bool         // it has found or changed something that Rows does not count
+	None      bool         // it has found or changed nothing in the Object of its step
+	Duplicate bool         // a unique index has refused it
+	Brief     string       // the answer without values, if Tags has some
+	Row       []wire.Value // the first that was returned; it may hold secrets
+	Native    any          // see Step
 	// Expiring lists the keys that the step may have written, and that live for at most a time. The name of a key may
 	// contain that of the operation.
 	Expiring func(ctx context.Context, within time.Duration, operation string) ([]Expiring, error)

@@ -1,0 +1,26 @@
+package mongostore
+
+import (
+	"regexp"
+	"slices"
+
+	"github.com/idemstorm/idemstorm/harness/internal/store/step"
+)
+
+// A command on documents names their collection.
+var (
+	onDocuments = regexp.MustCompile(`^(?:find|count|distinct|aggregate|insert|update|delete|findAndModify) (\S+) `)
+	takenIndex  = regexp.MustCompile(`^n 0 .*\bE11000 `)
+	noDocuments = regexp.MustCompile(`"firstBatch":\[\]|^n 0 `)
+)
+
+func nameCollection(s *step.Step) {
+	if m := onDocuments.FindStringSubmatch(s.Text); m != nil {
+		s.Object = m[1]
+	}
+}
+
+func readAnswer(o *step.Outcome) {
+	o.None = slices.ContainsFunc(o.Tags, noDocuments.MatchString)
+	o.Duplicate = slices.ContainsFunc(o.Tags, takenIndex.MatchString)
+}

@@ -1,0 +1,28 @@
+package mongostore
+
+import (
+	"testing"
+
+	"github.com/idemstorm/idemstorm/harness/internal/store"
+	"github.com/idemstorm/idemstorm/harness/internal/store/step"
+)
+
+func TestAStepNamesItsCollectionAndWhatItMet(t *testing.T) {
+	driver := at(store.Spec{}, "")
+	for _, c := range []struct {
+		command, answer, object string
+		none, duplicate         bool
+	}{
+		{"find pets filter", `cursor {"firstBatch":[]}`, "pets", true, false},
+		{"insert pets documents", "n 1 ok 1.0", "pets", false, false},
+		{"insert pets documents", `n 0 writeErrors [{"errmsg":"E11000 duplicate key"}]`, "pets", true, true},
+		{"commitTransaction in db", "ok 1.0", "", false, false},
+	} {
+		s, o := step.Step{Text: c.command}, step.Outcome{Tags: []string{c.answer}}
+		driver.CompleteStep(&s)
+		driver.CompleteOutcome(&o)
+		if s.Object != c.object || o.None != c.none || o.Duplicate != c.duplicate {
+			t.Errorf("%s: %q, %+v", c.command, s.Object, o)
+		}
+	}
+}

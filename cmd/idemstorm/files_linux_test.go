@@ -192,6 +192,12 @@ func TestAFoundCompanionThatCannotStartIsAQuestion(t *testing.T) {
 		t.Fatal(err)
 	}
 	d.expect(t, "DB=dev.db", firstLine("--only", "answers", "--time", "1h"), 5, "no module", "Wrote broken: true", "its work was not tested")
+	cmd, out := d.test(t, "DB=dev.db", "idemstorm.yaml")
+	cmd.Args[1] = "explore"
+	_ = cmd.Run() // the exit code tells
+	if cmd.ProcessState.ExitCode() != 5 || !strings.Contains(out.String(), "the companion worker") {
+		t.Errorf("explore: %v\n%s", cmd.ProcessState, out)
+	}
 }
 
 func TestExploreExcusesOnlyTheLockBetweenItsOwnProcesses(t *testing.T) {

@@ -7,6 +7,8 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/scenarios"
 )
 
@@ -19,11 +21,15 @@ func (t *Test) Execution(known calibration.Calibration, repeats bool) *duty.Exec
 	e.ClaimEnds = known.ClaimEnds()
 	e.HasTimers = t.hasTimers() && (t.Scheduler || t.WhyNoWait == "")
 	hasRival := t.competes() && (repeats || !known.Renewal().Identical)
-	for _, effect := range known.Effects() {
-		e.Effects = append(e.Effects, effect.Table)
+	for _, part := range known.Effects() {
+		e.Effects = append(e.Effects, part.Table)
 		if hasRival {
-			e.Shared = cmp.Or(e.Shared, effect.Updated)
+			e.Shared = cmp.Or(e.Shared, part.Updated)
 		}
+	}
+	absent := target.AbsentWorkers(t.Target)
+	if len(absent) > 0 && known.Work != nil && effect.Classify(known.Work.Facts).MayLeaveWork() {
+		e.LeftTo, e.Obstacles = absent, append(e.Obstacles, duty.NoProgram)
 	}
 	e.EndsInSilence = known.Check != nil && !known.Check.Controls.Timing().Prompt()
 	if known.Explored != nil {

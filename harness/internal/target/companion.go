@@ -27,7 +27,8 @@ type Companion struct {
 	Every    string            `yaml:"every"`    // runs a command that ends, such as a cron job, again after this pause
 	Compose  string            `yaml:"compose"`  // service of the Compose file whose variables it gets; default: start.compose
 	Found    bool              `yaml:"found"`    // the command is from a file of the project, so it runs only on a copy of the user's files
-	Broken   bool              `yaml:"broken"`   // it has ended at its start, so it is not run, and idemstorm test cannot pass
+	Broken   bool              `yaml:"broken"`   // it has ended at its start, so it is not run, and nothing passes
+	Absent   bool              `yaml:"absent"`   // its program is missing, so it is not run, and idemstorm test asks about a route that may leave work to it
 }
 
 // setBrokenAside leaves the companions that run.
@@ -35,9 +36,12 @@ func (t *Target) setBrokenAside() {
 	all := t.Companions
 	t.Companions = nil
 	for _, c := range all {
-		if c.Broken {
+		switch {
+		case c.Broken:
 			t.broken = append(slices.Clip(t.broken), c.Name)
-		} else {
+		case c.Absent:
+			t.absent = append(slices.Clip(t.absent), c.Name)
+		default:
 			t.Companions = append(t.Companions, c)
 		}
 	}
@@ -45,6 +49,9 @@ func (t *Target) setBrokenAside() {
 
 // BrokenCompanions names those that the service may need, and that do not run.
 func BrokenCompanions(t Target) []string { return t.broken }
+
+// AbsentWorkers names the workers of the project that do not run because their programs are missing.
+func AbsentWorkers(t Target) []string { return t.absent }
 
 // Processes is the number of processes. A scheduled command runs twice: on two machines, or before its last run has ended.
 func (c Companion) Processes() int {

@@ -54,12 +54,12 @@ func (t *Target) readProject() error {
 	maps.DeleteFunc(names, func(_, name string) bool { return name == "" })
 	if !t.WantsSeal() && len(names) == 0 && len(t.dialled) == 0 && !t.Starts(aws.SQS) {
 		if t.Version >= 3 && !t.Running() { // it has declined the seal
-			t.project.NotRun = t.notRun(project.Read(t.WorkDir(), project.Environ(t.Start.Command)))
+			t.noteNotRun(project.Read(t.WorkDir(), project.Environ(t.Start.Command)))
 		}
 		return nil
 	}
 	t.project = project.Read(t.WorkDir(), project.Environ(t.Start.Command))
-	t.project.NotRun = t.notRun(t.project)
+	t.noteNotRun(t.project)
 	services := []string{t.Start.Compose}
 	for _, c := range t.Companions {
 		services = append(services, c.Compose)
@@ -81,10 +81,10 @@ func (t *Target) readProject() error {
 	return nil
 }
 
-// notRun names the processes of a project that the file does not start.
-func (t Target) notRun(p project.Project) []string {
+// noteNotRun finds the processes of a project that the file does not start.
+func (t *Target) noteNotRun(p project.Project) {
 	if len(t.Start.Command) == 0 {
-		return nil
+		return
 	}
 	started := project.Started{
 		Server: project.Process{Command: t.Start.Command, Service: t.Start.Compose}, Port: t.Start.Port,
@@ -93,7 +93,10 @@ func (t Target) notRun(p project.Project) []string {
 	for _, c := range t.Companions {
 		started.Companions = append(started.Companions, project.Process{Name: c.Name, Command: c.Command, Service: c.Compose})
 	}
-	return p.Gaps(started)
+	t.project.NotRun = p.Gaps(started)
+	t.absent = slices.Concat(t.absent, p.Absent(started))
+	slices.Sort(t.absent)
+	t.absent = slices.Compact(t.absent)
 }
 
 // composeVariables are what start.compose adds to the environment of a process, as NAME=value.

@@ -133,6 +133,7 @@ type Target struct {
 	project          project.Project
 	projectAddresses []project.Address
 	broken           []string         // see BrokenCompanions
+	absent           []string         // see AbsentWorkers
 	dialled          map[string]Store // the entries of stores whose keys are addresses
 	found            *found
 	outsideSeal      bool // the process is a store of the test

@@ -20,8 +20,9 @@ func (s Stage) askAboutLack(f Finding) verdict.Question {
 	return verdict.Question{Kind: verdict.Unconfirmed, Owner: f.Invariant, Text: text, Example: f.Sentence}
 }
 
-func (s Stage) askAboutCompanions() (questions []verdict.Question) {
-	for _, name := range s.Without {
+// AskAboutBroken keeps a result from passing without some companions.
+func AskAboutBroken(names []string) (questions []verdict.Question) {
+	for _, name := range names {
 		text := "the companion " + name + " ended at its start, so its work was not tested. Correct its command in the target file, " +
 			"and remove its broken: true. If the service does not need it, remove its line"
 		questions = append(questions, verdict.Question{Kind: verdict.Unfinished, Text: text})

@@ -69,3 +69,13 @@ func TestADuplicateThatNeverGaveUpIsAQuestionUntilItIsDeclined(t *testing.T) {
 		}
 	}
 }
+
+func TestWorkForAnAbsentWorkerIsAQuestionUntilItIsDeclined(t *testing.T) {
+	for declined, exit := range map[string]int{"job": 5, "worker": 0} {
+		e := duty.Execution{LeftTo: []string{"mailer"}, Obstacles: []duty.Obstacle{duty.NoProgram}, OwesAll: true}
+		v := Result{Declined: []string{declined}, Stages: []Stage{{Name: "check", Fits: true, Execution: &e}, searched("explore")}}.Judge()
+		if v.Exit != exit || exit == 5 && !strings.Contains(v.Questions[0].Text, "mailer") {
+			t.Errorf("without %s: exit code %d, with %v", declined, v.Exit, v.Questions)
+		}
+	}
+}

@@ -110,7 +110,7 @@ func (r Result) Thorough() bool {
 func (v *Verdict) askAboutWhole(r Result, tried bool) {
 	stages := r.Stages
 	for _, s := range stages {
-		v.ask(s.Name, s.askAboutCompanions()...)
+		v.ask(s.Name, AskAboutBroken(s.Without)...)
 		if s.NotRun != "" && !s.LeftOut {
 			v.ask(s.Name, verdict.Question{Kind: verdict.NotRun, Text: s.NotRun})
 		}

@@ -3,6 +3,7 @@ package duty
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
 )
@@ -17,6 +18,7 @@ const (
 	Wait      Kind = "wait"
 	Failure   Kind = "failure"
 	Job       Kind = "job"
+	Worker    Kind = "worker"
 	Takeover  Kind = "takeover"
 	Pair      Kind = "pair"
 	Neighbour Kind = "neighbour"
@@ -32,6 +34,8 @@ type Execution struct {
 	Shared    string   `json:"shared,omitempty"`     // a table in which it changes a row that another request can change too
 	Consumes  bool     `json:"consumes,omitempty"`   // it begins with a message
 	HasTimers bool     `json:"has_timers,omitempty"` // the project shows a scheduler, or the user has asked for all stages
+
+	LeftTo []string `json:"left_to,omitempty"` // the workers that cannot run, if it may leave work to them
 
 	EndsInSilence bool `json:"ends_in_silence,omitempty"` // work follows the answer, and no queue shows its end
 
@@ -86,6 +90,7 @@ func Of(e Execution) (duties []Duty) {
 	add(once && e.Outwaits, Wait, "explore", "a duplicate that gives up waiting")
 	add(once && len(e.Effects) > 1, Failure, "crash-points", fmt.Sprintf("failures between its %d effects", len(e.Effects)))
 	add(once && e.HasJob, Job, "crash-points", "failures in its job")
+	add(!e.Repeats && len(e.LeftTo) > 0, Worker, "crash-points", "the work that it may leave to "+strings.Join(e.LeftTo, " or "))
 	add(once && e.ClaimEnds, Takeover, "stalled-worker", "a request that outlives its claim")
 	add(once && e.Consumes, Neighbour, "crash-points", "a failure beside other messages")
 	add(e.Shared != "", Pair, "compete", "another request on its row of "+e.Shared)

@@ -12,6 +12,7 @@ const (
 	Stepless   Obstacle = "stepless"
 	OneMessage Obstacle = "one-message"
 	OneCopy    Obstacle = "one-copy"
+	NoProgram  Obstacle = "no-program"
 )
 
 // obstacles says which duty each one blocks, and why.
@@ -25,6 +26,7 @@ var obstacles = []struct {
 	{Stepless, Pair, "its statements pass no proxy"},
 	{OneMessage, Neighbour, "the test has only one message that works; write {{unique}} in the value that names its operation"},
 	{OneCopy, Timer, "the service cannot run twice side by side"},
+	{NoProgram, Worker, "the program of that worker is missing; install it, and remove the # or absent: true from its line under companions"},
 }
 
 // Why is the reason for people.

@@ -16,6 +16,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/invariant"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/unnamed"
 )
 
@@ -153,7 +154,11 @@ func (x *Exploration) judged(ctx context.Context, scenario explore.Scenario, sea
 // doubtsOfWhole adds to the doubts of a judgement what searches and crash points both cannot see.
 func (x *Exploration) doubtsOfWhole(j invariant.Judgement) verdict.Doubts {
 	late, unclear := verdict.AskEach(verdict.LateWork, x.ops.UnorderedWork()...), verdict.AskEach(verdict.Unordered, x.unclear...)
-	return verdict.Ask(slices.Concat(late, x.notCounted(), x.noSteps(), x.ops.AskAboutUnproved())...).Add(j.Doubts()).Add(verdict.Ask(unclear...))
+	var broken []verdict.Question
+	if x.opts.series == nil { // a test asks once for all its stages
+		broken = combined.AskAboutBroken(target.BrokenCompanions(x.opts.Target))
+	}
+	return verdict.Ask(slices.Concat(broken, late, x.notCounted(), x.noSteps(), x.ops.AskAboutUnproved())...).Add(j.Doubts()).Add(verdict.Ask(unclear...))
 }
 
 // readEnd reads what all schedules together have left: forgotten transactions, and the money of each user.

@@ -22,10 +22,10 @@ func WithoutAbsent(t target.Target, ofStart error) []Repair {
 }
 
 func withoutAbsent(ofStart error) []Repair {
-	if absent, is := errors.AsType[testbed.AbsentError](ofStart); is { // the result names it as a process that was left out
+	if absent, is := errors.AsType[testbed.AbsentError](ofStart); is {
 		return []Repair{{
-			Why: "The companion " + absent.Companion + " needs a program that is not on this machine.", Line: "a # before it",
-			edit: stopping(absent.Companion, "  # ${1}"),
+			Why: "The companion " + absent.Companion + " needs a program that is not on this machine.", Line: "absent: true",
+			edit: stopping(absent.Companion, "  ${1} absent: true,"),
 		}}
 	}
 	if broken, is := errors.AsType[testbed.BrokenError](ofStart); is && !MayLackTables(ofStart) {

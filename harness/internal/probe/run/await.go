@@ -12,6 +12,8 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/history"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/fault"
@@ -107,4 +109,12 @@ func (r *run) readEffects(ctx context.Context, owners service.Owners) (keys []st
 		}
 	}
 	return keys, nil
+}
+
+// doubtsOfCompanions names those that are broken. A test asks once for all its stages.
+func (r *run) doubtsOfCompanions() []string {
+	if r.lender.Known.Check != nil {
+		return nil
+	}
+	return verdict.Ask(combined.AskAboutBroken(target.BrokenCompanions(r.Target))...).Open
 }

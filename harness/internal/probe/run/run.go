@@ -474,7 +474,7 @@ func (r *run) storm(ctx context.Context) (failed error) {
 	}
 	r.facts.Latency, r.facts.Logged = sent.Latency.Summaries(), r.loggedAtFailures(logs)
 	r.noteLockedOut(logs)
-	r.facts.Doubts = slices.Concat(r.facts.Doubts, r.Doubts, sent.Doubts)
+	r.facts.Doubts = slices.Concat(r.facts.Doubts, r.Doubts, sent.Doubts, r.doubtsOfCompanions())
 	if ctx.Err() == nil {
 		doubts, notChecked := timeline.Coverage()
 		r.facts.Doubts = append(r.facts.Doubts, doubts...)

@@ -19,6 +19,28 @@ type Started struct {
 // Gaps names each process of the project that a target file does not start, with the line that would add it. The
 // lines are for the list of what was not checked. The migration is not among them, since the file says how to get tables.
 func (p Project) Gaps(started Started) (lines []string) {
+	for _, c := range p.notStarted(started) {
+		lines = append(lines, fmt.Sprintf("the work of %s in %s, which is not run. To add it, write %s", c.Name, c.Source, c.line()))
+	}
+	return lines
+}
+
+// Absent names those of these processes that would run as workers, if their programs were on this machine.
+func (p Project) Absent(started Started) (names []string) {
+	equipped := p
+	equipped.hasAllPrograms = true
+	server, _ := p.Service(started.Server.Service) // an empty one if the file names none
+	for _, c := range p.notStarted(started) {
+		wouldRun := func(other Process) bool { return other.Name == c.Name && other.Source == c.Source && other.Doubt == "" }
+		isCalled := slices.ContainsFunc(p.CalledBy(server), func(s Service) bool { return s.Name == c.Name })
+		if c.Doubt != "" && !isCalled && slices.ContainsFunc(equipped.notStarted(started), wouldRun) {
+			names = append(names, logName(c.Name))
+		}
+	}
+	return names
+}
+
+func (p Project) notStarted(started Started) (left []Process) {
 	service, err := p.Service(started.Server.Service)
 	if err != nil {
 		service = p.server(started.Server.Command, started.Port)
@@ -31,10 +53,10 @@ func (p Project) Gaps(started Started) (lines []string) {
 	for _, c := range all {
 		isOnce := slices.ContainsFunc(started.Once, func(command []string) bool { return c.Command != nil && slices.Equal(command, c.Command) })
 		if !isOnce && !slices.ContainsFunc(started.Companions, func(run Process) bool { return p.standsFor(run, c, all) }) {
-			lines = append(lines, fmt.Sprintf("the work of %s in %s, which is not run. To add it, write %s", c.Name, c.Source, c.line()))
+			left = append(left, c)
 		}
 	}
-	return lines
+	return left
 }
 
 // standsFor says whether a companion is one of all processes. The user may have changed its command, so its name

@@ -134,3 +134,12 @@ func TestAProcessThatTheTargetFileLacksIsAGap(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAWorkerWithoutItsProgramIsAbsent(t *testing.T) {
+	p := read(t, map[string]string{"Procfile": "worker: absent-a\nconsole: absent-b\nclock: sh c.sh\nmailer: absent-c"})
+	mailer := project.Process{Name: "mailer", Command: []string{"sh", "m.sh"}}
+	got := p.Absent(project.Started{Server: project.Process{Command: server}, Companions: []project.Process{mailer}})
+	if diff := cmp.Diff([]string{"worker"}, got); diff != "" {
+		t.Error(diff)
+	}
+}

@@ -314,7 +314,7 @@ func (p Project) examine(c Process) Process {
 	}
 	if !strings.Contains(c.Command[0], "/") && find(beside) != "" && find(beside) != usual {
 		c.Command = slices.Concat([]string{beside}, c.Command[1:])
-	} else if usual == "" {
+	} else if usual == "" && !p.hasAllPrograms {
 		c.Doubt = c.Command[0] + " is not on this machine"
 	}
 	if line := strings.Join(c.Command, " "); c.Source == p.ComposeFile && (holdsValue.MatchString(line) || p.quotesEnvFile(line)) {

@@ -24,7 +24,8 @@ type Project struct {
 	Problems    []string // one line for each file, or part of one, that is left out
 	NotRun      []string // the Gaps of the target file that the project was read for
 
-	programs string // the folder of the program that starts the server, such as .venv/bin; "" if it has only a name
+	programs       string // the folder of the program that starts the server, such as .venv/bin; "" if it has only a name
+	hasAllPrograms bool   // see Absent
 }
 
 // Source is a set of variables.

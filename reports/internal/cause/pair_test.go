@@ -55,13 +55,9 @@ func TestAStallIsNamedAlthoughNoWorkIsDoubled(t *testing.T) {
 }
 
 func TestTwoRequestsThatFindNoDocumentAreTheCause(t *testing.T) {
-	const find, insert = ` find pets filter {name} => cursor {"firstBatch":[]}`, " insert pets documents [{name}]"
+	const find, insert = " find pets filter {name} => none", " insert pets documents [{name}]"
 	s := play(twice, "1"+find, "2"+find, "1"+insert, "2"+insert)
-	for i := range s.Steps {
-		step := &s.Steps[i].Ended[0].Step
-		step.Store, step.Writes = "other", i > 1
-	}
-	if got := OfSchedule(s); got.Advice != insertFirst || !strings.Contains(got.Facts, "found nothing in pets (") {
+	if got := OfSchedule(withDocuments(s)); got.Advice != insertFirst || !strings.Contains(got.Facts, "found nothing in pets (") {
 		t.Error(got)
 	}
 }

@@ -124,6 +124,9 @@ func (t *Test) addLacks() error {
 		return fmt.Errorf("%s: its hosts have changed while the test ran; run the test again", t.o.File)
 	}
 	written.Start.Downloads = t.o.Target.Start.Downloads // a flag may have set it
+	if t.route.recorded() != nil {
+		t.route.parent.files.note(t.o.Target, written)
+	}
 	habit.PassPort(t.o.Target, written)
 	t.o.Target, t.additions = written, t.additions+1
 	return t.plan()

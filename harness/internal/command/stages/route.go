@@ -108,6 +108,9 @@ func (r *routeTurn) write() error {
 		// The error would quote a secret. Without these lines, the replay differs and says so.
 		_ = preflight.Declare(r.own, lines...)
 	}
+	if lines := r.parent.files.all(); err == nil && len(lines) > 0 {
+		_ = preflight.Declare(r.own, lines...) // without them, its check finds the files itself
+	}
 	return err
 }
 

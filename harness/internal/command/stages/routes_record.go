@@ -162,6 +162,9 @@ func (t *Test) recordOn(
 		for _, k := range slices.Concat(heard.Kept, heard.Quiet) {
 			of.Redactor().Learn(k.Header)
 		}
+		if of.Listen && len(heard.Kept) > 0 { // a command may write to databases that only its tests use
+			bed.NoteDatabases()
+		}
 		reached = reachedBy(ctx, from, heard, bed, path)
 		return err
 	})

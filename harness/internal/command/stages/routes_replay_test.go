@@ -7,6 +7,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/probe/record"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/userdata"
 )
 
 func TestTheFileOfARouteGetsTheSettingsOfTheTests(t *testing.T) {
@@ -34,5 +35,34 @@ func TestTheFileOfARouteGetsTheSettingsOfTheTests(t *testing.T) {
 		if env := own.Start.Env; err != nil || env["FIRST"] != odd || env["SECOND"] != odd || !own.Start.OneProcess {
 			t.Errorf("%q: %q, %v", start, env, err)
 		}
+	}
+}
+
+func TestALaterRouteBeginsWithTheDatabaseFileThatAnotherHasFound(t *testing.T) {
+	must := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	file := filepath.Join(t.TempDir(), "idemstorm.yaml")
+	must(os.WriteFile(file, []byte("version: 4\nstart: {command: [sh]}\nrecord: npm test\n"), 0o600))
+	whole, err := target.Load(file)
+	must(err)
+	parent := &Test{o: Options{Target: whole}}
+	begin := func(path string) *Test {
+		turn := &routeTurn{file: file, own: filepath.Join(t.TempDir(), "route.yaml"), parent: parent}
+		turn.of = &route{kept: &record.Kept{}, state: &userdata.State{}}
+		turn.of.Name, turn.way.fields = "POST "+path, "request: {path: "+path+"}\n"
+		own, err := turn.prepare()
+		must(err)
+		return &Test{o: Options{Target: own, File: turn.own}, route: turn}
+	}
+	first := begin("/orders")
+	first.o.Target.NoteFound(target.Found{Addr: "./shop.db", Store: target.Store{Kind: "sqlite"}})
+	must(first.addLacks())
+	later := begin("/refunds").o.Target
+	if len(later.DatabaseFiles()) != 1 || !target.SameService(first.o.Target, later) {
+		t.Errorf("it has the files %q, or starts another service", later.DatabaseFiles())
 	}
 }

@@ -109,6 +109,7 @@ type Test struct {
 	kept *turnList // of this round, whose results no reload explains
 
 	sources func() record.Source // gives that of each recording
+	files   foundFiles           // of its routes
 
 	rounds    int // how often the user was asked
 	additions int // how often the target file lacked something

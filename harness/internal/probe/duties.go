@@ -7,7 +7,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
-	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/scenarios"
 )
@@ -27,9 +26,9 @@ func (t *Test) Execution(known calibration.Calibration, repeats bool) *duty.Exec
 			e.Shared = cmp.Or(e.Shared, part.Updated)
 		}
 	}
-	absent := target.AbsentWorkers(t.Target)
-	if len(absent) > 0 && known.Work != nil && effect.Classify(known.Work.Facts).MayLeaveWork() {
-		e.LeftTo, e.Obstacles = absent, append(e.Obstacles, duty.NoProgram)
+	e.LeftTo = target.AbsentWorkers(t.Target)
+	if len(e.LeftTo) > 0 {
+		e.Obstacles = append(e.Obstacles, duty.NoProgram)
 	}
 	e.EndsInSilence = known.Check != nil && !known.Check.Controls.Timing().Prompt()
 	if known.Explored != nil {

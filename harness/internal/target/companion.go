@@ -28,7 +28,7 @@ type Companion struct {
 	Compose  string            `yaml:"compose"`  // service of the Compose file whose variables it gets; default: start.compose
 	Found    bool              `yaml:"found"`    // the command is from a file of the project, so it runs only on a copy of the user's files
 	Broken   bool              `yaml:"broken"`   // it has ended at its start, so it is not run, and nothing passes
-	Absent   bool              `yaml:"absent"`   // its program is missing, so it is not run, and idemstorm test asks about a route that may leave work to it
+	Absent   bool              `yaml:"absent"`   // its program is missing, so it is not run, and idemstorm test asks about its work
 }
 
 // setBrokenAside leaves the companions that run.

@@ -35,7 +35,7 @@ type Execution struct {
 	Consumes  bool     `json:"consumes,omitempty"`   // it begins with a message
 	HasTimers bool     `json:"has_timers,omitempty"` // the project shows a scheduler, or the user has asked for all stages
 
-	LeftTo []string `json:"left_to,omitempty"` // the workers that cannot run, if it may leave work to them
+	LeftTo []string `json:"left_to,omitempty"` // the workers that cannot run; any of its changes may be work for them
 
 	EndsInSilence bool `json:"ends_in_silence,omitempty"` // work follows the answer, and no queue shows its end
 

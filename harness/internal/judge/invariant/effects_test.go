@@ -249,18 +249,3 @@ func TestALossCountsItsOperations(t *testing.T) {
 		}
 	}
 }
-
-func TestAMessageOrAnOutboxMayLeaveWork(t *testing.T) {
-	queue := func(s *shop) { s.insert("outbox", columns{"key": s.key, "topic": "receipt"}) }
-	claim := func(s *shop) { s.insert("claims", columns{"key": s.key}) }
-	publish := func(s *shop) {
-		s.changes = append(s.changes, effect.Change{Store: effect.Messages, Table: effect.MessagesTo + "a", Row: s.key, New: []byte("{}")})
-	}
-	for want, all := range map[bool][]func(*shop){true: {queue, publish}, false: {forget, claim, useQuota}} {
-		for i, work := range all {
-			if effect.Classify(recordShop(habit{first: work}, asItIs, 1, 0, true)).MayLeaveWork() != want {
-				t.Errorf("case %d: want %t", i, want)
-			}
-		}
-	}
-}

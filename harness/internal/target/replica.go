@@ -190,7 +190,7 @@ func (t Target) newReplica(who seal.Process, field string, a Addresses, log stri
 		Readiness: func() launch.Readiness { return r.Readiness },
 	}
 	if t.learned != nil && who.Role == seal.Server {
-		spec.Found = &habit.Of(t).Port
+		spec.Found, spec.SidePorts, spec.NamedPort = &habit.Of(t).Port, &habit.Of(t).SidePorts, t.namedPort()
 	}
 	r.launched = a.launcher().Prepare(spec)
 	r.child, _ = r.launched.(*launch.Child)

@@ -21,6 +21,7 @@ type site interface {
 	// findPort is called after each patience in which the child has not become ready. Its error ends the wait.
 	findPort(context.Context, *process.Process) error
 	patience() time.Duration
+	noteReady()
 	close()
 }
 

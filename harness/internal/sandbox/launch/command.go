@@ -58,6 +58,7 @@ type machine struct {
 
 func (m machine) port() int               { return m.given }
 func (m machine) patience() time.Duration { return portWithin }
+func (m machine) noteReady()              {}
 func (m machine) close()                  {}
 
 func (m machine) findPort(_ context.Context, p *process.Process) error {

@@ -7,6 +7,7 @@ package launch
 import (
 	"context"
 	"os/exec"
+	"sync"
 	"sync/atomic"
 	"syscall"
 
@@ -40,6 +41,8 @@ type Spec struct {
 	Command   func(port int) (process.Spec, error)
 	Port      int              // on which it listens whatever it is told; 0 if that is not known
 	Found     *atomic.Int64    // keeps the port that a server turns out to use, so that later ones need not be waited for; may be nil
+	NamedPort int              // which its project names. If it opens that one, the given one is awaited only briefly
+	SidePorts *sync.Map        // keeps the ports that a server opens beside the one for requests; may be nil
 	Ready     string           // a path that answers 2xx, or one of the values below
 	Readiness func() Readiness // takes the place of Ready, unless it or its result is nil
 	Stop      syscall.Signal   // asks it to end

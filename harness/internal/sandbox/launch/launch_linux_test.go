@@ -28,6 +28,7 @@ const listenVariable = "LAUNCH_TEST_LISTEN"
 
 func TestMain(m *testing.M) {
 	if addr := os.Getenv(listenVariable); addr != "" {
+		openSidePort(os.Getenv(sideVariable))
 		fmt.Println(http.ListenAndServe(addr, greeter(os.Getenv("NAME"))))
 		os.Exit(1)
 	}

@@ -24,7 +24,9 @@ func (c *Child) awaitReady(ctx context.Context, proc *process.Process, log strin
 	for s := c.spec; ; {
 		soon, stop := context.WithTimeout(ctx, c.site.patience())
 		err := process.Poll(soon, proc.Exited(), func() bool { return c.answers(ctx) })
-		if stop(); err == nil {
+		stop()
+		if err == nil {
+			c.site.noteReady()
 			return nil
 		}
 		if errors.Is(err, process.ErrExited) || ctx.Err() != nil {

@@ -2,10 +2,9 @@ package launch
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"os/exec"
-	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -30,6 +29,9 @@ func (l *Sealed) Prepare(s Spec) Process {
 	}
 	if s.Found == nil {
 		s.Found = new(atomic.Int64)
+	}
+	if s.SidePorts == nil {
+		s.SidePorts = new(sync.Map)
 	}
 	return newChild(s, func(port int) (site, error) {
 		here := &enclosure{launcher: l, spec: s, given: port}
@@ -65,7 +67,7 @@ type enclosure struct {
 	spec     Spec
 	space    *seal.Space
 	given    int
-	others   time.Time // since when only other ports are open
+	search   portSearch
 }
 
 func (e *enclosure) port() int                 { return e.given }
@@ -74,28 +76,3 @@ func (e *enclosure) patience() time.Duration   { return lookForPortEvery }
 func (e *enclosure) close()                    { e.space.Close() }
 
 const lookForPortEvery = 100 * time.Millisecond
-
-// findPort sends the requests to the port that the process has opened in place of the given one. It waits first: a port
-// for metrics or for a helper may be open long before the one for requests.
-func (e *enclosure) findPort(ctx context.Context, _ *process.Process) error {
-	ports := e.space.Ports()
-	if len(ports) == 0 || slices.Contains(ports, e.space.Port()) {
-		e.others = time.Time{}
-		return nil
-	}
-	if e.others.IsZero() {
-		e.others = time.Now()
-	}
-	if time.Since(e.others) < cmp.Or(e.launcher.portWithin, portWithin) {
-		return nil
-	}
-	switch ports = slices.DeleteFunc(ports, func(port int) bool { return !e.space.Accepts(ctx, port) }); {
-	case len(ports) == 1:
-		e.space.SetPort(ports[0])
-		e.spec.Found.Store(int64(ports[0]))
-	case len(ports) > 1:
-		return fmt.Errorf("the server listens on the ports %v, and not on port %d, which it got as %s; "+
-			"write the one for requests as start.port, or in the URL of a curl line", ports, e.given, e.spec.PortEnv)
-	}
-	return nil
-}

@@ -18,7 +18,7 @@ var published sync.Map
 func DialContext(ctx context.Context, network, addr string) (net.Conn, error) {
 	if found, is := published.Load(addr); is {
 		s := found.(*Space)
-		return s.dialPort(ctx, s.Port())
+		return s.DialPort(ctx, s.Port())
 	}
 	return (&net.Dialer{KeepAlive: -1}).DialContext(ctx, network, addr)
 }

@@ -28,7 +28,7 @@ func (n *Network) Listeners() (all []Listener) {
 }
 
 // Dial connects to the port.
-func (l Listener) Dial(ctx context.Context) (net.Conn, error) { return l.space.dialPort(ctx, l.Port) }
+func (l Listener) Dial(ctx context.Context) (net.Conn, error) { return l.space.DialPort(ctx, l.Port) }
 
 // UsesStore says whether the process has ever connected to a store of the test, or to another address that the test
 // has given it.

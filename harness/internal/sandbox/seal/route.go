@@ -55,7 +55,7 @@ func (s *Space) answerWithin(d *Dial) (answered bool) {
 		if s.who.Role == Server && other.who.Role == Server && d.Port == other.Port() {
 			continue // a server that asks whether its own port is free must not find another replica
 		}
-		if conn, err := other.dialPort(d.Context(), d.Port); err == nil {
+		if conn, err := other.DialPort(d.Context(), d.Port); err == nil {
 			d.Relay(d.Context(), conn)
 			return true
 		}

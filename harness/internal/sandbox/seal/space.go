@@ -86,8 +86,8 @@ func (s *Space) listenerAt(port int) (at netip.Addr, found bool) {
 	return at, found
 }
 
-// dialPort connects to a port in the space, with a socket that was made there.
-func (s *Space) dialPort(ctx context.Context, port int) (net.Conn, error) {
+// DialPort connects to a port in the space, with a socket that was made there.
+func (s *Space) DialPort(ctx context.Context, port int) (net.Conn, error) {
 	at, found := s.listenerAt(port)
 	if !found {
 		at = localhost
@@ -109,7 +109,7 @@ func (s *Space) Ports() []int {
 
 // Accepts says whether a port of the space is open now.
 func (s *Space) Accepts(ctx context.Context, port int) bool {
-	conn, err := s.dialPort(ctx, port)
+	conn, err := s.DialPort(ctx, port)
 	return err == nil && conn.Close() == nil
 }
 
@@ -134,7 +134,7 @@ func (s *Space) Publish(addr string) error {
 }
 
 func (s *Space) relayInward(conn net.Conn) {
-	if inner, err := s.dialPort(s.network.ctx, s.Port()); err == nil {
+	if inner, err := s.DialPort(s.network.ctx, s.Port()); err == nil {
 		relay(s.network.ctx, conn, inner)
 	} else {
 		reset(conn)

@@ -12,6 +12,7 @@ import (
 type Habits struct {
 	UsesSQL   atomic.Bool  // a consumer was seen to connect to such a database
 	Port      atomic.Int64 // on which the servers listen in place of the given one; see launch.Spec.Found
+	SidePorts sync.Map     // see launch.Spec
 	NoOldWork atomic.Bool  // a start on the copied data has changed nothing
 
 	Listens Flags // by the name of a companion
@@ -24,8 +25,13 @@ type Holder interface{ Habits() *sync.Map }
 // Of returns the habits of a service.
 func Of(t Holder) *Habits { return Own[Habits](t) }
 
-// PassPort tells a target that is read anew on which port the same servers listen.
-func PassPort(from, to Holder) { Of(to).Port.CompareAndSwap(0, Of(from).Port.Load()) }
+// PassPort tells a target that is read anew on which ports the same servers listen.
+func PassPort(from, to Holder) {
+	Of(to).Port.CompareAndSwap(0, Of(from).Port.Load())
+	for port, is := range Of(from).SidePorts.Range {
+		Of(to).SidePorts.Store(port, is)
+	}
+}
 
 // Own returns the one value of a type that a package keeps for a service. It begins as the zero value.
 func Own[T any](t Holder) *T {

@@ -52,8 +52,10 @@ func (t *Test) recordWithTables(ctx context.Context, names record.Names) (record
 // recordBetter returns a recording that gets further than the first, and writes its repairs; nil for none.
 func (t *Test) recordBetter(ctx context.Context, names record.Names, first preflight.Reached) (*record.Recording, error) {
 	type trial struct {
-		heard record.Recording
-		dir   string
+		target  target.Target
+		heard   record.Recording
+		reached preflight.Reached
+		dir     string
 	}
 	trials := map[string]trial{} // by the digest of the target
 	logs := filepath.Join(t.o.Out, filepath.Dir(recordLog))
@@ -67,12 +69,15 @@ func (t *Test) recordBetter(ctx context.Context, names record.Names, first prefl
 			return preflight.Reached{}
 		}
 		if len(c.Repairs) > 0 {
+			if earlier, found := trials[c.Target.Digest()]; found {
+				return earlier.reached
+			}
 			t.tell(service.Redact(c.Target, again+" with "+c.Repairs[len(c.Repairs)-1].Line+"."))
 		}
 		n++
 		dir := fmt.Sprint(logs, "-", n)
 		heard, reached, _ := t.recordOn(ctx, c.Target, names, filepath.Join(dir, filepath.Base(recordLog))) // reached says enough
-		trials[c.Target.Digest()] = trial{heard, dir}
+		trials[c.Target.Digest()] = trial{c.Target, heard, reached, dir}
 		return reached
 	}
 	isEmpty := len(t.o.Target.Data) == 0
@@ -84,12 +89,23 @@ func (t *Test) recordBetter(ctx context.Context, names record.Names, first prefl
 		return nil, ctx.Err()
 	}
 	best := trials[search.Best.Target.Digest()]
-	t.noteRepairs(search.Best.Repairs)
-	err := errors.Join(moveLogs(best.dir, logs), t.addLacks())
+	err := errors.Join(moveLogs(best.dir, logs), t.adoptTrial(best.target, search.Best.Repairs))
 	for _, k := range slices.Concat(best.heard.Kept, best.heard.Quiet) {
 		t.o.Target.Redactor().Learn(k.Header)
 	}
 	return &best.heard, err
+}
+
+// adoptTrial writes its repairs into the target file. For clicks it adds the stores that the trial has found: one that
+// the file lacks may refuse the service, and a person clicks only once.
+func (t *Test) adoptTrial(tried target.Target, repairs []preflight.Repair) error {
+	t.noteRepairs(repairs)
+	if t.o.Target.Listen {
+		for _, found := range tried.FoundStores() {
+			t.o.Target.NoteFound(found)
+		}
+	}
+	return t.addLacks()
 }
 
 // moveLogs leaves all other files alone, since --out may name a folder of the user.

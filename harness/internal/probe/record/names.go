@@ -13,7 +13,8 @@ type Names struct {
 	Base       string   // path that stands before those of Documented
 	Documented []string // by an OpenAPI document
 
-	told map[string]bool // values of earlier answers
+	told    map[string]bool // values of earlier answers
+	actions actions
 }
 
 var (
@@ -40,7 +41,7 @@ func (n *Names) of(r Request) string {
 			segments[i] = "{id}"
 		}
 	}
-	return r.Method + " /" + strings.TrimPrefix(strings.Join(segments, "/"), "/")
+	return r.Method + " /" + strings.TrimPrefix(strings.Join(segments, "/"), "/") + n.actions.of(r)
 }
 
 func matches(route, base, method string, segments []string) bool {
@@ -52,12 +53,13 @@ func matches(route, base, method string, segments []string) bool {
 
 var namesSomething = regexp.MustCompile(`(?i)(id|slug|code|key|token|ref|reference|handle|username|sku)$`)
 
-func (n *Names) learn(answer []byte) {
+func (n *Names) learn(req Request, a answer) {
 	const mostValues = 100_000
 	if n.told == nil {
-		n.told = map[string]bool{}
+		n.told, n.actions = map[string]bool{}, actions{}
 	}
-	for member, value := range serial.Values(answer, nil) {
+	n.actions.learn(req, a)
+	for member, value := range serial.Values(a.body, nil) {
 		if namesSomething.MatchString(member) && len(n.told) < mostValues {
 			n.told[value] = true
 		}

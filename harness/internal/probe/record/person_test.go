@@ -198,6 +198,7 @@ func TestTheUsualPortIsThatOfTheProject(t *testing.T) {
 		{"node app.js", ".env", "PORT=4040", 4040},
 		{"node app.js", "app.js", "connect(process.env.DB_PORT || 5432)\nlisten(process.env.PORT ?? 5050)", 5050},
 		{"node app.js", "app.js", `settings = {"PORT": 5432}`, 3000},
+		{"node app.js", "app.js", "listen(process.env.PORT || process.env.HOSTED_PORT || 6060)", 6060},
 		{"python manage.py runserver", "manage.py", "", 8000},
 	} {
 		dir := t.TempDir()

@@ -17,7 +17,7 @@ import (
 
 func TestARouteIsNamedWithoutItsIds(t *testing.T) {
 	n := Names{Base: "/api", Documented: []string{"POST /cards/{card}", "POST /cards/default"}}
-	n.learn([]byte(`{"slug": "jazz-night", "status": "cancel"}`))
+	n.learn(Request{}, answer{body: []byte(`{"slug": "jazz-night", "status": "cancel"}`)})
 	for path, want := range map[string]string{
 		"/v1/invoices/7/pay?now=1":   "POST /v1/invoices/{id}/pay",
 		"/orders/ord_x97/":           "POST /orders/{id}",

@@ -142,7 +142,7 @@ func (r *recorder) begin(ctx context.Context, req Request) (end func(answer)) {
 		r.upkeep.finder.Hear(req.Header, a.header)
 		r.locked(func() {
 			heard = r.sessions.note(r.names.of(req), req, a)
-			r.names.learn(a.body)
+			r.names.learn(req, a)
 			r.ports.note(req, a)
 			r.Failed = r.Failed || a.status >= http.StatusInternalServerError
 		})
@@ -267,7 +267,8 @@ func (of *route) refused(status int) {
 	}
 }
 
-// keep keeps a success if it has changed a table or a column that the other requests of its route have not.
+// keep keeps a success if it has changed a table or a column that the other requests of its route have not, or
+// names another action.
 func (r *recorder) keep(of *route, k *Kept) {
 	if of.shapes[k.shape()]++; len(k.Changes) == 0 {
 		if of.quiet == nil || k.Status == http.StatusAccepted {
@@ -275,7 +276,7 @@ func (r *recorder) keep(of *route, k *Kept) {
 		}
 		return
 	}
-	marks := marksOf(k.Changes)
+	marks := append(marksOf(k.Changes), k.actionMarks()...)
 	if of.shapes[k.shape()] = triesOfShape; !slices.ContainsFunc(marks, func(m string) bool { return !of.marks[m] }) {
 		return
 	}
@@ -352,18 +353,20 @@ func (r *recorder) result() Recording {
 			of.Reads = false // it exists
 		}
 	}
+	var strays []*route
 	for _, name := range slices.Sorted(maps.Keys(r.routes)) {
 		of := r.routes[name]
 		if of.kept > 0 || of.isGET {
 			continue
 		}
-		switch meant := r.meantBy(of); {
-		case meant == "":
+		switch {
+		case r.meantBy(of) == "":
 			out.Missed = append(out.Missed, of.Missed)
 		case !of.Reads:
-			out.Notes = append(out.Notes, fmt.Sprintf("%s never succeeded, and is taken for %s with a wrong id.", name, meant))
+			strays = append(strays, of)
 		}
 	}
+	out.Notes = append(out.Notes, r.explainStrays(strays)...)
 	return out
 }
 

@@ -67,7 +67,7 @@ func (l *looker) begin(ctx context.Context, req Request) (end func(answer)) {
 	learn := func(a answer) {
 		l.mu.Lock()
 		defer l.mu.Unlock()
-		l.names.learn(a.body)
+		l.names.learn(req, a)
 		l.worked[route] = l.worked[route] || a.succeeded()
 	}
 	isWanted := slices.ContainsFunc(l.at, func(k *Kept) bool { return k.Route == route })

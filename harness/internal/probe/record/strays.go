@@ -22,7 +22,11 @@ func (r *recorder) meantBy(of *route) string {
 	}
 	method, path, _ := strings.Cut(of.Name, " ")
 	segments := Request{Path: path}.segments()
+	_, action, _ := strings.Cut(path, "?")
 	for _, k := range slices.Concat(r.Kept, r.Quiet) {
+		if _, known, _ := strings.Cut(k.Route, "?"); known != action {
+			continue
+		}
 		ofWrongID := []int{http.StatusBadRequest, http.StatusNotFound, http.StatusUnprocessableEntity}
 		if strings.HasSuffix(k.Route, "/"+segments[len(segments)-1]) {
 			ofWrongID = append(ofWrongID, http.StatusInternalServerError)
@@ -32,6 +36,18 @@ func (r *recorder) meantBy(of *route) string {
 		}
 	}
 	return ""
+}
+
+// explainStrays has one note for all paths with a wrong id.
+func (r *recorder) explainStrays(strays []*route) []string {
+	if len(strays) == 0 {
+		return nil
+	}
+	note := fmt.Sprintf("%s never succeeded, and is taken for %s with a wrong id.", strays[0].Name, r.meantBy(strays[0]))
+	if len(strays) > 1 {
+		note += fmt.Sprintf(" In all, %d such paths are left out.", len(strays))
+	}
+	return []string{note}
 }
 
 // ports has the first request to each port at which nothing was found, and "" for any other port.

@@ -17,7 +17,7 @@ func TestAWrongIdIsNoRouteButARefusedActionIs(t *testing.T) {
 	}
 	got := r.result()
 	want := []string{"POST /cards/import is needed: true", "POST /cards/merge is needed: true", "POST /cards/mine/block is needed: true"}
-	if !slices.Equal(outcome(got)[2:], want) || len(got.Notes) != 2 {
+	if !slices.Equal(outcome(got)[2:], want) || len(got.Notes) != 1 || !strings.Contains(got.Notes[0], "2 such paths") {
 		t.Errorf("%q, %q", outcome(got), got.Notes)
 	}
 }

@@ -35,7 +35,9 @@ func UsualPort(t target.Target) int {
 			return usual.port
 		}
 	}
-	withDefault := regexp.MustCompile(`[.{"']` + regexp.QuoteMeta(name) + `(?::-?|["'\])]*\s*(?:\|\||\?\?|or|,|\{))\s*["':]*(\d{4,5})\b`)
+	const otherVariables = `(?:[A-Za-z_][\w.\[\]()"']*\s*(?:\|\||\?\?|or)\s*)*`
+	withDefault := regexp.MustCompile(`[.{"']` + regexp.QuoteMeta(name) +
+		`(?::-?|["'\])]*\s*(?:\|\||\?\?|or|,|\{))\s*` + otherVariables + `["':]*(\d{4,5})\b`)
 	for file, line := range projectLines(t.WorkDir()) {
 		if m := withDefault.FindStringSubmatch(line); m != nil && !ofTests.MatchString(file) {
 			return cmp.Or(portIn(m[1]), ofMostServers)

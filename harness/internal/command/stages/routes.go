@@ -178,7 +178,9 @@ func (t *Test) planTurns(all, chosen []*route, private string) (turns []*routeTu
 		}
 		turn := &routeTurn{of: r, parent: t, file: t.o.File, own: t.o.File, Route: probe.Route{Title: r.Title, Twice: r.twice}}
 		if r.others != nil {
-			turn.Another = &exploration.Rival{Name: "another " + r.Title, Ways: r.others, Events: r.signed, Raced: new(exploration.Raced)}
+			turn.Another = &exploration.Rival{
+				Name: "another " + r.Title, Ways: r.others, Events: r.signed, Raced: new(exploration.Raced), StandsIn: !r.signed,
+			}
 		}
 		if r.state != nil || r != all[0] {
 			name := fmt.Sprintf("%.80s", strings.Trim(notInFolders.ReplaceAllString(strings.ToLower(r.Name), "-"), "-"))

@@ -124,7 +124,7 @@ func (t *Test) routeOf(w requestWriter, file []byte, settings record.Settings) *
 			}
 		}
 	}
-	r.others = targets(r, k.Others)
+	r.others = targets(r, k.Others())
 	r.aimed = func(at *route) func(func(target.Target) bool) {
 		ways := k.Aim(at.kept)
 		if at.kept.Route == k.Route { // as it was sent, it may need a row that the other one creates

@@ -35,6 +35,10 @@ type Rival struct {
 	Ways   func(yield func(target.Target) bool) // to send it; the first that succeeds counts
 	Events bool                                 // both are webhooks, which their provider delivers in any order
 	Raced  *Raced                               // the test of the other route has the same one
+
+	// StandsIn says that it takes the place of a second operation of the main request. Its first way that meets that
+	// request counts, and the two are raced at the limit. It must be the last rival.
+	StandsIn bool
 }
 
 // Raced says which of two routes races their pair. That route does so each time that its stage runs.
@@ -97,6 +101,9 @@ func Compete(ctx context.Context, x *Exploration, o explore.Options) (all schedu
 		if errors.Is(err, errNoWay) {
 			apart, err = append(apart, rival.Name), nil
 		}
+		if err == nil && meets && rival.StandsIn {
+			err = x.combination.approachLimit(ctx)
+		}
 		if err != nil {
 			return all, err
 		}
@@ -150,7 +157,12 @@ func (x *Exploration) aim(ctx context.Context, own party, rival Rival) (meets bo
 			}
 			continue
 		}
-		if meets, err = c.meet(ctx, alone); err != nil || !meets || !rival.Raced.take(own.name) {
+		meets, err = c.meet(ctx, alone)
+		if err == nil && !meets && rival.StandsIn {
+			whyNot = nil
+			continue
+		}
+		if err != nil || !meets || !rival.Raced.take(own.name) {
 			return false, err
 		}
 		err = x.prepareGroup(ctx, []party{own, {rival.Name, of, endpoint}})

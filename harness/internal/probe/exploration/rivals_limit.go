@@ -41,9 +41,13 @@ func (c *requestGroup) approachLimit(ctx context.Context) error {
 		return err
 	}
 	s := &limitSearch{requestGroup: c, undone: c.undone}
+	most := mostInRow
+	if s.isPair() {
+		most = len(c.names)
+	}
 	for near := range s.approaches(ctx) {
-		fit := s.fit(ctx, near, mostInRow)
-		if fit == 0 || fit == mostInRow {
+		fit := s.fit(ctx, near, most)
+		if fit == 0 || fit == most {
 			continue
 		}
 		if s.fit(ctx, near, fit-1); s.err != nil {
@@ -65,6 +69,9 @@ type limitSearch struct {
 	recorder *capture.Recorder // sets values; nil until it is needed
 	err      error
 }
+
+// isPair reports whether the operations are two recorded requests, and not any number of one.
+func (s *limitSearch) isPair() bool { return !s.x.opts.rivals.Itself }
 
 // pinHere keeps what the open operation has done, and lets all later ones begin there.
 func (s *limitSearch) pinHere(ctx context.Context) error {
@@ -101,7 +108,19 @@ func (s *limitSearch) fit(ctx context.Context, near approach, most int) int {
 	return most
 }
 
+// countFit is 0 for a pair unless each of the two succeeds alone.
 func (s *limitSearch) countFit(ctx context.Context, near approach, most int) (n int, limited bool) {
+	if !s.isPair() {
+		return s.countInOrder(ctx, near, make([]int, most))
+	}
+	n, limited = s.countInOrder(ctx, near, []int{0, 1}[:most])
+	if n != 1 || limited {
+		return n, limited
+	}
+	return s.countInOrder(ctx, near, []int{1})
+}
+
+func (s *limitSearch) countInOrder(ctx context.Context, near approach, order []int) (n int, limited bool) {
 	if _, err := s.fresh(ctx); err != nil {
 		s.err = err
 		return 0, false
@@ -112,11 +131,11 @@ func (s *limitSearch) countFit(ctx context.Context, near approach, most int) (n 
 	}
 	keys, seeds := slices.Clone(s.keys), slices.Clone(s.seeds)
 	defer func() { s.keys, s.seeds = keys, seeds }()
-	for ; n < most; n++ {
-		if s.keys[0] = s.of[0].Key.NewKey(); !s.of[0].SetupUsesUnique() {
-			s.seeds[0] = s.keys[0]
+	for ; n < len(order); n++ {
+		if !s.isPair() {
+			s.renewFirst()
 		}
-		switch status := s.send(ctx, 0).Answer.Status; {
+		switch status := s.send(ctx, order[n]).Answer.Status; {
 		case status == http.StatusTooManyRequests:
 			return n, true
 		case !contract.Success(status):
@@ -124,6 +143,14 @@ func (s *limitSearch) countFit(ctx context.Context, near approach, most int) (n 
 		}
 	}
 	return n, false
+}
+
+// renewFirst makes the first request a new operation.
+func (s *limitSearch) renewFirst() {
+	s.keys[0] = s.of[0].Key.NewKey()
+	if !s.of[0].SetupUsesUnique() {
+		s.seeds[0] = s.keys[0]
+	}
 }
 
 func (s *limitSearch) goesOn(ctx context.Context) bool {
@@ -144,6 +171,9 @@ func (s *limitSearch) approaches(ctx context.Context) func(yield func(approach) 
 			if last, found := s.bisect(ctx, int64(n.value), far, set, halfway); found && !yield(set(last)) {
 				return
 			}
+		}
+		if s.isPair() { // a position means something else in each body
+			return
 		}
 		for position, amount := range s.amounts() {
 			ask := func(value int64) approach {

@@ -50,10 +50,7 @@ func (k *Kept) Aim(at *Kept) (ways []Request) {
 		return []Request{aimed}
 	}
 	for _, credentials := range slices.Concat(at.Senders, []http.Header{k.credentials()}) {
-		way := aimed
-		way.Header = aimed.Header.Clone()
-		maps.Copy(way.Header, credentials)
-		ways = append(ways, way)
+		ways = append(ways, aimed.sentWith(credentials))
 	}
 	return ways
 }

@@ -44,7 +44,6 @@ type Kept struct {
 	Signer  webhook.Signer // zero unless it is shown to be signed
 	Senders []http.Header  // the credentials that were used nearest to it, its own first
 	Status  int            // of its answer
-	Others  []Request      // further successes of its route, which were not kept
 
 	Session   Session // how it got its credentials
 	OwnServer bool    // it may have gone to a server that the command has started itself
@@ -54,6 +53,8 @@ type Kept struct {
 	at      int // its place among the requests with credentials
 	ordinal int // and among those of its route, from 1
 	heard   *exchange
+
+	others, losers []Request // later successes and refusals of its route
 }
 
 // Missed is a route of which no request was kept.
@@ -117,6 +118,7 @@ type route struct {
 	isGET    bool
 	quiet    *Kept // see Recording
 	last     *Kept // that was kept
+	taken    takenBy
 	Missed
 }
 
@@ -178,7 +180,10 @@ func (r *recorder) begin(ctx context.Context, req Request) (end func(answer)) {
 		case err != nil:
 			r.locked(func() { of.miss(err.Error(), false) })
 		case !a.succeeded():
-			r.locked(func() { of.refused(a.status) })
+			r.locked(func() {
+				of.refused(a.status)
+				of.noteLoser(req)
+			})
 		case state != nil:
 			changed := changes(false)
 			if len(r.upkeep.work(changed)) == 0 && !of.isGET || len(clicked.lacks(workOf(changed))) > 0 {
@@ -192,6 +197,9 @@ func (r *recorder) begin(ctx context.Context, req Request) (end func(answer)) {
 				}
 				clicked.work, k.OnlySession = workOf(k.Changes), r.upkeep.onlySession(k.Changes)
 				k.Changes = r.upkeep.work(k.Changes)
+				if of.taken.hidesRetry() { // it may be kept, and is a rival all the same
+					of.noteOther(req)
+				}
 				r.keep(of, k)
 				clicked.kept, clicked.crowded = k.Name, r.unseen > unseen
 				clicked.mainWork = mainWorkOf(k.Changes)
@@ -267,8 +275,8 @@ func (of *route) refused(status int) {
 	}
 }
 
-// keep keeps a success if it has changed a table or a column that the other requests of its route have not, or
-// names another action.
+// keep keeps a success if it has changed a table or a column that the other requests of its route have not, names
+// another action, or is the first to leave enough for a retry.
 func (r *recorder) keep(of *route, k *Kept) {
 	if of.shapes[k.shape()]++; len(k.Changes) == 0 {
 		if of.quiet == nil || k.Status == http.StatusAccepted {
@@ -276,13 +284,15 @@ func (r *recorder) keep(of *route, k *Kept) {
 		}
 		return
 	}
-	marks := append(marksOf(k.Changes), k.actionMarks()...)
-	if of.shapes[k.shape()] = triesOfShape; !slices.ContainsFunc(marks, func(m string) bool { return !of.marks[m] }) {
+	marks, moves := append(marksOf(k.Changes), k.actionMarks()...), movesOf(k.Changes)
+	if !slices.Concat(of.taken, moves).hidesRetry() {
+		of.shapes[k.shape()] = triesOfShape
+	}
+	isNew := of.taken.lacks(moves) || slices.ContainsFunc(marks, func(m string) bool { return !of.marks[m] })
+	if !isNew || !r.hasRoom(of, k) {
 		return
 	}
-	if !r.hasRoom(of, k) {
-		return
-	}
+	of.taken = append(of.taken, moves...)
 	for _, m := range marks {
 		of.marks[m] = true
 	}

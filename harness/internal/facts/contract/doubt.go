@@ -2,6 +2,7 @@ package contract
 
 import (
 	"fmt"
+	"html"
 	"maps"
 	"net/http"
 	"slices"
@@ -121,6 +122,20 @@ func (s shape) hasAllOf(parts map[string]string) bool {
 	return true
 }
 
+// ExtendsSuccess reports whether an answer says all that the executions were told, whatever it adds.
+func ExtendsSuccess(m *Meanings, a Received) bool {
+	parts := partsOf(a)
+	return slices.ContainsFunc(m.Executed[a.Route].Shapes, func(s shape) bool {
+		for name, p := range s {
+			value, has := parts[name]
+			if !strings.HasPrefix(name, memberPart) || !p.Optional && (!has || !p.allows(value)) {
+				return false
+			}
+		}
+		return len(s) > 0
+	})
+}
+
 // AssumedOfPages is the assumption behind PageForRedirect.
 const AssumedOfPages = "a page with status 200 after a fault reports an error, since each success redirects"
 
@@ -136,7 +151,7 @@ func (m *Meanings) proposePage(a Received, page string) string {
 			own = opening(page, own)
 		}
 		longest := slices.MaxFunc(own, func(a, b string) int { return len(a) - len(b) })
-		pattern = "*" + strings.Trim(generalize(longest), "*") + "*"
+		pattern = "*" + strings.Trim(generalize(html.UnescapeString(longest)), "*") + "*"
 	}
 	return fmt.Sprintf("{status: %d, body: %q}", a.Status, pattern)
 }

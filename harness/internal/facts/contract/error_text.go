@@ -2,6 +2,7 @@ package contract
 
 import (
 	"encoding/json"
+	"html"
 	"regexp"
 	"strings"
 )
@@ -22,7 +23,7 @@ func ErrorText(body []byte) string {
 	if text == "" {
 		text = string(body)
 		if strings.HasPrefix(strings.TrimSpace(text), "<") { // a page of HTML, or XML
-			text = tags.ReplaceAllString(text, " ")
+			text = html.UnescapeString(tags.ReplaceAllString(text, " "))
 		}
 	}
 	text = strings.Join(strings.Fields(text), " ")

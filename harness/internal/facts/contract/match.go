@@ -3,6 +3,7 @@ package contract
 import (
 	"cmp"
 	"fmt"
+	"html"
 	"maps"
 	"net/url"
 	"slices"
@@ -43,7 +44,7 @@ func (m Match) matches(a Received) bool {
 			return false
 		}
 	}
-	if m.Body != "" && !glob(m.Body, strings.TrimSpace(string(a.Body))) {
+	if m.Body != "" && !m.matchesBody(strings.TrimSpace(string(a.Body))) {
 		return false
 	}
 	if m.Redirect == "" {
@@ -52,6 +53,11 @@ func (m Match) matches(a Received) bool {
 	page := a.page()
 	return page != nil && slices.ContainsFunc([]string{page.String(), page.RequestURI(), page.Path},
 		func(spelled string) bool { return glob(m.Redirect, spelled) })
+}
+
+// matchesBody takes the entities of HTML as they were sent, or as people read them.
+func (m Match) matchesBody(text string) bool {
+	return glob(m.Body, text) || glob(m.Body, html.UnescapeString(text))
 }
 
 // page is where a redirect leads; nil for other answers.

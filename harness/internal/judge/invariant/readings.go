@@ -137,6 +137,9 @@ func (ix *index) likelyMeaning(sc *scope, a *attempt, u unclear) (meaning string
 	case u.isError:
 		return "", false
 	case sc.find(func(b *attempt) bool { return b.op == a.op && b.sent >= a.done && b.acked() }) != nil:
+		if contract.ExtendsSuccess(&ix.contract.Meanings, u.answer) { // a client may well stop there
+			return "", true
+		}
 		return meansTryAgain, true
 	case slices.Contains(ix.executedRequests(sc), a.op.request):
 		return meansSuccess, len(sc.faults) > 0

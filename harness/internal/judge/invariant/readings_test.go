@@ -238,3 +238,17 @@ func struck(in Input) Input {
 	in.Events = sequence(events, nil)
 	return in
 }
+
+func TestTryAgainIsNotRecommendedForAnAnswerWithAllOfASuccess(t *testing.T) {
+	saved := reply{done: 50, status: 200, body: `{"town":"Ulm"}`}
+	c := withControls(profile("ietf"), func(int) reply { return saved })
+	control := []contract.Received{{Route: contract.ServiceRoute, Status: saved.status, Body: []byte(saved.body)}}
+	contract.LearnExecutions(&c.Meanings, control, control, false)
+	for body, want := range map[string]bool{`{"town":"Ulm","plan":"free"}`: false, `{"wait":true}`: true} {
+		first := reply{op: 1, sent: 10, done: 20, status: 200, body: body}
+		v := wantVerdict(t, body, replies(c, 1, saved, first, saved.then(1, 60)), verdict.ExitInconclusive, "try_again")
+		if got := v.Questions[0].Fixes[0]; got.Recommended != want {
+			t.Errorf("%s: %+v", body, got)
+		}
+	}
+}

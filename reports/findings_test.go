@@ -191,3 +191,9 @@ func TestADuplicateThatAlwaysGetsAnErrorHasAUsualCause(t *testing.T) {
 	found := &schedule.Result{Schedules: 1, Steps: 2, Violating: 1, Schedule: &schedule.Schedule{Outcome: outcome}}
 	wantParts(t, summaryOf(t, Stage{Name: "explore", Orders: found}), "The service finds the work done")
 }
+
+func TestTheCauseOfACrashIsTheErrorInItsLog(t *testing.T) {
+	run := crashingRun()
+	run.Crashes[0].LastError = "RangeError: no paper"
+	wantParts(t, summaryOf(t, Stage{Name: "race", Run: &run}), "Cause The last error in server-1.log before the crash: RangeError: no paper")
+}

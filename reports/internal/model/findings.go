@@ -282,10 +282,24 @@ func RunFindings(run verdict.Run) (list []Finding) {
 	for _, f := range run.Verdict.Findings { // a crash of the service is not among the mistakes
 		if f.Status == verdict.Violated {
 			v := schedule.Violation{Invariant: f.Invariant, Sentence: NewViolation(f).Sentence}
+			if f.Invariant == "stays-up" {
+				v.Cause = causeOfCrash(run.Crashes, f)
+			}
 			list = addOutcome(list, schedule.Outcome{Violated: []schedule.Violation{v}}, run.Reproduce, contract.WordsOf(run.Consumer))
 		}
 	}
 	return list
+}
+
+// causeOfCrash quotes the log of the crash that a finding shows; "" if that has no error.
+func causeOfCrash(crashes []verdict.Crash, f verdict.Finding) string {
+	const longest = 200
+	for _, c := range crashes {
+		if c.LastError != "" && len(f.Violations) > 0 && c.AtNS == f.Violations[0].AtNS {
+			return "The last error in " + c.Log + " before the crash: " + wording.Cut(c.LastError, longest)
+		}
+	}
+	return ""
 }
 
 // variationFindings has one finding for each check that fails. Several values that are not compared are one mistake.

@@ -70,6 +70,16 @@ func reportsError(line string) bool {
 	return errorLine.MatchString(line) && !detailLine.MatchString(line)
 }
 
+// LastError is the index of the last line that reports an error; -1 for none.
+func LastError(lines []string) int {
+	for i, line := range slices.Backward(lines) {
+		if reportsError(line) {
+			return i
+		}
+	}
+	return -1
+}
+
 // LastLines are the last lines of a log file that are not empty. If an error stands before a long trace, they begin with the error.
 func LastLines(path string, n int) ([]string, error) {
 	file, err := os.Open(path)

@@ -109,6 +109,9 @@ func (t *Test) routeOf(w requestWriter, file []byte, settings record.Settings) *
 		return r
 	}
 	r.Request = requestOf(own)
+	if own.Key.In == target.KeyInHeader && !r.signed {
+		r.KeyHeader = own.Key.Header
+	}
 	r.mayBeIdle = len(k.Changes) == 0 && own.Key.In == target.KeyInNone && k.Status != http.StatusAccepted
 	r.onlySession = k.OnlySession && k.Status != http.StatusAccepted
 	targets := func(at *route, ways []record.Request) func(func(target.Target) bool) {

@@ -44,7 +44,12 @@ var accessLine = regexp.MustCompile(`(?m)^(.*"[A-Z]+ /\S* HTTP/[\d.]+" \d{3}\b.*
 func explaining(text string) []string {
 	const all = math.MaxInt32
 	plain := strings.Join(process.Tail(text, all), "\n") // without colours
-	return process.Tail(accessLine.ReplaceAllString(plain, ""), shownLines)
+	lines := process.Tail(accessLine.ReplaceAllString(plain, ""), shownLines)
+	at := slices.IndexFunc(lines, func(line string) bool { return !traceLine.MatchString(line) })
+	if at > 0 && process.LastError(lines[:at+1]) == at { // the end of a trace, which Python writes before its error
+		return lines[at:]
+	}
+	return lines
 }
 
 // errorLine matches a line that reports an error, in plain words or as JSON.

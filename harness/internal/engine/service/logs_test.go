@@ -36,3 +36,10 @@ func TestLinesThatOnlyListRequestsExplainNothing(t *testing.T) {
 		t.Errorf("%q", got)
 	}
 }
+
+func TestTheLinesOfALogBeginWithAnErrorThatFollowsItsTrace(t *testing.T) {
+	const log = "  File \"app.py\", line 9, in save\n    return rows[name]\n           ^^^^\nKeyError: 'pen'\n"
+	if got := explaining(log); !slices.Equal(got, []string{"KeyError: 'pen'"}) {
+		t.Errorf("%q", got)
+	}
+}

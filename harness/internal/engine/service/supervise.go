@@ -82,9 +82,13 @@ func (s *supervisor) poll(ctx context.Context) {
 
 func NewCrash(replica *target.Replica, ending process.ExitStatus, at time.Duration) verdict.Crash {
 	lines, _ := process.LastLines(replica.Log(), crashLines) // a log that cannot be read has none
-	return verdict.Crash{
+	crash := verdict.Crash{
 		Process: replica.Name(), AtNS: int64(at), Code: ending.Code, Signal: ending.Signal, Log: filepath.Base(replica.Log()), Lines: lines,
 	}
+	if at := process.LastError(lines); at >= 0 {
+		crash.LastError = strings.TrimSpace(lines[at])
+	}
+	return crash
 }
 
 // Processes is "1 process" or "2 processes".

@@ -15,6 +15,8 @@ type Crash struct {
 	Restarted int      `json:"restarted"`        // how often it was started again
 	Log       string   `json:"log"`              // name of its log file
 	Lines     []string `json:"lines,omitempty"`  // last lines of the log at the first time
+
+	LastError string `json:"last_error,omitempty"` // the last of those lines that reports an error
 }
 
 // ExitStatus is the exit code or the signal.

@@ -20,6 +20,8 @@ type Route struct {
 	Folder  string `json:"folder,omitempty"`  // has the folders of its stages; "" is that of the test
 	Field   string `json:"field,omitempty"`   // of the target file, below which it has its settings
 
+	KeyHeader string `json:"key_header,omitempty"` // in which its recorded request has a key
+
 	NotTested string `json:"not_tested,omitempty"` // why it has no stages
 	Needless  bool   `json:"needless,omitempty"`   // then: the verdict does not need it
 }
@@ -89,7 +91,7 @@ func (r Result) judgeRoutes() Verdict {
 		}
 		v.Routes = append(v.Routes, judged)
 	}
-	v.askAboutRoutes(repeating, untested)
+	v.askAboutRoutes(r.Routes, repeating, untested)
 	v.Exit = result.Outcome{Findings: v.Findings, Coverage: result.Coverage{Tested: tested, Partial: len(v.Questions) > 0}}.Exit()
 	return v
 }
@@ -133,7 +135,7 @@ func (v *Verdict) add(route Route, part Verdict) {
 }
 
 // askAboutRoutes asks once about all routes of each kind. No run can show what a team means, so no line is recommended.
-func (v *Verdict) askAboutRoutes(repeating, untested []Route) {
+func (v *Verdict) askAboutRoutes(all, repeating, untested []Route) {
 	line := func(when, field string, routes []Route) verdict.Fix {
 		var names []string
 		for _, route := range routes {
@@ -150,7 +152,8 @@ func (v *Verdict) askAboutRoutes(repeating, untested []Route) {
 	if len(repeating) > 0 {
 		v.Questions = append(v.Questions, Question{Question: verdict.Question{
 			Kind: result.Repeating, Text: some(repeating, "has no key, and does its", "have no key, and do their") +
-				" work again when a request is repeated. Name under must_not_repeat each route at which a retry must be safe.",
+				" work again when a request is repeated. Name under must_not_repeat each route at which a retry must be safe." +
+				aboutKeyOfOthers(all, repeating[0]),
 			Fixes: []verdict.Fix{line("that is meant", result.FieldMayRepeat, repeating)},
 		}})
 	}
@@ -160,4 +163,14 @@ func (v *Verdict) askAboutRoutes(repeating, untested []Route) {
 			Fixes: []verdict.Fix{line("no verdict is needed", result.FieldUntested, untested)},
 		}})
 	}
+}
+
+// aboutKeyOfOthers says how to send the key of another route, which the recorded requests may only have left out.
+func aboutKeyOfOthers(all []Route, keyless Route) string {
+	at := slices.IndexFunc(all, func(r Route) bool { return r.KeyHeader != "" })
+	if at < 0 {
+		return ""
+	}
+	return fmt.Sprintf(" %s was sent with the header %s. To test another route with it, write %s: {%q: {key: {in: header, header: %[2]s}}}.",
+		all[at].Title, all[at].KeyHeader, keyless.Field, keyless.Name)
 }

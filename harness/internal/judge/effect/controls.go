@@ -102,12 +102,28 @@ func (m *Model) differencesOfControls() Comparison {
 		for _, table := range slices.Sorted(maps.Keys(m.answerStores)) {
 			why += fmt.Sprintf(". If the row in %s is more than a stored answer, write once: [%[1]s]", table)
 		}
-		addLine(&c.Missing, why)
+		addLine(&c.Missing, why+m.aboutOverwrites())
 	}
 	if table := m.OnlyKeyIn(); table != "" {
 		addLine(&c.NotChecked, fmt.Sprintf("the work itself: a %s changes nothing but its key in %s", m.words().Request, table))
 	}
 	return c
+}
+
+// aboutOverwrites names what each attempt replaces. No control tells a salted hash, which is the work, from a trace id
+// beside work that is out of sight.
+func (m *Model) aboutOverwrites() string {
+	var places []string
+	for _, a := range m.changesOfExecutions() {
+		if m.ruleFor(a) == byOverwrite {
+			addLine(&places, a.Place.String())
+		}
+	}
+	if len(places) == 0 {
+		return ""
+	}
+	return ". Each attempt only overwrites " + strings.Join(places, ", ") +
+		" with a new value. If that is all its work, it needs no test: among several routes, name it under untested"
 }
 
 // OnlyKeyIn names the table in which an execution saves its key, if it is seen to do nothing else; otherwise "".

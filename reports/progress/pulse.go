@@ -7,11 +7,11 @@ import (
 	"time"
 )
 
-// A Pulse writes after a first silence. Each further line waits twice as long, up to the longest.
+// A Pulse writes after a first silence. Each further line waits twice as long, up to the longest. A line without news
+// always waits that long.
 const (
 	firstPulse   = 9 * time.Second
 	longestPulse = time.Minute
-	samePulse    = 3 * time.Minute // before a line without news; CI servers end a job that stays silent
 )
 
 // Pulse keeps a log from falling silent: it names the last phase whenever nothing was written for a while. It is safe
@@ -58,7 +58,7 @@ func (p *Pulse) beat(w io.Writer) {
 	if p.total > 0 && p.done > 0 {
 		state += fmt.Sprintf(", %d of %d", min(p.done, p.total), p.total)
 	}
-	if state == p.said && time.Since(p.last) < samePulse {
+	if state == p.said && time.Since(p.last) < longestPulse {
 		return
 	}
 	p.said, p.last, p.silence = state, time.Now(), min(2*p.silence, longestPulse)

@@ -21,9 +21,9 @@ func TestALogIsNotSilentAmongShortPhasesOrAfterThem(t *testing.T) {
 			time.Sleep(4 * time.Second)
 		}
 		show.Done()
-		time.Sleep(200 * time.Second)
+		time.Sleep(80 * time.Second)
 		stop()
-		if want := "begun\nStill at c (30s in all)\nStill at c (3m30s in all)\n"; log.String() != want {
+		if want := "begun\nStill at c (30s in all)\nStill at c (1m30s in all)\n"; log.String() != want {
 			t.Errorf("got\n%swant\n%s", &log, want)
 		}
 	})

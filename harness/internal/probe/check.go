@@ -56,6 +56,7 @@ func (t *Test) check(ctx context.Context, turn Turn, l preflight.Listener) (out 
 	var controls *preflight.Controls
 	fits := true
 	l.Replay = t.Route.Replay
+	l.MayDecide = t.Short && t.Searches && !t.All && len(of.Accept) == 0 && !t.Route.MayRepeat
 	l.Propose = func(preflight.Proposal) {}
 	l.Ask = func(kind preflight.CheckNoteKind, q verdict.Question) {
 		out.Ask(service.Redact(of, q))
@@ -76,7 +77,7 @@ func (t *Test) check(ctx context.Context, turn Turn, l preflight.Listener) (out 
 	}
 	l.Controlled = func(c preflight.Controls) bool {
 		controls = &c
-		work := calibration.Work{Facts: c.Facts, Ledger: c.Ledger, Effects: duty.Effects(c.Facts, c.Ledger)}
+		work := calibration.Work{Facts: c.Facts, Ledger: c.Ledger, Effects: duty.Effects(c.Facts, c.Ledger), Decisive: c.Decisive}
 		l.Learn(calibration.Calibration{Work: &work})
 		out.tick(duty.Retry, slices.ContainsFunc(c.Facts.Controls, func(w effect.Window) bool { return w.Kind == effect.Repetition }))
 		if t.Route.MayRepeat {
@@ -90,7 +91,10 @@ func (t *Test) check(ctx context.Context, turn Turn, l preflight.Listener) (out 
 			return false
 		}
 		t.Show(out.Questions)
-		return true
+		if c.Decisive {
+			suspect(&out.Stage, service.Redact(of, c.Suspected)...)
+		}
+		return !c.Decisive
 	}
 	err := t.calibrate(ctx, turn, l)
 	out.Outside = known.Serving.OtherStores

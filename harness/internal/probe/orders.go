@@ -22,16 +22,33 @@ import (
 	"github.com/idemstorm/idemstorm/reports"
 )
 
+// Explore is the name of the search among duplicates.
+const Explore = "explore"
+
 // ordersProbe runs requests in every order of their steps.
 var ordersProbe = Probe{Kind: combined.Orders, Plan: planOrders, Judge: judgeOrders}
 
 func planOrders(t *Test) ([]Stage, error) {
-	duplicates := Stage{Name: "explore", Demand: Searches, LeftOut: t.whyNotStarted(), Run: func(ctx context.Context, turn Turn) (Outcome, error) {
+	duplicates := Stage{Name: Explore, Demand: Searches, LeftOut: t.whyNotStarted(), Run: func(ctx context.Context, turn Turn) (Outcome, error) {
+		if turn.Known.Decided() {
+			return t.reportControls(ctx, turn)
+		}
 		out, err := t.search(ctx, t.inSeries(t.exploreOptions(turn), turn), "", turn)
 		out.tick(duty.Race, out.hasPlayed())
 		return out, err
 	}}
 	return slices.Concat([]Stage{duplicates}, t.pairStages(), t.webhookStages()), nil
+}
+
+// reportControls takes the place of a search whose finding the check has proved.
+func (t *Test) reportControls(ctx context.Context, turn Turn) (Outcome, error) {
+	result, err := exploration.OfControls(ctx, t.exploreOptions(turn), turn.Known.Work.Facts)
+	if err != nil {
+		return Outcome{}, err
+	}
+	result = service.Redact(t.Target, result)
+	result.Command = t.again(TestCommand(t.File))
+	return Outcome{Stage: combined.Stage{Orders: &result}}, reports.SaveExploration(turn.Dir, result)
 }
 
 // pairStages send each pair of endpoints together, if the file says that they deliver one operation or may come in any

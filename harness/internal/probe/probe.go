@@ -119,6 +119,7 @@ type Test struct {
 
 	Pool     *pool.Pool
 	Explores bool // a stage that explores is a part of the test
+	Searches bool // so is the stage Explore
 	Deadline time.Time
 	RanOut   func(why string)  // see exploration.Series
 	Tell     func(line string) // shows a line at once, without secrets and with the name of its route

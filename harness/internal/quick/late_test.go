@@ -31,3 +31,13 @@ func TestAnAnswerOf202NeedsNoLaterWork(t *testing.T) {
 	t.Parallel()
 	test(t, describe(t, "none-but-202", orders), "race").wants(t, verdict.ExitHeld)
 }
+
+func TestARetryThatGetsASecondOrderNeedsNoSearchIfEachOperationWaits(t *testing.T) {
+	t.Parallel()
+	const lines = "version: 5\nstores: {ROWS: memory-rows}\neffects_within: 50ms\n"
+	got := test(t, load(t, lines+orders, "MISTAKE: forgets-key"))
+	got.wants(t, verdict.ExitViolated, "at-most-once")
+	if n := got.stage(t, "explore").Orders.Schedules; n > 0 {
+		t.Errorf("it has played %d schedules:\n%s", n, got.summary)
+	}
+}

@@ -52,7 +52,7 @@ func (a *agenda) mayBegin(n int) bool {
 		return a.areFinalBefore(n) || stage.HasResult()
 	case stage.LeftOut != "", !a.needsSeat(n):
 		return true
-	case a.working() >= a.width():
+	case a.working() >= a.width(), a.room.oneTestbed && a.working() > 0:
 		return false
 	case a.waits() > 0:
 		return true
@@ -78,7 +78,7 @@ func (a *agenda) urgency(n int) int {
 	switch s := a.plan[n]; {
 	case s.LeftOut != "", !a.needsSeat(n):
 		return 4
-	case a.width() == 1:
+	case a.width() == 1, a.room.oneTestbed:
 		return 0
 	case s.Demand == probe.Checks, s.Demand.Explores():
 		return 3

@@ -16,6 +16,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/probe"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
+	"github.com/idemstorm/idemstorm/harness/internal/target/renewal"
 )
 
 var demands = map[string]probe.Demand{
@@ -110,6 +111,33 @@ func TestTrafficRunsBesideTheExplorer(t *testing.T) {
 	runs, _, took := play(t, "check explore crash-points storm errors", func(*turn, int) {})
 	if runs != "check storm explore errors crash-points" || took != (5+7+12)*time.Second {
 		t.Errorf("%s in %v", runs, took)
+	}
+}
+
+func TestStagesHandOnOneTestbedWhileTimePassesBesideThem(t *testing.T) {
+	h := theatre{room: room{width: usualWidth, oneTestbed: true}, end: func(*turn, int) {}}
+	runs, _, took := h.play(t, "check explore race crash-points timers")
+	if runs != "check timers explore race crash-points" || took != (5+7+4+12)*time.Second {
+		t.Errorf("%s in %v", runs, took)
+	}
+}
+
+func TestOnlyQuickRoundsWaitForTheTestbedOfASlowStart(t *testing.T) {
+	slow, rounds := calibration.Serving{StartTook: longWait}, renewal.Way{NoLoad: true}
+	for _, c := range []struct {
+		way  renewal.Way
+		seen calibration.Serving
+		want bool
+	}{
+		{rounds, slow, true},
+		{renewal.Way{}, slow, false},
+		{renewal.Way{NoLoad: true, Restarts: true}, slow, false},
+		{rounds, calibration.Serving{StartTook: time.Second}, false},
+		{rounds, calibration.Serving{StartTook: longWait, Stepless: true}, false},
+	} {
+		if got := startOutlastsRounds(target.Target{}, calibration.Calibration{Way: &c.way, Serving: c.seen}); got != c.want {
+			t.Errorf("%+v, %+v: %v", c.way, c.seen, got)
+		}
 	}
 }
 

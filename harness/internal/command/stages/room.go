@@ -33,6 +33,8 @@ type room struct {
 	width int // stages at a time
 	more  int // see moreAtOnce
 	waits int // see waitsPerStart; above 0, the explorer does not wait for the end of the check
+
+	oneTestbed bool // the stages hand it on, in the order of the plan. Time may still pass beside them
 }
 
 func (t *Test) roomFor(known calibration.Calibration) room {
@@ -54,8 +56,19 @@ func (t *Test) roomFor(known calibration.Calibration) room {
 		r.more = mostMore
 	case !t.shared.Short:
 		r.more = moreAtOnce(of, s)
+	default:
+		r.oneTestbed = r.waits == 0 && startOutlastsRounds(of, known)
 	}
 	return r
+}
+
+// startOutlastsRounds reports whether a second testbed would cost more than it saves. Without load, only a few quick
+// rounds could run on it.
+func startOutlastsRounds(t target.Target, known calibration.Calibration) bool {
+	way, s := known.Renewal(), known.Serving
+	hasJobs := known.Work != nil && known.Work.Facts.Declared.MayHaveJobs()
+	slowRounds := way.Restarts || s.Stepless || hasJobs || waitsWhenShort(t, s)
+	return way.NoLoad && !slowRounds && !startsQuickly(s.StartTook)
 }
 
 // moreAtOnce is how many more stages run as soon as a search is past its first orders. Most stages wait for claims to

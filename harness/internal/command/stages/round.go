@@ -98,9 +98,14 @@ func (r *round) concludeCheck(ctx context.Context, l *lane, check *turn) {
 		check.stops = "the check did not pass"
 	case r.beginsAgain():
 		check.stops = interrupted
+	case r.route != nil && r.route.of.Needless:
+		check.stops = "the route needs no test"
 	case len(check.Repeats) > 0:
 		r.finished = finished{}
 		leaveOutDuplicates(l)
+	case known.Decided(): // a search that has begun beside the check does not know that
+		l.stopAfter(0)
+		l.likely = probe.Explore
 	default:
 		if known.Serving.Premature {
 			l.crashFirst()

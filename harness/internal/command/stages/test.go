@@ -240,5 +240,6 @@ func (t *Test) share() {
 			t.noteRepairs(repairs)
 		}
 	}
+	s.Searches = slices.ContainsFunc(t.stages, func(s probe.Stage) bool { return s.Name == probe.Explore && s.LeftOut == "" })
 	s.Explores = slices.ContainsFunc(t.stages, func(s probe.Stage) bool { return s.Demand.Explores() && s.LeftOut == "" })
 }

@@ -62,9 +62,10 @@ type Serving struct {
 
 // Work is what the controls of the check have changed, and how each change was judged.
 type Work struct {
-	Facts   effect.Facts
-	Ledger  verdict.Ledger
-	Effects []duty.Effect
+	Decisive bool // it is doubled so plainly that no search is needed
+	Facts    effect.Facts
+	Ledger   verdict.Ledger
+	Effects  []duty.Effect
 }
 
 // Check lets a stage use a testbed without controls of its own.
@@ -132,3 +133,6 @@ func (c Calibration) ClaimEnds() bool { return c.Takeover > 0 || c.KeepsWaiting 
 
 // Effects are those of one execution; none before the controls.
 func (c Calibration) Effects() []duty.Effect { return cmp.Or(c.Work, &Work{}).Effects }
+
+// Decided reports whether the controls of the check end the test.
+func (c Calibration) Decided() bool { return c.Work != nil && c.Work.Decisive }

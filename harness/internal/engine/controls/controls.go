@@ -21,6 +21,8 @@ type Learner struct {
 	Thorough bool
 	// MayBeIdle gives a route that shows no change the longest wait.
 	MayBeIdle bool
+	// MayDecide says that doubled work ends the test, so that nothing will be compared with controls that prove it.
+	MayDecide bool
 
 	ops      *operation.Runner
 	observer *observe.Observer
@@ -97,7 +99,7 @@ func (l *Learner) Learn(ctx context.Context, prepare Prepare, further ...effect.
 	}
 	l.silent = late.Silent
 	l.restPrepared(ctx, prepare)
-	if !late.Found && !l.observer.Model().NeedsCare() {
+	if !late.Found && !l.needsCare() {
 		return
 	}
 	l.observer.Update(func(f *effect.Facts) {
@@ -107,6 +109,19 @@ func (l *Learner) Learn(ctx context.Context, prepare Prepare, further ...effect.
 		f.Declared.Deferred = f.Declared.Deferred || late.Found
 	})
 	l.send(ctx, prepare, slices.Concat(further, careful), operation.CarefulControl)
+}
+
+// needsCare reports whether controls with more time could change the verdict, alone or together with an experiment.
+func (l *Learner) needsCare() bool {
+	m := l.observer.Model()
+	return m.NeedsCare() && (!l.Decides() || m.NeedsNoWork() || m.NeedsVaried())
+}
+
+// Decides reports whether the controls so far end the test: they prove doubled work, and each further operation would
+// wait for jobs. Without that wait a search is quick, and adds the steps to the finding.
+func (l *Learner) Decides() bool {
+	waits := l.ops.Lags() || l.bed.FeedsItself()
+	return l.MayDecide && waits && l.observer.Active() && effect.CreatesAgain(l.observer.Model())
 }
 
 // restPrepared shows what a timer does for an operation that has had its setup, and no request.

@@ -32,16 +32,21 @@ func (r *Runner) Jobs() Jobs { return r.jobs }
 func (r *Runner) holdsJobs() bool { return r.stage != nil && r.stage.FollowsWork() }
 
 // DeclaresWork reports whether the target file or a queue shows that work goes on beside the requests.
-func (r *Runner) DeclaresWork() bool {
-	return r.AwaitsEffects() || len(r.bed.Companions) > 0 || len(r.bed.OwnQueues()) > 0 || r.bed.FeedsItself()
+func (r *Runner) DeclaresWork() bool { return r.declaresOtherWork() || r.bed.FeedsItself() }
+
+// declaresOtherWork is DeclaresWork without the queues of job libraries.
+func (r *Runner) declaresOtherWork() bool {
+	return r.AwaitsEffects() || len(r.bed.Companions) > 0 || len(r.bed.OwnQueues()) > 0
 }
 
 // HasBackgroundWork reports whether such work is declared, or was found.
 func (r *Runner) HasBackgroundWork() bool { return r.DeclaresWork() || r.holdsJobs() }
 
-// ReachesJobs reports whether a fault can strike each step of the background work.
+// ReachesJobs reports whether a fault can strike each step of the background work. Jobs without a worker have none,
+// in any stage, and are a question already.
 func (r *Runner) ReachesJobs() bool {
-	return r.jobs.unordered == "" && (r.holdsJobs() || !r.DeclaresWork())
+	neverRun := !r.declaresOtherWork() && r.bed.Attached().Jobs.NoWorker()
+	return r.jobs.unordered == "" && (r.holdsJobs() || !r.DeclaresWork() || neverRun)
 }
 
 // Processes lists those whose steps are part of an operation.

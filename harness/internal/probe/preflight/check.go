@@ -67,6 +67,8 @@ type Listener struct {
 	Suspect func(result.Suspicion)
 	// Controlled is called when the controls are done. The check ends there if it returns false. It may be nil.
 	Controlled func(Controls) (goOn bool)
+	// MayDecide is that of controls.Learner.
+	MayDecide bool
 	// Idle is told what the request does if no control has changed more than a session, and the check ends there. If it
 	// is nil, the check goes on.
 	Idle func(does string)
@@ -100,7 +102,7 @@ func CheckTarget(ctx context.Context, p *pool.Pool, shared *testbed.Options, t t
 	}
 	c := newCheck(operation.New(lease.Testbed), operation.WarmUp)
 	c.say, c.proposal, c.asks, c.controlled, c.idle = l.Say, l.Propose, l.Ask, l.Controlled, l.Idle
-	c.suspect = l.suspect
+	c.suspect, c.mayDecide = l.suspect, l.MayDecide
 	c.learned, c.replay, c.starts = l.Learn, l.Replay, starts
 	if lease.Reloaded {
 		c.beginReloaded()
@@ -235,6 +237,7 @@ type targetCheck struct {
 	invented    invented
 	answer      service.Answer
 	calibrates  bool // the stages of a test follow, and send duplicates at once themselves
+	mayDecide   bool // see Listener
 	requiresKey bool // it has refused a request without one, so the controls need none
 	polls       bool // see Serving
 	tableless   bool // the target file has no schema, and the database has no table, or not those of the evidence

@@ -22,6 +22,7 @@ type Controls struct {
 	Suspected  []result.Suspicion
 	NotChecked []string
 	Ledger     verdict.Ledger
+	Decisive   bool // see controls.Learner.Decides
 }
 
 func judgeControls(f effect.Facts) Controls {

@@ -30,7 +30,7 @@ func (c *targetCheck) showEffects(ctx context.Context) error {
 	defer o.Close()
 	logs := service.MarkLogs(c.Bed)
 	learner := controls.New(c.ops)
-	learner.Thorough, learner.MayBeIdle = true, c.idle != nil
+	learner.Thorough, learner.MayBeIdle, learner.MayDecide = true, c.idle != nil, c.mayDecide
 	learner.Learn(ctx, c.notingRefusals(controls.WithClient(c.Client)), controls.Further(c.ops, c.Target, !c.requiresKey)...)
 	if c.failed {
 		return nil
@@ -71,7 +71,9 @@ func (c *targetCheck) showEffects(ctx context.Context) error {
 	if c.askAboutReached(o); !c.failed && (c.endIfNothingShows(o) || c.endIfWorkLacksRows(o)) {
 		return nil
 	}
-	if c.controlled != nil && ctx.Err() == nil && !c.controlled(judgeControls(o.Facts())) || c.failed {
+	judged := judgeControls(o.Facts())
+	judged.Decisive = learner.Decides()
+	if c.controlled != nil && ctx.Err() == nil && !c.controlled(judged) || c.failed {
 		c.hasEnough = !c.failed
 		c.failed = true
 		return nil

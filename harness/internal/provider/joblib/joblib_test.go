@@ -143,6 +143,22 @@ func TestAQueueWithoutAWorkerIsNamedAndAwaitedOnce(t *testing.T) {
 	})
 }
 
+func TestAServiceHasNoWorkerOnlyWhileNoJobWasTaken(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		q := &oneQueue{waiting: 1}
+		tracker := track(t, q)
+		wait(t, tracker, takenWithin/2)
+		early := tracker.NoWorker()
+		wait(t, tracker, takenWithin)
+		late := tracker.NoWorker()
+		q.waiting, q.running = 0, 1
+		tracker.Backlog(t.Context())
+		if early || !late || tracker.NoWorker() {
+			t.Errorf("during the wait %v, after it %v, with a running job %v", early, late, tracker.NoWorker())
+		}
+	})
+}
+
 func TestAQueueIsNamedIfItGetsAnotherJobThatIsDueAfterTheTest(t *testing.T) {
 	for _, c := range []struct {
 		before, after oneQueue

@@ -394,6 +394,14 @@ func (t *Tracker) Owns(key string) bool {
 	return slices.ContainsFunc(t.Uses(), func(u Use) bool { return u.records.MatchString(key) })
 }
 
+// NoWorker reports whether jobs were queued, and no worker has taken one from any queue. Gaps names those queues.
+func (t *Tracker) NoWorker() (none bool) {
+	t.remember(func(m *Memory) {
+		none = len(m.attended) > 0 && !slices.Contains(slices.Collect(maps.Values(m.attended)), true)
+	})
+	return none
+}
+
 // Gaps are what keeps jobs from being followed.
 type Gaps struct {
 	Unattended  []string // queues whose jobs no worker takes

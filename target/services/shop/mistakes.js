@@ -98,7 +98,7 @@ module.exports = (shop, bug) => {
         try {
           await tx.query('BEGIN')
           const answer = await work(tx)
-          tx.query('COMMIT').catch((err) => console.error(err.message)).finally(() => tx.release())
+          tx.query(answer === shop.inProgress ? 'ROLLBACK' : 'COMMIT').catch((err) => console.error(err.message)).finally(() => tx.release())
           return answer
         } catch (err) {
           tx.release(err)

@@ -40,7 +40,7 @@ func planOrders(t *Test) ([]Stage, error) {
 	return slices.Concat([]Stage{duplicates}, t.pairStages(), t.webhookStages()), nil
 }
 
-// reportControls takes the place of a search whose finding the check has proved.
+// reportControls takes the place of a search whose finding was confirmed during the check.
 func (t *Test) reportControls(ctx context.Context, turn Turn) (Outcome, error) {
 	result, err := exploration.OfControls(ctx, t.exploreOptions(turn), turn.Known.Work.Facts)
 	if err != nil {

@@ -1,11 +1,15 @@
 package quick
 
 import (
+	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/command/stages"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/preflight"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
@@ -39,5 +43,10 @@ func TestARetryThatGetsASecondOrderNeedsNoSearchIfEachOperationWaits(t *testing.
 	got.wants(t, verdict.ExitViolated, "at-most-once")
 	if n := got.stage(t, "explore").Orders.Schedules; n > 0 {
 		t.Errorf("it has played %d schedules:\n%s", n, got.summary)
+	}
+	saved, _, err := preflight.RejudgeControls(filepath.Join(got.dir, "check"), func(*effect.Declared) {})
+	retries := slices.DeleteFunc(saved.Facts.Controls, func(w effect.Window) bool { return w.Kind != effect.Repetition })
+	if err != nil || len(retries) != 5 {
+		t.Errorf("%d retries, %v; want the four careful ones, and one that confirms them", len(retries), err)
 	}
 }

@@ -34,6 +34,7 @@ type Learner struct {
 	silent      bool            // the idle service has sent nothing to its stores
 	requiresKey bool            // a control without one was refused
 	overlapping bool            // see Mirror
+	confirmed   bool            // see Decides
 }
 
 // New returns a learner for a runner that observes its testbed.
@@ -99,7 +100,11 @@ func (l *Learner) Learn(ctx context.Context, prepare Prepare, further ...effect.
 	}
 	l.silent = late.Silent
 	l.restPrepared(ctx, prepare)
-	if !late.Found && !l.needsCare() {
+	m := l.observer.Model()
+	if !late.Found && !m.NeedsNoWork() && !m.NeedsVaried() { // then more time cannot explain doubled work
+		l.confirmDoubled(ctx, prepare)
+	}
+	if l.confirmed || !late.Found && !m.NeedsCare() {
 		return
 	}
 	l.observer.Update(func(f *effect.Facts) {
@@ -109,19 +114,7 @@ func (l *Learner) Learn(ctx context.Context, prepare Prepare, further ...effect.
 		f.Declared.Deferred = f.Declared.Deferred || late.Found
 	})
 	l.send(ctx, prepare, slices.Concat(further, careful), operation.CarefulControl)
-}
-
-// needsCare reports whether controls with more time could change the verdict, alone or together with an experiment.
-func (l *Learner) needsCare() bool {
-	m := l.observer.Model()
-	return m.NeedsCare() && (!l.Decides() || m.NeedsNoWork() || m.NeedsVaried())
-}
-
-// Decides reports whether the controls so far end the test: they prove doubled work, and each further operation would
-// wait for jobs. Without that wait a search is quick, and adds the steps to the finding.
-func (l *Learner) Decides() bool {
-	waits := l.ops.Lags() || l.bed.FeedsItself()
-	return l.MayDecide && waits && l.observer.Active() && effect.CreatesAgain(l.observer.Model())
+	l.confirmDoubled(ctx, prepare)
 }
 
 // restPrepared shows what a timer does for an operation that has had its setup, and no request.

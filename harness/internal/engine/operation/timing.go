@@ -153,6 +153,12 @@ func (r *Runner) Lags() bool { return r.lag() > 0 }
 // WorksLate reports whether work is known to follow the answers.
 func (r *Runner) WorksLate() bool { return r.Lags() || r.holdsJobs() }
 
+// loggedWithin is how long after its answer a service may log the error.
+const loggedWithin = 300 * time.Millisecond
+
+// AwaitLog gives the service the time to log the error behind its last answer.
+func (*Runner) AwaitLog() { time.Sleep(loggedWithin) }
+
 // leastAwaited is long enough for a worker that looks for work every second.
 const leastAwaited = 1500 * time.Millisecond
 

@@ -186,7 +186,7 @@ func (x *Exploration) Scenario() (explore.Scenario, error) {
 			if stuck {
 				facts.Recovery = 0
 			}
-			x.noteLockedOut(ctx, &facts)
+			x.noteLockedOut(&facts)
 			if x.doubtsAgeing(ctx, facts, slices.Concat(beside.Plays, plays), outcome.Executions) {
 				return outcome, explore.ErrRepeat
 			}

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
@@ -31,9 +30,6 @@ type recorder struct {
 	closeJournal func(context.Context) error      // nil if it could not be opened
 }
 
-// loggedWithin is how long after its answer a service may log the error.
-const loggedWithin = 300 * time.Millisecond
-
 // judgeSchedule saves the facts of a schedule or a crash point, and returns the rules that they break.
 func (x *Exploration) judgeSchedule(f invariant.ScheduleFacts) []schedule.Violation {
 	return x.keepSchedule(f, x.judgeFacts(f))
@@ -57,7 +53,7 @@ func (x *Exploration) keepSchedule(f invariant.ScheduleFacts, j invariant.Judgem
 	}
 	for i, v := range j.Violated {
 		if marks := x.logs.Load(); v.Minor && marks != nil {
-			x.awaitsLog.Do(func() { time.Sleep(loggedWithin) })
+			x.awaitsLog.Do(x.ops.AwaitLog)
 			j.Violated[i].Witness = &schedule.Witness{Log: marks.Since()}
 		}
 	}

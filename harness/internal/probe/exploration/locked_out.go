@@ -1,7 +1,6 @@
 package exploration
 
 import (
-	"context"
 	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
@@ -10,7 +9,7 @@ import (
 )
 
 // noteLockedOut adds to the facts of a schedule the 5xx answers that service.SharedFiles excuses.
-func (x *Exploration) noteLockedOut(ctx context.Context, f *invariant.ScheduleFacts) {
+func (x *Exploration) noteLockedOut(f *invariant.ScheduleFacts) {
 	files := service.SharedFilesOf(x.bed)
 	if len(files) == 0 {
 		return
@@ -21,7 +20,7 @@ func (x *Exploration) noteLockedOut(ctx context.Context, f *invariant.ScheduleFa
 	}
 	j := invariant.JudgeSchedule(x.contract, nil, *f)
 	if len(j.Violated)+len(j.Open) > 0 {
-		_ = service.Pause(ctx, loggedWithin) // the search notices an interruption
+		x.ops.AwaitLog()
 		x.excuseErrors(files, f)
 	}
 }

@@ -1,0 +1,31 @@
+package controls
+
+import (
+	"context"
+
+	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/invariant"
+)
+
+// Decides reports whether the controls end the test, with doubled work that the runner has confirmed.
+func (l *Learner) Decides() bool { return l.confirmed && l.createsAgain() }
+
+func (l *Learner) createsAgain() bool {
+	return l.observer.Active() && effect.CreatesAgain(l.observer.Model())
+}
+
+// confirmDoubled hands plainly doubled work to the runner, if each further operation would wait for jobs. Without that
+// wait a search is quick, and adds the steps to the finding.
+func (l *Learner) confirmDoubled(ctx context.Context, prepare Prepare) {
+	waits := l.ops.Lags() || l.bed.FeedsItself()
+	if !l.MayDecide || !waits || !l.createsAgain() {
+		return
+	}
+	judged := invariant.JudgeEffects(l.observer.Model().Controls())
+	found := operation.Finding{Violated: judged.Violated, Tentative: true}
+	l.confirmed, _ = l.ops.ConfirmBy(ctx, found, func() (bool, error) { // after an error, the stages run as usual
+		sent := l.send(ctx, prepare, []effect.Kind{effect.Fresh, effect.Repetition}, operation.CarefulControl)
+		return sent && l.createsAgain(), ctx.Err()
+	})
+}

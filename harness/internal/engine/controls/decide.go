@@ -25,7 +25,7 @@ func (l *Learner) confirmDoubled(ctx context.Context, prepare Prepare) {
 	judged := invariant.JudgeEffects(l.observer.Model().Controls())
 	found := operation.Finding{Violated: judged.Violated, Tentative: true}
 	l.confirmed, _ = l.ops.ConfirmBy(ctx, found, func() (bool, error) { // after an error, the stages run as usual
-		sent := l.send(ctx, prepare, []effect.Kind{effect.Fresh, effect.Repetition}, operation.CarefulControl)
+		sent := l.send(ctx, prepare, []effect.Kind{effect.Fresh, effect.Repetition}, operation.Experiment) // controls keep short sleeps
 		return sent && l.createsAgain(), ctx.Err()
 	})
 }

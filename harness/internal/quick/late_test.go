@@ -39,14 +39,16 @@ func TestAnAnswerOf202NeedsNoLaterWork(t *testing.T) {
 func TestARetryThatGetsASecondOrderNeedsNoSearchIfEachOperationWaits(t *testing.T) {
 	t.Parallel()
 	const lines = "version: 5\nstores: {ROWS: memory-rows}\neffects_within: 50ms\n"
-	got := test(t, load(t, lines+orders, "MISTAKE: forgets-key"))
-	got.wants(t, verdict.ExitViolated, "at-most-once")
-	if n := got.stage(t, "explore").Orders.Schedules; n > 0 {
-		t.Errorf("it has played %d schedules:\n%s", n, got.summary)
-	}
-	saved, _, err := preflight.RejudgeControls(filepath.Join(got.dir, "check"), func(*effect.Declared) {})
-	retries := slices.DeleteFunc(saved.Facts.Controls, func(w effect.Window) bool { return w.Kind != effect.Repetition })
-	if err != nil || len(retries) != 5 {
-		t.Errorf("%d retries, %v; want the four careful ones, and one that confirms them", len(retries), err)
+	for _, way := range []string{"", "rewind: stores\n"} {
+		got := test(t, load(t, lines+way+orders, "MISTAKE: forgets-key"))
+		got.wants(t, verdict.ExitViolated, "at-most-once")
+		if n := got.stage(t, "explore").Orders.Schedules; n > 0 {
+			t.Errorf("it has played %d schedules:\n%s", n, got.summary)
+		}
+		saved, _, err := preflight.RejudgeControls(filepath.Join(got.dir, "check"), func(*effect.Declared) {})
+		retries := slices.DeleteFunc(saved.Facts.Controls, func(w effect.Window) bool { return w.Kind != effect.Repetition })
+		if err != nil || len(retries) != 5 {
+			t.Errorf("%d retries, %v; want the four careful ones, and one that confirms them", len(retries), err)
+		}
 	}
 }

@@ -16,6 +16,7 @@ const (
 // Queues hold what a service has queued for itself. A testbed has them.
 type Queues interface {
 	AwaitConsumers(context.Context) (left int)
+	Backlog(context.Context) int
 }
 
 // End says by which signs the end of some work is known. Await looks for them in this order. Each may be left out.
@@ -58,6 +59,9 @@ func (e End) Await(ctx context.Context) (seen Ended, _ error) {
 		seen.Queued = e.awaitQueues(ctx)
 	}
 	seen.Last, seen.Restless = e.awaitQuiet(ctx)
+	if e.Queues != nil && e.silence() > 0 && e.Queues.Backlog(ctx) > seen.Queued { // a request may queue a job after its answer
+		seen.Queued = e.awaitQueues(ctx)
+	}
 	return seen, ctx.Err()
 }
 
@@ -68,9 +72,12 @@ func (e End) awaitQueues(ctx context.Context) (left int) {
 	return e.Queues.AwaitConsumers(ctx)
 }
 
+// silence is how long awaitQuiet takes if nothing changes.
+func (e End) silence() time.Duration { return max(e.Quiet, e.First, e.AtLeast) }
+
 func (e End) awaitQuiet(ctx context.Context) (last time.Duration, restless bool) {
 	began := time.Now()
-	for until := max(e.Quiet, e.First, e.AtLeast); until > 0 && pause(ctx, began.Add(last), began.Add(until)); {
+	for until := e.silence(); until > 0 && pause(ctx, began.Add(last), began.Add(until)); {
 		looked := time.Since(began)
 		if e.Changed != nil && e.Changed() {
 			if last = time.Since(began); e.AtMost > 0 && last > e.AtMost {

@@ -17,6 +17,7 @@ type service struct {
 	began   time.Time
 	changes []time.Duration
 	drained int
+	queued  int // after the first look at the queues
 }
 
 func (s *service) now() time.Duration { return time.Since(s.began) }
@@ -32,6 +33,8 @@ func (s *service) AwaitConsumers(context.Context) int {
 	s.drained++
 	return 0
 }
+
+func (s *service) Backlog(context.Context) int { return s.queued }
 
 func TestWorkEndsAtItsLastSign(t *testing.T) {
 	for name, c := range map[string]struct {
@@ -71,6 +74,18 @@ func TestLateWorkMayQueueMore(t *testing.T) {
 		_, err := tracker.End{Queues: s, Missing: func() bool { return s.now() < second }, Within: time.Minute}.Await(t.Context())
 		if err != nil || s.drained != 2 {
 			t.Errorf("the queues were awaited %d times: %v", s.drained, err)
+		}
+	})
+}
+
+func TestAJobThatIsQueuedDuringTheSilenceIsAwaited(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		for queued, want := range []int{1, 2} {
+			s := &service{queued: queued}
+			_, err := tracker.End{Queues: s, AtLeast: second}.Await(t.Context())
+			if err != nil || s.drained != want {
+				t.Errorf("with %d jobs, the queues were awaited %d times: %v", queued, s.drained, err)
+			}
 		}
 	})
 }

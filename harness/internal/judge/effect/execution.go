@@ -170,8 +170,14 @@ func (m *Model) LastingTables() []string {
 func (m *Model) Work(w Window) []Place {
 	got := m.measure(&w, w.Changes)
 	return m.workAmong(slices.DeleteFunc(aspectsOf(got), func(a aspect) bool {
-		return !got.of(a).nonzero() || a.quantity != added && !got.of(a).existing
+		return !got.of(a).nonzero() || a.quantity != added && !got.of(a).existing && !m.isBegunOrExtended(a)
 	}))
+}
+
+// isBegunOrExtended reports whether each execution has an aspect: some in a new row, and others in an older one.
+func (m *Model) isBegunOrExtended(a aspect) bool {
+	fresh := talliesOf(m.fresh, a)
+	return fresh.all((*tally).nonzero) && fresh.some((*tally).exists) && !fresh.all((*tally).exists)
 }
 
 func (m *Model) workAmong(list []aspect) (places []Place) {

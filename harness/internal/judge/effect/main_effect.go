@@ -3,9 +3,11 @@ package effect
 import "slices"
 
 // changesOfExecutions lists what each fresh request does: the rows that it adds, and what it does to others.
+// One request may begin a list or a sum that another one extends.
 func (m *Model) changesOfExecutions() (list []aspect) {
 	for _, a := range m.usual {
-		if fresh := talliesOf(m.fresh, a); (a.quantity == added || fresh[0].existing) && a.quantity != became && fresh.all((*tally).nonzero) {
+		fresh := talliesOf(m.fresh, a)
+		if (a.quantity == added || fresh.some((*tally).exists)) && a.quantity != became && fresh.all((*tally).nonzero) {
 			list = append(list, a)
 		}
 	}

@@ -73,3 +73,28 @@ func TestAListThatExpiresIsWorkIfNothingElseIs(t *testing.T) {
 		t.Errorf("two lines for one operation: %+v", j)
 	}
 }
+
+func TestAListIsWorkWhicheverControlsBeginOne(t *testing.T) {
+	for _, lengths := range [][]int{{0, 0, 4}, {0, 4, 0}, {4, 0, 0}, {0, 4, 2}} {
+		for _, tested := range []int{0, 3} {
+			add := func(n int) []effect.Change {
+				before, lines := tested, n-2 // executions 3 and 4 add one line and two
+				if n < len(lengths) {
+					before, lines = lengths[n], 1
+				}
+				c := effect.Change{Store: effect.Redis, Table: "Redis", Row: fmt.Sprint("basket:", n), Expires: true}
+				c.New = fmt.Appendf(nil, `{"items": %d}`, before+lines)
+				if before > 0 {
+					c.Old = fmt.Appendf(nil, `{"items": %d}`, before)
+				}
+				return []effect.Change{c}
+			}
+			if j := judgeExecutions(add, 1, 3); len(j.Violated)+len(j.Open) > 0 {
+				t.Errorf("controls at %v, one line after %d: %+v", lengths, tested, j)
+			}
+			if j := judgeExecutions(add, 1, 4); len(j.Violated) == 0 {
+				t.Errorf("controls at %v, two lines after %d: %+v", lengths, tested, j)
+			}
+		}
+	}
+}

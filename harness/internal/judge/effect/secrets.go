@@ -26,14 +26,14 @@ func isOpaque(text string) bool {
 func (d *document) tells(value string) bool { return d.mentions(value) || d.hasDigest(value) }
 
 func (d *document) hasDigest(value string) bool {
-	if !isOpaque(value) {
+	if len(value) < crypto.MD5.Size() { // no hash is shorter
 		return false
 	}
 	if d.digests == nil {
 		d.digests = map[string]bool{}
 		for _, member := range d.values() {
-			for i := 0; i < len(hashes) && isOpaque(member); i++ {
-				h := hashes[i].New()
+			for _, hash := range hashes {
+				h := hash.New()
 				h.Write([]byte(member))
 				sum := h.Sum(nil)
 				for _, encode := range []func([]byte) string{hex.EncodeToString, base64.RawStdEncoding.EncodeToString, base64.RawURLEncoding.EncodeToString} {

@@ -35,6 +35,8 @@ type Observer struct {
 	delayedJobs DelayedJobs
 	failedJobs  int // when the window was opened
 
+	sharedSessions []effect.Session // of the last fresh control; see checkSessions
+
 	mu       sync.Mutex        // guards the following
 	recorder *capture.Recorder // nil if nothing is captured
 	pending  []effect.Change   // of the window that is open
@@ -166,6 +168,7 @@ func (o *Observer) NotChecked(what string) {
 // AddControl adds a window to the controls.
 func (o *Observer) AddControl(w effect.Window) {
 	o.Update(func(f *effect.Facts) { f.Controls = append(f.Controls, w) })
+	o.checkSessions(w)
 }
 
 // Model is what the controls so far show.

@@ -82,3 +82,20 @@ func (f *Finder) Find(changes ...effect.Change) []effect.Session {
 	}
 	return slices.Clone(f.found)
 }
+
+// Shared lists the sessions among which some changes leave a record that no cookie has named. Only its form makes that
+// record a session.
+func (f *Finder) Shared(changes []effect.Change) (shared []effect.Session) {
+	known := effect.Declared{Sessions: f.Find()}
+	seen := map[[2]string]bool{}
+	for _, c := range slices.Backward(changes) {
+		record := [2]string{c.Table, c.Row}
+		stays := !seen[record] && c.New != nil
+		seen[record] = true
+		s, found := known.SessionOf(c)
+		if found && stays && !f.Names(c) && !slices.Contains(shared, s) {
+			shared = append(shared, s)
+		}
+	}
+	return shared
+}

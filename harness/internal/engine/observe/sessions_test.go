@@ -1,0 +1,41 @@
+package observe
+
+import (
+	"net/http"
+	"testing"
+
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed"
+)
+
+func TestALongIDAloneMakesNoSession(t *testing.T) {
+	const named, unnamed = "k3J9x2LmQ8w7Zr5TnB4", "voucher-7Zr5TnB4k3J9"
+	write := func(id string) effect.Change {
+		return effect.Change{Store: effect.Redis, Table: "Redis", Row: "app:" + id, New: []byte(`{"value": {"n": 7}}`), Expires: true}
+	}
+	session, other, removal := write(named), write(unnamed), write(unnamed)
+	removal.Old, removal.New = removal.New, nil
+	for name, c := range map[string]struct {
+		controls [][]effect.Change
+		once     []string
+		open     int
+	}{
+		"only sessions":      {[][]effect.Change{{session}, {session}}, nil, 0},
+		"another record":     {[][]effect.Change{{session, other}, {other}}, nil, 1},
+		"under once":         {[][]effect.Change{{session, other}, {other}}, []string{"Redis.app:**"}, 0},
+		"a health check":     {[][]effect.Change{{session, other}, {session}}, nil, 0},
+		"a replaced session": {[][]effect.Change{{other, removal, session}, {other, removal, session}}, nil, 0},
+	} {
+		o := Observer{bed: &testbed.Testbed{}}
+		o.facts.Declared.Once = c.once
+		testbed.Sessions(o.bed).Hear(http.Header{"Cookie": {"c=" + named}}, nil)
+		for _, changes := range c.controls {
+			o.pending = changes
+			o.noteSessions()
+			o.AddControl(effect.Window{Kind: effect.Fresh, Changes: changes})
+		}
+		if len(o.facts.Open) != c.open {
+			t.Errorf("%s: %+v, want %d open places", name, o.facts.Open, c.open)
+		}
+	}
+}

@@ -226,6 +226,9 @@ func (j *jobs) probe(ctx context.Context, probe Probe, before *workSeen) (seen w
 	last := time.Now()
 	j.locked(func() { j.answered, j.lastRequest, j.done = true, last, map[string]bool{} })
 	defer j.locked(func() { j.answered = false })
+	if j.awaitQueued(ctx) {
+		last = time.Now()
+	}
 	missed := map[*Job]time.Time{} // when the last cycle began that found no work
 	for until := last.Add(mostWaits * j.within); time.Now().Before(until); {
 		var w *parked

@@ -60,9 +60,27 @@ func (j *jobs) awaitRelayed(ctx context.Context, relay *Job) {
 	if j.libraries.Load() == nil || relay.hasLibrary() {
 		return
 	}
-	j.awaitTaken(ctx, func() bool {
-		return slices.ContainsFunc(j.parked, func(w *parked) bool { return !j.idleForms[w.form] })
+	j.awaitTaken(ctx, j.holdsWork)
+}
+
+// awaitQueued is awaitRelayed for what a request has queued, which would join the cycle of a timer in its worker. The
+// job may need the connection of that timer, so the wait is short. It reports whether it has waited.
+func (j *jobs) awaitQueued(ctx context.Context) bool {
+	mayJoin := false
+	j.locked(func() {
+		mayJoin = !j.holdsWork() && slices.ContainsFunc(j.parked, func(w *parked) bool { return w.process != j.probed && !w.queues })
 	})
+	if !mayJoin || j.libraries.Load() == nil || j.backlog(ctx) == 0 {
+		return false
+	}
+	until := time.Now().Add(j.within)
+	j.awaitTaken(ctx, func() bool { return j.holdsWork() || time.Now().After(until) })
+	return true
+}
+
+// holdsWork reports whether a step waits that the idle service does not send. The caller holds mu.
+func (j *jobs) holdsWork() bool {
+	return slices.ContainsFunc(j.parked, func(w *parked) bool { return !j.idleForms[w.form] })
 }
 
 // adoptLibraryJob is called while FindJobs holds the first step of a cycle. Work that wakes a process is that of the library.

@@ -86,6 +86,9 @@ type Driver struct {
 	Faults   []Fault                                  // that its proxy can make, besides cutting a connection
 	Alike    []string                                 // names of Faults that clients handle as they do another one; a short test leaves them out
 	CanRaise func(code string, at schedule.Step) bool // whether an error of Faults can end a step; nil is always
+
+	// WarmForm returns the form that a step has once its client has sent it before.
+	WarmForm func(form string) string
 }
 
 // ShortestOpening is how many bytes every client sends before it waits.

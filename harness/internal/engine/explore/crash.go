@@ -299,6 +299,9 @@ func (c *crash) point(ctx context.Context, p plannedPoint, group *errgroup.Group
 			plays[0] = c.plan.Retry(ctx, r.c, plays[0])
 		}
 		point := schedule.CrashPoint{Step: n + 1, Kind: step.Kind, SQL: step.SQL, Fault: fault.Name, Story: fault.Story}
+		if usual := c.named[n]; usual.Form != step.Form { // a report names each step in one way
+			point.SQL = usual.SQL
+		}
 		if late != nil {
 			late.release(ctx)
 			point.Late = schedule.OneLine(late.held.step.SQL)

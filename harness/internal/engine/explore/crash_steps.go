@@ -9,6 +9,7 @@ import (
 	"unicode"
 
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/internal/store/drivers"
 )
 
 // A crash point finds its step by name. So other steps may come and go before it, such as a read that refreshes a cache.
@@ -16,16 +17,24 @@ import (
 // pointTries is how often a request is played again when it did not take the same steps as before.
 const pointTries = 4
 
+type pointNamer struct{ names *namer }
+
 // newPointNamer names steps by their words, in any order. A process that was started again may list the same columns in
-// another order, as a set of Python does.
-func newPointNamer() *namer {
+// another order, as a set of Python does. It may also send a whole script in place of its hash.
+func newPointNamer() pointNamer {
 	n := newNamer()
 	n.spell = func(text string) string {
 		words := strings.FieldsFunc(text, func(r rune) bool { return unicode.IsSpace(r) || strings.ContainsRune(",()", r) })
 		slices.Sort(words)
 		return strings.Join(words, " ")
 	}
-	return n
+	return pointNamer{n}
+}
+
+func (n pointNamer) take(s schedule.Step) namedStep {
+	named := n.names.take(drivers.Warm(s))
+	named.Step = s
+	return named
 }
 
 // nameSteps plays the first actor without a fault until it takes the same steps twice. The first request after an earlier

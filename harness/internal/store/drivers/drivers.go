@@ -100,6 +100,16 @@ func CanRaise(code string, at schedule.Step) bool {
 	})
 }
 
+// Warm returns a step in the form that it has once its client has sent it before.
+func Warm(s schedule.Step) schedule.Step {
+	for _, d := range All {
+		if d.WarmForm != nil && d.Steps == s.Store {
+			s.Form = d.WarmForm(s.Form)
+		}
+	}
+	return s
+}
+
 // Sources says which steps make the changes of each store.
 func Sources() duty.Sources {
 	sources := duty.Sources{}

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"sync"
 	"sync/atomic"
 
@@ -35,6 +36,7 @@ var Driver = store.Driver{
 	Steps:   schedule.Redis, Faults: store.Errors("Redis answers with the error", rediswire.Injectable()),
 	Alike:    []string{"LOADING", "MISCONF", "OOM", "READONLY"},
 	CanRaise: func(code string, at schedule.Step) bool { return at.Writes || !rediswire.OnWrites(code) },
+	WarmForm: strings.NewReplacer("EVAL/", "EVALSHA/", "EVAL_RO/", "EVALSHA_RO/").Replace,
 }
 
 var opening = regexp.MustCompile(`^(\*\d+\r\n\$|(PING|AUTH|HELLO|SELECT)\s)`)

@@ -10,3 +10,6 @@ CREATE TABLE answers (token text PRIMARY KEY, answer json NOT NULL);
 INSERT INTO desks VALUES (3, 'free', 0);
 INSERT INTO loans VALUES (4, 'open');
 INSERT INTO shelves VALUES (9, 60);
+CREATE TABLE titles (name text PRIMARY KEY, copies int NOT NULL, owned int NOT NULL CHECK (copies <= owned));
+CREATE TABLE holds (reader text NOT NULL);
+INSERT INTO titles VALUES ('atlas', 2, 2);

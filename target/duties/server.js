@@ -28,6 +28,7 @@ async function mail(subject) {
 }
 
 const routes = {
+  ...require('./copies'),
   ...require('./desks'),
 
   // It has no key, and each request is meant to open a thread.

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
@@ -42,14 +43,15 @@ func (t *Test) tryCrashPoints(ctx context.Context, turn Turn) (Outcome, error) {
 
 // tickFailures notes the duties that the usual crash points have done. An effect that comes from none of the steps of
 // the struck actors is made by work that no fault has met.
-func (o *Outcome) tickFailures(r schedule.CrashResult, effects []duty.Effect) {
+func (o *Outcome) tickFailures(r schedule.CrashResult, known calibration.Calibration) {
 	steps := slices.DeleteFunc(slices.Clone(r.Steps), func(s schedule.Step) bool {
 		return !slices.ContainsFunc(r.Points, func(p schedule.CrashPoint) bool {
 			struck := r.Steps[p.Step-1]
 			return struck.Actor == s.Actor && struck.Store == s.Store
 		})
 	})
-	reached := drivers.Sources().Reaches(steps, effects)
+	reached := drivers.Sources().Reaches(steps, known.Effects())
+	o.Shown = duty.FirstUses(r.Steps, totalsOf(known))
 	o.tick(duty.Failure, reached)
 	o.tick(duty.Neighbour, slices.ContainsFunc(r.Points, isBesideMessage))
 	o.tick(duty.Job, reached && slices.ContainsFunc(steps, func(s schedule.Step) bool { return s.Actor > 0 }))
@@ -85,7 +87,7 @@ func (t *Test) crash(ctx context.Context, turn Turn, o exploration.CrashOptions,
 	}
 	result := *found
 	if turn.StageName == CrashPoints {
-		out.tickFailures(result, turn.AfterCheck(ctx).Effects())
+		out.tickFailures(result, turn.AfterCheck(ctx))
 	}
 	if err != nil {
 		result.Open = append(result.Open, t.OneLine(err))

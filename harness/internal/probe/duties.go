@@ -2,6 +2,7 @@ package probe
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
@@ -16,7 +17,7 @@ import (
 // Execution describes the route by all that its stages have found out. repeats says that it may do its work again.
 func (t *Test) Execution(known calibration.Calibration, repeats bool) *duty.Execution {
 	e := duty.Execution{Repeats: repeats, Consumes: t.Target.Consumes(), Obstacles: t.obstacles(known)}
-	e.OwesAll = t.Target.Version >= 5
+	e.OwesAll = t.owesAll()
 	e.ClaimEnds = known.ClaimEnds()
 	e.HasTimers = t.hasTimers() && (t.Scheduler || t.WhyNoWait == "")
 	hasRival := t.competes() && (repeats || !known.Renewal().Identical)
@@ -25,6 +26,16 @@ func (t *Test) Execution(known calibration.Calibration, repeats bool) *duty.Exec
 		if hasRival {
 			e.Shared = cmp.Or(e.Shared, part.Updated)
 		}
+	}
+	if t.competes() && !hasRival {
+		e.Totals, e.Obstacles = totalsOf(known), append(e.Obstacles, duty.NoRival)
+	}
+	e.Stock = t.stock(known)
+	if known.Check != nil {
+		e.Delays = slices.Sorted(maps.Keys(known.Check.Controls.DelayedJobs()))
+	}
+	if len(e.Delays) > 0 {
+		e.Obstacles = append(e.Obstacles, duty.NotDue)
 	}
 	e.LeftTo = target.AbsentWorkers(t.Target)
 	if len(e.LeftTo) > 0 {
@@ -53,6 +64,8 @@ func (t *Test) obstacles(known calibration.Calibration) (all []duty.Obstacle) {
 	add(duty.OneCopy, t.WhyNoWait != "")
 	return all
 }
+
+func (t *Test) owesAll() bool { return t.Target.Version >= 5 }
 
 // owes reports whether the test has duties, and the user has not declined one.
 func (t *Test) owes(kind duty.Kind) bool {

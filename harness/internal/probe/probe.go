@@ -138,6 +138,7 @@ type Route struct {
 	Title     string
 	Again     string // the command that tests it again; "" if the commands of the stages do
 	MayRepeat bool   // nothing says that a repetition must leave the work alone
+	Stocks    Stocks
 	Rivals    []exploration.Rival
 	Another   *exploration.Rival // other recorded requests of the route itself; nil for none
 	Twice     []flow.Twice       // what it has done again after an earlier step

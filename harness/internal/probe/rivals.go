@@ -34,6 +34,12 @@ func (t *Test) competes() bool {
 	return t.Competes && !t.Target.Consumes() && t.Target.Deliveries() == nil && !t.Target.HasRunningStore()
 }
 
+// mayVary is false for a webhook, since its provider may never send an event that we have put together.
+func (t *Test) mayVary() bool {
+	declined := slices.Contains(t.Target.Untested, string(duty.Pair))
+	return t.owesAll() && !declined && !t.Target.Webhook.Active() && exploration.CanVary(t.body())
+}
+
 var errNoWork = errors.New("the check has not shown which changes are work")
 
 func (t *Test) compete(ctx context.Context, turn Turn) (Outcome, error) {
@@ -48,12 +54,14 @@ func (t *Test) compete(ctx context.Context, turn Turn) (Outcome, error) {
 	if !rivals.Itself && t.Route.Another != nil {
 		rivals.Others = append(slices.Clip(rivals.Others), *t.Route.Another)
 	}
+	rivals.Varies = !rivals.Itself && t.mayVary() && len(totalsOf(turn.Known)) > 0
+	raises := !repeats && t.owes(duty.Limit) && t.stock(turn.Known).Place != ""
 	switch {
 	case repeats && !slices.ContainsFunc(work.Ledger, isAccountable):
 		return leftOut("the request changes nothing that is compared"), nil
 	case way.Restarts:
 		return leftOut(duty.Restarts.Why()), nil
-	case !rivals.Itself && len(rivals.Others) == 0:
+	case !rivals.Itself && len(rivals.Others) == 0 && !rivals.Varies && !raises:
 		return leftOut("the request cannot be sent as another operation"), nil
 	}
 	x, clean, err := exploration.OpenTemporaryExploration(ctx, t.inSeries(exploration.WithRivals(t.exploreOptions(turn), rivals), turn))
@@ -62,16 +70,25 @@ func (t *Test) compete(ctx context.Context, turn Turn) (Outcome, error) {
 	}
 	search := explore.Options{Reduce: true, Symmetry: true, Preemptions: explore.Rising, Time: t.searchTime(turn) / 3, KeepGoing: t.expectsFindings(turn.StageName)}
 	search.Latest, search.Progress = time.Now().Add(time.Until(t.Deadline)/2), func(explore.Progress) { turn.Progress.Add(1) }
-	result, err := exploration.Compete(ctx, x, t.counted(search, shortBudget/3))
+	search = t.counted(search, shortBudget/3)
+	var shown duty.Shown
+	if raises {
+		shown.Raised, err = exploration.TryRaised(ctx, x, search)
+		if err != nil {
+			return Outcome{}, errors.Join(err, clean())
+		}
+	}
+	result, err := exploration.Compete(ctx, x, search)
 	if result.Schedules == 0 && err == nil {
 		out := leftOut("no other request succeeds on the same rows")
-		out.NotChecked = result.NotChecked
+		out.NotChecked, out.Shown = result.NotChecked, shown
+		out.tick(duty.Pair, !rivals.Itself && rivals.RacedElsewhere())
 		return out, clean()
 	}
 	result = service.Redact(t.Target, result)
 	result.Command = t.again(TestCommand(t.File) + " --only " + Compete)
 	result.Reproduce = result.Command
-	out := Outcome{Stage: combined.Stage{Orders: &result}}
+	out := Outcome{Stage: combined.Stage{Orders: &result, Shown: shown}}
 	out.tick(duty.Pair, out.hasPlayed())
 	return out, errors.Join(err, clean(), reports.SaveExploration(turn.Dir, result))
 }

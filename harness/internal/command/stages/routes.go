@@ -177,6 +177,7 @@ func (t *Test) planTurns(all, chosen []*route, private string) (turns []*routeTu
 			continue
 		}
 		turn := &routeTurn{of: r, parent: t, file: t.o.File, own: t.o.File, Route: probe.Route{Title: r.Title, Twice: r.twice}}
+		turn.Stocks = r.stocks(t.o.Target, all)
 		if r.others != nil {
 			turn.Another = &exploration.Rival{
 				Name: "another " + r.Title, Ways: r.others, Events: r.signed, Raced: new(exploration.Raced), StandsIn: !r.signed,

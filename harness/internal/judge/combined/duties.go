@@ -7,14 +7,25 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
 )
 
-// duties lists those of one route, each with what has become of it.
-func (r Result) duties() []duty.Duty {
+// execution is that of one route, with what all its stages have shown; nil if the test has no duties.
+func (r Result) execution() *duty.Execution {
 	if len(r.Stages) == 0 || r.Stages[0].Execution == nil {
 		return nil
 	}
-	execution := *r.Stages[0].Execution
-	execution.Outwaits = slices.ContainsFunc(r.Stages, func(s Stage) bool { return s.Outwaited })
-	duties := duty.Of(execution)
+	e := *r.Stages[0].Execution
+	for _, s := range r.Stages {
+		e.Outwaits, e.Shown = e.Outwaits || s.Outwaited, e.Shown.With(s.Shown)
+	}
+	return &e
+}
+
+// duties lists those of one route, each with what has become of it.
+func (r Result) duties() []duty.Duty {
+	execution := r.execution()
+	if execution == nil {
+		return nil
+	}
+	duties := duty.Of(*execution)
 	for i := range duties {
 		d := &duties[i]
 		var usual Stage

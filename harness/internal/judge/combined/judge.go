@@ -63,7 +63,7 @@ func (r Result) Judge() Verdict {
 
 // judgeStages is the verdict of one route.
 func (r Result) judgeStages() Verdict {
-	v := Verdict{Complete: true, Unnamed: r.Network.Unnamed, Duties: r.duties()}
+	v := Verdict{Complete: true, Unnamed: r.Network.Unnamed, Duties: r.duties(), Assumed: r.execution().Assumptions()}
 	var coverage result.Coverage
 	covered := slices.Clone(v.Unnamed) // gaps that are listed there, or that a stage has checked
 	for _, s := range r.Stages {
@@ -72,7 +72,7 @@ func (r Result) judgeStages() Verdict {
 		v.Stages, v.Findings = append(v.Stages, judged), append(v.Findings, judged.Findings...)
 		v.ask(s.Name, judged.Questions...)
 		v.Ledger = v.Ledger.Add(slices.Concat(s.Ledger, o.Ledger)...)
-		v.Assumed = schedule.AddNew(v.Assumed, slices.Concat(s.Execution.Assumptions(), o.Assumptions)...)
+		v.Assumed = schedule.AddNew(v.Assumed, o.Assumptions...)
 		if s.Drafted {
 			v.Assumed = schedule.AddNew(v.Assumed, result.DraftedRows)
 		}

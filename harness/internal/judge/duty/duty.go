@@ -2,7 +2,9 @@
 package duty
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
@@ -13,16 +15,18 @@ type Kind string
 
 // The duties.
 const (
-	Retry     Kind = "retry"
-	Race      Kind = "race"
-	Wait      Kind = "wait"
-	Failure   Kind = "failure"
-	Job       Kind = "job"
-	Worker    Kind = "worker"
-	Takeover  Kind = "takeover"
-	Pair      Kind = "pair"
-	Neighbour Kind = "neighbour"
-	Timer     Kind = "timer"
+	Retry      Kind = "retry"
+	Race       Kind = "race"
+	Wait       Kind = "wait"
+	Failure    Kind = "failure"
+	Job        Kind = "job"
+	Worker     Kind = "worker"
+	Takeover   Kind = "takeover"
+	Pair       Kind = "pair"
+	Neighbour  Kind = "neighbour"
+	Timer      Kind = "timer"
+	Limit      Kind = "limit"
+	DelayedJob Kind = "delayed-job"
 )
 
 // Execution is what the stages have seen one execution do.
@@ -35,6 +39,11 @@ type Execution struct {
 	Consumes  bool     `json:"consumes,omitempty"`   // it begins with a message
 	HasTimers bool     `json:"has_timers,omitempty"` // the project shows a scheduler, or the user has asked for all stages
 
+	Stock  Stock    `json:"stock,omitzero"`
+	Totals []string `json:"totals,omitempty"` // of a request that cannot be sent as a new operation; see Totals
+	Delays []string `json:"delays,omitempty"` // the queues to which it adds a job that is due after the test
+	Shown  Shown    `json:"-"`
+
 	LeftTo []string `json:"left_to,omitempty"` // the workers that cannot run; any of its changes may be work for them
 
 	EndsInSilence bool `json:"ends_in_silence,omitempty"` // work follows the answer, and no queue shows its end
@@ -45,12 +54,27 @@ type Execution struct {
 	OwesAll   bool       `json:"owes_all,omitempty"` // no obstacle excuses a duty, as from version 5 of target files
 }
 
+// Shown is what a stage after the check adds to an execution.
+type Shown struct {
+	Raised      Raised   `json:"raised,omitempty"`
+	ReadFirst   []string `json:"read_first,omitempty"`   // the totals that it reads without a lock, and then changes
+	LockedFirst []string `json:"locked_first,omitempty"` // those that it locks or changes at once
+}
+
+// With adds what another stage has shown.
+func (s Shown) With(more Shown) Shown {
+	return Shown{cmp.Or(s.Raised, more.Raised), slices.Concat(s.ReadFirst, more.ReadFirst), slices.Concat(s.LockedFirst, more.LockedFirst)}
+}
+
 // Assumptions lists what all duties of an execution rest on. e may be nil.
-func (e *Execution) Assumptions() []string {
-	if e == nil || !e.EndsInSilence {
+func (e *Execution) Assumptions() (all []string) {
+	if e == nil {
 		return nil
 	}
-	return []string{"background work has ended when the service is silent; effects_within waits longer"}
+	if e.EndsInSilence {
+		all = []string{"background work has ended when the service is silent; effects_within waits longer"}
+	}
+	return append(e.assumedOfLimit(), all...)
 }
 
 // Duty is something that a test must do.
@@ -60,6 +84,8 @@ type Duty struct {
 	Stage  string `json:"stage"` // that usually does it
 	Status Status `json:"status"`
 	Why    string `json:"why,omitempty"` // it is not done
+
+	doubled bool // see Raised
 }
 
 // Status says what has become of a duty.
@@ -80,6 +106,12 @@ func Of(e Execution) (duties []Duty) {
 		if d.Why != "" && !e.OwesAll {
 			d.Status = OutOfReach
 		}
+		switch kind {
+		case Limit:
+			e.weighLimit(&d)
+		case Pair:
+			e.weighPair(&d)
+		}
 		if applies {
 			duties = append(duties, d)
 		}
@@ -87,13 +119,16 @@ func Of(e Execution) (duties []Duty) {
 	once := len(e.Effects) > 0 && !e.Repeats
 	add(once, Retry, "check", "a retry")
 	add(once, Race, "explore", "two at once")
+	add(once && e.meetsLimit(), Limit, "compete", "duplicates with room left in "+e.Stock.Place)
 	add(once && e.Outwaits, Wait, "explore", "a duplicate that gives up waiting")
 	add(once && len(e.Effects) > 1, Failure, "crash-points", fmt.Sprintf("failures between its %d effects", len(e.Effects)))
 	add(once && e.HasJob, Job, "crash-points", "failures in its job")
+	add(!e.Repeats && len(e.Delays) > 0, DelayedJob, "crash-points", "its delayed job in the "+strings.Join(e.Delays, " and the "))
 	add(!e.Repeats && len(e.LeftTo) > 0, Worker, "crash-points", "the work that it may leave to "+strings.Join(e.LeftTo, " or "))
 	add(once && e.ClaimEnds, Takeover, "stalled-worker", "a request that outlives its claim")
 	add(once && e.Consumes, Neighbour, "crash-points", "a failure beside other messages")
-	add(e.Shared != "", Pair, "compete", "another request on its row of "+e.Shared)
+	shared, _ := e.sharedTable()
+	add(shared != "", Pair, "compete", "another request on its row of "+shared)
 	add(len(e.Effects) > 0 && e.HasTimers, Timer, "timers", "a minute and a half of its timers")
 	return duties
 }
@@ -108,6 +143,13 @@ func (d Duty) WhyOpen() string {
 
 // Question says what would close an open duty.
 func (d Duty) Question() result.Question {
+	if d.doubled {
+		return result.Question{
+			Kind:  result.OpenDuty,
+			Text:  "Only a limit stops a duplicate: " + d.Why + ". For a verdict, begin with enough for two executions.",
+			Fixes: []result.Fix{{If: "there is never room for two, or the work may repeat", Field: result.FieldUntested, Value: string(d.Kind), List: true}},
+		}
+	}
 	return result.Question{
 		Kind:  result.OpenDuty,
 		Text:  fmt.Sprintf("The test has not tried %s. That needs the stage %s, but %s.", d.Text, d.Stage, d.Why),

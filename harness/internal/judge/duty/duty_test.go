@@ -64,7 +64,7 @@ func TestAnObstacleExcusesOneDutyAndAddsNone(t *testing.T) {
 			t.Errorf("%s adds a duty that does not apply: %v", row.is, got)
 		}
 		e.ClaimEnds, e.Consumes, e.HasTimers, e.Shared = true, true, true, "stock"
-		e.LeftTo = []string{"mailer"}
+		e.LeftTo, e.Delays = []string{"mailer"}, []string{"queue"}
 		excused := slices.DeleteFunc(Of(e), func(d Duty) bool { return d.Status == Open })
 		if len(excused) != 1 || excused[0].Kind != row.blocks || excused[0].Why != row.is.Why() {
 			t.Errorf("%s excuses %v", row.is, excused)

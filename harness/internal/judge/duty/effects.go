@@ -82,10 +82,17 @@ func (sources Sources) Reaches(steps []schedule.Step, effects []Effect) bool {
 }
 
 func (e Effect) isWrittenBy(s schedule.Step) bool {
-	return s.Footprint.All || slices.ContainsFunc(s.Footprint.Uses, func(u schedule.Use) bool {
+	return s.Footprint.All || accessTo(e.Table, s)&(schedule.Inserts|schedule.Locks|schedule.Deletes) != 0
+}
+
+func accessTo(table string, s schedule.Step) (as schedule.Access) {
+	for _, u := range s.Footprint.Uses {
 		name := words(u.Of) // with its schema first
-		return u.As&(schedule.Inserts|schedule.Locks|schedule.Deletes) != 0 && len(name) > 0 && slices.Contains(words(e.Table), name[len(name)-1])
-	})
+		if len(name) > 0 && slices.Contains(words(table), name[len(name)-1]) {
+			as |= u.As
+		}
+	}
+	return as
 }
 
 // words splits the name of a table, however it is quoted and qualified.

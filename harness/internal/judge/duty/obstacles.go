@@ -13,6 +13,8 @@ const (
 	OneMessage Obstacle = "one-message"
 	OneCopy    Obstacle = "one-copy"
 	NoProgram  Obstacle = "no-program"
+	NoRival    Obstacle = "no-rival"
+	NotDue     Obstacle = "not-due"
 )
 
 // obstacles says which duty each one blocks, and why.
@@ -24,6 +26,8 @@ var obstacles = []struct {
 	{Delivered, Takeover, "no stage holds a delivery for so long"},
 	{Restarts, Pair, "the service remembers requests in its memory, so two orders cannot be compared"},
 	{Stepless, Pair, "its statements pass no proxy"},
+	{NoRival, Pair, "no second request succeeds on that row; record one, or write {{unique}} in the value that names the operation"},
+	{NotDue, DelayedJob, "that job is due in more than a minute; shorten its delay for the test, as with start.env"},
 	{OneMessage, Neighbour, "the test has only one message that works; write {{unique}} in the value that names its operation"},
 	{OneCopy, Timer, "the service cannot run twice side by side"},
 	{NoProgram, Worker, "the program of that worker is missing; install it, and remove the # or absent: true from its line under companions"},

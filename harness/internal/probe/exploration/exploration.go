@@ -92,16 +92,22 @@ func (x *Exploration) Explore(ctx context.Context, o explore.Options) (schedule.
 // slowerBy divides the budget of a search whose schedules each wait for a job or a start.
 const slowerBy = 5
 
-// search runs and judges the schedules of one scenario.
-func (x *Exploration) search(ctx context.Context, scenario explore.Scenario, o explore.Options) (schedule.Result, error) {
+// fitted returns the options of a search for this service and a scenario.
+func (x *Exploration) fitted(o explore.Options, scenario explore.Scenario) explore.Options {
 	allowed, _ := x.Reducible()
 	o.Reduce, o.Classes = o.Reduce && allowed, scenario.Classes()
 	if x.ops.Slow() {
 		o = explore.WithBudget(o, explore.Budget(o)/slowerBy)
 	}
+	o.Began = time.Now() // each repetition of the search has only the time that is left
+	return o
+}
+
+// search runs and judges the schedules of one scenario.
+func (x *Exploration) search(ctx context.Context, scenario explore.Scenario, o explore.Options) (schedule.Result, error) {
+	o = x.fitted(o, scenario)
 	x.searching = true
 	defer func() { x.searching = false }()
-	o.Began = time.Now() // each repetition of the search has only the time that is left
 	return x.judged(ctx, scenario, func(s explore.Scenario) (schedule.Result, error) {
 		if o.PastMinor {
 			o = explore.WithProof(o, func(found *schedule.Schedule) bool { return x.confirmAtOnce(ctx, s, found) })

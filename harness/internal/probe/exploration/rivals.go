@@ -24,6 +24,7 @@ import (
 type Rivals struct {
 	Name    string // of the main one
 	Itself  bool   // it can be sent as another operation
+	Varies  bool   // otherwise, another value in its body may make one
 	Others  []Rival
 	NotWork []string      // places that are not compared, beside those of the target file
 	Check   *effect.Model // knows the records of job libraries
@@ -52,6 +53,11 @@ func (r *Raced) byOtherThan(route string) bool {
 func (r *Raced) take(route string) (taken bool) {
 	r.by.CompareAndSwap(nil, &route)
 	return !r.byOtherThan(route)
+}
+
+// RacedElsewhere reports whether the test of another route races the main request.
+func (r *Rivals) RacedElsewhere() bool {
+	return slices.ContainsFunc(r.Others, func(other Rival) bool { return other.Raced.byOtherThan(r.Name) })
 }
 
 // WithRivals returns the options for Compete.
@@ -108,16 +114,22 @@ func Compete(ctx context.Context, x *Exploration, o explore.Options) (all schedu
 			return all, err
 		}
 		if meets {
-			if goOn, err := race(); !goOn {
+			if goOn, err := race(); !goOn || rival.StandsIn {
 				return all, err
 			}
 		}
 	}
-	if !x.opts.rivals.Itself {
+	if !x.opts.rivals.Itself && !x.opts.rivals.Varies {
 		return all, nil
 	}
 	if len(x.opts.rivals.Others) > 0 {
 		if err := x.prepareGroup(ctx, own); err != nil {
+			return all, err
+		}
+	}
+	if !x.opts.rivals.Itself {
+		found, err := x.combination.varySecond(ctx)
+		if err != nil || !found {
 			return all, err
 		}
 	}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"math"
 	"net/http"
 	"regexp"
@@ -17,6 +16,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/invariant"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
@@ -163,6 +163,9 @@ func (s *limitSearch) approaches(ctx context.Context) func(yield func(approach) 
 			return
 		}
 		for _, n := range s.movedNumbers() {
+			if len(s.x.bed.Target.AlwaysQueries()) > 0 || math.Abs(n.value) >= farAway { // a query may tie it to other rows
+				continue
+			}
 			set := func(value int64) approach { return func(ctx context.Context) error { return s.set(ctx, n, value) } }
 			far := int64(math.Copysign(farAway, n.step))
 			if !s.goesOn(ctx) || n.step < 0 && s.fit(ctx, set(int64(math.Ceil(-n.step))), 2) == 1 && !yield(set(int64(math.Ceil(-n.step)))) {
@@ -220,29 +223,26 @@ type movedNumber struct {
 	row         store.RowChange
 	column      string
 	value, step float64
+	limits      []string // see duty.Move
 }
 
-// movedNumbers lists those that an operation moves, first what it takes from. Queries of the target file may tie them to
-// other rows, so then there are none.
-func (s *limitSearch) movedNumbers() (moved []movedNumber) {
-	t := s.x.bed.Target
-	id := func(r store.RowChange) (id string) {
-		for _, column := range r.Key {
-			id += gjson.GetBytes(r.Row, gjson.Escape(column)).Raw + " "
-		}
-		return r.Table + " " + id
+func rowID(r store.RowChange) (id string) {
+	for _, column := range r.Key {
+		id += gjson.GetBytes(r.Row, gjson.Escape(column)).Raw + " "
 	}
+	return r.Table + " " + id
+}
+
+// movedNumbers lists those that an operation moves, first what it takes from.
+func (s *limitSearch) movedNumbers() (moved []movedNumber) {
 	for _, old := range s.undone {
-		at := slices.IndexFunc(s.undone, func(now store.RowChange) bool { return now.Added && id(now) == id(old) })
-		if old.Added || at < 0 || len(t.AlwaysQueries()) > 0 {
+		at := slices.IndexFunc(s.undone, func(now store.RowChange) bool { return now.Added && rowID(now) == rowID(old) })
+		if old.Added || at < 0 {
 			continue
 		}
-		before, after := gjson.ParseBytes(old.Row).Map(), gjson.ParseBytes(s.undone[at].Row).Map()
-		for _, column := range slices.Sorted(maps.Keys(before)) {
-			was, failed := strconv.ParseFloat(before[column].String(), 64)
-			is, err := strconv.ParseFloat(after[column].String(), 64)
-			if failed == nil && err == nil && was != is && math.Abs(was) < farAway && !(effect.Place{Table: old.Table, Column: column}).In(s.x.notCompared()) {
-				moved = append(moved, movedNumber{old, column, was, is - was})
+		for _, m := range duty.MovesIn(old.Table, old.Row, s.undone[at].Row) {
+			if !m.In(s.x.notCompared()) {
+				moved = append(moved, movedNumber{old, m.Column, m.Was, m.Is - m.Was, m.Limits})
 			}
 		}
 	}

@@ -1,12 +1,11 @@
 package record
 
 import (
-	"maps"
 	"slices"
-	"strconv"
 
 	"github.com/tidwall/gjson"
 
+	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 )
 
@@ -22,12 +21,9 @@ type move struct {
 
 func movesOf(changes []effect.Change) (moves []move) {
 	for _, c := range changes {
-		before, after := gjson.ParseBytes(c.Old).Map(), gjson.ParseBytes(c.New).Map()
-		for _, column := range slices.Sorted(maps.Keys(before)) {
-			was, failed := strconv.ParseFloat(before[column].String(), 64)
-			is, err := strconv.ParseFloat(after[column].String(), 64)
-			if failed == nil && err == nil && was != is && !c.Expires && timeIn(after[column]).IsZero() {
-				moves = append(moves, move{c, c.TableName() + "." + column, was, is})
+		for _, m := range duty.MovesIn(c.TableName(), c.Old, c.New) {
+			if !c.Expires && timeIn(gjson.GetBytes(c.New, gjson.Escape(m.Column))).IsZero() {
+				moves = append(moves, move{c, m.Table + "." + m.Column, m.Was, m.Is})
 			}
 		}
 	}
@@ -55,4 +51,28 @@ func (t takenBy) hidesRetry() bool {
 // lacks reports whether a further request leaves enough at such a place.
 func (t takenBy) lacks(further []move) bool {
 	return slices.ContainsFunc(further, func(m move) bool { return m.leavesEnough() && t.onlyToLimit(m.place) })
+}
+
+// LeavesEnough lists the places from which a request takes no more than it leaves.
+func (k *Kept) LeavesEnough() (places []string) {
+	for _, m := range movesOf(k.Changes) {
+		if m.leavesEnough() && !slices.ContainsFunc(movesOf(k.Changes), move.takesLast) {
+			places = append(places, m.place)
+		}
+	}
+	return places
+}
+
+// Counts lists the places that a request shows to be no flags: they hold more than 1, or the 1 that it has sent.
+func (k *Kept) Counts() (places []string) {
+	sendsOne := duty.HasAmount(k.Body, 1)
+	for _, c := range k.Changes {
+		before := gjson.ParseBytes(c.Old).Map()
+		for column, value := range gjson.ParseBytes(c.New).Map() {
+			if max(value.Float(), before[column].Float()) > 1 || c.Old == nil && sendsOne && value.Float() == 1 {
+				places = append(places, c.TableName()+"."+column)
+			}
+		}
+	}
+	return places
 }

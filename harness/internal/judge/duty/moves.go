@@ -1,0 +1,112 @@
+package duty
+
+import (
+	"maps"
+	"regexp"
+	"slices"
+	"strconv"
+
+	"github.com/tidwall/gjson"
+
+	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+)
+
+// Move is a number that an execution has changed in a row that was there before.
+type Move struct {
+	effect.Place
+	Was, Is float64
+	Limits  []string // the columns of that row whose values leave no room for the same move again
+}
+
+var namesRow = regexp.MustCompile(`(?i:^id|_id)$|[a-z]I[dD]$`)
+
+// MovesIn compares two states of a row. A number that falls is its own limit, as a stock is. For one that rises, any
+// other number may be the capacity.
+func MovesIn(table string, old, now []byte) (moves []Move) {
+	before, after := numbersIn(old), numbersIn(now)
+	for _, column := range slices.Sorted(maps.Keys(before)) {
+		is, stays := after[column]
+		m := Move{Place: effect.Place{Table: table, Column: column}, Was: before[column], Is: is}
+		if !stays || m.Was == m.Is {
+			continue
+		}
+		next := 2*m.Is - m.Was
+		if next < 0 && m.Is >= 0 {
+			m.Limits = []string{column}
+		}
+		for _, other := range ColumnsBetween(old, m.Is, next) {
+			if before[other] == after[other] {
+				m.Limits = append(m.Limits, other)
+			}
+		}
+		moves = append(moves, m)
+	}
+	return moves
+}
+
+// ColumnsBetween lists those of a row that hold at least one number, and less than another. Ids are left out.
+func ColumnsBetween(row []byte, least, below float64) []string {
+	numbers := numbersIn(row)
+	maps.DeleteFunc(numbers, func(column string, n float64) bool { return n < least || n >= below || namesRow.MatchString(column) })
+	return slices.Sorted(maps.Keys(numbers))
+}
+
+func numbersIn(row []byte) map[string]float64 {
+	numbers := map[string]float64{}
+	for column, value := range gjson.ParseBytes(row).Map() {
+		n, err := strconv.ParseFloat(value.String(), 64)
+		if err == nil {
+			numbers[column] = n
+		}
+	}
+	return numbers
+}
+
+// MayBeFlag reports whether the number may only say yes or no, as that of a voucher for one use does.
+func (m Move) MayBeFlag() bool { return min(m.Was, m.Is) == 0 && max(m.Was, m.Is) == 1 }
+
+// Moves lists those that are work, and that each fresh control has. One has limits only if each control has met some.
+func Moves(facts effect.Facts, ledger result.Ledger) (moves []Move) {
+	model, first := effect.Classify(facts), true
+	for _, w := range facts.Controls {
+		if w.Kind != effect.Fresh {
+			continue
+		}
+		own := movesOfWork(model, w, ledger)
+		if first {
+			moves, first = own, false
+		}
+		moves = slices.DeleteFunc(moves, func(m Move) bool {
+			return !slices.ContainsFunc(own, func(other Move) bool { return other.Place == m.Place })
+		})
+		for i, m := range moves {
+			if !slices.ContainsFunc(own, func(other Move) bool { return other.Place == m.Place && len(other.Limits) > 0 }) {
+				moves[i].Limits = nil
+			}
+		}
+	}
+	return moves
+}
+
+func movesOfWork(model *effect.Model, w effect.Window, ledger result.Ledger) (moves []Move) {
+	created := map[[2]string]bool{}
+	for _, c := range w.Changes {
+		row := [2]string{c.Table, c.Row}
+		created[row] = created[row] || c.Old == nil
+		if !created[row] && !c.Expires {
+			place, _ := model.PlaceOf(c, "")
+			moves = append(moves, MovesIn(place.Table, c.Old, c.New)...)
+		}
+	}
+	return slices.DeleteFunc(moves, func(m Move) bool { return !holdsWork(ledger, m.String()) })
+}
+
+var namedNumber = regexp.MustCompile(`(\w+)(?:"\s*:\s*"?|=)(\d+(?:\.\d+)?)(?:["&,}\s]|$)`)
+
+// HasAmount reports whether the client chooses a number in a body of JSON or of a form. Ids are no amounts.
+func HasAmount(body []byte, amount float64) bool {
+	return slices.ContainsFunc(namedNumber.FindAllSubmatch(body, -1), func(m [][]byte) bool {
+		return !namesRow.Match(m[1]) && gjson.ParseBytes(m[2]).Float() == amount
+	})
+}

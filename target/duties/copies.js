@@ -1,0 +1,34 @@
+// Each route takes copies of a title. They differ in what stops a duplicate, and in what guards the last copy.
+const refused = { status: 409 };
+const take = async (db, title, copies = 1) =>
+  (await db.query('UPDATE titles SET copies = copies - $2 WHERE name = $1 AND copies >= $2', [title, copies])).rowCount;
+const hold = (db, reader) => db.query('INSERT INTO holds VALUES ($1)', [reader]);
+const holds = async (db, reader) => (await db.query('SELECT 1 FROM holds WHERE reader = $1', [reader])).rowCount;
+const lock = (db, reader) => db.query('SELECT pg_advisory_xact_lock(hashtext($1))', [reader]);
+
+const atomic = (work) => async (db, body) => {
+  await db.query('BEGIN');
+  const done = await work(db, body);
+  await db.query(done ? 'COMMIT' : 'ROLLBACK');
+  return done ? {} : refused;
+};
+
+module.exports = {
+  // Only the empty shelf stops a retry.
+  '/copies/take': atomic(async (db, { title, reader, copies }) => await take(db, title, copies) && hold(db, reader)),
+
+  // A reader has one hold. Broken: two duplicates at once both find none.
+  '/copies/hold': atomic(async (db, { title, reader, copies }) => {
+    if (!process.env.BROKEN) await lock(db, reader);
+    return !await holds(db, reader) && await take(db, title, copies) && hold(db, reader);
+  }),
+
+  // Always broken: two readers at once both get the last copy.
+  '/copies/reserve': atomic(async (db, { title = 'atlas', reader = 'ann' }) => {
+    await lock(db, reader);
+    const left = await db.query('SELECT 1 FROM titles WHERE name = $1 AND copies > 0', [title]);
+    if (!left.rowCount || await holds(db, reader)) return false;
+    await db.query('UPDATE titles SET copies = copies - 1 WHERE name = $1', [title]);
+    return hold(db, reader);
+  }),
+};

@@ -92,6 +92,7 @@ func (c *Child) startProcess(ctx context.Context) error {
 	}
 	program.Start = c.site.start
 	lastLine := process.LastLineOf(program.Log)
+	gaveUp := watchGivingUp(program.Log)
 	proc, err := process.Start(program)
 	if err != nil {
 		return fmt.Errorf("%s.command: %w; check the program's name and start.dir", c.spec.Field, err)
@@ -104,7 +105,7 @@ func (c *Child) startProcess(ctx context.Context) error {
 		return nil
 	}
 	defer process.Wait{For: "the start of " + c.spec.Label, LastLine: lastLine}.Begin(ctx)()
-	if err = c.awaitReady(ctx, proc, program.Log); err != nil {
+	if err = c.awaitReady(ctx, proc, program.Log, gaveUp); err != nil {
 		_ = proc.Kill() // the first error says more
 		return fmt.Errorf("%s.command: %w", c.spec.Field, err)
 	}

@@ -15,7 +15,7 @@ import (
 // readyWithin bounds one start. Large frameworks take long on a busy machine.
 const readyWithin = 2 * time.Minute
 
-func (c *Child) awaitReady(ctx context.Context, proc *process.Process, log string) error {
+func (c *Child) awaitReady(ctx context.Context, proc *process.Process, log string, gaveUp func() bool) error {
 	ctx, cancel := context.WithTimeout(ctx, readyWithin)
 	defer cancel()
 	if c.spec.Readiness != nil && c.spec.Readiness() != nil {
@@ -28,6 +28,9 @@ func (c *Child) awaitReady(ctx context.Context, proc *process.Process, log strin
 		if err == nil {
 			c.site.noteReady()
 			return nil
+		}
+		if gaveUp() {
+			err = fmt.Errorf("%w: %w", process.ErrNotReady, process.ErrExited)
 		}
 		if errors.Is(err, process.ErrExited) || ctx.Err() != nil {
 			return fmt.Errorf("replica %d: %w: nothing answered %s on port %d, which it got as %s; %s",

@@ -83,20 +83,21 @@ const notInSettings = "dev finds no store in the environment, the .env files and
 func (d ownData) sources(ctx context.Context) ([]userdata.Source, error) {
 	sources, leftOut, err := d.copies.Sources(ctx, d.bed.Target)
 	hasSQL := slices.ContainsFunc(sources, func(s userdata.Source) bool { return s.Driver.SQL || s.Driver.InFiles })
-	asks := d.bed.Sealed() && !hasSQL && len(leftOut) == 0 && slices.Contains(d.bed.Target.Data, userdata.Dev)
+	named := slices.IndexFunc(leftOut, func(l userdata.LeftOut) bool { return l.IsNamed })
+	asks := d.bed.Sealed() && !hasSQL && named < 0 && slices.Contains(d.bed.Target.Data, userdata.Dev)
 	d.watchLogins(ctx, sources, asks)
 	switch {
 	case err != nil:
 		return nil, err
-	case len(sources) == 0 && len(leftOut) > 0:
-		return nil, errors.New(leftOut[0])
+	case len(sources) == 0 && len(leftOut) > 0 && !asks:
+		return nil, errors.New(leftOut[max(named, 0)].Why)
 	case len(sources) == 0 && len(d.projectFiles()) == 0 && !asks:
 		return nil, errors.New(notInSettings + "; give --data a URL or a dump")
-	case len(sources) == 0 && len(d.projectFiles()) == 0:
+	case len(sources) == 0 && len(d.projectFiles()) == 0 && len(leftOut) == 0:
 		warn(ctx, notInSettings+", so it waits for the service to log in to a database on this machine")
 	}
-	for _, line := range leftOut {
-		warn(ctx, line)
+	for _, l := range leftOut {
+		warn(ctx, l.Why)
 	}
 	replaced := slices.ContainsFunc(sources, func(s userdata.Source) bool { return s.Driver.InFiles })
 	for _, path := range d.bed.namedDatabases() {

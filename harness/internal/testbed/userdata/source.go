@@ -37,9 +37,14 @@ type Source struct {
 	origin  store.Origin
 }
 
-// Sources lists those of a target. A URL or a dump replaces what Dev finds of its kind. leftOut says why Dev has not
-// taken a store.
-func (c *Copies) Sources(ctx context.Context, t target.Target) (list []Source, leftOut []string, _ error) {
+// LeftOut is a store that Dev has not taken.
+type LeftOut struct {
+	Why     string
+	IsNamed bool // by a setting of the service; otherwise only the Compose file has it, and it may be unused
+}
+
+// Sources lists those of a target. A URL or a dump replaces what Dev finds of its kind.
+func (c *Copies) Sources(ctx context.Context, t target.Target) (list []Source, leftOut []LeftOut, _ error) {
 	has := func(list []Source, d store.Driver) bool {
 		return slices.ContainsFunc(list, func(s Source) bool { return s.Driver.Name == d.Name })
 	}
@@ -99,7 +104,7 @@ func (s Source) forService(t target.Target) Source {
 	return s
 }
 
-func developers(t target.Target, wanted func(store.Driver) bool) (list []Source, leftOut []string) {
+func developers(t target.Target, wanted func(store.Driver) bool) (list []Source, leftOut []LeftOut) {
 	p := projectOf(t)
 	for _, own := range dialled.NewDirectory(p, drivers.All).OwnStores(t) {
 		s := atServer(own.Driver, own.Login, cmp.Or(own.Here, own.Login.Addr))
@@ -108,7 +113,8 @@ func developers(t target.Target, wanted func(store.Driver) bool) (list []Source,
 		s.isWhole = strings.Contains(own.Login.Value, "@") && own.Login.Password != "" && own.Login.Database != ""
 		s.Name += " (" + strings.TrimPrefix(own.Login.Name+" in "+own.Login.Source, " in ") + ")"
 		if wanted(own.Driver) && own.Here == "" {
-			leftOut = append(leftOut, s.Name+" has no address on this machine, so dev does not copy it; give --data its URL or a dump")
+			why := s.Name + " has no address on this machine, so dev does not copy it; give --data its URL or a dump"
+			leftOut = append(leftOut, LeftOut{why, own.Login.Name != ""})
 		} else if wanted(own.Driver) {
 			list = append(list, s)
 		}

@@ -67,6 +67,18 @@ func TestTheCommandAndTheDevelopersOwnFileComeBeforeAContainer(t *testing.T) {
 	}
 }
 
+func TestAStoreThatOnlyTheComposeFileHasMayBeUnused(t *testing.T) {
+	for dotenv, isNamed := range map[string]bool{"": false, "DATABASE_URL=postgres://spare/a": true} {
+		_, leftOut, err := NewCopies().Sources(t.Context(), targetIn(t, fstest.MapFS{
+			".env": {Data: []byte(dotenv)}, "compose.yaml": {Data: []byte("services: {spare: {image: postgres}}")},
+			"idemstorm.yaml": {Data: []byte("version: 5\nstart: {command: [server]}\nrequest: {path: /}\nstores: {'spare:5432': postgres}\ndata: dev")},
+		}))
+		if err != nil || len(leftOut) != 1 || leftOut[0].IsNamed != isNamed {
+			t.Errorf("with %q: %+v, %v", dotenv, leftOut, err)
+		}
+	}
+}
+
 func targetIn(t *testing.T, files fstest.MapFS) target.Target {
 	t.Helper()
 	for _, variable := range os.Environ() { // the shell may name stores too

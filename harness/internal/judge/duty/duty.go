@@ -57,13 +57,12 @@ type Execution struct {
 // Shown is what a stage after the check adds to an execution.
 type Shown struct {
 	Raised      Raised   `json:"raised,omitempty"`
-	ReadFirst   []string `json:"read_first,omitempty"`   // the totals that it reads without a lock, and then changes
-	LockedFirst []string `json:"locked_first,omitempty"` // those that it locks or changes at once
+	LockedFirst []string `json:"locked_first,omitempty"` // the totals that it locks or changes at once
 }
 
 // With adds what another stage has shown.
 func (s Shown) With(more Shown) Shown {
-	return Shown{cmp.Or(s.Raised, more.Raised), slices.Concat(s.ReadFirst, more.ReadFirst), slices.Concat(s.LockedFirst, more.LockedFirst)}
+	return Shown{cmp.Or(s.Raised, more.Raised), slices.Concat(s.LockedFirst, more.LockedFirst)}
 }
 
 // Assumptions lists what all duties of an execution rest on. e may be nil.
@@ -127,7 +126,7 @@ func Of(e Execution) (duties []Duty) {
 	add(!e.Repeats && len(e.LeftTo) > 0, Worker, "crash-points", "the work that it may leave to "+strings.Join(e.LeftTo, " or "))
 	add(once && e.ClaimEnds, Takeover, "stalled-worker", "a request that outlives its claim")
 	add(once && e.Consumes, Neighbour, "crash-points", "a failure beside other messages")
-	shared, _ := e.sharedTable()
+	shared := e.sharedTable()
 	add(shared != "", Pair, "compete", "another request on its row of "+shared)
 	add(len(e.Effects) > 0 && e.HasTimers, Timer, "timers", "a minute and a half of its timers")
 	return duties

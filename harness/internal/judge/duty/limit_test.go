@@ -67,7 +67,8 @@ func TestAPassThatRestsOnALimitAsksOrSaysSo(t *testing.T) {
 func TestANumberThatIsReadAndThenChangedNeedsARival(t *testing.T) {
 	read := []schedule.Step{{Footprint: schedule.Reading("public.goods")}}
 	write := []schedule.Step{{Footprint: schedule.WriteFootprint("public.goods")}}
-	for want, steps := range map[Status][]schedule.Step{Open: slices.Concat(read, write), "": slices.Concat(write, read), OutOfReach: nil} {
+	for n, steps := range [][]schedule.Step{slices.Concat(read, write), slices.Concat(write, read), nil} {
+		want := []Status{Open, "", Open}[n]
 		e := Execution{Totals: []string{"goods"}, Obstacles: []Obstacle{NoRival}, OwesAll: true}
 		e.Shown = FirstUses(steps, e.Totals)
 		if got := statusOf(Pair, e); got != want {

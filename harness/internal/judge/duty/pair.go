@@ -23,7 +23,7 @@ func Totals(moves []Move, ledger result.Ledger) (tables []string) {
 	return tables
 }
 
-// FirstUses sorts tables by the first step of an execution that uses them. It leaves out those that no step names.
+// FirstUses finds the tables that an execution locks or changes before it reads them.
 func FirstUses(steps []schedule.Step, tables []string) (shown Shown) {
 	for _, table := range tables {
 		for _, s := range steps {
@@ -33,7 +33,6 @@ func FirstUses(steps []schedule.Step, tables []string) (shown Shown) {
 				break
 			}
 			if as&schedule.Sees != 0 {
-				shown.ReadFirst = append(shown.ReadFirst, table)
 				break
 			}
 		}
@@ -41,30 +40,22 @@ func FirstUses(steps []schedule.Step, tables []string) (shown Shown) {
 	return shown
 }
 
-// sharedTable has the row for the duty Pair; "" for none. isSure is false if no step shows how that row is used.
-func (e Execution) sharedTable() (table string, isSure bool) {
+// sharedTable has the row for the duty Pair; "" for none. Only a step that locks a total first shows that it needs no rival.
+func (e Execution) sharedTable() string {
 	if e.Shared != "" {
-		return e.Shared, true
+		return e.Shared
 	}
 	for _, total := range e.Totals {
-		if slices.Contains(e.Shown.ReadFirst, total) {
-			return total, true
-		}
 		if !slices.Contains(e.Shown.LockedFirst, total) {
-			table = total
+			return total
 		}
 	}
-	return table, false
+	return ""
 }
 
-// weighPair completes that duty for a request that may have no rival.
+// weighPair completes that duty for a request whose duplicates were other operations, and have met at the limit.
 func (e Execution) weighPair(d *Duty) {
-	_, isSure := e.sharedTable()
-	switch {
-	case e.Shared != "":
-	case e.Shown.Raised == Repeated && len(e.Totals) == 1: // its duplicates were other operations, and have met at the limit
+	if e.Shared == "" && e.Shown.Raised == Repeated && len(e.Totals) == 1 {
 		d.Status, d.Why = Done, ""
-	case !isSure:
-		d.Status = OutOfReach
 	}
 }

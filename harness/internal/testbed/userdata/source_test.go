@@ -99,7 +99,7 @@ func sourcesIn(t *testing.T, files fstest.MapFS) string {
 	t.Helper()
 	list, leftOut, err := NewCopies().Sources(t.Context(), targetIn(t, files))
 	if strings.Contains(fmt.Sprint(leftOut, err), "hunter2") {
-		t.Errorf("a password is in %q, %v", leftOut, err)
+		t.Errorf("a password is in %v, %v", leftOut, err)
 	}
 	if err != nil {
 		return strings.Split(err.Error(), ";")[0]

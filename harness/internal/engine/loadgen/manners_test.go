@@ -31,10 +31,10 @@ type arrived struct {
 func listen(t testing.TB) (url string, requests func() []arrived) {
 	var mu sync.Mutex
 	var all []arrived
-	var busy sync.WaitGroup
+	var busy sync.RWMutex // a cut request may still arrive during the wait
 	url = serve(t, func(w http.ResponseWriter, r *http.Request) {
-		busy.Add(1)
-		defer busy.Done()
+		busy.RLock()
+		defer busy.RUnlock()
 		body, err := io.ReadAll(r.Body)
 		mu.Lock()
 		all = append(all, arrived{r.Header.Get(HeaderOperation), string(body), r.Header.Get("Idempotency-Key"), err})
@@ -42,9 +42,8 @@ func listen(t testing.TB) (url string, requests func() []arrived) {
 		ok(w, r)
 	})
 	return url, func() []arrived {
-		busy.Wait()
-		mu.Lock()
-		defer mu.Unlock()
+		busy.Lock()
+		defer busy.Unlock()
 		return all
 	}
 }

@@ -19,6 +19,8 @@ type Backdater interface {
 	Apply(context.Context, Edit) error
 	// UniqueColumns lists those of a table that have a unique index of their own, on all rows.
 	UniqueColumns(ctx context.Context, table string) ([]string, error)
+	// Sample reads committed values, as texts.
+	Sample(context.Context, Sample) ([]string, error)
 }
 
 // Backdate lets a lease pass in the store that has its table. It does nothing with ReadOnly.

@@ -169,3 +169,19 @@ func TestEditsMakeRoomInAPoolAndInAnArray(t *testing.T) {
 		}
 	})
 }
+
+func TestASampleBeginsWithTheRowsThatAreMostAlike(t *testing.T) {
+	inSQL(t, func(t *testing.T, db session, o setup, _ effect.Store) {
+		db.do(`CREATE TABLE purses (id int PRIMARY KEY, owner varchar(9), currency varchar(9))`)
+		db.do(`INSERT INTO purses VALUES (1, 'ann', 'usd'), (2, NULL, 'eur'), (3, 'eve', 'eur'), (4, 'bob', 'eur')`)
+		all := capture.Group{Table: "purses", Row: []byte(`{"id": 3, "owner": "eve", "currency": "eur"}`)}
+		want := []string{"eve", "bob", "ann"}
+		if o.ReadOnly {
+			want = nil
+		}
+		got, err := record(t, o).Sample(t.Context(), capture.Sample{Group: all, Column: "owner"})
+		if err != nil || !slices.Equal(got, want) {
+			t.Errorf("got %q (%v), want %q", got, err, want)
+		}
+	})
+}

@@ -3,6 +3,7 @@ package capture
 import (
 	"encoding/json"
 	"fmt"
+	"iter"
 	"slices"
 	"strconv"
 	"strings"
@@ -55,6 +56,15 @@ func (g Group) equals(column string, d Dialect) string {
 	return d.Equals(column, g.Value(column))
 }
 
+// rank adds up the weights of the columns in which a row equals that of the group.
+func (g Group) rank(weights iter.Seq2[string, int], d Dialect) string {
+	var terms []string
+	for column, weight := range weights {
+		terms = append(terms, fmt.Sprintf("CASE WHEN %s THEN %d ELSE 0 END", g.equals(column, d), weight))
+	}
+	return strings.Join(terms, " + ")
+}
+
 // These bound the rows that a rewind must put back.
 const (
 	MostEmptied  = 1000
@@ -92,18 +102,15 @@ func (e Reopen) Weights(yield func(column string, weight int) bool) {
 // SQL implements Edit. Some servers let an update read its own table only through a derived one.
 func (e Reopen) SQL(table string, d Dialect) string {
 	model := "(SELECT * FROM " + table + e.where(d) + " LIMIT 1) AS model"
-	var set, key, rank []string
+	var set, key []string
 	for _, column := range e.Columns {
 		set = append(set, fmt.Sprintf("%s = (SELECT model.%[1]s FROM %s)", d.Quote(column), model))
 	}
 	for _, column := range e.By {
 		key = append(key, d.Quote(column))
 	}
-	for column, weight := range e.Weights {
-		rank = append(rank, fmt.Sprintf("CASE WHEN %s THEN %d ELSE 0 END", e.equals(column, d), weight))
-	}
 	keys := strings.Join(key, ", ")
-	first := fmt.Sprintf("SELECT %s FROM %s ORDER BY %s DESC, %[1]s LIMIT %[4]d", keys, table, strings.Join(rank, " + "), MostReopened)
+	first := fmt.Sprintf("SELECT %s FROM %s ORDER BY %s DESC, %[1]s LIMIT %[4]d", keys, table, e.rank(e.Weights, d), MostReopened)
 	const form = "UPDATE %s SET %s WHERE EXISTS (SELECT 1 FROM %s) AND (%s) IN (SELECT * FROM (%s) AS few)"
 	return fmt.Sprintf(form, table, strings.Join(set, ", "), model, keys, first)
 }

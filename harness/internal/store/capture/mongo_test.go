@@ -166,3 +166,16 @@ func TestMongoDBGetsRoomInAPoolAndInAnArray(t *testing.T) {
 		t.Errorf("the unique columns are %q (%v)", unique, err)
 	}
 }
+
+func TestASampleOfMongoDBBeginsWithTheDocumentsThatAreMostAlike(t *testing.T) {
+	db, o := newMongo(t, false)
+	id := bson.NewObjectID()
+	check(t, failure(db.Collection("purses").InsertMany(t.Context(), []bson.M{
+		{"owner": "ann", "currency": "usd"}, {"currency": "eur"}, {"owner": id, "currency": "eur"},
+	})))
+	all := capture.Group{Table: "purses", Row: []byte(`{"currency": "eur"}`)}
+	got, err := record(t, o).Sample(t.Context(), capture.Sample{Group: all, Column: "owner"})
+	if err != nil || len(got) != 2 || got[0] != id.Hex() || got[1] != "ann" {
+		t.Errorf("got %q (%v)", got, err)
+	}
+}

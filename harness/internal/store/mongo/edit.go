@@ -54,12 +54,17 @@ func (s *mongoServer) UniqueColumns(ctx context.Context, table string) (columns 
 	return columns, nil
 }
 
+func filterOf(g capture.Group) bson.M {
+	filter := bson.M{}
+	for _, column := range g.By {
+		filter[column] = equalTo(g.Value(column))
+	}
+	return filter
+}
+
 // applyEdit takes its values from the stored document, since a change does not show their types.
 func applyEdit(ctx context.Context, in *mongo.Collection, e capture.Edit) error {
-	filter := bson.M{}
-	for _, column := range e.Rows().By {
-		filter[column] = equalTo(e.Rows().Value(column))
-	}
+	filter := filterOf(e.Rows())
 	document, err := in.FindOne(ctx, filter).Raw()
 	if errors.Is(err, mongo.ErrNoDocuments) {
 		return nil

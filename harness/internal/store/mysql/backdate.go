@@ -37,10 +37,34 @@ func (s *mysqlServer) Apply(ctx context.Context, e capture.Edit) error {
 	if t == nil {
 		return nil
 	}
-	quote := func(column string) string { return quoted(column) }
-	sql := e.SQL(t.quoted(), capture.Dialect{Quote: quote, Equals: t.assignment})
+	sql := e.SQL(t.quoted(), t.dialect())
 	event, _, _ := strings.Cut(sql, " ")
 	return s.writeTo(ctx, t, event, sql)
+}
+
+func (t *mysqlTable) dialect() capture.Dialect {
+	return capture.Dialect{Quote: func(column string) string { return quoted(column) }, Equals: t.assignment}
+}
+
+// editSettings make the server read values as assignment writes them.
+const editSettings = "SET time_zone = '+00:00', sql_mode = 'NO_BACKSLASH_ESCAPES', innodb_lock_wait_timeout = 1, foreign_key_checks = 0"
+
+// Sample implements capture.Backdater.
+func (s *mysqlServer) Sample(ctx context.Context, sample capture.Sample) (values []string, _ error) {
+	t := s.tables[sample.Table]
+	if t == nil {
+		return nil, nil
+	}
+	conn, discard, err := s.connectWith(ctx, editSettings)
+	if err != nil {
+		return nil, err
+	}
+	defer discard()
+	err = eachRow(ctx, conn, sample.SQL(t.quoted(), t.dialect()), func(row []string) error {
+		values = append(values, row[0])
+		return nil
+	})
+	return values, err
 }
 
 // UniqueColumns implements capture.Backdater.
@@ -66,8 +90,7 @@ func (s *mysqlServer) writeTo(ctx context.Context, t *mysqlTable, event, sql str
 	if err != nil {
 		return err
 	}
-	const settings = "SET time_zone = '+00:00', sql_mode = 'NO_BACKSLASH_ESCAPES', innodb_lock_wait_timeout = 1, foreign_key_checks = 0"
-	conn, discard, err := s.connectWith(ctx, settings)
+	conn, discard, err := s.connectWith(ctx, editSettings)
 	if err != nil {
 		return err
 	}

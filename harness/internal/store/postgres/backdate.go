@@ -18,10 +18,24 @@ func (l *listener) Backdate(ctx context.Context, lease effect.Lease) error {
 	return l.writeTo(ctx, lease.Table, func(table string) string { return capture.BackdateSQL(table, lease, assignment) })
 }
 
+var editDialect = capture.Dialect{Quote: quotedColumn, Equals: assignment, Assign: assignmentOfJSON}
+
 // Apply implements capture.Backdater.
 func (l *listener) Apply(ctx context.Context, e capture.Edit) error {
-	dialect := capture.Dialect{Quote: quotedColumn, Equals: assignment, Assign: assignmentOfJSON}
-	return l.writeTo(ctx, e.Rows().Table, func(table string) string { return e.SQL(table, dialect) })
+	return l.writeTo(ctx, e.Rows().Table, func(table string) string { return e.SQL(table, editDialect) })
+}
+
+// Sample implements capture.Backdater.
+func (l *listener) Sample(ctx context.Context, s capture.Sample) (values []string, err error) {
+	err = l.eachPart(ctx, s.Table, func(d *postgresDatabase, t postgresTable) error {
+		// This mode refuses a server that would read a backslash as an escape.
+		query := "SELECT value::text FROM (" + s.SQL(t.from, editDialect) + ") AS sample (value)"
+		rows, _ := d.conn.Query(ctx, query, pgx.QueryExecModeSimpleProtocol)
+		part, err := pgx.CollectRows(rows, pgx.RowTo[string])
+		values = append(values, part...)
+		return err
+	})
+	return values, err
 }
 
 const uniqueColumnsSQL = `SELECT attname::text FROM pg_index JOIN pg_attribute ON attrelid = indrelid AND attnum = indkey[0]

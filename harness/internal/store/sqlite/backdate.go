@@ -17,26 +17,38 @@ func (f *folder) Backdate(ctx context.Context, lease effect.Lease) error {
 	return f.writeTo(ctx, lease.Table, func(table string) string { return capture.BackdateSQL(table, lease, assignment) })
 }
 
+var editDialect = capture.Dialect{Quote: sqlite3.QuoteIdentifier, Equals: assignment}
+
 // Apply implements capture.Backdater.
 func (f *folder) Apply(ctx context.Context, e capture.Edit) error {
-	dialect := capture.Dialect{Quote: sqlite3.QuoteIdentifier, Equals: assignment}
-	return f.writeTo(ctx, e.Rows().Table, func(table string) string { return e.SQL(table, dialect) })
+	return f.writeTo(ctx, e.Rows().Table, func(table string) string { return e.SQL(table, editDialect) })
 }
 
 // UniqueColumns implements capture.Backdater.
-func (f *folder) UniqueColumns(ctx context.Context, table string) (columns []string, err error) {
+func (f *folder) UniqueColumns(ctx context.Context, table string) ([]string, error) {
+	return f.firstColumn(ctx, table, func(name string) string {
+		return `SELECT min(c.name) FROM pragma_index_list(` + sqlite3.Quote(name) + `) AS i, pragma_index_info(i.name) AS c
+			WHERE i."unique" AND NOT i.partial GROUP BY i.name HAVING count(*) = 1 AND count(c.name) = 1 ORDER BY 1`
+	})
+}
+
+// Sample implements capture.Backdater.
+func (f *folder) Sample(ctx context.Context, s capture.Sample) ([]string, error) {
+	return f.firstColumn(ctx, s.Table, func(name string) string { return s.SQL(sqlite3.QuoteIdentifier(name), editDialect) })
+}
+
+func (f *folder) firstColumn(ctx context.Context, table string, sql func(name string) string) (values []string, err error) {
 	err = f.withTable(ctx, table, func(db *sqlite3.Conn, name string) error {
-		query, _, err := db.Prepare(`SELECT min(c.name) FROM pragma_index_list(` + sqlite3.Quote(name) + `) AS i, pragma_index_info(i.name) AS c
-			WHERE i."unique" AND NOT i.partial GROUP BY i.name HAVING count(*) = 1 AND count(c.name) = 1 ORDER BY 1`)
+		query, _, err := db.Prepare(sql(name))
 		if err != nil {
 			return err
 		}
 		for query.Step() {
-			columns = append(columns, query.ColumnText(0))
+			values = append(values, query.ColumnText(0))
 		}
 		return errors.Join(query.Err(), query.Close())
 	})
-	return columns, err
+	return values, err
 }
 
 func assignment(column string, value gjson.Result) string {

@@ -76,7 +76,8 @@ func (p played) rowLockOf(actor int) *access {
 // isPair reports whether the first two requests run different code.
 func (p played) isPair() bool {
 	route := func(actor int) string {
-		return strings.TrimRight(strings.TrimPrefix(p.Actors[actor], "another "), " 0123456789")
+		name, _, _ := strings.Cut(p.Actors[actor], " (another ")
+		return strings.TrimRight(strings.TrimPrefix(name, "another "), " 0123456789")
 	}
 	return len(p.Actors) > 1 && route(0) != route(1)
 }

@@ -65,6 +65,9 @@ func (p played) afterStaleRead(object string, c Cause) Cause {
 	return c
 }
 
+// hasLock is a sign that the reads are of two rows with equal values.
+func (s staleRead) hasLock() bool { return s.read.locksRows() || s.other.locksRows() }
+
 // absent says that the reads looked for something, and did not find it.
 func (s staleRead) absent() bool { return s.read.none || s.read.read.sayNo() }
 
@@ -191,7 +194,10 @@ func (p played) bothRead() Cause {
 
 // lostUpdate gives advice only if one table is read and then updated. Of several, the steps do not tell the right one.
 func (p played) lostUpdate() Cause {
-	found := slices.DeleteFunc(p.staleReadsOfHarm(), func(s staleRead) bool { return s.write.verb != "UPDATE" || p.twin(s.write) == nil })
+	found := slices.DeleteFunc(p.staleReadsOfHarm(), func(s staleRead) bool {
+		return s.write.verb != "UPDATE" || p.twin(s.write) == nil
+	})
+	slices.SortStableFunc(found, func(a, b staleRead) int { return unless(!a.hasLock()) - unless(!b.hasLock()) })
 	switch {
 	case len(found) == 0:
 		return Cause{}

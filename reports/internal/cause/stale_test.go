@@ -15,3 +15,19 @@ func TestASessionIsNotTheCauseOfOtherHarm(t *testing.T) {
 		t.Errorf("%v at %v", got, got.Steps)
 	}
 }
+
+func TestTheCauseOfTwoSendersIsTheReadOfTheirReceiver(t *testing.T) {
+	const (
+		look  = " SELECT id FROM orders => SELECT 0"
+		lock  = " SELECT n FROM accounts FOR UPDATE => n = 9"
+		read  = " SELECT n FROM accounts => n = 9"
+		write = " UPDATE accounts SET n = $1"
+	)
+	s := play("serializable", "1t"+look, "1t"+lock, "1t"+write, "1t"+read, "2t"+look, "2t"+lock, "2t"+write, "2t"+read,
+		"2t"+write, "2t"+order, "2t COMMIT", "1t"+write, "1t"+order, "1t COMMIT")
+	s.Actors = []string{"request 1", "request 2 (another from)"}
+	got := OfSchedule(s)
+	if got.Advice != updateOnce || !slices.Equal(got.Steps, []int{4, 8}) || !slices.Equal(got.Cited, []int{9, 12}) {
+		t.Errorf("%v at %v and %v", got, got.Steps, got.Cited)
+	}
+}

@@ -103,9 +103,13 @@ func (v Test) NextStep() *nextStep {
 	return nil
 }
 
+// repeating is the question about routes without a key. Its text offers must_not_repeat.
+const repeating verdict.QuestionKind = "repeating"
+
 // mayNeedNewTest reports whether a question offers an answer with which saved facts cannot be judged.
 func mayNeedNewTest(q combined.Question) bool {
-	return slices.ContainsFunc(q.Fixes, func(f verdict.Fix) bool { return !f.Declares() })
+	offersInText := q.Kind == repeating
+	return offersInText || slices.ContainsFunc(q.Fixes, func(f verdict.Fix) bool { return !f.Declares() })
 }
 
 // String is one line; "" for nil.

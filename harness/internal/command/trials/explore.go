@@ -41,6 +41,9 @@ func (r *Runner) explore(ctx context.Context, postgres *testbed.Postgres, t Tria
 	return done, errors.Join(err, x.Close(ctx))
 }
 
+// hungAfter ends a search that has not played the schedules which its verdict needs. A busy machine must not reach it.
+const hungAfter = time.Hour
+
 // search explores once. If the first violation is another one than the trial expects, it goes on and looks for all.
 func search(ctx context.Context, x *exploration.Exploration, t Trial) (done Result, err error) {
 	began := time.Now()
@@ -61,7 +64,8 @@ func search(ctx context.Context, x *exploration.Exploration, t Trial) (done Resu
 				doubts = []string{crashes.Sentence()}
 			}
 		} else {
-			if orders, err = x.Explore(ctx, explore.Options{Preemptions: explore.Rising, KeepGoing: all, Reduce: true, Symmetry: true}); err != nil {
+			o := explore.Options{Preemptions: explore.Rising, KeepGoing: all, Reduce: true, Symmetry: true, Latest: began.Add(hungAfter)}
+			if orders, err = x.Explore(ctx, o); err != nil {
 				return Result{}, err
 			}
 			for _, o := range orders.Outcomes {

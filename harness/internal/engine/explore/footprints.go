@@ -5,6 +5,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/store/statement"
+	"github.com/idemstorm/idemstorm/harness/internal/store/step"
 )
 
 // learn adds what a step touches to what requests are known to touch.
@@ -63,16 +64,22 @@ func (s *Stage) withWholeFootprint(step schedule.Step) schedule.Step {
 }
 
 // WithValues returns a held step whose Params are all that it asks. They may hold secrets, so it must not be saved.
-func WithValues(run Run, step schedule.Step) schedule.Step {
+func WithValues(run Run, s schedule.Step) schedule.Step {
 	r, isLive := run.(*scheduleRun)
 	if !isLive {
-		return step
+		return s
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	h, err := r.find(step)
-	if err == nil {
-		step.Params = []string{h.asks}
+	h, err := r.find(s)
+	if err != nil {
+		return s
 	}
-	return step
+	s.Params = []string{h.asks}
+	if raw, isStep := h.raw.(*step.Step); isStep {
+		if bound, hasValues := raw.Native.(step.Bound); hasValues {
+			s.Params = append(s.Params, bound.Values()...)
+		}
+	}
+	return s
 }

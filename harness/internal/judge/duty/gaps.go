@@ -8,7 +8,7 @@ import (
 // Gap is a part of the work that a stage has met and could not try. It is a duty of its own, which no stage ticks off.
 type Gap struct {
 	Obstacle Obstacle `json:"obstacle"`
-	At       string   `json:"at,omitempty"` // the job, the library, the file or the answer
+	At       string   `json:"at,omitempty"` // the job, the library, the file, the answer or the column
 }
 
 // The obstacles that leave a gap.
@@ -20,6 +20,7 @@ const (
 	LastingLock   Obstacle = "lasting-lock"
 	Unwatched     Obstacle = "unwatched"
 	PausedAnswer  Obstacle = "paused-answer"
+	Overwritten   Obstacle = "overwritten"
 )
 
 // gaps has the duty that each of them leaves undone. Gap.At follows its text.
@@ -52,6 +53,11 @@ var gaps = map[Obstacle]Duty{
 		Kind: OneProcess, Stage: "explore", Text: "all orders of two duplicates in one process",
 		Why: "that search ended at a wrong answer which its own pauses may have caused; let the service wait longer in tests",
 	},
+	Overwritten: {
+		Kind: Pair, Stage: "compete", Text: "two requests with different locks on one row of",
+		Why: "it found no second such request. The request locks one row there, and may overwrite another one with what it has " +
+			"read before. Lock that row too, or give the data a third row; if a login names the first, list two logins under users",
+	},
 }
 
 // Text says what was not tried.
@@ -63,7 +69,8 @@ func (g Gap) String() string { return g.Text() + ", since " + gaps[g.Obstacle].W
 // ownGaps are those that concern this execution. A job library may serve other routes only.
 func (e Execution) ownGaps() []Gap {
 	return slices.DeleteFunc(slices.Clone(e.Gaps), func(g Gap) bool {
-		return e.Repeats || gaps[g.Obstacle].Kind == Job && !e.HasJob
+		kind := gaps[g.Obstacle].Kind
+		return e.Repeats && kind != Pair || kind == Job && !e.HasJob
 	})
 }
 
@@ -89,11 +96,14 @@ func DelayedWork(queue string) string {
 
 // Covers lists the lines of single stages whose place the duties take. e may be nil.
 func (e *Execution) Covers() (lines []string) {
-	if e == nil || e.Repeats {
+	if e == nil {
 		return nil
 	}
 	for _, g := range e.ownGaps() {
 		lines = append(lines, g.Text(), g.String())
+	}
+	if e.Repeats {
+		return lines
 	}
 	for _, queue := range e.Delays {
 		lines = append(lines, DelayedWork(queue))

@@ -28,7 +28,7 @@ func FirstUses(steps []schedule.Step, tables []string) (shown Shown) {
 	for _, table := range tables {
 		for _, s := range steps {
 			as := accessTo(table, s)
-			if as&(schedule.Locks|schedule.Deletes) != 0 {
+			if as&locking != 0 {
 				shown.LockedFirst = append(shown.LockedFirst, table)
 				break
 			}

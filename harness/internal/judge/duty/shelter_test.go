@@ -34,3 +34,24 @@ func TestAReadOfALockedRowIsNotForeign(t *testing.T) {
 		t.Errorf("got %+v, want one read behind its own lock", reads)
 	}
 }
+
+func TestALockMustNameOneRowAndNotTheOther(t *testing.T) {
+	sender := Lasting([]byte(`{"id": 7, "bank": 3, "credit": 90}`), []byte(`{"id": 7, "bank": 3, "credit": 60}`))
+	receiver := []byte(`{"id": 1, "bank": 3, "credit": 50}`)
+	for lock, want := range map[string]bool{
+		"lock $1 7": true, "SET lock:purse:7": true, "lock 7, 1": false, "lock bank 3": false, "lock all": false, "lock 90": false,
+	} {
+		steps := transferSteps("", "1")
+		steps[0].SQL = lock
+		if got := SharedReads(steps, steps)[0].FollowsLockOfOnly(sender, receiver); got != want {
+			t.Errorf("%q locks only the sender: %v, want %v", lock, got, want)
+		}
+	}
+}
+
+func TestARouteThatMayRepeatStillOwesTheRaceOnAnOverwrittenRow(t *testing.T) {
+	duties := Of(Execution{Repeats: true, OwesAll: true, Gaps: []Gap{{Obstacle: Overwritten, At: "purses.credit"}}})
+	if len(duties) != 1 || duties[0].Status != Open || duties[0].IsAmong([]Kind{Pair}) {
+		t.Errorf("got %+v, want one open duty that no other pair closes", duties)
+	}
+}

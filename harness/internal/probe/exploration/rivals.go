@@ -141,13 +141,7 @@ func Compete(ctx context.Context, x *Exploration, o explore.Options) (all schedu
 	if !goOn || !x.opts.rivals.Itself || !x.opts.rivals.MayVary || len(x.noSteps()) > 0 {
 		return all, err
 	}
-	sheltered, err := x.combination.raceSheltered(ctx, race)
-	for _, read := range sheltered {
-		if read.Foreign {
-			all.NotChecked = schedule.AddNew(all.NotChecked, "two requests that share their row of "+read.Of+
-				", but not the lock that they take before they read it: no such request was found")
-		}
-	}
+	err = x.combination.raceSheltered(ctx, &all, race)
 	return all, err
 }
 

@@ -3,44 +3,73 @@ package exploration
 import (
 	"context"
 	"errors"
-	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/serial"
-	"github.com/idemstorm/idemstorm/harness/internal/target"
+	"github.com/idemstorm/idemstorm/harness/internal/store"
 )
 
 // This file races two requests that share a read, but not the lock before it: two senders who pay one receiver.
 
-// raceSheltered follows the race of two equal requests, and begins with the same data.
-// It returns the reads that no such pair has exposed.
-func (c *requestGroup) raceSheltered(ctx context.Context, race func() (goOn bool, _ error)) ([]duty.SharedRead, error) {
-	first, err := c.stepsOf(ctx, 0)
-	if err != nil || len(duty.Sheltered(duty.SharedReads(first, first))) == 0 {
-		return nil, err
+// unraced is what needs such a pair.
+type unraced struct {
+	first       []schedule.Step
+	sheltered   []duty.SharedRead
+	overwritten []overwrite
+	parties     []*variation
+}
+
+func (u unraced) count() int { return len(u.sheltered) + len(u.overwritten) }
+
+// without leaves out what a race with another request would try.
+func (u unraced) without(steps []schedule.Step, changes []store.RowChange) unraced {
+	shared := duty.SharedReads(u.first, steps)
+	u.sheltered = slices.DeleteFunc(slices.Clone(u.sheltered), func(r duty.SharedRead) bool { return r.IsExposedIn(shared) })
+	u.overwritten = slices.DeleteFunc(slices.Clone(u.overwritten), func(o overwrite) bool { return o.isMetBy(changes) })
+	return u
+}
+
+func (c *requestGroup) findUnraced(ctx context.Context) (u unraced, err error) {
+	u.first, err = c.stepsOf(ctx, 0)
+	if err != nil || !slices.ContainsFunc(duty.SharedReads(u.first, u.first), duty.SharedRead.FollowsLock) {
+		return u, err
 	}
+	s := &limitSearch{requestGroup: c, undone: c.undone}
 	second, err := c.stepsOf(ctx, 1)
 	if err != nil {
-		return nil, err
+		return u, err
 	}
-	sheltered := duty.Sheltered(duty.SharedReads(first, second))
-	for _, v := range c.variationsOfLocks(sheltered) {
+	reads, ofSecond := duty.SharedReads(u.first, second), c.undone
+	u.sheltered = duty.Sheltered(reads)
+	u.overwritten = slices.DeleteFunc(s.overwrites(ctx, reads), func(o overwrite) bool { return o.isMetBy(ofSecond) })
+	if u.count() > 0 {
+		u.parties = s.otherParties(ctx, u.sheltered)
+	}
+	return u, errors.Join(s.err, s.closeRecorder(ctx))
+}
+
+// raceSheltered follows the race of two equal requests, and begins with the same data.
+func (c *requestGroup) raceSheltered(ctx context.Context, result *schedule.Result, race func() (goOn bool, _ error)) error {
+	u, err := c.findUnraced(ctx)
+	if err != nil {
+		return err
+	}
+	for _, v := range u.parties {
 		c.vary = v
 		varied, err := c.stepsOfVaried(ctx)
 		if err != nil {
-			return nil, err
+			return err
 		}
-		isExposed := func(r duty.SharedRead) bool { return r.IsExposedIn(duty.SharedReads(first, varied)) }
-		if !slices.ContainsFunc(sheltered, isExposed) {
+		left := u.without(varied, c.undone)
+		if left.count() == u.count() {
 			continue
 		}
 		isRival, err := c.takeVaried(ctx)
 		if err != nil {
-			return nil, err
+			return err
 		}
 		if !isRival {
 			continue
@@ -49,13 +78,26 @@ func (c *requestGroup) raceSheltered(ctx context.Context, race func() (goOn bool
 		c.orders, c.chance = serial.Orders{}, chance{}
 		c.x.record(entry{Testbed: c.x.testbed, Group: c.names})
 		goOn, err := race()
-		sheltered = slices.DeleteFunc(sheltered, isExposed)
-		if !goOn || len(sheltered) == 0 {
-			return nil, err
+		u = left
+		if !goOn || u.count() == 0 {
+			return err
 		}
 	}
 	c.vary = nil
-	return sheltered, nil
+	c.x.noteUnraced(result, u)
+	return nil
+}
+
+func (x *Exploration) noteUnraced(result *schedule.Result, u unraced) {
+	for _, o := range u.overwritten {
+		x.noteGap(result, duty.Gap{Obstacle: duty.Overwritten, At: o.number.place()})
+	}
+	for _, read := range u.sheltered {
+		if read.Foreign && len(u.overwritten) == 0 {
+			result.NotChecked = schedule.AddNew(result.NotChecked, "two requests that share their row of "+read.Of+
+				", but not the lock that they take before they read it: no such request was found")
+		}
+	}
 }
 
 // stepsOf sends a request alone, and goes back to the beginning.
@@ -64,7 +106,7 @@ func (c *requestGroup) stepsOf(ctx context.Context, request int) ([]schedule.Ste
 	if err != nil {
 		return nil, err
 	}
-	_, steps, err := c.playAlone(ctx, request)
+	_, steps, err := c.playAlone(ctx, request, nil)
 	if err == nil {
 		_, err = c.end(ctx, nil)
 	}
@@ -88,37 +130,6 @@ func (c *requestGroup) stepsOfVaried(ctx context.Context) ([]schedule.Step, erro
 	c.vary = nil
 	_, ending := c.try(ctx)
 	return nil, errors.Join(err, ending, c.x.restartExited(ctx))
-}
-
-// valueInPath has the groups of valueInBody. The name is empty for a segment.
-var valueInPath = regexp.MustCompile(`(?:/|(\w+)=)(\w+)`)
-
-// wordOfStep keeps a placeholder such as $1 apart from the value 1.
-var wordOfStep = regexp.MustCompile(`[$\w]+`)
-
-// variationsOfLocks changes each value that a lock before some reads holds. The next value may be the other party of
-// the request, so it tries the neighbours of that too.
-func (c *requestGroup) variationsOfLocks(reads []duty.SharedRead) (all []*variation) {
-	locked := map[string]bool{}
-	for _, r := range reads {
-		for _, word := range wordOfStep.FindAllString(strings.Join(r.Behind, " "), -1) {
-			locked[word] = true
-		}
-	}
-	request := c.endpoints[1].Render(target.Usual, c.values(1))
-	for _, by := range []int{1, 2, -1} {
-		for position, m := range valueInPath.FindAllStringSubmatch(request.Path, mostVaried) {
-			if locked[m[2]] {
-				all = append(all, &variation{name: "path", inPath: true, position: position, by: by})
-			}
-		}
-		for position, m := range valueInBody.FindAllStringSubmatch(string(request.Body), mostVaried) {
-			if locked[m[2]] {
-				all = append(all, &variation{name: m[1], position: position, by: by})
-			}
-		}
-	}
-	return all
 }
 
 // isSecondRace reports whether equal requests have raced before. That race has shown whether there is a limit.

@@ -28,10 +28,10 @@ func CanVary(body []byte) bool { return valueInBody.Match(body) }
 
 // variation is one other value in the second request.
 type variation struct {
-	name     string
-	inPath   bool
-	position int
-	by       int
+	name   string
+	inPath bool
+	change func(string) string // of the path or the body; may be nil
+	user   int                 // from 0
 }
 
 // withOtherValue takes the next value at a position of a body.
@@ -75,7 +75,7 @@ func (c *requestGroup) varySecond(ctx context.Context) (found bool, err error) {
 	}
 	body := c.endpoints[1].Render(target.Usual, c.values(1)).Body
 	for position, m := range valueInBody.FindAllStringSubmatch(string(body), mostVaried) {
-		c.vary = &variation{name: m[1], position: position, by: 1}
+		c.vary = &variation{name: m[1], change: func(body string) string { return withOtherValue(body, position) }}
 		if !r.sendInTurn(ctx, 0, 1) || !r.movedAgain() {
 			continue
 		}
@@ -126,10 +126,17 @@ func (c *requestGroup) isHarmlessInTurn(ctx context.Context) (bool, error) {
 func (c *requestGroup) varied(request int, path string, body []byte) (string, []byte) {
 	v := c.vary
 	switch {
-	case v == nil || request == 0:
+	case v == nil || v.change == nil || request == 0:
 		return path, body
 	case v.inPath:
-		return shifted(path, valueInPath, v.position, v.by), body
+		return v.change(path), body
 	}
-	return path, []byte(shifted(string(body), valueInBody, v.position, v.by))
+	return path, []byte(v.change(string(body)))
+}
+
+func (c *requestGroup) userOf(request int) int {
+	if c.vary == nil || request == 0 {
+		return 0
+	}
+	return c.vary.user
 }

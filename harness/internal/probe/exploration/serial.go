@@ -223,7 +223,7 @@ func (c *requestGroup) warmUp(ctx context.Context) error {
 // send sends a request of the current schedule.
 func (c *requestGroup) send(ctx context.Context, request int) explore.Play {
 	x, e, t := c.x, c.endpoints[request], c.of[request]
-	user := x.bed.Accounts.Users[0]
+	user := x.bed.Accounts.Users[c.userOf(request)]
 	key := c.keys[request]
 	if x.opts.Keys == NoKeys {
 		key = ""
@@ -311,7 +311,11 @@ func (c *requestGroup) class(request int) string {
 	v.Key = "any"
 	r := c.endpoints[request].Render(target.Usual, v)
 	path, body := c.varied(request, r.Path, r.Body)
-	return c.endpoints[request].Method + " " + path + " " + string(body)
+	class := c.endpoints[request].Method + " " + path + " " + string(body)
+	if user := c.userOf(request); user > 0 {
+		class += fmt.Sprint(" by user ", user)
+	}
+	return class
 }
 
 // ExplorePairs explores every pair of the target's endpoints, each also with itself. The exploration was opened for two requests. begin is called before

@@ -171,7 +171,7 @@ func (c *requestGroup) play(ctx context.Context, order []int) error {
 	}
 	plays := make([]explore.Play, len(c.names))
 	for _, request := range order {
-		play, _, err := c.playAlone(ctx, request)
+		play, _, err := c.playAlone(ctx, request, nil)
 		if err != nil {
 			return err
 		}
@@ -194,7 +194,8 @@ func (c *requestGroup) play(ctx context.Context, order []int) error {
 }
 
 // playAlone gives a request a schedule of its own, so that statements that the server sends after its answer belong to it.
-func (c *requestGroup) playAlone(ctx context.Context, request int) (play explore.Play, steps []schedule.Step, _ error) {
+// between runs while each step is held; it may be nil.
+func (c *requestGroup) playAlone(ctx context.Context, request int, between func(done []schedule.Step)) (play explore.Play, steps []schedule.Step, _ error) {
 	alone := c.scenario()
 	alone.Fresh = func(context.Context) (explore.Case, error) { return explore.Case{Key: c.keys[request]}, nil }
 	alone.Judge = func(_ context.Context, _ explore.Case, all []explore.Play) (schedule.Outcome, error) {
@@ -215,6 +216,9 @@ func (c *requestGroup) playAlone(ctx context.Context, request int) (play explore
 		m, err = run.Settle(ctx)
 		if err != nil || m.Over {
 			break
+		}
+		if between != nil {
+			between(steps)
 		}
 		steps = append(steps, explore.WithValues(run, m.Held[0]))
 		err = run.Release(m.Held[0])

@@ -32,6 +32,16 @@ func (s *Store) Translate(c step.Controller) mysqlwire.Controller {
 // boundParams is the Native of a prepared statement. It reads the values; nil stands for NULL.
 type boundParams func() []*string
 
+// Values implements step.Bound.
+func (read boundParams) Values() (values []string) {
+	for _, value := range read() {
+		if value != nil {
+			values = append(values, *value)
+		}
+	}
+	return values
+}
+
 type translator struct {
 	step.Translator[mysqlwire.Step, mysqlwire.Outcome]
 	bound sync.Map // the boundParams of each step, until it is described

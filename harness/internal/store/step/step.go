@@ -100,6 +100,9 @@ type Passive interface {
 	Passive()
 }
 
+// Bound is the Native of a step whose Asks leaves its values out. They can be read while the step is held.
+type Bound interface{ Values() []string }
+
 // Touching is the footprint of a step that uses one thing, such as a queue, and whose change others see at once. Two
 // such steps commute if they use different things, or if both only read.
 func Touching(thing string, writes bool) schedule.Footprint {

@@ -119,10 +119,11 @@ func (p played) explainStale(s staleRead, advice string) Cause {
 		return "wrote to " + w.object
 	}
 	then := fmt.Sprintf("Then %s %s (step %d).", p.Actors[s.write.Actor], did(s.write), s.write.number)
-	twin := p.first(func(w *access) bool {
+	isTwin := func(w *access) bool {
 		isAlike := w.Actor != s.write.Actor && w.object == s.write.object && w.verb == s.write.verb
 		return isAlike && w.durable > s.other.ended && s.precedes(w)
-	})
+	}
+	twin := cmp.Or(p.first(func(w *access) bool { return isTwin(w) && w.SQL == s.write.SQL }), p.first(isTwin))
 	switch {
 	case twin == nil:
 	case did(twin) == did(s.write):
@@ -204,9 +205,20 @@ func (p played) lostUpdate() Cause {
 	case slices.ContainsFunc(found, func(s staleRead) bool { return s.read.object != found[0].read.object }):
 		return p.explainStale(found[0], "")
 	}
-	c := p.explainStale(found[0], updateOnce)
-	if found[0].overwrites() {
+	s := p.withOverwrite(found[0])
+	c := p.explainStale(s, updateOnce)
+	if s.overwrites() {
 		c.Conclusion = "The second write replaced the first, so one update is lost."
 	}
 	return c
+}
+
+// withOverwrite prefers the update that sets what was read. An earlier one may add to another row.
+func (p played) withOverwrite(s staleRead) staleRead {
+	sets := func(w *access) bool {
+		isAlike := w.Actor == s.write.Actor && w.object == s.write.object && w.verb == s.write.verb
+		return isAlike && w.durable > 0 && s.precedes(w) && staleRead{s.read, s.other, w}.overwrites()
+	}
+	s.write = cmp.Or(p.first(sets), s.write)
+	return s
 }

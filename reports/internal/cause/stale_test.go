@@ -31,3 +31,11 @@ func TestTheCauseOfTwoSendersIsTheReadOfTheirReceiver(t *testing.T) {
 		t.Errorf("%v at %v and %v", got, got.Steps, got.Cited)
 	}
 }
+
+func TestALostUpdateCitesTheWritesThatSetTheNumber(t *testing.T) {
+	const read, write = " SELECT n FROM accounts => n = 9", " UPDATE accounts SET n = $1 => n = 10"
+	got := OfSchedule(play("serializable", "1"+read, "2"+read, "2"+debit, "2"+write, "1"+debit, "1"+write))
+	if !slices.Equal(got.Cited, []int{4, 6}) {
+		t.Errorf("%v at %v", got, got.Cited)
+	}
+}

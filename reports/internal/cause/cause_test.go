@@ -138,6 +138,9 @@ func TestACauseNamesTheValuesOfTheConflictThatLeadsToTheWork(t *testing.T) {
 		"Both requests read `n = 100` (steps 1 and 2) before either committed. Then request 1 wrote `n = 95` to accounts (step 3), " +
 			"and request 2 wrote `n = 70` to accounts (step 4). The second write replaced the first, so one update is lost. " + updateOnce: play("serializable",
 			"1"+balance, "2"+balance, "1 UPDATE accounts SET n = $1 => n = 95", "2 UPDATE accounts SET n = $1 => n = 70"),
+		"Both requests read `n = 100` (steps 1 and 2) before either committed. Then request 1 wrote `n = 0` to accounts (step 3), " +
+			"and request 2 wrote `n = -100` to accounts (step 5). " + updateOnce: play("serializable", "1"+balance, "2"+balance,
+			"1 UPDATE accounts SET n = $1 => n = 0", "2"+strings.Replace(balance, "100", "0.00", 1), "2 UPDATE accounts SET n = $1 => n = -100"),
 	} {
 		if got := OfSchedule(s).String(); got != want {
 			t.Errorf("got  %s\nwant %s", got, want)

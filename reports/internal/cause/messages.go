@@ -97,7 +97,7 @@ func (p played) redelivery() string {
 			deliveries = append(deliveries, i)
 		}
 	}
-	if len(deliveries) < 2 {
+	if len(deliveries) < 2 || p.Outcome.Serial != nil && !p.isOfRequest(deliveries[1]+1) { // each request has queued its own
 		return ""
 	}
 	first := p.Steps[deliveries[0]].Step.Actor

@@ -207,10 +207,28 @@ func (p played) lostUpdate() Cause {
 	}
 	s := p.withOverwrite(found[0])
 	c := p.explainStale(s, updateOnce)
-	if s.overwrites() {
+	if s.overwrites() && !p.readsAgain(s) {
 		c.Conclusion = "The second write replaced the first, so one update is lost."
 	}
 	return c
+}
+
+// readsAgain reports whether the other request reads a new value before its own write, so that only its check is stale.
+func (p played) readsAgain(s staleRead) bool {
+	isWritten := func(r value) bool {
+		return !slices.Contains(s.read.read, r) && slices.ContainsFunc(s.write.wrote, func(w value) bool { return isSameNumber(r, w) })
+	}
+	next := p.first(func(a *access) bool {
+		isLater := a.Actor != s.write.Actor && a.object == s.write.object && a.number > s.write.number
+		return isLater && (a.SQL == s.write.SQL || slices.ContainsFunc(a.read, isWritten))
+	})
+	return next != nil && next.verb == ""
+}
+
+func isSameNumber(a, b value) bool {
+	one, err := strconv.ParseFloat(a.text, 64)
+	other, failed := strconv.ParseFloat(b.text, 64)
+	return err == nil && failed == nil && a.column == b.column && one == other
 }
 
 // withOverwrite prefers the update that sets what was read. An earlier one may add to another row.

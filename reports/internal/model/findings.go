@@ -232,6 +232,8 @@ func (f Finding) usualInRace() string {
 			"a row with a unique key, or a conditional UPDATE. Do the work only if that succeeds."
 	case f.Checks[0] == "acked-durable" && f.Rows.hasUpdates():
 		return "A duplicate that has lost the race still writes to the row of the winner. Let it change nothing."
+	case f.Checks[0] == "serializable" && !f.Minor():
+		return lostUpdate
 	}
 	return ""
 }

@@ -100,7 +100,8 @@ func (r SharedRead) FollowsLockOfOnly(one map[string]string, other []byte) (only
 	return only
 }
 
-var placeholder = regexp.MustCompile(`\$\d+`)
+// namesNoRow matches a placeholder, or a count of rows.
+var namesNoRow = regexp.MustCompile(`(?i)\$\d+|\blimit \d+`)
 
 // namedByLocks takes the text of a step only if its footprint names no rows.
 func namedByLocks(steps []schedule.Step) Words {
@@ -113,7 +114,7 @@ func namedByLocks(steps []schedule.Step) Words {
 			}
 		}
 		if len(rows) > 0 && strings.Join(rows, "") == "" {
-			rows = []string{placeholder.ReplaceAllString(textOf(s), "")}
+			rows = []string{namesNoRow.ReplaceAllString(textOf(s), "")}
 		}
 		texts = append(texts, rows...)
 	}

@@ -40,6 +40,7 @@ func TestALockMustNameOneRowAndNotTheOther(t *testing.T) {
 	receiver := []byte(`{"id": 1, "bank": 3, "credit": 50}`)
 	for lock, want := range map[string]bool{
 		"lock $1 7": true, "SET lock:purse:7": true, "lock 7, 1": false, "lock bank 3": false, "lock all": false, "lock 90": false,
+		"lock 7 LIMIT 1": true,
 	} {
 		steps := transferSteps("", "1")
 		steps[0].SQL = lock

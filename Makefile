@@ -204,6 +204,12 @@ mutants: ## idemstorm test on five correct services, and on each without one of 
 	@bash cmd/scripts/need node redis rabbitmq
 	$(GO) test -tags live,bars -vet=off -count 1 -v -timeout 3h -run 'OnlyTheCorrect/$(ONLY)' ./target/mutants
 
+.PHONY: busy-cores
+busy-cores: ## those five services and a mutant of each, on idle cores and beside eight busy loops
+	@bash cmd/scripts/need-postgres
+	@bash cmd/scripts/need node redis rabbitmq
+	$(GO) test -tags live,bars -vet=off -count 1 -v -timeout 3h -run BusyCores ./target/mutants
+
 .PHONY: curl-lines
 curl-lines: ## idemstorm test on each framework example, broken and correct, from a curl line and a start command
 	@bash cmd/scripts/need-postgres

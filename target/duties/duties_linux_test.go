@@ -19,7 +19,7 @@ const (
 	secret  = "WEBHOOK_SECRET=made-up-secret"
 )
 
-// project is a copy of this folder, with one variable of its service.
+// project is a copy of this folder, with the variables of its service, one on each line.
 type project struct {
 	*testing.T
 	dir, variable string
@@ -57,7 +57,7 @@ func (p project) run(exit int, says string, args ...string) (output string) {
 		p.Fatal(err)
 	}
 	cmd := exec.CommandContext(p.Context(), idemstorm, args...)
-	cmd.Dir, cmd.Env = p.dir, append(os.Environ(), p.variable)
+	cmd.Dir, cmd.Env = p.dir, append(os.Environ(), strings.Split(p.variable, "\n")...)
 	out, err := cmd.CombinedOutput()
 	if cmd.ProcessState.ExitCode() != exit || !strings.Contains(strings.Join(strings.Fields(string(out)), " "), says) {
 		p.Fatalf("idemstorm %s: %v, want exit code %d and %q:\n%s", args, err, exit, says, out)

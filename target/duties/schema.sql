@@ -25,5 +25,7 @@ INSERT INTO circles VALUES (1, '{bob,eve}', '{"codes": ["c1"]}');
 CREATE TABLE carrels (id int PRIMARY KEY, floor int NOT NULL, state text NOT NULL, reader text);
 INSERT INTO carrels VALUES (1, 1, 'free', NULL), (2, 1, 'taken', 'bob'), (3, 2, 'free', NULL);
 CREATE TABLE purses (id uuid PRIMARY KEY, credit int NOT NULL, version int NOT NULL DEFAULT 7);
-INSERT INTO purses VALUES 
+INSERT INTO purses VALUES
   ('6f1d2c0a-83b4-4e57-9a10-c2d94b7e5f31', 900), ('b08e97d3-15fa-4c62-8d4b-7a3e60f1c9a8', 800), ('e4a75b19-c0d6-48f3-b527-09c8d1e6a47c', 700);
+CREATE TABLE orders (token text PRIMARY KEY, packed boolean NOT NULL DEFAULT false);
+CREATE TABLE outbox (token text PRIMARY KEY);

@@ -33,6 +33,7 @@ const routes = {
   ...require('./copies'),
   ...require('./desks'),
   ...require('./gifts'),
+  ...require('./orders'),
 
   // It has no key, and each request is meant to open a thread.
   async '/threads'(db, { reader }) {

@@ -22,10 +22,11 @@ type Played struct {
 	// Forget takes back what a check has chosen.
 	Forget func()
 
-	test *Test
-	turn Turn
-	out  Outcome
-	err  error
+	test  *Test
+	turn  Turn
+	out   Outcome
+	err   error
+	spent atomic.Pointer[string] // why its later trials have shown nothing
 
 	// A run on a reloaded testbed keeps these to itself.
 	learned calibration.Collector
@@ -43,6 +44,9 @@ func (t *Test) Play(ctx context.Context, stage Stage, turn Turn) *Played {
 	turn = p.withPool(cancel)
 	p.out, p.err = stage.Run(playing, turn)
 	p.out.Name = stage.Name
+	if why := p.spent.Load(); why != nil {
+		p.out.Ask(verdict.Question{Kind: verdict.Unfinished, Text: *why + " Raise that limit, or write rewind: stores"})
+	}
 
 	f := p.out.Facts(p.out.Exit(t.Target.Accept), turn.Known)
 	f.Checks, f.OneByOne, f.Stopped = stage.Demand == Checks, stage.Demand.Explores(), ctx.Err() != nil
@@ -78,7 +82,10 @@ func (p *Played) withPool(end func()) Turn {
 		}
 	}
 	if t.Target.MayRewind() && t.RanOut != nil {
-		turn.Known.Waits.Limits = new(operation.LimitWatch)
+		turn.Known.Waits.Limits = &operation.LimitWatch{Spent: func(why string) {
+			p.spent.Store(&why)
+			turn.ranOut(why)
+		}}
 	}
 	return turn
 }

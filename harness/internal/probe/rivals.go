@@ -34,10 +34,9 @@ func (t *Test) competes() bool {
 	return t.Competes && !t.Target.Consumes() && t.Target.Deliveries() == nil && !t.Target.HasRunningStore()
 }
 
-// mayVary is false for a webhook, since its provider may never send an event that we have put together.
-func (t *Test) mayVary() bool {
-	declined := slices.Contains(t.Target.Untested, string(duty.Pair))
-	return t.owesAll() && !declined && !t.Target.Webhook.Active()
+// owesFully reports whether a duty includes the trials that came with version 5 of target files.
+func (t *Test) owesFully(kind duty.Kind) bool {
+	return t.owesAll() && !slices.Contains(t.Target.Untested, string(kind))
 }
 
 var errNoWork = errors.New("the check has not shown which changes are work")
@@ -55,7 +54,8 @@ func (t *Test) compete(ctx context.Context, turn Turn) (Outcome, error) {
 		rivals.Others = append(slices.Clip(rivals.Others), *t.Route.Another)
 	}
 	usage := t.usage(turn.Known)
-	rivals.MayVary = t.mayVary()
+	rivals.OwesPair, rivals.OwesLimit = t.owesFully(duty.Pair), t.owesFully(duty.Limit) && !repeats
+	rivals.MayVary = rivals.OwesPair && !t.Target.Webhook.Active() // a provider may never send an event that we have put together
 	rivals.Varies = !rivals.Itself && rivals.MayVary && exploration.CanVary(t.request().Body) && len(usage.Totals) > 0
 	stock := t.stock(turn.Known, usage)
 	raises := !repeats && t.owes(duty.Limit) && stock != (duty.Stock{}) && (t.owesAll() || !stock.Unproven)

@@ -237,10 +237,15 @@ func (t Target) Sent(e *Endpoint, kind Kind, key string, v Values, user map[stri
 }
 
 // UsesClock reports whether requests contain the time of the run, so that the seed alone does not reproduce them.
-func (t Target) UsesClock() bool {
+func (t Target) UsesClock() bool { return t.requestsUse("timestamp") }
+
+// UsesChoices reports whether a request has {{choice}}.
+func UsesChoices(t Target) bool { return t.requestsUse("choice") }
+
+func (t Target) requestsUse(placeholder string) bool {
 	for _, e := range t.endpoints {
 		for _, body := range e.bodies {
-			if body.uses("timestamp") || e.path.uses("timestamp") {
+			if body.uses(placeholder) || e.path.uses(placeholder) {
 				return true
 			}
 		}

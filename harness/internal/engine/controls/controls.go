@@ -36,6 +36,8 @@ type Learner struct {
 	requiresKey bool            // a control without one was refused
 	overlapping bool            // see Mirror
 	confirmed   bool            // see Decides
+	hasty       bool            // the first controls are under way, which wait for no late work
+	orphaned    bool            // see noteFailedJob
 }
 
 // New returns a learner for a runner that observes its testbed.
@@ -77,6 +79,7 @@ func (l *Learner) Learn(ctx context.Context, prepare Prepare, further ...effect.
 		return
 	}
 	defer l.noteCalls()
+	defer l.ops.CheckQuotaInControls()
 	if l.bed.Target.Deliveries() != nil {
 		l.observer.NotChecked(OtherDeliveries(l.bed.Target))
 	}
@@ -86,13 +89,17 @@ func (l *Learner) Learn(ctx context.Context, prepare Prepare, further ...effect.
 		first = short
 	}
 	further = slices.Concat(further, further)
-	if !l.send(ctx, prepare, slices.Concat(further, first), operation.Control) {
+	l.hasty = true
+	sent := l.send(ctx, prepare, slices.Concat(further, first), operation.Control)
+	l.hasty = false
+	if !sent {
 		return
 	}
 	hasty := len(l.observer.Facts().Controls)
 	late := l.ops.MeasureLateWork(ctx, operation.Suspicion{
 		Promised:  l.accepted,
 		Thorough:  l.Thorough,
+		Orphaned:  l.orphaned,
 		MayBeIdle: l.MayBeIdle,
 		Fresh:     func() operation.Operation { return Fresh(prepare, len(l.sent)) },
 	})
@@ -153,6 +160,7 @@ func (l *Learner) noteCalls() {
 // requests as the service has had, within bounds, and a rest as long as the trial with the difference.
 func (l *Learner) Extend(ctx context.Context, prepare Prepare, requests int, trial operation.Result) {
 	const fewest, most, ofQueue = 32, 130, 2
+	defer l.ops.CheckQuotaInControls()
 	requests = min(max(requests, fewest), most)
 	if !l.ops.ShowsCounts() {
 		requests = ofQueue

@@ -50,7 +50,7 @@ func (l *Learner) sendOne(ctx context.Context, o operation.Operation, request *R
 		sent.Inspect = func(context.Context) error {
 			compareDelayedJobs()
 			if kind == effect.Fresh && l.observer.JobsGivenUp(ctx) > 0 {
-				l.observer.Missing("a job failed without a fault, and " + l.bed.Attached().Jobs.Names() + " gave it up. See the log of its worker")
+				l.noteFailedJob()
 			}
 			return nil
 		}
@@ -64,6 +64,15 @@ func (l *Learner) sendOne(ctx context.Context, o operation.Operation, request *R
 	w.Changes = append(w.Changes, l.filesOfControl(ctx, kind, files)...)
 	w.Kind, w.Key, w.Request, w.Answer = kind, l.ops.NameOf(request.Key), request.Body, string(answer)
 	return l.keep(ctx, w, status)
+}
+
+// noteFailedJob leaves the verdict to the careful controls, if the test may have taken away the rows of that job.
+func (l *Learner) noteFailedJob() {
+	if l.hasty && l.ops.MayOrphanJobs() {
+		l.orphaned = true
+		return
+	}
+	l.observer.Missing("a job failed without a fault, and " + l.bed.Attached().Jobs.Names() + " gave it up. See the log of its worker")
 }
 
 // keep adds a window to the controls, if its request has got the answer that its kind needs.

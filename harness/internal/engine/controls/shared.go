@@ -108,6 +108,7 @@ func (l *Learner) LearnFrom(ctx context.Context, known Set, prepare Prepare, sam
 	sent := []effect.Kind{effect.Refusal, effect.Other, effect.Keyless, effect.WarmUp, effect.Fresh, effect.Repetition}
 	l.Adopt(known, sent...)
 	l.Refer(known)
+	defer l.ops.CheckQuotaInControls()
 	rests := len(l.observer.Facts().Controls)
 	l.sent = nil
 	if !l.send(ctx, prepare, quick, operation.Control) || !l.observer.Model().NeedsCare() {

@@ -79,10 +79,10 @@ type jobs struct {
 	lastForm    string    // of the last step of the request of FindJobs
 	busyUntil   time.Time // until which a request may still send a step
 	resting     []pausedRequest
-	lastRequest time.Time // end of the last step of a request
-	dirty       bool      // something was committed since the jobs last found no work
-	started     bool      // a job has taken up work of the current request
-	done        map[string]bool
+	lastRequest time.Time      // end of the last step of a request
+	dirty       bool           // something was committed since the jobs last found no work
+	started     bool           // a job has taken up work of the current request
+	done        map[string]int // by form, its commits for the current request
 }
 
 // findings are what RecordBackground and FindJobs find out.
@@ -112,7 +112,7 @@ func (j *jobs) init() {
 	j.changed, j.underWay, j.gaps = make(chan struct{}), map[any]passage{}, map[string]time.Duration{}
 	j.idleForms, j.idleKeys, j.jobForms = map[string]bool{}, map[string]bool{}, map[string]bool{}
 	j.followed, j.free = map[string]bool{}, map[string]bool{}
-	j.passing, j.blocking, j.done = map[string]bool{}, map[string]bool{}, map[string]bool{}
+	j.passing, j.blocking, j.done = map[string]bool{}, map[string]bool{}, map[string]int{}
 }
 
 // parked is the entry of a cycle that waits.
@@ -270,7 +270,7 @@ func (j *jobs) noteCommit(o *ownership, now time.Time) {
 	}
 	j.dirty = true
 	for _, form := range o.wrote {
-		j.done[form] = true
+		j.done[form]++
 	}
 	if c := o.cycle; c != nil {
 		c.saved, j.started = true, true
@@ -315,7 +315,7 @@ func (s *Stage) PauseJobs(ctx context.Context) {
 func (s *Stage) BeginWork(ctx context.Context) {
 	j := &s.jobs
 	s.PauseJobs(ctx)
-	j.locked(func() { j.started, j.done = false, map[string]bool{} })
+	j.locked(func() { j.started, j.done = false, map[string]int{} })
 }
 
 // ResumeJobs lets the jobs run freely. It reports whether one was waiting.

@@ -228,7 +228,7 @@ func (j *jobs) probe(ctx context.Context, probe Probe, before *workSeen) (seen w
 		return seen, errors.Join(ctx.Err(), ErrWaitsForJobs)
 	}
 	last := time.Now()
-	j.locked(func() { j.answered, j.lastRequest, j.done = true, last, map[string]bool{} })
+	j.locked(func() { j.answered, j.lastRequest, j.done = true, last, map[string]int{} })
 	defer j.locked(func() { j.answered = false })
 	if j.awaitQueued(ctx) {
 		last = time.Now()

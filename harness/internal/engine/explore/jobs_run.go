@@ -56,12 +56,12 @@ func (s *Stage) RunJobs(ctx context.Context, wait Wait) (work Work) {
 
 // isComplete reports whether all the usual work of a request was committed. The caller holds mu.
 func (j *jobs) isComplete() bool {
-	return !slices.ContainsFunc(j.expected, func(form string) bool { return !j.done[form] })
+	return !slices.ContainsFunc(j.expected, func(form string) bool { return j.done[form] == 0 })
 }
 
 // isSaved is isComplete without the calls: a service may decide never to repeat one.
 func (j *jobs) isSaved() bool {
-	return !slices.ContainsFunc(j.expected, func(form string) bool { return !j.done[form] && !isCallForm(form) })
+	return !slices.ContainsFunc(j.expected, func(form string) bool { return j.done[form] == 0 && !isCallForm(form) })
 }
 
 // runUntilIdle runs cycles until each working job has looked for work in vain. If before is set, only the jobs run
@@ -196,7 +196,7 @@ func (r *scheduleRun) startJobs(ctx context.Context) error {
 	if job.Works && (job.Polls || first == 0 && len(actors) == 1) { // its cycle must come
 		within += startsWithin
 	}
-	if job.hasLibrary() && len(actors)-first > 1 {
+	if job.hasLibrary() && len(actors)-first > 1 && !r.scenario.ownWork {
 		j.leaseAgain(ctx, job)
 	}
 	var except *Process

@@ -22,6 +22,8 @@ type Scenario struct {
 	Confirm func(reproduces func() bool) bool
 
 	hurried bool // see there
+
+	ownWork bool // see WithOwnWork
 }
 
 // Case is what one schedule acts on.

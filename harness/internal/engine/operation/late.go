@@ -39,6 +39,7 @@ type Suspicion struct {
 	Promised  bool // an answer has said that its work comes later
 	Thorough  bool // the idle service is watched, also if nothing suggests late work
 	MayBeIdle bool // if the route changes nothing, it needs no verdict
+	Orphaned  bool // a job has failed, and may have come after a rewind
 
 	// Fresh returns an operation under a new key.
 	Fresh func() Operation
@@ -61,7 +62,7 @@ func (r *Runner) MeasureLateWork(ctx context.Context, s Suspicion) (seen LateWor
 	lacksWork := len(before.Controls().Missing) > 0
 	// Without evidence, nothing else would show that a worker is still to act.
 	awaited := len(t.Evidence.Sources()) == 0 && !r.WorksLate() && (s.Promised || len(r.bed.Companions) > 0 || lacksWork)
-	if before.Quiet(tail) && !before.NeedsCare() && !awaited && !s.Thorough {
+	if before.Quiet(tail) && !before.NeedsCare() && !awaited && !s.Thorough && !s.Orphaned {
 		return seen
 	}
 	rests, silent := r.Idle(ctx, Result{})
@@ -84,7 +85,7 @@ func (r *Runner) MeasureLateWork(ctx context.Context, s Suspicion) (seen LateWor
 		o.NotChecked("work that comes more than " + watched + " after its " + t.Words().Answer + "; effects_within says how long to wait for it")
 	}
 	mayPoll := !silent && !r.holdsJobs() && !r.bed.FeedsItself() // and nothing shows the end of its work
-	late = late || mayPoll && hasSlipped(o.Facts().Controls)
+	late = late || s.Orphaned || mayPoll && hasSlipped(o.Facts().Controls)
 	if late { // a worker that polls may have been early by chance
 		r.measured = max(r.measured, tick+service.Promptly)
 	}

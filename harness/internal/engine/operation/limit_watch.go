@@ -20,6 +20,9 @@ type Limit struct {
 // LimitWatch tells a stage of the limits that have stopped its runners. The zero value is ready, and safe for concurrent
 // use. A nil watch has met none.
 type LimitWatch struct {
+	// Spent is told, in a sentence, of a quota that refuses no request. It may be nil.
+	Spent func(why string)
+
 	served throttle.Counts // during the stage
 	met    sync.Map        // Limit by *Runner
 }

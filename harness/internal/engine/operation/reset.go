@@ -63,6 +63,9 @@ func (r *Runner) reset(ctx context.Context) error {
 	return r.rewinder().Rewind(ctx, way)
 }
 
+// MayOrphanJobs reports whether a rewind can come while a relay queues a job. That job then finds none of its rows.
+func (r *Runner) MayOrphanJobs() bool { return r.way().Rewinds && !r.WorksLate() }
+
 // discard drops the writes of a rewind, which are not the service's.
 func (r *Runner) discard(ctx context.Context) {
 	if r.observer.Active() {

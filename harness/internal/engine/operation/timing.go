@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/tracker"
 )
@@ -35,6 +36,7 @@ type Waits struct {
 
 	Allowance int         // the requests that a server process takes until its rate limit; 0 if none was met
 	Limits    *LimitWatch // of the stage; nil if its requests can only wait for a limit
+	Usual     *duty.Usual // see CheckQuota
 }
 
 // With joins two measurements.
@@ -46,6 +48,7 @@ func (w Waits) With(other Waits) Waits {
 	w.NothingFollows = w.NothingFollows || other.NothingFollows
 	w.Allowance = min(cmp.Or(w.Allowance, other.Allowance), cmp.Or(other.Allowance, w.Allowance))
 	w.Limits = cmp.Or(w.Limits, other.Limits)
+	w.Usual = cmp.Or(w.Usual, other.Usual)
 	return w
 }
 

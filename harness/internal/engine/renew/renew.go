@@ -8,11 +8,13 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/target/renewal"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
@@ -122,9 +124,15 @@ func (e *experiment) tryNewKeys(ctx context.Context) (renewal.Way, error) {
 		return w, ErrEnded
 	case !next.succeeded():
 		w.Why = "the " + t.Words().Request + " works only once"
+		if next.err == nil && slices.ContainsFunc(e.first.changes, duty.UsesUp) {
+			w.UsedUp = next.answer.String()
+		}
 	case scarce != "":
 		w.Why = scarce + " would run out"
 	case next.does(work), e.isOnceForProcess(ctx, next):
+		if !target.UsesChoices(t) { // another choice may rightly do other work
+			e.ops.Expect(operation.Waits{Usual: duty.UsualOf(e.first.changes, next.changes)})
+		}
 		return renewal.Way{}, nil
 	default:
 		w.Why = "a second " + t.Words().Request + " does not change " + strings.Join(work.without(next.marks).tables(), ", ") + " as the first does"

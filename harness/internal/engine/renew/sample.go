@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/http"
 	"regexp"
-	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
@@ -109,7 +108,7 @@ func expect(a service.Answer, wanted marks, marksIn func(effect.Window) marks) o
 // operation, so that it has the same pattern as under any other key.
 func (e *experiment) ownChanges(window effect.Window, w renewal.Way, key string) []effect.Change {
 	t := e.bed.Target
-	changes := e.ops.Observer().WithoutJobRecords(e.ops.Observer().WithoutSessions(window.Changes))
+	changes := e.ops.MayBeWork(window.Changes)
 	if w.Identical && t.Key.Value != "" {
 		given := regexp.MustCompile(`(^|[^\pL\d])` + regexp.QuoteMeta(t.Key.Value) + `($|[^\pL\d])`)
 		for i, c := range changes {
@@ -121,7 +120,5 @@ func (e *experiment) ownChanges(window effect.Window, w renewal.Way, key string)
 			}
 		}
 	}
-	return slices.DeleteFunc(changes, func(c effect.Change) bool {
-		return c.Store == effect.Unnamed || effect.Place{Table: c.TableName()}.In(t.NotCompared)
-	})
+	return e.ops.MayBeWork(changes) // not_compared may have the new name
 }

@@ -90,6 +90,7 @@ type Duty struct {
 
 	doubled bool // see Raised
 	isGap   bool
+	asks    string // in place of the usual question
 }
 
 // Status says what has become of a duty.
@@ -160,7 +161,7 @@ func (d Duty) Question() result.Question {
 	}
 	return result.Question{
 		Kind:  result.OpenDuty,
-		Text:  text,
+		Text:  cmp.Or(d.asks, text),
 		Fixes: []result.Fix{{If: "you need no verdict on that", Field: result.FieldUntested, Value: string(d.Kind), List: true}},
 	}
 }

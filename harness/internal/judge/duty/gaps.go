@@ -21,6 +21,9 @@ const (
 	Unwatched     Obstacle = "unwatched"
 	PausedAnswer  Obstacle = "paused-answer"
 	Overwritten   Obstacle = "overwritten"
+
+	RefusedAtLimit    Obstacle = "refused-at-limit"
+	UnfinishedAtLimit Obstacle = "unfinished-at-limit"
 )
 
 // gaps has the duty that each of them leaves undone. Gap.At follows its text.
@@ -57,6 +60,16 @@ var gaps = map[Obstacle]Duty{
 		Kind: Pair, Stage: "compete", Text: "two requests with different locks on one row of",
 		Why: "it found no second such request. The request locks one row there, and may overwrite another one with what it has " +
 			"read before. Lock that row too, or give the data a third row; if a login names the first, list two logins under users",
+	},
+	RefusedAtLimit: {
+		Kind: Limit, Stage: "compete", Text: "a limit in your own data, at which a duplicate may get",
+		Why: "only a limit that the test had brought near has shown that",
+		asks: "A request was executed and reached a limit that the test had brought near. Its duplicate was then refused like a new request, " +
+			"so its client thinks that it has failed. Look for the key after you have the lock, and before you check the limit.",
+	},
+	UnfinishedAtLimit: {
+		Kind: Limit, Stage: "compete", Text: "all orders of two duplicates that reach a limit",
+		Why: "that search did not end; begin with enough for only one execution",
 	},
 }
 

@@ -71,6 +71,11 @@ func (m Move) TakesLast() bool { return slices.Contains(m.Limits, m.Column) }
 // MayBeFlag reports whether the number may only say yes or no, as that of a voucher for one use does.
 func (m Move) MayBeFlag() bool { return min(m.Was, m.Is) == 0 && max(m.Was, m.Is) == 1 }
 
+// UsesUp reports whether a change takes the last of a number that is no flag.
+func UsesUp(c effect.Change) bool {
+	return slices.ContainsFunc(MovesIn(c.Table, c.Old, c.New), func(m Move) bool { return m.TakesLast() && !m.MayBeFlag() })
+}
+
 // usualMoves lists those that are work, and that each fresh control has. One has limits only if each control has met some.
 func usualMoves(model *effect.Model, facts effect.Facts, ledger result.Ledger) (moves []Move) {
 	first := true

@@ -4,9 +4,13 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/renew"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/serial"
+	"github.com/idemstorm/idemstorm/harness/internal/store"
 )
 
 // checkStillExecutes sends a lone request once more requests in a row were refused than one schedule has. If that is
@@ -33,4 +37,31 @@ func (x *system) noteRanOut(why string) {
 	if x.opts.ranOut != nil {
 		x.opts.ranOut(why)
 	}
+}
+
+// checkQuota shows that earlier stages have left the data with which the main request does its work.
+func (c *requestGroup) checkQuota(ctx context.Context) (err error) {
+	c.x.ops.CheckQuotaBy(func() []effect.Change {
+		var end serial.End
+		end, err = c.try(ctx, 0)
+		if err != nil || !end.Answers[0].IsSuccess() {
+			return nil
+		}
+		return slices.Concat(c.captured, changesIn(c.undone))
+	})
+	return err
+}
+
+// changesIn has the new and the updated rows.
+func changesIn(rows []store.RowChange) (changes []effect.Change) {
+	before := map[string][]byte{}
+	for old := range updatesIn(rows) {
+		before[rowID(old)] = old.Row
+	}
+	for _, row := range rows {
+		if row.Added {
+			changes = append(changes, effect.Change{Table: row.Table, Old: before[rowID(row)], New: row.Row})
+		}
+	}
+	return changes
 }

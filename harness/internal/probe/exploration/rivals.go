@@ -29,6 +29,8 @@ type Rivals struct {
 	Others  []Rival
 	NotWork []string      // places that are not compared, beside those of the target file
 	Check   *effect.Model // knows the records of job libraries
+
+	OwesPair, OwesLimit bool // the target file is of version 5, and has not declined that duty
 }
 
 // Rival is another route.
@@ -90,13 +92,16 @@ func (r *Rivals) isWork(p effect.Place) bool {
 // Compete explores each pair that meets, and then two operations at the limit. It ends with the first finding.
 func Compete(ctx context.Context, x *Exploration, o explore.Options) (all schedule.Result, _ error) {
 	all = schedule.Result{Name: x.bed.Target.Name + ": two different requests", Complete: true, Reduced: true, Preemptions: schedule.Unbounded}
-	race := func() (goOn bool, err error) {
-		part, err := x.meet(ctx, o)
+	if err := x.combination.checkQuota(ctx); err != nil {
+		return all, err
+	}
+	add := func(part schedule.Result, err error) (goOn bool, _ error) {
 		all = all.WithJobs(part)
 		all.Rounds = part.Rounds
 		all.Actors, all.Jobs = nil, 0 // the facts of all pairs count
 		return err == nil && ctx.Err() == nil && (o.KeepGoing || all.Violating+len(all.Afterwards) == 0), err
 	}
+	race := func() (goOn bool, _ error) { return add(x.meet(ctx, o)) }
 	own, apart := x.partiesNamed(x.opts.Together), []string(nil)
 	defer func() {
 		if len(apart) > 0 {
@@ -109,13 +114,14 @@ func Compete(ctx context.Context, x *Exploration, o explore.Options) (all schedu
 			apart, err = append(apart, rival.Name), nil
 		}
 		if err == nil && meets && rival.StandsIn {
-			err = x.combination.approachLimit(ctx)
+			_, err = x.combination.raceOperations(ctx, o, add)
+			return all, err
 		}
 		if err != nil {
 			return all, err
 		}
 		if meets {
-			if goOn, err := race(); !goOn || rival.StandsIn {
+			if goOn, err := race(); !goOn {
 				return all, err
 			}
 		}
@@ -134,15 +140,35 @@ func Compete(ctx context.Context, x *Exploration, o explore.Options) (all schedu
 			return all, err
 		}
 	}
-	if err := x.combination.approachLimit(ctx); err != nil {
-		return all, err
+	goOn, err := x.combination.raceOperations(ctx, o, add)
+	if goOn {
+		err = x.combination.duplicateAtLimit(ctx, o, &all)
 	}
-	goOn, err := race()
-	if !goOn || !x.opts.rivals.Itself || !x.opts.rivals.MayVary || len(x.noSteps()) > 0 {
+	if !goOn || err != nil || !x.opts.rivals.Itself || !x.opts.rivals.MayVary || len(x.noSteps()) > 0 {
 		return all, err
 	}
 	err = x.combination.raceSheltered(ctx, &all, race)
 	return all, err
+}
+
+// addPart adds a search to the result of its stage, and reports whether that stage goes on.
+type addPart func(schedule.Result, error) (goOn bool, _ error)
+
+// raceOperations races two operations of one route: their jobs, and then jobs and requests at the limit.
+func (c *requestGroup) raceOperations(ctx context.Context, o explore.Options, add addPart) (goOn bool, err error) {
+	goOn, err = c.raceJobs(ctx, o, add)
+	if !goOn {
+		return false, err
+	}
+	err = c.approachLimit(ctx)
+	if err != nil {
+		return false, err
+	}
+	goOn, err = c.raceJobsAtLimit(ctx, o, add)
+	if !goOn {
+		return false, err
+	}
+	return add(c.x.meet(ctx, o))
 }
 
 // pair names the routes of the requests, whichever of them is being tested; "" unless they are two.

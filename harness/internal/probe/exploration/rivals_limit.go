@@ -50,10 +50,7 @@ func (c *requestGroup) approachLimit(ctx context.Context) error {
 		if s.fit(ctx, near, fit-1); s.err != nil {
 			break
 		}
-		if s.changed = false; s.changes != "" {
-			s.x.judge.Note(invariant.Judgement{Assumed: []string{s.changes + ", which brings a limit near, can also come about in use"}})
-		}
-		return s.pinHere(ctx)
+		return s.beginAtLimit(ctx)
 	}
 	c.edit = nil
 	return errors.Join(cmp.Or(s.err, ctx.Err()), s.closeRecorder(ctx))
@@ -64,14 +61,19 @@ type limitSearch struct {
 	undone   []store.RowChange // by one operation
 	changes  string            // what the last approach has set, in words; "" for nothing
 	recorder *capture.Recorder // sets values; nil until it is needed
+	unread   bool              // see isLostAfter
 	err      error
 }
 
 // isPair reports whether the operations are two recorded requests, and not any number of one.
 func (s *limitSearch) isPair() bool { return !s.x.opts.rivals.Itself }
 
-// pinHere keeps what the open operation has done, and lets all later ones begin there.
-func (s *limitSearch) pinHere(ctx context.Context) error {
+// beginAtLimit keeps what the open operation has done, and lets all later ones begin there.
+func (s *limitSearch) beginAtLimit(ctx context.Context) error {
+	s.changed, s.atLimit = false, true
+	if s.changes != "" {
+		s.x.judge.Note(invariant.Judgement{Assumed: []string{s.changes + ", which brings a limit near, can also come about in use"}})
+	}
 	err := s.x.ops.Unpin(ctx)
 	if err == nil {
 		_, err = s.x.ops.End(ctx, operation.Together, s.sentSoFar())

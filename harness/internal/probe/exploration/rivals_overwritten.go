@@ -45,15 +45,16 @@ func (s *limitSearch) overwrites(ctx context.Context, reads []duty.SharedRead) (
 }
 
 // isLostAfter reports whether the request builds on a change that precedes it, and undoes one that follows its read.
-// It is also true if the test cannot change the row at all.
+// It is also true if the test cannot read the row, or cannot change it at all.
 func (s *limitSearch) isLostAfter(ctx context.Context, read duty.SharedRead, n movedNumber) bool {
+	s.unread = false
 	atFirst := func([]schedule.Step) bool { return true }
 	moved, builds := s.endsWith(ctx, n, atFirst, n.Is+n.Step())
 	if !moved || !builds {
 		return !moved
 	}
 	moved, undoes := s.endsWith(ctx, n, read.IsAmong, n.Is)
-	return moved && undoes
+	return moved && undoes || s.unread
 }
 
 // endsWith moves a row as soon as some steps are done. It reports whether the request succeeds, and leaves a value.
@@ -70,7 +71,9 @@ func (s *limitSearch) endsWith(ctx context.Context, n movedNumber, isDue func(do
 	play, _, err := s.playAlone(ctx, 0, func(done []schedule.Step) {
 		if !tried && isDue(done) {
 			tried = true
-			moved = s.moveRow(ctx, n)
+			now, known := s.read(ctx, n)
+			s.unread = s.unread || !known
+			moved = known && isNear(now, n.Was) && s.moveRow(ctx, n)
 		}
 	})
 	_, ending := s.end(ctx, nil)
@@ -78,17 +81,19 @@ func (s *limitSearch) endsWith(ctx context.Context, n movedNumber, isDue func(do
 	return moved, contract.Success(play.Answer.Status) && isNear(n.in(rowAfter(s.requestGroup.undone, n.row)), value)
 }
 
-// moveRow changes all numbers of a row as an execution does, so also its version. It fails if the request has locked
-// that row, or has changed it already.
-func (s *limitSearch) moveRow(ctx context.Context, n movedNumber) bool {
+// read returns the committed value of a number. The recorder must be open.
+func (s *limitSearch) read(ctx context.Context, n movedNumber) (value float64, known bool) {
 	values, err := s.recorder.Sample(ctx, capture.Sample{Group: byKey(n.row), Column: n.Column})
 	if err != nil || len(values) != 1 {
-		return false
+		return 0, false
 	}
-	value, err := strconv.ParseFloat(values[0], 64)
-	if err != nil || !isNear(value, n.Was) {
-		return false
-	}
+	value, err = strconv.ParseFloat(values[0], 64)
+	return value, err == nil
+}
+
+// moveRow changes all numbers of a row as an execution does, so also its version. It fails if the request has locked
+// that row.
+func (s *limitSearch) moveRow(ctx context.Context, n movedNumber) bool {
 	for _, m := range duty.MovesIn(n.row.Table, n.row.Row, rowAfter(s.undone, n.row)) {
 		if s.set(ctx, movedNumber{Move: m, row: n.row}, m.Is) != nil {
 			return false

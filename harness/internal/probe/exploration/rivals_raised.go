@@ -39,17 +39,17 @@ type raisedLimits struct {
 // TryRaised retries and races the main request with room for more executions at some places. It must precede Compete.
 func TryRaised(ctx context.Context, x *Exploration, o explore.Options, stock duty.Stock, usage duty.Usage) (room duty.Room, err error) {
 	c := x.combination
-	keys, seeds, judge := x.opts.Keys, c.seeds, x.judge
+	judge := x.judge
 	r := &raisedLimits{limitSearch: limitSearch{requestGroup: c}, guesses: usage.Guesses}
 	defer func() {
-		x.opts.Keys, c.seeds, x.judge = keys, seeds, judge
+		x.judge = judge
 		err = errors.Join(err, r.err, r.closeRecorder(ctx))
 	}()
 	x.judge = &explore.Judge{}
 	if stock.Unproven && x.opts.rivals.Itself && r.executesBoth(ctx) {
 		return duty.Room{Raised: duty.Held}, nil
 	}
-	x.opts.Keys, c.seeds = SameKey, []string{seeds[0], seeds[0]}
+	defer c.makeDuplicates()()
 	r.find(ctx)
 	r.ignored = r.ignored || !stock.Unproven && !slices.ContainsFunc(r.watched, movedNumber.TakesLast)
 	places := usage.Places()
@@ -60,6 +60,13 @@ func TryRaised(ctx context.Context, x *Exploration, o explore.Options, stock dut
 	isCleared := func(place string) bool { return slices.Contains(r.cleared, place) }
 	room.Unclear = strings.Join(schedule.AddNew(slices.DeleteFunc(places, isCleared), r.unclear...), " or ")
 	return room, err
+}
+
+// makeDuplicates lets the second request repeat the first, until the returned function is called.
+func (c *requestGroup) makeDuplicates() (restore func()) {
+	keys, seeds, vary := c.x.opts.Keys, c.seeds, c.vary
+	c.x.opts.Keys, c.seeds, c.vary = SameKey, []string{seeds[0], seeds[0]}, nil
+	return func() { c.x.opts.Keys, c.seeds, c.vary = keys, seeds, vary }
 }
 
 // executesBoth reports whether a new operation does all of the work after the first one. Then no limit is in the way.
@@ -207,6 +214,11 @@ func (r *raisedLimits) race(ctx context.Context, o explore.Options) (duty.Raised
 	if len(r.watched) == 0 {
 		return duty.Held, nil
 	}
+	return r.raceFor(ctx, o, r.movedAgain)
+}
+
+// raceFor is Raced if the end of some order of the two requests shows something.
+func (r *raisedLimits) raceFor(ctx context.Context, o explore.Options, shows func() bool) (duty.Raised, error) {
 	x, s, raised := r.x, r.scenario(), duty.Held
 	s.Fresh = func(ctx context.Context) (explore.Case, error) {
 		c, err := r.fresh(ctx)
@@ -218,7 +230,7 @@ func (r *raisedLimits) race(ctx context.Context, o explore.Options) (duty.Raised
 	s.Judge = func(ctx context.Context, _ explore.Case, plays []explore.Play) (schedule.Outcome, error) {
 		end, err := r.end(ctx, plays)
 		r.answers = end.Answers
-		if err == nil && r.movedAgain() {
+		if err == nil && shows() {
 			raised = duty.Raced
 		}
 		return schedule.Outcome{}, errors.Join(err, x.restartExited(ctx))

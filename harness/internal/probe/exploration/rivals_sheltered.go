@@ -8,7 +8,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
-	"github.com/idemstorm/idemstorm/harness/internal/judge/serial"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 )
 
@@ -75,8 +74,7 @@ func (c *requestGroup) raceSheltered(ctx context.Context, result *schedule.Resul
 			continue
 		}
 		c.names = []string{c.names[0], "request 2 (another " + v.name + ")"}
-		c.orders, c.chance = serial.Orders{}, chance{}
-		c.x.record(entry{Testbed: c.x.testbed, Group: c.names})
+		c.forgetOrders()
 		goOn, err := race()
 		u = left
 		if !goOn || u.count() == 0 {

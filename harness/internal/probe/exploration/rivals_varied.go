@@ -101,7 +101,6 @@ func (c *requestGroup) takeVaried(ctx context.Context) (bool, error) {
 // does a finding come from the race, and not from our value.
 func (c *requestGroup) isHarmlessInTurn(ctx context.Context) (bool, error) {
 	defer func(before []verdict.Crash) { c.x.crashes = before }(c.x.crashes)
-	isBroken := func(q evidence.AlwaysRows) bool { return q.Count > 0 || q.Failed != "" }
 	for _, order := range [][]int{{1}, {0, 1}, {1, 0}} {
 		_, err := c.fresh(ctx)
 		if err != nil {
@@ -116,11 +115,17 @@ func (c *requestGroup) isHarmlessInTurn(ctx context.Context) (bool, error) {
 			return false, err
 		}
 		late, err := c.x.restartAfterCrash(ctx)
-		if err != nil || len(f.Crashes)+len(late) > 0 || slices.ContainsFunc(f.Evidence.Always, isBroken) || !f.End.Answers[order[0]].IsSuccess() {
+		if err != nil || len(late) > 0 || isHarmful(f) || !f.End.Answers[order[0]].IsSuccess() {
 			return false, err
 		}
 	}
 	return true, nil
+}
+
+// isHarmful reports whether requests have ended a process, or broken a rule of the target file.
+func isHarmful(f invariant.ScheduleFacts) bool {
+	isBroken := func(q evidence.AlwaysRows) bool { return q.Count > 0 || q.Failed != "" }
+	return len(f.Crashes) > 0 || slices.ContainsFunc(f.Evidence.Always, isBroken)
 }
 
 func (c *requestGroup) varied(request int, path string, body []byte) (string, []byte) {

@@ -17,6 +17,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/serial"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
@@ -56,11 +57,14 @@ type requestGroup struct {
 	charges   map[string]bool   // ids of the provider's charges so far
 	created   map[string]int    // by a key in a store of keys, how many warm-ups have created it
 	undone    []store.RowChange // at the last end
+	captured  []effect.Change   // the same, for the other stores
 	orders    serial.Orders
 	mostSent  map[string]int // of each call and message, in a serial order
 	events    bool           // see Rival
 	warm      bool           // the warm-ups are over
 	leftWork  *atomic.Bool   // the main request has succeeded since the jobs last ran
+	jobRaces  []*jobRace     // see raceJobs
+	atLimit   bool           // see approachLimit
 	chance
 }
 

@@ -37,7 +37,7 @@ func (c *requestGroup) end(ctx context.Context, plays []explore.Play) (serial.En
 }
 
 func (c *requestGroup) describe(ctx context.Context, ended operation.Result, plays []explore.Play) (e serial.End, _ error) {
-	c.changed, c.undone = false, ended.Rows
+	c.changed, c.undone, c.captured = false, ended.Rows, ended.Window.Changes
 	if ended.Unfinished != nil {
 		c.x.judge.Note(invariant.Judgement{Open: []string{ended.Unfinished.Error()}})
 	}

@@ -21,17 +21,27 @@ import (
 
 // judge compares the end of a schedule with the serial orders. The target file's own rules hold too: all serial orders
 // may break them.
-func (c *requestGroup) judge(ctx context.Context, _ explore.Case, plays []explore.Play) (out schedule.Outcome, err error) {
+func (c *requestGroup) judge(ctx context.Context, _ explore.Case, plays []explore.Play) (schedule.Outcome, error) {
 	facts, err := c.readFacts(ctx, plays)
-	if err == nil {
-		err = c.learnFor(ctx, *facts.End)
+	if err != nil {
+		return schedule.Outcome{}, err
 	}
+	return c.judgeFacts(ctx, facts, plays)
+}
+
+func shownAnswers(plays []explore.Play) (answers []string) {
+	for _, play := range plays {
+		answers = append(answers, fmt.Sprint(play.Answer.Shown()))
+	}
+	return answers
+}
+
+func (c *requestGroup) judgeFacts(ctx context.Context, facts invariant.ScheduleFacts, actors []explore.Play) (out schedule.Outcome, err error) {
+	err = c.learnFor(ctx, *facts.End)
 	if err != nil {
 		return out, err
 	}
-	for _, play := range plays {
-		out.Answers = append(out.Answers, fmt.Sprint(play.Answer.Shown()))
-	}
+	out.Answers = shownAnswers(actors)
 	comparison, violated := invariant.JudgeSerial(&c.orders, *facts.End, c.names)
 	if len(violated) == 0 {
 		d := verdict.Ask(askAboutRefused(*facts.End, c.mostSent)...)
@@ -250,6 +260,12 @@ func (c *requestGroup) learn(ctx context.Context, orders [][]int, again bool) er
 	return c.repeatVarying(ctx)
 }
 
+// forgetOrders precedes a race with other requests or other data.
+func (c *requestGroup) forgetOrders() {
+	c.orders, c.chance = serial.Orders{}, chance{}
+	c.x.record(entry{Testbed: c.x.testbed, Group: c.names})
+}
+
 // open says why the result is no claim about every order.
 func (c *requestGroup) open() verdict.Doubts {
 	var out []string
@@ -281,8 +297,12 @@ const NoLimit = "two different requests at the limit of a balance, a stock or a 
 
 // notChecked says that the requests have not competed for the last of anything, and that their jobs have not raced.
 func (c *requestGroup) notChecked() (out []string) {
-	if c.isOneEndpoint() && c.x.opts.Keys == DifferentKeys && c.orders.AllSucceed() && !c.isSecondRace() {
+	jobsMetLimit := c.atLimit && len(c.jobRaces) > 0
+	if c.isOneEndpoint() && c.x.opts.Keys == DifferentKeys && c.orders.AllSucceed() && !c.isSecondRace() && !jobsMetLimit {
 		out = append(out, NoLimit)
+	}
+	if len(c.jobRaces) > 0 {
+		return out
 	}
 	return append(out, c.x.ops.SerialJobs()...)
 }

@@ -530,6 +530,10 @@ func (c *targetCheck) askAboutRefusedRetry(a service.Answer) {
 			Value: fmt.Sprintf("{replay: {does: refuses, status: [%d]}}", a.Status),
 		}},
 	}
+	if c.saysUsedUp(a) {
+		q.Text += " But a new request for which nothing is left gets the same answer. Look for the key before you check the limit."
+		q.Fixes[0].Recommended = false
+	}
 	c.ask(CheckNote{Conflicts, q.String()}, q)
 	c.learn(calibration.Calibration{RefusesReplay: a.Status})
 }

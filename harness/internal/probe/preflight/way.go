@@ -8,6 +8,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/throttle"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/renew"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
@@ -51,7 +52,7 @@ func (c *targetCheck) chooseWay(ctx context.Context) error {
 
 		c.addSuccess("rewind: each attempt begins with the same data, because %s", c.Target.Renewal().Way().Why)
 	}
-	c.learn(calibration.Calibration{Way: new(c.Target.Renewal().Way())})
+	c.learn(calibration.Calibration{Way: new(c.Target.Renewal().Way()), Waits: operation.Waits{Usual: c.ops.Waits().Usual}})
 	return nil
 }
 
@@ -59,6 +60,11 @@ func (c *targetCheck) chooseWay(ctx context.Context) error {
 func (c *targetCheck) showsMemory() bool {
 	way := c.Target.Renewal().Way()
 	return way.Restarts || len(way.Unseen) > 0
+}
+
+// saysUsedUp reports whether an answer is also that to a new operation for which nothing is left.
+func (c *targetCheck) saysUsedUp(a service.Answer) bool {
+	return a.String() == c.Target.Renewal().Way().UsedUp
 }
 
 func forgetWay(t target.Target) { t.Renewal().Forget() }

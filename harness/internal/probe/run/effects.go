@@ -137,6 +137,7 @@ func (r *run) recordTraffic(ctx context.Context, set evidence.Set) error {
 	if !compared.NeedsSerial {
 		return nil
 	}
+	r.ops.CheckQuota(ctx, controls.Fresh(r.prepareAfterTraffic, 0))
 	sofar, err := judge(r.Dir, r.facts)
 	if err == nil && isConvicted(sofar.Verdict) && !compared.MayRekey { // the evidence alone does not show that doubt
 		r.observer.Update(func(f *effect.Facts) { f.NoTraffic = "the evidence already shows wrong executions" })
@@ -158,6 +159,19 @@ func (r *run) recordTraffic(ctx context.Context, set evidence.Set) error {
 		}
 	}
 	return nil
+}
+
+// prepareAfterTraffic implements controls.Prepare for the first server. The run may have stopped all processes.
+func (r *run) prepareAfterTraffic(ctx context.Context, kind effect.Kind, _ int) (controls.Request, error) {
+	for _, p := range slices.Concat(r.bed.Replicas[:1], r.bed.Companions) {
+		if p.Running() {
+			continue
+		}
+		if err := p.Start(ctx); err != nil {
+			return controls.Request{}, err
+		}
+	}
+	return controls.WithClient(r.client)(ctx, kind, 0)
 }
 
 // checkStart looks for rows that are missing after a fault has restarted a server. It then executes one more request,

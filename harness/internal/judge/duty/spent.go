@@ -1,0 +1,110 @@
+package duty
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/tidwall/gjson"
+
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+)
+
+// A service may go on answering with success when a quota is full, because only its job looks at that quota. Trials in
+// that state show nothing about the usual work.
+
+// Usual is what the first two operations have done to numbers that they share. A nil Usual has no such number.
+type Usual struct {
+	totals  []total
+	written map[written]bool
+}
+
+type total struct {
+	effect.Place
+	beside []writeKind // the other writes of its transaction
+}
+
+type writeKind struct {
+	effect.Place
+	inserts bool
+}
+
+type written struct {
+	effect.Place
+	text string
+}
+
+// UsualOf takes the changes of each operation.
+func UsualOf(first, second []effect.Change) *Usual {
+	u := Usual{written: textsIn(slices.Concat(first, second))}
+	for _, c := range first {
+		sameRow := slices.DeleteFunc(slices.Clone(second), func(d effect.Change) bool { return d.Row != c.Row })
+		for _, m := range MovesIn(c.Table, c.Old, c.New) {
+			if !c.Expires && hasMoved(sameRow, m.Place) {
+				beside := slices.DeleteFunc(slices.Clone(first), func(d effect.Change) bool { return d.Tx == "" || d.Tx != c.Tx })
+				u.totals = append(u.totals, total{m.Place, kindsOf(beside)})
+			}
+		}
+	}
+	if len(u.totals) == 0 {
+		return nil
+	}
+	return &u
+}
+
+// Spent names a number that two later operations have left alone; "" for none. A worker that has stopped would do so
+// too. So both must have made another write of the same transaction, or have stored one text that is not usual.
+func (u *Usual) Spent(one, other []effect.Change) string {
+	if u == nil {
+		return ""
+	}
+	declined, ofOther := false, textsIn(other)
+	for w := range textsIn(one) {
+		declined = declined || ofOther[w] && !u.written[w]
+	}
+	isInBoth := func(k writeKind) bool { return slices.Contains(kindsOf(one), k) && slices.Contains(kindsOf(other), k) }
+	for _, t := range u.totals {
+		if !hasMoved(slices.Concat(one, other), t.Place) && (declined || slices.ContainsFunc(t.beside, isInBoth)) {
+			return t.String()
+		}
+	}
+	return ""
+}
+
+func hasMoved(changes []effect.Change, p effect.Place) bool {
+	return slices.ContainsFunc(changes, func(c effect.Change) bool {
+		return slices.ContainsFunc(MovesIn(c.Table, c.Old, c.New), func(m Move) bool { return m.Place == p })
+	})
+}
+
+func kindsOf(changes []effect.Change) (kinds []writeKind) {
+	for _, c := range changes {
+		for w := range valuesIn(c) {
+			kinds = append(kinds, writeKind{w.Place, c.Old == nil})
+		}
+	}
+	return kinds
+}
+
+// textsIn leaves out what has a digit, such as a time that two operations share by chance. It also leaves out net
+// changes, which hide the usual states on the way.
+func textsIn(changes []effect.Change) map[written]bool {
+	texts := map[written]bool{}
+	for _, c := range changes {
+		for w := range valuesIn(c) {
+			if c.Tx != "" && !strings.ContainsAny(w.text, "0123456789") {
+				texts[w] = true
+			}
+		}
+	}
+	return texts
+}
+
+func valuesIn(c effect.Change) map[written]bool {
+	values, old := map[written]bool{}, gjson.ParseBytes(c.Old).Map()
+	for column, is := range gjson.ParseBytes(c.New).Map() {
+		if is.Raw != old[column].Raw {
+			values[written{effect.Place{Table: c.Table, Column: column}, is.Raw}] = true
+		}
+	}
+	return values
+}

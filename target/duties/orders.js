@@ -1,0 +1,34 @@
+// Routes that take from a limited number: through a job of packer.js, or at once.
+module.exports = {
+  async '/orders'(db, body, key) {
+    if (!key) return null;
+    await db.query(`WITH made AS (INSERT INTO orders (token) VALUES ($1) ON CONFLICT DO NOTHING RETURNING token)
+      INSERT INTO outbox SELECT token FROM made`, [key]);
+    return { key };
+  },
+
+  // Each visit takes five seats of a course while there are any. It succeeds in either case.
+  async '/visits'(db, body, key) {
+    if (!key) return null;
+    await db.query(`WITH made AS (INSERT INTO passes (token) VALUES ($1) ON CONFLICT DO NOTHING RETURNING id)
+      UPDATE courses SET taken = taken + 5 FROM made WHERE taken < $2`, [key, process.env.FULL_AT]);
+    return { key };
+  },
+
+  // It looks for the key after its lock. LOOKS=early does so before the lock, and LOOKS=late after the limit.
+  async '/withdrawals'(db, body, key) {
+    if (!key) return null;
+    const { LOOKS } = process.env;
+    const isKnown = async () => (await db.query('SELECT FROM passes WHERE token = $1', [key])).rowCount;
+    if (LOOKS === 'early' && await isKnown()) return { key };
+    await db.query('BEGIN');
+    const { rows: [shelf] } = await db.query('SELECT books FROM shelves WHERE id = 9 FOR UPDATE');
+    const refused = shelf.books < 3 && (LOOKS || !await isKnown());
+    if (!refused) {
+      const { rowCount } = await db.query('INSERT INTO passes (token) VALUES ($1) ON CONFLICT DO NOTHING', [key]);
+      if (rowCount) await db.query('UPDATE shelves SET books = books - 3 WHERE id = 9');
+    }
+    await db.query('COMMIT');
+    return refused ? { status: 402, error: 'too few books' } : { key };
+  },
+};

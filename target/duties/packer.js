@@ -1,0 +1,59 @@
+// Packs the orders of orders.js: through BullMQ if there is a QUEUE_URL, and otherwise straight from the outbox.
+// BROKEN=1 reads the shelf without a lock. BROKEN=check does so only to see whether enough is left.
+// AT_ONCE is the number of jobs in one process. With SLOW=1, the relay reads a row at once, and queues it a moment later.
+const { setTimeout: sleep } = require('node:timers/promises');
+const { Pool } = require('pg');
+
+const { AT_ONCE = 1, BROKEN, QUEUE_URL, SLOW } = process.env;
+const ignore = () => {};
+const pool = new Pool({ connectionString: process.env.DATABASE_URL });
+pool.on('error', ignore).on('connect', (client) => client.on('error', ignore));
+
+async function transaction(work) {
+  const db = await pool.connect();
+  try {
+    await db.query('BEGIN');
+    await work(db);
+    await db.query('COMMIT');
+    db.release();
+  } catch (error) {
+    db.release(error);
+    throw error;
+  }
+}
+
+async function pack(db, token) {
+  if (!(await db.query('SELECT FROM orders WHERE token = $1', [token])).rowCount) throw new Error('no such order');
+  const { rowCount } = await db.query('UPDATE orders SET packed = true WHERE token = $1 AND NOT packed', [token]);
+  if (!rowCount) return;
+  const { rows: [shelf] } = await db.query(`SELECT books FROM shelves WHERE id = 9 ${BROKEN ? '' : 'FOR UPDATE'}`);
+  if (shelf.books < 3) return;
+  if (BROKEN === 'check') await db.query('UPDATE shelves SET books = books - 3 WHERE id = 9');
+  else await db.query('UPDATE shelves SET books = $1 WHERE id = 9', [shelf.books - 3]);
+}
+
+const packNext = () => transaction(async (db) => {
+  const { rows } = await db.query('DELETE FROM outbox WHERE token = (SELECT token FROM outbox LIMIT 1 FOR UPDATE SKIP LOCKED) RETURNING token');
+  if (rows.length) await pack(db, rows[0].token);
+});
+
+function startWorker() {
+  const { Queue, Worker } = require('bullmq');
+  const connection = { url: QUEUE_URL };
+  const queue = new Queue('packing', { connection, defaultJobOptions: { attempts: 5, removeOnComplete: true } }).on('error', ignore);
+  new Worker('packing', (job) => transaction((db) => pack(db, job.data.token)), { connection, concurrency: Number(AT_ONCE) }).on('error', ignore);
+  return async function relay() {
+    for (const { token } of (await pool.query('SELECT token FROM outbox')).rows) {
+      if (SLOW) await sleep(60);
+      await queue.add('pack', { token });
+      await pool.query('DELETE FROM outbox WHERE token = $1', [token]);
+    }
+  };
+}
+
+async function poll(look) {
+  await look().catch(ignore);
+  setTimeout(poll, SLOW ? 5 : 100, look);
+}
+
+poll(QUEUE_URL ? startWorker() : packNext);

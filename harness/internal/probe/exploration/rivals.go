@@ -95,13 +95,7 @@ func Compete(ctx context.Context, x *Exploration, o explore.Options) (all schedu
 	if err := x.combination.checkQuota(ctx); err != nil {
 		return all, err
 	}
-	add := func(part schedule.Result, err error) (goOn bool, _ error) {
-		all = all.WithJobs(part)
-		all.Rounds = part.Rounds
-		all.Actors, all.Jobs = nil, 0 // the facts of all pairs count
-		return err == nil && ctx.Err() == nil && (o.KeepGoing || all.Violating+len(all.Afterwards) == 0), err
-	}
-	race := func() (goOn bool, _ error) { return add(x.meet(ctx, o)) }
+	t := contest{x, o, &all}
 	own, apart := x.partiesNamed(x.opts.Together), []string(nil)
 	defer func() {
 		if len(apart) > 0 {
@@ -114,14 +108,14 @@ func Compete(ctx context.Context, x *Exploration, o explore.Options) (all schedu
 			apart, err = append(apart, rival.Name), nil
 		}
 		if err == nil && meets && rival.StandsIn {
-			_, err = x.combination.raceOperations(ctx, o, add)
+			err = t.raceOperations(ctx)
 			return all, err
 		}
 		if err != nil {
 			return all, err
 		}
 		if meets {
-			if goOn, err := race(); !goOn {
+			if goOn, err := t.race(ctx); !goOn {
 				return all, err
 			}
 		}
@@ -140,35 +134,8 @@ func Compete(ctx context.Context, x *Exploration, o explore.Options) (all schedu
 			return all, err
 		}
 	}
-	goOn, err := x.combination.raceOperations(ctx, o, add)
-	if goOn {
-		err = x.combination.duplicateAtLimit(ctx, o, &all)
-	}
-	if !goOn || err != nil || !x.opts.rivals.Itself || !x.opts.rivals.MayVary || len(x.noSteps()) > 0 {
-		return all, err
-	}
-	err = x.combination.raceSheltered(ctx, &all, race)
+	err := t.raceOperations(ctx)
 	return all, err
-}
-
-// addPart adds a search to the result of its stage, and reports whether that stage goes on.
-type addPart func(schedule.Result, error) (goOn bool, _ error)
-
-// raceOperations races two operations of one route: their jobs, and then jobs and requests at the limit.
-func (c *requestGroup) raceOperations(ctx context.Context, o explore.Options, add addPart) (goOn bool, err error) {
-	goOn, err = c.raceJobs(ctx, o, add)
-	if !goOn {
-		return false, err
-	}
-	err = c.approachLimit(ctx)
-	if err != nil {
-		return false, err
-	}
-	goOn, err = c.raceJobsAtLimit(ctx, o, add)
-	if !goOn {
-		return false, err
-	}
-	return add(c.x.meet(ctx, o))
 }
 
 // pair names the routes of the requests, whichever of them is being tested; "" unless they are two.

@@ -24,38 +24,6 @@ type jobRace struct {
 	plays  []explore.Play // of the requests
 }
 
-// raceJobs must precede approachLimit, since a refused request leaves no job.
-func (c *requestGroup) raceJobs(ctx context.Context, o explore.Options, add addPart) (goOn bool, err error) {
-	c.jobRaces, err = c.findJobRaces(ctx)
-	goOn = err == nil
-	for i := 0; i < len(c.jobRaces) && goOn; i++ {
-		part, failed := c.jobRaces[i].run(ctx, o)
-		part.NotChecked = slices.DeleteFunc(part.NotChecked, func(line string) bool { return line == NoLimit }) // none was looked for yet
-		goOn, err = add(part, failed)
-	}
-	if goOn && len(c.jobRaces) > 0 {
-		c.forgetOrders()
-	}
-	return goOn, err
-}
-
-// raceJobsAtLimit follows an approachLimit that has found none, since only a job may look at the stock.
-func (c *requestGroup) raceJobsAtLimit(ctx context.Context, o explore.Options, add addPart) (goOn bool, _ error) {
-	if c.atLimit || len(c.x.bed.Target.AlwaysQueries()) > 0 { // a query may tie a total to other rows
-		return true, nil
-	}
-	for _, j := range c.jobRaces {
-		near, err := j.leaveEnoughForOne(ctx)
-		if err != nil {
-			return false, err
-		}
-		if near {
-			return add(j.run(ctx, o))
-		}
-	}
-	return true, nil
-}
-
 // leaveEnoughForOne sets a total for all later operations, if only the first of two jobs then moves it.
 func (j *jobRace) leaveEnoughForOne(ctx context.Context) (near bool, err error) {
 	r := &raisedLimits{limitSearch: limitSearch{requestGroup: j.requestGroup}}

@@ -297,8 +297,7 @@ const NoLimit = "two different requests at the limit of a balance, a stock or a 
 
 // notChecked says that the requests have not competed for the last of anything, and that their jobs have not raced.
 func (c *requestGroup) notChecked() (out []string) {
-	jobsMetLimit := c.atLimit && len(c.jobRaces) > 0
-	if c.isOneEndpoint() && c.x.opts.Keys == DifferentKeys && c.orders.AllSucceed() && !c.isSecondRace() && !jobsMetLimit {
+	if c.isOneEndpoint() && c.x.opts.Keys == DifferentKeys && c.orders.AllSucceed() && !c.isSecondRace() {
 		out = append(out, NoLimit)
 	}
 	if len(c.jobRaces) > 0 {

@@ -1,0 +1,96 @@
+package exploration
+
+import (
+	"context"
+	"slices"
+
+	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
+)
+
+// contest runs the races of Compete in their order, and joins their results.
+type contest struct {
+	x   *Exploration
+	o   explore.Options
+	all *schedule.Result
+}
+
+func (t contest) goesOn(ctx context.Context, err error) bool {
+	return err == nil && ctx.Err() == nil && (t.o.KeepGoing || t.all.Violating+len(t.all.Afterwards) == 0)
+}
+
+func (t contest) add(part schedule.Result) {
+	*t.all = t.all.WithJobs(part)
+	t.all.Rounds = part.Rounds
+	t.all.Actors, t.all.Jobs = nil, 0 // the facts of all pairs count
+}
+
+// race lets the prepared requests meet.
+func (t contest) race(ctx context.Context) (goOn bool, _ error) {
+	part, err := t.x.meet(ctx, t.o)
+	t.add(part)
+	return t.goesOn(ctx, err), err
+}
+
+// raceOperations races two operations of one route. Their jobs come first, since a request that a limit refuses leaves
+// no job. A limit that only jobs look at comes last: there the queue chooses the winner, so serial orders would vary.
+func (t contest) raceOperations(ctx context.Context) error {
+	c := t.x.combination
+	for _, step := range []func(context.Context) error{t.raceJobs, c.approachLimit, t.raceRequests, t.raceJobsAtLimit} {
+		err := step(ctx)
+		if !t.goesOn(ctx, err) {
+			return err
+		}
+	}
+	return nil
+}
+
+func (t contest) raceRequests(ctx context.Context) error {
+	c, rivals := t.x.combination, t.x.opts.rivals
+	goOn, err := t.race(ctx)
+	if !goOn || !c.isOneEndpoint() {
+		return err
+	}
+	err = c.duplicateAtLimit(ctx, t.o, t.all)
+	if err != nil || !rivals.Itself || !rivals.MayVary || len(t.x.noSteps()) > 0 {
+		return err
+	}
+	defer func(names []string) { c.names, c.vary = names, nil }(c.names)
+	return c.raceSheltered(ctx, t.all, func() (bool, error) { return t.race(ctx) })
+}
+
+func (t contest) raceJobs(ctx context.Context) (err error) {
+	c := t.x.combination
+	c.jobRaces, err = c.findJobRaces(ctx)
+	for i := 0; i < len(c.jobRaces) && t.goesOn(ctx, err); i++ {
+		err = t.raceJob(ctx, c.jobRaces[i])
+		c.forgetOrders()
+	}
+	return err
+}
+
+func (t contest) raceJobsAtLimit(ctx context.Context) error {
+	c := t.x.combination
+	if c.atLimit || len(t.x.bed.Target.AlwaysQueries()) > 0 { // a query may tie a total to other rows
+		return nil
+	}
+	for _, j := range c.jobRaces {
+		near, err := j.leaveEnoughForOne(ctx)
+		if err != nil {
+			return err
+		}
+		if near {
+			c.forgetOrders()
+			return t.raceJob(ctx, j)
+		}
+	}
+	return nil
+}
+
+// raceJob leaves no line NoLimit: either none was looked for yet, or the jobs have reached one.
+func (t contest) raceJob(ctx context.Context, j *jobRace) error {
+	part, err := j.run(ctx, t.o)
+	t.add(part)
+	t.all.NotChecked = slices.DeleteFunc(t.all.NotChecked, func(line string) bool { return line == NoLimit })
+	return err
+}

@@ -27,7 +27,7 @@ type explorationPage struct {
 func WriteExplorationHTML(w io.Writer, result schedule.Result) error {
 	r := model.EscapeResult(result)
 	p := explorationPage{Lead: model.ExplorationLead(r), Result: r, Open: slices.Clone(r.Open)}
-	p.Serial = len(r.Outcomes) > 0 && r.Outcomes[0].Outcome.Serial != nil
+	p.Serial = slices.ContainsFunc(r.Outcomes, func(c schedule.OutcomeCount) bool { return c.Outcome.Serial != nil })
 	if !r.Complete && r.Violating > 0 {
 		p.Open = append(p.Open, "the search stopped at the first violation; with --all it continues and counts every outcome")
 	}

@@ -1,4 +1,6 @@
 // Routes that take from a limited number: through a job of packer.js, or at once.
+const { randomUUID } = require('node:crypto');
+
 module.exports = {
   async '/orders'(db, body, key) {
     if (!key) return null;
@@ -18,7 +20,7 @@ module.exports = {
   // It looks for the key after its lock. LOOKS=early does so before the lock, and LOOKS=late after the limit.
   async '/withdrawals'(db, body, key) {
     if (!key) return null;
-    const { LOOKS } = process.env;
+    const { LOOKS, REFUSAL = 402 } = process.env;
     const isKnown = async () => (await db.query('SELECT FROM passes WHERE token = $1', [key])).rowCount;
     if (LOOKS === 'early' && await isKnown()) return { key };
     await db.query('BEGIN');
@@ -29,6 +31,6 @@ module.exports = {
       if (rowCount) await db.query('UPDATE shelves SET books = books - 3 WHERE id = 9');
     }
     await db.query('COMMIT');
-    return refused ? { status: 402, error: 'too few books' } : { key };
+    return refused ? { status: Number(REFUSAL), error: 'too few books', trace: randomUUID() } : { key };
   },
 };

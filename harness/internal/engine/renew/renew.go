@@ -15,6 +15,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/serial"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/target/renewal"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
@@ -125,7 +126,8 @@ func (e *experiment) tryNewKeys(ctx context.Context) (renewal.Way, error) {
 	case !next.succeeded():
 		w.Why = "the " + t.Words().Request + " works only once"
 		if next.err == nil && slices.ContainsFunc(e.first.changes, duty.UsesUp) {
-			w.UsedUp = next.answer.String()
+			third := e.send(ctx, t, renewal.Way{}, work)
+			w.UsedUp = renewal.RefusalOf(next.answer.Status, serial.Lasting(next.answer.Body), serial.Lasting(third.answer.Body))
 		}
 	case scarce != "":
 		w.Why = scarce + " would run out"

@@ -2,6 +2,7 @@ package serial
 
 import (
 	"encoding/json"
+	"maps"
 	"regexp"
 	"strconv"
 	"strings"
@@ -23,6 +24,13 @@ func Values(document []byte, names *strings.Replacer) map[string]string {
 	}
 	flatten(out, "", value, names)
 	return out
+}
+
+// Lasting is Values without times, which two documents may share by chance.
+func Lasting(document []byte) map[string]string {
+	values := Values(document, nil)
+	maps.DeleteFunc(values, func(_, value string) bool { return kindOf(value) == instant })
+	return values
 }
 
 func flatten(out map[string]string, path string, value any, names *strings.Replacer) {

@@ -3,7 +3,7 @@ package exploration
 import (
 	"context"
 	"errors"
-	"maps"
+	"net/http"
 	"slices"
 	"strconv"
 
@@ -11,6 +11,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/serial"
+	"github.com/idemstorm/idemstorm/harness/internal/target/renewal"
 )
 
 // This file sends duplicates of the request that reaches a limit. A service that looks at the limit before the key
@@ -22,45 +23,39 @@ func (c *requestGroup) duplicateAtLimit(ctx context.Context, o explore.Options, 
 		return nil
 	}
 	r := &raisedLimits{limitSearch: limitSearch{requestGroup: c}}
-	refusal, found := r.refusalAtLimit(ctx)
-	if !found {
+	refusal, example := r.refusalAtLimit(ctx)
+	if refusal == nil {
 		return r.err
 	}
 	isRefused := func() bool {
-		isAlike := func(a serial.Answer) bool {
-			return len(commonValues(refusal, a)) == len(refusal.Values) && a.Status == refusal.Status
-		}
+		isAlike := func(a serial.Answer) bool { return refusal.Matches(a.Status, a.Values) }
 		return slices.ContainsFunc(r.answers, serial.Answer.IsSuccess) && slices.ContainsFunc(r.answers, isAlike)
 	}
 	defer c.makeDuplicates()()
-	raised, err := duty.Repeated, error(nil)
-	if !r.sendInTurn(ctx, 0, 1) || !isRefused() {
+	raised, err := duty.Held, error(nil)
+	switch {
+	case r.sendInTurn(ctx, 0, 1) && isRefused():
+		raised = duty.Repeated
+	case !example.Busy: // after that answer, the loser of a race tries again
 		raised, err = r.raceFor(ctx, o, isRefused)
 	}
 	switch raised {
 	case duty.Repeated, duty.Raced:
-		c.x.noteGap(result, duty.Gap{Obstacle: duty.RefusedAtLimit, At: strconv.Itoa(refusal.Status)})
+		c.x.noteGap(result, duty.Gap{Obstacle: duty.RefusedAtLimit, At: strconv.Itoa(example.Status)})
 	case duty.Unfinished:
 		c.x.noteGap(result, duty.Gap{Obstacle: duty.UnfinishedAtLimit})
 	}
 	return errors.Join(err, r.err)
 }
 
-// refusalAtLimit is the final answer to a second operation, without the values that differ each time.
-func (r *raisedLimits) refusalAtLimit(ctx context.Context) (refusal serial.Answer, found bool) {
+// refusalAtLimit returns the answer to a second operation; nil if that is no refusal.
+func (r *raisedLimits) refusalAtLimit(ctx context.Context) (_ *renewal.Refusal, example serial.Answer) {
 	if !r.sendInTurn(ctx, 0, 1) {
-		return refusal, false
+		return nil, example
 	}
-	refusal = r.answers[1]
-	if refusal.Status/100 != 4 || refusal.Busy || !r.sendInTurn(ctx, 1, 0) {
-		return refusal, false
+	example = r.answers[1]
+	if example.Status/100 != 4 || example.Status == http.StatusTooManyRequests || !r.sendInTurn(ctx, 1, 0) {
+		return nil, example
 	}
-	refusal.Values = commonValues(refusal, r.answers[1])
-	return refusal, true
-}
-
-func commonValues(one, other serial.Answer) map[string]string {
-	common := maps.Clone(one.Values)
-	maps.DeleteFunc(common, func(name, value string) bool { return other.Values[name] != value })
-	return common
+	return renewal.RefusalOf(example.Status, example.Values, r.answers[1].Values), example
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/engine/renew"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/serial"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/target/renewal"
 )
@@ -64,7 +65,7 @@ func (c *targetCheck) showsMemory() bool {
 
 // saysUsedUp reports whether an answer is also that to a new operation for which nothing is left.
 func (c *targetCheck) saysUsedUp(a service.Answer) bool {
-	return a.String() == c.Target.Renewal().Way().UsedUp
+	return c.Target.Renewal().Way().UsedUp.Matches(a.Status, serial.Lasting(a.Body))
 }
 
 func forgetWay(t target.Target) { t.Renewal().Forget() }

@@ -24,7 +24,7 @@ type Way struct {
 	Why     string        // it rewinds, as a clause for people
 	Lingers time.Duration // how long the service may still write after an answer
 	Unseen  []string      // tables that the first request has changed, and no later one
-	UsedUp  string        // the refusal of a new operation after the first has taken the last of a number; "" for none
+	UsedUp  *Refusal      // after the first operation has taken the last of a number; nil for none
 }
 
 // Choice holds the way of a service. All copies of a target share it. A nil Choice has the zero Way.

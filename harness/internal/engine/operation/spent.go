@@ -4,19 +4,27 @@ import (
 	"context"
 	"slices"
 
+	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 )
 
 // This file notices that operations under new keys still succeed, but have filled a quota.
 
+func (r *Runner) usual() *duty.Usual {
+	if r.HasBackgroundWork() || r.WorksLate() {
+		return r.waits.Usual
+	}
+	return r.waits.Usual.WithoutJobs()
+}
+
 func (r *Runner) watchesQuota() bool {
 	w := r.waits
-	return w.Usual != nil && w.Limits != nil && w.Limits.Spent != nil && !r.way().Rewinds && r.observer.Active()
+	return r.usual() != nil && w.Limits != nil && w.Limits.Spent != nil && !r.way().Rewinds && r.observer.Active()
 }
 
 // spent takes the changes of two usual requests that have succeeded without a race or a fault. See duty.Usual.Spent.
 func (r *Runner) spent(one, other []effect.Change) string {
-	return r.waits.Usual.Spent(r.MayBeWork(one), r.MayBeWork(other))
+	return r.usual().Spent(r.MayBeWork(one), r.MayBeWork(other))
 }
 
 func (r *Runner) noteSpent(place string) {
@@ -46,14 +54,16 @@ func (r *Runner) CheckQuotaInControls() {
 	r.noteSpent(r.spent(one, other))
 }
 
-// CheckQuota sends one or two operations of its own, and so closes the open window. One that fails shows nothing.
-func (r *Runner) CheckQuota(ctx context.Context, o Operation) {
+// CheckQuota sends an operation, and so closes the open window. A second one must confirm a full quota. One that fails
+// shows nothing.
+func (r *Runner) CheckQuota(ctx context.Context, o, second Operation) {
 	r.CheckQuotaBy(func() []effect.Change {
 		var sent Sent
 		ended, err := r.Run(ctx, Operation{Purpose: CarefulControl, Prepare: o.Prepare, Send: func(ctx context.Context) (_ Sent, err error) {
 			sent, err = o.Send(ctx)
 			return sent, err
 		}})
+		o = second
 		if err != nil || !sent.Executed {
 			return nil
 		}

@@ -12,12 +12,13 @@ import (
 // A service may go on answering with success when a quota is full, because only its job looks at that quota. Trials in
 // that state show nothing about the usual work.
 
-// Usual is what the first two operations have done to numbers that they share. A nil Usual has no such number.
+// Usual is what the first two operations have done to the places that can run out. A nil Usual has no such place.
 type Usual struct {
 	totals  []total
 	written map[written]bool
 }
 
+// total is a number. Without a column, it is a table whose rows only a later transaction adds or takes.
 type total struct {
 	effect.Place
 	beside []writeKind // the other writes of its transaction
@@ -40,18 +41,57 @@ func UsualOf(first, second []effect.Change) *Usual {
 		sameRow := slices.DeleteFunc(slices.Clone(second), func(d effect.Change) bool { return d.Row != c.Row })
 		for _, m := range MovesIn(c.Table, c.Old, c.New) {
 			if !c.Expires && hasMoved(sameRow, m.Place) {
-				beside := slices.DeleteFunc(slices.Clone(first), func(d effect.Change) bool { return d.Tx == "" || d.Tx != c.Tx })
+				beside, _ := splitAt(first, c.Tx)
 				u.totals = append(u.totals, total{m.Place, kindsOf(beside)})
 			}
 		}
 	}
+	u.totals = append(u.totals, laterTables(first, second)...)
 	if len(u.totals) == 0 {
 		return nil
 	}
 	return &u
 }
 
-// Spent names a number that two later operations have left alone; "" for none. A worker that has stopped would do so
+// laterTables lists those that both operations change, and the first one only in one transaction after another.
+func laterTables(first, second []effect.Change) (tables []total) {
+	for i, c := range first {
+		table := effect.Place{Table: c.Table}
+		beside, others := splitAt(first, c.Tx)
+		isLater := c.Tx != first[0].Tx && !hasMoved(first[:i], table) && !hasMoved(others, table)
+		if isLater && !c.Leaves() && !c.Store.HoldsKeys() && hasMoved(second, table) {
+			elsewhere := kindsOf(others)
+			own := slices.DeleteFunc(kindsOf(beside), func(k writeKind) bool { return slices.Contains(elsewhere, k) })
+			tables = append(tables, total{table, own})
+		}
+	}
+	return tables
+}
+
+func splitAt(changes []effect.Change, tx string) (inside, others []effect.Change) {
+	for _, c := range changes {
+		if tx != "" && c.Tx == tx {
+			inside = append(inside, c)
+		} else {
+			others = append(others, c)
+		}
+	}
+	return inside, others
+}
+
+// WithoutJobs keeps only the numbers. A request that finds no room for its rows can say so in its answer.
+func (u *Usual) WithoutJobs() *Usual {
+	if u == nil {
+		return nil
+	}
+	numbers := slices.DeleteFunc(slices.Clone(u.totals), func(t total) bool { return t.Column == "" })
+	if len(numbers) == 0 {
+		return nil
+	}
+	return &Usual{numbers, u.written}
+}
+
+// Spent names a place that two later operations have left alone; "" for none. A worker that has stopped would do so
 // too. So both must have made another write of the same transaction, or have stored one text that is not usual.
 func (u *Usual) Spent(one, other []effect.Change) string {
 	if u == nil {
@@ -72,7 +112,7 @@ func (u *Usual) Spent(one, other []effect.Change) string {
 
 func hasMoved(changes []effect.Change, p effect.Place) bool {
 	return slices.ContainsFunc(changes, func(c effect.Change) bool {
-		return slices.ContainsFunc(MovesIn(c.Table, c.Old, c.New), func(m Move) bool { return m.Place == p })
+		return p == effect.Place{Table: c.Table} || slices.ContainsFunc(MovesIn(c.Table, c.Old, c.New), func(m Move) bool { return m.Place == p })
 	})
 }
 

@@ -32,3 +32,22 @@ func TestAFullQuotaIsToldFromAWorkerThatHasStopped(t *testing.T) {
 		}
 	}
 }
+
+func TestAJobThatAddsNoMoreRowsHasFilledAQuota(t *testing.T) {
+	queued := effect.Change{Tx: "1", Table: "entries", New: []byte(`{"state": "open"}`)}
+	begun := effect.Change{Tx: "2", Table: "entries", Old: queued.New, New: []byte(`{"state": "begun"}`)}
+	done := effect.Change{Tx: "3", Table: "entries", Old: begun.New, New: []byte(`{"state": "done"}`)}
+	waits := effect.Change{Tx: "3", Table: "entries", Old: begun.New, New: []byte(`{"state": "waiting"}`)}
+	seat := effect.Change{Tx: "3", Table: "seats", New: []byte(`{"entry": 1}`)}
+	whole, full := []effect.Change{queued, begun, done, seat}, []effect.Change{queued, begun, waits}
+	usual := UsualOf(whole, whole)
+	if got := usual.Spent(full, full); got != "seats" {
+		t.Errorf("a full table: got %q", got)
+	}
+	if got := usual.Spent(whole[:2], whole[:2]); got != "" {
+		t.Errorf("jobs that stop half-way: got %q", got)
+	}
+	if got := usual.WithoutJobs().Spent(full, full); got != "" {
+		t.Errorf("requests that leave out their row: got %q", got)
+	}
+}

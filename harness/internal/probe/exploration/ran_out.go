@@ -52,7 +52,7 @@ func (c *requestGroup) checkQuota(ctx context.Context) (err error) {
 	return err
 }
 
-// changesIn has the new and the updated rows.
+// changesIn joins the two states of each updated row.
 func changesIn(rows []store.RowChange) (changes []effect.Change) {
 	before := map[string][]byte{}
 	for old := range updatesIn(rows) {
@@ -61,6 +61,8 @@ func changesIn(rows []store.RowChange) (changes []effect.Change) {
 	for _, row := range rows {
 		if row.Added {
 			changes = append(changes, effect.Change{Table: row.Table, Old: before[rowID(row)], New: row.Row})
+		} else if before[rowID(row)] == nil {
+			changes = append(changes, effect.Change{Table: row.Table, Old: row.Row})
 		}
 	}
 	return changes

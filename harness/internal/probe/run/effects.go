@@ -137,7 +137,7 @@ func (r *run) recordTraffic(ctx context.Context, set evidence.Set) error {
 	if !compared.NeedsSerial {
 		return nil
 	}
-	r.ops.CheckQuota(ctx, controls.Fresh(r.prepareAfterTraffic, 0))
+	r.ops.CheckQuota(ctx, r.afterTraffic(false), r.afterTraffic(len(r.Scenario.Faults) > 0))
 	sofar, err := judge(r.Dir, r.facts)
 	if err == nil && isConvicted(sofar.Verdict) && !compared.MayRekey { // the evidence alone does not show that doubt
 		r.observer.Update(func(f *effect.Facts) { f.NoTraffic = "the evidence already shows wrong executions" })
@@ -161,17 +161,23 @@ func (r *run) recordTraffic(ctx context.Context, set evidence.Set) error {
 	return nil
 }
 
-// prepareAfterTraffic implements controls.Prepare for the first server. The run may have stopped all processes.
-func (r *run) prepareAfterTraffic(ctx context.Context, kind effect.Kind, _ int) (controls.Request, error) {
-	for _, p := range slices.Concat(r.bed.Replicas[:1], r.bed.Companions) {
-		if p.Running() {
-			continue
+// afterTraffic is a fresh operation at the first server. The run may have stopped all processes. A full quota outlasts
+// their restart, unlike the damage that a fault has done to a worker.
+func (r *run) afterTraffic(restarts bool) operation.Operation {
+	return controls.Fresh(func(ctx context.Context, kind effect.Kind, _ int) (_ controls.Request, err error) {
+		for _, p := range slices.Concat(r.bed.Replicas[:1], r.bed.Companions) {
+			if restarts && p.Running() {
+				err = p.Kill()
+			}
+			if err == nil && !p.Running() {
+				err = p.Start(ctx)
+			}
+			if err != nil {
+				return controls.Request{}, err
+			}
 		}
-		if err := p.Start(ctx); err != nil {
-			return controls.Request{}, err
-		}
-	}
-	return controls.WithClient(r.client)(ctx, kind, 0)
+		return controls.WithClient(r.client)(ctx, kind, 0)
+	}, 0)
 }
 
 // checkStart looks for rows that are missing after a fault has restarted a server. It then executes one more request,

@@ -27,9 +27,14 @@ func TestTheJobsOfTwoRequestsMeet(t *testing.T) {
 		exit               int
 		says               string
 	}{
-		"with a lock":       {"BROKEN=", twoPackers, 0, "the value 3 in shelves.books"},
-		"at the last books": {"BROKEN=check", twoPackers + queue, 1, "shelves.books is -3 instead of 0"},
-		"in one process":    {"BROKEN=1\nAT_ONCE=4", onePacker + queue, 1, "shelves.books is 57 instead of 54"},
+		"with a lock":        {"BROKEN=", twoPackers, 0, "the value 3 in shelves.books"},
+		"at the last books":  {"BROKEN=check", twoPackers + queue, 1, "shelves.books is -3 instead of 0"},
+		"in one process":     {"BROKEN=1\nAT_ONCE=4", onePacker + queue, 1, "shelves.books is 57 instead of 54"},
+		"at a limit in code": {"BROKEN=1\nTAKES=seats", twoPackers, 1, "courses.taken is 700002 instead of 699997"},
+		"at a free row":      {"BROKEN=1\nTAKES=locker", twoPackers, 1, "lockers.token is empty"},
+		"at a count":         {"BROKEN=1\nTAKES=pass", twoPackers, 1, "2 new rows in passes instead of 1"},
+		"at a locked count":  {"TAKES=pass", twoPackers, 0, "apart from their changes to passes"},
+		"at tied numbers":    {"BROKEN=1\nTAKES=boxes", twoPackers, 5, "lose an update of piles.spare"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := newProject(t, c.variables)
@@ -42,7 +47,7 @@ func TestTheJobsOfTwoRequestsMeet(t *testing.T) {
 
 func TestADuplicateThatALimitRefusesDoesNotPass(t *testing.T) {
 	t.Parallel()
-	for _, looks := range []string{"LOOKS=early", "LOOKS=late"} {
+	for _, looks := range []string{"LOOKS=early", "LOOKS=late", "LOOKS=late\nREFUSAL=409"} {
 		t.Run(looks, func(t *testing.T) {
 			p := newProject(t, looks)
 			p.add("idemstorm.yaml", withdrawal)

@@ -102,6 +102,7 @@ type findings struct {
 	jobForms   map[string]bool
 	gaps       map[string]time.Duration // by key, the longest time until the next step; 0 if none came
 	expected   []string                 // forms that the work of one request commits
+	timesDone  map[string]int           // how often it commits each of them
 	pauses     pauses
 	afterPause map[string]string // by the form of a step, that of the step which has followed after the answer
 	tail       time.Duration     // longest gap in what a request does after its answer

@@ -207,7 +207,7 @@ func (s *Stage) AdoptJobs(from *Stage) {
 // workSeen is what followed one request.
 type workSeen struct {
 	jobs  []*Job // that did work, in this order
-	wrote []string
+	wrote map[string]int
 	tail  time.Duration
 }
 
@@ -289,7 +289,7 @@ func (j *jobs) probe(ctx context.Context, probe Probe, before *workSeen) (seen w
 			seen.jobs, last = schedule.AddNew(seen.jobs, job), c.at
 		})
 	}
-	j.locked(func() { seen.tail, seen.wrote = j.tail, slices.Collect(maps.Keys(j.done)) })
+	j.locked(func() { seen.tail, seen.wrote = j.tail, maps.Clone(j.done) })
 	return seen, ctx.Err()
 }
 
@@ -337,7 +337,12 @@ func (j *jobs) keepWork(first, second workSeen) {
 			job.Instances = j.takers(job)
 		}
 	}
-	j.expected = slices.DeleteFunc(second.wrote, func(form string) bool { return !slices.Contains(first.wrote, form) })
+	j.expected, j.timesDone = nil, map[string]int{}
+	for form, times := range second.wrote {
+		if first.wrote[form] > 0 {
+			j.expected, j.timesDone[form] = append(j.expected, form), min(times, first.wrote[form])
+		}
+	}
 	if j.tail = 0; first.tail > 0 && second.tail > 0 {
 		j.tail = max(first.tail, second.tail)
 	}

@@ -29,6 +29,13 @@ func AwaitBothCycles(ctx context.Context, s *Stage, job *Job) (apart bool) {
 	return apart
 }
 
+// WorkOff runs one cycle at a time, until no job finds work.
+func WorkOff(ctx context.Context, s *Stage) {
+	j := &s.jobs
+	defer j.drive()()
+	j.runUntilIdle(ctx, Wait{Within: j.within}, nil)
+}
+
 // countParked needs mu.
 func (j *jobs) countParked(job *Job) (n int) {
 	for _, w := range j.parked {
@@ -39,10 +46,10 @@ func (j *jobs) countParked(job *Job) (n int) {
 	return n
 }
 
-// HasWorkedTwice reports whether each usual write of a job was committed twice since BeginWork.
+// HasWorkedTwice reports whether each usual write of a job was committed for two requests since BeginWork.
 func HasWorkedTwice(s *Stage, job *Job) (twice bool) {
 	j := &s.jobs
-	lacks := func(form string) bool { return slices.Contains(job.forms, form) && j.done[form] < 2 }
+	lacks := func(form string) bool { return slices.Contains(job.forms, form) && j.done[form] < 2*j.timesDone[form] }
 	j.locked(func() { twice = !slices.ContainsFunc(j.expected, lacks) })
 	return twice
 }

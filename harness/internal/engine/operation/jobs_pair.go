@@ -22,11 +22,17 @@ func (r *Runner) WorkingJobs() (jobs []*explore.Job) {
 	return jobs
 }
 
+// HoldBefore brings the work of the requests so far to where a job finds it.
+func (r *Runner) HoldBefore(ctx context.Context, job *explore.Job) { r.stage.PrepareJob(ctx, job) }
+
+// WorkOff runs the jobs of the requests so far, and leaves the operation open.
+func (r *Runner) WorkOff(ctx context.Context) { explore.WorkOff(ctx, r.stage) }
+
 // LineUp sends two requests in turn, and holds their work before a job. It reports whether two processes have that work.
 func (r *Runner) LineUp(ctx context.Context, job *explore.Job, send func(request int)) (apart bool) {
 	for request := range 2 {
 		send(request)
-		r.stage.PrepareJob(ctx, job)
+		r.HoldBefore(ctx, job)
 	}
 	return explore.AwaitBothCycles(ctx, r.stage, job)
 }

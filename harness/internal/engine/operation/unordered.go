@@ -1,6 +1,10 @@
 package operation
 
-import "github.com/idemstorm/idemstorm/harness/internal/engine/explore"
+import (
+	"strings"
+
+	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
+)
 
 // This file says which background work no schedule has ordered.
 
@@ -46,12 +50,15 @@ func (r *Runner) UnseenJobs() []string {
 	return nil
 }
 
-// SerialJobs says if the jobs of requests that ran Together could not race.
-func (r *Runner) SerialJobs() []string {
-	if r.holdsJobs() {
-		return []string{"the jobs of two different requests at once: they ran one after the other"}
+// SerialJobs says if the jobs of requests that ran Together have not raced, or only for some places.
+func (r *Runner) SerialJobs(raced []string) []string {
+	switch {
+	case !r.holdsJobs():
+		return nil
+	case len(raced) > 0:
+		return []string{"what the jobs of two different requests do at once, apart from their changes to " + strings.Join(raced, " and ")}
 	}
-	return nil
+	return []string{"the jobs of two different requests at once: they ran one after the other"}
 }
 
 // MayWork reports whether a job may do the work that requests leave. One whose single step does it all looks idle.

@@ -21,6 +21,7 @@ const (
 	Unwatched     Obstacle = "unwatched"
 	PausedAnswer  Obstacle = "paused-answer"
 	Overwritten   Obstacle = "overwritten"
+	UnprovenTotal Obstacle = "unproven-total"
 
 	RefusedAtLimit    Obstacle = "refused-at-limit"
 	UnfinishedAtLimit Obstacle = "unfinished-at-limit"
@@ -61,8 +62,13 @@ var gaps = map[Obstacle]Duty{
 		Why: "it found no second such request. The request locks one row there, and may overwrite another one with what it has " +
 			"read before. Lock that row too, or give the data a third row; if a login names the first, list two logins under users",
 	},
+	UnprovenTotal: {
+		Kind: Pair, Stage: "compete", Text: "to confirm that two jobs at once lose an update of",
+		Why: "it cannot set that number. The jobs of two requests left another value there at once than in turn. " +
+			"If each job adds to it or takes from it, lock its row before you read it",
+	},
 	RefusedAtLimit: {
-		Kind: Limit, Stage: "compete", Text: "a limit in your own data, at which a duplicate may get",
+		Kind: Limit, Stage: "compete", Text: "to confirm that a duplicate at a limit gets",
 		Why: "only a limit that the test had brought near has shown that",
 		asks: "A request was executed and reached a limit that the test had brought near. Its duplicate was then refused like a new request, " +
 			"so its client thinks that it has failed. Look for the key after you have the lock, and before you check the limit.",

@@ -62,11 +62,10 @@ func (t contest) raceRequests(ctx context.Context) error {
 func (t contest) raceJobs(ctx context.Context) (err error) {
 	c := t.x.combination
 	c.jobRaces, err = c.findJobRaces(ctx)
-	for i := 0; i < len(c.jobRaces) && t.goesOn(ctx, err); i++ {
-		err = t.raceJob(ctx, c.jobRaces[i])
-		c.forgetOrders()
+	if err != nil {
+		return err
 	}
-	return err
+	return t.raceEach(ctx, c.jobRaces)
 }
 
 func (t contest) raceJobsAtLimit(ctx context.Context) error {
@@ -74,23 +73,32 @@ func (t contest) raceJobsAtLimit(ctx context.Context) error {
 	if c.atLimit || len(t.x.bed.Target.AlwaysQueries()) > 0 { // a query may tie a total to other rows
 		return nil
 	}
-	for _, j := range c.jobRaces {
-		near, err := j.leaveEnoughForOne(ctx)
-		if err != nil {
-			return err
-		}
-		if near {
-			c.forgetOrders()
-			return t.raceJob(ctx, j)
-		}
+	races, err := c.leaveEnoughForOne(ctx)
+	if err != nil || len(races) == 0 {
+		return err
 	}
-	return nil
+	c.forgetOrders()
+	return t.raceEach(ctx, races)
 }
 
-// raceJob leaves no line NoLimit: either none was looked for yet, or the jobs have reached one.
-func (t contest) raceJob(ctx context.Context, j *jobRace) error {
-	part, err := j.run(ctx, t.o)
-	t.add(part)
-	t.all.NotChecked = slices.DeleteFunc(t.all.NotChecked, func(line string) bool { return line == NoLimit })
+// raceEach leaves no line NoLimit: either none was looked for yet, or the jobs have reached one.
+func (t contest) raceEach(ctx context.Context, races []*jobRace) (err error) {
+	c := t.x.combination
+	for _, j := range races {
+		if len(j.places()) == 0 || !t.goesOn(ctx, err) {
+			continue
+		}
+		outdated := append(t.x.ops.SerialJobs(c.racedInJobs), NoLimit)
+		c.racedInJobs = schedule.AddNew(c.racedInJobs, j.places()...)
+		var part schedule.Result
+		part, err = j.run(ctx, t.o)
+		t.add(part)
+		t.all.NotChecked = slices.DeleteFunc(t.all.NotChecked, func(line string) bool { return slices.Contains(outdated, line) })
+		t.all.NotChecked = schedule.AddNew(t.all.NotChecked, t.x.ops.SerialJobs(c.racedInJobs)...)
+		for _, g := range j.gaps {
+			t.x.noteGap(t.all, g)
+		}
+		c.forgetOrders()
+	}
 	return err
 }

@@ -13,131 +13,44 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/judge/invariant"
 )
 
-// This file races the jobs of two different requests that add to one total. Jobs may rightly run in another order than
+// This file races the jobs of two different requests that move one total. Jobs may rightly run in another order than
 // their requests, which no serial order shows. So only a wrong total, a crash or a broken rule counts.
+
+// lineUps bounds the tries to bring two jobs to two processes. Their queue chooses the workers.
+const lineUps = 3
 
 // jobRace is a job with the totals that it moves. Each has its value after two requests in turn.
 type jobRace struct {
 	*requestGroup
-	job    *explore.Job
-	totals []movedNumber
-	plays  []explore.Play // of the requests
+	job      *explore.Job
+	totals   []movedNumber
+	unproven []movedNumber  // a wrong one leaves a gap, and no finding
+	counts   []movedNumber  // of one execution; see fillTable
+	plays    []explore.Play // of the requests
+	gaps     []duty.Gap
 }
 
-// leaveEnoughForOne sets a total for all later operations, if only the first of two jobs then moves it.
-func (j *jobRace) leaveEnoughForOne(ctx context.Context) (near bool, err error) {
-	r := &raisedLimits{limitSearch: limitSearch{requestGroup: j.requestGroup}}
-	defer func() { err = errors.Join(err, r.err, r.closeRecorder(ctx)) }()
-	for _, n := range j.possibleEnds() {
-		r.limits = []movedNumber{n.at(n.value - n.Step())}
-		stops := func(order ...int) bool { return r.sendInTurn(ctx, order...) && isNear(r.valueOf(n), n.value) }
-		if stops(0, 1) && stops(1, 0) {
-			j.totals = []movedNumber{n}
-			r.fit(ctx, r.setAll, 0)
-			return true, r.beginAtLimit(ctx)
-		}
-	}
-	return false, nil
+func (j *jobRace) about(totals ...movedNumber) *jobRace {
+	return &jobRace{requestGroup: j.requestGroup, job: j.job, totals: totals}
 }
 
-// possibleEnds has each falling total at zero, and each rising one at the larger numbers of its row.
-func (j *jobRace) possibleEnds() (ends []movedNumber) {
-	for _, n := range j.totals {
-		if n.Step() < 0 {
-			ends = append(ends, n.at(0))
-			continue
-		}
-		for _, column := range duty.ColumnsBetween(n.row.Row, n.value, farAway) {
-			capacity := n
-			capacity.Column = column
-			ends = append(ends, n.at(capacity.in(n.row.Row)))
-		}
+func (j *jobRace) places() (places []string) {
+	for _, n := range slices.Concat(j.totals, j.unproven) {
+		places = append(places, n.place())
 	}
-	return ends
-}
-
-func (c *requestGroup) findJobRaces(ctx context.Context) (races []*jobRace, err error) {
-	jobs := c.x.ops.WorkingJobs()
-	if len(jobs) == 0 || !c.x.opts.rivals.OwesPair {
-		return nil, nil
-	}
-	r := &raisedLimits{limitSearch: limitSearch{requestGroup: c}}
-	defer func() { err = errors.Join(r.err, r.closeRecorder(ctx)) }()
-	if !r.sendInTurn(ctx, 0) {
-		return nil, nil
-	}
-	byJob := r.moversOf(ctx, r.movedNumbers(), jobs)
-	for _, job := range jobs {
-		if job.Polls && job.Instances < 2 { // it takes one after the other
-			continue
-		}
-		totals := r.totalsAmong(ctx, byJob[job])
-		if len(totals) > 0 {
-			races = append(races, &jobRace{requestGroup: c, job: job, totals: totals})
-		}
-	}
-	return races, nil
-}
-
-// moversOf gives each number to the last job before which it lacks its final value. One that cannot be read goes to all.
-func (r *raisedLimits) moversOf(ctx context.Context, numbers []movedNumber, jobs []*explore.Job) map[*explore.Job][]movedNumber {
-	if len(numbers) == 0 {
-		return nil
-	}
-	_, err := r.fresh(ctx)
-	r.err = errors.Join(err, r.openRecorder(ctx))
-	if r.err != nil {
-		return nil
-	}
-	r.send(ctx, 0)
-	byJob, last := map[*explore.Job][]movedNumber{}, make([]*explore.Job, len(numbers))
-	for _, job := range jobs {
-		r.x.stage.PrepareJob(ctx, job)
-		for i, n := range numbers {
-			switch value, known := r.read(ctx, n); {
-			case !known:
-				byJob[job] = append(byJob[job], n)
-			case !isNear(value, n.Is):
-				last[i] = job
-			}
-		}
-	}
-	for i, job := range last {
-		byJob[job] = append(byJob[job], numbers[i])
-	}
-	_, r.err = r.end(ctx, nil)
-	return byJob
-}
-
-// totalsAmong keeps the numbers that an execution moves from any value, and that both orders of the requests leave equal.
-// Any other number may depend on the order of the jobs.
-func (r *raisedLimits) totalsAmong(ctx context.Context, numbers []movedNumber) (totals []movedNumber) {
-	for _, n := range numbers {
-		addsTo := func(value float64) bool {
-			a := r.attempt(ctx, n, n.at(value))
-			return a.set && isNear(a.to, value+n.Step())
-		}
-		if addsTo(n.Was-n.Step()) || addsTo(n.Is) {
-			totals = append(totals, n)
-		}
-	}
-	if len(totals) == 0 || !r.sendInTurn(ctx, 0, 1) || !r.answers[1].IsSuccess() {
-		return nil
-	}
-	for i, n := range totals {
-		totals[i].value = r.valueOf(n)
-	}
-	if !r.sendInTurn(ctx, 1, 0) {
-		return nil
-	}
-	return slices.DeleteFunc(totals, func(n movedNumber) bool { return !isNear(r.valueOf(n), n.value) })
+	return places
 }
 
 // run orders the steps of two workers. If one process takes both jobs, it releases them together in rounds.
 func (j *jobRace) run(ctx context.Context, o explore.Options) (schedule.Result, error) {
 	x := j.x
 	r, err := x.search(ctx, explore.WithOwnWork(j.inTwoProcesses()), o)
-	if !errors.Is(err, explore.ErrNoCycle) || j.job.Polls || ctx.Err() != nil {
+	switch {
+	case !errors.Is(err, explore.ErrNoCycle) || ctx.Err() != nil:
+		return r, err
+	case r.Violating+len(r.Afterwards) > 0:
+		return r, nil
+	case j.job.Polls:
 		return r, err
 	}
 	const story = "The jobs of two different requests began at the same moment."
@@ -159,11 +72,13 @@ func (j *jobRace) inTwoProcesses() explore.Scenario {
 		Actors: []explore.Actor{jobActor(j.job, 1), jobActor(j.job, 2)},
 		Judge:  j.judgeTotals,
 		Fresh: func(ctx context.Context) (explore.Case, error) {
-			c, apart, err := j.lineUp(ctx)
-			if err == nil && !apart {
-				err = explore.ErrNoCycle
+			for range lineUps {
+				c, apart, err := j.lineUp(ctx)
+				if err != nil || apart {
+					return c, err
+				}
 			}
-			return c, err
+			return explore.Case{}, explore.ErrNoCycle
 		},
 	}
 }
@@ -183,12 +98,15 @@ func (j *jobRace) judgeTotals(ctx context.Context, _ explore.Case, actors []expl
 	if err != nil {
 		return schedule.Outcome{}, err
 	}
-	wrong := slices.IndexFunc(j.totals, func(n movedNumber) bool { return !isNear(n.in(rowAfter(j.undone, n.row)), n.value) })
+	wrong := slices.IndexFunc(j.totals, j.differs)
 	if isHarmful(facts) || wrong >= 0 && explore.HasWorkedTwice(j.x.stage, j.job) {
 		return j.judgeFacts(ctx, facts, actors)
 	}
 	if wrong >= 0 {
 		j.askAboutUnfinished(j.totals[wrong])
+	}
+	if at := slices.IndexFunc(j.unproven, j.differs); at >= 0 {
+		j.gaps = []duty.Gap{{Obstacle: duty.UnprovenTotal, At: j.unproven[at].place()}}
 	}
 	facts.End = nil
 	out := schedule.Outcome{Answers: shownAnswers(actors), Violated: j.x.judgeSchedule(facts)}

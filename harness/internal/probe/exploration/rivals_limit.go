@@ -15,6 +15,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
@@ -62,7 +63,15 @@ type limitSearch struct {
 	changes  string            // what the last approach has set, in words; "" for nothing
 	recorder *capture.Recorder // sets values; nil until it is needed
 	unread   bool              // see isLostAfter
+	worksOff bool              // see jobTrials
 	err      error
+}
+
+func (s *limitSearch) send(ctx context.Context, request int) explore.Play {
+	if s.worksOff {
+		defer s.x.ops.WorkOff(ctx)
+	}
+	return s.requestGroup.send(ctx, request)
 }
 
 // isPair reports whether the operations are two recorded requests, and not any number of one.
@@ -195,7 +204,7 @@ func (s *limitSearch) approaches(ctx context.Context) func(yield func(approach) 
 			if !s.goesOn(ctx) || n.Step() < 0 && s.fit(ctx, set(int64(math.Ceil(-n.Step()))), 2) == 1 && !yield(set(int64(math.Ceil(-n.Step())))) {
 				return
 			}
-			if last, found := s.bisect(ctx, int64(n.value), far, set, halfway); found && !yield(set(last)) {
+			if last, found := s.bisect(ctx, int64(n.value), far, s.succeedsWith(ctx, set), halfway); found && !yield(set(last)) {
 				return
 			}
 		}
@@ -210,20 +219,24 @@ func (s *limitSearch) approaches(ctx context.Context) func(yield func(approach) 
 					return nil
 				}
 			}
-			if last, found := s.bisect(ctx, max(amount, 1), farAway, ask, byRatio); found && !yield(ask(last)) {
+			if last, found := s.bisect(ctx, max(amount, 1), farAway, s.succeedsWith(ctx, ask), byRatio); found && !yield(ask(last)) {
 				return
 			}
 		}
 	}
 }
 
-// bisect finds the value nearest to far with which an operation still succeeds. between has none left if it returns good.
-func (s *limitSearch) bisect(ctx context.Context, good, far int64, with func(int64) approach, between func(good, far int64) int64) (last int64, found bool) {
-	if !s.goesOn(ctx) || s.fit(ctx, with(far), 1) == 1 {
+func (s *limitSearch) succeedsWith(ctx context.Context, with func(int64) approach) func(int64) bool {
+	return func(value int64) bool { return s.fit(ctx, with(value), 1) == 1 }
+}
+
+// bisect finds the value nearest to far with which an operation still works. between has none left if it returns good.
+func (s *limitSearch) bisect(ctx context.Context, good, far int64, works func(int64) bool, between func(good, far int64) int64) (last int64, found bool) {
+	if !s.goesOn(ctx) || works(far) {
 		return 0, false
 	}
 	for middle := between(good, far); middle != good && s.goesOn(ctx); middle = between(good, far) {
-		if s.fit(ctx, with(middle), 1) == 1 {
+		if works(middle) {
 			good = middle
 		} else {
 			far = middle

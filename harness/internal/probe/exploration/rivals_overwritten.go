@@ -81,8 +81,11 @@ func (s *limitSearch) endsWith(ctx context.Context, n movedNumber, isDue func(do
 	return moved, contract.Success(play.Answer.Status) && isNear(n.in(rowAfter(s.requestGroup.undone, n.row)), value)
 }
 
-// read returns the committed value of a number. The recorder must be open.
+// read returns the committed value of a column. The recorder must be open.
 func (s *limitSearch) read(ctx context.Context, n movedNumber) (value float64, known bool) {
+	if n.kind != inColumn {
+		return 0, false
+	}
 	values, err := s.recorder.Sample(ctx, capture.Sample{Group: byKey(n.row), Column: n.Column})
 	if err != nil || len(values) != 1 {
 		return 0, false

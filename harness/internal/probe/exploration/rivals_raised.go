@@ -179,15 +179,18 @@ func (n movedNumber) in(row []byte) float64 {
 }
 
 // valueOf is a number at the last end.
-func (r *raisedLimits) valueOf(n movedNumber) float64 {
+func (c *requestGroup) valueOf(n movedNumber) float64 {
 	if n.isCount() {
-		return r.growth()[n.row.Table]
+		return c.growth()[n.row.Table]
 	}
 	if n.kind == freeRows {
-		return n.freedBy(r.requestGroup.undone)
+		return n.freedBy(c.undone)
 	}
-	return n.in(rowAfter(r.requestGroup.undone, n.row))
+	return n.in(rowAfter(c.undone, n.row))
 }
+
+// differs reports whether a number lacked its expected value at the last end.
+func (c *requestGroup) differs(n movedNumber) bool { return !isNear(c.valueOf(n), n.value) }
 
 func rowAfter(changes []store.RowChange, old store.RowChange) []byte {
 	for _, now := range changes {

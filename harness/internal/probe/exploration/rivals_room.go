@@ -71,7 +71,7 @@ func (r *raisedLimits) attempt(ctx context.Context, n movedNumber, values ...mov
 		if v.isCount() {
 			return r.valueOf(v) >= 0
 		}
-		return v.kind != freeRows && !isNear(r.valueOf(v), v.value)
+		return v.kind != freeRows && r.differs(v)
 	}
 	if slices.ContainsFunc(values, isMissing) {
 		return attempt{ignored: true}
@@ -157,9 +157,9 @@ func (r *raisedLimits) widen(ctx context.Context, n movedNumber) bool {
 }
 
 // growth is how many rows each table had gained at the last end.
-func (r *raisedLimits) growth() map[string]float64 {
+func (c *requestGroup) growth() map[string]float64 {
 	gained := map[string]float64{}
-	for _, row := range r.requestGroup.undone {
+	for _, row := range c.undone {
 		if row.Added {
 			gained[row.Table]++
 		} else {
@@ -169,15 +169,20 @@ func (r *raisedLimits) growth() map[string]float64 {
 	return gained
 }
 
-func (r *raisedLimits) grownTables() (counts []movedNumber) {
+// resizedTables has each table that had grown or shrunk at the last end.
+func (r *raisedLimits) resizedTables() (counts []movedNumber) {
 	gained := r.growth()
 	for _, table := range slices.Sorted(maps.Keys(gained)) {
-		if gained[table] > 0 {
+		if gained[table] != 0 {
 			move := duty.Move{Place: effect.Place{Table: table}, Is: gained[table]}
 			counts = append(counts, movedNumber{Move: move, kind: newRows, row: store.RowChange{Table: table}})
 		}
 	}
 	return counts
+}
+
+func (r *raisedLimits) grownTables() []movedNumber {
+	return slices.DeleteFunc(r.resizedTables(), func(n movedNumber) bool { return n.Step() < 0 })
 }
 
 // emptyTables takes the earlier rows from each of some tables that an execution adds to, and its retry does not. It
@@ -197,13 +202,12 @@ func (r *raisedLimits) emptyTables(ctx context.Context, tables []string) {
 		if repeats || !slices.Contains(tables, n.place()) {
 			continue
 		}
-		differs := func(w movedNumber) bool { return !isNear(r.valueOf(w), w.value) }
 		a := r.attempt(ctx, n, n)
 		if a.ignored { // the table is empty, or too large
 			n.row.Row = newRowOf(n.row.Table, written)
 			a = r.attempt(ctx, n, n)
 		}
-		if a.moves() && !slices.ContainsFunc(r.watched, differs) {
+		if a.moves() && !slices.ContainsFunc(r.watched, r.differs) {
 			r.keep(n, n)
 			r.watch()
 		}

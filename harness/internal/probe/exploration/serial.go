@@ -63,8 +63,11 @@ type requestGroup struct {
 	events    bool           // see Rival
 	warm      bool           // the warm-ups are over
 	leftWork  *atomic.Bool   // the main request has succeeded since the jobs last ran
-	jobRaces  []*jobRace     // see raceJobs
-	atLimit   bool           // see approachLimit
+
+	jobRaces    []*jobRace // see raceJobs
+	racedInJobs []string   // the places that these have compared
+
+	atLimit bool // see approachLimit
 	chance
 }
 

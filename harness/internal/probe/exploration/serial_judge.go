@@ -300,8 +300,5 @@ func (c *requestGroup) notChecked() (out []string) {
 	if c.isOneEndpoint() && c.x.opts.Keys == DifferentKeys && c.orders.AllSucceed() && !c.isSecondRace() {
 		out = append(out, NoLimit)
 	}
-	if len(c.jobRaces) > 0 {
-		return out
-	}
-	return append(out, c.x.ops.SerialJobs()...)
+	return append(out, c.x.ops.SerialJobs(c.racedInJobs)...)
 }

@@ -1,0 +1,134 @@
+package exploration
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
+)
+
+// This file finds the totals of a job: the numbers that two requests leave equal, in whichever order their jobs run.
+
+// jobTrials lets the work of each request end before the next one comes.
+func (c *requestGroup) jobTrials() *raisedLimits {
+	return &raisedLimits{limitSearch: limitSearch{requestGroup: c, worksOff: true}}
+}
+
+// findJobRaces has one for each job that can run beside itself. It may have no totals.
+func (c *requestGroup) findJobRaces(ctx context.Context) (races []*jobRace, err error) {
+	jobs := c.x.ops.WorkingJobs()
+	if !slices.ContainsFunc(jobs, mayOverlap) || !c.x.opts.rivals.OwesPair {
+		return nil, nil
+	}
+	r := c.jobTrials()
+	defer func() { err = errors.Join(r.err, r.closeRecorder(ctx)) }()
+	if !r.sendInTurn(ctx, 0) {
+		return nil, nil
+	}
+	counts := slices.DeleteFunc(r.resizedTables(), func(n movedNumber) bool { return n.In(c.x.notCompared()) })
+	totals := r.afterTwo(ctx, slices.Concat(r.movedNumbers(), r.pools(), counts), isContested)
+	byJob := r.moversOf(ctx, totals, jobs)
+	for _, job := range jobs {
+		if mayOverlap(job) {
+			j := &jobRace{requestGroup: c, job: job, counts: counts}
+			j.totals, j.unproven = r.prove(ctx, byJob[job])
+			races = append(races, j)
+		}
+	}
+	return races, nil
+}
+
+// mayOverlap is false for a lone poller, which takes one piece of work after the other.
+func mayOverlap(job *explore.Job) bool { return !job.Polls || job.Instances > 1 }
+
+// pools has each table in which a row has left its state.
+func (r *raisedLimits) pools() (pools []movedNumber) {
+	for old, now := range updatesIn(r.undone) {
+		n := movedNumber{kind: freeRows, row: old, state: r.usedUp(old, duty.TransitionIn(old.Row, now, nil).States, nil)}
+		n.Table, n.Is = old.Table, n.freedBy(r.undone)
+		if n.Step() < 0 && !slices.ContainsFunc(pools, func(p movedNumber) bool { return p.Table == n.Table }) {
+			pools = append(pools, n)
+		}
+	}
+	return pools
+}
+
+// isContested takes a number after two requests. Rows count if each request takes its own, or only one may add any.
+func isContested(n movedNumber) bool {
+	switch {
+	case n.kind == inColumn:
+		return true
+	case n.Step() < 0:
+		return isNear(n.value, 2*n.Step())
+	}
+	return isNear(n.value, n.Step())
+}
+
+// afterTwo gives numbers their values after two successes. It keeps those that fit, and that both orders leave equal.
+func (r *raisedLimits) afterTwo(ctx context.Context, numbers []movedNumber, fits func(movedNumber) bool) (kept []movedNumber) {
+	if len(numbers) == 0 || !r.sendInTurn(ctx, 0, 1) || !r.answers[1].IsSuccess() {
+		return nil
+	}
+	for _, n := range numbers {
+		n.value = r.valueOf(n)
+		if fits(n) {
+			kept = append(kept, n)
+		}
+	}
+	if len(kept) == 0 || !r.sendInTurn(ctx, 1, 0) {
+		return nil
+	}
+	return slices.DeleteFunc(kept, r.differs)
+}
+
+// moversOf gives each number to the last job before which it lacks its final value. One that cannot be read goes to all.
+func (r *raisedLimits) moversOf(ctx context.Context, numbers []movedNumber, jobs []*explore.Job) map[*explore.Job][]movedNumber {
+	if len(numbers) == 0 {
+		return nil
+	}
+	_, err := r.fresh(ctx)
+	r.err = errors.Join(err, r.openRecorder(ctx))
+	if r.err != nil {
+		return nil
+	}
+	r.requestGroup.send(ctx, 0)
+	byJob, last := map[*explore.Job][]movedNumber{}, make([]*explore.Job, len(numbers))
+	for _, job := range jobs {
+		r.x.ops.HoldBefore(ctx, job)
+		for i, n := range numbers {
+			switch value, known := r.read(ctx, n); {
+			case !known:
+				byJob[job] = append(byJob[job], n)
+			case !isNear(value, n.Is):
+				last[i] = job
+			}
+		}
+	}
+	for i, job := range last {
+		byJob[job] = append(byJob[job], numbers[i])
+	}
+	_, r.err = r.end(ctx, nil)
+	return byJob
+}
+
+// prove keeps a column only if an execution moves it from any value. Any other may hold the id of the last operation.
+// One that the test cannot set is unproven.
+func (r *raisedLimits) prove(ctx context.Context, numbers []movedNumber) (totals, unproven []movedNumber) {
+	for _, n := range numbers {
+		wasSet := false
+		addsTo := func(value float64) bool {
+			a := r.attempt(ctx, n, n.at(value))
+			wasSet = wasSet || a.set
+			return a.set && isNear(a.to, value+n.Step())
+		}
+		switch {
+		case n.kind != inColumn, addsTo(n.Was - n.Step()), addsTo(n.Is):
+			totals = append(totals, n)
+		case !wasSet:
+			unproven = append(unproven, n)
+		}
+	}
+	return totals, unproven
+}

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/idemstorm/idemstorm/harness/internal/base/process"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/store/drivers"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
@@ -18,6 +19,7 @@ func (b *Testbed) Attached() *store.Set { return &b.attached }
 
 // Attach is for the harness itself. It starts a store, unless one of that name runs. Processes may run meanwhile.
 func (b *Testbed) Attach(ctx context.Context, name string, d store.Driver) (*store.Named, error) {
+	defer process.BeginOwnStart()()
 	spec := b.specOf(name)
 	spec.BinDir = b.servers[d.Name].BinDir
 	return b.attached.Attach(ctx, d, spec)

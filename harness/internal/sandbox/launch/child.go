@@ -105,7 +105,8 @@ func (c *Child) startProcess(ctx context.Context) error {
 		return nil
 	}
 	defer process.Wait{For: "the start of " + c.spec.Label, LastLine: lastLine}.Begin(ctx)()
-	if err = c.awaitReady(ctx, proc, program.Log, gaveUp); err != nil {
+	err = process.Within(ctx, readyWithin, func(ctx context.Context) error { return c.awaitReady(ctx, proc, program.Log, gaveUp) })
+	if err != nil {
 		_ = proc.Kill() // the first error says more
 		return fmt.Errorf("%s.command: %w", c.spec.Field, err)
 	}

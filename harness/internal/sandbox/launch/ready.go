@@ -16,8 +16,6 @@ import (
 const readyWithin = 2 * time.Minute
 
 func (c *Child) awaitReady(ctx context.Context, proc *process.Process, log string, gaveUp func() bool) error {
-	ctx, cancel := context.WithTimeout(ctx, readyWithin)
-	defer cancel()
 	if c.spec.Readiness != nil && c.spec.Readiness() != nil {
 		return c.await(ctx, c.spec.Readiness(), proc, log)
 	}

@@ -105,6 +105,10 @@ func (p played) unlockedRead() Cause {
 	c.Cited = []int{o.missed.number}
 
 	lock := p.rowLockOf(o.missed.Actor)
+	own := p.rowLockOf(o.read.Actor)
+	if lock != nil && own != nil && own.SQL == lock.SQL && own.number < o.read.number && own.object != o.read.object {
+		lock = nil // each has locked a row of its own
+	}
 	back := slices.IndexFunc(found, func(b outdated) bool {
 		return b.read.Actor == o.missed.Actor && b.read.object == o.write.object && (lock == nil || lock.number > b.read.number)
 	})

@@ -18,10 +18,14 @@ func TestTheAdviceOfAPairNamesTheRouteWithoutTheLock(t *testing.T) {
 		steps         []string
 		culprit, says string
 	}{
-		"the second lacks it":   {[]string{"1t" + lock, "2" + read, "1t" + write, "1t COMMIT", "2" + write}, sell, "Let POST /sell lock that row too"},
-		"the first lacks it":    {[]string{"1" + read, "2t" + lock, "2t" + write, "2t COMMIT", "1" + write}, hold, "Let POST /hold lock that row too"},
-		"the other only sets":   {[]string{"1" + read, "2" + write, "1" + write}, hold, "Let POST /hold read the row"},
-		"no transaction":        {[]string{"2" + lock, "1" + write, "2" + write}, sell, "outside a transaction"},
+		"the second lacks it": {[]string{"1t" + lock, "2" + read, "1t" + write, "1t COMMIT", "2" + write}, sell, "Let POST /sell lock that row too"},
+		"the first lacks it":  {[]string{"1" + read, "2t" + lock, "2t" + write, "2t COMMIT", "1" + write}, hold, "Let POST /hold lock that row too"},
+		"the other only sets": {[]string{"1" + read, "2" + write, "1" + write}, hold, "Let POST /hold read the row"},
+		"no transaction":      {[]string{"2" + lock, "1" + write, "2" + write}, sell, "outside a transaction"},
+		"each locks its own": {
+			[]string{"1t" + lock, "1t" + count, "2t" + lock, "2t" + count, "2t INSERT INTO orders VALUES ($1)", "2t COMMIT", "1t INSERT INTO orders VALUES ($1)", "1t COMMIT"},
+			"", lockShared,
+		},
 		"both lack it":          {[]string{"1" + read, "2" + read, "1" + write, "2" + write}, "", lockInBoth},
 		"a row that is to come": {[]string{"1" + count, "2" + read, "2" + order, "1" + write}, "", lockShared},
 	} {

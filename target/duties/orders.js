@@ -4,8 +4,8 @@ const { randomUUID } = require('node:crypto');
 module.exports = {
   async '/orders'(db, body, key) {
     if (!key) return null;
-    await db.query(`WITH made AS (INSERT INTO orders (token) VALUES ($1) ON CONFLICT DO NOTHING RETURNING token)
-      INSERT INTO outbox SELECT token FROM made`, [key]);
+    await db.query(`WITH made AS (INSERT INTO orders (token, grams) VALUES ($1, $2) ON CONFLICT DO NOTHING RETURNING token)
+      INSERT INTO outbox SELECT token FROM made`, [key, body.grams]);
     return { key };
   },
 

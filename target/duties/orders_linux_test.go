@@ -12,7 +12,7 @@ const (
 start: {command: [node, server.js], downloads: false}
 schema: {file: schema.sql}
 `
-	order      = library + "request: {path: /orders, body: {}}\n"
+	order      = library + "request: {path: /orders, body: {grams: 40}}\n"
 	withdrawal = library + "request: {path: /withdrawals, body: {}}\n"
 
 	twoPackers = "companions: [{name: packer, command: [node, packer.js], replicas: 2}]\n"
@@ -34,6 +34,7 @@ func TestTheJobsOfTwoRequestsMeet(t *testing.T) {
 		"at a free row":      {"BROKEN=1\nTAKES=locker", twoPackers, 1, "lockers.token is empty"},
 		"at a count":         {"BROKEN=1\nTAKES=pass", twoPackers, 1, "2 new rows in passes instead of 1"},
 		"at a locked count":  {"TAKES=pass", twoPackers, 0, "apart from their changes to passes"},
+		"at a sum":           {"TAKES=freight", twoPackers, 1, "2 new rows in parcels instead of 1"},
 		"at tied numbers":    {"BROKEN=1\nTAKES=boxes", twoPackers, 5, "lose an update of piles.spare"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -49,6 +49,12 @@ const takes = {
     if (rows.length) await db.query('UPDATE lockers SET token = $1 WHERE id = $2', [token, rows[0].id]);
   },
 
+  // It has no lock.
+  async freight(db, token) {
+    const { rows: [{ sum }] } = await db.query('SELECT coalesce(sum(grams), 0) AS sum FROM parcels');
+    await db.query('INSERT INTO parcels SELECT grams FROM orders WHERE token = $1 AND grams <= $2', [token, 900000 - sum]);
+  },
+
   async pass(db, token) {
     if (lock) await db.query('SELECT pg_advisory_xact_lock(6)');
     const { rows: [{ count }] } = await db.query('SELECT count(*) FROM passes');

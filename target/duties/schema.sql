@@ -27,9 +27,10 @@ INSERT INTO carrels VALUES (1, 1, 'free', NULL), (2, 1, 'taken', 'bob'), (3, 2, 
 CREATE TABLE purses (id uuid PRIMARY KEY, credit int NOT NULL, version int NOT NULL DEFAULT 7);
 INSERT INTO purses VALUES
   ('6f1d2c0a-83b4-4e57-9a10-c2d94b7e5f31', 900), ('b08e97d3-15fa-4c62-8d4b-7a3e60f1c9a8', 800), ('e4a75b19-c0d6-48f3-b527-09c8d1e6a47c', 700);
-CREATE TABLE orders (token text PRIMARY KEY, packed boolean NOT NULL DEFAULT false);
+CREATE TABLE orders (token text PRIMARY KEY, packed boolean NOT NULL DEFAULT false, grams int);
 CREATE TABLE outbox (token text PRIMARY KEY);
 CREATE TABLE piles (id int PRIMARY KEY, spare int NOT NULL, used int NOT NULL, CHECK (spare + used = 900000));
 INSERT INTO piles VALUES (1, 899990, 10);
 CREATE TABLE lockers (id int PRIMARY KEY, token text);
 INSERT INTO lockers SELECT generate_series(1, 12);
+CREATE TABLE parcels (grams int NOT NULL);

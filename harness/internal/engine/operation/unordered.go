@@ -58,7 +58,7 @@ func (r *Runner) SerialJobs(raced []string) []string {
 	case len(raced) > 0:
 		return []string{"what the jobs of two different requests do at once, apart from their changes to " + strings.Join(raced, " and ")}
 	}
-	return []string{"the jobs of two different requests at once: they ran one after the other"}
+	return []string{"the jobs of two different requests at once: the test ran them one after the other"}
 }
 
 // MayWork reports whether a job may do the work that requests leave. One whose single step does it all looks idle.

@@ -28,7 +28,7 @@ func (c *requestGroup) leaveEnoughForOne(ctx context.Context) (races []*jobRace,
 			}
 		}
 	}
-	if !c.mayFillTable() || !r.fillTable(ctx, c.jobRaces[0].counts) {
+	if len(c.jobRaces) == 0 || !r.fillTable(ctx, c.jobRaces[0].counts) {
 		return nil, nil
 	}
 	err = r.beginAtLimit(ctx)
@@ -113,28 +113,48 @@ func (r *raisedLimits) searchEnd(ctx context.Context, n movedNumber) (end movedN
 // fromBelow prefers small values, since each trial beyond a limit waits for the missing work.
 func fromBelow(good, far int64) int64 { return min(halfway(good, far), (good+1)*nearerBy) }
 
-// mayFillTable reports whether many jobs in a row are worth their time. See mayHaveFarLimit.
-func (c *requestGroup) mayFillTable() bool {
-	return len(c.jobRaces) > 0 && c.x.opts.rivals.Itself && c.x.bed.Target.Rewind != "" && c.x.ops.Waits().Allowance == 0
+// fillTable opens an operation in which a table has room for one more execution. Larger amounts find a limit on the
+// sum of its rows. The test writes rewind into the target file when it meets a limit on their number.
+func (r *raisedLimits) fillTable(ctx context.Context, counts []movedNumber) bool {
+	counts = slices.DeleteFunc(slices.Clone(counts), func(n movedNumber) bool { return n.Step() < 0 })
+	if len(counts) == 0 || r.isPair() || !r.sendInTurn(ctx, 0) {
+		return false
+	}
+	fills := func(near approach, most int) bool {
+		fit := r.fitRows(ctx, counts, near, most)
+		return fit > 0 && fit < most && r.allSucceed(ctx, near, fit-1)
+	}
+	for position, amount := range r.amounts() {
+		ask := r.asking(position, amount)
+		works := func(value int64) bool { return r.fitRows(ctx, counts, ask(value), 1) == 1 }
+		last, found := r.bisect(ctx, max(amount, 1), farAway, works, byRatio)
+		if found && fills(ask(last), mostInRow) {
+			return true
+		}
+	}
+	r.edit = nil
+	mayWalk := r.x.bed.Target.Rewind != "" && r.x.ops.Waits().Allowance == 0
+	return mayWalk && (fills(unchanged, mostInRow) || fills(unchanged, mostJobsInRow))
 }
 
-// fillTable opens an operation in which a table has room for one more execution.
-func (r *raisedLimits) fillTable(ctx context.Context, counts []movedNumber) bool {
-	sends := func(operations int) bool {
-		succeeded, _ := r.countFit(ctx, unchanged, operations)
-		return succeeded == operations && r.goesOn(ctx)
+// fitRows counts those of some operations in a row that add all their rows. It is 0 if one is refused.
+func (r *raisedLimits) fitRows(ctx context.Context, counts []movedNumber, near approach, most int) (fit int) {
+	if !r.allSucceed(ctx, near, most) {
+		return 0
 	}
-	for _, most := range []int{mostInRow, mostJobsInRow} {
-		if len(counts) == 0 || !sends(most) {
-			return false
-		}
-		_, r.err = r.end(ctx, nil)
-		for _, n := range counts {
-			fit := int(r.valueOf(n) / n.Step())
-			if n.Step() > 0 && fit > 1 && fit < most {
-				return sends(fit - 1)
-			}
-		}
+	_, err := r.end(ctx, nil)
+	r.err = errors.Join(err, r.x.restartExited(ctx)) // an amount of ours may have ended it
+	fit = most
+	for _, n := range counts {
+		fit = min(fit, int(r.valueOf(n)/n.Step()))
 	}
-	return false
+	return fit
+}
+
+func (r *raisedLimits) allSucceed(ctx context.Context, near approach, operations int) bool {
+	succeeded, limited := r.countFit(ctx, near, operations)
+	if limited {
+		r.passRateLimit()
+	}
+	return succeeded == operations && r.goesOn(ctx)
 }

@@ -29,6 +29,9 @@ func (c *requestGroup) findJobRaces(ctx context.Context) (races []*jobRace, err 
 	}
 	counts := slices.DeleteFunc(r.resizedTables(), func(n movedNumber) bool { return n.In(c.x.notCompared()) })
 	totals := r.afterTwo(ctx, slices.Concat(r.movedNumbers(), r.pools(), counts), isContested)
+	counts = slices.DeleteFunc(counts, func(n movedNumber) bool { // those that are at their limit already
+		return slices.ContainsFunc(totals, func(total movedNumber) bool { return total.place() == n.place() })
+	})
 	byJob := r.moversOf(ctx, totals, jobs)
 	for _, job := range jobs {
 		if mayOverlap(job) {

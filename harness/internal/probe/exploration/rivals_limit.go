@@ -107,13 +107,17 @@ func (s *limitSearch) fit(ctx context.Context, near approach, most int) int {
 		if !limited {
 			return n
 		}
-		s.x.ops.PassLimit()
-		s.x.limit.Renew()
+		s.passRateLimit()
 		if s.x.ops.Waits().Allowance <= most {
 			break
 		}
 	}
 	return most
+}
+
+func (s *limitSearch) passRateLimit() {
+	s.x.ops.PassLimit()
+	s.x.limit.Renew()
 }
 
 // countFit is 0 for a pair unless each of the two succeeds alone.
@@ -212,16 +216,21 @@ func (s *limitSearch) approaches(ctx context.Context) func(yield func(approach) 
 			return
 		}
 		for position, amount := range s.amounts() {
-			ask := func(value int64) approach {
-				return func(context.Context) error {
-					s.changes = fmt.Sprintf("a request with the amount %d in place of %d", value, amount)
-					s.edit = func(body string) string { return withNumber(body, position, value) }
-					return nil
-				}
-			}
+			ask := s.asking(position, amount)
 			if last, found := s.bisect(ctx, max(amount, 1), farAway, s.succeedsWith(ctx, ask), byRatio); found && !yield(ask(last)) {
 				return
 			}
+		}
+	}
+}
+
+// asking replaces an amount in the request.
+func (s *limitSearch) asking(position int, amount int64) func(int64) approach {
+	return func(value int64) approach {
+		return func(context.Context) error {
+			s.changes = fmt.Sprintf("a request with the amount %d in place of %d", value, amount)
+			s.edit = func(body string) string { return withNumber(body, position, value) }
+			return nil
 		}
 	}
 }

@@ -293,7 +293,7 @@ func (c *requestGroup) open() verdict.Doubts {
 }
 
 // NoLimit is what two requests to one endpoint leave open if both always succeed.
-const NoLimit = "two different requests at the limit of a balance, a stock or a quota: no limit was reached"
+const NoLimit = "two different requests at the limit of a balance, a stock or a quota: no limit was reached. If there is one, begin near it"
 
 // notChecked says that the requests have not competed for the last of anything, and that their jobs have not raced.
 func (c *requestGroup) notChecked() (out []string) {

@@ -91,3 +91,9 @@ func TestAQuotaThatRefusesNoRequestLeadsToRewinds(t *testing.T) {
 		})
 	}
 }
+
+func TestAQuotaIsNoticedAmongChoices(t *testing.T) {
+	p := newProject(t, "FULL_AT=150")
+	p.add("idemstorm.yaml", library+"request: {path: /visits, body: {room: '{{choice:east|west}}'}}\n")
+	p.run(0, "new ones no longer change courses.taken", "test")
+}

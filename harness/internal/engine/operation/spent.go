@@ -6,6 +6,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
 // This file notices that operations under new keys still succeed, but have filled a quota.
@@ -40,9 +41,9 @@ func (r *Runner) MayBeWork(changes []effect.Change) []effect.Change {
 	})
 }
 
-// CheckQuotaInControls looks at the last two fresh controls.
+// CheckQuotaInControls looks at the last two fresh controls, unless their choices vary.
 func (r *Runner) CheckQuotaInControls() {
-	if !r.watchesQuota() {
+	if !r.watchesQuota() || target.UsesChoices(r.bed.Target) {
 		return
 	}
 	var one, other []effect.Change
@@ -55,7 +56,7 @@ func (r *Runner) CheckQuotaInControls() {
 }
 
 // CheckQuota sends an operation, and so closes the open window. A second one must confirm a full quota. One that fails
-// shows nothing.
+// shows nothing. Both must be Alike, since another choice may rightly do other work; see target.Values.
 func (r *Runner) CheckQuota(ctx context.Context, o, second Operation) {
 	r.CheckQuotaBy(func() []effect.Change {
 		var sent Sent

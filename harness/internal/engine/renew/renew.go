@@ -132,9 +132,7 @@ func (e *experiment) tryNewKeys(ctx context.Context) (renewal.Way, error) {
 	case scarce != "":
 		w.Why = scarce + " would run out"
 	case next.does(work), e.isOnceForProcess(ctx, next):
-		if !target.UsesChoices(t) { // another choice may rightly do other work
-			e.ops.Expect(operation.Waits{Usual: duty.UsualOf(e.first.changes, next.changes)})
-		}
+		e.ops.Expect(operation.Waits{Usual: duty.UsualOf(e.first.changes, next.changes)})
 		return renewal.Way{}, nil
 	default:
 		w.Why = "a second " + t.Words().Request + " does not change " + strings.Join(work.without(next.marks).tables(), ", ") + " as the first does"

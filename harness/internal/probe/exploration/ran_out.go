@@ -11,6 +11,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/serial"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
 // checkStillExecutes sends a lone request once more requests in a row were refused than one schedule has. If that is
@@ -41,6 +42,9 @@ func (x *system) noteRanOut(why string) {
 
 // checkQuota shows that earlier stages have left the data with which the main request does its work.
 func (c *requestGroup) checkQuota(ctx context.Context) (err error) {
+	if c.x.inTurn && target.UsesChoices(c.x.bed.Target) { // then its requests are not alike
+		return nil
+	}
 	c.x.ops.CheckQuotaBy(func() []effect.Change {
 		var end serial.End
 		end, err = c.try(ctx, 0)

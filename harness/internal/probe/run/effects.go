@@ -137,7 +137,7 @@ func (r *run) recordTraffic(ctx context.Context, set evidence.Set) error {
 	if !compared.NeedsSerial {
 		return nil
 	}
-	r.ops.CheckQuota(ctx, r.afterTraffic(false), r.afterTraffic(len(r.Scenario.Faults) > 0))
+	r.checkQuota(ctx)
 	sofar, err := judge(r.Dir, r.facts)
 	if err == nil && isConvicted(sofar.Verdict) && !compared.MayRekey { // the evidence alone does not show that doubt
 		r.observer.Update(func(f *effect.Facts) { f.NoTraffic = "the evidence already shows wrong executions" })
@@ -159,6 +159,12 @@ func (r *run) recordTraffic(ctx context.Context, set evidence.Set) error {
 		}
 	}
 	return nil
+}
+
+func (r *run) checkQuota(ctx context.Context) {
+	defer func(was bool) { r.client.Alike = was }(r.client.Alike)
+	r.client.Alike = true
+	r.ops.CheckQuota(ctx, r.afterTraffic(false), r.afterTraffic(len(r.Scenario.Faults) > 0))
 }
 
 // afterTraffic is a fresh operation at the first server. The run may have stopped all processes. A full quota outlasts

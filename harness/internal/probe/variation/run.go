@@ -45,7 +45,9 @@ func Run(ctx context.Context, p *pool.Pool, traffic pool.Traffic, oldKeys bool) 
 	if !f.NoWork && len(s.Observer.Facts().Missing) == 0 {
 		r.Patience = patience
 		f.Left, err = r.tryAll(ctx)
-		r.ops.CheckQuota(ctx, r.plain(), r.plain())
+		if !target.UsesChoices(r.Target) {
+			r.ops.CheckQuota(ctx, r.plain(), r.plain())
+		}
 	}
 	f.Tried, f.Effects = r.judge.tried, s.Observer.Facts()
 	err = s.Moved(service.WithLastWords(ctx, s.Testbed, err))

@@ -56,7 +56,7 @@ func (t *Test) plan() error {
 		first = slices.Insert(slices.Clone(first), slices.Index(first, "answers"), "variations")
 	}
 	if likely := t.likelyStage(); likely != "" {
-		first = slices.Insert(slices.Clone(first), 1, likely)
+		first = slices.Insert(slices.Clone(first), 1, likely, probe.CrashPoints) // a crash repeats a job each time, and load only by chance
 	}
 	slices.SortStableFunc(t.stages, func(a, b probe.Stage) int { return rankIn(first, a) - rankIn(first, b) })
 	return t.selectStages(t.stages[1:])

@@ -49,12 +49,11 @@ func (r Result) duties() []duty.Duty {
 }
 
 // askAboutDuties keeps a route with an open duty from passing. Any other question comes first, since it may be the reason.
+// It hides no harm that a trial has shown.
 func (v *Verdict) askAboutDuties() {
-	if len(v.Questions) > 0 {
-		return
-	}
+	asksNothing := len(v.Questions) == 0
 	for _, d := range v.Duties {
-		if d.Status == duty.Open {
+		if d.Status == duty.Open && (asksNothing || d.SawHarm()) {
 			v.ask(d.Stage, d.Question())
 		}
 	}

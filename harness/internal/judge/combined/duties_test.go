@@ -117,3 +117,14 @@ func TestOnlyTheDelayedJobsOfOtherRoutesKeepTheirLine(t *testing.T) {
 		t.Errorf("not checked: %q", v.NotChecked)
 	}
 }
+
+func TestAnotherQuestionHidesNoHarmThatATrialHasShown(t *testing.T) {
+	for obstacle, questions := range map[duty.Obstacle]int{duty.UnprovenTotal: 2, duty.RefusedAtLimit: 2, duty.FailedTrial: 1} {
+		check := Stage{Name: "check", Fits: true, Execution: &duty.Execution{OwesAll: true}, Gaps: []duty.Gap{{Obstacle: obstacle}}}
+		alone := Result{Stages: []Stage{check, searched("explore")}}.Judge()
+		beside := Result{Stages: []Stage{check, searched("explore"), {Name: "race", NotRun: "it did not start"}}}.Judge()
+		if alone.Exit != 5 || len(beside.Questions) != questions {
+			t.Errorf("%s: exit code %d alone, and beside another question: %v", obstacle, alone.Exit, beside.Questions)
+		}
+	}
+}

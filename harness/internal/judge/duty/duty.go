@@ -90,6 +90,7 @@ type Duty struct {
 
 	doubled bool // see Raised
 	isGap   bool
+	sawHarm bool
 	asks    string // in place of the usual question
 }
 
@@ -137,6 +138,9 @@ func Of(e Execution) (duties []Duty) {
 	add(len(e.Effects) > 0 && e.HasTimers, Timer, "timers", "a minute and a half of its timers")
 	return append(duties, e.dutiesOfGaps()...)
 }
+
+// SawHarm reports whether a trial has shown harm that the test cannot confirm.
+func (d Duty) SawHarm() bool { return d.sawHarm }
 
 // WhyOpen says why a duty is open although its stage has run.
 func (d Duty) WhyOpen() string {

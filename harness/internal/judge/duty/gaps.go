@@ -22,6 +22,7 @@ const (
 	PausedAnswer  Obstacle = "paused-answer"
 	Overwritten   Obstacle = "overwritten"
 	UnprovenTotal Obstacle = "unproven-total"
+	FailedTrial   Obstacle = "failed-trial"
 
 	RefusedAtLimit    Obstacle = "refused-at-limit"
 	UnfinishedAtLimit Obstacle = "unfinished-at-limit"
@@ -64,14 +65,20 @@ var gaps = map[Obstacle]Duty{
 	},
 	UnprovenTotal: {
 		Kind: Pair, Stage: "compete", Text: "to confirm that two jobs at once lose an update of",
-		Why: "it cannot set that number. The jobs of two requests left another value there at once than in turn. " +
+		Why: "it cannot set that number. Its value was different when the jobs ran one after the other. " +
 			"If each job adds to it or takes from it, lock its row before you read it",
+		sawHarm: true,
+	},
+	FailedTrial: {
+		Kind: Pair, Stage: "compete", Text: "the jobs of two different requests at once",
+		Why: "a request failed that had succeeded from the same data; read the log of the service, and test again",
 	},
 	RefusedAtLimit: {
 		Kind: Limit, Stage: "compete", Text: "to confirm that a duplicate at a limit gets",
 		Why: "only a limit that the test had brought near has shown that",
 		asks: "A request was executed and reached a limit that the test had brought near. Its duplicate was then refused like a new request, " +
 			"so its client thinks that it has failed. Look for the key after you have the lock, and before you check the limit.",
+		sawHarm: true,
 	},
 	UnfinishedAtLimit: {
 		Kind: Limit, Stage: "compete", Text: "all orders of two duplicates that reach a limit",

@@ -53,7 +53,7 @@ func UsualOf(first, second []effect.Change) *Usual {
 	return &u
 }
 
-// laterTables lists those that both operations change, and the first one only in one transaction after another.
+// laterTables lists the tables that both operations change. Only one transaction may change each, and not the earliest.
 func laterTables(first, second []effect.Change) (tables []total) {
 	for i, c := range first {
 		table := effect.Place{Table: c.Table}

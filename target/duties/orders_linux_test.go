@@ -35,7 +35,8 @@ func TestTheJobsOfTwoRequestsMeet(t *testing.T) {
 		"at a count":         {"BROKEN=1\nTAKES=pass", twoPackers, 1, "2 new rows in passes instead of 1"},
 		"at a locked count":  {"TAKES=pass", twoPackers, 0, "apart from their changes to passes"},
 		"at a sum":           {"TAKES=freight", twoPackers, 1, "2 new rows in parcels instead of 1"},
-		"at tied numbers":    {"BROKEN=1\nTAKES=boxes", twoPackers, 5, "lose an update of piles.spare"},
+		"at tied numbers":    {"BROKEN=1\nTAKES=boxes", twoPackers, 1, "piles.spare"},
+		"at a second limit":  {"BROKEN=1\nTAKES=both", twoPackers, 1, "it was 699992 before the requests"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := newProject(t, c.variables)

@@ -44,6 +44,12 @@ const takes = {
     await db.query('UPDATE piles SET spare = $1, used = $2 WHERE id = 1', [pile.spare - 2, pile.used + 2]);
   },
 
+  // The limit of the books is always guarded.
+  async both(db) {
+    await takes.seats(db);
+    await db.query('UPDATE shelves SET books = books - 3 WHERE id = 9 AND books >= 3');
+  },
+
   async locker(db, token) {
     const { rows } = await db.query(`SELECT id FROM lockers WHERE token IS NULL ORDER BY id LIMIT 1 ${lock && `${lock} SKIP LOCKED`}`);
     if (rows.length) await db.query('UPDATE lockers SET token = $1 WHERE id = $2', [token, rows[0].id]);

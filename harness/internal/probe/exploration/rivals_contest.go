@@ -2,6 +2,7 @@ package exploration
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
@@ -33,10 +34,16 @@ func (t contest) race(ctx context.Context) (goOn bool, _ error) {
 }
 
 // raceOperations races two operations of one route. Their jobs come first, since a request that a limit refuses leaves
-// no job. A limit that only jobs look at comes last: there the queue chooses the winner, so serial orders would vary.
+// no job. A table that jobs fill comes last: it stays full, and the queue chooses the winner, so serial orders would vary.
 func (t contest) raceOperations(ctx context.Context) error {
 	c := t.x.combination
-	for _, step := range []func(context.Context) error{t.raceJobs, c.approachLimit, t.raceRequests, t.raceJobsAtLimit} {
+	defer func() {
+		for _, g := range c.jobGaps {
+			t.x.noteGap(t.all, g)
+		}
+	}()
+	steps := []func(context.Context) error{t.raceJobs, t.raceJobsAtEnds, c.approachLimit, t.raceRequests, t.raceJobsForRoom}
+	for _, step := range steps {
 		err := step(ctx)
 		if !t.goesOn(ctx, err) {
 			return err
@@ -68,12 +75,36 @@ func (t contest) raceJobs(ctx context.Context) (err error) {
 	return t.raceEach(ctx, c.jobRaces)
 }
 
-func (t contest) raceJobsAtLimit(ctx context.Context) error {
-	c := t.x.combination
-	if c.atLimit || len(t.x.bed.Target.AlwaysQueries()) > 0 { // a query may tie a total to other rows
+// mayNearLimits is false if a query may tie a total to other rows.
+func (t contest) mayNearLimits() bool { return len(t.x.bed.Target.AlwaysQueries()) == 0 }
+
+// raceJobsAtEnds brings one limit near at a time, since a guarded limit would hide the others.
+func (t contest) raceJobsAtEnds(ctx context.Context) (err error) {
+	if !t.mayNearLimits() {
 		return nil
 	}
-	races, err := c.leaveEnoughForOne(ctx)
+	c := t.x.combination
+	r := c.jobTrials()
+	defer func() { err = errors.Join(err, r.err, r.closeRecorder(ctx)) }()
+	for _, j := range c.jobRaces {
+		for end := range r.endsOf(ctx, j.totals) {
+			r.beginBefore(ctx, end)
+			err = t.raceEach(ctx, []*jobRace{j.about(end)})
+			c.near = nil
+			if !t.goesOn(ctx, err) {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (t contest) raceJobsForRoom(ctx context.Context) error {
+	c := t.x.combination
+	if c.atLimit || !t.mayNearLimits() {
+		return nil
+	}
+	races, err := c.leaveRoomForOne(ctx)
 	if err != nil || len(races) == 0 {
 		return err
 	}
@@ -95,9 +126,6 @@ func (t contest) raceEach(ctx context.Context, races []*jobRace) (err error) {
 		t.add(part)
 		t.all.NotChecked = slices.DeleteFunc(t.all.NotChecked, func(line string) bool { return slices.Contains(outdated, line) })
 		t.all.NotChecked = schedule.AddNew(t.all.NotChecked, t.x.ops.SerialJobs(c.racedInJobs)...)
-		for _, g := range j.gaps {
-			t.x.noteGap(t.all, g)
-		}
 		c.forgetOrders()
 	}
 	return err

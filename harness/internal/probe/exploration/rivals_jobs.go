@@ -27,7 +27,6 @@ type jobRace struct {
 	unproven []movedNumber  // a wrong one leaves a gap, and no finding
 	counts   []movedNumber  // of one execution; see fillTable
 	plays    []explore.Play // of the requests
-	gaps     []duty.Gap
 }
 
 func (j *jobRace) about(totals ...movedNumber) *jobRace {
@@ -93,23 +92,23 @@ func (j *jobRace) lineUp(ctx context.Context) (c explore.Case, apart bool, err e
 	return c, apart, ctx.Err()
 }
 
-func (j *jobRace) judgeTotals(ctx context.Context, _ explore.Case, actors []explore.Play) (schedule.Outcome, error) {
+func (j *jobRace) judgeTotals(ctx context.Context, _ explore.Case, _ []explore.Play) (schedule.Outcome, error) {
 	facts, err := j.readFacts(ctx, j.plays)
 	if err != nil {
 		return schedule.Outcome{}, err
 	}
 	wrong := slices.IndexFunc(j.totals, j.differs)
 	if isHarmful(facts) || wrong >= 0 && explore.HasWorkedTwice(j.x.stage, j.job) {
-		return j.judgeFacts(ctx, facts, actors)
+		return j.judgeFacts(ctx, facts, j.plays)
 	}
 	if wrong >= 0 {
 		j.askAboutUnfinished(j.totals[wrong])
 	}
 	if at := slices.IndexFunc(j.unproven, j.differs); at >= 0 {
-		j.gaps = []duty.Gap{{Obstacle: duty.UnprovenTotal, At: j.unproven[at].place()}}
+		j.jobGaps = schedule.AddNew(j.jobGaps, duty.Gap{Obstacle: duty.UnprovenTotal, At: j.unproven[at].place()})
 	}
 	facts.End = nil
-	out := schedule.Outcome{Answers: shownAnswers(actors), Violated: j.x.judgeSchedule(facts)}
+	out := schedule.Outcome{Answers: shownAnswers(j.plays), Violated: j.x.judgeSchedule(facts)}
 	j.noteEnd(out)
 	return out, nil
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
+	"github.com/idemstorm/idemstorm/harness/internal/store"
 )
 
 // This file finds the state in which only the first of two jobs does its work. No answer shows such a limit.
@@ -17,17 +18,10 @@ const (
 	nearerBy      = 32  // divides a far value that its column does not take
 )
 
-// leaveEnoughForOne makes that state the beginning. It returns the races that are due there.
-func (c *requestGroup) leaveEnoughForOne(ctx context.Context) (races []*jobRace, err error) {
+// leaveRoomForOne makes a nearly full table the beginning. It returns the races that are due there.
+func (c *requestGroup) leaveRoomForOne(ctx context.Context) (races []*jobRace, err error) {
 	r := c.jobTrials()
 	defer func() { err = errors.Join(err, r.err, r.closeRecorder(ctx)) }()
-	for _, j := range c.jobRaces {
-		for end := range r.possibleEnds(ctx, j.totals) {
-			if r.setBefore(ctx, end) {
-				return []*jobRace{j.about(end)}, r.beginAtLimit(ctx)
-			}
-		}
-	}
 	if len(c.jobRaces) == 0 || !r.fillTable(ctx, c.jobRaces[0].counts) {
 		return nil, nil
 	}
@@ -42,32 +36,18 @@ func (c *requestGroup) leaveEnoughForOne(ctx context.Context) (races []*jobRace,
 	return races, nil
 }
 
-// setBefore opens an operation one step before a value, if two requests then stop there.
-func (r *raisedLimits) setBefore(ctx context.Context, end movedNumber) bool {
-	r.limits = []movedNumber{end.at(end.value - end.Step())}
-	defer func() { r.limits = nil }()
-	stops := func(n movedNumber) bool { return isNear(n.value, end.value) }
-	if len(r.afterTwo(ctx, []movedNumber{end}, stops)) == 0 {
-		return false
-	}
-	_, r.err = r.fresh(ctx)
-	if r.err == nil {
-		r.err = r.setAll(ctx)
-	}
-	return r.err == nil
-}
-
-// possibleEnds has the ends that the rows suggest, and then those that take a search.
-func (r *raisedLimits) possibleEnds(ctx context.Context, totals []movedNumber) iter.Seq[movedNumber] {
-	columns := slices.DeleteFunc(slices.Clone(totals), func(n movedNumber) bool { return n.kind != inColumn })
+// endsOf has each total with the value at which jobs stop moving it. Tied numbers reach their limit together.
+func (r *raisedLimits) endsOf(ctx context.Context, totals []movedNumber) iter.Seq[movedNumber] {
 	return func(yield func(movedNumber) bool) {
-		for _, end := range endsInRows(columns) {
-			if !yield(end) {
-				return
+		tiedRows := map[string]bool{}
+		for _, n := range totals {
+			if n.kind != inColumn || len(n.tied) > 0 && tiedRows[rowID(n.row)] {
+				continue
 			}
-		}
-		for _, n := range columns {
-			end, found := r.searchEnd(ctx, n)
+			end, found := r.findEnd(ctx, n)
+			if found && len(n.tied) > 0 {
+				tiedRows[rowID(n.row)] = true
+			}
 			if found && !yield(end) {
 				return
 			}
@@ -75,18 +55,62 @@ func (r *raisedLimits) possibleEnds(ctx context.Context, totals []movedNumber) i
 	}
 }
 
-// endsInRows has each falling total at zero, and each rising one at the larger numbers of its row.
-func endsInRows(totals []movedNumber) (ends []movedNumber) {
-	for _, n := range totals {
-		if n.Step() < 0 {
-			ends = append(ends, n.at(0))
-			continue
+// findEnd tries the ends that the row suggests, and then searches.
+func (r *raisedLimits) findEnd(ctx context.Context, n movedNumber) (end movedNumber, found bool) {
+	for _, end := range n.endsInRow() {
+		if r.stopsAt(ctx, end) {
+			return end, true
 		}
-		for _, column := range duty.ColumnsBetween(n.row.Row, n.value, farAway) {
-			capacity := n
-			capacity.Column = column
-			ends = append(ends, n.at(capacity.in(n.row.Row)))
+	}
+	end, found = r.searchEnd(ctx, n)
+	return end, found && r.stopsAt(ctx, end)
+}
+
+// stopsAt reports whether two requests succeed one step before a value, and the number then stops there.
+func (r *raisedLimits) stopsAt(ctx context.Context, end movedNumber) bool {
+	r.limits = []movedNumber{end.at(end.value - end.Step())}
+	defer func() { r.limits = nil }()
+	stops := func(n movedNumber) bool { return isNear(n.value, end.value) }
+	return len(r.afterTwo(ctx, []movedNumber{end}, stops)) > 0
+}
+
+// nearLimit is a value with which each schedule begins. Each rewind takes it back.
+type nearLimit struct {
+	set approach
+	row store.RowChange // with that value
+}
+
+func (r *raisedLimits) beginBefore(ctx context.Context, end movedNumber) {
+	set := func(ctx context.Context) error { return r.set(ctx, end, end.value-end.Step()) }
+	r.near, r.jobsAtLimit = &nearLimit{set, end.row}, true
+	r.sendInTurn(ctx)
+	r.near.row.Row = rowAfter(r.undone, end.row)
+	r.assumeChanges()
+}
+
+// asBeginning leaves our own change out of those of a schedule. n may be nil.
+func (n *nearLimit) asBeginning(changes []store.RowChange) []store.RowChange {
+	if n == nil {
+		return changes
+	}
+	changes = slices.Clone(changes)
+	for i, old := range changes {
+		if !old.Added && rowID(old) == rowID(n.row) {
+			changes[i] = n.row
 		}
+	}
+	return changes
+}
+
+// endsInRow has a falling total at zero, and a rising one at the larger numbers of its row.
+func (n movedNumber) endsInRow() (ends []movedNumber) {
+	if n.Step() < 0 {
+		return []movedNumber{n.at(0)}
+	}
+	for _, column := range duty.ColumnsBetween(n.row.Row, n.value, farAway) {
+		capacity := n
+		capacity.Column = column
+		ends = append(ends, n.at(capacity.in(n.row.Row)))
 	}
 	return ends
 }
@@ -94,9 +118,7 @@ func endsInRows(totals []movedNumber) (ends []movedNumber) {
 // searchEnd finds the value at which many operations in a row would stop.
 func (r *raisedLimits) searchEnd(ctx context.Context, n movedNumber) (end movedNumber, found bool) {
 	defer func() { r.limits = nil }()
-	after := func(steps int64) movedNumber {
-		return n.at(math.Round((n.Was+float64(steps)*n.Step())*1e6) / 1e6)
-	}
+	after := func(steps int64) movedNumber { return n.at(afterSteps(n.Move, float64(steps))) }
 	from := func(steps int64, order ...int) bool {
 		r.limits = []movedNumber{after(steps)}
 		return r.sendInTurn(ctx, order...)

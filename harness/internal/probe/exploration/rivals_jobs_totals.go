@@ -24,7 +24,7 @@ func (c *requestGroup) findJobRaces(ctx context.Context) (races []*jobRace, err 
 	}
 	r := c.jobTrials()
 	defer func() { err = errors.Join(r.err, r.closeRecorder(ctx)) }()
-	if !r.sendInTurn(ctx, 0) {
+	if !r.sendUsual(ctx, 0) {
 		return nil, nil
 	}
 	counts := slices.DeleteFunc(r.resizedTables(), func(n movedNumber) bool { return n.In(c.x.notCompared()) })
@@ -41,6 +41,15 @@ func (c *requestGroup) findJobRaces(ctx context.Context) (races []*jobRace, err 
 		}
 	}
 	return races, nil
+}
+
+// sendUsual is sendInTurn. From unchanged data, the first request is known to succeed. If it fails, the trial shows nothing.
+func (r *raisedLimits) sendUsual(ctx context.Context, order ...int) bool {
+	succeeded := r.sendInTurn(ctx, order...)
+	if !succeeded && r.goesOn(ctx) && len(r.limits) == 0 && !r.atLimit {
+		r.jobGaps = append(r.jobGaps, duty.Gap{Obstacle: duty.FailedTrial})
+	}
+	return succeeded
 }
 
 // mayOverlap is false for a lone poller, which takes one piece of work after the other.
@@ -71,7 +80,7 @@ func isContested(n movedNumber) bool {
 
 // afterTwo gives numbers their values after two successes. It keeps those that fit, and that both orders leave equal.
 func (r *raisedLimits) afterTwo(ctx context.Context, numbers []movedNumber, fits func(movedNumber) bool) (kept []movedNumber) {
-	if len(numbers) == 0 || !r.sendInTurn(ctx, 0, 1) || !r.answers[1].IsSuccess() {
+	if len(numbers) == 0 || !r.sendUsual(ctx, 0, 1) || !r.answers[1].IsSuccess() {
 		return nil
 	}
 	for _, n := range numbers {
@@ -80,7 +89,7 @@ func (r *raisedLimits) afterTwo(ctx context.Context, numbers []movedNumber, fits
 			kept = append(kept, n)
 		}
 	}
-	if len(kept) == 0 || !r.sendInTurn(ctx, 1, 0) {
+	if len(kept) == 0 || !r.sendUsual(ctx, 1, 0) {
 		return nil
 	}
 	return slices.DeleteFunc(kept, r.differs)
@@ -120,18 +129,40 @@ func (r *raisedLimits) moversOf(ctx context.Context, numbers []movedNumber, jobs
 // One that the test cannot set is unproven.
 func (r *raisedLimits) prove(ctx context.Context, numbers []movedNumber) (totals, unproven []movedNumber) {
 	for _, n := range numbers {
-		wasSet := false
-		addsTo := func(value float64) bool {
-			a := r.attempt(ctx, n, n.at(value))
-			wasSet = wasSet || a.set
-			return a.set && isNear(a.to, value+n.Step())
+		adds, wasSet := r.addsTo(ctx, n)
+		if !wasSet { // a constraint may tie it to the others
+			n.tied = n.othersInRow(numbers)
+			adds, wasSet = r.addsTo(ctx, n)
 		}
 		switch {
-		case n.kind != inColumn, addsTo(n.Was - n.Step()), addsTo(n.Is):
+		case adds:
 			totals = append(totals, n)
 		case !wasSet:
 			unproven = append(unproven, n)
 		}
 	}
 	return totals, unproven
+}
+
+func (r *raisedLimits) addsTo(ctx context.Context, n movedNumber) (adds, wasSet bool) {
+	if n.kind != inColumn {
+		return true, true
+	}
+	for _, value := range []float64{n.Was - n.Step(), n.Is} {
+		a := r.attempt(ctx, n, n.at(value))
+		if a.set && isNear(a.to, value+n.Step()) {
+			return true, true
+		}
+		wasSet = wasSet || a.set
+	}
+	return false, wasSet
+}
+
+func (n movedNumber) othersInRow(numbers []movedNumber) (others []duty.Move) {
+	for _, other := range numbers {
+		if other.kind == inColumn && other.Column != n.Column && rowID(other.row) == rowID(n.row) {
+			others = append(others, other.Move)
+		}
+	}
+	return others
 }

@@ -5,21 +5,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"iter"
 	"math"
 	"net/http"
 	"regexp"
 	"slices"
 	"strconv"
-	"strings"
-
-	"github.com/tidwall/gjson"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
-	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
-	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/invariant"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/store/capture"
@@ -80,9 +74,7 @@ func (s *limitSearch) isPair() bool { return !s.x.opts.rivals.Itself }
 // beginAtLimit keeps what the open operation has done, and lets all later ones begin there.
 func (s *limitSearch) beginAtLimit(ctx context.Context) error {
 	s.changed, s.atLimit = false, true
-	if s.changes != "" {
-		s.x.judge.Note(invariant.Judgement{Assumed: []string{s.changes + ", which brings a limit near, can also come about in use"}})
-	}
+	s.assumeChanges()
 	err := s.x.ops.Unpin(ctx)
 	if err == nil {
 		_, err = s.x.ops.End(ctx, operation.Together, s.sentSoFar())
@@ -91,6 +83,12 @@ func (s *limitSearch) beginAtLimit(ctx context.Context) error {
 		return err
 	}
 	return s.x.ops.Pin(ctx)
+}
+
+func (s *limitSearch) assumeChanges() {
+	if s.changes != "" {
+		s.x.judge.Note(invariant.Judgement{Assumed: []string{s.changes + ", which brings a limit near, can also come about in use"}})
+	}
 }
 
 func (s *limitSearch) closeRecorder(ctx context.Context) (err error) {
@@ -262,110 +260,6 @@ func byRatio(good, far int64) int64 {
 		return good
 	}
 	return min(max(int64(math.Sqrt(float64(good)*float64(far))), good+1), far-1)
-}
-
-// movedNumber is something that an execution raises or lowers.
-type movedNumber struct {
-	duty.Move
-	kind  numberKind
-	row   store.RowChange // as it was before
-	value float64         // at first Was; in a trial, what is set or expected
-
-	state []string       // of freeRows: a row is free while it equals row in one of these columns
-	edits []capture.Edit // set it in place of a value
-}
-
-type numberKind int
-
-const (
-	inColumn numberKind = iota
-	newRows             // how many a table has gained
-	arrayLength
-	freeRows // how many more rows of a table have the earlier state
-)
-
-func (n movedNumber) isCount() bool { return n.kind == newRows }
-
-func (n movedNumber) place() string {
-	switch n.kind {
-	case arrayLength:
-		return duty.LengthOf(n.Place)
-	case freeRows:
-		return duty.PoolOf(n.Table)
-	}
-	return n.Place.String()
-}
-
-func rowID(r store.RowChange) (id string) {
-	for _, column := range r.Key {
-		id += gjson.GetBytes(r.Row, gjson.Escape(column)).Raw + " "
-	}
-	return r.Table + " " + id
-}
-
-// movedNumbers lists those that an operation moves, first what it takes from.
-func (s *limitSearch) movedNumbers() (moved []movedNumber) {
-	for old, now := range updatesIn(s.undone) {
-		for _, m := range duty.MovesIn(old.Table, old.Row, now) {
-			if !m.In(s.x.notCompared()) {
-				moved = append(moved, movedNumber{Move: m, row: old, value: m.Was})
-			}
-		}
-	}
-	slices.SortStableFunc(moved, func(a, b movedNumber) int { return cmp.Compare(math.Copysign(1, a.Step()), math.Copysign(1, b.Step())) })
-	return moved
-}
-
-// updatesIn has each row that was there before, with its later values.
-func updatesIn(changes []store.RowChange) iter.Seq2[store.RowChange, []byte] {
-	later := map[string][]byte{}
-	for _, row := range slices.Backward(changes) {
-		if row.Added {
-			later[rowID(row)] = row.Row
-		}
-	}
-	return func(yield func(store.RowChange, []byte) bool) {
-		for _, old := range changes {
-			now, stays := later[rowID(old)]
-			if !old.Added && stays && !yield(old, now) {
-				return
-			}
-		}
-	}
-}
-
-func (s *limitSearch) openRecorder(ctx context.Context) (err error) {
-	if s.recorder == nil {
-		withoutRows := slices.DeleteFunc(s.x.bed.Attached().All(), operation.HoldsRows)
-		s.recorder, err = capture.Open(ctx, s.x.bed.Attached(), false, withoutRows...)
-	}
-	return err
-}
-
-// set writes a value into a row, as the end of a lease does. For a count of rows, it takes earlier ones away.
-func (s *limitSearch) set(ctx context.Context, n movedNumber, value float64) error {
-	err := s.openRecorder(ctx)
-	for i := 0; i < len(n.edits) && err == nil; i++ {
-		err = s.recorder.Apply(ctx, n.edits[i])
-	}
-	if err != nil || len(n.edits) > 0 {
-		return err
-	}
-	if n.isCount() {
-		return s.recorder.Empty(ctx, n.row.Table, n.row.Row)
-	}
-	text := strconv.FormatFloat(value, 'f', -1, 64)
-	s.changes = fmt.Sprintf("the value %s in %s", text, n.place())
-	lease := effect.Lease{Table: n.row.Table}
-	for _, column := range append(slices.Clone(n.row.Key), n.Column) {
-		is := gjson.GetBytes(n.row.Row, gjson.Escape(column))
-		to := is.Raw
-		if column == n.Column {
-			to = strings.Replace(is.Raw, strings.Trim(is.Raw, `"`), text, 1)
-		}
-		lease.Times = append(lease.Times, effect.LeaseTime{Column: column, Is: is.Raw, Earlier: to})
-	}
-	return s.recorder.Backdate(ctx, lease)
 }
 
 // numberInBody matches a value of JSON or of a form that is a number. Its groups are its name, and its whole part.

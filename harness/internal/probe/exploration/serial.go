@@ -17,6 +17,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/serial"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
@@ -66,8 +67,11 @@ type requestGroup struct {
 
 	jobRaces    []*jobRace // see raceJobs
 	racedInJobs []string   // the places that these have compared
+	jobGaps     []duty.Gap
+	jobsAtLimit bool
 
-	atLimit bool // see approachLimit
+	atLimit bool       // see approachLimit
+	near    *nearLimit // may be nil
 	chance
 }
 
@@ -279,7 +283,11 @@ func (c *requestGroup) fresh(ctx context.Context) (explore.Case, error) {
 			return explore.Case{}, err
 		}
 	}
-	if err := c.x.ops.Begin(ctx, operation.Together, c.newKeys); err != nil {
+	err := c.x.ops.Begin(ctx, operation.Together, c.newKeys)
+	if err == nil && c.near != nil {
+		err = c.near.set(ctx)
+	}
+	if err != nil {
 		return explore.Case{}, err
 	}
 	return explore.Case{Key: c.keys[0], User: c.x.bed.Accounts.Users[0].ID}, nil

@@ -43,7 +43,7 @@ func (c *requestGroup) describe(ctx context.Context, ended operation.Result, pla
 	}
 	e.WorkOnly = c.x.opts.rivals != nil
 	names := c.namesOfKeys()
-	e.Rows = append(c.changedKeys(ended, names), c.changedRows(ended.Rows, names)...)
+	e.Rows = append(c.changedKeys(ended, names), c.changedRows(c.near.asBeginning(ended.Rows), names)...)
 	e.Drawn = ended.Drawn
 	withoutCounterValues(e.Rows, e.Drawn)
 	charges, err := c.newCharges(ctx, names)

@@ -36,12 +36,12 @@ func shownAnswers(plays []explore.Play) (answers []string) {
 	return answers
 }
 
-func (c *requestGroup) judgeFacts(ctx context.Context, facts invariant.ScheduleFacts, actors []explore.Play) (out schedule.Outcome, err error) {
+func (c *requestGroup) judgeFacts(ctx context.Context, facts invariant.ScheduleFacts, plays []explore.Play) (out schedule.Outcome, err error) {
 	err = c.learnFor(ctx, *facts.End)
 	if err != nil {
 		return out, err
 	}
-	out.Answers = shownAnswers(actors)
+	out.Answers = shownAnswers(plays)
 	comparison, violated := invariant.JudgeSerial(&c.orders, *facts.End, c.names)
 	if len(violated) == 0 {
 		d := verdict.Ask(askAboutRefused(*facts.End, c.mostSent)...)
@@ -297,7 +297,7 @@ const NoLimit = "two different requests at the limit of a balance, a stock or a 
 
 // notChecked says that the requests have not competed for the last of anything, and that their jobs have not raced.
 func (c *requestGroup) notChecked() (out []string) {
-	if c.isOneEndpoint() && c.x.opts.Keys == DifferentKeys && c.orders.AllSucceed() && !c.isSecondRace() {
+	if c.isOneEndpoint() && c.x.opts.Keys == DifferentKeys && c.orders.AllSucceed() && !c.isSecondRace() && !c.jobsAtLimit {
 		out = append(out, NoLimit)
 	}
 	return append(out, c.x.ops.SerialJobs(c.racedInJobs)...)

@@ -3,6 +3,8 @@ package explore
 import (
 	"cmp"
 	"context"
+	"errors"
+	"fmt"
 	"math"
 	"slices"
 	"time"
@@ -125,6 +127,23 @@ func (j *jobs) otherJobs(than *Process) (n int) {
 		}
 	}
 	return n
+}
+
+// errOneTaker is ErrNoCycle after leaseAgain. The queue may give the job back to its first worker, if that fetches ahead.
+var errOneTaker = fmt.Errorf("%w", ErrNoCycle)
+
+// leaseTries bounds the cases that a schedule begins until two workers have one job.
+const leaseTries = 6
+
+// withTwoTakers begins a schedule anew while the queue chooses the same worker.
+func withTwoTakers(ctx context.Context, begin func() (Run, error)) (r Run, err error) {
+	for range leaseTries {
+		r, err = begin()
+		if !errors.Is(err, errOneTaker) || ctx.Err() != nil {
+			break
+		}
+	}
+	return r, err
 }
 
 // leaseAgain ends the lease of a job that waits in one process, and waits until another process has taken it too.

@@ -196,8 +196,10 @@ func (r *scheduleRun) startJobs(ctx context.Context) error {
 	if job.Works && (job.Polls || first == 0 && len(actors) == 1) { // its cycle must come
 		within += startsWithin
 	}
+	missed := ErrNoCycle
 	if job.hasLibrary() && len(actors)-first > 1 && !r.scenario.ownWork {
 		j.leaseAgain(ctx, job)
+		missed = errOneTaker
 	}
 	var except *Process
 	started := j.await(ctx, within, func() bool {
@@ -219,7 +221,7 @@ func (r *scheduleRun) startJobs(ctx context.Context) error {
 		return true
 	})
 	if !started {
-		return errors.Join(ctx.Err(), fmt.Errorf("%w: %s", ErrNoCycle, job.Entry))
+		return errors.Join(ctx.Err(), fmt.Errorf("%w: %s", missed, job.Entry))
 	}
 	return nil
 }

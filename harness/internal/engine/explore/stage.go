@@ -207,7 +207,9 @@ type stageSystem struct {
 }
 
 // Begin implements System.
-func (s stageSystem) Begin(ctx context.Context) (Run, error) { return s.stage.begin(ctx, s.scenario) }
+func (s stageSystem) Begin(ctx context.Context) (Run, error) {
+	return withTwoTakers(ctx, func() (Run, error) { return s.stage.begin(ctx, s.scenario) })
+}
 
 // begin starts the actors. If they share connections, each one starts when the one before is at its first step, so that the step can be attributed.
 func (s *Stage) begin(ctx context.Context, scenario Scenario) (*scheduleRun, error) {

@@ -17,6 +17,9 @@ type Rewinder interface {
 // ErrCannotRewind says that a Rewinder must leave this store alone, for example because the test has not started it.
 var ErrCannotRewind = errors.New("the store cannot be rewound")
 
+// ErrTableGone ends the error about a table that a rewind cannot put back.
+var ErrTableGone = errors.New("turn that off for the test, and create the tables under schema")
+
 // RewindPatience is how long a checkpoint waits for a transaction or a delivery that the service keeps open.
 const RewindPatience = 5 * time.Second
 

@@ -100,7 +100,7 @@ func (c *checkpoint) followCommitted(ctx context.Context, goesBack bool) error {
 		if now := c.written.tables[name]; now != nil && slices.Equal(now.columns, t.columns) && slices.Equal(now.Key, t.Key) {
 			continue
 		} else if goesBack && len(t.saved) > 0 {
-			return fmt.Errorf("the service has dropped or altered the table %s", name)
+			return fmt.Errorf("the service has dropped or altered the table %s; %w", name, store.ErrTableGone)
 		}
 		delete(c.tables, name)
 		delete(c.state, rowsOf+name)

@@ -163,7 +163,7 @@ func (d *savedDatabase) watch(ctx context.Context, late bool) error {
 			continue
 		}
 		if wasEmpty := t.small && len(t.copy) == 0; late && !wasEmpty {
-			return fmt.Errorf("the service has dropped %s or disabled its triggers", t.Shown)
+			return fmt.Errorf("the service has dropped %s or disabled its triggers; %w", t.Shown, store.ErrTableGone)
 		}
 		delete(d.tables, id)
 	}

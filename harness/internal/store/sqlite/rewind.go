@@ -134,7 +134,7 @@ func (s *savedCopy) restore(db *sqlite3.Conn, rows *[]store.RowChange) error {
 	err := query(db, list, func(row *sqlite3.Stmt) {
 		switch name := row.ColumnText(0); {
 		case !row.ColumnBool(1):
-			dropped = fmt.Errorf("the service has dropped the table %s", name)
+			dropped = fmt.Errorf("the service has dropped the table %s; %w", name, store.ErrTableGone)
 		case row.ColumnBool(3):
 			virtual[name] = moduleOf(row.ColumnText(4))
 		default:

@@ -132,7 +132,7 @@ func (j *jobs) otherJobs(than *Process) (n int) {
 // errOneTaker is ErrNoCycle after leaseAgain. The queue may give the job back to its first worker, if that fetches ahead.
 var errOneTaker = fmt.Errorf("%w", ErrNoCycle)
 
-// leaseTries bounds the cases that a schedule begins until two workers have one job.
+// leaseTries bounds the tries to bring one job to two workers.
 const leaseTries = 6
 
 // withTwoTakers begins a schedule anew while the queue chooses the same worker.

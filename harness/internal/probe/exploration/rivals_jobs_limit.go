@@ -88,7 +88,7 @@ func (r *raisedLimits) beginBefore(ctx context.Context, end movedNumber) {
 	r.assumeChanges()
 }
 
-// asBeginning leaves our own change out of those of a schedule. n may be nil.
+// asBeginning makes the changes of a schedule start from the value that the test has set. n may be nil.
 func (n *nearLimit) asBeginning(changes []store.RowChange) []store.RowChange {
 	if n == nil {
 		return changes

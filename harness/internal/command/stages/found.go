@@ -132,8 +132,12 @@ func (t *Test) addLacks() error {
 	return t.plan()
 }
 
-// noteRepairs takes the repairs with which the first request gets through.
+// noteRepairs takes the repairs with which the first request gets through. A refusal counts as chance only once.
 func (t *Test) noteRepairs(repairs []preflight.Repair) {
+	writesNothing := len(repairs) == 1 && repairs[0].Line == ""
+	if writesNothing && t.retried.Swap(true) {
+		return
+	}
 	if t.additions < mostAdditions {
 		t.repairs.Store(&repairs)
 	}
@@ -158,8 +162,11 @@ func (t *Test) addRepairs() error {
 }
 
 func (t *Test) tellWritten(why, line string) {
+	if line != "" {
+		why += fmt.Sprintf(" Wrote %s into %s.", line, t.o.File)
+	}
 	if t.o.Tell != nil && (t.route == nil || t.route.file == t.o.File) {
-		t.o.Tell(service.Redact(t.o.Target, fmt.Sprintf("%s Wrote %s into %s.", why, line, t.o.File)))
+		t.o.Tell(service.Redact(t.o.Target, why))
 	}
 }
 

@@ -101,6 +101,7 @@ type Test struct {
 	endCheck  func()
 	finished  finished
 	repairs   atomic.Pointer[[]preflight.Repair] // that the target file does not have yet
+	retried   atomic.Bool                        // the test has begun again with the same target file
 	doubting  atomic.Pointer[doubtedStage]       // in this round
 	doubted   *doubtedStage                      // in an earlier one
 	source    combined.Source

@@ -56,6 +56,7 @@ func giveMessageID(r *refusal) []Repair {
 		return nil
 	}
 	repair := addLine("The consumer needs the broker's id of a message.", "message", `{id: "{{key}}"}`)
+	repair.guessed = true
 	repair.proof = func(_, this execution) bool {
 		return slices.ContainsFunc(this.changes, func(c effect.Change) bool { return c.Store != effect.Messages })
 	}

@@ -24,17 +24,22 @@ import (
 // Repair is a change of a target file that gets the first requests through.
 type Repair struct {
 	Why  string // what was seen, as a sentence
-	Line string // what the file gets
+	Line string // what the file gets; "" if the test only begins again
 
 	edit edit
 	// proof says whether a successful request was also executed. It is nil if the repair leaves the operation as it is.
 	proof func(first, this execution) bool
 	// varies says that the repair changes a value of the request. The request as it was must run first, to be compared.
 	varies bool
+	// guessed says that nothing in the refusal points at the repair. It counts only if the request still fails without it.
+	guessed bool
 }
 
 // Write changes a target file. Repairs are written in their order.
 func (r Repair) Write(file string) error {
+	if r.edit == nil {
+		return nil
+	}
 	data, err := os.ReadFile(file)
 	if err != nil {
 		return err
@@ -150,6 +155,9 @@ func (t *trials) search(ctx context.Context, text string, r *refusal, made []Rep
 				}
 			}
 			works, next := t.try(ctx, edited, repair.proof)
+			if works && repair.guessed && t.worksTwice(ctx, text, repair.proof) {
+				repair = Repair{Why: "A " + r.target.Words().Request + " did not get through, but later ones did. The test begins again."}
+			}
 			all := append(slices.Clone(made), repair)
 			if works {
 				return all
@@ -166,6 +174,14 @@ func (t *trials) search(ctx context.Context, text string, r *refusal, made []Rep
 		}
 	}
 	return nil
+}
+
+// worksTwice is try without asGiven. A service may take a missing value for one that it has not seen yet.
+func (t *trials) worksTwice(ctx context.Context, text string, proof func(first, this execution) bool) bool {
+	defer func(usual bool) { t.asGiven = usual }(t.asGiven)
+	t.asGiven = false
+	works, _ := t.try(ctx, text, proof)
+	return works
 }
 
 // parse reads an edited text of the target file.

@@ -27,7 +27,7 @@ var owned = []struct {
 	{job: "open or read a window", names: []string{
 		"observe.Open", "observe.Observer.Begin", "observe.Observer.Reopen", "observe.Observer.Take", "observe.Observer.Window",
 	}},
-	{job: "read what the stores have captured", names: []string{"capture.Recorder.Read"}, also: []string{"observe"}}, // it makes the windows
+	{job: "capture, read or edit the stores", names: []string{"capture.Open", "capture.Recorder"}, also: []string{"observe"}}, // it makes the windows
 	{job: "decide how jobs run", names: []string{
 		"explore.Stage.FollowsWork", "explore.Stage.BeginWork", "explore.Stage.RunJobs", "explore.Stage.FindJobs",
 	}},

@@ -54,7 +54,7 @@ func (r *Runner) Pin(ctx context.Context) (err error) {
 		if keepsData(n) && slices.Contains(r.pin.Lacks(), n.Driver.Title) {
 			return fmt.Errorf("%s cannot be put back between two orders of the requests; let the test start its own", n.Driver.Title)
 		}
-		if HoldsRows(n) {
+		if holdsRows(n) {
 			withRows = append(withRows, n)
 		}
 	}
@@ -77,8 +77,8 @@ func keepsData(n *store.Named) bool {
 	return capture.Sees(n.Store) && !n.Driver.Service && store.As[store.Broker](n) == nil
 }
 
-// HoldsRows reports whether Result.Rows has the changes of a store.
-func HoldsRows(n *store.Named) bool { return keepsData(n) && !n.Driver.Keys }
+// holdsRows reports whether Result.Rows has the changes of a store.
+func holdsRows(n *store.Named) bool { return keepsData(n) && !n.Driver.Keys }
 
 func (r *Runner) resetToPin(ctx context.Context) (err error) {
 	if r.dirty {

@@ -29,6 +29,7 @@ type Runner struct {
 	bed      *testbed.Testbed
 	observer *observe.Observer // nil before Observe
 	stage    *explore.Stage    // nil unless a probe holds the steps
+	rows     *Rows             // nil until a probe asks for them
 	jobs     Jobs
 
 	timing

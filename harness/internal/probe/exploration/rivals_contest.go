@@ -85,7 +85,7 @@ func (t contest) raceJobsAtEnds(ctx context.Context) (err error) {
 	}
 	c := t.x.combination
 	r := c.jobTrials()
-	defer func() { err = errors.Join(err, r.err, r.closeRecorder(ctx)) }()
+	defer func() { err = errors.Join(err, r.err, r.x.ops.ReleaseRows(ctx)) }()
 	for _, j := range c.jobRaces {
 		for end := range r.endsOf(ctx, j.totals) {
 			r.beginBefore(ctx, end)

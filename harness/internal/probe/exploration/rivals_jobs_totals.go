@@ -23,7 +23,7 @@ func (c *requestGroup) findJobRaces(ctx context.Context) (races []*jobRace, err 
 		return nil, nil
 	}
 	r := c.jobTrials()
-	defer func() { err = errors.Join(r.err, r.closeRecorder(ctx)) }()
+	defer func() { err = errors.Join(r.err, r.x.ops.ReleaseRows(ctx)) }()
 	if !r.sendUsual(ctx, 0) {
 		return nil, nil
 	}
@@ -100,9 +100,8 @@ func (r *raisedLimits) moversOf(ctx context.Context, numbers []movedNumber, jobs
 	if len(numbers) == 0 {
 		return nil
 	}
-	_, err := r.fresh(ctx)
-	r.err = errors.Join(err, r.openRecorder(ctx))
-	if r.err != nil {
+	rows := r.freshRows(ctx)
+	if rows == nil {
 		return nil
 	}
 	r.requestGroup.send(ctx, 0)
@@ -110,7 +109,7 @@ func (r *raisedLimits) moversOf(ctx context.Context, numbers []movedNumber, jobs
 	for _, job := range jobs {
 		r.x.ops.HoldBefore(ctx, job)
 		for i, n := range numbers {
-			switch value, known := r.read(ctx, n); {
+			switch value, known := n.current(ctx, rows); {
 			case !known:
 				byJob[job] = append(byJob[job], n)
 			case !isNear(value, n.Is):

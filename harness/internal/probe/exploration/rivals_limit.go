@@ -16,7 +16,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/invariant"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
-	"github.com/idemstorm/idemstorm/harness/internal/store/capture"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
@@ -48,14 +47,13 @@ func (c *requestGroup) approachLimit(ctx context.Context) error {
 		return s.beginAtLimit(ctx)
 	}
 	c.edit = nil
-	return errors.Join(cmp.Or(s.err, ctx.Err()), s.closeRecorder(ctx))
+	return errors.Join(cmp.Or(s.err, ctx.Err()), s.x.ops.ReleaseRows(ctx))
 }
 
 type limitSearch struct {
 	*requestGroup
 	undone   []store.RowChange // by one operation
 	changes  string            // what the last approach has set, in words; "" for nothing
-	recorder *capture.Recorder // sets values; nil until it is needed
 	unread   bool              // see isLostAfter
 	worksOff bool              // see jobTrials
 	err      error
@@ -79,7 +77,7 @@ func (s *limitSearch) beginAtLimit(ctx context.Context) error {
 	if err == nil {
 		_, err = s.x.ops.End(ctx, operation.Together, s.sentSoFar())
 	}
-	if err := errors.Join(err, s.closeRecorder(ctx)); err != nil {
+	if err := errors.Join(err, s.x.ops.ReleaseRows(ctx)); err != nil {
 		return err
 	}
 	return s.x.ops.Pin(ctx)
@@ -89,13 +87,6 @@ func (s *limitSearch) assumeChanges() {
 	if s.changes != "" {
 		s.x.judge.Note(invariant.Judgement{Assumed: []string{s.changes + ", which brings a limit near, can also come about in use"}})
 	}
-}
-
-func (s *limitSearch) closeRecorder(ctx context.Context) (err error) {
-	if r := s.recorder; r != nil {
-		s.recorder, err = nil, errors.Join(r.Remove(ctx), r.Close(ctx))
-	}
-	return err
 }
 
 // fit counts the operations that succeed in a row, up to most. What only a rate limit ends counts as most.

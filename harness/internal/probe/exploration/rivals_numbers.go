@@ -5,17 +5,14 @@ import (
 	"context"
 	"fmt"
 	"iter"
-	"maps"
 	"math"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/tidwall/gjson"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
-	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/store/capture"
 )
@@ -93,38 +90,37 @@ func updatesIn(changes []store.RowChange) iter.Seq2[store.RowChange, []byte] {
 	}
 }
 
-func (s *limitSearch) openRecorder(ctx context.Context) (err error) {
-	if s.recorder == nil {
-		withoutRows := slices.DeleteFunc(s.x.bed.Attached().All(), operation.HoldsRows)
-		s.recorder, err = capture.Open(ctx, s.x.bed.Attached(), false, withoutRows...)
-	}
-	return err
-}
-
-// set writes a value into a row, as the end of a lease does. For a count of rows, it takes earlier ones away.
+// set writes a value into a row. For a count of rows, it takes earlier ones away.
 func (s *limitSearch) set(ctx context.Context, n movedNumber, value float64) error {
-	err := s.openRecorder(ctx)
-	for i := 0; i < len(n.edits) && err == nil; i++ {
-		err = s.recorder.Apply(ctx, n.edits[i])
-	}
-	if err != nil || len(n.edits) > 0 {
+	rows, err := s.x.ops.Rows(ctx)
+	switch {
+	case err != nil:
 		return err
-	}
-	if n.isCount() {
-		return s.recorder.Empty(ctx, n.row.Table, n.row.Row)
+	case len(n.edits) > 0:
+		return rows.Apply(ctx, n.edits...)
+	case n.isCount():
+		return rows.MakeRoom(ctx, n.row)
 	}
 	texts := n.textsAt(value)
 	s.changes = fmt.Sprintf("the value %s in %s", texts[n.Column], n.place())
-	lease := effect.Lease{Table: n.row.Table}
-	for _, column := range slices.Concat(n.row.Key, slices.Sorted(maps.Keys(texts))) {
-		is := gjson.GetBytes(n.row.Row, gjson.Escape(column))
-		to := is.Raw
-		if text, changes := texts[column]; changes {
-			to = strings.Replace(is.Raw, strings.Trim(is.Raw, `"`), text, 1)
-		}
-		lease.Times = append(lease.Times, effect.LeaseTime{Column: column, Is: is.Raw, Earlier: to})
+	return rows.Set(ctx, n.row, texts)
+}
+
+// freshRows begins an operation whose rows are read while it runs. It returns nil after an error.
+func (s *limitSearch) freshRows(ctx context.Context) (rows *operation.Rows) {
+	_, s.err = s.fresh(ctx)
+	if s.err == nil {
+		rows, s.err = s.x.ops.Rows(ctx)
 	}
-	return s.recorder.Backdate(ctx, lease)
+	return rows
+}
+
+// current is known only for a number in a column.
+func (n movedNumber) current(ctx context.Context, rows *operation.Rows) (value float64, known bool) {
+	if n.kind != inColumn {
+		return 0, false
+	}
+	return rows.Number(ctx, n.row, n.Column)
 }
 
 // textsAt has the new value of each column that changes with the number.

@@ -4,13 +4,11 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strconv"
 
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
-	"github.com/idemstorm/idemstorm/harness/internal/store/capture"
 )
 
 // This file finds a request that changes two rows of a table, locks one, and overwrites the other. The test writes in
@@ -62,16 +60,15 @@ func (s *limitSearch) endsWith(ctx context.Context, n movedNumber, isDue func(do
 	if !s.goesOn(ctx) {
 		return false, false
 	}
-	_, err := s.fresh(ctx)
-	s.err = errors.Join(err, s.openRecorder(ctx))
-	if s.err != nil {
+	rows := s.freshRows(ctx)
+	if rows == nil {
 		return false, false
 	}
 	tried := false
 	play, _, err := s.playAlone(ctx, 0, func(done []schedule.Step) {
 		if !tried && isDue(done) {
 			tried = true
-			now, known := s.read(ctx, n)
+			now, known := n.current(ctx, rows)
 			s.unread = s.unread || !known
 			moved = known && isNear(now, n.Was) && s.moveRow(ctx, n)
 		}
@@ -79,19 +76,6 @@ func (s *limitSearch) endsWith(ctx context.Context, n movedNumber, isDue func(do
 	_, ending := s.end(ctx, nil)
 	s.err = errors.Join(err, ending, s.x.restartExited(ctx))
 	return moved, contract.Success(play.Answer.Status) && isNear(n.in(rowAfter(s.requestGroup.undone, n.row)), value)
-}
-
-// read returns the committed value of a column. The recorder must be open.
-func (s *limitSearch) read(ctx context.Context, n movedNumber) (value float64, known bool) {
-	if n.kind != inColumn {
-		return 0, false
-	}
-	values, err := s.recorder.Sample(ctx, capture.Sample{Group: byKey(n.row), Column: n.Column})
-	if err != nil || len(values) != 1 {
-		return 0, false
-	}
-	value, err = strconv.ParseFloat(values[0], 64)
-	return value, err == nil
 }
 
 // moveRow changes all numbers of a row as an execution does, so also its version. It fails if the request has locked

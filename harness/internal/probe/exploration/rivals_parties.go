@@ -85,11 +85,14 @@ func (s *limitSearch) storedBeside(ctx context.Context, value string) (others []
 	for old, now := range updatesIn(s.undone) {
 		lasting := duty.Lasting(old.Row, now)
 		for _, column := range slices.Sorted(maps.Keys(lasting)) {
-			if lasting[column] != value || len(others) >= capture.MostSampled || s.openRecorder(ctx) != nil {
+			if lasting[column] != value || len(others) >= capture.MostSampled {
 				continue
 			}
-			like := capture.Sample{Group: capture.Group{Table: old.Table, Row: old.Row}, Column: column}
-			values, _ := s.recorder.Sample(ctx, like) // some types cannot be compared; then the read stays without a rival
+			rows, err := s.x.ops.Rows(ctx)
+			if err != nil {
+				return others
+			}
+			values, _ := rows.Similar(ctx, old, column) // some types cannot be compared; then the read stays without a rival
 			for _, other := range values {
 				if other != value && wholeID.MatchString(other) && !slices.Contains(others, other) {
 					others = append(others, other)

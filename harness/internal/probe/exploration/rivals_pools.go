@@ -135,10 +135,11 @@ func (r *raisedLimits) isNamed(ctx context.Context, taken takenRows) bool {
 	if !slices.ContainsFunc(row.Key, func(column string) bool { return !needs(column) }) {
 		return true
 	}
-	if r.openRecorder(ctx) != nil {
+	rows, err := r.x.ops.Rows(ctx)
+	if err != nil {
 		return false
 	}
-	unique, _ := r.recorder.UniqueColumns(ctx, row.Table) // without them, the doubt stays
+	unique, _ := rows.UniqueColumns(ctx, row.Table) // without them, the doubt stays
 	unique = slices.DeleteFunc(unique, func(column string) bool { return slices.Contains(row.Key, column) })
 	return slices.ContainsFunc(slices.Concat(unique, taken.Cleared), needs)
 }

@@ -6,7 +6,6 @@ import (
 	"net/http"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/google/uuid"
 
@@ -132,16 +131,14 @@ func (l *Learner) findLogs(ctx context.Context, before listings, candidates []ca
 		for _, url := range l.bed.URLs() { // each process may have a log of its own
 			get(ctx, url+"/"+page)
 		}
-		for until := time.Now().Add(service.Promptly); service.Pause(ctx, service.SampleEvery) == nil; {
+		l.ops.AwaitLateWrite(ctx, func() bool {
 			for _, c := range l.listFolders().since(before) {
 				if strings.Contains(c.Appended, page) {
 					l.logs[c.Table] = true
 				}
 			}
-			if !slices.ContainsFunc(candidates, undecided) || time.Now().After(until) {
-				break
-			}
-		}
+			return slices.ContainsFunc(candidates, undecided)
+		})
 		return nil
 	})
 }

@@ -36,6 +36,7 @@ type Judge struct {
 	// Once returns the calls to other services since a moment that one key may make only once; nil if there are none to judge.
 	Once func(ctx context.Context, since time.Time) ([]string, error)
 	// Late is how long after the answers the rows may come; 0 means that they are there.
+	// It serves callers without an operation.Runner.
 	Late time.Duration
 	// Always are the queries that must never return a row. One that has returned a row is not asked again while the row stays, see JudgeAgain.
 	Always []evidence.AlwaysQuery

@@ -203,5 +203,18 @@ func (r *Runner) AwaitEvidence(ctx context.Context, missing func() bool) {
 	r.awaitFreely(ctx, tracker.End{Missing: missing, Within: max(service.ShownWithin, 2*r.effects())})
 }
 
+// AwaitLateWrite waits while something is missing that the service may write just after its answer. Jobs stay paused.
+func (*Runner) AwaitLateWrite(ctx context.Context, missing func() bool) {
+	_, _ = tracker.End{Missing: missing, Within: service.Promptly}.Await(ctx) // the caller asks ctx
+}
+
+// AwaitLastSteps waits for the statements that follow the answers of warm-ups. prompt says that none has been seen so far.
+func (*Runner) AwaitLastSteps(ctx context.Context, prompt bool) error {
+	if prompt {
+		return service.Pause(ctx, service.SampleEvery)
+	}
+	return service.Pause(ctx, service.Promptly)
+}
+
 // AwaitQueues waits only for the jobs and messages that the service has queued for itself.
 func (r *Runner) AwaitQueues(ctx context.Context) { r.awaitFreely(ctx, tracker.End{}) }

@@ -179,7 +179,7 @@ func (x *Exploration) Scenario() (explore.Scenario, error) {
 				return schedule.Outcome{}, err
 			}
 			x.noteInProgress(plays)
-			facts, outcome, err := x.judge.Read(ctx, cs, plays, beside)
+			facts, outcome, err := x.readEvidence(ctx, cs, plays, beside)
 			if err != nil {
 				return outcome, err
 			}

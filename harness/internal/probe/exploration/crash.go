@@ -158,7 +158,7 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 		}}
 	}
 	saved := x.savedAtOnce()
-	if x.judge.Late > 0 || x.ops.HasBackgroundWork() { // a job may do the work a moment later
+	if x.lateEvidence || x.ops.HasBackgroundWork() { // a job may do the work a moment later
 		saved = nil
 	}
 	scenario := explore.Scenario{

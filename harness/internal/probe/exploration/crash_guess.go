@@ -32,7 +32,7 @@ func (x *crashRun) retryGuess(ctx context.Context, c explore.Case, p *endedPoint
 		copy(p.plays[i].Sent, answered[i].Sent)
 	}
 	var err error
-	p.facts, p.outcome, err = x.judge.Read(ctx, c, p.plays, beside)
+	p.facts, p.outcome, err = x.readEvidence(ctx, c, p.plays, beside)
 	return nil, err
 }
 

@@ -60,7 +60,7 @@ func (x *crashRun) endPoint(ctx context.Context, c explore.Case, plays []explore
 	end := func(expected []explore.Play, fault *operation.Fault) (err error) {
 		p.ended, err = x.endTrial(ctx, expected, fault)
 		if err == nil {
-			p.facts, p.outcome, err = x.judge.Read(ctx, c, p.plays, beside)
+			p.facts, p.outcome, err = x.readEvidence(ctx, c, p.plays, beside)
 		}
 		return err
 	}

@@ -75,7 +75,7 @@ func (x *Exploration) failsInControls() bool {
 func (x *Exploration) learnControls(ctx context.Context) error {
 	began := time.Now()
 	c, same := x.checked(), !x.inTurn && !x.hasAmounts()
-	prompt := c.Prompt() && c.Silent() && x.judge.Late == 0 && !x.ops.HasBackgroundWork()
+	prompt := x.isPrompt() && !x.ops.HasBackgroundWork()
 	if prompt || same && invariant.JudgeEffects(c.Compared()).Costly() { // the check has seen such a finding twice
 		x.controls.LearnFrom(ctx, c, x.prepareControl, same)
 	} else {
@@ -186,7 +186,7 @@ func (x *Exploration) addChanges(ctx context.Context, ended operation.Result, f 
 		return nil
 	}
 	x.window = nil
-	outdated := len(w.unsettled) > 0 || x.judge.Late > 0 || x.countsCalls() // retries or the judge have waited since the end
+	outdated := len(w.unsettled) > 0 || x.lateEvidence || x.countsCalls() // retries or the judge have waited since the end
 	operations := x.countOperations(ctx, w, plays, out.Executions)
 	if outdated {
 		ended.Window = x.ops.Changes(ctx)

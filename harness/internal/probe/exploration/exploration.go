@@ -160,6 +160,7 @@ type Exploration struct {
 	overtaken    bool        // see slowStep
 	crashing     bool        // faults strike at the steps; then no key expires by itself
 	replaying    bool        // they strike only duplicates, whose work is done
+	lateEvidence bool        // see noteLate
 	stuck        atomic.Bool // a key had no final answer in time: the verdict is known, so the other keys get less time
 	waitedInVain atomic.Bool // see awaitClaim
 

@@ -41,11 +41,7 @@ func (x *Exploration) warm(ctx context.Context) error {
 	if err := x.checkTurns(ctx); err != nil {
 		return err
 	}
-	rest := service.Promptly // for the last steps of these requests
-	if c := x.checked(); c.Prompt() && c.Silent() && x.judge.Late == 0 {
-		rest = service.SampleEvery
-	}
-	if err := errors.Join(service.Pause(ctx, rest), x.findBackground(ctx)); err != nil {
+	if err := errors.Join(x.ops.AwaitLastSteps(ctx, x.isPrompt()), x.findBackground(ctx)); err != nil {
 		return err
 	}
 	if worked := x.opts.explored == nil && x.ops.ReachesJobs(); late && !(worked && x.judge.NoExecutions) { // else nothing is left to check
@@ -125,12 +121,6 @@ func (x *Exploration) warmOnce(ctx context.Context, client *explore.Client, chec
 	}
 	x.ask(ctx, client, c) // any answer will do
 	return nil
-}
-
-// noteLate says that the evidence of an execution may come a moment after its answer.
-func (x *Exploration) noteLate() {
-	x.judge.Late = service.Promptly
-	x.ops.NoteLate()
 }
 
 // listen finds out which statements the servers send without a request, and after their answers, and which stores they use. send sends one request.

@@ -172,7 +172,7 @@ func (c *targetCheck) examine(ctx context.Context, r *refusal, key string, sent 
 		unavailable := r.answer.Status == http.StatusServiceUnavailable && !beginsToAnswer(ctx, r.base, examineWithin/3)
 		r.wasLoading = (unavailable || errors.Is(r.err, context.DeadlineExceeded)) && beginsToAnswer(ctx, r.base, service.AskWithin)
 	}
-	_ = service.Pause(ctx, service.Promptly) // many services log an error after they have answered
+	c.ops.AwaitLog()
 }
 
 // servesTLS reports whether a service that the test has started completes a TLS handshake.

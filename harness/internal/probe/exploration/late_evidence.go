@@ -1,0 +1,41 @@
+package exploration
+
+import (
+	"context"
+	"slices"
+
+	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/invariant"
+)
+
+// noteLate says that the evidence of an execution may come a moment after its answer.
+func (x *Exploration) noteLate() {
+	x.lateEvidence = true
+	x.ops.NoteLate()
+}
+
+// isPrompt reports whether nothing is known to follow an answer.
+func (x *Exploration) isPrompt() bool {
+	c := x.checked()
+	return c.Prompt() && c.Silent() && !x.lateEvidence
+}
+
+// readEvidence returns the facts of a trial that has ended. Late evidence is read again while a success lacks it.
+func (x *Exploration) readEvidence(
+	ctx context.Context, c explore.Case, plays []explore.Play, beside explore.SideEffects,
+) (facts invariant.ScheduleFacts, outcome schedule.Outcome, err error) {
+	mayCome := x.lateEvidence && slices.ContainsFunc(plays, func(p explore.Play) bool {
+		return slices.ContainsFunc(p.Sent, func(a explore.Attempt) bool { return contract.Success(a.Status) })
+	})
+	x.ops.AwaitLateWrite(ctx, func() bool {
+		facts, outcome, err = x.judge.Read(ctx, c, plays, beside)
+		mayCome = mayCome && err == nil && len(facts.Evidence.Orders) == 0
+		return mayCome
+	})
+	if mayCome { // a wait that was cut short shows no loss
+		err = ctx.Err()
+	}
+	return facts, outcome, err
+}

@@ -1,9 +1,26 @@
 // Routes that take from a limited number: through a job of packer.js, or at once.
 const { randomUUID } = require('node:crypto');
 
+let seen = []; // the orders at the previous request to this process
+let hasFailed = false;
+
+// True once: for the first new request that finds an order gone, and a new one packed.
+async function failsOnce(db, key) {
+  const before = seen;
+  const { rows } = await db.query('SELECT token, packed FROM orders');
+  const has = (orders, token) => orders.some((order) => order.token === token);
+  const wentBack = before.some(({ token }) => !has(rows, token));
+  const followsAnother = rows.some(({ token, packed }) => packed && !has(before, token));
+  const fails = !hasFailed && !has(rows, key) && wentBack && followsAnother;
+  seen = rows;
+  hasFailed ||= fails;
+  return fails;
+}
+
 module.exports = {
   async '/orders'(db, body, key) {
     if (!key) return null;
+    if (process.env.FLAKY && await failsOnce(db, key)) return { status: 500 };
     await db.query(`WITH made AS (INSERT INTO orders (token, grams) VALUES ($1, $2) ON CONFLICT DO NOTHING RETURNING token)
       INSERT INTO outbox SELECT token FROM made`, [key, body.grams]);
     return { key };

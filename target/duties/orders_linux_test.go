@@ -37,6 +37,7 @@ func TestTheJobsOfTwoRequestsMeet(t *testing.T) {
 		"at a sum":           {"TAKES=freight", twoPackers, 1, "2 new rows in parcels instead of 1"},
 		"at tied numbers":    {"BROKEN=1\nTAKES=boxes", twoPackers, 1, "piles.spare"},
 		"at a second limit":  {"BROKEN=1\nTAKES=both", twoPackers, 1, "it was 699992 before the requests"},
+		"after one failure":  {"BROKEN=1\nTAKES=seats\nFLAKY=1", twoPackers, 1, "courses.taken is 700002 instead of 699997"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := newProject(t, c.variables)

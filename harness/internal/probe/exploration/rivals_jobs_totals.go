@@ -3,6 +3,7 @@ package exploration
 import (
 	"context"
 	"errors"
+	"net/http"
 	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
@@ -46,10 +47,33 @@ func (c *requestGroup) findJobRaces(ctx context.Context) (races []*jobRace, err 
 // sendUsual is sendInTurn. From unchanged data, the first request is known to succeed. If it fails, the trial shows nothing.
 func (r *raisedLimits) sendUsual(ctx context.Context, order ...int) bool {
 	succeeded := r.sendInTurn(ctx, order...)
-	if !succeeded && r.goesOn(ctx) && len(r.limits) == 0 && !r.atLimit {
-		r.jobGaps = append(r.jobGaps, duty.Gap{Obstacle: duty.FailedTrial})
+	if !succeeded {
+		r.noteFailedTrial(ctx)
 	}
 	return succeeded
+}
+
+func (r *raisedLimits) noteFailedTrial(ctx context.Context) {
+	if r.goesOn(ctx) && len(r.limits) == 0 && !r.atLimit {
+		r.jobGaps = append(r.jobGaps, duty.Gap{Obstacle: duty.FailedTrial})
+	}
+}
+
+// bothSucceed sends two requests in turn. The second may fail by chance, so a refusal counts only if it comes again.
+// A rate limit does not show whether the service has room for both.
+func (r *raisedLimits) bothSucceed(ctx context.Context, first, second int) bool {
+	for range 2 {
+		if !r.sendUsual(ctx, first, second) {
+			return false
+		}
+		if r.answers[1].IsSuccess() {
+			return true
+		}
+	}
+	if r.answers[1].Status == http.StatusTooManyRequests {
+		r.noteFailedTrial(ctx)
+	}
+	return false
 }
 
 // mayOverlap is false for a lone poller, which takes one piece of work after the other.
@@ -80,7 +104,7 @@ func isContested(n movedNumber) bool {
 
 // afterTwo gives numbers their values after two successes. It keeps those that fit, and that both orders leave equal.
 func (r *raisedLimits) afterTwo(ctx context.Context, numbers []movedNumber, fits func(movedNumber) bool) (kept []movedNumber) {
-	if len(numbers) == 0 || !r.sendUsual(ctx, 0, 1) || !r.answers[1].IsSuccess() {
+	if len(numbers) == 0 || !r.bothSucceed(ctx, 0, 1) {
 		return nil
 	}
 	for _, n := range numbers {
@@ -89,7 +113,7 @@ func (r *raisedLimits) afterTwo(ctx context.Context, numbers []movedNumber, fits
 			kept = append(kept, n)
 		}
 	}
-	if len(kept) == 0 || !r.sendUsual(ctx, 1, 0) {
+	if len(kept) == 0 || !r.bothSucceed(ctx, 1, 0) {
 		return nil
 	}
 	return slices.DeleteFunc(kept, r.differs)

@@ -134,7 +134,7 @@ func (t *Test) addLacks() error {
 
 // noteRepairs takes the repairs with which the first request gets through. A refusal counts as chance only once.
 func (t *Test) noteRepairs(repairs []preflight.Repair) {
-	writesNothing := len(repairs) == 1 && repairs[0].Line == ""
+	writesNothing := len(repairs) == 1 && repairs[0].WritesNothing()
 	if writesNothing && t.retried.Swap(true) {
 		return
 	}

@@ -35,9 +35,12 @@ type Repair struct {
 	guessed bool
 }
 
+// WritesNothing reports whether the test only begins again.
+func (r Repair) WritesNothing() bool { return r.Line == "" }
+
 // Write changes a target file. Repairs are written in their order.
 func (r Repair) Write(file string) error {
-	if r.edit == nil {
+	if r.WritesNothing() {
 		return nil
 	}
 	data, err := os.ReadFile(file)
@@ -176,7 +179,7 @@ func (t *trials) search(ctx context.Context, text string, r *refusal, made []Rep
 	return nil
 }
 
-// worksTwice is try without asGiven. A service may take a missing value for one that it has not seen yet.
+// worksTwice sends two requests even if the test can rewind. Without an id, the first may work and the second look like its duplicate.
 func (t *trials) worksTwice(ctx context.Context, text string, proof func(first, this execution) bool) bool {
 	defer func(usual bool) { t.asGiven = usual }(t.asGiven)
 	t.asGiven = false

@@ -83,6 +83,12 @@ func TestAJobWhoseRowsARewindHasTakenIsNoFaultOfTheService(t *testing.T) {
 	p.run(0, "failures in its job", "test")
 }
 
+func TestAWorkerThatExitsOverAFaultGivesUpItsJob(t *testing.T) {
+	p := newProject(t, "EXITS=1")
+	p.add("idemstorm.yaml", order+onePacker+queue)
+	p.run(0, "failures in its job", "test")
+}
+
 func TestAQuotaThatRefusesNoRequestLeadsToRewinds(t *testing.T) {
 	t.Parallel()
 	for _, full := range []string{"FULL_AT=20", "FULL_AT=150"} {

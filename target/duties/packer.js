@@ -1,16 +1,19 @@
 // Packs the orders of orders.js: through BullMQ if there is a QUEUE_URL, and otherwise straight from the outbox.
 // TAKES names what an order needs. BROKEN=1 reads that without a lock. BROKEN=check does so only to see whether enough is left.
 // AT_ONCE is the number of jobs in one process. With SLOW=1, the relay reads a row at once, and queues it a moment later.
+// With EXITS=1, it exits when a transaction loses its connection.
 const { setTimeout: sleep } = require('node:timers/promises');
 const { Pool } = require('pg');
 
-const { AT_ONCE = 1, BROKEN, QUEUE_URL, SLOW, TAKES = 'books' } = process.env;
+const { AT_ONCE = 1, BROKEN, EXITS, QUEUE_URL, SLOW, TAKES = 'books' } = process.env;
 const ignore = () => {};
+const exit = () => process.exit(1);
 const pool = new Pool({ connectionString: process.env.DATABASE_URL });
 pool.on('error', ignore).on('connect', (client) => client.on('error', ignore));
 
 async function transaction(work) {
   const db = await pool.connect();
+  if (EXITS) db.on('error', exit);
   try {
     await db.query('BEGIN');
     await work(db);
@@ -19,6 +22,8 @@ async function transaction(work) {
   } catch (error) {
     db.release(error);
     throw error;
+  } finally {
+    db.off('error', exit);
   }
 }
 

@@ -19,6 +19,8 @@ import (
 // withLibraries is Queues of a service that has such a library.
 type withLibraries interface {
 	Libraries() *joblib.Tracker
+	// ForgetExited calls Forget for each process that has exited over a fault.
+	ForgetExited()
 }
 
 // isOfLibrary reports whether a job library has sent a step by itself.
@@ -99,6 +101,7 @@ func (j *jobs) adoptLibraryJob(ctx context.Context, w *parked) {
 // isRunning reports whether the job of a silent cycle goes on: its library shows more jobs at work than the other
 // cycles explain. After a fault, the records may keep a job that no worker has. The caller does not hold mu.
 func (j *jobs) isRunning(ctx context.Context, p *Process, c *cycle) (running bool) {
+	j.forgetExited()
 	recorded := false
 	j.locked(func() {
 		recorded = p.cycle == c && c.job != nil && c.job.hasLibrary() && !c.dead && !c.troubled && !j.abandoned
@@ -109,6 +112,15 @@ func (j *jobs) isRunning(ctx context.Context, p *Process, c *cycle) (running boo
 	atWork := j.libraries.Load().Running(ctx)
 	j.locked(func() { running = atWork > j.otherJobs(p) || !j.rests(p) })
 	return running
+}
+
+// forgetExited ends the cycles of workers that have exited by themselves. The caller does not hold mu.
+func (j *jobs) forgetExited() {
+	var queues withLibraries
+	j.locked(func() { queues, _ = j.brokers.(withLibraries) })
+	if queues != nil {
+		queues.ForgetExited()
+	}
 }
 
 // otherJobs counts the jobs of a library that the stage holds, or follows in other processes than one. The caller holds mu.

@@ -27,10 +27,25 @@ func (x ownQueues) Libraries() *joblib.Tracker { return x.bed.Attached().Jobs }
 
 func (x ownQueues) Redeliver(ctx context.Context) { x.bed.Redeliver(ctx) }
 
+// ForgetExited treats a process that has exited over a fault like a killed one, so the lease of its job ends too.
+func (x ownQueues) ForgetExited() {
+	for _, process := range x.ops.Processes() {
+		if !x.crashing || !process.IsChild() || process.Running() {
+			continue
+		}
+		for _, gated := range x.gated {
+			if gated.Name() == process.Name() {
+				gated.Forget()
+			}
+		}
+	}
+}
+
 // Backlog also starts consumers again that have exited over a fault, since their messages wait for them.
 func (x ownQueues) Backlog(ctx context.Context) int {
 	n := x.bed.Backlog(ctx)
 	if n > 0 && x.crashing {
+		x.ForgetExited()
 		_ = x.restartExited(ctx) // the next crash point reports a process that does not start
 	}
 	return n

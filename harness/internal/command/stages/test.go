@@ -17,6 +17,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/base/cost"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
@@ -161,7 +162,9 @@ func (t *Test) Run(ctx context.Context) (_ reports.Combined, failed error) {
 		run = t.runRoutes
 	}
 	awaitClosed := closeAtInterruption(ctx, t.pool.Empty)
-	result, failed := run(ctx)
+	var spent meter
+	result, failed := run(cost.Watch(ctx, spent.add))
+	result.Cost = spent.total()
 	if len(result.Judge().Findings) > 0 {
 		guesses := append(testbed.GuessedData(ctx), preflight.GuessedSchema(t.o.Target))
 		result.Guessed = service.Redact(t.o.Target, strings.TrimSpace(strings.Join(guesses, " ")))

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/base/cost"
 	"github.com/idemstorm/idemstorm/harness/internal/base/linger"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
@@ -51,6 +52,7 @@ type turn struct {
 
 	// takeTurn sets these.
 	learned  calibration.Collector
+	spent    meter          // with the earlier turns of its stage
 	shown    operation.Turn // by its stage
 	isCutOff bool
 	err      error
@@ -76,7 +78,10 @@ func (t *Test) takeTurn(ctx context.Context, stage probe.Stage, turn *turn) {
 	if stage.HasResult() { // nothing erases it
 		ctx = context.WithoutCancel(ctx)
 	}
-	limited, cancel := context.WithCancel(ctx)
+	if turn.earlier != nil {
+		turn.spent.add(turn.earlier.spent.total())
+	}
+	limited, cancel := context.WithCancel(cost.Watch(ctx, turn.spent.add))
 	defer cancel()
 	if !stage.HasResult() {
 		spared := time.Duration(stage.Spares * float64(t.shared.Deadline.Sub(turn.began)))
@@ -107,6 +112,7 @@ func (t *Test) takeTurn(ctx context.Context, stage probe.Stage, turn *turn) {
 		t.endCheck()
 	}
 	turn.Took = time.Since(turn.began)
+	turn.Cost = turn.spent.total()
 	switch {
 	case linger.IsDiscarded(ctx): // it was cut off anywhere, so its files mean nothing
 		turn.err = takeBack()

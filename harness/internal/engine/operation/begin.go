@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/base/cost"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/tracker"
@@ -54,6 +55,7 @@ func (r *Runner) next(ctx context.Context, prepare func(context.Context) error) 
 	if err := r.reset(ctx); err != nil {
 		return err
 	}
+	cost.Add(ctx, cost.Cost{Operations: 1})
 	prepare = r.notingLimit(prepare)
 	r.note(func(p *progress) {
 		p.phase = underWay

@@ -6,6 +6,7 @@ package combined
 import (
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/base/cost"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
@@ -19,6 +20,7 @@ type Result struct {
 	Target string            `json:"-"`    // its target file
 	Budget time.Duration     `json:"budget_ns"`
 	Took   time.Duration     `json:"took_ns"`
+	Cost   cost.Cost         `json:"cost,omitzero"` // also of the recording, and of stages that ran again
 	Stages []Stage           `json:"stages"`
 	Accept []target.Accepted `json:"accept,omitempty"`
 
@@ -49,6 +51,7 @@ type Stage struct {
 	Name      string        `json:"name"`
 	Route     string        `json:"route,omitempty"` // in a test of several
 	Took      time.Duration `json:"took_ns"`
+	Cost      cost.Cost     `json:"cost,omitzero"`
 	NotRun    string        `json:"not_run,omitempty"`     // why it did not begin
 	LeftOut   bool          `json:"left_out,omitempty"`    // it is no part of this test, so the verdict does not need it
 	Skipped   bool          `json:"skipped,omitempty"`     // the user has left it out

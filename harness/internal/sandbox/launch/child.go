@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/base/cost"
 	"github.com/idemstorm/idemstorm/harness/internal/base/linger"
 	"github.com/idemstorm/idemstorm/harness/internal/base/loopback"
 	"github.com/idemstorm/idemstorm/harness/internal/base/process"
@@ -101,6 +102,7 @@ func (c *Child) startProcess(ctx context.Context) error {
 	c.proc = proc
 	c.starts++
 	c.mu.Unlock()
+	cost.Add(ctx, cost.Cost{Starts: 1})
 	if c.spec.Ready == ReadyAtOnce {
 		return nil
 	}

@@ -132,8 +132,8 @@ soak: $(BIN) ## run right servers for a stated time, none may be accused: make s
 	$(BIN) soak --for $(FOR)
 
 .PHONY: verdicts
-verdicts: SETS = mistakes zoo jobs consumers rewinds api
-verdicts: ## before a release: mistakes, zoo, jobs, consumers, rewinds and api. It goes on where it stopped, and ends with one table
+verdicts: SETS = mistakes zoo jobs consumers rewinds api mutants
+verdicts: ## before a release: mistakes, zoo, jobs, consumers, rewinds, api and mutants. It goes on where it stopped, and ends with one table
 	@bash cmd/scripts/verdicts $(SETS)
 
 .PHONY: zoo

@@ -9,16 +9,25 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/idemstorm/idemstorm/target/internal/resume"
 )
+
+// onlyAsked lists the mutants that get a question instead of a failure. Remove a mutant when it fails; never add one.
+var onlyAsked = []string{"warehouse-enqueue-before-delete", "warehouse-job-row-lock"}
 
 func TestOnlyTheCorrectServicesPass(t *testing.T) {
 	for _, s := range listServices(t) {
-		t.Run(s.Service, func(t *testing.T) { s.expect(t, "", passed) })
+		resume.Case(t, s.Service, func(t *testing.T) { s.expect(t, "", passed) })
 		for _, name := range slices.Sorted(maps.Keys(s.Mutants)) {
-			t.Run(s.Service+"-"+name, func(t *testing.T) { s.expect(t, name, failed, inconclusive) })
+			mutant, exit := s.Service+"-"+name, failed
+			if slices.Contains(onlyAsked, mutant) {
+				exit = inconclusive
+			}
+			resume.Case(t, mutant, func(t *testing.T) { s.expect(t, name, exit) })
 		}
 	}
-	t.Run("wallet-request-comparison", expectALineForAReusedKey)
+	resume.Case(t, "wallet-request-comparison", expectALineForAReusedKey)
 }
 
 // Many correct services replay a used key for any body, so only a stated contract makes that a fault.

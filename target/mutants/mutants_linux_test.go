@@ -44,9 +44,9 @@ func TestAConsumerThatAcknowledgesOtherMessagesFails(t *testing.T) {
 	findService(t, "metering").expect(t, "single-ack", failed)
 }
 
-func (s service) expect(t *testing.T, without string, exits ...int) {
+func (s service) expect(t *testing.T, without string, exit int) {
 	t.Parallel()
-	s.test(t, s.copy(t), without, exits...)
+	s.test(t, s.copy(t), without, exit)
 }
 
 // copy returns a new folder with the service.
@@ -61,7 +61,7 @@ func (s service) copy(t *testing.T) string {
 }
 
 // test returns the output of idemstorm test.
-func (s service) test(t *testing.T, dir, without string, exits ...int) string {
+func (s service) test(t *testing.T, dir, without string, exit int) string {
 	idemstorm := *binary
 	if idemstorm == "" {
 		built, err := testbinary.Build()
@@ -77,8 +77,8 @@ func (s service) test(t *testing.T, dir, without string, exits ...int) string {
 	}
 	out, err := cmd.CombinedOutput()
 	t.Logf("%s without %q: exit code %d\n%s", s.Service, without, cmd.ProcessState.ExitCode(), out)
-	if !slices.Contains(exits, cmd.ProcessState.ExitCode()) {
-		t.Errorf("%v, want one of the exit codes %v", err, exits)
+	if cmd.ProcessState.ExitCode() != exit {
+		t.Errorf("%v, want exit code %d", err, exit)
 	}
 	return string(out)
 }

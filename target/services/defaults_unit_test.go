@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"sigs.k8s.io/yaml"
+
+	"github.com/idemstorm/idemstorm/harness/target"
 )
 
 // withEvidence is the only target file here that has queries.
@@ -43,8 +45,8 @@ func TestTheTargetFilesAreWrittenAsUsersWriteThem(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got.Version != 4 || got.Sealed != nil || got.Evidence != nil || got.Always != nil {
-			t.Errorf("%s must be of version 4, without sealed, evidence and always", s.Target)
+		if got.Version != target.Version || got.Sealed != nil || got.Evidence != nil || got.Always != nil {
+			t.Errorf("%s must be of version %d, without sealed, evidence and always", s.Target, target.Version)
 		}
 	}
 }

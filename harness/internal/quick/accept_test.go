@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
 func TestAnAcceptedRaceCoversNeitherARetryNorLostWork(t *testing.T) {
@@ -16,7 +17,8 @@ func TestAnAcceptedRaceCoversNeitherARetryNorLostWork(t *testing.T) {
 		{paysEachRetry, "explore", "doubled payments on a retry"},
 		{trustsClaim, "crash-points", "lost payments"},
 	} {
-		shop := load(t, linesForAll+linesFor[byRow]+linesFor[newKey]+accepted, "EFFECT: "+byRow+", HANDLER: "+c.handler)
+		lines := linesForAll(target.Version) + linesFor[byRow] + linesFor[newKey]
+		shop := load(t, lines+accepted, "EFFECT: "+byRow+", HANDLER: "+c.handler)
 		got := test(t, shop, c.stage)
 		judged := got.Result().Judge()
 		right := judged.Exit == verdict.ExitHeld && len(judged.Findings) > 0

@@ -7,5 +7,5 @@ import "testing"
 // These rows need only Go too, but they take minutes.
 func TestVerdictsOfCallsAndLaterWork(t *testing.T) {
 	t.Parallel()
-	runTable(t, byLateRow, byJob, byCall)
+	runTable(t, table(byLateRow, byJob, byCall))
 }

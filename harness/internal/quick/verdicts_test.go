@@ -11,6 +11,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
 var rowsAtOnce = flag.Int("rows", 8, "how many rows of the table of verdicts run at a time")
@@ -36,7 +37,9 @@ const (
 )
 
 // linesForAll leave out the shop's own records, so that only the effect can show a mistake.
-const linesForAll = "version: 4\nstores: {ROWS: memory-rows}\nnot_compared: [keys, invoices]\n"
+func linesForAll(version int) string {
+	return fmt.Sprintf("version: %d\nstores: {ROWS: memory-rows}\nnot_compared: [keys, invoices]\n", version)
+}
 
 // linesFor has the lines of the target file for each effect and each mode.
 var linesFor = map[string]string{
@@ -54,22 +57,36 @@ type row struct {
 	handler, effect, mode string
 	stages                []string // that it must pass, or the one that it must fail
 	check                 string   // that it must fail; "" if it is correct
+	version               int      // of its target file
 }
 
-func (r row) name() string { return r.handler + "/" + r.effect + "/" + r.mode }
+func (r row) name() string {
+	name := r.handler + "/" + r.effect + "/" + r.mode
+	if r.version != target.Version {
+		name += fmt.Sprint("/version-", r.version)
+	}
+	return name
+}
+
+// olderRows have target files as earlier releases wrote them. Version 4 is the first one with a short test.
+var olderRows = []row{
+	{resumes, byRow, rewind, []string{"compete", "crash-points", "variations", "explore"}, "", 4},
+	{overwritesInvoice, byRow, rewind, []string{"compete"}, "serializable", 4},
+	{trustsClaim, byRow, newKey, []string{"crash-points"}, "acked-durable", 4},
+}
 
 // table lists the rows of some effects. A correct service has one row for all its stages.
 func table(effects ...string) (rows []row) {
 	for _, effect := range effects {
 		for _, m := range mistakes {
 			for _, mode := range []string{rewind, newKey} {
-				correct := row{m.correct, effect, mode, []string{m.stage}, ""}
+				correct := row{m.correct, effect, mode, []string{m.stage}, "", target.Version}
 				if i := slices.IndexFunc(rows, func(r row) bool { return r.name() == correct.name() }); i >= 0 {
 					rows[i].stages = append(rows[i].stages, m.stage)
 				} else {
 					rows = append(rows, correct)
 				}
-				rows = append(rows, row{m.broken, effect, mode, []string{m.stage}, m.check})
+				rows = append(rows, row{m.broken, effect, mode, []string{m.stage}, m.check, target.Version})
 			}
 		}
 	}
@@ -115,7 +132,7 @@ func (r row) verdictOf(result combined.Result) string {
 
 func (r row) run(t *testing.T) {
 	env := fmt.Sprintf("HANDLER: %s, EFFECT: %s", r.handler, r.effect)
-	got := test(t, load(t, linesForAll+linesFor[r.effect]+linesFor[r.mode], env))
+	got := test(t, load(t, linesForAll(r.version)+linesFor[r.effect]+linesFor[r.mode], env))
 	if depth := got.Result().Depth; depth != combined.Short {
 		t.Errorf("the depth of the test is %q, want the short one", depth)
 	}
@@ -147,13 +164,13 @@ func (r row) run(t *testing.T) {
 // The tag live adds the other effects.
 func TestVerdicts(t *testing.T) {
 	t.Parallel()
-	runTable(t, byRow)
+	runTable(t, append(table(byRow), olderRows...))
 }
 
-func runTable(t *testing.T, effects ...string) {
+func runTable(t *testing.T, rows []row) {
 	var running errgroup.Group // the rows mostly wait, so more of them run at a time than -parallel allows
 	running.SetLimit(max(*rowsAtOnce, 1))
-	for _, r := range table(effects...) {
+	for _, r := range rows {
 		running.Go(func() error {
 			t.Run(r.name(), r.run)
 			return nil

@@ -28,7 +28,7 @@ func Case(t *testing.T, name string, test func(*testing.T)) {
 		returned := false // a panic or a skip also runs the cleanup
 		t.Cleanup(func() {
 			if !returned || t.Failed() {
-				return
+				mark += ".failed" // make verdicts then fails, even if this run is stopped and the next one passes
 			}
 			if err := os.WriteFile(mark, nil, 0o644); err != nil {
 				t.Error(err)

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -26,5 +27,9 @@ func TestOnlyACaseThatHasPassedIsLeftOut(t *testing.T) {
 		if err == nil || strings.Join(ran, " ") != run.want {
 			t.Errorf("run %d: %v, want a failure with %s\n%s", i+1, err, run.want, out)
 		}
+	}
+	failed, _ := filepath.Glob(filepath.Join(dir, "*.failed"))
+	if len(failed) != 2 {
+		t.Errorf("the marks of failures are %q, want two", failed)
 	}
 }

@@ -1,4 +1,4 @@
-version: 4
+version: 5
 name: shop-gifts
 start:
   command: [node, server.js]   # npm ci

@@ -1,4 +1,4 @@
-version: 4
+version: 5
 name: wallet-queue
 start:
   command: [./wallet]

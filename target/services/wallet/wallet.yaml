@@ -1,4 +1,4 @@
-version: 4
+version: 5
 name: wallet
 start:
   command: [./wallet]   # go build

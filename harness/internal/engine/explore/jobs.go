@@ -55,6 +55,8 @@ type jobs struct {
 	libraries atomic.Pointer[joblib.Tracker] // nil unless the service has a job library
 	sleeps    atomic.Int64                   // see ExpectSleeps
 
+	restarting atomic.Int64 // the time.Duration of all restarts of processes that had exited
+
 	mu        sync.Mutex // guards the following, and parts of each Process
 	changed   chan struct{}
 	processes []*Process

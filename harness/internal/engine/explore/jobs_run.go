@@ -82,7 +82,7 @@ func (j *jobs) runUntilIdle(ctx context.Context, wait Wait, before *Job) {
 	began, last, idle := time.Now(), time.Now(), map[*Job]bool{}
 	helped := map[*Job]bool{} // other jobs that have saved something; only the first time can bring the work nearer
 	consumed := false         // the last cycle has shown its own end
-	for time.Since(began) < mostWaits*wait.Within+startsWithin {
+	for skip := j.skippingRestarts(&began, &last); time.Since(began) < mostWaits*wait.Within+startsWithin; skip() {
 		var w *parked
 		var c *cycle
 		prepared, retries, looked := false, false, time.Now()

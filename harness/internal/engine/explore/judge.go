@@ -233,6 +233,10 @@ func facts(c Case, route string, plays []Play) (operations []history.Operation, 
 				attempt.Outcome, attempt.Cause = history.Lost, history.CauseReset
 			}
 			events = append(events, history.Event{Attempt: attempt})
+			if took := int64(a.restart); took > 0 {
+				note := history.Note{AtNS: a.DoneNS + took, Kind: history.NoteRestarted, TookNS: took}
+				events = append(events, history.Event{Note: &note})
+			}
 		}
 	}
 	return operations, events

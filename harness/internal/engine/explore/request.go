@@ -144,16 +144,12 @@ const retryPause = 20 * time.Millisecond
 const lastAnswer = 10 * time.Second
 
 // Settle retries a request until its key has a final answer. It stops after give, or when known says that further attempts tell nothing new. It never
-// stops during an attempt, so that the result does not depend on timing.
+// stops during an attempt, so that the result does not depend on timing. The time that known spends in AwaitRestart does not count.
 func (c *Client) Settle(ctx context.Context, cs Case, r Request, give time.Duration, known func([]Attempt) bool) (attempts []Attempt) {
-	enough := time.NewTimer(give)
-	defer enough.Stop()
-	ctx, cancel := context.WithTimeout(ctx, give+min(give, lastAnswer)) // for a server that never answers
-	defer cancel()
-	began, ticker := time.Now(), time.NewTicker(retryPause)
-	defer ticker.Stop()
-	for {
-		sent, asked := c.sendPatiently(ctx, cs, r)
+	for began := time.Now(); ; {
+		sending, cancel := context.WithDeadline(ctx, began.Add(give+min(give, lastAnswer))) // a server may never answer
+		sent, asked := c.sendPatiently(sending, cs, r)
+		cancel()
 		for _, a := range sent {
 			a.Settle = true
 			attempts = append(attempts, a)
@@ -161,14 +157,21 @@ func (c *Client) Settle(ctx context.Context, cs Case, r Request, give time.Durat
 		if c.Final(attempts[len(attempts)-1]) || known(attempts) {
 			return attempts
 		}
+		restart := attempts[len(attempts)-1].restart
+		began = began.Add(restart)
+		used := time.Since(began)
 		// A claim may last for minutes, and each attempt counts towards a rate limit.
-		ticker.Reset(max(retryPause, asked, min(time.Since(began)/10, give/50)))
+		pause := max(retryPause, asked, min(used/10, give/50))
+		if restart > 0 { // each retry may end the server again, so longer pauses keep the starts few
+			pause = max(pause, min(used, (give-used)/2))
+		}
 		select {
-		case <-enough.C:
-			return attempts
 		case <-ctx.Done():
 			return attempts
-		case <-ticker.C:
+		case <-time.After(min(pause, give-used)):
+		}
+		if used+pause >= give {
+			return attempts
 		}
 	}
 }

@@ -72,7 +72,8 @@ type Attempt struct {
 	Replica            int    // from 1
 	Trace              string // id of its trace
 
-	retryAfter string // the header, as received
+	retryAfter string        // the header, as received
+	restart    time.Duration // for which the next attempt had to wait until Idemstorm had started a process
 }
 
 // Classes are the actors' classes in order.

@@ -100,7 +100,8 @@ func (r *Runner) hasStruckUnleased() bool {
 // awaitRows runs the jobs until the rows show their work, and reports whether they do. A job may have sent all its usual
 // statements only to put the work off, as a relay does after a failed call.
 func (r *Runner) awaitRows(ctx context.Context) bool {
-	for until := time.Now().Add(r.Recovery()); ctx.Err() == nil && r.isUnsaved(ctx); {
+	until := time.Now().Add(r.Recovery())
+	for skip := explore.SkippingRestarts(r.stage, &until); ctx.Err() == nil && r.isUnsaved(ctx); skip() {
 		if time.Now().After(until) {
 			return false
 		}

@@ -103,7 +103,7 @@ type Note struct {
 	User     int64  `json:"user,omitempty"`     // erased, expired, removed
 	Key      string `json:"key,omitempty"`      // expired, removed
 	Endpoint string `json:"endpoint,omitempty"` // expired, removed
-	TookNS   int64  `json:"took_ns,omitempty"`  // late: how long the machine took for what takes milliseconds
+	TookNS   int64  `json:"took_ns,omitempty"`  // late: how long the machine took for what takes milliseconds; restarted: the wait
 }
 
 // The kinds of notes that invariants use.
@@ -114,6 +114,7 @@ const (
 	NoteExpired       = "expired"        // a final record came to the end of its life
 	NoteRemoved       = "removed"        // an expired record in flight is gone, and its request was not executed
 	NoteLate          = "late"           // the machine was late until now
+	NoteRestarted     = "restarted"      // the retries have waited until now for Idemstorm to start a process
 	NoteSentLate      = "sent-late"      // the requests of an open loop left too late to trust their latencies
 	NoteHeaderGuessed = "header-guessed" // the header in the text is not compared, because of a word in its name
 	NoteCommitsSafe   = "commits-safe"   // what is acknowledged by now survives the crash that follows

@@ -49,6 +49,7 @@ type index struct {
 	windows   faultTimeline
 	flags     []flag
 	stalls    []stall
+	restarts  []stall         // in which the retries have waited for Idemstorm to start a process
 	erased    map[int64]int64 // when a user was erased
 	expired   map[name]int    // how often a final record came to the end of its life, as notes say
 	removed   map[name]bool   // a record in flight has gone during a fault, as notes say

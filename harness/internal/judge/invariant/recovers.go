@@ -92,7 +92,7 @@ const (
 // are over: before that a client may have its own reasons not to ask again. A bound on the clock proves nothing on a machine that was late.
 // It returns why something is not known of the key, and whether an operation has ended at an answer about which the user is asked.
 func (ix *index) judgeSettled(sc *scope, from int64, res *result) (unknown string, unclear bool) {
-	until := from + int64(ix.limits.Recovery)
+	until := ix.recoveryEnds(from)
 	// Another key shows that the server can still succeed, if there is another one.
 	succeeds := ix.success >= ix.healedNS || len(ix.scopes) == 1
 
@@ -120,7 +120,7 @@ func (ix *index) judgeSettled(sc *scope, from int64, res *result) (unknown strin
 		}
 		res.countCheckedIn(sc.faults)
 		if p.final != forever {
-			ix.slowest = max(ix.slowest, time.Duration(p.final-from))
+			ix.slowest = max(ix.slowest, ix.serviceTime(from, p.final))
 		}
 		final, ambiguous := ix.finalByRow(sc, p.last)
 		stored := ix.repeatsFailure(sc, p.last)
@@ -147,7 +147,7 @@ func (ix *index) judgeSettled(sc *scope, from int64, res *result) (unknown strin
 			unknown = ix.readings.conflicts[p.last.body].question
 		case ambiguous:
 			unknown = whyTwoMeanings
-		case float64(p.asked-from) < askedEnough*float64(ix.limits.Recovery):
+		case float64(ix.serviceTime(from, p.asked)) < askedEnough*float64(ix.limits.Recovery):
 			unknown = fmt.Sprintf("Idemstorm's own clients asked for less than the %s in which a key must settle. That says nothing about the service", ix.limits.Recovery)
 			res.disturbed = true
 		case p.last != nil && p.final != forever && ix.contract.Recovery == contract.DefaultRecovery && !ix.contract.RecoveryStated: // it did settle, and nobody has said how soon
@@ -185,6 +185,26 @@ func (ix *index) judgeSettled(sc *scope, from int64, res *result) (unknown strin
 		}
 	}
 	return unknown, unclear
+}
+
+// serviceTime is the time between two moments, without the restarts that the retries had to wait for.
+func (ix *index) serviceTime(from, to int64) time.Duration {
+	took := to - from
+	for _, restart := range ix.restarts {
+		took -= max(0, min(restart.to, to)-max(restart.from, from))
+	}
+	return time.Duration(took)
+}
+
+// recoveryEnds is the moment at which the service has had all its time to recover.
+func (ix *index) recoveryEnds(from int64) int64 {
+	until := from + int64(ix.limits.Recovery)
+	for _, restart := range ix.restarts {
+		if restart.from < until {
+			until += max(0, restart.to-max(restart.from, from))
+		}
+	}
+	return until
 }
 
 // assumedOfClaims names the patience that keys have needed beyond the default.

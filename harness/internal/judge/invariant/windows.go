@@ -98,6 +98,8 @@ func (ix *index) addNote(n *history.Note) {
 		if n.TookNS > 0 {
 			ix.stalls = append(ix.stalls, stall{n.AtNS - n.TookNS, n.AtNS})
 		}
+	case history.NoteRestarted:
+		ix.restarts = append(ix.restarts, stall{n.AtNS - n.TookNS, n.AtNS})
 	case history.NoteErased:
 		if n.User != 0 {
 			ix.erased[n.User] = n.AtNS

@@ -353,10 +353,8 @@ func (x *Exploration) askUntil(ctx context.Context, c explore.Case, plays []expl
 		if ends(last) || x.ops.Limited() != nil {
 			return true
 		}
-		if last.Status == 0 && x.ops.Exclusive() { // no other request has shown that its server exits after the fault
-			_ = x.restartExited(ctx) // the next operation reports a server that does not start
-		} else if last.Status == 0 && x.crashing { // the process for retries may notice a fault only now. Others may be struck meanwhile
-			_ = x.restartIfExited(ctx, x.bed.Replicas[len(x.clients)-1])
+		if last.Status == 0 {
+			until = until.Add(explore.AwaitRestart(sent, func() { x.restartForRetry(ctx) }))
 		}
 		x.ops.Yield(ctx)
 		succeeded := slices.ContainsFunc(plays, func(p explore.Play) bool {
@@ -366,7 +364,7 @@ func (x *Exploration) askUntil(ctx context.Context, c explore.Case, plays []expl
 		if succeeded && (completed || x.stuck.Load() || x.contract.Refuses(contract.OtherRequest, last.Status)) {
 			return true
 		}
-		if asked := time.Duration(last.DoneNS - sent[0].SentNS); asked < longEnough {
+		if asked := explore.AskedFor(sent); asked < longEnough {
 			if x.staysUnclear(client, last) { // the service may have a rate limit, so the pauses double
 				_ = service.Pause(ctx, min(asked, longEnough-asked))
 			}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 )
 
@@ -37,7 +38,7 @@ func (x *crashRun) awaitClaim(ctx context.Context, c explore.Case, plays []explo
 	defer giveUp()
 	repeats := x.observer.Active() && x.ops.NeedsNewProcesses("recovers")
 	if patience >= longWait {
-		defer time.AfterFunc(usual, func() {
+		defer x.afterServiceTime(waiting, usual, func() {
 			x.suspected.Store(true)
 			x.tell("blocked", fmt.Sprintf("%s Waiting up to %v for its claim to expire.", x.describeBlocked(), patience))
 			if repeats {
@@ -45,7 +46,7 @@ func (x *crashRun) awaitClaim(ctx context.Context, c explore.Case, plays []explo
 			} else if s := x.opts.series; s != nil && s.Rests != nil {
 				s.Rests(waiting)
 			}
-		}).Stop()
+		})()
 	}
 	plays = x.askPastLimit(ctx, waiting, c, plays, patience)
 	switch took := time.Since(began); {
@@ -65,6 +66,23 @@ func (x *crashRun) awaitClaim(ctx context.Context, c explore.Case, plays []explo
 		x.leftOpen.Store(true)
 	}
 	return plays
+}
+
+// afterServiceTime is time.AfterFunc on a clock that stands still while a process that has exited starts again.
+func (x *crashRun) afterServiceTime(ctx context.Context, d time.Duration, f func()) (stop func() bool) {
+	due := time.Now().Add(d)
+	skipRestarts := explore.SkippingRestarts(x.stage, &due)
+	return time.AfterFunc(d, func() {
+		for service.Pause(ctx, time.Until(due)) == nil {
+			x.restarting.Lock() // waits for a restart that is under way
+			skipRestarts()
+			x.restarting.Unlock()
+			if time.Now().After(due) && ctx.Err() == nil {
+				f()
+				return
+			}
+		}
+	}).Stop
 }
 
 // repeatsForWait reports whether awaitClaim has given the open point up, and prepares its next run.

@@ -83,8 +83,10 @@ func (x *Exploration) askPastLimit(ctx, waiting context.Context, c explore.Case,
 		if !x.isOpen(plays[0]) || last().Status != http.StatusTooManyRequests || waiting.Err() != nil {
 			return plays
 		}
+		renewed := false
+		until = until.Add(explore.AwaitRestart(plays[0].Sent, func() { renewed = x.ops.RenewForRetries(ctx, server) }))
 		switch {
-		case x.ops.RenewForRetries(ctx, server):
+		case renewed:
 			x.limit.Renew()
 			plays[0] = x.withRetry(ctx, c, plays[0])
 		case x.ops.Limited() != nil, !x.meetsLimit(last()):

@@ -54,6 +54,15 @@ func (x *supervisor) restartExited(ctx context.Context) error {
 	return x.restartIfExited(ctx, x.ops.Processes()...)
 }
 
+// restartForRetry follows a retry without an answer. The next operation reports a server that does not start.
+func (x *Exploration) restartForRetry(ctx context.Context) {
+	if x.ops.Exclusive() { // no other request has shown that its server exits after the fault
+		_ = x.restartExited(ctx)
+	} else if x.crashing { // the process for retries may notice a fault only now. Others may be struck meanwhile
+		_ = x.restartIfExited(ctx, x.bed.Replicas[len(x.clients)-1])
+	}
+}
+
 // replaceServers follows a request without an answer. A value of ours may have ended a server, or left it hanging with
 // an open transaction.
 func (x *Exploration) replaceServers(ctx context.Context) error {
@@ -80,12 +89,14 @@ func (x *supervisor) restartIfExited(ctx context.Context, processes ...*target.R
 			status, _ := replica.ExitStatus()
 			x.belowWatcher = x.belowWatcher || status.Code < 0 && status.Signal == ""
 		}
+		began := time.Now()
 		restarted, err := replica.RestartExited(ctx)
 		if err != nil {
 			return fmt.Errorf("start %s again, which had ended by itself: %w", replica.Name(), err)
 		}
 		if restarted {
 			x.restarts++
+			explore.NoteRestart(x.stage, time.Since(began))
 		}
 	}
 	return nil
@@ -192,7 +203,9 @@ func (x *Exploration) warmClients(ctx context.Context, clients []*explore.Client
 	}
 	for _, client := range clients {
 		well, since := 0, time.Now()
+		skipRestarts := explore.SkippingRestarts(x.stage, &since)
 		for range warmAgainTries {
+			skipRestarts()
 			served, took := send(client)
 			if err != nil {
 				return err

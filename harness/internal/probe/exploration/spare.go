@@ -80,7 +80,7 @@ func (x *crashRun) awaitSpareFor(ctx context.Context, c explore.Case, plays []ex
 	}
 	plays = x.askUntilFinal(ctx, c, plays, longEnough)
 	if slices.ContainsFunc(plays, x.isOpen) {
-		x.starting <- <-x.starting // awaitSpare reports an error
+		explore.AwaitRestart(plays[0].Sent, func() { x.starting <- <-x.starting }) // awaitSpare reports an error
 	}
 	return plays
 }

@@ -115,7 +115,7 @@ func (e *fullSearch) order(n *node, last int) (order []int) {
 // next turns to the next schedule.
 func (e *fullSearch) next(played Trace) bool {
 	if e.opts.Reduce {
-		e.addRaces(played.effects)
+		e.addRaces(played)
 	}
 	for len(e.path) > e.fixed {
 		if e.path[len(e.path)-1].next() {
@@ -128,10 +128,14 @@ func (e *fullSearch) next(played Trace) bool {
 
 // addRaces finds the pairs of steps in a schedule whose order matters and could have been the other one. For each it makes sure that the other order is
 // tried at the moment before the first step.
-func (e *fullSearch) addRaces(steps []effect) {
+func (e *fullSearch) addRaces(played Trace) {
+	steps := played.effects
 	past := make([][]bool, len(steps)) // the steps that each one depends on, and itself
 	threads := map[int][]bool{}        // the same for the next step of a thread
 	for i, step := range steps {
+		if played.interrupted() {
+			return
+		}
 		footprint := step.footprint()
 		before := make([]bool, len(steps))
 		copy(before, threads[step.thread])

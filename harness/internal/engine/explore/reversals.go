@@ -39,7 +39,7 @@ type event struct {
 	label     string // the name, whichever actor takes the step
 	thread    int
 	all       schedule.Footprint // with the blocked steps that it let continue
-	follows   []int              // events after which its request sent it
+	follows   [][2]int           // the steps after which its request sent it, each with its event
 	past      []bool             // events that it depends on, and itself
 	racesWith []int
 }
@@ -98,16 +98,25 @@ func (r *reversals) add(t Trace) {
 	for _, rename := range r.renamings(same) {
 		has := map[uint64]bool{}
 		for i, e := range events {
+			if t.interrupted() {
+				return
+			}
 			has[r.signature(e, events[:i], rename)] = true
 		}
 		r.played = append(r.played, has)
 	}
 	signatures := make([]uint64, len(events))
 	for i, e := range events {
+		if t.interrupted() {
+			return
+		}
 		signatures[i] = r.signature(e, events[:i], same)
 	}
 	for _, second := range events {
 		for _, first := range second.racesWith {
+			if t.interrupted() {
+				return
+			}
 			var p plan
 			var kept []event
 			for i, e := range events {
@@ -155,7 +164,7 @@ func (r *reversals) signature(e event, before []event, rename func(int) int) uin
 	return hash(e, sum)
 }
 
-// eventsOf lists the events of a schedule, with their order and their races.
+// eventsOf lists the events of a schedule, with their order and their races. It is nil after an interruption.
 func eventsOf(t Trace) (events []event) {
 	labels := map[int]*namer{}
 	leadsTo := map[int][][2]int{} // by thread, the steps and events that it has taken, or that let it continue
@@ -170,10 +179,9 @@ func eventsOf(t Trace) (events []event) {
 		anyone := step.Step
 		anyone.Actor = 0
 		e := event{name: step.name, label: labels[did.thread].take(anyone).name, thread: did.thread, all: did.footprint()}
-		for _, earlier := range leadsTo[e.thread] {
-			if earlier[0] < t.walk.arrived[n] { // otherwise the request has sent both at the same time
-				e.follows = append(e.follows, earlier[1])
-			}
+		e.follows = leadsTo[e.thread]
+		for len(e.follows) > 0 && e.follows[len(e.follows)-1][0] >= t.walk.arrived[n] { // both were sent at the same time
+			e.follows = e.follows[:len(e.follows)-1]
 		}
 		for _, thread := range append([]int{e.thread}, did.threads...) {
 			leadsTo[thread] = append(leadsTo[thread], [2]int{n, len(events)})
@@ -181,10 +189,15 @@ func eventsOf(t Trace) (events []event) {
 		events = append(events, e)
 	}
 	for i := range events {
+		if t.interrupted() {
+			return nil
+		}
 		e := &events[i]
 		e.past = make([]bool, len(events))
-		for _, earlier := range e.follows {
-			join(e.past, events[earlier].past)
+		for _, earlier := range slices.Backward(e.follows) {
+			if !e.past[earlier[1]] {
+				join(e.past, events[earlier[1]].past)
+			}
 		}
 		for j := i - 1; j >= 0; j-- {
 			if !e.past[j] && !schedule.Independent(events[j].all, e.all) {

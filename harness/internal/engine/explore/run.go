@@ -84,6 +84,7 @@ type heldStep struct {
 	expires   expiryKey // what a step of the actor time lets expire
 	asks      string    // what stays the same when a request sends the step again, because it waits for another one; "" for a commit
 	polls     bool      // the request waits for another one, by asking again and again
+	poll      lastPoll  // that it repeats
 	release   chan wire.Action
 	// unreleased happens to a step that the schedule never releases, because its client has gone or the schedule is over. The zero value
 	// forwards it, since the client had sent it.
@@ -332,6 +333,9 @@ func (r *scheduleRun) end(h *heldStep, ended schedule.Ended) (resume <-chan stru
 	} else {
 		a.endedForm = ""
 	}
+	if h.asks != "" {
+		r.noteRefusal(h.step, ended)
+	}
 	r.noteChange(h)
 	ended.Step = h.step
 	r.events.Ended = append(r.events.Ended, ended)
@@ -370,6 +374,12 @@ func (r *scheduleRun) noteWhileHolding(text string) {
 	}
 }
 
+// mostSteps bounds each schedule, and so the time and the memory that its analysis takes.
+const mostSteps = 10_000
+
+// errEndless ends a search without a verdict.
+var errEndless = fmt.Errorf("a schedule did not end within %d steps", mostSteps)
+
 // Release implements Run.
 func (r *scheduleRun) Release(step schedule.Step) error { return r.releaseWith(step, wire.Action{}) }
 
@@ -378,6 +388,10 @@ func (r *scheduleRun) releaseWith(step schedule.Step, action wire.Action) error 
 	r.outwaitTimer(step)
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if len(r.took) >= mostSteps {
+		return fmt.Errorf("%w; %s may repeat this step without a limit: %s",
+			errEndless, r.scenario.Actors[step.Actor].Name, schedule.OneLine(textOf(step)))
+	}
 	h, err := r.find(step)
 	if err != nil {
 		return err
@@ -386,7 +400,7 @@ func (r *scheduleRun) releaseWith(step schedule.Step, action wire.Action) error 
 	a.held = without(a.held, h)
 	a.sent, r.turn = append(a.sent, h), step.Actor
 	if h.polls {
-		a.polled = lastPoll{h.asks, textOf(h.step)}
+		a.polled = h.poll
 	}
 	if h.step.Kind == schedule.Expire {
 		r.expire(h)

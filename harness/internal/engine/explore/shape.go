@@ -65,6 +65,13 @@ func (s *shape) enter(form string) (leave func()) {
 	}
 }
 
+// timesOf is how often a request that runs alone sends a step, with any values.
+func (s *shape) timesOf(step schedule.Step) int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.times[textOf(step)]
+}
+
 func (s *shape) isParallel(step schedule.Step) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -127,6 +127,13 @@ func (o *timeoutStrategy) patience() time.Duration {
 	return patience
 }
 
+// pause slows down a request that retries at once, so that the patience ends before the schedule has mostSteps.
+func (o *timeoutStrategy) pause(n int) time.Duration {
+	const prompt = mostSteps / 5 // steps without a pause, and as many for the rest of the schedule
+	due := o.patience() * time.Duration(n-prompt) / (mostSteps - 2*prompt)
+	return time.Until(o.since.Add(due))
+}
+
 func (o *timeoutStrategy) start() stepPolicy {
 	o.since, o.outlasted, o.polls = time.Time{}, false, false
 	return o
@@ -165,6 +172,7 @@ func (o *timeoutStrategy) choose(n int, m Moment, _ effect) (int, bool, error) {
 	case o.isOver(), time.Since(o.since) > o.patience():
 		o.outlasted = true
 	case at >= 0:
+		time.Sleep(o.pause(n))
 		return at, true, nil
 	default:
 		return nothing, true, nil

@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -30,6 +31,34 @@ type Trace struct {
 	effects  []effect          // of the steps
 	waits    []waiting         // for others, of requests that may give up
 	walk     *switchWalk       // nil unless the schedule was given by its switches
+	done     <-chan struct{}   // of the context in which it was played
+}
+
+// interrupted reports whether the search has been ended. An analysis then stops early, and the search stays open.
+func (t Trace) interrupted() bool {
+	select {
+	case <-t.done:
+		return true
+	default:
+		return false
+	}
+}
+
+// noteWait keeps the place at which an actor waits, unless no other actor has taken a step since its last place.
+func (t *Trace) noteWait(actor int) {
+	if n := len(t.waits); n > 0 && t.waits[n-1].actor == actor && len(t.waits[n-1].before) >= t.aloneSince(actor) {
+		return
+	}
+	t.waits = append(t.waits, waiting{slices.Clip(t.Steps), actor})
+}
+
+// aloneSince is the number of steps after which only one actor has taken any.
+func (t *Trace) aloneSince(actor int) int {
+	n := len(t.Steps)
+	for n > 0 && t.Steps[n-1].Step.Actor == actor {
+		n--
+	}
+	return n
 }
 
 // effect is what a released step touched, and the blocked steps that it let continue.
@@ -107,6 +136,7 @@ func play(ctx context.Context, system System, c stepPolicy) (trace Trace, err er
 		return trace, fmt.Errorf("begin a schedule: %w", err)
 	}
 	trace.walk, _ = c.(*switchWalk)
+	trace.done = ctx.Done()
 	err = trace.follow(ctx, run, c)
 	outcome, finishErr := run.Finish(ctx)
 	trace.Outcome = outcome
@@ -123,6 +153,7 @@ func (t *Trace) follow(ctx context.Context, run Run, c stepPolicy) error {
 	last := -1
 	for n := 0; ; n++ {
 		m, err := run.Settle(ctx)
+		err = cmp.Or(err, ctx.Err()) // Settle does not look at ctx if it has nothing to wait for
 		if err != nil {
 			return fmt.Errorf("after %d steps: %w", n, err)
 		}
@@ -155,7 +186,7 @@ func (t *Trace) follow(ctx context.Context, run Run, c stepPolicy) error {
 			return nil
 		}
 		if waits := slices.Concat(m.Asking, m.Timed); len(waits) > 0 {
-			t.waits = append(t.waits, waiting{t.Steps[:n:n], waits[0].Actor})
+			t.noteWait(waits[0].Actor)
 		}
 		choice, more, err := c.choose(n, m, before)
 		if choice == nothing && err == nil { // until a parallel step comes, or the time limit of a statement

@@ -12,7 +12,8 @@ var (
 	onDocuments = regexp.MustCompile(`^(?:find|count|distinct|aggregate|insert|update|delete|findAndModify) (\S+) `)
 	counting    = regexp.MustCompile(`^count\b|\$count\b|\$sum\b`)
 	takenIndex  = regexp.MustCompile(`^n 0 .*\bE11000 `)
-	noDocuments = regexp.MustCompile(`"firstBatch":\[\]|^n 0 `)
+	noDocuments = regexp.MustCompile(`"firstBatch":\[\]|^n 0 |^lastErrorObject \{"n":0\b`)
+	hasFailed   = regexp.MustCompile(`^(?:errorLabels \S+ )?ok 0\b`) // as after a write conflict
 )
 
 func readCommand(s *step.Step) {
@@ -23,6 +24,6 @@ func readCommand(s *step.Step) {
 }
 
 func readAnswer(o *step.Outcome) {
-	o.None = slices.ContainsFunc(o.Tags, noDocuments.MatchString)
+	o.None = slices.ContainsFunc(o.Tags, noDocuments.MatchString) || slices.ContainsFunc(o.Tags, hasFailed.MatchString)
 	o.Duplicate = slices.ContainsFunc(o.Tags, takenIndex.MatchString)
 }

@@ -16,6 +16,8 @@ func TestAStepNamesItsCollectionAndWhatItMet(t *testing.T) {
 		{"find pets filter", `cursor {"firstBatch":[]}`, "pets", true, false},
 		{"insert pets documents", "n 1 ok 1.0", "pets", false, false},
 		{"insert pets documents", `n 0 writeErrors [{"errmsg":"E11000 duplicate key"}]`, "pets", true, true},
+		{"findAndModify pets query", `lastErrorObject {"n":0,"updatedExisting":false} value null`, "pets", true, false},
+		{"update pets updates", `errorLabels ["TransientTransactionError"] ok 0.0 code 112`, "pets", true, false},
 		{"commitTransaction in db", "ok 1.0", "", false, false},
 	} {
 		s, o := step.Step{Text: c.command}, step.Outcome{Tags: []string{c.answer}}

@@ -57,7 +57,7 @@ func (s *Store) remember(r *turnwire.Request) {
 // result claims no write, since answers are not understood well enough for that.
 func (s *Store) result(r *turnwire.Request, _ *step.Step, a step.Turn) step.Outcome {
 	meaning := turnwire.Read(a.Reply)
-	out := step.Outcome{End: a.End, Brief: meaning.Form, After: durable.Committed}
+	out := step.Outcome{End: a.End, Brief: meaning.Form, After: durable.Committed, None: meaning.Text == "NOT_STORED"}
 	if meaning.Text != "" {
 		out.Tags = []string{meaning.Text}
 	}

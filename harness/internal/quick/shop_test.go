@@ -64,7 +64,7 @@ func runShop() {
 	for path, handle := range map[string]func(*http.Request, []byte) (int, any, error){
 		"POST /claims": s.claimFirst, "POST /cached": s.cached, "POST /orders": s.order, "POST /payouts": s.order,
 		"POST /refunds": s.refund, "POST /refunded": s.refunded, "POST /seats": s.seat, "POST /leases": s.leased,
-		"POST /filed": s.filed, "POST /looks": s.look,
+		"POST /filed": s.filed, "POST /looks": s.look, "POST /sales": s.sell,
 		"POST /invoices": billing.create, "POST /invoices/{invoice}/refund": billing.refund,
 	} {
 		http.HandleFunc(path, func(w http.ResponseWriter, r *http.Request) {

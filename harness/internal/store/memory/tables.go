@@ -30,6 +30,7 @@ type Command struct {
 	Table string
 	ID    string
 	Row   json.RawMessage `json:",omitempty"` // an object
+	Was   json.RawMessage `json:",omitempty"` // if set, any other row refuses the transaction
 }
 
 // Transaction is one step. All its commands see the rows from before it, and all of them take effect or none.
@@ -63,7 +64,7 @@ func (t *tables) commit(tx Transaction) (reply Reply) {
 		}
 		old, exists := t.rows[address{c.Table, c.ID}]
 		switch {
-		case c.Verb == Insert && exists, c.Verb == Delete && !exists:
+		case c.Verb == Insert && exists, c.Verb == Delete && !exists, c.Was != nil && !slices.Equal(c.Was, old):
 			return Reply{Found: old, Refused: true}
 		case c.Verb.writes():
 			changes = append(changes, effect.Change{

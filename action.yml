@@ -126,6 +126,7 @@ runs:
       run: idemstorm run $SCENARIOS "$TARGET" --out "$OUT"
       env: {SCENARIOS: "${{ inputs.scenarios }}", TARGET: "${{ inputs.target }}", OUT: "${{ inputs.out }}"}
     - name: Try every order of the SQL statements
+      id: explore
       if: ${{ !cancelled() && steps.install.outcome == 'success' && inputs.explore == 'true' && steps.choose.outputs.test != 'true' }}
       shell: bash
       run: idemstorm explore "$TARGET" --out "$OUT/explore"
@@ -156,7 +157,26 @@ runs:
       if: ${{ !cancelled() }}
       uses: actions/upload-artifact@v7
       with: {name: "${{ steps.job.outputs.artifact }}", path: "${{ inputs.out }}"}
-    - name: Send the findings to code scanning
+    - name: Choose the finished analyses
+      id: finished
       if: ${{ !cancelled() && steps.install.outcome == 'success' && inputs.code-scanning == 'true' }}
+      shell: bash
+      run: |
+        # An upload closes the alerts that it lacks. An explore that fails without a finding has not finished.
+        folder=$(mktemp -d "$RUNNER_TEMP/idemstorm-sarif-XXXXXX")
+        for part in . explore; do
+          file=$OUT/$part/results.sarif
+          if [ ! -f "$file" ]; then continue; fi
+          if grep -q '"executionSuccessful": false' "$file" || { [ "$part $EXPLORE" = "explore failure" ] && ! grep -q '"ruleId"' "$file"; }; then
+            echo "::warning::The test has no whole verdict, so its alerts in code scanning stay as they are."
+            continue
+          fi
+          mkdir -p "$folder/$part"
+          cp "$file" "$folder/$part"
+          echo "folder=$folder" >> "$GITHUB_OUTPUT"
+        done
+      env: {OUT: "${{ inputs.out }}", EXPLORE: "${{ steps.explore.outcome }}"}
+    - name: Send the findings to code scanning
+      if: ${{ !cancelled() && inputs.code-scanning == 'true' && steps.finished.outputs.folder }}
       uses: github/codeql-action/upload-sarif@v4
-      with: {sarif_file: "${{ inputs.out }}"}
+      with: {sarif_file: "${{ steps.finished.outputs.folder }}"}

@@ -2,11 +2,14 @@ package reports
 
 import (
 	"bytes"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/santhosh-tekuri/jsonschema/v6"
 
+	"github.com/idemstorm/idemstorm/harness/combined"
 	"github.com/idemstorm/idemstorm/harness/schedule"
 	"github.com/idemstorm/idemstorm/reports/internal/annotations"
 	"github.com/idemstorm/idemstorm/reports/internal/model"
@@ -51,5 +54,36 @@ func TestAnAnnotationStaysOnOneLine(t *testing.T) {
 	want := "::error file=a%2Cb.yaml,line=1,title=Idemstorm%3A at-most-once::100 %25%0Aagain\n::error title=Idemstorm%3A recovers::late\n"
 	if text.String() != want {
 		t.Errorf("got %q", text.String())
+	}
+}
+
+func TestOnlyAFinishedTestIsASuccessfulAnalysis(t *testing.T) {
+	twice := []schedule.Violation{{Invariant: "at-most-once", Sentence: "2 orders"}}
+	passed := Stage{Name: "explore", Route: "a", Orders: &schedule.Result{Complete: true, Schedules: 9}}
+	failed := Stage{Name: "explore", Route: "a", Orders: &schedule.Result{Violating: 1, Afterwards: twice}}
+	interrupted := Stage{Name: "race", Route: "b", NotRun: "interrupted"}
+	late := Stage{Name: "race", Route: "b", NotRun: "the time was over", OutOfTime: true}
+	routes := []combined.Route{{Name: "a"}, {Name: "b"}}
+	for name, c := range map[string]struct {
+		stages   []Stage
+		routes   []combined.Route
+		finished bool
+	}{
+		"passed":                    {[]Stage{passed}, nil, true},
+		"stopped at a finding":      {[]Stage{failed, {Name: "race", NotRun: "the test has failed"}}, nil, true},
+		"a failed route":            {[]Stage{failed}, routes[:1], true},
+		"interrupted":               {[]Stage{passed, interrupted}, nil, false},
+		"failed, and interrupted":   {[]Stage{failed, interrupted}, nil, false},
+		"an interrupted route":      {[]Stage{passed, interrupted}, routes, false},
+		"a failed and a late route": {[]Stage{failed, late}, routes, false},
+	} {
+		dir := t.TempDir()
+		if err := (Combined{Stages: c.stages, Routes: c.routes}).Save(dir); err != nil {
+			t.Fatal(err)
+		}
+		text, err := os.ReadFile(filepath.Join(dir, SARIFFile))
+		if err != nil || strings.Contains(string(text), `"executionSuccessful": false`) == c.finished {
+			t.Errorf("%s: %v\n%s", name, err, text)
+		}
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/idemstorm/idemstorm/reports/internal/junit"
 	"github.com/idemstorm/idemstorm/reports/internal/markdown"
 	"github.com/idemstorm/idemstorm/reports/internal/model"
+	"github.com/idemstorm/idemstorm/reports/internal/sarif"
 )
 
 // Names of the files that SaveBench writes beside bench.File.
@@ -97,7 +98,7 @@ func SaveIndex(dir string, entries []Entry) error {
 	return errors.Join(
 		atomicfile.Write(filepath.Join(dir, model.IndexFile), func(w io.Writer) error { return html.WriteIndex(w, entries) }),
 		SaveJUnit(filepath.Join(dir, model.JUnitFile), runs...),
-		SaveSARIF(dir, "run", model.RunAlerts(runs...)),
+		save(dir, SARIFFile, runs, sarif.WriteRuns),
 		atomicfile.Write(filepath.Join(dir, model.MarkdownFile), func(w io.Writer) error { return markdown.WriteMarkdown(w, runs...) }),
 	)
 }

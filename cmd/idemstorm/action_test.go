@@ -65,6 +65,24 @@ func TestTargetsAndJobsHaveCategoriesOfTheirOwn(t *testing.T) {
 	}
 }
 
+func TestTheActionUploadsOnlyFinishedAnalyses(t *testing.T) {
+	steps := readAction(t).Runs.Steps
+	script := steps[slices.IndexFunc(steps, func(s step) bool { return s.ID == "finished" })].Run
+	for outcome, want := range map[string]string{"success": "./explore/results.sarif\n", "failure": ""} {
+		r := runner{dir: t.TempDir(), env: os.Environ()}
+		explore, temp := filepath.Join(r.dir, "explore"), t.TempDir()
+		interrupted := reports.Combined{Stages: []reports.Stage{{Name: "check", NotRun: "interrupted"}}}
+		if err := errors.Join(interrupted.Save(r.dir), os.Mkdir(explore, 0o700), reports.SaveSARIF(explore, "explore", nil)); err != nil {
+			t.Fatal(err)
+		}
+		code, _ := r.run(t, script, "OUT=.", "EXPLORE="+outcome, "RUNNER_TEMP="+temp, "GITHUB_OUTPUT=handed")
+		_, got := r.run(t, `if [ -f handed ]; then . ./handed; cd "$folder"; find . -type f; fi`)
+		if code != 0 || got != want {
+			t.Errorf("%s: exit code %d, %q", outcome, code, got)
+		}
+	}
+}
+
 func TestTheActionTestsAFileThatRunCannotTake(t *testing.T) {
 	for _, c := range []struct{ text, env, want string }{
 		{"version: 4\n# record: npm test\nrequest:\n  headers:\n    accept: a\n", "SHARD=", "false"},

@@ -77,7 +77,7 @@ type (
 
 // WriteSARIF writes alerts for code scanning. Each invariant is a rule. command is the command of idemstorm that has found them.
 func WriteSARIF(w io.Writer, command string, alerts []model.Alert) error {
-	return writeReport(w, command, alerts, nil)
+	return writeReport(w, command, alerts, nil, true)
 }
 
 var sarifEscapes = strings.NewReplacer(`\`, `\\`, "[", `\[`, "]", `\]`)
@@ -97,11 +97,15 @@ func asWarnings(texts []string) (notes []sarifNotification) {
 	return notes
 }
 
-// writeReport also writes notes, which say what the results cannot show.
-func writeReport(w io.Writer, command string, alerts []model.Alert, notes []sarifNotification) error {
+// writeReport also writes notes, which say what the results cannot show. Code scanning closes the alerts that a
+// successful analysis lacks, so only a finished one is successful.
+func writeReport(w io.Writer, command string, alerts []model.Alert, notes []sarifNotification, finished bool) error {
 	run := sarifRun{Results: []sarifResult{}}
+	if !finished {
+		notes = append(notes, sarifNotification{"error", sarifText{"The test has no whole verdict, so findings may be missing."}})
+	}
 	if len(notes) > 0 {
-		run.Invocations = []sarifInvocation{{Successful: true, Notifications: notes}}
+		run.Invocations = []sarifInvocation{{Successful: finished, Notifications: notes}}
 	}
 	run.Tool.Driver = sarifDriver{Name: "Idemstorm", URI: wording.RepositoryURL, Rules: []sarifRule{}}
 	run.Details.ID = "idemstorm/" + command + "/"

@@ -68,6 +68,24 @@ func (f folder) test(t *testing.T) {
 	}
 }
 
+// silentClient is a service with MySQL at a port that only its code has.
+const silentClient = `
+const socket = require('net').connect(7002, '127.0.0.1').on('end', () => process.exit(1))
+const reply = () => new Promise((resolve) => socket.once('data', resolve))
+let last = reply()
+const send = (sequence, text) => last = last.then(() => {
+  socket.write(String.fromCharCode(text.length, 0, 0, sequence) + text, 'latin1')
+  return reply()
+})
+send(1, '\x09\x82\0\0\0\0\0\x01\x2d'.padEnd(32, '\0') + 'me\0\0idemstorm\0')
+send(0, '\x03CREATE TABLE IF NOT EXISTS orders (id varchar(99) PRIMARY KEY, amount int)').then(() =>
+  require('http').createServer(async (request, response) => {
+    const key = request.resume().headers['idempotency-key']
+    if (!/^[\w-]{1,99}$/.test(key ?? '')) return response.writeHead(400).end()
+    await send(0, "\x03INSERT IGNORE INTO orders VALUES ('" + key + "', 1)")
+    response.writeHead(201).end('{}')
+  }).listen(process.env.PORT, '127.0.0.1'))`
+
 func TestTheTestsStoresAnswerAtTheDevelopersAddresses(t *testing.T) {
 	t.Parallel()
 	const database, schema = "=postgres://me:hunter2@ADDR/shop\n", "--schema schema.sql"
@@ -103,6 +121,9 @@ func TestTheTestsStoresAnswerAtTheDevelopersAddresses(t *testing.T) {
 		"an address in the code": {
 			env: "MISTAKE=points POINTS_PORT=7001", flags: schema, stage: "explore", exit: verdict.ExitViolated,
 			says: []string{"connects to Redis at points:7001"}, saves: []string{`"points:7001": redis`},
+		},
+		"a client that waits for a greeting": {
+			files: map[string]string{"server.js": silentClient}, saves: []string{`"localhost:7002": mysql`},
 		},
 		"a worker without the seal": {
 			files: map[string]string{"Procfile": "worker: node server.js work\n"}, flags: schema + " --sealed=false --downloads",

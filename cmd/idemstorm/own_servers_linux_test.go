@@ -27,7 +27,7 @@ func TestAFailedFirstRequestNamesTheRefusedConnection(t *testing.T) {
 	t.Parallel()
 	addr, reached := ownStore(t, "tcp", "127.0.0.1:0")
 	project{ordersTable + "sealed: true\n", "", "NEEDS=PORT", "target check", verdict.ExitInconclusive, []string{
-		"the service failed: 503", `Idemstorm refused a connection to ADDR`, `write allow: ["ADDR"]`,
+		"the service failed: 503", `Idemstorm refused a connection to ADDR`, `as in stores: {"localhost:`,
 	}}.run(t, addr, "")
 	if reached() {
 		t.Error("the address was reached")

@@ -151,8 +151,8 @@ func TestNoLoadGoesToAnUnnamedProviderThatRepetitionsReach(t *testing.T) {
 	t.Parallel()
 	const asked, fewRequests = "A repeated request used ADDR", 100
 	for name, p := range map[string]project{
-		"kept alive": {ordersTable, "", "CHARGE=always BUILT_IN=PORT", "test", verdict.ExitInconclusive, []string{asked, "sealed: true", `allow: ["ADDR"]`}},
-		"short":      {ordersTable, "", "CHARGE=always SHORT=1 BANK_URL=http://ADDR", "run race", verdict.ExitUsage, []string{asked, "calls: {BANK_URL"}},
+		"kept alive": {ordersTable, "", "CHARGE=always BUILT_IN=PORT", "test", verdict.ExitInconclusive, []string{asked, "sealed: true"}},
+		"short":      {ordersTable, "", "CHARGE=always SHORT=1 BANK_URL=http://ADDR", "run race", verdict.ExitUsage, []string{asked, "calls: {BANK_URL", "allow: [BANK_URL]"}},
 		"first only": {ordersTable, "", "CHARGE=once BANK_URL=http://ADDR", "target check", 0, []string{"ADDR (probably from BANK_URL"}},
 		"allowed":    {ordersTable + "allow: ['ADDR']", "", "CHARGE=always BUILT_IN=PORT", "target check", 0, nil},
 	} {

@@ -4,6 +4,7 @@ package store
 
 import (
 	"context"
+	"io"
 	"regexp"
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/install"
@@ -27,6 +28,8 @@ type Driver struct {
 	SignedAs string
 	// Speaks recognises what a client sends first. first waits for n bytes, and may return fewer. It may be nil.
 	Speaks func(first func(n int) []byte) bool
+	// Greet is for a store that speaks first. It greets a silent client, and recognises its answer. It may be nil.
+	Greet func(client io.ReadWriter) bool
 	// Server says how its program is found and installed. binDir is --pg-bin. It is nil if the store needs no program.
 	Server func(binDir string) install.Server
 

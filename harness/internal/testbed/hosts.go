@@ -64,15 +64,19 @@ func (b *Testbed) answerOtherHost(d *seal.Dial) bool {
 	if d.Path != "" || ip.IsLinkLocalUnicast() || b.guard.IsStore(d.Addr()) {
 		return false
 	}
-	if !greets(d) {
-		return takeMetrics(d)
+	if greets(d) {
+		return b.answerSigned(d) || b.serveCalls(d)
 	}
-	return b.answerSigned(d) || b.serveCalls(d)
+	first := d.Peek(longestHead, speaksWithin)
+	if len(first) == 0 {
+		return b.greetSilent(d)
+	}
+	return takeMetrics(d, first)
 }
 
 // takeMetrics reads a connection to its end if it has begun with metrics.
-func takeMetrics(d *seal.Dial) (taken bool) {
-	if !collector.SendsMetrics(d.Peek(longestHead, speaksWithin)) {
+func takeMetrics(d *seal.Dial, first []byte) (taken bool) {
+	if !collector.SendsMetrics(first) {
 		return false
 	}
 	if conn, err := d.Accept(); err == nil {

@@ -70,7 +70,7 @@ func (o *Observer) noteUse(address string) {
 // noteUncounted keeps a result from passing, since a repetition may use the connection.
 func (o *Observer) noteUncounted(c unnamed.Connection) {
 	why := "the service keeps a connection to " + c.Identity.String() + ", and this system does not show whether a " +
-		"repetition uses it. Name it under calls, or write allow: [" + c.Allowance() + "]"
+		"repetition uses it. Name it under calls or stores" + unnamed.OrAllow("If it may get the load", c)
 	if o.bed.Guard().Stops() && !slices.Contains(o.facts.Missing, why) {
 		o.Missing(why)
 	}

@@ -3,6 +3,7 @@ package decide
 import (
 	"cmp"
 	"fmt"
+	"net/netip"
 	"slices"
 	"strings"
 
@@ -74,6 +75,10 @@ func askAboutConnection(c Case, q *result.Question) {
 	q.Kind, q.Example = result.UnnamedConnection, ""
 	q.Text += " If it must not happen twice, name that service under calls or stores."
 	q.Fixes = []result.Fix{Declare(c.Difference, "the service may reach it with each attempt", "allow")}
+	to, err := netip.ParseAddrPort(c.Place.Table)
+	if err == nil && to.Addr().IsLoopback() { // the user's database may listen there
+		q.Fixes = nil
+	}
 }
 
 func askAboutLostJobs(_ Case, q *result.Question) {

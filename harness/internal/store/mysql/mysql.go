@@ -26,6 +26,7 @@ import (
 var Driver = store.Driver{
 	Name: "mysql", Title: "MySQL", Field: "mysql: {env: DATABASE_URL}", Part: "database", SQL: true,
 	Signs:  peer.SignsOf(peer.MySQL),
+	Greet:  mysqlwire.AnswersGreeting,
 	Server: packaged,
 	Start:  start, NamesDatabase: true, Data: exporter,
 	Changes: effect.MySQL,

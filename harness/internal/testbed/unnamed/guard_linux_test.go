@@ -135,7 +135,7 @@ func TestADownloadNeverLeadsBackToThisMachine(t *testing.T) {
 }
 
 func TestWithoutNamespacesAnUnknownAddressMayBeAStore(t *testing.T) {
-	const warning, downloads = "If that is a store, do not allow it", "start.downloads: true"
+	const warning, downloads = "If that is a store, let the service read", "start.downloads: true"
 	for addr, isRemote := range map[string]bool{"127.0.0.1:5433": false, "files.test:8443": true} {
 		g := New(parse(t, "{command: [serve]}", ""))
 		defer g.Close()
@@ -144,6 +144,20 @@ func TestWithoutNamespacesAnUnknownAddressMayBeAStore(t *testing.T) {
 		got := g.Explain(errors.New("the migration failed")).Error()
 		if before, _, _ := strings.Cut(got, "allow:"); !strings.Contains(before, warning) || strings.Contains(got, downloads) != isRemote {
 			t.Errorf("%s: %s", addr, got)
+		}
+	}
+}
+
+func TestNothingAdvisesAllowForAnUnknownPortOfThisMachine(t *testing.T) {
+	for _, sealed := range []bool{false, true} {
+		g := New(parse(t, "{command: [serve]}", ""))
+		defer g.Close()
+		g.sealed = sealed
+		g.recording.Store(true)
+		g.watch.Note("127.0.0.1:21307", g.refuse)
+		got := g.Refusals() + g.RefusedServers() + g.refused()[0].Question().String()
+		if strings.Contains(got, "allow") || strings.Contains(got, `stores: {"localhost:21307": mysql}`) != sealed {
+			t.Error(got)
 		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/netip"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/loopback"
@@ -55,7 +56,7 @@ func (g *Guard) BeginRecording(ports []int) error {
 		}
 		if id := g.identify(p); g.mayBeUsersServer(id) {
 			return fmt.Errorf("record: the command was not run: a server listens at %s, and nothing can refuse a connection "+
-				"to it, because %s. Stop that server. If the command may reach it, write allow: [%q]", id, why, addr)
+				"to it, because %s. Stop that server%s", id, why, OrAllow("If the command may reach it", Connection{id, p}))
 		}
 	}
 	return nil
@@ -74,16 +75,11 @@ func (g *Guard) RefusedServers() string {
 	if g == nil || !g.recording.Load() {
 		return ""
 	}
-	var names, entries []string
-	for _, c := range g.refused() {
-		if g.mayBeUsersServer(c.Identity) && len(names) < mostNamed {
-			names, entries = append(names, c.Identity.String()), append(entries, c.Allowance())
-		}
-	}
-	if len(names) == 0 {
+	servers := slices.DeleteFunc(g.refused(), func(c Connection) bool { return !g.mayBeUsersServer(c.Identity) })
+	if len(servers) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("Idemstorm refused a connection to %s, which is not the test's service. Let the command call the port "+
-		"in %s. If that is another server, which the test may change, write allow: [%s]",
-		strings.Join(names, " and to "), g.target.Start.PortEnv, strings.Join(entries, ", "))
+	servers = servers[:min(len(servers), mostNamed)]
+	return fmt.Sprintf("Idemstorm refused a connection to %s, which is not the test's service. Let the command call the port in %s%s",
+		namesOf(servers), g.target.Start.PortEnv, OrAllow("If that is another server, which the test may change", servers...))
 }

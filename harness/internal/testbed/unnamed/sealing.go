@@ -136,7 +136,7 @@ func (g *Guard) refused() []Connection {
 	return slices.DeleteFunc(g.Unnamed(), func(c Connection) bool { return !c.Use.Refused })
 }
 
-// Refusals names the connections that were refused so far, and says how to allow them; "" if there are none.
+// Refusals names the connections that were refused so far, and says what to write; "" if there are none.
 func (g *Guard) Refusals() string {
 	if refused := g.refused(); len(refused) > 0 {
 		return g.nameRefused(refused)
@@ -148,17 +148,16 @@ func (g *Guard) nameRefused(refused []Connection) string {
 	if at := slices.IndexFunc(refused, func(c Connection) bool { return c.Kind != "" }); at >= 0 {
 		return refused[at].Trespass() // allow is no advice for a store
 	}
-	var names, entries []string
-	for _, c := range refused[:min(len(refused), mostNamed)] {
-		names, entries = append(names, c.Identity.String()), append(entries, c.Allowance())
+	refused = refused[:min(len(refused), mostNamed)]
+	return fmt.Sprintf("Idemstorm refused a connection to %s. %s", namesOf(refused), g.advise(refused))
+}
+
+func namesOf(connections []Connection) string {
+	var names []string
+	for _, c := range connections {
+		names = append(names, c.Identity.String())
 	}
-	condition := "If the test may reach it"
-	if !g.sealed { // nothing has read the protocol, so it may be a database on an unusual port
-		condition = "If that is a store, do not allow it: let the service read its address from a variable such as DATABASE_URL. " +
-			"If it is no store and the test may reach it"
-	}
-	return fmt.Sprintf("Idemstorm refused a connection to %s. %s, write allow: [%s]",
-		strings.Join(names, " and to "), condition, strings.Join(entries, ", "))
+	return strings.Join(names, " and to ")
 }
 
 // mostNamed bounds the addresses in one error.

@@ -33,7 +33,7 @@ func enrolInChromium(t *testing.T, address string) {
 	ctx, cancel = chromedp.NewContext(ctx)
 	t.Cleanup(cancel)
 	err := chromedp.Do(ctx, chromedp.Navigate(address),
-		chromedp.SendKeys("input[name=password]", typedPassword+"\r"),
+		chromedp.SendKeys("input[name=word]", typedPassword+"\r"),
 		chromedp.SendKeys("input[name=name]", "a student\r"),
 		chromedp.WaitVisible("#done"))
 	if err != nil {
@@ -57,6 +57,7 @@ func (p project) listen(t *testing.T, exit int, text string, args ...string) {
 	for lines := bufio.NewScanner(io.TeeReader(screen, &out)); lines.Scan(); {
 		if m := invitation.FindStringSubmatch(lines.Text()); m != nil {
 			enrolInChromium(t, m[1])
+			p.expectNoPassword(t) // as if the test were killed now
 			fmt.Fprintln(keyboard)
 		}
 	}
@@ -64,6 +65,16 @@ func (p project) listen(t *testing.T, exit int, text string, args ...string) {
 	t.Log(out.String())
 	if cmd.ProcessState.ExitCode() != exit || !strings.Contains(out.String(), text) || len(invitation.FindAllString(out.String(), -1)) != 1 {
 		t.Fatalf("%v, want exit %d, one invitation and %q", err, exit, text)
+	}
+}
+
+// expectNoPassword looks into all files but the service and the saved clicks.
+func (p project) expectNoPassword(t *testing.T) {
+	t.Helper()
+	grep := exec.Command("grep", "-rl", "--exclude=server.js", "--exclude-dir=.clicks", typedPassword, p.dir)
+	out, err := grep.CombinedOutput()
+	if grep.ProcessState.ExitCode() != 1 {
+		t.Errorf("these have the password: %s (%v)", out, err)
 	}
 }
 
@@ -90,10 +101,9 @@ func TestClicksInABrowserShowARaceAndThenItsFix(t *testing.T) {
 	}
 	const route = "POST /courses/{id}/enrol"
 	p.listen(t, 1, "✗ "+route, "--out", "out", "--", "node", "server.js")
-	for _, file := range []string{"idemstorm.yaml", "out/test.json", "out/report.html"} {
-		if strings.Contains(p.read(t, file), typedPassword) {
-			t.Errorf("%s has the password", file)
-		}
+	p.expectNoPassword(t)
+	if log := p.read(t, "out/record/server-1.log"); !strings.Contains(log, "log-in with redacted-") {
+		t.Errorf("the log lacks the log-in: %s", log)
 	}
 
 	fixed := p.read(t, "schema.sql") + "CREATE UNIQUE INDEX ON enrolments (course, name);\n"

@@ -41,7 +41,7 @@ func (t *Test) tryVariations(ctx context.Context, turn Turn) (Outcome, error) {
 	var varied verdict.Variations
 	if err = errors.Join(err, variation.RemoveFacts(dir)); facts != nil {
 		varied = variation.Judge(*facts)
-		err = errors.Join(err, variation.SaveFacts(dir, service.Redact(t.Target, *facts), varied))
+		err = errors.Join(err, variation.SaveFacts(dir, variation.Redact(t.Target, *facts), varied))
 	}
 	secrets := t.Target.Redactor()
 	err = secrets.Error(errors.Join(err, secrets.Logs(dir)))

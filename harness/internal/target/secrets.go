@@ -45,6 +45,7 @@ func (t Target) newRedactor() *redact.Redactor {
 	}
 
 	t.addByOrigin(r)
+	redact.AddTyped(r, TypedFor(t)...)
 	return r
 }
 

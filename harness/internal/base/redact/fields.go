@@ -69,7 +69,7 @@ func (r *Redactor) secrecyBelow(parent, name string) secrecy {
 
 // field redacts the value of a header, member or column.
 func (p pass) field(name, value string) string {
-	if p.secrecyOf(name) == nothing {
+	if p.secrecyOf(name) == nothing && (name == "" || !p.isTyped(name, value)) {
 		return p.text(value)
 	}
 	if p.learning && strings.HasSuffix(strings.ToLower(name), "cookie") {

@@ -30,12 +30,15 @@ func (r *Redactor) CopyFile(from, to string) (changed bool, err error) {
 }
 
 // Logs redacts the logs in a folder, after their processes have ended.
-func (r *Redactor) Logs(dir string) error {
+func (r *Redactor) Logs(dir string) error { return CopyLogs(r, dir, dir) }
+
+// CopyLogs writes redacted copies of the logs in a folder into another one, or in their place.
+func CopyLogs(r *Redactor, dir, to string) error {
 	entries, err := os.ReadDir(dir)
 	for _, entry := range entries {
 		if path := filepath.Join(dir, entry.Name()); filepath.Ext(path) == ".log" {
 			unread := r.LearnFile(path)
-			_, unwritten := r.CopyFile(path, path)
+			_, unwritten := r.CopyFile(path, filepath.Join(to, entry.Name()))
 			err = errors.Join(err, unread, unwritten)
 		}
 	}

@@ -31,6 +31,8 @@ func (p pass) document(s string) string {
 			content, change := unquote(s[at:end]), p.text
 			if isName := strings.HasPrefix(strings.TrimLeft(s[end:], " \t\r\n"), ":"); !isName && current != nothing {
 				change = p.credential
+			} else if !isName && p.isTyped(name, content) {
+				change = p.secret
 			} else if isName && around[len(around)-1] != everything {
 				name, current = content, p.secrecyBelow(parents[len(parents)-1], content)
 			}

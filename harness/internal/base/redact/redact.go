@@ -23,6 +23,7 @@ type Redactor struct {
 	mu    sync.RWMutex
 	known index
 	kept  map[string]bool
+	typed map[string][]string // by the last word of their field; see AddTyped
 }
 
 // processKey is never saved, so that a pseudonym cannot confirm a guess.
@@ -44,7 +45,7 @@ func (r *Redactor) Fork() *Redactor { return r.ForkWithKey(r.key) }
 func (r *Redactor) ForkWithKey(key string) *Redactor {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
-	return &Redactor{key: key, fields: r.fields, known: r.known.clone(), kept: maps.Clone(r.kept)}
+	return &Redactor{key: key, fields: r.fields, known: r.known.clone(), kept: maps.Clone(r.kept), typed: r.typed}
 }
 
 // Add makes values secret wherever they appear.

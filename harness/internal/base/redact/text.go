@@ -75,7 +75,8 @@ func (p pass) assignments(s string) string {
 		if name = s[from:to]; strings.HasSuffix(s[:from], "%") && strings.HasPrefix(name, "5B") { // an encoded [
 			name = name[2:]
 		}
-		if from < done || p.secrecyBelow(parent, name) == nothing {
+		isCredential := p.secrecyBelow(parent, name) != nothing
+		if from < done || !isCredential && p.typed[name] == nil {
 			continue
 		}
 		at := assigned.FindStringSubmatchIndex(s[to:])
@@ -84,8 +85,10 @@ func (p pass) assignments(s string) string {
 			if begin < to || group == prose && !strings.ContainsAny(s[begin:end], "0123456789") {
 				continue
 			}
-			e.change(begin, end, p.credential)
-			done = end
+			if isCredential || p.isTyped(name, s[begin:end]) {
+				e.change(begin, end, p.credential)
+				done = end
+			}
 		}
 	}
 	return e.result()

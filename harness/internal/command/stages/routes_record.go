@@ -5,14 +5,16 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/openapi"
 	"github.com/idemstorm/idemstorm/harness/internal/base/process"
+	"github.com/idemstorm/idemstorm/harness/internal/base/redact"
+	"github.com/idemstorm/idemstorm/harness/internal/base/tempdir"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/flow"
@@ -160,7 +162,7 @@ func (t *Test) recordOn(
 	ctx context.Context, of target.Target, names record.Names, path string,
 ) (heard record.Recording, reached preflight.Reached, failed error) {
 	from := t.sources()
-	failed = t.forSource(ctx, from, of, path, func(ctx context.Context, bed *testbed.Testbed, log io.Writer) (err error) {
+	failed = t.forSource(ctx, from, of, path, func(ctx context.Context, bed *testbed.Testbed, log *os.File) (err error) {
 		heard, err = record.Run(ctx, bed, from, names, log)
 		for _, k := range slices.Concat(heard.Kept, heard.Quiet) {
 			of.Redactor().Learn(k.Header)
@@ -168,7 +170,7 @@ func (t *Test) recordOn(
 		if of.Listen && len(heard.Kept) > 0 { // a command may write to databases that only its tests use
 			bed.NoteDatabases()
 		}
-		reached = reachedBy(ctx, from, heard, bed, path)
+		reached = reachedBy(ctx, from, heard, bed, log.Name())
 		return err
 	})
 	if failed != nil {
@@ -178,17 +180,33 @@ func (t *Test) recordOn(
 }
 
 // recordFunc records on a testbed, with a log.
-type recordFunc func(context.Context, *testbed.Testbed, io.Writer) error
+type recordFunc func(context.Context, *testbed.Testbed, *os.File) error
 
 // forSource is withTestbed within the time of the test, in which that of a person does not count.
 func (t *Test) forSource(ctx context.Context, from record.Source, of target.Target, path string, run recordFunc) (err error) {
 	if _, isPerson := from.(*record.Person); isPerson {
-		t.offTheClock(func() { err = t.withTestbed(ctx, of, path, run) })
+		t.offTheClock(func() { err = t.withPrivateLogs(ctx, of, path, run) })
 		return err
 	}
 	ctx, cancel := context.WithDeadline(ctx, t.began.Add(cmp.Or(t.o.Time, mostBudget)))
 	defer cancel()
+	if of.Listen {
+		return t.withPrivateLogs(ctx, of, path, run)
+	}
 	return t.withTestbed(ctx, of, path, run)
+}
+
+// withPrivateLogs is withTestbed for a service that may log what a person has typed. The logs reach path only at the
+// end, so a test that is killed leaves none.
+func (t *Test) withPrivateLogs(ctx context.Context, of target.Target, path string, run recordFunc) error {
+	private, err := tempdir.New("idemstorm-logs-")
+	if err != nil {
+		return err
+	}
+	dir := filepath.Dir(path)
+	err = t.withTestbed(ctx, of, filepath.Join(private.Path, filepath.Base(path)), run)
+	err = redact.Reword(err, strings.NewReplacer(private.Path, dir).Replace)
+	return errors.Join(err, os.MkdirAll(dir, 0o755), redact.CopyLogs(of.Redactor(), private.Path, dir), private.Remove())
 }
 
 // withTestbed opens a testbed for one recording, and a log at path.

@@ -3,9 +3,9 @@ package stages
 import (
 	"context"
 	"fmt"
-	"io"
 	"maps"
 	"net/http"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -135,7 +135,7 @@ func (t *Test) lookAgain(ctx context.Context, turns []*routeTurn) (cleared []*ro
 	var looks map[*record.Kept][]replay.Look
 	log := filepath.Join(t.o.Out, filepath.Dir(recordLog), "again", filepath.Base(recordLog))
 	from := t.sources()
-	err := t.forSource(ctx, from, t.o.Target, log, func(ctx context.Context, bed *testbed.Testbed, log io.Writer) (err error) {
+	err := t.forSource(ctx, from, t.o.Target, log, func(ctx context.Context, bed *testbed.Testbed, log *os.File) (err error) {
 		looks, err = record.LookAgain(ctx, bed, from, names, kept, log)
 		return err
 	})

@@ -14,6 +14,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/base/redact"
 	"github.com/idemstorm/idemstorm/harness/internal/base/tempdir"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 )
 
@@ -57,11 +58,14 @@ func (l *Lease) open(ctx context.Context, n Needs) (err error) {
 	o := n.Options
 	o.Postgres = l.pool.postgres
 	var folder *tempdir.Folder
-	if !n.Own {
+	if !n.Own || len(target.TypedFor(o.Target)) > 0 {
 		if folder, err = tempdir.New("idemstorm-testbed-"); err != nil {
 			return err
 		}
-		o.Dir, o.Follow, o.Lazy, l.saved = folder.Path, true, true, map[string]int64{}
+		o.Dir, l.saved = folder.Path, map[string]int64{}
+	}
+	if !n.Own {
+		o.Follow, o.Lazy = true, true
 		o.Replicas = l.pool.replicasFor(n)
 	}
 	l.bed = &bed{options: o, folder: folder, state: Working}
@@ -95,7 +99,7 @@ func (l *Lease) End(ctx context.Context, state State) (err error) {
 	} else if l.Reloaded {
 		b.reloaded = false
 	}
-	if b != nil && ctx.Err() == nil && b.keep(state) {
+	if b != nil && l.Shared && ctx.Err() == nil && b.keep(state) {
 		err = l.SaveLogs()
 		l.pool.put(b)
 		l.bed = nil
@@ -117,7 +121,7 @@ func (l *Lease) End(ctx context.Context, state State) (err error) {
 
 // keep notes how a probe has left the testbed, and reports whether another one can have it.
 func (b *bed) keep(state State) bool {
-	if b.folder == nil || state == Spoilt || !b.runs() || b.ReleasePaths() != nil {
+	if state == Spoilt || !b.runs() || b.ReleasePaths() != nil {
 		return false
 	}
 	if !b.reloader.Usable() {
@@ -158,13 +162,28 @@ func (l *Lease) markLogs() {
 }
 
 // SaveLogs writes what the service has logged during the lease into the folder of the probe. Only the first call does.
-func (l *Lease) SaveLogs() (err error) {
+func (l *Lease) SaveLogs() error {
 	if l == nil || l.bed == nil || l.saved == nil || l.dir == "" {
 		return nil
 	}
+	of := l.bed.options.Target
+	if len(target.TypedFor(of)) == 0 {
+		return l.copyLogs(l.dir)
+	}
+	private, err := os.MkdirTemp(l.bed.folder.Path, "") // the test may be killed before the probe redacts them
+	if err != nil {
+		return err
+	}
+	if l.Testbed != nil {
+		of = l.Target // it may serve another route by now
+	}
+	return errors.Join(l.copyLogs(private), redact.CopyLogs(of.Redactor(), private, l.dir), os.RemoveAll(private))
+}
+
+func (l *Lease) copyLogs(to string) (err error) {
 	for _, path := range l.logs() {
 		name := filepath.Base(path)
-		if failed := copyFrom(path, l.saved[name], filepath.Join(l.dir, name)); failed != nil {
+		if failed := copyFrom(path, l.saved[name], filepath.Join(to, name)); failed != nil {
 			err = errors.Join(err, fmt.Errorf("save %s: %w", name, failed))
 		}
 	}

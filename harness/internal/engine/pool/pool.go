@@ -90,7 +90,7 @@ func (p *Pool) Limit(l Limits) {
 type bed struct {
 	*testbed.Testbed
 	options testbed.Options
-	folder  *tempdir.Folder // has the logs; nil if one probe has the testbed for itself
+	folder  *tempdir.Folder // has the logs; nil if they go straight to the folder of its only probe
 	state   State
 	struck  bool     // by faults, at any time
 	plans   []uint64 // the seeds of the traffic that it has had

@@ -1,10 +1,13 @@
 package pool
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
+	"github.com/idemstorm/idemstorm/harness/internal/base/redact"
 	"github.com/idemstorm/idemstorm/harness/internal/base/tempdir"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
@@ -55,6 +58,24 @@ func TestAProbeGetsTheLogLinesOfItsOwnTurn(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got, err := os.ReadFile(filepath.Join(l.dir, "server-1.log")); string(got) != "own\n" {
+		t.Errorf("%q, %v", got, err)
+	}
+}
+
+func TestALogReachesItsProbeWithoutWhatWasTyped(t *testing.T) {
+	text := []byte("version: 4\nstart: {command: [serve]}\nrequest: {path: /orders}\n")
+	file := filepath.Join(t.TempDir(), "shop.yaml")
+	first, err := target.Parse(file, text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	target.HideTyped(first, []redact.Typed{{Value: "Typed-41", Anywhere: true}})
+	l := &Lease{bed: &bed{folder: &tempdir.Folder{Path: t.TempDir()}}, dir: t.TempDir()}
+	l.bed.options.Target, err = target.Parse(file, text)
+	l.markLogs()
+	err = errors.Join(err, os.WriteFile(target.LogPath(l.bed.folder.Path, 1), []byte("got Typed-41\n"), 0o600), l.SaveLogs())
+	got, _ := os.ReadFile(target.LogPath(l.dir, 1))
+	if err != nil || !strings.HasPrefix(string(got), "got redacted-") {
 		t.Errorf("%q, %v", got, err)
 	}
 }

@@ -17,6 +17,8 @@ type click struct {
 	mainWork []string // see mainWorkOf
 	crowded  bool     // another request was open too, so its work is not known
 
+	changes []effect.Change // also those that are no work
+
 	saved *Click // nil if it was not written down
 }
 

@@ -189,6 +189,7 @@ func (r *recorder) begin(ctx context.Context, req Request) (end func(answer)) {
 			if len(r.upkeep.work(changed)) == 0 && !of.isGET || len(clicked.lacks(workOf(changed))) > 0 {
 				changed = slices.Concat(changed, changes(true))
 			}
+			clicked.changes = slices.Clone(changed)
 			k := &Kept{Request: req, Route: of.Name, State: state, Changes: changed, Status: a.status, ordinal: ordinal, heard: heard}
 			r.locked(func() {
 				k.at = len(r.senders) - 1

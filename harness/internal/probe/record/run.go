@@ -5,6 +5,7 @@ import (
 	"io"
 	"slices"
 
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 )
 
@@ -12,8 +13,10 @@ import (
 func Run(ctx context.Context, bed *testbed.Testbed, from Source, names Names, log io.Writer) (Recording, error) {
 	followed := followStores(ctx, bed)
 	r := newRecorder(followed, names)
-	ended, err := from.send(ctx, bed, r.begin, log)
+	typed := newTyping()
+	ended, err := from.send(ctx, bed, typed.watch(r.begin), log)
 	r.turns.close()
+	target.HideTyped(bed.Target, typed.secrets())
 	out := r.result()
 	from.complete(&out)
 	followed.close(ctx)

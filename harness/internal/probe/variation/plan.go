@@ -80,7 +80,7 @@ func plan(usual request, key string) (list []variation, left int) {
 		})})
 		if p.text && len(long) < mostLong {
 			long = append(long, variation{In: p.in, Name: "the end of a long value of " + p.name, pair: varyPart(i, func(value string) (string, string) {
-				value += strings.Repeat("x", longText)
+				value = padded(value)
 				return value + "a", value + "b"
 			})})
 		}

@@ -29,6 +29,7 @@ func Applies(t target.Target) bool {
 // Run tries each variation of the request to the main endpoint, on a testbed of a pool. oldKeys says that another probe
 // repeats old keys, so that this one need not do so where that is slow. The facts are nil if no testbed has opened.
 func Run(ctx context.Context, p *pool.Pool, traffic pool.Traffic, oldKeys bool) (f *Facts, err error) {
+	hideVariants(traffic.Target)
 	if traffic.Target, err = traffic.Target.With(scenarios.Scenario{}.Subject, ""); err != nil {
 		return nil, err
 	}

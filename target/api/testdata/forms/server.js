@@ -8,7 +8,8 @@ const page = (body) => [200, { 'Content-Type': 'text/html' }, `<script src="/rel
 const redirect = (Location, headers) => [303, { Location, ...headers }]
 
 async function logIn(password) {
-  if (password !== 'made-up-password-7') return page('<form method=post><input name=password><button>Log in</button></form>')
+  console.log('log-in with', password)
+  if (password !== 'made-up-password-7') return page('<form method=post><input type=password name=word><button>Log in</button></form>')
   const { id } = await first('INSERT INTO sessions VALUES ($1, $2) RETURNING id', randomUUID(), randomUUID())
   return redirect('/', { 'Set-Cookie': `sid=${id}; HttpOnly` })
 }
@@ -22,7 +23,7 @@ async function enrol(course, name) {
 
 async function answer({ method, url, headers }, form) {
   if (url === '/reload.js') return [200, { 'Content-Type': 'text/javascript' }, 'new EventSource("/changes")']
-  if (url === '/login') return logIn(form.get('password'))
+  if (url === '/login') return logIn(form.get('word'))
   const session = await first('SELECT * FROM sessions WHERE id = $1', /sid=([\w-]+)/.exec(headers.cookie)?.[1])
   if (!session) return redirect('/login')
   if (method === 'POST') {

@@ -54,13 +54,15 @@ func (t Target) UndeclaredStripe() (c Call, needed bool) {
 // NoteCalls is for the harness itself. It takes the calls of some executions, such as "POST /pay at bank.example".
 // An operation with several payments keeps Stripe undeclared: the default of once would accuse it.
 func (t Target) NoteCalls(executions [][]string) {
-	writes := false
+	writes, others := false, false
 	for _, calls := range executions {
 		payments := 0
 		for _, call := range calls {
 			request, atStripe := strings.CutSuffix(call, " at "+stripe.Host)
 			if writes = writes || atStripe; atStripe && slices.Contains(stripe.Creations(), request) {
 				payments++
+			} else if atStripe {
+				others = true
 			}
 		}
 		if payments > 1 {
@@ -68,6 +70,7 @@ func (t Target) NoteCalls(executions [][]string) {
 		}
 	}
 	if _, needed := t.UndeclaredStripe(); needed && writes && t.learned != nil {
+		t.learned.otherCalls.CompareAndSwap(false, others)
 		t.learned.stripe.Store(true)
 	}
 }
@@ -75,7 +78,7 @@ func (t Target) NoteCalls(executions [][]string) {
 // FoundProvider is a simulated provider that the operation writes to, with what the field calls lacks for it in YAML.
 // Without that entry, no scenario makes the provider fail. Both are "" for none.
 func (t Target) FoundProvider() (title, entry string) {
-	if t.learned == nil || !t.learned.stripe.Load() {
+	if _, needed := t.UndeclaredStripe(); !needed || t.learned == nil || !t.learned.stripe.Load() {
 		return "", ""
 	}
 	return "Stripe", "{" + stripe.Host + ": {simulate: stripe}}"

@@ -8,8 +8,9 @@ import (
 
 // learned is what the first start of a service shows. All copies of a target share it.
 type learned struct {
-	habits sync.Map    // see Habits
-	stripe atomic.Bool // see NoteCalls
+	habits     sync.Map    // see Habits
+	stripe     atomic.Bool // see NoteCalls
+	otherCalls atomic.Bool // to that Stripe than those under once, so that its line changes how they are judged
 
 	mu    sync.Mutex
 	addrs []string // of downloads

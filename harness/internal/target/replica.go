@@ -184,7 +184,7 @@ func (t Target) Replica(n int, a Addresses, dir string) *Replica {
 func (t Target) newReplica(who seal.Process, field string, a Addresses, log string) *Replica {
 	r := &Replica{Number: who.Number, target: t, addresses: a, log: log, field: field}
 	spec := launch.Spec{
-		Process: who, Label: r.Name(), Field: field, PortEnv: t.Start.PortEnv,
+		Process: who, Label: r.Name(), Field: field, PortEnv: t.Start.PortEnv, Kind: t.kindOf(who),
 		Command: func(port int) (process.Spec, error) { return r.processSpec(who, strconv.Itoa(port)) },
 		Port:    t.Start.Port, Ready: t.Start.Ready, Stop: unix.SignalNum(t.Start.Stop), Database: a.Database,
 		Readiness: func() launch.Readiness { return r.Readiness },

@@ -15,6 +15,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/store/dialled"
 	"github.com/idemstorm/idemstorm/harness/internal/store/drivers"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
+	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/userdata"
 	"github.com/idemstorm/idemstorm/harness/internal/wire"
 )
@@ -69,8 +70,9 @@ func (b *Testbed) answerStore(d *seal.Dial) (taken bool) {
 		}
 	}
 	if !listed && !b.served().Starts(kind.Driver) {
-		entry = target.Store{Kind: kind.Driver}
-		b.served().NoteFound(target.Found{Addr: d.Addr(), Title: kind.Title, Store: entry})
+		t, found := b.served(), target.Found{Addr: d.Addr(), Title: kind.Title, Store: target.Store{Kind: kind.Driver}}
+		habit.Of(t).InPlace.Note(target.StoreAddress(d.Addr()), b.Sealed() && target.ChangesOnlyPlan(t, found))
+		t.NoteFound(found)
 	}
 	return true
 }

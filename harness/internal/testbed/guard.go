@@ -30,6 +30,7 @@ func (b *Testbed) openGuard() {
 	if b.guard.Sealed() {
 		b.guests.directory = dialled.NewDirectory(t.Project(), drivers.All)
 		b.guests.receptions, b.guests.first = map[*store.Named]store.Reception{}, map[string]string{}
+		b.bound.Store(&t) // see takeLines
 		b.network = seal.New(b.guard.Watch(), b.answer)
 		b.network.Shared = b.hasStoreFor
 	}

@@ -9,14 +9,23 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/probe"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/shortcut"
 )
 
 // A stage runs again only by a further turn in its lane. Package operation decides that, and this file carries it out.
 
 // play runs the stage of a turn, and keeps its outcome unless it is void.
 func (t *Test) play(ctx context.Context, stage probe.Stage, turn *turn) (err error) {
+	ctx, use := t.shortcuts().Open(ctx)
+	if turn.first != nil || turn.repeated(operation.OnNewProcesses) > 0 {
+		use.Forbid()
+	}
 	played := t.shared.Play(ctx, stage, turn.Turn)
 	turn.shown = played.Facts
+	turn.shown.Shortcut, turn.shown.WithLauncher = use.Taken(), use.Confirmed()
+	if turn.refutesShortcut() {
+		t.shortcuts().Close()
+	}
 	turn.again = turn.shown.Void(turn.repeated(operation.PastLimit), t.kept.all())
 	turn.Learn(turn.allowance())
 	switch turn.again {
@@ -32,6 +41,21 @@ func (t *Test) play(ctx context.Context, stage probe.Stage, turn *turn) (err err
 		}
 	}
 	return err
+}
+
+// shortcuts are those of all routes.
+func (t *Test) shortcuts() *shortcut.Book {
+	if t.route != nil {
+		return &t.route.parent.launched
+	}
+	return &t.launched
+}
+
+// refutesShortcut reports whether the whole command has passed where a start without its launcher has not.
+func (t *turn) refutesShortcut() bool {
+	e := t.earlier
+	return e != nil && e.again == operation.OnNewProcesses && e.shown.Shortcut && !e.shown.Reloaded &&
+		t.shown.Exit == verdict.ExitHeld && !t.shown.Troubled
 }
 
 // allowance is what a turn has shown of a rate limit, even if it is void.

@@ -1,6 +1,7 @@
 package stages
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
@@ -16,6 +17,7 @@ import (
 // before a guessed worker was taken back. They stand if the next check sees the same execution.
 type finished struct {
 	check   *turn // nil unless it has passed
+	inPlace *turn // a check that the next round takes over, and that the user has not seen; see keepCheck
 	checked bool  // the target file is the same, so that the next round needs no check
 	turns   []*turn
 	failed  []combined.Stage        // also those that do not stand, and so run again
@@ -45,10 +47,13 @@ func (f *finished) restoreCheck(l *lane) bool {
 		f.check = nil
 	}
 	f.checked = false
-	if f.check != nil {
-		l.adopt(0, f.check)
+	check := cmp.Or(f.inPlace, f.check)
+	f.inPlace = nil
+	if check != nil {
+		check.stops = ""
+		l.adopt(0, check)
 	}
-	return f.check != nil
+	return check != nil
 }
 
 // restore gives a lane those results after its check, or forgets them.

@@ -81,7 +81,7 @@ func (t *Test) untilLack(ctx context.Context) (_ context.Context, stop func()) {
 	looking.Go(func() {
 		defer cancel()
 		for lacks := false; ctx.Err() == nil && !lacks; {
-			lacks = t.beginsAgain()
+			lacks = t.beginsAgain() && !t.finishesCheck()
 			select {
 			case <-ctx.Done():
 			case <-time.After(lookEvery):
@@ -96,6 +96,7 @@ func (t *Test) untilLack(ctx context.Context) (_ context.Context, stop func()) {
 
 // addLacks writes what the target file lacks into it, and plans the test again.
 func (t *Test) addLacks() error {
+	inPlace := t.finished.inPlace != nil && t.lacksOnlyLines()
 	if err := t.addRepairs(); err != nil {
 		return err
 	}
@@ -128,7 +129,11 @@ func (t *Test) addLacks() error {
 		t.route.parent.files.note(t.o.Target, written)
 	}
 	habit.PassPort(t.o.Target, written)
-	t.o.Target, t.additions = written, t.additions+1
+	t.additions++
+	if inPlace && t.lacksOnlyLines() { // the service may have dialled another store meanwhile
+		return t.planInPlace(written)
+	}
+	t.o.Target, t.finished.inPlace = written, nil
 	return t.plan()
 }
 

@@ -19,7 +19,8 @@ func (t *Test) wantsAnswer(questions []verdict.Question) bool {
 
 // show shows the new questions of the check.
 func (t *Test) show(questions []verdict.Question) {
-	if questions = t.unasked(questions); len(questions) > 0 && t.o.Asked != nil {
+	questions = t.unasked(questions)
+	if len(questions) > 0 && t.o.Asked != nil && !t.lacksOnlyLines() { // otherwise the check runs again
 		t.asked = append(t.asked, questions...)
 		t.o.Asked(questions)
 	}

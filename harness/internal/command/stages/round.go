@@ -44,7 +44,7 @@ func (t *Test) runStages(ctx context.Context) (result combined.Result, open []ve
 	}
 	t.publish(r.result(l))
 	l.run(ctx)
-	if t.route == nil { // otherwise the next route can have the testbeds
+	if t.route == nil && t.finished.inPlace == nil { // otherwise the next route or round can have the testbeds
 		failed = t.shared.Pool.Empty(ctx)
 	}
 	return r.result(l), r.open, errors.Join(r.err, l.err, failed)
@@ -98,6 +98,7 @@ func (r *round) concludeCheck(ctx context.Context, l *lane, check *turn) {
 		check.stops = "the check did not pass"
 	case r.beginsAgain():
 		check.stops = interrupted
+		r.keepCheck(check)
 	case r.route != nil && r.route.of.Needless:
 		check.stops = "the route needs no test"
 	case len(check.Repeats) > 0:

@@ -27,6 +27,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/probe/preflight"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/record"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/run"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/shortcut"
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/view"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
@@ -108,7 +109,8 @@ type Test struct {
 	source    combined.Source
 	asked     []verdict.Question // the user has seen them
 
-	kept *turnList // of this round, whose results no reload explains
+	launched shortcut.Book // see shortcuts
+	kept     *turnList     // of this round, whose results no reload explains
 
 	sources func() record.Source // gives that of each recording
 	files   foundFiles           // of its routes
@@ -235,7 +237,7 @@ func (t *Test) offTheClock(do func()) {
 // share gives the stages their pool, their time, and the way to the user.
 func (t *Test) share() {
 	s := t.shared
-	s.Pool, s.Deadline = t.pool.For(t.route.recorded()), t.deadline()
+	s.Pool, s.Deadline = cmp.Or(s.Pool, t.pool.For(t.route.recorded())), t.deadline()
 	s.Tell, t.kept = t.tellOfRoute, new(turnList)
 	s.WantsAnswer, s.Show = t.wantsAnswer, t.show
 	s.Repaired = t.noteRepairs

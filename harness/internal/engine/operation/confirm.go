@@ -12,7 +12,9 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/shortcut"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 )
 
 // Finding is what a trial has shown. The zero value is a trial without one.
@@ -130,6 +132,9 @@ func (r *Runner) needsNewProcesses(ctx context.Context, f Finding) (bool, error)
 	}
 	if onNew || noStart && !r.shortens() {
 		r.awaited = ""
+		if !testbed.SkipsLauncher(r.bed) {
+			shortcut.In(ctx).Confirm(checks...)
+		}
 		r.proved = append(r.proved, checks...)
 		r.unproved = slices.DeleteFunc(r.unproved, func(check string) bool { return slices.Contains(checks, check) })
 		return false, nil

@@ -8,6 +8,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/shortcut"
 	"github.com/idemstorm/idemstorm/harness/internal/target/renewal"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/rewinder"
@@ -56,6 +57,9 @@ func (r *Runner) reset(ctx context.Context) error {
 	r.finish(ctx)
 	if err := ctx.Err(); err != nil {
 		return err
+	}
+	if r.onNew { // a finding must show with the whole command
+		shortcut.In(ctx).Forbid()
 	}
 	way.Restarts = way.Restarts || r.restartNext
 	r.restartNext = false

@@ -37,6 +37,9 @@ type Turn struct {
 	Beside      bool // another stage has run meanwhile
 	Outside     bool // the service uses a store that all testbeds would share
 
+	Shortcut     bool     // a process has run without the launcher of its command
+	WithLauncher []string // the checks that Confirm has seen to fail without such a process
+
 	Waits Waits  // with which it began
 	Limit *Limit // that has stopped it; nil for none
 }
@@ -48,7 +51,7 @@ type Repetition int
 const (
 	Stands         Repetition = iota // it needs none
 	PastLimit                        // with restarts before the rate limit that it has met
-	OnNewProcesses                   // that have seen no other data
+	OnNewProcesses                   // that have seen no other data, and start by their whole commands
 	Alone                            // on a new testbed, with its own controls, and at the real speed
 )
 
@@ -63,12 +66,22 @@ func (t Turn) Void(earlier int, kept []Turn) Repetition {
 	switch {
 	case t.restartHelps() && earlier+1 < limitTries:
 		return PastLimit
+	case t.needsLauncher(kept):
+		return OnNewProcesses
 	case !t.Reloaded, t.Stopped && len(t.Failed) == 0:
 		return Stands
 	case t.Troubled, t.Limit != nil, slices.ContainsFunc(t.Questions, isNew), slices.ContainsFunc(t.Failed, isUnproved):
 		return OnNewProcesses
 	}
 	return Stands
+}
+
+// needsLauncher reports whether a start without the launcher may explain a failure or an error.
+func (t Turn) needsLauncher(kept []Turn) bool {
+	isUnproved := func(check string) bool {
+		return !slices.Contains(t.WithLauncher, check) && !t.repeatsMinor(check, kept)
+	}
+	return t.Shortcut && (t.Troubled && !t.Fits && !t.Stopped || slices.ContainsFunc(t.Failed, isUnproved))
 }
 
 // repeatsMinor reports whether the route has failed for good by a wrong answer of the same kind. New processes could not

@@ -8,6 +8,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 )
 
 // A reload gives a running testbed the data of a route, in place of a start. Its processes remember other data, which
@@ -128,6 +129,9 @@ func (p *Pool) prepare(ctx context.Context, b *bed, as *target.Target, n Needs) 
 		if err := p.reload(ctx, b, *as); err != nil { // the next testbed may have the right schema
 			return false
 		}
+	}
+	if !testbed.PassOn(ctx, b.Testbed, n.Target) {
+		return false
 	}
 	if !b.unproved || n.Replays {
 		return true

@@ -125,6 +125,9 @@ func CheckTarget(ctx context.Context, p *pool.Pool, shared *testbed.Options, t t
 	if lease.Reloaded && (err != nil || c.needsNewProcesses()) {
 		return errors.Join(cmp.Or(err, errReloaded), lease.End(ctx, pool.Spoilt))
 	}
+	if c.mayNeedLauncher() {
+		return errors.Join(cmp.Or(err, errShortcut), lease.End(ctx, pool.Spoilt))
+	}
 	state := pool.Spoilt
 	if err == nil && c.hasEnough {
 		state = pool.Changed

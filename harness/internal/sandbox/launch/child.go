@@ -13,12 +13,14 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/base/loopback"
 	"github.com/idemstorm/idemstorm/harness/internal/base/process"
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/seal"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/shortcut"
 )
 
 // site is the network in which a child runs, each time that it is started.
 type site interface {
 	port() int // that the child is told
 	start(*exec.Cmd) error
+	plan(context.Context, process.Spec) *shortcut.Start
 	// findPort is called after each patience in which the child has not become ready. Its error ends the wait.
 	findPort(context.Context, *process.Process) error
 	patience() time.Duration
@@ -38,6 +40,7 @@ type Child struct {
 	proc   *process.Process
 	addr   string // host:port, fixed by the first start
 	starts int
+	way    *shortcut.Start // of proc; may be nil
 }
 
 func newChild(s Spec, open func(port int) (site, error)) *Child { return &Child{spec: s, open: open} }
@@ -91,7 +94,22 @@ func (c *Child) startProcess(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	way := c.site.plan(ctx, program)
+	if c.spec.Ready != ReadyAtOnce {
+		way.AwaitFirst(ctx, c.spec.Number)
+	}
+	err = c.run(ctx, program, way)
+	if err != nil && way.Fail(ctx) {
+		return c.run(ctx, program, nil)
+	}
+	return err
+}
+
+func (c *Child) run(ctx context.Context, program process.Spec, way *shortcut.Start) error {
 	program.Start = c.site.start
+	if way != nil {
+		program.Start = way.Run
+	}
 	lastLine := process.LastLineOf(program.Log)
 	gaveUp := watchGivingUp(program.Log)
 	proc, err := process.Start(program)
@@ -99,7 +117,7 @@ func (c *Child) startProcess(ctx context.Context) error {
 		return fmt.Errorf("%s.command: %w; check the program's name and start.dir", c.spec.Field, err)
 	}
 	c.mu.Lock()
-	c.proc = proc
+	c.proc, c.way = proc, way
 	c.starts++
 	c.mu.Unlock()
 	cost.Add(ctx, cost.Cost{Starts: 1})
@@ -112,6 +130,7 @@ func (c *Child) startProcess(ctx context.Context) error {
 		_ = proc.Kill() // the first error says more
 		return fmt.Errorf("%s.command: %w", c.spec.Field, err)
 	}
+	way.Learn()
 	if c.spec.Role == seal.Server {
 		process.EndWithServer(proc, c.serves)
 	}
@@ -136,6 +155,18 @@ func (c *Child) Current() *process.Process {
 	defer c.mu.Unlock()
 	return c.proc
 }
+
+func (c *Child) lastWay() *shortcut.Start {
+	if c == nil {
+		return nil
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.way
+}
+
+// SkipsLauncher says whether the last start has left out the launcher of the command.
+func (c *Child) SkipsLauncher() bool { return c.lastWay().Direct() }
 
 // Restarted says whether the process was started more than once.
 func (c *Child) Restarted() bool {
@@ -167,7 +198,12 @@ func (c *Child) Stop(ctx context.Context) error {
 }
 
 // Kill ends the process at once, and waits for that. It does nothing if the process does not run.
-func (c *Child) Kill() error { return c.signal((*process.Process).Kill) }
+func (c *Child) Kill() error {
+	if c.Running() && c.spec.Ready == ReadyAtOnce { // a worker does not say when it is ready, but it is killed at work
+		c.lastWay().Learn()
+	}
+	return c.signal((*process.Process).Kill)
+}
 
 // Pause suspends the process, and returns when it stands still.
 func (c *Child) Pause() error { return c.signal((*process.Process).Pause) }

@@ -12,6 +12,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/base/process"
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/netwatch"
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/seal"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/shortcut"
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/view"
 )
 
@@ -60,6 +61,9 @@ func (m machine) port() int               { return m.given }
 func (m machine) patience() time.Duration { return portWithin }
 func (m machine) noteReady()              {}
 func (m machine) close()                  {}
+
+// plan takes no shortcut, because only the seal shows what a launcher does.
+func (m machine) plan(context.Context, process.Spec) *shortcut.Start { return nil }
 
 func (m machine) findPort(_ context.Context, p *process.Process) error {
 	ports := process.OpenPorts(p.PID())

@@ -37,6 +37,7 @@ type Spec struct {
 	Label   string // names it for people
 	Field   string // of the target file, for errors
 	PortEnv string // the variable for its port, for errors
+	Kind    string // the same for processes that may share the work of a launcher, such as npm; "" for none
 
 	Command   func(port int) (process.Spec, error)
 	Port      int              // on which it listens whatever it is told; 0 if that is not known

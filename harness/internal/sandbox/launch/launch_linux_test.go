@@ -53,7 +53,7 @@ func server(t testing.TB, n int, listen string) Spec {
 
 func sealed(t testing.TB) *Sealed {
 	watch := netwatch.New(nil)
-	network := seal.New(watch, func(*seal.Dial) {})
+	network := seal.New(watch, (*seal.Dial).NoteStore)
 	t.Cleanup(func() { network.Close(); watch.Close() })
 	return &Sealed{Network: network, Watch: watch}
 }

@@ -2,6 +2,7 @@ package launch
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"os/exec"
 	"sync"
@@ -12,6 +13,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/base/process"
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/netwatch"
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/seal"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/shortcut"
 )
 
 // Sealed starts each child process in a network of its own. So all replicas may listen on the same port.
@@ -74,5 +76,9 @@ func (e *enclosure) port() int                 { return e.given }
 func (e *enclosure) start(cmd *exec.Cmd) error { return e.space.Start(cmd) }
 func (e *enclosure) patience() time.Duration   { return lookForPortEvery }
 func (e *enclosure) close()                    { e.space.Close() }
+
+func (e *enclosure) plan(ctx context.Context, program process.Spec) *shortcut.Start {
+	return shortcut.In(ctx).Plan(e.spec.Kind, e.space, e.launcher.Network.View, program, e.given)
+}
 
 const lookForPortEvery = 100 * time.Millisecond

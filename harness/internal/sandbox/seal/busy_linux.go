@@ -1,6 +1,9 @@
 package seal
 
 import (
+	"fmt"
+	"os"
+
 	"github.com/prometheus/procfs"
 	"golang.org/x/sys/unix"
 
@@ -26,4 +29,21 @@ func isBusy(group, except int) bool {
 		}
 	}
 	return false
+}
+
+// Processes lists those of the service that run in the space, also if they have left their process group.
+func (s *Space) Processes() (pids []int) {
+	networkOf := func(pid int) string {
+		name, _ := os.Readlink(fmt.Sprintf("/proc/%d/ns/net", pid)) // the errors mean that a process has ended
+		return name
+	}
+	holder := s.ns.holder.PID()
+	own := networkOf(holder)
+	all, _ := procfs.AllProcs()
+	for _, p := range all {
+		if p.PID != holder && networkOf(p.PID) == own {
+			pids = append(pids, p.PID)
+		}
+	}
+	return pids
 }

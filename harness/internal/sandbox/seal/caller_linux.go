@@ -32,7 +32,8 @@ func (s *Space) start(cmd *exec.Cmd) error {
 
 // answerCall lets the kernel make each call that cannot leave the namespace, and routes the others.
 func (s *Space) answerCall(call *netwatch.Call) {
-	if s.network.View.Answer(call, s.network.spawn) {
+	trace := s.trace.Load()
+	if s.network.View.Answer(call, s.network.spawn, func(path string) { trace.noteWrite(call.PID, path) }) {
 		return
 	}
 	fd, err := call.Socket()
@@ -46,6 +47,7 @@ func (s *Space) answerCall(call *netwatch.Call) {
 	}
 	c := &caller{call: call, ns: s.ns, ctx: s.network.ctx, fd: fd}
 	if call.Listens() {
+		trace.noteServing(trace.actor(call.PID))
 		s.noteListen(c)
 		c.proceed()
 		return

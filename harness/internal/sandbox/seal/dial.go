@@ -29,6 +29,8 @@ type Dial struct {
 	Within func(context.Context) (net.Conn, error)
 
 	space  *Space
+	trace  *Trace // may be nil
+	actor  Actor
 	ctx    context.Context
 	caller *caller  // nil once the call has its answer
 	conn   net.Conn // accepted, and not yet given away
@@ -36,13 +38,15 @@ type Dial struct {
 }
 
 func (s *Space) newDial(c *caller) *Dial {
-	return &Dial{From: s.who, space: s, ctx: s.network.ctx, caller: c}
+	trace := s.trace.Load()
+	return &Dial{From: s.who, space: s, trace: trace, actor: trace.actor(c.pid()), ctx: s.network.ctx, caller: c}
 }
 
 // NoteStore says that a store of the test answers the dial; see Listener.UsesStore.
 func (d *Dial) NoteStore() {
 	if d.space != nil {
 		d.space.usesStore.Store(true)
+		d.trace.noteServing(d.actor)
 	}
 }
 

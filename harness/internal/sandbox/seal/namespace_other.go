@@ -38,3 +38,6 @@ func isBusy(int, int) bool                { return false }
 
 // IsBusy is false: only Linux shows whether a process group is at work.
 func IsBusy(int) bool { return false }
+
+// Processes lists none.
+func (*Space) Processes() []int { return nil }

@@ -27,6 +27,7 @@ type Space struct {
 	closing sync.Once
 
 	usesStore atomic.Bool // see Listener.UsesStore
+	trace     atomic.Pointer[Trace]
 
 	mu        sync.Mutex
 	listeners map[int]netip.Addr // by port: an address that has led to a listener of the service
@@ -47,10 +48,18 @@ func (s *Space) SetPort(port int) { s.port.Store(int64(port)) }
 
 // Start is cmd.Start in the space, for a command that leads a process group. The process is a child of this program, as
 // it is without a seal.
-func (s *Space) Start(cmd *exec.Cmd) error {
+func (s *Space) Start(cmd *exec.Cmd) error { return s.StartEdited(cmd, func() *Trace { return nil }) }
+
+// EndTrace ends that of the last start.
+func (s *Space) EndTrace() { s.trace.Store(nil) }
+
+// StartEdited is Start with a function that may change the command once it has all its variables. The result of that
+// function notes what the processes do until the next start.
+func (s *Space) StartEdited(cmd *exec.Cmd, edit func() *Trace) error {
 	s.network.mu.Lock()
 	cmd.Env = append(slices.DeleteFunc(cmd.Environ(), isInheritedProxy), s.network.env...)
 	s.network.mu.Unlock()
+	s.trace.Store(edit())
 	if err := s.start(cmd); err != nil {
 		return err
 	}

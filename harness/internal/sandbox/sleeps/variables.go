@@ -18,7 +18,7 @@ func (p *Preloads) Variables(spec process.Spec) (added []string) {
 	if p == nil {
 		return nil
 	}
-	env, start := slices.Concat(os.Environ(), spec.Env), startTexts(spec)
+	env, start := slices.Concat(os.Environ(), spec.Env), StartTexts(spec)
 	add := func(name, value, separator string) {
 		switch own := lastValue(env, name); {
 		case own != "":
@@ -52,8 +52,8 @@ var (
 	pathWord  = regexp.MustCompile(`[\w./-]+`)
 )
 
-// startTexts joins a command, the usual files that take part in a start, and the files that those name.
-func startTexts(spec process.Spec) string {
+// StartTexts joins a command, the usual files that take part in a start, and the files that those name.
+func StartTexts(spec process.Spec) string {
 	const largest = 64 << 10
 	read := func(path string) string {
 		if !filepath.IsAbs(path) {

@@ -88,21 +88,22 @@ func Holds(thread int) bool {
 	return err == nil && found
 }
 
-// Answer answers a call if it is one of Calls. A move may take long, and runs in spawn.
-func (v *View) Answer(c *netwatch.Call, spawn func(func()) (started bool)) (isOwn bool) {
+// Answer answers a call if it is one of Calls. A move may take long, and runs in spawn. writes gets each path
+// that the call is about to create, change or remove.
+func (v *View) Answer(c *netwatch.Call, spawn func(func()) (started bool), writes func(path string)) (isOwn bool) {
 	f, isOwn := fileCalls[c.Number()]
 	switch {
 	case !isOwn:
 	case f.action != moves && f.action != links:
-		v.checkCall(c, f)
+		v.checkCall(c, f, writes)
 		c.Continue()
-	case !spawn(func() { v.answerMove(c, f) }):
+	case !spawn(func() { v.answerMove(c, f, writes) }):
 		c.Continue()
 	}
 	return isOwn
 }
 
-func (v *View) checkCall(c *netwatch.Call, f fileCall) {
+func (v *View) checkCall(c *netwatch.Call, f fileCall, writes func(string)) {
 	e := findEntry(c, f.path, f.at, f.action == opens || f.action == changes)
 	if e == nil {
 		return
@@ -119,13 +120,17 @@ func (v *View) checkCall(c *netwatch.Call, f fileCall) {
 	}
 	switch {
 	case f.action == changes && (e.is(unix.S_IFREG) || e.is(unix.S_IFDIR)):
+		writes(e.path)
 		v.refusesContent(e)
 	case f.action == creates && !e.exists(), f.action == removes && e.exists():
+		writes(e.path)
 		v.refusesName(e)
+	case f.action == removes: // it may exist the next time
+		writes(e.path)
 	}
 }
 
-func (v *View) answerMove(c *netwatch.Call, f fileCall) {
+func (v *View) answerMove(c *netwatch.Call, f fileCall, writes func(string)) {
 	m, second := move{view: v, isLink: f.action == links}, f.path+1
 	if f.at {
 		second++
@@ -136,6 +141,10 @@ func (v *View) answerMove(c *netwatch.Call, f fileCall) {
 	m.from, m.to = findEntry(c, f.path, f.at, m.isLink && m.flags&unix.AT_SYMLINK_FOLLOW != 0), findEntry(c, second, f.at, false)
 	defer m.from.close()
 	defer m.to.close()
+	if m.from != nil && m.to != nil {
+		writes(m.from.path)
+		writes(m.to.path)
+	}
 	if m.from != nil && m.to != nil && m.needsHelp() {
 		c.Return(m.make())
 	} else {

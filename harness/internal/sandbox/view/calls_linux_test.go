@@ -26,7 +26,7 @@ func answered(t testing.TB, v *View, dir, script string) string {
 	cmd.Dir, cmd.Stdout, cmd.Stderr = dir, &out, &out
 	check(t, v.Enter(cmd))
 	check(t, watch.StartAnswering(cmd, func(c *netwatch.Call) {
-		if !v.Answer(c, func(f func()) bool { go f(); return true }) {
+		if !v.Answer(c, func(f func()) bool { go f(); return true }, func(string) {}) {
 			c.Continue()
 		}
 	}, v.Calls()...))

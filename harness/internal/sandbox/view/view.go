@@ -129,6 +129,13 @@ func (v *View) LetThrough(folder string) {
 	}
 }
 
+// LetsThrough reports whether the writes to a path without links are real.
+func (v *View) LetsThrough(path string) bool {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	return slices.ContainsFunc(v.options.Through, func(through string) bool { return Within(path, Resolved(through)) })
+}
+
 func (v *View) mount() (*mounts, error) {
 	v.mu.Lock()
 	defer v.mu.Unlock()

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"sync"
+	"sync/atomic"
 
 	"github.com/idemstorm/idemstorm/harness/internal/provider/callkey"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
@@ -19,7 +20,8 @@ type Store struct {
 	options httpwire.Options
 	answers *callkey.Replayer // nil unless the target file or a simulation gives them
 
-	invented inventor // answers for any host
+	invented inventor                                   // answers for any host
+	once     atomic.Pointer[func(*http.Request) string] // see CountOnce
 
 	mu      sync.Mutex
 	proxies []*httpwire.Proxy
@@ -32,7 +34,12 @@ func New(spec store.Spec) *Store {
 		Upstream: call.URL, Ledger: service.Ledger, Service: spec.Name, Once: call.CountsOnce(), Key: call.Key, NoGuess: !service.Guess,
 	}}
 	if service.Undeclared {
-		s.options.Once = func(*http.Request) string { return "" }
+		s.options.Once = func(r *http.Request) string {
+			if once := s.once.Load(); once != nil {
+				return (*once)(r)
+			}
+			return ""
+		}
 	}
 	switch {
 	case service.AnyHost:
@@ -49,6 +56,9 @@ func New(spec store.Spec) *Store {
 	}
 	return s
 }
+
+// CountOnce says from now on which calls to an undeclared service must happen once; see httpwire.Options.Once.
+func (s *Store) CountOnce(once func(*http.Request) string) { s.once.Store(&once) }
 
 // Connect implements store.Store.
 func (s *Store) Connect(context.Context, int) (store.Path, error) { return s.Listen() }

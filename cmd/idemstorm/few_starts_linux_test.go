@@ -1,0 +1,64 @@
+//go:build live
+
+package main
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/idemstorm/idemstorm/harness/verdict"
+)
+
+// countedStart notes each start of testdata/dialled. Without its shell, it gets the variable that ALONE names.
+const countedStart = `const fs = require('fs'), { env } = process
+const whole = fs.readFileSync('/proc/' + process.ppid + '/comm', 'utf8') === 'sh\n'
+fs.mkdtempSync(env.STARTS + (whole ? '/whole' : '/direct'))
+if (!whole && env.ALONE) env[env.ALONE] = env.VALUE
+if (env.LATE) env.REDIS_URL = 'redis://' + env.LATE
+require('./server')`
+
+// exploreBelowShell returns the saved file, and counts the starts with and without the shell.
+func exploreBelowShell(t *testing.T, wantExit int, env ...string) (saved string, whole, direct int) {
+	t.Helper()
+	dir, starts := t.TempDir(), t.TempDir()
+	if out, err := exec.Command("cp", "testdata/dialled/server.js", "testdata/node/pg.js", dir).CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	for name, text := range map[string]string{"schema.sql": dialledTable, "start.js": countedStart} {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	env = append(env, "STARTS="+starts, "TMPDIR="+newBelongings(t).temp)
+	output, exit := runIn(t, dir, env, "test", "--curl", "curl localhost:8080/orders -H Idempotency-Key:1 -d a=1",
+		"--schema=schema.sql", "--downloads=false", "--only=explore", "--parallel=1", "--time=1h", "--allow", starts,
+		"--", "sh", "-c", "node start.js; :")
+	if exit != wantExit {
+		t.Fatalf("exit code %d, want %d:\n%s", exit, wantExit, output)
+	}
+	count := func(kind string) int {
+		found, _ := filepath.Glob(filepath.Join(starts, kind+"*"))
+		return len(found)
+	}
+	file, _ := os.ReadFile(filepath.Join(dir, "idemstorm.yaml")) // then it lacks all
+	return string(file), count("whole"), count("direct")
+}
+
+func TestALauncherRunsOnceAndALateRedisCostsNoStart(t *testing.T) {
+	t.Parallel()
+	saved, whole, direct := exploreBelowShell(t, verdict.ExitHeld, "LATE=cache")
+	if whole != 1 || direct == 0 || direct > 2 || !strings.Contains(saved, `"cache:6379": redis`) {
+		t.Errorf("%d starts with the launcher and %d without, and the file is:\n%s", whole, direct, saved)
+	}
+}
+
+func TestARefusalWithoutTheLauncherLeadsToNoRepair(t *testing.T) {
+	t.Parallel()
+	saved, whole, direct := exploreBelowShell(t, verdict.ExitHeld, "ALONE=REDIS_URL", "VALUE=nonsense")
+	if whole < 3 || direct == 0 || strings.Contains(saved, "one_process") {
+		t.Errorf("%d starts with the launcher and %d without, and the file is:\n%s", whole, direct, saved)
+	}
+}

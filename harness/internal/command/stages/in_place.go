@@ -1,0 +1,35 @@
+package stages
+
+import (
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
+)
+
+// If the testbed of the check has attached all that the target file lacks, the check runs to its end. After a pass, the
+// test writes those lines and plans the other stages. They get the result of that check, and its testbed.
+
+// lacksOnlyLines reports whether there are such lines, and no other reason to begin again.
+func (t *Test) lacksOnlyLines() bool {
+	n := target.LacksInPlace(t.o.Target)
+	return n > 0 && n == len(lacksOf(t.o.Target)) && t.repairs.Load() == nil && t.doubting.Load() == nil
+}
+
+// finishesCheck reports whether the round goes on although its file lacks something.
+func (t *Test) finishesCheck() bool { return t.checked.Load() == 0 && t.lacksOnlyLines() }
+
+// keepCheck takes the final result of a check after which the test is planned again.
+func (t *Test) keepCheck(check *turn) {
+	hasPassed := check.exit == verdict.ExitHeld && check.err == nil && !check.Outside
+	if hasPassed && t.lacksOnlyLines() && t.known.Snapshot().Check != nil {
+		t.finished.inPlace = check
+	}
+}
+
+// planInPlace plans the test for the target with those lines.
+func (t *Test) planInPlace(written target.Target) error {
+	testbeds := t.shared.Pool
+	t.o.Target = target.Continuing(t.o.Target, written)
+	err := t.plan()
+	t.shared.Pool = testbeds
+	return err
+}

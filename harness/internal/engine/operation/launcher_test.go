@@ -1,0 +1,22 @@
+package operation
+
+import "testing"
+
+func TestAFailureWithoutTheLauncherNeedsTheWholeCommand(t *testing.T) {
+	failed := []string{"at-most-once"}
+	for name, c := range map[string]struct {
+		turn Turn
+		want Repetition
+	}{
+		"a pass":                       {Turn{Shortcut: true}, Stands},
+		"a failure":                    {Turn{Shortcut: true, Failed: failed}, OnNewProcesses},
+		"an error":                     {Turn{Shortcut: true, Troubled: true}, OnNewProcesses},
+		"a failure that is confirmed":  {Turn{Shortcut: true, Failed: failed, WithLauncher: failed}, Stands},
+		"another failure is confirmed": {Turn{Shortcut: true, Failed: failed, WithLauncher: []string{"recovers"}}, OnNewProcesses},
+		"a failure with the launcher":  {Turn{Failed: failed}, Stands},
+	} {
+		if got := c.turn.Void(0, nil); got != c.want {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}

@@ -1,0 +1,75 @@
+package shortcut
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/seal"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/view"
+)
+
+// files are what a launcher has written or removed, by their paths.
+type files map[string]file
+
+type file struct {
+	exists bool
+	sum    [sha256.Size]byte
+	isOpen bool // the launcher still writes to it, as to its log
+}
+
+func read(v *view.View, path string) (f file, content []byte) {
+	path = v.Locate(path)
+	info, err := os.Stat(path)
+	if err == nil && info.Mode().IsRegular() {
+		content, err = os.ReadFile(path)
+	}
+	return file{exists: err == nil, sum: sha256.Sum256(content)}, content
+}
+
+// readFiles notes the files of the launcher. It reports false if that has an effect outside the view.
+func (p *program) readFiles(v *view.View, launchers []int) bool {
+	writes, complete := p.trace.Writes()
+	caches, open, marks := view.PackageCaches(p.dir), openIn(launchers...), marksOf(p.given.text())
+	p.files = files{}
+	for _, w := range writes {
+		_, known := p.files[w.Path]
+		if known || w.By == p.actor || slices.ContainsFunc(caches, func(c string) bool { return view.Within(w.Path, c) }) {
+			continue
+		}
+		if !complete || v.LetsThrough(w.Path) {
+			return false
+		}
+		f, content := read(v, w.Path)
+		f.isOpen = slices.Contains(open, w.Path)
+		p.files[w.Path] = f
+		for _, mark := range marks {
+			if !f.isOpen && !slices.Contains(p.inFiles, mark) && bytes.Contains(content, []byte(mark)) {
+				p.inFiles = append(p.inFiles, mark)
+			}
+		}
+	}
+	return complete
+}
+
+// areIn reports whether a view has the same files. Another one may have none, or the user's older build.
+func (all files) areIn(v *view.View) bool {
+	for path, then := range all {
+		if now, _ := read(v, path); now != then && !then.isOpen {
+			return false
+		}
+	}
+	return true
+}
+
+// cover reports whether a write goes to one of the files, or below one of the folders.
+func (all files) cover(w seal.Write) bool {
+	for path := w.Path; path != filepath.Dir(path); path = filepath.Dir(path) {
+		if _, found := all[path]; found {
+			return true
+		}
+	}
+	return false
+}

@@ -242,10 +242,10 @@ bench-bars: $(BIN) ## plant a delay and a regression in the framework examples; 
 	bash cmd/bench/service.sh $(BIN)
 
 .PHONY: bench-test
-bench-test: $(BIN) ## time, process starts and memory of idemstorm test beside release f01cea7a: make bench-test EXAMPLES=net-http ROUNDS=1
+bench-test: $(BIN) ## time, starts, operations and memory of idemstorm test beside release 0092f0d3: make bench-test EXAMPLES=net-http ROUNDS=1
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need node redis
-	@bash cmd/scripts/need-frameworks
+	@$(if $(filter django rails,$(EXAMPLES)),bash cmd/scripts/need-frameworks)
 	bash cmd/bench/test.sh $(BIN) $(EXAMPLES)
 
 .PHONY: bench-routes

@@ -1,4 +1,4 @@
-version: 4
+version: 5
 start: {command: [npm, start]}
 record: npm test
 may_repeat: [POST /auth/login, 'POST /events/{id}/comments']

@@ -8,7 +8,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 
-// Since f01cea7a, curl.yaml and init.yaml have version 4, and a release also has these tests with their default stages:
+// Since f01cea7a, curl.yaml and init.yaml have version 4 or later, and a release has these tests with their default stages:
 //
 //	short            the test that saved curl.yaml
 //	copied           test --curl --data dump.sql --env CLAIM=check --save data.yaml
@@ -18,12 +18,16 @@ const firstWithVersion4 = "f01cea7a"
 
 func TestReleasedFilesThatRecordOrCopyDataStillOpen(t *testing.T) {
 	eachReleaseSince(t, firstWithVersion4, func(t *testing.T, dir string) {
+		version := 5
+		if filepath.Base(dir) == firstWithVersion4 {
+			version = 4
+		}
 		got, err := target.Load(filepath.Join(dir, "record.yaml"))
-		if err != nil || got.Version != 4 || got.Record != "sh calls.sh" {
+		if err != nil || got.Version != version || got.Record != "sh calls.sh" {
 			t.Errorf("record.yaml: %v: %+v", err, got)
 		}
 		got, err = target.Load(filepath.Join(dir, "data.yaml"))
-		if err != nil || got.Version != 4 || !slices.Equal(got.Data, []string{"dump.sql"}) {
+		if err != nil || got.Version != version || !slices.Equal(got.Data, []string{"dump.sql"}) {
 			t.Errorf("data.yaml: %v: %+v", err, got)
 		}
 	})

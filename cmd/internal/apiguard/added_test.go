@@ -10,7 +10,7 @@ import (
 
 const (
 	module      = "github.com/idemstorm/idemstorm/"
-	lastRelease = "testdata/f01cea7a.txtar"
+	lastRelease = "testdata/0092f0d3.txtar"
 	addedFile   = "testdata/added.txt"
 )
 

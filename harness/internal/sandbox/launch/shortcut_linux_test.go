@@ -119,6 +119,14 @@ func TestAViewWithAnOlderBuildRunsTheLauncher(t *testing.T) {
 	}
 }
 
+func TestAViewNeedNotHaveTheLogsOfALauncher(t *testing.T) {
+	l := newLaunched(t, "mkdir ../.tool; echo started >../.tool/log; node s.js; :")
+	l.start(l.testbed(), 1, "/")
+	if !l.start(l.testbed(), 1, "/").SkipsLauncher() {
+		t.Error("the launcher ran again")
+	}
+}
+
 func TestAKilledWorkerSkipsItsLauncherUntilThatIsForbidden(t *testing.T) {
 	l := newLaunched(t, "node s.js; :")
 	worker := l.start(l.testbed(), 1, ReadyAtOnce)

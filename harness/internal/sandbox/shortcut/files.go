@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/seal"
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/view"
@@ -17,7 +18,7 @@ type files map[string]file
 type file struct {
 	exists bool
 	sum    [sha256.Size]byte
-	isOpen bool // the launcher still writes to it, as to its log
+	isOwn  bool // of the launcher, such as its log
 }
 
 func read(v *view.View, path string) (f file, content []byte) {
@@ -43,10 +44,10 @@ func (p *program) readFiles(v *view.View, launchers []int) bool {
 			return false
 		}
 		f, content := read(v, w.Path)
-		f.isOpen = slices.Contains(open, w.Path)
+		f.isOwn = slices.Contains(open, w.Path) || p.isOfTool(v, w.Path)
 		p.files[w.Path] = f
 		for _, mark := range marks {
-			if !f.isOpen && !slices.Contains(p.inFiles, mark) && bytes.Contains(content, []byte(mark)) {
+			if !slices.Contains(open, w.Path) && !slices.Contains(p.inFiles, mark) && bytes.Contains(content, []byte(mark)) {
 				p.inFiles = append(p.inFiles, mark)
 			}
 		}
@@ -54,10 +55,19 @@ func (p *program) readFiles(v *view.View, launchers []int) bool {
 	return complete
 }
 
+// isOfTool is true for a hidden place outside the project of which the program is not told.
+func (p *program) isOfTool(v *view.View, path string) bool {
+	area, _, _ := v.AreaOf(path)
+	return !area.Project && strings.Contains(path, "/.") && path != p.path && !strings.Contains(p.made(), path)
+}
+
 // areIn reports whether a view has the same files. Another one may have none, or the user's older build.
 func (all files) areIn(v *view.View) bool {
 	for path, then := range all {
-		if now, _ := read(v, path); now != then && !then.isOpen {
+		if then.isOwn {
+			continue
+		}
+		if now, _ := read(v, path); now != then {
 			return false
 		}
 	}

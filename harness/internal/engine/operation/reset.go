@@ -58,9 +58,7 @@ func (r *Runner) reset(ctx context.Context) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	if r.onNew { // a finding must show with the whole command
-		shortcut.In(ctx).Forbid()
-	}
+	shortcut.In(ctx).Suspend(r.onNew) // a finding must show with the whole command
 	way.Restarts = way.Restarts || r.restartNext
 	r.restartNext = false
 	defer r.discard(ctx)

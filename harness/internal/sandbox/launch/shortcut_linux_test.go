@@ -127,16 +127,16 @@ func TestAViewNeedNotHaveTheLogsOfALauncher(t *testing.T) {
 	}
 }
 
-func TestAKilledWorkerSkipsItsLauncherUntilThatIsForbidden(t *testing.T) {
+func TestAKilledWorkerSkipsItsLauncherUntilThatIsSuspended(t *testing.T) {
 	l := newLaunched(t, "node s.js; :")
 	worker := l.start(l.testbed(), 1, ReadyAtOnce)
-	for _, want := range []bool{true, false} {
+	for _, want := range []bool{true, false, true} {
 		l.must(process.Poll(l.ctx, worker.Current().Exited(), func() bool { return strings.HasPrefix(get(seal.Client, worker.URL()), "app") }))
 		l.must(worker.Kill())
 		l.must(worker.Start(l.ctx))
 		if worker.SkipsLauncher() != want {
 			t.Errorf("skipped: %v, want %v", !want, want)
 		}
-		l.use.Forbid()
+		l.use.Suspend(want)
 	}
 }

@@ -21,8 +21,8 @@ func (b *Book) Close() { b.closed.Store(true) }
 
 // Use is what one run of a stage does with a book. A nil Use takes no shortcut.
 type Use struct {
-	book         *Book
-	whole, taken atomic.Bool
+	book                    *Book
+	whole, suspended, taken atomic.Bool
 
 	mu        sync.Mutex
 	confirmed []string
@@ -49,7 +49,16 @@ func (u *Use) Forbid() {
 	}
 }
 
-func (u *Use) allows() bool { return u != nil && !u.whole.Load() && !u.book.closed.Load() }
+// Suspend is Forbid for a time.
+func (u *Use) Suspend(is bool) {
+	if u != nil {
+		u.suspended.Store(is)
+	}
+}
+
+func (u *Use) allows() bool {
+	return u != nil && !u.whole.Load() && !u.suspended.Load() && !u.book.closed.Load()
+}
 
 // Take reports whether a process may be used that runs without its launcher, and notes that.
 func (u *Use) Take() bool {

@@ -6,8 +6,6 @@ import (
 	"testing"
 
 	"sigs.k8s.io/yaml"
-
-	"github.com/idemstorm/idemstorm/harness/target"
 )
 
 // withEvidence is the only target file here that has queries.
@@ -32,7 +30,23 @@ func listedServices(t *testing.T) []listed {
 	return slices.DeleteFunc(list.Services, func(s listed) bool { return s.Target == withEvidence })
 }
 
+// newestVersion reads the generated schema, since the target imports nothing of the harness.
+func newestVersion(t *testing.T) int {
+	var schema struct {
+		Properties struct{ Version struct{ Enum []int } }
+	}
+	text, err := os.ReadFile("../../docs/schema/target.json")
+	if err == nil {
+		err = yaml.Unmarshal(text, &schema)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return slices.Max(schema.Properties.Version.Enum)
+}
+
 func TestTheTargetFilesAreWrittenAsUsersWriteThem(t *testing.T) {
+	version := newestVersion(t)
 	for _, s := range listedServices(t) {
 		var got struct {
 			Version                  int
@@ -45,8 +59,8 @@ func TestTheTargetFilesAreWrittenAsUsersWriteThem(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got.Version != target.Version || got.Sealed != nil || got.Evidence != nil || got.Always != nil {
-			t.Errorf("%s must be of version %d, without sealed, evidence and always", s.Target, target.Version)
+		if got.Version != version || got.Sealed != nil || got.Evidence != nil || got.Always != nil {
+			t.Errorf("%s must be of version %d, without sealed, evidence and always", s.Target, version)
 		}
 	}
 }

@@ -3,13 +3,12 @@ package testbed
 import (
 	"context"
 	"errors"
+	"net/http"
 	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/internal/provider/stripe"
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/shortcut"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
-	callstore "github.com/idemstorm/idemstorm/harness/internal/store/calls"
-	redisstore "github.com/idemstorm/idemstorm/harness/internal/store/redis"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
@@ -26,6 +25,11 @@ func SkipsLauncher(b *Testbed) bool {
 	return slices.ContainsFunc(slices.Concat(b.Replicas, b.Companions), target.SkipsLauncher)
 }
 
+// onceCounter is a called service that can learn which of its calls must happen only once.
+type onceCounter interface {
+	CountOnce(func(*http.Request) string)
+}
+
 // takeLines makes the testbed what it would be if it had opened with the lines that its target file has got since.
 func (b *Testbed) takeLines(ctx context.Context, next target.Target) error {
 	t, added := target.WithLinesOf(next, b.Target)
@@ -34,14 +38,16 @@ func (b *Testbed) takeLines(ctx context.Context, next target.Target) error {
 	}
 	b.bound.Store(&t)
 	b.Target, b.options.Target = t, t
-	running := b.servers[redisstore.Driver.Name].BinDir
+	running := b.servers
 	if err := b.installServers(ctx); err != nil {
 		return err
 	}
-	if b.servers[redisstore.Driver.Name].BinDir != running {
-		return errors.New("the project names another version of the store")
+	for _, n := range b.attached.All() {
+		if kind := n.Driver.Name; b.servers[kind].BinDir != running[kind].BinDir {
+			return errors.New("the project names another version of " + n.Driver.Title)
+		}
 	}
-	simulated := store.As[*callstore.Store](b.attached.FindService(stripe.Host))
+	simulated := store.As[onceCounter](b.attached.FindService(stripe.Host))
 	if call, declared := t.Calls[stripe.Host]; declared && simulated != nil {
 		simulated.CountOnce(call.CountsOnce())
 	}

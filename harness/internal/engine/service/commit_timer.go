@@ -21,6 +21,7 @@ type CommitTimer struct {
 	Database store.Inspector // nil makes no commits
 	Zero     time.Time
 	Late     time.Duration // a commit that takes as long is late
+	After    time.Duration // until the first commit, whose connection costs more than a prompt retry does
 	Note     func(history.Note)
 }
 
@@ -41,7 +42,7 @@ func (t *CommitTimer) Run(ctx context.Context, healed <-chan struct{}) (stop fun
 		}
 		committer := t.Database.Committer()
 		defer committer.Close()
-		for due := time.Now(); ctx.Err() == nil; {
+		for due := time.Now().Add(t.After); ctx.Err() == nil; {
 			timer := time.NewTimer(time.Until(due))
 			select {
 			case <-timer.C:

@@ -100,8 +100,12 @@ func (t *Tracker) Find(ctx context.Context) {
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	first := false
-	t.remember(func(m *Memory) { m.looks, first = m.looks+1, m.looks < firstLooks })
+	looks := 0
+	t.remember(func(m *Memory) {
+		m.looks++
+		looks = m.looks
+	})
+	first := looks <= firstLooks
 	for i := range t.libraries {
 		l := &t.libraries[i]
 		if !first && !slices.ContainsFunc(t.Uses(), func(u Use) bool { return u.Name == l.Name }) {
@@ -123,7 +127,7 @@ func (t *Tracker) Find(ctx context.Context) {
 	if first {
 		t.findUnsupported(ctx)
 	}
-	if first && len(t.Uses()) == 0 {
+	if looks == firstLooks && len(t.Uses()) == 0 {
 		for _, l := range t.libraries {
 			for _, s := range t.stores(l.Store) {
 				s.EndScripts(ctx)

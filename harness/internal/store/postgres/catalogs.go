@@ -3,6 +3,7 @@ package pgstore
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"maps"
 	"slices"
 
@@ -34,7 +35,12 @@ func (s *Store) Prepare(ctx context.Context) error {
 	if s.options.DSN == "" { // that would lead to the user's own server
 		return nil
 	}
-	main, err := statement.OpenCatalog(ctx, s.options.DSN)
+	conn, err := evidence.Connect(ctx, s.options.DSN)
+	if err != nil {
+		return fmt.Errorf("read the database's catalog: %w", err)
+	}
+	main, err := statement.ReadCatalog(ctx, conn)
+	evidence.Release(ctx, conn)
 	if err != nil {
 		return err
 	}

@@ -156,6 +156,9 @@ func (v Test) RewindLine() string {
 func (v Test) DepthLine() string {
 	switch {
 	case v.Exit != verdict.ExitHeld:
+	case v.Depth == combined.Short && slices.ContainsFunc(v.Stages, hasDeeperOrders):
+		return "This was the short test. A race had too many orders, so it tried those that interrupt a request once. " +
+			"--thorough adds deeper races, and all storms, outages and crash points."
 	case v.Depth == combined.Short:
 		return "This was the short test. --thorough adds all storms, outages and crash points."
 	case v.Depth == combined.Thorough:
@@ -273,8 +276,8 @@ func newStageRow(s combined.Stage, judged combined.StageVerdict, w contract.Word
 			row.Tried = wording.CountOf(r.Schedules, "round", "rounds")
 		}
 		if r.Next != nil && r.Searched() {
-			row.Tried += fmt.Sprintf(", all with up to %d preemptions", r.Preemptions)
-		}
+			row.Tried += ", all with up to " + wording.CountOf(r.Preemptions, "preemption", "preemptions")
+}
 	case s.Crashes != nil:
 		r := *s.Crashes
 		row.Findings, row.Tried = crashFindings(r, w), fmt.Sprintf("%d of %d crash points", len(r.Points), max(s.Points, len(r.Points)))
@@ -341,7 +344,8 @@ func (v Test) moreTime(complete bool) string {
 	enough := 3 * max(v.Budget, v.Took)
 	for _, row := range v.Rows {
 		switch {
-		case row.Orders != nil && row.Orders.Next != nil:
+		case v.Depth == combined.Short && row.Status == verdict.Held && hasDeeperOrders(row.Stage): // DepthLine says that
+case row.Orders != nil && row.Orders.Next != nil:
 			next := row.Orders.Next
 			if needs := 3 * (row.Orders.Took + next.Took); needs <= longestSearch { // a search gets a third of the time
 				more = append(more, fmt.Sprintf("at least %d schedules with %d preemptions", next.Schedules, next.Preemptions))
@@ -367,3 +371,8 @@ func (v Test) moreTime(complete bool) string {
 
 // UnknownDir stands in commands for the folder of a test that is not saved yet.
 const UnknownDir = "DIR"
+
+// hasDeeperOrders reports whether a search has ended after the schedules with one preemption.
+func hasDeeperOrders(s combined.Stage) bool {
+	return s.Orders != nil && s.Orders.Next != nil && s.Orders.Preemptions == 1
+}

@@ -30,7 +30,16 @@ func WriteLastStage(w io.Writer, t Terminal, r combined.Result) error {
 func (p *Printer) stage(row model.StageRow) {
 	st := statusStyles[row.Status]
 	head := fmt.Sprintf("%s %-18s %-12s ", wording.Glyphs[row.Status], row.Name, row.Word)
-	p.Line(p.styleText(st, head) + fmt.Sprintf("%6.1f s  %s", row.Took.Seconds(), row.Tried))
+	p.Line(p.styleText(st, head) + fmt.Sprintf("%6.1f s  %s", row.Took.Seconds(), row.Tried+costOf(row)))
+}
+
+// costOf follows what a stage has tried. It is "" for a result of an earlier release.
+func costOf(row model.StageRow) string {
+	c := row.Cost
+	if c.Starts+c.Operations == 0 {
+		return ""
+	}
+	return fmt.Sprintf(" (%s, %s)", wording.CountOf(c.Starts, "start", "starts"), wording.CountOf(c.Operations, "operation", "operations"))
 }
 
 // WriteRejudged writes the stages and the summary of a test that was judged again from its folder. notes come first.

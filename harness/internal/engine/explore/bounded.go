@@ -96,7 +96,7 @@ func (w *boundedWalk) choose(n int, m Moment, _ effect) (int, bool, error) {
 		}
 		for i, step := range m.Held {
 			spent := w.spent
-			if preempts(m, w.last, step) {
+			if w.preempts(m, step) {
 				spent++
 			}
 			if i != taken && opts.canonical(step, m.Held, w.begun) && (spent <= opts.Preemptions || opts.Preemptions < 0) {
@@ -108,13 +108,23 @@ func (w *boundedWalk) choose(n int, m Moment, _ effect) (int, bool, error) {
 		}
 	}
 	step := m.Held[taken]
-	if preempts(m, w.last, step) {
+	if w.preempts(m, step) {
 		w.spent++
 	}
 	w.done = &prefix{w.done, choice{moment, stepID(step)}}
 	w.begun = after(w.begun, step.Actor)
-	if !step.Footprint.Local() {
+	if !w.isFree(step) {
 		w.last = step.Actor
 	}
 	return taken, true, nil
+}
+
+// isFree reports whether the place of a step in the schedule means nothing. That needs a reduction, which releases a
+// local step such as BEGIN at once. Without one, free switches would multiply the schedules of each bound.
+func (w *boundedWalk) isFree(step schedule.Step) bool {
+	return w.search.opts.Reduce && step.Footprint.Local()
+}
+
+func (w *boundedWalk) preempts(m Moment, step schedule.Step) bool {
+	return !w.isFree(step) && switchesAway(m, w.last, step)
 }

@@ -7,8 +7,9 @@ import (
 
 // A search with a budget plays the same schedules on each machine. Its Time only says how its parts share that budget.
 
-// WithBudget returns options whose search ends after a number of steps; 0 leaves it to Time. A Rising search still
-// finishes the bound that a verdict needs. Only Latest ends it earlier, and then its result is open.
+// WithBudget returns options whose search ends after a number of steps; 0 leaves it to Time. If a Rising search
+// cannot play all schedules in that number, it plays those with one preemption, however many they are.
+// Only Latest ends it earlier, and then its result is open.
 func WithBudget(o Options, steps int) Options {
 	o.budget = steps
 	return o
@@ -31,7 +32,28 @@ func (s *search) checkBudget(within time.Duration) {
 		s.stopped = StoppedAt(s.extended.Round(time.Second))
 		s.open(s.stopped)
 	case s.opts.Preemptions == Rising && s.needsBound():
+	case s.opts.Preemptions == Rising && s.isPastBound():
+		s.stopped = budgetUsed
 	case s.spent >= int(math.Round(float64(s.opts.budget)*within.Seconds()/s.opts.Time.Seconds())):
 		s.stopped = budgetUsed
 	}
+}
+
+// neededBound is the number of preemptions that a Rising search must finish for a verdict.
+func (o Options) neededBound() int {
+	if o.budget > 0 {
+		return few
+	}
+	return enough
+}
+
+// Preview returns options whose search ends after a number of schedules, unless it has a violation by then. Its result
+// is then neither complete nor open.
+func Preview(o Options, schedules int) Options {
+	o.preview = schedules
+	return o
+}
+
+func (s *search) isPreviewOver() bool {
+	return s.opts.preview > 0 && s.found == nil && s.result.Schedules >= s.opts.preview
 }

@@ -18,10 +18,37 @@ func TestASearchWithABudgetPlaysTheSameSchedulesOnASlowMachine(t *testing.T) {
 		return r
 	}
 	fast, slow := search(0, time.Hour), search(time.Second, time.Hour)
-	if fast.Exit() != 0 || slow.Exit() != 0 || fast.Schedules != slow.Schedules || fast.Next == nil {
+	if fast.Exit() != 0 || slow.Exit() != 0 || fast.Schedules != slow.Schedules || fast.Next == nil || fast.Preemptions != 1 {
 		t.Fatalf("fast: %s; slow: %s", fast.Claim(), slow.Claim())
 	}
-	if cut := search(time.Second, time.Duration(slow.Schedules-3)*time.Second); cut.Exit() != 5 || cut.Preemptions < enough {
+	if cut := search(time.Second, time.Duration(slow.Schedules-3)*time.Second); cut.Exit() != 5 {
 		t.Errorf("the overall limit gives exit code %d: %s", cut.Exit(), cut.Claim())
+	}
+}
+
+func TestASearchWithABudgetPlaysEachReducedOrderOnceOrElseOnePreemption(t *testing.T) {
+	search := func(steps int, o Options) schedule.Result {
+		return searched(t, &sim{programs: [][]op{program("write", "a", steps), program("write", "a", steps)}}, o)
+	}
+	short := WithBudget(Options{Preemptions: Rising, Reduce: true}, 6000)
+	full := search(3, Options{Preemptions: schedule.Unbounded, Reduce: true})
+	if r := search(3, short); r.Preemptions != schedule.Unbounded || r.Schedules != full.Schedules {
+		t.Errorf("%s, and the full search has %d schedules", r.Claim(), full.Schedules)
+	}
+	if r := search(8, short); r.Exit() != 0 || r.Preemptions != 1 {
+		t.Errorf("exit code %d: %s", r.Exit(), r.Claim())
+	}
+	if r := search(8, Preview(short, 2)); r.Schedules != 2 || r.Complete || len(r.Open) > 0 {
+		t.Errorf("the preview: %s", r.Claim())
+	}
+}
+
+func TestWithoutAReductionASwitchAtALocalStepIsAPreemption(t *testing.T) {
+	local := []schedule.Step{{Actor: 0}, {Actor: 1}}
+	for _, reduce := range []bool{false, true} {
+		w := boundedWalk{search: newBounded(Options{Reduce: reduce})}
+		if w.preempts(Moment{Held: local}, local[1]) == reduce {
+			t.Errorf("with Reduce: %v, the switch counts: %v", reduce, reduce)
+		}
 	}
 }

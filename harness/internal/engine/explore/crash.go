@@ -112,11 +112,12 @@ type CrashPlan struct {
 	// Claim says whether to run a point, whose name is the same in each start of the service. nil runs all.
 	Claim func(point string) bool
 
-	pastFindings bool // see PastFindings
+	pastFindings bool        // see PastFindings
+	kills        ChooseKills // see WithInnerKills
 
 	// SlowFirst begins with the points that keep a request waiting, because other stages claim the rest meanwhile.
 	SlowFirst bool
-	// Short, with ByClass, breaks a connection only once between two durable effects. Errors still strike each step.
+	// Short, with ByClass, breaks a connection only once between two durable effects. Each step still gets an error.
 	Short bool
 }
 

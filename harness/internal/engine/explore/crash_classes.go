@@ -97,6 +97,21 @@ func spread(points []plannedPoint) (sorted []plannedPoint) {
 	return sorted
 }
 
+// oneForFurtherSteps keeps one point for each step that has had no error in an earlier round.
+func oneForFurtherSteps(points, earlier []plannedPoint) (kept []plannedPoint) {
+	hasError := map[int]bool{}
+	for _, p := range earlier {
+		hasError[p.step] = hasError[p.step] || p.fault.Action.Verb == wire.Fail
+	}
+	for _, p := range points {
+		if !hasError[p.step] {
+			kept = append(kept, p)
+		}
+		hasError[p.step] = true
+	}
+	return kept
+}
+
 // bringForward moves the first point without a Strike to the front. The others keep their order.
 func bringForward(points []plannedPoint) {
 	if at := slices.IndexFunc(points, func(p plannedPoint) bool { return p.fault.Strike == nil }); at > 0 {
@@ -115,6 +130,11 @@ func (c *crash) byClass(stopped context.Context) error {
 		return err
 	}
 	plan, same := planRounds(c.named, c.plan.Faults)
+	kills, err := c.chooseKills(ctx, plan[killRound])
+	if err != nil {
+		return err
+	}
+	plan[killRound] = kills
 	r := &c.result
 	if restarts := func(p plannedPoint) bool { return p.fault.Strike != nil }; c.plan.ByClass {
 		if slices.ContainsFunc(plan[restRound], restarts) {
@@ -123,6 +143,9 @@ func (c *crash) byClass(stopped context.Context) error {
 		plan[restRound] = spread(slices.DeleteFunc(plan[restRound], func(p plannedPoint) bool {
 			return restarts(p) || c.plan.Short && p.fault.Action.Verb != wire.Fail
 		}))
+	}
+	if c.plan.ByClass && c.plan.Short {
+		plan[restRound] = oneForFurtherSteps(plan[restRound], plan[classRound])
 	}
 	points := slices.Concat(plan[:]...)
 	if c.plan.SlowFirst {

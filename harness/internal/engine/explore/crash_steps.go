@@ -59,6 +59,9 @@ func (c *crash) nameSteps(ctx context.Context) error {
 			}
 		}
 		played = append(played, now)
+		if try == 0 && c.plan.Short && c.stage.wasPlayed(now) {
+			c.named, stable = now, true
+		}
 	}
 	attempt := c.stage.words().Attempt
 	if len(c.known) == 0 {

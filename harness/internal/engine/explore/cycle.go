@@ -40,6 +40,7 @@ type cycle struct {
 	troubled  bool // one of its steps has failed
 	unsettled bool // it has got a message, and must acknowledge or reject it
 	settled   bool // its last step has done so
+	reported  bool // its job library has sent a step since then, which may have recorded the end
 }
 
 func newCycle(job *Job, entry string) *cycle {
@@ -56,7 +57,8 @@ func (c *cycle) enter(j *jobs, now time.Time, s sighting) {
 	if c.watched && c.underWay == 0 && c.last != "" {
 		j.gaps[c.last] = max(j.gaps[c.last], now.Sub(c.at)-j.asleep(), 1)
 	}
-	c.underWay, c.settled = c.underWay+1, false
+	c.underWay++
+	c.settled, c.reported = false, false
 	if !s.neutral {
 		c.forms = schedule.AddNew(c.forms, s.form)
 	}
@@ -91,7 +93,7 @@ func (j *jobs) rests(p *Process) bool {
 		return true
 	case c.watched && j.awaitsSettlement(c):
 		wait = max(settlesWithin, j.within)
-	case known && gap == 0 && c.settled:
+	case known && gap == 0 && c.settled, c.reported && j.isRecorded(c): // finish asks the records
 		wait = 0
 	case gap > 0:
 		wait = max(afterInner, 3*gap) + j.asleep()
@@ -130,7 +132,8 @@ func (j *jobs) finish(ctx context.Context, p *Process, c *cycle) (worked bool) {
 		if !j.isRunning(ctx, p, c) {
 			break
 		}
-		j.await(ctx, afterLast, func() bool { return c.underWay > 0 })
+		j.locked(func() { c.reported = false })
+		j.await(ctx, afterLast, func() bool { return c.underWay > 0 || c.reported })
 	}
 	j.mu.Lock()
 	defer j.mu.Unlock()

@@ -15,6 +15,8 @@ type fullSearch struct {
 	path  []*node
 	fixed int // the first moments of the path, whose other choices are not tried here
 	lost  int // the moment that the last schedule diverged at
+
+	inTurnFirst bool // see order
 }
 
 // node is one moment on the current path. It is part of a Share.
@@ -99,9 +101,10 @@ func identityOnly(steps []schedule.Step) (out []schedule.Step) {
 	return out
 }
 
-// order puts the switches first, since races hide there, and leaves out what sleeps.
+// order puts the switches first, since races hide there, and leaves out what sleeps. With inTurnFirst they come last: the
+// first schedule then shows the requests one after the other, and each later one has few switches.
 func (e *fullSearch) order(n *node, last int) (order []int) {
-	for _, stay := range []bool{false, true} {
+	for _, stay := range []bool{e.inTurnFirst, !e.inTurnFirst} {
 		for i, step := range n.Held {
 			_, asleep := n.Sleep[stepID(step)]
 			if (step.Actor == last) == stay && !asleep && e.opts.canonical(step, n.Held, n.Begun) {

@@ -142,6 +142,9 @@ func (r *scheduleRun) stepEnded(w connection, s *step.Step, o step.Outcome) (res
 		r.noteExpiring(s.Store, o)
 	}
 	r.noteReply(h, fmt.Sprint(o.Tags, o.Code))
+	if o.None && o.After == durable.Undone {
+		r.events.aborted = append(r.events.aborted, h.step.Actor)
+	}
 	ended := schedule.Ended{End: o.End.String(), Tags: o.Tags, Rows: o.Rows, Code: o.Code, None: o.None, Duplicate: o.Duplicate}
 	return r.end(h, withValues(ended, s.SQL, o.Row, nil))
 }

@@ -1,8 +1,11 @@
 package explore
 
 import (
+	"slices"
 	"sync"
 	"time"
+
+	"github.com/idemstorm/idemstorm/harness/internal/store/step"
 )
 
 // innerWaits knows where requests wait for each other inside their process. A request that is only slow, as while it
@@ -20,6 +23,9 @@ func ProveInnerWaits(s *Stage, longer time.Duration) { s.inner.longer = longer }
 func (r *scheduleRun) timeToProve(actors ...int) time.Duration {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if r.holdsUpConnection() {
+		return 0
+	}
 	for _, i := range actors {
 		_, proved := r.stage.inner.after.Load(r.actors[i].steps)
 		if !proved {
@@ -27,6 +33,19 @@ func (r *scheduleRun) timeToProve(actors ...int) time.Duration {
 		}
 	}
 	return 0
+}
+
+// holdsUpConnection reports whether a step waits behind a held one, on a connection that the requests share. That
+// explains the silence of its request. It stays true for the schedule, because that step may count for the wrong
+// request. The caller holds mu.
+func (r *scheduleRun) holdsUpConnection() bool {
+	isFollowed := func(h *heldStep) bool {
+		raw, isStep := h.raw.(*step.Step)
+		return isStep && raw.IsFollowed != nil && raw.IsFollowed()
+	}
+	holds := func(a *actorState) bool { return slices.ContainsFunc(a.held, isFollowed) }
+	r.heldUp = r.heldUp || slices.ContainsFunc(r.actors, holds)
+	return r.heldUp
 }
 
 // HasInnerWaits reports whether a schedule has gone on without a silent actor.

@@ -37,6 +37,7 @@ func (j *jobs) passLibraryStep(ctx context.Context, p *Process, s sighting) {
 		j.mu.Lock()
 		changed := j.changed
 		p.asksForJobs = true
+		s.began = time.Now()
 		if held = j.muted == p || j.wouldJoinCycle(p, s); !held {
 			p.seen, j.underWay[s.raw] = time.Now(), passage{sighting: s, process: p}
 			j.transactions = j.transactions || s.inTx
@@ -104,7 +105,7 @@ func (j *jobs) isRunning(ctx context.Context, p *Process, c *cycle) (running boo
 	j.forgetExited()
 	recorded := false
 	j.locked(func() {
-		recorded = p.cycle == c && c.job != nil && c.job.hasLibrary() && !c.dead && !c.troubled && !j.abandoned
+		recorded = p.cycle == c && j.isRecorded(c)
 	})
 	if !recorded {
 		return false
@@ -112,6 +113,21 @@ func (j *jobs) isRunning(ctx context.Context, p *Process, c *cycle) (running boo
 	atWork := j.libraries.Load().Running(ctx)
 	j.locked(func() { running = atWork > j.otherJobs(p) || !j.rests(p) })
 	return running
+}
+
+// isRecorded reports whether the records of a library show if a cycle goes on. The caller holds mu.
+func (j *jobs) isRecorded(c *cycle) bool {
+	return c.job != nil && c.job.hasLibrary() && !c.dead && !c.troubled && !j.abandoned
+}
+
+// noteReport follows a step of a library. If that began after the last step of a job, the records are read at once,
+// in place of a wait for silence. They must be able to tell: beside other jobs, they only give a count. The caller holds mu.
+func (j *jobs) noteReport(s passage) {
+	c := s.process.cycle
+	if c == nil || !c.watched || c.underWay > 0 || j.finding || !s.began.After(c.at) {
+		return
+	}
+	c.reported = j.libraries.Load().Leases() && j.otherJobs(s.process) == 0
 }
 
 // forgetExited ends the cycles of workers that have exited by themselves. The caller does not hold mu.

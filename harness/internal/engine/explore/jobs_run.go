@@ -111,7 +111,8 @@ func (j *jobs) runUntilIdle(ctx context.Context, wait Wait, before *Job) {
 		}
 		worked := j.finish(ctx, w.process, c)
 		j.locked(func() {
-			if consumed = w.isDelivery(); c.job != nil && (worked || c.job.Queue != "") {
+			consumed = w.isDelivery() || c.reported && j.isRecorded(c)
+			if c.job != nil && (worked || c.job.Queue != "") {
 				if clear(idle); !helped[c.job] {
 					last, helped[c.job] = time.Now(), !slices.Contains(working, c.job)
 				}
@@ -126,7 +127,7 @@ func (j *jobs) runUntilIdle(ctx context.Context, wait Wait, before *Job) {
 // consumer's cycle, the backlog says whether another one follows.
 func (j *jobs) haveLooked(working []*Job, idle map[*Job]bool, last time.Time, consumed bool) bool {
 	for _, job := range working {
-		if job.Consumes && consumed {
+		if job.Queue != "" && consumed {
 			continue
 		}
 		if job.Polls && !idle[job] || !job.Polls && time.Since(last) < afterLast {

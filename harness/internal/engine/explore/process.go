@@ -74,8 +74,9 @@ type sighting struct {
 	inTx     bool
 	snapshot bool // it asks for a level above READ COMMITTED
 	writes   bool
-	library  bool // a job library has sent it by itself
-	queues   bool // other steps of its process may wait behind it, since clients of Redis share one connection
+	library  bool      // a job library has sent it by itself
+	began    time.Time // when such a step went to its store
+	queues   bool      // other steps of its process may wait behind it, since clients of Redis share one connection
 }
 
 // ownership says who has a transaction open.
@@ -212,6 +213,7 @@ func (j *jobs) left(raw any, describe func() step.Ending) (ofJob bool) {
 	delete(j.underWay, raw)
 	defer j.notify()
 	if s.library {
+		j.noteReport(s)
 		if !e.Open && s.inTx {
 			delete(s.process.conns, s.conn)
 		}

@@ -26,6 +26,7 @@ type scheduleRun struct {
 	mu       sync.Mutex // guards what follows
 	open     bool       // every step passes unheld
 	wrote    bool       // see outwaitTimer
+	heldUp   bool       // see holdsUpConnection
 	kept     bool       // a late step will end the schedule
 	actors   []*actorState
 	steps    map[any]*heldStep   // those that have not ended, by what the proxy has received

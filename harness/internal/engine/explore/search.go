@@ -69,7 +69,7 @@ func (s *search) run(ctx context.Context) (schedule.Result, error) {
 		s.open(StoppedAt(min(cmp.Or(o.Time, took), took)))
 	} else if ctx.Err() != nil {
 		s.open("interrupted")
-	} else if s.stopped != "" && (o.Random > 0 || o.Preemptions != Rising || r.Preemptions < enough && r.Preemptions != schedule.Unbounded) {
+	} else if s.stopped != "" && (o.Random > 0 || o.Preemptions != Rising || r.Preemptions < o.neededBound() && r.Preemptions != schedule.Unbounded) {
 		s.open(s.stopped)
 	}
 	if s.found != nil && s.workers == nil {
@@ -138,7 +138,7 @@ const (
 	afterMinor = 500
 	// few is the bound up to which a rising search goes first. Most races need no more, and such schedules are the easiest to read.
 	few = 1
-	// enough is the bound that a rising search must finish for a verdict.
+	// enough is the bound that a rising search without a budget must finish for a verdict.
 	enough = 2
 )
 
@@ -154,6 +154,9 @@ func (s *search) isWorst(t Trace) bool {
 
 // over tells whether the search has found what it looked for.
 func (s *search) over() bool {
+	if s.isPreviewOver() {
+		return true
+	}
 	if s.found != nil && !s.opts.KeepGoing && (s.hasLookedEnough() || s.opts.minorIsEnough()) {
 		return true
 	}
@@ -168,7 +171,7 @@ func (s *search) over() bool {
 }
 
 // exploreByBound explores the schedules with few preemptions, then all schedules for half of the time. If these are too many, it explores as many bounds as there is
-// time for.
+// time for. A search with a budget begins with all schedules: after a reduction they are mostly fewer than those of one bound.
 func (s *search) exploreByBound(ctx context.Context) error {
 	s.result.Preemptions = 0
 	o := s.opts
@@ -184,14 +187,15 @@ func (s *search) exploreByBound(ctx context.Context) error {
 	}
 	// A schedule that waits for a job is slow, and the search without a bound leaves out the most.
 	slow := waitsForJobs(s.system) && s.opts.Reduce
-	for byBound.limit = 0; byBound.limit <= few && !slow; byBound.limit++ {
+	allFirst := slow || s.opts.Reduce && s.opts.budget > 0
+	for byBound.limit = 0; byBound.limit <= few && !allFirst; byBound.limit++ {
 		if done, err := deeper(s.opts.Time); !done || err != nil || s.over() {
 			return err
 		}
 	}
 	s.learned = false
-	if byBound.left() > 0 || slow {
-		done, err := s.all(ctx, &fullSearch{opts: o}, s.opts.Time/2)
+	if allFirst || byBound.left() > 0 && s.opts.budget == 0 {
+		done, err := s.all(ctx, &fullSearch{opts: o, inTurnFirst: allFirst && !slow}, s.opts.Time/2)
 		if err != nil || s.over() {
 			return err
 		}
@@ -203,7 +207,7 @@ func (s *search) exploreByBound(ctx context.Context) error {
 			byBound.restart()
 		}
 	}
-	for again := s.learned || slow; again || byBound.left() > 0; byBound.limit++ {
+	for again := s.learned || allFirst; again || byBound.left() > 0; byBound.limit++ {
 		again = false
 		if done, err := deeper(s.opts.Time); err != nil || s.over() {
 			return err
@@ -279,8 +283,15 @@ func (s *search) atLimit(within time.Duration) bool {
 
 // needsBound reports whether a verdict needs the bound that is being explored.
 func (s *search) needsBound() bool {
-	bound := s.strategy.bound()
-	return s.stillLooks() && bound != schedule.Unbounded && bound <= enough
+	return s.stillLooks() && s.strategy.bound() != schedule.Unbounded && !s.isPastBound()
+}
+
+// isPastBound reports whether the schedules that are left have more preemptions than a verdict needs.
+func (s *search) isPastBound() bool {
+	if g, predicts := s.strategy.(*guided); predicts && g.current.rank() <= enough { // lower bounds follow
+		return false
+	}
+	return s.strategy.bound() > s.opts.neededBound()
 }
 
 // StoppedAt is the reason why a result stays open when its time is over.
@@ -336,6 +347,9 @@ func (s *search) one(ctx context.Context) (trace Trace, err error) {
 	}
 	trace.Outcome = s.confirmed(ctx, trace)
 	s.noteWaiting(trace)
+	if s.opts.budget > 0 {
+		noteInTurn(s.system, trace)
+	}
 	r.Schedules++
 	r.Steps = max(r.Steps, len(trace.Steps))
 	s.open(trace.Notes...)
@@ -367,6 +381,9 @@ func (s *search) shorten(ctx context.Context) {
 	best := *s.found
 	o := s.opts
 	o.Preemptions = best.Preemptions() - 1
+	if full, is := s.strategy.(*fullSearch); is && full.inTurnFirst && !best.Outcome.Minor() && o.Preemptions == 0 {
+		o.Preemptions = 1 // that search has the latest switch, and the earliest one points at the cause
+	}
 	// The same rule can be broken only once in one database if the rows that show it stay.
 	again := slices.IndexFunc(best.Outcome.Violated, func(v schedule.Violation) bool { return !v.Lasting })
 	if best.walk != nil && again >= 0 {
@@ -379,7 +396,8 @@ func (s *search) shorten(ctx context.Context) {
 				b.restart()
 				continue
 			}
-			if err == nil && trace.Outcome.Breaks(s.found.Outcome.Violated[again].Invariant) {
+			asBad := result.Severity(trace.Outcome.Violated) >= result.Severity(s.found.Outcome.Violated)
+			if err == nil && asBad && trace.Outcome.Breaks(s.found.Outcome.Violated[again].Invariant) {
 				best = trace
 				break
 			}

@@ -81,15 +81,18 @@ func (r *scheduleRun) Settle(ctx context.Context) (Moment, error) {
 // awaitFirstStep waits until an actor has a held step or its answer. An actor that does neither for a while counts as quiet: it may wait for
 // another one inside the server, which no statement shows.
 func (r *scheduleRun) awaitFirstStep(ctx context.Context, actor int) error {
-	within := r.stage.quiet() + r.timeToProve(actor)
+	within := r.stage.quiet()
 	if r.stage.opts.Consumer && actor == 0 && r.actors[0].cycle == nil {
 		within = max(within, settlesWithin) // see awaitsDelivery
 	}
-	quiet, cancel := context.WithTimeout(ctx, within)
-	defer cancel()
 	a := r.actors[actor]
+	comesWithin := func(d time.Duration) bool {
+		quiet, cancel := context.WithTimeout(ctx, d)
+		defer cancel()
+		return r.until(quiet, func() bool { return a.play != nil || len(a.held) > 0 })
+	}
 	switch {
-	case r.until(quiet, func() bool { return a.play != nil || len(a.held) > 0 }):
+	case comesWithin(within) || comesWithin(r.timeToProve(actor)):
 		if r.stage.Long() { // parallel first steps must not count for the next actor
 			gathering, cancel := context.WithTimeout(ctx, 2*gatherFor)
 			defer cancel()
@@ -340,7 +343,9 @@ func (r *scheduleRun) markIdle(actors []int) {
 	defer r.mu.Unlock()
 	for _, i := range actors {
 		r.actors[i].quiet = true
-		r.stage.inner.after.Store(r.actors[i].steps, true)
+		if !r.holdsUpConnection() {
+			r.stage.inner.after.Store(r.actors[i].steps, true)
+		}
 		r.note(fmt.Sprintf("%s sent no statement for %v, so the others continued. Its place in the order was not explored",
 			r.scenario.Actors[i].Name, r.stage.quiet()))
 	}

@@ -36,6 +36,7 @@ type Moment struct {
 	Learned bool               // a request touched what none had touched before, so that footprints of earlier moments may have left out too much
 
 	started  []int // actors that were due
+	aborted  []int // actors whose transaction the store has ended, since it met another one
 	parallel bool  // an actor has sent statements on two connections at once
 }
 

@@ -19,6 +19,7 @@ const longestPolling = 70 * time.Second
 
 // AwaitingPolls returns options whose search must see each request give up that polls for another one, and sets
 // outwaited if it has not. A time limit of the store is no such case: it ends in an error, which crash points cause.
+// Neither is a transaction that the store aborts in place of letting it wait for a lock.
 func AwaitingPolls(o Options, outwaited *atomic.Bool) Options {
 	o.outwaited = outwaited
 	return o
@@ -46,7 +47,7 @@ func (s *search) noteWaiting(t Trace) {
 }
 
 func (s *search) triesTimeouts() bool {
-	return len(s.waits) > 0 && s.stillLooks() && !s.share && !s.opts.Hurried
+	return len(s.waits) > 0 && s.stillLooks() && !s.share && !s.opts.Hurried && (s.opts.preview == 0 || s.found != nil)
 }
 
 // reserved is the part of a time that the schedules beyond the bound for a verdict leave to exploreTimeout.
@@ -86,7 +87,7 @@ func (s *search) exploreTimeout(ctx context.Context) error {
 	}
 	needed, further := s.places()
 	spare := time.Now().Add(min(patience, time.Until(s.end())))
-	o := &timeoutStrategy{places: needed, awaitsPolls: s.opts.outwaited != nil}
+	o := &timeoutStrategy{places: needed, awaitsPolls: s.opts.outwaited != nil && s.lastStep == 0} // no proof so far
 	if s.opts.budget == 0 && s.opts.Latest.IsZero() {
 		o.end = s.end()
 	}
@@ -118,6 +119,7 @@ type timeoutStrategy struct {
 
 	awaitsPolls bool // see AwaitingPolls
 	polls       bool // the request of this schedule has sent a step since it reached its place
+	aborted     bool // the store has aborted its transaction since then, so those steps wait for a lock
 }
 
 func (o *timeoutStrategy) patience() time.Duration {
@@ -135,7 +137,8 @@ func (o *timeoutStrategy) pause(n int) time.Duration {
 }
 
 func (o *timeoutStrategy) start() stepPolicy {
-	o.since, o.outlasted, o.polls = time.Time{}, false, false
+	o.since = time.Time{}
+	o.outlasted, o.polls, o.aborted = false, false, false
 	return o
 }
 func (*timeoutStrategy) restart()          {}
@@ -166,7 +169,8 @@ func (o *timeoutStrategy) choose(n int, m Moment, _ effect) (int, bool, error) {
 	}
 	its := func(s schedule.Step) bool { return s.Actor == place.actor }
 	at := m.find(its)
-	o.polls = o.polls || at >= 0 // once it has given up, the stage no longer marks its polls as Asking
+	o.aborted = o.aborted || slices.Contains(m.aborted, place.actor)
+	o.polls = (o.polls || at >= 0) && !o.aborted // once it has given up, the stage no longer marks its polls as Asking
 	switch {
 	case o.outlasted, at < 0 && !slices.ContainsFunc(m.Timed, its):
 	case o.isOver(), time.Since(o.since) > o.patience():

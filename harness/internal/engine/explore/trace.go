@@ -216,6 +216,11 @@ func (t *Trace) follow(ctx context.Context, run Run, c stepPolicy) error {
 // preempts tells whether releasing step switches away from an actor that could go on. Steps that no other session can see do not count: their
 // place in a schedule means nothing.
 func preempts(m Moment, last int, step schedule.Step) bool {
-	return last >= 0 && step.Actor != last && !step.Footprint.Local() &&
+	return !step.Footprint.Local() && switchesAway(m, last, step)
+}
+
+// switchesAway is preempts for any step.
+func switchesAway(m Moment, last int, step schedule.Step) bool {
+	return last >= 0 && step.Actor != last &&
 		slices.ContainsFunc(m.Held, func(held schedule.Step) bool { return held.Actor == last })
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/internal/store/step"
+	"github.com/idemstorm/idemstorm/harness/internal/store/step/durable"
 )
 
 // A command on documents names their collection.
@@ -14,6 +15,7 @@ var (
 	takenIndex  = regexp.MustCompile(`^n 0 .*\bE11000 `)
 	noDocuments = regexp.MustCompile(`"firstBatch":\[\]|^n 0 |^lastErrorObject \{"n":0\b`)
 	hasFailed   = regexp.MustCompile(`^(?:errorLabels \S+ )?ok 0\b`) // as after a write conflict
+	hasAborted  = regexp.MustCompile(`^errorLabels \S*"TransientTransactionError"`)
 )
 
 func readCommand(s *step.Step) {
@@ -26,4 +28,7 @@ func readCommand(s *step.Step) {
 func readAnswer(o *step.Outcome) {
 	o.None = slices.ContainsFunc(o.Tags, noDocuments.MatchString) || slices.ContainsFunc(o.Tags, hasFailed.MatchString)
 	o.Duplicate = slices.ContainsFunc(o.Tags, takenIndex.MatchString)
+	if slices.ContainsFunc(o.Tags, hasAborted.MatchString) {
+		o.After = durable.Undone
+	}
 }

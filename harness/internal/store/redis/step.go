@@ -54,7 +54,8 @@ func (p *describer) describe(c *rediswire.Command) *step.Step {
 	}
 	return &step.Step{
 		Store: schedule.Redis, Conn: c.Conn, Name: c.Name(), Brief: join(c, texts), Queues: true,
-		Analysis: func(ctx context.Context, out *step.Step) { p.analyse(ctx, c, out) },
+		IsFollowed: func() bool { return rediswire.IsFollowed(c) },
+		Analysis:   func(ctx context.Context, out *step.Step) { p.analyse(ctx, c, out) },
 		Raises: func(code string) string {
 			if c.CanFail(code) {
 				return code

@@ -52,6 +52,8 @@ type Step struct {
 	Wait   Wait
 	Queues bool // other steps of its process may wait behind it, since its clients share one connection
 
+	IsFollowed func() bool // reports whether such a step waits now
+
 	Raises func(code string) string // the store's own code for an error, such as a SQLSTATE; "" if the step cannot end with it
 
 	Interpreted Interpreted // describes the step in schedules, in the place of the fields above

@@ -29,7 +29,12 @@ type Command struct {
 	Conn   uint64     // of the connection; counts from 1
 	Args   []string   // the first is its name
 	Queued [][]string // for EXEC: the commands that it runs
+
+	later chan []clientInput // what its client has sent since; nil outside a proxy
 }
+
+// IsFollowed reports whether a later command waits behind one that is held.
+func IsFollowed(c *Command) bool { return len(c.later) > 0 }
 
 // Name is the command's name in upper case.
 func (c *Command) Name() string { return strings.ToUpper(c.Args[0]) }

@@ -75,7 +75,7 @@ func TestARefundFailsFromItsCurlLineAndItsScheduleReplays(t *testing.T) {
 
 func TestACorrectRefundPassesAndSaysWhatWasNotTested(t *testing.T) {
 	p := newProject(t, "HABIT=session")
-	p.test(logIn, "", 0, "works only once", "Not tested: load", "40 rounds", "✓ crash-points", "✓ fail-open")
+	p.test(logIn, "", 0, "works only once", "Not tested: load", "1 round ", "✓ crash-points", "✓ fail-open")
 	p.run("check out", 0, "works only once", "This was the short test")
 	p.run("test --verbose --only outage --time 1h", 0, "✓ outage")
 }

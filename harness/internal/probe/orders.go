@@ -101,7 +101,7 @@ func (t *Test) inSeries(o exploration.ExploreOptions, turn Turn) exploration.Exp
 
 func (t *Test) series(turn Turn) *exploration.Series {
 	s := &exploration.Series{Pool: turn.Pool, Known: turn.Known, AfterCheck: turn.AfterCheck, Learn: turn.Learn, RanOut: turn.ranOut}
-	s.Rests = turn.Rests
+	s.Rests, s.Short, s.OwesRestart = turn.Rests, t.Short, t.Route.OwesRestart
 	s.FindsAll = t.All || !t.Short || t.expectsFindings(turn.StageName)
 	if !t.expectsFindings(turn.StageName) {
 		s.Tell = func(about, line string) {
@@ -141,11 +141,14 @@ func (t *Test) exploreOptions(turn Turn) exploration.ExploreOptions {
 	return exploration.ExploreOptions{Target: turn.Target, BinDir: t.BinDir, FactsDir: turn.Dir, Quiet: 2 * time.Second}
 }
 
-// enoughPreemptions is the bound that a search must finish for a verdict.
+// enoughPreemptions is the bound that follows the first orders.
 const enoughPreemptions = 2
 
 // firstOrders bounds the schedules that a search has to itself. Usually they end earlier, with those of one preemption.
 const firstOrders = 30
+
+// firstReduced takes its place in a short test, whose search plays no two schedules that are alike.
+const firstReduced = 4
 
 // search explores. flags are those with which `explore` does the same.
 func (t *Test) search(ctx context.Context, o exploration.ExploreOptions, flags string, turn Turn) (Outcome, error) {
@@ -169,7 +172,7 @@ func (t *Test) search(ctx context.Context, o exploration.ExploreOptions, flags s
 	beginFurther := sync.OnceFunc(func() { exploration.BeginFurther(ctx, x, search) })
 	search.Progress = func(p explore.Progress) {
 		turn.Progress.Add(1)
-		if p.Preemptions >= enoughPreemptions || p.Schedules >= firstOrders {
+		if p.Preemptions >= enoughPreemptions || p.Schedules >= firstOrders || t.Short && p.Schedules >= firstReduced {
 			turn.UnderWay()
 		}
 		if turn.Wide() {
@@ -179,8 +182,15 @@ func (t *Test) search(ctx context.Context, o exploration.ExploreOptions, flags s
 	if turn.Wide() {
 		beginFurther()
 	}
-	result, err := x.Explore(ctx, search)
+	result, postponed, err := exploreOrPostpone(ctx, x, search, turn)
+	if postponed {
+		return Outcome{Postponed: true}, clean()
+	}
+	if err == nil && turn.StageName == Explore {
+		exploration.NoteOrdered(x, result)
+	}
 	var out Outcome
+	out.noteTestbed(x)
 	out.OutOfTime = result.Took > search.Time && result.Next == nil
 	if t.Time == 0 {
 		out.OutOfTime = time.Now().After(search.Latest)
@@ -199,6 +209,23 @@ func (t *Test) search(ctx context.Context, o exploration.ExploreOptions, flags s
 	out.Outwaited, out.Gaps = outwaited.Load(), service.Redact(t.Target, exploration.Gaps(x))
 	out.Orders, out.Outside = &result, x.UsesOtherStores()
 	return out, errors.Join(err, clean(), reports.SaveExploration(dir, result))
+}
+
+// exploreOrPostpone lets the crash points go first if the search is slow, and its first race has held.
+func exploreOrPostpone(
+	ctx context.Context, x *exploration.Exploration, o explore.Options, turn Turn,
+) (result schedule.Result, postponed bool, err error) {
+	if turn.MayPostpone && turn.Known.MayStopHalfway() {
+		holds, found, err := exploration.Preview(ctx, x, o)
+		if found != nil {
+			return *found, false, err
+		}
+		if holds || err != nil {
+			return result, holds, err
+		}
+	}
+	result, err = x.Explore(ctx, o)
+	return result, false, err
 }
 
 func judgeOrders(s *combined.Stage, dir string, a Answers) error {

@@ -19,6 +19,14 @@ type Outcome struct {
 	Reused      bool // it rests on the controls of the check, or on a testbed that others had used
 	AfterFaults bool // the faults of other stages had hit that testbed
 	Outside     bool // the service uses a store that all testbeds would share
+
+	Postponed bool // the search has no result yet, and runs after the crash points
+}
+
+// noteTestbed lets a new testbed confirm a doubt or a wrong answer that a broken connection may explain.
+func (o *Outcome) noteTestbed(x *exploration.Exploration) {
+	o.AfterFaults = exploration.AfterFaults(x)
+	o.Reused = o.AfterFaults
 }
 
 // leftOut is the outcome of a stage that does not apply to the service.

@@ -116,6 +116,8 @@ func (o Outcome) Facts(exit int, known calibration.Calibration) operation.Turn {
 	}
 	harms := slices.ContainsFunc(judged.Findings, func(f combined.Finding) bool { return result.DoublesOrLoses(f.Violation) })
 	f.Minor = !slices.ContainsFunc(judged.Findings, func(f combined.Finding) bool { return !f.Minor })
+	f.Sure = f.Sure && !(f.AfterFaults && f.Minor)
+	f.Postponed = o.Postponed
 	f.ByChance = harms && (f.OfLoad || o.Orders != nil && o.Orders.Rounds != "")
 	return f
 }

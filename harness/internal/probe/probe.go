@@ -145,6 +145,8 @@ type Route struct {
 	Timers    *timers.Place      // nil if time passes for this route alone
 	Idle      func(does string)  // see preflight.Listener
 	Replay    *preflight.Replay  // the same
+
+	OwesRestart func() bool // see exploration.Series
 }
 
 // again is the command that repeats a finding.

@@ -24,16 +24,17 @@ type Turn struct {
 	Pool   *pool.Pool
 	ranOut func(why string)
 
-	StageName string
-	Dir       string
-	Progress  run.Progress
-	MayShare  bool        // it may borrow a testbed that other stages use too
-	MayReload bool        // or one whose processes have seen other data
-	Covered   bool        // the stage that CoveredBy names is a part of the test, and has left no doubt so far
-	Testbeds  int         // how many may share the crash points
-	Wide      func() bool // a search may open a second testbed
-	Last      func() bool // no other stage is still to begin
-	UnderWay  func()      // tells the runner that a search is past its first orders
+	StageName   string
+	Dir         string
+	Progress    run.Progress
+	MayShare    bool        // it may borrow a testbed that other stages use too
+	MayReload   bool        // or one whose processes have seen other data
+	MayPostpone bool        // see Outcome.Postponed
+	Covered     bool        // the stage that CoveredBy names is a part of the test, and has left no doubt so far
+	Testbeds    int         // how many may share the crash points
+	Wide        func() bool // a search may open a second testbed
+	Last        func() bool // no other stage is still to begin
+	UnderWay    func()      // tells the runner that a search is past its first orders
 
 	// Rests is that of exploration.Series.
 	Rests func(wait context.Context)

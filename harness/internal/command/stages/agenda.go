@@ -27,6 +27,9 @@ type agenda struct {
 	misled  int      // results of shared testbeds that a new one did not confirm
 	standIn []string // the stages that have joined a short test in place of the crash points
 
+	halfway   bool  // a failure can leave a request half done
+	postponed *turn // of the search; nil unless the crash points have taken its place
+
 	sharesWait bool // time passes for all routes together, so the stage that waits only fetches its result
 }
 
@@ -52,7 +55,7 @@ func (a *agenda) mayBegin(n int) bool {
 		return a.areFinalBefore(n) || stage.HasResult()
 	case stage.LeftOut != "", !a.needsSeat(n):
 		return true
-	case a.working() >= a.width(), a.room.oneTestbed && a.working() > 0:
+	case a.working() >= a.width(), a.handsOn() && a.working() > a.resting():
 		return false
 	case a.waits() > 0:
 		return true
@@ -78,7 +81,7 @@ func (a *agenda) urgency(n int) int {
 	switch s := a.plan[n]; {
 	case s.LeftOut != "", !a.needsSeat(n):
 		return 4
-	case a.width() == 1, a.room.oneTestbed:
+	case a.width() == 1, a.handsOn():
 		return 0
 	case s.Demand == probe.Checks, s.Demand.Explores():
 		return 3
@@ -93,22 +96,35 @@ func (a *agenda) urgency(n int) int {
 // claim is that of the route in the queue, with the n-th stage if it is ready.
 func (a *agenda) claim(n int, ready bool) claim {
 	c := claim{seats: a.working(), next: nothing, testbeds: pool.Limits{Most: 1}}
-	for _, t := range a.turns {
-		if t.runs() && t.rests.Load() > 0 {
-			c.resting++
-		}
-	}
+	c.resting = a.resting()
 	if a.width() > 1 { // a serial control may need one more
 		c.testbeds = pool.Limits{Most: a.width() + 1, Reserved: a.explores()}
 	}
+	c.testbeds.InTurn = a.handsOn()
 	switch {
 	case !ready:
 	case a.turns[n] != nil:
 		c.next = confirming
+	case a.plan[n].Name == probe.CrashPoints && a.halfway:
+		c.next = halfDone
 	default:
 		c.next = rankOf(a.plan[n])
 	}
 	return c
+}
+
+// handsOn reports whether the stages take turns on one testbed. Scenarios that stand in for crash points follow a clock,
+// so they run side by side.
+func (a *agenda) handsOn() bool { return a.room.oneTestbed && a.shares() && len(a.standIn) == 0 }
+
+// resting counts the stages that only wait; see turn.rest.
+func (a *agenda) resting() (count int) {
+	for _, t := range a.turns {
+		if t.runs() && t.rests.Load() > 0 {
+			count++
+		}
+	}
+	return count
 }
 
 // needsSeat is false for a stage that only waits beside the others.
@@ -236,14 +252,4 @@ func (a *agenda) shares() bool { return !a.apart && a.misled < mostMisled }
 func (a *agenda) covers(name string) bool {
 	i := slices.IndexFunc(a.plan, func(stage probe.Stage) bool { return stage.Name == name && stage.LeftOut == "" })
 	return i >= 0 && (a.turns[i] == nil || a.turns[i].runs() || a.turns[i].exit == verdict.ExitHeld)
-}
-
-// crashFirst lets the crash points take the place of the search, unless one of them has begun.
-func (a *agenda) crashFirst() {
-	search := slices.IndexFunc(a.plan, func(stage probe.Stage) bool { return stage.Demand == probe.Searches })
-	crash := slices.IndexFunc(a.plan, func(stage probe.Stage) bool { return stage.Name == probe.CrashPoints && stage.LeftOut == "" })
-	if search >= 0 && crash > search && a.turns[search] == nil && a.turns[crash] == nil {
-		a.likely = a.plan[crash].Name
-		a.plan[search], a.plan[crash] = a.plan[crash], a.plan[search]
-	}
 }

@@ -34,6 +34,8 @@ func (t *Test) play(ctx context.Context, stage probe.Stage, turn *turn) (err err
 			"Raise the limit for a faster test, such as in start.env.")
 	case operation.OnNewProcesses:
 		played.Forget()
+	case operation.Later:
+		_, err = played.Keep() // for what it has found out
 	default:
 		turn.Outcome, err = played.Keep()
 		if !turn.shown.Reloaded || !turn.shown.Stopped {
@@ -63,9 +65,9 @@ func (t *turn) allowance() calibration.Calibration {
 	return calibration.Calibration{Waits: operation.Waits{Allowance: t.shown.Allowance()}}
 }
 
-// isVoid reports whether another turn takes the seat of this one at once. t may be nil.
+// isVoid reports whether another turn takes the place of this one. t may be nil.
 func (t *turn) isVoid() bool {
-	return t != nil && (t.again == operation.PastLimit || t.again == operation.OnNewProcesses)
+	return t != nil && (t.again == operation.PastLimit || t.again == operation.OnNewProcesses || t.again == operation.Later)
 }
 
 // replace lets a turn go on in the place of a void one.
@@ -117,7 +119,7 @@ func confirm(t *turn) {
 // refutesReload reports whether new processes have passed where reloaded ones have not. A check that has ended before
 // its controls shows nothing.
 func (t *turn) refutesReload() bool {
-	if t.repeated(operation.OnNewProcesses) == 0 {
+	if t.repeated(operation.OnNewProcesses) == 0 || t.earlier.shown.Shortcut && !t.earlier.shown.Reloaded {
 		return false
 	}
 	f := t.facts()

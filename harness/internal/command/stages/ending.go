@@ -8,6 +8,9 @@ import (
 // endsWith reports whether the stages after a final turn are needless. A finding that an expired key may explain waits
 // for the variations.
 func (a *agenda) endsWith(t *turn) bool {
+	if t.endsTest && combined.MayShowExpiry(a.turns[0].Stage, t.Stage) {
+		a.advance(probe.Variations, t.index+1)
+	}
 	if a.explainsFinding(t.index + 1) {
 		return a.turns[t.index+1].isFinal()
 	}

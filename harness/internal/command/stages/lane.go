@@ -137,6 +137,8 @@ func (l *lane) begin(ctx context.Context, n int) {
 	switch {
 	case t.earlier == nil:
 		t.MayShare, t.MayReload, t.waits = l.shares(), l.shares(), l.waits()
+		t.MayPostpone = l.mayPostpone(n)
+		t.resume(l.postponed)
 	case t.earlier.isVoid():
 		t.replace(t.earlier)
 	default:
@@ -160,6 +162,10 @@ func (l *lane) begin(ctx context.Context, n int) {
 func (l *lane) end(ctx context.Context, t *turn) {
 	t.cancel(nil)
 	t.state = ended
+	if t.again == operation.Later {
+		l.postpone(t)
+		return
+	}
 	if t.isVoid() {
 		l.begin(ctx, t.index)
 		return

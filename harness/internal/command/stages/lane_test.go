@@ -122,22 +122,33 @@ func TestStagesHandOnOneTestbedWhileTimePassesBesideThem(t *testing.T) {
 	}
 }
 
-func TestOnlyQuickRoundsWaitForTheTestbedOfASlowStart(t *testing.T) {
-	slow, rounds := calibration.Serving{StartTook: longWait}, renewal.Way{NoLoad: true}
-	for _, c := range []struct {
-		way  renewal.Way
-		seen calibration.Serving
-		want bool
+func TestAShortTestHasOneTestbedUnlessItMostlyWaits(t *testing.T) {
+	short := &Test{shared: &probe.Test{Short: true}, o: Options{Target: target.Target{}}}
+	for name, c := range map[string]struct {
+		known calibration.Calibration
+		want  bool
 	}{
-		{rounds, slow, true},
-		{renewal.Way{}, slow, false},
-		{renewal.Way{NoLoad: true, Restarts: true}, slow, false},
-		{rounds, calibration.Serving{StartTook: time.Second}, false},
-		{rounds, calibration.Serving{StartTook: longWait, Stepless: true}, false},
+		"a quick start":  {calibration.Calibration{Serving: calibration.Serving{StartTook: time.Second}}, true},
+		"a slow start":   {calibration.Calibration{Serving: calibration.Serving{StartTook: longWait}}, true},
+		"a slow handler": {calibration.Calibration{Serving: calibration.Serving{StartTook: time.Second, RequestTook: time.Second}}, false},
+		"no steps":       {calibration.Calibration{Serving: calibration.Serving{StartTook: longWait, Stepless: true}}, false},
+		"restarts":       {calibration.Calibration{Way: &renewal.Way{Restarts: true}}, false},
 	} {
-		if got := startOutlastsRounds(target.Target{}, calibration.Calibration{Way: &c.way, Serving: c.seen}); got != c.want {
-			t.Errorf("%+v, %+v: %v", c.way, c.seen, got)
+		if got := short.roomFor(c.known).oneTestbed; got != c.want {
+			t.Errorf("%s: %v", name, got)
 		}
+	}
+}
+
+func TestAPostponedSearchRunsOnceMoreAfterTheCrashPoints(t *testing.T) {
+	h := theatre{room: room{width: usualWidth, oneTestbed: true}, end: func(a *turn, _ int) {
+		if a.MayPostpone {
+			a.again = operation.Later
+		}
+	}}
+	runs, exits, _ := h.play(t, "check explore crash-points race")
+	if runs != "check explore crash-points explore race" || len(exits) != 4 {
+		t.Errorf("%s, with %d results", runs, len(exits))
 	}
 }
 
@@ -229,7 +240,7 @@ func TestAScenarioThatFailsWithShortSleepsCountsOnlyAtTheRealSpeed(t *testing.T)
 		test := &Test{known: new(calibration.Collector), shared: &probe.Test{}, stages: planned("race").plan}
 		test.known.Add(calibration.Calibration{Waits: operation.Waits{Sleeps: operation.Sleeps{{Site: "pay.js:3", Lasts: time.Second}}}})
 		runs, exits, _ := play(t, "race", func(a *turn, _ int) {
-			test.calibrate(a)
+			test.calibrate(test.stages[0], a)
 			if always || len(a.Known.Waits.Sleeps) > 0 {
 				failing(a, "at-most-once")
 			}

@@ -23,6 +23,10 @@ var firstOfConsumer = []string{"check", "explore", "crash-points", "webhooks", "
 // firstOfRoute take their place if the stages of a route take turns. In this order, one testbed serves them all.
 var firstOfRoute = []string{"check", "pair", "webhooks", "explore", "flow", "compete", "fail-open", "crash-points", "stalled-worker", "answers", "variations", "race"}
 
+// firstOfShort take their place in a short test. In this order too, one testbed serves them all: no
+// traffic precedes a crash point, and compete, which edits rows, comes after all other stages.
+var firstOfShort = []string{"check", "pair", "webhooks", "explore", "flow", "crash-points", "fail-open", "stalled-worker", "variations", "answers", "race", "mismatch", "in-flight", "compete"}
+
 // plan lists the stages of all probes, the most productive first.
 func (t *Test) plan() error {
 	o := t.o
@@ -50,10 +54,10 @@ func (t *Test) plan() error {
 	first := firstStages
 	if o.Target.Consumes() {
 		first = firstOfConsumer
+	} else if t.shared.Short {
+		first = firstOfShort
 	} else if t.route != nil && t.route.alone {
 		first = firstOfRoute
-	} else if t.shared.Short { // its keys grow old while the explorer works
-		first = slices.Insert(slices.Clone(first), slices.Index(first, "answers"), "variations")
 	}
 	if likely := t.likelyStage(); likely != "" {
 		first = slices.Insert(slices.Clone(first), 1, likely, probe.CrashPoints) // a crash repeats a job each time, and load only by chance

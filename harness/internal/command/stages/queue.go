@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
 	"github.com/idemstorm/idemstorm/harness/internal/probe"
@@ -15,6 +16,7 @@ type rank int
 const (
 	confirming rank = iota // a suspected fault
 	duplicates             // a retry and a race
+	halfDone               // a failure between two effects
 	pairs                  // two different requests
 	crashes                // and all that is left
 	nothing                // the route has no stage that can begin
@@ -37,6 +39,7 @@ type queue struct {
 	spare int // how many more, in the place of stages that rest
 
 	mu      sync.Mutex
+	closed  int       // of the seats, until a start is known to be cheap; see ticket.open
 	tickets []*ticket // among stages of one rank, the earlier ticket comes first
 }
 
@@ -108,7 +111,23 @@ func (t *ticket) share() int {
 	q := t.queue
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	return max(1, q.seats/len(q.tickets))
+	return max(1, (q.seats-q.closed)/len(q.tickets))
+}
+
+// open opens the seats whose testbeds save more time than their starts take, if each route has some work. With work of
+// 120 s in all, a fourth seat saves 120/3 - 120/4 = 10 s.
+func (t *ticket) open(work, start time.Duration) {
+	q := t.queue
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	work *= time.Duration(len(q.tickets))
+	for q.closed > 0 {
+		n := time.Duration(q.seats - q.closed)
+		if work/n-work/(n+1) < start {
+			return
+		}
+		q.closed--
+	}
 }
 
 // capacity is how many stages may run now.
@@ -117,7 +136,7 @@ func (q *queue) capacity() int {
 	for _, t := range q.tickets {
 		resting += t.claim.resting
 	}
-	return q.seats + min(resting, q.spare)
+	return q.seats - q.closed + min(resting, q.spare)
 }
 
 // head is the route that gets the next seat; nil if none is free or wanted.
@@ -142,11 +161,13 @@ func (q *queue) call() {
 }
 
 func (q *queue) testbeds() (all pool.Limits) {
-	most := q.capacity()
+	most := q.capacity() + q.closed
 	for _, t := range q.tickets {
 		all.Most = min(all.Most+t.claim.testbeds.Most, most)
+		all.InTurn = all.InTurn || t.claim.testbeds.InTurn
 		all.Reserved = all.Reserved || t.claim.testbeds.Reserved
 	}
+	all.Spare = max(0, all.Most-q.capacity())
 	return all
 }
 

@@ -147,3 +147,25 @@ func TestRecordedReadsQueueBehindWrites(t *testing.T) {
 		t.Errorf("got %v of %v", got, turns)
 	}
 }
+
+func TestASeatOpensOnlyIfItSavesMoreThanItsStart(t *testing.T) {
+	for start, want := range map[time.Duration]int{time.Second: 4, 5 * time.Second: 3, 20 * time.Second: 2} {
+		q := &queue{pool: pool.One(nil), seats: 4, closed: 2}
+		for range 3 {
+			q.join()
+		}
+		q.join().open(10*time.Second, start)
+		if got := q.capacity(); got != want {
+			t.Errorf("four routes whose start takes %v get %d seats, want %d", start, got, want)
+		}
+	}
+}
+
+func TestARouteThatCanStopHalfwayHasItsCrashPointsBeforeAnyPair(t *testing.T) {
+	a := planned("check:passed crash-points compete")
+	whole := a.claim(1, true).next
+	a.halfway = true
+	if pair := a.claim(2, true).next; a.claim(1, true).next >= pair || whole <= pair {
+		t.Errorf("ranks: %v with two effects, %v with one, and %v for pairs", a.claim(1, true).next, whole, pair)
+	}
+}

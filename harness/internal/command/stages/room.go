@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/unnamed"
 )
@@ -41,34 +42,35 @@ func (t *Test) roomFor(known calibration.Calibration) room {
 	of, s := known.Complete(t.o.Target), known.Serving
 	r := room{width: width(of, t.o.Parallel)}
 	if t.route != nil && t.route.alone {
-		return room{width: min(r.width, t.ticket.share())}
+		if s.StartTook > 0 {
+			t.ticket.open(workOfRoute(of, s), s.StartTook)
+		}
+		return room{width: min(r.width, t.ticket.share()), oneTestbed: t.depth() == combined.Short}
 	}
 	mayRestore := len(t.finished.turns) > 0 && t.checked.Load() == 0
 	if t.o.Parallel > 0 || r.width == 1 || mayRestore {
+		r.oneTestbed = r.width == 1 && t.shared.Short
 		return r
 	}
 	r.waits = waitsPerStart(of, s)
 	r.width = min(r.width+r.waits, mostWaiting)
 	switch {
-	case waitsWhenShort(of, s) && startsQuickly(s.StartTook):
+	case waitsMuch(of, s, t.shared.Short) && startsQuickly(s.StartTook):
 		r.more = max(moreAtOnce(of, s), 1)
 	case known.Waits.Allowance > 0 && known.Renewal().Rewinds: // its stages wait for restarts, and a new testbed saves one
 		r.more = mostMore
 	case !t.shared.Short:
 		r.more = moreAtOnce(of, s)
 	default:
-		r.oneTestbed = r.waits == 0 && startOutlastsRounds(of, known)
+		r.oneTestbed = r.waits == 0 && !s.Stepless && !known.Renewal().Restarts && !of.Consumes()
 	}
 	return r
 }
 
-// startOutlastsRounds reports whether a second testbed would cost more than it saves. Without load, only a few quick
-// rounds could run on it.
-func startOutlastsRounds(t target.Target, known calibration.Calibration) bool {
-	way, s := known.Renewal(), known.Serving
-	hasJobs := known.Work != nil && known.Work.Facts.Declared.MayHaveJobs()
-	slowRounds := way.Restarts || s.Stepless || hasJobs || waitsWhenShort(t, s)
-	return way.NoLoad && !slowRounds && !startsQuickly(s.StartTook)
+// workOfRoute estimates how long the short test of a route takes, without its starts.
+func workOfRoute(t target.Target, s calibration.Serving) time.Duration {
+	const operations = 100
+	return longWait + operations*(s.RequestTook+t.Effects())
 }
 
 // moreAtOnce is how many more stages run as soon as a search is past its first orders. Most stages wait for claims to
@@ -84,10 +86,10 @@ func moreAtOnce(t target.Target, s calibration.Serving) int {
 	return min(more, mostMore)
 }
 
-// waitsWhenShort reports whether a short test still waits much: for the outages of a consumer, for the jobs of a worker,
-// or for a handler that takes as long as a start.
-func waitsWhenShort(t target.Target, s calibration.Serving) bool {
-	return t.Consumes() || len(t.Companions) > 0 || waitsOfPoint*s.RequestTook > s.StartTook
+// waitsMuch reports whether a test waits for the outages of a consumer, or for a handler that takes as long as a start.
+// Beyond a short test, its many trials also wait for the jobs of a worker.
+func waitsMuch(t target.Target, s calibration.Serving, short bool) bool {
+	return t.Consumes() || len(t.Companions) > 0 && !short || waitsOfPoint*s.RequestTook > s.StartTook
 }
 
 // width is how many stages may run side by side. Each has its own processes and stores, but two would meet in whatever

@@ -108,6 +108,8 @@ func (r *round) concludeCheck(ctx context.Context, l *lane, check *turn) {
 		l.stopAfter(0)
 		l.likely = probe.Explore
 	default:
+		l.halfway = known.MayStopHalfway()
+
 		if known.Serving.Premature {
 			l.crashFirst()
 		}

@@ -10,6 +10,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/tempdir"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
@@ -172,12 +173,14 @@ var notInFolders = regexp.MustCompile(`[^a-z0-9]+`)
 // planTurns gives each chosen route with a request its turn. The main endpoint keeps the file and the folder of the test.
 func (t *Test) planTurns(all, chosen []*route, private string) (turns []*routeTurn) {
 	raced, folders := map[[2]*route]*exploration.Raced{}, map[string]bool{}
+	var restarts atomic.Pointer[route] // the first route that asks
 	for _, r := range chosen {
 		if r.NotTested != "" {
 			continue
 		}
 		turn := &routeTurn{of: r, parent: t, file: t.o.File, own: t.o.File, Route: probe.Route{Title: r.Title, Twice: r.twice}}
 		turn.Stocks = r.stocks(t.o.Target, all)
+		turn.OwesRestart = func() bool { return restarts.CompareAndSwap(nil, r) || restarts.Load() == r }
 		if r.others != nil {
 			turn.Another = &exploration.Rival{
 				Name: "another " + r.Title, Ways: r.others, Events: r.signed, Raced: new(exploration.Raced), StandsIn: !r.signed,

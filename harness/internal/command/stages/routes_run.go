@@ -33,6 +33,9 @@ func (t *Test) takeTurns(ctx context.Context, turns []*routeTurn, b *board) {
 		q.seats = math.MaxInt
 	} else if q.seats > 1 && t.o.Parallel == 0 {
 		q.spare = q.seats
+		if t.shared.Short {
+			q.closed = q.seats - usualWidth
+		}
 	}
 	var shown run.Progress = &heldProgress{}
 	if t.o.Progress != nil {

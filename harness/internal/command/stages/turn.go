@@ -89,7 +89,7 @@ func (t *Test) takeTurn(ctx context.Context, stage probe.Stage, turn *turn) {
 	}
 
 	turn.show.Phase("running", 0)
-	t.calibrate(turn)
+	t.calibrate(stage, turn)
 	turn.Dir, turn.Testbeds = filepath.Join(t.o.Out, stage.Name), crashTestbeds(t.o.Target, turn.Known.Serving, turn)
 	err := os.MkdirAll(turn.Dir, 0o755)
 	takeBack := probe.MarkFolder(turn.Dir)
@@ -100,6 +100,8 @@ func (t *Test) takeTurn(ctx context.Context, stage probe.Stage, turn *turn) {
 		err = t.play(linger.WithLimit(limited), stage, turn)
 	}
 	turn.show.Done()
+	turn.Took = time.Since(turn.began)
+	turn.Cost = turn.spent.total()
 	if turn.isVoid() && !linger.IsDiscarded(ctx) {
 		err = takeBack()
 		if err == nil {
@@ -111,8 +113,7 @@ func (t *Test) takeTurn(ctx context.Context, stage probe.Stage, turn *turn) {
 		t.settleLogins(ctx)
 		t.endCheck()
 	}
-	turn.Took = time.Since(turn.began)
-	turn.Cost = turn.spent.total()
+
 	switch {
 	case linger.IsDiscarded(ctx): // it was cut off anywhere, so its files mean nothing
 		turn.err = takeBack()

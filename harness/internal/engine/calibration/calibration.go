@@ -38,6 +38,7 @@ type Calibration struct {
 
 	// The searches for orders find these.
 	Explored        *Explored // nil before the first schedule
+	OrderedAll      bool      // the search among duplicates has passed, and no work lies outside its steps
 	InProgress      []string  // see contract.Meanings
 	KeepsWaiting    bool      // a duplicate was told to wait
 	LastingRefusals []string  // answers that a key has kept after its success
@@ -57,6 +58,7 @@ type Serving struct {
 	Premature   bool          // it has acknowledged or published before a commit
 	Calls       bool          // it has called another service
 	Stepless    bool          // it uses a store inside itself, or none
+	SilentStart bool          // a new server has sent nothing to a store before its first request
 	Polls       bool          // it has used its stores all the time while effects_within passed
 }
 
@@ -102,6 +104,7 @@ func (c Calibration) With(news Calibration) Calibration {
 		LosesSetup:    c.LosesSetup || news.LosesSetup,
 
 		Explored:        cmp.Or(c.Explored, news.Explored),
+		OrderedAll:      c.OrderedAll || news.OrderedAll,
 		InProgress:      union(c.InProgress, news.InProgress),
 		KeepsWaiting:    c.KeepsWaiting || news.KeepsWaiting,
 		LastingRefusals: union(c.LastingRefusals, news.LastingRefusals),
@@ -137,3 +140,6 @@ func (c Calibration) Effects() []duty.Effect { return cmp.Or(c.Work, &Work{}).Ef
 
 // Decided reports whether the controls of the check end the test.
 func (c Calibration) Decided() bool { return c.Work != nil && c.Work.Decisive }
+
+// MayStopHalfway reports whether a failure can leave a request half done, since no transaction joins all its effects.
+func (c Calibration) MayStopHalfway() bool { return c.Check != nil && c.Check.Pace.Effects > 1 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/rewinder"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/tracker"
 )
@@ -67,6 +68,9 @@ func (r *Runner) Polls(ctx context.Context) (polls bool, _ error) {
 
 // HasSteps reports whether the service has sent anything to a store or another service.
 func (r *Runner) HasSteps() bool { return rewinder.Sent(r.bed) > 0 }
+
+// HasStepsOf reports whether one server has sent anything to a store.
+func (r *Runner) HasStepsOf(server *target.Replica) bool { return rewinder.SentBy(r.bed, server) > 0 }
 
 // AwaitBlocked returns when ctx ends, or when the service has sent nothing for a second while it waited for a lock
 // in the database. Silence alone may be a slow handler. The time counts only while counts says so.

@@ -21,6 +21,7 @@ type Turn struct {
 	Troubled  bool // it has met an error, has run out of operations, or has only a suspicion
 	Stopped   bool // by the user or the clock
 	OutOfTime bool
+	Postponed bool // it lets a stage go first that is more likely to find harm
 	Fits      bool // it is a check that the target file has passed
 
 	Checks   bool // the stage is the check
@@ -53,6 +54,7 @@ const (
 	PastLimit                        // with restarts before the rate limit that it has met
 	OnNewProcesses                   // that have seen no other data, and start by their whole commands
 	Alone                            // on a new testbed, with its own controls, and at the real speed
+	Later                            // after the stage for which it was postponed
 )
 
 // limitTries bounds the turns of a stage that a rate limit may stop.
@@ -66,6 +68,8 @@ func (t Turn) Void(earlier int, kept []Turn) Repetition {
 	switch {
 	case t.restartHelps() && earlier+1 < limitTries:
 		return PastLimit
+	case t.Postponed && !t.Troubled && !t.Stopped && t.Limit == nil:
+		return Later
 	case t.needsLauncher(kept):
 		return OnNewProcesses
 	case !t.Reloaded, t.Stopped && len(t.Failed) == 0:

@@ -52,13 +52,25 @@ func (r *Runner) Recover(ctx context.Context, o Operation) (recovered bool, err 
 
 // LeavesWorkOut reports whether an operation succeeds without something that each control has done.
 func (r *Runner) LeavesWorkOut(ctx context.Context, o Operation) bool {
+	return r.succeeds(ctx, o) && r.lacksWork(ctx) && service.Pause(ctx, service.Promptly) == nil && r.lacksWork(ctx)
+}
+
+// DoesAllWork reports whether an operation succeeds with all that each control has done.
+func (r *Runner) DoesAllWork(ctx context.Context, o Operation) bool {
+	return r.observer.Active() && r.succeeds(ctx, o) && !r.lacksWork(ctx)
+}
+
+func (r *Runner) succeeds(ctx context.Context, o Operation) bool {
 	var sent Sent
 	_, err := r.Run(ctx, Operation{Purpose: Trial, Prepare: o.Prepare, Send: func(ctx context.Context) (_ Sent, err error) {
 		sent, err = o.Send(ctx)
 		return sent, err
 	}})
-	lacks := func() bool { return r.CompareSoFar(ctx, effect.Operations{Done: 1}).Lacks() }
-	return err == nil && sent.Executed && lacks() && service.Pause(ctx, service.Promptly) == nil && lacks()
+	return err == nil && sent.Executed
+}
+
+func (r *Runner) lacksWork(ctx context.Context) bool {
+	return r.CompareSoFar(ctx, effect.Operations{Done: 1}).Lacks()
 }
 
 func (r *Runner) sendPlain(ctx context.Context, o Operation) (sent Sent, err error) {
@@ -124,4 +136,15 @@ func (r *Runner) CheckRestart(ctx context.Context, tables []string) error {
 	return r.observer.CheckRestart(ctx, tables, func(ctx context.Context) error {
 		return rewinder.Restart(ctx, r.bed, r.Killed, r.bed.Replicas[0])
 	})
+}
+
+// CheckStart starts a server that a crash point has killed, and fails if that removes work. If the data go back and no
+// VerifyRestart has come before, the kill must have followed the last effect of its request.
+func (r *Runner) CheckStart(ctx context.Context, start func(context.Context) error) error {
+	if !r.way().Rewinds || r.startChecked || r.bed.EvidenceDSN() == "" {
+		return r.observer.CheckStart(ctx, start)
+	}
+	r.startChecked = true
+	r.startWipes = r.observer.CheckRestart(ctx, r.observer.Model().LastingTables(), start)
+	return r.startWipes
 }

@@ -23,12 +23,13 @@ type State int
 
 // The states of a testbed.
 const (
-	Spoilt  State = iota // by a finding, an open key, a pending job or a hung process; it is closed
-	Changed              // only a reload makes its data usable
-	Rewound              // its data went back, although operations have new keys; that counts as a reload
-	Struck               // faults may have broken connections that the service has not noticed yet
-	Working              // work of the last requests may still come
-	Quiet                // the next probe can begin at once
+	Spoilt    State = iota // by a finding, an open key, a pending job or a hung process; it is closed
+	Changed                // only a reload makes its data usable
+	Rewound                // its data went back, although operations have new keys; that counts as a reload
+	Struck                 // faults may have broken connections that the service has not noticed yet
+	Recovered              // from faults: each server that they have struck has done its work since
+	Working                // work of the last requests may still come
+	Quiet                  // the next probe can begin at once
 )
 
 // LeaveNothing reports whether some doubts say nothing against a testbed: each is about the meaning of a place, or
@@ -43,6 +44,8 @@ type Lease struct {
 	Shared bool // it goes back to the pool, so the probe must leave it running
 	Used   bool // by an earlier probe
 	Struck bool // by the faults of one
+	// Unsettled says that no request has shown since then that its processes work.
+	Unsettled bool
 	// Reloaded says that its processes have seen other data; see Pool.ForTurn.
 	Reloaded bool
 
@@ -55,7 +58,7 @@ type Lease struct {
 }
 
 func (l *Lease) open(ctx context.Context, n Needs) (err error) {
-	o := n.Options
+	o := l.pool.optionsFor(n)
 	o.Postgres = l.pool.postgres
 	var folder *tempdir.Folder
 	if !n.Own || len(target.TypedFor(o.Target)) > 0 {
@@ -66,7 +69,7 @@ func (l *Lease) open(ctx context.Context, n Needs) (err error) {
 	}
 	if !n.Own {
 		o.Follow, o.Lazy = true, true
-		o.Replicas = l.pool.replicasFor(n)
+		o.Replicas = max(o.Replicas, l.pool.replicasFor(n))
 	}
 	l.bed = &bed{options: o, folder: folder, state: Working}
 	l.bed.Testbed, err = testbed.OpenRecorded(ctx, o, l.pool.route.recorded)
@@ -80,6 +83,7 @@ func (l *Lease) open(ctx context.Context, n Needs) (err error) {
 func (l *Lease) reuse(b *bed) {
 	l.bed, l.Testbed = b, b.Testbed
 	l.Used, l.Struck, l.Reloaded = true, b.struck, b.reloaded
+	l.Unsettled = b.state == Struck
 	if l.Reloaded {
 		l.pool.turn.reloaded.Store(true)
 		l.began = b.processes()
@@ -130,7 +134,7 @@ func (b *bed) keep(state State) bool {
 	if state == Rewound {
 		b.reloaded, b.unproved = true, true
 	}
-	b.state, b.struck = state, b.struck || state == Struck
+	b.state, b.struck = state, b.struck || state == Struck || state == Recovered
 	return state != Changed || b.reloader != nil
 }
 

@@ -45,11 +45,12 @@ type stock struct {
 
 // route is what the probes of one route have in common.
 type route struct {
-	recorded *userdata.State // with which each testbed begins; nil for the data of its target file
-	isView   bool            // see For
-	checked  *target.Target  // of the first testbed that it has asked for
-	replicas int             // of that testbed
-	misled   bool            // by a reload, so it gets no further one
+	recorded *userdata.State  // with which each testbed begins; nil for the data of its target file
+	isView   bool             // see For
+	checked  *target.Target   // of the first testbed that it has asked for
+	replicas int              // of that testbed
+	ordered  *testbed.Options // of the last one for the explorer that was as large; nil for none
+	misled   bool             // by a reload, so it gets no further one
 }
 
 // Limits say how the testbeds are shared out.
@@ -58,6 +59,11 @@ type Limits struct {
 	Most int
 	// Reserved keeps the testbeds that can be explored from traffic.
 	Reserved bool
+	// InTurn says that the stages of a route hand one testbed on, in an order that does no harm. Traffic without faults
+	// then takes any testbed.
+	InTurn bool
+	// Spare is how many of Most are opened only where no reload can take their place.
+	Spare int
 }
 
 // New returns an empty pool. Its testbeds have their databases on a server, unless they need one of their own.
@@ -118,7 +124,8 @@ type Needs struct {
 	// Replays says that the probe compares its first request with a recording, which proves a reload.
 	Replays bool
 
-	plan uint64 // see Serve
+	plan      uint64 // see Serve
+	faultless bool   // it is traffic without faults
 }
 
 // fits reports whether a probe can use the testbed. The explorer gets none that has had traffic, because nothing confirms
@@ -132,7 +139,18 @@ func (b *bed) fits(n Needs, l Limits) bool {
 	case n.Ordered:
 		return b.options.Ordered && (len(b.plans) == 0 || n.AfterTraffic)
 	}
-	return !b.options.Ordered || !l.Reserved && len(b.Companions) == 0
+	return !b.options.Ordered || l.InTurn && n.faultless || !l.Reserved && len(b.Companions) == 0
+}
+
+// optionsFor are those of a new testbed. One that traffic hands on to the explorer must suit both.
+func (p *Pool) optionsFor(n Needs) testbed.Options {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	ordered := p.route.ordered
+	if p.limits.InTurn && p.limits.Reserved && n.faultless && ordered != nil && len(n.Target.Seed.Command) == 0 {
+		return *ordered
+	}
+	return n.Options
 }
 
 // runs reports whether all processes of the service are there.
@@ -175,6 +193,9 @@ func (p *Pool) take(n Needs) (b *bed, as *target.Target) {
 	p.lent++
 	if p.route.checked == nil && !n.Own {
 		p.route.checked, p.route.replicas = &n.Target, n.Replicas
+	}
+	if n.Ordered && !n.Own && n.Replicas >= p.route.replicas {
+		p.route.ordered = &n.Options
 	}
 	i := slices.IndexFunc(p.idle, func(b *bed) bool {
 		hasData := b.user.route == p.route && b.state != Changed

@@ -94,7 +94,7 @@ func (p *Pool) findToReload(n Needs) (index int, as *target.Target) {
 	if !p.takesReloaded(n) || !p.reloads.payOff() {
 		return index, nil
 	}
-	isFull := len(p.idle)+p.lent > p.limits.Most
+	isFull := len(p.idle)+p.lent > p.limits.Most-p.limits.Spare
 	for i, b := range p.idle {
 		if b.user.route != p.route && (!isFull || as != nil) {
 			continue
@@ -134,6 +134,7 @@ func (p *Pool) prepare(ctx context.Context, b *bed, as *target.Target, n Needs) 
 		return false
 	}
 	if !b.unproved || n.Replays {
+		b.unproved = false // a check sends its request to each server, and closes the testbed if one fails
 		return true
 	}
 	b.unproved = !p.prove(ctx, b)

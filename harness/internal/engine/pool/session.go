@@ -72,6 +72,7 @@ func (p *Pool) Serve(ctx context.Context, t Traffic) (*Session, error) {
 		return p.serveOwn(ctx, t)
 	}
 	c, needs := t.Known.Check, Needs{Options: TrafficOptions(t.Target), plan: t.Plan}
+	needs.faultless = t.Options == nil || len(t.Options.Faults) == 0
 	for needs.Dir = t.Dir; ; needs.New = true {
 		l, err := p.Borrow(ctx, needs)
 		if err != nil {
@@ -137,7 +138,7 @@ const (
 
 // settle makes sure that each process serves, and waits until the service is quiet.
 func (s *Session) settle(ctx context.Context) error {
-	if s.bed.state == Quiet {
+	if s.bed.state == Quiet || s.isAtRest() {
 		return nil
 	}
 	rounds := []int{1}
@@ -187,4 +188,11 @@ func sendFresh(ctx context.Context, c *service.Client, url string, attempts int)
 			return fmt.Errorf("%s: a request under a new key failed: %w", c.Target.File(), err)
 		}
 	}
+}
+
+// isAtRest reports whether the last probe has handed on servers that work, and whose answers end all their work.
+func (s *Session) isAtRest() bool {
+	check := s.pool.turn.known.Snapshot().Check
+	isPrompt := check != nil && check.Controls.Prompt() && check.Controls.Silent() && !s.Operations.DeclaresWork()
+	return s.Used && !s.Unsettled && s.bed.options.Ordered && isPrompt
 }

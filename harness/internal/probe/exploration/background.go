@@ -2,6 +2,7 @@ package exploration
 
 import (
 	"context"
+	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
@@ -42,4 +43,9 @@ func (x *Exploration) findJobs(ctx context.Context, usual func() *effect.Model, 
 		return nil
 	}
 	return x.ops.FindJobs(ctx, probe, usual)
+}
+
+// hasWorkingJob reports whether the stage knows a job that does some work of the request.
+func (x *system) hasWorkingJob() bool {
+	return slices.ContainsFunc(x.stage.Jobs(), func(job *explore.Job) bool { return job.Works })
 }

@@ -312,7 +312,7 @@ func (x *Exploration) settle(ctx context.Context, c explore.Case, plays []explor
 		begun := make(chan struct{})
 		close(begun)
 		stop := (&service.CommitTimer{
-			Database: x.bed.Inspector(), Zero: c.Began, Late: min(service.CommitLate, within/10),
+			Database: x.bed.Inspector(), Zero: c.Began, Late: min(service.CommitLate, within/10), After: within / 100,
 			Note: func(n history.Note) { late = append(late, history.Event{Note: &n}) },
 		}).Run(ctx, begun)
 		plays = x.askUntilFinal(ctx, c, plays, within)
@@ -357,7 +357,7 @@ func (x *Exploration) askUntil(ctx context.Context, c explore.Case, plays []expl
 			until = until.Add(explore.AwaitRestart(sent, func() { x.restartForRetry(ctx) }))
 		}
 		x.ops.Yield(ctx)
-		succeeded := slices.ContainsFunc(plays, func(p explore.Play) bool {
+		succeeded := x.replaying || slices.ContainsFunc(plays, func(p explore.Play) bool {
 			return slices.ContainsFunc(p.Sent, func(a explore.Attempt) bool { return contract.Success(a.Status) })
 		})
 		completed := x.contract.RefusesCompleted(contract.Answer(client.Class(last)), last.Status)

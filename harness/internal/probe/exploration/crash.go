@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 	"sync"
@@ -86,6 +87,8 @@ type crashRun struct {
 	parking
 	claims
 
+	cuts      int64         // see refreshes
+	retried   bool          // in the last point, the struck server has answered a retry without an error
 	down      atomic.Bool   // a store has an outage
 	leftOpen  atomic.Bool   // a key got no final answer
 	recovered time.Duration // see noteRecovery
@@ -130,13 +133,18 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 	if usual && x.bed.FeedsItself() {
 		faults = slices.Insert(faults, 0, x.slowStep(ctx))
 	}
+	x.replaying = o.Replayed
 	if o.choose != nil {
 		faults = o.choose(x, faults)
-	} else if err := x.ops.VerifyRestart(ctx); err != nil {
-		return schedule.CrashResult{}, err
+	} else if !x.killsOnlyInside(o) {
+		if err := x.ops.VerifyRestart(ctx); err != nil {
+			return schedule.CrashResult{}, err
+		}
 	}
 	x.ops.ExpectCrashes()
-	if x.crashing, x.replaying = true, o.Replayed; x.opts.series != nil && x.stage.Long() {
+	x.cuts = x.countCuts()
+	x.crashing = true
+	if x.opts.series != nil && x.stage.Long() {
 		o.Fill = cmp.Or(o.Fill, fillOfLong)
 	}
 	x.bed.ShortenTransactions(ctx)
@@ -235,6 +243,7 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 			defer cancel()
 			again := client.Send(ctx, c, x.request(c, target.Usual))
 			again.Settle = true
+			x.retried = again.Status > 0 && again.Status < http.StatusInternalServerError
 			play.Sent = append(play.Sent, again)
 			return play
 		},

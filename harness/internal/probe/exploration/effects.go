@@ -18,14 +18,15 @@ import (
 
 // comparison is the state of the comparison of effects.
 type comparison struct {
-	observer  *observe.Observer // of requests that are compared with their serial orders: nil, unless they are deliveries
-	controls  *controls.Learner
-	window    *window        // nil between schedules
-	compared  int            // schedules
-	doubled   []string       // see effect.Facts
-	examined  []effect.Place // have differed, and had more controls
-	differing []effect.Place // in the last schedule
-	doubts    []string       // of the schedules so far
+	observer   *observe.Observer // of requests that are compared with their serial orders: nil, unless they are deliveries
+	controls   *controls.Learner
+	window     *window        // nil between schedules
+	compared   int            // schedules
+	didAllWork bool           // the last trial has succeeded, with the changes of the controls. So the trials had their data
+	doubled    []string       // see effect.Facts
+	examined   []effect.Place // have differed, and had more controls
+	differing  []effect.Place // in the last schedule
+	doubts     []string       // of the schedules so far
 }
 
 // window is what is known of the requests since the observer's window was opened.
@@ -234,6 +235,7 @@ func (x *Exploration) addChanges(ctx context.Context, ended operation.Result, f 
 	}
 	if f.Changes != nil && c.Complete() {
 		x.compared++
+		x.didAllWork = slices.ContainsFunc(plays, x.succeeded) && len(c.Differences) == 0
 	}
 	return c.Effects()
 }

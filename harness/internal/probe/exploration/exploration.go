@@ -20,6 +20,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/serial"
 	"github.com/idemstorm/idemstorm/harness/internal/store/server/postgres"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
@@ -83,7 +84,12 @@ func (x *Exploration) Explore(ctx context.Context, o explore.Options) (schedule.
 	if result.Consumer = x.bed.Target.Consumes(); err != nil {
 		return result, err
 	}
-	result, err = x.exploreJobs(ctx, o, result)
+	return x.afterRequests(ctx, o, result)
+}
+
+// afterRequests adds the further searches of Explore to that of the requests.
+func (x *Exploration) afterRequests(ctx context.Context, o explore.Options, result schedule.Result) (schedule.Result, error) {
+	result, err := x.exploreJobs(ctx, o, result)
 	if err != nil {
 		return result, err
 	}
@@ -155,6 +161,7 @@ type Exploration struct {
 
 	judge       *explore.Judge
 	combination *requestGroup // the requests that run together; nil without ExploreOptions.Together
+	alone       *serial.End   // see firstAlone
 
 	searching    bool        // only the order of the steps varies
 	overtaken    bool        // see slowStep
@@ -166,6 +173,7 @@ type Exploration struct {
 
 	explored *calibration.Explored // nil for requests that run together
 	erred    bool                  // see noteSearch
+	settled  bool                  // see handOver
 	left     bool                  // see leave
 	further  *furtherSearch        // nil unless BeginFurther has begun it
 	gaps     []duty.Gap
@@ -301,7 +309,7 @@ func (x *Exploration) prepare(ctx context.Context) error {
 	if _, err := service.ReadAlwaysAtStart(ctx, x.bed.EvidenceDSN(), x.bed.Target); err != nil {
 		return err
 	}
-	if x.opts.explored != nil && x.lease.Used && !x.lease.Reloaded { // it has had its first request
+	if x.lease.Used && (x.isShort() || x.opts.explored != nil && !x.lease.Reloaded) { // it has had its first request
 		return nil
 	}
 	if !x.bed.Target.HasSchema() && len(x.bed.Target.Evidence.Sources()) == 0 {

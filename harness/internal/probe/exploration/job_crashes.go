@@ -38,6 +38,9 @@ func (x *crashRun) crashAll(ctx context.Context, o CrashOptions, s explore.Scena
 	if len(x.bed.Companions) == 0 { // it runs the jobs too
 		plan = ofServer
 	}
+	if x.killsOnlyInside(o) {
+		ofServer = explore.WithInnerKills(ofServer, x.killsOfRequest)
+	}
 	result, err := x.stage.Crash(ctx, s, ofServer)
 	err = errors.Join(err, x.awaitSpare())
 	if err == nil && ctx.Err() == nil { // the next stage may take these processes
@@ -67,7 +70,11 @@ func (x *crashRun) crashAll(ctx context.Context, o CrashOptions, s explore.Scena
 		}
 		result.Append(part)
 	}
-	if err == nil && ctx.Err() == nil && result.Violating == 0 {
+	switch {
+	case err != nil, ctx.Err() != nil, result.Violating > 0:
+	case x.strikesOneServer(o):
+		err = x.handOver(ctx)
+	default:
 		err = x.ops.Verify(ctx)
 	}
 	if x.unsubscribed {
@@ -107,6 +114,9 @@ func (x *crashRun) crashUnleasedJob(ctx context.Context, job *explore.Job, plan 
 // crashJob lets each fault strike a job that does the work of one request.
 func (x *crashRun) crashJob(ctx context.Context, job *explore.Job, plan explore.CrashPlan) (schedule.CrashResult, error) {
 	var first setupRequests
+	if x.isShort() && plan.ByClass && hasLibrary(job) && !x.ops.LosesWithWorker(job) {
+		plan = explore.WithInnerKills(plan, killsOfJob)
+	}
 	settle := plan.Settle
 	plan.Saved, plan.Faults = nil, slices.Clone(plan.Faults)
 	for i, f := range plan.Faults {

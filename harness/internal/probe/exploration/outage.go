@@ -38,11 +38,13 @@ func LastingOutages() CrashOptions { return CrashOptions{choose: (*crashRun).out
 const outageLasts = 2 * time.Second
 
 // outages has a fault for each store that the servers use. A consumer keeps its broker, which delivers the retries.
+// In a short test, the outage of a single duplicate strikes only its server.
 func (x *crashRun) outages([]explore.Fault) (faults []explore.Fault) {
+	strikes := func(process int) bool { return process == 1 || process > 1 && !(x.replaying && x.isShort()) }
 	for _, n := range x.bed.Attached().All() {
 		var links []*wire.Proxy
 		for _, r := range x.bed.Attached().Routes() {
-			if r.To == n && r.Process > 0 && r.Link() != nil && r.Link().Stats().BytesUp > 0 {
+			if r.To == n && strikes(r.Process) && r.Link() != nil && r.Link().Stats().BytesUp > 0 {
 				links = append(links, r.Link())
 			}
 		}

@@ -32,6 +32,7 @@ type supervisor struct {
 // makeReady brings the processes back into service before a crash point.
 func (x *crashRun) makeReady(ctx context.Context) error {
 	defer x.endBackoff()()
+	x.retried = false
 	x.countConnections()
 	err := x.restartExited(ctx)
 	if x.needsWarmUp = x.lostBroker() || x.needsWarmUp; err == nil {
@@ -40,7 +41,7 @@ func (x *crashRun) makeReady(ctx context.Context) error {
 	if err == nil {
 		err = x.warmIfNeeded(ctx)
 	}
-	for n := min(max(x.connections, 1), warmUps); n > 0 && err == nil && x.stage.ActingProcess() == nil; n-- {
+	for n := x.refreshes(); n > 0 && err == nil && x.stage.ActingProcess() == nil; n-- {
 		err = x.ops.Refresh(ctx, x.plain(x.client(0), nil))
 	}
 	if err != nil {
@@ -110,6 +111,9 @@ const (
 // warmAgain sends requests to every server until its connections work again. Pools notice broken connections only when they use them, which would
 // disturb the next request.
 func (x *Exploration) warmAgain(ctx context.Context) error {
+	if x.replaying && x.isShort() { // see outages
+		return x.warmClients(ctx, []*explore.Client{x.client(0)}, min(max(x.connections, 1), warmUps))
+	}
 	return x.warmClients(ctx, x.clients, warmUps)
 }
 
@@ -136,6 +140,9 @@ func (x *Exploration) warmIfNeeded(ctx context.Context) error {
 func (x *crashRun) warmPool(ctx context.Context) error {
 	if x.opts.series == nil || x.connections == 0 {
 		return x.warmStruck(ctx, warmUps)
+	}
+	if x.replaying && x.isShort() { // a duplicate leaves no work in an open transaction
+		return x.warmStruck(ctx, 1)
 	}
 	return x.warmStruck(ctx, min(x.connections, warmUps))
 }

@@ -51,6 +51,9 @@ func (x *Exploration) confirmAtOnce(ctx context.Context, s explore.Scenario, fou
 // confirmSearch ends a search. It takes back a finding that does not come again, and keeps those that have.
 func (x *Exploration) confirmSearch(ctx context.Context, s explore.Scenario, r *schedule.Result) error {
 	isDoubtful := func(v schedule.Violation) bool { return !x.ops.Counts(v) }
+	if r.Schedule == nil && x.isShort() && x.didAllWork {
+		return nil
+	}
 	if r.Schedule == nil && ctx.Err() == nil { // otherwise the result says that it was cut short
 		return x.ops.Verify(ctx)
 	}

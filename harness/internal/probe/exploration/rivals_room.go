@@ -47,7 +47,9 @@ func (r *raisedLimits) find(ctx context.Context) (moved []movedNumber) {
 		r.cleared = append(r.cleared, n.place())
 	}
 	r.cleared = slices.DeleteFunc(r.cleared, func(place string) bool { return slices.Contains(unclear, place) })
-	r.sendInTurn(ctx, 0)
+	if len(moved) > 0 { // otherwise the last end is still that of one execution
+		r.sendInTurn(ctx, 0)
+	}
 	r.watch()
 	return moved
 }

@@ -121,11 +121,14 @@ func (c *requestGroup) stepsOfVaried(ctx context.Context) ([]schedule.Step, erro
 	if contract.Success(status) {
 		return c.stepsOf(ctx, 1)
 	}
-	if status/100 != 4 {
-		err = c.x.replaceServers(ctx)
-		c.x.needsWarmUp = true
-	}
 	c.vary = nil
+	if status/100 == 4 {
+		_, err = c.end(ctx, nil)
+		c.undone = nil
+		return nil, errors.Join(err, c.x.restartExited(ctx))
+	}
+	err = c.x.replaceServers(ctx)
+	c.x.needsWarmUp = true
 	_, ending := c.try(ctx)
 	return nil, errors.Join(err, ending, c.x.restartExited(ctx))
 }

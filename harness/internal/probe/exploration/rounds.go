@@ -23,6 +23,7 @@ import (
 const (
 	raceRounds     = 40
 	slowRounds     = 8   // if each one waits for a job or a start
+	orderedRounds  = 1   // if a short test has played the orders of two duplicates. That round has six
 	steplessRounds = 150 // if nothing else can show a race
 )
 
@@ -43,8 +44,12 @@ func RaceInRounds(ctx context.Context, x *Exploration) (schedule.Result, error) 
 	} else if x.ops.Slow() {
 		rounds = slowRounds
 	}
-	return x.playRounds(ctx, "Duplicates arrived at the same moment.", rounds, rounds, func(s explore.Scenario, n int) (schedule.Outcome, error) {
-		s.Actors = slices.Repeat(s.Actors, 1+n%3)
+	tries, first := rounds, 0
+	if x.isShort() && x.known.Snapshot().OrderedAll {
+		rounds, first = orderedRounds, 2
+	}
+	return x.playRounds(ctx, "Duplicates arrived at the same moment.", rounds, tries, func(s explore.Scenario, n int) (schedule.Outcome, error) {
+		s.Actors = slices.Repeat(s.Actors, 1+(first+n)%3)
 		return playFreely(ctx, s)
 	})
 }

@@ -105,7 +105,7 @@ func (x *Exploration) openTogether(ctx context.Context) error {
 	if _, err := service.ReadAlwaysAtStart(ctx, x.bed.EvidenceDSN(), x.bed.Target); err != nil {
 		return err
 	}
-	if !x.bed.Target.HasSchema() { // the service may create its tables at the first request
+	if !x.bed.Target.HasSchema() && !x.resumes() { // the service may create its tables at the first request
 		if err := x.askOnce(ctx); err != nil {
 			return err
 		}
@@ -216,7 +216,7 @@ func (x *Exploration) prepareGroup(ctx context.Context, parties []party) (err er
 // warmUp lets the servers open their connections, and prepare their statements.
 func (c *requestGroup) warmUp(ctx context.Context) error {
 	c.x.needsWarmUp = false
-	for range warmUps {
+	for range c.warmUps() {
 		if _, err := c.fresh(ctx); err != nil {
 			return err
 		}
@@ -229,6 +229,20 @@ func (c *requestGroup) warmUp(ctx context.Context) error {
 	}
 	c.warm = true
 	return nil
+}
+
+// warmUps is how often warmUp sends the requests. In a store of keys, the second time shows which names are generated.
+func (c *requestGroup) warmUps() int {
+	holdsKeys := func(n *store.Named) bool { return n.Driver.Keys }
+	switch x := c.x; {
+	case !x.isShort(), !x.lease.Used, x.lease.Unsettled:
+		return warmUps
+	case slices.ContainsFunc(x.bed.Attached().All(), holdsKeys):
+		return 2
+	case x.resumes():
+		return 0
+	}
+	return 1
 }
 
 // send sends a request of the current schedule.

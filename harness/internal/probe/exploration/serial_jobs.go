@@ -18,7 +18,11 @@ func (c *requestGroup) followJobs(ctx context.Context) error {
 		Prepare: c.newKeys,
 		Send:    func(ctx context.Context) bool { return c.send(ctx, 0).Answer.Status != 0 },
 	})
-	if c.leftWork.Store(false); err == nil {
+	c.leftWork.Store(false)
+	if err == nil && x.resumes() {
+		return x.measureRequest(ctx, false)
+	}
+	if err == nil {
 		_, err = c.fresh(ctx)
 	}
 	if err != nil {

@@ -156,6 +156,12 @@ func (c *requestGroup) executions(ctx context.Context) (first []string, err erro
 
 // learnFor runs the serial orders until one ends like a schedule, or often enough to explain that none does.
 func (c *requestGroup) learnFor(ctx context.Context, e serial.End) error {
+	if c.x.isShort() && !c.events {
+		found, err := c.learnLeast(ctx, e)
+		if found || err != nil {
+			return err
+		}
+	}
 	for look := range 1 + secondLooks {
 		if err := c.learn(ctx, e.OrdersToCompare(), look > 0); err != nil {
 			return err
@@ -172,6 +178,26 @@ func (c *requestGroup) learnFor(ctx context.Context, e serial.End) error {
 		return err
 	}
 	return c.lookForChance(ctx, e)
+}
+
+// learnLeast runs each order of all requests once, and reports whether one ends like a schedule. If none does, the first
+// order runs again, which shows the generated values.
+func (c *requestGroup) learnLeast(ctx context.Context, e serial.End) (found bool, _ error) {
+	orders := e.OrdersToCompare()
+	for _, order := range orders {
+		if len(order) < len(c.names) || c.orders.Runs(order) > 0 {
+			continue
+		}
+		if err := c.play(ctx, order); err != nil {
+			return false, err
+		}
+	}
+	if _, found := c.orders.Match(e); found {
+		return true, nil
+	}
+	err := c.learn(ctx, orders[:1], false)
+	_, found = c.orders.Match(e)
+	return found, err
 }
 
 // play runs some of the requests, each to its end before the next begins.

@@ -52,7 +52,7 @@ func (c *requestGroup) changedKeys(ended operation.Result, names *strings.Replac
 		if change.Old == nil && !c.warm {
 			c.created[change.Row]++
 		}
-		if change.Expires || change.Old == nil && c.created[change.Row] < warmUps {
+		if change.Expires || change.Old == nil && c.created[change.Row] < c.warmUps() {
 			if c.warm {
 				what := change.TableName() + " against the serial orders, because such keys expire or have new names"
 				c.x.judge.Note(invariant.Judgement{NotChecked: []string{what}})

@@ -32,6 +32,11 @@ type Series struct {
 	Rests func(wait context.Context)
 	// FindsAll lets a search keep its whole budget after a finding.
 	FindsAll bool
+	// Short says that the explorations are part of a short test.
+	Short bool
+	// OwesRestart reports whether this route shows what a start does to finished work. One does that for the whole
+	// service. It is nil for a single route.
+	OwesRestart func() bool
 }
 
 // Join returns the options for an exploration of the series, which OpenTemporaryExploration opens.
@@ -154,8 +159,10 @@ func (x *Exploration) stateOfTestbed(ctx context.Context) pool.State {
 		return pool.Changed
 	case !x.crashing:
 		return pool.Working
-	case !x.replaying && x.ops.HasBackgroundWork(): // a job may come again when its lease ends
+	case !x.replaying && x.ops.HasBackgroundWork() && !x.hasNoJobLeft(ctx): // a job may come again when its lease ends
 		return pool.Spoilt
+	case x.settled:
+		return pool.Recovered
 	}
 	return pool.Struck
 }
@@ -174,3 +181,21 @@ func (x *Exploration) stateAfterPairs(ctx context.Context) pool.State {
 	}
 	return pool.Changed
 }
+
+// hasNoJobLeft reports whether queues show all background work, and are empty.
+func (x *Exploration) hasNoJobLeft(ctx context.Context) bool {
+	return x.stage.OnlyConsumes() && x.bed.Attached().Jobs.Losing() == "" && x.bed.Backlog(ctx) == 0
+}
+
+// isShort reports whether the exploration shares its testbed in a short test.
+func (x *system) isShort() bool { return x.opts.series != nil && x.opts.series.Short }
+
+// resumes reports whether the exploration goes on where an earlier one of its route has ended: that one has measured
+// the request, and each server has served it since.
+func (x *system) resumes() bool {
+	known := x.opts.explored
+	return x.isShort() && known != nil && x.lease.Used && !known.Stage.Stepless()
+}
+
+// AfterFaults reports whether the faults of an earlier stage have struck the testbed of an exploration.
+func AfterFaults(x *Exploration) bool { return x.lease.Struck }

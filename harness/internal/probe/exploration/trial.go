@@ -58,7 +58,7 @@ func describeAnswer(a explore.Attempt) string {
 // beginTrial begins the operation of a schedule, a round or a crash point.
 func (x *Exploration) beginTrial(ctx context.Context) (c explore.Case, err error) {
 	if x.observer.Active() { // otherwise earlier trials may still be judged
-		x.window, x.aged = nil, false
+		x.window, x.aged, x.didAllWork = nil, false, false
 	}
 	if err := x.renewLimits(ctx); err != nil {
 		return c, err

@@ -25,12 +25,25 @@ func (x *Exploration) warm(ctx context.Context) error {
 	if late { // the evidence is checked when no two jobs can race, and each request leaves them more to do
 		rounds, check = max(1, warmUps/len(x.clients)), x.checkAnswered
 	}
-	if x.opts.explored != nil && x.lease.Used || x.ops.Exclusive() {
+	switch {
+	case x.resumes() && !x.lease.Unsettled:
+		rounds = 0
+	case (x.opts.explored != nil || x.isShort()) && x.lease.Used, x.ops.Exclusive():
 		rounds = 1
+	}
+	if x.followsCheck() { // each server lacks only a duplicate
+		rounds = 0
+	}
+	// With neither evidence to check nor jobs to find, the one request of measureRequest is enough.
+	isLazy := x.followsCheck() && x.isPrompt() && x.judge.NoExecutions && !x.ops.DeclaresWork() && x.ops.Exclusive()
+	if x.followsCheck() && !isLazy {
+		if err := x.warmOnce(ctx, check, x.clients...); err != nil {
+			return err
+		}
 	}
 	for _, client := range x.clients {
 		for range rounds {
-			if err := x.warmOnce(ctx, client, check); err != nil {
+			if err := x.warmOnce(ctx, check, client); err != nil {
 				return err
 			}
 		}
@@ -41,7 +54,7 @@ func (x *Exploration) warm(ctx context.Context) error {
 	if err := x.checkTurns(ctx); err != nil {
 		return err
 	}
-	if err := errors.Join(x.ops.AwaitLastSteps(ctx, x.isPrompt()), x.findBackground(ctx)); err != nil {
+	if err := errors.Join(x.ops.AwaitLastSteps(ctx, x.isPrompt() || x.resumes() && x.checked().Prompt()), x.findBackground(ctx)); err != nil {
 		return err
 	}
 	if worked := x.opts.explored == nil && x.ops.ReachesJobs(); late && !(worked && x.judge.NoExecutions) { // else nothing is left to check
@@ -68,10 +81,26 @@ func (x *Exploration) warm(ctx context.Context) error {
 	if err := x.runControls(ctx); err != nil {
 		return err
 	}
-	if x.lease.Struck {
+	if x.lease.Unsettled || x.lease.Struck && !x.isShort() {
 		if err := x.reviveDamaged(ctx); err != nil {
 			return err
 		}
+	}
+	err = x.measureRequest(ctx, isLazy)
+	x.bed.Attached().Jobs.ExpectFaults()
+	if err == nil {
+		x.keepCalibration()
+	}
+	return err
+}
+
+// measureRequest finds out which steps the request takes, unless an earlier exploration has. With duplicates, each
+// server then gets that request again.
+func (x *Exploration) measureRequest(ctx context.Context, duplicates bool) error {
+	if x.resumes() {
+		explore.AdoptRequest(x.stage, x.opts.explored.Stage)
+		x.findOtherStores()
+		return nil
 	}
 	another, err := x.newCase(ctx)
 	if err != nil {
@@ -80,18 +109,26 @@ func (x *Exploration) warm(ctx context.Context) error {
 	x.stage.PauseJobs(ctx)
 	defer x.stage.ResumeJobs()
 	err = x.stage.FindLateSteps(ctx, func() { x.ask(ctx, x.clients[0], another) })
+	if duplicates {
+		x.repeatAt(ctx, another, x.clients)
+	}
 	x.findOtherStores()
 	if err == nil {
 		_, err = x.ops.End(ctx, operation.WarmUp, operation.Sent{})
 	}
-	if x.bed.Attached().Jobs.ExpectFaults(); err == nil {
-		x.keepCalibration()
-	}
 	return err
 }
 
-// warmOnce checks one request under a new key, and sends its duplicate.
-func (x *Exploration) warmOnce(ctx context.Context, client *explore.Client, check func(context.Context, *explore.Client, explore.Case) error) error {
+// followsCheck reports whether the check of a short test has just sent the same request to each server.
+func (x *Exploration) followsCheck() bool {
+	return x.isShort() && x.lease.Used && !x.lease.Struck && x.opts.explored == nil && !x.hasAmounts()
+}
+
+// warmOnce checks one request under a new key with the first of some clients, and sends its duplicate with each.
+func (x *Exploration) warmOnce(
+	ctx context.Context, check func(context.Context, *explore.Client, explore.Case) error, clients ...*explore.Client,
+) error {
+	client := clients[0]
 	c, err := x.newCase(ctx)
 	if err != nil {
 		return err
@@ -119,8 +156,14 @@ func (x *Exploration) warmOnce(ctx context.Context, client *explore.Client, chec
 	if failed != nil {
 		return fmt.Errorf("%s: %w", x.opts.Target.File(), failed)
 	}
-	x.ask(ctx, client, c) // any answer will do
+	x.repeatAt(ctx, c, clients)
 	return nil
+}
+
+func (x *sender) repeatAt(ctx context.Context, c explore.Case, clients []*explore.Client) {
+	for _, client := range clients {
+		x.ask(ctx, client, c) // any answer will do
+	}
 }
 
 // listen finds out which statements the servers send without a request, and after their answers, and which stores they use. send sends one request.

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/controls"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
-	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/fault"
 )
@@ -29,6 +29,13 @@ func (c *targetCheck) learn(news calibration.Calibration) {
 	}
 }
 
+// noteStart looks at the last server, which has had no request so far.
+func (c *targetCheck) noteStart(context.Context) error {
+	servers := c.Bed.Replicas
+	c.silentStart = len(servers) > 1 && !c.ops.HasStepsOf(servers[len(servers)-1])
+	return nil
+}
+
 func (c *targetCheck) noteServing(context.Context) error {
 	bed := c.Bed
 	c.learn(calibration.Calibration{Serving: calibration.Serving{
@@ -39,6 +46,7 @@ func (c *targetCheck) noteServing(context.Context) error {
 		Calls:       slices.ContainsFunc(bed.CallPaths, func(p testbed.CallPath) bool { return p.Proxy.Calls() > 0 }),
 		Stepless:    len(bed.Attached().Unordered()) > 0 || !c.ops.HasSteps(),
 		Polls:       c.polls,
+		SilentStart: c.silentStart,
 	}})
 	return nil
 }
@@ -77,14 +85,13 @@ func (c *targetCheck) finishCalibration(ctx context.Context) error {
 	if err != nil {
 		return errors.Join(err, stop())
 	}
-	user := c.Bed.Accounts.Users[0]
-	key, err := c.NewKey(ctx, user)
-	if err == nil {
-		_, err = c.Ask(ctx, c.Bed.URLs()[0], c.endpoint, target.Usual, user, key)
-	}
+	before := c.fresh.Load()
 	endpoints := c.Target.AllEndpoints()
 	for i := range endpoints {
 		err = errors.Join(err, c.LearnAnswers(ctx, &endpoints[i]))
+	}
+	if err == nil && c.fresh.Load() == before { // the answers have needed no request
+		_, err = c.ops.Run(ctx, controls.Fresh(controls.WithClient(c.Client), 0))
 	}
 	return errors.Join(err, stop())
 }

@@ -190,7 +190,7 @@ func ownTestbed(t target.Target, dir string) pool.Needs {
 // run goes through the steps, until one fails.
 func (c *targetCheck) run(ctx context.Context) error {
 	c.endpoint, _ = c.Target.Endpoint(contract.ServiceRoute)
-	for _, step := range []func(context.Context) error{c.checkAddress, c.readAlways, c.readEvidence, c.chooseWay, c.measureSleeps, c.sendFirst, c.checkDatabase, c.sendAgain, c.measureSleeps, c.noteServing, c.showEffects, c.sendForEachUser, c.sendOther, c.sendWithoutKey, c.predict} {
+	for _, step := range []func(context.Context) error{c.checkAddress, c.readAlways, c.readEvidence, c.chooseWay, c.noteStart, c.measureSleeps, c.sendFirst, c.checkDatabase, c.sendAgain, c.measureSleeps, c.noteServing, c.showEffects, c.sendForEachUser, c.sendOther, c.sendWithoutKey, c.predict} {
 		var limit throttle.Error
 		if err := step(ctx); c.noteRefusedSetup(err) || c.noteLimit(err) {
 			return nil
@@ -243,6 +243,7 @@ type targetCheck struct {
 	mayDecide   bool // see Listener
 	requiresKey bool // it has refused a request without one, so the controls need none
 	polls       bool // see Serving
+	silentStart bool // see Serving
 	tableless   bool // the target file has no schema, and the database has no table, or not those of the evidence
 }
 

@@ -83,6 +83,9 @@ func (c *targetCheck) predictExploration(ctx context.Context) error {
 		c.say(CheckNote{Unjudged, "explore will not run: " + err.Error()})
 		return nil
 	}
+	if c.calibrates { // the search itself follows
+		return nil
+	}
 	key, err := c.NewKey(ctx, c.Bed.Accounts.Users[0])
 	if err != nil {
 		return err

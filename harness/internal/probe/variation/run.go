@@ -40,6 +40,9 @@ func Run(ctx context.Context, p *pool.Pool, traffic pool.Traffic, oldKeys bool) 
 	}
 	r := runner{Client: s.Client, user: s.Accounts.Users[0], ops: s.Operations, hurried: oldKeys}
 	r.ops.Plain = r.plain
+	if s.Used && !s.Reloaded {
+		r.earlier = s.Observer.Facts().Controls
+	}
 	r.endpoint, _ = r.Target.Endpoint(contract.ServiceRoute)
 	r.judge = judge{work: learnWork(s.Observer.Model()), contract: r.Contract}
 	f = &Facts{Contract: r.Contract, OneUser: len(r.Target.Users) < 2 && len(r.Target.Seed.Command) == 0, NoWork: len(r.judge.work.usual) == 0}
@@ -65,7 +68,8 @@ type runner struct {
 	user     target.Account
 	ops      *operation.Runner
 	judge    judge
-	hurried  bool // it repeats its first requests only if no work follows their answers
+	earlier  []effect.Window // the controls of the check, if the testbed may still have their keys
+	hurried  bool            // it repeats its first requests only if no work follows their answers
 }
 
 // tryAll tries each variation once, and a second time if it breaks a rule. left counts the values that it does not vary.
@@ -127,6 +131,13 @@ func (r *runner) beginLater(ctx context.Context) (finish func() error, err error
 	if r.ops.Exclusive() {
 		return func() error { return r.repeatLater(ctx, v) }, nil
 	}
+	kept, err := r.repeatControl(ctx, v)
+	if kept != nil || err != nil {
+		return func() error {
+			r.judge.tried = append(r.judge.tried, *kept)
+			return nil
+		}, err
+	}
 	var requests []sample
 	for i := range v.Experiments {
 		key, err := r.newKey(ctx)
@@ -151,6 +162,29 @@ func (r *runner) beginLater(ctx context.Context) (finish func() error, err error
 		r.judge.tried = append(r.judge.tried, v)
 		return err
 	}, nil
+}
+
+// repeatControl saves the wait of beginLater with a key of the check. It returns nil unless that key was replayed: its
+// age depends on the machine, so it must not lead to a finding.
+func (r *runner) repeatControl(ctx context.Context, v tried) (*tried, error) {
+	at := slices.IndexFunc(r.earlier, func(w effect.Window) bool {
+		return w.Kind == effect.Fresh && time.Since(w.End) >= laterBy && r.render(w.Key, w.Key).body == w.Request
+	})
+	if at < 0 {
+		return nil, nil
+	}
+	key := r.earlier[at].Key
+	t := experiment{First: attempt{Success: true, Changes: r.earlier[at]}}
+	var err error
+	t.Apart, err = r.sendSuccessor(ctx, key)
+	if err == nil {
+		t.Second, err = r.send(ctx, sample{request: r.render(key, key)})
+	}
+	if err != nil || r.judge.treatment(later, t) != replayed || r.judge.ran(t.Second) {
+		return nil, err
+	}
+	v.Experiments = []experiment{t}
+	return &v, nil
 }
 
 // sendSuccessor sends the request of a key as another operation, which may replace the row with that key.

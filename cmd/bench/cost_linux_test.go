@@ -1,0 +1,103 @@
+//go:build live
+
+// Package bench_test pins the counts that make bench-test shows. Lower a bound when you can; raise one only for a trial
+// that finds a fault which no other finds.
+package bench_test
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"github.com/idemstorm/idemstorm/cmd/idemstorm/testbinary"
+	"github.com/idemstorm/idemstorm/harness/combined"
+)
+
+func must[T any](value T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return value
+}
+
+// project copies a folder, and adds files by their names.
+func project(t *testing.T, folder string, files map[string][]byte) (dir string) {
+	dir = t.TempDir()
+	must(0, os.CopyFS(dir, os.DirFS(folder)))
+	for name, content := range files {
+		must(0, os.WriteFile(filepath.Join(dir, name), content, 0o644))
+	}
+	testbinary.LinkNodeModules(t, dir)
+	return dir
+}
+
+func jobs(t *testing.T) string {
+	return project(t, "../../target/jobs/node", map[string][]byte{
+		"schema.sql": must(os.ReadFile("../../target/jobs/schema.sql")),
+		"Procfile":   []byte("worker: node bullmq.js worker\n"),
+		"halfway.js": must(os.ReadFile("testdata/halfway.js")),
+	})
+}
+
+func curl(path, body string, start ...string) []string {
+	line := "curl localhost:3000" + path + " -H Idempotency-Key:1b9d6bcd-bbfd-4b2d-9b5d-ab8dfbbd4bed --json '" + body + "'"
+	return append([]string{"--schema", "schema.sql", "--curl", line, "--"}, start...)
+}
+
+func test(t *testing.T, dir string, exit int, args ...string) combined.Saved {
+	t.Helper()
+	out := t.TempDir()
+	args = append([]string{"test", "--verbose", "--downloads=false", "--out", out}, args...)
+	cmd := exec.CommandContext(t.Context(), must(testbinary.Build()), args...)
+	cmd.Dir = dir
+	shown, err := cmd.CombinedOutput()
+	t.Logf("%s", shown)
+	if cmd.ProcessState.ExitCode() != exit {
+		t.Fatalf("%v, want exit code %d", err, exit)
+	}
+	return must(combined.Load(out))
+}
+
+func expectAtMost(t *testing.T, saved combined.Saved, starts, operations int) {
+	t.Helper()
+	if c := saved.Cost; c.Starts == 0 || c.Operations == 0 || c.Starts > starts || c.Operations > operations {
+		t.Errorf("the test cost %+v, want at most %d starts and %d operations", c, starts, operations)
+	}
+}
+
+func TestTheCostOfOneRoute(t *testing.T) {
+	dir := project(t, "testdata/payout", nil)
+	expectAtMost(t, test(t, dir, 0, curl("/payouts", `{"cents": 1}`, "npm", "start")...), 3, 120)
+}
+
+func TestTheCostOfARouteWithAJob(t *testing.T) {
+	expectAtMost(t, test(t, jobs(t), 0, curl("/orders", `{"amount": 900}`, "node", "bullmq.js", "web")...), 9, 170)
+}
+
+func TestTheCostOfAnAPI(t *testing.T) {
+	dir := project(t, "../../target/api/boxoffice", map[string][]byte{"idemstorm.yaml": must(os.ReadFile("testdata/boxoffice.yaml"))})
+	expectAtMost(t, test(t, dir, 0, "--parallel", "4"), 14, 1300) // as on two cores
+}
+
+func TestALostJobDoesNotWaitForTheSearch(t *testing.T) {
+	saved := test(t, jobs(t), 1, curl("/orders", `{"amount": 900}`, "node", "halfway.js", "lost-job")...)
+	hasSearched := func(s combined.Stage) bool { return s.Name == "explore" && s.NotRun == "" }
+	if slices.ContainsFunc(saved.Stages, hasSearched) {
+		t.Error("the whole search ran before the crash points")
+	}
+}
+
+func TestAStartThatUndoesWorkIsFound(t *testing.T) {
+	for _, mistake := range []string{"reopens", "forgets"} {
+		t.Run(mistake, func(t *testing.T) {
+			dir := jobs(t)
+			must(0, os.Remove(filepath.Join(dir, "Procfile")))
+			saved := test(t, dir, 1, curl("/orders", `{"amount": 900}`, "node", "halfway.js", mistake)...)
+			if stage := saved.Verdict.Findings[0].Stage; stage != "crash-points" {
+				t.Errorf("%s has failed, although only a restart shows the mistake", stage)
+			}
+		})
+	}
+}

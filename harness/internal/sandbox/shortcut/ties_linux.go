@@ -17,11 +17,17 @@ func isTiedTo(pid int, above []int) bool {
 	return err != nil || slices.ContainsFunc(entries, func(e os.DirEntry) bool {
 		fd, _ := strconv.Atoi(e.Name())
 		to, _ := os.Readlink(inProc(pid, "fd/"+e.Name()))
-		if to == "" || to == log || slices.Contains(ours, to) || strings.HasPrefix(to, "anon_inode:") || strings.HasPrefix(to, "/dev/") {
+		if to == "" || to == log || slices.Contains(ours, to) || strings.HasPrefix(to, "anon_inode:") || isDevice(to) {
 			return false
 		}
 		return slices.Contains(theirs, to) || strings.HasPrefix(to, "socket:") && slices.Contains(above, peerOf(pid, fd))
 	})
+}
+
+// isDevice is true for /dev/null, and false for a file below /dev/shm.
+func isDevice(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.Mode()&os.ModeDevice != 0
 }
 
 // peerOf is the process that has made the other end of a Unix socket; 0 for none.

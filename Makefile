@@ -27,8 +27,8 @@ export GOFLAGS := $(strip $(GOFLAGS) -trimpath)
 
 # Nearly every test with the tag live starts servers, and waits for them now and then. One package more than there are processors, with two tests at a time, keeps them busy.
 # Packages start in this order: the slowest ones first, so that none of them is left over at the end.
-SLOW := ./cmd/idemstorm ./harness/internal/live ./target/duplicates ./target/services ./target/refunds ./target/jobs ./target/earned \
-  ./cmd/bench ./target/duties ./target/frameworks ./target/api ./target/consumers ./target/examples ./harness/internal/engine/explore ./harness/internal/store/server/postgres ./reports
+SLOW := ./cmd/idemstorm ./target/duties ./harness/internal/live ./target/duplicates ./target/services ./target/refunds ./target/jobs ./target/earned \
+  ./cmd/bench ./target/frameworks ./target/api ./target/consumers ./target/examples ./harness/internal/engine/explore ./harness/internal/store/server/postgres ./reports
 PACKAGES ?= $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 1)))
 
 # The limit ends a package that hangs. A busy machine must not reach it.

@@ -277,7 +277,7 @@ func newStageRow(s combined.Stage, judged combined.StageVerdict, w contract.Word
 		}
 		if r.Next != nil && r.Searched() {
 			row.Tried += ", all with up to " + wording.CountOf(r.Preemptions, "preemption", "preemptions")
-}
+		}
 	case s.Crashes != nil:
 		r := *s.Crashes
 		row.Findings, row.Tried = crashFindings(r, w), fmt.Sprintf("%d of %d crash points", len(r.Points), max(s.Points, len(r.Points)))
@@ -345,7 +345,7 @@ func (v Test) moreTime(complete bool) string {
 	for _, row := range v.Rows {
 		switch {
 		case v.Depth == combined.Short && row.Status == verdict.Held && hasDeeperOrders(row.Stage): // DepthLine says that
-case row.Orders != nil && row.Orders.Next != nil:
+		case row.Orders != nil && row.Orders.Next != nil:
 			next := row.Orders.Next
 			if needs := 3 * (row.Orders.Took + next.Took); needs <= longestSearch { // a search gets a third of the time
 				more = append(more, fmt.Sprintf("at least %d schedules with %d preemptions", next.Schedules, next.Preemptions))

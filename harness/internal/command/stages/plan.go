@@ -24,7 +24,7 @@ var firstOfConsumer = []string{"check", "explore", "crash-points", "webhooks", "
 var firstOfRoute = []string{"check", "pair", "webhooks", "explore", "flow", "compete", "fail-open", "crash-points", "stalled-worker", "answers", "variations", "race"}
 
 // firstOfShort take their place in a short test. In this order too, one testbed serves them all: no
-// traffic precedes a crash point, and compete, which edits rows, comes after all other stages.
+// traffic precedes a crash point, and compete, which edits rows, comes after all stages without faults.
 var firstOfShort = []string{"check", "pair", "webhooks", "explore", "flow", "crash-points", "fail-open", "stalled-worker", "variations", "answers", "race", "mismatch", "in-flight", "compete"}
 
 // plan lists the stages of all probes, the most productive first.

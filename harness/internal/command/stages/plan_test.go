@@ -14,7 +14,7 @@ const (
 	server   = "start: {command: [serve]}\nrequest: {path: /pay}\n"
 	consumer = "start: {command: [sh]}\nschema: {command: [sh]}\nstores: {AMQP_URL: rabbitmq}\nmessage: {queue: in, body: '{{key}}'}\n"
 
-	shortStages = "check explore variations answers race compete fail-open crash-points"
+	shortStages = "check explore crash-points fail-open variations answers race compete"
 	longStages  = "in-flight storm errors outage crash"
 )
 
@@ -55,8 +55,8 @@ func TestOnlyTheDefaultOfVersion4IsShort(t *testing.T) {
 		"--only":         {"version: 4\n" + server, Options{Only: []string{"storm"}}, "", "check storm"},
 		"--skip":         {"version: 4\n" + server, Options{Skip: []string{"crash-points"}}, "", first + "compete " + longStages},
 		"a consumer":     {"version: 4\n" + consumer, Options{}, combined.Short, "check explore crash-points race outage"},
-		"a claim":        {"version: 4\nlock_lifetime: 9s\n" + server, Options{}, combined.Short, shortStages + " stalled-worker"},
-		"stated answers": {"version: 4\ncontract: {profile: adr0138}\n" + server, Options{}, combined.Short, shortStages + " in-flight outage"},
+		"a claim":        {"version: 4\nlock_lifetime: 9s\n" + server, Options{}, combined.Short, "check explore crash-points fail-open stalled-worker variations answers race compete"},
+		"stated answers": {"version: 4\ncontract: {profile: adr0138}\n" + server, Options{}, combined.Short, "check explore crash-points fail-open variations answers race in-flight compete outage"},
 	} {
 		if test := testOf(t, c.file, c.o); partsOf(test.stages) != c.want || test.depth() != c.depth {
 			t.Errorf("%s: %q with %s", name, test.depth(), partsOf(test.stages))
@@ -65,8 +65,9 @@ func TestOnlyTheDefaultOfVersion4IsShort(t *testing.T) {
 }
 
 func TestTheLongStagesJoinUnlessTheCrashPointsHaveReachedAllWork(t *testing.T) {
+	const want = "check explore crash-points fail-open variations answers race in-flight compete storm errors outage crash"
 	s := agenda{plan: testOf(t, "version: 4\n"+server, Options{}).stages}
-	if s.admit(probe.CrashPoints, calibration.Calibration{}); partsOf(s.plan) != shortStages+" "+longStages {
+	if s.admit(probe.CrashPoints, calibration.Calibration{}); partsOf(s.plan) != want {
 		t.Error(partsOf(s.plan))
 	}
 }

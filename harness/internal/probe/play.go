@@ -9,6 +9,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/renew"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/rerun"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
@@ -18,7 +19,7 @@ import (
 
 // Played is one run of a stage. Package operation decides from its facts whether it counts.
 type Played struct {
-	Facts operation.Turn
+	Facts rerun.Turn
 	// Forget takes back what a check has chosen.
 	Forget func()
 
@@ -104,10 +105,10 @@ func (p *Played) Keep() (Outcome, error) {
 	return p.out, p.err
 }
 
-// Facts describes an outcome to package operation. known is what its stage began with.
-func (o Outcome) Facts(exit int, known calibration.Calibration) operation.Turn {
+// Facts describes an outcome to package rerun. known is what its stage began with.
+func (o Outcome) Facts(exit int, known calibration.Calibration) rerun.Turn {
 	judged := combined.Result{Stages: []combined.Stage{o.OrLeftOut()}}.Judge().Stages[0]
-	f := operation.Turn{
+	f := rerun.Turn{
 		Stage: o.Name, Exit: exit, Questions: judged.Questions, OutOfTime: o.OutOfTime, Fits: o.Fits, Waits: known.Waits,
 		OfLoad: o.IsOfLoad(), Sure: o.IsSure(), Reused: o.Reused, AfterFaults: o.AfterFaults, Outside: o.Outside,
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/rerun"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/probe"
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/shortcut"
@@ -17,7 +18,7 @@ import (
 // play runs the stage of a turn, and keeps its outcome unless it is void.
 func (t *Test) play(ctx context.Context, stage probe.Stage, turn *turn) (err error) {
 	ctx, use := t.shortcuts().Open(ctx)
-	if turn.first != nil || turn.repeated(operation.OnNewProcesses) > 0 {
+	if turn.first != nil || turn.repeated(rerun.OnNewProcesses) > 0 {
 		use.Forbid()
 	}
 	played := t.shared.Play(ctx, stage, turn.Turn)
@@ -26,15 +27,15 @@ func (t *Test) play(ctx context.Context, stage probe.Stage, turn *turn) (err err
 	if turn.refutesShortcut() {
 		t.shortcuts().Close()
 	}
-	turn.again = turn.shown.Void(turn.repeated(operation.PastLimit), t.kept.all())
+	turn.again = turn.shown.Void(turn.repeated(rerun.PastLimit), t.kept.all())
 	turn.Learn(turn.allowance())
 	switch turn.again {
-	case operation.PastLimit:
+	case rerun.PastLimit:
 		t.shared.TellOnce("limit", "The service has a rate limit (429), so the test goes on with new processes. "+
 			"Raise the limit for a faster test, such as in start.env.")
-	case operation.OnNewProcesses:
+	case rerun.OnNewProcesses:
 		played.Forget()
-	case operation.Later:
+	case rerun.Later:
 		_, err = played.Keep() // for what it has found out
 	default:
 		turn.Outcome, err = played.Keep()
@@ -56,7 +57,7 @@ func (t *Test) shortcuts() *shortcut.Book {
 // refutesShortcut reports whether the whole command has passed where a start without its launcher has not.
 func (t *turn) refutesShortcut() bool {
 	e := t.earlier
-	return e != nil && e.again == operation.OnNewProcesses && e.shown.Shortcut && !e.shown.Reloaded &&
+	return e != nil && e.again == rerun.OnNewProcesses && e.shown.Shortcut && !e.shown.Reloaded &&
 		t.shown.Exit == verdict.ExitHeld && !t.shown.Troubled
 }
 
@@ -67,19 +68,19 @@ func (t *turn) allowance() calibration.Calibration {
 
 // isVoid reports whether another turn takes the place of this one. t may be nil.
 func (t *turn) isVoid() bool {
-	return t != nil && (t.again == operation.PastLimit || t.again == operation.OnNewProcesses || t.again == operation.Later)
+	return t != nil && (t.again == rerun.PastLimit || t.again == rerun.OnNewProcesses || t.again == rerun.Later)
 }
 
 // replace lets a turn go on in the place of a void one.
 func (t *turn) replace(void *turn) {
 	t.first, t.MayShare, t.waits, t.began = void.first, void.MayShare, void.waits, void.began
 	t.beside = void.beside
-	t.MayReload = void.MayReload && void.again != operation.OnNewProcesses
+	t.MayReload = void.MayReload && void.again != rerun.OnNewProcesses
 	t.learned.Add(void.learned.Snapshot())
 }
 
 // repeated counts the earlier turns of a stage that have led to a repetition, since it last began in the queue.
-func (t *turn) repeated(how operation.Repetition) (n int) {
+func (t *turn) repeated(how rerun.Repetition) (n int) {
 	for e := t.earlier; e.isVoid(); e = e.earlier {
 		if e.again == how {
 			n++
@@ -89,7 +90,7 @@ func (t *turn) repeated(how operation.Repetition) (n int) {
 }
 
 // facts describes a turn that has ended.
-func (t *turn) facts() operation.Turn {
+func (t *turn) facts() rerun.Turn {
 	if t.isVoid() {
 		return t.shown
 	}
@@ -99,7 +100,7 @@ func (t *turn) facts() operation.Turn {
 }
 
 func needsRepeat(t *turn, finals []*turn) bool {
-	var others []operation.Turn
+	var others []rerun.Turn
 	for _, final := range finals {
 		others = append(others, final.facts())
 	}
@@ -119,7 +120,7 @@ func confirm(t *turn) {
 // refutesReload reports whether new processes have passed where reloaded ones have not. A check that has ended before
 // its controls shows nothing.
 func (t *turn) refutesReload() bool {
-	if t.repeated(operation.OnNewProcesses) == 0 || t.earlier.shown.Shortcut && !t.earlier.shown.Reloaded {
+	if t.repeated(rerun.OnNewProcesses) == 0 || t.earlier.shown.Shortcut && !t.earlier.shown.Reloaded {
 		return false
 	}
 	f := t.facts()
@@ -146,16 +147,16 @@ func (t *turn) doubt(questions ...verdict.Question) {
 // turnList is safe for concurrent use.
 type turnList struct {
 	mu    sync.Mutex
-	turns []operation.Turn
+	turns []rerun.Turn
 }
 
-func (l *turnList) add(t operation.Turn) {
+func (l *turnList) add(t rerun.Turn) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.turns = append(l.turns, t)
 }
 
-func (l *turnList) all() []operation.Turn {
+func (l *turnList) all() []rerun.Turn {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return slices.Clone(l.turns)

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
-	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/rerun"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
@@ -92,7 +92,7 @@ func (f *finished) orFinding(s combined.Stage, accepted []target.Accepted) combi
 	case s.NotRun != "":
 		return f.failed[at]
 	default:
-		s.Ask(operation.AfterChange(s.Exit(accepted), "it failed before the target file got a further line, but not afterwards; test again")...)
+		s.Ask(rerun.AfterChange(s.Exit(accepted), "it failed before the target file got a further line, but not afterwards; test again")...)
 	}
 	return s
 }

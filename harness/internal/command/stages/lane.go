@@ -9,8 +9,8 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/linger"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
-	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/rerun"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/probe"
 )
@@ -162,7 +162,7 @@ func (l *lane) begin(ctx context.Context, n int) {
 func (l *lane) end(ctx context.Context, t *turn) {
 	t.cancel(nil)
 	t.state = ended
-	if t.again == operation.Later {
+	if t.again == rerun.Later {
 		l.postpone(t)
 		return
 	}
@@ -212,7 +212,7 @@ func (l *lane) settle(ctx context.Context) {
 }
 
 func (l *lane) suspect(t *turn) {
-	t.state, t.again = suspected, operation.Alone
+	t.state, t.again = suspected, rerun.Alone
 	if t.IsOfLoad() && t.endsTest && !l.all && l.areFinalBefore(t.index) { // the test will probably end
 		l.stopAfter(t.index)
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/rerun"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/probe"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
@@ -143,7 +144,7 @@ func TestAShortTestHasOneTestbedUnlessItMostlyWaits(t *testing.T) {
 func TestAPostponedSearchRunsOnceMoreAfterTheCrashPoints(t *testing.T) {
 	h := theatre{room: room{width: usualWidth, oneTestbed: true}, end: func(a *turn, _ int) {
 		if a.MayPostpone {
-			a.again = operation.Later
+			a.again = rerun.Later
 		}
 	}}
 	runs, exits, _ := h.play(t, "check explore crash-points race")
@@ -255,8 +256,8 @@ func TestAVoidTurnIsReplacedAtOnceAndLeavesOnlyHarmByChance(t *testing.T) {
 	for byChance, want := range map[bool]int{true: verdict.ExitInconclusive, false: verdict.ExitHeld} {
 		runs, exits, _ := play(t, "crash-points up", func(a *turn, _ int) {
 			if a.Name == "up" && a.MayReload {
-				a.again = operation.OnNewProcesses
-				a.shown = operation.Turn{Exit: verdict.ExitViolated, Failed: []string{"at-most-once"}, ByChance: byChance}
+				a.again = rerun.OnNewProcesses
+				a.shown = rerun.Turn{Exit: verdict.ExitViolated, Failed: []string{"at-most-once"}, ByChance: byChance}
 			}
 		})
 		if !strings.HasPrefix(runs, "up up crash-points") || exits[1] != want {

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
-	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/rerun"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
@@ -65,7 +65,7 @@ func (t *Test) tested() target.Target {
 func (t *Test) reviewGuess(turn *turn) {
 	fails, workers := turn.exit == verdict.ExitViolated, t.guessedWorkers()
 	if d := t.doubted; d != nil && d.name == turn.Name {
-		turn.doubt(operation.AfterChange(turn.exit, d.question)...)
+		turn.doubt(rerun.AfterChange(turn.exit, d.question)...)
 	}
 	if !fails || workers == "" || turn.IsAboutAnswersAlone() {
 		return

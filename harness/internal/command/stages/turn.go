@@ -11,7 +11,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/base/cost"
 	"github.com/idemstorm/idemstorm/harness/internal/base/linger"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
-	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/rerun"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
@@ -39,7 +39,7 @@ type turn struct {
 	state    state
 	earlier  *turn // of the same stage; nil for none
 	first    *turn // the one among those whose result this one confirms alone; nil for none
-	again    operation.Repetition
+	again    rerun.Repetition
 	began    time.Time // with the void turns before it
 	waits    int       // see waitsPerStart
 	show     *heldProgress
@@ -52,8 +52,8 @@ type turn struct {
 
 	// takeTurn sets these.
 	learned  calibration.Collector
-	spent    meter          // with the earlier turns of its stage
-	shown    operation.Turn // by its stage
+	spent    meter      // with the earlier turns of its stage
+	shown    rerun.Turn // by its stage
 	isCutOff bool
 	err      error
 	exit     int // of the stage by itself
@@ -107,7 +107,7 @@ func (t *Test) takeTurn(ctx context.Context, stage probe.Stage, turn *turn) {
 		if err == nil {
 			return
 		}
-		turn.again = operation.Stands
+		turn.again = rerun.Stands
 	}
 	if stage.Demand == probe.Checks {
 		t.settleLogins(ctx)

@@ -27,7 +27,7 @@ var owned = []struct {
 	{job: "open or read a window", names: []string{
 		"observe.Open", "observe.Observer.Begin", "observe.Observer.Reopen", "observe.Observer.Take", "observe.Observer.Window",
 	}},
-	{job: "capture, read or edit the stores", names: []string{"capture.Open", "capture.Recorder"}, also: []string{"observe"}}, // it makes the windows
+	{job: "capture, read or edit the stores", names: []string{"capture.Open", "capture.Recorder"}, also: []string{"observe", "bystander"}},
 	{job: "decide how jobs run", names: []string{
 		"explore.Stage.FollowsWork", "explore.Stage.BeginWork", "explore.Stage.RunJobs", "explore.Stage.FindJobs",
 	}},
@@ -109,7 +109,7 @@ func TestStagesShareOnlyCalibrationsAndOutcomes(t *testing.T) {
 }
 
 // A stage runs at the end of one chain of calls, so that only its lane can repeat it.
-func TestOnlyThisPackageDecidesThatAStageRunsAgain(t *testing.T) {
+func TestOnlyPackageRerunDecidesThatAStageRunsAgain(t *testing.T) {
 	chain := map[string]int{"probe.Stage.Run": 0, "probe.Test.Play": 0, "stages.Test.play": 0, "stages.host.takeTurn": 0}
 	for _, p := range load(t, "internal/probe", "internal/command/stages") {
 		if p.Name != "probe" && p.Name != "stages" {
@@ -117,7 +117,7 @@ func TestOnlyThisPackageDecidesThatAStageRunsAgain(t *testing.T) {
 		}
 		for _, u := range usesIn(p) {
 			if u.name == "verdict.Unconfirmed" || u.name == "result.Unconfirmed" {
-				t.Errorf("%s decides what an unconfirmed finding leaves; ask operation.Turn", u.file)
+				t.Errorf("%s decides what an unconfirmed finding leaves; ask rerun.Turn", u.file)
 			}
 		}
 		for _, file := range p.Syntax {
@@ -126,7 +126,7 @@ func TestOnlyThisPackageDecidesThatAStageRunsAgain(t *testing.T) {
 				if _, runsStage := chain[name]; runsStage {
 					chain[name]++
 					if slices.ContainsFunc(around, isLoop) {
-						t.Errorf("%s repeats a stage; add an operation.Repetition", p.Fset.Position(n.Pos()))
+						t.Errorf("%s repeats a stage; add a rerun.Repetition", p.Fset.Position(n.Pos()))
 					}
 				}
 				return true
@@ -135,7 +135,7 @@ func TestOnlyThisPackageDecidesThatAStageRunsAgain(t *testing.T) {
 	}
 	for name, calls := range chain {
 		if calls != 1 {
-			t.Errorf("%s is called in %d places, want 1; to repeat a stage, add an operation.Repetition", name, calls)
+			t.Errorf("%s is called in %d places, want 1; to repeat a stage, add a rerun.Repetition", name, calls)
 		}
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/bystander"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/replay"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
@@ -20,7 +20,7 @@ const mostLooks = 3 // at requests of the same shape
 
 // LookAgain runs the command again, and returns what the requests that are like some kept ones have changed.
 func LookAgain(ctx context.Context, bed *testbed.Testbed, from Source, names Names, at []*Kept, log io.Writer) (map[*Kept][]replay.Look, error) {
-	ops := operation.New(bed).Bystander()
+	ops := bystander.New(bed)
 	defer ops.Close(ctx)
 	_ = ops.Begin(ctx) // so that a look begins at once; that one tries again
 	l := newLooker(names, at, ops)
@@ -32,8 +32,8 @@ func LookAgain(ctx context.Context, bed *testbed.Testbed, from Source, names Nam
 	return l.looks, err
 }
 
-// bystander is an operation.Bystander.
-type bystander interface {
+// changeReader is a bystander.Bystander.
+type changeReader interface {
 	Begin(context.Context) error
 	Rest(context.Context) (all, unrest []effect.Change)
 	End(context.Context) []effect.Change
@@ -43,7 +43,7 @@ type looker struct {
 	at []*Kept
 
 	turns *turns // a turn guards the following three
-	ops   bystander
+	ops   changeReader
 	calls map[string]int
 	looks map[*Kept][]replay.Look
 
@@ -52,7 +52,7 @@ type looker struct {
 	worked map[string]bool // routes with a success, whose work may still come
 }
 
-func newLooker(names Names, at []*Kept, ops bystander) *looker {
+func newLooker(names Names, at []*Kept, ops changeReader) *looker {
 	return &looker{
 		at: at, ops: ops, turns: newTurns(), names: names,
 		calls: map[string]int{}, looks: map[*Kept][]replay.Look{}, worked: map[string]bool{},

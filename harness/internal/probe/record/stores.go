@@ -5,7 +5,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/bystander"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/userdata"
@@ -14,12 +14,12 @@ import (
 // bedStores follows the stores of a testbed through a recording, so that a request costs only what has changed.
 type bedStores struct {
 	saver *testbed.Saver
-	ops   *operation.Bystander
+	ops   *bystander.Bystander
 }
 
 // followStores makes the first copy, so that no test of the command has to wait for it. The caller must close it.
 func followStores(ctx context.Context, bed *testbed.Testbed) *bedStores {
-	b := &bedStores{saver: testbed.NewSaver(bed), ops: operation.New(bed).Bystander()}
+	b := &bedStores{saver: testbed.NewSaver(bed), ops: bystander.New(bed)}
 	_, _ = b.save(ctx) // the first request tries again, and its route gets the error
 	return b
 }

@@ -1,4 +1,5 @@
-package operation
+// Package bystander reads the changes of requests that Idemstorm does not send itself.
+package bystander
 
 import (
 	"context"
@@ -11,6 +12,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/provider/joblib"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/store/capture"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 )
 
 // Bystander begins and ends operations that another client sends, such as the tests of the project. That client has
@@ -22,9 +24,9 @@ type Bystander struct {
 	earlier  joblib.Counts // at Begin
 }
 
-// Bystander follows the stores of the testbed. The caller must Close it.
-func (r *Runner) Bystander() *Bystander {
-	t, stores := r.bed.Target, r.bed.Attached()
+// New follows the stores of a testbed. The caller must Close the result.
+func New(bed *testbed.Testbed) *Bystander {
+	t, stores := bed.Target, bed.Attached()
 	known := new(joblib.Memory) // that of the service must keep its first looks for the check
 	return &Bystander{stores: stores, jobs: joblib.NewTracker(joblib.With(t.JobLibraries), t.Evidence.Executions, stores.Scripters, known)}
 }

@@ -1,4 +1,4 @@
-package operation
+package bystander
 
 import (
 	"context"

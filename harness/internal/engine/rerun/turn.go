@@ -1,16 +1,16 @@
-package operation
+// Package rerun decides whether the result of a stage counts, how the stage runs again, and what follows from the two
+// results. For example, a stage that fails on reloaded processes runs again on new processes. The package is pure.
+package rerun
 
 import (
 	"fmt"
 	"slices"
 	"strings"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/invariant"
 )
-
-// Confirm decides on one trial. This file decides on a whole turn of a stage: whether its result counts, how the stage
-// runs again, and what follows from the two results. It is pure.
 
 // Turn is what one run of a stage has shown, and under which conditions.
 type Turn struct {
@@ -41,8 +41,8 @@ type Turn struct {
 	Shortcut     bool     // a process has run without the launcher of its command
 	WithLauncher []string // the checks that Confirm has seen to fail without such a process
 
-	Waits Waits  // with which it began
-	Limit *Limit // that has stopped it; nil for none
+	Waits operation.Waits  // with which it began
+	Limit *operation.Limit // that has stopped it; nil for none
 }
 
 // Repetition says how a stage runs again.
@@ -101,7 +101,7 @@ func (t Turn) restartHelps() bool {
 	if t.Limit == nil || !t.Limit.InProcess || t.Exit == verdict.ExitViolated || t.Checks && t.Reloaded {
 		return false
 	}
-	isSmaller := t.Waits.With(Waits{Allowance: t.Allowance()}).Allowance != t.Waits.Allowance
+	isSmaller := t.Waits.With(operation.Waits{Allowance: t.Allowance()}).Allowance != t.Waits.Allowance
 	return t.Limit.Inherited || isSmaller && (t.OneByOne || t.Limit.Rewinds)
 }
 

@@ -121,7 +121,7 @@ race-core: ## the proxies, the load generator and the explorer's scheduler under
 	$(TEST) -tags live -race -run 'OneStatementTransactionsAreExplored|WaitsInTheDatabase|RequestsOfOneProcess|ManyWorkersFind' ./harness/internal/engine/explore
 
 .PHONY: examples
-examples: ## test the published libraries of docs/results/third-party.md, also those that take long to install
+examples: ## test the published libraries of target/examples/README.md, also those that take long to install
 	$(GO) test -tags live,large -count 1 -timeout 30m ./target/examples
 
 .PHONY: soak
@@ -257,15 +257,15 @@ bench-routes: $(BIN) ## time and memory of idemstorm test --record with ten and 
 .PHONY: races
 RUNS ?= 20
 PARALLEL ?= 4
-races: $(BIN) ## explore published races of real libraries, broken and fixed versions, and write docs/results/races.md: make races RUNS=1
+races: $(BIN) ## explore published races of real libraries, broken and fixed versions, and write target/races/results.md: make races RUNS=1
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need redis
 	@bash cmd/scripts/need-races
 	$(BIN) zoo record --short --list target/races/races.yaml --runs $(RUNS) --parallel $(PARALLEL) > bin/races.md
-	mv bin/races.md docs/results/races.md
+	mv bin/races.md target/races/results.md
 
 .PHONY: analyses
-analyses: $(BIN) ## for a nightly job: run what docs/results/analyses.md describes, and write docs/results/races.md. One library only: make analyses PAGE=knex
+analyses: $(BIN) ## for a nightly job: run what target/races/README.md describes, and write target/races/results.md. One library only: make analyses PAGE=knex
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/analyses $(BIN) $(PAGE)
 	@$(if $(PAGE),:,$(MAKE) --no-print-directory races)

@@ -30,7 +30,7 @@ often they find the bug by luck. This takes long: --journal saves the measuremen
 With --list it explores your own services instead, and prints their verdicts, counterexamples and luck rates.`,
 		Example: `  idemstorm zoo record --short --runs 2 > docs/results/track-record.md
   idemstorm zoo record --runs 20 --journal runs/record.jsonl
-  idemstorm zoo record --short --list target/races/races.yaml > docs/results/races.md`,
+  idemstorm zoo record --short --list target/races/races.yaml > target/races/results.md`,
 	}
 	flags := cmd.Flags()
 	flags.Uint64Var(&f.seed, "seed", 1, "seed of the first run; each further run uses the next")

@@ -8,13 +8,13 @@ import (
 	"testing"
 )
 
-// The page of dependencies lists the modules that an import of the package adds.
-func TestADependencyOfUsersTestsIsOnThePageOfDependencies(t *testing.T) {
-	page, err := os.ReadFile("../../docs/internals/dependencies.md")
+// An import of the package adds its modules to the tests of users, so no module may join them unnoticed.
+func TestEveryDependencyOfUsersTestsIsListed(t *testing.T) {
+	list, err := os.ReadFile("testdata/modules.txt")
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, listed, _ := strings.Cut(string(page), "idemtest is linked with")
+	listed := strings.Fields(string(list))
 	out, err := exec.CommandContext(t.Context(), "go", "list", "-deps", "-f", "{{with .Module}}{{.Path}}{{end}}", ".").Output()
 	if err != nil {
 		t.Fatal(err)
@@ -22,8 +22,8 @@ func TestADependencyOfUsersTestsIsOnThePageOfDependencies(t *testing.T) {
 	modules := strings.Fields(string(out))
 	slices.Sort(modules)
 	for _, module := range slices.Compact(modules) {
-		if module != "github.com/idemstorm/idemstorm" && !strings.Contains(listed, "\n"+module+"\n") {
-			t.Errorf("docs/internals/dependencies.md does not list %s among what idemtest brings", module)
+		if module != "github.com/idemstorm/idemstorm" && !slices.Contains(listed, module) {
+			t.Errorf("testdata/modules.txt does not list %s among what idemtest brings", module)
 		}
 	}
 }

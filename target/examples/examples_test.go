@@ -1,6 +1,6 @@
 //go:build live
 
-// Package examples_test checks what docs/results/third-party.md says about the libraries that the services in these folders use.
+// Package examples_test checks what target/examples/README.md says about the libraries that the services in these folders use.
 package examples_test
 
 import (
@@ -18,7 +18,7 @@ import (
 )
 
 const (
-	document = "../../docs/results/third-party.md"
+	document = "README.md"
 	within   = time.Hour // for one command, also on a busy machine
 
 	// patient makes the explorer wait for a statement that a busy machine delays.

@@ -5,7 +5,7 @@ about: |
   # Known races of published libraries
 
   Each of these races was reported in public. Idemstorm runs the real package in a small server ([target/races](../../target/races)), and explores two identical requests in every order
-  of their statements. Idemstorm must find this race in the broken version, and no violation in the fixed one. [Analyses](analyses.md) explain some of them.
+  of their statements. Idemstorm must find this race in the broken version, and no violation in the fixed one. [Analyses](README.md) explain some of them.
 
   - *Schedules* and *time* end at the first violation, or with the whole search if there is none. The time to start the servers is not included.
   - Each run starts its own servers. `make races` does four runs at a time, so a single run is faster than the table says.

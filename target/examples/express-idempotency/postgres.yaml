@@ -16,7 +16,7 @@ key: {format: uuid4}
 users:
   - {name: ann, headers: {Authorization: Bearer ann}}
   - {name: ben, headers: {Authorization: Bearer ben}}
-# What the library documents, or does where its documentation says nothing. docs/results/third-party.md says which is which.
+# What the library documents, or does where its documentation says nothing. target/examples/README.md says which is which.
 contract:
   profile: stripe
   replay: {does: replays, marker: none}

@@ -17,7 +17,7 @@ key: {header: X-Idempotency-Key, format: uuid4}
 users:
   - {name: ann, headers: {Authorization: Bearer ann}}
   - {name: ben, headers: {Authorization: Bearer ben}}
-# What the middleware documents, or does where its documentation says nothing. docs/results/third-party.md says which is which.
+# What the middleware documents, or does where its documentation says nothing. target/examples/README.md says which is which.
 contract:
   profile: ietf
   in_flight: {does: waits}

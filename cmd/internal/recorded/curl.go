@@ -21,6 +21,7 @@ func FromCurl(lines []string, getenv func(string) string, s Service) (File, erro
 	sh := shell{getenv: getenv, taken: map[string]string{}, assigned: map[string]string{}}
 	var steps []*step
 	var texts []string
+	leftOut := 0
 	jars := map[string]bool{}
 	for _, line := range lines {
 		line, err := orFile(line, "")
@@ -32,19 +33,28 @@ func FromCurl(lines []string, getenv func(string) string, s Service) (File, erro
 		if err != nil {
 			return File{}, err
 		}
+		var copied []*step
 		for _, command := range commands {
 			r, err := parseCurl(command, jars)
 			if err != nil {
 				return File{}, err
 			}
-			steps = append(steps, &step{request: r, save: command.save})
+			copied = append(copied, &step{request: r, save: command.save})
 		}
+		flow := s.flowOfCopyAll(copied)
+		steps = append(steps, flow...)
+		leftOut += len(copied) - len(flow)
 	}
 	if len(steps) == 0 {
 		return File{}, errNotOneCommand
 	}
 	leaveCookiesToSetup(steps)
 	file, err := newDraft(s, sh.taken).file(steps)
+	if leftOut > 0 {
+		tested := steps[len(steps)-1]
+		path, _, _ := strings.Cut(tested.path, "?")
+		file.Note = fmt.Sprintf("Chose %s %s, and left out %d of the copied requests", tested.method, path, leftOut)
+	}
 	file.warnOfBraces(strings.Join(texts, "\n"))
 	return file, err
 }
@@ -110,6 +120,7 @@ func (c *curlRequest) setURL() error {
 	}
 	c.keepSite(c.urls[0])
 	authority, path := splitURL(c.urls[0])
+	c.host = authority
 	if c.path = path; !c.globOff {
 		c.path = unglob.Replace(path)
 	}

@@ -16,12 +16,13 @@ import (
 	"github.com/idemstorm/idemstorm/harness/loopback"
 )
 
-// request is a recorded request without its host.
+// request is a recorded request.
 type request struct {
 	method, path, body string
 	header             http.Header
 	form, files        map[string]string // of a multipart body
 	site               map[string]string // see keepSite
+	host               string            // of a curl line, with its port. No target file gets it
 	port               int               // of a URL on the developer's machine; 0 for none
 	heard              bool              // it went to the service under test, so the headers of its site fit
 }

@@ -51,6 +51,9 @@ var (
 // read returns the curl commands of a text. After a prompt it reads one command; documentation shows its output below.
 func (s *shell) read(text string) (commands []curlCommand, err error) {
 	text = strings.TrimLeft(text, "\ufeff \t\r\n")
+	if !strings.Contains(text, "\n") { // its lines may end with a carriage return alone
+		text = strings.ReplaceAll(text, "\r", "\n")
+	}
 	switch {
 	case len(text) > longestLine:
 		return nil, errors.New("the line is longer than 256 KiB; write a target file with body: {file: FILE}")
@@ -70,6 +73,7 @@ func (s *shell) read(text string) (commands []curlCommand, err error) {
 			if err != nil {
 				return nil, fmt.Errorf("%w; write the line as for bash", err)
 			}
+			decodeFirefox(statement)
 			found, err := s.statement(statement)
 			if err != nil {
 				return nil, err

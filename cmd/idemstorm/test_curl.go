@@ -18,6 +18,7 @@ import (
 	"github.com/idemstorm/idemstorm/cmd/internal/recorded"
 	"github.com/idemstorm/idemstorm/harness"
 	"github.com/idemstorm/idemstorm/harness/atomicfile"
+	"github.com/idemstorm/idemstorm/harness/specfile"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 
@@ -147,8 +148,11 @@ func (f *curlFlags) saveTarget(ctx context.Context, w io.Writer, command []strin
 		}
 		file.Text = withAllowed(file.Text, f.allow)
 	}
+	if file.Note != "" {
+		writeNote(w, os.Stdout, printable(file.Note)+".")
+	}
 	saved := "Saved " + f.save
-	before, err := os.ReadFile(f.save)
+	before, err := specfile.Read(f.save)
 	_, isDraft := cutDraft(before)
 	switch f.drafted = isDraft || errors.Is(err, os.ErrNotExist); {
 	case f.drafted:

@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/schedule"
+	"github.com/idemstorm/idemstorm/harness/specfile"
 	"github.com/idemstorm/idemstorm/harness/target"
 )
 
@@ -87,7 +88,7 @@ func dataEntry(file, value string, passwords map[string]string) (string, error) 
 
 // writeDataField leaves a file as it is if it has the line, or would be wrong with it. A draft stays one.
 func writeDataField(file, line string) (written bool, _ error) {
-	before, err := os.ReadFile(file)
+	before, err := specfile.Read(file)
 	if err != nil {
 		return false, fmt.Errorf("read the target file: %w", err)
 	}

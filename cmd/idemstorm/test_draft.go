@@ -5,9 +5,9 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"io"
-	"os"
 
 	"github.com/idemstorm/idemstorm/harness/atomicfile"
+	"github.com/idemstorm/idemstorm/harness/specfile"
 )
 
 // draftMark begins the last line of a target file that a curl line has written, and that has never passed the check.
@@ -30,7 +30,7 @@ func cutDraft(text []byte) (_ []byte, unedited bool) {
 
 // markDraft adds the mark to a file, or removes it.
 func markDraft(file string, isDraft bool) error {
-	before, err := os.ReadFile(file)
+	before, err := specfile.Read(file)
 	if err != nil {
 		return nil // a file that has gone needs no mark
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/base/specfile"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/replay"
@@ -96,7 +97,7 @@ func (r *routeTurn) prepare() (target.Target, error) {
 }
 
 func (r *routeTurn) write() error {
-	text, err := os.ReadFile(r.file)
+	text, err := specfile.Read(r.file)
 	if err != nil {
 		return err
 	}

@@ -5,13 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"hash/crc32"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"sync/atomic"
 
+	"github.com/idemstorm/idemstorm/harness/internal/base/specfile"
 	"github.com/idemstorm/idemstorm/harness/internal/base/tempdir"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
@@ -90,7 +90,7 @@ func (t *Test) runRoutes(ctx context.Context) (result combined.Result, failed er
 }
 
 func (t *Test) endpointRoutes(context.Context, string) (routes []*route, _ error) {
-	file, err := os.ReadFile(t.o.File)
+	file, err := specfile.Read(t.o.File)
 	if err != nil {
 		return nil, err
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/base/openapi"
 	"github.com/idemstorm/idemstorm/harness/internal/base/process"
 	"github.com/idemstorm/idemstorm/harness/internal/base/redact"
+	"github.com/idemstorm/idemstorm/harness/internal/base/specfile"
 	"github.com/idemstorm/idemstorm/harness/internal/base/tempdir"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
@@ -40,7 +41,7 @@ func (t *Test) recordedRoutes(ctx context.Context, private string) (routes []*ro
 		return nil, err
 	}
 	log := filepath.Join(t.o.Out, recordLog)
-	file, err := os.ReadFile(t.o.File)
+	file, err := specfile.Read(t.o.File)
 	if err != nil {
 		return nil, err
 	}

@@ -1,9 +1,9 @@
 package preflight
 
 import (
-	"os"
 	"slices"
 
+	"github.com/idemstorm/idemstorm/harness/internal/base/specfile"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
@@ -16,7 +16,7 @@ type Candidate struct {
 
 // AsWritten is the candidate without repairs.
 func AsWritten(t target.Target) Candidate {
-	text, _ := os.ReadFile(t.File()) // without a file, no repair can be made
+	text, _ := specfile.Read(t.File()) // without a file, no repair can be made
 	return Candidate{Target: t, text: string(text)}
 }
 

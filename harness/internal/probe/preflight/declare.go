@@ -2,12 +2,12 @@ package preflight
 
 import (
 	"fmt"
-	"os"
 	"reflect"
 	"regexp"
 	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/specfile"
+	"github.com/idemstorm/idemstorm/harness/internal/base/textfile"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
@@ -15,7 +15,7 @@ import (
 // Declare writes fixes into a target file. It edits the text, so that comments and layout stay. If the result does not
 // say what it should, the file is left as it was.
 func Declare(file string, fixes ...verdict.Fix) error {
-	data, err := os.ReadFile(file)
+	data, err := specfile.Read(file)
 	if err != nil {
 		return err
 	}
@@ -27,14 +27,14 @@ func Declare(file string, fixes ...verdict.Fix) error {
 		}
 	}
 	if _, err := target.Parse(file, data); err != nil { // its variables may be unset now, so the edit cannot be validated
-		return write(file, text)
+		return textfile.Rewrite(file, text)
 	}
 	return save(file, text)
 }
 
 // Declares reports whether a target file has a line whose value is a map.
 func Declares(file string, fix verdict.Fix) bool {
-	data, err := os.ReadFile(file)
+	data, err := specfile.Read(file)
 	var has, line map[string]any
 	return err == nil && specfile.Peek(file, data, &has) == nil && specfile.Peek("", []byte(fix.Line()), &line) == nil && contains(has, line)
 }
@@ -58,11 +58,8 @@ func save(file, text string) error {
 	if _, err := target.Parse(file, []byte(text)); err != nil {
 		return fmt.Errorf("%s was not changed, because it would be wrong: %w", file, err)
 	}
-	return write(file, text)
+	return textfile.Rewrite(file, text)
 }
-
-// write changes a file in place, so that a link and the permissions stay.
-func write(file, text string) error { return os.WriteFile(file, []byte(text), 0o600) }
 
 // withDeclaration returns the text with a fix, and whether it says what it should.
 func withDeclaration(text string, fix verdict.Fix) (edited string, done bool) {

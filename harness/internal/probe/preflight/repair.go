@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/base/specfile"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
@@ -43,7 +44,7 @@ func (r Repair) Write(file string) error {
 	if r.WritesNothing() {
 		return nil
 	}
-	data, err := os.ReadFile(file)
+	data, err := specfile.Read(file)
 	if err != nil {
 		return err
 	}
@@ -101,7 +102,7 @@ type trials struct {
 
 // findRepairs returns the repairs that together get two fresh requests through; nil if none do.
 func (t *trials) findRepairs(ctx context.Context, r *refusal) (found []Repair, _ error) {
-	data, err := os.ReadFile(t.file)
+	data, err := specfile.Read(t.file)
 	if err != nil || r.target.Running() {
 		return nil, nil // the target has no file, or the requests and rows that we make up could do harm
 	}

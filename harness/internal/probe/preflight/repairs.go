@@ -15,6 +15,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/idemstorm/idemstorm/harness/internal/base/specfile"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/launch"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
@@ -212,7 +213,7 @@ var variableReference = regexp.MustCompile(`\$\{(\w+)\}`)
 
 // withReferences writes the variables of a target file in place of their values, such as an API key.
 func withReferences(t target.Target, d store.Draft) store.Draft {
-	text, _ := os.ReadFile(t.File()) // without a file, there are none
+	text, _ := specfile.Read(t.File()) // without a file, there are none
 	for _, m := range variableReference.FindAllStringSubmatch(string(text), -1) {
 		if value := cmp.Or(os.Getenv(m[1]), t.Project().Lookup(m[1])); value != "" {
 			for i, sql := range d.Statements {

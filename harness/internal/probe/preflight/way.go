@@ -3,9 +3,9 @@ package preflight
 import (
 	"context"
 	"errors"
-	"os"
 	"slices"
 
+	"github.com/idemstorm/idemstorm/harness/internal/base/specfile"
 	"github.com/idemstorm/idemstorm/harness/internal/base/throttle"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
@@ -72,7 +72,7 @@ func forgetWay(t target.Target) { t.Renewal().Forget() }
 
 // offerRepairs lets the experiment end with a line that makes any number of operations, so that all stages can run.
 func (c *targetCheck) offerRepairs(ctx context.Context, o *renew.Options) {
-	data, err := os.ReadFile(c.Target.File())
+	data, err := specfile.Read(c.Target.File())
 	if err != nil {
 		return // the target has no file
 	}

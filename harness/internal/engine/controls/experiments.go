@@ -1,16 +1,17 @@
 package controls
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"net/http"
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/request"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
@@ -28,13 +29,13 @@ func (l *Learner) Experiment(ctx context.Context, c *service.Client) {
 	}
 	refuses := !c.Target.Consumes() // a consumer has no pages, and may hand back a message without values for ever
 	if refuses && l.observer.Model().NeedsNoWork() {
-		elsewhere := func(_, body, _ string) (string, string) { return noSuchPage, body }
+		elsewhere := func(_, body string) (string, string) { return noSuchPage, body }
 		if l.try(ctx, c, effect.NoWork, elsewhere) {
 			l.try(ctx, c, effect.NoWork, elsewhere)
 		}
 	}
 	if refuses && l.observer.Active() && l.observer.Model().NeedsNoWork() {
-		empty := func(path, body, _ string) (string, string) { return path, emptyLike(body) }
+		empty := func(path, body string) (string, string) { return path, emptyLike(body) }
 		if l.try(ctx, c, effect.Invalid, empty) {
 			l.try(ctx, c, effect.Invalid, empty)
 		}
@@ -44,10 +45,10 @@ func (l *Learner) Experiment(ctx context.Context, c *service.Client) {
 	}
 	fixed := fixedNumbers(l.observer.Facts().Controls)
 	for _, n := range fixed[:min(len(fixed), mostVaried)] {
-		l.try(ctx, c, effect.Varied, func(path, body, key string) (string, string) { return path, raise(body, key, n) })
+		l.try(ctx, c, effect.Varied, func(path, body string) (string, string) { return path, raise(body, n) })
 	}
 	if len(fixed) > 0 { // it puts back what the others have overwritten
-		l.try(ctx, c, effect.WarmUp, func(path, body, _ string) (string, string) { return path, body })
+		l.try(ctx, c, effect.WarmUp, func(path, body string) (string, string) { return path, body })
 	}
 }
 
@@ -60,7 +61,7 @@ func emptyLike(body string) string {
 }
 
 // try sends a changed request under a new key. It reports whether that has become a control.
-func (l *Learner) try(ctx context.Context, c *service.Client, kind effect.Kind, change func(path, body, key string) (string, string)) bool {
+func (l *Learner) try(ctx context.Context, c *service.Client, kind effect.Kind, change func(path, body string) (string, string)) bool {
 	endpoint, _ := c.Target.Endpoint(contract.ServiceRoute)
 	user := c.Bed.Accounts.Users[0]
 	if c.RateLimit() != nil || !l.observer.Active() { // it would wait in vain again
@@ -74,7 +75,7 @@ func (l *Learner) try(ctx context.Context, c *service.Client, kind effect.Kind, 
 		}
 		values := target.Values{Key: key, Saved: c.Bed.Saved(target.Sender{Key: key, User: user.ID})}
 		usual, headers := c.Target.Sent(endpoint, target.Usual, key, values, user.Headers)
-		path, body := change(usual.Path, string(usual.Body), key)
+		path, body := change(usual.Path, string(usual.Body))
 		request = Request{Key: key, Body: body, Send: func(ctx context.Context) (int, []byte, error) {
 			a, err := c.Send(ctx, endpoint.Method, strings.TrimSuffix(c.Bed.URLs()[0], "/")+path, []byte(body), headers)
 			return a.Status, a.Body, err
@@ -101,50 +102,32 @@ func wasTaken(kind effect.Kind, status int) bool {
 	return true
 }
 
-// number matches a value of JSON or of a form that is a number. Its group is the whole part.
-var number = regexp.MustCompile(`(?:"\s*:\s*"?|=)(\d{1,9})(?:\.\d+)?(?:["&,}\s]|$)`)
-
-// numbersIn returns where the numbers of a body begin and end, apart from its key.
-func numbersIn(body, key string) (places [][]int) {
-	for _, at := range number.FindAllStringSubmatchIndex(body, -1) {
-		if body[at[2]:at[3]] != key {
-			places = append(places, at[2:])
-		}
+// fixedNumbers lists the numbers of the body, apart from the key, that are the same in all fresh controls. The smallest
+// come first: those are most often equal to another value by chance.
+func fixedNumbers(controls []effect.Window) []request.Field {
+	fresh := slices.DeleteFunc(slices.Clone(controls), func(w effect.Window) bool { return w.Kind != effect.Fresh })
+	if len(fresh) == 0 {
+		return nil
 	}
-	return places
+	fixed := request.BodyFields(fresh[0].Request)
+	for _, w := range fresh {
+		sent := request.BodyFields(w.Request)
+		fixed = slices.DeleteFunc(fixed, func(f request.Field) bool {
+			_, _, isNumber := f.Number()
+			isSame := func(other request.Field) bool { return other.SamePlace(f) && other.Value == f.Value }
+			return !isNumber || f.Value == w.Key || !slices.ContainsFunc(sent, isSame)
+		})
+	}
+	slices.SortStableFunc(fixed, func(a, b request.Field) int {
+		first, _, _ := a.Number()
+		second, _, _ := b.Number()
+		return cmp.Compare(first, second)
+	})
+	return fixed
 }
 
-// fixedNumbers lists the numbers, by their position, that are the same in all fresh controls. The smallest come first:
-// those are most often equal to another value by chance.
-func fixedNumbers(controls []effect.Window) (positions []int) {
-	var first []int
-	for _, w := range controls {
-		if w.Kind != effect.Fresh {
-			continue
-		}
-		var values []int
-		for i, at := range numbersIn(w.Request, w.Key) {
-			n, _ := strconv.Atoi(w.Request[at[0]:at[1]]) // it has at most nine digits
-			if values = append(values, n); first == nil {
-				positions = append(positions, i)
-			}
-		}
-		if first == nil {
-			first = values
-		}
-		positions = slices.DeleteFunc(positions, func(i int) bool { return i >= len(values) || values[i] != first[i] })
-	}
-	slices.SortStableFunc(positions, func(a, b int) int { return first[a] - first[b] })
-	return positions
-}
-
-// raise adds one to a number of a body.
-func raise(body, key string, position int) string {
-	places := numbersIn(body, key)
-	if position >= len(places) {
-		return body
-	}
-	from, to := places[position][0], places[position][1]
-	n, _ := strconv.Atoi(body[from:to]) // it has at most nine digits
-	return body[:from] + strconv.Itoa(n+1) + body[to:]
+// raise adds one to a fixed number of a body: 9.50 becomes 10.50.
+func raise(body string, number request.Field) string {
+	whole, fraction, _ := number.Number()
+	return request.Request{Body: body}.With(number, fmt.Sprint(whole+1, fraction)).Body
 }

@@ -22,7 +22,7 @@ func TestOnlyTheFixedNumbersOfABodyAreVaried(t *testing.T) {
 		}
 		var got []string
 		for _, n := range fixedNumbers(sent) {
-			got = append(got, raise(sent[0].Request, "77", n))
+			got = append(got, raise(sent[0].Request, n))
 		}
 		if !slices.Equal(got, want) {
 			t.Errorf("%s: %q", body, got)

@@ -56,6 +56,9 @@ func (f Field) SamePlace(other Field) bool {
 // Offset says where Raw begins in Request.Path or Request.Body. ok is false for a member of a document inside a text.
 func (f Field) Offset() (offset int, ok bool) { return f.start, f.holder == nil }
 
+// Whole is the text of the whole document for a member of a document inside a text, and otherwise Value.
+func (f Field) Whole() string { return f.below(nil).Value }
+
 var number = regexp.MustCompile(`^(\d{1,9})(\.\d+)?$`)
 
 // Number reads a value such as 12.50, also from a text, as 12 and ".50". ok is false for a negative number, and for

@@ -2,7 +2,6 @@ package duty
 
 import (
 	"maps"
-	"regexp"
 	"slices"
 	"strconv"
 
@@ -127,8 +126,3 @@ func grown(model *effect.Model, facts effect.Facts, ledger result.Ledger) (table
 	}
 	return tables
 }
-
-var valueOne = regexp.MustCompile(`(?:"\s*:\s*"?|=)1(?:\.0+)?(?:["&,}\s]|$)`)
-
-// SendsOne reports whether a body of JSON or of a form has the value 1. Only a trial tells an amount from an id.
-func SendsOne(body []byte) bool { return valueOne.Match(body) }

@@ -228,25 +228,6 @@ func (r *refusal) lacksValues() bool {
 	return slices.ContainsFunc(r.missing.Statements, func(sql string) bool { return strings.Contains(sql, store.UnknownValue) })
 }
 
-// fixedValues match the values of a request that have no placeholder. Texts come before numbers, which are mostly
-// amounts. The groups are the name and the value.
-var fixedValues = []*regexp.Regexp{
-	regexp.MustCompile(`"([^"\\]+)"\s*:\s*"([^"\\{}]+)"`),
-	regexp.MustCompile(`(?:^|[?&])([^=&?"{}]+)=([^&{}]+)`),
-	regexp.MustCompile(`"([^"\\]+)"\s*:\s*(\d+)\s*[,}]`),
-}
-
-// fixedFields are the values of a body that have no placeholder, by name.
-func fixedFields(t target.Target) map[string]string {
-	fields := map[string]string{}
-	for _, pattern := range fixedValues {
-		for _, m := range pattern.FindAllStringSubmatch(t.Request.Body.Text, -1) {
-			fields[m[1]] = m[2]
-		}
-	}
-	return fields
-}
-
 var namesDuplicate = regexp.MustCompile(`(?i)unique|duplicate`)
 
 // mayRepeatValue needs a sign of the cause for a 5xx. If a service fails at random, any new value may seem to help.
@@ -274,19 +255,14 @@ func generateValues(of target.Target, why string) (offers []Repair) {
 			edit: replacing(regexp.QuoteMeta(old), wanted, literal(value), literal(`"`+value+`"`)),
 		})
 	}
-	body := func(t target.Target) string { return t.Request.Body.Text }
-	query := func(t target.Target) string { return t.Request.Path }
-	for _, pattern := range fixedValues {
-		for _, textOf := range []func(target.Target) string{body, query} {
-			text := textOf(of)
-			for _, m := range pattern.FindAllStringSubmatchIndex(text, mostValues) {
-				offer(text[m[2]:m[3]], text[m[4]:m[5]], func(t target.Target, value string) bool {
-					return textOf(t) == text[:m[4]]+value+text[m[5]:]
-				})
-			}
-		}
+	fixed := fixedValues(of)
+	for _, f := range fixed[:min(len(fixed), mostValues)] {
+		text := textAround(of, f)
+		at, _ := f.Offset()
+		offer(f.Key, f.Raw, func(t target.Target, value string) bool {
+			return textAround(t, f) == text[:at]+value+text[at+len(f.Raw):]
+		})
 	}
-	offers = offers[:min(len(offers), mostValues)]
 	for _, name := range slices.Sorted(maps.Keys(of.Request.Headers)) {
 		if old := of.Request.Headers[name]; of.ManyOperations() != nil && !of.Consumes() && plainID.MatchString(old) && !strings.EqualFold(name, "Host") {
 			offer(name, old, func(t target.Target, value string) bool { return t.Request.Headers[name] == value })

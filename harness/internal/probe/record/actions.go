@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/net/html"
 
+	"github.com/idemstorm/idemstorm/harness/internal/facts/request"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 )
 
@@ -20,11 +21,9 @@ type queryWord struct{ name, value string }
 var identifier = regexp.MustCompile(`^[A-Za-z]+(?:[_./-][A-Za-z]+)*$`)
 
 func (r Request) queryWords() (words []queryWord) {
-	_, query, _ := strings.Cut(r.Path, "?")
-	for _, m := range queryPair.FindAllStringSubmatch(query, -1) {
-		value, _ := url.QueryUnescape(m[2]) // what cannot be read is no word
-		if identifier.MatchString(value) && !ofSession.MatchString(m[1]) {
-			words = append(words, queryWord{m[1], value})
+	for _, f := range r.fields(request.Query) {
+		if identifier.MatchString(f.Value) && !ofSession.MatchString(f.Name) {
+			words = append(words, queryWord{f.Name, f.Value})
 		}
 	}
 	return words

@@ -5,13 +5,12 @@ import (
 	"net/http"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/tidwall/gjson"
 
+	"github.com/idemstorm/idemstorm/harness/internal/facts/request"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
-	"github.com/idemstorm/idemstorm/harness/internal/judge/serial"
 )
 
 // Aim lists the ways to send a request at the resource of another one, from the state of that one: with its ids, and with
@@ -37,10 +36,9 @@ func (k *Kept) Aim(at *Kept) (ways []Request) {
 	if !shares || at.Route != k.Route && matches(at.Route, "", k.Method, aimed.segments()) && !matches(k.Route, "", k.Method, aimed.segments()) {
 		return nil // an id that is also a name in the path has led to the other route
 	}
-	values := serial.Values(at.Body, nil)
-	for member := range serial.Values(aimed.Body, nil) {
-		if other, found := values[member]; found && namesRow.MatchString(member) {
-			aimed.Body = withMember(aimed.Body, member, other)
+	for _, f := range at.fields(request.Body) {
+		if namesRow.MatchString(f.Name) {
+			aimed = aimed.with(f, f.Value)
 		}
 	}
 	if len(k.credentials()) == 0 {
@@ -79,16 +77,12 @@ func idOf(c effect.Change) string {
 	return c.Row
 }
 
-// replacing returns the request with another id in its path, and in the members of its body that name a row.
+// replacing returns the request with another id in its path, and in the fields of its body that name a row.
 func (r Request) replacing(old, id string) Request {
-	for i, segment := range r.segments() {
-		if segment == old && old != "" {
-			r.Path = replaceSegment(r.Path, i, id)
-		}
-	}
-	for member, value := range serial.Values(r.Body, nil) {
-		if value == old && (namesRow.MatchString(member) || len(old) >= len("12345678")) {
-			r.Body = withMember(r.Body, member, id)
+	for _, f := range r.fields(request.Path, request.Body) {
+		isID := f.In == request.Path || namesRow.MatchString(f.Name) || len(old) >= shortestValue
+		if isID && f.Value == old && old != "" {
+			r = r.with(f, id)
 		}
 	}
 	return r
@@ -101,16 +95,4 @@ func replaceSegment(path string, n int, value string) string {
 		return strings.Join(segments, "/") + "?" + query
 	}
 	return strings.Join(segments, "/")
-}
-
-// withMember gives a member of a JSON text another value of the same type.
-func withMember(body []byte, member, value string) []byte {
-	old := gjson.GetBytes(body, member)
-	if old.Index == 0 {
-		return body
-	}
-	if old.Type == gjson.String {
-		value = strconv.Quote(value)
-	}
-	return slices.Concat(body[:old.Index], []byte(value), body[old.Index+len(old.Raw):])
 }

@@ -8,7 +8,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"github.com/idemstorm/idemstorm/harness/internal/judge/serial"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/request"
 )
 
 // This file finds a second request of a route, for a kept one that cannot be sent as a new operation.
@@ -91,19 +91,10 @@ func (k *Kept) namesOfMovedRows() (names []string) {
 // a user may have the same id as the row.
 func (k *Kept) lead(other Request, names []string) []Request {
 	all, each := other, []Request(nil)
-	for i, segment := range k.segments() {
-		if i < len(other.segments()) && slices.Contains(names, segment) {
-			one := other
-			one.Path, all.Path = replaceSegment(one.Path, i, segment), replaceSegment(all.Path, i, segment)
-			each = append(each, one)
-		}
-	}
-	values := serial.Values(k.Body, nil)
-	for _, member := range slices.Sorted(maps.Keys(values)) {
-		if value := values[member]; slices.Contains(names, value) {
-			one := other
-			one.Body, all.Body = withMember(one.Body, member, value), withMember(all.Body, member, value)
-			each = append(each, one)
+	for _, f := range k.fields(request.Path, request.Body) {
+		if slices.Contains(names, f.Value) {
+			all = all.with(f, f.Value)
+			each = append(each, other.with(f, f.Value))
 		}
 	}
 	return append([]Request{all}, each...)

@@ -8,8 +8,9 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
-	"github.com/idemstorm/idemstorm/harness/internal/judge/serial"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/request"
 )
 
 // Request is one that was heard. Its path has the query, and its header has the Host.
@@ -21,6 +22,25 @@ type Request struct {
 	click *click // nil for that of a command
 }
 
+func (r Request) read() request.Request {
+	return request.Request{Path: r.Path, ContentType: r.Header.Get("Content-Type"), Body: string(r.Body)}
+}
+
+// fields lists the values at some places of the request.
+func (r Request) fields(in ...request.Place) []request.Field {
+	if !slices.Contains(in, request.Body) {
+		r.Body = nil
+	}
+	return slices.DeleteFunc(r.read().Fields(), func(f request.Field) bool { return !slices.Contains(in, f.In) })
+}
+
+// with returns the request with another value in a field, if it has that field.
+func (r Request) with(f request.Field, value string) Request {
+	changed := r.read().With(f, value)
+	r.Path, r.Body = changed.Path, []byte(changed.Body)
+	return r
+}
+
 func (r Request) segments() []string {
 	path, _, _ := strings.Cut(r.Path, "?")
 	return strings.Split(strings.TrimSuffix(path, "/"), "/")
@@ -30,10 +50,15 @@ func (r Request) segments() []string {
 // route may take other statements only if its shape differs.
 func (r Request) shape() string {
 	var parts []string
-	values := serial.Values(r.Body, nil)
-	for _, name := range slices.Sorted(maps.Keys(values)) {
-		parts = append(parts, name+"="+withDigit.ReplaceAllString(values[name], ""))
+	for _, f := range r.fields(request.Body) {
+		if f.Syntax != request.File {
+			parts = append(parts, f.Name+"="+withDigit.ReplaceAllString(f.Value, ""))
+		}
 	}
+	if len(parts) == 0 && utf8.Valid(r.Body) { // such as XML
+		parts = append(parts, withDigit.ReplaceAllString(string(r.Body), ""))
+	}
+	slices.Sort(parts)
 	_, query, _ := strings.Cut(r.Path, "?")
 	for _, name := range slices.Sorted(maps.Keys(r.Header)) {
 		parts = append(parts, name+"="+withDigit.ReplaceAllString(r.Header.Get(name), ""))

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/idemstorm/idemstorm/harness/internal/facts/request"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/serial"
 	"github.com/idemstorm/idemstorm/harness/internal/provider/browser"
 )
@@ -122,16 +123,8 @@ func (s *sessions) usedBy(req Request) (uses []origin) {
 		_, afterScheme, _ := strings.Cut(values[0], " ")
 		use(name, values[0], afterScheme)
 	}
-	for name, value := range serial.Values(req.Body, nil) {
-		use(name, value)
-	}
-	_, query, _ := strings.Cut(req.Path, "?")
-	pairs, _ := url.ParseQuery(query + "&" + string(req.Body)) // it skips what is no pair
-	for name, values := range pairs {
-		use(name, values...)
-	}
-	if strings.HasPrefix(req.Header.Get("Content-Type"), "multipart/") {
-		use("", strings.Split(string(req.Body), "\r\n")...)
+	for _, f := range req.fields(request.Query, request.Body) {
+		use(f.Name, f.Value, f.Whole())
 	}
 	return uses
 }

@@ -12,6 +12,7 @@ import (
 	"golang.org/x/net/html"
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/redact"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/request"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 )
 
@@ -65,14 +66,13 @@ func (t *typing) noteRequest(req Request) {
 	for _, segment := range req.segments() {
 		t.needed.add(segment)
 	}
-	_, query, _ := strings.Cut(req.Path, "?")
 	inputs(func(in input) {
 		if t.isPassword(in) {
 			t.sent[in] = true
 		} else {
 			t.offered.add(in.text) // it may be a part of the route's name
 		}
-	}).form(query)
+	}).fields(req.fields(request.Query))
 	inputs(func(in input) {
 		isPassword := t.isPassword(in)
 		if isPassword || !t.offered.has(in.text) && !setting.MatchString(in.text) {

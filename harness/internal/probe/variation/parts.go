@@ -3,11 +3,12 @@ package variation
 import (
 	"maps"
 	"net/http"
-	"net/url"
 	"slices"
 	"strings"
 
 	"github.com/tidwall/gjson"
+
+	values "github.com/idemstorm/idemstorm/harness/internal/facts/request"
 )
 
 // request is a request with its key in place.
@@ -19,9 +20,9 @@ type request struct {
 
 // The places of values.
 const (
-	inBody   = "body"
-	inPath   = "path"
-	inQuery  = "query"
+	inBody   = string(values.Body)
+	inPath   = string(values.Path)
+	inQuery  = string(values.Query)
 	inHeader = "header"
 )
 
@@ -33,29 +34,17 @@ type part struct {
 	with     func(value string) request // the request with another value
 }
 
-// parts lists the values of a request, in an order that does not depend on them.
+// parts lists the values of a request, in an order that does not depend on them. Of a list it takes the first and the
+// last element.
 func (r request) parts() []part {
-	withBody := func(body string) request { return request{r.path, r.header, body} }
-	withPath := func(path string) request { return request{path, r.header, r.body} }
 	var parts []part
-	switch {
-	case gjson.Valid(r.body):
-		parts = members(r.body, "", gjson.Parse(r.body), withBody)
-	case r.isForm():
-		parts = fields(inBody, "the field ", r.body, withBody)
-	}
-	path, query, hasQuery := strings.Cut(r.path, "?")
-	if hasQuery {
-		parts = append(parts, fields(inQuery, "the query parameter ", query, func(q string) request { return withPath(path + "?" + q) })...)
-	}
-	segments := strings.Split(path, "/")
-	for i := 1; i < len(segments); i++ {
-		parts = append(parts, part{
-			in: inPath, name: "the part of the path after " + strings.Join(segments[:i], "/") + "/", value: segments[i],
-			with: func(value string) request {
-				return withPath(replaceAt(segments, i, value, "/") + r.path[len(path):])
-			},
-		})
+	fields := r.read().Fields()
+	for _, in := range []values.Place{values.Body, values.Query, values.Path} {
+		for _, f := range fields {
+			if f.In == in && f.Name != "" && !f.Middle && f.Syntax != values.File {
+				parts = append(parts, r.partOf(f))
+			}
+		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(r.header)) {
 		whole := r.header.Get(name)
@@ -69,53 +58,28 @@ func (r request) parts() []part {
 	return parts
 }
 
-func (r request) isForm() bool {
-	return strings.HasPrefix(r.header.Get("Content-Type"), "application/x-www-form-urlencoded")
+func (r request) read() values.Request {
+	return values.Request{Path: r.path, ContentType: r.header.Get("Content-Type"), Body: r.body}
 }
 
-func replaceAt(list []string, i int, value, separator string) string {
-	return strings.Join(slices.Concat(list[:i], []string{value}, list[i+1:]), separator)
-}
-
-// members lists the scalars of a JSON value. Of a list it takes the first and the last element.
-func members(document, name string, v gjson.Result, with func(string) request) (parts []part) {
+func (r request) partOf(f values.Field) part {
+	p := part{in: string(f.In), value: f.Value, text: f.In != values.Path && f.Syntax != values.JSONLiteral}
+	p.with = func(value string) request {
+		other := r.read().With(f, value)
+		return request{other.Path, r.header, other.Body}
+	}
 	switch {
-	case v.IsObject() || v.IsArray():
-		last := len(v.Array()) - 1
-		v.ForEach(func(key, member gjson.Result) bool {
-			if n := int(key.Int()); v.IsObject() || n == 0 || n == last {
-				parts = append(parts, members(document, strings.TrimPrefix(name+"."+key.String(), "."), member, with)...)
-			}
-			return true
-		})
-	case v.Type != gjson.Null && name != "":
-		p := part{in: inBody, name: "the member " + name, value: v.Raw, text: v.Type == gjson.String}
-		if p.text {
-			p.value = v.Str
-		}
-		p.with = func(value string) request {
-			if p.text {
-				value = string(gjson.AppendJSONString(nil, value))
-			}
-			return with(document[:v.Index] + value + document[v.Index+len(v.Raw):])
-		}
-		parts = append(parts, p)
+	case f.In == values.Path:
+		at, _ := f.Offset()
+		p.name = "the part of the path after " + r.path[:at]
+	case f.In == values.Query:
+		p.name = "the query parameter " + f.Name
+	case f.Syntax == values.Pair || f.Syntax == values.Part:
+		p.name = "the field " + f.Name
+	default:
+		p.name = "the member " + f.Name
 	}
-	return parts
-}
-
-// fields lists the values of a query or a form.
-func fields(in, kind, encoded string, with func(string) request) (parts []part) {
-	pairs := strings.Split(encoded, "&")
-	for i, pair := range pairs {
-		name, value, _ := strings.Cut(pair, "=")
-		shown, _ := url.QueryUnescape(name)
-		value, _ = url.QueryUnescape(value) // a value that cannot be read is not varied
-		parts = append(parts, part{in: in, name: kind + shown, value: value, text: true, with: func(value string) request {
-			return with(replaceAt(pairs, i, name+"="+url.QueryEscape(value), "&"))
-		}})
-	}
-	return parts
+	return p
 }
 
 // nearest is a value of the same form and length: with another last digit, or else another last letter. It is value
@@ -149,7 +113,7 @@ func (r request) respelled() request {
 		})
 		slices.Reverse(list)
 		r.body = "{\n\t" + strings.Join(list, ",\n\t") + "\n}"
-	case r.isForm() && !strings.Contains(r.body, "%5B%5D") && !strings.Contains(r.body, "[]"): // there the order makes lists
+	case r.read().Format() == values.Form && !strings.Contains(r.body, "%5B%5D") && !strings.Contains(r.body, "[]"): // there the order makes lists
 		list = strings.Split(r.body, "&")
 		name := func(pair string) string { return strings.Split(pair, "=")[0] }
 		slices.SortStableFunc(list, func(a, b string) int { return strings.Compare(name(b), name(a)) })

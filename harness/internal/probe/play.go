@@ -7,7 +7,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/throttle"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
-	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/ratelimit"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/renew"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/rerun"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
@@ -83,7 +83,7 @@ func (p *Played) withPool(end func()) Turn {
 		}
 	}
 	if t.Target.MayRewind() && t.RanOut != nil {
-		turn.Known.Waits.Limits = &operation.LimitWatch{Spent: func(why string) {
+		turn.Known.Waits.Limits = &ratelimit.Watch{Spent: func(why string) {
 			p.spent.Store(&why)
 			turn.ranOut(why)
 		}}

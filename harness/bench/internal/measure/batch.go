@@ -11,6 +11,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/bench"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/wait"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/workload"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/history"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
@@ -183,7 +184,7 @@ func (in *instance) setUp(ctx context.Context, input *workload.Input) error {
 		return nil
 	}
 	if perKey || in.meetsNewUser(senders) {
-		err = in.ops.SetUpAside(ctx, in.tally.repeats, send)
+		err = in.setUpAside(ctx, send)
 	} else if err = in.bed.SetUp(ctx, senders, limit, nil); err != nil { // it sends nothing
 		err = service.SetupError(err)
 	}
@@ -203,4 +204,18 @@ func (in *instance) meetsNewUser(senders []target.Sender) bool {
 		}
 	}
 	return len(in.users) > known
+}
+
+// setUpAside sends setup requests in the middle of load, and leaves their work out of the open window.
+func (in *instance) setUpAside(ctx context.Context, setUp func() error) error {
+	lag := in.ops.Traits().Timing.Lag
+	if in.tally.repeats && lag > 0 { // the late effects of duplicates must stay in the window
+		in.ops.Await(ctx, wait.Quiet(lag))
+	}
+	return in.ops.Observer().Without(ctx, func() error {
+		if err := setUp(); err != nil {
+			return err
+		}
+		return service.Pause(ctx, lag)
+	})
 }

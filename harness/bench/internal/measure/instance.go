@@ -34,7 +34,7 @@ type instance struct {
 	target   target.Target
 	bed      *testbed.Testbed
 	client   *service.Client
-	ops      *operation.Runner
+	ops      operation.Runner
 	observer *observe.Observer
 	recorder *trace.Recorder // nil without proxies
 	limits   loadgen.Limits

@@ -11,6 +11,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/controls"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/wait"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
@@ -114,7 +115,7 @@ func (in *instance) checkKeys(ctx context.Context, source string, rows int) {
 	var twice []string
 	var missing int
 	var err error
-	in.ops.AwaitEvidenceOfLoad(ctx, func() (shown int, complete bool) {
+	in.ops.Await(ctx, wait.EvidenceOfLoad(func() (shown int, complete bool) {
 		var list []evidence.Execution
 		list, err = in.client.ReadSource(ctx, source, l.owners)
 		counts = map[string]int{}
@@ -123,7 +124,7 @@ func (in *instance) checkKeys(ctx context.Context, source string, rows int) {
 		}
 		twice, missing = compareCounts(counts, l.acked, rows)
 		return len(counts), err != nil || len(twice) > 0 || missing == 0
-	})
+	}))
 	switch {
 	case err != nil:
 		l.raise(verdict.Inconclusive, fmt.Sprintf("the executions could not be read (%s): %v", name, err))

@@ -14,6 +14,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/rerun"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/speed"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/probe"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
@@ -239,7 +240,7 @@ func TestAResultOfAUsedTestbedCountsOnlyIfItPassesOrNamesADoubledKey(t *testing.
 func TestAScenarioThatFailsWithShortSleepsCountsOnlyAtTheRealSpeed(t *testing.T) {
 	for always, want := range map[bool]int{true: verdict.ExitViolated, false: verdict.ExitInconclusive} {
 		test := &Test{known: new(calibration.Collector), shared: &probe.Test{}, stages: planned("race").plan}
-		test.known.Add(calibration.Calibration{Waits: operation.Waits{Sleeps: operation.Sleeps{{Site: "pay.js:3", Lasts: time.Second}}}})
+		test.known.Add(calibration.Calibration{Waits: operation.Waits{Sleeps: speed.Sleeps{{Site: "pay.js:3", Lasts: time.Second}}}})
 		runs, exits, _ := play(t, "race", func(a *turn, _ int) {
 			test.calibrate(test.stages[0], a)
 			if always || len(a.Known.Waits.Sleeps) > 0 {

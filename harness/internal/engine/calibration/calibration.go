@@ -11,6 +11,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/controls"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/jobs"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
@@ -84,7 +85,7 @@ type Check struct {
 // their keys have the same amounts, and jobs work one at a time.
 type Explored struct {
 	Stage       *explore.Stage // knows the jobs
-	Jobs        operation.Jobs
+	Jobs        jobs.Found
 	InTurn      bool // each key needs other numbers, because the service accepts the same only once
 	Meanings    contract.Meanings
 	Controls    controls.Set

@@ -7,8 +7,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/measure"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/observe"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/wait"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
@@ -24,7 +26,7 @@ type Learner struct {
 	// MayDecide says that doubled work ends the test, so that nothing will be compared with controls that prove it.
 	MayDecide bool
 
-	ops      *operation.Runner
+	ops      operation.Runner
 	observer *observe.Observer
 	bed      *testbed.Testbed
 
@@ -41,7 +43,7 @@ type Learner struct {
 }
 
 // New returns a learner for a runner that observes its testbed.
-func New(ops *operation.Runner) *Learner {
+func New(ops operation.Runner) *Learner {
 	return &Learner{ops: ops, observer: ops.Observer(), bed: ops.Testbed(), logs: map[string]bool{}}
 }
 
@@ -79,13 +81,13 @@ func (l *Learner) Learn(ctx context.Context, prepare Prepare, further ...effect.
 		return
 	}
 	defer l.noteCalls()
-	defer l.ops.CheckQuotaInControls()
+	defer measure.CheckQuotaInControls(l.ops)
 	if l.bed.Target.Deliveries() != nil {
 		l.observer.NotChecked(OtherDeliveries(l.bed.Target))
 	}
-	l.ops.AwaitQueues(ctx)
+	l.ops.Await(ctx, wait.Queues())
 	first := quick
-	if l.ops.Lags() {
+	if l.ops.Traits().Lags {
 		first = short
 	}
 	further = slices.Concat(further, further)
@@ -96,7 +98,7 @@ func (l *Learner) Learn(ctx context.Context, prepare Prepare, further ...effect.
 		return
 	}
 	hasty := len(l.observer.Facts().Controls)
-	late := l.ops.MeasureLateWork(ctx, operation.Suspicion{
+	late := measure.FindLateWork(ctx, l.ops, measure.Suspicion{
 		Promised:  l.accepted,
 		Thorough:  l.Thorough,
 		Orphaned:  l.orphaned,
@@ -106,6 +108,8 @@ func (l *Learner) Learn(ctx context.Context, prepare Prepare, further ...effect.
 	if !late.Watched {
 		return
 	}
+	l.ops.Adopt(late.Timing)
+	l.ops.Expect(late.Waits)
 	l.silent = late.Silent
 	l.restPrepared(ctx, prepare)
 	m := l.observer.Model()
@@ -131,7 +135,7 @@ func (l *Learner) restPrepared(ctx context.Context, prepare Prepare) {
 		return
 	}
 	if l.ops.Begin(ctx, operation.WarmUp, Fresh(prepare, len(l.sent)).Prepare) == nil { // the next control says why not
-		l.observer.AddControl(l.ops.Rest(ctx, effect.Prepared, operation.Result{}))
+		l.observer.AddControl(measure.Rest(ctx, l.ops, effect.Prepared, operation.Result{}))
 	}
 }
 
@@ -160,12 +164,12 @@ func (l *Learner) noteCalls() {
 // requests as the service has had, within bounds, and a rest as long as the trial with the difference.
 func (l *Learner) Extend(ctx context.Context, prepare Prepare, requests int, trial operation.Result) {
 	const fewest, most, ofQueue = 32, 130, 2
-	defer l.ops.CheckQuotaInControls()
+	defer measure.CheckQuotaInControls(l.ops)
 	requests = min(max(requests, fewest), most)
-	if !l.ops.ShowsCounts() {
+	if !l.ops.Traits().ShowsCounts() {
 		requests = ofQueue
 	}
-	_, l.silent = l.ops.Idle(ctx, trial)
+	_, l.silent = measure.Idle(ctx, l.ops, trial)
 	fresh, began := slices.Repeat([]effect.Kind{effect.Fresh}, requests), time.Now()
 	if !l.send(ctx, prepare, fresh[:ofQueue], operation.Control) {
 		return
@@ -178,12 +182,12 @@ func (l *Learner) Extend(ctx context.Context, prepare Prepare, requests int, tri
 // Mirror sends the controls of another testbed, so that this one comes to the same state and knows the same. It returns
 // their windows, unless they overlap.
 func (l *Learner) Mirror(ctx context.Context, prepare Prepare, of *Learner) (controls []effect.Window) {
-	l.overlapping = of.ops.Lags()
+	l.overlapping = of.ops.Traits().Lags
 	l.send(ctx, prepare, of.sent, operation.Control)
 	if !l.overlapping {
 		controls = l.observer.Facts().Controls
 	}
-	l.ops.Adopt(of.ops.Timing())
+	l.ops.Adopt(of.ops.Traits().Timing)
 	l.observer.Update(func(f *effect.Facts) { f.Controls = slices.Clone(of.observer.Facts().Controls) })
 	return controls
 }

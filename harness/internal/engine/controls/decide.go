@@ -18,11 +18,11 @@ func (l *Learner) createsAgain() bool {
 // confirmDoubled hands plainly doubled work to the runner, if each further operation would wait for jobs. Without that
 // wait a search is quick, and adds the steps to the finding.
 func (l *Learner) confirmDoubled(ctx context.Context, prepare Prepare) {
-	waits := l.ops.Lags() || l.bed.FeedsItself()
+	waits := l.ops.Traits().Lags || l.bed.FeedsItself()
 	if !l.MayDecide || !waits || !l.createsAgain() {
 		return
 	}
-	l.ops.Plain = func() operation.Operation { return Fresh(prepare, len(l.sent)) }
+	l.ops.Configure(operation.Options{Plain: func() operation.Operation { return Fresh(prepare, len(l.sent)) }})
 	judged := invariant.JudgeEffects(l.observer.Model().Controls())
 	found := operation.Finding{Violated: judged.Violated, Tentative: true}
 	l.confirmed, _ = l.ops.ConfirmBy(ctx, found, func() (bool, error) { // after an error, the stages run as usual

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/measure"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
@@ -12,7 +13,7 @@ import (
 
 // LearnDeliveries sends one operation to each ordered pair of some endpoints, one delivery after the other.
 func (l *Learner) LearnDeliveries(ctx context.Context, c *service.Client, endpoints []*target.Endpoint) {
-	l.ops.Idle(ctx, operation.Result{})
+	measure.Idle(ctx, l.ops, operation.Result{})
 	for _, first := range endpoints {
 		for _, other := range endpoints {
 			if first == other || !l.observer.Active() {

@@ -10,6 +10,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/wait"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
@@ -131,7 +132,7 @@ func (l *Learner) findLogs(ctx context.Context, before listings, candidates []ca
 		for _, url := range l.bed.URLs() { // each process may have a log of its own
 			get(ctx, url+"/"+page)
 		}
-		l.ops.AwaitLateWrite(ctx, func() bool {
+		wait.ForLateWrite(ctx, func() bool {
 			for _, c := range l.listFolders().since(before) {
 				if strings.Contains(c.Appended, page) {
 					l.logs[c.Table] = true

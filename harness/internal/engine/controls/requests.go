@@ -39,7 +39,7 @@ func WithClient(c *service.Client) Prepare {
 }
 
 // Further lists the other controls that the target file has requests for.
-func Further(ops *operation.Runner, t target.Target, keyless bool) (kinds []effect.Kind) {
+func Further(ops operation.Runner, t target.Target, keyless bool) (kinds []effect.Kind) {
 	if t.Evidence.By == target.ByOperation { // its rows show what such requests do
 		return nil
 	}
@@ -53,7 +53,7 @@ func Further(ops *operation.Runner, t target.Target, keyless bool) (kinds []effe
 	// Without a key, equal requests may mean the same payment.
 	body := func() string { return string(endpoint.Render(target.Usual, target.Values{Key: t.Key.NewKey()}).Body) }
 	one, other := body(), body()
-	keyless = keyless && !ops.Exclusive() && t.ClientsChooseKeys() && t.Contract.MissingKey.Does != "anything"
+	keyless = keyless && !ops.Traits().Exclusive && t.ClientsChooseKeys() && t.Contract.MissingKey.Does != "anything"
 	if keyless && one != other && t.Key.In != target.KeyInPath && !endpoint.NoKey {
 		kinds = append(kinds, effect.Keyless)
 	}

@@ -14,7 +14,7 @@ import (
 func (l *Learner) send(ctx context.Context, prepare Prepare, kinds []effect.Kind, p operation.Purpose) bool {
 	var request Request
 	for _, kind := range kinds {
-		if kind == effect.Keyless && l.ops.Lags() && l.requiresKey {
+		if kind == effect.Keyless && l.ops.Traits().Lags && l.requiresKey {
 			continue // it would cost a wait, and show nothing
 		}
 		o := operation.Operation{Purpose: p}
@@ -62,13 +62,13 @@ func (l *Learner) sendOne(ctx context.Context, o operation.Operation, request *R
 	}
 	w := ended.Window
 	w.Changes = append(w.Changes, l.filesOfControl(ctx, kind, files)...)
-	w.Kind, w.Key, w.Request, w.Answer = kind, l.ops.NameOf(request.Key), request.Body, string(answer)
+	w.Kind, w.Key, w.Request, w.Answer = kind, l.nameOf(request.Key), request.Body, string(answer)
 	return l.keep(ctx, w, status)
 }
 
 // noteFailedJob leaves the verdict to the careful controls, if the test may have taken away the rows of that job.
 func (l *Learner) noteFailedJob() {
-	if l.hasty && l.ops.MayOrphanJobs() {
+	if l.hasty && l.ops.Traits().MayOrphanJobs() {
 		l.orphaned = true
 		return
 	}
@@ -97,4 +97,13 @@ func (l *Learner) keep(ctx context.Context, w effect.Window, status int) error {
 	}
 	l.observer.AddControl(w)
 	return nil
+}
+
+// nameOf is the key by which the changes of an operation may name it. A short key would be found everywhere.
+func (l *Learner) nameOf(key string) string {
+	const distinctive = 5
+	if given := l.bed.Target.Key.Value; l.ops.Traits().SameKey && len(given) >= distinctive {
+		return given
+	}
+	return key
 }

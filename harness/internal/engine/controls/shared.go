@@ -6,8 +6,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/measure"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/observe"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/wait"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 )
@@ -16,7 +18,7 @@ import (
 // compares amounts and numbers of rows, and takes each time since the first start for a clock.
 type Set struct {
 	facts    effect.Facts
-	timing   operation.Timing
+	timing   wait.Timing
 	delayed  observe.DelayedJobs
 	sent     []effect.Kind
 	logs     map[string]bool
@@ -27,7 +29,7 @@ type Set struct {
 // Set returns what the learner has found so far.
 func (l *Learner) Set() Set {
 	return Set{
-		facts: cloneFacts(l.observer.Facts()), timing: l.ops.Timing(), delayed: l.observer.DelayedJobs(),
+		facts: cloneFacts(l.observer.Facts()), timing: l.ops.Traits().Timing, delayed: l.observer.DelayedJobs(),
 		sent: slices.Clone(l.sent), logs: maps.Clone(l.logs), accepted: l.accepted, silent: l.silent,
 	}
 }
@@ -39,7 +41,7 @@ func (c Set) Started() time.Time { return c.facts.Started }
 func (c Set) Prompt() bool { return c.timing.Prompt() && len(c.facts.Controls) > 0 }
 
 // Timing is what the runner of the controls has measured.
-func (c Set) Timing() operation.Timing { return c.timing }
+func (c Set) Timing() wait.Timing { return c.timing }
 
 // Silent reports whether the idle service was watched, and has sent nothing to a store or another service.
 func (c Set) Silent() bool { return c.silent }
@@ -108,7 +110,7 @@ func (l *Learner) LearnFrom(ctx context.Context, known Set, prepare Prepare, sam
 	sent := []effect.Kind{effect.Refusal, effect.Other, effect.Keyless, effect.WarmUp, effect.Fresh, effect.Repetition}
 	l.Adopt(known, sent...)
 	l.Refer(known)
-	defer l.ops.CheckQuotaInControls()
+	defer measure.CheckQuotaInControls(l.ops)
 	rests := len(l.observer.Facts().Controls)
 	l.sent = nil
 	if !l.send(ctx, prepare, quick, operation.Control) || !l.observer.Model().NeedsCare() {

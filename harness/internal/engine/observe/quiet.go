@@ -24,3 +24,13 @@ func (o *Observer) Lacks(ctx context.Context, executions int) bool {
 	w.Done = max(0, executions-o.JobsGivenUp(ctx))
 	return o.Model().Lacks(w)
 }
+
+// CompareSoFar compares the open window with what a number of operations usually change.
+func (o *Observer) CompareSoFar(ctx context.Context, n effect.Operations) effect.Comparison {
+	if !o.Active() {
+		return effect.Comparison{}
+	}
+	w := o.Window(ctx, effect.Tested)
+	w.Operations = n
+	return o.Model().Compare(w)
+}

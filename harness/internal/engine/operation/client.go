@@ -2,19 +2,18 @@ package operation
 
 import (
 	"context"
-	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/wait"
 )
 
-// Client returns a client for single requests. Each of its new keys begins an operation with a purpose.
-func (r *Runner) Client(p Purpose) *service.Client {
+func (r *runner) Client(p Purpose) *service.Client {
 	return service.NewClient(r.bed, clientOperations{r, p})
 }
 
 // clientOperations implements service.Operations.
 type clientOperations struct {
-	*Runner
+	*runner
 	purpose Purpose
 }
 
@@ -25,12 +24,16 @@ func (c clientOperations) Begin(ctx context.Context, prepare func(context.Contex
 		}
 		return c.next(ctx, prepare)
 	}
-	return c.Runner.Begin(ctx, c.purpose, prepare)
+	return c.runner.Begin(ctx, c.purpose, prepare)
 }
 
-func (c clientOperations) NoteAnswer() {
-	c.note(func(p *progress) {
-		p.phase = underWay
-		p.answered = time.Now()
-	})
+func (c clientOperations) NoteAnswer() { c.work.NoteAnswer() }
+func (c clientOperations) NoteLate()   { c.Adopt(wait.Timing{LateEvidence: true}) }
+
+func (c clientOperations) CheckLateness(seen service.Lateness) string {
+	return CheckLateness(c.runner, seen)
+}
+
+func (c clientOperations) AwaitEvidence(ctx context.Context, missing func() bool) {
+	c.Await(ctx, wait.Evidence(missing))
 }

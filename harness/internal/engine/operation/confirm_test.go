@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/speed"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
@@ -13,13 +14,13 @@ import (
 )
 
 // withoutService is a runner whose operations get new keys, and change nothing.
-func withoutService(t *testing.T) *Runner {
+func withoutService(t *testing.T) *runner {
 	t.Helper()
 	running, err := target.Parse("idemstorm.yaml", []byte("version: 2\nurl: http://127.0.0.1:1\nrequest: {path: /pay}\nevidence: {command: [\"true\"]}"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := New(&testbed.Testbed{Target: running})
+	r := newRunner(&testbed.Testbed{Target: running})
 	r.Observe(t.Context(), time.Now())
 	return r
 }
@@ -43,16 +44,16 @@ func TestAnOperationRunsAgainUntilItsFindingCountsOrIsAQuestion(t *testing.T) {
 			_, err := r.Run(t.Context(), Operation{
 				Purpose: Trial,
 				Send:    func(context.Context) (Sent, error) { return Sent{}, nil },
-				Judge: func(Result) Finding {
+				Judge: func(context.Context, Result) (Finding, error) {
 					runs++
-					return c.shown[min(runs, len(c.shown))-1]
+					return c.shown[min(runs, len(c.shown))-1], nil
 				},
 			})
 			var asked []string
 			for _, open := range r.Observer().Facts().Open {
 				asked = append(asked, open.Place.Table)
 			}
-			if err != nil || runs != len(c.shown) || !slices.Equal(asked, c.asked) || r.Confirming() {
+			if err != nil || runs != len(c.shown) || !slices.Equal(asked, c.asked) || r.findings.Confirming() {
 				t.Errorf("%v after %d runs, with questions about %q; want %d runs and %q", err, runs, asked, len(c.shown), c.asked)
 			}
 		})
@@ -66,6 +67,27 @@ func TestAFindingThatIsNotReproducedIsTakenBackFromTheSavedFacts(t *testing.T) {
 		facts := r.Observer().Facts()
 		if err != nil || counts != comes || (len(facts.Unconfirmed) == 0) != comes || (len(facts.Open) == 0) != comes {
 			t.Errorf("comes again: %v; counts: %v, %v; unconfirmed: %v; asked: %v", comes, counts, err, facts.Unconfirmed, facts.Open)
+		}
+	}
+}
+
+func TestAFindingWithShortSleepsMustComeAgainAtTheRealSpeed(t *testing.T) {
+	for _, comes := range []bool{true, false} {
+		r := newRunner(&testbed.Testbed{})
+		r.Expect(Waits{Sleeps: speed.Sleeps{{Site: "pay.js:7", Lasts: 2 * time.Second}}})
+		isSlow := func() bool {
+			asleep, _ := r.speed.Set(Trial, r.findings.OnNewProcesses())
+			return asleep > 0
+		}
+		counts, err := r.ConfirmBy(t.Context(), Finding{Violated: []schedule.Violation{{Invariant: "at-most-once"}}}, func() (bool, error) {
+			if !isSlow() {
+				t.Error("the repetition has short sleeps")
+			}
+			return comes, nil
+		})
+		asks := len(r.findings.AskAboutUnproved()) > 0
+		if err != nil || counts != comes || asks == comes || isSlow() {
+			t.Errorf("comes again %t: counts %t, asks %t, stays slow %t, error %v", comes, counts, asks, isSlow(), err)
 		}
 	}
 }

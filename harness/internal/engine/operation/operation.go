@@ -1,18 +1,70 @@
 // Package operation begins, ends and confirms the operations of all probes.
 //
-// A probe chooses what to send and what to break. This package decides whether the data go back first, how long the
-// work is awaited, which stores are read, and when a finding counts. Runner.Run shows the whole sequence.
+// A probe chooses what to send and what to break. A Runner calls the parts that decide the rest: reset gives an
+// operation its data, ratelimit and speed prepare the processes, wait finds the end of the work, and confirm says when
+// a finding counts. No part imports this package. run.go shows the sequence, and runner.go joins the parts.
 package operation
 
 import (
 	"context"
-	"errors"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/base/throttle"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/confirm"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/observe"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/speed"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/wait"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/serial"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 )
+
+// Runner runs the operations of one testbed while a probe has it. Several goroutines may send warm-ups unless
+// Traits.Exclusive. They may end and conclude trials only if, besides, no changes are captured.
+type Runner interface {
+	// Run takes an operation from its beginning to its verdict: Begin, the attempts, and Conclude.
+	Run(context.Context, Operation) (Result, error)
+	// Begin resets the data, calls prepare, and opens the window. With a nil prepare, the last operation goes on.
+	Begin(ctx context.Context, p Purpose, prepare func(context.Context) error) error
+	// Conclude ends, judges and confirms an operation. It returns ErrRepeat if the operation must run again.
+	Conclude(context.Context, Purpose, Sent, Judge) (Result, error)
+	// End waits for the work of an operation, and reads its changes. The window of a trial or of traffic stays open.
+	End(context.Context, Purpose, Sent) (Result, error)
+	// ConfirmBy confirms a finding whose trial is over. reproduces repeats that trial.
+	ConfirmBy(ctx context.Context, f Finding, reproduces func() (bool, error)) (counts bool, _ error)
+	// Await waits for something else than the end of an operation. Its only error is that of the context.
+	Await(context.Context, wait.Condition) error
+
+	// Client returns a client for single requests. Each of its new keys begins an operation.
+	Client(Purpose) *service.Client
+	// Gauge counts the requests to a server, from 1. Each other sender must use it.
+	Gauge(server int) throttle.Gauge
+	// Limited is an error once a rate limit has stopped the runner.
+	Limited() error
+
+	// Observe begins to capture all stores but the named stores. It replaces an earlier capture.
+	Observe(ctx context.Context, started time.Time, without ...*store.Named) *observe.Observer
+	// Changes returns what the open window has so far. EndWindow also opens the next window, and Reopen undoes that.
+	Changes(context.Context) effect.Window
+	EndWindow(context.Context) effect.Window
+	Reopen(context.Context, effect.Window)
+
+	// Expect and Adopt add measurements. Shorten replaces the short sleeps, also for the open operation.
+	Expect(Waits)
+	Adopt(wait.Timing)
+	Shorten(speed.Sleeps) error
+	Configure(Options)
+	Waits() Waits
+	Traits() Traits
+
+	Testbed() *testbed.Testbed
+	Observer() *observe.Observer // nil before Observe
+	// Close ends the capture, and leaves the data as they are.
+	Close(context.Context) error
+}
 
 // Operation is one request or message that a client wants to have done, with all its attempts.
 type Operation struct {
@@ -21,85 +73,21 @@ type Operation struct {
 	Prepare func(context.Context) error
 	// Send sends the attempts, in some order or with a fault.
 	Send func(context.Context) (Sent, error)
-	// Judge says what is wrong with the result. It is nil for an operation that only shows what is usual.
-	Judge func(Result) Finding
+	// Judge is nil for an operation that only shows what is usual.
+	Judge Judge
 }
 
-// Run takes an operation from its beginning to its verdict. The explorer and the load generator do the sending
-// themselves, so their probes call Begin, End and Confirm one by one.
-func (r *Runner) Run(ctx context.Context, o Operation) (Result, error) {
-	for range mostRuns {
-		// Wait for earlier work, rewind or make a new key, and open the window of changes.
-		if err := r.Begin(ctx, o.Purpose, o.Prepare); err != nil {
-			return Result{}, err
-		}
-		sent, err := o.Send(ctx)
-		if err != nil {
-			return Result{}, err
-		}
-		// Wait for jobs, consumers and late writes, and read what has changed.
-		ended, err := r.End(ctx, o.Purpose, sent)
-		if err != nil || o.Judge == nil {
-			return ended, err
-		}
-		// A finding that may have another cause must come again.
-		again, err := r.Confirm(ctx, o.Judge(ended))
-		if err != nil || !again {
-			return ended, err
-		}
-	}
-	return Result{}, errors.New("the operation had another finding each time that it was repeated")
+// As returns the operation with another purpose.
+func (o Operation) As(p Purpose) Operation {
+	o.Purpose = p
+	return o
 }
 
-// mostRuns bounds the runs of an operation whose findings never agree.
-const mostRuns = 8
+// Judge says what is wrong with the result of an operation.
+type Judge func(context.Context, Result) (Finding, error)
 
-// Purpose says why an operation is sent. Runner.silence derives the wait from it.
-type Purpose int
-
-// The purposes of operations.
-const (
-	// WarmUp is an operation whose changes nobody compares. It leaves the open window as it is.
-	WarmUp Purpose = iota
-	// Trial is an operation that is judged: a schedule, a crash point, a round or a variation.
-	Trial
-	// Together is a trial of different requests, which is compared with their serial orders. See Runner.Pin.
-	Together
-	// Control is an operation without a race or a fault, which shows what is usual.
-	Control
-	// CarefulControl follows controls that have shown something unusual.
-	CarefulControl
-	// Experiment is an operation under changed conditions, for which no control exists.
-	Experiment
-	// Reference is the first operation of a test. Nothing is known yet about its work.
-	Reference
-	// Candidate tries one way to repeat the work of the Reference.
-	Candidate
-	// Load is many operations in one window.
-	Load
-)
-
-func (p Purpose) isControl() bool { return p == Control || p == CarefulControl }
-
-// Sent is what the sender knows when the attempts are over. Each field may be left out.
-type Sent struct {
-	Executed    bool   // an answer says that the operation was executed, so its work must come
-	Promised    bool   // that answer says that the work comes later
-	OtherRoutes bool   // some requests went to routes whose jobs no control has shown
-	MayNeverEnd bool   // an invented answer may make a job fail again and again
-	Answer      string // describes the answer in an error
-
-	// Enough ends the wait as soon as the window shows all that the caller looks for.
-	Enough func(effect.Window) bool
-	// Grew reports whether the window of a Reference has new work since the last call.
-	Grew func(effect.Window) bool
-	// Inspect reads the evidence after the work has ended, and before the window closes or any row goes back.
-	Inspect func(context.Context) error
-
-	Fault      *Fault   // has struck a Trial
-	Executions int      // of Load that has succeeded
-	Traffic    *Traffic // of Load that follows a scenario
-}
+// ErrRepeat says that an operation must run again before its finding counts. The explorer knows this error.
+var ErrRepeat = explore.ErrRepeat
 
 // Result is how an operation has ended.
 type Result struct {
@@ -111,11 +99,30 @@ type Result struct {
 	Drawn []serial.Drawn
 	// Unfinished says which work has not ended; nil if all has.
 	Unfinished error
+	// Took is the time from the opening of the window to the end of the work.
+	Took time.Duration
 
-	took time.Duration // see Runner.Rest
+	// Run copies these two from Sent, also after an error.
+	Executed bool
+	Answer   string
 }
 
-// UnfinishedError describes work that may still come, and would then be taken for that of another operation.
-type UnfinishedError string
+// The parts define these words of an operation.
+type (
+	Purpose = wait.Purpose
+	Sent    = wait.Sent
+	Finding = confirm.Finding
+)
 
-func (e UnfinishedError) Error() string { return string(e) }
+// Package wait explains the purposes.
+const (
+	WarmUp         = wait.WarmUp
+	Trial          = wait.Trial
+	Together       = wait.Together
+	Control        = wait.Control
+	CarefulControl = wait.CarefulControl
+	Experiment     = wait.Experiment
+	Reference      = wait.Reference
+	Candidate      = wait.Candidate
+	Load           = wait.Load
+)

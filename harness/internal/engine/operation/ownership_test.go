@@ -32,7 +32,6 @@ var owned = []struct {
 		"explore.Stage.FollowsWork", "explore.Stage.BeginWork", "explore.Stage.RunJobs", "explore.Stage.FindJobs",
 	}},
 	{job: "shorten sleeps", names: []string{"sleeps", "testbed.Preloads"}},
-	{job: "put data back", names: []string{"rewinder", "checkpoint"}},
 	{job: "give a client its operations", names: []string{"service.NewClient"}},
 	{job: "read the choice between keys and rewinds", names: []string{"target.Target.Renewal"}, also: []string{"renew", "preflight/way.go"}},
 	{
@@ -40,6 +39,14 @@ var owned = []struct {
 		names: []string{"renewal.Way.Rewinds", "effect.Declared.Rewound"},
 		also:  []string{"renew", "preflight/way.go", "probe"}, // they choose that, and plan the stages from it
 	},
+}
+
+// owners are the runner and its parts.
+var owners = []string{"operation", "wait", "reset", "ratelimit", "speed", "jobs", "measure"}
+
+func isOwner(p *packages.Package) bool {
+	folder, _, _ := strings.Cut(strings.TrimPrefix(p.PkgPath, harness+"internal/engine/"), "/")
+	return slices.Contains(owners, folder)
 }
 
 func load(t *testing.T, folders ...string) []*packages.Package {
@@ -65,7 +72,7 @@ func TestOnlyTheRunnerBeginsAndEndsOperations(t *testing.T) {
 					continue
 				}
 				seen[rule.names[at]] = true
-				if p.Name != "operation" && !slices.Contains(rule.also, p.Name) && !slices.Contains(rule.also, u.file) {
+				if !isOwner(p) && !slices.Contains(rule.also, p.Name) && !slices.Contains(rule.also, u.file) {
 					wrong[u.file] = fmt.Sprintf("%s uses %s; let operation.Runner %s", u.file, u.name, rule.job)
 				}
 			}

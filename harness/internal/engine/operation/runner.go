@@ -2,125 +2,119 @@ package operation
 
 import (
 	"context"
-	"slices"
-	"sync"
-	"time"
 
-	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
-	"github.com/idemstorm/idemstorm/harness/internal/engine/observe"
+	"github.com/idemstorm/idemstorm/harness/internal/base/throttle"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/confirm"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/jobs"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/ratelimit"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/reset"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/speed"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/wait"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
-	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
-	"github.com/idemstorm/idemstorm/harness/internal/store"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/sleeps"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 )
 
-// Runner owns the operations of one testbed while a probe has it. Several goroutines may send warm-ups unless it is
-// Exclusive. They may end and confirm trials only if, besides, no changes are captured.
-type Runner struct {
-	// Contract says how long the service may take to recover.
-	Contract contract.Contract
-	// Plain returns the usual request without a race or a fault. Verify and Confirm need it.
+// runner implements Runner. Each part keeps its own state.
+type runner struct {
+	bed       *testbed.Testbed
+	window    window
+	data      *reset.Data
+	work      *wait.Work
+	rateLimit *ratelimit.Limiter
+	speed     *speed.Control
+	jobs      *jobs.Control
+	findings  *confirm.Findings
+	verifier  *Verifier
+
+	usual      *duty.Usual // of Waits
+	sleepsFrom sleeps.Mark // of Traits
+}
+
+func newRunner(bed *testbed.Testbed) *runner {
+	preloads := testbed.Preloads(bed)
+	r := &runner{bed: bed, speed: speed.New(preloads), sleepsFrom: preloads.Mark()}
+	r.data = reset.New(bed, forReset{r})
+	r.findings = confirm.New(forConfirm{r, &r.window})
+	r.work = wait.New(wait.OnTestbed(bed), &r.window, forWait{r.findings, r.data.Pins})
+	r.rateLimit = ratelimit.New(forRateLimit{r})
+	r.jobs = jobs.New(bed, r.work, forJobs{r})
+	r.verifier = &Verifier{r: r}
+	return r
+}
+
+// New returns the runner for a testbed. The caller must Close it after Observe.
+func New(bed *testbed.Testbed) Runner { return newRunner(bed) }
+
+// NewRewindable is New for a testbed whose data may go back between operations. The data of load must stay.
+func NewRewindable(bed *testbed.Testbed) Runner {
+	reset.Allow(bed)
+	return New(bed)
+}
+
+// Parts are what a probe needs beside its Runner if it holds the steps of the service.
+type Parts struct {
+	Jobs      *jobs.Control
+	Pins      *reset.Pins
+	RateLimit *ratelimit.Limiter
+	Speed     *speed.Control
+	Findings  *confirm.Findings
+	Verifier  *Verifier
+}
+
+// NewWithParts is NewRewindable for such a probe. A Runner alone gives no access to its parts.
+func NewWithParts(bed *testbed.Testbed) (Runner, Parts) {
+	reset.Allow(bed)
+	r := newRunner(bed)
+	return r, Parts{
+		Jobs: r.jobs, Pins: r.data.Pins, RateLimit: r.rateLimit, Speed: r.speed, Findings: r.findings, Verifier: r.verifier,
+	}
+}
+
+// Options are what only the probe knows. A field that is left out keeps its earlier value.
+type Options struct {
+	// Contract says how long the service may take to recover. The default is the contract of the target file.
+	Contract *contract.Contract
+	// Crashing says that faults strike at the steps from now on.
+	Crashing bool
+	// Plain returns the usual request without a race or a fault. A finding after a rewind cannot be confirmed without it.
 	Plain func() Operation
-	// Killed is told of each server, from 1, that was killed for a restart. It may be nil.
+	// Killed is told of each server, from 1, that was killed for a restart.
 	Killed func(server int)
-	// Revive starts the processes again that have exited by themselves. It may be nil.
+	// Revive starts the processes again that have exited by themselves.
 	Revive func(context.Context) error
-
-	bed      *testbed.Testbed
-	observer *observe.Observer // nil before Observe
-	stage    *explore.Stage    // nil unless a probe holds the steps
-	rows     *Rows             // nil until a probe asks for them
-	jobs     Jobs
-
-	timing
-	speed
-	progress
-	resetting
-	pinning
-	confirmation
-	recovery
-	limiting
 }
 
-// progress is how far the latest operation has come.
-type progress struct {
-	mu         sync.Mutex // guards the following
-	phase      phase
-	opened     time.Time // its window
-	answered   time.Time // its last attempt; zero if no Client has sent it
-	contiguous bool      // the open window began when a control ended
-}
-
-type phase int
-
-const (
-	unused     phase = iota // no operation has begun, but an earlier probe may have left jobs
-	underWay                // nobody has waited for its work
-	seenEnough              // its caller has seen enough, but more work may follow
-	finished
-)
-
-// New returns the runner for a testbed. The caller must Close it after Observe or Pin.
-func New(bed *testbed.Testbed) *Runner {
-	return &Runner{bed: bed, Contract: bed.Target.StatedContract(), speed: speed{taken: testbed.Preloads(bed).Mark()}}
-}
-
-// Testbed is where the operations run.
-func (r *Runner) Testbed() *testbed.Testbed { return r.bed }
-
-// Observe begins to capture the stores, except those that the caller names. It replaces an earlier capture.
-func (r *Runner) Observe(ctx context.Context, started time.Time, without ...*store.Named) *observe.Observer {
-	r.observer.Close()
-	r.observer = observe.Open(ctx, r.bed, started, without...)
-	r.note(func(p *progress) { p.contiguous = false })
-	r.declareReset()
-	r.observer.Update(func(f *effect.Facts) {
-		f.Declared.Deferred = r.AwaitsEffects()
-		f.Declared.Workers = f.Declared.Workers || r.holdsJobs()
-	})
-	return r.observer
-}
-
-// Observer has the facts about the changes; nil before Observe.
-func (r *Runner) Observer() *observe.Observer { return r.observer }
-
-// Close ends the capture, and leaves the data as they are. r may be nil.
-func (r *Runner) Close(ctx context.Context) error {
-	if r == nil {
-		return nil
+func (r *runner) Configure(o Options) {
+	if o.Contract != nil {
+		r.work.Contract = *o.Contract
 	}
-	r.observer.Close()
-	return r.Unpin(ctx)
-}
-
-// Exclusive reports whether an operation must end before the next one begins. Otherwise the next one would take its
-// changes back, or do its jobs.
-func (r *Runner) Exclusive() bool { return r.way().Rewinds || r.pin != nil || r.holdsJobs() }
-
-// MayRepeat reports whether a kind of call under once is no execution: a mail that may be repeated, or a draft.
-func (r *Runner) MayRepeat(call string) bool {
-	return r.bed.Target.Mail.MayRepeat(call) || r.observer != nil && slices.Contains(r.observer.Facts().Declared.Drafts, call)
-}
-
-// Slow reports whether operations wait for jobs, or for starts of processes.
-func (r *Runner) Slow() bool {
-	return r.way().Restarts || r.waits.Allowance > 0 || r.HasBackgroundWork()
-}
-
-func (p *progress) note(change func(*progress)) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	change(p)
-}
-
-func (p *progress) enter(next phase) { p.note(func(p *progress) { p.phase = next }) }
-
-// state returns the phase, and for how long the last answer is known to have been there.
-func (p *progress) state() (_ phase, sinceAnswer time.Duration) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.answered.IsZero() {
-		return p.phase, 0
+	if o.Crashing {
+		r.work.Crashing = true
 	}
-	return p.phase, time.Since(p.answered)
+	if o.Plain != nil {
+		r.verifier.plain = o.Plain
+	}
+	if o.Killed != nil {
+		r.data.Killed = o.Killed
+	}
+	if o.Revive != nil {
+		r.verifier.revive = o.Revive
+	}
+}
+
+func (r *runner) Testbed() *testbed.Testbed       { return r.bed }
+func (r *runner) Gauge(server int) throttle.Gauge { return r.rateLimit.Gauge(server) }
+func (r *runner) Limited() error                  { return r.rateLimit.Limited() }
+
+func (r *runner) Await(ctx context.Context, c wait.Condition) error { return r.work.Await(ctx, c) }
+
+func (r *runner) ConfirmBy(ctx context.Context, f Finding, reproduces func() (bool, error)) (bool, error) {
+	return r.findings.ConfirmBy(ctx, f, reproduces)
+}
+
+func (r *runner) Close(ctx context.Context) error {
+	r.window.Close()
+	return r.data.Pins.Unpin(ctx)
 }

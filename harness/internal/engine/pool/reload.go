@@ -6,7 +6,10 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/measure"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/ratelimit"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/wait"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 )
@@ -143,9 +146,7 @@ func (p *Pool) prepare(ctx context.Context, b *bed, as *target.Target, n Needs) 
 
 func (p *Pool) reload(ctx context.Context, b *bed, as target.Target) error {
 	last := b.user.turn.known.Snapshot()
-	ops := operation.New(b.Testbed)
-	ops.Expect(last.Waits)
-	if err := ops.Vacate(ctx, timingOf(last), b.left); err != nil {
+	if err := operation.Vacate(ctx, b.Testbed, last.Waits, timingOf(last), b.left); err != nil {
 		return err
 	}
 	if b.state != Struck {
@@ -155,7 +156,7 @@ func (p *Pool) reload(ctx context.Context, b *bed, as target.Target) error {
 	return b.reloader.Reload(ctx, as, p.route.recorded)
 }
 
-func timingOf(known calibration.Calibration) *operation.Timing {
+func timingOf(known calibration.Calibration) *wait.Timing {
 	if known.Check == nil {
 		return nil
 	}
@@ -166,7 +167,7 @@ func timingOf(known calibration.Calibration) *operation.Timing {
 func (p *Pool) prove(ctx context.Context, b *bed) (holds bool) {
 	known := p.turn.known.Snapshot()
 	ops := operation.NewRewindable(b.Testbed)
-	known.Waits.Limits = new(operation.LimitWatch)
+	known.Waits.Limits = new(ratelimit.Watch)
 	ops.Expect(known.Waits)
 	if timing := timingOf(known); timing != nil {
 		ops.Adopt(*timing)
@@ -179,7 +180,7 @@ func (p *Pool) prove(ctx context.Context, b *bed) (holds bool) {
 	}
 	for _, url := range b.URLs() {
 		err := sendFresh(ctx, client, url, attempts)
-		holds = err == nil && ops.DoesAsIn(ctx, known.Work.Facts.Controls)
+		holds = err == nil && measure.MatchesControls(ctx, ops, known.Work.Facts.Controls)
 		if !holds {
 			break
 		}

@@ -40,7 +40,7 @@ type Traffic struct {
 // Session is a quiet testbed, with a client and an observer that know the calibration.
 type Session struct {
 	*Lease
-	Operations *operation.Runner
+	Operations operation.Runner
 	Client     *service.Client
 	Observer   *observe.Observer // nil if the probe sends its own controls
 	Controls   *controls.Learner // the same
@@ -57,7 +57,7 @@ func (s *Session) observe(ctx context.Context, started time.Time) {
 	s.Controls = controls.New(s.Operations)
 }
 
-func sessionOf(l *Lease, ops *operation.Runner) *Session {
+func sessionOf(l *Lease, ops operation.Runner) *Session {
 	return &Session{Lease: l, Operations: ops, Client: ops.Client(operation.WarmUp)}
 }
 
@@ -80,7 +80,7 @@ func (p *Pool) Serve(ctx context.Context, t Traffic) (*Session, error) {
 		}
 		s := newSession(ctx, l)
 		s.Operations.Expect(t.Known.Waits)
-		if !s.Operations.Exclusive() { // otherwise its traffic leaves nothing
+		if !s.Operations.Traits().Exclusive { // otherwise its traffic leaves nothing
 			l.bed.plans = append(l.bed.plans, t.Plan)
 		}
 		s.Client.Target, s.Client.Contract = t.Target, t.Target.StatedContract()
@@ -152,7 +152,7 @@ func (s *Session) settle(ctx context.Context) error {
 	for _, n := range rounds {
 		for _, url := range s.URLs() {
 			var group errgroup.Group
-			if s.Operations.Exclusive() {
+			if s.Operations.Traits().Exclusive {
 				group.SetLimit(1)
 			}
 			for range n {
@@ -193,6 +193,6 @@ func sendFresh(ctx context.Context, c *service.Client, url string, attempts int)
 // isAtRest reports whether the last probe has handed on servers that work, and whose answers end all their work.
 func (s *Session) isAtRest() bool {
 	check := s.pool.turn.known.Snapshot().Check
-	isPrompt := check != nil && check.Controls.Prompt() && check.Controls.Silent() && !s.Operations.DeclaresWork()
+	isPrompt := check != nil && check.Controls.Prompt() && check.Controls.Silent() && !s.Operations.Traits().DeclaresWork
 	return s.Used && !s.Unsettled && s.bed.options.Ordered && isPrompt
 }

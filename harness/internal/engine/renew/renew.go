@@ -26,7 +26,7 @@ type Options struct {
 	// First makes a key and sends the request, until one has succeeded. An error ends the experiment.
 	First func(context.Context, *service.Client) (key string, a service.Answer, err error)
 	// Succeeded sees the open window of the first success, before its repetition. An error ends the experiment.
-	Succeeded func(context.Context, *operation.Runner, service.Answer) error
+	Succeeded func(context.Context, operation.Runner, service.Answer) error
 	// Variants are the target with one value generated for each operation. One of them may name the key.
 	Variants []target.Target
 	// Refused is told why the service has refused a second operation. If it returns true, the experiment ends.
@@ -54,12 +54,12 @@ func MayHelp(t target.Target, status int) bool {
 }
 
 // Choose sets the way of a target, before a runner has sent any request. It does nothing if the way is known.
-func Choose(ctx context.Context, ops *operation.Runner, o Options) error {
+func Choose(ctx context.Context, ops operation.Runner, o Options) error {
 	bed := ops.Testbed()
 	if !bed.Target.MayRewind() {
 		return nil
 	}
-	e := experiment{Options: o, bed: bed, ops: operation.NewRewindable(bed)}
+	e := experiment{Options: o, bed: bed, ops: operation.NewChooser(bed)}
 	e.ops.Expect(operation.Waits{Allowance: ops.Waits().Allowance, Limits: ops.Waits().Limits})
 	defer func() { ops.Expect(e.ops.Waits()) }()
 	return bed.Target.Renewal().Choose(func() (renewal.Way, error) {
@@ -79,7 +79,7 @@ func Choose(ctx context.Context, ops *operation.Runner, o Options) error {
 type experiment struct {
 	Options
 	bed          *testbed.Testbed
-	ops          *operation.Runner
+	ops          operation.Chooser
 	noCheckpoint error
 
 	first sample // the reference

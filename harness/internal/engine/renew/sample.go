@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"regexp"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/measure"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
@@ -108,7 +109,7 @@ func expect(a service.Answer, wanted marks, marksIn func(effect.Window) marks) o
 // operation, so that it has the same pattern as under any other key.
 func (e *experiment) ownChanges(window effect.Window, w renewal.Way, key string) []effect.Change {
 	t := e.bed.Target
-	changes := e.ops.MayBeWork(window.Changes)
+	changes := measure.MayBeWork(e.ops, window.Changes)
 	if w.Identical && t.Key.Value != "" {
 		given := regexp.MustCompile(`(^|[^\pL\d])` + regexp.QuoteMeta(t.Key.Value) + `($|[^\pL\d])`)
 		for i, c := range changes {
@@ -120,5 +121,5 @@ func (e *experiment) ownChanges(window effect.Window, w renewal.Way, key string)
 			}
 		}
 	}
-	return e.ops.MayBeWork(changes) // not_compared may have the new name
+	return measure.MayBeWork(e.ops, changes) // not_compared may have the new name
 }

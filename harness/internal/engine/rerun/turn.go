@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/ratelimit"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/invariant"
 )
@@ -42,7 +43,7 @@ type Turn struct {
 	WithLauncher []string // the checks that Confirm has seen to fail without such a process
 
 	Waits operation.Waits  // with which it began
-	Limit *operation.Limit // that has stopped it; nil for none
+	Limit *ratelimit.Limit // that has stopped it; nil for none
 }
 
 // Repetition says how a stage runs again.

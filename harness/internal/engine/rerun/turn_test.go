@@ -3,12 +3,12 @@ package rerun
 import (
 	"testing"
 
-	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/ratelimit"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 )
 
 func TestWhichTurnsAreVoid(t *testing.T) {
-	failed, limit := []string{"at-most-once"}, &operation.Limit{Served: 10, InProcess: true}
+	failed, limit := []string{"at-most-once"}, &ratelimit.Limit{Served: 10, InProcess: true}
 	asked := []verdict.Question{{Kind: verdict.AmbiguousPlace, Place: "mails", Text: "A row was added."}}
 	other := []verdict.Question{{Kind: verdict.LateWork, Place: "orders", Text: "A row came late."}}
 	erred, ofLoad, accepted := []string{"someone-succeeds"}, []string{"recovers"}, []string{"replay-fidelity"}

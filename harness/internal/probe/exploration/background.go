@@ -37,12 +37,12 @@ func (x *Exploration) findJobs(ctx context.Context, usual func() *effect.Model, 
 	x.followQueues(ctx)
 	defer x.findSubscriptions(ctx)
 	if known := x.opts.explored; known != nil && x.hasQueuesOf(known.Stage) {
-		return x.ops.AdoptJobs(ctx, known.Jobs)
+		return x.jobs.Adopt(ctx, known.Jobs)
 	}
-	if (x.bed.Target.Idle || x.checked().Silent()) && !x.ops.DeclaresWork() {
+	if (x.bed.Target.Idle || x.checked().Silent()) && !x.ops.Traits().DeclaresWork {
 		return nil
 	}
-	return x.ops.FindJobs(ctx, probe, usual)
+	return x.jobs.FindJobs(ctx, probe, usual)
 }
 
 // hasWorkingJob reports whether the stage knows a job that does some work of the request.

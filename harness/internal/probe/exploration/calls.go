@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
@@ -93,7 +94,8 @@ func (x *system) onceCallsSince(ctx context.Context, since time.Time) ([]string,
 // as a charge and a mail. A call that carries another key belongs to that one, as when a timer takes old work up again.
 func (x *system) mostCalls(since time.Time) (sent []string, calls []httpwire.ExecutedCall) {
 	texts, all := x.bed.Ledger.Since(since), x.bed.Ledger.CallsSince(since) // both have the same order
-	for _, i := range x.made.mostOfOne(all[:min(len(texts), len(all))], since, x.ops.MayRepeat) {
+	mayRepeat := func(call string) bool { return operation.MayRepeat(x.ops, call) }
+	for _, i := range x.made.mostOfOne(all[:min(len(texts), len(all))], since, mayRepeat) {
 		sent, calls = append(sent, texts[i]), append(calls, all[i])
 	}
 	return sent, calls

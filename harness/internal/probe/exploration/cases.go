@@ -15,12 +15,12 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/history"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
-	"github.com/idemstorm/idemstorm/harness/internal/judge/invariant"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
@@ -98,7 +98,7 @@ func findCase(name string) (Case, error) {
 
 // savedAtOnce returns the function that tells whether the work of a key is saved; nil if it may be saved later than the answer.
 func (x *Exploration) savedAtOnce() func(context.Context, explore.Case) bool {
-	if t := x.bed.Target; t.Evidence.Executions == "" && len(t.Evidence.Sources()) > 0 || x.judge.NoExecutions || x.ops.AwaitsEffects() {
+	if t := x.bed.Target; t.Evidence.Executions == "" && len(t.Evidence.Sources()) > 0 || x.judge.NoExecutions || x.ops.Traits().AwaitsEffects {
 		return nil
 	}
 	return x.judge.Saved
@@ -174,35 +174,9 @@ func (x *Exploration) Scenario() (explore.Scenario, error) {
 				plays, late = x.settle(ctx, cs, plays)
 				beside.Events = append(beside.Events, late...)
 			}
-			ended, err := x.endTrial(ctx, plays, nil)
-			if err != nil {
-				return schedule.Outcome{}, err
-			}
-			x.noteInProgress(plays)
-			facts, outcome, err := x.readEvidence(ctx, cs, plays, beside)
-			if err != nil {
-				return outcome, err
-			}
-			if stuck {
-				facts.Recovery = 0
-			}
-			x.noteLockedOut(&facts)
-			if x.doubtsAgeing(ctx, facts, slices.Concat(beside.Plays, plays), outcome.Executions) {
-				return outcome, explore.ErrRepeat
-			}
-			facts.Crashes, x.differing = crashes, nil
-			if c.command == "erase" {
-				x.judge.Note(invariant.Judgement{NotChecked: []string{"changes in tables that no evidence query reads, because the user is erased"}})
-			} else if x.needsChanges(facts) {
-				x.differing = x.addChanges(ctx, ended, &facts, slices.Concat(beside.Plays, plays), &outcome)
-			} else if x.ops.DeclaresWork() || x.stage.HasBackground() {
-				x.differing = x.guessedCalls(cs, facts)
-			}
-			outcome.Violated = x.judgeSchedule(facts)
-			if outcome.Breaks("recovers") && !x.ops.Confirming() {
-				x.stuck.Store(true)
-			}
-			return outcome, nil
+			played := playedSchedule{x: x, c: cs, plays: plays, beside: beside, crashes: crashes, erases: c.command == "erase", stuck: stuck}
+			_, err = x.ops.Conclude(ctx, operation.Trial, x.sentBy(plays), played.judge)
+			return played.outcome, err
 		},
 	})
 }
@@ -356,7 +330,7 @@ func (x *Exploration) askUntil(ctx context.Context, c explore.Case, plays []expl
 		if last.Status == 0 {
 			until = until.Add(explore.AwaitRestart(sent, func() { x.restartForRetry(ctx) }))
 		}
-		x.ops.Yield(ctx)
+		x.jobs.Yield(ctx)
 		succeeded := x.replaying || slices.ContainsFunc(plays, func(p explore.Play) bool {
 			return slices.ContainsFunc(p.Sent, func(a explore.Attempt) bool { return contract.Success(a.Status) })
 		})

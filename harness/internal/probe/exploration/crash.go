@@ -14,6 +14,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
@@ -137,11 +138,11 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 	if o.choose != nil {
 		faults = o.choose(x, faults)
 	} else if !x.killsOnlyInside(o) {
-		if err := x.ops.VerifyRestart(ctx); err != nil {
+		if err := x.verifier.VerifyRestart(ctx); err != nil {
 			return schedule.CrashResult{}, err
 		}
 	}
-	x.ops.ExpectCrashes()
+	x.ops.Configure(operation.Options{Crashing: true})
 	x.cuts = x.countCuts()
 	x.crashing = true
 	if x.opts.series != nil && x.stage.Long() {
@@ -149,7 +150,7 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 	}
 	x.bed.ShortenTransactions(ctx)
 	if stale := x.bed.Target.StaleAfter(); stale > 0 {
-		x.judge.Recovery = x.ops.Recovery()
+		x.judge.Recovery = x.ops.Traits().Recovery
 		x.expectClaims(stale)
 	} else {
 		x.judge.Patience = x.contract.RecoveryAfterFault()
@@ -166,7 +167,7 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 		}}
 	}
 	saved := x.savedAtOnce()
-	if x.lateEvidence || x.ops.HasBackgroundWork() { // a job may do the work a moment later
+	if x.lateEvidence || x.ops.Traits().HasBackgroundWork { // a job may do the work a moment later
 		saved = nil
 	}
 	scenario := explore.Scenario{
@@ -182,8 +183,8 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 			x.noteSession(c)
 			if o.Replayed {
 				first.put(x.send(ctx, x.retryClient(), c, target.Usual))
-				if x.ops.Exclusive() || o.choose != nil { // it is completed only with its work
-					_, err = x.endTrial(ctx, first.get(c.Key), nil)
+				if x.ops.Traits().Exclusive || o.choose != nil { // it is completed only with its work
+					_, err = x.awaitWork(ctx, first.get(c.Key))
 					x.stage.PauseJobs(ctx)
 				}
 			}
@@ -216,7 +217,7 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 				return outcome, err
 			}
 			if x.spareInUse && (len(outcome.Violated) > 0 || errors.Is(err, explore.ErrRepeat)) {
-				x.ops.Withdraw()
+				x.findings.Withdraw()
 				return outcome, cmp.Or(x.giveUpSpare(), explore.ErrRepeat)
 			}
 			if outcome.Breaks("recovers") {

@@ -36,7 +36,7 @@ func (x *crashRun) awaitClaim(ctx context.Context, c explore.Case, plays []explo
 	usual := time.Duration(x.longestClaim.Load()) + blockedAfter
 	waiting, giveUp := context.WithCancel(ctx)
 	defer giveUp()
-	repeats := x.observer.Active() && x.ops.NeedsNewProcesses("recovers")
+	repeats := x.observer.Active() && x.findings.NeedsNewProcesses("recovers")
 	if patience >= longWait {
 		defer x.afterServiceTime(waiting, usual, func() {
 			x.suspected.Store(true)
@@ -91,7 +91,7 @@ func (x *crashRun) repeatsForWait() bool {
 		return false
 	}
 	x.waitsAnew, x.skipsAgeing = false, true
-	x.ops.UseNewProcesses()
+	x.findings.UseNewProcesses()
 	return true
 }
 

@@ -75,5 +75,5 @@ func (x *crashRun) missesEffect(ctx context.Context, o schedule.Outcome) bool {
 	with := x.window.others
 	with.Done++
 	isMissing := func(d effect.Difference) bool { return d.Class == effect.Effect && !d.More }
-	return slices.ContainsFunc(x.ops.CompareSoFar(ctx, with).Differences, isMissing)
+	return slices.ContainsFunc(x.ops.Observer().CompareSoFar(ctx, with).Differences, isMissing)
 }

@@ -3,46 +3,65 @@ package exploration
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/wait"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/invariant"
 )
 
-// judgePoint ends and judges a crash point whose key has settled. It returns explore.ErrRepeat if it must run again.
+// judgePoint concludes a crash point whose key has settled. It returns explore.ErrRepeat if it must run again.
 func (x *crashRun) judgePoint(ctx context.Context, c explore.Case, plays []explore.Play, beside explore.SideEffects) (schedule.Outcome, error) {
-	p, err := x.endPoint(ctx, c, plays, beside)
-	if x.askIfSessionIsLost(c) {
+	var p endedPoint
+	var judged invariant.Judgement
+	hasLostSession := sync.OnceValue(func() bool { return x.askIfSessionIsLost(c) })
+	sent := x.sentBy(plays)
+	sent.Fault = x.describeFault(beside.Events[0].Fault.Name)
+	judge := func(ctx context.Context, ended operation.Result) (found operation.Finding, err error) {
+		p, err = x.readPoint(ctx, c, plays, beside, ended)
+		if err != nil || hasLostSession() {
+			return found, cmp.Or(err, errSessionLost)
+		}
+		found.Places, err = x.comparePoint(ctx, c, &p, beside)
+		if err != nil {
+			return found, err
+		}
+		judged = x.judgeFacts(p.facts)
+		found.Violated = judged.Violated
+		return found, nil
+	}
+	_, err := x.ops.Conclude(ctx, operation.Trial, sent, judge)
+	if hasLostSession() { // that explains any error too
 		return schedule.Outcome{}, ctx.Err()
 	}
-	if err != nil {
-		return p.outcome, err
+	if err == nil {
+		p.outcome.Violated = x.keepSchedule(p.facts, judged)
 	}
+	return p.outcome, err
+}
+
+var errSessionLost = errors.New("the session of the request has ended with its process")
+
+// comparePoint returns the places at which a crash point differs from the controls.
+func (x *crashRun) comparePoint(ctx context.Context, c explore.Case, p *endedPoint, beside explore.SideEffects) (places []effect.Place, _ error) {
 	all := slices.Concat(beside.Plays, p.plays)
 	if x.doubtsAgeing(ctx, p.facts, all, p.outcome.Executions) || x.endsParking(ctx, p.facts, all, p.outcome.Executions) {
-		return p.outcome, explore.ErrRepeat
+		return nil, explore.ErrRepeat
 	}
-	var found operation.Finding
 	// Only the changes show that the end of a lease may have doubled a call.
 	if x.observer.Active() && (x.needsChanges(p.facts) || x.observer.Model().MayRekey(x.ops.Changes(ctx))) {
-		found.Places = x.addChanges(ctx, p.ended, &p.facts, all, &p.outcome)
+		places = x.addChanges(ctx, p.ended, &p.facts, all, &p.outcome)
 	} else {
-		found.Places = x.guessedCalls(c, p.facts)
+		places = x.guessedCalls(c, p.facts)
 	}
-	if err := ctx.Err(); err != nil { // what an interruption has cut short is not judged
-		return p.outcome, err
-	}
-	judged := x.judgeFacts(p.facts)
-	found.Violated = judged.Violated
-	if again, err := x.ops.Confirm(ctx, found); again || err != nil {
-		return p.outcome, cmp.Or(err, explore.ErrRepeat)
-	}
-	p.outcome.Violated = x.keepSchedule(p.facts, judged)
-	return p.outcome, nil
+	return places, ctx.Err() // what an interruption has cut short is not judged
 }
 
 // endedPoint is what a crash point has left.
@@ -53,19 +72,22 @@ type endedPoint struct {
 	outcome schedule.Outcome
 }
 
-// endPoint waits for the work of a crash point, and reads its evidence. Unfinished work is an error that ends the
+// readPoint reads the evidence of a crash point, and sends its last retries. Unfinished work is an error that ends the
 // crash points, unless work is doubled already.
-func (x *crashRun) endPoint(ctx context.Context, c explore.Case, plays []explore.Play, beside explore.SideEffects) (p endedPoint, err error) {
-	p.plays = slices.Clone(plays)
-	end := func(expected []explore.Play, fault *operation.Fault) (err error) {
-		p.ended, err = x.endTrial(ctx, expected, fault)
+func (x *crashRun) readPoint(
+	ctx context.Context, c explore.Case, plays []explore.Play, beside explore.SideEffects, ended operation.Result,
+) (p endedPoint, err error) {
+	p.plays, p.ended = slices.Clone(plays), ended
+	end := func(expected []explore.Play) (err error) {
+		p.ended, err = x.awaitWork(ctx, expected)
 		if err == nil {
 			p.facts, p.outcome, err = x.readEvidence(ctx, c, p.plays, beside)
 		}
 		return err
 	}
 	fault := x.describeFault(beside.Events[0].Fault.Name)
-	if err := end(plays, fault); err != nil {
+	p.facts, p.outcome, err = x.readEvidence(ctx, c, p.plays, beside)
+	if err != nil {
 		return p, err
 	}
 	unfinished := p.ended.Unfinished
@@ -73,14 +95,14 @@ func (x *crashRun) endPoint(ctx context.Context, c explore.Case, plays []explore
 		if err := fault.Restart(ctx); err != nil {
 			return p, err
 		}
-		if err := end(nil, nil); err != nil {
+		if err := end(nil); err != nil {
 			return p, err
 		}
 	}
 	if unfinished != nil && p.outcome.Executions <= 1 && len(p.facts.Calls) <= 1 {
 		return p, unfinished
 	}
-	guess, err := x.retryGuess(ctx, c, &p, beside, func() error { return end(p.plays, nil) })
+	guess, err := x.retryGuess(ctx, c, &p, beside, func() error { return end(p.plays) })
 	if err != nil {
 		return p, err
 	}
@@ -88,12 +110,12 @@ func (x *crashRun) endPoint(ctx context.Context, c explore.Case, plays []explore
 	if sent := p.plays[0].Sent; x.isCostly(p.facts) || !contract.Success(sent[len(sent)-1].Status) {
 		return p, nil
 	}
-	err = x.retryUnlessItHides(ctx, c, &p, func() error { return end(nil, nil) })
+	err = x.retryUnlessItHides(ctx, c, &p, func() error { return end(nil) })
 	return p, err
 }
 
-func (x *crashRun) describeFault(name string) *operation.Fault {
-	return &operation.Fault{
+func (x *crashRun) describeFault(name string) *wait.Fault {
+	return &wait.Fault{
 		Name: name, Kills: isKill(name), LeavesDoubt: slices.Contains(leaveDoubt, name),
 		Restart: func(ctx context.Context) error { return cmp.Or(x.killStruck(ctx), x.restartStruck(ctx)) },
 	}

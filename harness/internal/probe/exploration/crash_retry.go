@@ -58,7 +58,7 @@ func (x *crashRun) compareAsDone(ctx context.Context) []effect.Difference {
 	}
 	all := x.window.others
 	all.Done++
-	return x.ops.CompareSoFar(ctx, all).Differences
+	return x.ops.Observer().CompareSoFar(ctx, all).Differences
 }
 
 func lackingPlaces(differences []effect.Difference) (places []effect.Place) {
@@ -93,8 +93,8 @@ func (x *crashRun) lacksWork(ctx context.Context) bool {
 	}
 	without, with := x.window.others, x.window.others
 	with.Done++
-	if x.ops.WorksLate() {
+	if x.ops.Traits().WorksLate {
 		return x.observer.Lacks(ctx, with.Done)
 	}
-	return x.judge.NoExecutions && x.ops.CompareSoFar(ctx, with).OnlyUnsaved() && len(x.ops.CompareSoFar(ctx, without).Effects()) == 0
+	return x.judge.NoExecutions && x.ops.Observer().CompareSoFar(ctx, with).OnlyUnsaved() && len(x.ops.Observer().CompareSoFar(ctx, without).Effects()) == 0
 }

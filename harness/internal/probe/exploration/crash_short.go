@@ -19,7 +19,7 @@ func Shortened(o CrashOptions) CrashOptions {
 // reachesAll reports whether each part of the work is a step that a crash point can strike.
 func (x *Exploration) reachesAll() bool {
 	hidden := x.stage.Stepless() || len(x.bed.Attached().Unordered()) > 0 || len(x.stores) > 0
-	return x.stepsShowEffects() && !hidden && x.ops.ReachesJobs()
+	return x.stepsShowEffects() && !hidden && x.jobs.ReachesJobs()
 }
 
 // withoutAlike keeps one of the faults that leave the same state. A cut in flight ends as a cut before or after its step,
@@ -36,7 +36,7 @@ func withoutAlike(faults []explore.Fault) []explore.Fault {
 func (x *crashRun) killsOnlyInside(o CrashOptions) bool {
 	inMemory := func(job *explore.Job) bool { return job.Kind == serverKind && job.Works && job.Queue == "" }
 	worksOn := explore.WorksAfterAnswer(x.stage) || slices.ContainsFunc(x.stage.Jobs(), inMemory) ||
-		x.ops.Lags() && !x.hasWorkingJob()
+		x.ops.Traits().Lags && !x.hasWorkingJob()
 	isUsual := o.short && o.ByClass && o.choose == nil && x.isShort()
 	return isUsual && x.reachesAll() && len(x.clients) > 1 && !x.bed.Target.Consumes() && !worksOn
 }
@@ -47,7 +47,7 @@ func (x *crashRun) killsOfRequest(ctx context.Context, hasInner bool) (outer exp
 	owes := x.opts.series.OwesRestart
 	outer.AfterLast = !x.known.Snapshot().Serving.SilentStart && (owes == nil || owes())
 	if hasInner {
-		err = x.ops.VerifyRestart(ctx)
+		err = x.verifier.VerifyRestart(ctx)
 	}
 	return outer, err
 }
@@ -105,11 +105,11 @@ func (x *crashRun) handOver(ctx context.Context) error {
 		return err
 	}
 	x.window = nil
-	x.settled = x.ops.DoesAllWork(ctx, x.plain(x.client(0), nil))
+	x.settled = x.verifier.DoesAllWork(ctx, x.plain(x.client(0), nil))
 	if x.settled {
 		return nil
 	}
-	return x.ops.Verify(ctx)
+	return x.verifier.Verify(ctx)
 }
 
 // strikesOneServer reports whether the faults have left the other servers alone.

@@ -7,8 +7,10 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/controls"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/measure"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/observe"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/wait"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
@@ -25,7 +27,6 @@ type comparison struct {
 	didAllWork bool           // the last trial has succeeded, with the changes of the controls. So the trials had their data
 	doubled    []string       // see effect.Facts
 	examined   []effect.Place // have differed, and had more controls
-	differing  []effect.Place // in the last schedule
 	doubts     []string       // of the schedules so far
 }
 
@@ -61,7 +62,7 @@ func (x *Exploration) runControls(ctx context.Context) error {
 	}
 	if x.observer.FindWitness() != "" {
 		x.judge.Named, x.judge.NoExecutions = x.observer.Executions, false
-		if x.ops.Lags() {
+		if x.ops.Traits().Lags {
 			x.noteLate()
 		}
 	}
@@ -76,7 +77,7 @@ func (x *Exploration) failsInControls() bool {
 func (x *Exploration) learnControls(ctx context.Context) error {
 	began := time.Now()
 	c, same := x.checked(), !x.inTurn && !x.hasAmounts()
-	prompt := x.isPrompt() && !x.ops.HasBackgroundWork()
+	prompt := x.isPrompt() && !x.ops.Traits().HasBackgroundWork
 	if prompt || same && invariant.JudgeEffects(c.Compared()).Costly() { // the check has seen such a finding twice
 		x.controls.LearnFrom(ctx, c, x.prepareControl, same)
 	} else {
@@ -87,10 +88,10 @@ func (x *Exploration) learnControls(ctx context.Context) error {
 	if err := x.observer.CheckReached(); err != nil {
 		return err
 	}
-	if err := x.ops.LearnHandover(ctx, x.plain(x.clients[0], nil)); err != nil {
+	if err := measure.LearnHandover(ctx, x.ops, x.plain(x.clients[0], nil)); err != nil {
 		return err
 	}
-	x.facts.SharedCalls = x.ops.SharedCalls(began)
+	x.facts.SharedCalls = measure.SharedCalls(x.ops, began)
 	return ctx.Err()
 }
 
@@ -211,10 +212,10 @@ func (x *Exploration) addChanges(ctx context.Context, ended operation.Result, f 
 	}
 	c := compare(ended.Window)
 	if len(c.Effects()) > 0 || slices.ContainsFunc(c.Differences, x.isNew) { // some of the work may be late
-		x.ops.LookAgain(ctx, func(changes effect.Window) bool {
+		x.ops.Await(ctx, wait.LateChanges(func(changes effect.Window) bool {
 			c = compare(changes)
 			return c.Lacks()
-		})
+		}))
 	}
 	if slices.ContainsFunc(c.Differences, x.isNew) {
 		for _, d := range c.Differences {

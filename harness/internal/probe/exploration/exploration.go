@@ -72,8 +72,8 @@ func (x *Exploration) Explore(ctx context.Context, o explore.Options) (schedule.
 	if all, _ := x.meetings(); len(all) > 0 {
 		ofRequests.Time = cmp.Or(o.Time, searchTime) * 2 / 3
 	}
-	if x.failsInControls() && !o.KeepGoing && (x.bed.Target.Version >= 4 || x.ops.WorksLate()) { // further schedules would only delay that finding
-		ofRequests.Time, ofRequests.Latest = x.ops.WorkWithin(), time.Time{}
+	if x.failsInControls() && !o.KeepGoing && (x.bed.Target.Version >= 4 || x.ops.Traits().WorksLate) { // further schedules would only delay that finding
+		ofRequests.Time, ofRequests.Latest = x.ops.Traits().WorkWithin, time.Time{}
 		ofRequests = explore.WithBudget(ofRequests, 0)
 		needless = explore.StoppedAt(ofRequests.Time)
 	}
@@ -103,7 +103,7 @@ const slowerBy = 5
 func (x *Exploration) fitted(o explore.Options, scenario explore.Scenario) explore.Options {
 	allowed, _ := x.Reducible()
 	o.Reduce, o.Classes = o.Reduce && allowed, scenario.Classes()
-	if x.ops.Slow() {
+	if x.ops.Traits().Slow {
 		o = explore.WithBudget(o, explore.Budget(o)/slowerBy)
 	}
 	o.Began = time.Now() // each repetition of the search has only the time that is left
@@ -233,7 +233,10 @@ func (x *Exploration) leave(ctx context.Context) error {
 	if x.stage != nil {
 		errs = append(errs, x.stage.Close(ctx))
 	}
-	errs = append(errs, x.ops.Close(ctx), x.sideActors.close(ctx))
+	if x.ops != nil {
+		errs = append(errs, x.ops.Close(ctx))
+	}
+	errs = append(errs, x.sideActors.close(ctx))
 	return errors.Join(append(errs, x.lease.End(ctx, state))...)
 }
 
@@ -271,13 +274,14 @@ func (x *Exploration) start(ctx context.Context) error {
 	if x.lease, err = cmp.Or(o.pool, pool.One(o.Postgres)).Borrow(ctx, needs); err != nil {
 		return err
 	}
-	x.bed, x.ready = x.lease.Testbed, time.Now()
-	x.ops = operation.NewRewindable(x.bed)
+	x.useTestbed(x.lease.Testbed)
 	x.ops.Expect(o.known.Waits)
-	x.ops.TakeAsProved(o.proved)
+	x.findings.TakeAsProved(o.proved)
 	x.limit.Gauge = x.ops.Gauge
-	x.ops.Contract, x.ops.Killed, x.ops.Revive = x.contract, x.forget, x.restartExited
-	x.ops.Plain = func() operation.Operation { return x.plain(x.retryClient(), nil) }
+	x.ops.Configure(operation.Options{
+		Contract: &x.contract, Killed: x.forget, Revive: x.restartExited,
+		Plain: func() operation.Operation { return x.plain(x.retryClient(), nil) },
+	})
 	x.endpoint, _ = x.bed.Target.Endpoint(o.Endpoint)
 	x.headers = func(user int64) map[string]string { return x.bed.Accounts.Users[user-1].Headers }
 	if err := x.chooseWay(ctx); err != nil {
@@ -343,7 +347,7 @@ func (x *Exploration) openStage(ctx context.Context) (err error) {
 	if x.opts.memory {
 		explore.ProveInnerWaits(x.stage, lockProvedBy)
 	}
-	x.ops.Hold(x.stage)
+	x.jobs.Hold(x.stage)
 	if err := x.installGates(); err != nil {
 		return err
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/observe"
-	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/wait"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
@@ -21,7 +21,7 @@ func (x *crashRun) crashAll(ctx context.Context, o CrashOptions, s explore.Scena
 		plan = explore.PastFindings(plan)
 	}
 	defer x.stage.ResumeJobs()
-	plan.OneByOne = plan.OneByOne || x.stage.OrdersJobs() || x.ops.Exclusive()
+	plan.OneByOne = plan.OneByOne || x.stage.OrdersJobs() || x.ops.Traits().Exclusive
 	before, planned, progress := 0, 0, plan.Progress
 	if progress != nil {
 		plan.Progress = func(done, of int) {
@@ -29,7 +29,7 @@ func (x *crashRun) crashAll(ctx context.Context, o CrashOptions, s explore.Scena
 			progress(before+done, planned)
 		}
 	}
-	x.spareAllowed = plan.OneByOne && !o.Cross && !x.opts.OneProcess && x.processes() > 2 && !x.stage.OrdersJobs() && !x.ops.Exclusive()
+	x.spareAllowed = plan.OneByOne && !o.Cross && !x.opts.OneProcess && x.processes() > 2 && !x.stage.OrdersJobs() && !x.ops.Traits().Exclusive
 	x.startSpare = func(killed *target.Replica) error { return killed.Start(ctx) }
 	ofServer := plan
 	if x.known.Snapshot().LosesSetup {
@@ -60,7 +60,7 @@ func (x *crashRun) crashAll(ctx context.Context, o CrashOptions, s explore.Scena
 		}
 		before = max(planned, len(result.Points))
 		var part schedule.CrashResult
-		if x.ops.LosesWithWorker(job) {
+		if x.jobs.LosesWithWorker(job) {
 			part, err = x.crashUnleasedJob(ctx, job, plan)
 		} else {
 			part, err = x.crashJob(ctx, job, plan)
@@ -75,12 +75,12 @@ func (x *crashRun) crashAll(ctx context.Context, o CrashOptions, s explore.Scena
 	case x.strikesOneServer(o):
 		err = x.handOver(ctx)
 	default:
-		err = x.ops.Verify(ctx)
+		err = x.verifier.Verify(ctx)
 	}
 	if x.unsubscribed {
 		result.Notes = append(result.Notes, "a process did not consume again after a fault, and was restarted")
 	}
-	if left := operation.UnfinishedError(""); errors.As(err, &left) {
+	if left := wait.UnfinishedError(""); errors.As(err, &left) {
 		result.Open, err = append(result.Open, left.Error()), nil
 	} else if errors.Is(err, explore.ErrNoCycle) {
 		result.Open, err = append(result.Open, err.Error()), nil
@@ -103,7 +103,7 @@ func (x *crashRun) crashUnleasedJob(ctx context.Context, job *explore.Job, plan 
 		return result, nil
 	}
 	killed, err := x.crashJob(ctx, job, kills)
-	if errors.Is(err, operation.ErrJobLost) {
+	if errors.Is(err, wait.ErrJobLost) {
 		x.observer.NoteLostJob(fmt.Sprintf("A worker was killed during a job, and the work was still missing after %v. "+
 			"%s gives such a job to no other worker. %s", x.judge.Recovery, job.Queue, observe.QueueAgain))
 		err = nil
@@ -114,7 +114,7 @@ func (x *crashRun) crashUnleasedJob(ctx context.Context, job *explore.Job, plan 
 // crashJob lets each fault strike a job that does the work of one request.
 func (x *crashRun) crashJob(ctx context.Context, job *explore.Job, plan explore.CrashPlan) (schedule.CrashResult, error) {
 	var first setupRequests
-	if x.isShort() && plan.ByClass && hasLibrary(job) && !x.ops.LosesWithWorker(job) {
+	if x.isShort() && plan.ByClass && hasLibrary(job) && !x.jobs.LosesWithWorker(job) {
 		plan = explore.WithInnerKills(plan, killsOfJob)
 	}
 	settle := plan.Settle

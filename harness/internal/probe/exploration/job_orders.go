@@ -54,18 +54,18 @@ func (x *system) meetings() (all []meeting, notChecked []string) {
 		return nil, nil
 	}
 	var beside []meeting
-	notChecked = x.ops.UnseenJobs()
+	notChecked = x.jobs.UnseenJobs()
 	for _, job := range x.stage.Jobs() {
 		if job.Free {
 			continue
 		}
 		switch name := shortEntry(job); {
-		case !x.ops.MayWork(job):
+		case !x.jobs.MayWork(job):
 		case job.Consumes && x.whyNoOverlap(job) != "":
 			notChecked = append(notChecked, "two consumers with the same message of "+job.Queue+", since "+x.whyNoOverlap(job))
 		case job.Consumes, job.Instances > 1:
 			all = append(all, meeting{job: job, with: itself})
-		case x.ops.LosesWithWorker(job): // its library gives a running job to no other worker
+		case x.jobs.LosesWithWorker(job): // its library gives a running job to no other worker
 		case x.wakesOneWorker(job): // a gap
 		case !job.Polls && job.Queue == "":
 			notChecked = append(notChecked, "two workers with the same work, since it woke only one: "+name)
@@ -229,7 +229,7 @@ func (x *Exploration) exploreJobs(ctx context.Context, o explore.Options, result
 		if err != nil {
 			return result, err
 		}
-		o.Time = max(time.Until(until)/time.Duration(min(2, len(all)-i)), x.ops.WorkWithin())
+		o.Time = max(time.Until(until)/time.Duration(min(2, len(all)-i)), x.ops.Traits().WorkWithin)
 		part, err := x.search(ctx, scenario, o)
 		if s := part.Schedule; s != nil {
 			s.Setup[setupJob], s.Setup[setupMeets] = m.job.ID(), m.with

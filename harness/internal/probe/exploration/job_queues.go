@@ -8,6 +8,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/process"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/wait"
 	"github.com/idemstorm/idemstorm/harness/internal/provider/joblib"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
@@ -29,7 +30,7 @@ func (x ownQueues) Redeliver(ctx context.Context) { x.bed.Redeliver(ctx) }
 
 // ForgetExited treats a process that has exited over a fault like a killed one, so the lease of its job ends too.
 func (x ownQueues) ForgetExited() {
-	for _, process := range x.ops.Processes() {
+	for _, process := range x.jobs.Processes() {
 		if !x.crashing || !process.IsChild() || process.Running() {
 			continue
 		}
@@ -65,7 +66,7 @@ func (x *Exploration) followQueues(ctx context.Context) {
 	if x.opts.explored != nil {
 		x.stage.AdoptTimer(x.opts.explored.Stage)
 	}
-	x.ops.AwaitQueues(ctx)
+	x.ops.Await(ctx, wait.Queues())
 	if len(store.Having[store.Broker](x.bed.Attached())) > 0 || x.bed.FeedsItself() {
 		x.stage.FollowQueues(ownQueues{x, slices.Collect(maps.Keys(x.bed.OwnQueues()))})
 	}

@@ -8,7 +8,9 @@ import (
 	"sync/atomic"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/wait"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
@@ -53,7 +55,7 @@ func (x *Exploration) keepSchedule(f invariant.ScheduleFacts, j invariant.Judgem
 	}
 	for i, v := range j.Violated {
 		if marks := x.logs.Load(); v.Minor && marks != nil {
-			x.awaitsLog.Do(x.ops.AwaitLog)
+			x.awaitsLog.Do(wait.ForLog)
 			j.Violated[i].Witness = &schedule.Witness{Log: marks.Since()}
 		}
 	}
@@ -92,7 +94,7 @@ func (x *Exploration) judgeWhole() invariant.Judgement {
 		effects := x.observer.Facts()
 		f.Effects = &effects
 	}
-	x.record(entry{Testbed: x.testbed, Whole: &f, OneProcess: x.opts.memory, Unproved: x.ops.Unproved()})
+	x.record(entry{Testbed: x.testbed, Whole: &f, OneProcess: x.opts.memory, Unproved: x.findings.Unproved()})
 	j := invariant.JudgeExploration(f)
 	j.Add(invariant.Judgement{Assumed: x.assumedOfAnswers(), NotChecked: x.judge.NotChecked(), Ledger: x.judge.Ledger()})
 	return j
@@ -102,7 +104,8 @@ type searchFunc func(explore.Scenario) (schedule.Result, error)
 
 // judged adds to the result of a search what no single schedule shows.
 func (x *Exploration) judged(ctx context.Context, scenario explore.Scenario, search searchFunc) (schedule.Result, error) {
-	x.compared, x.differing, x.confirmed = 0, nil, nil
+	x.compared, x.confirmed = 0, nil
+	x.findings.Defer(operation.Finding{})
 	scenario.Confirm = func(reproduces func() bool) bool { return x.confirmPlaces(ctx, reproduces) }
 	x.stuck.Store(false)
 	result, err := search(scenario)
@@ -149,12 +152,12 @@ func (x *Exploration) judged(ctx context.Context, scenario explore.Scenario, sea
 
 // doubtsOfWhole adds to the doubts of a judgement what searches and crash points both cannot see.
 func (x *Exploration) doubtsOfWhole(j invariant.Judgement) verdict.Doubts {
-	late, unclear := verdict.AskEach(verdict.LateWork, x.ops.UnorderedWork()...), verdict.AskEach(verdict.Unordered, x.unclear...)
+	late, unclear := verdict.AskEach(verdict.LateWork, x.jobs.UnorderedWork()...), verdict.AskEach(verdict.Unordered, x.unclear...)
 	var broken []verdict.Question
 	if x.opts.series == nil { // a test asks once for all its stages
 		broken = combined.AskAboutBroken(target.BrokenCompanions(x.opts.Target))
 	}
-	return verdict.Ask(slices.Concat(broken, late, x.notCounted(), x.noSteps(), x.ops.AskAboutUnproved())...).Add(j.Doubts()).Add(verdict.Ask(unclear...))
+	return verdict.Ask(slices.Concat(broken, late, x.notCounted(), x.noSteps(), x.findings.AskAboutUnproved())...).Add(j.Doubts()).Add(verdict.Ask(unclear...))
 }
 
 // readEnd reads what all schedules together have left: forgotten transactions, and the money of each user.

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/wait"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/invariant"
@@ -13,7 +14,7 @@ import (
 // noteLate says that the evidence of an execution may come a moment after its answer.
 func (x *Exploration) noteLate() {
 	x.lateEvidence = true
-	x.ops.NoteLate()
+	x.ops.Adopt(wait.Timing{LateEvidence: true})
 }
 
 // isPrompt reports whether nothing is known to follow an answer.
@@ -29,7 +30,7 @@ func (x *Exploration) readEvidence(
 	mayCome := x.lateEvidence && slices.ContainsFunc(plays, func(p explore.Play) bool {
 		return slices.ContainsFunc(p.Sent, func(a explore.Attempt) bool { return contract.Success(a.Status) })
 	})
-	x.ops.AwaitLateWrite(ctx, func() bool {
+	wait.ForLateWrite(ctx, func() bool {
 		facts, outcome, err = x.judge.Read(ctx, c, plays, beside)
 		mayCome = mayCome && err == nil && len(facts.Evidence.Orders) == 0
 		return mayCome

@@ -49,16 +49,16 @@ func (x *Exploration) renewLimits(ctx context.Context) error {
 	if !x.observer.Active() { // earlier keys may still settle
 		return nil
 	}
-	renewed, err := x.ops.Renew(ctx)
+	renewed, err := x.rateLimit.Renew(ctx)
 	for i := 0; i < len(renewed) && err == nil; i++ {
-		_, err = x.ops.Warm(ctx, x.plain(x.clients[renewed[i]-1], nil))
+		_, err = x.verifier.Warm(ctx, x.plain(x.clients[renewed[i]-1], nil))
 	}
 	return err
 }
 
 // renewLimits is the same for requests that run together.
 func (c *requestGroup) renewLimits(ctx context.Context) error {
-	renewed, err := c.x.ops.Renew(ctx)
+	renewed, err := c.x.rateLimit.Renew(ctx)
 	if err == nil && len(renewed) > 0 {
 		err = c.x.ops.Begin(ctx, operation.Together, c.newKeys)
 	}
@@ -75,16 +75,16 @@ func (c *requestGroup) renewLimits(ctx context.Context) error {
 // askPastLimit is askUntilFinal, which lets a new process answer if the retries have used up a rate limit. Otherwise no
 // answer would show whether the key is still blocked. The end of waiting cuts no restart short.
 func (x *Exploration) askPastLimit(ctx, waiting context.Context, c explore.Case, plays []explore.Play, within time.Duration) []explore.Play {
-	until, server := time.Now().Add(within), x.bed.Replicas[len(x.clients)-1]
+	until, server := time.Now().Add(within), len(x.clients)
 	last := func() explore.Attempt { return plays[0].Sent[len(plays[0].Sent)-1] }
-	stops := x.ops.WatchesLimits() && x.observer.Active()
+	stops := x.ops.Traits().WatchesLimits && x.observer.Active()
 	for {
 		plays = x.askUntil(waiting, c, plays, within, func(a explore.Attempt) bool { return stops && x.meetsLimit(a) })
 		if !x.isOpen(plays[0]) || last().Status != http.StatusTooManyRequests || waiting.Err() != nil {
 			return plays
 		}
 		renewed := false
-		until = until.Add(explore.AwaitRestart(plays[0].Sent, func() { renewed = x.ops.RenewForRetries(ctx, server) }))
+		until = until.Add(explore.AwaitRestart(plays[0].Sent, func() { renewed = x.rateLimit.RenewForRetries(ctx, server) }))
 		switch {
 		case renewed:
 			x.limit.Renew()
@@ -96,7 +96,7 @@ func (x *Exploration) askPastLimit(ctx, waiting context.Context, c explore.Case,
 			return plays
 		default: // another key tells a limit from a key that is in use
 			stops = false
-			if !x.ops.Exclusive() && x.warmClients(ctx, []*explore.Client{x.retryClient()}, 1) != nil {
+			if !x.ops.Traits().Exclusive && x.warmClients(ctx, []*explore.Client{x.retryClient()}, 1) != nil {
 				return plays // the end of the trial has the error
 			}
 		}

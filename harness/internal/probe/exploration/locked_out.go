@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/wait"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/history"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/invariant"
 )
@@ -20,7 +21,7 @@ func (x *Exploration) noteLockedOut(f *invariant.ScheduleFacts) {
 	}
 	j := invariant.JudgeSchedule(x.contract, nil, *f)
 	if len(j.Violated)+len(j.Open) > 0 {
-		x.ops.AwaitLog()
+		wait.ForLog()
 		x.excuseErrors(files, f)
 	}
 }

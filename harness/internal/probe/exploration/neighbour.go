@@ -19,7 +19,7 @@ const takenWithin = 2 * time.Second
 
 // takesNeighbours reports whether another message can be delivered during a crash point.
 func (x *crashRun) takesNeighbours() bool {
-	return x.bed.Target.Consumes() && x.bed.Target.Version >= 4 && !x.ops.Exclusive()
+	return x.bed.Target.Consumes() && x.bed.Target.Version >= 4 && !x.ops.Traits().Exclusive
 }
 
 // besideMessage holds the first step of a message until its process has settled a later one, and then fails that step.

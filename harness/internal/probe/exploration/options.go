@@ -61,7 +61,7 @@ type ExploreOptions struct {
 	known    calibration.Calibration       // see Series
 	learn    func(calibration.Calibration) // the same; may be nil
 	explored *calibration.Explored         // by an earlier exploration of the service; may be nil
-	proved   []string                      // see operation.Runner.TakeAsProved
+	proved   []string                      // see confirm.Findings.TakeAsProved
 	unused   bool                          // a borrowed testbed must be new
 	memory   bool                          // lines that use variables of all requests are steps; see hooks
 }

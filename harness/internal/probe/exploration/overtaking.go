@@ -13,7 +13,7 @@ import (
 // slowStep holds a step until the jobs that were queued so far have run. Nothing fails.
 func (x *crashRun) slowStep(ctx context.Context) explore.Fault {
 	return explore.Fault{Name: schedule.SlowStep, Story: "the step is slow, so a job that is already queued runs first", Freeze: func() error {
-		if unfinished := x.ops.LetJobsOvertake(ctx); unfinished != nil {
+		if unfinished := x.jobs.LetJobsOvertake(ctx); unfinished != nil {
 			x.judge.Note(invariant.Judgement{Open: []string{unfinished.Error()}})
 		}
 		return ctx.Err()

@@ -61,7 +61,7 @@ func (x *crashRun) park(ctx context.Context, c explore.Case, plays []explore.Pla
 		plays[0] = x.ageClaim(ctx, c, plays[0], x.patience()-longEnough, false)
 	}
 	x.skipsAgeing = false
-	if x.aged || x.claimLasts == 0 || x.parkingEnded || x.window == nil || x.window.compareDelayed != nil || !x.ops.MaySuspend() {
+	if x.aged || x.claimLasts == 0 || x.parkingEnded || x.window == nil || x.window.compareDelayed != nil || !x.ops.Traits().MaySuspend() {
 		return plays, nil
 	}
 	healed := time.Now()
@@ -76,7 +76,7 @@ func (x *crashRun) park(ctx context.Context, c explore.Case, plays []explore.Pla
 	if _, err := x.onceCallsSince(ctx, w.began); err != nil { // a call that is at work belongs among the changes
 		return plays, nil
 	}
-	suspended := x.ops.Suspend(ctx)
+	suspended := x.ops.EndWindow(ctx)
 	x.window = nil
 	x.parked++
 	due := healed.Add(x.claimLasts)
@@ -90,7 +90,7 @@ func (x *crashRun) park(ctx context.Context, c explore.Case, plays []explore.Pla
 		if err := x.restartExited(ctx); err != nil {
 			return nil, schedule.Outcome{}, err
 		}
-		x.ops.Resume(ctx, suspended)
+		x.ops.Reopen(ctx, suspended)
 		x.window, c.Made = w, x.made.begin(c.Key) // its earlier calls are among the changes
 		w.began = c.Made
 		// A slow point may have used up its time. A retry that is cut off would do its work during the next point.

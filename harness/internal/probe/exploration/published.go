@@ -12,7 +12,7 @@ import (
 // that the work of the message was undone. Where jobs do the work, it is right that it follows its message.
 func (x *Exploration) notingMessages(heal func(context.Context) error) func(context.Context) error {
 	return func(ctx context.Context) error {
-		worksAtOnce := !x.ops.HasBackgroundWork()
+		worksAtOnce := !x.ops.Traits().HasBackgroundWork
 		if w := x.window; w != nil && worksAtOnce && len(store.Having[store.Broker](x.bed.Attached())) > 0 {
 			changes := x.ops.Changes(ctx).Changes
 			if slices.ContainsFunc(changes, func(c effect.Change) bool { return effect.Place{Table: c.Table}.Destination() != "" }) {

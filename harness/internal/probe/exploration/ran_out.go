@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/measure"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/renew"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/serial"
@@ -22,7 +23,7 @@ func (x *Exploration) checkStillExecutes(ctx context.Context) error {
 	}
 	x.refusals.Store(0)
 	var a explore.Attempt
-	_, err := x.ops.Warm(ctx, x.plain(x.client(0), func(_ explore.Case, last explore.Attempt) { a = last }))
+	_, err := x.verifier.Warm(ctx, x.plain(x.client(0), func(_ explore.Case, last explore.Attempt) { a = last }))
 	if err != nil || a.Status/100 != 4 || a.Status == http.StatusTooManyRequests {
 		return err
 	}
@@ -45,7 +46,7 @@ func (c *requestGroup) checkQuota(ctx context.Context) (err error) {
 	if c.x.inTurn && target.UsesChoices(c.x.bed.Target) { // then its requests are not alike
 		return nil
 	}
-	c.x.ops.CheckQuotaBy(func() []effect.Change {
+	measure.CheckQuotaBy(c.x.ops, func() []effect.Change {
 		var end serial.End
 		end, err = c.try(ctx, 0)
 		if err != nil || !end.Answers[0].IsSuccess() {

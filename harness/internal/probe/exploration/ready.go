@@ -10,6 +10,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/wait"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
@@ -42,7 +43,7 @@ func (x *crashRun) makeReady(ctx context.Context) error {
 		err = x.warmIfNeeded(ctx)
 	}
 	for n := x.refreshes(); n > 0 && err == nil && x.stage.ActingProcess() == nil; n-- {
-		err = x.ops.Refresh(ctx, x.plain(x.client(0), nil))
+		err = x.verifier.Refresh(ctx, x.plain(x.client(0), nil))
 	}
 	if err != nil {
 		return err
@@ -52,12 +53,12 @@ func (x *crashRun) makeReady(ctx context.Context) error {
 
 // restartExited restarts servers that have exited by themselves, as a supervisor does.
 func (x *supervisor) restartExited(ctx context.Context) error {
-	return x.restartIfExited(ctx, x.ops.Processes()...)
+	return x.restartIfExited(ctx, x.jobs.Processes()...)
 }
 
 // restartForRetry follows a retry without an answer. The next operation reports a server that does not start.
 func (x *Exploration) restartForRetry(ctx context.Context) {
-	if x.ops.Exclusive() { // no other request has shown that its server exits after the fault
+	if x.ops.Traits().Exclusive { // no other request has shown that its server exits after the fault
 		_ = x.restartExited(ctx)
 	} else if x.crashing { // the process for retries may notice a fault only now. Others may be struck meanwhile
 		_ = x.restartIfExited(ctx, x.bed.Replicas[len(x.clients)-1])
@@ -119,7 +120,7 @@ func (x *Exploration) warmAgain(ctx context.Context) error {
 
 // reconnect follows a failure that has broken all connections. The warm-up waits if it would disturb the open trial.
 func (x *Exploration) reconnect(ctx context.Context) error {
-	x.needsWarmUp = x.ops.Exclusive()
+	x.needsWarmUp = x.ops.Traits().Exclusive
 	if x.needsWarmUp {
 		return x.restartExited(ctx)
 	}
@@ -158,7 +159,7 @@ func (x *crashRun) countConnections() {
 
 // warmStruck is warmAgain after a fault of the first server, until a number of requests in a row have succeeded.
 func (x *crashRun) warmStruck(ctx context.Context, successes int) error {
-	if x.ops.Exclusive() {
+	if x.ops.Traits().Exclusive {
 		return x.restartExited(ctx)
 	}
 	return x.warmAfterFault(ctx, []*explore.Client{x.client(0)}, successes)
@@ -167,7 +168,7 @@ func (x *crashRun) warmStruck(ctx context.Context, successes int) error {
 // warmAfterFault is warmClients, which waits for the end of a crash point if its setup could hide work of that point.
 func (x *Exploration) warmAfterFault(ctx context.Context, clients []*explore.Client, successes int) error {
 	warm := func(ctx context.Context) error { return x.warmClients(ctx, clients, successes) }
-	if !x.crashing || !x.ops.SetupHidesWork() {
+	if !x.crashing || !x.ops.Traits().SendsSetup || !x.observer.Active() {
 		return warm(ctx)
 	}
 	x.postponed = warm
@@ -181,19 +182,19 @@ func (x *Exploration) warmPostponed(ctx context.Context) error {
 		return nil
 	}
 	x.postponed, x.window = nil, nil
-	return errors.Join(warm(ctx), x.ops.Settle(ctx))
+	return errors.Join(warm(ctx), x.ops.Await(ctx, wait.Settled()))
 }
 
 func (x *Exploration) warmClients(ctx context.Context, clients []*explore.Client, successes int) (err error) {
 	tick := time.NewTicker(warmAgainEvery)
 	defer tick.Stop()
-	if err := x.ops.SettleCalls(ctx); err != nil {
+	if err := x.ops.Await(ctx, wait.CallsSettled()); err != nil {
 		return err
 	}
 	began, sent := time.Now(), 0
 	defer func() {
 		if err == nil {
-			err = x.ops.SettleCalls(ctx)
+			err = x.ops.Await(ctx, wait.CallsSettled())
 		}
 		if err == nil && x.countsCalls() {
 			_, err = x.onceCallsSince(ctx, began) // waits for all calls
@@ -201,7 +202,7 @@ func (x *Exploration) warmClients(ctx context.Context, clients []*explore.Client
 		}
 	}()
 	send := func(client *explore.Client) (served bool, took time.Duration) {
-		served, err = x.ops.Warm(ctx, x.plain(client, func(c explore.Case, a explore.Attempt) {
+		served, err = x.verifier.Warm(ctx, x.plain(client, func(c explore.Case, a explore.Attempt) {
 			sent++
 			took = time.Duration(a.DoneNS - a.SentNS)
 			x.noteWarmUp(c, client.Play(a))
@@ -274,7 +275,7 @@ func (x *Exploration) reviveDamaged(ctx context.Context) error {
 		return err
 	}
 	for n, client := range x.clients {
-		if x.ops.LeavesWorkOut(ctx, x.plain(client, nil)) {
+		if x.verifier.LeavesWorkOut(ctx, x.plain(client, nil)) {
 			x.hung = schedule.AddNew(x.hung, n)
 		}
 	}

@@ -6,7 +6,8 @@ import (
 	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
-	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/speed"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/wait"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 )
@@ -18,7 +19,7 @@ func (x *Exploration) raceAtRealSpeed(ctx context.Context, o explore.Options, r 
 	const tries = 2
 	sleeps := slices.Clone(x.ops.Waits().Sleeps)
 	if x.combination != nil { // their jobs run one after the other
-		sleeps = slices.DeleteFunc(sleeps, func(s operation.Sleep) bool { return !s.InRequest })
+		sleeps = slices.DeleteFunc(sleeps, func(s speed.Sleep) bool { return !s.InRequest })
 	}
 	isOver := o.EndsAt(r) && !o.KeepGoing || ctx.Err() != nil
 	if len(sleeps) == 0 || isOver || x.opts.memory || x.opts.Case != Cases[0].Name {
@@ -26,7 +27,7 @@ func (x *Exploration) raceAtRealSpeed(ctx context.Context, o explore.Options, r 
 	}
 	story := "A second attempt began while the first one slept (" + sleeps.String() + ")."
 	var race schedule.Result
-	x.ops.AtRealSpeed(func() {
+	x.speed.AtRealSpeed(func() {
 		if x.combination != nil {
 			race, err = x.playRounds(ctx, story, len(sleeps), tries, func(s explore.Scenario, n int) (schedule.Outcome, error) {
 				return x.playDuring(ctx, s, sleeps[n:n+1])
@@ -50,12 +51,12 @@ func (x *Exploration) raceAtRealSpeed(ctx context.Context, o explore.Options, r 
 }
 
 // playDuring lets each of the last actors begin shortly before one sleep ends. The others begin at once.
-func (x *Exploration) playDuring(ctx context.Context, s explore.Scenario, sleeps operation.Sleeps) (schedule.Outcome, error) {
-	var awaitEnd func(context.Context, operation.Sleep)
+func (x *Exploration) playDuring(ctx context.Context, s explore.Scenario, sleeps speed.Sleeps) (schedule.Outcome, error) {
+	var awaitEnd func(context.Context, speed.Sleep)
 	fresh, judge, freesJobs := s.Fresh, s.Judge, x.combination == nil
 	s.Fresh = func(ctx context.Context) (explore.Case, error) {
 		c, err := fresh(ctx)
-		awaitEnd = x.ops.WatchSleeps()
+		awaitEnd = x.speed.WatchSleeps()
 		if freesJobs {
 			x.stage.ResumeJobs()
 		}
@@ -63,7 +64,7 @@ func (x *Exploration) playDuring(ctx context.Context, s explore.Scenario, sleeps
 	}
 	s.Judge = func(ctx context.Context, c explore.Case, plays []explore.Play) (schedule.Outcome, error) {
 		if freesJobs {
-			x.ops.AwaitQueues(ctx)
+			x.ops.Await(ctx, wait.Queues())
 		}
 		return judge(ctx, c, plays)
 	}

@@ -20,7 +20,7 @@ func (x *Exploration) confirmPlaces(ctx context.Context, reproduces func() bool)
 	if x.combination != nil {
 		odd = x.combination.suspect
 	}
-	found := operation.Finding{Places: x.differing, Tentative: odd != nil}
+	found := operation.Finding{Places: x.findings.Deferred().Places, Tentative: odd != nil}
 	counts, _ := x.ops.ConfirmBy(ctx, found, func() (bool, error) { // such a finding gives no error
 		// Only a replay that ends well speaks against a difference from the serial orders.
 		return reproduces() || odd != nil && x.combination.suspect != nil, nil
@@ -50,12 +50,12 @@ func (x *Exploration) confirmAtOnce(ctx context.Context, s explore.Scenario, fou
 
 // confirmSearch ends a search. It takes back a finding that does not come again, and keeps those that have.
 func (x *Exploration) confirmSearch(ctx context.Context, s explore.Scenario, r *schedule.Result) error {
-	isDoubtful := func(v schedule.Violation) bool { return !x.ops.Counts(v) }
+	isDoubtful := func(v schedule.Violation) bool { return !x.findings.Counts(v) }
 	if r.Schedule == nil && x.isShort() && x.didAllWork {
 		return nil
 	}
 	if r.Schedule == nil && ctx.Err() == nil { // otherwise the result says that it was cut short
-		return x.ops.Verify(ctx)
+		return x.verifier.Verify(ctx)
 	}
 	if r.Schedule == nil || !slices.ContainsFunc(r.Schedule.Outcome.Violated, isDoubtful) {
 		return nil
@@ -91,7 +91,7 @@ func (x *Exploration) failsAgain(ctx context.Context, s explore.Scenario, found 
 	}
 	same := func(o schedule.Outcome) bool {
 		return slices.ContainsFunc(found.Outcome.Violated, func(v schedule.Violation) bool {
-			return o.Breaks(v.Invariant) && !x.ops.Counts(v)
+			return o.Breaks(v.Invariant) && !x.findings.Counts(v)
 		})
 	}
 	if again, err := explore.Replay(ctx, x.System(s), found); err == nil && same(again.Outcome) {

@@ -85,7 +85,7 @@ func (t contest) raceJobsAtEnds(ctx context.Context) (err error) {
 	}
 	c := t.x.combination
 	r := c.jobTrials()
-	defer func() { err = errors.Join(err, r.err, r.x.ops.ReleaseRows(ctx)) }()
+	defer func() { err = errors.Join(err, r.err, r.x.pins.ReleaseRows(ctx)) }()
 	for _, j := range c.jobRaces {
 		for end := range r.endsOf(ctx, j.totals) {
 			r.beginBefore(ctx, end)
@@ -119,13 +119,13 @@ func (t contest) raceEach(ctx context.Context, races []*jobRace) (err error) {
 		if len(j.places()) == 0 || !t.goesOn(ctx, err) {
 			continue
 		}
-		outdated := append(t.x.ops.SerialJobs(c.racedInJobs), NoLimit)
+		outdated := append(t.x.jobs.SerialJobs(c.racedInJobs), NoLimit)
 		c.racedInJobs = schedule.AddNew(c.racedInJobs, j.places()...)
 		var part schedule.Result
 		part, err = j.run(ctx, t.o)
 		t.add(part)
 		t.all.NotChecked = slices.DeleteFunc(t.all.NotChecked, func(line string) bool { return slices.Contains(outdated, line) })
-		t.all.NotChecked = schedule.AddNew(t.all.NotChecked, t.x.ops.SerialJobs(c.racedInJobs)...)
+		t.all.NotChecked = schedule.AddNew(t.all.NotChecked, t.x.jobs.SerialJobs(c.racedInJobs)...)
 		c.forgetOrders()
 	}
 	return err

@@ -22,7 +22,7 @@ const (
 // file when it meets a limit.
 func (s *limitSearch) mayHaveFarLimit(ctx context.Context) bool {
 	t := s.x.bed.Target
-	if s.isPair() || t.Version < 5 || s.x.ops.Slow() || !s.goesOn(ctx) {
+	if s.isPair() || t.Version < 5 || s.x.ops.Traits().Slow || !s.goesOn(ctx) {
 		return false
 	}
 	return t.Rewind != "" || len(s.x.noSteps()) == 0 && countSameRows(s.stepsOfTwo(ctx), s.undone)

@@ -58,7 +58,7 @@ func (j *jobRace) run(ctx context.Context, o explore.Options) (schedule.Result, 
 		if err != nil {
 			return schedule.Outcome{}, err
 		}
-		x.ops.ReleaseBoth(ctx, j.job)
+		x.jobs.ReleaseBoth(ctx, j.job)
 		return j.judgeTotals(ctx, c, j.plays)
 	})
 	r.NotChecked = append(r.NotChecked, "the jobs of two different requests in each order of their statements, or in two processes")
@@ -88,7 +88,7 @@ func (j *jobRace) lineUp(ctx context.Context) (c explore.Case, apart bool, err e
 		return c, false, err
 	}
 	j.plays = nil
-	apart = j.x.ops.LineUp(ctx, j.job, func(request int) { j.plays = append(j.plays, j.send(ctx, request)) })
+	apart = j.x.jobs.LineUp(ctx, j.job, func(request int) { j.plays = append(j.plays, j.send(ctx, request)) })
 	return c, apart, ctx.Err()
 }
 

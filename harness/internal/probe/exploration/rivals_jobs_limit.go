@@ -21,7 +21,7 @@ const (
 // leaveRoomForOne makes a nearly full table the beginning. It returns the races that are due there.
 func (c *requestGroup) leaveRoomForOne(ctx context.Context) (races []*jobRace, err error) {
 	r := c.jobTrials()
-	defer func() { err = errors.Join(err, r.err, r.x.ops.ReleaseRows(ctx)) }()
+	defer func() { err = errors.Join(err, r.err, r.x.pins.ReleaseRows(ctx)) }()
 	if len(c.jobRaces) == 0 || !r.fillTable(ctx, c.jobRaces[0].counts) {
 		return nil, nil
 	}

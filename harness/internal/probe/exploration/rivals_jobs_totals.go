@@ -19,12 +19,12 @@ func (c *requestGroup) jobTrials() *raisedLimits {
 
 // findJobRaces has one for each job that can run beside itself. It may have no totals.
 func (c *requestGroup) findJobRaces(ctx context.Context) (races []*jobRace, err error) {
-	jobs := c.x.ops.WorkingJobs()
+	jobs := c.x.jobs.WorkingJobs()
 	if !slices.ContainsFunc(jobs, mayOverlap) || !c.x.opts.rivals.OwesPair {
 		return nil, nil
 	}
 	r := c.jobTrials()
-	defer func() { err = errors.Join(r.err, r.x.ops.ReleaseRows(ctx)) }()
+	defer func() { err = errors.Join(r.err, r.x.pins.ReleaseRows(ctx)) }()
 	if !r.sendUsual(ctx, 0) {
 		return nil, nil
 	}
@@ -131,7 +131,7 @@ func (r *raisedLimits) moversOf(ctx context.Context, numbers []movedNumber, jobs
 	r.requestGroup.send(ctx, 0)
 	byJob, last := map[*explore.Job][]movedNumber{}, make([]*explore.Job, len(numbers))
 	for _, job := range jobs {
-		r.x.ops.HoldBefore(ctx, job)
+		r.x.jobs.HoldBefore(ctx, job)
 		for i, n := range numbers {
 			switch value, known := n.current(ctx, rows); {
 			case !known:

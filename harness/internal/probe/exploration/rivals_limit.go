@@ -47,7 +47,7 @@ func (c *requestGroup) approachLimit(ctx context.Context) error {
 		return s.beginAtLimit(ctx)
 	}
 	c.edit = nil
-	return errors.Join(cmp.Or(s.err, ctx.Err()), s.x.ops.ReleaseRows(ctx))
+	return errors.Join(cmp.Or(s.err, ctx.Err()), s.x.pins.ReleaseRows(ctx))
 }
 
 type limitSearch struct {
@@ -61,7 +61,7 @@ type limitSearch struct {
 
 func (s *limitSearch) send(ctx context.Context, request int) explore.Play {
 	if s.worksOff {
-		defer s.x.ops.WorkOff(ctx)
+		defer s.x.jobs.WorkOff(ctx)
 	}
 	return s.requestGroup.send(ctx, request)
 }
@@ -73,14 +73,14 @@ func (s *limitSearch) isPair() bool { return !s.x.opts.rivals.Itself }
 func (s *limitSearch) beginAtLimit(ctx context.Context) error {
 	s.changed, s.atLimit = false, true
 	s.assumeChanges()
-	err := s.x.ops.Unpin(ctx)
+	err := s.x.pins.Unpin(ctx)
 	if err == nil {
 		_, err = s.x.ops.End(ctx, operation.Together, s.sentSoFar())
 	}
-	if err := errors.Join(err, s.x.ops.ReleaseRows(ctx)); err != nil {
+	if err := errors.Join(err, s.x.pins.ReleaseRows(ctx)); err != nil {
 		return err
 	}
-	return s.x.ops.Pin(ctx)
+	return s.x.pins.Pin(ctx)
 }
 
 func (s *limitSearch) assumeChanges() {
@@ -105,7 +105,7 @@ func (s *limitSearch) fit(ctx context.Context, near approach, most int) int {
 }
 
 func (s *limitSearch) passRateLimit() {
-	s.x.ops.PassLimit()
+	s.x.rateLimit.PassLimit()
 	s.x.limit.Renew()
 }
 

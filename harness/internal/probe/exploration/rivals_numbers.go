@@ -11,7 +11,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/reset"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/store/capture"
@@ -92,7 +92,7 @@ func updatesIn(changes []store.RowChange) iter.Seq2[store.RowChange, []byte] {
 
 // set writes a value into a row. For a count of rows, it takes earlier ones away.
 func (s *limitSearch) set(ctx context.Context, n movedNumber, value float64) error {
-	rows, err := s.x.ops.Rows(ctx)
+	rows, err := s.x.pins.Rows(ctx)
 	switch {
 	case err != nil:
 		return err
@@ -107,16 +107,16 @@ func (s *limitSearch) set(ctx context.Context, n movedNumber, value float64) err
 }
 
 // freshRows begins an operation whose rows are read while it runs. It returns nil after an error.
-func (s *limitSearch) freshRows(ctx context.Context) (rows *operation.Rows) {
+func (s *limitSearch) freshRows(ctx context.Context) (rows *reset.Rows) {
 	_, s.err = s.fresh(ctx)
 	if s.err == nil {
-		rows, s.err = s.x.ops.Rows(ctx)
+		rows, s.err = s.x.pins.Rows(ctx)
 	}
 	return rows
 }
 
 // current is known only for a number in a column.
-func (n movedNumber) current(ctx context.Context, rows *operation.Rows) (value float64, known bool) {
+func (n movedNumber) current(ctx context.Context, rows *reset.Rows) (value float64, known bool) {
 	if n.kind != inColumn {
 		return 0, false
 	}

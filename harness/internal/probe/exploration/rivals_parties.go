@@ -88,7 +88,7 @@ func (s *limitSearch) storedBeside(ctx context.Context, value string) (others []
 			if lasting[column] != value || len(others) >= capture.MostSampled {
 				continue
 			}
-			rows, err := s.x.ops.Rows(ctx)
+			rows, err := s.x.pins.Rows(ctx)
 			if err != nil {
 				return others
 			}

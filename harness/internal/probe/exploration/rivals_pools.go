@@ -135,7 +135,7 @@ func (r *raisedLimits) isNamed(ctx context.Context, taken takenRows) bool {
 	if !slices.ContainsFunc(row.Key, func(column string) bool { return !needs(column) }) {
 		return true
 	}
-	rows, err := r.x.ops.Rows(ctx)
+	rows, err := r.x.pins.Rows(ctx)
 	if err != nil {
 		return false
 	}

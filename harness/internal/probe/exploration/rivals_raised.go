@@ -43,7 +43,7 @@ func TryRaised(ctx context.Context, x *Exploration, o explore.Options, stock dut
 	r := &raisedLimits{limitSearch: limitSearch{requestGroup: c}, guesses: usage.Guesses}
 	defer func() {
 		x.judge = judge
-		err = errors.Join(err, r.err, r.x.ops.ReleaseRows(ctx))
+		err = errors.Join(err, r.err, r.x.pins.ReleaseRows(ctx))
 	}()
 	x.judge = &explore.Judge{}
 	if stock.Unproven && x.opts.rivals.Itself && r.executesBoth(ctx) {

@@ -244,5 +244,5 @@ func (r *raisedLimits) conclude(place string, ruledOut bool) {
 // mayLackRows reports whether a trial may lead the service to a row that is not there. Work that follows the answer
 // could wait for that row, and be done in a later trial.
 func (r *raisedLimits) mayLackRows() bool {
-	return !r.x.ops.HasBackgroundWork() && !r.x.ops.WorksLate()
+	return !r.x.ops.Traits().HasBackgroundWork && !r.x.ops.Traits().WorksLate
 }

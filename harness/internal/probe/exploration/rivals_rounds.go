@@ -32,7 +32,7 @@ func (x *Exploration) meet(ctx context.Context, o explore.Options) (schedule.Res
 // meetInRounds sends them at the same moment. Both go to one process, since most such services run alone.
 func (x *Exploration) meetInRounds(ctx context.Context) (schedule.Result, error) {
 	rounds := rivalRounds
-	if x.ops.Slow() {
+	if x.ops.Traits().Slow {
 		rounds = slowRounds
 	}
 	defer func(was bool) { x.opts.OneProcess = was }(x.opts.OneProcess)

@@ -47,7 +47,7 @@ func (c *requestGroup) findUnraced(ctx context.Context) (u unraced, err error) {
 	if u.count() > 0 {
 		u.parties = s.otherParties(ctx, u.sheltered)
 	}
-	return u, errors.Join(s.err, s.x.ops.ReleaseRows(ctx))
+	return u, errors.Join(s.err, s.x.pins.ReleaseRows(ctx))
 }
 
 // raceSheltered follows the race of two equal requests, and begins with the same data.

@@ -67,7 +67,7 @@ func shifted(text string, values *regexp.Regexp, position, by int) string {
 // varySecond looks for a value with which the service executes the second request after the first, on the same number.
 func (c *requestGroup) varySecond(ctx context.Context) (found bool, err error) {
 	r := &raisedLimits{limitSearch: limitSearch{requestGroup: c}}
-	defer func() { err = errors.Join(err, r.err, r.x.ops.ReleaseRows(ctx)) }()
+	defer func() { err = errors.Join(err, r.err, r.x.pins.ReleaseRows(ctx)) }()
 	r.watched = r.find(ctx)
 	r.watch()
 	if len(r.watched) == 0 || !r.sendInTurn(ctx, 0, 1) || r.movedAgain() {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/wait"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
@@ -41,7 +42,7 @@ func RaceInRounds(ctx context.Context, x *Exploration) (schedule.Result, error) 
 	rounds := raceRounds
 	if len(x.bed.Attached().Unordered()) > 0 {
 		rounds = steplessRounds
-	} else if x.ops.Slow() {
+	} else if x.ops.Traits().Slow {
 		rounds = slowRounds
 	}
 	tries, first := rounds, 0
@@ -102,7 +103,7 @@ func StallInRounds(ctx context.Context, x *Exploration, ages bool) (_ schedule.R
 func (x *Exploration) claimEndsWithin() time.Duration {
 	known := x.known.Snapshot()
 	if lifetime := cmp.Or(x.bed.Target.StaleAfter(), known.Takeover); lifetime > 0 {
-		return lifetime + operation.RecoveryBeyond
+		return lifetime + wait.RecoveryBeyond
 	}
 	return max(known.Recovered+longEnough, firstAge)
 }
@@ -180,7 +181,7 @@ func (x *Exploration) stall(ctx context.Context, s explore.Scenario, steps int, 
 func (x *Exploration) awaitRetries(ctx context.Context, during time.Duration, isAgeing *atomic.Bool) {
 	ctx, cancel := context.WithTimeout(ctx, during+longEnough)
 	defer cancel()
-	x.ops.AwaitBlocked(ctx, isAgeing.Load)
+	x.ops.Await(ctx, wait.Blocked(isAgeing.Load))
 }
 
 // retryFor repeats a request until it has a final answer, at least once. It clears isAgeing when it begins to really wait.
@@ -231,8 +232,8 @@ func (x *Exploration) playRounds(ctx context.Context, story string, rounds, trie
 
 // confirmRound takes the violations out of an outcome that do not come again within some tries.
 func (x *Exploration) confirmRound(ctx context.Context, found *schedule.Outcome, tries int, play func() (schedule.Outcome, error)) error {
-	doubtful := slices.DeleteFunc(slices.Clone(found.Violated), x.ops.Counts)
-	again, err := x.ops.Confirm(ctx, operation.Finding{Violated: doubtful, ByChance: true})
+	doubtful := slices.DeleteFunc(slices.Clone(found.Violated), x.findings.Counts)
+	again, err := x.findings.Confirm(ctx, operation.Finding{Violated: doubtful, ByChance: true})
 	if again {
 		var shown operation.Finding
 		for try := 0; try < tries && err == nil && shown.Violated == nil; try++ {
@@ -242,9 +243,9 @@ func (x *Exploration) confirmRound(ctx context.Context, found *schedule.Outcome,
 				shown.Violated = outcome.Violated
 			}
 		}
-		_, ending := x.ops.Confirm(ctx, shown)
+		_, ending := x.findings.Confirm(ctx, shown)
 		err = cmp.Or(err, ending)
 	}
-	found.Violated = slices.DeleteFunc(found.Violated, func(v schedule.Violation) bool { return !x.ops.Counts(v) })
+	found.Violated = slices.DeleteFunc(found.Violated, func(v schedule.Violation) bool { return !x.findings.Counts(v) })
 	return err
 }

@@ -110,7 +110,7 @@ func (x *Exploration) openTogether(ctx context.Context) error {
 			return err
 		}
 	}
-	if err := x.ops.TakeOver(ctx); err != nil { // only now, since that request may work only once
+	if err := x.pins.TakeOver(ctx); err != nil { // only now, since that request may work only once
 		return err
 	}
 	if err := x.openStage(ctx); err != nil {
@@ -164,7 +164,7 @@ func (x *Exploration) prepareGroup(ctx context.Context, parties []party) (err er
 			return err
 		}
 	}
-	if err := x.ops.Unpin(ctx); err != nil {
+	if err := x.pins.Unpin(ctx); err != nil {
 		return err
 	}
 	c := &requestGroup{x: x, charges: map[string]bool{}, created: map[string]int{}, leftWork: new(atomic.Bool)}
@@ -198,13 +198,13 @@ func (x *Exploration) prepareGroup(ctx context.Context, parties []party) (err er
 			c.seeds[i] = x.bed.Target.Key.NewKey()
 		}
 	}
-	if len(x.bed.Target.Setup) > 0 && x.ops.DeclaresWork() {
+	if len(x.bed.Target.Setup) > 0 && x.ops.Traits().DeclaresWork {
 		if _, err := x.ops.End(ctx, operation.Together, c.sentSoFar()); err != nil {
 			return err
 		}
 	}
 	c.compareDeliveries(ctx)
-	if err := x.ops.Pin(ctx); err != nil {
+	if err := x.pins.Pin(ctx); err != nil {
 		return err
 	}
 	x.noteUncomparedKeys()

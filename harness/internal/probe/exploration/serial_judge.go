@@ -22,11 +22,7 @@ import (
 // judge compares the end of a schedule with the serial orders. The target file's own rules hold too: all serial orders
 // may break them.
 func (c *requestGroup) judge(ctx context.Context, _ explore.Case, plays []explore.Play) (schedule.Outcome, error) {
-	facts, err := c.readFacts(ctx, plays)
-	if err != nil {
-		return schedule.Outcome{}, err
-	}
-	return c.judgeFacts(ctx, facts, plays)
+	return c.conclude(ctx, plays, func(f invariant.ScheduleFacts) (schedule.Outcome, error) { return c.judgeFacts(ctx, f, plays) })
 }
 
 func shownAnswers(plays []explore.Play) (answers []string) {
@@ -55,22 +51,39 @@ func (c *requestGroup) judgeFacts(ctx context.Context, facts invariant.ScheduleF
 	return out, nil
 }
 
-func (c *requestGroup) readFacts(ctx context.Context, plays []explore.Play) (f invariant.ScheduleFacts, err error) {
+// readFacts ends the operation, for a caller that decides later whether to judge it.
+func (c *requestGroup) readFacts(ctx context.Context, plays []explore.Play) (facts invariant.ScheduleFacts, err error) {
+	_, err = c.conclude(ctx, plays, func(f invariant.ScheduleFacts) (schedule.Outcome, error) {
+		facts = f
+		return schedule.Outcome{}, nil
+	})
+	return facts, err
+}
+
+// conclude ends the operation, and passes its facts to a rule. The search confirms the finding, in confirmPlaces.
+func (c *requestGroup) conclude(
+	ctx context.Context, plays []explore.Play, rule func(invariant.ScheduleFacts) (schedule.Outcome, error),
+) (out schedule.Outcome, err error) {
 	x := c.x
-	if f.Crashes, err = x.restartAfterCrash(ctx); err != nil {
-		return f, err
+	var f invariant.ScheduleFacts
+	f.Crashes, err = x.restartAfterCrash(ctx)
+	if err != nil {
+		return out, err
 	}
 	sent := c.sentSoFar()
 	sent.Inspect = func(ctx context.Context) error { return c.readEvidence(ctx, plays, &f) }
-	ended, err := x.ops.End(ctx, operation.Together, sent)
-	if err != nil {
-		return f, err
+	judge := func(ctx context.Context, ended operation.Result) (operation.Finding, error) {
+		f.Changes = c.sentByDeliveries(ended.Window)
+		end, err := c.describe(ctx, ended, plays)
+		end.AnyOrder = x.bed.Target.AnyOrder && (x.opts.rivals == nil || c.events)
+		f.End = &end
+		if err == nil {
+			out, err = rule(f)
+		}
+		return operation.Finding{Violated: out.Violated, Deferred: true}, err
 	}
-	f.Changes = c.sentByDeliveries(ended.Window)
-	end, err := c.describe(ctx, ended, plays)
-	end.AnyOrder = x.bed.Target.AnyOrder && (x.opts.rivals == nil || c.events)
-	f.End = &end
-	return f, err
+	_, err = x.ops.Conclude(ctx, operation.Together, sent, judge)
+	return out, err
 }
 
 // readEvidence adds what the queries of the target file show.
@@ -326,5 +339,5 @@ func (c *requestGroup) notChecked() (out []string) {
 	if c.isOneEndpoint() && c.x.opts.Keys == DifferentKeys && c.orders.AllSucceed() && !c.isSecondRace() && !c.jobsAtLimit {
 		out = append(out, NoLimit)
 	}
-	return append(out, c.x.ops.SerialJobs(c.racedInJobs)...)
+	return append(out, c.x.jobs.SerialJobs(c.racedInJobs)...)
 }

@@ -76,7 +76,7 @@ func (x *system) awaitCheck(ctx context.Context) {
 
 func (x *Exploration) keepCalibration() {
 	x.explored = &calibration.Explored{
-		Stage: x.stage, Jobs: x.ops.Jobs(), InTurn: x.inTurn,
+		Stage: x.stage, Jobs: x.jobs.Found(), InTurn: x.inTurn,
 		Meanings: x.contract.Meanings, Controls: x.controls.Set(), SharedCalls: x.facts.SharedCalls,
 	}
 	news := calibration.Calibration{Waits: x.ops.Waits()}
@@ -155,11 +155,11 @@ func (x *Exploration) stateOfTestbed(ctx context.Context) pool.State {
 		return pool.Spoilt
 	case len(x.opts.Together) > 0:
 		return x.stateAfterPairs(ctx)
-	case x.erred && !x.ops.ConfirmsOnNewProcesses():
+	case x.erred && !x.findings.ConfirmsOnNewProcesses():
 		return pool.Changed
 	case !x.crashing:
 		return pool.Working
-	case !x.replaying && x.ops.HasBackgroundWork() && !x.hasNoJobLeft(ctx): // a job may come again when its lease ends
+	case !x.replaying && x.ops.Traits().HasBackgroundWork && !x.hasNoJobLeft(ctx): // a job may come again when its lease ends
 		return pool.Spoilt
 	case x.settled:
 		return pool.Recovered
@@ -172,9 +172,9 @@ func (x *Exploration) stateOfTestbed(ctx context.Context) pool.State {
 func (x *Exploration) stateAfterPairs(ctx context.Context) pool.State {
 	rivals, check := x.opts.rivals, x.check()
 	switch {
-	case rivals == nil, len(rivals.Others) > 0, check == nil, x.ops.HasBackgroundWork(), !x.ops.HandBack(ctx):
+	case rivals == nil, len(rivals.Others) > 0, check == nil, x.ops.Traits().HasBackgroundWork, !x.pins.HandBack(ctx):
 		return pool.Changed
-	case x.ops.Exclusive():
+	case x.ops.Traits().Exclusive:
 		return pool.Working
 	case check.Pace.Effects <= 1, x.bed.StartTook() >= slowStart:
 		return pool.Rewound

@@ -3,10 +3,10 @@ package exploration
 import (
 	"testing"
 
-	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 )
 
 func TestWhichSearchesLeaveTheirProcessesToOthers(t *testing.T) {
@@ -22,7 +22,8 @@ func TestWhichSearchesLeaveTheirProcessesToOthers(t *testing.T) {
 		"and doubled work too": {[]schedule.Violation{anError, doubled}, nil, pool.Spoilt},
 	} {
 		x := newExploration(ExploreOptions{})
-		x.lease, x.ops = &pool.Lease{Shared: true}, new(operation.Runner)
+		x.lease = &pool.Lease{Shared: true}
+		x.useTestbed(&testbed.Testbed{})
 		outcomes := []schedule.OutcomeCount{{Outcome: schedule.Outcome{Violated: c.violated}}}
 		x.noteSearch(schedule.Result{Violating: len(c.violated), Outcomes: outcomes}, verdict.Ask(c.asks...), nil)
 		if got := x.stateOfTestbed(t.Context()); got != c.want {

@@ -37,7 +37,7 @@ func (x *crashRun) restartServer(ctx context.Context) error {
 		if x.startChecked {
 			return start(ctx)
 		}
-		x.startChecked, x.startFailed = true, x.ops.CheckStart(ctx, start)
+		x.startChecked, x.startFailed = true, x.verifier.CheckStart(ctx, start)
 		return x.startFailed
 	}
 	if err := x.awaitSpare(); err != nil {

@@ -7,10 +7,15 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/confirm"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/jobs"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/ratelimit"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/reset"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/speed"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
@@ -21,9 +26,9 @@ type system struct {
 	opts     ExploreOptions
 	known    calibration.Collector // that of the options, and what this exploration has found out
 	bed      *testbed.Testbed
-	ops      *operation.Runner // nil until the testbed is open
-	lease    *pool.Lease       // of the testbed; nil until it is open
-	spoilt   bool              // no other probe may use it
+	ops      operation.Runner // nil until the testbed is open
+	lease    *pool.Lease      // of the testbed; nil until it is open
+	spoilt   bool             // no other probe may use it
 	contract contract.Contract
 	stage    *explore.Stage
 	gated    map[int]*explore.Process // see addProcesses
@@ -34,6 +39,22 @@ type system struct {
 	made     madeKeys
 
 	subscriptions []subscription // to the queues that the service feeds
+
+	// These come with ops.
+	jobs      *jobs.Control
+	pins      *reset.Pins
+	rateLimit *ratelimit.Limiter
+	speed     *speed.Control
+	findings  *confirm.Findings
+	verifier  *operation.Verifier
+}
+
+// useTestbed gives the system its testbed and its runner.
+func (x *system) useTestbed(bed *testbed.Testbed) {
+	ops, parts := operation.NewWithParts(bed)
+	x.bed, x.ops, x.ready = bed, ops, time.Now()
+	x.jobs, x.pins, x.rateLimit = parts.Jobs, parts.Pins, parts.RateLimit
+	x.speed, x.findings, x.verifier = parts.Speed, parts.Findings, parts.Verifier
 }
 
 // processes is the number of server processes: one for each request, so that it is known which request sent a statement, and one for retries.

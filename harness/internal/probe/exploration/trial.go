@@ -79,7 +79,12 @@ func (x *Exploration) beginTrial(ctx context.Context) (c explore.Case, err error
 	return c, nil
 }
 
-// endTrial follows the requests of a trial, whose work must come if one has succeeded. fault may be nil.
-func (x *Exploration) endTrial(ctx context.Context, plays []explore.Play, fault *operation.Fault) (operation.Result, error) {
-	return x.ops.End(ctx, operation.Trial, operation.Sent{Executed: slices.ContainsFunc(plays, x.succeeded), Fault: fault})
+// sentBy describes the requests of a trial. Their work must come if a request has succeeded.
+func (x *Exploration) sentBy(plays []explore.Play) operation.Sent {
+	return operation.Sent{Executed: slices.ContainsFunc(plays, x.succeeded)}
+}
+
+// awaitWork waits for the work of some requests in the middle of a trial, such as that of a last retry.
+func (x *Exploration) awaitWork(ctx context.Context, plays []explore.Play) (operation.Result, error) {
+	return x.ops.End(ctx, operation.Trial, x.sentBy(plays))
 }

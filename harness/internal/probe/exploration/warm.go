@@ -13,6 +13,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/renew"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/wait"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
@@ -21,21 +22,21 @@ import (
 
 // warm sends requests to every server until its connections are open and its statements prepared, and checks that the target file is right.
 func (x *Exploration) warm(ctx context.Context) error {
-	late, rounds, check := x.ops.AwaitsEffects(), warmUps, x.checkFresh
+	late, rounds, check := x.ops.Traits().AwaitsEffects, warmUps, x.checkFresh
 	if late { // the evidence is checked when no two jobs can race, and each request leaves them more to do
 		rounds, check = max(1, warmUps/len(x.clients)), x.checkAnswered
 	}
 	switch {
 	case x.resumes() && !x.lease.Unsettled:
 		rounds = 0
-	case (x.opts.explored != nil || x.isShort()) && x.lease.Used, x.ops.Exclusive():
+	case (x.opts.explored != nil || x.isShort()) && x.lease.Used, x.ops.Traits().Exclusive:
 		rounds = 1
 	}
 	if x.followsCheck() { // each server lacks only a duplicate
 		rounds = 0
 	}
 	// With neither evidence to check nor jobs to find, the one request of measureRequest is enough.
-	isLazy := x.followsCheck() && x.isPrompt() && x.judge.NoExecutions && !x.ops.DeclaresWork() && x.ops.Exclusive()
+	isLazy := x.followsCheck() && x.isPrompt() && x.judge.NoExecutions && !x.ops.Traits().DeclaresWork && x.ops.Traits().Exclusive
 	if x.followsCheck() && !isLazy {
 		if err := x.warmOnce(ctx, check, x.clients...); err != nil {
 			return err
@@ -54,15 +55,15 @@ func (x *Exploration) warm(ctx context.Context) error {
 	if err := x.checkTurns(ctx); err != nil {
 		return err
 	}
-	if err := errors.Join(x.ops.AwaitLastSteps(ctx, x.isPrompt() || x.resumes() && x.checked().Prompt()), x.findBackground(ctx)); err != nil {
+	if err := errors.Join(wait.ForLastSteps(ctx, x.isPrompt() || x.resumes() && x.checked().Prompt()), x.findBackground(ctx)); err != nil {
 		return err
 	}
-	if worked := x.opts.explored == nil && x.ops.ReachesJobs(); late && !(worked && x.judge.NoExecutions) { // else nothing is left to check
+	if worked := x.opts.explored == nil && x.jobs.ReachesJobs(); late && !(worked && x.judge.NoExecutions) { // else nothing is left to check
 		c, err := x.newCase(ctx)
 		if err != nil {
 			return err
 		}
-		if err := errors.Join(x.checkFresh(ctx, x.clients[0], c), x.ops.Settle(ctx)); err != nil {
+		if err := errors.Join(x.checkFresh(ctx, x.clients[0], c), x.ops.Await(ctx, wait.Settled())); err != nil {
 			return fmt.Errorf("%s: %w", x.opts.Target.File(), err)
 		}
 	}
@@ -135,11 +136,11 @@ func (x *Exploration) warmOnce(
 	}
 	failed := check(ctx, client, c)
 	if failed != nil {
-		recovered, err := x.ops.Recover(ctx, x.plain(client, nil))
+		recovered, err := x.verifier.Recover(ctx, x.plain(client, nil))
 		if err != nil {
 			return err
 		}
-		taken := errors.As(failed, new(refusedError)) && !x.inTurn && !x.ops.Exclusive() // such as a seat, by the request before
+		taken := errors.As(failed, new(refusedError)) && !x.inTurn && !x.ops.Traits().Exclusive // such as a seat, by the request before
 		if taken {
 			x.inTurn, x.alike = true, false
 		}
@@ -220,20 +221,20 @@ func (x *sender) checkAnswer(a explore.Attempt) error {
 func (x *Exploration) checkFresh(ctx context.Context, client *explore.Client, c explore.Case) error {
 	a := x.ask(ctx, client, c)
 	_, err := x.ops.End(ctx, operation.WarmUp, operation.Sent{Executed: x.isSuccess(a)})
-	x.ops.AwaitQueues(ctx)
+	x.ops.Await(ctx, wait.Queues())
 	if err := cmp.Or(x.checkAnswer(a), err); err != nil || x.judge.NoExecutions {
 		return err
 	}
 	var outcome schedule.Outcome
 	began, late, looks := time.Now(), service.Lateness(0), 0
-	x.ops.AwaitEvidence(ctx, func() bool {
+	x.ops.Await(ctx, wait.Evidence(func() bool {
 		outcome, err = x.judge.Case(ctx, c, nil, explore.SideEffects{})
 		if looks > 0 {
 			late = service.Lateness(time.Since(began))
 		}
 		looks++
 		return err == nil && outcome.Executions == 0
-	})
+	}))
 	if err == nil && outcome.Executions > 1 {
 		client := x.ops.Client(operation.WarmUp)
 		client.Doubled = x.doubled
@@ -243,7 +244,7 @@ func (x *Exploration) checkFresh(ctx context.Context, client *explore.Client, c 
 		}
 	}
 	source := x.bed.Target.Evidence.Sources()[0]
-	switch why := x.ops.CheckLateness(late); {
+	switch why := operation.CheckLateness(x.ops, late); {
 	case err != nil:
 		return fmt.Errorf("evidence.%s: %w", source, err)
 	case outcome.Executions == 1 && why != "":

@@ -187,7 +187,7 @@ func (x *Exploration) withWebhookActors(s explore.Scenario) (explore.Scenario, e
 			return schedule.Outcome{}, err
 		}
 		plays, _ = x.settle(ctx, c, plays) // a retry may make further calls
-		if _, err := x.endTrial(ctx, nil, nil); err != nil {
+		if _, err := x.awaitWork(ctx, nil); err != nil {
 			return schedule.Outcome{}, err
 		}
 		if e := a.deliverRest(ctx, c, x.succeeded(plays[0])); e != nil {

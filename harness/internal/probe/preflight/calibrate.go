@@ -32,7 +32,7 @@ func (c *targetCheck) learn(news calibration.Calibration) {
 // noteStart looks at the last server, which has had no request so far.
 func (c *targetCheck) noteStart(context.Context) error {
 	servers := c.Bed.Replicas
-	c.silentStart = len(servers) > 1 && !c.ops.HasStepsOf(servers[len(servers)-1])
+	c.silentStart = len(servers) > 1 && testbed.SentBy(c.Bed, servers[len(servers)-1]) == 0
 	return nil
 }
 
@@ -44,7 +44,7 @@ func (c *targetCheck) noteServing(context.Context) error {
 		OtherStores: len(service.StoresInUse(bed)) > 0,
 		Premature:   bed.Premature(),
 		Calls:       slices.ContainsFunc(bed.CallPaths, func(p testbed.CallPath) bool { return p.Proxy.Calls() > 0 }),
-		Stepless:    len(bed.Attached().Unordered()) > 0 || !c.ops.HasSteps(),
+		Stepless:    len(bed.Attached().Unordered()) > 0 || testbed.Sent(bed) == 0,
 		Polls:       c.polls,
 		SilentStart: c.silentStart,
 	}})

@@ -20,10 +20,12 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/base/throttle"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/controls"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/measure"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/renew"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/wait"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
@@ -209,7 +211,7 @@ func (c *targetCheck) run(ctx context.Context) error {
 // targetCheck is the state of CheckTarget.
 type targetCheck struct {
 	*service.Client
-	ops        *operation.Runner
+	ops        operation.Runner
 	live       evidence.Set
 	endpoint   *target.Endpoint
 	say        func(CheckNote)
@@ -245,9 +247,11 @@ type targetCheck struct {
 	polls       bool // see Serving
 	silentStart bool // see Serving
 	tableless   bool // the target file has no schema, and the database has no table, or not those of the evidence
+
+	triedSleeps bool // it has sent an operation at each speed
 }
 
-func newCheck(ops *operation.Runner, p operation.Purpose) *targetCheck {
+func newCheck(ops operation.Runner, p operation.Purpose) *targetCheck {
 	return &targetCheck{Client: ops.Client(p), ops: ops}
 }
 
@@ -356,7 +360,7 @@ func (c *targetCheck) sendFirst(ctx context.Context) error {
 	if len(bases) == 1 && !c.Target.Running() && !c.Target.Consumes() {
 		bases = append(bases, bases[0])
 	}
-	if c.ops.Exclusive() { // only the last request stays, and its repetition goes to the first process
+	if c.ops.Traits().Exclusive { // only the last request stays, and its repetition goes to the first process
 		slices.Reverse(bases)
 	}
 	for n, base := range bases {
@@ -364,7 +368,7 @@ func (c *targetCheck) sendFirst(ctx context.Context) error {
 		if refused != nil {
 			return c.noteRefusal(ctx, refused)
 		}
-		if n == 0 || c.ops.Exclusive() {
+		if n == 0 || c.ops.Traits().Exclusive {
 			c.key, c.answer = key, a
 			if steps := len(c.Target.Setup); steps > 0 && n == 0 {
 				c.addSuccess("setup: %d request(s) were answered, and have every value that is saved", steps)
@@ -388,14 +392,14 @@ func (c *targetCheck) sendFirst(ctx context.Context) error {
 		return err
 	}
 	if late > 0 {
-		c.ops.NoteLate()
+		c.ops.Adopt(wait.Timing{LateEvidence: true})
 		if late, err = c.measureLateness(ctx, late); err != nil {
 			return err
 		}
 		if c.calibrates {
-			c.ops.AcceptLateness(late)
+			c.ops.Expect(operation.WaitsFor(c.ops.Testbed().Target, late))
 		}
-		if why := c.ops.CheckLateness(late); why != "" {
+		if why := operation.CheckLateness(c.ops, late); why != "" {
 			c.ask(CheckNote{Fails, why}, verdict.Question{
 				Kind: verdict.LateWork, Text: fmt.Sprintf("The execution appeared %v after the %s.", late, c.Target.Words().Answer),
 				Fixes: []verdict.Fix{{If: "a queue or a job does the work", Field: "effects_within", Value: late.Enough().String()}},
@@ -430,7 +434,7 @@ func (c *targetCheck) measureLateness(ctx context.Context, longest service.Laten
 	const requests = 5
 	late := make([]service.Lateness, requests)
 	group, ctx := errgroup.WithContext(ctx)
-	if c.ops.Exclusive() {
+	if c.ops.Traits().Exclusive {
 		group.SetLimit(1)
 	}
 	for i := range late {
@@ -460,8 +464,8 @@ func (c *targetCheck) sendAgain(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("%w: the same request again: %w", testbed.ErrUnreachable, err)
 	}
-	c.requiresKey = c.ops.AwaitsEffects() && c.refusesWithoutKey(ctx) // it shares the wait that follows
-	if c.polls, err = c.ops.Polls(ctx); err != nil {                  // a worker may execute it again later
+	c.requiresKey = c.ops.Traits().AwaitsEffects && c.refusesWithoutKey(ctx) // it shares the wait that follows
+	if c.polls, err = measure.Polls(ctx, c.ops); err != nil {                // a worker may execute it again later
 		return err
 	}
 	counts, _, err := c.CountExecutions(ctx, c.endpoint, c.key, false)
@@ -572,7 +576,7 @@ func (c *targetCheck) sendForEachUser(ctx context.Context) error {
 // sendOther sends a different body under the used key.
 func (c *targetCheck) sendOther(ctx context.Context) error {
 	row := c.Contract.Promise(contract.OtherRequest)
-	if !c.endpoint.Has(target.Other) || row.Does != contract.Refuses || c.ops.Exclusive() { // then that key is gone
+	if !c.endpoint.Has(target.Other) || row.Does != contract.Refuses || c.ops.Traits().Exclusive { // then that key is gone
 		return nil
 	}
 	a, err := c.Ask(ctx, c.Bed.URLs()[0], c.endpoint, target.Other, c.Bed.Accounts.Users[0], c.key)

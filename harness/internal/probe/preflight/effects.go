@@ -99,7 +99,7 @@ func (c *targetCheck) showEffects(ctx context.Context) error {
 // sendDuplicates sends some requests several times at once, and returns the places that only such contention changes.
 func (c *targetCheck) sendDuplicates(ctx context.Context, o *observe.Observer) []effect.Difference {
 	const keys, duplicates = 5, 4
-	if c.Target.Running() || !o.Active() || c.calibrates || c.ops.Exclusive() {
+	if c.Target.Running() || !o.Active() || c.calibrates || c.ops.Traits().Exclusive {
 		return nil
 	}
 	var all []operation.Operation

@@ -19,6 +19,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/engine/controls"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/renew"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/wait"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/launch"
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/seal"
@@ -119,7 +120,7 @@ func (c *targetCheck) notingRefusals(prepare controls.Prepare) controls.Prepare 
 	return func(ctx context.Context, kind effect.Kind, n int) (controls.Request, error) {
 		request, err := prepare(ctx, kind, n)
 		c.noteRefusedSetup(err)
-		if send := request.Send; kind == effect.Fresh && !c.ops.Exclusive() {
+		if send := request.Send; kind == effect.Fresh && !c.ops.Traits().Exclusive {
 			repeated := false
 			request.Send = func(ctx context.Context) (int, []byte, error) {
 				status, answer, err := send(ctx)
@@ -172,7 +173,7 @@ func (c *targetCheck) examine(ctx context.Context, r *refusal, key string, sent 
 		unavailable := r.answer.Status == http.StatusServiceUnavailable && !beginsToAnswer(ctx, r.base, examineWithin/3)
 		r.wasLoading = (unavailable || errors.Is(r.err, context.DeadlineExceeded)) && beginsToAnswer(ctx, r.base, service.AskWithin)
 	}
-	c.ops.AwaitLog()
+	wait.ForLog()
 }
 
 // servesTLS reports whether a service that the test has started completes a TLS handshake.

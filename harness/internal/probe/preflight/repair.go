@@ -96,7 +96,7 @@ type trials struct {
 	tried    []Repair // these repairs
 
 	lease *pool.Lease // nil if none is open
-	ops   *operation.Runner
+	ops   operation.Runner
 	first *execution // on that testbed; nil before it
 }
 

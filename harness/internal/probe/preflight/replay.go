@@ -6,6 +6,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/wait"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/replay"
 )
 
@@ -29,7 +30,7 @@ func (r *Replay) isOpen() bool { return r != nil && !r.IsFaithful() }
 var errUnfaithful = errors.New("the replay differs from its recording")
 
 // compareSuccess implements renew.Options.Succeeded.
-func (c *targetCheck) compareSuccess(ctx context.Context, ops *operation.Runner, a service.Answer) error {
+func (c *targetCheck) compareSuccess(ctx context.Context, ops operation.Runner, a service.Answer) error {
 	if !c.replay.isOpen() || !ops.Observer().Active() { // the controls ask about a capture that fails
 		return nil
 	}
@@ -42,7 +43,7 @@ func (c *targetCheck) compareSuccess(ctx context.Context, ops *operation.Runner,
 		return len(d.Missing) > 0
 	}
 	if lacksWork() {
-		ops.AwaitEvidence(ctx, lacksWork)
+		ops.Await(ctx, wait.Evidence(lacksWork))
 	}
 	if err := ctx.Err(); err != nil {
 		return err

@@ -9,6 +9,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/wait"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
@@ -114,7 +115,7 @@ func (r *restart) namesOperation(saved string) bool {
 
 func (r *restart) restartServer(ctx context.Context) error {
 	server := r.Bed.Replicas[0]
-	return errors.Join(r.ops.Settle(ctx), server.Kill(), server.Start(ctx))
+	return errors.Join(r.ops.Await(ctx, wait.Settled()), server.Kill(), server.Start(ctx))
 }
 
 // attemptAfterSetup first renews a setup that a restart has ended, apart from some of its values.

@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/atomicfile"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/wait"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/history"
 )
@@ -22,7 +23,7 @@ func (r *run) learnAnswers(ctx context.Context) error {
 		return nil
 	}
 	// Their effects must not fall into the next stage.
-	if err := r.ops.Settle(ctx); err != nil {
+	if err := r.ops.Await(ctx, wait.Settled()); err != nil {
 		return err
 	}
 	return r.saveMeanings(learned)

@@ -10,6 +10,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/base/linger"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/wait"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/history"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
@@ -30,7 +31,7 @@ func (r *run) checkRestarts(ctx context.Context) error {
 // awaitEffects ends the traffic. Work that is unfinished keeps the run from passing.
 func (r *run) awaitEffects(ctx context.Context) (err error) {
 	owners := sync.OnceValue(r.rowOwners)
-	r.ended, err = r.ops.End(ctx, operation.Load, operation.Sent{Traffic: &operation.Traffic{
+	r.ended, err = r.ops.End(ctx, operation.Load, operation.Sent{Traffic: &wait.Traffic{
 		Faults:        len(r.Scenario.Faults) > 0,
 		KilledServers: slices.ContainsFunc(r.Scenario.Faults, func(f fault.Spec) bool { return f.Kind == "replica-kill" }),
 		KilledWorkers: r.hasWorkerKill(),

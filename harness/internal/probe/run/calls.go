@@ -5,7 +5,9 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/wait"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/history"
 )
@@ -18,7 +20,7 @@ func (r *run) watchCalls(ctx context.Context) {
 	if len(r.Target.CountedCalls()) == 0 {
 		return
 	}
-	_ = r.ops.SettleCalls(ctx) // the traffic reports an interruption
+	_ = r.ops.Await(ctx, wait.CallsSettled()) // the traffic reports an interruption
 	r.bed.Ledger.Identify(r.rowOwners().Identify())
 }
 
@@ -47,7 +49,7 @@ func (r *run) readCalls(ctx context.Context) (calls []evidence.Call, err error) 
 	made := r.bed.Ledger.CallsSince(r.facts.Started)
 	named := map[string][]evidence.Execution{} // by kind: a request may make one call of each
 	for _, m := range made {
-		if r.ops.MayRepeat(m.Kind) {
+		if operation.MayRepeat(r.ops, m.Kind) {
 			continue
 		}
 		if m.Name != "" {

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/controls"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/measure"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
@@ -81,7 +82,7 @@ func (r *run) beginTraffic(ctx context.Context) error {
 		r.observer.SkipTraffic(ctx, "Idemstorm did not start the service")
 	case e.By == target.ByOperation && e.Accounts != "":
 		r.observer.SkipTraffic(ctx, "the queries cover orders and balances")
-	case len(r.Target.Setup) > 0 && r.ops.Lags():
+	case len(r.Target.Setup) > 0 && r.ops.Traits().Lags:
 		r.settle(ctx)
 	}
 	if slices.ContainsFunc(r.Scenario.Faults, func(f fault.Spec) bool { return strings.HasPrefix(f.Kind, "postgres-") }) {
@@ -164,7 +165,7 @@ func (r *run) recordTraffic(ctx context.Context, set evidence.Set) error {
 func (r *run) checkQuota(ctx context.Context) {
 	defer func(was bool) { r.client.Alike = was }(r.client.Alike)
 	r.client.Alike = true
-	r.ops.CheckQuota(ctx, r.afterTraffic(false), r.afterTraffic(len(r.Scenario.Faults) > 0))
+	measure.CheckQuota(ctx, r.ops, r.afterTraffic(false), r.afterTraffic(len(r.Scenario.Faults) > 0))
 }
 
 // afterTraffic is a fresh operation at the first server. The run may have stopped all processes. A full quota outlasts

@@ -12,6 +12,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/wait"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/history"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
@@ -100,7 +101,7 @@ func (r *run) endWrites(ctx context.Context) error {
 	if !r.shared || r.lender.Last() || r.hasFailedRequests() {
 		return r.observer.Stopping(ctx, func() error { return r.bed.StopReplicas(ctx) })
 	}
-	r.ops.AwaitAbandoned(ctx, r.pace)
+	r.ops.Await(ctx, wait.Abandoned(r.pace.Request))
 	return nil
 }
 
@@ -132,7 +133,7 @@ func (r *run) giveBack(ctx context.Context, judged verdict.Run, failed error) er
 	switch {
 	case failed != nil, r.ops.Limited() != nil, len(r.facts.Doubts)+len(r.facts.Crashes) > 0, slices.ContainsFunc(judged.Verdict.Findings, leaves):
 		state = pool.Spoilt
-	case len(r.Scenario.Faults) > 0 && r.ops.DefersWork(): // a job may come again when its lease ends
+	case len(r.Scenario.Faults) > 0 && r.ops.Traits().DefersWork: // a job may come again when its lease ends
 		state = pool.Spoilt
 	case len(r.Scenario.Faults) > 0:
 		state = pool.Struck

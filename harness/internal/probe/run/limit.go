@@ -13,7 +13,7 @@ import (
 // stoppingAtLimit calls stop when a server has refused all requests for longer than its gauge waits. A 429 may also
 // mean that a key is in use, so one that another request may hold gets the time of a claim too.
 func (r *run) stoppingAtLimit(c loadgen.Config, stop func()) loadgen.Config {
-	if !r.ops.WatchesLimits() {
+	if !r.ops.Traits().WatchesLimits {
 		return c
 	}
 	var mu sync.Mutex

@@ -61,7 +61,7 @@ func (r *run) fitScenario(measured scenarios.Pace) error {
 		}
 	}
 	// With work after the answers, the faults are for the jobs too, which no phase waits for.
-	if r.onEvents = r.shared && !r.ops.DefersWork() && r.Scenario.FollowsEvents(); r.onEvents {
+	if r.onEvents = r.shared && !r.ops.Traits().DefersWork && r.Scenario.FollowsEvents(); r.onEvents {
 		r.Scenario = r.Scenario.OnEvents()
 	}
 	r.input.Spec = r.Scenario.Workload

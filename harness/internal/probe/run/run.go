@@ -203,7 +203,7 @@ type run struct {
 	owners    service.Owners // see rowOwners
 	facts     verdict.Run
 	started   time.Time // of the testbed
-	ops       *operation.Runner
+	ops       operation.Runner
 	controls  *controls.Learner
 	ended     operation.Result   // the traffic
 	observer  *observe.Observer  // nil when shares are merged
@@ -289,9 +289,9 @@ func (o Options) start(ctx context.Context) (*run, error) {
 	return r, nil
 }
 
-func (o Options) newRun(ops *operation.Runner, client *service.Client) *run {
+func (o Options) newRun(ops operation.Runner, client *service.Client) *run {
 	client.Counters = o.Counters
-	ops.Contract = client.Contract
+	ops.Configure(operation.Options{Contract: &client.Contract})
 	return &run{Options: o, bed: client.Bed, ops: ops, client: client, contract: client.Contract, facts: o.newFacts()}
 }
 

@@ -13,8 +13,10 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/controls"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/measure"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/wait"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/workload"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/history"
@@ -46,7 +48,7 @@ func (r *run) runSerial(ctx context.Context, operations sortedOperations, revers
 		alone.openObserver(ctx)
 	}
 	if reverse { // before any request, so that no work of one is taken for a job
-		r.observer.AddControl(alone.ops.Rest(ctx, effect.Idle, r.ended))
+		r.observer.AddControl(measure.Rest(ctx, alone.ops, effect.Idle, r.ended))
 	}
 	mirrored, err := alone.mirror(ctx, r)
 	if err != nil {
@@ -83,7 +85,7 @@ func (r *run) runSerial(ctx context.Context, operations sortedOperations, revers
 		r.observer.AddControl(control)
 	}
 	if !reverse && r.isUnexplained() {
-		r.observer.AddControl(alone.ops.Rest(ctx, effect.Late, operation.Result{}))
+		r.observer.AddControl(measure.Rest(ctx, alone.ops, effect.Late, operation.Result{}))
 	}
 	return nil
 }
@@ -134,7 +136,7 @@ func (s serialSender) take(ctx context.Context, kind effect.Kind) effect.Window 
 
 func (s serialSender) sendDone(ctx context.Context, id int64) error {
 	a, err := s.send(ctx, s.plan[id], s.plan[id].Key)
-	s.ops.AwaitQueues(ctx)
+	s.ops.Await(ctx, wait.Queues())
 	if err == nil && !contract.Success(a.Status) {
 		err = fmt.Errorf("request %d was answered %s", id, a)
 	}

@@ -10,7 +10,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/measure"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
@@ -50,7 +50,7 @@ type watched struct {
 func (p *pair) fill(ctx context.Context, others []*Route) (left []*Route) {
 	p.err = p.open(ctx)
 	if p.err == nil {
-		p.err = operation.AvoidTick(ctx, 1+len(others))
+		p.err = measure.AvoidTick(ctx, 1+len(others))
 	}
 	if p.err == nil {
 		p.err = service.WithLastWords(ctx, p.usual.Testbed, p.send(ctx, p.host))
@@ -135,17 +135,17 @@ func (p *pair) wait(ctx context.Context) error {
 	f := &p.facts
 	both, watching := errgroup.WithContext(ctx)
 	both.Go(func() (err error) {
-		f.Single, _, err = p.single.Operations.AwaitTimers(watching)
+		f.Single, _, err = measure.AwaitTimers(watching, p.single.Operations)
 		return err
 	})
 	both.Go(func() (err error) {
-		f.Usual, f.Watched, err = p.usual.Operations.AwaitTimers(watching)
+		f.Usual, f.Watched, err = measure.AwaitTimers(watching, p.usual.Operations)
 		return err
 	})
 	if err := both.Wait(); err != nil {
 		return err
 	}
-	f.Single = append(f.Single, p.single.Operations.AwaitLastTick(ctx))
+	f.Single = append(f.Single, measure.AwaitLastTick(ctx, p.single.Operations))
 	f.Single[0].Changes = append(p.early.single, f.Single[0].Changes...)
 	f.Usual[0].Changes = append(p.early.usual, f.Usual[0].Changes...)
 	f.Shared = p.meeting.shared()

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/measure"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
@@ -39,7 +40,7 @@ func Run(ctx context.Context, p *pool.Pool, traffic pool.Traffic, oldKeys bool) 
 		return nil, err
 	}
 	r := runner{Client: s.Client, user: s.Accounts.Users[0], ops: s.Operations, hurried: oldKeys}
-	r.ops.Plain = r.plain
+	r.ops.Configure(operation.Options{Plain: r.plain})
 	if s.Used && !s.Reloaded {
 		r.earlier = s.Observer.Facts().Controls
 	}
@@ -50,7 +51,7 @@ func Run(ctx context.Context, p *pool.Pool, traffic pool.Traffic, oldKeys bool) 
 		r.Patience = patience
 		f.Left, err = r.tryAll(ctx)
 		if !target.UsesChoices(r.Target) {
-			r.ops.CheckQuota(ctx, r.plain(), r.plain())
+			measure.CheckQuota(ctx, r.ops, r.plain(), r.plain())
 		}
 	}
 	f.Tried, f.Effects = r.judge.tried, s.Observer.Facts()
@@ -66,7 +67,7 @@ type runner struct {
 	*service.Client
 	endpoint *target.Endpoint
 	user     target.Account
-	ops      *operation.Runner
+	ops      operation.Runner
 	judge    judge
 	earlier  []effect.Window // the controls of the check, if the testbed may still have their keys
 	hurried  bool            // it repeats its first requests only if no work follows their answers
@@ -124,11 +125,11 @@ func (r *runner) beginLater(ctx context.Context) (finish func() error, err error
 	if ttl, err := time.ParseDuration(r.endpoint.TTL); err == nil && ttl < time.Hour { // they may expire by design
 		return func() error { return nil }, nil
 	}
-	if r.hurried && r.ops.Lags() { // each repetition would cost that wait
+	if r.hurried && r.ops.Traits().Lags { // each repetition would cost that wait
 		return func() error { return nil }, nil
 	}
 	v := tried{variation: variation{Kind: later, Name: "its time, a few seconds later"}, Experiments: make([]experiment, 2)}
-	if r.ops.Exclusive() {
+	if r.ops.Traits().Exclusive {
 		return func() error { return r.repeatLater(ctx, v) }, nil
 	}
 	kept, err := r.repeatControl(ctx, v)
@@ -212,10 +213,10 @@ func (r *runner) repeatLater(ctx context.Context, v tried) error {
 			}
 			return sent, err
 		},
-		Judge: func(ended operation.Result) operation.Finding {
+		Judge: func(_ context.Context, ended operation.Result) (operation.Finding, error) {
 			t.Second.Changes = ended.Window
 			v.Experiments = append(v.Experiments, t)
-			return r.finding(v)
+			return r.finding(v), nil
 		},
 	})
 	if err == nil {

@@ -1,0 +1,42 @@
+package measure
+
+import (
+	"context"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/wait"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+)
+
+// A watch for timers is cut into slices. It lasts until a timer that ticks each minute has seen data half a minute old.
+const (
+	watchSlice  = 5 * time.Second
+	watchSlices = 19
+)
+
+// AvoidTick waits if a full minute is near. The work of a cron job would count as that of the next operations.
+func AvoidTick(ctx context.Context, operations int) error {
+	next := time.Now().Truncate(time.Minute).Add(time.Minute)
+	if time.Until(next) > min(watchSlice+time.Duration(operations)*2*service.Promptly, time.Minute/2) {
+		return nil
+	}
+	return service.Pause(ctx, time.Until(next)+wait.Tick)
+}
+
+// AwaitTimers lets real time pass after an operation has ended, and returns what has changed in each part of it.
+// The first window is the open one.
+func AwaitTimers(ctx context.Context, r operation.Runner) (windows []effect.Window, watched time.Duration, _ error) {
+	windows = append(windows, r.EndWindow(ctx))
+	for len(windows) <= watchSlices && ctx.Err() == nil {
+		windows = append(windows, rest(ctx, r, effect.Tested, watchSlice))
+	}
+	return windows, watchSlices * watchSlice, ctx.Err()
+}
+
+// AwaitLastTick follows AwaitTimers, and returns the rest of the work of a tick that had begun.
+func AwaitLastTick(ctx context.Context, r operation.Runner) effect.Window {
+	r.Await(ctx, wait.Queues())
+	return rest(ctx, r, effect.Tested, wait.Tick)
+}

@@ -1,0 +1,115 @@
+package operation
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/internal/base/throttle"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/confirm"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/ratelimit"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/reset"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/wait"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/shortcut"
+	"github.com/idemstorm/idemstorm/harness/internal/store"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed"
+)
+
+// Each part states what it needs as an interface. The types of this file implement those interfaces.
+
+// forWait implements wait.Trials.
+type forWait struct {
+	*confirm.Findings
+	*reset.Pins
+}
+
+// forReset implements reset.Operations.
+type forReset struct{ *runner }
+
+func (r forReset) FinishWork(ctx context.Context)     { r.work.Finish(ctx) }
+func (r forReset) DiscardChanges(ctx context.Context) { r.window.discard(ctx) }
+func (r forReset) NeedsLauncher() bool                { return r.findings.OnNewProcesses() }
+func (r forReset) AwaitQueues(ctx context.Context)    { r.Await(ctx, wait.Queues()) }
+
+func (r forReset) CaptureFromRest(ctx context.Context, without ...*store.Named) {
+	if !r.window.Active() {
+		r.Observe(ctx, time.Now(), without...)
+	}
+	r.Await(ctx, wait.NoLonger())
+}
+
+func (r forReset) CaptureError() error {
+	if r.window.Active() {
+		return nil
+	}
+	return errors.New(strings.Join(r.window.Facts().Missing, "; "))
+}
+
+// forRateLimit implements ratelimit.Servers.
+type forRateLimit struct{ *runner }
+
+func (r forRateLimit) Count() int                     { return len(r.bed.Replicas) }
+func (r forRateLimit) Running(server int) bool        { return r.bed.Replicas[server-1].Running() }
+func (r forRateLimit) Process(server int) any         { return r.bed.Replicas[server-1].Process() }
+func (r forRateLimit) Served() *throttle.Counts       { return &r.bed.Attached().Served }
+func (r forRateLimit) HasUnseenStore() bool           { return len(r.bed.Attached().Unordered()) > 0 }
+func (r forRateLimit) FinishWork(ctx context.Context) { r.work.Finish(ctx) }
+
+func (r forRateLimit) SentToStores(server int) int64 {
+	return testbed.SentBy(r.bed, r.bed.Replicas[server-1])
+}
+
+func (r forRateLimit) Resets() ratelimit.Resets {
+	return ratelimit.Resets{
+		Chosen:   r.bed.Target.Renewal().Way(),
+		InUse:    r.data.Way(),
+		Choosing: r.data.Trying(),
+		HasSetup: len(r.bed.Target.Setup) > 0,
+	}
+}
+
+func (r forRateLimit) Restart(ctx context.Context, servers ...int) error {
+	return r.window.CheckStart(ctx, func(ctx context.Context) error { return r.data.Restart(ctx, servers...) })
+}
+
+// forJobs implements jobs.Operations.
+type forJobs struct{ *runner }
+
+func (r forJobs) SendsSetup() bool { return r.sendsSetup() }
+func (r forJobs) Pinned() bool     { return r.data.Pins.Pinned() }
+
+func (r forJobs) Next(ctx context.Context, prepare func(context.Context) error) error {
+	return r.next(ctx, prepare)
+}
+
+// forConfirm implements confirm.Trials.
+type forConfirm struct {
+	*runner
+	*window
+}
+
+func (r forConfirm) RestartNext(restart bool) { r.data.RestartNext(restart) }
+
+func (r forConfirm) MayRestart() bool { return r.verifier.startChecked && r.verifier.startWipes == nil }
+
+func (r forConfirm) Conditions() confirm.Conditions {
+	way := r.data.Way()
+	return confirm.Conditions{Rewinds: way.Rewinds, Restarts: way.Restarts, Sleeps: r.speed.Sleeps}
+}
+
+func (r forConfirm) VerifyRestart(ctx context.Context) (noStart bool, _ error) {
+	err := r.verifier.VerifyRestart(ctx)
+	wipes := r.verifier.startWipes
+	if errors.Is(wipes, target.ErrMisfit) && errors.Is(err, wipes) { // and the plain operation has shown no memory
+		return true, nil
+	}
+	return false, err
+}
+
+func (r forConfirm) Proved(ctx context.Context, checks []string) {
+	if !testbed.SkipsLauncher(r.bed) {
+		shortcut.In(ctx).Confirm(checks...)
+	}
+}

@@ -1,0 +1,47 @@
+package operation
+
+import (
+	"context"
+
+	"github.com/idemstorm/idemstorm/harness/internal/engine/reset"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/target/renewal"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed"
+)
+
+// Chooser is the Runner of the experiment that chooses between new keys, rewinds and restarts.
+type Chooser struct{ *runner }
+
+// NewChooser returns the chooser for a testbed that has had no request.
+func NewChooser(bed *testbed.Testbed) Chooser {
+	reset.Allow(bed)
+	return Chooser{newRunner(bed)}
+}
+
+// Checkpoint saves the data before the first operation.
+func (c Chooser) Checkpoint(ctx context.Context) error { return c.data.Checkpoint(ctx) }
+
+// NotRewound names the stores that the checkpoint lacks.
+func (c Chooser) NotRewound() []string { return c.data.NotRewound() }
+
+// CheckRestart restarts a server, and fails if that undoes what the last operation has written to some tables.
+func (c Chooser) CheckRestart(ctx context.Context, tables []string) error {
+	return c.verifier.checkRestart(ctx, tables)
+}
+
+// Try makes the next operations in one way.
+func (c Chooser) Try(w renewal.Way) {
+	w.Lingers = c.work.Profile().Measured.Lag
+	c.data.Try(w)
+}
+
+// Choose ends the experiment. It adds its measurements to the way, and gives up a checkpoint that is not needed.
+func (c Chooser) Choose(ctx context.Context, w renewal.Way) (renewal.Way, error) {
+	if lag := c.work.Profile().Measured.Lag; lag <= service.Promptly { // the controls measure later work
+		w.Lingers = lag
+	}
+	if w.Rewinds {
+		return w, nil
+	}
+	return w, c.data.DropCheckpoint(ctx)
+}

@@ -1,0 +1,134 @@
+package operation
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/internal/engine/observe"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/wait"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/store"
+)
+
+// window has the changes of the open operation. It implements wait.Window.
+type window struct {
+	*observe.Observer // nil before Observe
+
+	mu         sync.Mutex // guards the following
+	opened     time.Time
+	contiguous bool // the window began when a control ended
+}
+
+// open drops the changes so far. No change is dropped between two controls: it shows that work comes late.
+func (w *window) open(ctx context.Context, p Purpose) {
+	contiguous := w.restart()
+	if !contiguous || !p.IsControl() {
+		w.discard(ctx)
+	}
+}
+
+func (w *window) restart() (wasContiguous bool) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	wasContiguous = w.contiguous
+	w.opened, w.contiguous = time.Now(), false
+	return wasContiguous
+}
+
+func (w *window) age() time.Duration {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return time.Since(w.opened)
+}
+
+func (w *window) setContiguous(is bool) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.contiguous = is
+}
+
+func (w *window) MarkStale() { w.setContiguous(false) }
+
+func (w *window) discard(ctx context.Context) {
+	if w.Active() {
+		w.Begin(ctx)
+	}
+}
+
+// read returns the changes of an operation that has ended. A trial or a control with a job left in its queue cannot pass.
+func (w *window) read(ctx context.Context, p Purpose, sent Sent, done wait.Completion) effect.Window {
+	w.setContiguous(p.IsControl())
+	if w.Active() && errors.Is(done.Unfinished, wait.ErrQueued) && (p == Trial || p.IsControl()) {
+		w.Missing(wait.ErrQueued.Error())
+	}
+	if w.Active() && p.IsControl() {
+		w.NoteQueues()
+	}
+	if p.IsControl() || p == Load && sent.Traffic == nil { // the next window follows without a gap
+		return w.take(ctx)
+	}
+	return w.Changes(ctx)
+}
+
+// take returns the open window, and opens the next window.
+func (w *window) take(ctx context.Context) effect.Window {
+	if w.Observer == nil {
+		return effect.Window{Kind: effect.Tested, End: time.Now()}
+	}
+	return w.Take(ctx, effect.Tested)
+}
+
+func (w *window) Changes(ctx context.Context) effect.Window {
+	if !w.Active() {
+		return effect.Window{Kind: effect.Tested, End: time.Now()}
+	}
+	return w.Window(ctx, effect.Tested)
+}
+
+func (r *runner) Observer() *observe.Observer                 { return r.window.Observer }
+func (r *runner) Changes(ctx context.Context) effect.Window   { return r.window.Changes(ctx) }
+func (r *runner) EndWindow(ctx context.Context) effect.Window { return r.window.take(ctx) }
+
+func (r *runner) Reopen(ctx context.Context, w effect.Window) {
+	r.window.restart()
+	r.window.Reopen(ctx, w.Changes)
+}
+
+func (r *runner) Observe(ctx context.Context, started time.Time, without ...*store.Named) *observe.Observer {
+	r.window.Close()
+	r.window.Observer = observe.Open(ctx, r.bed, started, without...)
+	r.window.MarkStale()
+	r.declareReset()
+	profile := r.work.Profile()
+	r.window.Update(func(f *effect.Facts) {
+		f.Declared.Deferred = profile.Effects > 0
+		f.Declared.Workers = f.Declared.Workers || profile.JobsPaused
+	})
+	return r.window.Observer
+}
+
+// declareReset tells the judge how the operations are made.
+func (r *runner) declareReset() {
+	if !r.data.Allowed() {
+		return
+	}
+	way := r.data.Way()
+	r.window.Update(func(f *effect.Facts) { f.Declared.Rewound, f.Declared.Identical = way.Rewinds, way.Identical })
+	if lacks := r.data.NotRewound(); way.Rewinds && len(lacks) > 0 {
+		r.window.NotChecked("what earlier attempts have left in " + strings.Join(lacks, " and ") + ", which the test cannot rewind")
+	}
+	for _, table := range way.Unseen {
+		r.window.LeaveOpen(effect.Place{Table: table}, "Only the first "+r.bed.Target.Words().Request+" changed "+table+
+			", and no later one with the same data. So that change was not tested.", "it is no work of the operation")
+	}
+}
+
+// MayRepeat reports whether a kind of call under once is no execution: a mail that may be repeated, or a draft.
+func MayRepeat(r Runner, call string) bool {
+	o := r.Observer()
+	return r.Testbed().Target.Mail.MayRepeat(call) || o != nil && slices.Contains(o.Facts().Declared.Drafts, call)
+}

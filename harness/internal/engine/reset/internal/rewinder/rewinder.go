@@ -1,0 +1,156 @@
+// Package rewinder brings a testbed back to its state before the first request: its data, and if needed its processes.
+package rewinder
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/internal/base/process"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/reset/internal/checkpoint"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
+	"github.com/idemstorm/idemstorm/harness/internal/target/renewal"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed/tracker"
+)
+
+const (
+	moment       = 10 * time.Millisecond  // without a byte to a store, after which a request has ended
+	afterStart   = 150 * time.Millisecond // the same for a start, since many services listen before they seed
+	mostSilences = 10                     // bounds the wait for a service that never rests
+)
+
+// Rewinder keeps the checkpoint of one testbed. One operation at a time may use it.
+type Rewinder struct {
+	// Killed is told of each server, from 1, that was killed for a restart. It may be nil.
+	Killed func(server int)
+
+	bed   *testbed.Testbed
+	point *checkpoint.Checkpoint // nil before the first operation
+	sent  map[int]int64          // by each server when a rewind had started it
+}
+
+// Attach gives a testbed its rewinder, unless it has one. A testbed for load gets none.
+func Attach(bed *testbed.Testbed) *Rewinder {
+	if Of(bed) == nil {
+		bed.Attached().Rewinder = &Rewinder{bed: bed, sent: map[int]int64{}}
+	}
+	return Of(bed)
+}
+
+// Of returns the rewinder of a testbed; nil if it has none.
+func Of(bed *testbed.Testbed) *Rewinder {
+	if bed == nil {
+		return nil
+	}
+	r, _ := bed.Attached().Rewinder.(*Rewinder)
+	return r
+}
+
+// WayOf says how the operations of a testbed are made.
+func WayOf(bed *testbed.Testbed) renewal.Way {
+	if Of(bed) == nil {
+		return renewal.Way{}
+	}
+	return bed.Target.Renewal().Way()
+}
+
+// Keep takes the checkpoint.
+func (r *Rewinder) Keep(ctx context.Context) (err error) {
+	if err := r.Close(ctx); err != nil {
+		return err
+	}
+	r.awaitSilence(ctx, afterStart)
+	r.point, err = checkpoint.Take(ctx, r.bed)
+	return err
+}
+
+// Lacks names the stores that stay as they are.
+func (r *Rewinder) Lacks() []string {
+	if r.point == nil {
+		return nil
+	}
+	return r.point.Lacks()
+}
+
+// Rewind goes back to the checkpoint; the first call takes it. The caller has awaited the jobs of the last operation.
+func (r *Rewinder) Rewind(ctx context.Context, w renewal.Way) error {
+	if r.point == nil {
+		return r.Keep(ctx)
+	}
+	r.bed.ForgetSetup() // each operation logs in anew, so no session is lost and no token expires
+	r.awaitSilence(ctx, moment+w.Lingers)
+	if !w.Restarts && r.point.Rewind(ctx) == nil || ctx.Err() != nil {
+		return ctx.Err()
+	}
+	used := slices.DeleteFunc(slices.Clone(r.bed.Replicas), r.isUnused)
+	err := r.restart(ctx, used, r.point.Rewind) // that also ends a transaction which has kept the data from going back
+	for _, server := range used {
+		r.sent[server.Number] = testbed.SentBy(r.bed, server)
+	}
+	return err
+}
+
+// isUnused reports whether a server has seen no data since a rewind has started it.
+func (r *Rewinder) isUnused(server *target.Replica) bool {
+	then, started := r.sent[server.Number]
+	return started && then > 0 && then == testbed.SentBy(r.bed, server) && server.Running() && !r.bed.Attached().HasFiles()
+}
+
+// Restart starts some servers again, and leaves the data. See Rewinder.Killed for killed.
+func Restart(ctx context.Context, bed *testbed.Testbed, killed func(server int), servers ...*target.Replica) error {
+	r := Rewinder{Killed: killed, bed: bed}
+	return r.restart(ctx, servers, func(context.Context) error { return nil })
+}
+
+func (r *Rewinder) restart(ctx context.Context, servers []*target.Replica, meanwhile func(context.Context) error) error {
+	for _, server := range servers {
+		if !server.IsChild() {
+			return errors.New("go back to the first state: the servers run in the caller's process, and cannot be restarted")
+		}
+		_ = server.Kill() // it may have ended
+		if r.Killed != nil {
+			r.Killed(server.Number)
+		}
+	}
+	failed := meanwhile(ctx)
+	if err := startAll(ctx, servers); err != nil {
+		return errors.Join(failed, err)
+	}
+	r.awaitSilence(ctx, afterStart)
+	return failed
+}
+
+// startAll starts servers side by side. One that exits over that gets another start by itself.
+func startAll(ctx context.Context, servers []*target.Replica) error {
+	errs := make([]error, len(servers))
+	var starting sync.WaitGroup
+	for i, server := range servers {
+		starting.Go(func() { errs[i] = server.Start(ctx) })
+	}
+	starting.Wait()
+	for i, server := range servers {
+		if len(servers) > 1 && errors.Is(errs[i], process.ErrExited) {
+			errs[i] = server.Start(ctx)
+		}
+		if errs[i] != nil {
+			return fmt.Errorf("start %s again: %w", server.Name(), errs[i])
+		}
+	}
+	return nil
+}
+
+// awaitSilence waits until the service has sent nothing for some time.
+func (r *Rewinder) awaitSilence(ctx context.Context, d time.Duration) {
+	_, _ = tracker.End{Quiet: d, AtMost: mostSilences * d, Changed: testbed.HasSent(r.bed)}.Await(ctx) // the caller asks ctx
+}
+
+// Close gives the checkpoint up. The data stay as they are.
+func (r *Rewinder) Close(ctx context.Context) error {
+	point := r.point
+	r.point = nil
+	return point.Close(ctx)
+}

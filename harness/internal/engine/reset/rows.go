@@ -1,0 +1,94 @@
+package reset
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/tidwall/gjson"
+
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/store"
+	"github.com/idemstorm/idemstorm/harness/internal/store/capture"
+)
+
+// Rows reads and edits single rows of the pinned stores. The End of the open operation takes each edit back.
+type Rows struct{ recorder *capture.Recorder }
+
+// Rows connects to the stores, unless it has done so since ReleaseRows. Connecting locks tables, so no request may be held.
+func (p *Pins) Rows(ctx context.Context) (*Rows, error) {
+	if p.rows != nil {
+		return p.rows, nil
+	}
+	withoutRows := slices.DeleteFunc(p.bed.Attached().All(), holdsRows)
+	recorder, err := capture.Open(ctx, p.bed.Attached(), false, withoutRows...)
+	if err != nil {
+		return nil, err
+	}
+	p.rows = &Rows{recorder}
+	return p.rows, nil
+}
+
+// ReleaseRows removes what Rows has installed in the stores, so that later operations run without it.
+func (p *Pins) ReleaseRows(ctx context.Context) error {
+	if p.rows == nil {
+		return nil
+	}
+	recorder := p.rows.recorder
+	p.rows = nil
+	return errors.Join(recorder.Remove(ctx), recorder.Close(ctx))
+}
+
+// Number returns the value that is now committed in a column of a row.
+func (r *Rows) Number(ctx context.Context, row store.RowChange, column string) (value float64, known bool) {
+	same := capture.Group{Table: row.Table, Row: row.Row, By: row.Key}
+	values, err := r.recorder.Sample(ctx, capture.Sample{Group: same, Column: column})
+	if err != nil || len(values) != 1 {
+		return 0, false
+	}
+	value, err = strconv.ParseFloat(values[0], 64)
+	return value, err == nil
+}
+
+// Similar returns the values of a column in the rows that are most like one row.
+func (r *Rows) Similar(ctx context.Context, row store.RowChange, column string) ([]string, error) {
+	table := capture.Group{Table: row.Table, Row: row.Row}
+	return r.recorder.Sample(ctx, capture.Sample{Group: table, Column: column})
+}
+
+// UniqueColumns lists the columns of a table that have a unique index of their own.
+func (r *Rows) UniqueColumns(ctx context.Context, table string) ([]string, error) {
+	return r.recorder.UniqueColumns(ctx, table)
+}
+
+// Apply makes some edits in their order, up to the first error.
+func (r *Rows) Apply(ctx context.Context, edits ...capture.Edit) error {
+	for _, edit := range edits {
+		if err := r.recorder.Apply(ctx, edit); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// MakeRoom deletes earlier rows from the table of a new row.
+func (r *Rows) MakeRoom(ctx context.Context, row store.RowChange) error {
+	return r.recorder.Empty(ctx, row.Table, row.Row)
+}
+
+// Set writes numbers into some columns of a row, as the end of a lease does. It leaves a row alone that has other values by now.
+func (r *Rows) Set(ctx context.Context, row store.RowChange, numbers map[string]string) error {
+	lease := effect.Lease{Table: row.Table}
+	for _, column := range slices.Concat(row.Key, slices.Sorted(maps.Keys(numbers))) {
+		is := gjson.GetBytes(row.Row, gjson.Escape(column))
+		to := is.Raw
+		if number, changes := numbers[column]; changes {
+			to = strings.Replace(is.Raw, strings.Trim(is.Raw, `"`), number, 1)
+		}
+		lease.Times = append(lease.Times, effect.LeaseTime{Column: column, Is: is.Raw, Earlier: to})
+	}
+	return r.recorder.Backdate(ctx, lease)
+}

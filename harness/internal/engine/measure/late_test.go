@@ -1,8 +1,14 @@
 package measure
 
 import (
+	"context"
 	"testing"
+	"testing/synctest"
+	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/observe"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/wait"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 )
 
@@ -25,5 +31,46 @@ func TestWorkThatFallsIntoTheNextControlIsLate(t *testing.T) {
 		if got := hasSlipped(c.controls); got != c.want {
 			t.Errorf("%s: %v, want %v", name, got, c.want)
 		}
+	}
+}
+
+// lateMail is the runner of a service that writes one row some time after each request.
+type lateMail struct {
+	operation.Runner
+	after time.Duration
+	due   time.Time // zero if no row is to come
+}
+
+func (*lateMail) Await(context.Context, wait.Condition) error { return nil }
+
+func (*lateMail) Observer() *observe.Observer {
+	o := new(observe.Observer)
+	o.Update(func(f *effect.Facts) { f.Controls = make([]effect.Window, 1) })
+	return o
+}
+
+func (s *lateMail) Run(context.Context, operation.Operation) (operation.Result, error) {
+	s.due = time.Now().Add(s.after)
+	return operation.Result{Executed: true}, nil
+}
+
+func (s *lateMail) EndWindow(context.Context) (w effect.Window) {
+	if !s.due.IsZero() && time.Now().After(s.due) {
+		s.due = time.Time{}
+		w.Changes = []effect.Change{{Store: effect.Postgres, Table: "mails", New: []byte(`{"id":1}`)}}
+	}
+	return w
+}
+
+func TestPromisedWorkIsMeasuredIfItFollowsEachRequest(t *testing.T) {
+	for after, want := range map[time.Duration]time.Duration{3 * time.Second: 3 * time.Second, time.Minute: 0} {
+		synctest.Test(t, func(t *testing.T) {
+			r := &lateMail{after: after, due: time.Now().Add(time.Second)} // the first row may be that of a timer
+			fresh := func() operation.Operation { return operation.Operation{} }
+			lag := measureLag(t.Context(), r, fresh, effect.Classify(effect.Facts{}), make([]effect.Window, 1), true)
+			if lag.Round(200*time.Millisecond) != want {
+				t.Errorf("a row after %v: measured %v, want %v", after, lag, want)
+			}
+		})
 	}
 }

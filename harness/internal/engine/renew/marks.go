@@ -2,13 +2,11 @@ package renew
 
 import (
 	"maps"
-	"regexp"
 	"slices"
 	"strconv"
 	"time"
 
-	"github.com/tidwall/gjson"
-
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 )
 
@@ -59,12 +57,13 @@ func marksOf(changes []effect.Change) marks {
 			added[table]++
 			m[mark{table: table}], m[mark{table: table, detail: "row " + strconv.Itoa(added[table])}] = true, true
 		default:
-			for _, u := range updatesOf(c) {
-				if m[mark{table: table}] = true; !c.Store.HoldsKeys() { // whose fields may have generated names
-					m[mark{table: table, column: u.column}] = true
+			for _, d := range slices.DeleteFunc(delta.Of(c.Old, c.New), isTouch) {
+				m[mark{table: table}] = true
+				if !c.Store.HoldsKeys() { // whose fields may have generated names
+					m[mark{table: table, column: d.Path.Column}] = true
 				}
-				if u.by != 0 {
-					m[mark{table, u.column, strconv.FormatFloat(u.by, 'g', 9, 64)}] = true
+				if by := amountOf(d); by != 0 {
+					m[mark{table, d.Path.Column, strconv.FormatFloat(by, 'g', 9, 64)}] = true
 				}
 			}
 		}
@@ -74,43 +73,26 @@ func marksOf(changes []effect.Change) marks {
 
 // onlyOverwrites reports whether some changes add no row and move no number. Another value then names no new operation.
 func onlyOverwrites(changes []effect.Change) bool {
+	movesNumber := func(d delta.Delta) bool { return amountOf(d) != 0 }
 	return !slices.ContainsFunc(changes, func(c effect.Change) bool {
-		return c.Old == nil || c.New == nil || slices.ContainsFunc(updatesOf(c), func(u update) bool { return u.by != 0 })
+		return c.Old == nil || c.New == nil || slices.ContainsFunc(delta.Of(c.Old, c.New), movesNumber)
 	})
 }
 
-// update is a changed value. by is 0 unless it is a number.
-type update struct {
-	column   string
-	by, left float64
+// isTouch reports whether a time has only moved to the present, in any time zone, as updated_at does.
+func isTouch(d delta.Delta) bool {
+	at, isTime := delta.Time(d.New)
+	return isTime && d.Old != delta.Null && time.Since(at).Abs() < 40*time.Hour
 }
 
-// updatesOf lists the values that a change has replaced, apart from times that have moved to the present.
-func updatesOf(c effect.Change) (list []update) {
-	old := gjson.ParseBytes(c.Old).Map()
-	for column, is := range gjson.ParseBytes(c.New).Map() {
-		was := old[column]
-		if was.Raw == is.Raw || was.Type != gjson.Null && saysToday(is.String()) {
-			continue
-		}
-		u := update{column: column}
-		before, failed := strconv.ParseFloat(was.String(), 64)
-		if after, err := strconv.ParseFloat(is.String(), 64); err == nil && failed == nil {
-			u.by, u.left = after-before, after
-		}
-		list = append(list, u)
+// amountOf is by how much a number has moved. It is 0 for other values, and for the length of an array.
+func amountOf(d delta.Delta) float64 {
+	by := d.Difference()
+	if by == nil || d.Path.Length || isTouch(d) {
+		return 0
 	}
-	return list
-}
-
-var date = regexp.MustCompile(`^\d{4}-\d\d-\d\d`)
-
-// saysToday reports whether a text is a time of this day in any time zone: a date, or Unix seconds or milliseconds.
-func saysToday(text string) bool {
-	isNear := func(at time.Time) bool { return time.Since(at).Abs() < 40*time.Hour }
-	day, _ := time.Parse(time.DateOnly, date.FindString(text)) // the zero time is far away
-	n, _ := strconv.ParseFloat(text, 64)                       // and so is 1970
-	return isNear(day) || isNear(time.Unix(int64(n), 0)) || isNear(time.UnixMilli(int64(n)))
+	amount, _ := by.Float64()
+	return amount
 }
 
 // executionsOfTest is more than one testbed usually gets.
@@ -121,13 +103,14 @@ func Scarce(executions ...[]effect.Change) string {
 	takenBy := map[[3]string]int{}
 	for n, changes := range executions {
 		for _, c := range changes {
-			for _, u := range updatesOf(c) {
-				if c.Old == nil || u.left < 0 || u.left >= -u.by*executionsOfTest {
+			for _, d := range delta.Of(c.Old, c.New) {
+				left, _ := delta.Number(d.New)
+				if left < 0 || left >= -amountOf(d)*executionsOfTest {
 					continue
 				}
-				at := [3]string{c.Table, c.Row, u.column}
+				at := [3]string{c.Table, c.Row, d.Path.String()}
 				if earlier, taken := takenBy[at]; taken && earlier != n {
-					return effect.Place{Table: c.TableName(), Column: u.column}.String()
+					return effect.Place{Table: c.TableName(), Column: d.Path.String()}.String()
 				}
 				takenBy[at] = n
 			}

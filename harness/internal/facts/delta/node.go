@@ -40,6 +40,18 @@ func (n Node) IsText() bool { return n.json.Type == gjson.String }
 // IsBool reports whether the value is true or false.
 func (n Node) IsBool() bool { return n.json.IsBool() }
 
+// IsTrue reports whether the value says yes, as true, "true" and 1 do.
+func (n Node) IsTrue() bool { return n.json.Bool() }
+
+// Float is the value as a number. It is 0 for a value that is no number.
+func (n Node) Float() float64 {
+	number, _ := Number(n.String())
+	return number
+}
+
+// Text is String for a value with quotes, and "" for any other value.
+func (n Node) Text() string { return n.json.Str }
+
 // IsObject reports whether the value is a JSON object. For a text that holds an object, call Unwrap first.
 func (n Node) IsObject() bool { return n.json.IsObject() }
 

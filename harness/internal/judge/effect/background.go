@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 )
 
 // write is a kind of change at one place.
@@ -29,14 +31,14 @@ func (m *Model) writesOf(c Change, now clock) (list []written) {
 	table := Place{Table: m.table(c)}
 	switch {
 	case c.Old == nil:
-		return []written{{write: write{table, added}, form: m.formOf(c.Store, table.Table, flatten(c.New))}}
+		return []written{{write: write{table, added}, form: m.formOf(c.Store, table.Table, delta.Flatten(c.New))}}
 	case c.New == nil:
 		return []written{{write: write{table, removed}}}
 	}
-	for at, u := range updates(flatten(c.Old), flatten(c.New)) {
-		w := written{write: write{m.place(c.Store, table.Table, at), changed}, form: wordIn(u.is)}
-		if was, is := parse(u.was), parse(u.is); was.isNumber() && is.isNumber() && !now.explains(was, is) {
-			w.amount = new(big.Rat).Sub(is.n, was.n).String()
+	for _, u := range delta.Of(c.Old, c.New) {
+		w := written{write: write{m.place(c.Store, table.Table, u.Path), changed}, form: wordIn(u.New)}
+		if was, is := delta.Parse(u.Old), delta.Parse(u.New); was.IsNumber() && is.IsNumber() && !now.explains(was, is) {
+			w.amount = new(big.Rat).Sub(is.N, was.N).String()
 		}
 		list = append(list, w)
 	}
@@ -47,7 +49,7 @@ func (m *Model) writesOf(c Change, now clock) (list []written) {
 func (m *Model) formOf(store Store, table string, v values) string {
 	var parts []string
 	for at, text := range v {
-		if !at.element {
+		if !at.Element {
 			parts = append(parts, m.place(store, table, at).Column+"="+wordIn(text))
 		}
 	}

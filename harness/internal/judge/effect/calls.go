@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/tidwall/gjson"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 )
 
 // This file is about calls to hosts that the target file does not name. Nobody has said which of them are work, and
@@ -110,8 +110,8 @@ func (w *measured) addressesDocument(call *row, work map[string][]string) bool {
 // namesAny reports whether a call has the key or the id of some work, or with orRequest a value of the request.
 func (w *measured) namesAny(call *row, work map[string][]string, orRequest bool) bool {
 	isWork := func(id string) bool { return work[id] != nil }
-	for at, text := range flatten(call.last) {
-		if at.column == "method" || at.column == "key" {
+	for at, text := range delta.Flatten(call.last) {
+		if at.Column == "method" || at.Column == "key" {
 			continue
 		}
 		if w.Key != "" && strings.Contains(text, w.Key) || slices.ContainsFunc(wordsOf(text), isWork) {
@@ -127,8 +127,8 @@ func (w *measured) namesAny(call *row, work map[string][]string, orRequest bool)
 // timesIn lists the values of a call that say now.
 func (m *Model) timesIn(call *row, w *measured) (times []string) {
 	now := newClock(m.facts.Started, w.End)
-	for _, value := range flatten(call.last) {
-		if now.explains(scalar{}, parse(value)) {
+	for _, value := range delta.Flatten(call.last) {
+		if now.explains(scalar{}, delta.Parse(value)) {
 			times = append(times, value)
 		}
 	}
@@ -153,8 +153,8 @@ func (m *Model) repeatsCall(table string) bool {
 }
 
 func withoutKey(call *row) values {
-	v := flatten(call.last)
-	delete(v, path{column: "key"})
+	v := delta.Flatten(call.last)
+	delete(v, path{Column: "key"})
 	return v
 }
 
@@ -166,6 +166,6 @@ func (m *Model) onlyReports(call *row, w *measured) bool {
 
 // hasOnlyDrafts reports whether no call of a kind has moved money by itself.
 func (c *comparer) hasOnlyDrafts(table string) bool {
-	confirms := func(call *row) bool { return gjson.GetBytes(call.last, "body.confirm").Bool() }
+	confirms := func(call *row) bool { return delta.At(call.last, "body.confirm").IsTrue() }
 	return slices.Contains(c.facts.Declared.Drafts, table) && !slices.ContainsFunc(c.got.newRows(table), confirms)
 }

@@ -3,7 +3,7 @@ package effect
 import (
 	"time"
 
-	"github.com/tidwall/gjson"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 )
 
 // Claims lists the times that a window has written into rows, each set back by some whole seconds. For a claim in those
@@ -18,14 +18,13 @@ func (m *Model) Claims(w Window, by time.Duration) (claims []Lease) {
 			continue
 		}
 		claim := Lease{Table: r.table}
-		gjson.ParseBytes(r.last).ForEach(func(column, value gjson.Result) bool {
-			is := w.stored(r.table, column.Str, value.Raw)
-			written := !r.existed || r.cells[path{column: column.Str}] != nil
-			if earlier := now.backdate(gjson.Parse(is), by); written && earlier != "" && !got.hasSent(value.String()) {
-				claim.Times = append(claim.Times, LeaseTime{column.Str, is, earlier})
+		for column, value := range delta.Read(r.last).Members {
+			is := w.stored(r.table, column, value.JSON())
+			written := !r.existed || r.cells[path{Column: column}] != nil
+			if earlier := now.backdate(delta.Read([]byte(is)), by); written && earlier != "" && !got.hasSent(value.String()) {
+				claim.Times = append(claim.Times, LeaseTime{column, is, earlier})
 			}
-			return true
-		})
+		}
 		if len(claim.Times) > 0 {
 			claims = append(claims, claim)
 		}

@@ -4,6 +4,8 @@ import (
 	"math"
 	"slices"
 	"time"
+
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 )
 
 const day = 24 * 60 * 60 // seconds
@@ -21,12 +23,12 @@ func seconds(t time.Time) float64 { return float64(t.UnixMicro()) / 1e6 }
 // their thousandths and so on, from 1970 to between now and a deadline in a good year.
 func (c clock) unit(s scalar) float64 {
 	switch {
-	case s.time:
+	case s.Time:
 		return day
-	case s.n == nil:
+	case s.N == nil:
 		return 0
 	}
-	n := float(s.n)
+	n := float(s.N)
 	for _, unit := range []float64{1, 1e-3, 1e-6, 1e-9} {
 		if n*unit >= c.from && n*unit <= c.to+400*day {
 			return unit
@@ -38,7 +40,7 @@ func (c clock) unit(s scalar) float64 {
 // says reports whether a value is a time within the span.
 func (c clock) says(s scalar) bool {
 	unit := c.unit(s)
-	return unit != 0 && float(s.n)*unit >= c.from && float(s.n)*unit <= c.to
+	return unit != 0 && float(s.N)*unit >= c.from && float(s.N)*unit <= c.to
 }
 
 // explains reports whether a value can have followed the clock: it says now, or it has moved on by no more than the
@@ -51,25 +53,25 @@ func (c clock) explains(was, is scalar) bool {
 	if c.says(is) {
 		return true
 	}
-	if was.n == nil || was.n.Sign() == 0 && !is.time { // a deadline was set
+	if was.N == nil || was.N.Sign() == 0 && !is.Time { // a deadline was set
 		return true
 	}
 	const overtaken = 1 // seconds by which a transaction that began earlier may set it back
-	by := (float(is.n) - float(was.n)) * unit
+	by := (float(is.N) - float(was.N)) * unit
 	return by >= -overtaken && by <= c.to-c.from
 }
 
 // overtakes reports whether a time can have been set back by an attempt that read the clock earlier, and wrote later.
 func (c clock) overtakes(was, is scalar) bool {
 	unit := c.unit(is)
-	back := (float(was.n) - float(is.n)) * unit
+	back := (float(was.N) - float(is.N)) * unit
 	return back > 0 && back <= c.to-c.from
 }
 
 // renews reports whether a deadline that had passed got a new one.
 func (c clock) renews(was, is scalar) bool {
 	unit := c.unit(is)
-	return unit != 0 && float(was.n)*unit <= c.to && float(is.n)*unit >= c.from
+	return unit != 0 && float(was.N)*unit <= c.to && float(is.N)*unit >= c.from
 }
 
 // learnTouches finds the places at which an execution replaces an earlier time in an old row with its own, as at
@@ -82,9 +84,9 @@ func (m *Model) learnTouches() {
 			if created[row] = created[row] || c.Old == nil; created[row] || w.Mixed || !w.Kind.showsExecutions() {
 				continue
 			}
-			for at, u := range updates(flatten(c.Old), flatten(c.New)) {
-				if was := parse(u.was); was.n != nil && now.says(parse(u.is)) {
-					m.touched[m.place(c.Store, m.table(c), at)] = true
+			for _, u := range delta.Of(c.Old, c.New) {
+				if was := delta.Parse(u.Old); was.N != nil && now.says(delta.Parse(u.New)) {
+					m.touched[m.place(c.Store, m.table(c), u.Path)] = true
 				}
 			}
 		}
@@ -107,9 +109,9 @@ func (m *Model) learnSmallSteps() {
 			if w.Kind != Fresh && w.Kind != Repetition {
 				break
 			}
-			for at, u := range updates(flatten(c.Old), flatten(c.New)) {
-				if s := parse(u.is); now.unit(s) != 0 {
-					last[cellOf{m.place(c.Store, m.table(c), at), c.Row}] = float(s.n) * now.unit(s)
+			for _, u := range delta.Of(c.Old, c.New) {
+				if s := delta.Parse(u.New); now.unit(s) != 0 {
+					last[cellOf{m.place(c.Store, m.table(c), u.Path), c.Row}] = float(s.N) * now.unit(s)
 				}
 			}
 		}

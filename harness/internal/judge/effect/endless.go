@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 )
 
 // This file tells the habits of a timer from work that one request sets off again and again.
@@ -77,7 +79,7 @@ func (m *Model) sparesPrepared(e endless) bool {
 		ids := map[string]bool{}
 		for _, c := range w.Changes {
 			if m.table(c) == e.table && c.Old == nil {
-				ids[flatten(c.New)[e.at]] = true
+				ids[delta.Flatten(c.New)[e.at]] = true
 			}
 		}
 		return ids
@@ -101,7 +103,7 @@ func (m *Model) addEndless(c *Comparison) {
 			m.words().Request, e.table, e.reference.table)
 		hasAmount := func(r *row) bool {
 			for at, text := range r.document().values() {
-				if s := parse(text); at != e.at && text != r.id && s.isNumber() && float(s.n) > 1 && newClock(m.facts.Started, e.during.End).unit(s) == 0 {
+				if s := delta.Parse(text); at != e.at && text != r.id && s.IsNumber() && float(s.N) > 1 && newClock(m.facts.Started, e.during.End).unit(s) == 0 {
 					return true
 				}
 			}

@@ -6,6 +6,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 )
 
 // mostExamples bounds the changes that a difference shows.
@@ -34,14 +36,14 @@ func (e Example) String() string {
 func (m *Model) exampleOf(c Change) Example {
 	e := Example{Table: m.table(c), Row: c.Row, Values: map[string]string{}}
 	text := func(value string) string { return strings.ReplaceAll(value, null, "NULL") }
-	for at, u := range updates(flatten(c.Old), flatten(c.New)) {
-		switch name := at.column + at.inner; {
+	for _, u := range delta.Of(c.Old, c.New) {
+		switch name := u.Path.String(); {
 		case c.Old == nil:
-			e.Values[name] = u.is
+			e.Values[name] = u.New
 		case c.New == nil:
-			e.Values[name] = u.was
+			e.Values[name] = u.Old
 		default:
-			e.Values[name] = text(u.was) + " → " + text(u.is)
+			e.Values[name] = text(u.Old) + " → " + text(u.New)
 		}
 	}
 	return e
@@ -138,7 +140,7 @@ func (r *row) isOf(c Change) bool {
 // contextOf is the text of the transaction of a change, and of the one that has made a row which it names.
 func (c *comparer) contextOf(n int) string {
 	changes := c.got.kept
-	related, v := map[string]bool{transactionOf(changes, n): true}, flatten(changes[n].New)
+	related, v := map[string]bool{transactionOf(changes, n): true}, delta.Flatten(changes[n].New)
 	usual := map[reference]bool{}
 	if changes[n].Old == nil {
 		usual = inAll(c.fresh, func(w *measured) map[reference]bool { return c.referencesIn(w.newRows(c.table(changes[n])), w) })

@@ -1,5 +1,7 @@
 package effect
 
+import "github.com/idemstorm/idemstorm/harness/internal/facts/delta"
+
 // A client may hand in a token, a ticket or a voucher, and get a new one. Rows then come and go as in a queue, but they
 // are the work.
 
@@ -30,7 +32,7 @@ func (m *Model) exchangedPlaces() map[Place]bool {
 // placesOnlyIn lists where a row has a text that is in one document and not in another. Numbers may be equal by chance.
 func (m *Model) placesOnlyIn(r *row, one, other *document) (places []Place) {
 	for at, text := range r.document().values() {
-		if text != "" && text != null && parse(text).n == nil && one.hasMember(text) && !other.hasMember(text) {
+		if text != "" && text != null && delta.Parse(text).N == nil && one.hasMember(text) && !other.hasMember(text) {
 			places = append(places, m.place(r.store, r.table, at))
 		}
 	}

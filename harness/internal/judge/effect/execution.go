@@ -192,7 +192,7 @@ func (m *Model) workAmong(list []aspect) (places []Place) {
 
 // PlaceOf is the place of a column of a change. holdsWork is false if that may change with each attempt.
 func (m *Model) PlaceOf(c Change, column string) (p Place, holdsWork bool) {
-	p = m.place(c.Store, m.table(c), path{column: column})
+	p = m.place(c.Store, m.table(c), path{Column: column})
 	overwritten := m.overwrites[overwrite{p, false}] != nil || m.overwrites[overwrite{p, true}] != nil
 	if m.facts.Declared.SetsAside(c) {
 		return p, false

@@ -3,6 +3,8 @@ package effect
 import (
 	"slices"
 	"strings"
+
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 )
 
 // The grounds of a statement about a place. Only a declared or a shown effect can fail a service.
@@ -149,8 +151,8 @@ func (w *measured) amountsIn(table string, of *measured) map[path]bool {
 	out, ids := map[path]bool{}, w.tablesByID(func(*row) bool { return true })
 	for _, r := range w.newRows(table) {
 		for at, text := range r.document().values() {
-			if s := parse(text); at.inner == "" && s.isNumber() && ids[text] == nil {
-				size := show(s.n.Abs(s.n))
+			if s := delta.Parse(text); at.Inner == "" && s.IsNumber() && ids[text] == nil {
+				size := show(s.N.Abs(s.N))
 				if size != "0" && size != "1" && (of.request.hasMember(size) || of.answer.hasMember(size)) {
 					out[at] = true
 				}

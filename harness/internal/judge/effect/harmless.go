@@ -7,8 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/tidwall/gjson"
-
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 )
 
@@ -135,14 +134,14 @@ func (m *Model) exempt(a aspect) bool { return m.ruleFor(a) != nil }
 func (e *meter) ruleForChange(c Change) *rule {
 	switch table := e.table(c); {
 	case e.declaresOnceIn(table):
-	case c.Store == Files && gjson.GetBytes(c.New, "log").Bool():
+	case c.Store == Files && delta.At(c.New, "log").IsTrue():
 		return byNoWork
 	case c.Store == Calls && e.isRead(table):
 		return byRead
 	case !e.expires[table]:
 	case c.New == nil:
 		return byExpiry
-	case c.Old == nil && e.startsCount(flatten(c.New)):
+	case c.Old == nil && e.startsCount(delta.Flatten(c.New)):
 		return byAttemptCounter
 	}
 	return nil
@@ -151,7 +150,7 @@ func (e *meter) ruleForChange(c Change) *rule {
 // startsCount reports whether a row holds nothing but ones and the time.
 func (e *meter) startsCount(v values) bool {
 	for _, text := range v {
-		if text != "1" && !e.now.explains(scalar{}, parse(text)) {
+		if text != "1" && !e.now.explains(scalar{}, delta.Parse(text)) {
 			return false
 		}
 	}
@@ -159,16 +158,16 @@ func (e *meter) startsCount(v values) bool {
 }
 
 // ruleForNumber returns the rule that accounts for one update of a number or a time; nil if none does.
-func (e *meter) ruleForNumber(r *row, p Place, u update) *rule {
-	was, is := parse(u.was), parse(u.is)
-	cleared := is.n.Sign() == 0 && e.now.unit(was) != 0
+func (e *meter) ruleForNumber(r *row, p Place, u delta.Delta) *rule {
+	was, is := delta.Parse(u.Old), delta.Parse(u.New)
+	cleared := is.N.Sign() == 0 && e.now.unit(was) != 0
 	deadline := e.learned && (e.now.renews(was, is) || !r.existed && e.now.unit(is) != 0)
 	overtaken := e.learned && e.out.Kind == Tested && e.timed[p] && e.now.overtakes(was, is)
 	switch {
 	case slices.Contains(e.facts.Declared.Once, p.String()):
-	case !e.advanced[p] && (e.now.explains(was, is) || cleared || deadline || overtaken || e.sliding[p] == u.was):
+	case !e.advanced[p] && (e.now.explains(was, is) || cleared || deadline || overtaken || e.sliding[p] == u.Old):
 		return byClock
-	case e.isCached(r, u.is):
+	case e.isCached(r, u.New):
 		return byExpiry
 	case e.numbersRow(r, p, u):
 		return byRowID
@@ -191,8 +190,8 @@ func lastingNumbers(changes []Change) map[string]bool {
 	out := map[string]bool{}
 	for _, c := range changes {
 		if !c.Expires && c.Old != nil && c.New != nil {
-			for _, u := range updates(flatten(c.Old), flatten(c.New)) {
-				out[u.was], out[u.is] = true, true
+			for _, u := range delta.Of(c.Old, c.New) {
+				out[u.Old], out[u.New] = true, true
 			}
 		}
 	}
@@ -201,15 +200,15 @@ func lastingNumbers(changes []Change) map[string]bool {
 
 // numbersRow reports whether an update has handed out the id of a new row, or points to one. Where only the last value
 // of a counter shows, it would hide the numbers that were used up before.
-func (e *meter) numbersRow(r *row, p Place, u update) bool {
+func (e *meter) numbersRow(r *row, p Place, u delta.Delta) bool {
 	n, numbers := e.numbering[p]
 	if !numbers || n.counts && !e.showsWrites[r.table] || p.In(e.facts.Declared.Once) {
 		return false
 	}
 	if n.byOldValue {
-		return e.ids()[[2]string{n.table, u.was}]
+		return e.ids()[[2]string{n.table, u.Old}]
 	}
-	return e.ids()[[2]string{n.table, u.is}]
+	return e.ids()[[2]string{n.table, u.New}]
 }
 
 func (m *Model) ruleForExpiring(a aspect) *rule {
@@ -234,7 +233,7 @@ func (m *Model) learnExpiringLists() {
 	for table := range m.expires {
 		grows := func(w *Window) bool {
 			return slices.ContainsFunc(w.Changes, func(c Change) bool {
-				return m.table(c) == table && gjson.GetBytes(c.New, "items").Int() > gjson.GetBytes(c.Old, "items").Int()
+				return m.table(c) == table && delta.At(c.New, "items").Float() > delta.At(c.Old, "items").Float()
 			})
 		}
 		if !slices.ContainsFunc(executions, func(w *Window) bool { return !grows(w) }) && !slices.ContainsFunc(repetitions, grows) {
@@ -315,14 +314,14 @@ func (m *Model) learnOverwrites() {
 }
 
 func (m *Model) isBlindOverwrite(a aspect) bool {
-	var writes []update
+	var writes []delta.Delta
 	for _, w := range m.agains {
 		first := m.firstOf(w)
 		for r, c := range m.cellsAt(w, a.Place) {
 			if first != nil && !first.wrote(r) && a.quantity == changed { // it takes another row
 				return false
 			}
-			writes = append(writes, update{c.first, c.last})
+			writes = append(writes, delta.Delta{Old: c.first, New: c.last})
 		}
 	}
 	if m.isTold(a.Place) || !m.overwritten[a.Place] && m.isHeldElsewhere(a.Place) {
@@ -330,7 +329,7 @@ func (m *Model) isBlindOverwrite(a aspect) bool {
 	}
 	switch again := talliesOf(m.agains, a); a.quantity {
 	case amount, shift: // it is set, as a duration is, if it goes up and down
-		toggles := !slices.ContainsFunc(writes, func(u update) bool { return u.was+u.is != "01" && u.was+u.is != "10" })
+		toggles := !slices.ContainsFunc(writes, func(u delta.Delta) bool { return u.Old+u.New != "01" && u.Old+u.New != "10" })
 		turns := again.some(func(t *tally) bool { return t.net.Sign() > 0 }) && again.some(func(t *tally) bool { return t.net.Sign() < 0 })
 		return turns && !toggles
 	case changed:
@@ -341,31 +340,31 @@ func (m *Model) isBlindOverwrite(a aspect) bool {
 
 // areGenerated reports whether updates write values that are made for each attempt. A state comes again, a word has no
 // digit, and the next number of a series follows from the old one.
-func areGenerated(writes []update) bool {
+func areGenerated(writes []delta.Delta) bool {
 	seen := map[string]bool{}
 	for _, u := range writes {
-		if seen[u.is] {
+		if seen[u.New] {
 			return false
 		}
-		seen[u.is] = true
+		seen[u.New] = true
 	}
 	return slices.ContainsFunc(slices.Collect(maps.Keys(seen)), hasDigit) &&
-		slices.ContainsFunc(writes, func(u update) bool { return !isNextInSeries(u) })
+		slices.ContainsFunc(writes, func(u delta.Delta) bool { return !isNextInSeries(u) })
 }
 
 var lastNumber = regexp.MustCompile(`^(.*?)(\d+)(\D*)$`)
 
-func isNextInSeries(u update) bool {
+func isNextInSeries(u delta.Delta) bool {
 	before, after := lastNumbers(u)
 	return before != nil && after.Sub(after, before).Cmp(one) == 0
 }
 
 // lastNumbers returns the last numbers of two texts that differ in nothing else; otherwise nil.
-func lastNumbers(u update) (before, after *big.Rat) {
-	if was, is := parse(u.was), parse(u.is); was.isNumber() && is.isNumber() {
-		return was.n, is.n
+func lastNumbers(u delta.Delta) (before, after *big.Rat) {
+	if was, is := delta.Parse(u.Old), delta.Parse(u.New); was.IsNumber() && is.IsNumber() {
+		return was.N, is.N
 	}
-	was, is := lastNumber.FindStringSubmatch(u.was), lastNumber.FindStringSubmatch(u.is)
+	was, is := lastNumber.FindStringSubmatch(u.Old), lastNumber.FindStringSubmatch(u.New)
 	if was == nil || is == nil || was[1] != is[1] || was[3] != is[3] {
 		return nil, nil
 	}

@@ -5,6 +5,8 @@ import (
 	"iter"
 	"slices"
 	"strings"
+
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 )
 
 // A row may have thousands of values, and a window thousands of rows. This file has the indexes that let a rule ask
@@ -74,8 +76,8 @@ func (m *Model) valueAt(w *measured, p Place) string {
 			if r.gone {
 				continue
 			}
-			v := flatten(r.last)
-			for _, at := range v.paths() {
+			v := delta.Flatten(r.last)
+			for _, at := range v.Paths() {
 				if r.isNew() || r.cells[at] != nil {
 					w.index.lastValues[m.place(r.store, r.table, at)] = v[at]
 				}
@@ -109,7 +111,7 @@ type document struct {
 
 func (d *document) values() values {
 	if d.flat == nil {
-		d.flat = flatten([]byte(d.text))
+		d.flat = delta.Flatten([]byte(d.text))
 	}
 	return d.flat
 }
@@ -122,7 +124,7 @@ func (d *document) pathsOf(text string) []path {
 	const most = 8
 	if d.members == nil {
 		d.members = map[string][]path{}
-		for _, at := range d.values().paths() {
+		for _, at := range d.values().Paths() {
 			if member := d.flat[at]; len(d.members[member]) < most {
 				d.members[member] = append(d.members[member], at)
 			}

@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/tidwall/gjson"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 )
 
 // JobRecord describes records that a job library writes for itself.
@@ -58,9 +58,12 @@ func (j jobRecords) libraryOf(c Change) string {
 		row = c.Old
 	}
 	lacks := func(member *regexp.Regexp) bool {
-		found := false
-		membersOf(c.Store, row).ForEach(func(key, _ gjson.Result) bool { found = member.MatchString(key.Str); return !found })
-		return !found
+		for name := range membersOf(c.Store, row).Members {
+			if member.MatchString(name) {
+				return false
+			}
+		}
+		return true
 	}
 	for _, r := range j { // a name alone does not show whose record it is
 		if len(r.with) > 0 && r.name.MatchString(name) && !slices.ContainsFunc(r.with, lacks) {
@@ -71,14 +74,14 @@ func (j jobRecords) libraryOf(c Change) string {
 }
 
 // membersOf is a row, or the payload of a message. A payload that is no object has the one member "value".
-func membersOf(store Store, row []byte) gjson.Result {
+func membersOf(store Store, row []byte) delta.Node {
 	if store != Messages {
-		return gjson.ParseBytes(row)
+		return delta.Read(row)
 	}
-	if payload := gjson.Parse(gjson.GetBytes(row, "payload").String()); payload.IsObject() {
+	if payload := delta.Read([]byte(delta.At(row, "payload").String())); payload.IsObject() {
 		return payload
 	}
-	return gjson.Parse(`{"value": null}`)
+	return delta.Read([]byte(`{"value": null}`))
 }
 
 // IsJobRecord reports whether a job library has made a change for itself.
@@ -89,7 +92,7 @@ func WithoutJobProgress(records []JobRecord, changes []Change) []Change {
 	known := newJobRecords(records)
 	isRecord := func(c Change) bool { return known.libraryOf(c) != "" }
 	isNewJob := func(c Change) bool {
-		return isRecord(c) && c.Old == nil && !c.Expires && c.Store != Messages && len(gjson.ParseBytes(c.New).Map()) > 1
+		return isRecord(c) && c.Old == nil && !c.Expires && c.Store != Messages && len(delta.Columns(c.New)) > 1
 	}
 	if slices.ContainsFunc(changes, isNewJob) {
 		return changes

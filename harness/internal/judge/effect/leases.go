@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/tidwall/gjson"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 )
 
 // This file finds the times for which a service's own job may be waiting, so that a test can let them pass.
@@ -42,13 +42,12 @@ func (m *Model) Leases(w Window) (leases []Lease) {
 		lease, isLock := Lease{Table: r.table}, m.drained[r.table] && slices.ContainsFunc(open, func(job *row) bool {
 			return job.table != r.table && job.id != "" && r.document().hasMember(job.id)
 		})
-		gjson.ParseBytes(r.last).ForEach(func(column, value gjson.Result) bool {
+		for column, value := range delta.Read(r.last).Members {
 			earlier := now.backdate(value, Backdated)
-			if earlier != "" && (isLock || updated[Place{r.table, column.Str}]) && !got.hasSent(value.String()) {
-				lease.Times = append(lease.Times, LeaseTime{column.Str, value.Raw, earlier})
+			if earlier != "" && (isLock || updated[Place{r.table, column}]) && !got.hasSent(value.String()) {
+				lease.Times = append(lease.Times, LeaseTime{column, value.JSON(), earlier})
 			}
-			return true
-		})
+		}
 		if len(lease.Times) > 0 {
 			leases = append(leases, lease)
 		}
@@ -66,7 +65,7 @@ func (m *Model) MayRekey(w Window) bool {
 	keeps := func(r *row) bool {
 		return slices.ContainsFunc(w.Ended, func(l Lease) bool {
 			return l.Table == r.table && slices.ContainsFunc(l.Times, func(t LeaseTime) bool {
-				return usual[Place{r.table, t.Column}] && gjson.GetBytes(r.last, gjson.Escape(t.Column)).Raw == t.Is
+				return usual[Place{r.table, t.Column}] && delta.At(r.last, t.Column).JSON() == t.Is
 			})
 		}) && (r.gone || !m.isOpen(&w, r))
 	}
@@ -81,8 +80,8 @@ func updatedCells(windows []*measured) map[Place]bool {
 	for _, w := range windows {
 		for _, r := range w.rows {
 			for at := range r.cells {
-				if !r.existed && at.inner == "" {
-					out[Place{r.table, at.column}] = true
+				if !r.existed && at.Inner == "" {
+					out[Place{r.table, at.Column}] = true
 				}
 			}
 		}
@@ -128,20 +127,20 @@ func (w *measured) hasSent(text string) bool {
 var toTheSecond = regexp.MustCompile(`^"\d{4}-\d\d-\d\d([T ])\d\d:\d\d(:\d\d)?`)
 
 // backdate sets a time back and keeps its form. It returns "" for a value that is no time.
-func (c clock) backdate(value gjson.Result, by time.Duration) string {
-	if found := toTheSecond.FindStringSubmatch(value.Raw); found != nil {
+func (c clock) backdate(value delta.Node, by time.Duration) string {
+	if found := toTheSecond.FindStringSubmatch(value.JSON()); found != nil {
 		layout := (`"2006-01-02` + found[1] + "15:04:05")[:len(found[0])]
 		at, err := time.Parse(layout, found[0])
 		if err != nil {
 			return ""
 		}
-		return at.Add(-by).Format(layout) + value.Raw[len(found[0]):]
+		return at.Add(-by).Format(layout) + value.JSON()[len(found[0]):]
 	}
 	whole, _, _ := strings.Cut(value.String(), ".")
 	n, err := strconv.ParseInt(whole, 10, 64)
-	if s := parse(whole); err == nil && s.isNumber() && c.unit(s) != 0 {
+	if s := delta.Parse(whole); err == nil && s.IsNumber() && c.unit(s) != 0 {
 		units := int64(by.Seconds()/c.unit(s) + 0.5)
-		return strings.Replace(value.Raw, whole, strconv.FormatInt(n-units, 10), 1)
+		return strings.Replace(value.JSON(), whole, strconv.FormatInt(n-units, 10), 1)
 	}
 	return ""
 }
@@ -153,8 +152,8 @@ func (l Lease) Undo(c Change) Change {
 	}
 	for _, row := range []*[]byte{(*[]byte)(&c.Old), (*[]byte)(&c.New)} {
 		for _, t := range l.Times {
-			if is := gjson.GetBytes(*row, gjson.Escape(t.Column)); is.Raw == t.Earlier {
-				*row = slices.Concat((*row)[:is.Index], []byte(t.Is), (*row)[is.Index+len(is.Raw):])
+			if delta.At(*row, t.Column).JSON() == t.Earlier {
+				*row = delta.With(*row, t.Column, t.Is)
 			}
 		}
 	}

@@ -3,6 +3,8 @@ package effect
 import (
 	"maps"
 	"slices"
+
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 )
 
 // This file is about rows that may be a log of the work. Such a row names its operation as well as that of an outbox does.
@@ -36,7 +38,7 @@ func (m *Model) isApart(table string) bool {
 // notesAttempt reports whether the new rows of a repetition only tell of that attempt. They have other words than those of
 // its execution, so the service knows that it is a repetition. Or they copy the whole request, apart from all other work.
 func (m *Model) notesAttempt(table string, first, again *measured) bool {
-	form := func(r *row) string { return m.formOf(r.store, table, flatten(r.last)) }
+	form := func(r *row) string { return m.formOf(r.store, table, delta.Flatten(r.last)) }
 	isUsual := func(r *row) bool {
 		return slices.ContainsFunc(first.newRows(table), func(old *row) bool { return form(old) == form(r) })
 	}
@@ -44,6 +46,6 @@ func (m *Model) notesAttempt(table string, first, again *measured) bool {
 	if !m.stores[table].holdsRows() {
 		return false
 	}
-	copies := len(request) > 1 && !slices.ContainsFunc(rows, func(r *row) bool { return !hasAll(flatten(r.last), request) })
+	copies := len(request) > 1 && !slices.ContainsFunc(rows, func(r *row) bool { return !hasAll(delta.Flatten(r.last), request) })
 	return !slices.ContainsFunc(rows, isUsual) || copies && len(m.effects()) > 0 && m.isApart(table)
 }

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/tidwall/gjson"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 )
 
 // This file is about calls by GET to hosts that the target file does not name. HTTP says that they only read, but some
@@ -26,7 +26,7 @@ func serviceOf(kind string) string { return kind[strings.LastIndex(kind, " ")+1:
 // learnGETs finds the calls by GET that may act: those that pass on the id of a new row, a number of the request or a
 // sentence, and those that a repetition makes with a query. All others are taken for reads.
 func (m *Model) learnGETs() {
-	hasQuery := func(call *row) bool { return gjson.GetBytes(call.last, "body").IsObject() }
+	hasQuery := func(call *row) bool { return delta.At(call.last, "body").IsObject() }
 	for _, a := range aspectsOf(slices.Concat(m.firsts, m.agains)...) {
 		if a.quantity == added && m.stores[a.Table] == Calls && isGET(a.Table) {
 			lacksQuery := func(w *measured) bool { return !slices.ContainsFunc(w.newRows(a.Table), hasQuery) }
@@ -50,7 +50,7 @@ func (m *Model) passesOnID(table string) bool {
 		isMade := func(id string) bool { return made[id] != nil }
 		passes := func(call *row) bool {
 			for at, text := range call.document().values() {
-				if at.column == "body" && slices.ContainsFunc(wordsOf(text), isMade) {
+				if at.Column == "body" && slices.ContainsFunc(wordsOf(text), isMade) {
 					return true
 				}
 			}
@@ -66,10 +66,12 @@ func (m *Model) passesOnID(table string) bool {
 // passesOnContent reports whether the query of each execution's GET has a number of its request, or a sentence.
 func (m *Model) passesOnContent(table string) bool {
 	return m.inEachExecution(table, func(w *measured) bool {
-		isAmount := func(word string) bool { return parse(word).isNumber() && len(word) > 1 && w.request.hasMember(word) }
+		isAmount := func(word string) bool {
+			return delta.Parse(word).IsNumber() && len(word) > 1 && w.request.hasMember(word)
+		}
 		return slices.ContainsFunc(w.newRows(table), func(call *row) bool {
 			for at, text := range call.document().values() {
-				if at.column == "body" && (len(strings.Fields(text)) > 2 || slices.ContainsFunc(wordsOf(text), isAmount)) {
+				if at.Column == "body" && (len(strings.Fields(text)) > 2 || slices.ContainsFunc(wordsOf(text), isAmount)) {
 					return true
 				}
 			}

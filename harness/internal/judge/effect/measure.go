@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
 )
 
@@ -73,7 +74,7 @@ type cell struct {
 	by          big.Rat
 }
 
-const null = "\x00"
+const null = delta.Null
 
 // rowSet finds the row of each change.
 type rowSet struct {
@@ -180,7 +181,7 @@ func (e *meter) post(r *row, replaced bool) {
 
 func (e *meter) addChange(c Change) {
 	r, before := e.rows.apply(c, e.table(c))
-	was, is := flatten(before), flatten(c.New)
+	was, is := delta.Flatten(before), delta.Flatten(c.New)
 	switch {
 	case was == nil:
 		r.postings = append(r.postings, posting{aspect: rowsOf(r.table, added)})
@@ -194,40 +195,41 @@ func (e *meter) addChange(c Change) {
 			r.postings = append(r.postings, posting{aspect: rowsOf(r.table, added)})
 			e.addNumbers(r, was, 1)
 		}
-		for at, u := range updates(was, is) {
-			r.postings = append(r.postings, e.addUpdate(r, at, u))
+		for _, u := range delta.Between(was, is) {
+			r.postings = append(r.postings, e.addUpdate(r, u))
 		}
 	}
 }
 
 func (e *meter) addNumbers(r *row, v values, sign int) {
 	for at, text := range v {
-		if s := parse(text); s.isNumber() && !at.element && !e.now.explains(scalar{}, s) && !e.isCached(r, text) {
+		if s := delta.Parse(text); s.IsNumber() && !at.Element && !e.now.explains(scalar{}, s) && !e.isCached(r, text) {
 			t := e.out.tally(aspect{Place: e.place(r.store, r.table, at), quantity: amount})
-			t.add(times(s.n, sign))
-			t.error += s.error
+			t.add(times(s.N, sign))
+			t.error += s.Error
 		}
 	}
 }
 
-func (e *meter) addUpdate(r *row, at path, u update) posting {
+func (e *meter) addUpdate(r *row, u delta.Delta) posting {
+	at := u.Path
 	a := aspect{Place: e.place(r.store, r.table, at), quantity: amount}
-	was, is := parse(u.was), parse(u.is)
+	was, is := delta.Parse(u.Old), delta.Parse(u.New)
 	if r.cells == nil {
 		r.cells = map[path]*cell{}
 	}
 	if r.cells[at] == nil {
-		r.cells[at] = &cell{first: u.was}
+		r.cells[at] = &cell{first: u.Old}
 	}
 	c := r.cells[at]
-	c.last = u.is
+	c.last = u.New
 	switch {
-	case was.n != nil && is.n != nil && was.time == is.time:
+	case was.N != nil && is.N != nil && was.Time == is.Time:
 		if rule := e.ruleForNumber(r, a.Place, u); rule != nil {
 			return posting{aspect: a, rule: rule}
 		}
-		by := new(big.Rat).Sub(is.n, was.n)
-		if is.time {
+		by := new(big.Rat).Sub(is.N, was.N)
+		if is.Time {
 			a.quantity = shift
 		} else {
 			c.by.Add(&c.by, by)
@@ -235,22 +237,22 @@ func (e *meter) addUpdate(r *row, at path, u update) posting {
 		t := e.out.tally(a)
 		t.add(by)
 		t.countUpdate(by)
-		t.error += was.error + is.error
+		t.error += was.Error + is.Error
 		t.existing, t.timelike = t.existing || r.existed, t.timelike || e.now.unit(is) != 0
-		if is.time {
+		if is.Time {
 			t.large, t.error = true, t.error+e.shiftError(a.Place)
 		}
-	case u.was == null && e.isFirstTouch(r, a.Place, is):
+	case u.Old == null && e.isFirstTouch(r, a.Place, is):
 		return posting{aspect: a, rule: byClock}
-	case r.existed && u.was != "" && strings.HasPrefix(u.is, u.was): // a text that grows is a list
+	case r.existed && u.Old != "" && strings.HasPrefix(u.New, u.Old): // a text that grows is a list
 		a.Column += evidence.Length
 		t := e.out.tally(a)
 		t.add(one)
 		t.ups, t.existing = t.ups+1, true
 	default:
 		c.writes++
-		e.addNumbers(r, values{at: u.was}, -1)
-		e.addNumbers(r, values{at: u.is}, 1)
+		e.addNumbers(r, values{at: u.Old}, -1)
+		e.addNumbers(r, values{at: u.New}, 1)
 		a.quantity = changed
 	}
 	return posting{aspect: a}
@@ -267,7 +269,7 @@ func (m *Model) addRow(w *measured, r *row) {
 	}
 	countValue := func(p Place, q quantity, text string) {
 		a := aspect{p, q, text}
-		if w.Kind == Fresh && parse(text).n == nil || w.Kind != Fresh && m.fresh != nil && m.fresh[0].tallies[a] != nil {
+		if w.Kind == Fresh && delta.Parse(text).N == nil || w.Kind != Fresh && m.fresh != nil && m.fresh[0].tallies[a] != nil {
 			count(a)
 		}
 	}
@@ -288,7 +290,7 @@ func (m *Model) addRow(w *measured, r *row) {
 		}
 	case !r.gone:
 		count(rowsOf(r.table, added))
-		own := flatten(r.last)
+		own := delta.Flatten(r.last)
 		for at, c := range r.cells {
 			if p := m.place(r.store, r.table, at); c.writes > 0 && m.superseded[p] { // a later operation has written it
 				countUpdate(p, c)
@@ -298,7 +300,7 @@ func (m *Model) addRow(w *measured, r *row) {
 			}
 		}
 		for at, text := range own {
-			if !at.element && text != null {
+			if !at.Element && text != null {
 				p := m.place(r.store, r.table, at)
 				count(aspect{Place: p, quantity: filled})
 				countValue(p, holds, text)

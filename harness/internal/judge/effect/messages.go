@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 )
 
 // One of these and the name of a queue or topic make the table of a message at a broker.
@@ -62,7 +64,7 @@ func (m *Model) isAnnounced(table string) bool {
 		told := map[string]bool{}
 		for _, r := range w.rows {
 			if (Place{Table: r.table}).Destination() != "" {
-				for _, text := range flatten(r.last) {
+				for _, text := range delta.Flatten(r.last) {
 					told[text] = true
 				}
 			}

@@ -10,9 +10,8 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/tidwall/gjson"
-
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 )
 
 // Model is what the controls show about each place of a service. It is not safe for concurrent use.
@@ -239,24 +238,26 @@ func (d *document) finder() func(row string) bool {
 		document = nil
 	}
 	forms := d.forms()
-	return func(row string) bool { return forms[0] != "" && hasAnswer(gjson.Parse(row), document, forms, 0) }
+	return func(row string) bool { return forms[0] != "" && hasAnswer(delta.Read([]byte(row)), document, forms, 0) }
 }
 
 // hasAnswer reports whether a member of an object is an answer, as a document or in one of its written forms.
-func hasAnswer(object gjson.Result, document any, forms []string, depth int) (found bool) {
-	object.ForEach(func(_, member gjson.Result) bool {
-		found = slices.ContainsFunc(forms, func(form string) bool { return strings.Contains(member.Str, form) })
-		if member = unwrap(member); !found && member.Type == gjson.JSON && depth < deepest {
-			found = isDocument(member, document) || hasAnswer(member, document, forms, depth+1)
+func hasAnswer(object delta.Node, document any, forms []string, depth int) bool {
+	for _, member := range object.Members {
+		if slices.ContainsFunc(forms, func(form string) bool { return strings.Contains(member.Text(), form) }) {
+			return true
 		}
-		return !found
-	})
-	return found
+		inner := member.Unwrap()
+		if inner.IsDocument() && depth < delta.Deepest && (isDocument(inner, document) || hasAnswer(inner, document, forms, depth+1)) {
+			return true
+		}
+	}
+	return false
 }
 
-func isDocument(member gjson.Result, document any) bool {
+func isDocument(member delta.Node, document any) bool {
 	var value any
-	return document != nil && json.Unmarshal([]byte(member.Raw), &value) == nil && reflect.DeepEqual(value, document)
+	return document != nil && json.Unmarshal([]byte(member.JSON()), &value) == nil && reflect.DeepEqual(value, document)
 }
 
 // isUsual reports whether the fresh controls have an aspect.

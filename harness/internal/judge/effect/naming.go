@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
 )
 
@@ -69,9 +70,9 @@ func (c Change) madeName() (n name, made bool) {
 // memberName splits a path into the part that the schema fixes, and the name that the service makes.
 func memberName(store Store, table string, at path) (fixed string, n name) {
 	if store.HoldsKeys() {
-		return "", name{table, at.column + at.inner}
+		return "", name{table, at.String()}
 	}
-	return at.column, name{table + null + at.column, at.inner}
+	return at.Column, name{table + null + at.Column, at.Inner}
 }
 
 // naming gives changes their places. Names that differ only in numbers and ids are one place, unless the controls show
@@ -126,9 +127,9 @@ func learnNames(executions, repetitions []*Window) *naming {
 		}
 	})
 	n.learn(executions, repetitions, func(c Change, add func(name)) {
-		for at := range updates(flatten(c.Old), flatten(c.New)) {
+		for _, u := range delta.Of(c.Old, c.New) {
 			n.usual++
-			if _, made := memberName(c.Store, n.table(c), at); !at.element && made.text != "" {
+			if _, made := memberName(c.Store, n.table(c), u.Path); !u.Path.Element && made.text != "" {
 				add(made)
 			}
 		}

@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 )
 
 // numbers says how a place holds the id of a new row: it hands out ids, or points to the latest.
@@ -47,10 +49,10 @@ func (m *Model) copiedNumbers(w *measured, asID bool) map[numbers]bool {
 	for _, r := range w.rows {
 		texts, table := []string{r.id}, r.table
 		if !asID {
-			texts, table = slices.Collect(maps.Values(flatten(r.last))), ""
+			texts, table = slices.Collect(maps.Values(delta.Flatten(r.last))), ""
 		}
 		for _, text := range texts {
-			if !r.isNew() || parse(text).time {
+			if !r.isNew() || delta.Parse(text).Time {
 				continue
 			}
 			for _, number := range numbersIn(text) {

@@ -36,28 +36,28 @@ func (d *document) parts() *document {
 	if err != nil { // it is nested too deeply
 		root = &html.Node{Type: html.TextNode, Data: d.text}
 	}
-	d.split.flat.addNode(path{column: inText}, root)
+	addNode(d.split.flat, path{Column: inText}, root)
 	return d.split
 }
 
 // addNode numbers an element among those of its name, so that a list which grows moves nothing beside it.
-func (v values) addNode(at path, n *html.Node) {
+func addNode(v values, at path, n *html.Node) {
 	if n.Type == html.TextNode {
-		v.addWords(at, n.Data)
+		addWords(v, at, n.Data)
 		return
 	}
 	hides := func(a html.Attribute) bool {
 		return a.Key == "hidden" || a.Key == "type" && strings.EqualFold(a.Val, "hidden")
 	}
 	if n.Data == "script" || n.Data == "style" || slices.ContainsFunc(n.Attr, hides) {
-		at.column = inMarkup
+		at.Column = inMarkup
 	}
 	for _, a := range n.Attr {
-		attribute := path{column: inMarkup, inner: at.inner + "@" + a.Key}
+		attribute := path{Column: inMarkup, Inner: at.Inner + "@" + a.Key}
 		if n.Data == "input" && a.Key == "value" {
-			attribute.column = at.column
+			attribute.Column = at.Column
 		}
-		v.addWords(attribute, a.Val)
+		addWords(v, attribute, a.Val)
 	}
 	seen := map[string]int{}
 	for child := range n.ChildNodes() {
@@ -66,19 +66,19 @@ func (v values) addNode(at path, n *html.Node) {
 			name = child.Data
 		}
 		seen[name]++
-		v.addNode(path{column: at.column, inner: at.inner + "/" + name + "#" + strconv.Itoa(seen[name])}, child)
+		addNode(v, path{Column: at.Column, Inner: at.Inner + "/" + name + "#" + strconv.Itoa(seen[name])}, child)
 	}
 }
 
 var timeOfDay = regexp.MustCompile(`(\b|T)\d\d?:\d\d(:\d\d([.,]\d+)?)?Z?\b`)
 
-func (v values) addWords(at path, text string) {
+func addWords(v values, at path, text string) {
 	isPunctuation := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }
 	for row, line := range strings.Split(timeOfDay.ReplaceAllString(text, ""), "\n") {
 		for i, field := range strings.Fields(line) {
 			word := strings.TrimFunc(field, isPunctuation)
 			if word != "" {
-				v[path{column: at.column, inner: at.inner + ":" + strconv.Itoa(row) + ":" + strconv.Itoa(i)}] = word
+				v[path{Column: at.Column, Inner: at.Inner + ":" + strconv.Itoa(row) + ":" + strconv.Itoa(i)}] = word
 			}
 		}
 	}

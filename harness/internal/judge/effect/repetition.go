@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
 )
 
@@ -141,10 +142,10 @@ func (m *Model) usesUpNumbers(p Place) bool {
 	}
 	now := newClock(m.facts.Started, m.fresh[0].End)
 	for r, c := range m.cellsAt(m.fresh[0], p) {
-		for at, text := range flatten(r.last) {
-			limit, used := parse(text), parse(c.last)
-			isConstant := r.cells[at] == nil && text != r.id && limit.isNumber() && now.unit(limit) == 0
-			if isConstant && used.isNumber() && limit.n.Cmp(used.n) > 0 {
+		for at, text := range delta.Flatten(r.last) {
+			limit, used := delta.Parse(text), delta.Parse(c.last)
+			isConstant := r.cells[at] == nil && text != r.id && limit.IsNumber() && now.unit(limit) == 0
+			if isConstant && used.IsNumber() && limit.N.Cmp(used.N) > 0 {
 				return true
 			}
 		}

@@ -5,14 +5,16 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 )
 
 // content lists the values of a row, apart from its generated id and from times that say now.
 func (r *row) content(key string, now clock) (content []string) {
-	for at, text := range flatten(r.last) {
+	for at, text := range delta.Flatten(r.last) {
 		isID := text == r.id && (key == "" || !strings.Contains(text, key))
-		if !isID && !now.explains(scalar{}, parse(text)) {
-			content = append(content, at.column+at.inner+"="+text)
+		if !isID && !now.explains(scalar{}, delta.Parse(text)) {
+			content = append(content, at.String()+"="+text)
 		}
 	}
 	slices.Sort(content)
@@ -56,11 +58,11 @@ func (m *Model) eachAmount(c Change, visit func(signedForm, *big.Rat)) {
 	if c.Old != nil || !c.Store.holdsRows() {
 		return
 	}
-	v, table := flatten(c.New), m.table(c)
+	v, table := delta.Flatten(c.New), m.table(c)
 	form := m.formOf(c.Store, table, v)
-	for _, at := range v.paths() {
-		if s := parse(v[at]); s.isNumber() && s.n.Sign() != 0 {
-			visit(signedForm{table, form, at, s.n.Sign()}, s.n)
+	for _, at := range v.Paths() {
+		if s := delta.Parse(v[at]); s.IsNumber() && s.N.Sign() != 0 {
+			visit(signedForm{table, form, at, s.N.Sign()}, s.N)
 		}
 	}
 }

@@ -12,6 +12,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 )
 
 // This file is about tokens that a client is told, and of which the service keeps only a hash.
@@ -49,14 +51,14 @@ func (m *Model) holdsDigest(p Place) bool {
 // mayHoldSecret reports whether each execution generates a text at a place, which may be derived from a secret that
 // its client is shown.
 func (m *Model) mayHoldSecret(p Place) bool {
-	return m.holdsUntoldText(p) && slices.ContainsFunc(m.secrets(), func(at path) bool { return at.column != inMarkup })
+	return m.holdsUntoldText(p) && slices.ContainsFunc(m.secrets(), func(at path) bool { return at.Column != inMarkup })
 }
 
 // holdsUntoldText reports whether each execution generates a text at a place that is neither its key nor its answer.
 func (m *Model) holdsUntoldText(p Place) bool {
 	return !m.isTold(p) && m.eachOwnValue(p, func(w *measured, value string) bool {
 		isIn := func(form string) bool { return strings.Contains(value, form) }
-		return parse(value).n == nil && value != w.Key && !(m.answerStores[p.Table] && slices.ContainsFunc(w.answer.forms(), isIn))
+		return delta.Parse(value).N == nil && value != w.Key && !(m.answerStores[p.Table] && slices.ContainsFunc(w.answer.forms(), isIn))
 	})
 }
 
@@ -66,7 +68,7 @@ func (m *Model) findSecrets() []path {
 	if len(own) == 0 || len(m.fresh) < leastFresh {
 		return nil
 	}
-	return slices.DeleteFunc(m.fresh[0].answer.parts().values().paths(), func(at path) bool {
+	return slices.DeleteFunc(m.fresh[0].answer.parts().values().Paths(), func(at path) bool {
 		return !m.differsEachTime(at) || m.isComputed(at) || slices.ContainsFunc(own, func(again *measured) bool {
 			w := m.firstOf(again)
 			return !again.answer.parts().hasMember(w.answer.parts().values()[at]) || m.isExplained(w, at)
@@ -89,8 +91,8 @@ var anyWord = regexp.MustCompile(`[\pL\d]+`)
 // changes or another answer show. The stored answer does not count, and a cache may copy that.
 func (m *Model) isExplained(w *measured, at path) bool {
 	text := w.answer.parts().values()[at]
-	s := parse(text)
-	if newClock(m.facts.Started, w.End).unit(s) != 0 || s.isNumber() && !s.n.IsInt() {
+	s := delta.Parse(text)
+	if newClock(m.facts.Started, w.End).unit(s) != 0 || s.IsNumber() && !s.N.IsInt() {
 		return true
 	}
 	sources := []string{w.Key, w.Request}
@@ -120,7 +122,7 @@ func (m *Model) isExplained(w *measured, at path) bool {
 // changes: by an offset, by a factor, or as its running total.
 func (m *Model) isComputed(at path) bool {
 	first, second := m.fresh[0], m.fresh[1]
-	was, is := lastNumbers(update{first.answer.parts().values()[at], second.answer.parts().values()[at]})
+	was, is := lastNumbers(delta.Delta{Old: first.answer.parts().values()[at], New: second.answer.parts().values()[at]})
 	if was == nil {
 		return false
 	}

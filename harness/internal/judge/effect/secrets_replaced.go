@@ -74,7 +74,7 @@ func (c *comparer) addReplacedHashes(r *row, answers []*document) {
 		return
 	}
 	last := r.document().values()
-	for _, at := range last.paths() {
+	for _, at := range last.Paths() {
 		a := aspect{Place: c.place(r.store, r.table, at), quantity: changed}
 		if r.existed && r.cells[at] == nil || c.exempt(a) && c.ruleFor(a) != byExpiry && !c.isBesideAnswer(a) {
 			continue
@@ -98,7 +98,7 @@ func (c *comparer) addReplacedHashes(r *row, answers []*document) {
 func (r *row) valuesGiven(at path) int {
 	seen := map[string]bool{}
 	for _, version := range r.history() {
-		seen[version.values().text(at)] = true
+		seen[version.values().Text(at)] = true
 	}
 	delete(seen, null)
 	if r.existed && r.cells[at] != nil {
@@ -164,7 +164,7 @@ func (c *comparer) followsStoredAnswer(a aspect, r *row, value string, answer *d
 	stores := answer.finder()
 	hasAnswer := func(d *document) bool {
 		return stores(d.text) ||
-			slices.ContainsFunc(c.secrets(), func(at path) bool { return d.hasMember(answer.parts().values().text(at)) })
+			slices.ContainsFunc(c.secrets(), func(at path) bool { return d.hasMember(answer.parts().values().Text(at)) })
 	}
 	if c.isBesideAnswer(a) {
 		stored := slices.IndexFunc(r.history(), hasAnswer)

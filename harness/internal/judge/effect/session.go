@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 )
 
 // A record is the session of a client if a cookie has its unguessable identity, if it expires, and if it holds nothing
@@ -45,7 +47,7 @@ func (c Change) NamedBy(inCookie func(string) bool) (prefix string, named bool) 
 	id := c.identity()
 	for at := range id {
 		if inCookie(id[at:]) {
-			return id[:at], c.Store.holdsRows() && !decimal.MatchString(id[at:])
+			return id[:at], c.Store.holdsRows() && !delta.IsDecimal(id[at:])
 		}
 	}
 	return "", false

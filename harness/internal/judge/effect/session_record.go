@@ -10,8 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/tidwall/gjson"
-
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
 )
 
@@ -19,7 +18,7 @@ import (
 type sessionRecord struct {
 	fits    bool // it holds its identity, times, one document, and nothing else
 	times   values
-	content map[string]gjson.Result // the other columns
+	content map[string]delta.Node // the other columns
 }
 
 func recordsOf(c Change) (was, is sessionRecord) {
@@ -27,18 +26,18 @@ func recordsOf(c Change) (was, is sessionRecord) {
 }
 
 func readRecord(row []byte, id string) sessionRecord {
-	r := sessionRecord{times: values{}, content: map[string]gjson.Result{}}
+	r := sessionRecord{times: values{}, content: map[string]delta.Node{}}
 	documents, others := map[string]bool{}, 0
-	for column, value := range gjson.ParseBytes(row).Map() {
+	for column, value := range delta.Columns(row) {
 		outer, member, isMember := strings.Cut(column, ".") // a store may list the members of a document as columns
-		switch inner := unwrap(value); {
+		switch inner := value.Unwrap(); {
 		case !isMember && isTime(value.String()):
-			r.times[path{column: column}] = value.String()
+			r.times[path{Column: column}] = value.String()
 			continue
 		case value.String() == id:
 		case strings.HasPrefix(member+".", "0."): // a list
 			others++
-		case isMember, inner.IsObject(), isSerialised(inner.Str):
+		case isMember, inner.IsObject(), isSerialised(inner.Text()):
 			documents[outer] = true
 		default:
 			others++
@@ -86,8 +85,8 @@ func OpenSession(c Change) Change {
 
 // SessionMembers names the members of the document that a session has after a change, if that can be read.
 func SessionMembers(c Change) (names []string) {
-	for at := range flatten(OpenSession(c).New) {
-		if parts := strings.Split(at.column+at.inner, "."); len(parts) > 1 {
+	for at := range delta.Flatten(OpenSession(c).New) {
+		if parts := strings.Split(at.String(), "."); len(parts) > 1 {
 			addLine(&names, pattern(parts[1]))
 		}
 	}
@@ -113,19 +112,19 @@ var packed = regexp.MustCompile(`^\W?([\w+/-]+)`)
 var toURLAlphabet = strings.NewReplacer("+", "-", "/", "_")
 
 // unpack returns the JSON object that a text has in base64, perhaps compressed, and any other value as it is.
-func unpack(value gjson.Result) []byte {
+func unpack(value delta.Node) []byte {
 	const largest = 1 << 20
-	found := packed.FindStringSubmatch(value.Str)
+	found := packed.FindStringSubmatch(value.Text())
 	if found == nil {
-		return []byte(value.Raw)
+		return []byte(value.JSON())
 	}
 	data, _ := base64.RawURLEncoding.DecodeString(toURLAlphabet.Replace(found[1])) // the result is checked below
 	inflated, err := zlib.NewReader(bytes.NewReader(data))
 	if err == nil {
 		data, _ = io.ReadAll(io.LimitReader(inflated, largest))
 	}
-	if !json.Valid(data) || !gjson.ParseBytes(data).IsObject() {
-		return []byte(value.Raw)
+	if !json.Valid(data) || !delta.Read(data).IsObject() {
+		return []byte(value.JSON())
 	}
 	return data
 }
@@ -136,8 +135,8 @@ func OnlyRenews(c Change) bool {
 		return false
 	}
 	was, is := recordsOf(c)
-	for _, u := range updates(flatten(was.opened()), flatten(is.opened())) {
-		if !isTime(u.was) || !isTime(u.is) {
+	for _, u := range delta.Of(was.opened(), is.opened()) {
+		if !isTime(u.Old) || !isTime(u.New) {
 			return false
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
 )
 
@@ -44,7 +45,7 @@ func (m *Model) sessionEdits(w *measured) map[sessionValue]edit {
 }
 
 func (r sessionRecord) values() values {
-	all := flatten(r.opened())
+	all := delta.Flatten(r.opened())
 	maps.Copy(all, r.times)
 	return all
 }
@@ -56,26 +57,26 @@ func (m *Model) addEdits(w *measured, c Change) {
 	all := maps.Clone(old)
 	maps.Copy(all, now)
 	for at, text := range all {
-		was, is := parse(old[at]), parse(now[at])
-		v := sessionValue{s, at.column + pattern(at.inner)}
+		was, is := delta.Parse(old[at]), delta.Parse(now[at])
+		v := sessionValue{s, at.Column + pattern(at.Inner)}
 		isClock := newClock(m.facts.Started, w.End).explains(was, is)
 		if old[at] == now[at] || isClock || m.facts.Declared.ignores(Place{c.TableName(), v.path}) {
 			continue
 		}
 		e := w.edits[v]
 		e.by += numberOrZero(is) - numberOrZero(was)
-		e.counts = e.counts || was.n != nil && is.n != nil && !strings.HasSuffix(at.inner, evidence.Length)
-		e.asked = e.asked || is.n == nil && now[at] != "" && w.request.mentions(text)
+		e.counts = e.counts || was.N != nil && is.N != nil && !strings.HasSuffix(at.Inner, evidence.Length)
+		e.asked = e.asked || is.N == nil && now[at] != "" && w.request.mentions(text)
 		e.timed = isTime(text)
 		w.edits[v] = e
 	}
 }
 
 func numberOrZero(s scalar) float64 {
-	if s.n == nil {
+	if s.N == nil {
 		return 0
 	}
-	return float(s.n)
+	return float(s.N)
 }
 
 // sameStep allows for numbers that were rounded in binary.

@@ -1,6 +1,10 @@
 package effect
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
+)
 
 // A request may set a deadline to now plus a constant, as at a token. If the old one was set before the testbed began,
 // as in recorded or copied data, the first step is longer than the clock explains. Controls from the same data show it.
@@ -25,9 +29,9 @@ func (m *Model) rewrites() map[origin][]rewrite {
 			if w.Kind != Fresh || c.Old == nil || c.New == nil {
 				continue
 			}
-			for at, u := range updates(flatten(c.Old), flatten(c.New)) {
-				o := origin{m.place(c.Store, m.table(c), at), c.Row, u.was}
-				all[o] = append(all[o], rewrite{u.is, newClock(from, w.End)})
+			for _, u := range delta.Of(c.Old, c.New) {
+				o := origin{m.place(c.Store, m.table(c), u.Path), c.Row, u.Old}
+				all[o] = append(all[o], rewrite{u.New, newClock(from, w.End)})
 			}
 		}
 		from = w.End
@@ -43,13 +47,13 @@ func differ(list []rewrite) bool {
 func (m *Model) learnSliding() {
 	m.sliding = map[Place]string{}
 	for o, list := range m.rewrites() {
-		first, was := list[0], parse(o.was)
+		first, was := list[0], delta.Parse(o.was)
 		unit := first.during.unit(was)
-		if unit == 0 || float(was.n)*unit < first.during.to {
+		if unit == 0 || float(was.N)*unit < first.during.to {
 			continue
 		}
 		strays := func(r rewrite) bool {
-			return !clock{first.during.from, r.during.to}.explains(parse(first.is), parse(r.is))
+			return !clock{first.during.from, r.during.to}.explains(delta.Parse(first.is), delta.Parse(r.is))
 		}
 		if !slices.ContainsFunc(list, strays) && differ(list) {
 			m.sliding[o.Place] = o.was

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
 )
 
@@ -46,13 +47,13 @@ func (m *Model) Witness(rows int) *Witness {
 			}
 			if m.isUsual(aspect{m.place(r.store, r.table, at), holds, c.last}) {
 				w.finished[at] = c.last
-			} else if c.first == null && c.last != null && at.inner == "" {
+			} else if c.first == null && c.last != null && at.Inner == "" {
 				w.finished[at] = null
 			}
 		}
-		v := flatten(r.last)
+		v := delta.Flatten(r.last)
 		shortest := func(a, b path) int {
-			return cmp.Or(cmp.Compare(len(v[a]), len(v[b])), cmp.Compare(a.column+a.inner, b.column+b.inner))
+			return cmp.Or(cmp.Compare(len(v[a]), len(v[b])), cmp.Compare(a.String(), b.String()))
 		}
 		kind := fmt.Sprint(w.Table, w.finished)
 		if counts[kind] == nil {
@@ -104,7 +105,7 @@ func (w *Witness) countKeys(controls []*measured, want int) (list []keyCount) {
 	for _, c := range controls {
 		count := keyCount{at: map[path]int{}, want: want}
 		for _, r := range c.newRows(w.Table) {
-			switch v := flatten(r.last); {
+			switch v := delta.Flatten(r.last); {
 			case !w.isFinished(v):
 			case c.Key == "":
 				count.anywhere++
@@ -153,17 +154,17 @@ func (w *Witness) Executions(key string) []evidence.Execution {
 	}
 	for i, r := range rows {
 		if key != "" || count[list[i].Name] > 1 {
-			list[i].Values = flatten(r.last).byName()
+			list[i].Values = byName(delta.Flatten(r.last))
 		}
 	}
 	return list
 }
 
 // byName has the values under the names that reports show.
-func (v values) byName() map[string]string {
+func byName(v values) map[string]string {
 	named := make(map[string]string, len(v))
 	for at, text := range v {
-		named[at.column+at.inner] = strings.ReplaceAll(text, null, "NULL")
+		named[at.String()] = strings.ReplaceAll(text, null, "NULL")
 	}
 	return named
 }
@@ -171,7 +172,7 @@ func (v values) byName() map[string]string {
 func (w *Witness) stateOf(r *row) rowState {
 	state, known := w.read[r]
 	if !known {
-		v := flatten(r.last)
+		v := delta.Flatten(r.last)
 		state = rowState{strings.Clone(v[w.key]), w.isFinished(v)}
 		if w.read == nil {
 			w.read = map[*row]rowState{}
@@ -183,7 +184,7 @@ func (w *Witness) stateOf(r *row) rowState {
 
 func (w *Witness) isFinished(v values) bool {
 	for at, want := range w.finished {
-		if got := v.text(at); got == null || want != null && got != want {
+		if got := v.Text(at); got == null || want != null && got != want {
 			return false
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/legacy/names"
 )
 
@@ -55,7 +56,7 @@ func (m *Model) isTold(p Place) bool {
 	told, known := m.told[p]
 	if !known {
 		told = m.eachOwnValue(p, func(w *measured, value string) bool {
-			return w.answer.tells(value) && !newClock(m.facts.Started, w.End).explains(scalar{}, parse(value))
+			return w.answer.tells(value) && !newClock(m.facts.Started, w.End).explains(scalar{}, delta.Parse(value))
 		})
 		m.told[p] = told
 	}
@@ -65,7 +66,7 @@ func (m *Model) isTold(p Place) bool {
 // isHeldElsewhere reports whether each execution also writes its value at a place to another table, a call or a message.
 func (m *Model) isHeldElsewhere(p Place) bool {
 	return m.eachOwnValue(p, func(w *measured, value string) bool {
-		return parse(value).n == nil && slices.ContainsFunc(w.rows, func(r *row) bool {
+		return delta.Parse(value).N == nil && slices.ContainsFunc(w.rows, func(r *row) bool {
 			return r.table != p.Table && r.isNew() && !m.exempt(rowsOf(r.table, added)) && r.document().mentions(value)
 		})
 	})
@@ -75,12 +76,12 @@ func (m *Model) isHeldElsewhere(p Place) bool {
 func (m *Model) contents(rows []*row, w *measured) []string {
 	flat, now := make([]values, len(rows)), newClock(m.facts.Started, w.End)
 	for i, r := range rows {
-		flat[i] = flatten(r.last)
+		flat[i] = delta.Flatten(r.last)
 	}
 	var id *path
 	if len(rows) > 0 && (w.Key == "" || !strings.Contains(rows[0].id, w.Key)) {
-		for _, at := range flat[0].paths() {
-			isID := at.inner == "" || at.column == "_id"
+		for _, at := range flat[0].Paths() {
+			isID := at.Inner == "" || at.Column == "_id"
 			for i := 0; isID && i < len(rows); i++ {
 				isID = flat[i][at] != "" && strings.Contains(rows[i].id, flat[i][at]) && len(flat[i][at]) > len(rows[i].id)/2
 			}
@@ -93,9 +94,9 @@ func (m *Model) contents(rows []*row, w *measured) []string {
 	list := make([]string, len(rows))
 	for i, v := range flat {
 		var text strings.Builder
-		for _, at := range v.paths() {
-			if (id == nil || at != *id) && !now.explains(scalar{}, parse(v[at])) {
-				text.WriteString(at.column + at.inner + "=" + v[at] + null)
+		for _, at := range v.Paths() {
+			if (id == nil || at != *id) && !now.explains(scalar{}, delta.Parse(v[at])) {
+				text.WriteString(at.String() + "=" + v[at] + null)
 			}
 		}
 		list[i] = text.String()
@@ -143,7 +144,7 @@ func (m *Model) referencesIn(rows []*row, of *measured) map[reference]bool {
 		return !strings.Contains(r.id, of.Key) && !talliesOf(m.repetitions, rowsOf(r.table, added)).some((*tally).nonzero)
 	})
 	for _, r := range rows {
-		v := flatten(r.last)
+		v := delta.Flatten(r.last)
 		if r.store != Messages && len(answer) > 1 && hasAll(v, answer) {
 			continue
 		}
@@ -167,12 +168,13 @@ func (m *Model) referencesIn(rows []*row, of *measured) map[reference]bool {
 func hasAll(row, document values) bool {
 	named := map[[2]string]bool{} // each value with each ending of its path
 	for at, text := range row {
-		for dot := range dotsIn(at.inner) {
-			named[[2]string{at.inner[dot+1:], text}] = true
+		for rest := at.Inner; strings.Contains(rest, "."); {
+			_, rest, _ = strings.Cut(rest, ".")
+			named[[2]string{rest, text}] = true
 		}
 	}
 	for member, text := range document {
-		if !named[[2]string{member.column + member.inner, text}] {
+		if !named[[2]string{member.String(), text}] {
 			return false
 		}
 	}
@@ -182,7 +184,7 @@ func hasAll(row, document values) bool {
 // wordsOf lists the ids that a text may name: itself, and its parts, as "order:17" names 17.
 func wordsOf(text string) []string {
 	const separators = ` :/#,;="'`
-	if !strings.ContainsAny(text, separators) || parse(text).n != nil {
+	if !strings.ContainsAny(text, separators) || delta.Parse(text).N != nil {
 		return []string{text}
 	}
 	return append(strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(separators, r) }), text)
@@ -215,8 +217,8 @@ func (m *Model) numbersOf(w *measured, except Place) map[string]*big.Rat {
 	out := map[string]*big.Rat{}
 	for in, body := range map[string]*document{"request": &w.request, "answer": &w.answer} {
 		for at, text := range body.values() {
-			if s := parse(text); s.isNumber() && s.n.Sign() != 0 {
-				out[in+null+at.column+at.inner] = s.n
+			if s := delta.Parse(text); s.IsNumber() && s.N.Sign() != 0 {
+				out[in+null+at.String()] = s.N
 			}
 		}
 	}

@@ -1,13 +1,11 @@
 package replay
 
 import (
-	"maps"
 	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/tidwall/gjson"
-
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 )
 
@@ -59,19 +57,12 @@ func placesOf(changes []effect.Change) (places []Place) {
 		case c.New == nil:
 			add(deleted, table, "")
 		default:
-			for _, column := range changedColumns(c) {
+			for _, column := range delta.ChangedColumns(c.Old, c.New) {
 				add(changed, table, column)
 			}
 		}
 	}
 	return places
-}
-
-func changedColumns(c effect.Change) []string {
-	before, after := gjson.ParseBytes(c.Old).Map(), gjson.ParseBytes(c.New).Map()
-	all := maps.Clone(before)
-	maps.Copy(all, after)
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(all)), func(name string) bool { return before[name].Raw == after[name].Raw })
 }
 
 // lacking lists the wanted places that are not among the seen ones. A recording has only the net changes, so an update

@@ -3,13 +3,11 @@ package timer
 import (
 	"fmt"
 	"maps"
+	"math"
 	"math/big"
-	"regexp"
 	"slices"
-	"strings"
 
-	"github.com/tidwall/gjson"
-
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 )
@@ -75,11 +73,10 @@ func talliesOf(controls *effect.Model, windows []effect.Window) (all tallies) {
 				add(effect.Place{Table: work[0].Table}, counted{c, big.NewRat(1, 1), n})
 				continue
 			}
-			before, after := numbersIn(string(c.Old)), numbersIn(string(c.New))
-			for _, path := range slices.Sorted(maps.Keys(after)) {
-				p, _ := controls.PlaceOf(c, path)
-				if was := before[path]; was != nil && was.Cmp(after[path]) != 0 && slices.Contains(work, p) {
-					add(p, counted{c, new(big.Rat).Sub(after[path], was), n})
+			for _, d := range delta.Of(c.Old, c.New) {
+				p, _ := controls.PlaceOf(c, d.Path.String())
+				if by := d.Difference(); by != nil && by.Sign() != 0 && slices.Contains(work, p) {
+					add(p, counted{c, by, n})
 				}
 			}
 		}
@@ -90,16 +87,16 @@ func talliesOf(controls *effect.Model, windows []effect.Window) (all tallies) {
 func (t *tally) isNumber() bool { return len(t.changes) > 0 && t.changes[0].Old != nil }
 
 // carries reports whether a number has moved twice by one of some amounts, or two new rows hold one.
-func (t *tally) carries(amounts []*big.Rat) bool {
-	isAmount := func(n *big.Rat) bool {
-		return slices.ContainsFunc(amounts, func(a *big.Rat) bool { return a.Cmp(new(big.Rat).Abs(n)) == 0 })
-	}
-	if t.isNumber() && isAmount(new(big.Rat).Quo(t.sum(), big.NewRat(2, 1))) {
+func (t *tally) carries(amounts []float64) bool {
+	isAmount := func(n float64) bool { return slices.Contains(amounts, math.Abs(n)) }
+	sum, _ := t.sum().Float64()
+	if t.isNumber() && isAmount(sum/2) {
 		return true
 	}
 	holders := 0
 	for _, c := range t.changes {
-		if isAmount(c.by) || c.Old == nil && slices.ContainsFunc(slices.Collect(maps.Values(numbersIn(string(c.New)))), isAmount) {
+		by, _ := c.by.Float64()
+		if isAmount(by) || c.Old == nil && slices.ContainsFunc(slices.Collect(maps.Values(delta.Numbers(c.New))), isAmount) {
 			holders++
 		}
 	}
@@ -136,34 +133,15 @@ func (t *tally) String() string {
 }
 
 // amounts are the numbers of the request for which a control has sent another one. A fixed number may be an id.
-func (f Facts) amounts() (list []*big.Rat) {
-	for path, n := range numbersIn(f.Request) {
+func (f Facts) amounts() (list []float64) {
+	for path, n := range delta.Numbers([]byte(f.Request)) {
 		differs := func(w effect.Window) bool {
-			other := numbersIn(w.Request)[path]
-			return (w.Kind == effect.Fresh || w.Kind == effect.Varied) && other != nil && other.Cmp(n) != 0
+			other, sent := delta.Numbers([]byte(w.Request))[path]
+			return (w.Kind == effect.Fresh || w.Kind == effect.Varied) && sent && other != n
 		}
-		if slices.ContainsFunc(f.Effects.Controls, differs) && n.Cmp(big.NewRat(1, 1)) > 0 { // any count rises by one
+		if slices.ContainsFunc(f.Effects.Controls, differs) && n > 1 { // any count rises by one
 			list = append(list, n)
 		}
 	}
 	return list
-}
-
-var decimal = regexp.MustCompile(`^-?\d+(\.\d+)?$`)
-
-// numbersIn lists the numbers of a JSON object by their paths.
-func numbersIn(object string) map[string]*big.Rat {
-	found := map[string]*big.Rat{}
-	var visit func(path string, value gjson.Result)
-	visit = func(path string, value gjson.Result) {
-		if value.Type == gjson.JSON {
-			for name, member := range value.ForEach {
-				visit(strings.TrimPrefix(path+"."+name.String(), "."), member)
-			}
-		} else if decimal.MatchString(value.String()) {
-			found[path], _ = new(big.Rat).SetString(value.String())
-		}
-	}
-	visit("", gjson.Parse(object))
-	return found
 }

@@ -37,7 +37,7 @@ func (t *Test) compareSteps(_ context.Context, turn Turn) (out Outcome, _ error)
 		return out, errNoWork
 	}
 	facts := flowFacts{MustNotRepeat: t.Target.MustNotRepeat}
-	for _, twice := range t.Route.Twice {
+	for _, twice := range flow.Confirm(t.Route.Twice, turn.Known.Work.Generated) {
 		isWork := func(e verdict.Entry) bool {
 			return e.Place == twice.Place && (e.Account == verdict.AccountViolation || e.Account == verdict.AccountCompared && e.Ground != "assumed")
 		}

@@ -14,6 +14,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/engine/jobs"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
@@ -70,6 +71,8 @@ type Work struct {
 	Ledger   verdict.Ledger
 	Effects  []duty.Effect
 	Delays   []string // see duty.Execution
+
+	Generated delta.Generated // the values that differ between two runs of the request
 }
 
 // Check lets a stage use a testbed without controls of its own.

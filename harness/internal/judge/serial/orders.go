@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 )
 
 // End is how a run of requests ended.
@@ -95,8 +96,8 @@ func (o *Orders) Add(e End) {
 }
 
 // byPlace are the values in each place.
-func (e End) byPlace() map[string][]string {
-	out := map[string][]string{}
+func (e End) byPlace() delta.Run {
+	out := delta.Run{}
 	for _, row := range e.Rows {
 		if row.Added {
 			for column, value := range row.Values {
@@ -119,6 +120,7 @@ func answerPlace(request int, member string) string {
 
 func (o *Orders) compare(one, other End) {
 	ends, a, b := [2]End{one, other}, one.byPlace(), other.byPlace()
+	generated := delta.Compare(a, b)
 	for name := range maps.Keys(a) {
 		p := o.places[name]
 		if p == nil {
@@ -129,7 +131,7 @@ func (o *Orders) compare(one, other End) {
 			for _, value := range values[0] {
 				switch k := kindOf(value); {
 				case value == Null:
-				case !slices.Contains(values[1], value), one.mayBeReused(value) && other.mayBeReused(value):
+				case slices.Contains(generated[name], value), one.mayBeReused(value) && other.mayBeReused(value):
 					p.varies[k] = true
 					p.unshared = append(p.unshared, value)
 					p.noteVarying(ends[i], name, value, values[1])

@@ -3,12 +3,14 @@ package explore
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"strconv"
 	"strings"
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 )
@@ -94,19 +96,13 @@ func (k *keyRows) addCharges(ctx context.Context, provider string, c Case) error
 type row map[string]string
 
 func parseRow(object string) (row, error) {
-	var values map[string]json.RawMessage
-	if err := json.Unmarshal([]byte(object), &values); err != nil {
-		return nil, err
+	if !json.Valid([]byte(object)) {
+		return nil, errors.New("it is no JSON")
 	}
 	out := row{}
-	for name, value := range values {
-		var text string
-		switch {
-		case string(value) == "null":
-		case json.Unmarshal(value, &text) == nil:
-			out[name] = text
-		default:
-			out[name] = string(value)
+	for name, value := range delta.Read([]byte(object)).Members {
+		if !value.IsNull() {
+			out[name] = value.String()
 		}
 	}
 	return out, nil

@@ -6,8 +6,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/tidwall/gjson"
-
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/serial"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 )
@@ -39,7 +38,7 @@ func newIDs(rows []store.RowChange, known []serial.Drawn) (drawn []serial.Drawn)
 			continue
 		}
 		column := row.Table + "." + row.Key[0]
-		id, err := strconv.ParseInt(gjson.GetBytes(row.Row, gjson.Escape(row.Key[0])).Raw, 10, 64)
+		id, err := strconv.ParseInt(delta.At(row.Row, row.Key[0]).JSON(), 10, 64)
 		if err != nil || slices.ContainsFunc(known, func(d serial.Drawn) bool { return slices.Contains(d.Columns, column) }) {
 			continue
 		}

@@ -35,10 +35,10 @@ func Time(text string) (at time.Time, ok bool) {
 	return at, err == nil
 }
 
-// IsTime reports whether Time can read a value.
+// IsTime reports whether a value has one of the forms of Time. That includes MySQL's "0000-00-00 00:00:00".
 func IsTime(text string) bool {
 	_, ok := Time(text)
-	return ok
+	return ok || text != "" && timestamp.FindString(text) == text
 }
 
 func unixTime(number string) (at time.Time, ok bool) {

@@ -5,8 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/tidwall/gjson"
-
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 )
 
@@ -74,9 +73,9 @@ func (r SharedRead) IsAmong(steps []schedule.Step) bool {
 
 // Lasting has the texts and numbers of a row that an update keeps, by their columns. Only these can name the row.
 func Lasting(old, now []byte) map[string]string {
-	values, later := map[string]string{}, gjson.ParseBytes(now).Map()
-	for column, value := range gjson.ParseBytes(old).Map() {
-		if (value.Type == gjson.String || value.Type == gjson.Number) && later[column].Raw == value.Raw {
+	values, later := map[string]string{}, delta.Columns(now)
+	for column, value := range delta.Columns(old) {
+		if (value.IsText() || delta.IsDecimal(value.JSON())) && later[column].JSON() == value.JSON() {
 			values[column] = value.String()
 		}
 	}
@@ -86,7 +85,7 @@ func Lasting(old, now []byte) map[string]string {
 // FollowsLockOfOnly reports whether the locks before the read name one row of a table, and not another. It is false for
 // a lock on both, on what they have in common, or on everything.
 func (r SharedRead) FollowsLockOfOnly(one map[string]string, other []byte) (only bool) {
-	others := gjson.ParseBytes(other).Map()
+	others := delta.Columns(other)
 	for column, value := range one {
 		theirs := others[column].String()
 		if value == theirs || !r.locked[folded(value)] {

@@ -6,9 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/tidwall/gjson"
-
-	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 )
 
 // Transition is how an execution has changed a row, apart from the lengths of its arrays. The row may have been the
@@ -26,18 +24,17 @@ var stateName = regexp.MustCompile(`^[\pL_ -]*$`)
 
 // TransitionIn compares two states of a row.
 func TransitionIn(old, now []byte, request Words) (t Transition) {
-	before, after := gjson.ParseBytes(old).Map(), gjson.ParseBytes(now).Map()
-	from, to := Lengths(old), Lengths(now)
+	before, after := delta.Columns(old), delta.Columns(now)
+	from, to := delta.Lengths(old), delta.Lengths(now)
 	arrays := slices.DeleteFunc(namesInEither(from, to), func(path string) bool { return from[path] == to[path] })
-	moves := MovesIn("", old, now)
+	states := slices.DeleteFunc(delta.Of(old, now), isAmountOrTime)
 	for _, column := range namesInEither(before, after) {
 		was, is := before[column], after[column]
 		holds := func(array string) bool { return strings.HasPrefix(array, column+".") }
 		if was.String() == is.String() || isWithin(column, arrays) || slices.ContainsFunc(arrays, holds) {
 			continue
 		}
-		isAmount := slices.ContainsFunc(moves, func(m Move) bool { return m.Column == column && !m.MayBeFlag() })
-		if !isAmount && (!isTime(was) || !isTime(is)) {
+		if slices.ContainsFunc(states, func(d delta.Delta) bool { return d.Path.Column == column }) {
 			t.States = append(t.States, column)
 		}
 		switch {
@@ -51,22 +48,25 @@ func TransitionIn(old, now []byte, request Words) (t Transition) {
 }
 
 // isShared is false for a value by which a request may find its row. A copy would let the retry find another.
-func isShared(was, is gjson.Result, request Words) bool {
+func isShared(was, is delta.Node, request Words) bool {
 	switch {
-	case was.IsBool(), was.String() == "", was.String() == "0", was.String() == "1", isTime(was):
+	case was.IsBool(), was.String() == "", was.String() == "0", was.String() == "1", isTime(was.String()):
 		return true
 	case request[was.String()]:
 		return false
-	case was.Type == gjson.Number:
+	case delta.IsDecimal(was.JSON()):
 		return is.Float() != 0
 	}
 	return stateName.MatchString(was.String())
 }
 
-func isTime(value gjson.Result) bool {
-	_, inDays, _ := evidence.AmountOrTime(value.Str)
-	return inDays
+// isAmountOrTime reports whether a time has moved, or a number that is no flag: from 9 to 7, but not from 0 to 1.
+func isAmountOrTime(d delta.Delta) bool {
+	m := Move{Was: delta.Parse(d.Old).Float(), Is: delta.Parse(d.New).Float()}
+	return d.Difference() != nil && !m.MayBeFlag() || isTime(d.Old) && isTime(d.New)
 }
+
+func isTime(text string) bool { return delta.IsTime(text) || delta.Parse(text).Time }
 
 // Words are the values that a request may hold.
 type Words map[string]bool

@@ -5,8 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/tidwall/gjson"
-
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
@@ -138,11 +137,11 @@ func isNamed(row effect.Change, w effect.Window, path string) bool {
 	}
 	columns := map[effect.Place]bool{}
 	for _, c := range w.Changes {
-		eachValue("", gjson.ParseBytes(c.New), func(column string, value gjson.Result) {
+		for column, value := range delta.Read(c.New).Leaves {
 			if value.String() == row.Row {
 				columns[effect.Place{Table: c.Table, Column: column}] = true
 			}
-		})
+		}
 	}
 	path, _, _ = strings.Cut(path, "?")
 	return len(columns) == 1 && WordsIn(path)[row.Row]
@@ -150,8 +149,8 @@ func isNamed(row effect.Change, w effect.Window, path string) bool {
 
 // holdTextOf reports whether one of the words is a text in a row, at a path that begins in some way.
 func (w Words) holdTextOf(row []byte, prefix string) (found bool) {
-	eachValue("", gjson.ParseBytes(row), func(path string, value gjson.Result) {
-		found = found || strings.HasPrefix(path, prefix) && w[value.Str]
-	})
+	for path, value := range delta.Read(row).Leaves {
+		found = found || strings.HasPrefix(path, prefix) && w[value.Text()]
+	}
 	return found
 }

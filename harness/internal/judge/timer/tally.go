@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/request"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 )
@@ -134,12 +135,14 @@ func (t *tally) String() string {
 
 // amounts are the numbers of the request for which a control has sent another one. A fixed number may be an id.
 func (f Facts) amounts() (list []float64) {
-	for path, n := range delta.Numbers([]byte(f.Request)) {
+	for _, field := range request.BodyFields(f.Request) {
+		n, _ := delta.Number(field.Value)
 		differs := func(w effect.Window) bool {
-			other, sent := delta.Numbers([]byte(w.Request))[path]
-			return (w.Kind == effect.Fresh || w.Kind == effect.Varied) && sent && other != n
+			sent, _ := request.Request{Body: w.Request}.Find(field)
+			other, isNumber := delta.Number(sent.Value)
+			return (w.Kind == effect.Fresh || w.Kind == effect.Varied) && isNumber && other != n
 		}
-		if slices.ContainsFunc(f.Effects.Controls, differs) && n > 1 { // any count rises by one
+		if n > 1 && slices.ContainsFunc(f.Effects.Controls, differs) { // any count rises by one
 			list = append(list, n)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/serial"
@@ -173,7 +174,7 @@ func (r *raisedLimits) sendInTurn(ctx context.Context, order ...int) bool {
 
 func (n movedNumber) in(row []byte) float64 {
 	if n.kind == arrayLength {
-		return duty.Lengths(row)[n.Column]
+		return delta.Lengths(row)[n.Column]
 	}
 	return gjson.GetBytes(row, gjson.Escape(n.Column)).Float()
 }

@@ -4,8 +4,7 @@ import (
 	"maps"
 	"strings"
 
-	"github.com/tidwall/gjson"
-
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/invariant"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/serial"
@@ -65,7 +64,7 @@ func identityOf(row store.RowChange) string {
 	if len(row.Key) != 1 {
 		return ""
 	}
-	return gjson.GetBytes(row.Row, gjson.Escape(row.Key[0])).String()
+	return delta.At(row.Row, row.Key[0]).String()
 }
 
 // hasEditedSession reports whether the last requests have done more to a session than renew it.

@@ -7,8 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/tidwall/gjson"
-
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/request"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 )
@@ -71,8 +70,8 @@ func (k *Kept) oldRows() map[string][]string {
 }
 
 func idOf(c effect.Change) string {
-	if id := gjson.Parse(c.Row); id.Type == gjson.String {
-		return id.Str
+	if id := delta.Read([]byte(c.Row)); id.IsText() {
+		return id.Text()
 	}
 	return c.Row
 }

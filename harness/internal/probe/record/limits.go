@@ -3,8 +3,7 @@ package record
 import (
 	"slices"
 
-	"github.com/tidwall/gjson"
-
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 )
@@ -22,7 +21,7 @@ type move struct {
 func movesOf(changes []effect.Change) (moves []move) {
 	for _, c := range changes {
 		for _, m := range duty.MovesIn(c.TableName(), c.Old, c.New) {
-			if !c.Expires && timeIn(gjson.GetBytes(c.New, gjson.Escape(m.Column))).IsZero() {
+			if !c.Expires && !delta.IsTime(delta.At(c.New, m.Column).String()) {
 				moves = append(moves, move{c, m.Table + "." + m.Column, m.Was, m.Is})
 			}
 		}
@@ -67,9 +66,9 @@ func (k *Kept) LeavesEnough() (places []string) {
 func (k *Kept) Counts() (places []string) {
 	sendsOne := duty.SendsOne(k.Body)
 	for _, c := range k.Changes {
-		before := gjson.ParseBytes(c.Old).Map()
-		for column, value := range gjson.ParseBytes(c.New).Map() {
-			if max(value.Float(), before[column].Float()) > 1 || c.Old == nil && sendsOne && value.Float() == 1 {
+		before := delta.Numbers(c.Old)
+		for column, value := range delta.Numbers(c.New) {
+			if max(value, before[column]) > 1 || c.Old == nil && sendsOne && value == 1 {
 				places = append(places, c.TableName()+"."+column)
 			}
 		}

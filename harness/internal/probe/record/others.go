@@ -6,8 +6,7 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/tidwall/gjson"
-
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/request"
 )
 
@@ -78,9 +77,9 @@ func (k *Kept) Others() (ways []Request) {
 func (k *Kept) namesOfMovedRows() (names []string) {
 	for _, m := range movesOf(k.Changes) {
 		names = append(names, idOf(m.change))
-		for _, value := range gjson.ParseBytes(m.change.Old).Map() {
-			if value.Str != "" {
-				names = append(names, value.Str)
+		for _, value := range delta.Read(m.change.Old).Members {
+			if value.Text() != "" {
+				names = append(names, value.Text())
 			}
 		}
 	}

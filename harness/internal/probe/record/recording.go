@@ -10,9 +10,8 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/tidwall/gjson"
-
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/flow"
 	"github.com/idemstorm/idemstorm/harness/internal/provider/webhook"
@@ -330,11 +329,8 @@ func marksOf(changes []effect.Change) (marks []string) {
 		case c.Old == nil || c.New == nil || c.Store.HoldsKeys():
 			marks = append(marks, fmt.Sprint(c.TableName(), c.New == nil))
 		default:
-			old := gjson.ParseBytes(c.Old).Map()
-			for column, value := range gjson.ParseBytes(c.New).Map() {
-				if value.Raw != old[column].Raw {
-					marks = append(marks, c.TableName()+"."+column)
-				}
+			for _, column := range delta.ChangedColumns(c.Old, c.New) {
+				marks = append(marks, c.TableName()+"."+column)
 			}
 		}
 		tables[c.TableName()] = true

@@ -12,6 +12,7 @@ import (
 	"golang.org/x/net/html"
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/redact"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/request"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 )
@@ -121,9 +122,9 @@ func (t *typing) noteChanges(changes []effect.Change) {
 		t.needed.add(c.Table)
 		for _, row := range [][]byte{c.Old, c.New} {
 			inputs(func(in input) { t.needed.add(in.text) }).body("", row)
-			for column, value := range gjson.ParseBytes(row).ForEach {
-				t.needed.add(column.Str)
-				t.needed.add(value.Raw)
+			for column, value := range delta.Read(row).Members {
+				t.needed.add(column)
+				t.needed.add(value.JSON())
 			}
 		}
 	}

@@ -8,8 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/tidwall/gjson"
-
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/replay"
 	finding "github.com/idemstorm/idemstorm/harness/internal/testbed/sessions"
@@ -77,51 +76,24 @@ func (u *upkeep) notes() []string {
 	return []string{"Not tested, since only a session, a cache or the time of a visit changed: " + names + "."}
 }
 
-// counts reports whether an update has changed a number that is no time.
+// counts reports whether an update has changed a number that is no time. A number inside a document does not count,
+// because a session may keep its page views there.
 func counts(c effect.Change) bool {
-	return c.Store != effect.Files && slices.ContainsFunc(updated(c), func(v [2]gjson.Result) bool {
-		return v[1].Type == gjson.Number && timeIn(v[1]).IsZero()
+	return c.Store != effect.Files && c.Old != nil && slices.ContainsFunc(delta.Of(c.Old, c.New), func(d delta.Delta) bool {
+		return d.Path.Inner == "" && delta.IsDecimal(d.New) && !delta.IsTime(d.New)
 	})
 }
 
 // notesTime reports whether an update has only moved times to the present. A first time, as in paid_at, is work.
 func notesTime(c effect.Change) bool {
 	const farthestZone = 15 * time.Hour
-	return c.Old != nil && c.New != nil && !slices.ContainsFunc(updated(c), func(v [2]gjson.Result) bool {
-		ago := time.Since(timeIn(v[1])).Abs()
-		isNow := ago < farthestZone && (ago-ago.Round(15*time.Minute)).Abs() < time.Minute // in some zone
-		return timeIn(v[0]).IsZero() || !isNow
+	return c.Old != nil && c.New != nil && !slices.ContainsFunc(delta.Of(c.Old, c.New), func(d delta.Delta) bool {
+		_, wasTime := delta.Time(d.Old)
+		at, _ := delta.Time(d.New) // the zero time is far away
+		ago := time.Since(at).Abs()
+		isNow := d.New != at.Format(time.DateOnly) && ago < farthestZone && (ago-ago.Round(15*time.Minute)).Abs() < time.Minute // in some zone
+		return !wasTime || !isNow
 	})
-}
-
-// updated has the old and the new value of each column that an update has changed.
-func updated(c effect.Change) (values [][2]gjson.Result) {
-	if c.Old == nil || c.New == nil {
-		return nil
-	}
-	before, after := gjson.ParseBytes(c.Old).Map(), gjson.ParseBytes(c.New).Map()
-	all := maps.Clone(before)
-	maps.Copy(all, after)
-	for column := range all {
-		if before[column].Raw != after[column].Raw {
-			values = append(values, [2]gjson.Result{before[column], after[column]})
-		}
-	}
-	return values
-}
-
-// timeIn ignores a zone. It is zero for a value that is no time.
-func timeIn(v gjson.Result) time.Time {
-	switch {
-	case v.IsObject():
-		return timeIn(v.Get("$date"))
-	case v.Num > 1.5e9 && v.Num < 4e9:
-		return time.Unix(v.Int(), 0)
-	case v.Num > 1.5e12 && v.Num < 4e12:
-		return time.UnixMilli(v.Int())
-	}
-	at, _ := time.Parse(time.DateTime, strings.Replace(fmt.Sprintf("%.19s", v.Str), "T", " ", 1))
-	return at
 }
 
 // workOf names the tables, stores and calls that some changes show, without any name that may be drawn.

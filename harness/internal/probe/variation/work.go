@@ -5,8 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/tidwall/gjson"
-
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 )
 
@@ -72,19 +71,22 @@ func (w work) tables() string {
 	return strings.Join(slices.Compact(names), ", ")
 }
 
-// saved lists the values in the rows of some work. Of a number that has changed, it lists the difference too.
+// saved lists the values in the columns of some work. Of a number that has changed, it lists the difference too.
 func (w work) saved(changes effect.Window) map[effect.Place][]string {
 	values, done := map[effect.Place][]string{}, w.controls.Work(changes)
+	add := func(c effect.Change, path, value string) {
+		p, holdsWork := w.controls.PlaceOf(c, path)
+		if holdsWork && slices.ContainsFunc(done, func(at effect.Place) bool { return at.Table == p.Table }) {
+			values[p] = append(values[p], value)
+		}
+	}
 	for _, c := range changes.Changes {
-		old := gjson.ParseBytes(c.Old).Map()
-		for name, value := range gjson.ParseBytes(c.New).Map() {
-			p, holdsWork := w.controls.PlaceOf(c, name)
-			if !holdsWork || !slices.ContainsFunc(done, func(at effect.Place) bool { return at.Table == p.Table }) {
-				continue
-			}
-			values[p] = append(values[p], value.String())
-			if before, after := number(old[name].String()), number(value.String()); before != nil && after != nil {
-				values[p] = append(values[p], after.Sub(after, before).RatString())
+		for column, value := range delta.Read(c.New).Members {
+			add(c, column, value.String())
+		}
+		for _, d := range delta.Of(c.Old, c.New) {
+			if by := d.Difference(); by != nil {
+				add(c, d.Path.String(), by.RatString())
 			}
 		}
 	}

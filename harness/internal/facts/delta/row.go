@@ -2,6 +2,7 @@ package delta
 
 import (
 	"cmp"
+	"iter"
 	"maps"
 	"regexp"
 	"slices"
@@ -102,8 +103,13 @@ func Numbers(row []byte) map[string]float64 {
 // Lengths has the length of each array of a row that is not empty, by its path. It also finds an array whose elements
 // a store lists as columns: "guests.0.name" and "guests.1.name" give 2 for "guests".
 func Lengths(row []byte) map[string]float64 {
+	return LengthsAmong(maps.Keys(maps.Collect(Read(row).Walk)))
+}
+
+// LengthsAmong is Lengths for the paths of a row's values.
+func LengthsAmong(all iter.Seq[string]) map[string]float64 {
 	paths := map[string]bool{}
-	for path := range Read(row).Walk {
+	for path := range all {
 		for end := len(path); end > 0; end = strings.LastIndexByte(path[:end], '.') {
 			paths[path[:end]] = true
 		}

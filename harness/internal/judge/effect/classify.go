@@ -228,6 +228,10 @@ func (c *comparer) describe(a aspect, found mismatch, off *big.Rat, done int) st
 		return fmt.Sprintf("%s is %s in %s %s", a.Place, quote(a.value), count("row"), usual)
 	case !a.quantity.isSum():
 		return fmt.Sprintf("%s was set in %s %s", a.Place, count("row"), usual)
+	case c.alike && c.isTimestamp(a.Place) && found.got.Sign() < 0 && found.want.Sign() == 0:
+		return fmt.Sprintf("A stale row of %s was written back: its %s went back to an earlier time.", a.Table, a.Column)
+	case c.alike && c.stores[a.Table].HoldsKeys() && a.Column == "items" && off.Sign() < 0 && found.want.Sign() > 0:
+		return fmt.Sprintf("%s got %s %s If that list is a queue, a job was never queued.", a.Table, count("item"), usual)
 	case !c.alike:
 		drift := evidence.Drift{Table: a.Table, Column: a.Column, Requests: done, Moved: a.quantity == moved}
 		if drift.By, drift.Want = float(found.got), float(found.want); a.quantity == shift {

@@ -93,6 +93,9 @@ func (m *Model) learnTouches() {
 	}
 }
 
+// isTimestamp reports whether executions write a time to a place that only follows the clock, as updated_at does.
+func (m *Model) isTimestamp(p Place) bool { return (m.touched[p] || m.timed[p]) && !m.advanced[p] }
+
 // reading is a time that a single request has written, with the span of its window. All are in seconds.
 type reading struct{ value, from, to float64 }
 

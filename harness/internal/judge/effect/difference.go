@@ -228,6 +228,9 @@ func (m *Model) changesWithState(w *measured, p Place) bool {
 	return rows > 0
 }
 
+// rankOfTimestamp comes after all other ranks: a wrong updated_at only shows that another value was overwritten.
+const rankOfTimestamp = 9
+
 // rank puts first what hurts most: the main effect, then calls, amounts, rows with an amount, messages, and other rows.
 func (m *Model) rank(list []Difference) {
 	for i, d := range list {
@@ -236,6 +239,9 @@ func (m *Model) rank(list []Difference) {
 			d.Main && rows, d.Main, rows && d.Store == Calls, d.Sum && (!d.ByOne || d.Taken), rows && d.Carries,
 			rows && d.Store == Messages, rows && d.Usual, rows, true,
 		}, true)
+		if d.Sum && !d.Usual && m.isTimestamp(d.Place) {
+			list[i].Rank = rankOfTimestamp
+		}
 	}
 	slices.SortStableFunc(list, func(a, b Difference) int { return a.Rank - b.Rank })
 }

@@ -21,6 +21,7 @@ func (c cell) place() string { return c.table + "." + c.column }
 type state struct {
 	before, after map[cell]string    // of rows that were there; after has only what is different
 	renewed       map[cell]string    // those that got a generated value, with a word for it
+	gained        map[cell]string    // the members that those rows did not have before, such as files.1.name
 	counted       []Row              // new ones, and deleted ones without an id; all without their generated values
 	sums          map[string]float64 // by column, against the beginning
 }
@@ -34,6 +35,7 @@ const (
 
 func (o *Orders) state(e End) state {
 	s := state{before: map[cell]string{}, after: map[cell]string{}, renewed: map[cell]string{}, sums: map[string]float64{}}
+	s.gained = map[cell]string{}
 	for _, row := range e.Rows {
 		for column, value := range row.Values {
 			if !row.Added && row.ID != "" {
@@ -65,6 +67,13 @@ func (o *Orders) state(e End) state {
 		}
 		if !known {
 			s.counted = append(s.counted, Row{Table: row.Table, Added: row.Added, Values: literal})
+			continue
+		}
+		for column, value := range literal {
+			at := cell{row.Table, row.ID, column}
+			if _, was := s.before[at]; !was {
+				s.gained[at] = value
+			}
 		}
 	}
 	return s
@@ -260,19 +269,22 @@ func (x *explanation) newLine(what string, read func(state) string) line {
 	return l
 }
 
-// cellLines has a line for each value that any run has changed.
+// cellLines has a line for each value that any run has changed, or has added to an older row.
 func (x *explanation) cellLines() (lines []line) {
-	before := map[cell]string{}
+	before, isNew := map[cell]string{}, map[cell]bool{}
 	for _, s := range x.states() {
 		for at, was := range s.before {
 			if s.value(at, was) != was {
 				before[at] = was
 			}
 		}
+		for at := range s.gained {
+			before[at], isNew[at] = Null, true
+		}
 	}
 	for at, was := range before {
 		l := x.newLine(fmt.Sprintf("%s %s: %s (was %s)", at.table, at.id, at.column, was), func(s state) string { return s.value(at, was) })
-		l.cell, l.was, l.Changed = at, was, true
+		l.cell, l.was, l.Changed = at, was, !isNew[at]
 		lines = append(lines, l)
 	}
 	slices.SortFunc(lines, byWhat)
@@ -344,6 +356,9 @@ func (x *explanation) hasAmount(r Row) bool {
 
 func (s state) value(at cell, was string) string {
 	if value, changed := s.after[at]; changed {
+		return value
+	}
+	if value, isNew := s.gained[at]; isNew {
 		return value
 	}
 	return cmp.Or(s.renewed[at], was)

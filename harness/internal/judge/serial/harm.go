@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 )
 
 // This file chooses the difference in the data that a reader should see first. No verdict depends on it.
@@ -23,17 +25,32 @@ func (x *explanation) harmToData() harm {
 	slices.SortStableFunc(cells, func(a, b line) int { return rankOfCell(a) - rankOfCell(b) })
 	slices.SortStableFunc(counts, func(a, b line) int { return x.rankOfCount(a) - x.rankOfCount(b) })
 	value, count := cmp.Or(x.wrongValue(cells), x.twoStates(cells)), wrongCount(counts)
+	length := x.wrongLength()
+	worst := slices.IndexFunc(cells, line.isWrong)
+	switch {
+	case worst >= 0 && rankOfCell(cells[worst]) <= rankOfAmount:
+	case length != (harm{}):
+		value = length
+	case worst >= 0 && rankOfCell(cells[worst]) >= rankOfCounter && count != (harm{}): // it may be a version
+		return harm{count.headline, "Also: " + value.headline + "."}
+	}
 	if value != (harm{}) && count != (harm{}) {
 		value.details += " Also: " + count.headline + "."
 	}
 	return cmp.Or(value, count, x.wrongNewValue(counts), x.wrongTogether(append(cells, counts...)))
 }
 
+// Two results of rankOfCell.
+const (
+	rankOfAmount  = 2
+	rankOfCounter = 4
+)
+
 // rankOfCell puts an overdraft first, then what was taken from, other amounts, words, and last counters and times.
 func rankOfCell(l line) int {
 	now, err := strconv.ParseFloat(l.Here, 64)
 	was, _ := strconv.ParseFloat(l.was, 64)
-	isNumber := err == nil
+	isNumber := err == nil && l.Changed // a new member has moved no amount
 	isGenerated := slices.ContainsFunc(append([]string{l.Here}, l.Then...), func(v string) bool { return v == filled || v == replaced })
 	return slices.Index([]bool{isNumber && now < 0, isNumber && now < was, isNumber && now > was+2, !isNumber && !isGenerated, isNumber, true}, true)
 }
@@ -63,6 +80,8 @@ func (x *explanation) wrongValue(cells []line) harm {
 		return harm{"A row of " + l.cell.table + " was deleted", "Requests in turn keep row " + l.cell.id + "."}
 	case !slices.ContainsFunc(x.then, func(s state) bool { return !s.lacksRow(l.cell) }):
 		return harm{"A row of " + l.cell.table + " is still there", "Requests in turn delete row " + l.cell.id + "."}
+	case !l.Changed && l.Here == Null:
+		return harm{l.cell.place() + " was lost", fmt.Sprintf("In row %s, it should be %s.", l.cell.id, anyOf(l.Then))}
 	case l.Here == l.was && by != "":
 		return harm{
 			fmt.Sprintf("%s is %s again", l.cell.place(), short(l.Here)),
@@ -72,14 +91,74 @@ func (x *explanation) wrongValue(cells []line) harm {
 	return harm{fmt.Sprintf("%s is %s instead of %s", l.cell.place(), short(l.Here), anyOf(l.Then)), l.before()}
 }
 
-// lacksRow reports whether a run has deleted the row of a cell. One column alone may hold the word for that.
-func (s state) lacksRow(of cell) bool {
-	for at := range s.before {
-		if at.table == of.table && at.id == of.id && s.after[at] != gone {
-			return false
+// wrongLength finds an array in an older row that has lost an entry, or has got an entry twice.
+func (x *explanation) wrongLength() harm {
+	var lengths []map[cell]float64 // by run
+	arrays, before := map[cell]float64{}, map[cell]string{}
+	for _, s := range x.states() {
+		maps.Copy(before, s.before)
+	}
+	for _, s := range x.states() {
+		left := maps.Clone(before)
+		maps.DeleteFunc(left, func(at cell, _ string) bool { return s.after[at] == gone })
+		maps.Copy(left, s.gained)
+		lengths = append(lengths, lengthsOf(left))
+		maps.Copy(arrays, lengths[len(lengths)-1])
+	}
+	byPlace := func(a, b cell) int { return cmp.Or(cmp.Compare(a.place(), b.place()), cmp.Compare(a.id, b.id)) }
+	for _, at := range slices.SortedFunc(maps.Keys(arrays), byPlace) {
+		var counts []string
+		for _, ofRun := range lengths {
+			counts = append(counts, fmt.Sprint(ofRun[at]))
+		}
+		if slices.Contains(counts[1:], counts[0]) || x.anyDeletesRow(at) {
+			continue
+		}
+		entries := counts[0] + " entries"
+		if counts[0] == "1" {
+			entries = "1 entry"
+		}
+		return harm{
+			fmt.Sprintf("%s has %s instead of %s", at.place(), entries, anyOf(counts[1:])),
+			fmt.Sprintf("In row %s, it had %v before the requests.", at.id, lengthsOf(before)[at]),
 		}
 	}
-	return s.after[of] == gone
+	return harm{}
+}
+
+// lengthsOf finds the arrays among some values: files.0.name and files.1.name give 2 for files.
+func lengthsOf(values map[cell]string) map[cell]float64 {
+	paths := map[cell][]string{} // by row
+	for at := range values {
+		row := cell{table: at.table, id: at.id}
+		paths[row] = append(paths[row], at.column)
+	}
+	lengths := map[cell]float64{}
+	for row, list := range paths {
+		for array, n := range delta.LengthsAmong(slices.Values(list)) {
+			lengths[cell{row.table, row.id, array}] = n
+		}
+	}
+	return lengths
+}
+
+// anyDeletesRow reports whether some run has deleted the row of a cell.
+func (x *explanation) anyDeletesRow(of cell) bool {
+	return slices.ContainsFunc(x.states(), func(s state) bool { return s.lacksRow(of) })
+}
+
+// lacksRow reports whether a run has deleted the row of a cell. One column alone may hold the word for that.
+func (s state) lacksRow(of cell) (lacks bool) {
+	for at := range s.before {
+		if at.table != of.table || at.id != of.id {
+			continue
+		}
+		if s.after[at] != gone {
+			return false
+		}
+		lacks = true
+	}
+	return lacks
 }
 
 // changedBy names a request that has succeeded, and by itself gives a cell its expected value; "" if there is none.
@@ -167,7 +246,7 @@ func (x *explanation) wrongTogether(lines []line) harm {
 	var facts, rows []string
 	for i, l := range chosen {
 		switch {
-		case !l.Changed:
+		case l.cell == cell{}:
 			facts = append(facts, "the requests left "+l.count())
 			continue
 		case x.here.lacksRow(l.cell):
@@ -182,7 +261,7 @@ func (x *explanation) wrongTogether(lines []line) harm {
 	if len(facts) == 0 {
 		return harm{}
 	}
-	if !chosen[0].Changed || x.here.lacksRow(chosen[0].cell) {
+	if chosen[0].cell == (cell{}) || x.here.lacksRow(chosen[0].cell) {
 		facts[0] = capitalize(facts[0])
 	}
 	return harm{strings.Join(facts, ", while "), strings.Join(append(rows, "No order of the requests leaves these together."), " ")}

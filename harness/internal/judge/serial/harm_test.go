@@ -37,6 +37,7 @@ func TestTheHarmIsTheWorstValueAndNoLineShowsWhatAllRunsShare(t *testing.T) {
 		"seats.state became both held and sold":                      {"seats 4 state free>held", "seats 4 state free>sold", "seats 4 state free>sold, fees + cents 5"},
 		"keys.text is a text of 60 characters instead of b":          {"keys 1 text a>b", "keys 1 text a>b", "keys 1 text a>" + strings.Repeat("s", 60)},
 		"2 new rows in fees instead of 1":                            {"fees + cents 5", "fees + cents 7", "fees + cents 5, fees + cents 7"},
+		"2 new rows in votes instead of 1":                           {"polls 1 v 0>1, votes + n 5", "polls 1 v 0>1, votes + n 5", "polls 1 v 0>2, votes + n 5, votes + n 5"},
 		"fees.cents is 6 instead of 5 or 7":                          {"fees + cents 5", "fees + cents 7", "fees + cents 6"},
 		"A row of carts is still there":                              {"carts 1 n 1>", "carts 1 n 1>", "carts 1 n 1>2"},
 		"posts.state is deleted instead of live":                     {"posts 1 state new>live", "posts 1 state new>live", "posts 1 state new>deleted"},
@@ -63,5 +64,27 @@ func TestAWrongReferenceNamesItsColumn(t *testing.T) {
 	got, _, _ := Describe(learned(), e, []string{"a", "b"})
 	if !slices.Contains(strings.Fields(got), "lines.order") {
 		t.Error(got)
+	}
+}
+
+func TestTheHarmInADocumentLeadsAndNotItsVersion(t *testing.T) {
+	for want, c := range map[string]struct{ before, first, second, here string }{
+		"posts.doc has 2 entries instead of 1": {`[], "_v": 0`, `[{"stars": 5}], "_v": 1`, `[{"stars": 5}], "_v": 1`, `[{"stars": 5}, {"stars": 5}], "_v": 2`},
+		"posts.doc has 1 entry instead of 2":   {`null`, `["a", "b"]`, `["b", "a"]`, `["b"]`},
+		"posts.doc.a was lost":                 {`{}`, `{"a": "x", "b": "y"}`, `{"a": "x", "b": "y"}`, `{"b": "y"}`},
+	} {
+		end := func(order []int, doc string) End {
+			values := func(doc string) map[string]string { return Values([]byte(`{"id": 1, "doc": `+doc+`}`), nil) }
+			e := ended(0, order, [2]int{200, 200})
+			e.Rows = []Row{{"posts", "1", false, values(c.before)}, {"posts", "1", true, values(doc)}}
+			return e
+		}
+		var o Orders
+		o.Add(end([]int{0, 1}, c.first))
+		o.Add(end([]int{1, 0}, c.second))
+		got, _, compared := Describe(&o, end(nil, c.here), []string{"a", "b"})
+		if got != want || !strings.Contains(fmt.Sprint(compared.Lines), "posts 1: doc.") {
+			t.Errorf("want %s\ngot  %s\n%v", want, got, compared.Lines)
+		}
 	}
 }

@@ -4,14 +4,21 @@ SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
 GO ?= go
 BIN := bin/idemstorm
-SOURCES := $(shell find cmd harness reports scenarios target migrations -name node_modules -prune -o -type f -not -name '*_test.go' -not -path '*/testdata/*' -not -path 'target/examples/*' -not -path 'target/services/*' -not -path 'target/frameworks/*' -not -path 'target/api/*' -not -path 'target/mutants/*' -print 2>/dev/null) go.mod go.sum
+SOURCES := $(shell find cmd docs harness reports scenarios target migrations -name node_modules -prune -o -type f -not -name '*_test.go' -not -path '*/testdata/*' -not -path 'target/examples/*' -not -path 'target/services/*' -not -path 'target/frameworks/*' -not -path 'target/api/*' -not -path 'target/mutants/*' -print 2>/dev/null) go.mod go.sum
+
+# Two # before its description put a target into make help, and three into make help-all.
+list-targets = awk -F ':.* \#+ ' '/^[a-z-]+:.* $(1) / {printf "  make %-$(2)s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 .PHONY: help
-help: ## list the targets
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-10s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+help:
+	@$(call list-targets,##,8)
+
+.PHONY: help-all
+help-all: ## also list the single sets of cases, and the benchmarks
+	@$(call list-targets,##+,12)
 
 .PHONY: demo
-demo: $(BIN) ## test a correct server and two broken ones, on a temporary PostgreSQL, and write the reports
+demo: $(BIN) ## run four scenarios, catch three broken services, and write reports
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/demo $(BIN)
 
@@ -28,11 +35,14 @@ export GOFLAGS := $(strip $(GOFLAGS) -trimpath)
 # Nearly every test with the tag live starts servers, and waits for them now and then. One package more than there are processors, with two tests at a time, keeps them busy.
 # Packages start in this order: the slowest ones first, so that none of them is left over at the end.
 SLOW := ./cmd/idemstorm ./target/duties ./harness/internal/live ./target/duplicates ./target/services ./target/refunds ./target/jobs ./target/earned \
-  ./cmd/bench ./target/frameworks ./target/api ./target/consumers ./target/examples ./harness/internal/engine/explore ./harness/internal/store/server/postgres ./reports
+  ./harness/internal/quick ./cmd/bench ./target/frameworks ./target/api ./target/consumers ./target/examples ./harness/internal/engine/explore ./harness/internal/store/server/postgres ./reports
 PACKAGES ?= $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 1)))
 
 # The limit ends a package that hangs. A busy machine must not reach it.
 TEST = $(GO) test -vet=off -timeout 3h
+
+# The tests of quick take longest and often wait, so the other packages run beside them.
+UNTAGGED = $(TEST) -p $(PACKAGES) ./harness/internal/quick ./...
 
 # Compilers, linters and most processes of the tests live for seconds: with a larger heap, they spend a fifth less of the processors.
 test test-all check mistakes consumers: export GOGC ?= 400
@@ -43,14 +53,14 @@ test test-all mistakes consumers: export TMPDIR ?= $(shell bash cmd/scripts/temp
 TAGS := smoke,live,mongo,bars,checkouts,jobs,large
 
 .PHONY: test
-test: ## the main jobs on a real PostgreSQL, which it installs if it is missing, and the tests that need only Go
+test: ## the main jobs on PostgreSQL, and the tests that need only Go
 	@bash cmd/scripts/need-postgres
 	$(TEST) -tags smoke -count 1 -v ./cmd/idemstorm/smoke
-	$(TEST) ./...
+	$(UNTAGGED)
 	@echo "Passed. The linters, and the tests with other servers and languages, take up to an hour: make test-all"
 
 .PHONY: test-all
-test-all: vet ## lint, and the tests with the tag live (installs PostgreSQL, Redis, MariaDB, memcached, PgBouncer, web frameworks, chromium and axe-core where they are missing and it may)
+test-all: vet ## lint, and all other tests of CI; installs missing servers
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need redis mariadb memcached pgbouncer rabbitmq nats-server node chromium
 	@bash cmd/scripts/need-frameworks
@@ -69,13 +79,18 @@ missing = if [ -n "$${CI:-}" ]; then echo "CI must test $(1): install it, or mic
 not-run:
 	@if [ -s $(NOT_RUN) ]; then echo "NOT RUN: the tests with $$(xargs < $(NOT_RUN) | sed 's/ / and /g'). Install micromamba to run them."; fi
 
-# Runs the packages that have more test files with the tag than without it. make test covers the others.
+# Runs the packages that have more test files with the tag than without it. make test covers the others, and the untagged tests of these.
 test-files = $(GO) list $(1) -f '{{.ImportPath}} {{.TestGoFiles}} {{.XTestGoFiles}}' ./...
+
+TIMES := bin/test-times
 
 .PHONY: live-tests
 live-tests:
+	@mkdir -p $(dir $(TIMES)); rm -f $(TIMES)
 	@live=$$($(call test-files,-tags live) | grep -vxFf <($(call test-files,)) | cut -d ' ' -f 1); \
-	  $(TEST) -tags live -p $(PACKAGES) -parallel 2 $(SLOW) $$live
+	  $(TEST) -tags live -p $(PACKAGES) -parallel 2 -exec 'bash "$(CURDIR)/cmd/scripts/run-live" "$(abspath $(TIMES))"' $(SLOW) $$live
+	@echo "seconds  processor  package"
+	@sort -rn $(TIMES) | awk '{printf "%7d %10d  %s\n", $$1, $$2 + $$3, $$4}'
 
 # These wait more than they compute: they run beside the other tests, one after another.
 .PHONY: alongside
@@ -83,7 +98,7 @@ alongside:
 	@$(MAKE) --no-print-directory staticcheck vet-macos mysql-protocol mongo race-core
 
 .PHONY: mysql
-mysql: mysql-protocol ## what the other tests do with MariaDB, with MySQL's own server
+mysql: mysql-protocol ### what the other tests do with MariaDB, with MySQL's own server
 	@programs=$$($(NEED_CONDA) mysqld mysql-server mysql-client); export PATH="$$programs:$$PATH"; \
 	  $(TEST) -tags live -run 'TheAnomaliesOfMariaDB|OnMariaDBIsStormed' ./harness/internal/live
 
@@ -96,48 +111,48 @@ mysql-protocol:
 	else $(call missing,MySQL); fi
 
 .PHONY: mongo
-mongo: ## services on MongoDB, where it can be had
+mongo: ### services on MongoDB, where it can be had
 	@if programs=$$($(NEED_CONDA) mongod mongodb); then export PATH="$$programs:$$PATH"; \
 	  $(TEST) -tags live,mongo -run MongoDB ./harness/internal/live ./harness/internal/store/capture ./harness/internal/store/drivers; \
 	else $(call missing,MongoDB); fi
 
 .PHONY: stores
-stores: ## a few tests with the oldest and the newest version of each store. Others: make stores STORES=postgresql=14
+stores: ### a few tests with the oldest and the newest version of each store. Others: make stores STORES=postgresql=14
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need redis pgbouncer
 	@GO="$(GO)" bash cmd/scripts/stores $(STORES)
 
 .PHONY: check
-check: lint ## lint, then the tests that need only Go: for every change
-	$(TEST) ./...
+check: lint ## for every change: lint, and the tests that need only Go
+	$(UNTAGGED)
 
 .PHONY: race
-race: ## every test under the race detector
+race: ### every test under the race detector
 	$(GO) test -tags live -race -timeout 30m ./...
 
 .PHONY: race-core
-race-core: ## the proxies, the load generator and the explorer's scheduler under the race detector; part of make test-all
+race-core: ### the proxies, the load generator and the explorer's scheduler under the race detector; part of make test-all
 	$(TEST) -tags live -race -skip LogInsWithAPluginSwitch ./harness/internal/wire/... ./harness/internal/engine/loadgen ./harness/internal/testbed/trigger/http1 ./harness/internal/command/stages ./harness/internal/engine/pool
 	$(TEST) -tags live -race -run 'OneStatementTransactionsAreExplored|WaitsInTheDatabase|RequestsOfOneProcess|ManyWorkersFind' ./harness/internal/engine/explore
 
 .PHONY: examples
-examples: ## test the published libraries of target/examples/README.md, also those that take long to install
+examples: ### test the published libraries of target/examples/README.md, also those that take long to install
 	$(GO) test -tags live,large -count 1 -timeout 30m ./target/examples
 
 .PHONY: soak
 FOR ?= 10m
-soak: $(BIN) ## run right servers for a stated time, none may be accused: make soak FOR=1h
+soak: $(BIN) ### run right servers for a stated time, none may be accused: make soak FOR=1h
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need redis pgbouncer
 	$(BIN) soak --for $(FOR)
 
 .PHONY: verdicts
 verdicts: SETS = mistakes zoo jobs consumers rewinds api mutants
-verdicts: ## before a release: mistakes, zoo, jobs, consumers, rewinds, api and mutants. It goes on where it stopped, and ends with one table
+verdicts: ## before a release: all correct and broken example services
 	@bash cmd/scripts/verdicts $(SETS)
 
 .PHONY: zoo
-zoo: $(BIN) ## run every broken variant, and every mistake of target/services, against the scenario that must catch it
+zoo: $(BIN) ### run every broken variant, and every mistake of target/services, against the scenario that must catch it
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need node redis pgbouncer
 	$(BIN) zoo run
@@ -149,7 +164,7 @@ zoo: $(BIN) ## run every broken variant, and every mistake of target/services, a
 
 # The reports stay in runs/mistakes. RENEW=1 renews target/services/baseline.yaml, and RECORD=1 the facts for the test of causes.
 .PHONY: mistakes
-mistakes: ## idemstorm test with its defaults on every mistake and correct service of target/services. Some of them: make mistakes NAMES='wallet shop-key-cut'
+mistakes: ### idemstorm test with its defaults on every mistake and correct service of target/services. Some of them: make mistakes NAMES='wallet shop-key-cut'
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need node redis
 	$(GO) test -tags live,bars -count 1 -v -timeout 3h -run TheDefaults ./target/services -names "$(NAMES)" -keep "$(CURDIR)/runs/mistakes" \
@@ -158,7 +173,7 @@ mistakes: ## idemstorm test with its defaults on every mistake and correct servi
 # The mistakes come from runs/mistakes, so `make mistakes` runs first. Without it: make corpus -o mistakes
 CORRECT := $(addprefix $(CURDIR)/runs/mistakes/,gifts queue shop tickets wallet)
 .PHONY: corpus
-corpus: mistakes ## record anew the facts of correct and broken services, which make check judges without a server
+corpus: mistakes ### record anew the facts of correct and broken services, which make check judges without a server
 	rm -rf runs/earned
 	$(GO) test -tags live -count 1 ./target/earned -keep "$(CURDIR)/runs/earned"
 	$(GO) test -count 1 ./harness/internal/judge/corpus \
@@ -168,88 +183,88 @@ corpus: mistakes ## record anew the facts of correct and broken services, which 
 # A run with a wrong verdict stays in runs/consumers. For the seconds, use PARALLEL=1.
 .PHONY: consumers
 consumers: RUNS = 1
-consumers: ## idemstorm test on each example of docs/guides/messages.md, correct and with four mistakes, with its seconds: make consumers RUNS=5 PARALLEL=4 ONLY=node/kafka
+consumers: ### idemstorm test on each example of docs/guides/messages.md, correct and with four mistakes, with its seconds: make consumers RUNS=5 PARALLEL=4 ONLY=node/kafka
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need node rabbitmq nats-server python-brokers
 	$(GO) test -tags live,bars -vet=off -count 1 -v -timeout 0 -run EachConsumer ./target/consumers \
 	  -runs $(RUNS) -at-once $(PARALLEL) -only '$(ONLY)' -keep "$(CURDIR)/runs/consumers"
 
 .PHONY: checkouts
-checkouts: ## idemstorm test from a curl line on the checkouts with Stripe's SDKs for Node, Go and Python, correct and broken
+checkouts: ### idemstorm test from a curl line on the checkouts with Stripe's SDKs for Node, Go and Python, correct and broken
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need node python-stripe
 	$(GO) test -count 1 -tags live,checkouts ./target/checkouts
 
 .PHONY: jobs
-jobs: ## idemstorm test from a curl line with each job library, correct and with two mistakes. One of them: make jobs ONLY=River
+jobs: ### idemstorm test from a curl line with each job library, correct and with two mistakes. One of them: make jobs ONLY=River
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need node redis rabbitmq sidekiq celery
 	$(GO) test -count 1 -v -timeout 3h -tags live,jobs -run '$(ONLY)' ./target/jobs
 
 .PHONY: api
-api: ## idemstorm test --record on a back end with 16 routes, with its five faults and without
+api: ### idemstorm test --record on a back end with 16 routes, with its five faults and without
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need node
 	$(GO) test -tags live,bars -vet=off -count 1 -v -timeout 1h -run TheWholeAPI ./target/api
 
 .PHONY: rewinds
-rewinds: ## idemstorm test on a request that works only once, beside sessions, caches, limits, jobs and Stripe: make rewinds ONLY=cache
+rewinds: ### idemstorm test on a request that works only once, beside sessions, caches, limits, jobs and Stripe: make rewinds ONLY=cache
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need node redis
 	$(GO) test -tags live,bars -vet=off -count 1 -v -timeout 1h -run 'EachHabit/$(ONLY)' ./target/refunds
 
 .PHONY: mutants
-mutants: ## idemstorm test on five correct services, and on each without one of its protections: make mutants ONLY=wallet
+mutants: ### idemstorm test on five correct services, and on each without one of its protections: make mutants ONLY=wallet
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need node redis rabbitmq
 	$(GO) test -tags live,bars -vet=off -count 1 -v -timeout 3h -run 'OnlyTheCorrect/$(ONLY)' ./target/mutants
 
 .PHONY: busy-cores
-busy-cores: ## those five services and a mutant of each, on idle cores and beside eight busy loops
+busy-cores: ### those five services and a mutant of each, on idle cores and beside eight busy loops
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need node redis rabbitmq
 	$(GO) test -tags live,bars -vet=off -count 1 -v -timeout 3h -run BusyCores ./target/mutants
 
 .PHONY: curl-lines
-curl-lines: ## idemstorm test on each framework example, broken and correct, from a curl line and a start command
+curl-lines: ### idemstorm test on each framework example, broken and correct, from a curl line and a start command
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need-frameworks
 	$(GO) test -tags live,bars -count 1 -v -timeout 2h -run FromACurlLine ./target/frameworks
 
 .PHONY: installed
-installed: ## install the last commit from an archive and from a git URL, and run idemstorm test without root
+installed: ### install the last commit from an archive and from a git URL, and run idemstorm test without root
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/installed
 
 .PHONY: large
 large: RUNS = 10
-large: ## explore a shop with long requests, correct and with six mistakes (docs/results/services.md): make large RUNS=1
+large: ### explore a shop with long requests, correct and with six mistakes (docs/results/services.md): make large RUNS=1
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need node
 	cd target/services/large && npm ci --no-audit --no-fund --ignore-scripts
 	go test -tags live ./harness/internal/live -run '^$$' -bench '^BenchmarkLarge' -benchtime $(RUNS)x -timeout 0
 
 .PHONY: applications
-applications: $(BIN) ## install four real applications, and test them unchanged: see docs/results/services.md
+applications: $(BIN) ### install four real applications, and test them unchanged: see docs/results/services.md
 	@bash cmd/scripts/need-postgres
 	bash target/applications/run $(BIN) redmine directus parse tryton
 
 .PHONY: bench-bars
-bench-bars: $(BIN) ## plant a delay and a regression in the framework examples; bench claim --target must find them (up to an hour)
+bench-bars: $(BIN) ### plant a delay and a regression in the framework examples; bench claim --target must find them (up to an hour)
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need node
 	@bash cmd/scripts/need-frameworks
 	bash cmd/bench/service.sh $(BIN)
 
 .PHONY: bench-test
-bench-test: $(BIN) ## time, starts, operations and memory of idemstorm test beside release 0092f0d3: make bench-test EXAMPLES=net-http ROUNDS=1
+bench-test: $(BIN) ### time, starts, operations and memory of idemstorm test beside release 0092f0d3: make bench-test EXAMPLES=net-http ROUNDS=1
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need node redis
 	@$(if $(filter django rails,$(EXAMPLES)),bash cmd/scripts/need-frameworks)
 	bash cmd/bench/test.sh $(BIN) $(EXAMPLES)
 
 .PHONY: bench-routes
-bench-routes: $(BIN) ## time and memory of idemstorm test --record with ten and a hundred correct routes: make bench-routes ROUTES='10 20'
+bench-routes: $(BIN) ### time and memory of idemstorm test --record with ten and a hundred correct routes: make bench-routes ROUTES='10 20'
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need node
 	bash cmd/bench/routes.sh $(BIN) $(ROUTES)
@@ -257,7 +272,7 @@ bench-routes: $(BIN) ## time and memory of idemstorm test --record with ten and 
 .PHONY: races
 RUNS ?= 20
 PARALLEL ?= 4
-races: $(BIN) ## explore published races of real libraries, broken and fixed versions, and write target/races/results.md: make races RUNS=1
+races: $(BIN) ### explore published races of real libraries, broken and fixed versions, and write target/races/results.md: make races RUNS=1
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need redis
 	@bash cmd/scripts/need-races
@@ -265,7 +280,7 @@ races: $(BIN) ## explore published races of real libraries, broken and fixed ver
 	mv bin/races.md target/races/results.md
 
 .PHONY: analyses
-analyses: $(BIN) ## for a nightly job: run what target/races/README.md describes, and write target/races/results.md. One library only: make analyses PAGE=knex
+analyses: $(BIN) ### for a nightly job: run what target/races/README.md describes, and write target/races/results.md. One library only: make analyses PAGE=knex
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/analyses $(BIN) $(PAGE)
 	@$(if $(PAGE),:,$(MAKE) --no-print-directory races)
@@ -280,7 +295,7 @@ vet:
 	$(GO) vet -tags $(TAGS) ./...
 
 .PHONY: vet-macos
-vet-macos: ## compile and vet the code and its tests for macOS; part of make test-all
+vet-macos: ### compile and vet the code and its tests for macOS; part of make test-all
 	GOOS=darwin GOARCH=arm64 CGO_ENABLED=0 $(GO) vet -tags $(TAGS) ./...
 
 .PHONY: staticcheck
@@ -301,7 +316,7 @@ generate: ## write the generated documents and schemas anew
 	$(GO) test ./docs/schema -update
 
 .PHONY: man
-man: $(BIN) ## write the manual pages into bin/man
+man: $(BIN) ### write the manual pages into bin/man
 	$(BIN) man --dir bin/man
 
 .PHONY: clean

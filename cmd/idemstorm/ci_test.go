@@ -266,12 +266,18 @@ func TestTheDocumentedCIOfAGoService(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := newRunner(t, "IDEMTEST_POSTGRES="+postgresOf(t), "GOFLAGS=-mod=mod -trimpath", "GOWORK=off")
+	r := newRunner(t, "IDEMTEST_POSTGRES="+postgresOf(t), "GOFLAGS="+os.Getenv("GOFLAGS")+" -vet=off", "GOWORK=")
 	r.put(t, "go.sum", filepath.Join(root, "go.sum"))
 	for name, text := range map[string]string{"orders_test.go": serviceWithTest(t, root), "go.mod": consumer + root + "\n"} {
 		if err := os.WriteFile(filepath.Join(r.dir, name), []byte(text), 0o644); err != nil {
 			t.Fatal(err)
 		}
+	}
+
+	// The replace line must resolve each import. The build then uses a workspace, which reuses the compiled packages.
+	code, shown := r.run(t, "GOWORK=off go list -mod=mod -deps -test . > /dev/null && go work init . '"+root+"'")
+	if code != 0 {
+		t.Fatalf("exit code %d:\n%s", code, shown)
 	}
 	if code := r.steps(t, w); code != 0 {
 		t.Errorf("exit code %d", code)

@@ -52,7 +52,7 @@ runs:
       run: |
         # A branch moves, so the key is a digest of the files. hashFiles sees only those of the job's own repository.
         cd "$GITHUB_ACTION_PATH"
-        digest=$(find go.mod go.sum cmd harness migrations reports scenarios target -type f -exec shasum -a 256 {} + |
+        digest=$(find go.mod go.sum cmd docs harness migrations reports scenarios target -type f -exec shasum -a 256 {} + |
           LC_ALL=C sort | shasum -a 256 | cut -c1-16)
         revision=$(printf %s "${PWD##*/}" | tr -c 'A-Za-z0-9._-' -)+$digest
         echo "revision=$revision" >> "$GITHUB_OUTPUT"

@@ -35,7 +35,9 @@ func WriteSummary(w io.Writer, t Terminal, runs ...verdict.Run) error {
 }
 
 // HelpLine names the page that leads from each question and start-up error to its fix.
-const HelpLine = terminal.HelpLine
+//
+// Deprecated: the program prints that page itself, with "idemstorm help troubleshooting".
+const HelpLine = "Help: https://github.com/idemstorm/idemstorm/blob/main/docs/guides/troubleshooting.md"
 
 // WriteComparisonText writes comparisons for people at a terminal: clear changes first, then the unclear ones.
 func WriteComparisonText(w io.Writer, t Terminal, list []verdict.Comparison) error {

@@ -32,7 +32,7 @@ func newAcceptCommand() *cobra.Command {
 		Use:   "accept DIR… [-- FLAGS OF TEST…]",
 		Short: "Accept the findings of a test as known",
 		Long: `Accept writes the findings of a saved test into its target file, each by its route and its harm. Later tests fail only
-for a new harm, and name those that are gone (docs/guides/ci.md#known-findings).
+for a new harm, and name those that are gone (idemstorm help ci).
 
 A route stops at its first finding, which may hide others. So accept starts your service, tests such routes to their
 end, and accepts what that finds too. Flags after -- go to that test.

@@ -174,7 +174,7 @@ func TestTheKeyOfTheActionsBuildFollowsItsFiles(t *testing.T) {
 		outputs := actionStep(t, "build", "GITHUB_ACTION_PATH="+source.dir)
 		return outputs[slices.IndexFunc(outputs, func(line string) bool { return strings.HasPrefix(line, "key=") })]
 	}
-	first := keyAfter("mkdir cmd harness migrations reports scenarios target; touch go.mod go.sum reports/page.css")
+	first := keyAfter("mkdir cmd docs harness migrations reports scenarios target; touch go.mod go.sum reports/page.css")
 	same, changed := keyAfter("touch go.mod README.md"), keyAfter("echo 'p {}' > reports/page.css")
 	if same != first || changed == first {
 		t.Errorf("at first %s, for the same code %s, and for other code %s", first, same, changed)

@@ -41,7 +41,7 @@ target files take turns, and a regression fails. Second executions are counted a
 
 Without --target, it compares the claim strategies of the bundled server with each other and with pgbench.
 
-A difference within the measured noise is not reported as better or worse. See docs/guides/bench.md.
+A difference within the measured noise is not reported as better or worse. See idemstorm help guides/bench.
 
 Exit codes: 0 measured; 1 a key was executed twice; 2 a mistake in the command or a file; 3 the server or its database did not start or could
 not be reached; 4 slower than the baseline; 5 interrupted, or a check could not decide.`,

@@ -33,7 +33,7 @@ var (
 
 func (f *serviceFlags) add(cmd *cobra.Command) {
 	flags, o := cmd.Flags(), &f.options
-	flags.StringVar(&f.file, "target", "", "target file of the service to measure, see docs/guides/target-file.md (default: the bundled strategies)")
+	flags.StringVar(&f.file, "target", "", "target file of the service to measure, see idemstorm help target-file (default: the bundled strategies)")
 	flags.StringVar(&f.baseline, "baseline", "", "a second target file, which takes turns with --target and is compared with it (default: none)")
 	flags.StringVar(&f.regression, "max-regression", "10%", "with --baseline: fail if the typical latency of first requests or replays is higher by more than this")
 	flags.DurationVar(&o.Time, "time", 2*time.Minute, "with --target: time for the whole benchmark")

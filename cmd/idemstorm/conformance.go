@@ -26,7 +26,7 @@ func newConformanceCommand() *cobra.Command {
 several forms, retries, simultaneous duplicates, and other payloads with a used key. It prints one row for each requirement, and --out writes
 a page and a badge.
 
-With a target file (docs/guides/target-file.md) it counts executions in your database. For a URL it sees only the answers: two ids for one key are
+With a target file (idemstorm help target-file) it counts executions in your database. For a URL it sees only the answers: two ids for one key are
 two executions. It creates a few hundred payments, orders or whatever the endpoint creates, so use a test service.
 
 Exit codes: 0 the service conforms; 1 a MUST failed; 2 a mistake in the command or a file; 3 the service did not start or could not be reached;
@@ -43,7 +43,7 @@ Exit codes: 0 the service conforms; 1 a MUST failed; 2 a mistake in the command 
 	flags.StringVar(&f.out, "out", "", "directory for index.html, conformance.json and badge.svg (default: none)")
 	flags.StringVar(&f.pgBin, "pg-bin", "", "PostgreSQL bin directory (default: auto-detected)")
 	flags.BoolVar(&f.quiet, "quiet", false, "print only the result")
-	flags.BoolVar(&f.json, "json", false, "print the result as JSON (docs/schema/conformance.json)")
+	flags.BoolVar(&f.json, "json", false, "print the result as JSON (idemstorm help conformance.json)")
 	f.targetFlags.add(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if len(args) == 1 && strings.Contains(args[0], "://") {

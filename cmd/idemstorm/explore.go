@@ -82,7 +82,7 @@ a check could not finish.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			named := targetFlags{file: f.target}
 			if rest, err := named.takeArgument(args); err != nil || len(rest) > 0 {
-				return exitWith(exitUsage, cmp.Or(err, fmt.Errorf("%s is no target file (docs/guides/target-file.md)", strings.Join(rest, ""))))
+				return exitWith(exitUsage, cmp.Or(err, fmt.Errorf("%s is no target file (idemstorm help target-file)", strings.Join(rest, ""))))
 			}
 			if f.replay+f.opts.Variant+f.opts.Strategy == "" {
 				named.takeDefault()
@@ -96,7 +96,7 @@ a check could not finish.`,
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&f.target, "target", "", "target file of the server to explore, see docs/guides/target-file.md (default: idemstorm.yaml, else the bundled server)")
+	flags.StringVar(&f.target, "target", "", "target file of the server to explore, see idemstorm help target-file (default: idemstorm.yaml, else the bundled server)")
 	flags.StringVar(&f.opts.Variant, "variant", "", "explore this broken variant of the bundled server (default: the correct server)")
 	flags.StringVar(&f.opts.Strategy, "strategy", "", "how the bundled server reserves a key (default: the first): "+strings.Join(contract.StrategyNames(), ", "))
 	flags.StringVar(&f.opts.Case, "case", "duplicates", "what the concurrent requests are: "+strings.Join(caseNames(), ", "))

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -73,6 +74,58 @@ func TestAnExampleIsACommandLineThatParses(t *testing.T) {
 					t.Errorf("%s: %v", strings.TrimSpace(line), err)
 				}
 			}
+		}
+	})
+}
+
+func printedHelp(args ...string) (string, error) {
+	var out strings.Builder
+	root := newRootCommand()
+	root.SetOut(&out)
+	root.SetArgs(append([]string{"help"}, args...))
+	err := root.Execute()
+	return out.String(), err
+}
+
+func TestHelpPrintsCommandsAndPages(t *testing.T) {
+	for args, want := range map[string]string{
+		"":                         "idemstorm help manual",
+		"test":                     "Usage:",
+		"bench claim":              "--strategies",
+		"manual":                   "guides/test",
+		"guides/test":              "# Test your service",
+		"stores":                   "sealed network (idemstorm help connections)",
+		"frameworks":               "Django (in the repository: target/frameworks/django)",
+		"docs/guides/ci.md#docker": "# Run it in CI",
+		"run-event.json":           `"$schema"`,
+	} {
+		got, err := printedHelp(strings.Fields(args)...)
+		if err != nil || !strings.Contains(got, want) {
+			t.Errorf("help %s lacks %q (%v):\n%s", args, want, err, got)
+		}
+	}
+	_, err := printedHelp("storse")
+	if err == nil || !strings.Contains(err.Error(), `did you mean "stores"`) {
+		t.Errorf("a misspelled page: %v", err)
+	}
+}
+
+func TestEveryHelpTopicThatTheCodeNamesExists(t *testing.T) {
+	named := regexp.MustCompile(`idemstorm help ([a-z][a-z/-]*(?:\.json)?)`)
+	topics := helpTopics(newRootCommand(), nil)
+	for file, text := range texts(t, ".go", ".yaml", ".md") {
+		for _, m := range named.FindAllStringSubmatch(text, -1) {
+			if !slices.Contains(topics, m[1]) {
+				t.Errorf("%s names %q, which is no topic", file, m[0])
+			}
+		}
+	}
+}
+
+func TestNoHelpTextNeedsTheRepository(t *testing.T) {
+	everyCommand(t, func(t *testing.T, cmd *cobra.Command) {
+		if strings.Contains(cmd.Short+cmd.Long+cmd.UsageString(), "docs/") {
+			t.Error("it names a file below docs; write idemstorm help PAGE")
 		}
 	})
 }

@@ -10,7 +10,6 @@ import (
 	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/testbed"
-	"github.com/idemstorm/idemstorm/reports"
 )
 
 func main() {
@@ -36,12 +35,12 @@ func report(err error) int {
 		fmt.Fprintln(os.Stderr, "idemstorm:", oneLine(err))
 	}
 	if errors.As(err, new(startError)) {
-		fmt.Fprintln(os.Stderr, reports.HelpLine)
+		fmt.Fprintln(os.Stderr, "Help: idemstorm help troubleshooting")
 	}
 	return exitCode(err)
 }
 
-// startError is followed by the address of the page that explains it.
+// startError is followed by the command that prints the page about such errors.
 type startError struct{ error }
 
 func (e startError) Unwrap() error { return e.error }

@@ -23,14 +23,14 @@ func newZooRecordCommand() *cobra.Command {
 	var short bool
 	cmd := &cobra.Command{
 		Use:   "record [VARIANT…]",
-		Short: "Measure the track record and print it as Markdown (docs/results/track-record.md)",
+		Short: "Measure the track record and print it as Markdown",
 		Long: `Record runs every variant several times in its scenario, with different seeds. It also runs each with two ordinary clients, to measure how
 often they find the bug by luck. This takes long: --journal saves the measurements, and the same command continues after an interruption.
 
 With --list it explores your own services instead, and prints their verdicts, counterexamples and luck rates.`,
-		Example: `  idemstorm zoo record --short --runs 2 > docs/results/track-record.md
+		Example: `  idemstorm zoo record --short --runs 2 > track-record.md
   idemstorm zoo record --runs 20 --journal runs/record.jsonl
-  idemstorm zoo record --short --list target/races/races.yaml > target/races/results.md`,
+  idemstorm zoo record --short --list services.yaml > results.md`,
 	}
 	flags := cmd.Flags()
 	flags.Uint64Var(&f.seed, "seed", 1, "seed of the first run; each further run uses the next")
@@ -38,7 +38,7 @@ With --list it explores your own services instead, and prints their verdicts, co
 	flags.IntVar(&f.parallel, "parallel", 2, "number of variants to run in parallel")
 	flags.BoolVar(&short, "short", false, "print one row for each invariant, without luck rates; with --list, no counterexamples")
 	flags.StringVar(&journal, "journal", "", "file for the measurements, to continue after an interruption (default: none)")
-	flags.StringVar(&f.list, "list", "", "file with your own services, see docs/internals/extending.md (default: the bundled variants)")
+	flags.StringVar(&f.list, "list", "", "file with your own services, see idemstorm help extending (default: the bundled variants)")
 	flags.IntVar(&attempts, "attempts", 200, "with --list: number of plain concurrent attempts on each broken service, to measure how often they find the bug by luck")
 	cmd.RunE = func(cmd *cobra.Command, names []string) (err error) {
 		ctx := cmd.Context()

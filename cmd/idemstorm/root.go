@@ -42,12 +42,14 @@ func newRootCommand() *cobra.Command {
 		Short: "Test whether a service executes each operation at most once",
 		Long: `Idemstorm tests whether your service executes each operation at most once: a request with an Idempotency-Key, a
 webhook, a form, or a message that is sent twice. It starts the service on a throwaway database, sends duplicates in
-every order of their statements, and makes each statement fail. Then it compares what was committed with one execution.
+many orders of their statements, and makes each statement fail. Then it compares what was committed with one execution.
 
 On Linux the service is sealed: it reaches none of your own stores and providers, and writes to a copy of your files.
 
 Exit codes: 0 passed; 1 failed; 2 a mistake in the command or a file; 3 the server or its database did not start or
-could not be reached; 4 a latency limit was exceeded; 5 no violation found, but a check could not finish.`,
+could not be reached; 4 a latency limit was exceeded; 5 no violation found, but a check could not finish.
+
+For the guides and the reference, run: idemstorm help manual`,
 		Example: `  idemstorm test --curl "curl localhost/orders -H Idempotency-Key:1 -d item=book" --schema schema.sql -- npm start
   idemstorm test --message '{"id": "1", "amount": 5}' --queue transfers -- node worker.js
   idemstorm test                                  # again, from the saved idemstorm.yaml
@@ -79,12 +81,10 @@ could not be reached; 4 a latency limit was exceeded; 5 no violation found, but 
 	}
 	root.AddCommand(newManCommand())
 	root.InitDefaultCompletionCmd()
+	root.SetHelpCommand(newHelpCommand())
 	root.InitDefaultHelpCmd()
 	for _, cmd := range root.Commands() { // cobra's own commands have no examples
-		switch cmd.Name() {
-		case "help":
-			cmd.Example = "  idemstorm help run"
-		case "completion":
+		if cmd.Name() == "completion" {
 			cmd.Example = "  idemstorm completion bash > /etc/bash_completion.d/idemstorm"
 			for _, shell := range cmd.Commands() {
 				shell.Example = "  idemstorm completion " + shell.Name()

@@ -45,7 +45,7 @@ func newRunCommand() *cobra.Command {
 		Short: "Test a server under load and faults",
 		Long: `Run starts the server under test with a PostgreSQL database, runs scenarios against it, and checks the rows in the database afterwards.
 
-TARGET.yaml describes your own server (docs/guides/target-file.md). A file named idemstorm.yaml is found automatically. Without a target file, the
+TARGET.yaml describes your own server (idemstorm help target-file). A file named idemstorm.yaml is found automatically. Without a target file, the
 bundled order server is tested. A SCENARIO is the name of a built-in scenario (see "idemstorm scenarios list") or a YAML file. Without
 a SCENARIO, run uses every scenario that the target file has enough information for.
 
@@ -86,7 +86,7 @@ Exit codes: 0 passed; 1 failed; 2 a mistake in the command or a file; 3 the serv
 	flags.BoolVar(&f.noCanary, "no-canary", false, "with --suite: do not first check that a broken server is detected")
 	flags.BoolVar(&f.quiet, "quiet", false, "print only the final verdict")
 	flags.BoolVarP(&f.verbose, "verbose", "v", false, "print every invariant, counterexample and latency (default: a summary)")
-	flags.BoolVar(&f.json, "json", false, "print one JSON event per line (docs/schema/run-event.json) instead of tables")
+	flags.BoolVar(&f.json, "json", false, "print one JSON event per line (idemstorm help run-event.json) instead of tables")
 	return cmd
 }
 

@@ -43,7 +43,7 @@ const (
 
 func (t *targetFlags) add(cmd *cobra.Command) {
 	flags := cmd.Flags()
-	flags.StringVar(&t.file, "target", "", "target file of the server under test, see docs/guides/target-file.md (default: idemstorm.yaml, else the bundled order server)")
+	flags.StringVar(&t.file, "target", "", "target file of the server under test, see idemstorm help target-file (default: idemstorm.yaml, else the bundled order server)")
 	t.addOwnHostsFlag(cmd)
 	flags.Float64Var(&t.rate, "max-rate", remoteRate, "maximum requests per second to a target on another host")
 	flags.Int64Var(&t.total, "max-total", remoteTotal, "maximum requests in each scenario to a target on another host")

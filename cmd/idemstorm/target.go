@@ -20,7 +20,7 @@ func newTargetCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "target",
 		Short: "Create and check a target file, which describes your own server",
-		Long: `A target file says how to start your service and which request to send (docs/guides/target-file.md). "target init" creates one, and
+		Long: `A target file says how to start your service and which request to send (idemstorm help target-file). "target init" creates one, and
 "target check" tries it with a few requests.`,
 		Example: `  idemstorm target init --openapi api.yaml --operation placeOrder --out my-service.yaml
   idemstorm target check my-service.yaml`,
@@ -35,7 +35,7 @@ func newTargetCheckCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "check [FILE]",
 		Short: "Check a target file with a few requests",
-		Long: `Check reads a target file (docs/guides/target-file.md) and starts the server, or connects to the running one. It sends one request with a new key,
+		Long: `Check reads a target file (idemstorm help target-file) and starts the server, or connects to the running one. It sends one request with a new key,
 repeats it, and reads the evidence. Then it prints what one request changes, what fails, and what run and explore will check.
 A running service executes these requests, so it gets a few real orders. Without FILE it reads idemstorm.yaml or idemstorm.yml.
 

@@ -81,7 +81,7 @@ key and authentication, and creates a body that matches the schema. Without a do
 	flags := cmd.Flags()
 	flags.StringVar(&document, "openapi", "", "OpenAPI 3 or Swagger 2 document, YAML or JSON (default: ask on the terminal)")
 	flags.StringVar(&operation, "operation", "", `operation in the document, by its id or as "POST /orders" (default: all that change something)`)
-	flags.StringVar(&har, "har", "", "flow that a browser has recorded, see docs/reference/files.md (default: ask on the terminal)")
+	flags.StringVar(&har, "har", "", "flow that a browser has recorded, see idemstorm help files (default: ask on the terminal)")
 	flags.StringVar(&key, "key", "", "with --har: "+keyUsage)
 	flags.StringVar(&out, "out", "", "file to create (default: standard output)")
 	flags.BoolVar(&ask, "ask", false, "ask questions even if standard input is not a terminal")

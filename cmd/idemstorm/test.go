@@ -46,7 +46,7 @@ func newTestCommand() *cobra.Command {
 		Short: "Test your service, and give one verdict",
 		Long: `Test checks the target file, runs two duplicates in every order of their statements, varies the request under a used
 key, makes it fail at each of its statements, and races duplicates. --thorough adds the long scenarios, which target
-files before version 4 always get. It stops when it finds doubled or lost work (docs/guides/test.md).
+files before version 4 always get. It stops when it finds doubled or lost work (idemstorm help guides/test).
 
 It reads idemstorm.yaml or the named target file. Without a file, give it a request as a curl line, and after -- the
 command that starts your service. The command gets a port in PORT, and a throwaway database in DATABASE_URL.
@@ -54,7 +54,7 @@ Throwaway stores also answer at the addresses that it already uses. The line is 
 that service, whatever host the line names.
 
 With --record it runs your own tests once, on such stores, and gives a verdict for each route that they call
-(docs/guides/api.md). A file with several endpoints gets one for each, too.
+(idemstorm help api). A file with several endpoints gets one for each, too.
 
 With --listen you use the application yourself, in a browser or Postman, and press Enter. Later tests play those clicks.
 

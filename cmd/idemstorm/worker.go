@@ -20,7 +20,7 @@ func newWorkerCommand() *cobra.Command {
 		Long: `Worker takes work from a queue: for "explore --queue" it runs schedules on servers of its own, and for "run --queue" it sends load.
 After SIGTERM it has four seconds for its current part. Then it gives the schedules back, or hands in the load sent so far, and exits.
 
-Start one worker for each core, on any number of machines. docs/guides/scenarios.md has examples.
+Start one worker for each core, on any number of machines. For examples, see idemstorm help guides/scenarios.
 
 The queue is a PostgreSQL database that all machines reach directly, without a pooler. All machines need the same version of Idemstorm
 and the same target file. If a worker dies during an exploration, another one runs its schedules. If it dies while it sends load, the run
@@ -52,7 +52,7 @@ Exit codes: 0 ended by a signal; 2 a mistake in the command, or another version 
 			return exitWith(exitUnreachable, err)
 		},
 	}
-	cmd.Flags().StringVar(&named.file, "target", "", "target file of the server to explore, see docs/guides/target-file.md (default: idemstorm.yaml, else the bundled server)")
+	cmd.Flags().StringVar(&named.file, "target", "", "target file of the server to explore, see idemstorm help target-file (default: idemstorm.yaml, else the bundled server)")
 	cmd.Flags().StringVar(&queueURL, "queue", "", "PostgreSQL URL of the queue, the same as for explore --queue or run --queue")
 	if err := cmd.MarkFlagRequired("queue"); err != nil {
 		panic(err)

@@ -111,7 +111,7 @@ file; 3 a server or its database did not start; 5 interrupted, or a correct serv
 	flags.StringVar(&f.dsn, "dsn", "", "use this PostgreSQL server (default: a throwaway server)")
 	flags.StringVar(&f.pgBin, "pg-bin", "", "PostgreSQL bin directory (default: auto-detected)")
 	flags.StringVar(&f.target, "target", "", "use this target file for the bundled server, to see how many bugs its evidence shows (default: the bundled file)")
-	flags.StringVar(&f.list, "list", "", "file with your own services and the invariants that they must violate, see docs/internals/extending.md (default: the bundled variants)")
+	flags.StringVar(&f.list, "list", "", "file with your own services and the invariants that they must violate, see idemstorm help extending (default: the bundled variants)")
 	flags.StringVar(&f.out, "out", "", "directory for the runs of undetected variants (default: none)")
 	cmd.RunE = func(cmd *cobra.Command, names []string) error {
 		ctx, stdout := cmd.Context(), cmd.OutOrStdout()

@@ -45,7 +45,7 @@ func writeSchema(b *bytes.Buffer, stated map[string]any, found target.Survey) {
 
 func writeStores(b *bytes.Buffer, stores map[string]target.Store) {
 	if len(stores) > 0 {
-		b.WriteString("stores:   # the service's own addresses; see docs/guides/stores.md\n")
+		b.WriteString("stores:   # the service's own addresses; see idemstorm help stores\n")
 	}
 	for _, addr := range slices.Sorted(maps.Keys(stores)) {
 		entry := target.Found{Addr: addr, Store: stores[addr]}.Entry()

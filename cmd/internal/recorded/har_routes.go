@@ -50,7 +50,7 @@ func (d *draft) fileOfRoutes(entries []harEntry, routes map[string]int) (File, e
 		}
 	}
 	var b bytes.Buffer
-	b.WriteString("# More fields: docs/guides/target-file.md\n")
+	b.WriteString("# More fields: idemstorm help target-file\n")
 	d.writeVariables(&b)
 	d.Service.write(&b, target.Survey{}, "PORT and DATABASE_URL")
 	b.WriteString("endpoints:\n" + endpoints.String())

@@ -33,7 +33,7 @@ func withoutRequests(source string, s Service) (File, error) {
 		survey = d.Survey(0)
 	}
 	var b bytes.Buffer
-	b.WriteString("# More fields: docs/guides/api.md\n")
+	b.WriteString("# More fields: idemstorm help api\n")
 	d.writeVariables(&b)
 	d.Service.write(&b, survey, "PORT and DATABASE_URL")
 	b.WriteString(source)

@@ -46,7 +46,7 @@ func FromMessage(m Message, s Service) (File, error) {
 		member = ""
 	}
 	var b bytes.Buffer
-	b.WriteString("# More fields: docs/guides/messages.md\n")
+	b.WriteString("# More fields: idemstorm help messages\n")
 	d.writeVariables(&b)
 	switch variable, kind, has := strings.Cut(m.Broker, "="); {
 	case has && variable != "" && kind != "":

@@ -15,7 +15,7 @@ import (
 // text writes the target file.
 func (d *draft) text(setup []*step, r request, found target.Survey) []byte {
 	var b bytes.Buffer
-	b.WriteString("# More fields: docs/guides/target-file.md\n")
+	b.WriteString("# More fields: idemstorm help target-file\n")
 	d.writeVariables(&b)
 	d.Service.write(&b, found, "PORT and DATABASE_URL")
 	writeSetup(&b, setup)
@@ -24,7 +24,7 @@ func (d *draft) text(setup []*step, r request, found target.Survey) []byte {
 		return b.Bytes()
 	}
 	b.WriteString("# other_body: ''   # a different request; it is sent under a used key\n")
-	b.WriteString("# contract: {profile: ietf}   # the answers that the service promises, see docs/reference/profiles.md\n")
+	b.WriteString("# contract: {profile: ietf}   # the answers that the service promises, see idemstorm help profiles\n")
 	return b.Bytes()
 }
 

@@ -1,4 +1,4 @@
-# More fields: docs/guides/target-file.md. Try it out: idemstorm target check FILE
+# More fields: idemstorm help target-file. Try it out: idemstorm target check FILE
 {{- range .Notes}}
 # Check {{.}}
 {{- end}}
@@ -60,13 +60,13 @@ auth: {{yaml .Auth}}   # headers of a user that exists
 {{- end}}
 {{- if not .Endpoints}}
 contract:
-  profile: {{.Profile}}   # adr0138, ietf or stripe, see docs/reference/profiles.md
+  profile: {{.Profile}}   # adr0138, ietf or stripe, see idemstorm help profiles
 {{- if .Marker}}
   replay: {does: replays, marker: {{yaml .Marker}}}
 {{- end}}
 {{- end}}
 {{- if not (or .URL .Executions .Listing)}}
-# Idemstorm captures what requests change. For data that it cannot capture, see docs/reference/effects.md#evidence.
+# Idemstorm captures what requests change. For data that it cannot capture, see idemstorm help effects.
 {{- else}}
 evidence:   # one row, object or line for each execution
 {{- if .Executions}}

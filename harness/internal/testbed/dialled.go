@@ -44,7 +44,7 @@ func (b *Testbed) answerStore(d *seal.Dial) (taken bool) {
 			return false
 		}
 		if kind.Driver == "" {
-			const lack = `Idemstorm has none; write stores: {%q: {command: [...]}} with the command that starts one (docs/guides/stores.md)`
+			const lack = `Idemstorm has none; write stores: {%q: {command: [...]}} with the command that starts one (idemstorm help stores)`
 			b.guard.RefuseStore(d, kind.Title, fmt.Sprintf(lack, target.StoreAddress(d.Addr())))
 			return true
 		}

@@ -127,9 +127,6 @@ func (s *Screenful) note(st style, label, text string) {
 	s.add(func(p *Printer) { p.paragraph(st, label, wording.Cut(text, 4*p.Width)) })
 }
 
-// HelpLine names the page that leads from each question and start-up error to its fix.
-const HelpLine = "Help: " + wording.DocsURL + "guides/troubleshooting.md"
-
 // ending is the part of the summary that is never left out.
 func ending(v model.Test, t Terminal, headline, last string) *Printer {
 	const mostUnnamed = 3
@@ -172,7 +169,7 @@ func ending(v model.Test, t Terminal, headline, last string) *Printer {
 	}
 	end.Line(last)
 	if v.Exit == verdict.ExitInconclusive {
-		end.Line(HelpLine)
+		end.Line("Help: idemstorm help troubleshooting")
 	}
 	return end
 }

@@ -33,7 +33,7 @@ func (l Limit) Check(size int64) error {
 	if l < 1<<20 {
 		shown = fmt.Sprintf("%d KiB", l>>10)
 	}
-	return fmt.Errorf("larger than the limit of %s; check the path, or shorten the file (docs/reference/files.md)", shown)
+	return fmt.Errorf("larger than the limit of %s; check the path, or shorten the file (idemstorm help files)", shown)
 }
 
 // Read returns the bytes of a file. It does not read past the limit.

@@ -16,7 +16,7 @@ const (
 	mostScanned  = 4 << 20 // bytes; Compose's library reads the rest of a value again for each ${ in it
 )
 
-var errBudget = errors.New("its variables are past the limits in docs/reference/files.md; shorten the file")
+var errBudget = errors.New("its variables are past the limits (idemstorm help files); shorten the file")
 
 // Silence keeps the warnings of Compose's library off the terminal.
 var Silence = sync.OnceFunc(func() { logrus.SetOutput(io.Discard) })

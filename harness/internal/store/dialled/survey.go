@@ -164,7 +164,7 @@ func (d *Directory) surveyStore(ctx context.Context, s *survey, kind Kind, r tar
 	installed, missing := installedVersion(ctx, driver, r.BinDir)
 	switch {
 	case kind.Driver == "":
-		s.say("%s: Idemstorm has no such store, and refuses connections to it (docs/guides/stores.md).", at)
+		s.say("%s: Idemstorm has no such store, and refuses connections to it (idemstorm help stores).", at)
 		return
 	case missing && !driver.SQL && !hasVariable && !driver.Server(r.BinDir).CanGet():
 		s.say("%s: its server is not installed, which matters only if the service connects to it.", at)

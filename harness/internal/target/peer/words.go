@@ -64,7 +64,7 @@ func line(kind string, v Variable) string {
 	case kind == "RabbitMQ" && isURL:
 		return fmt.Sprintf("stores: {%s: rabbitmq}", name)
 	case prefix == "":
-		return fmt.Sprintf("stores: {%s: {command: [...]}} with the command that starts one (docs/guides/stores.md)", name)
+		return fmt.Sprintf("stores: {%s: {command: [...]}} with the command that starts one (idemstorm help stores)", name)
 	case !isURL && kind == Redis && !isPart:
 		return fmt.Sprintf("redis: {address_env: %s}", name)
 	case !isURL && isPart:

@@ -33,7 +33,7 @@ func (g *Guard) advise(refused []Connection) string {
 	if g.sealed {
 		likeliest := refused[max(0, slices.IndexFunc(refused, Connection.isUnknownPort))]
 		advice = fmt.Sprintf("If that is a store, write its kind, as in stores: {%q: mysql}, or the command that starts it "+
-			"(docs/guides/stores.md)", target.StoreAddress(likeliest.Addr))
+			"(idemstorm help stores)", target.StoreAddress(likeliest.Addr))
 	}
 	return advice + OrAllow("If it is no store and the test may reach it", refused...)
 }

@@ -44,7 +44,7 @@ func howToSeal(cause error) (advice, command string) {
 	case inContainer:
 		return "start the container with " + dockerOptions, ""
 	}
-	return "see docs/guides/connections.md", ""
+	return "see idemstorm help connections", ""
 }
 
 // howToPassAppArmor offers a profile that gives user namespaces to one program, and then the setting for all programs.
@@ -55,7 +55,7 @@ func howToPassAppArmor(program string, inContainer bool) (advice, command string
 	case inContainer:
 		return "on the host, run " + setting, ""
 	case program == "" || strings.ContainsAny(program, "'\"\\*?[]{}^,\n"): // the shell or AppArmor would interpret them
-		return "add the AppArmor profile of docs/guides/connections.md" + otherwise, ""
+		return "add the AppArmor profile that idemstorm help connections shows" + otherwise, ""
 	}
 	profile := `abi <abi/4.0>, profile idemstorm "` + program + `" flags=(unconfined) { userns, }`
 	command = fmt.Sprintf("echo '%s' | sudo tee %s && sudo apparmor_parser -r %[2]s", profile, file)

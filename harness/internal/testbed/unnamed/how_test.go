@@ -12,8 +12,8 @@ func TestAProfileForOneProgramIsOfferedBeforeTheSettingForAll(t *testing.T) {
 		first       string
 	}{
 		{"/opt/my tools/idemstorm", false, `profile idemstorm "/opt/my tools/idemstorm" flags=(unconfined) { userns, }' | sudo tee`},
-		{"/opt/it's/idemstorm", false, "profile of docs/guides/connections.md"},
-		{"/opt/*/idemstorm", false, "profile of docs/guides/connections.md"},
+		{"/opt/it's/idemstorm", false, "profile that idemstorm help connections shows"},
+		{"/opt/*/idemstorm", false, "profile that idemstorm help connections shows"},
 		{"/usr/bin/idemstorm", true, "on the host"},
 	} {
 		advice, command := howToPassAppArmor(c.program, c.inContainer)

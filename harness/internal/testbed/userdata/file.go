@@ -72,7 +72,7 @@ func (c *Copies) inFile(ctx context.Context, t target.Target, name string) (Sour
 			return s, nil
 		}
 	}
-	return s, fmt.Errorf("%s is no dump that Idemstorm reads; docs/guides/data.md lists the formats", name)
+	return s, fmt.Errorf("%s is no dump that Idemstorm reads; idemstorm help files lists the formats", name)
 }
 
 func hasFileOf(d store.Driver, o store.Origin) bool {

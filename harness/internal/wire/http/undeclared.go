@@ -38,7 +38,7 @@ const (
 	distrusted = "the service refused the test's certificate for %s, so its calls there were not seen; " +
 		"write the file of authorities that its client reads under ca_files"
 	otherProtocol = "the service speaks no HTTP to %s, so what it does there was not seen; " +
-		"name it under stores (docs/guides/stores.md)"
+		"name it under stores (idemstorm help stores)"
 )
 
 // mostNeutral is how many kinds of calls a hint names.

@@ -5,11 +5,56 @@ import (
 	"slices"
 )
 
-// AdoptRequest gives a new stage what another one has seen of the same request: its steps, what they touch, and whether
-// some follow the answer. That takes the place of warm-ups and of FindLateSteps.
-func AdoptRequest(s, from *Stage) {
-	s.shape.adopt(&from.shape)
+// Knowledge is a part of what a stage has found out about a service.
+type Knowledge int
+
+const (
+	// OfJobs takes the place of RecordBackground and FindJobs.
+	OfJobs Knowledge = iota
+	// OfRequest has the steps of the request. It takes the place of warm-ups and of FindLateSteps.
+	OfRequest
+)
+
+// Adopt gives a new stage some knowledge of another stage. Both parts include what each statement touches, and how long
+// steps follow an answer. Only the other stage may play schedules meanwhile.
+func Adopt(s, from *Stage, part Knowledge) {
+	from.mu.Lock()
+	touches := maps.Clone(from.touches)
+	from.mu.Unlock()
+	s.mu.Lock()
+	maps.Copy(s.touches, touches)
+	s.mu.Unlock()
 	s.after = max(s.after, from.after)
+
+	switch part {
+	case OfJobs:
+		s.jobs.adopt(&from.jobs)
+		s.forgetTimeoutsOf(s.jobs.idleForms)
+	case OfRequest:
+		s.adoptSteps(from)
+	}
+}
+
+// AdoptJobs takes over what another stage has found out about the same service, instead of RecordBackground and FindJobs.
+// Only the other stage may play schedules meanwhile.
+func (s *Stage) AdoptJobs(from *Stage) { Adopt(s, from, OfJobs) }
+
+func (j *jobs) adopt(known *jobs) {
+	known.locked(func() {
+		j.locked(func() {
+			j.findings = known.findings
+			j.all, j.gaps, j.blocking = nil, maps.Clone(known.gaps), maps.Clone(known.blocking)
+			for _, job := range known.all {
+				own := *job
+				j.all = append(j.all, &own)
+			}
+		})
+	})
+	j.active.Store(true)
+}
+
+func (s *Stage) adoptSteps(from *Stage) {
+	s.shape.adopt(&from.shape)
 	s.timeouts.Store(from.timeouts.Load())
 
 	from.mu.Lock()
@@ -18,7 +63,6 @@ func AdoptRequest(s, from *Stage) {
 	defer s.mu.Unlock()
 	s.seen = s.seen.Union(from.seen)
 	s.limiting, s.inTurn = slices.Clone(from.limiting), from.inTurn
-	maps.Copy(s.touches, from.touches)
 }
 
 func (s *shape) adopt(from *shape) {

@@ -179,31 +179,6 @@ func (j *jobs) findTimers(ctx context.Context, rest time.Duration) (found bool) 
 	return found
 }
 
-// AdoptJobs takes over what another stage has found out about the same service, instead of RecordBackground and FindJobs.
-// Only the other stage may play schedules meanwhile.
-func (s *Stage) AdoptJobs(from *Stage) {
-	from.mu.Lock()
-	touches := maps.Clone(from.touches)
-	from.mu.Unlock()
-	s.mu.Lock()
-	maps.Copy(s.touches, touches)
-	s.mu.Unlock()
-	j, known := &s.jobs, &from.jobs
-	known.locked(func() {
-		j.locked(func() {
-			j.findings = known.findings
-			j.all, j.gaps, j.blocking = nil, maps.Clone(known.gaps), maps.Clone(known.blocking)
-			for _, job := range known.all {
-				own := *job
-				j.all = append(j.all, &own)
-			}
-		})
-	})
-	j.active.Store(true)
-	s.forgetTimeoutsOf(j.idleForms)
-	s.after = from.after
-}
-
 // workSeen is what followed one request.
 type workSeen struct {
 	jobs  []*Job // that did work, in this order

@@ -80,7 +80,7 @@ func (c *Control) Adopt(ctx context.Context, known Found) error {
 	c.found.unordered, c.found.setupWorks = known.unordered, known.setupWorks
 	c.work.ExpectSetupJobs(known.setupWorks)
 	if known.stage.OrdersJobs() || known.stage.HasBackground() {
-		c.stage.AdoptJobs(known.stage)
+		explore.Adopt(c.stage, known.stage, explore.OfJobs)
 	}
 	return err
 }

@@ -99,7 +99,7 @@ func (x *Exploration) warm(ctx context.Context) error {
 // server then gets that request again.
 func (x *Exploration) measureRequest(ctx context.Context, duplicates bool) error {
 	if x.resumes() {
-		explore.AdoptRequest(x.stage, x.opts.explored.Stage)
+		explore.Adopt(x.stage, x.opts.explored.Stage, explore.OfRequest)
 		x.findOtherStores()
 		return nil
 	}

@@ -1,0 +1,96 @@
+package wait
+
+import (
+	"context"
+	"errors"
+	"testing"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
+)
+
+var twoSeconds = target.Target{EffectsWithin: "2s"}
+
+// isAbout allows for the pause between two looks.
+func isAbout(took, want time.Duration) bool { return took >= want && took <= want+min(want/4, 50*ms) }
+
+func TestFreeJobsEndWithTheirQueueAndThenASilence(t *testing.T) {
+	oneRow := Sent{Enough: func(w effect.Window) bool { return len(w.Changes) > 0 }}
+	for name, c := range map[string]struct {
+		service fake
+		purpose Purpose
+		sent    Sent
+		want    time.Duration
+		left    error
+	}{
+		"a warm-up":                {fake{file: twoSeconds}, WarmUp, Sent{}, 0, nil},
+		"a prompt service":         {fake{}, Trial, Sent{}, Moment, nil},
+		"an experiment":            {fake{}, Experiment, Sent{}, 250 * ms, nil},
+		"a queue and a lag":        {fake{file: twoSeconds, queueEnds: 300 * ms}, Control, Sent{}, 2300 * ms, nil},
+		"a job that stays":         {fake{queueEnds: never}, Trial, Sent{}, Moment, ErrQueued},
+		"jobs without a record":    {fake{background: Background{LosesJobs: true}}, Trial, Sent{}, 500 * ms, nil},
+		"a job that keeps failing": {fake{queueEnds: time.Minute}, Experiment, Sent{MayNeverEnd: true}, Latest + 250*ms, nil},
+		"the awaited row":          {fake{file: twoSeconds, writes: []time.Duration{400 * ms}}, Trial, oneRow, 400 * ms, nil},
+		"no such row":              {fake{file: twoSeconds}, Trial, oneRow, 2000 * ms, nil},
+		"no such row again":        {fake{file: twoSeconds, confirming: true}, Trial, oneRow, 2250 * ms, nil},
+		"load with late writes":    {fake{file: twoSeconds, writes: []time.Duration{1500 * ms, 3000 * ms}}, Load, Sent{}, 5000 * ms, nil},
+	} {
+		took := c.service.timed(t, func(ctx context.Context, w *Work) {
+			done, err := w.Wait(ctx, c.purpose, c.sent)
+			if err != nil || !errors.Is(done.Unfinished, c.left) {
+				t.Errorf("%s: left %v, error %v", name, done.Unfinished, err)
+			}
+		})
+		if !isAbout(took, c.want) {
+			t.Errorf("%s: waited %v, want %v", name, took, c.want)
+		}
+	}
+}
+
+func TestTrafficWaitsForAWorkerThatHasFallenBehind(t *testing.T) {
+	file, err := target.Parse("idemstorm.yaml", []byte("version: 2\nurl: http://127.0.0.1:1\nrequest: {path: /pay}\nevidence: {command: [ls]}"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for written, want := range map[time.Duration]time.Duration{0: 0, 200 * ms: 450 * ms} {
+		took := fake{file: file, writes: []time.Duration{written}}.timed(t, func(ctx context.Context, w *Work) {
+			done, err := w.Wait(ctx, Load, Sent{Traffic: &Traffic{
+				Acked:     func() (map[string]bool, error) { return map[string]bool{"k1": true}, nil },
+				Effects:   func(context.Context) ([]string, int, error) { return nil, 0, nil },
+				EndLeases: func(context.Context, int) (bool, error) { return false, nil },
+				Waits:     func() func() { return func() {} },
+			}})
+			if err != nil || done.Unfinished != nil {
+				t.Errorf("left %v, error %v", done.Unfinished, err)
+			}
+		})
+		if !isAbout(took, want) {
+			t.Errorf("a row after %v: waited %v, want %v", written, took, want)
+		}
+	}
+}
+
+func TestTheFirstOperationMeasuresItsPromisedWork(t *testing.T) {
+	for _, lag := range []time.Duration{0, 3 * time.Second} {
+		fake{writes: []time.Duration{0, lag}}.timed(t, func(ctx context.Context, w *Work) {
+			_, err := w.Wait(ctx, Reference, Sent{Promised: true, Grew: func(effect.Window) bool { return w.window.Busy(ctx) }})
+			if got := w.Profile().Lag(); err != nil || !isAbout(got, lag) || w.Expected().NothingFollows != (lag == 0) {
+				t.Errorf("a row after %v: measured %v and %+v, error %v", lag, got, w.Expected(), err)
+			}
+		})
+	}
+}
+
+func TestAnOperationThatNobodyEndsGetsTheRestOfItsTimeOnce(t *testing.T) {
+	took := fake{file: twoSeconds}.timed(t, func(ctx context.Context, w *Work) {
+		w.NoteBegin()
+		w.NoteAnswer()
+		time.Sleep(1500 * ms)
+		w.Await(ctx, Settled())
+		w.Finish(ctx)
+	})
+	if took != 2*time.Second {
+		t.Errorf("the operation took %v, want its effects_within", took)
+	}
+}

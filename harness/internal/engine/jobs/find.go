@@ -80,16 +80,16 @@ func (c *Control) awaitMissedWork(ctx context.Context, probe explore.Probe, usua
 	if err != nil {
 		return false, err
 	}
-	o := observe.Open(ctx, c.bed, time.Now())
+	o, windows := observe.Open(ctx, c.bed, time.Now())
 	defer o.Close()
 	lacks := func() bool {
-		w := o.Window(ctx, effect.Tested)
+		w := windows.Changes(ctx)
 		w.Operations = effect.Operations{Done: 1, Faultless: true}
 		return o.Active() && usual.Compare(w).Lacks()
 	}
 	c.stage.PauseJobs(ctx)
 	defer c.stage.ResumeJobs()
-	o.Begin(ctx)
+	windows.Begin(ctx)
 	if !probe.Send(ctx) || !lacks() {
 		return false, ctx.Err()
 	}

@@ -54,7 +54,7 @@ func (o *Observer) noteJobs() {
 func (o *Observer) JobsGivenUp(ctx context.Context) int {
 	jobs, announced := o.bed.Attached().Jobs, 0
 	if messages := jobs.FailureMessages(); len(messages) > 0 {
-		for _, c := range o.Window(ctx, effect.Tested).Changes {
+		for _, c := range o.window(ctx, effect.Tested).Changes {
 			if slices.Contains(messages, c.Table) {
 				announced++
 			}

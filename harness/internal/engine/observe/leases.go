@@ -16,7 +16,7 @@ func (o *Observer) Leases(ctx context.Context) []effect.Lease {
 	if !o.MayBackdate() {
 		return nil
 	}
-	return o.Model().Leases(o.Window(ctx, effect.Tested))
+	return o.Model().Leases(o.window(ctx, effect.Tested))
 }
 
 // EndLeases sets the times of leases back, so that a job takes their work up again. The process that holds them must
@@ -42,7 +42,7 @@ func (o *Observer) EndLeases(ctx context.Context, leases []effect.Lease) {
 // they had no more than the total to live. A store that refuses keeps its claims, which the caller then waits for.
 // It reports whether the window has any such time or key.
 func (o *Observer) AgeClaims(ctx context.Context, by, total time.Duration) (has bool) {
-	w := o.Window(ctx, effect.Tested)
+	w := o.window(ctx, effect.Tested)
 	claims := o.Model().Claims(w, by)
 	o.mu.Lock()
 	defer o.mu.Unlock()

@@ -51,7 +51,7 @@ type Observer struct {
 }
 
 // Open begins to capture the stores of a testbed, except those that the caller names. The caller must Close the observer.
-func Open(ctx context.Context, bed *testbed.Testbed, started time.Time, without ...*store.Named) *Observer {
+func Open(ctx context.Context, bed *testbed.Testbed, started time.Time, without ...*store.Named) (*Observer, Windows) {
 	t := bed.Target
 	o := &Observer{bed: bed, opened: time.Now()}
 	o.workerLine = sync.OnceValue(func() string { return t.Project().WorkerLine(t.Start.Command) })
@@ -75,7 +75,7 @@ func Open(ctx context.Context, bed *testbed.Testbed, started time.Time, without 
 	default:
 		o.fail(o.connect(ctx, without))
 	}
-	return o
+	return o, Windows{o}
 }
 
 func (o *Observer) connect(ctx context.Context, without []*store.Named) (err error) {
@@ -238,8 +238,8 @@ func (o *Observer) allowRepeats(call capture.Call) {
 	}
 }
 
-// Begin opens a new window.
-func (o *Observer) Begin(ctx context.Context) {
+// begin opens a new window.
+func (o *Observer) begin(ctx context.Context) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if o.collect(ctx); o.witness != nil {
@@ -248,9 +248,9 @@ func (o *Observer) Begin(ctx context.Context) {
 	o.pending, o.ended, o.failedJobs = nil, nil, o.bed.Attached().Jobs.Failed()
 }
 
-// Reopen opens a window that begins with the changes of an earlier one.
-func (o *Observer) Reopen(ctx context.Context, changes []effect.Change) {
-	o.Begin(ctx)
+// reopen opens a window that begins with the changes of an earlier one.
+func (o *Observer) reopen(ctx context.Context, changes []effect.Change) {
+	o.begin(ctx)
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if o.pending = slices.Clip(changes); o.witness != nil {
@@ -258,8 +258,8 @@ func (o *Observer) Reopen(ctx context.Context, changes []effect.Change) {
 	}
 }
 
-// Window returns the open window, which stays open.
-func (o *Observer) Window(ctx context.Context, kind effect.Kind) effect.Window {
+// window returns the open window, which stays open.
+func (o *Observer) window(ctx context.Context, kind effect.Kind) effect.Window {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	o.collect(ctx)
@@ -267,9 +267,9 @@ func (o *Observer) Window(ctx context.Context, kind effect.Kind) effect.Window {
 	return effect.Window{Kind: kind, End: time.Now(), Changes: slices.Clip(o.pending), Ended: slices.Clip(o.ended)}
 }
 
-// Take returns the open window, and opens the next.
-func (o *Observer) Take(ctx context.Context, kind effect.Kind) effect.Window {
-	w := o.Window(ctx, kind)
+// take returns the open window, and opens the next.
+func (o *Observer) take(ctx context.Context, kind effect.Kind) effect.Window {
+	w := o.window(ctx, kind)
 	o.pending, o.failedJobs = nil, o.bed.Attached().Jobs.Failed()
 	return w
 }
@@ -279,9 +279,9 @@ func (o *Observer) Without(ctx context.Context, do func() error) error {
 	if !o.Active() {
 		return do()
 	}
-	before := o.Take(ctx, effect.Tested)
+	before := o.take(ctx, effect.Tested)
 	err := do()
-	o.Take(ctx, effect.Tested)
+	o.take(ctx, effect.Tested)
 	o.pending = before.Changes
 	return err
 }

@@ -20,7 +20,7 @@ func (o *Observer) Lacks(ctx context.Context, executions int) bool {
 	if !o.Active() {
 		return false
 	}
-	w := o.Window(ctx, effect.Tested)
+	w := o.window(ctx, effect.Tested)
 	w.Done = max(0, executions-o.JobsGivenUp(ctx))
 	return o.Model().Lacks(w)
 }
@@ -30,7 +30,7 @@ func (o *Observer) CompareSoFar(ctx context.Context, n effect.Operations) effect
 	if !o.Active() {
 		return effect.Comparison{}
 	}
-	w := o.Window(ctx, effect.Tested)
+	w := o.window(ctx, effect.Tested)
 	w.Operations = n
 	return o.Model().Compare(w)
 }

@@ -61,7 +61,7 @@ func TestARecordThatNoCookieNamesMustLookLikeASession(t *testing.T) {
 			o := Observer{bed: &testbed.Testbed{}}
 			testbed.Sessions(o.bed).Hear(http.Header{"Cookie": {"c=" + named}}, nil)
 			o.pending = []effect.Change{write(named, `{"user":7,"cart":{"book":1}}`), c.record}
-			o.NoteForeignRecords(o.Window(t.Context(), effect.Tested), allHeard)
+			o.NoteForeignRecords(o.window(t.Context(), effect.Tested), allHeard)
 			if len(o.facts.Open) != want {
 				t.Errorf("%s, all answers heard: %v: %+v, want %d open places", name, allHeard, o.facts.Open, want)
 			}

@@ -13,9 +13,9 @@ func (o *Observer) Stopping(ctx context.Context, stop func() error) error {
 	if !o.Active() {
 		return stop()
 	}
-	before := o.Take(ctx, effect.Tested)
+	before := o.take(ctx, effect.Tested)
 	err := stop()
-	last := o.Take(ctx, effect.Stopping)
+	last := o.take(ctx, effect.Stopping)
 	kept, others := ofKnownTables(last.Changes, append(slices.Clip(o.facts.Controls), before))
 	if last.Changes = others; len(others) > 0 {
 		o.AddControl(last)

@@ -29,7 +29,7 @@ type forWait struct {
 type forReset struct{ *runner }
 
 func (r forReset) FinishWork(ctx context.Context)     { r.work.Finish(ctx) }
-func (r forReset) DiscardChanges(ctx context.Context) { r.window.discard(ctx) }
+func (r forReset) DiscardChanges(ctx context.Context) { r.window.Begin(ctx) }
 func (r forReset) NeedsLauncher() bool                { return r.findings.OnNewProcesses() }
 func (r forReset) AwaitQueues(ctx context.Context)    { r.Await(ctx, wait.Queues()) }
 

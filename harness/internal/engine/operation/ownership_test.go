@@ -16,38 +16,30 @@ import (
 
 const harness = "github.com/idemstorm/idemstorm/harness/"
 
-// owned lists what only this package may use, among the engine, the probes and the benchmarks. A name stands for all
-// that begin with it. The package that declares a name may use it too.
+// owned lists the borders that the compiler cannot guard, because their names are released or serve a lower layer too.
+// They hold among the engine, the probes and the benchmarks. A name stands for all names that begin with it.
 var owned = []struct {
-	job   string
-	names []string
-	also  []string // packages or files whose job needs the names as well
+	job    string
+	names  []string
+	owners []string // packages or files, beside the package that declares a name
 }{
-	{job: "wait for the end of work", names: []string{"tracker", "testbed.Testbed.AwaitConsumers", "target.Target.Effects"}},
-	{job: "open or read a window", names: []string{
-		"observe.Open", "observe.Observer.Begin", "observe.Observer.Reopen", "observe.Observer.Take", "observe.Observer.Window",
-	}},
-	{job: "capture, read or edit the stores", names: []string{"capture.Open", "capture.Recorder"}, also: []string{"observe", "bystander"}},
-	{job: "decide how jobs run", names: []string{
-		"explore.Stage.FollowsWork", "explore.Stage.BeginWork", "explore.Stage.RunJobs", "explore.Stage.FindJobs",
-	}},
-	{job: "shorten sleeps", names: []string{"sleeps", "testbed.Preloads"}},
-	{job: "give a client its operations", names: []string{"service.NewClient"}},
-	{job: "read the choice between keys and rewinds", names: []string{"target.Target.Renewal"}, also: []string{"renew", "preflight/way.go"}},
+	{"wait for work", []string{"tracker", awaitConsumers, "target.Target.Effects"}, []string{"wait", "rewinder"}},
+	{"open a window", []string{"observe.Open"}, []string{"operation", "jobs"}},
+	{"read or edit the stores", []string{"capture.Open", "capture.Recorder"}, []string{"observe", "reset", "bystander"}},
+	{"decide how jobs run", []string{"explore.Stage.FollowsWork", "explore.Stage.BeginWork", "explore.Stage.FindJobs"}, []string{"jobs"}},
+	{"run jobs", []string{runJobs}, []string{"wait"}},
+	{"shorten sleeps", []string{"sleeps", "testbed.Preloads"}, []string{"speed", "operation", "measure"}},
+	{"give a client its operations", []string{"service.NewClient"}, []string{"operation"}},
+	{"read the choice of a way", []string{"target.Target.Renewal"}, []string{"operation", "rewinder", "renew", "preflight/way.go"}},
 	{
-		job:   "ask whether operations rewind",
-		names: []string{"renewal.Way.Rewinds", "effect.Declared.Rewound"},
-		also:  []string{"renew", "preflight/way.go", "probe"}, // they choose that, and plan the stages from it
+		"ask whether operations rewind",
+		[]string{"renewal.Way.Rewinds", "effect.Declared.Rewound"},
+		[]string{"reset", "operation", "ratelimit", "renew", "preflight/way.go", "probe"},
 	},
 }
 
-// owners are the runner and its parts.
-var owners = []string{"operation", "wait", "reset", "ratelimit", "speed", "jobs", "measure"}
-
-func isOwner(p *packages.Package) bool {
-	folder, _, _ := strings.Cut(strings.TrimPrefix(p.PkgPath, harness+"internal/engine/"), "/")
-	return slices.Contains(owners, folder)
-}
+// These have no direct use. Package wait calls them through interfaces, and both names are released.
+const runJobs, awaitConsumers = "explore.Stage.RunJobs", "testbed.Testbed.AwaitConsumers"
 
 func load(t *testing.T, folders ...string) []*packages.Package {
 	for i := range folders {
@@ -63,7 +55,7 @@ func load(t *testing.T, folders ...string) []*packages.Package {
 
 func TestOnlyTheRunnerBeginsAndEndsOperations(t *testing.T) {
 	loaded := load(t, "internal/engine", "internal/probe", "bench")
-	seen, wrong := map[string]bool{}, map[string]string{}
+	seen, wrong := map[string]bool{runJobs: true, awaitConsumers: true}, map[string]string{}
 	for _, p := range loaded {
 		for _, u := range usesIn(p) {
 			for _, rule := range owned {
@@ -72,8 +64,8 @@ func TestOnlyTheRunnerBeginsAndEndsOperations(t *testing.T) {
 					continue
 				}
 				seen[rule.names[at]] = true
-				if !isOwner(p) && !slices.Contains(rule.also, p.Name) && !slices.Contains(rule.also, u.file) {
-					wrong[u.file] = fmt.Sprintf("%s uses %s; let operation.Runner %s", u.file, u.name, rule.job)
+				if !slices.Contains(rule.owners, p.Name) && !slices.Contains(rule.owners, u.file) {
+					wrong[u.file] = fmt.Sprintf("%s uses %s; let package %s %s", u.file, u.name, rule.owners[0], rule.job)
 				}
 			}
 		}

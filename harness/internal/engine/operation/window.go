@@ -17,6 +17,7 @@ import (
 // window has the changes of the open operation. It implements wait.Window.
 type window struct {
 	*observe.Observer // nil before Observe
+	observe.Windows
 
 	mu         sync.Mutex // guards the following
 	opened     time.Time
@@ -27,7 +28,7 @@ type window struct {
 func (w *window) open(ctx context.Context, p Purpose) {
 	contiguous := w.restart()
 	if !contiguous || !p.IsControl() {
-		w.discard(ctx)
+		w.Begin(ctx)
 	}
 }
 
@@ -53,12 +54,6 @@ func (w *window) setContiguous(is bool) {
 
 func (w *window) MarkStale() { w.setContiguous(false) }
 
-func (w *window) discard(ctx context.Context) {
-	if w.Active() {
-		w.Begin(ctx)
-	}
-}
-
 // read returns the changes of an operation that has ended. A trial or a control with a job left in its queue cannot pass.
 func (w *window) read(ctx context.Context, p Purpose, sent Sent, done wait.Completion) effect.Window {
 	w.setContiguous(p.IsControl())
@@ -69,29 +64,14 @@ func (w *window) read(ctx context.Context, p Purpose, sent Sent, done wait.Compl
 		w.NoteQueues()
 	}
 	if p.IsControl() || p == Load && sent.Traffic == nil { // the next window follows without a gap
-		return w.take(ctx)
+		return w.Take(ctx)
 	}
 	return w.Changes(ctx)
 }
 
-// take returns the open window, and opens the next window.
-func (w *window) take(ctx context.Context) effect.Window {
-	if w.Observer == nil {
-		return effect.Window{Kind: effect.Tested, End: time.Now()}
-	}
-	return w.Take(ctx, effect.Tested)
-}
-
-func (w *window) Changes(ctx context.Context) effect.Window {
-	if !w.Active() {
-		return effect.Window{Kind: effect.Tested, End: time.Now()}
-	}
-	return w.Window(ctx, effect.Tested)
-}
-
 func (r *runner) Observer() *observe.Observer                 { return r.window.Observer }
 func (r *runner) Changes(ctx context.Context) effect.Window   { return r.window.Changes(ctx) }
-func (r *runner) EndWindow(ctx context.Context) effect.Window { return r.window.take(ctx) }
+func (r *runner) EndWindow(ctx context.Context) effect.Window { return r.window.Take(ctx) }
 
 func (r *runner) Reopen(ctx context.Context, w effect.Window) {
 	r.window.restart()
@@ -100,7 +80,7 @@ func (r *runner) Reopen(ctx context.Context, w effect.Window) {
 
 func (r *runner) Observe(ctx context.Context, started time.Time, without ...*store.Named) *observe.Observer {
 	r.window.Close()
-	r.window.Observer = observe.Open(ctx, r.bed, started, without...)
+	r.window.Observer, r.window.Windows = observe.Open(ctx, r.bed, started, without...)
 	r.window.MarkStale()
 	r.declareReset()
 	profile := r.work.Profile()

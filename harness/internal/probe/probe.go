@@ -17,7 +17,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/flow"
-	"github.com/idemstorm/idemstorm/harness/internal/probe/exploration"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/compete"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/preflight"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/timers"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
@@ -139,12 +139,12 @@ type Route struct {
 	Again     string // the command that tests it again; "" if the commands of the stages do
 	MayRepeat bool   // nothing says that a repetition must leave the work alone
 	Stocks    Stocks
-	Rivals    []exploration.Rival
-	Another   *exploration.Rival // other recorded requests of the route itself; nil for none
-	Twice     []flow.Twice       // what it has done again after an earlier step
-	Timers    *timers.Place      // nil if time passes for this route alone
-	Idle      func(does string)  // see preflight.Listener
-	Replay    *preflight.Replay  // the same
+	Rivals    []compete.Rival
+	Another   *compete.Rival    // other recorded requests of the route itself; nil for none
+	Twice     []flow.Twice      // what it has done again after an earlier step
+	Timers    *timers.Place     // nil if time passes for this route alone
+	Idle      func(does string) // see preflight.Listener
+	Replay    *preflight.Replay // the same
 
 	OwesRestart func() bool // see exploration.Series
 }

@@ -10,10 +10,12 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/request"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/compete"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/exploration"
 	"github.com/idemstorm/idemstorm/reports"
 )
@@ -46,42 +48,39 @@ func (t *Test) compete(ctx context.Context, turn Turn) (Outcome, error) {
 	if work == nil {
 		return Outcome{}, errNoWork
 	}
-	rivals := exploration.Rivals{Name: t.Route.Title, Others: t.Route.Rivals, Check: effect.Classify(work.Facts)}
-	rivals.NotWork = notWork(work.Ledger)
+	rivals := exploration.Competition{NotWork: notWork(work.Ledger), Check: effect.Classify(work.Facts)}
+	rivals.Route, rivals.Rivals, rivals.Usage = t.Route.Title, t.Route.Rivals, t.usage(turn.Known)
 	repeats := t.Route.MayRepeat && len(rivals.Check.Repeats()) > 0
 	rivals.Itself = repeats || !way.Identical
 	if !rivals.Itself && t.Route.Another != nil {
-		rivals.Others = append(slices.Clip(rivals.Others), *t.Route.Another)
+		rivals.Rivals = append(slices.Clip(rivals.Rivals), *t.Route.Another)
 	}
-	usage := t.usage(turn.Known)
-	rivals.OwesPair, rivals.OwesLimit = t.owesFully(duty.Pair), t.owesFully(duty.Limit) && !repeats
-	rivals.MayVary = rivals.OwesPair && !t.Target.Webhook.Active() // a provider may never send an event that we have put together
-	rivals.Varies = !rivals.Itself && rivals.MayVary && exploration.CanVary(t.request().Body) && len(usage.Totals) > 0
-	stock := t.stock(turn.Known, usage)
+	rivals.RacesJobs, rivals.DuplicatesAtLimit = t.owesFully(duty.Pair), t.owesFully(duty.Limit) && !repeats
+	rivals.MayVary = t.owesFully(duty.Pair) && !t.Target.Webhook.Active() // a provider may never send an event that we have put together
+	sent := request.Request{Path: t.request().Path, Body: string(t.request().Body)}
+	rivals.Varies = !rivals.Itself && rivals.MayVary && compete.CanVary(sent) && len(rivals.Usage.Totals) > 0
+	stock := t.stock(turn.Known, rivals.Usage)
 	raises := !repeats && t.owes(duty.Limit) && stock != (duty.Stock{}) && (t.owesAll() || !stock.Unproven)
+	if raises {
+		rivals.Stock = stock
+	}
 	switch {
 	case repeats && !slices.ContainsFunc(work.Ledger, isAccountable):
 		return leftOut("the request changes nothing that is compared"), nil
 	case way.Restarts:
 		return leftOut(duty.Restarts.Why()), nil
-	case !rivals.Itself && len(rivals.Others) == 0 && !rivals.Varies && !raises:
+	case !rivals.Itself && len(rivals.Rivals) == 0 && !rivals.Varies && !raises:
 		return leftOut("the request cannot be sent as another operation"), nil
 	}
-	x, clean, err := exploration.OpenTemporaryExploration(ctx, t.inSeries(exploration.WithRivals(t.exploreOptions(turn), rivals), turn))
+	x, clean, err := exploration.OpenTemporaryExploration(ctx, t.inSeries(exploration.WithCompetition(t.exploreOptions(turn), rivals), turn))
 	if err != nil {
 		return Outcome{}, err
 	}
 	search := explore.Options{Reduce: true, Symmetry: true, Preemptions: explore.Rising, Time: t.searchTime(turn) / 3, KeepGoing: t.expectsFindings(turn.StageName)}
 	search.Latest, search.Progress = time.Now().Add(time.Until(t.Deadline)/2), func(explore.Progress) { turn.Progress.Add(1) }
 	search = t.counted(search, shortBudget/3)
-	var shown duty.Shown
-	if raises {
-		shown.Room, err = exploration.TryRaised(ctx, x, search, stock, usage)
-		if err != nil {
-			return Outcome{}, errors.Join(err, clean())
-		}
-	}
-	result, err := exploration.Compete(ctx, x, search)
+	result, room, err := exploration.Compete(ctx, x, search)
+	shown := duty.Shown{Room: room}
 	if result.Schedules == 0 && err == nil {
 		out := leftOut("no other request succeeds on the same rows")
 		out.NotChecked, out.Shown = result.NotChecked, shown

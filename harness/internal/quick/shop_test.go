@@ -57,6 +57,7 @@ func runShop() {
 	if strings.HasSuffix(s.mistake, "each-minute") {
 		go s.creditEachMinute()
 	}
+	course := openCourse(s.rows, s.mistake)
 	billing := &invoices{rows: s.rows, handler: os.Getenv("HANDLER"), effect: os.Getenv("EFFECT")}
 	if err := billing.start(); err != nil {
 		log.Fatal(err)
@@ -64,7 +65,7 @@ func runShop() {
 	for path, handle := range map[string]func(*http.Request, []byte) (int, any, error){
 		"POST /claims": s.claimFirst, "POST /cached": s.cached, "POST /orders": s.order, "POST /payouts": s.order,
 		"POST /refunds": s.refund, "POST /refunded": s.refunded, "POST /seats": s.seat, "POST /leases": s.leased,
-		"POST /filed": s.filed, "POST /looks": s.look, "POST /sales": s.sell,
+		"POST /filed": s.filed, "POST /looks": s.look, "POST /bookings": course.book,
 		"POST /invoices": billing.create, "POST /invoices/{invoice}/refund": billing.refund,
 	} {
 		http.HandleFunc(path, func(w http.ResponseWriter, r *http.Request) {

@@ -9,3 +9,8 @@ func TestVerdictsOfCallsAndLaterWork(t *testing.T) {
 	t.Parallel()
 	runTable(t, table(byLateRow, byJob, byCall))
 }
+
+func TestLimitsOfJobs(t *testing.T) {
+	t.Parallel()
+	runLimits(t, "jobs", checksOnce, kindsOfLimits)
+}

@@ -18,7 +18,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/flow"
 	"github.com/idemstorm/idemstorm/harness/internal/probe"
-	"github.com/idemstorm/idemstorm/harness/internal/probe/exploration"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/compete"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/record"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/run"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
@@ -172,7 +172,7 @@ var notInFolders = regexp.MustCompile(`[^a-z0-9]+`)
 
 // planTurns gives each chosen route with a request its turn. The main endpoint keeps the file and the folder of the test.
 func (t *Test) planTurns(all, chosen []*route, private string) (turns []*routeTurn) {
-	raced, folders := map[[2]*route]*exploration.Raced{}, map[string]bool{}
+	raced, folders := map[[2]*route]*compete.Raced{}, map[string]bool{}
 	var restarts atomic.Pointer[route] // the first route that asks
 	for _, r := range chosen {
 		if r.NotTested != "" {
@@ -182,8 +182,8 @@ func (t *Test) planTurns(all, chosen []*route, private string) (turns []*routeTu
 		turn.Stocks = r.stocks(t.o.Target, all)
 		turn.OwesRestart = func() bool { return restarts.CompareAndSwap(nil, r) || restarts.Load() == r }
 		if r.others != nil {
-			turn.Another = &exploration.Rival{
-				Name: "another " + r.Title, Ways: r.others, Events: r.signed, Raced: new(exploration.Raced), StandsIn: !r.signed,
+			turn.Another = &compete.Rival{
+				Name: "another " + r.Title, Ways: r.others, Events: r.signed, Raced: new(compete.Raced), StandsIn: !r.signed,
 			}
 		}
 		if r.state != nil || r != all[0] {
@@ -199,11 +199,11 @@ func (t *Test) planTurns(all, chosen []*route, private string) (turns []*routeTu
 				continue
 			}
 			if raced[[2]*route{r, other}] == nil {
-				raced[[2]*route{r, other}] = new(exploration.Raced)
+				raced[[2]*route{r, other}] = new(compete.Raced)
 				raced[[2]*route{other, r}] = raced[[2]*route{r, other}]
 			}
 			if ways := other.aimed(r); ways != nil {
-				turn.Rivals = append(turn.Rivals, exploration.Rival{
+				turn.Rivals = append(turn.Rivals, compete.Rival{
 					Name: other.Title, Ways: ways, Events: r.signed && other.signed, Raced: raced[[2]*route{r, other}],
 				})
 			}

@@ -3,14 +3,10 @@ package reset
 import (
 	"context"
 	"errors"
-	"maps"
 	"slices"
-	"strconv"
 	"strings"
 
-	"github.com/tidwall/gjson"
-
-	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/store/capture"
 )
@@ -42,15 +38,21 @@ func (p *Pins) ReleaseRows(ctx context.Context) error {
 	return errors.Join(recorder.Remove(ctx), recorder.Close(ctx))
 }
 
-// Number returns the value that is now committed in a column of a row.
-func (r *Rows) Number(ctx context.Context, row store.RowChange, column string) (value float64, known bool) {
+// Number returns the value that is now committed at a path of a row, such as "stock" or "item.stock".
+func (r *Rows) Number(ctx context.Context, row store.RowChange, path string) (value float64, known bool) {
+	names := delta.Split(row.Row, path)
+	if names == nil {
+		return 0, false
+	}
 	same := capture.Group{Table: row.Table, Row: row.Row, By: row.Key}
-	values, err := r.recorder.Sample(ctx, capture.Sample{Group: same, Column: column})
+	values, err := r.recorder.Sample(ctx, capture.Sample{Group: same, Column: names[0]})
 	if err != nil || len(values) != 1 {
 		return 0, false
 	}
-	value, err = strconv.ParseFloat(values[0], 64)
-	return value, err == nil
+	if len(names) > 1 {
+		return delta.Number(delta.At([]byte(values[0]), strings.Join(names[1:], ".")).String())
+	}
+	return delta.Number(values[0])
 }
 
 // Similar returns the values of a column in the rows that are most like one row.
@@ -72,23 +74,4 @@ func (r *Rows) Apply(ctx context.Context, edits ...capture.Edit) error {
 		}
 	}
 	return nil
-}
-
-// MakeRoom deletes earlier rows from the table of a new row.
-func (r *Rows) MakeRoom(ctx context.Context, row store.RowChange) error {
-	return r.recorder.Empty(ctx, row.Table, row.Row)
-}
-
-// Set writes numbers into some columns of a row, as the end of a lease does. It leaves a row alone that has other values by now.
-func (r *Rows) Set(ctx context.Context, row store.RowChange, numbers map[string]string) error {
-	lease := effect.Lease{Table: row.Table}
-	for _, column := range slices.Concat(row.Key, slices.Sorted(maps.Keys(numbers))) {
-		is := gjson.GetBytes(row.Row, gjson.Escape(column))
-		to := is.Raw
-		if number, changes := numbers[column]; changes {
-			to = strings.Replace(is.Raw, strings.Trim(is.Raw, `"`), number, 1)
-		}
-		lease.Times = append(lease.Times, effect.LeaseTime{Column: column, Is: is.Raw, Earlier: to})
-	}
-	return r.recorder.Backdate(ctx, lease)
 }

@@ -4,8 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/tidwall/gjson"
-
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 )
 
@@ -118,7 +117,7 @@ func hasMoved(changes []effect.Change, p effect.Place) bool {
 
 func kindsOf(changes []effect.Change) (kinds []writeKind) {
 	for _, c := range changes {
-		for w := range valuesIn(c) {
+		for _, w := range writesOf(c) {
 			kinds = append(kinds, writeKind{w.Place, c.Old == nil})
 		}
 	}
@@ -130,7 +129,7 @@ func kindsOf(changes []effect.Change) (kinds []writeKind) {
 func textsIn(changes []effect.Change) map[written]bool {
 	texts := map[written]bool{}
 	for _, c := range changes {
-		for w := range valuesIn(c) {
+		for _, w := range writesOf(c) {
 			if c.Tx != "" && !strings.ContainsAny(w.text, "0123456789") {
 				texts[w] = true
 			}
@@ -139,12 +138,13 @@ func textsIn(changes []effect.Change) map[written]bool {
 	return texts
 }
 
-func valuesIn(c effect.Change) map[written]bool {
-	values, old := map[written]bool{}, gjson.ParseBytes(c.Old).Map()
-	for column, is := range gjson.ParseBytes(c.New).Map() {
-		if is.Raw != old[column].Raw {
-			values[written{effect.Place{Table: c.Table, Column: column}, is.Raw}] = true
-		}
+// writesOf lists the new values of a row, such as "done" in exports.state. A deleted row has none.
+func writesOf(c effect.Change) (writes []written) {
+	if c.New == nil {
+		return nil
 	}
-	return values
+	for _, d := range delta.Of(c.Old, c.New) {
+		writes = append(writes, written{effect.Place{Table: c.Table, Column: d.Path.String()}, d.New})
+	}
+	return writes
 }

@@ -20,7 +20,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
-	"github.com/idemstorm/idemstorm/harness/internal/judge/serial"
 	"github.com/idemstorm/idemstorm/harness/internal/store/server/postgres"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
@@ -161,7 +160,6 @@ type Exploration struct {
 
 	judge       *explore.Judge
 	combination *requestGroup // the requests that run together; nil without ExploreOptions.Together
-	alone       *serial.End   // see firstAlone
 
 	searching    bool        // only the order of the steps varies
 	overtaken    bool        // see slowStep

@@ -51,7 +51,7 @@ type ExploreOptions struct {
 	// FactsDir takes the file with the facts of every schedule, from which they can be judged again; "" saves none.
 	FactsDir string
 
-	rivals   *Rivals // see WithRivals
+	rivals   *Competition // nil outside the stage compete
 	journal  *journal.Writer
 	ranOut   func(string)                  // see Series
 	tell     func(about, line string)      // the same; may be nil

@@ -10,8 +10,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/engine/measure"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/renew"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
-	"github.com/idemstorm/idemstorm/harness/internal/judge/serial"
-	"github.com/idemstorm/idemstorm/harness/internal/store"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/compete"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
@@ -42,13 +41,14 @@ func (x *system) noteRanOut(why string) {
 }
 
 // checkQuota shows that earlier stages have left the data with which the main request does its work.
-func (c *requestGroup) checkQuota(ctx context.Context) (err error) {
+func (r *trialRunner) checkQuota(ctx context.Context) (err error) {
+	c := r.x.combination
 	if c.x.inTurn && target.UsesChoices(c.x.bed.Target) { // then its requests are not alike
 		return nil
 	}
 	measure.CheckQuotaBy(c.x.ops, func() []effect.Change {
-		var end serial.End
-		end, err = c.try(ctx, 0)
+		var end compete.Result
+		end, err = r.Run(ctx, compete.Trial{Order: []int{0}})
 		if err != nil || !end.Answers[0].IsSuccess() {
 			return nil
 		}
@@ -58,15 +58,15 @@ func (c *requestGroup) checkQuota(ctx context.Context) (err error) {
 }
 
 // changesIn joins the two states of each updated row.
-func changesIn(rows []store.RowChange) (changes []effect.Change) {
+func changesIn(rows compete.Changes) (changes []effect.Change) {
 	before := map[string][]byte{}
-	for old := range updatesIn(rows) {
-		before[rowID(old)] = old.Row
+	for old := range rows.Updates {
+		before[compete.RowID(old)] = old.Row
 	}
 	for _, row := range rows {
 		if row.Added {
-			changes = append(changes, effect.Change{Table: row.Table, Old: before[rowID(row)], New: row.Row})
-		} else if before[rowID(row)] == nil {
+			changes = append(changes, effect.Change{Table: row.Table, Old: before[compete.RowID(row)], New: row.Row})
+		} else if before[compete.RowID(row)] == nil {
 			changes = append(changes, effect.Change{Table: row.Table, Old: row.Row})
 		}
 	}

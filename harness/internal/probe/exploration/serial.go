@@ -16,10 +16,11 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/request"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
-	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/serial"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/compete"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
@@ -46,10 +47,8 @@ const (
 // requestGroup is a set of requests that run together. Each schedule begins with the same rows, and is judged by how the requests end one after the other.
 type requestGroup struct {
 	x         *Exploration
-	endpoints []*target.Endpoint       // one for each request
-	of        []target.Target          // has the key and the signature of each
-	edit      func(body string) string // changes each body; may be nil
-	vary      *variation               // of the second request; may be nil
+	endpoints []*target.Endpoint // one for each request
+	of        []target.Target    // has the key and the signature of each
 	names     []string
 	seeds     []string          // what {{unique}}, {{number}} and {{choice}} follow from, for each request
 	saved     map[string]string // by setup requests
@@ -61,17 +60,16 @@ type requestGroup struct {
 	captured  []effect.Change   // the same, for the other stores
 	orders    serial.Orders
 	mostSent  map[string]int // of each call and message, in a serial order
-	events    bool           // see Rival
+	events    bool           // the requests are webhooks, which come in any order
 	warm      bool           // the warm-ups are over
 	leftWork  *atomic.Bool   // the main request has succeeded since the jobs last ran
 
-	jobRaces    []*jobRace // see raceJobs
-	racedInJobs []string   // the places that these have compared
-	jobGaps     []duty.Gap
-	jobsAtLimit bool
+	trial  compete.Trial   // that is being played; zero outside the stage compete
+	edited compete.Changes // by the edits of a race. Its findings begin from these rows
 
-	atLimit bool       // see approachLimit
-	near    *nearLimit // may be nil
+	raced       bool     // the serial orders belong to an earlier race
+	racedInJobs []string // the totals that races of jobs have compared
+	limitKnown  bool     // an earlier race has reached a limit, or has said that it found none
 	chance
 }
 
@@ -253,15 +251,11 @@ func (c *requestGroup) send(ctx context.Context, request int) explore.Play {
 	if x.opts.Keys == NoKeys {
 		key = ""
 	}
-	r, headers := t.Sent(e, target.Usual, key, c.values(request), x.headers(user.ID))
-	if c.edit != nil {
-		r.Body = []byte(c.edit(string(r.Body)))
-	}
-	r.Path, r.Body = c.varied(request, r.Path, r.Body)
-	t.Webhook.Sign(headers, r.Body, time.Now())
+	r, headers := c.render(request, key)
+	t.Webhook.Sign(headers, []byte(r.Body), time.Now())
 	client := x.client(request)
 	play := client.Play(client.Send(ctx, explore.Case{Key: c.keys[request], User: user.ID}, explore.Request{
-		Method: e.Method, Path: r.Path, Body: string(r.Body), Meaning: e.Name(), Sign: func(h http.Header, _ explore.Case) { maps.Copy(h, headers) },
+		Method: e.Method, Path: r.Path, Body: r.Body, Meaning: e.Name(), Sign: func(h http.Header, _ explore.Case) { maps.Copy(h, headers) },
 	}))
 	if e == c.endpoints[0] && contract.Success(play.Answer.Status) {
 		c.leftWork.Store(true)
@@ -269,10 +263,30 @@ func (c *requestGroup) send(ctx context.Context, request int) explore.Play {
 	return play
 }
 
+// render returns the n-th request with the values of the trial.
+func (c *requestGroup) render(n int, key string) (request.Request, http.Header) {
+	user := c.x.bed.Accounts.Users[c.userOf(n)]
+	filled, headers := c.of[n].Sent(c.endpoints[n], target.Usual, key, c.values(n), c.x.headers(user.ID))
+	r := request.Request{Path: filled.Path, ContentType: headers.Get("Content-Type"), Body: string(filled.Body)}
+	return c.variationOf(n).In(c.trial.Amount.In(r)), headers
+}
+
+func (c *requestGroup) variationOf(request int) compete.Variation {
+	if request == 0 {
+		return compete.Variation{}
+	}
+	return c.trial.Vary
+}
+
+func (c *requestGroup) userOf(request int) int { return c.variationOf(request).User }
+
 // values are what the placeholders of a request stand for. All requests use the same position.
 func (c *requestGroup) values(request int) target.Values {
 	// Rivals ask for equal amounts, so that a limit which is near for one of them admits either.
 	v := target.Values{Seed: c.seeds[request], Saved: c.saved, Alike: c.x.opts.rivals != nil && !c.x.inTurn}
+	if c.trial.Duplicate {
+		v.Seed = c.seeds[0]
+	}
 	if len(c.keys) > 0 {
 		v.Key = c.keys[request]
 	}
@@ -284,22 +298,31 @@ func (c *requestGroup) values(request int) target.Values {
 
 // fresh puts the rows back and makes new keys.
 func (c *requestGroup) fresh(ctx context.Context) (explore.Case, error) {
-	if c.changed {
-		if _, err := c.end(ctx, nil); err != nil {
-			return explore.Case{}, err
-		}
-	}
-	if err := c.renewLimits(ctx); err != nil {
+	err := c.makeReady(ctx)
+	if err != nil {
 		return explore.Case{}, err
 	}
-	if c.x.needsWarmUp {
-		if err := c.warmUp(ctx); err != nil {
-			return explore.Case{}, err
-		}
+	return c.begin(ctx)
+}
+
+// makeReady ends the open schedule, and warms new processes up.
+func (c *requestGroup) makeReady(ctx context.Context) (err error) {
+	if c.changed {
+		_, err = c.end(ctx, nil)
 	}
+	if err == nil {
+		err = c.renewLimits(ctx)
+	}
+	if err == nil && c.x.needsWarmUp {
+		err = c.warmUp(ctx)
+	}
+	return err
+}
+
+func (c *requestGroup) begin(ctx context.Context) (explore.Case, error) {
 	err := c.x.ops.Begin(ctx, operation.Together, c.newKeys)
-	if err == nil && c.near != nil {
-		err = c.near.set(ctx)
+	if err == nil {
+		err = c.applyEdits(ctx)
 	}
 	if err != nil {
 		return explore.Case{}, err
@@ -311,16 +334,19 @@ func (c *requestGroup) fresh(ctx context.Context) (explore.Case, error) {
 func (c *requestGroup) newKeys(context.Context) error {
 	c.changed, c.keys = true, nil
 	for request := range c.names {
-		key := c.of[request].Key.NewKey()
-		if t := c.x.bed.Target; t.Key.In == target.KeyInNone && t.SetupUsesUnique() { // setup has named the operation
-			key = c.seeds[request]
-		}
-		if request > 0 && c.x.opts.Keys == SameKey {
-			key = c.keys[0]
-		}
-		c.keys = append(c.keys, key)
+		c.keys = append(c.keys, c.newKey(request))
 	}
 	return nil
+}
+
+func (c *requestGroup) newKey(request int) string {
+	switch t := c.x.bed.Target; {
+	case request > 0 && (c.x.opts.Keys == SameKey || c.trial.Duplicate):
+		return c.keys[0]
+	case t.Key.In == target.KeyInNone && t.SetupUsesUnique(): // setup has named the operation
+		return c.seeds[request]
+	}
+	return c.of[request].Key.NewKey()
 }
 
 // scenario runs the requests together.
@@ -339,10 +365,9 @@ func (c *requestGroup) class(request int) string {
 	v := c.values(request)
 	v.Key = "any"
 	r := c.endpoints[request].Render(target.Usual, v)
-	path, body := c.varied(request, r.Path, r.Body)
-	class := c.endpoints[request].Method + " " + path + " " + string(body)
-	if user := c.userOf(request); user > 0 {
-		class += fmt.Sprint(" by user ", user)
+	class := c.endpoints[request].Method + " " + r.Path + " " + string(r.Body)
+	if varied := c.variationOf(request); varied != (compete.Variation{}) {
+		class += " with another " + varied.Name()
 	}
 	return class
 }

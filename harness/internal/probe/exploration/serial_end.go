@@ -16,6 +16,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/invariant"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/serial"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/compete"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
@@ -43,18 +44,23 @@ func (c *requestGroup) describe(ctx context.Context, ended operation.Result, pla
 	}
 	e.WorkOnly = c.x.opts.rivals != nil
 	names := c.namesOfKeys()
-	e.Rows = append(c.changedKeys(ended, names), c.changedRows(c.near.asBeginning(ended.Rows), names)...)
+	e.Rows = append(c.changedKeys(ended, names), c.changedRows(compete.Changes(ended.Rows).Since(c.edited), names)...)
 	e.Drawn = ended.Drawn
 	withoutCounterValues(e.Rows, e.Drawn)
 	charges, err := c.newCharges(ctx, names)
 	e.Rows = slices.Concat(e.Rows, c.callsAndMessages(ended.Window), charges)
 	for request, play := range plays {
-		e.Answers = append(e.Answers, serial.Answer{
-			Status: play.Answer.Status, Received: play.Answer.Received, Busy: isBusy(play) || c.gotErrorPage(request, play),
-			Values: compared(c.x.notCompared(), target.AnswersPlace, serial.Timeless(serial.Values([]byte(play.Answer.Body), names))),
-		})
+		e.Answers = append(e.Answers, c.answerTo(request, play))
 	}
 	return e, err
+}
+
+func (c *requestGroup) answerTo(request int, play explore.Play) serial.Answer {
+	values := serial.Timeless(serial.Values([]byte(play.Answer.Body), c.namesOfKeys()))
+	return serial.Answer{
+		Status: play.Answer.Status, Received: play.Answer.Received, Busy: isBusy(play) || c.gotErrorPage(request, play),
+		Values: compared(c.x.notCompared(), target.AnswersPlace, values),
+	}
 }
 
 // gotErrorPage reports whether a request got a page although its successes redirect. It may have lost a conflict.

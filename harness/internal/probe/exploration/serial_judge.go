@@ -336,7 +336,7 @@ const NoLimit = "two different requests at the limit of a balance, a stock or a 
 
 // notChecked says that the requests have not competed for the last of anything, and that their jobs have not raced.
 func (c *requestGroup) notChecked() (out []string) {
-	if c.isOneEndpoint() && c.x.opts.Keys == DifferentKeys && c.orders.AllSucceed() && !c.isSecondRace() && !c.jobsAtLimit {
+	if c.isOneEndpoint() && c.x.opts.Keys == DifferentKeys && c.orders.AllSucceed() && !c.limitKnown {
 		out = append(out, NoLimit)
 	}
 	return append(out, c.x.jobs.SerialJobs(c.racedInJobs)...)

@@ -172,7 +172,7 @@ func (x *Exploration) stateOfTestbed(ctx context.Context) pool.State {
 func (x *Exploration) stateAfterPairs(ctx context.Context) pool.State {
 	rivals, check := x.opts.rivals, x.check()
 	switch {
-	case rivals == nil, len(rivals.Others) > 0, check == nil, x.ops.Traits().HasBackgroundWork, !x.pins.HandBack(ctx):
+	case rivals == nil, len(rivals.Rivals) > 0, check == nil, x.ops.Traits().HasBackgroundWork, !x.pins.HandBack(ctx):
 		return pool.Changed
 	case x.ops.Traits().Exclusive:
 		return pool.Working

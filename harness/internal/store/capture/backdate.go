@@ -41,6 +41,9 @@ func (r *Recorder) Empty(ctx context.Context, table string, like []byte) error {
 
 // Apply makes an edit in the store that has its table. It does nothing with ReadOnly.
 func (r *Recorder) Apply(ctx context.Context, e Edit) error {
+	if alike, is := e.(DeleteAlike); is {
+		return r.Empty(ctx, alike.Table, alike.Like)
+	}
 	return r.write(func(b Backdater) error { return b.Apply(ctx, e) })
 }
 

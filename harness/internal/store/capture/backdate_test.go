@@ -4,12 +4,14 @@ package capture_test
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/tidwall/gjson"
 
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/store/capture"
 )
@@ -166,6 +168,33 @@ func TestEditsMakeRoomInAPoolAndInAnArray(t *testing.T) {
 		slices.Sort(unique)
 		if err != nil || !slices.Equal(unique, []string{"code", "id"}) {
 			t.Errorf("the unique columns are %q (%v)", unique, err)
+		}
+	})
+}
+
+func TestNumbersOfOneRowAreSetTogetherAlsoInsideJSON(t *testing.T) {
+	inSQL(t, func(t *testing.T, db session, o setup, _ effect.Store) {
+		db.do(`CREATE TABLE piles (id int PRIMARY KEY, spare int, used int, doc json, note varchar(40), CHECK (spare + used = 9))`)
+		r := record(t, o)
+		db.do(`INSERT INTO piles VALUES (1, 8, 1, '{"left": 7, "most": 9}', '{"left":"7"}')`)
+		row := capture.Group{Table: "piles", Row: r.read()[0].New, By: []string{"id"}}
+		want := map[string]float64{"spare": 2, "used": 7, "doc.left": 3, "doc.most": 4, "note.left": 5}
+		var edits []capture.Edit
+		for path, n := range want {
+			edits = capture.Join(edits, capture.Set{Group: row, Numbers: map[string]float64{path: n}})
+		}
+		for _, edit := range edits {
+			check(t, r.Apply(t.Context(), edit))
+		}
+		if o.ReadOnly {
+			r.expect()
+			return
+		}
+		r.read()
+		db.do(`DELETE FROM piles`)
+		want["id"] = 1
+		if got := delta.Numbers(r.read()[0].Old); !maps.Equal(got, want) {
+			t.Errorf("the row has %v, want %v", got, want)
 		}
 	})
 }

@@ -14,7 +14,7 @@ import (
 
 // This file has the writes with which a test makes room in data that it rewinds.
 
-// Edit is one of Delete, Reopen, Rename and Resize.
+// Edit is one of Set, Delete, DeleteAlike, Reopen, Rename and Resize.
 type Edit interface {
 	Rows() Group
 	SQL(quotedTable string, d Dialect) string
@@ -80,6 +80,12 @@ func (e Delete) SQL(table string, d Dialect) string {
 	return fmt.Sprintf(form, table+e.where(d), MostEmptied+1)
 }
 
+// DeleteAlike empties a table as Recorder.Empty does. In a large table, it deletes the rows that are like a new row.
+type DeleteAlike struct {
+	Delete
+	Like json.RawMessage
+}
+
 // Reopen copies some columns from one row, which the group names by its key, to MostReopened rows of its table.
 type Reopen struct {
 	Group
@@ -135,12 +141,19 @@ type Resize struct {
 
 // SQL implements Edit.
 func (e Resize) SQL(table string, d Dialect) string {
-	column, assign := e.Path[0], d.Assign
-	if assign == nil {
-		assign = d.Equals
+	return "UPDATE " + table + " AS edited SET " + d.assign(e.Path[0], e.Resized()) + e.where(d)
+}
+
+// Resized is the new value of the column.
+func (e Resize) Resized() gjson.Result {
+	return gjson.Parse(resized(e.Value(e.Path[0]), e.Path[1:], e.Length))
+}
+
+func (d Dialect) assign(column string, value gjson.Result) string {
+	if d.Assign == nil {
+		return d.Equals(column, value)
 	}
-	value := gjson.Parse(resized(e.Value(column), e.Path[1:], e.Length))
-	return "UPDATE " + table + " AS edited SET " + assign(column, value) + e.where(d)
+	return d.Assign(column, value)
 }
 
 func resized(value gjson.Result, path []string, length int) string {

@@ -1,6 +1,7 @@
 package memory
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,6 +10,7 @@ import (
 	"github.com/tidwall/gjson"
 	"github.com/tidwall/sjson"
 
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/store/capture"
 )
@@ -38,20 +40,38 @@ func (t *tables) Backdate(_ context.Context, lease effect.Lease) (err error) {
 	return nil
 }
 
-// Apply implements capture.Backdater. It can only delete.
-func (t *tables) Apply(_ context.Context, e capture.Edit) error {
+// Apply implements capture.Backdater. It cannot rename.
+func (t *tables) Apply(ctx context.Context, e capture.Edit) error {
+	if set, is := e.(capture.Set); is {
+		return t.Backdate(ctx, set.Lease())
+	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	group := t.group(e.Rows())
-	if _, deletes := e.(capture.Delete); !deletes && len(group) > 0 {
-		return fmt.Errorf("%T: %w", e, errors.ErrUnsupported)
+	if len(group) == 0 || len(group) > capture.MostEmptied {
+		return nil
 	}
-	if len(group) <= capture.MostEmptied {
+	switch e := e.(type) {
+	case capture.Delete:
 		for _, at := range group {
 			delete(t.rows, at)
 		}
+	case capture.Resize:
+		t.write(group, e.Path[0], e.Resized())
+	case capture.Reopen:
+		for _, column := range e.Columns {
+			t.write(t.group(capture.Group{Table: e.Table}), column, e.Value(column))
+		}
+	default:
+		return fmt.Errorf("%T: %w", e, errors.ErrUnsupported)
 	}
 	return nil
+}
+
+func (t *tables) write(rows []address, column string, value gjson.Result) {
+	for _, at := range rows {
+		t.rows[at] = delta.With(t.rows[at], column, cmp.Or(value.Raw, "null"))
+	}
 }
 
 // UniqueColumns implements capture.Backdater. The store has no index beside the id.

@@ -17,12 +17,13 @@ type Verb string
 const (
 	Get    Verb = "GET"    // finds the row
 	First  Verb = "FIRST"  // finds the row of the table with the lowest id
+	All    Verb = "ALL"    // finds an object with all rows of the table by their ids
 	Insert Verb = "INSERT" // adds the row; if it exists, finds it and refuses the transaction
 	Put    Verb = "PUT"    // adds or replaces the row
 	Delete Verb = "DELETE" // removes the row; if there is none, refuses the transaction
 )
 
-func (v Verb) writes() bool { return v != Get && v != First }
+func (v Verb) writes() bool { return v != Get && v != First && v != All }
 
 // Command concerns one row.
 type Command struct {
@@ -66,6 +67,8 @@ func (t *tables) commit(tx Transaction) (reply Reply) {
 		switch {
 		case c.Verb == Insert && exists, c.Verb == Delete && !exists, c.Was != nil && !slices.Equal(c.Was, old):
 			return Reply{Found: old, Refused: true}
+		case c.Verb == All:
+			reply.Found = t.rowsOf(c.Table)
 		case c.Verb.writes():
 			changes = append(changes, effect.Change{
 				Store: effect.Store(steps), Tx: strconv.Itoa(t.commits), Table: c.Table, Row: c.ID, Old: old, New: c.Row,
@@ -84,6 +87,17 @@ func (t *tables) commit(tx Transaction) (reply Reply) {
 	}
 	t.commits, t.changes, reply.Written = t.commits+1, append(t.changes, changes...), len(changes)
 	return reply
+}
+
+func (t *tables) rowsOf(table string) json.RawMessage {
+	rows := map[string]json.RawMessage{}
+	for at, row := range t.rows {
+		if at.table == table {
+			rows[at.id] = row
+		}
+	}
+	all, _ := json.Marshal(rows) // each row has arrived as JSON
+	return all
 }
 
 func (t *tables) lowestID(table string) string {

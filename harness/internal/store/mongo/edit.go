@@ -19,6 +19,9 @@ func (s *mongoServer) Apply(ctx context.Context, e capture.Edit) (err error) {
 	if s.foreign {
 		return store.ErrCannotRewind
 	}
+	if set, is := e.(capture.Set); is {
+		return s.Backdate(ctx, set.Lease())
+	}
 	for _, c := range s.collections {
 		if c.Name == e.Rows().Table {
 			err = errors.Join(err, applyEdit(ctx, c.source, e))

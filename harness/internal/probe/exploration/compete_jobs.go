@@ -9,8 +9,8 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
-	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/invariant"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/compete"
 )
 
 // This file races the jobs of two different requests that move one total. Jobs may rightly run in another order than
@@ -19,25 +19,24 @@ import (
 // lineUps bounds the tries to bring two jobs to two processes. Their queue chooses the workers.
 const lineUps = 3
 
-// jobRace is a job with the totals that it moves. Each has its value after two requests in turn.
+// RaceJobs leaves no line NoLimit: either no limit was looked for yet, or the jobs have reached one.
+func (r *trialRunner) RaceJobs(ctx context.Context, t compete.Trial, race compete.JobRace) (goOn bool, err error) {
+	c := r.x.combination
+	outdated := append(r.x.jobs.SerialJobs(c.racedInJobs), NoLimit)
+	c.racedInJobs = schedule.AddNew(c.racedInJobs, race.Places...)
+	c.limitKnown = c.limitKnown || len(t.Edits) > 0
+	j := &jobRace{requestGroup: c, job: race.Job, wrong: race.Wrong}
+	goOn, err = r.judge(ctx, t, func() (schedule.Result, error) { return j.run(ctx, r.search) })
+	r.all.NotChecked = slices.DeleteFunc(r.all.NotChecked, func(line string) bool { return slices.Contains(outdated, line) })
+	r.all.NotChecked = schedule.AddNew(r.all.NotChecked, r.x.jobs.SerialJobs(c.racedInJobs)...)
+	return goOn, err
+}
+
 type jobRace struct {
 	*requestGroup
-	job      *explore.Job
-	totals   []movedNumber
-	unproven []movedNumber  // a wrong one leaves a gap, and no finding
-	counts   []movedNumber  // of one execution; see fillTable
-	plays    []explore.Play // of the requests
-}
-
-func (j *jobRace) about(totals ...movedNumber) *jobRace {
-	return &jobRace{requestGroup: j.requestGroup, job: j.job, totals: totals}
-}
-
-func (j *jobRace) places() (places []string) {
-	for _, n := range slices.Concat(j.totals, j.unproven) {
-		places = append(places, n.place())
-	}
-	return places
+	job   *explore.Job
+	wrong func(compete.Changes) (total string)
+	plays []explore.Play // of the requests
 }
 
 // run orders the steps of two workers. If one process takes both jobs, it releases them together in rounds.
@@ -97,15 +96,12 @@ func (j *jobRace) judgeTotals(ctx context.Context, _ explore.Case, _ []explore.P
 	if err != nil {
 		return schedule.Outcome{}, err
 	}
-	wrong := slices.IndexFunc(j.totals, j.differs)
-	if isHarmful(facts) || wrong >= 0 && explore.HasWorkedTwice(j.x.stage, j.job) {
+	wrong := j.wrong(j.undone)
+	if isHarmful(facts) || wrong != "" && explore.HasWorkedTwice(j.x.stage, j.job) {
 		return j.judgeFacts(ctx, facts, j.plays)
 	}
-	if wrong >= 0 {
-		j.askAboutUnfinished(j.totals[wrong])
-	}
-	if at := slices.IndexFunc(j.unproven, j.differs); at >= 0 {
-		j.jobGaps = schedule.AddNew(j.jobGaps, duty.Gap{Obstacle: duty.UnprovenTotal, At: j.unproven[at].place()})
+	if wrong != "" {
+		j.askAboutUnfinished(wrong)
 	}
 	facts.End = nil
 	out := schedule.Outcome{Answers: shownAnswers(j.plays), Violated: j.x.judgeSchedule(facts)}
@@ -114,9 +110,9 @@ func (j *jobRace) judgeTotals(ctx context.Context, _ explore.Case, _ []explore.P
 }
 
 // askAboutUnfinished is for a job that has lost a conflict. The service may run it again after the test.
-func (j *jobRace) askAboutUnfinished(n movedNumber) {
+func (j *jobRace) askAboutUnfinished(total string) {
 	text := fmt.Sprintf("After the jobs of two different requests at once, the work of one was missing in %s. "+
-		"If the service runs that job again later, shorten that delay for the test", n.place())
+		"If the service runs that job again later, shorten that delay for the test", total)
 	d := verdict.Ask(verdict.Question{Kind: verdict.Unconfirmed, Owner: invariant.Serializable, Text: text})
 	j.x.judge.Note(invariant.Judgement{Open: d.Open, Questions: d.Questions})
 }

@@ -1,0 +1,156 @@
+package compete
+
+import (
+	"context"
+	"slices"
+
+	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
+)
+
+// This file finds the totals of each job, for jobs.go.
+
+func (s *session) findJobRaces(ctx context.Context, pair Trial) *jobRaces {
+	pair.AwaitJobs = true
+	j := &jobRaces{session: s, pair: pair}
+	if !s.RacesJobs || !slices.ContainsFunc(s.service.Jobs, mayOverlap) {
+		return j
+	}
+	first := s.run(ctx, pair.sending(0))
+	if !first.succeeded() {
+		j.noteFailure(ctx, pair)
+		return j
+	}
+	var shared []reading
+	for _, r := range j.afterTwo(ctx, pair, s.limitsIn(first.Rows)) {
+		if r.isShared(stepsTo(r)) {
+			shared = append(shared, r)
+		}
+		if r.usage().Step() > 0 && stepsTo(r) >= 2 && r.narrow(pair).at == nil {
+			j.growing = append(j.growing, r.limit)
+		}
+	}
+	byJob := j.assignToJobs(ctx, j.inEitherOrder(ctx, pair, shared))
+	for _, job := range s.service.Jobs {
+		if mayOverlap(job) {
+			j.jobs = append(j.jobs, j.proveTotals(ctx, job, byJob[job]))
+		}
+	}
+	return j
+}
+
+// mayOverlap is false for a lone poller, which takes one piece of work after the other.
+func mayOverlap(job *explore.Job) bool { return !job.Polls || job.Instances > 1 }
+
+// afterTwo reads some limits after both requests and their jobs. It returns nil unless both requests succeed.
+func (j *jobRaces) afterTwo(ctx context.Context, pair Trial, limits []limit) []reading {
+	if len(limits) == 0 {
+		return nil
+	}
+	rows, succeeded := j.sendBoth(ctx, pair.sending(0, 1))
+	if !succeeded {
+		return nil
+	}
+	return readAll(limits, rows)
+}
+
+// inEitherOrder keeps the readings that also hold if the second request comes first.
+func (j *jobRaces) inEitherOrder(ctx context.Context, pair Trial, readings []reading) []reading {
+	if len(readings) == 0 {
+		return nil
+	}
+	rows, succeeded := j.sendBoth(ctx, pair.sending(1, 0))
+	return slices.DeleteFunc(readings, func(r reading) bool { return !succeeded || r.differsIn(rows) })
+}
+
+// sendBoth plays a trial of two requests. The second may fail by chance, so a failure counts only if it comes again.
+func (j *jobRaces) sendBoth(ctx context.Context, t Trial) (_ Changes, succeeded bool) {
+	r := j.run(ctx, t)
+	if r.successes() == 1 {
+		r = j.runAgain(ctx, t)
+	}
+	if !r.succeeded() || j.isRateLimited(r) {
+		j.noteFailure(ctx, t)
+	}
+	return r.Rows, r.successes() == 2
+}
+
+// noteFailure leaves a gap if a request has failed that is known to succeed from the usual data.
+func (j *jobRaces) noteFailure(ctx context.Context, t Trial) {
+	if j.goesOn(ctx) && len(t.Edits) == 0 && !j.atLimit {
+		j.noteGap(duty.FailedTrial, "")
+	}
+}
+
+// assignToJobs gives each number to the last job before which it lacks its final value. A total that cannot be read
+// between the jobs goes to all of them.
+func (j *jobRaces) assignToJobs(ctx context.Context, totals []reading) map[*explore.Job][]reading {
+	if len(totals) == 0 || !j.mayPlay(ctx) {
+		return nil
+	}
+	byJob := map[*explore.Job][]reading{}
+	last := make([]*explore.Job, len(totals))
+	j.err = j.runner.TraceJobs(ctx, func(rows Rows, job *explore.Job) {
+		for i, total := range totals {
+			value, known := 0.0, false
+			if n, isNumber := total.limit.(number); isNumber {
+				value, known = rows.Number(ctx, n.row, n.Column)
+			}
+			switch {
+			case !known:
+				byJob[job] = append(byJob[job], total)
+			case !isNear(value, total.usage().Is):
+				last[i] = job
+			}
+		}
+	})
+	for i, job := range last {
+		byJob[job] = append(byJob[job], totals[i])
+	}
+	return byJob
+}
+
+// proveTotals keeps a number only if a job moves it from any value. Another number may be the id of the last order.
+func (j *jobRaces) proveTotals(ctx context.Context, job *explore.Job, candidates []reading) jobTotals {
+	proved := jobTotals{job: job}
+	for _, r := range candidates {
+		n, isNumber := r.limit.(number)
+		if !isNumber {
+			proved.totals = append(proved.totals, r)
+			continue
+		}
+		adds, wasSet := j.addsTo(ctx, n)
+		if !wasSet { // a constraint may tie the number to the others
+			n.tied = othersInRow(n, candidates)
+			adds, wasSet = j.addsTo(ctx, n)
+		}
+		switch {
+		case adds:
+			proved.totals = append(proved.totals, reading{n, r.want})
+		case !wasSet:
+			proved.unproven = append(proved.unproven, r)
+		}
+	}
+	return proved
+}
+
+func (j *jobRaces) addsTo(ctx context.Context, n number) (adds, wasSet bool) {
+	for _, value := range []float64{n.after(-1), n.Is} {
+		m := n.moveFrom(ctx, j.session, j.pair, value)
+		if m.edited && isNear(m.to, value+n.Step()) {
+			return true, true
+		}
+		wasSet = wasSet || m.edited
+	}
+	return false, wasSet
+}
+
+func othersInRow(n number, readings []reading) (others []use) {
+	for _, r := range readings {
+		other, isNumber := r.limit.(number)
+		if isNumber && other.Column != n.Column && RowID(other.row) == RowID(n.row) {
+			others = append(others, other.use)
+		}
+	}
+	return others
+}

@@ -3,10 +3,8 @@ package duty
 import (
 	"maps"
 	"slices"
-	"strconv"
 
-	"github.com/tidwall/gjson"
-
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
@@ -20,13 +18,13 @@ type Move struct {
 }
 
 // MovesIn compares two states of a row. A number that falls is its own limit, as a stock is. For one that rises, any
-// other number may be the capacity.
+// other number may be the capacity. The column of a number inside JSON is its path, such as item.stock.
 func MovesIn(table string, old, now []byte) (moves []Move) {
-	before, after := numbersIn(old), numbersIn(now)
-	for _, column := range slices.Sorted(maps.Keys(before)) {
-		is, stays := after[column]
-		m := Move{Place: effect.Place{Table: table, Column: column}, Was: before[column], Is: is}
-		if !stays || m.Was == m.Is {
+	before, after := delta.Numbers(old), delta.Numbers(now)
+	for _, d := range delta.Of(old, now) {
+		column := d.Path.String()
+		m := Move{Place: effect.Place{Table: table, Column: column}, Was: before[column], Is: after[column]}
+		if d.Difference() == nil || m.Was == m.Is || m.Was != delta.Parse(d.Old).Float() { // or an array has shifted
 			continue
 		}
 		next := 2*m.Is - m.Was
@@ -45,20 +43,9 @@ func MovesIn(table string, old, now []byte) (moves []Move) {
 
 // ColumnsBetween lists those of a row that hold at least one number, and less than another.
 func ColumnsBetween(row []byte, least, below float64) []string {
-	numbers := numbersIn(row)
+	numbers := delta.Numbers(row)
 	maps.DeleteFunc(numbers, func(column string, n float64) bool { return n < least || n >= below })
 	return slices.Sorted(maps.Keys(numbers))
-}
-
-func numbersIn(row []byte) map[string]float64 {
-	numbers := map[string]float64{}
-	for column, value := range gjson.ParseBytes(row).Map() {
-		n, err := strconv.ParseFloat(value.String(), 64)
-		if err == nil {
-			numbers[column] = n
-		}
-	}
-	return numbers
 }
 
 // Step is by how much the number has risen.

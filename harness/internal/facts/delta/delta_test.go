@@ -46,6 +46,7 @@ func TestAnEditKeepsTheSpelling(t *testing.T) {
 func TestOfListsWhatDiffers(t *testing.T) {
 	for _, c := range []struct{ old, now, want string }{
 		{``, `{"b": 1, "a": "x", "c": null}`, "a:>x b:>1"},
+		{`17`, `"a7"`, ":17>a7"},
 		{`{"a": 1}`, ``, "a:1>"},
 		{`{"a": {}}`, `{"a": {"b": true}}`, "a.b:>true"},
 		{`{"a": "{\"x\":1,\"y\":2}"}`, `{"a": "{\"y\": 2, \"x\": 1}"}`, ""},
@@ -67,12 +68,15 @@ func TestOfListsWhatDiffers(t *testing.T) {
 
 func TestEachSpellingOfATimeGivesTheSameSecond(t *testing.T) {
 	want := time.Date(2027, 1, 2, 13, 0, 0, 0, time.UTC)
-	for _, text := range []string{"2027-01-02T13:00:00.25Z", "2027-01-02 13:00", "1798894800.5", "1798894800250", "1798894800250000"} {
+	for _, text := range []string{
+		"2027-01-02 13:00:00.25 +0000 UTC m=+0.25", "2027-01-02T13:00+01:00[Europe/Paris]",
+		"2027-01-02T13:00:00.25Z", "2027-01-02 13:00", "1798894800.5", "1798894800250", "1798894800250000",
+	} {
 		if got, _ := Time(text); !got.Equal(want) {
 			t.Errorf("%s: got %v", text, got)
 		}
 	}
-	for _, text := range []string{"", Null, "700", "99999999999", "paid 2027-01-02 13:00"} {
+	for _, text := range []string{"", Null, "700", "99999999999", "paid 2027-01-02 13:00", "2027-01-02 13:00 PAID"} {
 		if IsTime(text) {
 			t.Errorf("%q is no time", text)
 		}

@@ -37,12 +37,16 @@ type Row map[Path]string
 const Null = "\x00"
 
 // Flatten takes a row apart, also the JSON in its texts. It returns nil for no row.
+// A single value, such as the answer 17, has the empty path.
 func Flatten(row []byte) Row {
 	if len(row) == 0 {
 		return nil
 	}
-	flat := Row{}
-	for column, value := range Read(row).Members {
+	flat, whole := Row{}, Read(row)
+	if !whole.IsDocument() {
+		flat.add(Path{}, whole, 0)
+	}
+	for column, value := range whole.Members {
 		flat.add(Path{Column: column}, value, 0)
 	}
 	return flat

@@ -4,11 +4,15 @@ import (
 	"math"
 	"regexp"
 	"strconv"
+	"strings"
 	"time"
 )
 
 // timestamp matches a date with a time of day, as databases and programs write it.
 var timestamp = regexp.MustCompile(`(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d)(:\d\d)?([.,]\d+)?( ?(Z|UTC|[+-]\d\d(:?\d\d)?))?`)
+
+// zoneName matches what Go and Java write after a timestamp: " CET m=+0.25" or "[Europe/Paris]".
+var zoneName = regexp.MustCompile(`^(( [A-Z]{3,5}| [+-]\d+)?( m=[+-][\d.]+)?|\[[\w/+-]+\])$`)
 
 // A number can be a Unix time if it lies between these years.
 var (
@@ -27,12 +31,18 @@ func Time(text string) (at time.Time, ok bool) {
 	}
 	layout := time.DateOnly
 	parts := timestamp.FindStringSubmatch(text)
-	if parts != nil && parts[0] == text {
+	if parts != nil && isOnlyTime(text, parts[0], parts[5]) {
 		text = parts[1] + " " + parts[2] + parts[3]
 		layout = time.DateTime[:len(text)]
 	}
 	at, err := time.Parse(layout, text)
 	return at, err == nil
+}
+
+// isOnlyTime reports whether a text has nothing but a timestamp. The name of a zone may follow an offset.
+func isOnlyTime(text, stamp, offset string) bool {
+	rest, begins := strings.CutPrefix(text, stamp)
+	return begins && (rest == "" || offset != "" && zoneName.MatchString(rest))
 }
 
 // IsTime reports whether a value has one of the forms of Time. That includes MySQL's "0000-00-00 00:00:00".

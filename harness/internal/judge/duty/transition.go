@@ -50,7 +50,9 @@ func TransitionIn(old, now []byte, request Words) (t Transition) {
 // isShared is false for a value by which a request may find its row. A copy would let the retry find another.
 func isShared(was, is delta.Node, request Words) bool {
 	switch {
-	case was.IsBool(), was.String() == "", was.String() == "0", was.String() == "1", isTime(was.String()):
+	case was.IsBool(), was.String() == "", was.String() == "0", was.String() == "1":
+		return true
+	case isTime(was.String()) && !delta.IsDecimal(was.String()): // a number such as 1700000042 may be a code
 		return true
 	case request[was.String()]:
 		return false

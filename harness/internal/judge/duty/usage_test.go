@@ -33,6 +33,7 @@ func TestOtherRowsGetNoValueByWhichARequestMayFindItsOwn(t *testing.T) {
 		{`{"taken": 0}`, `{"taken": 1, "holder.name": "ann"}`, "holder.name taken"},
 		{`{"holder": "ann", "owner": 7}`, `{"holder": null, "owner": 0}`, ""},
 		{`{"token": "secret", "hash": "9f3a"}`, `{"token": "other", "hash": "77b0"}`, ""},
+		{`{"code": "1700000042"}`, `{"code": "used"}`, ""},
 		{`{"a.0": "x"}`, `{"a.0": "x", "a.1": "y"}`, ""},
 	} {
 		got := TransitionIn([]byte(c.old), []byte(c.now), WordsIn("token=secret"))

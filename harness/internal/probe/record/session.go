@@ -123,7 +123,12 @@ func (s *sessions) usedBy(req Request) (uses []origin) {
 		_, afterScheme, _ := strings.Cut(values[0], " ")
 		use(name, values[0], afterScheme)
 	}
-	for _, f := range req.fields(request.Query, request.Body) {
+	fields := req.fields(request.Query, request.Body)
+	if req.read().Format() == request.Opaque { // a page may send a bare token, or a form as text/plain
+		use("", string(req.Body))
+		fields = append(fields, request.BodyFields(req.Body)...)
+	}
+	for _, f := range fields {
 		use(f.Name, f.Value, f.Whole())
 	}
 	return uses

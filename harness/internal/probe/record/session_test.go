@@ -38,3 +38,13 @@ func TestASessionHasTheRequestsThatNoStateReplaces(t *testing.T) {
 		}
 	}
 }
+
+func TestATokenInAPlainTextHasItsOrigin(t *testing.T) {
+	s := sessions{origins: map[string]origin{"a1b2c3d4": {place: "html input", value: "a1b2c3d4"}}}
+	for _, body := range []string{"a1b2c3d4", "item=7&csrf=a1b2c3d4"} {
+		req := Request{Path: "/cart", Header: http.Header{"Content-Type": {"text/plain"}}, Body: []byte(body)}
+		if len(s.usedBy(req)) == 0 {
+			t.Errorf("%s: the token has no origin", body)
+		}
+	}
+}

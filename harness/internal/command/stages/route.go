@@ -53,7 +53,7 @@ func (r *routeTurn) run(ctx context.Context) (result combined.Result, err error)
 	if t.o.Target, err = r.prepare(); err == nil {
 		keyless := t.o.Target.Key.In == target.KeyInNone && !r.of.signed
 		r.MayRepeat = keyless && t.o.Target.Version >= 4 && !r.of.In(t.o.Target.MustNotRepeat)
-		if (r.of.mayBeIdle || r.of.onlySession) && r.MayRepeat {
+		if (r.of.mayBeIdle || r.of.onlySession) && (r.MayRepeat || r.of.kept.MayBeIgnored) {
 			r.Idle = func(does string) {
 				if !t.beginsAgain() { // it may write to a store that the next round has
 					r.of.NotTested, r.of.Needless = "it "+does, true
@@ -104,7 +104,7 @@ func (r *routeTurn) write() error {
 	if r.of.kept != nil {
 		text = withFields(text, r.way.fields)
 	}
-	err = os.WriteFile(r.own, target.ForRoute(text, r.of.Name, r.parent.o.Target.File()), 0o600)
+	err = os.WriteFile(r.own, target.ForRoute(text, r.of.settingsName(r.parent.o.Target), r.parent.o.Target.File()), 0o600)
 	if lines := r.way.lines(); err == nil && len(lines) > 0 {
 		// The error would quote a secret. Without these lines, the replay differs and says so.
 		_ = preflight.Declare(r.own, lines...)
@@ -119,6 +119,7 @@ func (r *routeTurn) write() error {
 func (r *routeTurn) load(file string) (target.Target, error) {
 	own, err := target.Load(file)
 	if r != nil {
+		own.Accept = combined.Renamed(own.Accept, r.parent.renamed)
 		own.Accept, own.Start.Downloads = combined.AcceptedAt(own.Accept, r.of.Route), r.parent.o.Target.Start.Downloads
 		habit.PassPort(r.parent.o.Target, own)
 	}

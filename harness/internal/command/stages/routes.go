@@ -72,6 +72,7 @@ func (t *Test) runRoutes(ctx context.Context) (result combined.Result, failed er
 	if err != nil {
 		return t.notBegun(err), err
 	}
+	t.renamed = renamed(all)
 	chosen, err := t.choose(all)
 	if err != nil {
 		return t.notBegun(err), err
@@ -152,18 +153,26 @@ func (t *Test) choose(all []*route) ([]*route, error) {
 			return nil, fmt.Errorf("--route: %q is none of %s", name, strings.Join(names, ", "))
 		}
 	}
-	chosen := slices.DeleteFunc(slices.Clone(all), func(r *route) bool {
+	var chosen []*route
+	for _, r := range all {
 		// Each job of a matrix records anew, and may hear other routes. So only the name decides.
 		inShard := t.o.Shards == 0 || int(crc32.ChecksumIEEE([]byte(r.Name))%uint32(t.o.Shards)) == t.o.Shard-1
-		return len(t.o.Routes) > 0 && !r.In(t.o.Routes) || !inShard
-	})
-	if len(chosen) == 0 {
-		return nil, fmt.Errorf("--shard %d/%d: none of the routes is in this part; use fewer parts", t.o.Shard, t.o.Shards)
-	}
-	for _, r := range chosen {
-		if r.In(t.o.Target.Untested) && len(t.o.Routes) == 0 {
+		isDeclined := r.In(t.o.Target.Untested) && len(t.o.Routes) == 0
+		switch {
+		case len(t.o.Routes) > 0 && !r.In(t.o.Routes):
+		case inShard && isDeclined:
 			r.NotTested = "the target file names it under untested"
+			chosen = append(chosen, r)
+		case inShard:
+			chosen = append(chosen, r)
+		case !isDeclined && r.NotTested == "" && !r.mayBeIdle && !r.onlySession:
+			t.inOtherShards++
 		}
+	}
+	if len(chosen) == 0 {
+		name := fmt.Sprintf("shard %d/%d", t.o.Shard, t.o.Shards)
+		note := combined.Route{Name: name, Title: name, NotTested: "all routes are in other shards", Needless: true}
+		chosen = append(chosen, &route{Route: note})
 	}
 	return chosen, nil
 }

@@ -56,6 +56,7 @@ func (t *Test) recordedRoutes(ctx context.Context, private string) (routes []*ro
 		r := t.routeOf(requestWriter{k, t.o.Describe, private}, file, heard.Settings)
 		r.twice = slices.DeleteFunc(slices.Clone(twice), func(t flow.Twice) bool { return t.Route != k.Route })
 		routes = append(routes, r)
+		t.tellEqual(k)
 	}
 	if !slices.ContainsFunc(routes, func(r *route) bool { return !r.mayBeIdle }) {
 		if t.o.Target.Listen {
@@ -78,7 +79,8 @@ func (t *Test) recordedRoutes(ctx context.Context, private string) (routes []*ro
 		t.tell("Some routes are left out: " + heard.Full + ".")
 	}
 	for _, m := range heard.Missed {
-		routes = append(routes, &route{Route: combined.Route{Name: m.Name, Title: m.Name, NotTested: m.Why, Needless: m.Reads}})
+		missed := combined.Route{Name: m.Name, Title: m.Name, NotTested: m.Why, Needless: m.Reads, Succeeded: m.HasSucceeded()}
+		routes = append(routes, &route{Route: missed})
 	}
 	return routes, nil
 }
@@ -101,11 +103,12 @@ func (t *Test) tell(line string) {
 func (t *Test) routeOf(w requestWriter, file []byte, settings record.Settings) *route {
 	k := w.kept
 	r := &route{Route: combined.Route{Name: k.Name, Title: k.Name, Field: "routes"}, state: k.State, signed: k.Signer.Active()}
+	r.noteOtherNames(k)
 	fields, err := w.fields(k.Request, nil)
 	r.kept, r.replays = k, replaysOf(w, fields, settings)
 	var own target.Target
 	if err == nil {
-		own, err = t.parseRoute(withFields(file, fields), k.Name)
+		own, err = t.parseRoute(withFields(file, fields), r.settingsName(t.o.Target))
 	}
 	if err != nil {
 		r.NotTested = "its request cannot be sent again: " + t.shared.OneLine(err)
@@ -115,7 +118,7 @@ func (t *Test) routeOf(w requestWriter, file []byte, settings record.Settings) *
 	if own.Key.In == target.KeyInHeader && !r.signed {
 		r.KeyHeader = own.Key.Header
 	}
-	r.mayBeIdle = len(k.Changes) == 0 && own.Key.In == target.KeyInNone && k.Status != http.StatusAccepted
+	r.mayBeIdle = len(k.Changes) == 0 && (own.Key.In == target.KeyInNone || k.MayBeIgnored) && k.Status != http.StatusAccepted
 	r.onlySession = k.OnlySession && k.Status != http.StatusAccepted
 	targets := func(at *route, ways []record.Request) func(func(target.Target) bool) {
 		if len(ways) == 0 {
@@ -124,7 +127,7 @@ func (t *Test) routeOf(w requestWriter, file []byte, settings record.Settings) *
 		return func(yield func(target.Target) bool) {
 			for _, way := range ways {
 				fields, _ := w.fields(way, at.session) // it differs from the first only in some values
-				if aimed, err := t.parseRoute(withFields(file, fields), k.Name); err == nil && !yield(aimed) {
+				if aimed, err := t.parseRoute(withFields(file, fields), r.settingsName(t.o.Target)); err == nil && !yield(aimed) {
 					return
 				}
 			}
@@ -133,7 +136,7 @@ func (t *Test) routeOf(w requestWriter, file []byte, settings record.Settings) *
 	r.others = targets(r, k.Others())
 	r.aimed = func(at *route) func(func(target.Target) bool) {
 		ways := k.Aim(at.kept)
-		if at.kept.Route == k.Route { // as it was sent, it may need a row that the other one creates
+		if k.MayMeet(at.kept) { // as it was sent, it may need a row that the other one creates
 			ways = append(ways, k.Request)
 		}
 		return targets(at, ways)
@@ -223,6 +226,7 @@ func (t *Test) withTestbed(ctx context.Context, of target.Target, path string, r
 	defer func() { failed = errors.Join(failed, log.Close(), of.Redactor().Logs(filepath.Dir(path))) }()
 	o := pool.TrafficOptions(settled)
 	o.Dir, o.Postgres, o.Replicas, o.Lazy = filepath.Dir(path), t.postgres, 1, true
+	o.Follow = true // the statements of a request tell its operation
 	bed, err := testbed.Open(ctx, o)
 	if err != nil {
 		if repairs := preflight.WithoutAbsent(of, err); repairs != nil && of.Digest() == t.o.Target.Digest() {

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/replay"
@@ -25,6 +26,7 @@ type replayWay struct {
 	fields   string // of the request
 	settings []record.Setting
 	session  record.Session // that the fields make anew; nil for none
+	redirect string         // matches a recorded answer that is a success only if the file says so, such as a 307; "" for none
 	inMemory bool           // only one process knows it
 }
 
@@ -66,6 +68,9 @@ func (w replayWay) lines() (lines []verdict.Fix) {
 	if w.inMemory {
 		lines = append(lines, verdict.Fix{Field: "start", Value: "{one_process: true}"})
 	}
+	if w.redirect != "" {
+		lines = append(lines, verdict.Fix{Field: "answers", Value: "{success: [" + w.redirect + "]}"})
+	}
 	return lines
 }
 
@@ -97,6 +102,9 @@ func (r *routeTurn) runNearest(ctx context.Context) (combined.Result, error) {
 func (r *routeTurn) runIn(ctx context.Context, way replayWay) (combined.Result, error) {
 	k := r.of.kept
 	way.inMemory = way.inMemory || way.session != nil && r.parent.o.Target.Start.Replicas == 1
+	if !contract.Success(k.Status) { // a redirect to another page may be an error
+		way.redirect = fmt.Sprintf("{status: %d, redirect: %q}", k.Status, k.Redirect)
+	}
 	r.way, r.of.session = way, way.session
 	r.Replay = &preflight.Replay{Recorded: replay.Recorded{Status: k.Status, Changes: k.Changes, Foreign: r.foreign}, Advice: adviceFor(k)}
 	return r.run(ctx)

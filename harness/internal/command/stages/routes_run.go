@@ -127,6 +127,7 @@ func (b *board) join() combined.Result {
 	result := combined.Result{
 		Name: of.Name, Target: t.o.File, Accept: of.Accept, Budget: t.o.Time, Took: time.Since(t.began), Depth: t.depth(),
 		MayRepeat: of.MayRepeat, Declined: of.Untested, Network: unnamed.Network(of), Routes: slices.Clone(b.routes),
+		Renamed: t.renamed, InOtherShards: t.inOtherShards,
 	}
 	stages := 0
 	for _, own := range b.results {

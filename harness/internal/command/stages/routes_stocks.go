@@ -13,7 +13,7 @@ func (r *route) stocks(of target.Target, all []*route) probe.Stocks {
 			continue
 		}
 		s.Counted = append(s.Counted, other.kept.Counts()...)
-		if other != r && other.kept.Route == r.kept.Route && other.NotTested == "" {
+		if other != r && other.kept.IsSameOperation(r.kept) && other.NotTested == "" {
 			s.Covered = append(s.Covered, other.kept.LeavesEnough()...)
 		}
 	}

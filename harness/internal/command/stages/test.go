@@ -117,6 +117,9 @@ type Test struct {
 
 	rounds    int // how often the user was asked
 	additions int // how often the target file lacked something
+
+	renamed       map[string]string // the names of routes, by those of earlier releases
+	inOtherShards int               // routes that other shards test
 }
 
 // New plans a test. It refuses a choice of stages that does not fit the target.

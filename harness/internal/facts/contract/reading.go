@@ -1,6 +1,7 @@
 package contract
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 	"slices"
@@ -101,8 +102,11 @@ func (c *Contract) Read(a Received) Reading {
 		if m.Undeclared == ByWords {
 			return c.guess(a)
 		}
+		if m.Undeclared == ByControls && status == http.StatusOK {
+			status = cmp.Or(streamedStatus(a.Body), status)
+		}
 		if m.Undeclared == ByControls && Success(status) && !m.looksLikeSuccess(a) {
-			return Reading{Answer: AnswerUnclear, Status: http.StatusConflict, Error: isProtocolError(a.Body)}
+			return Reading{Answer: AnswerUnclear, Status: http.StatusConflict, Error: IsProtocolError(a.Body)}
 		}
 	}
 	return Reading{Answer: c.Classify(status, a.Marked, a.Body), Status: status}
@@ -130,7 +134,7 @@ func (m *Meanings) declared(a Received) (answer Answer) {
 }
 
 func (m *Meanings) looksLikeSuccess(a Received) bool {
-	if isProtocolError(a.Body) {
+	if IsProtocolError(a.Body) {
 		return false
 	}
 	controls := m.Controls[a.Route]

@@ -22,13 +22,13 @@ func Success[S int | int16](status S) bool { return Class(int(status)) == 2 }
 // NoRedirects is the CheckRedirect of clients that talk to a target. The redirect is the answer that is judged, and it may lead to another machine.
 func NoRedirects(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
 
-// isProtocolError tells whether a body is an error of GraphQL or JSON-RPC. Both send it with status 200.
-func isProtocolError(body []byte) bool {
+// IsProtocolError tells whether a body is an error of GraphQL, JSON-RPC or a stream of tRPC. All send it with status 200.
+func IsProtocolError(body []byte) bool {
 	if !bytes.Contains(body, []byte(`"error`)) {
 		return false
 	}
 	answer := gjson.ParseBytes(body)
-	return isGraphQLError(answer) || isRPCError(answer)
+	return isGraphQLError(answer) || isRPCError(answer) || streamedStatus(body) != 0
 }
 
 func isGraphQLError(answer gjson.Result) bool {

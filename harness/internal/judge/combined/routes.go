@@ -22,8 +22,13 @@ type Route struct {
 
 	KeyHeader string `json:"key_header,omitempty"` // in which its recorded request has a key
 
+	Former     string `json:"former,omitempty"`      // its names in earlier releases, such as POST /events #2, with "; " between them
+	Equal      int    `json:"equal,omitempty"`       // further recorded requests that were seen to do the same
+	EqualNames string `json:"equal_names,omitempty"` // of those that have another type or path, with "; " between them
+
 	NotTested string `json:"not_tested,omitempty"` // why it has no stages
 	Needless  bool   `json:"needless,omitempty"`   // then: the verdict does not need it
+	Succeeded bool   `json:"succeeded,omitempty"`  // then: a limit of the recording is the reason, and no refusal
 }
 
 // RouteVerdict is the judgement of one route.
@@ -36,6 +41,7 @@ type RouteVerdict struct {
 
 // Of is the result of one route by itself.
 func (r Result) Of(route Route) Result {
+	r.Accept = Renamed(r.Accept, r.Renamed)
 	r.Routes, r.Request = nil, route.Title
 	all := r.Stages
 	r.Stages = nil
@@ -48,10 +54,12 @@ func (r Result) Of(route Route) Result {
 	return r
 }
 
-// In reports whether a list names the route. The name of a recorded route also stands for its further requests.
+// In reports whether a list names the route. POST /graphql also stands for each of its operations, such as
+// POST /graphql refund.
 func (r Route) In(names []string) bool {
-	first, _, _ := strings.Cut(r.Name, " #")
-	return slices.ContainsFunc(names, func(name string) bool { return name == r.Name || name == r.Title || name == first })
+	return slices.ContainsFunc(names, func(name string) bool {
+		return r.isNamed(name) || r.Field != "endpoints" && strings.Contains(name, " /") && strings.HasPrefix(r.Name, name+" ")
+	})
 }
 
 // Own turns a line about the answers of a service into one about those of the route.
@@ -66,7 +74,7 @@ func (r Route) Own(f verdict.Fix) verdict.Fix {
 func (r Result) judgeRoutes() Verdict {
 	v := Verdict{Complete: true, Unnamed: r.Network.Unnamed}
 	var repeating, untested []Route
-	tested := false
+	tested := r.InOtherShards > 0
 	rivals := r.inFailedPairs()
 	for _, route := range r.Routes {
 		own, judged := r.Of(route), RouteVerdict{Name: route.Name}
@@ -159,7 +167,7 @@ func (v *Verdict) askAboutRoutes(all, repeating, untested []Route) {
 	}
 	if len(untested) > 0 {
 		v.Questions = append(v.Questions, Question{Question: verdict.Question{
-			Kind: result.UntestedRoute, Text: some(untested, "was", "were") + " not tested. Let the command send a request that succeeds.",
+			Kind: result.UntestedRoute, Text: some(untested, "was", "were") + " not tested." + aboutUntested(untested),
 			Fixes: []verdict.Fix{line("no verdict is needed", result.FieldUntested, untested)},
 		}})
 	}
@@ -173,4 +181,12 @@ func aboutKeyOfOthers(all []Route, keyless Route) string {
 	}
 	return fmt.Sprintf(" %s was sent with the header %s. To test another route with it, write %s: {%q: {key: {in: header, header: %[2]s}}}.",
 		all[at].Title, all[at].KeyHeader, keyless.Field, keyless.Name)
+}
+
+// aboutUntested says what to do, unless a route was left out although its request has succeeded.
+func aboutUntested(routes []Route) string {
+	if slices.ContainsFunc(routes, func(r Route) bool { return r.Succeeded }) {
+		return " The list of routes says why."
+	}
+	return " Let the command send a request that succeeds."
 }

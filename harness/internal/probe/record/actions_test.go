@@ -35,7 +35,7 @@ func TestAWordOfTheQueryMakesAFurtherRouteUnlessItIsStored(t *testing.T) {
 		s.changes = []effect.Change{{Table: "points", New: []byte(`{"user": "` + c[1] + `"}`)}}
 		r.begin(t.Context(), Request{Method: "POST", Path: "/api?do=" + c[0] + "&to=" + c[1], Body: []byte(c[0])})(answer{status: 200})
 	}
-	if got := outcome(r.result()); !slices.Equal(got, []string{"POST /api give", "POST /api #2 take"}) {
+	if got := outcome(r.result()); !slices.Equal(got, []string{"POST /api give give", "POST /api take take"}) {
 		t.Errorf("%q", got)
 	}
 }

@@ -55,15 +55,6 @@ func preferReadable(header http.Header) {
 	}
 }
 
-// readAnswer leaves the whole body to be read.
-func readAnswer(got *http.Response) answer {
-	a := answer{status: got.StatusCode, header: got.Header.Clone()}
-	if !a.isStream() {
-		a.body = unpack(got.Header, readAhead(&got.Body))
-	}
-	return a
-}
-
 func (a answer) isStream() bool {
 	return a.status == http.StatusSwitchingProtocols || strings.HasPrefix(a.header.Get("Content-Type"), "text/event-stream")
 }

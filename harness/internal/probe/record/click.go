@@ -12,6 +12,7 @@ type click struct {
 	wanted []string // the work that it did the first time
 
 	route    string
+	intent   intent
 	kept     string   // the name under which it was kept; "" if it was not
 	work     []string // see workOf
 	mainWork []string // see mainWorkOf

@@ -53,6 +53,17 @@ func (c *Click) request() Request {
 	return Request{Method: c.Method, Path: c.Path, Header: c.Header, Body: c.Body}
 }
 
+// whyUnplayable is "" for a click that can be sent again.
+func (c *Click) whyUnplayable() string {
+	switch {
+	case c.TooLarge:
+		return "its request was too large to save"
+	case c.request().isOfSocket():
+		return overSocket
+	}
+	return ""
+}
+
 // ClicksFile is where the clicks for a target file are saved.
 func ClicksFile(targetFile string) string {
 	return filepath.Join(testbed.ClicksDir(targetFile), filepath.Base(targetFile)+".clicks")

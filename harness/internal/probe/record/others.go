@@ -12,16 +12,16 @@ import (
 
 // This file finds a second request of a route, for a kept one that cannot be sent as a new operation.
 
-// noteOther keeps a success as a possible rival of the last kept request of its route.
-func (of *route) noteOther(req Request) {
-	if k := of.last; k != nil {
+// noteOther keeps a success as a possible rival of the kept request of its operation.
+func (a *asked) noteOther(req Request) {
+	if k := a.last; k != nil {
 		k.others = k.withRival(k.others, req)
 	}
 }
 
 // noteLoser does so for a refused request, which may only have come too late.
-func (of *route) noteLoser(req Request) {
-	if k := of.last; k != nil {
+func (a *asked) noteLoser(req Request) {
+	if k := a.last; k != nil {
 		k.losers = k.withRival(k.losers, req)
 	}
 }

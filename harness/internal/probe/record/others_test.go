@@ -34,7 +34,7 @@ func recordBookings(t *testing.T, bookings ...booking) Recording {
 func TestAfterARequestThatTakesTheLastOneThatLeavesMoreIsKeptToo(t *testing.T) {
 	last, spare := booking{1, 7, 1}, booking{3, 7, 5}
 	got := outcome(recordBookings(t, last, booking{2, 7, 1}, spare, booking{4, 7, 9}))
-	if !slices.Equal(got, []string{"POST /book " + last.String(), "POST /book #2 " + spare.String()}) {
+	if !slices.Equal(got, []string{"POST /book (takes the last) " + last.String(), "POST /book " + spare.String()}) {
 		t.Errorf("%q", got)
 	}
 	if got := outcome(recordBookings(t, spare, last)); len(got) != 1 {

@@ -92,7 +92,19 @@ func (p *Person) noteWork(req Request, a answer) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	c := req.click
-	isUnseen := req.writes() && a.succeeded() && (c.crowded || len(req.Body) > largestBody)
+	if req.onlyKeepsSocket() || c.intent.onlyReads && c.kept == "" {
+		return
+	}
+	name, why := withLabel(c.route, c.intent.procedure), ""
+	if len(req.Body) > largestRequest {
+		why = tooLarge
+	} else if req.isOfSocket() && len(c.work) > 0 {
+		why = overSocket
+	}
+	if p.transcript.all.Full {
+		p.tellOnce("Your further clicks serve only this test, since there are too many to save.")
+	}
+	isUnseen := req.writes() && a.succeeded() && (c.crowded || why != "")
 	p.crowded = p.crowded || isUnseen && c.crowded
 	if c.saved != nil && (c.kept != "" || isUnseen) {
 		c.saved.Route, p.hasRoute = c.route, true
@@ -105,9 +117,11 @@ func (p *Person) noteWork(req Request, a answer) {
 	case c.kept != "":
 		p.tellOnce("Kept " + c.kept)
 	case req.writes() && !a.succeeded():
-		p.tellOnce(fmt.Sprintf("Not kept: %s got %s", c.route, describeAnswer(a.status, "")))
-	case req.writes() && !p.told["Kept "+c.route]:
-		p.tellOnce("Heard " + c.route + ", but saw no change yet")
+		p.tellOnce(fmt.Sprintf("Not kept: %s got %s", name, describeAnswer(a.status, "")))
+	case why != "":
+		p.tellOnce(fmt.Sprintf("Not kept: %s: %s", name, why))
+	case req.writes() && !p.told["Kept "+name] && len(c.mainWork) == 0:
+		p.tellOnce("Heard " + name + ", but saw no change yet")
 	}
 }
 

@@ -83,6 +83,8 @@ func (s *site) watch(context.Context) (*userdata.State, func(bool) []effect.Chan
 	return &userdata.State{}, take, nil
 }
 
+func (*site) statements() statements { return statements{} }
+
 func (s *site) addr() string { return s.Listener.Addr().String() }
 
 func (s *site) dial(context.Context) (net.Conn, error) { return net.Dial("tcp", s.addr()) }

@@ -33,9 +33,20 @@ type Player struct {
 
 	values  map[string]string    // the new texts, by Value.key
 	cookies map[[2]string]string // the new values, by name and old value
-	missed  []Missed
-	lost    []string // the routes of those, as they are named now
-	stale   string   // see Recording
+	missed  []missedClick
+	stale   string // see Recording
+}
+
+// missedClick is a saved click that gets no test. Its Name is the saved route.
+type missedClick struct {
+	Missed
+	routeNow string
+	intent   intent
+}
+
+// covers reports whether a kept request asks for the same as the click.
+func (m missedClick) covers(k *Kept) bool {
+	return (k.Route == m.Name || k.Route == m.routeNow) && k.did.String() == m.intent.String()
 }
 
 func (p *Player) send(ctx context.Context, bed *testbed.Testbed, begin beginFunc, log io.Writer) (ended, err error) {
@@ -57,7 +68,10 @@ func (p *Player) play(ctx context.Context, to testbed.Dial, log io.Writer, begin
 		if err := service.Pause(ctx, pause); err != nil {
 			return err
 		}
-		if c.TooLarge {
+		if why := c.whyUnplayable(); why != "" {
+			if c.Route != "" {
+				p.missed = append(p.missed, missedClick{Missed: Missed{Name: c.Route, Why: why}})
+			}
 			continue
 		}
 		req, within := p.renew(c), answerWithin
@@ -119,6 +133,7 @@ func (p *Player) compare(c *Click, req Request, a answer) {
 	lacking := req.click.lacks(req.click.work)
 	isSameKind := a.status/100 == c.Status/100 && a.leadsTo() == c.LeadsTo
 	why := ""
+	miss := func(m Missed) { p.missed = append(p.missed, missedClick{m, req.click.route, req.click.intent}) }
 	switch {
 	case c.Route == "":
 		return
@@ -127,36 +142,31 @@ func (p *Player) compare(c *Click, req Request, a answer) {
 	case len(lacking) > 0:
 		why = "no longer changes " + strings.Join(lacking, ", ")
 	case !req.writes() && len(req.click.work) == 0:
-		p.missed = append(p.missed, Missed{Name: c.Route, Why: "it has changed nothing this time", Reads: true})
+		miss(Missed{Name: c.Route, Why: "it has changed nothing this time", Reads: true})
 		return
 	default:
 		return
 	}
-	p.missed = append(p.missed, Missed{Name: c.Route, Why: "its saved click is stale: it " + why, Failed: true})
-	p.lost = append(p.lost, c.Route, req.click.route)
-	p.stale = cmp.Or(p.stale, c.Route+" "+why)
+	miss(Missed{Name: c.Route, Why: "its saved click is stale: it " + why, Failed: true})
+	p.stale = cmp.Or(p.stale, withLabel(c.Route, req.click.intent.procedure)+" "+why)
 }
 
-// complete takes the routes of stale clicks out. A refusal may look like a success that changes little, and would pass.
+// complete takes the operations of stale clicks out. A refusal may look like a success that changes little, and would pass.
 func (p *Player) complete(r *Recording) {
-	isLost := func(k *Kept) bool { return slices.Contains(p.lost, k.Route) }
-	r.Kept, r.Quiet = slices.DeleteFunc(r.Kept, isLost), slices.DeleteFunc(r.Quiet, isLost)
-	r.Missed = slices.DeleteFunc(r.Missed, func(m Missed) bool { return slices.Contains(p.lost, m.Name) })
 	r.Stale = p.stale
-	for _, c := range p.Clicks.Requests {
-		if c.TooLarge && c.Route != "" {
-			p.missed = append(p.missed, Missed{Name: c.Route, Why: tooLarge})
+	for _, m := range p.missed {
+		if m.Failed {
+			r.Kept, r.Quiet = slices.DeleteFunc(r.Kept, m.covers), slices.DeleteFunc(r.Quiet, m.covers)
+			r.Missed = slices.DeleteFunc(r.Missed, func(other Missed) bool { return other.Name == m.routeNow })
+		}
+	}
+	for _, m := range p.missed {
+		if !m.Reads || !slices.ContainsFunc(r.Kept, m.covers) {
+			r.addMissed(m.Name, m.intent.String(), m.Missed)
 		}
 	}
 	if p.Clicks.Full {
-		p.missed = append(p.missed, Missed{Name: "further clicks", Why: "there were too many to save"})
-	}
-	for _, m := range p.missed {
-		r.Missed = slices.DeleteFunc(r.Missed, func(other Missed) bool { return other.Name == m.Name })
-		r.Quiet = slices.DeleteFunc(r.Quiet, func(k *Kept) bool { return k.Name == m.Name })
-		if !slices.ContainsFunc(r.Kept, func(k *Kept) bool { return k.Name == m.Name }) {
-			r.Missed = append(r.Missed, m)
-		}
+		r.addMissed("further clicks", "", Missed{Why: "there were too many to save"})
 	}
 }
 
@@ -179,7 +189,7 @@ func ask(ctx context.Context, to testbed.Dial, r Request, within time.Duration) 
 		return answer{}
 	}
 	defer got.Body.Close()
-	return readAnswer(got)
+	return readAnswer(got).whole(r)
 }
 
 func transportTo(server testbed.Dial) *http.Transport {

@@ -38,13 +38,22 @@ func TestARouteIsNamedWithoutItsIds(t *testing.T) {
 type fakeStores struct {
 	changes []effect.Change
 	size    int
+	sent    statements
+	waits   int // for a late write
 }
+
+func (s *fakeStores) statements() statements { return s.sent }
 
 func (s *fakeStores) watch(context.Context) (*userdata.State, func(bool) []effect.Change, error) {
 	const mebibyte = 1 << 20
 	files := store.State{}
 	files.Change("file", slices.Repeat([]store.Entry{{Value: strings.Repeat(" ", min(s.size, mebibyte))}}, s.size/mebibyte))
-	return &userdata.State{Folders: map[string]store.State{".": files}}, func(bool) []effect.Change { return s.changes }, nil
+	return &userdata.State{Folders: map[string]store.State{".": files}}, func(wait bool) []effect.Change {
+		if wait {
+			s.waits++
+		}
+		return s.changes
+	}, nil
 }
 
 func (s *fakeStores) send(t *testing.T, r *recorder, path, body string, status int, tables ...string) {
@@ -84,7 +93,7 @@ func TestOneSuccessIsKeptForEachKindOfChange(t *testing.T) {
 	s.send(t, r, "/typo", `{}`, 404)
 	s.send(t, r, "/admin", `{}`, 401)
 	want := []string{
-		`POST /events {"type": "paid", "id": 1}`, `POST /events #2 {"type": "refunded"}`,
+		`POST /events paid {"type": "paid", "id": 1}`, `POST /events settled {"type": "settled"}`, `POST /events refunded {"type": "refunded"}`,
 		"POST /search is quiet: 200", "POST /never is needed: true", "POST /admin is needed: true", "POST /typo is needed: false",
 	}
 	if got := outcome(r.result()); !slices.Equal(got, want) {
@@ -101,7 +110,7 @@ func TestFewerTablesAndAGETWithChangesOfItsOwnAreKept(t *testing.T) {
 	s.send(t, r, "GET /health", "", 200)
 	s.send(t, r, "GET /buy/cup", "", 200, "items")
 	s.send(t, r, "GET /buy/pen", "", 200, "items")
-	want := []string{`POST /events/{id} {"type": "failed"}`, `POST /events/{id} #2 {"type": "deposit"}`, "GET /buy/cup "}
+	want := []string{`POST /events/{id} failed {"type": "failed"}`, `POST /events/{id} deposit {"type": "deposit"}`, "GET /buy/cup "}
 	if got := outcome(r.result()); !slices.Equal(got, want) {
 		t.Errorf("got %q\nwant %q", got, want)
 	}
@@ -114,7 +123,7 @@ func TestARouteWithoutAChangeKeepsTheRequestThatPromisesMost(t *testing.T) {
 	s.send(t, r, "/exports", `{}`, 202)
 	s.send(t, r, "/imports", `{"kind": "empty"}`, 202)
 	s.send(t, r, "/imports", `{"kind": "full"}`, 202, "rows")
-	want := []string{`POST /imports {"kind": "full"}`, "POST /exports is quiet: 202"}
+	want := []string{`POST /imports {"kind": "full"}`, "POST /exports is quiet: 202", "POST /imports empty is quiet: 202"}
 	if got := outcome(r.result()); !slices.Equal(got, want) {
 		t.Errorf("got %q\nwant %q", got, want)
 	}

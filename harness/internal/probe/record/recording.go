@@ -1,7 +1,6 @@
 package record
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -21,33 +20,49 @@ import (
 
 // The limits of a recording. docs/guides/api.md states them.
 const (
-	MostRequests = 300       // that are kept
-	mostBytes    = 512 << 20 // of their states together
-	mostShapes   = 20        // of one route, whose changes are looked at
-	mostHeard    = 100_000   // credentials that are remembered
-	mostOthers   = 3         // see Kept.Others
-	mostSteps    = 2000      // see Recording.Steps
-	mostGETs     = 300       // whose changes are looked at
-	triesOfShape = 3         // successes of one shape that change nothing, before it is taken to only read
+	MostRequests     = 300       // that are kept
+	mostBytes        = 512 << 20 // of their states together
+	mostShapes       = 1000      // of one route, whose changes are looked at
+	earlyShapes      = 20        // of one route, that get time for a late write
+	mostLooksAtShape = 10        // successes. Later ones are taken to do the same
+	mostVariants     = 20        // kept requests of one route that have the same intent
+	mostHeard        = 100_000   // credentials that are remembered
+	mostOthers       = 3         // see Kept.Others
+	mostSteps        = 2000      // see Recording.Steps
+	mostGETs         = 300       // whose changes are looked at
+	triesOfShape     = 3         // successes of one shape that change nothing, before it is taken to only read
 )
 
-const tooLarge = "its requests have more than 1 MiB"
+const tooLarge = "its requests have more than 16 MiB"
 
 // Kept is a request that has succeeded, and has changed something.
 type Kept struct {
 	Request
-	Name    string // of its route; a further request of that route has a number after it
-	Route   string
-	State   *userdata.State // before it
-	Changes []effect.Change
-	Signer  webhook.Signer // zero unless it is shown to be signed
-	Senders []http.Header  // the credentials that were used nearest to it, its own first
-	Status  int            // of its answer
+	Name     string // of its operation, such as POST /graphql refund
+	Route    string
+	State    *userdata.State // before it
+	Changes  []effect.Change
+	Signer   webhook.Signer // zero unless it is shown to be signed
+	Senders  []http.Header  // the credentials that were used nearest to it, its own first
+	Status   int            // of its answer
+	Redirect string         // a pattern for the page to which that leads, such as /orders/*; "" for none
 
 	Session   Session // how it got its credentials
 	OwnServer bool    // it may have gone to a server that the command has started itself
 
 	OnlySession bool // it has changed its session, and besides at most the time of a visit
+
+	// MayBeIgnored says that it has shown no change, unlike other types at its route. Webhooks ignore most types.
+	MayBeIgnored bool
+
+	Former     []string // its names in earlier releases, such as POST /graphql #2
+	Equal      int      // further successes that have done the same
+	EqualNames []string // of those that have another intent or route
+
+	form    string // its shape
+	did     behaviour
+	traits  traits
+	sparing *Kept // the same operation, which leaves enough for a retry; nil for none
 
 	at      int // its place among the requests with credentials
 	ordinal int // and among those of its route, from 1
@@ -62,6 +77,11 @@ type Missed struct {
 	Reads     bool // it may not exist, so the verdict does not need it
 	Failed    bool // it was called, and refused
 }
+
+const neverCalled = "it was never called"
+
+// HasSucceeded reports whether only a limit of the recording has left the route out.
+func (m Missed) HasSucceeded() bool { return !m.Failed && !m.Reads && m.Why != neverCalled }
 
 // Recording is what a source has sent.
 type Recording struct {
@@ -86,6 +106,8 @@ type Recording struct {
 type stores interface {
 	// watch saves their state. changes then returns what has changed since; wait gives a late write its time.
 	watch(ctx context.Context) (state *userdata.State, changes func(wait bool) []effect.Change, err error)
+	// statements returns what the servers have sent since watch.
+	statements() statements
 }
 
 // recorder decides which requests are kept. One of them runs at a time.
@@ -111,12 +133,14 @@ type recorder struct {
 type route struct {
 	shapes   map[string]int // how often each has succeeded
 	marks    map[string]bool
-	kept     int
+	looks    map[string]int    // at the changes of each shape
+	asked    map[string]*asked // by intent
+	kept     []*Kept
+	numbered int // requests with a name of earlier releases
 	calls    int
 	refusals []int // statuses, each once
 	isGET    bool
 	quiet    *Kept // see Recording
-	last     *Kept // that was kept
 	taken    takenBy
 	Missed
 }
@@ -136,131 +160,53 @@ func (r *recorder) locked(do func()) {
 	do()
 }
 
-// begin implements relay.begin.
-func (r *recorder) begin(ctx context.Context, req Request) (end func(answer)) {
-	var heard *exchange
-	learn := func(a answer) {
-		r.upkeep.finder.Hear(req.Header, a.header)
-		r.locked(func() {
-			heard = r.sessions.note(r.names.of(req), req, a)
-			r.names.learn(req, a)
-			r.ports.note(req, a)
-			r.Failed = r.Failed || a.status >= http.StatusInternalServerError
-		})
-	}
-	of, wanted := r.note(req)
-	if of == nil {
-		return learn
-	}
-	clicked := cmp.Or(req.click, &click{})
-	clicked.route = of.Name
-	if !r.turns.await(ctx) {
-		clicked.crowded = true
-		r.locked(func() { r.noteUnseen(of, req) })
-		return learn
-	}
-	var state *userdata.State
-	var changes func(bool) []effect.Change
-	var err error
-	if wanted() {
-		state, changes, err = r.stores.watch(context.WithoutCancel(ctx))
-	}
-	var ordinal, unseen int
-	r.locked(func() {
-		of.calls++
-		ordinal, unseen = of.calls, r.unseen
-	})
-	r.turns.noteSent()
-	return func(a answer) {
-		r.turns.noteAnswered()
-		defer r.turns.end()
-		learn(a)
-		switch {
-		case err != nil:
-			r.locked(func() { of.miss(err.Error(), false) })
-		case !a.succeeded():
-			r.locked(func() {
-				of.refused(a.status)
-				of.noteLoser(req)
-			})
-		case state != nil:
-			changed := changes(false)
-			if len(r.upkeep.work(changed)) == 0 && !of.isGET || len(clicked.lacks(workOf(changed))) > 0 {
-				changed = slices.Concat(changed, changes(true))
-			}
-			clicked.changes = slices.Clone(changed)
-			k := &Kept{Request: req, Route: of.Name, State: state, Changes: changed, Status: a.status, ordinal: ordinal, heard: heard}
-			r.locked(func() {
-				k.at = len(r.senders) - 1
-				if of.isGET && r.upkeep.isAll(k, a) {
-					k.Changes = nil
-				}
-				clicked.work, k.OnlySession = workOf(k.Changes), r.upkeep.onlySession(k.Changes)
-				k.Changes = r.upkeep.work(k.Changes)
-				if of.taken.hidesRetry() { // it may be kept, and is a rival all the same
-					of.noteOther(req)
-				}
-				r.keep(of, k)
-				clicked.kept, clicked.crowded = k.Name, r.unseen > unseen
-				clicked.mainWork = mainWorkOf(k.Changes)
-				r.noteStep(k)
-				of.noteOther(req)
-			})
-		default:
-			r.locked(func() { of.noteOther(req) })
-		}
-	}
-}
-
-// noteUnseen takes a request that has passed without a turn. That of a command may be a call to its own mock.
-func (r *recorder) noteUnseen(of *route, req Request) {
-	of.miss("it was only called while another request was open", req.click == nil && (of.Why == "" || of.Reads))
-	if req.writes() {
-		r.unseen++
-	}
-}
-
-// note returns the route of a request that may change something; nil for any other. wanted says whether it may be kept.
-func (r *recorder) note(req Request) (of *route, wanted func() bool) {
+// note returns the route of a request that may change something; nil for any other.
+func (r *recorder) note(req Request) (of *route) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.Heard++; len(req.credentials()) > 0 && len(r.senders) < mostHeard {
 		r.senders = append(r.senders, req.credentials())
 	}
 	isGET := req.Method == http.MethodGet
-	if !req.writes() && (!isGET || r.gets > mostGETs) || req.click != nil && req.click.passes {
-		return nil, nil
+	if !req.writes() && (!isGET || r.gets > mostGETs) || req.click != nil && req.click.passes || req.onlyKeepsSocket() {
+		return nil
 	}
 	name := r.names.of(req)
 	if r.routes[name] == nil {
-		r.routes[name] = &route{shapes: map[string]int{}, marks: map[string]bool{}, isGET: isGET, Missed: Missed{Name: name}}
+		r.routes[name] = &route{
+			shapes: map[string]int{}, looks: map[string]int{}, marks: map[string]bool{}, asked: map[string]*asked{},
+			isGET: isGET, Missed: Missed{Name: name},
+		}
 	}
 	if of = r.routes[name]; isGET { // few of them change something, so one success decides
 		of.marks = r.ofGETs
 		if len(of.shapes) > 0 && (req.click == nil || of.calls >= triesOfShape) { // a link may lead to the log-in first
-			return nil, nil
+			return nil
 		}
 		if r.gets++; r.gets > mostGETs {
 			r.Missed = append(r.Missed, Missed{Name: "further GETs", Why: fmt.Sprintf("only the first %d are looked at", mostGETs), Reads: true})
-			return nil, nil
+			return nil
 		}
 	}
-	return of, func() bool {
-		r.mu.Lock()
-		defer r.mu.Unlock()
-		tries, known := of.shapes[req.shape()]
-		switch {
-		case len(req.Body) > largestBody:
-			of.miss(tooLarge, false)
-		case r.Full != "":
-			of.miss(r.Full, false)
-		case req.click != nil: // a form may come back with its errors any number of times
-			return true
-		default:
-			return tries < triesOfShape && (known || len(of.shapes) < mostShapes)
-		}
-		return false
+	return of
+}
+
+// wants reports whether the changes of a request are looked at.
+func (r *recorder) wants(c *call) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	tries, known := c.of.shapes[c.form]
+	isClick := c.click != nil // a form may come back with its errors any number of times
+	c.isEarly = isClick || tries < triesOfShape && (known || len(c.of.shapes) < earlyShapes)
+	switch {
+	case len(c.Body) > largestRequest:
+		c.unseen = tooLarge
+	case r.Full != "":
+		c.unseen = r.Full
+	case !isClick && !known && len(c.of.shapes) >= mostShapes:
+		c.unseen = fmt.Sprintf("only %d different requests of a route are looked at; record a part of the tests", mostShapes)
 	}
+	return c.unseen == "" && (isClick || c.of.looks[c.form] < mostLooksAtShape)
 }
 
 func (of *route) miss(why string, reads bool) { of.Why, of.Reads = why, reads }
@@ -273,33 +219,6 @@ func (of *route) refused(status int) {
 		of.miss("no request succeeded; one was "+contract.Answered(status), unknown)
 		of.Failed = true
 	}
-}
-
-// keep keeps a success if it has changed a table or a column that the other requests of its route have not, names
-// another action, or is the first to leave enough for a retry.
-func (r *recorder) keep(of *route, k *Kept) {
-	if of.shapes[k.shape()]++; len(k.Changes) == 0 {
-		if of.quiet == nil || k.Status == http.StatusAccepted {
-			of.quiet = k
-		}
-		return
-	}
-	marks, moves := append(marksOf(k.Changes), k.actionMarks()...), movesOf(k.Changes)
-	if !slices.Concat(of.taken, moves).hidesRetry() {
-		of.shapes[k.shape()] = triesOfShape
-	}
-	isNew := of.taken.lacks(moves) || slices.ContainsFunc(marks, func(m string) bool { return !of.marks[m] })
-	if !isNew || !r.hasRoom(of, k) {
-		return
-	}
-	of.taken = append(of.taken, moves...)
-	for _, m := range marks {
-		of.marks[m] = true
-	}
-	if k.Name, of.kept = of.Name, of.kept+1; of.kept > 1 {
-		k.Name += fmt.Sprintf(" #%d", of.kept)
-	}
-	r.Kept, of.last = append(r.Kept, k), k
 }
 
 // hasRoom counts a request towards the limits.
@@ -343,8 +262,19 @@ func (r *recorder) result() Recording {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, name := range slices.Sorted(maps.Keys(r.routes)) {
-		if of := r.routes[name]; of.kept == 0 && of.quiet != nil && !of.isGET && r.hasRoom(of, of.quiet) {
-			of.quiet.Name, of.kept, r.Quiet = name, 1, append(r.Quiet, of.quiet)
+		of := r.routes[name]
+		if len(of.kept) == 0 && of.quiet != nil && !of.isGET && r.hasRoom(of, of.quiet) {
+			of.quiet.Former = []string{name}
+			of.kept, r.Quiet = []*Kept{of.quiet}, append(r.Quiet, of.quiet)
+			of.quiet.Name = withLabel(name, of.quiet.did.procedure)
+			if len(of.asked) > 1 { // as accountFor names the others
+				of.quiet.Name = withLabel(name, of.quiet.did.String())
+			}
+		} else if len(of.kept) > 0 {
+			nameOperations(of.kept)
+		}
+		if len(of.kept) > 0 && !of.isGET {
+			r.accountFor(of)
 		}
 	}
 	out := r.Recording
@@ -355,7 +285,7 @@ func (r *recorder) result() Recording {
 	}
 	for _, name := range r.names.Documented {
 		if of := r.routes[name]; of == nil {
-			out.Missed = append(out.Missed, Missed{Name: name, Why: "it was never called"})
+			out.Missed = append(out.Missed, Missed{Name: name, Why: neverCalled})
 		} else if len(of.shapes) == 0 {
 			of.Reads = false // it exists
 		}
@@ -363,7 +293,7 @@ func (r *recorder) result() Recording {
 	var strays []*route
 	for _, name := range slices.Sorted(maps.Keys(r.routes)) {
 		of := r.routes[name]
-		if of.kept > 0 || of.isGET {
+		if len(of.kept) > 0 || of.isGET {
 			continue
 		}
 		switch {

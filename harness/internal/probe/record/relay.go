@@ -16,8 +16,10 @@ import (
 	"golang.org/x/sync/semaphore"
 )
 
-// largestBody bounds a request that is kept, and what is read of its answer.
-const largestBody = 1 << 20
+const (
+	largestRequest = 16 << 20 // that is kept
+	largestBody    = 1 << 20  // that is read of an answer, and of a request that is only a rival
+)
 
 // relay passes the requests of its connections on. It is their listener, too.
 type relay struct {
@@ -109,6 +111,8 @@ func (r *relay) ServeHTTP(w http.ResponseWriter, in *http.Request) {
 	end := r.begin(in.Context(), req)
 	ended := sync.OnceFunc(func() { end(got) })
 	defer ended()
+	var streaming sync.WaitGroup
+	defer streaming.Wait() // the client sees the end of a stream only afterwards
 	(&httputil.ReverseProxy{
 		Rewrite: func(p *httputil.ProxyRequest) {
 			p.Out.URL.Scheme, p.Out.URL.Host, p.Out.URL.RawQuery = "http", "service", in.URL.RawQuery
@@ -124,8 +128,14 @@ func (r *relay) ServeHTTP(w http.ResponseWriter, in *http.Request) {
 			if r.adapt != nil {
 				r.adapt(out.Header)
 			}
-			got = readAnswer(out)
-			ended()
+			coming := readAnswer(out)
+			streaming.Go(func() {
+				got = coming.whole(req)
+				ended()
+			})
+			if !coming.streams() {
+				streaming.Wait()
+			}
 			return nil
 		},
 		ErrorHandler:  func(http.ResponseWriter, *http.Request, error) { panic(http.ErrAbortHandler) }, // as if there were no relay
@@ -136,7 +146,7 @@ func (r *relay) ServeHTTP(w http.ResponseWriter, in *http.Request) {
 
 // readAhead returns the beginning of a body, which can still be read whole.
 func readAhead(body *io.ReadCloser) []byte {
-	head, _ := io.ReadAll(io.LimitReader(*body, largestBody+1)) // the next read has the same error
+	head, _ := io.ReadAll(io.LimitReader(*body, largestRequest+1)) // the next read has the same error
 	*body = struct {
 		io.Reader
 		io.Closer

@@ -3,6 +3,8 @@
 package record
 
 import (
+	"crypto/sha256"
+	"fmt"
 	"maps"
 	"net/http"
 	"regexp"
@@ -46,13 +48,13 @@ func (r Request) segments() []string {
 	return strings.Split(strings.TrimSuffix(path, "/"), "/")
 }
 
-// shape is equal for requests that differ only in values with digits, such as ids and amounts. A further request of a
-// route may take other statements only if its shape differs.
+// shape is equal for requests that differ only in values with digits, such as ids and amounts. The sign of an
+// amount counts.
 func (r Request) shape() string {
 	var parts []string
 	for _, f := range r.fields(request.Body) {
 		if f.Syntax != request.File {
-			parts = append(parts, f.Name+"="+withDigit.ReplaceAllString(f.Value, ""))
+			parts = append(parts, fmt.Sprint(f.Name, "=", strings.HasPrefix(f.Value, "-"), withDigit.ReplaceAllString(f.Value, "")))
 		}
 	}
 	if len(parts) == 0 && utf8.Valid(r.Body) { // such as XML
@@ -63,7 +65,8 @@ func (r Request) shape() string {
 	for _, name := range slices.Sorted(maps.Keys(r.Header)) {
 		parts = append(parts, name+"="+withDigit.ReplaceAllString(r.Header.Get(name), ""))
 	}
-	return strings.Join(parts, "\n") + withDigit.ReplaceAllString(query, "")
+	parts = append(parts, withDigit.ReplaceAllString(query, ""), r.intent().String())
+	return fmt.Sprintf("%x", sha256.Sum256([]byte(strings.Join(parts, "\n"))))
 }
 
 var withDigit = regexp.MustCompile(`[\w-]*\d[\w-]*`)
@@ -90,7 +93,7 @@ func (r Request) writes() bool { return slices.Contains(changing, r.Method) }
 
 // asksForPage is true for a GET of a page or of data. A browser says if it loads an asset, or opens a stream.
 func (r Request) asksForPage() bool {
-	isStream := r.Header.Get("Upgrade") != "" || r.Header.Get("Accept") == "text/event-stream"
+	isStream := r.Header.Get("Upgrade") != "" || r.Header.Get("Accept") == "text/event-stream" || r.isOfSocket()
 	isPage := slices.Contains([]string{"", "empty", "document", "iframe", "frame"}, r.Header.Get("Sec-Fetch-Dest"))
 	return r.Method == http.MethodGet && isPage && !isStream
 }

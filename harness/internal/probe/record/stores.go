@@ -13,18 +13,22 @@ import (
 
 // bedStores follows the stores of a testbed through a recording, so that a request costs only what has changed.
 type bedStores struct {
-	saver *testbed.Saver
-	ops   *bystander.Bystander
+	saver   *testbed.Saver
+	ops     *bystander.Bystander
+	log     statementLog
+	release func() error // ends the log
 }
 
 // followStores makes the first copy, so that no test of the command has to wait for it. The caller must close it.
 func followStores(ctx context.Context, bed *testbed.Testbed) *bedStores {
 	b := &bedStores{saver: testbed.NewSaver(bed), ops: bystander.New(bed)}
-	_, _ = b.save(ctx) // the first request tries again, and its route gets the error
+	b.release, _ = bed.Attached().Control(b.log.follow) // in a store without steps, only the changes tell operations apart
+	_, _ = b.save(ctx)                                  // the first request tries again, and its route gets the error
 	return b
 }
 
 func (b *bedStores) close(ctx context.Context) {
+	_ = b.release() // it fails where Control has
 	b.ops.Close(ctx)
 	_ = b.saver.Close(ctx) // the testbed ends too
 }
@@ -37,6 +41,7 @@ func (b *bedStores) watch(ctx context.Context) (*userdata.State, func(bool) []ef
 	if err != nil {
 		return nil, nil, err
 	}
+	b.log.begin()
 	return state, func(wait bool) []effect.Change {
 		read := b.ops.Changes
 		if wait {
@@ -45,6 +50,8 @@ func (b *bedStores) watch(ctx context.Context) (*userdata.State, func(bool) []ef
 		return netChanges(b.ops.WithoutEarlierJobs(ctx, read(ctx)))
 	}, nil
 }
+
+func (b *bedStores) statements() statements { return b.log.read() }
 
 func (b *bedStores) save(ctx context.Context) (*userdata.State, error) {
 	if err := b.ops.Begin(ctx); err != nil {

@@ -32,14 +32,14 @@ func newTranscript(port int, now time.Time) *transcript {
 // note returns nil for a request that is not written down.
 func (t *transcript) note(req Request, sent time.Time, a answer) *Click {
 	cookies := a.cookies()
-	if !req.writes() && len(cookies) == 0 && (!req.asksForPage() || a.isStream() || a.status == 0) {
+	if req.onlyKeepsSocket() || !req.writes() && len(cookies) == 0 && (!req.asksForPage() || a.isStream() || a.status == 0) {
 		return nil
 	}
 	if len(t.all.Requests) == mostClicks || t.bytes > mostClickBytes {
 		t.all.Full = t.all.Full || req.writes()
 		return nil
 	}
-	isTooLarge := len(req.Body) > largestBody
+	isTooLarge := len(req.Body) > largestRequest
 	if isTooLarge {
 		req.Body = nil
 	}

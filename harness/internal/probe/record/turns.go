@@ -12,6 +12,7 @@ const nestedAfter = 500 * time.Millisecond
 
 // turns let one request at a time change the stores.
 type turns struct {
+	queued  atomic.Int32              // requests in await
 	taken   chan struct{}             // holds a value during a turn
 	waiting atomic.Pointer[time.Time] // since when the request of this turn waits for its answer; nil if it does not
 }
@@ -20,6 +21,8 @@ func newTurns() *turns { return &turns{taken: make(chan struct{}, 1)} }
 
 // await reports false if the request must pass without a turn.
 func (t *turns) await(ctx context.Context) bool {
+	t.queued.Add(1)
+	defer t.queued.Add(-1)
 	look := time.NewTicker(nestedAfter / 5)
 	defer look.Stop()
 	for {
@@ -35,6 +38,8 @@ func (t *turns) await(ctx context.Context) bool {
 		}
 	}
 }
+
+func (t *turns) isAwaited() bool { return t.queued.Load() > 0 }
 
 func (t *turns) noteSent()     { t.waiting.Store(new(time.Now())) }
 func (t *turns) noteAnswered() { t.waiting.Store(nil) }

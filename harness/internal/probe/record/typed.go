@@ -23,7 +23,7 @@ type typing struct {
 	mu        sync.Mutex
 	passwords map[string]bool // the names and ids of such inputs
 	offered   texts           // by answers, so nobody had to type them
-	needed    texts           // by results: the values and names in changes, and the words of paths
+	needed    texts           // by results: the values and names in changes, and the words in the names of operations
 	sent      map[input]bool  // true for a password
 }
 
@@ -64,8 +64,9 @@ var setting = regexp.MustCompile(`^(?:.{0,3}|-?\d{1,5}(?:[.,]\d{1,2})?|true|fals
 func (t *typing) noteRequest(req Request) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	for _, segment := range req.segments() {
-		t.needed.add(segment)
+	wants := req.intent()
+	for _, word := range slices.Concat(req.segments(), strings.Split(wants.procedure, "+"), wants.selectors) {
+		t.needed.add(word)
 	}
 	inputs(func(in input) {
 		if t.isPassword(in) {

@@ -84,6 +84,7 @@ func runShop() {
 		})
 	}
 	http.HandleFunc("POST /relayed", s.relayed)
+	http.HandleFunc("POST /events", s.answerFirst)
 	http.HandleFunc("POST /form", s.form)
 	http.HandleFunc("POST /checkout", s.checkOut)
 	http.HandleFunc("POST /carts", s.fillCart)

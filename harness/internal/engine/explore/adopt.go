@@ -25,6 +25,7 @@ func Adopt(s, from *Stage, part Knowledge) {
 	maps.Copy(s.touches, touches)
 	s.mu.Unlock()
 	s.after = max(s.after, from.after)
+	s.callsLate = s.callsLate || from.callsLate
 
 	switch part {
 	case OfJobs:

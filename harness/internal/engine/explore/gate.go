@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/store/step"
@@ -109,6 +110,9 @@ func (g *stepGate) Ended(s *step.Step, o step.Outcome) {
 	ofJob := g.stage.jobs.left(s, func() step.Ending { return stepEnding(o) })
 	if !g.endInSchedule(s, o) && !s.Setup {
 		g.noteEnd(ofJob)
+		if s.Store == schedule.HTTP && !ofJob && g.stage.slow.Load() {
+			g.stage.lastCall.Store(time.Now().UnixNano())
+		}
 	}
 }
 

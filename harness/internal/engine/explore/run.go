@@ -66,6 +66,7 @@ type actorState struct {
 	process   *Process             // of a job
 	cycle     *cycle               // the same
 
+	unseen    bool // it was answered before its first step, and no moment has said so yet
 	outwaited bool // its first write is held for a timer; see outwaitTimer
 }
 
@@ -114,9 +115,7 @@ func (r *scheduleRun) start(ctx context.Context, i int) {
 		// All actors start before any step is released, so an answer without a statement was decided where nothing is held. A retry may be
 		// answered from memory: the statements of its first request were seen.
 		explained := r.stage.hasEmbedded() || r.scenario.Actors[i].Due != nil // a service may ignore an event
-		if a.steps == 0 && !r.open && !explained {
-			r.events.Unseen = append(r.events.Unseen, play.Answer)
-		}
+		a.unseen = a.steps == 0 && !r.open && !explained
 		r.notify()
 	})
 }
@@ -290,8 +289,9 @@ func (r *scheduleRun) sender(g *gate, w connection) (actor int, ok bool) {
 		}
 	}
 	switch {
-	case len(running) == 0: // a long request may send it beside a step that is held
-		return r.turn, r.stage.Long() && r.actors[r.turn].play == nil
+	case len(running) == 0: // a long request may send it beside a step that is held, and any request after its answer
+		last := r.actors[r.turn]
+		return r.turn, r.stage.Long() && last.play == nil || last.play != nil && !r.finished(last)
 	case len(running) == 1:
 		return running[0], true
 	case len(free) == 1: // the others would continue in their open transactions

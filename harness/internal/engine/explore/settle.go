@@ -93,6 +93,9 @@ func (r *scheduleRun) awaitFirstStep(ctx context.Context, actor int) error {
 	}
 	switch {
 	case comesWithin(within) || comesWithin(r.timeToProve(actor)):
+		afterAnswer, cancel := context.WithTimeout(ctx, r.stage.after)
+		defer cancel()
+		r.until(afterAnswer, func() bool { return len(a.held) > 0 || r.finished(a) })
 		if r.stage.Long() { // parallel first steps must not count for the next actor
 			gathering, cancel := context.WithTimeout(ctx, 2*gatherFor)
 			defer cancel()
@@ -322,7 +325,12 @@ func (r *scheduleRun) moment(changes int, blocked []schedule.Blocked) (Moment, b
 	}
 	m.Over = true
 	for _, a := range r.actors {
-		m.Over = m.Over && r.finished(a)
+		finished := r.finished(a)
+		m.Over = m.Over && finished
+		if finished && a.unseen && a.steps == 0 { // a server may answer first, and work afterwards
+			a.unseen = false
+			m.Unseen = append(m.Unseen, a.play.Answer)
+		}
 		for _, h := range a.held {
 			if h.polls {
 				m.Asking = append(m.Asking, h.step)

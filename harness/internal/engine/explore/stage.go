@@ -78,6 +78,9 @@ type Stage struct {
 	last     atomic.Int64  // when the last step ended meanwhile, in Unix nanoseconds
 	after    time.Duration // how long servers send statements after their answers; 0 if they send none
 
+	lastCall  atomic.Int64 // like last, for calls to other services
+	callsLate bool         // such a call has ended after the answer
+
 	mu       sync.Mutex                    // guards the following
 	seen     schedule.Footprint            // what all requests together touch, as far as it is known
 	touches  map[string]schedule.Footprint // the same by the form of a statement, with the end of its transaction
@@ -149,8 +152,12 @@ func (s *Stage) FindLateSteps(ctx context.Context, send func()) error {
 	if late := time.Unix(0, s.last.Load()).Sub(answered); late > 0 {
 		s.after = max(s.after, min(4*late, actsWithin))
 	}
+	s.callsLate = s.callsLate || time.Unix(0, s.lastCall.Load()).After(answered)
 	return nil
 }
+
+// CallsAfterAnswer reports whether FindLateSteps has seen a server call another service after it has answered.
+func CallsAfterAnswer(s *Stage) bool { return s.callsLate }
 
 // gate is one proxy's side of a stage.
 type gate struct {

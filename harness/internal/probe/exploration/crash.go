@@ -16,6 +16,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/wait"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
@@ -133,6 +134,9 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 	}
 	if usual && x.bed.FeedsItself() {
 		faults = slices.Insert(faults, 0, x.slowStep(ctx))
+	}
+	if explore.CallsAfterAnswer(x.stage) { // or the call of a warm-up would count for the struck request
+		x.ops.Adopt(wait.Timing{LateEvidence: true})
 	}
 	x.replaying = o.Replayed
 	if o.choose != nil {

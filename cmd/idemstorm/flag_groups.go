@@ -20,7 +20,7 @@ var flagGroups = map[string][]flagGroup{
 		{"Usual flags", []string{"record", "curl", "schema", "migrate", "env", "key", "data"}},
 		{"Test a consumer", []string{"message", "queue", "broker"}},
 		{"Stores and the network", []string{"redis", "mysql", "allow", "sealed", "unguarded", "downloads"}},
-		{"Routes", []string{"route", "shard"}},
+		{"Routes", []string{"route", "shard", "export"}},
 		{"Stages", []string{"only", "skip", "all", "time", "parallel", "verbose"}},
 	},
 }

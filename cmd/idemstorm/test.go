@@ -37,6 +37,7 @@ type testFlags struct {
 	data       []string
 	routes     []string
 	shard      string
+	export     string
 }
 
 func newTestCommand() *cobra.Command {
@@ -73,6 +74,9 @@ Exit codes: 0 passed; 1 failed; 2 a mistake in the command or a file; 3 the serv
 			if err := f.takeTarget(cmd, args); err != nil {
 				return exitWith(exitUsage, err)
 			}
+			if cmd.Flags().Changed("export") {
+				return exportAndTest(cmd, f)
+			}
 			return runTest(cmd, f)
 		},
 	}
@@ -87,6 +91,7 @@ Exit codes: 0 passed; 1 failed; 2 a mistake in the command or a file; 3 the serv
 	flags.StringSliceVar(&f.skip, "skip", nil, "leave out these stages (default: none)")
 	flags.StringArrayVar(&f.routes, "route", nil, "test only this route, such as \"POST /orders\", or this endpoint (default: all)")
 	flags.StringVar(&f.shard, "shard", "", "test only a part of the routes, such as 2/4 (default: all)")
+	flags.StringVar(&f.export, "export", "", "write your clicks for CI, with this target file, such as ci.yaml, and test that (default: none)")
 	flags.BoolVarP(&f.verbose, "verbose", "v", false, "also print each stage, and the names of the checks that fail")
 	flags.StringVar(&f.out, "out", "", "directory for the reports (default runs/TIME)")
 	flags.StringVar(&f.pgBin, "pg-bin", "", "PostgreSQL bin directory (default: auto-detected)")
@@ -187,7 +192,7 @@ func runTest(cmd *cobra.Command, f testFlags) error {
 	lines := progressWriter(show, cmd.OutOrStdout())
 	o := stages.Options{
 		Target: f.target, File: f.file, Out: f.out, Seed: newSeed(), Time: f.budget, All: f.all, Only: f.only, Skip: f.skip,
-		BinDir: f.pgBin, Parallel: f.parallel, Thorough: f.thorough,
+		BinDir: f.pgBin, Parallel: f.parallel, Thorough: f.thorough, Export: f.export,
 		Progress: func(stage string) harness.Progress {
 			return f.progressOf(show, stage)
 		},
@@ -232,6 +237,9 @@ func runTest(cmd *cobra.Command, f testFlags) error {
 	defer unlock()
 	interimDir.Store(&f.out)
 	result, err := test.Run(cmd.Context())
+	if f.export != "" && err == nil {
+		return nil
+	}
 	if worked := slices.ContainsFunc(result.Stages, func(s reports.Stage) bool { return s.Fits }); worked || f.curl.drafted {
 		if failed := markDraft(f.file, !worked); failed != nil {
 			warn(failed.Error())

@@ -78,6 +78,21 @@ func (p project) expectNoPassword(t *testing.T) {
 	}
 }
 
+// exportToClone copies only what a team commits. The commands of the clone begin with the arguments of env.
+func (p project) exportToClone(t *testing.T, route string) project {
+	t.Helper()
+	p.expect(t, "", []string{"test", "--export", "ci.yaml", "--only", "explore", "--route", route}, 1, "set CLICKS_WORD in CI", "✗ "+route)
+	clone := project{dir: p.dir + "-clone", idemstorm: "env"}
+	err := os.Mkdir(clone.dir, 0o755)
+	for _, file := range []string{"server.js", "schema.sql", "ci.yaml", "ci.clicks.json"} {
+		err = errors.Join(err, os.WriteFile(filepath.Join(clone.dir, file), []byte(p.read(t, file)), 0o644))
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return clone
+}
+
 // unusedPort lies below those that the system and the tests hand out.
 func unusedPort(t *testing.T) int {
 	for port := 12000; port < 12100; port++ {
@@ -106,10 +121,19 @@ func TestClicksInABrowserShowARaceAndThenItsFix(t *testing.T) {
 		t.Errorf("the log lacks the log-in: %s", log)
 	}
 
+	clone := p.exportToClone(t, route)
+	clone.expect(t, "", []string{"-u", "CLICKS_WORD", p.idemstorm, "test", "ci.yaml"}, 2, "set CLICKS_WORD")
+	inCI := []string{"CLICKS_WORD=" + typedPassword, p.idemstorm, "test", "ci.yaml", "--only", "explore", "--route", route}
+	clone.expect(t, "", inCI, 1, "✗ "+route)
+
 	fixed := p.read(t, "schema.sql") + "CREATE UNIQUE INDEX ON enrolments (course, name);\n"
-	if err := os.WriteFile(filepath.Join(p.dir, "schema.sql"), []byte(fixed), 0o644); err != nil {
-		t.Fatal(err)
+	for _, dir := range []string{p.dir, clone.dir} {
+		if err := os.WriteFile(filepath.Join(dir, "schema.sql"), []byte(fixed), 0o644); err != nil {
+			t.Fatal(err)
+		}
 	}
+	clone.expect(t, "", inCI, 0, "✓ "+route)
+	clone.expectNoPassword(t)
 	p.answer(t, "may_repeat: [POST /login]\n")
 	p.expect(t, "", []string{"test", "--route", route}, 0, "Playing your clicks", "✓ "+route)
 	p.listen(t, 0, "✓ "+route, "--", "node", "server.js")

@@ -46,6 +46,9 @@ func (t *Test) recordClicks(ctx context.Context, names record.Names) (record.Rec
 
 // prepareForPerson finds the stores, the tables and the rows first, since nobody can click through error pages.
 func (t *Test) prepareForPerson(ctx context.Context) error {
+	if file, isExported := t.clicksFile(); isExported && t.o.Export == "" {
+		return fmt.Errorf("--listen: %s plays %s; to replace those clicks, add --export %[1]s", t.o.File, file)
+	}
 	habit.Of(t.o.Target).Port.Store(int64(record.UsualPort(t.o.Target)))
 	t.sources = func() record.Source { return record.FirstPage{} }
 	if _, err := t.recordWithTables(ctx, record.Names{}); err != nil {
@@ -65,7 +68,11 @@ func (t *Test) prepareForPerson(ctx context.Context) error {
 }
 
 func (t *Test) prepareForPlayer(context.Context) error {
-	clicks, err := record.LoadClicks(record.ClicksFile(t.o.File))
+	file, isExported := t.clicksFile()
+	clicks, err := record.LoadClicks(file)
+	if err != nil && isExported {
+		return err
+	}
 	if err != nil {
 		return fmt.Errorf("%w. %s", err, t.clickAgain())
 	}
@@ -100,6 +107,11 @@ func beforeClicks(t target.Target, r preflight.Reached, lacksTables bool) prefli
 }
 
 func (t *Test) staleClicks(heard record.Recording) string {
+	if file, isExported := t.clicksFile(); isExported {
+		return fmt.Sprintf("the clicks in %s do not work here: %s. That click may need a row of the development data, such as its user; "+
+			"add the row to your seeds. Or a variable is wrong, or a form has changed (logs: %s).",
+			file, heard.Stale, filepath.Join(t.o.Out, filepath.Dir(recordLog)))
+	}
 	return fmt.Sprintf("the saved clicks are stale: %s. A session may have expired, or the data, the schema or a form has changed (logs: %s). %s",
 		heard.Stale, filepath.Join(t.o.Out, filepath.Dir(recordLog)), t.clickAgain())
 }

@@ -57,6 +57,8 @@ type Options struct {
 
 	// Listen lets a person click anew for a target that listens, until a line comes. nil plays the saved clicks.
 	Listen io.Reader
+	// Export names a target file. Run then tests nothing, and writes the clicks beside that file, without their secrets.
+	Export string
 
 	// These may be nil.
 	Progress func(stage string) run.Progress
@@ -165,6 +167,9 @@ func (t *Test) Run(ctx context.Context) (_ reports.Combined, failed error) {
 	run := t.runOne
 	if hasRoutes(t.o.Target) {
 		run = t.runRoutes
+	}
+	if t.o.Export != "" {
+		run = t.exportClicks
 	}
 	awaitClosed := closeAtInterruption(ctx, t.pool.Empty)
 	var spent meter

@@ -24,11 +24,12 @@ const clicksVersion = 1
 
 // Clicks are the requests of a person, in the order of their answers.
 type Clicks struct {
-	Schema   int       `json:"schema"`
-	Time     time.Time `json:"time"`
-	Port     int       `json:"port"` // on which the service has listened
-	Requests []*Click  `json:"requests"`
-	Full     bool      `json:"full,omitempty"` // later ones were not saved
+	Schema    int       `json:"schema"`
+	Time      time.Time `json:"time"`
+	Port      int       `json:"port"`                // on which the service has listened
+	Variables []string  `json:"variables,omitempty"` // for which exported requests have ${NAME}
+	Requests  []*Click  `json:"requests"`
+	Full      bool      `json:"full,omitempty"` // later ones were not saved
 }
 
 // Click is one request, with what is needed of its answer.
@@ -37,6 +38,7 @@ type Click struct {
 	Path     string      `json:"path"`
 	Header   http.Header `json:"header"`
 	Body     []byte      `json:"body,omitempty"`
+	Text     string      `json:"text,omitempty"`      // in place of Body, if exported clicks have a body that can be read
 	TooLarge bool        `json:"too_large,omitempty"` // so its body is missing
 	AtMS     int64       `json:"at_ms"`               // since Clicks.Time
 
@@ -86,7 +88,7 @@ func LoadClicks(file string) (c Clicks, _ error) {
 	if err != nil || !c.isWhole() {
 		return c, fmt.Errorf("%s is damaged", file)
 	}
-	return c, nil
+	return c, c.fillIn(file)
 }
 
 func (c Clicks) isWhole() bool {

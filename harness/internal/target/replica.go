@@ -232,6 +232,7 @@ func (r *Replica) processSpec(who seal.Process, port string) (process.Spec, erro
 	if err != nil {
 		return process.Spec{}, err
 	}
+	env = append(r.target.serverActionsKey(), env...)
 	// Rails, Puma and others read PIDFILE. A second process would refuse to start beside the file of the first.
 	env = append([]string{"PIDFILE=" + strings.TrimSuffix(log, ".log") + ".pid"}, env...)
 	spec := process.Spec{Path: words[0], Args: words[1:], Dir: r.target.WorkDir(), Log: r.log, Env: env}

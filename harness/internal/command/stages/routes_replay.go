@@ -120,6 +120,9 @@ func adviceFor(k *record.Kept) string {
 		}
 		advice += ", such as its session from " + strings.Join(slices.Compact(routes), " and ")
 	}
+	if k.Shrunk {
+		advice = "The service may not take the small file that the test sends in place of the upload; record one below 1 MiB"
+	}
 	if k.OwnServer {
 		advice += ". If the tests give their own server other secrets or settings, pass those with --env"
 	}

@@ -97,8 +97,9 @@ func (r *recorder) readChanges(c *call, a answer, changes func(wait bool) []effe
 func (r *recorder) noteAnswer(c *call, k *Kept, a answer) {
 	switch {
 	case c.isOfSocket():
-		c.clicked.work = workOf(r.upkeep.work(k.Changes))
-		c.of.miss(overSocket, len(c.clicked.work) == 0 && (c.of.Why == "" || c.of.Reads))
+		work := r.upkeep.work(k.Changes)
+		c.clicked.work = workOf(work)
+		c.of.miss(overSocket, len(work) == 0 && c.unseen == "" && (c.of.Why == "" || c.of.Reads))
 	case !a.succeeded():
 		c.of.refused(a.status)
 		c.asked.refuse(a.status, contract.Answered(a.status), c.click != nil)

@@ -96,7 +96,7 @@ func (p *Person) noteWork(req Request, a answer) {
 		return
 	}
 	name, why := withLabel(c.route, c.intent.procedure), ""
-	if len(req.Body) > largestRequest {
+	if req.isTooLarge() {
 		why = tooLarge
 	} else if req.isOfSocket() && len(c.work) > 0 {
 		why = overSocket

@@ -33,7 +33,7 @@ const (
 	triesOfShape     = 3         // successes of one shape that change nothing, before it is taken to only read
 )
 
-const tooLarge = "its requests have more than 16 MiB"
+const tooLarge = "its requests have more than 16 MiB, or more than 1 MiB beside their files; send a smaller one"
 
 // Kept is a request that has succeeded, and has changed something.
 type Kept struct {
@@ -50,6 +50,7 @@ type Kept struct {
 	Session   Session // how it got its credentials
 	OwnServer bool    // it may have gone to a server that the command has started itself
 
+	Shrunk      bool // it has small files in place of its uploads
 	OnlySession bool // it has changed its session, and besides at most the time of a visit
 
 	// MayBeIgnored says that it has shown no change, unlike other types at its route. Webhooks ignore most types.
@@ -199,7 +200,7 @@ func (r *recorder) wants(c *call) bool {
 	isClick := c.click != nil // a form may come back with its errors any number of times
 	c.isEarly = isClick || tries < triesOfShape && (known || len(c.of.shapes) < earlyShapes)
 	switch {
-	case len(c.Body) > largestRequest:
+	case c.isTooLarge():
 		c.unseen = tooLarge
 	case r.Full != "":
 		c.unseen = r.Full

@@ -18,7 +18,7 @@ import (
 
 const (
 	largestRequest = 16 << 20 // that is kept
-	largestBody    = 1 << 20  // that is read of an answer, and of a request that is only a rival
+	largestBody    = 1 << 20  // that is read of an answer, and of a request that a test sends
 )
 
 // relay passes the requests of its connections on. It is their listener, too.

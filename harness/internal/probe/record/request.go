@@ -51,6 +51,7 @@ func (r Request) segments() []string {
 // shape is equal for requests that differ only in values with digits, such as ids and amounts. The sign of an
 // amount counts.
 func (r Request) shape() string {
+	r = r.withSmallFiles()
 	var parts []string
 	for _, f := range r.fields(request.Body) {
 		if f.Syntax != request.File {
@@ -86,7 +87,7 @@ func (r Request) credentials() http.Header {
 
 // secrets has the parts in which a token or a typed password may stand.
 func (r Request) secrets() Request {
-	return Request{Path: r.Path, Header: r.credentials(), Body: r.Body}
+	return Request{Path: r.Path, Header: r.credentials(), Body: r.withSmallFiles().Body}
 }
 
 func (r Request) writes() bool { return slices.Contains(changing, r.Method) }

@@ -31,5 +31,6 @@ func Run(ctx context.Context, bed *testbed.Testbed, from Source, names Names, lo
 	r.locked(func() { out.Notes = append(out.Notes, r.ports.ofOtherServers(dialled.Service)...) })
 	out.Settings = findSettings(bed.Target, all)
 	findSigners(ctx, bed, all)
+	out.Notes = append(out.Notes, shrinkUploads(all)...)
 	return out, nil
 }

@@ -76,7 +76,7 @@ func (l *looker) begin(ctx context.Context, req Request) (end func(answer)) {
 	}
 	l.calls[route]++
 	like := slices.DeleteFunc(slices.Clone(l.at), func(k *Kept) bool {
-		return k.Route != route || k.ordinal != l.calls[route] && (k.shape() != req.shape() || len(l.looks[k]) >= mostLooks)
+		return k.Route != route || k.ordinal != l.calls[route] && (k.form != req.shape() || len(l.looks[k]) >= mostLooks)
 	})
 	look := l.hold(context.WithoutCancel(ctx), like)
 	l.turns.noteSent()

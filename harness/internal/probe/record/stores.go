@@ -7,6 +7,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/bystander"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/store/capture"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/userdata"
 )
@@ -61,14 +62,14 @@ func (b *bedStores) save(ctx context.Context) (*userdata.State, error) {
 }
 
 // netChanges has each row once, with its first and its last values. It leaves out messages, since a heartbeat would
-// make each request look like a write.
+// make each request look like a write. So would the code that a development server compiles at the first visit.
 func netChanges(changes []effect.Change) (net []effect.Change) {
 	places := map[[3]any]int{}
 	for _, c := range changes {
 		row := [3]any{c.Store, c.Table, c.Row}
 		at, known := places[row]
 		switch {
-		case c.Store == effect.Messages:
+		case c.Store == effect.Messages, capture.IsCompiled(c):
 		case known && c.Row != "" && !c.Leaves():
 			net[at].New, net[at].Expires = c.New, c.Expires
 		default:

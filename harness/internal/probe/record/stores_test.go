@@ -22,3 +22,12 @@ func TestARecordingHasTheNetChangesOfRowsAndEachCall(t *testing.T) {
 		t.Error(diff)
 	}
 }
+
+func TestCompilingAPageIsNoWorkOfItsRequest(t *testing.T) {
+	file := func(name string) effect.Change {
+		return effect.Change{Store: effect.Files, Table: "file " + name, New: []byte("{}")}
+	}
+	if got := netChanges([]effect.Change{file(".next/dev/*"), file("uploads/a")}); len(got) != 1 || got[0].Table != "file uploads/a" {
+		t.Errorf("%+v", got)
+	}
+}

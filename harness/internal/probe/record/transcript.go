@@ -39,7 +39,7 @@ func (t *transcript) note(req Request, sent time.Time, a answer) *Click {
 		t.all.Full = t.all.Full || req.writes()
 		return nil
 	}
-	isTooLarge := len(req.Body) > largestRequest
+	isTooLarge := req.isTooLarge()
 	if isTooLarge {
 		req.Body = nil
 	}

@@ -16,6 +16,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 )
 
@@ -41,6 +42,12 @@ type PlainFiles struct {
 // compiledFolders have the code that a development server compiles while it runs. It fails if that is taken away.
 // Their changes are still listed.
 var compiledFolders = []string{".next", ".nuxt", ".svelte-kit"}
+
+// IsCompiled reports whether a change is in such a folder.
+func IsCompiled(c effect.Change) bool {
+	isCompiled := func(folder string) bool { return slices.Contains(compiledFolders, folder) }
+	return c.Store == effect.Files && slices.ContainsFunc(strings.Split(strings.TrimPrefix(c.Table, "file "), "/"), isCompiled)
+}
 
 // Checkpoint implements store.Rewinder. A rewind leaves new folders in place.
 func (p PlainFiles) Checkpoint(context.Context) (store.Checkpoint, error) {

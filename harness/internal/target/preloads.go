@@ -1,6 +1,9 @@
 package target
 
-import "github.com/idemstorm/idemstorm/harness/internal/sandbox/sleeps"
+import (
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/sleeps"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/stacks"
+)
 
 // WithPreloads returns a copy of a target whose testbeds can shorten its sleeps.
 func WithPreloads(t Target) Target {
@@ -14,5 +17,11 @@ func WantsPreloads(t Target) bool { return t.wantsPreloads }
 // Preloading returns a copy of some addresses that gives preloads to the servers and the companions.
 func Preloading(a Addresses, p *sleeps.Preloads) Addresses {
 	a.preloads = p
+	return a
+}
+
+// ReportingStacks returns a copy of some addresses whose servers and companions can report their stacks.
+func ReportingStacks(a Addresses, p *stacks.Preloads) Addresses {
+	a.stacks = p
 	return a
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/netwatch"
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/seal"
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/sleeps"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/stacks"
 	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
 )
 
@@ -41,6 +42,7 @@ type Addresses struct {
 	Launcher launch.Launcher // for the harness itself; nil starts commands on the network of this machine
 
 	preloads *sleeps.Preloads // may be nil
+	stacks   *stacks.Preloads // may be nil
 }
 
 // addressFields are the placeholders of commands and environment variables.
@@ -237,7 +239,8 @@ func (r *Replica) processSpec(who seal.Process, port string) (process.Spec, erro
 	env = append([]string{"PIDFILE=" + strings.TrimSuffix(log, ".log") + ".pid"}, env...)
 	spec := process.Spec{Path: words[0], Args: words[1:], Dir: r.target.WorkDir(), Log: r.log, Env: env}
 	if who.Role != seal.Store {
-		spec.Env = append(env, r.addresses.preloads.Variables(spec)...)
+		spec.Env = append(spec.Env, r.addresses.stacks.Variables(spec)...)
+		spec.Env = append(spec.Env, r.addresses.preloads.Variables(spec)...)
 	}
 	return spec, nil
 }

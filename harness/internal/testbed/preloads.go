@@ -2,6 +2,7 @@ package testbed
 
 import (
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/sleeps"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/stacks"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
@@ -20,3 +21,20 @@ func (b *Testbed) writePreloads() (err error) {
 
 // Preloads returns those of the processes of a testbed; nil for none.
 func Preloads(b *Testbed) *sleeps.Preloads { return b.preloads }
+
+// writeStackPreloads serves the explorer, which finds the source lines of its findings.
+func (b *Testbed) writeStackPreloads() (err error) {
+	if !b.options.Ordered || b.options.Serve != nil || b.Target.PathArgument() == "" { // the bundled server has no project
+		return nil
+	}
+	b.stacks, err = stacks.Write()
+	if err != nil {
+		return err
+	}
+	b.view.LetThrough(b.stacks.Dir())
+	b.addresses = target.ReportingStacks(b.addresses, b.stacks)
+	return nil
+}
+
+// Stacks returns the preloads through which the processes of a testbed report their stacks; nil for none.
+func Stacks(b *Testbed) *stacks.Preloads { return b.stacks }

@@ -20,6 +20,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/provider/payment"
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/seal"
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/sleeps"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/stacks"
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/view"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/store/server/mysql"
@@ -121,6 +122,7 @@ type Testbed struct {
 	statements       statements
 	startTook        atomic.Int64          // see StartTook
 	openTook         time.Duration         // see OpenTook
+	stacks           *stacks.Preloads      // may be nil
 	preloads         *sleeps.Preloads      // may be nil
 	disconnect       func(context.Context) // closes the connections for evidence; nil if none are kept
 
@@ -229,7 +231,7 @@ func Prepare(ctx context.Context, o Options) (b *Testbed, err error) {
 	if err := b.trustAuthority(); err != nil {
 		return b, err
 	}
-	if err := b.writePreloads(); err != nil {
+	if err := errors.Join(b.writePreloads(), b.writeStackPreloads()); err != nil {
 		return b, err
 	}
 	b.addresses.Secret = newSecret()
@@ -444,7 +446,7 @@ func (b *Testbed) Close(ctx context.Context) error {
 	}
 	errs = append(errs, b.attached.Close(ctx), b.closeStores())
 	b.guard.Close()
-	errs = append(errs, b.view.Close(), b.databases.close(), b.preloads.Close())
+	errs = append(errs, b.view.Close(), b.databases.close(), b.preloads.Close(), b.stacks.Close())
 	if b.nameChangedFiles != nil {
 		b.nameChangedFiles(ctx)
 	}

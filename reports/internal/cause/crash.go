@@ -74,11 +74,17 @@ func OfCrash(steps []schedule.Step, point schedule.CrashPoint) (c Cause) {
 	} else if facts, advice := (crashed{point, durable, missing}).explainMessages(steps); facts != "" {
 		c = Cause{Facts: facts, Advice: advice, Whole: true}
 	}
-	if point.Step >= 1 && point.Step <= len(steps) {
-		c.addPlace(point.Step, steps[point.Step-1].SQL)
+	worst := point.Outcome.Violated[0]
+	for _, a := range durable { // the work that was repeated comes first
+		if worst.Invariant == "at-most-once" && (a.isCall() && byCall(worst) || showsRowsOf(worst, a.object)) {
+			c.addPlace(a.number, a.Step)
+		}
 	}
-	for _, a := range missing[:min(len(missing), 1)] {
-		c.addPlace(a.number, a.SQL)
+	if point.Step >= 1 && point.Step <= len(steps) {
+		c.addPlace(point.Step, steps[point.Step-1])
+	}
+	for _, a := range slices.Concat(missing[:min(len(missing), 1)], durable[max(len(durable)-1, 0):]) {
+		c.addPlace(a.number, a.Step)
 	}
 	return c
 }
@@ -91,7 +97,7 @@ func ofFailingWrite(p schedule.CrashPoint) (c Cause) {
 		return c
 	}
 	c.Facts = "Not done: " + p.SQL + "."
-	c.addPlace(p.Step, p.SQL)
+	c.addPlace(p.Step, schedule.Step{SQL: p.SQL})
 	switch worst := p.Outcome.Violated[0].Invariant; {
 	case worst == "acked-durable" && succeeded(p.Saw):
 		c.Conclusion, c.Advice = "The service did not wait for this write, or ignored its error.", awaitCommit

@@ -8,14 +8,19 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/idemstorm/idemstorm/harness/schedule"
 )
 
-// Location is where the code sends a statement, as a comment of sqlcommenter or of Rails' query tags says.
+// Location is where the code sends a statement. The stack of the service says so, or else a comment of sqlcommenter or
+// of Rails' query tags.
 type Location struct {
 	Step    int
 	File    string // as the service names it; "" if only the handler is known
 	Line    int    // 0 if it is not known
 	Handler string // controller and action, job, or route
+	Text    string // of the line; "" if it is not known
+	Caller  string // as in src/routes.ts:12; "" if it is not known
 }
 
 // String is the file with its line, or else the handler.
@@ -60,18 +65,40 @@ func placeOf(sql string) (p Location) {
 	return p
 }
 
-func (c *Cause) addPlace(step int, sql string) {
-	p := placeOf(sql)
-	if p.Step = step; p.String() != "" && !slices.ContainsFunc(c.Places, func(q Location) bool { return q.String() == p.String() }) {
+// LocationOf is empty for a step whose place in the code is not known.
+func LocationOf(step schedule.Step) Location {
+	if s := step.Source; s != nil {
+		return Location{File: s.File, Line: s.Line, Text: s.Text, Caller: s.Caller}
+	}
+	return placeOf(step.SQL)
+}
+
+// PlacesOfWrites are the places of a schedule whose cause is not known.
+func PlacesOfWrites(s *schedule.Schedule) []Location {
+	var c Cause
+	for i, taken := range s.Steps {
+		if taken.Step.Writes {
+			c.addPlace(i+1, taken.Step)
+		}
+	}
+	return c.Places
+}
+
+// mostPlaces is how many places a finding names.
+const mostPlaces = 3
+
+func (c *Cause) addPlace(number int, step schedule.Step) {
+	p := LocationOf(step)
+	p.Step = number
+	if len(c.Places) < mostPlaces && p.String() != "" && !slices.ContainsFunc(c.Places, func(q Location) bool { return q.String() == p.String() }) {
 		c.Places = append(c.Places, p)
 	}
 }
 
-// Where names the first places in the code; "" if none is known.
-func (c Cause) Where() string {
-	const most = 3
+// Where names places in the code in one sentence; "" for none.
+func Where(places []Location) string {
 	var names []string
-	for _, p := range c.Places[:min(len(c.Places), most)] {
+	for _, p := range places {
 		names = append(names, fmt.Sprintf("%s (step %d)", p, p.Step))
 	}
 	if names == nil {

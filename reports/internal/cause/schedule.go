@@ -19,7 +19,7 @@ type Cause struct {
 	Whole      bool       // the facts say what became of the attempts, too
 	Steps      []int      // numbers of the steps that conflict
 	Cited      []int      // those of further steps that Facts names
-	Places     []Location // in the code, of those steps whose SQL names one
+	Places     []Location // in the code, of those steps whose place is known
 	Culprit    string     // of two different requests, the one that lacks a lock
 	Outlived   bool       // a request must be slower than its claim lasts
 
@@ -27,7 +27,10 @@ type Cause struct {
 }
 
 // String is the facts, the advice, and the places in the code.
-func (c Cause) String() string { return join(c.Facts, c.Conclusion, c.Advice, c.Where()) }
+func (c Cause) String() string { return join(c.Explanation(), Where(c.Places)) }
+
+// Explanation is the facts and the advice.
+func (c Cause) Explanation() string { return join(c.Facts, c.Conclusion, c.Advice) }
 
 func join(sentences ...string) string {
 	return strings.Join(slices.DeleteFunc(sentences, func(s string) bool { return s == "" }), " ")
@@ -109,8 +112,8 @@ func OfSchedule(s *schedule.Schedule) Cause {
 	p := read(s)
 	for _, rule := range rules[s.Outcome.Violated[0].Invariant] {
 		if c := rule(p); c.Facts != "" {
-			for _, number := range c.Steps {
-				c.addPlace(number, s.Steps[number-1].Step.SQL)
+			for _, number := range slices.Concat(c.Steps, c.Cited) {
+				c.addPlace(number, s.Steps[number-1].Step)
 			}
 			if again := p.redelivery(); again != "" {
 				p.actor, p.actors = "delivery", "deliveries"

@@ -238,6 +238,9 @@ func (p *scheduleLayout) lines(v model.StepView) (out []boxLine) {
 			out = append(out, l)
 		}
 	}
+	if place := v.Place(); place != "" && v.Kind != schedule.Commit {
+		out = append(out, boxLine{Class: "soft", Text: wording.CutMiddle("at "+place, p.textWidth())})
+	}
 	if v.Again != "" {
 		out = append(out, boxLine{Class: "soft", Text: wording.Cut(v.Again, p.textWidth())})
 	}

@@ -86,7 +86,7 @@ func newAlert(invariant, text, target, command string) Alert {
 
 func (v Test) Alerts() (alerts []Alert) {
 	for _, f := range v.Findings {
-		text := wording.Sentence("\n", wording.Sentence(": ", v.Request, f.Sentence), f.Fault, f.Cause, OfferText(f.Offer))
+		text := wording.Sentence("\n", wording.Sentence(": ", v.Request, f.Sentence), f.Fault, f.Cause, cause.Where(f.Places), OfferText(f.Offer))
 		a := newAlert(f.Checks[0], text, v.Target, f.Reproduce)
 		a.Route, a.Harms, a.Line = v.Request, f.harms, lineOfRoute(v.Target, v.Request)
 		a = a.at(f.Places)

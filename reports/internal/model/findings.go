@@ -195,8 +195,11 @@ func orderFindings(r schedule.Result, w contract.Words) (list []Finding) {
 	if s := r.Schedule; s != nil && len(s.Outcome.Violated) > 0 {
 		f, c := OutcomeFinding(s.Outcome, r.Reproduce, w), cause.OfSearch(r)
 		if !f.ofTimer { // otherwise the steps of the requests explain nothing
-			f.Cause, f.Places, f.Schedule = c.String(), c.Places, NewScheduleView(s)
+			f.Cause, f.Places, f.Schedule = c.Explanation(), c.Places, NewScheduleView(s)
 			f.outlived, f.culprit = c.Outlived, c.Culprit
+			if c.Facts == "" && !f.Minor() {
+				f.Places = cause.PlacesOfWrites(s)
+			}
 		}
 		if len(s.Actors) == 2 && strings.Contains(s.Actors[1], " /") { // an endpoint has no such name
 			f.Rival = s.Actors[1]
@@ -250,7 +253,7 @@ func crashFindings(r schedule.CrashResult, w contract.Words) (list []Finding) {
 			step = "the commit of " + CrashText("", p.SQL)
 		}
 		f.Fault = fmt.Sprintf("At step %d (%s) %s.", p.Step, wording.Cut(step, 60), faultStory(r.Steps, p))
-		f.Cause, f.Places, f.mistake = c.String(), c.Places, f.mistake+c.Advice
+		f.Cause, f.Places, f.mistake = c.Explanation(), c.Places, f.mistake+c.Advice
 		f.overtaken = p.Fault == schedule.SlowStep
 		at := slices.IndexFunc(list, func(g Finding) bool {
 			return slices.Equal(f.Checks, g.Checks) && (f.mistake == g.mistake || f.mistake == "" || g.mistake == "")

@@ -277,6 +277,9 @@ func (v StepView) Result() string {
 	return own.Text
 }
 
+// Place is where the code sends the step, as in src/wallet.ts:41; "" if that is not known.
+func (v StepView) Place() string { return cause.LocationOf(v.Step).String() }
+
 // Statement names the step's statement.
 func (v StepView) Statement() string {
 	if v.Kind == schedule.Commit {

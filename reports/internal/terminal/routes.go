@@ -166,6 +166,7 @@ func (p *Printer) failure(route string, f model.Finding) {
 	p.field("Also", f.FurtherHarm())
 	p.field("Fault", f.Fault)
 	p.steps(f)
+	p.code(f)
 	p.log(f.Log[:min(len(f.Log), 1)])
 	p.field(f.CauseLabel(), f.Cause)
 	p.field("Or", model.OfferText(f.Offer))

@@ -284,6 +284,7 @@ func (p *Printer) finding(f model.Finding) {
 	p.list("Rows", f.Rows.FirstLines(p.Width-labelWidth))
 	p.field("Fault", f.Fault)
 	p.steps(f)
+	p.code(f)
 	p.log(f.Log)
 	p.field(f.CauseLabel(), f.Cause)
 	p.field("Or", model.OfferText(f.Offer))
@@ -312,6 +313,25 @@ func (p *Printer) steps(f model.Finding) {
 		}
 	}
 	p.list("Steps", lines)
+}
+
+// code writes the places of a finding. The text of a line stands below a long file name.
+func (p *Printer) code(f model.Finding) {
+	const leastText = 36
+	var heads, lines []string
+	room, widest := max(p.Width-labelWidth, 8), 0
+	for _, place := range f.Places {
+		head := wording.CutMiddle(fmt.Sprintf("%s (step %d)", place, place.Step), room)
+		heads, widest = append(heads, head), max(widest, len([]rune(head)))
+	}
+	for i, place := range f.Places {
+		if place.Text == "" || room-widest-2 >= leastText {
+			lines = append(lines, strings.TrimSpace(fmt.Sprintf("%-*s  %s", widest, heads[i], place.Text)))
+		} else {
+			lines = append(lines, heads[i], "  "+place.Text)
+		}
+	}
+	p.list("Code", lines)
 }
 
 // labelWidth is the column at which the texts of a finding begin.
@@ -347,9 +367,11 @@ func (s *Screenful) FitFinding(f model.Finding) bool {
 	for _, shorten := range []func(){
 		func() {},
 		func() { f.Schedule = nil },
+		func() { f.Places = f.Places[:min(len(f.Places), 1)] },
 		func() { f.Rows = f.Rows.Brief() },
 		func() { f.Rows, f.Log = nil, f.Log[:min(len(f.Log), 1)] },
 		func() { f.Expected, f.Found = "", "" },
+		func() { f.Places = nil },
 		func() { f.Cause = "" },
 	} {
 		if shorten(); s.fit(func(p *Printer) { p.finding(f) }) {

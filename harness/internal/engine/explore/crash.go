@@ -146,6 +146,9 @@ func (s *Stage) Crash(ctx context.Context, scenario Scenario, plan CrashPlan) (s
 	}
 	slices.SortStableFunc(c.result.Points, func(a, b schedule.CrashPoint) int { return a.Step - b.Step })
 	c.result.Took = time.Since(began)
+	if err == nil {
+		c.addSourceLines(ctx)
+	}
 	return c.result, err
 }
 

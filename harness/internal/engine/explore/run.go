@@ -81,6 +81,7 @@ type heldStep struct {
 	described *step.Described // nil unless an interpreter has done so
 	raw       any             // what the proxy has received
 	conn      connection
+	process   *Process // that has sent it; nil for a step of the actor time
 	backend   backend
 	wait      step.Wait
 	expires   expiryKey // what a step of the actor time lets expire
@@ -223,6 +224,7 @@ func (r *scheduleRun) hold(g *gate, h *heldStep) *heldStep {
 		return nil
 	}
 	h.step.Actor, h.release, a.last = actor, make(chan wire.Action, 1), h.step.SQL
+	h.process = g.process
 	if g.process.called.Load() && g.job == nil {
 		h.step.Sender = g.process.kind
 	}

@@ -23,6 +23,16 @@ type Step struct {
 
 	Object string `json:"object,omitempty"` // what it works on, such as a collection, if its driver names that
 	Sender string `json:"sender,omitempty"` // the companion that has sent it, while it worked on a call
+
+	Source *Source `json:"source,omitempty"` // only in a finding, and only if the line is known
+}
+
+// Source is the line of the project's code that has sent a step.
+type Source struct {
+	File   string `json:"file"` // with slashes, from the working directory of the test, or else from the project
+	Line   int    `json:"line"`
+	Text   string `json:"text"`             // of that line
+	Caller string `json:"caller,omitempty"` // the next line of the project on the stack, as in src/routes.ts:12
 }
 
 // Role says what a step does with a message.

@@ -146,6 +146,7 @@ func joinSteps(all, part []schedule.Step) (joined []schedule.Step, places []int)
 		if places = append(places, at); at == len(all) {
 			all = append(all, step)
 		}
+		all[at].Source = cmp.Or(all[at].Source, step.Source)
 	}
 	return all, places
 }

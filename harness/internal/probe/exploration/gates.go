@@ -41,6 +41,7 @@ func (x *system) orders(service string) bool {
 // installGates lets the stage decide on each step of the requests and of the background work.
 func (x *system) installGates() error {
 	x.gated = x.addProcesses()
+	x.offerSourceLines()
 	_, err := x.bed.Attached().Control(func(r *store.Route) step.Controller {
 		if p := x.gated[r.Process]; p != nil && x.orders(r.To.Name) {
 			return p.Controller()

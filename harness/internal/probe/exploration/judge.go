@@ -147,6 +147,9 @@ func (x *Exploration) judged(ctx context.Context, scenario explore.Scenario, sea
 		doubts = x.judge.Doubts().Add(x.doubtsOfWhole(j))
 	}
 	x.noteSearch(result, doubts, err)
+	if err == nil {
+		x.addSourceLines(ctx, scenario, result.Schedule)
+	}
 	return result, err
 }
 

@@ -14,10 +14,15 @@ import (
 const nodeFile = "node.cjs"
 
 // Variables returns those that load the preloads into a process, before whatever the user loads.
-func (p *Preloads) Variables(spec process.Spec) (added []string) {
+func (p *Preloads) Variables(spec process.Spec) []string {
 	if p == nil {
 		return nil
 	}
+	return VariablesFor(p.Dir(), spec)
+}
+
+// VariablesFor is Variables for any folder with node.cjs, python/sitecustomize.py and perhaps ruby.rb.
+func VariablesFor(dir string, spec process.Spec) (added []string) {
 	env, start := slices.Concat(os.Environ(), spec.Env), StartTexts(spec)
 	add := func(name, value, separator string) {
 		switch own := lastValue(env, name); {
@@ -27,10 +32,14 @@ func (p *Preloads) Variables(spec process.Spec) (added []string) {
 			added = append(added, name+"="+value)
 		}
 	}
-	add("PYTHONPATH", p.path("python"), string(filepath.ListSeparator))
-	needsQuotes := strings.ContainsAny(p.Dir(), ` "\`) // which not every program that passes the options on keeps
+	add("PYTHONPATH", filepath.Join(dir, "python"), string(filepath.ListSeparator))
+	needsQuotes := strings.ContainsAny(dir, ` "\`) // which not every program that passes the options on keeps
 	if !needsQuotes && !restrictsNode.MatchString(start+lastValue(env, "NODE_OPTIONS")) {
-		add("NODE_OPTIONS", "--require="+p.path(nodeFile), " ")
+		add("NODE_OPTIONS", "--require="+filepath.Join(dir, nodeFile), " ")
+	}
+	ruby := filepath.Join(dir, "ruby.rb")
+	if _, err := os.Stat(ruby); err == nil && !needsQuotes {
+		add("RUBYOPT", "-r"+ruby, " ")
 	}
 	return added
 }

@@ -1,0 +1,203 @@
+package explore
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/stacks"
+)
+
+// This file plays a finding once more to find the source lines of its steps. Reading stacks slows the service, so that
+// play comes after the judgement, and is never judged itself. An error only leaves steps without their lines.
+
+// SourceLines is how a stage reads the stacks of its processes.
+type SourceLines struct {
+	Preloads *stacks.Preloads
+	Project  *stacks.Project
+	Groups   func() map[*Process]int // the process group of each process that runs now
+}
+
+// FindSourceLines lets a stage add source lines to its findings.
+func FindSourceLines(s *Stage, lines SourceLines) { s.lines = &lines }
+
+func (l *SourceLines) canWatch(ctx context.Context) bool {
+	if l == nil || ctx.Err() != nil {
+		return false
+	}
+	return slices.ContainsFunc(slices.Collect(maps.Values(l.Groups())), func(group int) bool {
+		return l.Preloads.CanWatch(group, l.Project)
+	})
+}
+
+// AddSourceLines plays a schedule again, and gives its steps their lines. end takes the place of the scenario's judge.
+func AddSourceLines(ctx context.Context, s *Stage, scenario Scenario, found *schedule.Schedule, end func([]Play)) {
+	if found.GaveUp || len(found.Steps) == 0 || !s.lines.canWatch(ctx) { // giving up would take its whole time again
+		return
+	}
+	scenario.Judge = func(_ context.Context, _ Case, plays []Play) (schedule.Outcome, error) {
+		end(plays)
+		return schedule.Outcome{}, nil
+	}
+	w := &watchedRun{stage: s, scenario: scenario}
+	_, _ = Replay(ctx, w, found)
+	var steps []*schedule.Step
+	for i := range found.Steps {
+		steps = append(steps, &found.Steps[i].Step)
+	}
+	w.addLines(steps)
+}
+
+// addSourceLines plays the first actor without a fault, if a crash point has a finding.
+func (c *crash) addSourceLines(ctx context.Context) {
+	if c.result.Violating == 0 || len(c.named) == 0 || !c.stage.lines.canWatch(ctx) {
+		return
+	}
+	w := &watchedRun{stage: c.stage, scenario: c.scenario}
+	w.scenario.Judge = func(context.Context, Case, []Play) (schedule.Outcome, error) { return schedule.Outcome{}, nil }
+	_, _ = play(ctx, w, firstActor{})
+	var steps []*schedule.Step
+	for i := range c.result.Steps {
+		steps = append(steps, &c.result.Steps[i])
+	}
+	w.addLines(steps)
+}
+
+// firstActor releases the steps of the first actor, and then ends the schedule.
+type firstActor struct{}
+
+func (firstActor) choose(_ int, m Moment, _ effect) (int, bool, error) {
+	at := slices.IndexFunc(m.Held, func(s schedule.Step) bool { return s.Actor == 0 })
+	return max(at, 0), at >= 0, nil
+}
+
+// longestWatch is the time after which the remaining steps pass unheld, and get no lines.
+const longestWatch = 15 * time.Second
+
+var errWatchedTooLong = errors.New("the time to find source lines is over")
+
+// watchedRun is a System with one Run, which reads the stacks at each moment.
+type watchedRun struct {
+	stage    *Stage
+	scenario Scenario
+
+	run      *scheduleRun
+	watches  map[*Process]*stacks.Watch
+	names    pointNamer
+	underWay []watchedStep
+}
+
+// watchedStep was released, and has not ended.
+type watchedStep struct {
+	namedStep
+	process *Process
+}
+
+// Begin implements System.
+func (w *watchedRun) Begin(ctx context.Context) (Run, error) {
+	w.names, w.underWay = newPointNamer(), nil
+	scenario := w.scenario
+	scenario.Fresh = func(ctx context.Context) (Case, error) {
+		c, err := w.scenario.Fresh(ctx) // it may start a process again
+		if err == nil {
+			w.watch(ctx)
+		}
+		return c, err
+	}
+	return withTwoTakers(ctx, func() (_ Run, err error) {
+		w.run, err = w.stage.begin(ctx, scenario)
+		if err != nil {
+			w.stopWatching()
+		}
+		return w, err
+	})
+}
+
+func (w *watchedRun) watch(ctx context.Context) {
+	var mu sync.Mutex
+	var waking sync.WaitGroup
+	lines := w.stage.lines
+	w.watches = map[*Process]*stacks.Watch{}
+	for process, group := range lines.Groups() {
+		waking.Go(func() {
+			watch := lines.Preloads.Watch(ctx, group, lines.Project)
+			mu.Lock()
+			defer mu.Unlock()
+			w.watches[process] = watch
+		})
+	}
+	waking.Wait()
+}
+
+func (w *watchedRun) stopWatching() {
+	for _, watch := range w.watches {
+		watch.Close()
+	}
+}
+
+// Settle implements Run.
+func (w *watchedRun) Settle(ctx context.Context) (Moment, error) {
+	m, err := w.run.Settle(ctx)
+	if err != nil {
+		return m, err
+	}
+	ended := map[*Process][]stacks.Step{}
+	for _, e := range m.Ended {
+		at := slices.IndexFunc(w.underWay, func(s watchedStep) bool { return s.Same(e.Step) })
+		if at >= 0 {
+			s := w.underWay[at]
+			ended[s.process] = append(ended[s.process], stacks.Step{Name: s.name, Actor: s.Actor, Conn: s.Conn})
+			w.underWay = slices.Delete(w.underWay, at, at+1)
+		}
+	}
+	var looking sync.WaitGroup
+	for process, watch := range w.watches {
+		looking.Go(func() { watch.Look(ctx, ended[process]) })
+	}
+	looking.Wait()
+	if time.Since(w.run.c.Began) > longestWatch {
+		return m, errWatchedTooLong
+	}
+	return m, nil
+}
+
+// Release implements Run.
+func (w *watchedRun) Release(step schedule.Step) error {
+	w.run.mu.Lock()
+	h, err := w.run.find(step)
+	w.run.mu.Unlock()
+	if err != nil {
+		return err
+	}
+	w.underWay = append(w.underWay, watchedStep{w.names.take(step), h.process})
+	return w.run.Release(step)
+}
+
+// Finish implements Run.
+func (w *watchedRun) Finish(ctx context.Context) (schedule.Outcome, error) {
+	w.stopWatching()
+	return w.run.Finish(ctx)
+}
+
+// addLines finds the steps of the finding among those of the run, by actor, form and occurrence.
+func (w *watchedRun) addLines(steps []*schedule.Step) {
+	byName := map[string][]stacks.Frame{}
+	for _, watch := range w.watches {
+		maps.Copy(byName, watch.Stacks())
+	}
+	names, sent := newPointNamer(), make([]stacks.Sent, len(steps))
+	for i, step := range steps {
+		name := names.take(*step).name
+		if step.Role == "" || step.Role == schedule.Publishes { // no line waits for a delivery or its settlement
+			sent[i] = stacks.Sent{Form: textOf(*step), Frames: byName[name]}
+		}
+	}
+	stacks.SkipWrappers(sent)
+	for i, step := range steps {
+		step.Source = w.stage.lines.Project.Source(sent[i].Frames)
+	}
+}

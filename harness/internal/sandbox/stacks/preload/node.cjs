@@ -1,0 +1,192 @@
+// Idemstorm loads this file into each Node process of a test. It does nothing until a finding is played again. Then it
+// reports the lines of the project behind the socket writes that have no answer yet. preloads.go has the protocol.
+'use strict'
+const fs = require('fs')
+const path = require('path')
+
+const mine = path.join(__dirname, 'processes', String(process.pid))
+const { setInterval, clearInterval } = require('timers')
+const root = process.cwd()
+const isLibrary = (file) => file.includes('/node_modules/') || file.includes('/.yarn/')
+const read = (file) => fs.readFileSync(file, 'utf8')
+const pathOf = (name) => (name.startsWith('file:') ? require('url').fileURLToPath(name) : name)
+
+function attempt(work) {
+  try {
+    return work()
+  } catch (_) {
+    return undefined // the test then shows no line
+  }
+}
+
+function callSites() {
+  const { prepareStackTrace, stackTraceLimit } = Error
+  try {
+    Error.prepareStackTrace = (_, sites) => sites
+    Error.stackTraceLimit = 200
+    return new Error().stack
+  } finally {
+    Error.prepareStackTrace = prepareStackTrace
+    Error.stackTraceLimit = stackTraceLimit
+  }
+}
+
+function isOwn(site) {
+  const file = site.getFileName() || ''
+  return /^(file:|\/)/.test(file) && !isLibrary(file) && !file.endsWith('/node.cjs')
+}
+
+// These resources continue the work of the line that has made them. A socket outlives that line.
+const CONTINUES = /^(PROMISE|TickObject|Microtask|Immediate|Timeout|TCPCONNECTWRAP|GETADDRINFOREQWRAP)$/
+
+// traceWrites follows each call of a library through promises and callbacks, up to its write.
+function traceWrites() {
+  const { createHook, executionAsyncResource } = require('async_hooks')
+  const { Socket } = require('net')
+  const inherited = new WeakMap()
+  const writes = new Map() // the last one of each socket
+  let count = 0
+
+  function ownSites() {
+    const sites = callSites().filter(isOwn)
+    return sites.length > 0 && !sites[0].isAsync() ? sites : inherited.get(executionAsyncResource()) || sites
+  }
+
+  const hasNoAnswer = (socket) => writes.has(socket) && !socket.destroyed && writes.get(socket).read === socket.bytesRead
+
+  function note(socket) {
+    if (socket.server || !(socket.remotePort || socket.connecting)) return
+    const sites = ownSites()
+    const last = writes.get(socket)
+    if (last && last.isShared) return
+    if (!hasNoAnswer(socket)) {
+      writes.set(socket, { id: `${process.pid}/${++count}`, read: socket.bytesRead, sites })
+    } else if (sites.length > 0 && String(sites) !== String(last.sites)) {
+      last.isShared = true // two lines wait on this socket, and only the protocol tells their answers apart
+    }
+  }
+
+  const hook = createHook({
+    init(_id, type, _trigger, resource) {
+      if (CONTINUES.test(type)) {
+        attempt(() => {
+          const sites = ownSites()
+          if (sites.length > 0) inherited.set(resource, sites)
+        })
+      }
+    },
+  }).enable()
+  const write = Socket.prototype.write
+  Socket.prototype.write = function () {
+    attempt(() => note(this))
+    return write.apply(this, arguments)
+  }
+  return {
+    waiting: () => [...writes].filter(([socket, each]) => hasNoAnswer(socket) && !each.isShared).map(([, each]) => each),
+    stop() {
+      hook.disable()
+      Socket.prototype.write = write
+    },
+  }
+}
+
+// loadScripts asks V8 for the code that really runs, since a loader such as ts-node keeps its source maps in memory.
+// The session is inside the process, and opens no port.
+function loadScripts() {
+  const session = new (require('inspector').Session)()
+  const scripts = new Map()
+  session.connect()
+  try {
+    session.on('Debugger.scriptParsed', ({ params }) => {
+      if (/^(file:|\/)/.test(params.url) && !isLibrary(params.url)) attempt(() => scripts.set(pathOf(params.url), params))
+    })
+    session.post('Debugger.enable')
+    for (const script of scripts.values()) {
+      session.post('Debugger.getScriptSource', { scriptId: script.scriptId }, (_, result) => {
+        script.lines = result && result.scriptSource.split('\n')
+      })
+    }
+  } finally {
+    session.disconnect()
+  }
+  return scripts
+}
+
+function loadMap(file, url) {
+  const isInline = url.startsWith('data:')
+  const mapFile = isInline ? file : path.resolve(path.dirname(file), pathOf(url))
+  const payload = JSON.parse(isInline ? Buffer.from(url.slice(url.indexOf(',') + 1), 'base64').toString() : read(mapFile))
+  return { payload, folder: path.dirname(mapFile), entries: new (require('module').SourceMap)(payload) }
+}
+
+// mapped returns nothing for code that a compiler has added, or whose source has changed since the build.
+function mapped(file, { payload, folder, entries }, line, column) {
+  const entry = entries.findEntry(line - 1, column - 1)
+  if (entry.generatedLine !== line - 1) return undefined
+  const name = entry.originalSource
+  const bundled = /^webpack:\/\/[^/]*\/(.*)/.exec(name)
+  const source = bundled ? path.resolve(root, bundled[1]) : path.resolve(folder, payload.sourceRoot || '', pathOf(name))
+  const content = (payload.sourcesContent || [])[payload.sources.indexOf(name)]
+  const isCurrent = content ? content === read(source) : fs.statSync(source).mtimeMs <= fs.statSync(file).mtimeMs
+  return isCurrent && !isLibrary(source) ? { file: source, line: entry.originalLine + 1 } : undefined
+}
+
+// isHeader reports whether a call site is the parameter list of its function. An async function makes its promise
+// there, and that promise runs a query which the function returns without await.
+function isHeader(site, lines) {
+  if (!site.getEnclosingLineNumber || site.getEnclosingLineNumber() !== site.getLineNumber()) return false
+  const before = lines[site.getLineNumber() - 1].slice(site.getEnclosingColumnNumber() - 1, site.getColumnNumber() - 1)
+  return !/[{>]/.test(before)
+}
+
+let scripts
+
+// frameOf returns null for a call site that its caller replaces, and nothing for one whose line is in doubt.
+function frameOf(site) {
+  scripts = scripts || attempt(loadScripts) || new Map()
+  const file = pathOf(site.getFileName())
+  const line = site.getLineNumber()
+  const script = scripts.get(file)
+  if (isHeader(site, script.lines)) return null
+  if (script.sourceMapURL) {
+    script.map = script.map || loadMap(file, script.sourceMapURL)
+    return mapped(file, script.map, line, site.getColumnNumber())
+  }
+  // Node replaces the types of TypeScript with spaces. Any other difference comes from a compiler without a map.
+  const runs = script.lines[line - 1]
+  const written = read(file).split('\n')[line - 1]
+  const isSame = runs.length === written.length && runs.split('').every((c, at) => c === ' ' || c === written[at])
+  return isSame ? { file, line } : undefined
+}
+
+function framesOf(sites) {
+  const frames = sites.map((site) => attempt(() => frameOf(site))).filter((frame) => frame !== null)
+  return frames[0] ? frames.filter(Boolean) : []
+}
+
+let timer
+
+function wake() {
+  if (timer) return
+  const writes = traceWrites()
+  let answered
+  timer = setInterval(() => {
+    const question = attempt(() => read(`${mine}.question`))
+    if (!question) {
+      writes.stop()
+      clearInterval(timer)
+      timer = undefined
+    } else if (question !== answered) {
+      answered = question
+      attempt(() => {
+        const calls = writes.waiting().map(({ id, sites }) => ({ id, frames: framesOf(sites) }))
+        fs.writeFileSync(`${mine}.answer`, JSON.stringify({ question, calls }))
+      })
+    }
+  }, 2).unref()
+}
+
+attempt(() => {
+  process.on('SIGURG', () => attempt(wake))
+  fs.writeFileSync(mine, '')
+})

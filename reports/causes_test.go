@@ -3,6 +3,7 @@ package reports
 import (
 	"compress/gzip"
 	"encoding/json"
+	"errors"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -106,4 +107,25 @@ func TestAnAlertPointsToThePlaceInTheCodeThatTheSQLNames(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestEachReportShowsASourceLineAsText(t *testing.T) {
+	s := recordedStage(t, "wallet-check-then-insert")
+	source := `{"source": {"file": "sarif.go", "line": 12, "text": "find(<script>\u001b)", "caller": "html.go:7"}}`
+	if err := json.Unmarshal([]byte(source), &s.Orders.Schedule.Steps[0].Step); err != nil {
+		t.Fatal(err)
+	}
+	c := Combined{Target: "idemstorm.yaml", Stages: []Stage{s}}
+	wantParts(t, verdictOf(t, c), "Code", "sarif.go:12 (step 1)", `find(<script>\x1b)`)
+	var annotations strings.Builder
+	dir := t.TempDir()
+	if err := errors.Join(c.Save(dir), WriteAnnotations(&annotations, c.Alerts())); err != nil {
+		t.Fatal(err)
+	}
+	page, err := os.ReadFile(dir + "/report.html")
+	if err != nil {
+		t.Fatal(err)
+	}
+	wantParts(t, string(page), "at sarif.go:12", "html.go:7", "find(&lt;script&gt;")
+	wantParts(t, annotations.String(), "file=sarif.go,line=12,")
 }

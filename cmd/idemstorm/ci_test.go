@@ -216,11 +216,13 @@ func TestTheActionOfGitHub(t *testing.T) {
 			if code != verdict.ExitViolated {
 				t.Errorf("exit code %d", code)
 			}
-			if n := strings.Count(output, "::error file=idemstorm.yaml,line=1,title=Idemstorm%3A at-most-once::"); n != 2 {
-				t.Errorf("at-most-once is annotated %d times, not by run and by explore", n)
-			}
-			for _, file := range []string{"idemstorm/results.sarif", "idemstorm/explore/results.sarif"} {
-				r.has(t, file, `"ruleId": "at-most-once"`, `"uri": "idemstorm.yaml"`)
+			// Only an exploration finds the line in the code.
+			for folder, file := range map[string]string{"idemstorm": "idemstorm.yaml", "idemstorm/explore": "server.js"} {
+				annotation := regexp.MustCompile("::error file=" + file + `,line=\d+,title=Idemstorm%3A at-most-once::`)
+				if n := len(annotation.FindAllString(output, -1)); n != 1 {
+					t.Errorf("at-most-once is annotated %d times in %s, want once", n, file)
+				}
+				r.has(t, folder+"/results.sarif", `"ruleId": "at-most-once"`, `"uri": "`+file+`"`)
 			}
 		})
 	}

@@ -31,7 +31,7 @@ type Step struct {
 type Source struct {
 	File   string `json:"file"` // with slashes, from the working directory of the test, or else from the project
 	Line   int    `json:"line"`
-	Text   string `json:"text"`             // of that line
+	Text   string `json:"text"`             // of the call that begins there, in one line
 	Caller string `json:"caller,omitempty"` // the next line of the project on the stack, as in src/routes.ts:12
 }
 

@@ -42,11 +42,11 @@ func (x *Exploration) addSourceLines(ctx context.Context, scenario explore.Scena
 		return
 	}
 	explore.AddSourceLines(ctx, x.stage, scenario, found, func(plays []explore.Play) {
-		endsTest := result.DoublesOrLoses(found.Outcome.Violated...) && !x.opts.findsAll
+		endsTest := result.DoublesOrLoses(found.Outcome.Violated...) && x.opts.series != nil && !x.opts.findsAll
 		if endsTest || len(x.opts.Together) > 0 { // requests that run together end their work before the next schedule
 			return
 		}
-		_, err := x.endTrial(ctx, plays, nil) // late work must not count for the next trial
+		_, err := x.awaitWork(ctx, plays) // late work must not count for the next trial
 		x.spoilt = x.spoilt || err != nil
 	})
 }

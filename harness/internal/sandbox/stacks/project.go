@@ -84,7 +84,8 @@ func (p *Project) Source(frames []Frame) *schedule.Source {
 		return nil
 	}
 	f := frames[0]
-	s := &schedule.Source{File: p.name(f.File), Line: f.Line, Text: withoutTokens(p.lines(f.File)[f.Line-1])}
+	s := &schedule.Source{File: p.name(f.File)}
+	s.Line, s.Text = excerpt(p.lines(f.File), f.Line)
 	if len(frames) > 1 {
 		s.Caller = fmt.Sprintf("%s:%d", p.name(frames[1].File), frames[1].Line)
 	}
@@ -97,17 +98,4 @@ func (p *Project) name(file string) string {
 		return inside
 	}
 	return below(p.root, resolved(file))
-}
-
-var longLiteral = regexp.MustCompile("[\"'`]\\w[\\w+/=.-]{19,}[\"'`]")
-
-// withoutTokens hides the literals that look like keys. The redaction of a result finds credentials by their names,
-// and the argument in connect("4f9a…") has none.
-func withoutTokens(line string) string {
-	return longLiteral.ReplaceAllStringFunc(strings.TrimSpace(line), func(literal string) string {
-		if !strings.ContainsAny(literal, "0123456789") {
-			return literal
-		}
-		return literal[:1] + "…" + literal[len(literal)-1:]
-	})
 }

@@ -41,6 +41,7 @@ var (
 	reading   = regexp.MustCompile(`(?i)\b(?:from|join) ([\pL\d_.]+)`)
 	claiming  = regexp.MustCompile(`(?i)\bon conflict\b.*\bdo nothing\b|^insert ignore\b|^insert .*\bnot exists\b|^h?setnx |^set .* nx\b`)
 	ending    = regexp.MustCompile(`(?i)^(begin|start transaction|commit|end|savepoint|rollback(?: work)? to|rollback|abort)\b`)
+	beginning = regexp.MustCompile(`(?i)^(begin|start transaction)\b`)
 	noRows    = regexp.MustCompile(`^(?:[A-Z]+(?: 0)? 0|0 rows|\(nil\))$`)
 	duplicate = []string{"23505", "1062"} // the errors of PostgreSQL and MySQL
 )
@@ -127,7 +128,7 @@ func (t *trace) addSQL(e schedule.Ended, base access) {
 			}
 		}
 	}
-	if !inTx {
+	if !inTx || slices.Contains(conflicts, e.Code) && !slices.Contains(t.open[on], nil) { // a savepoint may keep earlier writes
 		t.finish(on, base.ended, e.Code == "")
 	}
 }

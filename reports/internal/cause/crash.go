@@ -16,6 +16,7 @@ const (
 	commitTogether = "Commit the writes to the database in one transaction."
 	finishWithWork = "Mark the job as done in the transaction of its work."
 	jobRunsTwice   = "A job may always run twice. Give its row a unique key, or make its write conditional."
+	runJobAgain    = "Let a job that fails run again, and let it skip only the work that is committed."
 	doubtfulCommit = "An error does not mean that nothing was committed. Mark the operation as failed only if its row is still open."
 	keyForCall     = "Give each attempt the same idempotency key for the other service. If it accepts none, record the call before you make it."
 	keyOrNoRetry   = "Give each attempt the same idempotency key for the other service. If it accepts none, do not repeat a call whose outcome is unknown."
@@ -69,6 +70,9 @@ func OfCrash(steps []schedule.Step, point schedule.CrashPoint) (c Cause) {
 		c.Facts += " Perhaps done: " + list(unsure) + "."
 	}
 	c.Conclusion, c.Advice = crashed{point, durable, missing}.explain()
+	if beside := (crashed{point, durable, missing}).besideTransaction(steps); beside != "" {
+		c.Conclusion, c.Advice = beside, useTransaction
+	}
 	if point.Fault == schedule.SlowStep && point.Outcome.Violated[0].Invariant == "acked-durable" && len(missing) > 0 {
 		c = Cause{Facts: "The job ran before the commit of " + list(missing) + ".", Advice: queueLast}
 	} else if facts, advice := (crashed{point, durable, missing}).explainMessages(steps); facts != "" {
@@ -154,6 +158,10 @@ func (p crashed) explain() (conclusion, advice string) {
 	takesKey := func(a *access) bool { return a.claims || strings.Contains(strings.ToUpper(a.SQL), "ON CONFLICT") }
 	struckCall := func(a *access) bool { return a.isCall() && a.number == p.Step }
 	ofJob := func(a *access) bool { return a.Actor > 0 && a.isSQL() }
+	ofRequest := func(a *access) bool { return a.Actor == 0 }
+	inJob := len(p.missing) > 0 && !has(p.missing, ofRequest)
+	// No SQL transaction can mark a job as done that its request has queued in another store.
+	queuedElsewhere := has(p.durable, func(a *access) bool { return ofRequest(a) && !a.isSQL() && !a.isCall() })
 	switch {
 	case worst.Invariant == "at-most-once" && byCall(worst) && p.Tries == 1 && has(p.durable, struckCall):
 		return "The service made the call again by itself, and the other service carried out both.", keyOrNoRetry
@@ -183,6 +191,10 @@ func (p crashed) explain() (conclusion, advice string) {
 		return "The fault stopped the call, and no retry made it.", callFromOutbox
 	case again && worst.Published:
 		return "The retry published the message again.", declareCopies
+	case p.ignoredRollback():
+		return "The database rolled back the whole transaction, and the service went on without its earlier writes.", repeatWhole
+	case lost && inJob:
+		return "The fault stopped the job, and no later run did the rest.", runJobAgain
 	case lost && succeeded(p.Saw) && has(p.missing, stored):
 		return "The service answered before these writes were committed, or ignored their error.", awaitCommit
 	case lost && seemsDone && has(p.durable, stored) && split:
@@ -191,9 +203,12 @@ func (p crashed) explain() (conclusion, advice string) {
 		return "The retry found the saved part, and skipped the rest.", markLast
 	case again && p.Outcome.Executions == 0 && p.Final == "rejected" && slices.Contains([]string{"cut-after", duringStep}, p.Fault):
 		return "The commit took effect, and the service took its error for a failure.", doubtfulCommit
-	case again && split:
+	case again && split && !inJob:
 		return "The retry repeated the part that was done.", commitTogether
 	case worst.Invariant == "at-most-once" && has(p.missing, ofJob) && (split || has(p.durable, ofJob)):
+		if queuedElsewhere {
+			return "The job ran again, and repeated the part that was done.", jobRunsTwice
+		}
 		return "The job was not marked as done, so it ran again, and repeated the part that was done.", finishWithWork
 	case worst.Invariant == "at-most-once" && has(p.durable, ofJob):
 		return "Its queue had not learned that the job was done, so the job ran again.", jobRunsTwice

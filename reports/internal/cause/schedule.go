@@ -22,6 +22,7 @@ type Cause struct {
 	Places     []Location // in the code, of those steps whose place is known
 	Culprit    string     // of two different requests, the one that lacks a lock
 	Outlived   bool       // a request must be slower than its claim lasts
+	InTurn     bool       // Facts says that the requests did not overlap
 
 	unguarded bool // no statement has looked for the key
 }
@@ -79,15 +80,15 @@ var rules = map[string][]func(played) Cause{
 		played.keptAfterRollback, played.lostClaim, played.oldSnapshot, played.bothClaimed, played.bothRead,
 		played.lostRow, played.bothWrote,
 	},
-	"acked-durable":        {played.webhookTooEarly, played.answeredEarly, played.lostUpdate, played.outlivedClaim},
+	"acked-durable":        {played.wentOnAfterRollback, played.webhookTooEarly, played.answeredEarly, played.lostUpdate, played.outlivedClaim},
 	"someone-succeeds":     {played.outlivedClaim, played.refusedDuplicate, played.refusedLock, played.conflictNotRepeated},
 	"executed-not-refused": {played.outlivedClaim, played.refusedDuplicate, played.refusedLock, played.refusedAfterRead, played.refusedAfterChange, played.conflictNotRepeated},
-	"recovers":             {played.outlivedClaim, played.refusedDuplicate},
+	"recovers":             {played.outlivedClaim, played.refusedDuplicate, played.conflictNotRepeated},
 	"serial-answers":       {played.refusedDuplicate, played.conflictNotRepeated},
 	"replay-fidelity":      {played.otherReplay},
-	"serializable":         {played.unlockedInPair, played.lostUpdate, played.unlockedRead, played.bothRead},
-	"money-conserved":      {played.keptAfterRollback, played.lostUpdate},
-	"always":               {played.keptAfterRollback, played.lostUpdate},
+	"serializable":         {played.wentOnAfterRollback, played.unlockedInPair, played.lostUpdate, played.unlockedRead, played.bothRead},
+	"money-conserved":      {played.wentOnAfterRollback, played.keptAfterRollback, played.lostUpdate},
+	"always":               {played.wentOnAfterRollback, played.keptAfterRollback, played.lostUpdate},
 }
 
 func read(s *schedule.Schedule) played {
@@ -307,11 +308,13 @@ func (p played) bothWrote() (c Cause) {
 	second := p.first(func(a *access) bool { return a.Actor == twice[0].Actor })
 	if p.first(func(a *access) bool { return a.Actor != second.Actor && max(a.durable, a.ended) >= second.number }) == nil {
 		// The second request may have read a file or memory long before its first step.
+		c.InTurn = true
 		c.Facts += " They did not overlap, so the service does not recognise this duplicate, or it checks a store that the steps do not show."
 	}
 	looks := func(a *access) bool { return a.verb != "INSERT" || a.none || conditional.MatchString(a.SQL) }
 	if !p.partial && p.first(looks) == nil {
 		c.Facts, c.Advice, c.unguarded = wrote+" No statement looked for the key.", insertFirst, true
+		c.InTurn = false
 	}
 	return c
 }
@@ -334,22 +337,28 @@ func (p played) refusedDuplicate() Cause {
 	return Cause{}
 }
 
-// conflicts are the errors by which PostgreSQL and MySQL end one of two transactions: serialization failure and deadlock.
-var conflicts = []string{"40001", "40P01", "1213"}
-
 // conflictNotRepeated finds a request whose transaction the database has ended, and which then got a server error.
 func (p played) conflictNotRepeated() Cause {
 	for i, taken := range p.Steps {
 		for _, e := range taken.Ended {
 			at := slices.IndexFunc(p.answers(), func(a schedule.Answer) bool { return a.Actor == e.Step.Actor && a.Status >= 500 })
-			again := p.first(func(a *access) bool { return a.Actor == e.Step.Actor && a.number > i+1 })
+			again := p.first(func(a *access) bool { return a.Actor == e.Step.Actor && a.number > i+1 && p.wasSentBefore(a) })
 			if slices.Contains(conflicts, e.Code) && at >= 0 && again == nil {
-				return explain(repeatConflict, []int{i + 1}, "In step %d, the database ended the transaction of %s with the error %s. "+
+				advice := repeatConflict
+				if slices.Contains(deadlocks, e.Code) {
+					advice = join(advice, lockInOrder)
+				}
+				return explain(advice, []int{i + 1}, "In step %d, the database ended the transaction of %s with the error %s. "+
 					"The request was then %s.", i+1, p.Actors[e.Step.Actor], e.Code, contract.Answered(p.answers()[at].Shown()))
 			}
 		}
 	}
 	return Cause{}
+}
+
+// wasSentBefore tells a repetition from the clean-up after an error, such as the release of a key.
+func (p played) wasSentBefore(a *access) bool {
+	return slices.ContainsFunc(p.Steps[:a.number-1], func(t schedule.Taken) bool { return t.Step.Actor == a.Actor && t.Step.SQL == a.SQL })
 }
 
 // answeredEarly finds a success that came before the commit of its work.

@@ -31,6 +31,7 @@ type Finding struct {
 	Repeated        bool   // a plain repetition shows it
 	Usual           bool   // the facts do not prove Cause
 	outlived        bool   // a request must be slower than its claim lasts
+	inTurn          bool   // Cause says that the requests did not overlap
 	pair            string // both routes, as a violation names them
 	ofTimer         bool   // a timer repeats the work, whatever the requests do
 	culprit         string // of a pair, the route that lacks the lock
@@ -196,7 +197,7 @@ func orderFindings(r schedule.Result, w contract.Words) (list []Finding) {
 		f, c := OutcomeFinding(s.Outcome, r.Reproduce, w), cause.OfSearch(r)
 		if !f.ofTimer { // otherwise the steps of the requests explain nothing
 			f.Cause, f.Places, f.Schedule = c.Explanation(), c.Places, NewScheduleView(s)
-			f.outlived, f.culprit = c.Outlived, c.Culprit
+			f.outlived, f.culprit, f.inTurn = c.Outlived, c.Culprit, c.InTurn
 			if c.Facts == "" && !f.Minor() {
 				f.Places = cause.PlacesOfWrites(s)
 			}
@@ -205,6 +206,10 @@ func orderFindings(r schedule.Result, w contract.Words) (list []Finding) {
 			f.Rival = s.Actors[1]
 		}
 		loserFails := f.Checks[0] == "someone-succeeds" && s.Outcome.Executions == 1 && !w.Consumer
+		hasSQL := slices.ContainsFunc(s.Steps, func(t schedule.Taken) bool { return t.Step.Store.Traits().SQL })
+		if f.Cause == "" && !hasSQL && f.Checks[0] == "serializable" {
+			f.Cause, f.Usual = lostUpdateInAnyStore, true
+		}
 		if f.Cause == "" && (s.Outcome.Serial != nil && !f.Minor() || loserFails) {
 			f.Cause, f.Usual = Cures[f.Checks[0]], true
 		}
@@ -236,7 +241,7 @@ func (f Finding) usualInRace() string {
 	case f.Checks[0] == "acked-durable" && f.Rows.hasUpdates():
 		return "A duplicate that has lost the race still writes to the row of the winner. Let it change nothing."
 	case f.Checks[0] == "serializable" && !f.Minor():
-		return lostUpdate
+		return lostUpdateInAnyStore
 	}
 	return ""
 }

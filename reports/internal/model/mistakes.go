@@ -424,3 +424,7 @@ const keyWithoutUser = "The service forwards its client's key unchanged. Make th
 
 const lostUpdate = "A request reads a row, another one changes it, and the first decides by the old value. Check and change the row in one UPDATE, lock it first with SELECT … FOR UPDATE, " +
 	"or use SERIALIZABLE and repeat transactions that conflict."
+
+// lostUpdateInAnyStore names no row lock, which stores such as SQLite and MongoDB lack.
+const lostUpdateInAnyStore = "A request reads a row, another one changes it, and the first decides by the old value. " +
+	"Check and change the row in one conditional write, and go on only if that has changed the row."

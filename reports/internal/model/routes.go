@@ -94,6 +94,9 @@ func (f Finding) InShort() string {
 	if f.Rival != "" {
 		return "at once with " + f.Rival + ": " + harm
 	}
+	if f.inTurn {
+		return "a duplicate: " + harm
+	}
 	return KindsOfStages[f.kind()].when + ": " + harm
 }
 

@@ -88,7 +88,7 @@ func WriteSchedule(w io.Writer, s *schedule.Schedule) error {
 func writeViolations(b *sheet, o schedule.Outcome) {
 	for _, v := range o.Violated {
 		if o.Executions > 1 && o.Violated[0].Invariant == "at-most-once" && (v.Invariant == "acked-durable" || v.Invariant == "legal-transitions") {
-			v.Sentence = "for the same reason."
+			continue // it follows from the second execution
 		}
 		for i, line := range wording.WrapLines("FAILED "+v.Invariant+": "+model.WithOffer(v), b.columns-2, 6) {
 			fmt.Fprintf(b, "%s%s\n", strings.Repeat(" ", 2*min(i, 1)), line)

@@ -19,7 +19,8 @@ import (
 type SourceLines struct {
 	Preloads *stacks.Preloads
 	Project  *stacks.Project
-	Groups   func() map[*Process]int // the process group of each process that runs now
+	Groups   func() map[*Process]int    // the process group of each process that runs now
+	Announce func([]schedule.Violation) // shows a finding whose lines take a noticeable time
 }
 
 // FindSourceLines lets a stage add source lines to its findings.
@@ -34,11 +35,30 @@ func (l *SourceLines) canWatch(ctx context.Context) bool {
 	})
 }
 
+// noticeable is the time for which a finding may wait for its lines.
+const noticeable = 500 * time.Millisecond
+
+// announceIfSlow returns the function that the caller defers.
+func (l *SourceLines) announceIfSlow(violated []schedule.Violation) (done func()) {
+	announced := make(chan struct{})
+	timer := time.AfterFunc(noticeable, func() {
+		l.Announce(violated)
+		close(announced)
+	})
+	return func() {
+		inTime := timer.Stop()
+		if !inTime {
+			<-announced
+		}
+	}
+}
+
 // AddSourceLines plays a schedule again, and gives its steps their lines. end takes the place of the scenario's judge.
 func AddSourceLines(ctx context.Context, s *Stage, scenario Scenario, found *schedule.Schedule, end func([]Play)) {
 	if found.GaveUp || len(found.Steps) == 0 || !s.lines.canWatch(ctx) { // giving up would take its whole time again
 		return
 	}
+	defer s.lines.announceIfSlow(found.Outcome.Violated)()
 	scenario.Judge = func(_ context.Context, _ Case, plays []Play) (schedule.Outcome, error) {
 		end(plays)
 		return schedule.Outcome{}, nil
@@ -57,6 +77,11 @@ func (c *crash) addSourceLines(ctx context.Context) {
 	if c.result.Violating == 0 || len(c.named) == 0 || !c.stage.lines.canWatch(ctx) {
 		return
 	}
+	var violated []schedule.Violation
+	for _, point := range c.result.Points {
+		violated = append(violated, point.Outcome.Violated...)
+	}
+	defer c.stage.lines.announceIfSlow(violated)()
 	w := &watchedRun{stage: c.stage, scenario: c.scenario}
 	w.scenario.Judge = func(context.Context, Case, []Play) (schedule.Outcome, error) { return schedule.Outcome{}, nil }
 	_, _ = play(ctx, w, firstActor{})

@@ -16,7 +16,9 @@ import (
 func (x *system) offerSourceLines() {
 	if preloads := testbed.Stacks(x.bed); preloads != nil {
 		project := stacks.NewProject(x.bed.Target.WorkDir(), filepath.Dir(x.bed.Target.File()))
-		explore.FindSourceLines(x.stage, explore.SourceLines{Preloads: preloads, Project: project, Groups: x.processGroups})
+		explore.FindSourceLines(x.stage, explore.SourceLines{
+			Preloads: preloads, Project: project, Groups: x.processGroups, Announce: x.tellBeforeLines,
+		})
 	}
 }
 

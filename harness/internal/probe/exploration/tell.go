@@ -2,6 +2,7 @@ package exploration
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
@@ -16,12 +17,26 @@ func (x *system) tell(about, line string) {
 
 // tellFound shows a confirmed finding after which its stage goes on. Doubled or lost work ends that stage.
 func (x *system) tellFound(violated []schedule.Violation) {
-	if len(violated) == 0 || result.DoublesOrLoses(violated...) || x.opts.memory { // see countsInOneProcess
+	if len(violated) > 0 && !result.DoublesOrLoses(violated...) {
+		x.tellViolation(violated[0], "Looking for doubled or lost work too.")
+	}
+}
+
+// tellBeforeLines shows doubled or lost work while its source lines are looked for. The probe of two different requests
+// may still take its finding back.
+func (x *system) tellBeforeLines(violated []schedule.Violation) {
+	at := slices.IndexFunc(violated, func(v schedule.Violation) bool { return result.DoublesOrLoses(v) })
+	if at >= 0 && len(x.opts.Together) == 0 && len(x.opts.Target.Accept) == 0 {
+		x.tellViolation(violated[at], "Looking for its lines in the code.")
+	}
+}
+
+func (x *system) tellViolation(v schedule.Violation, next string) {
+	if x.opts.memory { // see countsInOneProcess
 		return
 	}
 	if x.lease.Reloaded { // its stage runs again first
 		return
 	}
-	v := violated[0]
-	x.tell(v.Invariant, "Found: "+strings.TrimSuffix(cmp.Or(v.Harm, v.Sentence), ".")+". Looking for doubled or lost work too.")
+	x.tell(v.Invariant, "Found: "+strings.TrimSuffix(cmp.Or(v.Harm, v.Sentence), ".")+". "+next)
 }

@@ -39,6 +39,9 @@ function isOwn(site) {
 // These resources continue the work of the line that has made them. A socket outlives that line.
 const CONTINUES = /^(PROMISE|TickObject|Microtask|Immediate|Timeout|TCPCONNECTWRAP|GETADDRINFOREQWRAP)$/
 
+// For old targets, compilers replace await with these helpers. Their caller is the first line of the function.
+const REPLACES_AWAIT = /\/tslib\/|async_?to_?generator/i
+
 // traceWrites follows each call of a library through promises and callbacks, up to its write.
 function traceWrites() {
   const { createHook, executionAsyncResource } = require('async_hooks')
@@ -48,7 +51,10 @@ function traceWrites() {
   let count = 0
 
   function ownSites() {
-    const sites = callSites().filter(isOwn)
+    const all = callSites()
+    const sites = all.filter(isOwn)
+    const called = all[all.indexOf(sites[0]) - 1]
+    if (called && REPLACES_AWAIT.test(called.getFileName())) return []
     return sites.length > 0 && !sites[0].isAsync() ? sites : inherited.get(executionAsyncResource()) || sites
   }
 

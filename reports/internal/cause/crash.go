@@ -16,6 +16,7 @@ const (
 	commitTogether = "Commit the writes to the database in one transaction."
 	finishWithWork = "Mark the job as done in the transaction of its work."
 	jobRunsTwice   = "A job may always run twice. Give its row a unique key, or make its write conditional."
+	finishInRetry  = "No transaction spans both stores. Let a retry make the missing write too, such as a job with the key as its id, or use an outbox."
 	runJobAgain    = "Let a job that fails run again, and let it skip only the work that is committed."
 	doubtfulCommit = "An error does not mean that nothing was committed. Mark the operation as failed only if its row is still open."
 	keyForCall     = "Give each attempt the same idempotency key for the other service. If it accepts none, record the call before you make it."
@@ -199,6 +200,8 @@ func (p crashed) explain() (conclusion, advice string) {
 		return "The service answered before these writes were committed, or ignored their error.", awaitCommit
 	case lost && seemsDone && has(p.durable, stored) && split:
 		return "The retry found the saved part, and skipped the rest.", commitTogether
+	case lost && seemsDone && has(p.durable, (*access).isSQL) && has(p.missing, (*access).isKey) && !has(p.missing, (*access).isSQL):
+		return "The retry found the saved part, and skipped the rest.", finishInRetry
 	case lost && seemsDone && has(p.durable, stored) && len(p.missing) > 0:
 		return "The retry found the saved part, and skipped the rest.", markLast
 	case again && p.Outcome.Executions == 0 && p.Final == "rejected" && slices.Contains([]string{"cut-after", duringStep}, p.Fault):

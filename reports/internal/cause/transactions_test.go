@@ -33,6 +33,7 @@ func TestTheAdviceAtACrashPointFitsItsTransactionsAndJobs(t *testing.T) {
 		"beside the transaction": {play(twice, "1 BEGIN", "1"+order, "1t"+debit, "1t COMMIT"), 2, "cut-before", useTransaction, 3},
 		"before the transaction": {play(twice, "1"+order, "1 BEGIN", "1t"+debit, "1t COMMIT"), 1, "cut-before", commitTogether, 3},
 		"goes on after deadlock": {play(missing, "1t"+debit, "1t"+order, "1t COMMIT"), 0, "1213", repeatWhole, 2},
+		"a job never queued":     {play(missing, "1"+order, "1r LPUSH jobs …"), 0, "kill-server", finishInRetry, 2},
 		"a job that stops":       {play(missing, "1"+order, "2"+debit), 0, "kill-server", runJobAgain, 2},
 		"a job of another store": {play(twice, "1r LPUSH jobs …", "2"+order, "2"+debit), 0, "kill-server", jobRunsTwice, 3},
 		"a job in a table":       {play(twice, "1 INSERT INTO jobs VALUES (1)", "2"+order, "2 DELETE FROM jobs"), 0, "kill-server", finishWithWork, 3},
@@ -45,6 +46,9 @@ func TestTheAdviceAtACrashPointFitsItsTransactionsAndJobs(t *testing.T) {
 			steps = append(steps, taken.Step)
 		}
 		point := schedule.CrashPoint{Step: c.struck, Fault: c.fault, Tries: 2, Saw: "fresh", Final: "fresh", Outcome: c.of.Outcome}
+		if c.fault == "kill-server" && steps[c.struck-1].Actor == 0 {
+			point.Saw = "lost"
+		}
 		point.Outcome.Violated[0].Witness = &schedule.Witness{Rows: []history.Row{{Table: "orders"}}}
 		if got := OfCrash(steps, point); got.Advice != c.want {
 			t.Errorf("%s: %s", name, got)

@@ -50,8 +50,11 @@ func RunAlerts(runs ...verdict.Run) (alerts []Alert) {
 func ExplorationAlerts(target string, result schedule.Result) []Alert {
 	result = EscapeResult(result)
 	alerts := leadAlerts(target, ExplorationLead(result), result.Command)
-	if len(alerts) > 0 && result.Schedule != nil {
-		alerts[0] = alerts[0].at(cause.OfSchedule(result.Schedule).Places)
+	if result.Schedule == nil {
+		return alerts
+	}
+	for i := range alerts {
+		alerts[i] = alerts[i].at(cause.OfSchedule(result.Schedule).Places)
 	}
 	return alerts
 }

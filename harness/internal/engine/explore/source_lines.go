@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -84,12 +85,16 @@ func (c *crash) addSourceLines(ctx context.Context) {
 	defer c.stage.lines.announceIfSlow(violated)()
 	w := &watchedRun{stage: c.stage, scenario: c.scenario}
 	w.scenario.Judge = func(context.Context, Case, []Play) (schedule.Outcome, error) { return schedule.Outcome{}, nil }
-	_, _ = play(ctx, w, firstActor{})
 	var steps []*schedule.Step
 	for i := range c.result.Steps {
 		steps = append(steps, &c.result.Steps[i])
 	}
-	w.addLines(steps)
+	// The first request after a fault may meet a broken connection, or send its statement from the callback of a new one.
+	lacksLine := func(s *schedule.Step) bool { return s.Source == nil && s.Kind != schedule.Commit && s.Role == "" }
+	for try := 0; try < 2 && (try == 0 || slices.ContainsFunc(steps, lacksLine)) && ctx.Err() == nil; try++ {
+		_, _ = play(ctx, w, firstActor{})
+		w.addLines(steps)
+	}
 }
 
 // firstActor releases the steps of the first actor, and then ends the schedule.
@@ -223,6 +228,6 @@ func (w *watchedRun) addLines(steps []*schedule.Step) {
 	}
 	stacks.SkipWrappers(sent)
 	for i, step := range steps {
-		step.Source = w.stage.lines.Project.Source(sent[i].Frames)
+		step.Source = cmp.Or(w.stage.lines.Project.Source(sent[i].Frames), step.Source)
 	}
 }

@@ -36,6 +36,9 @@ function isOwn(site) {
   return /^(file:|\/)/.test(file) && !isLibrary(file) && !file.endsWith('/node.cjs')
 }
 
+const MOST_CALLERS = 30
+const functionOf = (site) => `${site.getFileName()}:${site.getEnclosingLineNumber()}:${site.getEnclosingColumnNumber()}`
+
 // These resources continue the work of the line that has made them. A socket outlives that line.
 const CONTINUES = /^(PROMISE|TickObject|Microtask|Immediate|Timeout|TCPCONNECTWRAP|GETADDRINFOREQWRAP)$/
 
@@ -55,7 +58,12 @@ function traceWrites() {
     const sites = all.filter(isOwn)
     const called = all[all.indexOf(sites[0]) - 1]
     if (called && REPLACES_AWAIT.test(called.getFileName())) return []
-    return sites.length > 0 && !sites[0].isAsync() ? sites : inherited.get(executionAsyncResource()) || sites
+    const running = sites.filter((site) => !site.isAsync())
+    const before = inherited.get(executionAsyncResource())
+    if (running.length === 0) return before || sites
+    // A function that resumes has the callers that it had before its await. V8 knows only those that await it.
+    const resumes = before && before.length > 1 && functionOf(before[0]) === functionOf(running[running.length - 1])
+    return resumes ? running.concat(before.slice(1, MOST_CALLERS)) : sites
   }
 
   const hasNoAnswer = (socket) => writes.has(socket) && !socket.destroyed && writes.get(socket).read === socket.bytesRead
@@ -140,7 +148,7 @@ function mapped(file, { payload, folder, entries }, line, column) {
 // isHeader reports whether a call site is the parameter list of its function. An async function makes its promise
 // there, and that promise runs a query which the function returns without await.
 function isHeader(site, lines) {
-  if (!site.getEnclosingLineNumber || site.getEnclosingLineNumber() !== site.getLineNumber()) return false
+  if (site.getEnclosingLineNumber() !== site.getLineNumber()) return false
   const before = lines[site.getLineNumber() - 1].slice(site.getEnclosingColumnNumber() - 1, site.getColumnNumber() - 1)
   return !/[{>]/.test(before)
 }

@@ -118,8 +118,8 @@ func TestASealedTestChangesNoFileOfTheUser(t *testing.T) {
 	}
 	const beside = "DB=../data/dev.db"
 	d.expect(t, beside, firstLine("--only", "race", "--allow", "./signs"), 0,
-		"Files: protected", "release in Procfile creates the tables", "the companion worker ends by itself",
-		"console in Procfile is not run", "backup in Procfile is not run", "Checked: orders.")
+		"Files: protected", "(release in Procfile)", "the companion worker ends by itself",
+		"console in Procfile, which is not run", "backup in Procfile, which is not run", "Checked: orders.")
 	unchanged("a pass")
 	d.expect(t, beside+" BROKEN=1", []string{"--only", "race"}, 1, "orders")
 	unchanged("a failure")

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"regexp"
 	"strings"
 	"unicode/utf8"
 
@@ -21,6 +22,9 @@ func writeNote(w io.Writer, to *os.File, text string) {
 	fmt.Fprintln(w, text)
 }
 
+// rowLabel matches the first column of a row in a block, such as "  Server   ".
+var rowLabel = regexp.MustCompile(`^  \w*  +`)
+
 // wrapNote breaks lines between words. A long path stays whole, and so does a command, so that both can be copied.
 func wrapNote(text string, width int) string {
 	var lines []string
@@ -30,11 +34,11 @@ func wrapNote(text string, width int) string {
 		if hasCommand {
 			words = append(words, "idemstorm "+arguments)
 		}
-		line := words[0]
+		line, indent := words[0], strings.Repeat(" ", max(1, len(rowLabel.FindString(prose))-1))
 		for _, word := range words[1:] {
 			if utf8.RuneCountInString(line+" "+word) > width {
 				lines = append(lines, line)
-				line = " "
+				line = indent
 			}
 			line += " " + word
 		}

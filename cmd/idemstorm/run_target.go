@@ -33,6 +33,8 @@ type targetFlags struct {
 	restarts int  // see saveStores
 	warned   bool // of the risk that nothing can refuse a connection
 	named    bool // the processes of the project that are not run
+
+	showsSetup bool // the command names those processes in the block of its set-up
 }
 
 // Default limits on the load for other hosts.
@@ -113,7 +115,8 @@ func (t *targetFlags) load() (err error) {
 	for _, warning := range t.target.Warnings() {
 		warn(warning)
 	}
-	if !t.named {
+	isInBlock := t.showsSetup && t.target.Version >= 4 && t.target.WantsSeal()
+	if !t.named && !isInBlock {
 		t.named = true
 		for _, process := range t.target.Project().NotRun {
 			warn("not checked: " + process)

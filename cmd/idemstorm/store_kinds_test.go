@@ -22,7 +22,7 @@ var mayBranchOnKinds = map[string][]string{
 	},
 	"they read or write the fields that some stores have in target files, or the flags for these": {
 		"harness/internal/target/", "harness/internal/testbed/fields.go", "harness/internal/target/peer/words.go",
-		"harness/internal/store/dialled/survey.go:Survey", "scenarios/target.go", "cmd/internal/recorded/found.go",
+		"harness/internal/store/dialled/survey.go:survey", "scenarios/target.go", "cmd/internal/recorded/found.go",
 		"cmd/idemstorm/test_curl.go:saveTarget",
 		"harness/internal/store/dialled/survey_promise.go:surveyUnknown",
 		"harness/internal/target/peer/rewrite.go:OwnValue",

@@ -166,7 +166,7 @@ func (f *testFlags) takeTarget(cmd *cobra.Command, args []string) error {
 
 // loadLocal loads the target file with --downloads, and refuses one for another machine.
 func (f *testFlags) loadLocal() error {
-	f.mayRecord = true
+	f.mayRecord, f.showsSetup = true, true
 	err := f.load()
 	if hosts := f.target.LoadHosts(); len(hosts) > 0 {
 		return fmt.Errorf("%s: test sends load only to this machine; for %s use idemstorm run", f.file, hosts[0])

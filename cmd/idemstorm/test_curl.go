@@ -166,6 +166,9 @@ func (f *curlFlags) saveTarget(ctx context.Context, w io.Writer, command []strin
 			}
 		}
 	}
+	if !unsealed && unguarded == "" { // nothing is at risk, so the set-up shows them in its block
+		found.Lines = nil
+	}
 	f.surveyed = len(found.Lines) > 0
 	for _, line := range found.Lines {
 		writeNote(w, os.Stdout, line)

@@ -44,7 +44,7 @@ func TestAnOptionThatCannotBeMeantIsRefusedInOneLine(t *testing.T) {
 		{name: "keys", change: func(e *idemtest.Endpoint) { e.Keys = -1 }, want: "Endpoint.Clients, Endpoint.Keys: "},
 		{name: "query without a key", evidence: []idemtest.Evidence{idemtest.Database(idemtest.Postgres(t), "SELECT 1 AS n")}, want: "has the columns n; name one of them key"},
 		{name: "query", evidence: []idemtest.Evidence{idemtest.Database(idemtest.Postgres(t), "SELEC")}, want: `"SELEC" is refused by the database`},
-		{name: "refused", server: idemtest.Handler(http.NotFoundHandler()), want: "Endpoint.Path: the service knows no such endpoint: 404"},
+		{name: "refused", server: idemtest.Handler(http.NotFoundHandler()), want: "Endpoint.Path: the service answered 404"},
 		{name: "evidence elsewhere", evidence: []idemtest.Evidence{idemtest.Count((&counting{}).count)}, want: "evidence Count: shows no execution of a successful request"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -94,8 +94,15 @@ func TestTheLockOfAJobExpiresWhileItRuns(t *testing.T) {
 	}
 }
 
+// The set-up must find the worker among the scripts.
 func TestAJobOfBullMQThatChargesWithoutAKeyFails(t *testing.T) {
-	expect(t, repeatedCall, nodeProject(t), "node bullmq.js web", "worker: node bullmq.js worker", "--only", "crash-points")
+	dir, want := nodeProject(t), repeatedCall
+	err := os.WriteFile(dir+"/package.json", []byte(`{"scripts": {"worker": "node absent.js", "charge:jobs": "node bullmq.js worker"}}`), 0o644)
+	if err != nil {
+		t.Fatal(err)
+	}
+	want.texts = append([]string{"Workers npm run charge:jobs (found in the project)"}, want.texts...)
+	expect(t, want, dir, "node bullmq.js web", "", "--only", "crash-points")
 }
 
 func TestAJobIsOrderedThatServersAndWorkersTakeBesideTheirMetrics(t *testing.T) {

@@ -31,6 +31,7 @@ var checkProbe = Probe{
 func (t *Test) checkTarget(ctx context.Context, turn Turn) (Outcome, error) {
 	l, repaired := preflight.Listener{Idle: t.Route.Idle}, false
 	if t.Repaired != nil {
+		l.Failed = t.SetupFailed
 		l.Repaired = func(repairs []preflight.Repair) {
 			repaired = true
 			t.Repaired(repairs)

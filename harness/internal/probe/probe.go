@@ -128,6 +128,7 @@ type Test struct {
 	WantsAnswer func([]verdict.Question) bool // then the check ends, and the test begins again
 	Show        func([]verdict.Question)
 	Repaired    func([]preflight.Repair) // the test then writes them, and begins again
+	SetupFailed func(preflight.Failure)  // may be nil
 
 	told    sync.Map      // see TellOnce
 	offered *timers.Route // see OfferTimers; nil for none

@@ -16,6 +16,12 @@ type Executor interface {
 	LacksTables(context.Context) bool
 }
 
+// TableLister shows what a migration has created.
+type TableLister interface {
+	// Tables lists the names of the service's tables, without their schemas. complete is false if it may have others.
+	Tables(context.Context) (names []string, complete bool)
+}
+
 // Drafter helps a user whose request needs a row.
 type Drafter interface {
 	// MissingRow drafts the last row that a request has looked for or referred to in vain, or that had nothing left;

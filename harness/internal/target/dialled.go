@@ -57,6 +57,18 @@ func (t Target) StoreAt(addr string) (key string, s Store, listed bool) {
 	return "", Store{}, false
 }
 
+// AllStores returns the stores that a target file names, by their addresses, paths or variables.
+func AllStores(t Target) map[string]Store {
+	all := map[string]Store{t.MySQL.Env: {Kind: kindMySQL}, cmp.Or(t.Redis.Env, t.Redis.AddressEnv): {Kind: kindRedis}}
+	delete(all, "")
+	maps.Copy(all, t.Stores)
+	maps.Copy(all, t.dialled)
+	for _, file := range t.sqliteFiles {
+		all[file] = Store{Kind: kindSQLite}
+	}
+	return all
+}
+
 // dials says whether an address of a kind is under stores.
 func (t Target) dials(kind string) bool {
 	return slices.ContainsFunc(slices.Collect(maps.Values(t.dialled)), func(s Store) bool { return s.Kind == kind })

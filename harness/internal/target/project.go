@@ -27,6 +27,14 @@ type Stated struct {
 	BinDir    string   // of PostgreSQL; may be ""
 }
 
+// StatedBy is what a target file says of the same.
+func StatedBy(t Target, binDir string) Stated {
+	return Stated{
+		Command: t.Start.Command, Port: t.Start.Port, Allow: t.Allow, MySQL: t.UsesMySQL(), BinDir: binDir,
+		HasTables: t.Schema.File+t.Schema.SQL != "", Migrates: len(t.Schema.Command) > 0, Unsealed: !t.WantsSeal(),
+	}
+}
+
 // Survey is what a new target file takes from a project's folder. It holds no secret.
 type Survey struct {
 	Stores     map[string]Store // by address

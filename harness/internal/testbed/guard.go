@@ -83,12 +83,14 @@ func (b *Testbed) SchemaDoubt() string {
 
 // lacksTables is true if the service has no other place for its data than an SQL database, and that has no table.
 func (b *Testbed) lacksTables(ctx context.Context) bool {
-	if b.Target.Start.DatabaseEnv == target.NoVariable {
-		return false
-	}
-	if len(b.Target.Stores) > 0 || b.Target.UsesDataDir() || len(b.databases.found)+len(b.databasesInView()) > 0 {
-		return false
-	}
 	database := store.As[store.Executor](b.SQLStore())
-	return database != nil && b.EvidenceDSN() != "" && database.LacksTables(ctx)
+	return database != nil && b.hasOnlySQLServer() && database.LacksTables(ctx)
+}
+
+// hasOnlySQLServer reports whether no file and no store of a command may have the tables.
+func (b *Testbed) hasOnlySQLServer() bool {
+	if b.Target.Start.DatabaseEnv == target.NoVariable || len(b.Target.Stores) > 0 || b.Target.UsesDataDir() {
+		return false
+	}
+	return len(b.databases.found)+len(b.databasesInView()) == 0 && b.EvidenceDSN() != ""
 }

@@ -95,7 +95,7 @@ func (b *Testbed) lockDatabase(ctx context.Context, db projectDatabase) error {
 			"Stop the program that writes to it", db.Name, err))
 	}
 	b.databases.unlock = append(b.databases.unlock, release)
-	warn(ctx, fmt.Sprintf("without a seal, %s gets no copy; it is locked, and the test ends if the service needs it", db.Name))
+	warnAtOnce(ctx, fmt.Sprintf("without a seal, %s gets no copy; it is locked, and the test ends if the service needs it", db.Name))
 	return nil
 }
 

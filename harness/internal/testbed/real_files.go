@@ -20,7 +20,7 @@ func (b *Testbed) listRealFiles(ctx context.Context) {
 		return
 	}
 	if t.WantsSeal() {
-		warn(ctx, "the service can change your files, because "+unnamed.WhyNoView(t))
+		warnAtOnce(ctx, "the service can change your files, because "+unnamed.WhyNoView(t))
 	}
 	top := view.Repository(view.Resolved(b.workDir.path))
 	folder := capture.Folder{
@@ -31,11 +31,11 @@ func (b *Testbed) listRealFiles(ctx context.Context) {
 	before := folder.List()
 	b.nameChangedFiles = func(ctx context.Context) {
 		if before.Partial {
-			warn(ctx, fmt.Sprintf("of the files in %s, only the %d nearest were checked for changes", top, capture.MostFiles))
+			warnAtOnce(ctx, fmt.Sprintf("of the files in %s, only the %d nearest were checked for changes", top, capture.MostFiles))
 		}
 		const mostInALine = 20
 		for names := range slices.Chunk(unnamed.NoteChanged(t, folder.List().Differences(before)), mostInALine) {
-			warn(ctx, "files that have changed during the test: "+strings.Join(names, ", "))
+			warnAtOnce(ctx, "files that have changed during the test: "+strings.Join(names, ", "))
 		}
 	}
 }

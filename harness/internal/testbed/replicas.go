@@ -13,6 +13,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/base/process"
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/launch"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
+	"github.com/idemstorm/idemstorm/harness/internal/target/habit"
 )
 
 // launcher chooses among the four ways to have the processes of a service.
@@ -38,16 +39,17 @@ func (b *Testbed) enterRunning(ctx context.Context) error {
 	return nil
 }
 
-// startReplicas starts the server processes: all at once, or the first before the others if it has to create the tables.
-// Beside a schema, a library may still create its own tables at the start, and fail if two processes do so together. So
-// a process that exits is started once more, by itself.
+// startReplicas starts the first server process alone, as its author does: it may create tables or rows. The others
+// start together. If one of them exits, as at the lock of a migration, it is started once more by itself, and later
+// testbeds start their processes in turn.
 func (b *Testbed) startReplicas(ctx context.Context) error {
 	if err := b.chooseRole(ctx); err != nil {
 		return err
 	}
 	replicas := cmp.Or(b.options.Replicas, b.Target.Start.Replicas)
-	hasCopiedTables := len(b.Target.Data) > 0 && b.Inspector() != nil && !b.LacksTables(ctx)
-	firstAlone := !b.Target.HasSchema() && !hasCopiedTables
+	inTurn := &habit.Of(b.Target).StartsInTurn
+	firstAlone := b.options.recorded == nil || !b.Target.HasSchema() // a server has run on recorded tables before
+	startsInTurn := inTurn.Load()
 	together := replicas > 2 || replicas == 2 && !firstAlone
 	group, starting := errgroup.WithContext(ctx)
 	exited := make(chan *target.Replica, replicas)
@@ -73,9 +75,10 @@ func (b *Testbed) startReplicas(ctx context.Context) error {
 			continue
 		}
 		b.Replicas = append(b.Replicas, replica)
-		if n == 1 && firstAlone {
-			if err := b.startReplica(ctx, replica); err != nil {
-				return errors.Join(err, group.Wait())
+		if n == 1 && firstAlone || startsInTurn {
+			err := b.startReplica(ctx, replica)
+			if err != nil {
+				return errors.Join(b.ofFurtherProcess(err), group.Wait())
 			}
 			continue
 		}
@@ -90,15 +93,21 @@ func (b *Testbed) startReplicas(ctx context.Context) error {
 	}
 	err := group.Wait()
 	for err == nil && len(exited) > 0 {
+		inTurn.Store(true)
 		err = b.startReplica(ctx, <-exited)
 	}
-	if err != nil && b.StartTook() > 0 {
-		return FurtherProcessError{err}
-	}
 	if err != nil {
-		return err
+		return b.ofFurtherProcess(err)
 	}
 	return b.restartIfRestricted(ctx, given)
+}
+
+// ofFurtherProcess marks the error of a start that has followed a successful one.
+func (b *Testbed) ofFurtherProcess(err error) error {
+	if b.StartTook() > 0 {
+		return FurtherProcessError{err}
+	}
+	return err
 }
 
 // FurtherProcessError says that a server process did not start, although another one did.

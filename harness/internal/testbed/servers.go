@@ -25,7 +25,7 @@ func InstallServers(ctx context.Context, user install.User, o Options) (userdata
 }
 
 func (b *Testbed) installServers(ctx context.Context) (err error) {
-	b.servers, err = InstallServers(ctx, install.User{Tell: func(line string) { warn(ctx, line) }}, b.options)
+	b.servers, err = InstallServers(ctx, install.User{Tell: func(line string) { warnAtOnce(ctx, line) }}, b.options)
 	return err
 }
 

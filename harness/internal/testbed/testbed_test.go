@@ -88,17 +88,18 @@ evidence: {executions: "SELECT id, key FROM orders"}
 	}
 }
 
-// Job queues create their own tables when a process starts, and two that do so at once may deadlock.
+// Job queues create their own tables when a process starts, and two that do so at once may deadlock. The first process
+// starts alone, so its exit is final.
 func TestAProcessThatExitsBesideAnotherIsStartedOnceMore(t *testing.T) {
 	server, err := OpenPostgres(t.Context(), PostgresOptions{Fast: true})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer server.Close()
-	for script, starts := range map[string]bool{"mkdir first && exit 1": true, "exit 1": false} {
+	for script, starts := range map[string]bool{"mkdir first || ! mkdir second || exit 1": true, "mkdir first && exit 1": false} {
 		const file = `
 version: 2
-start: {command: [sh, -c, "%s; exec python3 -m http.server --bind 127.0.0.1 $PORT"], replicas: 2, dir: %s}
+start: {command: [sh, -c, "%s; exec python3 -m http.server --bind 127.0.0.1 $PORT"], replicas: 3, dir: %s}
 schema: {sql: CREATE TABLE orders (id int)}
 request: {path: /orders}`
 		service, err := target.Parse("idemstorm.yaml", fmt.Appendf(nil, file, script, t.TempDir()))

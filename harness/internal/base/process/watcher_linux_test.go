@@ -42,3 +42,22 @@ func TestAWatcherEndsOnlyWithItsServer(t *testing.T) {
 		}
 	}
 }
+
+func TestAParentHasLostItsChildOnlyWhenThatHasEnded(t *testing.T) {
+	parent, err := Start(Spec{Path: "sh", Args: []string{"-c", "sleep 600; exec sleep 600"}, Log: filepath.Join(t.TempDir(), "log")})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = parent.Kill() })
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	err = Poll(ctx, nil, func() bool { return len(descendants(parent.PID())) == 1 })
+	if tree := TreeOf(parent.PID()); err != nil || tree.LostChild || len(tree.PIDs) != 2 {
+		t.Fatalf("with its child: %+v, %v", tree, err)
+	}
+	err = syscall.Kill(descendants(parent.PID())[0], syscall.SIGKILL)
+	err = errors.Join(err, Poll(ctx, nil, func() bool { return TreeOf(parent.PID()).LostChild }))
+	if tree := TreeOf(parent.PID()); err != nil || tree.WatchesFiles {
+		t.Errorf("without its child: %+v, %v", tree, err)
+	}
+}

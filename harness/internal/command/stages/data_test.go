@@ -29,7 +29,7 @@ func TestOwnDataAreTakenOnlyIfTheUserChoosesThem(t *testing.T) {
 			return chosen, nil
 		}
 		test := &Test{o: Options{Target: empty, Answer: answer}}
-		again, err := test.offerData(t.Context(), combined.Result{Stages: []combined.Stage{{Fits: c.fits}}}, refused)
+		again, err := test.offerAfterCheck(t.Context(), combined.Result{Stages: []combined.Stage{{Fits: c.fits}}}, refused)
 		if again != c.again || errors.Is(err, refused) == again || slices.Contains(test.o.Target.Data, "dev") != again {
 			t.Errorf("%+v: again %v with %q: %v", c, again, test.o.Target.Data, err)
 		}

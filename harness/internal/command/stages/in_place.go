@@ -2,6 +2,7 @@ package stages
 
 import (
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/probe/preflight"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
@@ -11,7 +12,8 @@ import (
 // lacksOnlyLines reports whether there are such lines, and no other reason to begin again.
 func (t *Test) lacksOnlyLines() bool {
 	n := target.LacksInPlace(t.o.Target)
-	return n > 0 && n == len(lacksOf(t.o.Target)) && t.repairs.Load() == nil && t.doubting.Load() == nil
+	lacks, _ := preflight.Lacks(t.o.Target) // an error leaves none
+	return n > 0 && n == len(lacks) && t.repairs.Load() == nil && t.doubting.Load() == nil && !t.offering.Load()
 }
 
 // finishesCheck reports whether the round goes on although its file lacks something.

@@ -26,7 +26,7 @@ func (t *Test) recordClicks(ctx context.Context, names record.Names) (record.Rec
 	if err := prepare(ctx); err != nil {
 		return record.Recording{}, err
 	}
-	heard, err := t.recordWithTables(ctx, names)
+	heard, err := t.setUpAndRecord(ctx, names)
 	if err != nil || heard.Stale == "" && !heard.Crowded || reachesOutside(t.o.Target) {
 		return heard, err
 	}
@@ -51,7 +51,7 @@ func (t *Test) prepareForPerson(ctx context.Context) error {
 	}
 	habit.Of(t.o.Target).Port.Store(int64(record.UsualPort(t.o.Target)))
 	t.sources = func() record.Source { return record.FirstPage{} }
-	if _, err := t.recordWithTables(ctx, record.Names{}); err != nil {
+	if _, err := t.setUpAndRecord(ctx, record.Names{}); err != nil {
 		return err
 	}
 	person := &record.Person{

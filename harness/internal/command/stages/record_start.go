@@ -4,108 +4,81 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
 
-	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
+	"github.com/idemstorm/idemstorm/harness/internal/base/process"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/preflight"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/record"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 )
 
-// This file finds the database, the tables and the rows that a recorded command needs.
+// This file gives the set-up its proof for a recorded command or for clicks: a recording.
 
-// recordWithTables records on an empty database first, because many suites create their tables. If the command or one
-// of its routes fails, it tries the migrations of the project, and then its seeds.
-func (t *Test) recordWithTables(ctx context.Context, names record.Names) (record.Recording, error) {
-	var failed error
-	t.offTheClock(func() { failed = t.installServers(ctx) })
-	if failed != nil {
-		return record.Recording{}, failed
-	}
-	log := filepath.Join(t.o.Out, recordLog)
-	heard, reached, failed := t.recordOn(ctx, t.o.Target, names, log)
-	for range mostAdditions {
-		if !t.lacksSomething() || ctx.Err() != nil {
+// setUpAndRecord returns the recording that gets furthest. At a terminal, the user may choose what no guess has found.
+func (t *Test) setUpAndRecord(ctx context.Context, names record.Names) (heard record.Recording, failed error) {
+	for again := true; again; {
+		t.offTheClock(func() { failed = t.installServers(ctx) })
+		if failed != nil {
+			return heard, failed
+		}
+		heard, failed = t.recordBest(ctx, names)
+		if t.failure.Load() == nil || t.o.Listen != nil && t.summary().isShown() { // the clicks have taken the keyboard
 			break
 		}
-		if err := t.addLacks(); err != nil {
-			return heard, err
-		}
-		if len(heard.Kept) == 0 || heard.Failed { // a lack may be the reason
-			heard, reached, failed = t.recordOn(ctx, t.o.Target, names, log)
-		}
+		t.offTheClock(func() { again, failed = t.offerCandidates(ctx, "", failed) })
+		again = again && failed == nil
 	}
-	if failed != nil && !preflight.MayLackTables(failed) || len(heard.Kept) > 0 && reachesOutside(t.o.Target) {
-		return heard, failed
-	}
-	better, err := t.recordBetter(ctx, names, reached)
-	if better == nil {
-		return heard, cmp.Or(failed, err)
-	}
-	return *better, err
+	t.showSetup(ctx)
+	return heard, failed
 }
 
-// recordBetter returns a recording that gets further than the first, and writes its repairs; nil for none.
-func (t *Test) recordBetter(ctx context.Context, names record.Names, first preflight.Reached) (*record.Recording, error) {
-	type trial struct {
-		target  target.Target
-		heard   record.Recording
-		reached preflight.Reached
-		dir     string
-	}
-	trials := map[string]trial{} // by the digest of the target
-	logs := filepath.Join(t.o.Out, filepath.Dir(recordLog))
-	search, n := preflight.Search{Best: preflight.AsWritten(t.o.Target), Reached: first}, 0
-	again := "Recording again"
-	if t.o.Target.Listen {
-		again = "Starting again"
-	}
-	search.Try = func(c preflight.Candidate) preflight.Reached {
-		if ctx.Err() != nil {
-			return preflight.Reached{}
-		}
-		if len(c.Repairs) > 0 {
-			if earlier, found := trials[c.Target.Digest()]; found {
-				return earlier.reached
-			}
-			t.tell(service.Redact(c.Target, again+" with "+c.Repairs[len(c.Repairs)-1].Line+"."))
-		}
-		n++
-		dir := fmt.Sprint(logs, "-", n)
-		heard, reached, _ := t.recordOn(ctx, c.Target, names, filepath.Join(dir, filepath.Base(recordLog))) // reached says enough
-		trials[c.Target.Digest()] = trial{c.Target, heard, reached, dir}
+// recordBest begins with the target file as it is, because many suites create their tables. It writes the repairs.
+func (t *Test) recordBest(ctx context.Context, names record.Names) (record.Recording, error) {
+	recordings := map[string]record.Recording{} // by the folder of their logs
+	recordInto := func(dir string, of target.Target) (reached preflight.Reached) {
+		recordings[dir], reached, _ = t.recordOn(ctx, of, names, filepath.Join(dir, filepath.Base(recordLog))) // reached has the error
+		reached.Logs = dir
 		return reached
 	}
-	isEmpty := len(t.o.Target.Data) == 0
-	search.FindDatabase(first.Progress <= preflight.LacksTables || first.Progress < preflight.Served && isEmpty && !t.o.Target.HasSchema())
-	if isEmpty {
-		search.FindSeed()
+	logs := filepath.Join(t.o.Out, filepath.Dir(recordLog))
+	setup := preflight.Setup{Best: preflight.AsWritten(t.o.Target), Reached: recordInto(logs, t.o.Target)}
+	setup.Migrate = func(c preflight.Candidate) preflight.Tables {
+		ctx, cancel := context.WithDeadline(ctx, t.deadline())
+		defer cancel()
+		return preflight.TablesOf(ctx, t.postgres, c.Target, t.o.Out)
 	}
-	if search.Best.Repairs == nil {
-		return nil, ctx.Err()
+	setup.Try = func(c preflight.Candidate) preflight.Reached {
+		dir, err := preflight.NewLogFolder(t.o.Out)
+		if err != nil || ctx.Err() != nil {
+			return preflight.Unopened(cmp.Or(err, ctx.Err()))
+		}
+		lastLine := process.LastLineOf(filepath.Join(dir, filepath.Base(recordLog)))
+		defer process.Wait{For: "a further recording of the set-up", LastLine: lastLine}.Begin(ctx)()
+		return recordInto(dir, c.Target)
 	}
-	best := trials[search.Best.Target.Digest()]
-	err := errors.Join(moveLogs(best.dir, logs), t.adoptTrial(best.target, search.Best.Repairs))
-	for _, k := range slices.Concat(best.heard.Kept, best.heard.Quiet) {
+	err := setup.Run(ctx)
+	best := setup.Reached
+	heard := recordings[best.Logs]
+	if best.Logs != logs && best.Err == nil { // an error names its own folder
+		_, notKept := preflight.KeepLogs(t.o.Target, logs, t.o.Out)
+		err = errors.Join(err, notKept, moveLogs(best.Logs, logs))
+		setup.Reached.Logs = logs
+	}
+	t.failure.Store(nil)
+	hasNoRoute := best.Progress < preflight.Served && heard.Heard > 0 && len(heard.Kept) == 0
+	if ctx.Err() == nil && (best.Err != nil || hasNoRoute || len(best.Untaken) > 0 && best.Progress >= preflight.Refused) {
+		t.failure.Store(new(setup.Failure()))
+	}
+	if setup.Best.Repairs != nil {
+		err = errors.Join(err, t.applyRepairs(setup.Best.Repairs, false))
+	}
+	for _, k := range slices.Concat(heard.Kept, heard.Quiet) {
 		t.o.Target.Redactor().Learn(k.Header)
 	}
-	return &best.heard, err
-}
-
-// adoptTrial writes its repairs into the target file. For clicks it adds the stores that the trial has found: one that
-// the file lacks may refuse the service, and a person clicks only once.
-func (t *Test) adoptTrial(tried target.Target, repairs []preflight.Repair) error {
-	t.noteRepairs(repairs)
-	if t.o.Target.Listen {
-		for _, found := range tried.FoundStores() {
-			t.o.Target.NoteFound(found)
-		}
-	}
-	return t.addLacks()
+	return heard, cmp.Or(err, setup.Best.Target.Redactor().Error(best.Err), ctx.Err())
 }
 
 // moveLogs leaves all other files alone, since --out may name a folder of the user.
@@ -130,12 +103,16 @@ func reachedBy(ctx context.Context, from record.Source, heard record.Recording, 
 	r := preflight.Reached{
 		Progress: preflight.Refused, Routes: len(heard.Kept) + len(heard.Quiet),
 		UsesServer: bed.SQLStore() != nil && !tableless, UsesFile: testbed.UsesDatabaseFile(bed),
+		Usable: len(heard.Kept) > 0 && !heard.Failed, NoGuesses: len(heard.Kept) > 0 && reachesOutside(bed.Target),
 	}
-	namesMissingTable := func(file string) bool {
-		text, _ := os.ReadFile(file) // what cannot be read names none
-		return preflight.NamesMissingTable(string(text))
+	ofCommand, _ := os.ReadFile(log) // what cannot be read names no table
+	ofServer, _ := os.ReadFile(target.LogPath(filepath.Dir(log), 1))
+	logged := string(ofServer) + string(ofCommand)
+	lacksTables := tableless && !r.UsesFile && len(heard.Kept) == 0 || preflight.NamesMissingTable(logged)
+	r.Missing = preflight.MissingTable(logged)
+	if r.Routes > 0 && !reachesOutside(bed.Target) {
+		r.Untaken = testbed.AwaitWorkers(ctx, bed)
 	}
-	lacksTables := tableless && !r.UsesFile && len(heard.Kept) == 0 || namesMissingTable(log) || namesMissingTable(target.LogPath(filepath.Dir(log), 1))
 	hasFailed := heard.Ended != nil || slices.ContainsFunc(heard.Missed, func(m record.Missed) bool { return m.Failed })
 	switch {
 	case from == record.FirstPage{}:

@@ -39,19 +39,3 @@ func TestRefusedRequestsAreNamedBeforeMocksAreSuspected(t *testing.T) {
 		t.Error(err)
 	}
 }
-
-func TestAStoreThatATrialHasFoundIsWrittenBeforeTheClicks(t *testing.T) {
-	file := filepath.Join(t.TempDir(), "idemstorm.yaml")
-	notWritten := os.WriteFile(file, []byte("version: 5\nstart: {command: [serve]}\nlisten: true\n"), 0o600)
-	first, notLoaded := target.Load(file)
-	tried, err := target.Load(file)
-	if err := errors.Join(notWritten, notLoaded, err); err != nil {
-		t.Fatal(err)
-	}
-	tried.NoteFound(target.Found{Addr: "localhost:3306", Title: "MySQL", Store: target.Store{Kind: "mysql", Database: "shop"}})
-	test := &Test{o: Options{Target: first, File: file}}
-	err = test.adoptTrial(tried, nil)
-	if got := test.o.Target.DatabaseName("mysql"); err != nil || got != "shop" {
-		t.Errorf("the database is %q: %v", got, err)
-	}
-}

@@ -86,6 +86,12 @@ func (r *round) conclude(ctx context.Context, l *lane, turn *turn) {
 func (r *round) concludeCheck(ctx context.Context, l *lane, check *turn) {
 	r.checked.Store(int64(check.Took))
 	r.err = check.err
+	if check.Fits { // an earlier turn of the check may have failed
+		r.failure.Store(nil)
+	}
+	if !r.beginsAgain() {
+		r.showSetup(ctx)
+	}
 	if r.route != nil && !r.beginsAgain() {
 		r.route.checked()
 	}

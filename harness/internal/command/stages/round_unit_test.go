@@ -9,7 +9,7 @@ import (
 
 func TestARouteThatNeedsNoTestEndsWithItsCheck(t *testing.T) {
 	for needless, want := range map[bool]int{true: 1, false: 3} {
-		of := &routeTurn{of: &route{Route: combined.Route{Needless: needless}}, checked: func() {}}
+		of := &routeTurn{parent: &Test{}, of: &route{Route: combined.Route{Needless: needless}}, checked: func() {}}
 		r := &round{Test: &Test{route: of, known: new(calibration.Collector)}}
 		l := &lane{agenda: *planned("check:passed explore race")}
 		l.turns[0].Fits = true

@@ -5,9 +5,9 @@ import (
 	"context"
 	"os"
 	"path/filepath"
-	"strings"
 	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/base/redact"
 	"github.com/idemstorm/idemstorm/harness/internal/base/specfile"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
@@ -71,7 +71,7 @@ func (r *routeTurn) run(ctx context.Context) (result combined.Result, err error)
 		return combined.Result{Network: result.Network}, nil
 	}
 	r.nameUsersFile(result.Stages)
-	return result, t.o.Target.Redactor().Error(err)
+	return result, t.o.Target.Redactor().Error(redact.Reword(err, r.inUsersTerms))
 }
 
 // nameUsersFile takes the private file of the route out of the questions.
@@ -79,7 +79,7 @@ func (r *routeTurn) nameUsersFile(stages []combined.Stage) {
 	for i := range stages {
 		questions := stages[i].Doubts().All()
 		for n := range questions {
-			questions[n].Text = strings.ReplaceAll(questions[n].Text, r.own, r.file)
+			questions[n].Text = r.inUsersTerms(questions[n].Text)
 		}
 		stages[i].Open, stages[i].Questions = nil, nil
 		stages[i].Ask(questions...)

@@ -90,7 +90,7 @@ func (t *Test) record(ctx context.Context, names record.Names) (record.Recording
 		return t.recordClicks(ctx, names)
 	}
 	t.sources = func() record.Source { return record.Command{} }
-	return t.recordWithTables(ctx, names)
+	return t.setUpAndRecord(ctx, names)
 }
 
 func (t *Test) tell(line string) {
@@ -229,9 +229,6 @@ func (t *Test) withTestbed(ctx context.Context, of target.Target, path string, r
 	o.Follow = true // the statements of a request tell its operation
 	bed, err := testbed.Open(ctx, o)
 	if err != nil {
-		if repairs := preflight.WithoutAbsent(of, err); repairs != nil && of.Digest() == t.o.Target.Digest() {
-			t.noteRepairs(repairs)
-		}
 		return fmt.Errorf("%w (logs: %s)", err, o.Dir)
 	}
 	err = run(ctx, bed, log)

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -110,23 +111,38 @@ func (r *routeTurn) runIn(ctx context.Context, way replayWay) (combined.Result, 
 	return r.run(ctx)
 }
 
-// adviceFor says what a replay may lack.
-func adviceFor(k *record.Kept) string {
-	advice := "It may need something that earlier requests left in the memory of the service"
+// adviceFor names what the recording had and a replay lacks. It claims no cause.
+func adviceFor(k *record.Kept) (advice string) {
 	if len(k.Session) > 0 {
-		var routes []string
-		for _, step := range k.Session {
-			routes = append(routes, step.Route)
-		}
-		advice += ", such as its session from " + strings.Join(slices.Compact(routes), " and ")
+		advice = "It was recorded with a session from " + loginOf(k.Session) + ". "
 	}
 	if k.Shrunk {
 		advice = "The service may not take the small file that the test sends in place of the upload; record one below 1 MiB"
 	}
 	if k.OwnServer {
-		advice += ". If the tests give their own server other secrets or settings, pass those with --env"
+		advice += "If the tests give their own server other secrets or settings, pass those with --env. "
 	}
-	return fmt.Sprintf("%s. If it needs no verdict, write untested: [%q]", advice, k.Name)
+	return fmt.Sprintf("%sIf it needs no verdict, write untested: [%q]", advice, k.Name)
+}
+
+// loginOf names the routes that make a session, such as "GET /login and POST /login".
+func loginOf(session record.Session) string {
+	var routes []string
+	for _, step := range session {
+		routes = append(routes, step.Route)
+	}
+	return strings.Join(slices.Compact(routes), " and ")
+}
+
+var setupField = regexp.MustCompile(`\bsetup\[\d+\](\.\w+)*`)
+
+// inUsersTerms rewords a text about the private file of a route. The user's file has no field setup[0] for a log-in that
+// the test repeats.
+func (r *routeTurn) inUsersTerms(text string) string {
+	if r.way.session != nil {
+		text = setupField.ReplaceAllLiteralString(text, "the repeated log-in by "+loginOf(r.way.session))
+	}
+	return strings.ReplaceAll(text, r.own, r.file)
 }
 
 // lookAgain records once more if some replays lack changes. It returns the turns whose requests have not made those.

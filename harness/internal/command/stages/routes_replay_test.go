@@ -66,3 +66,11 @@ func TestALaterRouteBeginsWithTheDatabaseFileThatAnotherHasFound(t *testing.T) {
 		t.Errorf("it has the files %q, or starts another service", later.DatabaseFiles())
 	}
 }
+
+func TestAQuestionNamesNoFieldThatOnlyTheFileOfARouteHas(t *testing.T) {
+	r := routeTurn{own: "private.yaml", file: "idemstorm.yaml", way: replayWay{session: record.Session{{Route: "POST /login"}}}}
+	got := r.inUsersTerms("private.yaml: setup[0].request: it was refused")
+	if got != "idemstorm.yaml: the repeated log-in by POST /login: it was refused" {
+		t.Error(got)
+	}
+}

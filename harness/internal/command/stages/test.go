@@ -111,6 +111,10 @@ type Test struct {
 	source    combined.Source
 	asked     []verdict.Question // the user has seen them
 
+	setup    setupSummary                      // see summary
+	failure  atomic.Pointer[preflight.Failure] // of the set-up in this round
+	offering atomic.Bool                       // this round ends, so that the user can choose a worker
+
 	launched shortcut.Book // see shortcuts
 	kept     *turnList     // of this round, whose results no reload explains
 
@@ -173,7 +177,8 @@ func (t *Test) Run(ctx context.Context) (_ reports.Combined, failed error) {
 	}
 	awaitClosed := closeAtInterruption(ctx, t.pool.Empty)
 	var spent meter
-	result, failed := run(cost.Watch(ctx, spent.add))
+	result, failed := run(cost.Watch(t.openSummary(ctx), spent.add))
+	t.showSetup(ctx)
 	result.Cost = spent.total()
 	if len(result.Judge().Findings) > 0 {
 		guesses := append(testbed.GuessedData(ctx), preflight.GuessedSchema(t.o.Target))
@@ -214,21 +219,25 @@ func (t *Test) runRounds(ctx context.Context) (result combined.Result, failed er
 		}
 		var open []verdict.Question
 		userdata.LoginsOf(t.o.Target).Follow()
+		t.shared.SetupFailed = t.failureListener(ctx)
 		round, stop := t.untilLack(ctx)
 		result, open, failed = t.runStages(round)
 		stop()
 		switch t.saveWait(); {
 		case t.lacksSomething() && ctx.Err() != nil:
 			again, failed = false, errors.Join(failed, t.addLacks())
+		case t.offering.Load() && ctx.Err() == nil:
+			t.offTheClock(func() { failed = t.offerWorkers(ctx) })
 		case t.lacksSomething(): // the lack may have caused the error
 			t.doubting.Store(nil)
 			failed = t.addLacks()
 		case t.doubting.Load() != nil && ctx.Err() == nil:
 			failed = t.dropGuess()
 		case len(open) > 0:
+			t.showSetup(ctx)
 			t.offTheClock(func() { failed = t.ask(ctx, open) })
 		default:
-			t.offTheClock(func() { again, failed = t.offerData(ctx, result, failed) })
+			t.offTheClock(func() { again, failed = t.offerAfterCheck(ctx, result, failed) })
 		}
 	}
 	result.Network = unnamed.Network(t.o.Target)

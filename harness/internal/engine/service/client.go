@@ -265,7 +265,8 @@ func (a Answer) Refusal(t target.Target) string {
 	case a.Status == http.StatusUnauthorized || a.Status == http.StatusForbidden:
 		return fmt.Sprintf("auth: the service refused the user: %s; check auth, or users[0].headers", a)
 	case a.Status == http.StatusNotFound || a.Status == http.StatusMethodNotAllowed:
-		return fmt.Sprintf("request.path: the service knows no such endpoint: %s; check request.method and request.path", a)
+		return fmt.Sprintf("request.path: the service answered %s; check request.method and request.path, "+
+			"and that the data have what the request names", a)
 	case a.Status/100 == 3:
 		return fmt.Sprintf("request.path: the service answered %s; write that path instead. "+
 			"If this is its answer to a success, write answers: {success: [{status: %d}]}", a, a.Status)

@@ -9,16 +9,20 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 )
 
-// WithoutAbsent is the repair for a companion that we have proposed, and that cannot start; nil for none.
-func WithoutAbsent(t target.Target, ofStart error) []Repair {
-	repairs := withoutAbsent(ofStart)
+// leaveOutCompanion goes on without a companion that we have proposed, and that cannot start.
+func (s *Setup) leaveOutCompanion() {
+	repairs := withoutAbsent(s.Reached.Err)
 	if repairs == nil {
-		return nil
+		return
 	}
-	if _, done := AsWritten(t).with(repairs[0]); !done { // the user has rewritten its entry, and needs the error
-		return nil
+	without, done := s.Best.with(repairs...)
+	if !done { // the user has rewritten its entry, and needs the error
+		return
 	}
-	return repairs
+	s.Best = without
+	if s.check == nil {
+		s.Reached = s.Try(without)
+	}
 }
 
 func withoutAbsent(ofStart error) []Repair {
@@ -28,7 +32,7 @@ func withoutAbsent(ofStart error) []Repair {
 			edit: stopping(absent.Companion, "  ${1} absent: true,"),
 		}}
 	}
-	if broken, is := errors.AsType[testbed.BrokenError](ofStart); is && !MayLackTables(ofStart) {
+	if broken, is := errors.AsType[testbed.BrokenError](ofStart); is && Unopened(ofStart).NoGuesses {
 		return []Repair{{
 			Why:  "The companion " + broken.Companion + " ended at its start (" + broken.How + "). The test goes on without it.",
 			Line: "broken: true", edit: stopping(broken.Companion, "  ${1} broken: true,"),

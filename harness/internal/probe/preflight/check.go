@@ -76,6 +76,8 @@ type Listener struct {
 	Idle func(does string)
 	// Repaired takes the repairs with which a refused first request gets through. If it is nil, none are tried.
 	Repaired func([]Repair)
+	// Failed is told of a step of the set-up that no repair gets through. If it is nil, no worker is looked for.
+	Failed func(Failure)
 	// Replay is compared with the first request. It is nil unless that was recorded.
 	Replay *Replay
 }
@@ -87,7 +89,7 @@ type Listener struct {
 // an earlier check has measured.
 func CheckTarget(ctx context.Context, p *pool.Pool, shared *testbed.Options, t target.Target, waits operation.Waits, dir string, l Listener) (err error) {
 	started := time.Now()
-	starts := starts{p, t, dir, l.Repaired}
+	starts := starts{p, t, dir, l.Repaired, l.Failed}
 	if t, err = t.With(scenarios.Scenario{}.Subject, ""); err != nil {
 		return err
 	}
@@ -96,11 +98,8 @@ func CheckTarget(ctx context.Context, p *pool.Pool, shared *testbed.Options, t t
 		needs = pool.Needs{Options: *shared, Replays: l.Replay != nil}
 	}
 	lease, err := p.Borrow(ctx, needs)
-	if repairs := WithoutAbsent(starts.target, err); repairs != nil && l.Repaired != nil {
-		l.Repaired(repairs)
-		return err
-	} else if err != nil {
-		return starts.afterStart(ctx, err)
+	if err != nil {
+		return errors.Join(err, starts.afterStart(ctx, err))
 	}
 	c := newCheck(operation.New(lease.Testbed), operation.WarmUp)
 	c.say, c.proposal, c.asks, c.controlled, c.idle = l.Say, l.Propose, l.Ask, l.Controlled, l.Idle
@@ -115,7 +114,10 @@ func CheckTarget(ctx context.Context, p *pool.Pool, shared *testbed.Options, t t
 		c.trials = &trials{pool: p, file: t.File(), dir: filepath.Join(dir, "repairs"), keptValues: needs.Params, downloads: t.Start.Downloads}
 	}
 	c.Target, c.Contract, c.OnFresh, c.started, c.calibrates = t, t.StatedContract(), c.beginFresh, started, lease.Shared
-	if err = c.run(ctx); err == nil && !c.failed && c.calibrates {
+	awaitWorkerSearch := starts.watchJobs(ctx, lease.Testbed)
+	err = c.run(ctx)
+	awaitWorkerSearch()
+	if err == nil && !c.failed && c.calibrates {
 		if err = c.finishCalibration(ctx); c.noteRefusedSetup(err) || c.noteLimit(err) {
 			err = nil
 		}
@@ -149,10 +151,8 @@ func CheckTarget(ctx context.Context, p *pool.Pool, shared *testbed.Options, t t
 		}
 	}
 	difference := c.compareProcesses(ctx)
-	err = starts.afterRefusal(ctx, c, difference, errors.Join(err, lease.End(ctx, state)))
-	if c.trials != nil && c.refused != nil && c.repairs == nil {
-		err = errors.Join(err, c.repair(ctx))
-	}
+	err = errors.Join(err, lease.End(ctx, state))
+	err = errors.Join(err, starts.afterRefusal(ctx, c, difference))
 	if c.repairs != nil {
 		l.Repaired(c.repairs)
 	}

@@ -22,7 +22,7 @@ func (c *targetCheck) explain(ctx context.Context, r *refusal) (why string, _ er
 	case r.servesTLS:
 		return "start.tls: the service serves HTTPS; write start: {tls: true}", nil
 	case worksOnce:
-		return "", fmt.Errorf("%w. It has worked for another key: if it works only once, write for: run%s", r.err, r.quotes())
+		return "", fmt.Errorf("%w. It has worked for another key%s%s", r.err, c.adviseOnce(), r.quotes())
 	case r.inSetup:
 		return "", fmt.Errorf("%w%s%s", r.err, r.seedProposal()+r.dataProposal(), r.quotes())
 	case errors.Is(r.err, answerlimit.Err):

@@ -2,36 +2,33 @@ package preflight
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 
-	"github.com/idemstorm/idemstorm/harness/internal/base/process"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
+	"github.com/idemstorm/idemstorm/harness/internal/target/project"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/unnamed"
+	"github.com/idemstorm/idemstorm/scenarios"
 )
 
 // This file tries the migrations of a project. They run only after the service has failed without them, because many
 // services create their tables themselves.
 
-// namesMissingTable matches the words of the databases and of Prisma for a missing table or column.
-var namesMissingTable = regexp.MustCompile(`(?i)\b(relation|table|column) \S+ (does not|doesn't) exist|no such (table|column)|` +
-	`unknown column|has no column named`)
-
-// NamesMissingTable reports whether an error or a log says that a table or a column is missing.
-func NamesMissingTable(text string) bool { return namesMissingTable.MatchString(text) }
-
 func (r *refusal) lacksTable() bool {
-	return r != nil && !r.afterSuccess && NamesMissingTable(fmt.Sprint(r.storeError, " ", r.logged, " ", string(r.answer.Body), r.err))
+	return r != nil && !r.afterSuccess && NamesMissingTable(r.allWords())
 }
 
-// MayLackTables reports whether a testbed may have failed for lack of tables: its schema has failed, its service did not
-// start, or a seed missed one.
-func MayLackTables(err error) bool {
-	return errors.Is(err, process.ErrNotReady) || errors.As(err, new(target.SchemaError)) || err != nil && NamesMissingTable(err.Error())
+// allWords joins what the database, the log and the answer say.
+func (r *refusal) allWords() string {
+	return fmt.Sprint(r.storeError, " ", r.logged, " ", string(r.answer.Body), r.err)
 }
 
 // mayRunFound reports whether a command that the user has not named can reach nothing of theirs.
@@ -39,47 +36,146 @@ func mayRunFound(t target.Target) bool {
 	return unnamed.WhyNoView(t) == "" && len(t.Allow) == 0 && !t.HasRunningStore()
 }
 
-// mostWays bounds the commands that are tried for the tables or for the rows, and also the SQL sources.
-const mostWays = 5
-
-// findMigration tries the ways of the project until the service finds its tables. It replaces a schema that was only found.
-func (s *Search) findMigration() (found bool) {
-	base, t := s.Best, s.Best.Target
-	if t.Running() || isRecordedRoute(t) || t.HasSchema() && !t.Schema.Found {
-		return false
-	}
-	tried := map[string]int{}
-	for _, m := range t.Project().Migrations(t.Start.Command) {
-		flag, field, name := "--migrate", "command", m.Command
-		if m.File != "" {
-			flag, field, name = "--schema", "file", filepath.Join(t.Start.Dir, m.File)
-		} else if !mayRunFound(t) {
-			s.Hint = cmp.Or(s.Hint, fmt.Sprintf(". The project has migrations: to run them, add %s %q to the curl line", flag, name))
-			continue
-		}
-		if name == schemaSource(t) || tried[field] == mostWays {
-			continue
-		}
-		migrated, done := base.with(setSchema(t, field, name))
-		if !done {
-			continue
-		}
-		tried[field]++
-		reached := s.Try(migrated)
-		if reached.beats(s.Reached) && (reached.Progress > LacksTables || reached.Routes > 0) {
-			s.Best, s.Reached, found = migrated, reached, true
-		}
-		if reached.Progress > LacksTables {
-			break
-		}
-		s.Hint = cmp.Or(s.Hint, fmt.Sprintf(". The project's migrations did not help: to see why, add %s %q to the curl line", flag, name))
-	}
-	return found
+// Tables is what a schema has created.
+type Tables struct {
+	Names []string
+	Known bool // the service can have no others
+	Err   error
 }
 
-// schemaSource is the file or the command line that creates the tables; "" for none.
-func schemaSource(t target.Target) string {
-	return t.Schema.File + strings.TrimPrefix(strings.Join(t.Schema.Command, " "), "sh -c ")
+// TablesOf runs only the schema of a target. Later testbeds get a copy of the result, where that is possible.
+func TablesOf(ctx context.Context, postgres *testbed.Postgres, t target.Target, out string) (tables Tables) {
+	t, wrong := t.With(scenarios.Scenario{}.Subject, "")
+	dir, err := NewLogFolder(out)
+	err = cmp.Or(ctx.Err(), wrong, err)
+	if err != nil {
+		return Tables{Err: err}
+	}
+	o := ownTestbed(t, dir).Options
+	o.Postgres = postgres
+	tables.Names, tables.Known, err = testbed.TablesOfSchema(ctx, o)
+	tables.Err = errors.Join(err, t.Redactor().Logs(dir))
+	_ = os.Remove(dir) // only if it is empty
+	return tables
+}
+
+// isBookkeeping matches the tables in which tools note their migrations. Even a command that only lists those creates one.
+var isBookkeeping = regexp.MustCompile(`(?i)migrat|sequelizemeta|_version$|schema_history|changelog`)
+
+// mayHave reports whether the table that the service has missed may be there. Without a name, any of its own counts.
+func (t Tables) mayHave(missing string) bool {
+	return !t.Known || slices.ContainsFunc(t.Names, func(name string) bool {
+		return strings.EqualFold(name, missing) || missing == "" && !isBookkeeping.MatchString(name)
+	})
+}
+
+// mayLackTables is also true for any failure of a recording on an empty database, since its tests may hide the error.
+func (s *Setup) mayLackTables() bool {
+	t, progress := s.Best.Target, s.Reached.Progress
+	return progress <= LacksTables || t.Records() && progress < Served && len(t.Data) == 0 && !t.HasSchema()
+}
+
+// findMigration tries the ways of the project until the service finds its tables. It replaces a schema that was only found.
+func (s *Setup) findMigration() {
+	t := s.Best.Target
+	if !s.mayLackTables() || t.Running() || isRecordedRoute(t) || t.HasSchema() && !t.Schema.Found {
+		return
+	}
+	started := map[bool]int{} // files, and commands
+	for c := range s.migrated {
+		isFile := c.Target.Schema.File != ""
+		if started[isFile] == mostWays {
+			continue
+		}
+		started[isFile]++
+		c, reached := s.prove(c)
+		if reached.beats(s.Reached) && (reached.Progress > LacksTables || reached.Routes > 0) {
+			s.Best, s.Reached = c, reached
+		} else {
+			s.reject(SchemaSource(c.Target), c, reached)
+		}
+		if reached.Progress > LacksTables {
+			return
+		}
+	}
+}
+
+// migrated yields the candidates that are worth a start of the service. Each migration first runs alone. One that leaves
+// out the missing table comes last, since the service may create that table itself.
+func (s *Setup) migrated(yield func(Candidate) bool) {
+	before := s.Reached
+	var doubtful []Candidate
+	for _, c := range s.migrations() {
+		var tables Tables
+		if !before.UsesFile { // the tables of a file cannot be listed before the service opens it
+			tables = s.Migrate(c)
+		}
+		switch {
+		case tables.Err != nil:
+			s.reject(SchemaSource(c.Target), c, Reached{Err: tables.Err})
+		case tables.Known && len(tables.Names) == 0 && (before.Progress == LacksTables || before.UsesServer):
+			s.rejected = append(s.rejected, rejection{SchemaSource(c.Target), "it created no table"})
+		case !tables.mayHave(before.Missing):
+			doubtful = append(doubtful, c)
+		case !yield(c):
+			return
+		}
+	}
+	slices.Values(doubtful)(yield)
+}
+
+// migrations has a candidate for each way of the project that may run.
+func (s *Setup) migrations() (candidates []Candidate) {
+	t, listed := s.Best.Target, map[string]int{}
+	for _, m := range t.Project().Migrations(t.Start.Command) {
+		field, name := "command", m.Command
+		if m.File != "" {
+			field, name = "file", filepath.Join(t.Start.Dir, m.File)
+		}
+		if name == SchemaSource(t) || listed[field] == 2*mostWays || m.File == "" && !mayRunFound(t) {
+			continue
+		}
+		repair := setSchema(t, field, name)
+		if s.Reached.Progress != LacksTables {
+			repair.Why = fmt.Sprintf("The service gets further after %q.", name)
+		}
+		c, done := s.Best.with(repair)
+		if done {
+			candidates = append(candidates, c)
+			listed[field]++
+		}
+	}
+	return candidates
+}
+
+func (s *Setup) adviseOnTables(f *Failure, p project.Project) {
+	t := s.Best.Target
+	f.Next = "Name what creates the tables with --migrate COMMAND or --schema FILE, or copy yours with --data dev"
+	if len(t.Data) > 0 {
+		f.Next = "The tables are copied with your data, so apply a new migration there first"
+	}
+	if t.HasSchema() || len(t.Data) > 0 {
+		return
+	}
+	var likely []string
+	for _, m := range p.Migrations(t.Start.Command) {
+		likely = append(likely, m.Command)
+	}
+	if left := s.untried(likely); len(left) > 0 {
+		f.Next = fmt.Sprintf("To run the migrations of the project, add --migrate %q", left[0])
+	}
+	for _, command := range s.untried(append(likely, p.Scripts()...)) {
+		value := fmt.Sprintf("{command: %q}", command)
+		f.Offers = append(f.Offers, verdict.Fix{If: command + " creates the tables", Field: "schema", Value: value})
+	}
+}
+
+// SchemaSource is the file or the command line that creates the tables; "" for none.
+func SchemaSource(t target.Target) string { return t.Schema.File + CommandLine(t.Schema.Command) }
+
+// CommandLine is a command as a person types it.
+func CommandLine(words []string) string {
+	return strings.TrimPrefix(strings.Join(words, " "), "sh -c ")
 }
 
 // setSchema writes the command or the file of the schema.
@@ -90,8 +186,8 @@ func setSchema(t target.Target, field, name string) Repair {
 		repair.edit = inTurn(adding(verdict.Fix{Field: "schema", Value: "{found: true}"}), repair.edit)
 		return repair
 	}
-	isSet := func(t target.Target) bool { return schemaSource(t) == name && t.Schema.Found }
-	repair.Why = fmt.Sprintf("The service did not get its tables from %q.", schemaSource(t))
+	isSet := func(t target.Target) bool { return SchemaSource(t) == name && t.Schema.Found }
+	repair.Why = fmt.Sprintf("The service did not get its tables from %q.", SchemaSource(t))
 	repair.edit = replacing(`\b(?:command|file): (?:"(?:[^"\\]|\\.)*"|.*)`, isSet, literal(member))
 	return repair
 }
@@ -103,7 +199,7 @@ func GuessedSchema(t target.Target) string {
 	case len(t.Data) > 0, t.HasSchema() && !t.Schema.Found:
 		return ""
 	case t.HasSchema():
-		return fmt.Sprintf("The tables are from %q, which is a guess.", schemaSource(t)) + advice
+		return fmt.Sprintf("The tables are from %q, which is a guess.", SchemaSource(t)) + advice
 	case t.Schema.Compose != "":
 		return "The tables are from the init scripts of " + t.Schema.Compose + ", which is a guess." + advice
 	}

@@ -98,7 +98,7 @@ func (s starts) takeBackProcesses(ctx context.Context, d difference) []Repair {
 
 // works sends a request to the first process and one to the last, and reports whether they are free of a difference.
 func (s starts) works(ctx context.Context, t target.Target, processes int, d difference) (works bool) {
-	err := s.on(ctx, t, processes, func(c *targetCheck) {
+	_, err := s.on(ctx, t, processes, func(c *targetCheck) {
 		_, first := c.sendPlain(ctx, c.Bed.URLs()[0])
 		_, last := c.sendPlain(ctx, c.Bed.URLs()[processes-1])
 		if d == oneEnds {

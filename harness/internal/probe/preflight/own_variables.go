@@ -35,43 +35,49 @@ func (c Candidate) withoutVariable() (_ Candidate, done bool) {
 	return c.with(addLine(why, "start", "{database_env: "+target.NoVariable+"}"))
 }
 
-// findOwnLogin reports whether the variable hides a default in the code, which names the database that dev must copy.
+// findOwnLogin takes the variable back if it hides a default in the code, which names the database that dev must copy.
 // A test suite logs in to a database of its own.
-func (s *Search) findOwnLogin() bool {
+func (s *Setup) findOwnLogin() {
 	t := s.Best.Target
 	logins := userdata.LoginsOf(t)
 	usesOurs := !s.Reached.UsesFile && (s.Reached.UsesServer || s.Reached.Progress == LacksTables)
 	if !logins.Awaited() || !usesOurs || t.Records() && !t.Listen || !mayTakeBackVariable(s.Best) {
-		return false
+		return
 	}
 	without, done := s.Best.withoutVariable()
 	if !done {
-		return false
+		return
 	}
-	reached := s.Try(without)
+	reached := s.tryOnce(without)
 	own, _ := userdata.LoginsOf(without.Target).Instead() // without a source, no copy has failed
 	if own.Addr == "" {
-		return false
+		return
 	}
 	logins.Note(own)
 	s.Best, s.Reached = without, reached
-	return true
 }
 
-// takeBackVariable reports whether the service is better off without the variable. One that can use our server leaves it
+// preferFile tries a database file of the project before any migration.
+func (s *Setup) preferFile() {
+	if s.mayLackTables() && mayPreferFile(s.Best) {
+		s.takeBackVariable()
+	}
+}
+
+// takeBackVariable does so if the service is better off without the variable. One that can use our server leaves it
 // only for a database file: its other fallback may be a stand-in in memory.
-func (s *Search) takeBackVariable() bool {
+func (s *Setup) takeBackVariable() {
 	before := s.Reached
 	hasFailed := before.Progress < Refused || before.Progress == Refused && !before.UsesServer && !before.UsesFile && before.Routes == 0
 	isSuspect := hasFailed && mayTakeBackVariable(s.Best) || before.UsesServer && mayPreferFile(s.Best)
 	if !isSuspect {
-		return false
+		return
 	}
 	without, done := s.Best.withoutVariable()
 	if !done {
-		return false
+		return
 	}
-	own := Search{Try: s.Try, Best: without, Reached: s.Try(without)}
+	own := Setup{Try: s.Try, Migrate: s.Migrate, Best: without, Reached: s.tryOnce(without), tried: s.tried}
 	canUseServer := before.UsesServer || before.Progress == LacksTables
 	if own.Reached.Progress == LacksTables && (own.Reached.UsesFile || !canUseServer) {
 		own.findMigration()
@@ -89,5 +95,4 @@ func (s *Search) takeBackVariable() bool {
 	if helps {
 		s.Best, s.Reached = own.Best, own.Reached
 	}
-	return helps
 }

@@ -26,7 +26,7 @@ func TestTheVariableIsTakenBackOnlyForADatabaseOfTheUser(t *testing.T) {
 		"the user sets the variable": {map[string]string{".env": "DATABASE_URL=postgres://localhost/a"}, "", "", map[string]Reached{"none": inFile}},
 	} {
 		s := searchIn(t, c.lines, c.files, c.reaches)
-		s.FindDatabase(s.Reached.Progress != Served)
+		run(t, s)
 		if got := nameOf(s.Best); got != c.want {
 			t.Errorf("%s: %q, want %q", name, got, c.want)
 		}

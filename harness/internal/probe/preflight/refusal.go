@@ -109,9 +109,17 @@ func (c *targetCheck) noteRefusedSetup(err error) (noted bool) {
 	place, found := r.refusedStep()
 	if found {
 		c.failed, c.refused = true, r
-		c.whyRefused = fmt.Sprintf("setup[%d]: it has worked for other keys; if once is enough, write for: run. Now: %v", place, err)
+		c.whyRefused = fmt.Sprintf("setup[%d]: it has worked for other keys%s. Now: %v", place, c.adviseOnce(), err)
 	}
 	return found
+}
+
+// adviseOnce is the advice for a setup request that works only once. The user cannot edit that of a recorded route.
+func (c *targetCheck) adviseOnce() string {
+	if c.replay != nil {
+		return ""
+	}
+	return "; if once is enough, write for: run"
 }
 
 // notingRefusals fails the check if the setup of a control is refused, as by a rate limit, or if the control without a

@@ -34,6 +34,8 @@ type Repair struct {
 	varies bool
 	// guessed says that nothing in the refusal points at the repair. It counts only if the request still fails without it.
 	guessed bool
+	// inPlace says that the repair only writes down a store which the test has supplied already.
+	inPlace bool
 }
 
 // WritesNothing reports whether the test only begins again.
@@ -91,6 +93,8 @@ type trials struct {
 	opened     int
 	err        error // of closing a testbed
 	asGiven    bool  // one request is enough, since the test can rewind
+
+	unopened func(target.Target, error) // is told of a start that has failed, while dir has its logs; may be nil
 
 	furthest *refusal // after the most repairs that have changed the answer; nil for none
 	tried    []Repair // these repairs
@@ -251,6 +255,9 @@ func (t *trials) open(ctx context.Context, repaired target.Target) bool {
 	started := time.Now()
 	lease, err := t.pool.Borrow(ctx, needs)
 	if err != nil {
+		if t.unopened != nil {
+			t.unopened(repaired, err)
+		}
 		return false
 	}
 	t.lease, t.ops = lease, operation.New(lease.Testbed)

@@ -7,6 +7,7 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/target/project"
 )
@@ -50,9 +51,13 @@ func seedRepairs(t target.Target, seeds []project.Seed, who string) []Repair {
 	return slices.Concat(commands, files)
 }
 
-// FindSeed takes the seed with which a recording gets furthest.
-func (s *Search) FindSeed() {
+// findSeed takes the seed with which a recording gets furthest. A single request gets the same seeds from loadSeed, among
+// the repairs of its own fields.
+func (s *Setup) findSeed() {
 	base := s.Best
+	if !base.Target.Records() || len(base.Target.Data) > 0 {
+		return
+	}
 	for _, repair := range seedRepairs(base.Target, seedsOf(base.Target), "The recording") {
 		if s.Reached.Progress == Served || s.Reached.Progress == NotStarted {
 			return
@@ -61,8 +66,30 @@ func (s *Search) FindSeed() {
 		if !done {
 			continue
 		}
-		if reached := s.Try(seeded); reached.beats(s.Reached) {
+		seeded, reached := s.prove(seeded)
+		if reached.beats(s.Reached) {
 			s.Best, s.Reached = seeded, reached
+		} else {
+			s.reject(SeedSource(seeded.Target), seeded, reached)
 		}
+	}
+}
+
+// SeedSource is the file or the command line that adds the rows; "" for none.
+func SeedSource(t target.Target) string { return t.Reset.File + CommandLine(t.Reset.Command) }
+
+// adviseOnRows offers the seeds of the project.
+func (s *Setup) adviseOnRows(f *Failure, p project.Project) {
+	t := s.Best.Target
+	if !reflect.DeepEqual(t.Reset, target.Reset{}) || len(t.Data) > 0 {
+		return
+	}
+	var commands []string
+	for _, seed := range p.Seeds(t.Start.Command) {
+		commands = append(commands, seed.Command)
+	}
+	for _, command := range s.untried(commands) {
+		value := fmt.Sprintf("{command: %q}", command)
+		f.Offers = append(f.Offers, verdict.Fix{If: command + " adds the rows that it needs", Field: "reset", Value: value})
 	}
 }

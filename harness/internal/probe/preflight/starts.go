@@ -1,15 +1,16 @@
 package preflight
 
 import (
+	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"net/http"
-	"os"
 	"path/filepath"
+	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
@@ -22,6 +23,7 @@ type starts struct {
 	target   target.Target // as its file has it
 	dir      string
 	repaired func([]Repair) // see Listener
+	failed   func(Failure)  // see Listener
 }
 
 // mayTry is false if no repair can be written, or if the test begins again in any case.
@@ -29,77 +31,120 @@ func (s starts) mayTry() bool {
 	return s.repaired != nil && !s.target.Running() && len(s.target.FoundStores()) == 0
 }
 
-// afterStart is for a testbed that did not open. It returns that error with a hint.
-func (s starts) afterStart(ctx context.Context, err error) error {
-	if !s.mayTry() || !MayLackTables(err) {
-		return err
+// checkRemedies are those that only the check of one request has. Each returns nil if it does not help, and may be nil.
+type checkRemedies struct {
+	oneProcess func() []Repair
+	request    func() ([]Repair, error)
+}
+
+func (s *Setup) takeBackProcesses() {
+	if s.check != nil && s.check.oneProcess != nil {
+		s.Best.Repairs = s.check.oneProcess()
 	}
-	var repairs []Repair
-	if errors.As(err, new(testbed.FurtherProcessError)) {
-		repairs = s.takeBackProcesses(ctx, oneEnds)
+}
+
+func (s *Setup) repairRequest() {
+	if s.check != nil && s.check.request != nil {
+		s.Best.Repairs, s.err = s.check.request()
 	}
-	if repairs == nil {
-		search := s.findDatabase(ctx, Unopened(err), true)
-		repairs, err = search.Best.Repairs, fmt.Errorf("%w%s", err, search.Hint)
+}
+
+// out is the folder of the test.
+func (s starts) out() string { return filepath.Dir(s.dir) }
+
+// newSetup returns the set-up for a check that has reached some step.
+func (s starts) newSetup(ctx context.Context, first Reached) *Setup {
+	first.Logs = s.dir
+	setup := &Setup{Best: AsWritten(s.target), Reached: first, check: &checkRemedies{}}
+	setup.Migrate = func(c Candidate) Tables { return TablesOf(ctx, s.pool.Postgres(), c.Target, s.out()) }
+	setup.Try = func(candidate Candidate) (reached Reached) {
+		logs, err := s.on(ctx, candidate.Target, 1, func(c *targetCheck) {
+			c.sendPlain(ctx, c.Bed.URLs()[0])
+			reached = c.reached
+			if len(first.Untaken) > 0 && service.Pause(ctx, queuedWithin) == nil {
+				reached.Untaken = testbed.AwaitWorkers(ctx, c.Bed)
+			}
+		})
+		if err != nil {
+			reached = Unopened(err)
+		}
+		reached.Logs = logs
+		return reached
 	}
+	return setup
+}
+
+// queuedWithin is the time in which a service queues a job that it does not wait for.
+const queuedWithin = 500 * time.Millisecond
+
+// finish runs the set-up of a check that has failed. It returns the repairs, or tells the listener that none help.
+func (s starts) finish(ctx context.Context, setup *Setup) ([]Repair, error) {
+	err := setup.Run(ctx)
+	if setup.Best.Repairs != nil {
+		_, notKept := KeepLogs(s.target, s.dir, s.out())
+		return setup.Best.Repairs, errors.Join(err, notKept)
+	}
+	if s.failed != nil && ctx.Err() == nil && !s.target.Running() {
+		s.failed(setup.Failure())
+	}
+	return nil, err
+}
+
+// afterStart is for a testbed that did not open.
+func (s starts) afterStart(ctx context.Context, ofStart error) error {
+	if s.repaired == nil {
+		return nil
+	}
+	reached := Unopened(ofStart)
+	setup := s.newSetup(ctx, reached)
+	setup.Reached.NoGuesses = reached.NoGuesses || !s.mayTry()
+	if errors.As(ofStart, new(testbed.FurtherProcessError)) && !reached.NoGuesses {
+		setup.check.oneProcess = func() []Repair { return s.takeBackProcesses(ctx, oneEnds) }
+		setup.Reached.NoGuesses = true // a trial has one process, so that any guess would seem to help
+	}
+	repairs, err := s.finish(ctx, setup)
 	if repairs != nil {
 		s.repaired(repairs)
 	}
 	return err
 }
 
-// afterRefusal is for a check that has ended with an error, or none. Its repairs take the place of those of the request.
-func (s starts) afterRefusal(ctx context.Context, c *targetCheck, d difference, err error) error {
+// afterRefusal is for a check that has ended. d is how its processes differ.
+func (s starts) afterRefusal(ctx context.Context, c *targetCheck, d difference) (err error) {
 	r := c.refused
-	if r == nil || r.keyless || c.repairs != nil || !s.mayTry() {
-		return err
+	if r == nil || c.repairs != nil || s.repaired == nil {
+		return nil
 	}
-	c.repairs = s.takeBackProcesses(ctx, d)
-	lacksTables := c.reached.Progress == LacksTables
-	mayBeDatabase := lacksTables || c.reached.UsesServer || r.err != nil || r.answer.Status >= http.StatusInternalServerError
-	if c.repairs != nil || !mayBeDatabase || r.afterSuccess || r.servesTLS || r.wasLoading {
-		return err
+	if r.keyless || r.afterSuccess { // the set-up has worked
+		s.failed = nil
 	}
-	search := s.findDatabase(ctx, c.reached, lacksTables)
-	c.repairs = search.Best.Repairs
-	if err != nil {
-		return fmt.Errorf("%w%s", err, search.Hint)
+	setup := s.newSetup(ctx, c.reached)
+	hasFailed := r.err != nil || r.answer.Status >= http.StatusInternalServerError
+	mayBeDatabase := hasFailed || c.reached.Progress == LacksTables || c.reached.UsesServer
+	setup.Reached.NoGuesses = !s.mayTry() || !mayBeDatabase || r.keyless || r.afterSuccess || r.servesTLS || r.wasLoading
+	setup.check.oneProcess = func() []Repair { return s.takeBackProcesses(ctx, d) }
+	setup.check.request = func() ([]Repair, error) {
+		err := c.repair(ctx)
+		return c.repairs, err
 	}
-	c.whyRefused += search.Hint
-	return nil
+	c.trials.unopened = func(t target.Target, err error) {
+		logs, _ := KeepLogs(t, c.trials.dir, s.out()) // the error quotes their end
+		setup.reject(cmp.Or(SeedSource(t), "a changed request"), Candidate{Target: t}, Reached{Err: err, Logs: logs})
+	}
+	c.repairs, err = s.finish(ctx, setup)
+	return err
 }
 
 // checkDatabase ends the check if the request has worked, but not in the database that the user runs.
 func (c *targetCheck) checkDatabase(ctx context.Context) error {
-	if c.starts.mayTry() {
-		c.repairs = c.starts.findDatabase(ctx, c.reached, false).Best.Repairs
-		c.failed = c.repairs != nil
+	if !c.starts.mayTry() {
+		return nil
 	}
-	return nil
-}
-
-func (s starts) findDatabase(ctx context.Context, reached Reached, mayLackTables bool) Search {
-	search := Search{Best: AsWritten(s.target), Reached: reached}
-	search.Try = func(candidate Candidate) (reached Reached) {
-		err := s.on(ctx, candidate.Target, 1, func(c *targetCheck) {
-			c.sendPlain(ctx, c.Bed.URLs()[0])
-			reached = c.reached
-		})
-		if err != nil {
-			return Unopened(err)
-		}
-		return reached
-	}
-	search.FindDatabase(mayLackTables)
-	return search
-}
-
-// Unopened is what a testbed has reached that did not open.
-func Unopened(err error) Reached {
-	if NamesMissingTable(err.Error()) {
-		return Reached{Progress: LacksTables}
-	}
-	return Reached{Progress: NotStarted}
+	setup := c.starts.newSetup(ctx, c.reached)
+	err := setup.Run(ctx)
+	c.repairs = setup.Best.Repairs
+	c.failed = c.repairs != nil
+	return err
 }
 
 // noteReached keeps how far a request has got. Its refusal may be nil.
@@ -107,6 +152,9 @@ func (c *targetCheck) noteReached(r *refusal, sent *sentSQL) {
 	sent.mu.Lock()
 	defer sent.mu.Unlock()
 	c.reached = Reached{Progress: Refused, UsesServer: len(sent.steps) > 0, UsesFile: testbed.UsesDatabaseFile(c.Bed)}
+	if r != nil {
+		c.reached.LastError, c.reached.Missing = cmp.Or(r.storeError, r.logged), MissingTable(r.allWords())
+	}
 	switch {
 	case r == nil:
 		c.reached.Progress = Served
@@ -117,24 +165,26 @@ func (c *targetCheck) noteReached(r *refusal, sent *sentSQL) {
 	}
 }
 
-// on starts a target with some processes, for the time of a function.
-func (s starts) on(ctx context.Context, t target.Target, processes int, send func(*targetCheck)) error {
-	t, err := t.With(scenarios.Scenario{}.Subject, "")
-	dir := filepath.Join(s.dir, "starts")
-	err = errors.Join(err, ctx.Err(), os.MkdirAll(dir, 0o755))
-	defer os.RemoveAll(dir)
-	if err != nil {
-		return err
+// on starts a target with some processes, for the time of a function. It returns the folder with their logs.
+func (s starts) on(ctx context.Context, t target.Target, processes int, send func(*targetCheck)) (dir string, err error) {
+	t, err = t.With(scenarios.Scenario{}.Subject, "")
+	if err != nil || ctx.Err() != nil {
+		return "", cmp.Or(err, ctx.Err())
 	}
+	dir, err = NewLogFolder(s.out())
+	if err != nil {
+		return "", err
+	}
+	defer func() { err = errors.Join(err, t.Redactor().Logs(dir)) }()
 	needs := ownTestbed(t, dir)
 	needs.Replicas = processes
 	lease, err := s.pool.Borrow(ctx, needs)
 	if err != nil {
-		return err
+		return dir, err
 	}
 	c := newCheck(operation.New(lease.Testbed), operation.WarmUp)
 	c.Target, c.Contract = t, t.StatedContract()
 	c.endpoint, _ = t.Endpoint(contract.ServiceRoute)
 	send(c)
-	return errors.Join(lease.End(ctx, pool.Spoilt), ctx.Err())
+	return dir, errors.Join(lease.End(ctx, pool.Spoilt), ctx.Err())
 }

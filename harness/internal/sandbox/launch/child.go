@@ -111,7 +111,7 @@ func (c *Child) run(ctx context.Context, program process.Spec, way *shortcut.Sta
 		program.Start = way.Run
 	}
 	lastLine := process.LastLineOf(program.Log)
-	gaveUp := watchGivingUp(program.Log)
+	watch := watchStart(program.Log)
 	proc, err := process.Start(program)
 	if err != nil {
 		return fmt.Errorf("%s.command: %w; check the program's name and start.dir", c.spec.Field, err)
@@ -125,7 +125,7 @@ func (c *Child) run(ctx context.Context, program process.Spec, way *shortcut.Sta
 		return nil
 	}
 	defer process.Wait{For: "the start of " + c.spec.Label, LastLine: lastLine}.Begin(ctx)()
-	err = process.Within(ctx, readyWithin, func(ctx context.Context) error { return c.awaitReady(ctx, proc, program.Log, gaveUp) })
+	err = process.Within(ctx, readyWithin, func(ctx context.Context) error { return c.awaitReady(ctx, proc, watch) })
 	if err != nil {
 		_ = proc.Kill() // the first error says more
 		return fmt.Errorf("%s.command: %w", c.spec.Field, err)

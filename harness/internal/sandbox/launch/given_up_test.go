@@ -6,34 +6,49 @@ import (
 	"path/filepath"
 	"testing"
 	"time"
+
+	"github.com/idemstorm/idemstorm/harness/internal/base/process"
 )
 
-func TestAStartIsGivenUpAfterItsOwnWholeTraceback(t *testing.T) {
-	const ended = "Exception in thread django-main-thread:\n"
-	log := filepath.Join(t.TempDir(), "log")
-	write := func(text string, at time.Time) {
-		err := os.WriteFile(log, []byte(text), 0o600)
-		err = errors.Join(err, os.Chtimes(log, at, at))
-		if err != nil {
-			t.Fatal(err)
+func TestAStartHasFailedOnlyIfItsServerHasEnded(t *testing.T) {
+	const crash, thread = "Error: no secret\nwaiting for changes\n", "Exception in thread django-main-thread:\n"
+	const moment, short, long = time.Second, reportedWithin, retriesWithin
+	watcher, parent := process.Tree{LostChild: true, WatchesFiles: true}, process.Tree{LostChild: true}
+	for name, c := range map[string]struct {
+		tree                    process.Tree
+		log                     string
+		silent, unchanged, idle time.Duration
+		connected, want         bool
+	}{
+		"a crash below a watcher":           {watcher, crash, short, short, short, false, true},
+		"the watcher may start another one": {watcher, crash, short, moment, short, false, false},
+		"a compiler is still at work":       {watcher, crash, long, long, 0, false, false},
+		"a crash beside a worker":           {watcher, crash, long, long, long, true, true},
+		"an end without a word":             {watcher, "", long, long, long, false, true},
+		"a wait for the database":           {watcher, "", long, long, long, true, false},
+		"a watcher that polls":              {parent, crash, long, long, long, false, true},
+		"a pause before the next attempt":   {parent, crash, short, short, short, false, false},
+		"an error long after a helper":      {parent, crash, long, 2 * long, long, false, false},
+		"a sleep after a helper":            {parent, "", long, long, long, false, false},
+		"no process has ended":              {process.Tree{}, crash, long, long, long, false, false},
+		"the serving thread has ended":      {process.Tree{}, thread, short, 0, 0, true, true},
+		"its report is not whole":           {process.Tree{}, thread, moment, long, long, true, false},
+		"another thread has ended":          {process.Tree{}, "Exception in thread mailer:\n", long, long, long, true, false},
+	} {
+		s := startState{c.tree, c.log, c.silent, c.unchanged, c.idle, func() bool { return c.connected }}
+		if s.hasFailed() != c.want {
+			t.Errorf("%s: want %v", name, c.want)
 		}
 	}
-	silent, writing := time.Now().Add(-time.Hour), time.Now().Add(time.Hour)
-	write(ended, silent)
-	gaveUp := watchGivingUp(log)
-	for _, c := range []struct {
-		added string
-		at    time.Time
-		want  bool
-	}{
-		{"", silent, false},
-		{"Exception in thread mailer:\n", silent, false},
-		{ended, writing, false},
-		{ended + "ImportError\n", silent, true},
-	} {
-		write(ended+c.added, c.at)
-		if gaveUp() != c.want {
-			t.Errorf("want %v after %q", c.want, c.added)
-		}
+}
+
+func TestAStartReadsOnlyItsOwnPartOfTheLog(t *testing.T) {
+	log := filepath.Join(t.TempDir(), "log")
+	err := os.WriteFile(log, []byte("earlier\n"), 0o600)
+	w := watchStart(log)
+	err = errors.Join(err, os.WriteFile(log, []byte("earlier\nnow\n"), 0o600))
+	got := w.readLog() + w.readLog()
+	if err != nil || got != "now\n" {
+		t.Errorf("it read %q: %v", got, err)
 	}
 }

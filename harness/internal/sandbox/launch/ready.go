@@ -15,24 +15,37 @@ import (
 // readyWithin bounds one start. Large frameworks take long on a busy machine.
 const readyWithin = 2 * time.Minute
 
-func (c *Child) awaitReady(ctx context.Context, proc *process.Process, log string, gaveUp func() bool) error {
+// poll is process.Poll that also ends when the server has died below a watcher.
+func (w *startWatch) poll(ctx context.Context, proc *process.Process, isReady func() bool) error {
+	hasFailed := false
+	err := process.Poll(ctx, proc.Exited(), func() bool {
+		if isReady() {
+			return true
+		}
+		hasFailed = w.hasFailed(proc.PID())
+		return hasFailed
+	})
+	if hasFailed {
+		return fmt.Errorf("%w: %w", process.ErrNotReady, process.ErrExited)
+	}
+	return err
+}
+
+func (c *Child) awaitReady(ctx context.Context, proc *process.Process, watch *startWatch) error {
 	if c.spec.Readiness != nil && c.spec.Readiness() != nil {
-		return c.await(ctx, c.spec.Readiness(), proc, log)
+		return c.await(ctx, c.spec.Readiness(), proc, watch)
 	}
 	for s := c.spec; ; {
 		soon, stop := context.WithTimeout(ctx, c.site.patience())
-		err := process.Poll(soon, proc.Exited(), func() bool { return c.answers(ctx) })
+		err := watch.poll(soon, proc, func() bool { return c.answers(ctx) })
 		stop()
 		if err == nil {
 			c.site.noteReady()
 			return nil
 		}
-		if gaveUp() {
-			err = fmt.Errorf("%w: %w", process.ErrNotReady, process.ErrExited)
-		}
 		if errors.Is(err, process.ErrExited) || ctx.Err() != nil {
 			return fmt.Errorf("replica %d: %w: nothing answered %s on port %d, which it got as %s; %s",
-				s.Number, err, s.Ready, c.site.port(), s.PortEnv, process.End(log))
+				s.Number, err, s.Ready, c.site.port(), s.PortEnv, process.End(watch.log))
 		}
 		if err := c.site.findPort(ctx, proc); err != nil {
 			return err
@@ -40,19 +53,19 @@ func (c *Child) awaitReady(ctx context.Context, proc *process.Process, log strin
 	}
 }
 
-func (c *Child) await(ctx context.Context, r Readiness, proc *process.Process, log string) error {
+func (c *Child) await(ctx context.Context, r Readiness, proc *process.Process, watch *startWatch) error {
 	for wasHopeless := false; ; {
 		soon, stop := context.WithTimeout(ctx, portWithin/2)
-		err := process.Poll(soon, proc.Exited(), r.Ready)
+		err := watch.poll(soon, proc, r.Ready)
 		if stop(); err == nil {
 			return nil
 		}
 		why, hopeless := r.Missing()
 		if errors.Is(err, process.ErrExited) {
-			return fmt.Errorf("replica %d: %w; %s", c.spec.Number, err, process.End(log))
+			return fmt.Errorf("replica %d: %w; %s", c.spec.Number, err, process.End(watch.log))
 		}
 		if hopeless && wasHopeless || ctx.Err() != nil {
-			return fmt.Errorf("replica %d: %w: %s; %s", c.spec.Number, process.ErrNotReady, why, process.End(log))
+			return fmt.Errorf("replica %d: %w: %s; %s", c.spec.Number, process.ErrNotReady, why, process.End(watch.log))
 		}
 		wasHopeless = hopeless
 	}

@@ -21,6 +21,16 @@ import (
 // nothing of the project. unguarded says why a command could do harm: then it is only proposed, since the user has not
 // asked for it.
 func (d *Directory) Survey(ctx context.Context, r target.Stated, unguarded func(command []string) string) target.Survey {
+	return d.survey(ctx, r, unguarded).Survey
+}
+
+// Differences are the lines of Survey that a target file does not show, such as another version of a server.
+func (d *Directory) Differences(ctx context.Context, r target.Stated, unguarded func(command []string) string) []string {
+	s := d.survey(ctx, r, unguarded)
+	return slices.DeleteFunc(s.Lines, func(line string) bool { return slices.Contains(s.shown, line) })
+}
+
+func (d *Directory) survey(ctx context.Context, r target.Stated, unguarded func(command []string) string) (s survey) {
 	plan := d.project.Plan(r.Command, r.Port)
 	doubt := func(p *project.Process) {
 		if p != nil && p.Doubt == "" {
@@ -33,10 +43,10 @@ func (d *Directory) Survey(ctx context.Context, r target.Stated, unguarded func(
 	for i := range plan.Companions {
 		doubt(&plan.Companions[i])
 	}
-	s := survey{Stores: map[string]target.Store{}, Port: plan.Port, Companions: plan.Companions, Lines: slices.Clone(d.project.Problems)}
+	s.Survey = target.Survey{Stores: map[string]target.Store{}, Port: plan.Port, Companions: plan.Companions, Lines: slices.Clone(d.project.Problems)}
 	if len(plan.Service.Env) > 0 {
 		s.Compose = plan.Service.Name
-		s.say("The service gets the variables of %s in %s.", s.Compose, d.project.ComposeFile)
+		s.repeat("The service gets the variables of %s in %s.", s.Compose, d.project.ComposeFile)
 	}
 	for _, other := range d.project.Services {
 		serves := slices.ContainsFunc(other.Ports, func(p project.Port) bool { return p.Published == r.Port && r.Port != 0 })
@@ -65,10 +75,12 @@ func (d *Directory) Survey(ctx context.Context, r target.Stated, unguarded func(
 	} else if m != nil && !project.Migrates(*m) {
 		s.Companions = append(s.Companions, *m) // it has a doubt, so it is only named
 	}
+	others := len(s.Lines)
 	for _, c := range s.Companions {
 		s.sayProcess(c, "runs beside the service")
 	}
-	return target.Survey(s)
+	s.shown = append(s.shown, s.Lines[others:]...) // Project.Gaps names those that do not run
+	return s
 }
 
 // surveyFile lets a service keep a DATABASE_URL that names a file.
@@ -87,7 +99,16 @@ func (d *Directory) surveyFile(s *survey) {
 	}
 }
 
-type survey target.Survey
+type survey struct {
+	target.Survey
+	shown []string // the lines that only repeat what the target file shows
+}
+
+// repeat says such a line.
+func (s *survey) repeat(format string, args ...any) {
+	s.say(format, args...)
+	s.shown = append(s.shown, fmt.Sprintf(format, args...))
+}
 
 func (s *survey) say(format string, args ...any) {
 	if line := fmt.Sprintf(format, args...); !slices.Contains(s.Lines, line) {
@@ -101,7 +122,7 @@ func (s *survey) sayProcess(p project.Process, does string) {
 	} else if p.Doubt != "" {
 		s.say("%s in %s is not run: %s. If the service needs it, remove its # in the target file.", p.Name, p.Source, p.Doubt)
 	} else {
-		s.say("%s in %s %s: %s", p.Name, p.Source, does, strings.TrimPrefix(strings.Join(p.Command, " "), "sh -c "))
+		s.repeat("%s in %s %s: %s", p.Name, p.Source, does, strings.TrimPrefix(strings.Join(p.Command, " "), "sh -c "))
 	}
 }
 
@@ -170,7 +191,11 @@ func (d *Directory) surveyStore(ctx context.Context, s *survey, kind Kind, r tar
 		s.say("%s: its server is not installed, which matters only if the service connects to it.", at)
 		return
 	}
-	s.say("%s: %s.", at, d.promise(driver, logins, len(addrs)))
+	say := s.say
+	if d.Reach == BySeal {
+		say = s.repeat
+	}
+	say("%s: %s.", at, d.promise(driver, logins, len(addrs)))
 	for i, addr := range addrs {
 		entry := target.Store{Kind: kind.Driver}
 		if i == 0 && driver.NamesDatabase {
@@ -217,7 +242,7 @@ func (d *Directory) surveyImage(s *survey, service project.Service, kind Kind, i
 		}
 	}
 	if len(run) > 0 {
-		s.say("Init scripts of %s: %s.", service.Name, strings.Join(run, ", "))
+		s.repeat("Init scripts of %s: %s.", service.Name, strings.Join(run, ", "))
 	}
 	if len(left) > 0 {
 		s.say("Not run: %s of %s. If the service needs it, name a command that does the same with --migrate.", strings.Join(left, ", "), service.Name)

@@ -23,18 +23,33 @@ func (s *Store) Execute(ctx context.Context, statements string) error {
 	return s.Server.Execute(ctx, statements)
 }
 
-const anyTableSQL = `SELECT count(*) FROM information_schema.tables
+const tableNamesSQL = `SELECT table_name FROM information_schema.tables
 WHERE table_schema NOT IN ('information_schema', 'mysql', 'performance_schema', 'sys')`
 
-// LacksTables implements store.Executor. It leaves no connection to the server.
+// LacksTables implements store.Executor.
 func (s *Store) LacksTables(ctx context.Context) bool {
+	names, complete := s.Tables(ctx)
+	return complete && len(names) == 0
+}
+
+// Tables implements store.TableLister. It leaves no connection to the server.
+func (s *Store) Tables(ctx context.Context) (names []string, complete bool) {
 	db, err := sql.Open("mysql", s.dsn)
 	if err != nil {
-		return false
+		return nil, false
 	}
 	defer db.Close()
-	var tables int
-	return db.QueryRowContext(ctx, anyTableSQL).Scan(&tables) == nil && tables == 0
+	rows, err := db.QueryContext(ctx, tableNamesSQL)
+	if err != nil {
+		return nil, false
+	}
+	defer rows.Close()
+	for err == nil && rows.Next() {
+		var name string
+		err = rows.Scan(&name)
+		names = append(names, name)
+	}
+	return names, err == nil && rows.Err() == nil
 }
 
 // Dump implements store.Dumper.

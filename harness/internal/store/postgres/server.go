@@ -27,22 +27,28 @@ func (s *Store) Execute(ctx context.Context, sql string) error {
 	return errors.Join(err, conn.Close(ctx))
 }
 
-const tablesSQL = `SELECT count(*) FROM information_schema.tables
+const tablesSQL = `SELECT array_agg(table_name::text) FROM information_schema.tables
 WHERE table_schema NOT IN ('information_schema', 'pg_catalog', 'idemstorm_capture', 'idemstorm_snapshot')`
 
-// LacksTables implements store.Executor. Another database of the service counts as one with tables.
+// LacksTables implements store.Executor.
 func (s *Store) LacksTables(ctx context.Context) bool {
+	names, complete := s.Tables(ctx)
+	return complete && len(names) == 0
+}
+
+// Tables implements store.TableLister. It does not look into other databases of the service.
+func (s *Store) Tables(ctx context.Context) (names []string, complete bool) {
 	conn, err := evidence.Connect(ctx, s.DSN())
 	if err != nil {
-		return false
+		return nil, false
 	}
 	defer evidence.Release(ctx, conn)
-	var tables int
-	if err := conn.QueryRow(ctx, tablesSQL).Scan(&tables); err != nil || tables > 0 {
-		return false
+	err = conn.QueryRow(ctx, tablesSQL).Scan(&names)
+	if err != nil {
+		return nil, false
 	}
 	others, err := evidence.Stores{SQL: s.DSN(), Server: s.options.Whole}.OtherDatabaseNames(ctx)
-	return err == nil && len(others) == 0
+	return names, err == nil && len(others) == 0
 }
 
 // dumpFile is the only file of a dump.

@@ -15,6 +15,8 @@ type Habits struct {
 	SidePorts sync.Map     // see launch.Spec
 	NoOldWork atomic.Bool  // a start on the copied data has changed nothing
 
+	StartsInTurn atomic.Bool // a server process has exited while another one started
+
 	InPlace Flags // by the address of a found store; see target.LacksInPlace
 	Listens Flags // by the name of a companion
 	Stays   Flags // by the name of a companion; false for one that ends by itself

@@ -1,6 +1,7 @@
 package project
 
 import (
+	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -15,6 +16,8 @@ var (
 		`^(setup|init)[:_-]?(db|database)$`)
 	doesNotMigrate = regexp.MustCompile(`(?i)^(pre|post)(migrat|db)|(^|[^a-z])(undo|down|revert|rollback|redo|drop|make\w*|create|generate|gen|new|` +
 		`add|status|show|list|check|diff|version|force|test|prod|production|staging|remote)([^a-z]|$)`)
+	// appliesMigrations puts migrate:up before migrate:pending. That only saves time: the tables decide.
+	appliesMigrations = regexp.MustCompile(`(?i)(migrate|up|upgrade|run|latest|deploy|apply)$`)
 	// pushesModels matches a command that derives the tables from the models. It skips SQL that only a migration has.
 	pushesModels = regexp.MustCompile(`(?i)\b(db|drizzle-kit|schema)[ :_-]+(push|sync)\b`)
 
@@ -56,8 +59,13 @@ func (p Project) Migrations(server []string) (list []Migration) {
 			list = append(list, Migration{Command: command})
 		}
 	}
-	for _, s := range p.scripts(func(name string) bool { return namesMigration.MatchString(name) && !doesNotMigrate.MatchString(name) }) {
-		add(s.command(), s.text)
+	scripts := p.scripts(func(name string) bool { return namesMigration.MatchString(name) && !doesNotMigrate.MatchString(name) })
+	for _, isLikely := range []bool{true, false} {
+		for _, s := range scripts {
+			if appliesMigrations.MatchString(s.name) == isLikely {
+				add(s.command(), s.text)
+			}
+		}
 	}
 	for _, tool := range migrationTools {
 		if p.has(tool[0]) {
@@ -127,6 +135,8 @@ func (p Project) python(server []string) string {
 		return server[0] + " run python"
 	case len(server) > 0 && strings.HasPrefix(filepath.Base(server[0]), "python"):
 		return server[0]
+	case len(server) > 0 && filepath.Base(filepath.Dir(server[0])) == "bin" && p.hasPythonBeside(server[0]):
+		return filepath.Join(filepath.Dir(server[0]), "python")
 	}
 	for _, own := range []string{".venv/bin/python", "venv/bin/python"} {
 		if p.has(own) {
@@ -134,4 +144,13 @@ func (p Project) python(server []string) string {
 		}
 	}
 	return "python3"
+}
+
+// hasPythonBeside is true for a program of a virtual environment, such as env/bin/gunicorn.
+func (p Project) hasPythonBeside(program string) bool {
+	if !filepath.IsAbs(program) {
+		program = filepath.Join(p.Dir, program)
+	}
+	_, err := os.Stat(filepath.Join(filepath.Dir(program), "python"))
+	return err == nil
 }

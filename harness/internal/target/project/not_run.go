@@ -88,25 +88,32 @@ func logName(name string) string {
 
 // line is what a target file needs to run the process. It leaves out a command that may hold a secret.
 func (c Process) line() string {
-	quote := func(word string) string {
-		if plainWord.MatchString(word) && !strings.EqualFold(word, "null") {
-			return word
-		}
-		return strings.ReplaceAll(strconv.Quote(word), "${", "$${")
-	}
 	entry := "name: " + logName(c.Name)
 	if c.Service == c.Name {
-		entry += ", compose: " + quote(c.Service)
+		entry += ", compose: " + quoteYAML(c.Service)
 	}
 	if c.Dir != "" {
-		entry += ", dir: " + quote(c.Dir)
+		entry += ", dir: " + quoteYAML(c.Dir)
 	}
-	words := []string{"..."}
-	if len(c.Command) > 0 && !holdsValue.MatchString(strings.Join(c.Command, " ")) {
-		words = nil
-		for _, word := range c.Command {
-			words = append(words, quote(word))
-		}
+	words := c.Command
+	if len(words) == 0 || holdsValue.MatchString(strings.Join(words, " ")) {
+		words = []string{"..."}
 	}
-	return fmt.Sprintf("companions: [{%s, command: [%s]}]", entry, strings.Join(words, ", "))
+	return fmt.Sprintf("companions: [{%s, command: %s}]", entry, YAMLList(words))
+}
+
+// YAMLList writes the words of a command as a target file has them, such as [celery, "-A", shop].
+func YAMLList(words []string) string {
+	var quoted []string
+	for _, word := range words {
+		quoted = append(quoted, quoteYAML(word))
+	}
+	return "[" + strings.Join(quoted, ", ") + "]"
+}
+
+func quoteYAML(word string) string {
+	if plainWord.MatchString(word) && !strings.EqualFold(word, "null") {
+		return word
+	}
+	return strings.ReplaceAll(strconv.Quote(word), "${", "$${")
 }

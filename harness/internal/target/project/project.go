@@ -55,6 +55,12 @@ func SetBy(command []string) map[string]string {
 	return byName(set)
 }
 
+// WithoutEnv is a command without the variables that it sets with env, which may be secret.
+func WithoutEnv(command []string) []string {
+	_, rest := cutEnv(command)
+	return rest
+}
+
 func byName(assignments []string) map[string]string {
 	values := map[string]string{}
 	for _, assignment := range assignments {

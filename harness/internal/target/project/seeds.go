@@ -21,6 +21,16 @@ var (
 	isDjangoCommand = regexp.MustCompile(`/management/commands/\w+\.py$`)
 )
 
+// seedTools has the pattern of a file that a project with a seed has, and the command that runs that seed.
+var seedTools = [][2]string{
+	{"db/seeds.rb", "bin/rails db:seed"},
+	{"database/seeders", "php artisan db:seed"},
+	{"cmd/seed/main.go", "go run ./cmd/seed"},
+	{"seeders/*js", "npx --no-install sequelize db:seed:all"},
+	{"seeds/*.[jt]s", "npx --no-install knex seed:run"},
+	{"priv/repo/seeds.exs", "mix run priv/repo/seeds.exs"},
+}
+
 func isSeed(name string) bool { return namesSeed.MatchString(name) && !undoesSeed.MatchString(name) }
 
 // Seeds lists the commands first, since a file may be only a part of what they load. server is the command of the
@@ -35,14 +45,7 @@ func (p Project) Seeds(server []string) (seeds []Seed) {
 	if p.packageJSON().Prisma.Seed != "" || len(p.filesWith(isPrismaConfig, statesSeed)) > 0 {
 		seeds = append(seeds, Seed{Command: "npx --no-install prisma db seed"})
 	}
-	for _, known := range [][2]string{
-		{"db/seeds.rb", "bin/rails db:seed"},
-		{"database/seeders", "php artisan db:seed"},
-		{"cmd/seed/main.go", "go run ./cmd/seed"},
-		{"seeders/*js", "npx --no-install sequelize db:seed:all"},
-		{"seeds/*.[jt]s", "npx --no-install knex seed:run"},
-		{"priv/repo/seeds.exs", "mix run priv/repo/seeds.exs"},
-	} {
+	for _, known := range seedTools {
 		if p.has(known[0]) {
 			seeds = append(seeds, Seed{Command: known[1]})
 		}

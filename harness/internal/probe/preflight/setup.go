@@ -1,0 +1,106 @@
+package preflight
+
+import (
+	"context"
+	"slices"
+)
+
+// The set-up gets a service to run as its author runs it:
+//
+//	the stores answer -> the tables exist -> the server listens -> the request does its work -> its job is taken
+//
+// It is the same for a curl line, a recording and clicks, which differ only in Setup.Try.
+
+// remedy is one way to get further. It changes Setup.Best if a candidate has proved better.
+type remedy struct {
+	apply func(*Setup)
+	// guesses says that it tries candidates which nothing points at. It gets a further turn only after progress.
+	guesses bool
+}
+
+// remedies are tried in this order. After each repair the list begins again, so repairs combine in any order.
+var remedies = []remedy{
+	{apply: (*Setup).leaveOutCompanion},
+	{apply: (*Setup).addLacks},
+	{apply: (*Setup).takeBackProcesses},
+	{apply: (*Setup).findWorkers, guesses: true},
+	{apply: (*Setup).findOwnLogin, guesses: true},
+	{apply: (*Setup).preferFile, guesses: true},
+	{apply: (*Setup).findMigration, guesses: true},
+	{apply: (*Setup).takeBackVariable, guesses: true},
+	{apply: (*Setup).findSeed, guesses: true},
+	{apply: (*Setup).repairRequest},
+}
+
+const (
+	// mostSetupRepairs bounds a set-up. A service may dial its stores one by one.
+	mostSetupRepairs = 16
+	// mostWays bounds the commands that get a start for the tables, the rows or the jobs, and also the SQL sources.
+	mostWays = 5
+)
+
+// Setup changes what the test has guessed about a service, until plain requests do their work.
+type Setup struct {
+	// Try starts a candidate with one server process, and sends the requests.
+	Try func(Candidate) Reached
+	// Migrate runs only the schema of a candidate.
+	Migrate func(Candidate) Tables
+
+	Best    Candidate
+	Reached Reached // by Best
+
+	check    *checkRemedies     // nil for a recording
+	tried    map[string]Reached // by the text of a candidate
+	rejected []rejection
+	err      error
+}
+
+// Run applies the remedies until none helps. For a check it ends with the first that helps: the check then begins again,
+// which is the proof of the next step, and comes back here if that fails.
+func (s *Setup) Run(ctx context.Context) error {
+	s.tried = map[string]Reached{}
+	lastTurn := map[int]Reached{}
+	for n := 0; n < len(remedies) && len(s.Best.Repairs) < mostSetupRepairs && s.err == nil && ctx.Err() == nil; n++ {
+		then, hadTurn := lastTurn[n]
+		if remedies[n].guesses && (s.Reached.NoGuesses || hadTurn && !s.Reached.beats(then)) {
+			continue
+		}
+		before := len(s.Best.Repairs)
+		remedies[n].apply(s)
+		lastTurn[n] = s.Reached
+		if len(s.Best.Repairs) == before {
+			continue
+		}
+		if s.check != nil {
+			break
+		}
+		n = -1
+	}
+	return s.err
+}
+
+// tryOnce is Try, unless the same text has been tried.
+func (s *Setup) tryOnce(c Candidate) Reached {
+	if _, found := s.tried[c.text]; !found {
+		s.tried[c.text] = s.Try(c)
+	}
+	return s.tried[c.text]
+}
+
+// prove tries a guess. The right guess may only lead to the next obstacle, such as the log-in at the mail server. So a
+// guess that gets no further is tried once more with what the service has shown to lack.
+func (s *Setup) prove(c Candidate) (Candidate, Reached) {
+	reached := s.tryOnce(c)
+	if reached.beats(s.Reached) || reached.Progress == Served {
+		return c, reached
+	}
+	lacks, _ := Lacks(c.Target) // then the guess stays as it is
+	if !slices.ContainsFunc(lacks, func(r Repair) bool { return !r.inPlace }) {
+		return c, reached
+	}
+	completed, done := c.with(lacks...)
+	if !done {
+		return c, reached
+	}
+	return completed, s.tryOnce(completed)
+}

@@ -86,6 +86,7 @@ func runShop() {
 	http.HandleFunc("POST /relayed", s.relayed)
 	http.HandleFunc("POST /events", s.answerFirst)
 	http.HandleFunc("POST /form", s.form)
+	http.HandleFunc("POST /tickets", s.sellTickets)
 	http.HandleFunc("POST /checkout", s.checkOut)
 	http.HandleFunc("POST /carts", s.fillCart)
 	http.HandleFunc("POST /visits", s.visit)

@@ -79,8 +79,7 @@ func (t *Test) compete(ctx context.Context, turn Turn) (Outcome, error) {
 	search := explore.Options{Reduce: true, Symmetry: true, Preemptions: explore.Rising, Time: t.searchTime(turn) / 3, KeepGoing: t.expectsFindings(turn.StageName)}
 	search.Latest, search.Progress = time.Now().Add(time.Until(t.Deadline)/2), func(explore.Progress) { turn.Progress.Add(1) }
 	search = t.counted(search, shortBudget/3)
-	result, room, err := exploration.Compete(ctx, x, search)
-	shown := duty.Shown{Room: room}
+	result, shown, err := exploration.Compete(ctx, x, search)
 	if result.Schedules == 0 && err == nil {
 		out := leftOut("no other request succeeds on the same rows")
 		out.NotChecked, out.Shown = result.NotChecked, shown

@@ -61,7 +61,7 @@ type Execution struct {
 // Shown is what a stage after the check adds to an execution.
 type Shown struct {
 	Room
-	LockedFirst []string `json:"locked_first,omitempty"` // the totals that it locks or changes at once
+	LockedFirst []string `json:"locked_first,omitempty"` // the totals that it locks or changes at once, or only adds to
 }
 
 // With adds what another stage has shown.

@@ -40,7 +40,8 @@ func FirstUses(steps []schedule.Step, tables []string) (shown Shown) {
 	return shown
 }
 
-// sharedTable has the row for the duty Pair; "" for none. Only a step that locks a total first shows that it needs no rival.
+// sharedTable has the row for the duty Pair; "" for none. A total needs no rival if a step locks it first, or if
+// trials show that the request only adds to it.
 func (e Execution) sharedTable() string {
 	if e.Shared != "" {
 		return e.Shared

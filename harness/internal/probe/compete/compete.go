@@ -14,7 +14,7 @@
 //
 // search.go finds a state with room for one, and experiment.go has the trials that prove it. The second request is the
 // main request under a new key, a request to another route (rivals.go), or the main request with one other value
-// (variation.go, locks.go).
+// (variation.go, locks.go). A request that only adds to a total needs none (additions.go).
 package compete
 
 import (
@@ -39,7 +39,7 @@ type Options struct {
 
 // Outcome is what Run has found out beside the results of the races, which the Runner keeps.
 type Outcome struct {
-	Room       duty.Room
+	duty.Shown
 	Gaps       []duty.Gap
 	NotChecked []string
 }
@@ -63,6 +63,9 @@ func Run(ctx context.Context, runner Runner, o Options) (Outcome, error) {
 		if found {
 			s.raceOperations(ctx, varied)
 		}
+	}
+	if !o.Itself && !s.raced {
+		s.outcome.LockedFirst = s.totalsOnlyAddedTo(ctx)
 	}
 	return s.outcome, s.err
 }

@@ -22,6 +22,7 @@ type session struct {
 	opponent *Opponent // the second request; nil for the main request itself
 	atLimit  bool      // the trials begin with room for one execution
 	quota    bool      // a 429 has proved to come from a quota
+	raced    bool      // two different requests have raced
 	ended    bool      // by a finding
 	err      error
 }
@@ -91,6 +92,7 @@ func (s *session) trace(ctx context.Context, t Trial, before func(Rows, []schedu
 
 func (s *session) race(ctx context.Context, t Trial) {
 	if s.mayPlay(ctx) {
+		s.raced = true
 		goOn, err := s.runner.Race(ctx, s.withQuota(t))
 		s.ended, s.err = !goOn, err
 	}

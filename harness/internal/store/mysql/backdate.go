@@ -22,6 +22,9 @@ func (s *mysqlServer) Backdate(ctx context.Context, lease effect.Lease) error {
 }
 
 func (t *mysqlTable) assignment(column string, value gjson.Result) string {
+	if value.Type == gjson.JSON { // the server takes a document as a text
+		value = gjson.Result{Type: gjson.String, Str: value.Raw}
+	}
 	if value.Type != gjson.String {
 		return quoted(column) + " = " + value.Raw
 	}

@@ -59,6 +59,9 @@ type Driver struct {
 
 	// Data copies the data of a user, for the field data of a target file.
 	Data Exporter
+	// Configure gives a new store the settings of the user's server. It names those that it has changed, and those
+	// that it leaves out.
+	Configure func(context.Context, Store, Settings) (applied, left []string, err error)
 
 	// Field is how target files name the store, if not under stores. A testbed has at most one such store.
 	Field string
@@ -92,6 +95,12 @@ type Driver struct {
 
 	// WarmForm returns the form that a step has once its client has sent it before.
 	WarmForm func(form string) string
+}
+
+// Settings are those of a server in the Compose file.
+type Settings struct {
+	Image, Version string            // such as mariadb and 11.8, which decide its defaults; may be ""
+	Values         map[string]string // see project.Service.Settings
 }
 
 // ShortestOpening is how many bytes every client sends before it waits.

@@ -78,6 +78,7 @@ func (t *Target) readProject() error {
 		t.project.AddSource(t.EnvFile, t.variables.OfFile())
 	}
 	t.projectAddresses = t.project.Addresses()
+	t.prefersPostgres = t.hasTablesInPostgres()
 	for _, field := range slices.Sorted(maps.Keys(names)) {
 		if t.Running() {
 			return fmt.Errorf("%s: the service runs already; leave it out with url", field)
@@ -170,7 +171,7 @@ func (t Target) initScripts() (scripts []sqlschema.Script, err error) {
 			scripts = append(scripts, read...)
 		}
 	}
-	if user, _ := s.User(); t.UsesMySQL() && len(scripts) > 0 && user != "" { // its scripts may grant rights to it
+	if user, _ := s.User(); SQLRunsInMySQL(t) && len(scripts) > 0 && user != "" { // its scripts may grant rights to it
 		create := sqlschema.Script{SQL: "CREATE USER IF NOT EXISTS `" + strings.ReplaceAll(user, "`", "``") + "`;"}
 		scripts = slices.Insert(scripts, 0, create)
 	}

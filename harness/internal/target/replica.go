@@ -103,7 +103,7 @@ func (t Target) UsesSQL() bool {
 // MD5, and keep it unless they require the other.
 func (t Target) WantsSCRAM() bool { return t.Version >= 2 || t.usesPlaceholder("scram-sha-256") }
 
-// UsesMySQL says whether the service keeps its data in MySQL. Then the SQL of the target file runs there.
+// UsesMySQL says whether the service keeps data in MySQL.
 func (t Target) UsesMySQL() bool {
 	return t.MySQL != (MySQL{}) || t.dials(kindMySQL) || t.usesPlaceholder("{{mysql_")
 }

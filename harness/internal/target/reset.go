@@ -66,7 +66,7 @@ func (t Target) Restore(ctx context.Context, a Addresses, bases []string, execut
 func (t Target) executeFile(path string, execute func(sql string) error) error {
 	scripts, err := sqlschema.Read(t.path(path))
 	if err == nil && t.WantsSeal() {
-		err = sqlschema.CheckContained(scripts, t.UsesMySQL())
+		err = sqlschema.CheckContained(scripts, SQLRunsInMySQL(t))
 	}
 	if err != nil {
 		return err

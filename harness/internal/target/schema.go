@@ -14,7 +14,7 @@ import (
 // SQL server, and is "" for a server of the user. Errors begin with the field.
 func (t Target) LoadSchema(ctx context.Context, a Addresses, binDir string) error {
 	return t.withScripts(func(scripts []sqlschema.Script) error {
-		if a.MySQL == "" {
+		if a.MySQL == "" || t.prefersPostgres {
 			return sqlschema.Postgres{DSN: a.Database, BinDir: binDir}.Load(ctx, scripts)
 		}
 		address, err := url.Parse(a.MySQL)
@@ -48,7 +48,7 @@ func (t Target) withScripts(load func([]sqlschema.Script) error) error {
 		return nil
 	}
 	if t.WantsSeal() {
-		if err := sqlschema.CheckContained(scripts, t.UsesMySQL()); err != nil {
+		if err := sqlschema.CheckContained(scripts, SQLRunsInMySQL(t)); err != nil {
 			return fmt.Errorf("%s: %w", field, err)
 		}
 	}

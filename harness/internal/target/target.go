@@ -108,6 +108,7 @@ type Target struct {
 	redactor        *redact.Redactor
 	learned         *learned
 	renewal         *renewal.Choice
+	prefersPostgres bool          // see SQLRunsInMySQL
 	wantsPreloads   bool          // see WithPreloads
 	measuredEffects time.Duration // see WithEffects
 

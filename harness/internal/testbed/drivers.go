@@ -22,7 +22,7 @@ func (b *Testbed) Attach(ctx context.Context, name string, d store.Driver) (*sto
 	defer process.BeginOwnStart()()
 	spec := b.specOf(name)
 	spec.BinDir = b.servers[d.Name].BinDir
-	return b.attached.Attach(ctx, d, spec)
+	return b.attached.Attach(ctx, b.withComposeSettings(d), spec)
 }
 
 func (b *Testbed) specOf(name string) store.Spec {

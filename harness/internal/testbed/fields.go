@@ -77,6 +77,9 @@ func (b *Testbed) joinDatabase(ctx context.Context) error {
 
 // SQLStore is for the harness itself. It is the store in which the SQL of the target file runs; nil for none.
 func (b *Testbed) SQLStore() *store.Named {
+	if b.attached.Find(mysqlstore.Driver.Name) != nil && b.served().UsesMySQL() && !target.SQLRunsInMySQL(b.served()) {
+		return b.attached.Find(pgstore.Driver.Name)
+	}
 	return cmp.Or(b.attached.Find(mysqlstore.Driver.Name), b.attached.Find(pgstore.Driver.Name))
 }
 

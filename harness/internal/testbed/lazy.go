@@ -32,13 +32,13 @@ type lazyDatabase struct {
 func (b *Testbed) mayLackPostgres() bool {
 	o, t := b.options, b.Target
 	struck := []fault.Target{fault.Postgres, fault.Pooler, fault.Table, fault.Records}
-	if !t.UsesMySQL() {
+	if !target.SQLRunsInMySQL(t) {
 		struck = append(struck, fault.Database, fault.Both)
 	}
 	switch s := t.Settings(); {
 	case !o.Lazy, o.Database != nil, o.Postgres != nil && o.Postgres.dsn != "", o.Serve != nil, o.Direct:
 		return false
-	case t.UsesSQL() && !t.UsesMySQL(), t.Start.StoreEnv != "", t.Start.Superuser != nil, t.NeedsServer():
+	case t.UsesSQL() && !target.SQLRunsInMySQL(t), t.Start.StoreEnv != "", t.Start.Superuser != nil, t.NeedsServer():
 		return false
 	case s.PgBouncer, s.Standby != "":
 		return false

@@ -3,6 +3,7 @@
 package testbed
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -358,6 +359,7 @@ func (b *Testbed) located() evidence.Stores {
 	for _, queried := range store.Having[store.Queried](&b.attached) {
 		queried.Locate(&s)
 	}
+	s.SQL = cmp.Or(b.PostgresDSN(), s.SQL)
 	if b.Target.Running() {
 		s.SQL = b.Target.Database.URL
 	}

@@ -70,8 +70,11 @@ func (e *exported) fill(ctx context.Context, to store.Store, f store.Filling) er
 	if err := (sqlschema.MySQL{URL: address, BinDir: mysql.BinDir(s.Server)}).Load(ctx, scripts); err != nil {
 		return err
 	}
+	settings := e.settings
 	if strings.Contains(version, "MariaDB") && e.ofMySQL {
-		return s.applySettings(ctx, asInMySQL(e.settings), f)
+		settings = asInMySQL(settings)
 	}
-	return s.applySettings(ctx, e.settings, f)
+	kept, lost, err := s.applySettings(ctx, settings)
+	f.NoteSettings(kept, lost)
+	return err
 }

@@ -9,17 +9,19 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/store/server/mysql"
 )
 
 // Older servers know the isolation level by its second name.
 const isolation, oldIsolation = "transaction_isolation", "tx_isolation"
 
-// settingsSQL lists the variables that decide what a request does. The others size the server.
-const settingsSQL = `SHOW GLOBAL VARIABLES WHERE Variable_name IN ('` + isolation + `', '` + oldIsolation + `',
-	'innodb_snapshot_isolation', 'innodb_rollback_on_timeout', 'sql_mode', 'time_zone', 'explicit_defaults_for_timestamp',
-	'group_concat_max_len', 'div_precision_increment', 'lower_case_table_names')`
+// decisive are the variables that decide what a request does. The others size the server.
+var decisive = []string{
+	isolation, oldIsolation, snapshotIsolation, "innodb_rollback_on_timeout", "sql_mode", "time_zone",
+	"explicit_defaults_for_timestamp", "group_concat_max_len", "div_precision_increment", "lower_case_table_names",
+}
+
+var settingsSQL = "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('" + strings.Join(decisive, "', '") + "')"
 
 func readSettings(ctx context.Context, db *sql.DB) (map[string]string, error) {
 	rows, err := db.QueryContext(ctx, settingsSQL)
@@ -56,17 +58,17 @@ func asInMySQL(settings map[string]string) map[string]string {
 
 var plainValue = regexp.MustCompile(`^[\w,:+/-]*$`)
 
-func (s *Store) applySettings(ctx context.Context, settings map[string]string, f store.Filling) error {
+// applySettings names those that it has changed, and those that the server has refused.
+func (s *Store) applySettings(ctx context.Context, settings map[string]string) (kept, lost []string, _ error) {
 	db, err := sql.Open("mysql", s.dsn) // no session with the old settings may stay
 	if err != nil {
-		return err
+		return nil, nil, err
 	}
 	defer db.Close()
 	own, err := readSettings(ctx, db)
 	if err != nil {
-		return err
+		return nil, nil, err
 	}
-	var kept, lost []string
 	for _, name := range slices.Sorted(maps.Keys(settings)) {
 		switch value := settings[name]; {
 		case value == own[name], value == "OFF" && own[name] == "":
@@ -76,8 +78,7 @@ func (s *Store) applySettings(ctx context.Context, settings map[string]string, f
 			lost = append(lost, name)
 		}
 	}
-	f.NoteSettings(kept, lost)
-	return ctx.Err()
+	return kept, lost, ctx.Err()
 }
 
 func (s *Store) set(ctx context.Context, name, value string) (taken bool) {

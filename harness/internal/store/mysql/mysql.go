@@ -28,7 +28,7 @@ var Driver = store.Driver{
 	Signs:  peer.SignsOf(peer.MySQL),
 	Greet:  mysqlwire.AnswersGreeting,
 	Server: packaged,
-	Start:  start, NamesDatabase: true, Data: exporter,
+	Start:  start, NamesDatabase: true, Data: exporter, Configure: configure,
 	Changes: effect.MySQL,
 	Steps:   schedule.MySQL, Faults: store.Errors("MySQL answers with the error", mysqlwire.Injectable()), Alike: []string{"1290", "1317"},
 	CanRaise: func(code string, at schedule.Step) bool { return mayRaise(code, at.SQL, at.Writes) },

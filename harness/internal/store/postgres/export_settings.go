@@ -23,11 +23,16 @@ type setting struct {
 	Name, Value string
 }
 
-// settingsSQL begins with those of the server that decide what a request does. Its others size the server.
-const settingsSQL = `SELECT '', false, name, setting FROM pg_settings
-		WHERE source IN ('configuration file', 'command line', 'environment variable') AND name IN (
-			'default_transaction_isolation', 'search_path', 'TimeZone', 'DateStyle', 'IntervalStyle', 'default_text_search_config',
-			'lock_timeout', 'statement_timeout', 'transaction_timeout', 'idle_in_transaction_session_timeout')
+// decisive are the settings of a server that decide what a request does. Its others size the server.
+var decisive = []string{
+	"default_transaction_isolation", searchPath, "timezone", "datestyle", "intervalstyle", "default_text_search_config",
+	"lock_timeout", "statement_timeout", "transaction_timeout", "idle_in_transaction_session_timeout",
+}
+
+// settingsSQL begins with those of the server.
+var settingsSQL = `SELECT '', false, name, setting FROM pg_settings
+		WHERE source IN ('configuration file', 'command line', 'environment variable')
+			AND lower(name) IN ('` + strings.Join(decisive, "', '") + `')
 	UNION ALL SELECT coalesce(rolname::text, ''), setdatabase <> 0, split_part(s, '=', 1), substr(s, strpos(s, '=') + 1)
 		FROM pg_db_role_setting LEFT JOIN pg_roles r ON r.oid = setrole, unnest(setconfig) s
 		WHERE setdatabase IN (0, (SELECT oid FROM pg_database WHERE datname = current_database()))`
@@ -43,7 +48,7 @@ var (
 	settingValue = regexp.MustCompile(`(E?)'((?:[^']|'')*)'|"([^"]*)"|([^\s,]+)`)
 )
 
-const searchPath = "search_path"
+const searchPath, usualPath = "search_path", `"$user", public`
 
 // settingIn reads a statement of a dump.
 func settingIn(statement string) (s setting, database string, found bool) {
@@ -67,7 +72,7 @@ func settingIn(statement string) (s setting, database string, found bool) {
 
 // settingsOf are those that a user's session gets. Those of a role come before those of the database.
 func settingsOf(all []setting, user string) map[string]string {
-	values := map[string]string{searchPath: `"$user", public`}
+	values := map[string]string{searchPath: usualPath}
 	for _, role := range []string{"", user} {
 		for _, inDatabase := range []bool{false, true} {
 			for _, s := range all {
@@ -100,20 +105,28 @@ func (e *exported) applySettings(ctx context.Context, conn *pgx.Conn, f store.Fi
 	if hasSchema {
 		values[searchPath] = strings.ReplaceAll(values[searchPath], `"$user"`, quote(user))
 	}
-	var kept, lost []string
+	if values[searchPath] == usualPath { // the Compose file may have set another
+		delete(values, searchPath)
+	}
+	kept, lost, err := setAllForDatabase(ctx, conn, values)
+	f.NoteSettings(kept, lost)
+	return err
+}
+
+// setAllForDatabase names the settings that it has changed, and those that were refused.
+func setAllForDatabase(ctx context.Context, conn *pgx.Conn, values map[string]string) (kept, lost []string, _ error) {
 	for _, name := range slices.Sorted(maps.Keys(values)) {
 		changed, err := setForDatabase(ctx, conn, name, values[name])
 		switch _, refused := errors.AsType[*pgconn.PgError](err); {
 		case refused, errors.Is(err, errNotForSessions):
 			lost = append(lost, name)
 		case err != nil:
-			return err
+			return nil, nil, err
 		case changed:
 			kept = append(kept, name)
 		}
 	}
-	f.NoteSettings(kept, lost)
-	return nil
+	return kept, lost, nil
 }
 
 var errNotForSessions = errors.New("the setting would change how the test's server works")

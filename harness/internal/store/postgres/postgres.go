@@ -24,7 +24,7 @@ import (
 var Driver = store.Driver{
 	Name: "postgres", Title: "PostgreSQL", Field: "start: {database_env: DATABASE_URL}", Part: "database", SQL: true, Notifies: true,
 	Signs: peer.SignsOf(peer.PostgreSQL), Speaks: speaks, Server: packaged,
-	Start: start, Killable: true, Data: exporter,
+	Start: start, Killable: true, Data: exporter, Configure: configure,
 	Changes: effect.Postgres, NamesTables: true,
 	Steps: schedule.Postgres, Faults: faults(), CanRaise: mayRaise, Alike: []string{"08006", readOnly, deadlockDetected, "57P01"},
 }
@@ -52,12 +52,13 @@ type Options struct {
 
 // Store is one database.
 type Store struct {
-	options  Options
-	links    store.Links
-	shared   *Path // see Options.Proxy
-	catalogs atomic.Pointer[catalogs]
-	triggers triggerUse
-	saved    atomic.Bool // it has a checkpoint
+	options    Options
+	links      store.Links
+	shared     *Path // see Options.Proxy
+	catalogs   atomic.Pointer[catalogs]
+	triggers   triggerUse
+	saved      atomic.Bool // it has a checkpoint
+	configured []string    // the settings that configure has left, each as name=value
 
 	asking sync.Mutex // guards conn
 	conn   *pgx.Conn  // that asks for locks; nil before the first question

@@ -9,6 +9,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
+	"github.com/idemstorm/idemstorm/harness/internal/store/server/postgres"
 )
 
 var (
@@ -62,7 +63,7 @@ func (s *Store) Dump(ctx context.Context) (store.Dump, error) {
 	if o.Cluster == nil {
 		return store.Dump{}, errors.New("the server of --dsn is not copied")
 	}
-	sql, err := o.Cluster.Dump(ctx, o.Name, o.Ours)
+	sql, err := postgres.DumpConfigured(ctx, o.Cluster, o.Name, o.Ours, s.configured)
 	return store.Dump{Files: map[string][]byte{dumpFile: sql}, Empty: !createsTable.Match(sql)}, err
 }
 

@@ -25,7 +25,7 @@ const outsideDump = `
 	UNION ALL SELECT 'it changes the setting ' || name
 		FROM pg_db_role_setting, unnest(setconfig) setting, split_part(setting, '=', 1) name
 		WHERE setdatabase IN (0, (SELECT oid FROM pg_database WHERE datname = $1))
-			AND name NOT IN ('password_encryption', 'deadlock_timeout')
+			AND name NOT IN ('password_encryption', 'deadlock_timeout') AND setting <> ALL (coalesce($4::text[], '{}'))
 	UNION ALL SELECT 'it changes the setting ' || name FROM pg_file_settings WHERE sourcefile LIKE '%auto.conf'
 	UNION ALL SELECT 'it changes the encoding or the locale' FROM pg_database d, pg_database t
 		WHERE d.datname = $1 AND t.datname = 'template0'
@@ -35,9 +35,14 @@ const outsideDump = `
 // Dump returns SQL that makes an empty database equal to one of the cluster. It fails if such a copy would lack
 // something, such as a role. ours is a regular expression for the roles and databases that the harness has created.
 func (c *Cluster) Dump(ctx context.Context, database, ours string) ([]byte, error) {
+	return DumpConfigured(ctx, c, database, ours, nil)
+}
+
+// DumpConfigured is Dump for a copy that has some settings already, each as name=value.
+func DumpConfigured(ctx context.Context, c *Cluster, database, ours string, settings []string) ([]byte, error) {
 	err := c.withConnection(ctx, func(conn *pgx.Conn) error {
 		var lacks string
-		err := conn.QueryRow(ctx, outsideDump, database, ours, int64(largestDump)).Scan(&lacks)
+		err := conn.QueryRow(ctx, outsideDump, database, ours, int64(largestDump), settings).Scan(&lacks)
 		if err == nil {
 			return errors.New(lacks)
 		}

@@ -169,3 +169,23 @@ func TestANewerRedisIsCopiedByItsValues(t *testing.T) {
 		t.Errorf("the copy answers\n%q, and its source\n%q", got, want)
 	}
 }
+
+func TestACopyOfMySQLNamesTheFunctionThatItsUserMayNotRead(t *testing.T) {
+	t.Parallel()
+	ctx := t.Context()
+	from, _ := newStoreWithURL(t, mysqlstore.Driver)
+	server := from.(*mysqlstore.Store).Server
+	check(t, server.Execute(ctx, `CREATE USER clerk IDENTIFIED BY 'secret'; GRANT ALL ON idemstorm.* TO clerk;
+		CREATE FUNCTION fee() RETURNS int DETERMINISTIC RETURN 1;
+		CREATE DEFINER = clerk FUNCTION tax() RETURNS int DETERMINISTIC BEGIN RETURN 2; END;
+		CREATE VIEW taxes AS SELECT tax() AS n`))
+	address := &url.URL{Host: server.Addr(), User: url.UserPassword("clerk", "secret"), Path: "/idemstorm"}
+	data, err := mysqlstore.Driver.Data.Export(ctx, store.Origin{URL: address})
+	check(t, err)
+	to, _ := newStoreWithURL(t, mysqlstore.Driver)
+	check(t, data.Fill(ctx, to, store.Filling{Contained: true}))
+	check(t, to.(store.Executor).Execute(ctx, "SELECT n FROM taxes"))
+	if !strings.HasPrefix(data.Lacks, "the copy lacks the function fee, which") {
+		t.Errorf("the user is told %q", data.Lacks)
+	}
+}

@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/go-sql-driver/mysql"
@@ -73,21 +74,34 @@ func (e *exported) readServer(ctx context.Context, o store.Origin) error {
 	if !slices.ContainsFunc(grants, seesTriggers.MatchString) {
 		e.lacks = "the copy has no triggers, because its user may not see them; if there are any, give --data the URL of root"
 	}
-	dump, err := dumpServer(ctx, o)
+	routines, hidden, err := readRoutines(ctx, db)
+	if err != nil {
+		return err
+	}
+	dump, err := dumpServer(ctx, o, len(hidden) == 0)
 	e.script.SQL = string(dump) + "\nALTER DATABASE COLLATE " + backquote(collation) + ";\n" // for tables that come later
+	if len(hidden) > 0 {
+		e.script.SQL = withRoutines(e.script.SQL, routines)
+		lacks := "the copy lacks " + strings.Join(hidden, " and ") + ", which its user may not read; " +
+			"if the service needs that, give --data the URL of root"
+		e.lacks = strings.TrimSuffix(lacks+"; "+e.lacks, "; ")
+	}
 	return err
 }
 
 // dumpServer reads in one transaction, and locks no table. Scheduled events are no work of a request, and stay out.
-func dumpServer(ctx context.Context, o store.Origin) ([]byte, error) {
+func dumpServer(ctx context.Context, o store.Origin, routines bool) ([]byte, error) {
 	program := sqlschema.FindMySQLProgram(o.BinDir, "mariadb-dump", "mysqldump")
 	if program == "" {
 		return nil, errors.New("neither mariadb-dump nor mysqldump is installed (Debian: apt-get install mariadb-client)")
 	}
 	args := []string{
-		"--no-defaults", "--single-transaction", "--skip-lock-tables", "--no-tablespaces", "--routines", "--hex-blob",
+		"--no-defaults", "--single-transaction", "--skip-lock-tables", "--no-tablespaces", "--hex-blob",
 		"--loose-set-gtid-purged=OFF", "--loose-column-statistics=0", // "loose" lets MariaDB skip them
 		"--default-character-set=utf8mb4", "--user=" + cmp.Or(o.URL.User.Username(), "root"),
+	}
+	if routines {
+		args = append(args, "--routines")
 	}
 	if o.URL.Host == "" {
 		args = append(args, "--protocol=socket", "--socket="+o.Socket())

@@ -59,6 +59,10 @@ func (s *Store) restore(ctx context.Context, state store.State, database string)
 
 // fill gives the tables the rows of a state, after some statements. It runs in a transaction.
 func (d *savedDatabase) fill(ctx context.Context, state store.State, database, before string) error {
+	return d.withoutAlwaysTriggers(ctx, nil, func() error { return d.fillTables(ctx, state, database, before) })
+}
+
+func (d *savedDatabase) fillTables(ctx context.Context, state store.State, database, before string) error {
 	var dropUnchecked, addUnchecked string
 	if err := d.conn.QueryRow(ctx, uncheckedSQL).Scan(&dropUnchecked, &addUnchecked); err != nil {
 		return err

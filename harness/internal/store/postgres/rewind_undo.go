@@ -158,17 +158,26 @@ func (d *savedDatabase) undo(ctx context.Context, where string) (undone []store.
 			batch.Queue(fmt.Sprintf(insertSQL, t.Name, t.Columns), removed)
 		}
 	}
+	if batch.Len() == 0 {
+		return nil, nil
+	}
+	err = d.withoutAlwaysTriggers(ctx, slices.Collect(maps.Keys(written)), func() error { return d.writeBack(ctx, batch, refilled) })
+	return undone, err
+}
+
+// writeBack sends the statements of undo, and fills the tables that they have emptied.
+func (d *savedDatabase) writeBack(ctx context.Context, batch *pgx.Batch, refilled []*savedTable) error {
 	if err := d.conn.SendBatch(ctx, batch).Close(); err != nil {
-		return nil, err
+		return err
 	}
 	for _, t := range refilled {
 		t.refills++
 		sql := fmt.Sprintf(`COPY %s (%s) FROM STDIN`, t.Name, t.Columns)
 		if _, err := d.conn.PgConn().CopyFrom(ctx, bytes.NewReader(t.copy), sql); err != nil {
-			return nil, fmt.Errorf("fill %s: %w", t.Shown, err)
+			return fmt.Errorf("fill %s: %w", t.Shown, err)
 		}
 	}
-	return undone, nil
+	return nil
 }
 
 // vacuum removes dead rows now and then. FULL keeps the order, and leaves no gaps that later rows would fill. A failure

@@ -18,7 +18,7 @@ func (t *Test) Execution(known calibration.Calibration, repeats bool) *duty.Exec
 	e := duty.Execution{Repeats: repeats, Consumes: t.Target.Consumes(), Obstacles: t.obstacles(known)}
 	e.OwesAll = t.owesAll()
 	e.ClaimEnds = known.ClaimEnds()
-	e.HasTimers = t.hasTimers() && (t.Scheduler || t.WhyNoWait == "")
+	e.HasTimers = t.hasTimers() && (t.Scheduler || t.WhyNoWait == "") || t.hasOnlyOwnTimers(known)
 	hasRival := t.competes() && (repeats || !known.Renewal().Identical)
 	for _, part := range known.Effects() {
 		e.Effects = append(e.Effects, part.Table)

@@ -26,11 +26,12 @@ var timersProbe = Probe{Kind: Timers, Plan: planTimers, Judge: judgeTimers}
 
 const timersFile = "timers.json.gz"
 
-// HasScheduler reads the manifests of a project.
+// HasScheduler reads the manifests and the commands of a project.
 func HasScheduler(t target.Target) bool {
 	dir, _ := filepath.Abs(t.WorkDir()) // without a working directory, the service does not start
 	folder := project.Project{Dir: dir} // an unsealed target has not read its project
-	return t.Version >= 4 && folder.Scheduler() != ""
+	runsOne := func(command []string) bool { return project.RunsScheduler(dir, command) }
+	return t.Version >= 4 && (folder.Scheduler() != "" || slices.ContainsFunc(t.CommandLines(), runsOne))
 }
 
 func (t *Test) hasTimers() bool { return !t.Target.Running() && (t.Thorough || t.Scheduler) }
@@ -39,12 +40,26 @@ func planTimers(t *Test) ([]Stage, error) {
 	if !t.hasTimers() {
 		return nil, nil
 	}
+	return []Stage{t.timersStage()}, nil
+}
+
+// hasOnlyOwnTimers reports whether the check has seen a timer in a project that shows no scheduler.
+func (t *Test) hasOnlyOwnTimers(known calibration.Calibration) bool {
+	return !t.hasTimers() && t.Target.Version >= 4 && known.Timers().FireWithin() > 0
+}
+
+// UnplannedTimers returns the stage for such a timer.
+func (t *Test) UnplannedTimers(known calibration.Calibration) (_ Stage, needed bool) {
+	return t.timersStage(), t.hasOnlyOwnTimers(known)
+}
+
+func (t *Test) timersStage() Stage {
 	stage := Stage{Name: Timers, Demand: Waits, Run: t.awaitTimers, LeftOut: t.WhyNoWait}
 	stage.Ready = func() bool { return t.offered.IsWatched() }
 	if slices.Contains(t.Target.Untested, string(duty.Timer)) {
 		stage.LeftOut = "the target file names timer under untested"
 	}
-	return []Stage{stage}, nil
+	return stage
 }
 
 // OfferTimers follows the check of a route among several, whose stage then only fetches the result. dir takes logs.
@@ -68,7 +83,11 @@ func (t *Test) timersRoute(known calibration.Calibration, dir string) (*timers.R
 	if err != nil {
 		return nil, err
 	}
-	return timers.NewRoute(t.Pool, pool.Traffic{Target: settled, Known: known, Dir: dir}), nil
+	route := timers.NewRoute(t.Pool, pool.Traffic{Target: settled, Known: known, Dir: dir})
+	if t.hasOnlyOwnTimers(known) {
+		route.FireWithin = known.Timers().FireWithin()
+	}
+	return route, nil
 }
 
 func (t *Test) awaitTimers(ctx context.Context, turn Turn) (out Outcome, _ error) {

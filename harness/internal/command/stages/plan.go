@@ -40,7 +40,7 @@ func (t *Test) plan() error {
 	if t.mayShortenSleeps() {
 		t.shared.Target = target.WithPreloads(t.shared.Target)
 	}
-	t.shared.Scheduler = t.scheduler
+	t.shared.Scheduler = t.scheduler || slices.Contains(o.Only, probe.Timers) || slices.Contains(o.Skip, probe.Timers)
 	if width(o.Target, 0) == 1 {
 		t.shared.WhyNoWait = duty.OneCopy.Why()
 	}

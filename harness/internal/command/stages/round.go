@@ -55,6 +55,7 @@ func (r *round) conclude(ctx context.Context, l *lane, turn *turn) {
 		r.finished = finished{}
 	}
 	if turn.index == 0 {
+		r.addTimers(l, turn)
 		r.concludeCheck(ctx, l, turn)
 		r.offerTimers(l, turn)
 	}

@@ -30,6 +30,15 @@ func watchTimers(ctx context.Context, turns []*routeTurn) (stop func()) {
 	}
 }
 
+// addTimers adds the stage for a timer that only the check has shown.
+func (r *round) addTimers(l *lane, check *turn) {
+	stage, needed := r.shared.UnplannedTimers(r.known.Snapshot())
+	if needed && check.Fits && len(r.o.Only) == 0 {
+		l.plan = append(slices.Clip(l.plan), stage)
+		l.turns = append(l.turns, nil)
+	}
+}
+
 // offerTimers follows the check. A route that goes no further leaves its place when it ends.
 func (r *round) offerTimers(l *lane, check *turn) {
 	if !l.sharesWait || check.stops != "" || r.beginsAgain() {

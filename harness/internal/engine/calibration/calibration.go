@@ -20,6 +20,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/sleeps"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/target/renewal"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/fault"
@@ -70,7 +71,8 @@ type Work struct {
 	Facts    effect.Facts
 	Ledger   verdict.Ledger
 	Effects  []duty.Effect
-	Delays   []string // see duty.Execution
+	Delays   []string      // see duty.Execution
+	Timers   sleeps.Timers // of the project's own code, that still run after the controls
 
 	Generated delta.Generated // the values that differ between two runs of the request
 }
@@ -147,3 +149,6 @@ func (c Calibration) Decided() bool { return c.Work != nil && c.Work.Decisive }
 
 // MayStopHalfway reports whether a failure can leave a request half done, since no transaction joins all its effects.
 func (c Calibration) MayStopHalfway() bool { return c.Check != nil && c.Check.Pace.Effects > 1 }
+
+// Timers are those that the project's own code has set; none before the controls.
+func (c Calibration) Timers() sleeps.Timers { return cmp.Or(c.Work, &Work{}).Timers }

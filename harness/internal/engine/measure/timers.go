@@ -10,11 +10,8 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 )
 
-// A watch for timers is cut into slices. It lasts until a timer that ticks each minute has seen data half a minute old.
-const (
-	watchSlice  = 5 * time.Second
-	watchSlices = 19
-)
+// A watch for timers is cut into slices.
+const watchSlice = 5 * time.Second
 
 // AvoidTick waits if a full minute is near. The work of a cron job would count as that of the next operations.
 func AvoidTick(ctx context.Context, operations int) error {
@@ -26,13 +23,11 @@ func AvoidTick(ctx context.Context, operations int) error {
 }
 
 // AwaitTimers lets real time pass after an operation has ended, and returns what has changed in each part of it.
-// The first window is the open one.
-func AwaitTimers(ctx context.Context, r operation.Runner) (windows []effect.Window, watched time.Duration, _ error) {
-	windows = append(windows, r.EndWindow(ctx))
-	for len(windows) <= watchSlices && ctx.Err() == nil {
+func AwaitTimers(ctx context.Context, r operation.Runner, atLeast time.Duration) (windows []effect.Window, watched time.Duration) {
+	for ; watched < atLeast && ctx.Err() == nil; watched += watchSlice {
 		windows = append(windows, rest(ctx, r, effect.Tested, watchSlice))
 	}
-	return windows, watchSlices * watchSlice, ctx.Err()
+	return windows, watched
 }
 
 // AwaitLastTick follows AwaitTimers, and returns the rest of the work of a tick that had begun.

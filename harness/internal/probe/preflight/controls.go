@@ -11,6 +11,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/invariant"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/sleeps"
 )
 
 // fileControls holds what the controls of a check have changed.
@@ -22,6 +23,7 @@ type Controls struct {
 	Questions  []verdict.Question
 	Suspected  []result.Suspicion
 	NotChecked []string
+	Timers     sleeps.Timers // that still run afterwards
 	Ledger     verdict.Ledger
 	Decisive   bool // see controls.Learner.Decides
 	Gaps       []duty.Gap

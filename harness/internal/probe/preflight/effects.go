@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/controls"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/observe"
@@ -17,6 +18,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/judge/decide"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/invariant"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 )
 
 // Proposal is a declaration for a place whose behaviour does not tell whether it is an effect.
@@ -74,6 +76,8 @@ func (c *targetCheck) showEffects(ctx context.Context) error {
 	}
 	judged := judgeControls(o.Facts())
 	judged.Decisive, judged.Gaps = learner.Decides(), learner.Gaps()
+	judged.Timers = testbed.Preloads(c.Bed).Running(time.Now())
+	judged.NotChecked = append(judged.NotChecked, judged.Timers.TooLong()...)
 	judged.Delays = slices.Sorted(maps.Keys(o.DelayedJobs()))
 	if c.controlled != nil && ctx.Err() == nil && !c.controlled(judged) || c.failed {
 		c.hasEnough = !c.failed

@@ -49,7 +49,7 @@ type watched struct {
 // another pair.
 func (p *pair) fill(ctx context.Context, others []*Route) (left []*Route) {
 	p.err = p.open(ctx)
-	if p.err == nil {
+	if p.err == nil && p.host.FireWithin == 0 {
 		p.err = measure.AvoidTick(ctx, 1+len(others))
 	}
 	if p.err == nil {
@@ -133,21 +133,14 @@ func (p *pair) wait(ctx context.Context) error {
 		return err
 	}
 	f := &p.facts
-	both, watching := errgroup.WithContext(ctx)
-	both.Go(func() (err error) {
-		f.Single, _, err = measure.AwaitTimers(watching, p.single.Operations)
-		return err
-	})
-	both.Go(func() (err error) {
-		f.Usual, f.Watched, err = measure.AwaitTimers(watching, p.usual.Operations)
-		return err
-	})
-	if err := both.Wait(); err != nil {
+	f.Single = []effect.Window{p.single.Operations.EndWindow(ctx)}
+	f.Usual = []effect.Window{p.usual.Operations.EndWindow(ctx)}
+	f.Single[0].Changes = append(p.early.single, f.Single[0].Changes...)
+	f.Usual[0].Changes = append(p.early.usual, f.Usual[0].Changes...)
+	if err := p.watch(ctx); err != nil {
 		return err
 	}
 	f.Single = append(f.Single, measure.AwaitLastTick(ctx, p.single.Operations))
-	f.Single[0].Changes = append(p.early.single, f.Single[0].Changes...)
-	f.Usual[0].Changes = append(p.early.usual, f.Usual[0].Changes...)
 	f.Shared = p.meeting.shared()
 	for _, s := range []*pool.Session{p.single, p.usual} {
 		addSeen(&f.Effects, s.Observer.Facts())

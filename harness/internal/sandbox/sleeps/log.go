@@ -51,6 +51,22 @@ func (p *Preloads) Pending(m Mark) Log {
 
 // read returns the events after a mark that the preloads name with one of two words.
 func (p *Preloads) read(m Mark, begins, ends string) (log Log) {
+	for _, e := range p.entries(m) {
+		e.Ends = e.word == ends
+		if e.Ends || e.word == begins {
+			log = append(log, e.Event)
+		}
+	}
+	return log
+}
+
+// entry is a line of the log.
+type entry struct {
+	Event
+	word string // such as set, fire or clear
+}
+
+func (p *Preloads) entries(m Mark) (all []entry) {
 	const most = 4 << 20
 	if p == nil {
 		return nil
@@ -64,14 +80,14 @@ func (p *Preloads) read(m Mark, begins, ends string) (log Log) {
 	for line := range strings.Lines(string(text)) {
 		line, complete := strings.CutSuffix(line, "\n")
 		fields := strings.Split(line, "\t")
-		if !complete || len(fields) != 4 || fields[0] != begins && fields[0] != ends {
+		if !complete || len(fields) != 4 {
 			continue
 		}
 		at, _ := strconv.ParseInt(fields[1], 10, 64)
 		ms, _ := strconv.ParseInt(fields[2], 10, 64) // 0 for an endless one
-		log = append(log, Event{fields[0] == ends, time.UnixMilli(at), time.Duration(ms) * time.Millisecond, fields[3]})
+		all = append(all, entry{Event{At: time.UnixMilli(at), Lasts: time.Duration(ms) * time.Millisecond, Site: fields[3]}, fields[0]})
 	}
-	return log
+	return all
 }
 
 // Rests reports whether each sleep of a site has ended. That of a polling loop begins again, and a time-out is

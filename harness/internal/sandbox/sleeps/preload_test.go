@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/process"
 )
@@ -85,5 +86,44 @@ func TestARunningProcessShortensOnlyTheListedSleeps(t *testing.T) {
 			expect(program.sites[:2], "2 2 500 500")
 			expect(nil, "500 500 500 500")
 		})
+	}
+}
+
+func TestEachKindOfTimerRunsUntilItIsCancelled(t *testing.T) {
+	// The lines 2 to 6 of each program leave a timer. Node runs them in a child that gets other options.
+	dir := projectWith(t, map[string]string{
+		"own.cjs": "",
+		"node":    `require('child_process').fork('main.mjs', { env: { NODE_OPTIONS: '--require ./own.cjs' } })`,
+		"main.mjs": `import * as timers from 'node:timers'; import * as promises from 'node:timers/promises'
+setTimeout(Date, 30000)
+timers.setTimeout(Date, 30000)
+promises.scheduler.wait(30000)
+promises.setInterval(30000)
+setInterval(Date, 3600000)
+clearTimeout(setTimeout(Date, 40000))
+timers.clearInterval(setInterval(Date, 40000))
+await promises.setTimeout(40000, 0, { signal: AbortSignal.abort() }).catch(Date)
+setTimeout(process.exit, 500)`,
+		"python3": `import asyncio, os, threading; loop = asyncio.new_event_loop()
+threading.Timer(30, print).start()
+loop.call_later(30, print)
+async def nap(): await asyncio.sleep(30)
+def end(): stopped.wait(30)
+threading.Timer(3600, print).start()
+timer = threading.Timer(40, print); timer.start(); timer.cancel()
+loop.call_later(40, print).cancel()
+stopped = threading.Event(); stopped._cond.wait = lambda _: os._exit(0)
+task = loop.create_task(nap()); loop.call_later(0.5, end); loop.run_forever()`,
+	})
+	for runtime, file := range map[string]string{"node": "main.mjs", "python3": "python3"} {
+		p, began := written(t), time.Now()
+		cmd := exec.CommandContext(t.Context(), runtime, runtime)
+		cmd.Dir, cmd.Env = dir, append(os.Environ(), p.Variables(process.Spec{Dir: dir})...)
+		out, err := cmd.CombinedOutput()
+		got := p.Running(began)
+		tooLong := []string{"the timer of 1h0m0s at " + file + ":6"}
+		if err != nil || len(got) != 5 || got.FireWithin() != 30*time.Second || !slices.Equal(got.TooLong(), tooLong) {
+			t.Errorf("%s: got %v, %v: %s", runtime, got, err, out)
+		}
 	}
 }

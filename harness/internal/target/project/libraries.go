@@ -2,6 +2,8 @@ package project
 
 import (
 	"encoding/json"
+	"io/fs"
+	"iter"
 	"maps"
 	"os"
 	"path/filepath"
@@ -19,17 +21,43 @@ var (
 	libraryName  = regexp.MustCompile(`[\w./-]+`)
 )
 
-// Libraries are the names in the manifests of the nearest folder that has any, up to the top of the repository.
-func (p Project) Libraries() (names []string) {
-	for dir, last := p.Dir, p.Dir == ""; !last; dir = filepath.Dir(dir) {
-		entries, _ := os.ReadDir(dir) // what cannot be read names no library
-		last = dir == filepath.Dir(dir)
-		for _, e := range entries {
-			if manifest.MatchString(e.Name()) {
-				names, last = append(names, librariesIn(filepath.Join(dir, e.Name()))...), true
-			}
-			last = last || e.Name() == ".git"
+// Libraries are the names in the manifests of the nearest folder that has any, up to the top of the repository, and in
+// those of its workspace.
+func (p Project) Libraries() []string {
+	for dir := range upToRepository(p.Dir) {
+		if len(manifestsIn(dir)) > 0 || len(memberPatterns(dir)) > 0 {
+			return librariesWithWorkspace(dir)
 		}
+	}
+	return nil
+}
+
+// upToRepository yields a folder and those above it, up to the top of its repository. It yields nothing for "".
+func upToRepository(dir string) iter.Seq[string] {
+	return func(yield func(string) bool) {
+		for dir != "" && yield(dir) && firstOf(dir, ".git") == nil && dir != filepath.Dir(dir) {
+			dir = filepath.Dir(dir)
+		}
+	}
+}
+
+func manifestsIn(dir string) (files []string) {
+	entries, _ := os.ReadDir(dir) // what cannot be read names no library
+	for _, e := range entries {
+		if manifest.MatchString(e.Name()) {
+			files = append(files, filepath.Join(dir, e.Name()))
+		}
+	}
+	split, _ := fs.Glob(os.DirFS(dir), "requirements/*.txt") // the pattern is valid
+	for _, name := range split {
+		files = append(files, filepath.Join(dir, name))
+	}
+	return files
+}
+
+func librariesOfFolder(dir string) (names []string) {
+	for _, file := range manifestsIn(dir) {
+		names = append(names, librariesIn(file)...)
 	}
 	return names
 }

@@ -23,6 +23,9 @@ function callersOf(called) {
   }
 }
 
+// ofOthers matches the files of Node, of libraries and of package managers.
+const ofOthers = /^node:|node_modules|\/(share\/nodejs|corepack|\.yarn|yarn[^/]*\/lib)\/|\/pnpm\.[cm]js$/
+
 const makesPromise = (frame) => frame.isConstructor() && frame.getFunctionName() === 'Promise'
 
 // siteOf names the line of a sleep with its callers, since one function often serves sleeps, loops and time-outs.
@@ -30,7 +33,7 @@ function siteOf(frames) {
   const lines = new Set()
   for (const frame of frames.filter((each) => !makesPromise(each))) {
     const file = (frame.getFileName() || '').replace(/^file:\/\//, '')
-    if (!file || frame.isAsync() || /^node:|node_modules/.test(file)) break
+    if (!file || frame.isAsync() || ofOthers.test(file)) break
     lines.add(`${file.startsWith(root) ? file.slice(root.length) : file}:${frame.getLineNumber()}`)
   }
   return [...lines].slice(0, 3).join(' from ')
@@ -42,40 +45,97 @@ function log(event, ms, site) {
   } catch (_) {} // the test then shortens nothing
 }
 
+// The words with which the log names the beginning and the end of each kind.
+const SLEEP = ['begin', 'end']
+const TIMER = ['set', 'fire']
+const INTERVAL = ['every']
+
 // begin returns nothing for a timer that is to be left alone.
-function begin(called, ms, isSleep) {
+function begin(called, ms, kindOf) {
   try {
     const frames = ms >= LEAST_MS && callersOf(called)
     const site = frames && siteOf(frames)
     if (!site) return undefined
     const short = readFileSync(path.join(__dirname, 'short'), 'utf8').split('\n').includes(site)
-    const [first, last] = isSleep(frames) ? ['begin', 'end'] : ['set', 'fire']
+    const [first, last] = kindOf(frames)
     log(first, ms, site)
-    return { ms: short ? ms / FASTER_BY : ms, end: () => log(last, ms, site) }
+    let runs = true
+    const finish = (event) => () => {
+      if (runs) log(event, ms, site)
+      runs = false
+    }
+    return { ms: short ? ms / FASTER_BY : ms, end: finish(last), clear: finish('clear') }
   } catch (_) {
     return undefined
   }
 }
 
-const setTimer = global.setTimeout
-global.setTimeout = Object.defineProperties(function setTimeout(callback, ms, ...args) {
-  const sleep = typeof callback === 'function' && begin(setTimeout, ms, (frames) => makesPromise(frames[1]))
-  if (!sleep) return setTimer.apply(this, arguments)
-  return setTimer(function () {
+// replace wraps a function of the module timers, which is a global one too.
+function replace(name, wrap) {
+  const real = global[name]
+  global[name] = Object.defineProperties(wrap(real), Object.getOwnPropertyDescriptors(real))
+  Reflect.set(require('timers'), name, global[name]) // other runtimes may freeze it
+}
+
+const logged = new WeakMap() // what begin has returned, by its timer
+
+function remember(timer, entry) {
+  if (entry && typeof timer === 'object') logged.set(timer, entry)
+  return timer
+}
+
+replace('setTimeout', (real) => function setTimeout(callback, ms, ...args) {
+  const sleep = typeof callback === 'function' && begin(setTimeout, ms, (frames) => (frames[1] && makesPromise(frames[1]) ? SLEEP : TIMER))
+  if (!sleep) return real.apply(this, arguments)
+  return remember(real(function () {
     sleep.end()
     return callback.apply(this, args)
-  }, sleep.ms)
-}, Object.getOwnPropertyDescriptors(setTimer))
+  }, sleep.ms), sleep)
+})
+
+replace('setInterval', (real) => function setInterval(_, ms) {
+  return remember(real.apply(this, arguments), begin(setInterval, ms, () => INTERVAL))
+})
+
+for (const name of ['clearTimeout', 'clearInterval']) {
+  replace(name, (real) => function (timer) {
+    if (logged.has(timer)) logged.get(timer).clear()
+    return real.apply(this, arguments)
+  })
+}
+
+const loggingWait = (real) => function wait(ms, ...args) {
+  const sleep = begin(wait, ms, () => SLEEP)
+  if (!sleep) return real.call(this, ms, ...args)
+  return real.call(this, sleep.ms, ...args).then((value) => {
+    sleep.end()
+    return value
+  }, (error) => {
+    sleep.clear()
+    throw error
+  })
+}
 
 try {
   const timers = require('timers/promises')
-  const wait = timers.setTimeout
-  timers.setTimeout = function setTimeout(ms, ...args) {
-    const sleep = begin(setTimeout, ms, () => true)
-    if (!sleep) return wait(ms, ...args)
-    return wait(sleep.ms, ...args).then((value) => {
-      sleep.end()
-      return value
-    })
+  const ticks = timers.setInterval
+  timers.setTimeout = loggingWait(timers.setTimeout)
+  timers.setInterval = function setInterval(ms, ...args) {
+    begin(setInterval, ms, () => INTERVAL)
+    return ticks(ms, ...args)
   }
+  timers.scheduler.wait = loggingWait(timers.scheduler.wait)
 } catch (_) {} // Node 14 lacks that module, and other runtimes may freeze it
+
+// A program may write NODE_OPTIONS anew for its children. Next.js keeps only the last --require.
+const children = require('child_process').ChildProcess.prototype
+const spawn = children.spawn
+children.spawn = function (options) {
+  const pairs = (options && options.envPairs) || []
+  const at = pairs.findIndex((pair) => pair.startsWith('NODE_OPTIONS='))
+  const forbidsPreload = /--(experimental-)?(permission|policy)\b|\bdeno\b/
+  if (at >= 0 && !pairs[at].includes(path.basename(__dirname)) && !forbidsPreload.test(`${pairs[at]} ${options.args}`)) {
+    pairs[at] = pairs[at].replace('=', () => `=--require=${__filename} `)
+  }
+  return spawn.apply(this, arguments)
+}

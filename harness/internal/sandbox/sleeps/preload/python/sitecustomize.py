@@ -1,6 +1,7 @@
 """Idemstorm loads this file into each Python process of a test.
 
-It logs the long sleeps of the project's own code, and shortens those that the file "short" lists. No clock moves.
+It logs the long sleeps and timers of the project's own code, and shortens those that the file "short" lists.
+No clock moves.
 """
 
 import functools
@@ -20,7 +21,7 @@ def site_of(frame):
     lines = []
     while frame and len(lines) < 3:
         path = frame.f_code.co_filename
-        if path.startswith((STANDARD_LIBRARY, "<")) or "-packages" + os.sep in path:
+        if path.startswith((STANDARD_LIBRARY, HERE, "<")) or "-packages" + os.sep in path:
             break
         lines.append("%s:%d" % (os.path.relpath(path), frame.f_lineno))
         frame = frame.f_back
@@ -37,7 +38,7 @@ def log(event, seconds, site):
         pass
 
 
-def begin(seconds):
+def begin(seconds, event="begin"):
     """Returns how long to sleep, and the site. That is empty for a sleep that is to be left alone."""
     try:
         site = seconds >= LEAST_SECONDS and site_of(sys._getframe(2))
@@ -47,7 +48,7 @@ def begin(seconds):
             short = site in file.read().split("\n")
     except Exception:
         return seconds, ""
-    log("begin", seconds, site)
+    log(event, seconds, site)
     return seconds / FASTER_BY if short else seconds, site
 
 
@@ -72,18 +73,85 @@ def wrap_asyncio(asyncio):
     @functools.wraps(real)
     async def sleep(delay, *args, **named):
         lasts, site = begin(delay)
-        result = await real(lasts, *args, **named)
+        try:
+            result = await real(lasts, *args, **named)
+        except asyncio.CancelledError:
+            log("clear", delay, site)
+            raise
         log("end", delay, site)
         return result
 
     asyncio.sleep = sleep
+    wrap_call_later(asyncio)
 
 
-class AsyncioFinder:
-    """Waits until the service imports asyncio. An import here would slow each start, and precede gevent's patches."""
+class Callback:
+    """Logs once how a timer has ended."""
+
+    def __init__(self, function, seconds, site):
+        self.function, self.seconds, self.site = function, seconds, site
+
+    def __call__(self, *args, **named):
+        self.finish("fire")
+        return self.function(*args, **named)
+
+    def finish(self, event):
+        log(event, self.seconds, self.site)
+        self.site = ""
+
+
+def wrap_cancel(timer_class, attribute):
+    real = timer_class.cancel
+
+    def cancel(self):
+        callback = getattr(self, attribute, None)
+        if isinstance(callback, Callback):
+            callback.finish("clear")
+        return real(self)
+
+    timer_class.cancel = cancel
+
+
+def wrap_call_later(asyncio):
+    real = asyncio.BaseEventLoop.call_later
+
+    def call_later(self, delay, callback, *args, **named):
+        lasts, site = begin(delay, "set")
+        return real(self, lasts, Callback(callback, delay, site) if site else callback, *args, **named)
+
+    asyncio.BaseEventLoop.call_later = call_later
+    wrap_cancel(asyncio.TimerHandle, "_callback")
+
+
+def wrap_threading(threading):
+    timer_class, real_wait = threading.Timer, threading.Event.wait
+
+    def start(self):
+        lasts, site = begin(self.interval, "set")
+        if site:
+            self.function = Callback(self.function, self.interval, site)
+            self.interval = lasts
+        return super(timer_class, self).start()
+
+    def wait(self, timeout=None):  # as in: while not stopped.wait(30)
+        lasts, site = begin(timeout, "set")
+        is_set = real_wait(self, lasts)
+        log("clear" if is_set else "fire", timeout, site)
+        return is_set
+
+    timer_class.start = start
+    threading.Event.wait = wait
+    wrap_cancel(timer_class, "function")
+
+
+WRAPPERS = {"asyncio": wrap_asyncio, "threading": wrap_threading}
+
+
+class Finder:
+    """Waits until the service imports a module. An import here would slow each start, and precede gevent's patches."""
 
     def find_spec(self, name, path=None, target=None):
-        if name != "asyncio":
+        if name not in WRAPPERS:
             return None
         from importlib.machinery import PathFinder, SourceFileLoader
 
@@ -94,17 +162,16 @@ class AsyncioFinder:
 
         def exec_module(module):
             execute(module)
-            wrap_asyncio(module)
+            WRAPPERS[name](module)
 
         spec.loader.exec_module = exec_module
         return spec
 
 
 time.sleep = Sleep(time.sleep)
-if "asyncio" in sys.modules:
-    wrap_asyncio(sys.modules["asyncio"])
-else:
-    sys.meta_path.insert(0, AsyncioFinder())
+for loaded in set(WRAPPERS) & set(sys.modules):
+    WRAPPERS[loaded](sys.modules[loaded])
+sys.meta_path.insert(0, Finder())
 
 # The service may have a sitecustomize of its own.
 me = sys.modules.pop(__name__)

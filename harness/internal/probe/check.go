@@ -111,6 +111,7 @@ func (t *Test) check(ctx context.Context, turn Turn, l preflight.Listener) (out 
 	}
 	out.Fits = fits
 	if fits {
+		out.Ask(service.Redact(of, t.askAboutUnseenData(known))...)
 		way := known.Renewal()
 		out.Rewinds, out.NoLoad = service.Redact(of, way.Why), way.NoLoad
 	}

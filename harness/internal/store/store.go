@@ -30,6 +30,9 @@ type Driver struct {
 	Speaks func(first func(n int) []byte) bool
 	// Greet is for a store that speaks first. It greets a silent client, and recognises its answer. It may be nil.
 	Greet func(client io.ReadWriter) bool
+	// IsCluster asks a server that a test suite has started. The suite sets a cluster up, and waits for its log, so
+	// no store of the test can answer in its place. It may be nil.
+	IsCluster func(server io.ReadWriter) bool
 	// Server says how its program is found and installed. binDir is --pg-bin. It is nil if the store needs no program.
 	Server func(binDir string) install.Server
 

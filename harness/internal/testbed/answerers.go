@@ -24,6 +24,7 @@ func (b *Testbed) passRegistry(d *seal.Dial) bool { return b.guard.PassRegistry(
 
 // answer refuses and names a connection that no answerer takes.
 func (b *Testbed) answer(d *seal.Dial) {
+	b.noteDirectDial(d)
 	for _, takes := range answerers {
 		if takes(b, d) {
 			return

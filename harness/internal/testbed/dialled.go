@@ -205,6 +205,7 @@ func (b *Testbed) takeGuest(ctx context.Context, d *seal.Dial, to *store.Named) 
 		conn = reception.Wrap(conn, cmp.Or(d.Via, hostAndPort(d, to.Driver)), d.From == seal.Recorded)
 	}
 	d.NoteStore()
+	b.noteDialOfCommand(d, to.Driver)
 	route.Link().Take(conn, guest)
 	return nil
 }

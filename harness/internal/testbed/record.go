@@ -107,8 +107,9 @@ func (b *Testbed) answerOwnListener(d *seal.Dial) bool {
 	if err != nil {
 		return false
 	}
-	if !sendsRequest(d) {
-		d.Relay(d.Context(), conn)
+	head := d.Peek(longestHead, speaksWithin)
+	if !isRequest(head) {
+		b.answerOwnStore(d, head, conn)
 		return true
 	}
 	_ = conn.Close() // each request gets a connection of its own
@@ -141,10 +142,9 @@ func (b *Testbed) usesComposeName(d *seal.Dial) bool {
 	return named
 }
 
-func sendsRequest(d *seal.Dial) bool {
-	head := d.Peek(longestHead, speaksWithin)
-	return httpwire.Greets(head) && !wire.IsTLS(head)
-}
+func sendsRequest(d *seal.Dial) bool { return isRequest(d.Peek(longestHead, speaksWithin)) }
+
+func isRequest(head []byte) bool { return httpwire.Greets(head) && !wire.IsTLS(head) }
 
 func (b *Testbed) handOver(d *seal.Dial, server func(context.Context) (net.Conn, error)) {
 	if client, err := d.Accept(); err == nil {

@@ -108,6 +108,7 @@ func (r *routeTurn) runIn(ctx context.Context, way replayWay) (combined.Result, 
 	}
 	r.way, r.of.session = way, way.session
 	r.Replay = &preflight.Replay{Recorded: replay.Recorded{Status: k.Status, Changes: k.Changes, Foreign: r.foreign}, Advice: adviceFor(k)}
+	r.Replay.Sight = k.Sight
 	return r.run(ctx)
 }
 

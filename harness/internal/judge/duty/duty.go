@@ -135,7 +135,7 @@ func Of(e Execution) (duties []Duty) {
 	add(once && e.Consumes, Neighbour, "crash-points", "a failure beside other messages")
 	shared := e.sharedTable()
 	add(shared != "", Pair, "compete", "another request on its row of "+shared)
-	add(len(e.Effects) > 0 && e.HasTimers, Timer, "timers", "a minute and a half of its timers")
+	add(len(e.Effects) > 0 && e.HasTimers, Timer, "timers", "the work of its timers")
 	return append(duties, e.dutiesOfGaps()...)
 }
 

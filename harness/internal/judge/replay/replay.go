@@ -12,6 +12,7 @@ import (
 // Recorded is what a request did when it was recorded.
 type Recorded struct {
 	Status  int
+	Sight   Sight
 	Changes []effect.Change // while it was open
 	Foreign []Place         // of those changes, the ones that were not its own; see Difference.IsForeign
 }

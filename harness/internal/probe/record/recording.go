@@ -13,6 +13,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/flow"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/replay"
 	"github.com/idemstorm/idemstorm/harness/internal/provider/webhook"
 	"github.com/idemstorm/idemstorm/harness/internal/store"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/userdata"
@@ -47,8 +48,9 @@ type Kept struct {
 	Status   int            // of its answer
 	Redirect string         // a pattern for the page to which that leads, such as /orders/*; "" for none
 
-	Session   Session // how it got its credentials
-	OwnServer bool    // it may have gone to a server that the command has started itself
+	Session   Session      // how it got its credentials
+	OwnServer bool         // it may have gone to a server that the command has started itself
+	Sight     replay.Sight // of the data of that server
 
 	Shrunk      bool // it has small files in place of its uploads
 	OnlySession bool // it has changed its session, and besides at most the time of a visit

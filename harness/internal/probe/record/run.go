@@ -32,5 +32,6 @@ func Run(ctx context.Context, bed *testbed.Testbed, from Source, names Names, lo
 	out.Settings = findSettings(bed.Target, all)
 	findSigners(ctx, bed, all)
 	out.Notes = append(out.Notes, shrinkUploads(all)...)
-	return out, nil
+	err = out.noteOwnStores(dialled)
+	return out, err
 }

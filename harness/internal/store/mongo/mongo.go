@@ -25,7 +25,7 @@ import (
 // Driver starts a replica set of one server, since transactions need one.
 var Driver = store.Driver{
 	Name: "mongodb", Title: "MongoDB",
-	Signs: peer.SignsOf("MongoDB"), Speaks: speaks, Data: exporter,
+	Signs: peer.SignsOf("MongoDB"), Speaks: speaks, IsCluster: isReplicaSet, Data: exporter,
 	Server: func(string) install.Server { return packaged },
 	Start:  start,
 	Join:   func(_ context.Context, spec store.Spec, url string) (store.Store, error) { return at(spec, url), nil },

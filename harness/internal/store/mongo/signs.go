@@ -1,9 +1,12 @@
 package mongostore
 
 import (
+	"bytes"
 	"encoding/binary"
+	"io"
 
 	"github.com/idemstorm/idemstorm/harness/internal/store"
+	"go.mongodb.org/mongo-driver/v2/bson"
 )
 
 // speaks is store.Driver.Speaks.
@@ -18,4 +21,22 @@ func speaks(first func(n int) []byte) bool {
 	}
 	code := binary.LittleEndian.Uint32(p[12:])
 	return code == query || code == message
+}
+
+// isReplicaSet is store.Driver.IsCluster. A member says isreplicaset until its set has a name.
+func isReplicaSet(server io.ReadWriter) bool {
+	const opMsg, flagsAndKind = 2013, 5
+	hello, _ := bson.Marshal(bson.D{{Key: "isMaster", Value: 1}, {Key: "$db", Value: "admin"}}) // these values always can be
+	head := make([]byte, headerSize+flagsAndKind)
+	binary.LittleEndian.PutUint32(head[12:], opMsg)
+	var size uint32
+	_, err := server.Write(withSize(append(head, hello...)))
+	if err == nil {
+		err = binary.Read(server, binary.LittleEndian, &size)
+	}
+	if err != nil {
+		return false
+	}
+	reply, _ := io.ReadAll(io.LimitReader(server, int64(min(size, largestHello))-4)) // a part may be enough
+	return bytes.Contains(reply, []byte("isreplicaset\x00")) || bytes.Contains(reply, []byte("setName\x00"))
 }

@@ -213,6 +213,8 @@ func (e *experiment) explain(last sample) error {
 	where := "A worker may remember it, or a token may have expired"
 	if lacks := e.ops.NotRewound(); len(lacks) > 0 {
 		where = "The test cannot rewind " + strings.Join(lacks, " and ")
+	} else if last.err != nil { // the rewind itself may have failed
+		return fmt.Errorf("%w: with the same data and new server processes it %s", ErrOnce, then)
 	}
 	return fmt.Errorf("%w: with the same data and new server processes it %s. %s. "+
 		"Write {{unique}} in the value that names the operation, or let setup create what it needs", ErrOnce, then, where)

@@ -57,6 +57,7 @@ func (t *Test) check(ctx context.Context, turn Turn, l preflight.Listener) (out 
 	var controls *preflight.Controls
 	fits := true
 	l.Replay = t.Route.Replay
+	l.HasScheduler = t.Scheduler
 	l.MayDecide = t.Short && t.Searches && !t.All && len(of.Accept) == 0 && !t.Route.MayRepeat
 	l.Propose = func(preflight.Proposal) {}
 	l.Ask = func(kind preflight.CheckNoteKind, q verdict.Question) {

@@ -25,6 +25,8 @@ type Learner struct {
 	MayBeIdle bool
 	// MayDecide says that doubled work ends the test, so that nothing will be compared with controls that prove it.
 	MayDecide bool
+	// HasTimers says that a timer may copy a number of the request, so Experiment must show which numbers can vary.
+	HasTimers bool
 
 	ops      operation.Runner
 	observer *observe.Observer

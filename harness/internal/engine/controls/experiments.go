@@ -40,7 +40,7 @@ func (l *Learner) Experiment(ctx context.Context, c *service.Client) {
 			l.try(ctx, c, effect.Invalid, empty)
 		}
 	}
-	if !l.observer.Active() || !l.observer.Model().NeedsVaried() {
+	if !l.observer.Active() || !l.observer.Model().NeedsVaried() && !l.HasTimers {
 		return
 	}
 	fixed := fixedNumbers(l.observer.Facts().Controls)

@@ -71,6 +71,8 @@ type Listener struct {
 	Controlled func(Controls) (goOn bool)
 	// MayDecide is that of controls.Learner.
 	MayDecide bool
+	// HasScheduler says that a later stage watches the cron jobs of the project.
+	HasScheduler bool
 	// Idle is told what the request does if no control has changed more than a session, and the check ends there. If it
 	// is nil, the check goes on.
 	Idle func(does string)
@@ -104,6 +106,7 @@ func CheckTarget(ctx context.Context, p *pool.Pool, shared *testbed.Options, t t
 	c := newCheck(operation.New(lease.Testbed), operation.WarmUp)
 	c.say, c.proposal, c.asks, c.controlled, c.idle = l.Say, l.Propose, l.Ask, l.Controlled, l.Idle
 	c.suspect, c.mayDecide = l.suspect, l.MayDecide
+	c.scheduler = l.HasScheduler
 	c.learned, c.replay, c.starts = l.Learn, l.Replay, starts
 	if lease.Reloaded {
 		c.beginReloaded()
@@ -243,6 +246,7 @@ type targetCheck struct {
 	answer      service.Answer
 	calibrates  bool // the stages of a test follow, and send duplicates at once themselves
 	mayDecide   bool // see Listener
+	scheduler   bool // Listener.HasScheduler
 	requiresKey bool // it has refused a request without one, so the controls need none
 	polls       bool // see Serving
 	silentStart bool // see Serving

@@ -38,6 +38,8 @@ func (c *targetCheck) showEffects(ctx context.Context) error {
 	if c.failed {
 		return nil
 	}
+	timers := testbed.Preloads(c.Bed).Running(time.Now())
+	learner.HasTimers = c.scheduler || timers.FireWithin() > 0
 	learner.Experiment(ctx, c.Client)
 	if c.noteScarce(o.Facts().Controls) {
 		return nil
@@ -76,7 +78,7 @@ func (c *targetCheck) showEffects(ctx context.Context) error {
 	}
 	judged := judgeControls(o.Facts())
 	judged.Decisive, judged.Gaps = learner.Decides(), learner.Gaps()
-	judged.Timers = testbed.Preloads(c.Bed).Running(time.Now())
+	judged.Timers = timers
 	judged.NotChecked = append(judged.NotChecked, judged.Timers.TooLong()...)
 	judged.Delays = slices.Sorted(maps.Keys(o.DelayedJobs()))
 	if c.controlled != nil && ctx.Err() == nil && !c.controlled(judged) || c.failed {

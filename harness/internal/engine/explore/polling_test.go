@@ -80,6 +80,24 @@ func TestARequestThatRetriesAtOnceIsOutwaitedWithinTheBound(t *testing.T) {
 	})
 }
 
+func TestATransactionThatTheStoreAbortsWaitsLikeOneBehindALock(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		o, began := &timeoutStrategy{places: []waiting{{actor: 1}}, awaitsPolls: true}, time.Now()
+		m := Moment{Held: []schedule.Step{{}}, Asking: []schedule.Step{{Actor: 1}}, aborted: []int{1}}
+		for n := 0; !o.outlasted; n++ {
+			_, _, err := o.choose(n, m, effect{})
+			if err != nil || n == mostSteps {
+				t.Fatalf("after %d steps: %v", n, err)
+			}
+			m.aborted = nil
+		}
+		waited := time.Since(began)
+		if o.polls || waited.Round(time.Second) != patience {
+			t.Errorf("it had %v to give up, and counts as polling: %t", waited, o.polls)
+		}
+	})
+}
+
 func TestAnInterruptionEndsAScheduleAndItsAnalysis(t *testing.T) {
 	ctx, interrupt := context.WithCancel(t.Context())
 	defer interrupt()

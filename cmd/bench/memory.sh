@@ -17,7 +17,7 @@ peak_memory() {
 	local peak=0 now
 	while kill -0 "$1" 2>/dev/null; do
 		now=$(memory "$1") && peak=$((now > peak ? now : peak))
-		sleep "${SAMPLE_EVERY:-0.5}"
+		sleep 2 # a sample walks the pages of each process, which slows the test down
 	done
 	echo $((peak / 1024))
 }

@@ -7,7 +7,7 @@
 #
 # Usage: cmd/bench/routes.sh IDEMSTORM [ROUTES…]       The default is 10 100.
 set -euo pipefail
-export LC_ALL=C NO_COLOR=1 SAMPLE_EVERY=2
+export LC_ALL=C NO_COLOR=1
 idemstorm=$(realpath "$1") counts=("${@:2}")
 [ $# -gt 1 ] || counts=(10 100)
 cd "$(dirname "$0")/../.."

@@ -6,7 +6,7 @@
 #   wall, cpu   seconds; cpu is user and system time, with PostgreSQL and the service
 #   starts      of the server or worker itself, with or without a launcher such as npm
 #   operations  from test.json; "-" for a release that does not count them
-#   memory      the highest sum of all these processes (PSS, in MB), sampled twice a second
+#   memory      the highest sum of all these processes (PSS, in MB), sampled every two seconds
 #
 # Usage: cmd/bench/test.sh IDEMSTORM [EXAMPLE…]       BASELINE=0092f0d3 (a commit, or a program) ROUNDS=3
 # With BASELINE=unsealed, it compares the same program without and with the sealed network. BASELINE=none runs only

@@ -78,7 +78,7 @@ func TestTheCostOfARouteWithAJob(t *testing.T) {
 
 func TestTheCostOfAnAPI(t *testing.T) {
 	dir := project(t, "../../target/api/boxoffice", map[string][]byte{"idemstorm.yaml": must(os.ReadFile("testdata/boxoffice.yaml"))})
-	expectAtMost(t, test(t, dir, 0, "--parallel", "4"), 14, 1300) // as on two cores
+	expectAtMost(t, test(t, dir, 0, "--parallel", "4"), 14, 1200) // as on two cores
 }
 
 func TestALostJobDoesNotWaitForTheSearch(t *testing.T) {

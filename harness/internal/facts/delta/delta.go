@@ -51,10 +51,20 @@ func (d Delta) Difference() *big.Rat {
 	return new(big.Rat).Sub(now.N, old.N)
 }
 
-// ChangedColumns lists the columns in which two states of a row differ, sorted.
+// ChangedColumns lists the columns in which two states of a row differ, sorted. Unlike Of, it also sees a change from
+// NULL to an object without values, such as {}.
 func ChangedColumns(old, now []byte) (columns []string) {
 	for _, d := range Of(old, now) {
 		columns = append(columns, d.Path.Column)
 	}
+	before, after := Columns(old), Columns(now)
+	for _, row := range []map[string]Node{before, after} {
+		for column := range row {
+			if before[column].IsNull() != after[column].IsNull() {
+				columns = append(columns, column)
+			}
+		}
+	}
+	slices.Sort(columns)
 	return slices.Compact(columns)
 }

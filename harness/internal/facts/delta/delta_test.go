@@ -82,3 +82,11 @@ func TestEachSpellingOfATimeGivesTheSameSecond(t *testing.T) {
 		}
 	}
 }
+
+func TestAnEmptyObjectInPlaceOfNullChangesItsColumn(t *testing.T) {
+	old := []byte(`{"cart": null, "notes": "{}", "paid": null, "same": {}, "unset": null}`)
+	now := []byte(`{"added": {}, "cart": {}, "notes": null, "paid": 1, "same": { }}`)
+	if got := fmt.Sprint(ChangedColumns(old, now)); got != "[added cart notes paid]" {
+		t.Errorf("got %s", got)
+	}
+}

@@ -127,7 +127,7 @@ func (x *exporter) findSecret(field, value string) string {
 	if strings.HasPrefix(value, standInPrefix) || plainFigure.MatchString(value) && !hasPassword.MatchString(field) {
 		return value
 	}
-	if credential.MatchString(field) {
+	if credential.MatchString(field) || isHiddenInReports(field, value) {
 		x.addVariable(field, value)
 	}
 	for _, t := range x.typed {
@@ -137,6 +137,20 @@ func (x *exporter) findSecret(field, value string) string {
 		}
 	}
 	return value
+}
+
+var (
+	// notTyped matches the fields whose values nobody could set as a variable. Cookies get stand-ins.
+	notTyped   = regexp.MustCompile(`(?i)(?:cookie|sig|signature)$`)
+	singleWord = regexp.MustCompile(`^[\w.-]+$`)
+)
+
+// isHiddenInReports is true for a secret name, such as card_number, and for a secret form, such as that of a JWT.
+func isHiddenInReports(field, value string) bool {
+	if !singleWord.MatchString(value) { // a query with a secret inside must stay readable, so only the name counts
+		value = "text"
+	}
+	return !notTyped.MatchString(field) && redact.Value(redact.New(), map[string]string{field: value})[field] != value
 }
 
 func (x *exporter) addVariable(field, secret string) {

@@ -46,6 +46,9 @@ func TestASecretIsExportedAsAVariableWhereverItStands(t *testing.T) {
 	for _, c := range []Click{
 		{Path: "/?api_key=" + secret},
 		{Header: http.Header{"Authorization": {"Bearer " + secret}}},
+		{Header: http.Header{"X-Access-Key": {secret}}},
+		{Header: http.Header{"X-Visitor": {"eyJ" + secret + "." + secret + ".x"}}},
+		{Body: []byte(`{"card_number": "4242 ` + secret + `"}`)},
 		{Header: http.Header{"Referer": {"http://localhost/reset?token=" + secret}}},
 		{Body: []byte(`{"again": "` + secret + `", "user": {"password": "` + secret + `"}}`)},
 		{Body: []byte(`{"query": "mutation { in(word: \"` + secret + `\") }"}`)},

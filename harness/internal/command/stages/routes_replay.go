@@ -118,7 +118,7 @@ func adviceFor(k *record.Kept) (advice string) {
 		advice = "It was recorded with a session from " + loginOf(k.Session) + ". "
 	}
 	if k.Shrunk {
-		advice = "The service may not take the small file that the test sends in place of the upload; record one below 1 MiB"
+		advice += "The service may not take the small file that the test sends in place of the upload; record one below 1 MiB. "
 	}
 	if k.OwnServer {
 		advice += "If the tests give their own server other secrets or settings, pass those with --env. "

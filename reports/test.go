@@ -33,6 +33,9 @@ type Combined struct {
 	Routes              []combined.Route
 	MayRepeat, Declined []string // names of routes
 	Guessed             string   // about the schema
+
+	renamed       map[string]string
+	inOtherShards int
 }
 
 // Stage is one part of a Combined.
@@ -43,6 +46,7 @@ func NewCombined(r combined.Result) Combined {
 	c := Combined{Name: r.Name, Target: r.Target, Budget: r.Budget, Took: r.Took, Accept: r.Accept, Consumer: r.Consumer, Network: r.Network}
 	c.Untested, c.Depth, c.Request = r.Untested, r.Depth, r.Request
 	c.Routes, c.MayRepeat, c.Declined, c.Guessed = r.Routes, r.MayRepeat, r.Declined, r.Guessed
+	c.renamed, c.inOtherShards = r.Renamed, r.InOtherShards
 	for _, s := range r.Stages {
 		c.Stages = append(c.Stages, Stage(s))
 	}
@@ -54,6 +58,7 @@ func (c Combined) Result() combined.Result {
 	r := combined.Result{Name: c.Name, Target: c.Target, Budget: c.Budget, Took: c.Took, Accept: c.Accept, Consumer: c.Consumer, Network: c.Network}
 	r.Untested, r.Depth, r.Request = c.Untested, c.Depth, c.Request
 	r.Routes, r.MayRepeat, r.Declined, r.Guessed = c.Routes, c.MayRepeat, c.Declined, c.Guessed
+	r.Renamed, r.InOtherShards = c.renamed, c.inOtherShards
 	for _, s := range c.Stages {
 		r.Stages = append(r.Stages, combined.Stage(s))
 	}

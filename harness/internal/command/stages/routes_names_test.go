@@ -6,6 +6,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
+	"github.com/idemstorm/idemstorm/reports"
 )
 
 func TestAnEmptyShardPassesOnlyIfAnotherOneTestsARoute(t *testing.T) {
@@ -19,7 +20,8 @@ func TestAnEmptyShardPassesOnlyIfAnotherOneTestsARoute(t *testing.T) {
 				t.Fatal(err)
 			}
 			if chosen[0] != only {
-				exits = append(exits, combined.Result{Routes: []combined.Route{chosen[0].Route}, InOtherShards: test.inOtherShards}.Judge().Exit)
+				result := combined.Result{Routes: []combined.Route{chosen[0].Route}, InOtherShards: test.inOtherShards}
+				exits = append(exits, reports.NewCombined(result).Exit())
 			}
 		}
 		if !slices.Equal(exits, []int{want}) {

@@ -17,6 +17,7 @@ type Step struct {
 	Route   string
 	Request string // method, path and body
 	Changes []effect.Change
+	Type    string // of an event, such as paid; "" for none
 }
 
 // Twice is a change that two steps have both made.
@@ -24,7 +25,7 @@ type Twice struct {
 	Route  string `json:"route"` // of the second step
 	First  string `json:"first"`
 	Second string `json:"second"`
-	Table  string `json:"table"` // of the object
+	Table  string `json:"table"` // of the object; "" if only two events name it
 	Row    string `json:"row"`
 	Place  string `json:"place"`
 	Change string `json:"change"` // for people, such as "changed products.stock by -2"
@@ -35,16 +36,26 @@ type Twice struct {
 }
 
 // Name is how may_repeat and must_not_repeat name it.
-func (t Twice) Name() string { return t.Place + " for one row of " + t.Table }
+func (t Twice) Name() string {
+	if t.Table == "" {
+		return t.Place + " for two events"
+	}
+	return t.Place + " for one row of " + t.Table
+}
 
 // Sentence shows both steps.
 func (t Twice) Sentence() string {
+	if t.Table == "" {
+		return fmt.Sprintf("Two events about %s each %s: first %.160s, and then %.160s.", t.Row, t.Change, t.First, t.Second)
+	}
 	return fmt.Sprintf("Two steps each %s, for row %s of %s: first %.160s, and then %.160s.", t.Change, t.Row, t.Table, t.First, t.Second)
 }
 
 // Find lists the changes that two steps may both have made for one object; Confirm decides. Two steps are about one
 // object if the second names a row, and moves it on from a state in which the first has left it.
-func Find(steps []Step) []Twice { return append(find(steps, inWords), find(steps, inNumbers)...) }
+func Find(steps []Step) []Twice {
+	return slices.Concat(find(steps, inWords), find(steps, inNumbers), findInEvents(steps))
+}
 
 // Confirm keeps each change once, if two runs of the second step agree with what Find has assumed. The new rows may
 // differ only in generated values. And each run must have set the same state: a number that goes on rising is a counter.

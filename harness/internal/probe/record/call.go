@@ -86,7 +86,8 @@ func (r *recorder) readChanges(c *call, a answer, changes func(wait bool) []effe
 	r.locked(func() { isKnown, isNewIntent = c.of.looks[c.form] > 0, !c.asked.worked && c.asked.quiet == nil })
 	hasRead := c.click != nil && a.status == http.StatusOK && len(r.stores.statements().all) > 0
 	onlyReads := c.of.isGET || c.asked.onlyReads || hasRead && (isKnown || r.turns.isAwaited())
-	mayBeLate := len(r.upkeep.work(changed)) == 0 && !onlyReads && (c.isEarly || isNewIntent)
+	isWork := func(change effect.Change) bool { return !change.Expires || r.upkeep.isSession(change) } // and no claim
+	mayBeLate := !slices.ContainsFunc(r.upkeep.work(changed), isWork) && !onlyReads && (c.isEarly || isNewIntent)
 	if mayBeLate || len(c.clicked.lacks(workOf(changed))) > 0 {
 		return slices.Concat(changed, changes(true))
 	}

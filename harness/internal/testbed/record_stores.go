@@ -34,6 +34,11 @@ func (b *Testbed) answerOwnStore(d *seal.Dial, head []byte, own net.Conn) {
 }
 
 func (b *Testbed) replaceOwnStore(d *seal.Dial, driver store.Driver) error {
+	for _, s := range b.Target.Stores { // tests empty their own store, so they must never get the user's
+		if s.Address() != "" && drivers.Joining(s.URL).Name == driver.Name {
+			return errors.New("the one under stores runs already, and the tests could delete its data")
+		}
+	}
 	if driver.IsCluster != nil {
 		conn, err := d.Within(d.Context())
 		if err != nil {

@@ -58,6 +58,7 @@ func (s *session) findRefusal(ctx context.Context, pair Trial) (_ state, found b
 
 // mayHaveFarLimit reports whether many operations in a row are worth their time. One sign is the field rewind, which
 // the test writes when it meets a limit. The other is a request that counts the rows of a table to which it adds.
+// Both requests must count the same rows: count(*) WHERE key = $1 only looks for a duplicate.
 func (s *session) mayHaveFarLimit(ctx context.Context, pair Trial) bool {
 	switch t := s.service.Target; {
 	case !s.Itself || t.Version < 5 || s.service.Slow:
@@ -73,7 +74,13 @@ func (s *session) mayHaveFarLimit(ctx context.Context, pair Trial) bool {
 			name := row.Table[strings.LastIndex(row.Table, ".")+1:]
 			return row.Added && strings.Contains(strings.ToLower(step.SQL), strings.ToLower(name))
 		}
-		return step.Counts && slices.ContainsFunc(first.Rows, grows)
+		isSame := func(other schedule.Step) bool {
+			return other.SQL == step.SQL && slices.Equal(other.Params, step.Params)
+		}
+		if !step.Counts || !slices.ContainsFunc(first.Rows, grows) {
+			return false
+		}
+		return slices.ContainsFunc(s.trace(ctx, pair.sending(1), nil).Steps, isSame)
 	})
 }
 

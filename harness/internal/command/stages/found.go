@@ -54,7 +54,7 @@ func (t *Test) addLacks() error {
 	if err != nil {
 		return err
 	}
-	if len(lacks) > 0 && t.additions == mostAdditions {
+	if len(lacks) > 0 && t.additions >= mostAdditions {
 		return fmt.Errorf("%s: it needs %s, after %d other stores; write them all under stores", t.o.File, lacks[0].Line, mostAdditions)
 	}
 	var repairs []preflight.Repair

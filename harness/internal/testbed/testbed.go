@@ -359,7 +359,9 @@ func (b *Testbed) located() evidence.Stores {
 	for _, queried := range store.Having[store.Queried](&b.attached) {
 		queried.Locate(&s)
 	}
-	s.SQL = cmp.Or(b.PostgresDSN(), s.SQL)
+	if main := b.SQLStore(); main != nil && store.As[store.Queried](main) == nil { // a second SQL server has no schema
+		s.SQL = cmp.Or(b.database().DSN, s.SQL)
+	}
 	if b.Target.Running() {
 		s.SQL = b.Target.Database.URL
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/jobs"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/speed"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
@@ -20,7 +21,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
-	"github.com/idemstorm/idemstorm/harness/internal/sandbox/sleeps"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/target/renewal"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/fault"
@@ -71,8 +71,8 @@ type Work struct {
 	Facts    effect.Facts
 	Ledger   verdict.Ledger
 	Effects  []duty.Effect
-	Delays   []string      // see duty.Execution
-	Timers   sleeps.Timers // of the project's own code, that still run after the controls
+	Delays   []string     // see duty.Execution
+	Timers   speed.Timers // of the project's own code, that still run after the controls
 
 	Generated delta.Generated // the values that differ between two runs of the request
 }
@@ -151,4 +151,4 @@ func (c Calibration) Decided() bool { return c.Work != nil && c.Work.Decisive }
 func (c Calibration) MayStopHalfway() bool { return c.Check != nil && c.Check.Pace.Effects > 1 }
 
 // Timers are those that the project's own code has set; none before the controls.
-func (c Calibration) Timers() sleeps.Timers { return cmp.Or(c.Work, &Work{}).Timers }
+func (c Calibration) Timers() speed.Timers { return cmp.Or(c.Work, &Work{}).Timers }

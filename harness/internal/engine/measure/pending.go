@@ -64,3 +64,8 @@ func sendHurried(ctx context.Context, r operation.Runner, o operation.Operation,
 	_, _ = o.Send(ctx) // a timer may be a time-out of the request, which then fails
 	return ctx.Err()
 }
+
+// Timers lists the timers of the project's own code that run now.
+func Timers(r operation.Runner) speed.Timers {
+	return testbed.Preloads(r.Testbed()).Running(time.Now())
+}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"path/filepath"
 
+	"github.com/idemstorm/idemstorm/harness/internal/engine/speed"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/journal"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
@@ -11,7 +12,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/invariant"
-	"github.com/idemstorm/idemstorm/harness/internal/sandbox/sleeps"
 )
 
 // fileControls holds what the controls of a check have changed.
@@ -23,7 +23,7 @@ type Controls struct {
 	Questions  []verdict.Question
 	Suspected  []result.Suspicion
 	NotChecked []string
-	Timers     sleeps.Timers // that still run afterwards
+	Timers     speed.Timers // that still run afterwards
 	Ledger     verdict.Ledger
 	Decisive   bool // see controls.Learner.Decides
 	Gaps       []duty.Gap

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/controls"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/measure"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/observe"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
@@ -18,7 +18,6 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/judge/decide"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/invariant"
-	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 )
 
 // Proposal is a declaration for a place whose behaviour does not tell whether it is an effect.
@@ -38,7 +37,7 @@ func (c *targetCheck) showEffects(ctx context.Context) error {
 	if c.failed {
 		return nil
 	}
-	timers := testbed.Preloads(c.Bed).Running(time.Now())
+	timers := measure.Timers(c.ops)
 	learner.HasTimers = c.scheduler || timers.FireWithin() > 0
 	learner.Experiment(ctx, c.Client)
 	if c.noteScarce(o.Facts().Controls) {

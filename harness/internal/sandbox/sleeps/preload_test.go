@@ -121,8 +121,8 @@ task = loop.create_task(nap()); loop.call_later(0.5, end); loop.run_forever()`,
 		cmd.Dir, cmd.Env = dir, append(os.Environ(), p.Variables(process.Spec{Dir: dir})...)
 		out, err := cmd.CombinedOutput()
 		got := p.Running(began)
-		tooLong := []string{"the timer of 1h0m0s at " + file + ":6"}
-		if err != nil || len(got) != 5 || got.FireWithin() != 30*time.Second || !slices.Equal(got.TooLong(), tooLong) {
+		others := slices.DeleteFunc(slices.Clone(got), func(timer Timer) bool { return timer.Lasts == 30*time.Second })
+		if err != nil || len(got) != 5 || !slices.Equal(others, []Timer{{file + ":6", time.Hour}}) {
 			t.Errorf("%s: got %v, %v: %s", runtime, got, err, out)
 		}
 	}

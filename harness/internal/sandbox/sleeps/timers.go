@@ -2,7 +2,6 @@ package sleeps
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -14,12 +13,9 @@ type Timer struct {
 	Lasts time.Duration
 }
 
-// Timers has each one once. One site may set several lengths.
-type Timers []Timer
-
-// Running returns those that will still fire after some time. A process that was killed has logged no end, so a timer
-// that is long overdue does not count.
-func (p *Preloads) Running(now time.Time) Timers {
+// Running lists each timer once that will still fire after some time. One site may set several lengths. A process that
+// was killed has logged no end, so a timer that is long overdue does not count.
+func (p *Preloads) Running(now time.Time) []Timer {
 	const mostLate = 5 * time.Second
 	open := map[Timer][]entry{}
 	for _, e := range p.entries(0) {
@@ -35,28 +31,4 @@ func (p *Preloads) Running(now time.Time) Timers {
 	return slices.SortedFunc(maps.Keys(open), func(a, b Timer) int {
 		return cmp.Or(cmp.Compare(a.Site, b.Site), cmp.Compare(a.Lasts, b.Lasts))
 	})
-}
-
-// longestWatched is the longest timer for which a test waits.
-const longestWatched = time.Minute
-
-// FireWithin is the length of the longest timer for which a test waits; 0 for none.
-func (t Timers) FireWithin() (longest time.Duration) {
-	for _, timer := range t {
-		if timer.Lasts <= longestWatched {
-			longest = max(longest, timer.Lasts)
-		}
-	}
-	return longest
-}
-
-// TooLong names the other timers, as in "the timer of 1h0m0s at jobs.js:7".
-func (t Timers) TooLong() (names []string) {
-	for i, timer := range t {
-		isLongestOfSite := i+1 == len(t) || t[i+1].Site != timer.Site
-		if timer.Lasts > longestWatched && isLongestOfSite {
-			names = append(names, fmt.Sprintf("the timer of %v at %s", timer.Lasts.Round(time.Second), timer.Site))
-		}
-	}
-	return names
 }

@@ -30,7 +30,6 @@ func (s *shop) answerFirst(w http.ResponseWriter, r *http.Request) {
 }
 
 func TestAServiceThatAnswersBeforeItsFirstStepIsTestedLikeAnyOther(t *testing.T) {
-	t.Parallel()
 	const lines = "request: {path: /events, body: '{}'}\n" + bank + "    may_be: lost\nnot_compared: [keys]\n"
 	test(t, describe(t, "none", lines), "explore", "crash-points").wants(t, verdict.ExitHeld)
 	test(t, describe(t, "look-then-insert", lines), "explore").wants(t, verdict.ExitViolated, "at-most-once")

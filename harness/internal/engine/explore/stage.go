@@ -81,7 +81,7 @@ type Stage struct {
 	after    time.Duration // how long servers send statements after their answers; 0 if they send none
 
 	lastCall  atomic.Int64 // like last, for calls to other services
-	callsLate bool         // such a call has ended after the answer
+	callsLate bool         // such a call may end after the answer
 
 	mu       sync.Mutex                    // guards the following
 	seen     schedule.Footprint            // what all requests together touch, as far as it is known
@@ -144,8 +144,10 @@ const (
 func (s *Stage) FindLateSteps(ctx context.Context, send func()) error {
 	s.slow.Store(true)
 	defer s.slow.Store(false)
+	began := time.Now().UnixNano()
 	s.shape.measure(send)
 	answered := time.Now()
+	hadStep, hadCall := s.last.Load() > began, s.lastCall.Load() > began
 	select {
 	case <-time.After(actsWithin):
 	case <-ctx.Done():
@@ -154,12 +156,14 @@ func (s *Stage) FindLateSteps(ctx context.Context, send func()) error {
 	if late := time.Unix(0, s.last.Load()).Sub(answered); late > 0 {
 		s.after = max(s.after, min(4*late, actsWithin))
 	}
-	s.callsLate = s.callsLate || time.Unix(0, s.lastCall.Load()).After(answered)
+	mayStillCall := !hadCall && (!hadStep || s.after > 0) // a slow server may need longer than actsWithin
+	s.callsLate = s.callsLate || mayStillCall || time.Unix(0, s.lastCall.Load()).After(answered)
 	return nil
 }
 
-// CallsAfterAnswer reports whether FindLateSteps has seen a server call another service after it has answered.
-func CallsAfterAnswer(s *Stage) bool { return s.callsLate }
+// MayCallAfterAnswer reports whether FindLateSteps has seen a call after an answer, or a server that works after its
+// answer and had made no call before it.
+func MayCallAfterAnswer(s *Stage) bool { return s.callsLate }
 
 // gate is one proxy's side of a stage.
 type gate struct {

@@ -135,7 +135,7 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 	if usual && x.bed.FeedsItself() {
 		faults = slices.Insert(faults, 0, x.slowStep(ctx))
 	}
-	if explore.CallsAfterAnswer(x.stage) { // or the call of a warm-up would count for the struck request
+	if x.countsCalls() && explore.MayCallAfterAnswer(x.stage) { // or the call of a warm-up would count for the struck request
 		x.ops.Adopt(wait.Timing{LateEvidence: true})
 	}
 	x.replaying = o.Replayed

@@ -19,7 +19,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/userdata"
 )
 
-// The limits of a recording. docs/guides/api.md states them.
+// The limits of a recording. docs/reference/limits.md states them.
 const (
 	MostRequests     = 300       // that are kept
 	mostBytes        = 512 << 20 // of their states together

@@ -30,6 +30,9 @@ func (e experiment) room(ctx context.Context, from state, operations int) int {
 		t.Fill = operations
 	}
 	r := e.run(ctx, t)
+	if e.isOfJobs() && r.Played && r.successes() < operations { // one failure by chance would mislead the whole search
+		r = e.runAgain(ctx, t)
+	}
 	switch done := r.successes(); {
 	case e.isRateLimited(r):
 		return operations

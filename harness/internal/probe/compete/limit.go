@@ -9,7 +9,8 @@ import (
 )
 
 // kinds has a function for each kind of limit, which finds such limits in the changes of one execution. A new kind needs
-// a file with that function and a type that implements limit. Room is made in the order of this list.
+// a file with that function and a type that implements limit. Room is made in the order of this list. A kind that
+// behaves like a number also needs a case in executesBoth, findVariation and proveTotals.
 var kinds = []func(Changes, Service) []limit{
 	kind(numbersIn),
 	kind(rowCountsIn),

@@ -24,6 +24,7 @@ type printer struct {
 	refusal               int  // the status at the capacity; 201 if only a job looks at it
 	sumsRows              bool // it has no counter, and adds up its rows
 
+	failsIn     int  // the trial, from 1, whose last request gets a 500; 0 for none
 	rateLimit   int  // how many requests it takes; 0 for any number
 	rateInStore bool // a rewind resets the count of requests
 	requests    int
@@ -62,6 +63,8 @@ func (p *printer) Run(_ context.Context, t Trial) (Result, error) {
 		switch {
 		case p.rateLimit > 0 && p.requests > p.rateLimit:
 			status = http.StatusTooManyRequests
+		case len(p.trials) == p.failsIn && n == t.Fill+len(t.Order)-1:
+			status = http.StatusInternalServerError
 		case t.Duplicate && n > 0:
 		case used+pages > p.capacity:
 			status = p.refusal
@@ -106,6 +109,18 @@ func TestTheSearchLeavesRoomForOneHoweverTheServiceRefuses(t *testing.T) {
 					t.Fatalf("%+v: found %v, with room for %d, in %d trials", given, found, p.roomIn(near.Trial), len(p.trials))
 				}
 			}
+		}
+	}
+}
+
+func TestOneFailedRequestDoesNotHideTheLimitOfAJob(t *testing.T) {
+	for trial := 2; trial < 30; trial++ {
+		p := printer{pages: 5, capacity: 700_000, refusal: http.StatusCreated, failsIn: trial}
+		s := newSession(&p, Options{Itself: true})
+		watched := s.limitsIn(s.run(t.Context(), Trial{}.sending(0)).Rows)[:1]
+		near, found := experiment{s, watched}.search(t.Context(), watched[0].narrow(Trial{}))
+		if !found || p.roomIn(near.Trial) != 1 {
+			t.Errorf("after a failure in trial %d: found %v, with room for %d", trial, found, p.roomIn(near.Trial))
 		}
 	}
 }

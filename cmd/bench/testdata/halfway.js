@@ -29,6 +29,7 @@ const mistakes = {
   },
   // A start takes the latest order for unpaid. Only a kill after the last commit shows that.
   async forgets() {
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2000) // a slow start must not hide the mistake
     await pool.query('UPDATE orders SET paid = false WHERE key = (SELECT key FROM orders ORDER BY xmin::text::int DESC LIMIT 1)')
     serve((key, amount) => save(key, amount).then(() => credit(key, amount)))
   },

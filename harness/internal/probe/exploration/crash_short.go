@@ -46,6 +46,7 @@ func (x *crashRun) killsOnlyInside(o CrashOptions) bool {
 func (x *crashRun) killsOfRequest(ctx context.Context, hasInner bool) (outer explore.OuterKills, err error) {
 	owes := x.opts.series.OwesRestart
 	outer.AfterLast = !x.known.Snapshot().Serving.SilentStart && (owes == nil || owes())
+	x.spareAllowed = x.spareAllowed && !outer.AfterLast // the retry must follow that start, however long it takes
 	if hasInner {
 		err = x.verifier.VerifyRestart(ctx)
 	}

@@ -107,7 +107,7 @@ func (s *redisServer) written(ctx context.Context) (w written, err error) {
 		s.stopTracking()
 	}
 	s.tracker, err = openTracker(ctx, s.client.Options().Addr)
-	return written{flushed: true}, err
+	return written{keys: map[string]bool{}, flushed: true}, err
 }
 
 func (s *redisServer) findDatabases(ctx context.Context) (swapped bool, err error) {

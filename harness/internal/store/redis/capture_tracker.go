@@ -25,6 +25,16 @@ type written struct {
 	flushed bool
 }
 
+// isWithin reports whether only some keys were written.
+func (w written) isWithin(keys map[string]bool) bool {
+	for key := range w.keys {
+		if !keys[key] {
+			return false
+		}
+	}
+	return !w.flushed
+}
+
 func openTracker(ctx context.Context, addr string) (*tracker, error) {
 	conn, err := new(net.Dialer).DialContext(ctx, "tcp", addr)
 	if err != nil {

@@ -20,6 +20,7 @@ type checkpoint struct {
 
 	expiring []*savedKey // the shortest life first
 	unread   []string    // streams with work for a group; reading and acknowledging count as no writes
+	since    written     // what the tracker has named after the last rewind
 
 	state store.State // nil before Advance
 }
@@ -123,6 +124,9 @@ func (c *checkpoint) eachWritten(ctx context.Context, visit func(db int, keys []
 	if err != nil {
 		return err
 	}
+	maps.Copy(w.keys, c.since.keys)
+	w.flushed = w.flushed || c.since.flushed
+	c.since = written{}
 	keys := slices.Concat(slices.Collect(maps.Keys(w.keys)), c.unread, c.aged())
 	for db := range c.server.databases {
 		if w.flushed || swapped {
@@ -156,24 +160,48 @@ func (c *checkpoint) aged() (keys []string) {
 	return keys
 }
 
-// Rewind implements store.Checkpoint. It is one transaction, so a worker that wakes up finds all of its job.
+// mostRestores bounds the restores of one rewind, for a service that never stops writing new keys.
+const mostRestores = 4
+
+// Rewind implements store.Checkpoint. It restores again if the service has written another key meanwhile. For example,
+// a worker moves job 7 into the list "active" just before the restore removes that job. The list would then hold a job
+// that can never end.
 func (c *checkpoint) Rewind(ctx context.Context) ([]store.RowChange, error) {
+	for range mostRestores {
+		restored, err := c.restore(ctx)
+		if err == nil {
+			c.since, err = c.server.written(ctx)
+		}
+		if err != nil {
+			c.server.stopTracking() // the names are lost, so the next call takes all keys
+			return nil, err
+		}
+		if c.since.isWithin(restored) {
+			break
+		}
+		maps.Copy(c.since.keys, restored)
+	}
+	return nil, nil
+}
+
+// restore puts the written keys back, and returns their names. It is one transaction, so a worker that wakes up finds
+// all of its job.
+func (c *checkpoint) restore(ctx context.Context) (map[string]bool, error) {
 	tx, now := c.server.client.TxPipeline(), time.Since(c.taken)
+	restored := map[string]bool{}
 	err := c.eachWritten(ctx, func(db int, keys []string) error {
 		args := []any{db}
 		for _, name := range keys {
 			k := cmp.Or(c.keys[db][name], new(savedKey))
 			args, k.restored = append(args, k.dump, k.lives.Milliseconds()), now
+			restored[name] = true
 		}
 		return tx.Eval(ctx, restoreScript, keys, args...).Err()
 	})
 	if err == nil {
 		_, err = tx.Exec(ctx)
 	}
-	if err != nil {
-		c.server.stopTracking() // the names are lost, so the next call takes all keys
-	}
-	return nil, err
+	return restored, err
 }
 
 // Close implements store.Checkpoint.

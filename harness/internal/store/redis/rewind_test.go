@@ -3,7 +3,9 @@
 package redisstore
 
 import (
+	"context"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -53,5 +55,42 @@ func TestARewindKeepsTimesToLiveAndBlockedWorkers(t *testing.T) {
 	do("FLUSHALL")
 	if must(saved.Rewind(ctx)); db.DBSize(ctx).Val() != 4 {
 		t.Errorf("after a flush, the keys are %v", db.Keys(ctx, "*").Val())
+	}
+}
+
+// beforeTransaction acts before a client sends MULTI.
+type beforeTransaction func()
+
+func (beforeTransaction) DialHook(next goredis.DialHook) goredis.DialHook          { return next }
+func (beforeTransaction) ProcessHook(next goredis.ProcessHook) goredis.ProcessHook { return next }
+
+func (act beforeTransaction) ProcessPipelineHook(next goredis.ProcessPipelineHook) goredis.ProcessPipelineHook {
+	return func(ctx context.Context, commands []goredis.Cmder) error {
+		if commands[0].Name() == "multi" {
+			act()
+		}
+		return next(ctx, commands)
+	}
+}
+
+func TestARewindLeavesNoPartOfAJobThatAWorkerTakesMeanwhile(t *testing.T) {
+	s, db := started(t)
+	ctx := t.Context()
+	saved, err := s.Checkpoint(ctx)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer saved.Close(ctx)
+	taken := ""
+	saved.(*checkpoint).server.client.AddHook(beforeTransaction(sync.OnceFunc(func() {
+		taken = db.RPopLPush(ctx, "wait", "active").Val()
+	})))
+	for range 2 { // the second job has the keys that the first rewind has restored
+		db.HSet(ctx, "job:7", "name", "pack")
+		db.LPush(ctx, "wait", "7")
+		_, err = saved.Rewind(ctx)
+		if left := db.Keys(ctx, "*").Val(); err != nil || taken != "7" || len(left) > 0 {
+			t.Fatalf("the worker has taken %q, and the rewind has left %v: %v", taken, left, err)
+		}
 	}
 }

@@ -104,12 +104,8 @@ func Rest(d time.Duration) Condition {
 // alone may be a slow handler. The time counts only while counts returns true.
 func Blocked(counts func() bool) Condition {
 	return Condition{func(ctx context.Context, w *Work) {
-		sent := w.service.Sent()
-		goesOn := func() bool {
-			before := sent
-			sent = w.service.Sent()
-			return sent != before || !counts() || !w.service.WaitsForLock(ctx)
-		}
+		hasSent := w.hasSent()
+		goesOn := func() bool { return hasSent() || !counts() || !w.service.WaitsForLock(ctx) }
 		_, _ = tracker.End{Quiet: time.Second, Changed: goesOn}.Await(ctx)
 	}}
 }

@@ -68,6 +68,8 @@ func (f *fake) Changes(context.Context) (w effect.Window) {
 	return w
 }
 
+func (f *fake) Sent() int64 { return int64(len(f.Changes(context.Background()).Changes)) }
+
 func (f *fake) Lacks(ctx context.Context, executions int) bool {
 	return len(f.Changes(ctx).Changes) < executions
 }

@@ -18,8 +18,21 @@ func (w freeJobs) Wait(ctx context.Context, p Purpose, sent Sent) (Completion, e
 	case sent.Enough != nil:
 		missing := func() bool { return !sent.Enough(w.window.Changes(ctx)) }
 		return w.awaitFreely(ctx, w.untilEnough(p, missing)), nil
+	case p.IsControl():
+		return w.awaitFreely(ctx, w.untilLastStep(w.Profile().silence(p), service.Promptly/2)), nil
 	}
 	return w.awaitFreely(ctx, tracker.End{AtLeast: w.Profile().silence(p)}), nil
+}
+
+// untilLastStep waits for some time. A server that works after its answer must also have sent nothing for a while. For
+// example, a consumer acknowledges first, and usually commits 5 ms later. Just after its start it needs 80 ms, and its
+// row would then count for the next operation.
+func (w freeJobs) untilLastStep(atLeast, quiet time.Duration) tracker.End {
+	end := tracker.End{AtLeast: atLeast}
+	if f := w.Profile(); f.Measured.LateSteps && f.Lag() == 0 {
+		end.Changed, end.Quiet, end.AtMost = w.hasSent(), quiet, Tick
+	}
+	return end
 }
 
 // untilEnough is the wait of an operation whose caller knows what must come.
@@ -44,5 +57,5 @@ func (w freeJobs) afterSetup(ctx context.Context, p Purpose) {
 }
 
 func (w freeJobs) catchUp(ctx context.Context, sinceAnswer time.Duration) {
-	w.awaitFreely(ctx, tracker.End{AtLeast: w.Profile().silence(WarmUp) - sinceAnswer})
+	w.awaitFreely(ctx, w.untilLastStep(w.Profile().silence(WarmUp)-sinceAnswer, service.Promptly))
 }

@@ -17,6 +17,7 @@ const (
 type Timing struct {
 	Lag          time.Duration // from an answer to the last change of its request
 	LateEvidence bool          // the evidence of an execution was not there at its answer
+	LateSteps    bool          // a server sends steps after its answer, also if they are too quick to show a Lag
 	HiddenWorker bool          // nothing shows the end of a worker's work
 }
 

@@ -94,3 +94,22 @@ func TestAnOperationThatNobodyEndsGetsTheRestOfItsTimeOnce(t *testing.T) {
 		t.Errorf("the operation took %v, want its effects_within", took)
 	}
 }
+
+func TestTheStepsAfterAnAnswerEndBeforeTheNextOperation(t *testing.T) {
+	for name, end := range map[string]func(context.Context, *Work){
+		"a control": func(ctx context.Context, w *Work) { _, _ = w.Wait(ctx, Control, Sent{}) },
+		"a warm-up": func(ctx context.Context, w *Work) { _ = w.Await(ctx, Settled()) },
+	} {
+		for _, lateSteps := range []bool{false, true} {
+			const commit = 320 * ms
+			took := fake{writes: []time.Duration{80 * ms, 160 * ms, 240 * ms, commit}}.timed(t, func(ctx context.Context, w *Work) {
+				w.Adopt(Timing{LateSteps: lateSteps})
+				w.NoteBegin()
+				end(ctx, w)
+			})
+			if lateSteps && (took < commit || took > Tick) || !lateSteps && took > Moment {
+				t.Errorf("%s, late steps %v: the wait took %v", name, lateSteps, took)
+			}
+		}
+	}
+}

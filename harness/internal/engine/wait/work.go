@@ -100,6 +100,7 @@ func (w *Work) Adopt(t Timing) {
 	w.locked(func() {
 		w.measured.Lag = max(w.measured.Lag, t.Lag)
 		w.measured.LateEvidence = w.measured.LateEvidence || t.LateEvidence
+		w.measured.LateSteps = w.measured.LateSteps || t.LateSteps
 		w.measured.HiddenWorker = w.measured.HiddenWorker || t.HiddenWorker
 	})
 }
@@ -128,6 +129,16 @@ func (w *Work) awaitFreely(ctx context.Context, end tracker.End) Completion {
 		return Completion{Unfinished: ErrQueued}
 	}
 	return Completion{}
+}
+
+// hasSent returns a function that reports whether the service has sent something since its last call.
+func (w *Work) hasSent() func() bool {
+	sent := w.service.Sent()
+	return func() bool {
+		before := sent
+		sent = w.service.Sent()
+		return sent != before
+	}
 }
 
 func (w *Work) resumeJobs() {

@@ -88,6 +88,7 @@ func (x *Exploration) warm(ctx context.Context) error {
 		}
 	}
 	err = x.measureRequest(ctx, isLazy)
+	x.ops.Adopt(wait.Timing{LateSteps: explore.WorksAfterAnswer(x.stage)})
 	x.bed.Attached().Jobs.ExpectFaults()
 	if err == nil {
 		x.keepCalibration()

@@ -13,7 +13,7 @@ func realignArrays(found map[Path]Delta, old, now Row) {
 	resized := map[Path]bool{} // Inner ends with the dot before an index
 	for at := range found {
 		if at.Length && !at.Element {
-			resized[Path{Column: at.Column, Inner: strings.TrimSuffix(at.Inner, lengthName)}] = true
+			resized[at.array()] = true
 		}
 	}
 	if len(resized) == 0 {
@@ -27,6 +27,16 @@ func realignArrays(found map[Path]Delta, old, now Row) {
 	for array := range resized {
 		compareElements(found, array, before[array], after[array])
 	}
+}
+
+// array turns the path of a length, such as ".lines.length", into ".lines.".
+func (p Path) array() Path {
+	return Path{Column: p.Column, Inner: strings.TrimSuffix(p.Inner, lengthName)}
+}
+
+// Elements lists the elements of the array whose length stands at a path.
+func (r Row) Elements(length Path) []Row {
+	return r.elements(map[Path]bool{length.array(): true})[length.array()]
 }
 
 // arrayAmong finds the array through which a path leads.

@@ -100,12 +100,16 @@ func (m *Model) isStepOfOne(a aspect) bool {
 // valueOfKeys is the number that the keys of a table hold, in a store of keys.
 func valueOfKeys(table string) aspect { return aspect{Place: Place{table, "value"}, quantity: amount} }
 
-// groundOfCount judges a step of one. It is work if it uses something up, if the client is told of it, or if nothing
-// else can be the work. Otherwise it may count attempts, versions or the generations of a cache.
+// groundOfCount judges a step of one. It is work if it uses something up, if the client is told of it, if it counts
+// what the requests have sent, or if nothing else can be the work. Otherwise it may count attempts, versions or the
+// generations of a cache.
 func (m *Model) groundOfCount(a aspect) ground {
 	steps := append(talliesOf(m.firsts, a), talliesOf(m.serial, a)...)
 	usesUp := steps.some(func(t *tally) bool { return t.existing && t.net.Sign() < 0 })
 	if usesUp || m.isTold(a.Place) || steps.some((*tally).exists) && !m.hasWorkBesideCounts() {
+		return shownWork
+	}
+	if m.appendsValueOfRequest(a.Place) {
 		return shownWork
 	}
 	return assumedWork("It moves in steps of one, as a count of attempts does.")
@@ -162,18 +166,44 @@ func (w *measured) amountsIn(table string, of *measured) map[path]bool {
 	return out
 }
 
+// copied says that a value of the request stands at a path of the data.
+type copied struct{ from, to path }
+
+// addCopies notes which values of a row, or of a part of it, the request has too. Its key does not count.
+func (w *measured) addCopies(found map[copied]bool, r *row, part values) {
+	for at, text := range part {
+		if text == w.Key || text == r.id || text == "" {
+			continue
+		}
+		for _, from := range w.request.pathsOf(text) {
+			found[copied{from, at}] = true
+		}
+	}
+}
+
 // holdsValueOfRequest reports whether the new rows of a table hold the same member of each request, apart from its key.
 func (m *Model) holdsValueOfRequest(table string) bool {
-	type copied struct{ from, to path }
 	return len(inAll(m.withVaried(m.firsts, rowsOf(table, added)), func(w *measured) map[copied]bool {
 		out := map[copied]bool{}
 		for _, r := range w.newRows(table) {
-			for at, text := range r.document().values() {
-				if text == w.Key || text == r.id || text == "" {
+			w.addCopies(out, r, r.document().values())
+		}
+		return out
+	})) > 0
+}
+
+// appendsValueOfRequest is holdsValueOfRequest for an array, whose length is the place. A document store keeps a
+// product's reviews in the array products.reviews, where an SQL database has rows.
+func (m *Model) appendsValueOfRequest(length Place) bool {
+	return len(inAll(m.withVaried(m.firsts, aspect{Place: length, quantity: amount}), func(w *measured) map[copied]bool {
+		out := map[copied]bool{}
+		for _, r := range w.rows {
+			for at := range r.cells {
+				if !at.Length || m.place(r.store, r.table, at) != length {
 					continue
 				}
-				for _, from := range w.request.pathsOf(text) {
-					out[copied{from, at}] = true
+				for _, element := range r.document().values().Elements(at) {
+					w.addCopies(out, r, element)
 				}
 			}
 		}

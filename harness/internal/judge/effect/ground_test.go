@@ -3,6 +3,7 @@ package effect_test
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -76,6 +77,34 @@ func TestACallFailsAServiceOnlyOnAShownGround(t *testing.T) {
 			if e.Ground == "" {
 				t.Errorf("%s: %+v has no ground", name, e)
 			}
+		}
+	}
+}
+
+// An execution adds a rating to a product, and one element to its array. The tested one adds two elements.
+func TestAnArrayIsWorkIfItsElementsHoldWhatWasAskedFor(t *testing.T) {
+	for element, wantFailure := range map[string]bool{`{"comment": "Great"}`: true, `"Great"`: true, `{"step": "tried"}`: false} {
+		window := func(kind effect.Kind, n, elements int) effect.Window {
+			const product = `{"id": 7, "stars": %d, "list": [%s]}`
+			list := strings.Join(slices.Repeat([]string{element}, elements), ",")
+			w := effect.Window{Kind: kind, Key: fmt.Sprint("operation-", n), Request: `{"comment": "Great"}`, End: time.Unix(1e9, 0)}
+			if elements > 0 {
+				w.Changes = []effect.Change{{
+					Store: effect.Postgres, Tx: "1", Table: "products", Row: "7",
+					Old: fmt.Appendf(nil, product, 40, ""), New: fmt.Appendf(nil, product, 45, list),
+				}}
+			}
+			return w
+		}
+		f := effect.Facts{Started: time.Unix(1e9, 0)}
+		for n := range 3 {
+			f.Controls = append(f.Controls, window(effect.Fresh, n, 1), window(effect.Repetition, n, 0))
+		}
+		tested := window(effect.Tested, 9, 2)
+		tested.Done = 1
+		j := invariant.JudgeEffects(effect.Classify(f).Compare(tested))
+		if failed := len(j.Violated) > 0; failed != wantFailure || !failed && len(j.Questions) == 0 {
+			t.Errorf("%s: violated %+v, open %q", element, j.Violated, j.Open)
 		}
 	}
 }

@@ -95,6 +95,12 @@ func TestTheProposedWorkerIsOneOfTheProject(t *testing.T) {
 		"npm, run, worker":      npm(`"worker": "tsx a.ts"`),
 		"go, run, ./cmd/worker": {"cmd/worker/main.go": ""},
 		"...":                   {"static/worker.js": ""},
+
+		"go, run, ./cmd/mailer": {"cmd/mailer/main.go": "package main\nvar s = asynq.NewServer(r, c)", "cmd/api/main.go": "package main"},
+		"node, src/pay.js": {
+			"package.json": "{}", "pay.test.js": "require('bullmq'); new Worker()", "resize.js": "require('worker_threads'); new Worker()",
+			"src/pay.js": "const { Worker } = require('bullmq');\nnew Worker('payments', pay);",
+		},
 	} {
 		if got := files.read(t).WorkerLine([]string{"gunicorn"}); got != "companions: [{name: worker, command: ["+want+"]}]" {
 			t.Errorf("%s, want %s", got, want)

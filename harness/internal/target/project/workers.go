@@ -19,11 +19,17 @@ var (
 	mayHaveCeleryApp = regexp.MustCompile(`(^|/)(\w*celery\w*|tasks|worker|app|main|__init__)\.py$`)
 	makesCeleryApp   = regexp.MustCompile(`(?m)^\w+ *(: *\w+ *)?= *((celery\.)?Celery|\w*celery\w*)\(`)
 	isWorkerFile     = regexp.MustCompile(`(^|/)workers?((/index)?\.[cm]?[jt]s|/main\.go)$`)
+
+	isProgramText = regexp.MustCompile(`\.([cm]?[jt]s|go)$`)
+	isTestFile    = regexp.MustCompile(`[._](test|spec)\.\w+$`)
+	// takesJobs matches a program that imports a job library, and calls the function with which that library takes jobs.
+	takesJobs = regexp.MustCompile(`(?s)['"]bullmq['"].*\bnew (\w+\.)?Worker\b|['"]bull['"].*\.process\(|['"]pg-boss['"].*\.work[(<]|` +
+		`\bpackage main\b.*\b(asynq\.NewServer|river\.AddWorker)\(`)
 )
 
 // workerFinders are the ways to find the command of a worker, the likeliest first.
 var workerFinders = []func(p Project, server []string) (commands []string){
-	Project.workerScripts, Project.celeryWorkers, Project.sidekiqWorkers, Project.workerFiles,
+	Project.workerScripts, Project.celeryWorkers, Project.sidekiqWorkers, Project.workerFiles, Project.workerCode,
 }
 
 // Workers lists the commands that may start a worker. Each is a guess until it has taken a job. server is the command
@@ -33,7 +39,11 @@ func (p Project) Workers(server []string) (commands []string) {
 		return nil
 	}
 	for _, find := range workerFinders {
-		commands = append(commands, find(p, server)...)
+		for _, command := range find(p, server) {
+			if !slices.Contains(commands, command) {
+				commands = append(commands, command)
+			}
+		}
 	}
 	return commands
 }
@@ -87,8 +97,18 @@ func (p Project) sidekiqWorkers([]string) []string {
 	return []string{"bundle exec sidekiq"}
 }
 
-func (p Project) workerFiles(server []string) (commands []string) {
-	for _, file := range p.files(isWorkerFile) {
+func (p Project) workerFiles(server []string) []string {
+	return p.commandsThatRun(p.files(isWorkerFile), server)
+}
+
+// workerCode finds a worker by what it does, whatever its file is called.
+func (p Project) workerCode(server []string) []string {
+	files := slices.DeleteFunc(p.filesWith(isProgramText, takesJobs), isTestFile.MatchString)
+	return p.commandsThatRun(sourcesFirst(files), server)
+}
+
+func (p Project) commandsThatRun(files, server []string) (commands []string) {
+	for _, file := range files {
 		isLikeServer := slices.ContainsFunc(server, func(word string) bool { return path.Ext(word) == path.Ext(file) })
 		switch isTyped := strings.HasSuffix(file, "ts"); {
 		case path.Ext(file) == ".go":

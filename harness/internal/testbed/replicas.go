@@ -52,6 +52,9 @@ func (b *Testbed) startReplicas(ctx context.Context) error {
 	startsInTurn := inTurn.Load()
 	together := replicas > 2 || replicas == 2 && !firstAlone
 	group, starting := errgroup.WithContext(ctx)
+	if together {
+		starting = launch.BesideOthers(starting)
+	}
 	exited := make(chan *target.Replica, replicas)
 	var given []target.Addresses
 	for n := 1; n <= replicas; n++ {

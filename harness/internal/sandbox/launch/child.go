@@ -111,7 +111,7 @@ func (c *Child) run(ctx context.Context, program process.Spec, way *shortcut.Sta
 		program.Start = way.Run
 	}
 	lastLine := process.LastLineOf(program.Log)
-	watch := watchStart(program.Log)
+	watch := watchStart(ctx, program.Log)
 	proc, err := process.Start(program)
 	if err != nil {
 		return fmt.Errorf("%s.command: %w; check the program's name and start.dir", c.spec.Field, err)

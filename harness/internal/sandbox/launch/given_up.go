@@ -1,6 +1,7 @@
 package launch
 
 import (
+	"context"
 	"io"
 	"os"
 	"slices"
@@ -33,6 +34,16 @@ type startState struct {
 	unchanged  time.Duration // since a process last began or ended
 	idle       time.Duration // since a process last computed
 	isAwaiting func() bool   // a process has a connection, and may wait for an answer on it
+
+	besideOthers bool // see BesideOthers
+}
+
+type besideOthersKey struct{}
+
+// BesideOthers marks the starts of servers that start together, and of which each gets another start alone if it fails.
+// Two of them may meet in a migration. The loser then often logs the error, and lives on without ever listening.
+func BesideOthers(ctx context.Context) context.Context {
+	return context.WithValue(ctx, besideOthersKey{}, true)
 }
 
 // hasFailed reports whether the server has ended. The fewer signs agree, the longer the command must have rested.
@@ -41,10 +52,16 @@ func (s startState) hasFailed() bool {
 		return true
 	}
 	rest := min(s.silent, s.unchanged, s.idle)
-	if !s.LostChild || rest < reportedWithin {
+	if rest < reportedWithin {
 		return false
 	}
 	hasError := process.LastError(process.Tail(s.log, 4)) >= 0
+	if s.besideOthers && hasError {
+		return true
+	}
+	if !s.LostChild {
+		return false
+	}
 	if rest < retriesWithin {
 		return s.WatchesFiles && hasError && !s.isAwaiting()
 	}
@@ -66,9 +83,10 @@ type startWatch struct {
 }
 
 // watchStart precedes a start.
-func watchStart(log string) *startWatch {
+func watchStart(ctx context.Context, log string) *startWatch {
 	now := time.Now()
 	w := &startWatch{log: log, looked: now, wrote: now, changed: now, computed: now}
+	w.state.besideOthers = ctx.Value(besideOthersKey{}) != nil
 	earlier, err := os.Stat(log)
 	if err == nil {
 		w.read = earlier.Size()
@@ -99,6 +117,8 @@ func (w *startWatch) hasFailed(group int) bool {
 		Tree: tree, log: log[max(0, len(log)-keptBytes):],
 		silent: now.Sub(w.wrote), unchanged: now.Sub(w.changed), idle: now.Sub(w.computed),
 		isAwaiting: func() bool { return process.HasConnection(group) },
+
+		besideOthers: w.state.besideOthers,
 	}
 	return w.state.hasFailed()
 }

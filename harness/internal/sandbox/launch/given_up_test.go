@@ -35,7 +35,25 @@ func TestAStartHasFailedOnlyIfItsServerHasEnded(t *testing.T) {
 		"its report is not whole":           {process.Tree{}, thread, moment, long, long, true, false},
 		"another thread has ended":          {process.Tree{}, "Exception in thread mailer:\n", long, long, long, true, false},
 	} {
-		s := startState{c.tree, c.log, c.silent, c.unchanged, c.idle, func() bool { return c.connected }}
+		s := startState{c.tree, c.log, c.silent, c.unchanged, c.idle, func() bool { return c.connected }, false}
+		if s.hasFailed() != c.want {
+			t.Errorf("%s: want %v", name, c.want)
+		}
+	}
+}
+
+func TestAStartBesideOthersHasFailedIfItRestsAfterAnError(t *testing.T) {
+	const refused = "Unhandled rejection DatabaseError: type users exists\n    at query (db.js:3:1)\n"
+	for name, c := range map[string]struct {
+		log  string
+		idle time.Duration
+		want bool
+	}{
+		"it has lost a race":  {refused, reportedWithin, true},
+		"it is still at work": {refused, 0, false},
+		"it waits for a lock": {"migrating\n", retriesWithin, false},
+	} {
+		s := startState{log: c.log, silent: retriesWithin, unchanged: retriesWithin, idle: c.idle, besideOthers: true}
 		if s.hasFailed() != c.want {
 			t.Errorf("%s: want %v", name, c.want)
 		}
@@ -45,7 +63,7 @@ func TestAStartHasFailedOnlyIfItsServerHasEnded(t *testing.T) {
 func TestAStartReadsOnlyItsOwnPartOfTheLog(t *testing.T) {
 	log := filepath.Join(t.TempDir(), "log")
 	err := os.WriteFile(log, []byte("earlier\n"), 0o600)
-	w := watchStart(log)
+	w := watchStart(t.Context(), log)
 	err = errors.Join(err, os.WriteFile(log, []byte("earlier\nnow\n"), 0o600))
 	got := w.readLog() + w.readLog()
 	if err != nil || got != "now\n" {

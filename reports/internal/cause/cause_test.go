@@ -204,6 +204,16 @@ func TestAJobThatEndsInAnotherTransactionIsTheCause(t *testing.T) {
 	}
 }
 
+func TestAWriteThatAClientLibraryRepeatsIsNamed(t *testing.T) {
+	steps := []schedule.Step{{Store: schedule.Redis, Kind: schedule.Statement, SQL: "XADD orders … …", Writes: true}}
+	outcome := schedule.Outcome{Violated: []schedule.Violation{{Invariant: twice, Published: true}}}
+	for tries, want := range map[int]string{1: repeatSafely, 2: declareCopies} {
+		if got := OfCrash(steps, schedule.CrashPoint{Step: 1, Fault: "cut-after", Tries: tries, Outcome: outcome}); got.Advice != want {
+			t.Errorf("%d tries: %v", tries, got)
+		}
+	}
+}
+
 func TestACallThatTheServiceRepeatsByItselfIsNotBlamedOnTheClient(t *testing.T) {
 	var steps []schedule.Step
 	for _, taken := range play(twice, "1"+claim, "1h POST /sms").Steps {

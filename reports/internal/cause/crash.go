@@ -31,6 +31,7 @@ const (
 	stayOpen       = "A call without an answer may have been carried out. Answer 5xx, store nothing, and let the retry call again under the same key."
 	queueLast      = "Queue the job after the commit, and again if a retry finds its work undone. Or let the job fail until it finds the rows."
 	answerDoubt    = "An error does not mean that nothing was committed. Answer 5xx for an error of the database."
+	repeatSafely   = "A write without an answer may have taken effect. Give it an id by which its store or its receiver knows a repetition, or turn the client's retries off."
 	keepKey        = "An error does not mean that nothing was committed. Keep the key unless its work was rolled back."
 )
 
@@ -160,6 +161,9 @@ func (p crashed) explain() (conclusion, advice string) {
 	struckCall := func(a *access) bool { return a.isCall() && a.number == p.Step }
 	ofJob := func(a *access) bool { return a.Actor > 0 && a.isSQL() }
 	ofRequest := func(a *access) bool { return a.Actor == 0 }
+	isDoubled := func(a *access) bool {
+		return a.number == p.Step && ofRequest(a) && (showsRowsOf(worst, a.object) || worst.Published && a.isKey())
+	}
 	inJob := len(p.missing) > 0 && !has(p.missing, ofRequest)
 	// No SQL transaction can mark a job as done that its request has queued in another store.
 	queuedElsewhere := has(p.durable, func(a *access) bool { return ofRequest(a) && !a.isSQL() && !a.isCall() })
@@ -219,6 +223,8 @@ func (p crashed) explain() (conclusion, advice string) {
 		return "The retry repeated the part that was done.", uniqueWork
 	case again && !has(p.missing, marks) && p.Saw == "failed" && has(p.durable, takesKey):
 		return "The claim was saved, and the retry did the work again, so the service deleted the key after the error.", keepKey
+	case worst.Invariant == "at-most-once" && p.Tries == 1 && p.Fault == "cut-after" && has(p.durable, isDoubled):
+		return "The answer to this write was lost, and the service or its client library sent the write again.", repeatSafely
 	}
 	return "", ""
 }

@@ -60,6 +60,28 @@ func TestTheFindingOfAPairStandsAtBothRoutesUnlessItIsAccepted(t *testing.T) {
 	wantParts(t, verdictOf(t, c), "✓ "+sell+" passed")
 }
 
+func TestAShortTestShowsTheLimitsOfItsFileAndCountsThoseOfItsSearch(t *testing.T) {
+	const ofFile, ofSearch = "work that comes late; effects_within waits for it", "a switch that did not come again"
+	search := Stage{Name: "explore", Route: "POST /a", Orders: new(orderedResult()), NotChecked: []string{ofSearch}}
+	api := ofRoutes(search)
+	api.Depth, api.Stages[0].NotChecked = combined.Short, []string{ofFile}
+	one := api
+	one.Routes = nil
+	for _, c := range []Combined{one, api} {
+		got := verdictOf(t, c)
+		wantParts(t, got, "Not checked: "+ofFile, "The report lists 1 limit of the search.")
+		if strings.Contains(got, ofSearch) {
+			t.Error(got)
+		}
+		dir := t.TempDir()
+		if err := c.Save(dir); err != nil {
+			t.Fatal(err)
+		}
+		page, _ := os.ReadFile(filepath.Join(dir, HTMLFile))
+		wantParts(t, string(page), ofFile, ofSearch)
+	}
+}
+
 func TestAnUnfinishedRouteIsNoQuestion(t *testing.T) {
 	open := asking("race", "It changed by 2.", "visits.n")
 	open.Route = "POST /a"

@@ -196,7 +196,9 @@ func runTest(cmd *cobra.Command, f testFlags) error {
 		Progress: func(stage string) harness.Progress {
 			return f.progressOf(show, stage)
 		},
-		Tell: func(line string) { writeNote(show.LineWriter(os.Stderr, atTerminal), os.Stderr, "idemstorm: "+line) },
+		Tell: func(line string) {
+			writeNote(pulse.Follow(show.LineWriter(os.Stderr, atTerminal)), os.Stderr, "idemstorm: "+line)
+		},
 	}
 	if f.curl.listen {
 		o.Listen = os.Stdin

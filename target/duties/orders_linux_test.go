@@ -42,7 +42,11 @@ func TestTheJobsOfTwoRequestsMeet(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			p := newProject(t, c.variables)
 			p.add("idemstorm.yaml", order+c.workers)
-			p.run(c.exit, c.says, "test", "--out=out")
+			if c.exit == 0 { // a pass only counts the limits of its search
+				p.run(0, "of the search", "test", "--out=out")
+			} else {
+				p.run(c.exit, c.says, "test", "--out=out")
+			}
 			p.run(c.exit, c.says, "check", "out")
 		})
 	}
@@ -64,7 +68,11 @@ func TestADuplicateThatALimitRefusesDoesNotPass(t *testing.T) {
 func TestADuplicateThatIsReplayedAtALimitPasses(t *testing.T) {
 	p := newProject(t, "LOOKS=")
 	p.add("idemstorm.yaml", withdrawal)
-	p.run(0, "the value 3 in shelves.books", "test")
+	out := p.run(0, "The report lists 1 limit of the search.", "test", "--out=out")
+	if strings.Contains(out, "brings a limit near") {
+		t.Errorf("a pass shows how the search works:\n%s", out)
+	}
+	p.run(0, "the value 3 in shelves.books", "check", "out")
 }
 
 func TestTheRefusalOfALimitIsNotRecommendedForRetries(t *testing.T) {

@@ -42,6 +42,8 @@ type Test struct {
 	Duties             []string       // what was done, and what was not
 	Optional           []LeftOutGroup // checks that need more lines in the target file
 
+	searchLimits int // see KeepOwnLimits
+
 	dir      string // of the saved test, for the commands that name it
 	Rejudged bool   // the verdict follows from saved facts
 	ByRoute  bool   // the terminal names the route, and neither stages nor checks

@@ -73,13 +73,18 @@ func WriteTest(w io.Writer, t Terminal, c combined.Result, report string, byRout
 	}
 	if len(c.Routes) > 0 {
 		v := model.NewRoutes(c, dir)
-		if !byRoute {
+		if byRoute {
+			v.KeepOwnLimits()
+		} else {
 			printStages(v, p)
 		}
 		p.Text.WriteString(routesSummary(v, t, headline(v.Test, took), "Report: "+report))
 	} else {
 		v := model.NewTest(c, dir, "")
 		v.ByRoute = byRoute
+		if byRoute {
+			v.KeepOwnLimits()
+		}
 		p.Text.WriteString(testSummary(v, t, headline(v, took), "Report: "+report))
 	}
 	return p.write(w)
@@ -133,6 +138,9 @@ func ending(v model.Test, t Terminal, headline, last string) *Printer {
 	end := NewPrinter(t)
 	if len(v.Untested) > 0 && v.Exit != verdict.ExitViolated { // many names would push a finding away
 		end.paragraph(yellow, "", v.UntestedLine())
+	}
+	if line := v.SearchLimitsLine(); line != "" && v.Exit != verdict.ExitViolated {
+		end.paragraph(faint, "", line)
 	}
 	if line := v.RewindLine(); line != "" && v.Exit != verdict.ExitViolated {
 		end.paragraph(plain, "", line)

@@ -2,10 +2,12 @@ package stages
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"sync"
 
 	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/run"
 )
@@ -80,12 +82,35 @@ func (c *routeCount) begin() {
 	}
 }
 
-func (c *routeCount) end() {
+// end returns how many routes have ended.
+func (c *routeCount) end() int {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.ended++; c.withoutAnyLook <= 0 {
 		c.shown.Add(1)
 	}
+	return int(c.ended)
+}
+
+// tellEndOf shows the result of one route while the others go on, such as "POST /orders: failed (2 of 9 routes)".
+func (t *Test) tellEndOf(route combined.Route, own combined.Result, ended, all int) {
+	t.tell(t.o.Target.Redactor().Text(fmt.Sprintf("%s: %s (%d of %d routes)", route.Title, standingOf(route, own), ended, all)))
+}
+
+// standingOf says in a few words how the test of a route has ended. A race with a later route may still fail it.
+func standingOf(route combined.Route, own combined.Result) string {
+	judged := own.Judge()
+	switch {
+	case route.Needless:
+		return "needs no test"
+	case judged.Exit == verdict.ExitViolated:
+		return "failed"
+	case len(own.Stages) > 0 && len(own.Stages[0].Repeats) > 0:
+		return "has no key, and does its work again"
+	case judged.Exit == verdict.ExitHeld:
+		return "no violation found"
+	}
+	return "inconclusive"
 }
 
 func (t *Test) tellOfRoute(line string) {

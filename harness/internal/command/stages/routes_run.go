@@ -60,7 +60,10 @@ func (t *Test) takeTurns(ctx context.Context, turns []*routeTurn, b *board) {
 			result, err := turn.runNearest(ctx)
 			turn.err = err
 			b.set(turn.of.Route, result)
-			count.end()
+			ended := count.end()
+			if ctx.Err() == nil && ended < len(turns) { // after the last route, the whole table follows
+				t.tellEndOf(turn.of.Route, result, ended, len(turns))
+			}
 		})
 		if turn.own == turn.file { // the others get what it adds to the file
 			<-checked

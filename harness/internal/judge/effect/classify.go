@@ -212,6 +212,8 @@ func (c *comparer) describe(a aspect, found mismatch, off *big.Rat, done int) st
 	}
 	usual := "than if each " + c.words().Request + " is executed once."
 	switch {
+	case found.pending != "":
+		return fmt.Sprintf("%s has stayed %s, although each execution changes that.", a.Place, quote(found.pending))
 	case found.writes:
 		return fmt.Sprintf("%s was changed %s %s", a.Place, count("time"), usual)
 	case c.stores[a.Table] == Calls:

@@ -27,6 +27,8 @@ type mismatch struct {
 	got, want *big.Rat
 	writes    bool // these are numbers of writes
 	suspected bool // the controls do not show that the aspect adds up, so this proves nothing
+
+	pending string // the state in which the missing rows have stayed; "" for any other mismatch
 }
 
 // Compare compares a schedule or a crash point with the fresh controls. It leaves out what Controls has found.
@@ -198,6 +200,9 @@ func (c *comparer) isAtomic(a aspect) bool {
 
 // againstFresh expects of each operation what a fresh control did.
 func (c *comparer) againstFresh(a aspect) *mismatch {
+	if found := c.stillPending(a); found != nil {
+		return found
+	}
 	fresh, got, done, optional := talliesOf(c.fresh, a), c.got.of(a), c.got.Done, c.optional(a)
 	countable := c.showsWrites[a.Table] && fresh.sameWrites()
 	byWrites := func() *mismatch {

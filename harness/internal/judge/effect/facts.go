@@ -27,7 +27,7 @@ const (
 	NoWork     Kind = "no-work"    // the request at a page that does not exist
 	Invalid    Kind = "invalid"    // the request without its values, which the service refuses
 	Prepared   Kind = "prepared"   // the setup of an operation, and then nothing
-	Handover   Kind = "handover"   // one request under a new key, without the work of the jobs, which are paused
+	Handover   Kind = "handover"   // one request under a new key, while its jobs are paused; a second one has the updates of those jobs
 	Stopping   Kind = "stopping"   // nothing, and the service was told to stop
 	Serial     Kind = "serial"     // each operation of a run once, one after the other, on a new testbed
 	Tested     Kind = "tested"     // the traffic of a run, a schedule, or a crash point with its retries

@@ -59,14 +59,15 @@ type Model struct {
 	repeated     []string // places that cannot be compared, mostly because repetitions change them
 	usual        []aspect // of the fresh controls, sorted
 
-	learned    bool                   // the rules that follow from the controls are in force
-	toldTables func() map[string]bool // those whose new row each answer names
-	does       func() map[Place]string
-	main       func() map[Place]bool // see isMain
-	secrets    func() []path         // see findSecrets
-	queues     func() []JobQueue
-	reference  func() *Model // of Facts.Reference
-	controls   Comparison    // what the controls alone show
+	learned       bool                   // the rules that follow from the controls are in force
+	toldTables    func() map[string]bool // those whose new row each answer names
+	pendingStates func() []pendingState
+	does          func() map[Place]string
+	main          func() map[Place]bool // see isMain
+	secrets       func() []path         // see findSecrets
+	queues        func() []JobQueue
+	reference     func() *Model // of Facts.Reference
+	controls      Comparison    // what the controls alone show
 }
 
 // leastFresh is how many fresh controls it takes to tell generated values from others.
@@ -88,6 +89,7 @@ func Classify(f Facts) *Model {
 		return Classify(Facts{Declared: f.Declared, Started: f.Started, Controls: f.Reference})
 	})
 	m.toldTables = sync.OnceValue(func() map[string]bool { return inAll(m.fresh, (*measured).toldRows) })
+	m.pendingStates = sync.OnceValue(m.findPendingStates)
 	m.does, m.main = sync.OnceValue(m.whatExecutionsDo), sync.OnceValue(m.mainPlaces)
 	for _, w := range f.Controls {
 		for _, c := range w.Changes {

@@ -165,8 +165,16 @@ func (c *comparer) isQueue(a aspect, d Difference) bool {
 		return false
 	case d.Store.HoldsKeys():
 		return !d.Existing || !d.Sum || d.ByOne
+	case !d.More && d.Usual && c.holdsAllWork(a.Table):
+		return false
 	}
 	return c.isHandedOver(a.Table) && (d.More || a.quantity != added)
+}
+
+// holdsAllWork reports whether executions change nothing but one table. That table is no queue then, since a queue leads
+// to work elsewhere: if a job only sets parcels.shipped, that value is its work.
+func (m *Model) holdsAllWork(table string) bool {
+	return !slices.ContainsFunc(m.UsualWork(), func(p Place) bool { return p.Table != table })
 }
 
 // isHandedOver reports whether a request may add a row to a table, and a job then work on that row.

@@ -60,3 +60,25 @@ func TestARowThatStaysPendingHasLostItsWorkHoweverExecutionsEnd(t *testing.T) {
 		}
 	}
 }
+
+func TestTheRowOfAJobIsItsWorkUnlessThatJobDoesMore(t *testing.T) {
+	for _, books := range []bool{false, true} {
+		window := func(kind effect.Kind, n int, states ...string) effect.Window {
+			w := payment(kind, n, "t", false, states...)
+			if books { // then payments may be an outbox, whose state only says that the job is done
+				w.Changes = append(w.Changes, newRow("bookings", 90+n, w.Key))
+			}
+			return w
+		}
+		f := effect.Facts{Started: time.Unix(1e9, 0), Declared: effect.Declared{Deferred: true}}
+		for n := range 3 {
+			f.Controls = append(f.Controls, window(effect.Fresh, n, "pending", "paid"), payment(effect.Repetition, n, "", false))
+		}
+		tested := window(effect.Tested, 9, "pending")
+		tested.Done = 1
+		j := invariant.JudgeEffects(effect.Classify(f).Compare(tested))
+		if failed := len(j.Violated) > 0; failed == books || !failed && len(j.Questions) == 0 {
+			t.Errorf("with bookings %v: violated %+v, open %q", books, j.Violated, j.Open)
+		}
+	}
+}

@@ -109,6 +109,11 @@ func TestAJobIsOrderedThatServersAndWorkersTakeBesideTheirMetrics(t *testing.T) 
 	expect(t, correct, nodeProject(t), "node bullmq.js web worker metrics", "worker: node bullmq.js worker metrics", "--only", "explore")
 }
 
+// The server takes its first job only after the test has looked for the processes that take jobs.
+func TestAJobIsOrderedThatTheServerOfItsDuplicateMayTake(t *testing.T) {
+	expect(t, correct, nodeProject(t), "node bullmq.js web helps", "worker: node bullmq.js worker", "--only", "explore")
+}
+
 // The library shows that the job still runs, so its silence does not cut it in two.
 func TestASlowJobOverlapsWithItself(t *testing.T) {
 	const file = `version: 4

@@ -1,4 +1,4 @@
-// node bullmq.js [web] [worker] [metrics] [lock]
+// node bullmq.js [web] [worker] [metrics] [lock] [helps]
 const { Queue, Worker } = require('bullmq')
 const { pool, serve, pay } = require('./orders')
 
@@ -16,7 +16,11 @@ function withLock(work) {
 
 if (process.argv.includes('web')) {
   const queue = new Queue('payments', { connection }).on('error', console.error)
+  let requests = 0
   serve(async (key, amount) => {
+    if (process.argv.includes('helps') && ++requests === 26) { // a busy server takes jobs too
+      new Worker('payments', (job) => pay(job.data.key), { connection }).on('error', console.error)
+    }
     await pool.query('INSERT INTO orders (key, amount) VALUES ($1, $2) ON CONFLICT DO NOTHING', [key, amount])
     await queue.add('pay', { key }, { jobId: 'order-' + key, attempts: 5, backoff: { type: 'exponential', delay: 30000 } })
   })

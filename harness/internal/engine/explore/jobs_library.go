@@ -157,13 +157,14 @@ func (j *jobs) otherJobs(than *Process) (n int) {
 	return n
 }
 
-// errOneTaker is ErrNoCycle after leaseAgain. The queue may give the job back to its first worker, if that fetches ahead.
+// errOneTaker is ErrNoCycle where the queue may have chosen a process that has a part in the schedule already. After
+// leaseAgain, that is the first worker if it fetches ahead. Beside a request, it is a server that takes jobs too.
 var errOneTaker = fmt.Errorf("%w", ErrNoCycle)
 
 // leaseTries bounds the tries to bring one job to two workers.
 const leaseTries = 6
 
-// withTwoTakers begins a schedule anew while the queue chooses the same worker.
+// withTwoTakers begins a schedule anew while the queue chooses such a process.
 func withTwoTakers(ctx context.Context, begin func() (Run, error)) (r Run, err error) {
 	for range leaseTries {
 		r, err = begin()

@@ -198,8 +198,12 @@ func (r *scheduleRun) startJobs(ctx context.Context) error {
 		within += startsWithin
 	}
 	missed := ErrNoCycle
-	if job.hasLibrary() && len(actors)-first > 1 && !r.scenario.ownWork {
+	switch {
+	case !job.hasLibrary():
+	case len(actors)-first > 1 && !r.scenario.ownWork:
 		j.leaseAgain(ctx, job)
+		missed = errOneTaker
+	case first > 0:
 		missed = errOneTaker
 	}
 	var except *Process

@@ -75,7 +75,9 @@ func TestAFullArrayOrAnEmptyPoolHidesNoDuplicate(t *testing.T) {
 func TestATrialTellsAnAmountFromAReference(t *testing.T) {
 	for exit, body := range map[int]string{0: `{"branch": 1}`, 5: `{"branch": 1, "n_id": 1}`} {
 		t.Run(strconv.Itoa(exit), func(t *testing.T) {
-			newProject(t, "BROKEN=").test("--curl=curl localhost:3000/copies/rare --json '"+body+"'", exit, "made room in rarities.copies")
+			p := newProject(t, "BROKEN=")
+			p.test("--curl=curl localhost:3000/copies/rare --json '"+body+"'", exit, "rarities.copies")
+			p.run(exit, "made room in rarities.copies", "check", "out")
 		})
 	}
 }

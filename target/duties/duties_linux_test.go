@@ -71,6 +71,13 @@ func (p project) test(source string, exit int, says string) (output string) {
 	return p.run(exit, says, "test", source, "--schema=schema.sql", "--downloads=false", "--out=out", "--", "node", "server.js")
 }
 
+// passesWithin expects a pass that counts a limit of its search, and a saved result that names that limit.
+func (p project) passesWithin(source, limit string) {
+	p.Helper()
+	p.test(source, 0, "of the search")
+	p.run(0, limit, "check", "out")
+}
+
 func TestAJobThatFollowsItsCommitDoesNotPass(t *testing.T) {
 	p := newProject(t, "REDIS_URL=redis://127.0.0.1:14777")
 	p.test(buyPass, 5, "A failure has lost that change")

@@ -26,7 +26,7 @@ func TestALockOnOneRowHidesNoMissingLockOnAnother(t *testing.T) {
 }
 
 func TestAHarmlessReadBehindAnotherLockPasses(t *testing.T) {
-	newProject(t, "BROKEN=").test(giftByID, 0, "a request with another from")
+	newProject(t, "BROKEN=").passesWithin(giftByID, "a request with another from")
 }
 
 func TestAnOverwrittenRowDoesNotPassWithoutASecondUser(t *testing.T) {
@@ -45,7 +45,7 @@ func TestAGuardedReadThatNoRivalReachesIsOnlyNamed(t *testing.T) {
 	t.Parallel()
 	for _, guard := range []string{"GUARD=", "GUARD=version", "GUARD=both"} {
 		t.Run(guard, func(t *testing.T) {
-			newProject(t, guard).test(giftOfReader, 0, "but not the lock that they take before they read it")
+			newProject(t, guard).passesWithin(giftOfReader, "but not the lock that they take before they read it")
 		})
 	}
 }

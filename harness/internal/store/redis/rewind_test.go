@@ -83,7 +83,7 @@ func TestARewindLeavesNoPartOfAJobThatAWorkerTakesMeanwhile(t *testing.T) {
 	defer saved.Close(ctx)
 	taken := ""
 	saved.(*checkpoint).server.client.AddHook(beforeTransaction(sync.OnceFunc(func() {
-		taken = db.RPopLPush(ctx, "wait", "active").Val()
+		taken = db.LMove(ctx, "wait", "active", "RIGHT", "LEFT").Val()
 	})))
 	for range 2 { // the second job has the keys that the first rewind has restored
 		db.HSet(ctx, "job:7", "name", "pack")

@@ -11,6 +11,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/process"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/reset/internal/checkpoint"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/launch"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/target/renewal"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed"
@@ -127,9 +128,13 @@ func (r *Rewinder) restart(ctx context.Context, servers []*target.Replica, meanw
 // startAll starts servers side by side. One that exits over that gets another start by itself.
 func startAll(ctx context.Context, servers []*target.Replica) error {
 	errs := make([]error, len(servers))
+	together := ctx
+	if len(servers) > 1 {
+		together = launch.BesideOthers(ctx)
+	}
 	var starting sync.WaitGroup
 	for i, server := range servers {
-		starting.Go(func() { errs[i] = server.Start(ctx) })
+		starting.Go(func() { errs[i] = server.Start(together) })
 	}
 	starting.Wait()
 	for i, server := range servers {

@@ -4,7 +4,7 @@ SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
 GO ?= go
 BIN := bin/idemstorm
-SOURCES := $(shell find cmd docs harness reports scenarios target migrations -name node_modules -prune -o -type f -not -name '*_test.go' -not -path '*/testdata/*' -not -path 'target/examples/*' -not -path 'target/services/*' -not -path 'target/frameworks/*' -not -path 'target/api/*' -not -path 'target/mutants/*' -print 2>/dev/null) go.mod go.sum
+SOURCES := $(shell find cmd docs harness reports scenarios target migrations -name node_modules -prune -o -type f -not -name '*_test.go' -not -path '*/testdata/*' -not -path 'target/published/examples/*' -not -path 'target/cases/services/*' -not -path 'target/samples/frameworks/*' -not -path 'target/samples/api/*' -not -path 'target/cases/mutants/*' -print 2>/dev/null) go.mod go.sum
 
 # Two # before its description put a target into make help, and three into make help-all.
 list-targets = awk -F ':.* \#+ ' '/^[a-z-]+:.* $(1) / {printf "  make %-$(2)s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -34,8 +34,8 @@ export GOFLAGS := $(strip $(GOFLAGS) -trimpath)
 
 # Nearly every test with the tag live starts servers, and waits for them now and then. One package more than there are processors, with two tests at a time, keeps them busy.
 # Packages start in this order: the slowest ones first, so that none of them is left over at the end.
-SLOW := ./cmd/idemstorm ./target/duties ./harness/internal/live ./target/duplicates ./target/services ./target/refunds ./target/jobs ./target/earned \
-  ./harness/internal/quick ./cmd/bench ./target/frameworks ./target/api ./target/consumers ./target/examples ./harness/internal/engine/explore ./harness/internal/store/server/postgres ./reports
+SLOW := ./cmd/idemstorm ./target/cases/duties ./harness/internal/live ./target/samples/duplicates ./target/cases/services ./target/cases/refunds ./target/samples/jobs ./target/cases/earned \
+  ./harness/internal/quick ./cmd/bench ./target/samples/frameworks ./target/samples/api ./target/samples/consumers ./target/published/examples ./harness/internal/engine/explore ./harness/internal/store/server/postgres ./reports
 PACKAGES ?= $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 1)))
 
 # The limit ends a package that hangs. A busy machine must not reach it.
@@ -136,8 +136,8 @@ race-core: ### the proxies, the load generator and the explorer's scheduler unde
 	$(TEST) -tags live -race -run 'OneStatementTransactionsAreExplored|WaitsInTheDatabase|RequestsOfOneProcess|ManyWorkersFind' ./harness/internal/engine/explore
 
 .PHONY: examples
-examples: ### test the published libraries of target/examples/README.md, also those that take long to install
-	$(GO) test -tags live,large -count 1 -timeout 30m ./target/examples
+examples: ### test the published libraries of target/published/examples/README.md, also those that take long to install
+	$(GO) test -tags live,large -count 1 -timeout 30m ./target/published/examples
 
 .PHONY: soak
 FOR ?= 10m
@@ -152,22 +152,22 @@ verdicts: ## before a release: all correct and broken example services
 	@bash cmd/scripts/verdicts $(SETS)
 
 .PHONY: zoo
-zoo: $(BIN) ### run every broken variant, and every mistake of target/services, against the scenario that must catch it
+zoo: $(BIN) ### run every broken variant, and every mistake of target/cases/services, against the scenario that must catch it
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need node redis pgbouncer
 	$(BIN) zoo run
 	$(BIN) zoo explore
-	cd target/services/wallet && $(GO) build
-	cd target/services/tickets && $(GO) build
-	cd target/services/shop && npm ci --no-audit --no-fund --ignore-scripts
-	$(BIN) zoo run --list target/services/services.yaml
+	cd target/cases/services/wallet && $(GO) build
+	cd target/cases/services/tickets && $(GO) build
+	cd target/cases/services/shop && npm ci --no-audit --no-fund --ignore-scripts
+	$(BIN) zoo run --list target/cases/services/services.yaml
 
-# The reports stay in runs/mistakes. RENEW=1 renews target/services/baseline.yaml, and RECORD=1 the facts for the test of causes.
+# The reports stay in runs/mistakes. RENEW=1 renews target/cases/services/baseline.yaml, and RECORD=1 the facts for the test of causes.
 .PHONY: mistakes
-mistakes: ### idemstorm test with its defaults on every mistake and correct service of target/services. Some of them: make mistakes NAMES='wallet shop-key-cut'
+mistakes: ### idemstorm test with its defaults on every mistake and correct service of target/cases/services. Some of them: make mistakes NAMES='wallet shop-key-cut'
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need node redis
-	$(GO) test -tags live,bars -count 1 -v -timeout 3h -run TheDefaults ./target/services -names "$(NAMES)" -keep "$(CURDIR)/runs/mistakes" \
+	$(GO) test -tags live,bars -count 1 -v -timeout 3h -run TheDefaults ./target/cases/services -names "$(NAMES)" -keep "$(CURDIR)/runs/mistakes" \
 	  $(if $(RENEW),-renew) $(if $(RECORD),-record "$(CURDIR)/reports/testdata/mistakes")
 
 # The mistakes come from runs/mistakes, so `make mistakes` runs first. Without it: make corpus -o mistakes
@@ -175,7 +175,7 @@ CORRECT := $(addprefix $(CURDIR)/runs/mistakes/,gifts queue shop tickets wallet)
 .PHONY: corpus
 corpus: mistakes ### record anew the facts of correct and broken services, which make check judges without a server
 	rm -rf runs/earned
-	$(GO) test -tags live -count 1 ./target/earned -keep "$(CURDIR)/runs/earned"
+	$(GO) test -tags live -count 1 ./target/cases/earned -keep "$(CURDIR)/runs/earned"
 	$(GO) test -count 1 ./harness/internal/judge/corpus \
 	  -correct "$(CORRECT) $$(ls -d "$(CURDIR)"/runs/earned/* | grep -v -- -broken | xargs)" \
 	  -broken "$(filter-out $(CORRECT),$(wildcard $(CURDIR)/runs/mistakes/*-*)) $$(echo "$(CURDIR)"/runs/earned/*-broken)"
@@ -186,50 +186,50 @@ consumers: RUNS = 1
 consumers: ### idemstorm test on each example of docs/guides/messages.md, correct and with four mistakes, with its seconds: make consumers RUNS=5 PARALLEL=4 ONLY=node/kafka
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need node rabbitmq nats-server python-brokers
-	$(GO) test -tags live,bars -vet=off -count 1 -v -timeout 0 -run EachConsumer ./target/consumers \
+	$(GO) test -tags live,bars -vet=off -count 1 -v -timeout 0 -run EachConsumer ./target/samples/consumers \
 	  -runs $(RUNS) -at-once $(PARALLEL) -only '$(ONLY)' -keep "$(CURDIR)/runs/consumers"
 
 .PHONY: checkouts
 checkouts: ### idemstorm test from a curl line on the checkouts with Stripe's SDKs for Node, Go and Python, correct and broken
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need node python-stripe
-	$(GO) test -count 1 -tags live,checkouts ./target/checkouts
+	$(GO) test -count 1 -tags live,checkouts ./target/samples/checkouts
 
 .PHONY: jobs
 jobs: ### idemstorm test from a curl line with each job library, correct and with two mistakes. One of them: make jobs ONLY=River
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need node redis rabbitmq sidekiq celery
-	$(GO) test -count 1 -v -timeout 3h -tags live,jobs -run '$(ONLY)' ./target/jobs
+	$(GO) test -count 1 -v -timeout 3h -tags live,jobs -run '$(ONLY)' ./target/samples/jobs
 
 .PHONY: api
 api: ### idemstorm test --record on a back end with 16 routes, with its five faults and without
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need node
-	$(GO) test -tags live,bars -vet=off -count 1 -v -timeout 1h -run TheWholeAPI ./target/api
+	$(GO) test -tags live,bars -vet=off -count 1 -v -timeout 1h -run TheWholeAPI ./target/samples/api
 
 .PHONY: rewinds
 rewinds: ### idemstorm test on a request that works only once, beside sessions, caches, limits, jobs and Stripe: make rewinds ONLY=cache
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need node redis
-	$(GO) test -tags live,bars -vet=off -count 1 -v -timeout 1h -run 'EachHabit/$(ONLY)' ./target/refunds
+	$(GO) test -tags live,bars -vet=off -count 1 -v -timeout 1h -run 'EachHabit/$(ONLY)' ./target/cases/refunds
 
 .PHONY: mutants
 mutants: ### idemstorm test on five correct services, and on each without one of its protections: make mutants ONLY=wallet
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need node redis rabbitmq
-	$(GO) test -tags live,bars -vet=off -count 1 -v -timeout 3h -run 'OnlyTheCorrect/$(ONLY)' ./target/mutants
+	$(GO) test -tags live,bars -vet=off -count 1 -v -timeout 3h -run 'OnlyTheCorrect/$(ONLY)' ./target/cases/mutants
 
 .PHONY: busy-cores
 busy-cores: ### those five services and a mutant of each, on idle cores and beside eight busy loops
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need node redis rabbitmq
-	$(GO) test -tags live,bars -vet=off -count 1 -v -timeout 3h -run BusyCores ./target/mutants
+	$(GO) test -tags live,bars -vet=off -count 1 -v -timeout 3h -run BusyCores ./target/cases/mutants
 
 .PHONY: curl-lines
 curl-lines: ### idemstorm test on each framework example, broken and correct, from a curl line and a start command
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need-frameworks
-	$(GO) test -tags live,bars -count 1 -v -timeout 2h -run FromACurlLine ./target/frameworks
+	$(GO) test -tags live,bars -count 1 -v -timeout 2h -run FromACurlLine ./target/samples/frameworks
 
 .PHONY: installed
 installed: ### install the last commit from an archive and from a git URL, and run idemstorm test without root
@@ -241,13 +241,13 @@ large: RUNS = 10
 large: ### explore a shop with long requests, correct and with six mistakes (docs/results/services.md): make large RUNS=1
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need node
-	cd target/services/large && npm ci --no-audit --no-fund --ignore-scripts
+	cd target/cases/services/large && npm ci --no-audit --no-fund --ignore-scripts
 	go test -tags live ./harness/internal/live -run '^$$' -bench '^BenchmarkLarge' -benchtime $(RUNS)x -timeout 0
 
 .PHONY: applications
 applications: $(BIN) ### install four real applications, and test them unchanged: see docs/results/services.md
 	@bash cmd/scripts/need-postgres
-	bash target/applications/run $(BIN) redmine directus parse tryton
+	bash target/published/applications/run $(BIN) redmine directus parse tryton
 
 .PHONY: bench-bars
 bench-bars: $(BIN) ### plant a delay and a regression in the framework examples; bench claim --target must find them (up to an hour)
@@ -272,15 +272,15 @@ bench-routes: $(BIN) ### time and memory of idemstorm test --record with ten and
 .PHONY: races
 RUNS ?= 20
 PARALLEL ?= 4
-races: $(BIN) ### explore published races of real libraries, broken and fixed versions, and write target/races/results.md: make races RUNS=1
+races: $(BIN) ### explore published races of real libraries, broken and fixed versions, and write target/published/races/results.md: make races RUNS=1
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need redis
 	@bash cmd/scripts/need-races
-	$(BIN) zoo record --short --list target/races/races.yaml --runs $(RUNS) --parallel $(PARALLEL) > bin/races.md
-	mv bin/races.md target/races/results.md
+	$(BIN) zoo record --short --list target/published/races/races.yaml --runs $(RUNS) --parallel $(PARALLEL) > bin/races.md
+	mv bin/races.md target/published/races/results.md
 
 .PHONY: analyses
-analyses: $(BIN) ### for a nightly job: run what target/races/README.md describes, and write target/races/results.md. One library only: make analyses PAGE=knex
+analyses: $(BIN) ### for a nightly job: run what target/published/races/README.md describes, and write target/published/races/results.md. One library only: make analyses PAGE=knex
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/analyses $(BIN) $(PAGE)
 	@$(if $(PAGE),:,$(MAKE) --no-print-directory races)

@@ -54,7 +54,7 @@ func TestEachMistakeOfTheServicesGetsATrueCause(t *testing.T) {
 	if err == nil {
 		err = yaml.UnmarshalStrict(text, &causes)
 	}
-	list, readErr := os.ReadFile("../target/services/services.yaml")
+	list, readErr := os.ReadFile("../target/cases/services/services.yaml")
 	if err != nil || readErr != nil {
 		t.Fatal(err, readErr)
 	}

@@ -34,8 +34,8 @@ func project(t *testing.T, folder string, files map[string][]byte) (dir string) 
 }
 
 func jobs(t *testing.T) string {
-	return project(t, "../../target/jobs/node", map[string][]byte{
-		"schema.sql": must(os.ReadFile("../../target/jobs/schema.sql")),
+	return project(t, "../../target/samples/jobs/node", map[string][]byte{
+		"schema.sql": must(os.ReadFile("../../target/samples/jobs/schema.sql")),
 		"Procfile":   []byte("worker: node bullmq.js worker\n"),
 		"halfway.js": must(os.ReadFile("testdata/halfway.js")),
 	})
@@ -77,7 +77,7 @@ func TestTheCostOfARouteWithAJob(t *testing.T) {
 }
 
 func TestTheCostOfAnAPI(t *testing.T) {
-	dir := project(t, "../../target/api/boxoffice", map[string][]byte{"idemstorm.yaml": must(os.ReadFile("testdata/boxoffice.yaml"))})
+	dir := project(t, "../../target/samples/api/boxoffice", map[string][]byte{"idemstorm.yaml": must(os.ReadFile("testdata/boxoffice.yaml"))})
 	expectAtMost(t, test(t, dir, 0, "--parallel", "4"), 14, 1200) // as on two cores
 }
 

@@ -6,8 +6,8 @@ cd "$(dirname "$0")/../.."
 . cmd/bench/peers.sh >&2
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT INT TERM
-cp -r target/services/wallet "$work"
-go build -o "$work/wallet/wallet" ./target/services/wallet
+cp -r target/cases/services/wallet "$work"
+go build -o "$work/wallet/wallet" ./target/cases/services/wallet
 go build -o "$work/idemstorm" ./cmd/idemstorm
 go build -o "$work/neighbours" ./cmd/bench/neighbours
 chmod -R a+rX "$work"

@@ -15,7 +15,7 @@ cd "$(dirname "$0")/../.."
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 mkdir "$work/api"
-cp cmd/bench/testdata/routes/* target/frameworks/express/package*.json "$work/api"
+cp cmd/bench/testdata/routes/* target/samples/frameworks/express/package*.json "$work/api"
 cd "$work/api"
 npm ci --silent --no-audit --no-fund --ignore-scripts
 

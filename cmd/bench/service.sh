@@ -12,7 +12,7 @@ cd "$(dirname "$0")/../.."
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 export PATH="/usr/bin:$PATH" PYTHONDONTWRITEBYTECODE=1 # Debian's Python has Django
-cp -r target/frameworks/{django,express} "$work"
+cp -r target/samples/frameworks/{django,express} "$work"
 cd "$work"
 (cd express && rm -rf node_modules && npm ci --silent --no-audit --no-fund --ignore-scripts)
 missed=0

@@ -15,7 +15,7 @@
 # The default examples are payout (under nest start), bullmq, boxoffice with its 15 recorded routes, and boxoffice-mistake.
 # Each run begins without what an earlier one has saved. boxoffice has a file only for the answers to its questions.
 # More from a curl line: payout-mistake, net-http, net-http-mistake, express, express-mistake, django, rails, and lock,
-# whose claims last 30 s. With a target file: redis and queue (of target/services), and large, redmine and directus (see
+# whose claims last 30 s. With a target file: redis and queue (of target/cases/services), and large, redmine and directus (see
 # make applications), which take minutes each.
 set -euo pipefail
 export LC_ALL=C NO_COLOR=1 PYTHONDONTWRITEBYTECODE=1
@@ -24,7 +24,7 @@ idemstorm=$(realpath "$1") baseline=${BASELINE:-0092f0d3} rounds=${ROUNDS:-3} ex
 if [ -f "$baseline" ]; then released=$(realpath "$baseline"); fi
 if [ "$baseline" = unsealed ] || [ "$baseline" = none ]; then released=$idemstorm; fi
 cd "$(dirname "$0")/../.."
-. target/applications/install.sh
+. target/published/applications/install.sh
 . cmd/bench/memory.sh
 version=$(sed -n 's/^const Version = //p' harness/internal/target/target.go)
 work=$(mktemp -d)
@@ -76,17 +76,17 @@ run() { # EXAMPLE baseline|now [FLAG…]. Each program gets the newest version o
 }
 
 prepare() { # EXAMPLE. Each start leaves a file in a folder that is not the service's.
-	local dir=$work/$1 from=target/frameworks/$1 file=idemstorm.yaml command=./service main=''
+	local dir=$work/$1 from=target/samples/frameworks/$1 file=idemstorm.yaml command=./service main=''
 	[ ! -d "$dir" ] || return 0
 	case $1 in
-	redis) from=target/services/tickets file=tickets.yaml ;;
-	queue) from=target/services/wallet file=queue.yaml ;;
-	bullmq) from=target/jobs/node ;;
-	boxoffice) from=target/api/boxoffice ;;
+	redis) from=target/cases/services/tickets file=tickets.yaml ;;
+	queue) from=target/cases/services/wallet file=queue.yaml ;;
+	bullmq) from=target/samples/jobs/node ;;
+	boxoffice) from=target/samples/api/boxoffice ;;
 	payout) from=cmd/bench/testdata/payout ;;
-	lock) from=target/refunds ;;
-	large) from=target/services/large file=large.yaml ;;
-	redmine | directus) from=target/applications/$1 && "install_$1" ;;
+	lock) from=target/cases/refunds ;;
+	large) from=target/cases/services/large file=large.yaml ;;
+	redmine | directus) from=target/published/applications/$1 && "install_$1" ;;
 	esac
 	cp -r "$from" "$dir"
 	case $1 in
@@ -100,7 +100,7 @@ prepare() { # EXAMPLE. Each start leaves a file in a folder that is not the serv
 		;;
 	bullmq)
 		command='node bullmq.js web' main=bullmq.js
-		cp target/jobs/schema.sql "$dir" && echo 'worker: node bullmq.js worker' >"$dir/Procfile"
+		cp target/samples/jobs/schema.sql "$dir" && echo 'worker: node bullmq.js worker' >"$dir/Procfile"
 		;;
 	# Debian's Python and Ruby have the frameworks. Other versions may come first in PATH.
 	django) command='/usr/bin/python3 manage.py runserver --noreload "$PORT"' ;;

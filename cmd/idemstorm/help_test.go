@@ -95,7 +95,7 @@ func TestHelpPrintsCommandsAndPages(t *testing.T) {
 		"manual":                   "guides/test",
 		"guides/test":              "# Test your service",
 		"stores":                   "sealed network (idemstorm help connections)",
-		"frameworks":               "Django (in the repository: target/frameworks/django)",
+		"frameworks":               "Django (in the repository: target/samples/frameworks/django)",
 		"docs/guides/ci.md#docker": "# Run it in CI",
 		"run-event.json":           `"$schema"`,
 	} {

@@ -9,7 +9,7 @@ import (
 )
 
 func TestTestFailsWithTheFindingOfATargetFile(t *testing.T) {
-	const file = "../../target/frameworks/net-http/idemstorm.yaml"
+	const file = "../../target/samples/frameworks/net-http/idemstorm.yaml"
 	t.Setenv("BUG", "mutex")
 	r := record(t, func(t testing.TB) { idemtest.Test(t, file) })
 	if !r.failed || r.fatal {

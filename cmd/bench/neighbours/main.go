@@ -3,7 +3,7 @@
 //
 // Usage: neighbours IDEMSTORM K6 WALLET
 //
-// IDEMSTORM and K6 are programs, and WALLET is a copy of target/services/wallet with the built service.
+// IDEMSTORM and K6 are programs, and WALLET is a copy of target/cases/services/wallet with the built service.
 package main
 
 import (

@@ -1,4 +1,4 @@
-// node halfway.js MISTAKE, beside the files of target/jobs/node. No race shows these mistakes.
+// node halfway.js MISTAKE, beside the files of target/samples/jobs/node. No race shows these mistakes.
 const { pool, serve } = require('./orders')
 
 const save = (key, amount) => pool.query('INSERT INTO orders (key, amount) VALUES ($1, $2) ON CONFLICT DO NOTHING', [key, amount])

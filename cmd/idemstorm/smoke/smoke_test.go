@@ -16,7 +16,7 @@ import (
 )
 
 const (
-	service  = "../../../target/frameworks/net-http"
+	service  = "../../../target/samples/frameworks/net-http"
 	curlLine = `curl localhost/payments -H Idempotency-Key:1 --json '{"cents": 500}'`
 )
 

@@ -25,7 +25,7 @@ var rising = explore.Options{Preemptions: explore.Rising, Reduce: true, Symmetry
 func withLargeShop(b *testing.B, bug string, crashes bool, use func(*harness.Exploration)) time.Duration {
 	b.Helper()
 	b.Setenv("BUG", bug)
-	shop, err := target.Load("../../../target/services/large/large.yaml")
+	shop, err := target.Load("../../../target/cases/services/large/large.yaml")
 	if err != nil {
 		b.Fatal(err)
 	}

@@ -143,7 +143,7 @@ func everyRowIsJudged(t *testing.T, run verdict.Run) {
 func TestAServiceThatBreaksOneRowOfItsProfileIsConvictedOfThatRow(t *testing.T) {
 	t.Parallel()
 	tested := map[string]bool{}                                     // a row that several profiles share is broken once
-	for _, profile := range []string{"adr0138", "ietf", "stripe"} { // target/duplicates tests the profile webhook
+	for _, profile := range []string{"adr0138", "ietf", "stripe"} { // target/samples/duplicates tests the profile webhook
 		promises := profiled(t, profile, "").StatedContract()
 		for _, situation := range *contract.Situations {
 			row := fmt.Sprint(situation, promises.Promise(situation), promises.Marker.Stated())

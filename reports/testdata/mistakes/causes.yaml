@@ -1,4 +1,4 @@
-# The true causes of each mistake in target/services, as regular expressions; model-labelled from the code of the mistakes.
+# The true causes of each mistake in target/cases/services, as regular expressions; model-labelled from the code of the mistakes.
 # The first is the mistake itself. The others are further faults that the same code has.
 
 # Nothing stops a second request

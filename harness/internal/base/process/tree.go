@@ -18,41 +18,67 @@ type Tree struct {
 	WatchesFiles bool
 }
 
-// TreeOf describes a process group.
+// TreeOf describes a process group. It is asked often during a start, so it reads the other processes of the machine
+// only for a member that has no child left in the group.
 func TreeOf(group int) (t Tree) {
+	members := statsOf(func(_, itsGroup int) bool { return itsGroup == group })
+	for _, member := range members {
+		if isZombie(member) {
+			continue
+		}
+		t.PIDs = append(t.PIDs, member.PID)
+		if !hasLostChildren(member, members) {
+			continue
+		}
+		leaders := statsOf(func(pid, itsGroup int) bool { return itsGroup == pid }) // a child that leaves the group leads its own
+		if hasLostChildren(member, slices.Concat(members, leaders)) {
+			t.LostChild = true
+			t.WatchesFiles = t.WatchesFiles || watchesFiles(member.PID)
+		}
+	}
+	return t
+}
+
+// statsOf reads the processes that a function chooses. It leaves out a process that has just ended.
+func statsOf(chooses func(pid, group int) bool) (stats []procfs.ProcStat) {
 	all, _ := procfs.AllProcs()
-	hasChild, hasZombie := map[int]bool{}, map[int]bool{}
-	var members []procfs.Proc
 	for _, p := range all {
-		of, _ := unix.Getpgid(p.PID)
-		if of != group && of != p.PID { // a child that leaves the group leads its own
+		group, _ := unix.Getpgid(p.PID)
+		if !chooses(p.PID, group) {
 			continue
 		}
 		stat, err := p.Stat()
-		if err != nil { // it has just ended
-			continue
-		}
-		if stat.State == "Z" {
-			hasZombie[stat.PPID] = true
-			continue
-		}
-		hasChild[stat.PPID] = true
-		if of == group {
-			members = append(members, p)
+		if err == nil {
+			stats = append(stats, stat)
 		}
 	}
-	for _, p := range members {
-		t.PIDs = append(t.PIDs, p.PID)
-		stat, _ := p.Stat()
-		hadChild := hasZombie[p.PID] || stat.CMinFlt > 0 // the page faults of the children that it has waited for
-		if !hadChild || hasChild[p.PID] {
+	return stats
+}
+
+// hasLostChildren reports whether a parent has had a child, and has no running child among some processes.
+func hasLostChildren(parent procfs.ProcStat, among []procfs.ProcStat) bool {
+	hadChild := parent.CMinFlt > 0 // the page faults of the children that it has waited for
+	for _, p := range among {
+		if p.PPID != parent.PID {
 			continue
 		}
-		files, _ := p.FileDescriptorTargets()
-		t.LostChild = true
-		t.WatchesFiles = t.WatchesFiles || slices.ContainsFunc(files, isFileWatch)
+		if !isZombie(p) {
+			return false
+		}
+		hadChild = true
 	}
-	return t
+	return hadChild
+}
+
+func isZombie(p procfs.ProcStat) bool { return p.State == "Z" }
+
+func watchesFiles(pid int) bool {
+	p, err := procfs.NewProc(pid)
+	if err != nil {
+		return false
+	}
+	files, _ := p.FileDescriptorTargets() // a process that has ended has none
+	return slices.ContainsFunc(files, isFileWatch)
 }
 
 func isFileWatch(descriptor string) bool { return strings.HasSuffix(descriptor, ":inotify") }

@@ -29,16 +29,13 @@ func (s *session) duplicateWithRoom(ctx context.Context) duty.Room {
 	return shown
 }
 
-// executesBoth reports whether a new operation moves all numbers and adds all rows again. Then there is room already.
+// executesBoth reports whether a new operation moves each limit that adds up again. Then there is room already.
 func (s *session) executesBoth(ctx context.Context, pair Trial) bool {
 	first := s.run(ctx, pair.sending(0))
 	var twice []reading
-	for _, n := range numbersIn(first.Rows, s.service) {
-		twice = append(twice, reading{n, n.after(2)})
-	}
-	for _, n := range rowCountsIn(first.Rows, s.service) {
-		if n.Step() > 0 {
-			twice = append(twice, reading{n, n.after(2)})
+	for _, l := range s.candidatesIn(first.Rows) {
+		if l.usage().addsUp {
+			twice = append(twice, reading{l, l.usage().after(2)})
 		}
 	}
 	if !first.succeeded() || len(twice) == 0 {

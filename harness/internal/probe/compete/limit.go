@@ -6,11 +6,12 @@ import (
 	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
+	"github.com/idemstorm/idemstorm/harness/internal/store/capture"
 )
 
 // kinds has a function for each kind of limit, which finds such limits in the changes of one execution. A new kind needs
-// a file with that function and a type that implements limit. Room is made in the order of this list. A kind that
-// behaves like a number also needs a case in executesBoth, findVariation and proveTotals.
+// a line here, and a file with that function and a type that implements limit, or counter if an edit can set its level.
+// Room is made in the order of this list.
 var kinds = []func(Changes, Service) []limit{
 	kind(numbersIn),
 	kind(rowCountsIn),
@@ -33,11 +34,24 @@ type limit interface {
 	isShared(steps float64) bool
 }
 
+// counter is a limit whose level an edit can set, as with a stock of 60. The test does that to tell a total from a value
+// that only looks like one, such as the id of the last order.
+type counter interface {
+	limit
+	// set returns the edit that gives the counter a level.
+	set(level float64) capture.Edit
+	// read returns the level in the store while a trial is held.
+	read(context.Context, Rows) (level float64, known bool)
+	// tiedTo returns a counter whose edits also move those of some limits that a constraint may tie to it.
+	tiedTo([]reading) counter
+}
+
 // use is what one execution does to a limit, such as taking shelves.books from 60 to 57. That is one step.
 type use struct {
 	duty.Move
 	name      string // for reports, such as "shelves.books" or "the pool of lockers"
 	compared  bool   // the place is work
+	addsUp    bool   // a second execution moves the level as far again, if there is room. A list may be replaced instead
 	byRefusal bool   // a refused request may move the level too, as by a row that records the refusal
 }
 
@@ -86,10 +100,20 @@ func kind[L limit](find func(Changes, Service) []L) func(Changes, Service) []lim
 	}
 }
 
-// limitsIn lists the limits of all kinds that are work.
-func (s *session) limitsIn(c Changes) (limits []limit) {
+// candidatesIn lists the limits of all kinds, also in places that are not compared.
+func (s *session) candidatesIn(c Changes) (limits []limit) {
 	for _, find := range kinds {
 		limits = append(limits, find(c, s.service)...)
 	}
-	return slices.DeleteFunc(limits, func(l limit) bool { return !l.usage().compared || l.usage().Step() == 0 })
+	return limits
+}
+
+// limitsIn lists the limits that are work.
+func (s *session) limitsIn(c Changes) []limit {
+	return slices.DeleteFunc(s.candidatesIn(c), func(l limit) bool { return !l.usage().compared || l.usage().Step() == 0 })
+}
+
+func isCounter(l limit) bool {
+	_, is := l.(counter)
+	return is
 }

@@ -25,7 +25,7 @@ func numbersIn(c Changes, s Service) []number {
 	var falling, rising []number
 	for old, now := range c.Updates {
 		for _, m := range duty.MovesIn(old.Table, old.Row, now) {
-			n := number{use: use{Move: m, name: m.String(), compared: true}, row: old}
+			n := number{use: use{Move: m, name: m.String(), compared: true, addsUp: true}, row: old}
 			switch {
 			case m.In(s.NotCompared):
 			case m.Step() < 0:
@@ -42,13 +42,28 @@ func (n number) level(c Changes) float64 { return delta.At(c.After(n.row), n.Col
 
 func (number) isShared(float64) bool { return true }
 
-// set returns the edit that gives the number a value.
 func (n number) set(value float64) capture.Edit {
 	numbers := map[string]float64{n.Column: value}
 	for _, other := range n.tied {
 		numbers[other.Column] = other.after((value - n.Was) / n.Step())
 	}
 	return capture.Set{Group: byKey(n.row), Numbers: numbers}
+}
+
+func (n number) read(ctx context.Context, rows Rows) (level float64, known bool) {
+	return rows.Number(ctx, n.row, n.Column)
+}
+
+// tiedTo ties the other numbers of the row.
+func (n number) tiedTo(readings []reading) counter {
+	n.tied = nil
+	for _, r := range readings {
+		other, isNumber := r.limit.(number)
+		if isNumber && other.Column != n.Column && RowID(other.row) == RowID(n.row) {
+			n.tied = append(n.tied, other.use)
+		}
+	}
+	return n
 }
 
 // moveFrom sets the number, and sends the main request.

@@ -20,7 +20,8 @@ func rowCountsIn(c Changes, s Service) (counts []rowCount) {
 	for _, table := range slices.Sorted(maps.Keys(gained)) {
 		m := duty.Move{Place: effect.Place{Table: table}, Is: gained[table]}
 		if m.Step() != 0 {
-			counts = append(counts, rowCount{use{Move: m, name: m.String(), compared: !m.In(s.NotCompared), byRefusal: true}})
+			u := use{Move: m, name: m.String(), compared: !m.In(s.NotCompared), addsUp: m.Step() > 0, byRefusal: true}
+			counts = append(counts, rowCount{u})
 		}
 	}
 	return counts

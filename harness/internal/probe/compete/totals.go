@@ -82,7 +82,7 @@ func (j *jobRaces) noteFailure(ctx context.Context, t Trial) {
 	}
 }
 
-// assignToJobs gives each number to the last job before which it lacks its final value. A total that cannot be read
+// assignToJobs gives each counter to the last job before which it lacks its final value. A total that cannot be read
 // between the jobs goes to all of them.
 func (j *jobRaces) assignToJobs(ctx context.Context, totals []reading) map[*explore.Job][]reading {
 	if len(totals) == 0 || !j.mayPlay(ctx) {
@@ -93,8 +93,8 @@ func (j *jobRaces) assignToJobs(ctx context.Context, totals []reading) map[*expl
 	j.err = j.runner.TraceJobs(ctx, func(rows Rows, job *explore.Job) {
 		for i, total := range totals {
 			value, known := 0.0, false
-			if n, isNumber := total.limit.(number); isNumber {
-				value, known = rows.Number(ctx, n.row, n.Column)
+			if c, canBeRead := total.limit.(counter); canBeRead {
+				value, known = c.read(ctx, rows)
 			}
 			switch {
 			case !known:
@@ -110,23 +110,23 @@ func (j *jobRaces) assignToJobs(ctx context.Context, totals []reading) map[*expl
 	return byJob
 }
 
-// proveTotals keeps a number only if a job moves it from any value. Another number may be the id of the last order.
+// proveTotals keeps a counter only if a job moves it from any level. Another number may be the id of the last order.
 func (j *jobRaces) proveTotals(ctx context.Context, job *explore.Job, candidates []reading) jobTotals {
 	proved := jobTotals{job: job}
 	for _, r := range candidates {
-		n, isNumber := r.limit.(number)
-		if !isNumber {
+		c, canBeSet := r.limit.(counter)
+		if !canBeSet {
 			proved.totals = append(proved.totals, r)
 			continue
 		}
-		adds, wasSet := j.addsTo(ctx, n)
-		if !wasSet { // a constraint may tie the number to the others
-			n.tied = othersInRow(n, candidates)
-			adds, wasSet = j.addsTo(ctx, n)
+		adds, wasSet := j.addsTo(ctx, c)
+		if !wasSet {
+			c = c.tiedTo(candidates)
+			adds, wasSet = j.addsTo(ctx, c)
 		}
 		switch {
 		case adds:
-			proved.totals = append(proved.totals, reading{n, r.want})
+			proved.totals = append(proved.totals, reading{c, r.want})
 		case !wasSet:
 			proved.unproven = append(proved.unproven, r)
 		}
@@ -134,23 +134,14 @@ func (j *jobRaces) proveTotals(ctx context.Context, job *explore.Job, candidates
 	return proved
 }
 
-func (j *jobRaces) addsTo(ctx context.Context, n number) (adds, wasSet bool) {
-	for _, value := range []float64{n.after(-1), n.Is} {
-		m := n.moveFrom(ctx, j.session, j.pair, value)
-		if m.edited && isNear(m.to, value+n.Step()) {
+func (j *jobRaces) addsTo(ctx context.Context, c counter) (adds, wasSet bool) {
+	u := c.usage()
+	for _, level := range []float64{u.after(-1), u.Is} {
+		m := j.moveFrom(ctx, j.pair.with(c.set(level)), reading{c, level})
+		if m.edited && isNear(m.to, level+u.Step()) {
 			return true, true
 		}
 		wasSet = wasSet || m.edited
 	}
 	return false, wasSet
-}
-
-func othersInRow(n number, readings []reading) (others []use) {
-	for _, r := range readings {
-		other, isNumber := r.limit.(number)
-		if isNumber && other.Column != n.Column && RowID(other.row) == RowID(n.row) {
-			others = append(others, other.use)
-		}
-	}
-	return others
 }

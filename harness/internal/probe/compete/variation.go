@@ -80,15 +80,15 @@ func shifted(word string, by int) string {
 	return word
 }
 
-// findVariation looks for a value with which the second request is executed after the first, and moves the same number.
+// findVariation looks for a value with which the second request is executed after the first, and moves the same counter.
 func (s *session) findVariation(ctx context.Context) (pair Trial, found bool) {
 	r := s.newRoomSearch(ctx, Trial{})
-	numbers := kind(numbersIn)(r.plain.Rows, s.service)
-	if !r.plain.succeeded() || len(numbers) == 0 {
+	counters := slices.DeleteFunc(s.limitsIn(r.plain.Rows), func(l limit) bool { return !isCounter(l) })
+	if !r.plain.succeeded() || len(counters) == 0 {
 		return pair, false
 	}
-	r.widen(ctx, numbers)
-	once := readAll(numbers, s.run(ctx, r.trial().sending(0)).Rows)
+	r.widen(ctx, counters)
+	once := readAll(counters, s.run(ctx, r.trial().sending(0)).Rows)
 	withRoom := r.trial().sending(0, 1)
 	unvaried := s.run(ctx, withRoom)
 	if !unvaried.succeeded() || movedFurther(once, unvaried) != "" {

@@ -90,6 +90,7 @@ func TestAGoWorkerOfAnImageRunsFromItsSource(t *testing.T) {
 func TestTheProposedWorkerIsOneOfTheProject(t *testing.T) {
 	for want, files := range map[string]tree{
 		`python3, "-m", celery, "-A", shop.celery, worker`: {"shop/celery.py": "app = Celery('shop')", "static/worker.js": ""},
+		`python3, "-m", celery, "-A", orders, worker`:      {"orders.py": "app = Celery('shop')", "admin.py": "state = celery_state()"},
 
 		"bundle, exec, sidekiq": {"Gemfile": "gem 'sidekiq'"},
 		"npm, run, worker":      npm(`"worker": "tsx a.ts"`),

@@ -18,6 +18,8 @@ var (
 
 	mayHaveCeleryApp = regexp.MustCompile(`(^|/)(\w*celery\w*|tasks|worker|app|main|__init__)\.py$`)
 	makesCeleryApp   = regexp.MustCompile(`(?m)^\w+ *(: *\w+ *)?= *((celery\.)?Celery|\w*celery\w*)\(`)
+	isPython         = regexp.MustCompile(`\.py$`)
+	callsCelery      = regexp.MustCompile(`(?m)^\w+ *(: *\w+ *)?= *(celery\.)?Celery\(`)
 	isWorkerFile     = regexp.MustCompile(`(^|/)workers?((/index)?\.[cm]?[jt]s|/main\.go)$`)
 
 	isProgramText = regexp.MustCompile(`\.([cm]?[jt]s|go)$`)
@@ -83,7 +85,9 @@ func (p Project) Scripts() (commands []string) {
 }
 
 func (p Project) celeryWorkers(server []string) (commands []string) {
-	for _, app := range p.filesWith(mayHaveCeleryApp, makesCeleryApp) {
+	// A file with a usual name may get its app from a function, as Flask's make_celery. Any other must call Celery.
+	apps := slices.Concat(p.filesWith(mayHaveCeleryApp, makesCeleryApp), sourcesFirst(p.filesWith(isPython, callsCelery)))
+	for _, app := range apps {
 		module := strings.TrimSuffix(strings.TrimSuffix(app, ".py"), "/__init__")
 		commands = append(commands, p.python(server)+" -m celery -A "+strings.ReplaceAll(module, "/", ".")+" worker")
 	}

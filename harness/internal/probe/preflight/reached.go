@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"regexp"
+	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/process"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
@@ -23,11 +24,12 @@ const (
 
 // Reached is what plain requests have shown of a candidate.
 type Reached struct {
-	Progress   Progress
-	Routes     int      // of a recording, that have succeeded
-	Untaken    []string // queues whose jobs no worker has taken
-	UsesServer bool     // the service has used an SQL server
-	UsesFile   bool     // it has opened a database in a file
+	Progress    Progress
+	Routes      int           // of a recording, that have succeeded
+	Untaken     []string      // queues whose jobs no worker has taken
+	QueuedAfter time.Duration // those jobs were waiting so long after the start, at the latest
+	UsesServer  bool          // the service has used an SQL server
+	UsesFile    bool          // it has opened a database in a file
 
 	Err       error  // of a testbed that did not open
 	LastError string // in the words of the service or its database; "" for none

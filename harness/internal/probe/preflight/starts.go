@@ -61,7 +61,7 @@ func (s starts) newSetup(ctx context.Context, first Reached) *Setup {
 		logs, err := s.on(ctx, candidate.Target, 1, func(c *targetCheck) {
 			c.sendPlain(ctx, c.Bed.URLs()[0])
 			reached = c.reached
-			if len(first.Untaken) > 0 && service.Pause(ctx, queuedWithin) == nil {
+			if len(first.Untaken) > 0 && service.Pause(ctx, first.QueuedAfter+queuedWithin) == nil {
 				reached.Untaken = testbed.AwaitWorkers(ctx, c.Bed)
 			}
 		})
@@ -74,8 +74,8 @@ func (s starts) newSetup(ctx context.Context, first Reached) *Setup {
 	return setup
 }
 
-// queuedWithin is the time in which a service queues a job that it does not wait for.
-const queuedWithin = 500 * time.Millisecond
+// queuedWithin is how much later than in the check a job may begin to wait. Until then, an empty queue proves no worker.
+const queuedWithin = time.Second
 
 // finish runs the set-up of a check that has failed. It returns the repairs, or tells the listener that none help.
 func (s starts) finish(ctx context.Context, setup *Setup) ([]Repair, error) {

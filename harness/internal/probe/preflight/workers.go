@@ -97,12 +97,14 @@ func (s starts) watchJobs(ctx context.Context, bed *testbed.Testbed) (await func
 		patience = missWorkerAfter
 	}
 	var watching sync.WaitGroup
+	began := time.Now()
 	watching.Go(func() {
 		queues := untaken(patience)
 		if len(queues) == 0 {
 			return
 		}
-		setup := s.newSetup(ctx, Reached{Progress: Served, Untaken: queues})
+		queuedAfter := min(time.Since(began)-patience, missWorkerAfter)
+		setup := s.newSetup(ctx, Reached{Progress: Served, Untaken: queues, QueuedAfter: max(queuedAfter, 0)})
 		_ = setup.Run(ctx) // only a refused request has remedies with errors
 		switch {
 		case ctx.Err() != nil, len(testbed.UntakenJobs(bed, 0)) == 0:

@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/idemstorm/idemstorm/reports/internal/model"
-	"github.com/idemstorm/idemstorm/reports/internal/wording"
 )
 
 // The properties of SARIF 2.1.0 that code scanning reads.
@@ -39,14 +38,12 @@ type (
 	}
 	sarifDriver struct {
 		Name  string      `json:"name"`
-		URI   string      `json:"informationUri"`
 		Rules []sarifRule `json:"rules"`
 	}
 	sarifRule struct {
-		ID      string    `json:"id"`
-		Short   sarifText `json:"shortDescription"`
-		Help    sarifText `json:"help"`
-		HelpURI string    `json:"helpUri"`
+		ID    string    `json:"id"`
+		Short sarifText `json:"shortDescription"`
+		Help  sarifText `json:"help"`
 	}
 	sarifText struct {
 		Text string `json:"text"`
@@ -107,18 +104,14 @@ func writeReport(w io.Writer, command string, alerts []model.Alert, notes []sari
 	if len(notes) > 0 {
 		run.Invocations = []sarifInvocation{{Successful: finished, Notifications: notes}}
 	}
-	run.Tool.Driver = sarifDriver{Name: "Idemstorm", URI: wording.RepositoryURL, Rules: []sarifRule{}}
+	run.Tool.Driver = sarifDriver{Name: "Idemstorm", Rules: []sarifRule{}}
 	run.Details.ID = "idemstorm/" + command + "/"
 	seen := fingerprints{}
 	for _, a := range alerts {
 		if !slices.ContainsFunc(run.Tool.Driver.Rules, func(r sarifRule) bool { return r.ID == a.Invariant }) {
-			page := wording.DocsURL + "reference/invariants.md#" + a.Invariant
-			help := model.Cures[a.Invariant]
-			if help == "" {
-				help = "See " + page
-			}
+			help := strings.TrimSpace(model.Cures[a.Invariant] + " To read about this check, run: idemstorm help invariants")
 			run.Tool.Driver.Rules = append(run.Tool.Driver.Rules, sarifRule{
-				ID: a.Invariant, Short: sarifText{"Invariant " + a.Invariant}, Help: sarifText{help}, HelpURI: page,
+				ID: a.Invariant, Short: sarifText{"Invariant " + a.Invariant}, Help: sarifText{help},
 			})
 		}
 		result := sarifResult{Rule: a.Invariant, Level: model.LevelOf(a), Message: SarifMessage(a.Text), Fingerprints: seen.next(a)}

@@ -34,11 +34,6 @@ func Uncapitalize(text string) string {
 	return strings.ToLower(text[:1]) + text[1:]
 }
 
-const (
-	RepositoryURL = "https://github.com/idemstorm/idemstorm"
-	DocsURL       = RepositoryURL + "/blob/main/docs/"
-)
-
 // Dash stands for an unknown value.
 const Dash = "–"
 

@@ -4,10 +4,10 @@ branding: {icon: shield, color: red}
 
 inputs:
   target:
-    description: The target file that describes your service (docs/guides/target-file.md)
+    description: The target file that describes your service (idemstorm help target-file)
     default: idemstorm.yaml
   test:
-    description: Run idemstorm test, with crash points and accepted findings, instead of scenarios and explore (docs/guides/test.md). A file with record or accept implies it
+    description: Run idemstorm test, with crash points and accepted findings, instead of scenarios and explore (idemstorm help guides/test). A file with record or accept implies it
     default: "false"
   shard:
     description: Test only a part of the routes, such as 2/4. It implies test

@@ -75,8 +75,8 @@ func TestEveryRelativeLinkInTheDocumentsLeadsSomewhere(t *testing.T) {
 	}
 }
 
-// namedPage matches the name of a page: from the root of the repository, in its URL, or as package reports builds it.
-var namedPage = regexp.MustCompile(`(?:(?:[^\w/-]|\.\./|idemstorm/(?:blob|raw)/main/)docs/|docsURL \+ ")([\w/-]+\.(?:md|json|yaml))(?:#([\w-]+))?`)
+// namedPage matches the name of a page: from the root of the repository, or in its URL.
+var namedPage = regexp.MustCompile(`(?:(?:[^\w/-]|\.\./|idemstorm/(?:blob|raw)/main/)docs/)([\w/-]+\.(?:md|json|yaml))(?:#([\w-]+))?`)
 
 // Messages, help texts, comments and scripts name pages too.
 func TestEveryPageThatTheCodeNamesExists(t *testing.T) {
@@ -112,7 +112,7 @@ func TestTheLinksOfReleasedReportsLeadSomewhere(t *testing.T) {
 	}
 }
 
-// A SARIF file links to the heading of each check that has failed.
+// A SARIF file leads to this page for each check that has failed.
 func TestEveryCheckHasAHeading(t *testing.T) {
 	pages := markdown(t)
 	for _, id := range append(invariant.AllIDs(), invariant.Serializable, invariant.SerialAnswers) {

@@ -59,7 +59,7 @@ type commandsPage struct {
 	Others   []commandEntry // their flags are left to --help
 }
 
-var mainCommands = []string{"target check", "test", "bench claim", "explore", "run", "check"}
+var mainCommands = []string{"target check", "test", "check"}
 
 func newCommandsPage(root *cobra.Command) (page commandsPage) {
 	uses := map[flagEntry]int{}

@@ -30,7 +30,7 @@ var descriptions = map[string]string{
 	"target.Answers.Replayed":          "statuses of a replay",
 	"target.Answers.Mismatch":          "statuses for a used key with a different request",
 	"target.Answers.Failed":            "statuses of a failure",
-	"target.Contract.Profile":          "the contract that the other fields change; docs/reference/profiles.md explains each of them",
+	"target.Contract.Profile":          "the contract that the other fields change; idemstorm help profiles explains each of them",
 	"target.Evidence.File":             "lines of a log, one for each execution",
 	"target.Evidence.HTTP":             "a JSON array with one object for each execution",
 	"target.Evidence.Provider":         "charges at the simulated payment provider",

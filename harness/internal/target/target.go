@@ -25,7 +25,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/target/renewal"
 )
 
-// Target is a target file. docs/guides/target-file.md explains each field by an example.
+// Target is a target file. idemstorm help target-file explains each field by an example.
 type Target struct {
 	Version int      `yaml:"version,omitempty"` // version of the file format; default 1
 	Name    string   `yaml:"name"`

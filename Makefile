@@ -14,7 +14,7 @@ help:
 	@$(call list-targets,##,8)
 
 .PHONY: help-all
-help-all: ## also list the single sets of cases, and the benchmarks
+help-all: ## also list the targets that are seldom needed
 	@$(call list-targets,##+,12)
 
 .PHONY: demo
@@ -34,8 +34,9 @@ export GOFLAGS := $(strip $(GOFLAGS) -trimpath)
 
 # Nearly every test with the tag live starts servers, and waits for them now and then. One package more than there are processors, with two tests at a time, keeps them busy.
 # Packages start in this order: the slowest ones first, so that none of them is left over at the end.
-SLOW := ./cmd/idemstorm ./target/cases/duties ./harness/internal/live ./target/samples/duplicates ./target/cases/services ./target/cases/refunds ./target/samples/jobs ./target/cases/earned \
-  ./harness/internal/quick ./cmd/bench ./target/samples/frameworks ./target/samples/api ./target/samples/consumers ./target/published/examples ./harness/internal/engine/explore ./harness/internal/store/server/postgres ./reports
+# The first one runs every cases.yaml, with as many cases at a time as there are packages.
+SLOW := ./target/internal/cases ./cmd/idemstorm ./harness/internal/live ./cmd/bench ./harness/internal/quick ./target/cases/services \
+  ./target/published/examples ./target/samples/api ./harness/internal/engine/explore ./harness/internal/store/server/postgres ./reports
 PACKAGES ?= $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 1)))
 
 # The limit ends a package that hangs. A busy machine must not reach it.
@@ -50,7 +51,7 @@ test test-all check mistakes consumers: export GOGC ?= 400
 test test-all mistakes consumers: export TMPDIR ?= $(shell bash cmd/scripts/temporary)
 
 # Every build tag of the tests. The linters read the files of all.
-TAGS := smoke,live,mongo,bars,checkouts,jobs,large
+TAGS := smoke,live,mongo,bars,large
 
 .PHONY: test
 test: ## the main jobs on PostgreSQL, and the tests that need only Go
@@ -89,7 +90,7 @@ live-tests:
 	@mkdir -p $(dir $(TIMES)); rm -f $(TIMES)
 	@live=$$($(call test-files,-tags live) | grep -vxFf <($(call test-files,)) | cut -d ' ' -f 1); \
 	  $(TEST) -tags live -p $(PACKAGES) -parallel 2 -exec 'bash "$(CURDIR)/cmd/scripts/run-live" "$(abspath $(TIMES))"' $(SLOW) $$live
-	@echo "seconds  processor  package"
+	@echo "seconds  processor  package, or the sum of the cases in a file"
 	@sort -rn $(TIMES) | awk '{printf "%7d %10d  %s\n", $$1, $$2 + $$3, $$4}'
 
 # These wait more than they compute: they run beside the other tests, one after another.
@@ -135,10 +136,6 @@ race-core: ### the proxies, the load generator and the explorer's scheduler unde
 	$(TEST) -tags live -race -skip LogInsWithAPluginSwitch ./harness/internal/wire/... ./harness/internal/engine/loadgen ./harness/internal/testbed/trigger/http1 ./harness/internal/command/stages ./harness/internal/engine/pool
 	$(TEST) -tags live -race -run 'OneStatementTransactionsAreExplored|WaitsInTheDatabase|RequestsOfOneProcess|ManyWorkersFind' ./harness/internal/engine/explore
 
-.PHONY: examples
-examples: ### test the published libraries of target/published/examples/README.md, also those that take long to install
-	$(GO) test -tags live,large -count 1 -timeout 30m ./target/published/examples
-
 .PHONY: soak
 FOR ?= 10m
 soak: $(BIN) ### run right servers for a stated time, none may be accused: make soak FOR=1h
@@ -148,8 +145,34 @@ soak: $(BIN) ### run right servers for a stated time, none may be accused: make 
 
 .PHONY: verdicts
 verdicts: SETS = mistakes zoo jobs consumers rewinds api mutants
-verdicts: ## before a release: all correct and broken example services
+verdicts: ## before a release: all correct and broken example services. Some of them: make verdicts SETS='jobs api'
 	@bash cmd/scripts/verdicts $(SETS)
+
+# The sets that the files cases.yaml name. Each is a target too.
+CASE_SETS := api checkouts earned examples jobs mutants rewinds
+NEEDS.checkouts := python-stripe
+NEEDS.jobs := rabbitmq sidekiq celery
+NEEDS.mutants := rabbitmq
+NEEDS.suite := rabbitmq nats-server
+
+# A whole test runs many stages side by side, and some of them are inconclusive on a machine that is too busy.
+AT_ONCE = $(if $(filter api checkouts jobs,$(SET)),1,$(shell getconf _NPROCESSORS_ONLN))
+
+.PHONY: cases $(CASE_SETS)
+cases: SET = suite
+cases: ## one set of the files cases.yaml, or a part of it: make cases SET=mutants ONLY=wallet
+	@bash cmd/scripts/need-postgres
+	@bash cmd/scripts/need node redis $(NEEDS.$(SET))
+	@$(if $(filter suite,$(SET)),bash cmd/scripts/need-frameworks)
+	$(TEST) -tags live -count 1 -v -run '^TestCases$$' ./target/internal/cases \
+	  -set $(SET) -only '$(ONLY)' -at-once $(AT_ONCE) $(if $(KEEP),-keep "$(abspath $(KEEP))")
+
+$(filter-out examples,$(CASE_SETS)):
+	@$(MAKE) --no-print-directory cases SET=$@
+
+examples: ### test the published libraries of target/published/examples/README.md, also those that take long to install
+	$(TEST) -tags live,large -count 1 ./target/published/examples
+	@$(MAKE) --no-print-directory cases SET=$@
 
 .PHONY: zoo
 zoo: $(BIN) ### run every broken variant, and every mistake of target/cases/services, against the scenario that must catch it
@@ -175,7 +198,7 @@ CORRECT := $(addprefix $(CURDIR)/runs/mistakes/,gifts queue shop tickets wallet)
 .PHONY: corpus
 corpus: mistakes ### record anew the facts of correct and broken services, which make check judges without a server
 	rm -rf runs/earned
-	$(GO) test -tags live -count 1 ./target/cases/earned -keep "$(CURDIR)/runs/earned"
+	@$(MAKE) --no-print-directory earned KEEP=runs/earned
 	$(GO) test -count 1 ./harness/internal/judge/corpus \
 	  -correct "$(CORRECT) $$(ls -d "$(CURDIR)"/runs/earned/* | grep -v -- -broken | xargs)" \
 	  -broken "$(filter-out $(CORRECT),$(wildcard $(CURDIR)/runs/mistakes/*-*)) $$(echo "$(CURDIR)"/runs/earned/*-broken)"
@@ -189,38 +212,8 @@ consumers: ### idemstorm test on each example of docs/guides/messages.md, correc
 	$(GO) test -tags live,bars -vet=off -count 1 -v -timeout 0 -run EachConsumer ./target/samples/consumers \
 	  -runs $(RUNS) -at-once $(PARALLEL) -only '$(ONLY)' -keep "$(CURDIR)/runs/consumers"
 
-.PHONY: checkouts
-checkouts: ### idemstorm test from a curl line on the checkouts with Stripe's SDKs for Node, Go and Python, correct and broken
-	@bash cmd/scripts/need-postgres
-	@bash cmd/scripts/need node python-stripe
-	$(GO) test -count 1 -tags live,checkouts ./target/samples/checkouts
-
-.PHONY: jobs
-jobs: ### idemstorm test from a curl line with each job library, correct and with two mistakes. One of them: make jobs ONLY=River
-	@bash cmd/scripts/need-postgres
-	@bash cmd/scripts/need node redis rabbitmq sidekiq celery
-	$(GO) test -count 1 -v -timeout 3h -tags live,jobs -run '$(ONLY)' ./target/samples/jobs
-
-.PHONY: api
-api: ### idemstorm test --record on a back end with 16 routes, with its five faults and without
-	@bash cmd/scripts/need-postgres
-	@bash cmd/scripts/need node
-	$(GO) test -tags live,bars -vet=off -count 1 -v -timeout 1h -run TheWholeAPI ./target/samples/api
-
-.PHONY: rewinds
-rewinds: ### idemstorm test on a request that works only once, beside sessions, caches, limits, jobs and Stripe: make rewinds ONLY=cache
-	@bash cmd/scripts/need-postgres
-	@bash cmd/scripts/need node redis
-	$(GO) test -tags live,bars -vet=off -count 1 -v -timeout 1h -run 'EachHabit/$(ONLY)' ./target/cases/refunds
-
-.PHONY: mutants
-mutants: ### idemstorm test on five correct services, and on each without one of its protections: make mutants ONLY=wallet
-	@bash cmd/scripts/need-postgres
-	@bash cmd/scripts/need node redis rabbitmq
-	$(GO) test -tags live,bars -vet=off -count 1 -v -timeout 3h -run 'OnlyTheCorrect/$(ONLY)' ./target/cases/mutants
-
 .PHONY: busy-cores
-busy-cores: ### those five services and a mutant of each, on idle cores and beside eight busy loops
+busy-cores: ### the five services of target/cases/mutants and a mutant of each, on idle cores and beside eight busy loops
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need node redis rabbitmq
 	$(GO) test -tags live,bars -vet=off -count 1 -v -timeout 3h -run BusyCores ./target/cases/mutants
@@ -249,25 +242,18 @@ applications: $(BIN) ### install four real applications, and test them unchanged
 	@bash cmd/scripts/need-postgres
 	bash target/published/applications/run $(BIN) redmine directus parse tryton
 
-.PHONY: bench-bars
-bench-bars: $(BIN) ### plant a delay and a regression in the framework examples; bench claim --target must find them (up to an hour)
-	@bash cmd/scripts/need-postgres
-	@bash cmd/scripts/need node
-	@bash cmd/scripts/need-frameworks
-	bash cmd/bench/service.sh $(BIN)
+# The first lines of each script in cmd/bench say what it measures, and name its variables.
+BENCHES := bench-bars bench-routes bench-test
+.PHONY: bench $(BENCHES)
+bench: NAME = test
+bench: ## a benchmark: make bench NAME=test (time and memory of idemstorm test), routes (of --record) or bars (finds a planted delay)
+	@$(MAKE) --no-print-directory bench-$(NAME)
 
-.PHONY: bench-test
-bench-test: $(BIN) ### time, starts, operations and memory of idemstorm test beside release 0092f0d3: make bench-test EXAMPLES=net-http ROUNDS=1
+$(BENCHES): bench-%: $(BIN)
 	@bash cmd/scripts/need-postgres
 	@bash cmd/scripts/need node redis
-	@$(if $(filter django rails,$(EXAMPLES)),bash cmd/scripts/need-frameworks)
-	bash cmd/bench/test.sh $(BIN) $(EXAMPLES)
-
-.PHONY: bench-routes
-bench-routes: $(BIN) ### time and memory of idemstorm test --record with ten and a hundred correct routes: make bench-routes ROUTES='10 20'
-	@bash cmd/scripts/need-postgres
-	@bash cmd/scripts/need node
-	bash cmd/bench/routes.sh $(BIN) $(ROUTES)
+	@$(if $(filter bars django rails,$* $(EXAMPLES)),bash cmd/scripts/need-frameworks)
+	bash cmd/bench/$(subst bars,service,$*).sh $(BIN) $(if $(filter test,$*),$(EXAMPLES))$(if $(filter routes,$*),$(ROUTES))
 
 .PHONY: races
 RUNS ?= 20

@@ -1,21 +1,21 @@
 //go:build live && bars
 
+// Package mutants_test runs some cases of cases.yaml on idle cores and on busy ones.
 package mutants_test
 
 import (
 	"os/exec"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
+
+	"github.com/idemstorm/idemstorm/target/internal/cases"
 )
 
-var oneMutant = map[string]string{
-	"wallet":    "row-lock",
-	"topups":    "provider-key",
-	"warehouse": "outbox",
-	"metering":  "unique-index",
-	"workshops": "seat-condition",
+var oneMutantEach = []string{
+	"wallet/row-lock", "topups/provider-key", "warehouse/outbox", "metering/unique-index", "workshops/seat-condition",
 }
 
 // firstFinding matches a headline, which may be wrapped. The details under it begin with a capital letter.
@@ -37,17 +37,23 @@ func TestBusyCoresChangeNoResult(t *testing.T) {
 
 // testTen compares the first finding of each service with that of an earlier call.
 func testTen(t *testing.T, first *sync.Map) {
-	for _, s := range listServices(t) {
-		for without, exit := range map[string]int{"": passed, oneMutant[s.Service]: failed} {
-			name := strings.TrimSuffix(s.Service+"-"+without, "-")
-			t.Run(name, func(t *testing.T) {
-				t.Parallel()
-				found := firstFinding.FindString(s.test(t, s.copy(t), without, exit))
-				before, _ := first.LoadOrStore(name, found)
-				if before != found || exit == failed && found == "" {
-					t.Errorf("the first finding is %q, and was %q on idle cores", found, before)
-				}
-			})
-		}
+	all, err := cases.Load(".")
+	if err != nil {
+		t.Fatal(err)
+	}
+	isCorrect := func(c cases.Case) bool { return strings.HasSuffix(c.Name, "/correct") }
+	ten := slices.DeleteFunc(all, func(c cases.Case) bool { return !isCorrect(c) && !slices.Contains(oneMutantEach, c.Name) })
+	if len(ten) != 2*len(oneMutantEach) {
+		t.Fatalf("found %d cases, want each service with one of %v", len(ten), oneMutantEach)
+	}
+	for _, c := range ten {
+		t.Run(c.Name, func(t *testing.T) {
+			t.Parallel()
+			found := firstFinding.FindString(c.Run(t))
+			before, _ := first.LoadOrStore(c.Name, found)
+			if before != found || !isCorrect(c) && found == "" {
+				t.Errorf("the first finding is %q, and was %q on idle cores", found, before)
+			}
+		})
 	}
 }

@@ -22,10 +22,11 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/idemstorm/idemstorm/harness/combined"
+	"github.com/idemstorm/idemstorm/target/internal/cases"
 	"github.com/idemstorm/idemstorm/target/internal/resume"
 )
 
-const exitFailed = 1
+const exitPassed, exitFailed = 0, 1
 
 var (
 	names  = flag.String("names", "", "services and mistakes to test, such as 'wallet shop-key-cut' (default: all)")
@@ -58,7 +59,7 @@ var failedStage = regexp.MustCompile(`(?m)^✗ (\S+) +failed`)
 
 func TestTheDefaultsFindEachMistakeAndPassEachCorrectService(t *testing.T) {
 	correct, mistakes := chosen(t)
-	dir, idemstorm := install(t)
+	dir := cases.Install(t)
 	known := readBaseline(t)
 	renewed := maps.Clone(known)
 	var mu sync.Mutex
@@ -69,11 +70,11 @@ func TestTheDefaultsFindEachMistakeAndPassEachCorrectService(t *testing.T) {
 		if err := os.RemoveAll(out); err != nil {
 			t.Fatal(err)
 		}
-		shown, exit := testWithDefaults(t, idemstorm, dir, s.Target, s.Env.BUG, out)
+		shown, exit := testWithDefaults(t, dir, s, out)
 		t.Logf("exit code %d after %.0f s\n%s", exit, time.Since(began).Seconds(), shown)
 		now := complete(known[s.name()], savedOutcome(t, out, exit), func(stages []string) []string {
 			rest, only := t.TempDir(), strings.Join(stages, ",")
-			shown, exit := testWithDefaults(t, idemstorm, dir, s.Target, s.Env.BUG, rest, "--all", "--only", only)
+			shown, exit := testWithDefaults(t, dir, s, rest, "--all", "--only", only)
 			t.Logf("exit code %d with --all --only %s\n%s", exit, only, shown)
 			return savedOutcome(t, rest, exit).checks
 		})
@@ -118,6 +119,14 @@ func TestTheDefaultsFindEachMistakeAndPassEachCorrectService(t *testing.T) {
 	if len(wrong) > 0 {
 		t.Errorf("%d wrong results; run them again with: make mistakes NAMES='%s'", len(wrong), strings.Join(wrong, " "))
 	}
+}
+
+// testWithDefaults runs idemstorm test on a service in dir.
+func testWithDefaults(t *testing.T, dir string, s listed, out string, flags ...string) (shown string, exit int) {
+	t.Helper()
+	words := append([]string{"idemstorm", "test", "--verbose", s.Target, "--out", out}, flags...)
+	got := cases.Run(t, dir, []string{"NO_COLOR=1", "BUG=" + s.Env.BUG}, words...)
+	return got.Output, got.Exit
 }
 
 const baselineHead = "# The verdict of idemstorm test for each line of services.yaml, with the checks that must fail.\n" +

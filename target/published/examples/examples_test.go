@@ -4,22 +4,19 @@
 package examples_test
 
 import (
-	"context"
-	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
-	"time"
+
+	"github.com/idemstorm/idemstorm/target/internal/cases"
 )
 
 const (
 	document = "README.md"
-	within   = time.Hour // for one command, also on a busy machine
 
 	// patient makes the explorer wait for a statement that a busy machine delays.
 	patient = " --quiet-after 3m"
@@ -59,7 +56,7 @@ func TestEveryVerdictOnAThirdPartyIsTheOneInTheDocument(t *testing.T) {
 	t.Parallel()
 	rows, tested := table(t), map[string]bool{}
 	everyTargetIsIn(t, rows)
-	b := build(t)
+	dir := cases.Install(t)
 	for n, r := range rows {
 		_, file, _ := strings.Cut(r.command, " --target ")
 		if tested[file] && !everyCommand {
@@ -73,7 +70,7 @@ func TestEveryVerdictOnAThirdPartyIsTheOneInTheDocument(t *testing.T) {
 			if r.verdict == "passed" && strings.HasPrefix(command, "idemstorm explore") {
 				command += patient + " --time 10m"
 			}
-			exit, out := b.run(t, n, command)
+			exit, out := run(t, dir, n, command)
 			if want, ok := r.says(exit, out); !ok {
 				t.Errorf("exit code %d; the document says %s. %s\n%s", exit, r.verdict, want, out)
 			}
@@ -99,7 +96,7 @@ func everyTargetIsIn(t *testing.T, rows []row) {
 	if err != nil || len(targets) == 0 {
 		t.Fatal("no target files: ", err)
 	}
-	targets = slices.DeleteFunc(targets, func(path string) bool { return filepath.Dir(path) == "parse-server" }) // see large_test.go
+	targets = slices.DeleteFunc(targets, func(path string) bool { return filepath.Dir(path) == "parse-server" }) // see cases.yaml
 	all := ""
 	for _, r := range rows {
 		all += r.command + "\n"
@@ -111,44 +108,13 @@ func everyTargetIsIn(t *testing.T, rows []row) {
 	}
 }
 
-// After a failure, the library deletes the claim twice, and waits for one of both only.
-func TestALateDeleteTakesARetrysClaimAway(t *testing.T) {
-	t.Parallel()
-	b := build(t)
-	const folder = "target/published/examples/express-idempotency/"
-	text, err := os.ReadFile(filepath.Join(b.root, folder, "postgres.yaml"))
-	if err == nil { // on a busy machine, the test measures such a wait by itself
-		err = os.WriteFile(filepath.Join(b.root, folder, "late.yaml"), append(text, "effects_within: 300ms\n"...), 0o600)
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	for n, file := range []string{"postgres.yaml", "late.yaml"} {
-		exit, out := b.run(t, 900+n, "idemstorm explore --crash-points --fault 57014"+patient+" --target "+folder+file)
-		if exit != 1 || !strings.Contains(strings.Join(strings.Fields(out), " "), "it arrived after the retry: DELETE FROM idempotency_resources") {
-			t.Errorf("express-4 of the document is not true of %s: exit code %d\n%s", file, exit, out)
-		}
-	}
-}
-
 // run executes a command of the document.
-func (b bench) run(t *testing.T, n int, command string) (exit int, out string) {
+func run(t *testing.T, dir string, n int, command string) (exit int, out string) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), within)
-	defer cancel()
-	args := append(strings.Fields(command)[1:], "--out", filepath.Join(b.root, "out", fmt.Sprint(n)))
-	if args[0] == "run" {
-		args = append(args, "--verbose")
+	words := append(strings.Fields(command), "--out", filepath.Join(dir, "out", fmt.Sprint(n)))
+	if words[1] == "run" {
+		words = append(words, "--verbose")
 	}
-	cmd := exec.CommandContext(ctx, b.idemstorm, args...)
-	cmd.Dir = b.root
-	cmd.Env = append(os.Environ(), "NO_COLOR=1")
-	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
-	cmd.WaitDelay = time.Minute
-	text, err := cmd.CombinedOutput()
-	var ended *exec.ExitError
-	if err != nil && !errors.As(err, &ended) {
-		t.Fatalf("%s: %v\n%s", command, err, text)
-	}
-	return cmd.ProcessState.ExitCode(), string(text)
+	got := cases.Run(t, dir, []string{"NO_COLOR=1"}, words...)
+	return got.Exit, got.Output
 }

@@ -1,5 +1,6 @@
 //go:build live
 
+// Package api_test records clicks in a browser. cases.yaml has the tests that need none.
 package api_test
 
 import (
@@ -18,9 +19,37 @@ import (
 	"time"
 
 	"github.com/chromedp/chromedp"
+
+	"github.com/idemstorm/idemstorm/target/internal/cases"
 )
 
 const typedPassword = "made-up-password-7"
+
+var variables = []string{"FAULTS=", "COLUMNS=200"}
+
+type project struct{ dir, idemstorm string }
+
+func (p project) expect(t *testing.T, args []string, exit int, texts ...string) {
+	t.Helper()
+	cases.Run(t, p.dir, variables, append([]string{p.idemstorm}, args...)...).Expect(t, exit, texts...)
+}
+
+func (p project) read(t *testing.T, file string) string {
+	t.Helper()
+	data, err := os.ReadFile(filepath.Join(p.dir, file))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(data)
+}
+
+func (p project) add(t *testing.T, file, lines string) {
+	t.Helper()
+	err := os.WriteFile(filepath.Join(p.dir, file), []byte(p.read(t, file)+lines), 0o644)
+	if err != nil {
+		t.Fatal(err)
+	}
+}
 
 // enrolInChromium logs in and sends the form. The last page stays open, with its event stream.
 func enrolInChromium(t *testing.T, address string) {
@@ -44,8 +73,7 @@ func enrolInChromium(t *testing.T, address string) {
 // listen clicks when it is asked to, and then presses Enter.
 func (p project) listen(t *testing.T, exit int, text string, args ...string) {
 	t.Helper()
-	cmd := exec.CommandContext(t.Context(), p.idemstorm, append([]string{"test", "--listen", "--downloads=false"}, args...)...)
-	cmd.Dir, cmd.Env = p.dir, append(os.Environ(), "COLUMNS=200")
+	cmd := cases.Command(t.Context(), p.dir, variables, p.idemstorm, append([]string{"test", "--listen", "--downloads=false"}, args...)...)
 	keyboard, noInput := cmd.StdinPipe()
 	screen, noOutput := cmd.StdoutPipe()
 	cmd.Stderr = cmd.Stdout
@@ -81,7 +109,7 @@ func (p project) expectNoPassword(t *testing.T) {
 // exportToClone copies only what a team commits. The commands of the clone begin with the arguments of env.
 func (p project) exportToClone(t *testing.T, route string) project {
 	t.Helper()
-	p.expect(t, "", []string{"test", "--export", "ci.yaml", "--only", "explore", "--route", route}, 1, "set CLICKS_WORD in CI", "✗ "+route)
+	p.expect(t, []string{"test", "--export", "ci.yaml", "--only", "explore", "--route", route}, 1, "set CLICKS_WORD in CI", "✗ "+route)
 	clone := project{dir: p.dir + "-clone", idemstorm: "env"}
 	err := os.Mkdir(clone.dir, 0o755)
 	for _, file := range []string{"server.js", "schema.sql", "ci.yaml", "ci.clicks.json"} {
@@ -107,8 +135,7 @@ func unusedPort(t *testing.T) int {
 
 func TestClicksInABrowserShowARaceAndThenItsFix(t *testing.T) {
 	t.Parallel()
-	p := install(t)
-	p.dir = filepath.Join(p.dir, "forms") // it finds the packages above it
+	p := project{filepath.Join(cases.Install(t), "forms"), cases.Program(t)} // it finds the packages above it
 	err := errors.Join(os.CopyFS(p.dir, os.DirFS("testdata/forms")),
 		os.WriteFile(filepath.Join(p.dir, ".env"), fmt.Appendln(nil, fmt.Sprint("PORT=", unusedPort(t))), 0o644))
 	if err != nil {
@@ -122,19 +149,16 @@ func TestClicksInABrowserShowARaceAndThenItsFix(t *testing.T) {
 	}
 
 	clone := p.exportToClone(t, route)
-	clone.expect(t, "", []string{"-u", "CLICKS_WORD", p.idemstorm, "test", "ci.yaml"}, 2, "set CLICKS_WORD")
+	clone.expect(t, []string{"-u", "CLICKS_WORD", p.idemstorm, "test", "ci.yaml"}, 2, "set CLICKS_WORD")
 	inCI := []string{"CLICKS_WORD=" + typedPassword, p.idemstorm, "test", "ci.yaml", "--only", "explore", "--route", route}
-	clone.expect(t, "", inCI, 1, "✗ "+route)
+	clone.expect(t, inCI, 1, "✗ "+route)
 
-	fixed := p.read(t, "schema.sql") + "CREATE UNIQUE INDEX ON enrolments (course, name);\n"
-	for _, dir := range []string{p.dir, clone.dir} {
-		if err := os.WriteFile(filepath.Join(dir, "schema.sql"), []byte(fixed), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	clone.expect(t, "", inCI, 0, "✓ "+route)
+	const fix = "CREATE UNIQUE INDEX ON enrolments (course, name);\n"
+	p.add(t, "schema.sql", fix)
+	clone.add(t, "schema.sql", fix)
+	clone.expect(t, inCI, 0, "✓ "+route)
 	clone.expectNoPassword(t)
-	p.answer(t, "may_repeat: [POST /login]\n")
-	p.expect(t, "", []string{"test", "--route", route}, 0, "Playing your clicks", "✓ "+route)
+	p.add(t, "idemstorm.yaml", "may_repeat: [POST /login]\n")
+	p.expect(t, []string{"test", "--route", route}, 0, "Playing your clicks", "✓ "+route)
 	p.listen(t, 0, "✓ "+route, "--", "node", "server.js")
 }

@@ -4,6 +4,7 @@ package consumers_test
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -21,6 +22,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/idemstorm/idemstorm/cmd/idemstorm/testbinary"
+	"github.com/idemstorm/idemstorm/target/internal/cases"
 	"github.com/idemstorm/idemstorm/target/internal/resume"
 )
 
@@ -30,6 +32,46 @@ var (
 	only   = flag.String("only", "", "a regular expression for the pairs to test, such as node/kafka")
 	keep   = flag.String("keep", filepath.Join(os.TempDir(), "idemstorm-consumers"), "folder for the runs with a wrong verdict")
 )
+
+// mistakes have a part of their cause.
+var mistakes = []struct{ name, cause string }{
+	{"no-deduplication", "The message was delivered again"},
+	{"check-then-act", "Both deliveries found nothing in handled"},
+	{"ack-before-commit", "only after its work is committed"},
+	{"publish-before-commit", "The fault undid that work, but not the message"},
+}
+
+// pair is a consumer with a mistake, which must be found with its cause. Without a mistake, it must pass.
+type pair struct{ file, mistake, cause string }
+
+func (p pair) String() string { return p.file + "/" + cmp.Or(p.mistake, "correct") }
+
+// givenUpAfter ends a test that hangs.
+const givenUpAfter = 10 * time.Minute
+
+// test runs idemstorm test, and returns what it has printed. The error says how its verdict is wrong.
+func (p pair) test(ctx context.Context, idemstorm, out, temporary string) (shown []byte, _ error) {
+	ctx, cancel := context.WithTimeout(ctx, givenUpAfter)
+	defer cancel()
+	env := []string{"NO_COLOR=1", "TMPDIR=" + temporary, "MISTAKE=" + p.mistake, "PYTHONDONTWRITEBYTECODE=1"}
+	cmd := cases.Command(ctx, ".", env, idemstorm, "test", "--verbose", p.file, "--out", out)
+	shown, err := cmd.CombinedOutput()
+	exit := 1
+	if p.mistake == "" {
+		exit = 0
+	}
+	switch text := strings.Join(strings.Fields(string(shown)), " "); {
+	case cmd.ProcessState == nil:
+		return shown, err
+	case cmd.ProcessState.ExitCode() != exit:
+		return shown, fmt.Errorf("exit code %d, want %d", cmd.ProcessState.ExitCode(), exit)
+	case !strings.Contains(text, p.cause):
+		return shown, fmt.Errorf("the cause lacks %q", p.cause)
+	case strings.Contains(text, " request"):
+		return shown, errors.New("it speaks of a request")
+	}
+	return shown, nil
+}
 
 // The aims on an idle machine, beyond the start of the broker. They are shown, and fail no test.
 const brokenWithin, correctWithin = 15 * time.Second, 45 * time.Second
@@ -49,7 +91,8 @@ type tally struct {
 }
 
 func TestEachConsumerGetsItsVerdictEachTime(t *testing.T) {
-	idemstorm, tallies, began := prepare(t), chosenPairs(t), time.Now()
+	idemstorm, tallies, began := cases.Program(t), chosenPairs(t), time.Now()
+	testbinary.LinkNodeModules(t, "node")
 	buildGoConsumer(t)
 	var mu sync.Mutex
 	var group errgroup.Group

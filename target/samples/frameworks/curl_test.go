@@ -3,9 +3,7 @@
 package frameworks_test
 
 import (
-	"bytes"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -15,6 +13,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/idemstorm/idemstorm/cmd/idemstorm/testbinary"
+	"github.com/idemstorm/idemstorm/target/internal/cases"
 )
 
 const curlLine = `curl localhost:3000/payments -H 'Idempotency-Key: 1' --json '{"cents": 500}'`
@@ -33,10 +32,7 @@ type example struct {
 }
 
 func TestEachExampleGetsItsVerdictFromACurlLine(t *testing.T) {
-	idemstorm, err := testbinary.Build()
-	if err != nil {
-		t.Fatal(err)
-	}
+	idemstorm := cases.Program(t)
 	var list struct{ Services []example }
 	readYAML(t, "services.yaml", &list)
 	for _, e := range list.Services {
@@ -44,13 +40,10 @@ func TestEachExampleGetsItsVerdictFromACurlLine(t *testing.T) {
 			dir, saved := filepath.Dir(e.Target), "from-curl.yaml"
 			buildExample(t, dir)
 			defer os.Remove(filepath.Join(dir, saved))
-			args := append([]string{"test", "--verbose", "--curl", curlLine, "--save", saved, "--out", t.TempDir()}, schemaAndCommand(t, e.Target)...)
-			cmd := exec.CommandContext(t.Context(), idemstorm, args...)
-			cmd.Dir = dir
-			cmd.Env = append(os.Environ(), "NO_COLOR=1", "BUG="+e.Env.BUG, "PATH=/usr/bin:"+os.Getenv("PATH"), "PYTHONDONTWRITEBYTECODE=1")
+			args := append([]string{idemstorm, "test", "--verbose", "--curl", curlLine, "--save", saved, "--out", t.TempDir()}, schemaAndCommand(t, e.Target)...)
 			began := time.Now()
-			shown, _ := cmd.CombinedOutput() // the exit code follows
-			took, lines := time.Since(began), bytes.Count(shown, []byte("\n"))-bytes.Count(shown, []byte("Still at "))
+			got := cases.Run(t, dir, append(variables(), "BUG="+e.Env.BUG), args...)
+			took, lines := time.Since(began), strings.Count(got.Output, "\n")-strings.Count(got.Output, "Still at ")
 			exit, limit := 0, correctWithin
 			if e.Expect != "" {
 				exit, limit = 1, brokenWithin
@@ -58,12 +51,17 @@ func TestEachExampleGetsItsVerdictFromACurlLine(t *testing.T) {
 			if e.Expect == "someone-succeeds" { // a minor finding does not end the test
 				limit = correctWithin
 			}
-			t.Logf("%.0f s, %d lines\n%s", took.Seconds(), lines, shown)
-			if got := cmd.ProcessState.ExitCode(); got != exit || took > limit || lines > mostLines {
-				t.Errorf("exit code %d; want %d within %v, in at most %d lines", got, exit, limit, mostLines)
+			t.Logf("%.0f s, %d lines\n%s", took.Seconds(), lines, got.Output)
+			if got.Exit != exit || took > limit || lines > mostLines {
+				t.Errorf("exit code %d; want %d within %v, in at most %d lines", got.Exit, exit, limit, mostLines)
 			}
 		})
 	}
+}
+
+// Debian's Python and Ruby have the frameworks. Other versions may come first in PATH.
+func variables() []string {
+	return []string{"NO_COLOR=1", "PATH=/usr/bin:" + os.Getenv("PATH"), "PYTHONDONTWRITEBYTECODE=1"}
 }
 
 func buildExample(t *testing.T, dir string) {
@@ -73,9 +71,9 @@ func buildExample(t *testing.T, dir string) {
 		testbinary.LinkNodeModules(t, dir)
 	case "nestjs":
 		testbinary.LinkNodeModules(t, dir)
-		command(t, dir, "node_modules/.bin/tsc")
+		cases.Run(t, dir, variables(), "node_modules/.bin/tsc").Expect(t, 0)
 	case "spring", "hibernate":
-		command(t, dir, "./build.sh")
+		cases.Run(t, dir, variables(), "./build.sh").Expect(t, 0)
 	}
 }
 

@@ -7,13 +7,9 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-	"time"
 )
 
-const (
-	page   = "../../../docs/guides/frameworks.md"
-	within = time.Hour // for one command, also on a busy machine
-)
+const page = "../../../docs/guides/frameworks.md"
 
 var (
 	block       = regexp.MustCompile("(?s)```([a-z]+)\n(.*?)```")

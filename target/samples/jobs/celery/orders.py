@@ -1,6 +1,6 @@
 """python3 orders.py serves orders, celery -A orders worker pays them, and python3 orders.py clock queues lost tasks again.
 
-MISTAKE is call, apart or empty; see ../jobs_linux_test.go.
+MISTAKE is call, apart or empty; see ../cases.yaml.
 """
 
 import json

@@ -1,5 +1,5 @@
 // Command orders takes orders, and pays them in jobs: orders asynq|river [web] [worker].
-// MISTAKE is call, apart or empty; see ../jobs_linux_test.go.
+// MISTAKE is call, apart or empty; see ../cases.yaml.
 package main
 
 import (

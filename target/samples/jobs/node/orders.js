@@ -1,4 +1,4 @@
-// What the services for BullMQ and pg-boss have in common. MISTAKE is call, apart, slow or empty; see ../jobs_linux_test.go.
+// What the services for BullMQ and pg-boss have in common. MISTAKE is call, apart, slow or empty; see ../cases.yaml.
 const http = require('node:http')
 const { json } = require('node:stream/consumers')
 const { Pool } = require('pg')

@@ -1,5 +1,5 @@
 # ruby orders.rb serves orders, sidekiq -r ./orders.rb pays them, and ruby orders.rb clock queues lost jobs again.
-# MISTAKE is call, apart or empty; see ../jobs_linux_test.go.
+# MISTAKE is call, apart or empty; see ../cases.yaml.
 require "json"
 require "net/http"
 require "pg"

@@ -1,0 +1,12 @@
+const express = require('express')
+const pool = new (require('pg').Pool)({ connectionString: process.env.DATABASE_URL }).on('error', () => {})
+express().use(express.json()).post('/book', async ({ body: { course, pupil } }, answer) => {
+  const db = await pool.connect()
+  await db.query('BEGIN')
+  const { rows } = await db.query('SELECT seats FROM courses WHERE code = $1' + (process.env.FAULTS ? '' : ' FOR UPDATE'), [course])
+  const booked = rows[0]?.seats > 0 && await db.query('INSERT INTO bookings VALUES ($1, $2)', [course, pupil]).catch(() => false)
+  if (booked) await db.query('UPDATE courses SET seats = seats - 1 WHERE code = $1', [course])
+  await db.query('COMMIT')
+  db.release()
+  answer.status(booked ? 201 : 409).json({})
+}).listen(process.env.PORT)

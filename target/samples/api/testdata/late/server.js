@@ -1,0 +1,8 @@
+const pool = new (require('pg').Pool)({ connectionString: process.env.DATABASE_URL }).on('error', () => {})
+const add = (kind) => pool.query('INSERT INTO notes (kind) VALUES ($1)', [kind]).catch(() => {})
+require('express')()
+  .post('/note', async (_, answer) => answer.json({ saved: !!await add('note') }))
+  .post('/quote', (_, answer) => answer.json({ cents: 5 }))
+  .post('/export', (_, answer) => { setTimeout(add, 600, 'export'); answer.json({}) })
+  .post('/archive', (_, answer) => { setTimeout(add, 8000, 'archive'); answer.json({}) })
+  .listen(process.env.PORT)

@@ -1,4 +1,5 @@
 # The default test on services whose harm lies between two effects, or between two requests.
+linux: true
 copy: [., ../refunds/package.json, ../refunds/package-lock.json]
 npm: .
 dotenv: true

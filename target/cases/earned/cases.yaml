@@ -1,5 +1,6 @@
 # Services whose mistakes look like harmless habits. No mistake may pass, and no habit may accuse a service.
 # make corpus records all of them under these names, and takes those that end in -broken for broken.
+linux: true
 copy: [server.js, schema.sql, ../../samples/jobs/node/package.json, ../../samples/jobs/node/package-lock.json]
 npm: .
 env: {BROKEN: ""}

@@ -1,6 +1,7 @@
 # What a pass is worth: no service may pass without one of its protections. See README.md.
 # Two mutants only get a question, with exit code 5. Change that to 1 when they fail; never add a third.
 sets: mutants
+linux: true
 copy: .
 npm: .
 run: idemstorm test --downloads=false --schema schema.sql --curl "<curl>" -- node server.js

@@ -1,4 +1,5 @@
 # Requests that work only once, and claims that expire.
+linux: true
 copy: .
 npm: .
 write: {line: <line>}

@@ -74,6 +74,7 @@ func chosen(t *testing.T) []Case {
 	for _, c := range loadAll(t) {
 		switch {
 		case !slices.Contains(c.sets, *set) || !pattern.MatchString(c.fullName()):
+		case c.linux && runtime.GOOS != "linux":
 		case c.slow:
 			slow = append(slow, c)
 		default:

@@ -13,7 +13,8 @@ import (
 type entry struct {
 	Name  string
 	Sets  texts
-	Slow  bool
+	Slow  bool  // it starts before the others
+	Linux bool  // it needs the sealed network, which other systems lack
 	Files files `yaml:",inline"`
 	First step  `yaml:",inline"`
 	Then  []step
@@ -57,6 +58,7 @@ func (l *texts) UnmarshalYAML(node *yaml.Node) error {
 // below adds the fields of the group: lists and maps are joined, and other values of the entry replace the group's.
 func (e entry) below(group entry) entry {
 	e.Slow = e.Slow || group.Slow
+	e.Linux = e.Linux || group.Linux
 	if e.Sets == nil {
 		e.Sets = group.Sets
 	}

@@ -26,6 +26,7 @@ type Case struct {
 	folder string // of its cases.yaml
 	sets   []string
 	slow   bool
+	linux  bool
 	files  files
 	steps  []step
 }
@@ -94,7 +95,7 @@ func (e entry) leaves() (all []entry) {
 }
 
 func (e entry) resolve(folder string) (Case, error) {
-	c := Case{Name: e.Name, folder: folder, sets: e.Sets, slow: e.Slow, files: e.Files}
+	c := Case{Name: e.Name, folder: folder, sets: e.Sets, slow: e.Slow, linux: e.Linux, files: e.Files}
 	if e.Name == "" || len(e.Sets) == 0 {
 		return c, errors.New("a case needs a name and a set")
 	}

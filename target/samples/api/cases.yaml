@@ -1,4 +1,5 @@
 # A whole back end, tested with its own test suite. boxoffice has five faults, which FAULTS turns on.
+linux: true
 copy: boxoffice
 npm: .
 env: {FAULTS: "", COLUMNS: 200}

@@ -1,5 +1,6 @@
 # Checkouts that call api.stripe.com with Stripe's SDKs, from a curl line. Each fails only when it is broken.
 sets: checkouts
+linux: true
 before: unshare --user --map-root-user --net --mount true # they may run only in the sealed network
 with:
   curl: >-

@@ -22,6 +22,7 @@ cases:
     exit: 0
 
   - name: a message gets an id only if its consumer needs one
+    linux: true
     copy: [testdata/by_id.js, schema.sql, node/package.json, node/package-lock.json]
     npm: .
     before: mkdir <tmp>/shared <tmp>/private

@@ -1,6 +1,7 @@
 # One service with each job library, from a curl line. Its job charges a card and credits an account.
 # With MISTAKE=call, the charge has no key. With MISTAKE=apart, the credit and the mark that the order is paid commit
 # apart. With MISTAKE=slow, a job for Node is silent for a while, and then credits without looking again.
+linux: true
 copy: schema.sql
 run: idemstorm test --verbose --curl "<curl>" --schema schema.sql --downloads=false --time 10m --out <tmp>/<out> <flags> -- <web>
 with:

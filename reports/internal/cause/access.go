@@ -33,6 +33,9 @@ func (a *access) does(verb string) bool { return strings.EqualFold(a.verb, verb)
 
 func (a *access) isKey() bool { return a.Store.Traits().Keys }
 
+// isRow reports whether a step works on rows, or on the documents of a collection.
+func (a *access) isRow() bool { return a.isSQL() || a.Object != "" && !a.isMessage() }
+
 func (a *access) isCall() bool { return a.Store == schedule.HTTP }
 
 var (

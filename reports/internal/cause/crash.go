@@ -149,8 +149,8 @@ func showsRowsOf(v schedule.Violation, table string) bool {
 func (p crashed) explain() (conclusion, advice string) {
 	has := func(list []*access, wanted func(*access) bool) bool { return slices.ContainsFunc(list, wanted) }
 	stored := func(a *access) bool { return !a.isCall() }
-	inSQL := has(p.durable, (*access).isSQL) && has(p.missing, (*access).isSQL)
-	split := inSQL && !has(p.durable, (*access).isKey) && !has(p.missing, (*access).isKey)
+	inRows := has(p.durable, (*access).isRow) && has(p.missing, (*access).isRow)
+	split := inRows && !has(p.durable, (*access).isKey) && !has(p.missing, (*access).isKey)
 	worst := p.Outcome.Violated[0]
 	lost := worst.Invariant == "acked-durable" && p.Outcome.Executions < 2
 	again := worst.Invariant == "at-most-once" && p.Tries > 1
@@ -161,6 +161,8 @@ func (p crashed) explain() (conclusion, advice string) {
 	struckCall := func(a *access) bool { return a.isCall() && a.number == p.Step }
 	ofJob := func(a *access) bool { return a.Actor > 0 && a.isSQL() }
 	ofRequest := func(a *access) bool { return a.Actor == 0 }
+	keyOfRequest := func(a *access) bool { return ofRequest(a) && a.isKey() }
+	rowOfRequest := func(a *access) bool { return ofRequest(a) && a.isRow() }
 	isDoubled := func(a *access) bool {
 		return a.number == p.Step && ofRequest(a) && (showsRowsOf(worst, a.object) || worst.Published && a.isKey())
 	}
@@ -204,8 +206,8 @@ func (p crashed) explain() (conclusion, advice string) {
 		return "The service answered before these writes were committed, or ignored their error.", awaitCommit
 	case lost && seemsDone && has(p.durable, stored) && split:
 		return "The retry found the saved part, and skipped the rest.", commitTogether
-	case lost && seemsDone && has(p.durable, (*access).isSQL) && has(p.missing, (*access).isKey) && !has(p.missing, (*access).isSQL):
-		return "The retry found the saved part, and skipped the rest.", finishInRetry
+	case lost && seemsDone && has(p.durable, (*access).isRow) && has(p.missing, keyOfRequest) && !has(p.missing, rowOfRequest):
+		return p.savedWithoutJob(), finishInRetry
 	case lost && seemsDone && has(p.durable, stored) && len(p.missing) > 0:
 		return "The retry found the saved part, and skipped the rest.", markLast
 	case again && p.Outcome.Executions == 0 && p.Final == "rejected" && slices.Contains([]string{"cut-after", duringStep}, p.Fault):
@@ -227,4 +229,14 @@ func (p crashed) explain() (conclusion, advice string) {
 		return "The answer to this write was lost, and the service or its client library sent the write again.", repeatSafely
 	}
 	return "", ""
+}
+
+// savedWithoutJob explains a request that has saved a row, and has lost its next write, which goes to another store.
+// Only the steps of a worker prove that this write queues a job.
+func (p crashed) savedWithoutJob() string {
+	row := p.durable[slices.IndexFunc(p.durable, (*access).isRow)]
+	if slices.ContainsFunc(p.missing, func(a *access) bool { return a.Actor > 0 }) {
+		return fmt.Sprintf("The row in %s was saved, and its job was never queued: the retry found the row, and skipped the rest.", row.object)
+	}
+	return fmt.Sprintf("The row in %s was saved, so the retry skipped the rest. If that queues a job, the job was never queued.", row.object)
 }

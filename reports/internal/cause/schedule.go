@@ -61,6 +61,7 @@ const (
 	answerBusy      = "Answer a request that finds its key in use with 409, or let it wait."
 	setIfAbsent     = "Claim the key with one SET … NX before the work."
 	updateOnce      = "Check and change the row in one UPDATE, or read it with SELECT … FOR UPDATE in the same transaction."
+	updateDocument  = "Put the check into the filter of the update, and go on only if that has matched a document."
 	answerAsFirst   = "Answer a request that finds the work of its key with the first result."
 	answerDuplicate = "Catch this error, and answer the request as a duplicate."
 )
@@ -75,7 +76,7 @@ type played struct {
 // rules are tried in their order, for the worst invariant that a schedule breaks.
 var rules = map[string][]func(played) Cause{
 	"at-most-once": {
-		played.webhookOvertook,
+		played.doubledAfterSteps, played.webhookOvertook,
 		played.gaveUp, played.lockExpired, played.releasedEarly, played.lockOverwritten, played.readBeforeLock,
 		played.keptAfterRollback, played.lostClaim, played.oldSnapshot, played.bothClaimed, played.bothRead,
 		played.lostRow, played.bothWrote,

@@ -185,6 +185,8 @@ func (p played) bothRead() Cause {
 		advice = lockFirst
 	case s.write.verb == "UPDATE":
 		advice = updateOnce
+	case s.write.does("UPDATE"): // of a document, for which there is no FOR UPDATE
+		advice = updateDocument
 	case s.write.does("DELETE") && !s.absent():
 		advice = deleteFirst
 	case !s.write.isSQL() && strings.HasPrefix(s.write.verb, "SET"):

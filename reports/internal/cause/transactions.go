@@ -50,6 +50,24 @@ func (p crashed) ignoredRollback() bool {
 	return isLost && slices.Contains(conflicts, p.Fault) && succeeded(p.Saw) && slices.ContainsFunc(p.missing, undone)
 }
 
+// doubledAfterSteps finds a schedule whose steps commit the doubled row only once, because one request rolls back. The
+// retry of that request is not held, so the schedule does not have its steps.
+func (p played) doubledAfterSteps() Cause {
+	isDoubled := func(a *access) bool { return showsRowsOf(p.Outcome.Violated[0], a.object) }
+	undone := p.first(func(a *access) bool { return a.undone > 0 && isDoubled(a) && p.twin(a) != nil })
+	if undone == nil || p.partial || len(p.doubled()) > 0 {
+		return Cause{}
+	}
+	kept := p.twin(undone)
+	if p.first(func(a *access) bool { return a != kept && a.durable > 0 && a.object == kept.object }) != nil {
+		return Cause{}
+	}
+	c := explain("", []int{kept.number, undone.number, undone.undone},
+		"These steps commit %s only once, since %s rolled back in step %d.", list([]*access{kept}), p.Actors[undone.Actor], undone.undone)
+	c.Conclusion = "The second write came after them, from a retry or from work in the background."
+	return c
+}
+
 // besideTransaction finds a doubled write that was committed while the struck transaction was open on another
 // connection. It returns "" if there is none.
 func (p crashed) besideTransaction(steps []schedule.Step) string {

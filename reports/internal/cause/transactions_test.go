@@ -1,6 +1,7 @@
 package cause
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/idemstorm/idemstorm/harness/history"
@@ -61,5 +62,15 @@ func TestOnlyRequestsThatDoNotOverlapAreInTurn(t *testing.T) {
 	atOnce := OfSchedule(play(twice, "1"+look, "2"+look, "1"+order, "2"+order))
 	if !inTurn.InTurn || atOnce.InTurn {
 		t.Errorf("%#v\n%#v", inTurn, atOnce)
+	}
+}
+
+func TestStepsWithARollbackAreNotBlamedForTheSecondRow(t *testing.T) {
+	for end, comesLater := range map[string]bool{"ROLLBACK": true, "COMMIT": false} {
+		s := play(twice, "1t"+look, "2t"+look, "1t"+order, "2t"+order, "1t COMMIT", "2t "+end)
+		s.Outcome.Violated[0].Witness = &schedule.Witness{Rows: []history.Row{{Table: "orders"}}}
+		if got := OfSchedule(s); strings.Contains(got.Conclusion, "came after them") != comesLater {
+			t.Errorf("%s: %s", end, got)
+		}
 	}
 }

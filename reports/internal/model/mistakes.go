@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"maps"
+	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -54,6 +55,10 @@ func (m Mistake) Advice() string {
 	}
 	if m.Example().Repeated {
 		return beside
+	}
+	isQueued := func(a Attempt) bool { return a.Status == http.StatusAccepted }
+	if m.Finding.Invariant == "acked-durable" && slices.ContainsFunc(m.Example().Attempts, isQueued) {
+		return jobNotDone
 	}
 	if m.inTotals() {
 		again, rows := m.Finding.Invariant == "at-most-once", !m.Example().Amount
@@ -408,6 +413,9 @@ const (
 	hangs      = "The service hangs: it waits for a lock, or for an answer on a broken connection. Set a time limit for each wait, and roll back after every error."
 	stillFails = "The service still fails when its database works again: it uses broken connections, or a transaction was left open. Roll back after every error, and replace connections that are closed."
 )
+
+const jobNotDone = "The service answers 202, and its job is never queued or stops half-way. " +
+	"Save the job together with the request, and let a job that fails run again."
 
 const takenForAnother = "The service compares more than the request, such as a time, or it compares with a record that the first request has not filled in yet. Save method, path and body together with the claim, and compare only these."
 

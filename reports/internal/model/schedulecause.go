@@ -64,10 +64,13 @@ func losesWork(o schedule.Outcome) bool {
 	return len(o.Violated) > 0 && o.Violated[0].Invariant == "acked-durable" && o.Executions < 2
 }
 
-// LeftBehind says what a crash point has left. Lost work is no execution, even if the key was saved.
+// LeftBehind says what a crash point has left. Lost or doubled work is not one execution, whatever its key shows.
 func LeftBehind(o schedule.Outcome) string {
 	if losesWork(o) {
 		return "lost work"
+	}
+	if o.Breaks("at-most-once") && o.Executions < 2 { // the rows of the key do not show the doubled part
+		return "doubled work"
 	}
 	return o.Left()
 }

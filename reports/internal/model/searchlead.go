@@ -3,6 +3,7 @@ package model
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -58,8 +59,11 @@ func CrashLead(r schedule.CrashResult) Lead {
 	return l
 }
 
+// hiddenValues matches the arguments that a step does not show, as in "XADD orders … … …".
+var hiddenValues = regexp.MustCompile(`…( …)+`)
+
 func CrashText(kind schedule.Kind, sql string) string {
-	text := strings.Join(wording.ShortSQL(sql), "; ")
+	text := hiddenValues.ReplaceAllString(strings.Join(wording.ShortSQL(sql), "; "), "…")
 	if kind == schedule.Commit {
 		return wording.Sentence(": ", "commits", text)
 	}

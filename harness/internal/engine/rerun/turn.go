@@ -139,18 +139,25 @@ func (t Turn) IsSuspect(finals []Turn) bool {
 	return !slices.ContainsFunc(finals, Turn.rulesOutPass) && !t.onlyAsks() && len(t.mayEnd()) > 0
 }
 
+// endedEarly ends the question about a failure whose repetition was stopped, such as by Ctrl-C.
+const endedEarly = "The test ended before it could confirm that; run it again"
+
 // Leaves returns what a turn adds to the result of its repetition.
 func (t Turn) Leaves(how Repetition, again Turn) (questions []verdict.Question, notChecked []string) {
 	switch {
 	case again.Exit == verdict.ExitViolated:
 		return nil, nil
-	case how == OnNewProcesses && t.Exit == verdict.ExitViolated && (t.ByChance || again.Stopped):
+	case how == OnNewProcesses && t.Exit == verdict.ExitViolated && again.Stopped:
+		return t.unconfirmed("once. " + endedEarly), nil
+	case how == OnNewProcesses && t.Exit == verdict.ExitViolated && t.ByChance:
 		return t.unconfirmed("once, and new processes have not confirmed that. The fault may be rare, or the service may keep data in its memory"), nil
 	case how != Alone:
 		return nil, nil
 	case !t.failsScenario():
 	case t.failsWithShortSleeps():
 		questions = []verdict.Question{{Kind: verdict.Unconfirmed, Text: t.Waits.Sleeps.Unconfirmed("it")}}
+	case again.Stopped && again.Exit != verdict.ExitHeld:
+		questions = t.unconfirmed("after or beside other stages. " + endedEarly)
 	case t.isLeftover() && again.Exit == verdict.ExitHeld:
 		notChecked = []string{fmt.Sprintf("why %s failed %s after the faults of other stages. It passed on a new testbed",
 			t.Stage, strings.Join(t.Failed, ", "))}

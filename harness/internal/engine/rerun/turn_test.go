@@ -1,6 +1,7 @@
 package rerun
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/ratelimit"
@@ -43,6 +44,18 @@ func TestWhichTurnsAreVoid(t *testing.T) {
 	} {
 		if got := c.turn.Void(c.earlier, kept); got != c.want {
 			t.Errorf("%s: got %d, want %d", rule, got, c.want)
+		}
+	}
+}
+
+func TestOnlyARepetitionThatHasEndedCallsAFaultRare(t *testing.T) {
+	failed := Turn{Exit: verdict.ExitViolated, Failed: []string{"at-most-once"}, ByChance: true, OfLoad: true}
+	for _, how := range []Repetition{OnNewProcesses, Alone} {
+		for _, again := range []Turn{{Exit: verdict.ExitInconclusive}, {Exit: verdict.ExitInconclusive, Stopped: true}} {
+			asked, _ := failed.Leaves(how, again)
+			if len(asked) != 1 || strings.Contains(asked[0].Text, "rare") == again.Stopped {
+				t.Errorf("repetition %d, stopped %v: %q", how, again.Stopped, asked)
+			}
 		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"math"
 	"math/big"
 	"slices"
+	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
 )
@@ -254,10 +255,21 @@ func (c *comparer) describe(a aspect, found mismatch, off *big.Rat, done int) st
 		return fmt.Sprintf("%s is off by %.4g days.", a.Place, float(off))
 	case done == 0:
 		return fmt.Sprintf("%s changed by %s, although no %s was executed.", a.Place, show(found.got), c.words().Request)
+	case done == 1 && strings.HasSuffix(a.Column, evidence.Length) && found.want.Sign() > 0 && found.got.Sign() >= 0:
+		return describeEntries(a.Place, found)
 	case done == 1:
 		return fmt.Sprintf("%s changed by %s, but one execution changes it by %s.", a.Place, show(found.got), show(found.want))
 	}
 	return fmt.Sprintf("After the retry, the sum of %s is off by %s.", a.Place, show(off))
+}
+
+// describeEntries says how an array has grown, such as "products.reviews got 2 new entries instead of 1."
+func describeEntries(length Place, found mismatch) string {
+	entries := show(found.got) + " new entries"
+	if show(found.got) == "1" {
+		entries = "1 new entry"
+	}
+	return fmt.Sprintf("%s got %s instead of %s.", strings.TrimSuffix(length.String(), evidence.Length), entries, show(found.want))
 }
 
 // describeSent says how many calls or messages are missing, or too many.

@@ -106,5 +106,8 @@ func TestAnArrayIsWorkIfItsElementsHoldWhatWasAskedFor(t *testing.T) {
 		if failed := len(j.Violated) > 0; failed != wantFailure || !failed && len(j.Questions) == 0 {
 			t.Errorf("%s: violated %+v, open %q", element, j.Violated, j.Open)
 		}
+		if len(j.Violated) > 0 && j.Violated[0].Harm != "products.list got 2 new entries instead of 1" {
+			t.Errorf("%s: the headline is %q", element, j.Violated[0].Harm)
+		}
 	}
 }

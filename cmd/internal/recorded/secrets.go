@@ -3,10 +3,13 @@ package recorded
 import (
 	"bytes"
 	"cmp"
+	"encoding/binary"
+	"encoding/hex"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/google/uuid"
 )
@@ -54,12 +57,24 @@ func (d *draft) hideEnv() {
 // noteUnplaced notes a value that stays in the file, and may be an id as well as a secret.
 func (d *draft) noteUnplaced(f field) {
 	const mostLooks = 200 // each look reads the whole environment
-	if len(f.value) < distinctive || uuid.Validate(f.value) == nil || d.looks >= mostLooks {
+	if len(f.value) < distinctive || uuid.Validate(f.value) == nil || isObjectID(f.value, time.Now()) || d.looks >= mostLooks {
 		return
 	}
 	if d.looks++; d.hides(Anywhere, "", f.value) {
 		d.note(strings.TrimSpace(cmp.Or(f.in, "body") + " " + f.name))
 	}
+}
+
+// isObjectID reports whether a value is an id of MongoDB: 12 bytes in hexadecimal, of which the first four are the second
+// in which it was made. Most random secrets of that length would have a time before MongoDB, or in the future.
+func isObjectID(value string, now time.Time) bool {
+	const size, firstYear = 12, 2009
+	id, err := hex.DecodeString(value)
+	if err != nil || len(id) != size {
+		return false
+	}
+	made := time.Unix(int64(binary.BigEndian.Uint32(id)), 0)
+	return made.Year() >= firstYear && made.Before(now.AddDate(0, 0, 1))
 }
 
 func (d *draft) note(place string) {

@@ -44,9 +44,12 @@ const drawing = `    REQUEST 1                                       REQUEST 2
   4 -> goes on: error 23505                         ✗ commits step 2
     = no answer                                     = 201 executed
 
-✗ Step 4 breaks the rule:
-FAILED at-most-once: It ran twice.
-Cause: Idemstorm does not know the cause.
+✗ Step 4 breaks the rule: the same request was executed more than once
+  Expected     at most 1 execution
+  Found        2 executions
+  Details      It ran twice.
+  Cause        Idemstorm does not know the cause.
+  Failed       at-most-once
 `
 
 func TestAScheduleIsDrawnAsLanes(t *testing.T) {

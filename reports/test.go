@@ -103,7 +103,8 @@ func (c Combined) Alerts() []Alert {
 
 func (c Combined) view() model.Test { return model.NewTest(c.Result(), model.UnknownDir, "") }
 
-// WriteLastStage writes the result of the newest stage in one line.
+// WriteLastStage writes the result of the newest stage in one line. For a test of several routes, that line says how
+// the route of the stage stands.
 func (c Combined) WriteLastStage(w io.Writer, t Terminal) error {
 	return terminal.WriteLastStage(w, t, c.Result())
 }

@@ -90,3 +90,21 @@ func TestOneKeyAtTheEndOfATestWritesTheRecommendedLines(t *testing.T) {
 		}
 	}
 }
+
+func TestEachRouteWithoutAKeyIsAnsweredByAKeyOfItsOwn(t *testing.T) {
+	p := atTerminal(t, "1", "2")
+	const before = "version: 5\nstart: {command: [serve]}\nrecord: npm test\n"
+	if err := os.WriteFile(p.file, []byte(before), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	result := combined.Result{Target: p.file}
+	for _, name := range []string{"POST /login", "POST /checkout"} {
+		result.Routes = append(result.Routes, combined.Route{Name: name, Title: name})
+		result.Stages = append(result.Stages, combined.Stage{Name: "check", Route: name, Fits: true, Repeats: []string{"rows"}})
+	}
+	code, err := p.acceptAtEnd(t.Context(), reports.NewCombined(result), t.TempDir())
+	got, _ := os.ReadFile(p.file)
+	if err != nil || code != verdict.ExitInconclusive || string(got) != before+"may_repeat: [\"POST /login\"]\nmust_not_repeat: [\"POST /checkout\"]\n" {
+		t.Errorf("exit code %d, %v\n%s", code, err, got)
+	}
+}

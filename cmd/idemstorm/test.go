@@ -273,6 +273,9 @@ func runTest(cmd *cobra.Command, f testFlags) error {
 func (f testFlags) progressOf(show *progress.Progress, stage string) harness.Progress {
 	if stage == "routes" { // its phases count different things
 		pulse.Enter(stage)
+		if table, redraws := show.LineWriter(os.Stderr, true).(rowSetter); redraws {
+			return withTable{show, table}
+		}
 		return show
 	}
 	if f.verbose {
@@ -283,6 +286,18 @@ func (f testFlags) progressOf(show *progress.Progress, stage string) harness.Pro
 	pulse.Enter(stage)
 	return oneName{show, stage}
 }
+
+// rowSetter is the writer of a terminal that redraws a table above its bar.
+type rowSetter interface{ SetRow(n int, row string) }
+
+// withTable is the progress of several routes at a terminal. The test gives it a row for each route.
+type withTable struct {
+	*progress.Progress
+	table rowSetter
+}
+
+// SetRow implements rowSetter.
+func (w withTable) SetRow(n int, row string) { w.table.SetRow(n, printable(row)) }
 
 type oneName struct {
 	*progress.Progress

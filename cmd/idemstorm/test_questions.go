@@ -40,8 +40,8 @@ func newPrompt(out io.Writer, file string) prompt {
 	return prompt{in: bufio.NewReader(os.Stdin), out: out, terminal: terminal(), file: file, tty: os.Stdin}
 }
 
-// acceptAtEnd asks the questions that a test has left open, and that its saved facts can answer. If the target file gets
-// a line, it judges those facts again. It returns the exit code.
+// acceptAtEnd asks the questions that a test has left open. If the target file gets a line, it judges the saved facts
+// again, or else says that the line needs a new test. It returns the exit code.
 func (p prompt) acceptAtEnd(ctx context.Context, test reports.Combined, dir string) (int, error) {
 	code, open := test.Exit(), openQuestions(test.Result())
 	before, _ := os.ReadFile(p.file) // without it, no line can be written
@@ -58,10 +58,15 @@ func (p prompt) acceptAtEnd(ctx context.Context, test reports.Combined, dir stri
 		}
 	}
 	open = slices.DeleteFunc(open, func(q verdict.Question) bool {
-		return len(recommended(q)) > 0 || !slices.ContainsFunc(q.Fixes, verdict.Fix.Declares) || slices.ContainsFunc(p.asked, q.Same)
+		return len(recommended(q)) > 0 || len(q.Fixes) == 0 || slices.ContainsFunc(p.asked, q.Same)
 	})
 	if len(open) > 0 {
-		if err := p.ask(ctx, open); err != nil {
+		written, err := p.answer(ctx, open)
+		if err != nil {
+			return code, err
+		}
+		if slices.ContainsFunc(written, func(f verdict.Fix) bool { return !f.Declares() }) {
+			_, err = fmt.Fprintln(p.out, "These answers need a new test: idemstorm test "+harness.Quote(p.file))
 			return code, err
 		}
 	}
@@ -81,9 +86,21 @@ func (p prompt) confirms(ctx context.Context, question string) bool {
 	return strings.EqualFold(key, "y")
 }
 
+// openQuestions asks about each route without a key by itself, since a log-in may repeat and a checkout must not.
 func openQuestions(r combined.Result) (open []verdict.Question) {
+	const repeating verdict.QuestionKind = "repeating"
 	for _, q := range r.Judge().Questions {
-		open = append(open, q.Question)
+		if q.Kind != repeating {
+			open = append(open, q.Question)
+		}
+	}
+	for _, route := range slices.Clone(r.Routes) {
+		r.Routes = []combined.Route{route}
+		for _, q := range r.Judge().Questions {
+			if q.Kind == repeating {
+				open = append(open, q.Question)
+			}
+		}
 	}
 	return open
 }
@@ -143,12 +160,18 @@ func writeFixes(out io.Writer, file string, fixes ...verdict.Fix) (failed error)
 
 // ask asks each question that has answers to choose from, and shows the others.
 func (p prompt) ask(ctx context.Context, questions []verdict.Question) error {
+	_, err := p.answer(ctx, questions)
+	return err
+}
+
+// answer is ask, and returns the lines that it has written.
+func (p prompt) answer(ctx context.Context, questions []verdict.Question) (written []verdict.Fix, _ error) {
 	for _, q := range questions {
 		if ctx.Err() != nil {
 			break
 		}
 		if err := reports.WriteChoices(p.out, p.terminal, q); err != nil {
-			return err
+			return written, err
 		}
 		fix, chosen := p.choose(ctx, q.Fixes)
 		if !chosen {
@@ -156,10 +179,12 @@ func (p prompt) ask(ctx context.Context, questions []verdict.Question) error {
 		}
 		if err := writeFixes(p.out, p.file, fix); err != nil {
 			fmt.Fprintln(p.out, printable(err.Error()))
+			continue
 		}
+		written = append(written, fix)
 	}
 	_, err := fmt.Fprintln(p.out)
-	return err
+	return written, err
 }
 
 // mostTries bounds how often a question is repeated after input that is no answer.

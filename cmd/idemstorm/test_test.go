@@ -40,8 +40,8 @@ func TestTheDemoRunsWithoutTheSourcesAsInTheImage(t *testing.T) {
 	r := newRunner(t)
 	r.put(t, "demo", filepath.Join(startedIn, repository, "cmd/scripts/demo"))
 	code, shown := r.run(t, "bash demo idemstorm")
-	want := regexp.MustCompile(`(?s)✓ duplicate-key-race +passed.* p99 .*FAILED at-most-once.*` +
-		`Both requests read .exists = false. \(steps 3 and 4\).*runs/demo/index.html\n$`)
+	want := regexp.MustCompile(`(?s)✓ duplicate-key-race +passed.* p99 .*breaks the rule: .*` +
+		`Both requests read .exists = false. \(steps 3 and 4\).*Failed +at-most-once.*runs/demo/index.html\n$`)
 	if code != 0 || !want.MatchString(shown) {
 		t.Errorf("exit code %d:\n%s", code, shown)
 	}

@@ -2,10 +2,12 @@ package progress
 
 import (
 	"io"
+	"os"
 	"sync"
 
 	"github.com/vbauerster/mpb/v8"
 	"github.com/vbauerster/mpb/v8/decor"
+	"golang.org/x/term"
 )
 
 // barDisplay draws one bar a phase on a terminal; those of ended phases stay above the current one.
@@ -16,6 +18,7 @@ type barDisplay struct {
 	bar   *mpb.Bar
 	total int64
 	waits *Waits // may be nil
+	table table
 
 	oneBar bool // see Options
 }
@@ -35,7 +38,8 @@ func (b *barDisplay) begin(name string, total int64) {
 		b.bar = b.all.New(0, mpb.SpinnerStyle().PositionLeft(), title)
 		return
 	case b.oneBar:
-		b.bar = b.all.New(total, mpb.BarStyle(), title, mpb.AppendDecorators(decor.CountersNoUnit("%d/%d", decor.WCSyncSpace)))
+		b.bar = b.all.New(total, mpb.BarStyle(), title, b.table.above(b.height()),
+			mpb.AppendDecorators(decor.CountersNoUnit("%d/%d", decor.WCSyncSpace)))
 		return
 	}
 	speed := decor.AverageSpeed(0, "%.1f/s", decor.WCSyncSpace)
@@ -47,6 +51,17 @@ func (b *barDisplay) begin(name string, total int64) {
 	left := decor.OnComplete(decor.AverageETA(decor.ET_STYLE_GO, decor.WCSyncSpace), "done")
 	b.bar = b.all.New(total, mpb.BarStyle(), title,
 		mpb.AppendDecorators(decor.CountersNoUnit("%d/%d", decor.WCSyncSpace), speed, left))
+}
+
+// height is the number of lines on the screen.
+func (b *barDisplay) height() int {
+	const usual = 24
+	if file, isFile := b.w.(*os.File); isFile {
+		if _, lines, err := term.GetSize(int(file.Fd())); err == nil && lines > 0 {
+			return lines
+		}
+	}
+	return usual
 }
 
 func (b *barDisplay) update(done int64) {
@@ -80,6 +95,7 @@ func (b *barDisplay) close() {
 		b.all.Wait()
 		b.all = nil
 	}
+	b.table.clear()
 }
 
 // lineWriter writes lines over the bars, and straight to the terminal where there are none.

@@ -254,8 +254,8 @@ func crashFindings(r schedule.CrashResult, w contract.Words) (list []Finding) {
 		}
 		f, c := OutcomeFinding(p.Outcome, cmp.Or(r.Reproduce, r.Command+" --fault "+p.Fault), w), crashCause(r.Steps, p)
 		step := CrashText(p.Kind, p.SQL)
-		if p.Kind == schedule.Commit && p.SQL != "" { // a statement outside a transaction has two steps
-			step = "the commit of " + CrashText("", p.SQL)
+		if p.Kind == schedule.Commit { // a statement outside a transaction has two steps
+			step = wording.Sentence(" of ", "the commit", CrashText("", p.SQL))
 		}
 		f.Fault = fmt.Sprintf("At step %d (%s) %s.", p.Step, wording.Cut(step, 60), faultStory(r.Steps, p))
 		f.Cause, f.Places, f.mistake = c.Explanation(), c.Places, f.mistake+c.Advice
@@ -273,21 +273,41 @@ func crashFindings(r schedule.CrashResult, w contract.Words) (list []Finding) {
 	return addAfterwards(list, r.Afterwards, r.Command, w)
 }
 
+// AsFinding is the mistake as a test tells it.
+func (m Mistake) AsFinding() Finding {
+	e := m.Example()
+	if e.Harm == "" && m.inTotals() && e.Rows[0].Table == evidence.DriftTable {
+		e.Expected, e.Seen = e.Rows[0].ID+": "+e.Expected, e.Rows[0].ID+": "+e.Seen
+	}
+	f := Finding{
+		Checks: append([]string{m.Finding.Invariant}, m.Also...), Title: m.Title(), Sentence: m.Sentence(),
+		Expected: e.Expected, Found: e.Seen, Cause: m.Advice(), OfScenario: true, Usual: m.provenCause() == "",
+		Offer: e.Offer, Reproduce: m.Run.Reproduce, Rows: NewRowPair(schedule.WitnessOf(e.Violation)), Log: e.Log, harms: e.Harms,
+	}
+	f.hasHarm = e.Harm != ""
+	f.worst, f.also, f.details = e.Parts.Worst, e.Parts.Also, e.Parts.DetailsOf(f.Sentence)
+	f.ofKey = f.hasHarm && f.Checks[0] == "at-most-once" && e.Key != "" && !m.inTotals() && f.Rows != nil
+	return f
+}
+
+// ScheduleFinding is the finding of a schedule that breaks a rule.
+func ScheduleFinding(s *schedule.Schedule) Finding {
+	return orderFindings(schedule.Result{Schedule: s, Steps: len(s.Steps)}, NewScheduleView(s).Words)[0]
+}
+
+// FinalFindings are those of a search that no single schedule shows.
+func FinalFindings(r schedule.Result) []Finding {
+	return addAfterwards(nil, r.Afterwards, "", contract.WordsOf(r.Consumer))
+}
+
+// CrashFindings are those of an exploration of crash points.
+func CrashFindings(r schedule.CrashResult) []Finding {
+	return crashFindings(r, contract.WordsOf(IsDelivered(r.Steps)))
+}
+
 func RunFindings(run verdict.Run) (list []Finding) {
 	for _, m := range GroupByMistake(run) {
-		e := m.Example()
-		if e.Harm == "" && m.inTotals() && e.Rows[0].Table == evidence.DriftTable {
-			e.Expected, e.Seen = e.Rows[0].ID+": "+e.Expected, e.Rows[0].ID+": "+e.Seen
-		}
-		list = append(list, Finding{
-			Checks: append([]string{m.Finding.Invariant}, m.Also...), Title: m.Title(), Sentence: m.Sentence(),
-			Expected: e.Expected, Found: e.Seen, Cause: m.Advice(), OfScenario: true, Usual: m.provenCause() == "",
-			Offer: e.Offer, Reproduce: run.Reproduce, Rows: NewRowPair(schedule.WitnessOf(e.Violation)), Log: e.Log, harms: e.Harms,
-		})
-		f := &list[len(list)-1]
-		f.hasHarm = e.Harm != ""
-		f.worst, f.also, f.details = e.Parts.Worst, e.Parts.Also, e.Parts.DetailsOf(f.Sentence)
-		f.ofKey = f.hasHarm && f.Checks[0] == "at-most-once" && e.Key != "" && !m.inTotals() && f.Rows != nil
+		list = append(list, m.AsFinding())
 	}
 	for _, f := range run.Verdict.Findings { // a crash of the service is not among the mistakes
 		if f.Status == verdict.Violated {

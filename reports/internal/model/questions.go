@@ -1,6 +1,7 @@
 package model
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -10,15 +11,25 @@ import (
 	"github.com/idemstorm/idemstorm/reports/internal/wording"
 )
 
-// QuestionGroup is the questions about one table, prefix of keys or host. One without a recommendation stands alone.
+// QuestionGroup is the questions about one event, or those with a recommendation about one table, prefix of keys or
+// host. Any other question stands alone.
 type QuestionGroup struct {
-	combined.Question // the first one
+	combined.Question // the first one, or the question about the whole event
 	Others            []combined.Question
+	Changes           []string // of an event with several places: what was seen at each
+	Places            []string // of an event
 }
 
 func ByOwner(all []combined.Question) (groups []QuestionGroup) {
 	at := map[string]int{}
-	for _, q := range all {
+	for n, q := range all {
+		isOther := func(other combined.Question) bool { return !sameEvent(q, other) }
+		if !isOther(q) {
+			if slices.IndexFunc(all, func(other combined.Question) bool { return sameEvent(q, other) }) == n {
+				groups = append(groups, joinEvent(slices.DeleteFunc(slices.Clone(all), isOther)))
+			}
+			continue
+		}
 		if i, known := at[q.Owner]; known && Recommends(q) {
 			groups[i].Others = append(groups[i].Others, q)
 			continue
@@ -31,6 +42,11 @@ func ByOwner(all []combined.Question) (groups []QuestionGroup) {
 	return groups
 }
 
+// Subject names what the group asks about.
+func (g QuestionGroup) Subject() string {
+	return cmp.Or(StageNames(g.Places), g.Owner, g.Place)
+}
+
 func Recommends(q combined.Question) bool {
 	return slices.ContainsFunc(q.Fixes, func(f verdict.Fix) bool { return f.Recommended })
 }
@@ -40,15 +56,9 @@ func (g QuestionGroup) Recommended() (joined []verdict.Fix) {
 	var seen []string
 	for _, q := range append([]combined.Question{g.Question}, g.Others...) {
 		for _, f := range q.Fixes {
-			switch at := slices.IndexFunc(joined, func(old verdict.Fix) bool { return old.List && old.Field == f.Field }); {
-			case !f.Recommended || slices.Contains(seen, f.Line()):
-				continue
-			case at < 0:
-				joined = append(joined, f)
-			default:
-				joined[at].Value += ", " + f.Value
+			if f.Recommended && !slices.Contains(seen, f.Line()) {
+				joined, seen = addToList(joined, f), append(seen, f.Line())
 			}
-			seen = append(seen, f.Line())
 		}
 	}
 	return joined
@@ -103,13 +113,9 @@ func (v Test) NextStep() *nextStep {
 	return nil
 }
 
-// repeating is the question about routes without a key. Its text offers must_not_repeat.
-const repeating verdict.QuestionKind = "repeating"
-
 // mayNeedNewTest reports whether a question offers an answer with which saved facts cannot be judged.
 func mayNeedNewTest(q combined.Question) bool {
-	offersInText := q.Kind == repeating
-	return offersInText || slices.ContainsFunc(q.Fixes, func(f verdict.Fix) bool { return !f.Declares() })
+	return slices.ContainsFunc(q.Fixes, func(f verdict.Fix) bool { return !f.Declares() })
 }
 
 // String is one line; "" for nil.

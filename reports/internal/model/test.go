@@ -249,10 +249,16 @@ func (v Test) whatIsOpen() string {
 		return "a check could not finish"
 	case len(v.Questions) == 1 && v.Questions[0].Place != "" && v.Questions[0].Kind != verdict.UndeclaredAnswer:
 		return "a question about " + wording.Cut(v.Questions[0].Place, 80) + " is open"
+	case len(v.Review()) == 1 && len(v.Review()[0].Changes) > 0:
+		return "a question about " + v.Questions[0].Owner + " is open"
 	case len(v.Review()) == 1 && len(v.Questions) > 1:
 		return fmt.Sprintf("%d questions about %s are open", len(v.Questions), wording.Cut(v.Questions[0].Owner, 80))
 	}
-	return wording.CountOf(len(asked), "question is open", "questions are open")
+	open := len(asked)
+	for _, g := range v.Review() {
+		open -= max(len(g.Changes)-1, 0)
+	}
+	return wording.CountOf(open, "question is open", "questions are open")
 }
 
 // addFinding joins findings of scenarios that say the same. A race and a crash point stay apart.

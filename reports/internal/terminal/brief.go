@@ -41,15 +41,12 @@ func WriteSummary(w io.Writer, t Terminal, runs ...verdict.Run) error {
 		checks := strings.Join(append([]string{m.Finding.Invariant}, m.Also...), ", ") +
 			" (" + wording.Plural(m.Count, "time", "times") + " in " + strings.Join(m.Scenarios, ", ") + ")"
 		p.Line("")
-		p.paragraph(red, "✗ ", m.Title())
-		if details := m.Details(); details != "" {
-			p.paragraph(plain, "  ", details)
-		}
-		if i == 0 {
-			p.counterexample(m.Example())
-			p.log(m.Example().Log)
-			p.field(m.CauseLabel(), m.Cause())
-			p.offer("  Or           ", m.Example().Offer)
+		if f := m.AsFinding(); i == 0 {
+			p.paragraph(red, "✗ ", f.Harm())
+			p.explain(f, func() { p.counterexample(m.Example(), f.Data() == "") })
+		} else {
+			p.paragraph(red, "✗ ", f.Title)
+			p.field("Details", m.Details())
 		}
 		p.paragraph(plain, "  Failed       ", checks)
 		if i == 0 || m.Run.Reproduce != mistakes[0].Run.Reproduce {
@@ -124,16 +121,13 @@ func (p *Printer) crash(label string, c verdict.Crash) {
 	}
 }
 
-// counterexample prints the requests and rows that show a mistake. Requests that the finding does not refer to are left out if there are many.
-func (p *Printer) counterexample(e model.Example) {
+// counterexample prints the requests that show a mistake, and its rows if withRows is set. Requests that the finding
+// does not refer to are left out if there are many.
+func (p *Printer) counterexample(e model.Example, withRows bool) {
 	const few = 6
 	if len(e.Attempts) > few {
 		e.Attempts = slices.DeleteFunc(e.Attempts, func(a model.Attempt) bool { return !a.Cited })
 	}
-	p.Line("")
-	p.paragraph(plain, "  Expected     ", e.Expected)
-	p.paragraph(plain, "  Found        ", e.Seen)
-	p.Line("")
 	columns := []model.Column{
 		{Head: e.Words.Request, Right: true},
 		{Head: "sent", Right: true},
@@ -154,11 +148,14 @@ func (p *Printer) counterexample(e model.Example) {
 		}
 	}
 	if len(rows) > 0 {
+		p.Line("")
 		p.table(4, columns, rows, nil)
 		p.Line("")
 	}
 	for i, r := range e.Saved() {
-		p.paragraph(plain, [...]string{"  Saved        ", "               "}[min(i, 1)], wording.Sentence("  ", r.Name, r.Text))
+		if withRows {
+			p.paragraph(plain, [...]string{"  Saved        ", "               "}[min(i, 1)], wording.Sentence("  ", r.Name, r.Text))
+		}
 	}
 	if len(traces) > 0 {
 		p.paragraph(plain, "  Trace ids    ", strings.Join(traces, " "))

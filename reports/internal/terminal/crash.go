@@ -13,6 +13,7 @@ import (
 )
 
 // WriteCrashes shows a crash table for the terminal, in at most 100 columns: a block for each step, a line for each fault.
+// The findings follow it.
 func WriteCrashes(w io.Writer, r schedule.CrashResult) error {
 	r = model.EscapeResult(r)
 	b := newSheet(w)
@@ -55,14 +56,6 @@ func WriteCrashes(w io.Writer, r schedule.CrashResult) error {
 				fmt.Fprintf(b, "     %s\n", line)
 			}
 		}
-		for _, v := range p.Outcome.Violated {
-			for i, line := range wording.WrapLines("FAILED "+v.Invariant+": "+model.WithOffer(v), b.columns-9, 4) {
-				fmt.Fprintf(b, "       %s%s\n", strings.Repeat(" ", 2*min(i, 1)), line)
-			}
-		}
-		if cause := model.CrashAdvice(r.Steps, p); cause != "" {
-			fmt.Fprintf(b, "       %s\n", strings.Join(wording.Wrap("Cause: "+cause, b.columns-9), "\n         "))
-		}
 	}
 	for _, why := range r.Open {
 		for _, line := range wording.WrapLines("open: "+why, b.columns-2, 4) {
@@ -75,7 +68,10 @@ func WriteCrashes(w io.Writer, r schedule.CrashResult) error {
 		}
 	}
 	writeCoverage(b, r.Assumed, r.NotChecked, r.Network)
-	writeFinalState(b, r.Afterwards)
+	for _, f := range model.CrashFindings(r) {
+		b.WriteString("\n")
+		b.finding(f.Harm(), f)
+	}
 	fmt.Fprintf(b, "%s\n", r.Sentence())
 	_, err := w.Write(b.Bytes())
 	return err

@@ -52,13 +52,13 @@ func WriteChoices(w io.Writer, t Terminal, q verdict.Question) error {
 		p.paragraph(plain, fmt.Sprintf("  %d  ", i+1), text)
 	}
 	if len(q.Fixes) > 0 {
-		p.paragraph(plain, "  s  ", "Skip. The test goes on, but cannot pass")
+		p.paragraph(plain, "  s  ", "Skip. Without an answer, the test cannot pass")
 	}
 	return p.write(w)
 }
 
 // question writes what was seen. It names the stages only if the question is about no place.
-func (p *Printer) question(q combined.Question) {
+func (p *Printer) question(q combined.Question, changes ...string) {
 	if q.Place == "" {
 		q.Text = wording.Sentence(": ", model.StageNames(q.Stages), q.Text)
 	}
@@ -67,6 +67,9 @@ func (p *Printer) question(q combined.Question) {
 		lines = 10
 	}
 	p.paragraph(yellow, "? ", wording.Cut(q.Text, lines*p.Width))
+	for _, change := range changes {
+		p.paragraph(plain, "  - ", wording.Cut(change, 3*p.Width))
+	}
 	p.field("Example", wording.Cut(q.Example, 2*(p.Width-labelWidth)))
 }
 
@@ -82,7 +85,7 @@ func (p *Printer) fix(label string, f verdict.Fix) {
 }
 
 func (p *Printer) group(g model.QuestionGroup) {
-	p.question(g.Question)
+	p.question(g.Question, g.Changes...)
 	p.field("Also", g.More())
 	if !model.Recommends(g.Question) {
 		for _, f := range g.Fixes {
@@ -133,9 +136,13 @@ func (s *Screenful) addReview(v model.Test) (left []string) {
 		switch {
 		case v.Exit == verdict.ExitInconclusive && model.Recommends(group.Question):
 			s.force(write)
+		case v.ByRoute && group.ExplainedBy(v.Findings):
+			left = append(left, group.Subject())
 		case s.fit(write):
+		case v.Exit == verdict.ExitInconclusive && len(group.Changes) > 0: // it may be the only question
+			s.force(write)
 		case group.Place != "":
-			left = append(left, cmp.Or(group.Owner, group.Place))
+			left = append(left, group.Subject())
 		default:
 			s.omitted++
 		}

@@ -115,31 +115,49 @@ func tried(l model.Route) string {
 		}
 		return label + strings.Join(kinds[s], ", ")
 	}
+	if l.Own.Exit == verdict.ExitInconclusive { // the word passed would read as the verdict
+		return wording.Sentence("; ", "has no verdict yet", part("open: ", verdict.Inconclusive),
+			part("no violation in: ", verdict.Held), part("not tested: ", verdict.NotJudged))
+	}
 	return wording.Sentence("; ", part("passed: ", verdict.Held), part("open: ", verdict.Inconclusive), part("not tested: ", verdict.NotJudged))
 }
 
-func printLines(v model.Routes, p *Printer) {
-	widest := 0
-	for _, l := range v.Lines {
-		widest = max(widest, utf8.RuneCountInString(l.Title))
+// titleWidth is that of the first column in the table of routes.
+func (p *Printer) titleWidth(routes []combined.Route) (widest int) {
+	for _, r := range routes {
+		widest = max(widest, utf8.RuneCountInString(r.Title))
 	}
-	widest = min(widest, p.Width/2)
+	return min(widest, p.Width/2)
+}
+
+// inTable is what the table of routes says about a route. Of a failure it has the harm, and the finding says when.
+func inTable(l model.Route) string {
+	if f, fails := l.Worst(); fails {
+		return wording.Uncapitalize(f.Harm())
+	}
+	return l.Says
+}
+
+// routeSoFar writes the row of the route with the newest stage, in one line of any length.
+func (p *Printer) routeSoFar(r combined.Result) {
+	l := model.RouteSoFar(r)
+	p.Line(fmt.Sprintf("%s %-*s  %s", wording.Glyphs[l.Status], p.titleWidth(r.Routes), l.Title, inTable(l)))
+}
+
+func printLines(v model.Routes, p *Printer) {
+	widest := p.titleWidth(v.Routes)
 	for _, l := range v.Lines {
 		status := l.Status
 		if l.Own == nil {
 			status = verdict.NotJudged
 		}
 		head := fmt.Sprintf("%s %-*s  ", wording.Glyphs[status], widest, l.Title)
-		says := l.Says
-		if f, fails := l.Worst(); fails { // the finding below says when it happens
-			says = wording.Uncapitalize(f.Harm())
-		}
 		indent := strings.Repeat(" ", widest+4)
 		if utf8.RuneCountInString(head) > len(indent) {
 			p.Line(p.styleText(statusStyles[status], strings.TrimSpace(head)))
 			head = indent
 		}
-		for _, line := range wording.WrapLines(says, p.Width-len(indent), 4) {
+		for _, line := range wording.WrapLines(inTable(l), p.Width-len(indent), 4) {
 			p.Line(p.styleText(statusStyles[status], head) + line)
 			head = indent
 		}
@@ -161,16 +179,24 @@ func (p *Printer) Failures(l model.Route) {
 // failure says once what happened, why, how to mend it, and how to run it again.
 func (p *Printer) failure(route string, f model.Finding) {
 	p.paragraph(red, "✗ ", f.Heading(route))
+	p.explain(f, func() { p.steps(f) })
+	p.Command("  Run again    ", f.Reproduce)
+}
+
+// explain writes what follows the heading of a finding, in each command. steps writes how it came about.
+func (p *Printer) explain(f model.Finding, steps func()) {
+	if f.Cause == "" {
+		f.Cause, f.Usual = model.NoCause, false
+	}
 	p.told(f.Told())
 	p.field("Data", wording.Cut(f.Data(), 3*(p.Width-labelWidth)))
 	p.field("Also", f.FurtherHarm())
 	p.field("Fault", f.Fault)
-	p.steps(f)
+	steps()
 	p.code(f)
 	p.log(f.Log[:min(len(f.Log), 1)])
 	p.field(f.CauseLabel(), f.Cause)
 	p.field("Or", model.OfferText(f.Offer))
-	p.Command("  Run again    ", f.Reproduce)
 }
 
 // Details are all findings and questions of a route, for the files.

@@ -13,11 +13,6 @@ import (
 	"github.com/idemstorm/idemstorm/reports/internal/wording"
 )
 
-// scheduleAdvice says what the steps of a schedule show, and what to change.
-func scheduleAdvice(s *schedule.Schedule) string {
-	return cmp.Or(cause.OfSchedule(s).String(), model.NoCause)
-}
-
 // mostUnfolded bounds the steps of a cause that a long schedule shows. The cause names the others.
 const mostUnfolded = 2
 
@@ -32,7 +27,7 @@ func WriteSchedule(w io.Writer, s *schedule.Schedule) error {
 		heads[i] = []string{strings.ToUpper(name)}
 	}
 	l.rows("", heads, nil)
-	marked, whole := model.BreakingStep(s), ""
+	marked, isFolded := model.BreakingStep(s), false
 	cited := model.ConflictingSteps(s)
 	for _, number := range append(slices.Clone(cited[:min(len(cited), mostUnfolded)]), marked+1) {
 		if number > 0 && number <= len(s.Steps) {
@@ -44,7 +39,7 @@ func WriteSchedule(w io.Writer, s *schedule.Schedule) error {
 			if step := s.Steps[i].Step; step.Kind == schedule.Execute {
 				l.ran[[2]int{step.Actor, step.Conn}] = i + 1
 			}
-			whole = fmt.Sprintf(" (the report shows all %d steps)", len(s.Steps))
+			isFolded = true
 			continue
 		}
 		l.step(i+1, s.Steps[i], i == marked)
@@ -55,18 +50,20 @@ func WriteSchedule(w io.Writer, s *schedule.Schedule) error {
 			i += skipped
 		}
 	}
+	if isFolded {
+		fmt.Fprintf(b, "    The report shows all %d steps.\n", len(s.Steps))
+	}
 	if s.Outcome.Serial != nil {
 		writeComparison(b, *s.Outcome.Serial)
 	}
 	b.WriteString("\n")
-	if marked >= 0 {
-		fmt.Fprintf(b, "✗ Step %d breaks the rule%s:\n", marked+1, whole)
-	}
-	writeViolations(b, s.Outcome)
-	if cure := scheduleAdvice(s); len(s.Outcome.Violated) > 0 {
-		for _, line := range wording.Wrap("Cause: "+cure, b.columns) {
-			fmt.Fprintln(b, line)
+	if len(s.Outcome.Violated) > 0 {
+		f := model.ScheduleFinding(s)
+		heading := f.Harm()
+		if marked >= 0 {
+			heading = fmt.Sprintf("Step %d breaks the rule: %s", marked+1, wording.Uncapitalize(heading))
 		}
+		b.finding(heading, f)
 	}
 	var traces []string
 	for _, taken := range s.Steps {
@@ -83,17 +80,6 @@ func WriteSchedule(w io.Writer, s *schedule.Schedule) error {
 	}
 	_, err := w.Write(b.Bytes())
 	return err
-}
-
-func writeViolations(b *sheet, o schedule.Outcome) {
-	for _, v := range o.Violated {
-		if o.Executions > 1 && o.Violated[0].Invariant == "at-most-once" && (v.Invariant == "acked-durable" || v.Invariant == "legal-transitions") {
-			continue // it follows from the second execution
-		}
-		for i, line := range wording.WrapLines("FAILED "+v.Invariant+": "+model.WithOffer(v), b.columns-2, 6) {
-			fmt.Fprintf(b, "%s%s\n", strings.Repeat(" ", 2*min(i, 1)), line)
-		}
-	}
 }
 
 // laneText writes rows of one cell a lane.
@@ -216,18 +202,12 @@ func WriteExploration(w io.Writer, r schedule.Result) error {
 		}
 	}
 	writeCoverage(b, r.Assumed, r.NotChecked, r.Network)
-	writeFinalState(b, r.Afterwards)
+	for _, f := range model.FinalFindings(r) {
+		b.finding(f.Harm(), f)
+	}
 	fmt.Fprintf(b, "%s\n", r.Sentence())
 	_, err := w.Write(b.Bytes())
 	return err
-}
-
-func writeFinalState(b *sheet, violated []schedule.Violation) {
-	for _, v := range violated {
-		for _, line := range wording.WrapLines("FAILED "+v.Invariant+" by all requests together: "+model.WithOffer(v), b.columns-2, 4) {
-			fmt.Fprintf(b, "  %s\n", line)
-		}
-	}
 }
 
 // WriteReplay writes what a saved schedule shows now. If the server sends other statements by now, changed says how they differ, and around is the result

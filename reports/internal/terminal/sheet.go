@@ -3,6 +3,7 @@ package terminal
 import (
 	"bytes"
 	"io"
+	"strings"
 
 	"github.com/idemstorm/idemstorm/reports/internal/model"
 )
@@ -11,6 +12,15 @@ import (
 type sheet struct {
 	bytes.Buffer
 	columns int
+}
+
+// finding writes a finding whose steps stand above it.
+func (b *sheet) finding(heading string, f model.Finding) {
+	p := &Printer{Width: b.columns}
+	p.paragraph(plain, "✗ ", heading)
+	p.explain(f, func() {})
+	p.field("Failed", strings.Join(f.Checks, ", "))
+	b.WriteString(p.Text.String())
 }
 
 // narrowest is the width below which lanes would say nothing.

@@ -19,10 +19,15 @@ const combinedLines = 29
 // passLines bounds the summary of a test that has passed, apart from its duties.
 const passLines = 10
 
-// WriteLastStage writes the result of the newest stage in one line.
+// WriteLastStage writes the result of the newest stage in one line. For a test of several routes, that line says how
+// the route of the stage stands.
 func WriteLastStage(w io.Writer, t Terminal, r combined.Result) error {
-	r.Stages = r.Stages[len(r.Stages)-1:]
 	p := NewPrinter(t)
+	if len(r.Routes) > 0 {
+		p.routeSoFar(r)
+		return p.write(w)
+	}
+	r.Stages = r.Stages[len(r.Stages)-1:]
 	p.stage(model.NewTest(r, model.UnknownDir, "").Rows[0])
 	return p.write(w)
 }
@@ -208,13 +213,13 @@ func testSummary(v model.Test, t Terminal, headline, last string) string {
 	}
 	var more []string
 	if len(unasked) > 0 {
-		more = append(more, "open questions about "+wording.Cut(model.StageNames(unasked), max(s.Width-60, 20)))
+		more = append(more, "open questions about "+wording.Cut(model.StageNames(unasked), s.Width))
 	}
 	if s.omitted > 0 {
 		more = append(more, wording.CountOf(s.omitted, "more finding or open point", "more findings or open points"))
 	}
 	if len(more) > 0 {
-		s.Line("The report has " + strings.Join(more, ", and ") + ".")
+		s.paragraph(plain, "", "The report has "+strings.Join(more, ", and ")+".")
 	}
 	return s.Text.String() + end.Text.String()
 }
@@ -323,17 +328,17 @@ func (p *Printer) steps(f model.Finding) {
 	p.list("Steps", lines)
 }
 
-// code writes the places of a finding. The text of a line stands below a long file name.
+// code writes the places of a finding. If one line of code has no room beside its place, each stands below its place.
 func (p *Printer) code(f model.Finding) {
-	const leastText = 36
 	var heads, lines []string
-	room, widest := max(p.Width-labelWidth, 8), 0
+	room, widest, longestText := max(p.Width-labelWidth, 8), 0, 0
 	for _, place := range f.Places {
 		head := wording.CutMiddle(fmt.Sprintf("%s (step %d)", place, place.Step), room)
 		heads, widest = append(heads, head), max(widest, len([]rune(head)))
+		longestText = max(longestText, len([]rune(place.Text)))
 	}
 	for i, place := range f.Places {
-		if place.Text == "" || room-widest-2 >= leastText {
+		if place.Text == "" || widest+2+longestText <= room {
 			lines = append(lines, strings.TrimSpace(fmt.Sprintf("%-*s  %s", widest, heads[i], place.Text)))
 		} else {
 			lines = append(lines, heads[i], "  "+place.Text)

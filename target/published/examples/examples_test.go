@@ -87,7 +87,7 @@ func (r row) says(exit int, out string) (want string, ok bool) {
 	case "passed":
 		return "That is 0", exit == held
 	case "failed":
-		convicted := regexp.MustCompile(`(?m)^✗ ` + r.invariant + ` failed|FAILED ` + r.invariant + `:`)
+		convicted := regexp.MustCompile(`(?m)^✗ ` + r.invariant + ` failed|^  Failed +(.*, )?` + r.invariant + `(,|$)`)
 		return "That is 1, by " + r.invariant, exit == violated && convicted.MatchString(out)
 	}
 	return "That is 5, or 0", exit == inconclusive && strings.Contains(out, "no violation found") || exit == held

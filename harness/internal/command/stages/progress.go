@@ -2,8 +2,8 @@ package stages
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
@@ -92,27 +92,6 @@ func (c *routeCount) end() int {
 	return int(c.ended)
 }
 
-// tellEndOf shows the result of one route while the others go on, such as "POST /orders: failed (2 of 9 routes)".
-func (t *Test) tellEndOf(route combined.Route, own combined.Result, ended, all int) {
-	t.tell(t.o.Target.Redactor().Text(fmt.Sprintf("%s: %s (%d of %d routes)", route.Title, standingOf(route, own), ended, all)))
-}
-
-// standingOf says in a few words how the test of a route has ended. A race with a later route may still fail it.
-func standingOf(route combined.Route, own combined.Result) string {
-	judged := own.Judge()
-	switch {
-	case route.Needless:
-		return "needs no test"
-	case judged.Exit == verdict.ExitViolated:
-		return "failed"
-	case len(own.Stages) > 0 && len(own.Stages[0].Repeats) > 0:
-		return "has no key, and does its work again"
-	case judged.Exit == verdict.ExitHeld:
-		return "no violation found"
-	}
-	return "inconclusive"
-}
-
 func (t *Test) tellOfRoute(line string) {
 	if t.route != nil {
 		line = t.route.Title + ": " + line
@@ -126,5 +105,18 @@ func (t *Test) tellFinding(turn *turn) {
 	if at := slices.IndexFunc(findings, result.Fails); at >= 0 {
 		f := findings[at]
 		t.shared.TellOnce(f.Invariant, "Found: "+cmp.Or(f.Parts.Worst, f.Harm, f.Sentence))
+	}
+}
+
+// tellQuestions shows the questions of a stage while the test goes on. Their answers come with the verdict.
+func (t *Test) tellQuestions(turn *turn) {
+	for _, q := range (combined.Result{Stages: []combined.Stage{turn.Stage}}).Judge().Questions {
+		if len(q.Fixes) > 0 && turn.exit != verdict.ExitViolated && len(t.unasked([]verdict.Question{q.Question})) > 0 {
+			seen, _, _ := strings.Cut(q.Text, ". ")
+			t.shared.TellOnce("question "+cmp.Or(q.Owner, q.Place, q.Text), "Question: "+seen)
+		}
+	}
+	if r := t.route; r != nil && len(turn.Repeats) > 0 && !r.of.In(t.o.Target.MayRepeat) && !r.of.In(t.o.Target.Untested) {
+		t.shared.TellOnce("question repeats", "Question: It has no key, and does its work again when a request is repeated.")
 	}
 }

@@ -4,16 +4,73 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
+	"github.com/idemstorm/idemstorm/harness/internal/probe"
 )
 
-func TestTheEndOfARouteIsToldWithItsResult(t *testing.T) {
+// boardOf has a route for each name, and collects what its test tells.
+func boardOf(told *[]string, names ...string) *board {
+	test := &Test{o: Options{Tell: func(line string) { *told = append(*told, line) }}, publish: func(combined.Result) {}}
+	var routes []*route
+	for _, name := range names {
+		routes = append(routes, &route{Route: combined.Route{Name: name, Title: name}})
+	}
+	return test.newBoard(routes)
+}
+
+func TestALogGetsTheEndOfARouteAsTheVerdictWordsIt(t *testing.T) {
 	var told []string
-	test := &Test{o: Options{Tell: func(line string) { told = append(told, line) }}}
-	repeats := combined.Result{Stages: []combined.Stage{{Name: "check", Fits: true, Repeats: []string{"orders"}}}}
-	test.tellEndOf(combined.Route{Title: "POST /orders"}, repeats, 1, 3)
-	test.tellEndOf(combined.Route{Title: "POST /refunds"}, notReached(), 2, 3)
-	want := []string{"POST /orders: has no key, and does its work again (1 of 3 routes)", "POST /refunds: inconclusive (2 of 3 routes)"}
+	b := boardOf(&told, "POST /order", "POST /login", "POST /quote", "POST /other")
+	b.test.o.Target.MayRepeat, b.test.o.Target.Untested = []string{"POST /login"}, []string{"POST /quote"}
+	for i, route := range b.routes[:3] {
+		b.set(route, combined.Result{Stages: []combined.Stage{{Name: "check", Fits: true, Repeats: []string{"orders"}}}})
+		b.tellEndOf(route, i+1, 4)
+	}
+	want := []string{
+		"? POST /order  has no key; a repetition changes orders again (1 of 4 routes)",
+		"✓ POST /login  has no key; a repetition changes orders again (2 of 4 routes)",
+		"– POST /quote  no verdict; the target file names it under untested (3 of 4 routes)",
+	}
+	if !slices.Equal(told, want) {
+		t.Errorf("%q, want %q", told, want)
+	}
+}
+
+type drawnTable struct {
+	heldProgress
+	rows [2]string
+}
+
+func (d *drawnTable) SetRow(n int, row string) { d.rows[n] = row }
+
+func TestTheTableOfRoutesFillsAsStagesEnd(t *testing.T) {
+	var told []string
+	b, table := boardOf(&told, "POST /a", "POST /other"), new(drawnTable)
+	b.showOn(table)
+	b.set(b.routes[0], combined.Result{Stages: []combined.Stage{
+		{Name: "check", Fits: true}, {Name: "explore", NotRun: interrupted}, {Name: "storm", NotRun: "thorough", LeftOut: true},
+	}})
+	b.tellEndOf(b.routes[0], 1, 2)
+	want := [2]string{"– POST /a      running, 1 of 2 stages done", "– POST /other  waiting"}
+	if table.rows != want || len(told) > 0 {
+		t.Errorf("%q, want %q; the log has %q", table.rows, want, told)
+	}
+}
+
+func TestAQuestionIsToldOnceWhenItsStageEnds(t *testing.T) {
+	var told []string
+	test := &Test{shared: &probe.Test{Tell: func(line string) { told = append(told, line) }}}
+	test.route = &routeTurn{of: &route{}}
+	ended := &turn{exit: verdict.ExitInconclusive}
+	ended.Name, ended.Fits, ended.Repeats = "check", true, []string{"orders"}
+	ended.Ask(
+		verdict.Question{Kind: verdict.AmbiguousPlace, Place: "logs", Text: "logs got a row. It may be a log.", Fixes: []verdict.Fix{{Field: "once"}}},
+		verdict.Question{Kind: verdict.Unfinished, Text: "nobody can answer this"},
+	)
+	test.tellQuestions(ended)
+	test.tellQuestions(ended)
+	want := []string{"Question: logs got a row", "Question: It has no key, and does its work again when a request is repeated."}
 	if !slices.Equal(told, want) {
 		t.Errorf("%q, want %q", told, want)
 	}

@@ -16,7 +16,7 @@ import (
 )
 
 // interrupted is why a stage has no result in a test that has not ended by itself.
-const interrupted = "interrupted"
+const interrupted = string(verdict.Interrupted)
 
 // round is the test of one route for as long as its target file stays the same. It is the host of a lane.
 type round struct {
@@ -81,6 +81,7 @@ func (r *round) conclude(ctx context.Context, l *lane, turn *turn) {
 		r.err = r.o.Ended(reports.NewCombined(sofar))
 	} else if r.route != nil || !l.areFinalBefore(l.needed()) { // otherwise the verdict follows at once
 		r.tellFinding(turn)
+		r.tellQuestions(turn)
 	}
 }
 

@@ -41,6 +41,7 @@ func (t *Test) takeTurns(ctx context.Context, turns []*routeTurn, b *board) {
 	if t.o.Progress != nil {
 		shown = t.o.Progress("routes")
 	}
+	b.showOn(shown)
 	count := newRouteCount(shown, len(turns), len(turns) > q.seats)
 	defer shown.Done()
 	for _, turn := range turns {
@@ -62,7 +63,7 @@ func (t *Test) takeTurns(ctx context.Context, turns []*routeTurn, b *board) {
 			b.set(turn.of.Route, result)
 			ended := count.end()
 			if ctx.Err() == nil && ended < len(turns) { // after the last route, the whole table follows
-				t.tellEndOf(turn.of.Route, result, ended, len(turns))
+				b.tellEndOf(turn.of.Route, ended, len(turns))
 			}
 		})
 		if turn.own == turn.file { // the others get what it adds to the file
@@ -93,6 +94,7 @@ type board struct {
 	mu      sync.Mutex
 	routes  []combined.Route
 	results []combined.Result // of each of them
+	table   routeTable        // nil without a terminal
 }
 
 func (t *Test) newBoard(routes []*route) *board {
@@ -114,9 +116,16 @@ func notReached() combined.Result {
 func (b *board) set(route combined.Route, result combined.Result) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	i := slices.IndexFunc(b.routes, func(r combined.Route) bool { return r.Name == route.Name })
+	i := b.indexOf(route)
 	b.routes[i], b.results[i] = route, result
 	b.test.publish(b.join())
+	if b.table != nil {
+		b.table.SetRow(i, b.row(i))
+	}
+}
+
+func (b *board) indexOf(route combined.Route) int {
+	return slices.IndexFunc(b.routes, func(r combined.Route) bool { return r.Name == route.Name })
 }
 
 func (b *board) whole() combined.Result {

@@ -7,7 +7,7 @@ import (
 
 func TestTheQuestionAboutKeylessRoutesNamesTheKeyOfAnother(t *testing.T) {
 	for header, want := range map[string]string{
-		"":       "must be safe.",
+		"":       "is repeated.",
 		"X-Once": `write routes: {"POST /tips": {key: {in: header, header: X-Once}}}.`,
 	} {
 		routes := []Route{{Name: "POST /tips", Field: "routes"}, {Title: "POST /bills", KeyHeader: header}}

@@ -160,9 +160,11 @@ func (v *Verdict) askAboutRoutes(all, repeating, untested []Route) {
 	if len(repeating) > 0 {
 		v.Questions = append(v.Questions, Question{Question: verdict.Question{
 			Kind: result.Repeating, Text: some(repeating, "has no key, and does its", "have no key, and do their") +
-				" work again when a request is repeated. Name under must_not_repeat each route at which a retry must be safe." +
-				aboutKeyOfOthers(all, repeating[0]),
-			Fixes: []verdict.Fix{line("that is meant", result.FieldMayRepeat, repeating)},
+				" work again when a request is repeated." + aboutKeyOfOthers(all, repeating[0]),
+			Fixes: []verdict.Fix{
+				line("that is meant", result.FieldMayRepeat, repeating),
+				line("a retry must be safe", "must_not_repeat", repeating),
+			},
 		}})
 	}
 	if len(untested) > 0 {

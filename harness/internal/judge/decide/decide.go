@@ -3,6 +3,7 @@
 package decide
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -143,5 +144,21 @@ func About(d effect.Difference, file effect.Declared) Decision {
 	if at := slices.IndexFunc(q.Fixes, func(f result.Fix) bool { return f.Field == row.Recommends }); at >= 0 {
 		q.Fixes[at].Recommended = true
 	}
+	q.Owner = cmp.Or(eventOf(c, q), q.Owner)
 	return Decision{row, q}
+}
+
+// eventOf is the owner of a question that only asks whether a lost or doubled change is work. So a review asks once
+// about all places of a job that never ran. It is "" for any other question.
+func eventOf(c Case, q result.Question) string {
+	isOtherAnswer := func(f result.Fix) bool { return f.Recommended || f.Field != once && f.Field != notCompared }
+	switch {
+	case q.Kind != result.AmbiguousPlace, len(q.Fixes) == 0, q.Fixes[0].Field != once, slices.ContainsFunc(q.Fixes, isOtherAnswer):
+		return ""
+	case c.During != effect.Tested && c.During != effect.Repetition:
+		return ""
+	case c.More:
+		return "doubled changes"
+	}
+	return "lost changes"
 }

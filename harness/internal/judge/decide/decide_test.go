@@ -66,3 +66,20 @@ func TestOnlyAProofRecommendsALine(t *testing.T) {
 		}
 	}
 }
+
+func TestThePlacesOfOneEventHaveOneOwner(t *testing.T) {
+	column := effect.Difference{Place: effect.Place{Table: "jobs", Column: "queued_as"}, Usual: true, During: effect.Tested}
+	list := effect.Difference{Place: effect.Place{Table: "Redis.mails", Column: "items"}, Usual: true, During: effect.Tested}
+	call := effect.Difference{Place: effect.Place{Table: "POST /mail at mail.example"}, Store: effect.Calls, Usual: true, During: effect.Tested}
+	doubled, doubledCall, log := column, call, column
+	doubled.More, doubledCall.More, log.More, log.Usual = true, true, true, false
+	for owner, differences := range map[string][]effect.Difference{
+		"lost changes": {column, list}, "doubled changes": {doubled, doubledCall}, "jobs": {log}, call.Owner(): {call},
+	} {
+		for _, d := range differences {
+			if got := About(d, effect.Declared{}).Question.Owner; got != owner {
+				t.Errorf("%s has the owner %q, want %q", d.Place, got, owner)
+			}
+		}
+	}
+}

@@ -1,0 +1,62 @@
+package reports
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/idemstorm/idemstorm/harness/schedule"
+	"github.com/idemstorm/idemstorm/harness/verdict"
+)
+
+// losing is a stage that asks whether each of some lost changes is work.
+func losing(places ...string) Stage {
+	var questions []verdict.Question
+	for _, place := range places {
+		questions = append(questions, verdict.Question{
+			Kind: verdict.AmbiguousPlace, Place: place, Owner: "lost changes", Text: place + " is missing. A failure has lost that change.",
+			Fixes: []verdict.Fix{
+				{If: "it must never be lost", Field: verdict.FieldOnce, Value: place, List: true},
+				{If: "it may be lost", Field: verdict.FieldNotCompared, Value: place, List: true},
+			},
+		})
+	}
+	return Stage{Name: "crash-points", Open: verdict.Ask(questions...).Open, Questions: questions}
+}
+
+func TestOneEventIsOneQuestionWithItsChangesBelowIt(t *testing.T) {
+	const changes = "2 changes are missing, and may be lost work. A failure has lost each change. - jobs.id is missing. - mails is missing. " +
+		"If it must never be lost, write once: [jobs.id, mails] If it may be lost, write not_compared: [jobs.id, mails]"
+	one := Combined{Stages: []Stage{{Name: "check", Fits: true}, losing("jobs.id", "mails")}}
+	wantParts(t, verdictOf(t, one), "? "+changes, "but a question about lost changes is open")
+	dir := t.TempDir()
+	if err := one.Save(dir); err != nil {
+		t.Fatal(err)
+	}
+	page, _ := os.ReadFile(filepath.Join(dir, HTMLFile))
+	wantParts(t, string(page), "Question about jobs.id, mails", "– mails is missing.", "once: [jobs.id, mails]")
+
+	first, second := losing("jobs.id", "mails"), losing("parcels")
+	first.Route, second.Route = "POST /a", "POST /b"
+	wantParts(t, verdictOf(t, ofRoutes(first, second)), "? POST /a: "+changes, "? POST /b: parcels is missing.")
+}
+
+func TestAFindingTakesThePlaceOfTheQuestionAboutItsEvent(t *testing.T) {
+	for check, isAsked := range map[string]bool{"acked-durable": false, "at-most-once": true} {
+		stage := losing("jobs.id", "mails")
+		stage.Orders = violating(schedule.Violation{Invariant: check, Harm: "orders is wrong"})
+		got := verdictOf(t, Combined{Stages: []Stage{stage}})
+		if strings.Contains(got, "once: [") != isAsked || strings.Contains(got, "open questions about jobs.id, mails") == isAsked {
+			t.Errorf("%s:\n%s", check, got)
+		}
+	}
+}
+
+func TestARouteWithAQuestionIsNotSaidToHavePassed(t *testing.T) {
+	got := verdictOf(t, Combined{Request: "POST /orders", Stages: []Stage{{Name: "check", Fits: true}, losing("mails")}})
+	wantParts(t, got, "? POST /orders has no verdict yet; open: crashes; no violation in: retries")
+	if strings.Contains(got, "passed") {
+		t.Error(got)
+	}
+}

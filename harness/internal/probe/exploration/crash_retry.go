@@ -29,13 +29,25 @@ func (x *crashRun) retryUnlessItHides(ctx context.Context, c explore.Case, p *en
 	if err != nil || !lacksWork && !slices.ContainsFunc(before, x.mayBeLostWork) || x.isCostly(p.facts) {
 		return err
 	}
-	after := x.compareAsDone(ctx)
-	isDoubled := func(d effect.Difference) bool { return d.More && d.Class == effect.Effect }
-	if isSame(lackingPlaces(after)) || slices.ContainsFunc(after, isDoubled) {
+	if !hidesLoss(before, x.compareAsDone(ctx)) {
 		return nil
 	}
 	x.madeUpFor = append(x.madeUpFor, lacking)
 	return explore.ErrRepeat
+}
+
+// hidesLoss compares the differences before and after the retry that follows a success.
+//
+// If that retry has doubled work, the missing change may only be the record of the key, and the doubled work is the
+// finding. But such a record is a new row. If a pledge has stayed active, its client was told a success that is false,
+// and the second letter only follows from the retry.
+func hidesLoss(before, after []effect.Difference) bool {
+	if slices.Equal(lackingPlaces(before), lackingPlaces(after)) {
+		return false
+	}
+	isDoubled := func(d effect.Difference) bool { return d.More && d.Class == effect.Effect }
+	isLostUpdate := func(d effect.Difference) bool { return !d.More && d.Class == effect.Effect && d.Existing }
+	return !slices.ContainsFunc(after, isDoubled) || slices.ContainsFunc(before, isLostUpdate)
 }
 
 // mayBeLostWork leaves out rows that may be bookkeeping if the target file is older than its duties.

@@ -60,3 +60,11 @@ func TestARouteWithAQuestionIsNotSaidToHavePassed(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestTheLineOfAnAnswerIsNeverBroken(t *testing.T) {
+	place := strings.Repeat("a long name ", 8)
+	got := verdictOf(t, Combined{Stages: []Stage{{Name: "check", Fits: true}, losing(place)}})
+	if !strings.Contains(got, "write\n    once: ["+place+"]\n") {
+		t.Error(got)
+	}
+}

@@ -496,7 +496,7 @@ func list(writes []*access) string {
 		names = append(names, fmt.Sprintf("step %d (%s %s)", a.number, a.verb, strings.TrimPrefix(a.object, a.verb+" ")))
 	}
 	if len(writes) > mostListed {
-		names = append(names, fmt.Sprintf("%d more", len(writes)-mostListed))
+		names = append(names, fmt.Sprintf("and %d more", len(writes)-mostListed))
 	}
 	return strings.Join(names, ", ")
 }

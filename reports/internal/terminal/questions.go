@@ -84,12 +84,23 @@ func (p *Printer) fix(label string, f verdict.Fix) {
 	p.paragraph(plain, labelled("")+"# ", "if "+f.If)
 }
 
+// answer says when to write a line. A long line stands below its condition, and is not broken either.
+func (p *Printer) answer(f verdict.Fix) {
+	const indent = "  "
+	if utf8.RuneCountInString(indent+f.String()) <= p.Width {
+		p.Line(indent + f.String())
+		return
+	}
+	p.paragraph(plain, indent, "If "+f.If+", write")
+	p.Line(indent + "  " + f.Line())
+}
+
 func (p *Printer) group(g model.QuestionGroup) {
 	p.question(g.Question, g.Changes...)
 	p.field("Also", g.More())
 	if !model.Recommends(g.Question) {
 		for _, f := range g.Fixes {
-			p.paragraph(plain, "  ", f.String())
+			p.answer(f)
 		}
 		return
 	}

@@ -341,7 +341,10 @@ func (p *Printer) code(f model.Finding) {
 		if place.Text == "" || widest+2+longestText <= room {
 			lines = append(lines, strings.TrimSpace(fmt.Sprintf("%-*s  %s", widest, heads[i], place.Text)))
 		} else {
-			lines = append(lines, heads[i], "  "+place.Text)
+			lines = append(lines, heads[i])
+			for _, part := range wording.WrapLines(place.Text, room-2, 2) {
+				lines = append(lines, "  "+part)
+			}
 		}
 	}
 	p.list("Code", lines)

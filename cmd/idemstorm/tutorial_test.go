@@ -66,7 +66,7 @@ func TestTheTutorialShowsWhatItsCommandsPrint(t *testing.T) {
 
 func TestTheREADMEShowsWhatItsCommandsPrint(t *testing.T) {
 	t.Parallel()
-	commands := shownCommands(t, "README.md", 3)
+	commands := shownCommands(t, "README.md", 2)
 	for i, c := range commands {
 		switch {
 		case strings.HasPrefix(c.line, "idemstorm run "):

@@ -12,7 +12,7 @@ import (
 
 // A record is the session of a client if a cookie has its unguessable identity, if it expires, and if it holds nothing
 // but times and one document. A framework saves such a document as a whole, and the last write wins. A cart, a wallet
-// or a user has further columns, or does not expire.
+// or a user has further columns, or does not expire. Only the record of a visit needs no deadline.
 
 // Session says where a service keeps such records.
 type Session struct {
@@ -64,7 +64,7 @@ func FindSession(c Change, inCookie func(string) bool, now time.Time) (s Session
 	}
 	s = Session{Table: c.Table, Prefix: prefix, Keys: c.Store.HoldsKeys()}
 	was, is := recordsOf(c)
-	return s, s.has(c) && (c.Expires || was.endsAfter(now) || is.endsAfter(now))
+	return s, s.has(c) && (c.Expires || was.endsAfter(now) || is.endsAfter(now) || was.isVisit || is.isVisit)
 }
 
 func (s Session) has(c Change) bool {

@@ -16,7 +16,8 @@ import (
 
 // sessionRecord is a row, taken apart as a session.
 type sessionRecord struct {
-	fits    bool // it holds its identity, times, one document, and nothing else
+	fits    bool // it holds its identity, times, one document, and nothing else; or it is a visit
+	isVisit bool // it has a time, and says from where and with which browser the client came
 	times   values
 	content map[string]delta.Node // the other columns
 }
@@ -28,6 +29,7 @@ func recordsOf(c Change) (was, is sessionRecord) {
 func readRecord(row []byte, id string) sessionRecord {
 	r := sessionRecord{times: values{}, content: map[string]delta.Node{}}
 	documents, others := map[string]bool{}, 0
+	var beside []delta.Node // all but the identity and the times
 	for column, value := range delta.Columns(row) {
 		outer, member, isMember := strings.Cut(column, ".") // a store may list the members of a document as columns
 		switch inner := value.Unwrap(); {
@@ -43,8 +45,12 @@ func readRecord(row []byte, id string) sessionRecord {
 			others++
 		}
 		r.content[column] = value
+		if value.String() != id {
+			beside = append(beside, value)
+		}
 	}
-	r.fits = len(documents) == 1 && others == 0
+	r.isVisit = len(r.times) > 0 && describesVisit(beside)
+	r.fits = len(documents) == 1 && others == 0 || r.isVisit
 	return r
 }
 

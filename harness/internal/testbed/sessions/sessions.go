@@ -21,6 +21,9 @@ const mostIdentities = 1 << 14
 
 // Finder is safe for concurrent use. The zero value is ready.
 type Finder struct {
+	// Keys may have encrypted the cookies. Set them before the first use.
+	Keys [][]byte
+
 	mu         sync.Mutex
 	identities map[string]bool
 	found      []effect.Session
@@ -41,17 +44,17 @@ func (f *Finder) Hear(request, answer http.Header) {
 	}
 	for _, pair := range pairs {
 		_, value, _ := strings.Cut(pair, "=")
-		for _, id := range identitiesIn(value) {
+		for _, id := range identitiesIn(value, f.Keys) {
 			f.identities[id] = true
 		}
 	}
 }
 
-// identitiesIn reads a cookie that may be escaped, signed or in base64. A store may keep only a hash.
-func identitiesIn(value string) (list []string) {
+// identitiesIn reads a cookie that may be escaped, signed, encrypted or in base64. A store may keep only a hash.
+func identitiesIn(value string, keys [][]byte) (list []string) {
 	plain, _ := url.PathUnescape(value) // what cannot be read names nothing
 	decoded, _ := base64.StdEncoding.DecodeString(plain)
-	for _, id := range effect.Identity.FindAllString(plain+" "+string(decoded), -1) {
+	for _, id := range effect.Identity.FindAllString(plain+" "+string(decoded)+" "+decrypt(decoded, keys), -1) {
 		list = append(list, id, fmt.Sprintf("%x", sha256.Sum256([]byte(id))))
 	}
 	return list

@@ -2,8 +2,10 @@ package testbed
 
 import (
 	"maps"
+	"regexp"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/jackc/pgx/v5"
 
@@ -14,15 +16,22 @@ import (
 type statements struct {
 	notifies notify.Uses
 
+	drops        atomic.Bool // a statement has dropped or emptied a table before the processes were ready
+	dropsAtStart bool        // a server has sent such a statement
+
 	mu        sync.Mutex
 	databases map[string]bool // that got a statement since the processes are ready; nil before
 }
+
+var dropsTable = regexp.MustCompile(`(?i)(?:^|;)\s*(?:drop\s+(?:table|schema)|truncate)\s`)
 
 // ReadSQL implements pgwire.TextReader.
 func (s *statements) ReadSQL(database, sql string) {
 	s.mu.Lock()
 	if s.databases != nil {
 		s.databases[database] = true
+	} else if dropsTable.MatchString(sql) {
+		s.drops.Store(true)
 	}
 	s.mu.Unlock()
 	s.notifies.ReadSQL(sql)
@@ -34,6 +43,9 @@ func (s *statements) ready() {
 	defer s.mu.Unlock()
 	s.databases = map[string]bool{}
 }
+
+// DropsAtStart reports whether the servers have dropped or emptied a table of PostgreSQL while they started.
+func DropsAtStart(b *Testbed) bool { return b.statements.dropsAtStart }
 
 // AwaitParser returns at once: the parser needs no start. It stays for programs of earlier releases.
 func (b *Testbed) AwaitParser() {}

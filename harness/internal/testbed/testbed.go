@@ -161,7 +161,9 @@ func open(ctx context.Context, o Options) (*Testbed, error) {
 		return b, err
 	}
 	if err = b.guarded(ctx, b.startDependencies); err == nil && !o.Target.Running() {
+		b.statements.drops.Store(false) // a migration may drop tables
 		err = b.guarded(ctx, b.startReplicas)
+		b.statements.dropsAtStart = b.statements.drops.Load()
 	}
 	if err == nil {
 		err = b.guarded(ctx, b.reset)

@@ -102,7 +102,7 @@ func reachedBy(ctx context.Context, from record.Source, heard record.Recording, 
 	tableless := bed.LacksTables(ctx)
 	r := preflight.Reached{
 		Progress: preflight.Refused, Routes: len(heard.Kept) + len(heard.Quiet),
-		UsesServer: bed.SQLStore() != nil && !tableless, UsesFile: testbed.UsesDatabaseFile(bed),
+		UsesServer: bed.SQLStore() != nil && !tableless, UsesFile: testbed.UsesDatabaseFile(bed), Wipes: testbed.DropsAtStart(bed),
 		Usable: len(heard.Kept) > 0 && !heard.Failed, NoGuesses: len(heard.Kept) > 0 && reachesOutside(bed.Target),
 	}
 	ofCommand, _ := os.ReadFile(log) // what cannot be read names no table

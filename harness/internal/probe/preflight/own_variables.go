@@ -57,6 +57,23 @@ func (s *Setup) findOwnLogin() {
 	s.Best, s.Reached = without, reached
 }
 
+// keepTables takes the variable back if it makes the service drop its tables at each start. A service may take the
+// variable as the sign of a fresh deployment. Without it, the service must still use a server, and get as far.
+func (s *Setup) keepTables() {
+	if !s.Reached.Wipes || !mayTakeBackVariable(s.Best) {
+		return
+	}
+	why := "The service drops its tables at its start only if the test sets " + s.Best.Target.Start.DatabaseEnv + "."
+	without, done := s.Best.with(addLine(why, "start", "{database_env: "+target.NoVariable+"}"))
+	if !done {
+		return
+	}
+	without, reached := s.prove(without)
+	if reached.UsesServer && !reached.Wipes && !s.Reached.beats(reached) {
+		s.Best, s.Reached = without, reached
+	}
+}
+
 // preferFile tries a database file of the project before any migration.
 func (s *Setup) preferFile() {
 	if s.mayLackTables() && mayPreferFile(s.Best) {

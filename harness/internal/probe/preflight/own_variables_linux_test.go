@@ -10,6 +10,7 @@ import (
 func TestTheVariableIsTakenBackOnlyForADatabaseOfTheUser(t *testing.T) {
 	inFile, inServer := Reached{Progress: Served, UsesFile: true}, Reached{Progress: Served, UsesServer: true}
 	inMemory, lacks := Reached{Progress: Served}, Reached{Progress: LacksTables, UsesServer: true}
+	wipes := Reached{Progress: Served, UsesServer: true, Wipes: true}
 	schema := map[string]string{"schema.sql": ""}
 	both := map[string]string{"schema.sql": "", "dev.db": "SQLite format 3\x00" + strings.Repeat("\x00", 4080)}
 	for name, c := range map[string]struct {
@@ -22,6 +23,9 @@ func TestTheVariableIsTakenBackOnlyForADatabaseOfTheUser(t *testing.T) {
 		"its file has the tables":    {both, "", "none", map[string]Reached{"": lacks, "schema.sql": inServer, "none": inFile}},
 		"it relies on the variable":  {both, "", "schema.sql", map[string]Reached{"": lacks, "schema.sql": inServer}},
 		"it falls back on a fake":    {nil, "", "", map[string]Reached{"": lacks, "none": inMemory}},
+		"it makes the start wipe":    {nil, "", "none", map[string]Reached{"": wipes, "none": inServer}},
+		"each start wipes":           {nil, "", "", map[string]Reached{"": wipes, "none": wipes}},
+		"it wipes, or uses a fake":   {nil, "", "", map[string]Reached{"": wipes, "none": inMemory}},
 		"the user states the server": {both, "schema: {file: schema.sql}\n", "schema.sql", map[string]Reached{"none schema.sql": inFile}},
 		"the user sets the variable": {map[string]string{".env": "DATABASE_URL=postgres://localhost/a"}, "", "", map[string]Reached{"none": inFile}},
 	} {

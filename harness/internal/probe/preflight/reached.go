@@ -28,6 +28,7 @@ type Reached struct {
 	Untaken    []string // queues whose jobs no worker has taken
 	UsesServer bool     // the service has used an SQL server
 	UsesFile   bool     // it has opened a database in a file
+	Wipes      bool     // it has dropped or emptied a table while it started
 
 	Err       error  // of a testbed that did not open
 	LastError string // in the words of the service or its database; "" for none

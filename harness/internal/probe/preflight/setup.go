@@ -25,6 +25,7 @@ var remedies = []remedy{
 	{apply: (*Setup).takeBackProcesses},
 	{apply: (*Setup).findWorkers, guesses: true},
 	{apply: (*Setup).findOwnLogin, guesses: true},
+	{apply: (*Setup).keepTables, guesses: true},
 	{apply: (*Setup).preferFile, guesses: true},
 	{apply: (*Setup).findMigration, guesses: true},
 	{apply: (*Setup).takeBackVariable, guesses: true},

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"sync"
@@ -21,6 +22,7 @@ type viewedDatabases struct {
 	search  *capture.Search // of what the view has recorded
 	found   []viewedDatabase
 	large   []viewedDatabase // are not captured, so the service may only read them
+	blank   []string         // the paths at which the service has got an empty database
 	ofSetUp bool             // schema.command or seed.command has written one, or reset may have
 }
 
@@ -43,7 +45,7 @@ func (b *Testbed) captureViewedDatabases(ctx context.Context) error {
 		if a, name, found := b.view.AreaOf(path); found {
 			roots[path] = filepath.Join(a.Written, name)
 		}
-		if err := b.blankIfLarge(path); err != nil {
+		if err := b.blankIfWithheld(ctx, path); err != nil {
 			return fmt.Errorf("give the test an empty database in place of %s: %w", path, err)
 		}
 	}
@@ -85,17 +87,28 @@ func (b *Testbed) namedDatabases() (paths []string) {
 	return paths
 }
 
-func (b *Testbed) blankIfLarge(path string) error {
+// blankIfWithheld gives the service an empty database in place of one that is too large, or that a clone would lack.
+func (b *Testbed) blankIfWithheld(ctx context.Context, path string) error {
 	info, err := os.Stat(path)
-	if err != nil || info.Size() <= largestCopy {
+	if err != nil {
 		return nil
 	}
+	cloneLacksIt := target.RunsAsInClone(b.Target) && isIgnoredByGit(ctx, path)
+	if info.Size() <= largestCopy && !cloneLacksIt {
+		return nil
+	}
+	b.viewed.blank = append(b.viewed.blank, path)
 	for _, suffix := range driverOfFile(path, info.Size()).Suffixes {
 		if err := b.view.Blank(path + suffix); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// isIgnoredByGit is false for a committed file, outside of a repository, and without Git.
+func isIgnoredByGit(ctx context.Context, path string) bool {
+	return exec.CommandContext(ctx, "git", "-C", filepath.Dir(path), "check-ignore", "--quiet", "--", path).Run() == nil
 }
 
 // databasesInView lists the databases so far. Of those that are found together, the project's come first.
@@ -116,7 +129,7 @@ func (b *Testbed) databasesInView() []viewedDatabase {
 		}
 		before, err := os.Stat(origin)
 		large := err == nil && before.Size() > largestCopy
-		if large && slices.Contains(b.namedDatabases(), m.Name) { // see blankIfLarge
+		if slices.Contains(v.blank, m.Name) || large && slices.Contains(b.namedDatabases(), m.Name) {
 			large, origin = false, ""
 		}
 		file := store.File{Name: b.fileName(m.Name), Path: b.view.Locate(m.Name), Origin: origin}

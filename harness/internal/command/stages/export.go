@@ -32,7 +32,7 @@ func (t *Test) exportClicks(ctx context.Context) (combined.Result, error) {
 	if err != nil {
 		return result, err
 	}
-	file := record.ExportedFile(t.o.Export)
+	file := target.ExportedClicks(t.o.Export)
 	err = os.WriteFile(file, text, 0o644)
 	for name, value := range values {
 		err = errors.Join(err, os.Setenv(name, cmp.Or(os.Getenv(name), value)))
@@ -50,7 +50,7 @@ func (t *Test) exportClicks(ctx context.Context) (combined.Result, error) {
 
 // clicksFile prefers the exported clicks of the target file, so that it tests the same on each machine.
 func (t *Test) clicksFile() (file string, isExported bool) {
-	exported := record.ExportedFile(t.o.File)
+	exported := target.ExportedClicks(t.o.File)
 	if _, err := os.Stat(exported); err == nil {
 		return exported, true
 	}

@@ -77,6 +77,8 @@ func storeRows(t target.Target) (rows []string) {
 			row += " (" + strings.TrimPrefix(addresses[at].Name+" in "+addresses[at].Source, " in ") + ")"
 		}
 		switch {
+		case driver.InFiles && target.RunsAsInClone(t):
+			row += ": a copy, or empty if Git ignores it"
 		case driver.InFiles:
 			row += ": a copy"
 		case stores[key].Kind != "" && unnamed.WhyNoView(t) == "":

@@ -9,7 +9,6 @@ import (
 	"maps"
 	"net/http"
 	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -21,11 +20,6 @@ import (
 
 // Exported clicks are saved clicks that a team can review and commit. What a person has typed as a secret becomes a
 // variable. What the service has drawn, such as a session, becomes a stand-in that the player replaces anyway.
-
-// ExportedFile has the exported clicks of a target file: ci.clicks.json for ci.yaml.
-func ExportedFile(targetFile string) string {
-	return strings.TrimSuffix(targetFile, filepath.Ext(targetFile)) + ".clicks.json"
-}
 
 // exporter takes the secrets out of clicks.
 type exporter struct {

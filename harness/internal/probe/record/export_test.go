@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/redact"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
 func TestExportedClicksHaveNoSecretAndArePlayed(t *testing.T) {
@@ -22,7 +23,7 @@ func TestExportedClicksHaveNoSecretAndArePlayed(t *testing.T) {
 	at.post(t, "/carts/"+s.cart+"/order", "csrf="+url.QueryEscape(s.token))
 	at.post(t, "/payments", s.payment())
 	text, values, err := at.Clicks().Export([]redact.Typed{{Field: "word", Value: "open & shut"}})
-	file := ExportedFile(filepath.Join(t.TempDir(), "ci.yaml"))
+	file := target.ExportedClicks(filepath.Join(t.TempDir(), "ci.yaml"))
 	if err := errors.Join(err, os.WriteFile(file, text, 0o600)); err != nil {
 		t.Fatal(err)
 	}

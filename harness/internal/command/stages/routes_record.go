@@ -226,7 +226,7 @@ func (t *Test) withTestbed(ctx context.Context, of target.Target, path string, r
 	defer func() { failed = errors.Join(failed, log.Close(), of.Redactor().Logs(filepath.Dir(path))) }()
 	o := pool.TrafficOptions(settled)
 	o.Dir, o.Postgres, o.Replicas, o.Lazy = filepath.Dir(path), t.postgres, 1, true
-	o.Follow = true // the statements of a request tell its operation
+	o.Follow, o.Params = true, true // the statements of a request tell its operation, and their values tell its data
 	bed, err := testbed.Open(ctx, o)
 	if err != nil {
 		return fmt.Errorf("%w (logs: %s)", err, o.Dir)

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 )
 
 // findInEvents finds an object without a row. A provider may announce it in events of two types, such as message and
@@ -12,7 +13,7 @@ func findInEvents(steps []Step) (found []Twice) {
 	senders := map[[3]string]Step{} // the first, by route and call
 	for _, step := range steps {
 		for _, c := range step.Changes {
-			if !c.Leaves() || step.Type == "" || delta.At(c.New, "key").Text() != "" {
+			if !isKeylessCall(c) || step.Type == "" {
 				continue
 			}
 			call := [3]string{step.Route, c.TableName(), string(c.New)}
@@ -23,14 +24,20 @@ func findInEvents(steps []Step) (found []Twice) {
 			}
 			id := commonID(string(c.New), first, step)
 			if first.Type != step.Type && id != "" {
-				found = append(found, Twice{
-					Route: step.Route, First: first.Request, Second: step.Request,
-					Row: id, Place: c.TableName(), Change: "sent the same " + c.TableName(),
-				})
+				found = append(found, sentTwice(c, id, first, step))
 			}
 		}
 	}
 	return found
+}
+
+func isKeylessCall(c effect.Change) bool { return c.Leaves() && delta.At(c.New, "key").Text() == "" }
+
+func sentTwice(call effect.Change, id string, first, second Step) Twice {
+	return Twice{
+		Route: second.Route, First: first.Request, Second: second.Request,
+		Row: id, Place: call.TableName(), Change: "sent the same " + call.TableName(),
+	}
 }
 
 // commonID is the longest word with a digit that a call and two requests have, apart from their route; "" for none.

@@ -25,3 +25,17 @@ func TestTwoTypesOfEventsThatSendOneCallAreFound(t *testing.T) {
 		}
 	}
 }
+
+func TestLateCallsThatOneTypeOfEventExplainsAreNotFound(t *testing.T) {
+	call := effect.Change{Store: effect.Calls, Table: "POST /replies", New: []byte(`{"thread": "t17"}`)}
+	event := func(kind string, late ...effect.Change) Step {
+		return Step{Route: "POST /events", Request: kind + " t17", Type: kind, Late: late}
+	}
+	steps := []Step{event("message"), event("mention"), event("mention", call, call)}
+	if got := Find(steps); len(got) != 0 {
+		t.Errorf("%+v", got)
+	}
+	if got := Find([]Step{steps[0], steps[2]}); len(got) != 1 {
+		t.Errorf("after one event of each type: %+v", got)
+	}
+}

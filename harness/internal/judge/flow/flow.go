@@ -17,7 +17,8 @@ type Step struct {
 	Route   string
 	Request string // method, path and body
 	Changes []effect.Change
-	Type    string // of an event, such as paid; "" for none
+	Type    string          // of an event, such as paid; "" for none
+	Late    []effect.Change // the calls that came between its changes and the next step. An earlier step may have made them
 }
 
 // Twice is a change that two steps have both made.
@@ -54,7 +55,7 @@ func (t Twice) Sentence() string {
 // Find lists the changes that two steps may both have made for one object; Confirm decides. Two steps are about one
 // object if the second names a row, and moves it on from a state in which the first has left it.
 func Find(steps []Step) []Twice {
-	return slices.Concat(find(steps, inWords), find(steps, inNumbers), findInEvents(steps))
+	return slices.Concat(find(steps, inWords), find(steps, inNumbers), findInEvents(steps), findInLateCalls(steps))
 }
 
 // Confirm keeps each change once, if two runs of the second step agree with what Find has assumed. The new rows may

@@ -16,6 +16,7 @@ type behaviour struct {
 	intent
 	choices []string // the selectors and the words of the query that were not stored, so they are no data
 	words   []string // the same for all words of the request, apart from secrets
+	data    []string // the words by which the service has asked for rows. They never name an operation
 	codes   []string // small numbers that are no ids, such as t=2
 	fields  []string // the names in the query and the body
 
@@ -31,7 +32,8 @@ var (
 )
 
 func behaviourOf(k *Kept, asked intent, sent statements) behaviour {
-	b := behaviour{intent: asked, statements: sent}
+	b := behaviour{intent: asked, statements: sent, data: k.data}
+	b.lookups = nil // their values may be large
 	fields := k.fields(request.Query, request.Body)
 	b.readRequest(k, fields)
 	b.readChanges(k.Changes, fields)
@@ -59,7 +61,7 @@ func (b *behaviour) readRequest(k *Kept, fields []request.Field) {
 		case f.Middle || f.Syntax == request.File || ofSession.MatchString(f.Name):
 		case smallNumber.MatchString(f.Value) && !namesSomething.MatchString(f.Key):
 			b.codes = append(b.codes, f.Key+"="+f.Value)
-		case secretField.MatchString(f.Key) || !identifier.MatchString(f.Value) || isStored(f.Value):
+		case secretField.MatchString(f.Key) || !identifier.MatchString(f.Value) || isStored(f.Value) || slices.Contains(b.data, f.Value):
 		case f.Syntax == request.JSONLiteral:
 			b.words = append(b.words, f.Key+"="+f.Value)
 		case f.In == request.Query:
@@ -131,7 +133,8 @@ func (b behaviour) isSame(other behaviour, repeats bool) bool {
 	switch {
 	case b.procedure != other.procedure, !slices.Equal(b.choices, other.choices), b.contradicts(other):
 		return false
-	case !slices.Equal(b.selectors, other.selectors), !slices.Equal(b.words, other.words), diverge(b.fields, other.fields):
+	case !slices.Equal(b.selectors, other.selectors), !slices.Equal(b.words, other.words), !slices.Equal(b.data, other.data),
+		diverge(b.fields, other.fields):
 		return sameMarks && slices.Equal(b.all, other.all)
 	}
 	return sameMarks || repeats && slices.Equal(b.codes, other.codes)

@@ -51,8 +51,10 @@ func (r *recorder) begin(ctx context.Context, req Request) (end func(answer)) {
 	k := &Kept{Request: req, Route: of.Name, form: c.form}
 	var changes func(bool) []effect.Change
 	if r.wants(c) {
+		r.readLateCalls(false)
 		var err error
 		k.State, changes, err = r.stores.watch(context.WithoutCancel(ctx))
+		r.since = changes
 		if err != nil {
 			c.unseen = err.Error()
 		}
@@ -72,6 +74,9 @@ func (r *recorder) begin(ctx context.Context, req Request) (end func(answer)) {
 			k.Changes = r.readChanges(c, a, changes)
 		}
 		r.locked(func() {
+			if k.State != nil {
+				r.moveByData(c, k)
+			}
 			r.noteAnswer(c, k, a)
 			c.clicked.crowded = k.State != nil && r.unseen > unseen
 		})
@@ -103,6 +108,7 @@ func (r *recorder) noteAnswer(c *call, k *Kept, a answer) {
 		c.of.miss(overSocket, len(work) == 0 && c.unseen == "" && (c.of.Why == "" || c.of.Reads))
 	case !a.succeeded():
 		c.of.refused(a.status)
+		c.of.refusedAt = k.State
 		c.asked.refuse(a.status, contract.Answered(a.status), c.click != nil)
 		c.asked.noteLoser(c.Request)
 	case c.unseen != "":

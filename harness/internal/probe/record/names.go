@@ -25,7 +25,10 @@ var (
 
 // of prefers the documented route with the fewest parameters. Without one, a segment is a parameter if it is generated,
 // or if an answer has given it as the name of something.
-func (n *Names) of(r Request) string {
+func (n *Names) of(r Request) string { return n.withData(r, nil) }
+
+// withData takes some words of the path as parameters too.
+func (n *Names) withData(r Request, data []string) string {
 	segments, best := r.segments(), ""
 	for _, route := range n.Documented {
 		fits := matches(route, "", r.Method, segments) || matches(route, n.Base, r.Method, segments)
@@ -37,7 +40,7 @@ func (n *Names) of(r Request) string {
 		return best
 	}
 	for i, s := range segments {
-		if !version.MatchString(s) && (generated.MatchString(s) || i > 1 && n.told[s]) {
+		if !version.MatchString(s) && (generated.MatchString(s) || i > 1 && (n.told[s] || slices.Contains(data, s))) {
 			segments[i] = "{id}"
 		}
 	}

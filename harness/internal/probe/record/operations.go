@@ -57,6 +57,9 @@ func (r *recorder) keep(of *route, a *asked, k *Kept, isEarly bool) {
 		k.Former = of.number(k, moves)
 	}
 	same := r.sameAs(of, k, isEarly)
+	if of.looks[k.form] <= mostLooksAtShape {
+		k.noteLiteral()
+	}
 	switch {
 	case same != nil && (same.sparing != nil || !takenBy(movesOf(same.Changes)).lacks(moves)):
 		a.last = cmp.Or(same.sparing, same)

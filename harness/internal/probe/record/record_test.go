@@ -38,6 +38,8 @@ func TestARouteIsNamedWithoutItsIds(t *testing.T) {
 type fakeStores struct {
 	changes []effect.Change
 	size    int
+	stores  []userdata.StoreState
+	late    map[int][]effect.Change // by the number of the wait that shows them
 	sent    statements
 	waits   int // for a late write
 }
@@ -48,9 +50,12 @@ func (s *fakeStores) watch(context.Context) (*userdata.State, func(bool) []effec
 	const mebibyte = 1 << 20
 	files := store.State{}
 	files.Change("file", slices.Repeat([]store.Entry{{Value: strings.Repeat(" ", min(s.size, mebibyte))}}, s.size/mebibyte))
-	return &userdata.State{Folders: map[string]store.State{".": files}}, func(wait bool) []effect.Change {
+	return &userdata.State{Stores: s.stores, Folders: map[string]store.State{".": files}}, func(wait bool) []effect.Change {
 		if wait {
 			s.waits++
+		}
+		if late := s.late[s.waits]; wait && late != nil {
+			return late
 		}
 		return s.changes
 	}, nil

@@ -31,6 +31,7 @@ const (
 	mostOthers       = 3         // see Kept.Others
 	mostSteps        = 2000      // see Recording.Steps
 	mostGETs         = 300       // whose changes are looked at
+	mostLookups      = 200       // statements of one request whose values are read
 	triesOfShape     = 3         // successes of one shape that change nothing, before it is taken to only read
 )
 
@@ -52,6 +53,9 @@ type Kept struct {
 	OwnServer bool         // it may have gone to a server that the command has started itself
 	Sight     replay.Sight // of the data of that server
 
+	// StartCalls are the kinds of calls that the process had made before any request wrote, and that this one has not made.
+	StartCalls []string
+
 	Shrunk      bool // it has small files in place of its uploads
 	OnlySession bool // it has changed its session, and besides at most the time of a visit
 
@@ -62,7 +66,9 @@ type Kept struct {
 	Equal      int      // further successes that have done the same
 	EqualNames []string // of those that have another intent or route
 
-	form    string // its shape
+	form    string   // its shape
+	data    []string // the words by which the service has asked for rows, such as a user's name; a set
+	literal string   // its route with those words, such as POST /profiles/soh/follow; "" if its path has none
 	did     behaviour
 	traits  traits
 	sparing *Kept // the same operation, which leaves enough for a retry; nil for none
@@ -117,34 +123,38 @@ type stores interface {
 type recorder struct {
 	stores stores
 	turns  *turns
+	since  func(wait bool) []effect.Change // reads on after the latest look; nil for none. A turn guards it
 
 	mu sync.Mutex // guards the following
 	Recording
-	names    Names
-	routes   map[string]*route
-	senders  []http.Header // of each request that has any
-	sizes    store.StateSizes
-	gets     int             // that were looked at
-	ofGETs   map[string]bool // their marks together: all of them may renew a session, and one stands for the others
-	sessions sessions
-	ports    ports
-	upkeep   upkeep
-	unseen   int // writes that have passed without a turn
+	names      Names
+	routes     map[string]*route
+	senders    []http.Header // of each request that has any
+	sizes      store.StateSizes
+	gets       int             // that were looked at
+	ofGETs     map[string]bool // their marks together: all of them may renew a session, and one stands for the others
+	sessions   sessions
+	ports      ports
+	upkeep     upkeep
+	firstWords firstWords
+	unseen     int // writes that have passed without a turn
 }
 
 // route is what was heard of one route.
 type route struct {
-	shapes   map[string]int // how often each has succeeded
-	marks    map[string]bool
-	looks    map[string]int    // at the changes of each shape
-	asked    map[string]*asked // by intent
-	kept     []*Kept
-	numbered int // requests with a name of earlier releases
-	calls    int
-	refusals []int // statuses, each once
-	isGET    bool
-	quiet    *Kept // see Recording
-	taken    takenBy
+	shapes    map[string]int // how often each has succeeded
+	marks     map[string]bool
+	looks     map[string]int    // at the changes of each shape
+	asked     map[string]*asked // by intent
+	kept      []*Kept
+	numbered  int // requests with a name of earlier releases
+	calls     int
+	refusals  []int           // statuses, each once
+	refusedAt *userdata.State // before its latest refusal; nil if that is not known
+	hasData   bool            // a request has shown that its name has data, and has moved to another route
+	isGET     bool
+	quiet     *Kept // see Recording
+	taken     takenBy
 	Missed
 }
 
@@ -174,15 +184,8 @@ func (r *recorder) note(req Request) (of *route) {
 	if !req.writes() && (!isGET || r.gets > mostGETs) || req.click != nil && req.click.passes || req.onlyKeepsSocket() {
 		return nil
 	}
-	name := r.names.of(req)
-	if r.routes[name] == nil {
-		r.routes[name] = &route{
-			shapes: map[string]int{}, looks: map[string]int{}, marks: map[string]bool{}, asked: map[string]*asked{},
-			isGET: isGET, Missed: Missed{Name: name},
-		}
-	}
-	if of = r.routes[name]; isGET { // few of them change something, so one success decides
-		of.marks = r.ofGETs
+	of = r.routeNamed(r.names.of(req), isGET)
+	if isGET { // few of them change something, so one success decides
 		if len(of.shapes) > 0 && (req.click == nil || of.calls >= triesOfShape) { // a link may lead to the log-in first
 			return nil
 		}
@@ -194,13 +197,32 @@ func (r *recorder) note(req Request) (of *route) {
 	return of
 }
 
+func (r *recorder) routeNamed(name string, isGET bool) *route {
+	if r.routes[name] == nil {
+		r.routes[name] = &route{
+			shapes: map[string]int{}, looks: map[string]int{}, marks: map[string]bool{}, asked: map[string]*asked{},
+			isGET: isGET, Missed: Missed{Name: name},
+		}
+	}
+	if isGET {
+		r.routes[name].marks = r.ofGETs
+	}
+	return r.routes[name]
+}
+
+// isAmongFirst reports whether a call is one of the first of its shape and its route. Each click counts as that.
+func (c *call) isAmongFirst() bool {
+	tries, known := c.of.shapes[c.form]
+	return c.click != nil || tries < triesOfShape && (known || len(c.of.shapes) < earlyShapes)
+}
+
 // wants reports whether the changes of a request are looked at.
 func (r *recorder) wants(c *call) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	tries, known := c.of.shapes[c.form]
+	_, known := c.of.shapes[c.form]
 	isClick := c.click != nil // a form may come back with its errors any number of times
-	c.isEarly = isClick || tries < triesOfShape && (known || len(c.of.shapes) < earlyShapes)
+	c.isEarly = c.isAmongFirst()
 	switch {
 	case c.isTooLarge():
 		c.unseen = tooLarge
@@ -268,6 +290,7 @@ func (r *recorder) result() Recording {
 		of := r.routes[name]
 		if len(of.kept) == 0 && of.quiet != nil && !of.isGET && r.hasRoom(of, of.quiet) {
 			of.quiet.Former = []string{name}
+			of.quiet.noteLiteral()
 			of.kept, r.Quiet = []*Kept{of.quiet}, append(r.Quiet, of.quiet)
 			of.quiet.Name = withLabel(name, of.quiet.did.procedure)
 			if len(of.asked) > 1 { // as accountFor names the others
@@ -296,7 +319,7 @@ func (r *recorder) result() Recording {
 	var strays []*route
 	for _, name := range slices.Sorted(maps.Keys(r.routes)) {
 		of := r.routes[name]
-		if len(of.kept) > 0 || of.isGET {
+		if len(of.kept) > 0 || of.isGET || r.belongsElsewhere(of) {
 			continue
 		}
 		switch {

@@ -62,7 +62,7 @@ func newLooker(names Names, at []*Kept, ops changeReader) *looker {
 // begin implements relay.begin.
 func (l *looker) begin(ctx context.Context, req Request) (end func(answer)) {
 	l.mu.Lock()
-	route := l.names.of(req)
+	route := l.routeOf(req)
 	l.mu.Unlock()
 	learn := func(a answer) {
 		l.mu.Lock()
@@ -86,6 +86,16 @@ func (l *looker) begin(ctx context.Context, req Request) (end func(answer)) {
 		learn(a)
 		look(a)
 	}
+}
+
+// routeOf names the route of a request. No statement is followed here, so any word may stand where a kept path had data.
+func (l *looker) routeOf(req Request) string {
+	name := l.names.of(req)
+	at := slices.IndexFunc(l.at, func(k *Kept) bool { return k.literal != "" && matches(k.Route, "", req.Method, req.segments()) })
+	if at < 0 || slices.ContainsFunc(l.at, func(k *Kept) bool { return k.Route == name }) {
+		return name
+	}
+	return l.at[at].Route
 }
 
 // hold waits until the stores are at rest, if the request is like some kept ones. look then takes its answer.

@@ -14,16 +14,19 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/wire"
 )
 
-// statements are the steps that the servers have sent during one request, without their values. Both are sets.
+// statements are the steps that the servers have sent during one request.
 type statements struct {
-	all    []string
-	writes []string // the SQL statements that have changed a row
+	all     []string // a set, without the values
+	writes  []string // the same for the SQL statements that have changed a row
+	lookups []lookup
 }
 
 // statementLog is a step.Passive that collects them.
 type statementLog struct {
-	mu    sync.Mutex
-	wrote map[string]bool // by form; nil before the first request
+	mu      sync.Mutex
+	wrote   map[string]bool         // by form; nil before the first request
+	values  map[*step.Step][]string // of the steps that have not ended
+	lookups []lookup
 }
 
 // follow leaves out the workers, whose steps belong to earlier requests.
@@ -37,7 +40,7 @@ func (l *statementLog) follow(r *store.Route) step.Controller {
 func (l *statementLog) begin() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.wrote = map[string]bool{}
+	l.wrote, l.values, l.lookups = map[string]bool{}, map[*step.Step][]string{}, nil
 }
 
 // read returns the statements since begin.
@@ -46,14 +49,21 @@ func (l *statementLog) read() (sent statements) {
 	defer l.mu.Unlock()
 	sent.all = slices.Sorted(maps.Keys(l.wrote))
 	sent.writes = slices.DeleteFunc(slices.Clone(sent.all), func(form string) bool { return !l.wrote[form] })
+	sent.lookups = slices.Clone(l.lookups)
 	return sent
 }
 
 func (*statementLog) Passive() {}
 
-func (*statementLog) Decide(ctx context.Context, s *step.Step) wire.Action {
+func (l *statementLog) Decide(ctx context.Context, s *step.Step) wire.Action {
 	if s.SQL != "" {
 		s.Analyse(ctx)
+	}
+	values := valuesIn(s)
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.values != nil && len(values) > 0 && !s.Setup && len(l.lookups) < mostLookups {
+		l.values[s] = values
 	}
 	return wire.Action{}
 }
@@ -68,6 +78,10 @@ func (l *statementLog) Ended(s *step.Step, o step.Outcome) {
 	defer l.mu.Unlock()
 	if l.wrote != nil && len(l.wrote) < mostForms {
 		l.wrote[form] = l.wrote[form] || o.Wrote && s.SQL != ""
+	}
+	if values := l.values[s]; values != nil {
+		l.lookups = append(l.lookups, lookupOf(s, values, o))
+		delete(l.values, s)
 	}
 }
 

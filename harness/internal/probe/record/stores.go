@@ -16,6 +16,7 @@ import (
 type bedStores struct {
 	saver   *testbed.Saver
 	ops     *bystander.Bystander
+	first   *userdata.State // nil if it could not be saved
 	log     statementLog
 	release func() error // ends the log
 }
@@ -24,7 +25,7 @@ type bedStores struct {
 func followStores(ctx context.Context, bed *testbed.Testbed) *bedStores {
 	b := &bedStores{saver: testbed.NewSaver(bed), ops: bystander.New(bed)}
 	b.release, _ = bed.Attached().Control(b.log.follow) // in a store without steps, only the changes tell operations apart
-	_, _ = b.save(ctx)                                  // the first request tries again, and its route gets the error
+	b.first, _ = b.save(ctx)                            // the first request tries again, and its route gets the error
 	return b
 }
 

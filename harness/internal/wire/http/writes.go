@@ -3,6 +3,7 @@ package httpwire
 import (
 	"encoding/json"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -47,6 +48,18 @@ func (l *Ledger) Follow() (next func() []Write) {
 		read = len(l.writes)
 		return writes
 	}
+}
+
+// KindsOfWrites names the writes so far, each kind once.
+func KindsOfWrites(l *Ledger) (kinds []string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, w := range l.writes {
+		if !slices.Contains(kinds, w.Kind) {
+			kinds = append(kinds, w.Kind)
+		}
+	}
+	return kinds
 }
 
 // values are those of a Write. They have no headers, which hold credentials.

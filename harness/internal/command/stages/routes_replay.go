@@ -103,13 +103,19 @@ func (r *routeTurn) runNearest(ctx context.Context) (combined.Result, error) {
 func (r *routeTurn) runIn(ctx context.Context, way replayWay) (combined.Result, error) {
 	k := r.of.kept
 	way.inMemory = way.inMemory || way.session != nil && r.parent.o.Target.Start.Replicas == 1
-	if !contract.Success(k.Status) { // a redirect to another page may be an error
-		way.redirect = fmt.Sprintf("{status: %d, redirect: %q}", k.Status, k.Redirect)
-	}
+	way.redirect = redirectOf(k)
 	r.way, r.of.session = way, way.session
 	r.Replay = &preflight.Replay{Recorded: replay.Recorded{Status: k.Status, Changes: k.Changes, Foreign: r.foreign}, Advice: adviceFor(k)}
-	r.Replay.Sight = k.Sight
+	r.Replay.Sight, r.Replay.StartCalls = k.Sight, k.StartCalls
 	return r.run(ctx)
+}
+
+// redirectOf is the replayWay.redirect for a request. It names the page, since a redirect to another one may be an error.
+func redirectOf(k *record.Kept) string {
+	if contract.Success(k.Status) {
+		return ""
+	}
+	return fmt.Sprintf("{status: %d, redirect: %q}", k.Status, k.Redirect)
 }
 
 // adviceFor names what the recording had and a replay lacks. It claims no cause.

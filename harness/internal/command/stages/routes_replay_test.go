@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/record"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 	"github.com/idemstorm/idemstorm/harness/internal/testbed/userdata"
@@ -72,5 +73,19 @@ func TestAQuestionNamesNoFieldThatOnlyTheFileOfARouteHas(t *testing.T) {
 	got := r.inUsersTerms("private.yaml: setup[0].request: it was refused")
 	if got != "idemstorm.yaml: the repeated log-in by POST /login: it was refused" {
 		t.Error(got)
+	}
+}
+
+func TestARecordedRedirectIsASuccessOnlyToItsPage(t *testing.T) {
+	way := replayWay{redirect: redirectOf(&record.Kept{Status: 307, Redirect: "/orders/*"})}
+	own, err := target.Parse("a.yaml", []byte("version: 5\nstart: {command: [sh]}\nrequest: {path: /orders}\n"+way.lines()[0].Line()+"\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for page, want := range map[string]bool{"/orders/7": true, "/moved": false} {
+		read := own.StatedContract().Read(contract.Received{Status: 307, Headers: []string{"Location: " + page}})
+		if contract.Success(read.Status) != want {
+			t.Errorf("a redirect to %s is read as %d", page, read.Status)
+		}
 	}
 }

@@ -27,6 +27,8 @@ type Options struct {
 	First func(context.Context, *service.Client) (key string, a service.Answer, err error)
 	// Succeeded sees the open window of the first success, before its repetition. An error ends the experiment.
 	Succeeded func(context.Context, operation.Runner, service.Answer) error
+	// StartCalls are the kinds of calls that a process makes without the request. No way needs to make them again.
+	StartCalls []string
 	// Variants are the target with one value generated for each operation. One of them may name the key.
 	Variants []target.Target
 	// Refused is told why the service has refused a second operation. If it returns true, the experiment ends.

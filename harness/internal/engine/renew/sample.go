@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"regexp"
+	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/measure"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
@@ -109,7 +110,8 @@ func expect(a service.Answer, wanted marks, marksIn func(effect.Window) marks) o
 // operation, so that it has the same pattern as under any other key.
 func (e *experiment) ownChanges(window effect.Window, w renewal.Way, key string) []effect.Change {
 	t := e.bed.Target
-	changes := measure.MayBeWork(e.ops, window.Changes)
+	isOfStart := func(c effect.Change) bool { return c.Store == effect.Calls && slices.Contains(e.StartCalls, c.Table) }
+	changes := slices.DeleteFunc(slices.Clone(measure.MayBeWork(e.ops, window.Changes)), isOfStart)
 	if w.Identical && t.Key.Value != "" {
 		given := regexp.MustCompile(`(^|[^\pL\d])` + regexp.QuoteMeta(t.Key.Value) + `($|[^\pL\d])`)
 		for i, c := range changes {

@@ -15,7 +15,8 @@ import (
 // Replay is a recorded request that is sent again.
 type Replay struct {
 	replay.Recorded
-	Advice string // sentences about what the replay may lack
+	StartCalls []string // see renew.Options
+	Advice     string   // sentences about what the replay may lack
 
 	// Difference is that of the last comparison; nil before the first. The check sets it.
 	Difference *replay.Difference

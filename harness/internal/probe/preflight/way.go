@@ -35,6 +35,9 @@ func (c *targetCheck) chooseWay(ctx context.Context) error {
 		return key, a, err
 	}}
 	o.Succeeded = c.compareSuccess
+	if c.replay != nil {
+		o.StartCalls = c.replay.StartCalls
+	}
 	if c.trials != nil && c.Target.MayRewind() {
 		c.offerRepairs(ctx, &o)
 	}

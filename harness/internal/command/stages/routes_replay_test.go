@@ -82,8 +82,9 @@ func TestARecordedRedirectIsASuccessOnlyToItsPage(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	stated := own.StatedContract()
 	for page, want := range map[string]bool{"/orders/7": true, "/moved": false} {
-		read := own.StatedContract().Read(contract.Received{Status: 307, Headers: []string{"Location: " + page}})
+		read := stated.Read(contract.Received{Status: 307, Headers: []string{"Location: " + page}})
 		if contract.Success(read.Status) != want {
 			t.Errorf("a redirect to %s is read as %d", page, read.Status)
 		}

@@ -154,7 +154,8 @@ func (s statements) name(word string) bool {
 func (r *recorder) moveByData(c *call, k *Kept) {
 	k.data = r.dataOf(k, r.stores.statements())
 	name := r.names.withData(c.Request, k.data)
-	if name == k.Route || name == r.names.of(c.Request) {
+	inPath := common(Request{Path: routePath(k.Route)}.segments(), k.data)
+	if name == k.Route || len(inPath) == 0 {
 		return
 	}
 	c.of.hasData = true

@@ -13,9 +13,9 @@ import (
 
 // visit is a request with the statements that it causes. Each finds a row, and a success adds a row to follows.
 type visit struct {
-	path, body string
-	status     int
-	sql        []string
+	path, body, answer string
+	status             int
+	sql                []string
 }
 
 func stateWith(row string) *userdata.State {
@@ -38,7 +38,7 @@ func recordVisits(t *testing.T, visits ...visit) Recording {
 			log.Ended(sent, step.Outcome{Rows: 1, Wrote: !strings.HasPrefix(sql, "select")})
 		}
 		s.changes, s.sent = []effect.Change{{Table: "follows", New: []byte("{}")}}, log.read()
-		r.begin(t.Context(), Request{Method: "POST", Path: v.path, Body: []byte(v.body)})(answer{status: v.status})
+		r.begin(t.Context(), Request{Method: "POST", Path: v.path, Body: []byte(v.body)})(answer{status: v.status, body: []byte(v.answer)})
 	}
 	return r.result()
 }
@@ -50,7 +50,7 @@ func asksFor(name string) []string {
 func TestAWordByWhichARowIsFoundNamesNoRoute(t *testing.T) {
 	visits := []visit{
 		{path: "/profiles/dim/follow", status: 401},
-		{path: "/profiles/soh/follow", status: 200, sql: asksFor("soh")},
+		{path: "/profiles/soh/follow", status: 200, sql: asksFor("soh"), answer: `{"username": "soh"}`},
 		{path: "/profiles/sago/follow", status: 200, sql: asksFor("sago")},
 		{path: "/profiles/zed/follow", status: 422, sql: asksFor("zed")},
 		{path: "/profiles/all/follow", status: 401},

@@ -161,7 +161,9 @@ func open(ctx context.Context, o Options) (*Testbed, error) {
 		return b, err
 	}
 	if err = b.guarded(ctx, b.startDependencies); err == nil && !o.Target.Running() {
+		b.statements.drops.Store(false) // a migration may drop tables
 		err = b.guarded(ctx, b.startReplicas)
+		b.statements.dropsAtStart = b.statements.drops.Load()
 	}
 	if err == nil {
 		err = b.guarded(ctx, b.reset)
@@ -198,6 +200,7 @@ func (b *Testbed) omitFromOpen(began time.Time) { b.openTook -= time.Since(began
 // Prepare is Open without the server processes. The database has its tables, and the users exist.
 func Prepare(ctx context.Context, o Options) (b *Testbed, err error) {
 	b = &Testbed{Target: o.Target, options: o, Accounts: o.Target.ListedAccounts()}
+	b.sessions.Keys = cookieKeys(o.Target)
 	b.enterWorkDir()
 	b.trackJobs()
 	defer func() {

@@ -26,7 +26,7 @@ cases:
     npm: target/published/examples/parse-server
     with: {file: target/published/examples/parse-server/parse.yaml}
     exit: 1
-    matches: "(?m)^✗ executed-not-refused failed|FAILED executed-not-refused:"
+    matches: "(?m)^✗ executed-not-refused failed|^  Failed +(.*, )?executed-not-refused(,|$)"
     cases:
       - {name: race, run: idemstorm run race --target <file> --out <tmp> --verbose}
       - {name: explore, run: idemstorm explore --target <file> --out <tmp>}

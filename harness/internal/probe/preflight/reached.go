@@ -30,6 +30,7 @@ type Reached struct {
 	QueuedAfter time.Duration // those jobs were waiting so long after the start, at the latest
 	UsesServer  bool          // the service has used an SQL server
 	UsesFile    bool          // it has opened a database in a file
+	Wipes       bool          // it has dropped or emptied a table while it started
 
 	Err       error  // of a testbed that did not open
 	LastError string // in the words of the service or its database; "" for none

@@ -39,6 +39,22 @@ cases:
         env: {MISTAKE: call}
         exit: 1
         says: ["Workers npm run charge:jobs (found in the project)", POST /v1/payment_intents, the same idempotency key]
+      - name: a job that is queued late proves no worker of another queue
+        write:
+          package.json: '{"scripts": {"worker": "node other.js", "charge:jobs": "node bullmq.js worker"}}'
+          other.js: new (require('bullmq').Worker)('mails', async () => {}, { connection: { host: 'localhost' } })
+          late.js: |
+            const queue = new (require('bullmq').Queue)('payments', { connection: { host: 'localhost' } })
+            const { pool, serve } = require('./orders')
+            serve(async (key, amount) => {
+              await pool.query('INSERT INTO orders (key, amount) VALUES ($1, $2) ON CONFLICT DO NOTHING', [key, amount])
+              setTimeout(() => queue.add('pay', { key }, { jobId: 'order-' + key }), 1200)
+            })
+        with: {web: node late.js, workers: "", flags: --only answers}
+        env: {MISTAKE: ""}
+        exit: 0
+        says: ["Workers npm run charge:jobs (found in the project)"]
+        lacks: npm run worker
       - name: a job is ordered that servers and workers take beside their metrics
         with: {web: node bullmq.js web worker metrics, workers: "worker: node bullmq.js worker metrics"}
         env: {MISTAKE: ""}

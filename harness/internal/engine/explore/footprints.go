@@ -76,10 +76,8 @@ func WithValues(run Run, s schedule.Step) schedule.Step {
 		return s
 	}
 	s.Params = []string{h.asks}
-	if raw, isStep := h.raw.(*step.Step); isStep {
-		if bound, hasValues := raw.Native.(step.Bound); hasValues {
-			s.Params = append(s.Params, bound.Values()...)
-		}
+	if raw, isStep := h.raw.(*step.Step); isStep && raw.Interpreted == nil && raw.Params != nil {
+		s.Params = append(s.Params, raw.Params()...)
 	}
 	return s
 }

@@ -32,8 +32,8 @@ var (
 // valuesIn lists the values of a step that works on rows or documents. The step must still be held.
 func valuesIn(s *step.Step) (values []string) {
 	const mostValues = 100
-	if bound, hasValues := s.Native.(step.Bound); hasValues {
-		values = bound.Values()
+	if s.Params != nil {
+		values = s.Params()
 	}
 	for _, m := range sqlValue.FindAllStringSubmatch(s.SQL, mostValues) {
 		values = append(values, m[1]+m[2])

@@ -24,6 +24,9 @@ func (s *Store) Translate(c step.Controller) mysqlwire.Controller {
 	t.Describe = func(native *mysqlwire.Step) *step.Step {
 		out := s.Describe(native)
 		out.Native, _ = t.bound.LoadAndDelete(native)
+		if params, isBound := out.Native.(boundParams); isBound {
+			out.Params = params.values
+		}
 		return out
 	}
 	return t
@@ -32,8 +35,7 @@ func (s *Store) Translate(c step.Controller) mysqlwire.Controller {
 // boundParams is the Native of a prepared statement. It reads the values; nil stands for NULL.
 type boundParams func() []*string
 
-// Values implements step.Bound.
-func (read boundParams) Values() (values []string) {
+func (read boundParams) values() (values []string) {
 	for _, value := range read() {
 		if value != nil {
 			values = append(values, *value)

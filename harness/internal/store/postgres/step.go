@@ -17,6 +17,7 @@ func (s *Store) describe(native *pgwire.Step) *step.Step {
 	out := &step.Step{
 		Store: schedule.Postgres, Conn: native.Conn.ID, SQL: native.SQL(), Native: native, Interpreted: s,
 		Began:    native.TxStatus != 'I' || native.Of != nil,
+		Params:   func() []string { return paramsOf(native) },
 		Analysis: func(_ context.Context, out *step.Step) { Analyse(native, out) },
 		Raises: func(sqlstate string) string {
 			if native.CanRaise(sqlstate) {
@@ -38,6 +39,18 @@ func (s *Store) describe(native *pgwire.Step) *step.Step {
 		out.Brief = native.Kind.String()
 	}
 	return out
+}
+
+// paramsOf is empty unless the proxy reads parameters.
+func paramsOf(native *pgwire.Step) (values []string) {
+	for _, executed := range native.Executes {
+		for _, param := range executed.Params {
+			if param.Value != nil {
+				values = append(values, string(param.Value))
+			}
+		}
+	}
+	return values
 }
 
 // Analyse is the analysis of a step.

@@ -60,10 +60,11 @@ type Step struct {
 	Native      any         // for the driver itself
 
 	// These concern SQL.
-	SQL     string // as it was sent
-	Began   bool   // a transaction was open before it
-	Neutral bool   // it only begins or ends a transaction
-	Splits  bool   // it writes and commits at once, and wire.Action.SplitSync can hold the commit apart
+	SQL     string          // as it was sent
+	Params  func() []string // reads the values that SQL leaves out, apart from NULL, while the step is held; may be nil
+	Began   bool            // a transaction was open before it
+	Neutral bool            // it only begins or ends a transaction
+	Splits  bool            // it writes and commits at once, and wire.Action.SplitSync can hold the commit apart
 }
 
 // Analyse completes a step. Only Decide may call it.
@@ -101,9 +102,6 @@ type Passive interface {
 	Controller
 	Passive()
 }
-
-// Bound is the Native of a step whose Asks leaves its values out. They can be read while the step is held.
-type Bound interface{ Values() []string }
 
 // Touching is the footprint of a step that uses one thing, such as a queue, and whose change others see at once. Two
 // such steps commute if they use different things, or if both only read.

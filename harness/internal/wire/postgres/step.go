@@ -63,18 +63,6 @@ type Step struct {
 	Failed   bool        // one of those has failed, so that the Sync commits nothing
 }
 
-// Values lists the parameters of the statements that the step runs, apart from NULL. It needs Options.Params.
-func (s *Step) Values() (values []string) {
-	for _, statement := range s.Executes {
-		for _, param := range statement.Params {
-			if param.Value != nil {
-				values = append(values, string(param.Value))
-			}
-		}
-	}
-	return values
-}
-
 // SQL joins the statements that the step runs, for people. It is empty for a Sync.
 func (s *Step) SQL() string {
 	texts := make([]string, len(s.Executes))

@@ -68,3 +68,13 @@ func TestTheLineOfAnAnswerIsNeverBroken(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestTheCommonCauseOfLostChangesIsSaidOnce(t *testing.T) {
+	const cause = "The request was saved, and its job was never queued. "
+	stage := losing("jobs.id", "mails")
+	for i := range stage.Questions {
+		stage.Questions[i].Text = cause + stage.Questions[i].Text
+	}
+	stage.Open = verdict.Ask(stage.Questions...).Open
+	wantParts(t, verdictOf(t, Combined{Stages: []Stage{{Name: "check", Fits: true}, stage}}), "? "+cause+"2 changes are missing", "- jobs.id is missing.")
+}

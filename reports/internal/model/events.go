@@ -29,7 +29,7 @@ func sameEvent(a, b combined.Question) bool {
 	return isEvent && a.Owner == b.Owner && slices.Equal(a.Stages, b.Stages)
 }
 
-// joinEvent makes one question of several. A sentence with which all of them end is said once.
+// joinEvent makes one question of several. A sentence with which all of them begin or end is said once.
 func joinEvent(all []combined.Question) QuestionGroup {
 	g := QuestionGroup{Question: all[0], Places: []string{all[0].Place}}
 	if len(all) == 1 {
@@ -46,12 +46,21 @@ func joinEvent(all []combined.Question) QuestionGroup {
 			g.Fixes = addToList(g.Fixes, f)
 		}
 	}
-	ending := sharedEnding(g.Changes)
+	opening, ending := sharedOpening(g.Changes), sharedEnding(g.Changes)
 	for i := range g.Changes {
-		g.Changes[i] = strings.TrimSuffix(g.Changes[i], ending)
+		g.Changes[i] = strings.TrimSuffix(strings.TrimPrefix(g.Changes[i], opening), ending)
 	}
-	g.Text = route + fmt.Sprintf(events[g.Owner].text, len(all)) + strings.Replace(ending, "that change", "each change", 1)
+	g.Text = route + opening + fmt.Sprintf(events[g.Owner].text, len(all)) + strings.Replace(ending, "that change", "each change", 1)
 	return g
+}
+
+// sharedOpening is the first sentence of all texts, with the space after it; "" if they begin differently.
+func sharedOpening(texts []string) string {
+	first, _, _ := strings.Cut(texts[0], ". ")
+	if slices.ContainsFunc(texts, func(text string) bool { return !strings.HasPrefix(text, first+". ") }) {
+		return ""
+	}
+	return first + ". "
 }
 
 // sharedEnding is the longest run of sentences with which all texts end, with the space before it.

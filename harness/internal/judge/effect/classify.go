@@ -61,6 +61,9 @@ func (c *comparer) report(a aspect, found mismatch) {
 	if c.got.Overtaken && !d.More {
 		d.Occasion = "A job ran before its " + c.words().Request + " had committed, and left out its work. "
 	}
+	if d.Class != Effect && d.Usual && !d.More && c.lacksJob() { // a finding has its own cause
+		d.Occasion = "The " + c.words().Request + " was saved, and its job was never queued. "
+	}
 	d.Sentence = d.Occasion + d.Sentence
 	if d.Class != Effect && wrong {
 		d.doubt(g)

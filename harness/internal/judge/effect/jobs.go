@@ -91,13 +91,30 @@ func (m *Model) IsJobRecord(c Change) bool { return m.jobs.libraryOf(c) != "" }
 func WithoutJobProgress(records []JobRecord, changes []Change) []Change {
 	known := newJobRecords(records)
 	isRecord := func(c Change) bool { return known.libraryOf(c) != "" }
-	isNewJob := func(c Change) bool {
-		return isRecord(c) && c.Old == nil && !c.Expires && c.Store != Messages && len(delta.Columns(c.New)) > 1
-	}
-	if slices.ContainsFunc(changes, isNewJob) {
+	if known.countNew(changes) > 0 {
 		return changes
 	}
 	return slices.DeleteFunc(slices.Clone(changes), isRecord)
+}
+
+// countNew counts the new jobs among some changes.
+func (j jobRecords) countNew(changes []Change) (jobs int) {
+	for _, c := range changes {
+		if c.Old == nil && !c.Expires && c.Store != Messages && j.libraryOf(c) != "" && len(delta.Columns(c.New)) > 1 {
+			jobs++
+		}
+	}
+	return jobs
+}
+
+// lacksJob reports whether the window has saved something, and has fewer new jobs than executions, although each
+// control has left a job. It is false for a library that removes a finished job before the test can see it.
+func (c *comparer) lacksJob() bool {
+	hasNone := func(w *measured) bool { return c.jobs.countNew(w.Changes) == 0 }
+	if !c.alike || len(c.got.kept) == 0 || slices.ContainsFunc(c.fresh, hasNone) {
+		return false
+	}
+	return c.jobs.countNew(c.got.Changes) < c.got.Done
 }
 
 // setAsideJobRecords posts the records of job libraries, one place for each library, and returns the other changes.

@@ -3,6 +3,7 @@ package effect_test
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -128,6 +129,32 @@ func TestAJobThatWasGivenUpExcusesLostWorkAndNoDoubledWork(t *testing.T) {
 		w.Operations = w.GivingUp(1)
 		if got := c.model(effect.Declared{}).Compare(w).Effects(); len(got) > 0 != differs {
 			t.Errorf("%d rows: %v", rows, got)
+		}
+	}
+}
+
+func TestAQuestionAboutLostChangesSaysThatTheJobWasNeverQueued(t *testing.T) {
+	var c consumer
+	job := func(n int) effect.Change {
+		return effect.Change{Store: effect.Redis, Table: "Redis", Row: fmt.Sprint("jobs:", n), New: []byte(`{"tries": "1", "name": "mail"}`)}
+	}
+	note := func(n int) effect.Change {
+		return effect.Change{Store: effect.Postgres, Tx: fmt.Sprint("job", n), Table: "notes", Row: fmt.Sprint(500 + n), New: fmt.Appendf(nil, `{"id": %d}`, 500+n)}
+	}
+	window := func(kind effect.Kind, n int, changes ...effect.Change) effect.Window {
+		w := c.window(kind, n, changes...)
+		w.Answer = fmt.Sprintf(`{"id": %d}`, 70+n)
+		return w
+	}
+	records := []effect.JobRecord{{Library: "Jobs", Name: `jobs:.*`, With: []string{"tries"}}}
+	facts := effect.Facts{Started: time.Unix(1e9, 0), Declared: effect.Declared{JobRecords: records}}
+	for n := 1; n <= 4; n++ {
+		facts.Controls = append(facts.Controls, window(effect.Fresh, n, c.row(n, 70+n), job(n), note(n)), window(effect.Repetition, n))
+	}
+	for neverQueued, changes := range map[bool][]effect.Change{true: {c.row(9, 79)}, false: {c.row(9, 79), job(9)}} {
+		got := effect.Classify(facts).Compare(window(effect.Tested, 9, changes...)).Differences
+		if len(got) != 1 || strings.Contains(got[0].Sentence, "its job was never queued") != neverQueued {
+			t.Errorf("never queued: %v, but got %+v", neverQueued, got)
 		}
 	}
 }

@@ -51,7 +51,10 @@ func TestAParentHasLostItsChildOnlyWhenThatHasEnded(t *testing.T) {
 	t.Cleanup(func() { _ = parent.Kill() })
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	err = Poll(ctx, nil, func() bool { return len(descendants(parent.PID())) == 1 })
+	err = Poll(ctx, nil, func() bool { // a child that is killed before its first page fault leaves no trace
+		children := statsOf(func(pid, group int) bool { return group == parent.PID() && pid != group })
+		return len(children) == 1 && children[0].MinFlt > 0
+	})
 	if tree := TreeOf(parent.PID()); err != nil || tree.LostChild || len(tree.PIDs) != 2 {
 		t.Fatalf("with its child: %+v, %v", tree, err)
 	}

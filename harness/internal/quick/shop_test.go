@@ -85,6 +85,7 @@ func runShop() {
 	}
 	http.HandleFunc("POST /relayed", s.relayed)
 	http.HandleFunc("POST /events", s.answerFirst)
+	http.HandleFunc("POST /parcels", s.sendParcel)
 	http.HandleFunc("POST /form", s.form)
 	http.HandleFunc("POST /tickets", s.sellTickets)
 	http.HandleFunc("POST /checkout", s.checkOut)

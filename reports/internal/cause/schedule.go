@@ -128,10 +128,13 @@ func OfSchedule(s *schedule.Schedule) Cause {
 			} else if p.inTwoProcesses(c.Steps) {
 				c.Conclusion = join(c.Conclusion, p.otherProcess())
 			}
+			if !strings.Contains(c.Conclusion, p.retriedWrites()) {
+				c.Conclusion = join(c.Conclusion, p.retriedWrites())
+			}
 			return c
 		}
 	}
-	return Cause{}
+	return Cause{Facts: p.retriedWrites()}
 }
 
 // isOfRequest reports whether a step, from 1, belongs to an actor that is no job.

@@ -1,6 +1,7 @@
 package cause
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -51,7 +52,7 @@ func (p crashed) ignoredRollback() bool {
 }
 
 // doubledAfterSteps finds a schedule whose steps commit the doubled row only once, because one request rolls back. The
-// retry of that request is not held, so the schedule does not have its steps.
+// retry of that request is not held, so only the violation can name its writes.
 func (p played) doubledAfterSteps() Cause {
 	isDoubled := func(a *access) bool { return showsRowsOf(p.Outcome.Violated[0], a.object) }
 	undone := p.first(func(a *access) bool { return a.undone > 0 && isDoubled(a) && p.twin(a) != nil })
@@ -64,8 +65,19 @@ func (p played) doubledAfterSteps() Cause {
 	}
 	c := explain("", []int{kept.number, undone.number, undone.undone},
 		"These steps commit %s only once, since %s rolled back in step %d.", list([]*access{kept}), p.Actors[undone.Actor], undone.undone)
-	c.Conclusion = "The second write came after them, from a retry or from work in the background."
+	c.Conclusion = cmp.Or(p.retriedWrites(), "The second write came after them, from a retry or from work in the background.")
 	return c
+}
+
+// retriedWrites is the sentence in which the probe names what a retry wrote after the schedule. It is "" without one,
+// or if the steps themselves commit the doubled rows.
+func (p played) retriedWrites() string {
+	worst := p.Outcome.Violated[0]
+	isShown := func(a *access) bool { return showsRowsOf(worst, a.object) || a.isCall() && byCall(worst) }
+	if worst.Invariant != "at-most-once" || slices.ContainsFunc(p.doubled(), isShown) {
+		return ""
+	}
+	return worst.Cause
 }
 
 // besideTransaction finds a doubled write that was committed while the struck transaction was open on another

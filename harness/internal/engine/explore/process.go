@@ -20,7 +20,8 @@ type Process struct {
 	kind  string // processes of one kind run the same program
 	owner atomic.Int64
 
-	called atomic.Bool // another process has called it
+	called atomic.Bool              // another process has called it
+	writes atomic.Pointer[writeLog] // nil outside WritesOf
 
 	// The stage's jobs.mu guards the following.
 	cycle    *cycle                    // the last one; nil before the first

@@ -164,6 +164,7 @@ func (x *Exploration) Scenario() (explore.Scenario, error) {
 					}},
 				})
 			}
+			var retried []string
 			if c.command == "erase" { // the user cannot send requests any more
 				at := plays[len(plays)-1].DoneNS
 				beside.Events = []history.Event{{Note: &history.Note{AtNS: at, Kind: "erased", Text: strconv.FormatInt(cs.User, 10), User: cs.User}}}
@@ -171,10 +172,11 @@ func (x *Exploration) Scenario() (explore.Scenario, error) {
 				plays = x.askUntilFinal(ctx, cs, plays, longEnough)
 			} else {
 				var late []history.Event
-				plays, late = x.settle(ctx, cs, plays)
+				retried = x.writesOfRetries(func() { plays, late = x.settle(ctx, cs, plays) })
 				beside.Events = append(beside.Events, late...)
 			}
 			played := playedSchedule{x: x, c: cs, plays: plays, beside: beside, crashes: crashes, erases: c.command == "erase", stuck: stuck}
+			played.retried = retried
 			_, err = x.ops.Conclude(ctx, operation.Trial, x.sentBy(plays), played.judge)
 			return played.outcome, err
 		},

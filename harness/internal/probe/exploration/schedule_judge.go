@@ -2,7 +2,9 @@ package exploration
 
 import (
 	"context"
+	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
@@ -21,6 +23,7 @@ type playedSchedule struct {
 	erases  bool // a command has erased its user
 	stuck   bool // an earlier key got no final answer, so this key was not given its whole time
 
+	retried []string         // the writes of the retries that have followed it
 	outcome schedule.Outcome // judge sets it
 }
 
@@ -51,9 +54,36 @@ func (s *playedSchedule) judge(ctx context.Context, ended operation.Result) (fou
 		found.Places = x.guessedCalls(s.c, facts)
 	}
 	s.outcome.Violated = x.judgeSchedule(facts)
+	s.nameRetriedWrites()
 	if s.outcome.Breaks("recovers") && !x.findings.Confirming() {
 		x.stuck.Store(true)
 	}
 	found.Violated, found.Deferred = s.outcome.Violated, true
 	return found, nil
+}
+
+// writesOfRetries runs the retries after a schedule. It returns nil if those of several schedules may run at once.
+func (x *Exploration) writesOfRetries(retry func()) []string {
+	if !x.observer.Active() {
+		retry()
+		return nil
+	}
+	return explore.WritesOf(x.gated[len(x.clients)], retry)
+}
+
+// nameRetriedWrites adds those steps to doubled work. The report shows them if the schedule itself does the work once.
+func (s *playedSchedule) nameRetriedWrites() {
+	const mostShown = 4
+	if len(s.retried) == 0 {
+		return
+	}
+	shown := slices.Clone(s.retried[:min(len(s.retried), mostShown)])
+	for i, text := range shown {
+		shown[i] = fmt.Sprintf("`%.100s`", strings.ReplaceAll(text, "`", ""))
+	}
+	for i, v := range s.outcome.Violated {
+		if v.Invariant == "at-most-once" && v.Cause == "" && !v.Repeated {
+			s.outcome.Violated[i].Cause = "After the race, a retry wrote again: " + strings.Join(shown, ", then ") + "."
+		}
+	}
 }

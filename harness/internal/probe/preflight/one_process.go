@@ -102,7 +102,8 @@ func (s starts) works(ctx context.Context, t target.Target, processes int, d dif
 		_, first := c.sendPlain(ctx, c.Bed.URLs()[0])
 		_, last := c.sendPlain(ctx, c.Bed.URLs()[processes-1])
 		if d == oneEnds {
-			works = !first.isUnanswered() && !last.isUnanswered() && !slices.ContainsFunc(c.Bed.Replicas, hasEnded)
+			firstAnswers := !first.isUnanswered() || processes == 1 // it gets both requests, and may compile during the first
+			works = firstAnswers && !last.isUnanswered() && !slices.ContainsFunc(c.Bed.Replicas, hasEnded)
 		} else {
 			works = first == nil && (last == nil || processes == 1) // the request may work only once
 		}

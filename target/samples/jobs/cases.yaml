@@ -42,7 +42,8 @@ cases:
       - name: a job that is queued late proves no worker of another queue
         write:
           package.json: '{"scripts": {"worker": "node other.js", "charge:jobs": "node bullmq.js worker"}}'
-          other.js: new (require('bullmq').Worker)('mails', async () => {}, { connection: { host: 'localhost' } })
+          other.js: |
+            new (require('bullmq').Worker)('mails', async () => {}, { connection: { host: 'localhost' } })
           late.js: |
             const queue = new (require('bullmq').Queue)('payments', { connection: { host: 'localhost' } })
             const { pool, serve } = require('./orders')

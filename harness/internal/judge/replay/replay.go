@@ -3,9 +3,11 @@ package replay
 
 import (
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 
+	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 )
 
@@ -42,7 +44,7 @@ func Compare(then Recorded, now Replayed) Difference {
 		return d
 	}
 	wanted := slices.DeleteFunc(withoutCaches(then.Changes), func(c effect.Change) bool {
-		return effect.Place{Table: c.TableName()}.In(now.NotCompared)
+		return isPlainRead(c) || effect.Place{Table: c.TableName()}.In(now.NotCompared)
 	})
 	if len(now.WithoutJobs(now.Changes)) < len(now.Changes) {
 		wanted = now.WithoutJobs(wanted)
@@ -52,6 +54,16 @@ func Compare(then Recorded, now Replayed) Difference {
 	d.shared = slices.DeleteFunc(placesOf(wanted), func(p Place) bool { return slices.Contains(missing, p) })
 	d.Missing = slices.DeleteFunc(missing, func(p Place) bool { return slices.Contains(then.Foreign, p) || p.In(now.NotCompared) })
 	return d
+}
+
+// isPlainRead reports whether a change is a GET call without a query. It changes nothing, and a process may send it only
+// once, as a development server does that asks for updates while a person clicks.
+func isPlainRead(c effect.Change) bool {
+	if c.Store != effect.Calls {
+		return false
+	}
+	query := delta.At(c.New, "body")
+	return delta.At(c.New, "method").Text() == http.MethodGet && !query.IsObject() && query.Text() == ""
 }
 
 // OfStatus reports whether the statuses differ.

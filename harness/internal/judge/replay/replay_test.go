@@ -109,3 +109,18 @@ func TestOnlyASecondRecordingOfTheSameWorkClearsADifference(t *testing.T) {
 		}
 	}
 }
+
+func TestAReplayMayLeaveOutOnlyAGETWithoutAQuery(t *testing.T) {
+	for call, differs := range map[string]bool{
+		`{"method": "GET", "path": "/versions", "body": ""}`:         false,
+		`{"method": "GET", "path": "/send", "body": {"to": "5550"}}`: true,
+		`{"method": "POST", "path": "/versions", "body": ""}`:        true,
+	} {
+		recorded := append(changes("+refunds"), effect.Change{Store: effect.Calls, Table: "a call", New: []byte(call)})
+		keep := func(all []effect.Change) []effect.Change { return all }
+		d := Compare(Recorded{Changes: recorded}, Replayed{Changes: changes("+refunds"), WithoutJobs: keep})
+		if d.Exists() != differs {
+			t.Errorf("%s: %+v", call, d)
+		}
+	}
+}

@@ -201,6 +201,7 @@ func (t *Test) search(ctx context.Context, o exploration.ExploreOptions, flags s
 	if err == nil {
 		result, err = x.Further(ctx, search, result)
 	}
+	out.DoubledBeforeJobs = exploration.DoubledBeforeJobs(x, result.Schedule)
 	result = service.Redact(t.Target, result)
 	result.Command = t.again("idemstorm explore " + run.Quote(t.File) + flags)
 	if result.Schedule != nil {

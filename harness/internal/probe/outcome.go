@@ -15,6 +15,8 @@ import (
 type Outcome struct {
 	combined.Stage
 
+	DoubledBeforeJobs bool // the requests of its schedule have doubled work before any job ran
+
 	// These tell the runner what to confirm.
 	Reused      bool // it rests on the controls of the check, or on a testbed that others had used
 	AfterFaults bool // the faults of other stages had hit that testbed
@@ -58,9 +60,9 @@ func (o Outcome) OverlapsJob() bool {
 	return o.Orders != nil && exploration.OverlapsJob(o.Orders.Schedule)
 }
 
-// IsAboutAnswersAlone reports whether a search has found only wrong answers, and these in a schedule of requests. Jobs
-// wait during such a schedule, so the number of workers cannot matter.
-func (o Outcome) IsAboutAnswersAlone() bool {
+// IsOfRequestsAlone reports whether a schedule of requests has shown only wrong answers, or work that the requests have
+// doubled themselves. Jobs wait during such a schedule, so the number of workers cannot matter.
+func (o Outcome) IsOfRequestsAlone() bool {
 	r := o.Orders
 	if r == nil || r.Schedule == nil || exploration.HasJob(r.Schedule) || len(r.Afterwards) > 0 {
 		return false
@@ -69,7 +71,7 @@ func (o Outcome) IsAboutAnswersAlone() bool {
 	costs := func(c schedule.OutcomeCount) bool {
 		return slices.ContainsFunc(c.Outcome.Violated, func(v schedule.Violation) bool { return !invariant.Minor(v.Invariant) })
 	}
-	return !slices.ContainsFunc(r.Outcomes, costs) && !slices.ContainsFunc(r.Doubts().All(), isOther)
+	return (o.DoubledBeforeJobs || !slices.ContainsFunc(r.Outcomes, costs)) && !slices.ContainsFunc(r.Doubts().All(), isOther)
 }
 
 // SaveReports writes the reports in the folder of a stage again.

@@ -39,6 +39,23 @@ cases:
         env: {MISTAKE: call}
         exit: 1
         says: ["Workers npm run charge:jobs (found in the project)", POST /v1/payment_intents, the same idempotency key]
+      - name: work that the requests double needs no trial with one worker
+        write:
+          twice.js: |
+            const queue = new (require('bullmq').Queue)('payments', { connection: { host: 'localhost' } })
+            const { pool, serve } = require('./orders')
+            serve(async (key, amount) => {
+              if ((await pool.query('SELECT FROM orders WHERE key = $1', [key])).rowCount) return
+              await pool.query('INSERT INTO holds (key, amount) VALUES ($1, $2)', [key, amount])
+              await pool.query('INSERT INTO orders (key, amount) VALUES ($1, $2) ON CONFLICT DO NOTHING', [key, amount])
+              await queue.add('pay', { key }, { jobId: 'order-' + key })
+            })
+        append: {schema.sql: "CREATE TABLE holds (id serial PRIMARY KEY, key text, amount int);"}
+        with: {web: node twice.js}
+        env: {MISTAKE: ""}
+        exit: 1
+        says: holds
+        lacks: two processes of worker
       - name: a job that is queued late proves no worker of another queue
         write:
           package.json: '{"scripts": {"worker": "node other.js", "charge:jobs": "node bullmq.js worker"}}'

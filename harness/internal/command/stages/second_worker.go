@@ -67,7 +67,7 @@ func (t *Test) reviewGuess(turn *turn) {
 	if d := t.doubted; d != nil && d.name == turn.Name {
 		turn.doubt(rerun.AfterChange(turn.exit, d.question)...)
 	}
-	if !fails || workers == "" || turn.IsAboutAnswersAlone() {
+	if !fails || workers == "" || turn.IsOfRequestsAlone() {
 		return
 	}
 	findings := combined.Result{Stages: []combined.Stage{turn.Stage}, Accept: t.o.Target.Accept}.Judge().Findings

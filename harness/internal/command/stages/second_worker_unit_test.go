@@ -20,7 +20,7 @@ func TestAWrongAnswerInARaceOfRequestsDoesNotRestOnTheWorkers(t *testing.T) {
 		found("someone-succeeds", nil): true, found("at-most-once", nil): false, unordered: false, nil: false,
 		found("someone-succeeds", map[string]string{"job": "mail"}): false,
 	} {
-		if (probe.Outcome{Stage: combined.Stage{Orders: r}}).IsAboutAnswersAlone() != want {
+		if (probe.Outcome{Stage: combined.Stage{Orders: r}}).IsOfRequestsAlone() != want {
 			t.Errorf("%+v: want %v", r, want)
 		}
 	}

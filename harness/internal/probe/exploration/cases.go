@@ -153,6 +153,7 @@ func (x *Exploration) Scenario() (explore.Scenario, error) {
 			if err != nil {
 				return schedule.Outcome{}, err
 			}
+			counts := x.countBeforeJobs(ctx)
 			beside, stuck := explore.SideEffects{Plays: first.get(cs.Key)}, x.stuck.Load()
 			if c.sent > 0 {
 				request := x.request(cs, target.Usual)
@@ -178,6 +179,9 @@ func (x *Exploration) Scenario() (explore.Scenario, error) {
 			played := playedSchedule{x: x, c: cs, plays: plays, beside: beside, crashes: crashes, erases: c.command == "erase", stuck: stuck}
 			played.retried = retried
 			_, err = x.ops.Conclude(ctx, operation.Trial, x.sentBy(plays), played.judge)
+			if err == nil {
+				x.beforeJobs.note(counts, played.outcome.Violated)
+			}
 			return played.outcome, err
 		},
 	})

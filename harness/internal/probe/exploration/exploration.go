@@ -176,8 +176,9 @@ type Exploration struct {
 	further  *furtherSearch        // nil unless BeginFurther has begun it
 	gaps     []duty.Gap
 
-	announced *announcements     // see webhooks
-	confirmed *schedule.Schedule // by the search so far; see confirmAtOnce
+	beforeJobs beforeJobs
+	announced  *announcements     // see webhooks
+	confirmed  *schedule.Schedule // by the search so far; see confirmAtOnce
 }
 
 func newExploration(o ExploreOptions) *Exploration {

@@ -136,7 +136,7 @@ func (t *Test) tellWritten(why, line string) {
 // it, and the commands that repeat a stage wait as long.
 func (t *Test) saveWait() {
 	wait := t.known.Snapshot().Waits.Effects
-	if wait == 0 || t.o.File == "" {
+	if wait == 0 || t.o.File == "" || t.o.Target.EffectsWithin == wait.String() { // an earlier round may have written it
 		return
 	}
 	fix, why := verdict.Fix{Field: "effects_within", Value: wait.String()}, "The service works on after its "+t.o.Target.Words().Answer+"."

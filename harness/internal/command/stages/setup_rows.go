@@ -27,7 +27,7 @@ func describeSetup(t target.Target) block {
 	}
 	b.add("Server", server)
 	b.add("Workers", orElse(workerRows(t), "none")...)
-	b.add("Stores", orElse(storeRows(t), "none")...)
+	b.add("Stores", orElse(storeRows(t), "none that the target file names")...)
 	b.add("Schema", orElse(schemaRows(t), "no migration was run")...)
 	b.add("Data", orElse(dataRows(t), "no seed was run")...)
 	return b

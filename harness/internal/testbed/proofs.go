@@ -36,6 +36,11 @@ func UntakenJobs(b *Testbed, waited time.Duration) []string {
 	})
 }
 
+// HaveWorkers reports whether a worker has taken a job from each of the queues.
+func HaveWorkers(b *Testbed, queues []string) bool {
+	return !slices.ContainsFunc(queues, func(queue string) bool { return !b.attached.Jobs.Attended(queue) })
+}
+
 const (
 	// takesJobWithin is the time in which a worker that rests takes a job. Some poll their queue.
 	takesJobWithin = 5 * time.Second

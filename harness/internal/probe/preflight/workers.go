@@ -88,9 +88,12 @@ func (s starts) watchJobs(ctx context.Context, bed *testbed.Testbed) (await func
 		return func() {}
 	}
 	checking, endOfCheck := context.WithCancel(ctx)
-	untaken := func(waited time.Duration) []string {
-		_ = process.Poll(checking, nil, func() bool { return len(testbed.UntakenJobs(bed, waited)) > 0 }) // the next line tells
-		return testbed.UntakenJobs(bed, waited)
+	untaken := func(waited time.Duration) (queues []string) {
+		_ = process.Poll(checking, nil, func() bool { // the queues tell
+			queues = testbed.UntakenJobs(bed, waited)
+			return len(queues) > 0
+		})
+		return queues
 	}
 	patience := seekWorkerAfter
 	if len(s.target.Companions) > 0 {
@@ -107,7 +110,7 @@ func (s starts) watchJobs(ctx context.Context, bed *testbed.Testbed) (await func
 		setup := s.newSetup(ctx, Reached{Progress: Served, Untaken: queues, QueuedAfter: max(queuedAfter, 0)})
 		_ = setup.Run(ctx) // only a refused request has remedies with errors
 		switch {
-		case ctx.Err() != nil, len(testbed.UntakenJobs(bed, 0)) == 0:
+		case ctx.Err() != nil, testbed.HaveWorkers(bed, queues):
 		case setup.Best.Repairs != nil:
 			s.repaired(setup.Best.Repairs)
 		case len(untaken(missWorkerAfter)) > 0:

@@ -159,6 +159,28 @@ func TestAServiceHasNoWorkerOnlyWhileNoJobWasTaken(t *testing.T) {
 	})
 }
 
+func TestAQueueThatARewindHasEmptiedHasNoWorker(t *testing.T) {
+	const mail = "Jobs queue mail"
+	q := new(oneQueue)
+	tracker := track(t, q)
+	rewind := tracker.Checkpoint()
+	q.waiting = 1
+	tracker.Backlog(t.Context())
+	q.waiting = 0
+	rewind()
+	tracker.Backlog(t.Context())
+	if tracker.Attended(mail) {
+		t.Error("the rewind counts as a worker")
+	}
+	for _, waiting := range []int{1, 0} {
+		q.waiting = waiting
+		tracker.Backlog(t.Context())
+	}
+	if !tracker.Attended(mail) {
+		t.Error("a job has left the queue, and that shows no worker")
+	}
+}
+
 func TestAQueueIsNamedIfItGetsAnotherJobThatIsDueAfterTheTest(t *testing.T) {
 	for _, c := range []struct {
 		before, after oneQueue

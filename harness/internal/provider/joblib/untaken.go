@@ -26,6 +26,12 @@ func (t *Tracker) Untaken(waited time.Duration) (queues []string) {
 	return queues
 }
 
+// Attended reports whether a worker has taken a job from a queue. A queue that a rewind has emptied does not count.
+func (t *Tracker) Attended(queue string) (attended bool) {
+	t.remember(func(m *Memory) { attended = m.attended[queue] })
+	return attended
+}
+
 // FindAll is Find for all libraries, also after the first looks.
 func (t *Tracker) FindAll(ctx context.Context) {
 	t.remember(func(m *Memory) { m.looks = min(m.looks, firstLooks-1) })

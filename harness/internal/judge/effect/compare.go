@@ -1,6 +1,7 @@
 package effect
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"math"
@@ -220,7 +221,7 @@ func (c *comparer) againstFresh(a aspect) *mismatch {
 		if found != nil && c.mayFollowState(a) {
 			found.suspected = true
 		}
-		return found
+		return cmp.Or(found, c.doubledKind(a))
 	}
 	if found, tied := c.againstPartner(a, c.fresh); tied {
 		return found

@@ -123,12 +123,13 @@ func (c *targetCheck) adviseOnce() string {
 }
 
 // notingRefusals fails the check if the setup of a control is refused, as by a rate limit, or if the control without a
-// key gets no answer. Such a request ends some services.
+// key gets no answer. Such a request ends some services. After a refused fresh control the data go back, and if they
+// do so already, the processes too.
 func (c *targetCheck) notingRefusals(prepare controls.Prepare) controls.Prepare {
 	return func(ctx context.Context, kind effect.Kind, n int) (controls.Request, error) {
 		request, err := prepare(ctx, kind, n)
 		c.noteRefusedSetup(err)
-		if send := request.Send; kind == effect.Fresh && !c.ops.Traits().Exclusive {
+		if send := request.Send; kind == effect.Fresh {
 			repeated := false
 			request.Send = func(ctx context.Context) (int, []byte, error) {
 				status, answer, err := send(ctx)

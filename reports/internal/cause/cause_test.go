@@ -268,7 +268,7 @@ func TestAJobFromRedisThatCommitsInPartsRepeatsTheFirst(t *testing.T) {
 		steps = append(steps, taken.Step)
 	}
 	outcome := schedule.Outcome{Violated: []schedule.Violation{{Invariant: twice}}}
-	if got := OfCrash(steps, schedule.CrashPoint{Step: 3, Fault: "cut-after", Tries: 1, Outcome: outcome}); got.Advice != jobRunsTwice {
+	if got := OfCrash(steps, schedule.CrashPoint{Step: 3, Fault: "cut-after", Tries: 1, Outcome: outcome}); got.Advice != noteWithWork {
 		t.Error(got)
 	}
 }

@@ -16,6 +16,7 @@ const (
 	commitTogether = "Commit the writes to the database in one transaction."
 	finishWithWork = "Mark the job as done in the transaction of its work."
 	jobRunsTwice   = "A job may always run twice. Give its row a unique key, or make its write conditional."
+	noteWithWork   = "A job may always run twice. Write a row that says it is done in the transaction of its work, and skip the work if that row is there."
 	finishInRetry  = "No transaction spans both stores. Let a retry make the missing write too, such as a job with the key as its id, or use an outbox."
 	runJobAgain    = "Let a job that fails run again, and let it skip only the work that is committed."
 	doubtfulCommit = "An error does not mean that nothing was committed. Mark the operation as failed only if its row is still open."
@@ -216,7 +217,7 @@ func (p crashed) explain() (conclusion, advice string) {
 		return "The retry repeated the part that was done.", commitTogether
 	case worst.Invariant == "at-most-once" && has(p.missing, ofJob) && (split || has(p.durable, ofJob)):
 		if queuedElsewhere {
-			return "The job ran again, and repeated the part that was done.", jobRunsTwice
+			return "The job ran again, and repeated the part that was done.", noteWithWork
 		}
 		return "The job was not marked as done, so it ran again, and repeated the part that was done.", finishWithWork
 	case worst.Invariant == "at-most-once" && has(p.durable, ofJob):

@@ -36,7 +36,7 @@ func TestTheAdviceAtACrashPointFitsItsTransactionsAndJobs(t *testing.T) {
 		"goes on after deadlock": {play(missing, "1t"+debit, "1t"+order, "1t COMMIT"), 0, "1213", repeatWhole, 2},
 		"a job never queued":     {play(missing, "1"+order, "1r LPUSH jobs …"), 0, "kill-server", finishInRetry, 2},
 		"a job that stops":       {play(missing, "1"+order, "2"+debit), 0, "kill-server", runJobAgain, 2},
-		"a job of another store": {play(twice, "1r LPUSH jobs …", "2"+order, "2"+debit), 0, "kill-server", jobRunsTwice, 3},
+		"a job of another store": {play(twice, "1r LPUSH jobs …", "2"+order, "2"+debit), 0, "kill-server", noteWithWork, 3},
 		"a job in a table":       {play(twice, "1 INSERT INTO jobs VALUES (1)", "2"+order, "2 DELETE FROM jobs"), 0, "kill-server", finishWithWork, 3},
 	} {
 		var steps []schedule.Step

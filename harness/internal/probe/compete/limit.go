@@ -11,7 +11,7 @@ import (
 
 // kinds has a function for each kind of limit, which finds such limits in the changes of one execution. A new kind needs
 // a line here, and a file with that function and a type that implements limit, or counter if an edit can set its level.
-// Room is made in the order of this list.
+// Its edits must be those of package capture. Room is made in the order of this list.
 var kinds = []func(Changes, Service) []limit{
 	kind(numbersIn),
 	kind(rowCountsIn),
@@ -26,11 +26,12 @@ type limit interface {
 	// level measures the limit after a trial, such as 57 for a stock. Without changes, it is use.Was.
 	level(Changes) float64
 	// narrow proposes edits of a trial that may leave room for only one execution. With the zero approach, the search
-	// can still fill the limit with many operations or a large amount.
+	// can still fill the limit with many operations or a large amount. Jobs fill it only if its level rises.
 	narrow(Trial) approach
 	// widen tries edits that leave room for a second execution, and gives the edits that work to roomSearch.keep.
 	widen(context.Context, *roomSearch) conclusion
-	// isShared reports whether two jobs compete for the limit, if in turn they move its level by some steps.
+	// isShared reports whether two jobs compete for the limit, if in turn they move its level by some steps. Two jobs
+	// that take from one pool move it by 2. With a pool each, the first pool moves by 1.
 	isShared(steps float64) bool
 }
 
@@ -50,7 +51,7 @@ type counter interface {
 type use struct {
 	duty.Move
 	name      string // for reports, such as "shelves.books" or "the pool of lockers"
-	compared  bool   // the place is work
+	compared  bool   // the target file does not list it under not_compared
 	addsUp    bool   // a second execution moves the level as far again, if there is room. A list may be replaced instead
 	byRefusal bool   // a refused request may move the level too, as by a row that records the refusal
 }

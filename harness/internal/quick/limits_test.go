@@ -5,6 +5,7 @@ import (
 	"os"
 	"strconv"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 
@@ -23,6 +24,37 @@ func withLimit(limit string, shop http.Handler) http.Handler {
 		}
 		shop.ServeHTTP(w, r)
 	})
+}
+
+// withStock lets a process take a number of keys, and refuse all further ones; any number for "".
+func withStock(stock string, shop http.Handler) http.Handler {
+	most, _ := strconv.Atoi(stock)
+	var mu sync.Mutex
+	taken := map[string]bool{}
+	admits := func(key string) bool {
+		mu.Lock()
+		defer mu.Unlock()
+		if len(taken) < most {
+			taken[key] = true
+		}
+		return most == 0 || key == "" || taken[key]
+	}
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if !admits(r.Header.Get("Idempotency-Key")) {
+			w.WriteHeader(http.StatusConflict)
+			return
+		}
+		shop.ServeHTTP(w, r)
+	})
+}
+
+func TestAStockInMemoryThatOutlastsTheFirstRewindsGetsNewProcesses(t *testing.T) {
+	t.Parallel()
+	shop := load(t, "version: 4\nstores: {ROWS: memory-rows}\nrewind: stores\n"+orders, "STOCK: '4'")
+	test(t, shop, "explore").wants(t, verdict.ExitHeld)
+	if file := string(must(os.ReadFile(shop.File()))(t)); !strings.Contains(file, "rewind: processes") {
+		t.Errorf("the target file keeps its processes:\n%s", file)
+	}
 }
 
 func TestARateLimitInMemoryNeedsNoStartForEachAttempt(t *testing.T) {

@@ -23,7 +23,7 @@ func withHabits(habits string, shop http.Handler) http.Handler {
 			log.Fatal("another process has the lock")
 		}
 	}
-	shop = withLimit(os.Getenv("LIMIT"), shop)
+	shop = withLimit(os.Getenv("LIMIT"), withStock(os.Getenv("STOCK"), shop))
 	own := rand.Text()
 	var requests atomic.Int64
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -155,8 +155,7 @@ NEEDS.jobs := rabbitmq sidekiq celery
 NEEDS.mutants := rabbitmq
 NEEDS.suite := rabbitmq nats-server
 
-# A whole test runs many stages side by side, and some of them are inconclusive on a machine that is too busy.
-AT_ONCE = $(if $(filter api checkouts jobs,$(SET)),1,$(shell getconf _NPROCESSORS_ONLN))
+AT_ONCE = $(shell getconf _NPROCESSORS_ONLN)
 
 .PHONY: cases $(CASE_SETS)
 cases: SET = suite

@@ -31,15 +31,21 @@ func (c Chooser) CheckRestart(ctx context.Context, tables []string) error {
 
 // Try makes the next operations in one way.
 func (c Chooser) Try(w renewal.Way) {
-	w.Lingers = c.work.Profile().Measured.Lag
-	c.data.Try(w)
+	c.data.Try(c.withLag(w))
+}
+
+// withLag lets a rewind wait for a silence as long as a short lag, such as 40 ms. A runner waits for a longer lag
+// itself, and a worker that polls would never be silent for so long.
+func (c Chooser) withLag(w renewal.Way) renewal.Way {
+	if lag := c.work.Profile().Measured.Lag; lag <= service.Promptly {
+		w.Lingers = lag
+	}
+	return w
 }
 
 // Choose ends the experiment. It adds its measurements to the way, and gives up a checkpoint that is not needed.
 func (c Chooser) Choose(ctx context.Context, w renewal.Way) (renewal.Way, error) {
-	if lag := c.work.Profile().Measured.Lag; lag <= service.Promptly { // the controls measure later work
-		w.Lingers = lag
-	}
+	w = c.withLag(w)
 	if w.Rewinds {
 		return w, nil
 	}

@@ -25,7 +25,10 @@ func (w *Work) NoteAnswer() { w.locked(func() { w.phase, w.answered = underWay, 
 
 // NoteEnd follows a Wait that has ended an operation.
 func (w *Work) NoteEnd(p Purpose, sent Sent) {
-	if sent.Enough != nil || p == Candidate {
+	// With an outbox, the usual work has come and its queue is empty. The rest of the lag would show nothing more.
+	b := w.service.Background()
+	endsWithQueue := p == Trial && b.FeedsItself && !b.LosesJobs
+	if sent.Enough != nil && !endsWithQueue || p == Candidate {
 		w.enter(seenEnough)
 		return
 	}

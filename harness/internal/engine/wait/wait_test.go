@@ -95,6 +95,26 @@ func TestAnOperationThatNobodyEndsGetsTheRestOfItsTimeOnce(t *testing.T) {
 	}
 }
 
+func TestATrialEndsWithItsWorkOnlyIfAQueueShowsThatEnd(t *testing.T) {
+	oneRow := Sent{Enough: func(w effect.Window) bool { return len(w.Changes) > 0 }}
+	for background, want := range map[Background]time.Duration{
+		{}:                                   Tick,
+		{FeedsItself: true}:                  400 * ms,
+		{FeedsItself: true, LosesJobs: true}: Tick,
+	} {
+		took := fake{background: background, writes: []time.Duration{400 * ms}}.timed(t, func(ctx context.Context, w *Work) {
+			w.Adopt(Timing{Lag: Tick})
+			w.NoteAnswer()
+			_, _ = w.Wait(ctx, Trial, oneRow)
+			w.NoteEnd(Trial, oneRow)
+			w.Finish(ctx)
+		})
+		if !isAbout(took, want) {
+			t.Errorf("%+v: the operation took %v, want %v", background, took, want)
+		}
+	}
+}
+
 func TestTheStepsAfterAnAnswerEndBeforeTheNextOperation(t *testing.T) {
 	for name, end := range map[string]func(context.Context, *Work){
 		"a control": func(ctx context.Context, w *Work) { _, _ = w.Wait(ctx, Control, Sent{}) },

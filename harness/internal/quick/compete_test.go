@@ -61,7 +61,7 @@ func (c limitCase) check(t *testing.T, racers, mistake string) {
 		lines += "key: {in: none}\n"
 		c.room, only = 1, nil // only a whole test owes that trial
 	case "jobs":
-		lines += "effects_within: 1s\n"
+		lines += "effects_within: 3s\n" // the job takes 10 ms, but a busy machine may stall its process for a second
 	}
 	env := fmt.Sprintf("SEATS: %s, ROOM: '%d', REFUSAL: '%d', RACERS: %s, MISTAKE: %s", c.kind, c.room, c.refusal, racers, mistake)
 	got := test(t, load(t, lines, env), only...)

@@ -21,27 +21,38 @@ func (p *Preloads) Variables(spec process.Spec) []string {
 	return VariablesFor(p.Dir(), spec)
 }
 
-// VariablesFor is Variables for any folder with node.cjs, python/sitecustomize.py and perhaps ruby.rb.
+// VariablesFor is Variables for any folder with node.cjs, and perhaps python/sitecustomize.py and ruby.rb.
 func VariablesFor(dir string, spec process.Spec) (added []string) {
 	env, start := slices.Concat(os.Environ(), spec.Env), StartTexts(spec)
 	add := func(name, value, separator string) {
 		switch own := lastValue(env, name); {
 		case own != "":
 			added = append(added, name+"="+value+separator+own)
-		case !strings.Contains(start, name): // an env file or a script sets a variable only if it has no value yet
+		case !usesVariable(start, name): // an env file or a script sets a variable only if it has no value yet
 			added = append(added, name+"="+value)
 		}
 	}
-	add("PYTHONPATH", filepath.Join(dir, "python"), string(filepath.ListSeparator))
+	has := func(name string) bool {
+		_, err := os.Stat(filepath.Join(dir, name))
+		return err == nil
+	}
+	if has("python") {
+		add("PYTHONPATH", filepath.Join(dir, "python"), string(filepath.ListSeparator))
+	}
 	needsQuotes := strings.ContainsAny(dir, ` "\`) // which not every program that passes the options on keeps
 	if !needsQuotes && !restrictsNode.MatchString(start+lastValue(env, "NODE_OPTIONS")) {
 		add("NODE_OPTIONS", "--require="+filepath.Join(dir, nodeFile), " ")
 	}
-	ruby := filepath.Join(dir, "ruby.rb")
-	if _, err := os.Stat(ruby); err == nil && !needsQuotes {
-		add("RUBYOPT", "-r"+ruby, " ")
+	if has("ruby.rb") && !needsQuotes {
+		add("RUBYOPT", "-r"+filepath.Join(dir, "ruby.rb"), " ")
 	}
 	return added
+}
+
+// usesVariable reports whether a text sets or reads a variable. A word in a sentence does neither, as in the error
+// message "available on your PYTHONPATH environment variable" of each manage.py.
+func usesVariable(text, name string) bool {
+	return regexp.MustCompile(`(?m)\$` + name + `|` + name + `(\S|\s*$|\s*[:?+]?=)`).MatchString(text)
 }
 
 // restrictsNode matches what would forbid a preload outside the project.

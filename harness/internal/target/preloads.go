@@ -1,6 +1,7 @@
 package target
 
 import (
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/compiled"
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/sleeps"
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/stacks"
 )
@@ -23,5 +24,11 @@ func Preloading(a Addresses, p *sleeps.Preloads) Addresses {
 // ReportingStacks returns a copy of some addresses whose servers and companions can report their stacks.
 func ReportingStacks(a Addresses, p *stacks.Preloads) Addresses {
 	a.stacks = p
+	return a
+}
+
+// CompilingOnce returns a copy of some addresses whose servers and companions share what they have compiled.
+func CompilingOnce(a Addresses, c *compiled.Cache) Addresses {
+	a.compiled = c
 	return a
 }

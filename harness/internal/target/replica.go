@@ -16,6 +16,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/process"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/compiled"
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/launch"
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/netwatch"
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/seal"
@@ -43,6 +44,7 @@ type Addresses struct {
 
 	preloads *sleeps.Preloads // may be nil
 	stacks   *stacks.Preloads // may be nil
+	compiled *compiled.Cache  // may be nil
 }
 
 // addressFields are the placeholders of commands and environment variables.
@@ -239,6 +241,7 @@ func (r *Replica) processSpec(who seal.Process, port string) (process.Spec, erro
 	env = append([]string{"PIDFILE=" + strings.TrimSuffix(log, ".log") + ".pid"}, env...)
 	spec := process.Spec{Path: words[0], Args: words[1:], Dir: r.target.WorkDir(), Log: r.log, Env: env}
 	if who.Role != seal.Store {
+		spec.Env = append(spec.Env, r.addresses.compiled.Variables(spec)...)
 		spec.Env = append(spec.Env, r.addresses.stacks.Variables(spec)...)
 		spec.Env = append(spec.Env, r.addresses.preloads.Variables(spec)...)
 	}

@@ -1,6 +1,9 @@
 package testbed
 
 import (
+	"context"
+
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/compiled"
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/sleeps"
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/stacks"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
@@ -38,3 +41,11 @@ func (b *Testbed) writeStackPreloads() (err error) {
 
 // Stacks returns the preloads through which the processes of a testbed report their stacks; nil for none.
 func Stacks(b *Testbed) *stacks.Preloads { return b.stacks }
+
+// shareCompiled lets the processes use what those of the whole test have compiled.
+func (b *Testbed) shareCompiled(ctx context.Context) {
+	if cache := compiled.In(ctx); cache != nil {
+		b.view.LetThrough(cache.Dir())
+		b.addresses = target.CompilingOnce(b.addresses, cache)
+	}
+}

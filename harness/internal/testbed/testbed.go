@@ -238,6 +238,7 @@ func Prepare(ctx context.Context, o Options) (b *Testbed, err error) {
 	if err := errors.Join(b.writePreloads(), b.writeStackPreloads()); err != nil {
 		return b, err
 	}
+	b.shareCompiled(ctx)
 	b.addresses.Secret = newSecret()
 	if c := b.copiesFor(ctx); c != nil {
 		b.addresses.Secret = c.secret

@@ -27,6 +27,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/probe/preflight"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/record"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/run"
+	"github.com/idemstorm/idemstorm/harness/internal/sandbox/compiled"
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/shortcut"
 	"github.com/idemstorm/idemstorm/harness/internal/sandbox/view"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
@@ -158,6 +159,11 @@ func (t *Test) Run(ctx context.Context) (_ reports.Combined, failed error) {
 	if err := os.Remove(filepath.Join(t.o.Out, combined.File)); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return reports.Combined{}, err // it would describe the files of an earlier test
 	}
+	ctx, cache, err := compiled.Open(ctx)
+	if err != nil {
+		return reports.Combined{}, err
+	}
+	defer func() { failed = errors.Join(failed, cache.Close()) }()
 	if !t.o.Target.Running() { // it starts with its first database
 		o := testbed.PostgresOptions{BinDir: t.o.BinDir, Fast: true, Tell: t.o.Tell} // no fault strikes this server
 		o.Settings = map[string]string{"shared_buffers": "32MB"}                     // many routes fill a cache of any size

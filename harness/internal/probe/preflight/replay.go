@@ -3,6 +3,7 @@ package preflight
 import (
 	"context"
 	"errors"
+	"io"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
@@ -58,7 +59,11 @@ func (c *targetCheck) compareSuccess(ctx context.Context, ops operation.Runner, 
 }
 
 // compareRefusal words a refusal of the first request anew, unless the recording has the same status.
+// A handler that panics drops its connection. That differs from the recording too, so another way gets its try.
 func (c *targetCheck) compareRefusal(r *refusal) {
+	if c.replay.isOpen() && r.isUnanswered() && !r.afterSuccess && errors.Is(r.err, io.EOF) {
+		c.replay.Difference = &replay.Difference{Recorded: c.replay.Status}
+	}
 	if c.replay.isOpen() && r.err == nil && !r.afterSuccess && !r.servesTLS && r.answer.Received.Status != c.replay.Status {
 		c.replay.Difference = &replay.Difference{Recorded: c.replay.Status, Replayed: r.answer.Received.Status}
 		c.whyRefused = c.explainReplay(r)

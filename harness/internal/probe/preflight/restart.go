@@ -3,6 +3,7 @@ package preflight
 import (
 	"context"
 	"errors"
+	"io"
 	"net/http"
 	"strings"
 
@@ -64,6 +65,11 @@ func (r *restart) execute(ctx context.Context) (served bool, err error) {
 		return false, err
 	}
 	a, works, err := r.attempt(ctx)
+	if errors.Is(err, io.EOF) && len(r.Target.Setup) > 0 { // the handler has panicked over its lost session
+		r.refusal = http.StatusInternalServerError
+		a, _, err = r.attemptAfterSetup(ctx, keepsNone)
+		return a.Refusal(r.Target) == "", err
+	}
 	succeeded := a.Refusal(r.Target) == ""
 	if err != nil || succeeded && (works || len(r.Target.Setup) == 0) || a.Status == http.StatusServiceUnavailable { // it may be loading
 		return err == nil && succeeded, err

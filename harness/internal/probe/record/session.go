@@ -134,10 +134,17 @@ func (s *sessions) usedBy(req Request) (uses []origin) {
 	return uses
 }
 
+// comesFrom reports whether a browser has sent a request from a page.
+func (e *exchange) comesFrom(page *exchange) bool {
+	from, err := url.Parse(e.Header.Get("Referer"))
+	return err == nil && from.Host != "" && page.Method == http.MethodGet && page.Path == from.RequestURI()
+}
+
 var hasPassword = regexp.MustCompile(`(?i)passw`)
 
 // of follows the credentials of a request back to their origins. It adds the writes of the same session whose work
-// the recorded state lacks: those that change no store, and a log-in that keeps its cookie.
+// the recorded state lacks: those that change no store, and a log-in that keeps its cookie. It also adds the page of a
+// form, which may put into the session what it has shown.
 func (s *sessions) of(last *exchange, changesStores func(route string) bool) (session Session) {
 	steps := map[*exchange]*SessionStep{}
 	var add func(e *exchange)
@@ -156,12 +163,19 @@ func (s *sessions) of(last *exchange, changesStores func(route string) bool) (se
 		}
 	}
 	add(last)
+	var page *exchange
 	for _, e := range s.all {
 		inSession := slices.ContainsFunc(e.uses, func(o origin) bool { return o.place == "" && slices.Contains(last.uses, o) })
 		isEarlierWrite := e.number < last.number && e.route != last.route && slices.Contains(changing, e.Method)
 		if inSession && isEarlierWrite && len(steps) <= mostSessionSteps && (!changesStores(e.route) || hasPassword.Match(e.Body)) {
 			add(e)
 		}
+		if inSession && e.number < last.number && last.comesFrom(e) && !changesStores(e.route) {
+			page = e
+		}
+	}
+	if page != nil {
+		add(page)
 	}
 	delete(steps, last)
 	if len(steps) > 2*mostSessionSteps {

@@ -25,12 +25,16 @@ func TestASessionHasTheRequestsThatNoStateReplaces(t *testing.T) {
 	send("POST /basket", ann, "item=pen", nil, "")
 	send("POST /tokens", nil, "", nil, `{"data": {"value": "made-up-12345"}}`)
 	note := send("POST /notes", http.Header{"Authorization": {"Bearer made-up-12345"}}, `{"authorId": "address-12345"}`, nil, "")
+	send("GET /calendar?month=5", ann, "", page, "")
+	send("GET /calendar?month=6", ann, "", page, "")
+	block := send("POST /calendar", http.Header{"Cookie": {"sid=ann"}, "Referer": {"http://localhost/calendar?month=6"}}, "day=20", nil, "")
 	for last, want := range map[*exchange][]string{
 		order: {"/[sid=ann] map[]", "/login[] map[]", "/basket[] map[]", `/checkout[] map[html input[name="proof"]:a+b/12345]`},
+		block: {"/[sid=ann] map[]", "/login[] map[]", "/basket[] map[]", "/basket[] map[]", "/calendar?month=6[] map[]"},
 		note:  {"/tokens[] map[data.value:made-up-12345]"},
 	} {
 		var got []string
-		for _, step := range s.of(last, func(route string) bool { return route != "POST /basket" }) {
+		for _, step := range s.of(last, func(route string) bool { return route != "POST /basket" && route[0] != 'G' }) {
 			got = append(got, fmt.Sprint(step.Path, step.Cookies, step.Values))
 		}
 		if !slices.Equal(got, want) {

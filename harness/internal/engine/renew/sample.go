@@ -77,8 +77,15 @@ func (e *experiment) send(ctx context.Context, t target.Target, w renewal.Way, w
 		o.marks[mark{k.table, k.column, "once"}] = true
 	}
 	o.marks[mark{detail: fmt.Sprint("answer ", o.answer.Status)}] = true
-	o.marks[mark{detail: fmt.Sprint("repetition ", again.Status, bytes.Equal(again.Body, o.answer.Body))}] = true
+	o.marks[repetitionMark(o.work, o.answer, again)] = true
 	return o
+}
+
+// repetitionMark describes the answer to a repetition that has left some work out. If it has left none out, an equal body
+// is no replay: two log-ins get the same token whenever they fall into one second.
+func repetitionMark(leftOut marks, first, again service.Answer) mark {
+	replays := len(leftOut) > 0 && bytes.Equal(again.Body, first.Body)
+	return mark{detail: fmt.Sprint("repetition ", again.Status, replays)}
 }
 
 func askFresh(ctx context.Context, c *service.Client) (key string, a service.Answer, err error) {

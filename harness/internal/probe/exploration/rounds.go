@@ -22,11 +22,14 @@ import (
 
 // How many rounds a race has.
 const (
-	raceRounds     = 40
-	slowRounds     = 8   // if each one waits for a job or a start
-	orderedRounds  = 1   // if a short test has played the orders of two duplicates. That round has six
-	steplessRounds = 150 // if nothing else can show a race
+	raceRounds    = 40
+	slowRounds    = 8   // if each one waits for a job or a start
+	orderedRounds = 1   // if a short test has played the orders of two duplicates. That round has six
+	mostRounds    = 150 // if nothing else can show a race
 )
+
+// roundsBudget is the time that the requests of those rounds may take in a short test.
+const roundsBudget = 30 * time.Second
 
 // afterFinding divides them into those that may still look for a worse finding.
 const afterFinding = 3
@@ -41,7 +44,7 @@ type round func(s explore.Scenario, n int) (schedule.Outcome, error)
 func RaceInRounds(ctx context.Context, x *Exploration) (schedule.Result, error) {
 	rounds := raceRounds
 	if len(x.bed.Attached().Unordered()) > 0 {
-		rounds = steplessRounds
+		rounds = x.steplessRounds()
 	} else if x.ops.Traits().Slow {
 		rounds = slowRounds
 	}
@@ -53,6 +56,17 @@ func RaceInRounds(ctx context.Context, x *Exploration) (schedule.Result, error) 
 		s.Actors = slices.Repeat(s.Actors, 1+(first+n)%3)
 		return playFreely(ctx, s)
 	})
+}
+
+// steplessRounds is for a store whose steps cannot be ordered. A short test plays fewer rounds of a slow request, such as
+// a log-in that hashes a password for 300 ms.
+func (x *Exploration) steplessRounds() int {
+	const requestsOfRound = 4 // on average
+	took := x.known.Snapshot().Serving.RequestTook
+	if !x.isShort() || took == 0 {
+		return mostRounds
+	}
+	return min(max(int(roundsBudget/(requestsOfRound*took)), raceRounds), mostRounds)
 }
 
 // StallInRounds holds a request at its steps until a retry has taken its key over, and then lets it go on. With ages,

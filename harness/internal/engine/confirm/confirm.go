@@ -123,6 +123,9 @@ func (c *Findings) HasConfirmedPlace() bool { return len(c.confirmed) > 0 }
 // Confirming reports whether the trial that runs is one that Confirm has asked for.
 func (c *Findings) Confirming() bool { return c.repeating.Load() }
 
+// Suspects are the places whose difference the trial that runs is to confirm.
+func (c *Findings) Suspects() []effect.Place { return c.suspects }
+
 // Withdraw forgets the differences of the last trial, because its probe has found their cause in the test.
 func (c *Findings) Withdraw() { c.suspects = nil }
 

@@ -47,7 +47,7 @@ func (s *search) knowsHarms(v schedule.Violation) bool {
 
 // reproduces reports whether a schedule has as severe a violation twice more.
 func (s *search) reproduces(ctx context.Context, t Trace) bool {
-	const wanted, tries = 2, 4 // a replay may fail, because the server sends other statements
+	const wanted, tries = 2, 6 // a replay may show nothing, as when the server sends other statements
 	wrong := 0
 	for n := 0; n < tries && wrong < wanted && ctx.Err() == nil; n++ {
 		again, err := Replay(ctx, unhurried(s.system), newSchedule(t))

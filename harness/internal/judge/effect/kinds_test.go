@@ -47,3 +47,25 @@ func TestADoubledRowShowsAmongRowsThatOnlySomeExecutionsAdd(t *testing.T) {
 		}
 	}
 }
+
+func TestABookingThatHidesADoubledRowIsSeen(t *testing.T) {
+	booked := func(kind effect.Kind, n int, cents ...int) effect.Window {
+		w := entries(kind, n, make([]string, len(cents))...)
+		for i, amount := range cents {
+			w.Changes[i].New = fmt.Appendf(nil, `{"id": %s, "cents": %d}`, w.Changes[i].Row, amount)
+		}
+		return w
+	}
+	f := effect.Facts{Started: time.Unix(1e9, 0)}
+	for n := range 3 {
+		f.Controls = append(f.Controls, booked(effect.Fresh, n, -500), booked(effect.Repetition, n))
+	}
+	m, ledger := effect.Classify(f), effect.Place{Table: "ledger"}
+	hidden := booked(effect.Tested, 9, -500, -500, 500)
+	if !m.BooksBack(hidden, ledger) || m.BooksBack(hidden, effect.Place{Table: "orders"}) {
+		t.Error("two debits and a reversal: only the ledger has a booking")
+	}
+	if m.BooksBack(booked(effect.Tested, 9, -500, -500), ledger) {
+		t.Error("two debits have no booking")
+	}
+}

@@ -112,3 +112,13 @@ func (m *Model) reversals(w *Window, changes []Change) map[int]*rule {
 	}
 	return found
 }
+
+// BooksBack reports whether a window has such a booking in the table of a place.
+func (m *Model) BooksBack(w Window, p Place) bool {
+	for i := range m.reversals(&w, w.Changes) {
+		if m.table(w.Changes[i]) == p.Table {
+			return true
+		}
+	}
+	return false
+}

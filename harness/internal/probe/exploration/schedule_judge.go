@@ -2,6 +2,7 @@ package exploration
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -10,6 +11,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/engine/operation"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/invariant"
 )
 
@@ -53,6 +55,9 @@ func (s *playedSchedule) judge(ctx context.Context, ended operation.Result) (fou
 	case x.ops.Traits().DeclaresWork || x.stage.HasBackground():
 		found.Places = x.guessedCalls(s.c, facts)
 	}
+	if len(found.Places) == 0 && x.hidesSuspect(facts.Changes) {
+		return found, errBookedBack
+	}
 	s.outcome.Violated = x.judgeSchedule(facts)
 	s.nameRetriedWrites()
 	if s.outcome.Breaks("recovers") && !x.findings.Confirming() {
@@ -60,6 +65,17 @@ func (s *playedSchedule) judge(ctx context.Context, ended operation.Result) (fou
 	}
 	found.Violated, found.Deferred = s.outcome.Violated, true
 	return found, nil
+}
+
+var errBookedBack = errors.New("the replay shows nothing, since a row was booked back")
+
+// hidesSuspect reports whether a replay has booked a row back at the place that it is to confirm. If a bank declines one
+// of two payouts by chance, that replay speaks neither for the finding nor against it. changes may be nil.
+func (x *Exploration) hidesSuspect(changes *effect.Window) bool {
+	if changes == nil || !x.findings.Confirming() {
+		return false
+	}
+	return slices.ContainsFunc(x.findings.Suspects(), func(p effect.Place) bool { return x.observer.Model().BooksBack(*changes, p) })
 }
 
 // writesOfRetries runs the retries after a schedule. It returns nil if those of several schedules may run at once.

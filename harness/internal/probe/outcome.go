@@ -3,10 +3,8 @@ package probe
 import (
 	"slices"
 
-	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
-	"github.com/idemstorm/idemstorm/harness/internal/judge/invariant"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/exploration"
 	"github.com/idemstorm/idemstorm/reports"
 )
@@ -15,7 +13,7 @@ import (
 type Outcome struct {
 	combined.Stage
 
-	DoubledBeforeJobs bool // the requests of its schedule have doubled work before any job ran
+	DoubledBeforeJobs bool // the requests of its finding have doubled work before any job ran
 
 	// These tell the runner what to confirm.
 	Reused      bool // it rests on the controls of the check, or on a testbed that others had used
@@ -58,20 +56,6 @@ func namesKey(f verdict.Finding) bool {
 // OverlapsJob reports whether two instances of a job meet in the schedule of a finding.
 func (o Outcome) OverlapsJob() bool {
 	return o.Orders != nil && exploration.OverlapsJob(o.Orders.Schedule)
-}
-
-// IsOfRequestsAlone reports whether a schedule of requests has shown only wrong answers, or work that the requests have
-// doubled themselves. Jobs wait during such a schedule, so the number of workers cannot matter.
-func (o Outcome) IsOfRequestsAlone() bool {
-	r := o.Orders
-	if r == nil || r.Schedule == nil || exploration.HasJob(r.Schedule) || len(r.Afterwards) > 0 {
-		return false
-	}
-	isOther := func(q verdict.Question) bool { return q.Kind == verdict.LateWork || q.Kind == verdict.Unordered } // then they do not wait
-	costs := func(c schedule.OutcomeCount) bool {
-		return slices.ContainsFunc(c.Outcome.Violated, func(v schedule.Violation) bool { return !invariant.Minor(v.Invariant) })
-	}
-	return (o.DoubledBeforeJobs || !slices.ContainsFunc(r.Outcomes, costs)) && !slices.ContainsFunc(r.Doubts().All(), isOther)
 }
 
 // SaveReports writes the reports in the folder of a stage again.

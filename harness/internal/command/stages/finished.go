@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/idemstorm/idemstorm/harness/internal/engine/calibration"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/rerun"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
@@ -16,7 +17,7 @@ import (
 // finished has the stages that had a verdict before the service showed a further store, a quota or a rate limit, or
 // before a guessed worker was taken back. They stand if the next check sees the same execution.
 type finished struct {
-	check   *turn // nil unless it has passed
+	check   *turn // nil unless it has passed, or has only asked about places
 	inPlace *turn // a check that the next round takes over, and that the user has not seen; see keepCheck
 	checked bool  // the target file is the same, so that the next round needs no check
 	turns   []*turn
@@ -29,7 +30,8 @@ func (f *finished) add(t *turn, known calibration.Calibration) bool {
 	if slices.Contains(f.turns, t) || t == f.check {
 		return false
 	}
-	if t.index == 0 && t.exit == verdict.ExitHeld && !t.Outside {
+	onlyAsks := t.Fits && t.err == nil && len(t.Suspected) == 0 && pool.LeaveNothing(t.Doubts().All())
+	if t.index == 0 && (t.exit == verdict.ExitHeld || onlyAsks) && !t.Outside {
 		f.check = t
 	}
 	if t.index > 0 && t.exit != verdict.ExitInconclusive && !t.Outside {

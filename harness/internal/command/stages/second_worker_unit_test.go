@@ -25,3 +25,18 @@ func TestAWrongAnswerInARaceOfRequestsDoesNotRestOnTheWorkers(t *testing.T) {
 		}
 	}
 }
+
+func TestWorkThatAFaultOfTheRequestLosesDoesNotRestOnTheWorkers(t *testing.T) {
+	const ofRequest, ofJob = 1, 2
+	for _, c := range []struct {
+		check string
+		step  int
+		want  bool
+	}{{"acked-durable", ofRequest, true}, {"acked-durable", ofJob, false}, {"at-most-once", ofRequest, false}} {
+		point := schedule.CrashPoint{Step: c.step, Outcome: schedule.Outcome{Violated: []schedule.Violation{{Invariant: c.check}}}}
+		r := &schedule.CrashResult{Steps: []schedule.Step{{Actor: 0}, {Actor: 1}}, Points: []schedule.CrashPoint{{Step: ofJob}, point}}
+		if (probe.Outcome{Stage: combined.Stage{Crashes: r}}).IsOfRequestsAlone() != c.want {
+			t.Errorf("%+v", c)
+		}
+	}
+}

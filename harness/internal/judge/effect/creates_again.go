@@ -12,7 +12,7 @@ func CreatesAgain(m *Model) bool {
 	places := func(w *measured) map[Place]bool {
 		set := map[Place]bool{}
 		for _, a := range aspectsOf(w) {
-			if !m.exempt(a) {
+			if !m.exempt(a) && m.stores[a.Table] != Files { // a write to a file can show late, or not at all
 				set[a.Place] = true
 			}
 		}

@@ -18,6 +18,9 @@ func TestOnlyRepetitionsThatAreToldTheirOwnRowsCreateAgain(t *testing.T) {
 		"the first answer again":  {func(f *Facts) { f.Controls[1].Answer = f.Controls[0].Answer }, false},
 		"a repetition without it": {func(f *Facts) { f.Controls[2].Changes = nil }, false},
 		"rows that may repeat":    {func(f *Facts) { f.Declared.NotCompared = []string{"orders"} }, false},
+		"a file that shows in some": {func(f *Facts) {
+			f.Controls[1].Changes = append(f.Controls[1].Changes, Change{Store: Files, Table: "file invoices/*", New: []byte(`{}`)})
+		}, true},
 		"work that has slipped": {func(f *Facts) {
 			f.Controls[1].Changes = append(f.Controls[1].Changes, row("parcels", "parcel-1"))
 		}, false},

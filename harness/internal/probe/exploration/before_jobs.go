@@ -7,11 +7,12 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/facts/history"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
 // Jobs wait during a schedule of requests. If two duplicates have written two payouts by then, and the passed schedules
-// only one, no worker has caused that. Such a finding stands whatever the test has guessed about the workers.
+// or the controls only one, no worker has caused that. Such a finding stands whatever the test has guessed about the workers.
 
 // changeCounts has the number of changes of each table.
 type changeCounts map[string]int
@@ -28,24 +29,49 @@ func (x *system) countBeforeJobs(ctx context.Context) changeCounts {
 	if !slices.ContainsFunc(x.bed.Target.Companions, isFound) || !x.ops.Traits().JobsWait || !x.ops.Observer().Active() {
 		return nil
 	}
+	return countChanges(x.ops.Changes(ctx).Changes)
+}
+
+// fewestOfExecutions counts the changes of the fresh controls with their jobs. No request alone makes more.
+func (x *system) fewestOfExecutions() (fewest changeCounts) {
+	for _, w := range x.ops.Observer().Facts().Controls {
+		if w.Kind != effect.Fresh {
+			continue
+		}
+		counts := countChanges(w.Changes)
+		if fewest == nil {
+			fewest = counts
+		}
+		for table, n := range fewest {
+			fewest[table] = min(n, counts[table])
+		}
+	}
+	return fewest
+}
+
+func countChanges(changes []effect.Change) changeCounts {
 	counts := changeCounts{}
-	for _, c := range x.ops.Changes(ctx).Changes {
+	for _, c := range changes {
 		counts[c.TableName()]++
 	}
 	return counts
 }
 
-// note takes the counts of a schedule with its violations.
-func (b *beforeJobs) note(counts changeCounts, violated []schedule.Violation) {
+// note takes the counts of a schedule with its violations. ofControls stands in until a schedule has passed.
+func (b *beforeJobs) note(counts changeCounts, violated []schedule.Violation, ofControls func() changeCounts) {
 	if counts == nil {
 		return
 	}
 	if len(violated) == 0 {
 		b.notePassed(counts)
 	}
+	usual := b.passed
+	if usual == nil {
+		usual = ofControls()
+	}
 	isMore := func(r history.Row) bool {
 		table := cmp.Or(r.In, r.Table)
-		return b.passed[table] > 0 && counts[table] > b.passed[table]
+		return usual[table] > 0 && counts[table] > usual[table]
 	}
 	for _, v := range violated {
 		if v.Invariant == "at-most-once" && v.Witness != nil && slices.ContainsFunc(v.Witness.Rows, isMore) {

@@ -180,7 +180,7 @@ func (x *Exploration) Scenario() (explore.Scenario, error) {
 			played.retried = retried
 			_, err = x.ops.Conclude(ctx, operation.Trial, x.sentBy(plays), played.judge)
 			if err == nil {
-				x.beforeJobs.note(counts, played.outcome.Violated)
+				x.beforeJobs.note(counts, played.outcome.Violated, x.fewestOfExecutions)
 			}
 			return played.outcome, err
 		},

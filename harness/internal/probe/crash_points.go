@@ -82,7 +82,7 @@ func (t *Test) crash(ctx context.Context, turn Turn, o exploration.CrashOptions,
 		turn.Progress.Add(1)
 	}
 	found, err := exploration.CrashInParts(ctx, t.inSeries(t.exploreOptions(turn).WithCrashLimits(), turn), o, turn.Testbeds)
-	if found == nil {
+	if found == nil || errors.Is(err, exploration.ErrNeedsLauncher) {
 		return out, err
 	}
 	result := *found

@@ -46,9 +46,12 @@ func (t *Test) reportControls(ctx context.Context, turn Turn) (Outcome, error) {
 	if err != nil {
 		return Outcome{}, err
 	}
+	exploration.LinesOfControls(ctx, t.inSeries(t.exploreOptions(turn), turn), &result)
 	result = service.Redact(t.Target, result)
 	result.Command = t.again(TestCommand(t.File))
-	return Outcome{Stage: combined.Stage{Orders: &result}}, reports.SaveExploration(turn.Dir, result)
+	out := Outcome{Stage: combined.Stage{Orders: &result}}
+	out.DoubledBeforeJobs = true // each answer has named its own new row
+	return out, reports.SaveExploration(turn.Dir, result)
 }
 
 // pairStages send each pair of endpoints together, if the file says that they deliver one operation or may come in any
@@ -102,6 +105,7 @@ func (t *Test) inSeries(o exploration.ExploreOptions, turn Turn) exploration.Exp
 func (t *Test) series(turn Turn) *exploration.Series {
 	s := &exploration.Series{Pool: turn.Pool, Known: turn.Known, AfterCheck: turn.AfterCheck, Learn: turn.Learn, RanOut: turn.ranOut}
 	s.Rests, s.Short, s.OwesRestart = turn.Rests, t.Short, t.Route.OwesRestart
+	s.KeysStick = turn.KeysStick && len(t.Target.Accept) == 0
 	s.FindsAll = t.All || !t.Short || t.expectsFindings(turn.StageName)
 	if !t.expectsFindings(turn.StageName) {
 		s.Tell = func(about, line string) {

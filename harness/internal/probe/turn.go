@@ -31,6 +31,7 @@ type Turn struct {
 	MayReload   bool        // or one whose processes have seen other data
 	MayPostpone bool        // see Outcome.Postponed
 	Covered     bool        // the stage that CoveredBy names is a part of the test, and has left no doubt so far
+	KeysStick   bool        // see exploration.Series
 	Testbeds    int         // how many may share the crash points
 	Wide        func() bool // a search may open a second testbed
 	Last        func() bool // no other stage is still to begin

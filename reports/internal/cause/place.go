@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
 
 	"github.com/idemstorm/idemstorm/harness/schedule"
 )
@@ -15,7 +16,7 @@ import (
 // Location is where the code sends a statement. The stack of the service says so, or else a comment of sqlcommenter or
 // of Rails' query tags.
 type Location struct {
-	Step    int
+	Step    int    // of a schedule, from 1; 0 if the report shows none
 	File    string // as the service names it; "" if only the handler is known
 	Line    int    // 0 if it is not known
 	Handler string // controller and action, job, or route
@@ -84,6 +85,33 @@ func PlacesOfWrites(s *schedule.Schedule) []Location {
 	return c.Places
 }
 
+// PlacesOfRepeated are the places at which a request writes some tables; those of all its writes if it names none.
+func PlacesOfRepeated(steps []schedule.Step, tables []string) []Location {
+	var named, all Cause
+	for _, step := range steps {
+		if !step.Writes {
+			continue
+		}
+		all.addPlace(0, step)
+		words := strings.FieldsFunc(step.SQL, func(c rune) bool { return c != '_' && !unicode.IsLetter(c) && !unicode.IsDigit(c) })
+		if slices.ContainsFunc(tables, func(table string) bool { return slices.Contains(words, table) }) {
+			named.addPlace(0, step)
+		}
+	}
+	if named.Places == nil {
+		return all.Places
+	}
+	return named.Places
+}
+
+// WithStep is String with the number of its step, as in "src/pay.js:12 (step 4)".
+func (p Location) WithStep() string {
+	if p.Step == 0 {
+		return p.String()
+	}
+	return fmt.Sprintf("%s (step %d)", p, p.Step)
+}
+
 // mostPlaces is how many places a finding names.
 const mostPlaces = 3
 
@@ -99,7 +127,7 @@ func (c *Cause) addPlace(number int, step schedule.Step) {
 func Where(places []Location) string {
 	var names []string
 	for _, p := range places {
-		names = append(names, fmt.Sprintf("%s (step %d)", p, p.Step))
+		names = append(names, p.WithStep())
 	}
 	if names == nil {
 		return ""

@@ -229,7 +229,24 @@ func orderFindings(r schedule.Result, w contract.Words) (list []Finding) {
 			list[i].Cause, list[i].Usual = list[i].usualInRace(), true
 		}
 	}
-	return addAfterwards(list, r.Afterwards, r.Command, w)
+	known := len(list)
+	list = addAfterwards(list, r.Afterwards, r.Command, w)
+	if len(list) > known && len(r.Repeated) > 0 {
+		list[known].Places = cause.PlacesOfRepeated(r.Repeated, repeatedTables(r.Afterwards))
+	}
+	return list
+}
+
+// repeatedTables are those in which a repetition has done work again.
+func repeatedTables(violated []schedule.Violation) (tables []string) {
+	for _, v := range violated {
+		if v.Repeated && v.Witness != nil {
+			for _, row := range v.Witness.Rows {
+				tables = append(tables, row.Table)
+			}
+		}
+	}
+	return tables
 }
 
 // usualInRace is the usual cause of a race whose steps are not known; "" if it has none.

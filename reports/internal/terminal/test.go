@@ -333,7 +333,7 @@ func (p *Printer) code(f model.Finding) {
 	var heads, lines []string
 	room, widest, longestText := max(p.Width-labelWidth, 8), 0, 0
 	for _, place := range f.Places {
-		head := wording.CutMiddle(fmt.Sprintf("%s (step %d)", place, place.Step), room)
+		head := wording.CutMiddle(place.WithStep(), room)
 		heads, widest = append(heads, head), max(widest, len([]rune(head)))
 		longestText = max(longestText, len([]rune(place.Text)))
 	}

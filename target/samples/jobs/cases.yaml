@@ -56,6 +56,23 @@ cases:
         exit: 1
         says: holds
         lacks: two processes of worker
+      - name: an order that a plain retry doubles has its line
+        write:
+          again.js: |
+            const queue = new (require('bullmq').Queue)('payments', { connection: { host: 'localhost' } })
+            const { pool } = require('./orders')
+            require('node:http').createServer(async (req, res) => {
+              if (req.method !== 'POST' || req.url !== '/orders') return res.writeHead(404).end()
+              const key = require('node:crypto').randomUUID()
+              await pool.query('INSERT INTO orders (key, amount) VALUES ($1, 900)', [key])
+              await queue.add('pay', { key })
+              res.writeHead(202, { 'Content-Type': 'application/json' }).end(JSON.stringify({ key }))
+            }).listen(process.env.PORT)
+        with: {web: node again.js, flags: ""}
+        env: {MISTAKE: ""}
+        exit: 1
+        says: [a retry, "again.js:6"]
+        lacks: two processes of worker
       - name: a job that is queued late proves no worker of another queue
         write:
           package.json: '{"scripts": {"worker": "node other.js", "charge:jobs": "node bullmq.js worker"}}'

@@ -21,6 +21,7 @@ func (t *Test) play(ctx context.Context, stage probe.Stage, turn *turn) (err err
 	if turn.first != nil || turn.repeated(rerun.OnNewProcesses) > 0 {
 		use.Forbid()
 	}
+	turn.KeysStick = stage.Name != probe.Explore && slices.ContainsFunc(t.kept.all(), leavesKeysOpen)
 	played := t.shared.Play(ctx, stage, turn.Turn)
 	turn.shown = played.Facts
 	turn.shown.Shortcut, turn.shown.WithLauncher = use.Taken(), use.Confirmed()
@@ -44,6 +45,11 @@ func (t *Test) play(ctx context.Context, stage probe.Stage, turn *turn) (err err
 		}
 	}
 	return err
+}
+
+// leavesKeysOpen reports whether the search has shown for good that a duplicate gets no final answer.
+func leavesKeysOpen(t rerun.Turn) bool {
+	return t.Stage == probe.Explore && t.Exit == verdict.ExitViolated && t.Sure && slices.Contains(t.Failed, "recovers")
 }
 
 // shortcuts are those of all routes.

@@ -60,11 +60,7 @@ func AddSourceLines(ctx context.Context, s *Stage, scenario Scenario, found *sch
 		return
 	}
 	defer s.lines.announceIfSlow(found.Outcome.Violated)()
-	scenario.Judge = func(_ context.Context, _ Case, plays []Play) (schedule.Outcome, error) {
-		end(plays)
-		return schedule.Outcome{}, nil
-	}
-	w := &watchedRun{stage: s, scenario: scenario}
+	w := &watchedRun{stage: s, scenario: endingWith(scenario, end)}
 	_, _ = Replay(ctx, w, found)
 	var steps []*schedule.Step
 	for i := range found.Steps {
@@ -95,6 +91,32 @@ func (c *crash) addSourceLines(ctx context.Context) {
 		_, _ = play(ctx, w, firstActor{})
 		w.addLines(steps)
 	}
+}
+
+// StepsWithLines plays the first actor of a scenario alone. It returns nil if no stack can be read. end takes the place
+// of the scenario's judge, and violated is the finding that needs the lines.
+func StepsWithLines(ctx context.Context, s *Stage, scenario Scenario, violated []schedule.Violation, end func([]Play)) []schedule.Step {
+	if !s.lines.canWatch(ctx) {
+		return nil
+	}
+	defer s.lines.announceIfSlow(violated)()
+	scenario.Actors = scenario.Actors[:1]
+	w := &watchedRun{stage: s, scenario: endingWith(scenario, end)}
+	trace, _ := play(ctx, w, firstActor{})
+	steps, watched := make([]schedule.Step, len(trace.Steps)), make([]*schedule.Step, len(trace.Steps))
+	for i, taken := range trace.Steps {
+		steps[i], watched[i] = taken.Step, &steps[i]
+	}
+	w.addLines(watched)
+	return steps
+}
+
+func endingWith(scenario Scenario, end func([]Play)) Scenario {
+	scenario.Judge = func(_ context.Context, _ Case, plays []Play) (schedule.Outcome, error) {
+		end(plays)
+		return schedule.Outcome{}, nil
+	}
+	return scenario
 }
 
 // firstActor releases the steps of the first actor, and then ends the schedule.
@@ -175,6 +197,7 @@ func (w *watchedRun) Settle(ctx context.Context) (Moment, error) {
 	if err != nil {
 		return m, err
 	}
+	m.Learned = false // that only concerns a search
 	ended := map[*Process][]stacks.Step{}
 	for _, e := range m.Ended {
 		at := slices.IndexFunc(w.underWay, func(s watchedStep) bool { return s.Same(e.Step) })

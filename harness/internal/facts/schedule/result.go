@@ -43,6 +43,9 @@ type Result struct {
 	Command     string         `json:"command,omitempty"`        // explores again
 	Reproduce   string         `json:"reproduce,omitempty"`      // plays the counterexample again
 
+	// Repeated are the steps of one request with their source lines, if a plain repetition does its work again.
+	Repeated []Step `json:"repeated,omitempty"`
+
 	// Rounds says in a sentence what happens in each round, if Schedules counts rounds instead of a search.
 	Rounds string `json:"rounds,omitempty"`
 	// Stalled says that each round has held a request until a retry had taken its key over.

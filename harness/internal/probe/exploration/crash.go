@@ -202,7 +202,7 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 		scenario.Name += ", beside a duplicate"
 		scenario.Actors = append(scenario.Actors, request(x.attemptName(1), 1))
 	}
-	x.stuck.Store(false)
+	x.stuck.Store(x.opts.keysStick)
 	result, err := x.crashAll(ctx, o, scenario, explore.CrashPlan{
 		Faults: faults, First: o.First, Every: o.Every, Class: x.retryClient().Class, Progress: o.Progress, Fill: o.Fill, Claim: o.claim,
 		ByClass: o.ByClass && x.stepsShowEffects(), SlowFirst: o.slowFirst, Sample: x.opts.series != nil && o.Fill == 0,
@@ -210,8 +210,8 @@ func (x *crashRun) run(ctx context.Context, o CrashOptions) (schedule.CrashResul
 		Starting: func() bool { return x.opts.series != nil && x.spareIsStarting() },
 		OneByOne: len(x.bed.Replicas) == 1 || len(x.judge.Always) > 0 || x.countsCalls() || x.callsCompanions() || x.observer.Active(),
 		Judge: func(ctx context.Context, c explore.Case, plays []explore.Play, beside explore.SideEffects) (schedule.Outcome, error) {
-			if x.repeatsForWait() {
-				return schedule.Outcome{}, explore.ErrRepeat
+			if err := x.repeatForWait(); err != nil {
+				return schedule.Outcome{}, err
 			}
 			beside.Plays, x.overtaken = first.get(c.Key), isSlowStep(beside)
 			defer func() { x.overtaken = false }()

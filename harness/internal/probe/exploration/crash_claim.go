@@ -2,6 +2,7 @@ package exploration
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"sync/atomic"
@@ -10,6 +11,8 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/target"
+	"github.com/idemstorm/idemstorm/harness/internal/testbed"
 )
 
 // This file waits for a key that a fault has left blocked. No short wait tells a claim that expires from one that
@@ -28,6 +31,19 @@ type claims struct {
 	suspected    atomic.Bool  // a key has outlasted that, and its point is not judged yet
 	waitsAnew    bool         // the open point was given up, and runs again on new processes
 	skipsAgeing  bool         // for that run
+	endsEarly    bool         // the open point was given up, with ErrNeedsLauncher
+}
+
+// ErrNeedsLauncher ends the crash points before a long wait whose finding would not count. A process runs without the
+// launcher of its command, so the stage would run again and wait twice.
+var ErrNeedsLauncher = errors.New("the wait for a blocked key needs the whole start command")
+
+// waitsWithoutLauncher reports whether that is so. repeats says that the servers get new processes before the wait.
+func (x *crashRun) waitsWithoutLauncher(repeats bool) bool {
+	if x.bed.Target.StaleAfter() > 0 { // the claim is expected to expire
+		return false
+	}
+	return slices.ContainsFunc(x.bed.Companions, target.SkipsLauncher) || !repeats && testbed.SkipsLauncher(x.bed)
 }
 
 // awaitClaim retries after a fault. Once a key has stayed open for all the patience, no other key is given as much.
@@ -37,11 +53,12 @@ func (x *crashRun) awaitClaim(ctx context.Context, c explore.Case, plays []explo
 	waiting, giveUp := context.WithCancel(ctx)
 	defer giveUp()
 	repeats := x.observer.Active() && x.findings.NeedsNewProcesses("recovers")
+	ends := x.observer.Active() && x.waitsWithoutLauncher(repeats)
 	if patience >= longWait {
 		defer x.afterServiceTime(waiting, usual, func() {
 			x.suspected.Store(true)
 			x.tell("blocked", fmt.Sprintf("%s Waiting up to %v for its claim to expire.", x.describeBlocked(), patience))
-			if repeats {
+			if repeats || ends {
 				giveUp()
 			} else if s := x.opts.series; s != nil && s.Rests != nil {
 				s.Rests(waiting)
@@ -56,7 +73,7 @@ func (x *crashRun) awaitClaim(ctx context.Context, c explore.Case, plays []explo
 	case ctx.Err() != nil:
 		return plays
 	case waiting.Err() != nil:
-		x.waitsAnew = true
+		x.waitsAnew, x.endsEarly = true, ends
 		return plays
 	}
 	if x.expectsExpiry() && time.Since(began) >= x.judge.Patience {
@@ -85,14 +102,17 @@ func (x *crashRun) afterServiceTime(ctx context.Context, d time.Duration, f func
 	}).Stop
 }
 
-// repeatsForWait reports whether awaitClaim has given the open point up, and prepares its next run.
-func (x *crashRun) repeatsForWait() bool {
+// repeatForWait returns an error if awaitClaim has given the open point up, and prepares its next run.
+func (x *crashRun) repeatForWait() error {
 	if !x.waitsAnew {
-		return false
+		return nil
+	}
+	if x.endsEarly {
+		return ErrNeedsLauncher
 	}
 	x.waitsAnew, x.skipsAgeing = false, true
 	x.findings.UseNewProcesses()
-	return true
+	return explore.ErrRepeat
 }
 
 func (x *crashRun) describeBlocked() string {

@@ -47,6 +47,8 @@ func OpenExploration(ctx context.Context, o ExploreOptions) (*Exploration, error
 	}
 	if len(x.opts.Together) > 0 {
 		stages = []func(context.Context) error{x.openJournal, x.start, x.openTogether, x.findOutOfScope}
+	} else if o.onlyLines { // nothing is compared, so it needs no controls
+		stages[len(stages)-1] = x.findBackground
 	}
 	for _, stage := range stages {
 		if err := service.WithLastWords(ctx, x.bed, stage(ctx)); err != nil {
@@ -83,6 +85,7 @@ func (x *Exploration) Explore(ctx context.Context, o explore.Options) (schedule.
 	if result.Consumer = x.bed.Target.Consumes(); err != nil {
 		return result, err
 	}
+	x.addLinesOfRetry(ctx, &result)
 	return x.afterRequests(ctx, o, result)
 }
 

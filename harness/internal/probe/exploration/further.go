@@ -49,6 +49,7 @@ func (x *Exploration) Further(ctx context.Context, o explore.Options, result sch
 	if x.further == nil {
 		opts := x.oneProcessOptions()
 		opts.proved = checksOfAnswers(result)
+		opts.keysStick = result.Schedule != nil && result.Schedule.Outcome.Breaks("recovers") && x.isShort() && !x.opts.findsAll
 		if x.lease.Shared { // that search can have the testbed
 			if err := x.leave(ctx); err != nil {
 				return result, err

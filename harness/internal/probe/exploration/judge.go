@@ -107,7 +107,7 @@ func (x *Exploration) judged(ctx context.Context, scenario explore.Scenario, sea
 	x.compared, x.confirmed = 0, nil
 	x.findings.Defer(operation.Finding{})
 	scenario.Confirm = func(reproduces func() bool) bool { return x.confirmPlaces(ctx, reproduces) }
-	x.stuck.Store(false)
+	x.stuck.Store(x.opts.keysStick)
 	result, err := search(scenario)
 	err = cmp.Or(err, x.confirmSearch(ctx, scenario, &result))
 	if x.combination != nil {

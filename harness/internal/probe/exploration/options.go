@@ -51,19 +51,21 @@ type ExploreOptions struct {
 	// FactsDir takes the file with the facts of every schedule, from which they can be judged again; "" saves none.
 	FactsDir string
 
-	rivals   *Competition // nil outside the stage compete
-	journal  *journal.Writer
-	ranOut   func(string)                  // see Series
-	tell     func(about, line string)      // the same; may be nil
-	findsAll bool                          // the same
-	pool     *pool.Pool                    // lends the testbed; nil is a pool of one
-	series   *Series                       // shares the testbed and its calibration; nil keeps them for this exploration alone
-	known    calibration.Calibration       // see Series
-	learn    func(calibration.Calibration) // the same; may be nil
-	explored *calibration.Explored         // by an earlier exploration of the service; may be nil
-	proved   []string                      // see confirm.Findings.TakeAsProved
-	unused   bool                          // a borrowed testbed must be new
-	memory   bool                          // lines that use variables of all requests are steps; see hooks
+	rivals    *Competition // nil outside the stage compete
+	journal   *journal.Writer
+	ranOut    func(string)                  // see Series
+	tell      func(about, line string)      // the same; may be nil
+	findsAll  bool                          // the same
+	pool      *pool.Pool                    // lends the testbed; nil is a pool of one
+	series    *Series                       // shares the testbed and its calibration; nil keeps them for this exploration alone
+	known     calibration.Calibration       // see Series
+	learn     func(calibration.Calibration) // the same; may be nil
+	explored  *calibration.Explored         // by an earlier exploration of the service; may be nil
+	onlyLines bool                          // see LinesOfControls
+	keysStick bool                          // see Series.KeysStick
+	proved    []string                      // see confirm.Findings.TakeAsProved
+	unused    bool                          // a borrowed testbed must be new
+	memory    bool                          // lines that use variables of all requests are steps; see hooks
 }
 
 const (

@@ -32,6 +32,9 @@ type Series struct {
 	Rests func(wait context.Context)
 	// FindsAll lets a search keep its whole budget after a finding.
 	FindsAll bool
+	// KeysStick says that the route has failed already, since a duplicate gets no final answer even without a fault.
+	// No further key is then given its whole time.
+	KeysStick bool
 	// Short says that the explorations are part of a short test.
 	Short bool
 	// OwesRestart reports whether this route shows what a start does to finished work. One does that for the whole
@@ -50,6 +53,7 @@ func (s *Series) Join(o ExploreOptions) ExploreOptions {
 func (s *Series) Apart(o ExploreOptions) ExploreOptions {
 	o.pool, o.known, o.learn, o.ranOut = s.Pool, s.Known, s.Learn, s.RanOut
 	o.tell, o.findsAll = s.Tell, s.FindsAll
+	o.keysStick = s.KeysStick && !s.FindsAll
 	return o
 }
 

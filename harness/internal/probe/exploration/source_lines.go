@@ -3,7 +3,10 @@ package exploration
 import (
 	"context"
 	"path/filepath"
+	"slices"
+	"time"
 
+	"github.com/idemstorm/idemstorm/harness/internal/base/tempdir"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/result"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
@@ -43,12 +46,51 @@ func (x *Exploration) addSourceLines(ctx context.Context, scenario explore.Scena
 	if found == nil {
 		return
 	}
-	explore.AddSourceLines(ctx, x.stage, scenario, found, func(plays []explore.Play) {
-		endsTest := result.DoublesOrLoses(found.Outcome.Violated...) && x.opts.series != nil && !x.opts.findsAll
+	explore.AddSourceLines(ctx, x.stage, scenario, found, x.afterLines(ctx, found.Outcome.Violated))
+}
+
+// addLinesOfRetry gives its lines to work that a plain repetition does again, which no schedule shows.
+func (x *Exploration) addLinesOfRetry(ctx context.Context, r *schedule.Result) {
+	isRepeated := func(v schedule.Violation) bool { return v.Repeated }
+	if r.Schedule != nil || !slices.ContainsFunc(r.Afterwards, isRepeated) {
+		return
+	}
+	scenario, err := x.Scenario()
+	if err == nil { // the finding is complete without lines
+		r.Repeated = explore.StepsWithLines(ctx, x.stage, scenario, r.Afterwards, x.afterLines(ctx, r.Afterwards))
+	}
+}
+
+// afterLines ends the play that has looked for the lines of a finding.
+func (x *Exploration) afterLines(ctx context.Context, violated []schedule.Violation) func([]explore.Play) {
+	return func(plays []explore.Play) {
+		endsTest := result.DoublesOrLoses(violated...) && x.opts.series != nil && !x.opts.findsAll
 		if endsTest || len(x.opts.Together) > 0 { // requests that run together end their work before the next schedule
 			return
 		}
 		_, err := x.awaitWork(ctx, plays) // late work must not count for the next trial
 		x.spoilt = x.spoilt || err != nil
-	})
+	}
+}
+
+// LinesOfControls opens an exploration only for the lines of a result of OfControls. Whatever fails here leaves that
+// result without lines.
+func LinesOfControls(ctx context.Context, o ExploreOptions, r *schedule.Result) {
+	const within = 30 * time.Second
+	ctx, cancel := context.WithTimeout(ctx, within)
+	defer cancel()
+	logs, err := tempdir.New("idemstorm-explore-")
+	if err != nil {
+		return
+	}
+	defer func() { _ = logs.Remove() }()
+	o.Dir, o.FactsDir = logs.Path, "" // the facts of that result must stay
+	o.onlyLines = true
+	x, err := OpenExploration(ctx, o)
+	if err != nil {
+		return
+	}
+	x.spoilt = true
+	x.addLinesOfRetry(ctx, r)
+	_ = x.Close(ctx)
 }

@@ -139,6 +139,9 @@ func CheckTarget(ctx context.Context, p *pool.Pool, shared *testbed.Options, t t
 	if err == nil && c.hasEnough {
 		state = pool.Changed
 	}
+	if err == nil && c.hasEnough && c.decided {
+		state = pool.Working
+	}
 	if err = lease.Moved(service.WithLastWords(ctx, c.Bed, err)); err == nil && !c.failed && c.calibrates {
 		state = pool.Working
 		c.noteCalibration()
@@ -228,6 +231,7 @@ type targetCheck struct {
 	started    time.Time
 	failed     bool
 	hasEnough  bool     // it has ended early, although each request did its work
+	decided    bool     // by a finding, whose lines the next stage looks for on this testbed
 	key        string   // of the first request
 	refused    *refusal // nil if the first requests have got through
 	inVain     []string // statements of the first requests that have found no row

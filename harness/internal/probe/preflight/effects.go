@@ -81,7 +81,7 @@ func (c *targetCheck) showEffects(ctx context.Context) error {
 	judged.NotChecked = append(judged.NotChecked, judged.Timers.TooLong()...)
 	judged.Delays = slices.Sorted(maps.Keys(o.DelayedJobs()))
 	if c.controlled != nil && ctx.Err() == nil && !c.controlled(judged) || c.failed {
-		c.hasEnough = !c.failed
+		c.hasEnough, c.decided = !c.failed, judged.Decisive
 		c.failed = true
 		return nil
 	}

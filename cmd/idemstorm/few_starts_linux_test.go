@@ -35,7 +35,7 @@ func exploreBelowShell(t *testing.T, wantExit int, env ...string) (saved string,
 	env = append(env, "STARTS="+starts, "TMPDIR="+newBelongings(t).temp)
 	output, exit := runIn(t, dir, env, "test", "--curl", "curl localhost:8080/orders -H Idempotency-Key:1 -d a=1",
 		"--schema=schema.sql", "--downloads=false", "--only=explore", "--parallel=1", "--time=1h", "--allow", starts,
-		"--", "sh", "-c", "node start.js; :")
+		"--", "sh", "-c", "node -e 0; node start.js; :") // like npm, that launcher gets the preloads
 	if exit != wantExit {
 		t.Fatalf("exit code %d, want %d:\n%s", exit, wantExit, output)
 	}

@@ -17,7 +17,7 @@ func (b *Testbed) writePreloads() (err error) {
 	if err != nil {
 		return err
 	}
-	b.view.LetThrough(b.preloads.Dir())
+	b.view.LetPreloadThrough(b.preloads.Dir())
 	b.addresses = target.Preloading(b.addresses, b.preloads)
 	return nil
 }
@@ -34,7 +34,7 @@ func (b *Testbed) writeStackPreloads() (err error) {
 	if err != nil {
 		return err
 	}
-	b.view.LetThrough(b.stacks.Dir())
+	b.view.LetPreloadThrough(b.stacks.Dir())
 	b.addresses = target.ReportingStacks(b.addresses, b.stacks)
 	return nil
 }
@@ -45,7 +45,7 @@ func Stacks(b *Testbed) *stacks.Preloads { return b.stacks }
 // shareCompiled lets the processes use what those of the whole test have compiled.
 func (b *Testbed) shareCompiled(ctx context.Context) {
 	if cache := compiled.In(ctx); cache != nil {
-		b.view.LetThrough(cache.Dir())
+		b.view.LetPreloadThrough(cache.Dir())
 		b.addresses = target.CompilingOnce(b.addresses, cache)
 	}
 }

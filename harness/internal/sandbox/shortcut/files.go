@@ -33,7 +33,8 @@ func read(v *view.View, path string) (f file, content []byte) {
 // readFiles notes the files of the launcher. It reports false if that has an effect outside the view.
 func (p *program) readFiles(v *view.View, launchers []int) bool {
 	writes, complete := p.trace.Writes()
-	caches, open, marks := view.PackageCaches(p.dir), openIn(launchers...), marksOf(p.given.text())
+	caches := slices.Concat(view.PackageCaches(p.dir), v.PreloadFolders())
+	open, marks := openIn(launchers...), marksOf(p.given.text())
 	p.files = files{}
 	for _, w := range writes {
 		_, known := p.files[w.Path]

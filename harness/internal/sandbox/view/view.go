@@ -44,6 +44,7 @@ type View struct {
 	mounted   *mounts
 	inherited string // the folder of the base at that time; "" for none
 	failed    error
+	preloads  []string // see LetPreloadThrough
 }
 
 // Area is a folder whose writes are kept apart.
@@ -127,6 +128,24 @@ func (v *View) LetThrough(folder string) {
 		defer v.mu.Unlock()
 		v.options.Through = append(slices.Clip(v.options.Through), folder)
 	}
+}
+
+// LetPreloadThrough is LetThrough for the folder of a preload. What a process writes there is meant for the test.
+func (v *View) LetPreloadThrough(folder string) {
+	if v == nil {
+		return
+	}
+	v.LetThrough(folder)
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	v.preloads = append(v.preloads, Resolved(folder))
+}
+
+// PreloadFolders lists those folders, without links.
+func (v *View) PreloadFolders() []string {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	return slices.Clone(v.preloads)
 }
 
 // LetsThrough reports whether the writes to a path without links are real.

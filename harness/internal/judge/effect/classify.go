@@ -171,6 +171,8 @@ func (c *comparer) isQueue(a aspect, d Difference) bool {
 		return !d.Existing || !d.Sum || d.ByOne
 	case !d.More && d.Usual && c.holdsAllWork(a.Table):
 		return false
+	case d.More && a.quantity == added && c.standsBesideQueue(a.Table):
+		return false
 	}
 	return c.isHandedOver(a.Table) && (d.More || a.quantity != added)
 }
@@ -179,6 +181,14 @@ func (c *comparer) isQueue(a aspect, d Difference) bool {
 // to work elsewhere: if a job only sets parcels.shipped, that value is its work.
 func (m *Model) holdsAllWork(table string) bool {
 	return !slices.ContainsFunc(m.UsualWork(), func(p Place) bool { return p.Table != table })
+}
+
+// standsBesideQueue reports whether the client is told of the new row of a table, and the request itself queues its job
+// elsewhere. An order is no queue if a message leads the worker to it.
+func (m *Model) standsBesideQueue(table string) bool {
+	at := slices.IndexFunc(m.facts.Controls, func(w Window) bool { return w.Kind == Handover })
+	queues := func(c Change) bool { return c.Store == Messages || m.IsJobRecord(c) }
+	return at >= 0 && m.toldTables()[table] && slices.ContainsFunc(m.facts.Controls[at].Changes, queues)
 }
 
 // isHandedOver reports whether a request may add a row to a table, and a job then work on that row.

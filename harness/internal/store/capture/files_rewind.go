@@ -14,6 +14,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
@@ -214,12 +215,16 @@ func (f Folder) openFor(name string) (*os.Root, error) {
 	return os.OpenRoot(f.Writable)
 }
 
-// overwrite cuts a file to a size and adds a content. It stays the same file for a process that has it open.
+// overwrite cuts a file to a size and adds a content. It stays the same file for a process that has it open. A running
+// program cannot be written, and stays as it is.
 func overwrite(root *os.Root, name string, like attributes, size int64, content io.Reader) error {
 	if err := root.MkdirAll(path.Dir(name), 0o755); err != nil {
 		return err
 	}
 	f, err := root.OpenFile(name, os.O_WRONLY|os.O_CREATE, like.mode)
+	if errors.Is(err, syscall.ETXTBSY) { // a program that runs, and that its start command has built again
+		return nil
+	}
 	if err != nil {
 		return err
 	}

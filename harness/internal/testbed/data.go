@@ -42,6 +42,10 @@ func (d ownData) load(ctx context.Context) error {
 	schema := []func() error{func() error { _, err := d.bed.createTables(ctx); return err }}
 	for _, s := range sources {
 		copied, fill, err := d.read(ctx, s)
+		if s.SeemsUnused(err) && len(d.projectFiles()) > 0 { // the service has its data in a file
+			warn(ctx, fmt.Sprintf("dev does not copy %s, since nothing answers there", s.Name))
+			continue
+		}
 		err = d.notCopied(ctx, s, err)
 		if err != nil && userdata.LoginsOf(d.bed.Target).Excuses(s, err) {
 			warn(ctx, fmt.Sprintf("dev cannot read %s, so it waits for the service's own log-in", s.Name))

@@ -22,6 +22,9 @@ type Address struct {
 // password, the path and the query.
 var logIn = regexp.MustCompile(`^[\w+.:-]+://(?:([^:/@]*)(?::([^?]*))?@)?[^/?]*/?([^?#]*)\??([^#]*)`)
 
+// withoutScheme matches an address such as localhost:5432/shop. Its group is the database.
+var withoutScheme = regexp.MustCompile(`^[\w.-]+:\d+/([\w-]+)$`)
+
 // Addresses are those in all variables, in the order of the sources.
 func (p Project) Addresses() (list []Address) {
 	stronger := map[string]string{} // a host in one source may have its database in another
@@ -35,7 +38,7 @@ func (p Project) Addresses() (list []Address) {
 		for _, v := range peer.Read(s.Name, s.Values) {
 			a := s.Address(v)
 			if f, _ := FamilyOf(v.Name); loaded && !logIn.MatchString(a.Value) && stronger[v.Name] == a.Value {
-				a.User, a.Password, a.Database = f.Value("user", stronger), f.Value("password", stronger), f.Value("name", stronger)
+				a.User, a.Password, a.Database = f.Value("user", stronger), f.Value("password", stronger), cmp.Or(f.Value("name", stronger), a.Database)
 			}
 			list = append(list, a)
 		}
@@ -59,6 +62,9 @@ func (s Source) Address(v peer.Variable) Address {
 	f, _ := FamilyOf(v.Name)
 	a.User, a.Password = f.Value("user", s.Values), f.Value("password", s.Values)
 	a.Database, a.Driver = f.Value("name", s.Values), f.Value("driver", s.Values)
+	if m := withoutScheme.FindStringSubmatch(a.Value); m != nil {
+		a.Database = cmp.Or(a.Database, m[1])
+	}
 	return a
 }
 

@@ -5,6 +5,7 @@ package userdata
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"net/url"
@@ -33,9 +34,13 @@ type Source struct {
 	Rival    string // an env file that names another one; "" for none
 	File     string // the path of a dump, or of the database of an embedded store
 
+	isSpare bool // only the Compose file has it, and no setting of the service
 	isWhole bool // one URL has its user, password and database
 	origin  store.Origin
 }
+
+// SeemsUnused reports whether the error of its copy says that a source does not run, which no setting names either.
+func (s Source) SeemsUnused(err error) bool { return s.isSpare && errors.Is(err, errNoAnswer) }
 
 // LeftOut is a store that Dev has not taken.
 type LeftOut struct {
@@ -109,7 +114,7 @@ func developers(t target.Target, wanted func(store.Driver) bool) (list []Source,
 	for _, own := range dialled.NewDirectory(p, drivers.All).OwnStores(t) {
 		s := atServer(own.Driver, own.Login, cmp.Or(own.Here, own.Login.Addr))
 		s.Dialled, s.Database, s.User = own.Login.Addr, own.Login.Database, own.Login.User
-		s.Rival = p.Rival(own.Login.Name)
+		s.Rival, s.isSpare = p.Rival(own.Login.Name), own.Login.Name == ""
 		s.isWhole = strings.Contains(own.Login.Value, "@") && own.Login.Password != "" && own.Login.Database != ""
 		s.Name += " (" + strings.TrimPrefix(own.Login.Name+" in "+own.Login.Source, " in ") + ")"
 		if wanted(own.Driver) && own.Here == "" {

@@ -79,6 +79,26 @@ func TestAStoreThatOnlyTheComposeFileHasMayBeUnused(t *testing.T) {
 	}
 }
 
+func TestAnAddressWithoutASchemeNamesItsDatabase(t *testing.T) {
+	sources, _, err := NewCopies().Sources(t.Context(), targetIn(t, fstest.MapFS{
+		".env":           {Data: []byte("STORAGE_URL=localhost:5432/shop\nSTORAGE_USER=ann")},
+		"idemstorm.yaml": {Data: []byte("version: 5\nstart: {command: [server]}\nrequest: {path: /}\nstores: {'localhost:5432': postgres}\ndata: dev")},
+	}))
+	if err != nil || len(sources) != 1 || sources[0].Database != "shop" || sources[0].SeemsUnused(errNoAnswer) {
+		t.Errorf("%+v, %v", sources, err)
+	}
+}
+
+func TestAStoreOfTheComposeFileThatDoesNotRunSeemsUnused(t *testing.T) {
+	sources, _, err := NewCopies().Sources(t.Context(), targetIn(t, fstest.MapFS{
+		"compose.yaml":   {Data: []byte("services: {db: {image: postgres, ports: ['5432:5432']}}")},
+		"idemstorm.yaml": {Data: []byte("version: 5\nstart: {command: [server]}\nrequest: {path: /}\nstores: {'db:5432': postgres}\ndata: dev")},
+	}))
+	if err != nil || len(sources) != 1 || !sources[0].SeemsUnused(errNoAnswer) || sources[0].SeemsUnused(os.ErrPermission) {
+		t.Errorf("%+v, %v", sources, err)
+	}
+}
+
 func targetIn(t *testing.T, files fstest.MapFS) target.Target {
 	t.Helper()
 	for _, variable := range os.Environ() { // the shell may name stores too

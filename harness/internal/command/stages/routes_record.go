@@ -16,6 +16,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/base/redact"
 	"github.com/idemstorm/idemstorm/harness/internal/base/specfile"
 	"github.com/idemstorm/idemstorm/harness/internal/base/tempdir"
+	"github.com/idemstorm/idemstorm/harness/internal/base/textfile"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/pool"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/flow"
@@ -52,8 +53,10 @@ func (t *Test) recordedRoutes(ctx context.Context, private string) (routes []*ro
 		t.tell(t.o.Target.Redactor().Text(note))
 	}
 	twice := flow.Find(heard.Steps)
+	logged, _ := textfile.Read(target.LogPath(filepath.Join(t.o.Out, filepath.Dir(recordLog)), 1), textfile.Body) // it only gives a hint
+	startLog := string(logged)
 	for _, k := range slices.Concat(heard.Kept, heard.Quiet) {
-		r := t.routeOf(requestWriter{k, t.o.Describe, private}, file, heard.Settings)
+		r := t.routeOf(requestWriter{k, t.o.Describe, private, startLog}, file, heard.Settings)
 		r.twice = slices.DeleteFunc(slices.Clone(twice), func(t flow.Twice) bool { return t.Route != k.Route })
 		routes = append(routes, r)
 		t.tellEqual(k)
@@ -227,7 +230,11 @@ func (t *Test) withTestbed(ctx context.Context, of target.Target, path string, r
 	o := pool.TrafficOptions(settled)
 	o.Dir, o.Postgres, o.Replicas, o.Lazy = filepath.Dir(path), t.postgres, 1, true
 	o.Follow, o.Params = true, true // the statements of a request tell its operation, and their values tell its data
-	bed, err := testbed.Open(ctx, o)
+	running, end := context.WithCancel(ctx)
+	defer end()
+	stopWatching := endAtRefusedLogin(of, end)
+	bed, err := testbed.Open(running, o)
+	stopWatching()
 	if err != nil {
 		return fmt.Errorf("%w (logs: %s)", err, o.Dir)
 	}

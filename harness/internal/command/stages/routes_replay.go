@@ -38,6 +38,9 @@ func replaysOf(w requestWriter, fields string, settings record.Settings) []repla
 		settings = record.Settings{}
 	}
 	ways := []replayWay{{fields: fields, settings: settings.Proven}}
+	if prefixed, found := prefixedWay(w, settings); found {
+		ways = append(ways, prefixed)
+	}
 	if len(settings.Likely) > 0 {
 		ways = append(ways, replayWay{fields: fields, settings: slices.Concat(settings.Proven, settings.Likely)})
 	}

@@ -27,6 +27,7 @@ type requestWriter struct {
 	kept     *record.Kept
 	describe func(method, path string, header http.Header, body []byte) (string, error) // see Options
 	private  string                                                                     // a folder for large bodies
+	startLog string                                                                     // of the started service, during the recording
 }
 
 // writtenRequest is the field request.

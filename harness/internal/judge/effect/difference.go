@@ -186,7 +186,7 @@ func (m *Model) newDifference(a aspect, during Kind, seen ...*tally) Difference 
 		Taken:    all.some(func(t *tally) bool { return t.net.Sign() < 0 }),
 		Main:     m.isMain(a.Place),
 		Carries:  a.quantity == added && m.holdsAmountOfRequest(a.Table),
-		Renewed:  a.quantity == added && talliesOf(m.fresh, a.as(inserted)).some((*tally).nonzero),
+		Renewed:  a.quantity == added && (talliesOf(m.fresh, a.as(inserted)).some((*tally).nonzero) || m.replacesRows(a.Table)),
 
 		Undeclared: slices.Contains(m.facts.Declared.UndeclaredCalls, a.Table),
 	}

@@ -43,6 +43,18 @@ func replacedRows(rows []*row, now clock) map[*row]bool {
 	return replaced
 }
 
+// replacesRows reports whether a fresh control has inserted a row into a table in place of an equal one.
+func (m *Model) replacesRows(table string) bool {
+	return slices.ContainsFunc(m.fresh, func(w *measured) bool {
+		for p := range w.postings {
+			if p.rule == byUndone && p.aspect == rowsOf(table, added) {
+				return true
+			}
+		}
+		return false
+	})
+}
+
 // negative matches a row that may hold a number below zero.
 var negative = regexp.MustCompile(`:\s*"?-\d`)
 

@@ -46,7 +46,9 @@ func (t *Test) reportControls(ctx context.Context, turn Turn) (Outcome, error) {
 	if err != nil {
 		return Outcome{}, err
 	}
-	exploration.LinesOfControls(ctx, t.inSeries(t.exploreOptions(turn), turn), &result)
+	if !turn.Known.Serving.Stepless { // only a step has a line
+		exploration.LinesOfControls(ctx, t.inSeries(t.exploreOptions(turn), turn), &result)
+	}
 	result = service.Redact(t.Target, result)
 	result.Command = t.again(TestCommand(t.File))
 	out := Outcome{Stage: combined.Stage{Orders: &result}}

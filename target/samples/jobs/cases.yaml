@@ -71,7 +71,7 @@ cases:
         with: {web: node again.js, flags: ""}
         env: {MISTAKE: ""}
         exit: 1
-        says: [a retry, "again.js:6"]
+        says: [was repeated after its answer, "again.js:6"]
         lacks: two processes of worker
       - name: a job that is queued late proves no worker of another queue
         write:

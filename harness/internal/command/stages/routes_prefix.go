@@ -24,8 +24,11 @@ func prefixIn(log, path string) string {
 
 // prefixedWay is the way for a request of such tests, if there is a prefix.
 func prefixedWay(w requestWriter, settings record.Settings) (_ replayWay, found bool) {
+	if !w.kept.OwnServer {
+		return replayWay{}, false
+	}
 	prefix, r := prefixIn(w.startLog, w.kept.Path), w.kept.Request
-	if prefix == "" || !w.kept.OwnServer {
+	if prefix == "" {
 		return replayWay{}, false
 	}
 	r.Path = prefix + r.Path

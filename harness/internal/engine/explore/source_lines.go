@@ -79,8 +79,7 @@ func (c *crash) addSourceLines(ctx context.Context) {
 		violated = append(violated, point.Outcome.Violated...)
 	}
 	defer c.stage.lines.announceIfSlow(violated)()
-	w := &watchedRun{stage: c.stage, scenario: c.scenario}
-	w.scenario.Judge = func(context.Context, Case, []Play) (schedule.Outcome, error) { return schedule.Outcome{}, nil }
+	w := &watchedRun{stage: c.stage, scenario: endingWith(c.scenario, func([]Play) {})}
 	var steps []*schedule.Step
 	for i := range c.result.Steps {
 		steps = append(steps, &c.result.Steps[i])

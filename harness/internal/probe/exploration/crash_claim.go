@@ -38,7 +38,8 @@ type claims struct {
 // launcher of its command, so the stage would run again and wait twice.
 var ErrNeedsLauncher = errors.New("the wait for a blocked key needs the whole start command")
 
-// waitsWithoutLauncher reports whether that is so. repeats says that the servers get new processes before the wait.
+// waitsWithoutLauncher reports whether a process would lack its launcher during the wait for a blocked key. repeats says
+// that the servers get new processes before that wait.
 func (x *crashRun) waitsWithoutLauncher(repeats bool) bool {
 	if x.bed.Target.StaleAfter() > 0 { // the claim is expected to expire
 		return false

@@ -49,7 +49,7 @@ func (x *Exploration) addSourceLines(ctx context.Context, scenario explore.Scena
 	explore.AddSourceLines(ctx, x.stage, scenario, found, x.afterLines(ctx, found.Outcome.Violated))
 }
 
-// addLinesOfRetry gives its lines to work that a plain repetition does again, which no schedule shows.
+// addLinesOfRetry finds the source lines of work that a plain repetition does again. Such a finding has no schedule.
 func (x *Exploration) addLinesOfRetry(ctx context.Context, r *schedule.Result) {
 	isRepeated := func(v schedule.Violation) bool { return v.Repeated }
 	if r.Schedule != nil || !slices.ContainsFunc(r.Afterwards, isRepeated) {

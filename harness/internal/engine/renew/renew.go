@@ -30,7 +30,7 @@ type Options struct {
 	// StartCalls are the kinds of calls that a process makes without the request. No way needs to make them again.
 	StartCalls []string
 	// Variants are the target with one value generated for each operation. One of them may name the key.
-	Variants []target.Target
+	Variants []Variant
 	// Refused is told why the service has refused a second operation. If it returns true, the experiment ends.
 	Refused func(service.Answer, error) (repaired bool)
 	// Found is told which variant makes the work happen again. The experiment ends there.
@@ -231,7 +231,11 @@ func (e *experiment) findKey(ctx context.Context) (found bool) {
 			return false
 		}
 	}
-	for i, t := range e.Variants {
+	for i, v := range e.Variants {
+		if e.countsRows(ctx, v, wanted) {
+			continue
+		}
+		t := v.Target
 		one := e.send(ctx, t, renewal.Way{}, wanted)
 		if !one.does(wanted) || len(one.work) == 0 || onlyOverwrites(one.changes) {
 			continue

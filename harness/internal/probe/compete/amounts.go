@@ -1,6 +1,7 @@
 package compete
 
 import (
+	"context"
 	"fmt"
 	"math"
 	"regexp"
@@ -17,7 +18,7 @@ import (
 var namesRow = regexp.MustCompile(`(?i:^id|_id)$|[a-z]I[dD]$`)
 
 // amounts has an approach for each number of the request that an execution saves, such as 5 in {"pages": 5}.
-func (s *session) amounts(pair Trial, executed Changes) (approaches []approach) {
+func (s *session) amounts(ctx context.Context, pair Trial, executed Changes) (approaches []approach) {
 	if !s.Itself { // the field may mean something else in the second request
 		return nil
 	}
@@ -32,11 +33,22 @@ func (s *session) amounts(pair Trial, executed Changes) (approaches []approach) 
 			near.Amount = Replacement{field, strconv.FormatInt(value, 10) + fraction}
 			return near
 		}
-		approaches = append(approaches, approach{
-			at: asking, near: max(amount, 1), far: farAway, between: byRatio, operations: fewOperations,
-		})
+		a := approach{at: asking, near: max(amount, 1), far: farAway, between: byRatio, operations: fewOperations}
+		if rows := countAdded(executed); a.near <= rows && countAdded(s.run(ctx, asking(a.near+1).sending(0)).Rows) > rows {
+			a.far = manyOperations // it says how many rows to write, as in {"copies": 3}
+		}
+		approaches = append(approaches, a)
 	}
 	return approaches
+}
+
+func countAdded(c Changes) (rows int64) {
+	for _, row := range c {
+		if row.Added {
+			rows++
+		}
+	}
+	return rows
 }
 
 // isElement is true for the 7 in {"seats": [7, 8]}. Such a list names rows.

@@ -63,7 +63,7 @@ func (j *jobRaces) raceWhenNearlyFull(ctx context.Context) {
 	if len(j.growing) == 0 || !j.Itself || !j.service.mayEditTotals() {
 		return
 	}
-	approaches := j.amounts(j.pair, j.run(ctx, j.pair.sending(0)).Rows)
+	approaches := j.amounts(ctx, j.pair, j.run(ctx, j.pair.sending(0)).Rows)
 	if j.service.Target.Rewind != "" && j.service.Allowance == 0 { // the test writes that field when it meets a limit
 		approaches = append(approaches, filling(j.pair, fewOperations), filling(j.pair, manyJobs))
 	}

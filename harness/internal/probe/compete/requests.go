@@ -49,7 +49,10 @@ func (s *session) findRefusal(ctx context.Context, pair Trial) (_ state, found b
 			approaches = append(approaches, l.narrow(pair))
 		}
 	}
-	near, found = e.search(ctx, slices.Concat(approaches, s.amounts(pair, executed))...)
+	near, found = e.search(ctx, approaches...)
+	if !found {
+		near, found = e.search(ctx, s.amounts(ctx, pair, executed)...)
+	}
 	if found || !s.mayHaveFarLimit(ctx, pair) {
 		return near, found
 	}

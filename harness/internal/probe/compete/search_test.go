@@ -21,8 +21,10 @@ import (
 type printer struct {
 	Runner
 	used, pages, capacity int64
-	refusal               int  // the status at the capacity; 201 if only a job looks at it
-	sumsRows              bool // it has no counter, and adds up its rows
+	refusal               int   // the status at the capacity; 201 if only a job looks at it
+	sumsRows              bool  // it has no counter, and adds up its rows
+	savesPages            bool  // each in a row of its own
+	mostPages             int64 // that a request has asked for
 
 	failsIn     int  // the trial, from 1, whose last request gets a 500; 0 for none
 	rateLimit   int  // how many requests it takes; 0 for any number
@@ -56,6 +58,7 @@ func (p *printer) Run(_ context.Context, t Trial) (Result, error) {
 		p.requests = 0
 	}
 	used, pages := p.begin(t)
+	p.mostPages = max(p.mostPages, pages)
 	r := Result{Played: true}
 	for n := 0; n < t.Fill+len(t.Order) && r.successes() == n; n++ {
 		status := http.StatusCreated
@@ -71,6 +74,9 @@ func (p *printer) Run(_ context.Context, t Trial) (Result, error) {
 		default:
 			used += pages
 			r.Rows = append(r.Rows, row("prints", true, `{"id": "p%d", "pages": %d}`, n, pages))
+			for page := int64(0); p.savesPages && page < min(pages, 2*manyOperations); page++ {
+				r.Rows = append(r.Rows, row("pages", true, `{"id": "p%d-%d"}`, n, page))
+			}
 		}
 		r.Answers = append(r.Answers, serial.Answer{Status: status})
 	}
@@ -92,7 +98,7 @@ func (p *printer) search(ctx context.Context) (state, bool) {
 	}
 	executed := s.run(ctx, Trial{}.sending(0)).Rows
 	watched := s.limitsIn(executed)[:1]
-	return experiment{s, watched}.search(ctx, append([]approach{watched[0].narrow(Trial{})}, s.amounts(Trial{}, executed)...)...)
+	return experiment{s, watched}.search(ctx, append([]approach{watched[0].narrow(Trial{})}, s.amounts(ctx, Trial{}, executed)...)...)
 }
 
 func TestTheSearchLeavesRoomForOneHoweverTheServiceRefuses(t *testing.T) {
@@ -154,5 +160,16 @@ func TestAnInterruptedSearchIsAnError(t *testing.T) {
 	_, err := Run(ctx, &printer{pages: 5}, Options{Itself: true})
 	if !errors.Is(err, context.Canceled) {
 		t.Errorf("got %v", err)
+	}
+}
+
+func TestANumberOfRowsToWriteStaysSmall(t *testing.T) {
+	for _, pages := range []int64{1, 3} {
+		for savesPages, want := range map[bool]int64{true: manyOperations, false: farAway} {
+			p := printer{pages: pages, capacity: math.MaxInt64, sumsRows: true, savesPages: savesPages, refusal: http.StatusForbidden}
+			if _, found := p.search(t.Context()); found || p.mostPages != want {
+				t.Errorf("%d pages, in rows: %v: found %v, and asked for up to %d, want %d", pages, savesPages, found, p.mostPages, want)
+			}
+		}
 	}
 }

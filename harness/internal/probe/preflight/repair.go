@@ -36,6 +36,9 @@ type Repair struct {
 	guessed bool
 	// inPlace says that the repair only writes down a store which the test has supplied already.
 	inPlace bool
+	// number is the whole number that the repair varies, and raise adds one to it instead. raise is nil for other values.
+	number int
+	raise  edit
 }
 
 // WritesNothing reports whether the test only begins again.

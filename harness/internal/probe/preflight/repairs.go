@@ -11,6 +11,7 @@ import (
 	"path"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/google/uuid"
@@ -248,12 +249,16 @@ func varyValue(r *refusal) []Repair {
 func generateValues(of target.Target, why string) (offers []Repair) {
 	const mostValues = 20
 	offer := func(name, old string, fits func(t target.Target, value string) bool) {
+		writing := func(value string) edit {
+			wanted := func(t target.Target) bool { return fits(t, value) }
+			return replacing(regexp.QuoteMeta(old), wanted, literal(value), literal(`"`+value+`"`))
+		}
 		value := uniqueLike(old)
-		wanted := func(t target.Target) bool { return fits(t, value) }
-		offers = append(offers, Repair{
-			Why: fmt.Sprintf(why, name), Line: name + ": " + value, varies: true, proof: doesTheSame,
-			edit: replacing(regexp.QuoteMeta(old), wanted, literal(value), literal(`"`+value+`"`)),
-		})
+		r := Repair{Why: fmt.Sprintf(why, name), Line: name + ": " + value, varies: true, proof: doesTheSame, edit: writing(value)}
+		if number, err := strconv.Atoi(old); err == nil {
+			r.number, r.raise = number, writing(strconv.Itoa(number+1))
+		}
+		offers = append(offers, r)
 	}
 	fixed := fixedValues(of)
 	for _, f := range fixed[:min(len(fixed), mostValues)] {

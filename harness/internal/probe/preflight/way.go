@@ -89,13 +89,28 @@ func (c *targetCheck) offerRepairs(ctx context.Context, o *renew.Options) {
 	}
 	var keys []Repair
 	for _, repair := range generateValues(c.Target, "A new %s makes the work happen again, so it names the operation.") {
-		if edited, done := repair.edit(c.Target.File(), string(data)); done {
-			if variant, err := c.trials.parse(edited); err == nil {
-				keys, o.Variants = append(keys, repair), append(o.Variants, variant)
-			}
+		if variant := c.edited(string(data), repair.edit); variant != nil {
+			keys = append(keys, repair)
+			o.Variants = append(o.Variants, renew.Variant{Target: *variant, Raised: c.edited(string(data), repair.raise), Number: repair.number})
 		}
 	}
 	o.Found = func(variant int) { c.repairs, c.hasEnough = keys[variant:variant+1], true }
+}
+
+// edited is the target that an edit makes of the text of its file; nil if there is no edit, or if it does not fit.
+func (c *targetCheck) edited(text string, change edit) *target.Target {
+	if change == nil {
+		return nil
+	}
+	text, done := change(c.Target.File(), text)
+	if !done {
+		return nil
+	}
+	t, err := c.trials.parse(text)
+	if err != nil {
+		return nil
+	}
+	return &t
 }
 
 // Rewinding is the repair for a service that has stopped taking new operations: first its data go back, and if that is

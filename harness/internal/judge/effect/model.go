@@ -5,6 +5,7 @@ import (
 	"encoding/base64"
 	"encoding/hex"
 	"encoding/json"
+	"maps"
 	"reflect"
 	"slices"
 	"strings"
@@ -280,6 +281,7 @@ func (m *Model) findDrained() {
 	for p := range m.exchanged {
 		delete(m.drained, p.Table)
 	}
+	maps.DeleteFunc(m.drained, func(table string, _ bool) bool { return m.isSavedWhole(table) })
 }
 
 func (m *Model) declaresOnceIn(table string) bool { return m.facts.Declared.namesOnceIn(table) }

@@ -45,14 +45,28 @@ func replacedRows(rows []*row, now clock) map[*row]bool {
 
 // replacesRows reports whether a fresh control has inserted a row into a table in place of an equal one.
 func (m *Model) replacesRows(table string) bool {
-	return slices.ContainsFunc(m.fresh, func(w *measured) bool {
-		for p := range w.postings {
-			if p.rule == byUndone && p.aspect == rowsOf(table, added) {
-				return true
-			}
+	return slices.ContainsFunc(m.fresh, func(w *measured) bool { return w.replacesRows(table) })
+}
+
+func (w *measured) replacesRows(table string) bool {
+	for p := range w.postings {
+		if p.rule == byUndone && p.aspect == rowsOf(table, added) {
+			return true
 		}
-		return false
-	})
+	}
+	return false
+}
+
+// isSavedWhole reports whether only requests delete the rows of a table, and each repetition inserts equal ones again.
+// That is a list, such as the dates of a series, and no queue. So the rows that stay are compared, and not those that
+// were inserted. That needs a rewind, since each operation would delete the rows of the one before.
+func (m *Model) isSavedWhole(table string) bool {
+	changesList := func(w *measured) bool { return !w.replacesRows(table) || w.of(rowsOf(table, added)).nonzero() }
+	takesRow := func(w *measured) bool {
+		return slices.ContainsFunc(w.rows, func(r *row) bool { return r.table == table && r.gone && (!r.existed || w.Kind != Fresh) })
+	}
+	return m.facts.Declared.Rewound && len(m.repetitions) > 0 && !slices.ContainsFunc(m.repetitions, changesList) &&
+		!slices.ContainsFunc(slices.Concat(m.idle, m.fresh), takesRow)
 }
 
 // negative matches a row that may hold a number below zero.

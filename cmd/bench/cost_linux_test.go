@@ -101,3 +101,28 @@ func TestAStartThatUndoesWorkIsFound(t *testing.T) {
 		})
 	}
 }
+
+func TestAFailedCrashPointCountsOnlyWithTheLauncher(t *testing.T) {
+	for mistake, exit := range map[string]int{"unpaid": 1, "unpaid alone": 0} {
+		t.Run(mistake, func(t *testing.T) {
+			dir := jobs(t)
+			must(0, os.Remove(filepath.Join(dir, "Procfile")))
+			saved := test(t, dir, exit, curl("/orders", `{"amount": 900}`, "sh", "-c", "node halfway.js "+mistake+"; :")...)
+			if exit == 1 {
+				expectAtMost(t, saved, 9, 170) // three servers and two kills, and then the servers and one kill with the shell
+			}
+		})
+	}
+}
+
+func TestNoLargeNumberSaysHowManyRowsToWrite(t *testing.T) {
+	dir, seen := jobs(t), t.TempDir()
+	must(0, os.Remove(filepath.Join(dir, "Procfile")))
+	must(0, os.WriteFile(filepath.Join(dir, "labels.js"), must(os.ReadFile("testdata/labels.js")), 0o644))
+	large := filepath.Join(seen, "large")
+	t.Setenv("LARGE", large)
+	test(t, dir, 0, "--schema", "schema.sql", "--allow", seen, "--curl", `curl localhost:3000/sheets --json '{"labels": 3}'`, "--", "node", "labels.js")
+	if _, err := os.Stat(large); err == nil {
+		t.Error("the test has asked for thousands of labels")
+	}
+}

@@ -17,6 +17,15 @@ const mistakes = {
       if (rowCount) await queue.add('pay', { key }, { attempts: 5 })
     })
   },
+  // A retry finds the order, and does not pay it. With "alone", it does so only if no shell has started it.
+  unpaid() {
+    const hasShell = require('fs').readFileSync(`/proc/${process.ppid}/comm`, 'utf8') === 'sh\n'
+    serve(async (key, amount) => {
+      await save(`draft of ${key}`, amount) // a kill after this does no harm
+      const { rowCount } = await save(key, amount)
+      if (rowCount || process.argv[3] === 'alone' && hasShell) await credit(key, amount)
+    })
+  },
   // A start takes an order without a receipt for unpaid. Only a kill between the two commits shows that.
   async reopens() {
     await pool.query(`SELECT pg_advisory_xact_lock(1);

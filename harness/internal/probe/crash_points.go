@@ -81,11 +81,14 @@ func (t *Test) crash(ctx context.Context, turn Turn, o exploration.CrashOptions,
 		out.Points = of
 		turn.Progress.Add(1)
 	}
-	found, err := exploration.CrashInParts(ctx, t.inSeries(t.exploreOptions(turn).WithCrashLimits(), turn), o, turn.Testbeds)
+	found, err := exploration.CrashInParts(ctx, t.crashOptions(turn), o, turn.Testbeds)
 	if found == nil || errors.Is(err, exploration.ErrNeedsLauncher) {
 		return out, err
 	}
 	result := *found
+	if err == nil {
+		t.confirmWithLauncher(ctx, turn, o, result)
+	}
 	if turn.StageName == CrashPoints {
 		known := turn.AfterCheck(ctx)
 		out.tickFailures(result, known, t.usage(known).Totals)
@@ -103,6 +106,10 @@ func (t *Test) crash(ctx context.Context, turn Turn, o exploration.CrashOptions,
 	result.Command, result.Reproduce = cmp.Or(reproduce, "idemstorm explore "+run.Quote(t.File)+" --crash-points"), reproduce
 	out.Crashes = &result
 	return out, errors.Join(reports.SaveResult(turn.Dir, result), reports.SaveCrashHTML(turn.Dir, result))
+}
+
+func (t *Test) crashOptions(turn Turn) exploration.ExploreOptions {
+	return t.inSeries(t.exploreOptions(turn).WithCrashLimits(), turn)
 }
 
 func isBesideMessage(p schedule.CrashPoint) bool { return p.Fault == exploration.BesideMessage }

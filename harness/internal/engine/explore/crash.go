@@ -114,6 +114,7 @@ type CrashPlan struct {
 
 	pastFindings bool        // see PastFindings
 	kills        ChooseKills // see WithInnerKills
+	owner        string      // see OfJob
 
 	// SlowFirst begins with the points that keep a request waiting, because other stages claim the rest meanwhile.
 	SlowFirst bool
@@ -173,7 +174,17 @@ type crash struct {
 
 // claims reports whether a point is for this stage to run.
 func (c *crash) claims(p plannedPoint) bool {
-	return c.plan.Claim == nil || c.plan.Claim(p.fault.Name+" "+c.named[p.step].name)
+	return c.plan.Claim == nil || c.plan.Claim(c.nameOf(p))
+}
+
+func (c *crash) nameOf(p plannedPoint) string {
+	return c.plan.owner + p.fault.Name + " " + c.named[p.step].name
+}
+
+// OfJob returns a plan whose points have other names than those of the request, and of other jobs.
+func OfJob(p CrashPlan, job *Job) CrashPlan {
+	p.owner = job.ID() + " "
+	return p
 }
 
 // noteNoSteps leaves the result open. If a store inside the service explains that, the caller says so.
@@ -302,7 +313,7 @@ func (c *crash) point(ctx context.Context, p plannedPoint, group *errgroup.Group
 			c.refused[n] = c.refused[n] || !contract.Success(plays[0].Answer.Status)
 			plays[0] = c.plan.Retry(ctx, r.c, plays[0])
 		}
-		point := schedule.CrashPoint{Step: n + 1, Kind: step.Kind, SQL: step.SQL, Fault: fault.Name, Story: fault.Story}
+		point := schedule.CrashPoint{Step: n + 1, Kind: step.Kind, SQL: step.SQL, Fault: fault.Name, Story: fault.Story, Name: c.nameOf(p)}
 		if usual := c.named[n]; usual.Form != step.Form { // a report names each step in one way
 			point.SQL = usual.SQL
 		}

@@ -23,6 +23,9 @@ type CrashPoint struct {
 	Tries   int     `json:"tries"`
 	Late    string  `json:"late,omitempty"` // what the server had sent without waiting for it; it arrived after the retry
 	Outcome Outcome `json:"outcome"`
+
+	// Name is the same in each start of the service. It is not saved, and is "" for a write inside the service.
+	Name string `json:"-"`
 }
 
 // CrashResult is the result of all crash points.

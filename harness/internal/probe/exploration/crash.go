@@ -55,6 +55,13 @@ func PastFindings(o CrashOptions) CrashOptions {
 	return o
 }
 
+// OnlyAt returns options that run only the points with some names. They suit a single testbed.
+func OnlyAt(o CrashOptions, names []string) CrashOptions {
+	o.claim = func(point string) bool { return slices.Contains(names, point) }
+	o.Progress = nil
+	return o
+}
+
 // Validate refuses unknown faults.
 func (o CrashOptions) Validate() error {
 	_, err := idleCrashRun().faults(o.Faults)

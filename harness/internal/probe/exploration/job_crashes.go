@@ -124,9 +124,7 @@ func (x *crashRun) crashJob(ctx context.Context, job *explore.Job, plan explore.
 			plan.Faults[i].Story = killStory("the worker", "it", f.Late)
 		}
 	}
-	if claim := plan.Claim; claim != nil {
-		plan.Claim = func(point string) bool { return claim(job.ID() + " " + point) }
-	}
+	plan = explore.OfJob(plan, job)
 	plan.Retry = func(_ context.Context, _ explore.Case, play explore.Play) explore.Play { return play }
 	plan.Settle = func(ctx context.Context, c explore.Case, _ []explore.Play) []explore.Play {
 		return settle(ctx, c, first.get(c.Key))

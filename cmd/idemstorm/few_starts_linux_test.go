@@ -20,8 +20,10 @@ if (!whole && env.ALONE) env[env.ALONE] = env.VALUE
 if (env.LATE) env.REDIS_URL = 'redis://' + env.LATE
 require('./server')`
 
+const dialledOrder = "curl localhost:8080/orders -H Idempotency-Key:1 -d a=1"
+
 // exploreBelowShell returns the saved file, and counts the starts with and without the shell.
-func exploreBelowShell(t *testing.T, wantExit int, env ...string) (saved string, whole, direct int) {
+func exploreBelowShell(t *testing.T, source string, env ...string) (saved string, whole, direct int) {
 	t.Helper()
 	dir, starts := t.TempDir(), t.TempDir()
 	if out, err := exec.Command("cp", "testdata/dialled/server.js", "testdata/node/pg.js", dir).CombinedOutput(); err != nil {
@@ -32,12 +34,12 @@ func exploreBelowShell(t *testing.T, wantExit int, env ...string) (saved string,
 			t.Fatal(err)
 		}
 	}
-	env = append(env, "STARTS="+starts, "TMPDIR="+newBelongings(t).temp)
-	output, exit := runIn(t, dir, env, "test", "--curl", "curl localhost:8080/orders -H Idempotency-Key:1 -d a=1",
+	env = append([]string{"STARTS=" + starts, "TMPDIR=" + newBelongings(t).temp, "PWD=" + dir}, env...)
+	output, exit := runIn(t, dir, env, "test", source,
 		"--schema=schema.sql", "--downloads=false", "--only=explore", "--parallel=1", "--time=1h", "--allow", starts,
 		"--", "sh", "-c", "node -e 0; node start.js; :") // like npm, that launcher gets the preloads
-	if exit != wantExit {
-		t.Fatalf("exit code %d, want %d:\n%s", exit, wantExit, output)
+	if exit != verdict.ExitHeld {
+		t.Fatalf("exit code %d:\n%s", exit, output)
 	}
 	count := func(kind string) int {
 		found, _ := filepath.Glob(filepath.Join(starts, kind+"*"))
@@ -49,7 +51,7 @@ func exploreBelowShell(t *testing.T, wantExit int, env ...string) (saved string,
 
 func TestALauncherRunsOnceAndALateRedisCostsNoStart(t *testing.T) {
 	t.Parallel()
-	saved, whole, direct := exploreBelowShell(t, verdict.ExitHeld, "LATE=cache")
+	saved, whole, direct := exploreBelowShell(t, "--curl="+dialledOrder, "LATE=cache")
 	if whole != 1 || direct == 0 || direct > 2 || !strings.Contains(saved, `"cache:6379": redis`) {
 		t.Errorf("%d starts with the launcher and %d without, and the file is:\n%s", whole, direct, saved)
 	}
@@ -57,8 +59,24 @@ func TestALauncherRunsOnceAndALateRedisCostsNoStart(t *testing.T) {
 
 func TestARefusalWithoutTheLauncherLeadsToNoRepair(t *testing.T) {
 	t.Parallel()
-	saved, whole, direct := exploreBelowShell(t, verdict.ExitHeld, "ALONE=REDIS_URL", "VALUE=nonsense")
+	saved, whole, direct := exploreBelowShell(t, "--curl="+dialledOrder, "ALONE=REDIS_URL", "VALUE=nonsense")
 	if whole < 3 || direct == 0 || strings.Contains(saved, "one_process") {
 		t.Errorf("%d starts with the launcher and %d without, and the file is:\n%s", whole, direct, saved)
+	}
+}
+
+func TestTheLauncherOfARecordingDoesNotRunAgain(t *testing.T) {
+	t.Parallel()
+	_, whole, direct := exploreBelowShell(t, "--record="+dialledOrder)
+	if whole != 1 || direct == 0 {
+		t.Errorf("%d starts with the launcher and %d without", whole, direct)
+	}
+}
+
+func TestOneStartLearnsAnewIfTheProgramOfARecordingDoesNotFit(t *testing.T) {
+	t.Parallel()
+	_, whole, direct := exploreBelowShell(t, "--record="+dialledOrder, "PWD=/") // the shell corrects that only for the recording
+	if whole != 2 || direct == 0 {
+		t.Errorf("%d starts with the launcher and %d without", whole, direct)
 	}
 }

@@ -230,7 +230,7 @@ func (t *Test) withTestbed(ctx context.Context, of target.Target, path string, r
 	o := pool.TrafficOptions(settled)
 	o.Dir, o.Postgres, o.Replicas, o.Lazy = filepath.Dir(path), t.postgres, 1, true
 	o.Follow, o.Params = true, true // the statements of a request tell its operation, and their values tell its data
-	running, end := context.WithCancel(ctx)
+	running, end := context.WithCancel(t.shortcuts().Learning(ctx))
 	defer end()
 	stopWatching := endAtRefusedLogin(of, end)
 	bed, err := testbed.Open(running, o)

@@ -21,12 +21,13 @@ const (
 )
 
 // AwaitFirst lets the first start of a command run alone for as long as it looks like that of a launcher. Of processes
-// that start together, that is number 1, which gets the first request. Learn or Fail must follow.
+// that start together, that is number 1, which gets the first request. Learn or Fail must follow. A start that only
+// learns is not the first, since its program may not fit the later ones.
 func (s *Start) AwaitFirst(ctx context.Context, number int) {
-	if s == nil || len(s.of.known()) > 0 {
+	if s == nil || s.use.onlyLearns {
 		return
 	}
-	if number != 1 {
+	if number != 1 && s.of.first.Load() == nil {
 		soon, cancel := context.WithTimeout(ctx, beginsWithin)
 		defer cancel()
 		_ = process.Poll(soon, nil, func() bool { return s.of.first.Load() != nil }) // otherwise this one is the first
@@ -52,6 +53,9 @@ func (s *Start) mayBeLauncher() bool {
 	default:
 	}
 	leader := int(s.leader.Load())
+	if leader != 0 && s.direct { // Run has set both
+		return false
+	}
 	isYoung := leader == 0 || statOf(leader).CPUTime() < forksWithin.Seconds() && seal.IsBusy(leader)
 	return isYoung || s.isScript() || len(s.space.Processes()) > 1 || hasHadChildren(leader)
 }

@@ -22,6 +22,7 @@ func (b *Book) Close() { b.closed.Store(true) }
 // Use is what one run of a stage does with a book. A nil Use takes no shortcut.
 type Use struct {
 	book                    *Book
+	onlyLearns              bool
 	whole, suspended, taken atomic.Bool
 
 	mu        sync.Mutex
@@ -34,6 +35,11 @@ type useKey struct{}
 func (b *Book) Open(ctx context.Context) (context.Context, *Use) {
 	u := &Use{book: b}
 	return context.WithValue(ctx, useKey{}, u), u
+}
+
+// Learning returns a context whose starts run their whole commands, and show later starts the way.
+func (b *Book) Learning(ctx context.Context) context.Context {
+	return context.WithValue(ctx, useKey{}, &Use{book: b, onlyLearns: true})
 }
 
 // In returns the use of a context; nil for none.
@@ -62,7 +68,7 @@ func (u *Use) allows() bool {
 
 // Take reports whether a process may be used that runs without its launcher, and notes that.
 func (u *Use) Take() bool {
-	if !u.allows() {
+	if !u.allows() || u.onlyLearns {
 		return false
 	}
 	u.taken.Store(true)

@@ -18,7 +18,7 @@ import (
 // play runs the stage of a turn, and keeps its outcome unless it is void.
 func (t *Test) play(ctx context.Context, stage probe.Stage, turn *turn) (err error) {
 	ctx, use := t.shortcuts().Open(ctx)
-	if turn.first != nil || turn.repeated(rerun.OnNewProcesses) > 0 {
+	if turn.first != nil || turn.needsWholeCommand() {
 		use.Forbid()
 	}
 	turn.KeysStick = stage.Name != probe.Explore && slices.ContainsFunc(t.kept.all(), leavesKeysOpen)
@@ -58,6 +58,16 @@ func (t *Test) shortcuts() *shortcut.Book {
 		return &t.route.parent.launched
 	}
 	return &t.launched
+}
+
+// needsWholeCommand reports whether an earlier turn of the stage rules out a start without the launcher.
+func (t *turn) needsWholeCommand() bool {
+	for e := t.earlier; e.isVoid(); e = e.earlier {
+		if e.again == rerun.OnNewProcesses && e.shown.RulesOutShortcut() {
+			return true
+		}
+	}
+	return false
 }
 
 // refutesShortcut reports whether the whole command has passed where a start without its launcher has not.

@@ -20,3 +20,18 @@ func TestAFailureWithoutTheLauncherNeedsTheWholeCommand(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAFailureSendsAReloadedStageStraightToTheLauncher(t *testing.T) {
+	for name, c := range map[string]struct {
+		turn Turn
+		want bool
+	}{
+		"an error on old data":  {Turn{Shortcut: true, Reloaded: true, Troubled: true}, false},
+		"a failure on old data": {Turn{Shortcut: true, Reloaded: true, Failed: []string{"at-most-once"}}, true},
+		"an error on new data":  {Turn{Shortcut: true, Troubled: true}, true},
+	} {
+		if how, got := c.turn.Void(0, nil), c.turn.RulesOutShortcut(); how != OnNewProcesses || got != c.want {
+			t.Errorf("%s: the repetition is %v, and needs the launcher: %v", name, how, got)
+		}
+	}
+}

@@ -53,7 +53,7 @@ type Repetition int
 const (
 	Stands         Repetition = iota // it needs none
 	PastLimit                        // with restarts before the rate limit that it has met
-	OnNewProcesses                   // that have seen no other data, and start by their whole commands
+	OnNewProcesses                   // that have seen no other data; see RulesOutShortcut
 	Alone                            // on a new testbed, with its own controls, and at the real speed
 	Later                            // after the stage for which it was postponed
 )
@@ -88,6 +88,10 @@ func (t Turn) needsLauncher(kept []Turn) bool {
 	}
 	return t.Shortcut && (t.Troubled && !t.Fits && !t.Stopped || slices.ContainsFunc(t.Failed, isUnproved))
 }
+
+// RulesOutShortcut reports whether the new processes after this turn must start by their whole commands. Old data are the
+// likelier cause of a question or an error, so processes without the launcher get a turn first.
+func (t Turn) RulesOutShortcut() bool { return !t.Reloaded || len(t.Failed) > 0 }
 
 // repeatsMinor reports whether the route has failed for good by a wrong answer of the same kind. New processes could not
 // change its verdict.

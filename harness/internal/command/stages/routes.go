@@ -42,7 +42,7 @@ func titleOf(t target.Target) string {
 type route struct {
 	combined.Route
 	kept    *record.Kept    // nil for an endpoint
-	replays []replayWay     // the ways to send that request, the plain one first
+	replays []replayWay     // the ways to send that request, the likeliest first
 	session record.Session  // that its test makes anew, and that its rivals use too; nil for none
 	state   *userdata.State // nil for an endpoint
 	signed  bool

@@ -38,8 +38,8 @@ func replaysOf(w requestWriter, fields string, settings record.Settings) []repla
 		settings = record.Settings{}
 	}
 	ways := []replayWay{{fields: fields, settings: settings.Proven}}
-	if prefixed, found := prefixedWay(w, settings); found {
-		ways = append(ways, prefixed)
+	if prefixed, found := prefixedWay(w, settings); found { // the service itself has named that path
+		ways = slices.Insert(ways, 0, prefixed)
 	}
 	if len(settings.Likely) > 0 {
 		ways = append(ways, replayWay{fields: fields, settings: slices.Concat(settings.Proven, settings.Likely)})

@@ -26,22 +26,30 @@ func (t *Test) beginsAgain() bool {
 	return t.lacksSomething() || t.doubting.Load() != nil || t.offering.Load()
 }
 
-// untilLack ends a context when the test must begin again. It leaves the service a moment to dial its other stores.
+// untilLack ends a context when the test must begin again.
 func (t *Test) untilLack(ctx context.Context) (_ context.Context, stop func()) {
-	const lookEvery = 250 * time.Millisecond
 	ctx, cancel := context.WithCancel(ctx)
+	stopWatching := endAtLack(func() bool { return t.beginsAgain() && !t.finishesCheck() }, cancel)
+	return ctx, func() {
+		cancel()
+		stopWatching()
+	}
+}
+
+// endAtLack calls end once something lacks. It first leaves the service a moment to dial its other stores.
+func endAtLack(lacks func() bool, end func()) (stop func()) {
+	const lookEvery = 250 * time.Millisecond
+	watching, cancel := context.WithCancel(context.Background())
 	var looking sync.WaitGroup
 	looking.Go(func() {
-		defer cancel()
-		for lacks := false; ctx.Err() == nil && !lacks; {
-			lacks = t.beginsAgain() && !t.finishesCheck()
-			select {
-			case <-ctx.Done():
-			case <-time.After(lookEvery):
+		for seen := lacks(); service.Pause(watching, lookEvery) == nil; seen = lacks() {
+			if seen {
+				end()
+				return
 			}
 		}
 	})
-	return ctx, func() {
+	return func() {
 		cancel()
 		looking.Wait()
 	}

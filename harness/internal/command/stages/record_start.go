@@ -7,11 +7,8 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"sync"
-	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/process"
-	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/preflight"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/record"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
@@ -87,25 +84,11 @@ func (t *Test) recordBest(ctx context.Context, names record.Names) (record.Recor
 // endAtRefusedLogin ends a start whose service was refused at a database that the target file does not name yet. Such
 // a service may neither listen nor exit. The set-up then adds that line, and starts it again.
 func endAtRefusedLogin(t target.Target, end func()) (stop func()) {
-	const lookEvery = 250 * time.Millisecond
 	refused := func() int {
 		return len(slices.DeleteFunc(t.FoundStores(), func(f target.Found) bool { return f.Store.Database == "" }))
 	}
 	known := refused()
-	watching, cancel := context.WithCancel(context.Background())
-	var looking sync.WaitGroup
-	looking.Go(func() {
-		for service.Pause(watching, lookEvery) == nil {
-			if refused() > known {
-				end()
-				return
-			}
-		}
-	})
-	return func() {
-		cancel()
-		looking.Wait()
-	}
+	return endAtLack(func() bool { return refused() > known }, end)
 }
 
 // moveLogs leaves all other files alone, since --out may name a folder of the user.

@@ -44,7 +44,7 @@ func pointsToConfirm(found schedule.CrashResult, confirmed []string) (names []st
 		for _, v := range p.Outcome.Violated {
 			if !slices.Contains(confirmed, v.Invariant) {
 				confirmed = append(confirmed, v.Invariant)
-				names = schedule.AddNew(names, p.Name)
+				names = schedule.AddNew(names, schedule.NameOf(p))
 			}
 		}
 	}

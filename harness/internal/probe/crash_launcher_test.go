@@ -10,7 +10,7 @@ import (
 func TestOnePointConfirmsEachFailedCheck(t *testing.T) {
 	const doubled, refused = "at-most-once", "someone-succeeds"
 	point := func(name string, checks ...string) schedule.CrashPoint {
-		p := schedule.CrashPoint{Name: name}
+		p := schedule.WithName(schedule.CrashPoint{}, name)
 		for _, check := range checks {
 			p.Outcome.Violated = append(p.Outcome.Violated, schedule.Violation{Invariant: check})
 		}

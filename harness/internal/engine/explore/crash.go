@@ -313,7 +313,8 @@ func (c *crash) point(ctx context.Context, p plannedPoint, group *errgroup.Group
 			c.refused[n] = c.refused[n] || !contract.Success(plays[0].Answer.Status)
 			plays[0] = c.plan.Retry(ctx, r.c, plays[0])
 		}
-		point := schedule.CrashPoint{Step: n + 1, Kind: step.Kind, SQL: step.SQL, Fault: fault.Name, Story: fault.Story, Name: c.nameOf(p)}
+		point := schedule.CrashPoint{Step: n + 1, Kind: step.Kind, SQL: step.SQL, Fault: fault.Name, Story: fault.Story}
+		point = schedule.WithName(point, c.nameOf(p))
 		if usual := c.named[n]; usual.Form != step.Form { // a report names each step in one way
 			point.SQL = usual.SQL
 		}

@@ -24,8 +24,17 @@ type CrashPoint struct {
 	Late    string  `json:"late,omitempty"` // what the server had sent without waiting for it; it arrived after the retry
 	Outcome Outcome `json:"outcome"`
 
-	// Name is the same in each start of the service. It is not saved, and is "" for a write inside the service.
-	Name string `json:"-"`
+	name string // see NameOf
+}
+
+// NameOf returns a name that is the same in each start of the service. It is "" for a point that was loaded from a file,
+// and for a write inside the service.
+func NameOf(p CrashPoint) string { return p.name }
+
+// WithName gives a point that name.
+func WithName(p CrashPoint, name string) CrashPoint {
+	p.name = name
+	return p
 }
 
 // CrashResult is the result of all crash points.

@@ -86,6 +86,12 @@ func TestACorrectServiceIsCleanAndComplete(t *testing.T) {
 	}
 }
 
+func TestTheFirstRequestOfAProcessMayBeSlowerThanTheOthers(t *testing.T) {
+	t.Parallel()
+	slow := orders(t, inTransaction, "[./orders, -mode, transaction, -loads-for, 11s]")
+	clean(t, searchService(t, harness.ExploreOptions{Target: slow}, true))
+}
+
 func TestABrokenServiceIsConvictedWithACounterexampleThatReplays(t *testing.T) {
 	t.Parallel()
 	for name, way := range map[string]string{

@@ -10,6 +10,7 @@ import (
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/throttle"
 	"github.com/idemstorm/idemstorm/harness/internal/engine/explore"
+	"github.com/idemstorm/idemstorm/harness/internal/engine/service"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
 )
 
@@ -28,6 +29,13 @@ type sender struct {
 
 func (x *sender) ask(ctx context.Context, client *explore.Client, c explore.Case) explore.Attempt {
 	ctx, cancel := context.WithTimeout(ctx, answeredWithin)
+	defer cancel()
+	return client.Send(ctx, c, x.request(c, target.Usual))
+}
+
+// askFresh is ask for a request of the warm-up. That may be the first of its process, which loads code for it.
+func (x *sender) askFresh(ctx context.Context, client *explore.Client, c explore.Case) explore.Attempt {
+	ctx, cancel := context.WithTimeout(ctx, service.AskWithin)
 	defer cancel()
 	return client.Send(ctx, c, x.request(c, target.Usual))
 }

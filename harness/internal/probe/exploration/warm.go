@@ -190,7 +190,7 @@ type refusedError struct {
 
 // checkAnswered checks that a request under a fresh key succeeds.
 func (x *sender) checkAnswered(ctx context.Context, client *explore.Client, c explore.Case) error {
-	return x.checkAnswer(x.ask(ctx, client, c))
+	return x.checkAnswer(x.askFresh(ctx, client, c))
 }
 
 func (x *sender) checkAnswer(a explore.Attempt) error {
@@ -201,7 +201,7 @@ func (x *sender) checkAnswer(a explore.Attempt) error {
 		return errors.New("message: a new message was not acknowledged; see the log of the consumer, and message.body")
 	}
 	if a.Status == 0 {
-		return fmt.Errorf("request: %s %s was not answered within %v; see the server's log", a.Method, a.Path, answeredWithin)
+		return fmt.Errorf("request: %s %s was not answered within %v; see the server's log", a.Method, a.Path, service.AskWithin)
 	}
 	if !contract.Success(a.Status) {
 		err := fmt.Errorf("request: %s %s was answered %d %.200s, but with a new key it must succeed; check path, headers, body and auth", a.Method, a.Path, a.Shown(), bytes.Join(bytes.Fields(a.Answer), []byte(" ")))
@@ -220,7 +220,7 @@ func (x *sender) checkAnswer(a explore.Attempt) error {
 // checkFresh checks that a request under a fresh key succeeds, and that the evidence shows one execution as soon as it is answered, or within the time
 // that the target file states.
 func (x *Exploration) checkFresh(ctx context.Context, client *explore.Client, c explore.Case) error {
-	a := x.ask(ctx, client, c)
+	a := x.askFresh(ctx, client, c)
 	_, err := x.ops.End(ctx, operation.WarmUp, operation.Sent{Executed: x.isSuccess(a)})
 	x.ops.Await(ctx, wait.Queues())
 	if err := cmp.Or(x.checkAnswer(a), err); err != nil || x.judge.NoExecutions {

@@ -46,6 +46,11 @@ const (
 
 var queuedFor = flag.Duration("queued-for", 400*time.Millisecond, "how long after its answer a queued order is placed")
 
+var (
+	loadsFor = flag.Duration("loads-for", 0, "how long the first request waits, as for a framework that loads its code")
+	load     = sync.OnceFunc(func() { time.Sleep(*loadsFor) })
+)
+
 func main() {
 	mode := flag.String("mode", "transaction", "check-then-insert, one-by-one, claim-first, complete-late, claim-in-redis, race-in-redis, listen, deaf, queue, queue-unclaimed, crash, commit-later or transaction")
 	simple := flag.Bool("simple", false, "use the simple protocol")
@@ -102,6 +107,7 @@ func (s *service) beat() {
 }
 
 func (s *service) order(w http.ResponseWriter, r *http.Request) {
+	load()
 	var o order
 	key := strings.Trim(r.Header.Get("X-Request-Key"), `"`)
 	if err := json.NewDecoder(r.Body).Decode(&o); err != nil || key == "" || r.Header.Get("X-Tenant") != "acme" {

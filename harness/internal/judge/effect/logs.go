@@ -43,7 +43,7 @@ func (m *Model) notesAttempt(table string, first, again *measured) bool {
 		return slices.ContainsFunc(first.newRows(table), func(old *row) bool { return form(old) == form(r) })
 	}
 	rows, request := again.newRows(table), first.request.values()
-	if !m.stores[table].holdsRows() {
+	if !m.stores[table].holdsRows() || first.replacesRows(table) { // such rows are not among its new ones, so no words can be compared
 		return false
 	}
 	copies := len(request) > 1 && !slices.ContainsFunc(rows, func(r *row) bool { return !hasAll(delta.Flatten(r.last), request) })

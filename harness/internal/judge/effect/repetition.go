@@ -88,6 +88,8 @@ func (m *Model) repeatedChange(a aspect) (d Difference, found bool) {
 		if d.Store == Calls {
 			d.doubt(m.groundOf(a))
 		}
+	case a.quantity == added && first != nil && first.replacesRows(a.Table):
+		d.Sentence = fmt.Sprintf("A repeated %s added a row to %s, where the first one had put its row in place of an equal one.", request, a.Place)
 	default:
 		d.Sentence = fmt.Sprintf("A repeated %s changed %s, which a first %[1]s does not.", request, a.Place)
 	}

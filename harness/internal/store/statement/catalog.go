@@ -6,9 +6,11 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
 
 	"github.com/jackc/pgx/v5"
 
@@ -212,7 +214,20 @@ func ReadCatalog(ctx context.Context, conn *pgx.Conn) (Catalog, error) {
 			return Catalog{}, fmt.Errorf("read the database's catalog: %w", err)
 		}
 	}
+	c.builtin = shareBuiltin(c.builtin)
 	return c, nil
+}
+
+// lastBuiltin has the functions of the PostgreSQL that was read last. Nobody changes the map.
+var lastBuiltin atomic.Pointer[map[string]bool]
+
+// shareBuiltin returns one map for equal ones. It has 3,000 names, and each route of a test keeps a catalog.
+func shareBuiltin(read map[string]bool) map[string]bool {
+	if last := lastBuiltin.Load(); last != nil && maps.Equal(*last, read) {
+		return *last
+	}
+	lastBuiltin.Store(&read)
+	return read
 }
 
 // table finds a table by its full name; nil if there is none.

@@ -56,8 +56,8 @@ const longestTail = 64 << 10
 // longestTrace is the number of lines that may stand after an error.
 const longestTrace = 200
 
-// colour matches the codes with which a log colours its text.
-var colour = regexp.MustCompile(`\x1b\[[\d;]*m`)
+// colour matches the codes with which a log colours its text, or clears the screen.
+var colour = regexp.MustCompile(`\x1b\[[\d;]*[mJHK]`)
 
 // errorLine begins or ends the report of a crash, in most languages. Ruby writes the kind of the error last, in parentheses. Node.js also names an event 'error'.
 var errorLine = regexp.MustCompile(`(?i)(^|[^'"\w])(panic|fatal|\w*error|\w*exception)\b.*:|: .*\([\w:]*(error|exception)\)$`)

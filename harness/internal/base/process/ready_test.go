@@ -12,6 +12,7 @@ func TestTheEndOfALogBeginsWithTheError(t *testing.T) {
 	trace := strings.Repeat("\tat some place\n", 30)
 	for text, want := range map[string][]string{
 		"":                                {},
+		"\x1b[2J\x1b[Hup\n":               {"up"},
 		"up\n\nready\n":                   {"up", "ready"},
 		"up\npanic: no paper\n\n" + trace: {"panic: no paper", "\tat some place", "\tat some place"},
 		"boot.rb:3:in `require': cannot load such file -- listen (LoadError)\n" + trace:               {"boot.rb:3:in `require': cannot load such file -- listen (LoadError)", "\tat some place", "\tat some place"},

@@ -19,6 +19,7 @@ const mostPrograms = 4
 type command struct {
 	first   atomic.Pointer[Start] // of those that others may wait for
 	refused atomic.Bool           // it has no launcher, or needs it
+	seats   chan struct{}         // has an element for each start that AwaitSeat has let in
 
 	mu       sync.Mutex
 	programs []*program // the newest first
@@ -59,7 +60,7 @@ func (u *Use) Plan(name string, space *seal.Space, v *view.View, spec process.Sp
 	if !u.allows() || name == "" || v == nil {
 		return nil
 	}
-	kept, _ := u.book.commands.LoadOrStore(name, new(command))
+	kept, _ := u.book.commands.LoadOrStore(name, &command{seats: newSeats()})
 	of := kept.(*command)
 	if of.refused.Load() {
 		return nil

@@ -71,8 +71,12 @@ func FindLateWork(ctx context.Context, r operation.Runner, s Suspicion) (seen La
 	if awaited && !late {
 		o.NotChecked("work that comes more than " + watched + " after its " + t.Words().Answer + "; effects_within says how long to wait for it")
 	}
-	mayPoll := !silent && !r.Traits().JobsWait && !r.Testbed().FeedsItself() // and nothing shows the end of its work
-	late = late || s.Orphaned || mayPoll && hasSlipped(o.Facts().Controls)
+	// A queue shows the end of its jobs, but not a relay that has yet to queue one. The queue's own records do not count.
+	counts := func(c effect.Change) bool {
+		return !r.Testbed().FeedsItself() || !before.Quiet(effect.Window{Changes: []effect.Change{c}})
+	}
+	mayPoll := !silent && !r.Traits().JobsWait
+	late = late || s.Orphaned || mayPoll && hasSlipped(o.Facts(), counts)
 	if late { // a worker that polls may have been early by chance
 		seen.Timing.Lag = wait.Tick + service.Promptly
 	}
@@ -127,23 +131,4 @@ func measureLag(
 // lastChange is wait.ForLastChange for the changes that a model does not explain.
 func lastChange(ctx context.Context, r operation.Runner, m *effect.Model, first, then time.Duration) time.Duration {
 	return wait.ForLastChange(ctx, func() bool { return !m.Quiet(r.EndWindow(ctx)) }, first, then)
-}
-
-// hasSlipped reports whether some work of a fresh request has fallen into the next control: its own window lacks a
-// kind of change that both the next one and another fresh request show.
-func hasSlipped(controls []effect.Window) bool {
-	for i := 1; i < len(controls); i++ {
-		for _, c := range controls[i].Changes {
-			shows := func(w effect.Window) bool {
-				return w.Kind == effect.Fresh && slices.ContainsFunc(w.Changes, func(d effect.Change) bool {
-					return d.Table == c.Table && (d.Old == nil) == (c.Old == nil) && (d.New == nil) == (c.New == nil)
-				})
-			}
-			others := slices.Concat(controls[:i], controls[i+1:])
-			if before := controls[i-1]; before.Kind == effect.Fresh && !shows(before) && slices.ContainsFunc(others, shows) {
-				return true
-			}
-		}
-	}
-	return false
 }

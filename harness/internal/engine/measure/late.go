@@ -76,7 +76,7 @@ func FindLateWork(ctx context.Context, r operation.Runner, s Suspicion) (seen La
 		return !r.Testbed().FeedsItself() || !before.Quiet(effect.Window{Changes: []effect.Change{c}})
 	}
 	mayPoll := !silent && !r.Traits().JobsWait
-	late = late || s.Orphaned || mayPoll && hasSlipped(o.Facts(), counts)
+	late = late || s.Orphaned || mayPoll && hasSlipped(o.Facts().Controls, r.Traits().Exclusive, counts)
 	if late { // a worker that polls may have been early by chance
 		seen.Timing.Lag = wait.Tick + service.Promptly
 	}

@@ -32,14 +32,13 @@ func TestWorkThatFallsIntoTheNextControlIsLate(t *testing.T) {
 		"a log of duplicates":              {[]effect.Window{fresh(queued), again(logged), fresh(queued)}, false},
 		"an insert, and then its update":   {[]effect.Window{fresh(queued), again(), fresh(sent), fresh(sent)}, false},
 	} {
-		if got := hasSlipped(effect.Facts{Controls: c.controls}, counts); got != c.want {
+		if got := hasSlipped(c.controls, false, counts); got != c.want {
 			t.Errorf("%s: %v, want %v", name, got, c.want)
 		}
 	}
 	for _, rewound := range []bool{false, true} {
-		f := effect.Facts{Controls: []effect.Window{fresh(queued), again(), fresh(queued), fresh(queued, sent)}}
-		f.Declared.Rewound = rewound
-		if got := hasSlipped(f, counts); got != rewound {
+		controls := []effect.Window{fresh(queued), again(), fresh(queued), fresh(queued, sent)}
+		if got := hasSlipped(controls, rewound, counts); got != rewound {
 			t.Errorf("a relay that is in time only for the last request, with rewinds %v: %v", rewound, got)
 		}
 	}

@@ -7,20 +7,20 @@ import (
 )
 
 // hasSlipped reports whether the window of a fresh request has ended before some of its work. That work then falls into
-// a repetition or into the next request, and another fresh request shows it too. A rewind erases it instead, so that
-// only a later request shows it.
-func hasSlipped(f effect.Facts, counts func(effect.Change) bool) bool {
+// a repetition or into the next request, and another fresh request shows it too. If operations are exclusive, the next
+// one erases it instead, so that only a later request shows it.
+func hasSlipped(controls []effect.Window, exclusive bool, counts func(effect.Change) bool) bool {
 	fresh := -1 // the latest one before i
-	for i, w := range f.Controls {
-		others := slices.Concat(f.Controls[:i], f.Controls[i+1:])
-		followsRewind := f.Declared.Rewound && w.Kind == effect.Fresh
+	for i, w := range controls {
+		others := slices.Concat(controls[:i], controls[i+1:])
+		beginsAnew := exclusive && w.Kind == effect.Fresh
 		mayHaveIt := fresh == i-1 || w.Kind == effect.Repetition
 		for _, c := range w.Changes {
 			shows := func(w effect.Window) bool { return w.Kind == effect.Fresh && hasKindOf(w, c) }
-			if fresh < 0 || shows(f.Controls[fresh]) {
+			if fresh < 0 || shows(controls[fresh]) {
 				continue
 			}
-			if (followsRewind || mayHaveIt && slices.ContainsFunc(others, shows)) && counts(c) {
+			if (beginsAnew || mayHaveIt && slices.ContainsFunc(others, shows)) && counts(c) {
 				return true
 			}
 		}

@@ -28,14 +28,16 @@ type sender struct {
 }
 
 func (x *sender) ask(ctx context.Context, client *explore.Client, c explore.Case) explore.Attempt {
-	ctx, cancel := context.WithTimeout(ctx, answeredWithin)
-	defer cancel()
-	return client.Send(ctx, c, x.request(c, target.Usual))
+	return x.askWithin(ctx, client, c, answeredWithin)
 }
 
-// askFresh is ask for a request of the warm-up. That may be the first of its process, which loads code for it.
+// askFresh sends a request of the warm-up. It waits longer, since a process may load its code at its first request.
 func (x *sender) askFresh(ctx context.Context, client *explore.Client, c explore.Case) explore.Attempt {
-	ctx, cancel := context.WithTimeout(ctx, service.AskWithin)
+	return x.askWithin(ctx, client, c, service.AskWithin)
+}
+
+func (x *sender) askWithin(ctx context.Context, client *explore.Client, c explore.Case, limit time.Duration) explore.Attempt {
+	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	return client.Send(ctx, c, x.request(c, target.Usual))
 }

@@ -109,7 +109,9 @@ func TestAFailedCrashPointCountsOnlyWithTheLauncher(t *testing.T) {
 			must(0, os.Remove(filepath.Join(dir, "Procfile")))
 			saved := test(t, dir, exit, curl("/orders", `{"amount": 900}`, "sh", "-c", "node halfway.js "+mistake+"; :")...)
 			if exit == 1 {
-				expectAtMost(t, saved, 9, 170) // three servers and two kills, and then the servers and one kill with the shell
+				// Three servers and two kills. The failed kill is repeated without the spare server.
+				// Then come the servers and one kill with the shell; the whole stage would need two more.
+				expectAtMost(t, saved, 10, 170)
 			}
 		})
 	}

@@ -16,6 +16,7 @@ const slowStart = 2 * time.Second
 type spare struct {
 	spareAllowed bool
 	spareInUse   bool
+	startSkipped bool                        // a crash point has gone on without waiting for a start
 	startChecked bool                        // see observe.Observer.CheckStart
 	startFailed  error                       // of that check
 	serving      int                         // the server that gets the requests, from 0
@@ -48,7 +49,7 @@ func (x *crashRun) restartServer(ctx context.Context) error {
 	x.gated[x.serving+1].SetOwner(0)
 	starting := make(chan error, 1)
 	go func() { starting <- x.startSpare(killed) }()
-	x.starting = starting
+	x.starting, x.startSkipped = starting, true
 	return nil
 }
 
@@ -69,7 +70,7 @@ func (x *supervisor) isStarting(number int) bool { return x.starting != nil && n
 // giveUpSpare lets crash points wait for each start from now on. A start may repair what a kill has left, so a finding
 // counts only after it.
 func (x *supervisor) giveUpSpare() error {
-	x.spareAllowed, x.spareInUse = false, false
+	x.spareAllowed, x.spareInUse, x.startSkipped = false, false, false
 	return x.awaitSpare()
 }
 

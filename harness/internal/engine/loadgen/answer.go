@@ -32,7 +32,7 @@ func (a *answerFilter) take(whole http1.Answer, c *contract.Contract) answer {
 	status, header := whole.Head.StatusCode, whole.Head.Header
 	lines := contract.HeaderLines(header, func(name string) bool { return a.records(c, status, name) })
 	return answer{
-		status: status, marked: c.HasReplayMarker(header.Get), retryAfter: header.Get("Retry-After"), body: whole.Body,
+		status: status, marked: contract.IsMarked(c, header.Get, whole.Body), retryAfter: header.Get("Retry-After"), body: whole.Body,
 		headers: contract.NoteCookie(&c.Meanings, lines, status, header),
 	}
 }

@@ -53,7 +53,7 @@ type Contract struct {
 	Meanings   Meanings      `json:"meanings,omitzero"`
 	Claims     Claims        `json:"claims,omitzero"`
 
-	// The answer to each situation, and the header that marks replays.
+	// The answer to each situation, and what marks replays.
 	Promises           []Promise     `json:"promises,omitempty"`
 	Marker             Marker        `json:"marker,omitzero"`
 	Recovery           time.Duration `json:"recovery_ns,omitempty"`          // from the end of faults and traffic to a key's final answer; 0 leaves it to the scenario
@@ -64,6 +64,9 @@ type Contract struct {
 
 	// MayRefuseDuplicates says that a refusal such as "already paid" is a legal answer to a duplicate.
 	MayRefuseDuplicates bool `json:"may_refuse_duplicates,omitempty"`
+
+	// StaleLooksFailed says that the answer which frees an abandoned key may be the same as the answer to a failed key.
+	StaleLooksFailed bool `json:"stale_looks_failed,omitempty"`
 
 	// The target file has no key, or no users, so reports speak of none.
 	NoKeys  bool `json:"no_keys,omitempty"`

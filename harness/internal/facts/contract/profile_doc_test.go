@@ -74,7 +74,7 @@ func profilesDocument() string {
 	for _, p := range *Profiles {
 		marker := "none"
 		if p.Marker.Stated() {
-			marker = fmt.Sprintf("`%s: %s`", p.Marker.Header, p.Marker.Value)
+			marker = DescribeMarker(p.Marker)
 		}
 		fmt.Fprintf(&b, "\n## %s\n\n%s. After: %s. Keys are %s unless the file says otherwise. Replays are marked by: %s.\n\n", p.Name, p.Title, p.Source, p.Format, marker)
 		b.WriteString("| row | the service | from |\n|---|---|---|\n")

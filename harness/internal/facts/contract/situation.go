@@ -149,6 +149,7 @@ func (s Situation) Choices() []Treatment { return choices[s] }
 type Marker struct {
 	Header string `json:"header,omitempty"`
 	Value  string `json:"value,omitempty"`
+	Member string `json:"member,omitempty"` // of a JSON body: if it is true, the replay needs no header
 }
 
 // Stated reports whether there is a marker.

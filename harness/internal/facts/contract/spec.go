@@ -56,6 +56,7 @@ func (d Spec) Contract() Contract {
 		c.Answers, c.Failures = adrAnswers(), adrFailures
 	} else {
 		c.Answers = d.Profile.answers()
+		c.StaleLooksFailed = d.Profile.Name == profileADR0138.Name // only the bundled server adds a reason
 		for _, id := range []string{"legal-transitions", "malformed-rejected", "scope-isolated", "fail-closed", "fail-open"} {
 			c.Unstated[id] = "the answers to each situation are judged one by one instead"
 		}

@@ -288,7 +288,7 @@ func (ix *index) replayDifference(p contract.Promise, a, first *attempt) string 
 	case len(p.Status) == 0 && a.body != first.body:
 		return fmt.Sprintf("%d with another body than the first answer's", a.received)
 	case ix.contract.Marker.Stated() && !a.marked:
-		return fmt.Sprintf("%d without %s: %s", a.received, ix.contract.Marker.Header, ix.contract.Marker.Value)
+		return fmt.Sprintf("%d without %s", a.received, contract.DescribeMarker(ix.contract.Marker))
 	}
 	return ""
 }

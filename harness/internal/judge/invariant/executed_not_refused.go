@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 )
@@ -21,7 +22,8 @@ import (
 // One order of events is legal although the key was refused and executed: the refusal came first, and every request that can have executed was sent
 // after it. Where the contract says that a refused key may run anew (after_4xx: executes), or does not say, the later request did the action by right.
 // It is legal, too, where a fault was felt, which may have undone the refused attempt together with its record.
-// If one request that succeeded had been sent before the refusal was answered, the two ran beside each other, and no row excuses the refusal.
+// If one request that succeeded had been sent before the refusal was answered, the two ran beside each other, and no row excuses the refusal,
+// unless it has freed an abandoned key.
 var executedNotRefused = Invariant{
 	ID:      "executed-not-refused",
 	Meaning: "No client is told that its request failed if it was executed",
@@ -47,7 +49,7 @@ var executedNotRefused = Invariant{
 			}
 			res.countCheckedIn(sc.faults)
 			refused := sc.find(func(a *attempt) bool {
-				return slices.Contains(executed, a.op.request) && ix.refuses(sc, a) && !ix.executedLater(sc, a)
+				return slices.Contains(executed, a.op.request) && ix.refuses(sc, a) && !ix.executedLater(sc, a) && !ix.mayHaveFreedKey(sc, a)
 			})
 			if refused == nil {
 				continue
@@ -187,4 +189,19 @@ func (ix *index) executedLater(sc *scope, refused *attempt) bool {
 	row := ix.contract.Promise(contract.AfterRefusal)
 	anew := row.Does == contract.Executes || row.Does == contract.Unstated || row.May(contract.Executes, int(refused.status))
 	return later && (anew || sc.disturbed || len(sc.faults) > 0 || refused.answer() == contract.AnswerPreviousFailed)
+}
+
+// mayHaveFreedKey says whether a refusal may have retired an abandoned claim, so that a duplicate beside it has claimed the key by right.
+func (ix *index) mayHaveFreedKey(sc *scope, refused *attempt) bool {
+	if !ix.contract.StaleLooksFailed || refused.answer() != contract.AnswerPreviousFailed {
+		return false
+	}
+	abandoned := sc.find(func(a *attempt) bool {
+		return a.open() && time.Duration(refused.done-a.sent) >= ix.contract.StaleAfter
+	})
+	doneBefore := sc.find(func(a *attempt) bool { return a.acked() && a.done < refused.sent })
+	claimedAfter := sc.find(func(a *attempt) bool {
+		return a.done > refused.sent && a.mayClaim() && a.answer() != contract.AnswerRejected
+	})
+	return abandoned != nil && doneBefore == nil && claimedAfter != nil
 }

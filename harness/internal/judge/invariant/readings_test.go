@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/history"
@@ -169,11 +170,32 @@ func TestAKeyThatIsStuckDoesNotPassBecauseDuplicatesWait(t *testing.T) {
 }
 
 func TestRetiringAStaleClaimIsNoRefusal(t *testing.T) {
-	for answer, exit := range map[contract.Answer]int{contract.AnswerStale: verdict.ExitHeld, contract.AnswerPreviousFailed: verdict.ExitViolated} {
-		retires, replay := reply{status: 409, body: string(told[answer].Body)}, orderAnswer(7)
-		replay.marked = true
-		in := replies(profile("adr0138"), 1, reply{done: 5}, retires.then(0, 4000), orderAnswer(7).then(1, 4001), replay.then(0, 4100))
-		wantVerdict(t, string(answer), in, exit, "")
+	stale := reply{status: 409, body: string(told[contract.AnswerStale].Body)}
+	failed := reply{status: 409, body: string(told[contract.AnswerPreviousFailed].Body)}
+	lost, order, replay := reply{done: 5}, orderAnswer(7), orderAnswer(7)
+	replay.marked = true
+	adr := profile("adr0138")
+	adr.StaleAfter = 3 * time.Second
+	withReason := adr
+	withReason.StaleLooksFailed = false
+	for name, c := range map[string]struct {
+		of      contract.Contract
+		replies []reply
+		exit    int
+	}{
+		"with its reason":           {adr, []reply{lost, stale.then(0, 4000), order.then(1, 4001), replay.then(0, 4100)}, verdict.ExitHeld},
+		"as the ADR words it":       {adr, []reply{lost, failed.then(0, 4000), order.then(1, 4001), replay.then(0, 4100)}, verdict.ExitHeld},
+		"the reason is promised":    {withReason, []reply{lost, failed.then(0, 4000), order.then(1, 4001)}, verdict.ExitViolated},
+		"the claim is too young":    {adr, []reply{lost, failed.then(0, 1000), order.then(1, 1001)}, verdict.ExitViolated},
+		"no claim was abandoned":    {adr, []reply{failed.then(0, 4000), order.then(1, 4001)}, verdict.ExitViolated},
+		"the order was done before": {adr, []reply{lost, order.then(1, 3900), failed.then(0, 4000)}, verdict.ExitViolated},
+		"nobody came afterwards":    {adr, []reply{lost, failed.then(0, 4000)}, verdict.ExitViolated},
+	} {
+		says := ""
+		if c.exit == verdict.ExitViolated {
+			says = "but the identical request was executed"
+		}
+		wantVerdict(t, name, replies(c.of, 1, c.replies...), c.exit, says)
 	}
 }
 

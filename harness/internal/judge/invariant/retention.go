@@ -19,6 +19,7 @@ var retention = Invariant{
 	judge: func(ix *index, res *result) {
 		maxTTL := ix.contract.MaxTTL
 		tellsStale := slices.ContainsFunc(ix.contract.Answers, func(r contract.Rule) bool { return r.Answer == contract.AnswerStale })
+		tellsStale = tellsStale && !ix.contract.StaleLooksFailed
 		for _, sc := range ix.lives {
 			if sc.gone {
 				continue

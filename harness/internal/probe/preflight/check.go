@@ -517,9 +517,9 @@ func (c *targetCheck) sendAgain(ctx context.Context) error {
 	case row.Does == contract.Replays && len(row.Status) == 0 && !same:
 		c.addFailure("contract.replay: the first answer was %d and this is %d; write contract.replay: {does: replays, status: [%d]}", c.answer.Received.Status, a.Received.Status, a.Status)
 	case row.Does == contract.Replays && marker.Stated() && !a.Marked:
-		c.addFailure("contract.replay.marker: the replay has no header %s: %s; write the header that it has, or none", marker.Header, marker.Value)
+		c.addFailure("contract.replay.marker: the replay lacks %s; write the header that it has, or none", contract.DescribeMarker(marker))
 	case marker.Stated() && c.answer.Marked:
-		c.addFailure("contract.replay.marker: the first answer has the header %s: %s too, so it does not mark replays; write another header, or none", marker.Header, marker.Value)
+		c.addFailure("contract.replay.marker: the first answer has %s too, so it does not mark replays; write another header, or none", contract.DescribeMarker(marker))
 	case row.Does == contract.Replays && !marker.Stated() && !bytes.Equal(a.Body, c.answer.Body):
 		c.say(CheckNote{Unjudged, "replay-fidelity: the retry got another body than the first request. If more differs than white space and order, a run will report a violation"})
 	}

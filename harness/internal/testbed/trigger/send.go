@@ -54,6 +54,6 @@ func Send(ctx context.Context, client *http.Client, a Attempt) (Reply, error) {
 // Received is the reply as a contract reads it, with the headers that keep chooses.
 func (r Reply) Received(c contract.Contract, keep func(header string) bool) contract.Received {
 	return contract.Received{
-		Status: r.Status, Marked: c.HasReplayMarker(r.Header.Get), Body: r.Body, Headers: contract.HeaderLines(r.Header, keep),
+		Status: r.Status, Marked: contract.IsMarked(&c, r.Header.Get, r.Body), Body: r.Body, Headers: contract.HeaderLines(r.Header, keep),
 	}
 }

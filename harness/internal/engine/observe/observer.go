@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/linger"
+	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/evidence"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/schedule"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/duty"
@@ -61,7 +62,7 @@ func Open(ctx context.Context, bed *testbed.Testbed, started time.Time, without 
 		MayRepeat: append(t.Mail.Kinds(mailbox.Repeated), t.PublishedTo(effect.MessagesTo, target.MayBeRepeated)...),
 		Shared:    t.Running(), NoEvidence: len(t.Evidence.Sources()) == 0,
 		NoKeys: t.Key.In == target.KeyInNone, OnceCalls: t.OnceCalls(), Consumer: t.Consumes(),
-		Workers: len(t.Companions) > 0,
+		Workers: len(t.Companions) > 0, AuditsReplays: contract.AuditsReplays(t.Contract.Profile),
 	}}
 	for _, process := range t.Project().NotRun {
 		o.NotChecked(process)

@@ -47,6 +47,8 @@ func askWhat(c Case, q *result.Question) {
 		q.Fixes = c.ignore("it may be repeated")
 	case c.Store == effect.Calls:
 		q.Fixes = append(q.Fixes, c.ignore("the call may be repeated")...)
+	case c.KindIn != "":
+		q.Fixes = append(q.Fixes, c.ignore("this kind of row only records the attempt")...)
 	default:
 		q.Fixes = append(q.Fixes, c.ignore("it only counts or logs")...)
 	}

@@ -76,11 +76,9 @@ var Table = []Row{
 	asks("a count is the only trace of the work", "", func(c Case) bool { return c.OnlyTrace && c.More }, askAboutTrace),
 
 	// Proofs of bookkeeping.
-	asks("a repetition writes other words than its execution, or only copies the request", notCompared,
-		func(c Case) bool { return c.OfAttempt }, askWhat),
 	asks("a number rises by one, in a row of its own operation", notCompared,
 		func(c Case) bool { return c.ByOne && c.Own && !c.Taken }, askWhat),
-	asks("no execution makes the change, which only adds a row without an amount, a call, or one to a count", notCompared,
+	asks("no execution makes the change, which only adds a row or a kind of row without an amount, a call, or one to a count", notCompared,
 		isBesideExecutions, askWhat),
 	asks("a job is queued or tried twice, and its work is compared", notCompared, isSpareJob, askWhat),
 	asks("a call is a query, or tells the time and nothing of the operation", notCompared,

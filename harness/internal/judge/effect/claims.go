@@ -17,9 +17,9 @@ func (m *Model) Claims(w Window, by time.Duration) (claims []Lease) {
 		if r.gone || !r.store.holdsRows() || r.store.HoldsKeys() {
 			continue
 		}
-		claim := Lease{Table: r.table}
+		claim := Lease{Table: m.kinds.stored(r.table)}
 		for column, value := range delta.Read(r.last).Members {
-			is := w.stored(r.table, column, value.JSON())
+			is := w.stored(claim.Table, column, value.JSON())
 			written := !r.existed || r.cells[path{Column: column}] != nil
 			if earlier := now.backdate(delta.Read([]byte(is)), by); written && earlier != "" && !got.hasSent(value.String()) {
 				claim.Times = append(claim.Times, LeaseTime{column, is, earlier})

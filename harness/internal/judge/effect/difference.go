@@ -1,6 +1,7 @@
 package effect
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -56,8 +57,9 @@ type Difference struct {
 	Claim     bool     // its rows are the stored answers, or hold nothing but the key
 	Stays     bool     // its surplus rows were not deleted again, as those of a queue would be
 	Carries   bool     // its new rows hold an amount that was asked for or answered
-	Renewed   bool     // each execution inserts rows there, though it may remove as many
-	OfAttempt bool     // the new rows of a repetition only tell of that attempt
+	Renewed   bool     // executions insert rows there, though they may remove as many, or give them another kind
+	SameKind  bool     // a repetition writes the kind of row by which an execution records its work
+	KindIn    string   // the table, if the place is one kind of its rows
 	Faultless bool     // no fault has struck its window
 	Amounts   []string // of new rows: the columns with the same number in each repetition
 
@@ -86,7 +88,7 @@ func (d Difference) Owner() string {
 		prefix, _, _ := strings.Cut(d.Table, ":")
 		return prefix
 	}
-	return d.Table
+	return cmp.Or(d.KindIn, d.Table)
 }
 
 // Comparison is what a comparison has found, and how far it reaches.
@@ -189,6 +191,10 @@ func (m *Model) newDifference(a aspect, during Kind, seen ...*tally) Difference 
 		Renewed:  a.quantity == added && (talliesOf(m.fresh, a.as(inserted)).some((*tally).nonzero) || m.replacesRows(a.Table)),
 
 		Undeclared: slices.Contains(m.facts.Declared.UndeclaredCalls, a.Table),
+	}
+	if m.kinds.isKind(a.Table) {
+		d.KindIn = m.kinds.stored(a.Table)
+		d.Renewed = d.Renewed || m.isKindOfMainRows(a.Table)
 	}
 	if d.Store.holdsRows() && len(m.fresh) > 0 {
 		d.Claim = a.Column == "" && (m.keepsAnswers(a.Table) || m.holdsOnlyKeys(a.Table))

@@ -34,7 +34,7 @@ func (e Example) String() string {
 }
 
 func (m *Model) exampleOf(c Change) Example {
-	e := Example{Table: m.table(c), Row: c.Row, Values: map[string]string{}}
+	e := Example{Table: m.kinds.stored(m.table(c)), Row: c.Row, Values: map[string]string{}}
 	text := func(value string) string { return strings.ReplaceAll(value, null, "NULL") }
 	for _, u := range delta.Of(c.Old, c.New) {
 		switch name := u.Path.String(); {

@@ -43,7 +43,7 @@ func (m *Model) learnAttempts() {
 			case inRoute && (each[0].net.Sign() < 0 || a.quantity == added && m.holdsAmountOfRequest(a.Table)):
 			case a.quantity == amount && talliesOf(m.repetitions, a).all((*tally).updated):
 				m.ofAttempts[a.Place] = true
-			case a.quantity == added && !m.toldTables()[a.Table] && !m.repeatsRow(a.Table):
+			case a.quantity == added && !m.toldTables()[a.Table] && !m.repeatsRow(a.Table) && !m.repeatsKind(a.Table):
 				m.ofAttempts[a.Place] = true
 			}
 		}

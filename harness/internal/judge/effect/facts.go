@@ -56,7 +56,7 @@ type Window struct {
 	Key       string    `json:"key,omitempty"`       // of a single request
 	Request   string    `json:"request,omitempty"`   // its body
 	Answer    string    `json:"answer,omitempty"`    // the body of its answer
-	Successes []string  `json:"successes,omitempty"` // of a schedule or a crash point: the bodies of such answers
+	Successes []string  `json:"successes,omitempty"` // of a tested window: the bodies of such answers
 	End       time.Time `json:"end"`
 	Operations
 	Changes []Change `json:"changes"`
@@ -89,6 +89,8 @@ type Declared struct {
 	NoKeys      bool     `json:"no_keys,omitempty"`      // a failed operation cannot be tried again under another key
 	Guess       bool     `json:"guess,omitempty"`        // the file is of version 1
 	Consumer    bool     `json:"consumer,omitempty"`     // the operations are messages
+
+	AuditsReplays bool `json:"audits_replays,omitempty"` // by its profile, a replay writes an audit row of its own kind
 
 	Rewound   bool `json:"rewound,omitempty"`   // all operations begin with the same data, so equal values prove nothing
 	Identical bool `json:"identical,omitempty"` // they also have the same key

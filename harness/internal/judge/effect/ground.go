@@ -147,17 +147,28 @@ func (m *Model) holdsAmountOfRequest(table string) bool {
 
 // addsAmount reports whether a new row of a window has a number of the first execution.
 func (m *Model) addsAmount(w *measured, table string) bool {
-	return len(m.fresh) > 0 && m.stores[table].holdsRows() && len(w.amountsIn(table, m.fresh[0])) > 0
+	if len(m.fresh) == 0 || !m.stores[table].holdsRows() {
+		return false
+	}
+	if m.kinds.isKind(table) {
+		return m.repeatsAmount(w, table)
+	}
+	return len(w.amountsIn(table, m.fresh[0])) > 0
 }
 
 // amountsIn finds the columns of new rows that have a number of some request or of its answer.
 func (w *measured) amountsIn(table string, of *measured) map[path]bool {
+	return w.numbersIn(table, func(size string) bool { return of.request.hasMember(size) || of.answer.hasMember(size) })
+}
+
+// numbersIn finds the columns of new rows that have a wanted number. Its sign does not count, nor do ids, 0 and 1.
+func (w *measured) numbersIn(table string, wanted func(size string) bool) map[path]bool {
 	out, ids := map[path]bool{}, w.tablesByID(func(*row) bool { return true })
 	for _, r := range w.newRows(table) {
 		for at, text := range r.document().values() {
 			if s := delta.Parse(text); at.Inner == "" && s.IsNumber() && ids[text] == nil {
 				size := show(s.N.Abs(s.N))
-				if size != "0" && size != "1" && (of.request.hasMember(size) || of.answer.hasMember(size)) {
+				if size != "0" && size != "1" && wanted(size) {
 					out[at] = true
 				}
 			}

@@ -87,6 +87,7 @@ var (
 // The declarations.
 var (
 	byNotCompared = declared("not_compared", "may change with each attempt")
+	byProfile     = declared("profile", "is the audit row of a replay, which the contract demands")
 	byEvidence    = declared("evidence", "a query of the target file says what its rows are")
 	byCalls       = declared("calls", "the target file says how often it may happen")
 	byPublishes   = declared("publishes", "the target file says that these messages may be lost or repeated")
@@ -98,6 +99,8 @@ func (m *Model) ruleFor(a aspect) *rule {
 	switch d := m.facts.Declared; {
 	case d.ignores(a.Place):
 		return byNotCompared
+	case m.replayRecord != "" && a.Table == m.replayRecord:
+		return byProfile
 	case a.In(d.Once):
 		return nil
 	case m.namedSessions[a.Table]:

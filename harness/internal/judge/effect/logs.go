@@ -3,8 +3,6 @@ package effect
 import (
 	"maps"
 	"slices"
-
-	"github.com/idemstorm/idemstorm/harness/internal/facts/delta"
 )
 
 // This file is about rows that may be a log of the work. Such a row names its operation as well as that of an outbox does.
@@ -33,19 +31,4 @@ func (m *Model) isApart(table string) bool {
 		}
 		return !apart || slices.ContainsFunc(w.newRows(table), func(r *row) bool { return len(r.cells) > 0 })
 	})
-}
-
-// notesAttempt reports whether the new rows of a repetition only tell of that attempt. They have other words than those of
-// its execution, so the service knows that it is a repetition. Or they copy the whole request, apart from all other work.
-func (m *Model) notesAttempt(table string, first, again *measured) bool {
-	form := func(r *row) string { return m.formOf(r.store, table, delta.Flatten(r.last)) }
-	isUsual := func(r *row) bool {
-		return slices.ContainsFunc(first.newRows(table), func(old *row) bool { return form(old) == form(r) })
-	}
-	rows, request := again.newRows(table), first.request.values()
-	if !m.stores[table].holdsRows() || first.replacesRows(table) { // such rows are not among its new ones, so no words can be compared
-		return false
-	}
-	copies := len(request) > 1 && !slices.ContainsFunc(rows, func(r *row) bool { return !hasAll(delta.Flatten(r.last), request) })
-	return !slices.ContainsFunc(rows, isUsual) || copies && len(m.effects()) > 0 && m.isApart(table)
 }

@@ -77,8 +77,8 @@ func TestALostRowFailsAServiceOnlyIfItIsMoreThanALog(t *testing.T) {
 }
 
 // Each attempt adds a row with a copy of a fee.
-func TestOnlyARowThatTellsOfItsAttemptIsRecommendedAsBookkeeping(t *testing.T) {
-	const work, log = "asks", "not_compared: [entries]"
+func TestNoRecommendedLineHidesTheRowsOfAnExecution(t *testing.T) {
+	const work, log = "asks", "not_compared: [entries.action=reissued]"
 	for name, c := range map[string]struct {
 		again, more string
 		apart       bool
@@ -86,7 +86,7 @@ func TestOnlyARowThatTellsOfItsAttemptIsRecommendedAsBookkeeping(t *testing.T) {
 	}{
 		"the same row":               {again: "issued", apart: true, want: work},
 		"other words":                {again: "reissued", want: log},
-		"the request, on its own":    {again: "issued", more: `, "item": "book", "to": "Bonn"`, apart: true, want: log},
+		"the request, on its own":    {again: "issued", more: `, "item": "book", "to": "Bonn"`, apart: true, want: work},
 		"the request, with an order": {again: "issued", more: `, "item": "book", "to": "Bonn"`, want: work},
 	} {
 		f := effect.Facts{Started: time.Unix(1e9, 0)}

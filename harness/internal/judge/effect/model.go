@@ -39,6 +39,7 @@ type Model struct {
 	actingGETs   map[string]bool // see learnGETs
 
 	namedSessions map[string]bool // it holds sessions, of which once names at least a part
+	replayRecord  string          // see findReplayRecord
 
 	// By place.
 	grounds      map[aspect]ground
@@ -78,7 +79,7 @@ const leastFresh = 2
 // then with the rules that they have shown.
 func Classify(f Facts) *Model {
 	m := &Model{
-		facts: f, naming: learnNames(f.singleRequests()), jobs: newJobRecords(f.Declared.JobRecords),
+		facts: f, naming: learnNames(f), jobs: newJobRecords(f.Declared.JobRecords),
 		stores: map[string]Store{}, showsWrites: map[string]bool{}, expires: map[string]bool{}, drained: map[string]bool{},
 		inControls: map[string]bool{}, addedAgain: map[string]bool{}, signals: map[string]bool{}, background: map[write]habit{}, advanced: map[Place]bool{}, smallSteps: map[Place]bool{},
 		timed: map[Place]bool{}, numbering: map[Place]numbers{}, copied: map[Place]bool{}, overwritten: map[Place]bool{}, told: map[Place]bool{},
@@ -138,6 +139,7 @@ func Classify(f Facts) *Model {
 			m.usual = append(m.usual, a)
 		}
 	}
+	m.replayRecord = m.findReplayRecord()
 	m.findDrained()
 	m.learnOverwrites()
 	m.learnAttempts()

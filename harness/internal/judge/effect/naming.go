@@ -83,6 +83,7 @@ type naming struct {
 	generated map[name]bool // patterns that have other names in each execution
 	known     map[name]string
 	usual     int // at least the number of names in the controls
+	kinds     rowKinds
 }
 
 func (n *naming) resolve(made name) string {
@@ -109,7 +110,7 @@ func (n *naming) table(c Change) string {
 	if made, isMade := c.madeName(); isMade {
 		return made.scope + n.resolve(made)
 	}
-	return c.TableName()
+	return n.kinds.table(c)
 }
 
 func (n *naming) place(store Store, table string, at path) Place {
@@ -118,8 +119,9 @@ func (n *naming) place(store Store, table string, at path) Place {
 }
 
 // learnNames reads the controls twice, because the names of members belong to their tables.
-func learnNames(executions, repetitions []*Window) *naming {
-	n := &naming{apart: map[name]bool{}, generated: map[name]bool{}, known: map[name]string{}}
+func learnNames(f Facts) *naming {
+	executions, repetitions := f.singleRequests()
+	n := &naming{apart: map[name]bool{}, generated: map[name]bool{}, known: map[name]string{}, kinds: learnKinds(f)}
 	n.learn(executions, repetitions, func(c Change, add func(name)) {
 		if made, isMade := c.madeName(); isMade {
 			n.usual++

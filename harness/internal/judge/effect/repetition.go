@@ -61,11 +61,11 @@ func (m *Model) repeatedChange(a aspect) (d Difference, found bool) {
 	d.Expected, d.Seen = "no change by a repeated "+request, a.String()+" changed each time"
 	if a.quantity == added {
 		d.Carries = d.Carries || m.addsAmount(w, a.Table)
-		d.Amounts, d.OfAttempt = m.repeatedColumns(a.Table), first != nil && m.notesAttempt(a.Table, first, w)
+		d.Amounts, d.SameKind = m.repeatedColumns(a.Table), m.repeatsKind(a.Table)
 	}
 	voids := m.voidsAnswer(a)
 	guessed := a.quantity == changed && m.mayHoldSecret(a.Place)
-	if a.In(m.facts.Declared.Once) || voids || !guessed && m.executesAgain(a, d, again[at], first == nil) {
+	if a.In(m.facts.Declared.Once) || voids || d.SameKind || !guessed && m.executesAgain(a, d, again[at], first == nil) {
 		d.Class, d.Steady = Effect, true
 	}
 	d.BySize = a.quantity.isSum() && !d.ByOne && !m.expires[a.Table] && m.repeatsExecution(a) && m.mayMeasureAttempts(a)
@@ -73,6 +73,9 @@ func (m *Model) repeatedChange(a aspect) (d Difference, found bool) {
 	case voids:
 		d.Main = true
 		d.Sentence = fmt.Sprintf("A single request was sent again, and replaced the value of %s that its client was told.", a.Place)
+	case d.SameKind:
+		d.Sentence = fmt.Sprintf("A single %s was sent again, and recorded its work again: %s got a second row of the kind that an execution writes.",
+			request, a.Table)
 	case d.Class == Effect:
 		d.Sentence = fmt.Sprintf("A single %s was sent again, and executed again: %s.", request, what)
 		if a.quantity == amount {
@@ -88,6 +91,8 @@ func (m *Model) repeatedChange(a aspect) (d Difference, found bool) {
 		if d.Store == Calls {
 			d.doubt(m.groundOf(a))
 		}
+	case a.quantity == added && d.KindIn != "":
+		d.Sentence = fmt.Sprintf("A repeated %s added %s. A first %[1]s writes another kind of row there.", request, m.describeKind(a.Table))
 	case a.quantity == added && first != nil && first.replacesRows(a.Table):
 		d.Sentence = fmt.Sprintf("A repeated %s added a row to %s, where the first one had put its row in place of an equal one.", request, a.Place)
 	default:

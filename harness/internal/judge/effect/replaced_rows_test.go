@@ -18,7 +18,7 @@ func TestRowsThatEachExecutionReplacesAreRenewed(t *testing.T) {
 		again.Row, again.New = block(102 + 10*n)
 		f.Controls = append(f.Controls, Window{Kind: Fresh, Changes: []Change{old, next}}, Window{Kind: Repetition, Changes: []Change{again}})
 	}
-	if got := Classify(f).Controls().Differences; len(got) != 1 || !got[0].Renewed || got[0].OfAttempt {
+	if got := Classify(f).Controls().Differences; len(got) != 1 || !got[0].Renewed {
 		t.Errorf("%+v", got)
 	}
 }

@@ -14,6 +14,7 @@ import (
 // Witness is a table in which each execution leaves rows with its key. It stands in for evidence.executions.
 type Witness struct {
 	Table    string
+	kinds    rowKinds
 	key      path
 	finished map[path]string // what the service writes into such a row later; null for any value
 	rows     rowSet
@@ -40,7 +41,7 @@ func (m *Model) Witness(rows int) *Witness {
 		if !r.isNew() || !m.canWitness(r.table) {
 			continue
 		}
-		w := &Witness{Table: r.table, finished: map[path]string{}}
+		w := &Witness{Table: r.table, kinds: m.kinds, finished: map[path]string{}}
 		for at, c := range r.cells {
 			if p := m.place(r.store, r.table, at); m.facts.Declared.ignores(p) || !m.isFinishing(p) {
 				continue
@@ -125,7 +126,7 @@ func (w *Witness) countKeys(controls []*measured, want int) (list []keyCount) {
 // Note follows the rows of the table through more changes.
 func (w *Witness) Note(changes []Change) {
 	for _, c := range changes {
-		if c.TableName() == w.Table {
+		if w.kinds.table(c) == w.Table {
 			r, _ := w.rows.apply(c, w.Table)
 			delete(w.read, r)
 		}

@@ -134,8 +134,13 @@ func (c *requestGroup) newCharges(ctx context.Context, names *strings.Replacer) 
 	return rows, err
 }
 
-// compared takes the values out of a row or an answer that a target file excludes.
+// compared takes the values out of a row or an answer that a target file excludes. It leaves none of an excluded kind of row.
 func compared(notCompared []string, place string, values map[string]string) map[string]string {
+	for column, text := range values {
+		if slices.Contains(notCompared, effect.KindOfRow(place, column, text)) {
+			clear(values)
+		}
+	}
 	maps.DeleteFunc(values, func(name, _ string) bool { return evidence.Declares(notCompared, place+"."+name) })
 	return values
 }

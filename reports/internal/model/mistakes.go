@@ -60,6 +60,9 @@ func (m Mistake) Advice() string {
 	if m.Finding.Invariant == "acked-durable" && slices.ContainsFunc(m.Example().Attempts, isQueued) {
 		return jobNotDone
 	}
+	if m.Finding.Invariant == "executed-not-refused" && m.hasNoSuccess() {
+		return m.refusedAfterCommit()
+	}
 	if m.inTotals() {
 		again, rows := m.Finding.Invariant == "at-most-once", !m.Example().Amount
 		switch {
@@ -130,6 +133,19 @@ func (a Attempt) succeeded() bool {
 // inTotals tells whether only a total shows the mistake, such as a balance.
 func (m Mistake) inTotals() bool {
 	return slices.ContainsFunc(m.Example().Rows, func(r history.Row) bool { return r.Table == evidence.DriftTable })
+}
+
+// hasNoSuccess tells whether work was done that no client was told of. If only totals show that, there is a harm and no attempt.
+func (m Mistake) hasNoSuccess() bool {
+	e := m.Example()
+	return (e.Harm != "" || len(e.Attempts) > 0) && !slices.ContainsFunc(e.Attempts, Attempt.succeeded)
+}
+
+func (m Mistake) refusedAfterCommit() string {
+	if len(m.Run.Faults) > 0 {
+		return completedApart
+	}
+	return keptDespiteRefusal
 }
 
 // refusesSameRequest tells whether a request was refused because its key belongs to another one, although all were the same.
@@ -412,6 +428,12 @@ const (
 	halfDone   = "The service writes the work in several transactions. An error between them leaves it half done, and no retry completes it. Write all of it in one transaction, together with the key."
 	hangs      = "The service hangs: it waits for a lock, or for an answer on a broken connection. Set a time limit for each wait, and roll back after every error."
 	stillFails = "The service still fails when its database works again: it uses broken connections, or a transaction was left open. Roll back after every error, and replace connections that are closed."
+)
+
+const (
+	completedApart = "The work commits first, and its key is completed by a second commit. A fault between the two leaves a key that counts as failed. " +
+		"Complete the key in the transaction of the work."
+	keptDespiteRefusal = "The service commits the work, and then refuses the request. Check the key and the request first, or roll the work back."
 )
 
 const jobNotDone = "The service answers 202, and its job is never queued or stops half-way. " +

@@ -102,6 +102,7 @@ type Comparison struct {
 	NeedsSerial bool // another serial control would tell more
 	AllExecuted bool // without evidence: no work is missing, also of the operations whose end is unknown
 	MayRekey    bool // see Model.MayRekey
+	Masked      Masked
 	Declared    Declared
 	Ledger      verdict.Ledger
 

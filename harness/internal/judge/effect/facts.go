@@ -61,6 +61,9 @@ type Window struct {
 	Operations
 	Changes []Change `json:"changes"`
 
+	// Of a run whose rows show no keys.
+	Told Told `json:"told,omitzero"`
+
 	// Of a crash point at which messages were published: the changes before the first retry.
 	AtFault []Change `json:"at_fault,omitempty"`
 

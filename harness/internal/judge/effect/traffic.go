@@ -24,8 +24,10 @@ func (m *Model) CompareRun() Comparison {
 		}
 	case f.NoSerial != "":
 		c.compare(f.Traffic, c.againstFresh)
+		c.countExecutions()
 	default:
 		c.compare(f.Traffic, c.againstSerial)
+		c.countExecutions()
 	}
 	if c.got != nil && f.Declared.NoEvidence && c.got.Open > 0 && !c.got.Mixed {
 		all := *f.Traffic
@@ -73,8 +75,8 @@ func (m *Model) soFar(w Window) []Difference {
 	c := comparer{Model: m}
 	if m.usable() {
 		c.compare(&w, func(a aspect) *mismatch {
-			if fresh := talliesOf(m.fresh, a); a.quantity.isSum() && m.showsWrites[a.Table] && fresh.sameWrites() {
-				return c.outsideWrites(a, w.Done*fresh[0].writes(), math.MaxInt)
+			if c.countsWrites(a) {
+				return c.outsideWrites(a, w.Done*m.fresh[0].of(a).writes(), math.MaxInt)
 			}
 			return c.againstFresh(a)
 		})
@@ -118,13 +120,18 @@ func (c *comparer) againstSerial(a aspect) *mismatch {
 		return found // it changes only under contention, and another control would not tell what it is
 	}
 	if len(c.serial) < serialControls {
-		c.result.NeedsSerial = true
-		if len(c.result.Missing) == 0 {
-			addLine(&c.result.Missing, fmt.Sprintf("%s was not compared with the same %s one after the other", a.Place, c.words().Requests))
-		}
+		c.needSerial(a.Place)
 		return nil
 	}
 	return c.againstBothOrders(a, found)
+}
+
+// needSerial asks for another serial control. Without it, the comparison is not complete.
+func (c *comparer) needSerial(p Place) {
+	c.result.NeedsSerial = true
+	if len(c.result.Missing) == 0 {
+		addLine(&c.result.Missing, fmt.Sprintf("%s was not compared with the same %s one after the other", p, c.words().Requests))
+	}
 }
 
 // opensSums reports whether an execution adds a row to a table only if there is none to add its amount to. The number

@@ -151,6 +151,15 @@ func (v effectVerdict) standsIn(id string) bool {
 	return v.Declared.NoEvidence && slices.Contains(effectInvariants, id)
 }
 
+// masks says why the effects of all operations together cannot decide an invariant; "" if they can.
+func (v effectVerdict) masks(id string) string {
+	masked := map[string]bool{idAtMostOnce: v.Masked.Doubled, idAckedDurable: v.Masked.Lost, idExecutedNotRefused: v.Masked.Denied}
+	if !masked[id] {
+		return ""
+	}
+	return "the totals do not show which of the " + v.Declared.Words().Requests + " without a success were executed. " + noKeyRows
+}
+
 // addTo adds the part of an invariant to its result. If keys are accused already, it only names the worst place.
 func (v effectVerdict) addTo(ix *index, id string, res *result) {
 	if res.count > 0 {

@@ -103,6 +103,9 @@ func (inv Invariant) find(ix *index, claimed bool) (f verdict.Finding, res *resu
 	res.nameAll(inv.ID, ix.effects)
 	res.finish(&f, ix.partial)
 	f.Asked = sure && res.doubt != "" && f.Status == verdict.Inconclusive
+	if why := ix.effects.masks(inv.ID); why != "" && lacks >= 0 && f.Status == verdict.Held {
+		f.Status, f.Why, f.Addable = verdict.NotJudged, why, true
+	}
 	if never := ix.contract.Claims.Excludes(inv.ID); never != "" && res.looked == 0 && res.doubt == "" && ix.partial == "" {
 		f.Status, f.Why = verdict.NotJudged, never
 	}

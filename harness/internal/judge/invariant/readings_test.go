@@ -9,6 +9,7 @@ import (
 	"github.com/idemstorm/idemstorm/harness/internal/facts/contract"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/history"
 	"github.com/idemstorm/idemstorm/harness/internal/facts/verdict"
+	"github.com/idemstorm/idemstorm/harness/internal/judge/effect"
 )
 
 // withControls is a contract of version 2, for a service that answered two undisturbed requests so.
@@ -271,6 +272,25 @@ func TestTryAgainIsNotRecommendedForAnAnswerWithAllOfASuccess(t *testing.T) {
 		v := wantVerdict(t, body, replies(c, 1, saved, first, saved.then(1, 60)), verdict.ExitInconclusive, "try_again")
 		if got := v.Questions[0].Fixes[0]; got.Recommended != want {
 			t.Errorf("%s: %+v", body, got)
+		}
+	}
+}
+
+func TestACheckThatTheTotalsLeaveOpenHasNotPassed(t *testing.T) {
+	for id, masked := range map[string]effect.Masked{
+		"at-most-once": {Doubled: true}, "acked-durable": {Lost: true}, "executed-not-refused": {Denied: true},
+	} {
+		in := replies(profile("adr0138"), 0, orderAnswer(7))
+		in.Evidence.Orders = nil
+		in.Effects = effect.Comparison{Declared: effect.Declared{NoEvidence: true}, Operations: 1, Masked: masked}
+		for _, f := range Judge(in).Findings[:3] {
+			want := verdict.Held
+			if f.Invariant == id {
+				want = verdict.NotJudged
+			}
+			if f.Status != want || f.Addable != (f.Invariant == id) {
+				t.Errorf("with %+v, %s is %v: %s", masked, f.Invariant, f.Status, f.Why)
+			}
 		}
 	}
 }

@@ -117,9 +117,8 @@ func (r *run) recordTraffic(ctx context.Context, set evidence.Set) error {
 	if err != nil {
 		return err
 	}
-	if traffic.Operations = sorted.count(); set.Orders == nil && traffic.Open > 0 {
-		r.observer.NotChecked("whether operations without a clear success were executed. Each may have its effect, or none")
-	}
+	traffic.Operations = sorted.count()
+	sorted.addTold(&traffic)
 	if err := r.checkStart(ctx, traffic.Done); err != nil {
 		return err
 	}

@@ -19,6 +19,9 @@ type sortedOperations struct {
 	open   []int64 // once for each execution that it may have had
 	failed []int64
 	mixed  bool
+
+	told      effect.Told
+	successes [][]byte // the answer to each request that has succeeded
 }
 
 func (s sortedOperations) count() effect.Operations {
@@ -39,11 +42,12 @@ type request struct {
 	attempts, refused, answered int
 	succeeded                   bool
 	firstDone                   int64 // when its first attempt ended
+	heard
 }
 
 // sortOperations tells from the history and the evidence which operations were executed.
 func (r *run) sortOperations(set evidence.Set) (s sortedOperations, err error) {
-	scopes, requests, err := r.readRequests()
+	scopes, requests, err := r.readRequests(set.Orders == nil)
 	executions := map[keyScope][]string{}
 	for _, o := range set.Orders {
 		at := keyScope{user: o.User, endpoint: o.Endpoint, key: o.Key}
@@ -63,6 +67,7 @@ func (r *run) sortOperations(set evidence.Set) (s sortedOperations, err error) {
 			shown := set.Orders != nil && route.Evidence.Orders > 0
 			repeatable := at.key == "" || route.Evidence.Orders == 0 && !route.Evidence.Charge || failsOpen && !shown
 			s.mixed = s.mixed || q.other && q.refused < q.attempts
+			open := len(s.open)
 			switch {
 			case q.attempts == 0:
 			case q.refused == q.attempts && (successes > 0 || seen == 0 && !disturbed):
@@ -76,13 +81,17 @@ func (r *run) sortOperations(set evidence.Set) (s sortedOperations, err error) {
 			default:
 				s.open = append(s.open, slices.Repeat([]int64{q.id}, max(1, seen))...)
 			}
+			if set.Orders == nil {
+				s.tell(q, len(s.open)-open)
+			}
 		}
 	}
 	return s, err
 }
 
-// readRequests groups the operations of the plan, in its order, and adds their answers.
-func (r *run) readRequests() (scopes []keyScope, requests map[keyScope][]*request, err error) {
+// readRequests groups the operations of the plan, in its order, and adds their answers. Only totals need what
+// each client has heard.
+func (r *run) readRequests(forTotals bool) (scopes []keyScope, requests map[keyScope][]*request, err error) {
 	requests = map[keyScope][]*request{}
 	byID := map[int64]*request{}
 	main, _ := r.Target.Endpoint(contract.ServiceRoute)
@@ -119,6 +128,9 @@ func (r *run) readRequests() (scopes []keyScope, requests map[keyScope][]*reques
 			metFault := faults.MayHaveMet(a.SentNS, a.DoneNS, a.SentNS >= q.firstDone)
 			if read.Answer == contract.AnswerUnclear || metFault && r.mayReportFault(got) {
 				status = 0
+			}
+			if forTotals {
+				q.note(&r.contract, a, read.Answer, status)
 			}
 			q.attempts++
 			q.succeeded = q.succeeded || contract.Success(status)

@@ -3,6 +3,8 @@ package stacks
 import (
 	"regexp"
 	"strings"
+
+	"github.com/idemstorm/idemstorm/harness/internal/base/redact"
 )
 
 const (
@@ -15,7 +17,6 @@ var (
 	callback     = regexp.MustCompile(`=>|\bfunction\b`)
 	noCode       = regexp.MustCompile(`^\s*(//|#|/?\*|$)`)
 	opening      = regexp.MustCompile("([(\\[,.`]|\\(\\{|\"\"\")\\s*$")
-	longLiteral  = regexp.MustCompile("[\"'`]\\w[\\w+/=.-]{19,}[\"'`]")
 )
 
 // excerpt returns the number and the text of the call at a line. A runtime names the last line of a chain, such as
@@ -38,7 +39,7 @@ func excerpt(lines []string, number int) (first int, text string) {
 			text += " " + next
 		}
 	}
-	return begin + 1, withoutTokens(text)
+	return begin + 1, redact.Code(text)
 }
 
 // beginOfChain takes and returns an index of lines.
@@ -60,14 +61,3 @@ func beginOfChain(lines []string, last int) int {
 }
 
 func indent(line string) int { return len(line) - len(strings.TrimLeft(line, " \t")) }
-
-// withoutTokens hides the literals that look like keys. The redaction of a result finds credentials by their names,
-// and the argument in connect("4f9a…") has none.
-func withoutTokens(line string) string {
-	return longLiteral.ReplaceAllStringFunc(line, func(literal string) string {
-		if !strings.ContainsAny(literal, "0123456789") {
-			return literal
-		}
-		return literal[:1] + "…" + literal[len(literal)-1:]
-	})
-}

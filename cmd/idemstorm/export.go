@@ -28,7 +28,7 @@ func exportAndTest(cmd *cobra.Command, f testFlags) error {
 	if err := runTest(cmd, f); err != nil {
 		return err
 	}
-	if err := copyWithoutData(f.file, f.export); err != nil {
+	if err := markDraft(f.export, false); err != nil {
 		return exitWith(exitUsage, fmt.Errorf("--export: %w", err))
 	}
 	fmt.Fprintf(cmd.OutOrStdout(), "Commit %s too. This now runs as it will in CI: idemstorm test %[1]s\n", f.export)
@@ -58,17 +58,4 @@ func (f testFlags) checkExport() error {
 		return fmt.Errorf("%s exists, and is no target file for clicks without the development data; name a new one", f.export)
 	}
 	return nil
-}
-
-// copyWithoutData leaves an earlier copy as it is, with the answers that it has got since.
-func copyWithoutData(from, to string) error {
-	if _, err := os.Stat(to); err == nil {
-		return nil
-	}
-	text, err := specfile.Read(from)
-	if err != nil {
-		return err
-	}
-	text, _ = cutDraft(text)
-	return os.WriteFile(to, dataField.ReplaceAll(text, nil), 0o644)
 }

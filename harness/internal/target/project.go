@@ -53,6 +53,9 @@ type ProposedProcess = project.Process
 // or the file names an address, SQS or a Compose service.
 func (t Target) Project() project.Project { return t.project }
 
+// startEnv names the source of the variables that the target file sets for the service.
+const startEnv = "start.env"
+
 // readProject reads the folder, and checks the names of Compose services.
 func (t *Target) readProject() error {
 	names := map[string]string{"start.compose": t.Start.Compose, "schema.compose": t.Schema.Compose}
@@ -73,7 +76,7 @@ func (t *Target) readProject() error {
 		services = append(services, c.Compose)
 	}
 	t.project.UseServices(services...)
-	t.project.AddSource("start.env", t.Start.Env)
+	t.project.AddSource(startEnv, t.Start.Env)
 	if t.variables != nil {
 		t.project.AddSource(t.EnvFile, t.variables.OfFile())
 	}

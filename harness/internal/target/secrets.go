@@ -99,11 +99,17 @@ func (t Target) addByOrigin(r *redact.Redactor) {
 			add(redact.Configured(value))
 		}
 		for name, value := range request.Headers {
-			if !describesTheMessage.MatchString(name) {
-				add(redact.Configured(value))
-			}
+			add(SecretsOfHeader(name, value))
 		}
 	}
+}
+
+// SecretsOfHeader returns what is secret in a header that a request sends, whatever its name is.
+func SecretsOfHeader(name, value string) []string {
+	if describesTheMessage.MatchString(name) {
+		return nil
+	}
+	return redact.Configured(value)
 }
 
 // describesTheMessage matches the standard headers that hold no credential.

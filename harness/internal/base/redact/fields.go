@@ -11,6 +11,7 @@ var (
 		"password", "passwd", "passphrase", "passwordhash", "passworddigest", "passwordconfirmation", "secret", "token",
 		"apikey", "accesskey", "privatekey", "secretkey", "secretkeybase", "signingkey", "sessionkey", "authorization",
 		"cookie", "credential", "credentials", "signature", "cardnumber", "pwd", "passcode", "authkey", "subscriptionkey",
+		"password1", "password2",
 	}
 	credentialNames = []string{"bearer", "jwt", "otp", "pass", "pin", "cvc", "cvv", "sig"}
 )

@@ -38,9 +38,12 @@ func (s *Set) Expand(text string) (string, error) {
 	return text, failed
 }
 
+// Lookup returns the value of a variable in the environment, or else in the env file; "" for none.
+func (s *Set) Lookup(name string) string { return cmp.Or(os.Getenv(name), s.file[name]) }
+
 // value refuses an empty variable too, since that is how CI systems pass a secret that does not exist.
 func (s *Set) value(name, rest string) (string, error) {
-	value := cmp.Or(os.Getenv(name), s.file[name])
+	value := s.Lookup(name)
 	byDefault, hasDefault := strings.CutPrefix(rest, ":-")
 	switch {
 	case rest != "" && !hasDefault:

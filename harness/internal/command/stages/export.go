@@ -1,6 +1,7 @@
 package stages
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -10,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/idemstorm/idemstorm/harness/internal/base/specfile"
 	"github.com/idemstorm/idemstorm/harness/internal/judge/combined"
 	"github.com/idemstorm/idemstorm/harness/internal/probe/record"
 	"github.com/idemstorm/idemstorm/harness/internal/target"
@@ -17,7 +19,7 @@ import (
 
 // This file writes clicks as a file that a team can commit, and finds that file again.
 
-// exportClicks records the clicks, which shows their secrets, and writes them for the target file Options.Export. It
+// exportClicks records the clicks, which shows their secrets, and writes them with the target file Options.Export. It
 // sets their variables for the test that follows.
 func (t *Test) exportClicks(ctx context.Context) (combined.Result, error) {
 	result := t.notBegun(errors.New("the clicks were only exported"))
@@ -28,24 +30,77 @@ func (t *Test) exportClicks(ctx context.Context) (combined.Result, error) {
 	if heard.Stale != "" || len(heard.Kept)+len(heard.Quiet) == 0 { // a page that was not served has shown no password
 		return result, t.noClickKept(heard)
 	}
-	text, values, err := t.sources().(*record.Player).Clicks.Export(target.TypedFor(t.o.Target))
+	copied, needed, err := t.copyOfTargetFile()
+	if err != nil {
+		return result, fmt.Errorf("--export: %w", err)
+	}
+	text, values, err := t.sources().(*record.Player).Clicks.Export(t.o.Target, heard)
 	if err != nil {
 		return result, err
 	}
 	file := target.ExportedClicks(t.o.Export)
-	err = os.WriteFile(file, text, 0o644)
-	for name, value := range values {
-		err = errors.Join(err, os.Setenv(name, cmp.Or(os.Getenv(name), value)))
-	}
+	err = errors.Join(os.WriteFile(file, text, 0o644), os.WriteFile(t.o.Export, copied, 0o644), t.setVariables(values))
 	if err != nil {
 		return result, err
 	}
-	line := fmt.Sprintf("Wrote %s. What you have typed and uploaded stands in it, so read it before you commit it.", file)
-	if len(values) > 0 {
-		line += " Passwords and tokens are variables; set " + strings.Join(slices.Sorted(maps.Keys(values)), ", ") + " in CI."
-	}
-	t.tell(line)
+	t.tell(fmt.Sprintf("Wrote %s. What you have typed and uploaded stands in it, so read it before you commit it.", file) +
+		variablesForCI(t.o.Target, slices.AppendSeq(needed, maps.Keys(values))))
 	return result, nil
+}
+
+// copyOfTargetFile returns the text of Options.Export, and the variables that it needs. An earlier copy stays as it is,
+// with the answers that it has got since.
+func (t *Test) copyOfTargetFile() (text []byte, needed []string, _ error) {
+	original, err := specfile.Read(t.o.File)
+	if err != nil {
+		return nil, nil, err
+	}
+	text, values, err := target.Exported(t.o.Target, original)
+	if err = cmp.Or(err, t.setVariables(values)); err != nil {
+		return nil, nil, err
+	}
+	if earlier, err := os.ReadFile(t.o.Export); err == nil {
+		text = earlier
+	}
+	copied, err := target.Parse(t.o.Export, text)
+	needed = target.TakenVariables(copied, text)
+	for name := range values {
+		if bytes.Contains(text, []byte("${"+name+"}")) { // the shell of a command reads it
+			needed = append(needed, name)
+		}
+	}
+	return text, needed, err
+}
+
+// setVariables sets the variables that have no value yet.
+func (t *Test) setVariables(values map[string]string) (err error) {
+	for name, value := range values {
+		if target.Variable(t.o.Target, name) == "" {
+			err = errors.Join(err, os.Setenv(name, value))
+		}
+	}
+	return err
+}
+
+// variablesForCI returns the sentences that say where CI gets the variables of an export. Each begins with a space.
+func variablesForCI(of target.Target, names []string) (text string) {
+	byFile := map[string][]string{}
+	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
+		file := target.FileOfVariable(of, name)
+		byFile[file] = append(byFile[file], name)
+	}
+	for _, file := range slices.Sorted(maps.Keys(byFile)) {
+		list := strings.Join(byFile[file], ", ")
+		switch file {
+		case "":
+			text += fmt.Sprintf(" Its secrets are variables; set %s in CI.", list)
+		case of.EnvFile:
+			text += fmt.Sprintf(" It reads %s from %s. CI needs that file; if it is empty there, set the variables.", list, file)
+		default:
+			text += fmt.Sprintf(" It reads %s from %s. If CI lacks that file, set the variables there.", list, file)
+		}
+	}
+	return text
 }
 
 // clicksFile prefers the exported clicks of the target file, so that it tests the same on each machine.

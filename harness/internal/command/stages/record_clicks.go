@@ -69,7 +69,7 @@ func (t *Test) prepareForPerson(ctx context.Context) error {
 
 func (t *Test) prepareForPlayer(context.Context) error {
 	file, isExported := t.clicksFile()
-	clicks, err := record.LoadClicks(file)
+	clicks, err := record.LoadClicks(file, func(name string) string { return target.Variable(t.o.Target, name) })
 	if err != nil && isExported {
 		return err
 	}

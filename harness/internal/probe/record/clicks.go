@@ -71,8 +71,8 @@ func ClicksFile(targetFile string) string {
 	return filepath.Join(testbed.ClicksDir(targetFile), filepath.Base(targetFile)+".clicks")
 }
 
-// LoadClicks reads such a file.
-func LoadClicks(file string) (c Clicks, _ error) {
+// LoadClicks reads such a file. lookup returns the value of a variable of exported clicks, or "".
+func LoadClicks(file string, lookup func(name string) string) (c Clicks, _ error) {
 	text, err := os.ReadFile(file)
 	if errors.Is(err, fs.ErrNotExist) {
 		return c, fmt.Errorf("no clicks are saved in %s", file)
@@ -88,7 +88,15 @@ func LoadClicks(file string) (c Clicks, _ error) {
 	if err != nil || !c.isWhole() {
 		return c, fmt.Errorf("%s is damaged", file)
 	}
-	return c, c.fillIn(file)
+	if err := c.fillIn(lookup); err != nil {
+		return c, fmt.Errorf("%s: %w", file, err)
+	}
+	for _, r := range c.Requests {
+		if _, err := url.ParseRequestURI(r.Path); err != nil { // a variable may hold the whole path
+			return c, fmt.Errorf("%s is damaged", file)
+		}
+	}
+	return c, nil
 }
 
 func (c Clicks) isWhole() bool {
@@ -100,9 +108,6 @@ func (c Clicks) isWhole() bool {
 			if len(values) == 0 {
 				return false
 			}
-		}
-		if _, err := url.ParseRequestURI(r.Path); err != nil {
-			return false
 		}
 	}
 	return c.Schema > 0 && len(c.Requests) > 0 && c.Port > 0 && c.Port <= math.MaxUint16

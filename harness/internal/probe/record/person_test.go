@@ -144,7 +144,7 @@ func TestAVisitWithoutWorkLeavesTheEarlierClicks(t *testing.T) {
 	first.post(t, "/login", "")
 	second.post(t, "/typo", "")
 	second.complete(new(second.recorder.result()))
-	if saved, err := LoadClicks(first.File); err != nil || saved.Requests[0].Path != "/login" {
+	if saved, err := LoadClicks(first.File, os.Getenv); err != nil || saved.Requests[0].Path != "/login" {
 		t.Errorf("%+v, %v", saved, err)
 	}
 }

@@ -17,7 +17,7 @@ const version1 = "testdata/version-1.clicks"
 
 func playAt(t *testing.T, s *site, file string) Recording {
 	t.Helper()
-	clicks, err := LoadClicks(file)
+	clicks, err := LoadClicks(file, os.Getenv)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -67,7 +67,7 @@ func TestAFileThatCannotBePlayedGetsOneLine(t *testing.T) {
 		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := LoadClicks(file); !strings.HasPrefix(fmt.Sprint(err), file+" "+want) {
+		if _, err := LoadClicks(file, os.Getenv); !strings.HasPrefix(fmt.Sprint(err), file+" "+want) {
 			t.Errorf("%s: %v", text, err)
 		}
 	}

@@ -18,6 +18,12 @@ import (
 //	listen.yaml.clicks  what that test saved in runs/.clicks
 const firstWithVersion5 = "0092f0d3"
 
+// Since a418029b, it also has:
+//
+//	ci.yaml, ci.clicks.json  the same with --export ci.yaml, and with secret-calls.sh as the user
+//	exported                 the test that followed that export
+const firstWithExport = "a418029b"
+
 func TestReleasedClicksStillShowTheirRace(t *testing.T) {
 	t.Parallel()
 	eachReleaseSince(t, firstWithVersion5, func(t *testing.T, release string) {
@@ -31,6 +37,23 @@ func TestReleasedClicksStillShowTheirRace(t *testing.T) {
 		}
 		for _, command := range []string{"check clicked", "test listen.yaml --only explore"} {
 			out, exit := runIn(t, dir, nil, strings.Fields(command)...)
+			if exit != verdict.ExitViolated || !strings.Contains(out, "✗ POST /orders") {
+				t.Errorf("%s: exit code %d: %s", command, exit, out)
+			}
+		}
+	})
+}
+
+func TestReleasedExportsStillShowTheirRace(t *testing.T) {
+	t.Parallel()
+	eachReleaseSince(t, firstWithExport, func(t *testing.T, release string) {
+		dir := t.TempDir()
+		if err := errors.Join(os.CopyFS(dir, os.DirFS(release)), os.CopyFS(dir, os.DirFS("testdata/node"))); err != nil {
+			t.Fatal(err)
+		}
+		inCI := []string{"CLICKS_API_KEY=made-up+key-7", "CLICKS_AUTHORIZATION=made-up-token-7", `CLICKS_PASSWORD=made "up" 7`}
+		for _, command := range []string{"check exported", "test ci.yaml --only explore"} {
+			out, exit := runIn(t, dir, inCI, strings.Fields(command)...)
 			if exit != verdict.ExitViolated || !strings.Contains(out, "✗ POST /orders") {
 				t.Errorf("%s: exit code %d: %s", command, exit, out)
 			}

@@ -10,7 +10,7 @@ import (
 
 const (
 	module      = "github.com/idemstorm/idemstorm/"
-	lastRelease = "testdata/0092f0d3.txtar"
+	lastRelease = "testdata/a418029b.txtar"
 	addedFile   = "testdata/added.txt"
 )
 

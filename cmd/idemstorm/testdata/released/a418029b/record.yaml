@@ -1,0 +1,10 @@
+# More fields: idemstorm help api
+version: 5
+start:
+  command: [node, server.js]   # gets PORT and DATABASE_URL
+  downloads: false
+  env:
+    CLAIM: insert
+schema:
+  file: schema.sql
+record: 'sh calls.sh'   # runs anew in each test

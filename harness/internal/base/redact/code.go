@@ -15,8 +15,10 @@ var (
 	textInCode = regexp.MustCompile(`"(?:[^"\\]|\\.)*"?|'(?:[^'\\]|\\.)*'?|\x60[^\x60]*\x60?|(?://|/\*|# ).*`)
 	// address has the groups scheme, user with password, host, and all that follows the host.
 	address = regexp.MustCompile(`(\w://)([^\s/"'\x60]*@)?([^\s/?#"'\x60]*)([^\s"'\x60]*)`)
+	// pathLiteral matches the beginning of a literal that continues a URL, such as '/hooks/…' or `${base}?key=…`.
+	pathLiteral = regexp.MustCompile(`^["'\x60](?:\$?\{[^}]*\})?[/?&][^\s"'\x60]*`)
 	// partOfAddress matches a segment of a path, or a name or a value of a query.
-	partOfAddress = regexp.MustCompile(`[^/?#&;=]+=?`)
+	partOfAddress = regexp.MustCompile(`[^/?#&;="'\x60]+=?`)
 	wordInText    = regexp.MustCompile(`[\w+=~-]{8,}`)
 	oneWord       = regexp.MustCompile(`^["'\x60][^\s"'\x60{}]{8,}["'\x60]$`)
 	longKey       = regexp.MustCompile(`^.\w[\w+/=.-]{19,}.$`)
@@ -30,6 +32,7 @@ func Code(line string) string {
 			return text[:1] + omitted + text[len(text)-1:]
 		}
 		text = address.ReplaceAllStringFunc(text, withoutCredentials)
+		text = pathLiteral.ReplaceAllStringFunc(text, withPlainParts)
 		return wordInText.ReplaceAllStringFunc(text, func(word string) string {
 			if looksDrawn(word) {
 				return omitted
@@ -54,7 +57,12 @@ func withoutCredentials(url string) string {
 	if login != "" {
 		login = omitted + "@"
 	}
-	return scheme + login + host + partOfAddress.ReplaceAllStringFunc(rest, func(part string) string {
+	return scheme + login + host + withPlainParts(rest)
+}
+
+// withPlainParts takes a path with its query.
+func withPlainParts(path string) string {
+	return partOfAddress.ReplaceAllStringFunc(path, func(part string) string {
 		isCode := strings.ContainsAny(part, "{}") // as in ${order.id}
 		isName := strings.HasSuffix(part, "=") && !hasDigit(part)
 		if isCode || isName || len(Configured(part)) == 0 {

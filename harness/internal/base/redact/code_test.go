@@ -14,6 +14,7 @@ func TestATokenInALineOfCodeIsHidden(t *testing.T) {
 		"post(`${base}/hooks/Made7up7x8Kq2Zr5/${order.id}`)":                 "post(`${base}/hooks/…/${order.id}`)",
 		`call(h={"X-Shop": "Key madeup0123456789"})`:                         `call(h={"X-Shop": "Key …"})`,
 		`call("key kQzWxRtYuPaSdFgHjKlM")`:                                   `call("key …")`,
+		`post(base + '/hooks/abc123xyz?to=orders')`:                          `post(base + '/hooks/…?to=orders')`,
 		`login('shop', 'Open-sesame-42')`:                                    `login('shop', '…')`,
 		`pay('made0up0key0123456789abc')`:                                    `pay('…')`,
 		`pay(key) // was made7up7x8Kq2Zr5`:                                   `pay(key) // was …`,

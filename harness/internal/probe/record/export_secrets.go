@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/idemstorm/idemstorm/harness/internal/base/redact"
 	"github.com/idemstorm/idemstorm/harness/internal/base/variables"
@@ -97,7 +98,21 @@ func (s *clickSecrets) withVariables(c Click) Click {
 		c.Cookies[name] = inField(name, c.Cookies[name])
 	}
 	c.Path = s.replacer("path", "").Text(c.Path)
-	return c.withTexts(s.replacer("", "").Text).withTexts(s.references.resolve)
+	return c.withTexts(s.inText).withTexts(s.references.resolve)
+}
+
+// inText leaves in binary data what cannot be a secret. A large photo may have bytes such as pin= by chance.
+func (s *clickSecrets) inText(text string) string {
+	r := s.replacer("", "")
+	if refer := r.With; !utf8.ValidString(text) {
+		r.With = func(secret string) string {
+			if secret != text && (!utf8.ValidString(secret) || !redact.Distinctive(secret)) {
+				return secret
+			}
+			return refer(secret)
+		}
+	}
+	return r.Text(text)
 }
 
 // replacer names new variables after a field. encoding is "" or urlEncoded.

@@ -1,6 +1,8 @@
 package record
 
 import (
+	"bytes"
+	"compress/gzip"
 	"encoding/base64"
 	"encoding/json"
 	"errors"
@@ -196,13 +198,14 @@ func TestAnEncodedOrStoredSecretIsExportedAsAVariable(t *testing.T) {
 	}
 }
 
-func TestWhatABrowserMakesUpNeedsNoVariable(t *testing.T) {
+func TestWhatIsNoSecretNeedsNoVariable(t *testing.T) {
 	const id = "7c9e6679-7425-40de-944b-e07fc1f90ae7"
 	for _, c := range []Click{
 		{Method: "POST", Path: "/orders/" + id + "?next=%2Forders%2F7", Body: []byte(`{"item": "book", "secret": false}`)},
 		{Method: "GET", Path: "/orders?sort=created_at%3Adesc"},
 		{Header: http.Header{"Idempotency-Key": {id}, "X-Request-Id": {id}, "If-None-Match": {`W/"1a2b3c4d5e6f"`}}},
 		{Header: http.Header{"Next-Action": {"40a1b2c3d4e5f6a7b8c9"}, "Priority": {"u=0, i"}, "Referer": {"http://localhost:3000/" + id}}},
+		{Body: []byte("\xff\xd8 pin=\x00\x9c\xe1 sig=x \xff")},
 		{Gives: []Value{{Place: "cookie visit_2024 #1", Kind: "order", Text: "7"}}},
 	} {
 		if text, names := exportAndLoad(t, targetWithSecrets(t), Recording{}, c); len(names) > 0 {
@@ -212,7 +215,13 @@ func TestWhatABrowserMakesUpNeedsNoVariable(t *testing.T) {
 }
 
 func TestASecretThatNoVariableCanHoldEndsTheExport(t *testing.T) {
-	c := Click{Body: []byte("\xff password=\"a\x00b\"")}
+	var compressed bytes.Buffer
+	zip := gzip.NewWriter(&compressed)
+	_, err := zip.Write([]byte(envSecret))
+	if err := errors.Join(err, zip.Close()); err != nil {
+		t.Fatal(err)
+	}
+	c := Click{Body: compressed.Bytes()}
 	text, _, err := Clicks{Requests: []*Click{&c}}.Export(targetWithSecrets(t), Recording{})
 	if text != nil || !strings.Contains(fmt.Sprint(err), "secret in binary data") {
 		t.Errorf("%v: %s", err, text)

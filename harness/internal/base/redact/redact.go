@@ -11,6 +11,7 @@ import (
 	"encoding/hex"
 	"maps"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 )
@@ -46,6 +47,13 @@ func (r *Redactor) ForkWithKey(key string) *Redactor {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	return &Redactor{key: key, fields: r.fields, known: r.known.clone(), kept: maps.Clone(r.kept), typed: r.typed}
+}
+
+// ForkWithField is Fork with one more field whose values are secret.
+func (r *Redactor) ForkWithField(name string) *Redactor {
+	fork := r.Fork()
+	fork.fields = append(slices.Clip(r.fields), string(normalize(nil, name)))
+	return fork
 }
 
 // Add makes values secret wherever they appear.

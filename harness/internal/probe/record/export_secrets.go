@@ -44,6 +44,7 @@ var (
 
 // learn makes the secrets of one click known for all others. Its headers and its query count as those of a target file do.
 func (s *clickSecrets) learn(c Click) {
+	s.learnByName(c)
 	add := func(secrets []string) { s.redactor.Add(slices.DeleteFunc(secrets, standsForValue.MatchString)...) }
 	for name, values := range c.Header {
 		if !ofClient.MatchString(name) && !s.namesKey(name) {
@@ -63,6 +64,29 @@ func (s *clickSecrets) learn(c Click) {
 	}
 	s.withVariables(c)
 	clear(s.used)
+}
+
+var (
+	mentionsCredential = regexp.MustCompile(`(?i)passw|passphrase|pwd|secret|token|api[-_]?key|session|(?:^|[-_])(?:auth|pass|pin|otp)$`)
+	plainFigure        = regexp.MustCompile(`^(?:true|false|\d{1,3}|\d{4}-\d\d-\d\d.*)?$`)
+)
+
+// learnByName also hides a field whose name only mentions a credential, such as secret_answer. A result shows that
+// value, but a committed file is read by more people.
+func (s *clickSecrets) learnByName(c Click) {
+	hide := func(name, value string) {
+		isShown := s.redactor.Text(value) == value && !standsForValue.MatchString(value)
+		if mentionsCredential.MatchString(name) && !s.namesKey(name) && !plainFigure.MatchString(value) && isShown {
+			s.redactor = s.redactor.ForkWithField(name)
+		}
+	}
+	c.withFields(func(f request.Field) string {
+		hide(f.Key, f.Value)
+		return f.Value
+	})
+	for name := range c.Header {
+		hide(name, c.Header.Get(name))
+	}
 }
 
 func (s *clickSecrets) namesKey(name string) bool {

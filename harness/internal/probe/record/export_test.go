@@ -149,6 +149,8 @@ func TestASecretIsExportedAsAVariableWhereverItStands(t *testing.T) {
 		{Body: []byte(`{"query": "mutation { in(word: \"` + secret + `\") }"}`)},
 		{Body: []byte(`{"query": "mutation { in(\"Made\") }"}`)},
 		{Body: []byte(`["buyer", "Made"]`)},
+		{Body: []byte(`{"secret_answer": "Madeira"}`)},
+		{Header: http.Header{"X-Auth": {"Madeira"}}},
 		{Body: []byte(`{"feed": "https://buyer:` + secret + `@feeds.example.test/new"}`)},
 		{Body: []byte("<in><word>" + secret + "</word></in>")},
 		{Body: []byte("<in><iban>" + secret + "</iban></in>")},
